@@ -55,6 +55,8 @@ func (t *Type) EachHash(body jcs.Value, fn func(at, text string) (string, error)
 
 func eachHash(k Kind, v jcs.Value, at string, fn func(at, text string) (string, error)) (_ jcs.Value, err error) {
 	switch k := k.(type) {
+	case OneOf:
+		return eachHash(Object(k), v, at, fn)
 	case Object:
 		for _, f := range k {
 			if !v.Has(f.Name) {

@@ -36,4 +36,9 @@ func TestEachHash(t *testing.T) {
 	if !slices.Equal(seen, []string{"body.targets[0]", "body.targets[1]"}) {
 		t.Errorf("found %q", seen)
 	}
+	oneOf := jcs.Make(jcs.Field{Name: "with", Value: jcs.Make(jcs.Field{Name: "grant", Value: jcs.Text("a")})})
+	got, err = Lookup("documents.shared/1").EachHash(oneOf, func(at, _ string) (string, error) { return at, nil })
+	if want := `{"with":{"grant":"body.with.grant"}}`; err != nil || string(got.Bytes()) != want {
+		t.Errorf("got %s (%v), want %s", got.Bytes(), err, want)
+	}
 }
