@@ -31,6 +31,7 @@ type link struct {
 	mu     sync.Mutex
 	outbox [pushKinds][]byte // newest head of each kind still to be sent
 	wake   chan struct{}
+	heads  announcer
 }
 
 type pushKind int
@@ -129,6 +130,15 @@ func (p *link) push(kind pushKind, note []byte) {
 	p.mu.Lock()
 	p.outbox[kind] = note
 	p.mu.Unlock()
+	if kind == pushPublished {
+		p.heads.published(p.send)
+	} else {
+		p.send()
+	}
+}
+
+// send has run empty the outbox.
+func (p *link) send() {
 	select {
 	case p.wake <- struct{}{}:
 	default:

@@ -30,13 +30,14 @@ func (n *Node) nudge(last *raft.Log) {
 	})
 }
 
-// sendEarly is told of the entries that this node is about to store. If it
-// leads, the others store them at the same time.
-func (n *Node) sendEarly(before, term uint64, logs []*raft.Log) {
+// storing is told of the entries that this node is about to store. If it leads,
+// the others store them at the same time; if it follows, it checks their signatures.
+func (n *Node) storing(before, term uint64, logs []*raft.Log) {
 	run := n.raftRun.Load()
 	if run == nil {
 		return
 	}
+	n.state.Expect(logs)
 	n.toFollowers(run, logs[0].Term, func(s raft.Server, req *raft.AppendEntriesRequest) {
 		req.PrevLogEntry, req.PrevLogTerm, req.LeaderCommitIndex, req.Entries = before, term, run.raft.CommitIndex(), logs
 		run.early.Send(s.ID, s.Address, req)

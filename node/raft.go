@@ -71,7 +71,7 @@ func (n *Node) openLedger(cfg store.Config) (*store.Store, error) {
 	cfg.Damaged = n.damage.suspects
 	cfg.Begin = func() func() { return n.watchdog.begin(datadir.LedgerFile) }
 	cfg.Check = n.checkEntry
-	cfg.Storing = n.sendEarly
+	cfg.Storing = n.storing
 	cfg.Failed = func(err error) {
 		var refused *entryRefusal
 		if code := fault.Code(err); !errors.As(err, &refused) && code != "ledger_order" && code != "ledger_entry" {

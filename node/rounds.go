@@ -335,6 +335,9 @@ func (n *Node) publishChecked(view *log.View, note []byte, h *verify.Head, unbri
 	}
 	if n.Leads() {
 		for _, p := range n.links() {
+			if len(unbridged) > 0 { // every node keeps this one
+				p.heads.await()
+			}
 			p.push(pushPublished, note)
 		}
 	}

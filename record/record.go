@@ -198,6 +198,14 @@ func cutLast(s, sep string) (before, after string, ok bool) {
 	return s[:i], s[i+len(sep):], true
 }
 
+// Signed is Text as bytes, which the caller must not change.
+func (r *Record) Signed() []byte {
+	if n := len(r.Text); n <= len(r.Note) && string(r.Note[:n]) == r.Text {
+		return r.Note[:n:n]
+	}
+	return []byte(r.Text)
+}
+
 // Subject returns the record's first subject of a class, or "". Only
 // record.reattributed may have two.
 func (r *Record) Subject(class string) string {

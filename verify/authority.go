@@ -321,7 +321,7 @@ func (m *Member) signedWith(r *record.Record, use string, at Place, sigOK SigChe
 		return nil, fault.New("key_revoked", "", fmt.Sprintf("key %s was revoked at index %d (%s)", k.ID, k.Revoked.Index, k.Revoked.Reason))
 	case k.Actor != r.Actor:
 		return nil, fault.New("actor", "actor", fmt.Sprintf("key %s is bound to actor %q, the record names %q", k.ID, k.Actor, r.Actor))
-	case !sigOK(k.Public, []byte(r.Text), sig.Bytes):
+	case !sigOK(k.Public, r.Signed(), sig.Bytes):
 		return nil, fault.New("signature", "", fmt.Sprintf("the signature by %s (key %s) does not fit the record", sig.Name, k.ID))
 	}
 	return k, nil

@@ -21,7 +21,7 @@ func benchCommand() *cli.Command {
 		Flags: []cli.Flag{
 			&cli.StringFlag{Name: "dir", Usage: "measure in this `DIR`ectory, on the disk that counts; it must be empty or absent, and the data stays; else a temporary one"},
 			&cli.Float64Flag{Name: "seconds", Value: 5, Usage: "measure each phase for `SECONDS`"},
-			&cli.BoolFlag{Name: "grow", Usage: "also measure a log of a million records: minutes, and 1 GB of disk"},
+			&cli.BoolFlag{Name: "grow", Usage: "also measure a log of a million records, and their import: minutes, and 6 GB of disk"},
 			jsonFlag,
 		},
 		Action: func(c *cli.Context) (err error) {

@@ -16,9 +16,8 @@ import (
 )
 
 const (
-	maxOwnVehicles = 1000   // that one request may name
-	maxOwnEntries  = 20_000 // of histories after which an answer ends, with its vehicle
-	ownAtOnce      = 1000   // entries that are read in one turn
+	maxOwnEntries = 20_000 // of histories after which an answer ends, with its vehicle
+	ownAtOnce     = 1000   // entries that are read in one turn
 )
 
 // postOwn tells a member what it has entered itself about vehicles. It wrote
@@ -29,8 +28,8 @@ func (srv *Server) postOwn(w http.ResponseWriter, r *http.Request, c Caller) err
 		return ReadError(err)
 	}
 	var in client.OwnRequest
-	if err := json.Unmarshal(body, &in); err != nil || len(in.Vehicles) == 0 || len(in.Vehicles) > maxOwnVehicles {
-		return fault.New("request_form", "vehicles", fmt.Sprintf("a list of 1 to %d VINs is expected", maxOwnVehicles))
+	if err := json.Unmarshal(body, &in); err != nil || len(in.Vehicles) == 0 || len(in.Vehicles) > client.MaxOwnVehicles {
+		return fault.New("request_form", "vehicles", fmt.Sprintf("a list of 1 to %d VINs is expected", client.MaxOwnVehicles))
 	}
 	if c.member == nil {
 		return fault.New("forbidden", "", "this is for members")

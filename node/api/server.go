@@ -24,6 +24,7 @@ type Node interface {
 	Leads() bool
 	LeaderClient() (id string, c *client.Client) // nil if nobody leads, or this node
 	NoLeader() error                             // says what is missing for one
+	Awaits(follower string)                      // notes that it has sent a request on
 
 	NodesNow() map[string]*verify.Node
 	FoundingNode(pin string) *verify.Node // who a TLS key is of before the log says it
@@ -127,6 +128,9 @@ func (srv *Server) Routes() http.Handler {
 				err = srv.Admit(c, e.Who)
 			}
 			if err == nil {
+				if c.Node != nil && r.Header.Get(client.ForwardedHeader) != "" {
+					srv.Awaits(c.Node.ID)
+				}
 				if !e.Bounds {
 					r.Body = http.MaxBytesReader(w, r.Body, maxBody)
 				}

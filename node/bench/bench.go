@@ -78,21 +78,16 @@ func Run(ctx context.Context, cfg Config) (*Figures, error) {
 		if f.Grow, err = grow(ctx, &cfg); err != nil {
 			return nil, fmt.Errorf("growth: %w", err)
 		}
+		if f.Grow.FirstLoad, err = firstLoad(ctx, &cfg); err != nil {
+			return nil, fmt.Errorf("first load: %w", err)
+		}
 	}
 	f.Fdatasync, f.Ed25519, f.Expanded = median(m.fdatasync), median(m.ed25519), median(m.expanded)
 	return f, nil
 }
 
 func run(ctx context.Context, cfg *Config, f *Figures, m *machine) error {
-	cfg.Progress("founding three nodes")
-	starting, cancel := context.WithTimeout(ctx, 30*time.Second)
-	defer cancel()
-	c, err := embed.Start(starting, embed.Config{Dir: filepath.Join(cfg.Dir, "cluster"), Voters: true})
-	if err != nil {
-		return err
-	}
-	defer c.Stop()
-	b, err := newLoad(c)
+	b, err := newLoad(ctx, cfg, "cluster")
 	if err != nil {
 		return err
 	}
@@ -132,9 +127,21 @@ type load struct {
 	acked   int // records acknowledged in all phases
 }
 
-func newLoad(c *embed.Cluster) (*load, error) {
+// newLoad founds three voters in a directory below that of the measurement.
+func newLoad(ctx context.Context, cfg *Config, dir string) (_ *load, err error) {
+	cfg.Progress("founding three nodes")
+	starting, cancel := context.WithTimeout(ctx, 30*time.Second)
+	defer cancel()
+	c, err := embed.Start(starting, embed.Config{Dir: filepath.Join(cfg.Dir, dir), Voters: true})
+	if err != nil {
+		return nil, err
+	}
 	b := &load{cluster: c, leader: c.Leader(), clients: map[string]*client.Client{}}
-	var err error
+	defer func() {
+		if err != nil {
+			b.close()
+		}
+	}()
 	if b.policy, err = c.Policy(); err != nil {
 		return nil, err
 	}
@@ -156,6 +163,7 @@ func (b *load) close() {
 	for _, s := range b.senders {
 		s.close()
 	}
+	b.cluster.Stop()
 }
 
 // agree checks that all nodes end with one tree, no smaller than what was

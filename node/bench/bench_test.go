@@ -17,11 +17,8 @@ import (
 // measured, and that the JSON has the shape that programs read.
 func TestFigures(t *testing.T) {
 	t.Parallel()
-	dir, seconds := filepath.Join(t.TempDir(), "new"), 1.0
-	if testing.Short() { // as under the race detector
-		seconds = 0.2
-	}
-	f, err := bench.Run(t.Context(), bench.Config{Dir: dir, Seconds: seconds, Inflight: []int{1, 8}, Grow: []int{400, 1000}})
+	dir := filepath.Join(t.TempDir(), "new")
+	f, err := bench.Run(t.Context(), bench.Config{Dir: dir, Seconds: 0.1, Inflight: []int{1, 8}, Grow: []int{400, 1000}})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -39,6 +36,9 @@ func TestFigures(t *testing.T) {
 	}
 	if g.Heap <= 0 || g.Restart <= 0 || g.RaftDB <= 0 || g.TreeDB <= 0 || g.History != 100 || g.ProofMake <= 0 || g.Verify <= 0 || g.ProofSize <= 0 || g.Join <= 0 || g.JoinBytes <= 0 || g.JoinRestart <= 0 {
 		t.Errorf("growth: %+v", g)
+	}
+	if l := g.FirstLoad; l.Records != 1000 || l.Import <= 0 || l.Bulk <= 0 || l.Grows <= 0 {
+		t.Errorf("first load: %+v", l)
 	}
 	var text bytes.Buffer
 	if err := f.Print(&text); err != nil || !strings.Contains(text.String(), "A fresh node joins in") {

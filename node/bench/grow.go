@@ -36,6 +36,8 @@ type Growth struct {
 	Join        float64 `json:"join_s"`         // until a node that began with nothing has cosigned and published all of it
 	JoinBytes   float64 `json:"join_mb"`        // that went over the network for it, both ways, in 10^6 bytes
 	JoinRestart float64 `json:"join_restart_s"` // of that node
+
+	FirstLoad FirstLoad `json:"first_load"`
 }
 
 // Append is the cost of a record at a size of the log, over the last half of

@@ -28,7 +28,7 @@ const joiner = "joiner"
 // that the grown node has. From then on both must cosign. Then it is
 // restarted.
 func (g *growing) join(ctx context.Context, out *Growth) error {
-	note, err := g.registration()
+	note, err := registration(g.cluster.Cluster)
 	if err != nil {
 		return err
 	}
@@ -88,8 +88,7 @@ func (g *growing) same(ctx context.Context) error {
 }
 
 // registration makes the keys of the new node and the record that adds it.
-func (g *growing) registration() ([]byte, error) {
-	c := g.cluster.Cluster
+func registration(c *cluster.Cluster) ([]byte, error) {
 	address, err := embed.FreeAddress()
 	if err != nil {
 		return nil, err

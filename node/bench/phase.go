@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"math"
 	"slices"
 	"sync"
@@ -20,11 +21,13 @@ import (
 type shape struct {
 	clients int // requests in flight
 	records int // in each
+
+	begins func() error // called when all is signed, right before the first request; may be nil
 }
 
 // fastest is how many records a second are signed for a phase beforehand. On
 // a faster machine they run out, and the phase ends early.
-func (s shape) fastest() float64 { return math.Min(400*float64(s.clients*s.records), 16_000) }
+func (s shape) fastest() float64 { return math.Min(600*float64(s.clients*s.records), 16_000) }
 
 // ack is the answer to one request.
 type ack struct {
@@ -43,7 +46,7 @@ const receipts = 30
 // counts is what is acknowledged within the measured time.
 func (b *load) phase(ctx context.Context, s shape, seconds float64) (Phase, error) {
 	measured := time.Duration(seconds * float64(time.Second))
-	warm := max(measured/5, 300*time.Millisecond)
+	warm := max(measured/5, min(measured, 300*time.Millisecond))
 	n := int(s.fastest()*(measured+warm).Seconds()) + s.clients*s.records
 	notes, err := b.forge.sign(n - n%s.records)
 	if err != nil {
@@ -53,6 +56,11 @@ func (b *load) phase(ctx context.Context, s shape, seconds float64) (Phase, erro
 	defer cancel(nil)
 	if err := b.connect(s.clients); err != nil {
 		return Phase{}, err
+	}
+	if s.begins != nil {
+		if err := s.begins(); err != nil {
+			return Phase{}, err
+		}
 	}
 	var next, ranOut atomic.Int64
 	begin := time.Now()
@@ -187,7 +195,7 @@ func submit(s *sender, notes [][]byte, first, n int) (a ack, err error) {
 // check fetches the receipts of a sample of acknowledged records, from every
 // node in turn, and verifies them.
 func (b *load) check(ctx context.Context, notes [][]byte, acks []ack) error {
-	ids := b.cluster.IDs()
+	ids := slices.Sorted(maps.Keys(b.clients))
 	for i := range min(receipts, len(acks)) {
 		a := acks[i*len(acks)/min(receipts, len(acks))]
 		id := ids[i%len(ids)]

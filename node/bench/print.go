@@ -48,4 +48,7 @@ func (g *Growth) print(w *tabwriter.Writer, out io.Writer) {
 	fmt.Fprintf(out, "On disk a record: %.0f bytes in raft.db, %.0f in tree.db.\n", g.RaftDB, g.TreeDB)
 	fmt.Fprintf(out, "The proof of a history of %d records: made in %.1f ms, verified in %.1f ms, %d bytes.\n", g.History, g.ProofMake, g.Verify, g.ProofSize)
 	fmt.Fprintf(out, "A fresh node joins in %.1f s, %.1f MB over the network. Its restart: %.2f s.\n", g.Join, g.JoinBytes, g.JoinRestart)
+	l := g.FirstLoad
+	fmt.Fprintf(out, "\nThree voters import a file of %d readings, signed meanwhile: %.0f a second. No node was more than %.2f s behind.\n", l.Records, l.Import, l.Lag)
+	fmt.Fprintf(out, "That log takes %.0f a second in bulk. A node that joins it takes in %.0f a second while it grows by %.0f.\n", l.Bulk, l.CatchUp, l.Grows)
 }

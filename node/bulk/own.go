@@ -22,8 +22,9 @@ type ownRecords struct {
 	count int // records that are kept here
 }
 
-// maxOwnRecords bounds what is kept: vehicles are asked for again.
-const maxOwnRecords = 200_000
+// maxOwnRecords bounds what is kept, about 200 bytes each. Beyond it vehicles are asked
+// for again. That is slow for a file in the order of its days, where each comes back.
+const maxOwnRecords = 2_000_000
 
 // ownCar is a vehicle with what this member has entered.
 type ownCar struct {
@@ -97,7 +98,10 @@ func (o *ownRecords) look(ctx context.Context, rows []importer.Row, besides func
 	}
 	for o.node != nil && len(ask) > 0 {
 		var ans *client.OwnAnswer
-		err := client.Again(ctx, func() (err error) { ans, err = o.node.Own(ctx, ask...); return err })
+		err := client.Again(ctx, func() (err error) {
+			ans, err = o.node.Own(ctx, ask[:min(len(ask), client.MaxOwnVehicles)]...)
+			return err
+		})
 		if fault.Code(err) == "not_found" || fault.Code(err) == "method" {
 			o.node = nil // an older node: it tells when the records are sent
 			return nil

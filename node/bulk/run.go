@@ -16,8 +16,13 @@ import (
 	"github.com/milepost-log/milepost/record/importer"
 )
 
-// batchSize is how many rows are looked up, signed, kept and sent together.
-const batchSize = 500
+// Rows are looked up, signed, kept and sent in batches. Large ones keep the nodes busy
+// while their disks write; on a slow line they would outlast a node's patience.
+const (
+	smallBatch = 500
+	largeBatch = client.MaxNotes
+	quickRow   = time.Millisecond // batches are large while a row takes less than this to send
+)
 
 // Options say what is imported, and how.
 type Options struct {
@@ -59,6 +64,7 @@ type run struct {
 	earlier              int // of those that are present: sent under another journal
 
 	batch []importer.Row
+	size  int // at which it is full
 	out   outgoing
 	sent  *submission // whose answers are not in yet
 }
@@ -66,7 +72,7 @@ type run struct {
 // Import enters the rows of a file and tells what became of them: the counts on out, or
 // in a dry run all, and the rest on errs.
 func Import(ctx context.Context, opt Options, out, errs io.Writer) (refused int, err error) {
-	r := &run{Options: opt, ctx: ctx, own: newOwnRecords(opt.Client)}
+	r := &run{Options: opt, ctx: ctx, own: newOwnRecords(opt.Client), size: smallBatch}
 	r.out.openings = r.Path + ".openings"
 	r.rememberLabels(r.Vehicles)
 	if !r.Dry {
@@ -134,7 +140,7 @@ func (r *run) run() error {
 		for _, n := range row.Notes {
 			r.told.note(row.Line, n)
 		}
-		if r.batch = append(r.batch, row); len(r.batch) == batchSize {
+		if r.batch = append(r.batch, row); len(r.batch) >= r.size {
 			if err := r.flush(); err != nil {
 				return errors.Join(err, r.await())
 			}

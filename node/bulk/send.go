@@ -9,6 +9,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"time"
 
 	"github.com/milepost-log/milepost/certs/durable"
 	"github.com/milepost-log/milepost/certs/fault"
@@ -221,12 +222,29 @@ func (r *run) send() error {
 type submission struct {
 	rows    []importRow
 	answers []client.RecordAnswer
+	took    time.Duration
 	done    chan error
 }
 
+// maxSubmission is how many bytes of notes go in one request. As JSON they are longer,
+// and a node takes 8 MiB.
+const maxSubmission = 2 << 20
+
+// fitting returns the first of the notes that one request takes.
+func fitting(notes [][]byte) [][]byte {
+	size := 0
+	for i, n := range notes {
+		if size += len(n); i == client.MaxNotes || size > maxSubmission {
+			return notes[:i]
+		}
+	}
+	return notes
+}
+
 func (s *submission) submit(r *run, notes [][]byte) error {
+	defer func(start time.Time) { s.took = time.Since(start) }(time.Now())
 	for len(notes) > 0 {
-		some := notes[:min(len(notes), client.MaxNotes)]
+		some := fitting(notes)
 		ans, err := r.Client.SubmitAgain(r.ctx, some...)
 		if err != nil {
 			return err
@@ -244,6 +262,9 @@ func (r *run) await() error {
 	}
 	r.sent = nil
 	err := <-s.done
+	if r.size = smallBatch; s.took < time.Duration(len(s.rows))*quickRow && !r.Warn { // warnings have a time for each batch
+		r.size = largeBatch
+	}
 	for _, row := range s.rows {
 		if len(s.answers) < row.notes {
 			return err

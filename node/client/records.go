@@ -113,8 +113,9 @@ type RecordAnswer struct {
 
 // How many records one request takes.
 const (
-	MaxNotes = 2000 // of a submission
-	MaxCheck = 64   // that a node is asked about beforehand
+	MaxNotes       = 2000 // of a submission
+	MaxOwnVehicles = 1000 // that one OwnRequest may name
+	MaxCheck       = 64   // that a node is asked about beforehand
 )
 
 // SubmitAnswer is the answer to a submission.

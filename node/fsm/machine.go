@@ -12,12 +12,10 @@ import (
 	"sync/atomic"
 
 	"github.com/hashicorp/raft"
-	"golang.org/x/sync/errgroup"
 
 	"github.com/milepost-log/milepost/certs"
 	"github.com/milepost-log/milepost/certs/fault"
 	"github.com/milepost-log/milepost/log"
-	"github.com/milepost-log/milepost/node/fair"
 	"github.com/milepost-log/milepost/node/store"
 	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/verify"
@@ -42,6 +40,7 @@ type Machine struct {
 
 	Program Program
 
+	ahead  ahead
 	broken error // why nothing is applied any more; of the goroutine that applies
 
 	Own     sync.Map                                  // first byte of a proposal's data -> *proposal: this node's own, checked already
@@ -177,7 +176,7 @@ func (s *Machine) Restore(io.ReadCloser) error { return fmt.Errorf("snapshots ar
 
 func (s *Machine) Take(entries []*raft.Log) ([]any, error) {
 	work := make([]*Proposal, len(entries))
-	if err := s.open(entries, work); err != nil {
+	if err := s.openAll(entries, work); err != nil {
 		return nil, err
 	}
 	defer s.Writes()()
@@ -217,75 +216,6 @@ func (s *Machine) Take(entries []*raft.Log) ([]any, error) {
 		s.Applied(view)
 	}
 	return results, nil
-}
-
-// open decodes the entries, opens their records and checks the signatures
-// of all, in parallel, before the transaction begins. What this node
-// proposed itself it has checked already; that is told by the identity of
-// the data, never by a field inside it, which anyone could set.
-func (s *Machine) open(entries []*raft.Log, work []*Proposal) error {
-	var g errgroup.Group
-	g.SetLimit(fair.Workers())
-	for i, e := range entries {
-		if e.Type != raft.LogCommand {
-			continue
-		}
-		if len(e.Data) > 0 {
-			if p, ok := s.Own.LoadAndDelete(&e.Data[0]); ok {
-				work[i] = p.(*Proposal)
-				continue
-			}
-		}
-		b, err := DecodeBatch(e.Data)
-		if err != nil {
-			return fmt.Errorf("entry %d: %w", e.Index, err)
-		}
-		p := &Proposal{Batch: b, Records: make([]*record.Record, len(b.Notes))}
-		work[i] = p
-		const chunk = 32
-		for lo := 0; lo < len(b.Notes); lo += chunk {
-			g.Go(func() error {
-				for j := lo; j < min(lo+chunk, len(b.Notes)); j++ {
-					p.Records[j], _ = record.Open(b.Notes[j]) // nil: refused below, with its reason
-					s.Precheck(p.Records[j])
-				}
-				return nil
-			})
-		}
-	}
-	return g.Wait()
-}
-
-// checked marks a record whose one signature fits its author's key. A key is
-// registered once for ever under its name and ID, so that the mark stays
-// true whatever happens before the record is applied; whether the key counts
-// there is decided then.
-type checked struct{ public, sig string }
-
-// Precheck checks an ordinary record's signature ahead of its turn.
-func (s *Machine) Precheck(r *record.Record) bool {
-	if r == nil || len(r.Sigs) != 1 {
-		return false
-	}
-	s.mu.RLock()
-	k := s.Auth.Key(r)
-	s.mu.RUnlock()
-	if k == nil || !s.Sigs.Verify(k.Public, []byte(r.Text), r.Sigs[0].Bytes) {
-		return false
-	}
-	r.Checked = checked{string(k.Public), string(r.Sigs[0].Bytes)}
-	return true
-}
-
-// check asks the authority, trusting the mark of precheck.
-func (s *Machine) check(r *record.Record, at verify.Place) error {
-	mark, _ := r.Checked.(checked)
-	return s.Auth.Check(r, at, func(public, text, sig []byte) bool {
-		if mark.public == string(public) && mark.sig == string(sig) {
-			return true
-		}
-		return s.Sigs.Verify(public, text, sig)
-	})
 }
 
 func (s *Machine) applyEntry(tx *log.Tx, e *raft.Log, p *Proposal, changed *[]string) (*BatchResult, error) {

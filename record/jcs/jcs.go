@@ -45,9 +45,15 @@ type Field struct {
 
 // Get returns the named field of an object, or no value.
 func (v Value) Get(name string) Value {
-	i := sort.Search(len(v.Obj), func(i int) bool { return v.Obj[i].Name >= name })
-	if i < len(v.Obj) && v.Obj[i].Name == name {
-		return v.Obj[i].Value
+	among := v.Obj
+	if len(among) > 16 { // among fewer it is quicker to look at each: most names differ in length
+		i := sort.Search(len(among), func(i int) bool { return v.Obj[i].Name >= name })
+		among = among[i:min(i+1, len(among))]
+	}
+	for i := range among {
+		if among[i].Name == name {
+			return among[i].Value
+		}
 	}
 	return Value{}
 }

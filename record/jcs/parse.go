@@ -2,7 +2,6 @@ package jcs
 
 import (
 	"fmt"
-	"slices"
 	"strconv"
 	"strings"
 	"unicode/utf8"
@@ -31,7 +30,7 @@ func ParseString(data string, lim Limits) (Value, error) {
 	if err := lim.checkSize(len(data)); err != nil {
 		return Value{}, err
 	}
-	p := parser{data: data, newlines: lim.Newlines, left: lim.Values, fields: make([]Field, 0, 16)}
+	p := parser{data: data, newlines: lim.Newlines, left: lim.Values}
 	if lim.Values == 0 {
 		p.left = len(data) + 1
 	}
@@ -65,8 +64,7 @@ type parser struct {
 	data     string
 	at       int
 	newlines bool
-	left     int     // values still allowed
-	fields   []Field // of the objects that are not closed yet, the innermost last
+	left     int // values still allowed
 }
 
 func (p *parser) bad(why string) error {
@@ -141,7 +139,7 @@ func (p *parser) object(depth int) (Value, error) {
 	if p.eat("}") {
 		return v, nil
 	}
-	first := len(p.fields)
+	fields := make([]Field, 0, 12) // on the stack, for nearly all objects
 	for {
 		if p.peek() != '"' {
 			return Value{}, p.bad("a field name is expected")
@@ -155,7 +153,7 @@ func (p *parser) object(depth int) (Value, error) {
 				return Value{}, p.bad("field names are ASCII")
 			}
 		}
-		if n := len(p.fields); n > first && p.fields[n-1].Name >= name {
+		if n := len(fields); n > 0 && fields[n-1].Name >= name {
 			return Value{}, p.bad(fmt.Sprintf("field %q is out of order or there twice", name))
 		}
 		if !p.eat(":") {
@@ -165,10 +163,9 @@ func (p *parser) object(depth int) (Value, error) {
 		if err != nil {
 			return Value{}, err
 		}
-		p.fields = append(p.fields, Field{name, f})
+		fields = append(fields, Field{name, f})
 		if p.eat("}") {
-			v.Obj = slices.Clone(p.fields[first:])
-			p.fields = p.fields[:first]
+			v.Obj = append(make([]Field, 0, len(fields)), fields...)
 			return v, nil
 		}
 		if !p.eat(",") {
@@ -230,8 +227,12 @@ func (p *parser) text() (string, error) {
 			}
 			p.at++
 			start = p.at
-		case c >= 0x20 && c < 0x7f:
-			p.at++
+		case plain(c):
+			data, at := p.data, p.at+1 // in registers: most bytes of a record pass here
+			for at < len(data) && plain(data[at]) {
+				at++
+			}
+			p.at = at
 		default:
 			r, size := utf8.DecodeRuneInString(p.data[p.at:])
 			if r == utf8.RuneError && size < 2 {
@@ -244,6 +245,9 @@ func (p *parser) text() (string, error) {
 		}
 	}
 }
+
+// plain reports whether a byte stands for itself in a string.
+func plain(c byte) bool { return c >= 0x20 && c < 0x7f && c != '"' && c != '\\' }
 
 // Forbidden reports whether a character may not stand in any text: control
 // characters, and those that change the direction of the text around them.

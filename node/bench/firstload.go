@@ -1,0 +1,147 @@
+package bench
+
+import (
+	"bufio"
+	"context"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/milepost-log/milepost/node/bulk"
+	"github.com/milepost-log/milepost/record/importer"
+)
+
+// FirstLoad says how a firm's history comes into a new log of three voters, and
+// how a fourth node catches up with it. Rates are records a second.
+type FirstLoad struct {
+	Records int     `json:"records"`
+	Import  float64 `json:"import_per_s"`   // as `record import` reads, signs, keeps and sends them
+	Lag     float64 `json:"lag_s"`          // the longest that a node lacked what another had, meanwhile
+	Bulk    float64 `json:"bulk_per_s"`     // of that log afterwards, signed beforehand
+	CatchUp float64 `json:"catch_up_per_s"` // that a node takes in which joins under this load
+	Grows   float64 `json:"grows_per_s"`    // that the log takes in at the same time
+}
+
+func firstLoad(ctx context.Context, cfg *Config) (out FirstLoad, err error) {
+	b, err := newLoad(ctx, cfg, "import")
+	if err != nil {
+		return out, err
+	}
+	defer b.close()
+	out.Records = cfg.Grow[len(cfg.Grow)-1]
+	cfg.Progress("importing %d readings", out.Records)
+	if err := b.importFile(ctx, filepath.Join(cfg.Dir, "readings.csv"), &out); err != nil {
+		return out, err
+	}
+	cfg.Progress("a fresh node joins under load")
+	full := shape{clients: bulkInflight, records: bulkRecords}
+	p, err := b.phase(ctx, full, cfg.Seconds)
+	if err != nil {
+		return out, err
+	}
+	out.Bulk = p.Acked
+	return out, b.joinUnder(ctx, full, 2*cfg.Seconds, &out)
+}
+
+// writeReadings writes a table in the order of the days, as workshop systems
+// export it: a vehicle's ten rows lie far apart.
+func writeReadings(f *os.File, rows int) error {
+	w := bufio.NewWriter(f)
+	fmt.Fprintln(w, "vehicle,event_time,value,unit")
+	const years = 10
+	cars, first := max(rows/years, 1), time.Now().UTC().AddDate(-years-1, 0, 0)
+	step := years * 365 * 24 * time.Hour / time.Duration(rows)
+	for i := range rows {
+		vin := strings.TrimPrefix(vehicle(i%cars), "vehicle/")
+		fmt.Fprintf(w, "%s,%s,%d,km\n", vin, first.Add(time.Duration(i)*step).Format(time.RFC3339), 15_000*(1+i/cars)+i%997)
+	}
+	if err := w.Flush(); err != nil {
+		return err
+	}
+	_, err := f.Seek(0, io.SeekStart)
+	return err
+}
+
+func (b *load) importFile(ctx context.Context, path string, out *FirstLoad) error {
+	f, err := os.Create(path)
+	if err != nil {
+		return err
+	}
+	defer f.Close()
+	if err := writeReadings(f, out.Records); err != nil {
+		return err
+	}
+	start := time.Now()
+	how := bulk.Options{Path: path, Client: b.clients[b.leader], Member: b.forge.authors[0], Signer: b.forge.signers[0], Origin: b.forge.origin, Zone: time.UTC, Now: time.Now}
+	if how.Reader, err = importer.NewReader(f, importer.Options{Author: how.Member}); err != nil {
+		return err
+	}
+	over, lag := make(chan struct{}), make(chan time.Duration)
+	go func() { lag <- b.longestLag(over) }()
+	var told strings.Builder
+	refused, err := bulk.Import(ctx, how, &told, &told)
+	close(over)
+	out.Import, out.Lag = round(float64(out.Records)/time.Since(start).Seconds()), round((<-lag).Seconds())
+	if err != nil {
+		return err
+	}
+	if refused > 0 {
+		return fmt.Errorf("rows were refused: %s", &told)
+	}
+	b.acked += out.Records
+	return b.agree(ctx)
+}
+
+// longestLag looks at the trees until over is closed. It returns the longest time
+// that the last node took to reach a size after the first one had.
+func (b *load) longestLag(over <-chan struct{}) (longest time.Duration) {
+	type reached struct {
+		size uint64
+		at   time.Time
+	}
+	var awaited []reached
+	for tick := time.Tick(20 * time.Millisecond); ; {
+		select {
+		case <-over:
+			return longest
+		case <-tick:
+		}
+		var sizes []uint64
+		for _, n := range b.cluster.Nodes {
+			sizes = append(sizes, n.Status().TreeSize)
+		}
+		awaited = append(awaited, reached{slices.Max(sizes), time.Now()})
+		longest = max(longest, time.Since(awaited[0].at))
+		awaited = slices.DeleteFunc(awaited, func(r reached) bool { return r.size <= slices.Min(sizes) })
+	}
+}
+
+// joinUnder has a node begin with nothing while the others are under load.
+func (b *load) joinUnder(ctx context.Context, s shape, seconds float64, out *FirstLoad) error {
+	note, err := registration(b.cluster.Cluster)
+	if err != nil {
+		return err
+	}
+	leader := b.cluster.Nodes[b.leader]
+	var start time.Time
+	var before uint64
+	s.begins = func() error {
+		if err := b.cluster.Run(joiner); err != nil {
+			return err
+		}
+		_, err := b.clients[b.leader].Submit(ctx, note)
+		start, before = time.Now(), leader.Status().TreeSize
+		return err
+	}
+	if _, err := b.phase(ctx, s, seconds); err != nil {
+		return err
+	}
+	took := time.Since(start).Seconds()
+	out.CatchUp = round(float64(b.cluster.Nodes[joiner].Status().TreeSize) / took)
+	out.Grows = round(float64(leader.Status().TreeSize-before) / took)
+	return nil
+}
