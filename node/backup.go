@@ -18,5 +18,7 @@ func (n *Node) liveBackup() (*datadir.Source, error) {
 	if err := n.heads.View(func(h *heads.Head) error { b.Checkpoint = h.Note; return nil }); err != nil {
 		return nil, err
 	}
+	n.cosignMu.Lock() // while a head is being cosigned, heads.db is ahead of the tree
+	defer n.cosignMu.Unlock()
 	return b, b.Begin(n.heads.DB, n.tree, n.ledger)
 }

@@ -83,6 +83,10 @@ func TestCosignatureWaitsForTheTree(t *testing.T) {
 	if err != nil || len(rep.Damage) > 0 || rep.Size != size {
 		t.Fatalf("after the cut: %v, %+v", err, rep)
 	}
+	audit, err := datadir.Audit(t.Context(), data, datadir.AuditOptions{Now: time.Now()})
+	if err != nil || len(audit.Wrong) > 0 || audit.Size != size || audit.Heads < len(cosigned) {
+		t.Fatalf("the audit after the cut: %v, %+v", err, audit)
+	}
 	c.run(id)
 	c.ready()
 	if again := c.ack(id, note).Records[0]; again.Status != "present" || *again.Index != *first.Records[0].Index {

@@ -3,7 +3,6 @@ package datadir
 import (
 	"cmp"
 	"context"
-	"encoding/binary"
 	"fmt"
 	"maps"
 	"os"
@@ -14,12 +13,10 @@ import (
 	"time"
 
 	"github.com/hashicorp/raft"
-	bolt "go.etcd.io/bbolt"
 
 	"github.com/milepost-log/milepost/certs/fault"
 	"github.com/milepost-log/milepost/log"
 	"github.com/milepost-log/milepost/node/fsm"
-	"github.com/milepost-log/milepost/node/heads"
 	"github.com/milepost-log/milepost/node/store"
 	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/verify"
@@ -381,74 +378,4 @@ func (a *audit) states(prefix string) error {
 		a.wrong("what tree.db says of %s is not in the ledger", strings.TrimPrefix(key, fsm.AuthorityState))
 	}
 	return err
-}
-
-// heads holds every head that the node cosigned, and the newest with a
-// quorum, against the replayed tree.
-func (a *audit) heads(made *log.View) error {
-	path := filepath.Join(a.dir, heads.File)
-	if _, err := os.Stat(path); err != nil {
-		a.wrong("heads.db is missing: what this node cosigned is unknown")
-		return nil
-	}
-	db, err := bolt.Open(path, 0o400, &bolt.Options{ReadOnly: true, Timeout: time.Second})
-	if err != nil {
-		a.wrong("heads.db: %v", err)
-		return nil
-	}
-	defer db.Close()
-	return db.View(func(tx *bolt.Tx) error {
-		b := tx.Bucket(heads.CosignedBucket)
-		if b == nil {
-			a.wrong("heads.db holds no heads")
-			return nil
-		}
-		err := b.ForEach(func(k, v []byte) error {
-			if len(k) != 8 || len(v) < 40 {
-				a.wrong("heads.db: an entry cannot be read")
-				return nil
-			}
-			a.root(made, "a head that this node cosigned", binary.BigEndian.Uint64(k), [32]byte(v[:32]))
-			return nil
-		})
-		if note := tx.Bucket(heads.PublishedBucket).Get([]byte("newest")); note != nil && err == nil {
-			a.head(made, "the newest head with a quorum", append([]byte(nil), note...))
-		}
-		return err
-	})
-}
-
-func (a *audit) root(made *log.View, what string, size uint64, root [32]byte) {
-	a.rep.Heads++
-	if size > made.Size {
-		a.wrong("%s covers %d leaves, the ledger gives %d: leaves are missing", what, size, made.Size)
-		return
-	}
-	if have, err := made.RootAt(size); err != nil || have != root {
-		a.wrong("%s at size %d has root %s, the ledger gives %s", what, size, verify.Hex(root), verify.Hex(have))
-	}
-}
-
-// head checks a whole checkpoint: its signatures by the policy, its root by
-// the tree.
-func (a *audit) head(made *log.View, what string, note []byte) {
-	c, _, err := verify.ParseCheckpoint(note)
-	if err != nil {
-		a.wrong("%s: %v", what, err)
-		return
-	}
-	a.root(made, what, c.Size, c.Root)
-	policy := a.opt.Policy
-	if policy == nil {
-		all, err := PoliciesIn(made, a.rep.Origin)
-		if policy = policyAtSize(all, c.Size); err != nil || policy == nil {
-			a.wrong("the policy in the log: %v", err)
-			return
-		}
-	}
-	if _, err := policy.Check(note, a.opt.Now); err != nil {
-		a.wrong("%s: %v", what, err)
-		return
-	}
-	a.rep.Quorum = true
 }
