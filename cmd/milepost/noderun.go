@@ -103,7 +103,7 @@ func runNode(c *cli.Context) error {
 			return err
 		}
 	}
-	tuneRuntime()
+	tuneRuntime(1)
 	n, err := node.Start(node.Config{
 		Cluster: cl, ID: id, Now: clock, Scrub: scrub, MinFree: minFree, DocumentShare: share << 30, MaxRequests: maxRequests, Backups: backups, Metrics: metrics, Passphrase: passphrase(c), Log: logger.With("node", id),
 	})

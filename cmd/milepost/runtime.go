@@ -13,11 +13,11 @@ import (
 // were opened, checked and written; at Go's own setting a tenth of the
 // processor went into collecting that. And it gives the node more processor
 // slots than there are cores, unless GOMAXPROCS says how many.
-func tuneRuntime() {
+func tuneRuntime(nodes int) {
 	if os.Getenv("GOGC") == "" {
 		debug.SetGCPercent(300)
 	}
 	if os.Getenv("GOMAXPROCS") == "" {
-		fair.SlotsForDisks()
+		fair.SlotsForDisks(nodes)
 	}
 }
