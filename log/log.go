@@ -22,6 +22,12 @@ type Ledger interface {
 	Notes(index uint64) ([][]byte, error)
 }
 
+// NoteLedger is a Ledger that gives one note for less than all of an entry.
+type NoteLedger interface {
+	// Note returns what Notes has at a position, or nil if it has nothing there.
+	Note(index, pos uint64) ([]byte, error)
+}
+
 // Config says how to open a log.
 type Config struct {
 	// Origin of the log, as its seals name it. It is kept in the file: a file

@@ -46,6 +46,16 @@ func (r *reader) note(index, entry, pos uint64, hash [32]byte) ([]byte, error) {
 	if r.ledger == nil {
 		return nil, misused("the log was opened without a ledger")
 	}
+	if one, ok := r.ledger.(NoteLedger); ok && r.entry != entry { // the whole entry is read for a second note of it
+		r.entry, r.notes = entry, nil
+		note, err := one.Note(entry, pos)
+		if err != nil {
+			return nil, fmt.Errorf("reading leaf %d from the ledger: %w", index, err)
+		}
+		if verify.LeafHash(note) == hash {
+			return note, nil
+		}
+	}
 	if r.notes == nil || r.entry != entry {
 		notes, err := r.ledger.Notes(entry)
 		if err != nil {

@@ -224,7 +224,7 @@ func (v *View) Leaf(index uint64) (leaf []byte, err error) {
 }
 
 // Leaves calls fn with the bytes of several leaves. Given in the order of the
-// log, those of one ledger entry cost one read of it.
+// log, those of one ledger entry cost two reads of it.
 func (v *View) Leaves(indices []uint64, fn func(index uint64, leaf []byte) error) error {
 	if err := v.check(); err != nil {
 		return err

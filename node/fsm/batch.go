@@ -60,7 +60,7 @@ func DecodeBatch(data []byte) (*Batch, error) {
 	if used <= 0 || n == 0 || n > MaxBatchRecords {
 		return bad("its count is wrong")
 	}
-	rest = rest[used:]
+	rest, b.Notes = rest[used:], make([][]byte, 0, n)
 	for range n {
 		l, used := minimalUvarint(rest)
 		if used <= 0 || l == 0 || l > record.MaxBytes || uint64(len(rest)-used) < l {

@@ -1,6 +1,7 @@
 package fsm
 
 import (
+	"bytes"
 	"encoding/binary"
 	"fmt"
 
@@ -53,6 +54,19 @@ func (l LedgerNotes) Notes(index uint64) ([][]byte, error) {
 		return nil, fmt.Errorf("ledger entry %d: %w", index, err)
 	}
 	return b.Notes, nil
+}
+
+// Note implements log.NoteLedger: an entry may be 500 times as large as a record.
+func (l LedgerNotes) Note(index, pos uint64) (note []byte, err error) {
+	err = l.Store.Read(index, func(e *raft.Log) {
+		if b, err := DecodeBatch(e.Data); err == nil && pos < uint64(len(b.Notes)) {
+			note = bytes.Clone(b.Notes[pos])
+		}
+	})
+	if err != nil {
+		return nil, fmt.Errorf("ledger entry %d: %w", index, err)
+	}
+	return note, nil
 }
 
 // AppliedState tells Raft where the tree stands, in place of a snapshot.

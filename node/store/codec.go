@@ -1,7 +1,6 @@
 package store
 
 import (
-	"bytes"
 	"encoding/binary"
 	"fmt"
 	"hash/crc32"
@@ -49,8 +48,8 @@ func encode(l *raft.Log) []byte {
 	return binary.BigEndian.AppendUint32(b, crc32.Checksum(b, castagnoli))
 }
 
-// decode reads the entry that stands at index. It copies from b, which may
-// be a page of the database. Empty Extensions and Data come back as nil.
+// decode reads the entry that stands at index. The entry is made of the
+// bytes of b. Empty Extensions and Data come back as nil.
 func decode(index uint64, b []byte) (*raft.Log, error) {
 	if n := len(b) - SumSize; n >= headerSize && binary.BigEndian.Uint32(b[n:]) != crc32.Checksum(b[:n], castagnoli) {
 		return nil, corrupt(fmt.Sprintf("entry %d does not fit its checksum", index))
@@ -84,7 +83,7 @@ func decodeBody(index uint64, b []byte) (*raft.Log, error) {
 	if l.Index != index {
 		return bad(fmt.Sprintf("says it is entry %d", l.Index))
 	}
-	rest := bytes.Clone(body[headerSize:])
+	rest := body[headerSize:len(body):len(body)]
 	if ext > 0 {
 		l.Extensions = rest[:ext:ext]
 	}

@@ -1,6 +1,7 @@
 package store
 
 import (
+	"bytes"
 	"encoding/binary"
 	"fmt"
 
@@ -78,17 +79,29 @@ func (s *Store) GetLog(index uint64, log *raft.Log) error {
 
 // Entry returns the entry at index, which belongs to the caller. Errors are
 // those of GetLog.
-func (s *Store) Entry(index uint64) (*raft.Log, error) {
+func (s *Store) Entry(index uint64) (own *raft.Log, err error) {
+	err = s.Read(index, func(l *raft.Log) {
+		l.Data, l.Extensions = bytes.Clone(l.Data), bytes.Clone(l.Extensions)
+		own = l
+	})
+	return own, err
+}
+
+// Read shows fn the entry at index in the pages of the database: fn copies what it
+// wants to keep. Errors are those of GetLog.
+func (s *Store) Read(index uint64, fn func(*raft.Log)) error {
 	last, _ := s.LastIndex()
 	if index == 0 || index > last {
-		return nil, raft.ErrLogNotFound
+		return raft.ErrLogNotFound
 	}
-	var l *raft.Log
-	err := s.view(func(tx *bolt.Tx) (err error) {
+	err := s.view(func(tx *bolt.Tx) error {
 		b := tx.Bucket(logBucket)
 		v := b.Get(key(index))
 		if v != nil {
-			l, err = decode(index, v)
+			l, err := decode(index, v)
+			if err == nil {
+				fn(l)
+			}
 			return err
 		}
 		// Truncated since the look above, or lost from the middle?
@@ -100,7 +113,7 @@ func (s *Store) Entry(index uint64) (*raft.Log, error) {
 	if fault.Code(err) == "ledger_corrupt" && s.cfg.Damaged != nil {
 		s.cfg.Damaged(index)
 	}
-	return l, err
+	return err
 }
 
 // StoreLog stores one entry.

@@ -34,7 +34,7 @@ func (s *Store) Salvage(index uint64) (stored []byte, l *raft.Log, err error) {
 	if err != nil || stored == nil {
 		return nil, nil, err
 	}
-	l, _ = decodeBody(index, stored)
+	l, _ = decodeBody(index, bytes.Clone(stored))
 	return stored, l, nil
 }
 
@@ -48,7 +48,7 @@ func (s *Store) Stored(index uint64) ([]byte, error) {
 }
 
 // Parse reads the stored form of the entry at index. Code ledger_corrupt.
-func Parse(index uint64, stored []byte) (*raft.Log, error) { return decode(index, stored) }
+func Parse(index uint64, stored []byte) (*raft.Log, error) { return decode(index, bytes.Clone(stored)) }
 
 // SameSum reports whether the checksum that a damaged entry carries is that
 // of another's stored form: then that is what once was stored, or the
