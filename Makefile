@@ -21,15 +21,18 @@ bin/checker.html: go.mod $(shell find certs record verify cmd/checker -type f ! 
 demo: build ## four nodes, real readings, a proof, an offline check, forgeries caught
 	@./$(BIN) demo --dir demo
 
+# The processor bounds the tests: they collect garbage less often, and leave go vet to make lint.
 test: ## run all tests
-	@$(MAKE) --no-print-directory -j2 test-own test-thirdparty
+	@for b in chromium chromium-browser google-chrome google-chrome-stable; do command -v $$b >/dev/null && exit; done; \
+	  echo "no Chromium on this machine: the tests of pages in a browser are skipped"
+	@GOGC=400 $(MAKE) --no-print-directory -j2 test-own test-thirdparty
 
 test-own: # the longest first, so that others fill the time beside them
-	@$(GO) test -timeout 15m ./cmd/milepost ./node ./...
+	@$(GO) test -vet=off -p 3 -timeout 15m ./cmd/milepost ./node ./...
 	@GOOS=js GOARCH=wasm $(GO) build ./verify/...
 
 test-thirdparty:
-	@cd node/thirdparty && $(GO) test -timeout 5m ./...
+	@cd node/thirdparty && $(GO) test -vet=off -timeout 5m ./...
 
 race: ## run the tests of the concurrent rooms with the race detector
 	@$(GO) test -race -short -parallel 3 -timeout 30m ./certs/... ./log/... ./node/... ./verify/...

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"strconv"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/cloudflare/circl/sign/ed25519"
@@ -115,11 +116,14 @@ func ParseVKey(s string) (Verifier, error) {
 		}
 		return ed25519Verifier{k}, nil
 	case MLDSA44Cosig:
-		pub := new(mldsa44.PublicKey)
-		if err := pub.UnmarshalBinary(k.public); err != nil {
+		if len(k.public) != mldsa44.PublicKeySize { // any bytes of this size are one
 			return bad("it is not an ML-DSA-44 public key")
 		}
-		return mldsaVerifier{k, pub}, nil
+		return mldsaVerifier{k, sync.OnceValue(func() *mldsa44.PublicKey {
+			pub := new(mldsa44.PublicKey)
+			pub.Unpack((*[mldsa44.PublicKeySize]byte)(k.public))
+			return pub
+		})}, nil
 	}
 	return bad(fmt.Sprintf("type 0x%02x is unknown", k.typ))
 }
@@ -204,7 +208,7 @@ func (v ed25519Verifier) Possessed(origin, use string, proof []byte) bool {
 
 type mldsaVerifier struct {
 	key
-	pub *mldsa44.PublicKey
+	pub func() *mldsa44.PublicKey // unpacking costs more than a check, and most keys are only read
 }
 
 func (v mldsaVerifier) Verify(text, sig []byte) bool {
@@ -212,12 +216,12 @@ func (v mldsaVerifier) Verify(text, sig []byte) bool {
 		return false
 	}
 	msg, ok := subtreeMessage(v.name, CosignTime(sig), text)
-	return ok && mldsa44.Verify(v.pub, msg, nil, sig[8:])
+	return ok && mldsa44.Verify(v.pub(), msg, nil, sig[8:])
 }
 
 func (v mldsaVerifier) Possessed(origin, use string, proof []byte) bool {
 	return len(proof) == mldsa44.SignatureSize &&
-		mldsa44.Verify(v.pub, PossessionText(origin, v.name, use, v.VKey()), nil, proof)
+		mldsa44.Verify(v.pub(), PossessionText(origin, v.name, use, v.VKey()), nil, proof)
 }
 
 // maxCosignTime is the largest timestamp that C2SP tlog-cosignature allows.

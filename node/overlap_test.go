@@ -94,7 +94,7 @@ func TestCosignatureWaitsForTheTree(t *testing.T) {
 	}
 	c.ack(id, c.reading(newVIN(), 60_000))
 	c.StopNode(id)
-	audit, err := datadir.Audit(t.Context(), data, datadir.AuditOptions{Policy: c.policy(), Now: time.Now(), Temp: t.TempDir()})
+	audit, err = datadir.Audit(t.Context(), data, datadir.AuditOptions{Policy: c.policy(), Now: time.Now(), Temp: t.TempDir()})
 	if err != nil || len(audit.Wrong) > 0 || !audit.Quorum {
 		t.Errorf("%v, %+v", err, audit)
 	}

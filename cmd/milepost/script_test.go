@@ -25,8 +25,6 @@ import (
 	"github.com/milepost-log/milepost/record"
 )
 
-// TestMain lets scripts run the program; TEST_CLOCK says how far ahead of the
-// machine's its clock is.
 // patient runs more tests at a time than there are cores: scripts wait for nodes
 // more than they compute.
 type patient struct{ *testing.M }
@@ -39,6 +37,8 @@ func (p patient) Run() int {
 	return p.M.Run()
 }
 
+// TestMain lets scripts run the program; TEST_CLOCK says how far ahead of the
+// machine's its clock is.
 func TestMain(m *testing.M) {
 	testscript.Main(patient{m}, map[string]func(){"milepost": func() {
 		if ahead := os.Getenv("TEST_CLOCK"); ahead != "" {
@@ -67,6 +67,7 @@ func TestScripts(t *testing.T) {
 	testscript.Run(t, testscript.Params{
 		Dir: "testdata/script", RequireExplicitExec: true, RequireUniqueNames: true,
 		Setup: func(e *testscript.Env) error {
+			e.Setenv("GOGC", os.Getenv("GOGC")) // as make test has it
 			e.Setenv("EXAMPLE", example)
 			e.Setenv("STORIES", stories)
 			e.Setenv("README", filepath.Join(filepath.Dir(example), "README.md"))

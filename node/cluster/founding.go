@@ -2,12 +2,14 @@ package cluster
 
 import (
 	"bytes"
+	"crypto/sha256"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"io/fs"
 	"os"
 	"path/filepath"
+	"sync"
 	"time"
 
 	"github.com/milepost-log/milepost/certs"
@@ -70,6 +72,10 @@ func (c *Cluster) Origin() (string, error) {
 	return f.Origin, nil
 }
 
+// checkedFoundings are the digests of the foundings that this process has found right.
+// A command asks for its founding several times, and that has signatures of every founder.
+var checkedFoundings sync.Map
+
 // ParseFounding reads the content of a founding file.
 func ParseFounding(data []byte) (*Founding, error) {
 	if len(data) > maxFounding {
@@ -82,6 +88,8 @@ func ParseFounding(data []byte) (*Founding, error) {
 	if len(notes) == 0 || len(notes) > maxFounders {
 		return nil, fault.New("founding", "", "it holds no record, or too many")
 	}
+	digest := sha256.Sum256(data)
+	_, checked := checkedFoundings.Load(digest)
 	f := &Founding{}
 	var auth *verify.Authority
 	for i, n := range notes {
@@ -89,23 +97,26 @@ func ParseFounding(data []byte) (*Founding, error) {
 		if err != nil {
 			return nil, fmt.Errorf("record %d: %w", i, err)
 		}
+		f.Notes, f.Records = append(f.Notes, n), append(f.Records, r)
 		if i == 0 {
 			f.Origin, f.Genesis = r.Origin, r
 			auth = verify.NewAuthority(r.Origin)
 			if verify.PredecessorOf(r) != nil && len(notes) == 1 {
 				// Whether it may stand where it does is for those to tell who have
 				// the leaves before it.
-				f.Notes, f.Records = append(f.Notes, n), append(f.Records, r)
 				return f, verify.CheckGenesis(r, certs.VerifyEd25519)
 			}
+		}
+		if checked {
+			continue
 		}
 		at := verify.Place{Index: uint64(i), Time: r.Captured.UnixMilli()}
 		if err := auth.Check(r, at, certs.VerifyEd25519); err != nil {
 			return nil, fmt.Errorf("record %d: %w", i, err)
 		}
 		auth.Apply(r, at)
-		f.Notes, f.Records = append(f.Notes, n), append(f.Records, r)
 	}
+	checkedFoundings.Store(digest, true)
 	return f, nil
 }
 

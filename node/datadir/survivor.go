@@ -90,6 +90,7 @@ func (s *Survivor) read(dir string, ledger *store.Store, view *log.View) error {
 	if s.Published, _, err = keptHeads(dir, func(uint64, [32]byte) error { return nil }); err != nil {
 		return err
 	}
+	s.Published = min(s.Published, s.Size) // no cosignature of a head beyond the tree has left
 	applied, _, err := view.Applied()
 	if err != nil {
 		return err

@@ -227,9 +227,9 @@ func (p *parser) text() (string, error) {
 			}
 			p.at++
 			start = p.at
-		case plain(c):
+		case literal(c):
 			data, at := p.data, p.at+1 // in registers: most bytes of a record pass here
-			for at < len(data) && plain(data[at]) {
+			for at < len(data) && literal(data[at]) {
 				at++
 			}
 			p.at = at
@@ -246,8 +246,8 @@ func (p *parser) text() (string, error) {
 	}
 }
 
-// plain reports whether a byte stands for itself in a string.
-func plain(c byte) bool { return c >= 0x20 && c < 0x7f && c != '"' && c != '\\' }
+// literal reports whether a byte stands for itself in a string.
+func literal(c byte) bool { return c >= 0x20 && c < 0x7f && c != '"' && c != '\\' }
 
 // Forbidden reports whether a character may not stand in any text: control
 // characters, and those that change the direction of the text around them.

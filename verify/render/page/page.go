@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"html/template"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/milepost-log/milepost/verify"
@@ -36,7 +37,8 @@ var templates embed.FS
 //go:embed page.css
 var pageCSS string
 
-var tmpl = template.Must(template.ParseFS(templates, "*.html"))
+// tmpl is parsed when a page is written, and not at every start of a program.
+var tmpl = sync.OnceValue(func() *template.Template { return template.Must(template.ParseFS(templates, "*.html")) })
 
 // Verify makes the verifier's report, which the page is about. The subject is
 // the history that the caller means by VIN; "" if none is meant.
@@ -54,7 +56,7 @@ func HTML(in Input) ([]byte, error) {
 	if data = v; in.Case != nil && v.Verified {
 		name, data = "case.html", newCasePage(v, &in, in.Case)
 	}
-	if err := tmpl.ExecuteTemplate(&b, name, data); err != nil {
+	if err := tmpl().ExecuteTemplate(&b, name, data); err != nil {
 		return nil, fmt.Errorf("write the report: %w", err)
 	}
 	return b.Bytes(), nil
