@@ -54,10 +54,11 @@ type caseStep struct {
 
 // waiting says what the case waits for, and until when.
 type waiting struct {
-	Mine bool
-	Says string
-	Who  string // who may, if it is another
-	Due  *deadline
+	Mine   bool
+	Says   string
+	Who    string // who may, if it is another
+	Due    *deadline
+	Appeal *deadline // until when this account may appeal instead
 }
 
 // deadline is a moment, with the days that it comes from.
@@ -70,6 +71,7 @@ type deadline struct {
 // pace is how a car went on to one reading from the one before.
 type pace struct {
 	KM, Day, By, Since string
+	First              string // what was entered, where another mileage counts
 	Disputed           bool
 }
 
@@ -276,29 +278,59 @@ func (d *Desk) caseView(c *call, car *car, s *cases.Status) (*caseView, error) {
 
 // waits says what the case waits for: of this account first, else of others.
 func (v *caseView) waits(ctx context.Context, mine cases.Turn) *waiting {
-	w := &waiting{Mine: len(mine.Next) > 0}
-	t := mine
-	if !w.Mine {
-		t = v.Case.Turn(nil, v.history.Known.Makers, v.now.UnixMilli())
-	}
-	var next *cases.Possible
-	switch {
-	case len(t.Next) > 0:
-		next = &t.Next[0]
-	case len(t.Later) > 0:
-		next = &t.Later[0]
-	default:
+	t := awaitedIn(v.Case, mine, v.history.Known.Makers, v.now)
+	next := t.step
+	if next == nil {
 		return nil
 	}
+	w := &waiting{Mine: t.mine}
 	w.Says = v.Case.Todo(next)
 	if v.Do != nil && w.Mine {
 		w.Says = v.Do.Title
 	}
 	w.Who = v.desk.whom(ctx, v.Case, next, v.history.Known.Makers)
-	if t.Due != 0 {
-		w.Due = v.deadline(ctx, t.Due)
+	if t.due != 0 {
+		w.Due = v.deadline(ctx, t.due)
+	}
+	if t.appeal != 0 {
+		w.Appeal = v.deadline(ctx, t.appeal)
 	}
 	return w
+}
+
+// awaited is the step that a case waits for.
+type awaited struct {
+	step   *cases.Possible // nil for none
+	mine   bool
+	due    int64 // ms; 0 for no deadline
+	appeal int64 // until when this account may appeal instead, ms; 0 if it may not
+}
+
+// awaitedIn finds it, given what an account may do. An appeal is no duty, but its time
+// runs out: where nothing else is to be done, the case waits for it.
+func awaitedIn(s *cases.Status, mine cases.Turn, makers []string, now time.Time) awaited {
+	appealOf := func(t cases.Turn) (*cases.Possible, int64) {
+		for _, p := range t.Also {
+			if p.Until >= now.UnixMilli() {
+				return &p, p.Until
+			}
+		}
+		return nil, 0
+	}
+	appeal, until := appealOf(mine)
+	all := s.Turn(nil, makers, now.UnixMilli())
+	switch {
+	case len(mine.Next) > 0:
+		return awaited{step: &mine.Next[0], mine: true, due: mine.Due, appeal: until}
+	case appeal != nil:
+		return awaited{step: appeal, mine: true, due: until}
+	case len(all.Next) > 0:
+		return awaited{step: &all.Next[0], due: all.Due}
+	case len(all.Later) > 0:
+		return awaited{step: &all.Later[0]}
+	}
+	appeal, until = appealOf(all)
+	return awaited{step: appeal, due: until}
 }
 
 // whom names the firms that a step is for.
@@ -380,10 +412,13 @@ func (v *car) paces(ctx context.Context, d *Desk, disputed []string) (all []pace
 	})
 	slices.SortStableFunc(readings, func(a, b judge.Reading) int { return int(a.Day - b.Day) })
 	for i, r := range readings {
-		n := r.Entered
+		n := r.Effective
 		p := pace{KM: judge.Mileage(n.Unit, judge.Length(n.Unit)*n.Value), Day: dayText(n.EventTime[:min(10, len(n.EventTime))]), By: d.member(ctx, r.Author).LegalName, Disputed: slices.Contains(disputed, r.Hash)}
+		if first := judge.Mileage(r.Entered.Unit, judge.Length(r.Entered.Unit)*r.Entered.Value); first != p.KM {
+			p.First = first
+		}
 		if i > 0 {
-			was := readings[i-1].Entered
+			was := readings[i-1].Effective
 			way, days := judge.Length(n.Unit)*n.Value-judge.Length(was.Unit)*was.Value, max(1, r.Day-readings[i-1].Day)
 			p.Since = fmt.Sprintf("%s km a day", record.Thousands(way/1_000_000/days))
 			if way < 0 {
@@ -393,7 +428,7 @@ func (v *car) paces(ctx context.Context, d *Desk, disputed []string) (all []pace
 		all = append(all, p)
 	}
 	slices.Reverse(all)
-	return all[:min(len(all), listed)]
+	return all
 }
 
 // experts is what an ordinary reader doesn't need.

@@ -18,16 +18,18 @@ import (
 
 // caseRow is an open case in a list.
 type caseRow struct {
-	Todo  string // what is to be done
-	Car   string
-	Asks  string // the firm that opened it
-	Who   string // who is to act, if it is another
-	Kind  string
-	Href  string
-	Due   *deadline
-	Facts []fact
-	Mine  bool
+	Todo   string // what is to be done
+	Car    string
+	Asks   string // the firm that opened it
+	Who    string // who is to act, if it is another
+	Kind   string
+	Href   string
+	Due    *deadline
+	Appeal *deadline // until when this account may appeal instead
+	Facts  []fact
+	Mine   bool
 
+	id      string
 	vehicle string
 	due     int64
 }
@@ -62,31 +64,28 @@ func (d *Desk) agenda(ctx context.Context, a *Account) (g agenda, err error) {
 		if class == "campaign" {
 			continue
 		}
-		row := caseRow{Asks: d.member(ctx, s.By.Member).LegalName, Kind: s.Kind, Href: "/cases/" + url.PathEscape(vin) + "/" + s.Case, Car: vin, vehicle: "vehicle/" + vin, due: math.MaxInt64}
-		turn := a.turn(who, s, ans.Makers[s.Subject], now)
-		own := len(turn.Next) > 0
-		row.Mine = own
-		if !own {
-			turn = s.Turn(nil, ans.Makers[s.Subject], now.UnixMilli())
-		}
-		next := append(turn.Next, turn.Later...)
-		if len(next) == 0 {
+		row := caseRow{Asks: d.member(ctx, s.By.Member).LegalName, Kind: s.Kind, Href: "/cases/" + url.PathEscape(vin) + "/" + s.Case, Car: vin, id: s.Case, vehicle: "vehicle/" + vin, due: math.MaxInt64}
+		t := awaitedIn(s, a.turn(who, s, ans.Makers[s.Subject], now), ans.Makers[s.Subject], now)
+		if t.step == nil {
 			continue
 		}
-		row.Todo = s.Todo(&next[0])
-		if turn.Due != 0 {
-			row.due = turn.Due
-			row.Due = &deadline{At: d.local(ctx, time.UnixMilli(turn.Due)), Late: now.UnixMilli() > turn.Due}
+		row.Mine, row.Todo = t.mine, s.Todo(t.step)
+		if t.due != 0 {
+			row.due = t.due
+			row.Due = &deadline{At: d.local(ctx, time.UnixMilli(t.due)), Late: now.UnixMilli() > t.due}
 		}
-		if own {
+		if t.appeal != 0 {
+			row.due, row.Appeal = min(row.due, t.appeal), &deadline{At: d.local(ctx, time.UnixMilli(t.appeal))}
+		}
+		if t.mine {
 			mine = append(mine, row)
-		} else if len(g.Others) < listed {
-			row.Who = d.whom(ctx, s, &next[0], ans.Makers[s.Subject])
+		} else {
+			row.Who = d.whom(ctx, s, t.step, ans.Makers[s.Subject])
 			g.Others = append(g.Others, row)
 		}
 	}
 	slices.SortStableFunc(mine, func(x, y caseRow) int { return cmp.Compare(x.due, y.due) })
-	if err := d.lookInto(ctx, mine[:min(len(mine), listed)]); err != nil {
+	if err := d.lookInto(ctx, mine); err != nil {
 		return g, err
 	}
 	for _, row := range mine {
@@ -110,19 +109,26 @@ func (d *Desk) agenda(ctx context.Context, a *Account) (g agenda, err error) {
 	return g, nil
 }
 
+// lookedInto is for how many cases of a list the nodes are asked about the car.
+const lookedInto = 20
+
 // lookInto names the cars, and says what the log has on them, as far as the member may
 // read it.
 func (d *Desk) lookInto(ctx context.Context, rows []caseRow) error {
 	g, ctx := errgroup.WithContext(ctx)
 	g.SetLimit(4)
 	for i := range rows {
+		if i >= lookedInto {
+			rows[i].Facts = []fact{{Sign: "none", Text: "Open it to see mileage, cover and services"}}
+			continue
+		}
 		g.Go(func() error {
 			v, err := d.car(ctx, rows[i].vehicle, "workshop")
 			if mayNot(err) {
 				return nil
 			}
 			if err == nil {
-				rows[i].Car, rows[i].Facts = v.Title(), v.facts("")
+				rows[i].Car, rows[i].Facts = v.Title(), v.facts(rows[i].id)
 			}
 			return err
 		})

@@ -202,7 +202,7 @@ func (v *car) counted(ctx context.Context, d *Desk) (all []option) {
 	readings := slices.Clone(v.meaning.Judgement.Readings)
 	slices.SortStableFunc(readings, func(a, b judge.Reading) int { return cmp.Compare(b.Seconds, a.Seconds) })
 	for _, r := range readings {
-		if r.Status == judge.Unreadable || r.Status == judge.NoOdometer || len(all) == listed {
+		if r.Status == judge.Unreadable || r.Status == judge.NoOdometer {
 			continue
 		}
 		n := r.Effective

@@ -35,7 +35,7 @@ type visitRow struct {
 }
 
 const (
-	listed    = 20 // visits in a list at most
+	listed    = 40 // cars that a search shows at most
 	lookedFor = 60 * 24 * time.Hour
 )
 
@@ -66,11 +66,7 @@ func (d *Desk) getToday(c *call) error {
 	done := map[string]bool{} // vehicles whose work was entered since
 	err = d.eachVisit(func(v *Visit) bool {
 		row := d.row(c, v)
-		add := func(to *[]visitRow) {
-			if len(*to) < listed {
-				*to = append(*to, row)
-			}
-		}
+		add := func(to *[]visitRow) { *to = append(*to, row) }
 		if it := of(refused, v); it != nil {
 			row.Why = it.Error
 			add(&view.Refused)
@@ -138,6 +134,7 @@ type carsView struct {
 	Q      string
 	Cars   []visitRow
 	Enters bool
+	More   bool // fit than are shown
 	Wrong  string
 }
 
@@ -156,10 +153,13 @@ func (d *Desk) getCars(c *call) error {
 		vin := strings.TrimPrefix(v.Vehicle, "vehicle/")
 		fits := plain == "" || len(plain) >= 4 && strings.HasSuffix(vin, plain) || strings.EqualFold(v.Order, q) || strings.Contains(strings.ToUpper(v.Car), strings.ToUpper(q))
 		if v.Reading != nil && fits && !seen[vin] && c.account.sees(vin) {
+			if view.More = len(view.Cars) == listed; view.More {
+				return false
+			}
 			seen[vin] = true
 			view.Cars = append(view.Cars, d.row(c, v))
 		}
-		return len(view.Cars) < 2*listed
+		return true
 	})
 	if err != nil {
 		return err

@@ -54,6 +54,8 @@ func (s *Status) Whom(p *Possible, makers []string) string {
 			all = append(all, partyWords["ARB:arbitrator"])
 		case who == "opener":
 			all = append(all, s.By.Member)
+		case who == "author" && len(s.Authors) > 0 && p.Until != 0: // who has answered may appeal too
+			all = append(all, slices.DeleteFunc(slices.Clone(s.Authors), func(m string) bool { return slices.Contains(all, m) })...)
 		case who == "author" && len(s.Authors) > 0:
 			all = append(all, slices.DeleteFunc(slices.Clone(s.Authors), s.answered)...)
 		case who == "maker" && len(makers) > 0:

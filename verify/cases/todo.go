@@ -8,6 +8,8 @@ var todos = map[string]string{
 	"warranty.payment_requested/1": "Send the invoice of a repair",
 	"warranty.paid/1":              "Pay a warranty claim",
 	"warranty.appeal_decided/1":    "Decide an appeal about a warranty claim",
+	"warranty.appealed/1":          "Appeal, or let the decision stand",
+	"dispute.appealed/1":           "Appeal, or let the decision stand",
 	"case.evidence/1":              "Send what is missing",
 	"correction.decided/1":         "Decide which mileage counts",
 	"record.reattributed/1":        "Decide whose reading it is",
