@@ -9,6 +9,7 @@ import (
 	"strings"
 	"sync"
 	"time"
+	"unicode/utf8"
 
 	"golang.org/x/sync/errgroup"
 
@@ -50,7 +51,7 @@ func (v *caseView) talk(ctx context.Context) error {
 		return err
 	}
 	for _, r := range v.records {
-		s := said{Firm: v.desk.member(ctx, r.Author).LegalName, At: v.desk.local(ctx, r.EventTime), Mine: r.Author == v.desk.cfg.Member, Says: v.says(r)}
+		s := said{Firm: v.desk.member(ctx, r.Author).LegalName, At: v.desk.local(ctx, r.EventTime), Mine: r.Author == v.desk.cfg.Member, Says: undirected(v.says(r))}
 		if s.Mine {
 			s.Who = names[r.Actor]
 		}
@@ -95,7 +96,7 @@ func (v *caseView) letters(ctx context.Context) (all []*letter, err error) {
 			all = append(all, l)
 			g.Go(func() error {
 				data, err := v.desk.fetch(ctx, r, i)
-				l.text = strings.ToValidUTF8(string(data), "?")
+				l.text = undirected(strings.ToValidUTF8(string(data), "?"))
 				if l.lacks = errors.Is(err, errNotHandedIn); l.lacks {
 					return nil
 				}
@@ -118,7 +119,7 @@ func (v *caseView) letters(ctx context.Context) (all []*letter, err error) {
 				mu.Lock()
 				defer mu.Unlock()
 				if err == nil { // else it isn't handed in, or not for this member
-					v.amounts[o.Commitment] = o.Value
+					v.amounts[o.Commitment] = undirected(o.Value)
 				}
 				return nil
 			})
@@ -189,6 +190,32 @@ func (v *caseView) reading(hash string) string {
 func mileageOf(b jcs.Value) string {
 	unit := cmp.Or(b.Get("unit").Str, "KMT")
 	return judge.Mileage(unit, judge.Length(unit)*b.Get("value").Int)
+}
+
+// mileageFor is a value that is to count for a reading: in that reading's unit, unless it
+// names another.
+func (v *caseView) mileageFor(b jcs.Value, target string) string {
+	return mileageOf(b.With("unit", jcs.Text(cmp.Or(b.Get("unit").Str, v.unitOf(target)))))
+}
+
+// unitOf is the unit of a reading, by its leaf hash.
+func (v *caseView) unitOf(target string) string {
+	for _, e := range v.results {
+		if e.Record != nil && verify.Hex(e.Hash) == target {
+			return cmp.Or(e.Record.Body.Get("unit").Str, "KMT")
+		}
+	}
+	return "KMT"
+}
+
+// undirected leaves out the characters that make a text read otherwise than it is written.
+func undirected(text string) string {
+	return strings.Map(func(r rune) rune {
+		if '\u202a' <= r && r <= '\u202e' || '\u2066' <= r && r <= '\u2069' {
+			return -1
+		}
+		return r
+	}, text)
 }
 
 // outcomes say what became of things, by type and outcome.
@@ -266,10 +293,10 @@ func (v *caseView) says(r *record.Record) string {
 		if !b.Get("claim").Has("value") {
 			return v.reading(b.Get("target").Str) + ", is wrong: " + strings.ReplaceAll(b.Get("reason").Str, "_", " ") + "."
 		}
-		return "It was " + mileageOf(b.Get("claim")) + ". Entered was " + v.reading(b.Get("target").Str) + "."
+		return "It was " + v.mileageFor(b.Get("claim"), b.Get("target").Str) + ". Entered was " + v.reading(b.Get("target").Str) + "."
 	case "correction.decided/1":
-		if e := b.Get("effective"); e.Has("value") {
-			out = mileageOf(e) + " counts."
+		if e := b.Get("effective"); e.Has("value") && len(v.Case.Targets) > 0 {
+			out = v.mileageFor(e, v.Case.Targets[0]) + " counts."
 		} else if b.Get("outcome").Str == "accepted" {
 			out = "It is put right."
 		}
@@ -280,7 +307,7 @@ func (v *caseView) says(r *record.Record) string {
 		for _, f := range b.Get("findings").List {
 			part := v.reading(f.Get("target").Str) + ": " + strings.ToLower(textOf(findings, f.Get("finding").Str))
 			if e := f.Get("effective"); e.Has("value") {
-				part += ", it was " + mileageOf(e)
+				part += ", it was " + v.mileageFor(e, f.Get("target").Str)
 			}
 			parts = append(parts, part)
 		}
@@ -333,5 +360,6 @@ func (v *caseView) head() {
 	if v.Case.For != "" && v.Case.For != "self" {
 		v.About += ", for the " + v.Case.For
 	}
-	v.Heading = v.car.Title() + ": " + strings.ToLower(what[:1]) + what[1:]
+	_, n := utf8.DecodeRuneInString(what)
+	v.Heading = v.car.Title() + ": " + strings.ToLower(what[:n]) + what[n:]
 }

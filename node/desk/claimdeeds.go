@@ -121,7 +121,8 @@ func (v *caseView) besides() (all []*deed) {
 	return all
 }
 
-// approved is what was said to be paid of the claim.
+// approved is what was said to be paid of the claim. It isn't known after an appeal that
+// succeeds in part: that decision names no lines.
 func (v *caseView) approved() (money, bool) {
 	pays := func(int) bool { return true }
 	for _, r := range v.records {
@@ -131,6 +132,9 @@ func (v *caseView) approved() (money, bool) {
 				return slices.ContainsFunc(decided, func(l jcs.Value) bool { return l.Get("line").Int == int64(i) && l.Get("ok").Int == 1 })
 			}
 		}
+		if r.Type == "warranty.appeal_decided/1" && r.Body.Get("outcome").Str == "partly" {
+			return money{}, false
+		}
 		if r.Type == "warranty.appeal_decided/1" && r.Body.Get("outcome").Str == "granted" {
 			pays = func(int) bool { return true }
 		}
@@ -139,11 +143,11 @@ func (v *caseView) approved() (money, bool) {
 }
 
 func (v *caseView) payment() []ask {
-	amount := ""
+	amount, hint := "", "see what the decision grants"
 	if m, known := v.approved(); known && m.Currency != "" {
-		amount = m.String()
+		amount, hint = m.String(), "as approved"
 	}
-	return []ask{{Name: "amount", Kind: "money", Text: "Amount", Value: amount, Must: true}, {Name: "file:invoice", Kind: "file", Paper: "invoice", Text: "Invoice", Why: "the maker pays by it", Must: true}}
+	return []ask{{Name: "amount", Kind: "money", Text: "Amount", Why: hint, Value: amount, Must: true}, {Name: "file:invoice", Kind: "file", Paper: "invoice", Text: "Invoice", Why: "the maker pays by it", Must: true}}
 }
 
 func (v *caseView) requested(a typed) (entry, wrong) {
@@ -196,7 +200,14 @@ func pay(v *caseView, _ []cases.Possible) *deed {
 		return nil
 	}
 	amount := v.amount(asked.Body.Get("amount"))
-	return &deed{Name: "pay", Title: "Pay " + cmp.Or(amount, "this claim"), Button: "It is paid", After: "This says that you have paid. It moves no money.",
+	approved := fact{"warn", "No approved sum is known here", "See what the decision grants."}
+	if m, known := v.approved(); known && m.Currency != "" {
+		approved = fact{Sign: "good", Text: "Approved: " + m.String()}
+		if billed, ok := parseMoney(amount); ok && billed != m {
+			approved.Sign, approved.More = "warn", "The invoice asks for "+billed.String()+"."
+		}
+	}
+	return &deed{Name: "pay", Facts: []fact{approved}, Title: "Pay " + cmp.Or(amount, "this claim"), Button: "It is paid", After: "This says that you have paid. It moves no money.",
 		Asks: []ask{{Name: "amount", Kind: "money", Text: "Amount paid", Value: amount, Must: true}},
 		enter: func(a typed) ([]entry, wrong) {
 			paid, err := typedMoney(a.text("amount"), v.currency)
@@ -221,6 +232,8 @@ func appeal(v *caseView, all []cases.Possible) *deed {
 }
 
 func decideAppeal(v *caseView, _ []cases.Possible) *deed {
+	why := why
+	why.Why = "if it succeeds in part, say what is paid"
 	return &deed{Name: "decide", Title: "Decide the appeal", Button: "Decide", Facts: v.facts(v.Case.Case),
 		Asks: []ask{{Name: "outcome", Kind: "pick", Text: "Does the appeal succeed?", Options: appeals, Must: true}, why},
 		enter: func(a typed) ([]entry, wrong) {

@@ -1,7 +1,6 @@
 package desk
 
 import (
-	"cmp"
 	"encoding/base64"
 	"fmt"
 	"slices"
@@ -16,12 +15,7 @@ import (
 
 // typedKM reads a mileage in the unit of a reading.
 func (v *caseView) typedKM(typed, target string) (jcs.Field, wrong) {
-	unit := "KMT"
-	for _, e := range v.results {
-		if e.Record != nil && verify.Hex(e.Hash) == target {
-			unit = cmp.Or(e.Record.Body.Get("unit").Str, unit)
-		}
-	}
+	unit := v.unitOf(target)
 	value, is, err := (&Visit{KM: typed, Unit: unit}).mileage()
 	if err != nil {
 		return jcs.Field{}, wrong{"km": "A number such as 84,210."}
@@ -46,6 +40,9 @@ func decideCorrection(v *caseView, _ []cases.Possible) *deed {
 	do.Asks = append(do.Asks, why, ask{Name: "file:proof", Kind: "file", Paper: "proof", Text: "A paper that shows it", Why: "needed where the mileage falls and no older reading speaks for it"})
 	do.enter = func(a typed) ([]entry, wrong) {
 		reasons, bad := reason(a)
+		if bad != nil {
+			return nil, bad
+		}
 		fields := []jcs.Field{text("outcome", a.text("outcome")), reasons, {Name: "rules", Value: jcs.Number(v.history.Known.Rules)}}
 		e := entry{Type: "correction.decided/1", Refs: v.before(target)}
 		if a.text("outcome") == "accepted" {
@@ -66,7 +63,7 @@ func decideCorrection(v *caseView, _ []cases.Possible) *deed {
 			}
 		}
 		e.Body = v.body(fields...)
-		return []entry{e}, bad
+		return []entry{e}, nil
 	}
 	return do
 }

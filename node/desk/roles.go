@@ -105,6 +105,10 @@ const mostMoney = 1e15
 
 // parseMoney reads an amount such as 312.40 EUR; ok is false if there is none.
 func parseMoney(text string) (m money, ok bool) {
+	text, err := importer.ParseAmount(text) // other programs write 900 EUR too
+	if err != nil {
+		return money{}, false
+	}
 	amount, currency, _ := strings.Cut(text, " ")
 	n, err := strconv.ParseInt(strings.Replace(amount, ".", "", 1), 10, 64)
 	return money{n, currency}, err == nil && currency != "" && -mostMoney < n && n < mostMoney
