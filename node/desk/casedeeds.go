@@ -103,6 +103,8 @@ func say(v *caseView, all []cases.Possible) *deed {
 		for _, kind := range kinds {
 			do.Asks = append(do.Asks, ask{Name: "file:" + kind, Kind: "file", Paper: kind, Text: plainCode(kind), Why: "the maker asks for it", Must: true})
 		}
+	} else if !v.account.prices() { // a paper may be an invoice, and wouldn't be shown to them
+		do.Asks = append(do.Asks, ask{Name: "file:photo", Kind: "file", Paper: "photo", Text: "A photo"})
 	} else {
 		do.Asks = append(do.Asks, ask{Name: "file:paper", Kind: "file", Paper: "paper", Text: "A photo or paper"})
 	}

@@ -57,7 +57,7 @@ func (v *caseView) talk(ctx context.Context) error {
 		}
 		for i, a := range r.Attachments() {
 			switch {
-			case !v.account.opens(a):
+			case !v.account.opens(r, a):
 			case a.MediaType == letterType:
 				n := slices.IndexFunc(letters, func(l *letter) bool { return l.record == r && l.number == i })
 				if s.Lacks = s.Lacks || n < 0 || letters[n].lacks; n >= 0 && letters[n].text != "" && !strings.Contains(s.Says, letters[n].text) && !slices.Contains(s.Letters, letters[n].text) {

@@ -289,12 +289,22 @@ type document struct {
 	Photo      bool
 }
 
-// opens reports whether an account may open a document: an invoice has prices in it.
-func (a *Account) opens(doc record.Attachment) bool { return doc.Kind != "invoice" || a.prices() }
+// priced are the kinds of paper in a case as which an invoice may be handed in.
+var priced = []string{"examination", "proof", "receipt", "contract", "paper"}
+
+// opens reports whether an account may open a document of a record. A customer has no part
+// in cases, and an invoice has prices in it.
+func (a *Account) opens(r *record.Record, doc record.Attachment) bool {
+	ofCase := r.Def == nil || r.Def.Case != "" && r.Def.Case != "recall"
+	if ofCase && !slices.Contains(inside, a.Role) {
+		return false
+	}
+	return a.prices() || doc.Kind != "invoice" && !(ofCase && slices.Contains(priced, doc.Kind))
+}
 
 func documentsOf(vehicle string, r *record.Record, a *Account) (all []document) {
 	for i, doc := range r.Attachments() {
-		if !a.opens(doc) {
+		if !a.opens(r, doc) {
 			continue
 		}
 		all = append(all, document{plainCode(doc.Kind), fmt.Sprintf("/cars/%s/documents/%x/%d", vehicle, r.Hash, i), shown[doc.MediaType]})
@@ -322,7 +332,7 @@ func (d *Desk) getDocument(c *call) error {
 		if e.Record == nil || verify.Hex(e.Hash) != c.r.PathValue("leaf") || number < 0 || number >= len(e.Record.Attachments()) {
 			continue
 		}
-		if e.Subject != subject && !slices.Contains(inside, c.account.Role) || !c.account.opens(e.Record.Attachments()[number]) {
+		if e.Subject != subject && !slices.Contains(inside, c.account.Role) || !c.account.opens(e.Record, e.Record.Attachments()[number]) {
 			return errRole
 		}
 		data, err := d.fetch(c.r.Context(), e.Record, number)
