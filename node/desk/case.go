@@ -173,7 +173,7 @@ func (d *Desk) newID() string {
 
 // postCase does what somebody may do in the case.
 func (d *Desk) postCase(c *call) error {
-	f, bad, err := d.readForm(c)
+	f, bad, err := d.readForm(c, c.account)
 	if err != nil || c.typing() {
 		return err
 	}
@@ -219,7 +219,7 @@ func (d *Desk) keptFor(c *call, f *Form, err error) error {
 	case fault.Code(err) == "internal":
 		return err
 	}
-	says.Typed = c.r.URL.EscapedPath() + "?typed=" + f.ID
+	says.Typed = c.backTo(f)
 	d.show(c, status, "error", frame{Title: says.Says}, says)
 	return nil
 }
@@ -236,6 +236,9 @@ func (v *caseView) deed(name string) *deed {
 
 func (d *Desk) showCase(c *call, status int, view *caseView, f *Form, bad wrong) {
 	view.Form, view.Wrong = f, bad
+	if f != nil && f.Notes != nil && view.deed(f.Values.Get("do")) == nil { // the log may have it, and its answer was lost
+		view.Others = append(view.Others, &deed{Name: f.Values.Get("do"), Title: "What you sent", Button: "Send it again"})
+	}
 	if f != nil && view.deed(f.Values.Get("do")) == nil { // what it was typed for isn't asked any more
 		for name, all := range f.Values {
 			if name != "id" && name != "do" && len(all[0]) > 20 {

@@ -67,7 +67,7 @@ func (d *Desk) showOpening(c *call, status int, v openView) {
 }
 
 func (d *Desk) postOpening(c *call) error {
-	f, bad, err := d.readForm(c)
+	f, bad, err := d.readForm(c, c.account)
 	if err != nil || c.typing() {
 		return err
 	}

@@ -6,9 +6,6 @@ import (
 	"crypto/rand"
 	"errors"
 	"fmt"
-	"io"
-	"mime"
-	"mime/multipart"
 	"net/http"
 	"net/url"
 	"os"
@@ -104,85 +101,6 @@ func (d *Desk) keepForm(f *Form, papers ...*Paper) error {
 		}
 		return t.put(formsBucket, f.ID, f)
 	})
-}
-
-// readForm keeps what somebody typed and chose. wrong tells of files that aren't taken.
-func (d *Desk) readForm(c *call) (f *Form, bad wrong, err error) {
-	kind, params, _ := mime.ParseMediaType(c.r.Header.Get("Content-Type"))
-	values, files := url.Values{}, map[string][][]byte{}
-	bad = wrong{}
-	room := int64(maxForm) // for all that was typed
-	if kind == "multipart/form-data" {
-		in := multipart.NewReader(http.MaxBytesReader(c.w, c.whole, maxUpload), params["boundary"])
-		for {
-			part, err := in.NextPart()
-			if err == io.EOF {
-				break
-			}
-			if err != nil {
-				return nil, nil, err
-			}
-			limit := room
-			if part.FileName() != "" {
-				limit = maxPaper
-			}
-			data, err := io.ReadAll(io.LimitReader(part, limit+1))
-			switch name := part.FormName(); {
-			case err != nil:
-				return nil, nil, err
-			case int64(len(data)) > limit && part.FileName() == "":
-				return nil, nil, &http.MaxBytesError{Limit: maxForm}
-			case int64(len(data)) > limit:
-				bad[name] = "This is too large: 16 MB at most."
-			case part.FileName() != "" && len(data) > 0:
-				files[name] = append(files[name], data)
-			case part.FileName() == "" && !strings.HasPrefix(name, "file:"):
-				values.Add(name, string(data))
-				room -= int64(len(data))
-			}
-		}
-	} else if err := c.r.ParseForm(); err != nil {
-		return nil, nil, err
-	} else {
-		values = c.r.PostForm
-	}
-	id := values.Get("id")
-	if !visitID.MatchString(id) {
-		return nil, nil, fault.New("request_form", "id", "This page is too old, or not whole.").WithHint("Open it anew.")
-	}
-	f = &Form{ID: id, Path: c.r.URL.Path, Values: values}
-	if c.account != nil {
-		f.Account = c.account.No
-	}
-	if old, err := d.keepNew(f); old != nil || err != nil {
-		return old, nil, err
-	}
-	for name, all := range files {
-		for _, data := range all {
-			if _, what, err := d.addPaper(id, strings.TrimPrefix(name, "file:"), data); err != nil {
-				return nil, nil, err
-			} else if what != "" {
-				bad[name] = what
-			}
-		}
-	}
-	f.papers, err = d.papersOf(id)
-	return f, bad, err
-}
-
-// typing reports whether a form comes while somebody types into it, to be kept and no more.
-func (c *call) typing() bool { return c.r.URL.Query().Has("keep") }
-
-// keepNew keeps what was typed, or returns the form that is signed already: somebody
-// pressed twice, or the log's answer was lost.
-func (d *Desk) keepNew(f *Form) (signed *Form, err error) {
-	d.saving.Lock()
-	defer d.saving.Unlock()
-	old, err := d.keptForm(f.ID)
-	if err != nil || old != nil && (old.On || old.Notes != nil) {
-		return old, err
-	}
-	return nil, d.keepForm(f)
 }
 
 // addPaper keeps a file that somebody chose, encrypted; what says why it isn't taken.

@@ -25,6 +25,7 @@ type frame struct {
 	Who, Firm string
 	Places    []link
 	Idle      int // seconds until an idle session ends; 0 where nobody has signed in
+	Ends      int // seconds until the session ends anyway
 	Body      any
 	Made      template.HTML // of a body, written before; "" if it isn't
 }
@@ -60,6 +61,7 @@ func (d *Desk) show(c *call, status int, name string, p frame, body any) {
 	p.Firm, p.Body = d.firm(c.r.Context()).LegalName, body
 	if a := c.account; a != nil {
 		p.Who, p.Idle = a.Name, int(idleEnds.Seconds())
+		p.Ends = int(c.ends.Sub(d.cfg.Now()).Seconds()) + 1
 		p.Places = places(a.Role)
 	}
 	var b bytes.Buffer

@@ -8,6 +8,7 @@ import (
 	"net/http"
 	"net/url"
 	"slices"
+	"time"
 
 	"github.com/milepost-log/milepost/certs/fault"
 	"github.com/milepost-log/milepost/node/web"
@@ -82,6 +83,7 @@ type call struct {
 	w       http.ResponseWriter
 	r       *http.Request
 	account *Account
+	ends    time.Time     // of the account's session, however busy it is
 	whole   io.ReadCloser // the body, without the cap on forms
 }
 
@@ -152,15 +154,17 @@ func (d *Desk) serve(c *call, rt route) {
 	c.w.Header().Set("Cache-Control", "no-store") // no one finds it after a sign-out
 	c.whole = c.r.Body
 	c.r.Body = http.MaxBytesReader(c.w, c.r.Body, maxForm)
-	a, ended, err := d.session(c.r)
-	c.account = a
+	a, s, ended, err := d.session(c.r)
+	if !ended {
+		c.account, c.ends = a, s.Began.Add(sessionEnds)
+	}
 	switch {
 	case err != nil:
 	case rt.may == nil:
 		err = rt.do(c)
-	case a == nil:
-		err = d.toSignIn(c, ended)
-	case !slices.Contains(rt.may, a.Role), c.r.PathValue("vin") != "" && !a.sees(c.r.PathValue("vin")):
+	case c.account == nil:
+		err = d.toSignIn(c, rt, a, ended)
+	case !rt.lets(a, c.r):
 		err = errRole
 	default:
 		err = rt.do(c)
@@ -170,14 +174,20 @@ func (d *Desk) serve(c *call, rt route) {
 	}
 }
 
+// lets reports whether a route is for an account, and the car in a request's address too.
+func (rt route) lets(a *Account, r *http.Request) bool {
+	vin := r.PathValue("vin")
+	return slices.Contains(rt.may, a.Role) && (vin == "" || a.sees(vin))
+}
+
 // toSignIn leads to the sign-in and back. What was typed when the session had
 // ended is kept, and shown again after it.
-func (d *Desk) toSignIn(c *call, ended bool) error {
+func (d *Desk) toSignIn(c *call, rt route, was *Account, ended bool) error {
 	next := c.r.URL.RequestURI()
 	if c.r.Method != http.MethodGet {
 		next = "/"
-		if ended {
-			next = cmp.Or(d.keepTyped(c), next)
+		if was != nil && rt.lets(was, c.r) {
+			next = cmp.Or(d.keepTyped(c, rt, was), next)
 		}
 	}
 	q := url.Values{"next": {next}}

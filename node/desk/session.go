@@ -10,6 +10,7 @@ import (
 const (
 	idleEnds    = 15 * time.Minute
 	sessionEnds = 12 * time.Hour
+	keepsTyped  = 12 * time.Hour   // after its last request a session that has ended still keeps what was typed
 	seenEvery   = 30 * time.Second // so often the time of the last request is written down
 )
 
@@ -31,7 +32,7 @@ func (d *Desk) begin(w http.ResponseWriter, a *Account) error {
 		var old []string
 		err := t.each(sessionsBucket, func(k string, open func(any) error) error {
 			var s Session
-			if err := open(&s); err != nil || now.Sub(s.Seen) > sessionEnds {
+			if err := open(&s); err != nil || now.Sub(s.Seen) > keepsTyped {
 				old = append(old, k)
 			}
 			return nil
@@ -47,7 +48,7 @@ func (d *Desk) begin(w http.ResponseWriter, a *Account) error {
 		return t.put(sessionsBucket, key, Session{a.No, now, now})
 	})
 	if err == nil {
-		http.SetCookie(w, d.cookie(secret, int(sessionEnds.Seconds())))
+		http.SetCookie(w, d.cookie(secret, int((sessionEnds+keepsTyped).Seconds())))
 	}
 	return err
 }
@@ -57,30 +58,29 @@ func (d *Desk) cookie(value string, seconds int) *http.Cookie {
 	return &http.Cookie{Name: d.cookieName, Value: value, Path: "/", MaxAge: seconds, HttpOnly: true, Secure: d.secure, SameSite: http.SameSiteStrictMode}
 }
 
-// session finds who has signed in. ended says that somebody had: then what they
-// typed is kept for them, and nothing else is done.
-func (d *Desk) session(r *http.Request) (a *Account, ended bool, err error) {
+// session finds who has signed in, and with which session. ended says that it is over:
+// then what they typed is kept for them, and nothing else is done.
+func (d *Desk) session(r *http.Request) (a *Account, s Session, ended bool, err error) {
 	c, err := r.Cookie(d.cookieName)
 	if err != nil {
-		return nil, false, nil
+		return nil, s, false, nil
 	}
 	now, key := d.cfg.Now(), keyOf(c.Value)
-	var s Session
 	err = d.store.read(func(t *tx) error {
 		ok, err := t.get(sessionsBucket, key, &s)
 		if !ok || err != nil {
 			return err
 		}
-		if ended = s.over(now); ended {
+		if ended = s.over(now); now.Sub(s.Seen) > keepsTyped {
 			return nil
 		}
 		a, err = t.account(s.Account)
 		return err
 	})
-	if a == nil || err != nil || now.Sub(s.Seen) < seenEvery {
-		return a, ended, err
+	if a == nil || ended || err != nil || now.Sub(s.Seen) < seenEvery {
+		return a, s, ended, err
 	}
-	return a, false, d.store.change(func(t *tx) error {
+	return a, s, false, d.store.change(func(t *tx) error {
 		s.Seen = now
 		if ok, err := t.get(sessionsBucket, key, new(Session)); !ok || err != nil {
 			return err // signed out a moment ago

@@ -18,6 +18,7 @@ import (
 // signInView is the page for who is not signed in.
 type signInView struct {
 	Next, Email, Wrong string
+	Form               bool // a form of a case was being typed
 	Ended, Visit       bool // a session has ended, while a visit was being typed
 }
 
@@ -28,7 +29,7 @@ func (d *Desk) getSignIn(c *call) error {
 		return nil
 	}
 	d.show(c, http.StatusOK, "signin", frame{Title: "Sign in"}, signInView{
-		Next: next, Ended: c.r.FormValue("ended") != "", Visit: strings.HasPrefix(next, "/visit/")})
+		Next: next, Ended: c.r.FormValue("ended") != "", Visit: strings.HasPrefix(next, "/visit/"), Form: strings.Contains(next, "typed=")})
 	return nil
 }
 

@@ -5,6 +5,7 @@ import (
 	"context"
 	"crypto/rand"
 	"net/http"
+	"net/url"
 	"regexp"
 	"slices"
 	"strconv"
@@ -85,6 +86,13 @@ func (d *Desk) getVisit(c *call) error {
 		if v == nil {
 			return errNoPage
 		}
+		f, err := d.typedBefore(c)
+		if f != nil {
+			v, err = d.visitOf(f.Values)
+		}
+		if err != nil {
+			return err
+		}
 		if v.Work != nil || v.Reading != nil && c.r.FormValue("go") == "" {
 			return d.showSaved(c, v)
 		}
@@ -114,7 +122,15 @@ func (d *Desk) typed(c *call) (*Visit, error) {
 	if err := c.r.ParseForm(); err != nil {
 		return nil, err
 	}
-	form := c.r.PostForm
+	v, err := d.visitOf(c.r.PostForm)
+	if paper := c.r.PostForm.Get("drop"); err == nil && paper != "" {
+		err = d.dropPaper(v.ID, paper)
+	}
+	return v, err
+}
+
+// visitOf is the visit as a form would leave it. It changes nothing that is kept.
+func (d *Desk) visitOf(form url.Values) (*Visit, error) {
 	last := func(name string) string { // a button has the last word
 		if all := form[name]; len(all) > 0 {
 			return strings.TrimFunc(all[len(all)-1], unicode.IsSpace)
@@ -159,35 +175,10 @@ func (d *Desk) typed(c *call) (*Visit, error) {
 		v.Lines = slices.DeleteFunc(v.Lines, Line.empty)
 		v.Lines = append(v.Lines, Line{Work: "Recall " + no, Campaign: no, Pay: "campaign"})
 	}
-	if paper := last("drop"); paper != "" {
-		if err := d.dropPaper(id, paper); err != nil {
-			return nil, err
-		}
-	}
 	if last("more") != "" && len(v.Lines) < mostLines {
 		v.Lines = append(v.Lines, Line{Pay: payers[0].Code})
 	}
 	return v, nil
-}
-
-// keepTyped keeps what somebody typed whose session has ended, and returns where it is.
-func (d *Desk) keepTyped(c *call) string {
-	if strings.HasPrefix(c.r.URL.Path, "/cases/") || strings.Contains(c.r.URL.Path, "/open/") {
-		if f, _, err := d.readForm(c); err == nil {
-			return c.r.URL.EscapedPath() + "?typed=" + f.ID
-		}
-	}
-	if !strings.HasPrefix(c.r.URL.Path, "/visit") {
-		return ""
-	}
-	v, err := d.typed(c)
-	if err == nil && v.Work == nil {
-		err = d.keep(v)
-	}
-	if err != nil {
-		return ""
-	}
-	return "/visit/" + v.ID
 }
 
 // keep keeps a visit. What is signed is never lost to a form that was on its way

@@ -87,9 +87,11 @@
     addEventListener('pagehide', () => { // the last keystrokes before a reload
       if (!form.dataset.kept && !form.dataset.sent && timer) navigator.sendBeacon('/visit/check', new URLSearchParams(new FormData(form)))
     })
+    let uploads = 0, saves = false // Save waits for photos that are on their way
     form.addEventListener('submit', (e) => {
       clearTimeout(timer)
       if (e.submitter?.formAction.endsWith('/visit/check')) { e.preventDefault(); look(e.submitter); return }
+      if (uploads) { e.preventDefault(); saves = true; document.getElementById('uploading').hidden = false; return }
       asked++ // what is under way comes too late
     })
 
@@ -98,13 +100,21 @@
     photos.querySelector('input').addEventListener('change', async (e) => {
       e.stopPropagation()
       says.textContent = ''
-      for (const file of [...e.target.files]) {
+      const files = [...e.target.files]
+      uploads++
+      for (const file of files) {
         try {
           const answer = await fetch('/visit/' + form.elements.id.value + '/papers', { method: 'POST', body: await smaller(file) })
-          if (!answer.ok) says.textContent = await answer.text()
+          if (answer.redirected) says.textContent = 'You were signed out. Sign in, and choose it again.'
+          else if (!answer.ok) says.textContent = await answer.text()
         } catch { says.textContent = 'This file can’t be read here. Choose a photo or a PDF.' }
       }
       e.target.value = ''
+      if (!--uploads && saves) {
+        saves = false
+        document.getElementById('uploading').hidden = true
+        if (!says.textContent && form.reportValidity()) { form.requestSubmit(); return }
+      }
       look({ name: 'photo' })
     })
   }
@@ -153,14 +163,19 @@
   const idle = +document.body.dataset.idle
   if (idle) {
     const ending = document.getElementById('ending')
+    const closing = document.getElementById('closing'), ends = Date.now() + 1000 * document.body.dataset.ends
     let since = Date.now()
     const fetched = window.fetch
     window.fetch = (...a) => { since = Date.now(); ending.hidden = true; return fetched(...a) }
     document.getElementById('stay').addEventListener('click', () => fetch('/stay', { method: 'POST' }))
-    setInterval(() => {
-      const gone = (Date.now() - since) / 1000
-      if (gone >= idle) location = '/signin?ended=1&next=' + encodeURIComponent(location.pathname + location.search)
-      else if (gone >= idle - 120 && ending.hidden) { ending.hidden = false; document.getElementById('stay').focus() }
-    }, 5000)
+    const watch = setInterval(() => {
+      const gone = (Date.now() - since) / 1000, left = (ends - Date.now()) / 1000
+      if (gone >= idle || left <= 0) {
+        clearInterval(watch)
+        location = '/signin?ended=1&next=' + encodeURIComponent(location.pathname + location.search)
+      } else if (left <= 120) {
+        if (closing.hidden) { closing.hidden = false; ending.hidden = true; closing.scrollIntoView() }
+      } else if (gone >= idle - 120 && ending.hidden) { ending.hidden = false; document.getElementById('stay').focus() }
+    }, 1000)
   }
 }
