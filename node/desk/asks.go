@@ -28,6 +28,7 @@ type deed struct {
 	Opens  bool   // it opens a case of its own
 	Facts  []fact // to be looked at before
 	Asks   []ask
+	bring  func(*Form) (wrong, error) // adds papers that nobody has to choose; may be nil
 	enter  func(v typed) ([]entry, wrong)
 }
 
@@ -56,7 +57,7 @@ func (v formView) Value(q ask) string {
 
 // Chosen reports whether an option was, or is known.
 func (v formView) Chosen(q ask, o option) bool {
-	if v.Form.Values.Has(q.Name) {
+	if v.Form.Values.Has(q.Name) || q.Kind == "check" && v.Form.Values != nil { // an empty box sends nothing
 		return slices.Contains(v.Form.Values[q.Name], o.Value)
 	}
 	return o.Value != "" && q.Value == o.Value

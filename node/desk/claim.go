@@ -99,12 +99,13 @@ const claimLines = 2
 // parts; what was entered at a visit is filled in.
 func (d *Desk) claimForm(c *call, v *car, f *Form) (*deed, error) {
 	ctx := c.r.Context()
-	visit, err := d.keptVisit(c.r.FormValue("visit"))
+	visit, err := d.cameFrom(c, v)
 	if err != nil {
 		return nil, err
 	}
-	if visit == nil || visit.Reading == nil || visit.Plain() != v.Vehicle {
-		visit = &Visit{}
+	photos, err := d.photosOf(visit)
+	if err != nil {
+		return nil, err
 	}
 	do := &deed{Name: "claim", Title: "Claim on warranty", Button: "Send the claim", After: "The maker sees it at once, with its papers."}
 	do.Facts = v.facts("")
@@ -139,16 +140,27 @@ func (d *Desk) claimForm(c *call, v *car, f *Form) (*deed, error) {
 		do.Asks = append(do.Asks, ask{Name: "work" + n, Kind: "line", Text: "Work or part", Value: l.Work, Must: i == 0, Row: true},
 			ask{Name: "group" + n, Kind: "select", Text: "Cover", Options: groups, Must: i == 0, Row: true}, ask{Name: "price" + n, Kind: "money", Text: "Price, " + d.currency(ctx), Value: l.Price, Must: i == 0, Row: true})
 	}
+	last, failed := v.lastOwn(d.cfg.Member), today
+	if visit.Reading != nil {
+		last, failed = visit.Reading.Hash, d.local(ctx, visit.Reading.At).Format(time.DateOnly)
+	}
 	do.Asks = append(do.Asks,
-		ask{Name: "failed", Kind: "date", Text: "Failed on", Value: today, Must: true},
-		ask{Name: "order", Kind: "line", Text: "Your order", Value: visit.Order, Must: true},
-		ask{Name: "file:photo", Kind: "file", Paper: "photo", Text: "Photo", Why: "the maker sees what is broken", Must: true},
+		ask{Name: "failed", Kind: "date", Text: "Failed on", Value: failed, Must: true},
+		ask{Name: "order", Kind: "line", Text: "Your order", Value: visit.Order, Must: true})
+	if len(photos) > 0 {
+		do.Asks = append(do.Asks, ask{Name: "along", Kind: "check", Text: fmt.Sprintf("Photos of the visit: %d", len(photos)), Value: "yes", Options: []option{{"yes", "They go along"}}})
+		do.bring = func(f *Form) (wrong, error) { return d.bringPhotos(ctx, visit, photos, f) }
+	}
+	do.Asks = append(do.Asks,
+		ask{Name: "file:photo", Kind: "file", Paper: "photo", Text: "Photo", Why: "the maker sees what is broken", Must: len(photos) == 0},
 		ask{Name: "file:specialist_report", Kind: "file", Paper: "specialist_report", Text: "Specialist’s report", Why: "needed if the maker is to send parts"},
 		ask{Name: "parts", Kind: "check", Text: "Parts", Options: []option{{"yes", "The maker is to send the parts"}}})
-	last := v.lastOwn(d.cfg.Member)
 	do.enter = func(a typed) ([]entry, wrong) {
 		if last == "" {
 			return nil, wrong{"": "This car has no mileage yet: take it in first."}
+		}
+		if !a.has("photo") {
+			return nil, wrong{"file:photo": "This is needed."}
 		}
 		e := entry{Type: "warranty.claim/1", Letters: letters("application", a.text("broken"))}
 		if a.text("parts") != "" {
@@ -217,9 +229,13 @@ func (v *car) counted(ctx context.Context, d *Desk) (all []option) {
 
 // wrongForm asks for a mileage to be put right.
 func (d *Desk) wrongForm(c *call, v *car, _ *Form) (*deed, error) {
+	visit, err := d.cameFrom(c, v)
+	if err != nil {
+		return nil, err
+	}
 	do := &deed{Name: "wrong", Title: "Put a mileage right", Button: "Send it",
 		After: "Your own entry of the last 24 hours is put right at once. All else the maker decides, by what you attach. What was typed first stays in sight."}
-	do.Asks = []ask{{Name: "target", Kind: "pick", Text: "Which one was typed wrongly?", Options: v.counted(c.r.Context(), d), Must: true},
+	do.Asks = []ask{{Name: "target", Kind: "pick", Text: "Which one was typed wrongly?", Options: v.counted(c.r.Context(), d), Value: visit.readingHash(), Must: true},
 		{Name: "km", Kind: "km", Text: "It was", Why: "as the dashboard showed it"},
 		{Name: "other", Kind: "check", Text: "Or is it of another car?", Options: []option{{"yes", "Another car was read: this mileage isn’t this car’s"}}},
 		{Name: "file:proof", Kind: "file", Paper: "proof", Text: "What shows it", Why: "an invoice, or a photo of the dashboard; your own entry of today needs none"},
@@ -269,6 +285,10 @@ func (v *car) decidedLast(reading string) string {
 // disputeForm opens a dispute before an arbitrator.
 func (d *Desk) disputeForm(c *call, v *car, _ *Form) (*deed, error) {
 	ctx := c.r.Context()
+	visit, err := d.cameFrom(c, v)
+	if err != nil {
+		return nil, err
+	}
 	d.firm(ctx) // the members are known then
 	var arbitrators []option
 	d.mu.Lock()
@@ -281,7 +301,7 @@ func (d *Desk) disputeForm(c *call, v *car, _ *Form) (*deed, error) {
 	slices.SortFunc(arbitrators, func(a, b option) int { return strings.Compare(a.Text, b.Text) })
 	do := &deed{Name: "dispute", Title: "Open a dispute", Button: "Open the dispute", After: "Whoever made the entries answers first. Then the arbitrator says of each one whether it is true."}
 	do.Asks = []ask{{Name: "claim", Kind: "pick", Text: "What is wrong?", Options: disputes, Must: true},
-		{Name: "targets", Kind: "check", Text: "Which entries?", Options: v.counted(ctx, d), Must: true},
+		{Name: "targets", Kind: "check", Text: "Which entries?", Options: v.counted(ctx, d), Value: visit.readingHash(), Must: true},
 		{Name: "say", Kind: "letter", Text: "What happened?", Why: "the arbitrator decides by it", Must: true},
 		{Name: "file:contract", Kind: "file", Paper: "contract", Text: "Contract, photo or another paper", Why: "what shows it"},
 		{Name: "for", Kind: "pick", Text: "For whom?", Options: []option{{"buyer", "The buyer"}, {"owner", "The owner"}, {"fleet", "A fleet"}, {"self", "Ourselves"}}, Must: true},

@@ -156,6 +156,11 @@ func (d *Desk) carryOut(c *call, f *Form, vehicle, place string, do *deed) (wron
 		return nil, nil
 	}
 	if f.Notes == nil {
+		if do.bring != nil {
+			if bad, err := do.bring(f); bad != nil || err != nil {
+				return bad, err
+			}
+		}
 		v := typed{f.Values, f.papers}
 		if bad := v.missing(do.Asks); len(bad) > 0 {
 			return bad, nil

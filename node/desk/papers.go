@@ -34,6 +34,7 @@ type Paper struct {
 	MediaType string
 	Bytes     int64
 	Kind      string `json:",omitempty"` // as the record names it; "" for photo or document
+	From      string `json:",omitempty"` // id of the visit's photo that it is a copy of
 
 	Key       record.CommitmentKey // of its digest, once it is signed
 	Leaf, Sum string               // of the record that names it, and the digest there, in hex
