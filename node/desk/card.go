@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"html/template"
-	"net/http"
 	"net/url"
 	"os"
 	"slices"
@@ -26,6 +25,7 @@ import (
 type cardView struct {
 	*car
 	Tone, Strip string // the answer in one line
+	Wrong       wrong
 	Tiles       []tile
 	Plot        *sketch.Plot
 	Readers     []reader
@@ -63,7 +63,9 @@ type event struct {
 
 var tones = map[buyer.State]string{buyer.Yes: "good", buyer.Careful: "warn", buyer.No: "bad", buyer.CantSay: "none"}
 
-func (d *Desk) getCard(c *call) error {
+func (d *Desk) getCard(c *call) error { return d.showCard(c, nil) }
+
+func (d *Desk) showCard(c *call, bad wrong) error {
 	ctx := c.r.Context()
 	subject, err := vehicleOf(c.r.PathValue("vin"))
 	if err != nil {
@@ -76,8 +78,8 @@ func (d *Desk) getCard(c *call) error {
 	if err != nil {
 		return err
 	}
-	made, err := v.card(string(c.account.Role)+"?"+c.r.URL.RawQuery, func() (template.HTML, error) {
-		view := cardView{car: v, Enters: c.account.enters(), Readers: d.readers(ctx, v), Papers: ownersPapers}
+	made, err := v.card(string(c.account.Role)+bad["paper"]+"?"+c.r.URL.RawQuery, func() (template.HTML, error) {
+		view := cardView{car: v, Wrong: bad, Enters: c.account.enters(), Readers: d.readers(ctx, v), Papers: ownersPapers}
 		view.Shares = slices.Contains(shares, c.account.Role) && !strings.HasPrefix(v.Vehicle, "short/")
 		view.Opens = slices.Contains(opens, c.account.Role)
 		if slices.Contains(inside, c.account.Role) {
@@ -96,7 +98,7 @@ func (d *Desk) getCard(c *call) error {
 	if err != nil {
 		return err
 	}
-	d.show(c, http.StatusOK, "card", frame{Title: v.Title(), Place: "cars", Made: made}, nil)
+	d.show(c, bad.status(), "card", frame{Title: v.Title(), Place: "cars", Made: made}, nil)
 	return nil
 }
 

@@ -46,22 +46,44 @@ type peopleView struct {
 	Alone  bool // there is one administrator only
 	Deeds  []Deed
 	Member string
+	Invite personForm
+}
+
+// personForm is what stands in the fields of an account or an invitation.
+type personForm struct {
+	Name, Limit, Cars string
+	Role              Role
+	Wrong             wrong
 }
 
 type personView struct {
 	*Account
+	Form  personForm
 	Self  bool
 	Known bool   // the log knows their record key
 	Needs string // the role that they lack on the log; "" for none
 }
 
-func (d *Desk) getPeople(c *call) error {
+func (d *Desk) getPeople(c *call) error { return d.showPeople(c, 0, nil) }
+
+// showPeople shows the accounts, and what is wrong with what was typed for one of them or,
+// with the number 0, for an invitation.
+func (d *Desk) showPeople(c *call, no int, bad wrong) error {
 	v := peopleView{Roles: Roles, Member: d.cfg.Member}
+	sent := c.r.PostFormValue
+	typed := personForm{sent("name"), sent("limit"), sent("cars"), Role(sent("role")), bad}
+	if no == 0 {
+		v.Invite = typed
+	}
 	administrators := 0
 	err := d.store.read(func(t *tx) error {
 		all, err := t.accounts()
 		for _, a := range all {
-			v.People = append(v.People, personView{Account: a, Self: a.No == c.account.No})
+			form := personForm{Limit: a.Limit, Cars: strings.Join(a.Cars, ", "), Role: a.Role}
+			if a.No == no {
+				form = typed
+			}
+			v.People = append(v.People, personView{Account: a, Form: form, Self: a.No == c.account.No})
 			if a.Role == Administrator {
 				administrators++
 			}
@@ -96,7 +118,7 @@ func (d *Desk) getPeople(c *call) error {
 			p.Needs = p.Role.OnTheLog()
 		}
 	}
-	d.show(c, http.StatusOK, "people", frame{Title: "People", Place: "people"}, v)
+	d.show(c, bad.status(), "people", frame{Title: "People", Place: "people"}, v)
 	return nil
 }
 
@@ -108,12 +130,15 @@ type invitedView struct {
 
 func (d *Desk) postInvite(c *call) error {
 	name, role := strings.TrimSpace(c.r.FormValue("name")), Role(c.r.FormValue("role"))
-	if !slices.Contains(Roles, role) || name == "" || len(name) > maxName {
-		return fault.New("field", "", "Whom do you invite, and what for?").WithHint("Go back, and give a name and a role.")
+	limit, cars, bad := d.scope(c, role)
+	if name == "" || len(name) > maxName {
+		bad["name"] = "Their name, in 60 letters at most."
 	}
-	limit, cars, err := d.scope(c, role)
-	if err != nil {
-		return err
+	if !slices.Contains(Roles, role) {
+		bad["role"] = "Choose a role."
+	}
+	if len(bad) > 0 {
+		return d.showPeople(c, 0, bad)
 	}
 	return d.invite(c, &Invite{Name: name, Role: role, Limit: limit, Cars: cars}, name)
 }
@@ -149,11 +174,11 @@ func (d *Desk) postPerson(c *call) error {
 	if act != "close" && !slices.Contains(Roles, role) {
 		return fault.New("field", "", "There is no such role.")
 	}
-	limit, cars, err := d.scope(c, role)
-	if err != nil && act != "close" {
-		return err
+	limit, cars, bad := d.scope(c, role)
+	if len(bad) > 0 && act != "close" {
+		return d.showPeople(c, a.No, bad)
 	}
-	err = d.store.change(func(t *tx) error {
+	err := d.store.change(func(t *tx) error {
 		all, err := t.accounts()
 		if err != nil {
 			return err

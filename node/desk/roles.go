@@ -140,9 +140,11 @@ func typedMoney(text, currency string) (string, error) {
 }
 
 // scope reads up to what an account may approve, and which cars it sees.
-func (d *Desk) scope(c *call, role Role) (limit string, cars []string, err error) {
-	if limit, err = typedMoney(c.r.FormValue("limit"), d.currency(c.r.Context())); err != nil {
-		return "", nil, fault.New("field", "", "Up to which amount may they approve?").WithHint("Go back, and give an amount such as 500, or none.")
+func (d *Desk) scope(c *call, role Role) (limit string, cars []string, bad wrong) {
+	bad = wrong{}
+	limit, err := typedMoney(c.r.FormValue("limit"), d.currency(c.r.Context()))
+	if err != nil {
+		bad["limit"] = "An amount such as 500, or none."
 	}
 	for _, typed := range strings.FieldsFunc(c.r.FormValue("cars"), func(r rune) bool { return r == ',' || r == '\n' || r == ';' }) {
 		if strings.TrimSpace(typed) == "" {
@@ -150,12 +152,12 @@ func (d *Desk) scope(c *call, role Role) (limit string, cars []string, err error
 		}
 		subject, verr := vehicleOf(typed)
 		if verr != nil {
-			return "", nil, fault.New("field", "", "Which cars may they see?").Because(verr).WithHint("Go back, and give whole VINs, parted by commas.")
+			bad["cars"] = "Whole VINs, parted by commas. " + sentence(verr.Error())
 		}
 		cars = append(cars, strings.TrimPrefix(subject, record.VehicleSubject("")))
 	}
 	if role == Customer && len(cars) == 0 {
-		return "", nil, fault.New("field", "", "Which cars may they see?").WithHint("Go back, and give the VINs of the customer’s cars.")
+		bad["cars"] = "The VINs of the customer’s cars."
 	}
-	return limit, cars, nil
+	return limit, cars, bad
 }

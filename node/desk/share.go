@@ -119,7 +119,7 @@ func (d *Desk) postShare(c *call) error {
 		return !slices.ContainsFunc(ownersPapers, func(o option) bool { return o.Value == p })
 	})
 	if len(seen) == 0 {
-		return fault.New("field", "", "Which papers show whose car it is?").WithHint("Go back, look at them, and say which they are: only the owner may share a car.")
+		return d.showCard(c, wrong{"paper": "Look at the papers that show whose car it is, and say which they are."})
 	}
 	v, err := d.car(c.r.Context(), subject, "workshop", "access")
 	if err != nil {

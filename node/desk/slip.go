@@ -6,7 +6,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/milepost-log/milepost/certs/fault"
 	"github.com/milepost-log/milepost/record/jcs"
 )
 
@@ -44,7 +43,7 @@ func (d *Desk) postSlip(c *call) error {
 	}
 	is, other, err := right.mileage()
 	if err != nil || other != unit || is == was {
-		return fault.New("field", "", "What does the dashboard show?").WithHint("Go back, and type another number than before, such as 84,210.")
+		return d.showSaved(c, v, wrong{"km": "Another number than before, such as 84,210."})
 	}
 	body := jcs.Make(
 		jcs.Field{Name: "claim", Value: jcs.Make(jcs.Field{Name: "value", Value: jcs.Number(is)})}, jcs.Field{Name: "field", Value: jcs.Text("value")},

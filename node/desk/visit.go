@@ -94,7 +94,7 @@ func (d *Desk) getVisit(c *call) error {
 			return err
 		}
 		if v.Work != nil || v.Reading != nil && c.r.FormValue("go") == "" {
-			return d.showSaved(c, v)
+			return d.showSaved(c, v, nil)
 		}
 		return d.showVisit(c, http.StatusOK, v, nil)
 	}
@@ -211,7 +211,7 @@ func (d *Desk) postCheck(c *call) error {
 		return err
 	}
 	if v.Work != nil {
-		return d.showSaved(c, v)
+		return d.showSaved(c, v, nil)
 	}
 	if v.By == "" {
 		v.Account, v.By = c.account.No, c.account.Name
@@ -449,6 +449,8 @@ func (d *Desk) showView(c *call, status int, view *visitView) {
 // savedView says what became of a visit.
 type savedView struct {
 	*Visit
+	Wrong   wrong
+	Typed   string // as the right mileage
 	Waits   bool
 	Refused []*client.ErrorBody
 	Prices  bool
@@ -457,8 +459,8 @@ type savedView struct {
 	Opens   bool // this account may open cases
 }
 
-func (d *Desk) showSaved(c *call, v *Visit) error {
-	view := savedView{Visit: v, Prices: c.account.prices()}
+func (d *Desk) showSaved(c *call, v *Visit, bad wrong) error {
+	view := savedView{Visit: v, Wrong: bad, Typed: c.r.PostFormValue("km"), Prices: c.account.prices()}
 	papers, err := d.papersOf(v.ID)
 	if err != nil {
 		return err
@@ -481,6 +483,6 @@ func (d *Desk) showSaved(c *call, v *Visit) error {
 		}
 	}
 	view.Slip = view.Slip && !view.Waits && len(view.Refused) == 0
-	d.show(c, http.StatusOK, "saved", frame{Title: "Saved", Place: "visit"}, view)
+	d.show(c, bad.status(), "saved", frame{Title: "Saved", Place: "visit"}, view)
 	return nil
 }

@@ -5,6 +5,7 @@ import (
 	"context"
 	"crypto/rand"
 	"fmt"
+	"net/http"
 	"net/url"
 	"regexp"
 	"slices"
@@ -113,6 +114,14 @@ func kindOf(work string) (code, visit string) {
 
 // wrong says what is the matter, by the field that it belongs to.
 type wrong map[string]string
+
+// status is that of the page which shows it.
+func (w wrong) status() int {
+	if len(w) > 0 {
+		return http.StatusUnprocessableEntity
+	}
+	return http.StatusOK
+}
 
 // mileage reads the typed mileage; unit is that of the field unless one is typed.
 func (v *Visit) mileage() (value int64, unit string, err error) {
