@@ -14,7 +14,7 @@ import (
 
 // busy is a desk with a car of 500 records, and somebody who looks at its card.
 func busy(b *testing.B) (w *world, look func() time.Duration) {
-	w = open(b)
+	w = openFour(b)
 	ada := w.found()
 	km := make([]int64, 499)
 	for i := range km {

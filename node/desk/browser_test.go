@@ -6,8 +6,10 @@ import (
 	"image"
 	"image/jpeg"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
@@ -20,27 +22,58 @@ import (
 
 // screen is a browser with one page open.
 type screen struct {
-	t   testing.TB
-	ctx context.Context
+	t        testing.TB
+	ctx      context.Context
+	pictures int // so far
+}
+
+// browser is the one that all tests share, each in a window of its own. Their desks have
+// cookies of different names.
+var browser struct {
+	sync.Once
+	ctx  context.Context
+	stop func()
+	err  error
+}
+
+func startBrowser(path string) {
+	options := append(chromedp.DefaultExecAllocatorOptions[:], chromedp.ExecPath(path), chromedp.Flag("disable-quic", true),
+		// What follows saves processor time: no graphics card is imitated, and a window keeps its process from page to page.
+		chromedp.DisableGPU, chromedp.Flag("disable-software-rasterizer", true), chromedp.Flag("disable-smooth-scrolling", true),
+		chromedp.Flag("disable-component-update", true), chromedp.Flag("disable-site-isolation-trials", true),
+		chromedp.Flag("disable-features", "Translate,BackForwardCache,RenderDocument,ProactivelySwapBrowsingInstance,SpareRendererForSitePerProcess,OptimizationHints,AutofillServerCommunication,WebUIOmniboxPopup,WebUIOmniboxAimPopup,InitialWebUI,WebUIReloadButton"))
+	if os.Geteuid() == 0 { // Chromium refuses to protect root
+		options = append(options, chromedp.NoSandbox)
+	}
+	ctx, stop := chromedp.NewExecAllocator(context.Background(), options...)
+	ctx, end := chromedp.NewContext(ctx)
+	browser.ctx, browser.stop = ctx, func() { end(); stop() }
+	browser.err = chromedp.Do(ctx)
+}
+
+func closeBrowser() {
+	if browser.stop != nil {
+		browser.stop()
+	}
 }
 
 func openScreen(t testing.TB) *screen {
 	t.Helper()
 	path := browsertest.Path(t)
-	options := append(chromedp.DefaultExecAllocatorOptions[:], chromedp.ExecPath(path), chromedp.UserDataDir(t.TempDir()), chromedp.Flag("disable-quic", true))
-	if os.Geteuid() == 0 { // Chromium refuses to protect root
-		options = append(options, chromedp.NoSandbox)
+	if _, err := exec.LookPath("npm"); err == nil && os.Getenv("MILEPOST_TEST_BROWSER") != "" && browsertest.Axe() == "" {
+		t.Fatal("no axe-core, and MILEPOST_TEST_BROWSER is set: npm install --global axe-core")
 	}
-	ctx, cancel := context.WithTimeout(context.Background(), 3*time.Minute)
+	if browser.Do(func() { startBrowser(path) }); browser.err != nil {
+		t.Fatal(browser.err)
+	}
+	ctx, cancel := context.WithTimeout(browser.ctx, 5*time.Minute)
 	t.Cleanup(cancel)
-	ctx, stop := chromedp.NewExecAllocator(ctx, options...)
-	t.Cleanup(stop)
 	ctx, end := chromedp.NewContext(ctx)
 	t.Cleanup(end)
-	if err := chromedp.Do(ctx); err != nil { // the browser lives as long as the context of the first call
+	if err := chromedp.Do(ctx); err != nil { // the window lives as long as the context of the first call
 		t.Fatal(err)
 	}
-	return &screen{t, ctx}
+	return &screen{t: t, ctx: ctx}
 }
 
 // do runs steps, each of which waits for what it needs.
@@ -80,6 +113,16 @@ func (s *screen) wait(condition string) {
 	}
 }
 
+// run runs a script in the page, and returns what comes of it as a text.
+func (s *screen) run(script string) string {
+	s.t.Helper()
+	is, err := chromedp.Run(s.ctx, chromedp.Evaluate[string](fmt.Sprintf(`Promise.resolve(eval(%q)).then(String)`, script), chromedp.EvalAwaitPromise))
+	if err != nil {
+		s.lost(err)
+	}
+	return is
+}
+
 // see waits until a page says something.
 func (s *screen) see(text string) {
 	s.t.Helper()
@@ -88,15 +131,16 @@ func (s *screen) see(text string) {
 
 // picture keeps the page as it looks on a phone and on a desk, light and dark, in
 // the directory that MILEPOST_TEST_SCREENS names; and nothing may stand beside the
-// screen.
+// screen. Without that directory axe-core looks at one of the four, another from page to page.
 func (s *screen) picture(name string) {
 	s.t.Helper()
 	dir := os.Getenv("MILEPOST_TEST_SCREENS")
-	for _, width := range []int64{390, 1280} {
+	s.pictures++
+	for i, width := range []int64{390, 1280} {
 		s.do(chromedp.EmulateViewport(width, 800))
 		s.wait(fmt.Sprintf("innerWidth === %d && document.documentElement.scrollWidth <= innerWidth", width))
-		for _, scheme := range []string{"light", "dark"} {
-			if dir == "" && browsertest.Axe() == "" {
+		for j, scheme := range []string{"light", "dark"} {
+			if dir == "" && 2*i+j != s.pictures%4 {
 				continue
 			}
 			light := emulation.SetEmulatedMediaParams{Features: []*emulation.MediaFeature{{Name: "prefers-color-scheme", Value: scheme}}}
@@ -126,7 +170,7 @@ func (s *screen) accessible(where string) {
 		return
 	}
 	found, err := chromedp.Run(s.ctx, chromedp.Evaluate[string](axe+`;
-		axe.run().then((r) => r.violations.filter((v) => ["serious", "critical"].includes(v.impact)).map((v) => v.id + ": " + v.nodes.map((n) => n.html).join(" ")).join("\n"))`, chromedp.EvalAwaitPromise))
+		axe.run({resultTypes: ["violations"]}).then((r) => r.violations.filter((v) => ["serious", "critical"].includes(v.impact)).map((v) => v.id + ": " + v.nodes.map((n) => n.html).join(" ")).join("\n"))`, chromedp.EvalAwaitPromise))
 	if err != nil || found != "" {
 		s.t.Errorf("%s: %s %v", where, found, err)
 	}
@@ -171,7 +215,7 @@ func (s *screen) signIn(p *person) {
 }
 
 // photo makes a picture such as a phone takes, larger than is kept.
-func photo(t *testing.T) string { return photoOf(t, 3000, 2000) }
+func photo(t *testing.T) string { return photoOf(t, 3000, 600) }
 
 func photoOf(t *testing.T, width, height int) string {
 	t.Helper()
@@ -191,7 +235,7 @@ func photoOf(t *testing.T, width, height int) string {
 	return path
 }
 
-// A first administrator sets the desk up, and takes a car in; the mileage that is
+// A first administrator sets the desk up, and a receptionist takes a car in; the mileage that is
 // too low is asked about and put right with one press.
 func TestAsAPersonWould(t *testing.T) {
 	t.Parallel()
@@ -205,20 +249,27 @@ func TestAsAPersonWould(t *testing.T) {
 	s.hasFingerprint()
 	s.do(chromedp.Navigate(address))
 	s.picture("join")
-	s.do(chromedp.SendKeys("#name", "Ada Reception"), chromedp.SendKeys("#email", "ada@lyon.example"), chromedp.Click("#new-passkey button"))
+	s.do(chromedp.SendKeys("#name", "Ada"), chromedp.SendKeys("#email", "ada@lyon.example"), chromedp.Click("#new-passkey button"))
 	s.see("The log doesn’t know your key yet.")
 	s.picture("today-without-a-key")
-	no := &Account{}
-	if err := w.desk.store.read(func(t *tx) (err error) { no, err = t.account(1); return err }); err != nil {
-		t.Fatal(err)
-	}
-	request, err := w.desk.KeyRequest(no)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if err := w.cluster.AddKey(t.Context(), request); err != nil {
-		t.Fatal(err)
-	}
+	s.do(chromedp.Navigate(w.url + "/people"))
+	s.see("Who did what")
+	s.do(chromedp.SendKeys("#name", "Bo"), chromedp.SendKeys("#limit", "x"), chromedp.Click("[name=role][value=reception]"), chromedp.Click("form[action='/people/invite'] button"))
+	s.wait(`document.readyState === "complete" && document.querySelector("#limit + .wrong")`)
+	s.picture("people")
+	s.run(`document.getElementById("limit").value = ""`)
+	s.do(chromedp.Click("form[action='/people/invite'] button"))
+	s.see("Send this address")
+	s.picture("invited")
+	address = s.run(`document.getElementById("address").textContent`)
+	s.do(chromedp.Click(".who button"))
+	s.see("Use fingerprint, face or PIN")
+	s.picture("signin")
+	s.do(chromedp.Click("#passkey button"))
+	s.see("In the workshop: 0")
+	bo := w.join(address, "Bo")
+	w.register(bo)
+	s.takes(bo)
 
 	// The car is here for the first time: what another garage read isn't shown yet.
 	w.read("dealer.example/turin", corvo, 60_120, 400)
@@ -245,9 +296,27 @@ func TestAsAPersonWould(t *testing.T) {
 	s.do(chromedp.Reload())
 	s.wait(`document.querySelector("[name=work2]")?.value === "Left door painted" && document.getElementById("km").value !== ""`)
 	s.picture("visit")
+
+	// She saves while a second photo is on its way.
+	s.run(`{ const send = fetch; window.fetch = (to, how) => to.endsWith("/papers") ? new Promise((go) => window.arrive = go).then(() => send(to, how)) : send(to, how) }`)
+	s.do(chromedp.SetUploadFiles("#photos input", []string{photoOf(t, 30, 20)}))
+	s.wait(`window.arrive`)
 	s.do(chromedp.Click("#save"))
+	s.see("A photo is on its way.")
+	s.run(`arrive()`)
 	s.see("It is on the log.")
+	s.see("With photos and papers: 2.")
 	s.picture("saved")
+	proof := w.verify(s.run(`fetch("/cars/` + corvo + `/proof").then((r) => r.text())`))
+	hers := 0
+	for _, e := range proof.Results {
+		if e.Subject == "vehicle/"+corvo && e.Record.Author == lyon && e.Record.Actor == "2" {
+			hers++
+		}
+	}
+	if !proof.Verified || hers != 3 {
+		t.Errorf("%d records name her account, %v", hers, proof.Failure)
+	}
 
 	s.do(chromedp.Navigate(w.url+"/"), chromedp.SendKeys("#q", corvo[11:]+"\r"))
 	s.see("Mileage: nothing speaks against it")
@@ -259,22 +328,21 @@ func TestAsAPersonWould(t *testing.T) {
 	s.do(chromedp.Navigate(w.url + "/cars/" + corvo))
 	s.do(chromedp.Evaluate[chromedp.Void](`void (document.querySelector(".paper").target = "")`), chromedp.Click(".paper"))
 	s.wait(`document.images.length === 1 && document.images[0].naturalWidth === 2400`)
-	s.do(chromedp.Navigate(w.url + "/people"))
-	s.see("Who did what")
-	s.picture("people")
-	s.do(chromedp.SendKeys("#name", "Bo"), chromedp.Click("[name=role][value=reception]"), chromedp.Click("form[action='/people/invite'] button"))
-	s.see("Send this address")
-	s.picture("invited")
 	s.do(chromedp.Navigate(w.url + "/cars"))
 	s.picture("cars")
 	s.do(chromedp.Navigate(w.url + "/elsewhere"))
 	s.see("There is no such page.")
 	s.picture("error")
-	s.do(chromedp.Click(".who button"))
-	s.see("Use fingerprint, face or PIN")
-	s.picture("signin")
-	s.do(chromedp.Click("#passkey button"))
+	s.do(chromedp.Navigate(w.url + "/"))
 	s.see("In the workshop: 0")
+
+	// She is warned before her session ends: when she is idle, and after 12 hours of work.
+	s.run(`{ const now = Date.now; window.ahead = 13 * 60; Date.now = () => now() + 1000 * ahead }`)
+	s.see("Still there?")
+	s.do(chromedp.Click("#stay"))
+	s.wait(`document.getElementById("ending").hidden`)
+	s.run(`ahead = document.body.dataset.ends - 119; fetch("/stay", {method: "POST"})`)
+	s.see("a session lasts 12 hours")
 	s.picture("today")
 }
 

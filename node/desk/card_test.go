@@ -13,7 +13,7 @@ import (
 // and who did, and its history is filtered by kind, firm, year and cost.
 func TestWhatACardTells(t *testing.T) {
 	t.Parallel()
-	w := open(t)
+	w := openFour(t)
 	ada := w.found()
 	w.read("dealer.example/turin", corvo, 60_120, 400)
 	f := ada.form(corvo, "84,210", Line{Work: "Yearly service", Price: "312.40", Pay: "customer"})

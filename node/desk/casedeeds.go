@@ -74,7 +74,11 @@ func (v *caseView) body(fields ...jcs.Field) jcs.Value {
 	return jcs.Make(append(fields, jcs.Field{Name: "case", Value: jcs.Text(v.Case.Case)}, jcs.Field{Name: "prev", Value: jcs.Text(v.Case.Last)})...)
 }
 
-func text(name, value string) jcs.Field { return jcs.Field{Name: name, Value: jcs.Text(value)} }
+// text is a field of a record, which takes no direction characters: they come unseen with
+// what is pasted.
+func text(name, value string) jcs.Field {
+	return jcs.Field{Name: name, Value: jcs.Text(undirected(value))}
+}
 
 func letters(kind, text string) map[string]string {
 	if text == "" {

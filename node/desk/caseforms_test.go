@@ -24,6 +24,7 @@ func TestLimits(t *testing.T) {
 		known, ok     bool
 	}{
 		{"", "900.00 EUR", false, true}, {"500.00 EUR", "500.00 EUR", true, true}, {"500.00 EUR", "500.01 EUR", true, false},
+		{"500.00 EUR", "900 EUR", true, false}, {"500.00 EUR", "900.5 EUR", true, false}, {"500.00 EUR", "400 EUR", true, true},
 		{"500.00 EUR", "90.00 GBP", true, false}, {"500.00 EUR", "90.00 EUR", false, false},
 	} {
 		m, _ := parseMoney(c.amount)
@@ -75,6 +76,9 @@ func TestTypedInACase(t *testing.T) {
 		t.Errorf("what was typed is lost at %s: %s", at, words(body))
 	}
 	w.cluster.Stop()
+	w.pass(-time.Minute) // the desk still knows the car, so the form is signed before the line fails
+	ada.post(path, f)
+	w.pass(time.Minute)
 	w.desk.cars.forget()
 	_, _, body = ada.post(path, f)
 	typed := regexp.MustCompile(`href="([^"]+typed=[^"]+)"`).FindStringSubmatch(body)
@@ -92,8 +96,13 @@ func TestTypedInACase(t *testing.T) {
 	if page := ada.get(typed[1]); !strings.Contains(page, `value="84,210"`) {
 		t.Errorf("what was typed is lost: %s", words(page))
 	}
+	w.find(ada.get(typed[1]), `This is signed, .*<fieldset disabled`)
+	f.Set("km", "84,999")
+	_, _, body = ada.post(path, f)
+	w.find(body, `(?s)Your changes are not taken.*value="84,210"`)
+	f.Set("km", "84,210")
 	var cases []string
-	for range 2 {
+	for _, f := range []url.Values{{"id": f["id"], "do": f["do"]}, f} {
 		_, at, body := ada.post(path, f)
 		if !strings.HasPrefix(at, "/cases/") || !strings.Contains(words(body), "It was 84,210 km.") {
 			t.Fatalf("%s %s", at, words(body))
@@ -109,7 +118,7 @@ func TestTypedInACase(t *testing.T) {
 // up to an amount leaves a larger claim to others. All of it works without scripts.
 func TestAPartGoesBack(t *testing.T) {
 	t.Parallel()
-	log, ahead := startClock(t)
+	log, ahead := startClockWith(t, nil)
 	garage, factory := atDesk(t, log, lyon, nil, ahead), atDesk(t, log, maker, nil, ahead)
 	ada, mia, fay := garage.hire("Ada", Reception), factory.hire("Mia", Support), factory.hire("Fay", Financier)
 	garage.read(lyon, corvo, 48_210, 0)
@@ -261,6 +270,8 @@ func TestADisputeIsAppealed(t *testing.T) {
 	italy.says(at, says, "Our entry was right.")
 	at, says = ari.does(dispute, "decide", "found0", "not_actual", "found1", "actual", "reasons", "Two letters say so.")
 	court.says(at, says, "148,900 km, "+now.AddDate(-2, 0, 0).Format("2 January 2006")+": false")
+	tia.reads("/cases", "Waiting for you: 1 Appeal")
+	court.find(words(ari.get(dispute)), `Who may do it: [^.]*Officina di Torino`)
 	at, says = tia.does(dispute, "appeal", "why", "The photo was not looked at.", "file:examination", invoice(t, "photo"))
 	italy.says(at, says, "We appeal against this decision.")
 	at, says = lea.does(dispute, "decide", "found0", "actual", "found1", "actual", "outcome", "granted", "reasons", "The photo shows it.")

@@ -14,6 +14,7 @@ import (
 
 	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/record/jcs"
+	"github.com/milepost-log/milepost/verify/buyer"
 )
 
 // sits has somebody sit down at the browser, at a page of their desk. What another desk
@@ -21,15 +22,7 @@ import (
 // until it says what it is to say.
 func (s *screen) sits(p *person, path string, says ...string) {
 	s.t.Helper()
-	u, err := url.Parse(p.w.url)
-	if err != nil {
-		s.t.Fatal(err)
-	}
-	for _, c := range p.client.Jar.Cookies(u) {
-		if _, err := chromedp.Call(s.ctx, network.SetCookie, network.SetCookieParams{Name: c.Name, Value: c.Value, URL: p.w.url}); err != nil {
-			s.t.Fatal(err)
-		}
-	}
+	s.takes(p)
 	for end := time.Now().Add(20 * time.Second); ; time.Sleep(50 * time.Millisecond) {
 		s.do(chromedp.Navigate(p.w.url + path))
 		text, err := chromedp.Run(s.ctx, chromedp.Evaluate[string]("document.body.innerText"))
@@ -39,6 +32,20 @@ func (s *screen) sits(p *person, path string, says ...string) {
 		}
 		if time.Now().After(end) {
 			s.lost(fmt.Errorf("%s doesn't say %q: %v", path, says, err))
+		}
+	}
+}
+
+// takes gives the browser somebody's session.
+func (s *screen) takes(p *person) {
+	s.t.Helper()
+	u, err := url.Parse(p.w.url)
+	if err != nil {
+		s.t.Fatal(err)
+	}
+	for _, c := range p.client.Jar.Cookies(u) {
+		if _, err := chromedp.Call(s.ctx, network.SetCookie, network.SetCookieParams{Name: c.Name, Value: c.Value, URL: p.w.url}); err != nil {
+			s.t.Fatal(err)
 		}
 	}
 }
@@ -95,6 +102,7 @@ func TestCasesAtFourDesks(t *testing.T) {
 	s.see("Claim on warranty")
 	s.see("Covered: cooling, engine")
 	s.see("A service isn’t on the log")
+	ada.reads("/cars/"+corvo+"/open/claim", "Cooling: free (powertrain, until ", "Wear: paid (powertrain leaves out wear)", "Something else: paid (no cover names it)")
 	s.picture("case-claim")
 	s.fills("claim", "broken", "The pump leaks and the engine runs hot.", "work0", "Cooling pump", "group0", "cooling", "price0", "186.40", "work1", "2.5 hours of work", "group1", "cooling", "price1", "212.50",
 		"order", "W-2041", "file:photo", photoOf(t, 300, 200), "file:specialist_report", invoice(t, "report"), "parts", "yes")
@@ -119,10 +127,12 @@ func TestCasesAtFourDesks(t *testing.T) {
 	s.see("We don’t pay. Reason: a service was missed.")
 
 	// It was done in Turin: she appeals with that invoice, and another person grants it.
-	s.sits(ada, claim, "We don’t pay.")
+	s.sits(ada, claim, "We don’t pay.", "working days after")
+	ada.reads("/", "Waiting for you: 1 Appeal, or let the decision stand", "(example) by ")
+	mia.reads("/cases", "Others must act: 1 Appeal, or let the decision stand")
 	s.fills("appeal", "why", "It was done in Turin. Here is the invoice.", "file:examination", invoice(t, "turin"))
 	s.see("We appeal against this decision.")
-	s.sits(mia, claim, "It waits for others") // nobody decides twice
+	mia.sees(claim, "It waits for others: Decide an appeal") // nobody decides twice
 	s.sits(max, claim, "Decide the appeal")
 	s.fills("decide", "outcome", "granted", "reasons", "The invoice shows the service.")
 	s.see("The appeal succeeds: we pay.")
@@ -151,7 +161,7 @@ func TestCasesAtFourDesks(t *testing.T) {
 	s.picture("case-correction")
 	s.fills("decide", "outcome", "accepted", "reasons", "The invoice shows it.")
 	s.see("49,210 km counts.")
-	s.sits(ada, "/cars/"+typo, "Mileage: nothing speaks against it")
+	ada.sees("/cars/"+typo, "Mileage: nothing speaks against it")
 
 	// A car was turned back. The arbitrator hears both sides, and the next buyer is told No.
 	vehicle = record.VehicleSubject(clocked)
@@ -177,9 +187,12 @@ func TestCasesAtFourDesks(t *testing.T) {
 	s.sits(ada, "/cars/"+clocked, "No.")
 	s.wait(`document.querySelector(".answer.bad").innerText.startsWith("No.")`)
 	s.picture("card-no")
+	if says := ada.buyerReads(clocked); says.State != buyer.No {
+		t.Errorf("the next buyer is told: %s %s", says.Lead(), says.Rest())
+	}
 
 	// An appeal that the maker forgets, over a weekend and a holiday: an arbitrator may decide it then.
-	holiday := nextWorkingDay(time.Now())
+	holiday := nextWorkingDay(garage.desk.local(t.Context(), time.Now().Add(10*time.Minute))) // after the day of the appeal, as it is in Lyon
 	garage.closes(holiday)
 	s.sits(ada, "/cars/"+corvo+"/open/claim")
 	s.fills("claim", "broken", "The radiator leaks.", "work0", "Radiator", "group0", "cooling", "price0", "90", "order", "W-2042", "file:photo", photoOf(t, 300, 200))
@@ -203,7 +216,7 @@ func TestCasesAtFourDesks(t *testing.T) {
 	s.see("Who may do it: Example Motors (example) (support) or an arbitrator of any arbitration body.")
 	s.wait(`/0[78]:59, your time/.test(document.querySelector("time[data-due=long]").textContent)`) // the end of a day in Lyon
 	s.picture("case-late")
-	s.sits(ada, "/", "Others must act: 1")
+	ada.sees("/", "Others must act: 1")
 	ari.signIn()
 	s.sits(ari, "/", "Overdue: 1")
 	s.see("Decide an appeal about a warranty claim")

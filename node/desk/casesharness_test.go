@@ -3,6 +3,7 @@ package desk
 import (
 	"bytes"
 	"crypto/rand"
+	"encoding/base64"
 	"encoding/hex"
 	"fmt"
 	"io"
@@ -26,6 +27,8 @@ import (
 	"github.com/milepost-log/milepost/node/embed"
 	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/record/jcs"
+	"github.com/milepost-log/milepost/verify"
+	"github.com/milepost-log/milepost/verify/buyer"
 )
 
 const (
@@ -175,9 +178,12 @@ func placedPhoto(t *testing.T) (path, latitude string) {
 }
 
 // startClock founds a log whose nodes are ahead by as much as the desks.
-func startClock(t *testing.T) (*embed.Cluster, *atomic.Int64) {
+func startClock(t *testing.T) (*embed.Cluster, *atomic.Int64) { return startClockWith(t, oneNode) }
+
+// startClockWith is startClock with a say in which nodes there are; nil is all four.
+func startClockWith(t *testing.T, nodes func(*cluster.Cluster)) (*embed.Cluster, *atomic.Int64) {
 	ahead := new(atomic.Int64)
-	return startLog(t, embed.Config{Text: withArbiter, Each: func(_ string, c *node.Config) {
+	return startLog(t, embed.Config{Text: withArbiter, LastWord: nodes, Each: func(_ string, c *node.Config) {
 		c.Now = func() time.Time { return time.Now().Add(time.Duration(ahead.Load())) }
 	}}), ahead
 }
@@ -239,18 +245,73 @@ func (p *person) sees(path, want string) {
 	}
 }
 
+// reads opens a page once, which must say all of that.
+func (p *person) reads(path string, want ...string) {
+	p.w.t.Helper()
+	page := words(p.get(path))
+	for _, text := range want {
+		p.w.says(path, page, text)
+	}
+}
+
+// buyerReads shares a car, and returns the answer that its file gives to who has the link.
+func (p *person) buyerReads(vin string) *buyer.Answer {
+	t := p.w.t
+	t.Helper()
+	_, _, body := p.post("/cars/"+vin+"/share", url.Values{"paper": {"registration"}})
+	secret, err := base64.RawURLEncoding.DecodeString(p.w.find(body, `#`+vin+`\.([^"]+)"`))
+	if err != nil {
+		t.Fatal(err)
+	}
+	c, err := p.w.cluster.Client("lyon", "")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer c.Close()
+	c.Grant = base64.StdEncoding.EncodeToString(secret)
+	file, err := c.Proof(t.Context(), record.VehicleSubject(vin))
+	if err != nil {
+		t.Fatal(err)
+	}
+	policy, err := p.w.desk.policy()
+	if err != nil {
+		t.Fatal(err)
+	}
+	now := p.w.desk.cfg.Now()
+	return buyer.Of(verify.Verify(file, verify.Options{Policy: policy, Now: now, Subject: record.VehicleSubject(vin)}), buyer.Question{VIN: vin, Now: now})
+}
+
+// find returns the last group of a pattern that a page must have.
+func (w *world) find(page, pattern string) string {
+	w.t.Helper()
+	m := regexp.MustCompile(pattern).FindStringSubmatch(page)
+	if m == nil {
+		w.t.Fatalf("%s is not in %s", pattern, page)
+	}
+	return m[len(m)-1]
+}
+
 // does fills in one of a page's forms without scripts, and sends it; a value that begins
 // with a slash is a file. It returns the page that follows, and where it is.
 func (p *person) does(path, do string, fields ...string) (at, says string) {
 	p.w.t.Helper()
 	var m []string
-	for end := time.Now().Add(20 * time.Second); m == nil; time.Sleep(50 * time.Millisecond) { // its node may be a moment behind the other desk's
+	for end := time.Now().Add(20 * time.Second); ; time.Sleep(50 * time.Millisecond) { // its node may be a moment behind the other desk's
 		page := p.get(path)
 		m = regexp.MustCompile(`name="id" value="([^"]+)"><input type="hidden" name="do" value="` + do + `"`).FindStringSubmatch(page)
-		if m == nil && time.Now().After(end) {
+		if m != nil {
+			break
+		}
+		if time.Now().After(end) {
 			p.w.t.Fatalf("%s can't %s at %s: %s", p.account.Name, do, path, words(page))
 		}
 	}
+	return p.sendsForm(path, m[1], do, fields...)
+}
+
+// sendsForm is does for a form whose id is known.
+func (p *person) sendsForm(path, id, do string, fields ...string) (at, says string) {
+	p.w.t.Helper()
 	var body bytes.Buffer
 	form := multipart.NewWriter(&body)
 	add := func(name, value string) {
@@ -270,7 +331,7 @@ func (p *person) does(path, do string, fields ...string) (at, says string) {
 			p.w.t.Fatal(err)
 		}
 	}
-	add("id", m[1])
+	add("id", id)
 	add("do", do)
 	for i := 0; i < len(fields); i += 2 {
 		add(fields[i], fields[i+1])

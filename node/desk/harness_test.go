@@ -12,6 +12,7 @@ import (
 	"net/url"
 	"os"
 	"regexp"
+	"runtime/debug"
 	"slices"
 	"strings"
 	"sync/atomic"
@@ -21,6 +22,7 @@ import (
 	"github.com/pquerna/otp/totp"
 	"golang.org/x/crypto/bcrypt"
 
+	"github.com/milepost-log/milepost/node/cluster"
 	"github.com/milepost-log/milepost/node/embed"
 	"github.com/milepost-log/milepost/node/web"
 	"github.com/milepost-log/milepost/record"
@@ -46,7 +48,10 @@ wmi = ["VF1"]
 
 func TestMain(m *testing.M) {
 	bcryptCost = bcrypt.MinCost // the tests guess no passwords
-	os.Exit(m.Run())
+	debug.SetGCPercent(400)
+	code := m.Run()
+	closeBrowser()
+	os.Exit(code)
 }
 
 // world is a log of four firms, and the desk of one of them.
@@ -64,7 +69,16 @@ func open(t testing.TB) *world { return openWith(t, nil) }
 // openWith is open with a checking page.
 func openWith(t testing.TB, page []byte) *world {
 	t.Helper()
-	return atDesk(t, startLog(t, embed.Config{Text: withMaker}), lyon, page, new(atomic.Int64))
+	return atDesk(t, startLog(t, embed.Config{Text: withMaker, LastWord: oneNode}), lyon, page, new(atomic.Int64))
+}
+
+// oneNode leaves a log with the node in Lyon: to most pages it is the same, at less cost.
+func oneNode(c *cluster.Cluster) { c.Nodes = c.Nodes[:1] }
+
+// openFour is open with all four nodes.
+func openFour(t testing.TB) *world {
+	t.Helper()
+	return atDesk(t, startLog(t, embed.Config{Text: withMaker}), lyon, nil, new(atomic.Int64))
 }
 
 // startLog founds a log.

@@ -189,6 +189,10 @@ func TestPeopleComeAndGo(t *testing.T) {
 	if status, _, body := ada.post("/people/2", url.Values{"act": {"close"}}); status != http.StatusUnprocessableEntity || !strings.Contains(body, "Two administrators must stay") {
 		t.Errorf("%d %s", status, words(body))
 	}
+	for _, path := range []string{"/people/2", "/people/invite"} {
+		_, _, body := ada.post(path, url.Values{"name": {"Cus"}, "role": {"customer"}, "limit": {"a lot"}, "cars": {"VF1"}})
+		w.find(body, `value="a lot" autofocus><span class="wrong".*\n.*value="VF1" autofocus><span class="wrong"`)
+	}
 	cy := ada.invite("Cy", Administrator)
 	_, _, body := ada.post("/people/2", url.Values{"act": {"again"}})
 	back := addressField.FindStringSubmatch(body)[1]

@@ -13,9 +13,9 @@ import (
 func TestANodeIsDown(t *testing.T) {
 	t.Parallel()
 	s := openScreen(t)
-	w := open(t)
+	w := openFour(t)
 	ada := w.found()
-	s.signIn(ada)
+	s.takes(ada)
 	says := func(text string) {
 		t.Helper()
 		for late := time.Now().Add(30 * time.Second); !strings.Contains(words(ada.get("/status")), text); time.Sleep(100 * time.Millisecond) {

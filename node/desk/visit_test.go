@@ -67,6 +67,9 @@ func TestACarComesIn(t *testing.T) {
 	}
 	ada.saved(f)
 
+	if _, at, _ := ada.do(http.MethodGet, "/cars?q="+w.find(ada.get("/visit/"+f.Get("id")), `Order (\S+)\.`), nil); at != "/cars/"+corvo {
+		t.Errorf("the number of its order leads to %s", at)
+	}
 	file := ada.get("/cars/" + corvo + "/proof")
 	r := w.verify(file)
 	if !r.Verified || r.Records != 2 {
@@ -112,7 +115,7 @@ func TestASlip(t *testing.T) {
 	f["seen"] = seen(body)
 	ada.saved(f)
 	path := "/visit/" + f.Get("id") + "/slip"
-	if status, _, body := ada.post(path, url.Values{"km": {"a lot"}}); status != http.StatusUnprocessableEntity {
+	if status, _, body := ada.post(path, url.Values{"km": {"a lot"}}); status != http.StatusUnprocessableEntity || !regexp.MustCompile(`value="a lot".*class="wrong"`).MatchString(body) {
 		t.Errorf("%d %s", status, words(body))
 	}
 	var both errgroup.Group
@@ -146,7 +149,7 @@ func TestShareWithABuyer(t *testing.T) {
 	_, _, body := ada.post("/visit", f)
 	f["seen"] = seen(body)
 	ada.saved(f)
-	if status, _, body := ada.post("/cars/"+corvo+"/share", nil); status != http.StatusUnprocessableEntity {
+	if status, _, body := ada.post("/cars/"+corvo+"/share", nil); status != http.StatusUnprocessableEntity || !regexp.MustCompile(`name="paper".*class="wrong"`).MatchString(body) {
 		t.Errorf("shared without papers: %d %s", status, words(body))
 	}
 	_, _, body = ada.post("/cars/"+corvo+"/share", url.Values{"paper": {"registration"}})
@@ -158,7 +161,7 @@ func TestShareWithABuyer(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	buyer, err := w.cluster.Client("leeds", "")
+	buyer, err := w.cluster.Client("lyon", "")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -232,7 +235,7 @@ func (w *world) verify(file string) *verify.Report {
 // With the line down a visit is kept, and says so; it goes in once the line is back.
 func TestWithoutALine(t *testing.T) {
 	t.Parallel()
-	w := open(t)
+	w := openFour(t)
 	ada := w.found()
 	w.cluster.Stop()
 	f := ada.form(corvo, "84,210", Line{Work: "Brakes", Price: "148", Pay: "customer"})
