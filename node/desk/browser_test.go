@@ -27,8 +27,7 @@ type screen struct {
 	pictures int // so far
 }
 
-// browser is the one that all tests share, each in a window of its own. Their desks have
-// cookies of different names.
+// browser is the one that all tests share, each in a window of its own.
 var browser struct {
 	sync.Once
 	ctx  context.Context
@@ -41,6 +40,7 @@ func startBrowser(path string) {
 		// What follows saves processor time: no graphics card is imitated, and a window keeps its process from page to page.
 		chromedp.DisableGPU, chromedp.Flag("disable-software-rasterizer", true), chromedp.Flag("disable-smooth-scrolling", true),
 		chromedp.Flag("disable-component-update", true), chromedp.Flag("disable-site-isolation-trials", true),
+		chromedp.Flag("kiosk", true), chromedp.Flag("force-prefers-reduced-motion", true), chromedp.Flag("js-flags", "--no-turbofan --no-maglev"),
 		chromedp.Flag("disable-features", "Translate,BackForwardCache,RenderDocument,ProactivelySwapBrowsingInstance,SpareRendererForSitePerProcess,OptimizationHints,AutofillServerCommunication,WebUIOmniboxPopup,WebUIOmniboxAimPopup,InitialWebUI,WebUIReloadButton"))
 	if os.Geteuid() == 0 { // Chromium refuses to protect root
 		options = append(options, chromedp.NoSandbox)
@@ -68,7 +68,7 @@ func openScreen(t testing.TB) *screen {
 	}
 	ctx, cancel := context.WithTimeout(browser.ctx, 5*time.Minute)
 	t.Cleanup(cancel)
-	ctx, end := chromedp.NewContext(ctx)
+	ctx, end := chromedp.NewContext(ctx, chromedp.WithNewBrowserContext()) // it keeps no history and no cache on disk
 	t.Cleanup(end)
 	if err := chromedp.Do(ctx); err != nil { // the window lives as long as the context of the first call
 		t.Fatal(err)
@@ -111,6 +111,11 @@ func (s *screen) wait(condition string) {
 		case <-time.After(30 * time.Millisecond):
 		}
 	}
+}
+
+// pastes puts a text into a field at once, which costs less than a key for each letter.
+func pastes(selector, text string) chromedp.Action[chromedp.Void] {
+	return chromedp.Evaluate[chromedp.Void](fmt.Sprintf(`document.querySelector(%q).focus(); void document.execCommand("insertText", false, %q)`, selector, text))
 }
 
 // run runs a script in the page, and returns what comes of it as a text.
@@ -170,7 +175,7 @@ func (s *screen) accessible(where string) {
 		return
 	}
 	found, err := chromedp.Run(s.ctx, chromedp.Evaluate[string](axe+`;
-		axe.run({resultTypes: ["violations"]}).then((r) => r.violations.filter((v) => ["serious", "critical"].includes(v.impact)).map((v) => v.id + ": " + v.nodes.map((n) => n.html).join(" ")).join("\n"))`, chromedp.EvalAwaitPromise))
+		axe.run({preload: false, resultTypes: ["violations"]}).then((r) => r.violations.filter((v) => ["serious", "critical"].includes(v.impact)).map((v) => v.id + ": " + v.nodes.map((n) => n.html).join(" ")).join("\n"))`, chromedp.EvalAwaitPromise))
 	if err != nil || found != "" {
 		s.t.Errorf("%s: %s %v", where, found, err)
 	}
@@ -249,7 +254,7 @@ func TestAsAPersonWould(t *testing.T) {
 	s.hasFingerprint()
 	s.do(chromedp.Navigate(address))
 	s.picture("join")
-	s.do(chromedp.SendKeys("#name", "Ada"), chromedp.SendKeys("#email", "ada@lyon.example"), chromedp.Click("#new-passkey button"))
+	s.do(chromedp.SendKeys("#name", "Ada"), pastes("#email", "ada@lyon.example"), chromedp.Click("#new-passkey button"))
 	s.see("The log doesn’t know your key yet.")
 	s.picture("today-without-a-key")
 	s.do(chromedp.Navigate(w.url + "/people"))
@@ -273,22 +278,22 @@ func TestAsAPersonWould(t *testing.T) {
 
 	// The car is here for the first time: what another garage read isn't shown yet.
 	w.read("dealer.example/turin", corvo, 60_120, 400)
-	s.do(chromedp.Navigate(w.url+"/visit"), chromedp.SendKeys("#vin", strings.ToLower(corvo)), chromedp.SendKeys("#km", "84210"))
+	s.do(chromedp.Navigate(w.url+"/visit"), pastes("#vin", strings.ToLower(corvo)), chromedp.SendKeys("#km", "84210"))
 	s.see("This car wasn’t here yet.")
 	s.do(chromedp.SendKeys("#km", "\r")) // Enter saves, and takes no offer
 	s.see("It is on the log.")
 	s.picture("saved-without-work")
 
 	// And again: two digits have changed places.
-	s.do(chromedp.Navigate(w.url+"/visit"), chromedp.SendKeys("#vin", corvo))
+	s.do(chromedp.Navigate(w.url+"/visit"), pastes("#vin", corvo))
 	s.see("Last time: 84,210")
 	s.do(chromedp.SendKeys("#km", "48310"))
 	s.see("I meant 84,310 km")
 	s.picture("visit-less")
 	s.do(chromedp.Click(`button[name=km]`))
 	s.wait(`document.getElementById("km").value === "84,310" && !document.querySelector("#warnings .note")`)
-	s.do(chromedp.SendKeys("[name=work0]", "Yearly service"), chromedp.SendKeys("[name=part0]", "Oil filter, 4.5 l oil"), chromedp.SendKeys("[name=price0]", "312.40"),
-		chromedp.SendKeys("[name=work1]", "Front brakes"), chromedp.SendKeys("[name=price1]", "148"),
+	s.do(pastes("[name=work0]", "Yearly service"), pastes("[name=part0]", "Oil filter, 4.5 l oil"), chromedp.SendKeys("[name=price0]", "312.40"),
+		pastes("[name=work1]", "Front brakes"), chromedp.SendKeys("[name=price1]", "148"),
 		chromedp.Click("button[name=more]"), chromedp.WaitVisible("[name=work2]"), chromedp.SendKeys("[name=work2]", "Left door painted"), chromedp.SendKeys("[name=price2]", "90"))
 	s.do(chromedp.SetUploadFiles("#photos input", []string{photo(t)}))
 	s.wait(`document.querySelector("#papers img")?.naturalWidth > 0`)
