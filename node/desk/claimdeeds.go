@@ -233,7 +233,7 @@ func appeal(v *caseView, all []cases.Possible) *deed {
 
 func decideAppeal(v *caseView, _ []cases.Possible) *deed {
 	why := why
-	why.Why = "if it succeeds in part, say what is paid"
+	why.Why = "if it succeeds in part, say which work is paid; name no amounts, for this stands in the log"
 	return &deed{Name: "decide", Title: "Decide the appeal", Button: "Decide", Facts: v.facts(v.Case.Case),
 		Asks: []ask{{Name: "outcome", Kind: "pick", Text: "Does the appeal succeed?", Options: appeals, Must: true}, why},
 		enter: func(a typed) ([]entry, wrong) {
