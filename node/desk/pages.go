@@ -8,6 +8,7 @@ import (
 	"net/http"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/milepost-log/milepost/node/health"
@@ -44,7 +45,10 @@ var funcs = template.FuncMap{
 	"form":      formOf,
 }
 
-var templates = parsePages("signin", "join", "error", "today", "visit", "saved", "cars", "card", "share", "people", "invited", "cases", "case", "open", "status")
+// templates are parsed for the first page, and not at every start of the program.
+var templates = sync.OnceValue(func() map[string]*template.Template {
+	return parsePages("signin", "join", "error", "today", "visit", "saved", "cars", "card", "share", "people", "invited", "cases", "case", "open", "status")
+})
 
 // parsePages reads each page with what all have in common.
 func parsePages(names ...string) map[string]*template.Template {
@@ -65,7 +69,7 @@ func (d *Desk) show(c *call, status int, name string, p frame, body any) {
 		p.Places = places(a.Role)
 	}
 	var b bytes.Buffer
-	if err := templates[name].Execute(&b, p); err != nil {
+	if err := templates()[name].Execute(&b, p); err != nil {
 		d.cfg.Log.Error("a page can't be written", "page", name, "err", fmt.Errorf("template: %w", err))
 		http.Error(c.w, "Something went wrong here.", http.StatusInternalServerError)
 		return
@@ -80,7 +84,7 @@ func (d *Desk) show(c *call, status int, name string, p frame, body any) {
 // write writes the body of a page alone.
 func write(name string, body any) (template.HTML, error) {
 	var b strings.Builder
-	err := templates[name].ExecuteTemplate(&b, "main", body)
+	err := templates()[name].ExecuteTemplate(&b, "main", body)
 	return template.HTML(b.String()), err
 }
 
