@@ -24,16 +24,15 @@ const documentsDir = "documents"
 const roomForRecords = 4
 
 func (n *Node) openDocuments(cfg Config) error {
-	room := n.roomForDocument
+	var noKey error
 	key, err := n.documentsKey()
 	if err != nil {
 		n.log.Warn("this node keeps no documents: the key for them can't be had", "err", err)
-		key, room = new(keyfile.Key), func(int64) error {
-			return fault.New("no_document_key", "", "node "+n.id+" can't keep documents: its key for them can't be had").
-				WithHint("hand the document in at another node; this one's operator finds the reason in its log")
-		}
+		key = new(keyfile.Key)
+		noKey = fault.New("no_document_key", "", "node "+n.id+" can't keep or open documents: its key for them can't be had").
+			WithHint("ask another node; this one's operator finds the reason in its log")
 	}
-	s, err := documents.Open(documents.Config{Dir: filepath.Join(n.dir, documentsDir), Key: key.Seed, Share: cfg.DocumentShare, Room: room})
+	s, err := documents.Open(documents.Config{Dir: filepath.Join(n.dir, documentsDir), Key: key.Seed, Share: cfg.DocumentShare, Room: n.roomForDocument, NoKey: noKey})
 	if err != nil {
 		return err
 	}

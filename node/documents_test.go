@@ -15,6 +15,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/milepost-log/milepost/certs/keyfile"
 	"github.com/milepost-log/milepost/node"
 	"github.com/milepost-log/milepost/node/client"
 	"github.com/milepost-log/milepost/record"
@@ -225,6 +226,7 @@ func documentErased(t *testing.T, c *testCluster) {
 	}
 	sealed, err := os.ReadFile(c.stored("mutual", p))
 	must(t, err)
+	file := c.stored("mutual", p)
 	c.StopNode("mutual")
 	d := c.draft(p.vin)
 	d.Type, d.Body = "document.erased/1", jcs.Make(jcs.Field{Name: "basis", Value: jcs.Text("request")}, jcs.Field{Name: "digest", Value: jcs.Text(p.digest)}, jcs.Field{Name: "record", Value: jcs.Text(p.leaf)})
@@ -238,13 +240,18 @@ func documentErased(t *testing.T, c *testCluster) {
 	c.run("mutual")
 	_, err = c.fetch("mutual", dealer, p)
 	refused(t, err, "document_erased")
-	c.eventually("no copy on any disk", func() bool { return c.stored("lyon", p) == "" && c.stored("mutual", p) == "" })
-	keys := sealed[:200] // the wrapped keys and the beginning of the document
+	if c.stored("mutual", p) != "" {
+		t.Error("a node that is back answers before it has deleted its copy")
+	}
+	c.eventually("no copy on any disk", func() bool { return c.stored("lyon", p) == "" })
+	_, err = c.backup("lyon", filepath.Join(c.Cluster.Cluster.Path(), "after.backup")) // looked through with the rest
+	must(t, err)
+	traces := [][]byte{sealed[30:100], sealed[150:200], p.content[:50], p.key[:]} // its wrapped keys, its bytes sealed and plain, its opening
 	must(t, filepath.WalkDir(c.Cluster.Cluster.Path(), func(path string, e fs.DirEntry, err error) error {
 		if err != nil || e.IsDir() {
 			return err
 		}
-		if data, err := os.ReadFile(path); err == nil && bytes.Contains(data, keys[30:]) {
+		if data, err := os.ReadFile(path); err == nil && slices.ContainsFunc(traces, func(b []byte) bool { return bytes.Contains(data, b) }) {
 			t.Errorf("%s still has it", path)
 		}
 		return nil
@@ -253,6 +260,29 @@ func documentErased(t *testing.T, c *testCluster) {
 		data, err := c.as("leeds", dealer).Get(t.Context(), client.HistoryPath(record.VehicleSubject(p.vin)))
 		return err == nil && strings.Count(string(data), `document.erased/1`) == 5
 	})
+
+	// A node that has confirmed is set back to older files, and can't read its key for
+	// documents: it deletes what is erased, and leaves the rest alone.
+	good := c.photo(1000)
+	_, err = c.handIn("mutual", dealer, good, good.content)
+	must(t, err)
+	c.StopNode("mutual")
+	must(t, os.WriteFile(file, sealed, 0o600))
+	keyPath := c.Cluster.Cluster.KeyPath("node/mutual", keyfile.UseDocuments)
+	key, err := os.ReadFile(keyPath)
+	must(t, err)
+	must(t, os.WriteFile(keyPath, []byte("no key"), 0o600))
+	c.run("mutual")
+	_, err = c.fetch("mutual", dealer, good)
+	refused(t, err, "no_document_key")
+	if c.stored("mutual", p) != "" || c.stored("mutual", good) == "" {
+		t.Errorf("the erased one is at %q, the good one at %q", c.stored("mutual", p), c.stored("mutual", good))
+	}
+	c.StopNode("mutual")
+	must(t, os.WriteFile(keyPath, key, 0o600))
+	c.run("mutual")
+	_, err = c.fetch("mutual", dealer, good)
+	must(t, err)
 }
 
 // A node that is removed from the log keeps no document.

@@ -4,6 +4,7 @@ import (
 	"context"
 	"crypto/sha256"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -33,11 +34,15 @@ func (srv *Server) Gone(n documents.Name) error {
 
 // notBehind refuses to hand out documents while this node may not have heard of the
 // newest erasures: before it has caught up after its start, and without a quorum.
+// What was erased while it was down is deleted first.
 func (srv *Server) notBehind(ctx context.Context) error {
 	if !srv.erased.caughtUp.Load() {
 		ctx, cancel := context.WithTimeout(ctx, AnswerTimeout)
 		defer cancel()
 		if err := srv.Settled(ctx, false); err != nil {
+			return err
+		}
+		if err := srv.Heads.View(srv.erased.sweep); err != nil {
 			return err
 		}
 		srv.erased.caughtUp.Store(true)
@@ -56,7 +61,8 @@ func (srv *Server) notBehind(ctx context.Context) error {
 type erasures struct {
 	pen
 	caughtUp atomic.Bool
-	size     uint64 // of the tree that was looked through last
+	deleted  sync.Map // the states of the erasures that were carried out since the start
+	size     uint64   // of the tree that was looked through last
 }
 
 // erasure is one that this node has not confirmed yet.
@@ -90,22 +96,17 @@ func (e *erasures) look(ctx context.Context) error {
 			return nil
 		}
 		size = h.Size
+		if err := e.sweep(h); err != nil {
+			return err
+		}
 		return h.View.States(fsm.ErasedState, func(key string, by []byte) error {
 			document := strings.TrimPrefix(key, fsm.ErasedState)
 			confirmed, err := h.View.State(fsm.ErasedAtState + document + "/" + e.srv.ID)
 			if err != nil || confirmed != nil {
 				return err
 			}
-			leaf, digest, _ := strings.Cut(document, "/")
-			rec, _, err := recordAt(h.View, leaf)
+			d, err := erasedDocument(h.View, key)
 			if err != nil {
-				return err
-			}
-			d, err := documents.Find(rec, digest)
-			if err != nil {
-				return err
-			}
-			if err := e.srv.Documents.Erase(d.Name); err != nil {
 				return err
 			}
 			_, index, err := recordAt(h.View, string(by))
@@ -124,6 +125,35 @@ func (e *erasures) look(ctx context.Context) error {
 		e.size = size
 	}
 	return err
+}
+
+// sweep deletes what is erased, also if this node has confirmed that: it may have been
+// set back to older files since.
+func (e *erasures) sweep(h *heads.Head) error {
+	return h.View.States(fsm.ErasedState, func(key string, _ []byte) error {
+		if _, done := e.deleted.Load(key); done {
+			return nil
+		}
+		d, err := erasedDocument(h.View, key)
+		if err != nil {
+			return err
+		}
+		if err := e.srv.Documents.Erase(d.Name); err != nil {
+			return err
+		}
+		e.deleted.Store(key, true)
+		return nil
+	})
+}
+
+// erasedDocument finds the document that the state of an erasure names.
+func erasedDocument(view *log.View, key string) (*documents.Document, error) {
+	leaf, digest, _ := strings.Cut(strings.TrimPrefix(key, fsm.ErasedState), "/")
+	rec, _, err := recordAt(view, leaf)
+	if err != nil {
+		return nil, err
+	}
+	return documents.Find(rec, digest)
 }
 
 // recordAt opens the record of a leaf hash.

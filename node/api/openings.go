@@ -59,7 +59,7 @@ func (srv *Server) getOpenings(w http.ResponseWriter, r *http.Request, c Caller)
 	for _, d := range due {
 		o, err := srv.opening(r.Context(), &d)
 		switch {
-		case errors.Is(err, fs.ErrNotExist), fault.Code(err) == "document_damaged": // another node has it, whole
+		case errors.Is(err, fs.ErrNotExist), fault.Code(err) == "document_damaged", fault.Code(err) == "no_document_key": // another node has it, whole
 			missing = append(missing, d.Name)
 		case err != nil:
 			srv.Log.Warn("a value can't be read", "record", d.Leaf, "document", d.Sum, "err", err)

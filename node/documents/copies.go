@@ -221,6 +221,9 @@ func (c *Copies) Whole(ctx context.Context, d *Document) (*File, error) {
 // Run counts the copies whenever another node is away or back, and reads each
 // document of this node once in a time, pace, until ctx ends; 0 is not at all.
 func (c *Copies) Run(ctx context.Context, pace time.Duration) {
+	if c.cfg.NoKey != nil {
+		return // it can read none
+	}
 	var scrub sync.WaitGroup
 	defer scrub.Wait()
 	if pace > 0 {
@@ -275,7 +278,7 @@ func (c *Copies) count(ctx context.Context) bool {
 			if ctx.Err() != nil {
 				return false
 			}
-			d, _, err := c.Find(some[i])
+			d, err := c.unlessErased(some[i])
 			if err == nil {
 				_, err = c.spread(ctx, d, have)
 			}
@@ -290,6 +293,17 @@ func (c *Copies) count(ctx context.Context) bool {
 	return single == 0
 }
 
+// unlessErased looks a document of this node's up, and deletes it if it is erased.
+func (c *Copies) unlessErased(n Name) (*Document, error) {
+	d, _, err := c.Find(n)
+	if fault.Code(err) == "document_erased" {
+		if err := c.Erase(n); err != nil {
+			c.Log.Warn("an erased document is not deleted yet, or that can't be confirmed", "err", err)
+		}
+	}
+	return d, err
+}
+
 // scrub reads all documents, over and over.
 func (c *Copies) scrub(ctx context.Context, pace time.Duration) {
 	for {
@@ -299,7 +313,7 @@ func (c *Copies) scrub(ctx context.Context, pace time.Duration) {
 		}
 		timer := time.NewTicker(max(pace/time.Duration(len(names)+1), time.Millisecond))
 		for _, n := range append(names, Name{}) {
-			if d, _, err := c.Find(n); err == nil && n.Leaf != "" {
+			if d, err := c.unlessErased(n); err == nil && n.Leaf != "" {
 				if f, err := c.Whole(ctx, d); err == nil {
 					f.Close()
 				} else if !errors.Is(err, fs.ErrNotExist) && fault.Code(err) != "document_damaged" {

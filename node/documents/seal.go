@@ -125,6 +125,9 @@ func (s *Store) Open(d *Document) (*File, error) {
 }
 
 func (s *Store) open(f *os.File, d *Document) (*File, error) {
+	if s.cfg.NoKey != nil {
+		return nil, s.cfg.NoKey
+	}
 	header := make([]byte, headerSize)
 	if _, err := io.ReadFull(f, header); err != nil || !bytes.HasPrefix(header, []byte(magic)) {
 		return nil, errDamaged

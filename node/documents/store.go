@@ -26,6 +26,7 @@ const DefaultShare = 20 << 30
 type Config struct {
 	Dir   string
 	Key   [32]byte                // wraps the keys of the documents
+	NoKey error                   // why Key can't be had; then documents are only erased
 	Share int64                   // bytes for the documents of one member; 0 for DefaultShare
 	Room  func(bytes int64) error // says why there is no room on the disk; nil if there is always
 }
@@ -111,10 +112,10 @@ func (s *Store) dir(n Name) string { return filepath.Join(s.cfg.Dir, url.PathEsc
 
 func (s *Store) path(n Name) string { return filepath.Join(s.dir(n), n.Leaf+"-"+n.Sum) }
 
-// Has reports whether a document is kept and was not found damaged.
+// Has reports whether a document is kept, with its key, and was not found damaged.
 func (s *Store) Has(n Name) bool {
 	_, err := os.Lstat(s.path(n))
-	return err == nil
+	return err == nil && s.cfg.NoKey == nil
 }
 
 // Used is how many bytes a member's documents take on the disk.
@@ -160,6 +161,9 @@ func ErrTooLarge(bytes int64) error {
 // the opening of a salted digest. Codes: document_other, too_large, share_full,
 // disk_full and those of Config.Room.
 func (s *Store) Put(d *Document, key record.CommitmentKey, content io.Reader) (err error) {
+	if s.cfg.NoKey != nil {
+		return s.cfg.NoKey
+	}
 	if d.Bytes > MaxBytes {
 		return ErrTooLarge(d.Bytes)
 	}
@@ -239,7 +243,8 @@ func (s *Store) Erase(n Name) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	path := s.path(n)
-	if _, err := os.Lstat(s.dir(n)); errors.Is(err, fs.ErrNotExist) {
+	_, whole := os.Lstat(path)
+	if _, rest := os.Lstat(path + damaged); errors.Is(whole, fs.ErrNotExist) && errors.Is(rest, fs.ErrNotExist) {
 		return nil
 	}
 	if err := errors.Join(s.removeLocked(n.Author, path), s.removeLocked(n.Author, path+damaged)); err != nil {

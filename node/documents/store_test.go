@@ -2,12 +2,14 @@ package documents
 
 import (
 	"bytes"
+	"context"
 	"crypto/rand"
 	"crypto/sha256"
 	"encoding/hex"
 	"errors"
 	"io"
 	"io/fs"
+	"log/slog"
 	mathrand "math/rand/v2"
 	"os"
 	"os/exec"
@@ -15,6 +17,7 @@ import (
 	"strconv"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/milepost-log/milepost/certs/fault"
 	"github.com/milepost-log/milepost/record"
@@ -306,5 +309,41 @@ func TestFlippedBitsAreFound(t *testing.T) {
 	must(t, EraseAll(dir))
 	if _, err := os.Stat(dir); !errors.Is(err, fs.ErrNotExist) {
 		t.Error(err)
+	}
+}
+
+// One round of the scrub names a copy with a flipped bit and sets it aside, deletes an
+// erased one, and leaves a whole one.
+func TestScrub(t *testing.T) {
+	t.Parallel()
+	s := open(t, t.TempDir())
+	known := map[Name]*Document{}
+	put := func() Name {
+		content := photo(1000)
+		d, key := documentOf(content)
+		must(t, s.Put(d, key, bytes.NewReader(content)))
+		known[d.Name] = d
+		return d.Name
+	}
+	whole, flipped, erased := put(), put(), put()
+	data, err := os.ReadFile(s.path(flipped))
+	must(t, err)
+	data[500] ^= 4
+	must(t, os.WriteFile(s.path(flipped), data, 0o600))
+	ctx, end := context.WithCancel(t.Context())
+	defer end()
+	var said strings.Builder
+	NewCopies(Copies{Store: s, Log: slog.New(slog.NewTextHandler(&said, nil)), Nodes: func() (string, []Peer) { return author, nil },
+		Find: func(n Name) (*Document, uint64, error) {
+			switch n {
+			case Name{}: // the round is over
+				end()
+			case erased:
+				return nil, 0, fault.New("document_erased", "", "it is erased")
+			}
+			return known[n], 0, nil
+		}}).Run(ctx, time.Millisecond)
+	if !s.Has(whole) || s.Has(flipped) || s.Has(erased) || !strings.Contains(said.String(), flipped.Sum) {
+		t.Errorf("kept: whole %v, flipped %v, erased %v; the log: %s", s.Has(whole), s.Has(flipped), s.Has(erased), &said)
 	}
 }
