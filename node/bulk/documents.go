@@ -6,6 +6,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync"
 
@@ -31,9 +32,10 @@ func (r *run) files(d *importer.Draft) error {
 	}
 	for i, name := range d.Files {
 		path := filepath.FromSlash(strings.ReplaceAll(name, `\`, "/")) // as Windows writes it
-		if !filepath.IsAbs(path) {
-			path = filepath.Join(filepath.Dir(r.Path), path)
+		if !filepath.IsLocal(path) {
+			return fault.New("file", name, "the row names a file outside the directory of the table").WithHint("put the file there or below, and name it from there")
 		}
+		path = filepath.Join(filepath.Dir(r.Path), path)
 		info, err := os.Stat(path)
 		if err == nil && !info.Mode().IsRegular() {
 			err = errors.New("it is no file")
@@ -90,7 +92,7 @@ const handedInFile = "handed-in"
 // what their work cost. It goes on where an earlier run broke off, and returns of how
 // many records.
 func (r *run) handIn() (count int, err error) {
-	paths, err := filepath.Glob(filepath.Join(r.out.openings, "*"+attachment.Suffix))
+	paths, err := openingsIn(r.out.openings)
 	if err != nil || len(paths) == 0 {
 		return 0, err
 	}
@@ -132,13 +134,7 @@ func (r *run) handIn() (count int, err error) {
 				continue
 			}
 			g.Go(func() error {
-				all, whole, err := r.papers(id, note, openings)
-				if err != nil { // a file has changed since: the others go in
-					mu.Lock()
-					defer mu.Unlock()
-					other = err
-					return nil
-				}
+				all, whole, left := r.papers(id, note, openings)
 				for _, v := range all {
 					if _, err := v.Send(ctx, r.Client); fault.Code(err) == "no_record" {
 						return nil // it was refused
@@ -146,15 +142,16 @@ func (r *run) handIn() (count int, err error) {
 						return err
 					}
 				}
-				if len(all) == 0 {
-					return nil
-				}
 				mu.Lock()
 				defer mu.Unlock()
-				if count++; !whole {
+				other = cmp.Or(other, left)
+				if len(all) > 0 {
+					count++
+				}
+				if !whole {
 					return nil
 				}
-				_, err = f.WriteString(id + "\n")
+				_, err := f.WriteString(id + "\n")
 				return err
 			})
 		}
@@ -165,7 +162,21 @@ func (r *run) handIn() (count int, err error) {
 	return count, cmp.Or(err, other)
 }
 
-// vehicleOf is what the names of a vehicle's files of openings have in common; Glob
+// openingsIn lists the files of openings in a directory, sorted.
+func openingsIn(dir string) (paths []string, err error) {
+	entries, err := os.ReadDir(dir)
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil, nil
+	}
+	for _, e := range entries {
+		if strings.HasSuffix(e.Name(), attachment.Suffix) {
+			paths = append(paths, filepath.Join(dir, e.Name()))
+		}
+	}
+	return paths, err
+}
+
+// vehicleOf is what the names of a vehicle's files of openings have in common; openingsIn
 // lists them next to each other.
 func vehicleOf(path string) string {
 	name := strings.TrimSuffix(path, attachment.Suffix)
@@ -175,28 +186,40 @@ func vehicleOf(path string) string {
 	return name
 }
 
-// papers are the documents of a record that go to the nodes; whole says that no cost is
-// kept from them.
-func (r *run) papers(id string, note []byte, openings []record.Opening) (all []documents.Paper, whole bool, err error) {
+// papers are the documents of a record that go to the nodes. whole says that no later
+// run has more to send; left tells of a file that does not go, which holds up no other.
+func (r *run) papers(id string, note []byte, openings []record.Opening) (all []documents.Paper, whole bool, left error) {
 	rec, err := record.Open(note)
 	if err != nil {
 		return nil, false, err
 	}
-	if len(rec.Attachments()) > 0 { // else it was signed before the table named files
-		for _, path := range r.named[id] {
-			if path, err = attachment.WithoutPlace(path); err != nil {
-				return nil, false, err
-			}
-			p, err := documents.Match(rec, path, openings)
-			if err != nil {
-				return nil, false, err
-			}
-			all = append(all, *p)
+	costs, due := documents.Opened(rec, openings), len(rec.Attachments())
+	for _, path := range r.named[id] {
+		if due == 0 { // it was signed before the table named this file
+			break
 		}
+		var p *documents.Paper
+		if path, err = attachment.WithoutPlace(path); err == nil {
+			p, err = documents.Match(rec, path, openings)
+		}
+		if err != nil {
+			left = err
+			continue
+		}
+		due--
+		// A row may name the same bytes twice.
+		openings = slices.DeleteFunc(openings, func(o record.Opening) bool { return o.Commitment == p.Digest })
+		if err := p.Keepable(); err != nil {
+			left = cmp.Or[error](left, fault.New(fault.Code(err), path, "it stays here").Because(err))
+			continue
+		}
+		all = append(all, *p)
 	}
-	costs := documents.Opened(rec, openings)
+	if due > 0 && left == nil {
+		left = fault.New("file", r.Path, "record "+id+" has files that no row names")
+	}
 	if r.KeepCosts {
-		return all, len(costs) == 0, nil
+		return all, due == 0 && len(costs) == 0, left
 	}
-	return append(all, costs...), true, nil
+	return append(all, costs...), due == 0 && (len(all)+len(costs) > 0 || left != nil), left
 }
