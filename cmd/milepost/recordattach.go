@@ -30,6 +30,7 @@ type attached struct {
 	record.Attachment
 	path    string
 	opening *record.Opening // nil of a plain digest
+	stays   error           // why it is not handed in
 }
 
 // attach reads files, each given as KIND=FILE, for the record of an id.
@@ -39,21 +40,30 @@ func attach(c *cli.Context, id string, given []string) (all []attached, err erro
 		if !ok || kind == "" || path == "" {
 			return nil, fault.New("usage", "--attach", "an attachment is given as KIND=FILE").WithHint("for example --attach invoice=scan.pdf")
 		}
+		var stays, noRoom error
+		if attachment.IsStream(path) {
+			stays = errors.New("it can be read only once")
+		}
 		if !c.Bool("keep-place") {
-			without, err := attachment.WithoutPlace(path)
-			if err != nil {
-				return nil, err
-			}
-			if without != path {
+			if without, err := attachment.WithoutPlace(path); err != nil {
+				fmt.Fprintf(c.App.ErrWriter, "%s: warning: the photo tells where it was taken, and the record names it as it is: %v\n", path, err)
+				stays = errors.New("it tells where it was taken")
+			} else if without != path {
 				fmt.Fprintf(c.App.ErrWriter, "%s: it tells where it was taken; %s does not, and is attached instead\n", path, without)
 				path = without
 			}
 		}
-		a, o, err := attachment.Of(record.Attachment{Kind: kind, Salted: !c.Bool("unsalted")}, id, path)
+		if !c.Bool("unsalted") {
+			noRoom = attachment.RoomBeside(path)
+		}
+		a, o, err := attachment.Of(record.Attachment{Kind: kind, Salted: !c.Bool("unsalted") && noRoom == nil}, id, path)
 		if err != nil {
 			return nil, err
 		}
-		all = append(all, attached{a, path, o})
+		if noRoom != nil {
+			fmt.Fprintf(c.App.ErrWriter, "%s: warning: the record gets its plain SHA-256, since no opening can be kept: %v\n", path, noRoom)
+		}
+		all = append(all, attached{a, path, o, stays})
 	}
 	return all, nil
 }
@@ -106,6 +116,10 @@ func papersOf(c *cli.Context, r *record.Record, files []attached, openings []rec
 		key := record.CommitmentKey{}
 		if f.opening != nil {
 			key = f.opening.Key
+		}
+		if f.stays != nil {
+			fmt.Fprintf(c.App.ErrWriter, "milepost: %s stays here: %v\n  `milepost document put` hands a file in\n", f.path, f.stays)
+			continue
 		}
 		if err := named[i].Keepable(); err != nil {
 			fmt.Fprintf(c.App.ErrWriter, "milepost: %s stays here: %v\n  %s\n", f.path, err, fault.Hint(err))

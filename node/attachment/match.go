@@ -1,8 +1,11 @@
 package attachment
 
 import (
+	"errors"
 	"hash"
+	"io/fs"
 	"path/filepath"
+	"slices"
 
 	"github.com/milepost-log/milepost/certs/files"
 	"github.com/milepost-log/milepost/record"
@@ -20,8 +23,33 @@ type (
 const maxShown = 16 << 20
 
 // Match finds out which attachments of records each file is. Only an
-// opening of the right record can tell for one that is salted.
+// opening of the right record can tell for one that is salted. A photo that was
+// attached without its place is told of by that copy, if it lies beside it.
 func Match(records []*record.Record, paths []string, openings []record.Opening) (*Presented, error) {
+	found, err := match(records, paths, openings)
+	if err != nil {
+		return nil, err
+	}
+	meant := slices.Clone(paths)
+	for i, f := range found.Files {
+		if len(f.Of) > 0 {
+			continue
+		}
+		if to, ok := attachedCopy(paths[i]); ok {
+			more, err := ReadOpenings(to + Suffix)
+			if err != nil && !errors.Is(err, fs.ErrNotExist) {
+				return nil, err
+			}
+			meant[i], openings = to, slices.Concat(openings, more)
+		}
+	}
+	if slices.Equal(meant, paths) {
+		return found, nil
+	}
+	return match(records, slices.Compact(meant), openings)
+}
+
+func match(records []*record.Record, paths []string, openings []record.Opening) (*Presented, error) {
 	keys := map[record.Opening]bool{}
 	byCommitment := map[string][]record.Opening{}
 	for _, o := range openings {

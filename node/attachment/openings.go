@@ -3,6 +3,8 @@ package attachment
 import (
 	"errors"
 	"io/fs"
+	"os"
+	"path/filepath"
 
 	"github.com/milepost-log/milepost/certs/fault"
 	"github.com/milepost-log/milepost/certs/files"
@@ -38,4 +40,34 @@ func AddOpenings(path string, more ...record.Opening) error {
 		return fault.New(fault.Code(err), path, err.Error()).WithHint(fault.Hint(err))
 	}
 	return files.Write(path, data, 0o600)
+}
+
+// mostOfARecord is how often one record may name a file.
+const mostOfARecord = 32
+
+// RoomBeside says why the openings of one more record can't be kept beside a file; nil
+// if they can.
+func RoomBeside(path string) error {
+	if IsStream(path) {
+		return fault.New("file", path, "it is no file on a disk")
+	}
+	at := path + Suffix
+	have, err := ReadOpenings(at)
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return err
+	}
+	if len(have)+mostOfARecord > record.MaxOpenings {
+		return fault.New("file", at, "it is full")
+	}
+	f, err := os.CreateTemp(filepath.Dir(at), ".opening-*")
+	if err != nil {
+		return fault.New("file", at, "it cannot be written").Because(files.Bare(err))
+	}
+	return errors.Join(f.Close(), os.Remove(f.Name()))
+}
+
+// IsStream reports whether a path is a pipe or the like, which can be read only once.
+func IsStream(path string) bool {
+	info, err := os.Stat(path)
+	return err == nil && !info.Mode().IsRegular()
 }

@@ -4,6 +4,7 @@ import (
 	"crypto/sha256"
 	"os"
 	"path/filepath"
+	"slices"
 	"testing"
 
 	"github.com/milepost-log/milepost/certs/fault"
@@ -74,5 +75,28 @@ func TestAFileIsStreamed(t *testing.T) {
 		if _, err := stream(path); fault.Code(err) != "file" {
 			t.Errorf("%v", err)
 		}
+	}
+}
+
+// There is no room for openings in a full file, nor in a directory that is only read.
+func TestRoomForOpenings(t *testing.T) {
+	t.Parallel()
+	path := filepath.Join(t.TempDir(), "terms.pdf")
+	if err := RoomBeside(path); err != nil {
+		t.Error(err)
+	}
+	one := []record.Opening{record.NewOpening(record.CommitmentKey{1}, openingRecord, "plate", "x")}
+	if err := AddOpenings(path+Suffix, slices.Repeat(one, record.MaxOpenings)...); err != nil {
+		t.Fatal(err)
+	}
+	if RoomBeside(path) == nil {
+		t.Error("there is room in a full file")
+	}
+	dir := filepath.Join(t.TempDir(), "read")
+	if err := os.Mkdir(dir, 0o500); err != nil {
+		t.Fatal(err)
+	}
+	if os.Geteuid() > 0 && RoomBeside(filepath.Join(dir, "terms.pdf")) == nil { // root writes anywhere
+		t.Error("there is room in a directory that can't be written")
 	}
 }

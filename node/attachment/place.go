@@ -4,9 +4,12 @@ import (
 	"bytes"
 	"encoding/binary"
 	"errors"
+	"hash/crc32"
+	"io"
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"github.com/milepost-log/milepost/certs/fault"
@@ -22,19 +25,11 @@ const maxPhoto = 64 << 20
 // WithoutPlace returns the path of a file that does not tell where it was taken: this
 // one or, if it does, a copy that it writes beside it, NAME.noplace.EXT.
 func WithoutPlace(path string) (string, error) {
-	info, err := os.Stat(path)
-	if err != nil || info.Size() > maxPhoto {
+	data, mode := placeless(path)
+	if data == nil {
 		return path, nil // whoever reads it whole says what is wrong with it
 	}
-	data, err := files.Read(path, maxPhoto)
-	if err != nil {
-		return path, nil
-	}
-	if !HidePlace(data) {
-		return path, nil
-	}
-	ending := filepath.Ext(path)
-	to := strings.TrimSuffix(path, ending) + ".noplace" + ending
+	to := copyOf(path)
 	have, err := os.ReadFile(to)
 	if err == nil && bytes.Equal(have, data) {
 		return to, nil
@@ -42,13 +37,96 @@ func WithoutPlace(path string) (string, error) {
 	if !errors.Is(err, fs.ErrNotExist) {
 		return "", fault.New("file", to, "the photo without its place belongs there, and there is another file").WithHint("move that one away, or leave the place in with --keep-place")
 	}
-	return to, files.Write(to, data, info.Mode().Perm())
+	return to, files.Write(to, data, mode)
 }
 
-// HidePlace blanks, in a JPEG, HEIC or any other file with EXIF as these have it, the
-// position of its GPS data, and all XMP that has one. It reports whether there was any.
-// Nothing moves: whatever else the file says stays.
+// copyOf is where the copy of a photo without its place belongs.
+func copyOf(path string) string {
+	ending := filepath.Ext(path)
+	return strings.TrimSuffix(path, ending) + ".noplace" + ending
+}
+
+// placeless reads a photo that tells its place, and takes that out; nil of any other
+// file. Of what is no photo it reads the first bytes, and of a pipe none.
+func placeless(path string) ([]byte, fs.FileMode) {
+	info, err := os.Stat(path)
+	if err != nil || !info.Mode().IsRegular() || info.Size() > maxPhoto {
+		return nil, 0
+	}
+	f, err := os.Open(path)
+	if err != nil {
+		return nil, 0
+	}
+	defer f.Close()
+	head := make([]byte, magicBytes)
+	if _, err := f.ReadAt(head, 0); err != nil || hiderOf(head) == nil {
+		return nil, 0
+	}
+	data := make([]byte, info.Size())
+	if _, err := io.ReadFull(f, data); err != nil || !HidePlace(data) {
+		return nil, 0
+	}
+	return data, info.Mode().Perm()
+}
+
+// attachedCopy finds the copy that WithoutPlace has made of this very photo.
+func attachedCopy(path string) (to string, ok bool) {
+	data, _ := placeless(path)
+	if data == nil {
+		return "", false
+	}
+	have, err := files.Read(copyOf(path), maxPhoto)
+	return copyOf(path), err == nil && bytes.Equal(have, data)
+}
+
+// HidePlace blanks, in a JPEG, PNG or HEIC, the position of its GPS data, and all XMP
+// that has one. It reports whether there was any. Nothing moves: whatever else the photo
+// says stays. A file that only holds photos, such as a PDF, stays as it is.
 func HidePlace(data []byte) (found bool) {
+	hide := hiderOf(data)
+	return hide != nil && hide(data)
+}
+
+const (
+	magicBytes = 12 // tell what a file is
+	pngMagic   = "\x89PNG\r\n\x1a\n"
+)
+
+// heifBrands tell pictures from the films that begin like them.
+var heifBrands = []string{"heic", "heix", "heim", "heis", "hevc", "hevx", "mif1", "msf1", "avif"}
+
+// hiderOf returns what takes the place out of a file that begins so; nil if it is no photo.
+func hiderOf(head []byte) func([]byte) bool {
+	switch {
+	case len(head) < magicBytes:
+	case bytes.HasPrefix(head, []byte(pngMagic)):
+		return hideInPNG
+	case string(head[:3]) == "\xff\xd8\xff", string(head[:4]) == "RIFF" && string(head[8:12]) == "WEBP",
+		string(head[4:8]) == "ftyp" && slices.Contains(heifBrands, string(head[8:12])):
+		return hideMarked
+	}
+	return nil
+}
+
+// hideInPNG goes through the chunks: each has a size, a type, content and a checksum.
+func hideInPNG(data []byte) (found bool) {
+	for rest := data[len(pngMagic):]; len(rest) >= 12; {
+		end := 8 + uint64(binary.BigEndian.Uint32(rest))
+		if end+4 > uint64(len(rest)) {
+			break
+		}
+		kind, content := string(rest[4:8]), rest[8:end]
+		if kind == "eXIf" && tiff(content).hidePlace() || kind != "IDAT" && hideMarked(content) {
+			binary.BigEndian.PutUint32(rest[end:], crc32.ChecksumIEEE(rest[4:end]))
+			found = true
+		}
+		rest = rest[end+4:]
+	}
+	return found
+}
+
+// hideMarked finds EXIF and XMP by the marks with which they begin.
+func hideMarked(data []byte) (found bool) {
 	exif := []byte("Exif\x00\x00")
 	for rest := data; ; {
 		at := bytes.Index(rest, exif)

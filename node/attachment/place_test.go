@@ -3,8 +3,12 @@ package attachment
 import (
 	"bytes"
 	"encoding/binary"
+	"hash/crc32"
+	"image"
+	"image/png"
 	"os"
 	"path/filepath"
+	"slices"
 	"testing"
 
 	"github.com/milepost-log/milepost/certs/fault"
@@ -76,5 +80,34 @@ func TestThePlaceIsTakenOut(t *testing.T) {
 		wrong := bytes.Clone(photo)
 		wrong[n] ^= 0xff
 		HidePlace(wrong)
+	}
+}
+
+// A PNG loses its place and is still one. What only holds a photo is left alone.
+func TestOnlyPhotosLoseTheirPlace(t *testing.T) {
+	t.Parallel()
+	photo, where := placed()
+	for head, want := range map[string]bool{"%PDF-1.7\n": false, "PK\x03\x04": false, "\x00\x00\x00\x18ftypisom": false, "\x00\x00\x00\x18ftypheic": true} {
+		data := append([]byte(head), photo...)
+		if HidePlace(data) != want || bytes.HasSuffix(data, photo) == want {
+			t.Errorf("%q: changed is not %v", head, want)
+		}
+	}
+	var plain bytes.Buffer
+	if err := png.Encode(&plain, image.NewGray(image.Rect(0, 0, 1, 1))); err != nil {
+		t.Fatal(err)
+	}
+	const afterHeader = 33
+	exif := photo[12 : bytes.Index(photo, where)+len(where)]
+	chunk := slices.Concat(binary.BigEndian.AppendUint32(nil, uint32(len(exif))), []byte("eXIf"), exif)
+	data := slices.Insert(plain.Bytes(), afterHeader, binary.BigEndian.AppendUint32(chunk, crc32.ChecksumIEEE(chunk[4:]))...)
+	for n := range data { // cut off anywhere
+		HidePlace(bytes.Clone(data[:n]))
+	}
+	if !HidePlace(data) || bytes.Contains(data, where) {
+		t.Error("the PNG still tells the place")
+	}
+	if _, err := png.Decode(bytes.NewReader(data)); err != nil {
+		t.Error(err)
 	}
 }
