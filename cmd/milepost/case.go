@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"time"
 
 	"github.com/urfave/cli/v2"
@@ -14,7 +15,6 @@ import (
 	"github.com/milepost-log/milepost/record/importer/zones"
 	"github.com/milepost-log/milepost/verify"
 	"github.com/milepost-log/milepost/verify/cases"
-	"github.com/milepost-log/milepost/verify/fleet"
 	"github.com/milepost-log/milepost/verify/render"
 )
 
@@ -84,7 +84,7 @@ func printCases(c *cli.Context, s *session, list []cases.Status, b render.Brief,
 	}
 	b.Zone = time.UTC
 	if s.member != "" {
-		m, err := s.client.Member(c.Context, s.member, false)
+		m, err := s.client.MemberAsKnown(c.Context, s.member)
 		if err != nil {
 			return err
 		}
@@ -102,8 +102,8 @@ func printCases(c *cli.Context, s *session, list []cases.Status, b render.Brief,
 		return err
 	}
 	if _, vin, _ := strings.Cut(list[0].Subject, "/"); oneCar && slices.ContainsFunc(b.Results, hasAmount) {
-		more, err := s.client.Openings(c.Context, record.VehicleSubject(vin), "")
-		if code := fault.Code(err); err != nil && code != "not_found" && !fleet.MayRefuse(code) { // an older node, or nothing for this reader
+		more, err := s.amounts(c, vin, "", new(atomic.Bool))
+		if err != nil {
 			return err
 		}
 		b.Openings = append(b.Openings, more...)

@@ -3,6 +3,7 @@ package main
 import (
 	"encoding/json"
 	"errors"
+	"fmt"
 	"net/url"
 	"os"
 	"path/filepath"
@@ -170,7 +171,7 @@ func (s *session) histories(c *cli.Context, vehicles []fleet.Vehicle) ([]record.
 		defer bar.Finish()
 	}
 	var g errgroup.Group
-	var failed atomic.Bool
+	var failed, without atomic.Bool
 	g.SetLimit(fleetAtOnce)
 	for i := range vehicles {
 		v := &vehicles[i]
@@ -179,7 +180,7 @@ func (s *session) histories(c *cli.Context, vehicles []fleet.Vehicle) ([]record.
 				return nil // the first error is told
 			}
 			err := client.Again(c.Context, func() (err error) {
-				openings[i], err = s.fill(c, v)
+				openings[i], err = s.fill(c, v, &without)
 				return err
 			})
 			if code := fault.Code(err); fleet.MayRefuse(code) {
@@ -200,7 +201,7 @@ func (s *session) histories(c *cli.Context, vehicles []fleet.Vehicle) ([]record.
 }
 
 // fill reads the history of one vehicle and what it means, and opens its costs.
-func (s *session) fill(c *cli.Context, v *fleet.Vehicle) ([]record.Opening, error) {
+func (s *session) fill(c *cli.Context, v *fleet.Vehicle, without *atomic.Bool) ([]record.Opening, error) {
 	ask := func(with string) (*client.HistoryAnswer, error) {
 		h, _, err := s.client.History(c.Context, record.VehicleSubject(v.VIN), url.Values{"with": {with}})
 		return h, err
@@ -215,9 +216,24 @@ func (s *session) fill(c *cli.Context, v *fleet.Vehicle) ([]record.Opening, erro
 	if err := h.InFleet(v); err != nil || !v.HasCosts(importer.CostField) {
 		return nil, err
 	}
-	openings, err := s.client.Openings(c.Context, record.VehicleSubject(v.VIN), importer.CostField)
-	if code := fault.Code(err); code == "not_found" || fleet.MayRefuse(code) { // an older node, or nothing for this reader
-		err = nil
+	return s.amounts(c, v.VIN, importer.CostField, without)
+}
+
+// amounts opens those of a vehicle. A node without a quorum tells histories and no
+// amounts: that is noted once, in without, and it is not asked again.
+func (s *session) amounts(c *cli.Context, vin, field string, without *atomic.Bool) ([]record.Opening, error) {
+	if without.Load() {
+		return nil, nil
+	}
+	openings, err := s.client.Openings(c.Context, record.VehicleSubject(vin), field)
+	switch code := fault.Code(err); {
+	case code == "not_found", fleet.MayRefuse(code): // an older node, or nothing for this reader
+		return nil, nil
+	case client.IsDown(err) && code != "rate_limited" && code != "overloaded": // these two pass in a moment
+		if !without.Swap(true) {
+			fmt.Fprintf(c.App.ErrWriter, "milepost: note: amounts that the nodes keep are left out: %v [%s]\n", err, code)
+		}
+		return nil, nil
 	}
 	return openings, err
 }

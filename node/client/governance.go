@@ -113,6 +113,12 @@ func (c *Client) Member(ctx context.Context, name string, history bool) (*Member
 	return out, c.getJSON(ctx, "/v1/members/"+url.PathEscape(name)+"?consistency=strict&history="+strconv.FormatBool(history), out)
 }
 
+// MemberAsKnown asks what this node knows of a member, which needs no quorum.
+func (c *Client) MemberAsKnown(ctx context.Context, name string) (*MemberAnswer, error) {
+	out := new(MemberAnswer)
+	return out, c.getJSON(ctx, "/v1/members/"+url.PathEscape(name), out)
+}
+
 // Bridge fetches the tlog-proof of a seal under the newest head.
 func (c *Client) Bridge(ctx context.Context, seal uint64) ([]byte, error) {
 	return c.Get(ctx, "/v1/bridge?seal="+strconv.FormatUint(seal, 10))
