@@ -64,7 +64,9 @@ func TestDebianPackage(t *testing.T) {
 	out, err = exec.Command("cp", packages[0], filepath.Join(d.root, "milepost.deb")).CombinedOutput()
 	must(err, out)
 
+	began := time.Now()
 	d.runs("dpkg", "-i", "/milepost.deb")
+	t.Logf("installed in %.1f s", time.Since(began).Seconds())
 	d.runs("systemd-analyze", "verify", "--man=no", "/usr/lib/systemd/system/milepost.service")
 
 	// A log runs already, of another firm. The one with the package joins it by the commands of docs/installing.md.
@@ -82,6 +84,7 @@ func TestDebianPackage(t *testing.T) {
 	must(other.Start(), nil)
 	defer func() { other.Process.Signal(syscall.SIGTERM); other.Wait() }()
 
+	began = time.Now()
 	d.runs("milepost", "node", "init", "--from", "/root/lyon/cluster.toml", "--founding", "/root/lyon/founding.json", "--fingerprint", fingerprint,
 		"--member", "dealer.example/oslo", "--admins", "chief,deputy", "--legal-name", "Oslo Bil AS", "--kind", "DLR", "--country", "NO", "--zone", "Europe/Oslo", "--address", own)
 	if strays := d.runs("find", "/var/lib/milepost", "!", "-user", "milepost"); strays != "" {
@@ -102,6 +105,7 @@ func TestDebianPackage(t *testing.T) {
 	lyon("member", "sign", "/root/oslo.proposal", "--key", "/root/lyon/keys/board.example_chair.governor.key")
 	lyon("cluster", "add", "/root/oslo.proposal", "--as", "dealer.example/lyon")
 	d.runs("milepost", "cluster", "status", "--check")
+	t.Logf("joined in %.1f s", time.Since(began).Seconds())
 
 	d.runs("milepost", "record", "new", "odometer.reading", "--vehicle", "VF1AAAA0000000001", "value=84210", "unit=km", "precision=exact", "purpose=service_in",
 		"result=read", "source=visual", "--submit", "--as", "dealer.example/oslo")

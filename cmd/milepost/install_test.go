@@ -11,7 +11,7 @@ import (
 )
 
 // Who has a Go of today installs the program from the address of a git repository, here that
-// of this checkout, and it knows its commit.
+// of this checkout, and it knows its commit and does the main job.
 func TestGoInstall(t *testing.T) {
 	t.Parallel()
 	if os.Getenv("MILEPOST_TEST_DEBIAN") == "" {
@@ -44,5 +44,15 @@ func TestGoInstall(t *testing.T) {
 	out, err := exec.Command(filepath.Join(dir, "milepost"), "--version").CombinedOutput()
 	if err != nil || !regexp.MustCompile(`\+[0-9a-f]{12}\s*$`).Match(out) {
 		t.Errorf("the program says %s, %v", out, err)
+	}
+	for _, args := range []string{"demo --dir demo", "verify demo/car.mileproof --policy demo/trust.policy --vin VF1SAMPLE9E000001"} {
+		run := exec.Command(filepath.Join(dir, "milepost"), strings.Fields(args)...)
+		run.Dir = dir
+		if out, err = run.CombinedOutput(); err != nil {
+			t.Fatalf("milepost %s: %v\n%s", args, err, out)
+		}
+	}
+	if !regexp.MustCompile(`(?m)^VERIFIED`).Match(out) {
+		t.Errorf("of the demo's proof the program says %s", out)
 	}
 }
