@@ -247,20 +247,28 @@ func getDocuments(c *cli.Context) error {
 	if len(numbers) == 0 {
 		return fault.Refuse(fault.New("no_document", "", "the record names no documents"))
 	}
+	var absent error // the last of those that are not to be had: the others are opened
 	for _, text := range numbers {
 		n, err := strconv.Atoi(text)
 		if err != nil || n < 1 || n > len(all) {
 			return fault.New("usage", "", fmt.Sprintf("%q is no number of a document: the record has 1 to %d", text, len(all)))
 		}
 		from, err := s.at(c, listed, n)
-		if err != nil {
+		if err == nil {
+			err = save(c, from, &all[n-1], n)
+		}
+		if err == nil {
+			continue
+		}
+		if absent != nil {
+			fmt.Fprintf(c.App.ErrWriter, "milepost: %v [%s]\n", absent, fault.Code(absent))
+		}
+		if code := fault.Code(err); code != "document_erased" && code != "no_document" && code != "document_damaged" {
 			return err
 		}
-		if err := save(c, from, &all[n-1], n); err != nil {
-			return err
-		}
+		absent = fmt.Errorf("document %d: %w", n, err)
 	}
-	return nil
+	return absent
 }
 
 // at finds a node that has a copy of a document of a number.

@@ -12,6 +12,7 @@ import (
 
 	"github.com/milepost-log/milepost/certs/fault"
 	"github.com/milepost-log/milepost/node/client"
+	"github.com/milepost-log/milepost/node/documents"
 	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/verify"
 	"github.com/milepost-log/milepost/verify/buyer"
@@ -67,7 +68,7 @@ func historyCommand() *cli.Command {
 			if c.Bool("json") {
 				return write(c, "-", data)
 			}
-			out, err := tell(h, s.client.Address, unit, lease, c.Bool("hashes"))
+			out, err := s.tell(c, h, unit, lease)
 			if err != nil {
 				return err
 			}
@@ -78,7 +79,7 @@ func historyCommand() *cli.Command {
 }
 
 // tell writes a node's word about a vehicle, or a recall, for a person.
-func tell(h *client.HistoryAnswer, address string, unit render.Unit, lease int64, hashes bool) (string, error) {
+func (s *session) tell(c *cli.Context, h *client.HistoryAnswer, unit render.Unit, lease int64) (string, error) {
 	m, results, err := h.Mean(lease)
 	if err != nil {
 		return "", err
@@ -88,7 +89,7 @@ func tell(h *client.HistoryAnswer, address string, unit render.Unit, lease int64
 		count = fmt.Sprintf("%d records", len(results))
 	}
 	out := render.Buyer(h.BuyersAnswer(m, results, string(unit))) +
-		fmt.Sprintf("%s: %s up to tree size %d,\n  as the node at %s says (no proof)\n", h.Subject, count, h.Size, address)
+		fmt.Sprintf("%s: %s up to tree size %d,\n  as the node at %s says (no proof)\n", h.Subject, count, h.Size, s.client.Address)
 	if len(results) == 0 {
 		return out, nil
 	}
@@ -99,11 +100,8 @@ func tell(h *client.HistoryAnswer, address string, unit render.Unit, lease int64
 		}
 		return out + "\n" + render.CampaignText(campaign), nil
 	}
-	timeline := render.Timeline
-	if hashes {
-		timeline = render.TimelineWithHashes
-	}
-	return out + "\n" + timeline(results, m, unit) + "\n" + render.Inference(m, results, unit), nil
+	timeline := render.TimelineAtNode(results, m, unit, c.Bool("hashes"), documents.Missing(c.Context, s.client, results))
+	return out + "\n" + timeline + "\n" + render.Inference(m, results, unit), nil
 }
 
 // leaseKM reads --lease, such as 45000km or 28000mi, in kilometres.

@@ -11,11 +11,13 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/milepost-log/milepost/certs/fault"
 	"github.com/milepost-log/milepost/certs/files"
 	"github.com/milepost-log/milepost/node/client"
 	"github.com/milepost-log/milepost/record"
+	"github.com/milepost-log/milepost/verify"
 )
 
 // Opening is that of a salted document, as a file of openings has it. value is "" but
@@ -80,6 +82,31 @@ func (p *Paper) Send(ctx context.Context, to Taker) (out *client.HandedInAnswer,
 		out, err = to.PutDocument(ctx, p.Leaf, p.Sum, p.Key, p.Size, content, 0)
 		return err
 	})
+}
+
+// Missing counts the files of records that no node has, by leaf hash. It asks about the
+// newest first, and leaves out what the node does not tell within two seconds.
+func Missing(ctx context.Context, c *client.Client, results []verify.Result) map[[32]byte]int {
+	ctx, cancel := context.WithTimeout(ctx, 2*time.Second)
+	defer cancel()
+	missing := map[[32]byte]int{}
+	for _, e := range slices.Backward(results) {
+		if e.Record == nil || len(e.Record.Attachments()) == 0 {
+			continue
+		}
+		a, err := c.Documents(ctx, verify.Hex(e.Record.Hash))
+		if err != nil {
+			break
+		}
+		n := 0
+		for _, d := range a.Documents {
+			if d.Field == "" && d.State == client.DocumentMissing {
+				n++
+			}
+		}
+		missing[e.Record.Hash] = n
+	}
+	return missing
 }
 
 // FetchValue gets a value, once it has proved to be the one that the record commits to.

@@ -14,7 +14,11 @@ import (
 func Erasures(r *verify.Report, all []verify.Erasure) string {
 	out := fmt.Sprintf("%s: %d documents erased, as of %s; the proof file verifies\n", r.Subject, len(all), verify.FormatLogTime(r.AsOf*1000))
 	for _, e := range all {
-		out += fmt.Sprintf("\ndocument %s of record %s\n  erased     %s by %s, on the ground: %s\n", short(e.Digest), short(e.Record), verify.FormatLogTime(e.Time), e.By, strings.ReplaceAll(e.Basis, "_", " "))
+		what := "personal data"
+		if e.Digest != "" {
+			what = "document " + short(e.Digest)
+		}
+		out += fmt.Sprintf("\n%s of record %s\n  erased     %s by %s, on the ground: %s\n", what, short(e.Record), verify.FormatLogTime(e.Time), e.By, strings.ReplaceAll(e.Basis, "_", " "))
 		for _, node := range slices.Sorted(maps.Keys(e.Confirmed)) {
 			out += fmt.Sprintf("  confirmed  %s by node %s\n", verify.FormatLogTime(e.Confirmed[node]), node)
 		}

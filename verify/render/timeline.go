@@ -41,6 +41,12 @@ func TimelineWithHashes(results []verify.Result, m *verify.Meaning, unit Unit) s
 	return timelines(results, timeline{unit: unit, meaning: m, hashes: true})
 }
 
+// TimelineAtNode is Timeline, with hashes or without, that says how many of each
+// record's files no node has. missing is by leaf hash.
+func TimelineAtNode(results []verify.Result, m *verify.Meaning, unit Unit, hashes bool, missing map[[32]byte]int) string {
+	return timelines(results, timeline{unit: unit, meaning: m, hashes: hashes, missing: missing})
+}
+
 func timelines(results []verify.Result, of timeline) string {
 	var b strings.Builder
 	for i, part := range byHistory(results) {
@@ -100,6 +106,7 @@ func Happened(e verify.Result) time.Time {
 // timeline gathers lines. Late entries in a row that came in on one day share
 // one remark: an import of old papers is one fact, not fifty.
 type timeline struct {
+	missing map[[32]byte]int // files that are not handed in, by record
 	unit    Unit
 	meaning *verify.Meaning
 	hashes  bool
@@ -169,6 +176,9 @@ func (t *timeline) details(r *record.Record) {
 		t.remark(fmt.Sprintf("and %d more; the report has all", more))
 	}
 	if s := Documents(r); s != "" {
+		if n := t.missing[r.Hash]; n > 0 {
+			s += fmt.Sprintf("; %d not handed in yet", n)
+		}
 		t.remark("- documents: " + s)
 	}
 }
