@@ -43,12 +43,7 @@ func openBrowser(t testing.TB) *browser {
 		t.Fatal(err)
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), 3*time.Minute)
-	args := []string{"--headless", "--disable-gpu", "--disable-quic", "--no-first-run",
-		"--disable-background-networking", "--disable-component-update", "--disable-sync", "--disable-dev-shm-usage",
-		"--user-data-dir=" + filepath.Join(t.TempDir(), "profile"), "--remote-debugging-pipe"}
-	if os.Geteuid() == 0 { // Chromium refuses to protect root
-		args = append(args, "--no-sandbox")
-	}
+	args := append(browsertest.Flags(), "--user-data-dir="+filepath.Join(t.TempDir(), "profile"), "--remote-debugging-pipe")
 	cmd := exec.CommandContext(ctx, path, args...)
 	cmd.ExtraFiles = []*os.File{hears, speaks} // 3 and 4, as the protocol has it
 	cmd.WaitDelay = 5 * time.Second

@@ -26,7 +26,7 @@ func TestOneAnswerEverywhere(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
 	program := filepath.Join(dir, "milepost")
-	if out, err := exec.Command("go", "build", "-o", program, "github.com/milepost-log/milepost/cmd/milepost").CombinedOutput(); err != nil {
+	if out, err := exec.Command("go", "build", "-buildvcs=false", "-ldflags=-s -w", "-o", program, "github.com/milepost-log/milepost/cmd/milepost").CombinedOutput(); err != nil {
 		t.Fatalf("%v\n%s", err, out)
 	}
 	policy := put(t, dir, "trust.policy", []byte(buyertest.Policy()))

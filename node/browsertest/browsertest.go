@@ -30,6 +30,19 @@ func Path(t testing.TB) string {
 	return ""
 }
 
+// Flags are those of a browser without a screen that asks nobody on the network.
+func Flags() []string {
+	flags := []string{"--headless", "--disable-quic", "--no-first-run", "--disable-background-networking", "--disable-component-update", "--disable-sync", "--disable-dev-shm-usage",
+		// These save processor time: no graphics card is imitated, the browser draws nothing of its own, and a window keeps its process from page to page.
+		"--disable-gpu", "--disable-software-rasterizer", "--disable-smooth-scrolling", "--disable-extensions",
+		"--disable-features=Translate,BackForwardCache,RenderDocument,ProactivelySwapBrowsingInstance,SpareRendererForSitePerProcess,OptimizationHints," +
+			"AutofillServerCommunication,WebUIOmniboxPopup,WebUIOmniboxAimPopup,InitialWebUI,WebUIReloadButton"}
+	if os.Geteuid() == 0 { // Chromium refuses to protect root
+		flags = append(flags, "--no-sandbox")
+	}
+	return flags
+}
+
 // Axe returns the program axe-core where npm has it for the whole machine (npm install
 // --global axe-core), and else "".
 var Axe = sync.OnceValue(func() string {

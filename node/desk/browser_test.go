@@ -36,14 +36,14 @@ var browser struct {
 }
 
 func startBrowser(path string) {
-	options := append(chromedp.DefaultExecAllocatorOptions[:], chromedp.ExecPath(path), chromedp.Flag("disable-quic", true),
-		// What follows saves processor time: no graphics card is imitated, and a window keeps its process from page to page.
-		chromedp.DisableGPU, chromedp.Flag("disable-software-rasterizer", true), chromedp.Flag("disable-smooth-scrolling", true),
-		chromedp.Flag("disable-component-update", true), chromedp.Flag("disable-site-isolation-trials", true),
-		chromedp.Flag("kiosk", true), chromedp.Flag("force-prefers-reduced-motion", true), chromedp.Flag("js-flags", "--no-turbofan --no-maglev"),
-		chromedp.Flag("disable-features", "Translate,BackForwardCache,RenderDocument,ProactivelySwapBrowsingInstance,SpareRendererForSitePerProcess,OptimizationHints,AutofillServerCommunication,WebUIOmniboxPopup,WebUIOmniboxAimPopup,InitialWebUI,WebUIReloadButton"))
-	if os.Geteuid() == 0 { // Chromium refuses to protect root
-		options = append(options, chromedp.NoSandbox)
+	options := append(chromedp.DefaultExecAllocatorOptions[:], chromedp.ExecPath(path), chromedp.Flag("disable-site-isolation-trials", true),
+		chromedp.Flag("kiosk", true), chromedp.Flag("force-prefers-reduced-motion", true), chromedp.Flag("js-flags", "--no-turbofan --no-maglev"))
+	for _, flag := range browsertest.Flags() {
+		if name, value, ok := strings.Cut(strings.TrimPrefix(flag, "--"), "="); ok {
+			options = append(options, chromedp.Flag(name, value))
+		} else {
+			options = append(options, chromedp.Flag(name, true))
+		}
 	}
 	ctx, stop := chromedp.NewExecAllocator(context.Background(), options...)
 	ctx, end := chromedp.NewContext(ctx)

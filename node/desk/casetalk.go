@@ -301,7 +301,7 @@ func (v *caseView) says(r *record.Record) string {
 			out = "It is put right."
 		}
 	case "dispute.opened/1":
-		return textOf(disputes, b.Get("claim").Str) + ". " + sentence(b.Get("remedy").Str)
+		return textOf(disputes, b.Get("claim").Str) + ". " + sentence("we ask: "+b.Get("remedy").Str)
 	case "dispute.decided/1", "dispute.appeal_decided/1":
 		var parts []string
 		for _, f := range b.Get("findings").List {

@@ -22,12 +22,7 @@ func run(t *testing.T, path string, args ...string) []byte {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(context.Background(), 3*time.Minute)
 	defer cancel()
-	if os.Geteuid() == 0 { // Chromium refuses to protect root
-		args = append(args, "--no-sandbox")
-	}
-	cmd := exec.CommandContext(ctx, path, append([]string{
-		"--headless", "--disable-gpu", "--disable-quic", "--no-first-run", "--disable-background-networking",
-		"--disable-component-update", "--disable-sync", "--disable-dev-shm-usage", "--user-data-dir=" + t.TempDir()}, args...)...)
+	cmd := exec.CommandContext(ctx, path, append(append(browsertest.Flags(), "--user-data-dir="+t.TempDir()), args...)...)
 	cmd.WaitDelay = 5 * time.Second
 	out, err := cmd.Output()
 	if ctx.Err() != nil {
