@@ -23,7 +23,7 @@ import (
 
 const (
 	askReachFor   = 2 * time.Second  // that another node may take to say how far it is
-	markEvery     = time.Minute      // while the ledger grows
+	markEvery     = time.Second      // while the ledger grows: a copy that is older is known as such, after a crash too
 	wakeWorth     = 10 * time.Second // a wall clock that jumps so far says that the machine was asleep
 	neverStanding = 24 * time.Hour   // Raft's timeout while this node must not stand for election
 	finalFor      = 15 * time.Second // so long after a start one voter's word that an entry is final is enough
@@ -39,6 +39,7 @@ type elections struct {
 	mu     sync.Mutex
 	mark   setback.Mark  // as it is on disk, or was to be
 	had    setback.Place // when it started
+	unsure bool          // its files were of an older term than its mark: it may lack entries that it never applied
 	others map[string]setback.Node
 	bounds *setback.Bounds // nil while the others are being asked
 	rounds uint64          // how often they were: an answer to an earlier time counts for nothing
@@ -76,6 +77,7 @@ func (n *Node) remember() error {
 	e := &n.elections
 	e.mu.Lock()
 	e.mark, e.had, e.bounds, e.others = mark, mark.Reached, nil, map[string]setback.Node{}
+	e.unsure = term < mark.Term
 	e.mu.Unlock()
 	if !mark.SetBack {
 		return nil
@@ -116,6 +118,10 @@ func (n *Node) lastEntry() (p setback.Place) {
 // reach is how far this node is.
 func (n *Node) reach() (r setback.Reach, err error) {
 	r.Applied.Index, r.Applied.Term = n.tree.Applied()
+	// The tree lags, and never sees the empty entry with which a term begins.
+	if c := n.commitIndex(); c > r.Applied.Index {
+		_ = n.ledger.Read(c, func(e *raft.Log) { r.Applied = setback.Place{Term: e.Term, Index: e.Index} }) // else the tree's place is true too
+	}
 	r.Stored = n.lastEntry()
 	r.Term, err = n.ledger.Term()
 	n.elections.mu.Lock()
@@ -209,9 +215,10 @@ func (n *Node) askReaches(ctx context.Context) {
 				n.spawn(func() { n.askReach(ctx, p.id, round, news) })
 			}
 		}
+		heard := n.heardVoters() // first: an answer that comes while they are judged is judged the next time
 		if n.judgeReaches() && n.mayStand() {
 			n.isWhole()
-			if n.heardVoters() {
+			if heard {
 				return
 			}
 		}
@@ -270,6 +277,13 @@ func (n *Node) askReach(ctx context.Context, id string, round uint64, news chan<
 // judgeReaches reports whether enough nodes have answered. While the policy
 // changes, what was acknowledged may be so by either.
 func (n *Node) judgeReaches() bool {
+	e := &n.elections
+	e.mu.Lock()
+	unsure := e.unsure
+	e.mu.Unlock()
+	if unsure && !n.heardVoters() {
+		return false
+	}
 	newest, _, _ := n.heads.State()
 	policies, _ := n.demands(newest)
 	var bounds setback.Bounds
@@ -280,7 +294,6 @@ func (n *Node) judgeReaches() bool {
 		}
 		bounds = bounds.Join(b)
 	}
-	e := &n.elections
 	e.mu.Lock()
 	first, setBack := e.bounds == nil, e.mark.SetBack
 	e.bounds = &bounds

@@ -175,6 +175,48 @@ func TestFinalWithoutAQuorum(t *testing.T) {
 	c.whole()
 }
 
+// Two voters elect a leader, and the empty entry of its term is final on both. No tree
+// has it, and so no mark. One of the two is set back to before that election.
+func TestSetBackBehindAnElection(t *testing.T) {
+	t.Parallel()
+	var silent atomic.Bool
+	c := startCluster(t, func(id string, cfg *node.Config) {
+		cfg.Lie(node.Lies{Reach: func(*setback.Reach) error {
+			if id == "lyon" && silent.Load() {
+				return client.ErrUnknown
+			}
+			return nil
+		}})
+	})
+	c.ack("lyon", c.readings(2)...)
+	c.agree()
+	c.Stop()
+	putBack := c.copyOf("turin")
+	c.run("lyon")
+	last, term := c.Nodes["lyon"].Entry(0)
+	c.run("turin")
+	c.run("mutual")
+	c.eventually("lyon saying that an entry of a new term is final", func() bool {
+		r, _ := c.nodeClient("turin", "lyon").Reach(t.Context())
+		return r != nil && r.Applied.Term > term
+	})
+	c.StopNode("turin")
+	putBack(files)
+	silent.Store(true)
+	c.run("leeds")
+	c.run("turin")
+	c.eventually("turin having heard two", func() bool { return c.Nodes["turin"].Heard() >= 2 })
+	if c.Nodes["turin"].Decided() {
+		t.Error("turin takes part in elections before lyon has answered")
+	}
+	silent.Store(false)
+	c.eventually("turin having heard all", c.Nodes["turin"].Decided)
+	if _, _, held := c.Nodes["turin"].AnswerForRaft(&raft.RequestVoteRequest{Term: 1 << 30, LastLogTerm: term, LastLogIndex: last}); !held {
+		t.Error("turin would elect leeds, which lacks it")
+	}
+	c.whole()
+}
+
 // Two of three voters are set back. If the third has all they lacked they go on
 // by themselves; if only a node without a vote has it they say so.
 func TestTwoSetBack(t *testing.T) {
@@ -460,6 +502,7 @@ func TestMarkOfHowFarANodeHasCome(t *testing.T) {
 	c.ack("turin", c.readings(1)...)
 	c.agree()
 	applied := c.Nodes["turin"].Status().Applied
+	c.eventually("the mark following a node that runs", func() bool { return mark().Reached.Index >= applied })
 	c.StopNode("turin")
 	if m := mark(); first.Term == 0 || m.Reached.Index < applied || m.Term < first.Term || m.SetBack {
 		t.Errorf("%+v, before %+v, applied %d", m, first, applied)

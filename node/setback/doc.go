@@ -26,7 +26,8 @@
 //  5. What is final on another node may be more than was acknowledged. A leader
 //     without it would put that node out of the log for good. So for a while after a
 //     start the word of one node is enough for a floor, if a voter has the entry; for
-//     longer it is not, for that node may lie.
+//     longer it is not, for that node may lie. A node whose files are of an older term
+//     than its mark waits that long for every voter's answer.
 //
 // Whoever can rightly win an election has all that was applied, so a floor keeps
 // no good candidate out; and where too few nodes answer, too few are up to
@@ -40,5 +41,6 @@
 //
 // What remains is a machine that was set back with its mark, if an old leader
 // wakes before the first answers come, or if its forgotten vote elected a leader
-// of which nobody who answers has heard.
+// of which nobody who answers has heard. Files that lack only the last second before
+// a crash are in the same position: the mark does not know that second.
 package setback

@@ -22,7 +22,7 @@ func (p Place) compare(q Place) int {
 // Reach is how far a node is, as it tells others that start.
 type Reach struct {
 	Term    uint64 `json:"term"`     // newest that it knows
-	Applied Place  `json:"applied"`  // newest entry in its tree
+	Applied Place  `json:"applied"`  // newest entry that it knows to be final
 	Stored  Place  `json:"stored"`   // newest entry in its ledger
 	SetBack bool   `json:"set_back"` // it lacks what it once had
 	Had     Place  `json:"had"`      // what that was, at least

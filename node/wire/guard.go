@@ -91,22 +91,22 @@ func (g *Guard) SetHeartbeatHandler(fn func(raft.RPC)) {
 	go g.listen()
 }
 
-// listen ends with the layer, and every ear with it.
+// listen ends with the layer, and every inbound stream with it.
 func (g *Guard) listen() {
-	ears := map[string]*inbound{}
+	streams := map[string]*inbound{}
 	for {
 		conn, err := g.Layer.Accept()
 		if err != nil {
 			return
 		}
 		id := conn.(*RaftConn).NodeID
-		if ears[id] == nil {
-			ears[id] = &inbound{g.Layer, make(chan net.Conn), make(chan struct{})}
-			t := raft.NewNetworkTransportWithConfig(&raft.NetworkTransportConfig{Stream: ears[id], Logger: g.Log})
+		if streams[id] == nil {
+			streams[id] = &inbound{g.Layer, make(chan net.Conn), make(chan struct{})}
+			t := raft.NewNetworkTransportWithConfig(&raft.NetworkTransportConfig{Stream: streams[id], Logger: g.Log})
 			defer t.Close()
-			go g.hear(id, t, ears[id].closed)
+			go g.hear(id, t, streams[id].closed)
 		}
-		ears[id].conns <- conn
+		streams[id].conns <- conn
 	}
 }
 
@@ -141,6 +141,11 @@ func (g *Guard) passes(id string, rpc raft.RPC) bool {
 		g.Refused(id, err)
 		rpc.Respond(nil, err)
 		return false
+	}
+	if m, ok := rpc.Command.(*raft.AppendEntriesRequest); ok {
+		// A message commits no more than it has compared (Raft's paper, figure 2). The library
+		// goes by the end of the follower's ledger, where entries of a former leader may stand.
+		m.LeaderCommitIndex = min(m.LeaderCommitIndex, m.PrevLogEntry+uint64(len(m.Entries)))
 	}
 	resp, err, answered := g.Answers(rpc.Command)
 	if answered {
