@@ -21,14 +21,16 @@ bin/checker.html: go.mod $(shell find certs record verify cmd/checker -type f ! 
 demo: build ## four nodes, real readings, a proof, an offline check, forgeries caught
 	@./$(BIN) demo --dir demo
 
-# The processor bounds the tests: they collect garbage less often, and leave go vet to make lint.
+# The processor bounds the tests: they collect garbage less often, leave go vet to make lint, and keep their
+# files in memory where 4 GB are free for programs to run from. TMPDIR=/tmp puts them on a disk, as race and torture do.
+IN_MEMORY = $(shell grep -qs ' /dev/shm .*noexec' /proc/mounts || df -Pk /dev/shm 2>/dev/null | awk 'NR == 2 && $$4 > 4000000 {print "/dev/shm"}')
 test: ## run all tests
 	@for b in chromium chromium-browser google-chrome google-chrome-stable; do command -v $$b >/dev/null && exit; done; \
 	  echo "no Chromium on this machine: the tests of pages in a browser are skipped"
-	@GOGC=400 $(MAKE) --no-print-directory -j2 test-own test-thirdparty
+	@GOGC=400 TMPDIR="$(or $(TMPDIR),$(IN_MEMORY),/tmp)" $(MAKE) --no-print-directory -j2 test-own test-thirdparty
 
 test-own: # the longest first, so that others fill the time beside them
-	@$(GO) test -vet=off -p 3 -timeout 15m ./cmd/milepost ./node ./...
+	@$(GO) test -vet=off -p 3 -timeout 15m ./node ./cmd/milepost ./...
 	@GOOS=js GOARCH=wasm $(GO) build ./verify/...
 
 test-thirdparty:

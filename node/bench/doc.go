@@ -2,7 +2,7 @@
 // second by three nodes in one process over TLS, beside the rates of the two
 // things that bound it, the disk's syncs and the processor's signature
 // checks; and, by Grow, whether what a record costs stays flat as the log
-// grows.
+// grows, and how quickly a history is imported and a new node catches up.
 //
 // Every record is signed before the clock starts, and nothing is left out
 // for speed: quorum three of three, everything synced, every record checked
