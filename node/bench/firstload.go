@@ -134,6 +134,7 @@ func (b *load) joinUnder(ctx context.Context, s shape, seconds float64, out *Fir
 			return err
 		}
 		_, err := b.clients[b.leader].Submit(ctx, note)
+		b.policy = leader.Policy() // which counts the new node's cosignature
 		start, before = time.Now(), leader.Status().TreeSize
 		return err
 	}
