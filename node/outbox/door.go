@@ -195,6 +195,10 @@ func (w *Workshop) postSign(rw http.ResponseWriter, r *http.Request) error {
 	return nil
 }
 
+// lookAgain is how often a waiting caller's record is looked up unasked: another process
+// may flush the same outbox, and tells nobody here.
+const lookAgain = 500 * time.Millisecond
+
 // await waits until a record has its answer, or for as long as a caller may
 // wait.
 func (w *Workshop) await(ctx context.Context, hash string) (Item, error) {
@@ -207,6 +211,7 @@ func (w *Workshop) await(ctx context.Context, hash string) (Item, error) {
 		}
 		select {
 		case <-answers:
+		case <-time.After(lookAgain):
 		case <-late:
 			return it, nil
 		case <-ctx.Done():
