@@ -137,7 +137,7 @@ func (p *link) push(kind pushKind, note []byte) {
 	}
 }
 
-// send has run empty the outbox.
+// send wakes the goroutine that empties the outbox.
 func (p *link) send() {
 	select {
 	case p.wake <- struct{}{}:
