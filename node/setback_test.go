@@ -136,9 +136,13 @@ func TestSetBackWhileAnotherIsAway(t *testing.T) {
 func TestFinalWithoutAQuorum(t *testing.T) {
 	t.Parallel()
 	var slow atomic.Pointer[setback.Place] // how far the others are when turin asks them
+	var silent atomic.Bool                 // leeds answers last: who has heard all voters asks no further
 	c := startCluster(t, func(id string, cfg *node.Config) {
 		if id == "leeds" || id == "mutual" {
 			cfg.Lie(node.Lies{Reach: func(r *setback.Reach) error {
+				if id == "leeds" && silent.Load() {
+					return client.ErrUnknown
+				}
 				if p := slow.Load(); p != nil {
 					r.Applied = *p
 				}
@@ -165,9 +169,12 @@ func TestFinalWithoutAQuorum(t *testing.T) {
 	})
 	c.StopNode("turin")
 	putBack(machine)
+	silent.Store(true)
 	for _, id := range []string{"leeds", "mutual", "turin"} {
 		c.run(id)
 	}
+	c.eventually("turin having heard two", func() bool { return c.Nodes["turin"].Heard() == 2 })
+	silent.Store(false)
 	c.eventually("turin having heard all", func() bool { return c.Nodes["turin"].Heard() == 3 })
 	if _, _, held := c.Nodes["turin"].AnswerForRaft(&raft.RequestVoteRequest{Term: 1 << 30, LastLogTerm: term, LastLogIndex: last}); !held {
 		t.Error("turin would elect leeds, which lacks it")
