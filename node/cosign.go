@@ -15,6 +15,7 @@ import (
 	"github.com/milepost-log/milepost/log"
 	"github.com/milepost-log/milepost/node/api"
 	"github.com/milepost-log/milepost/node/client"
+	"github.com/milepost-log/milepost/node/fair"
 	"github.com/milepost-log/milepost/node/heads"
 	"github.com/milepost-log/milepost/verify"
 )
@@ -142,23 +143,7 @@ func (n *Node) cosign(ctx context.Context, from string, req *cosignRequest) (sig
 	if len(keys) == 0 {
 		return nil, fault.New("not_cosigner", "", "the policy counts no key of this node")
 	}
-	// On disk before anyone sees it: a node that restarts still knows what
-	// it put its name to. The signatures are made while the disk writes.
-	stamp := uint64(n.now().Unix())
-	kept := make(chan error, 1)
-	go func() { kept <- n.heads.Keep(c, logSig.Line(), stamp) }()
-	for _, k := range keys {
-		var sig certs.Sig
-		if sig, err = k.SignAt([]byte(note.Text), stamp); err != nil {
-			break
-		}
-		sigs = append(sigs, sig)
-	}
-	if err := <-kept; err != nil {
-		n.fail(fmt.Errorf("keep a cosigned head: %w", err))
-		return nil, err
-	}
-	if err != nil {
+	if sigs, err = n.keepAndSign(c, logSig, keys); err != nil {
 		return nil, err
 	}
 	if !written { // the tree has to be on disk as well
@@ -171,6 +156,26 @@ func (n *Node) cosign(ctx context.Context, from string, req *cosignRequest) (sig
 	n.metrics.cosigned.Inc()
 	n.ownHead.Store(&ownHead{c.Size, certs.Note{Text: note.Text, Sigs: append([]certs.Sig{logSig}, sigs...)}})
 	return sigs, nil
+}
+
+// keepAndSign returns cosignatures once the head is on disk: a node that restarts
+// still knows what it put its name to. The disk takes longer and so comes first;
+// the signatures are made while it writes.
+func (n *Node) keepAndSign(c *verify.Checkpoint, logSig certs.Sig, keys []certs.Cosigner) ([]certs.Sig, error) {
+	stamp := uint64(n.now().Unix())
+	sigs, signed := make([]certs.Sig, len(keys)), make(chan error, 1)
+	fair.Go(func() {
+		var err error
+		for i := 0; i < len(keys) && err == nil; i++ {
+			sigs[i], err = keys[i].SignAt([]byte(c.Text()), stamp)
+		}
+		signed <- err
+	})
+	if err := n.heads.Keep(c, logSig.Line(), stamp); err != nil {
+		n.fail(fmt.Errorf("keep a cosigned head: %w", err))
+		return nil, err
+	}
+	return sigs, <-signed
 }
 
 // ownHead is the newest head that this node cosigned, as it tells others.

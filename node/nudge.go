@@ -4,6 +4,8 @@ import (
 	"sync"
 
 	"github.com/hashicorp/raft"
+
+	"github.com/milepost-log/milepost/node/fair"
 )
 
 // nudger tells followers at once what is committed. Otherwise they would
@@ -74,7 +76,7 @@ func (g *nudger) send(t *raft.NetworkTransport, s raft.Server, req *raft.AppendE
 		return
 	}
 	g.busy[s.ID] = true
-	go func() {
+	fair.Go(func() {
 		for {
 			g.mu.Lock()
 			req := g.next[s.ID]
@@ -88,5 +90,5 @@ func (g *nudger) send(t *raft.NetworkTransport, s raft.Server, req *raft.AppendE
 			var resp raft.AppendEntriesResponse
 			t.AppendEntries(s.ID, s.Address, req, &resp)
 		}
-	}()
+	})
 }

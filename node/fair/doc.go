@@ -1,3 +1,3 @@
 // Package fair shares what a node has among those who ask: turns in a queue,
-// parts of a bounded amount, requests a second.
+// parts of a bounded amount, requests a second, processors and goroutines.
 package fair

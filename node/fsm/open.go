@@ -52,13 +52,13 @@ func (s *Machine) Expect(entries []*raft.Log) {
 		o := opening{e.Data, sync.OnceValues(func() (*Proposal, error) { return s.open(e) })}
 		before, done := a.newest, make(chan struct{})
 		a.entries[e.Index], a.newest = o, done
-		go func() {
+		fair.Go(func() {
 			defer close(done)
 			if before != nil {
 				<-before // the oldest entry is needed first
 			}
 			o.open()
-		}()
+		})
 	}
 }
 

@@ -90,7 +90,7 @@ func HeadsCorrupt(err error) error {
 }
 
 func openHeadsFile(dir string) (*bolt.DB, error) {
-	db, err := store.OpenMapped(filepath.Join(dir, File), &bolt.Options{Timeout: time.Second, FreelistType: bolt.FreelistMapType})
+	db, err := store.OpenMapped(filepath.Join(dir, File), &bolt.Options{Timeout: time.Second, FreelistType: bolt.FreelistArrayType})
 	if errors.Is(err, berrors.ErrInvalid) || errors.Is(err, berrors.ErrChecksum) || errors.Is(err, berrors.ErrVersionMismatch) {
 		return nil, HeadsCorrupt(err)
 	}

@@ -176,7 +176,7 @@ func openBolt(path string, cfg Config) (db *bolt.DB, err error) {
 	defer recoverPanic(&err)
 	options := &bolt.Options{
 		Timeout:      time.Second,
-		FreelistType: bolt.FreelistMapType,
+		FreelistType: bolt.FreelistArrayType,
 		ReadOnly:     cfg.ReadOnly,
 		MaxSize:      cfg.MaxSize,
 	}

@@ -4,6 +4,8 @@ import (
 	"sync"
 
 	"github.com/hashicorp/raft"
+
+	"github.com/milepost-log/milepost/node/fair"
 )
 
 // Early sends the others what a leader has to store while its own disk writes
@@ -60,7 +62,7 @@ func (e *Early) Send(id raft.ServerID, at raft.ServerAddress, req *raft.AppendEn
 	}
 	m := &early{req.Entries[len(req.Entries)-1].Index, make(chan struct{})}
 	f.sent = append(f.sent, m)
-	go func() {
+	fair.Go(func() {
 		if before != nil {
 			<-before.answered
 		}
@@ -77,7 +79,7 @@ func (e *Early) Send(id raft.ServerID, at raft.ServerAddress, req *raft.AppendEn
 		}
 		f.sent = f.sent[1:]
 		close(m.answered)
-	}()
+	})
 }
 
 func (e *Early) confirmed(f *follower) uint64 {
