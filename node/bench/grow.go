@@ -40,8 +40,8 @@ type Growth struct {
 	FirstLoad FirstLoad `json:"first_load"`
 }
 
-// Append is the cost of a record at a size of the log, over the last half of
-// it, but at most measuredRecords.
+// Append is the cost of a record at a size of the log, over the last half of it,
+// but at most measuredRecords. The first and the last size are measured in turn.
 type Append struct {
 	Records int     `json:"records"` // in the log
 	Wall    float64 `json:"us"`      // time a record, in microseconds
@@ -49,8 +49,9 @@ type Append struct {
 }
 
 const (
-	growRecords     = 2000   // in a submission; a request of the API can be as large
-	measuredRecords = 50_000 // before each size
+	growRecords     = 2000    // in a submission; a request of the API can be as large
+	measuredRecords = 200_000 // before each size
+	turnRecords     = 20_000  // of those at the last size, between two logs of the first
 )
 
 // watched is the vehicle whose history the proof is made of: a vehicle
@@ -59,32 +60,26 @@ const watched = vehicles + 1
 
 func grow(ctx context.Context, cfg *Config) (*Growth, error) {
 	cfg.Progress("founding one node")
-	starting, cancel := context.WithTimeout(ctx, 30*time.Second)
-	defer cancel()
-	moved := new(atomic.Int64)
-	c, err := embed.Start(starting, embed.Config{
-		Dir: filepath.Join(cfg.Dir, "grow"), Voters: true, LastWord: func(c *cluster.Cluster) { c.Nodes = c.Nodes[:1] },
-		Each: func(_ string, c *node.Config) { c.Dial = counted(moved) },
-	})
+	last := cfg.Grow[len(cfg.Grow)-1]
+	g, err := newGrowing(ctx, filepath.Join(cfg.Dir, "grow"), last)
 	if err != nil {
 		return nil, err
 	}
-	defer c.Stop()
-	g := &growing{cluster: c, id: c.IDs()[0], moved: moved}
-	if g.forge, err = newForge(c, vehicles); err != nil {
-		return nil, err
-	}
-	// The history of 100 records is spread evenly over the last size.
-	last := cfg.Grow[len(cfg.Grow)-1]
-	g.every = max(last/100, 1)
+	defer g.cluster.Stop()
 	out := &Growth{}
-	for _, size := range cfg.Grow {
+	for i, size := range cfg.Grow {
 		cfg.Progress("growing to %d records", size)
-		a, err := g.to(ctx, size)
+		var c, small cost
+		if i == 0 || size < last {
+			c, err = g.to(ctx, size)
+		} else {
+			c, small, err = g.inTurn(ctx, size, cfg.Grow[0], filepath.Join(cfg.Dir, "small"))
+			out.Appends[0] = small.each(cfg.Grow[0])
+		}
 		if err != nil {
 			return nil, err
 		}
-		out.Appends = append(out.Appends, a)
+		out.Appends = append(out.Appends, c.each(size))
 	}
 	first, now := out.Appends[0], out.Appends[len(out.Appends)-1]
 	if out.Flat = round(now.Wall / first.Wall); first.CPU > 0 {
@@ -112,32 +107,83 @@ type growing struct {
 	moved   *atomic.Int64 // bytes on the connections that nodes open
 }
 
+// newGrowing founds a log. The history of 100 records is spread evenly over its last size.
+func newGrowing(ctx context.Context, dir string, last int) (*growing, error) {
+	starting, cancel := context.WithTimeout(ctx, 30*time.Second)
+	defer cancel()
+	moved := new(atomic.Int64)
+	c, err := embed.Start(starting, embed.Config{
+		Dir: dir, Voters: true, LastWord: func(c *cluster.Cluster) { c.Nodes = c.Nodes[:1] },
+		Each: func(_ string, c *node.Config) { c.Dial = counted(moved) },
+	})
+	if err != nil {
+		return nil, err
+	}
+	g := &growing{cluster: c, id: c.IDs()[0], moved: moved, every: max(last/100, 1)}
+	if g.forge, err = newForge(c, vehicles); err != nil {
+		c.Stop()
+		return nil, err
+	}
+	return g, nil
+}
+
 func (g *growing) node() *node.Node { return g.cluster.Nodes[g.id] }
 
+func measuredFrom(size int) int { return size - min(size/2, measuredRecords) }
+
 // to grows the log to a size and measures the last part of the way.
-func (g *growing) to(ctx context.Context, size int) (Append, error) {
-	from := size - min(size/2, measuredRecords)
-	for g.records < from {
-		if _, err := g.submit(ctx, min(growRecords, from-g.records)); err != nil {
-			return Append{}, err
-		}
+func (g *growing) to(ctx context.Context, size int) (cost, error) {
+	if _, err := g.fill(ctx, measuredFrom(size)); err != nil {
+		return cost{}, err
 	}
-	var total cost
-	begin := g.records
+	return g.fill(ctx, size)
+}
+
+// inTurn is to, in turn with fresh logs in dir that grow to a first size. One of
+// those takes a fraction of a second, and a machine's speed drifts over minutes.
+func (g *growing) inTurn(ctx context.Context, size, first int, dir string) (large, small cost, err error) {
+	if _, err := g.fill(ctx, measuredFrom(size)); err != nil {
+		return large, small, err
+	}
+	for g.records < size {
+		fresh, err := newGrowing(ctx, dir, size)
+		if err != nil {
+			return large, small, err
+		}
+		s, errSmall := fresh.to(ctx, first)
+		l, errLarge := g.fill(ctx, min(g.records+turnRecords, size))
+		fresh.cluster.Stop()
+		if err := errors.Join(errSmall, errLarge, os.RemoveAll(dir)); err != nil {
+			return large, small, err
+		}
+		large, small = large.plus(l), small.plus(s)
+	}
+	return large, small, nil
+}
+
+func (g *growing) fill(ctx context.Context, size int) (total cost, err error) {
 	for g.records < size {
 		c, err := g.submit(ctx, min(growRecords, size-g.records))
 		if err != nil {
-			return Append{}, err
+			return total, err
 		}
-		total.wall, total.cpu = total.wall+c.wall, total.cpu+c.cpu
+		total = total.plus(c)
 	}
-	n := float64(g.records - begin)
-	return Append{
-		Records: size, Wall: round(float64(total.wall.Microseconds()) / n), CPU: round(float64(total.cpu.Microseconds()) / n),
-	}, nil
+	return total, nil
 }
 
-type cost struct{ wall, cpu time.Duration }
+// cost is that of some records.
+type cost struct {
+	records   int
+	wall, cpu time.Duration
+}
+
+func (c cost) plus(d cost) cost { return cost{c.records + d.records, c.wall + d.wall, c.cpu + d.cpu} }
+
+func (c cost) each(size int) Append {
+	n := float64(c.records)
+	return Append{Records: size, Wall: round(float64(c.wall.Microseconds()) / n), CPU: round(float64(c.cpu.Microseconds()) / n)}
+}
 
 // submit appends fresh records in one submission. What counts is from the
 // signed bytes to the answer.
@@ -158,7 +204,7 @@ func (g *growing) submit(ctx context.Context, n int) (cost, error) {
 	if err != nil {
 		return cost{}, err
 	}
-	c := cost{time.Since(start), processorTime() - cpu}
+	c := cost{n, time.Since(start), processorTime() - cpu}
 	for _, r := range ans.Records {
 		if r.Status != "accepted" {
 			return cost{}, fmt.Errorf("a record was not accepted: %+v", r)
