@@ -1,7 +1,6 @@
 package log
 
 import (
-	"bytes"
 	"encoding/binary"
 
 	"github.com/milepost-log/milepost/verify"
@@ -99,16 +98,7 @@ func (b *buckets) putBatch(x *batch) error {
 
 // batchOf returns the batch of a leaf, be it a record or the seal.
 func (b *buckets) batchOf(index uint64) (*batch, error) {
-	key := binary.BigEndian.AppendUint64(nil, index)
-	c := b.batches.Cursor()
-	k, v := c.Seek(key)
-	switch {
-	case k == nil:
-		// Not Prev: what it does past the end is not documented.
-		k, v = c.Last()
-	case !bytes.Equal(k, key):
-		k, v = c.Prev()
-	}
+	k, v := b.batches.floor(binary.BigEndian.AppendUint64(nil, index))
 	if k == nil {
 		return nil, corrupt("no batch has leaf %d", index)
 	}
@@ -137,6 +127,15 @@ func (d *decoder) uvarint() uint64 {
 	}
 	d.rest = d.rest[n:]
 	return x
+}
+
+func (d *decoder) bytes(n uint64) (b []byte) {
+	if uint64(len(d.rest)) < n {
+		d.bad, d.rest = true, nil
+		return nil
+	}
+	b, d.rest = d.rest[:n:n], d.rest[n:]
+	return b
 }
 
 func (d *decoder) hash() (h [32]byte) {

@@ -27,8 +27,18 @@ import (
 //	authors    name -> uint32 author number
 //	hashes     prefixes of leaf hashes -> leaf indices, see hashes.go
 //	state      name -> opaque bytes of the rooms above
+//	journal    changes that those above have yet to take in, if any, see journal.go
 type buckets struct {
-	meta, batches, tiles, histories, spill, ids, authors, hashes, state *bbolt.Bucket
+	meta, batches, tiles, histories, spill, ids, hashes, state table
+
+	authors *bbolt.Bucket // never in the journal: a number that no id uses yet does no harm
+}
+
+const tableCount = 8
+
+// tables are in the order of their numbers, which the file holds.
+func (b *buckets) tables() [tableCount]*table {
+	return [...]*table{&b.meta, &b.batches, &b.tiles, &b.histories, &b.spill, &b.ids, &b.hashes, &b.state}
 }
 
 func (b *buckets) each(fn func(name string, bucket **bbolt.Bucket, fill float64) error) error {
@@ -37,15 +47,15 @@ func (b *buckets) each(fn func(name string, bucket **bbolt.Bucket, fill float64)
 		bucket **bbolt.Bucket
 		fill   float64 // how full bbolt leaves a page that it splits; 0 for its default
 	}{
-		{"meta", &b.meta, 0},
-		{"batches", &b.batches, 1},
-		{"tiles", &b.tiles, 1},
-		{"histories", &b.histories, 0},
-		{"spill", &b.spill, 0},
-		{"ids", &b.ids, 0.9}, // UUIDv7 is nearly sequential, authors' clocks being what they are
+		{"meta", &b.meta.bucket, 0},
+		{"batches", &b.batches.bucket, 1},
+		{"tiles", &b.tiles.bucket, 1},
+		{"histories", &b.histories.bucket, 0},
+		{"spill", &b.spill.bucket, 0},
+		{"ids", &b.ids.bucket, 0.9}, // UUIDv7 is nearly sequential, authors' clocks being what they are
 		{"authors", &b.authors, 0},
-		{"hashes", &b.hashes, 1},
-		{"state", &b.state, 0},
+		{"hashes", &b.hashes.bucket, 1},
+		{"state", &b.state.bucket, 0},
 	} {
 		if err := fn(e.name, e.bucket, e.fill); err != nil {
 			return err
@@ -103,7 +113,7 @@ func mapSize(fileSize int64) int64 {
 	}
 }
 
-// openFile opens tree.db, with the options that DESIGN's trials settled on.
+// openFile opens tree.db.
 func openFile(path string, cfg *Config) (*bbolt.DB, error) {
 	var size int64
 	switch info, err := os.Stat(path); {
@@ -114,8 +124,8 @@ func openFile(path string, cfg *Config) (*bbolt.DB, error) {
 	}
 	for mapped := mapSize(size); ; mapped /= 2 {
 		opt := bbolt.Options{
-			Timeout:         time.Second, // for the lock, if another process has the file open
-			FreelistType:    bbolt.FreelistMapType,
+			Timeout:         time.Second,             // for the lock, if another process has the file open
+			FreelistType:    bbolt.FreelistArrayType, // every commit writes the list in order, and its pages lie closer together
 			InitialMmapSize: int(mapped),
 			MaxSize:         int(mapped - 1<<26), // bbolt grows a file by 16 MiB
 			ReadOnly:        cfg.ReadOnly,

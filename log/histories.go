@@ -114,24 +114,62 @@ func (b *buckets) spilled(out []uint64, key *[32]byte, chunk uint64) ([]uint64, 
 	return out, nil
 }
 
-// appendHistory adds entries to the history of a subject.
-func (b *buckets) appendHistory(key *[32]byte, entries []verify.Entry) error {
+// extension is what a batch adds to one history.
+type extension struct {
+	key     [32]byte
+	entries []verify.Entry
+
+	value   []byte // of the history with them
+	spilled []change
+}
+
+// appendHistories adds entries to histories, each of which comes once.
+func (b *buckets) appendHistories(all []extension) error {
+	if err := b.extendAll(all); err != nil {
+		return err
+	}
+	for i := range all {
+		x := &all[i]
+		for _, c := range x.spilled {
+			if err := b.spill.Put(c.key, c.value); err != nil {
+				return err
+			}
+		}
+		if err := b.histories.Put(x.key[:], x.value); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (b *buckets) extendAll(all []extension) error {
+	if mid := len(all) / 2; len(all) >= worthSplitting {
+		return sideBySide(func() error { return b.extendAll(all[:mid]) }, func() error { return b.extendAll(all[mid:]) })
+	}
+	for i := range all {
+		if err := b.extend(&all[i]); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// extend computes what is to be written, and only reads.
+func (b *buckets) extend(x *extension) (err error) {
 	h := &history{}
-	if old := b.histories.Get(key[:]); old != nil {
-		var err error
+	if old := b.histories.Get(x.key[:]); old != nil {
 		if h, err = parseHistory(old); err != nil {
 			return err
 		}
 	}
-	for _, e := range entries {
+	for _, e := range x.entries {
 		if full := h.append(e); full != nil {
-			if err := b.spill.Put(spillKey(key, h.count/spillLen-1), appendIndices(nil, full)); err != nil {
-				return err
-			}
+			x.spilled = append(x.spilled, change{spillKey(&x.key, h.count/spillLen-1), appendIndices(nil, full)})
 		}
 	}
-	h.leaf = verify.MPTLeaf(*key, h.value())
-	return b.histories.Put(key[:], h.bytes())
+	h.leaf = verify.MPTLeaf(x.key, h.value())
+	x.value = h.bytes()
+	return nil
 }
 
 // historyIndices returns the log indices of a history, ascending.
@@ -166,6 +204,17 @@ func (b *buckets) historyCount(key *[32]byte) (uint64, error) {
 		return 0, corrupt("a history can't be read")
 	}
 	return count, nil
+}
+
+// atLeast reports whether a history has n entries or more. Few have spilled any,
+// so that the small spill bucket mostly tells, and the history's page is not read.
+func (b *buckets) atLeast(subject string, n int) (bool, error) {
+	key := verify.SubjectKey(subject)
+	if n >= spillLen && b.spill.Get(spillKey(&key, 0)) == nil {
+		return false, nil
+	}
+	count, err := b.historyCount(&key)
+	return count >= uint64(max(n, 0)), err
 }
 
 // lastIndex returns the newest log index of a history, and its length.

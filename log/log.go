@@ -42,6 +42,9 @@ type Config struct {
 	// ReadOnly opens an existing file without writing to it, for an audit of
 	// a copy. It fails if a process has the file open for writing.
 	ReadOnly bool
+	// Journal makes commits cheaper, for a log that has many: see journal.go.
+	// They are as durable. A journal that the file has is read in any case.
+	Journal bool
 
 	noSync bool // tests only: a crash may destroy the file
 }
@@ -56,6 +59,7 @@ type Log struct {
 	ledger   Ledger
 	db       *bbolt.DB
 	readOnly bool
+	journals bool
 	wait     time.Duration // closeWait but for tests
 
 	mu     sync.Mutex
@@ -72,9 +76,10 @@ type Log struct {
 // a copy to the transaction; Commit puts the transaction's in its place.
 type state struct {
 	meta
-	edge edge
-	trie *node // its nodes are shared with views and never change
-	seal verify.Seal
+	edge    edge
+	trie    *node // its nodes are shared with views and never change
+	seal    verify.Seal
+	journal journal
 }
 
 // Open opens the log kept in the file at path, or makes an empty one. It
@@ -82,7 +87,7 @@ type state struct {
 // tree and its histories fit together, and reads all histories once for it,
 // but not the leaves: reading everything is an audit's work.
 func Open(path string, cfg Config) (*Log, error) {
-	l := &Log{ledger: cfg.Ledger, readOnly: cfg.ReadOnly, wait: closeWait, idle: make(chan struct{})}
+	l := &Log{ledger: cfg.Ledger, readOnly: cfg.ReadOnly, journals: cfg.Journal, wait: closeWait, idle: make(chan struct{})}
 	err := guarded(func() (err error) {
 		if l.db, err = openFile(path, &cfg); err != nil {
 			return err
@@ -114,6 +119,10 @@ func (l *Log) prepare(cfg *Config) error {
 		if err != nil {
 			return err
 		}
+		if l.state.journal, err = readJournal(tx, &b); err != nil {
+			return err
+		}
+		l.state.journal.show(&b)
 		l.state.meta, err = b.loadMeta(cfg)
 		return err
 	})
@@ -208,6 +217,11 @@ func (l *Log) States(prefix string, fn func(key string, value []byte) error) err
 	if closed {
 		return ErrClosed
 	}
+	if v := l.View(); v != nil {
+		defer v.Release()
+		return v.States(prefix, fn)
+	}
+	// Before the first seal there is neither a view nor a journal.
 	return guarded(func() error {
 		return l.db.View(func(tx *bbolt.Tx) error {
 			b, err := openBuckets(tx)

@@ -300,18 +300,18 @@ func TestOpenRefusals(t *testing.T) {
 		path       string
 	}{
 		{"another format", "its format is", spoil(func(b *buckets) { b.meta.Put(metaFormat, []byte("2")) })},
-		{"another root", "its tiles give the root", spoil(func(b *buckets) { flip(b.meta, metaHead, 20) })},
-		{"another size", "", spoil(func(b *buckets) { flip(b.meta, metaHead, 7) })},
+		{"another root", "its tiles give the root", spoil(func(b *buckets) { flip(b.meta.bucket, metaHead, 20) })},
+		{"another size", "", spoil(func(b *buckets) { flip(b.meta.bucket, metaHead, 7) })},
 		{"a short head", "can't be read", spoil(func(b *buckets) { b.meta.Put(metaHead, []byte("x")) })},
 		{"a short place", "can't be read", spoil(func(b *buckets) { b.meta.Put(metaApplied, []byte("x")) })},
-		{"a changed tile", "its tiles give the root", spoil(func(b *buckets) { flip(b.tiles, last(b.tiles), 0) })},
-		{"a lost tile", "tile level", spoil(func(b *buckets) { b.tiles.Delete(last(b.tiles)) })},
-		{"a changed seal", "not the seal of its last batch", spoil(func(b *buckets) { flip(b.batches, last(b.batches), 3) })},
-		{"a lost batch", "no batch has leaf", spoil(func(b *buckets) { b.batches.Delete(last(b.batches)) })},
-		{"a changed history", "its histories give the index root", spoil(func(b *buckets) { flip(b.histories, first(b.histories), 0) })},
-		{"a lost history", "its histories give the index root", spoil(func(b *buckets) { b.histories.Delete(first(b.histories)) })},
-		{"a short history", "a history can't be read", spoil(func(b *buckets) { b.histories.Put(first(b.histories), []byte("x")) })},
-		{"a lost bucket", "has no bucket", spoil(func(b *buckets) { b.meta.Tx().DeleteBucket([]byte("tiles")) })},
+		{"a changed tile", "its tiles give the root", spoil(func(b *buckets) { flip(b.tiles.bucket, last(b.tiles.bucket), 0) })},
+		{"a lost tile", "tile level", spoil(func(b *buckets) { b.tiles.Delete(last(b.tiles.bucket)) })},
+		{"a changed seal", "not the seal of its last batch", spoil(func(b *buckets) { flip(b.batches.bucket, last(b.batches.bucket), 3) })},
+		{"a lost batch", "no batch has leaf", spoil(func(b *buckets) { b.batches.Delete(last(b.batches.bucket)) })},
+		{"a changed history", "its histories give the index root", spoil(func(b *buckets) { flip(b.histories.bucket, first(b.histories.bucket), 0) })},
+		{"a lost history", "its histories give the index root", spoil(func(b *buckets) { b.histories.Delete(first(b.histories.bucket)) })},
+		{"a short history", "a history can't be read", spoil(func(b *buckets) { b.histories.Put(first(b.histories.bucket), []byte("x")) })},
+		{"a lost bucket", "has no bucket", spoil(func(b *buckets) { b.meta.bucket.Tx().DeleteBucket([]byte("tiles")) })},
 	} {
 		refused(c.what, c.path, w.cfg, c.want)
 		if _, err := Open(c.path, w.cfg); fault.Code(err) != "tree_corrupt" {

@@ -53,7 +53,7 @@ func TestHashes(t *testing.T) {
 				t.Fatalf("leaf %d of %d: %d %v %v", i, e.size, at, ok, err)
 			}
 		}
-		if n := b.hashes.Stats().KeyN; n > 80_000/(1<<cellBits)*5/4 {
+		if n := b.hashes.bucket.Stats().KeyN; n > 80_000/(1<<cellBits)*5/4 {
 			t.Errorf("%d cells: those that were merged are still there", n)
 		}
 		h := leafAt(5)
@@ -88,7 +88,7 @@ func TestHashesAtOnce(t *testing.T) {
 				}
 			}
 			all := sha256.New()
-			b.hashes.ForEach(func(k, v []byte) error {
+			b.hashes.bucket.ForEach(func(k, v []byte) error {
 				fmt.Fprintf(all, "%x %x\n", k, v)
 				return nil
 			})

@@ -9,7 +9,7 @@ import (
 )
 
 // TestLogProperty drives a log with random batches, several in one
-// transaction, rolls some back, opens the file afresh in between, and keeps
+// transaction, rolls some back, opens the file afresh with or without a journal, and keeps
 // views that must not change. After every step the log must say what the
 // model says.
 func TestLogProperty(t *testing.T) {
@@ -22,6 +22,11 @@ func TestLogProperty(t *testing.T) {
 		defer os.RemoveAll(dir)
 		w := newWorld(t, dir)
 		defer func() { w.log.Close() }()
+		reopen := func() {
+			w.cfg.Journal = rapid.Bool().Draw(t, "journal")
+			w.reopen()
+		}
+		reopen()
 
 		type held struct {
 			view *View
@@ -70,7 +75,10 @@ func TestLogProperty(t *testing.T) {
 			}
 			if rapid.IntRange(0, 3).Draw(t, "reopen") == 0 {
 				release()
-				w.reopen()
+				reopen()
+			}
+			if rapid.IntRange(0, 5).Draw(t, "flush") == 5 {
+				must(t, w.log.Flush())
 			}
 		}
 		if v := w.log.View(); v != nil {

@@ -70,31 +70,21 @@ func (tx *Tx) seal(t int64) (*Sealed, error) {
 // visited one after the other, and the same order makes bbolt's file the same
 // on every node.
 func (tx *Tx) fileHistories(t int64) ([][32]byte, error) {
-	type change struct {
-		key     [32]byte
-		records []int
-	}
-	changes := make([]change, 0, len(tx.histories))
+	all := make([]extension, 0, len(tx.histories))
 	for subject, records := range tx.histories {
-		changes = append(changes, change{verify.SubjectKey(subject), records})
-	}
-	slices.SortFunc(changes, func(a, b change) int { return compareKeys(a.key, b.key) })
-	keys := make([][32]byte, len(changes))
-	var entries []verify.Entry
-	for i := range changes {
-		c := &changes[i]
-		entries = entries[:0]
-		for _, r := range c.records {
-			e := tx.unsealed(r)
-			e.Time = t
-			entries = append(entries, e)
+		x := extension{key: verify.SubjectKey(subject), entries: make([]verify.Entry, len(records))}
+		for i, r := range records {
+			x.entries[i] = tx.unsealed(r)
+			x.entries[i].Time = t
 		}
-		if err := tx.b.appendHistory(&c.key, entries); err != nil {
-			return nil, err
-		}
-		keys[i] = c.key
+		all = append(all, x)
 	}
-	return keys, nil
+	slices.SortFunc(all, func(a, b extension) int { return compareKeys(a.key, b.key) })
+	keys := make([][32]byte, len(all))
+	for i := range all {
+		keys[i] = all[i].key
+	}
+	return keys, tx.b.appendHistories(all)
 }
 
 // Commit writes the transaction to the disk, synced, and returns the view of
@@ -111,7 +101,11 @@ func (tx *Tx) Commit() (*View, error) {
 		return nil, fmt.Errorf("committing: %w", ErrUnsealed)
 	}
 	l := tx.log
-	if err := tx.b.putMeta(&tx.state.meta, &l.state.meta); err != nil {
+	err := tx.b.putMeta(&tx.state.meta, &l.state.meta)
+	if err == nil && tx.frame != nil {
+		err = tx.state.journal.append(tx.bolt, &tx.b, *tx.frame)
+	}
+	if err != nil {
 		tx.Rollback()
 		return nil, fmt.Errorf("committing: %w", err)
 	}
@@ -119,7 +113,11 @@ func (tx *Tx) Commit() (*View, error) {
 	// syncs the new pages, which nothing points at yet, and then the meta
 	// page that does, so a crash within Commit leaves the state before or
 	// after it, never one between.
-	err := tx.bolt.Commit()
+	err = tx.bolt.Commit()
+	if tx.frame == nil {
+		written := tx.bolt.Stats()
+		tx.state.journal.limit = limitAfter(l.state.journal.size, written.GetPageCount())
+	}
 	tx.bolt = nil
 	var view *View
 	if err == nil && tx.state.size > 0 {

@@ -6,8 +6,6 @@ import (
 	"encoding/binary"
 	"math/bits"
 
-	"go.etcd.io/bbolt"
-
 	"github.com/milepost-log/milepost/verify"
 )
 
@@ -105,14 +103,15 @@ func leavesRoot(leaves []leaf) [32]byte {
 // window of at most slotKeys+1, which is what it takes to see that a slot
 // must be split. It reads only keys at or after the one it was placed at.
 type trieWalk struct {
-	cursor *bbolt.Cursor
+	table  *table
+	cursor *cursor
 	window []leaf
 	next   [2][]byte // what the cursor gave last; a nil key at the end
 	err    error
 }
 
-func newTrieWalk(histories *bbolt.Bucket) *trieWalk {
-	return &trieWalk{cursor: histories.Cursor()}
+func newTrieWalk(histories *table) *trieWalk {
+	return &trieWalk{table: histories, cursor: histories.Cursor(), window: make([]leaf, 0, slotKeys+1)}
 }
 
 func (w *trieWalk) seek(prefix *[32]byte) {
@@ -165,6 +164,9 @@ func (w *trieWalk) build(prefix [32]byte, depth int) *node {
 // update returns the subtree n, at depth, after the histories of the given
 // keys have changed. The keys are sorted, and all lie below n.
 func (w *trieWalk) update(n *node, depth int, keys [][32]byte) *node {
+	if len(keys) == 0 {
+		return n
+	}
 	if n == nil || n.slot() {
 		prefix := truncate(keys[0], depth)
 		w.seek(&prefix)
@@ -174,13 +176,23 @@ func (w *trieWalk) update(n *node, depth int, keys [][32]byte) *node {
 	for mid < len(keys) && verify.MPTBit(&keys[mid], byte(depth)) == 0 {
 		mid++
 	}
-	left, right := n.left, n.right
-	if mid > 0 {
-		left = w.update(left, depth+1, keys[:mid])
+	if len(keys) >= worthSplitting {
+		return w.updateBoth(n, depth, keys[:mid], keys[mid:])
 	}
-	if mid < len(keys) {
-		right = w.update(right, depth+1, keys[mid:])
+	left, right := w.update(n.left, depth+1, keys[:mid]), w.update(n.right, depth+1, keys[mid:])
+	if w.err != nil {
+		return nil
 	}
+	return join(left, right, depth)
+}
+
+// updateBoth updates the two sides of n at once.
+func (w *trieWalk) updateBoth(n *node, depth int, zeroes, ones [][32]byte) *node {
+	var left, right *node
+	other := newTrieWalk(w.table)
+	w.err = sideBySide(
+		func() error { left = w.update(n.left, depth+1, zeroes); return w.err },
+		func() error { right = other.update(n.right, depth+1, ones); return other.err })
 	if w.err != nil {
 		return nil
 	}
@@ -198,7 +210,7 @@ func truncate(key [32]byte, depth int) [32]byte {
 
 // buildTrie makes the whole trie, by one scan.
 func (b *buckets) buildTrie() (*node, error) {
-	w := newTrieWalk(b.histories)
+	w := newTrieWalk(&b.histories)
 	w.seek(&[32]byte{})
 	root := w.build([32]byte{}, 0)
 	return root, w.err
@@ -207,10 +219,7 @@ func (b *buckets) buildTrie() (*node, error) {
 // updateTrie returns the trie after the histories of the given keys have
 // changed; the keys are sorted and unique.
 func (b *buckets) updateTrie(root *node, keys [][32]byte) (*node, error) {
-	if len(keys) == 0 {
-		return root, nil
-	}
-	w := newTrieWalk(b.histories)
+	w := newTrieWalk(&b.histories)
 	root = w.update(root, 0, keys)
 	return root, w.err
 }
@@ -244,7 +253,7 @@ func (b *buckets) prove(root *node, key [32]byte) (*verify.MPTProof, error) {
 			n = n.left
 		}
 	}
-	w := newTrieWalk(b.histories)
+	w := newTrieWalk(&b.histories)
 	w.seek(&prefix)
 	w.fill(&prefix, depth)
 	leaves := w.window

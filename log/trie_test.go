@@ -71,7 +71,7 @@ func TestTrieProperty(t *testing.T) {
 					if values[key] == nil {
 						values[key] = &history{}
 					}
-					if err := b.appendHistory(&key, []verify.Entry{{Index: uint64(round*100 + i)}}); err != nil {
+					if err := b.appendHistories([]extension{{key: key, entries: []verify.Entry{{Index: uint64(round*100 + i)}}}}); err != nil {
 						t.Fatal(err)
 					}
 				}
@@ -162,7 +162,7 @@ func TestTrieNoticesCorruption(t *testing.T) {
 	scratch(t, testFile(t), func(b *buckets) {
 		for i := range 100 {
 			key := verify.SubjectKey(fmt.Sprint(i))
-			b.appendHistory(&key, []verify.Entry{{Index: uint64(i)}})
+			b.appendHistories([]extension{{key: key, entries: []verify.Entry{{Index: uint64(i)}}}})
 		}
 		root, err := b.buildTrie()
 		if err != nil {

@@ -36,8 +36,9 @@ type Tx struct {
 	log    *Log
 	bolt   *bbolt.Tx
 	b      buckets
-	state  state // starts as a copy of the log's
-	failed error // an I/O error after which the changes can't be trusted
+	state  state  // starts as a copy of the log's
+	frame  *frame // its changes, for the journal; nil if they go to their buckets
+	failed error  // an I/O error after which the changes can't be trusted
 
 	// The batch that Seal will end.
 	pending   []pendingRecord
@@ -52,7 +53,53 @@ type pendingRecord struct {
 
 // Begin starts a transaction. There is one at a time: ErrBusy says that one
 // is open.
-func (l *Log) Begin() (*Tx, error) {
+func (l *Log) Begin() (*Tx, error) { return l.begin(!l.journals) }
+
+// Flush empties the journal, if there is one, by a commit of the writer's. The
+// file, and a copy of the newest view, are then whole for a program that knows
+// no journal.
+func (l *Log) Flush() error {
+	if l.Flushed() {
+		return nil
+	}
+	tx, err := l.begin(true)
+	if err != nil {
+		return err
+	}
+	defer tx.Rollback()
+	return guarded(func() error { _, err := tx.Commit(); return err })
+}
+
+// Flushed reports whether nothing is only in the journal.
+func (l *Log) Flushed() bool {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return l.state.journal.size == 0
+}
+
+// begin starts a transaction that writes to the journal, or one that flushes it
+// and writes to the buckets. Readers do not wait for a flush.
+func (l *Log) begin(flush bool) (*Tx, error) {
+	tx, err := l.newTx()
+	if err != nil {
+		return nil, err
+	}
+	j := &tx.state.journal
+	err = guarded(func() error {
+		if flush || tx.state.size == 0 || j.full() {
+			return j.flush(tx.bolt, &tx.b)
+		}
+		tx.frame = j.begin(&tx.b)
+		return nil
+	})
+	if err != nil {
+		tx.Rollback()
+		return nil, fmt.Errorf("beginning a transaction: %w", err)
+	}
+	return tx, nil
+}
+
+func (l *Log) newTx() (*Tx, error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	switch {
@@ -184,6 +231,14 @@ func (tx *Tx) Count(subject string) (uint64, error) {
 	key := verify.SubjectKey(subject)
 	count, err := tx.b.historyCount(&key)
 	return count + uint64(len(tx.histories[subject])), err
+}
+
+// AtLeast reports whether Count is n or more, and is quicker where n is large.
+func (tx *Tx) AtLeast(subject string, n int) (bool, error) {
+	if err := tx.check(); err != nil {
+		return false, err
+	}
+	return tx.b.atLeast(subject, n-len(tx.histories[subject]))
 }
 
 // History returns the entries of a history, oldest first, as Last does; nil

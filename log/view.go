@@ -44,6 +44,7 @@ func (l *Log) newView(s *state) (*View, error) {
 	if v.b, err = bucketsOf(bolt); err != nil {
 		return nil, err
 	}
+	s.journal.show(&v.b)
 	v.fill(s)
 	v.refs.Store(1)
 	l.mu.Lock()
@@ -155,6 +156,15 @@ func (v *View) Count(subject string) (count uint64, err error) {
 		return err
 	})
 	return count, err
+}
+
+// AtLeast reports whether Count is n or more, and is quicker where n is large.
+func (v *View) AtLeast(subject string, n int) (has bool, err error) {
+	if err := v.check(); err != nil {
+		return false, err
+	}
+	err = guarded(func() error { has, err = v.b.atLeast(subject, n); return err })
+	return has, err
 }
 
 // IndexProof returns the bytes of the proof that leads from the history of a

@@ -198,6 +198,7 @@ func (w *world) add(tx *Tx, entry uint64, pos int, note []byte, subjects []strin
 	}
 	for _, s := range subjects {
 		w.histories[s] = append(w.histories[s], verify.Entry{Index: index, Hash: r.Hash})
+		checkAtLeast(w.t, tx.AtLeast, s, len(w.histories[s]))
 		e, n, err := tx.Last(s)
 		if h := w.histories[s]; err != nil || n != uint64(len(h)) || e != h[len(h)-1] {
 			w.t.Fatalf("last of %s: %v %d %v", s, e, n, err)
@@ -271,6 +272,7 @@ func (m *model) check(t tester, v *View, step int) {
 		if err != nil || !slices.Equal(got, h) {
 			t.Fatalf("history of %s: %v %v, want %v", s, got, err, h)
 		}
+		checkAtLeast(t, v.AtLeast, s, len(h))
 		p := m.proof(t, v, s)
 		value := verify.HistoryValue(uint64(len(h)), verify.HistoryRoot(h))
 		if err := p.VerifyPresent(v.Seal.IndexRoot, verify.SubjectKey(s), value); err != nil {
@@ -295,6 +297,14 @@ func (m *model) check(t tester, v *View, step int) {
 	}
 	if v.IsSeal(0) || v.IsSeal(v.Size+1) || !v.IsSeal(v.Size) {
 		t.Fatal("sizes at which a tree head may be cut")
+	}
+}
+
+func checkAtLeast(t tester, atLeast func(string, int) (bool, error), subject string, count int) {
+	for _, n := range []int{0, count, count + 1, spillLen} {
+		if got, err := atLeast(subject, n); got != (count >= n) || err != nil {
+			t.Fatalf("%s has %d entries; at least %d: %v %v", subject, count, n, got, err)
+		}
 	}
 }
 

@@ -18,6 +18,16 @@ func (n *Node) liveBackup() (*datadir.Source, error) {
 	if err := n.heads.View(func(h *heads.Head) error { b.Checkpoint = h.Note; return nil }); err != nil {
 		return nil, err
 	}
+	// Who asks may be a program that knows no journal. A backup matters more than
+	// that where the disk is nearly full.
+	if n.roomErr() == nil {
+		resume, err := n.state.Flush()
+		defer resume()
+		if err != nil {
+			n.fail(err)
+			return nil, err
+		}
+	}
 	n.cosignMu.Lock() // while a head is being cosigned, heads.db is ahead of the tree
 	defer n.cosignMu.Unlock()
 	return b, b.Begin(n.heads.DB, n.tree, n.ledger)

@@ -230,3 +230,10 @@ func (n *Node) TellsOthers() uint64 {
 	}
 	return 0
 }
+
+// FlushTree empties the journal of tree.db.
+func (n *Node) FlushTree() error {
+	resume, err := n.state.Flush()
+	resume()
+	return err
+}

@@ -6,6 +6,8 @@ import (
 	"sync"
 	"sync/atomic"
 	"time"
+
+	"github.com/milepost-log/milepost/node/fair"
 )
 
 // lifecycle is how a node runs and ends.
@@ -31,7 +33,8 @@ func (n *Node) spawn(fn func()) bool {
 	n.lifeMu.Lock()
 	defer n.lifeMu.Unlock()
 	if !n.ended {
-		n.running.Go(fn)
+		n.running.Add(1)
+		fair.Go(func() { defer n.running.Done(); fn() })
 	}
 	return !n.ended
 }
@@ -113,6 +116,8 @@ func (n *Node) release() {
 	n.cancel()
 	if n.stopRaft() && n.tree != nil && n.ledger != nil && n.state != nil {
 		n.markApplied()
+		resume, _ := n.state.Flush() // for older programs; where it fails the journal stays, and has everything
+		resume()
 	}
 	if n.port != nil {
 		n.port.Close()

@@ -52,7 +52,7 @@ func (n *Node) openStores(maxSize int) (err error) {
 	if n.hooks.maxTree > 0 {
 		maxSize = n.hooks.maxTree
 	}
-	n.tree, err = log.Open(filepath.Join(n.dir, datadir.TreeFile), log.Config{Origin: n.origin, Ledger: fsm.LedgerNotes{Store: n.ledger}, MaxSize: maxSize})
+	n.tree, err = log.Open(filepath.Join(n.dir, datadir.TreeFile), log.Config{Origin: n.origin, Ledger: fsm.LedgerNotes{Store: n.ledger}, MaxSize: maxSize, Journal: true})
 	if err != nil {
 		return store.WriteError(err)
 	}

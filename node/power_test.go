@@ -45,7 +45,10 @@ func TestPowerLoss(t *testing.T) {
 	var promises []promise
 	r := rand.New(rand.NewPCG(3, 4))
 	first := trace.Mark()
-	for range 12 {
+	for i := range 12 {
+		if i%4 == 3 {
+			must(t, c.Nodes[id].FlushTree())
+		}
 		ans := c.ack(id, c.readings(1+r.IntN(40))...)
 		p := promise{from: trace.Mark(), notes: map[string]uint64{}}
 		for _, a := range ans.Records {

@@ -186,6 +186,7 @@ func TestScrubFindsADamagedTree(t *testing.T) {
 	c.passes(1)
 	hash := verify.LeafHash(note)
 	dir := c.Cluster.Cluster.DataPath("lyon")
+	must(t, c.Nodes["lyon"].FlushTree()) // until then the hash is read from memory, and written from there
 	flipAll(t, filepath.Join(dir, "tree.db"), hash[:])
 	err := c.ended("lyon")
 	refused(t, err, "damaged")

@@ -22,8 +22,8 @@ import (
 type decided struct {
 	srv     *Server
 	view    *log.View
-	counts  map[string]uint64    // entries of histories, with those of this submission
-	shares  map[string]fsm.Share // likewise, by subject, a blank and author
+	added   map[string]int       // entries that this submission adds to histories
+	shares  map[string]fsm.Share // with this submission, by subject, a blank and author
 	refused map[string]struct{}  // leaf hashes of this submission that go nowhere
 }
 
@@ -32,7 +32,7 @@ type decided struct {
 func (srv *Server) decide(recs []*record.Record, errs []error) (answers []*client.RecordAnswer, size uint64, err error) {
 	answers = make([]*client.RecordAnswer, len(recs))
 	err = srv.Heads.View(func(h *heads.Head) error {
-		d := &decided{srv: srv, view: h.View, counts: map[string]uint64{}, shares: map[string]fsm.Share{}, refused: map[string]struct{}{}}
+		d := &decided{srv: srv, view: h.View, added: map[string]int{}, shares: map[string]fsm.Share{}, refused: map[string]struct{}{}}
 		for i, r := range recs {
 			if errs[i] != nil {
 				if r != nil {
@@ -115,14 +115,11 @@ func (d *decided) room(r *record.Record) (refused, err error) {
 		if !fsm.HasShares(r, subject) {
 			continue
 		}
-		count, known := d.counts[subject]
-		if !known {
-			if count, err = d.view.Count(subject); err != nil {
-				return nil, err
-			}
+		long, err := d.view.AtLeast(subject, fsm.ShareFrom-d.added[subject])
+		if err != nil {
+			return nil, err
 		}
-		d.counts[subject] = count + 1
-		if count < fsm.ShareFrom {
+		if d.added[subject]++; !long {
 			continue
 		}
 		key := subject + " " + r.Author
@@ -138,12 +135,12 @@ func (d *decided) room(r *record.Record) (refused, err error) {
 		}
 		after, ok := before.Take(int64(len(r.Note))+fsm.ShareEach, at)
 		if ok && after.Used > telematicsShare && isTelematics(r) {
-			d.counts[subject] = count
+			d.added[subject]--
 			return fault.New("history_share", "", fmt.Sprintf("telematics of %s have filled their part of %s: the rest is for the workshop", r.Author, subject)).
 				WithHint("one reading a day is enough: send no more"), nil
 		}
 		if !ok {
-			d.counts[subject] = count
+			d.added[subject]--
 			return fsm.NoShare(r, subject), nil
 		}
 		d.shares[key] = after

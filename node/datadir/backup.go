@@ -5,11 +5,13 @@ import (
 	"context"
 	"crypto/sha256"
 	"encoding/hex"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
 	"os"
 	"path/filepath"
+	"slices"
 	"time"
 
 	"github.com/milepost-log/milepost/certs/durable"
@@ -66,6 +68,9 @@ func Backup(ctx context.Context, opt BackupOptions) (*Manifest, error) {
 	if err := opt.stream(ctx, data, func(r io.Reader) (err error) { m, err = opt.Take(s.tmp, r); return err }); err != nil {
 		return nil, err
 	}
+	if err := flushCopy(s.tmp, m); err != nil {
+		return nil, err
+	}
 	rep, err := Check(ctx, s.tmp, CheckOptions{Node: opt.ID, Progress: opt.Progress})
 	if err != nil {
 		return nil, err
@@ -77,6 +82,38 @@ func Backup(ctx context.Context, opt BackupOptions) (*Manifest, error) {
 		return nil, backupDamaged(TreeFile, fmt.Sprintf("it has size %d and root %s, its manifest says %d and %s", rep.Size, rep.Root, m.TreeSize, m.Root))
 	}
 	return m, s.place()
+}
+
+// flushCopy empties the journal that the tree of a node has after a crash, so that
+// a program that knows no journal can restore the backup too.
+func flushCopy(dir string, m *Manifest) error {
+	path := filepath.Join(dir, TreeFile)
+	tree, err := log.Open(path, log.Config{})
+	if err != nil {
+		return nil // the check of the copy says what is wrong with it
+	}
+	if tree.Flushed() {
+		return tree.Close()
+	}
+	if err := errors.Join(tree.Flush(), tree.Close()); err != nil {
+		return store.WriteError(err)
+	}
+	file, err := os.Open(path)
+	if err != nil {
+		return err
+	}
+	defer file.Close()
+	h := sha256.New()
+	f := &m.Files[slices.IndexFunc(m.Files, func(f ManifestFile) bool { return f.Name == TreeFile })]
+	if f.Size, err = io.Copy(h, file); err != nil {
+		return err
+	}
+	f.SHA256 = hex.EncodeToString(h.Sum(nil))
+	data := m.Bytes()
+	if err := json.Unmarshal(data, m); err != nil { // for its own sum
+		return err
+	}
+	return store.WriteError(durable.WriteFile(filepath.Join(dir, manifestFile), data, 0o600))
 }
 
 // stream takes the data from where it is.

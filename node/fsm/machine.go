@@ -29,7 +29,7 @@ const (
 
 // Machine is the replicated state machine: the tree, and who may write. It
 // decides from the ledger alone. Raft calls ApplyBatch from one goroutine,
-// audit calls take; everything else only reads.
+// audit calls Take; but for Flush everything else only reads.
 type Machine struct {
 	tree   *log.Log
 	origin string
@@ -40,8 +40,9 @@ type Machine struct {
 
 	Program Program
 
-	ahead  ahead
-	broken error // why nothing is applied any more; of the goroutine that applies
+	ahead   ahead
+	writing sync.Mutex // held by whoever is the tree's one writer
+	broken  error      // why nothing is applied any more; of the goroutine that applies
 
 	Own     sync.Map                                  // first byte of a proposal's data -> *proposal: this node's own, checked already
 	Applied func(*log.View)                           // told of each new view, after it is on disk
@@ -179,6 +180,8 @@ func (s *Machine) Take(entries []*raft.Log) ([]any, error) {
 	if err := s.openAll(entries, work); err != nil {
 		return nil, err
 	}
+	s.writing.Lock()
+	defer s.writing.Unlock()
 	defer s.Writes()()
 	tx, err := s.tree.Begin()
 	if err != nil {
@@ -216,6 +219,14 @@ func (s *Machine) Take(entries []*raft.Log) ([]any, error) {
 		s.Applied(view)
 	}
 	return results, nil
+}
+
+// Flush empties the tree's journal. Nothing is applied until resume is called,
+// which has to be after an error too.
+func (s *Machine) Flush() (resume func(), err error) {
+	s.writing.Lock()
+	defer s.Writes()()
+	return s.writing.Unlock, store.WriteError(s.tree.Flush())
 }
 
 func (s *Machine) applyEntry(tx *log.Tx, e *raft.Log, p *Proposal, changed *[]string) (*BatchResult, error) {

@@ -60,11 +60,11 @@ func sharesOf(tx *log.Tx, r *record.Record, at int64) (states map[string][]byte,
 		if !HasShares(r, subject) {
 			continue
 		}
-		count, err := tx.Count(subject)
+		long, err := tx.AtLeast(subject, ShareFrom)
 		if err != nil {
 			return nil, nil, err
 		}
-		if count < ShareFrom {
+		if !long {
 			continue
 		}
 		key := ShareState + subject + " " + r.Author

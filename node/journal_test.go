@@ -1,0 +1,67 @@
+package node_test
+
+import (
+	"io"
+	"os"
+	"path/filepath"
+	"testing"
+
+	bolt "go.etcd.io/bbolt"
+
+	"github.com/milepost-log/milepost/log"
+	"github.com/milepost-log/milepost/node/client"
+	"github.com/milepost-log/milepost/node/datadir"
+	"github.com/milepost-log/milepost/node/store/powertest"
+)
+
+// Older programs know no journal in tree.db. What they may be handed has none: the
+// files of a node that was stopped, and backups.
+func TestNoJournalForOlderPrograms(t *testing.T) {
+	t.Parallel()
+	c := startCluster(t, nil)
+	data := c.Cluster.Cluster.DataPath("mutual")
+	var size uint64
+	grow := func() {
+		c.ack("lyon", c.readings(3)...)
+		size, _ = c.agree()
+	}
+	holds := func(what, dir string, flushed bool) {
+		t.Helper()
+		tree, err := log.Open(filepath.Join(dir, datadir.TreeFile), log.Config{ReadOnly: true})
+		must(t, err)
+		defer tree.Close()
+		v := tree.View()
+		defer v.Release()
+		if tree.Flushed() != flushed || v.Size != size {
+			t.Errorf("%s: %d of %d leaves, flushed: %v", what, v.Size, size, tree.Flushed())
+		}
+	}
+
+	grow()
+	streamed := t.TempDir()
+	must(t, c.Cluster.Cluster.ToSelf("mutual", nil, func(self *client.Client) error {
+		return self.Stream(t.Context(), "/v1/backup", func(r io.Reader) error {
+			_, err := (&datadir.BackupOptions{ID: "mutual"}).Take(streamed, r)
+			return err
+		})
+	}))
+	holds("what a running node streams", streamed, true)
+
+	grow()
+	crashed := filepath.Join(t.TempDir(), datadir.TreeFile)
+	must(t, powertest.DB(c.Nodes["mutual"].Stores()[datadir.TreeFile]).View(func(tx *bolt.Tx) error { return tx.CopyFile(crashed, 0o600) }))
+	c.StopNode("mutual")
+	holds("a node that was stopped", data, true)
+
+	must(t, os.Rename(crashed, filepath.Join(data, datadir.TreeFile)))
+	backup := filepath.Join(t.TempDir(), "backup")
+	_, err := c.backup("mutual", backup)
+	must(t, err)
+	holds("a node that has crashed", data, false)
+	holds("its backup", backup, true)
+	c.run("mutual")
+	c.ready()
+	newBoard(c).join("ghent")
+	_, err = c.restore("ghent", backup)
+	must(t, err)
+}
