@@ -221,6 +221,7 @@ func (v *View) Configuration() (c []byte, err error) {
 func (v *View) FileSize() int64 { return v.bolt.Size() }
 
 // WriteTo writes a copy of tree.db as of this view: a file that Open opens.
+// It has the journal of that moment; see Flush.
 func (v *View) WriteTo(w io.Writer) (n int64, err error) {
 	if err := v.check(); err != nil {
 		return 0, err

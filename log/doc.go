@@ -15,7 +15,8 @@
 //     writer goes on.
 //   - Time and writes for a record grow with the logarithm of the log, memory
 //     with the number of subjects (about 5 bytes each), neither with the
-//     number of records. Nothing reads the leaves at start.
+//     number of records. Nothing reads the leaves at start. A journal
+//     (Config.Journal) adds a bounded amount of memory.
 //
 // # What it assumes
 //
