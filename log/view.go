@@ -145,20 +145,7 @@ func (v *View) History(subject string) (entries []verify.Entry, err error) {
 	return entries, err
 }
 
-// Count returns the length of a history without reading it.
-func (v *View) Count(subject string) (count uint64, err error) {
-	if err := v.check(); err != nil {
-		return 0, err
-	}
-	err = guarded(func() error {
-		key := verify.SubjectKey(subject)
-		count, err = v.b.historyCount(&key)
-		return err
-	})
-	return count, err
-}
-
-// AtLeast reports whether Count is n or more, and is quicker where n is large.
+// AtLeast reports whether a history has n entries or more, without reading it.
 func (v *View) AtLeast(subject string, n int) (has bool, err error) {
 	if err := v.check(); err != nil {
 		return false, err

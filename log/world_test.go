@@ -199,6 +199,9 @@ func (w *world) add(tx *Tx, entry uint64, pos int, note []byte, subjects []strin
 	for _, s := range subjects {
 		w.histories[s] = append(w.histories[s], verify.Entry{Index: index, Hash: r.Hash})
 		checkAtLeast(w.t, tx.AtLeast, s, len(w.histories[s]))
+		if n, err := tx.Count(s); n != uint64(len(w.histories[s])) || err != nil {
+			w.t.Fatalf("count of %s: %d %v", s, n, err)
+		}
 		e, n, err := tx.Last(s)
 		if h := w.histories[s]; err != nil || n != uint64(len(h)) || e != h[len(h)-1] {
 			w.t.Fatalf("last of %s: %v %d %v", s, e, n, err)
