@@ -139,8 +139,8 @@ func (g *growing) to(ctx context.Context, size int) (cost, error) {
 	return g.fill(ctx, size)
 }
 
-// inTurn is to, in turn with fresh logs in dir that grow to a first size. One of
-// those takes a fraction of a second, and a machine's speed drifts over minutes.
+// inTurn grows and measures the log in turn with fresh logs of the first size, in dir.
+// One of those takes a fraction of a second, and a machine's speed drifts over minutes.
 func (g *growing) inTurn(ctx context.Context, size, first int, dir string) (large, small cost, err error) {
 	if _, err := g.fill(ctx, measuredFrom(size)); err != nil {
 		return large, small, err

@@ -29,7 +29,7 @@ const (
 
 // Machine is the replicated state machine: the tree, and who may write. It
 // decides from the ledger alone. Raft calls ApplyBatch from one goroutine,
-// audit calls Take; but for Flush everything else only reads.
+// audit calls Take. Flush writes between them; everything else only reads.
 type Machine struct {
 	tree   *log.Log
 	origin string
