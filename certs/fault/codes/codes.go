@@ -1,28 +1,27 @@
-// Package codes is the catalogue of the codes of errors and warnings: what each one means, what to do,
-// and the statuses that go with it. The program and its nodes import it; who
-// only makes errors, such as a verifier, needs no more than the package fault.
+// Package codes is the catalogue of error and warning codes, with the meaning, remedy, exit statuses and HTTP
+// status of each. Code that only creates errors, such as a verifier, needs only package fault.
 package codes
 
 import "slices"
 
-// Code is one error code. Its texts are in Markdown, with links as from docs/.
+// Code describes an error code. Its text is Markdown, with links relative to docs/.
 type Code struct {
 	Name  string
-	Exits []int // the exit statuses of commands that end with it
-	HTTP  int   // the status of a node's answer; 0 for 422
+	Exits []int // possible exit statuses of a command that fails with this code
+	HTTP  int   // HTTP response status; 0 means 422
 	Means string
-	Do    string // may be empty: see Section.Do
+	Do    string // remedy; if empty, Section.Do applies
 }
 
 // Section is a group of codes.
 type Section struct {
 	Title string
-	Says  string // of all its codes; may be empty
-	Do    string // what to do where a code says nothing; may be empty
+	Says  string // optional introduction
+	Do    string // optional default remedy
 	Codes []Code
 }
 
-// Sections are all codes of errors; Warnings has the others.
+// Sections returns all error codes. See Warnings for warning codes.
 func Sections() []Section { return slices.Clone(sections) }
 
 var byName = func() map[string]Code {
@@ -38,7 +37,7 @@ var byName = func() map[string]Code {
 	return all
 }()
 
-// Find returns a code by its name, with its section's advice if it has none.
+// Find looks up a code by name. A code without a remedy inherits its section's default.
 func Find(name string) (Code, bool) {
 	c, ok := byName[name]
 	return c, ok
