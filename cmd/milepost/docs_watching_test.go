@@ -14,7 +14,7 @@ import (
 
 // levels are those of lines that a node logs, as docs/watching.md orders them.
 var levels = []struct{ level, heading string }{
-	{"error", "Errors: a person is to look"}, {"warn", "Warnings: they may pass by themselves"}, {"info", "Information"},
+	{"error", "Errors"}, {"warn", "Warnings"}, {"info", "Information"},
 }
 
 // logLines finds every line that a node logs, with its level and keys.
@@ -68,17 +68,17 @@ func TestLogTables(t *testing.T) {
 		for _, message := range slices.SortedFunc(maps.Keys(lines), func(x, y string) int { return strings.Compare(strings.ToLower(x), strings.ToLower(y)) }) {
 			if keys, ok := strings.CutPrefix(lines[message], l.level); ok {
 				b.WriteString("* *" + message + "*" + keys)
-				if advice := logAdvice[message]; advice != "" {
-					b.WriteString(": " + advice)
+				if m, ok := findLogMessage(message); ok {
+					b.WriteString(": " + m.advice)
 				}
 				b.WriteString("\n")
 			}
 		}
 	}
 	holdTable(t, "watching.md", "lines", b.String()+"\n")
-	for message := range logAdvice {
-		if lines[message] == "" {
-			t.Errorf("logAdvice has %q, which no node logs", message)
+	for _, m := range logMessages {
+		if lines[m.text] == "" && lines[m.former] == "" {
+			t.Errorf("logMessages has %q, which no node logs", m.text)
 		}
 	}
 }

@@ -39,8 +39,8 @@ func explainCommand() *cli.Command {
 				return nil
 			}
 			name := strings.Trim(args[0], "[]")
-			if advice := logAdvice[name]; advice != "" {
-				_, err := fmt.Fprintln(c.App.Writer, plain(advice))
+			if message, ok := findLogMessage(name); ok {
+				_, err := fmt.Fprintln(c.App.Writer, plain(message.advice))
 				return err
 			}
 			code, ok := codes.Find(name)

@@ -2,6 +2,7 @@ package main
 
 import (
 	"bytes"
+	"cmp"
 	"strings"
 	"testing"
 
@@ -29,9 +30,12 @@ func TestExplain(t *testing.T) {
 			}
 		}
 	}
-	for line := range logAdvice {
-		if status, out, _ := explain(line); status != exitDone || strings.Contains(out, "](") {
-			t.Errorf("explain %q ends with %d: %s", line, status, out)
+	for _, m := range logMessages {
+		for _, line := range []string{m.text, cmp.Or(m.former, m.text)} {
+			status, out, _ := explain(line)
+			if status != exitDone || out != plain(m.advice)+"\n" || strings.Contains(out, "](") {
+				t.Errorf("explain %q exited with %d: %s", line, status, out)
+			}
 		}
 	}
 	for wrong, hint := range map[string]string{"no_leaders": "did you mean no_leader?", "Key_From": "did you mean key_form?", "xyzzy": "milepost explain lists all"} {

@@ -1,6 +1,5 @@
-// Command milepost is the one program of a milepost log: it runs a node,
-// signs and submits records, makes proof files, checks them offline, and
-// audits a whole ledger. It is a thin shell over the rooms below it.
+// Command milepost runs a node, signs and submits records, creates proof files, verifies them offline and audits
+// a ledger. It is a thin command-line layer over the other packages in this module.
 package main
 
 import (
@@ -10,6 +9,7 @@ import (
 	"io"
 	"os"
 	"os/signal"
+	"slices"
 	"strings"
 	"syscall"
 
@@ -20,7 +20,7 @@ import (
 	"github.com/milepost-log/milepost/node/client"
 )
 
-// Exit statuses, the same for every command; exitMeans says what they mean.
+// Exit statuses shared by all commands. See exitMeans for their descriptions.
 const (
 	exitDone    = 0
 	exitRefused = 1
@@ -39,28 +39,29 @@ func main() {
 func run(args []string, in io.Reader, out, errs io.Writer) int {
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	defer stop()
-	context.AfterFunc(ctx, stop) // a second signal ends what does not heed the first
-	answer := &stdout{Writer: out}
-	app := newApp(in, answer, errs)
+	context.AfterFunc(ctx, stop) // a second signal kills a command that ignores the first
+	output := &stdout{Writer: out}
+	app := newApp(in, output, errs)
 	if args[len(args)-1] == completing {
 		complete(app, args[1:len(args)-1], out)
 		return exitDone
 	}
-	if len(args) > 1 && args[1] == "help" { // as many programs take it
+	if len(args) > 1 && args[1] == "help" { // treat "help COMMAND" as "COMMAND --help"
 		args = append(append(args[:1:1], args[2:]...), "--help")
 	}
 	args, err := reorder(app, args)
 	if err == nil {
 		err = app.RunContext(ctx, args)
 	}
-	if answer.err != nil && (err == nil || errors.Is(err, answer.err)) {
-		err = fault.New("file", "standard output", "it cannot be written").Because(files.Bare(answer.err))
+	if output.err != nil && (err == nil || errors.Is(err, output.err)) {
+		err = fault.New("file", "standard output", "write failed").Because(files.Bare(output.err))
 	}
 	if err == nil {
 		return exitDone
 	}
 	if ctx.Err() != nil && (errors.Is(err, context.Cause(ctx)) || errors.Is(err, ctx.Err())) {
-		err = fault.New("interrupted", "", "stopped: "+context.Cause(ctx).Error()).WithHint("what was sent may have arrived; to send the same bytes again is always safe")
+		err = fault.New("interrupted", "", "stopped: "+context.Cause(ctx).Error()).
+			WithHint("records already sent may have been accepted; it is always safe to resend them")
 	}
 	var e *fault.Error
 	switch {
@@ -82,11 +83,10 @@ func run(args []string, in io.Reader, out, errs io.Writer) int {
 	return exitFailed
 }
 
-// stdout is where commands answer. It remembers what did not get there, so
-// that they need not look after each line.
+// stdout remembers the first write error, so that commands need not check every write.
 type stdout struct {
 	io.Writer
-	err error // the first
+	err error
 }
 
 func (o *stdout) Write(p []byte) (int, error) {
@@ -98,37 +98,55 @@ func (o *stdout) Write(p []byte) (int, error) {
 	return n, err
 }
 
-// errShown is the error of a command that has said already what is wrong.
+// errShown marks an error that the command has already printed.
 var errShown = errors.New("shown")
+
+// commands returns the top-level commands, grouped by task. The help lists the groups alphabetically.
+func commands() []*cli.Command {
+	return slices.Concat(
+		category("Applications", demoCommand(), deskCommand(), webCommand()),
+		category("Checking and sharing histories",
+			historyCommand(), proveCommand(), verifyCommand(), reportCommand(), fleetCommand(), accessCommand()),
+		category("Entering records",
+			recordCommand(), outboxCommand(), caseCommand(), attachCommand(), documentCommand(), personalCommand()),
+		category("Managing members and keys", memberCommand(), keyCommand(), policyCommand()),
+		category("Operating a cluster",
+			clusterCommand(), nodeCommand(), doctorCommand(), auditCommand(), benchCommand()),
+		category("Reference and settings", explainCommand(), configCommand(), completionCommand(), manCommand()),
+	)
+}
+
+func category(title string, commands ...*cli.Command) []*cli.Command {
+	for _, c := range commands {
+		c.Category = title
+	}
+	return commands
+}
 
 func newApp(in io.Reader, out, errs io.Writer) *cli.App {
 	app := &cli.App{
-		Name: "milepost", Usage: "a shared log of vehicle histories that nobody can alter, and from which nothing can be left out",
+		Name: "milepost", Usage: "a permissioned, append-only audit log for vehicle histories",
 		Version: client.Build(), Reader: in, Writer: out, ErrWriter: errs, HideHelpCommand: true, Suggest: false,
-		DisableSliceFlagSeparator: true, // lists.go
+		DisableSliceFlagSeparator: true, // see lists.go
 		ExitErrHandler:            func(*cli.Context, error) {},
-		OnUsageError:              misused,
-		Commands: []*cli.Command{
-			demoCommand(), clusterCommand(), nodeCommand(), memberCommand(), keyCommand(), policyCommand(), recordCommand(), outboxCommand(), caseCommand(),
-			historyCommand(), proveCommand(), verifyCommand(), accessCommand(), fleetCommand(), auditCommand(), benchCommand(),
-			attachCommand(), documentCommand(), personalCommand(), reportCommand(), deskCommand(), webCommand(),
-			doctorCommand(), explainCommand(), configCommand(), completionCommand(), manCommand(),
-		},
+		OnUsageError:              flagError,
+		Commands:                  commands(),
 		Action: func(c *cli.Context) error {
 			if c.Args().Present() {
-				return fault.New("usage", "", fmt.Sprintf("there is no command %q", c.Args().First())).WithHint("milepost --help lists them")
+				return fault.New("usage", "", fmt.Sprintf("unknown command %q", c.Args().First())).
+					WithHint("run milepost --help to list the commands")
 			}
 			return cli.ShowAppHelp(c)
 		},
 	}
 	eachCommand(app.Commands, func(c *cli.Command) {
-		c.OnUsageError = misused
+		c.OnUsageError = flagError
 		c.HideHelpCommand = true
 		if len(c.Subcommands) > 0 && c.Action == nil {
 			c.Action = func(ctx *cli.Context) error {
 				if ctx.Args().Present() {
-					return fault.New("usage", "", fmt.Sprintf("there is no command %q under %s", ctx.Args().First(), ctx.Command.Name)).
-						WithHint(ctx.Command.HelpName + " --help lists them")
+					return fault.New("usage", "", fmt.Sprintf("unknown command %q under %s", ctx.Args().First(), ctx.Command.Name)).
+						WithHint(ctx.Command.HelpName + " --help lists the subcommands")
 				}
 				return cli.ShowSubcommandHelp(ctx)
 			}
@@ -144,23 +162,22 @@ func eachCommand(cs []*cli.Command, fn func(*cli.Command)) {
 	}
 }
 
-// misused words what the library says of the value of a flag.
-func misused(_ *cli.Context, err error, _ bool) error {
+// flagError converts a flag parsing error to a usage error.
+func flagError(_ *cli.Context, err error, _ bool) error {
 	what, ok := strings.CutSuffix(err.Error(), ": parse error")
 	if !ok {
 		return usage(what)
 	}
-	return fault.New("usage", "", what).WithHint("a time is written such as 90s, 30m or 720h, a number in digits alone")
+	return fault.New("usage", "", what).WithHint("write durations as 90s, 30m or 720h, and numbers with digits only")
 }
 
 func usage(what string) error {
-	return fault.New("usage", "", what).WithHint("milepost COMMAND --help tells what a command takes")
+	return fault.New("usage", "", what).WithHint("run milepost COMMAND --help for usage")
 }
 
-// reorder puts the flags of a command before its arguments: the library
-// stops reading flags at the first argument, and `verify file --policy p`
-// would silently check against no policy at all. A flag that the command does
-// not have is refused; after -- everything is an argument.
+// reorder moves a command's flags before its arguments. The cli library stops parsing flags at the first argument,
+// so `verify file --policy p` would otherwise ignore the policy. Unknown flags are rejected, and everything after
+// "--" is an argument.
 func reorder(app *cli.App, args []string) ([]string, error) {
 	path, rest := args[:1:1], args[1:]
 	commands, flags := app.Commands, []cli.Flag{&cli.BoolFlag{Name: "version", Aliases: []string{"v"}}}
@@ -219,7 +236,7 @@ func findCommand(cs []*cli.Command, name string) *cli.Command {
 	return nil
 }
 
-// operands checks the number of a command's arguments.
+// operands returns the command's arguments after checking their number. A negative max means no limit.
 func operands(c *cli.Context, min, max int, what string) ([]string, error) {
 	args := c.Args().Slice()
 	if len(args) < min || max >= 0 && len(args) > max {
