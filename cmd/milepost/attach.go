@@ -9,6 +9,7 @@ import (
 	"github.com/urfave/cli/v2"
 
 	"github.com/milepost-log/milepost/certs/fault"
+	"github.com/milepost-log/milepost/internal/media"
 	"github.com/milepost-log/milepost/node/attachment"
 	"github.com/milepost-log/milepost/record"
 )
@@ -25,7 +26,7 @@ func attachCommand() *cli.Command {
 				Description: "The record gets the SHA-256 of the file; the file itself stays with you. With --salt it gets a\n" +
 					"commitment instead, from which nobody can tell which file it is who lacks its opening: that is\n" +
 					"kept in FILE.opening. Keep it as well as the file, and hand both over together.\n" +
-					"You are warned of a JPEG that tells where it was taken.",
+					"The command warns if a file has, or may have, location metadata.",
 				Flags: []cli.Flag{
 					&cli.StringFlag{Name: "kind", Usage: "`WHAT` the files are: photo, invoice, claim, decision ..."},
 					&cli.StringFlag{Name: "media-type", Usage: "`TYPE` of the files, such as image/jpeg; told from their first bytes if not given"},
@@ -64,7 +65,7 @@ func attachAdd(c *cli.Context) error {
 		if err != nil {
 			return err
 		}
-		warnOfPlace(c, path)
+		warnOfLocation(c, path)
 		as = append(as, a)
 		if o != nil {
 			at := c.String("opening")
@@ -114,12 +115,16 @@ func writeDraft(c *cli.Context, path, text string) (io.Writer, error) {
 	return words, write(c, path, []byte(text))
 }
 
-// warnOfPlace tells of a photo that says where it was taken: that is a
-// workshop or somebody's home. It keeps nobody from attaching it.
-func warnOfPlace(c *cli.Context, path string) {
-	if attachment.TellsPlace(path) {
-		fmt.Fprintf(c.App.ErrWriter, "%s: warning: the photo tells where it was taken: its EXIF has GPS coordinates\n"+
-			"  hint: the record will be of the file as it is. To leave them out, make the draft anew and attach the photo after `exiftool -gps:all= %s`\n", path, path)
+// warnOfLocation warns if a file that is about to be attached has, or may have, location metadata: the location
+// could be a customer's home.
+func warnOfLocation(c *cli.Context, path string) {
+	switch cleaned, result := media.CleanFile(path); {
+	case cleaned != nil:
+		fmt.Fprintf(c.App.ErrWriter, "%s: warning: the photo's metadata (GPS or place name) shows where it was taken\n"+
+			"  hint: the file is attached unchanged; `milepost record new --attach` removes the location\n", path)
+	case result == media.LocationUnchecked:
+		fmt.Fprintf(c.App.ErrWriter,
+			"%s: warning: the file could not be checked for location data and may show where it was taken\n", path)
 	}
 }
 

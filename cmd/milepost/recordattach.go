@@ -33,6 +33,8 @@ type attached struct {
 	stays   error           // why it is not handed in
 }
 
+var errHasLocation = errors.New("the photo shows where it was taken")
+
 // attach reads files, each given as KIND=FILE, for the record of an id.
 func attach(c *cli.Context, id string, given []string) (all []attached, err error) {
 	for _, g := range given {
@@ -47,7 +49,7 @@ func attach(c *cli.Context, id string, given []string) (all []attached, err erro
 		if !c.Bool("keep-place") {
 			if without, err := attachment.WithoutPlace(path); err != nil {
 				fmt.Fprintf(c.App.ErrWriter, "%s: warning: the photo tells where it was taken, and the record names it as it is: %v\n", path, err)
-				stays = errors.New("it tells where it was taken")
+				stays = errHasLocation
 			} else if without != path {
 				fmt.Fprintf(c.App.ErrWriter, "%s: it tells where it was taken; %s does not, and is attached instead\n", path, without)
 				path = without
@@ -59,6 +61,9 @@ func attach(c *cli.Context, id string, given []string) (all []attached, err erro
 		a, o, err := attachment.Of(record.Attachment{Kind: kind, Salted: !c.Bool("unsalted") && noRoom == nil}, id, path)
 		if err != nil {
 			return nil, err
+		}
+		if !c.Bool("keep-place") && stays != errHasLocation {
+			warnOfLocation(c, path)
 		}
 		if noRoom != nil {
 			fmt.Fprintf(c.App.ErrWriter, "%s: warning: the record gets its plain SHA-256, since no opening can be kept: %v\n", path, noRoom)

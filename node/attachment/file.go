@@ -8,10 +8,10 @@ import (
 	"fmt"
 	"hash"
 	"io"
-	"net/http"
 	"os"
 
 	"github.com/milepost-log/milepost/certs/fault"
+	"github.com/milepost-log/milepost/internal/media"
 	"github.com/milepost-log/milepost/record"
 )
 
@@ -65,7 +65,7 @@ func stream(path string, more ...hash.Hash) (*streamed, error) {
 	}
 	defer f.Close()
 	s, sum := &streamed{}, sha256.New()
-	head := make([]byte, 512)
+	head := make([]byte, media.HeadBytes)
 	n, err := io.ReadFull(f, head)
 	if err != nil && err != io.EOF && err != io.ErrUnexpectedEOF {
 		return nil, unreadable(err)
@@ -90,4 +90,4 @@ func stream(path string, more ...hash.Hash) (*streamed, error) {
 }
 
 // mediaType tells from its first bytes what a file holds.
-func (s *streamed) mediaType() string { return http.DetectContentType(s.head) }
+func (s *streamed) mediaType() string { return media.DetectType(s.head) }

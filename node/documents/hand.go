@@ -15,6 +15,7 @@ import (
 
 	"github.com/milepost-log/milepost/certs/fault"
 	"github.com/milepost-log/milepost/certs/files"
+	"github.com/milepost-log/milepost/internal/media"
 	"github.com/milepost-log/milepost/node/client"
 	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/verify"
@@ -216,9 +217,5 @@ func rewind(f *os.File) error {
 // fileName names the file of a document. What would run when it is opened, such as
 // HTML, gets no ending by which it would.
 func (d *Document) fileName(number int) string {
-	ending := map[string]string{
-		"image/jpeg": ".jpg", "image/png": ".png", "image/gif": ".gif", "image/webp": ".webp", "image/heic": ".heic", "application/pdf": ".pdf",
-		"text/plain": ".txt", "text/plain; charset=utf-8": ".txt", "text/csv": ".csv", "video/mp4": ".mp4", "application/zip": ".zip",
-	}[d.MediaType]
-	return fmt.Sprintf("%d-%s%s", number, d.Kind, ending)
+	return fmt.Sprintf("%d-%s%s", number, d.Kind, media.Extension(d.MediaType))
 }

@@ -23,7 +23,7 @@ func placed() (file, latitude []byte) {
 		return order.AppendUint32(order.AppendUint32(order.AppendUint16(order.AppendUint16(b, tag), kind), count), value)
 	}
 	exif := order.AppendUint16([]byte("Exif\x00\x00MM\x00*\x00\x00\x00\x08"), 2)
-	exif = order.AppendUint32(field(field(exif, 0x0112, 3, 1, 6<<16), gpsList, 4, 1, 38), 0)
+	exif = order.AppendUint32(field(field(exif, 0x0112, 3, 1, 6<<16), gpsTag, 4, 1, 38), 0)
 	exif = append(field(order.AppendUint16(exif, 1), latitudeTag, 5, 3, 56), 0, 0, 0, 0)
 	exif = append(exif, latitude...)
 	segment := func(b []byte, data []byte) []byte {
@@ -34,7 +34,7 @@ func placed() (file, latitude []byte) {
 	return append(file, 0xff, 0xda, 0, 2, 'p', 'i', 'c'), latitude
 }
 
-const latitudeTag = latitude
+const gpsTag, latitudeTag = 0x8825, 2
 
 // A copy without the place lies beside the photo, which stays as it is. What else the
 // photo says stays in both.
