@@ -160,17 +160,16 @@ func listOwnCases(c *cli.Context, unit render.Unit) error {
 	if err != nil {
 		return err
 	}
+	if own.More > 0 {
+		fmt.Fprintf(c.App.ErrWriter, "warning: the list omits %s with later deadlines; upgrade the node to list them all\n",
+			countCases(own.More))
+	}
 	if c.Bool("json") {
 		return write(c, "-", render.CasesJSON("", own.Size, own.AsOf, own.Cases))
 	}
 	fmt.Fprintf(c.App.Writer, "%s: %s open in which it has a part,\n  as the node at %s says (no proof)\n", s.member, countCases(len(own.Cases)+own.More), s.client.Address)
-	if err := printCases(c, s, own.Cases, render.Brief{Makers: func(subject string) []string { return own.Makers[subject] }, AsOf: own.AsOf, Unit: unit}, false); err != nil {
-		return err
-	}
-	if own.More > 0 {
-		fmt.Fprintf(c.App.Writer, "\nand %d more, which are due later\n", own.More)
-	}
-	return nil
+	makers := func(subject string) []string { return own.Makers[subject] }
+	return printCases(c, s, own.Cases, render.Brief{Makers: makers, AsOf: own.AsOf, Unit: unit}, false)
 }
 
 func countCases(n int) string {

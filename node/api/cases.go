@@ -3,6 +3,7 @@ package api
 import (
 	"bytes"
 	"cmp"
+	"fmt"
 	"net/http"
 	"slices"
 	"strings"
@@ -16,9 +17,6 @@ import (
 	"github.com/milepost-log/milepost/verify"
 	"github.com/milepost-log/milepost/verify/cases"
 )
-
-// maxCases is how many cases one answer has.
-const maxCases = 1000
 
 // getCases goes through the states of all cases. Recalls are left out, of
 // which one campaign makes thousands: the campaign tells of them.
@@ -36,27 +34,30 @@ func (srv *Server) getCases(w http.ResponseWriter, r *http.Request, c Caller) er
 			return err
 		}
 	}
+	list, key := "cases", keyByDeadline
+	if about != "" {
+		list, key = "cases/"+about, keyByIndex
+	}
+	p, err := parsePage(r.URL.Query(), srv.Origin, list, client.MaxPage)
+	if err != nil {
+		return err
+	}
 	return srv.Heads.View(func(h *heads.Head) error {
 		out := client.CasesAnswer{Size: h.Size, AsOf: srv.Now().UnixMilli(), Cases: []cases.Status{}}
 		if reader.Member != nil {
-			who, _ := srv.callerName(c, r)
-			var failed error
-			if err := srv.inTurn(r.Context(), who, func() {
+			err := srv.runFairly(r, c, func() (err error) {
 				if about != "" {
-					out.Cases, failed = srv.casesAbout(h.View, reader, about, out.AsOf)
+					out.Cases, err = srv.casesAbout(h.View, reader, about, out.AsOf)
 				} else {
-					out.Cases, failed = srv.casesOf(h.View, reader, out.AsOf)
+					out.Cases, err = srv.casesOf(h.View, reader, out.AsOf)
 				}
-			}); err != nil {
-				return err // it may still be at work
-			}
-			if failed != nil {
-				return failed
+				return err
+			})
+			if err != nil {
+				return err
 			}
 		}
-		if extra := len(out.Cases) - maxCases; extra > 0 {
-			out.Cases, out.More = out.Cases[:maxCases], extra
-		}
+		out.Cases, out.Next, out.More = paginate(w, p, out.Cases, key)
 		if err := tell(h.View, out.Cases); err != nil {
 			return err
 		}
@@ -73,6 +74,10 @@ func (srv *Server) getCases(w http.ResponseWriter, r *http.Request, c Caller) er
 	})
 }
 
+func keyByIndex(s cases.Status) string    { return fmt.Sprintf("%016x", s.Index) }
+func keyByDeadline(s cases.Status) string { return fmt.Sprintf("%016x %016x", s.Due(), s.Index) }
+
+// casesOf lists the open cases in which a reader takes part, by deadline.
 func (srv *Server) casesOf(view *log.View, reader verify.Reader, asOf int64) ([]cases.Status, error) {
 	all := []cases.Status{}
 	err := view.States(fsm.CaseState, func(_ string, value []byte) error {
@@ -94,7 +99,9 @@ func (srv *Server) casesOf(view *log.View, reader verify.Reader, asOf int64) ([]
 		})
 		return nil
 	})
-	slices.SortStableFunc(all, func(x, y cases.Status) int { return cmp.Compare(x.Due(), y.Due()) })
+	slices.SortStableFunc(all, func(x, y cases.Status) int {
+		return cmp.Or(cmp.Compare(x.Due(), y.Due()), cmp.Compare(x.Index, y.Index))
+	})
 	return all, err
 }
 

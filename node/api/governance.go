@@ -79,6 +79,10 @@ func (srv *Server) getMembers(w http.ResponseWriter, r *http.Request, c Caller) 
 	if err := srv.Strict(r); err != nil {
 		return err
 	}
+	p, err := parsePage(r.URL.Query(), srv.Origin, "members", unlimited)
+	if err != nil {
+		return err
+	}
 	out := []*client.MemberAnswer{}
 	srv.State.WithAuthority(func(a *verify.Authority) {
 		for _, m := range a.Members {
@@ -86,6 +90,7 @@ func (srv *Server) getMembers(w http.ResponseWriter, r *http.Request, c Caller) 
 		}
 	})
 	slices.SortFunc(out, func(a, b *client.MemberAnswer) int { return strings.Compare(a.Name, b.Name) })
+	out, _, _ = paginate(w, p, out, func(m *client.MemberAnswer) string { return m.Name })
 	WriteJSON(w, http.StatusOK, out)
 	return nil
 }

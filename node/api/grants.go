@@ -2,10 +2,13 @@ package api
 
 import (
 	"bytes"
+	"errors"
+	"fmt"
 	"net/http"
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"github.com/milepost-log/milepost/node/client"
 	"github.com/milepost-log/milepost/node/fsm"
@@ -48,6 +51,10 @@ func (srv *Server) tellEnded(out *client.SubmitAnswer, notes [][]byte) {
 }
 
 func (srv *Server) getGrants(w http.ResponseWriter, r *http.Request, c Caller) error {
+	p, err := parsePage(r.URL.Query(), srv.Origin, "grants", unlimited)
+	if err != nil {
+		return err
+	}
 	if err := srv.Strict(r); err != nil {
 		return err
 	}
@@ -58,49 +65,59 @@ func (srv *Server) getGrants(w http.ResponseWriter, r *http.Request, c Caller) e
 			return err
 		}
 		if c.member != nil && !reader.Over {
-			if out.Grants, err = srv.grantsTo(h, c.member.Name); err != nil {
+			if out.Grants, err = srv.grantsTo(h, c.member.Name, p); err != nil {
 				return err
 			}
 		}
+		out.Grants, out.Next, _ = paginate(w, p, out.Grants, grantKey)
 		w.Header().Set(client.SizeHeader, strconv.FormatUint(h.Size, 10))
 		WriteJSON(w, http.StatusOK, out)
 		return nil
 	})
 }
 
-// grantsTo lists the grants to a member that are in force. Whether a sale ended
-// one tells the vehicle's history, which is read for those only that a sale ends.
-func (srv *Server) grantsTo(h *heads.Head, member string) ([]client.VehicleGrant, error) {
-	var vins []string
+func grantKey(g client.VehicleGrant) string { return fmt.Sprintf("%s %016x", g.VIN, g.Index) }
+
+// inForce reports whether a grant has not been revoked, ended by a sale or expired.
+func inForce(g verify.Grant, now time.Time) bool {
+	return !g.Revoked && g.Sold == "" && now.UnixMilli() < g.Expires
+}
+
+// grantsTo lists a member's grants in force from the page's cursor on. It stops once it has more than a page.
+func (srv *Server) grantsTo(h *heads.Head, member string, p page) ([]client.VehicleGrant, error) {
+	all := []client.VehicleGrant{}
+	usable := func(g verify.Grant) bool { return g.Member == member && inForce(g, srv.Now()) }
+	firstVIN, _, _ := strings.Cut(p.after, " ")
 	prefix := fsm.GrantedState + member + " "
 	err := h.View.States(prefix, func(key string, _ []byte) error {
-		vins = append(vins, strings.TrimPrefix(key, prefix))
-		return nil
-	})
-	if err != nil {
-		return nil, err
-	}
-	all := []client.VehicleGrant{}
-	for _, vin := range vins {
-		on, err := fsm.GrantsOn(h.View, vin)
+		vin := strings.TrimPrefix(key, prefix)
+		if vin < firstVIN {
+			return nil
+		}
+		grants, err := fsm.GrantsOn(h.View, vin)
 		if err != nil {
-			return nil, err
+			return err
 		}
-		lives := func(g verify.Grant) bool {
-			return g.Member == member && !g.Revoked && g.Sold == "" && srv.Now().UnixMilli() < g.Expires
-		}
-		if slices.ContainsFunc(on, func(g verify.Grant) bool { return lives(g) && g.OfOwner() }) {
+		// Only the history shows a sale, so load it if a sale would end one of the grants.
+		if slices.ContainsFunc(grants, func(g verify.Grant) bool { return usable(g) && g.OfOwner() }) {
 			v, _, err := srv.vehicleAt(h.View, record.VehicleSubject(vin), nil)
 			if err != nil {
-				return nil, err
+				return err
 			}
-			on = v.Grants
+			grants = v.Grants
 		}
-		for _, g := range on {
-			if lives(g) {
-				all = append(all, client.VehicleGrant{VIN: vin, Grant: g})
+		for _, g := range grants {
+			if item := (client.VehicleGrant{VIN: vin, Grant: g}); usable(g) && grantKey(item) > p.after {
+				all = append(all, item)
 			}
 		}
+		if len(all) > p.limit {
+			return errPageFull
+		}
+		return nil
+	})
+	if errors.Is(err, errPageFull) {
+		err = nil
 	}
-	return all, nil
+	return all, err
 }

@@ -200,6 +200,16 @@ func (srv *Server) inTurn(ctx context.Context, who string, parts ...func()) erro
 	return nil
 }
 
+// runFairly runs one piece of a request's work through inTurn and returns its error.
+func (srv *Server) runFairly(r *http.Request, c Caller, work func() error) error {
+	who, _ := srv.callerName(c, r)
+	var result error
+	if err := srv.inTurn(r.Context(), who, func() { result = work() }); err != nil {
+		return err // work may still be running, so result must not be read
+	}
+	return result
+}
+
 // worker does what callers wait for in inTurn.
 func (srv *Server) worker(ctx context.Context) {
 	for {

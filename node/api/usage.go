@@ -18,6 +18,8 @@ import (
 	"github.com/milepost-log/milepost/verify"
 )
 
+const accessUsed = "access.used/1"
+
 // usage writes access.used records, in the name of the member that runs this
 // node.
 type usage struct {
@@ -177,7 +179,7 @@ func (u *usage) note(one use, now time.Time) ([]byte, error) {
 	h := sha256.Sum256([]byte("milepost/access-used-id@v1\n" + one.key() + "\n" + hour.Format(time.RFC3339)))
 	_, authentication := one.reader()
 	text, err := record.Draft{
-		Author: u.member, Origin: u.srv.Origin, Type: "access.used/1", Subjects: []string{"access/" + one.on.VIN},
+		Author: u.member, Origin: u.srv.Origin, Type: accessUsed, Subjects: []string{"access/" + one.on.VIN},
 		ID: record.FormatUUID(record.UUIDv7(hour.UnixMilli(), [16]byte(h[:16]))), Captured: record.FormatUTC(now), EventTime: record.FormatUTC(now), Precision: "second",
 		Body: jcs.Make(jcs.Field{Name: "authentication", Value: jcs.Text(authentication)}, jcs.Field{Name: "grant", Value: jcs.Text(one.grant.Hash)},
 			jcs.Field{Name: "size", Value: jcs.Number(int64(one.size))}, jcs.Field{Name: "types", Value: types}),

@@ -3,8 +3,8 @@ package client
 import (
 	"context"
 	"encoding/json"
+	"maps"
 	"net/http"
-	"net/url"
 
 	"github.com/milepost-log/milepost/certs/fault"
 	"github.com/milepost-log/milepost/verify"
@@ -18,7 +18,8 @@ type CasesAnswer struct {
 	Size  uint64         `json:"size" doc:"of the newest head with a quorum"`
 	AsOf  int64          `json:"as_of" doc:"ms since 1970 UTC"`
 	Cases []cases.Status `json:"cases"`
-	More  int            `json:"more,omitempty" doc:"open cases that an answer has no room for"`
+	More  int            `json:"more,omitempty" doc:"number of cases on later pages"`
+	Next  string         `json:"next,omitempty" doc:"cursor of the next page; absent on the last page"`
 	// Makers tells with cases.Status.Turn whose turn it is.
 	Makers map[string][]string `json:"makers,omitempty" doc:"who stands for the maker of a vehicle, by the subject of its cases"`
 }
@@ -46,6 +47,7 @@ type FleetVehicle struct {
 type GrantsAnswer struct {
 	Size   uint64         `json:"size"`
 	Grants []VehicleGrant `json:"grants" doc:"in force now, by VIN"`
+	Next   string         `json:"next,omitempty" doc:"cursor of the next page; absent on the last page"`
 }
 
 // VehicleGrant is one grant on one vehicle.
@@ -54,18 +56,40 @@ type VehicleGrant struct {
 	verify.Grant
 }
 
-// CasesAbout lists the cases of a vehicle, a VIN, in which the client's member
-// takes part, those that ended less than a month ago too.
-func (c *Client) CasesAbout(ctx context.Context, vin string) (*CasesAnswer, error) {
+// CasesPage returns one page of CasesAbout, or of Cases if vin is empty.
+func (c *Client) CasesPage(ctx context.Context, vin string, page Page) (*CasesAnswer, error) {
+	query := page.query()
+	if vin != "" {
+		query.Set("vehicle", vin)
+	}
 	out := new(CasesAnswer)
-	return out, c.getJSON(ctx, "/v1/cases?vehicle="+url.QueryEscape(vin), out)
+	return out, c.getJSON(ctx, "/v1/cases?"+query.Encode(), out)
 }
 
-// Cases lists the open cases in which the client's member takes part.
-func (c *Client) Cases(ctx context.Context) (*CasesAnswer, error) {
-	out := new(CasesAnswer)
-	return out, c.getJSON(ctx, "/v1/cases", out)
+// CasesAbout lists all of a vehicle's cases in which the caller takes part, including those that ended less than a
+// month ago.
+func (c *Client) CasesAbout(ctx context.Context, vin string) (*CasesAnswer, error) {
+	all := &CasesAnswer{Cases: []cases.Status{}, Makers: map[string][]string{}}
+	seen := map[string]bool{} // a case appears again if its deadline is extended between two requests
+	return all, c.eachPage(func(page Page) (string, error) {
+		out, err := c.CasesPage(ctx, vin, page)
+		if err != nil {
+			return "", err
+		}
+		all.Size, all.AsOf, all.More = out.Size, out.AsOf, out.More
+		maps.Copy(all.Makers, out.Makers)
+		for _, status := range out.Cases {
+			if !seen[status.Case] {
+				seen[status.Case] = true
+				all.Cases = append(all.Cases, status)
+			}
+		}
+		return out.Next, nil
+	})
 }
+
+// Cases lists all open cases in which the caller takes part. More is zero unless the node is too old to paginate.
+func (c *Client) Cases(ctx context.Context) (*CasesAnswer, error) { return c.CasesAbout(ctx, "") }
 
 // Fleet asks what the histories of many vehicles add up to, without costs.
 func (c *Client) Fleet(ctx context.Context, q FleetRequest) (*fleet.Report, error) {
@@ -86,6 +110,11 @@ func (c *Client) Fleet(ctx context.Context, q FleetRequest) (*fleet.Report, erro
 
 // Grants lists the grants to the client's member that are in force.
 func (c *Client) Grants(ctx context.Context) (*GrantsAnswer, error) {
-	out := new(GrantsAnswer)
-	return out, c.getJSON(ctx, "/v1/grants", out)
+	all := &GrantsAnswer{Grants: []VehicleGrant{}}
+	return all, c.eachPage(func(page Page) (string, error) {
+		var out GrantsAnswer
+		err := c.getJSON(ctx, "/v1/grants?"+page.query().Encode(), &out)
+		all.Size, all.Grants = out.Size, append(all.Grants, out.Grants...)
+		return out.Next, err
+	})
 }

@@ -33,6 +33,8 @@ var requestErrors = Section{Title: "Requests", Codes: []Code{
 	{"method", failed, 405, "the endpoint does not support this HTTP method", "see [api.md](api.md)"},
 	{"no_record", failed, 404, "no cosigned checkpoint covers a record with this leaf hash",
 		"if the record was just submitted, try again in a moment"},
+	{"cursor_foreign", failed, 409, "the cursor belongs to another log, for example to the log before a recovery",
+		"discard the data derived from that log, and start again without a cursor"},
 	{"no_member", failed, 404, "no member has this name", "run `milepost member list`"},
 	{"no_tile", failed, 404, "the tile path is invalid, or the tree is not yet large enough to contain the tile",
 		"see the C2SP tlog-tiles specification"},
