@@ -23,6 +23,8 @@ type Meaning struct {
 	Effects   []cases.Effect    // of decisions in force, in log order
 	Marks     map[string][]Mark // by leaf hash, hex, of the vehicle's own records; those without are absent
 	Answers   *answers.Answers  // to what people ask a vehicle's history
+
+	Standings map[string]Standing // credibility of readings, by hex leaf hash
 }
 
 // Known is what the meaning of a vehicle's records follows from.
@@ -34,6 +36,8 @@ type Known struct {
 	Effects  []cases.Effect // of decisions in force, in log order
 	Disputed []string       // leaf hashes, hex, of readings under a dispute that is open as of AsOf, or may be
 	AsOf     int64          // ms since 1970 UTC
+
+	Standings map[string]Standing // credibility of readings, by hex leaf hash
 
 	// What answers need beside: see answers.Input.
 	VIN       string
@@ -51,6 +55,7 @@ func Mean(k *Known) *Meaning {
 	p := judge.ParamsOf(k.Rules.Judgement)
 	p.Rules = k.Rules.Version
 	m := &Meaning{AsOf: k.AsOf, Rules: k.Rules.Version, Bounds: cases.DefaultBounds(), Cases: k.Cases, Effects: k.Effects, Marks: map[string][]Mark{}}
+	m.Standings = k.Standings
 	maps.Copy(m.Bounds, k.Rules.Cases)
 	m.Judgement = judge.Judge(&judge.History{
 		Entries: k.Entries, Effects: k.Effects, Disputed: k.Disputed, Access: k.Access, RolledBack: cases.RolledBack(k.Cases),
@@ -139,6 +144,7 @@ func (c *check) meaning() (campaign *Campaign) {
 		}
 	}
 	slices.SortFunc(k.Notices, func(a, b judge.Entry) int { return cmp.Compare(a.Index, b.Index) })
+	k.Standings = c.auth.Standings(c.rep.Results)
 	c.rep.Found = Mean(k)
 	return nil
 }

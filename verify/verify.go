@@ -81,6 +81,8 @@ type check struct {
 
 	byHash   map[string]FileEntry // first entry of a history with a leaf hash, by subject, space and hex
 	withheld map[string][]uint64  // log indices of withheld entries, by subject
+
+	unknown *unknownTerm // first term in the file that this version does not define
 }
 
 type shown struct {
@@ -102,7 +104,7 @@ func Verify(data []byte, opt Options) *Report {
 	}
 	c.rep.Failure = inTurn(
 		func() (err error) { c.file, err = ParseFile(data); return err },
-		c.subject, c.records, c.belonging, c.head, c.histories, c.authority, c.verdicts,
+		c.subject, c.records, c.vocabulary, c.belonging, c.head, c.histories, c.authority, c.verdicts,
 	)
 	if c.rep.Failure != nil {
 		return c.rep
@@ -129,12 +131,19 @@ func inTurn(steps ...func() error) error {
 func (c *check) subject() error {
 	f := c.file
 	if _, err := record.SubjectClass(f.Subject); err != nil {
-		return badFile("subject", err.Error())
+		refusal := badFile("subject", err.Error())
+		if f.History(record.Governance) == nil {
+			return refusal
+		}
+		return c.deferIfUnknown("subject", unknownHistory(f.History(f.Subject)), refusal)
 	}
 	c.rep.Subject = f.Subject
 	for i, h := range f.Histories {
 		if _, err := record.SubjectClass(h.Subject); err != nil {
-			return badFile(fmt.Sprintf("histories[%d].subject", i), err.Error())
+			at := fmt.Sprintf("histories[%d].subject", i)
+			if err := c.deferIfUnknown(at, unknownHistory(&h), badFile(at, err.Error())); err != nil {
+				return err
+			}
 		}
 	}
 	if c.opt.Subject == "" {
@@ -182,7 +191,11 @@ func (c *check) records() error {
 			}
 			r, err := record.Open(e.Note)
 			if err != nil {
-				return fault.New("record", at, "the record is malformed").Because(err)
+				malformed := fault.New("record", at, "the record is malformed").Because(err)
+				if err := c.deferIfUnknown(at, unknownInRecord(e.Note), malformed); err != nil {
+					return err
+				}
+				continue
 			}
 			if !r.Lists(h.Subject) {
 				return fault.New("record_elsewhere", at, "the record does not belong to this history; it names "+strings.Join(r.Subjects, ", "))
@@ -306,6 +319,9 @@ func (c *check) order() error {
 // be told: a record whose own signature does not fit was changed; where all
 // fit, records were left out, added, moved or redated.
 func (c *check) diagnose(h FileHistory, refusal *fault.Error) error {
+	if c.unknown != nil {
+		return refusal // some records could not be opened, so they cannot be replayed
+	}
 	warnings := c.rep.Warnings
 	err := c.authority() // as far as it goes
 	// What it reports is the word of a history that is not proven.

@@ -1,0 +1,59 @@
+package verify
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/milepost-log/milepost/record"
+)
+
+// Standing is what the log's membership records imply about the credibility of a record. It is empty for an ordinary
+// record. It affects the mileage verdict only, never a record's validity.
+type Standing string
+
+// The standings.
+const (
+	StandingInspector   Standing = "inspector"   // the author is an inspection body that does not trade in vehicles
+	StandingFraud       Standing = "fraud"       // the author is currently suspended for dishonesty
+	StandingCompromised Standing = "compromised" // the record was logged after its key had been compromised
+)
+
+// fraudStems identify a suspension for dishonesty. Governors choose the reason code freely, so it is matched by stem.
+var fraudStems = []string{
+	"fraud", "forge", "fals", "fake", "fabricat", "tamper", "manipul", "clock", "rollback", "dishonest", "misconduct",
+}
+
+// standing returns the current standing of a record that was logged at logTime (Unix milliseconds).
+func (a *Authority) standing(r *record.Record, logTime int64) Standing {
+	m := a.Members[r.Author]
+	if m == nil {
+		return ""
+	}
+	if k := a.Key(r); k != nil && k.Revoked != nil && k.Revoked.Reason == compromised {
+		if since, _ := record.ParseUTC(k.Revoked.Since); logTime >= since.UnixMilli() {
+			return StandingCompromised
+		}
+	}
+	inReason := func(stem string) bool { return strings.Contains(strings.ToLower(m.Suspended.Reason), stem) }
+	if m.Suspended != nil && slices.ContainsFunc(fraudStems, inReason) {
+		return StandingFraud
+	}
+	if slices.Contains(m.Kinds, "PTI") && !slices.Contains(m.Kinds, "DLR") && !slices.Contains(m.Kinds, "FIN") {
+		return StandingInspector
+	}
+	return ""
+}
+
+// Standings returns the non-empty standings of the odometer readings among results, by hex leaf hash.
+func (a *Authority) Standings(results []Result) map[string]Standing {
+	standings := map[string]Standing{}
+	for _, e := range results {
+		if e.Record == nil || e.Record.Type != "odometer.reading/1" {
+			continue
+		}
+		if s := a.standing(e.Record, e.Time); s != "" {
+			standings[Hex(e.Hash)] = s
+		}
+	}
+	return standings
+}
