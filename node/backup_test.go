@@ -163,7 +163,7 @@ func TestBackupIsForTheNodeItself(t *testing.T) {
 	other, err := c.key("node/turin", keyfile.UseTLS).TLS()
 	must(t, err)
 	for who, client := range map[string]*client.Client{
-		"nobody": c.as("lyon", ""), "the member that runs it": c.as("lyon", dealer), "another node": c.clientAs("lyon", other),
+		"nobody": c.as("lyon", ""), "the member that operates the node": c.as("lyon", dealer), "another node": c.clientAs("lyon", other),
 	} {
 		_, err := client.Get(t.Context(), "/v1/backup")
 		if code := fault.Code(err); code != "forbidden" && code != "unauthenticated" {

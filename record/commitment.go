@@ -15,60 +15,55 @@ import (
 // CommitmentHeader begins the message of every commitment.
 const CommitmentHeader = "milepost/personal@v1"
 
-// AttachmentField is the field of the commitment to an attachment. No other
-// value is committed to under it.
+// AttachmentField is the field name reserved for commitments to attachments.
 const AttachmentField = "attachment"
 
-// CommitmentKey makes one commitment, and opens it: whoever has it can tell
-// whether a value is the one meant. Without it the commitment says nothing,
-// not even to who tries every value there is.
+// CommitmentKey creates and opens one commitment. Anyone with the key can check a value against the commitment.
+// Without the key the commitment reveals nothing, even to a brute-force search.
 type CommitmentKey [32]byte
 
-// NewCommitmentKey draws a key from random.
+// NewCommitmentKey reads a new key from random.
 func NewCommitmentKey(random io.Reader) (key CommitmentKey, err error) {
 	if _, err = io.ReadFull(random, key[:]); err != nil {
-		return key, fmt.Errorf("draw a commitment key: %w", err)
+		return key, fmt.Errorf("generate commitment key: %w", err)
 	}
 	return key, nil
 }
 
-// Hash returns a hash whose sum is the commitment to whatever is written to
-// it: HMAC-SHA-256 (RFC 2104) under the key of the message
+// Hash returns a hash whose sum is the commitment to the value written to it. The sum is the HMAC-SHA-256 (RFC 2104)
+// of this message:
 //
 //	milepost/personal@v1 LF record id LF field LF value
 //
-// Of an attachment the value is the file's bytes, of text its UTF-8. Record
-// and field are in the message, so that equal values of two records, or of
-// two fields, don't show.
+// The value is an attachment's bytes or a text's UTF-8. The message includes the record and field so that equal
+// values give different commitments.
 func (key CommitmentKey) Hash(id, field string) hash.Hash {
 	h := hmac.New(sha256.New, key[:])
 	io.WriteString(h, CommitmentHeader+"\n"+id+"\n"+field+"\n")
 	return h
 }
 
-// Commit returns the commitment to a text as it stands in a record.
+// Commit returns the commitment to a text, encoded as in a record.
 func (key CommitmentKey) Commit(id, field, value string) string {
 	h := key.Hash(id, field)
 	io.WriteString(h, value)
 	return FormatDigest(h.Sum(nil))
 }
 
-// FormatDigest writes a digest or commitment as it stands in a record:
-// padded base64, RFC 4648 section 4.
+// FormatDigest encodes a digest or commitment for a record: padded base64, RFC 4648 section 4.
 func FormatDigest(sum []byte) string { return base64.StdEncoding.EncodeToString(sum) }
 
-// sameDigest compares two digests in their one form.
+// sameDigest compares two canonically encoded digests in constant time.
 func sameDigest(a, b string) bool { return subtle.ConstantTimeCompare([]byte(a), []byte(b)) == 1 }
 
-// Committed is a commitment in a record and the field that it is about.
+// Committed is a commitment in a record, with the name of its field.
 type Committed struct {
 	Commitment string
 	Field      string
 }
 
-// Commitments lists what a record commits to: its `personal`, then the
-// fields of its body that hold a commitment. Of a type that this program
-// does not know only the former can be told.
+// Commitments lists a record's commitments: first those in `personal`, then those in the body. For an unknown record
+// type it lists only `personal`.
 func (r *Record) Commitments() (cs []Committed) {
 	for _, p := range r.Envelope.Get("personal").List {
 		cs = append(cs, Committed{p.Get("commitment").Str, p.Get("field").Str})
@@ -100,17 +95,16 @@ func commitmentsIn(cs []Committed, k Kind, v jcs.Value) []Committed {
 	return cs
 }
 
-// isCommitment: all base64 of 32 bytes in a body is commitments.
+// isCommitment reports whether a field holds a commitment. Every 32-byte base64 field in a body does.
 func isCommitment(k Kind) bool {
 	f, ok := k.(Form)
 	return ok && f.What == digest.What
 }
 
-// IsAmount reports whether a field of commitments is for money: what work cost, what is
-// claimed and paid.
+// IsAmount reports whether a commitment field holds money: a cost, or an amount claimed or paid.
 func IsAmount(field string) bool { return field == "amount" || field == "cost" || field == "costs" }
 
-// commitsTo reports whether a field of the body itself holds a commitment.
+// commitsTo reports whether a top-level field of the body holds a commitment.
 func (t *Type) commitsTo(field string) bool {
 	for _, f := range t.Body {
 		if f.Name == field {

@@ -7,8 +7,7 @@ import (
 	"github.com/milepost-log/milepost/record/jcs"
 )
 
-// MaxAttached is how many attachments, and how many personal commitments, a
-// record has at most.
+// MaxAttached limits the attachments of a record and, separately, its personal commitments.
 const MaxAttached = 32
 
 // MaxAttachmentBytes is the size of the largest attachment.
@@ -17,8 +16,8 @@ const MaxAttachmentBytes = 1 << 40
 // Attachment ties a file to a record; the file itself is not on the log.
 type Attachment struct {
 	Bytes     int64  // size of the file
-	Digest    string // base64 of its SHA-256 or, when salted, of the commitment to its bytes
-	Kind      string // what it is: photo, invoice, claim ...
+	Digest    string // base64 of the file's SHA-256, or of the commitment to the file if Salted
+	Kind      string // document kind, such as photo, invoice or claim
 	MediaType string // RFC 6838
 	Salted    bool
 }
@@ -41,11 +40,10 @@ func (a Attachment) value() jcs.Value {
 		jcs.Field{Name: "salted", Value: jcs.Boolean(a.Salted)})
 }
 
-// OpenDraft reads the text of a record that is not signed yet, and checks it
-// as Open would. The record that it returns has no note, hash or signature.
+// OpenDraft parses and validates the text of an unsigned record. The result has no note, hash or signature.
 func OpenDraft(text string) (*Record, error) {
 	if strings.Contains(text, "\n\n— ") {
-		return nil, fault.New("record_form", "", "the record is signed, and nothing can be added to it").
+		return nil, fault.New("record_form", "", "cannot add to a record that is already signed").
 			WithHint("add to the draft, then sign it")
 	}
 	return openText(text)
@@ -62,7 +60,7 @@ func Attach(text string, as ...Attachment) (string, error) {
 	for _, a := range as {
 		for _, h := range have {
 			if h == a {
-				return "", fault.New("attached_twice", "attachments", "the record has this attachment already, as "+a.Kind)
+				return "", fault.New("attached_twice", "attachments", "the record already has this attachment, as "+a.Kind)
 			}
 		}
 		have = append(have, a)
@@ -71,9 +69,8 @@ func Attach(text string, as ...Attachment) (string, error) {
 	return rewrite(r, "attachments", list)
 }
 
-// Commit adds the commitments of openings to the text of an unsigned record:
-// to the field of its body of that name where the type has one that takes a
-// commitment, else to its personal fields.
+// Commit adds the openings' commitments to the text of an unsigned record. Each goes into the body's commitment
+// field of the same name if the type has one, and otherwise into `personal`.
 func Commit(text string, os ...Opening) (string, error) {
 	r, err := OpenDraft(text)
 	if err != nil {
@@ -83,9 +80,9 @@ func Commit(text string, os ...Opening) (string, error) {
 	for _, o := range os {
 		switch {
 		case o.Record != r.ID:
-			return "", fault.New("record_other", "id", "the commitment is made for the record "+o.Record+", this one is "+r.ID)
+			return "", fault.New("record_other", "id", "the commitment belongs to record "+o.Record+", not to record "+r.ID)
 		case o.Field == AttachmentField:
-			return "", badField("personal", "the field %s is that of attachments", AttachmentField)
+			return "", badField("personal", "the field name %s is reserved for attachments", AttachmentField)
 		case r.Def != nil && r.Def.commitsTo(o.Field):
 			body = body.With(o.Field, jcs.Text(o.Commitment))
 		default:

@@ -13,21 +13,20 @@ import (
 // OpeningsFormat names the format of files that hold openings.
 const OpeningsFormat = "milepost/openings@v1"
 
-// Caps of a file of openings.
+// Limits of an openings file.
 const (
 	MaxOpeningsBytes = 1 << 20
 	MaxOpenings      = 1024
 	MaxPersonalValue = 4000 // bytes of one value
 )
 
-// Opening is what opens one commitment. Who holds it, and whom it is handed
-// to, is told the value; it is nowhere on the log.
+// Opening reveals the value behind one commitment. It is never stored on the log.
 type Opening struct {
-	Commitment string // as it stands in the record
+	Commitment string // encoded as in the record
 	Field      string
 	Key        CommitmentKey
 	Record     string // id of the record
-	Value      string // "" of an attachment: there the file is the value
+	Value      string // empty for an attachment, whose value is the file
 }
 
 // NewOpening commits a record to a text under a fresh key.
@@ -35,8 +34,8 @@ func NewOpening(key CommitmentKey, id, field, value string) Opening {
 	return Opening{Commitment: key.Commit(id, field, value), Field: field, Key: key, Record: id, Value: value}
 }
 
-// Fits reports whether the value belongs to the commitment. Of an
-// attachment it says nothing: its file decides.
+// Fits reports whether the value matches the commitment. It is always false for an attachment, which must be checked
+// against its file.
 func (o Opening) Fits() bool {
 	return o.Field != AttachmentField && sameDigest(o.Key.Commit(o.Record, o.Field, o.Value), o.Commitment)
 }
@@ -50,8 +49,7 @@ var openingsForm = Object{
 	{Name: "format", Kind: Enum{OpeningsFormat}}, {Name: "openings", Kind: listOf(openingForm, MaxOpenings)},
 }
 
-// FormatOpenings writes openings as a file: one line of canonical JSON. It
-// checks them as ParseOpenings does.
+// FormatOpenings encodes openings as one line of canonical JSON. It validates them as ParseOpenings does.
 func FormatOpenings(os []Opening) ([]byte, error) {
 	list := jcs.Array()
 	for _, o := range os {
@@ -69,21 +67,20 @@ func FormatOpenings(os []Opening) ([]byte, error) {
 	}
 	data := append(jcs.Make(jcs.Field{Name: "format", Value: jcs.Text(OpeningsFormat)}, jcs.Field{Name: "openings", Value: list}).Bytes(), '\n')
 	if _, err := ParseOpenings(data); err != nil {
-		return nil, errors.Unwrap(err) // this is no damaged file, but what is in it is wrong
+		return nil, errors.Unwrap(err) // the caller passed invalid openings; no file is damaged
 	}
 	return data, nil
 }
 
-// ParseOpenings reads a file of openings. It does not compare values with
-// commitments: Fits does. Error: "openings_form".
+// ParseOpenings parses an openings file, or fails with openings_form. Use Fits to compare values with commitments.
 func ParseOpenings(data []byte) ([]Opening, error) {
 	bad := func(err error) error {
-		return fault.New("openings_form", "", "this is no file of openings").Because(err).
-			WithHint("it comes from `milepost attach add --salt` or `milepost personal add`; get it again as it was")
+		return fault.New("openings_form", "", "invalid openings file").Because(err).
+			WithHint("get an unmodified copy of the file written by `milepost attach add --salt` or `milepost personal add`")
 	}
 	line, ok := bytes.CutSuffix(data, []byte("\n"))
 	if !ok {
-		return nil, bad(fmt.Errorf("it does not end in a newline"))
+		return nil, bad(fmt.Errorf("the file does not end in a newline"))
 	}
 	v, err := jcs.Parse(line, jcs.Limits{Bytes: MaxOpeningsBytes - 1, Depth: 3})
 	if err != nil {
@@ -96,7 +93,7 @@ func ParseOpenings(data []byte) ([]Opening, error) {
 	for i, e := range v.Get("openings").List {
 		o := Opening{Commitment: e.Get("commitment").Str, Field: e.Get("field").Str, Record: e.Get("record").Str, Value: e.Get("value").Str}
 		if (o.Field == AttachmentField) == e.Has("value") {
-			return nil, bad(badField(fmt.Sprintf("openings[%d].value", i), "it stands with every field but %s", AttachmentField))
+			return nil, bad(badField(fmt.Sprintf("openings[%d].value", i), "a value is required for every field except %s, which must have none", AttachmentField))
 		}
 		key, err := base64.StdEncoding.DecodeString(e.Get("key").Str)
 		if err != nil {

@@ -9,8 +9,7 @@ import (
 	"github.com/milepost-log/milepost/record/jcs"
 )
 
-// What records tell in detail. Costs, owners and plates are commitments, and
-// stay out.
+// This file formats the detail lines of records. Costs, owners and plates are commitments and are omitted.
 
 func visitDetails(b jcs.Value) (all []string) {
 	if b.Get("odometer_work").Int == 1 {
@@ -24,8 +23,7 @@ func visitDetails(b jcs.Value) (all []string) {
 	return all
 }
 
-// workDetails tell of the lines of an order: what was done, with what, and
-// who paid.
+// workDetails describes the lines of a repair order: work, parts and payer.
 func workDetails(lines jcs.Value) (all []string) {
 	for _, l := range lines.List {
 		parts := []string{l.Get("correction").Str, labelled("found: ", l, "cause"), labelled("complaint: ", l, "complaint")}
@@ -44,7 +42,7 @@ func workDetails(lines jcs.Value) (all []string) {
 	return all
 }
 
-// inspectionDetails tell of the gravest defects first.
+// inspectionDetails lists defects, most severe first.
 func inspectionDetails(b jcs.Value) (all []string) {
 	for _, severity := range []string{"dangerous", "major", "minor", "advisory"} {
 		for _, d := range b.Get("defects").List {
@@ -110,9 +108,8 @@ func vehicleDetails(b jcs.Value) []string {
 	return all
 }
 
-// readingDetails tell where a control unit gives another distance than the
-// odometer. Within 100 km both may be right: they are not read at one moment,
-// and round.
+// readingDetails reports a control unit that disagrees with the odometer. It ignores differences up to 100 km,
+// because the two are rounded and read at different times.
 func readingDetails(b jcs.Value) []string {
 	shown := b.Get("value").Int
 	if b.Get("unit").Str == "SMI" {
@@ -138,7 +135,7 @@ func coverDetails(b jcs.Value) []string {
 	return oneLine("; ", codes("for ", "parts_groups"), codes("without ", "exclusions"), sold)
 }
 
-// oneLine joins what there is, nil if there is nothing.
+// oneLine joins the non-empty parts. It returns nil if all are empty.
 func oneLine(sep string, parts ...string) []string {
 	parts = slices.DeleteFunc(parts, func(s string) bool { return s == "" })
 	if len(parts) == 0 {
@@ -147,7 +144,7 @@ func oneLine(sep string, parts ...string) []string {
 	return []string{strings.Join(parts, sep)}
 }
 
-// labelled is a field of text with words before it, "" if it is absent.
+// labelled returns a text field prefixed with label, or "" if the field is absent.
 func labelled(label string, b jcs.Value, field string) string {
 	if !b.Has(field) {
 		return ""
@@ -155,7 +152,7 @@ func labelled(label string, b jcs.Value, field string) string {
 	return label + b.Get(field).Str
 }
 
-// distance is the same of a field in kilometres.
+// distance is like labelled for a field in kilometres.
 func distance(label string, b jcs.Value, field string) string {
 	if !b.Has(field) {
 		return ""
@@ -163,7 +160,7 @@ func distance(label string, b jcs.Value, field string) string {
 	return label + Thousands(b.Get(field).Int) + " km"
 }
 
-// decimal writes n parts of a whole: 150 hundredths are 1.5.
+// decimal formats a fixed-point number: 150 hundredths become 1.5.
 func decimal(n int64, parts float64) string {
 	return strconv.FormatFloat(float64(n)/parts, 'f', -1, 64)
 }

@@ -39,12 +39,12 @@ func TestWhatRecordsSayInDetail(t *testing.T) {
 			"warning light on, driven with it on: 42 km", "stored codes: P0A80-1F", "brake pads worn: front left 35%, front right 37%, rear left 20%, rear right 21%",
 			"starter battery: 12.48 V", "traction battery, state of health: 91.2%",
 		},
-		"part.fitted/1": {"made by Nissan; in the place of 41060-3NA09; serial number S-8841; warranty until 2028-05-04"},
+		"part.fitted/1": {"made by Nissan; replaces 41060-3NA09; serial number S-8841; warranty until 2028-05-04"},
 		"vehicle.created/1": {
 			"hatchback, electric, model year 2013, first registered 2013-05-01, built for or first sold in JP",
 			"imported: it came from another country after its first registration",
 		},
-		"odometer.replaced/1": {"a notice on the door frame tells of it"},
+		"odometer.replaced/1": {"a notice is attached to the door frame"},
 		"warranty.cover/1":    {"for engine, gearbox; without wear"},
 		"warranty.claim/1": {
 			"failed on 2026-05-02",

@@ -1,10 +1,9 @@
-// Package record is what is signed: the envelope that every record has, the
-// table of record types, vehicle and subject names, signing and opening.
+// Package record defines signed records: the common envelope, the record types, vehicle and subject names, signing
+// and parsing.
 //
-// It promises that a record that Open accepts is canonical (DESIGN of the
-// format: docs/format.md), within every cap, and fits the definition of its
-// type field by field; that the definition stands in one place; and that a
-// wrong field is named in the error. It checks no authority: who may sign
-// what, and when, is the business of the room verify. Pure: no file, no
-// clock, no network.
+// A record accepted by Open is canonical (see docs/format.md), within every size limit, and valid for its type. Each
+// type is defined in one place, and validation errors name the field.
+//
+// The package does not check whether an author may sign a record; package verify does. It uses no files, clock or
+// network.
 package record

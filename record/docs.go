@@ -11,19 +11,18 @@ import (
 	"github.com/milepost-log/milepost/record/jcs"
 )
 
-// classes are the read classes, in the order in which they are told about.
+// classes lists the read classes in documentation order.
 var classes = []struct{ class, subject, history, readers string }{
-	{"V", "vehicle", "the vehicle's history", "dealers and inspection bodies that worked at the vehicle, its manufacturer, auditors, who may decide a case about it; others by a grant"},
-	{"W", "workshop", "what is for the workshop", "the vehicle's dealers, its manufacturer, who may decide a case about it; the owner and others by a grant"},
-	{"A", "access", "who may read, and who did", "the vehicle's dealers, its manufacturer, auditors; others by a grant"},
-	{"N", "notice", "what members announce", "all members"},
+	{"V", "vehicle", "the vehicle's history", "dealers and inspection bodies that worked on the vehicle, its manufacturer, auditors and deciders of its cases; others need a grant"},
+	{"W", "workshop", "the workshop history", "the vehicle's dealers, its manufacturer and deciders of its cases; the owner and others need a grant"},
+	{"A", "access", "the access history", "the vehicle's dealers, its manufacturer and auditors; others need a grant"},
+	{"N", "notice", "members' notices", "all members"},
 	{"C", "campaign", "recalls", "all members"},
 	{"O", "member", "the members", "all members"},
 	{"G", Governance, "the log itself", "all members"},
 }
 
-// ReadClasses are the classes of who may read a type, those of its subjects:
-// V, W, A, O, C, N or G.
+// ReadClasses returns the read classes of the type's subjects: V, W, A, O, C, N or G.
 func (t *Type) ReadClasses() (all []string) {
 	for _, s := range t.Subjects {
 		if c := ClassOf(s); !slices.Contains(all, c) {
@@ -33,7 +32,7 @@ func (t *Type) ReadClasses() (all []string) {
 	return all
 }
 
-// ClassOf is the read class of a class of subjects, "" if there is none.
+// ClassOf returns the read class of a subject class, or "" if it has none.
 func ClassOf(subject string) string {
 	for _, c := range classes {
 		if c.subject == subject {
@@ -43,7 +42,7 @@ func ClassOf(subject string) string {
 	return ""
 }
 
-// Readers says who may read records of the type.
+// Readers describes who may read records of the type.
 func (t *Type) Readers() string {
 	var parts []string
 	for _, set := range append([][]string{t.Subjects}, t.Or...) {
@@ -56,7 +55,7 @@ func (t *Type) Readers() string {
 	return strings.Join(parts, "; or ")
 }
 
-// ReadClassWords says what the read classes are.
+// ReadClassWords describes the read classes.
 func ReadClassWords() string {
 	var parts []string
 	for _, c := range classes {
@@ -65,16 +64,15 @@ func ReadClassWords() string {
 	return strings.Join(parts, ", ")
 }
 
-// FieldInfo tells of one field of a type, wherever in the body it is.
+// FieldInfo describes one field of a type, at any depth of the body.
 type FieldInfo struct {
-	At       string // its place: lines[].pay
+	At       string // path, such as lines[].pay
 	Optional bool
 	Means    string
-	Words    string // what it takes
+	Words    string // description of the accepted values
 }
 
-// Fields lists the fields of the type's body, those of objects in it after
-// the field that holds them.
+// Fields lists the fields of the type's body. Nested fields follow their parent.
 func (t *Type) Fields() []FieldInfo { return fieldInfos(nil, t.Body, "") }
 
 func fieldInfos(all []FieldInfo, k Kind, at string) []FieldInfo {
@@ -98,39 +96,39 @@ const docsIntro = `# Records
 
 <!-- Written by ` + "`milepost record docs`" + ` from the definitions; edit those, not this page. -->
 
-What may be written on the log: every type of record, whose histories it belongs to, who writes and who reads it, how soon
-it is expected, and what each field takes. The page is written from the definitions that the program itself checks by.
-[format.md](format.md) says how a record is signed and hashed.
+This reference lists every record type with its histories, writers, readers, expected delay and fields. It is generated from
+the definitions that milepost uses for validation. [format.md](format.md) specifies how records are signed and hashed.
 
-` + "`milepost record types`" + ` lists the types, ` + "`milepost record types TYPE`" + ` the fields of one, ` + "`milepost record example TYPE`" + ` prints its
-example, ` + "`milepost record schema TYPE`" + ` a JSON Schema (draft 2020-12) of whole records. A type never changes: what is to be different
-is a new type, and old ones are read for ever.
+` + "`milepost record types`" + ` lists the types, ` + "`milepost record types TYPE`" + ` shows a type's fields, ` + "`milepost record example TYPE`" + ` prints an
+example, and ` + "`milepost record schema TYPE`" + ` prints a JSON Schema (draft 2020-12). A released type never changes and always
+remains readable. A change requires a new type.
 
-## Who
+## Writers
 
-Kinds of member: **DLR** dealer, **MFR** manufacturer or central support, **PTI** inspection body, **INS** insurer, **FIN** finance
-house, **ARB** arbitrator, **FLT** fleet, **AUD** auditor. Beside them, **DEV** is a key that is bound to a device, **NODE** a member that
-runs a node, **any** any member, **GOV** the governors, **admin** an administrator of the member, or the governors. "Written by" is what
-the rules of a new log say; for other types than those of GOV and admin the governors may publish other rules. Where a record belongs
-to a case, the case narrows it ([cases.md](cases.md)): "case" names it below.
+The member kinds are **DLR** dealer, **MFR** manufacturer or central support, **PTI** inspection body, **INS** insurer, **FIN** finance
+house, **ARB** arbitrator, **FLT** fleet and **AUD** auditor. In addition, **DEV** is a key bound to a device, **NODE** a member that
+runs a node, **any** any member, **GOV** the governors, and **admin** a member's administrator or the governors.
 
-Owners, buyers and courts are no members. They hold files, or grants to read.
+"Written by" gives the default rules of a new log. The governors may change them, except for types written by GOV or admin. If a
+record belongs to a [case](cases.md), the case restricts its writers further.
 
-## Which histories
+Owners, buyers and courts are not members. They use proof files or grants.
 
-A record says which histories it belongs to, and is filed under exactly these. Who may read follows from that.
+## Histories
 
-`
-
-const docsFields = `## What every record has
-
-The envelope, around the body. ` + "`?`" + ` marks what may be absent, and then the field is not there at all: no null, no empty text, no empty
-list. Unknown fields are refused. "Bytes" are those of UTF-8. Whoever signs it, and the exact forms of names, times and hashes, are in
-[format.md](format.md).
+A record lists the histories it belongs to and is indexed under exactly those. The history determines who may read the record.
 
 `
 
-// Docs writes docs/records.md from the definitions.
+const docsFields = `## Envelope
+
+Every record has these fields. ` + "`?`" + ` marks an optional field. Omit an unused field: null, empty text, empty lists and unknown
+fields are rejected. Text lengths are in UTF-8 bytes. [format.md](format.md) specifies signers and the syntax of names, times and
+hashes.
+
+`
+
+// Docs generates docs/records.md from the definitions.
 func Docs() []byte {
 	var b bytes.Buffer
 	b.WriteString(docsIntro)
@@ -149,15 +147,15 @@ func Docs() []byte {
 	return b.Bytes()
 }
 
-// writeForms tells the exact forms behind the words, each once.
+// writeForms documents the syntax of each kind of value once.
 func writeForms(b *bytes.Buffer) {
 	forms := map[string]string{}
 	collectForms(forms, envelope)
 	for _, t := range Types() {
 		collectForms(forms, t.Body)
 	}
-	b.WriteString("\n## Exact forms\n\nWhat matches is taken, except: names hold no segment `.` or `..`; dates and times exist; " +
-		"the unused bits of base64 are zero; keys are held to section 2 of [format.md](format.md).\n\n| what it takes | form | at most |\n|---|---|---|\n")
+	b.WriteString("\n## Exact forms\n\nA value must match its pattern. In addition, names have no segment `.` or `..`; dates and times must exist; " +
+		"the unused bits of base64 are zero; and keys follow section 2 of [format.md](format.md).\n\n| value | pattern | limit |\n|---|---|---|\n")
 	for _, what := range slices.Sorted(maps.Keys(forms)) {
 		fmt.Fprintf(b, "| %s | %s |\n", cell(what), forms[what])
 	}
@@ -184,7 +182,7 @@ func collectForms(forms map[string]string, k Kind) {
 	}
 }
 
-// writeClass tells of the types of a class, if it has any.
+// writeClass documents the types of a read class, if it has any.
 func writeClass(b *bytes.Buffer, class, history string) {
 	heading := fmt.Sprintf("\n## %s: %s\n", class, history)
 	for _, t := range Types() {
@@ -198,7 +196,7 @@ func writeClass(b *bytes.Buffer, class, history string) {
 
 func writeType(b *bytes.Buffer, t *Type) {
 	fmt.Fprintf(b, "\n### %s\n\n%s.\n\n", t.Name, strings.ToUpper(t.Sentence[:1])+t.Sentence[1:])
-	fmt.Fprintf(b, "* history: %s\n* written by: %s\n* read by: %s\n* how soon: %s\n",
+	fmt.Fprintf(b, "* history: %s\n* written by: %s\n* read by: %s\n* expected: %s\n",
 		t.SubjectWords(), strings.Join(t.Writers, " "), t.Readers(), t.Fresh)
 	if t.Case != "" {
 		fmt.Fprintf(b, "* case: %s\n", t.Case)
@@ -206,7 +204,7 @@ func writeType(b *bytes.Buffer, t *Type) {
 	b.WriteString("\n")
 	writeFields(b, t.Fields())
 	if t.Papers {
-		b.WriteString("\nThe record has an attachment at least.\n")
+		b.WriteString("\nThe record requires at least one attachment.\n")
 	}
 	if t.Demands != "" {
 		fmt.Fprintf(b, "\n%s\n", t.Demands)
@@ -215,18 +213,17 @@ func writeType(b *bytes.Buffer, t *Type) {
 }
 
 func writeFields(b *bytes.Buffer, fields []FieldInfo) {
-	b.WriteString("| field | | takes | what it says |\n|---|---|---|---|\n")
+	b.WriteString("| field | | value | meaning |\n|---|---|---|---|\n")
 	for _, f := range fields {
 		optional := map[bool]string{true: "?"}[f.Optional]
 		fmt.Fprintf(b, "| `%s` | %s | %s | %s |\n", f.At, optional, cell(f.Words), cell(f.Means))
 	}
 }
 
-// cell keeps what a table takes for its own out of a cell.
+// cell escapes text for a Markdown table.
 func cell(s string) string { return strings.NewReplacer("|", `\|`, "<", "&lt;").Replace(s) }
 
-// shownExample writes an example with keys and notes shortened, one field a
-// line.
+// shownExample formats an example with one field per line, abbreviating keys and notes.
 func shownExample(text string) string {
 	v, err := jcs.ParseString(text, jcs.Limits{Bytes: MaxBytes, Depth: MaxDepth})
 	if err != nil {

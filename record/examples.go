@@ -1,7 +1,6 @@
 package record
 
-// What examples share. The keys belong to nobody: they were made for these
-// pages, and nothing that they sign is on any log.
+// Values shared by the examples. The keys were generated for the documentation and are not used on any log.
 const (
 	exampleVIN    = "1N4AZ0CP1DC900001"
 	exampleOther  = "1N4AZ0CP1DC900002"
@@ -13,7 +12,7 @@ const (
 
 	exampleGovernors = `[{"key":"assoc.example+74739e23+AYsH4Kdcw1XqtDqX+27xMj94zno22ONZqGVyTEa2v4Zm","name":"assoc.example"},{"key":"maker.example+aa4aaf97+AcPc9Uam487tox0AhMo6IMfK4F/6HnnvwCcIncLCG4Y7","name":"maker.example"}]`
 
-	// A node's fields, but for what stands between its id and its TLS key.
+	// A node's fields, up to the point where policy, pop and prev are inserted.
 	exampleNode = `"address":"east.example:7400","cosigner_key":"` + exampleCosigner + `","id":"east",` +
 		`"log_key":"` + exampleOrigin + `+0e35ddcf+AYFPyz1Ycw+BNABNK5b0+Muq0U1NoAK4XyyuDPTysmdi","member":"dealer.example/lyon",`
 	exampleTLS = `"tls_key":"302a300506032b65700321009947428c69e8c5d89d80cd9f6e80763beffc5a96b32d157c02fc9515b2525186"`

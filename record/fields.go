@@ -6,7 +6,7 @@ import (
 	"github.com/milepost-log/milepost/record/jcs"
 )
 
-// MaxOdometer is the largest value that a counter is taken to show.
+// MaxOdometer is the largest accepted odometer value.
 const MaxOdometer = 1_999_999
 
 // Kinds that several types share.
@@ -21,23 +21,22 @@ var (
 
 // Fields that several types share.
 var (
-	readingRef    = need("reading_ref", reading, "leaf hash of the odometer.reading taken with it")
-	mayReadingRef = may("reading_ref", reading, "leaf hash of the odometer.reading taken with it")
-	asOf          = need("as_of", Whole{0, jcs.MaxInt}, "log index of the seal up to which it says something")
+	readingRef    = need("reading_ref", reading, "leaf hash of the accompanying odometer.reading")
+	mayReadingRef = may("reading_ref", reading, "leaf hash of the accompanying odometer.reading")
+	asOf          = need("as_of", Whole{0, jcs.MaxInt}, "log index of the last seal that the document covers")
 	paperDigest   = need("digest", hexHash, "SHA-256 of the document")
 	caseID        = need("case", hexHash, "leaf hash of the record that opened the case")
 	casePrev      = need("prev", hexHash, "leaf hash of the newest record of the case")
-	reasons       = need("reasons", Text{1000}, "why it was decided so")
+	reasons       = need("reasons", Text{1000}, "reasons for the decision")
 )
 
-// word is a word of a definition, or a code, as a person reads it.
+// word formats a code for display.
 func word(b jcs.Value, field string) string { return strings.ReplaceAll(b.Get(field).Str, "_", " ") }
 
-// short is the beginning of a leaf hash, enough for a person to tell two apart.
+// short abbreviates a leaf hash for display.
 func short(hash string) string { return hash[:12] }
 
-// miles writes what an odometer shows, "" if there is no value: 84,210 km.
-// Without a unit it is the number alone.
+// miles formats an odometer value with its unit, if any: 84,210 km. It returns "" if there is no value.
 func miles(v jcs.Value) string {
 	if !v.Has("value") {
 		return ""
@@ -45,8 +44,8 @@ func miles(v jcs.Value) string {
 	return Thousands(v.Get("value").Int) + map[string]string{"KMT": " km", "SMI": " mi"}[v.Get("unit").Str]
 }
 
-// theRest says what of a reading is claimed or decided beside its value.
-func theRest(v jcs.Value) string {
+// describeCorrection formats the value, unit and time that a correction claims or a decision sets.
+func describeCorrection(v jcs.Value) string {
 	var parts []string
 	if m := miles(v); m != "" {
 		parts = append(parts, m)
@@ -59,8 +58,7 @@ func theRest(v jcs.Value) string {
 	return strings.Join(parts, ", ")
 }
 
-// once: no value of a list of texts, or of a field in a list of objects,
-// stands there twice.
+// once rejects duplicates in a list of texts, or in one field of a list of objects.
 func once(list jcs.Value, field, at string) error {
 	seen := map[string]bool{}
 	for i, v := range list.List {
@@ -69,17 +67,17 @@ func once(list jcs.Value, field, at string) error {
 			s = v.Get(field).Str
 		}
 		if seen[s] {
-			return badField(indexed(at, i), "%s stands there twice", clip(s))
+			return badField(indexed(at, i), "%s is listed twice", clip(s))
 		}
 		seen[s] = true
 	}
 	return nil
 }
 
-// notEmpty refuses an object without a field.
+// notEmpty rejects an empty object.
 func notEmpty(v jcs.Value, at, what string) error {
 	if v.Kind == jcs.Object && len(v.Obj) == 0 {
-		return badField(at, "%s is expected, or leave it out", what)
+		return badField(at, "specify %s, or omit the field", what)
 	}
 	return nil
 }

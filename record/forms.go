@@ -34,9 +34,8 @@ func matches(what string, p *spelling) Form {
 	return Form{What: what, Pattern: p.String(), Ok: p.MatchString}
 }
 
-// base64Of is the pattern of the base64 of n bytes, whose unused bits are
-// zero. It leaves the length open where it is over what regular expressions
-// count to.
+// base64Of returns a pattern for n bytes in canonical base64. It does not constrain lengths above the repetition
+// limit of regular expressions.
 func base64Of(n int) string {
 	const digit = "[A-Za-z0-9+/]"
 	digits, tail := n*8/6, [...]string{"", "[AQgw]==", "[AEIMQUYcgkosw048]="}[n%3]
@@ -81,8 +80,8 @@ var (
 	recordKey = VKey{certs.Ed25519}
 )
 
-// isTypeName is [a-z]+ "." [a-z_]+ "/" [1-9][0-9]? of at most 64 bytes. This
-// and isHex are no regular expressions because they look at every record.
+// isTypeName matches [a-z]+ "." [a-z_]+ "/" [1-9][0-9]? up to 64 bytes. Like isHex, it avoids regular expressions
+// because it runs for every record.
 func isTypeName(s string) bool {
 	noun, rest, _ := strings.Cut(s, ".")
 	verb, version, _ := strings.Cut(rest, "/")

@@ -8,22 +8,21 @@ import (
 	"github.com/milepost-log/milepost/record/jcs"
 )
 
-// MinShortHash is how many digits of a hash a person gives at least.
+// MinShortHash is the minimum number of digits in an abbreviated hash.
 const MinShortHash = 8
 
-// IsShortHash reports whether a text is the beginning of a hash, long enough to
-// be looked up.
+// IsShortHash reports whether s is a hash prefix long enough to look up.
 func IsShortHash(s string) bool {
 	return len(s) >= MinShortHash && len(s) < 64 && strings.Trim(s, "0123456789abcdef") == ""
 }
 
-// WholeHash makes the beginning of a leaf hash whole, among those of a
-// vehicle's records; at is the field that has it. Codes reference and field.
+// WholeHash expands a prefix to one of a vehicle's leaf hashes. Errors name the field at, and have the code
+// reference (no match) or field (ambiguous).
 func WholeHash(at, short string, among []string) (string, error) {
 	switch found := BeginWith(short, among); len(found) {
 	case 0:
 		return "", fault.New("reference", at, "no record of this vehicle has a leaf hash that begins with "+short).
-			WithHint("`milepost history --hashes VIN` shows them; of a record elsewhere give all 64 digits")
+			WithHint("list the hashes with `milepost history --hashes VIN`; for a record in another history, give all 64 digits")
 	case 1:
 		return found[0], nil
 	default:
@@ -31,7 +30,7 @@ func WholeHash(at, short string, among []string) (string, error) {
 	}
 }
 
-// BeginWith lists the hashes that begin with what a person has given, each once.
+// BeginWith returns the distinct hashes that have the given prefix.
 func BeginWith(short string, among []string) (found []string) {
 	for _, hash := range among {
 		if strings.HasPrefix(hash, short) && !slices.Contains(found, hash) {
@@ -41,14 +40,11 @@ func BeginWith(short string, among []string) (found []string) {
 	return found
 }
 
-// ShortHash is the beginning of a hash as a person is shown it, of whatever a node
-// sent as one.
+// ShortHash abbreviates a hash for display. It tolerates malformed input from a node.
 func ShortHash(hash string) string { return hash[:min(12, len(hash))] }
 
-// EachHash returns a body in which every text, at any depth, that stands
-// where this type has a hash in hexadecimal is what fn makes of it; at is its
-// place, such as body.findings[0].target. Whatever else is wrong with the
-// body stays as it is.
+// EachHash returns the body with every hexadecimal hash field, at any depth, replaced by the result of fn. The
+// argument at is the field's path, such as body.findings[0].target. EachHash does not validate the body.
 func (t *Type) EachHash(body jcs.Value, fn func(at, text string) (string, error)) (jcs.Value, error) {
 	return eachHash(t.Body, body, "body", fn)
 }

@@ -12,16 +12,15 @@ import (
 	"github.com/milepost-log/milepost/record/jcs"
 )
 
-// Kind is the shape of a field: what a definition is made of. A kind checks
-// a value and says which field is wrong and why; at is the value's place in
-// the object around it. It says itself in words and as a JSON Schema.
+// Kind is the type of a field. It validates a value, naming the field by its path at, and describes itself in words
+// and as a JSON Schema.
 type Kind interface {
 	check(v jcs.Value, at string) error
 	words() string
 	schema() jcs.Value
 }
 
-// Missing is what an error says of a field that is needed and absent.
+// Missing is the error message for an absent required field.
 const Missing = "this field is missing"
 
 // Field is one field of an object's definition.
@@ -29,7 +28,7 @@ type Field struct {
 	Name     string
 	Kind     Kind
 	Optional bool
-	Means    string // what it says, for a person
+	Means    string // description for users
 }
 
 func need(name string, k Kind, means string) Field { return Field{name, k, false, means} }
@@ -70,7 +69,7 @@ func (o Object) check(v jcs.Value, at string) error {
 	if known < len(v.Obj) {
 		for _, have := range v.Obj {
 			if !o.has(have.Name) {
-				return badField(join(at, clip(have.Name)), "there is no such field here; known are %s", o.names())
+				return badField(join(at, clip(have.Name)), "unknown field; valid fields are %s", o.names())
 			}
 		}
 	}
@@ -95,7 +94,7 @@ func (o Object) names() string {
 	return strings.Join(ns, ", ")
 }
 
-// clip keeps a name that a stranger chose short enough for a message.
+// clip truncates an untrusted name for use in a message.
 func clip(name string) string {
 	if len(name) > 40 {
 		return name[:40] + "..."
@@ -112,8 +111,8 @@ func join(at, name string) string {
 
 func indexed(at string, i int) string { return at + "[" + strconv.Itoa(i) + "]" }
 
-// inside puts the place of a list or an object before that of what is wrong
-// in it. Places are put together only here: nearly every record is in order.
+// inside prefixes an error's path with the path of the enclosing list or object. Paths are built only on failure,
+// because nearly every record is valid.
 func inside(at string, err error) error {
 	var e *fault.Error
 	if errors.As(err, &e) && at != "" {
@@ -143,7 +142,7 @@ func (o OneOf) check(v jcs.Value, at string) error {
 	return badField(at, "exactly one of these is expected: %s", Object(o).names())
 }
 
-// All is the word that stands for everything where an OrAll is expected.
+// All is the wildcard value of an OrAll field.
 const All = "all"
 
 // OrAll is the word all, or a value of another kind.
@@ -246,13 +245,13 @@ func (e Enum) check(v jcs.Value, at string) error {
 	return badField(at, "%s is not one of %s", quoteShort(v.Str), strings.Join(e, ", "))
 }
 
-// Form is text that a rule recognises.
+// Form is text with a particular syntax.
 type Form struct {
-	What    string // as the error names it
-	Pattern string // regular expression that all such text matches, as JSON Schema has them
+	What    string // description used in errors
+	Pattern string // regular expression, in JSON Schema syntax, that all valid text matches
 	Ok      func(string) bool
-	Max     int    // bytes, where Pattern sets no bound; else 0
-	Format  string // as JSON Schema names it, if it has a name there
+	Max     int    // limit in bytes if Pattern sets none, otherwise 0
+	Format  string // JSON Schema format name, if any
 }
 
 func (f Form) check(v jcs.Value, at string) error {
@@ -282,9 +281,8 @@ func (k VKey) check(v jcs.Value, at string) error {
 	return nil
 }
 
-// Ref is the leaf hash of an earlier record of the same vehicle, of one type,
-// or of any if Type is "".
-// The state machine, which knows the log, checks that it is there.
+// Ref is the leaf hash of an earlier record of the same vehicle. Type restricts that record's type unless it is
+// empty. The state machine checks that the record exists.
 type Ref struct{ Type string }
 
 func (Ref) check(v jcs.Value, at string) error { return hexHash.check(v, at) }

@@ -11,7 +11,7 @@ import (
 	"github.com/milepost-log/milepost/record/jcs"
 )
 
-// Caps of a proposal file.
+// Limits of a proposal file.
 const (
 	MaxProposal        = 8 << 20 // bytes
 	MaxProposalRecords = 256
@@ -19,15 +19,13 @@ const (
 
 const proposalFormat = "milepost/proposal@v1"
 
-// Proposal is one or more records that are gathering signatures: what one
-// governor drafts, and the others add theirs to wherever they sit. It is a
-// file of canonical JSON and a newline:
+// Proposal holds records that still need signatures. One governor drafts it and the others sign it offline. The file
+// is canonical JSON followed by a newline:
 //
 //	{"format":"milepost/proposal@v1","records":[
-//	  {"signatures":["— name base64"],"signers":["vkey",...],"text":"milepost/record@v1\n..."}]}
+//	  {"signatures":["— name base64"],"signers":["vkey",...],"text":"milepost/record@v1..."}]}
 //
-// The file is a means of transport and proves nothing: the log takes the
-// records alone, and judges them alone.
+// The file is only a container. The log receives and validates the individual records.
 type Proposal struct {
 	Records []*Proposed
 }
@@ -35,13 +33,12 @@ type Proposal struct {
 // Proposed is one record of a proposal.
 type Proposed struct {
 	Text    string
-	Record  *Record          // what the text says; it has no note and no signatures yet
-	Signers []certs.Verifier // who is to sign, sorted by name; the first is the author
-	Sigs    []certs.Sig      // gathered so far, sorted by name; all of them fit
+	Record  *Record          // parsed Text, without note or signatures
+	Signers []certs.Verifier // required signers, sorted by name; the first is the author
+	Sigs    []certs.Sig      // verified signatures collected so far, sorted by name
 }
 
-// Propose makes a proposal of one record. Whoever is to sign is named by
-// verifier key.
+// Propose creates a proposal for one record. The required signers are given as verifier keys.
 func Propose(text string, signers ...string) (*Proposed, error) {
 	r, err := openText(text)
 	if err != nil {
@@ -64,13 +61,13 @@ func Propose(text string, signers ...string) (*Proposed, error) {
 	slices.SortFunc(p.Signers, func(a, b certs.Verifier) int { return strings.Compare(a.Name(), b.Name()) })
 	switch n := len(p.Signers); {
 	case n == 0 || n > MaxSignatures:
-		return nil, badProposal("signers", fmt.Sprintf("1 to %d are expected, here are %d", MaxSignatures, n))
+		return nil, badProposal("signers", fmt.Sprintf("expected 1 to %d signers, got %d", MaxSignatures, n))
 	case p.Signers[0].Name() != r.Author:
-		return nil, badProposal("signers", fmt.Sprintf("the author, %s, is not the first of them by name", clip(r.Author)))
+		return nil, badProposal("signers", fmt.Sprintf("the author, %s, must be the first signer in name order", clip(r.Author)))
 	}
 	for i := 1; i < len(p.Signers); i++ {
 		if p.Signers[i-1].Name() == p.Signers[i].Name() {
-			return nil, badProposal("signers", p.Signers[i].Name()+" stands there twice")
+			return nil, badProposal("signers", p.Signers[i].Name()+" is listed twice")
 		}
 	}
 	if n := len((&certs.Note{Text: text, Sigs: p.AsIfSigned().Sigs}).Bytes()); n > MaxBytes {
@@ -83,7 +80,7 @@ func badProposal(where, what string) *fault.Error {
 	return fault.New("proposal_form", where, "not a proposal: "+what)
 }
 
-// Bytes writes the proposal in its one form.
+// Bytes returns the canonical encoding of the proposal.
 func (p *Proposal) Bytes() []byte {
 	records := jcs.Array()
 	for _, r := range p.Records {
@@ -102,45 +99,44 @@ func (p *Proposal) Bytes() []byte {
 		jcs.Field{Name: "records", Value: records}).Bytes(), '\n')
 }
 
-// ParseProposal reads a proposal file strictly. It checks the signatures that
-// the file holds: one that does not fit refuses the file.
+// ParseProposal parses a proposal file strictly and rejects it if any signature is invalid.
 func ParseProposal(data []byte) (*Proposal, error) {
 	if len(data) > MaxProposal {
-		return nil, fault.New("too_large", "", fmt.Sprintf("a proposal has at most %d bytes, this file has more", MaxProposal))
+		return nil, fault.New("too_large", "", fmt.Sprintf("the proposal exceeds the limit of %d bytes", MaxProposal))
 	}
 	body, ok := bytes.CutSuffix(data, []byte("\n"))
 	v, err := jcs.Parse(body, jcs.Limits{Bytes: MaxProposal, Depth: 4, Values: 4 + MaxProposalRecords*(5+2*MaxSignatures), Newlines: true})
 	if err != nil || !ok {
-		return nil, badProposal("", "it is not canonical JSON and a newline").Because(err).
-			WithHint("it comes from `milepost member propose`; mail programs change bytes, so send it as an attachment")
+		return nil, badProposal("", "the file is not canonical JSON followed by a newline").Because(err).
+			WithHint("use the file written by `milepost member propose`; send it as an attachment, because mail programs alter inline text")
 	}
 	if got := v.Get("format").Str; got != proposalFormat {
 		return nil, badProposal("format", fmt.Sprintf("%+q is not %s", clip(got), proposalFormat))
 	}
 	list := v.Get("records").List
 	if n := len(list); n == 0 || n > MaxProposalRecords {
-		return nil, badProposal("records", fmt.Sprintf("1 to %d are expected, here are %d", MaxProposalRecords, n))
+		return nil, badProposal("records", fmt.Sprintf("expected 1 to %d records, got %d", MaxProposalRecords, n))
 	}
 	p := &Proposal{}
 	for i, e := range list {
 		r, err := Propose(e.Get("text").Str, e.Get("signers").Strings()...)
 		if err == nil {
-			err = r.take(e.Get("signatures").Strings())
+			err = r.addLines(e.Get("signatures").Strings())
 		}
 		if err != nil {
 			return nil, fault.New(fault.Code(err), fmt.Sprintf("records[%d]", i), err.Error()).WithHint(fault.Hint(err))
 		}
 		p.Records = append(p.Records, r)
 	}
-	// Unknown, missing, mistyped or unsorted parts would make a difference.
+	// Re-encoding detects unknown, missing, mistyped and unsorted parts.
 	if !bytes.Equal(p.Bytes(), data) {
-		return nil, badProposal("", "it has a field that does not belong there, or lacks one")
+		return nil, badProposal("", "the file has an unexpected or missing field")
 	}
 	return p, nil
 }
 
-// take adds signature lines that must all be by signers and fit.
-func (p *Proposed) take(lines []string) error {
+// addLines verifies and adds signature lines from the required signers.
+func (p *Proposed) addLines(lines []string) error {
 	if len(lines) == 0 {
 		return nil
 	}
@@ -149,7 +145,7 @@ func (p *Proposed) take(lines []string) error {
 		return err
 	}
 	if n.Text != p.Text {
-		return badProposal("signatures", "text stands among them")
+		return badProposal("signatures", "unexpected text among the signatures")
 	}
 	for _, s := range n.Sigs {
 		if err := p.add(s); err != nil {
@@ -159,18 +155,18 @@ func (p *Proposed) take(lines []string) error {
 	return nil
 }
 
-// add puts a signature in its place. It must fit and be the signer's first.
+// add verifies a signature and inserts it in name order. Each signer may sign once.
 func (p *Proposed) add(s certs.Sig) error {
 	v := p.signer(s.Name, s.ID)
 	if v == nil {
-		return fault.New("proposal_signer", "", fmt.Sprintf("%s (key %08x) is not one of those who are to sign", clip(s.Name), s.ID)).
-			WithHint("they are " + p.names())
+		return fault.New("proposal_signer", "", fmt.Sprintf("%s (key %08x) is not a required signer", clip(s.Name), s.ID)).
+			WithHint("the signers are " + p.names())
 	}
 	if p.signed(v) {
 		return fault.New("proposal_signed", "", v.Name()+" has signed already")
 	}
 	if !v.Verify([]byte(p.Text), s.Bytes) {
-		return fault.New("signature", "", "the signature by "+v.Name()+" does not fit the record")
+		return fault.New("signature", "", "the signature by "+v.Name()+" does not match the record")
 	}
 	at, _ := slices.BinarySearchFunc(p.Sigs, s.Name, func(have certs.Sig, name string) int { return strings.Compare(have.Name, name) })
 	p.Sigs = slices.Insert(p.Sigs, at, s)
@@ -198,7 +194,7 @@ func (p *Proposed) names() string {
 	return strings.Join(names, ", ")
 }
 
-// Missing lists the names of those who have yet to sign.
+// Missing lists the signers who have not signed yet.
 func (p *Proposed) Missing() (names []string) {
 	for _, v := range p.Signers {
 		if !p.signed(v) {
@@ -208,8 +204,8 @@ func (p *Proposed) Missing() (names []string) {
 	return names
 }
 
-// AsIfSigned returns the record as it would be with signatures by all its
-// signers that nobody made: for asking beforehand what else the log would say.
+// AsIfSigned returns the record with placeholder signatures from all signers, so that its other rules can be checked
+// before signing.
 func (p *Proposed) AsIfSigned() *Record {
 	r := *p.Record
 	r.Sigs = nil
@@ -219,8 +215,8 @@ func (p *Proposed) AsIfSigned() *Record {
 	return &r
 }
 
-// Note returns the signed record. Every signer must have signed: the log
-// takes a record with exactly the signatures that it asks for.
+// Note returns the signed record. It fails unless every signer has signed, because the log requires exactly these
+// signatures.
 func (p *Proposed) Note() ([]byte, error) {
 	if missing := p.Missing(); len(missing) > 0 {
 		return nil, fault.New("proposal_unsigned", "", fmt.Sprintf("%s: not signed yet by %s", p.Record.Type, strings.Join(missing, ", "))).
@@ -231,10 +227,8 @@ func (p *Proposed) Note() ([]byte, error) {
 	return note, err
 }
 
-// Sign adds a signer's signature to every record that names the signer and
-// lacks it, and returns how many those were. Without one it is an error:
-// proposal_signer if none names this key, proposal_signed if all bear its
-// signature already.
+// Sign signs every record that still needs this signer and returns their number. It fails with proposal_signer if no
+// record names the key, and with proposal_signed if all are already signed.
 func (p *Proposal) Sign(s certs.Signer) (int, error) {
 	n, last := 0, error(nil)
 	for _, r := range p.Records {
@@ -261,8 +255,7 @@ func (p *Proposal) Sign(s certs.Signer) (int, error) {
 	return n, nil
 }
 
-// Merge takes over the signatures of another copy of the same proposal that
-// someone else has signed.
+// Merge adds the signatures from another copy of the same proposal.
 func (p *Proposal) Merge(other *Proposal) error {
 	differs := len(p.Records) != len(other.Records)
 	for i := 0; i < len(p.Records) && !differs; i++ {

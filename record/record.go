@@ -13,7 +13,7 @@ import (
 	"github.com/milepost-log/milepost/record/jcs"
 )
 
-// Caps. They are part of what a valid record is.
+// Size limits. A record that exceeds one is invalid.
 const (
 	MaxBytes      = 60_000 // a whole record note
 	MaxDepth      = 8      // nesting of its JSON
@@ -26,53 +26,53 @@ const Header = "milepost/record@v1"
 
 // Record is a signed record that is well formed. Its signatures are unchecked.
 type Record struct {
-	Note []byte      // verbatim, as it stands in the log
-	Text string      // what the signatures cover
+	Note []byte      // exact bytes stored in the log
+	Text string      // signed part of Note
 	Sigs []certs.Sig // in the order of the note
 	Hash [32]byte    // leaf hash (RFC 6962 section 2.1) of Note
 
 	Author    string
-	Actor     string // "" when the key is bound to none
+	Actor     string // empty if the key is not bound to an actor
 	Origin    string
 	ID        string   // UUIDv7
-	UUID      [16]byte // the same as bytes
+	UUID      [16]byte // ID in binary
 	Subjects  []string // sorted
 	Type      string
 	EventTime time.Time // in its own offset
-	Precision string    // of EventTime: date, minute or second
-	Captured  time.Time // when it was signed, by the author's clock
+	Precision string    // precision of EventTime: date, minute or second
+	Captured  time.Time // signing time, by the author's clock
 	Envelope  jcs.Value // the whole JSON
 	Body      jcs.Value
 
-	// Def is the definition of Type; nil if this program does not know it.
+	// Def is the definition of Type, or nil if this version does not know the type.
 	Def *Type
 
-	// Checked is for whoever checks signatures to remember that it did.
+	// Checked lets a signature verifier cache its result on the record.
 	Checked any
 }
 
 var envelope = Object{
-	may("actor", actorID, "the person or device that the signing key is bound to; present exactly if it is bound to one"),
+	may("actor", actorID, "the person or device that the signing key is bound to; present only for a bound key"),
 	may("attachments", listOf(Object{
-		need("bytes", Whole{1, MaxAttachmentBytes}, "its size"),
-		need("digest", digest, "SHA-256 of it, or with salted a commitment to it"),
-		need("kind", code, "what it is, such as photo, invoice or claim"),
+		need("bytes", Whole{1, MaxAttachmentBytes}, "file size"),
+		need("digest", digest, "SHA-256 of the file, or a commitment to it if salted"),
+		need("kind", code, "document kind, such as photo, invoice or claim"),
 		need("media_type", Text{64}, "such as image/jpeg"),
 		need("salted", YesNo{}, "whether the digest is a commitment"),
-	}, MaxAttached), "documents that are kept elsewhere"),
+	}, MaxAttached), "documents stored off-log"),
 	need("author", name, "the member that makes the record: the key name of the first signature"),
-	need("body", anyObject{}, "what the type records"),
-	need("captured_time", utcForm, "when it was signed, by the author's clock"),
-	need("event_precision", Enum{"date", "minute", "second"}, "how precise event_time is"),
-	need("event_time", timeForm, "when it happened, in the offset of the place"),
-	need("id", uuidForm, "chosen by the author, once for each of its records"),
+	need("body", anyObject{}, "the fields of the record type"),
+	need("captured_time", utcForm, "signing time, by the author's clock"),
+	need("event_precision", Enum{"date", "minute", "second"}, "precision of event_time"),
+	need("event_time", timeForm, "time of the event, with the local offset"),
+	need("id", uuidForm, "chosen by the author; unique among its records"),
 	need("origin", logOrigin, "the log that the record is for"),
 	may("personal", listOf(Object{
-		need("commitment", digest, "HMAC-SHA-256 of the value under a key that is kept elsewhere"),
-		need("field", code, "which datum it is"),
-	}, MaxAttached), "commitments to personal data that are kept elsewhere"),
+		need("commitment", digest, "HMAC-SHA-256 of the value under a key stored off-log"),
+		need("field", code, "name of the value"),
+	}, MaxAttached), "commitments to personal data stored off-log"),
 	may("refs", listOf(hexHash, 32), "leaf hashes of other records"),
-	need("subjects", listOf(Text{120}, MaxSubjects), "the histories that it belongs to, sorted"),
+	need("subjects", listOf(Text{120}, MaxSubjects), "the histories that the record belongs to, sorted"),
 	need("type", typeName, "the record's type"),
 }
 
@@ -80,10 +80,8 @@ type anyObject struct{}
 
 func (anyObject) check(v jcs.Value, at string) error { return expect(v, at, jcs.Object) }
 
-// Open reads a record note. It refuses whatever is not canonical, over a
-// cap, or does not fit the definition of its type; a type that this program
-// does not know is let through with Def nil, for then only the envelope can
-// be judged. It checks no signature.
+// Open parses a record note. It rejects a note that is not canonical, exceeds a limit or is invalid for its type.
+// For an unknown type it validates only the envelope and leaves Def nil. It does not verify signatures.
 func Open(msg []byte) (*Record, error) {
 	n, err := certs.ParseNote(msg, MaxBytes, MaxSignatures)
 	if err != nil {
@@ -96,10 +94,9 @@ func Open(msg []byte) (*Record, error) {
 	r.Note, r.Sigs = msg, n.Sigs
 	r.Hash = [32]byte(rfc6962.DefaultHasher.HashLeaf(msg))
 	for i, s := range n.Sigs {
-		// Wider names are no one's: those of members and governors are ASCII,
-		// and a proof file could not carry some of them.
+		// Member and governor names are ASCII, and some other names could not be encoded in a proof file.
 		if !certs.ValidName(s.Name) {
-			return nil, fault.New("signatures", "", fmt.Sprintf("signature %d has no member's or governor's name", i+1))
+			return nil, fault.New("signatures", "", fmt.Sprintf("signature %d does not have a valid member or governor name", i+1))
 		}
 	}
 	switch {
@@ -109,12 +106,12 @@ func Open(msg []byte) (*Record, error) {
 		return nil, fault.New("signatures", "", fmt.Sprintf("%s carries exactly one signature, this note has %d", r.Type, len(n.Sigs)))
 	}
 	if r.Def != nil && r.Def.Papers && !r.Envelope.Has("attachments") {
-		return nil, fault.New("field", "attachments", r.Type+" comes with an attachment at least").
+		return nil, fault.New("field", "attachments", r.Type+" requires at least one attachment").
 			WithHint("add it to the draft with `milepost attach add`, then sign")
 	}
 	for i, s := range n.Sigs {
 		if i > 0 && n.Sigs[i-1].Name >= s.Name {
-			return nil, fault.New("signatures", "", "the signatures are not sorted by name, each name once")
+			return nil, fault.New("signatures", "", "signatures must be sorted by name, without duplicates")
 		}
 	}
 	return r, nil
@@ -159,20 +156,20 @@ func (r *Record) checkEnvelope() error {
 	h, m, s := r.EventTime.Clock()
 	switch {
 	case r.Precision == "date" && (h != 0 || m != 0 || s != 0):
-		return badField("event_time", "with precision date the time of day is 00:00:00")
+		return badField("event_time", "with precision date, the time of day must be 00:00:00")
 	case r.Precision == "minute" && s != 0:
-		return badField("event_time", "with precision minute the seconds are 00")
+		return badField("event_time", "with precision minute, the seconds must be 00")
 	}
 	for i, s := range r.Subjects {
 		if i > 0 && r.Subjects[i-1] >= s {
-			return badField("subjects", "they are not sorted, each once")
+			return badField("subjects", "subjects must be sorted, without duplicates")
 		}
 		if _, err := SubjectClass(s); err != nil {
 			return fault.New(fault.Code(err), fmt.Sprintf("subjects[%d]", i), err.Error()).WithHint(fault.Hint(err))
 		}
 	}
 	if underOrigin(r.Author, r.Origin) {
-		return badField("author", "a name at or below the origin belongs to the log itself")
+		return badField("author", "names at or below the origin are reserved for the log")
 	}
 	return nil
 }
@@ -181,7 +178,7 @@ func underOrigin(name, origin string) bool {
 	return name == origin || strings.HasPrefix(name, origin+"/")
 }
 
-// validOrigin is <name>/<40 hex digits>.
+// validOrigin reports whether s has the form <name>/<40 hex digits>.
 func validOrigin(s string) bool {
 	name, digits, ok := cutLast(s, "/")
 	if !ok || !certs.ValidName(name) || len(digits) != 40 {
@@ -217,10 +214,9 @@ func (r *Record) Subject(class string) string {
 	return ""
 }
 
-// Vehicle returns the subject vehicle/... of the vehicle that the record is
-// about, whichever of its histories it stands in, or "". Of a record about
-// two, which reattributes a reading, it is the one that the reading was
-// entered for: the case is about that one, and so are all references.
+// Vehicle returns the vehicle/... subject that the record concerns, even for workshop and access records, or "" if
+// there is none. For a reattribution it returns the vehicle the reading was originally entered for, because the case
+// and all references belong to that vehicle.
 func (r *Record) Vehicle() string {
 	var to string
 	if len(r.Subjects) > 1 {
@@ -236,8 +232,7 @@ func (r *Record) Vehicle() string {
 	return ""
 }
 
-// Vehicles lists the subjects vehicle/... of all vehicles that the record is
-// about: none, one, or the two of record.reattributed.
+// Vehicles returns the vehicle/... subjects that the record concerns. Only record.reattributed can have two.
 func (r *Record) Vehicles() (all []string) {
 	for _, s := range r.Subjects {
 		if v := vehicleOf(s); v != "" && !slices.Contains(all, v) {
@@ -247,8 +242,7 @@ func (r *Record) Vehicles() (all []string) {
 	return all
 }
 
-// vehicleOf returns the subject vehicle/... of the vehicle that one of its
-// histories is about, "" if it is none.
+// vehicleOf maps a vehicle, workshop or access subject to its vehicle/... subject, and any other subject to "".
 func vehicleOf(subject string) string {
 	switch class, rest, _ := strings.Cut(subject, "/"); class {
 	case "vehicle":

@@ -84,14 +84,14 @@ func TestTheNoteAroundARecord(t *testing.T) {
 		"two lines of JSON":          {edit("}\n\n", "}\n{}\n\n"), "record_form", "two lines"},
 		"a blank line":               {edit(Header+"\n", Header+"\n\n"), "record_form", "two lines"},
 		"no JSON":                    {[]byte(Header + "\n\n" + line), "record_form", "two lines"},
-		"an empty line of JSON":      {[]byte(Header + "\n\n\n" + line), "json_form", "no JSON value"},
+		"an empty line of JSON":      {[]byte(Header + "\n\n\n" + line), "json_form", "a JSON value is expected"},
 		"JSON that is no object":     {[]byte(Header + "\n[]\n\n" + line), "field", "an object is expected, not a list"},
 		"an object of nothing":       {[]byte(Header + "\n{}\n\n" + line), "field", "author: this field is missing"},
 		"another author":             {edit(line, other("maker.example")), "author", "the record is by " + testAuthor + ", the signature by maker.example"},
 		"two signatures":             {edit(line, line+other("maker.example")), "signatures", "carries exactly one signature, this note has 2"},
 		"the same signature twice":   {edit(line, line+line), "signatures", "carries exactly one signature"},
-		"a name that is none":        {edit(line, other("Dealer.Example")), "signatures", "signature 1 has no member's or governor's name"},
-		"a name to confuse":          {edit(line, line+other("maker.example\u202e")), "signatures", "signature 2 has no member's or governor's name"},
+		"a name that is none":        {edit(line, other("Dealer.Example")), "signatures", "signature 1 does not have a valid member or governor name"},
+		"a name to confuse":          {edit(line, line+other("maker.example\u202e")), "signatures", "signature 2 does not have a valid member or governor name"},
 		"65 signatures":              {edit(line, strings.Repeat(line, 65)), "note_form", "more than 64 signature lines"},
 		"nesting beyond the cap":     {edit(`"body":{`, `"body":{"a":`+strings.Repeat("[", 7)+strings.Repeat("]", 7)+","), "json_form", "nested too deeply"},
 		"a type of three parts":      {edit(`"odometer.reading/1"`, `"odometer.reading.late/1"`), "field", "is not a record type"},
@@ -99,7 +99,7 @@ func TestTheNoteAroundARecord(t *testing.T) {
 		"a type of version 0":        {edit(`"odometer.reading/1"`, `"odometer.reading/0"`), "field", "is not a record type"},
 		"a type of version 100":      {edit(`"odometer.reading/1"`, `"odometer.reading/100"`), "field", "is not a record type"},
 		"a type of 65 bytes":         {edit(`"odometer.reading/1"`, `"odometer.`+strings.Repeat("r", 54)+`/1"`), "field", "is not a record type"},
-		"an unknown type's envelope": {edit(`"type":"odometer.reading/1"`, `"type":"odometer.seen/1","zone":1`), "field", "zone: there is no such field"},
+		"an unknown type's envelope": {edit(`"type":"odometer.reading/1"`, `"type":"odometer.seen/1","zone":1`), "field", "zone: unknown field"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -124,7 +124,7 @@ func TestGovernedSignatures(t *testing.T) {
 	}
 	for _, names := range [][]string{{testAuthor, testAuthor}, {testAuthor, "assoc.example"}, {testAuthor, "maker.example", "maker.example"}} {
 		_, err := Open(sign(names...))
-		refused(t, err, "signatures", "the signatures are not sorted by name, each name once")
+		refused(t, err, "signatures", "signatures must be sorted by name, without duplicates")
 	}
 }
 
@@ -139,7 +139,7 @@ func TestUnknownTypes(t *testing.T) {
 	named(t, e.With("body", jcs.Number(1)), "body", "a body that is no object")
 	for _, subjects := range [][]string{{"vehicle/" + testVIN, "access/" + testVIN}, {"vehicle/" + testVIN, "vehicle/" + testVIN}} {
 		_, err := Open(noteOf(e.With("subjects", jcs.Texts(subjects))))
-		refused(t, err, "field", "subjects: they are not sorted, each once")
+		refused(t, err, "field", "subjects: subjects must be sorted, without duplicates")
 	}
 	if err := ErrUnknownType("x.y/1"); fault.Code(err) != "unknown_type" || !strings.Contains(fault.Hint(err), "odometer.reading/1, ") {
 		t.Error(err, fault.Hint(err))
@@ -249,37 +249,37 @@ func TestRulesOfTheTypes(t *testing.T) {
 		{"odometer.reading/1", []any{"value", 0, "confirmed", jcs.Value{}}, "body.value", "0 looks like a default"},
 		{"odometer.reading/1", []any{"value", 1, "confirmed", []string{"lower"}}, "body.value", "1 looks like a default"},
 		{"odometer.reading/1", []any{"value", 999_999, "confirmed", jcs.Value{}}, "body.value", "999999 looks like a default"},
-		{"odometer.reading/1", []any{"result", "unreadable"}, "body.precision", "it stands with the result read, and only then"},
-		{"odometer.reading/1", []any{"result", "no_odometer", "precision", jcs.Value{}}, "body.unit", "and only then"},
-		{"odometer.reading/1", []any{"result", "no_odometer", "precision", jcs.Value{}, "unit", jcs.Value{}}, "body.value", "and only then"},
-		{"service.visit/1", []any{"next_service", obj()}, "body.next_service", "a date or a distance is expected"},
-		{"key.revoked/1", []any{"reason", "lost"}, "body.since", "it stands with the reason compromised, and only then"},
+		{"odometer.reading/1", []any{"result", "unreadable"}, "body.precision", "this field requires the result read"},
+		{"odometer.reading/1", []any{"result", "no_odometer", "precision", jcs.Value{}}, "body.unit", "requires the result read"},
+		{"odometer.reading/1", []any{"result", "no_odometer", "precision", jcs.Value{}, "unit", jcs.Value{}}, "body.value", "requires the result read"},
+		{"service.visit/1", []any{"next_service", obj()}, "body.next_service", "specify a date or a distance"},
+		{"key.revoked/1", []any{"reason", "lost"}, "body.since", "this field is required with the reason compromised and forbidden otherwise"},
 		{"key.revoked/1", []any{"name", "maker.example"}, "subjects", "the body names maker.example, so the subject is member/maker.example"},
 		{"key.added/1", []any{"name", "maker.example"}, "subjects", "the body names maker.example"},
 		{"key.added/1", []any{"key", testKey("maker.example", "x").VKey()}, "body.key", "the key is named maker.example, not " + testAuthor},
-		{"key.added/1", []any{"use", "admin", "device", jcs.Value{}, "actor", jcs.Value{}}, "body.actor", "an administrator's key is bound to an actor"},
-		{"key.added/1", []any{"use", "admin"}, "body.device", "only a record key is bound to a device"},
-		{"key.added/1", []any{"use", "tls", "key", testPin("x")}, "body.device", "only a record key is bound to a device"},
+		{"key.added/1", []any{"use", "admin", "device", jcs.Value{}, "actor", jcs.Value{}}, "body.actor", "an administrator's key must be bound to an actor"},
+		{"key.added/1", []any{"use", "admin"}, "body.device", "only a record key can be bound to a device"},
+		{"key.added/1", []any{"use", "tls", "key", testPin("x")}, "body.device", "only a record key can be bound to a device"},
 		{"key.added/1", []any{"use", "tls", "device", jcs.Value{}}, "body.key", "hex digits that begin with"},
 		{"key.added/1", []any{"key", testPin("x")}, "body.key", "not a verifier key"},
 		{"member.admitted/1", []any{"name", "maker.example"}, "subjects", "the body names maker.example"},
 		{"member.admitted/1", []any{"keys", []string{testKey("maker.example", "x").VKey()}}, "body.keys[0]", "the key is named maker.example"},
 		{"member.admitted/1", []any{"admin_keys", []jcs.Value{obj("actor", "a", "key", testKey(testAuthor, "a").VKey()), obj("actor", "b", "key", testKey("maker.example", "b").VKey())}}, "body.admin_keys[1].key", "the key is named maker.example"},
-		{"member.admitted/1", []any{"admin_keys", []jcs.Value{obj("actor", "a", "key", testKey(testAuthor, "a").VKey()), obj("actor", "a", "key", testKey(testAuthor, "b").VKey())}}, "body.admin_keys", "a member has at least two administrators"},
+		{"member.admitted/1", []any{"admin_keys", []jcs.Value{obj("actor", "a", "key", testKey(testAuthor, "a").VKey()), obj("actor", "a", "key", testKey(testAuthor, "b").VKey())}}, "body.admin_keys", "a member needs at least two administrators"},
 		{"node.added/1", []any{"log_key", testKey("milepost.example/other", "x").VKey()}, "body.log_key", "not " + testOrigin},
 		{"node.added/1", []any{"id", "west"}, "body.cosigner_key", "not " + testOrigin + "/node/west"},
 		{"node.added/1", []any{"address", "east.example:65536"}, "body.address", "is not a host and port"},
-		{"log.genesis/1", []any{"nodes", []jcs.Value{testNode("west"), testNode("east")}}, "body.nodes[1]", "nodes are sorted by id, each once"},
-		{"log.genesis/1", []any{"nodes", []jcs.Value{testNode("west"), testNode("west")}}, "body.nodes[1]", "nodes are sorted by id, each once"},
+		{"log.genesis/1", []any{"nodes", []jcs.Value{testNode("west"), testNode("east")}}, "body.nodes[1]", "nodes must be sorted by id, without duplicates"},
+		{"log.genesis/1", []any{"nodes", []jcs.Value{testNode("west"), testNode("west")}}, "body.nodes[1]", "nodes must be sorted by id, without duplicates"},
 		{"log.genesis/1", []any{"nodes", []jcs.Value{testNode("east"), testNode("west").With("id", jcs.Text("x"))}}, "body.nodes[1].cosigner_key", "/node/x"},
 		{"log.genesis/1", []any{"founding", testFounding.With("threshold", jcs.Number(3))}, "body.founding.threshold", "there are only 2 governors"},
-		{"log.genesis/1", []any{"founding", governors("b", "k1", "a", "k2")}, "body.founding.governors[1]", "governors are sorted by name, each once"},
-		{"log.genesis/1", []any{"founding", governors("a", "k1", "a", "k2")}, "body.founding.governors[1]", "governors are sorted by name, each once"},
+		{"log.genesis/1", []any{"founding", governors("b", "k1", "a", "k2")}, "body.founding.governors[1]", "governors must be sorted by name, without duplicates"},
+		{"log.genesis/1", []any{"founding", governors("a", "k1", "a", "k2")}, "body.founding.governors[1]", "governors must be sorted by name, without duplicates"},
 		{"log.genesis/1", []any{"founding", governors("a", "k1", "b", "k1")}, "body.founding.governors[1].key", "two governors have the same key"},
 		{"log.genesis/1", []any{"founding", governors("a", "k1", "b", "k2").With("governors", jcs.Array(obj("name", "b", "key", testKey("a", "k1").VKey())))}, "body.founding.governors[0].key", "the key is named a, not b"},
-		{"log.genesis/1", []any{"rules", rulesWith("types", jcs.Texts([]string{"a.b/1", "c.d/1", "a.b/1"}))}, "body.rules.types[2]", "a.b/1 stands there twice"},
-		{"log.genesis/1", []any{"rules", rulesTwice("rights")}, "body.rules.rights[1]", "odometer.reading/1 stands there twice"},
-		{"log.genesis/1", []any{"rules", rulesTwice("calendars")}, "body.rules.calendars[1]", "utc stands there twice"},
+		{"log.genesis/1", []any{"rules", rulesWith("types", jcs.Texts([]string{"a.b/1", "c.d/1", "a.b/1"}))}, "body.rules.types[2]", "a.b/1 is listed twice"},
+		{"log.genesis/1", []any{"rules", rulesTwice("rights")}, "body.rules.rights[1]", "odometer.reading/1 is listed twice"},
+		{"log.genesis/1", []any{"rules", rulesTwice("calendars")}, "body.rules.calendars[1]", "utc is listed twice"},
 	} {
 		refusesChange(t, c.typ, c.change, c.at, c.says)
 	}
@@ -288,7 +288,7 @@ func TestRulesOfTheTypes(t *testing.T) {
 	keys := jcs.Texts([]string{testKey(inside, "x").VKey()})
 	body := examples["member.admitted/1"].body.With("name", jcs.Text(inside)).With("keys", keys)
 	_, err := Open(noteOf(testEnvelope("member.admitted/1", "member/"+inside, body)))
-	refused(t, err, "field", "body.name: a name at or below the origin belongs to the log itself")
+	refused(t, err, "field", "body.name: names at or below the origin are reserved for the log")
 }
 
 func governors(pairs ...string) jcs.Value {

@@ -28,7 +28,7 @@ func rights(t *testing.T) map[string]right {
 			t.Fatalf("four columns are expected: %s", line)
 		}
 		if _, twice := table[cells[0]]; twice {
-			t.Errorf("%s stands there twice", cells[0])
+			t.Errorf("%s is listed twice", cells[0])
 		}
 		table[cells[0]] = right{cells[1], cells[2], cells[3]}
 	}

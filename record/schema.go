@@ -5,10 +5,9 @@ import (
 	"github.com/milepost-log/milepost/record/jcs"
 )
 
-// Schema returns a JSON Schema (draft 2020-12) of whole records of the type,
-// made from its definition. What Open takes fits it; but Open is stricter: a
-// schema counts characters where the log counts bytes, knows no keys, and
-// does not look at several fields at once.
+// Schema returns a JSON Schema (draft 2020-12) for complete records of the type. Every record that Open accepts
+// matches it. Open is stricter: it counts bytes instead of characters, validates keys, and applies rules that span
+// several fields.
 func (t *Type) Schema() jcs.Value {
 	whole := envelope.schema()
 	props := whole.Get("properties")
@@ -25,7 +24,7 @@ func (t *Type) Schema() jcs.Value {
 		With("description", jcs.Text(t.Sentence))
 }
 
-// about is the sentence of the type and what its rule demands.
+// about returns the type's description and its cross-field rules.
 func (t *Type) about() string {
 	if t.Demands == "" {
 		return t.Sentence
@@ -33,7 +32,7 @@ func (t *Type) about() string {
 	return t.Sentence + ". " + t.Demands
 }
 
-// subjectPatterns are the forms of subjects by class.
+// subjectPatterns holds the pattern for each subject class.
 var subjectPatterns = map[string]string{
 	Governance: "^governance$",
 	"member":   "^member/[a-z0-9.-]+(/[a-z0-9._-]+)*$",
@@ -131,7 +130,7 @@ func (f Form) schema() jcs.Value {
 	return s
 }
 
-// The type of a key is its first byte: the first two digits of its base64.
+// A key's type is its first byte, which determines the first two base64 digits.
 func (k VKey) schema() jcs.Value { return pattern("^" + k.form() + "$") }
 
 func (k VKey) form() string {

@@ -23,8 +23,7 @@ type Draft struct {
 	More      []jcs.Field // attachments, personal, refs
 }
 
-// Text writes the draft as the text that is to be signed, and checks it as
-// Open would.
+// Text returns the text to be signed, after validating it as Open would.
 func (d Draft) Text() (string, error) {
 	subjects := append([]string(nil), d.Subjects...)
 	sort.Strings(subjects)
@@ -49,8 +48,7 @@ func (d Draft) Text() (string, error) {
 	return text, nil
 }
 
-// Sign signs a record text with one key, or, for records of the governors,
-// with several, and returns the note. It checks the note as Open does.
+// Sign signs a record text and returns the validated note. Only governors' records have several signers.
 func Sign(text string, signers ...certs.Signer) ([]byte, error) {
 	n := certs.Note{Text: text}
 	for _, s := range signers {

@@ -76,8 +76,8 @@ func TestADraftIsCheckedAsOpenWould(t *testing.T) {
 		{func(d *Draft) { d.Author = "" }, "field", "author:"},
 		{func(d *Draft) { d.Subjects = nil }, "field", "subjects:"},
 		{func(d *Draft) { d.ID = "x" }, "field", "id:"},
-		{func(d *Draft) { d.More = []jcs.Field{{Name: "author", Value: jcs.Text("b")}} }, "json_form", "there twice"},
-		{func(d *Draft) { d.More = []jcs.Field{{Name: "aside", Value: jcs.Text("b")}} }, "field", "aside: there is no such field"},
+		{func(d *Draft) { d.More = []jcs.Field{{Name: "author", Value: jcs.Text("b")}} }, "json_form", "duplicated"},
+		{func(d *Draft) { d.More = []jcs.Field{{Name: "aside", Value: jcs.Text("b")}} }, "field", "aside: unknown field"},
 		{func(d *Draft) { d.Actor = "No One" }, "field", "actor:"},
 	} {
 		d := testDraft()

@@ -5,10 +5,8 @@ import (
 	"strings"
 )
 
-// spelling is a regular expression of the simplest kind: ^, classes of ASCII
-// characters such as [a-z0-9_]{1,32} one after the other, and $. Each takes as
-// many characters as it can. Package regexp, with the tables of all scripts,
-// would be a fifteenth of what a phone loads before it can check a file.
+// spelling is a minimal regular expression: ^, a sequence of greedy ASCII classes such as [a-z0-9_]{1,32}, and $. It
+// avoids package regexp, whose Unicode tables would be a fifteenth of the browser checker's download.
 type spelling struct {
 	text  string
 	parts []class
@@ -19,7 +17,7 @@ type class struct {
 	min, max int
 }
 
-// newSpelling panics if the text is none: patterns are written in this package.
+// newSpelling compiles a pattern. It panics on invalid syntax, since all patterns are constants of this package.
 func newSpelling(text string) *spelling {
 	p := &spelling{text: text}
 	rest, ok := strings.CutPrefix(text, "^[")
@@ -62,7 +60,7 @@ func (c *class) add(from, to byte) {
 // String returns the regular expression.
 func (p *spelling) String() string { return p.text }
 
-// MatchString reports whether all of a text fits.
+// MatchString reports whether the whole of s matches.
 func (p *spelling) MatchString(s string) bool {
 	for i := range p.parts {
 		c, n := &p.parts[i], 0

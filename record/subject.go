@@ -25,8 +25,8 @@ var (
 	campaignForm = newSpelling(`^[A-Za-z0-9._-]{1,32}$`)
 )
 
-// SubjectClass returns the first segment of a subject: governance, member,
-// vehicle, workshop, access, campaign or notice; or why it is not a subject.
+// SubjectClass validates a subject and returns its first segment: governance, member, vehicle, workshop, access,
+// campaign or notice.
 func SubjectClass(s string) (string, error) {
 	class, rest, _ := strings.Cut(s, "/")
 	ok := false
@@ -56,8 +56,7 @@ func SubjectClass(s string) (string, error) {
 	return class, nil
 }
 
-// ParseVehicle returns the vehicle subject that a person means by a VIN, or
-// by the short chassis number of an old-timer written as short/<number>.
+// ParseVehicle returns the subject for a VIN, or for a classic vehicle's chassis number written as short/<number>.
 func ParseVehicle(s string) (string, error) {
 	if strings.HasPrefix(s, "short/") {
 		s = VehicleSubject(s)
@@ -70,10 +69,8 @@ func ParseVehicle(s string) (string, error) {
 	return VehicleSubject(s), nil
 }
 
-// SubjectsOf names the histories that a record of the type belongs to, from
-// its body, its author, and the vehicle and campaign, subjects vehicle/...
-// and campaign/..., that it is about; "" if none is known. Where the type has
-// alternatives it is the first.
+// SubjectsOf derives the subjects of a record of this type. The arguments vehicle and campaign are full subjects, or
+// empty if unknown. If the type allows several sets of subjects, SubjectsOf uses the first.
 func (t *Type) SubjectsOf(body jcs.Value, author, vehicle, campaign string) (subjects []string, err error) {
 	for i, class := range t.Subjects {
 		switch class {
@@ -88,13 +85,13 @@ func (t *Type) SubjectsOf(body jcs.Value, author, vehicle, campaign string) (sub
 				campaign = CampaignSubject(body.Get("campaign").Str)
 			}
 			if campaign == "" {
-				return nil, fault.New("subject", "", t.Name+" is about a recall, and its campaign is not named").
+				return nil, fault.New("subject", "", t.Name+" requires a recall campaign").
 					WithHint("name it with --campaign, or the case with --case")
 			}
 			subjects = append(subjects, campaign)
 		default:
 			if vehicle == "" {
-				return nil, fault.New("subject", "", t.Name+" is about a vehicle, and none is named")
+				return nil, fault.New("subject", "", t.Name+" requires a vehicle")
 			}
 			if to := body.Get("to_vehicle"); i > 0 && to.Kind != 0 {
 				subjects = append(subjects, VehicleSubject(to.Str))

@@ -6,11 +6,11 @@ import (
 	"github.com/milepost-log/milepost/certs/fault"
 )
 
-// ParseTime reads YYYY-MM-DDThh:mm:ss followed by Z or ±hh:mm: |offset| at
-// most 14:00, a zero offset only as Z, years 1900 to 2999, no fraction, no
-// leap second (RFC 3339, narrowed to one form for each instant and offset).
-// The time package is not asked: it takes other forms too, may answer in the
-// machine's own zone, and costs more than the rest of reading a record.
+// ParseTime parses YYYY-MM-DDThh:mm:ss followed by Z or ±hh:mm. This is RFC 3339 with one encoding per instant and
+// offset: years 1900 to 2999, offsets up to 14:00, Z for a zero offset, and no fractions or leap seconds.
+//
+// It avoids time.Parse, which accepts other forms, may return the local zone, and costs more than the rest of
+// parsing a record.
 func ParseTime(s string) (time.Time, error) {
 	bad := func(why string) (time.Time, error) {
 		return time.Time{}, fault.New("time_form", "", "not a time of the form YYYY-MM-DDThh:mm:ss±hh:mm or ...Z: "+why)
@@ -20,12 +20,12 @@ func ParseTime(s string) (time.Time, error) {
 		form = "0000-00-00T00:00:00+00:00"
 	}
 	if len(s) != len(form) {
-		return bad("its length is wrong")
+		return bad("wrong length")
 	}
 	for i, c := range []byte(form) {
 		digit := s[i] >= '0' && s[i] <= '9'
 		if c == '0' && !digit || c != '0' && s[i] != c && !(c == '+' && s[i] == '-') {
-			return bad("it is not in its one form")
+			return bad("unexpected character")
 		}
 	}
 	two := func(at int) int { return int(s[at]-'0')*10 + int(s[at+1]-'0') }
@@ -36,7 +36,7 @@ func ParseTime(s string) (time.Time, error) {
 		offset := two(20)*3600 + two(23)*60
 		switch {
 		case two(23) > 59:
-			return bad("it does not exist")
+			return bad("the offset does not exist")
 		case offset == 0:
 			return bad("a zero offset is written Z")
 		case offset > 14*3600:
@@ -51,9 +51,9 @@ func ParseTime(s string) (time.Time, error) {
 		return bad("the year is not within 1900 to 2999")
 	}
 	t := time.Date(year, month, day, hour, minute, second, 0, zone)
-	// What does not exist, such as 30 February or second 60, Date moves on.
+	// time.Date normalises impossible values such as 30 February or second 60.
 	if y, m, d := t.Date(); y != year || m != month || d != day || hour > 23 || minute > 59 || second > 59 {
-		return bad("it does not exist")
+		return bad("the date or time does not exist")
 	}
 	return t, nil
 }
@@ -67,14 +67,12 @@ func ParseUTC(s string) (time.Time, error) {
 	return t, err
 }
 
-// When reads the time of an event as people give it: a time with its offset,
-// or a date, which is its midnight in a zone. precision is how precise that
-// is, as records say it: date, minute (no seconds are given, or 0) or second.
+// When parses an event time entered by a user: either a time with an offset, or a date, which means midnight in
+// zone. The precision is date, minute (if the seconds are zero) or second.
 func When(s string, zone *time.Location) (text, precision string, err error) {
 	if t, err := time.ParseInLocation(time.DateOnly, s, zone); err == nil {
 		if h, m, _ := t.Clock(); h+m != 0 {
-			// The clocks skipped midnight, and t lies an hour beside it: the offset
-			// of before makes it the moment at which they did.
+			// A daylight saving change skipped midnight. Using the earlier offset gives the instant of the change.
 			_, before := t.Add(-2 * time.Hour).Zone()
 			t, _ = time.ParseInLocation(time.DateOnly, s, time.FixedZone("", before))
 		}

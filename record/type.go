@@ -10,45 +10,39 @@ import (
 	"github.com/milepost-log/milepost/record/jcs"
 )
 
-// Type is the definition of one record type: all that the machinery knows
-// of it. A new type is one more entry in the table.
+// Type is the complete definition of a record type. Adding a type means adding one entry to the table.
 type Type struct {
 	Name     string
-	Sentence string   // what it records, for a person
+	Sentence string   // description for users
 	Subjects []string // class of each of its subjects, sorted
-	// Or holds other sets of classes that it may have instead.
+	// Or lists alternative sets of subject classes.
 	Or      [][]string
-	Writers []string // v1 of the rules: kinds of member, KIND:role, DEV, NODE, any, GOV, admin
-	Fresh   string   // how soon it is expected on the log
+	Writers []string // default writers: member kinds, KIND:role, DEV, NODE, any, GOV or admin
+	Fresh   string   // how soon after the event the record is expected
 	Body    Object
-	// Say tells in a few words what a body records, and the mileage that it
-	// gives, "" if none.
+	// Say returns a short summary of a body and its formatted mileage, if any.
 	Say func(body jcs.Value) (what, mileage string)
-	// Details tell, a short line each, what Say leaves out and a buyer would
-	// want to know; never a commitment. nil if Say says it all.
+	// Details returns further lines of interest to a buyer, never including commitments. It may be nil.
 	Details func(body jcs.Value) []string
-	// Rule checks what no single field can; nil if there is nothing. Demands
-	// says what, for a person.
+	// Rule validates constraints that span several fields and may be nil. Demands describes them for users.
 	Rule    func(r *Record) error
 	Demands string
-	// Case names the kind of case that records of the type belong to, "any"
-	// for those that serve every kind; "" for none. The room verify runs cases.
+	// Case is the kind of case the type belongs to: "any" for every kind, or empty for none. Package verify/cases
+	// implements cases.
 	Case string
-	// Papers demands an attachment at least, of signed records: a draft gets
-	// its attachments after it is written.
+	// Papers requires at least one attachment on signed records. Drafts are exempt because attachments are added
+	// later.
 	Papers bool
-	// Level is the newest feature level that the oldest program knows which knows
-	// the type; 0 for 1. Nodes that know less would stop at rules that list it.
+	// Level is the highest feature level supported by the first version that knew this type; 0 means 1. A node with
+	// a lower level would stop at rules that list the type.
 	Level int64
-	// Example is a body of the type, canonical JSON; with every field, unless
-	// some exclude each other.
+	// Example is a sample body in canonical JSON. It has every field, unless fields are mutually exclusive.
 	Example string
-	// Owner is the field of the body that names the member or governor whose
-	// history the record is in; "" for none.
+	// Owner is the body field that names the member whose history holds the record, or empty.
 	Owner string
 }
 
-// Writers that are no kind of member.
+// Writer classes other than member kinds.
 const (
 	WriterGovernors = "GOV"   // the threshold of governors
 	WriterAdmin     = "admin" // an admin key of the member, or the governors
@@ -78,7 +72,7 @@ func (t *Type) check(r *Record) error {
 		classes = append(classes, c)
 	}
 	slices.Sort(classes)
-	if !t.takes(classes) {
+	if !t.allowsSubjects(classes) {
 		return badField("subjects", "%s belongs to exactly: %s", t.Name, t.SubjectWords())
 	}
 	if err := t.Body.check(r.Body, "body"); err != nil {
@@ -91,7 +85,7 @@ func (t *Type) check(r *Record) error {
 	}
 	if classes[0] == "notice" {
 		if want := NoticeSubject(r.Author); r.Subjects[0] != want {
-			return badField("subjects", "a notice is its author's, so the subject is %s", want)
+			return badField("subjects", "a notice belongs to its author, so the subject must be %s", want)
 		}
 	}
 	if t.Rule != nil {
@@ -100,9 +94,8 @@ func (t *Type) check(r *Record) error {
 	return nil
 }
 
-// takes reports whether a record of the type may have subjects of these
-// classes, sorted.
-func (t *Type) takes(classes []string) bool {
+// allowsSubjects reports whether the type allows this sorted list of subject classes.
+func (t *Type) allowsSubjects(classes []string) bool {
 	if slices.Equal(classes, t.Subjects) {
 		return true
 	}
@@ -114,8 +107,7 @@ func (t *Type) takes(classes []string) bool {
 	return false
 }
 
-// SubjectWords says which classes of subjects the type has: "vehicle", or
-// "vehicle; or workshop".
+// SubjectWords describes the type's subject classes, such as "vehicle" or "vehicle; or workshop".
 func (t *Type) SubjectWords() string {
 	s := strings.Join(t.Subjects, ", ")
 	for _, or := range t.Or {
@@ -175,8 +167,7 @@ func define(types ...Type) {
 // Lookup returns the definition of a type, or nil.
 func Lookup(name string) *Type { return table[name] }
 
-// NamedType finds a type by its name, of which /1 may be left out. Code
-// unknown_type.
+// NamedType looks up a type by name, with /1 optional. It fails with unknown_type.
 func NamedType(name string) (*Type, error) {
 	if !strings.Contains(name, "/") {
 		name += "/1"
@@ -197,8 +188,7 @@ func Types() []*Type {
 	return ts
 }
 
-// ErrUnknownType is the refusal of a type that this program does not know. Of
-// the many that it knows it names those that are about the same thing.
+// ErrUnknownType returns the error for an unknown type. The hint lists known types with the same prefix.
 func ErrUnknownType(name string) error {
 	var known, near []string
 	about, _, _ := strings.Cut(name, ".")

@@ -11,19 +11,17 @@ import (
 	"github.com/milepost-log/milepost/record/jcs"
 )
 
-// typedWords are codes as people say them, beside the codes themselves.
+// typedWords maps common spellings to codes.
 var typedWords = map[string]string{
 	"km": "KMT", "kms": "KMT", "kilometre": "KMT", "kilometres": "KMT", "kilometer": "KMT", "kilometers": "KMT",
 	"mi": "SMI", "mile": "SMI", "miles": "SMI",
 }
 
-// Typed returns a body with what people and workshop systems write in place of
-// the codes, numbers and VINs that the type takes: km is KMT, "42,010" is
-// 42010, vf1... is VF1.... What has no certain meaning stays as it is, and is
-// refused by the type's own check.
-func (t *Type) Typed(body jcs.Value) jcs.Value { return asMeant(t.Body, body) }
+// Typed normalises a body entered by a user or workshop system: km becomes KMT, "42,010" becomes 42010, and VINs
+// become upper case. Ambiguous values are left unchanged, so validation rejects them.
+func (t *Type) Typed(body jcs.Value) jcs.Value { return normalise(t.Body, body) }
 
-func asMeant(kind Kind, v jcs.Value) jcs.Value {
+func normalise(kind Kind, v jcs.Value) jcs.Value {
 	switch k := kind.(type) {
 	case Object:
 		if v.Kind != jcs.Object {
@@ -31,7 +29,7 @@ func asMeant(kind Kind, v jcs.Value) jcs.Value {
 		}
 		for _, f := range k {
 			if v.Has(f.Name) {
-				v = v.With(f.Name, asMeant(f.Kind, v.Get(f.Name)))
+				v = v.With(f.Name, normalise(f.Kind, v.Get(f.Name)))
 			}
 		}
 		for _, f := range k {
@@ -49,12 +47,12 @@ func asMeant(kind Kind, v jcs.Value) jcs.Value {
 		}
 		list := make([]jcs.Value, len(v.List))
 		for i := range v.List {
-			list[i] = asMeant(k.Of, v.List[i])
+			list[i] = normalise(k.Of, v.List[i])
 		}
 		return jcs.Array(list...)
 	case OrAll:
 		if v.Str != All {
-			return asMeant(k.Of, v)
+			return normalise(k.Of, v)
 		}
 		return v
 	}
@@ -69,7 +67,7 @@ func asMeant(kind Kind, v jcs.Value) jcs.Value {
 	return v
 }
 
-// typedAs lists what a text may stand for in a field of a kind.
+// typedAs lists the possible interpretations of s for a field of the given kind.
 func typedAs(kind Kind, s string) []jcs.Value {
 	switch k := kind.(type) {
 	case Enum:
@@ -107,7 +105,7 @@ func typedAs(kind Kind, s string) []jcs.Value {
 	return nil
 }
 
-// measured reads a mileage with its unit behind it, such as "42,010 km".
+// measured parses a mileage followed by its unit, such as "42,010 km".
 func measured(s string) (n int64, unit string, ok bool) {
 	number := strings.TrimRight(s, "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ")
 	if unit = typedWords[strings.ToLower(s[len(number):])]; unit == "" {
@@ -117,9 +115,8 @@ func measured(s string) (n int64, unit string, ok bool) {
 	return n, unit, ok
 }
 
-// typedNumber reads a whole number with marks between its thousands. A mark of
-// which some countries make decimals is taken in a mileage alone: no odometer
-// shows thousandths.
+// typedNumber parses an integer with thousands separators. Commas and points are accepted only in a mileage, where
+// they cannot be decimal marks because no odometer shows thousandths.
 func typedNumber(s string, mileage bool) (int64, bool) {
 	marks := " \u00a0\u202f'’"
 	if mileage {
@@ -149,8 +146,7 @@ func typedNumber(s string, mileage bool) (int64, bool) {
 	return n, err == nil
 }
 
-// Value reads a field of a body as a person types it: text as it is, yes and
-// no, several plain texts as a,b,c, and everything else as JSON.
+// Value parses user input for a body field: plain text, yes or no, a comma-separated list of texts, or JSON.
 func (t *Type) Value(field, text string) (jcs.Value, error) {
 	if f := t.Field(field); f != nil {
 		v, err := f.Value(text)
@@ -159,20 +155,19 @@ func (t *Type) Value(field, text string) (jcs.Value, error) {
 		}
 		return v, nil
 	}
-	return jcs.Value{}, badField("body."+field, "there is no such field here; known are %s", t.Body.names())
+	return jcs.Value{}, badField("body."+field, "unknown field; valid fields are %s", t.Body.names())
 }
 
-// Value reads what the field may be as a person types it; see Type.Value and
-// Type.Typed. It does not check it.
+// Value parses user input for the field without validating it. See Type.Value and Type.Typed.
 func (f Field) Value(text string) (jcs.Value, error) {
 	v, err := f.read(text)
 	if err != nil {
 		return v, err
 	}
-	return asMeant(f.Kind, v), nil
+	return normalise(f.Kind, v), nil
 }
 
-// Check says what is wrong with a value of the field alone.
+// Check validates a value of this field in isolation.
 func (f Field) Check(v jcs.Value) error { return f.Kind.check(v, "") }
 
 func (f Field) read(text string) (jcs.Value, error) {
@@ -182,7 +177,7 @@ func (f Field) read(text string) (jcs.Value, error) {
 	}
 	switch k := kind.(type) {
 	case YesNo:
-		if v := asMeant(k, jcs.Text(text)); v.Kind != jcs.String {
+		if v := normalise(k, jcs.Text(text)); v.Kind != jcs.String {
 			return v, nil
 		}
 		return jcs.Read([]byte(text))
@@ -194,13 +189,13 @@ func (f Field) read(text string) (jcs.Value, error) {
 	case Whole:
 		v, err := jcs.Read([]byte(text))
 		if err != nil {
-			if v = asMeant(k, jcs.Text(text)); v.Kind != jcs.String {
+			if v = normalise(k, jcs.Text(text)); v.Kind != jcs.String {
 				return v, nil
 			}
 			if _, _, ok := measured(text); ok && k.Max == MaxOdometer {
-				return jcs.Text(text), nil // Type.Typed holds it against the unit
+				return jcs.Text(text), nil // Type.Typed compares the suffix with the unit field
 			}
-			err = fault.New("json_form", "", fmt.Sprintf("%.40q is no whole number", text))
+			err = fault.New("json_form", "", fmt.Sprintf("%.40q is not a whole number", text))
 		}
 		return v, err
 	case Object, Map, OneOf:
@@ -209,7 +204,7 @@ func (f Field) read(text string) (jcs.Value, error) {
 	return jcs.Text(text), jcs.CheckText(text)
 }
 
-// plain reports whether a kind is one of text.
+// plain reports whether values of the kind are text.
 func plain(k Kind) bool {
 	switch k.(type) {
 	case YesNo, List, Whole, Object, Map, OneOf, OrAll:

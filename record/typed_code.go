@@ -10,9 +10,8 @@ import (
 	"golang.org/x/text/unicode/norm"
 )
 
-// TypedCode makes a code of any words: "Brakes / front" is brakes_front and
-// "Révision" is revision. Letters that have none in a to z give no code: one
-// without them would say something else.
+// TypedCode converts words to a code: "Brakes / front" becomes brakes_front and "Révision" becomes revision. It
+// fails for letters without an ASCII equivalent, because dropping them would change the meaning.
 func TypedCode(words string) (code string, ok bool) {
 	text, gap, lost := []byte{}, false, markup.MatchString(words)
 	for _, c := range plainLetters.Replace(norm.NFKD.String(strings.ToLower(words))) {
@@ -22,7 +21,7 @@ func TypedCode(words string) (code string, ok bool) {
 				text = append(text, '_')
 			}
 			text, gap = append(text, byte(c)), false
-		case unicode.Is(unicode.Mn, c): // the accent of the letter before
+		case unicode.Is(unicode.Mn, c): // combining accent
 		default:
 			gap, lost = true, lost || unicode.IsLetter(c) || unicode.IsNumber(c)
 		}
@@ -30,8 +29,8 @@ func TypedCode(words string) (code string, ok bool) {
 	return string(text), !lost && codeForm.MatchString(string(text))
 }
 
-// markup is what a web page leaves in a text.
+// markup matches HTML tags and entities.
 var markup = regexp.MustCompile(`<[A-Za-z/][^>]*>|&#?[A-Za-z0-9]+;`)
 
-// plainLetters writes letters that are no letter with an accent.
+// plainLetters transliterates letters that Unicode decomposition leaves unchanged.
 var plainLetters = strings.NewReplacer("ß", "ss", "æ", "ae", "œ", "oe", "ø", "o", "đ", "d", "ð", "d", "ł", "l", "þ", "th", "ı", "i")

@@ -8,24 +8,24 @@ import (
 	"github.com/milepost-log/milepost/record/jcs"
 )
 
-// Who may read a vehicle's histories, and who did.
+// Access grants and read logging.
 func init() {
 	scope := OrAll{listOf(typeName, 64)}
-	grant := need("grant", Ref{"access.granted/1"}, "leaf hash of the record that grants")
+	grant := need("grant", Ref{"access.granted/1"}, "leaf hash of the grant")
 	define(
 		Type{
-			Name: "access.granted/1", Sentence: "somebody may read the vehicle's history",
+			Name: "access.granted/1", Sentence: "read access to the vehicle's history is granted",
 			Subjects: []string{"access"}, Writers: []string{"DLR", "MFR"}, Fresh: "real time",
 			Body: Object{
 				need("basis", Enum{"ownership_papers", "presence", "fleet_contract", "finance_contract", "order_of_court", "consent"},
-					"what the right to grant rests on"),
+					"basis for the grant"),
 				may("documents_checked", listOf(code, 32), "which documents were seen"),
-				need("expires", utcForm, "when the grant ends"), may("from", dayForm, "first day of event times that it covers"),
+				need("expires", utcForm, "when the grant ends"), may("from", dayForm, "first event date that the grant covers"),
 				need("grantee", OneOf{
-					need("member", name, "a member"), need("secret_sha256", hexHash, "SHA-256 of the secret of a link, for who has no account"),
-				}, "who may read"),
-				need("purpose", code, "what for"), may("reading_ref", reading, "a reading of the same day, for the basis presence"),
-				may("to", dayForm, "last day of event times that it covers"), need("types", scope, "which types of record: all, or a list"),
+					need("member", name, "a member"), need("secret_sha256", hexHash, "SHA-256 of a link's secret, for a reader without an account"),
+				}, "the reader"),
+				need("purpose", code, "purpose of the grant"), may("reading_ref", reading, "a reading of the same day, for the basis presence"),
+				may("to", dayForm, "last event date that the grant covers"), need("types", scope, "which types of record: all, or a list"),
 			},
 			Example: `{"basis":"ownership_papers","documents_checked":["registration"],"expires":"2026-06-03T08:00:00Z","from":"2020-01-01",` +
 				`"grantee":{"secret_sha256":"` + exampleHash + `"},"purpose":"purchase","reading_ref":"` + exampleHash + `",` +
@@ -34,24 +34,24 @@ func init() {
 			Say:     sayGranted,
 			Rule: func(r *Record) error {
 				if r.Body.Get("basis").Str == "presence" && !r.Body.Has("reading_ref") {
-					return badField("body.reading_ref", "who says that the vehicle is present names a reading of it")
+					return badField("body.reading_ref", "the basis presence requires a reading of the vehicle")
 				}
 				return checkPeriod(r.Body, "from", "to")
 			},
 		},
 		Type{
-			Name: "access.revoked/1", Sentence: "a grant to read ends",
+			Name: "access.revoked/1", Sentence: "a grant is revoked",
 			Subjects: []string{"access"}, Writers: []string{"DLR", "MFR"}, Fresh: "real time",
 			Body:    Object{grant},
 			Example: `{"grant":"` + exampleHash + `"}`,
 			Say:     func(b jcs.Value) (string, string) { return "ends grant " + short(b.Get("grant").Str), "" },
 		},
 		Type{
-			Name: "access.used/1", Sentence: "somebody read the vehicle's history by a grant",
-			Subjects: []string{"access"}, Writers: []string{WriterNode}, Fresh: "real time, once a grant, reader and hour",
+			Name: "access.used/1", Sentence: "the vehicle's history was read under a grant",
+			Subjects: []string{"access"}, Writers: []string{WriterNode}, Fresh: "real time, once per grant, reader and hour",
 			Body: Object{
-				need("authentication", Enum{"tls", "grant_link", "two_factor"}, "how the reader showed who it is"), grant,
-				need("size", Whole{1, jcs.MaxInt}, "tree size that was read from"), need("types", scope, "which types were read: all, or a list"),
+				need("authentication", Enum{"tls", "grant_link", "two_factor"}, "how the reader was authenticated"), grant,
+				need("size", Whole{1, jcs.MaxInt}, "tree size at the time of the read"), need("types", scope, "which types were read: all, or a list"),
 			},
 			Example: `{"authentication":"grant_link","grant":"` + exampleHash + `","size":4711,"types":"all"}`,
 			Say: func(b jcs.Value) (string, string) {
@@ -59,13 +59,13 @@ func init() {
 			},
 		},
 		Type{
-			Name: "access.read/1", Sentence: "a member read about the vehicle without a grant",
-			Subjects: []string{"access"}, Writers: []string{WriterNode}, Fresh: "within seconds, once a member, vehicle and day (UTC)", Level: 2,
+			Name: "access.read/1", Sentence: "a member read the vehicle's history without a grant",
+			Subjects: []string{"access"}, Writers: []string{WriterNode}, Fresh: "within seconds, once per member, vehicle and day (UTC)", Level: 2,
 			Body: Object{
-				need("member", name, "who read"),
+				need("member", name, "the reader"),
 				need("right", Enum{"work", "maker", "decision", "party", "audit", "node"},
-					"why it needs no grant: it worked at the vehicle, made it, may decide a case about it or is a party to one, audits, or runs a node"),
-				need("size", Whole{1, jcs.MaxInt}, "tree size that was read from"),
+					"why no grant is needed: the member worked on the vehicle, manufactured it, decides or is a party to one of its cases, is an auditor, or runs a node"),
+				need("size", Whole{1, jcs.MaxInt}, "tree size at the time of the read"),
 			},
 			Example: `{"member":"dealer.example/lyon","right":"work","size":4711}`,
 			Say: func(b jcs.Value) (string, string) {
@@ -73,14 +73,14 @@ func init() {
 			},
 		},
 		Type{
-			Name: "documents.shared/1", Sentence: "the author of records says who else may open their documents",
+			Name: "documents.shared/1", Sentence: "an author shares the documents of its records, or stops sharing them",
 			Subjects: []string{"access"}, Writers: []string{WriterAny}, Fresh: "real time", Level: 2,
 			Body: Object{
-				need("open", YesNo{}, "whether they may from then on: the newest record counts"),
+				need("open", YesNo{}, "whether the documents are shared; the newest record applies"),
 				need("with", OneOf{
-					need("grant", Ref{"access.granted/1"}, "who reads by this grant, the documents of all its author's records that the grant covers"),
-					need("readers_of", anyRecord, "whoever may read this record of its author's, the documents of this record"),
-				}, "who, and which documents"),
+					need("grant", Ref{"access.granted/1"}, "shares the author's documents that this grant covers with the grantee"),
+					need("readers_of", anyRecord, "shares this record's documents with everyone who may read the record"),
+				}, "the readers and documents"),
 			},
 			Example: `{"open":true,"with":{"grant":"` + exampleHash + `"}}`,
 			Say: func(b jcs.Value) (string, string) {
@@ -89,7 +89,7 @@ func init() {
 					may = "may no longer"
 				}
 				if grant != "" {
-					return "who reads by grant " + short(grant) + " " + may + " open the documents of its author's records", ""
+					return "readers under grant " + short(grant) + " " + may + " open the documents of its author's records", ""
 				}
 				return "whoever reads record " + short(b.Get("with").Get("readers_of").Str) + " " + may + " open its documents", ""
 			},
@@ -97,10 +97,10 @@ func init() {
 	)
 }
 
-// RightWords says why a member reads without a grant, as access.read has it.
+// RightWords describes a value of the right field of access.read.
 func RightWords(right string) string {
 	return map[string]string{
-		"work": "worked at the vehicle", "maker": "made it", "decision": "may decide a case about it", "party": "is a party to a case about it",
+		"work": "worked on the vehicle", "maker": "made it", "decision": "may decide a case about it", "party": "is a party to a case about it",
 		"audit": "audits the log", "node": "runs a node",
 	}[right]
 }
@@ -113,8 +113,7 @@ func sayGranted(b jcs.Value) (string, string) {
 	return fmt.Sprintf("%s may read %s until %s, for: %s", whom, ScopeWords(b.Get("types")), b.Get("expires").Str, b.Get("purpose").Str), ""
 }
 
-// ScopeWords says what a grant opens, by the types in it: whole histories by
-// their names, and the other types one by one.
+// ScopeWords describes the scope of a grant. It names complete histories and lists the remaining types individually.
 func ScopeWords(scope jcs.Value) string {
 	if scope.Kind != jcs.List {
 		return "everything about the vehicle"

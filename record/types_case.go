@@ -2,7 +2,7 @@ package record
 
 import "github.com/milepost-log/milepost/record/jcs"
 
-// What every kind of case takes: documents, and the end by who opened it.
+// Records common to every kind of case: evidence, messages and withdrawal.
 func init() {
 	vehicle, workshop, anyone := []string{"vehicle"}, [][]string{{"workshop"}}, []string{WriterAny}
 	paper := Object{caseID, casePrev}
@@ -12,9 +12,9 @@ func init() {
 	}
 	define(
 		Type{
-			Name: "case.evidence/1", Sentence: "a party to a case hands in evidence",
+			Name: "case.evidence/1", Sentence: "a party to a case submits evidence",
 			Subjects: vehicle, Or: workshop, Writers: anyone, Fresh: "real time", Case: "any",
-			Body: paper, Example: example, Say: say("evidence handed in"),
+			Body: paper, Example: example, Say: say("evidence submitted"),
 		},
 		Type{
 			Name: "case.message/1", Sentence: "a party to a case writes to the others",
@@ -22,7 +22,7 @@ func init() {
 			Body: paper, Example: example, Say: say("message"),
 		},
 		Type{
-			Name: "case.withdrawn/1", Sentence: "whoever opened a case withdraws it",
+			Name: "case.withdrawn/1", Sentence: "the opener of a case withdraws it",
 			Subjects: vehicle, Or: workshop, Writers: anyone, Fresh: "real time", Case: "any",
 			Body:    Object{caseID, casePrev, may("reason", code, "why")},
 			Example: `{"case":"` + exampleHash + `","prev":"` + exampleHash + `","reason":"settled"}`,

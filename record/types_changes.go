@@ -7,14 +7,13 @@ import (
 	"github.com/milepost-log/milepost/record/jcs"
 )
 
-// What the governors may change after genesis, other than members: who they
-// are, the rules, the nodes, the feature level, and the end of the log.
+// Governance changes after genesis: governors, rules, nodes, feature level and closing the log.
 func init() {
-	changed := append(append(Object{}, nodeFields...), may("policy", policyLines, "the lines of the trust policy from now on, if it changes"),
+	changed := append(append(Object{}, nodeFields...), may("policy", policyLines, "the lines of the new trust policy, if it changes"),
 		may("pop", listOf(proof, 3), "proofs of possession of the keys that are new"), prev)
 	define(
 		Type{
-			Name: "governors.changed/1", Sentence: "other governors, or another threshold",
+			Name: "governors.changed/1", Sentence: "the governors or their threshold change",
 			Subjects: []string{Governance}, Writers: []string{WriterGovernors}, Fresh: "when decided",
 			Body:    Object{governorList, may("pop", listOf(proof, 32), "proofs of possession of the keys that are new"), prev, thresholdField},
 			Example: `{"governors":` + exampleGovernors + `,"pop":["` + examplePop + `"],"prev":"` + exampleHash + `","threshold":2}`,
@@ -48,7 +47,7 @@ func init() {
 		Type{
 			Name: "node.removed/1", Sentence: "the governors remove a node",
 			Subjects: []string{Governance}, Writers: []string{WriterGovernors}, Fresh: "when decided",
-			Body:    Object{need("id", code, "which node"), need("policy", policyLines, "the lines of the trust policy from now on"), prev, need("reason", code, "why")},
+			Body:    Object{need("id", code, "which node"), need("policy", policyLines, "the lines of the new trust policy"), prev, need("reason", code, "why")},
 			Example: `{"id":"east","policy":["# the lines of a trust policy"],"prev":"` + exampleHash + `","reason":"left"}`,
 			Say: func(b jcs.Value) (string, string) {
 				return fmt.Sprintf("remove node %s, reason: %s", b.Get("id").Str, b.Get("reason").Str), ""
@@ -57,7 +56,7 @@ func init() {
 		Type{
 			Name: "feature.raised/1", Sentence: "the governors raise the feature level",
 			Subjects: []string{Governance}, Writers: []string{WriterGovernors}, Fresh: "when decided",
-			Body:    Object{need("level", Whole{2, 1 << 31}, "the feature level from now on"), prev},
+			Body:    Object{need("level", Whole{2, 1 << 31}, "the new feature level"), prev},
 			Example: `{"level":2,"prev":"` + exampleHash + `"}`,
 			Say: func(b jcs.Value) (string, string) {
 				return fmt.Sprintf("feature level %d; nodes that do not know it stop", b.Get("level").Int), ""
@@ -66,15 +65,15 @@ func init() {
 		Type{
 			Name: "log.closed/1", Sentence: "the governors close the log",
 			Subjects: []string{Governance}, Writers: []string{WriterGovernors}, Fresh: "when decided",
-			Body:    Object{prev, need("successor", logOrigin, "the log in which it goes on")},
+			Body:    Object{prev, need("successor", logOrigin, "origin of the successor log")},
 			Example: `{"prev":"` + exampleHash + `","successor":"milepost.example/next/0a0a0a0a0a0a0a0a0a0a0a0a0a0a0a0a0a0a0a0a"}`,
 			Demands: "successor is another log.",
 			Say: func(b jcs.Value) (string, string) {
-				return "close this log for ever; it goes on in " + b.Get("successor").Str, ""
+				return "close this log permanently; its successor is " + b.Get("successor").Str, ""
 			},
 			Rule: func(r *Record) error {
 				if r.Body.Get("successor").Str == r.Origin {
-					return badField("body.successor", "a log does not succeed itself")
+					return badField("body.successor", "a log cannot be its own successor")
 				}
 				return nil
 			},

@@ -10,21 +10,21 @@ import (
 // Disputes before an arbitrator.
 func init() {
 	vehicle, anyone, arbitrator := []string{"vehicle"}, []string{WriterAny}, []string{"ARB"}
-	costs := may("costs", digest, "commitment to who bears which costs")
+	costs := may("costs", digest, "commitment to the allocation of costs")
 	findings := need("findings", listOf(Object{
-		may("effective", counts, "what counts of a reading that is not actual, if it is known"),
-		need("finding", Enum{"actual", "not_actual", "undetermined"}, "what was found"),
+		may("effective", correctedFields, "the corrected values of a reading found not actual, if known"),
+		need("finding", Enum{"actual", "not_actual", "undetermined"}, "the finding"),
 		need("target", hexHash, "leaf hash of the disputed record"),
-	}, 32), "what was found, for each record that the dispute names")
+	}, 32), "one finding per disputed record")
 	const found = `"findings":[{"effective":{"event_time":"2026-05-04T10:12:00+02:00","unit":"KMT","value":131450},"finding":"not_actual","target":"` + exampleHash + `"}]`
-	const findingsDemand = "Each target once; effective is not empty, and goes with not_actual only."
+	const findingsDemand = "Each target may appear once. effective must not be empty and requires the finding not_actual."
 	checkFindings := func(r *Record) error {
 		for i, f := range r.Body.Get("findings").List {
 			at := indexed("body.findings", i) + ".effective"
 			if f.Has("effective") && f.Get("finding").Str != "not_actual" {
-				return badField(at, "it goes with the finding not_actual only")
+				return badField(at, "this field requires the finding not_actual")
 			}
-			if err := notEmpty(f.Get("effective"), at, "what counts"); err != nil {
+			if err := notEmpty(f.Get("effective"), at, "the corrected values"); err != nil {
 				return err
 			}
 		}
@@ -32,18 +32,18 @@ func init() {
 	}
 	define(
 		Type{
-			Name: "dispute.opened/1", Sentence: "somebody disputes records before an arbitrator",
+			Name: "dispute.opened/1", Sentence: "a member disputes records before an arbitrator",
 			Subjects: vehicle, Writers: anyone, Fresh: "real time", Case: "dispute",
 			Body: Object{
 				need("arbitrator", name, "the member that is to decide"),
-				need("claim", Enum{"reading_wrong", "rolled_back", "replaced_unrecorded", "work_not_done", "work_missing", "warranty", "other"}, "what is said to be wrong"),
-				need("for", Enum{"self", "owner", "buyer", "fleet"}, "for whom it is opened"),
-				need("remedy", Text{500}, "what is asked for"),
+				need("claim", Enum{"reading_wrong", "rolled_back", "replaced_unrecorded", "work_not_done", "work_missing", "warranty", "other"}, "the allegation"),
+				need("for", Enum{"self", "owner", "buyer", "fleet"}, "on whose behalf the dispute is opened"),
+				need("remedy", Text{500}, "the remedy sought"),
 				need("targets", listOf(anyRecord, 32), "leaf hashes of the disputed records, all of this vehicle"),
 			},
 			Example: `{"arbitrator":"arbiter.example","claim":"rolled_back","for":"buyer","remedy":"that the reading of the sale does not count",` +
 				`"targets":["` + exampleHash + `"]}`,
-			Demands: "No target stands there twice.",
+			Demands: "Each target may appear once.",
 			Say: func(b jcs.Value) (string, string) {
 				return fmt.Sprintf("dispute opened for the %s: %s; records disputed: %d; arbitrator %s",
 					strings.Replace(b.Get("for").Str, "self", "author", 1), word(b, "claim"), len(b.Get("targets").List), b.Get("arbitrator").Str), ""
@@ -51,9 +51,9 @@ func init() {
 			Rule: func(r *Record) error { return once(r.Body.Get("targets"), "", "body.targets") },
 		},
 		Type{
-			Name: "dispute.answered/1", Sentence: "the author of a disputed record answers",
+			Name: "dispute.answered/1", Sentence: "the author of a disputed record responds",
 			Subjects: vehicle, Writers: anyone, Fresh: "within the deadline of the case", Case: "dispute",
-			Body:    Object{caseID, need("position", Enum{"admits", "denies", "no_knowledge"}, "what the author says to it"), casePrev},
+			Body:    Object{caseID, need("position", Enum{"admits", "denies", "no_knowledge"}, "the author's position"), casePrev},
 			Example: `{"case":"` + exampleHash + `","position":"denies","prev":"` + exampleHash + `"}`,
 			Say: func(b jcs.Value) (string, string) {
 				return "answer to the dispute: " + map[string]string{"admits": "admitted", "denies": "denied", "no_knowledge": "no knowledge"}[b.Get("position").Str], ""
@@ -78,7 +78,7 @@ func init() {
 		Type{
 			Name: "dispute.appeal_decided/1", Sentence: "another arbitrator decides the appeal of a dispute",
 			Subjects: vehicle, Writers: arbitrator, Fresh: "within the deadline of the case", Case: "dispute",
-			Body: Object{caseID, costs, findings, need("outcome", Enum{"upheld", "granted", "partly"}, "of the appeal; upheld: the decision stands"), casePrev, reasons},
+			Body: Object{caseID, costs, findings, need("outcome", Enum{"upheld", "granted", "partly"}, "outcome of the appeal; upheld confirms the original decision"), casePrev, reasons},
 			Example: `{"case":"` + exampleHash + `","costs":"` + exampleB64 + `",` + found + `,"outcome":"upheld","prev":"` + exampleHash + `",` +
 				`"reasons":"the examination confirms it"}`,
 			Demands: findingsDemand,
@@ -91,7 +91,7 @@ func init() {
 	)
 }
 
-// sayFindings counts the findings by what was found, and says what counts.
+// sayFindings summarises the findings and any corrected values.
 func sayFindings(b jcs.Value) string {
 	count := map[string]int{}
 	for _, f := range b.Get("findings").List {
@@ -101,7 +101,7 @@ func sayFindings(b jcs.Value) string {
 	for _, w := range [...]struct{ finding, one, many string }{
 		{"actual", "1 record is true", "%d records are true"},
 		{"not_actual", "1 record is not true", "%d records are not true"},
-		{"undetermined", "of 1 record it cannot be told", "of %d records it cannot be told"},
+		{"undetermined", "1 record is undetermined", "%d records are undetermined"},
 	} {
 		switch n := count[w.finding]; {
 		case n == 1:
@@ -111,8 +111,8 @@ func sayFindings(b jcs.Value) string {
 		}
 	}
 	for _, f := range b.Get("findings").List {
-		if e := theRest(f.Get("effective")); e != "" {
-			parts = append(parts, "of "+short(f.Get("target").Str)+" counts "+e)
+		if e := describeCorrection(f.Get("effective")); e != "" {
+			parts = append(parts, "record "+short(f.Get("target").Str)+" is corrected to "+e)
 		}
 	}
 	return strings.Join(parts, ", ")

@@ -7,10 +7,10 @@ import (
 	"github.com/milepost-log/milepost/record/jcs"
 )
 
-// Personal data that was erased where it was kept, and what may not be yet.
+// Erasure of off-log data, and legal holds that prevent it.
 func init() {
 	hold := Object{
-		need("reason", code, "why"), need("records", listOf(anyRecord, 32), "leaf hashes of the records whose documents are meant"),
+		need("reason", code, "why"), need("records", listOf(anyRecord, 32), "leaf hashes of the records whose documents the hold covers"),
 	}
 	const example = `{"reason":"litigation","records":["` + exampleHash + `"]}`
 	check := func(r *Record) error { return once(r.Body.Get("records"), "", "body.records") }
@@ -21,16 +21,16 @@ func init() {
 	}
 	define(
 		Type{
-			Name: "personal.erased/1", Sentence: "whoever kept personal data of a record has erased it",
+			Name: "personal.erased/1", Sentence: "the holder of a record's personal data has erased it",
 			Subjects: []string{"vehicle"}, Writers: []string{WriterAny}, Fresh: "when erased",
 			Body: Object{
-				need("basis", code, "on what ground, such as request"), need("fields", listOf(code, 32), "which fields of the record's personal data"),
+				need("basis", code, "reason for the erasure, such as request"), need("fields", listOf(code, 32), "which fields of the record's personal data"),
 				need("record", anyRecord, "leaf hash of the record"),
 			},
 			Example: `{"basis":"request","fields":["owner"],"record":"` + exampleHash + `"}`,
-			Demands: "No field stands there twice.",
+			Demands: "Each field may appear once.",
 			Say: func(b jcs.Value) (string, string) {
-				return "personal data of record " + short(b.Get("record").Str) + " erased where it was kept: " + strings.Join(b.Get("fields").Strings(), ", "), ""
+				return "personal data of record " + short(b.Get("record").Str) + " erased by its holder: " + strings.Join(b.Get("fields").Strings(), ", "), ""
 			},
 			Rule: func(r *Record) error { return once(r.Body.Get("fields"), "", "body.fields") },
 		},
@@ -38,8 +38,8 @@ func init() {
 			Name: "document.erased/1", Sentence: "a document that a record names is erased, or a node has deleted its copies",
 			Subjects: []string{"vehicle"}, Or: [][]string{{"workshop"}}, Writers: []string{WriterAny}, Fresh: "when erased", Level: 2,
 			Body: Object{
-				need("basis", code, "on what ground, such as request"), need("digest", hexHash, "the digest that the record has of it, in hex"),
-				may("node", code, "of a confirmation: the node that keeps no copy any more"), need("record", anyRecord, "leaf hash of the record"),
+				need("basis", code, "reason for the erasure, such as request"), need("digest", hexHash, "the document's digest from the record, in hex"),
+				may("node", code, "in a confirmation, the node that has deleted its copy"), need("record", anyRecord, "leaf hash of the record"),
 			},
 			Example: `{"basis":"request","digest":"` + exampleHashB + `","node":"lyon","record":"` + exampleHash + `"}`,
 			Say: func(b jcs.Value) (string, string) {
@@ -51,14 +51,14 @@ func init() {
 			},
 		},
 		Type{
-			Name: "hold.placed/1", Sentence: "documents of some records must be kept",
+			Name: "hold.placed/1", Sentence: "a legal hold requires the documents of some records to be retained",
 			Subjects: []string{"workshop"}, Writers: []string{"ARB", "MFR"}, Fresh: "real time",
-			Body: hold, Example: example, Say: say("documents must be kept"), Rule: check, Demands: "No record stands there twice.",
+			Body: hold, Example: example, Say: say("documents must be kept"), Rule: check, Demands: "Each record may appear once.",
 		},
 		Type{
-			Name: "hold.released/1", Sentence: "documents of some records need no longer be kept for it",
+			Name: "hold.released/1", Sentence: "a legal hold is released",
 			Subjects: []string{"workshop"}, Writers: []string{"ARB", "MFR"}, Fresh: "real time",
-			Body: hold, Example: example, Say: say("documents need no longer be kept"), Rule: check, Demands: "No record stands there twice.",
+			Body: hold, Example: example, Say: say("documents need no longer be kept"), Rule: check, Demands: "Each record may appear once.",
 		},
 	)
 }

@@ -2,7 +2,7 @@ package record
 
 import "github.com/milepost-log/milepost/record/jcs"
 
-// What insurers report.
+// Insurance events.
 func init() {
 	define(Type{
 		Name: "insurance.event/1", Sentence: "an insurer reports damage, theft or recovery",
@@ -10,7 +10,7 @@ func init() {
 		Body: Object{
 			need("claim", digest, "commitment to the number of the claim"),
 			need("kind", Enum{"damage", "repair", "total_loss", "salvage", "flood", "theft", "recovered"}, "what happened"),
-			mayReadingRef, need("severity", Enum{"minor", "moderate", "severe"}, "how grave it is"),
+			mayReadingRef, need("severity", Enum{"minor", "moderate", "severe"}, "severity"),
 		},
 		Example: `{"claim":"` + exampleB64 + `","kind":"damage","reading_ref":"` + exampleHash + `","severity":"moderate"}`,
 		Say: func(b jcs.Value) (string, string) {

@@ -10,44 +10,44 @@ import (
 // Roles that an actor may have inside its member.
 var roles = Enum{RoleAdministrator, "technician", "appraiser", "customer", "financier", "support", "arbitrator"}
 
-// RoleAdministrator is the role without which an admin key does not count.
+// RoleAdministrator is the role that an actor needs to use an admin key.
 const RoleAdministrator = "administrator"
 
-// kinds of member; those of RECORDS that have no key are not among them.
+// kinds lists the member kinds. Owners, buyers and courts have no keys and are not members.
 var kinds = listOf(Enum{"DLR", "MFR", "PTI", "INS", "FIN", "ARB", "FLT", "AUD"}, 8)
 
 const kindsMean = "DLR dealer, MFR manufacturer or central support, PTI inspection body, INS insurer, FIN finance house, ARB arbitrator, FLT fleet, AUD auditor"
 
 var (
 	memberName    = need("name", name, "the member")
-	calendarField = may("calendar", code, "the calendar of its working days, one of the rules'")
+	calendarField = may("calendar", code, "the member's working-day calendar, as named in the rules")
 	memberReason  = need("reason", code, "why")
 )
 
-// What becomes of a member after its admission.
+// Changes to a member after its admission.
 func init() {
 	role := Object{need("actor", actorID, "who"), memberName, prev, need("role", roles, "which role")}
 	const roleExample = `{"actor":"fitter","name":"dealer.example/lyon","prev":"` + exampleHash + `","role":"technician"}`
 	define(
 		Type{
-			Name: "member.changed/1", Sentence: "the governors change what is said of a member",
+			Name: "member.changed/1", Sentence: "the governors change a member's details",
 			Subjects: []string{"member"}, Writers: []string{WriterGovernors}, Fresh: "when decided", Owner: "name",
 			Body: Object{
-				calendarField, may("country", country, "its seat"),
-				may("documents_checked", listOf(code, 32), "which of its documents were checked"), may("kind", kinds, kindsMean),
-				may("legal_name", Text{200}, "its name in the register of companies"), memberName, prev,
+				calendarField, may("country", country, "country of registration"),
+				may("documents_checked", listOf(code, 32), "company documents that were checked"), may("kind", kinds, kindsMean),
+				may("legal_name", Text{200}, "registered company name"), memberName, prev,
 				may("tax_id", digest, "commitment to its tax number"),
 				may("valid_from", dayForm, "first day of membership"), may("valid_to", dayForm, "last day of membership"),
-				may("wmi", listOf(wmi, 64), "of a manufacturer: how its VINs begin"), may("zone", zoneName, "its time zone"),
+				may("wmi", listOf(wmi, 64), "a manufacturer's world manufacturer identifiers"), may("zone", zoneName, "its time zone"),
 			},
 			Example: `{"calendar":"utc","country":"FR","documents_checked":["register"],"kind":["DLR","PTI"],"legal_name":"Garage de Lyon SA",` +
 				`"name":"dealer.example/lyon","prev":"` + exampleHash + `","tax_id":"` + exampleB64 + `","valid_from":"2026-01-01","valid_to":"2027-01-01",` +
 				`"wmi":["1N4"],"zone":"Europe/Paris"}`,
-			Demands: "It changes something; what it gives replaces what was. valid_to is not before valid_from.",
+			Demands: "At least one field must be given; it replaces the previous value. valid_to must not precede valid_from.",
 			Say:     sayMemberChanged,
 			Rule: func(r *Record) error {
 				if len(changedFields(r.Body)) == 0 {
-					return badField("body", "it changes nothing: give at least one field")
+					return badField("body", "the record changes nothing: give at least one field")
 				}
 				return checkPeriod(r.Body, "valid_from", "valid_to")
 			},
@@ -70,7 +70,7 @@ func init() {
 		},
 		Type{
 			Name: "role.granted/1", Sentence: "an actor of a member is given a role",
-			Subjects: []string{"member"}, Writers: []string{WriterAdmin}, Fresh: "at once", Owner: "name",
+			Subjects: []string{"member"}, Writers: []string{WriterAdmin}, Fresh: "immediately", Owner: "name",
 			Body:    role,
 			Example: roleExample,
 			Say: func(b jcs.Value) (string, string) {
@@ -78,8 +78,8 @@ func init() {
 			},
 		},
 		Type{
-			Name: "role.revoked/1", Sentence: "a role is taken from an actor of a member",
-			Subjects: []string{"member"}, Writers: []string{WriterAdmin}, Fresh: "at once", Owner: "name",
+			Name: "role.revoked/1", Sentence: "a role of a member's actor is revoked",
+			Subjects: []string{"member"}, Writers: []string{WriterAdmin}, Fresh: "immediately", Owner: "name",
 			Body:    role,
 			Example: roleExample,
 			Say: func(b jcs.Value) (string, string) {
@@ -89,7 +89,7 @@ func init() {
 	)
 }
 
-// changedFields lists what a member.changed changes.
+// changedFields lists the fields that a member.changed record sets.
 func changedFields(b jcs.Value) []string {
 	var fields []string
 	for _, f := range b.Obj {
@@ -138,10 +138,10 @@ func sayKeyRevoked(b jcs.Value) (string, string) {
 	return s, ""
 }
 
-// checkPeriod: a period does not end before it begins. Dates sort as text.
+// checkPeriod rejects a period that ends before it begins. Dates can be compared as text.
 func checkPeriod(b jcs.Value, from, to string) error {
 	if b.Has(from) && b.Has(to) && b.Get(to).Str < b.Get(from).Str {
-		return badField("body."+to, "%s lies before %s", b.Get(to).Str, b.Get(from).Str)
+		return badField("body."+to, "%s is before %s", b.Get(to).Str, b.Get(from).Str)
 	}
 	return nil
 }

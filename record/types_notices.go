@@ -6,23 +6,23 @@ import (
 	"github.com/milepost-log/milepost/record/jcs"
 )
 
-// What a member announces to all others.
+// Notices from one member to all others.
 func init() {
 	notice := []string{"notice"}
 	define(
 		Type{
-			Name: "service.plan/1", Sentence: "a maker says when its vehicles need service",
+			Name: "service.plan/1", Sentence: "a manufacturer publishes a service plan",
 			Subjects: notice, Writers: []string{"MFR"}, Fresh: "on publishing",
 			Body: Object{
 				need("intervals", listOf(Object{
-					may("km", Whole{1, MaxOdometer}, "every so many kilometres"), may("months", Whole{1, 600}, "or every so many months"),
+					may("km", Whole{1, MaxOdometer}, "interval in kilometres"), may("months", Whole{1, 600}, "interval in months"),
 					need("op_codes", listOf(Text{32}, 64), "operations that are due"),
-					may("tolerance_days", Whole{0, 3660}, "days that it may be late"), may("tolerance_km", odometer, "kilometres that it may be late"),
-				}, 64), "what is due, and when"),
+					may("tolerance_days", Whole{0, 3660}, "tolerance in days"), may("tolerance_km", odometer, "tolerance in kilometres"),
+				}, 64), "service intervals"),
 				need("model_match", Object{
 					need("vds_pattern", matches("a pattern of 6 characters of a VIN, with ? for any", newSpelling(`^[A-HJ-NPR-Z0-9?]{6}$`)), "characters 4 to 9 of the VIN; ? is any"),
-					need("wmi", wmi, "how the VIN begins"),
-				}, "which vehicles"),
+					need("wmi", wmi, "world manufacturer identifier"),
+				}, "vehicles that the plan applies to"),
 				need("plan", Text{32}, "name of the plan"),
 			},
 			Example: `{"intervals":[{"km":30000,"months":24,"op_codes":["BR-1","CF-1"],"tolerance_days":30,"tolerance_km":1500}],` +
@@ -46,10 +46,10 @@ func init() {
 			Name: "outage.declared/1", Sentence: "a member could not, or cannot, enter records",
 			Subjects: notice, Writers: []string{WriterAny}, Fresh: "as soon as it is known",
 			Body: Object{
-				need("from", utcForm, "since when"), need("reason", code, "why"), may("to", utcForm, "until when; absent while it lasts"),
+				need("from", utcForm, "start of the outage"), need("reason", code, "why"), may("to", utcForm, "end of the outage; absent while it lasts"),
 			},
 			Example: `{"from":"2026-05-04T08:00:00Z","reason":"network","to":"2026-05-04T17:30:00Z"}`,
-			Demands: "to does not lie before from.",
+			Demands: "to must not precede from.",
 			Say: func(b jcs.Value) (string, string) {
 				s := "no records could be entered from " + b.Get("from").Str
 				if b.Has("to") {
@@ -64,9 +64,8 @@ func init() {
 	)
 }
 
-// PlanFits reports whether a service.plan is for a VIN. A manufacturer
-// identifier of six characters has its last three at positions 12 to 14 (ISO
-// 3780).
+// PlanFits reports whether a service.plan applies to a VIN. The last three characters of a six-character
+// manufacturer identifier are at VIN positions 12 to 14 (ISO 3780).
 func PlanFits(plan *Record, vin string) bool {
 	if _, err := ParseVIN(vin); err != nil {
 		return false

@@ -7,69 +7,69 @@ import (
 	"github.com/milepost-log/milepost/record/jcs"
 )
 
-// The odometer: what it shows, and what was done to it.
+// Odometer readings, replacements, rollovers and disclosures.
 func init() {
 	define(
 		Type{
-			Name: "odometer.reading/1", Sentence: "somebody reads the odometer",
+			Name: "odometer.reading/1", Sentence: "an odometer reading",
 			Subjects: []string{"vehicle"}, Writers: []string{"DLR", "MFR", "PTI", "FIN", "INS", WriterDevice}, Fresh: "real time",
 			Body: Object{
-				may("confirmed", listOf(code, 16), "warnings that were seen and kept, such as sentinel"),
-				may("ecu_km", odometer, "kilometres that a control unit of the vehicle gives"),
-				may("precision", precision, "how exactly it was read"),
+				may("confirmed", listOf(code, 16), "warnings that the author has confirmed, such as sentinel"),
+				may("ecu_km", odometer, "kilometres reported by a control unit"),
+				may("precision", precision, "precision of the value"),
 				need("purpose", Enum{"delivery", "service_in", "service_out", "inspection", "sale", "purchase", "lease_end",
-					"insurance", "warranty_claim", "access_proof", "periodic", "after_replacement"}, "on what occasion"),
-				need("result", Enum{"read", "unreadable", "no_odometer"}, "whether it could be read"),
-				need("source", Enum{"visual", "photo", "obd", "telematics", "document", "estimate"}, "how it was read"),
+					"insurance", "warranty_claim", "access_proof", "periodic", "after_replacement"}, "occasion of the reading"),
+				need("result", Enum{"read", "unreadable", "no_odometer"}, "whether the odometer could be read"),
+				need("source", Enum{"visual", "photo", "obd", "telematics", "document", "estimate"}, "how the odometer was read"),
 				may("unit", unit, "KMT kilometres, SMI miles"), may("value", odometer, "what the odometer shows"),
 			},
 			Example: `{"ecu_km":31449,"precision":"exact","purpose":"service_in","result":"read","source":"visual","unit":"KMT","value":31450}`,
-			Demands: "precision, unit and value stand exactly with the result read. A value of 0, 1 or 999999 needs sentinel among confirmed.",
+			Demands: "precision, unit and value are required with the result read and forbidden otherwise. A value of 0, 1 or 999999 requires sentinel in confirmed.",
 			Say:     sayReading,
 			Details: readingDetails,
 			Rule:    checkReading,
 		},
 		Type{
-			Name: "odometer.replaced/1", Sentence: "the odometer is replaced, repaired or set anew",
+			Name: "odometer.replaced/1", Sentence: "the odometer is replaced, repaired or reset",
 			Subjects: []string{"vehicle"}, Writers: []string{"DLR", "PTI"}, Fresh: "real time",
 			Body: Object{
-				need("after_ref", reading, "leaf hash of the first reading after it"),
-				may("before_ref", reading, "leaf hash of the last reading before it, if it could be read"),
+				need("after_ref", reading, "leaf hash of the first reading after the work"),
+				may("before_ref", reading, "leaf hash of the last reading before the work, if the odometer was readable"),
 				may("door_notice", YesNo{}, "whether a notice was put on the door frame"),
 				need("kind", Enum{"replaced", "repaired", "reset", "unit_changed", "cluster_swapped"}, "what was done"),
-				may("part_no", Text{32}, "part number of the new one"),
+				may("part_no", Text{32}, "part number of the new odometer"),
 			},
 			Example: `{"after_ref":"` + exampleHash + `","before_ref":"` + exampleHashB + `","door_notice":true,"kind":"replaced","part_no":"24810-3NA0A"}`,
 			Demands: differsDemand,
 			Say: func(b jcs.Value) (string, string) {
 				s := map[string]string{
-					"replaced": "odometer replaced", "repaired": "odometer repaired", "reset": "odometer set anew",
+					"replaced": "odometer replaced", "repaired": "odometer repaired", "reset": "odometer reset",
 					"unit_changed": "odometer counts in another unit from here on", "cluster_swapped": "instrument cluster swapped",
 				}[b.Get("kind").Str]
 				if !b.Has("before_ref") {
-					s += "; what the old one showed is not known"
+					s += "; the previous reading is unknown"
 				}
 				return s, ""
 			},
 			Details: func(b jcs.Value) []string {
 				if b.Get("door_notice").Int == 1 {
-					return []string{"a notice on the door frame tells of it"}
+					return []string{"a notice is attached to the door frame"}
 				}
 				return nil
 			},
 			Rule: checkBeforeAfter,
 		},
 		Type{
-			Name: "odometer.rollover/1", Sentence: "the odometer has passed its last digit and begun again at zero",
+			Name: "odometer.rollover/1", Sentence: "the odometer has rolled over to zero",
 			Subjects: []string{"vehicle"}, Writers: []string{"DLR", "PTI"}, Fresh: "real time",
 			Body: Object{
-				need("after_ref", reading, "leaf hash of a reading after it"), need("before_ref", reading, "leaf hash of the last reading before it"),
+				need("after_ref", reading, "leaf hash of a reading after the rollover"), need("before_ref", reading, "leaf hash of the last reading before the rollover"),
 				need("digits", Whole{5, 6}, "digits of the odometer before the decimal point"),
 			},
 			Example: `{"after_ref":"` + exampleHash + `","before_ref":"` + exampleHashB + `","digits":5}`,
 			Demands: differsDemand,
 			Say: func(b jcs.Value) (string, string) {
-				return "odometer of " + strconv.FormatInt(b.Get("digits").Int, 10) + " digits has begun again at zero", ""
+				return "odometer of " + strconv.FormatInt(b.Get("digits").Int, 10) + " digits rolled over to zero", ""
 			},
 			Rule: checkBeforeAfter,
 		},
@@ -88,11 +88,11 @@ func init() {
 	)
 }
 
-const differsDemand = "before_ref and after_ref are two readings."
+const differsDemand = "before_ref and after_ref must differ."
 
 func checkBeforeAfter(r *Record) error {
 	if r.Body.Get("before_ref").Str == r.Body.Get("after_ref").Str {
-		return badField("body.before_ref", "it is the same reading as after_ref")
+		return badField("body.before_ref", "before_ref and after_ref name the same reading")
 	}
 	return nil
 }
@@ -108,7 +108,7 @@ func sayReading(b jcs.Value) (what, mileage string) {
 	return what, miles(b)
 }
 
-// Thousands writes a number with its thousands parted.
+// Thousands formats a number with thousands separators.
 func Thousands(n int64) string {
 	s := strconv.FormatInt(n, 10)
 	for i := len(s) - 3; i > 0 && s[i-1] != '-'; i -= 3 {
@@ -117,16 +117,16 @@ func Thousands(n int64) string {
 	return s
 }
 
-// checkReading: a reading that was taken has its value; a value that looks
-// like a default needs a person's word that it was really seen.
+// checkReading requires a value for a readable odometer, and explicit confirmation of a value that looks like a
+// default.
 func checkReading(r *Record) error {
 	read := r.Body.Get("result").Str == "read"
 	for _, f := range [...]string{"precision", "unit", "value"} {
 		switch has := r.Body.Has(f); {
 		case read && !has:
-			return badField("body."+f, Missing+": it stands with the result read")
+			return badField("body."+f, Missing+": the result read requires it")
 		case has && !read:
-			return badField("body."+f, "it stands with the result read, and only then")
+			return badField("body."+f, "this field requires the result read")
 		}
 	}
 	if v := r.Body.Get("value").Int; read && (v == 0 || v == 1 || v == 999_999) && !slices.Contains(r.Body.Get("confirmed").Strings(), "sentinel") {

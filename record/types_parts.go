@@ -4,24 +4,24 @@ import (
 	"github.com/milepost-log/milepost/record/jcs"
 )
 
-// Parts that a warranty claim needs: ordered, imported, sent back.
+// Orders and returns of parts for warranty claims.
 func init() {
 	workshop, both := []string{"workshop"}, []string{"DLR", "MFR"}
-	mayCase := may("case", hexHash, "leaf hash of the record that opened the case; absent in that one")
+	mayCase := may("case", hexHash, "leaf hash of the record that opened the case; absent in the opening record")
 	mayPrev := may("prev", hexHash, "leaf hash of the newest record of the case; absent in the first")
 	define(
 		Type{
-			Name: "part.order/1", Sentence: "a part for a warranty claim is ordered, or what became of the order",
+			Name: "part.order/1", Sentence: "a part is ordered for a warranty claim, or the order's status changes",
 			Subjects: workshop, Writers: both, Fresh: "real time", Case: "order",
 			Body: Object{
-				mayCase, may("claim_case", hexHash, "leaf hash of the warranty.claim that it is for"), may("expected", dayForm, "when the part is expected"),
+				mayCase, may("claim_case", hexHash, "leaf hash of the related warranty.claim"), may("expected", dayForm, "when the part is expected"),
 				may("part_no", Text{32}, "part number"), mayPrev, may("quantity", Whole{1, 10_000}, "pieces"), may("reason", code, "why"),
 				need("status", Enum{"requested", "technical_check", "ordered", "in_import", "customs", "arrived", "shipped", "received", "refused", "cancelled"},
-					"what becomes of the order"),
+					"new status of the order"),
 				may("unique", YesNo{}, "whether the part has to be made for this vehicle"),
 			},
 			Example: `{"claim_case":"` + exampleHash + `","part_no":"21010-4","quantity":1,"status":"requested","unique":true}`,
-			Demands: "case and prev are absent with the status requested, and there with every other; claim_case, part_no, quantity and unique go with requested, expected with ordered, reason with refused and cancelled.",
+			Demands: "case and prev are required for every status except requested, which forbids them. claim_case, part_no, quantity and unique require the status requested; expected requires ordered; reason requires refused or cancelled.",
 			Say: func(b jcs.Value) (string, string) {
 				s := "part order: " + word(b, "status")
 				if b.Has("part_no") {
@@ -39,25 +39,25 @@ func init() {
 				return s, ""
 			},
 			Rule: func(r *Record) error {
-				if err := followsWhere(r, r.Body.Get("status").Str != "requested"); err != nil {
+				if err := checkCaseLinks(r, r.Body.Get("status").Str != "requested"); err != nil {
 					return err
 				}
-				return goesWith(r, map[string][]string{
+				return checkStatusFields(r, map[string][]string{
 					"claim_case": {"requested"}, "part_no": {"requested"}, "quantity": {"requested"}, "unique": {"requested"},
 					"expected": {"ordered"}, "reason": {"refused", "cancelled"},
 				})
 			},
 		},
 		Type{
-			Name: "part.return/1", Sentence: "a part goes back, or what became of that",
+			Name: "part.return/1", Sentence: "a part is returned, or the return's status changes",
 			Subjects: workshop, Writers: both, Fresh: "real time", Case: "return",
 			Body: Object{
 				may("amount", digest, "commitment to the amount credited"), mayCase,
-				may("order_case", hexHash, "leaf hash of the part.order with which the part came"), mayPrev, may("reason", code, "why"),
-				need("status", Enum{"requested", "accepted", "refused", "received", "credited"}, "what becomes of the return"),
+				may("order_case", hexHash, "leaf hash of the original part.order"), mayPrev, may("reason", code, "why"),
+				need("status", Enum{"requested", "accepted", "refused", "received", "credited"}, "new status of the return"),
 			},
 			Example: `{"order_case":"` + exampleHash + `","reason":"wrong_part","status":"requested"}`,
-			Demands: "case and prev are absent with the status requested, and there with every other; order_case goes with requested, amount with credited, reason with requested and refused.",
+			Demands: "case and prev are required for every status except requested, which forbids them. order_case requires the status requested; amount requires credited; reason requires requested or refused.",
 			Say: func(b jcs.Value) (string, string) {
 				s := "part return: " + word(b, "status")
 				if b.Has("reason") {
@@ -66,18 +66,17 @@ func init() {
 				return s, ""
 			},
 			Rule: func(r *Record) error {
-				if err := followsWhere(r, r.Body.Get("status").Str != "requested"); err != nil {
+				if err := checkCaseLinks(r, r.Body.Get("status").Str != "requested"); err != nil {
 					return err
 				}
-				return goesWith(r, map[string][]string{"order_case": {"requested"}, "amount": {"credited"}, "reason": {"requested", "refused"}})
+				return checkStatusFields(r, map[string][]string{"order_case": {"requested"}, "amount": {"credited"}, "reason": {"requested", "refused"}})
 			},
 		},
 	)
 }
 
-// followsWhere: a record that follows in a case says which and after what,
-// one that opens it says neither.
-func followsWhere(r *Record, follows bool) error {
+// checkCaseLinks requires case and prev in a follow-up record and forbids them in an opening record.
+func checkCaseLinks(r *Record, follows bool) error {
 	for _, f := range [...]string{"case", "prev"} {
 		switch {
 		case follows && !r.Body.Has(f):

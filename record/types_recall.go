@@ -26,21 +26,21 @@ func init() {
 	}
 	define(
 		Type{
-			Name: "recall.published/1", Sentence: "a maker calls vehicles back",
+			Name: "recall.published/1", Sentence: "a manufacturer publishes a recall",
 			Subjects: campaign, Writers: maker, Fresh: "on publishing", Case: "campaign",
 			Body: Object{
-				need("affected", Whole{1, 100_000_000}, "how many vehicles it concerns"), may("authority", Text{32}, "the authority that ordered it"),
-				need("campaign", Text{32}, "its number; the subject is campaign/ and this"), need("component", Text{120}, "what part of the vehicle it is about"),
-				need("consequence", Text{500}, "what may happen"), need("defect", Text{500}, "what is wrong"), need("remedy", Text{500}, "what is to be done"),
-				need("safety", YesNo{}, "whether it is about safety"),
+				need("affected", Whole{1, 100_000_000}, "number of affected vehicles"), may("authority", Text{32}, "the authority that ordered it"),
+				need("campaign", Text{32}, "campaign number, which also forms the subject"), need("component", Text{120}, "affected component"),
+				need("consequence", Text{500}, "possible consequence"), need("defect", Text{500}, "the defect"), need("remedy", Text{500}, "the remedy"),
+				need("safety", YesNo{}, "whether this is a safety recall"),
 			},
 			Example: `{"affected":1000,"authority":"NHTSA","campaign":"26V-014","component":"brake booster","consequence":"longer braking distance",` +
 				`"defect":"the diaphragm may tear","remedy":"replace the booster","safety":true}`,
-			Demands: "The subject is campaign/ and the campaign's number.",
+			Demands: "The subject must be campaign/ followed by the campaign number.",
 			Say: func(b jcs.Value) (string, string) {
 				s := fmt.Sprintf("recall %s published: %s; vehicles: %s", b.Get("campaign").Str, b.Get("component").Str, Thousands(b.Get("affected").Int))
 				if b.Get("safety").Int == 1 {
-					s += "; about safety"
+					s += "; safety recall"
 				}
 				return s, ""
 			},
@@ -52,7 +52,7 @@ func init() {
 			},
 		},
 		Type{
-			Name: "recall.closed/1", Sentence: "a maker closes a recall; vehicles that are open stay open",
+			Name: "recall.closed/1", Sentence: "a manufacturer closes a campaign; the recall stays open on unrepaired vehicles",
 			Subjects: campaign, Writers: maker, Fresh: "on publishing", Case: "campaign",
 			Body:    Object{id, casePrev, why},
 			Example: `{"case":"` + exampleHash + `","prev":"` + exampleHash + `","reason":"all_found"}`,
@@ -62,11 +62,11 @@ func init() {
 			Name: "recall.affects/1", Sentence: "a recall concerns this vehicle",
 			Subjects: both, Writers: maker, Fresh: "on publishing", Case: "recall",
 			Body: Object{
-				may("again", YesNo{}, "true: the remedy was found wanting"), id,
-				may("prev", hexHash, "with again: leaf hash of this vehicle's newest record of the campaign"), may("reason", code, "with again: why"),
+				may("again", YesNo{}, "true if an earlier remedy was inadequate"), id,
+				may("prev", hexHash, "with again: leaf hash of this vehicle's newest record of the campaign"), may("reason", code, "with again: reason for reopening"),
 			},
 			Example: `{"again":true,"case":"` + exampleHash + `","prev":"` + exampleHashB + `","reason":"remedy_failed"}`,
-			Demands: "again is true; prev and reason go with it.",
+			Demands: "If present, again must be true and accompanied by prev and reason.",
 			Say: func(b jcs.Value) (string, string) {
 				if b.Has("again") {
 					return "recall open again, reason: " + word(b, "reason"), ""
@@ -76,25 +76,25 @@ func init() {
 			Rule: func(r *Record) error {
 				again := r.Body.Has("again")
 				if again && r.Body.Get("again").Int != 1 {
-					return badField("body.again", "it is true, or absent")
+					return badField("body.again", "again must be true or absent")
 				}
 				for _, f := range [...]string{"prev", "reason"} {
 					if r.Body.Has(f) && !again {
-						return badField("body.again", "it goes with prev and reason, and they with it")
+						return badField("body.again", "prev and reason require again")
 					}
 					if again && !r.Body.Has(f) {
-						return badField("body."+f, "it goes with again")
+						return badField("body."+f, "this field is required with again")
 					}
 				}
 				return nil
 			},
 		},
 		Type{
-			Name: "recall.notified/1", Sentence: "the owner of a recalled vehicle was told",
+			Name: "recall.notified/1", Sentence: "the owner of a recalled vehicle was notified",
 			Subjects: both, Writers: handled, Fresh: "within the deadline of the case", Case: "recall",
 			Body:    Object{id, need("means", Enum{"mail", "post", "app", "visit"}, "how"), prev},
 			Example: `{"case":"` + exampleHash + `","means":"post","prev":"` + exampleHashB + `"}`,
-			Say:     func(b jcs.Value) (string, string) { return "owner told of the recall by " + b.Get("means").Str, "" },
+			Say:     func(b jcs.Value) (string, string) { return "owner notified of the recall by " + b.Get("means").Str, "" },
 		},
 		Type{
 			Name: "recall.remedied/1", Sentence: "a recall is carried out on this vehicle",

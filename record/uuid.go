@@ -35,7 +35,7 @@ func ParseUUID(s string) ([16]byte, error) {
 		case c >= 'A' && c <= 'F':
 			return bad("it has upper-case digits")
 		default:
-			return bad(fmt.Sprintf("character %d does not belong there", i+1))
+			return bad(fmt.Sprintf("character %d is invalid", i+1))
 		}
 	}
 	if _, err := hex.Decode(u[:], digits); err != nil {
@@ -50,9 +50,8 @@ func FormatUUID(u [16]byte) string {
 	return h[:8] + "-" + h[8:12] + "-" + h[12:16] + "-" + h[16:20] + "-" + h[20:]
 }
 
-// CheckUUIDv7 accepts a version 7 UUID (RFC 9562 section 5.7): version
-// nibble 7, variant bits 10. Its timestamp is not looked at, because the
-// author chose it. The error's code is id_form.
+// CheckUUIDv7 validates a version 7 UUID (RFC 9562 section 5.7), or fails with id_form. It ignores the timestamp,
+// which the author chose.
 func CheckUUIDv7(s string) error {
 	u, err := ParseUUID(s)
 	if err != nil {
@@ -65,7 +64,7 @@ func CheckUUIDv7(s string) error {
 	return nil
 }
 
-// NewUUIDv7 makes an id from now, to the millisecond, and 74 bits of random.
+// NewUUIDv7 creates an ID from the time in milliseconds and 74 random bits.
 func NewUUIDv7(now time.Time, random io.Reader) (string, error) {
 	var u [16]byte
 	if _, err := io.ReadFull(random, u[6:]); err != nil {
@@ -74,9 +73,8 @@ func NewUUIDv7(now time.Time, random io.Reader) (string, error) {
 	return FormatUUID(UUIDv7(now.UnixMilli(), u)), nil
 }
 
-// UUIDv7 makes a version 7 UUID of ms, milliseconds since 1970 UTC, and of
-// the last ten bytes of rest, of which six bits are overwritten. A time that
-// the 48 bits cannot hold becomes the nearest one that they can.
+// UUIDv7 builds a version 7 UUID from a Unix time in milliseconds and the last ten bytes of rest, overwriting six
+// bits. The time is clamped to 48 bits.
 func UUIDv7(ms int64, rest [16]byte) [16]byte {
 	ms = min(max(ms, 0), 1<<48-1)
 	var stamp [8]byte

@@ -8,20 +8,19 @@ import (
 	"github.com/milepost-log/milepost/certs/fault"
 )
 
-// VIN is a vehicle identification number as ISO 3779 has it: 17 characters
-// of A-Z and 0-9 without I, O and Q. A VIN that came from ParseVIN is well
-// formed; of one that is not the check digit is not applicable.
+// VIN is an ISO 3779 vehicle identification number: 17 characters from A-Z and 0-9, without I, O and Q. ParseVIN
+// returns only well-formed VINs.
 type VIN string
 
-// CheckDigit says what position 9 of a VIN tells.
+// CheckDigit is the result of validating position 9 of a VIN.
 type CheckDigit string
 
-// The check digit is compulsory in North America (49 CFR 565.15) and China (GB
-// 16735): a misfit proves a typing error there, and nothing anywhere else.
+// The check digit is compulsory in North America (49 CFR 565.15) and China (GB 16735). A mismatch proves a typing
+// error only for those regions.
 const (
-	CheckOK            CheckDigit = "ok"             // position 9 fits, wherever the car is from
-	CheckBad           CheckDigit = "bad"            // it does not fit, and the maker must set it
-	CheckNotApplicable CheckDigit = "not_applicable" // it does not fit, and need not
+	CheckOK            CheckDigit = "ok"             // the check digit matches
+	CheckBad           CheckDigit = "bad"            // a compulsory check digit does not match
+	CheckNotApplicable CheckDigit = "not_applicable" // position 9 does not match, but is not required to
 )
 
 const (
@@ -29,10 +28,8 @@ const (
 	vinCheckPos = 8 // position 9, counted from 0
 )
 
-// ParseVIN accepts 17 characters of [A-HJ-NPR-Z0-9] and nothing else: no
-// lower case, no space, no dash, since a history is found by these very
-// bytes. The error's code is vin_form; where a careful person would guess
-// what was meant, the hint says it. The check digit is not looked at.
+// ParseVIN accepts exactly 17 characters of [A-HJ-NPR-Z0-9], because histories are indexed by these bytes. It does
+// not validate the check digit. Errors have the code vin_form and suggest a correction where one is obvious.
 func ParseVIN(s string) (VIN, error) {
 	if why := vinFlaw(s); why != "" {
 		e := fault.New("vin_form", "", fmt.Sprintf("%s is not a VIN: %s", quoteShort(s), why))
@@ -44,19 +41,19 @@ func ParseVIN(s string) (VIN, error) {
 	return VIN(s), nil
 }
 
-// vinFlaw says in what s falls short of a VIN; "" if it is one.
+// vinFlaw explains why s is not a valid VIN, or returns "" if it is valid.
 func vinFlaw(s string) string {
 	for _, r := range s {
 		switch {
 		case r == 'I' || r == 'O' || r == 'Q':
-			return fmt.Sprintf("it holds the letter %c, which no VIN has (1 and 0 look like I and O)", r)
+			return fmt.Sprintf("it contains the letter %c, which no VIN has (1 and 0 look like I and O)", r)
 		case r >= 'A' && r <= 'Z' || r >= '0' && r <= '9':
 		case r >= 'a' && r <= 'z':
 			return "it has lower-case letters"
 		case r == ' ' || r == '-':
 			return "it has spaces or dashes"
 		default:
-			return fmt.Sprintf("it holds the character %s", strconv.QuoteRuneToASCII(r))
+			return fmt.Sprintf("it contains the character %s", strconv.QuoteRuneToASCII(r))
 		}
 	}
 	if len(s) != vinLength {
@@ -65,7 +62,7 @@ func vinFlaw(s string) string {
 	return ""
 }
 
-// tidyVIN drops what people put into a VIN to make it readable.
+// tidyVIN converts s to upper case and removes spaces and dashes.
 func tidyVIN(s string) string {
 	if len(s) > 64 {
 		return s
@@ -73,8 +70,8 @@ func tidyVIN(s string) string {
 	return strings.NewReplacer(" ", "", "-", "").Replace(strings.ToUpper(s))
 }
 
-// quoteShort quotes at most 40 bytes of what a stranger typed, in ASCII, so
-// that a message cannot be made to run over the screen or backwards.
+// quoteShort quotes up to 40 bytes of untrusted input in ASCII, so that it cannot flood a message or reverse its
+// direction.
 func quoteShort(s string) string {
 	if len(s) > 40 {
 		return strconv.QuoteToASCII(s[:40]) + "..."
@@ -82,9 +79,8 @@ func quoteShort(s string) string {
 	return strconv.QuoteToASCII(s)
 }
 
-// checked reports whether the first characters are those under which the check
-// digit is compulsory: 1 to 5 and, of 7, what follows 7E, which went to the
-// United States (49 CFR 565.15), and L, which is China's (GB 16735).
+// checked reports whether the check digit is compulsory for the VIN's prefix: 1 to 5 and prefixes of 7 after 7E (49
+// CFR 565.15), or L (China, GB 16735).
 func (v VIN) checked() bool {
 	switch c, d := v[0], v[1]; {
 	case c >= '1' && c <= '5', c == 'L':
@@ -95,8 +91,7 @@ func (v VIN) checked() bool {
 	return false
 }
 
-// CheckDigit judges position 9 (49 CFR 565.15, table III to VI; GB 16735 has the
-// same tables).
+// CheckDigit validates position 9 (49 CFR 565.15, tables III to VI; GB 16735 uses the same tables).
 func (v VIN) CheckDigit() CheckDigit {
 	if len(v) != vinLength {
 		return CheckNotApplicable
@@ -110,7 +105,7 @@ func (v VIN) CheckDigit() CheckDigit {
 	return CheckNotApplicable
 }
 
-// expectedCheck returns what position 9 would have to be: 0 to 9 or X.
+// expectedCheck computes the check digit: 0 to 9 or X.
 func (v VIN) expectedCheck() byte {
 	weights := [vinLength]int{8, 7, 6, 5, 4, 3, 2, 10, 0, 9, 8, 7, 6, 5, 4, 3, 2}
 	sum := 0
@@ -123,8 +118,7 @@ func (v VIN) expectedCheck() byte {
 	return byte('0' + sum%11)
 }
 
-// vinDigit is the number that a character counts for: digits for themselves,
-// A-H for 1-8, J-R for 1-9 and S-Z for 2-9.
+// vinDigit returns a character's numeric value: digits unchanged, A-H as 1-8, J-R as 1-9 and S-Z as 2-9.
 func vinDigit(c byte) int {
 	switch {
 	case c >= '0' && c <= '9':

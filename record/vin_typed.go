@@ -7,20 +7,16 @@ import (
 	"github.com/milepost-log/milepost/certs/fault"
 )
 
-// lookAlikes are letters of other scripts that nobody can tell from those of a
-// VIN on paper or on a screen.
+// lookAlikes maps letters from other scripts to the VIN characters they resemble.
 var lookAlikes = map[rune]rune{
 	'А': 'A', 'В': 'B', 'Е': 'E', 'К': 'K', 'М': 'M', 'Н': 'H', 'Р': 'P', 'С': 'C', 'Т': 'T', 'У': 'Y', 'Х': 'X', 'Ѕ': 'S', 'Ј': 'J', // Cyrillic
 	'Α': 'A', 'Β': 'B', 'Ε': 'E', 'Ζ': 'Z', 'Η': 'H', 'Κ': 'K', 'Μ': 'M', 'Ν': 'N', 'Ρ': 'P', 'Τ': 'T', 'Υ': 'Y', 'Χ': 'X', // Greek
-	'О': '0', 'Ο': '0', 'І': '1', 'Ι': '1', // that would be an O or an I
+	'О': '0', 'Ο': '0', 'І': '1', 'Ι': '1', // look-alikes of O and I
 }
 
-// TypedVIN reads a VIN as people type, paste and export it: in lower case,
-// with blanks and dashes, with letters of other scripts that look the same,
-// and with O and I, which no VIN has, for 0 and 1. note says what was read as
-// something else than it is; it is "" for case, blanks and dashes. A Q may be a
-// 0 or a 9 and is refused, as is what then fails its check digit. The error is
-// that of ParseVIN.
+// TypedVIN parses a VIN as users type, paste or export it. It accepts lower case, spaces and dashes silently. It
+// also replaces look-alike letters, O and I, and reports this in note. It fails with vin_form for Q, which could be
+// 0 or 9, and for replacements that break the check digit.
 func TypedVIN(s string) (v VIN, note string, err error) {
 	if v, err = ParseVIN(s); err == nil || len(s) > 128 {
 		return v, "", err
@@ -51,7 +47,7 @@ func TypedVIN(s string) (v VIN, note string, err error) {
 	read, other := ParseVIN(typed)
 	if other != nil {
 		if strings.ContainsRune(typed, 'Q') {
-			return "", "", fault.New("vin_form", "", fmt.Sprintf("%s is not a VIN: it holds the letter Q, which no VIN has", quoteShort(s))).WithHint("it may be a 0 or a 9: compare it with the car")
+			return "", "", fault.New("vin_form", "", fmt.Sprintf("%s is not a VIN: it contains the letter Q, which no VIN has", quoteShort(s))).WithHint("it may be a 0 or a 9: compare it with the car")
 		}
 		return "", "", err
 	}
@@ -64,10 +60,8 @@ func TypedVIN(s string) (v VIN, note string, err error) {
 	return read, fmt.Sprintf("the VIN %s was read as %s", quoteShort(s), read), nil
 }
 
-// TypedVehicle returns the vehicle subject that a person means by a VIN, in any
-// case and with blanks and dashes, or by the short chassis number of an
-// old-timer as short/NUMBER. What TypedVIN would tell a person in a note is an
-// error here, whose hint says the VIN.
+// TypedVehicle returns the subject for a VIN entered by a user, or for a classic vehicle's short/NUMBER. It ignores
+// case, spaces and dashes. Unlike TypedVIN, it rejects look-alike letters and suggests the corrected VIN.
 func TypedVehicle(s string) (subject string, err error) {
 	s = strings.TrimSpace(s)
 	if class, number, ok := strings.Cut(s, "/"); ok && strings.EqualFold(class, "short") {

@@ -7,8 +7,7 @@ import (
 	"github.com/milepost-log/milepost/certs"
 )
 
-// What each kind takes, in words: for a person who fills a field in, and for
-// docs/records.md.
+// This file describes the values of each kind, for prompts and for docs/records.md.
 
 func (o Object) words() string {
 	var parts []string
@@ -77,7 +76,7 @@ func (anyObject) words() string { return "an object" }
 
 func count(n int) string { return Thousands(int64(n)) }
 
-// Words says what a field takes: "a whole number from 0 to 1,999,999".
+// Words describes the field's valid values, such as "a whole number from 0 to 1,999,999".
 func (f Field) Words() string { return f.Kind.words() }
 
 // Field returns a field of the body by name, nil if there is none.

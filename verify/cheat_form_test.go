@@ -21,9 +21,9 @@ func last(s string) func(*world) []byte {
 
 // The file itself: one JSON document in one form.
 var formCheats = []cheat{
-	{name: "a field twice", do: last(`,"tlog_proof":"c2sp.org/tlog-proof@v1\n"}` + "\n"), code: "proof_form < json_form", says: `field "tlog_proof" is out of order or there twice`},
+	{name: "a field twice", do: last(`,"tlog_proof":"c2sp.org/tlog-proof@v1\n"}` + "\n"), code: "proof_form < json_form", says: `field "tlog_proof" is out of order or duplicated`},
 	{name: "an unknown field", do: last(`,"zone":"UTC"}` + "\n"), code: "proof_form", says: "a field that does not belong there"},
-	{name: "fields out of order", do: last(`,"a":1}` + "\n"), code: "proof_form < json_form", says: `field "a" is out of order or there twice`},
+	{name: "fields out of order", do: last(`,"a":1}` + "\n"), code: "proof_form < json_form", says: `field "a" is out of order or duplicated`},
 	{name: "an unknown field in an entry", do: replaced(`{"index":16,`, `{"author":"x","index":16,`), code: "proof_form", says: "a field that does not belong there"},
 	{name: "an unknown field in a history", do: replaced(`,"subject":"governance"}`, `,"size":1,"subject":"governance"}`), code: "proof_form", says: "a field that does not belong there"},
 	{name: "no format", do: replaced(`"format":"milepost/proof@v1",`, ``), code: "proof_form", says: `"" is not milepost/proof@v1`},
@@ -40,18 +40,18 @@ X","tlog_proof"`), code: "proof_form < json_form", says: "character U+000A is no
 		return append(append(bytes.Clone(b[:i]), "true"...), b[j:]...)
 	}, code: "proof_form", says: "a field that does not belong there, or lacks one"},
 	{name: "null", do: replaced(`"time":1777896000000}],"index_proof"`, `"time":null}],"index_proof"`), code: "proof_form < json_form", says: "null is not allowed"},
-	{name: "an index with a fraction", do: replaced(`"index":16,`, `"index":16.0,`), code: "proof_form < json_form", says: "numbers are integers"},
-	{name: "an index with an exponent", do: replaced(`"index":16,`, `"index":16e0,`), code: "proof_form < json_form", says: "numbers are integers"},
+	{name: "an index with a fraction", do: replaced(`"index":16,`, `"index":16.0,`), code: "proof_form < json_form", says: "numbers must be integers"},
+	{name: "an index with an exponent", do: replaced(`"index":16,`, `"index":16e0,`), code: "proof_form < json_form", says: "numbers must be integers"},
 	{name: "an index with a leading zero", do: replaced(`"index":16,`, `"index":016,`), code: "proof_form < json_form", says: "not a canonical integer"},
 	{name: "minus zero", do: replaced(`"index":0,`, `"index":-0,`), code: "proof_form < json_form", says: "not a canonical integer"},
 	{name: "an index beyond 2^53", do: replaced(`"index":16,`, `"index":9007199254740992,`), code: "proof_form < json_form", says: "not a canonical integer"},
 	{name: "a negative index", do: replaced(`"index":16,`, `"index":-16,`), code: "proof_form", says: "index and time are not negative"},
 	{name: "a number in quotes", do: replaced(`"index":16,`, `"index":"16",`), code: "proof_form", says: "a field that does not belong there"},
-	{name: "a space", do: replaced(`"index":16,`, `"index": 16,`), code: "proof_form < json_form", says: "no JSON value here"},
-	{name: "a needless escape", do: replaced(`"format"`, `"f\u006frmat"`), code: "proof_form < json_form", says: "an escape that canonical JSON"},
-	{name: "a byte before the file", do: func(w *world) []byte { return append([]byte("\ufeff"), w.file(vinA).Bytes()...) }, code: "proof_form < json_form", says: "no JSON value here"},
-	{name: "a second document after the file", do: func(w *world) []byte { return append(w.file(vinA).Bytes(), w.file(vinA).Bytes()...) }, code: "proof_form < json_form", says: "bytes follow the value"},
-	{name: "a newline too many", do: func(w *world) []byte { return append(w.file(vinA).Bytes(), '\n') }, code: "proof_form < json_form", says: "bytes follow the value"},
+	{name: "a space", do: replaced(`"index":16,`, `"index": 16,`), code: "proof_form < json_form", says: "a JSON value is expected"},
+	{name: "a needless escape", do: replaced(`"format"`, `"f\u006frmat"`), code: "proof_form < json_form", says: "unsupported escape sequence"},
+	{name: "a byte before the file", do: func(w *world) []byte { return append([]byte("\ufeff"), w.file(vinA).Bytes()...) }, code: "proof_form < json_form", says: "a JSON value is expected"},
+	{name: "a second document after the file", do: func(w *world) []byte { return append(w.file(vinA).Bytes(), w.file(vinA).Bytes()...) }, code: "proof_form < json_form", says: "unexpected data after the value"},
+	{name: "a newline too many", do: func(w *world) []byte { return append(w.file(vinA).Bytes(), '\n') }, code: "proof_form < json_form", says: "unexpected data after the value"},
 	{name: "no newline at the end", do: func(w *world) []byte { return bytes.TrimSuffix(w.file(vinA).Bytes(), []byte("\n")) }, code: "proof_form", says: "it does not end in a newline"},
 	{name: "half the file", do: func(w *world) []byte { b := w.file(vinA).Bytes(); return append(b[:len(b)/2:len(b)/2], '\n') }, code: "proof_form < json_form", says: ""},
 	{name: "an empty file", do: func(w *world) []byte { return nil }, code: "proof_form", says: "it does not end in a newline"},
@@ -60,7 +60,7 @@ X","tlog_proof"`), code: "proof_form < json_form", says: "character U+000A is no
 		return append(b, bytes.Repeat([]byte("\n"), 64<<20+1-len(b))...)
 	}, code: "too_large", says: "at most 67108864 bytes"},
 	{name: "nesting without end", do: func(w *world) []byte { return []byte(strings.Repeat(`{"a":`, 1<<20) + "\n") }, code: "proof_form < json_form", says: "nested too deeply"},
-	{name: "a million empty lists", do: func(w *world) []byte { return []byte(`{"a":[` + strings.Repeat(`[],`, 1<<20) + "[]]}\n") }, code: "proof_form < json_form", says: "it holds too many values"},
+	{name: "a million empty lists", do: func(w *world) []byte { return []byte(`{"a":[` + strings.Repeat(`[],`, 1<<20) + "[]]}\n") }, code: "proof_form < json_form", says: "too many values"},
 	{name: "more histories than may be", do: doctored(func(w *world, f *verify.File) {
 		f.Histories = nil
 		for i := range verify.MaxHistories + 1 {
@@ -119,12 +119,12 @@ func noteText(old, new string) func(*world) []byte {
 // The records inside: notes of canonical JSON. All of these are told before
 // any hash is computed, since a record that has two forms has two hashes.
 var recordFormCheats = []cheat{
-	{name: "a record with a field twice", do: noteText(`"unit":"KMT",`, `"unit":"KMT","unit":"SMI",`), code: "record < json_form", says: `field "unit" is out of order or there twice`},
+	{name: "a record with a field twice", do: noteText(`"unit":"KMT",`, `"unit":"KMT","unit":"SMI",`), code: "record < json_form", says: `field "unit" is out of order or duplicated`},
 	{name: "a record with an unknown field in its envelope", do: noteText(`{"author"`, `{"aside":1,"author"`), code: "record < field", says: "aside: there is no such field here"},
 	{name: "a record with an unknown field in its body", do: noteText(`"unit":"KMT",`, `"tyres":4,"unit":"KMT",`), code: "record < field", says: "body.tyres: there is no such field here"},
 	{name: "a record without a field", do: noteText(`"event_precision":"minute",`, ``), code: "record < field", says: "event_precision: this field is missing"},
 	{name: "a record with a field of another kind", do: noteText(`"value":31450`, `"value":"31450"`), code: "record < field", says: "body.value: an integer is expected, not text"},
-	{name: "a record with a mileage of 1e3", do: noteText(`"value":31450`, `"value":1e3`), code: "record < json_form", says: "numbers are integers"},
+	{name: "a record with a mileage of 1e3", do: noteText(`"value":31450`, `"value":1e3`), code: "record < json_form", says: "numbers must be integers"},
 	{name: "a record with a mileage of 031450", do: noteText(`"value":31450`, `"value":031450`), code: "record < json_form", says: "not a canonical integer"},
 	{name: "a record with a mileage beyond every odometer", do: noteText(`"value":31450`, `"value":2000000`), code: "record < field", says: "2000000 is not within 0 to 1999999"},
 	{name: "a record with a time zone of +00:00", do: noteText(`"event_time":"2026-05-04T12:00:00Z"`, `"event_time":"2026-05-04T12:00:00+00:00"`), code: "record < field", says: "event_time:"},
@@ -138,7 +138,7 @@ var recordFormCheats = []cheat{
 		e.Note = once(w, e.Note, `"A-1001"`, "\"A-1001\u2066\"")
 	}), code: "proof_form < json_form", says: "character U+2066 is not allowed"},
 	{name: "a record with a tab", do: noteText(`"unit":"KMT"`, "\"unit\":\"KMT\t\""), code: "proof_form < json_form", says: "character U+0009 is not allowed"},
-	{name: "a record with bytes after its JSON", do: noteText("}\n\n— ", "} \n\n— "), code: "record < json_form", says: "bytes follow the value"},
+	{name: "a record with bytes after its JSON", do: noteText("}\n\n— ", "} \n\n— "), code: "record < json_form", says: "unexpected data after the value"},
 	{name: "a record with a third line", do: noteText("}\n\n— ", "}\nmore\n\n— "), code: "record < record_form", says: "a record has two lines"},
 	{name: "a record with another header", do: noteText("milepost/record@v1\n", "milepost/record@v2\n"), code: "record < record_form", says: "the first line is not milepost/record@v1"},
 	{name: "a record with trailing bytes after its signature", do: doctored(func(w *world, f *verify.File) {
@@ -172,6 +172,6 @@ var recordFormCheats = []cheat{
 		e.Note = append(append(bytes.Clone(e.Note[:i]), '4'), e.Note[i+1:]...)
 	}), code: "record < field", says: "is not a UUIDv7 in lower case"},
 	{name: "a record with two histories for one", do: noteText(`"subjects":["vehicle/`+vinA+`"]`, `"subjects":["vehicle/`+vinA+`","vehicle/`+vinB+`"]`), code: "record < field", says: "belongs to exactly: vehicle"},
-	{name: "a record with its histories out of order", do: noteText(`"subjects":["vehicle/`+vinA+`"]`, `"subjects":["vehicle/`+vinB+`","vehicle/`+vinA+`"]`), code: "record < field", says: "they are not sorted, each once"},
+	{name: "a record with its histories out of order", do: noteText(`"subjects":["vehicle/`+vinA+`"]`, `"subjects":["vehicle/`+vinB+`","vehicle/`+vinA+`"]`), code: "record < field", says: "subjects must be sorted, without duplicates"},
 	{name: "a seal in place of a record", do: doctored(func(w *world, f *verify.File) { at(w, car(f), "newest").Note = w.leaves[15] }), code: "record < note_form", says: "no blank line between text and signatures"},
 }

@@ -50,7 +50,7 @@ var memberCheats = []cheat{
 	}), code: "authority < threshold", says: "exactly 2 governors sign this, here are 3 signatures"},
 	{name: "a suspension that one governor signed twice", do: lie(func(w *world) {
 		w.add(w.ballot("member.suspended/1", "member/"+dealer, suspension(dealer)), w.govs[0], w.govs[0])
-	}), code: "record < signatures", says: "sorted by name, each name once"},
+	}), code: "record < signatures", says: "signatures must be sorted by name, without duplicates"},
 	{name: "a suspension signed with governors' signatures of another proposal", do: lie(func(w *world) {
 		text := w.text(w.ballot("member.suspended/1", "member/"+inspector, suspension(inspector)))
 		n := certs.Note{Text: w.text(w.ballot("member.suspended/1", "member/"+dealer, suspension(dealer)))}
@@ -312,7 +312,7 @@ var governorCheats = []cheat{
 	}), code: "authority < threshold", says: "exactly 2 governors sign this, here are 1 signatures"},
 	{name: "a log that succeeds itself", do: lie(func(w *world) {
 		w.byGovernors("log.closed/1", "governance", obj("successor", w.origin))
-	}), code: "record < field", says: "a log does not succeed itself"},
+	}), code: "record < field", says: "a log cannot be its own successor"},
 	{name: "a reading after the log was closed", do: lie(func(w *world) {
 		w.byGovernors("log.closed/1", "governance", obj("successor", successor))
 		w.reading(dealer, vinA, 32000, w.spare(dealer))

@@ -47,13 +47,13 @@ func TestAsking(t *testing.T) {
 			"odometer.reading", `{"precision":"exact","result":"read","source":"visual","unit":"KMT","value":84210}`,
 			[]string{"service_in", ""},
 			`{"precision":"exact","purpose":"service_in","result":"read","source":"visual","unit":"KMT","value":84210}`,
-			[]string{"purpose: on what occasion\n  one of delivery, service_in", "There may also be confirmed, ecu_km.\n  FIELD=VALUE sets one, Enter ends"},
+			[]string{"purpose: occasion of the reading\n  one of delivery, service_in", "There may also be confirmed, ecu_km.\n  FIELD=VALUE sets one, Enter ends"},
 		},
 		"a wrong answer, again, and what a rule needs": {
 			"odometer.reading", `{}`,
 			[]string{"service", "service_in", "read", "visual", "", "exact", "leagues", "KM", "84 2100", "84 210 km", ""},
 			`{"precision":"exact","purpose":"service_in","result":"read","source":"visual","unit":"KMT","value":84210}`,
-			[]string{`body.purpose: "service" is not one of delivery`, `body.unit: "leagues" is not one of KMT, SMI`, "precision: how exactly it was read", `"84 2100" is no whole number`},
+			[]string{`body.purpose: "service" is not one of delivery`, `body.unit: "leagues" is not one of KMT, SMI`, "precision: precision of the value", `"84 2100" is not a whole number`},
 		},
 		"another field than the one asked for": {
 			"odometer.reading", `{"precision":"exact","purpose":"delivery","result":"read","source":"visual","unit":"KMT","value":1}`,
@@ -65,7 +65,7 @@ func TestAsking(t *testing.T) {
 			"odometer.reading", `{"precision":"exact","purpose":"sale","result":"unreadable","source":"visual"}`,
 			[]string{"", ""},
 			`{"purpose":"sale","result":"unreadable","source":"visual"}`,
-			[]string{"body.precision: it stands with the result read, and only then", "Enter leaves it out"},
+			[]string{"body.precision: this field requires the result read", "Enter leaves it out"},
 		},
 		"an object part by part, a list of objects too": {
 			"service.visit", `{"odometer_work":false,"order_no":"A-1","reading_in":"` + askHash + `","service_type":"repair"}`,
@@ -77,7 +77,7 @@ func TestAsking(t *testing.T) {
 			"correction.requested", `{"field":"value","for":"self","noticed_by":"author","reason":"transposed","target":"` + askHash + `"}`,
 			[]string{"", "31450", ""},
 			`{"claim":{"value":31450},"field":"value","for":"self","noticed_by":"author","reason":"transposed","target":"` + askHash + `"}`,
-			[]string{"body.claim.value: this is what is wrong, so say here what is right", "claim.value: the mileage"},
+			[]string{"body.claim.value: specify the correct value of this field", "claim.value: the mileage"},
 		},
 		"yes and no, and several words with commas": {
 			"personal.erased", `{"basis":"request","record":"` + askHash + `"}`, []string{"owner,plate"},

@@ -185,7 +185,7 @@ func TestAReadingOfAnotherCar(t *testing.T) {
 	garage.enters(lyon, "odometer.reading/1", vehicle, now.AddDate(-1, 0, 0), readBody(40_000))
 	for i, c := range []struct{ outcome, vin, reasons, says string }{
 		{"accepted", typo, "The invoice names the other car.", "belongs to " + typo},
-		{"accepted", "", "", "is of another vehicle, not known which"},
+		{"accepted", "", "", "belongs to an unknown vehicle"},
 		{"rejected", "", "The photo shows this car.", "It stays as it was entered. The photo shows this car."},
 	} {
 		target := garage.enters(lyon, "odometer.reading/1", vehicle, now.AddDate(0, 0, i-9), readBody(90_000+int64(i)))

@@ -1,3 +1,2 @@
-// Package form fills in the body of a record from what a person types, and says of
-// a field that an error names what it takes.
+// Package form builds a record body from user input and adds field descriptions to validation errors.
 package form

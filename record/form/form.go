@@ -28,7 +28,7 @@ func Fields(def *record.Type, body jcs.Value, args []string) (jcs.Value, error) 
 	return def.Typed(body), nil
 }
 
-// Hint adds to an error that names a field what the field takes.
+// Hint adds the field's meaning and accepted values to a validation error.
 func Hint(def *record.Type, err error) error {
 	p := Locate(def, Where(err))
 	if p == nil || fault.Hint(err) != "" {
@@ -36,14 +36,14 @@ func Hint(def *record.Type, err error) error {
 	}
 	var e *fault.Error
 	errors.As(err, &e)
-	hint := fmt.Sprintf("%s: %s; it takes %s", p.Name(), p.Field.Means, p.Field.Words())
+	hint := fmt.Sprintf("%s: %s; expected %s", p.Name(), p.Field.Means, p.Field.Words())
 	if IsReading(p.Field) {
 		hint += ", or the word " + Newest
 	}
 	return e.WithHint(hint)
 }
 
-// Where is the place that an error names.
+// Where returns the field path of an error.
 func Where(err error) string {
 	var e *fault.Error
 	if errors.As(err, &e) {
@@ -52,14 +52,14 @@ func Where(err error) string {
 	return ""
 }
 
-// Place is a field of a body, found by the place that an error names.
+// Place is a body field located by its path.
 type Place struct {
-	path  []string // names, and numbers of list entries
+	path  []string // field names and list indices
 	Field record.Field
 }
 
-// Locate finds the field that a place such as body.lines[0].pay is, or the
-// nearest one around it; nil if it is not in the body.
+// Locate finds the field at a path such as body.lines[0].pay, or its nearest ancestor. It returns nil for a path
+// outside the body.
 func Locate(def *record.Type, where string) *Place {
 	rest, ok := strings.CutPrefix(where, "body.")
 	if !ok {
@@ -91,7 +91,7 @@ func Locate(def *record.Type, where string) *Place {
 	return found
 }
 
-// Name is the place as errors write it, without the body around it.
+// Name returns the field's path without the "body." prefix.
 func (p *Place) Name() string {
 	s := ""
 	for _, part := range p.path {
@@ -107,8 +107,8 @@ func (p *Place) Name() string {
 	return s
 }
 
-// Parts is what stands for a field that is asked for part by part: an object
-// without fields, or a list of one; no value if the field has no parts.
+// Parts returns a placeholder for a field whose parts are prompted for separately: an empty object, or a list with
+// one empty object. It returns the zero Value for a simple field.
 func (p *Place) Parts() jcs.Value {
 	switch k := p.Field.Kind.(type) {
 	case record.Object:
@@ -121,10 +121,10 @@ func (p *Place) Parts() jcs.Value {
 	return jcs.Value{}
 }
 
-// Set returns the body with the place set to a value; no value leaves it out.
+// Set returns the body with the field set. The zero Value removes the field.
 func (p *Place) Set(v, to jcs.Value) jcs.Value { return SetAt(v, p.path, to) }
 
-// SetAt returns an object or a list with what is at a path set to a value.
+// SetAt returns a copy of an object or list with the value at path replaced.
 func SetAt(v jcs.Value, path []string, to jcs.Value) jcs.Value {
 	if len(path) == 0 {
 		return to
@@ -137,8 +137,7 @@ func SetAt(v jcs.Value, path []string, to jcs.Value) jcs.Value {
 	return v.With(path[0], SetAt(v.Get(path[0]), path[1:], to))
 }
 
-// Newest stands for the leaf hash of the vehicle's newest reading, wherever that of
-// a reading is asked for.
+// Newest may be entered in place of the leaf hash of the vehicle's newest reading.
 const Newest = "newest"
 
 // IsReading reports whether a field names a reading.
@@ -147,20 +146,19 @@ func IsReading(f record.Field) bool {
 	return ok && ref.Type == "odometer.reading/1"
 }
 
-// IsWork reports whether a field lists lines of work: what was done, or is claimed.
+// IsWork reports whether a field lists work lines, either completed or claimed.
 func IsWork(f record.Field) bool {
 	l, ok := f.Kind.(record.List)
 	o, is := l.Of.(record.Object)
 	return ok && is && slices.ContainsFunc(o, func(f record.Field) bool { return f.Name == "work_type" })
 }
 
-// Work reads a line of work as a person types it, WORK or WORK: WHAT IS WRONG. Who
-// pays is left out if pay is "".
+// Work parses a work line entered as WORK or WORK: COMPLAINT. It omits the payer if pay is empty.
 func Work(text, pay string) (jcs.Value, error) {
 	work, wrong, _ := strings.Cut(text, ":")
 	code, ok := record.TypedCode(work)
 	if !ok {
-		return jcs.Value{}, fault.New("field", "work_type", fmt.Sprintf("%q is no kind of work", work)).WithHint("a word such as cooling, then a colon and what is wrong")
+		return jcs.Value{}, fault.New("field", "work_type", fmt.Sprintf("%q is not a valid work type", work)).WithHint("enter a word such as cooling, then a colon and the complaint")
 	}
 	line := jcs.Make(jcs.Field{Name: "work_type", Value: jcs.Text(code)})
 	if wrong = strings.TrimSpace(wrong); wrong != "" {

@@ -1,7 +1,7 @@
-// Package jcs reads and writes the one JSON form that milepost signs:
-// RFC 8785 (JCS), with integers within ±(2^53-1) only, ASCII field names,
-// and text free of control and bidirectional characters. Whatever Parse
-// accepts, Append writes back byte for byte. It keeps no state, does no I/O.
+// Package jcs reads and writes the canonical JSON that milepost signs. This is RFC 8785 (JCS), restricted to
+// integers within ±(2^53-1), ASCII field names, and text without control or bidirectional characters.
+//
+// Append reproduces any input that Parse accepts, byte for byte. The package has no state and does no I/O.
 package jcs
 
 import (
@@ -12,7 +12,7 @@ import (
 // Kind is the kind of a JSON value.
 type Kind byte
 
-// The kinds. JSON's null has no place in milepost: an absent field is absent.
+// The kinds of value. There is no null: unused fields are omitted.
 const (
 	Bool Kind = iota + 1
 	Int
@@ -28,7 +28,7 @@ func (k Kind) String() string {
 // MaxInt is the largest integer that JSON carries exactly: 2^53-1.
 const MaxInt = 1<<53 - 1
 
-// Value is a JSON value. The zero Value is no value.
+// Value is a JSON value. The zero Value represents an absent value.
 type Value struct {
 	Kind Kind
 	Int  int64   // Int; Bool: 0 or 1
@@ -43,10 +43,10 @@ type Field struct {
 	Value Value
 }
 
-// Get returns the named field of an object, or no value.
+// Get returns the named field of an object, or the zero Value.
 func (v Value) Get(name string) Value {
 	among := v.Obj
-	if len(among) > 16 { // among fewer it is quicker to look at each: most names differ in length
+	if len(among) > 16 { // a linear scan is faster for small objects, as most names differ in length
 		i := sort.Search(len(among), func(i int) bool { return v.Obj[i].Name >= name })
 		among = among[i:min(i+1, len(among))]
 	}
@@ -88,7 +88,7 @@ func Texts(ss []string) Value {
 	return v
 }
 
-// Make returns an object of the given fields that have a value.
+// Make returns an object with the given fields, omitting absent values.
 func Make(fields ...Field) Value {
 	v := Value{Kind: Object}
 	for _, f := range fields {

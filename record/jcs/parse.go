@@ -9,11 +9,11 @@ import (
 	"github.com/milepost-log/milepost/certs/fault"
 )
 
-// Limits bound what Parse accepts.
+// Limits restricts the input that Parse accepts.
 type Limits struct {
 	Bytes    int  // whole input
 	Depth    int  // nesting of lists and objects
-	Values   int  // values of every kind together; 0 for any number
+	Values   int  // total number of values; 0 for no limit
 	Newlines bool // text may hold line feeds (proof files carry notes)
 }
 
@@ -25,7 +25,7 @@ func Parse(data []byte, lim Limits) (Value, error) {
 	return ParseString(string(data), lim)
 }
 
-// ParseString is Parse of a string, of which the texts of the value are parts.
+// ParseString is like Parse for a string. Texts in the result share memory with data.
 func ParseString(data string, lim Limits) (Value, error) {
 	if err := lim.checkSize(len(data)); err != nil {
 		return Value{}, err
@@ -36,12 +36,12 @@ func ParseString(data string, lim Limits) (Value, error) {
 	}
 	v, err := p.value(lim.Depth)
 	if err == nil && p.at != len(data) {
-		err = p.bad("bytes follow the value")
+		err = p.bad("unexpected data after the value")
 	}
 	if err != nil {
 		return Value{}, err
 	}
-	// Most records fit here, and every node parses every record.
+	// Every node parses every record, so avoid an allocation for records of typical size.
 	var room [1024]byte
 	out := room[:0]
 	if len(data) > len(room) {
@@ -88,9 +88,9 @@ func (p *parser) eat(s string) bool {
 }
 
 func (p *parser) value(depth int) (Value, error) {
-	// A value in memory is some eighty bytes, in a hostile input two.
+	// Two bytes of hostile input can cost about eighty bytes of memory, so limit the count.
 	if p.left--; p.left < 0 {
-		return Value{}, p.bad("it holds too many values")
+		return Value{}, p.bad("too many values")
 	}
 	switch c := p.peek(); {
 	case c == '"':
@@ -113,7 +113,7 @@ func (p *parser) value(depth int) (Value, error) {
 	case p.eat("null"):
 		return Value{}, p.bad("null is not allowed, leave the field out")
 	}
-	return Value{}, p.bad("no JSON value here")
+	return Value{}, p.bad("a JSON value is expected")
 }
 
 func (p *parser) integer() (Value, error) {
@@ -124,7 +124,7 @@ func (p *parser) integer() (Value, error) {
 	}
 	s := p.data[start:p.at]
 	if c := p.peek(); c == '.' || c == 'e' || c == 'E' {
-		return Value{}, p.bad("numbers are integers")
+		return Value{}, p.bad("numbers must be integers")
 	}
 	n, err := strconv.ParseInt(s, 10, 64)
 	if err != nil || n > MaxInt || n < -MaxInt || strconv.FormatInt(n, 10) != s {
@@ -139,7 +139,7 @@ func (p *parser) object(depth int) (Value, error) {
 	if p.eat("}") {
 		return v, nil
 	}
-	fields := make([]Field, 0, 12) // on the stack, for nearly all objects
+	fields := make([]Field, 0, 12) // stays on the stack for nearly all objects
 	for {
 		if p.peek() != '"' {
 			return Value{}, p.bad("a field name is expected")
@@ -150,11 +150,11 @@ func (p *parser) object(depth int) (Value, error) {
 		}
 		for i := 0; i < len(name); i++ {
 			if name[i] >= 0x80 {
-				return Value{}, p.bad("field names are ASCII")
+				return Value{}, p.bad("field names must be ASCII")
 			}
 		}
 		if n := len(fields); n > 0 && fields[n-1].Name >= name {
-			return Value{}, p.bad(fmt.Sprintf("field %q is out of order or there twice", name))
+			return Value{}, p.bad(fmt.Sprintf("field %q is out of order or duplicated", name))
 		}
 		if !p.eat(":") {
 			return Value{}, p.bad("a colon is expected")
@@ -195,16 +195,15 @@ func (p *parser) list(depth int) (Value, error) {
 	}
 }
 
-// text reads a string. Control characters never occur in it, so the only
-// escapes that JCS writes are those of the quote and the backslash, and of
-// the line feed where that is allowed.
+// text parses a string. Control characters are forbidden, so the only escapes are the quote, the backslash and,
+// where allowed, the line feed.
 func (p *parser) text() (string, error) {
 	p.at++
-	var out []byte // what stands before start, if that has an escape
+	var out []byte // decoded text before start; nil until the first escape
 	start := p.at
 	for {
 		if p.at >= len(p.data) {
-			return "", p.bad("a string does not end")
+			return "", p.bad("unterminated string")
 		}
 		switch c := p.data[p.at]; {
 		case c == '"':
@@ -223,12 +222,12 @@ func (p *parser) text() (string, error) {
 			case e == 'n' && p.newlines:
 				out = append(out, '\n')
 			default:
-				return "", p.bad("an escape that canonical JSON without control characters does not have")
+				return "", p.bad("unsupported escape sequence")
 			}
 			p.at++
 			start = p.at
 		case literal(c):
-			data, at := p.data, p.at+1 // in registers: most bytes of a record pass here
+			data, at := p.data, p.at+1 // locals stay in registers; this loop handles most bytes of a record
 			for at < len(data) && literal(data[at]) {
 				at++
 			}
@@ -246,24 +245,22 @@ func (p *parser) text() (string, error) {
 	}
 }
 
-// literal reports whether a byte stands for itself in a string.
+// literal reports whether a byte needs no escaping or decoding in a string.
 func literal(c byte) bool { return c >= 0x20 && c < 0x7f && c != '"' && c != '\\' }
 
-// Forbidden reports whether a character may not stand in any text: control
-// characters, and those that change the direction of the text around them.
+// Forbidden reports whether r is a control or bidirectional character, which text may not contain.
 func Forbidden(r rune) bool {
 	return r < 0x20 || r >= 0x7f && r <= 0x9f || r >= 0x2028 && r <= 0x202e || r >= 0x2066 && r <= 0x2069
 }
 
-// Noncharacter reports whether a code point is one of those that stand for no
-// character, such as U+FFFF. RFC 7493 keeps them out of JSON; Parse takes them,
-// since logs have records with them.
+// Noncharacter reports whether r is a Unicode noncharacter, such as U+FFFF. RFC 7493 forbids them, but Parse accepts
+// them because existing logs contain them.
 func Noncharacter(r rune) bool { return r&0xfffe == 0xfffe || r >= 0xfdd0 && r <= 0xfdef }
 
 // CheckText refuses text that Parse would refuse.
 func CheckText(s string) error {
 	if !utf8.ValidString(s) {
-		return fault.New("text_form", "", "it is not valid UTF-8")
+		return fault.New("text_form", "", "the text is not valid UTF-8")
 	}
 	for _, r := range s {
 		if Forbidden(r) {

@@ -12,10 +12,8 @@ import (
 	"github.com/milepost-log/milepost/certs/fault"
 )
 
-// Read reads JSON as people and programs write it, with spaces and fields in
-// any order, and returns what Parse would of its canonical form. What that
-// form can't hold is refused: null, fractions, fields there twice. So is text
-// that has lost a character, which would be signed as it is.
+// Read parses ordinary JSON, with any white space and field order. It rejects input that has no canonical form:
+// null, fractions and duplicate fields. It also rejects text with encoding damage, which would otherwise be signed.
 func Read(data []byte) (Value, error) {
 	d := json.NewDecoder(bytes.NewReader(data))
 	d.UseNumber()
@@ -24,7 +22,7 @@ func Read(data []byte) (Value, error) {
 		return Value{}, fault.New("json_form", "", "the JSON cannot be read").Because(err)
 	}
 	if _, err := d.Token(); err != io.EOF {
-		return Value{}, fault.New("json_form", "", "bytes follow the JSON")
+		return Value{}, fault.New("json_form", "", "unexpected data after the JSON")
 	}
 	return Parse(v.Bytes(), Limits{Bytes: len(data) + 64, Depth: 32})
 }
@@ -39,9 +37,9 @@ func read(d *json.Decoder, depth int) (Value, error) {
 	}
 	switch t := t.(type) {
 	case string:
-		// What is not UTF-8, and half a pair of surrogates, arrives as U+FFFD.
+		// The decoder turns invalid UTF-8 and unpaired surrogates into U+FFFD.
 		if strings.ContainsRune(t, utf8.RuneError) {
-			return Value{}, fmt.Errorf("%+.60q has lost a character: the JSON is not, or was not before, in UTF-8", t)
+			return Value{}, fmt.Errorf("%+.60q has lost a character: the JSON or its source is not UTF-8", t)
 		}
 		return Text(t), nil
 	case bool:
@@ -77,7 +75,7 @@ func read(d *json.Decoder, depth int) (Value, error) {
 		if v.Kind == List {
 			return Array(v.List...), nil
 		}
-		// A field that is there twice stays so, and Parse refuses it.
+		// Duplicate fields are retained here so that Parse rejects them.
 		return Make(v.Obj...), nil
 	}
 	return Value{}, fmt.Errorf("null is not allowed, leave the field out")
