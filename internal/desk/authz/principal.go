@@ -1,0 +1,75 @@
+package authz
+
+import (
+	"slices"
+	"strconv"
+	"time"
+
+	"github.com/milepost-log/milepost/internal/desk/i18n"
+	"github.com/milepost-log/milepost/internal/desk/money"
+)
+
+// ErrForbidden is returned when a permission or scope check fails.
+var ErrForbidden = i18n.NewError("forbidden", i18n.M("authz.forbidden")).WithHint(i18n.M("authz.forbidden.hint"))
+
+// Principal is the user on whose behalf a service acts. The zero value is an anonymous visitor.
+type Principal struct {
+	Account  int64 // account number, which appears on the log as the actor
+	Name     string
+	Role     Role
+	Limit    *money.Amount        // largest amount that the user may approve; nil for no limit
+	Vehicles map[string]time.Time // a customer's vehicle IDs, and when each was assigned
+}
+
+// Actor returns the account's name on the log.
+func (p Principal) Actor() string { return strconv.FormatInt(p.Account, 10) }
+
+// Can reports whether the user has a permission.
+func (p Principal) Can(permission Permission) bool { return p.Role.Can(permission) }
+
+// Require returns ErrForbidden unless the user has a permission.
+func (p Principal) Require(permission Permission) error {
+	if !p.Can(permission) {
+		return ErrForbidden
+	}
+	return nil
+}
+
+// Scope returns the vehicles for which the user has a permission, or ErrForbidden.
+func (p Principal) Scope(permission Permission) (Scope, error) {
+	if err := p.Require(permission); err != nil {
+		return Scope{}, err
+	}
+	return Scope{all: policies[p.Role].allVehicles, vehicles: p.Vehicles}, nil
+}
+
+// RequireVehicle returns ErrForbidden unless the user has a permission for the vehicle with the given ID.
+func (p Principal) RequireVehicle(permission Permission, vehicle string) error {
+	scope, err := p.Scope(permission)
+	if err != nil || !scope.Allows(vehicle) {
+		return ErrForbidden
+	}
+	return nil
+}
+
+// CanSubmit reports whether the user may submit a record type, such as "warranty.claim/1", in a case.
+func (p Principal) CanSubmit(recordType string) bool {
+	return slices.Contains(policies[p.Role].caseRecords, recordType)
+}
+
+// CheckApproval returns an *i18n.Error if an amount exceeds the user's approval limit. If the total is not known,
+// because some amounts are not disclosed to this desk, only a user without a limit may approve it.
+func (p Principal) CheckApproval(amount money.Amount, known bool) error {
+	var reason i18n.Message
+	switch {
+	case p.Limit == nil:
+		return nil
+	case !known:
+		reason = i18n.M("authz.limit.unknown", "limit", *p.Limit)
+	case amount.IsZero(), amount.Currency == p.Limit.Currency && amount.Hundredths <= p.Limit.Hundredths:
+		return nil
+	default:
+		reason = i18n.M("authz.limit.exceeded", "limit", *p.Limit, "amount", amount)
+	}
+	return i18n.NewError("field", reason).WithHint(i18n.M("authz.limit.hint"))
+}

@@ -1,0 +1,60 @@
+package authz
+
+import (
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/milepost-log/milepost/record"
+)
+
+// Scope is a set of vehicles. The zero value is empty.
+type Scope struct {
+	all      bool
+	vehicles map[string]time.Time
+}
+
+// All reports whether the scope covers every vehicle known to the desk.
+func (s Scope) All() bool { return s.all }
+
+// Allows reports whether the scope covers the vehicle with the given ID.
+func (s Scope) Allows(vehicle string) bool {
+	_, assigned := s.vehicles[vehicle]
+	return s.all || assigned
+}
+
+// AssignedAt returns when a vehicle was added to a limited scope. A later sale ends the customer's access.
+func (s Scope) AssignedAt(vehicle string) time.Time { return s.vehicles[vehicle] }
+
+// Vehicles lists the IDs in a limited scope, in order.
+func (s Scope) Vehicles() []string { return slices.Sorted(maps.Keys(s.vehicles)) }
+
+// SQL returns a condition, and its arguments, that limits a column of vehicle IDs to the scope. The column name must
+// be a constant.
+func (s Scope) SQL(column string) (condition string, args []any) {
+	if s.all {
+		return "TRUE", nil
+	}
+	if len(s.vehicles) == 0 {
+		return "FALSE", nil
+	}
+	for _, vehicle := range s.Vehicles() {
+		args = append(args, vehicle)
+	}
+	return column + " IN (?" + strings.Repeat(", ?", len(args)-1) + ")", args
+}
+
+// VehicleID normalises a typed VIN, or the short/NUMBER of a classic vehicle. The ID is the vehicle's subject on the
+// log without the "vehicle/" prefix.
+func VehicleID(typed string) (string, error) {
+	vin, _, err := record.TypedVIN(typed)
+	if err == nil {
+		return string(vin), nil
+	}
+	if !strings.HasPrefix(typed, "short/") {
+		return "", err
+	}
+	subject, err := record.TypedVehicle(typed)
+	return strings.TrimPrefix(subject, record.VehicleSubject("")), err
+}

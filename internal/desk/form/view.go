@@ -1,0 +1,83 @@
+package form
+
+import (
+	"net/url"
+	"slices"
+
+	"github.com/milepost-log/milepost/internal/desk/i18n"
+)
+
+// View is a form in the state in which it is rendered.
+type View struct {
+	Spec
+	ID       string     // idempotency key; submitted as the field "id"
+	Action   string     // URL to post to; empty for the current page
+	Values   url.Values // values that the user entered; nil for a fresh form
+	Errors   Errors
+	Uploaded []string // File fields for which the desk already holds a file
+	Autosave bool     // the browser posts a draft to the current page, with ?keep=on, while the user types
+	Locked   bool     // the form has been signed and can no longer be edited
+}
+
+// Control is a field with its current value and error.
+type Control struct {
+	Field
+	ID       string   // HTML ID, unique on the page
+	Selected []string // values of the chosen options
+	Error    i18n.Message
+	Uploaded bool
+}
+
+// IsSelected reports whether an option is chosen.
+func (c Control) IsSelected(option Option) bool { return slices.Contains(c.Selected, option.Value) }
+
+// Row is a single control, or several inline controls side by side.
+type Row struct {
+	Controls   []Control
+	Inline     bool
+	LastInline bool // the button that adds a row follows this one
+}
+
+const controlsPerRow = 3
+
+// Rows lays out the form's controls.
+func (v View) Rows() []Row {
+	var rows []Row
+	lastInline := -1
+	for _, field := range v.Fields {
+		last := len(rows) - 1
+		if last < 0 || !field.Inline || !rows[last].Inline || len(rows[last].Controls) == controlsPerRow {
+			rows = append(rows, Row{Inline: field.Inline})
+			last++
+		}
+		rows[last].Controls = append(rows[last].Controls, v.control(field))
+		if field.Inline {
+			lastInline = last
+		}
+	}
+	if lastInline >= 0 {
+		rows[lastInline].LastInline = true
+	}
+	return rows
+}
+
+// HasFiles reports whether the form needs multipart encoding.
+func (v View) HasFiles() bool {
+	return slices.ContainsFunc(v.Fields, func(field Field) bool { return field.Kind == File })
+}
+
+func (v View) control(field Field) Control {
+	control := Control{
+		Field:    field,
+		ID:       v.Name + "-" + field.Name,
+		Error:    v.Errors[field.Name],
+		Uploaded: slices.Contains(v.Uploaded, field.Name),
+	}
+	// Browsers omit unticked checkboxes, so their absence from a submission overrides the initial value.
+	if v.Values.Has(field.Name) || field.Kind == Checkboxes && v.Values != nil {
+		control.Value, control.Selected = v.Values.Get(field.Name), v.Values[field.Name]
+	} else if field.Value != "" {
+		control.Selected = []string{field.Value}
+	}
+	return control
+}

@@ -1,0 +1,17 @@
+// Package i18n holds the desk's message catalogue in English, French, German and Italian, and formats numbers, dates
+// and amounts for each language.
+//
+// Services return a [Message], which is an ID with named arguments. A [Printer] turns it into text when a page is
+// rendered, so no code depends on the wording. Arguments are inserted as plain text and never interpreted.
+//
+// Each feature has one file in catalogue/, with all languages side by side:
+//
+//	["visit.queued"]
+//	en.one = "{count} record is queued for {vehicle}."
+//	en.other = "{count} records are queued for {vehicle}."
+//	fr.one = ...
+//
+// The argument named count selects the CLDR plural form. A message without plural forms is a plain string. Tests fail
+// if a translation is missing, if its placeholders differ from the English ones, or if the source uses an unknown ID.
+// The French, German and Italian texts are model-translated.
+package i18n

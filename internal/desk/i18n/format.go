@@ -1,0 +1,154 @@
+package i18n
+
+import (
+	"cmp"
+	"regexp"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/milepost-log/milepost/internal/desk/money"
+)
+
+// Message arguments that select how a time is printed.
+type (
+	Date     time.Time // the day in the printer's zone: 2 January 2026
+	DateTime time.Time // the day and time in the printer's zone: 2 January 2026, 15:04
+	Day      string    // a calendar day in the form 2026-01-02, which no time zone shifts
+)
+
+// locale holds a language's conventions for numbers and dates.
+type locale struct {
+	name           string
+	group, decimal string   // separators in numbers
+	daySuffix      string   // follows the day of the month
+	firstDay       string   // the first day of the month, if it has a special form
+	afterWeekday   string   // separates the weekday from the date
+	months         []string // from January
+	weekdays       []string // from Sunday
+}
+
+var locales = map[Language]locale{
+	English: {
+		name: "English", group: ",", decimal: ".", afterWeekday: " ",
+		months: strings.Fields(
+			"January February March April May June July August September October November December"),
+		weekdays: strings.Fields("Sunday Monday Tuesday Wednesday Thursday Friday Saturday"),
+	},
+	French: {
+		name: "Français", group: "\u202f", decimal: ",", firstDay: "1er", afterWeekday: " ",
+		months: strings.Fields(
+			"janvier février mars avril mai juin juillet août septembre octobre novembre décembre"),
+		weekdays: strings.Fields("dimanche lundi mardi mercredi jeudi vendredi samedi"),
+	},
+	German: {
+		name: "Deutsch", group: ".", decimal: ",", daySuffix: ".", afterWeekday: ", ",
+		months: strings.Fields(
+			"Januar Februar März April Mai Juni Juli August September Oktober November Dezember"),
+		weekdays: strings.Fields("Sonntag Montag Dienstag Mittwoch Donnerstag Freitag Samstag"),
+	},
+	Italian: {
+		name: "Italiano", group: ".", decimal: ",", afterWeekday: " ",
+		months: strings.Fields(
+			"gennaio febbraio marzo aprile maggio giugno luglio agosto settembre ottobre novembre dicembre"),
+		weekdays: strings.Fields("domenica lunedì martedì mercoledì giovedì venerdì sabato"),
+	},
+}
+
+// Number formats an integer with digit grouping: 84,210.
+func (p *Printer) Number(n int64) string { return p.localise(strconv.FormatInt(n, 10)) }
+
+// Decimal formats a number with a fixed count of decimal places.
+func (p *Printer) Decimal(value float64, places int) string {
+	return p.localise(strconv.FormatFloat(value, 'f', places, 64))
+}
+
+// Money formats an amount with its ISO currency code, which is unambiguous between members in different countries:
+// 1,312.40 EUR or 1.312,40 EUR. money.ParseTyped reads the result back. The zero value prints as an empty string.
+func (p *Printer) Money(amount money.Amount) string {
+	if amount.IsZero() {
+		return ""
+	}
+	number, currency, _ := strings.Cut(amount.String(), " ")
+	return p.localise(number) + " " + currency
+}
+
+// localise inserts the language's separators into a number of the form -1234.50.
+func (p *Printer) localise(number string) string {
+	conventions := locales[p.Language]
+	var out strings.Builder
+	number, negative := strings.CutPrefix(number, "-")
+	if negative {
+		out.WriteByte('-')
+	}
+	whole, fraction, hasFraction := strings.Cut(number, ".")
+	for i, digit := range whole {
+		if i > 0 && (len(whole)-i)%3 == 0 {
+			out.WriteString(conventions.group)
+		}
+		out.WriteRune(digit)
+	}
+	if hasFraction {
+		out.WriteString(conventions.decimal + fraction)
+	}
+	return out.String()
+}
+
+var groupedDigits = regexp.MustCompile(`^\d{1,3}((,\d{3})+|(\.\d{3})+|([ \x{a0}\x{202f}'’]\d{3})+)$`)
+
+// Ungroup removes any supported language's digit grouping from a whole number: "84.210" becomes "84210". Other text,
+// such as "84.21", is only trimmed.
+func Ungroup(text string) string {
+	text = strings.TrimSpace(text)
+	if !groupedDigits.MatchString(text) {
+		return text
+	}
+	return strings.Join(strings.FieldsFunc(text, func(r rune) bool { return r < '0' || r > '9' }), "")
+}
+
+// Date formats the day on which t falls in the printer's zone: 2 January 2026.
+func (p *Printer) Date(t time.Time) string { return p.calendarDate(t.In(p.Zone)) }
+
+// Day formats a calendar day given as 2026-01-02, or the day of an RFC 3339 time at its own offset. Other text is
+// returned unchanged.
+func (p *Printer) Day(day string) string {
+	date, _, _ := strings.Cut(day, "T")
+	t, err := time.Parse(time.DateOnly, date)
+	if err != nil {
+		return day
+	}
+	return p.calendarDate(t)
+}
+
+// Weekday formats a nearby day without its year: Friday 2 January.
+func (p *Printer) Weekday(t time.Time) string {
+	t = t.In(p.Zone)
+	conventions := locales[p.Language]
+	return conventions.weekdays[t.Weekday()] + conventions.afterWeekday + p.dayAndMonth(t)
+}
+
+// Clock formats the time of day: 15:04.
+func (p *Printer) Clock(t time.Time) string { return t.In(p.Zone).Format("15:04") }
+
+// DateTime formats the day and time: 2 January 2026, 15:04.
+func (p *Printer) DateTime(t time.Time) string { return p.Date(t) + ", " + p.Clock(t) }
+
+// Deadline formats a time together with its zone: Friday 2 January, 15:04 (Paris time).
+func (p *Printer) Deadline(t time.Time) string {
+	zone := p.Zone.String()
+	city := strings.ReplaceAll(zone[strings.LastIndex(zone, "/")+1:], "_", " ")
+	return p.T("time.deadline", "day", p.Weekday(t), "time", p.Clock(t), "city", city)
+}
+
+func (p *Printer) calendarDate(t time.Time) string {
+	return p.dayAndMonth(t) + " " + strconv.Itoa(t.Year())
+}
+
+func (p *Printer) dayAndMonth(t time.Time) string {
+	conventions := locales[p.Language]
+	day := strconv.Itoa(t.Day()) + conventions.daySuffix
+	if t.Day() == 1 {
+		day = cmp.Or(conventions.firstDay, day)
+	}
+	return day + " " + conventions.months[t.Month()-1]
+}

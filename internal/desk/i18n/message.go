@@ -1,0 +1,81 @@
+package i18n
+
+import (
+	"time"
+
+	"github.com/milepost-log/milepost/certs/fault"
+)
+
+// Message is text that has not been translated yet. The zero value prints as an empty string.
+type Message struct {
+	ID   string // key in the catalogue; empty for a message made by Raw or Value
+	args []any  // alternating names and values, or the single value of a message without an ID
+}
+
+// M returns a catalogue message. As in log/slog, args alternate between names and values. [Printer.Format] lists the
+// supported values.
+func M(id string, args ...any) Message { return Message{ID: id, args: args} }
+
+// Raw wraps text that is the same in every language, such as a name or something that a user wrote.
+func Raw(text string) Message {
+	if text == "" {
+		return Message{}
+	}
+	return Value(text)
+}
+
+// Value wraps a number, date, amount or list for use where a Message is expected.
+func Value(value any) Message { return Message{args: []any{value}} }
+
+// Distance is a distance in one of the log's units: SMI for miles, otherwise kilometres.
+func Distance(value int64, unit string) Message {
+	if unit == "SMI" {
+		return M("unit.miles", "count", value)
+	}
+	return M("unit.km", "count", value)
+}
+
+// And lists items as "a, b and c".
+func And(items ...Message) Message { return list("list.and", items) }
+
+// Or lists items as "a, b or c".
+func Or(items ...Message) Message { return list("list.or", items) }
+
+func list(id string, items []Message) Message {
+	switch len(items) {
+	case 0:
+		return Message{}
+	case 1:
+		return items[0]
+	}
+	last := len(items) - 1
+	return M(id, "first", items[:last], "last", items[last])
+}
+
+// IsZero reports whether the message is empty.
+func (m Message) IsZero() bool { return m.ID == "" && len(m.args) == 0 }
+
+// String returns the English text, for diagnostic logs and the command line.
+func (m Message) String() string { return NewPrinter(English, time.UTC).Text(m) }
+
+// Error is an error that can be shown to a user in their language. fault.Code and fault.Hint understand it.
+type Error struct {
+	Code    string // stable error code
+	Message Message
+	Hint    Message // what the user can do about it; optional
+}
+
+// NewError returns an error with a stable code and a translatable message.
+func NewError(code string, message Message) *Error { return &Error{Code: code, Message: message} }
+
+// WithHint returns a copy of e with a hint.
+func (e *Error) WithHint(hint Message) *Error {
+	return &Error{Code: e.Code, Message: e.Message, Hint: hint}
+}
+
+func (e *Error) Error() string { return e.Message.String() }
+
+// Unwrap returns the English form of the error.
+func (e *Error) Unwrap() error {
+	return &fault.Error{Code: e.Code, What: e.Message.String(), Hint: e.Hint.String()}
+}

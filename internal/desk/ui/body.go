@@ -1,0 +1,142 @@
+package ui
+
+import (
+	"errors"
+	"io"
+	"mime"
+	"mime/multipart"
+	"net/http"
+	"net/url"
+	"time"
+
+	"github.com/milepost-log/milepost/internal/desk/form"
+	"github.com/milepost-log/milepost/internal/desk/i18n"
+)
+
+// Limits on request bodies.
+const (
+	MaxFormBytes = 256 << 10 // all text fields of a form together
+	MaxFileBytes = 16 << 20  // one uploaded file
+
+	maxParts = 1000
+
+	// An upload has no overall deadline, but must deliver progressBytes within every progressTimeout.
+	progressBytes   = 16 << 10
+	progressTimeout = time.Minute
+	responseTimeout = 5 * time.Minute // starts again whenever an upload makes progress
+)
+
+var (
+	errInterrupted = i18n.NewError("request_form", i18n.M("error.interrupted"))
+	errMalformed   = i18n.NewError("request_form", i18n.M("error.malformed"))
+)
+
+func (r *Request) limitBody() {
+	if r.route.maxUpload > 0 {
+		r.Body = &uploadReader{ReadCloser: r.Body, connection: http.NewResponseController(r.Writer)}
+	}
+	r.Body = http.MaxBytesReader(r.Writer, r.Body, max(r.route.maxUpload, MaxFormBytes))
+}
+
+// uploadReader extends the connection's deadlines while a body makes progress.
+type uploadReader struct {
+	io.ReadCloser
+	connection *http.ResponseController
+	due        int // bytes that must arrive before the next extension
+}
+
+func (u *uploadReader) Read(p []byte) (int, error) {
+	if u.due <= 0 {
+		// These calls fail only if the connection has no deadlines to extend.
+		u.connection.SetReadDeadline(time.Now().Add(progressTimeout))
+		u.connection.SetWriteDeadline(time.Now().Add(responseTimeout))
+		u.due = progressBytes
+	}
+	n, err := u.ReadCloser.Read(p)
+	u.due -= n
+	if err != nil && err != io.EOF {
+		err = errInterrupted
+	}
+	return n, err
+}
+
+// parseSmallForm parses the form of a route without uploads before its handler runs. FormValue would otherwise hide a
+// truncated or oversized body, and the handler would act on empty fields.
+func (r *Request) parseSmallForm() error {
+	if r.Method != http.MethodPost || r.route.maxUpload > 0 {
+		return nil
+	}
+	_, err := r.ReadForm()
+	return err
+}
+
+// ReadForm reads a URL-encoded or multipart form. Afterwards FormValue and PostForm have its text fields too.
+func (r *Request) ReadForm() (form.Submission, error) {
+	submission := form.Submission{Values: url.Values{}, Errors: form.Errors{}}
+	mediaType, params, _ := mime.ParseMediaType(r.Header.Get("Content-Type"))
+	if mediaType == "multipart/form-data" && r.PostForm == nil {
+		acceptFiles := r.Session != nil && r.route.maxUpload > 0
+		if err := readParts(multipart.NewReader(r.Body, params["boundary"]), acceptFiles, &submission); err != nil {
+			return form.Submission{}, bodyError(err)
+		}
+		r.PostForm = submission.Values
+	}
+	r.Body = http.MaxBytesReader(r.Writer, r.Body, MaxFormBytes)
+	if err := r.ParseForm(); err != nil {
+		return form.Submission{}, bodyError(err)
+	}
+	submission.Values = r.PostForm
+	return submission, nil
+}
+
+func readParts(parts *multipart.Reader, acceptFiles bool, submission *form.Submission) error {
+	textBudget := int64(MaxFormBytes)
+	for range maxParts {
+		part, err := parts.NextPart()
+		if err == io.EOF {
+			return nil
+		}
+		if err != nil {
+			return err
+		}
+		// A file input that was left empty has the filename parameter too, with an empty value.
+		_, params, _ := mime.ParseMediaType(part.Header.Get("Content-Disposition"))
+		if _, isFile := params["filename"]; isFile {
+			if acceptFiles {
+				if err := readFile(part, submission); err != nil {
+					return err
+				}
+			}
+			continue
+		}
+		text, err := io.ReadAll(io.LimitReader(part, textBudget+1))
+		if err != nil {
+			return err
+		}
+		if textBudget -= int64(len(part.FormName()) + len(text)); textBudget < 0 {
+			break
+		}
+		submission.Values.Add(part.FormName(), string(text))
+	}
+	return &http.MaxBytesError{Limit: MaxFormBytes}
+}
+
+func readFile(part *multipart.Part, submission *form.Submission) error {
+	data, err := io.ReadAll(io.LimitReader(part, MaxFileBytes+1))
+	switch {
+	case err != nil:
+		return err
+	case len(data) > MaxFileBytes:
+		submission.Errors[part.FormName()] = i18n.M("form.file_too_large", "limit", MaxFileBytes>>20)
+	case len(data) > 0:
+		submission.Files = append(submission.Files, form.Upload{Field: part.FormName(), Data: data})
+	}
+	return nil
+}
+
+func bodyError(err error) error {
+	if _, tooLarge := errors.AsType[*http.MaxBytesError](err); tooLarge || errors.Is(err, errInterrupted) {
+		return err
+	}
+	return errMalformed
+}

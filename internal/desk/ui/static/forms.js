@@ -1,0 +1,62 @@
+// Milliseconds between the last keystroke and saving a draft.
+const draftDelay = 350;
+
+// textFields returns the values of a form without its files.
+function textFields(form, submitter) {
+  return new URLSearchParams([...new FormData(form, submitter)].filter(([, value]) => typeof value === 'string'));
+}
+
+function currentURLWith(name, value) {
+  const url = new URL(location);
+  url.searchParams.set(name, value);
+  return url;
+}
+
+// Save drafts while the user types. The address names the draft, so that a reload restores it.
+for (const form of document.querySelectorAll('form[data-autosave]')) {
+  let timer = 0;
+  const cancel = () => {
+    clearTimeout(timer);
+    timer = 0;
+  };
+  const save = async () => {
+    cancel();
+    try {
+      const response = await fetch(currentURLWith('keep', 'on'), { method: 'POST', body: textFields(form) });
+      if (response.redirected) location = response.url;
+    } catch {
+      // The next keystroke tries again.
+    }
+  };
+  form.addEventListener('input', () => {
+    history.replaceState(null, '', currentURLWith('typed', form.elements.id.value));
+    cancel();
+    timer = setTimeout(save, draftDelay);
+  });
+  form.addEventListener('submit', cancel);
+  addEventListener('pagehide', () => {
+    if (timer) navigator.sendBeacon(currentURLWith('keep', 'on'), textFields(form));
+  });
+}
+
+// A double click submits once.
+addEventListener('submit', (event) => {
+  if (event.defaultPrevented || event.target.method !== 'post') return;
+  if (event.target.dataset.sent) event.preventDefault();
+  event.target.dataset.sent = 'yes';
+});
+addEventListener('pageshow', () => {
+  for (const form of document.forms) delete form.dataset.sent;
+});
+
+// Filters apply as soon as they change.
+for (const form of document.querySelectorAll('.filters')) {
+  form.querySelector('button').hidden = true;
+  form.addEventListener('change', () => form.requestSubmit());
+}
+
+// After a change of language, return to the draft if one has been started on this page.
+const initialURL = location.href;
+document.getElementById('language').addEventListener('submit', (event) => {
+  if (location.href !== initialURL) event.target.elements.back.value = location.pathname + location.search;
+});
