@@ -1,0 +1,110 @@
+package store
+
+import (
+	"encoding/base64"
+	"encoding/json"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/milepost-log/milepost/certs/fault"
+)
+
+const (
+	// PageSize is the number of items on a page unless the query sets another limit.
+	PageSize = 40
+
+	maxCursorBytes = 1024
+)
+
+// ErrCursor reports a cursor that List did not produce.
+var ErrCursor error = fault.New("request_form", "after", "invalid page cursor")
+
+// Query describes a paginated list. Only Args and After may come from a user.
+type Query struct {
+	Select string
+	From   string
+	Where  string // required, so that the caller's scope cannot be left out by accident
+	Args   []any
+
+	// Key lists the integer or text columns that order the list. Together they must be unique and indexed.
+	// Their values appear in URLs, so they must not be personal data.
+	Key        []string
+	Descending bool
+
+	After string // Page.Next of the previous page; empty for the first page
+	Limit int    // defaults to PageSize
+}
+
+// Page is one page of a list.
+type Page[T any] struct {
+	Items []T
+	Next  string // cursor of the following page; empty on the last page
+}
+
+// List returns one page. It seeks to the cursor, so every page costs the same, and concurrent inserts neither repeat
+// nor hide an item.
+func List[T any](tx *Tx, scan func(Row) (T, error), q Query) (Page[T], error) {
+	if q.Limit <= 0 {
+		q.Limit = PageSize
+	}
+	statement, args, err := q.build()
+	if err != nil {
+		return Page[T]{}, err
+	}
+	var keys []string
+	items, err := All(tx, func(row Row) (T, error) {
+		return scan(Row{scan: func(targets ...any) error {
+			keys = append(keys, "")
+			return row.scan(append(targets, &keys[len(keys)-1])...)
+		}})
+	}, statement, args...)
+	if err != nil || len(items) <= q.Limit {
+		return Page[T]{Items: items}, err
+	}
+	return Page[T]{Items: items[:q.Limit], Next: base64.RawURLEncoding.EncodeToString([]byte(keys[q.Limit-1]))}, nil
+}
+
+// build returns a statement that selects each row's key as an extra column, and one row more than the limit.
+func (q Query) build() (statement string, args []any, err error) {
+	comparison, direction := ">", " ASC"
+	if q.Descending {
+		comparison, direction = "<", " DESC"
+	}
+	key, where := strings.Join(q.Key, ", "), "("+q.Where+")"
+	var after []any
+	if q.After != "" {
+		if after, err = parseCursor(q.After, len(q.Key)); err != nil {
+			return "", nil, err
+		}
+		where += fmt.Sprintf(" AND (%s) %s (?%s)", key, comparison, strings.Repeat(", ?", len(after)-1))
+	}
+	statement = fmt.Sprintf("SELECT %s, json_array(%s) FROM %s WHERE %s ORDER BY %s LIMIT %d",
+		q.Select, key, q.From, where, strings.Join(q.Key, direction+", ")+direction, q.Limit+1)
+	return statement, slices.Concat(q.Args, after), nil
+}
+
+func parseCursor(cursor string, columns int) ([]any, error) {
+	if len(cursor) > maxCursorBytes {
+		return nil, ErrCursor
+	}
+	var fields []json.RawMessage
+	text, err := base64.RawURLEncoding.DecodeString(cursor)
+	if err != nil || json.Unmarshal(text, &fields) != nil || len(fields) != columns {
+		return nil, ErrCursor
+	}
+	values := make([]any, columns)
+	for i, field := range fields {
+		var number int64
+		var word string
+		switch {
+		case json.Unmarshal(field, &number) == nil:
+			values[i] = number
+		case json.Unmarshal(field, &word) == nil:
+			values[i] = word
+		default:
+			return nil, ErrCursor
+		}
+	}
+	return values, nil
+}

@@ -1,0 +1,111 @@
+package store
+
+import (
+	"database/sql/driver"
+	"encoding/json"
+	"fmt"
+	"slices"
+	"time"
+)
+
+// Row is one row of a query result.
+type Row struct {
+	scan func(targets ...any) error
+}
+
+// Scan is like sql.Row.Scan, and also reads Unix milliseconds into a *time.Time.
+func (r Row) Scan(targets ...any) error {
+	targets = slices.Clone(targets)
+	for i, target := range targets {
+		if t, ok := target.(*time.Time); ok {
+			targets[i] = timeColumn{t}
+		}
+	}
+	return r.scan(targets...)
+}
+
+// Column scans a row that has a single column.
+func Column[T any](row Row) (value T, err error) {
+	err = row.Scan(&value)
+	return value, err
+}
+
+// Value returns the single column of a query's first row, or ErrNotFound.
+func Value[T any](tx *Tx, query string, args ...any) (T, error) {
+	return One(tx, Column[T], query, args...)
+}
+
+// One returns the first row of a query, or ErrNotFound.
+func One[T any](tx *Tx, scan func(Row) (T, error), query string, args ...any) (T, error) {
+	return scan(tx.Get(query, args...))
+}
+
+// All returns every row of a query. Use List for results that grow with the database.
+func All[T any](tx *Tx, scan func(Row) (T, error), query string, args ...any) ([]T, error) {
+	rows, err := tx.sql.QueryContext(tx.ctx, query, bind(args)...)
+	if err != nil {
+		return nil, err
+	}
+	defer rows.Close()
+	var items []T
+	for rows.Next() {
+		item, err := scan(Row{scan: rows.Scan})
+		if err != nil {
+			return nil, err
+		}
+		items = append(items, item)
+	}
+	return items, rows.Err()
+}
+
+// bind converts the times among query arguments to their stored form.
+func bind(args []any) []any {
+	args = slices.Clone(args)
+	for i, arg := range args {
+		if t, ok := arg.(time.Time); ok && t.IsZero() {
+			args[i] = 0
+		} else if ok {
+			args[i] = t.UnixMilli()
+		}
+	}
+	return args
+}
+
+type timeColumn struct{ target *time.Time }
+
+func (c timeColumn) Scan(stored any) error {
+	milliseconds, ok := stored.(int64)
+	if !ok && stored != nil {
+		return fmt.Errorf("time column has type %T", stored)
+	}
+	*c.target = time.Time{}
+	if milliseconds != 0 {
+		*c.target = time.UnixMilli(milliseconds).UTC()
+	}
+	return nil
+}
+
+// JSONColumn stores a value as JSON text. It serves as both a query argument and a scan target.
+type JSONColumn[T any] struct{ target *T }
+
+// JSON wraps a pointer for use with a TEXT column.
+func JSON[T any](target *T) JSONColumn[T] { return JSONColumn[T]{target} }
+
+// Value implements driver.Valuer.
+func (c JSONColumn[T]) Value() (driver.Value, error) {
+	text, err := json.Marshal(c.target)
+	return string(text), err
+}
+
+// Scan implements sql.Scanner. NULL leaves the target unchanged.
+func (c JSONColumn[T]) Scan(stored any) error {
+	switch text := stored.(type) {
+	case nil:
+		return nil
+	case string:
+		return json.Unmarshal([]byte(text), c.target)
+	case []byte:
+		return json.Unmarshal(text, c.target)
+	}
+	return fmt.Errorf("JSON column has type %T", stored)
+}

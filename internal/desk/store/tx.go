@@ -1,0 +1,134 @@
+package store
+
+import (
+	"context"
+	"database/sql"
+	"errors"
+	"time"
+
+	"github.com/milepost-log/milepost/certs/fault"
+)
+
+var (
+	// ErrNotFound reports that a query for one row found none.
+	ErrNotFound error = fault.New("not_found", "", "the requested item does not exist")
+
+	// ErrConflict reports that a row changed after the user loaded the form.
+	ErrConflict error = fault.New("desk_conflict", "", "the item was changed in another tab or by another user")
+)
+
+// Tx is a transaction. It belongs to the goroutine that runs the View or Update callback.
+type Tx struct {
+	ctx         context.Context
+	db          *DB
+	sql         *sql.Tx
+	now         time.Time
+	afterCommit []func()
+}
+
+// View runs read in a read-only transaction.
+func (db *DB) View(ctx context.Context, read func(*Tx) error) error {
+	return db.classify(db.transact(ctx, db.readers, &sql.TxOptions{ReadOnly: true}, read))
+}
+
+// Update runs write in a transaction, and commits it durably unless write returns an error.
+func (db *DB) Update(ctx context.Context, write func(*Tx) error) error {
+	err := db.transact(ctx, db.writer, nil, write)
+	if db.purgeDue.Load() {
+		db.purge(ctx)
+	}
+	return db.classify(err)
+}
+
+// Read is like DB.View for a callback that returns a value.
+func Read[T any](ctx context.Context, db *DB, read func(*Tx) (T, error)) (result T, err error) {
+	err = db.View(ctx, func(tx *Tx) error {
+		result, err = read(tx)
+		return err
+	})
+	return result, err
+}
+
+func (db *DB) transact(ctx context.Context, pool *sql.DB, options *sql.TxOptions, run func(*Tx) error) error {
+	if err := ctx.Err(); err != nil {
+		return err
+	}
+	// A transaction that has begun runs to its end: a closed browser tab must not abandon a save.
+	ctx = context.WithoutCancel(ctx)
+	inner, err := pool.BeginTx(ctx, options)
+	if err != nil {
+		return err
+	}
+	defer inner.Rollback()
+	tx := &Tx{ctx: ctx, db: db, sql: inner, now: db.Now()}
+	if err := run(tx); err != nil {
+		return err
+	}
+	if err := inner.Commit(); err != nil {
+		return err
+	}
+	for _, callback := range tx.afterCommit {
+		callback()
+	}
+	return nil
+}
+
+// Now returns the time at which the transaction began.
+func (tx *Tx) Now() time.Time { return tx.now }
+
+// AfterCommit registers a callback that runs only if the transaction commits.
+func (tx *Tx) AfterCommit(callback func()) { tx.afterCommit = append(tx.afterCommit, callback) }
+
+// Purge marks the transaction as an erasure: after the commit, earlier row versions are removed from disk.
+func (tx *Tx) Purge() { tx.AfterCommit(func() { tx.db.purgeDue.Store(true) }) }
+
+// Exec runs a statement.
+func (tx *Tx) Exec(query string, args ...any) error {
+	_, err := tx.ExecCount(query, args...)
+	return err
+}
+
+// ExecCount runs a statement and returns the number of rows that it changed.
+func (tx *Tx) ExecCount(query string, args ...any) (int64, error) {
+	result, err := tx.sql.ExecContext(tx.ctx, query, bind(args)...)
+	if err != nil {
+		return 0, err
+	}
+	return result.RowsAffected()
+}
+
+// Get runs a query for one row. If there is none, Row.Scan returns ErrNotFound.
+func (tx *Tx) Get(query string, args ...any) Row {
+	return Row{scan: func(targets ...any) error {
+		err := tx.sql.QueryRowContext(tx.ctx, query, bind(args)...).Scan(targets...)
+		if errors.Is(err, sql.ErrNoRows) {
+			return ErrNotFound
+		}
+		return err
+	}}
+}
+
+// Setting returns a named value, or "" if it is not set.
+func (tx *Tx) Setting(name string) (string, error) {
+	return Value[string](tx, `SELECT coalesce((SELECT value FROM settings WHERE name = ?), '')`, name)
+}
+
+// SetSetting stores a named value.
+func (tx *Tx) SetSetting(name, value string) error {
+	return tx.Exec(`INSERT INTO settings (name, value) VALUES (?, ?)
+		ON CONFLICT (name) DO UPDATE SET value = excluded.value`, name, value)
+}
+
+// Seal encrypts and authenticates a secret. The label names its column and row, so that it cannot be moved elsewhere.
+func (tx *Tx) Seal(label string, secret []byte) []byte {
+	return tx.db.sealer.Seal(nil, nil, secret, []byte(label))
+}
+
+// Unseal reverses Seal. Error code: desk_storage.
+func (tx *Tx) Unseal(label string, sealed []byte) ([]byte, error) {
+	secret, err := tx.db.sealer.Open(nil, nil, sealed, []byte(label))
+	if err != nil {
+		return nil, fault.New("desk_storage", tx.db.cfg.Path, "the sealed value "+label+" is damaged")
+	}
+	return secret, nil
+}
