@@ -24,10 +24,6 @@ func (db *DB) migrate(ctx context.Context) error {
 	if err != nil {
 		return fmt.Errorf("load the migrations: %w", err)
 	}
-	// Goose retries a failing query for several seconds, so detect a wrong key first.
-	if _, err := db.writer.ExecContext(ctx, `SELECT count(*) FROM sqlite_schema`); err != nil {
-		return err
-	}
 	current, supported, err := provider.GetVersions(ctx)
 	if err != nil {
 		return fmt.Errorf("read the schema version: %w", err)

@@ -9,6 +9,7 @@ import (
 	"database/sql"
 	"errors"
 	"fmt"
+	"io"
 	"net/url"
 	"os"
 	"path/filepath"
@@ -21,6 +22,7 @@ import (
 	"github.com/ncruces/go-sqlite3/driver"
 	"github.com/ncruces/go-sqlite3/ext/fts5"
 	_ "github.com/ncruces/go-sqlite3/vfs/xts" // registers the encrypting file layer
+	"golang.org/x/crypto/xts"
 
 	"github.com/milepost-log/milepost/certs/fault"
 )
@@ -79,7 +81,10 @@ func Open(ctx context.Context, cfg Config) (*DB, error) {
 			return nil, err
 		}
 	}
-	var err error
+	err := db.checkKey()
+	if err != nil {
+		return nil, err
+	}
 	if db.writer, err = db.connect(1, cfg.ReadOnly); err != nil {
 		return nil, err
 	}
@@ -116,6 +121,31 @@ func (db *DB) deriveKeys() error {
 	db.fileKey = keys[:xtsKeySize]
 	db.sealer, err = cipher.NewGCMWithRandomNonce(block)
 	return err
+}
+
+// checkKey decrypts the file header without involving SQLite. Given a wrong key, SQLite would discard the write-ahead
+// log as corrupt, and with it the last transactions before a crash.
+func (db *DB) checkKey() error {
+	const signature = "SQLite format 3\x00"
+	f, err := os.Open(db.cfg.Path)
+	if err != nil {
+		return fault.New("file", db.cfg.Path, "cannot open the database").Because(err)
+	}
+	defer f.Close()
+	header := make([]byte, len(signature))
+	if _, err := io.ReadFull(f, header); err == io.EOF {
+		return nil // a new database
+	} else if err != nil {
+		return fault.New("desk_storage", db.cfg.Path, "cannot read the database").Because(err)
+	}
+	fileCipher, err := xts.NewCipher(aes.NewCipher, db.fileKey)
+	if err != nil {
+		return err
+	}
+	if fileCipher.Decrypt(header, header, 0); string(header) != signature {
+		return WrongKey(db.cfg.Path)
+	}
+	return nil
 }
 
 // createPrivate creates an empty file that only its owner can read. SQLite would make it world-readable.
@@ -158,11 +188,9 @@ func (db *DB) connect(connections int, readOnly bool) (*sql.DB, error) {
 // classify gives a stable code to the SQLite errors that an operator can act on.
 func (db *DB) classify(err error) error {
 	switch {
-	case errors.Is(err, sqlite3.NOTADB):
-		return WrongKey(db.cfg.Path)
 	case errors.Is(err, sqlite3.FULL):
 		return fault.New("desk_storage", db.cfg.Path, "the disk is full, so the change was not saved").Because(err)
-	case errors.Is(err, sqlite3.CORRUPT), errors.Is(err, sqlite3.IOERR):
+	case errors.Is(err, sqlite3.CORRUPT), errors.Is(err, sqlite3.NOTADB), errors.Is(err, sqlite3.IOERR):
 		return fault.New("desk_storage", db.cfg.Path, "cannot read or write the database").Because(err)
 	case errors.Is(err, sqlite3.CANTOPEN):
 		return fault.New("file", db.cfg.Path, "cannot open the database").Because(err)
