@@ -1,0 +1,48 @@
+package readmodel
+
+import (
+	"github.com/milepost-log/milepost/verify/answers"
+	"github.com/milepost-log/milepost/verify/buyer"
+)
+
+// Assessment is the evidence in a vehicle's history that bears on a decision. It is stored with each open case.
+type Assessment struct {
+	Verdict  buyer.State     `json:"verdict,omitempty"`
+	Complete bool            `json:"complete"`           // the fields below are known
+	Covers   []answers.Cover `json:"covers,omitempty"`   // in force on the day of the failure, or else today
+	ClaimKM  *int64          `json:"claim_km,omitempty"` // mileage at the failure
+	HasPlan  bool            `json:"has_plan"`           // the manufacturer has published a service plan
+	Missed   []MissedService `json:"missed,omitempty"`
+}
+
+// MissedService is a service of the manufacturer's plan that was late or is overdue.
+type MissedService struct {
+	Plan     string          `json:"plan"` // leaf hash of the plan
+	Interval int             `json:"interval"`
+	Service  answers.Service `json:"service"`
+}
+
+// Assess gathers the evidence for a case. For any ID other than a warranty claim's, it assesses the vehicle today.
+func (h *History) Assess(caseID string) (a Assessment) {
+	if h.Verdict != nil {
+		a.Verdict = h.Verdict.State
+	}
+	if a.Complete = h.Complete() && h.Meaning.Answers != nil; !a.Complete {
+		return a
+	}
+	a.Covers = h.Covers()
+	if claim := h.Meaning.Answers.Claim(caseID); claim != nil {
+		a.Covers, a.ClaimKM = inForce(claim.Covers), claim.KM
+	}
+	for _, plan := range h.Meaning.Answers.Plans {
+		a.HasPlan = true
+		for _, interval := range plan.Intervals {
+			for _, service := range interval.Services {
+				if service.Outcome == answers.Late || service.Outcome == answers.Overdue {
+					a.Missed = append(a.Missed, MissedService{Plan: plan.Record, Interval: interval.No, Service: service})
+				}
+			}
+		}
+	}
+	return a
+}

@@ -1,0 +1,125 @@
+package readmodel
+
+import (
+	"context"
+	"log/slog"
+	"sync"
+	"time"
+
+	"github.com/milepost-log/milepost/certs/fault"
+	"github.com/milepost-log/milepost/internal/desk/logclient"
+	"github.com/milepost-log/milepost/internal/desk/store"
+)
+
+const (
+	pollInterval   = 2 * time.Second // between requests for changes
+	casesInterval  = time.Minute     // between checks for cases that a passed deadline has changed
+	rightsInterval = 24 * time.Hour  // between checks of a right that has no known expiry
+	catchUpTimeout = time.Second     // longest time that a page waits for the follower
+)
+
+// Config holds the dependencies of a Model.
+type Config struct {
+	DB     *store.DB
+	Log    *logclient.Client
+	Logger *slog.Logger // optional
+
+	// OnErasure deletes the desk's copy of an erased document or amount. It runs in the transaction that advances the
+	// cursor, and again when the model is rebuilt. Optional.
+	OnErasure func(*store.Tx, Erasure) error
+}
+
+// Erasure identifies a document or committed value that was erased on the log.
+type Erasure struct {
+	Record string // leaf hash of the record that names it, in hex
+	Digest string // in hex
+}
+
+// Model is the desk's view of the log. It is safe for concurrent use.
+type Model struct {
+	cfg   Config
+	cache cache
+	wake  chan struct{}
+
+	syncing      sync.Mutex // held throughout Sync; guards casesChecked
+	casesChecked time.Time
+
+	mu       sync.Mutex
+	nextPass chan struct{} // closed when the next pass of Run ends; nil unless Run is running
+	behind   bool          // the last pass failed, or the current one is working through a backlog
+}
+
+// New returns a model. Call Run to keep it up to date.
+func New(cfg Config) *Model {
+	if cfg.Logger == nil {
+		cfg.Logger = slog.New(slog.DiscardHandler)
+	}
+	return &Model{cfg: cfg, wake: make(chan struct{}, 1)}
+}
+
+// Run follows the log until ctx ends. It retries after every failure, and logs each new kind of failure once.
+func (m *Model) Run(ctx context.Context) {
+	m.swapPass(make(chan struct{}))
+	defer func() { close(m.swapPass(nil)) }()
+	for lastFailure := ""; ctx.Err() == nil; {
+		pass := m.swapPass(make(chan struct{}))
+		err := m.Sync(ctx)
+		close(pass)
+		if err == nil {
+			lastFailure = ""
+		} else if code := fault.Code(err); code != lastFailure && ctx.Err() == nil {
+			lastFailure = code
+			m.cfg.Logger.Warn("cannot follow the log, so lists may be out of date", "err", err)
+		}
+		select {
+		case <-ctx.Done():
+		case <-m.wake:
+		case <-time.After(pollInterval):
+		}
+	}
+}
+
+func (m *Model) swapPass(next chan struct{}) (previous chan struct{}) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	previous, m.nextPass = m.nextPass, next
+	return previous
+}
+
+func (m *Model) setBehind(behind bool) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	m.behind = behind
+}
+
+// Behind reports whether the model is known to lag, because the log is unavailable or there is a backlog.
+func (m *Model) Behind() bool {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	return m.behind
+}
+
+// Wake makes Run look for changes without waiting for its next poll.
+func (m *Model) Wake() {
+	select {
+	case m.wake <- struct{}{}:
+	default:
+	}
+}
+
+// CatchUp gives Run up to a second to apply the latest changes, so that a list reflects the user's last action.
+// It returns immediately if the model is behind.
+func (m *Model) CatchUp(ctx context.Context) {
+	m.mu.Lock()
+	pass, behind := m.nextPass, m.behind
+	m.mu.Unlock()
+	m.Wake()
+	if pass == nil || behind {
+		return
+	}
+	select {
+	case <-pass:
+	case <-ctx.Done():
+	case <-time.After(catchUpTimeout):
+	}
+}
