@@ -69,7 +69,7 @@ func TestWhatRecordsSay(t *testing.T) {
 		},
 		"evidence.external/1": {
 			"invoice from Garage Dupont, Lyon submitted, dated 2021-03-09; document seen | 21,840 km",
-			"service book of x submitted, dated 2026-05-04; claimed, not seen",
+			"service book from x submitted, dated 2026-05-04; claimed, not seen",
 		},
 		"feature.raised/1":    {"feature level 2; nodes that do not know it stop"},
 		"governors.changed/1": {"from now on 2 of these govern: assoc.example, maker.example"},

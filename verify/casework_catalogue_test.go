@@ -127,7 +127,7 @@ func TestCatalogueInAFile(t *testing.T) {
 		for _, res := range r.Results {
 			want := ""
 			if res.Record.Type == "recall.affects/1" {
-				want = "its case is not checked in full: the campaign is in another history than this file's"
+				want = "its case is not checked in full: the campaign's history is not in this file"
 			}
 			if res.Verdict != verify.Valid || res.Reason != want {
 				t.Errorf("log index %d, %s: %s %s", res.Index, res.Record.Type, res.Verdict, res.Reason)
@@ -169,7 +169,7 @@ func TestForgedCatalogue(t *testing.T) {
 			g.says(maker+":ann", "reason", "wear", "status", "refused")
 			g.clock += 30 * 24 * 3600_000
 			g.puts(dealer, "warranty.appealed/1", inWorkshop, g.step(), []string{"justification", "examination"})
-		}, "window_closed", "the time for this ended"},
+		}, "window_closed", "the window closed at"},
 		{"evidence for a claim in the car's own history", func(g *catalogueLog) {
 			g.claims(claimPapers...)
 			g.puts(dealer, "case.evidence/1", []string{"vehicle/" + vinA}, g.step(), []string{"photo"})
@@ -189,10 +189,10 @@ func TestForgedCatalogue(t *testing.T) {
 			g.part("ordered", "expected", "2026-09-01")
 			g.part("customs")
 			g.part("customs")
-		}, "case_state", "was said before"},
+		}, "case_state", "was already reported"},
 		{"an order for no claim", func(g *catalogueLog) {
 			g.puts(dealer, "part.order/1", inWorkshop, obj("claim_case", g.reading1, "part_no", "A", "quantity", 1, "status", "requested"), nil)
-		}, "case_needs", "is no warranty about this vehicle"},
+		}, "case_needs", "is not a valid warranty case"},
 		{"word of a recall that does not concern the car", func(g *catalogueLog) {
 			g.id, g.last = strings.Repeat("7", 64), strings.Repeat("7", 64)
 			g.notifies()

@@ -157,7 +157,7 @@ func TestForgedCases(t *testing.T) {
 		{"a decision by an actor without the role", func(g *caseLog) {
 			g.asks(garage, 148_210)
 			g.writes(maker+":bob", "correction.decided/1", g.accepts(148_210))
-		}, "case_author", "bob of maker.example may not bring correction.decided/1", ""},
+		}, "case_author", "bob of maker.example may not submit correction.decided/1", ""},
 		{"a decision by the maker's firm, nobody in person", func(g *caseLog) {
 			g.asks(garage, 148_210)
 			g.writes(maker, "correction.decided/1", g.accepts(148_210))
@@ -198,7 +198,7 @@ func TestForgedCases(t *testing.T) {
 		{"a self-correction outside its window", func(g *caseLog) {
 			g.wait(29 * 24 * time.Hour)
 			g.asks(dealer, 148_210)
-		}, "window_closed", "the time for this ended at 2026-06-01T21:59:59Z", ""},
+		}, "window_closed", "the window closed at 2026-06-01T21:59:59Z", ""},
 		{"a self-correction without evidence, after a day", func(g *caseLog) {
 			g.wait(25 * time.Hour)
 			g.asks(dealer, 148_210)
@@ -210,14 +210,14 @@ func TestForgedCases(t *testing.T) {
 		{"a correction that passes over a decision", func(g *caseLog) {
 			g.asks(dealer, 148_210)
 			g.asks(garage, 150_000)
-		}, "case_needs", "was decided about by", ""},
-		{"a correction to what counts already", func(g *caseLog) { g.asks(garage, 48_210) }, "no_change", "this is what counts already", ""},
+		}, "case_needs", "latest decision on this reading", ""},
+		{"a correction to what counts already", func(g *caseLog) { g.asks(garage, 48_210) }, "no_change", "the reading already has these values", ""},
 		{"mileage that falls on nobody's word", func(g *caseLog) {
 			g.asks(garage, 8_210)
 			member, key := maker, g.actorKey(maker, "ann")
 			g.add(envelope{"correction.decided/1", member, []string{"vehicle/" + vinA}, g.accepts(8_210), as("ann")}, key)
 			g.seal()
-		}, "case_needs", "the mileage falls", ""},
+		}, "case_needs", "lowering the mileage", ""},
 		{"a dispute decided by one of its parties", func(g *caseLog) {
 			g.opens(garage, g.reading1)
 			g.wait(20 * 24 * time.Hour)
@@ -232,7 +232,7 @@ func TestForgedCases(t *testing.T) {
 			g.writes(arbiter+":ada", "case.message/1", obj("case", g.id, "prev", g.last))
 			g.suspend(arbiter)
 			g.opens(garage, g.reading1)
-		}, "case_needs", "or it is suspended", ""},
+		}, "case_needs", "is not an active member of kind ARB", ""},
 		{"an appeal decided by the same arbitrator", func(g *caseLog) {
 			g.opens(garage, g.reading1)
 			g.writes(dealer, "dispute.answered/1", obj("case", g.id, "position", "denies", "prev", g.last))
@@ -246,13 +246,13 @@ func TestForgedCases(t *testing.T) {
 			g.writes(arbiter+":ada", "dispute.decided/1", g.rules(g.reading1))
 			g.wait(30 * 24 * time.Hour)
 			g.writes(dealer, "dispute.appealed/1", obj("case", g.id, "prev", g.last))
-		}, "window_closed", "the time for this ended", ""},
+		}, "window_closed", "the window closed at", ""},
 		// What the file cannot tell is said. The maker of the car has written
 		// nothing of what the file shows.
 		{name: "a decision by an arbitrator where a maker may decide", do: func(g *caseLog) {
 			g.asks(garage, 148_210)
 			g.writes(arbiter+":ada", "correction.decided/1", g.accepts(148_210))
-		}, says: "its case is not checked in full: that no member acts for the maker of this vehicle is not shown by the file"},
+		}, says: "its case is not checked in full: the file does not show whether a member acts for this vehicle's manufacturer"},
 		// A target may stand in a history that a buyer's file lacks.
 		{name: "a dispute about a record that is not there", do: func(g *caseLog) {
 			g.opens(garage, strings.Repeat("7", 64))
@@ -312,12 +312,12 @@ func TestCasesWithWithheldRecords(t *testing.T) {
 			d := g.writes(maker+":ann", "correction.decided/1", g.accepts(148_210))
 			g.writes(maker+":ann", "correction.decided/1", crossing)
 			return []string{d}
-		}, "", "records are withheld before it that may belong to its case"},
+		}, "", "earlier withheld records may belong to its case"},
 		{"the reading", func(g *caseLog) []string {
 			g.asks(garage, 148_210)
 			g.writes(maker+":ann", "correction.decided/1", g.accepts(148_210))
 			return []string{g.reading1}
-		}, "", "who wrote the record that its case is about is withheld"},
+		}, "", "the author of the case's target is withheld"},
 		{"the maker's own reading, decided about by an arbitrator", func(g *caseLog) []string {
 			g.reading1 = g.hashAt(g.reading(maker, vinA, 50_000, g.workshop(maker)))
 			g.seal()
@@ -325,12 +325,12 @@ func TestCasesWithWithheldRecords(t *testing.T) {
 			g.writes(maker, "case.message/1", obj("case", g.id, "prev", g.last))
 			g.writes(arbiter+":ada", "correction.decided/1", g.accepts(148_210))
 			return []string{g.reading1}
-		}, "", "who wrote the record that its case is about is withheld"},
+		}, "", "the author of the case's target is withheld"},
 		{"an earlier decision", func(g *caseLog) []string {
 			d := g.asks(dealer, 148_210)
 			g.asks(garage, 150_000, "after", d)
 			return []string{d}
-		}, "", "the decision that it follows is withheld"},
+		}, "", "the preceding decision or its case is withheld"},
 		{"an earlier case that was open", func(g *caseLog) []string {
 			g.asks(garage, 148_210)
 			d := g.writes(maker+":ann", "correction.decided/1", g.accepts(148_210))
@@ -342,7 +342,7 @@ func TestCasesWithWithheldRecords(t *testing.T) {
 			e := g.writes(dealer, "case.evidence/1", obj("case", g.id, "prev", g.last))
 			g.writes(maker+":bob", "correction.decided/1", g.accepts(148_210))
 			return []string{e}
-		}, "case_author", "may not bring"},
+		}, "case_author", "may not submit"},
 		{"something after the case, before a second decision", func(g *caseLog) []string {
 			g.asks(garage, 148_210)
 			g.writes(maker+":ann", "correction.decided/1", g.accepts(148_210))

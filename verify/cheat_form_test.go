@@ -120,8 +120,8 @@ func noteText(old, new string) func(*world) []byte {
 // any hash is computed, since a record that has two forms has two hashes.
 var recordFormCheats = []cheat{
 	{name: "a record with a field twice", do: noteText(`"unit":"KMT",`, `"unit":"KMT","unit":"SMI",`), code: "record < json_form", says: `field "unit" is out of order or duplicated`},
-	{name: "a record with an unknown field in its envelope", do: noteText(`{"author"`, `{"aside":1,"author"`), code: "record < field", says: "aside: there is no such field here"},
-	{name: "a record with an unknown field in its body", do: noteText(`"unit":"KMT",`, `"tyres":4,"unit":"KMT",`), code: "record < field", says: "body.tyres: there is no such field here"},
+	{name: "a record with an unknown field in its envelope", do: noteText(`{"author"`, `{"aside":1,"author"`), code: "record < field", says: "aside: unknown field"},
+	{name: "a record with an unknown field in its body", do: noteText(`"unit":"KMT",`, `"tyres":4,"unit":"KMT",`), code: "record < field", says: "body.tyres: unknown field"},
 	{name: "a record without a field", do: noteText(`"event_precision":"minute",`, ``), code: "record < field", says: "event_precision: this field is missing"},
 	{name: "a record with a field of another kind", do: noteText(`"value":31450`, `"value":"31450"`), code: "record < field", says: "body.value: an integer is expected, not text"},
 	{name: "a record with a mileage of 1e3", do: noteText(`"value":31450`, `"value":1e3`), code: "record < json_form", says: "numbers must be integers"},

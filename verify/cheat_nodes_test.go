@@ -137,7 +137,7 @@ var accessCheats = []cheat{
 	}), code: "record < field", says: "body.grantee: exactly one of these is expected: member, secret_sha256"},
 	{name: "a grant for presence without a reading", do: inCourt(func(w *world) {
 		w.access("access.granted/1", dealer, vinA, grantBody("basis", "presence"))
-	}), code: "record < field", says: "body.reading_ref: who says that the vehicle is present"},
+	}), code: "record < field", says: "body.reading_ref: the basis presence requires a reading"},
 	{name: "a grant for presence with another member's reading", do: inCourt(func(w *world) {
 		w.access("access.granted/1", dealer, vinA, grantBody("basis", "presence", "reading_ref", w.ref("inspection")))
 	}), code: "record < presence", says: "is read by the same member on the same day"},

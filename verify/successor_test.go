@@ -121,7 +121,7 @@ func TestNobodyCanCheatByRecovering(t *testing.T) {
 			g := w.govs
 			recovered(w, succession{nonce: "x", hosts: survivors.hosts, govs: s[1:], need: 1, signers: append(g[:3:3], s[1])})
 		}},
-		{"a stranger signs replaces a governor of before", "authority < not_governor", "zz.example", func(w *world) {
+		{"a stranger signs instead of a previous governor", "authority < not_governor", "zz.example", func(w *world) {
 			s := strangers(w)[1:]
 			recovered(w, succession{nonce: "x", hosts: survivors.hosts, govs: s, need: 1, signers: append(w.govs[1:2:2], s[0], ed25519Key(w.t, "zz.example", "z"))})
 		}},

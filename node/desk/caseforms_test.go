@@ -279,7 +279,7 @@ func TestADisputeIsAppealed(t *testing.T) {
 	if page := words(lea.get(at)); strings.Contains(page, "Who may do it") {
 		t.Errorf("it still waits for somebody: %s", page)
 	}
-	if card := words(ada.get("/cars/" + clocked)); !strings.Contains(card, ": decided for good") {
+	if card := words(ada.get("/cars/" + clocked)); !strings.Contains(card, ": decided, final") {
 		t.Errorf("the card says %s", card)
 	}
 }

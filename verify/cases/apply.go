@@ -11,28 +11,26 @@ import (
 	"github.com/milepost-log/milepost/record"
 )
 
-// move is one record on its way into a case.
+// move holds the working state while one record is applied to a case.
 type move struct {
 	s       Store
 	r       *record.Record
 	f       *Facts
-	vehicle string // subject vehicle/...; "" of a campaign
-	subject string // under which the case is kept
-	hash    string // of r, hex
+	vehicle string // vehicle/... subject; empty for a campaign
+	subject string // subject under which the case is stored
+	hash    string // leaf hash of r, in hex
 	def     *Case
-	c       *State // as it will be
+	c       *State // the case after this record
 	opening bool
 	touched map[string]*Standing
-	also    []*State // other cases that change with it
+	also    []*State // other cases that this record changes
 }
 
-// Apply takes a record into the case that it opens or belongs to; a record
-// that belongs to none changes nothing. A refused record changes nothing
-// either: case_unknown, case_moved, case_state, case_author, case_needs,
-// case_open, case_repeated, no_change, window_closed, case_full.
+// Apply applies a record to the case it opens or belongs to, and ignores other records. A rejected record changes
+// nothing. The error codes are case_unknown, case_moved, case_state, case_author, case_needs, case_open,
+// case_repeated, no_change, window_closed and case_full.
 //
-// Where the facts are partial, what cannot be decided is let through and said
-// in f.Doubts.
+// With partial facts, Apply skips the checks it cannot make and lists them in f.Doubts.
 func Apply(s Store, r *record.Record, f *Facts) error {
 	if r.Def == nil || r.Def.Case == "" {
 		return nil
@@ -52,8 +50,8 @@ func (m *move) open() error {
 	switch c := m.s.Case(m.subject, m.caseID()); {
 	case c == nil:
 	case m.def.closed(c.State):
-		return fault.New("case_state", "body.case", "this "+c.Kind+" is "+m.def.States[c.State]+" for this vehicle, for good").
-			WithHint("if it does concern the vehicle, publish another one")
+		return fault.New("case_state", "body.case", "this "+c.Kind+" is "+m.def.States[c.State]+" for this vehicle, permanently").
+			WithHint("if the vehicle is affected after all, publish a new recall")
 	default:
 		return m.moved(c)
 	}
@@ -71,14 +69,14 @@ func (m *move) open() error {
 	}
 	switch first := m.c.Targets; {
 	case len(first) == 1 && m.hidden():
-		m.c.Unclear = true // who may bring what next hangs on the target
+		m.c.Unclear = true // the permitted next steps depend on the withheld target
 	case len(first) > 0 && m.gap(first[0].Index):
-		m.f.doubt("records are withheld before it that may have decided about the same")
+		m.f.doubt("earlier withheld records may contain a decision on the same target")
 	}
 	return m.step()
 }
 
-// follow takes a later record into its case.
+// follow applies a record to an existing case.
 func (m *move) follow() error {
 	id := m.r.Body.Get("case").Str
 	for _, subject := range m.r.Subjects {
@@ -96,12 +94,12 @@ func (m *move) follow() error {
 			return m.unseen()
 		}
 		return fault.New("case_unknown", "body.case", id+" opened no case of this vehicle").
-			WithHint("take the id from milepost case list VIN: it is the leaf hash of the record that opened the case, and the record names the case's vehicle")
+			WithHint("get the case ID from milepost case list VIN, and use the same vehicle in the record")
 	}
 	if m.def = Lookup(m.c.Kind); m.r.Def.Case != Any && m.r.Def.Case != m.c.Kind {
-		e := fault.New("case_state", "type", fmt.Sprintf("the case is a %s, to which no %s belongs", m.c.Kind, m.r.Type))
+		e := fault.New("case_state", "type", fmt.Sprintf("a %s case does not accept %s", m.c.Kind, m.r.Type))
 		if m.r.Def.Case == recall.Name {
-			e = e.WithHint("the recall does not concern this vehicle unless its maker says so: recall.affects/1")
+			e = e.WithHint("the manufacturer must first add this vehicle to the recall with recall.affects/1")
 		}
 		return e
 	}
@@ -115,13 +113,12 @@ func (m *move) follow() error {
 	case m.c.Unclear:
 		m.f.doubt("a record of its case is withheld")
 	case m.gap(m.c.LastIndex):
-		m.f.doubt("records are withheld before it that may belong to its case")
+		m.f.doubt("earlier withheld records may belong to its case")
 	}
 	return m.step()
 }
 
-// mayBeHidden reports whether the record that opened the case may be one
-// whose contents are not known.
+// mayBeHidden reports whether the case's opening record may be withheld.
 func (m *move) mayBeHidden(id string) bool {
 	if m.def != nil && m.def.Under != "" {
 		m.subject = m.r.Subject(m.def.In)
@@ -132,14 +129,13 @@ func (m *move) mayBeHidden(id string) bool {
 
 func (m *move) moved(c *State) error {
 	return fault.New("case_moved", "body.prev", "the newest record of the case is "+c.Last).
-		WithHint("look at what came in between, and sign anew with that as prev")
+		WithHint("review the newer records, then sign again with that hash as prev")
 }
 
-// gap reports whether records of the case's history are withheld between an
-// earlier one and this.
+// gap reports whether the case's history has withheld records between index from and this record.
 func (m *move) gap(from uint64) bool { return m.f.Gap != nil && m.f.Gap(m.subject, from, m.f.Index) }
 
-// step finds the transition, checks who and what, and takes it.
+// step finds the transition, checks its author and requirements, and applies it.
 func (m *move) step() error {
 	st, err := m.find()
 	if err != nil {
@@ -156,7 +152,7 @@ func (m *move) step() error {
 		m.c.State = st.To
 	}
 	if m.clocks(m.c, m.def, from); len(m.c.Clocks) > maxClocks {
-		return fault.New("case_full", "type", "this case has gone back and forth too often").WithHint("decide it, or withdraw it")
+		return fault.New("case_full", "type", "this case has changed state too many times").WithHint("decide it, or withdraw it")
 	}
 	if m.def.settle != nil {
 		if err := m.def.settle(m); err != nil {
@@ -168,7 +164,7 @@ func (m *move) step() error {
 		return err
 	}
 	m.c.Last, m.c.LastIndex = m.hash, m.f.Index
-	// Nothing is refused from here on.
+	// All checks have passed; store the changes.
 	m.s.SetCase(m.subject, m.c)
 	for _, c := range m.also {
 		m.s.SetCase(c.Subject, c)
@@ -182,9 +178,8 @@ func (m *move) step() error {
 	return nil
 }
 
-// unseen takes in a record of a case of which nothing is shown. That a
-// reading was given to this vehicle is told all the same; who may say so is
-// known from the vehicle that it comes from.
+// unseen applies a record whose case is not in the file. A reattribution to this vehicle still takes effect, with
+// its author checked against the original vehicle.
 func (m *move) unseen() error {
 	m.f.doubt("the record that opened its case is not shown")
 	if m.r.Type != reattributed {
@@ -197,7 +192,7 @@ func (m *move) unseen() error {
 		}
 	}
 	if !m.is("maker:support|ARB:arbitrator") {
-		return m.refuseAuthor(&Step{On: m.r.Type}, "it is for: "+partyWords["maker:support"]+", or "+partyWords["ARB:arbitrator"])
+		return m.refuseAuthor(&Step{On: m.r.Type}, "allowed authors: "+partyWords["maker:support"]+", or "+partyWords["ARB:arbitrator"])
 	}
 	there, err := m.arrive()
 	if err == nil && there != nil {
@@ -206,9 +201,8 @@ func (m *move) unseen() error {
 	return err
 }
 
-// find is the first step from where the case is, for this event, and its
-// author must be one who may take it. In a case with hidden records any state
-// may have been reached: there it is the first that the author may take.
+// find returns the first step that matches the case's state and this event, and checks the author. If records are
+// withheld the state is unknown, so it returns the first step that the author may take from any state.
 func (m *move) find() (*Step, error) {
 	event := eventOf(m.r)
 	var takes []string
@@ -232,11 +226,11 @@ func (m *move) find() (*Step, error) {
 	if refused != nil {
 		return nil, refused
 	}
-	e := fault.New("case_state", "type", fmt.Sprintf("the %s is %s: it takes no %s", m.def.Name, m.def.States[m.c.State], strings.TrimSuffix(event, ":")))
+	e := fault.New("case_state", "type", fmt.Sprintf("the %s is %s: it does not accept %s", m.def.Name, m.def.States[m.c.State], strings.TrimSuffix(event, ":")))
 	if len(takes) == 0 {
 		return nil, e.WithHint("the case is closed; a new one may be opened")
 	}
-	return nil, e.WithHint("it takes: " + strings.Join(takes, ", "))
+	return nil, e.WithHint("the case accepts: " + strings.Join(takes, ", "))
 }
 
 // holds reports whether a condition holds.
@@ -245,8 +239,7 @@ func (m *move) holds(condition string) bool {
 	return name == "" || conditions[name](m, arg)
 }
 
-// clocks ends those that a step of a case leaves, sets those that it enters,
-// and has those stand, or run on, that only rest.
+// clocks starts, pauses, resumes and ends the case's clocks after a change of state.
 func (m *move) clocks(c *State, kind *Case, from string) {
 	for _, def := range kind.Clocks {
 		was, is := from != "" && among(def.In, from), among(def.In, c.State)
@@ -265,15 +258,14 @@ func (m *move) clocks(c *State, kind *Case, from string) {
 	}
 }
 
-// pause has a clock stand. What is left is counted by the calendar of now.
+// pause stops a clock and counts its remaining days using the current calendar.
 func (m *move) pause(c *State, t *ClockTime, def Clock) {
 	days := m.f.calendar(c)
 	t.Paused = m.f.Time
 	t.TargetLeft, t.BreachLeft = days.Left(t.Paused, t.Target, def.Working), days.Left(t.Paused, t.Breach, def.Working)
 }
 
-// resume has a clock run on: the days that were left when it stopped are left
-// from now on. What was overdue stays so.
+// resume restarts a clock with its remaining days. An overdue deadline stays overdue.
 func (m *move) resume(c *State, t *ClockTime, def Clock) {
 	days := m.f.calendar(c)
 	if t.Target >= t.Paused {
@@ -299,13 +291,12 @@ func (m *move) set(c *State, def Clock) ClockTime {
 	return t
 }
 
-// clock is the newest of a name; nil if there is none.
+// clock returns the most recent clock with this name, or nil.
 func (c *State) clock(name string) *ClockTime {
 	return newest(c.Clocks, func(t *ClockTime) bool { return t.Name == name })
 }
 
-// newest is the last of a list, kept in the order of the log, that fits; nil
-// if none does.
+// newest returns the last matching element of a list in log order, or nil.
 func newest[T any](list []T, fits func(*T) bool) *T {
 	for i := range slices.Backward(list) {
 		if fits(&list[i]) {
@@ -315,7 +306,7 @@ func newest[T any](list []T, fits func(*T) bool) *T {
 	return nil
 }
 
-// standing is that of a target, to be kept with the case.
+// standing loads a target's Standing and marks it to be stored with the case.
 func (m *move) standing(hash string) *Standing {
 	t := m.touched[hash]
 	if t == nil {

@@ -6,18 +6,17 @@ import (
 	"time"
 )
 
-// Calendar says which days are working days.
+// Calendar defines working days.
 type Calendar struct {
 	ID      string   `json:"id"`
 	Zone    string   `json:"zone"`
 	Weekend []int64  `json:"weekend"` // ISO 8601: 1 Monday to 7 Sunday
 	DaysOff []string `json:"days_off,omitempty"`
 
-	level int64 // feature level, which decides about the zone
+	level int64 // feature level, which selects the time zone table
 }
 
-// calendar finds a case's among those of the rules in force. For an id that the
-// rules do not have it is the plain week in the zone.
+// calendar returns the case's calendar from the current rules. An unknown ID gives a five-day week.
 func (f *Facts) calendar(c *State) *Calendar {
 	return calendar(f.Calendars, c.Calendar, c.Zone, f.Level)
 }
@@ -33,11 +32,11 @@ func calendar(all []Calendar, id, zone string, level int64) *Calendar {
 	return &c
 }
 
-// Due is the last millisecond of the n-th day after the date that a log time
-// (ms) falls on: of working days, or of all days. Day 0 is that date.
+// Due returns the last millisecond of the nth working or calendar day after the log time from. Day 0 is the date of
+// from.
 func (c *Calendar) Due(from int64, n int64, working bool) int64 {
 	zone := ZoneAt(c.Zone, c.level)
-	// A date as the midnight of UTC: adding days to it never meets a change of the clock.
+	// Represent dates as UTC midnight, so that daylight saving cannot affect date arithmetic.
 	y, m, d := time.UnixMilli(from).In(zone).Date()
 	day := time.Date(y, m, d, 0, 0, 0, 0, time.UTC)
 	if !working || c.never() {
@@ -51,8 +50,8 @@ func (c *Calendar) Due(from int64, n int64, working bool) int64 {
 	return endOf(day, zone)
 }
 
-// Left is how many days, after the date that a log time (ms) falls on, end
-// until another: 0 if both fall on one date. Of working days, or of all days.
+// Left counts the working or calendar days between two log times in milliseconds. It is 0 if both are on the same
+// date.
 func (c *Calendar) Left(from, until int64, working bool) (n int64) {
 	zone := ZoneAt(c.Zone, c.level)
 	date := func(ms int64) time.Time {
@@ -86,9 +85,8 @@ func (c *Calendar) never() bool {
 	return true
 }
 
-// endOf is the last millisecond of a date in a zone. It is searched for, and
-// not made of a date and an hour, because some zones change their clocks at
-// midnight.
+// endOf returns the last millisecond of a date in a zone. It uses a binary search because some zones change their
+// clocks at midnight.
 func endOf(day time.Time, zone *time.Location) int64 {
 	const reach = 16 * 3600 // seconds: no zone is farther from UTC
 	next := day.AddDate(0, 0, 1)

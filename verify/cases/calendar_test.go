@@ -224,7 +224,7 @@ func TestNeverCame(t *testing.T) {
 			g.wait(20 * day)
 			g.does("arbiter.example:ada", "dispute.decided/1", g.ruling(id, found(g.target(id), "actual", 0)), more{attach: papers})
 			return id
-		}, map[string]bool{"answer": false, "decide": true}, "went on without it"},
+		}, map[string]bool{"answer": false, "decide": true}, "continued without it"},
 		"a dispute withdrawn": {func(g *stage) string {
 			id := opened(g)
 			g.wait(20 * day)

@@ -393,7 +393,7 @@ func TestARecallOfManyCars(t *testing.T) {
 	g.refused("case_moved", "dealer.example", "recall.notified/1", obj("case", id, "means", "post", "prev", last), affects(car))
 	g.refused("case_unknown", "dealer.example", "recall.notified/1", g.step(id, "means", "post"), more{on: []string{"campaign/other", car}})
 	err := g.refused("case_state", "dealer.example", "recall.notified/1", g.step(id, "means", "post"), affects("vehicle/1N4AZ0CP1DC900008"))
-	if !strings.Contains(fault.Hint(err), "does not concern this vehicle") {
+	if !strings.Contains(fault.Hint(err), "must first add this vehicle") {
 		t.Errorf("a car that was not named: %q", fault.Hint(err))
 	}
 	g.does("dealer.example", "recall.notified/1", g.step(id, "means", "post"), affects(car))

@@ -1,9 +1,7 @@
 package cases
 
-// correction: somebody says that a reading was entered wrongly. Within a few
-// weeks its author may put it right itself, unless that lowers the mileage;
-// all else is decided by the maker, or an arbitrator where the maker is
-// party to it.
+// correction handles a wrongly entered reading. For a few weeks the author may correct it alone, unless this lowers
+// the mileage. Otherwise the manufacturer decides, or an arbitrator if the manufacturer is a party.
 var correction = &Case{
 	Name: "correction", In: "vehicle",
 	Steps: []Step{

@@ -5,9 +5,8 @@ import (
 	"time"
 )
 
-// Count tells how many days a clock of the case has from the date on which it was set,
-// and which dates up to its end are no working days: YYYY-MM-DD. Where all days count
-// there are none. all are the calendars of the rules in force.
+// Count returns a clock's length in days and the non-working dates (YYYY-MM-DD) within it. There are no such dates
+// for a clock in calendar days. The argument all holds the calendars of the current rules.
 func (s *Status) Count(t *ClockStatus, all []Calendar) (days int64, off []string) {
 	def := Lookup(s.Kind)
 	i := slices.IndexFunc(def.Clocks, func(k Clock) bool { return k.Name == t.Name })

@@ -1,7 +1,6 @@
 package cases
 
-// dispute: somebody says that records about a vehicle are not true, and an
-// arbitrator finds what counts.
+// dispute handles an allegation that records are false. An arbitrator makes a finding on each record.
 var dispute = &Case{
 	Name: "dispute", In: "vehicle",
 	Steps: []Step{
@@ -9,8 +8,8 @@ var dispute = &Case{
 		{From: "opened|answered", On: "dispute.answered/1", Who: "author", Needs: "once answer", To: "answered"},
 		{From: "opened|answered", On: "case.evidence/1", Who: "opener|author|maker|INS", Needs: "attachments"},
 		{From: "opened|answered|appealed", On: "case.message/1", Who: "opener|author|maker|INS|arbitrator", Needs: "attachments"},
-		// Who was named may be suspended by now, or gone: the judgement of the
-		// mileage, which waits for the decision, must not wait for ever.
+		// The named arbitrator may have been suspended or left. Another may step in, because the mileage judgement
+		// waits for the decision.
 		{From: "opened", On: "dispute.decided/1", Who: "arbitrator|breach:arbitrator", Not: "opener's member|author's member|answerer's member",
 			Needs: "overdue:answer attachment:decision findings", To: "decided"},
 		{From: "answered", On: "dispute.decided/1", Who: "arbitrator|breach:arbitrator", Not: "opener's member|author's member|answerer's member",
@@ -31,7 +30,7 @@ var dispute = &Case{
 		"answered":  "open, answered",
 		"decided":   "decided, may be appealed",
 		"appealed":  "open, the decision is appealed",
-		"final":     "decided for good",
+		"final":     "decided, final",
 		"withdrawn": "withdrawn",
 	},
 	Closed: []string{"final", "withdrawn"},
@@ -39,8 +38,7 @@ var dispute = &Case{
 	settle: settleDispute,
 }
 
-// RolledBack lists the disputes, by id, that say that a counter was turned
-// back.
+// RolledBack returns the IDs of disputes that allege an odometer rollback.
 func RolledBack(all []Status) (ids []string) {
 	for i := range all {
 		if s := &all[i]; s.Kind == dispute.Name && s.Says == "rolled_back" {

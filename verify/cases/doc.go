@@ -1,10 +1,7 @@
-// Package cases runs corrections, disputes, warranty claims, part orders,
-// returns and recalls: small state machines kept as data and stepped by one
-// function. A node's state machine calls it at
-// append and refuses what it refuses; audit and the verifier replay it.
+// Package cases implements corrections, disputes, warranty claims, part orders, returns and recalls as table-driven
+// state machines. Nodes call Apply before appending a record; audits and verifiers replay the same calls.
 //
-// It promises that what it decides depends on the case, the record and the
-// facts of its place in the log alone; that a refused record changes
-// nothing; and that the original of whatever a decision corrects stays as it
-// was. It reads no other readings and never judges mileage. Pure.
+// The result depends only on the case, the record and the Facts at its position in the log. A rejected record
+// changes nothing, and a decision never alters the original record. The package does no I/O and does not judge
+// mileage.
 package cases

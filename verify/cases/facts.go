@@ -6,60 +6,54 @@ import (
 	"github.com/milepost-log/milepost/record"
 )
 
-// Facts are what a step is decided from beside the case and the record: what
-// the log says at the record's own place.
+// Facts describe the state of the log at a record's position, as far as cases depend on it.
 type Facts struct {
 	Index uint64 // log index of the record
 	Time  int64  // log time, ms since 1970 UTC
 
 	Author   Party
-	Kinds    []string // of the author's member; DEV alone for a device
-	Roles    []string // of the author's actor
-	Zone     string   // of the author's member
-	Calendar string   // id of its calendar
+	Kinds    []string // kinds of the author's member; only DEV for a device
+	Roles    []string // roles of the author's actor
+	Zone     string   // time zone of the author's member
+	Calendar string   // calendar ID of the author's member
 
-	// Makers returns the members that stand for the maker of a vehicle, given
-	// by its subject: those of kind MFR with its manufacturer identifier, else
-	// the central support.
+	// Makers returns the members that act as manufacturer for a vehicle subject: those of kind MFR with its
+	// manufacturer identifier, or otherwise the central support.
 	Makers func(vehicle string) []string
-	// Member returns the kinds of a member, none while it is suspended; known is
-	// false if there is none, or, when Partial, if nothing is known of it.
+	// Member returns a member's kinds, which are empty during a suspension. known is false if the member does not
+	// exist or, with Partial, is absent from the file.
 	Member func(name string) (kinds []string, known bool)
 
 	Level     int64            // feature level of the log
-	Rules     int64            // version in force
-	Bounds    map[string]int64 // its cases; DefaultBounds where it says nothing
+	Rules     int64            // version of the rules in force
+	Bounds    map[string]int64 // case deadlines from the rules; DefaultBounds fills the gaps
 	Calendars []Calendar
-	Tolerance map[string]int64 // by which readings may fall, mm by unit
+	Tolerance map[string]int64 // tolerated decrease in millimetres, by unit
 
-	// Find looks for an earlier record by its leaf hash, hex, in a history that
-	// the record stands in, or in all those of the vehicle if subject is "".
+	// Find looks up an earlier record by its hexadecimal leaf hash in one history, or in all the vehicle's histories
+	// if subject is empty.
 	Find func(subject, hash string) Found
 
-	// Partial says that members and records may exist of which nothing is
-	// known: the facts come from a proof file.
+	// Partial is true if the facts come from a proof file, which may omit members and records.
 	Partial bool
-	// Gap reports whether records of a history between two log indices are
-	// withheld. nil: none ever is.
+	// Gap reports whether a history has withheld records between two log indices. It is nil if nothing is withheld.
 	Gap func(subject string, from, to uint64) bool
-	// Doubts is filled by Apply: what could not be checked, in words. There
-	// are none unless Partial.
+	// Doubts is set by Apply and describes the checks it had to skip. It stays empty unless Partial is true.
 	Doubts []string
 }
 
-// Party is who acts: a member, and the actor that its key is bound to.
+// Party identifies a signer: a member and the actor its key is bound to.
 type Party struct {
 	Member string `json:"member"`
 	Actor  string `json:"actor,omitempty"`
 }
 
-// Found is what is known of an earlier record.
+// Found is the result of looking up an earlier record.
 type Found struct {
-	Record *record.Record // nil unless it is there to read
+	Record *record.Record // nil if the record is absent or withheld
 	Index  uint64
 	Time   int64 // log time, ms
-	// Hidden says that the record is withheld, or that it may stand in a
-	// history that the file lacks.
+	// Hidden is true if the record is withheld or may be in a history that the file omits.
 	Hidden bool
 }
 

@@ -14,47 +14,44 @@ type Case struct {
 	Name   string
 	Steps  []Step
 	Clocks []Clock
-	States map[string]string // each state in words; those that end a case are in Closed
+	States map[string]string // description of each state; final states are also listed in Closed
 	Closed []string
-	Rest   []string // states in which nothing is awaited, though a record may still come
-	// Lapses says what a state becomes, without any record, once the window
-	// that runs in it is over.
+	Rest   []string // idle states: no record is due, but one may still follow
+	// Lapses maps a state to the state it becomes automatically when its window expires.
 	Lapses map[string]string
-	In     string // class of the subject whose history it is in
-	Under  string // kind of the case whose id it shares; "" where its first record is its id
-	// settle does what a step that was taken decides; nil if that is nothing.
+	In     string // subject class of the history that holds the case
+	Under  string // kind of the parent case whose ID it shares; empty if the opening record is the ID
+	// settle applies the consequences of a step. It may be nil.
 	settle func(*move) error
 }
 
-// Step is one transition. Of several that fit a state and an event, the first
-// whose condition holds is taken.
+// Step is one transition. If several match a state and event, the first whose condition holds applies.
 type Step struct {
-	From  string // states, parted by |; "" opens a case
-	On    string // event: type of a record, with the outcome or status that its body names, if any
-	If    string // condition, by name, with what follows a colon; "" for always
-	Who   string // parties, parted by |, one of which its author must be
-	Not   string // parties, parted by |, none of which its author may be
-	Else  string // party in the maker's place where Not excludes it, or there is none
-	Needs string // what must be there, by name, parted by spaces
-	To    string // "" stays where it is
+	From  string // source states, separated by |; empty for an opening step
+	On    string // event: a record type, optionally followed by :outcome or :status
+	If    string // optional condition, as name or name:argument
+	Who   string // allowed authors, separated by |
+	Not   string // excluded authors, separated by |
+	Else  string // substitute if the manufacturer is excluded or is not a member
+	Needs string // requirement names, separated by spaces
+	To    string // next state; empty for no change
 }
 
-// Clock is a deadline or a window. It runs while the case is in one of the
-// states, from the log time of the record that brought it there. Its bounds
-// stand in the rules under <case>_<name>_target and _breach, or _window.
+// Clock is a deadline or window. It starts at the log time at which the case enters one of its states. The rules
+// define its length as <case>_<name>_target and _breach, or _window.
 type Clock struct {
 	Name    string
-	In      string // states, parted by |
-	Stands  string // states, parted by |, in which it stands still
-	If      string // condition for being set, by name; "" for always
-	Working bool   // days of the calendar of the member that opened the case; else all days
-	Window  bool   // ends a right; a deadline only marks what comes late
+	In      string // states in which the clock runs, separated by |
+	Stands  string // states in which the clock is paused, separated by |
+	If      string // optional condition for starting the clock
+	Working bool   // count the opener's working days instead of calendar days
+	Window  bool   // a window rejects late records; a deadline only marks them
 }
 
 // Kinds lists the kinds of case by name.
 func Kinds() []*Case { return []*Case{campaign, correction, dispute, order, recall, returns, warranty} }
 
-// Lookup returns the kind of case of a name, or nil.
+// Lookup returns the named kind of case, or nil.
 func Lookup(name string) *Case {
 	for _, c := range Kinds() {
 		if c.Name == name {
@@ -67,7 +64,7 @@ func Lookup(name string) *Case {
 // Any is the record.Type.Case of types that serve every kind of case.
 const Any = "any"
 
-// Bounds of version 1 of the rules, in days unless the name says hours.
+// Default deadlines, in days unless the name specifies hours.
 var defaultBounds = map[string]int64{
 	"correction_self_window":      28,
 	"correction_self_hours":       24,
@@ -81,7 +78,7 @@ var defaultBounds = map[string]int64{
 	"dispute_appeal_window":       14,
 	"dispute_final_target":        5,
 	"dispute_final_breach":        7,
-	"dispute_appeal_other_member": 0, // 1: an appeal is decided by another member than the decision
+	"dispute_appeal_other_member": 0, // 1 requires a different member to decide the appeal
 	"warranty_register_target":    1,
 	"warranty_register_breach":    2,
 	"warranty_decide_target":      5,
@@ -107,12 +104,12 @@ var defaultBounds = map[string]int64{
 	"recall_notify_breach":        20,
 }
 
-// DefaultBounds returns the bounds of version 1 of the rules, by name.
+// DefaultBounds returns the default deadlines by name.
 func DefaultBounds() map[string]int64 {
 	return maps.Clone(defaultBounds)
 }
 
-// among reports whether a list parted by | holds a word.
+// among reports whether a |-separated list contains word.
 func among(list, word string) bool {
 	for w := range strings.SplitSeq(list, "|") {
 		if w == word {
@@ -124,8 +121,7 @@ func among(list, word string) bool {
 
 func (c *Case) closed(state string) bool { return slices.Contains(c.Closed, state) }
 
-// opens reports whether a record opens a case of this kind: it is of a type
-// that does, and follows no other.
+// opens reports whether a record opens a case of this kind: it has an opening type and no prev.
 func (c *Case) opens(r *record.Record) bool {
 	return !r.Body.Has("prev") && slices.ContainsFunc(c.Steps, func(s Step) bool { return s.From == "" && typeOf(s.On) == r.Type })
 }
@@ -135,8 +131,7 @@ func (c *Case) aboutRecords() bool {
 	return slices.ContainsFunc(c.Steps, func(s Step) bool { return s.From == "" && slices.Contains(strings.Fields(s.Needs), "target") })
 }
 
-// eventOf is what a record is to a case, whether a step asks for its outcome
-// or not.
+// eventOf returns a record's event as type:outcome.
 func eventOf(r *record.Record) string { return r.Type + ":" + outcomeOf(r.Body) }
 
 // outcomeOf is the outcome or the status that a body names, "" if none.
@@ -147,7 +142,7 @@ func outcomeOf(body jcs.Value) string {
 	return body.Get("status").Str
 }
 
-// Names is the field of a type's body that names the outcome of an event.
+// Names returns the name of the body field that holds a record type's outcome.
 func Names(typ string) string {
 	if def := record.Lookup(typ); def != nil && def.Field("status") != nil {
 		return "status"

@@ -8,7 +8,7 @@ import (
 	"github.com/milepost-log/milepost/record"
 )
 
-// Tell adds to a status what the record that opened its case says of the matter.
+// Tell fills in Order and Matter from the record that opened the case.
 func (s *Status) Tell(r *record.Record) {
 	b := r.Body
 	switch s.Kind {
@@ -38,8 +38,8 @@ func (s *Status) Tell(r *record.Record) {
 	}
 }
 
-// Whom names those that a step is for: members, where they are known. makers stand
-// for the vehicle's maker.
+// Whom describes who may take a step, naming members where possible. makers are the members that act as the
+// vehicle's manufacturer.
 func (s *Status) Whom(p *Possible, makers []string) string {
 	st := p.step
 	var not, all []string
@@ -54,7 +54,7 @@ func (s *Status) Whom(p *Possible, makers []string) string {
 			all = append(all, partyWords["ARB:arbitrator"])
 		case who == "opener":
 			all = append(all, s.By.Member)
-		case who == "author" && len(s.Authors) > 0 && p.Until != 0: // who has answered may appeal too
+		case who == "author" && len(s.Authors) > 0 && p.Until != 0: // an author that has answered may still appeal
 			all = append(all, slices.DeleteFunc(slices.Clone(s.Authors), func(m string) bool { return slices.Contains(all, m) })...)
 		case who == "author" && len(s.Authors) > 0:
 			all = append(all, slices.DeleteFunc(slices.Clone(s.Authors), s.answered)...)

@@ -9,8 +9,7 @@ import (
 	"github.com/milepost-log/milepost/record"
 )
 
-// needs are what a step asks for, by the name that it has in a table; arg
-// follows the name after a colon.
+// needs maps the requirement names used in steps to their checks. arg is the text after the colon.
 var needs = map[string]func(m *move, arg string) error{
 	"target":        needTarget,
 	"unopened":      needUnopened,
@@ -20,7 +19,7 @@ var needs = map[string]func(m *move, arg string) error{
 	"unrepeated":    needUnrepeated,
 	"proof":         needProof,
 	"attachment":    (*move).needAttachment,
-	"attachments":   (*move).needAttachment, // of whatever kind
+	"attachments":   (*move).needAttachment, // any kind of attachment
 	"window":        needWindow,
 	"overdue":       needOverdue,
 	"same_vehicle":  needSameVehicle,
@@ -49,17 +48,17 @@ var needs = map[string]func(m *move, arg string) error{
 	"campaign":      needCampaign,
 }
 
-// conditions choose between steps that fit the same event.
+// conditions select between steps that match the same event.
 var conditions = map[string]func(m *move, arg string) bool{
 	"self": selfCorrection,
-	// Of a decision that is hidden nothing is known.
+	// The outcome of a withheld decision is unknown.
 	"was": func(m *move, outcome string) bool {
 		return m.c.Unclear && len(m.c.Decisions) == 0 || was(m.c.Decisions, outcome)
 	},
 	"unique": func(m *move, yes string) bool { return (m.r.Body.Get("unique").Int == 1) == (yes == "yes") },
 }
 
-// was reports whether the first decision of a case had an outcome.
+// was reports whether a case's first decision had the given outcome.
 func was(all []Decision, outcome string) bool { return len(all) > 0 && all[0].Outcome == outcome }
 
 func missing(kind, at, what string) *fault.Error {
@@ -83,15 +82,14 @@ func (m *move) needAttachment(kind string) error {
 	}
 	if kind == "" {
 		return missing("attachment", "attachments", "an attachment is missing").
-			WithHint("attach what shows it, of whatever kind: milepost record new --attach invoice=FILE, or photo=FILE")
+			WithHint("attach evidence of any kind: milepost record new --attach invoice=FILE, or photo=FILE")
 	}
 	return missing(kind, "attachments", "an attachment of kind "+kind+" is missing").
 		WithHint("attach the document: milepost record new --attach " + kind + "=FILE")
 }
 
-// targets finds what a case is opened about. That the records are there and
-// stand before this one is the business of references; of a record that the
-// file hides nothing is known.
+// targets resolves the records that a new case concerns. Their existence and order are checked as references. A
+// withheld target has no type or author.
 func (m *move) targets() error {
 	list := m.r.Body.Get("targets").Strings()
 	if t := m.r.Body.Get("target"); t.Str != "" {
@@ -123,7 +121,7 @@ func (m *move) target(hash string) Target {
 		t.Decided = r.Body.Get("case").Str
 	case reattributed:
 		t.Decided = r.Body.Get("case").Str
-		if carried, err := r.Carried(); err == nil { // its case is the other vehicle's, if it gave this one the reading
+		if carried, err := r.Carried(); err == nil { // the case may be stored under the other vehicle
 			t.Reading = hex.EncodeToString(carried.Hash[:])
 		}
 	}
@@ -135,8 +133,8 @@ func (m *move) target(hash string) Target {
 	return t
 }
 
-// needTarget: every target is a record of this vehicle before this one, of a
-// correction an odometer.reading.
+// needTarget requires each target to be an earlier record of this vehicle, and a reading if the case is a
+// correction.
 func needTarget(m *move, _ string) error {
 	if len(m.c.Targets) == 0 || len(m.c.Targets) > maxTargets {
 		return missing("target", "body", fmt.Sprintf("1 to %d targets are needed", maxTargets))
@@ -148,7 +146,7 @@ func needTarget(m *move, _ string) error {
 			m.f.doubt("the record that its case is about is withheld")
 		case found.Record == nil || !slices.Contains(found.Record.Vehicles(), m.vehicle) || found.Index >= m.f.Index,
 			m.c.Claim != nil && found.Record.Type != "odometer.reading/1":
-			return missing("target", "body", t.Hash+" is no record of this vehicle that a "+m.def.Name+" can be about")
+			return missing("target", "body", t.Hash+" is not a record of this vehicle that a "+m.def.Name+" can be about")
 		}
 	}
 	return nil
@@ -164,38 +162,37 @@ func needUnopened(m *move, _ string) error {
 		return nil
 	}
 	return fault.New("case_open", "body.target", "a correction of this reading is not decided yet: case "+t.Open).
-		WithHint("bring evidence into that case, or wait for its decision")
+		WithHint("submit evidence in that case, or wait for its decision")
 }
 
-// needAfter: a decided target takes another correction only after its newest
-// decision, so that decisions form a chain.
+// needAfter requires a correction to name the target's latest decision, so that decisions form a chain.
 func needAfter(m *move, _ string) error {
 	after, last := m.r.Body.Get("after").Str, m.standing(m.c.Targets[0].Hash).Last
 	if after == last {
 		return nil
 	}
 	if after != "" && (m.f.Find(m.c.Subject, after).Hidden || m.hidden() || m.gap(m.c.Targets[0].Index)) {
-		m.f.doubt("the decision that it follows is withheld, or its case")
+		m.f.doubt("the preceding decision or its case is withheld")
 		return nil
 	}
 	if last == "" {
-		return missing("after", "body.after", after+" decided nothing about this reading")
+		return missing("after", "body.after", after+" is not a decision on this reading")
 	}
-	return missing("after", "body.after", "this reading was decided about by "+last).WithHint("name that record in after")
+	return missing("after", "body.after", "the latest decision on this reading is "+last).WithHint("name that record in after")
 }
 
-// needChain: nothing was decided about the reading since the correction was
-// asked for, else its decision would pass over that one.
+// needChain rejects a decision if another decision on the reading was made after the request, since it would be
+// overridden unseen.
 func needChain(m *move, _ string) error {
 	asked, last := m.f.Find(m.c.Subject, m.c.ID), m.standing(m.c.Targets[0].Hash).Last
 	if asked.Record == nil || asked.Record.Body.Get("after").Str == last || m.hidden() || m.gap(m.c.Targets[0].Index) {
 		return nil
 	}
-	return fault.New("case_moved", "body.case", "since this was asked for the reading was decided about by "+last).
-		WithHint("reject it, or have it withdrawn: a new request may follow that decision")
+	return fault.New("case_moved", "body.case", "since this request, the reading has a newer decision: "+last).
+		WithHint("reject or withdraw this request; a new request can refer to the newer decision")
 }
 
-// needChanged: a claim asks for something else than what counts already.
+// needChanged requires a claim to differ from the reading's effective values.
 func needChanged(m *move, _ string) error {
 	claim := m.c.Claim
 	if claim.Field == "vehicle" || claim.Reason == "wrong_vehicle" || claim.Reason == "duplicate" && claim.Counts == (Counts{}) {
@@ -203,19 +200,19 @@ func needChanged(m *move, _ string) error {
 	}
 	given := map[string]bool{"value": claim.Value != nil, "unit": claim.Unit != "", "event_time": claim.EventTime != ""}
 	if !given[claim.Field] {
-		return missing(claim.Field, "body.claim", "it does not say what "+claim.Field+" should count")
+		return missing(claim.Field, "body.claim", "the claim does not specify which "+claim.Field+" is correct")
 	}
 	return m.unchangedIf(m.now().equals(claim.Counts))
 }
 
 func (m *move) unchangedIf(same bool) error {
 	if !same || m.hidden() || m.gap(m.c.Targets[0].Index) {
-		return nil // a withheld decision may have changed what counts
+		return nil // a withheld decision may have changed the effective values
 	}
-	return fault.New("no_change", "body", "this is what counts already")
+	return fault.New("no_change", "body", "the reading already has these values")
 }
 
-// needUnrepeated: what was rejected is not asked for again.
+// needUnrepeated rejects a repeat of a rejected claim.
 func needUnrepeated(m *move, _ string) error {
 	before := m.s.Case(m.vehicle, m.standing(m.c.Targets[0].Hash).Case)
 	if before != nil && before.Claim != nil && before.State == "rejected" && before.Claim.same(m.c.Claim) {
@@ -230,8 +227,7 @@ func (c *Claim) same(o *Claim) bool {
 		(c.Value == nil) == (o.Value == nil) && (c.Value == nil || *c.Value == *o.Value)
 }
 
-// needProof: an attachment, except from the author of a reading soon after
-// it, when nobody else has decided about it.
+// needProof requires an attachment, unless the author promptly corrects a reading that has no decision yet.
 func needProof(m *move, _ string) error {
 	t := m.c.Targets[0]
 	soon := m.wroteTarget(m.f.Author.Member) && m.f.Time-t.Time <= m.f.bound("correction_self_hours")*3600_000
@@ -241,14 +237,14 @@ func needProof(m *move, _ string) error {
 	return m.needAttachment("")
 }
 
-// needWindow: the case's window of a name is open. The one in which an author
-// corrects itself is asked of a request that brings no evidence.
+// needWindow requires the named window to be open. The self-correction window applies only to requests without
+// evidence.
 func needWindow(m *move, name string) error {
 	if name == "self" {
 		if m.attached("") > 0 || !m.wroteTarget(m.f.Author.Member) || m.f.Time <= m.selfEnd() {
 			return nil
 		}
-		return closed(m.selfEnd()).WithHint("attach evidence, then the maker decides")
+		return closed(m.selfEnd()).WithHint("attach evidence, and the manufacturer will decide")
 	}
 	if t := m.c.clock(name); t != nil && m.f.Time > t.Target {
 		return closed(t.Target).WithHint("a dispute about it may still be opened: dispute.opened/1")
@@ -257,7 +253,7 @@ func needWindow(m *move, name string) error {
 }
 
 func closed(end int64) *fault.Error {
-	return fault.New("window_closed", "", "the time for this ended at "+logTime(end))
+	return fault.New("window_closed", "", "the window closed at "+logTime(end))
 }
 
 func needOverdue(m *move, name string) error {
@@ -269,61 +265,58 @@ func needOverdue(m *move, name string) error {
 
 func (m *move) aboutVehicle() bool { return m.c.Claim.aboutVehicle() }
 
-// aboutVehicle reports whether a correction says that the reading is another
-// vehicle's.
+// aboutVehicle reports whether a correction claims that the reading belongs to another vehicle.
 func (c *Claim) aboutVehicle() bool {
 	return c != nil && (c.Field == "vehicle" || c.Reason == "wrong_vehicle")
 }
 
 func needSameVehicle(m *move, _ string) error {
 	if m.aboutVehicle() {
-		return missing(reattributed, "type", "a reading of another vehicle is given to that one, or to none, by record.reattributed")
+		return missing(reattributed, "type", "use record.reattributed to decide that a reading belongs to another vehicle")
 	}
 	return nil
 }
 
-// needOtherVehicle: the case is about that, and the record is in the history
-// of the vehicle that it names, and in no third one's.
+// needOtherVehicle requires a wrong-vehicle claim, and subjects limited to the original and the new vehicle.
 func needOtherVehicle(m *move, _ string) error {
 	if !m.aboutVehicle() {
-		return fault.New("case_state", "type", "the correction does not say that the reading is another vehicle's")
+		return fault.New("case_state", "type", "the correction does not claim that the reading belongs to another vehicle")
 	}
 	to := record.VehicleSubject(m.r.Body.Get("to_vehicle").Str)
 	for _, v := range m.r.Vehicles() {
 		if v != m.vehicle && v != to || to == m.vehicle {
-			return missing("to_vehicle", "body.to_vehicle", "it names the vehicle, not that of the case, whose history the record is in")
+			return missing("to_vehicle", "body.to_vehicle", "to_vehicle must be the record's second subject and differ from the case's vehicle")
 		}
 	}
 	return nil
 }
 
-// needNote: the record carries the very reading that the case is about.
+// needNote requires the embedded note to be the case's target.
 func needNote(m *move, _ string) error {
 	if carried, err := m.r.Carried(); err != nil || hex.EncodeToString(carried.Hash[:]) != m.c.Targets[0].Hash {
-		return missing("note", "body.note", "it is not the note of the reading that the case is about")
+		return missing("note", "body.note", "the note is not the reading that the case concerns")
 	}
 	return nil
 }
 
-// needEffective: an accepted correction says what counts.
+// needEffective requires an accepted correction to specify the corrected values.
 func needEffective(m *move, _ string) error {
 	effective := countsOf(m.r.Body.Get("effective"))
 	if effective == (Counts{}) {
 		if m.c.Claim.Reason == "duplicate" {
 			return nil
 		}
-		return missing("effective", "body.effective", "it does not say what counts now")
+		return missing("effective", "body.effective", "the decision does not specify the corrected values")
 	}
 	return m.unchangedIf(m.now().equals(effective))
 }
 
-// needOlderProof: for the mileage to fall, something not younger than the
-// disputed reading must speak for it.
+// needOlderProof requires evidence for lowering the mileage: an attachment, or a record no newer than the reading.
 func needOlderProof(m *move, _ string) error {
 	effective := countsOf(m.r.Body.Get("effective"))
 	target := m.f.Find("", m.c.Targets[0].Hash)
 	if target.Record == nil {
-		return nil // its value is hidden; needTarget has said so
+		return nil // withheld; needTarget has recorded the doubt
 	}
 	if by := m.now().change(effective); by >= 0 || m.attached("") > 0 {
 		return nil
@@ -337,22 +330,21 @@ func needOlderProof(m *move, _ string) error {
 		}
 	}
 	if hidden {
-		m.f.doubt("what it relies on may be withheld")
+		m.f.doubt("the supporting record may be withheld")
 		return nil
 	}
-	return missing("refs", "refs", "the mileage falls: a record or document not younger than the disputed reading is missing").
+	return missing("refs", "refs", "lowering the mileage requires a record or document no newer than the disputed reading").
 		WithHint("name the record in refs, or attach the document")
 }
 
-// needArbitrator: a member of kind ARB that wrote nothing of what it is to
-// judge.
+// needArbitrator requires a member of kind ARB that neither opened the case nor wrote a target.
 func needArbitrator(m *move, _ string) error {
 	kinds, known := m.f.Member(m.c.Arbitrator)
 	switch {
 	case !known && m.f.Partial:
-		m.f.doubt("that " + m.c.Arbitrator + " is an arbitrator is not shown by the file")
+		m.f.doubt("the file does not show that " + m.c.Arbitrator + " is an arbitrator")
 	case !slices.Contains(kinds, "ARB"):
-		return missing("arbitrator", "body.arbitrator", m.c.Arbitrator+" is no member of kind ARB, or it is suspended")
+		return missing("arbitrator", "body.arbitrator", m.c.Arbitrator+" is not an active member of kind ARB")
 	}
 	if m.wroteTarget(m.c.Arbitrator) || m.c.Arbitrator == m.c.Opener.Member {
 		return missing("arbitrator", "body.arbitrator", m.c.Arbitrator+" would judge its own case")
@@ -374,20 +366,19 @@ func needAnswer(m *move, _ string) error {
 	return m.needAttachment("answer")
 }
 
-// needFindings: one for each target, and what counts only where a reading is
-// found not to be actual.
+// needFindings requires one finding per target, with corrected values only for readings found not actual.
 func needFindings(m *move, _ string) error {
 	found := map[string]bool{}
 	for i, f := range m.r.Body.Get("findings").List {
 		at := fmt.Sprintf("body.findings[%d]", i)
 		j := slices.IndexFunc(m.c.Targets, func(t Target) bool { return t.Hash == f.Get("target").Str })
 		if j < 0 || found[f.Get("target").Str] {
-			return missing("finding", at+".target", "it is none of the case's targets, or is named twice")
+			return missing("finding", at+".target", "the record is not a target of the case, or is named twice")
 		}
 		t := m.c.Targets[j]
 		found[t.Hash] = true
-		if f.Has("effective") && (f.Get("finding").Str != "not_actual" || t.Reading == "" && t.Type != "" || t.counter()) {
-			return missing("finding", at+".effective", "what counts is said of a reading that is not_actual, and of nothing else")
+		if f.Has("effective") && (f.Get("finding").Str != "not_actual" || t.Reading == "" && t.Type != "" || t.odometerChange()) {
+			return missing("finding", at+".effective", "corrected values are allowed only for a reading found not_actual")
 		}
 	}
 	if len(found) < len(m.c.Targets) {
@@ -396,15 +387,14 @@ func needFindings(m *move, _ string) error {
 	return nil
 }
 
-// needOtherMember: where the rules ask for it, an appeal goes to another
-// arbitrator.
+// needOtherMember requires a different member to decide an appeal, if the rules demand it.
 func needOtherMember(m *move, _ string) error {
 	if m.f.bound("dispute_appeal_other_member") == 0 {
 		return nil
 	}
 	for _, d := range m.c.Decisions {
 		if d.By.Member == m.f.Author.Member {
-			return fault.New("case_author", "author", d.By.Member+" has taken the decision itself")
+			return fault.New("case_author", "author", d.By.Member+" made the original decision")
 		}
 	}
 	return nil

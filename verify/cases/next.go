@@ -5,23 +5,22 @@ import (
 	"strings"
 )
 
-// Possible is a step that may come next in a case, in words.
+// Possible describes a step that may come next in a case.
 type Possible struct {
-	Type    string   // of the record
-	Outcome string   // that its body names, where the step is for that one alone
-	Who     string   // by whom
-	Not     []string // members, and "MEMBER, ACTOR", that may not although they are
-	Needs   []string // beside the fields of the type
-	Then    string   // how the case stands after it, "" if as before
-	From    int64    // not before, ms; 0 at once
+	Type    string   // record type
+	Outcome string   // outcome that selects this step, if any
+	Who     string   // allowed authors
+	Not     []string // exceptions to Who, as "MEMBER" or "MEMBER, ACTOR"
+	Needs   []string // requirements in addition to the type's fields
+	Then    string   // resulting state; empty if unchanged
+	From    int64    // earliest time in ms; 0 for immediately
 	Until   int64    // end of the window, ms; 0 for none
 
 	step *Step
 }
 
-// Next lists what a case takes next, as it stands: none of a closed one. A
-// step that can't come before a time is there with that time. Where records
-// of the case are hidden, whatever any state takes may come.
+// Next lists the steps that a case accepts, including those that only become available later. A closed case has
+// none. If records are withheld, it lists the steps of every state.
 func Next(s *Status) []Possible {
 	def := Lookup(s.Kind)
 	if def == nil {
@@ -40,7 +39,7 @@ func Next(s *Status) []Possible {
 	return all
 }
 
-// possible says in words what a step is; nil if its needs rule it out.
+// possible describes a step, or returns nil if its requirements cannot be met.
 func (s *Status) possible(def *Case, st *Step) *Possible {
 	if condition, arg, _ := strings.Cut(st.If, ":"); condition == "was" && !was(s.Decisions, arg) && !s.Unclear {
 		return nil
@@ -80,7 +79,7 @@ func (s *Status) possible(def *Case, st *Step) *Possible {
 			}
 		case "effective":
 			if s.Claim == nil || s.Claim.Reason != "duplicate" {
-				p.Needs = append(p.Needs, "effective: what counts now")
+				p.Needs = append(p.Needs, "effective: the corrected values")
 			}
 		case "once":
 			if authors = slices.DeleteFunc(slices.Clone(authors), s.answered); len(authors) == 0 && len(s.Authors) > 0 && !s.Unclear {
@@ -94,12 +93,11 @@ func (s *Status) possible(def *Case, st *Step) *Possible {
 	return p
 }
 
-// who says by whom a step may come, and names those that may not although
-// they are.
+// who describes a step's allowed authors and lists the exceptions.
 func (s *Status) who(st *Step, authors []string) (words string, not []string) {
 	words = s.parties(st.Who, authors)
 	if st.Else != "" {
-		words += "; where that is a party to the case, or nobody stands for the maker: " + s.parties(st.Else, authors)
+		words += "; if the manufacturer is a party or not a member: " + s.parties(st.Else, authors)
 	}
 	for party := range strings.SplitSeq(st.Not, "|") {
 		not = append(not, s.excluded(party)...)
@@ -112,23 +110,23 @@ func (s *Status) answered(member string) bool {
 	return slices.ContainsFunc(s.Answered, func(p Party) bool { return p.Member == member })
 }
 
-// clock is the newest of a name; nil if there is none.
+// clock returns the most recent clock with this name, or nil.
 func (s *Status) clock(name string) *ClockStatus {
 	return newest(s.Clocks, func(t *ClockStatus) bool { return t.Name == name })
 }
 
-// partyWords say who a party is where the case does not name it.
+// partyWords describes parties that the case does not identify by name.
 var partyWords = map[string]string{
 	"any":                "any member",
-	"opener":             "who opened it",
-	"author":             "who wrote what it is about",
-	"maker":              "the vehicle's maker",
-	"maker:support":      "the maker's support",
+	"opener":             "the opener",
+	"author":             "the author of the records concerned",
+	"maker":              "the vehicle's manufacturer",
+	"maker:support":      "the manufacturer's support",
 	"ARB:arbitrator":     "an arbitrator of any arbitration body",
-	"arbitrator":         "an arbitrator of the body that it names",
-	"maker:financier":    "the maker's financier",
-	"overdue:arbitrator": "once that is overdue, an arbitrator of any arbitration body",
-	"breach:arbitrator":  "once the last bound for it is passed, an arbitrator of any arbitration body",
+	"arbitrator":         "an arbitrator of the named body",
+	"maker:financier":    "the manufacturer's financier",
+	"overdue:arbitrator": "once the decision is overdue, an arbitrator of any arbitration body",
+	"breach:arbitrator":  "once the deadline is breached, an arbitrator of any arbitration body",
 	"DLR":                "any dealer",
 	"MFR":                "any manufacturer",
 	"PTI":                "any inspection body",
@@ -143,7 +141,7 @@ func (s *Status) parties(list string, authors []string) string {
 		case party == "opener":
 			words = s.By.Member + " (opened it)"
 		case party == "author" && len(authors) > 0:
-			words = strings.Join(authors, ", ") + " (wrote what it is about)"
+			words = strings.Join(authors, ", ") + " (wrote the records concerned)"
 		case party == "arbitrator" && s.Arbitrator != "":
 			words = "an arbitrator of " + s.Arbitrator
 		}
@@ -152,7 +150,7 @@ func (s *Status) parties(list string, authors []string) string {
 	return strings.Join(all, ", ")
 }
 
-// excluded names those that a party is.
+// excluded returns the members and actors that make up a party.
 func (s *Status) excluded(party string) (names []string) {
 	switch party {
 	case "opener's member":
@@ -171,13 +169,13 @@ func (s *Status) excluded(party string) (names []string) {
 	return names
 }
 
-// needWords say for a person what a step asks for.
+// needWords describes each requirement for users.
 var needWords = map[string]string{
-	"target":        "records of this vehicle that stand before it (of a correction: one odometer.reading)",
+	"target":        "earlier records of this vehicle (for a correction, one odometer.reading)",
 	"unopened":      "no undecided correction of the same reading",
 	"after":         "`after` = the newest decision about the reading, if there is one",
-	"chain":         "nothing decided about the reading since",
-	"changed":       "something else than what counts already",
+	"chain":         "no newer decision on the reading",
+	"changed":       "a change to the effective values",
 	"unrepeated":    "not the claim that was just rejected",
 	"proof":         "an attachment, unless by the author within 24 hours",
 	"attachment":    "attachment of kind",
@@ -188,29 +186,29 @@ var needWords = map[string]string{
 	"other_vehicle": "about the wrong vehicle",
 	"note":          "the reading's note",
 	"effective":     "`effective`, unless it is a duplicate",
-	"older_proof":   "where the mileage falls: a record in `refs` not younger than the reading, or an attachment",
-	"arbitrator":    "an arbitrator that wrote none of the targets and did not open it",
+	"older_proof":   "to lower the mileage, an attachment or a record in `refs` no newer than the reading",
+	"arbitrator":    "an arbitrator that neither opened the case nor wrote a target",
 	"once":          "not answered yet",
-	"answer":        "attachment of kind answer if it denies",
+	"answer":        "attachment of kind answer for a denial",
 	"findings":      "a finding for each target",
-	"other_member":  "another member than the decision's, where the rules ask for it",
+	"other_member":  "a different member from the first decision, if the rules require it",
 	"field":         "the field",
-	"first":         "not said before",
+	"first":         "not reported before",
 	"named":         "an attachment of each kind that was named as missing",
-	"reports":       "attachments of kind defect_report and specialist_report, if parts are asked for",
-	"prior":         "if it takes the place of another claim: one of the same dealer about this vehicle that no other has replaced, and its version + 1",
+	"reports":       "attachments of kind defect_report and specialist_report, if parts are requested",
+	"prior":         "a replacement must name an unreplaced claim by the same dealer for this vehicle, and have the next version",
 	"cover":         "cover_ref, or the reason no_cover",
 	"lines":         "each line of the claim once; approved: all, partly: some",
-	"relied":        "a record of this vehicle in refs: what the decision relies on",
-	"plan":          "with the reason maintenance_missed: plan_ref, a plan of the maker for this vehicle, and the interval in it",
+	"relied":        "a supporting record of this vehicle in refs",
+	"plan":          "with the reason maintenance_missed: plan_ref, the manufacturer's plan for this vehicle, and the missed interval",
 	"request":       "the request in refs",
 	"claim":         "claim_case, a warranty claim about this vehicle",
-	"drawing":       "attachment of kind technical_description, if it is unique",
+	"drawing":       "attachment of kind technical_description for a unique part",
 	"order":         "order_case, an order of this dealer that was received",
 	"campaign":      "a recall that the same member has published and not closed",
 }
 
-// needPhrase is a need in words, as docs/cases.md has it.
+// needPhrase describes a requirement as in docs/cases.md.
 func needPhrase(name, arg string) string { return strings.TrimSpace(needWords[name] + " " + arg) }
 
 func plainNeed(name, arg string) string { return strings.ReplaceAll(needPhrase(name, arg), "`", "") }

@@ -187,29 +187,29 @@ func TestNextInWords(t *testing.T) {
 		want  Possible
 	}{
 		{requested, "correction.decided/1:accepted", Possible{
-			Who: "the maker's support; where that is a party to the case, or nobody stands for the maker: an arbitrator of any arbitration body",
+			Who: "the manufacturer's support; if the manufacturer is a party or not a member: an arbitrator of any arbitration body",
 			Not: []string{"dealer.example", "garage.example"}, Then: "in force",
-			Needs: []string{"nothing decided about the reading since", "effective: what counts now", "where the mileage falls: a record in refs not younger than the reading, or an attachment"},
+			Needs: []string{"no newer decision on the reading", "effective: the corrected values", "where the mileage falls: a record in refs not younger than the reading, or an attachment"},
 		}},
 		{wrongCar, "record.reattributed/1", Possible{
-			Who: "the maker's support; where that is a party to the case, or nobody stands for the maker: an arbitrator of any arbitration body",
-			Not: []string{"dealer.example", "garage.example"}, Then: "in force", Needs: []string{"nothing decided about the reading since", "the reading's note"},
+			Who: "the manufacturer's support; if the manufacturer is a party or not a member: an arbitrator of any arbitration body",
+			Not: []string{"dealer.example", "garage.example"}, Then: "in force", Needs: []string{"no newer decision on the reading", "the reading's note"},
 		}},
 		{opened, "dispute.answered/1", Possible{
-			Who: "dealer.example (wrote what it is about)", Needs: []string{"attachment of kind answer if it denies"}, Then: "open, answered",
+			Who: "dealer.example (wrote the records concerned)", Needs: []string{"attachment of kind answer for a denial"}, Then: "open, answered",
 		}},
 		{opened, "dispute.decided/1", Possible{
-			Who: "an arbitrator of arbiter.example, once the last bound for it is passed, an arbitrator of any arbitration body", Not: []string{"dealer.example", "fleet.example"},
+			Who: "an arbitrator of arbiter.example, once the deadline is breached, an arbitrator of any arbitration body", Not: []string{"dealer.example", "fleet.example"},
 			Needs: []string{"attachment of kind decision", "a finding for each target"}, Then: "decided, may be appealed",
 		}},
 		{opened, "case.message/1", Possible{
-			Who:   "fleet.example (opened it), dealer.example (wrote what it is about), the vehicle's maker, an insurer that may read it, an arbitrator of arbiter.example",
+			Who:   "fleet.example (opened it), dealer.example (wrote the records concerned), the vehicle's manufacturer, an insurer that may read it, an arbitrator of arbiter.example",
 			Needs: []string{"an attachment"},
 		}},
 		{appealed, "dispute.appeal_decided/1", Possible{
 			Who: "an arbitrator of any arbitration body", Not: []string{"arbiter.example, ada", "dealer.example", "fleet.example"},
-			Needs: []string{"another member than the decision's, where the rules ask for it", "attachment of kind decision", "a finding for each target"},
-			Then:  "decided for good",
+			Needs: []string{"a different member from the first decision, if the rules require it", "attachment of kind decision", "a finding for each target"},
+			Then:  "decided, final",
 		}},
 	} {
 		got := listedStep(scene{play: c.play}, t, c.event)
@@ -241,7 +241,7 @@ func TestNextInWords(t *testing.T) {
 // where something is missing, what to do.
 func TestRefusalsSayWhatToDo(t *testing.T) {
 	t.Parallel()
-	const decides = "it is for: the maker's support; where that is a party to the case, or nobody stands for the maker: " +
+	const decides = "allowed authors: the manufacturer's support; if the manufacturer is a party or not a member: " +
 		"an arbitrator of any arbitration body; but not dealer.example or garage.example"
 	for _, c := range []struct {
 		code, who, typ string
@@ -251,11 +251,11 @@ func TestRefusalsSayWhatToDo(t *testing.T) {
 		{"case_author", "maker.example:bob", "correction.decided/1", func(g *stage) jcs.Value { return g.decision(requested(g), "rejected", 0) }, decides},
 		{"case_author", "umpire.example:ute", "correction.decided/1", func(g *stage) jcs.Value { return g.decision(requestedByMaker(g), "rejected", 0) }, ""},
 		{"case_author", "maker.example:ann", "correction.decided/1", func(g *stage) jcs.Value { return g.decision(requestedByMaker(g), "rejected", 0) },
-			"nobody decides in a case of its own; it is for: the maker's support"},
+			"a party cannot decide its own case; allowed authors: the manufacturer's support"},
 		{"case_author", "fleet.example", "dispute.answered/1", func(g *stage) jcs.Value { return g.step(opened(g), "position", "denies") },
-			"it is for: dealer.example (wrote what it is about)"},
+			"allowed authors: dealer.example (wrote the records concerned)"},
 		{"case_author", "fleet.example", "correction.requested/1", func(g *stage) jcs.Value { return request(g.reads("dealer.example", 48_210), "", 50_000) },
-			"it is for: dealer.example (wrote what it is about), any dealer, any inspection body"},
+			"allowed authors: dealer.example (wrote the records concerned), any dealer, any inspection body"},
 		{"case_needs", "garage.example", "correction.requested/1", func(g *stage) jcs.Value { return request(g.reads("dealer.example", 48_210), "", 50_000) },
 			"--attach invoice=FILE"},
 		{"case_needs", "fleet.example", "dispute.opened/1", func(g *stage) jcs.Value { return complaint("arbiter.example", g.reads("dealer.example", 48_210)) },

@@ -5,15 +5,13 @@ import (
 	"time"
 )
 
-// TakesPart reports whether a member of some kinds has a part in a case as it
-// stands: it is a party to it, stands for the vehicle's maker, or may arbitrate.
+// TakesPart reports whether a member is involved in a case as a party, the manufacturer or an eligible arbitrator.
 func (s *Status) TakesPart(member string, kinds, makers []string) bool {
 	return s.Party(member) || slices.Contains(makers, member) || slices.Contains(kinds, "ARB") && s.anyArbitrator(makers)
 }
 
-// anyArbitrator reports whether a case waits for an arbitrator of whatever
-// body: for its own step, or in the place of a maker that is late, is a party,
-// or that nobody stands for.
+// anyArbitrator reports whether any arbitration body may act now, either in its own right or for a manufacturer that
+// is late, a party, or not a member.
 func (s *Status) anyArbitrator(makers []string) bool {
 	return slices.ContainsFunc(Lookup(s.Kind).Steps, func(st Step) bool {
 		switch {
@@ -33,8 +31,7 @@ func (s *Status) undecided() bool {
 	return t != nil && t.Met == 0 && t.Breached
 }
 
-// OverdueSince is since when an open case waits for what is overdue, ms; 0 if
-// nothing is.
+// OverdueSince returns the time in ms at which an open case became overdue, or 0.
 func (s *Status) OverdueSince() int64 {
 	for _, t := range s.Clocks {
 		if s.Open && t.Overdue != 0 && t.Met == 0 && t.Ended == 0 {
@@ -44,15 +41,14 @@ func (s *Status) OverdueSince() int64 {
 	return 0
 }
 
-// Part is a case as far as it decides who may read about its vehicle.
+// Part holds the aspects of a case that determine read access.
 type Part struct {
 	Status
-	Ended   int64    // when it ended, ms; 0 while something may come of it
-	Records []string // that it is about: leaf hashes, hex
+	Ended   int64    // end of the case in ms; 0 while it is open
+	Records []string // hexadecimal leaf hashes of the records it concerns
 }
 
-// Part tells how a case stands at a time (ms) that is not before its newest
-// record, whose log time is last.
+// Part evaluates the case at asOf, which must not precede last, the log time of its newest record. Both are in ms.
 func (c *State) Part(asOf, last int64) Part {
 	p := Part{Status: c.Status(asOf), Records: c.readings()}
 	p.Records = append(p.Records, p.Targets...)
@@ -61,27 +57,25 @@ func (c *State) Part(asOf, last int64) Part {
 	}
 	p.Ended = last
 	for _, t := range p.Clocks {
-		if t.Window && t.Over && p.State != c.State { // it ended by itself
+		if t.Window && t.Over && p.State != c.State { // the case ended when its window expired
 			p.Ended = max(p.Ended, t.Target)
 		}
 	}
 	return p
 }
 
-// Lives reports whether a case is open at a time, or ended less than a month
-// before: as long its parties read what it is about.
+// Lives reports whether the case is open or ended less than a month ago. Its parties have read access during this
+// period.
 func (p *Part) Lives(at time.Time) bool {
 	return p.Ended == 0 || at.Before(time.UnixMilli(p.Ended).UTC().AddDate(0, 1, 0))
 }
 
-// Party reports whether a member opened a case, wrote what it is about,
-// answered or decided in it, or is named to decide it.
+// Party reports whether a member opened the case, wrote a target, answered, decided, or is the named arbitrator.
 func (s *Status) Party(member string) bool {
 	return s.By.Member == member || s.Arbitrator == member || slices.Contains(s.Authors, member) || s.answered(member) || s.decided(member)
 }
 
-// Decider reports whether a member of some kinds may decide a case as it
-// stands, or has decided in it.
+// Decider reports whether a member may decide the case in its current state or has already decided it.
 func (s *Status) Decider(member string, kinds, makers []string) bool {
 	makersDecide := slices.Contains([]string{correction.Name, warranty.Name, order.Name, returns.Name}, s.Kind)
 	return s.Arbitrator == member || s.decided(member) || makersDecide && slices.Contains(makers, member) ||

@@ -28,7 +28,7 @@ func TestWhoTakesPart(t *testing.T) {
 		want   bool
 	}{
 		{"who opened it", &dispute, "a.example", nil, maker, true},
-		{"who wrote what it is about", &dispute, "b.example", nil, maker, true},
+		{"the author of the records concerned", &dispute, "b.example", nil, maker, true},
 		{"the arbitrator that it names", &dispute, "judges.example", arb, maker, true},
 		{"another arbitrator", &dispute, "others.example", arb, maker, false},
 		{"another arbitrator, on appeal", &appealed, "others.example", arb, maker, true},

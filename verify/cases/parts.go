@@ -6,8 +6,7 @@ import (
 	"github.com/milepost-log/milepost/certs/fault"
 )
 
-// order: a dealer orders a part for a warranty claim. What becomes of it on
-// its way is said in any order, each once.
+// order handles a dealer's part order for a warranty claim. Transit statuses may arrive in any order, once each.
 var order = &Case{
 	Name: "order", In: "workshop",
 	Steps: []Step{
@@ -53,7 +52,7 @@ var order = &Case{
 	},
 }
 
-// returns: a part that came with an order goes back.
+// returns handles the return of an ordered part.
 var returns = &Case{
 	Name: "return", In: "workshop",
 	Steps: []Step{
@@ -97,7 +96,7 @@ func (c *Case) once(event string) bool {
 
 func needFirst(m *move, _ string) error {
 	if what := outcomeOf(m.r.Body); slices.Contains(m.c.Done, what) {
-		return fault.New("case_state", "body.status", "that it is "+what+" was said before")
+		return fault.New("case_state", "body.status", "the status "+what+" was already reported")
 	}
 	return nil
 }
@@ -122,9 +121,9 @@ func needOrder(m *move, _ string) error {
 	case c.Opener.Member != m.f.Author.Member:
 		return missing("order_case", "body.order_case", "that order is "+c.Opener.Member+"'s")
 	case c.State != "received" && (c.Unclear || m.gap(c.LastIndex)):
-		m.f.doubt("that the order was received may be withheld")
+		m.f.doubt("the order's receipt may be withheld")
 	case c.State != "received":
-		return missing("order_case", "body.order_case", "nothing has come with that order: it is "+c.State)
+		return missing("order_case", "body.order_case", "the order has not been received: it is "+c.State)
 	}
 	return nil
 }

@@ -4,8 +4,8 @@ import (
 	"github.com/milepost-log/milepost/certs/fault"
 )
 
-// campaign: a maker calls vehicles back. It is in the campaign's own history;
-// each vehicle's part of it is a recall.
+// campaign handles a manufacturer's recall campaign, in the campaign's own history. Each affected vehicle has a
+// separate recall case.
 var campaign = &Case{
 	Name: "campaign", In: "campaign",
 	Steps: []Step{
@@ -23,8 +23,7 @@ var campaign = &Case{
 	},
 }
 
-// recall: what a campaign is for one vehicle. Its id is the campaign's, and
-// its records follow on each other, not on those of other vehicles.
+// recall tracks a campaign for one vehicle. It shares the campaign's ID, but prev links only this vehicle's records.
 var recall = &Case{
 	Name: "recall", In: "vehicle", Under: "campaign",
 	Steps: []Step{
@@ -46,8 +45,7 @@ var recall = &Case{
 	settle: settleRecall,
 }
 
-// settleRecall counts, with the campaign, the vehicles that are named: when
-// all are, its clock has what it waits for.
+// settleRecall counts the vehicles added to the campaign. The campaign's deadline is met once all have been added.
 func settleRecall(m *move) error {
 	if !m.opening {
 		return nil
@@ -70,21 +68,20 @@ func needCampaign(m *move, _ string) error {
 	c := m.s.Case(subject, m.c.ID)
 	switch {
 	case c == nil && m.f.Find(subject, m.c.ID).Hidden:
-		m.f.doubt("the campaign is in another history than this file's")
+		m.f.doubt("the campaign's history is not in this file")
 		return nil
 	case c == nil:
 		return fault.New("case_unknown", "body.case", m.c.ID+" published no recall in "+subject).
-			WithHint("it is the leaf hash of the recall.published")
+			WithHint("use the leaf hash of the recall.published record")
 	case c.Opener.Member != m.f.Author.Member:
 		return fault.New("case_author", "author", "that recall is by "+c.Opener.Member)
 	case c.State != "published":
-		return fault.New("case_state", "type", "the recall is closed: it takes no more vehicles").WithHint("publish another one")
+		return fault.New("case_state", "type", "the recall is closed and accepts no more vehicles").WithHint("publish a new recall")
 	}
 	return nil
 }
 
-// OpenRecalls lists the campaigns, campaign/..., that are open on a vehicle,
-// as far as records are shown.
+// OpenRecalls returns the campaign/... subjects of a vehicle's open recalls, based on the records shown.
 func OpenRecalls(all []Status) (campaigns []string) {
 	for i := range all {
 		if s := &all[i]; s.Kind == recall.Name && among("open|notified", s.State) {

@@ -12,7 +12,7 @@ import (
 
 const reattributed = "record.reattributed/1"
 
-// millimetres to a unit of mileage.
+// millimetres per unit of mileage.
 var millimetres = map[string]int64{"KMT": 1_000_000, "SMI": 1_609_344}
 
 func countsOf(v jcs.Value) Counts {
@@ -23,15 +23,15 @@ func countsOf(v jcs.Value) Counts {
 	return c
 }
 
-// present is what counts of a reading now.
+// present holds the effective values of a reading.
 type present struct {
 	value     *int64
 	unit      string
 	eventTime string
-	out       bool // it does not count at all
+	out       bool // the reading is excluded
 }
 
-// now is what counts of the case's first target before this record.
+// now returns the effective values of the case's first target before this record.
 func (m *move) now() present {
 	var p present
 	t := m.c.Targets[0]
@@ -63,7 +63,7 @@ func (p present) with(c Counts) present {
 	return p
 }
 
-// equals reports whether a claim would leave all as it is.
+// equals reports whether a claim would change nothing.
 func (p present) equals(c Counts) bool {
 	n := p.with(c)
 	return !p.out && n.unit == p.unit && n.eventTime == p.eventTime && n.mm() == p.mm() && (n.value == nil) == (p.value == nil)
@@ -76,14 +76,14 @@ func (p present) mm() int64 {
 	return *p.value * millimetres[p.unit]
 }
 
-// change is by how many millimetres a claim raises the mileage.
+// change returns the increase in millimetres that a claim would cause.
 func (p present) change(c Counts) int64 { return p.with(c).mm() - p.mm() }
 
-// hidden reports whether the first target's contents are not known.
+// hidden reports whether the first target is withheld.
 func (m *move) hidden() bool { return m.f.Find("", m.c.Targets[0].Hash).Hidden }
 
-// selfCorrection reports whether an author puts its own reading right, which
-// nobody else needs to decide: soon, once, and not to take mileage away.
+// selfCorrection reports whether an author may correct its own reading without a decision. It must be the first
+// correction and within the window, and after the first hours it must not lower the mileage.
 func selfCorrection(m *move, _ string) bool {
 	t := m.c.Targets[0]
 	if !m.wroteTarget(m.f.Author.Member) || m.r.Body.Has("after") || m.standing(t.Hash).Last != "" || m.aboutVehicle() || m.f.Time > m.selfEnd() {
@@ -96,7 +96,7 @@ func selfCorrection(m *move, _ string) bool {
 	return m.c.Claim.Counts != (Counts{}) && now.value != nil && now.change(m.c.Claim.Counts) >= -m.f.Tolerance[now.unit]
 }
 
-// selfEnd is the end of the window in which an author corrects itself.
+// selfEnd returns the end of the self-correction window.
 func (m *move) selfEnd() int64 {
 	return m.f.calendar(m.c).Due(m.c.Targets[0].Time, m.f.bound("correction_self_window"), false)
 }
@@ -164,11 +164,11 @@ func (m *move) findings(outcome string) error {
 	}
 	m.c.Decisions = append(m.c.Decisions, d)
 	if outcome == "upheld" {
-		return nil // the decision stands, and what it found
+		return nil // the original findings remain in force
 	}
 	for _, t := range m.c.Targets {
 		if t.Reading != "" {
-			m.standing(t.Reading).drop(m.c.ID) // what an appeal overturns
+			m.standing(t.Reading).drop(m.c.ID) // an appeal replaces the earlier findings
 		}
 	}
 	for _, f := range m.r.Body.Get("findings").List {
@@ -183,7 +183,7 @@ func (m *move) finding(f jcs.Value) error {
 	i := slices.IndexFunc(m.c.Targets, func(t Target) bool { return t.Hash == f.Get("target").Str })
 	target := m.c.Targets[i]
 	if target.Reading == "" {
-		return nil // nothing that counts hangs on it
+		return nil // the target does not affect the mileage
 	}
 	t := m.standing(target.Reading)
 	counts := countsOf(f.Get("effective"))
@@ -191,9 +191,9 @@ func (m *move) finding(f jcs.Value) error {
 	switch finding := f.Get("finding").Str; {
 	case finding == "undetermined":
 		return nil
-	case finding == "actual" && (target.Decided != "" || target.counter()):
+	case finding == "actual" && (target.Decided != "" || target.odometerChange()):
 		t.Last, t.Case = m.hash, m.c.ID
-		return nil // what was disputed stands
+		return nil // the disputed record remains in force
 	case finding == "actual":
 	case counts != (Counts{}):
 		e.Kind, e.Value, e.Unit, e.EventTime = Replaced, counts.Value, counts.Unit, counts.EventTime
@@ -206,7 +206,7 @@ func (m *move) finding(f jcs.Value) error {
 	return t.add(e)
 }
 
-// newVehicle is the vehicle that a reading is given to, "" for none.
+// newVehicle returns the vehicle that a reading is reattributed to, or "".
 func (m *move) newVehicle() string {
 	if to := m.r.Body.Get("to_vehicle").Str; to != "" && m.r.Type == reattributed {
 		return record.VehicleSubject(to)
@@ -214,8 +214,7 @@ func (m *move) newVehicle() string {
 	return ""
 }
 
-// arrive is what is kept with the vehicle that a reading is given to; nil
-// for none.
+// arrive returns the Standing to store under the vehicle that receives a reattributed reading, or nil.
 func (m *move) arrive() (*Standing, error) {
 	to := m.newVehicle()
 	if to == "" {
@@ -246,8 +245,7 @@ func (m *move) caseID() string {
 	return m.hash
 }
 
-// add puts a decision's effect on a target last. Of too many those go that
-// later ones stand above; an appeal brings them back no more.
+// add appends an effect. At the limit it discards superseded effects, which an appeal can then no longer restore.
 func (t *Standing) add(e Effect) error {
 	if len(t.Effects) >= maxDecisions {
 		all := t.net()
@@ -265,19 +263,18 @@ func (t *Standing) add(e Effect) error {
 	return nil
 }
 
-// coveredBy reports whether a later effect replaces all that this one does.
+// coveredBy reports whether a later effect completely supersedes e.
 func (e Effect) coveredBy(by Effect) bool {
 	return e.Kind == Replaced && by.Kind == Replaced &&
 		(e.Value == nil || by.Value != nil) && (e.Unit == "" || by.Unit != "") && (e.EventTime == "" || by.EventTime != "")
 }
 
-// drop takes out what the decisions of a case did.
+// drop removes the effects of one case.
 func (t *Standing) drop(id string) {
 	t.Effects = slices.DeleteFunc(t.Effects, func(e Effect) bool { return e.Case == id })
 }
 
-// net is what the decisions on a target come to: each in its order, the last
-// one counts, and what a later one undid does not.
+// net returns the effects that remain after later decisions have overridden or undone earlier ones.
 func (t *Standing) net() []Effect {
 	var left []Effect
 	for i, e := range t.Effects {

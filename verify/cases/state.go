@@ -7,14 +7,14 @@ import (
 	"slices"
 )
 
-// Caps of what is kept of one case and one target.
+// Limits on the stored state of one case and one target.
 const (
 	maxTargets   = 32
-	maxDecisions = 64 // in force on one target, one after another
-	maxClocks    = 64 // set in one case: some go back and forth
+	maxDecisions = 64 // effects in force on one target
+	maxClocks    = 64 // clocks started in one case, which may revisit states
 )
 
-// State is what is kept of one case.
+// State is the stored state of one case.
 type State struct {
 	ID      string `json:"id"` // leaf hash of the record that opened it, hex
 	Kind    string `json:"kind"`
@@ -23,31 +23,30 @@ type State struct {
 
 	Opener   Party  `json:"opener"`
 	For      string `json:"for,omitempty"` // self, owner, buyer or fleet
-	Index    uint64 `json:"index"`         // of the record that opened it
-	Time     int64  `json:"time"`          // its log time, ms
-	Calendar string `json:"calendar"`      // id of the opener's calendar, then
-	Zone     string `json:"zone"`          // and its zone
+	Index    uint64 `json:"index"`         // log index of the opening record
+	Time     int64  `json:"time"`          // log time of the opening record, ms
+	Calendar string `json:"calendar"`      // the opener's calendar ID when the case opened
+	Zone     string `json:"zone"`          // the opener's time zone when the case opened
 
 	Last       string      `json:"last"` // leaf hash of its newest record, hex
 	LastIndex  uint64      `json:"last_index"`
-	Targets    []Target    `json:"targets"`         // of corrections and disputes
-	Claim      *Claim      `json:"claim,omitempty"` // of a correction
-	Says       string      `json:"says,omitempty"`  // what a dispute claims
+	Targets    []Target    `json:"targets"`         // records that a correction or dispute concerns
+	Claim      *Claim      `json:"claim,omitempty"` // corrections only
+	Says       string      `json:"says,omitempty"`  // a dispute's allegation
 	Arbitrator string      `json:"arbitrator,omitempty"`
 	Answered   []Party     `json:"answered,omitempty"`
 	Decisions  []Decision  `json:"decisions,omitempty"`
 	Clocks     []ClockTime `json:"clocks,omitempty"`
-	Done       []string    `json:"done,omitempty"`     // what came that comes once: statuses of an order, in their order
+	Done       []string    `json:"done,omitempty"`     // once-only order statuses, in order of arrival
 	Missing    []string    `json:"missing,omitempty"`  // kinds of attachment that a claim lacks
-	Lines      int         `json:"lines,omitempty"`    // of a warranty claim
-	Version    int64       `json:"version,omitempty"`  // of a warranty claim
-	Replaced   string      `json:"replaced,omitempty"` // the claim in its place, hex
-	About      string      `json:"about,omitempty"`    // the claim of an order, the order of a return: hex
-	Campaign   string      `json:"campaign,omitempty"` // of a recall: subject campaign/...
-	Affected   int64       `json:"affected,omitempty"` // of a campaign: vehicles that it says it concerns
-	Named      int64       `json:"named,omitempty"`    // and those that were named since
-	// Unclear says that records of the case are hidden, so that its state is
-	// what the newest shown record makes of it.
+	Lines      int         `json:"lines,omitempty"`    // number of lines in a warranty claim
+	Version    int64       `json:"version,omitempty"`  // version of a warranty claim
+	Replaced   string      `json:"replaced,omitempty"` // ID of the replacing claim
+	About      string      `json:"about,omitempty"`    // ID of an order's claim, or of a return's order
+	Campaign   string      `json:"campaign,omitempty"` // a recall's campaign/... subject
+	Affected   int64       `json:"affected,omitempty"` // number of vehicles that a campaign announced
+	Named      int64       `json:"named,omitempty"`    // number of vehicles added to the campaign
+	// Unclear is true if records of the case are withheld. State then reflects the newest record shown.
 	Unclear bool `json:"unclear,omitempty"`
 }
 
@@ -58,72 +57,68 @@ type Target struct {
 	Author  Party  `json:"author"` // empty if the record is hidden
 	Index   uint64 `json:"index"`
 	Time    int64  `json:"time"`              // log time, ms
-	Reading string `json:"reading,omitempty"` // the reading that it is, or that it decided about, or itself if counter; hex
-	Decided string `json:"decided,omitempty"` // the case whose decision it is; hex
+	Reading string `json:"reading,omitempty"` // hash of the affected reading, replacement or rollover
+	Decided string `json:"decided,omitempty"` // case ID, if the target is a decision
 }
 
-// counter reports whether a target says that the counter was replaced or
-// rolled over, which the mileage hangs on as on a reading.
-func (t *Target) counter() bool {
+// odometerChange reports whether the target is a replacement or rollover, which affects the mileage as a reading
+// does.
+func (t *Target) odometerChange() bool {
 	return t.Type == "odometer.replaced/1" || t.Type == "odometer.rollover/1"
 }
 
-// Claim is what a correction asks for.
+// Claim is the change that a correction requests.
 type Claim struct {
 	Field  string `json:"field"`
 	Reason string `json:"reason"`
 	Counts
 }
 
-// Counts replaces fields of a reading that a decision corrected. A field that was
-// right as entered is empty.
+// Counts holds the corrected fields of a reading. Unchanged fields are empty.
 type Counts struct {
 	Value     *int64 `json:"value,omitempty"`
 	Unit      string `json:"unit,omitempty"`
 	EventTime string `json:"event_time,omitempty"`
 }
 
-// Decision is one that was taken in a case.
+// Decision is a decision made in a case.
 type Decision struct {
-	Hash    string            `json:"hash"` // of its record, hex
+	Hash    string            `json:"hash"` // leaf hash of the deciding record, hex
 	By      Party             `json:"by"`
 	Index   uint64            `json:"index"`
 	Time    int64             `json:"time"`
-	Outcome string            `json:"outcome"`            // of a correction or an appeal
+	Outcome string            `json:"outcome"`            // outcome of a correction or appeal
 	Finding map[string]string `json:"findings,omitempty"` // by target
 }
 
-// ClockTime is a deadline or window of a case as it was set. Its bounds are
-// those of the rules in force when it was set.
+// ClockTime is a started deadline or window. Its length is fixed by the rules in force at its start.
 type ClockTime struct {
 	Name   string `json:"name"`
 	Set    int64  `json:"set"`              // ms
-	Target int64  `json:"target"`           // last ms in time; of a window, its end
+	Target int64  `json:"target"`           // last millisecond before the deadline or window expires
 	Breach int64  `json:"breach,omitempty"` // last ms before the breach
 	Window bool   `json:"window,omitempty"`
-	Paused int64  `json:"paused,omitempty"` // since when it stands; 0 if it runs
-	Rules  int64  `json:"rules"`            // version
+	Paused int64  `json:"paused,omitempty"` // time of the pause; 0 while running
+	Rules  int64  `json:"rules"`            // version of the rules that set the length
 	Met    int64  `json:"met,omitempty"`    // log time of the record that ended it
-	Never  bool   `json:"never,omitempty"`  // that record withdrew the case
+	Never  bool   `json:"never,omitempty"`  // the clock ended because the case was withdrawn
 
-	// Of one that stands, the days that were left to its bounds.
+	// Days remaining until Target and Breach while the clock is paused.
 	TargetLeft int64 `json:"target_left,omitempty"`
 	BreachLeft int64 `json:"breach_left,omitempty"`
 }
 
-// Standing is what is kept of one target: the decisions about it, in their
-// order.
+// Standing is the stored state of one target: the effects of its decisions, in log order.
 type Standing struct {
 	Hash    string   `json:"hash"`
-	Open    string   `json:"open,omitempty"` // the correction that is not decided yet
-	Last    string   `json:"last,omitempty"` // newest decision about it, in force or rejected
-	Case    string   `json:"case,omitempty"` // of Last
+	Open    string   `json:"open,omitempty"` // ID of the pending correction
+	Last    string   `json:"last,omitempty"` // hash of the latest decision, including a rejection
+	Case    string   `json:"case,omitempty"` // ID of the case that contains Last
 	Effects []Effect `json:"effects,omitempty"`
 }
 
-// Store keeps cases by the subject of their history and their id, and the
-// targets of a vehicle by its subject vehicle/... and leaf hash. What it
-// returns is the caller's own; nil for nothing.
+// Store stores cases by subject and ID, and targets by vehicle subject and leaf hash. Getters return a copy, or nil
+// if there is no entry.
 type Store interface {
 	Case(subject, id string) *State
 	SetCase(subject string, c *State)
@@ -131,13 +126,13 @@ type Store interface {
 	SetTarget(vehicle string, t *Standing)
 }
 
-// Book lists what a Store keeps of one subject, in any order.
+// Book lists a Store's entries for one subject, in any order.
 type Book interface {
 	Cases(subject string) []*State
 	Targets(vehicle string) []*Standing
 }
 
-// Encode writes a State or a Standing; equal ones give equal bytes.
+// Encode encodes a State or Standing deterministically.
 func Encode(v any) []byte {
 	b, err := json.Marshal(v)
 	if err != nil {
@@ -146,7 +141,7 @@ func Encode(v any) []byte {
 	return b
 }
 
-// DecodeState reads what Encode wrote of a State.
+// DecodeState decodes an encoded State.
 func DecodeState(b []byte) (*State, error) {
 	c := new(State)
 	if err := decode(b, c); err != nil {
@@ -154,7 +149,7 @@ func DecodeState(b []byte) (*State, error) {
 	}
 	def := Lookup(c.Kind)
 	if def == nil || def.States[c.State] == "" {
-		return nil, fmt.Errorf("state of a case: %q is in no state that a %q has", c.State, c.Kind)
+		return nil, fmt.Errorf("state of a case: %q is not a valid state of a %q", c.State, c.Kind)
 	}
 	if n := len(c.Targets); (n > 0) != def.aboutRecords() || n > maxTargets || (c.Kind == correction.Name) != (c.Claim != nil) {
 		return nil, fmt.Errorf("state of a case: a %s with %d targets, or without its claim", c.Kind, n)
@@ -162,7 +157,7 @@ func DecodeState(b []byte) (*State, error) {
 	return c, nil
 }
 
-// DecodeStanding reads what Encode wrote of a Standing.
+// DecodeStanding decodes an encoded Standing.
 func DecodeStanding(b []byte) (*Standing, error) {
 	t := new(Standing)
 	if err := decode(b, t); err != nil {
@@ -174,7 +169,7 @@ func DecodeStanding(b []byte) (*Standing, error) {
 	return t, nil
 }
 
-// decode is strict: what it takes is written back byte for byte.
+// decode accepts only the exact bytes that Encode would produce.
 func decode(b []byte, v any) error {
 	d := json.NewDecoder(bytes.NewReader(b))
 	d.DisallowUnknownFields()
@@ -182,7 +177,7 @@ func decode(b []byte, v any) error {
 		return err
 	}
 	if !bytes.Equal(Encode(v), b) {
-		return fmt.Errorf("not in its one form")
+		return fmt.Errorf("non-canonical encoding")
 	}
 	return nil
 }

@@ -7,15 +7,15 @@ import (
 	"strings"
 )
 
-// Status tells how a case stands at a time.
+// Status describes a case at a given time.
 type Status struct {
 	Case  string `json:"case"` // id, hex
 	Kind  string `json:"kind"`
-	State string `json:"state"` // as in the table of the kind; if Unclear, as its newest shown record left it
-	Words string `json:"words"` // the same for a person
-	Open  bool   `json:"open"`  // something may still come of it
-	// Unclear says that withheld records may belong to it: unless a record has
-	// closed it, how it stands is not known, nor is what became of its clocks.
+	State string `json:"state"` // state name; if Unclear, the state after the newest record shown
+	Words string `json:"words"` // description of State
+	Open  bool   `json:"open"`  // further steps are expected
+	// Unclear is true if withheld records may belong to the case. Unless the case is closed, its state and clocks
+	// are then unknown.
 	Unclear bool `json:"unclear,omitempty"`
 
 	Subject    string        `json:"subject"`
@@ -23,53 +23,50 @@ type Status struct {
 	Opened     int64         `json:"opened"` // its log time, ms
 	By         Party         `json:"by"`
 	For        string        `json:"for,omitempty"`
-	Calendar   string        `json:"calendar,omitempty"` // id of that by which its deadlines count
-	Zone       string        `json:"zone,omitempty"`     // in which its days end
-	Claim      *Claim        `json:"claim,omitempty"`    // of a correction
-	Says       string        `json:"says,omitempty"`     // of a dispute
+	Calendar   string        `json:"calendar,omitempty"` // ID of the calendar used for deadlines
+	Zone       string        `json:"zone,omitempty"`     // time zone used for deadlines
+	Claim      *Claim        `json:"claim,omitempty"`    // corrections only
+	Says       string        `json:"says,omitempty"`     // a dispute's allegation
 	Arbitrator string        `json:"arbitrator,omitempty"`
 	Targets    []string      `json:"targets"`            // leaf hashes, hex
 	Authors    []string      `json:"authors,omitempty"`  // members that wrote the targets, as far as they are shown
-	Last       string        `json:"last"`               // leaf hash of its newest record: what the next one's prev must be
-	Campaign   string        `json:"campaign,omitempty"` // of a recall: subject campaign/...
-	Done       []string      `json:"done,omitempty"`     // what came of what comes once, in its order
+	Last       string        `json:"last"`               // leaf hash of the newest record, which the next record uses as prev
+	Campaign   string        `json:"campaign,omitempty"` // a recall's campaign/... subject
+	Done       []string      `json:"done,omitempty"`     // once-only statuses, in order of arrival
 	Missing    []string      `json:"missing,omitempty"`  // kinds of attachment that a claim lacks
-	About      string        `json:"about,omitempty"`    // the claim of an order, the order of a return
-	Replaced   string        `json:"replaced,omitempty"` // the changed claim in the place of this one: what was decided of this one stands
+	About      string        `json:"about,omitempty"`    // ID of an order's claim, or of a return's order
+	Replaced   string        `json:"replaced,omitempty"` // ID of the replacing claim; decisions on this claim remain valid
 	Answered   []Party       `json:"answered,omitempty"`
 	Decisions  []Decision    `json:"decisions,omitempty"`
 	Clocks     []ClockStatus `json:"clocks,omitempty"`
-	// Lost counts the opener's disputes about this vehicle, this one too, that
-	// it withdrew or in which nothing was found to be otherwise than recorded.
+	// Lost counts the opener's disputes on this vehicle, including this one, that were withdrawn or found no record
+	// to be false.
 	Lost int `json:"lost,omitempty"`
-	// A node adds what the record that opened the case says: Tell.
-	Order  string `json:"order_no,omitempty"` // the opener's own number
-	Matter string `json:"matter,omitempty"`   // what it is about
-	// Readings are those that a dispute in which no decision counts yet is
-	// about: leaf hashes, hex.
+	// Nodes fill in these fields from the opening record; see Tell.
+	Order  string `json:"order_no,omitempty"` // the opener's order number
+	Matter string `json:"matter,omitempty"`   // summary of the case
+	// Readings holds the hexadecimal leaf hashes of the readings in an undecided dispute.
 	Readings []string `json:"-"`
 }
 
-// ClockStatus tells how a deadline or a window stands at a time. All times
-// are in ms since 1970 UTC, 0 for never.
+// ClockStatus describes a deadline or window at a given time. Times are Unix milliseconds, or 0 if unset.
 type ClockStatus struct {
 	Name   string `json:"name"`
-	Window bool   `json:"window,omitempty"` // ends a right; the rest are deadlines
+	Window bool   `json:"window,omitempty"` // a window rather than a deadline
 	Set    int64  `json:"set"`
-	Target int64  `json:"target"`           // last ms in time
-	Breach int64  `json:"breach,omitempty"` // last ms before the breach; of deadlines
-	Met    int64  `json:"met,omitempty"`    // when what it waited for came
-	Ended  int64  `json:"ended,omitempty"`  // when the case went on, or was withdrawn, without it: it never came
-	Paused int64  `json:"paused,omitempty"` // since when it stands still
-	// Overdue is since when what it waits for was, or is, late.
+	Target int64  `json:"target"`           // last millisecond before expiry
+	Breach int64  `json:"breach,omitempty"` // deadlines only: last millisecond before the breach
+	Met    int64  `json:"met,omitempty"`    // arrival of the awaited record
+	Ended  int64  `json:"ended,omitempty"`  // time the case continued or was withdrawn without the awaited record
+	Paused int64  `json:"paused,omitempty"` // time of the pause
+	// Overdue is the time from which the awaited record was late.
 	Overdue  int64 `json:"overdue,omitempty"`
 	Breached bool  `json:"breached,omitempty"`
-	Over     bool  `json:"over,omitempty"` // of a window: it has closed
-	Rules    int64 `json:"rules"`          // version that its bounds are from
+	Over     bool  `json:"over,omitempty"` // the window has closed
+	Rules    int64 `json:"rules"`          // version of the rules that set the length
 }
 
-// Statuses lists the cases of a vehicle in the order of the log, as they
-// stand at a time (ms) that is not before the newest record.
+// Statuses lists a vehicle's cases in log order, evaluated at asOf (ms), which must not precede the newest record.
 func Statuses(b Book, vehicle string, asOf int64) []Status {
 	lost := map[string]int{}
 	var all []Status
@@ -89,11 +86,10 @@ func Statuses(b Book, vehicle string, asOf int64) []Status {
 	return all
 }
 
-// notKnown is said of a case that withheld records may have moved on.
+// notKnown describes a case whose state may have been changed by withheld records.
 const notKnown = "how it stands is not known"
 
-// Status tells how a case stands at a time (ms) that is not before its newest
-// record.
+// Status evaluates the case at asOf (ms), which must not precede its newest record.
 func (c *State) Status(asOf int64) Status {
 	def := Lookup(c.Kind)
 	s := Status{
@@ -123,8 +119,7 @@ func (c *State) Status(asOf int64) Status {
 	return s
 }
 
-// Due is the end of the first deadline that a case still waits for, ms; the
-// greatest number if it waits for none.
+// Due returns the earliest running deadline in ms, or math.MaxInt64 if there is none.
 func (s *Status) Due() int64 {
 	due := int64(math.MaxInt64)
 	for _, t := range s.Clocks {
@@ -138,7 +133,7 @@ func (s *Status) Due() int64 {
 func (c *State) clockAt(t *ClockTime, asOf int64) ClockStatus {
 	s := ClockStatus{Name: t.Name, Window: t.Window, Set: t.Set, Target: t.Target, Breach: t.Breach, Rules: t.Rules}
 	if c.Unclear {
-		return s // what it waited for may have come, and may be withheld
+		return s // the awaited record may be withheld
 	}
 	end := asOf
 	switch {
@@ -161,8 +156,7 @@ func (c *State) clockAt(t *ClockTime, asOf int64) ClockStatus {
 	return s
 }
 
-// came reports whether what ended a clock is what it waited for: an answer
-// may be passed over, and a case may be withdrawn.
+// came reports whether a clock ended with the awaited record, rather than being skipped or withdrawn.
 func (c *State) came(t *ClockTime) bool {
 	switch t.Name {
 	case "answer":
@@ -175,16 +169,15 @@ func (c *State) came(t *ClockTime) bool {
 	return !t.Never
 }
 
-// Without says what a case did when what a deadline waited for never came.
+// Without describes how the case continued when an awaited record never arrived.
 func (s *Status) Without() string {
 	if s.State == "withdrawn" {
 		return "was withdrawn without it"
 	}
-	return "went on without it"
+	return "continued without it"
 }
 
-// stateAt is the state of a case at a time (ms): a decision that nobody has
-// appealed in time is final without a record that says so, unless the appeal
+// stateAt returns the state at asOf (ms). A decision becomes final when its appeal window expires, unless an appeal
 // may be withheld.
 func (c *State) stateAt(asOf int64) string {
 	def := Lookup(c.Kind)
@@ -197,10 +190,10 @@ func (c *State) stateAt(asOf int64) string {
 	return c.State
 }
 
-// Closed reports whether a record has closed a case: none comes after it.
+// Closed reports whether a record has closed the case.
 func (c *State) Closed() bool { return Lookup(c.Kind).closed(c.State) }
 
-// lost reports whether a dispute came to nothing.
+// lost reports whether a dispute was withdrawn or unsuccessful.
 func (c *State) lost() bool {
 	if c.Kind != dispute.Name {
 		return false
@@ -220,13 +213,13 @@ func (c *State) lost() bool {
 	return true
 }
 
-// inForce is the decision of a dispute whose findings count.
+// inForce returns the decision whose findings apply.
 func (c *State) inForce() *Decision {
 	return newest(c.Decisions, func(d *Decision) bool { return d.Outcome != "upheld" })
 }
 
-// Disputed lists the readings under a dispute that is open at a time (ms)
-// not before the newest record, or may be: leaf hashes, hex, sorted.
+// Disputed returns the sorted hexadecimal leaf hashes of readings that are, or may be, under dispute at asOf (ms).
+// asOf must not precede the newest record.
 func Disputed(b Book, vehicle string, asOf int64) []string {
 	var all []string
 	for _, c := range b.Cases(vehicle) {
@@ -252,8 +245,7 @@ func (c *State) readings() []string {
 	return all
 }
 
-// Effects lists what the decisions in force make of a vehicle's readings, in
-// the log order of the deciding records.
+// Effects lists the effects of the decisions in force on a vehicle's readings, in log order.
 func Effects(b Book, vehicle string) []Effect {
 	var all []Effect
 	for _, t := range b.Targets(vehicle) {

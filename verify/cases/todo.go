@@ -1,34 +1,34 @@
 package cases
 
-// todos say what a step asks of somebody, by its type and, where that decides, the state.
+// todos maps a record type, optionally followed by a state, to a task description.
 var todos = map[string]string{
 	"warranty.status/1":            "Decide a warranty claim",
-	"warranty.status/1 suspended":  "Let a warranty claim go on",
+	"warranty.status/1 suspended":  "Resume a warranty claim",
 	"warranty.job_report/1":        "Report the finished repair",
 	"warranty.payment_requested/1": "Send the invoice of a repair",
 	"warranty.paid/1":              "Pay a warranty claim",
 	"warranty.appeal_decided/1":    "Decide an appeal about a warranty claim",
 	"warranty.appealed/1":          "Appeal, or let the decision stand",
 	"dispute.appealed/1":           "Appeal, or let the decision stand",
-	"case.evidence/1":              "Send what is missing",
+	"case.evidence/1":              "Send the missing documents",
 	"correction.decided/1":         "Decide which mileage counts",
-	"record.reattributed/1":        "Decide whose reading it is",
-	"dispute.answered/1":           "Say whether your entry was right",
-	"dispute.decided/1":            "Decide what is true",
-	"dispute.appeal_decided/1":     "Decide an appeal about what is true",
+	"record.reattributed/1":        "Decide which vehicle the reading belongs to",
+	"dispute.answered/1":           "Respond to a dispute",
+	"dispute.decided/1":            "Decide a dispute",
+	"dispute.appeal_decided/1":     "Decide an appeal in a dispute",
 	"part.order/1 requested":       "Order a part, or refuse it",
 	"part.order/1 ordered":         "Send the part",
-	"part.order/1 shipped":         "Say whether the part came",
-	"part.return/1 requested":      "Decide whether a part may go back",
-	"part.return/1 accepted":       "Say whether the part came back",
+	"part.order/1 shipped":         "Confirm receipt of the part",
+	"part.return/1 requested":      "Decide a part return",
+	"part.return/1 accepted":       "Confirm receipt of the returned part",
 	"part.return/1 received":       "Credit a returned part",
-	"recall.notified/1":            "Tell the owner of a recall",
+	"recall.notified/1":            "Notify the owner of a recall",
 	"recall.remedied/1":            "Carry out a recall",
 	"recall.lifted/1":              "Lift a recall",
 	"recall.closed/1":              "Close a recall",
 }
 
-// Todo says in a few words what a step asks of whoever may take it, as the case stands.
+// Todo returns a short task description for a step in the case's current state.
 func (s *Status) Todo(p *Possible) string {
 	if words := todos[p.Type+" "+s.State]; words != "" {
 		return words

@@ -8,24 +8,23 @@ import (
 	"github.com/milepost-log/milepost/record"
 )
 
-// Actor is somebody who looks at a case: a person or program of a member.
+// Actor is a member's user or program that views a case.
 type Actor struct {
 	Party
-	Kinds []string // of the member; none while it is suspended
-	Roles []string // of the actor
+	Kinds []string // the member's kinds; empty during a suspension
+	Roles []string // the actor's roles
 }
 
-// Turn is what somebody may do in a case now.
+// Turn lists the steps available to an actor.
 type Turn struct {
-	Next  []Possible // one of them is what the case waits for
-	Also  []Possible // what they may say, ask for or take back besides
-	Later []Possible // what the case may wait for, not before its From
-	Due   int64      // end of the first deadline that Next would keep, ms; 0 for none
+	Next  []Possible // the case is waiting for one of these steps
+	Also  []Possible // optional steps, such as messages, appeals and withdrawal
+	Later []Possible // steps that become available at their From time
+	Due   int64      // earliest deadline for Next in ms; 0 for none
 }
 
-// Turn tells what an actor may do in a case at a time (ms), by the same rules
-// that Apply refuses by; nil stands for everybody. makers are the members that
-// stand for the vehicle's maker.
+// Turn returns the steps that an actor may take at asOf (ms), using the same rules as Apply. A nil actor means
+// anyone. makers are the members that act as the vehicle's manufacturer.
 func (s *Status) Turn(who *Actor, makers []string, asOf int64) (t Turn) {
 	def := Lookup(s.Kind)
 	due := int64(math.MaxInt64)
@@ -47,7 +46,7 @@ func (s *Status) Turn(who *Actor, makers []string, asOf int64) (t Turn) {
 	return t
 }
 
-// may reports whether an actor is one whom a step is for.
+// may reports whether an actor may take a step.
 func (s *Status) may(p *Possible, who *Actor, makers []string, asOf int64) bool {
 	if among(p.step.Needs, "once") && s.answered(who.Member) {
 		return false
@@ -57,13 +56,13 @@ func (s *Status) may(p *Possible, who *Actor, makers []string, asOf int64) bool 
 	return m.who(p.step) == nil
 }
 
-// state is as much of a case as tells who may do what in it.
+// state reconstructs the parts of a State that authorisation needs.
 func (s *Status) state() *State {
 	c := &State{ID: s.Case, Kind: s.Kind, State: s.State, Subject: s.Subject, Opener: s.By, Arbitrator: s.Arbitrator, Answered: s.Answered,
 		Decisions: s.Decisions, Claim: s.Claim, Unclear: s.Unclear}
 	for i, hash := range s.Targets {
 		t := Target{Hash: hash}
-		if n := len(s.Authors); n > 0 { // which of them wrote which doesn't matter here
+		if n := len(s.Authors); n > 0 { // only the set of authors matters here
 			t.Author.Member = s.Authors[min(i, n-1)]
 		}
 		c.Targets = append(c.Targets, t)
@@ -75,14 +74,14 @@ func (s *Status) state() *State {
 	return c
 }
 
-// awaits reports whether a step is what a case waits for in a state: it moves
-// the case on, and neither ends it nor stops its clock. An appeal is a right.
+// awaits reports whether the case is waiting for this step. Withdrawals, cancellations, suspensions and appeals are
+// optional and never awaited.
 func (c *Case) awaits(state string, st *Step) bool {
 	if st.To == "" || st.To == state || st.To == "withdrawn" || st.To == "cancelled" || strings.Contains(st.Needs, "window:") {
 		return false
 	}
 	if slices.ContainsFunc(c.Steps, func(first Step) bool { return first.From == "" && first.On == st.On }) {
-		return false // it opens the case anew
+		return false // the step reopens the case
 	}
 	for _, k := range c.Clocks {
 		if among(k.In, state) && among(k.Stands, st.To) {
@@ -92,7 +91,7 @@ func (c *Case) awaits(state string, st *Step) bool {
 	return true
 }
 
-// dueBy is the end of the first running deadline that a step would keep, ms.
+// dueBy returns the earliest running deadline that the step would meet, in ms.
 func (s *Status) dueBy(def *Case, st *Step) int64 {
 	due := int64(math.MaxInt64)
 	for _, k := range def.Clocks {

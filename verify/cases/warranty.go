@@ -8,9 +8,8 @@ import (
 	"github.com/milepost-log/milepost/record"
 )
 
-// warranty: a dealer claims work on warranty; the maker registers the claim,
-// assesses and decides it, and pays. What it refuses may be appealed, and
-// somebody else decides then.
+// warranty handles a dealer's warranty claim. The manufacturer registers, assesses, decides and pays it. A refusal
+// can be appealed to a different person.
 var warranty = &Case{
 	Name: "warranty", In: "workshop",
 	Steps: []Step{
@@ -31,7 +30,7 @@ var warranty = &Case{
 		{From: "refused|partly", On: "warranty.appealed/1", Who: "opener", Needs: "window:appeal attachment:justification attachment:examination", To: "appealed"},
 		{From: "filed|registered|suspended|appealed", On: "case.evidence/1", Who: "opener|maker", Needs: "attachments"},
 		{From: "filed|more_info|registered|suspended|approved|partly|reported|payable|appealed", On: "case.message/1", Who: "opener|maker", Needs: "attachments"},
-		// Where the first decision is withheld the case is not known to be closed.
+		// This step comes first so that a case whose first decision is withheld is not treated as closed.
 		{From: "appealed", On: "warranty.appeal_decided/1:upheld", If: "was:partly", Who: "maker:support|overdue:arbitrator", Not: "decider", Else: "ARB:arbitrator",
 			Needs: "relied", To: "approved"},
 		{From: "appealed", On: "warranty.appeal_decided/1:upheld", If: "was:refused", Who: "maker:support|overdue:arbitrator", Not: "decider", Else: "ARB:arbitrator",
@@ -51,11 +50,11 @@ var warranty = &Case{
 		"filed":         "filed, not registered",
 		"more_info":     "documents are missing",
 		"registered":    "registered, not decided",
-		"suspended":     "suspended: the clock stands",
+		"suspended":     "suspended, deadline paused",
 		"approved":      "approved",
 		"partly":        "approved in part, may be appealed",
 		"refused":       "refused, may be appealed",
-		"refused_final": "refused for good",
+		"refused_final": "refused, final",
 		"appealed":      "the decision is appealed",
 		"reported":      "the work is reported",
 		"payable":       "payment asked for",
@@ -90,8 +89,7 @@ func (m *move) decide(outcome string) {
 	m.c.Decisions = append(m.c.Decisions, Decision{Hash: m.hash, By: m.f.Author, Index: m.f.Index, Time: m.f.Time, Outcome: outcome})
 }
 
-// replace puts a changed claim in the place of the earlier one, which it
-// withdraws unless that is decided.
+// replace links an amended claim to its predecessor, and withdraws the predecessor if it is undecided.
 func (m *move) replace() {
 	before := m.s.Case(m.subject, m.r.Body.Get("prior").Str)
 	if before == nil {
@@ -105,8 +103,8 @@ func (m *move) replace() {
 	m.also = append(m.also, before)
 }
 
-// earlier is a case of a kind in the history of this one; nil without an
-// error if the file does not show it.
+// earlier returns the case of the given kind that a field refers to. It returns nil and no error if the case is
+// withheld.
 func (m *move) earlier(field, kind string) (*State, error) {
 	id := m.r.Body.Get(field).Str
 	c := m.s.Case(m.subject, id)
@@ -115,7 +113,7 @@ func (m *move) earlier(field, kind string) (*State, error) {
 		return nil, nil
 	}
 	if c == nil || c.Kind != kind {
-		return nil, missing(field, "body."+field, fmt.Sprintf("%s is no %s about this vehicle", id, kind))
+		return nil, missing(field, "body."+field, fmt.Sprintf("%s is not a valid %s case of this vehicle", id, kind))
 	}
 	return c, nil
 }
@@ -127,7 +125,7 @@ func (m *move) needField(name string) error {
 	return missing(name, "body."+name, "the field "+name+" is missing")
 }
 
-// needReports: for parts, what is broken, and what a specialist says of it.
+// needReports requires a defect report and a specialist's report if parts are requested.
 func needReports(m *move, _ string) error {
 	if m.r.Body.Get("parts_requested").Int == 0 {
 		return nil
@@ -150,9 +148,9 @@ func needPrior(m *move, _ string) error {
 	case c.Opener.Member != m.f.Author.Member:
 		return missing("prior", "body.prior", "that claim is "+c.Opener.Member+"'s")
 	case c.Replaced != "":
-		return missing("prior", "body.prior", "another claim is in its place already: "+c.Replaced).WithHint("name that one")
+		return missing("prior", "body.prior", "that claim was already replaced by "+c.Replaced).WithHint("name the replacement as prior")
 	case m.r.Body.Get("version").Int != c.Version+1:
-		return missing("version", "body.version", fmt.Sprintf("the claim before it has version %d", c.Version))
+		return missing("version", "body.version", fmt.Sprintf("the prior claim has version %d", c.Version))
 	}
 	return nil
 }
@@ -164,7 +162,7 @@ func needCover(m *move, _ string) error {
 	return missing("cover_ref", "body.cover_ref", "the cover is missing").WithHint("name the warranty.cover, or give the reason no_cover")
 }
 
-// needLines: what is said of a claim is said of each of its lines.
+// needLines requires a decision or assessment to cover every line of the claim.
 func needLines(m *move, _ string) error {
 	lines, ok := m.r.Body.Get("lines").List, 0
 	for i, l := range lines {
@@ -178,14 +176,14 @@ func needLines(m *move, _ string) error {
 	}
 	switch s := outcomeOf(m.r.Body); {
 	case s == "approved" && ok < len(lines):
-		return missing("lines", "body.lines", "not all lines are approved").WithHint("that is the status partly")
+		return missing("lines", "body.lines", "not all lines are approved").WithHint("use the status partly")
 	case s == "partly" && (ok == 0 || ok == len(lines)):
-		return missing("lines", "body.lines", "some lines are approved and some are not").WithHint("otherwise it is the status approved, or refused")
+		return missing("lines", "body.lines", "the status partly requires both approved and refused lines").WithHint("otherwise use the status approved or refused")
 	}
 	return nil
 }
 
-// needRelied: a decision against somebody says which records it goes by.
+// needRelied requires a decision to cite a supporting record.
 func needRelied(m *move, _ string) error {
 	hidden := false
 	for _, ref := range m.r.Envelope.Get("refs").Strings() {
@@ -195,13 +193,13 @@ func needRelied(m *move, _ string) error {
 		}
 	}
 	if hidden {
-		m.f.doubt("what it relies on may be withheld")
+		m.f.doubt("the supporting record may be withheld")
 		return nil
 	}
 	return missing("refs", "refs", "a record of this vehicle that the decision relies on is missing").WithHint("name it in refs: milepost record new --ref HASH")
 }
 
-// needPlan: who says that maintenance was missed says which.
+// needPlan requires a refusal for missed maintenance to identify the plan and interval.
 func needPlan(m *move, _ string) error {
 	b := m.r.Body
 	if b.Get("reason").Str != "maintenance_missed" {
@@ -230,7 +228,7 @@ func needPlan(m *move, _ string) error {
 		m.f.doubt("the service plan is not in this file")
 		return nil
 	}
-	return missing("plan_ref", "body.plan_ref", "it is no service.plan of the vehicle's maker")
+	return missing("plan_ref", "body.plan_ref", "the record is not a service.plan of the vehicle's manufacturer")
 }
 
 func needNamed(m *move, _ string) error {
@@ -245,7 +243,7 @@ func needNamed(m *move, _ string) error {
 	return m.needAttachment("")
 }
 
-// needRequest: a payment names what it pays.
+// needRequest requires a payment to cite its payment request.
 func needRequest(m *move, _ string) error {
 	for _, ref := range m.r.Envelope.Get("refs").Strings() {
 		found := m.f.Find(m.subject, ref)

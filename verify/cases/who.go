@@ -8,8 +8,7 @@ import (
 	"github.com/milepost-log/milepost/record"
 )
 
-// parties are those that a step names. Each says whether the record's author
-// is one.
+// parties maps the party names used in steps to a test of the record's author.
 var parties = map[string]func(*move) bool{
 	"any":             func(*move) bool { return true },
 	"opener":          func(m *move) bool { return m.f.Author.Member == m.c.Opener.Member },
@@ -41,7 +40,7 @@ func (m *move) makes(member string) bool { return slices.Contains(m.f.Makers(m.v
 func (m *move) kind(k string) bool       { return slices.Contains(m.f.Kinds, k) }
 func (m *move) role(r string) bool       { return m.f.Author.Actor != "" && slices.Contains(m.f.Roles, r) }
 
-// late reports whether the case waits for what is overdue.
+// late reports whether any running deadline is overdue.
 func (m *move) late() bool {
 	return m.c.Unclear || slices.ContainsFunc(m.c.Clocks, func(t ClockTime) bool {
 		return !t.Window && t.Met == 0 && t.Paused == 0 && m.f.Time > t.Target
@@ -71,34 +70,33 @@ func (m *move) is(list string) bool {
 // who checks the author of a record against its step.
 func (m *move) who(st *Step) error {
 	if m.kind(record.WriterDevice) && !slices.Contains(m.r.Def.Writers, record.WriterDevice) {
-		return m.refuseAuthor(st, "a device does not speak for its member: sign with a key of the member's own")
+		return m.refuseAuthor(st, "a device cannot act for its member in a case: sign with one of the member's own keys")
 	}
 	allowed := m.is(st.Who)
 	hidden := slices.ContainsFunc(m.c.Targets, func(t Target) bool { return t.Author.Member == "" })
-	if !allowed && st.Else != "" && m.is(st.Else) && (m.makerOut(st.Not) || hidden) { // the maker may have written it
+	if !allowed && st.Else != "" && m.is(st.Else) && (m.makerOut(st.Not) || hidden) { // the manufacturer may have written the withheld target
 		allowed = true
 		if m.f.Partial && len(m.f.Makers(m.vehicle)) == 0 {
-			m.f.doubt("that no member acts for the maker of this vehicle is not shown by the file")
+			m.f.doubt("the file does not show whether a member acts for this vehicle's manufacturer")
 		}
 	}
 	if !allowed && hidden && among(st.Who, "author") {
-		m.f.doubt("who wrote the record that its case is about is withheld")
+		m.f.doubt("the author of the case's target is withheld")
 		allowed = true
 	}
 	if !allowed {
-		return m.refuseAuthor(st, m.itIsFor(st))
+		return m.refuseAuthor(st, m.allowedAuthors(st))
 	}
 	if m.is(st.Not) {
-		return m.refuseAuthor(st, "nobody decides in a case of its own; "+m.itIsFor(st))
+		return m.refuseAuthor(st, "a party cannot decide its own case; "+m.allowedAuthors(st))
 	}
 	if hidden && among(st.Not, "author's member") {
-		m.f.doubt("who wrote the record that its case is about is withheld")
+		m.f.doubt("the author of the case's target is withheld")
 	}
 	return nil
 }
 
-// makerOut reports whether every member that stands for the maker is one
-// that may not decide, or there is none.
+// makerOut reports whether no manufacturer is eligible to decide.
 func (m *move) makerOut(not string) bool {
 	for _, maker := range m.f.Makers(m.vehicle) {
 		other := *m
@@ -117,15 +115,15 @@ func (m *move) refuseAuthor(st *Step, hint string) error {
 	if m.f.Author.Actor != "" {
 		who = m.f.Author.Actor + " of " + who
 	}
-	return fault.New("case_author", "author", who+" may not bring "+st.On+" into this "+m.def.Name).WithHint(hint)
+	return fault.New("case_author", "author", who+" may not submit "+st.On+" in this "+m.def.Name).WithHint(hint)
 }
 
-// itIsFor says in words whom a step is for.
-func (m *move) itIsFor(st *Step) string {
+// allowedAuthors describes who may take a step.
+func (m *move) allowedAuthors(st *Step) string {
 	s := m.c.Status(m.f.Time)
 	who, not := s.who(st, s.Authors)
 	if len(not) > 0 {
 		who += "; but not " + strings.Join(not, " or ")
 	}
-	return "it is for: " + who
+	return "allowed authors: " + who
 }

@@ -8,17 +8,14 @@ import (
 	"time"
 )
 
-// zoneTable is the program's own table of time zones. Whether a record comes
-// too late decides what may stand in the log, so all nodes must agree on the
-// end of a day, and two machines' tzdata need not. A change of the table
-// moves deadlines: like any change of what may stand, it comes with a new
-// feature level, and what was decided before stays. What such a rule cannot say,
-// as that Morocco left its summer time in Ramadan, is left out.
+// zoneTable is a built-in time zone table. Deadlines determine which records the log accepts, so all nodes must
+// agree on when a day ends, and system tzdata may differ. Changing the table therefore requires a new feature level.
+// Changes that a POSIX rule cannot express, such as Morocco's during Ramadan, are omitted.
 //
 //go:embed zones.txt
 var zoneTable string
 
-// zoneTable2 is what level 2 knows otherwise.
+// zoneTable2 holds the overrides of feature level 2.
 //
 //go:embed zones2.txt
 var zoneTable2 string
@@ -46,9 +43,8 @@ func parseZones(table string) map[string]*time.Location {
 	return m
 }
 
-// ZoneAt returns the time zone of an IANA name as a log of a feature level has
-// it, UTC if the table lacks it. It serves for times from 1970 on, by the rule
-// that the level takes to be in force.
+// ZoneAt returns the named IANA zone as defined at a feature level, or UTC if it is unknown. One rule applies to all
+// times from 1970.
 func ZoneAt(name string, level int64) *time.Location {
 	if loc := zones2()[name]; loc != nil && level >= 2 {
 		return loc
@@ -56,7 +52,7 @@ func ZoneAt(name string, level int64) *time.Location {
 	return Zone(name)
 }
 
-// Zone is ZoneAt of feature level 1.
+// Zone is ZoneAt for feature level 1.
 func Zone(name string) *time.Location {
 	if loc := zones()[name]; loc != nil {
 		return loc
@@ -64,7 +60,7 @@ func Zone(name string) *time.Location {
 	return time.UTC
 }
 
-// tzif is a time zone file (RFC 9636) whose times all follow a rule.
+// tzif builds a time zone file (RFC 9636) from a single POSIX rule.
 func tzif(rule string) []byte {
 	header := func(b []byte, times, types, chars uint32) []byte {
 		b = append(append(b, "TZif2"...), make([]byte, 15)...)
@@ -74,9 +70,9 @@ func tzif(rule string) []byte {
 		return b
 	}
 	b := header(header(nil, 0, 0, 0), 1, 1, 4)
-	b = append(b, make([]byte, 8)...) // one change, in 1970: the rule counts after the last
-	b = append(b, 0)                  // to the first type of local time
-	b = append(b, make([]byte, 6)...) // which is UTC
+	b = append(b, make([]byte, 8)...) // one transition, in 1970; the rule applies after it
+	b = append(b, 0)                  // the transition selects local time type 0
+	b = append(b, make([]byte, 6)...) // local time type 0 is UTC
 	b = append(b, "UTC\x00"...)
 	return append(append(append(b, '\n'), rule...), '\n')
 }

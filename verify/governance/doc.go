@@ -1,4 +1,3 @@
-// Package governance tells who signs what. It replays the histories of
-// governance and members that a node shows, says in words what a proposed record
-// changes, and whether the log would refuse it.
+// Package governance helps signers review proposals. It replays the governance and member histories fetched from a
+// node, describes the changes in a proposed record, and predicts whether the log would reject it.
 package governance

@@ -13,24 +13,22 @@ import (
 	"github.com/milepost-log/milepost/verify"
 )
 
-// State is who may decide what at this moment, as far as some histories tell:
-// governance, and those of the members that were asked for. The records come
-// from a node and are replayed here. So a draft meets the rules of the log
-// before anybody signs it.
+// State is the current authority, replayed from the governance history and selected member histories. It lets a
+// draft be validated before anyone signs it.
 type State struct {
 	Authority *verify.Authority
 	Rules     jcs.Value         // the rules in force, as they were published
-	known     map[string]uint64 // log index of each of their records, by author and id
+	known     map[string]uint64 // log index of each replayed record, by author and ID
 }
 
-// Entry is a record as a node shows it.
+// Entry is a record fetched from a node.
 type Entry struct {
-	Index uint64 // in the log
-	Time  int64  // of its seal
+	Index uint64 // log index
+	Time  int64  // log time in ms
 	Note  []byte
 }
 
-// Replay goes through histories that the node at from has shown.
+// Replay builds a State from entries. Errors name the node given in from.
 func Replay(origin string, entries []Entry, from string) (*State, error) {
 	slices.SortFunc(entries, func(a, b Entry) int { return cmp.Compare(a.Index, b.Index) })
 	st := &State{Authority: verify.NewSuccessor(origin), known: map[string]uint64{}}
@@ -41,7 +39,7 @@ func Replay(origin string, entries []Entry, from string) (*State, error) {
 			err = st.Authority.Check(r, at, certs.VerifyEd25519)
 		}
 		if err != nil {
-			return nil, fault.New("unexpected", from, fmt.Sprintf("the node's histories do not hold together at log index %d", e.Index)).Because(err)
+			return nil, fault.New("unexpected", from, fmt.Sprintf("the node's histories are inconsistent at log index %d", e.Index)).Because(err)
 		}
 		st.Authority.Apply(r, at)
 		st.known[r.Author+" "+r.ID] = e.Index
@@ -62,7 +60,7 @@ func Replay(origin string, entries []Entry, from string) (*State, error) {
 func (s *State) Member(name string) (*verify.Member, error) {
 	m := s.Authority.Members[name]
 	if m == nil {
-		return nil, fault.New("no_member", "", "there is no member "+name).WithHint("`milepost member list` shows who there is")
+		return nil, fault.New("no_member", "", "there is no member "+name).WithHint("list the members with `milepost member list`")
 	}
 	return m, nil
 }
@@ -78,21 +76,20 @@ func KeyOf(m *verify.Member, id string) (*verify.Key, error) {
 		WithHint("`milepost member list " + m.Name + "` shows its keys")
 }
 
-// Find returns where a record is in the log already.
+// Find returns the log index of a record that is already on the log.
 func (s *State) Find(r *record.Record) (index uint64, ok bool) {
 	index, ok = s.known[r.Author+" "+r.ID]
 	return index, ok
 }
 
-// Refuses says why the log would refuse a proposed record now, nil if it
-// would not. That all signers sign is taken for granted, and what other
-// members' histories say is not known here.
+// Refuses returns the error with which the log would reject a proposed record, or nil. It assumes valid signatures
+// and considers only the replayed histories.
 func (s *State) Refuses(p *record.Proposed, now time.Time) error {
 	at := verify.Place{Index: verify.MaxIndex, Time: now.UnixMilli()}
 	return s.Authority.Check(p.AsIfSigned(), at, func(_, _, _ []byte) bool { return true })
 }
 
-// Apply goes on as if the log had taken the record now.
+// Apply updates the state as if the log had accepted the record now.
 func (s *State) Apply(r *record.Record, now time.Time) {
 	s.Authority.Apply(r, verify.Place{Index: verify.MaxIndex, Time: now.UnixMilli()})
 }

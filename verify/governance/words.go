@@ -13,8 +13,7 @@ import (
 	"github.com/milepost-log/milepost/verify"
 )
 
-// Changes says plainly what a record of governance changes, a line each.
-// Without the present state only the new values can be said.
+// Changes describes a governance record, one change per line. If state is nil, it shows only the new values.
 func Changes(r *record.Record, state *State) []string {
 	w := &wording{b: r.Body, r: r}
 	if state != nil {
@@ -33,7 +32,7 @@ func Changes(r *record.Record, state *State) []string {
 type wording struct {
 	r      *record.Record
 	b      jcs.Value
-	state  *State // nil when no node could be asked
+	state  *State // nil if no node was reachable
 	gov    *verify.Governance
 	member *verify.Member
 	lines  []string
@@ -72,8 +71,7 @@ var sayings = map[string]func(*wording){
 	"key.revoked/1":       (*wording).keyRevoked,
 }
 
-// KeyID is the ID that a person compares. A verifier key has one; of a TLS key it is
-// the last eight digits of its pin.
+// KeyID returns the ID of a verifier key, or the last eight digits of a TLS pin.
 func KeyID(public string) string {
 	if v, err := certs.ParseVKey(public); err == nil {
 		return certs.FormatID(v.ID())
@@ -81,15 +79,14 @@ func KeyID(public string) string {
 	return public[max(0, len(public)-8):]
 }
 
-// Spoken are twenty digits that people compare by telephone, to make sure that these
-// are the right public keys. A key ID is not enough: anybody can find a key with the
-// eight digits of another one in an hour.
+// Spoken returns twenty digits for confirming a set of public keys by telephone. A key ID is too short: a key with a
+// chosen ID can be found in an hour.
 func Spoken(keys ...string) string {
 	keys = slices.Sorted(slices.Values(keys))
 	return record.Fingerprint(fmt.Sprintf("/%.10x", sha256.Sum256([]byte(strings.Join(keys, "\n")))))
 }
 
-// compare tells whoever signs how to make sure whose keys a record brings.
+// compare adds the digits with which a signer confirms the record's keys.
 func (w *wording) compare(indent string, keys ...string) {
 	w.line("%scompare with the holder by telephone: %s", indent, Spoken(keys...))
 }
@@ -98,7 +95,7 @@ func nodeKeysOf(n jcs.Value) []string {
 	return []string{n.Get("log_key").Str, n.Get("cosigner_key").Str, n.Get("tls_key").Str}
 }
 
-// plain writes a value as a person reads it.
+// plain formats a value for display.
 func plain(v jcs.Value) string {
 	switch v.Kind {
 	case 0:
@@ -117,7 +114,7 @@ func plain(v jcs.Value) string {
 
 func (w *wording) genesis() {
 	f := w.b.Get("founding")
-	w.line("Found the log %s", w.r.Origin)
+	w.line("Bootstrap the log %s", w.r.Origin)
 	w.line("fingerprint: %s", record.Fingerprint(w.r.Origin))
 	w.line("governors, of whom %d must sign each later change:", f.Get("threshold").Int)
 	for _, g := range f.Get("governors").List {
@@ -130,13 +127,13 @@ func (w *wording) genesis() {
 		w.compare("    ", nodeKeysOf(n)...)
 	}
 	if p := verify.PredecessorOf(w.r); p != nil {
-		w.line("it goes on from %s", p.Origin)
+		w.line("it continues the log %s", p.Origin)
 		w.line("fingerprint of that log: %s", record.Fingerprint(p.Origin))
-		w.line("from its size %d on, root %s: whatever was acknowledged there beyond that size is lost", p.Size, p.Root)
-		w.line("it begins on node %s, and on no other", w.b.Get("seed").Str)
+		w.line("from size %d, root %s: any records acknowledged there beyond that size are lost", p.Size, p.Root)
+		w.line("it must first be started on node %s", w.b.Get("seed").Str)
 	}
 	w.policy()
-	w.line("rules version %d: %d types of record, each written by whom docs/records.md names", w.b.Get("rules").Get("version").Int, len(w.b.Get("rules").Get("types").List))
+	w.line("rules version %d: %d types of record, with the writers listed in docs/records.md", w.b.Get("rules").Get("version").Int, len(w.b.Get("rules").Get("types").List))
 }
 
 func nodeLine(n jcs.Value) string {
@@ -144,7 +141,7 @@ func nodeLine(n jcs.Value) string {
 		KeyID(n.Get("log_key").Str), KeyID(n.Get("cosigner_key").Str), KeyID(n.Get("tls_key").Str))
 }
 
-// policy says what the policy of a record asks for, and warns of a weak one.
+// policy describes the record's trust policy and warns if it is weak.
 func (w *wording) policy() {
 	text := verify.PolicyText(w.r)
 	if text == "" {
@@ -152,27 +149,27 @@ func (w *wording) policy() {
 	}
 	p, err := verify.ParsePolicy([]byte(text))
 	if err != nil {
-		w.line("the policy in it is malformed: %v", err)
+		w.line("the policy is malformed: %v", err)
 		return
 	}
 	was := ""
 	if w.gov != nil {
 		if old, err := verify.ParsePolicy([]byte(w.gov.Policy)); err == nil {
-			was = fmt.Sprintf("%d of %d, tolerating liars: %d -> ", old.Quorum(), old.Of(), old.Tolerates())
+			was = fmt.Sprintf("%d of %d, dishonest nodes tolerated: %d -> ", old.Quorum(), old.Of(), old.Tolerates())
 		}
 	}
-	w.line("quorum for a tree head: %s%d of %d, tolerating liars: %d", was, p.Quorum(), p.Of(), p.Tolerates())
+	w.line("quorum for a tree head: %s%d of %d, dishonest nodes tolerated: %d", was, p.Quorum(), p.Of(), p.Tolerates())
 	if p.Tolerates() == 0 {
-		w.line("WARNING: with this policy two quorums may share only dishonest nodes; a single liar could show two histories")
+		w.line("WARNING: with this policy a single dishonest node could present two different histories")
 	}
 	if p.Quorum() == p.Of() && p.Of() > 1 {
-		w.line("WARNING: every cosigner must sign; a single one that is down stops the log")
+		w.line("WARNING: every cosigner must sign, so the log stops if any node is down")
 	}
 }
 
 func (w *wording) closed() {
-	w.line("Close this log for ever. Nothing can follow; what is there stays provable.")
-	w.line("it goes on in: %s", w.text("successor"))
+	w.line("Close this log permanently. No records can be added; existing records remain provable.")
+	w.line("successor: %s", w.text("successor"))
 }
 
 func (w *wording) governors() {
@@ -210,15 +207,15 @@ func (w *wording) governors() {
 	w.lines = append(w.lines, ThresholdWarnings(threshold, len(list))...)
 }
 
-// ThresholdWarnings say what may be unwise about a threshold that is allowed.
+// ThresholdWarnings describes the risks of a valid but unwise threshold.
 func ThresholdWarnings(threshold, of int) (warnings []string) {
 	switch {
 	case of == 1:
-		warnings = append(warnings, "WARNING: there is a single governor; if that key is lost nobody can change anything any more")
+		warnings = append(warnings, "WARNING: there is a single governor; if that key is lost, no further governance changes are possible")
 	case threshold == 1:
 		warnings = append(warnings, "WARNING: any single governor can change everything; a threshold above one is safer")
 	case threshold == of:
-		warnings = append(warnings, "WARNING: all governors must sign; if a single key is lost nobody can change anything any more")
+		warnings = append(warnings, "WARNING: all governors must sign; if a single key is lost, no further governance changes are possible")
 	}
 	return warnings
 }
@@ -230,7 +227,7 @@ func (w *wording) rules() {
 	}
 	w.line("Publish rules, version %s%d, in force from the next record on.", was, w.b.Get("version").Int)
 	if w.state == nil {
-		w.line("%d types of record; the old rules are not known here, so what changes can't be told", len(w.b.Get("types").List))
+		w.line("%d types of record; the changes cannot be shown because the previous rules are unavailable", len(w.b.Get("types").List))
 		return
 	}
 	old := map[string]jcs.Value{}
@@ -241,7 +238,7 @@ func (w *wording) rules() {
 	for _, t := range w.b.Get("types").Strings() {
 		switch {
 		case record.Lookup(t) == nil:
-			w.line("WARNING: this program does not know the type %s: if the nodes run this one, all of them will stop", t)
+			w.line("WARNING: this version does not support the type %s; nodes running this version will stop", t)
 		case !slices.Contains(w.gov.Rules.Types, t):
 			w.line("  new type: %s", t)
 		}
@@ -264,7 +261,7 @@ func (w *wording) rules() {
 		}
 	}
 	if len(w.lines) == before {
-		w.line("  nothing in them changes")
+		w.line("  the rules are unchanged")
 	}
 }
 
@@ -275,16 +272,16 @@ func (w *wording) feature() {
 	}
 	w.line("Raise the feature level: %s%d.", was, w.b.Get("level").Int)
 	if w.b.Get("level").Int == 2 {
-		w.line("from then on a maker is told by its whole identifier where a case is to be decided")
+		w.line("cases will then identify a manufacturer by its complete manufacturer identifier")
 		if w.state != nil {
 			for _, name := range slices.Sorted(maps.Keys(w.state.Authority.Members)) {
 				w.identifiers(name+": ", w.state.Authority.Members[name].WMI)
 			}
 		}
 	}
-	w.line("nodes and verifiers that do not know it stop and say so: every node needs its new program first")
+	w.line("nodes and verifiers that do not support this level will stop: upgrade every node first")
 	if w.b.Get("level").Int > verify.FeatureLevel {
-		w.line("WARNING: this program does not know it: if the nodes run this one, all of them will stop")
+		w.line("WARNING: this version does not support the level; nodes running this version will stop")
 	}
 }
 
@@ -331,6 +328,6 @@ func (w *wording) nodeRemoved() {
 		who += ", run by " + w.gov.Nodes[who].Member
 	}
 	w.line("Remove node %s. Reason: %s.", who, w.text("reason"))
-	w.line("its id and keys are never used again; what it cosigned stays valid")
+	w.line("its ID and keys cannot be reused; its cosignatures remain valid")
 	w.policy()
 }

@@ -34,7 +34,7 @@ func (w *wording) admitted() {
 }
 
 func (w *wording) memberChanged() {
-	w.line("Change what the log says of %s.", w.whom())
+	w.line("Change the details of %s.", w.whom())
 	was := map[string]jcs.Value{}
 	if m := w.member; m != nil {
 		was = map[string]jcs.Value{
@@ -65,31 +65,29 @@ func (w *wording) memberChanged() {
 	w.identifiers("", w.b.Get("wmi").Strings())
 }
 
-// IdentifierWarnings warns of a member's manufacturer identifiers by which no
-// car is known as its own.
+// IdentifierWarnings warns about manufacturer identifiers that match no vehicle.
 func IdentifierWarnings(wmi []string) []string {
 	w := &wording{}
 	w.identifiers("", wmi)
 	return w.lines
 }
 
-// identifiers warns of a member's manufacturer identifiers by which no car is
-// known as its own.
+// identifiers adds a warning for each manufacturer identifier that matches no vehicle.
 func (w *wording) identifiers(member string, wmi []string) {
 	for _, id := range wmi {
 		switch {
 		case verify.WholeIdentifier(id):
 		case len(id) == 3:
-			w.line("WARNING: %s%s tells no maker, for makers of few vehicles share it: add positions 12 to 14 of its VINs, as in %s123", member, id, id)
+			w.line("WARNING: %s%s is shared by small manufacturers: add positions 12 to 14 of the VIN, as in %s123", member, id, id)
 		default:
-			w.line("WARNING: %s%s tells no maker, for its third character is no 9: the identifier is %s", member, id, id[:3])
+			w.line("WARNING: %s%s matches no vehicle because its third character is not 9: use %s", member, id, id[:3])
 		}
 	}
 }
 
 func (w *wording) suspended() {
 	w.line("Suspend %s. Reason: %s.", w.whom(), w.text("reason"))
-	w.line("from then on it can't write, connect or read; its nodes go on keeping their copy and cosigning")
+	w.line("the member can no longer write, connect or read; its nodes continue to replicate and cosign")
 }
 
 func (w *wording) reinstated() {
@@ -113,9 +111,9 @@ func (w *wording) rolesNow() string {
 		return ""
 	}
 	if have := w.member.Roles[w.text("actor")]; len(have) > 0 {
-		return " Has now: " + strings.Join(have, ", ") + "."
+		return " Current roles: " + strings.Join(have, ", ") + "."
 	}
-	return " Has none now."
+	return " Current roles: none."
 }
 
 func (w *wording) keyAdded() {
@@ -151,8 +149,8 @@ func (w *wording) keyRevoked() {
 		reason += " since " + since
 	}
 	w.line("Revoke key %s%s of %s. Reason: %s.", id, what, w.whom(), reason)
-	w.line("from the next record on it can't write, connect or read; what it signed before stays valid")
+	w.line("the key can no longer write, connect or read; its earlier records remain valid")
 	if w.text("reason") == "compromised" {
-		w.line("every new proof file marks its records, as before or after the time given; keys that it added since fall with it")
+		w.line("new proof files mark its records as before or after the given time; keys that it added since then are also revoked")
 	}
 }

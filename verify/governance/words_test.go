@@ -49,7 +49,7 @@ func TestWordsWithoutANode(t *testing.T) {
 		"feature.raised/1": {
 			[]jcs.Field{{Name: "level", Value: jcs.Number(9)}}, []string{"9", "WARNING"}},
 		"log.closed/1": {
-			[]jcs.Field{{Name: "successor", Value: text("milepost.example/next/0123")}}, []string{"for ever", "milepost.example/next/0123"}},
+			[]jcs.Field{{Name: "successor", Value: text("milepost.example/next/0123")}}, []string{"permanently", "milepost.example/next/0123"}},
 	} {
 		r := &record.Record{Type: typ, Def: record.Lookup(typ), Body: jcs.Make(c.body...)}
 		said := strings.Join(Changes(r, nil), "\n")
@@ -80,8 +80,8 @@ func TestIdentifiersThatTellNoMaker(t *testing.T) {
 		}
 	}
 	if want := []string{
-		"shared.example: SA9 tells no maker, for makers of few vehicles share it: add positions 12 to 14 of its VINs, as in SA9123",
-		"six.example: VF1001 tells no maker, for its third character is no 9: the identifier is VF1",
+		"shared.example: SA9 is shared by small manufacturers: add positions 12 to 14 of the VIN, as in SA9123",
+		"six.example: VF1001 matches no vehicle because its third character is not 9: use VF1",
 	}; !slices.Equal(got, want) {
 		t.Errorf("%q, want %q", got, want)
 	}

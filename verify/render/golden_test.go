@@ -345,7 +345,7 @@ var stories = []struct {
 			{Name: "answer", Set: set, Target: ms(b.t, "2026-03-09T22:59:59Z"), Breach: ms(b.t, "2026-03-11T22:59:59Z"),
 				Ended: at, Overdue: ms(b.t, "2026-03-09T23:00:00Z"), Breached: true, Rules: 1},
 			{Name: "decide", Set: set, Target: ms(b.t, "2026-05-10T21:59:59Z"), Breach: ms(b.t, "2026-05-17T21:59:59Z"), Met: at, Rules: 1}}
-		one := cases.Status{Case: opened, Kind: "dispute", State: "final", Words: "decided for good", Subject: car, Index: 16, Opened: set, By: cases.Party{Member: lyon},
+		one := cases.Status{Case: opened, Kind: "dispute", State: "final", Words: "decided, final", Subject: car, Index: 16, Opened: set, By: cases.Party{Member: lyon},
 			For: "buyer", Says: "reading_wrong", Arbitrator: judges, Targets: []string{low}, Clocks: passed,
 			Decisions: []cases.Decision{{Hash: decided, By: cases.Party{Member: judges}, Index: 19, Time: at, Finding: map[string]string{low: "actual"}}}}
 		other := one
@@ -375,7 +375,7 @@ var stories = []struct {
 		b.known.Cases = []cases.Status{
 			{Case: asked, Kind: "correction", State: "withdrawn", Words: "withdrawn", Subject: car, Index: 19, Opened: ms(b.t, "2026-02-02T09:00:00Z"), By: cases.Party{Member: turin},
 				For: "self", Targets: []string{low}, Claim: &cases.Claim{Field: "event_time", Reason: "wrong_date", Counts: cases.Counts{Unit: "SMI", EventTime: "2019-01-05T09:00:00+01:00"}}},
-			{Case: opened, Kind: "dispute", State: "final", Words: "decided for good", Subject: car, Index: 25, Opened: set, By: cases.Party{Member: lyon, Actor: "anna"},
+			{Case: opened, Kind: "dispute", State: "final", Words: "decided, final", Subject: car, Index: 25, Opened: set, By: cases.Party{Member: lyon, Actor: "anna"},
 				For: "buyer", Says: "rolled_back", Arbitrator: judges, Targets: []string{low}, Answered: []cases.Party{{Member: turin}},
 				Decisions: []cases.Decision{{Hash: decided, By: cases.Party{Member: judges}, Index: 31, Time: at, Finding: map[string]string{low: "not_actual"}}},
 				Clocks: []cases.ClockStatus{
@@ -412,7 +412,7 @@ var stories = []struct {
 			{Case: id, Kind: "recall", State: "open", Words: "open, the owner is not told", Open: true, Subject: car, Index: 16, Opened: at, By: cases.Party{Member: maker},
 				Campaign: "campaign/26V-014",
 				Clocks:   []cases.ClockStatus{{Name: "notify", Set: at, Target: ms(b.t, "2026-04-08T21:59:59Z"), Breach: ms(b.t, "2026-04-29T21:59:59Z"), Overdue: ms(b.t, "2026-04-08T22:00:00Z"), Breached: true, Rules: 1}}},
-			{Case: claim, Kind: "warranty", State: "suspended", Words: "suspended: the clock stands", Open: true, Subject: car, Index: 17, Opened: at, By: cases.Party{Member: lyon},
+			{Case: claim, Kind: "warranty", State: "suspended", Words: "suspended, deadline paused", Open: true, Subject: car, Index: 17, Opened: at, By: cases.Party{Member: lyon},
 				For: "owner", Missing: []string{"defect_report"},
 				Clocks: []cases.ClockStatus{{Name: "decide", Set: at, Target: ms(b.t, "2026-04-08T21:59:59Z"), Breach: ms(b.t, "2026-04-10T21:59:59Z"), Paused: ms(b.t, "2026-04-03T09:00:00Z"), Rules: 1}}},
 			{Case: strings.Repeat("ef", 32), Kind: "order", State: "ordered", Words: "ordered, customs", Open: true, Subject: car, Index: 18, Opened: at, By: cases.Party{Member: lyon},

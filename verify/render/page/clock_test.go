@@ -24,7 +24,7 @@ func TestClockText(t *testing.T) {
 	}{
 		{late, open, "OVERDUE since 1970-01-07", "came"},
 		{came, cases.Status{State: "answered", Open: true}, "it came late, 1970-01-08", "never"},
-		{never, cases.Status{State: "decided", Open: true}, "it never came: the case went on without it 1970-01-08", "OVERDUE"},
+		{never, cases.Status{State: "decided", Open: true}, "it never came: the case continued without it 1970-01-08", "OVERDUE"},
 		{never, cases.Status{State: "withdrawn"}, "it never came: the case was withdrawn without it 1970-01-08", "OVERDUE"},
 		{cases.ClockStatus{Name: "answer", Set: day, Target: 6 * day, Breach: 8 * day}, cases.Status{State: "opened", Open: true, Unclear: true},
 			"whether it came is not known", "running"},

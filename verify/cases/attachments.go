@@ -8,8 +8,8 @@ import (
 	"github.com/milepost-log/milepost/record/jcs"
 )
 
-// Papers lists the kinds of document that a record has to bring into its case; ""
-// stands for one of any kind. Of a record that opens a case s is nil.
+// Papers lists the kinds of attachment that a case record requires; "" means any kind. s is nil for an opening
+// record.
 func Papers(typ string, body jcs.Value, s *Status) (kinds []string) {
 	name := ""
 	if s != nil {
