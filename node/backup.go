@@ -11,7 +11,7 @@ import (
 // head comes first, then heads.db, then the tree, then the ledger, and each is
 // covered by the next.
 func (n *Node) liveBackup() (*datadir.Source, error) {
-	if err := n.damage.err(); err != nil {
+	if err := n.scrubber.Err(); err != nil {
 		return nil, err
 	}
 	b := &datadir.Source{Node: n.id, Origin: n.origin}
@@ -20,15 +20,14 @@ func (n *Node) liveBackup() (*datadir.Source, error) {
 	}
 	// Who asks may be a program that knows no journal. A backup matters more than
 	// that where the disk is nearly full.
-	if n.roomErr() == nil {
+	if n.disk.Err() == nil {
 		resume, err := n.state.Flush()
 		defer resume()
 		if err != nil {
-			n.fail(err)
+			n.life.Fail(err)
 			return nil, err
 		}
 	}
-	n.cosignMu.Lock() // while a head is being cosigned, heads.db is ahead of the tree
-	defer n.cosignMu.Unlock()
+	defer n.witness.Pause()()
 	return b, b.Begin(n.heads.DB, n.tree, n.ledger)
 }

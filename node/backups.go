@@ -11,6 +11,7 @@ import (
 
 	"github.com/milepost-log/milepost/certs/durable"
 	"github.com/milepost-log/milepost/certs/fault"
+	"github.com/milepost-log/milepost/internal/node/lifecycle"
 	"github.com/milepost-log/milepost/node/api"
 	"github.com/milepost-log/milepost/node/datadir"
 )
@@ -38,7 +39,7 @@ func (n *Node) keepBackups(ctx context.Context, plan BackupPlan) {
 		Name: "milepost_backup_timestamp_seconds", Help: "When the newest backup that this node has made by itself was begun, seconds since 1970 UTC; 0 if there is none."})
 	failed := prometheus.NewGauge(prometheus.GaugeOpts{
 		Name: "milepost_backup_failed", Help: "1 if the last backup that was due could not be made, 0 if not."})
-	n.metrics.registry.MustRegister(newest, failed)
+	n.metrics.Registry.MustRegister(newest, failed)
 	datadir.DropPartial(plan.Dir, n.id)
 	for {
 		kept, err := datadir.KeptBackups(plan.Dir, n.id)
@@ -46,7 +47,7 @@ func (n *Node) keepBackups(ctx context.Context, plan BackupPlan) {
 			newest.Set(float64(kept[0].Made.Unix()))
 		}
 		wait := datadir.NextKept(kept, plan.Every, n.now())
-		if !pauseFor(ctx, wait) {
+		if !lifecycle.Sleep(ctx, wait) {
 			return
 		}
 		if err == nil {
@@ -65,7 +66,7 @@ func (n *Node) keepBackups(ctx context.Context, plan BackupPlan) {
 			failed.Set(0)
 			wait = 0
 		}
-		if !pauseFor(ctx, wait) {
+		if !lifecycle.Sleep(ctx, wait) {
 			return
 		}
 	}
@@ -82,7 +83,7 @@ func (n *Node) backUp(ctx context.Context, plan BackupPlan) error {
 	begun, last := n.now(), time.Now()
 	rest := func(uint64, uint64) {
 		if took := time.Since(last); took > 10*time.Millisecond {
-			pauseFor(ctx, took)
+			lifecycle.Sleep(ctx, took)
 			last = time.Now()
 		}
 	}
@@ -108,8 +109,8 @@ func (n *Node) backUp(ctx context.Context, plan BackupPlan) error {
 // itself, for the two may share a disk. Older backups are left: they may be the
 // last ones.
 func (n *Node) roomForBackup(dir string) error {
-	free, size, err := n.measure(dir)
-	need := n.disk.Load().Used + uint64(max(n.minFree, 0)/4*5)
+	free, size, err := n.disk.SpaceAt(dir)
+	need := n.disk.Usage().Used + n.disk.Reserve()
 	if err != nil || size == 0 || free >= need {
 		return nil // where it can't be told, the copy finds out
 	}
@@ -133,9 +134,9 @@ func (n *Node) streamBackup(take func(io.Reader) error) error {
 	r, w := io.Pipe()
 	// The databases can't be closed while they are read: a disk for backups that
 	// hangs must not hold that up.
-	defer context.AfterFunc(n.ctx, func() { w.CloseWithError(api.ErrStopping) })()
+	defer context.AfterFunc(n.life.Context(), func() { w.CloseWithError(api.ErrStopping) })()
 	read := make(chan struct{})
-	if !n.spawn(func() {
+	if !n.life.Go(func() {
 		defer close(read)
 		defer b.Release()
 		w.CloseWithError(b.Write(w, n.now()))

@@ -51,19 +51,19 @@ func (n *Node) forgetDocuments() {
 // the passphrase of the node's other keys, if they have one.
 func (n *Node) documentsKey() (*keyfile.Key, error) {
 	path := n.cluster.KeyPath("node/"+n.id, keyfile.UseDocuments)
-	k, err := keyfile.ReadKeyFile(path, func() ([]byte, error) { return n.unlocked, nil })
+	k, err := keyfile.ReadKeyFile(path, func() ([]byte, error) { return n.keys.Passphrase(), nil })
 	if !errors.Is(err, fs.ErrNotExist) {
 		return k, err
 	}
 	if k, err = keyfile.NewKey(keyfile.UseDocuments, record.NodeName(n.origin, n.id), rand.Reader); err != nil {
 		return nil, err
 	}
-	return k, k.WriteFile(path, n.unlocked)
+	return k, k.WriteFile(path, n.keys.Passphrase())
 }
 
 // roomForDocument says why there is no room for so many bytes; nil if there is.
 func (n *Node) roomForDocument(size int64) error {
-	if d := n.disk.Load(); d.Least > 0 && d.Free < roomForRecords*d.Least+uint64(size) {
+	if d := n.disk.Usage(); d.Least > 0 && d.Free < roomForRecords*d.Least+uint64(size) {
 		return fault.New("disk_full", "", fmt.Sprintf("%d MiB are free on the disk of node %s, which takes documents while there are %d", d.Free>>20, n.id, roomForRecords*d.Least>>20)).
 			WithHint("free space there, or hand the document in at another node")
 	}
@@ -73,11 +73,11 @@ func (n *Node) roomForDocument(size int64) error {
 // keepers are the nodes that may keep copies of documents: the member that runs
 // this one, and the others.
 func (n *Node) keepers() (member string, others []documents.Peer) {
-	nodes, seen := n.NodesNow(), n.statuses()
-	for _, l := range n.links() {
-		if v := nodes[l.id]; v != nil {
-			s, looked := seen[l.id]
-			others = append(others, documents.Peer{ID: l.id, Member: v.Member, Up: looked && s.err == nil, Client: l.client})
+	nodes, seen := n.NodesNow(), n.peers.Statuses()
+	for _, l := range n.peers.Links() {
+		if v := nodes[l.ID]; v != nil {
+			s, looked := seen[l.ID]
+			others = append(others, documents.Peer{ID: l.ID, Member: v.Member, Up: looked && s.Err == nil, Client: l.Client})
 		}
 	}
 	if own := nodes[n.id]; own != nil {

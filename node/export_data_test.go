@@ -224,12 +224,7 @@ func (n *Node) LastCosigned() uint64 { return n.heads.LastCosigned() }
 
 // TellsOthers is the size of the newest head that the node tells others that it
 // has cosigned.
-func (n *Node) TellsOthers() uint64 {
-	if own := n.ownHead.Load(); own != nil {
-		return own.size
-	}
-	return 0
-}
+func (n *Node) TellsOthers() uint64 { return n.witness.Announced() }
 
 // FlushTree empties the journal of tree.db.
 func (n *Node) FlushTree() error {

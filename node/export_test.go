@@ -15,6 +15,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"github.com/milepost-log/milepost/certs"
+	"github.com/milepost-log/milepost/internal/node/peers"
 	"github.com/milepost-log/milepost/node/api"
 	"github.com/milepost-log/milepost/node/client"
 	"github.com/milepost-log/milepost/node/fsm"
@@ -87,45 +88,23 @@ func (c *Config) Hang(ticks <-chan time.Time, fn func(file string)) { c.hangTick
 // Wall is the machine's clock as it stands on the wall.
 func (c *Config) Wall(now func() time.Time) { c.wall = now }
 
-// AnswerForRaft is what this node answers in Raft's place, if it does.
+// AnswerForRaft returns the election guard's response to a Raft message, if the guard intercepts it.
 func (n *Node) AnswerForRaft(message any) (resp any, err error, ok bool) {
-	return n.answerForRaft(message)
+	return n.election.Intercept(message)
 }
 
 // Decided reports whether n has heard enough to take part in elections.
-func (n *Node) Decided() bool {
-	n.elections.mu.Lock()
-	defer n.elections.mu.Unlock()
-	return n.elections.bounds != nil
-}
+func (n *Node) Decided() bool { return n.election.Progress().Decided }
 
 // Heard counts the other nodes that have said how far they are since this one
 // started.
-func (n *Node) Heard() (count int) {
-	for _, o := range n.inquiry(n.Policy()).Others {
-		if o.Reach != nil {
-			count++
-		}
-	}
-	return count
-}
+func (n *Node) Heard() int { return n.election.Progress().Responses }
 
 // MayStand reports whether n would stand for election.
-func (n *Node) MayStand() bool { return n.mayStand() }
+func (n *Node) MayStand() bool { return n.election.MayCampaign() }
 
 // AskedReaches is how often n has begun to ask the others how far they are.
-func (n *Node) AskedReaches() uint64 {
-	n.elections.mu.Lock()
-	defer n.elections.mu.Unlock()
-	return n.elections.rounds
-}
-
-// SetBounds is what n goes by in elections from now on; nil while it asks.
-func (n *Node) SetBounds(b *setback.Bounds) {
-	n.elections.mu.Lock()
-	defer n.elections.mu.Unlock()
-	n.elections.bounds = b
-}
+func (n *Node) AskedReaches() uint64 { return n.election.Progress().Surveys }
 
 // RateClock is what the rates of requests go by.
 func (c *Config) RateClock(now func() time.Time) { c.rateClock = now }
@@ -133,7 +112,7 @@ func (c *Config) RateClock(now func() time.Time) { c.rateClock = now }
 // Released reports whether everything that the node had opened is closed.
 func (n *Node) Released() bool {
 	select {
-	case <-n.released:
+	case <-n.life.Released():
 		return true
 	default:
 		return false
@@ -153,7 +132,7 @@ func (n *Node) Force(at time.Time, notes ...[]byte) ([]error, error) {
 
 // ProposeEntry is Force with bytes of any kind.
 func (n *Node) ProposeEntry(data []byte) ([]error, error) {
-	r := n.currentRaft()
+	r := n.raft.Raft()
 	if r == nil {
 		return nil, api.ErrNoLeader
 	}
@@ -189,7 +168,7 @@ func (n *Node) TreeHead() (size uint64, root [32]byte) {
 // Ledger returns the last index of the ledger and of what is committed.
 func (n *Node) Ledger() (last, committed uint64) {
 	last, _ = n.ledger.LastIndex()
-	return last, n.commitIndex()
+	return last, n.raft.CommitIndex()
 }
 
 // EntryWithin is the index and term of an entry with records between two others
@@ -243,7 +222,7 @@ func (n *Node) Authority() string {
 
 // LeadershipTo asks the leader that n is to hand over to another node.
 func (n *Node) LeadershipTo(id string) error {
-	r := n.currentRaft()
+	r := n.raft.Raft()
 	if r == nil {
 		return api.ErrNoLeader
 	}
@@ -255,18 +234,25 @@ func (n *Node) LeadershipTo(id string) error {
 }
 
 // TakeGovernance shows the node a proof file of the governance history.
-func (n *Node) TakeGovernance(data []byte) error { return n.takeGovernance(data) }
+func (n *Node) TakeGovernance(data []byte) error { return n.registry.AcceptProof(data) }
 
 // Consistency is the proof from a size to the newest seal.
 func (n *Node) Consistency(from uint64) [][32]byte {
 	v := n.heads.Newest()
 	defer v.Release()
-	return n.consistency(v, from)
+	if from == 0 || from > v.Size {
+		return nil
+	}
+	hashes, err := v.Consistency(from)
+	if err != nil {
+		panic(err)
+	}
+	return hashes
 }
 
 // CosignBody is the body of add-checkpoint.
 func CosignBody(old uint64, proof [][32]byte, checkpoint []byte) []byte {
-	return formatCosignRequest(&cosignRequest{old, proof, checkpoint})
+	return peers.FormatCosignRequest(&peers.CosignRequest{Old: old, Proof: proof, Checkpoint: checkpoint})
 }
 
 // DoctorLedger rewrites the raft.db of a node that is down: a note becomes
@@ -370,12 +356,12 @@ func (n *Node) SealTime() (time.Time, error) {
 // AskCosign makes the add-checkpoint call; proof is asked for the consistency
 // proof from the size that the node says it cosigned last.
 func AskCosign(ctx context.Context, c *client.Client, checkpoint []byte, proof func(old uint64) [][32]byte) ([]byte, error) {
-	req := &cosignRequest{checkpoint: checkpoint}
-	data, err := c.Do(ctx, "POST", "/add-checkpoint", nil, formatCosignRequest(req))
+	req := &peers.CosignRequest{Checkpoint: checkpoint}
+	data, err := c.Do(ctx, "POST", "/add-checkpoint", nil, peers.FormatCosignRequest(req))
 	var old client.ErrOldSize
 	if errors.As(err, &old) {
-		req.old, req.proof = old.Size, proof(old.Size)
-		data, err = c.Do(ctx, "POST", "/add-checkpoint", nil, formatCosignRequest(req))
+		req.Old, req.Proof = old.Size, proof(old.Size)
+		data, err = c.Do(ctx, "POST", "/add-checkpoint", nil, peers.FormatCosignRequest(req))
 	}
 	return data, err
 }
@@ -426,11 +412,8 @@ func (n *Node) ForgeProof(subject string, sign func(size uint64, root [32]byte) 
 // Kept counts what a node keeps in memory of heads that are not its own, and
 // the lines of what it refused of others.
 func (n *Node) Kept() (pending, foreign, refused int) {
-	pending = n.countPending()
-	n.foreignMu.Lock()
-	foreign = len(n.foreign)
-	n.foreignMu.Unlock()
-	return pending, foreign, len(n.refusals())
+	pending, foreign = n.exchange.Retained()
+	return pending, foreign, len(n.peers.Rejections())
 }
 
 // StoreEntries puts entries into the raft.db of a node that is down, after its

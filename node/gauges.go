@@ -7,6 +7,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/milepost-log/milepost/certs/keyfile"
+	"github.com/milepost-log/milepost/internal/node/keyring"
 	"github.com/milepost-log/milepost/node/client"
 	"github.com/milepost-log/milepost/verify"
 )
@@ -91,8 +92,8 @@ func (g gauges) Collect(out chan<- prometheus.Metric) {
 		put(publishedAtDesc, float64(h.Time.Unix()))
 		h.View.Release()
 	}
-	put(waitDesc, n.waited().Seconds())
-	most, _ := n.furthest()
+	put(waitDesc, n.rounds.QuorumWait().Seconds())
+	most, _ := n.peers.Furthest()
 	put(lagDesc, float64(most-min(most, s.TreeSize)))
 	put(quorumDesc, float64(s.Quorum))
 	put(cosignersDesc, float64(s.Cosigners))
@@ -102,11 +103,11 @@ func (g gauges) Collect(out chan<- prometheus.Metric) {
 	put(atBestDesc, float64(strength.AtBest()))
 	put(levelDesc, float64(s.Level))
 	put(maxLevelDesc, float64(s.Supports))
-	for id, p := range n.statuses() {
-		put(peerUpDesc, one(p.err == nil), id)
-		if p.err == nil {
-			put(peerLagDesc, float64(p.behind), id)
-			put(peerClockDesc, p.ahead.Seconds(), id)
+	for id, p := range n.peers.Statuses() {
+		put(peerUpDesc, one(p.Err == nil), id)
+		if p.Err == nil {
+			put(peerLagDesc, float64(p.Lag), id)
+			put(peerClockDesc, p.ClockOffset.Seconds(), id)
 		}
 	}
 	for _, c := range s.Silent {
@@ -127,11 +128,11 @@ func (g gauges) Collect(out chan<- prometheus.Metric) {
 // keys tells of the node's own keys, and of all members' by number.
 func (g gauges) keys(put func(*prometheus.Desc, float64, ...string)) {
 	n := g.n
-	ring, own, waiting := n.keys.Load(), n.NodesNow()[n.id], n.waitingKeys()
-	for _, use := range nodeUses {
+	own, waiting := n.NodesNow()[n.id], n.keys.Pending()
+	for _, use := range keyring.Uses {
 		held := false
 		if own != nil {
-			held = ring.has(use, map[string]string{
+			held = n.keys.Has(use, map[string]string{
 				keyfile.UseLog: own.Log.VKey, keyfile.UseCosigner: own.Cosigner.VKey, keyfile.UseTLS: own.TLS.VKey}[use])
 		}
 		put(keyDesc, one(held), use)

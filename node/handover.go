@@ -18,7 +18,7 @@ const stallTimeout = time.Minute
 // key is this node already, to all others; so no new right, socket or port is
 // needed, and what is whole is given to nobody else.
 func (n *Node) getBackup(w http.ResponseWriter, r *http.Request, c api.Caller) error {
-	if c.Node == nil || c.Node.ID != n.id || c.Pin != n.keys.Load().identity.Pin() {
+	if c.Node == nil || c.Node.ID != n.id || c.Pin != n.keys.Identity().Pin() {
 		return fault.New("forbidden", "", "a backup is given to the node's own TLS key only").
 			WithHint("run `milepost node backup` where the node runs")
 	}

@@ -2,31 +2,107 @@ package node
 
 import (
 	"context"
+	"net/http"
 
+	"github.com/milepost-log/milepost/certs/fault"
 	"github.com/milepost-log/milepost/node/api"
 	"github.com/milepost-log/milepost/node/client"
 	"github.com/milepost-log/milepost/record"
+	"github.com/milepost-log/milepost/verify"
 )
 
 // What the API needs of the node that it serves: see api.Node.
 
 // MayTake says why this node takes no records; nil if it does.
 func (n *Node) MayTake() error {
-	if n.stopping.Load() {
+	if n.life.Stopping() {
 		return api.ErrStopping
 	}
-	return n.roomErr()
+	return n.disk.Err()
 }
 
 // LeaderClient is the way to the node that leads; nil if there is none, or it is
 // this one.
 func (n *Node) LeaderClient() (id string, c *client.Client) {
-	if p := n.leaderLink(); p != nil {
-		return p.id, p.client
+	if p := n.peers.Leader(); p != nil {
+		return p.ID, p.Client
 	}
 	return "", nil
 }
 
+// Propose queues a caller's verified records for the next batch and waits for their outcomes.
 func (n *Node) Propose(ctx context.Context, who string, records []*record.Record) ([]api.Answer, error) {
-	return n.pool.submit(ctx, who, records)
+	return n.batcher.Submit(ctx, who, records)
+}
+
+// Settled waits until this node's tree and head have all that was acknowledged
+// anywhere before. A follower asks the leader, one hop.
+func (n *Node) Settled(ctx context.Context, forwarded bool) error {
+	if n.Leads() {
+		if err := n.raft.Barrier(ctx); err != nil {
+			return err
+		}
+		size, _, _ := n.heads.State()
+		return n.WaitPublished(ctx, size, api.ErrLate)
+	}
+	p := n.peers.Leader()
+	if p == nil || forwarded {
+		return api.ErrNoLeader
+	}
+	data, err := p.Client.Do(ctx, http.MethodGet, "/v1/status?consistency=strict", http.Header{client.ForwardedHeader: {"1"}}, nil)
+	if err != nil {
+		if fault.Code(err) == api.ErrLate.Code {
+			return api.ErrLate
+		}
+		return api.ErrNoLeader
+	}
+	s, err := client.ParseStatus(data)
+	if err != nil {
+		return api.ErrNoLeader
+	}
+	return n.WaitPublished(ctx, s.TreeSize, api.ErrLate)
+}
+
+// Leads reports whether this node is the Raft leader.
+func (n *Node) Leads() bool { return n.raft.Leads() }
+
+// NodesNow returns the currently registered nodes by ID.
+func (n *Node) NodesNow() map[string]*verify.Node { return n.registry.Nodes() }
+
+// FoundingNode returns the node with the given TLS key, or nil. It also works before the genesis record is applied.
+func (n *Node) FoundingNode(pin string) *verify.Node { return n.registry.NodeByPin(pin) }
+
+// Policy returns the current trust policy.
+func (n *Node) Policy() *verify.Policy { return n.registry.Policy() }
+
+// MayLeave returns an error if removing a node would leave Raft without a running majority.
+func (n *Node) MayLeave(ctx context.Context, id string) error {
+	return n.membership.CheckRemoval(ctx, id)
+}
+
+// Acknowledged waits until a quorum has signed a checkpoint of at least the given size. If too few nodes are
+// available, it fails early and names the missing ones.
+func (n *Node) Acknowledged(ctx context.Context, size uint64) error {
+	return n.rounds.Acknowledged(ctx, size)
+}
+
+// WaitPublished waits until the published checkpoint has at least the given size. It returns late if ctx ends or the
+// node stops first.
+func (n *Node) WaitPublished(ctx context.Context, size uint64, late error) error {
+	return n.exchange.WaitPublished(ctx, size, late)
+}
+
+// Refresh tries to have an old checkpoint cosigned again, so that a proof file carries a recent time.
+func (n *Node) Refresh(ctx context.Context) { n.rounds.Refresh(ctx) }
+
+// Awaits records that a follower has forwarded a request and needs the next checkpoint without delay.
+func (n *Node) Awaits(follower string) { n.peers.Expedite(follower) }
+
+// Blame records and logs a rejected request from a peer. Temporary failures are ignored.
+func (n *Node) Blame(peer string, size uint64, err error) { n.peers.Blame(peer, size, err) }
+
+// RefusedOf records a rejected message from a peer, and reports whether the caller should log it. line identifies
+// the log message, which is limited to one a minute for each peer and error code.
+func (n *Node) RefusedOf(peer string, size uint64, err error, line string) bool {
+	return n.peers.RecordRejection(peer, size, err, line)
 }

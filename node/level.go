@@ -22,20 +22,20 @@ func (n *Node) AllFollow(r *record.Record) error {
 				return newerNeeded("this program does not know " + t)
 			}
 			if def := record.Lookup(t); def != nil && def.Level > 1 && !n.state.Lists(t) {
-				if err := n.allKnow(def.Level); err != nil {
+				if err := n.requireFeatureLevel(def.Level); err != nil {
 					return err
 				}
 			}
 		}
 	case "feature.raised/1":
-		return n.allKnow(r.Body.Get("level").Int)
+		return n.requireFeatureLevel(r.Body.Get("level").Int)
 	}
 	return nil
 }
 
-// allKnow refuses what needs the programs of a feature level while that of a
+// requireFeatureLevel refuses what needs the programs of a feature level while that of a
 // node does not know it.
-func (n *Node) allKnow(level int64) error {
+func (n *Node) requireFeatureLevel(level int64) error {
 	if level > n.state.Program.Knows() {
 		return newerNeeded(fmt.Sprintf("this program knows feature level %d, not %d", n.state.Program.Knows(), level))
 	}
@@ -43,11 +43,11 @@ func (n *Node) allKnow(level int64) error {
 		if id == n.id {
 			continue
 		}
-		if s, _ := n.statusOf(id); s.status == nil {
+		if s, _ := n.peers.Status(id); s.Report == nil {
 			return newerNeeded(fmt.Sprintf("whether node %s knows feature level %d is not known: it has not answered since this node started", id, level)).
 				WithHint("start it, or have it removed")
-		} else if s.status.Supports < level {
-			return newerNeeded(fmt.Sprintf("the program of node %s knows feature level %d, not %d: it would stop", id, s.status.Supports, level))
+		} else if s.Report.Supports < level {
+			return newerNeeded(fmt.Sprintf("the program of node %s knows feature level %d, not %d: it would stop", id, s.Report.Supports, level))
 		}
 	}
 	return nil

@@ -4,9 +4,10 @@ import (
 	"context"
 	"errors"
 	"log/slog"
-	"strings"
+	"time"
 
 	"github.com/milepost-log/milepost/certs/fault"
+	"github.com/milepost-log/milepost/internal/node/lifecycle"
 )
 
 // A node's log has few and stable keys, so that a program can be told what to
@@ -51,42 +52,31 @@ func (h withCodes) WithGroup(name string) slog.Handler { return withCodes{h.Hand
 
 // noteChanges logs who leads, which nodes answer and whether this one is
 // ready, whenever that changes. One goroutine calls it.
-func (n *Node) noteChanges(was *noted) {
-	if leads := n.leader(); leads != was.leader {
-		was.leader = leads
-		if leads == "" {
-			n.log.Warn("no node leads")
-		} else {
-			n.log.Info("a node leads", "peer", leads)
-		}
-	}
-	ready := ""
-	for _, c := range n.conditions() {
-		if c.Err != nil {
-			ready = fault.Code(c.Err)
-			if ready != was.notReady && ready != "stopping" {
-				n.log.Warn("not ready: records can't be sent here", "err", c.Err)
+func (n *Node) logChanges(ctx context.Context) {
+	// The initial value ensures that readiness is logged even if the node is ready at the first check.
+	was := struct{ leader, notReady string }{notReady: "starting"}
+	for lifecycle.Sleep(ctx, 500*time.Millisecond) {
+		if leads := n.raft.Leader(); leads != was.leader {
+			was.leader = leads
+			if leads == "" {
+				n.log.Warn("no node leads")
+			} else {
+				n.log.Info("a node leads", "peer", leads)
 			}
-			break
 		}
-	}
-	if ready == "" && was.notReady != "" {
-		n.log.Info("ready: records can be sent here")
-	}
-	was.notReady = ready
-}
-
-// noted is what noteChanges logged last.
-type noted struct{ leader, notReady string }
-
-// raftLine logs a line of Raft's own, such as "[WARN]  raft: heartbeat timeout
-// reached", at its level.
-func raftLine(log *slog.Logger, line string) {
-	level := slog.LevelInfo
-	if rest, ok := strings.CutPrefix(line, "["); ok {
-		if name, rest, ok := strings.Cut(rest, "]"); ok {
-			level, line = map[string]slog.Level{"WARN": slog.LevelWarn, "ERROR": slog.LevelError}[name], strings.TrimSpace(rest)
+		ready := ""
+		for _, c := range n.conditions() {
+			if c.Err != nil {
+				ready = fault.Code(c.Err)
+				if ready != was.notReady && ready != "stopping" {
+					n.log.Warn("not ready: records can't be sent here", "err", c.Err)
+				}
+				break
+			}
 		}
+		if ready == "" && was.notReady != "" {
+			n.log.Info("ready: records can be sent here")
+		}
+		was.notReady = ready
 	}
-	log.Log(context.Background(), level, line)
 }

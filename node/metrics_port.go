@@ -12,8 +12,8 @@ import (
 	"github.com/milepost-log/milepost/node/wire"
 )
 
-// portAgain is how long a node waits for a port that another program has.
-const portAgain = 10 * time.Second
+// metricsPortRetry is how long a node waits for a port that another program has.
+const metricsPortRetry = 10 * time.Second
 
 // serveMetrics answers programs on this machine, which need no key: GET /metrics,
 // /healthz and /readyz as on the node's own port, until the node ends. While the port is
@@ -23,21 +23,21 @@ func (n *Node) serveMetrics(address string) {
 		l, err := wire.ListenLocal(address, "--metrics", "")
 		if err == nil {
 			n.noMetrics.Store(nil)
-			n.answerLocally(l)
+			n.serveLocal(l)
 			return
 		}
 		if n.noMetrics.Swap(&err) == nil {
 			n.log.Warn("there are no metrics: their port can't be opened", "err", err)
 		}
 		select {
-		case <-n.ctx.Done():
+		case <-n.life.Context().Done():
 			return
-		case <-time.After(portAgain):
+		case <-time.After(metricsPortRetry):
 		}
 	}
 }
 
-func (n *Node) answerLocally(l net.Listener) {
+func (n *Node) serveLocal(l net.Listener) {
 	mux := http.NewServeMux()
 	for pattern, serve := range map[string]func(http.ResponseWriter, *http.Request, api.Caller) error{
 		"GET /metrics": n.getMetrics, "GET /healthz": n.getHealth, "GET /readyz": n.getReady,
@@ -53,6 +53,6 @@ func (n *Node) answerLocally(l net.Listener) {
 		})
 	}
 	server := &http.Server{Handler: mux, ReadTimeout: 10 * time.Second, WriteTimeout: time.Minute, ErrorLog: slog.NewLogLogger(n.log.Handler(), slog.LevelDebug)}
-	context.AfterFunc(n.ctx, func() { server.Close() })
+	context.AfterFunc(n.life.Context(), func() { server.Close() })
 	server.Serve(l)
 }

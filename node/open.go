@@ -1,27 +1,27 @@
 package node
 
 import (
-	"context"
 	"errors"
 	"fmt"
 	"io/fs"
 	"path/filepath"
-	"time"
 
 	"github.com/hashicorp/raft"
 
+	"github.com/milepost-log/milepost/certs/durable"
 	"github.com/milepost-log/milepost/certs/fault"
+	"github.com/milepost-log/milepost/internal/node/disk"
+	"github.com/milepost-log/milepost/internal/node/keyring"
+	"github.com/milepost-log/milepost/internal/node/registry"
 	"github.com/milepost-log/milepost/log"
-	"github.com/milepost-log/milepost/node/api"
 	"github.com/milepost-log/milepost/node/datadir"
 	"github.com/milepost-log/milepost/node/fsm"
 	"github.com/milepost-log/milepost/node/heads"
 	"github.com/milepost-log/milepost/node/store"
-	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/verify"
 )
 
-// noteMetas warns when a database has one broken meta page: it is then opened
+// checkMetaPages warns when a database has one broken meta page: it is then opened
 // as of one transaction earlier, if the broken page was the newer one.
 //
 // It only warns, for what it sees may be two things. Either power failed while
@@ -35,7 +35,7 @@ import (
 // more comes of that than of its loss: the node signs at each size only what
 // its own tree gives there, and that can't go back, for a ledger that is
 // shorter than its tree is refused (ledger_short).
-func (n *Node) noteMetas() {
+func (n *Node) checkMetaPages() {
 	for _, name := range datadir.Databases {
 		err := store.CheckMetas(filepath.Join(n.dir, name))
 		if err != nil && !errors.Is(err, fs.ErrNotExist) && !errors.Is(err, fs.ErrPermission) {
@@ -44,9 +44,9 @@ func (n *Node) noteMetas() {
 	}
 }
 
-func (n *Node) openStores(maxSize int) (err error) {
-	n.noteMetas()
-	if n.ledger, err = n.openLedger(store.Config{MaxSize: maxSize}); err != nil {
+func (n *Node) openStores(maxSize int, watchdog *disk.Watchdog) (err error) {
+	n.checkMetaPages()
+	if n.ledger, err = n.openLedger(store.Config{MaxSize: maxSize}, watchdog); err != nil {
 		return err
 	}
 	if n.hooks.maxTree > 0 {
@@ -69,20 +69,11 @@ func (n *Node) openStores(maxSize int) (err error) {
 	if err := n.replayFinal(st); err != nil {
 		return err
 	}
-	st.Applied = n.onView
-	st.Begin = n.nudge
-	st.Sealed = n.expect
-	st.Settled = n.ledger.NoteApplied
-	st.Writes = func() func() { return n.watchdog.begin(datadir.TreeFile) }
-	st.Changed = n.onChanged
-	st.Fatal = n.failApply
-	st.Skipped = n.onSkipped
 	n.state = st
-	n.seen = heads.NewSeen(st.Sigs.Verify)
 	if n.heads, err = heads.Open(n.dir); err != nil {
 		return store.WriteError(err)
 	}
-	n.heads.Writes = func() func() { return n.watchdog.begin(heads.File) }
+	n.heads.Writes = func() func() { return watchdog.Begin(heads.File) }
 	return nil
 }
 
@@ -148,150 +139,47 @@ func (n *Node) replayFinal(st *fsm.Machine) error {
 	return nil
 }
 
-// resume takes up what was known before a restart.
-func (n *Node) resume() {
-	if v := n.tree.View(); v != nil {
-		n.heads.Add(v)
+// open takes everything from disk that the node is made of.
+func (n *Node) open(cfg Config, watchdog *disk.Watchdog) error {
+	if err := datadir.ClearUnfinished(n.dir); err != nil {
+		return err
 	}
-	if note := n.heads.Saved(); note != nil {
-		if c, parsed, err := verify.ParseCheckpoint(note); err == nil {
-			_ = n.publish(c, parsed, note) // what heads.db keeps was checked before
-		}
+	if err := datadir.RefuseForgotten(n.cluster, n.id, n.origin); err != nil {
+		return err
 	}
-}
-
-// unlockFor is enough for the new keys of a node that has their passphrase.
-const unlockFor = 5 * time.Second
-
-// onView is told of every new seal, once it is on disk.
-func (n *Node) onView(v *log.View) {
-	if n.governed.Swap(false) {
-		if err := n.loadPolicies(v); err != nil {
-			n.fail(err)
-			return
-		}
-		// Whoever is to unlock a new key may take his time, and the state machine
-		// does not wait for him: this node signs with what it has, and hands over
-		// if it leads.
-		exchanged := make(chan struct{})
-		go func() { defer close(exchanged); n.exchangeKeys() }()
-		select {
-		case <-exchanged:
-		case <-time.After(unlockFor):
-		}
+	if err := durable.MkdirAll(n.dir, 0o700); err != nil {
+		return fault.New("data_dir", n.dir, "the data directory cannot be made").Because(err)
 	}
-	n.heads.Add(v.Hold())
-	if n.countPending() > 0 {
-		n.spawn(n.settlePending)
+	if err := datadir.RefuseDamaged(n.dir); err != nil {
+		return err
 	}
-}
-
-// onSkipped is told of every record of the ledger that the state machine
-// refused. An honest leader has checked what it proposes, so this is rare: a
-// key that was revoked a moment before, or a leader that lies.
-func (n *Node) onSkipped(index uint64, pos int, err error) {
-	n.metrics.skipped.WithLabelValues(fault.Code(err)).Inc()
-	n.log.Warn("a record of the ledger is skipped", "entry", index, "position", pos, "err", err)
-}
-
-// onChanged is told which histories of authority changed.
-func (n *Node) onChanged(subjects []string) {
-	for _, s := range subjects {
-		if s == record.Governance {
-			n.governed.Store(true) // the new view, which comes next, has it
-		}
+	if err := n.mayRun(); err != nil {
+		return err
 	}
-	n.cutRevoked()
-}
-
-// cutRevoked closes the connections of TLS keys that no longer count, or
-// whose member is suspended.
-func (n *Node) cutRevoked() {
-	var pins []string
-	n.state.WithAuthority(func(a *verify.Authority) {
-		for _, m := range a.Members {
-			for _, k := range m.Keys {
-				if k.Use == verify.UseTLS && (!k.Live() || m.Suspended != nil) {
-					pins = append(pins, k.VKey)
-				}
-			}
-		}
+	if err := n.openStores(cfg.MaxSize, watchdog); err != nil {
+		return err
+	}
+	// BoltDB syncs what is in a new file, and not that there is one.
+	if err := durable.SyncDir(n.dir); err != nil {
+		return fault.New("data_dir", n.dir, "the data directory cannot be synced").Because(err)
+	}
+	n.registry = registry.New(registry.Config{
+		ID: n.id, Origin: n.origin, Founding: n.founding, Predecessor: n.predecessor,
+		State: n.state, Heads: n.heads, Log: n.log, Now: n.now,
 	})
-	for _, p := range pins {
-		n.port.CloseKey(p)
+	view := n.tree.View()
+	if view != nil {
+		defer view.Release()
 	}
-}
-
-// refuseRevoked keeps revoked TLS keys from coming back. A key that nobody
-// ever registered is let in, to what is public.
-func (n *Node) refuseRevoked(pin string) (err error) {
-	n.state.WithAuthority(func(a *verify.Authority) {
-		for _, m := range a.Members {
-			for _, k := range m.Keys {
-				if k.Use == verify.UseTLS && k.VKey == pin && !k.Live() {
-					err = fault.New("key_revoked", "", fmt.Sprintf("TLS key %s of %s was revoked", k.ID, m.Name))
-				}
-			}
-		}
-	})
+	if err := n.registry.LoadPolicies(view); err != nil {
+		return err
+	}
+	var err error
+	n.keys, err = keyring.Open(keyring.Config{
+		ID: n.id, Origin: n.origin, Cluster: n.cluster, Now: n.now, Registered: n.registry.Self,
+	}, cfg.Passphrase)
+	if errors.Is(err, registry.ErrRemoved) {
+		n.forgetDocuments()
+	}
 	return err
-}
-
-// holder names whom a TLS key belongs to.
-func (n *Node) holder(pin string) string {
-	if v := n.FoundingNode(pin); v != nil {
-		return "node " + v.ID
-	}
-	name := ""
-	n.state.WithAuthority(func(a *verify.Authority) {
-		if m := a.MemberByPin(pin); m != nil {
-			name = m.Name
-		}
-	})
-	return name
-}
-
-// openLog proposes the founding records, while this node leads, until they
-// are all on the log: the leader that proposed the genesis may have crashed
-// before the admissions.
-func (n *Node) openLog(ctx context.Context) {
-	tick := time.NewTicker(50 * time.Millisecond)
-	defer tick.Stop()
-	for {
-		missing := n.unfounded()
-		if len(missing) == 0 {
-			return
-		}
-		if missing[0].Type == "log.genesis/1" {
-			missing = missing[:1] // without it the others would be refused, were only its batch to fail
-		}
-		if n.Leads() {
-			// Whether they were taken shows in the state; who led before may
-			// have done the same, and the second time is "already there".
-			answers, err := n.pool.submit(ctx, n.id, missing)
-			for i := range answers {
-				if o := answers[i].Outcome; err == nil && o.Err != nil && !api.IsOutage(o.Err) {
-					n.log.Error("a record of the founding was refused", "type", missing[i].Type, "err", o.Err)
-					return // it will be the next time as well
-				}
-			}
-		}
-		select {
-		case <-ctx.Done():
-			return
-		case <-tick.C:
-		}
-	}
-}
-
-// unfounded lists the founding records that are not on the log yet.
-func (n *Node) unfounded() (missing []*record.Record) {
-	n.state.WithAuthority(func(a *verify.Authority) {
-		for _, r := range n.founding.Records {
-			if r.Type == "log.genesis/1" && !a.Arrived() || r.Type != "log.genesis/1" && a.Members[r.Body.Get("name").Str] == nil {
-				missing = append(missing, r)
-			}
-		}
-	})
-	return missing
 }

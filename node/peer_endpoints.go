@@ -1,16 +1,17 @@
 package node
 
 import (
-	"context"
 	"fmt"
 	"io"
 	"net/http"
 	"strings"
-	"time"
 
+	"github.com/milepost-log/milepost/internal/node/peers"
 	"github.com/milepost-log/milepost/node/api"
 	"github.com/milepost-log/milepost/node/client"
 	"github.com/milepost-log/milepost/node/heads"
+	"github.com/milepost-log/milepost/record"
+	"github.com/milepost-log/milepost/verify"
 )
 
 // postAddCheckpoint is C2SP tlog-witness add-checkpoint.
@@ -19,12 +20,12 @@ func (n *Node) postAddCheckpoint(w http.ResponseWriter, r *http.Request, c api.C
 	if err != nil {
 		return api.ReadError(err)
 	}
-	req, err := parseCosignRequest(body)
+	req, err := peers.ParseCosignRequest(body)
 	if err != nil {
 		n.Blame(c.Node.ID, 0, err)
 		return err
 	}
-	sigs, err := n.cosign(r.Context(), c.Node.ID, req)
+	sigs, err := n.witness.Cosign(r.Context(), c.Node.ID, req)
 	if old, ok := err.(client.ErrOldSize); ok {
 		w.Header().Set("Content-Type", client.SizeContent)
 		w.WriteHeader(http.StatusConflict)
@@ -50,7 +51,7 @@ func (n *Node) postHead(w http.ResponseWriter, r *http.Request, c api.Caller) er
 	if err != nil {
 		return api.ReadError(err)
 	}
-	if err := n.takeHead(c.Node.ID, body); err != nil {
+	if err := n.exchange.Receive(c.Node.ID, body); err != nil {
 		return err
 	}
 	w.WriteHeader(http.StatusOK)
@@ -63,56 +64,9 @@ func (n *Node) postFresh(w http.ResponseWriter, r *http.Request, c api.Caller) e
 	if !n.Leads() {
 		return api.ErrNoLeader
 	}
-	n.askFresh(n.now().Add(-freshForFile))
+	n.rounds.RenewIfStale()
 	w.WriteHeader(http.StatusOK)
 	return nil
-}
-
-// askFresh has the published head cosigned anew if its time is before another.
-func (n *Node) askFresh(before time.Time) {
-	n.fresh.Store(before.UnixNano())
-	select {
-	case n.wakeRounds <- struct{}{}:
-	default:
-	}
-}
-
-// Refresh has an old head cosigned anew, so that a file is complete as of
-// now. It does its best: without a quorum the old head must do.
-func (n *Node) Refresh(ctx context.Context) {
-	fresh := func() bool {
-		h := n.heads.Current()
-		if h == nil {
-			return true
-		}
-		h.View.Release()
-		return n.now().Sub(h.Time) <= freshForFile
-	}
-	if fresh() {
-		return
-	}
-	if n.Leads() {
-		n.askFresh(n.now().Add(-freshForFile))
-	} else if p := n.leaderLink(); p == nil {
-		return
-	} else if _, err := p.client.Do(ctx, http.MethodPost, "/v1/heads/fresh", nil, nil); err != nil {
-		return
-	}
-	timer := time.NewTimer(waitForTree)
-	defer timer.Stop()
-	for {
-		_, _, moved := n.heads.State()
-		if fresh() {
-			return
-		}
-		select {
-		case <-moved:
-		case <-timer.C:
-			return
-		case <-ctx.Done():
-			return
-		}
-	}
 }
 
 // getBridges hands the kept heads of policy changes to another node.
@@ -123,5 +77,37 @@ func (n *Node) getBridges(w http.ResponseWriter, r *http.Request, c api.Caller) 
 		out.Bridges = append(out.Bridges, string(b))
 	}
 	api.WriteJSON(w, http.StatusOK, out)
+	return nil
+}
+
+// getGovernanceProof answers with the proof file of the governance history.
+// It is for members and nodes, and for nodes of before: one that was down when
+// its key was exchanged, or when it was removed, learns of it by this.
+func (n *Node) getGovernanceProof(w http.ResponseWriter, r *http.Request, c api.Caller) error {
+	if err := n.api.Admit(c, api.Members); err != nil && !n.registry.WasNode(c.Pin) {
+		return err
+	}
+	return n.heads.View(func(h *heads.Head) error {
+		own, err := api.FileHistory(h.View, record.Governance, nil)
+		if err != nil {
+			return err
+		}
+		f := &verify.File{Subject: record.Governance, Histories: []verify.FileHistory{own}, Seal: h.View.Seal.Bytes(), Bridges: n.heads.Bridges(h.Size)}
+		if f.TLogProof, err = api.Receipt(h.View, h.Size-1, h.Note); err != nil {
+			return err
+		}
+		return api.WriteText(w, "application/json", f.Bytes())
+	})
+}
+
+func (n *Node) getReach(w http.ResponseWriter, r *http.Request, c api.Caller) error {
+	reach, err := n.election.Reach()
+	if n.hooks.reach != nil {
+		err = n.hooks.reach(&reach)
+	}
+	if err != nil {
+		return err
+	}
+	api.WriteJSON(w, http.StatusOK, reach)
 	return nil
 }

@@ -9,6 +9,8 @@ import (
 	"github.com/prometheus/client_golang/prometheus/promhttp"
 
 	"github.com/milepost-log/milepost/certs/fault"
+	"github.com/milepost-log/milepost/internal/node/clockcheck"
+	"github.com/milepost-log/milepost/internal/node/cosign"
 	"github.com/milepost-log/milepost/node/api"
 	"github.com/milepost-log/milepost/node/client"
 	"github.com/milepost-log/milepost/node/heads"
@@ -35,10 +37,10 @@ func (n *Node) conditions() []condition {
 		return condition{name, says, err}
 	}
 	var running, leader, head, copied, clock, quorum error
-	if n.stopping.Load() {
+	if n.life.Stopping() {
 		running = api.ErrStopping
 	}
-	leads := n.leader()
+	leads := n.raft.Leader()
 	if leads == "" {
 		leader = n.NoLeader()
 	}
@@ -46,7 +48,7 @@ func (n *Node) conditions() []condition {
 		head = heads.ErrNone
 	}
 	copySays := "this node's tree is up to date"
-	most, of := n.furthest()
+	most, of := n.peers.Furthest()
 	if most > newest {
 		copySays = fmt.Sprintf("this node's tree lacks %d leaves that %s has", most-newest, of)
 		if most-newest > maxBehindBy {
@@ -54,23 +56,23 @@ func (n *Node) conditions() []condition {
 		}
 	}
 	if n.Leads() {
-		clock = judgeClock(n.clocksSeen()) // what the leader would find if it were to propose now
+		clock = clockcheck.Compare(n.peers.ClockOffsets()) // what the leader would find if it were to propose now
 	}
 	p := n.Policy()
-	if wait := n.waited(); wait > 2*n.lookEvery && most <= published {
+	if wait := n.rounds.QuorumWait(); wait > 2*n.peers.PollInterval() && most <= published {
 		quorum = fault.New("no_quorum", "", fmt.Sprintf("%d leaves have waited %s for %d of %d cosignatures%s",
-			newest-published, wait.Round(time.Second), p.Quorum(), p.Of(), silentWords(n.silent()))).
+			newest-published, wait.Round(time.Second), p.Quorum(), p.Of(), cosign.DescribeSilent(n.peers.Silent()))).
 			WithHint("start the nodes that are down; `milepost cluster status` says who does not cosign, and why")
 	}
 	return []condition{
 		c("running", "the node is up", running),
-		c("data", "nothing on this node's disk is known to be damaged", n.damage.err()),
-		c("past", "this node has all that it ever had", n.setBackTrouble()),
+		c("data", "nothing on this node's disk is known to be damaged", n.scrubber.Err()),
+		c("past", "this node has all that it ever had", n.election.StaleDataError()),
 		c("leader", leads+" leads", leader),
 		c("head", fmt.Sprintf("a tree head of %d leaves has its quorum", published), head),
 		c("copy", copySays, copied),
 		c("clock", "nothing is known against this node's clock", clock),
-		c("disk", "there is room on the disk", n.roomErr()),
+		c("disk", "there is room on the disk", n.disk.Err()),
 		c("quorum", fmt.Sprintf("%d of %d cosignatures come in time", p.Quorum(), p.Of()), quorum),
 	}
 }
@@ -80,7 +82,7 @@ func (n *Node) getHealth(w http.ResponseWriter, r *http.Request, c api.Caller) e
 }
 
 func (n *Node) getMetrics(w http.ResponseWriter, r *http.Request, c api.Caller) error {
-	promhttp.HandlerFor(n.metrics.registry, promhttp.HandlerOpts{}).ServeHTTP(w, r)
+	promhttp.HandlerFor(n.metrics.Registry, promhttp.HandlerOpts{}).ServeHTTP(w, r)
 	return nil
 }
 

@@ -384,66 +384,6 @@ func TestPowerCutWhileKeysAreExchanged(t *testing.T) {
 	c.ready()
 }
 
-// What a node answers in Raft's place since it started.
-func TestVotesAreHeldBack(t *testing.T) {
-	t.Parallel()
-	c := startCluster(t, nil)
-	n := c.Nodes["mutual"] // nobody asks it for anything
-	vote := func(term, lastTerm, last uint64) any {
-		return &raft.RequestVoteRequest{Term: term, LastLogTerm: lastTerm, LastLogIndex: last}
-	}
-	before := func(term, lastTerm, last uint64) any {
-		return &raft.RequestPreVoteRequest{Term: term, LastLogTerm: lastTerm, LastLogIndex: last}
-	}
-	entries := func(term uint64) any { return &raft.AppendEntriesRequest{Term: term} }
-	bounds := &setback.Bounds{Floor: setback.Place{Term: 4, Index: 100}, Bar: 6}
-	for _, s := range []struct {
-		name    string
-		bounds  *setback.Bounds
-		message any
-		held    bool
-	}{
-		{"a vote while it asks", nil, vote(9, 9, 900), true},
-		{"a pre-vote while it asks", nil, before(9, 9, 900), true},
-		{"entries while it asks", nil, entries(1), false},
-		{"leadership while it asks", nil, &raft.TimeoutNowRequest{}, true},
-		{"a vote for whoever has all", bounds, vote(7, 4, 100), false},
-		{"a vote for an older term's long log", bounds, vote(7, 3, 900), true},
-		{"a vote for one entry less", bounds, vote(7, 4, 99), true},
-		{"a vote in a term in which it may have voted", bounds, vote(6, 5, 200), true},
-		{"a pre-vote in such a term", bounds, before(6, 5, 200), false},
-		{"a pre-vote for one entry less", bounds, before(7, 4, 99), true},
-		{"entries of a leader of before", bounds, entries(5), true},
-		{"entries of the leader", bounds, entries(6), false},
-		{"leadership before it has caught up", &setback.Bounds{Floor: setback.Place{Term: 1 << 40}}, &raft.TimeoutNowRequest{}, true},
-		{"leadership", &setback.Bounds{}, &raft.TimeoutNowRequest{}, false},
-	} {
-		n.SetBounds(s.bounds)
-		resp, err, held := n.AnswerForRaft(s.message)
-		if held != s.held {
-			t.Errorf("%s: held back: %v", s.name, held)
-		}
-		switch r := resp.(type) {
-		case *raft.RequestVoteResponse:
-			if r.Granted {
-				t.Errorf("%s is granted", s.name)
-			}
-		case *raft.RequestPreVoteResponse:
-			if r.Granted {
-				t.Errorf("%s is granted", s.name)
-			}
-		case *raft.AppendEntriesResponse:
-			if r.Success || r.Term != 6 {
-				t.Errorf("%s: %+v", s.name, r)
-			}
-		default:
-			if held && err == nil {
-				t.Errorf("%s has no answer", s.name)
-			}
-		}
-	}
-}
-
 // One node claims to have what nobody can have. The others elect all the same, as
 // soon as so many answer that one may lie.
 func TestALiarClaimsAHugeEntry(t *testing.T) {

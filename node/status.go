@@ -6,11 +6,9 @@ import (
 	"path/filepath"
 	"sort"
 	"strings"
-	"time"
 
 	"github.com/hashicorp/raft"
 
-	"github.com/milepost-log/milepost/certs/fault"
 	"github.com/milepost-log/milepost/node/api"
 	"github.com/milepost-log/milepost/node/client"
 	"github.com/milepost-log/milepost/node/health"
@@ -35,17 +33,17 @@ func (n *Node) Status() *client.Status {
 	newest, published, _ := n.heads.State()
 	p := n.Policy()
 	s := &client.Status{
-		Node: n.id, Origin: n.origin, Leader: n.leader(), Applied: n.state.Bound.Load(), TreeSize: newest, Cosigned: n.heads.LastCosigned(),
+		Node: n.id, Origin: n.origin, Leader: n.raft.Leader(), Applied: n.state.Bound.Load(), TreeSize: newest, Cosigned: n.heads.LastCosigned(),
 		Published: published, Quorum: p.Quorum(), Cosigners: p.Of(), Tolerates: p.Tolerates(),
 		Time: record.FormatUTC(n.now()), Version: client.Build(), Role: "stopped", Supports: n.state.Program.Knows(),
-		NotReady: []client.ErrorBody{}, Silent: n.silent(), Refused: n.refusals(), Peers: []client.PeerStatus{},
+		NotReady: []client.ErrorBody{}, Silent: n.peers.Silent(), Refused: n.peers.Rejections(), Peers: []client.PeerStatus{},
 		Warnings: n.warnings(),
 	}
 	if v := n.heads.Newest(); v != nil {
 		s.TreeSize, s.Root = v.Size, verify.Hex(v.Root)
 		v.Release()
 	}
-	s.Disk = *n.disk.Load()
+	s.Disk = *n.disk.Usage()
 	n.state.WithAuthority(func(a *verify.Authority) {
 		if a.Governance != nil {
 			s.Level = a.Governance.Level
@@ -55,7 +53,7 @@ func (n *Node) Status() *client.Status {
 		s.AsOf = record.FormatUTC(h.Time)
 		h.View.Release()
 	}
-	if rf := n.currentRaft(); rf != nil {
+	if rf := n.raft.Raft(); rf != nil {
 		s.Role, s.Term = strings.ToLower(rf.State().String()), rf.CurrentTerm()
 		for _, srv := range rf.GetConfiguration().Configuration().Servers {
 			if string(srv.ID) == n.id {
@@ -64,7 +62,7 @@ func (n *Node) Status() *client.Status {
 				}
 				continue
 			}
-			s.Peers = append(s.Peers, client.PeerStatus{Node: string(srv.ID), Address: string(srv.Address), Votes: srv.Suffrage == raft.Voter, Sighting: n.sighting(string(srv.ID))})
+			s.Peers = append(s.Peers, client.PeerStatus{Node: string(srv.ID), Address: string(srv.Address), Votes: srv.Suffrage == raft.Voter, Sighting: n.peers.Sighting(string(srv.ID))})
 		}
 	}
 	sort.Slice(s.Peers, func(i, j int) bool { return s.Peers[i].Node < s.Peers[j].Node })
@@ -81,10 +79,10 @@ func (n *Node) warnings() (all []client.ErrorBody) {
 	say := func(code, hint, says string) {
 		all = append(all, client.ErrorBody{Code: code, Error: says, Hint: hint})
 	}
-	if uses := n.waitingKeys(); len(uses) > 0 {
+	if uses := n.keys.Pending(); len(uses) > 0 {
 		say("next_key", "it takes effect once the governors have registered it", "a next key waits: "+strings.Join(uses, ", "))
 	}
-	if kept := len(n.refusedHeads()); kept > 0 {
+	if kept := len(n.witness.RejectedFiles()); kept > 0 {
 		say("evidence", "one of the nodes lies or has lost data: docs/threat-model.md, Using evidence. Once that is settled, move the files to another place",
 			fmt.Sprintf("tree heads that contradict its tree are in %s: %d", filepath.Join(n.dir, "evidence"), kept))
 	}
@@ -98,12 +96,12 @@ func (n *Node) warnings() (all []client.ErrorBody) {
 // looked at yet counts as up.
 func (n *Node) strength(s *client.Status) health.Strength {
 	out := health.Strength{Cosigners: s.Cosigners, Quorum: s.Quorum}
-	seen, silent := n.statuses(), map[string]bool{}
+	seen, silent := n.peers.Statuses(), map[string]bool{}
 	for _, who := range s.Silent {
 		silent[who.Node] = true
 	}
-	up := func(id string) bool { return seen[id].err == nil }
-	for _, srv := range n.servers() {
+	up := func(id string) bool { return seen[id].Err == nil }
+	for _, srv := range n.raft.Servers() {
 		if srv.Suffrage == raft.Voter {
 			out.Voters++
 			out.VotersUp += int(one(up(string(srv.ID))))
@@ -111,48 +109,6 @@ func (n *Node) strength(s *client.Status) health.Strength {
 	}
 	for id := range n.NodesNow() {
 		out.Cosigning += int(one(up(id) && !silent[id]))
-	}
-	return out
-}
-
-// silent lists who did not cosign when this node, as the leader, asked last;
-// nobody where it does not lead. What was removed is not asked any more.
-func (n *Node) silent() []client.Silence {
-	out := []client.Silence{}
-	if !n.Leads() {
-		return out
-	}
-	nodes := n.NodesNow()
-	n.peers.mu.Lock()
-	defer n.peers.mu.Unlock()
-	for id, p := range n.peers.of {
-		if c := p.complaint; c != nil && nodes[id] != nil {
-			out = append(out, client.Silence{Node: id, Since: record.FormatUTC(c.since), Size: c.size, Error: api.ErrorBody(c.err)})
-		}
-	}
-	sort.Slice(out, func(i, j int) bool { return out[i].Node < out[j].Node })
-	return out
-}
-
-// sighting is what Status tells of a sight.
-func (n *Node) sighting(id string) *client.Sighting {
-	s, ok := n.statusOf(id)
-	if !ok {
-		return nil
-	}
-	out := &client.Sighting{Behind: s.behind, Ahead: s.ahead.Round(time.Millisecond).Seconds()}
-	if !s.answered.IsZero() {
-		out.Seen = record.FormatUTC(s.answered)
-	}
-	if s.err != nil {
-		body := api.ErrorBody(s.err)
-		if body.Code == "internal" {
-			body = api.ErrorBody(fault.New("unreachable", "", "no answer came").Because(s.err))
-		}
-		out.Error = &body
-	}
-	if st := s.status; st != nil {
-		out.TreeSize, out.Version, out.Supports, out.Ready = st.TreeSize, st.Version, st.Supports, s.err == nil && len(st.NotReady) == 0
 	}
 	return out
 }

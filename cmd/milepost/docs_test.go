@@ -59,6 +59,7 @@ func source(t *testing.T, fn func(path string, file *ast.File, fset *token.FileS
 // consortium's website and the desk are programs of their own.
 func ofNode(path string) bool {
 	path = filepath.ToSlash(path)
+	path = strings.Replace(path, "/internal/node/", "/node/", 1)
 	return strings.HasPrefix(path, "../../node/") && !strings.HasPrefix(path, "../../node/web/") && !strings.HasPrefix(path, "../../node/desk/")
 }
 

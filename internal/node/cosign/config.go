@@ -1,0 +1,61 @@
+package cosign
+
+import (
+	"context"
+	"log/slog"
+	"time"
+
+	"github.com/milepost-log/milepost/internal/node/keyring"
+	"github.com/milepost-log/milepost/internal/node/lifecycle"
+	"github.com/milepost-log/milepost/internal/node/metrics"
+	"github.com/milepost-log/milepost/internal/node/peers"
+	"github.com/milepost-log/milepost/internal/node/registry"
+	"github.com/milepost-log/milepost/node/heads"
+	"github.com/milepost-log/milepost/verify"
+)
+
+const (
+	waitForTree  = 2 * time.Second  // that a node asked to cosign waits to reach the size
+	freshEvery   = time.Hour        // an idle head is cosigned anew
+	freshForFile = 10 * time.Second // a proof file gets a head no older than this, if it can be had
+)
+
+// Raft is the part of the consensus engine that cosigning uses.
+type Raft interface {
+	Leads() bool
+	HandOver(context.Context)
+}
+
+// Config holds the dependencies of Witness, Exchange and Rounds.
+type Config struct {
+	ID          string // this node
+	Origin      string
+	Dir         string              // data directory, where evidence is saved
+	Predecessor *verify.Predecessor // log from which this one was recovered, or nil
+	Heads       *heads.Store
+	Seen        *heads.Seen
+	Registry    *registry.Registry
+	Keys        *keyring.Ring
+	Peers       *peers.Tracker
+	Raft        Raft
+	Life        *lifecycle.Group
+	Metrics     *metrics.Set
+	Log         *slog.Logger
+	Now         func() time.Time
+
+	// Corruption returns an error while local data is known to be corrupt.
+	Corruption func() error
+	// ForkError builds the error with which the node stops after it has detected a fork.
+	ForkError func(size uint64, signedBy, evidenceDir string) error
+
+	// The remaining fields let tests simulate a dishonest node.
+	RoundsEnabled func() bool
+	IgnoreForks   bool
+}
+
+// New returns the three cosigning components of a node. Exchange.Run and Rounds.Run each need a goroutine.
+func New(cfg Config) (*Witness, *Exchange, *Rounds) {
+	w := &Witness{cfg: cfg}
+	x := &Exchange{cfg: cfg, witness: w, pending: map[string][]byte{}, foreign: map[string][]string{}}
+	return w, x, &Rounds{cfg: cfg, witness: w, exchange: x, wake: make(chan struct{}, 1)}
+}

@@ -1,0 +1,230 @@
+package cosign
+
+import (
+	"context"
+	"fmt"
+	"sync"
+	"sync/atomic"
+
+	"github.com/transparency-dev/merkle/proof"
+	"github.com/transparency-dev/merkle/rfc6962"
+
+	"github.com/milepost-log/milepost/certs"
+	"github.com/milepost-log/milepost/certs/fault"
+	"github.com/milepost-log/milepost/internal/node/peers"
+	"github.com/milepost-log/milepost/log"
+	"github.com/milepost-log/milepost/node/api"
+	"github.com/milepost-log/milepost/node/client"
+	"github.com/milepost-log/milepost/node/fair"
+	"github.com/milepost-log/milepost/verify"
+)
+
+// Witness cosigns checkpoints on behalf of this node. It is safe for concurrent use.
+type Witness struct {
+	cfg     Config
+	mu      sync.Mutex // serialises cosigning
+	ownHead atomic.Pointer[ownHead]
+}
+
+// Pause blocks cosigning until resume is called. Backups need this, because heads.db can be ahead of the tree while a
+// checkpoint is being cosigned.
+func (w *Witness) Pause() (resume func()) {
+	w.mu.Lock()
+	return w.mu.Unlock
+}
+
+// Announced returns the size of the latest cosigned checkpoint that may be shown to peers, or 0.
+func (w *Witness) Announced() uint64 {
+	if own := w.ownHead.Load(); own != nil {
+		return own.size
+	}
+	return 0
+}
+
+// Cosign signs a tree head, after this node's own tree gave the same root at
+// that size and the last leaf there is a seal: the index root under the
+// signature is one that this node computed. from is the node that asks, which
+// may be this one.
+func (w *Witness) Cosign(ctx context.Context, from string, req *peers.CosignRequest) (sigs []certs.Sig, err error) {
+	c, note, err := verify.ParseCheckpoint(req.Checkpoint)
+	if err != nil {
+		w.cfg.Peers.Blame(from, 0, err)
+		return nil, err
+	}
+	defer func() {
+		if _, old := err.(client.ErrOldSize); !old {
+			w.cfg.Peers.Blame(from, c.Size, err)
+		}
+	}()
+	if err := w.cfg.Corruption(); err != nil {
+		return nil, err // of what is known to be damaged nothing is signed
+	}
+	if c.Origin != w.cfg.Origin {
+		return nil, fault.New("log_unknown", "", "this node cosigns only "+w.cfg.Origin)
+	}
+	if w.cfg.Predecessor != nil && c.Size <= w.cfg.Predecessor.Size {
+		return nil, fault.New("log_unknown", "", fmt.Sprintf("heads up to size %d are of %s", w.cfg.Predecessor.Size, w.cfg.Predecessor.Origin))
+	}
+	logSig, ok := w.logSignature(note)
+	if !ok && w.ahead(c.Size) { // the log may have exchanged its key there
+		return nil, fault.New("behind", "", "a head beyond this node's tree is signed by no log key that it knows").WithHint("try again in a moment")
+	}
+	if !ok {
+		return nil, fault.New("log_key_missing", "", "no log key of the policy signed this checkpoint")
+	}
+	if req.Old > c.Size {
+		return nil, fault.New("old_size", "", "the old size is larger than the checkpoint's")
+	}
+	// C2SP tlog-witness: who does not know what was cosigned last is told that
+	// first, whatever else is wrong.
+	if last := w.cfg.Heads.LastCosigned(); last != req.Old && w.ahead(c.Size) {
+		return nil, client.ErrOldSize{Size: last}
+	}
+	view, written, err := w.treeFor(ctx, c, req.Old)
+	if err != nil {
+		return nil, err
+	}
+	defer view.Release()
+	root := c.Root
+	if written {
+		if root, err = view.RootAt(c.Size); err != nil {
+			return nil, err
+		}
+	}
+	if root != c.Root || written && !view.IsSeal(c.Size) {
+		err := fault.New("root_mismatch", "", fmt.Sprintf("this node's own tree has another root at size %d", c.Size))
+		w.cfg.Metrics.RefusedHeads.Inc()
+		if w.cfg.Peers.RecordRejection(from, c.Size, err, "cosign") {
+			w.cfg.Log.Error("refused to cosign a root that is not this tree's", "peer", from, "size", c.Size, "theirs", verify.Hex(c.Root), "own", verify.Hex(root), "err", err)
+		}
+		w.saveRejected(req.Checkpoint)
+		if last := w.cfg.Heads.LastCosigned(); last != req.Old {
+			return nil, client.ErrOldSize{Size: last}
+		}
+		return nil, err
+	}
+
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	if w.cfg.Life.Stopping() {
+		return nil, api.ErrStopping
+	}
+	if last := w.cfg.Heads.LastCosigned(); last != req.Old {
+		return nil, client.ErrOldSize{Size: last}
+	}
+	// C2SP: the empty tree is consistent with any, so there is nothing to prove.
+	if req.Old == 0 && len(req.Proof) > 0 {
+		return nil, fault.New("consistency", "", "a consistency proof from size 0 has no hashes")
+	}
+	if req.Old > 0 {
+		oldRoot, err := view.RootAt(req.Old)
+		if err != nil {
+			return nil, err
+		}
+		hashes := make([][]byte, len(req.Proof))
+		for i := range req.Proof {
+			hashes[i] = req.Proof[i][:]
+		}
+		if err := proof.VerifyConsistency(rfc6962.DefaultHasher, req.Old, c.Size, hashes, oldRoot[:], c.Root[:]); err != nil {
+			return nil, fault.New("consistency", "", "the consistency proof does not fit").Because(err)
+		}
+	}
+	policies, _ := w.cfg.Registry.RequiredPolicies(c.Size)
+	keys := w.cfg.Keys.Cosigners(policies)
+	if len(keys) == 0 {
+		return nil, fault.New("not_cosigner", "", "the policy counts no key of this node")
+	}
+	if sigs, err = w.storeAndSign(c, logSig, keys); err != nil {
+		return nil, err
+	}
+	if !written { // the tree has to be on disk as well
+		now, err := w.waitForSize(ctx, c.Size)
+		if err != nil {
+			return nil, err
+		}
+		now.Release()
+	}
+	w.cfg.Metrics.Cosigned.Inc()
+	w.ownHead.Store(&ownHead{c.Size, certs.Note{Text: note.Text, Sigs: append([]certs.Sig{logSig}, sigs...)}})
+	return sigs, nil
+}
+
+// storeAndSign returns cosignatures once the head is on disk: a node that restarts
+// still knows what it put its name to. The disk takes longer and so comes first;
+// the signatures are made while it writes.
+func (w *Witness) storeAndSign(c *verify.Checkpoint, logSig certs.Sig, keys []certs.Cosigner) ([]certs.Sig, error) {
+	stamp := uint64(w.cfg.Now().Unix())
+	sigs, signed := make([]certs.Sig, len(keys)), make(chan error, 1)
+	fair.Go(func() {
+		var err error
+		for i := 0; i < len(keys) && err == nil; i++ {
+			sigs[i], err = keys[i].SignAt([]byte(c.Text()), stamp)
+		}
+		signed <- err
+	})
+	if err := w.cfg.Heads.Keep(c, logSig.Line(), stamp); err != nil {
+		w.cfg.Life.Fail(fmt.Errorf("keep a cosigned head: %w", err))
+		return nil, err
+	}
+	return sigs, <-signed
+}
+
+// ownHead is the newest head that this node cosigned, as it tells others.
+type ownHead struct {
+	size uint64
+	note certs.Note
+}
+
+// logSignature returns a signature line of a log key, and false if there is
+// none or one of them does not verify (C2SP tlog-witness: such a note is
+// malformed, whatever else signed it).
+func (w *Witness) logSignature(note *certs.Note) (found certs.Sig, ok bool) {
+	for _, v := range w.cfg.Registry.LogKeys() {
+		for _, s := range note.Sigs {
+			if s.Name != v.Name() || s.ID != v.ID() {
+				continue
+			}
+			if !w.cfg.Seen.Verify(v, []byte(note.Text), s.Bytes) {
+				return certs.Sig{}, false
+			}
+			found, ok = s, true
+		}
+	}
+	return found, ok
+}
+
+// ahead reports whether a size lies beyond this node's tree.
+func (w *Witness) ahead(size uint64) bool {
+	newest, _, _ := w.cfg.Heads.State()
+	return size > newest || newest == 0
+}
+
+// treeFor waits until the tree is written as far as a head, or that is being
+// done and the head is the one that is coming. It returns a view of it, or of the
+// tree of before, with a hold, to judge the head and the size before it by.
+func (w *Witness) treeFor(ctx context.Context, c *verify.Checkpoint, old uint64) (view *log.View, written bool, err error) {
+	ctx, cancel := context.WithTimeout(ctx, waitForTree)
+	defer cancel()
+	for {
+		newest, _, moved := w.cfg.Heads.State()
+		coming := w.cfg.Heads.Coming()
+		written = newest >= c.Size
+		if written || coming != nil && coming.Checkpoint == *c && old <= newest {
+			if v := w.cfg.Heads.Newest(); v != nil {
+				return v, written, nil
+			}
+		}
+		select {
+		case <-moved:
+		case <-ctx.Done():
+			return nil, false, fault.New("behind", "", fmt.Sprintf("this node has reached size %d, not %d", newest, c.Size)).WithHint("try again in a moment")
+		}
+	}
+}
+
+// waitForSize waits until the tree has reached a size and returns a view of
+// it with a hold.
+func (w *Witness) waitForSize(ctx context.Context, size uint64) (*log.View, error) {
+	view, _, err := w.treeFor(ctx, &verify.Checkpoint{Size: size}, 0) // which is never coming
+	return view, err
+}

@@ -1,0 +1,32 @@
+package disk
+
+import (
+	"testing"
+
+	"github.com/milepost-log/milepost/internal/node/metrics"
+	"github.com/milepost-log/milepost/node/datadir"
+	"github.com/milepost-log/milepost/node/heads"
+)
+
+// A call that does not come back is found after so many looks, whatever the
+// time; others may begin and end meanwhile.
+func TestWatchdog(t *testing.T) {
+	t.Parallel()
+	w := NewWatchdog(metrics.New().StoreSeconds, nil)
+	end := w.Begin(datadir.LedgerFile)
+	for i := range hangTicks {
+		other := w.Begin(datadir.TreeFile)
+		if file, hangs := w.tick(); hangs {
+			t.Fatalf("a call of %s hangs at look %d", file, i)
+		}
+		other()
+	}
+	w.Begin(heads.File)
+	if file, hangs := w.tick(); !hangs || file != datadir.LedgerFile {
+		t.Errorf("%q hangs (%v)", file, hangs)
+	}
+	end()
+	if file, hangs := w.tick(); hangs {
+		t.Errorf("%s hangs, and has come back", file)
+	}
+}

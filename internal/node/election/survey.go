@@ -1,0 +1,175 @@
+package election
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"github.com/hashicorp/raft"
+
+	"github.com/milepost-log/milepost/node/setback"
+)
+
+// Progress describes the current survey.
+type Progress struct {
+	Surveys   uint64 // surveys started so far
+	Responses int    // peers that have reported their progress
+	Decided   bool   // enough peers have responded for this node to vote
+}
+
+// Progress returns the state of the current survey.
+func (g *Guard) Progress() Progress {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	p := Progress{Surveys: g.rounds, Decided: g.bounds != nil}
+	for _, other := range g.others {
+		if other.Reach != nil {
+			p.Responses++
+		}
+	}
+	return p
+}
+
+func (g *Guard) currentInquiry() *setback.Inquiry {
+	quorums := g.cfg.Quorums()
+	return g.inquiry(quorums[len(quorums)-1])
+}
+
+// inquiry combines the responses received so far with each node's role under a policy.
+func (g *Guard) inquiry(policy Quorum) *setback.Inquiry {
+	own, err := g.Reach()
+	if err != nil {
+		g.cfg.Log.Error("the ledger does not say how far it is", "err", err)
+	}
+	votes := map[string]bool{}
+	for _, s := range g.cfg.Servers() {
+		votes[string(s.ID)] = s.Suffrage == raft.Voter
+	}
+	withRole := func(id string, n setback.Node) setback.Node {
+		n.ID, n.Votes, n.Cosigns = id, votes[id], slices.Contains(policy.Cosigners, id)
+		return n
+	}
+	q := &setback.Inquiry{Cosigners: len(policy.Cosigners), Quorum: policy.Needed}
+	q.Own = withRole(g.cfg.ID, setback.Node{Reach: &own})
+	ids := g.cfg.Peers()
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	for _, id := range ids {
+		q.Others = append(q.Others, withRole(id, g.others[id]))
+	}
+	return q
+}
+
+// Survey asks the other nodes how far they are, until this node has all that
+// was acknowledged before. Each further answer makes the bounds more exact.
+func (g *Guard) Survey(ctx context.Context) {
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	g.mu.Lock()
+	g.rounds++
+	round := g.rounds
+	g.since = time.Now()
+	g.mu.Unlock()
+	updated := make(chan struct{}, 1)
+	queried := map[string]bool{}
+	tick := time.NewTicker(200 * time.Millisecond) // there may be other nodes by now
+	defer tick.Stop()
+	for {
+		for _, id := range g.cfg.Peers() {
+			if !queried[id] {
+				queried[id] = true
+				g.cfg.Life.Go(func() { g.query(ctx, id, round, updated) })
+			}
+		}
+		heard := g.votersResponded() // first: an answer that comes while they are judged is judged the next time
+		if g.updateBounds() && g.MayCampaign() {
+			g.markCaughtUp()
+			if heard {
+				return
+			}
+		}
+		select {
+		case <-updated:
+		case <-tick.C:
+		case <-ctx.Done():
+			return
+		}
+	}
+}
+
+// votersResponded reports whether no other voter's answer can still make a difference.
+func (g *Guard) votersResponded() bool {
+	g.mu.Lock()
+	late := time.Since(g.since) >= gracePeriod
+	g.mu.Unlock()
+	return late || len(g.currentInquiry().VotersToHear()) == 0
+}
+
+// query asks one node until it has said that it has all that it had.
+func (g *Guard) query(ctx context.Context, id string, round uint64, updated chan<- struct{}) {
+	for pause := 50 * time.Millisecond; ; pause = min(2*pause, time.Second) {
+		o := setback.Node{Tried: true}
+		attempt, cancel := context.WithTimeout(ctx, queryTimeout)
+		o.Reach, o.Older = g.cfg.Query(attempt, id)
+		cancel()
+		if ctx.Err() != nil {
+			return
+		}
+		g.mu.Lock()
+		if before := g.others[id]; g.rounds == round && (o.Reach != nil || before.Reach == nil) {
+			g.others[id] = o
+		}
+		g.mu.Unlock()
+		select {
+		case updated <- struct{}{}:
+		default:
+		}
+		if o.Reach != nil && !o.Reach.SetBack && !o.Older {
+			return
+		}
+		select {
+		case <-time.After(pause):
+		case <-ctx.Done():
+			return
+		}
+	}
+}
+
+// updateBounds reports whether enough nodes have answered. While the policy
+// changes, what was acknowledged may be so by either.
+func (g *Guard) updateBounds() bool {
+	g.mu.Lock()
+	unsure := g.unsure
+	g.mu.Unlock()
+	if unsure && !g.votersResponded() {
+		return false
+	}
+	var bounds setback.Bounds
+	for _, p := range g.cfg.Quorums() {
+		b, ok := g.inquiry(p).Judge()
+		if !ok {
+			return false
+		}
+		bounds = bounds.Join(b)
+	}
+	g.mu.Lock()
+	first, setBack := g.bounds == nil, g.mark.SetBack
+	g.bounds = &bounds
+	g.mu.Unlock()
+	if first && setBack {
+		g.cfg.Log.Warn("this node votes again, for whoever has all that was acknowledged", "up_to", bounds.Floor.Index)
+	}
+	return true
+}
+
+// markCaughtUp ends what began when this node was set back.
+func (g *Guard) markCaughtUp() {
+	g.mu.Lock()
+	was := g.mark.SetBack
+	g.mark.SetBack = false
+	g.mu.Unlock()
+	if was {
+		g.cfg.Log.Info("this node has all again that it lacked", "entry", g.lastEntry().Index)
+		g.writeMark()
+	}
+}

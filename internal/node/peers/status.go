@@ -1,0 +1,236 @@
+package peers
+
+import (
+	"context"
+	"fmt"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/hashicorp/raft"
+
+	"github.com/milepost-log/milepost/certs/fault"
+	"github.com/milepost-log/milepost/node/api"
+	"github.com/milepost-log/milepost/node/client"
+	"github.com/milepost-log/milepost/record"
+)
+
+// DefaultPollEvery is how often a node looks at the others. It is for those who
+// watch, and for a leader to know who has room on its disk.
+// When the newest leaves have waited for a quorum for twice as long, it says
+// that there is none.
+const DefaultPollEvery = 5 * time.Second
+
+// Status is the result of the latest poll of a peer.
+type Status struct {
+	Err         error          // reason why the latest poll failed, or nil
+	Report      *client.Status // latest successful response, or nil
+	LastSeen    time.Time      // local time of that response
+	ClockOffset time.Duration  // how far the peer's clock was ahead
+	Lag         uint64         // leaves of the local tree that the peer lacked
+}
+
+// Run keeps the other nodes in sight until ctx ends.
+func (t *Tracker) Run(ctx context.Context) {
+	begun := time.Now()
+	var notified time.Time // whether the others reach this node
+	for {
+		t.pollAll(ctx)
+		if time.Since(notified) >= t.cfg.PollEvery {
+			t.cfg.AfterPoll(ctx)
+			notified = time.Now()
+		}
+		pause := t.cfg.PollEvery
+		if time.Since(begun) < 2*DefaultPollEvery {
+			pause = min(pause, DefaultPollEvery/10) // the others may have started a moment later
+		}
+		select {
+		case <-ctx.Done():
+			return
+		case <-time.After(pause):
+		}
+	}
+}
+
+func (t *Tracker) pollAll(ctx context.Context) {
+	ctx, cancel := context.WithTimeout(ctx, DefaultPollEvery) // a slow answer is one all the same
+	defer cancel()
+	var wg sync.WaitGroup
+	seen := map[string]bool{}
+	for _, p := range t.Links() {
+		seen[p.ID] = true
+		wg.Go(func() { t.poll(ctx, p) })
+	}
+	wg.Wait()
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	for id, p := range t.byID {
+		if !seen[id] { // it was removed
+			p.polled, p.status = false, Status{}
+		}
+	}
+}
+
+func (t *Tracker) poll(ctx context.Context, p *Link) {
+	size, published, _ := t.cfg.Heads.State()
+	ahead, err := p.Client.Ahead(ctx, t.cfg.Now)
+	var st *client.Status
+	if err == nil {
+		st, err = p.Client.Status(ctx)
+	}
+	if err == nil && st.Published > published {
+		st.Published = t.verifiedSize(ctx, p)
+	}
+	if t.cfg.Life.Context().Err() != nil {
+		return // the node is stopping, which says nothing of the other one
+	}
+	if err == nil && st.TreeSize >= published && t.cfg.Raft.Leads() && t.wasUnavailable(p.ID) {
+		t.cfg.OnReturn()
+	}
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	known := t.get(p.ID)
+	s := known.status
+	switch {
+	case err != nil && s.Err == nil:
+		t.cfg.Log.Warn("a node does not answer", "peer", p.ID, "err", err)
+	case err == nil && s.Err != nil:
+		t.cfg.Log.Info("a node answers again", "peer", p.ID)
+	}
+	s.Err = err
+	if err == nil {
+		s = Status{LastSeen: t.cfg.Now(), Report: st, ClockOffset: ahead, Lag: size - min(size, st.TreeSize)}
+	}
+	known.status, known.polled = s, true
+}
+
+// verifiedSize is the size of another node's published head, or 0 if the quorum did not
+// sign it. No node takes itself to be behind because another one says so.
+func (t *Tracker) verifiedSize(ctx context.Context, p *Link) uint64 {
+	note, err := p.Client.Get(ctx, "/checkpoint")
+	if err != nil {
+		return 0
+	}
+	h, err := t.cfg.Registry.Policy().Check(note, t.cfg.Now())
+	if err != nil {
+		return 0
+	}
+	return h.Size
+}
+
+// Status returns the latest poll result for a peer, and whether the peer has been polled.
+func (t *Tracker) Status(id string) (Status, bool) {
+	s, ok := t.Statuses()[id]
+	return s, ok
+}
+
+// Statuses are those of all nodes that were looked at, by id.
+func (t *Tracker) Statuses() map[string]Status {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	all := map[string]Status{}
+	for id, p := range t.byID {
+		if p.polled {
+			all[id] = p.status
+		}
+	}
+	return all
+}
+
+// Furthest returns the largest published size that another node told of, and
+// that node.
+func (t *Tracker) Furthest() (size uint64, id string) {
+	for peer, s := range t.Statuses() {
+		if s.Err == nil && (s.Report.Published > size || s.Report.Published == size && peer < id) {
+			size, id = s.Report.Published, peer
+		}
+	}
+	return size, id
+}
+
+// ClockOffsets lists how far the clocks of the nodes that answer are ahead.
+func (t *Tracker) ClockOffsets() (ahead []time.Duration) {
+	for _, s := range t.Statuses() {
+		if s.Err == nil {
+			ahead = append(ahead, s.ClockOffset)
+		}
+	}
+	return ahead
+}
+
+// CountUnableToReach counts the other nodes that answer and do not reach a node.
+func (t *Tracker) CountUnableToReach(id string) (count int) {
+	for _, s := range t.Statuses() {
+		if s.Err != nil || s.Report == nil {
+			continue
+		}
+		for _, p := range s.Report.Peers {
+			if p.Node == id && p.Sighting != nil && p.Error != nil {
+				count++
+			}
+		}
+	}
+	return count
+}
+
+// Sighting is what Status tells of a sight.
+func (t *Tracker) Sighting(id string) *client.Sighting {
+	s, ok := t.Status(id)
+	if !ok {
+		return nil
+	}
+	out := &client.Sighting{Behind: s.Lag, Ahead: s.ClockOffset.Round(time.Millisecond).Seconds()}
+	if !s.LastSeen.IsZero() {
+		out.Seen = record.FormatUTC(s.LastSeen)
+	}
+	if s.Err != nil {
+		body := api.ErrorBody(s.Err)
+		if body.Code == "internal" {
+			body = api.ErrorBody(fault.New("unreachable", "", "no answer came").Because(s.Err))
+		}
+		out.Error = &body
+	}
+	if st := s.Report; st != nil {
+		out.TreeSize, out.Version, out.Supports, out.Ready = st.TreeSize, st.Version, st.Supports, s.Err == nil && len(st.NotReady) == 0
+	}
+	return out
+}
+
+// DiskShortage returns an error on the leader if so many peers are short of disk space that new records could not
+// reach a majority or a quorum.
+func (t *Tracker) DiskShortage() *fault.Error {
+	if !t.cfg.Raft.Leads() {
+		return nil
+	}
+	var short []string
+	able := map[string]bool{t.cfg.ID: true} // nodes that can store and cosign
+	for _, id := range t.IDs() {
+		switch s, ok := t.Status(id); {
+		case !ok || s.Err != nil:
+		case s.Report.Disk.Short:
+			short = append(short, id)
+		default:
+			able[id] = true
+		}
+	}
+	if len(short) == 0 {
+		return nil // other readiness checks report nodes that are down
+	}
+	voters, ableVoters := 0, 0
+	for _, srv := range t.cfg.Raft.Servers() {
+		if srv.Suffrage == raft.Voter {
+			voters++
+			if able[string(srv.ID)] {
+				ableVoters++
+			}
+		}
+	}
+	if ableVoters > voters/2 && len(able) >= t.cfg.Registry.Policy().Quorum() {
+		return nil
+	}
+	return fault.New("disk_full", "", fmt.Sprintf("too few nodes have room on their disks: there is none at %s", strings.Join(short, ", "))).
+		WithHint("free space there: the cluster goes on by itself")
+}
+
+// PollInterval returns the time between two polls of a peer.
+func (t *Tracker) PollInterval() time.Duration { return t.cfg.PollEvery }

@@ -1,0 +1,217 @@
+package peers
+
+import (
+	"context"
+	"log/slog"
+	"maps"
+	"slices"
+	"sort"
+	"sync"
+	"time"
+
+	"github.com/hashicorp/raft"
+
+	"github.com/milepost-log/milepost/certs"
+	"github.com/milepost-log/milepost/internal/node/keyring"
+	"github.com/milepost-log/milepost/internal/node/lifecycle"
+	"github.com/milepost-log/milepost/internal/node/metrics"
+	"github.com/milepost-log/milepost/internal/node/registry"
+	"github.com/milepost-log/milepost/node/client"
+	"github.com/milepost-log/milepost/node/cluster"
+	"github.com/milepost-log/milepost/node/heads"
+	"github.com/milepost-log/milepost/node/setback"
+	"github.com/milepost-log/milepost/record"
+)
+
+// Raft is the part of the consensus engine that a Tracker reads.
+type Raft interface {
+	Leads() bool
+	Leader() string
+	Term() uint64
+	Servers() []raft.Server
+}
+
+// Config holds the dependencies of a Tracker.
+type Config struct {
+	ID        string // this node
+	Origin    string
+	Cluster   *cluster.Cluster
+	PollEvery time.Duration // interval between status requests
+	Dial      client.DialFunc
+	Registry  *registry.Registry
+	Keys      *keyring.Ring
+	Heads     *heads.Store
+	Raft      Raft
+	Life      *lifecycle.Group
+	Metrics   *metrics.Set
+	Log       *slog.Logger
+	Now       func() time.Time
+
+	// OnReturn is called on the leader when a peer that missed a cosigning round is available again.
+	OnReturn func()
+	// AfterPoll is called after all peers were polled, at most once per PollEvery.
+	AfterPoll func(context.Context)
+}
+
+// Tracker holds this node's knowledge of its peers. It is safe for concurrent use.
+type Tracker struct {
+	cfg Config
+
+	mu   sync.Mutex
+	byID map[string]*peer
+}
+
+// peer is what this node knows of another one.
+type peer struct {
+	configured string // its address in this node's cluster file
+	link       *Link  // the way to it; nil until it is spoken to
+
+	status        Status              // as it was a moment ago
+	polled        bool                // there is a status
+	cosignFailure *cosignFailure      // why it does not cosign, while it doesn't
+	refused       map[string]*refusal // what was refused of it, by code: one line for each, whatever the number, so that a flood takes no room
+}
+
+// New returns a tracker. Connections are opened on first use; Run starts the polling.
+func New(cfg Config) *Tracker {
+	t := &Tracker{cfg: cfg, byID: map[string]*peer{}}
+	for _, entry := range cfg.Cluster.Nodes {
+		t.get(entry.ID).configured = entry.Address
+	}
+	return t
+}
+
+// get returns the entry for a peer, creating it if necessary. The caller holds mu.
+func (t *Tracker) get(id string) *peer {
+	if t.byID[id] == nil {
+		t.byID[id] = &peer{refused: map[string]*refusal{}}
+	}
+	return t.byID[id]
+}
+
+// Links returns the ways to the other nodes, sorted by id.
+func (t *Tracker) Links() []*Link {
+	nodes := t.cfg.Registry.Nodes()
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	var out []*Link
+	for id, v := range nodes {
+		if id == t.cfg.ID {
+			continue
+		}
+		p := t.get(id)
+		l := p.link
+		if l == nil || l.pin != v.TLS.VKey || l.Client.Address != v.Address {
+			if l != nil {
+				l.end()
+			}
+			var ctx context.Context
+			l = newLink(id, client.NewClient(v.Address, v.TLS.VKey, t.cfg.Keys.Identity(), t.cfg.Dial).Or(p.configured))
+			l.pin = v.TLS.VKey
+			ctx, l.end = context.WithCancel(t.cfg.Life.Context())
+			p.link = l
+			t.cfg.Life.Go(func() { l.run(ctx, t.cfg.Log) })
+		}
+		out = append(out, l)
+	}
+	sort.Slice(out, func(i, j int) bool { return out[i].ID < out[j].ID })
+	return out
+}
+
+// Cosigners are the other nodes with one of some cosigner keys.
+func (t *Tracker) Cosigners(keys map[string]certs.Verifier) []*Link {
+	names := map[string]bool{}
+	for _, k := range keys {
+		names[k.Name()] = true
+	}
+	return slices.DeleteFunc(t.Links(), func(p *Link) bool { return !names[record.NodeName(t.cfg.Origin, p.ID)] })
+}
+
+// Expedite notes that a follower has sent a request on: it answers its caller once
+// it has the next head.
+func (t *Tracker) Expedite(follower string) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	if l := t.get(follower).link; l != nil {
+		l.heads.await()
+	}
+}
+
+// QueryClocks asks the other nodes how far they are ahead of this one.
+func (t *Tracker) QueryClocks(ctx context.Context) []time.Duration {
+	var mu sync.Mutex
+	var out []time.Duration
+	var wg sync.WaitGroup
+	for _, p := range t.Links() {
+		wg.Go(func() {
+			if d, err := p.Client.Ahead(ctx, t.cfg.Now); err == nil {
+				mu.Lock()
+				out = append(out, d)
+				mu.Unlock()
+			}
+		})
+	}
+	wg.Wait()
+	return out
+}
+
+// FallbackAddress is where else than at Raft's address a node may be. To change that
+// address needs a leader, and there is none after all have moved at once.
+func (t *Tracker) FallbackAddress(addr raft.ServerAddress) string {
+	if v := t.cfg.Registry.NodeAt(addr, t.cfg.Raft.Servers()); v != nil {
+		t.mu.Lock()
+		defer t.mu.Unlock()
+		return t.get(v.ID).configured
+	}
+	return ""
+}
+
+// PinsAt are the keys of the node that Raft has at an address. While a
+// node moves that is not the address that the log has registered for it.
+func (t *Tracker) PinsAt(addr raft.ServerAddress) []string {
+	if v := t.cfg.Registry.NodeAt(addr, t.cfg.Raft.Servers()); v != nil {
+		return t.cfg.Registry.RaftPins(v)
+	}
+	return nil
+}
+
+// IDs returns the sorted IDs of the other nodes.
+func (t *Tracker) IDs() []string {
+	nodes := t.cfg.Registry.Nodes()
+	delete(nodes, t.cfg.ID)
+	return slices.Sorted(maps.Keys(nodes))
+}
+
+// Link returns the connection to a peer, or nil if there is no such peer.
+func (t *Tracker) Link(id string) *Link {
+	for _, l := range t.Links() {
+		if l.ID == id {
+			return l
+		}
+	}
+	return nil
+}
+
+// Leader returns the connection to the leader, or nil if no other node is known to lead.
+func (t *Tracker) Leader() *Link { return t.Link(t.cfg.Raft.Leader()) }
+
+// Reach requests a peer's progress for the election guard. reach is nil on failure.
+func (t *Tracker) Reach(ctx context.Context, id string) (reach *setback.Reach, older bool) {
+	if l := t.Link(id); l != nil {
+		return l.Client.Reach(ctx)
+	}
+	return nil, false
+}
+
+// Disconnect drops all links. Later calls create new ones, with the node's current TLS identity.
+func (t *Tracker) Disconnect() {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	for _, p := range t.byID {
+		if p.link != nil {
+			p.link.end()
+			p.link.Client.Close()
+			p.link = nil
+		}
+	}
+}

@@ -1,0 +1,104 @@
+package peers
+
+import (
+	"context"
+	"encoding/base64"
+	"errors"
+	"fmt"
+	"net/http"
+	"strings"
+
+	"github.com/milepost-log/milepost/certs"
+	"github.com/milepost-log/milepost/certs/fault"
+	"github.com/milepost-log/milepost/node/client"
+	"github.com/milepost-log/milepost/node/heads"
+)
+
+// CosignRequest is the body of a C2SP tlog-witness add-checkpoint request.
+type CosignRequest struct {
+	Old        uint64     // size that the witness last cosigned
+	Proof      [][32]byte // consistency proof from Old to the checkpoint
+	Checkpoint []byte
+}
+
+// ProofFunc returns the consistency proof from an earlier tree size to the checkpoint being cosigned.
+type ProofFunc func(ctx context.Context, from uint64) [][32]byte
+
+// cosign asks the peer to cosign a head (C2SP tlog-witness add-checkpoint).
+// When the peer's newest size is another than assumed it says so, and is
+// asked once more. While the peer is busy with an earlier head it waits until
+// decided ends.
+func (p *Link) Cosign(ctx, decided context.Context, size uint64, checkpoint []byte, prove ProofFunc) ([]certs.Sig, error) {
+	select {
+	case p.busy <- struct{}{}:
+		defer func() { <-p.busy }()
+	case <-decided.Done():
+		return nil, decided.Err()
+	}
+	ctx, cancel := context.WithTimeout(ctx, heads.RoundTimeout)
+	defer cancel()
+	for try := 0; ; try++ {
+		body := FormatCosignRequest(&CosignRequest{p.old, prove(ctx, p.old), checkpoint})
+		data, err := p.Client.Do(ctx, http.MethodPost, "/add-checkpoint", nil, body)
+		var old client.ErrOldSize
+		if errors.As(err, &old) && try == 0 {
+			p.old = old.Size
+			continue
+		}
+		if err != nil {
+			return nil, err
+		}
+		// The answer is signature lines; they form a note with the text.
+		text, _, _ := strings.Cut(string(checkpoint), "\n\n")
+		note, err := certs.ParseNote([]byte(text+"\n\n"+string(data)), maxCosignResponse, 4)
+		if err != nil {
+			return nil, fault.New("cosignature", "", "the answer is no signature lines").Because(err)
+		}
+		p.old = size
+		return note.Sigs, nil
+	}
+}
+
+const maxCosignResponse = 64 << 10
+
+// FormatCosignRequest encodes the body of an add-checkpoint request.
+func FormatCosignRequest(r *CosignRequest) []byte {
+	var b strings.Builder
+	fmt.Fprintf(&b, "old %d\n", r.Old)
+	for _, h := range r.Proof {
+		b.WriteString(base64.StdEncoding.EncodeToString(h[:]) + "\n")
+	}
+	b.WriteString("\n")
+	b.Write(r.Checkpoint)
+	return []byte(b.String())
+}
+
+// ParseCosignRequest reads the body of add-checkpoint strictly.
+func ParseCosignRequest(body []byte) (*CosignRequest, error) {
+	bad := func(why string) (*CosignRequest, error) {
+		return nil, fault.New("request_form", "", "not an add-checkpoint request: "+why)
+	}
+	head, checkpoint, ok := strings.Cut(string(body), "\n\n")
+	if !ok {
+		return bad("no blank line")
+	}
+	lines := strings.Split(head, "\n")
+	if len(lines) > 1+63 {
+		return bad("over 63 proof lines")
+	}
+	r := &CosignRequest{Checkpoint: []byte(checkpoint)}
+	if _, err := fmt.Sscanf(lines[0], "old %d", &r.Old); err != nil {
+		return bad("no old size")
+	}
+	for _, l := range lines[1:] {
+		h, err := base64.StdEncoding.Strict().DecodeString(l)
+		if err != nil || len(h) != 32 {
+			return bad("a proof line is not a hash")
+		}
+		r.Proof = append(r.Proof, [32]byte(h))
+	}
+	if string(FormatCosignRequest(r)) != string(body) {
+		return bad("it is not in its one form")
+	}
+	return r, nil
+}

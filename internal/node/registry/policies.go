@@ -1,0 +1,80 @@
+package registry
+
+import (
+	"github.com/milepost-log/milepost/certs"
+	"github.com/milepost-log/milepost/log"
+	"github.com/milepost-log/milepost/node/datadir"
+	"github.com/milepost-log/milepost/node/heads"
+	"github.com/milepost-log/milepost/verify"
+)
+
+// LoadPolicies reads all policies from the governance history, oldest
+// first; before there is one, the genesis' own.
+func (reg *Registry) LoadPolicies(view *log.View) error {
+	var all []heads.PolicyAt
+	if view != nil {
+		var err error
+		if all, err = datadir.PoliciesIn(view, reg.cfg.Origin); err != nil {
+			return err
+		}
+	}
+	if len(all) == 0 {
+		var err error
+		if all, err = heads.AppendPolicy(nil, 0, reg.cfg.Founding.Genesis); err != nil {
+			return err
+		}
+	}
+	reg.policies.Store(&all)
+	return nil
+}
+
+// Policy is the policy in force.
+func (reg *Registry) Policy() *verify.Policy {
+	all := *reg.policies.Load()
+	return all[len(all)-1].Policy
+}
+
+// RequiredPolicies lists the policies that a head of a size must satisfy: the one in
+// force there and, if it is the first head to cover a policy record, also
+// the one of before. unbridged are the policy records that no kept head
+// covers yet.
+func (reg *Registry) RequiredPolicies(size uint64) (policies []*verify.Policy, unbridged []heads.PolicyAt) {
+	all := *reg.policies.Load()
+	last := 0
+	for i, p := range all {
+		if i > 0 && p.Index < size {
+			last = i
+		}
+	}
+	need := map[int]bool{last: true}
+	for i := 1; i <= last; i++ {
+		if !reg.cfg.Heads.Bridged(all[i].Index) {
+			need[i-1], need[i] = true, true
+			unbridged = append(unbridged, all[i])
+		}
+	}
+	for i := range all {
+		if need[i] {
+			policies = append(policies, all[i].Policy)
+		}
+	}
+	return policies, unbridged
+}
+
+// LogKeys are the log keys of all policies there were: a head that covers an
+// exchange of keys is signed with the one of before and the one of after.
+func (reg *Registry) LogKeys() (keys []certs.Verifier) {
+	seen := map[string]bool{}
+	for _, p := range *reg.policies.Load() {
+		for _, l := range p.Policy.Logs() {
+			if !seen[l.VKey()] {
+				seen[l.VKey()] = true
+				keys = append(keys, l)
+			}
+		}
+	}
+	return keys
+}
+
+// Policies returns every policy that has been in force, oldest first. Callers must not modify the result.
+func (reg *Registry) Policies() []heads.PolicyAt { return *reg.policies.Load() }

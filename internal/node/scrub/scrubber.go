@@ -1,0 +1,217 @@
+package scrub
+
+import (
+	"context"
+	"errors"
+	"log/slog"
+	"time"
+
+	"github.com/milepost-log/milepost/internal/node/lifecycle"
+	"github.com/milepost-log/milepost/internal/node/metrics"
+	"github.com/milepost-log/milepost/internal/node/peers"
+	"github.com/milepost-log/milepost/log"
+	"github.com/milepost-log/milepost/node/datadir"
+	"github.com/milepost-log/milepost/node/heads"
+	"github.com/milepost-log/milepost/node/store"
+)
+
+// Raft is the part of the consensus engine that a Scrubber uses.
+type Raft interface {
+	Leads() bool
+	HandOver(context.Context)
+}
+
+// Config holds the dependencies of a Scrubber.
+type Config struct {
+	ID      string // this node
+	Origin  string
+	Dir     string        // data directory
+	Period  time.Duration // duration of one full pass; negative disables scrubbing
+	Ledger  *store.Store
+	Tree    *log.Log
+	Heads   *heads.Store
+	Raft    Raft
+	Life    *lifecycle.Group
+	Metrics *metrics.Set
+	Log     *slog.Logger
+
+	UsedBytes func() uint64        // total size of the databases
+	Links     func() []*peers.Link // sources of replacement entries
+}
+
+// Scrubber finds and repairs corruption. Run and RunRepairs each need a goroutine.
+type Scrubber struct {
+	cfg    Config
+	damage *damageSet
+}
+
+// New returns a scrubber that has not been started.
+func New(cfg Config) *Scrubber { return &Scrubber{cfg: cfg, damage: newDamageSet()} }
+
+// Err describes unrepaired corruption. It returns nil if none is known.
+func (s *Scrubber) Err() error { return s.damage.err() }
+
+// Suspect schedules a check of a ledger entry that could not be read. It never blocks.
+func (s *Scrubber) Suspect(entry uint64) { s.damage.report(entry) }
+
+// Bounds of one step of the scrub: what it reads before it lets go of its view
+// of the tree, and rests.
+const (
+	scrubBytes     = 256 << 10 // of the ledger
+	scrubHistories = 256
+	scrubHeads     = 256
+	historyBytes   = 512 // that a history, or a head, counts for in the pace
+)
+
+// Run reads everything that this node has on disk, over and over, one pass
+// in scrubPace: a bit that flips on a disk is found while the other nodes still
+// have theirs. What it finds ends the node, but for ledger entries, which may
+// be mended: see mend.
+func (s *Scrubber) Run(ctx context.Context) {
+	if s.cfg.Period < 0 {
+		return
+	}
+	for {
+		begun := time.Now()
+		ok := s.pass(ctx)
+		rest := s.cfg.Period - time.Since(begun)
+		if ok {
+			s.cfg.Metrics.ScrubPasses.Inc()
+			s.cfg.Metrics.Scrubbed.SetToCurrentTime()
+		} else {
+			rest = min(rest, time.Minute) // there was nothing to read yet
+		}
+		if !lifecycle.Sleep(ctx, max(rest, time.Millisecond)) {
+			return
+		}
+	}
+}
+
+// pauseAfter is how long the scrub rests for so many bytes read. All that there
+// is to read grows under it: a node that joins has next to nothing when its
+// first pass begins, and the whole log soon after.
+func (s *Scrubber) pauseAfter(bytes int) time.Duration {
+	return time.Duration(float64(s.cfg.Period) * min(1, float64(bytes)/float64(max(s.cfg.UsedBytes(), 1))))
+}
+
+// pass is one pass; it reports whether it came to its end.
+func (s *Scrubber) pass(ctx context.Context) bool {
+	var found []datadir.Damage
+	collect := func(d datadir.Damage) { found = append(found, d) }
+	w := datadir.NewWalk(s.cfg.ID, s.cfg.Origin, s.cfg.Ledger, collect)
+	w.Cases.Dir = s.cfg.Dir
+	defer w.Cases.Close()
+	checkpoints := &datadir.HeadWalk{Node: s.cfg.ID, Found: collect}
+	// step runs one step on the newest tree, rests as long as it has earned,
+	// and reports whether to go on.
+	step := func(fn func(v *log.View) (done bool, bytes int, err error)) (done, proceed bool) {
+		v := s.cfg.Tree.View()
+		if v == nil {
+			return false, false
+		}
+		s.damage.inspecting.Lock()
+		done, bytes, err := fn(v)
+		v.Release()
+		s.cfg.Metrics.ScrubLeaves.Set(float64(w.Leaf))
+		ok := s.assess(ctx, found)
+		s.damage.inspecting.Unlock()
+		if !ok || err != nil {
+			return done, false
+		}
+		found = found[:0]
+		return done, lifecycle.Sleep(ctx, s.pauseAfter(bytes))
+	}
+	ledger := func(v *log.View) (bool, int, error) { return w.LedgerStep(v, scrubBytes) }
+	for _, fn := range []func(v *log.View) (bool, int, error){
+		ledger,
+		func(v *log.View) (bool, int, error) {
+			done, err := w.HistoryStep(v, scrubHistories)
+			return done, scrubHistories * historyBytes, err
+		},
+		func(v *log.View) (bool, int, error) {
+			done, err := checkpoints.Step(s.cfg.Heads.DB, v, scrubHeads)
+			if len(found) > 0 {
+				// The tree may have been damaged since this pass read it, and heads.db
+				// be whole: the two need different remedies.
+				if tree := s.readAgain(ctx, v); len(tree) > 0 {
+					found = tree
+				}
+			}
+			return done, scrubHeads * historyBytes, err
+		},
+		ledger, // what came in since, which may be hours
+		// And the last of it in one go, so that the end is held against the
+		// very tree that was read.
+		func(v *log.View) (bool, int, error) {
+			for {
+				done, _, err := w.LedgerStep(v, scrubBytes)
+				if err != nil || ctx.Err() != nil {
+					return false, 0, errors.Join(err, ctx.Err())
+				}
+				if done {
+					return true, 0, w.End(v)
+				}
+			}
+		},
+	} {
+		for done := false; !done; {
+			proceed := false
+			if done, proceed = step(fn); !proceed {
+				return false
+			}
+		}
+	}
+	return true
+}
+
+// readAgain reads ledger and tree in one go, and returns what is wrong with
+// them.
+func (s *Scrubber) readAgain(ctx context.Context, v *log.View) (found []datadir.Damage) {
+	w := datadir.NewWalk(s.cfg.ID, s.cfg.Origin, s.cfg.Ledger, func(d datadir.Damage) { found = append(found, d) })
+	w.Cases.Dir = s.cfg.Dir
+	defer w.Cases.Close()
+	for done := false; !done && ctx.Err() == nil; {
+		var err error
+		if done, _, err = w.LedgerStep(v, scrubBytes); err != nil {
+			break
+		}
+	}
+	return found
+}
+
+// assess decides about damage: entries of the ledger that can't be read are
+// kept in mind and mended, and the node goes on without cosigning; with
+// anything else it ends. It reports whether to go on. The caller holds judging.
+func (s *Scrubber) assess(ctx context.Context, found []datadir.Damage) bool {
+	var fatal []datadir.Damage
+	for _, d := range found {
+		s.cfg.Metrics.DamageFound.WithLabelValues(d.File).Inc()
+		if d.File == datadir.LedgerFile && d.Entry > 0 && s.unreadable(d.Entry) {
+			if s.damage.add(d) {
+				s.cfg.Log.Error("damage was found on this node's disk", "damage", d.String())
+			}
+			continue
+		}
+		s.cfg.Log.Error("damage was found on this node's disk", "damage", d.String())
+		fatal = append(fatal, d)
+	}
+	if len(fatal) > 0 {
+		if err := datadir.MarkDamaged(s.cfg.Dir, fatal); err != nil {
+			s.cfg.Log.Error("the damage could not be noted on disk", "err", err)
+		}
+		s.cfg.Life.Fail(fatal[0].Fault())
+		return false
+	}
+	s.repairAll(ctx)
+	return true
+}
+
+// unreadable reports whether an entry's stored bytes are damaged; unlike
+// Store.Entry it tells nobody.
+func (s *Scrubber) unreadable(entry uint64) bool {
+	stored, _, err := s.cfg.Ledger.Salvage(entry)
+	if err == nil {
+		_, err = store.Parse(entry, stored)
+	}
+	return err != nil
+}
