@@ -1,6 +1,7 @@
 package api
 
 import (
+	"encoding/binary"
 	"encoding/json"
 	"fmt"
 	"io"
@@ -10,6 +11,7 @@ import (
 	"github.com/milepost-log/milepost/certs/fault"
 	"github.com/milepost-log/milepost/log"
 	"github.com/milepost-log/milepost/node/client"
+	"github.com/milepost-log/milepost/node/fsm"
 	"github.com/milepost-log/milepost/node/heads"
 	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/verify"
@@ -35,10 +37,10 @@ func (srv *Server) postOwn(w http.ResponseWriter, r *http.Request, c Caller) err
 		return fault.New("forbidden", "", "this is for members")
 	}
 	who, _ := srv.callerName(c, r)
-	out := client.OwnAnswer{Records: []client.OwnRecord{}}
+	out := client.OwnAnswer{Records: []client.OwnRecord{}, Shared: []string{}, ShareUsed: map[string]int64{}}
 	err = srv.Heads.View(func(h *heads.Head) error {
 		var entries []uint64
-		of := map[uint64]string{} // entry to vehicle
+		of := map[uint64]vehicleEntry{} // by log index
 		for _, v := range in.Vehicles {
 			subject, err := record.ParseVehicle(v)
 			if err != nil {
@@ -49,7 +51,12 @@ func (srv *Server) postOwn(w http.ResponseWriter, r *http.Request, c Caller) err
 				return err
 			}
 			for _, e := range history {
-				entries, of[e.Index] = append(entries, e.Index), v
+				entries, of[e.Index] = append(entries, e.Index), vehicleEntry{v, e.Time}
+			}
+			if len(history) >= fsm.ShareFrom {
+				if out.ShareUsed[v], err = srv.shareUsed(h.View, subject, c.member.Name); err != nil {
+					return err
+				}
 			}
 			if out.Vehicles++; len(entries) > maxOwnEntries {
 				break
@@ -70,21 +77,45 @@ func (srv *Server) postOwn(w http.ResponseWriter, r *http.Request, c Caller) err
 	if err != nil {
 		return err
 	}
+	slices.Sort(out.Shared)
+	out.Shared = slices.Compact(out.Shared)
 	WriteJSON(w, http.StatusOK, out)
 	return nil
 }
 
 // readOwn adds the records of an author among some leaves.
-func readOwn(a *client.OwnAnswer, view *log.View, indices []uint64, of map[uint64]string, author string) error {
+func readOwn(a *client.OwnAnswer, view *log.View, indices []uint64, of map[uint64]vehicleEntry, author string) error {
 	return view.Leaves(indices, func(index uint64, leaf []byte) error {
 		r, err := record.Open(leaf)
 		if err != nil {
 			return fmt.Errorf("record at log index %d: %w", index, err)
 		}
-		if r.Author == author {
-			a.Records = append(a.Records, client.OwnRecord{
-				Vehicle: of[index], Index: index, LeafHash: verify.Hex(r.Hash), ID: r.ID, Type: r.Type, EventTime: record.FormatTime(r.EventTime), Body: r.Body.Bytes()})
+		entry := of[index]
+		if r.Author != author {
+			a.Shared = append(a.Shared, entry.vehicle)
+			return nil
 		}
+		a.Records = append(a.Records, client.OwnRecord{
+			Vehicle: entry.vehicle, Index: index, LeafHash: verify.Hex(r.Hash), ID: r.ID, Type: r.Type,
+			EventTime: record.FormatTime(r.EventTime), Precision: r.Precision, Time: entry.time, Body: r.Body.Bytes(),
+		})
 		return nil
 	})
+}
+
+// vehicleEntry is the vehicle and the log time of a leaf.
+type vehicleEntry struct {
+	vehicle string
+	time    int64
+}
+
+// shareUsed returns the number of bytes that an author currently uses of its share of a history.
+func (srv *Server) shareUsed(view *log.View, subject, author string) (int64, error) {
+	state, err := view.State(fsm.ShareState + subject + " " + author)
+	if err != nil || len(state) != 16 {
+		return 0, err
+	}
+	stored := fsm.Share{Used: int64(binary.BigEndian.Uint64(state)), At: int64(binary.BigEndian.Uint64(state[8:]))}
+	current, _ := stored.Take(0, srv.Now().UnixMilli())
+	return current.Used, nil
 }

@@ -77,6 +77,10 @@ type OwnRequest struct {
 type OwnAnswer struct {
 	Vehicles int         `json:"vehicles" doc:"how many of the vehicles it is about, from the first on: ask again for the others"`
 	Records  []OwnRecord `json:"records" doc:"those of the vehicles' own histories, in the order of the log"`
+
+	// Shared is nil in the response of a previous version, and otherwise at least empty.
+	Shared    []string         `json:"shared" doc:"the vehicles whose histories also have records of other members"`
+	ShareUsed map[string]int64 `json:"share_used,omitempty" doc:"by vehicle: bytes used of the caller's share of a long history"`
 }
 
 // OwnRecord is one of them.
@@ -87,6 +91,8 @@ type OwnRecord struct {
 	ID        string          `json:"id"`
 	Type      string          `json:"type"`
 	EventTime string          `json:"event_time"`
+	Precision string          `json:"event_precision,omitempty"`
+	Time      int64           `json:"time,omitempty" doc:"log time, ms since 1970 UTC"`
 	Body      json.RawMessage `json:"body"`
 }
 
