@@ -134,7 +134,7 @@ func TestCasesInAFile(t *testing.T) {
 	for _, res := range r.Results {
 		want := ""
 		if res.Record.Type == "dispute.opened/1" { // the arbiter has written nothing yet, so its history is not in the file
-			want = "its case is not checked in full: that arbiter.example is an arbitrator is not shown by the file"
+			want = "its case is not checked in full: the file does not show that arbiter.example is an arbitrator"
 		}
 		if res.Verdict != verify.Valid || res.Reason != want {
 			t.Errorf("log index %d, %s: %s %s", res.Index, res.Record.Type, res.Verdict, res.Reason)
