@@ -45,7 +45,7 @@ package() { # deb|rpm GOARCH FILE
   install -m 0644 "$tmp/checker.html" "$share/milepost/checker.html"
   install -D -m 0644 -t "$share/milepost/prometheus" packaging/prometheus/*
   install -m 0644 cluster.toml "$share/milepost/cluster.toml"
-  install -m 0644 -t "$share/doc/milepost" README.md CHANGELOG.md docs/*.md docs/openapi.json
+  packaging/install-docs.sh "$share/doc/milepost"
   install -m 0644 LICENSE "$share/doc/milepost/copyright"
   chmod -R u=rwX,go=rX "$stage"
   cp -r packaging/nfpm.yaml packaging/node.env packaging/scripts "$tmp/$1-$2/"

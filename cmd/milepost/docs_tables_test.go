@@ -119,7 +119,7 @@ func TestClusterFileTables(t *testing.T) {
 	var b strings.Builder
 	b.WriteString("\n| key | meaning |\n|---|---|\n")
 	fieldRows(&b, reflect.TypeFor[cluster.Cluster](), "toml", "")
-	holdTable(t, "architecture.md", "cluster file", b.String()+"\n")
+	holdTable(t, "configuration.md", "cluster file", b.String()+"\n")
 }
 
 // fieldRows tells of the fields of an object in JSON or TOML, by the tags of its
@@ -161,7 +161,7 @@ func TestSettingTables(t *testing.T) {
 		}
 		b.WriteString(row("`"+s.env+"`", flag, usage[s.env], s.fallback))
 	}
-	holdTable(t, "architecture.md", "settings", b.String()+"\n")
+	holdTable(t, "configuration.md", "settings", b.String()+"\n")
 }
 
 func TestCapTables(t *testing.T) {
