@@ -2,7 +2,6 @@ package ui
 
 import (
 	"fmt"
-	"net/url"
 	"strings"
 
 	"rsc.io/qr"
@@ -17,10 +16,13 @@ type Pager struct {
 // Pager returns the links of a list whose cursor is in the query parameter param. Other parameters are preserved, so a
 // page can have filters and several lists. An empty nextCursor means that this is the last page.
 func (r *Request) Pager(param, nextCursor string) Pager {
+	return r.PagerAt(r.URL.EscapedPath(), param, nextCursor)
+}
+
+// PagerAt is like Pager for a list at another path, such as one that is shown again with a rejected form.
+func (r *Request) PagerAt(path, param, nextCursor string) Pager {
 	query := r.URL.Query()
-	link := func() string {
-		return (&url.URL{Path: r.URL.Path, RawPath: r.URL.RawPath, RawQuery: query.Encode()}).String()
-	}
+	link := func() string { return strings.TrimSuffix(path+"?"+query.Encode(), "?") }
 	var pager Pager
 	if query.Get(param) != "" {
 		query.Del(param)

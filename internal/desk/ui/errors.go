@@ -20,6 +20,7 @@ var ErrNotFound = i18n.NewError("not_found", i18n.M("error.not_found"))
 var statusByCode = map[string]int{
 	"not_found":       http.StatusNotFound,
 	"forbidden":       http.StatusForbidden,
+	"desk_conflict":   http.StatusConflict,
 	"document_erased": http.StatusGone,
 	"overloaded":      http.StatusServiceUnavailable,
 	"unreachable":     http.StatusServiceUnavailable,
@@ -51,6 +52,11 @@ func describeError(err error) (status int, view errorView) {
 	case code == "internal" || code == "file" || code == "desk_key": // These name paths on the server.
 		return http.StatusInternalServerError,
 			errorView{Message: i18n.M("error.internal"), Hint: i18n.M("error.internal.hint")}
+	case code == "desk_storage":
+		return http.StatusInternalServerError,
+			errorView{Message: i18n.M("error.storage"), Hint: i18n.M("error.internal.hint")}
+	case code == "desk_conflict":
+		return status, errorView{Message: i18n.M("error.conflict")}
 	case code == "not_found":
 		return status, errorView{Message: ErrNotFound.Message}
 	}

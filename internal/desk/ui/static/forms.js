@@ -49,6 +49,15 @@ addEventListener('pageshow', () => {
   for (const form of document.forms) delete form.dataset.sent;
 });
 
+// Let users check a password as they type it.
+const showPassword = document.getElementById('show-password');
+if (showPassword) {
+  showPassword.hidden = false;
+  showPassword.addEventListener('change', (event) => {
+    document.getElementById('password').type = event.target.checked ? 'text' : 'password';
+  });
+}
+
 // Filters apply as soon as they change.
 for (const form of document.querySelectorAll('.filters')) {
   form.querySelector('button').hidden = true;

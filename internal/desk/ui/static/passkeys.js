@@ -17,7 +17,8 @@ if (window.PublicKeyCredential?.parseCreationOptionsFromJSON) {
     const passwordForm = document.getElementById('with-password');
     if (passwordForm && !passwordForm.dataset.used) passwordForm.open = false;
     const message = section.querySelector('.error');
-    section.querySelector('button').addEventListener('click', async () => {
+    section.querySelector('button').addEventListener('click', async (event) => {
+      event.preventDefault();
       message.textContent = '';
       try {
         location = await ceremony(section);

@@ -1,0 +1,219 @@
+package auth
+
+import (
+	"context"
+	"errors"
+	"strings"
+	"time"
+
+	"github.com/milepost-log/milepost/internal/desk/authz"
+	"github.com/milepost-log/milepost/internal/desk/form"
+	"github.com/milepost-log/milepost/internal/desk/i18n"
+	"github.com/milepost-log/milepost/internal/desk/money"
+	"github.com/milepost-log/milepost/internal/desk/store"
+)
+
+// minAdministrators ensures that one administrator can reset the other.
+const minAdministrators = 2
+
+var errLastAdministrators = i18n.NewError("administrators", i18n.M("auth.administrators")).
+	WithHint(i18n.M("auth.administrators.hint"))
+
+// Admin manages other users' accounts on behalf of one principal. Every method checks that principal's permission.
+type Admin struct {
+	service   *Service
+	principal authz.Principal
+}
+
+// As returns the administrative operations for a principal.
+func (s *Service) As(p authz.Principal) Admin { return Admin{service: s, principal: p} }
+
+// update checks the permission inside the transaction, because the administrator may have been reset, closed or
+// demoted since the request began.
+func (a Admin) update(ctx context.Context, change func(*store.Tx) error) error {
+	return a.service.db.Update(ctx, func(tx *store.Tx) error {
+		self, err := loadUser(tx, a.principal.Account)
+		if err != nil && !errors.Is(err, store.ErrNotFound) {
+			return err
+		}
+		if !self.Can(authz.ManageAccounts) || !self.HasCredentials() || self.KeyRevoked {
+			return authz.ErrForbidden
+		}
+		return change(tx)
+	})
+}
+
+// Access is a role and scope, as typed into a form.
+type Access struct {
+	Role     authz.Role
+	Limit    string // approval limit; empty for none
+	Vehicles string // VINs separated by commas, semicolons or line breaks
+}
+
+// applyTo returns p with the new role and scope. Vehicles that p already has keep their time of assignment, so that
+// saving the form does not restore access that a sale has ended.
+func (in Access) applyTo(p authz.Principal, currency string, now time.Time) (authz.Principal, form.Errors) {
+	errs := form.Errors{}
+	previous := p.Vehicles
+	p.Role, p.Limit, p.Vehicles = in.Role, nil, map[string]time.Time{}
+	if !in.Role.Valid() {
+		errs["role"] = i18n.M("auth.role.invalid")
+	}
+	if strings.TrimSpace(in.Limit) != "" {
+		limit, ok := money.ParseTyped(in.Limit, currency)
+		if !ok || limit.Hundredths < 0 {
+			errs["limit"] = i18n.M("form.invalid_amount")
+		}
+		p.Limit = &limit
+	}
+	for typed := range strings.FieldsFuncSeq(in.Vehicles, func(r rune) bool { return strings.ContainsRune(",;\n", r) }) {
+		if typed = strings.TrimSpace(typed); typed == "" {
+			continue
+		}
+		vehicle, err := authz.VehicleID(typed)
+		if err != nil {
+			errs["cars"] = i18n.M("auth.vehicles.invalid", "text", typed)
+		}
+		p.Vehicles[vehicle] = now
+		if assigned, ok := previous[vehicle]; ok {
+			p.Vehicles[vehicle] = assigned
+		}
+	}
+	if in.Role.IsStaff() {
+		p.Vehicles = nil
+	}
+	return p, errs
+}
+
+func (a Admin) currency(ctx context.Context) string {
+	return money.CurrencyOf(a.service.cfg.Directory.Host(ctx).Country)
+}
+
+// Invite returns the URL at which a new user creates an account. Invalid input is reported as form.Errors.
+func (a Admin) Invite(ctx context.Context, name string, access Access) (link string, err error) {
+	currency := a.currency(ctx)
+	err = a.update(ctx, func(tx *store.Tx) error {
+		invited, errs := access.applyTo(authz.Principal{Name: strings.TrimSpace(name)}, currency, tx.Now())
+		if !validName(invited.Name) {
+			errs["name"] = i18n.M("auth.name.invalid", "limit", maxNameLength)
+		}
+		if invited.Role == authz.Customer && len(invited.Vehicles) == 0 {
+			errs["cars"] = i18n.M("auth.vehicles.required")
+		}
+		if len(errs) > 0 {
+			return errs
+		}
+		if link, err = a.service.issue(tx, Invitation{Principal: invited, IssuedBy: a.principal.Account}); err != nil {
+			return err
+		}
+		return recordEvent(tx, a.principal.Account, "account.invited", 0, invited.Role)
+	})
+	return link, err
+}
+
+// RevokeInvitation deletes an invitation. It fails if the invitation has been used in the meantime.
+func (a Admin) RevokeInvitation(ctx context.Context, id int64) error {
+	return a.update(ctx, func(tx *store.Tx) error {
+		deleted, err := tx.ExecCount(`DELETE FROM invitations WHERE id = ?`, id)
+		if err != nil {
+			return err
+		}
+		if deleted == 0 {
+			return errInvitation
+		}
+		tx.Purge()
+		return recordEvent(tx, a.principal.Account, "account.invitation_revoked", 0, "")
+	})
+}
+
+// SetAccess changes an account's role and scope, with immediate effect. Unless revision is 0, the account must not
+// have changed since the form was loaded. Invalid input and conflicts are reported as form.Errors.
+func (a Admin) SetAccess(ctx context.Context, account, revision int64, access Access) error {
+	currency := a.currency(ctx)
+	return a.update(ctx, func(tx *store.Tx) error {
+		user, err := loadUser(tx, account)
+		if err != nil {
+			return err
+		}
+		changed, errs := access.applyTo(user.Principal, currency, tx.Now())
+		if revision != 0 && revision != user.Revision {
+			errs[""] = i18n.M("auth.conflict")
+		}
+		if len(errs) > 0 {
+			return errs
+		}
+		if changed.Role != user.Role {
+			if err := checkAdministratorsRemain(tx, user); err != nil {
+				return err
+			}
+			if err := errors.Join(revokeIssued(tx, user), endSessions(tx, account)); err != nil {
+				return err
+			}
+		}
+		if !changed.Role.IsStaff() {
+			if err := unlinkSSO(tx, account); err != nil {
+				return err
+			}
+		}
+		return errors.Join(
+			tx.Exec(`UPDATE accounts SET role = ?, approval_limit = ?, vehicles = ?, revision = revision + 1
+				WHERE id = ?`, changed.Role, store.JSON(&changed.Limit), store.JSON(&changed.Vehicles), account),
+			recordEvent(tx, a.principal.Account, "account.changed", account, changed.Role),
+		)
+	})
+}
+
+// Reset ends an account's sessions, credentials and invitations, and returns the URL at which its user sets new ones.
+func (a Admin) Reset(ctx context.Context, account int64) (link string, err error) {
+	err = a.update(ctx, func(tx *store.Tx) error {
+		user, err := loadUser(tx, account)
+		if err != nil {
+			return err
+		}
+		if err := errors.Join(deleteCredentials(tx, user), revokeIssued(tx, user)); err != nil {
+			return err
+		}
+		invitation := Invitation{Principal: user.Principal, IssuedBy: a.principal.Account}
+		if link, err = a.service.issue(tx, invitation); err != nil {
+			return err
+		}
+		return recordEvent(tx, a.principal.Account, "account.reset", account, "")
+	})
+	return link, err
+}
+
+// Close ends an account permanently and erases its name, address, credentials and record key.
+func (a Admin) Close(ctx context.Context, account int64) error {
+	return a.update(ctx, func(tx *store.Tx) error {
+		user, err := loadUser(tx, account)
+		if err != nil {
+			return err
+		}
+		if err := checkAdministratorsRemain(tx, user); err != nil {
+			return err
+		}
+		return errors.Join(
+			deleteCredentials(tx, user),
+			revokeIssued(tx, user),
+			tx.Exec(`UPDATE accounts SET closed = 1, name = '', email = NULL, role = '', approval_limit = NULL,
+				vehicles = NULL, language = '', key_seed = NULL, public_key = NULL, user_handle = NULL
+				WHERE id = ?`, account),
+			recordEvent(tx, a.principal.Account, "account.closed", account, ""),
+		)
+	})
+}
+
+func checkAdministratorsRemain(tx *store.Tx, leaving User) error {
+	if leaving.Role != authz.Administrator || leaving.KeyRevoked {
+		return nil
+	}
+	count, err := countAdministrators(tx)
+	if err == nil && count <= minAdministrators {
+		return errLastAdministrators
+	}
+	return err
+}
+
+func countAdministrators(tx *store.Tx) (int, error) {
+	return store.Value[int](tx, `SELECT count(*) FROM accounts WHERE role = ? AND key_revoked = 0`, authz.Administrator)
+}

@@ -1,0 +1,68 @@
+package auth
+
+import (
+	"time"
+
+	"github.com/go-webauthn/webauthn/webauthn"
+
+	"github.com/milepost-log/milepost/internal/desk/authz"
+	"github.com/milepost-log/milepost/internal/desk/store"
+)
+
+// FullAccount is an account with its secrets.
+type FullAccount struct {
+	authz.Principal
+	Email    string
+	Closed   bool // if true, only the account number is stored
+	Seed     Seed
+	Password Password // zero if the account has none; the hash may be bcrypt
+	Handle   []byte   // WebAuthn user handle; generated if empty
+	Passkeys []webauthn.Credential
+}
+
+// ImportAccount stores an account of the given member without validating it.
+func ImportAccount(tx *store.Tx, member string, a FullAccount) error {
+	if a.Closed {
+		return tx.Exec(`INSERT INTO accounts (id, closed) VALUES (?, 1)`, a.Account)
+	}
+	if len(a.Handle) == 0 {
+		a.Handle = randomBytes(userHandleBytes)
+	}
+	// Earlier versions allowed Enrol to reuse an address. As there, it belongs to the first account that has it.
+	email := normaliseEmail(a.Email)
+	err := tx.Exec(`INSERT INTO accounts (id, name, email, role, approval_limit, vehicles, user_handle)
+		VALUES (?, ?, nullif(?, (SELECT email FROM accounts WHERE email = ?)), ?, ?, ?, ?)`,
+		a.Account, a.Name, email, email, a.Role, store.JSON(&a.Limit), store.JSON(&a.Vehicles), a.Handle)
+	if err != nil {
+		return err
+	}
+	if a.Password.Hash != "" {
+		if err := a.Password.store(tx, a.Account); err != nil {
+			return err
+		}
+	}
+	for _, credential := range a.Passkeys {
+		if err := storePasskey(tx, a.Account, &credential, Passkey{}); err != nil {
+			return err
+		}
+	}
+	return storeKey(tx, member, a.Account, a.Seed)
+}
+
+// ImportInvitation stores an invitation under the hexadecimal SHA-256 hash of its code.
+func ImportInvitation(tx *store.Tx, codeHash string, in Invitation) error {
+	if in.Account != 0 {
+		in.Principal = authz.Principal{Account: in.Account} // The account holds the name, role and scope.
+	}
+	return tx.Exec(`INSERT INTO invitations
+		(code_hash, issued_by, account, name, role, approval_limit, vehicles, totp_secret, expires_at)
+		VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?)`,
+		codeHash, in.IssuedBy, in.Account, in.Name, in.Role, store.JSON(&in.Limit), store.JSON(&in.Vehicles),
+		tx.Seal(invitationLabel(codeHash), []byte(in.TOTPSecret)), in.Expires)
+}
+
+// ImportSession stores a session under the hexadecimal SHA-256 hash of its token, if the account is open.
+func ImportSession(tx *store.Tx, tokenHash string, account int64, started, lastActive time.Time) error {
+	return tx.Exec(`INSERT INTO sessions (token_hash, account, started_at, active_at)
+		SELECT ?, id, ?, ? FROM accounts WHERE id = ? AND closed = 0`, tokenHash, started, lastActive, account)
+}

@@ -1,0 +1,206 @@
+package auth
+
+import (
+	"context"
+	"errors"
+	"maps"
+	"time"
+
+	"github.com/milepost-log/milepost/certs"
+	"github.com/milepost-log/milepost/internal/desk/authz"
+	"github.com/milepost-log/milepost/internal/desk/form"
+	"github.com/milepost-log/milepost/internal/desk/i18n"
+	"github.com/milepost-log/milepost/internal/desk/store"
+	"github.com/milepost-log/milepost/node/client"
+)
+
+// InvitationLifetime is how long an unused invitation stays valid.
+const InvitationLifetime = 3 * 24 * time.Hour
+
+var errInvitation = i18n.NewError("not_found", i18n.M("auth.invitation.invalid")).
+	WithHint(i18n.M("auth.invitation.invalid.hint"))
+
+// Invitation lets one person create an account, or set new credentials after a reset.
+type Invitation struct {
+	authz.Principal // Account is 0 for a new account
+	ID              int64
+	Email           string // current address of an account that was reset
+	IssuedBy        int64  // 0 for the operator, or if unknown
+	Expires         time.Time
+	TOTPSecret      string // becomes the account's secret if the user chooses a password
+}
+
+func invitationLabel(codeHash string) string { return "invitations.totp_secret/" + codeHash }
+
+// issue stores an invitation and returns its URL.
+func (s *Service) issue(tx *store.Tx, invitation Invitation) (link string, err error) {
+	code := newToken()
+	invitation.Expires, invitation.TOTPSecret = tx.Now().Add(InvitationLifetime), newTOTPSecret()
+	return s.cfg.URL.String() + "/join?code=" + code, ImportInvitation(tx, digest(code), invitation)
+}
+
+// InviteAdministrator returns an invitation URL for the operator who starts the desk.
+func (s *Service) InviteAdministrator(ctx context.Context) (link string, err error) {
+	err = s.db.Update(ctx, func(tx *store.Tx) error {
+		if link, err = s.issue(tx, Invitation{Principal: authz.Principal{Role: authz.Administrator}}); err != nil {
+			return err
+		}
+		return recordEvent(tx, 0, "account.invited", 0, authz.Administrator)
+	})
+	return link, err
+}
+
+// Invitation returns the valid invitation that has the given code.
+func (s *Service) Invitation(ctx context.Context, code string) (Invitation, error) {
+	return store.Read(ctx, s.db, func(tx *store.Tx) (Invitation, error) { return loadInvitation(tx, code) })
+}
+
+func loadInvitation(tx *store.Tx, code string) (Invitation, error) {
+	var in Invitation
+	var sealed []byte
+	err := tx.Get(`SELECT id, issued_by, account, name, role, approval_limit, vehicles, expires_at, totp_secret
+		FROM invitations WHERE code_hash = ? AND expires_at > ?`, digest(code), tx.Now()).
+		Scan(&in.ID, &in.IssuedBy, &in.Account, &in.Name, &in.Role, store.JSON(&in.Limit), store.JSON(&in.Vehicles),
+			&in.Expires, &sealed)
+	if err == nil && in.Account != 0 {
+		var user User
+		user, err = loadUser(tx, in.Account)
+		in.Principal, in.Email = user.Principal, user.Email
+	}
+	if errors.Is(err, store.ErrNotFound) {
+		return Invitation{}, errInvitation
+	}
+	if err != nil {
+		return Invitation{}, err
+	}
+	secret, err := tx.Unseal(invitationLabel(digest(code)), sealed)
+	in.TOTPSecret = string(secret)
+	return in, err
+}
+
+// revokeIssued deletes the invitations whose links a user may have retained. For an administrator these include the
+// ones without a known issuer.
+func revokeIssued(tx *store.Tx, user User) error {
+	return tx.Exec(`DELETE FROM invitations WHERE issued_by = ? OR (issued_by = 0 AND ?)`,
+		user.Account, user.Can(authz.ManageAccounts))
+}
+
+// Join accepts an invitation with a password, and returns a session token. The one-time code shows that the user's
+// authenticator app has the invitation's secret. Invalid input is reported as form.Errors.
+func (s *Service) Join(ctx context.Context, code string, id Identity, password, oneTimeCode string) (string, error) {
+	invitation, err := s.Invitation(ctx, code)
+	if err != nil {
+		return "", err
+	}
+	id = id.normalised()
+	errs := s.validatePassword(ctx, password, id)
+	step, ok := matchTOTP(invitation.TOTPSecret, oneTimeCode, 0, s.db.Now())
+	if !ok {
+		errs["once"] = i18n.M("auth.code.wrong")
+	}
+	err = s.db.View(ctx, func(tx *store.Tx) error { return id.validate(tx, invitation.Account) })
+	if invalid, ok := errors.AsType[form.Errors](err); ok {
+		maps.Copy(errs, invalid)
+	} else if err != nil {
+		return "", err
+	}
+	if len(errs) > 0 {
+		return "", errs
+	}
+	credential := Password{Hash: s.hash(password), TOTPSecret: invitation.TOTPSecret, TOTPStep: step}
+	return s.accept(ctx, code, id, credential.store)
+}
+
+// credentialWriter stores a credential for an account.
+type credentialWriter func(tx *store.Tx, account int64) error
+
+// accept uses up an invitation, stores the first credential and starts a session, all in one transaction.
+func (s *Service) accept(ctx context.Context, code string, id Identity, addCredential credentialWriter) (string, error) {
+	host := s.currentHost(ctx)
+	return s.signIn(ctx, func(tx *store.Tx) (int64, error) {
+		invitation, err := loadInvitation(tx, code)
+		if err != nil {
+			return 0, err
+		}
+		account := invitation.Account
+		if account == 0 {
+			account, err = s.create(tx, host, invitation.Principal, id)
+		} else {
+			err = s.reactivate(tx, account, id)
+		}
+		if err != nil {
+			return 0, err
+		}
+		return account, errors.Join(useUp(tx, invitation), addCredential(tx, account))
+	})
+}
+
+func useUp(tx *store.Tx, invitation Invitation) error {
+	if invitation.Name == "" {
+		// An empty desk prints an unnamed invitation at every start. The others must not stay valid in its output.
+		return tx.Exec(`DELETE FROM invitations WHERE name = '' AND account = 0`)
+	}
+	return tx.Exec(`DELETE FROM invitations WHERE id = ?`, invitation.ID)
+}
+
+// create adds an account with a new record key and no credentials.
+func (s *Service) create(tx *store.Tx, host *client.MemberAnswer, p authz.Principal, id Identity) (int64, error) {
+	if err := id.validate(tx, 0); err != nil {
+		return 0, err
+	}
+	number, err := nextAccountNumber(tx, host)
+	if err != nil {
+		return 0, err
+	}
+	p.Account, p.Name = number, id.Name
+	account := FullAccount{Principal: p, Email: id.Email, Seed: Seed(randomBytes(certs.SeedSize))}
+	if err := ImportAccount(tx, s.cfg.Member, account); err != nil {
+		return 0, err
+	}
+	return number, recordEvent(tx, number, "account.created", 0, p.Role)
+}
+
+// reactivate prepares an account that was reset for its new credential. A revoked record key is replaced.
+func (s *Service) reactivate(tx *store.Tx, account int64, id Identity) error {
+	if err := id.validate(tx, account); err != nil {
+		return err
+	}
+	user, err := loadUser(tx, account)
+	if err != nil {
+		return err
+	}
+	if user.KeyRevoked {
+		if err := storeKey(tx, s.cfg.Member, account, Seed(randomBytes(certs.SeedSize))); err != nil {
+			return err
+		}
+	}
+	return errors.Join(
+		deleteCredentials(tx, user), // A reset by an earlier version left the old credentials in place.
+		tx.Exec(`UPDATE accounts SET name = ?, email = ? WHERE id = ?`, id.Name, id.Email, account),
+		recordEvent(tx, account, "account.reactivated", 0, ""),
+	)
+}
+
+// Enrol creates an account without an invitation, for programs that embed the desk.
+func (s *Service) Enrol(ctx context.Context, id Identity, password string, role authz.Role) (FullAccount, error) {
+	id = id.normalised()
+	if errs := s.validatePassword(ctx, password, id); len(errs) > 0 {
+		return FullAccount{}, errs
+	}
+	account := FullAccount{
+		Principal: authz.Principal{Name: id.Name, Role: role},
+		Email:     id.Email,
+		Password:  Password{Hash: s.hash(password), TOTPSecret: newTOTPSecret()},
+	}
+	host := s.currentHost(ctx)
+	err := s.db.Update(ctx, func(tx *store.Tx) (err error) {
+		if account.Account, err = s.create(tx, host, account.Principal, id); err != nil {
+			return err
+		}
+		if account.Seed, err = loadSeed(tx, account.Account); err != nil {
+			return err
+		}
+		return errors.Join(account.Password.store(tx, account.Account), clearFailures(tx, id.Email))
+	})
+	return account, err
+}

@@ -1,0 +1,56 @@
+package auth
+
+import (
+	"errors"
+	"math"
+	"time"
+
+	"github.com/milepost-log/milepost/internal/desk/i18n"
+	"github.com/milepost-log/milepost/internal/desk/store"
+)
+
+// Failures are counted per e-mail address rather than per IP address, which a whole company shares.
+const (
+	freeAttempts     = 10 // consecutive failures before attempts are throttled
+	attemptInterval  = 30 * time.Second
+	maxFailures      = 100            // consecutive failures that disable the password (NIST SP 800-63B)
+	unknownRetention = 24 * time.Hour // how long failures are stored for an address without an account
+)
+
+var errLocked = i18n.NewError("forbidden", i18n.M("auth.locked"))
+
+// countAttempt refuses an attempt or records it as a failure in advance, so that neither concurrent requests nor a
+// crash yield extra guesses. A successful sign-in clears the count.
+func countAttempt(tx *store.Tx, email string) error {
+	err := tx.Exec(`DELETE FROM sign_in_failures WHERE has_account = 0 AND failed_at < ?`, tx.Now().Add(-unknownRetention))
+	if err != nil {
+		return err
+	}
+	failures, last, err := loadFailures(tx, email)
+	if err != nil {
+		return err
+	}
+	if failures >= maxFailures {
+		return errLocked
+	}
+	if wait := last.Add(attemptInterval).Sub(tx.Now()); failures >= freeAttempts && wait > 0 {
+		return i18n.NewError("forbidden", i18n.M("auth.throttled", "count", int(math.Ceil(wait.Seconds()))))
+	}
+	return tx.Exec(`INSERT INTO sign_in_failures (email_hash, has_account, failures, failed_at)
+		VALUES (?, EXISTS (SELECT 1 FROM accounts WHERE email = ?), 1, ?)
+		ON CONFLICT (email_hash) DO UPDATE SET failures = failures + 1, failed_at = excluded.failed_at`,
+		digest(email), email, tx.Now())
+}
+
+func loadFailures(tx *store.Tx, email string) (failures int, last time.Time, err error) {
+	err = tx.Get(`SELECT failures, failed_at FROM sign_in_failures WHERE email_hash = ?`, digest(email)).
+		Scan(&failures, &last)
+	if errors.Is(err, store.ErrNotFound) {
+		err = nil
+	}
+	return failures, last, err
+}
+
+func clearFailures(tx *store.Tx, email string) error {
+	return tx.Exec(`DELETE FROM sign_in_failures WHERE email_hash = ?`, digest(email))
+}

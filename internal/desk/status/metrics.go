@@ -1,0 +1,50 @@
+package status
+
+import (
+	"context"
+
+	"github.com/prometheus/client_golang/prometheus"
+)
+
+var (
+	jobsMetric = prometheus.NewDesc("milepost_desk_jobs",
+		"Unfinished background jobs, by state: queued or failed.", []string{"state"}, nil)
+	oldestJobMetric = prometheus.NewDesc("milepost_desk_oldest_job_age_seconds",
+		"Age of the oldest unfinished job, or 0 if there is none.", nil, nil)
+	recordsMetric = prometheus.NewDesc("milepost_desk_records",
+		"Signed records that are not on the log, by state: pending or refused.", []string{"state"}, nil)
+	logUpMetric = prometheus.NewDesc("milepost_desk_log_up",
+		"1 if a node responded to the last request, otherwise 0.", nil, nil)
+)
+
+// Describe implements prometheus.Collector.
+func (s *Service) Describe(out chan<- *prometheus.Desc) {
+	for _, metric := range []*prometheus.Desc{jobsMetric, oldestJobMetric, recordsMetric, logUpMetric} {
+		out <- metric
+	}
+}
+
+// Collect implements prometheus.Collector.
+func (s *Service) Collect(out chan<- prometheus.Metric) {
+	backlog, err := s.backlog(context.Background())
+	if err != nil {
+		out <- prometheus.NewInvalidMetric(jobsMetric, err)
+		return
+	}
+	var oldest, logUp float64
+	if !backlog.Jobs.Oldest.IsZero() {
+		oldest = s.cfg.DB.Now().Sub(backlog.Jobs.Oldest).Seconds()
+	}
+	if !s.cfg.Log.Offline() {
+		logUp = 1
+	}
+	gauge := func(metric *prometheus.Desc, value float64, labels ...string) {
+		out <- prometheus.MustNewConstMetric(metric, prometheus.GaugeValue, value, labels...)
+	}
+	gauge(jobsMetric, float64(backlog.Jobs.Queued), "queued")
+	gauge(jobsMetric, float64(backlog.Jobs.Failed), "failed")
+	gauge(oldestJobMetric, oldest)
+	gauge(recordsMetric, float64(backlog.PendingRecords), "pending")
+	gauge(recordsMetric, float64(backlog.RefusedRecords), "refused")
+	gauge(logUpMetric, logUp)
+}

@@ -1,0 +1,60 @@
+package account
+
+import (
+	"net/http"
+
+	"github.com/go-webauthn/webauthn/protocol"
+
+	"github.com/milepost-log/milepost/internal/desk/i18n"
+	"github.com/milepost-log/milepost/internal/desk/ui"
+)
+
+func (p *Pages) beginPasskeySignIn(r *ui.Request) error {
+	options, err := p.Passkeys.BeginSignIn()
+	if err != nil {
+		return err
+	}
+	return r.JSON(options)
+}
+
+func (p *Pages) finishPasskeySignIn(r *ui.Request) error {
+	token, err := p.Passkeys.FinishSignIn(r.Context(), r.Body)
+	if err != nil {
+		return err
+	}
+	ui.SessionCookie.Set(r, token)
+	return r.Text(http.StatusOK, i18n.Raw("/"))
+}
+
+func (p *Pages) beginPasskeyRegistration(r *ui.Request) (err error) {
+	var options *protocol.CredentialCreation
+	if code := r.PostFormValue("code"); code != "" {
+		options, err = p.Passkeys.BeginJoin(r.Context(), code, readIdentity(r))
+	} else {
+		options, err = p.Passkeys.BeginAdd(r.Context(), r.SessionToken(), r.PostFormValue("label"))
+	}
+	if err != nil {
+		return err
+	}
+	return r.JSON(options)
+}
+
+// finishPasskeyRegistration responds with the path that the script opens next.
+func (p *Pages) finishPasskeyRegistration(r *ui.Request) error {
+	token, err := p.Passkeys.FinishRegistration(r.Context(), r.Body)
+	if err != nil {
+		return err
+	}
+	if token == "" {
+		return r.Text(http.StatusOK, i18n.Raw("/account"))
+	}
+	ui.SessionCookie.Set(r, token)
+	return r.Text(http.StatusOK, i18n.Raw("/"))
+}
+
+func (p *Pages) removePasskey(r *ui.Request) error {
+	if err := p.Passkeys.Remove(r.Context(), r.SessionToken(), parseID(r.PathValue("passkey"))); err != nil {
+		return err
+	}
+	return r.Redirect("/account")
+}

@@ -1,0 +1,43 @@
+package account
+
+import (
+	"net/http"
+
+	"github.com/milepost-log/milepost/internal/desk/auth"
+	"github.com/milepost-log/milepost/internal/desk/ui"
+)
+
+// stateCookie binds a single sign-on flow to the browser that began it. It is Lax, because it must accompany the
+// provider's redirect.
+var stateCookie = ui.Cookie{Suffix: "-sso", Lifetime: auth.CeremonyLifetime, SameSite: http.SameSiteLaxMode}
+
+// beginSSO is reached by a link, because the Content Security Policy does not let a form redirect to another site.
+func (p *Pages) beginSSO(r *ui.Request) error {
+	if p.SSO == nil {
+		return ui.ErrNotFound
+	}
+	request := auth.SSORequest{InvitationCode: r.FormValue("code"), Next: ui.LocalPath(r.FormValue("next"))}
+	if r.FormValue("link") != "" && r.Session != nil {
+		request.SessionToken = r.SessionToken()
+	}
+	providerURL, state, err := p.SSO.Begin(r.Context(), request)
+	if err != nil {
+		return err
+	}
+	stateCookie.Set(r, state)
+	return r.Redirect(providerURL)
+}
+
+func (p *Pages) finishSSO(r *ui.Request) error {
+	if p.SSO == nil {
+		return ui.ErrNotFound
+	}
+	stateCookie.Set(r, "")
+	token, next, err := p.SSO.Finish(r.Context(), stateCookie.Get(r), r.URL.Query())
+	if err != nil {
+		return err
+	}
+	ui.SessionCookie.Set(r, token)
+	// A redirect would still count as coming from the provider, and the browser would withhold the Strict cookie.
+	return renderContinue(r, continueView{Next: next, Automatic: true})
+}
