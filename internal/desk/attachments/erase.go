@@ -1,28 +1,73 @@
 package attachments
 
-import "github.com/milepost-log/milepost/internal/desk/store"
+import (
+	"encoding/hex"
+	"errors"
 
-// Erase deletes the file or amount that the log reports as erased, together with unsigned copies of the file in
-// drafts. A marker remains, so that pages can state that the item was erased. Unknown items are ignored.
+	"github.com/milepost-log/milepost/internal/desk/store"
+	"github.com/milepost-log/milepost/record"
+)
+
+// Erase deletes the file or amount that the log reports as erased, together with copies of the file in drafts and
+// refused records. A marker remains, so that pages can state that the item was erased. Unknown items are ignored.
 func Erase(tx *store.Tx, leaf, digest string) error {
-	for _, statement := range []string{
-		`DELETE FROM attachments WHERE state = 'draft'
-			AND content_hash IN (SELECT content_hash FROM attachments WHERE leaf = ? AND digest = ?)`,
-		`DELETE FROM attachment_chunks
-			WHERE attachment_id IN (SELECT id FROM attachments WHERE leaf = ? AND digest = ?)`,
-		`UPDATE attachments SET state = 'erased', content_hash = '', commitment_key = NULL
-			WHERE leaf = ? AND digest = ?`,
-		`UPDATE amounts SET state = 'erased', value = '', commitment_key = NULL WHERE leaf = ? AND digest = ?`,
-	} {
-		if err := tx.Exec(statement, leaf, digest); err != nil {
-			return err
-		}
-	}
 	// The fingerprint is a hash of the form's input, from which a short amount could be guessed.
 	known, err := tx.ExecCount(`UPDATE submissions SET fingerprint = ''
 		WHERE form_id IN (SELECT form_id FROM records WHERE leaf = ?)`, leaf)
-	if known > 0 {
-		tx.Purge()
+	if known == 0 || err != nil {
+		return err
 	}
-	return err
+	tx.Purge()
+	file, err := byDigest(tx, leaf, digest)
+	if errors.Is(err, store.ErrNotFound) {
+		return tx.Exec(`UPDATE amounts SET state = 'erased', value = '', commitment_key = NULL
+			WHERE leaf = ? AND digest = ?`, leaf, digest)
+	}
+	if err != nil {
+		return err
+	}
+	if err := eraseCopies(tx, file); err != nil {
+		return err
+	}
+	return eraseFile(tx, file)
+}
+
+func eraseFile(tx *store.Tx, file Attachment) error {
+	if file.State == Draft {
+		return Remove(tx, file.FormID, file.ID)
+	}
+	if err := tx.Exec(`DELETE FROM attachment_chunks WHERE attachment_id = ?`, file.ID); err != nil {
+		return err
+	}
+	return tx.Exec(`UPDATE attachments SET state = 'erased', content_hash = '', commitment_key = NULL WHERE id = ?`,
+		file.ID)
+}
+
+// eraseCopies erases the files that match the original's digest and are not bound for the log.
+func eraseCopies(tx *store.Tx, original Attachment) error {
+	r, err := recordOf(tx, original)
+	if err != nil {
+		return err
+	}
+	candidates, err := store.All(tx, scan, `SELECT `+columns+` FROM attachments a
+		WHERE state IN ('draft', 'signed') AND size = ?
+		AND NOT EXISTS (SELECT 1 FROM records r WHERE r.leaf = a.leaf AND r.state <> 'refused')`, original.Size)
+	if err != nil {
+		return err
+	}
+	for _, candidate := range candidates {
+		content, err := localContent(tx, candidate.ID)
+		if err != nil {
+			return err
+		}
+		hash := original.Key.Hash(r.ID, record.AttachmentField)
+		hash.Write(content)
+		if hex.EncodeToString(hash.Sum(nil)) != original.Digest {
+			continue
+		}
+		if err := eraseFile(tx, candidate); err != nil {
+			return err
+		}
+	}
+	return nil
 }

@@ -152,6 +152,19 @@ func Get(tx *store.Tx, formID, id string) (Attachment, error) {
 	return store.One(tx, scan, `SELECT `+columns+` FROM attachments WHERE id = ? AND form_id = ?`, id, formID)
 }
 
+func byDigest(tx *store.Tx, leaf, digest string) (Attachment, error) {
+	return store.One(tx, scan, `SELECT `+columns+` FROM attachments WHERE leaf = ? AND digest = ?`, leaf, digest)
+}
+
+// recordOf returns the record that refers to a signed file.
+func recordOf(tx *store.Tx, a Attachment) (*record.Record, error) {
+	note, err := store.Value[[]byte](tx, `SELECT note FROM records WHERE leaf = ?`, a.Leaf)
+	if err != nil {
+		return nil, err
+	}
+	return record.Open(note)
+}
+
 // List returns the attachments of a form in every state, oldest first.
 func List(tx *store.Tx, formID string) ([]Attachment, error) {
 	return store.All(tx, scan, `SELECT `+columns+` FROM attachments WHERE form_id = ? ORDER BY rowid`, formID)

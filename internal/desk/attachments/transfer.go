@@ -53,12 +53,26 @@ func AwaitingUpload(tx *store.Tx, leaf string) (int, error) {
 		+ (SELECT count(*) FROM amounts WHERE leaf = ?1 AND state = 'signed')`, leaf)
 }
 
+// QueuedUploads counts the records whose upload has not finished.
+func QueuedUploads(tx *store.Tx) (int, error) {
+	return store.Value[int](tx, `SELECT count(*) FROM jobs WHERE kind = ?`, uploadJob)
+}
+
 // ScheduleUpload queues the files and amounts of a record that the log has accepted.
 func (s *Service) ScheduleUpload(tx *store.Tx, leaf string) error {
 	if count, err := AwaitingUpload(tx, leaf); count == 0 || err != nil {
 		return err
 	}
 	return s.queue.Enqueue(tx, uploadJob, leaf)
+}
+
+// ScheduleAllUploads queues every accepted record that has content to upload. It scans all records, and serves
+// migrations, which run before the queue starts.
+func ScheduleAllUploads(tx *store.Tx) error {
+	return tx.Exec(`INSERT INTO jobs (kind, key, created_at) SELECT ?, leaf, ? FROM records
+		WHERE state = 'accepted' AND leaf IN (
+			SELECT leaf FROM attachments WHERE state = 'signed' UNION SELECT leaf FROM amounts WHERE state = 'signed')`,
+		uploadJob, tx.Now())
 }
 
 func (s *Service) upload(ctx context.Context, leaf string) error {
@@ -128,13 +142,7 @@ func (s *Service) Content(ctx context.Context, a Attachment) ([]byte, error) {
 	if a.State == Draft {
 		return store.Read(ctx, s.db, func(tx *store.Tx) ([]byte, error) { return localContent(tx, a.ID) })
 	}
-	note, err := store.Read(ctx, s.db, func(tx *store.Tx) ([]byte, error) {
-		return store.Value[[]byte](tx, `SELECT note FROM records WHERE leaf = ?`, a.Leaf)
-	})
-	if err != nil {
-		return nil, err
-	}
-	r, err := record.Open(note)
+	r, err := store.Read(ctx, s.db, func(tx *store.Tx) (*record.Record, error) { return recordOf(tx, a) })
 	if err != nil {
 		return nil, err
 	}
@@ -156,8 +164,7 @@ func (s *Service) Fetch(ctx context.Context, r *record.Record, index int) ([]byt
 		return nil, err
 	}
 	content, err := store.Read(ctx, s.db, func(tx *store.Tx) ([]byte, error) {
-		local, err := store.One(tx, scan, `SELECT `+columns+` FROM attachments WHERE leaf = ? AND digest = ?`,
-			verify.Hex(r.Hash), digest)
+		local, err := byDigest(tx, verify.Hex(r.Hash), digest)
 		if err != nil {
 			return nil, err
 		}

@@ -42,9 +42,12 @@ func One[T any](tx *Tx, scan func(Row) (T, error), query string, args ...any) (T
 
 // All returns every row of a query. Use List for results that grow with the database.
 func All[T any](tx *Tx, scan func(Row) (T, error), query string, args ...any) ([]T, error) {
+	if tx.aborted != nil {
+		return nil, tx.aborted
+	}
 	rows, err := tx.sql.QueryContext(tx.ctx, query, bind(args)...)
 	if err != nil {
-		return nil, err
+		return nil, tx.observe(err)
 	}
 	defer rows.Close()
 	var items []T
@@ -55,7 +58,7 @@ func All[T any](tx *Tx, scan func(Row) (T, error), query string, args ...any) ([
 		}
 		items = append(items, item)
 	}
-	return items, rows.Err()
+	return items, tx.observe(rows.Err())
 }
 
 // bind converts the times among query arguments to their stored form.

@@ -120,7 +120,7 @@ func TestFullDiskRollsBack(t *testing.T) {
 	err := db.Update(t.Context(), func(tx *Tx) error {
 		tx.AfterCommit(func() { t.Error("the commit callback ran") })
 		must(t, tx.SetSetting("small", "value"))
-		return tx.SetSetting("large", strings.Repeat("x", 1<<20))
+		return errors.Join(tx.SetSetting("large", strings.Repeat("x", 1<<20)), tx.SetSetting("small", "later"))
 	})
 	if fault.Code(err) != "desk_storage" || setting(t, db, "small") != "" {
 		t.Errorf("error %v, stored %q", err, setting(t, db, "small"))

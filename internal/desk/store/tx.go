@@ -1,10 +1,13 @@
 package store
 
 import (
+	"cmp"
 	"context"
 	"database/sql"
 	"errors"
 	"time"
+
+	"github.com/ncruces/go-sqlite3"
 
 	"github.com/milepost-log/milepost/certs/fault"
 )
@@ -24,6 +27,7 @@ type Tx struct {
 	sql         *sql.Tx
 	now         time.Time
 	afterCommit []func()
+	aborted     error // set once SQLite may have rolled the transaction back
 }
 
 // View runs read in a read-only transaction.
@@ -61,8 +65,8 @@ func (db *DB) transact(ctx context.Context, pool *sql.DB, options *sql.TxOptions
 	}
 	defer inner.Rollback()
 	tx := &Tx{ctx: ctx, db: db, sql: inner, now: db.Now()}
-	if err := run(tx); err != nil {
-		return err
+	if err := run(tx); err != nil || tx.aborted != nil {
+		return cmp.Or(tx.aborted, err)
 	}
 	if err := inner.Commit(); err != nil {
 		return err
@@ -71,6 +75,17 @@ func (db *DB) transact(ctx context.Context, pool *sql.DB, options *sql.TxOptions
 		callback()
 	}
 	return nil
+}
+
+// observe returns err, and notes whether it is an error on which SQLite may roll back automatically. Any later
+// statement would then run outside the transaction and commit on its own.
+func (tx *Tx) observe(err error) error {
+	for _, code := range []error{sqlite3.FULL, sqlite3.IOERR, sqlite3.NOMEM, sqlite3.BUSY, sqlite3.INTERRUPT} {
+		if errors.Is(err, code) {
+			tx.aborted = err
+		}
+	}
+	return err
 }
 
 // Now returns the time at which the transaction began.
@@ -90,9 +105,12 @@ func (tx *Tx) Exec(query string, args ...any) error {
 
 // ExecCount runs a statement and returns the number of rows that it changed.
 func (tx *Tx) ExecCount(query string, args ...any) (int64, error) {
+	if tx.aborted != nil {
+		return 0, tx.aborted
+	}
 	result, err := tx.sql.ExecContext(tx.ctx, query, bind(args)...)
 	if err != nil {
-		return 0, err
+		return 0, tx.observe(err)
 	}
 	return result.RowsAffected()
 }
@@ -100,7 +118,10 @@ func (tx *Tx) ExecCount(query string, args ...any) (int64, error) {
 // Get runs a query for one row. If there is none, Row.Scan returns ErrNotFound.
 func (tx *Tx) Get(query string, args ...any) Row {
 	return Row{scan: func(targets ...any) error {
-		err := tx.sql.QueryRowContext(tx.ctx, query, bind(args)...).Scan(targets...)
+		if tx.aborted != nil {
+			return tx.aborted
+		}
+		err := tx.observe(tx.sql.QueryRowContext(tx.ctx, query, bind(args)...).Scan(targets...))
 		if errors.Is(err, sql.ErrNoRows) {
 			return ErrNotFound
 		}

@@ -79,7 +79,7 @@ CREATE TABLE attachments (
     media_type     TEXT NOT NULL,
     size           INTEGER NOT NULL,
     source_id      TEXT NOT NULL, -- the attachment that this one was copied from, if any
-    content_hash   TEXT NOT NULL, -- detects repeated uploads and unsigned copies; cleared on erasure
+    content_hash   TEXT NOT NULL, -- detects repeated uploads; cleared on erasure
     created_at     INTEGER NOT NULL,
     state          TEXT NOT NULL CHECK (state IN ('draft', 'signed', 'uploaded', 'erased')),
     leaf           TEXT REFERENCES records (leaf) ON UPDATE CASCADE,
@@ -88,7 +88,7 @@ CREATE TABLE attachments (
 ) STRICT;
 CREATE INDEX attachments_by_form ON attachments (form_id);
 CREATE INDEX attachments_by_leaf ON attachments (leaf);
-CREATE INDEX attachments_unsigned ON attachments (content_hash) WHERE state = 'draft';
+CREATE INDEX attachments_local ON attachments (size) WHERE state IN ('draft', 'signed');
 
 -- File content, retained until the nodes store it. Chunks limit the memory that SQLite needs.
 CREATE TABLE attachment_chunks (

@@ -7,12 +7,11 @@ CREATE TABLE visits (
     state        TEXT NOT NULL CHECK (state IN ('draft', 'open', 'closed')),
     account      INTEGER NOT NULL,
     created_at   INTEGER NOT NULL,
+    split_from   TEXT NOT NULL, -- the visit with which this draft conflicted, if any
     vehicle      TEXT NOT NULL, -- empty until a valid VIN is entered
     vehicle_name TEXT NOT NULL,
     mileage      INTEGER NOT NULL,
-    unit         TEXT NOT NULL,
     corrected    INTEGER, -- the corrected mileage, if any
-    order_no     TEXT NOT NULL,
     input        TEXT NOT NULL, -- JSON; contact details and prices move to their own tables on signing
     reading_id   INTEGER REFERENCES records ON DELETE SET NULL,
     work_id      INTEGER REFERENCES records ON DELETE SET NULL

@@ -1,0 +1,71 @@
+package submit
+
+import (
+	"context"
+
+	"github.com/milepost-log/milepost/internal/desk/attachments"
+	"github.com/milepost-log/milepost/internal/desk/audit"
+	"github.com/milepost-log/milepost/internal/desk/authz"
+	"github.com/milepost-log/milepost/internal/desk/drafts"
+	"github.com/milepost-log/milepost/internal/desk/jobs"
+	"github.com/milepost-log/milepost/internal/desk/store"
+)
+
+// Backlog is the work that has not reached the log.
+type Backlog struct {
+	Pending, Refused store.Page[Record]
+	Drafts           store.Page[drafts.Draft] // the user's own
+	Uploads          int                      // accepted records whose files or amounts are still to be uploaded
+	Jobs             jobs.Stats
+}
+
+// BacklogCursors selects a page of each list in a Backlog.
+type BacklogCursors struct{ Pending, Refused, Drafts string }
+
+// Backlog returns the unfinished work that a user may see.
+func (s *Service) Backlog(ctx context.Context, by authz.Principal, after BacklogCursors) (b Backlog, err error) {
+	scope, err := by.Scope(authz.ViewVisits)
+	if err != nil {
+		return b, err
+	}
+	if b.Jobs, err = s.cfg.Jobs.Stats(ctx); err != nil {
+		return b, err
+	}
+	err = s.cfg.DB.View(ctx, func(tx *store.Tx) (err error) {
+		if b.Pending, err = Outstanding(tx, scope, Pending, after.Pending); err != nil {
+			return err
+		}
+		if b.Refused, err = Outstanding(tx, scope, Refused, after.Refused); err != nil {
+			return err
+		}
+		if b.Uploads, err = attachments.QueuedUploads(tx); err != nil {
+			return err
+		}
+		b.Drafts, err = drafts.List(tx, by.Account, after.Drafts)
+		return err
+	})
+	return b, err
+}
+
+// DiscardForm is Discard for a single-step form that belongs to the user. An administrator may also discard the
+// refused form of a colleague, who may have left.
+func (s *Service) DiscardForm(ctx context.Context, by authz.Principal, formID string) error {
+	if err := by.Require(authz.SignRecords); err != nil {
+		return err
+	}
+	return s.cfg.DB.Update(ctx, func(tx *store.Tx) error {
+		allowed, err := store.Value[bool](tx, `SELECT EXISTS (SELECT 1 FROM drafts WHERE form_id = ?1 AND account = ?2)
+			OR EXISTS (SELECT 1 FROM records WHERE form_id = ?1 AND state = 'refused' AND (account = ?2 OR ?3))`,
+			formID, by.Account, by.Can(authz.ManageAccounts))
+		if err != nil {
+			return err
+		}
+		if !allowed || !drafts.ValidID(formID) {
+			return store.ErrNotFound
+		}
+		if err := Discard(tx, formID); err != nil {
+			return err
+		}
+		return audit.Record(tx, audit.Event{Account: by.Account, Action: "form.discarded"})
+	})
+}
