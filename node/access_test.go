@@ -1,6 +1,7 @@
 package node_test
 
 import (
+	"bytes"
 	"context"
 	"crypto/rand"
 	"crypto/sha256"
@@ -160,8 +161,7 @@ func TestReadingByGrant(t *testing.T) {
 	_, err = c.proof(c.as("leeds", other), subject)
 	refused(t, err, "grant_expired")
 
-	// To have granted access is no right to read: a dealer that lets itself in
-	// leaves its use on the log, like everybody.
+	// Granting access gives no right to read, and a grant to oneself opens nothing.
 	strange := newVIN()
 	c.ack("leeds", c.reading(strange, 50_000))
 	let := c.grantBy(other, strange, jcs.Field{Name: "member", Value: jcs.Text(auditor)}, time.Now().Add(time.Hour), jcs.Text("all"))
@@ -171,10 +171,8 @@ func TestReadingByGrant(t *testing.T) {
 	must(t, err)
 	c.grantBy(other, strange, jcs.Field{Name: "member", Value: jcs.Text(other)}, time.Now().Add(time.Hour), jcs.Text("all"))
 	_, err = c.proof(c.as("leeds", other), record.VehicleSubject(strange), "workshop")
-	must(t, err)
-	if n := c.uses(strange); n != 1 {
-		t.Errorf("%d uses are on the log, want 1", n)
-	}
+	refused(t, err, "no_access")
+	grantsOf(other)
 
 	// The history says how much is withheld in the same way.
 	c.grant(car, jcs.Field{Name: "member", Value: jcs.Text(other)}, time.Now().Add(time.Hour), jcs.Texts([]string{"service.visit/1"}))
@@ -298,16 +296,38 @@ func customerReads(t *testing.T, c *testCluster) {
 	vehicle := func(cl *client.Client) error { _, err := cl.Proof(ctx, subject); return err }
 	workshop := func(cl *client.Client) error { _, err := cl.Proof(ctx, subject, "workshop"); return err }
 	one := func(cl *client.Client) error { _, err := cl.Get(ctx, "/v1/records/"+scan); return err }
-	for _, role := range []struct{ change, name, workshop string }{
-		{"", "an actor without a role", "no_access"},
-		{"customer", "a customer", "no_access"},
-		{"technician", "a technician", ""},
+	own := func(cl *client.Client) error { _, err := cl.Own(ctx, car); return err }
+	recall := func(cl *client.Client) error { _, err := cl.Get(ctx, "/v1/campaigns/26V-014"); return err }
+
+	// Neither a grant to the dealer nor one of its cases may reveal the vehicle to a customer.
+	reading := c.reading(car, 51_000)
+	c.ack("leeds", reading, c.asks(other, car, reading, 52_000))
+	c.grantBy(other, car, toMember(dealer), time.Now().Add(24*time.Hour), jcs.Text("all"))
+	customersCar, secret := newVIN(), make([]byte, 32)
+	c.ack("leeds", c.reading(customersCar, 1000))
+	link := jcs.Field{Name: "secret_sha256", Value: jcs.Text(fmt.Sprintf("%x", sha256.Sum256(secret)))}
+	c.grant(customersCar, link, time.Now().Add(24*time.Hour), jcs.Text("all"))
+	carl.Grant = base64.StdEncoding.EncodeToString(secret)
+
+	for _, role := range []struct{ change, name, read, own string }{
+		{"", "an actor without a role", "no_access", "forbidden"},
+		{"customer", "a customer", "no_access", "forbidden"},
+		{"technician", "a technician", "", ""},
 	} {
 		if role.change != "" {
-			c.about(dealer, "role.granted/1", jcs.Make(jcs.Field{Name: "actor", Value: jcs.Text("carl")}, jcs.Field{Name: "role", Value: jcs.Text(role.change)}), "chief")
+			c.about(dealer, "role.granted/1", jsonBody(t, `{"actor":"carl","role":%q}`, role.change), "chief")
 		}
-		reads(role.name, vehicle, "")
-		reads(role.name, workshop, role.workshop)
-		reads(role.name, one, role.workshop)
+		for _, request := range []func(*client.Client) error{vehicle, workshop, one, recall} {
+			reads(role.name, request, role.read)
+		}
+		reads(role.name, own, role.own)
+		for _, path := range []string{"/v1/cases", "/v1/cases?vehicle=" + car, "/v1/grants", "/v1/changes"} {
+			data, err := carl.Get(ctx, path)
+			if listed := bytes.Contains(data, []byte(car)); err != nil || listed != (role.read == "") {
+				t.Errorf("%s, %s: vehicle listed: %v, %v", role.name, path, listed, err)
+			}
+		}
+		_, err := c.proof(carl, record.VehicleSubject(customersCar), "notices")
+		must(t, err)
 	}
 }

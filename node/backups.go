@@ -22,6 +22,8 @@ type BackupPlan struct {
 	Dir   string        // "" for none
 	Every time.Duration // counted from the newest one there, also after a restart
 	Keep  int
+
+	Documents bool // include this node's documents
 }
 
 // Backups take no more than half of the time of a disk: after each piece they
@@ -59,7 +61,7 @@ func (n *Node) keepBackups(ctx context.Context, plan BackupPlan) {
 		case fault.Code(err) == "no_head":
 			wait = backupFirst
 		case err != nil:
-			n.log.Error("no backup could be made", "err", err)
+			n.log.Error("backup failed", "err", err)
 			failed.Set(1)
 			wait = min(plan.Every, backupRetry)
 		default:
@@ -77,7 +79,7 @@ func (n *Node) backUp(ctx context.Context, plan BackupPlan) error {
 	if err := durable.MkdirAll(plan.Dir, 0o700); err != nil {
 		return fault.New("file", plan.Dir, "the directory of backups cannot be made").Because(err)
 	}
-	if err := n.roomForBackup(plan.Dir); err != nil {
+	if err := n.roomForBackup(plan); err != nil {
 		return err
 	}
 	begun, last := n.now(), time.Now()
@@ -89,6 +91,7 @@ func (n *Node) backUp(ctx context.Context, plan BackupPlan) error {
 	}
 	m, err := datadir.Backup(ctx, datadir.BackupOptions{
 		Cluster: n.cluster, ID: n.id, Dir: datadir.KeptDir(plan.Dir, n.id, begun), Now: n.now, Stream: n.streamBackup, Progress: rest,
+		Documents: plan.Documents, Passphrase: func() ([]byte, error) { return n.keys.Passphrase(), nil },
 		Wrap: func(w io.Writer) io.Writer { return &gentleWriter{w: w, rest: func() { rest(0, 0) }} },
 	})
 	if err != nil {
@@ -100,7 +103,7 @@ func (n *Node) backUp(ctx context.Context, plan BackupPlan) error {
 		err = kept[i].Remove()
 	}
 	if err != nil {
-		n.log.Warn("an old backup could not be deleted", "err", err)
+		n.log.Warn("cannot delete old backup", "err", err)
 	}
 	return nil
 }
@@ -108,9 +111,13 @@ func (n *Node) backUp(ctx context.Context, plan BackupPlan) error {
 // roomForBackup refuses a backup after which the node could have too little room
 // itself, for the two may share a disk. Older backups are left: they may be the
 // last ones.
-func (n *Node) roomForBackup(dir string) error {
+func (n *Node) roomForBackup(plan BackupPlan) error {
+	dir := plan.Dir
 	free, size, err := n.disk.SpaceAt(dir)
 	need := n.disk.Usage().Used + n.disk.Reserve()
+	if plan.Documents {
+		need += uint64(n.papers.Size())
+	}
 	if err != nil || size == 0 || free >= need {
 		return nil // where it can't be told, the copy finds out
 	}

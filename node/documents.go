@@ -6,17 +6,21 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"os"
 	"path/filepath"
 
 	"github.com/milepost-log/milepost/certs/fault"
 	"github.com/milepost-log/milepost/certs/keyfile"
+	"github.com/milepost-log/milepost/internal/safeguards"
+	"github.com/milepost-log/milepost/node/api"
+	"github.com/milepost-log/milepost/node/client"
 	"github.com/milepost-log/milepost/node/documents"
 	"github.com/milepost-log/milepost/node/heads"
 	"github.com/milepost-log/milepost/record"
+	"github.com/milepost-log/milepost/verify"
 )
 
-// documentsDir is where a node keeps documents, below its data directory. They are
-// in no backup: the other nodes' copies are.
+// documentsDir is where a node stores documents, within its data directory.
 const documentsDir = "documents"
 
 // roomForRecords is how many times the room that records need must be free for a
@@ -27,7 +31,7 @@ func (n *Node) openDocuments(cfg Config) error {
 	var noKey error
 	key, err := n.documentsKey()
 	if err != nil {
-		n.log.Warn("this node keeps no documents: the key for them can't be had", "err", err)
+		n.log.Warn("document storage is disabled: the key is unavailable", "err", err)
 		key = new(keyfile.Key)
 		noKey = fault.New("no_document_key", "", "node "+n.id+" can't keep or open documents: its key for them can't be had").
 			WithHint("ask another node; this one's operator finds the reason in its log")
@@ -40,11 +44,34 @@ func (n *Node) openDocuments(cfg Config) error {
 	return nil
 }
 
-// forgetDocuments deletes all documents, since this node is none of the log's any more.
+// forgetDocuments deletes the documents that this node transferred before it was removed. It retains any others,
+// because they may be the last copies.
 func (n *Node) forgetDocuments() {
-	if err := documents.EraseAll(filepath.Join(n.dir, documentsDir)); err != nil {
-		n.log.Error("the documents of a removed node can't be deleted", "err", err)
+	if n.papers != nil {
+		if err := n.papers.EraseTransferred(); err != nil {
+			n.log.Error("the documents of a removed node can't be deleted", "err", err)
+		}
 	}
+	dir := filepath.Join(n.dir, documentsDir)
+	if _, err := os.Stat(dir); err == nil {
+		n.log.Warn("removed node retains documents that it did not transfer", "dir", dir)
+	}
+}
+
+// documentWarnings reports missing copies, and rules that disable erasure or read logging.
+func (n *Node) documentWarnings() (warnings []client.ErrorBody) {
+	for _, err := range n.papers.Warnings() {
+		warnings = append(warnings, api.ErrorBody(err))
+	}
+	n.state.WithAuthority(func(a *verify.Authority) {
+		if a.Governance == nil {
+			return
+		}
+		if err := safeguards.Check(&a.Governance.Rules); err != nil {
+			warnings = append(warnings, api.ErrorBody(err))
+		}
+	})
+	return warnings
 }
 
 // documentsKey reads the key that wraps those of the documents, or makes it. It gets

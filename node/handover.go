@@ -37,7 +37,7 @@ func (n *Node) getBackup(w http.ResponseWriter, r *http.Request, c api.Caller) e
 	if err := b.Write(&patientWriter{w, http.NewResponseController(w)}, n.now()); err != nil {
 		// The status is out. Without its manifest the reader knows that the
 		// rest is missing.
-		n.log.Warn("a backup broke off", "err", err)
+		n.log.Warn("backup interrupted", "err", err)
 		panic(http.ErrAbortHandler)
 	}
 	return nil

@@ -254,7 +254,7 @@ func try(ask func() error) (err error) {
 // outage tells "try again" from a refusal.
 func outage(err error) bool {
 	switch fault.Code(err) {
-	case "no_leader", "overloaded", "unknown", "unreachable", "stopping", "no_head", "behind", "clock":
+	case "no_leader", "overloaded", "unknown", "unreachable", "stopping", "no_head", "behind", "clock", "documents_pending":
 		return true
 	}
 	return false

@@ -67,7 +67,7 @@ func TestRefusedMemberIsLimited(t *testing.T) {
 	for _, at := range []string{leader, followers[0]} {
 		c.ack(at, c.reading(newVIN(), 10)) // by another member
 	}
-	if !c.said(followers[0], "a caller is cut short") {
+	if !c.said(followers[0], "caller throttled") {
 		t.Error("its log does not say so")
 	}
 	// A member can't say that it sends for another one.

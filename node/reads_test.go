@@ -122,13 +122,13 @@ func TestReadsWaitForTheLog(t *testing.T) {
 	c.StopNode("leeds")
 	_, err := c.as("lyon", auditor).Get(t.Context(), client.HistoryPath(record.VehicleSubject(car)))
 	must(t, err)
-	c.StopNode("lyon")
 	path := filepath.Join(c.Cluster.Cluster.DataPath("lyon"), "reads.json")
 	kept, err := os.ReadFile(path)
 	must(t, err)
 	if !strings.Contains(string(kept), car) {
 		t.Error("the read is not in the file that is kept")
 	}
+	c.StopNode("lyon")
 	for _, id := range []string{"lyon", "turin", "leeds"} {
 		c.run(id)
 	}

@@ -89,7 +89,7 @@ func (n *Node) warnings() (all []client.ErrorBody) {
 	if err := n.noMetrics.Load(); err != nil {
 		all = append(all, api.ErrorBody(*err))
 	}
-	return all
+	return append(all, n.documentWarnings()...)
 }
 
 // strength counts what this node sees of the cluster. A node that it has not

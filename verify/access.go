@@ -7,6 +7,7 @@ import (
 
 	"github.com/milepost-log/milepost/certs/fault"
 	"github.com/milepost-log/milepost/record"
+	"github.com/milepost-log/milepost/verify/cases"
 )
 
 // Read classes that the rules give to types.
@@ -81,15 +82,54 @@ func (a *Authority) hasPart(r Reader, v *Vehicle, rec *record.Record, now time.T
 	return m != nil && m.Suspended == nil && (r.insider() && rec.Author == m.Name || r.handlesCases() && m.on(now) && a.concerns(m, v, rec, now))
 }
 
-// MayHaveDocuments decides whether a reader may open the documents that a record
-// names: photos, reports, invoices. Who wrote it may, and a party to a case that
-// concerns it or who may decide that case, until a month after its end. That
-// somebody may read the record opens none, unless its author has said so by
-// documents.shared: shared tells it, by the leaf hash of this record, or of the grant
-// that the reader has. An owner's opens what came since the ownership began. by is
-// the grant that allows it, nil if the reader needs none.
+// hasDocumentRight reports whether a reader may open a record's documents as its author or through a case.
+func (a *Authority) hasDocumentRight(r Reader, v *Vehicle, rec *record.Record, now time.Time) bool {
+	if !a.hasPart(r, v, rec, now) {
+		return false
+	}
+	m := r.Member
+	return rec.Author == m.Name || slices.ContainsFunc(v.Cases, func(c cases.Part) bool {
+		if filedIn(&c, rec) {
+			return c.Lives(now) && (c.Party(m.Name) || a.decider(m, v, &c))
+		}
+		return contains(c.Records, Hex(rec.Hash)) && empowers(&c, m.Name, now) && a.decider(m, v, &c)
+	})
+}
+
+// filedIn reports whether a record opened a case or was filed in it.
+func filedIn(c *cases.Part, rec *record.Record) bool {
+	return Hex(rec.Hash) == c.Case || rec.Body.Get("case").Str == c.Case
+}
+
+// empowers reports whether a case can still give its decider rights over other members' documents. A member never
+// gains such rights from a case that it opened itself.
+func empowers(c *cases.Part, decider string, now time.Time) bool {
+	return c.Lives(now) && c.State != "withdrawn" && c.By.Member != decider
+}
+
+// AssignedTo reports whether a record is filed in, or is the subject of, a case that names the arbitrator or that the
+// arbitrator has decided. The assignment lasts until the case is withdrawn, or until a month after it ends.
+func (v *Vehicle) AssignedTo(arbitrator string, rec *record.Record, now time.Time) bool {
+	return slices.ContainsFunc(v.Cases, func(c cases.Part) bool {
+		decided := slices.ContainsFunc(c.Decisions, func(d cases.Decision) bool { return d.By.Member == arbitrator })
+		return (c.Arbitrator == arbitrator || decided) && empowers(&c, arbitrator, now) &&
+			(filedIn(&c, rec) || contains(c.Records, Hex(rec.Hash)))
+	})
+}
+
+// MayHaveDocuments decides whether a reader may open a record's documents, such as photos, reports and invoices.
+// The right to read the record is not enough. The documents are open to:
+//
+//   - the record's author;
+//   - the parties and the decider of the case in which the record was filed, until a month after the case ends;
+//   - the decider of a case about the record, until the case is withdrawn or a month after it ends;
+//   - readers with whom the author has shared them.
+//
+// shared reports whether the author has published documents.shared for a leaf hash, which is either the record's or
+// a grant's. An owner's grant covers only records since the ownership began. by is the grant that gives access, or
+// nil if the reader needs none.
 func (a *Authority) MayHaveDocuments(r Reader, v *Vehicle, rec *record.Record, shared func(hash string) bool, now time.Time) (by *Grant, err error) {
-	if a.hasPart(r, v, rec, now) {
+	if a.hasDocumentRight(r, v, rec, now) {
 		return nil, nil
 	}
 	if shared(Hex(rec.Hash)) {
@@ -105,7 +145,7 @@ func (a *Authority) MayHaveDocuments(r Reader, v *Vehicle, rec *record.Record, s
 	})
 	if err != nil {
 		return nil, fault.New("no_access", "", "this reader may not open the documents of this record").
-			WithHint("they are for its author, for whom the author opens them (milepost document share) and, while a case about it lasts, for its parties and who may decide it")
+			WithHint("the author can share them with `milepost document share`; a party to a case may open only the documents filed in it")
 	}
 	return by, nil
 }
@@ -127,7 +167,7 @@ func (a *Authority) Right(r Reader, v *Vehicle, now time.Time) string {
 		return "node"
 	}
 	m := r.At(now).member()
-	if m == nil {
+	if m == nil || r.Customer() {
 		return ""
 	}
 	is := func(kind string) bool { return contains(m.Kinds, kind) }
@@ -146,7 +186,7 @@ func (a *Authority) Right(r Reader, v *Vehicle, now time.Time) string {
 
 // MayReadAll decides about entry bundles, which hold whatever is in the log.
 func MayReadAll(r Reader) error {
-	if r.Node != nil || r.member() != nil && contains(r.Member.Kinds, "AUD") {
+	if r.Node != nil || r.member() != nil && r.insider() && contains(r.Member.Kinds, "AUD") {
 		return nil
 	}
 	return fault.New("no_access", "", "the log as a whole is for auditors")
@@ -200,6 +240,10 @@ func (r Reader) member() *Member {
 // no financier.
 func (r Reader) Insider() bool { return r.Member != nil && r.insider() }
 
+// Customer reports whether the reader's key is bound to a person who has no role other than customer. Such a reader
+// inherits none of the member's rights to vehicles, and needs a link for each vehicle.
+func (r Reader) Customer() bool { return r.Member != nil && !r.handlesCases() }
+
 // insider reports whether the reader acts for the firm: it is one of its own
 // systems, or an actor with another role than that of a customer or financier.
 func (r Reader) insider() bool {
@@ -244,6 +288,8 @@ func (a *Authority) ownRight(r Reader, v *Vehicle, class string, now time.Time) 
 		return r.insider() && (worked && is("DLR") || maker || a.decides(m, v, now))
 	case ClassAccess:
 		return r.insider() && (worked && is("DLR") || maker || is("AUD"))
+	case record.ClassOf("campaign"): // recall records list other customers' vehicles
+		return !r.Customer()
 	}
 	return MayReadMembers(r) == nil
 }

@@ -92,7 +92,7 @@ func TestWhoSeesOneRecord(t *testing.T) {
 func TestWhoIsToldOfACase(t *testing.T) {
 	t.Parallel()
 	a := ask(t)
-	for role, want := range map[string][2]bool{"": {true, false}, "customer": {true, false}, "financier": {true, true}, "support": {true, true}} {
+	for role, want := range map[string][2]bool{"": {false, false}, "customer": {false, false}, "financier": {true, true}, "support": {true, true}} {
 		who := reader("MFR", func(m *verify.Member) { m.Roles = map[string][]string{"someone": {role}} })
 		if who.Actor = "someone"; role == "" {
 			who.Member.Roles = nil

@@ -135,7 +135,7 @@ func inDoubt(doubts []string) string {
 // reader may see the history that it stands in.
 func (a *Authority) TakesPart(r Reader, s *cases.Status) bool {
 	m := r.member()
-	if m == nil || strings.HasPrefix(s.Subject, "workshop/") && !r.handlesCases() {
+	if m == nil || r.Customer() {
 		return false
 	}
 	_, vin, _ := strings.Cut(s.Subject, "/")

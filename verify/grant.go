@@ -63,6 +63,10 @@ func PurposeFits(purpose string, kinds []string) bool {
 func (v *Vehicle) granted(r Reader, now time.Time, covers func(*Grant) bool) (*Grant, error) {
 	err := fault.New("no_access", "", "no grant on this vehicle is for this reader, and it has no right of its own").
 		WithHint("whoever has the vehicle there can grant access: milepost access grant")
+	if r.Customer() {
+		err = fault.New("no_access", "", "a customer's key needs a grant for each vehicle").
+			WithHint("ask the dealer for a link (`milepost access grant VIN --link --for owner`) and pass its secret with --grant")
+	}
 	if r.Over {
 		err = fault.New("no_access", "", fmt.Sprintf("%s is a member from %s to %s: it reads only what it wrote", r.Member.Name, r.Member.ValidFrom, orOpen(r.Member.ValidTo)))
 	}
@@ -95,7 +99,7 @@ func (v *Vehicle) granted(r Reader, now time.Time, covers func(*Grant) bool) (*G
 
 // isFor reports whether a grant is a reader's.
 func (g *Grant) isFor(r Reader) bool {
-	if m := r.member(); m != nil && g.Member == m.Name {
+	if m := r.member(); m != nil && g.Member == m.Name && g.Author != m.Name && !r.Customer() {
 		return true
 	}
 	if g.Secret == "" || len(r.Secret) == 0 {

@@ -148,6 +148,7 @@ func TestWhoReadsWhat(t *testing.T) {
 		{"M    M    M    M    M    VWM  M    VAM ", "may decide an appeal", do(in("arbitrators", 0))},
 
 		{"VWAM VWAM VWAM VWAM VWAM VWAM VWAM VWAM", "is granted to buy", do(granted("purchase", "ownership_papers"))},
+		{"M    M    M    M    M    M    M    VAM ", "granted itself access", do(granted("ownership", "consent"), but(func(g *verify.Grant) { g.Author = dealer }))},
 		{"M    M    M    VWAM M    M    M    VAM ", "is granted to insure", do(granted("insurance", "consent"))},
 		{"M    M    M    M    M    M    VWAM VAM ", "is granted its fleet", do(granted("fleet", "fleet_contract"))},
 		{"M    M    M    M    VWAM M    M    VAM ", "is granted to finance", do(granted("finance", "finance_contract"))},
@@ -174,14 +175,14 @@ func TestWhoReadsWhat(t *testing.T) {
 		{"-    -    -    -    -    -    -    -   ", "worked at it, and is suspended", do(worked, suspended)},
 
 		{"VWAM M    VM   M    M    M    M    VAM ", "worked at it; a technician", do(worked, person("technician"))},
-		{"VM   M    VM   M    M    M    M    VM  ", "worked at it; a customer", do(worked, person("customer"))},
-		{"VM   M    VM   M    M    M    M    VM  ", "worked at it; of no role", do(worked, person())},
+		{"M    M    M    M    M    M    M    M   ", "worked at it; a customer", do(worked, person("customer"))},
+		{"M    M    M    M    M    M    M    M   ", "worked at it; of no role", do(worked, person())},
 		{"M    VM   M    M    M    M    M    VM  ", "made it; a financier", do(made("1N4"), person("financier"))},
 		{"VWAM VWAM VWAM VWAM VWAM VWAM VWAM VWAM", "is granted to own; an appraiser", do(granted("ownership", "presence"), person("appraiser"))},
-		{"VM   VM   VM   VM   VM   VM   VM   VM  ", "is granted to own; a customer", do(granted("ownership", "presence"), person("customer"))},
+		{"M    M    M    M    M    M    M    M   ", "is granted to own; a customer", do(granted("ownership", "presence"), person("customer"))},
 		{"MC   MC   MC   MC   MC   MC   MC   VAMC", "disputes it; a supporter", do(in("opener", 0), person("support"))},
 		{"MC   MC   MC   MC   MC   MC   MC   VMC ", "disputes it; a financier", do(in("opener", 0), person("financier"))},
-		{"M    M    M    M    M    M    M    VM  ", "disputes it; a customer", do(in("opener", 0), person("customer"))},
+		{"M    M    M    M    M    M    M    M   ", "disputes it; a customer", do(in("opener", 0), person("customer"))},
 		{"VWM  VWM  VWM  VWM  VWM  VWM  VWM  VWAM", "is to decide; an arbitrator", do(in("arbitrator", 0), person("arbitrator"))},
 		{"VMC  VMC  VMC  VMC  VMC  VMC  VMC  VMC ", "is to decide; a financier", do(in("arbitrator", 0), person("financier"))},
 

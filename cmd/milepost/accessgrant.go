@@ -102,6 +102,9 @@ func (s *session) mayGet(c *cli.Context, who *access.Reader, member string) erro
 	switch {
 	case err != nil:
 		return err
+	case member == s.member:
+		return fault.New("usage", "--to", "a member's grant to itself opens nothing").
+			WithHint("record your own odometer reading, or ask another dealer or the manufacturer for a grant")
 	case m.Suspended != nil:
 		return fault.New("usage", "--to", member+" is suspended: it would read nothing")
 	case m.ValidTo != "" && m.ValidTo < clock().UTC().Format(time.DateOnly):

@@ -22,7 +22,9 @@ func (s *session) grantsOn(c *cli.Context, subject string) (*access.List, error)
 	if err != nil {
 		return nil, err
 	}
-	return access.Of(subject, h.Size, h.ReadsSince, results, clock()), nil
+	list := access.Of(subject, h.Size, h.ReadsSince, results, clock())
+	list.Mark(h.Unattended)
+	return list, nil
 }
 
 func listAccess(c *cli.Context) error {

@@ -3,6 +3,7 @@ package main
 import (
 	"encoding/json"
 	"fmt"
+	"sync"
 
 	"github.com/schollz/progressbar/v3"
 	"github.com/urfave/cli/v2"
@@ -18,6 +19,7 @@ func dataCommands() []*cli.Command {
 	own := &cli.StringFlag{Name: "node", EnvVars: []string{"MILEPOST_NODE"}, Usage: "which of the cluster's nodes: its `ID`"}
 	return []*cli.Command{
 		recoverCommand(own),
+		importDocumentsCommand(own),
 		{
 			Name: "backup", Usage: "copy a node's data, consistent, while it runs or is stopped", ArgsUsage: "DIR",
 			Description: "DIR must not exist yet, or be empty. A running node goes on; it is asked in its own name, with the TLS\n" +
@@ -25,7 +27,9 @@ func dataCommands() []*cli.Command {
 				"manifest.json; it is read and checked whole before it appears under its name. It holds no keys: keep those\n" +
 				"elsewhere, with cluster.toml and founding.json. While a backup is taken the node's files grow.\n" +
 				"`milepost audit DIR` replays a backup, `milepost node check DIR` reads it once more.",
-			Flags: []cli.Flag{configFlag, dirFlag, own, jsonFlag}, Action: nodeBackup,
+			Flags: []cli.Flag{configFlag, dirFlag, own, jsonFlag,
+				&cli.BoolFlag{Name: "documents", Usage: "include the node's documents; restoring them requires its documents key"}},
+			Action: nodeBackup,
 		},
 		{
 			Name: "restore", Usage: "begin a new node from another node's backup", ArgsUsage: "BACKUP",
@@ -34,7 +38,7 @@ func dataCommands() []*cli.Command {
 				"be empty. What the backup's node voted and cosigned stays behind; what came later the node fetches when it\n" +
 				"starts. A node that is lost does not come back under its old id, for since the backup it may have voted and\n" +
 				"cosigned: register a new one (docs/operations.md, Add a node) and restore under that.",
-			Flags: []cli.Flag{configFlag, dirFlag, own, policyFlag, jsonFlag}, Action: nodeRestore,
+			Flags: []cli.Flag{configFlag, dirFlag, own, policyFlag, jsonFlag, documentsKeyFlag}, Action: nodeRestore,
 		},
 		{
 			Name: "rebuild", Usage: "make tree.db anew from raft.db", ArgsUsage: "[DATA-DIR]",
@@ -122,7 +126,9 @@ func nodeBackup(c *cli.Context) error {
 	if err != nil {
 		return err
 	}
-	m, err := datadir.Backup(c.Context, datadir.BackupOptions{Cluster: cl, ID: id, Dir: args[0], Passphrase: passphrase(c), Now: clock})
+	m, err := datadir.Backup(c.Context, datadir.BackupOptions{
+		Cluster: cl, ID: id, Dir: args[0], Passphrase: sync.OnceValues(passphrase(c)), Now: clock, Documents: c.Bool("documents"),
+	})
 	if err != nil {
 		return err
 	}
@@ -137,6 +143,11 @@ func nodeBackup(c *cli.Context) error {
 	fmt.Fprintf(out, "Backup of node %s in %s, %d bytes, checked.\n", m.Node, args[0], total)
 	fmt.Fprintf(out, "Log: %s\nFingerprint: %s\n", m.Origin, record.Fingerprint(m.Origin))
 	fmt.Fprintf(out, "Tree size %d, root %s, up to ledger entry %d.\n", m.TreeSize, m.Root, m.Applied)
+	if c.Bool("documents") {
+		printDocuments(c, m.Documents)
+	} else {
+		fmt.Fprintln(out, "Documents are not included; add --documents to include them.")
+	}
 	return nil
 }
 
@@ -149,7 +160,7 @@ func nodeRestore(c *cli.Context) error {
 	if err != nil {
 		return err
 	}
-	opt := datadir.RestoreOptions{Cluster: cl, ID: id, Backup: args[0], Now: clock()}
+	opt := datadir.RestoreOptions{Cluster: cl, ID: id, Backup: args[0], Now: clock(), Keys: documentKeys(c)}
 	if c.String("policy") != "" {
 		if opt.Policy, err = loadPolicy(c); err != nil {
 			return err
@@ -172,6 +183,7 @@ func nodeRestore(c *cli.Context) error {
 	}
 	fmt.Fprintf(out, "Node %s begins with %d records under %d seals, replayed and found right: tree size %d, root %s.\n", id, rep.Records, rep.Seals, rep.Size, rep.Root)
 	fmt.Fprintf(out, "Log: %s\nFingerprint: %s\n", rep.Origin, record.Fingerprint(rep.Origin))
+	printDocuments(c, rep.Documents)
 	fmt.Fprintf(out, "Start it: milepost node run --node %s. What came later it fetches from the others, once the governors have registered it.\n", id)
 	return nil
 }

@@ -253,11 +253,7 @@ func getDocuments(c *cli.Context) error {
 		if err != nil || n < 1 || n > len(all) {
 			return fault.New("usage", "", fmt.Sprintf("%q is no number of a document: the record has 1 to %d", text, len(all)))
 		}
-		from, err := s.at(c, listed, n)
-		if err == nil {
-			err = save(c, from, &all[n-1], n)
-		}
-		if err == nil {
+		if err = s.saveAnyCopy(c, listed, &all[n-1], n); err == nil {
 			continue
 		}
 		if absent != nil {
@@ -271,22 +267,36 @@ func getDocuments(c *cli.Context) error {
 	return absent
 }
 
-// at finds a node that has a copy of a document of a number.
-func (s *session) at(c *cli.Context, listed *client.DocumentsAnswer, number int) (*client.Client, error) {
+// saveAnyCopy downloads a document, trying each node that has a copy until one succeeds.
+func (s *session) saveAnyCopy(c *cli.Context, listed *client.DocumentsAnswer, d *documents.Document, number int) (err error) {
 	nodes := listed.Documents[number-1].Nodes
 	if len(nodes) == 0 {
-		return s.client, nil // it says why
+		return save(c, s.client, d, number) // the node's error gives the reason
 	}
+	for _, id := range nodes {
+		var from *client.Client
+		if from, err = s.dialHolder(c, listed, id); err == nil {
+			err = save(c, from, d, number)
+		}
+		if err == nil || !client.IsOutage(err) && !client.IsDown(err) && fault.Code(err) != "not_here" {
+			break
+		}
+	}
+	return err
+}
+
+// dialHolder connects to a node that has a copy of a listed document.
+func (s *session) dialHolder(c *cli.Context, listed *client.DocumentsAnswer, id string) (*client.Client, error) {
 	if s.cluster != nil {
-		found, err := s.cluster.Dial(c.Context, s.member, nodes[0], passphrase(c))
+		found, err := s.cluster.Dial(c.Context, s.member, id, passphrase(c))
 		if err == nil {
 			found.Grant = s.client.Grant
 		}
 		return found, err
 	}
-	pin, address, _ := strings.Cut(listed.At[nodes[0]], "@")
+	pin, address, _ := strings.Cut(listed.At[id], "@")
 	if _, err := certs.ParsePin(pin); err != nil {
-		return nil, fault.New("unexpected", s.client.Address, "the node does not say where node "+nodes[0]+" is")
+		return nil, fault.New("unexpected", s.client.Address, "the node does not say where node "+id+" is")
 	}
 	found := s.client.To(address, pin)
 	found.Grant = s.client.Grant

@@ -108,7 +108,7 @@ var logMessages = []logMessage{
 	{
 		text:   "cannot save pending read records",
 		former: "reads that are not written down yet can't be kept",
-		advice: "the records remain queued in memory; check the free disk space",
+		advice: "new reads are refused until the queue can be saved; check the free disk space",
 	},
 	{
 		text:   "cannot save progress marker",
@@ -186,9 +186,21 @@ var logMessages = []logMessage{
 		advice: "no other member's node is accepting copies; `documents` is the number waiting",
 	},
 	{
-		text:   "dropped read records: the queue is full",
+		text:   "the queue of read records is full",
 		former: "reads without a grant are not written down: too many wait",
-		advice: "`reads` is the number of reads that will not be recorded",
+		advice: "`reads` is the number of reads that were refused; previous versions served them without a record",
+	},
+	{
+		text:   "removed node retains documents that it did not transfer",
+		advice: "copy them to a current node with `milepost node import-documents`, then delete the directory",
+	},
+	{
+		text:   "removing a node without transferring its documents",
+		advice: "keep that node's data until the remaining nodes have [replaced its copies](documents.md#removing-a-node)",
+	},
+	{
+		text:   "unreadable documents await replacement",
+		advice: "peers replace them automatically; if the warning persists, restore `keys/node_<id>.documents.key`",
 	},
 	{
 		text:   "dropped record of a read without a grant",

@@ -27,7 +27,7 @@ func recoverCommand(own cli.Flag) *cli.Command {
 			"The genesis names this node as the one that begins: on any other the command refuses, and `node run` is enough.\n" +
 			"The survivor's data stay as they are, marked so that no node runs on them. docs/recovery.md has it step by step.",
 		Flags: []cli.Flag{
-			configFlag, dirFlag, own, jsonFlag,
+			configFlag, dirFlag, own, jsonFlag, documentsKeyFlag,
 			&cli.StringFlag{Name: "from", Required: true, Usage: "the data `DIRECTORY` that is left, of a node that is stopped"},
 			&cli.StringFlag{Name: "collect", Usage: "the `DIRECTORY` in which requests and signatures are gathered"},
 		},
@@ -50,7 +50,9 @@ func nodeRecover(c *cli.Context) error {
 	}
 	progress, end := bar(c)
 	defer end()
-	rep, err := datadir.Recover(c.Context, datadir.RecoverOptions{Cluster: cl, ID: id, From: c.String("from"), Now: clock(), Progress: silent(progress, "replaying")})
+	rep, err := datadir.Recover(c.Context, datadir.RecoverOptions{
+		Cluster: cl, ID: id, From: c.String("from"), Now: clock(), Progress: silent(progress, "replaying"), Keys: documentKeys(c),
+	})
 	if err != nil {
 		switch fault.Code(err) {
 		case "predecessor", "not_seed", "recovered":
@@ -70,6 +72,8 @@ func nodeRecover(c *cli.Context) error {
 	fmt.Fprintf(out, "  kept         all %d leaves, replayed and found right; root with the genesis %s\n", rep.Size, rep.Root)
 	fmt.Fprintf(out, "  founding     %s   every node needs it, with this cluster file\n", cl.FoundingPath())
 	fmt.Fprintf(out, "  policy       %s   everyone who checks a proof needs it; older files keep the old one\n", cl.PolicyPath())
+	printDocuments(c, rep.Documents)
+	fmt.Fprintln(out, "Each node stores only some documents. Add those of other surviving nodes with `milepost node import-documents`.")
 	fmt.Fprintf(out, "Next: milepost node run --config %s --node %s, then the other nodes; then give them their votes\n", c.String("config"), id)
 	return nil
 }

@@ -73,7 +73,8 @@ type reading struct {
 	srv    *Server
 	reader verify.Reader
 	on     *verify.Vehicle
-	count  int // records of the vehicle, but for those of access/<VIN>
+	count  int       // records of the vehicle, but for those of access/<VIN>
+	view   *log.View // held by the request
 	size   uint64
 	right  string                   // why no grant was needed, as access.read has it; "" if one was, or nothing was there
 	used   map[string]*verify.Grant // grants that were needed, by hash
@@ -85,7 +86,7 @@ func (srv *Server) newReading(reader verify.Reader, h *heads.Head, subject strin
 	if err != nil {
 		return nil, err
 	}
-	return &reading{srv: srv, reader: reader, on: on, count: count, size: h.Size, used: map[string]*verify.Grant{}, types: map[string]bool{}}, nil
+	return &reading{srv: srv, reader: reader, on: on, count: count, view: h.View, size: h.Size, used: map[string]*verify.Grant{}, types: map[string]bool{}}, nil
 }
 
 // openVehicle begins a reading of a vehicle's history, or says why it may not

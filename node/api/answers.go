@@ -107,7 +107,7 @@ func (srv *Server) refuse(w http.ResponseWriter, r *http.Request, err error) {
 			if c.Node != nil && who != c.String() {
 				who += ", sent on by " + c.String()
 			}
-			srv.Log.Warn("a caller is cut short", "caller", who, "err", err)
+			srv.Log.Warn("caller throttled", "caller", who, "err", err)
 		}
 	}
 	srv.Refusals(code)

@@ -4,6 +4,7 @@ import (
 	"net/http"
 	"strconv"
 
+	"github.com/milepost-log/milepost/certs/fault"
 	"github.com/milepost-log/milepost/node/client"
 	"github.com/milepost-log/milepost/node/fsm"
 	"github.com/milepost-log/milepost/node/heads"
@@ -22,6 +23,9 @@ func (srv *Server) campaignParam(r *http.Request, c Caller) (subject string, err
 	}
 	if err != nil {
 		return "", err
+	}
+	if reader.Customer() {
+		return "", fault.New("no_access", "", "a customer's key may not list the vehicles in a recall")
 	}
 	subject = record.CampaignSubject(r.PathValue("id"))
 	_, err = record.SubjectClass(subject)

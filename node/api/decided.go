@@ -89,6 +89,9 @@ func (d *decided) answer(r *record.Record) (there *client.RecordAnswer, refused,
 			return nil, refused, nil
 		}
 	}
+	if refused, err = d.srv.checkAdmission(d.view, r); refused != nil || err != nil {
+		return nil, refused, err
+	}
 	refused, err = d.room(r)
 	return nil, refused, err
 }

@@ -89,7 +89,7 @@ func (srv *Server) putDocument(w http.ResponseWriter, r *http.Request, c Caller)
 	body := &patient{Reader: r.Body, control: control}
 	out := client.HandedInAnswer{Nodes: []string{srv.ID}}
 	if c.Node != nil {
-		err = srv.Documents.Put(d, key, body)
+		err = srv.Documents.Receive(d, key, body)
 	} else {
 		out.Nodes, err = srv.Documents.HandIn(r.Context(), d, key, &paced{body, srv})
 	}
@@ -121,7 +121,7 @@ func (srv *Server) mayHandIn(h *heads.Head, index uint64, digest string, may fun
 	if err := d.Keepable(); err != nil {
 		return nil, err
 	}
-	if !srv.State.Lists(fsm.DocumentErased) {
+	if !srv.enabled(fsm.DocumentErased) {
 		return nil, fault.New("not_allowed", "", "nodes keep documents once the rules of the log list "+fsm.DocumentErased+": they could never be erased").
 			WithHint("docs/governance.md, Publish rules")
 	}

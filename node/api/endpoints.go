@@ -68,6 +68,8 @@ func (srv *Server) Endpoints() []Endpoint {
 			Says: "Hands in a document, with Milepost-Opening if it is salted. It answers when nodes of two members have it on their disks. Sending it again is always safe. Send Expect: 100-continue: what is refused is not read."},
 		{Pattern: "POST /v1/documents/held", Who: Nodes, Serve: srv.postHeld, Takes: []any{client.HeldRequest{}}, Gives: []any{client.HeldAnswer{}},
 			Says: "Which documents a node has."},
+		{Pattern: "POST /v1/documents/drain", Who: Nodes, Serve: srv.postDrain, Takes: []any{InText}, Gives: []any{InText},
+			Says: "Given the signed record that removes this node, transfers the node's documents to its peers."},
 		{Pattern: "GET /v1/vehicles/{vin}", Who: Public, Whom: readers, Serve: srv.getVehicle, Gives: []any{client.HistoryAnswer{}},
 			Query: []Parameter{Strictly, {"with", beside3.Says + ", meaning"}, {"lease_km", "with meaning: how far a lease contract allows in all"}},
 			Says:  "A vehicle's history as this node knows it: no proof."},

@@ -119,9 +119,9 @@ func (e *erasures) look(ctx context.Context) error {
 		})
 	})
 	if err == nil && len(due) > 0 {
-		err = e.confirm(ctx, due[:min(len(due), readsAtOnce)])
+		err = e.confirm(ctx, due[:min(len(due), maxOwnBatch)])
 	}
-	if err == nil && len(due) <= readsAtOnce {
+	if err == nil && len(due) <= maxOwnBatch {
 		e.size = size
 	}
 	return err
@@ -162,9 +162,12 @@ func recordAt(view *log.View, leaf string) (*record.Record, uint64, error) {
 	if err != nil {
 		return nil, 0, err
 	}
-	index, _, err := view.Find(hash)
+	index, found, err := view.Find(hash)
 	if err != nil {
 		return nil, 0, err
+	}
+	if !found || view.IsSeal(index+1) {
+		return nil, 0, fault.New("no_record", "", "no record has this leaf hash")
 	}
 	r, err := openLeaf(view, index)
 	return r, index, err

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/milepost-log/milepost/log"
 	"github.com/milepost-log/milepost/node/client"
 	"github.com/milepost-log/milepost/node/fsm"
 	"github.com/milepost-log/milepost/node/heads"
@@ -45,7 +46,7 @@ func (srv *Server) tellEnded(out *client.SubmitAnswer, notes [][]byte) {
 			return nil
 		})
 		if err != nil {
-			srv.Log.Warn("which grants a sale ended can't be told", "vehicle", r.Vehicle(), "err", err)
+			srv.Log.Warn("cannot list the grants ended by a sale", "vehicle", r.Vehicle(), "err", err)
 		}
 	}
 }
@@ -64,7 +65,7 @@ func (srv *Server) getGrants(w http.ResponseWriter, r *http.Request, c Caller) e
 		if err != nil {
 			return err
 		}
-		if c.member != nil && !reader.Over {
+		if c.member != nil && !reader.Over && !reader.Customer() {
 			if out.Grants, err = srv.grantsTo(h, c.member.Name, p); err != nil {
 				return err
 			}
@@ -86,7 +87,7 @@ func inForce(g verify.Grant, now time.Time) bool {
 // grantsTo lists a member's grants in force from the page's cursor on. It stops once it has more than a page.
 func (srv *Server) grantsTo(h *heads.Head, member string, p page) ([]client.VehicleGrant, error) {
 	all := []client.VehicleGrant{}
-	usable := func(g verify.Grant) bool { return g.Member == member && inForce(g, srv.Now()) }
+	usable := func(g verify.Grant) bool { return g.Member == member && g.Author != member && inForce(g, srv.Now()) }
 	firstVIN, _, _ := strings.Cut(p.after, " ")
 	prefix := fsm.GrantedState + member + " "
 	err := h.View.States(prefix, func(key string, _ []byte) error {
@@ -120,4 +121,43 @@ func (srv *Server) grantsTo(h *heads.Head, member string, p page) ([]client.Vehi
 		err = nil
 	}
 	return all, err
+}
+
+// unattended lists the grants, links and sales from dealers that never had the vehicle. It returns only records that
+// the reader may see, and nothing unless the reader may open the access history.
+func (rd *reading) unattended(view *log.View) (found []verify.Unattended, err error) {
+	if len(rd.on.Grants) == 0 && rd.on.Owned.IsZero() || !rd.mayOpen(verify.ClassAccess) {
+		return nil, nil
+	}
+	var results []verify.Result
+	for _, class := range []string{"vehicle/", "workshop/"} {
+		err := fsm.EachRecord(view, class+rd.on.VIN, func(e verify.Entry, r *record.Record) error {
+			results = append(results, verify.Result{Record: r, Time: e.Time})
+			return nil
+		})
+		if err != nil {
+			return nil, err
+		}
+	}
+	for _, g := range rd.on.Grants { // cheaper than the access history, which mostly consists of reads
+		var grant verify.Result
+		if grant.Record, err = openLeaf(view, g.Index); err != nil {
+			return nil, err
+		}
+		if grant.Time, err = view.Time(g.Index); err != nil {
+			return nil, err
+		}
+		results = append(results, grant)
+	}
+	rd.srv.State.WithAuthority(func(a *verify.Authority) {
+		records := map[string]*record.Record{}
+		for i, res := range results {
+			results[i].Key, records[verify.Hex(res.Record.Hash)] = a.Key(res.Record), res.Record
+		}
+		found = slices.DeleteFunc(verify.FindUnattended(results, a.Members), func(u verify.Unattended) bool {
+			_, refusal := a.MaySee(rd.reader, rd.on, records[u.Record], rd.srv.Now())
+			return refusal != nil
+		})
+	})
+	return found, nil
 }

@@ -33,8 +33,12 @@ func (srv *Server) postOwn(w http.ResponseWriter, r *http.Request, c Caller) err
 	if err := json.Unmarshal(body, &in); err != nil || len(in.Vehicles) == 0 || len(in.Vehicles) > client.MaxOwnVehicles {
 		return fault.New("request_form", "vehicles", fmt.Sprintf("a list of 1 to %d VINs is expected", client.MaxOwnVehicles))
 	}
-	if c.member == nil {
-		return fault.New("forbidden", "", "this is for members")
+	reader, err := srv.readerOf(r, c)
+	if err != nil {
+		return err
+	}
+	if c.member == nil || !reader.Insider() {
+		return fault.New("forbidden", "", "only a member's own systems and staff may list its records")
 	}
 	who, _ := srv.callerName(c, r)
 	out := client.OwnAnswer{Records: []client.OwnRecord{}, Shared: []string{}, ShareUsed: map[string]int64{}}

@@ -63,7 +63,7 @@ func (srv *Server) postCheck(w http.ResponseWriter, r *http.Request, c Caller) e
 func (k *preview) check(note []byte) (out client.CheckedRecord, err error) {
 	r, err := k.srv.precheck(note)
 	if err == nil {
-		err = k.authorised(r)
+		err = k.srv.authorised(r)
 	}
 	if err != nil {
 		return refusedCheck(err), nil
@@ -81,6 +81,11 @@ func (k *preview) check(note []byte) (out client.CheckedRecord, err error) {
 			return client.CheckedRecord{Status: "present"}, nil
 		}
 		return refusedCheck(fsm.Reused(r, index)), nil
+	}
+	if refusal, err := k.srv.checkAdmission(k.view, r); err != nil {
+		return out, err
+	} else if refusal != nil {
+		return refusedCheck(refusal), nil
 	}
 	out.Status, out.Warnings = "acceptable", k.characters(r)
 	vehicle := r.Vehicle()
@@ -117,9 +122,9 @@ func refusedCheck(err error) client.CheckedRecord {
 }
 
 // authorised asks the authority as of now.
-func (k *preview) authorised(r *record.Record) (err error) {
-	k.srv.State.WithAuthority(func(a *verify.Authority) {
-		err = a.Check(r, verify.Place{Index: verify.MaxIndex, Time: k.srv.Now().UnixMilli()}, k.srv.State.Sigs.Verify)
+func (srv *Server) authorised(r *record.Record) (err error) {
+	srv.State.WithAuthority(func(a *verify.Authority) {
+		err = a.Check(r, verify.Place{Index: verify.MaxIndex, Time: srv.Now().UnixMilli()}, srv.State.Sigs.Verify)
 	})
 	return err
 }
@@ -203,8 +208,12 @@ func (k *preview) characters(r *record.Record) []client.Warning {
 }
 
 // asksAuthor reports whether the caller wrote the record.
-func (k *preview) asksAuthor(r *record.Record) bool {
-	return k.caller.member != nil && k.caller.member.Name == r.Author
+func (k *preview) asksAuthor(r *record.Record) (author bool) {
+	k.srv.State.WithAuthority(func(a *verify.Authority) {
+		reader := a.ReaderByPin(k.caller.Pin)
+		author = reader.Member != nil && reader.Member.Name == r.Author && !reader.Customer()
+	})
+	return author
 }
 
 // warnings are what the author should look at, but for what the record

@@ -52,7 +52,7 @@ func (srv *Server) fewAtOnce(kind string, fn func(http.ResponseWriter, *http.Req
 			mu.Unlock()
 			err := fault.New("overloaded", "", "this node has too many such requests of "+id+" under way").WithHint("try again in a moment")
 			if srv.RefusedOf(id, 0, err, "flood") {
-				srv.Log.Warn("a node sends too much at a time", "peer", id, "request", kind, "err", err)
+				srv.Log.Warn("too many concurrent requests from peer", "peer", id, "request", kind, "err", err)
 			}
 			return err
 		}

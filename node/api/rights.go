@@ -91,8 +91,12 @@ func (rd *reading) mayOpen(class string) bool {
 
 // memberGrants returns the grants on the vehicle to the member that the reader acts for, including ended ones.
 func (rd *reading) memberGrants() (grants []verify.Grant) {
+	m := rd.reader.Member
+	if m == nil || rd.reader.Customer() {
+		return nil
+	}
 	for _, g := range rd.on.Grants {
-		if rd.reader.Member != nil && g.Member == rd.reader.Member.Name {
+		if g.Member == m.Name && g.Author != m.Name {
 			grants = append(grants, g)
 		}
 	}

@@ -81,7 +81,7 @@ type Server struct {
 	relays *fair.Rates  // of nodes, for what they send on
 	moving *fair.Shares // documents that go in or out, by caller
 	usage  *usage
-	reads  *reads
+	reads  *readLogger
 	erased *erasures
 	pace   pace
 }
@@ -94,7 +94,7 @@ func New(cfg Config) *Server {
 	srv := &Server{Config: cfg, work: fair.NewQueue[func()](fair.Workers()), bodies: fair.NewShares(maxBodies), Places: fair.NewShares(maxHandled),
 		rates: fair.NewRates(cfg.PerSecond, cfg.RateClock), relays: fair.NewRates(fair.Forwarders*cfg.PerSecond, cfg.RateClock), moving: fair.NewShares(maxMoving)}
 	srv.openUsage()
-	srv.reads = newReads(srv, cfg.ReadsEvery)
+	srv.reads = newReadLogger(srv, cfg.ReadsEvery)
 	srv.erased = &erasures{pen: pen{srv: srv}}
 	return srv
 }

@@ -251,8 +251,10 @@ func (srv *Server) Submit(ctx context.Context, who string, notes [][]byte) (*cli
 	var good []*record.Record
 	var slots []int
 	for i, r := range recs {
-		if errs[i] == nil && answered[i] == nil && r.Type == "node.removed/1" {
-			errs[i] = srv.MayLeave(ctx, r.Body.Get("id").Str)
+		if errs[i] == nil && answered[i] == nil && r.Type == nodeRemoved {
+			if errs[i], err = srv.prepareRemoval(ctx, r); err != nil {
+				return nil, err
+			}
 		}
 		switch {
 		case answered[i] != nil:

@@ -39,7 +39,7 @@ type pen struct {
 func (srv *Server) openUsage() {
 	srv.usage = &usage{pen: pen{srv: srv}, done: map[string]time.Time{}}
 	if err := srv.usage.identify(); err != nil {
-		srv.Log.Warn("reads by grant are refused here: they are written down with the member's record key", "err", err)
+		srv.Log.Warn("reads with a grant are disabled: the member's record key is unavailable", "err", err)
 	}
 }
 
@@ -87,10 +87,7 @@ func (u *usage) record(ctx context.Context, readings ...*reading) error {
 	if err := u.recordGrants(ctx, readings); err != nil {
 		return err
 	}
-	for _, rd := range readings {
-		u.srv.reads.note(rd)
-	}
-	return nil
+	return u.srv.reads.enqueue(readings)
 }
 
 func (u *usage) recordGrants(ctx context.Context, readings []*reading) error {
@@ -145,7 +142,7 @@ func (u *usage) recordGrants(ctx context.Context, readings []*reading) error {
 // write has records of use put on the log, or says why one was refused.
 func (u *usage) write(ctx context.Context, due []use, now time.Time) (refused *client.ErrorBody, err error) {
 	if err := u.identify(); err != nil || u.signer == nil {
-		u.srv.Log.Warn("a read by grant was refused: it can't be written down", "member", u.member, "err", err)
+		u.srv.Log.Warn("rejected read: cannot record grant use", "member", u.member, "err", err)
 		return nil, fault.New("no_usage_key", "", "this node cannot write down that a grant was used").
 			WithHint("ask another node; this one's operator finds the reason in its log")
 	}

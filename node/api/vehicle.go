@@ -150,6 +150,9 @@ func (rd *reading) answer(h *heads.Head, subject string, with *beside) (*client.
 		}
 	}
 	var err error
+	if out.Unattended, err = rd.unattended(h.View); err != nil {
+		return nil, err
+	}
 	if !slices.ContainsFunc(out.Entries, func(e client.HistoryEntry) bool { return e.Note == "" }) {
 		out.Known, err = rd.srv.knownOf(h.View, subject, histories)
 	}

@@ -15,7 +15,7 @@ func Again(ctx context.Context, try func() error) error {
 	for i, end := 0, time.Now().Add(7*time.Second); ; i++ {
 		err := try()
 		switch fault.Code(err) {
-		case "no_leader", "overloaded", "rate_limited", "unknown", "behind", "no_head":
+		case "no_leader", "overloaded", "rate_limited", "unknown", "behind", "no_head", "documents_pending":
 			if i < 20 && time.Now().Before(end) {
 				select {
 				case <-time.After(250 * time.Millisecond):

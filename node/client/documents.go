@@ -123,7 +123,8 @@ func (c *Client) Openings(ctx context.Context, subject, field string) (all []rec
 // HeldRequest asks a node which documents it has; nodes ask each other.
 type HeldRequest struct {
 	Documents []HeldDocument `json:"documents"`
-	Lost      bool           `json:"lost,omitempty"` // the caller's copies were damaged: the node reads its own, and sees to a second one
+	Lost      bool           `json:"lost,omitempty"`   // the caller's copies were damaged: the node reads its own, and sees to a second one
+	Verify    bool           `json:"verify,omitempty"` // report only copies that match their digest and that the node will retain
 }
 
 // HeldDocument names a document.

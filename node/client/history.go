@@ -27,6 +27,8 @@ type HistoryAnswer struct {
 	Known   *KnownAnswer   `json:"known,omitempty" doc:"what the meaning of the history follows from beside the records; absent where this reader may not see all of them"`
 	// ReadsSince says from when on reads without a grant are written down.
 	ReadsSince int64 `json:"reads_since,omitempty" doc:"with=access: since when reads without a grant are on the log (access.read), ms since 1970 UTC; absent if they are not"`
+	// Unattended is present for readers of the access history, such as owners and auditors.
+	Unattended []verify.Unattended `json:"unattended,omitempty" doc:"grants, links and sales from dealers that never had the vehicle"`
 	// With ?with=notices: what the vehicle's makers and the authors of its
 	// records announced.
 	Makers  []string        `json:"makers,omitempty" doc:"with=notices: members whose service plans count for the vehicle"`

@@ -48,6 +48,8 @@ type AuditReport struct {
 	SetBack   string   `json:"set_back,omitempty"` // what the node once had beyond this, for whoever knows
 	FirstLeaf *uint64  `json:"first_wrong_leaf,omitempty"`
 	Wrong     []string `json:"wrong"`
+
+	Documents *DocumentReport `json:"documents,omitempty"` // set only by Restore
 }
 
 // auditChunk is how many ledger entries are replayed in one transaction.

@@ -35,6 +35,9 @@ type BackupOptions struct {
 	Passphrase func() ([]byte, error)
 	Now        func() time.Time // nil is time.Now
 
+	// Documents includes the node's documents, encrypted under its documents key.
+	Documents bool
+
 	// Stream gives the data of the node that this process runs; nil asks or reads it.
 	Stream func(take func(io.Reader) error) error
 	// Progress is called while the copy is checked; it may be nil.
@@ -80,6 +83,11 @@ func Backup(ctx context.Context, opt BackupOptions) (*Manifest, error) {
 	}
 	if rep.Origin != m.Origin || rep.Size != m.TreeSize || rep.Root != m.Root {
 		return nil, backupDamaged(TreeFile, fmt.Sprintf("it has size %d and root %s, its manifest says %d and %s", rep.Size, rep.Root, m.TreeSize, m.Root))
+	}
+	if opt.Documents {
+		if m.Documents, err = opt.backUpDocuments(ctx, data, s.tmp); err != nil {
+			return nil, err
+		}
 	}
 	return m, s.place()
 }

@@ -41,6 +41,9 @@ type Manifest struct {
 	Checkpoint  string         `json:"checkpoint"`  // the newest head with a quorum, of a size up to TreeSize, with its signatures
 	Files       []ManifestFile `json:"files"`       // in the order of backupFiles
 	Sum         string         `json:"manifest_sha256"`
+
+	// Documents is set only in the result of Backup. It is not part of manifest.json, whose format is fixed.
+	Documents *DocumentReport `json:"documents,omitempty"`
 }
 
 // ManifestFile is one file of a backup.
@@ -63,7 +66,7 @@ var backupFiles = []ManifestFile{
 // that hash.
 func (m *Manifest) Bytes() []byte {
 	c := *m
-	c.Sum = ""
+	c.Sum, c.Documents = "", nil
 	data, err := json.MarshalIndent(&c, "", "  ")
 	if err != nil {
 		panic(err) // strings and numbers

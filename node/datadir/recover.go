@@ -31,6 +31,7 @@ type RecoverOptions struct {
 	From     string           // data directory of the survivor, stopped
 	Now      time.Time
 	Progress func(done, total uint64) // may be nil
+	Keys     DocumentKeys             // for the survivor's documents
 }
 
 // RecoverReport says what a recovered log begins with.
@@ -40,6 +41,8 @@ type RecoverReport struct {
 	Size        uint64 `json:"size"` // leaves of the predecessor
 	Entries     uint64 `json:"ledger_entries"`
 	Root        string `json:"root"` // after the genesis
+
+	Documents *DocumentReport `json:"documents,omitempty"` // nil if the survivor has none
 }
 
 // Recover makes the data directory of the node that a log begins with which
@@ -81,12 +84,32 @@ func Recover(ctx context.Context, opt RecoverOptions) (*RecoverReport, error) {
 	if err != nil {
 		return nil, err
 	}
+	if rep.Documents, err = importDocuments(ctx, opt.Cluster, opt.ID, opt.From, s.tmp, opt.Keys); err != nil {
+		return nil, err
+	}
+	if err := copyPendingReads(opt.From, s.tmp); err != nil {
+		return nil, err
+	}
 	// From here on no other log may begin with these leaves. A crash before
 	// the directory is in place leaves a mark that lets this log begin again.
 	if err := markRecovered(opt.From, founding.Origin, p); err != nil {
 		return nil, err
 	}
 	return rep, s.place()
+}
+
+// copyPendingReads carries over the reads that the survivor served after it lost its quorum, so that the new log
+// records them.
+func copyPendingReads(from, to string) error {
+	const name = "reads.json"
+	data, err := os.ReadFile(filepath.Join(from, name))
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil
+	}
+	if err != nil {
+		return fault.New("file", filepath.Join(from, name), "cannot read the pending reads").Because(err)
+	}
+	return store.WriteError(durable.WriteFile(filepath.Join(to, name), data, 0o600))
 }
 
 // recovery is one run of Recover.

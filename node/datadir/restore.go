@@ -33,6 +33,8 @@ type RestoreOptions struct {
 	Now      time.Time
 	Progress func(doing string, done, total uint64) // may be nil
 
+	Keys DocumentKeys // for the backup's documents, if it has any
+
 	Wrap func(io.Writer) io.Writer // tests: a disk that fills up
 }
 
@@ -89,6 +91,9 @@ func Restore(ctx context.Context, opt RestoreOptions) (*AuditReport, error) {
 		return nil, err
 	}
 	if err := opt.disown(s.tmp, m); err != nil {
+		return nil, err
+	}
+	if rep.Documents, err = importDocuments(ctx, opt.Cluster, opt.ID, opt.Backup, s.tmp, opt.Keys); err != nil {
 		return nil, err
 	}
 	if err := ctx.Err(); err != nil {

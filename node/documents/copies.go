@@ -7,10 +7,9 @@ import (
 	"crypto/sha256"
 	"errors"
 	"io"
-	"io/fs"
 	"log/slog"
 	"slices"
-	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/milepost-log/milepost/certs/fault"
@@ -37,16 +36,21 @@ type Copies struct {
 	// counted again; 0 for usual. A restart is no loss.
 	Settle time.Duration
 
-	lost chan Name // of other nodes' copies
+	lost     chan Name // documents of which a peer has lost its copy
+	drain    *drainState
+	warnings *atomic.Pointer[[]error] // result of the latest repair pass
 }
 
-// NewCopies completes c, of which all fields are set but those of no name.
+// NewCopies initialises c, whose exported fields must be set.
 func NewCopies(c Copies) *Copies {
 	c.lost = make(chan Name, askedAtOnce)
+	c.drain = &drainState{requests: make(chan struct{}, 1)}
+	c.warnings = new(atomic.Pointer[[]error])
 	return &c
 }
 
 const (
+	wantedCopies = 2 // on nodes of different members
 	settle       = 20 * time.Second
 	lookEvery    = time.Second
 	askedAtOnce  = 1000
@@ -56,45 +60,70 @@ const (
 // HandIn keeps a document here and has a node of another member keep it too. It
 // returns the nodes that have synced it. Codes are those of Store.Put, and one_copy.
 func (c *Copies) HandIn(ctx context.Context, d *Document, key record.CommitmentKey, content io.Reader) (nodes []string, err error) {
-	if c.Has(d.Name) {
+	if c.Check(d) == nil && !c.drain.active() {
 		return c.ensure(ctx, d)
 	}
-	if err := c.Put(d, key, content); err != nil {
+	if err := c.Receive(d, key, content); err != nil {
 		return nil, err
 	}
-	return c.spread(ctx, d, nil)
+	return c.replicate(ctx, d, []string{c.ID})
 }
 
-// ensure has a document of this node's kept at nodes of two members.
+// Receive stores a document as Put does, unless the node is about to be removed.
+func (c *Copies) Receive(d *Document, key record.CommitmentKey, content io.Reader) error {
+	if c.drain.active() {
+		return errDraining
+	}
+	err := c.Put(d, key, content)
+	if err == nil && c.drain.active() { // draining began during the upload, and may have missed this copy
+		return errDraining
+	}
+	return err
+}
+
+// ensure replicates a local document unless another member's node has a verified copy.
 func (c *Copies) ensure(ctx context.Context, d *Document) (nodes []string, err error) {
-	return c.spread(ctx, d, c.Where(ctx, d.Name)[0])
+	holders := c.ask(ctx, client.HeldRequest{Verify: true}, []Name{d.Name})[0]
+	return c.replicate(ctx, d, append([]string{c.ID}, holders...))
 }
 
-// spread sends a document of this node's to others until nodes of two members have
-// it. Those in have do already.
-func (c *Copies) spread(ctx context.Context, d *Document, have []string) (nodes []string, err error) {
+// coverage returns the members that run the given nodes, and whether they are enough: two members, or the only one.
+// This node counts only if it is among the holders.
+func (c *Copies) coverage(holders []string) (members map[string]bool, enough bool) {
 	own, peers := c.Nodes()
-	nodes, members, others := []string{c.ID}, map[string]bool{own: true}, false
+	members, available := map[string]bool{}, map[string]bool{}
+	if slices.Contains(holders, c.ID) {
+		members[own], available[own] = true, true
+	}
 	for _, p := range peers {
-		others = others || p.Member != own
-		if slices.Contains(have, p.ID) {
-			nodes, members[p.Member] = append(nodes, p.ID), true
+		available[p.Member] = true
+		if slices.Contains(holders, p.ID) {
+			members[p.Member] = true
 		}
 	}
+	return members, len(members) > 0 && len(members) >= min(wantedCopies, len(available))
+}
+
+// replicate sends a local document to peers until it has enough holders, and returns all holders.
+func (c *Copies) replicate(ctx context.Context, d *Document, holders []string) ([]string, error) {
+	_, peers := c.Nodes()
+	members, enough := c.coverage(holders)
+	var firstErr error
 	for _, p := range ranked(d.Name, peers) {
-		if len(members) > 1 || members[p.Member] {
+		if enough || members[p.Member] {
 			continue
 		}
-		sent := c.send(ctx, p, d)
-		if sent == nil {
-			nodes, members[p.Member] = append(nodes, p.ID), true
+		if err := c.send(ctx, p, d); err != nil {
+			firstErr = cmp.Or(firstErr, err)
+			continue
 		}
-		err = cmp.Or(err, sent)
+		holders = append(holders, p.ID)
+		members, enough = c.coverage(holders)
 	}
-	if len(members) > 1 || !others {
-		return nodes, nil
+	if enough {
+		return holders, nil
 	}
-	return nodes, fault.New("one_copy", "", "the document is at one node only, and no node of another member takes it now").Because(err).
+	return holders, fault.New("one_copy", "", "the document is at one node only, and no node of another member takes it now").Because(firstErr).
 		WithHint("send it again: it is handed in once nodes of two members have it")
 }
 
@@ -122,7 +151,7 @@ func (c *Copies) send(ctx context.Context, p Peer, d *Document) error {
 	if err != nil {
 		return err
 	}
-	f, err := c.Open(d)
+	f, err := c.Whole(ctx, d)
 	if err != nil {
 		return err
 	}
@@ -135,11 +164,10 @@ func (c *Copies) send(ctx context.Context, p Peer, d *Document) error {
 
 // Where lists, of each document, the other nodes that answer and have it.
 func (c *Copies) Where(ctx context.Context, names ...Name) [][]string {
-	return c.ask(ctx, false, names)
+	return c.ask(ctx, client.HeldRequest{}, names)
 }
 
-func (c *Copies) ask(ctx context.Context, lost bool, names []Name) [][]string {
-	q := &client.HeldRequest{Lost: lost}
+func (c *Copies) ask(ctx context.Context, q client.HeldRequest, names []Name) [][]string {
 	for _, n := range names {
 		q.Documents = append(q.Documents, client.HeldDocument{Author: n.Author, Record: n.Leaf, Digest: n.Sum})
 	}
@@ -157,7 +185,7 @@ func (c *Copies) ask(ctx context.Context, lost bool, names []Name) [][]string {
 		go func() {
 			ctx, cancel := context.WithTimeout(ctx, patience)
 			defer cancel()
-			a, err := p.Client.Held(ctx, q)
+			a, err := p.Client.Held(ctx, &q)
 			if err != nil {
 				a = &client.HeldAnswer{Held: make([]bool, len(names))}
 			}
@@ -187,14 +215,16 @@ func (c *Copies) Held(q *client.HeldRequest) *client.HeldAnswer {
 		if !n.valid() || !c.Has(n) {
 			continue
 		}
+		if q.Lost || q.Verify {
+			if d, _, err := c.Find(n); err != nil || c.Check(d) != nil || q.Verify && c.drain.active() {
+				continue
+			}
+		}
 		out.Held[i] = true
 		if q.Lost {
-			d, _, err := c.Find(n)
-			if out.Held[i] = err == nil && c.Check(d) == nil; out.Held[i] {
-				select {
-				case c.lost <- n:
-				default: // the next count finds it
-				}
+			select {
+			case c.lost <- n:
+			default: // the next repair pass finds it
 			}
 		}
 	}
@@ -208,125 +238,15 @@ func (c *Copies) Whole(ctx context.Context, d *Document) (*File, error) {
 	if fault.Code(err) != "document_damaged" {
 		return f, err
 	}
-	c.Log.Error("a document is damaged", "record", d.Leaf, "document", d.Sum, "member", d.Author)
-	if serr := c.SetAside(d.Name); serr != nil {
-		return nil, errors.Join(err, serr)
+	c.Log.Error("document is corrupt", "record", d.Leaf, "document", d.Sum, "member", d.Author)
+	// A copy whose key cannot be unwrapped stays in place, so that it counts again if the node's key is restored.
+	if c.Has(d.Name) {
+		if serr := c.SetAside(d.Name); serr != nil {
+			return nil, errors.Join(err, serr)
+		}
 	}
-	if len(c.ask(ctx, true, []Name{d.Name})[0]) == 0 {
-		c.Log.Error("no node that answers has a whole copy of a damaged document", "record", d.Leaf, "document", d.Sum, "member", d.Author)
+	if len(c.ask(ctx, client.HeldRequest{Lost: true}, []Name{d.Name})[0]) == 0 {
+		c.Log.Error("no reachable node has an intact copy of a corrupt document", "record", d.Leaf, "document", d.Sum, "member", d.Author)
 	}
 	return nil, err
-}
-
-// Run counts the copies whenever another node is away or back, and reads each
-// document of this node once in a time, pace, until ctx ends; 0 is not at all.
-func (c *Copies) Run(ctx context.Context, pace time.Duration) {
-	if c.cfg.NoKey != nil {
-		return // it can read none
-	}
-	var scrub sync.WaitGroup
-	defer scrub.Wait()
-	if pace > 0 {
-		scrub.Go(func() { c.scrub(ctx, pace) })
-	}
-	tick := time.NewTicker(lookEvery)
-	defer tick.Stop()
-	var up []string
-	due := time.Now()
-	for {
-		select {
-		case <-ctx.Done():
-			return
-		case n := <-c.lost:
-			if d, _, err := c.Find(n); err == nil {
-				c.ensure(ctx, d)
-			}
-			continue
-		case <-tick.C:
-		}
-		_, peers := c.Nodes()
-		var now []string
-		for _, p := range peers {
-			if p.Up {
-				now = append(now, p.ID)
-			}
-		}
-		slices.Sort(now)
-		if !slices.Equal(now, up) {
-			up, due = now, time.Now().Add(cmp.Or(c.Settle, settle))
-		}
-		if time.Now().After(due) {
-			due = time.Now().Add(time.Minute) // again soon, where a copy is missing
-			if c.count(ctx) {
-				due = due.Add(time.Hour)
-			}
-		}
-	}
-}
-
-// count makes a second copy of each document that only this node has. It reports
-// whether all have two.
-func (c *Copies) count(ctx context.Context) bool {
-	names, err := c.Names()
-	if err != nil {
-		c.Log.Error("the documents can't be listed", "err", err)
-		return false
-	}
-	single := 0
-	for some := range slices.Chunk(names, askedAtOnce) {
-		for i, have := range c.Where(ctx, some...) {
-			if ctx.Err() != nil {
-				return false
-			}
-			d, err := c.unlessErased(some[i])
-			if err == nil {
-				_, err = c.spread(ctx, d, have)
-			}
-			if fault.Code(err) == "one_copy" {
-				single++
-			}
-		}
-	}
-	if single > 0 {
-		c.Log.Warn("documents are at one node only", "documents", single)
-	}
-	return single == 0
-}
-
-// unlessErased looks a document of this node's up, and deletes it if it is erased.
-func (c *Copies) unlessErased(n Name) (*Document, error) {
-	d, _, err := c.Find(n)
-	if fault.Code(err) == "document_erased" {
-		if err := c.Erase(n); err != nil {
-			c.Log.Warn("an erased document is not deleted yet, or that can't be confirmed", "err", err)
-		}
-	}
-	return d, err
-}
-
-// scrub reads all documents, over and over.
-func (c *Copies) scrub(ctx context.Context, pace time.Duration) {
-	for {
-		names, err := c.Names()
-		if err != nil {
-			c.Log.Error("the documents can't be listed", "err", err)
-		}
-		timer := time.NewTicker(max(pace/time.Duration(len(names)+1), time.Millisecond))
-		for _, n := range append(names, Name{}) {
-			if d, err := c.unlessErased(n); err == nil && n.Leaf != "" {
-				if f, err := c.Whole(ctx, d); err == nil {
-					f.Close()
-				} else if !errors.Is(err, fs.ErrNotExist) && fault.Code(err) != "document_damaged" {
-					c.Log.Error("a document can't be read", "record", d.Leaf, "document", d.Sum, "err", err)
-				}
-			}
-			select {
-			case <-ctx.Done():
-				timer.Stop()
-				return
-			case <-timer.C:
-			}
-		}
-		timer.Stop()
-	}
 }

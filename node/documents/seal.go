@@ -124,7 +124,8 @@ func (s *Store) Open(d *Document) (*File, error) {
 	return out, nil
 }
 
-func (s *Store) open(f *os.File, d *Document) (*File, error) {
+// unwrapKeys reads a file's header and returns the content key followed by the opening key.
+func (s *Store) unwrapKeys(f *os.File, n Name) ([]byte, error) {
 	if s.cfg.NoKey != nil {
 		return nil, s.cfg.NoKey
 	}
@@ -132,9 +133,17 @@ func (s *Store) open(f *os.File, d *Document) (*File, error) {
 	if _, err := io.ReadFull(f, header); err != nil || !bytes.HasPrefix(header, []byte(magic)) {
 		return nil, errDamaged
 	}
-	keys, err := s.wrapping().Open(nil, nil, header[len(magic):], d.bound())
+	keys, err := s.wrapping().Open(nil, nil, header[len(magic):], n.bound())
 	if err != nil {
 		return nil, errDamaged
+	}
+	return keys, nil
+}
+
+func (s *Store) open(f *os.File, d *Document) (*File, error) {
+	keys, err := s.unwrapKeys(f, d.Name)
+	if err != nil {
+		return nil, err
 	}
 	out := &File{file: f, Key: record.CommitmentKey(keys[32:])}
 	sum := d.hash(out.Key)

@@ -29,6 +29,9 @@ type Config struct {
 	NoKey error                   // why Key can't be had; then documents are only erased
 	Share int64                   // bytes for the documents of one member; 0 for DefaultShare
 	Room  func(bytes int64) error // says why there is no room on the disk; nil if there is always
+
+	// Shared means that a running node may be using Dir, so Open must not remove its unfinished uploads.
+	Shared bool
 }
 
 // Store keeps documents on one disk:
@@ -54,7 +57,7 @@ func Open(cfg Config) (*Store, error) {
 	cfg.Share = cmp.Or(cfg.Share, DefaultShare)
 	s := &Store{cfg: cfg, before: func() {}, used: map[string]int64{}}
 	return s, s.walk(func(author, path string, info fs.FileInfo) error {
-		if strings.HasPrefix(info.Name(), incoming) {
+		if strings.HasPrefix(info.Name(), incoming) && !cfg.Shared {
 			return os.Remove(path)
 		}
 		s.used[author] += info.Size()
@@ -112,10 +115,15 @@ func (s *Store) dir(n Name) string { return filepath.Join(s.cfg.Dir, url.PathEsc
 
 func (s *Store) path(n Name) string { return filepath.Join(s.dir(n), n.Leaf+"-"+n.Sum) }
 
-// Has reports whether a document is kept, with its key, and was not found damaged.
+// Has reports whether the store has a copy whose key it can unwrap. Unlike Check, it does not read the content.
 func (s *Store) Has(n Name) bool {
-	_, err := os.Lstat(s.path(n))
-	return err == nil && s.cfg.NoKey == nil
+	f, err := os.Open(s.path(n))
+	if err != nil {
+		return false
+	}
+	defer f.Close()
+	_, err = s.unwrapKeys(f, n)
+	return err == nil
 }
 
 // Used is how many bytes a member's documents take on the disk.
@@ -123,6 +131,16 @@ func (s *Store) Used(member string) int64 {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return s.used[member]
+}
+
+// Size returns the disk space, in bytes, that all documents occupy.
+func (s *Store) Size() (total int64) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for _, used := range s.used {
+		total += used
+	}
+	return total
 }
 
 // reserve makes sure of the room for a document.

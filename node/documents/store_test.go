@@ -185,11 +185,13 @@ func TestCrashesWhileADocumentIsWritten(t *testing.T) {
 	whole := 0
 	for i, at := range left {
 		s := open(t, at)
-		if all := stored(t, at); !s.Has(d.Name) {
+		names, err := s.Names()
+		must(t, err)
+		if all := stored(t, at); len(names) == 0 {
 			if len(all) != 0 || s.Used(author) != 0 {
 				t.Errorf("crash %d: %d files are left, %d bytes counted", i, len(all), s.Used(author))
 			}
-		} else if i < put || s.Check(d) == nil { // while it is erased, its key goes first
+		} else if i < put || s.Has(d.Name) { // while it is erased, its key goes first
 			whole++
 			holds(t, s, d, content, key)
 		}

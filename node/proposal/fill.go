@@ -9,6 +9,7 @@ import (
 
 	"github.com/milepost-log/milepost/certs/fault"
 	"github.com/milepost-log/milepost/certs/files"
+	"github.com/milepost-log/milepost/internal/safeguards"
 	"github.com/milepost-log/milepost/node/cluster"
 	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/record/jcs"
@@ -281,7 +282,7 @@ func (d *drafting) fillRules() error {
 	if v := d.body.Get("version"); v.Kind == 0 || v.Int == d.gov.Rules.Version {
 		d.body = d.body.With("version", jcs.Number(d.gov.Rules.Version+1))
 	}
-	return nil
+	return safeguards.Check(safeguards.RulesOf(d.body))
 }
 
 func (d *drafting) fillFeature() error {

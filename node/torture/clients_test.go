@@ -55,7 +55,7 @@ func (w *world) clientele(stop, patient context.Context, seed uint64) *clients {
 	signer, err := k.Signer()
 	w.must(err)
 	c := &clients{w: w, signer: signer, stop: stop, patient: patient, errors: map[string]int{}}
-	for i, do := range []func(r *mathrand.Rand, who int){c.bulk, c.bulk, c.follow, c.follow, c.follow, c.follow, c.prove, c.receipt} {
+	for i, do := range []func(r *mathrand.Rand, who int){c.bulk, c.bulk, c.follow, c.follow, c.follow, c.follow, c.prove, c.receipt, c.upload} {
 		r := mathrand.New(mathrand.NewPCG(seed, uint64(i)))
 		c.running.Go(func() {
 			for stop.Err() == nil {
@@ -275,27 +275,33 @@ func (c *clients) receipt(r *mathrand.Rand, who int) {
 // vin makes a VIN without check digit, from outside North America.
 func vin(group, n int) string { return fmt.Sprintf("VF1AAA%03d%08d", group, n) }
 
-// reading is a signed odometer reading. Its times are so far back that a node
-// whose clock has jumped back takes it all the same.
-func (c *clients) reading(car string) []byte {
+// reading returns a signed odometer reading.
+func (c *clients) reading(car string, attachments ...record.Attachment) []byte {
+	body := jcs.Make(
+		jcs.Field{Name: "precision", Value: jcs.Text("exact")}, jcs.Field{Name: "purpose", Value: jcs.Text("service_in")},
+		jcs.Field{Name: "result", Value: jcs.Text("read")}, jcs.Field{Name: "source", Value: jcs.Text("visual")},
+		jcs.Field{Name: "unit", Value: jcs.Text("KMT")}, jcs.Field{Name: "value", Value: jcs.Number(50_000)})
+	return c.sign("odometer.reading/1", car, body, attachments...)
+}
+
+// sign returns a record by the dealer. It is backdated, so that a node accepts it even after its clock has jumped back.
+func (c *clients) sign(typ, car string, body jcs.Value, attachments ...record.Attachment) []byte {
 	at := time.Now().Add(-2 * longest)
-	id, err := record.NewUUIDv7(at, rand.Reader)
-	if err == nil {
-		var text string
-		text, err = record.Draft{
-			Author: dealer, Origin: c.w.origin, ID: id, Type: "odometer.reading/1", Subjects: []string{record.VehicleSubject(car)},
-			Captured: record.FormatUTC(at), EventTime: record.FormatUTC(at), Precision: "second",
-			Body: jcs.Make(
-				jcs.Field{Name: "precision", Value: jcs.Text("exact")}, jcs.Field{Name: "purpose", Value: jcs.Text("service_in")},
-				jcs.Field{Name: "result", Value: jcs.Text("read")}, jcs.Field{Name: "source", Value: jcs.Text("visual")},
-				jcs.Field{Name: "unit", Value: jcs.Text("KMT")}, jcs.Field{Name: "value", Value: jcs.Number(50_000)}),
-		}.Text()
-		if err == nil {
-			var note []byte
-			if note, err = record.Sign(text, c.signer); err == nil {
-				return note
-			}
-		}
+	text := orPanic(record.Draft{
+		Author: dealer, Origin: c.w.origin, ID: orPanic(record.NewUUIDv7(at, rand.Reader)), Type: typ,
+		Subjects: []string{record.VehicleSubject(car)}, Body: body,
+		Captured: record.FormatUTC(at), EventTime: record.FormatUTC(at), Precision: "second",
+	}.Text())
+	for _, a := range attachments {
+		text = orPanic(record.Attach(text, a))
 	}
-	panic(err) // a draft that this file has wrong
+	return orPanic(record.Sign(text, c.signer))
+}
+
+// orPanic handles errors that can only be bugs in this test.
+func orPanic[T any](v T, err error) T {
+	if err != nil {
+		panic(err)
+	}
+	return v
 }

@@ -7,6 +7,8 @@ import (
 	"crypto/rand"
 	"encoding/hex"
 	"fmt"
+	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 	"time"
@@ -75,6 +77,8 @@ func (g *governors) change(e event) error {
 			m.run.kill()
 		}
 		m.run, m.gone = nil, true
+		g.c.w.ought(os.RemoveAll(filepath.Join(g.c.w.cluster.DataPath(m.id), "documents")))
+		g.c.w.documents.lose(m.id, time.Time{})
 		m.mu.Unlock()
 		if err := g.remove(e.who[0], "damaged"); err != nil {
 			return err

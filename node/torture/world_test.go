@@ -33,6 +33,8 @@ type world struct {
 	seen    *evidence
 	say     func(format string, args ...any)
 
+	documents documentLedger
+
 	mu      sync.Mutex
 	cfg     cluster.Cluster     // with the nodes that were added
 	machine map[string]*machine // by node id; those that were registered
@@ -247,6 +249,7 @@ func (w *world) strike(e event) (end func()) {
 		m.run.signal(syscall.SIGTERM) // the supervisor starts it again
 	case setBack:
 		m.run.kill()
+		copied := time.Now()
 		kept, err := w.copyOf(id)
 		w.ought(err)
 		w.ought(w.startLocked(m))
@@ -257,6 +260,7 @@ func (w *world) strike(e event) (end func()) {
 				m.run.kill()
 			}
 			w.ought(kept.putBack(e.mark))
+			w.documents.lose(id, copied)
 			w.ought(w.startLocked(m))
 		}
 	case frozen:

@@ -24,26 +24,29 @@ type List struct {
 	// Shared are records whose documents are open to whoever may read them, by leaf hash.
 	Shared   []string `json:"shared,omitempty"`
 	Withheld int      `json:"withheld"` // records that the asker may not see: there may be other grants
+	// Unattended lists the grants, links and sales from dealers that never had the vehicle; see Mark.
+	Unattended []verify.Unattended `json:"unattended,omitempty"`
 }
 
 // Grant is one of them, and what was made of it. Times are log times but for
 // Expires.
 type Grant struct {
-	Grant     string   `json:"grant"`            // leaf hash
-	State     string   `json:"state"`            // in_force, expired, revoked, or ended with the old ownership
-	Member    string   `json:"member,omitempty"` // who may read; absent for whoever has the link
-	Purpose   string   `json:"purpose"`
-	Scope     string   `json:"scope"` // in words
-	Expires   string   `json:"expires"`
-	By        string   `json:"by"`
-	Granted   string   `json:"granted"`
-	Basis     string   `json:"basis"`
-	Documents []string `json:"documents_checked,omitempty"`
-	Revoked   *Moment  `json:"revoked,omitempty"`
-	Ended     *Moment  `json:"ended,omitempty"`
-	Shared    []string `json:"documents_of,omitempty"` // members whose records' documents it opens
-	Used      []Moment `json:"used"`                   // at most one an hour
-	ofOwner   bool
+	Grant      string   `json:"grant"`            // leaf hash
+	State      string   `json:"state"`            // in_force, expired, revoked, or ended with the old ownership
+	Member     string   `json:"member,omitempty"` // who may read; absent for whoever has the link
+	Purpose    string   `json:"purpose"`
+	Scope      string   `json:"scope"` // in words
+	Expires    string   `json:"expires"`
+	By         string   `json:"by"`
+	Granted    string   `json:"granted"`
+	Basis      string   `json:"basis"`
+	Documents  []string `json:"documents_checked,omitempty"`
+	Revoked    *Moment  `json:"revoked,omitempty"`
+	Ended      *Moment  `json:"ended,omitempty"`
+	Shared     []string `json:"documents_of,omitempty"` // members whose records' documents it opens
+	Used       []Moment `json:"used"`                   // at most one an hour
+	Unattended bool     `json:"unattended,omitempty"`   // the granting dealer never had the vehicle
+	ofOwner    bool
 }
 
 // Read is that a member read without a grant, at most one a day.
@@ -112,6 +115,16 @@ func Of(subject string, size uint64, since int64, results []verify.Result, now t
 	return out
 }
 
+// Mark flags the grants, links and sales from dealers that never had the vehicle.
+func (all *List) Mark(unattended []verify.Unattended) {
+	all.Unattended = unattended
+	for _, g := range all.Grants {
+		g.Unattended = slices.ContainsFunc(unattended, func(u verify.Unattended) bool { return u.Record == g.Grant })
+	}
+}
+
+const unattendedNote = "  note    this dealer never had the vehicle: it had recorded no reading or work"
+
 // share adds to what is open, or takes away from it.
 func share(all []string, what string, open bool) []string {
 	all = slices.DeleteFunc(all, func(s string) bool { return s == what })
@@ -139,6 +152,11 @@ func (all *List) Print(out io.Writer, address string) {
 	fmt.Fprintf(out, "%s: %s up to tree size %d,\n  as the node at %s says (no proof)\n", all.Subject, count, all.Size, address)
 	for _, g := range all.Grants {
 		g.show(out)
+	}
+	for _, u := range all.Unattended {
+		if u.Kind == "sale" {
+			fmt.Fprintf(out, "\nsale %s: recorded by %s\n%s\n", record.ShortHash(u.Record), u.Member, unattendedNote)
+		}
 	}
 	for _, hash := range all.Shared {
 		fmt.Fprintf(out, "\ndocuments of record %s: open to whoever may read it\n", record.ShortHash(hash))
@@ -188,6 +206,12 @@ func (g *Grant) show(out io.Writer) {
 	fmt.Fprintf(out, "  to      %s\n", whom)
 	fmt.Fprintf(out, "  for     %s: %s\n", g.Purpose, g.Scope)
 	fmt.Fprintf(out, "  by      %s at %s; basis: %s\n", g.By, g.Granted, basis)
+	if g.Unattended {
+		fmt.Fprintln(out, unattendedNote)
+	}
+	if g.Member == g.By {
+		fmt.Fprintln(out, "  note    a member's grant to itself opens nothing")
+	}
 	if len(g.Shared) > 0 {
 		fmt.Fprintf(out, "  opens   documents of the records of %s\n", strings.Join(g.Shared, ", "))
 	}

@@ -39,6 +39,8 @@ var nodeErrors = Section{Title: "Nodes and cosigning", Codes: []Code{
 		"inspect both nodes' diagnostic logs immediately; see [threat-model.md](threat-model.md)"},
 	{"contradiction", refused, 0, "two checkpoints of the same size conflict; the node saved both and stopped",
 		"see [threat-model.md](threat-model.md) for how to use the evidence"},
+	{"documents_pending", failed, 503, "the node cannot be removed until it has transferred its documents",
+		"run `milepost cluster remove`, which waits; see [documents.md](documents.md#removing-a-node)"},
 	{"node_removed", either, 0, "the governors removed this node, and it has stopped permanently", ""},
 	{"node_registered", refused, 0, "the log has no record that removes this node",
 		"ask the governors to sign a `node.removed` record; see [operations.md](operations.md)"},

@@ -39,6 +39,7 @@ func (m *Manager) discoverOnce(ctx context.Context) {
 		}
 		switch err := m.cfg.Registry.AcceptProof(data); fault.Code(err) {
 		case "node_removed":
+			m.cfg.OnRemoved()
 			m.cfg.Life.Fail(err)
 			return
 		case "behind": // as far as is known here

@@ -1,0 +1,58 @@
+package api
+
+import (
+	"slices"
+
+	"github.com/milepost-log/milepost/certs/fault"
+	"github.com/milepost-log/milepost/internal/safeguards"
+	"github.com/milepost-log/milepost/log"
+	"github.com/milepost-log/milepost/node/fsm"
+	"github.com/milepost-log/milepost/record"
+	"github.com/milepost-log/milepost/verify"
+)
+
+// checkAdmission applies the rules that only the API enforces. The state machine cannot enforce them, because existing
+// ledgers may contain records that break them. refusal concerns the record; err is a failure of this node.
+func (srv *Server) checkAdmission(view *log.View, r *record.Record) (refusal, err error) {
+	switch {
+	case r.Type == "rules.published/1":
+		return safeguards.Check(safeguards.RulesOf(r.Body)), nil
+	case r.Type == fsm.DocumentErased && !r.Body.Has("node"):
+		return srv.checkErasureOrder(view, r)
+	}
+	return nil, nil
+}
+
+// checkErasureOrder limits an arbitrator to erasing its own documents and the documents of cases assigned to it.
+// The state machine already limits every other member to its own documents.
+func (srv *Server) checkErasureOrder(view *log.View, r *record.Record) (refusal, err error) {
+	arbitrator := false
+	srv.State.WithAuthority(func(a *verify.Authority) {
+		m := a.Members[r.Author]
+		arbitrator = m != nil && slices.Contains(m.Kinds, "ARB")
+	})
+	if !arbitrator {
+		return nil, nil
+	}
+	target, _, err := recordAt(view, r.Body.Get("record").Str)
+	if fault.Code(err) == "no_record" {
+		return fault.New("reference", "body.record", "the record that names the document is not on the log"), nil
+	}
+	if err != nil || target.Author == r.Author {
+		return nil, err
+	}
+	vehicle, _, err := srv.vehicleAt(view, r.Vehicle(), nil)
+	if err != nil || vehicle.AssignedTo(r.Author, target, srv.Now()) {
+		return nil, err
+	}
+	return fault.New("not_allowed", "author", "no current case about this record is assigned to "+r.Author).
+		WithHint("an arbitrator may order an erasure during the month after its case ends; otherwise ask the record's author"), nil
+}
+
+// enabled reports whether the current rules list a type together with the rights that it needs.
+func (srv *Server) enabled(typ string) (enabled bool) {
+	srv.State.WithAuthority(func(a *verify.Authority) {
+		enabled = a.Governance != nil && safeguards.Enabled(&a.Governance.Rules, typ)
+	})
+	return enabled
+}

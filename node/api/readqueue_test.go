@@ -1,0 +1,70 @@
+package api
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/milepost-log/milepost/certs/fault"
+)
+
+func testRead(i int) pendingRead {
+	return pendingRead{VIN: fmt.Sprintf("VF1ZZZZ00%08d", i), Member: "dealer.example", Right: "work", Size: 1, At: time.Unix(1e9, 0).UTC()}
+}
+
+// survivesCrash reports whether a node that started now would find the read.
+func survivesCrash(path string, want pendingRead) bool {
+	q, err := openReadQueue(path)
+	return err == nil && slices.ContainsFunc(q.list(), func(r pendingRead) bool { return r.key() == want.key() })
+}
+
+func TestReadIsOnDiskWhenAddReturns(t *testing.T) {
+	q, _ := openReadQueue(filepath.Join(t.TempDir(), readsFile))
+	var requests sync.WaitGroup
+	for i := range 60 {
+		requests.Go(func() {
+			r := testRead(i / 3) // duplicates must wait for the disk too
+			if err := q.add(r); err != nil || !survivesCrash(q.path, r) {
+				t.Errorf("read %d is not on disk: %v", i, err)
+			}
+		})
+	}
+	requests.Wait()
+}
+
+func TestReadFailsUntilItCanBeSaved(t *testing.T) {
+	dir := filepath.Join(t.TempDir(), "missing")
+	q, _ := openReadQueue(filepath.Join(dir, readsFile))
+	for attempt := range 2 {
+		if q.add(testRead(1)) == nil {
+			t.Fatalf("attempt %d succeeded without a file", attempt)
+		}
+	}
+	if err := os.Mkdir(dir, 0o700); err != nil {
+		t.Fatal(err)
+	}
+	if err := q.add(testRead(1)); err != nil || !survivesCrash(q.path, testRead(1)) {
+		t.Errorf("the read is not on disk: %v", err)
+	}
+}
+
+func TestFullQueueRefusesNewReads(t *testing.T) {
+	q, _ := openReadQueue(filepath.Join(t.TempDir(), readsFile))
+	reads := make([]pendingRead, maxPendingReads)
+	for i := range reads {
+		reads[i] = testRead(i)
+	}
+	if err := q.add(reads...); err != nil {
+		t.Fatal(err)
+	}
+	if err := q.add(testRead(maxPendingReads)); fault.Code(err) != "overloaded" || len(q.list()) != maxPendingReads {
+		t.Errorf("new read: %v, with %d pending", err, len(q.list()))
+	}
+	if err := q.add(reads[0]); err != nil {
+		t.Errorf("repeated read: %v", err)
+	}
+}

@@ -1,0 +1,105 @@
+package api
+
+import (
+	"context"
+	"io"
+	"net/http"
+	"slices"
+	"time"
+
+	"github.com/milepost-log/milepost/certs/fault"
+	"github.com/milepost-log/milepost/node/client"
+	"github.com/milepost-log/milepost/node/documents"
+	"github.com/milepost-log/milepost/record"
+	"github.com/milepost-log/milepost/verify"
+)
+
+const (
+	nodeRemoved = "node.removed/1"
+
+	drainWait    = 3 * time.Second  // how long the leaving node waits for the transfer before it reports progress
+	drainTimeout = 12 * time.Second // how long the leader waits for that response
+)
+
+// prepareRemoval runs on the leader before it proposes a node.removed record. It checks that Raft can do without the
+// node, and asks the node to transfer its documents. refusal concerns the record; pending means "submit it again".
+//
+// A node that cannot be reached does not delay its removal, and retains its documents. A node that is removed as
+// compromised is not asked, because it could otherwise block its own removal.
+func (srv *Server) prepareRemoval(ctx context.Context, r *record.Record) (refusal, pending error) {
+	id := r.Body.Get("id").Str
+	if err := srv.MayLeave(ctx, id); err != nil {
+		return err, nil
+	}
+	registered := false
+	srv.State.WithAuthority(func(a *verify.Authority) { registered = a.Governance != nil && a.Governance.Nodes[id] != nil })
+	if !registered || r.Body.Get("reason").Str == "compromised" {
+		return nil, nil
+	}
+	if err := srv.authorised(r); err != nil {
+		return err, nil
+	}
+	err := srv.requestDrain(ctx, id, r)
+	if err == nil {
+		return nil, nil
+	}
+	switch fault.Code(err) {
+	case "unreachable", "wrong_server_key", "forbidden", "no_head", "not_found": // down, not joined, or a previous version
+		if ctx.Err() != nil { // the submission timed out, which says nothing about the node
+			break
+		}
+		srv.Log.Warn("removing a node without transferring its documents", "peer", id, "err", err)
+		return nil, nil
+	}
+	return nil, fault.New("documents_pending", "", "node "+id+" must transfer its documents before it is removed").Because(err).
+		WithHint("`milepost cluster remove` waits for the transfer; if it cannot finish, see docs/documents.md, Removing a node")
+}
+
+// requestDrain asks a node, which may be this one, to prepare for its removal.
+func (srv *Server) requestDrain(ctx context.Context, id string, removal *record.Record) error {
+	if id == srv.ID {
+		return srv.drain(ctx)
+	}
+	_, peers := srv.Documents.Nodes()
+	i := slices.IndexFunc(peers, func(p documents.Peer) bool { return p.ID == id })
+	if i < 0 {
+		return fault.New("unreachable", id, "there is no connection to the node")
+	}
+	ctx, cancel := context.WithTimeout(ctx, drainTimeout)
+	defer cancel()
+	_, err := peers[i].Client.Do(ctx, http.MethodPost, "/v1/documents/drain", nil, removal.Note)
+	return err
+}
+
+// postDrain prepares this node for its removal. A draining node accepts no documents, so the request must carry the
+// governors' signed record: a peer's word is not enough.
+func (srv *Server) postDrain(w http.ResponseWriter, r *http.Request, c Caller) error {
+	note, err := io.ReadAll(r.Body)
+	if err != nil {
+		return ReadError(err)
+	}
+	removal, err := record.Open(note)
+	if err != nil {
+		return err
+	}
+	if removal.Type != nodeRemoved || removal.Body.Get("id").Str != srv.ID {
+		return fault.New("request_form", "", "expected the record that removes node "+srv.ID)
+	}
+	if err = srv.authorised(removal); err == nil {
+		err = srv.drain(r.Context())
+	} else if names, listErr := srv.Documents.Names(); listErr == nil && len(names) == 0 {
+		err = nil // a node that is still catching up cannot verify the record, but has nothing to transfer
+	}
+	if err != nil {
+		return err
+	}
+	return WriteText(w, client.Plain, []byte("drained\n"))
+}
+
+// drain transfers this node's documents, and tries to log its pending reads while it still can.
+func (srv *Server) drain(ctx context.Context) error {
+	srv.reads.submitNow()
+	ctx, cancel := context.WithTimeout(ctx, drainWait)
+	defer cancel()
+	return srv.Documents.Drain(ctx)
+}

@@ -1,0 +1,168 @@
+package documents
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/milepost-log/milepost/certs/fault"
+	"github.com/milepost-log/milepost/node/client"
+)
+
+// Run counts the copies whenever another node is away or back, and reads each
+// document of this node once in a time, pace, until ctx ends; 0 is not at all.
+func (c *Copies) Run(ctx context.Context, pace time.Duration) {
+	var background sync.WaitGroup
+	defer background.Wait()
+	background.Go(func() { c.runDrain(ctx) })
+	if pace > 0 && c.cfg.NoKey == nil {
+		background.Go(func() { c.scrub(ctx, pace) })
+	}
+	tick := time.NewTicker(lookEvery)
+	defer tick.Stop()
+	var up []string
+	delay := cmp.Or(c.Settle, settle)
+	due := time.Now().Add(delay)
+	// A repair is never postponed, or a peer that keeps restarting would prevent all repairs.
+	repairWithin := func(d time.Duration) {
+		if time.Until(due) > d {
+			due = time.Now().Add(d)
+		}
+	}
+	for {
+		select {
+		case <-ctx.Done():
+			return
+		case n := <-c.lost:
+			if d, _, err := c.Find(n); err == nil {
+				if _, err := c.ensure(ctx, d); err != nil {
+					repairWithin(delay)
+				}
+			}
+			continue
+		case <-tick.C:
+		}
+		_, peers := c.Nodes()
+		var now []string
+		for _, p := range peers {
+			if p.Up {
+				now = append(now, p.ID)
+			}
+		}
+		slices.Sort(now)
+		if !slices.Equal(now, up) {
+			up = now
+			repairWithin(delay)
+		}
+		if time.Now().After(due) {
+			due = time.Now().Add(3 * delay) // again soon, where a copy is missing
+			if c.repair(ctx) {
+				due = due.Add(time.Hour)
+			}
+		}
+	}
+}
+
+// repair replicates local documents that have too few copies, and asks peers to replace local copies that are
+// unreadable. It reports whether every document has enough copies.
+func (c *Copies) repair(ctx context.Context) bool {
+	names, err := c.Names()
+	if err != nil {
+		c.Log.Error("the documents can't be listed", "err", err)
+		return false
+	}
+	single, unreadable := 0, 0
+	for batch := range slices.Chunk(names, askedAtOnce) {
+		var lost []Name
+		for i, holders := range c.Where(ctx, batch...) {
+			if ctx.Err() != nil {
+				return false
+			}
+			d, err := c.unlessErased(batch[i])
+			switch {
+			case fault.Code(err) == "no_head": // the node has just started
+				return false
+			case err != nil:
+			case c.Has(d.Name):
+				if _, err := c.replicate(ctx, d, append(holders, c.ID)); err != nil {
+					single++
+				}
+			default:
+				if members, _ := c.coverage(holders); len(members) < wantedCopies {
+					lost = append(lost, d.Name)
+				}
+			}
+		}
+		if len(lost) > 0 {
+			unreadable += len(lost)
+			c.ask(ctx, client.HeldRequest{Lost: true}, lost)
+		}
+	}
+	var warnings []error
+	if single > 0 {
+		c.Log.Warn("documents have only one copy", "documents", single)
+		warnings = append(warnings, fault.New("one_copy", "", fmt.Sprintf("documents with no second copy: %d", single)).
+			WithHint("start the nodes that are down, and check their disk space and --document-share"))
+	}
+	if unreadable > 0 {
+		c.Log.Warn("unreadable documents await replacement", "documents", unreadable)
+		warnings = append(warnings, fault.New("document_damaged", "", fmt.Sprintf("unreadable documents: %d", unreadable)).
+			WithHint("peers replace them automatically; if the warning persists, restore this node's documents key"))
+	}
+	c.warnings.Store(&warnings)
+	return len(warnings) == 0
+}
+
+// Warnings returns the problems with this node's documents that an operator should know about.
+func (c *Copies) Warnings() (warnings []error) {
+	if c.cfg.NoKey != nil {
+		warnings = append(warnings, c.cfg.NoKey)
+	}
+	if latest := c.warnings.Load(); latest != nil {
+		warnings = append(warnings, *latest...)
+	}
+	return warnings
+}
+
+// unlessErased looks a document of this node's up, and deletes it if it is erased.
+func (c *Copies) unlessErased(n Name) (*Document, error) {
+	d, _, err := c.Find(n)
+	if fault.Code(err) == "document_erased" {
+		if err := c.Erase(n); err != nil {
+			c.Log.Warn("an erased document is not deleted yet, or that can't be confirmed", "err", err)
+		}
+	}
+	return d, err
+}
+
+// scrub reads all documents, over and over.
+func (c *Copies) scrub(ctx context.Context, pace time.Duration) {
+	for {
+		names, err := c.Names()
+		if err != nil {
+			c.Log.Error("the documents can't be listed", "err", err)
+		}
+		timer := time.NewTicker(max(pace/time.Duration(len(names)+1), time.Millisecond))
+		for _, n := range append(names, Name{}) {
+			if d, err := c.unlessErased(n); err == nil && n.Leaf != "" {
+				if f, err := c.Whole(ctx, d); err == nil {
+					f.Close()
+				} else if !errors.Is(err, fs.ErrNotExist) && fault.Code(err) != "document_damaged" {
+					c.Log.Error("a document can't be read", "record", d.Leaf, "document", d.Sum, "err", err)
+				}
+			}
+			select {
+			case <-ctx.Done():
+				timer.Stop()
+				return
+			case <-timer.C:
+			}
+		}
+		timer.Stop()
+	}
+}
