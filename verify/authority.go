@@ -12,24 +12,22 @@ import (
 	"github.com/milepost-log/milepost/verify/cases"
 )
 
-// Authority is who may write what, at one place of the log: governors, nodes
-// and rules from the governance history, members and their keys from theirs.
-// It is a pure function of the records applied so far. A verifier that holds
-// only some members' histories knows only those members.
+// Authority determines who may write each record at one position in the log. It holds the governors, nodes and rules
+// from the governance history, and the members and keys from the member histories. It depends only on the records
+// applied so far, so a verifier knows only the members in its file.
 //
-// A *Member, *Node or *Key that it gives out stays as it was: Apply puts
-// others in their place.
+// A returned *Member, *Node or *Key is immutable: Apply replaces it instead of modifying it.
 type Authority struct {
-	Origin     string      // of the log, or of the predecessor whose leaves are being replayed
+	Origin     string      // origin of the log, or of the predecessor being replayed
 	Governance *Governance // nil before genesis
 	Members    map[string]*Member
 	heir       string            // origin of the log whose predecessors are being replayed; "" otherwise
 	used       map[string]bool   // public keys, and name+key ID pairs, ever registered
-	pins       map[string]string // TLS key -> who registered it, once for ever
+	pins       map[string]string // TLS pin to the name that registered it
 }
 
-// SigCheck reports whether sig is the Ed25519 signature of text by public.
-// Whatever is handed in accepts exactly what certs.VerifyEd25519 accepts.
+// SigCheck reports whether sig is the Ed25519 signature of text by public. An implementation must accept exactly the
+// same signatures as certs.VerifyEd25519.
 type SigCheck func(public, text, sig []byte) bool
 
 // Governance is the state of the governance history.
@@ -40,29 +38,26 @@ type Governance struct {
 	Rules     Rules            `json:"rules"`
 	Nodes     map[string]*Node `json:"nodes"` // by id
 	Policy    string           `json:"policy"`
-	Policies  []string         `json:"policies"` // SHA-256 of each policy ever in force, hex, in their order
+	Policies  []string         `json:"policies"` // hex SHA-256 of every policy ever in force, oldest first
 	Last      string           `json:"last"`     // leaf hash of the newest record, hex
-	// Appointed is the leaf hash of the governors.changed that put the present
-	// governors in office, hex; "" while the founders govern.
+	// Appointed is the hex leaf hash of the latest governors.changed record, or empty while the founders govern.
 	Appointed string   `json:"appointed,omitempty"`
-	Removed   []Gone   `json:"removed,omitempty"` // nodes that are no more, in their order
-	Former    []Former `json:"former,omitempty"`  // keys of governors and nodes that count no more
+	Removed   []Gone   `json:"removed,omitempty"` // removed nodes, oldest first
+	Former    []Former `json:"former,omitempty"`  // retired governor and node keys
 	Closed    string   `json:"closed,omitempty"`  // origin of the successor of a log that was closed
 
 	Predecessors []Predecessor `json:"predecessors,omitempty"` // logs whose leaves this one begins with, oldest first
-	// Origin is that of the predecessor whose leaves were applied last; ""
-	// from the log's own genesis on.
+	// Origin is the origin of the predecessor being replayed. It is empty once the log's own genesis is applied.
 	Origin string `json:"origin,omitempty"`
 }
 
-// Former is a key of a governor or a node that counts no more. It is kept
-// because no key is ever registered twice.
+// Former is a retired governor or node key. It is retained because a key may be registered only once.
 type Former struct {
-	Name string `json:"name"` // that it was registered under
-	Key  Key    `json:"key"`  // Revoked says where it ended
+	Name string `json:"name"` // name under which the key was registered
+	Key  Key    `json:"key"`  // Key.Revoked records the retirement
 }
 
-// Governor is one of those whose signatures make governance records.
+// Governor is a signer of governance records.
 type Governor struct {
 	Name string `json:"name"`
 	Key  Key    `json:"key"`
@@ -78,10 +73,10 @@ type Node struct {
 	TLS      Key    `json:"tls"`
 }
 
-// Gone is a node that was removed, as it was before.
+// Gone is the last state of a removed node.
 type Gone struct {
 	*Node
-	Index uint64 `json:"index"` // of the record that removed it
+	Index uint64 `json:"index"` // log index of the removal
 }
 
 // Gone reports whether a node of this id was removed.
@@ -89,18 +84,17 @@ func (g *Governance) Gone(id string) bool {
 	return slices.ContainsFunc(g.Removed, func(v Gone) bool { return v.ID == id })
 }
 
-// Rules are what rules.published and genesis put in force.
+// Rules holds the rules set by the genesis or by rules.published.
 type Rules struct {
 	Version int64               `json:"version"`
 	Types   []string            `json:"types"`
-	Write   map[string][]string `json:"write"` // type: writers
-	Read    map[string][]string `json:"read"`  // type: readers
+	Write   map[string][]string `json:"write"` // writers by record type
+	Read    map[string][]string `json:"read"`  // read classes by record type
 
 	Calendars []cases.Calendar `json:"calendars"`
-	Cases     map[string]int64 `json:"cases"`     // bounds of cases, by name
+	Cases     map[string]int64 `json:"cases"`     // case deadlines, by name
 	Judgement map[string]int64 `json:"judgement"` // parameters of the judgement, by name
-	// CentralSupport is the member that acts for the maker of a car whose
-	// maker is no member; "" for none.
+	// CentralSupport is the member that acts for manufacturers that are not members. It may be empty.
 	CentralSupport string `json:"central_support,omitempty"`
 }
 
@@ -119,14 +113,14 @@ type Member struct {
 	TaxID     string   `json:"tax_id,omitempty"` // commitment
 	Keys      []*Key   `json:"keys"`
 	Last      string   `json:"last"` // leaf hash of the newest record of its history, hex
-	// Roles are those of each actor that has any, sorted.
+	// Roles maps each actor to its sorted roles.
 	Roles     map[string][]string `json:"roles,omitempty"`
 	Suspended *Suspension         `json:"suspended,omitempty"` // nil unless suspended now
 }
 
-// Suspension keeps a member from writing, and its TLS keys from reading.
+// Suspension prevents a member from writing and reading.
 type Suspension struct {
-	Index  uint64 `json:"index"` // of the record that suspended it; it holds for all indices above
+	Index  uint64 `json:"index"` // log index of the suspension, which applies to later records
 	Time   int64  `json:"time"`  // its log time, ms
 	Reason string `json:"reason"`
 }
@@ -141,8 +135,7 @@ const (
 	UseGovernor = "governor"
 )
 
-// Key is one registered key. It counts for indices strictly above Index and
-// up to that of its revocation.
+// Key is a registered key. It is valid for log indices above Index, up to and including its revocation.
 type Key struct {
 	VKey    string      `json:"vkey"` // for TLS the pin
 	Public  []byte      `json:"public"`
@@ -156,21 +149,21 @@ type Key struct {
 	Revoked *Revocation `json:"revoked,omitempty"`
 }
 
-// Device is what a device key is bound to.
+// Device identifies the device that a key is bound to.
 type Device struct {
 	Kind    string `json:"kind"`
 	Vehicle string `json:"vehicle,omitempty"`
 }
 
-// Revocation ends a key. Since is set only for compromised keys; it marks
-// earlier records and unwrites none.
+// Revocation ends a key's validity. Since is set only for compromised keys; it labels earlier records without
+// invalidating them.
 type Revocation struct {
-	Index  uint64 `json:"index"` // of the record that ended it; it counts for no index above
+	Index  uint64 `json:"index"` // log index of the revocation, which applies to later records
 	Time   int64  `json:"time"`  // log time of the report, ms
 	Reason string `json:"reason"`
 	Since  string `json:"since,omitempty"`
-	By     string `json:"by"`            // who reported it
-	Via    string `json:"via,omitempty"` // ID of the compromised admin key with which this one fell
+	By     string `json:"by"`            // author of the revocation
+	Via    string `json:"via,omitempty"` // ID of the compromised admin key whose revocation included this key
 }
 
 // NewAuthority returns the authority of an empty log.
@@ -178,14 +171,13 @@ func NewAuthority(origin string) *Authority {
 	return &Authority{Origin: origin, Members: map[string]*Member{}, used: map[string]bool{}, pins: map[string]string{}}
 }
 
-// Place is where in the log a record stands or is about to stand.
+// Place is the actual or proposed position of a record in the log.
 type Place struct {
 	Index uint64
 	Time  int64 // log time, ms since 1970 UTC: the time of the seal of its batch
 }
 
-// Check decides whether a record may stand at a place, with sigOK as the
-// check of Ed25519 signatures. It changes nothing.
+// Check validates a record's authority at a position, using sigOK to verify Ed25519 signatures. It changes nothing.
 func (a *Authority) Check(r *record.Record, at Place, sigOK SigCheck) error {
 	if a.heir != "" && r.Type == "log.genesis/1" {
 		return a.checkGenesis(r, at, sigOK)
@@ -195,18 +187,18 @@ func (a *Authority) Check(r *record.Record, at Place, sigOK SigCheck) error {
 	}
 	if a.Governance == nil {
 		if r.Type != "log.genesis/1" {
-			return fault.New("no_genesis", "", "the first record of a log is its genesis, this is "+r.Type)
+			return fault.New("no_genesis", "", "the first record of a log must be its genesis, not "+r.Type)
 		}
 		return a.checkGenesis(r, at, sigOK)
 	}
 	if next := a.Governance.Closed; next != "" {
-		return fault.New("log_closed", "", "this log is closed; it goes on in "+next)
+		return fault.New("log_closed", "", "this log is closed; its successor is "+next)
 	}
 	if !contains(a.Governance.Rules.Types, r.Type) {
-		return fault.New("unknown_type", "type", "the rules of this log do not know "+r.Type)
+		return fault.New("unknown_type", "type", "the rules of this log do not enable "+r.Type)
 	}
 	if r.Def == nil {
-		return fault.New("unknown_type", "type", "this program does not know "+r.Type+"; a newer one is needed")
+		return fault.New("unknown_type", "type", "this version does not support "+r.Type+"; a newer one is needed")
 	}
 	if r.Def.Governed() {
 		return a.checkGoverned(r, at, sigOK)
@@ -214,27 +206,24 @@ func (a *Authority) Check(r *record.Record, at Place, sigOK SigCheck) error {
 	return a.checkOrdinary(r, at, sigOK)
 }
 
-// checkUnknown decides, for a verifier, about a record of a type that the
-// rules of the log know and this program does not: signed by whom the rules
-// let write it. A node never asks this, it stops.
+// checkUnknown validates the author of a record whose type is in the rules but unknown to this version. Only
+// verifiers use it; a node stops instead.
 func (a *Authority) checkUnknown(r *record.Record, at Place, sigOK SigCheck) error {
-	// How many signatures its definition asks for is unknown; more than one
-	// is for records of governance, where an unknown type ends the check.
+	// Only governance records have several signatures, and an unknown governance type ends verification earlier.
 	if len(r.Sigs) != 1 {
 		return fault.New("signatures", "", fmt.Sprintf("a record of the unknown type %s carries %d signatures, not one", r.Type, len(r.Sigs)))
 	}
 	return a.checkOrdinary(r, at, sigOK)
 }
 
-// checkOrdinary: one signature, by a record key of a member whose kind, or
-// whose device, may write this type.
+// checkOrdinary requires one signature from a record key whose member or device may write the type.
 func (a *Authority) checkOrdinary(r *record.Record, at Place, sigOK SigCheck) error {
 	m := a.Members[r.Author]
 	if m == nil {
 		return fault.New("author_unknown", "author", r.Author+" is not admitted at this point of the log")
 	}
 	if note := carriedIn(r); note != nil && !a.ownOrigin(note.Origin) {
-		return fault.New("field", "body.note", "the reading that it carries is of another log, "+note.Origin)
+		return fault.New("field", "body.note", "the embedded reading belongs to another log, "+note.Origin)
 	}
 	k, err := a.signer(m, r, UseRecord, at, sigOK)
 	if err != nil {
@@ -249,7 +238,7 @@ func (a *Authority) checkOrdinary(r *record.Record, at Place, sigOK SigCheck) er
 	}
 	writers := a.Governance.Rules.Write[r.Type]
 	if k.Device == nil && contains(writers, record.WriterNode) && a.runsNode(m.Name) {
-		return nil // what it writes as a node is its duty for as long as it runs one
+		return nil // an operator must write node records for as long as it runs a node
 	}
 	if !mayWrite(writers, classes) {
 		return fault.New("not_allowed", "type", fmt.Sprintf("%s (%s) may not write %s", m.Name, strings.Join(classes, ", "), r.Type))
@@ -258,12 +247,12 @@ func (a *Authority) checkOrdinary(r *record.Record, at Place, sigOK SigCheck) er
 		return fault.New("membership_over", "author", fmt.Sprintf("%s is a member from %s to %s", m.Name, m.ValidFrom, orOpen(m.ValidTo)))
 	}
 	if y := r.Body.Get("model_year"); r.Type == "vehicle.created/1" && y.Int > int64(time.UnixMilli(at.Time).UTC().Year()+2) {
-		return fault.New("field", "body.model_year", fmt.Sprintf("%d lies more than two years ahead", y.Int))
+		return fault.New("field", "body.model_year", fmt.Sprintf("%d is more than two years ahead", y.Int))
 	}
 	return nil
 }
 
-// bound: a key that is bound to a device of a vehicle signs about that one only.
+// bound restricts a vehicle's device key to records about that vehicle.
 func (k *Key) bound(r *record.Record) error {
 	if k.Device != nil && k.Device.Vehicle != "" && !aboutVehicle(r, k.Device.Vehicle) {
 		return fault.New("not_allowed", "subjects", "the key is bound to a device of vehicle "+k.Device.Vehicle)
@@ -271,7 +260,7 @@ func (k *Key) bound(r *record.Record) error {
 	return nil
 }
 
-// aboutVehicle reports whether every history of a record is one of this VIN.
+// aboutVehicle reports whether all of a record's subjects belong to this VIN.
 func aboutVehicle(r *record.Record, vin string) bool {
 	about := historiesAbout(record.VehicleSubject(vin))
 	return !slices.ContainsFunc(r.Subjects, func(s string) bool { return !contains(about, s) })
@@ -293,22 +282,20 @@ func mayWrite(writers, classes []string) bool {
 	return false
 }
 
-// signer finds the member's key that signed r, checks that it counts at a
-// place, and checks the signature.
+// signer returns the member's key that signed r, after checking the signature and the key's validity at a position.
 func (a *Authority) signer(m *Member, r *record.Record, use string, at Place, sigOK SigCheck) (*Key, error) {
 	if m.Suspended != nil {
 		return nil, fault.New("suspended", "author", fmt.Sprintf("%s is suspended since log index %d (%s)", m.Name, m.Suspended.Index, m.Suspended.Reason))
 	}
 	k, err := m.signedWith(r, use, at, sigOK)
 	if err == nil && use == UseAdmin && !m.HasRole(k.Actor, record.RoleAdministrator) {
-		return nil, fault.New("not_administrator", "actor", fmt.Sprintf("%s of %s is no administrator at this point of the log", k.Actor, m.Name))
+		return nil, fault.New("not_administrator", "actor", fmt.Sprintf("%s of %s is not an administrator at this point of the log", k.Actor, m.Name))
 	}
 	return k, err
 }
 
-// signedWith finds the member's key that signed r and checks what no later
-// record changes: that the key counted at a place, is bound to the record's
-// actor, and that the signature fits.
+// signedWith returns the member's key that signed r. It makes only the checks that later records cannot affect: the
+// key's validity at the position, its actor, and the signature.
 func (m *Member) signedWith(r *record.Record, use string, at Place, sigOK SigCheck) (*Key, error) {
 	sig := r.Sigs[0]
 	k := m.key(certs.FormatID(sig.ID))
@@ -322,13 +309,13 @@ func (m *Member) signedWith(r *record.Record, use string, at Place, sigOK SigChe
 	case k.Actor != r.Actor:
 		return nil, fault.New("actor", "actor", fmt.Sprintf("key %s is bound to actor %q, the record names %q", k.ID, k.Actor, r.Actor))
 	case !sigOK(k.Public, r.Signed(), sig.Bytes):
-		return nil, fault.New("signature", "", fmt.Sprintf("the signature by %s (key %s) does not fit the record", sig.Name, k.ID))
+		return nil, fault.New("signature", "", fmt.Sprintf("the signature by %s (key %s) does not match the record", sig.Name, k.ID))
 	}
 	return k, nil
 }
 
 func keyEarly(k *Key) error {
-	return fault.New("key_early", "", fmt.Sprintf("key %s counts only after log index %d", k.ID, k.Index))
+	return fault.New("key_early", "", fmt.Sprintf("key %s is valid only after log index %d", k.ID, k.Index))
 }
 
 func contains(list []string, s string) bool {

@@ -14,8 +14,7 @@ import (
 	"github.com/milepost-log/milepost/verify/cases"
 )
 
-// Encode returns the state of one history as bytes that Decode reads: the
-// subject is governance or member/<name>. nil when there is none.
+// Encode serialises the state of governance or of one member/<name> subject. It returns nil if there is none.
 func (a *Authority) Encode(subject string) []byte {
 	var v any
 	if name, ok := strings.CutPrefix(subject, "member/"); ok && a.Members[name] != nil {
@@ -32,8 +31,7 @@ func (a *Authority) Encode(subject string) []byte {
 	return b
 }
 
-// Decode adds the state of one history that Encode wrote, and refuses what
-// Encode would write otherwise.
+// Decode loads state written by Encode. It rejects any other encoding.
 func (a *Authority) Decode(subject string, b []byte) error {
 	if name, ok := strings.CutPrefix(subject, "member/"); ok {
 		m := new(Member)
@@ -67,20 +65,20 @@ func (a *Authority) Decode(subject string, b []byte) error {
 	return nil
 }
 
-// decode reads JSON that is written back byte for byte.
+// decode accepts only JSON that re-encodes to the same bytes.
 func decode(b []byte, v any) error {
 	if err := json.Unmarshal(b, v); err != nil {
 		return err
 	}
 	if again, err := json.Marshal(v); err != nil || !bytes.Equal(again, b) {
-		return fmt.Errorf("not in its one form")
+		return fmt.Errorf("non-canonical encoding")
 	}
 	return nil
 }
 
 func badState(subject string, err error) error {
 	if err == nil {
-		err = fmt.Errorf("it is of something else, or a part is missing")
+		err = fmt.Errorf("the state is incomplete or belongs to another subject")
 	}
 	return fmt.Errorf("state of %s: %w", subject, err)
 }
@@ -106,7 +104,7 @@ func (a *Authority) use(name string, k *Key) {
 	}
 }
 
-// arrive says of which origin the genesis applied last is.
+// arrive records the origin of the most recently applied genesis.
 func (a *Authority) arrive(origin string) {
 	if a.Origin = origin; origin == a.heir {
 		a.heir = ""

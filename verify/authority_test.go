@@ -196,7 +196,7 @@ func TestWhereAKeyCounts(t *testing.T) {
 	at := func(i uint64) error {
 		return a.auth.Check(r, verify.Place{Index: i, Time: a.clock}, certs.VerifyEd25519)
 	}
-	wants(t, at(added), "key_early", "counts only after log index 18")
+	wants(t, at(added), "key_early", "is valid only after log index 18")
 	wants(t, at(added+1), "", "")
 	revoked := a.revokeKey(dealer, key, "lost", "")
 	a.apply(revoked, a.newest(revoked))
@@ -233,9 +233,9 @@ func TestDatesOfCompromise(t *testing.T) {
 	since := func(d time.Duration) string { return a.now().Add(d).UTC().Format(time.RFC3339) }
 	for _, c := range []struct{ since, code, says string }{
 		{since(0), "", ""},
-		{since(time.Second), "since", "it lies after the log time of this record"},
+		{since(time.Second), "since", "the time is after the log time of this record"},
 		{since(-verify.OwnReach), "", ""},
-		{since(-verify.OwnReach - time.Second), "since", "reaches back 30 days"},
+		{since(-verify.OwnReach - time.Second), "since", "backdate a compromise by 30 days"},
 	} {
 		wants(t, a.check(a.revokeKey(dealer, a.spare(dealer), "compromised", c.since), a.now()), c.code, c.says)
 		a.leaves, a.times, a.subjects = a.leaves[:18], a.times[:18], a.subjects[:18]
@@ -243,7 +243,7 @@ func TestDatesOfCompromise(t *testing.T) {
 	body := obj("key_id", certs.FormatID(a.spare(dealer).ID()), "name", dealer, "prev", a.prev("member/"+dealer), "reason", "compromised")
 	for s, code := range map[string]string{"1999-01-01T00:00:00Z": "", since(time.Second): "since"} {
 		e := envelope{"key.revoked/1", a.govs[0].Name(), []string{"member/" + dealer}, body.With("since", jcs.Text(s)), nil}
-		wants(t, a.check(a.add(e, two(a.world)...), a.now()), code, "it lies after the log time")
+		wants(t, a.check(a.add(e, two(a.world)...), a.now()), code, "the time is after the log time of this record")
 		a.leaves, a.times, a.subjects = a.leaves[:18], a.times[:18], a.subjects[:18]
 	}
 }
@@ -332,7 +332,7 @@ func TestTheSignatureCheckIsHandedIn(t *testing.T) {
 		t.Errorf("%d calls, %v", calls, err)
 	}
 	err = a.auth.Check(r, verify.Place{Index: i, Time: a.clock}, func(_, _, _ []byte) bool { return false })
-	wants(t, err, "signature", "does not fit the record")
+	wants(t, err, "signature", "does not match the record")
 }
 
 // Rules say who may write: a device where it says DEV, anyone where it says any.

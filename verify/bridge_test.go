@@ -92,18 +92,18 @@ func TestBridgesThatDoNotHold(t *testing.T) {
 		says    string
 	}{
 		{"one missing", g.bridges[:1], "log_key_missing", "no log key of the policy signed"},
-		{"out of order", [][]byte{g.bridges[1], g.bridges[0]}, "proof_form", "bridges[1]: not a proof file: bridges ascend"},
-		{"one twice", [][]byte{g.bridges[0], g.bridges[0]}, "proof_form", "bridges[1]: not a proof file: bridges ascend"},
+		{"out of order", [][]byte{g.bridges[1], g.bridges[0]}, "proof_form", "bridges[1]: not a proof file: bridges must ascend"},
+		{"one twice", [][]byte{g.bridges[0], g.bridges[0]}, "proof_form", "bridges[1]: not a proof file: bridges must ascend"},
 		{"too few signatures", [][]byte{g.receipt(g.records[1], g.sizes[1], g.signers()[:3]...), g.bridges[1]},
-			"bridge < quorum_missing", "bridges[0]: its tree head does not satisfy the policy held so far"},
+			"bridge < quorum_missing", "bridges[0]: the bridge's checkpoint does not satisfy the preceding policy"},
 		{"no signature of the policy before", [][]byte{g.bridges[0], g.receipt(g.records[2], n, g.hosts[5].log, g.hosts[5].cosigner, g.hosts[4].cosigner, g.hosts[3].cosigner, g.hosts[2].cosigner)},
-			"bridge < log_key_missing", "bridges[1]: its tree head does not satisfy the policy held so far"},
+			"bridge < log_key_missing", "bridges[1]: the bridge's checkpoint does not satisfy the preceding policy"},
 		{"a cosignature spoiled", [][]byte{flipped(g.world, g.bridges[0]), g.bridges[1]}, "bridge < cosigner_bad", "bridges[0]"},
-		{"to a record that is no policy", [][]byte{g.receipt(g.places["visit"], n, all...)}, "bridge", "it leads to no policy record of this file"},
-		{"to a record that the file does not have", [][]byte{g.receipt(g.places["other car"], n, all...)}, "bridge", "it leads to no policy record of this file"},
+		{"to a record that is no policy", [][]byte{g.receipt(g.places["visit"], n, all...)}, "bridge", "the bridge does not lead to a policy record in this file"},
+		{"to a record that the file does not have", [][]byte{g.receipt(g.places["other car"], n, all...)}, "bridge", "the bridge does not lead to a policy record in this file"},
 		{"to a place where the record is not", [][]byte{tlogProof(g.records[1], auditPath(1, g.leafHashes(n)), g.note(g.headText(n), all...))},
-			"bridge < inclusion", "it does not include the policy record"},
-		{"after the seal's own", [][]byte{g.receipt(uint64(n-1), n, all...), g.receipt(uint64(n-1), n, all...)}, "proof_form", "the seal's own is the last"},
+			"bridge < inclusion", "the bridge does not include the policy record"},
+		{"after the seal's own", [][]byte{g.receipt(uint64(n-1), n, all...), g.receipt(uint64(n-1), n, all...)}, "proof_form", "bridges must ascend by leaf index, with the seal's bridge last"},
 		{"that is no proof", [][]byte{[]byte("bridge\n")}, "proof_form", "bridges[0]: not a tlog-proof"},
 		{"of a checkpoint of another log", [][]byte{tlogProof(g.records[1], nil, g.note(strings.Replace(g.headText(n), "/demo/", "/deno/", 1), all...))},
 			"bridge < checkpoint_origin", "bridges[0]"},
@@ -123,7 +123,7 @@ func TestABridgeToNoPolicy(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct{ policy, code, says string }{
 		{"log nobody\nquorum none\n", "bridge < policy_form < key_form", "the record's policy is malformed"},
-		{emptyWorld(t, cast{"milepost.example/other", fullCast.governors, 2, fullCast.hosts}).policy, "bridge", "the new policy is of another log: milepost.example/other/"},
+		{emptyWorld(t, cast{"milepost.example/other", fullCast.governors, 2, fullCast.hosts}).policy, "bridge", "the new policy belongs to another log: milepost.example/other/"},
 	} {
 		w := newWorld(t)
 		i := w.addHost(w.newHost("fifth"), c.policy)
@@ -250,7 +250,7 @@ func TestNoPolicyTwice(t *testing.T) {
 	again := w.clone(t)
 	again.addHost(six, both)
 	again.seal()
-	refused(t, again.file(vinA).Bytes(), w.options(), "authority < policy_again", "this very text was in force before")
+	refused(t, again.file(vinA).Bytes(), w.options(), "authority < policy_again", "this exact policy was in force before")
 	w.addHost(six, "# version 3\n"+both)
 	w.seal()
 	accepted(t, w.file(vinA).Bytes(), w.options())

@@ -10,24 +10,21 @@ import (
 	"github.com/milepost-log/milepost/verify/judge"
 )
 
-// Campaign is what the history of a recall campaign adds up to. Each record
-// about a vehicle in it is in that vehicle's history too, so that from the
-// complete list follows how far the recall has come.
+// Campaign summarises a recall campaign. Each vehicle's recall records are also in the campaign's history, so that
+// history is enough to determine progress.
 type Campaign struct {
 	AsOf    int64 // ms since 1970 UTC
 	Recalls []Recall
 }
 
-// Recall is one that was published under the campaign's number: nearly always
-// the only one.
+// Recall is a recall published under the campaign's number. There is almost always exactly one.
 type Recall struct {
 	Published *record.Record
 	Status    cases.Status
-	Vehicles  []cases.Status // of each vehicle that was named, in the order of the log
+	Vehicles  []cases.Status // status of each affected vehicle, in log order
 }
 
-// CampaignCases lists the cases of campaign/<id> and of the vehicles that its
-// records name, in the order of the log, as they stand at a time (ms).
+// CampaignCases lists the cases of a campaign and its vehicles in log order, evaluated at asOf (ms).
 func CampaignCases(b cases.Book, subject string, vehicles []string, asOf int64) []cases.Status {
 	all := cases.Statuses(b, subject, asOf)
 	for _, v := range vehicles {
@@ -41,8 +38,7 @@ func CampaignCases(b cases.Book, subject string, vehicles []string, asOf int64) 
 	return all
 }
 
-// CampaignVehicles are the subjects of the vehicles that records of a campaign
-// name, sorted.
+// CampaignVehicles returns the sorted subjects of the vehicles in a campaign's records.
 func CampaignVehicles(records []judge.Entry) (vehicles []string) {
 	for _, e := range records {
 		if v := e.Record.Vehicle(); v != "" {
@@ -53,7 +49,7 @@ func CampaignVehicles(records []judge.Entry) (vehicles []string) {
 	return slices.Compact(vehicles)
 }
 
-// CampaignOf says what the records of a campaign add up to, by its cases.
+// CampaignOf summarises a campaign from its records and cases.
 func CampaignOf(records []judge.Entry, all []cases.Status, asOf int64) *Campaign {
 	published, named := map[string]*record.Record{}, map[string][]cases.Status{}
 	for _, e := range records {
@@ -63,7 +59,7 @@ func CampaignOf(records []judge.Entry, all []cases.Status, asOf int64) *Campaign
 	for _, s := range all {
 		if s.Campaign != "" {
 			named[s.Case] = append(named[s.Case], s)
-		} else if r := published[s.Case]; r != nil { // a node that proves nothing may leave it out
+		} else if r := published[s.Case]; r != nil { // an unverified response from a node may omit the record
 			c.Recalls = append(c.Recalls, Recall{Published: r, Status: s})
 		}
 	}

@@ -11,11 +11,8 @@ import (
 	"github.com/milepost-log/milepost/record"
 )
 
-// AuthorityHistories lists the histories that say who may write, as far as
-// a file needs them for the records that it shows of its own subject: governance,
-// that of each record's author and, where a record carries the note of
-// another one, that of this one's author too. Sorted. Nodes, holders who
-// withhold and verifiers all ask here.
+// AuthorityHistories returns the sorted histories needed to authorise the shown records: governance, each author's
+// history, and the history of each embedded reading's author. Nodes, Withhold and verifiers share this definition.
 func AuthorityHistories(shown []*record.Record) []string {
 	needed := map[string]bool{record.Governance: true}
 	for _, r := range shown {
@@ -27,35 +24,31 @@ func AuthorityHistories(shown []*record.Record) []string {
 	return slices.Sorted(maps.Keys(needed))
 }
 
-// carriedIn opens the record whose note stands in the body of r; nil if none
-// does.
+// carriedIn returns the record embedded in r, or nil.
 func carriedIn(r *record.Record) *record.Record {
 	if r.Type != "record.reattributed/1" {
 		return nil
 	}
 	note, err := r.Carried()
 	if err != nil {
-		return nil // never: record.Open has opened it before
+		return nil // unreachable: record.Open has already validated the note
 	}
 	return note
 }
 
-// carried is a reading of which the file has the note in another record only.
+// carried is a reading that the file contains only as an embedded note.
 type carried struct {
 	rec   *record.Record
-	entry *FileEntry // where the reading itself stands, withheld; nil if that is in another vehicle's file
-	right error      // why its author may not write it as of the record that carries it; nil if it may
+	entry *FileEntry // the reading's withheld entry; nil if it is in another vehicle's file
+	right error      // why the author could not write the reading at the embedding record's position, or nil
 }
 
-// carries checks the note that a record carries, at the record's own place in
-// the replay. Where the reading itself is shown, that one is checked, and the
-// case has seen to it that both are the same.
+// carries checks an embedded reading during replay. If the file also shows the original, that is checked instead;
+// the case ensures that they are equal.
 //
-// What was decided about the reading at its own place cannot be decided anew
-// here: not even that place is known, and since then its key may have been
-// revoked, its author suspended, its kind changed. None of that makes a
-// forgery of it. But members, keys, what a key is bound to and a signature
-// are for ever, so that what does not fit now never did.
+// The reading's authority cannot be fully rechecked. Its position may be unknown, and its key or author may have
+// been revoked, suspended or changed since. Only permanent facts are checked: the member, the key, the key's binding
+// and the signature.
 func (c *check) carries(s *shown, at Place) error {
 	note := carriedIn(s.rec)
 	if note == nil {
@@ -70,7 +63,7 @@ func (c *check) carries(s *shown, at Place) error {
 		e, ok := c.byHash[note.Vehicle()+" "+Hex(note.Hash)]
 		switch {
 		case !ok || e.Index >= at.Index:
-			return badNote(fault.New("reference", "", "no such record stands before it in the history of "+note.Vehicle()))
+			return badNote(fault.New("reference", "", "the record does not appear earlier in the history of "+note.Vehicle()))
 		case e.Note != nil:
 			return nil
 		}
@@ -85,12 +78,10 @@ func (c *check) carries(s *shown, at Place) error {
 }
 
 func badNote(cause error) error {
-	return fault.New("carried", "body.note", "the reading that it carries is not one that its author has put into the log before").Because(cause)
+	return fault.New("carried", "body.note", "the embedded reading was not previously logged by its author").Because(cause)
 }
 
-// checkCarried decides whether a record may have come into the log at a
-// place or, where only the latest is known, before it: as far as that hangs on
-// what never changes.
+// checkCarried checks, using only permanent facts, that a record could have been accepted at or before a position.
 func (a *Authority) checkCarried(r *record.Record, latest Place, sigOK SigCheck) error {
 	m := a.Members[r.Author]
 	if m == nil {
@@ -103,25 +94,24 @@ func (a *Authority) checkCarried(r *record.Record, latest Place, sigOK SigCheck)
 	return err
 }
 
-// inCarried says what was checked of a carried reading, and what was not. k
-// is its key, as of the file's end.
+// inCarried describes the checks made and skipped for an embedded reading. k is its key as of the end of the file.
 func inCarried(n *carried, k *Key) string {
 	checked := []string{fmt.Sprintf("its signature by %s, with key %s of log index %d", n.rec.Author, k.ID, k.Index)}
 	var not []string
 	if n.entry != nil {
 		checked = append(checked, fmt.Sprintf("its place, log index %d", n.entry.Index))
 	} else {
-		not = append(not, "that it stood in the log, which the file of "+n.rec.Vehicle()+" shows")
+		not = append(not, "that it was on the log, which the file of "+n.rec.Vehicle()+" shows")
 	}
 	switch then := "that " + n.rec.Author + " might write it then"; {
 	case n.right == nil:
 		checked = append(checked, "that "+n.rec.Author+" may write it as of this record")
-	case fault.Code(n.right) == "key_revoked": // more of that below
+	case fault.Code(n.right) == "key_revoked": // the revocation is described below
 		not = append(not, then)
 	default:
 		not = append(not, fmt.Sprintf("%s (as of this record: %v)", then, n.right))
 	}
-	s := "checked of the reading that it carries: " + strings.Join(checked, ", ")
+	s := "checked for the embedded reading: " + strings.Join(checked, ", ")
 	if len(not) > 0 {
 		s += "; not checked: " + strings.Join(not, ", ")
 	}

@@ -51,14 +51,14 @@ func (w *wrongCar) of() verify.Options {
 	return forSubject(w.world, "vehicle/"+vinB)
 }
 
-const elsewhere = "that it stood in the log, which the file of vehicle/" + vinA + " shows"
+const elsewhere = "that it was on the log, which the file of vehicle/" + vinA + " shows"
 
 // The file of the car that a reading is given to has what its signature is
 // checked with, and says what it cannot tell. What happened to the author and
 // the key in between makes no forgery of it.
 func TestAReadingGivenToAnotherCar(t *testing.T) {
 	t.Parallel()
-	const head = "checked of the reading that it carries: its signature by " + garage + ", with key "
+	const head = "checked for the embedded reading: its signature by " + garage + ", with key "
 	for _, c := range []struct {
 		name          string
 		before, after func(*wrongCar)
@@ -123,7 +123,7 @@ func TestADoctoredNoteIsRefused(t *testing.T) {
 		w := newWrongCar(t)
 		c.do(w)
 		w.moves()
-		refused(t, w.file(vinB).Bytes(), w.of(), "record < carried < "+c.code, "not one that its author has put into the log")
+		refused(t, w.file(vinB).Bytes(), w.of(), "record < carried < "+c.code, "the embedded reading was not previously logged by its author")
 		refused(t, w.file(vinA).Bytes(), w.options(), "record < case_needs", "")
 	}
 }
@@ -196,5 +196,5 @@ func TestACarriedReadingThatIsWithheld(t *testing.T) {
 	w.moves()
 	accepted(t, w.file(vinB).Bytes(), w.of()) // this one can't tell
 	f = w.withholding(vinA, "odometer.reading", "correction.requested")
-	refused(t, f.Bytes(), opt, "record < carried < reference", "no such record stands before it")
+	refused(t, f.Bytes(), opt, "record < carried < reference", "the record does not appear earlier in the history of")
 }

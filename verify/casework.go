@@ -10,9 +10,8 @@ import (
 	"github.com/milepost-log/milepost/verify/judge"
 )
 
-// CaseFacts are what a step of a case is decided from, at a place of the log
-// whose authority this is. Check has let the record through. Whoever asks
-// adds Find.
+// CaseFacts returns the facts for applying a record to its case. The record must have passed Check, and the caller
+// must set Find.
 func (a *Authority) CaseFacts(r *record.Record, at Place) *cases.Facts {
 	rules := &a.Governance.Rules
 	tolerance := judge.ParamsOf(rules.Judgement)
@@ -30,7 +29,7 @@ func (a *Authority) CaseFacts(r *record.Record, at Place) *cases.Facts {
 	return f
 }
 
-// Makers are the members that stand for the maker of a vehicle, sorted.
+// Makers returns the sorted members that act as a vehicle's manufacturer.
 func (a *Authority) Makers(vehicle string) []string {
 	vin := strings.TrimPrefix(vehicle, "vehicle/")
 	var names []string
@@ -46,9 +45,8 @@ func (a *Authority) Makers(vehicle string) []string {
 	return names
 }
 
-// NoticeHistories are the notices that matter to a vehicle, given by its
-// subject: what its makers announced, whose service plans it is held against,
-// and what the authors of its records did, who may have declared outages.
+// NoticeHistories returns the notice subjects relevant to a vehicle: its manufacturers' for service plans, and its
+// authors' for declared outages.
 func (a *Authority) NoticeHistories(vehicle string, authors []string) (subjects, makers []string) {
 	makers = a.Makers(vehicle)
 	for _, name := range slices.Concat(makers, authors) {
@@ -58,8 +56,7 @@ func (a *Authority) NoticeHistories(vehicle string, authors []string) (subjects,
 	return slices.Compact(subjects), makers
 }
 
-// kindsOf are the kinds of a member, none while it is suspended: it could not
-// do what a case expects of it.
+// kindsOf returns a member's kinds. A suspended member has none, because it cannot act in a case.
 func (a *Authority) kindsOf(member string) ([]string, bool) {
 	m := a.Members[member]
 	if m == nil || m.Suspended != nil {
@@ -68,8 +65,7 @@ func (a *Authority) kindsOf(member string) ([]string, bool) {
 	return m.Kinds, true
 }
 
-// caseStep takes a record of the vehicle into its case, at its own place in
-// the replay.
+// caseStep applies a record to its case during replay.
 func (c *check) caseStep(s *shown, at Place) error {
 	if s.rec.Def.Case == "" {
 		return nil
@@ -82,9 +78,8 @@ func (c *check) caseStep(s *shown, at Place) error {
 	return err
 }
 
-// find looks for a record that stands before s in a history of the file, in
-// any of the vehicle's if it is "". It is hidden if it is withheld, or may
-// stand in a history that the file lacks.
+// find looks up a record before s in one history, or in all the vehicle's histories if history is empty. The result
+// is hidden if the record is withheld or may be in an omitted history.
 func (c *check) find(s *shown, history, hash string) cases.Found {
 	histories := []string{history}
 	if history == "" {
@@ -106,16 +101,14 @@ func (c *check) find(s *shown, history, hash string) cases.Found {
 	return cases.Found{Hidden: lacking}
 }
 
-// gap reports whether entries of a history are withheld between two log
-// indices, or all of them because the file lacks it.
+// gap reports whether a history is omitted or has withheld entries between two log indices.
 func (c *check) gap(history string, from, to uint64) bool {
 	hidden := c.withheld[history]
 	i, _ := slices.BinarySearch(hidden, from+1)
 	return i < len(hidden) && hidden[i] < to || c.file.History(history) == nil
 }
 
-// leaveOpen says of the cases that withheld records may have moved on after
-// their newest shown one that how they stand is not known.
+// leaveOpen marks open cases as unclear if withheld records follow their newest visible record.
 func (c *check) leaveOpen() {
 	for _, history := range historiesAbout(c.file.Subject) {
 		for _, s := range c.casework.Cases(history) {
@@ -131,8 +124,7 @@ func inDoubt(doubts []string) string {
 	return "its case is not checked in full: " + strings.Join(doubts, "; ")
 }
 
-// TakesPart reports whether a reader's member has a part in a case, and the
-// reader may see the history that it stands in.
+// TakesPart reports whether the reader's member is involved in a case and the reader may see that kind of history.
 func (a *Authority) TakesPart(r Reader, s *cases.Status) bool {
 	m := r.member()
 	if m == nil || r.Customer() {

@@ -296,5 +296,5 @@ func TestADeadlineInAHundredMillionDays(t *testing.T) {
 	f := g.court()
 	f.History("governance").Entries[0].Time--
 	f.History(inWorkshop[0]).Entries[1].Time = jcs.MaxInt
-	refused(t, f.Bytes(), g.options(), "history_future", "its log time lies after the seal's")
+	refused(t, f.Bytes(), g.options(), "history_future", "the entry's log time is after the seal's")
 }

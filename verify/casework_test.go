@@ -268,7 +268,7 @@ func TestForgedCases(t *testing.T) {
 			if c.whole == "" {
 				continue
 			}
-			refused(t, g.court().Bytes(), g.options(), c.whole, "is no record that stands before it")
+			refused(t, g.court().Bytes(), g.options(), c.whole, "is not an earlier record")
 			continue
 		}
 		r := verify.Verify(g.file(vinA).Bytes(), g.options())

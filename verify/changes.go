@@ -9,7 +9,7 @@ import (
 	"github.com/milepost-log/milepost/record/jcs"
 )
 
-// governor returns the governor of this name with this very key, or nil.
+// governor returns the governor with this name and key, or nil.
 func (a *Authority) governor(name, vkey string) *Governor {
 	for i, g := range a.Governance.Governors {
 		if g.Name == name && g.Key.VKey == vkey {
@@ -19,7 +19,7 @@ func (a *Authority) governor(name, vkey string) *Governor {
 	return nil
 }
 
-// key returns the node's key of a use.
+// key returns the node's key for the given use.
 func (n *Node) key(use string) *Key {
 	switch use {
 	case UseLog:
@@ -30,7 +30,7 @@ func (n *Node) key(use string) *Key {
 	return &n.TLS
 }
 
-// keyName is the name that a node's key of a use is registered under.
+// keyName returns the name under which a node's key is registered.
 func (a *Authority) keyName(id, use string) string {
 	if use == UseLog {
 		return a.Origin
@@ -42,8 +42,7 @@ func (a *Authority) keyName(id, use string) string {
 // possession.
 var nodeUses = []string{UseLog, UseCosigner, UseTLS}
 
-// checkChange: what a record of the governance history says fits the state
-// that the log is in. Keys and policy are checked apart.
+// checkChange validates a governance record against the current state. Keys and policy are checked separately.
 func (a *Authority) checkChange(r *record.Record) error {
 	b, g := r.Body, a.Governance
 	id := b.Get("id").Str
@@ -68,9 +67,9 @@ func (a *Authority) checkChange(r *record.Record) error {
 		switch {
 		case b.Has("policy"):
 		case !sameKeys:
-			return fault.New("policy_keys", "body.policy", "another log or cosigner key comes with the policy that is then in force")
+			return fault.New("policy_keys", "body.policy", "a new log or cosigner key requires a new policy")
 		case same("tls_key", n.TLS.VKey) && same("address", n.Address) && same("member", n.Member):
-			return fault.New("field", "body", "it changes nothing")
+			return fault.New("field", "body", "the record changes nothing")
 		}
 	case "rules.published/1":
 		return g.checkRules(b, "body")
@@ -82,7 +81,7 @@ func (a *Authority) checkChange(r *record.Record) error {
 	return nil
 }
 
-// checkRules: rules that are to follow those in force.
+// checkRules validates the successor of the current rules.
 func (g *Governance) checkRules(rules jcs.Value, at string) error {
 	if got, want := rules.Get("version").Int, g.Rules.Version+1; got != want {
 		return fault.New("rules_version", at+".version", fmt.Sprintf("the next version of the rules is %d, not %d", want, got))
@@ -90,15 +89,14 @@ func (g *Governance) checkRules(rules jcs.Value, at string) error {
 	types := rules.Get("types").Strings()
 	for _, t := range g.Rules.Types {
 		if !contains(types, t) {
-			return fault.New("rules_types", at+".types", t+" is missing; a type that the log knows it knows for ever").
-				WithHint("to have nobody write it any more, leave out its rights")
+			return fault.New("rules_types", at+".types", t+" is missing; a type cannot be removed from the rules").
+				WithHint("to disable writing the type, remove its rights instead")
 		}
 	}
 	return nil
 }
 
-// applyChange changes the state by a record of the governance history that
-// Check has let through. keys are those that it registers.
+// applyChange applies a governance record that has passed Check. keys are the keys it registers.
 func (a *Authority) applyChange(r *record.Record, at Place, keys []registered) {
 	b := r.Body
 	id := b.Get("id").Str
@@ -139,7 +137,7 @@ func (a *Authority) applyChange(r *record.Record, at Place, keys []registered) {
 	g.Last = Hex(r.Hash)
 }
 
-// openLog begins a log, or goes on from another one.
+// openLog applies the genesis of a new or successor log.
 func (a *Authority) openLog(r *record.Record, at Place, keys []registered) {
 	if a.Governance == nil {
 		a.Governance = opened(r, at)
@@ -159,7 +157,7 @@ func (a *Authority) openLog(r *record.Record, at Place, keys []registered) {
 	}
 }
 
-// opened is how a genesis begins.
+// opened returns the initial governance state of a genesis.
 func opened(r *record.Record, at Place) *Governance {
 	founding := r.Body.Get("founding")
 	governors, _ := governorsOf(founding, at)
@@ -198,7 +196,7 @@ func (a *Authority) changeGovernors(r *record.Record, at Place, keys []registere
 	}
 }
 
-// retire keeps a governor's or a node's key among those that count no more.
+// retire moves a governor or node key to the former keys.
 func (a *Authority) retire(name string, k Key, r *record.Record, at Place, reason string) {
 	k.Revoked = &Revocation{Index: at.Index, Time: at.Time, Reason: reason, By: r.Author}
 	a.Governance.Former = append(a.Governance.Former, Former{name, k})

@@ -74,7 +74,7 @@ var governanceCheats = []cheat{
 		w.reading(dealer, vinA, 12, w.workshop(dealer))
 		w.seal()
 		return w.file(vinA).Bytes()
-	}, code: "authority < threshold", says: "signed by all 3 founders, here by 2"},
+	}, code: "authority < threshold", says: "signed by all 3 founders, but is signed by 2"},
 	{name: "a genesis that one founder signed with another key", do: func(w *world) []byte {
 		w = emptyWorld(w.t, fullCast)
 		w.add(envelope{"log.genesis/1", w.govs[0].Name(), []string{"governance"}, w.genesis(), nil},
@@ -100,21 +100,21 @@ var governanceCheats = []cheat{
 	}, code: "authority < signature", says: "the signature by governor " + maker},
 	{name: "a genesis that claims to succeed another log", do: begun(func(b jcs.Value) jcs.Value {
 		return b.With("predecessor", obj("origin", "milepost.example/old/"+strings.Repeat("0", 40), "root", strings.Repeat("0", 64), "size", 4)).With("seed", jcs.Text("lyon"))
-	}), code: "authority < predecessor", says: "it goes on from another log, whose leaves are not before it"},
+	}), code: "authority < predecessor", says: "the genesis continues another log, whose leaves do not precede it"},
 	{name: "a genesis that is not the first leaf", do: func(w *world) []byte {
 		w = emptyWorld(w.t, fullCast)
 		w.reading(dealer, vinB, 12, w.workshop(dealer))
 		w.found(nil)
 		w.live()
 		return w.file(vinA).Bytes()
-	}, code: "authority < genesis_place", says: "a genesis stands at log index 0"},
+	}, code: "authority < genesis_place", says: "a genesis must be at log index 0, or at the end of its predecessor"},
 	{name: "a record before the genesis", do: func(w *world) []byte {
 		w = emptyWorld(w.t, fullCast)
 		w.admit(dealer, nil, "DLR")
 		w.found(nil)
 		w.live()
 		return w.file(vinA).Bytes()
-	}, code: "authority < no_genesis", says: "the first record of a log is its genesis"},
+	}, code: "authority < no_genesis", says: "the first record of a log must be its genesis, not"},
 	{name: "a log without a genesis", do: func(w *world) []byte {
 		w = emptyWorld(w.t, fullCast)
 		w.reading(dealer, vinA, 12, w.workshop(dealer))
@@ -129,7 +129,7 @@ var governanceCheats = []cheat{
 	}), code: "authority < prev", says: "the first record of a history has no predecessor"},
 	{name: "a genesis whose policy is of another log", do: begun(func(b jcs.Value) jcs.Value {
 		return b.With("policy", jcs.Texts(lines(emptyWorld(tb{}, cast{"milepost.example/other", fullCast.governors, 2, fullCast.hosts}).policy)))
-	}), code: "authority < policy_origin", says: "the policy is of another log: milepost.example/other/"},
+	}), code: "authority < policy_origin", says: "the policy belongs to another log: milepost.example/other/"},
 	{name: "a genesis whose policy lacks a node", do: begun(func(b jcs.Value) jcs.Value {
 		w := emptyWorld(tb{}, fullCast)
 		return b.With("policy", jcs.Texts(lines(w.policyOf(w.hosts[:3]))))
@@ -142,7 +142,7 @@ var governanceCheats = []cheat{
 	{name: "a genesis whose policy believes the log alone", do: begun(func(b jcs.Value) jcs.Value {
 		ls := b.Get("policy").Strings()
 		return b.With("policy", jcs.Texts(append(ls[:len(ls)-1], "quorum none")))
-	}), code: "authority < policy_form", says: "quorum none would believe the log alone"},
+	}), code: "authority < policy_form", says: "quorum none would trust the log without any witness"},
 	{name: "a genesis with a node that has a governor's key", do: func(w *world) []byte {
 		w = emptyWorld(w.t, fullCast)
 		w.hosts[0].log = ed25519KeyOf(w, w.origin, "assoc.example "+w.name+" governor")
@@ -166,9 +166,9 @@ var governanceCheats = []cheat{
 	}), code: "newer_needed", says: "a record of type member.knighted/1 decides who may write"},
 
 	{name: "a member admitted by one governor of two", do: admitted(nil, nil, func(w *world) []certs.Signer { return w.govs[:1] }),
-		code: "authority < threshold", says: "exactly 2 governors sign this, here are 1 signatures"},
+		code: "authority < threshold", says: "exactly 2 governors must sign, but the record has 1 signatures"},
 	{name: "a member admitted by one governor too many", do: admitted(nil, nil, func(w *world) []certs.Signer { return w.govs }),
-		code: "authority < threshold", says: "exactly 2 governors sign this, here are 3 signatures"},
+		code: "authority < threshold", says: "exactly 2 governors must sign, but the record has 3 signatures"},
 	{name: "a member admitted by one governor under two names", do: admitted(nil, nil, func(w *world) []certs.Signer {
 		return []certs.Signer{w.govs[0], ed25519Key(w.t, "bystander.example", "x")}
 	}), code: "authority < not_governor", says: "bystander.example"},
@@ -186,7 +186,7 @@ var governanceCheats = []cheat{
 		n := certs.Note{Text: text, Sigs: []certs.Sig{first, second}}
 		w.put(n.Bytes(), e.subjects...)
 		w.reading(name, vinA, 32000, w.workshop(name))
-	}), code: "authority < signature", says: "the signature by governor insurer.example does not fit"},
+	}), code: "authority < signature", says: "the signature by governor insurer.example does not match"},
 	{name: "a member admitted by governors as an actor", do: admitted(nil, as("office"), two),
 		code: "authority < actor", says: "governors' keys are bound to no actor"},
 	{name: "a member admitted after a record that is not there", do: admitted(func(b jcs.Value) jcs.Value {
@@ -197,7 +197,7 @@ var governanceCheats = []cheat{
 	}), code: "authority < member_exists", says: dealer + " was admitted before"},
 	{name: "a member admitted without one proof of possession", do: admitted(func(b jcs.Value) jcs.Value {
 		return b.With("pop", jcs.Texts(b.Get("pop").Strings()[1:]))
-	}, nil, two), code: "authority < pop", says: "4 keys need 4 proofs of possession, here are 3"},
+	}, nil, two), code: "authority < pop", says: "4 keys need 4 proofs of possession, but the record has 3"},
 	{name: "a member admitted with two proofs of possession exchanged", do: admitted(func(b jcs.Value) jcs.Value {
 		p := b.Get("pop").Strings()
 		p[1], p[2] = p[2], p[1]
@@ -247,7 +247,7 @@ var governanceCheats = []cheat{
 		key := ed25519Key(w.t, dealer, "new")
 		w.add(envelope{"key.added/1", inspector, []string{"member/" + dealer},
 			obj("key", key.VKey(), "name", dealer, "pop", []string{w.pop(key, "record")}, "prev", w.prev("member/"+dealer), "use", "record"), as("office")}, w.office(inspector))
-	}), code: "authority < threshold", says: "exactly 2 governors sign this, here are 1 signatures"},
+	}), code: "authority < threshold", says: "exactly 2 governors must sign, but the record has 1 signatures"},
 	{name: "a key added by two administrators", do: lie(func(w *world) {
 		key := ed25519Key(w.t, dealer, "new")
 		w.add(envelope{"key.added/1", dealer, []string{"member/" + dealer},
@@ -263,10 +263,10 @@ var governanceCheats = []cheat{
 
 	{name: "a revocation dated into the future", do: func(w *world) []byte {
 		return w.revocation(w.spare(dealer), "compromised", time.UnixMilli(w.clock).Add(time.Second).UTC().Format(time.RFC3339))(w)
-	}, code: "authority < since", says: "it lies after the log time of this record"},
+	}, code: "authority < since", says: "the time is after the log time of this record"},
 	{name: "a member's own revocation dated too far back", do: func(w *world) []byte {
 		return w.revocation(w.spare(dealer), "compromised", time.UnixMilli(w.clock).Add(-30*24*time.Hour-time.Second).UTC().Format(time.RFC3339))(w)
-	}, code: "authority < since", says: "a member's own report reaches back 30 days"},
+	}, code: "authority < since", says: "backdate a compromise by 30 days"},
 	{name: "one of two administrators revoked by the other", do: func(w *world) []byte {
 		return w.revocation(ed25519Key(w.t, dealer, w.name+" admin foreman"), "retired", "")(w)
 	}, code: "authority < administrators", says: "at least two administrators always remain"},

@@ -75,13 +75,13 @@ var headCheats = []cheat{
 		other := w.clone(w.t)
 		other.origin = strings.Replace(w.origin, "/demo/", "/deno/", 1)
 		f.TLogProof = tlogProof(uint64(n-1), auditPath(n-1, w.leafHashes(n)), w.note(other.headText(n), w.signers()...))
-	}), code: "checkpoint_origin", says: "the policy is about"},
+	}), code: "checkpoint_origin", says: "but the policy is for"},
 	{name: "the whole file of another log", do: func(w *world) []byte {
 		other := emptyWorld(w.t, cast{"milepost.example/other", fullCast.governors, 2, fullCast.hosts})
 		other.found(nil)
 		other.live()
 		return other.file(vinA).Bytes()
-	}, code: "seal_origin", says: "the seal is of another log: milepost.example/other/"},
+	}, code: "seal_origin", says: "the seal belongs to another log: milepost.example/other/"},
 	{name: "two cosigners of four", do: headed(func(w *world) []certs.Signer { return w.signers()[:3] }),
 		code: "quorum_missing", says: "2 of 4 cosigners signed"},
 	{name: "no cosigner", do: headed(func(w *world) []certs.Signer { return w.signers()[:1] }),
@@ -95,7 +95,7 @@ var headCheats = []cheat{
 	}), code: "cosigner_twice", says: "the key signed the checkpoint on two lines"},
 	{name: "unknown cosigners only", do: headed(func(w *world) []certs.Signer {
 		return append(w.signers()[:1], strangers(w)...)
-	}), code: "quorum_missing", says: "lines of keys that it does not know: 4"},
+	}), code: "quorum_missing", says: "signatures by unknown keys: 4"},
 	{name: "cosigners at timestamp 0", do: headed(func(w *world) []certs.Signer {
 		s := w.signers()[:3]
 		return append(s, stamped(w, 2, time.Unix(0, 0)), stamped(w, 3, time.Unix(0, 0)))
@@ -162,12 +162,12 @@ var headCheats = []cheat{
 		w.reading(dealer, vinA, 32000, w.spare(dealer))
 		w.sealAs(func(_ *string, index *uint64, _ *int64, _ *uint64, _ *hash) { *index++ })
 		return w.file(vinA).Bytes()
-	}, code: "seal_index", says: "the seal says that it is leaf 20, the proof is of leaf 19"},
+	}, code: "seal_index", says: "the seal claims to be leaf 20, but the proof is for leaf 19"},
 	{name: "a seal of an earlier time than its records", do: func(w *world) []byte {
 		w.reading(dealer, vinA, 32000, w.spare(dealer))
 		w.sealAs(func(_ *string, _ *uint64, ms *int64, _ *uint64, _ *hash) { *ms = start.UnixMilli() })
 		return w.file(vinA).Bytes()
-	}, code: "history_future", says: "its log time lies after the seal's"},
+	}, code: "history_future", says: "the entry's log time is after the seal's"},
 	{name: "a seal whose index lacks a record", do: func(w *world) []byte {
 		root := indexRoot(w.pairs(len(w.leaves)))
 		w.reading(dealer, vinA, 32000, w.spare(dealer))

@@ -44,10 +44,10 @@ func (w *world) addKeyBy(author certs.Signer, actor string) {
 var memberCheats = []cheat{
 	{name: "a suspension by one governor of two", do: lie(func(w *world) {
 		w.add(w.ballot("member.suspended/1", "member/"+dealer, suspension(dealer)), w.govs[0])
-	}), code: "authority < threshold", says: "exactly 2 governors sign this, here are 1 signatures"},
+	}), code: "authority < threshold", says: "exactly 2 governors must sign, but the record has 1 signatures"},
 	{name: "a suspension by one governor too many", do: lie(func(w *world) {
 		w.add(w.ballot("member.suspended/1", "member/"+dealer, suspension(dealer)), w.govs...)
-	}), code: "authority < threshold", says: "exactly 2 governors sign this, here are 3 signatures"},
+	}), code: "authority < threshold", says: "exactly 2 governors must sign, but the record has 3 signatures"},
 	{name: "a suspension that one governor signed twice", do: lie(func(w *world) {
 		w.add(w.ballot("member.suspended/1", "member/"+dealer, suspension(dealer)), w.govs[0], w.govs[0])
 	}), code: "record < signatures", says: "signatures must be sorted by name, without duplicates"},
@@ -60,7 +60,7 @@ var memberCheats = []cheat{
 			n.Sigs = append(n.Sigs, sig)
 		}
 		w.put(n.Bytes(), "member/"+dealer)
-	}), code: "authority < signature", says: "the signature by governor assoc.example does not fit"},
+	}), code: "authority < signature", says: "the signature by governor assoc.example does not match"},
 	{name: "a suspension that governors signed for another log", do: lie(func(w *world) {
 		other := emptyWorld(w.t, cast{"milepost.example/other", fullCast.governors, 2, fullCast.hosts})
 		other.govs = w.govs // the same people with the same keys
@@ -107,7 +107,7 @@ var memberCheats = []cheat{
 	{name: "a ballot of the old threshold", do: lie(func(w *world) {
 		w.appoint(3, slices.Clone(w.govs)...)
 		w.add(w.ballot("member.suspended/1", "member/"+dealer, suspension(dealer)), two(w)...)
-	}), code: "authority < threshold", says: "exactly 3 governors sign this, here are 2 signatures"},
+	}), code: "authority < threshold", says: "exactly 3 governors must sign, but the record has 2 signatures"},
 
 	{name: "a suspended member writes", do: lie(func(w *world) {
 		w.suspend(dealer)
@@ -120,7 +120,7 @@ var memberCheats = []cheat{
 	{name: "a suspended member reinstates itself", do: lie(func(w *world) {
 		w.suspend(dealer)
 		w.byAdmin("member.reinstated/1", dealer, obj())
-	}), code: "authority < threshold", says: "exactly 2 governors sign this"},
+	}), code: "authority < threshold", says: "exactly 2 governors must sign"},
 	{name: "a member suspended twice", do: lie(func(w *world) {
 		w.suspend(dealer)
 		w.suspend(dealer)
@@ -133,7 +133,7 @@ var memberCheats = []cheat{
 	}), code: "authority < member_unknown", says: "nobody.example is not a member"},
 	{name: "a member that makes itself a manufacturer", do: lie(func(w *world) {
 		w.byAdmin("member.changed/1", dealer, obj("kind", []string{"DLR", "MFR"}))
-	}), code: "authority < threshold", says: "exactly 2 governors sign this"},
+	}), code: "authority < threshold", says: "exactly 2 governors must sign"},
 	{name: "a membership that ends before it begins", do: lie(func(w *world) {
 		w.byGovernors("member.changed/1", "member/"+dealer, obj("name", dealer, "valid_to", "2025-12-31"))
 	}), code: "authority < field", says: "the membership would end on 2025-12-31, before it begins on 2026-01-01"},
@@ -169,7 +169,7 @@ var memberCheats = []cheat{
 	{name: "an administrator of one member who gives roles in another", do: lie(func(w *world) {
 		w.add(envelope{"role.granted/1", inspector, []string{"member/" + dealer},
 			w.following("member/"+dealer, obj("actor", "thief", "name", dealer, "role", "administrator")), as("office")}, w.office(inspector))
-	}), code: "authority < threshold", says: "exactly 2 governors sign this, here are 1 signatures"},
+	}), code: "authority < threshold", says: "exactly 2 governors must sign, but the record has 1 signatures"},
 	{name: "a role given twice", do: lie(func(w *world) {
 		w.grantRole(dealer, "fitter", "technician")
 		w.grantRole(dealer, "fitter", "technician")
@@ -219,15 +219,15 @@ var governorCheats = []cheat{
 	}), code: "authority < not_governor", says: "a.example"},
 	{name: "governors changed by one of two", do: lie(func(w *world) {
 		w.add(w.ballot("governors.changed/1", "governance", w.governorsBody(1, w.govs[0])), w.govs[0])
-	}), code: "authority < threshold", says: "exactly 2 governors sign this, here are 1 signatures"},
+	}), code: "authority < threshold", says: "exactly 2 governors must sign, but the record has 1 signatures"},
 	{name: "a new governor without a proof of possession", do: lie(func(w *world) {
 		body := w.governorsBody(2, w.govs[0], w.newGovernor("b.example")).With("pop", jcs.Value{})
 		w.byGovernors("governors.changed/1", "governance", body)
-	}), code: "authority < pop", says: "1 keys need 1 proofs of possession, here are 0"},
+	}), code: "authority < pop", says: "1 keys need 1 proofs of possession, but the record has 0"},
 	{name: "a new governor with a proof for another use", do: lie(func(w *world) {
 		late := w.newGovernor("b.example")
 		w.byGovernors("governors.changed/1", "governance", w.governorsBody(2, w.govs[0], late).With("pop", jcs.Texts([]string{w.pop(late, "record")})))
-	}), code: "authority < pop", says: "(governor of b.example) does not fit"},
+	}), code: "authority < pop", says: "(governor of b.example) is invalid"},
 	{name: "a former governor's key that comes back", do: lie(func(w *world) {
 		gone := w.govs[1]
 		w.appoint(2, w.govs[0], w.govs[2])
@@ -309,14 +309,14 @@ var governorCheats = []cheat{
 	}), code: "newer_needed", says: "the log is at feature level 3, this program at 2"},
 	{name: "a log closed by one governor", do: lie(func(w *world) {
 		w.add(w.ballot("log.closed/1", "governance", obj("successor", successor)), w.govs[0])
-	}), code: "authority < threshold", says: "exactly 2 governors sign this, here are 1 signatures"},
+	}), code: "authority < threshold", says: "exactly 2 governors must sign, but the record has 1 signatures"},
 	{name: "a log that succeeds itself", do: lie(func(w *world) {
 		w.byGovernors("log.closed/1", "governance", obj("successor", w.origin))
 	}), code: "record < field", says: "a log cannot be its own successor"},
 	{name: "a reading after the log was closed", do: lie(func(w *world) {
 		w.byGovernors("log.closed/1", "governance", obj("successor", successor))
 		w.reading(dealer, vinA, 32000, w.spare(dealer))
-	}), code: "record < log_closed", says: "this log is closed; it goes on in " + successor},
+	}), code: "record < log_closed", says: "this log is closed; its successor is " + successor},
 	{name: "a key added after the log was closed", do: lie(func(w *world) {
 		w.byGovernors("log.closed/1", "governance", obj("successor", successor))
 		w.addKey(dealer, ed25519Key(w.t, dealer, "new"), "record")

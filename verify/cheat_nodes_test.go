@@ -27,9 +27,9 @@ func (w *world) policyNow(hosts []host) string { return numbered(2, w.policyOf(h
 // Nodes and policies.
 var nodeCheats = []cheat{
 	{name: "a node's new cosigner key without a policy", do: changed(nil, "cosigner"),
-		code: "authority < policy_keys", says: "comes with the policy that is then in force"},
+		code: "authority < policy_keys", says: "a new log or cosigner key requires a new policy"},
 	{name: "a node's new log key without a policy", do: changed(nil, "log"),
-		code: "authority < policy_keys", says: "comes with the policy that is then in force"},
+		code: "authority < policy_keys", says: "a new log or cosigner key requires a new policy"},
 	{name: "a node's new cosigner key that the policy lacks", do: changed(func(w *world, _ []host) string { return numbered(2, w.policyOf(w.hosts[1:])) }, "cosigner"),
 		code: "authority < policy_keys", says: "the policy lacks the"},
 	{name: "a node's new cosigner key alone that the policy lacks", do: changed(func(w *world, hosts []host) string {
@@ -47,9 +47,9 @@ var nodeCheats = []cheat{
 	{name: "a change of a node whose policy lacks another node", do: changed(func(w *world, hosts []host) string { return numbered(2, w.policyOf(hosts[:3])) }, "cosigner"),
 		code: "authority < policy_keys", says: "the policy lacks the"},
 	{name: "a change of a node with the policy of before", do: changed(func(w *world, _ []host) string { return w.policy }, "tls"),
-		code: "authority < policy_again", says: "this very text was in force before"},
+		code: "authority < policy_again", says: "this exact policy was in force before"},
 	{name: "a change of a node that changes nothing", do: changed(nil),
-		code: "authority < field", says: "it changes nothing"},
+		code: "authority < field", says: "the record changes nothing"},
 	{name: "a change of a node that is none", do: lie(func(w *world) {
 		h := w.newHost("fifth")
 		w.changeHost(h, w.policyNow(append(slices.Clone(w.hosts), h)), "log", "cosigner", "tls")
@@ -57,11 +57,11 @@ var nodeCheats = []cheat{
 	{name: "a node's new key without its proof of possession", do: lie(func(w *world) {
 		h := w.replaced(w.hosts[0], " 2", "tls")
 		w.changeHost(h, "")
-	}), code: "authority < pop", says: "1 keys need 1 proofs of possession, here are 0"},
+	}), code: "authority < pop", says: "1 keys need 1 proofs of possession, but the record has 0"},
 	{name: "a node's old key with a proof of possession anew", do: lie(func(w *world) {
 		h := w.replaced(w.hosts[0], " 2", "tls")
 		w.changeHost(h, "", "log", "tls")
-	}), code: "authority < pop", says: "1 keys need 1 proofs of possession, here are 2"},
+	}), code: "authority < pop", says: "1 keys need 1 proofs of possession, but the record has 2"},
 	{name: "a node's new TLS key that is another node's", do: lie(func(w *world) {
 		h := w.hosts[0]
 		h.tls = w.hosts[1].tls
@@ -76,10 +76,10 @@ var nodeCheats = []cheat{
 	{name: "a change of a node by one governor", do: lie(func(w *world) {
 		h := w.replaced(w.hosts[0], " 2", "tls")
 		w.add(w.ballot("node.changed/1", "governance", w.changeBody(h, "", "tls")), w.govs[0])
-	}), code: "authority < threshold", says: "exactly 2 governors sign this"},
+	}), code: "authority < threshold", says: "exactly 2 governors must sign"},
 
 	{name: "a node removed whose key stays in the policy", do: lie(func(w *world) { w.removeHost("ulm", numbered(2, w.policyOf(w.hosts))) }),
-		code: "authority < policy_former", says: "which is no node's any more"},
+		code: "authority < policy_former", says: "which no longer belongs to a node"},
 	{name: "a node removed with a policy that lacks another", do: lie(func(w *world) { w.removeHost("ulm", w.policyNow(w.hosts[:2])) }),
 		code: "authority < policy_keys", says: "the policy lacks the"},
 	{name: "a node removed that is none", do: lie(func(w *world) { w.removeHost("fifth", w.policyNow(w.hosts)) }),
@@ -113,7 +113,7 @@ var nodeCheats = []cheat{
 		w.removeHost("ulm", w.policyNow(w.hosts[:3]))
 		h := w.newHost("fifth")
 		w.addHost(h, numbered(3, w.policyOf(append(slices.Clone(w.hosts), h))))
-	}), code: "authority < policy_former", says: "which is no node's any more"},
+	}), code: "authority < policy_former", says: "which no longer belongs to a node"},
 	{name: "a head of a node that was removed", do: func(w *world) []byte {
 		policy := w.policyNow(w.hosts[:3])
 		w.removeHost("ulm", policy)
@@ -140,22 +140,22 @@ var accessCheats = []cheat{
 	}), code: "record < field", says: "body.reading_ref: the basis presence requires a reading"},
 	{name: "a grant for presence with another member's reading", do: inCourt(func(w *world) {
 		w.access("access.granted/1", dealer, vinA, grantBody("basis", "presence", "reading_ref", w.ref("inspection")))
-	}), code: "record < presence", says: "is read by the same member on the same day"},
+	}), code: "record < presence", says: "the basis presence requires a reading by the same member on the same day"},
 	{name: "a grant for presence with a reading of another day", do: inCourt(func(w *world) {
 		e := envelope{"access.granted/1", dealer, []string{"access/" + vinA}, grantBody("basis", "presence", "reading_ref", w.ref("newest")), nil}
 		e.more = []jcs.Field{{Name: "event_time", Value: jcs.Text(dayAfter)}}
 		w.add(e, w.spare(dealer))
-	}), code: "record < presence", says: "is read by the same member on the same day"},
+	}), code: "record < presence", says: "the basis presence requires a reading by the same member on the same day"},
 	{name: "a grant for presence with another car's reading", do: inCourt(func(w *world) {
 		w.access("access.granted/1", dealer, vinA, grantBody("basis", "presence", "reading_ref", w.ref("other car")))
-	}), code: "record < reference", says: "that stands before it in vehicle/" + vinA},
+	}), code: "record < reference", says: "not an earlier odometer.reading/1 in vehicle/" + vinA},
 	{name: "a grant revoked that never was", do: inCourt(func(w *world) {
 		w.access("access.revoked/1", dealer, vinA, obj("grant", w.ref("newest")))
-	}), code: "record < reference", says: "is no access.granted/1 that stands before it in access/" + vinA},
+	}), code: "record < reference", says: "is not an earlier access.granted/1 in access/" + vinA},
 	{name: "a grant of another car revoked", do: inCourt(func(w *world) {
 		g := w.access("access.granted/1", dealer, vinB, grantBody())
 		w.access("access.revoked/1", dealer, vinA, obj("grant", w.hashAt(g)))
-	}), code: "record < reference", says: "that stands before it in access/" + vinA},
+	}), code: "record < reference", says: "not an earlier access.granted/1 in access/" + vinA},
 	{name: "a grant revoked by another dealer", do: inCourt(func(w *world) {
 		w.admit("other.example", nil, "DLR")
 		g := w.access("access.granted/1", dealer, vinA, grantBody())
@@ -170,7 +170,7 @@ var accessCheats = []cheat{
 		grant := w.signed(w.text(envelope{"access.granted/1", dealer, []string{"access/" + vinA}, grantBody(), nil}), w.spare(dealer))
 		w.access("access.used/1", dealer, vinA, usedBody(leafHex(grant)))
 		w.put(grant, "access/"+vinA)
-	}), code: "record < reference", says: "is no access.granted/1 that stands before it in access/" + vinA},
+	}), code: "record < reference", says: "is not an earlier access.granted/1 in access/" + vinA},
 	{name: "a reading noted by a member without a node", do: inCourt(func(w *world) {
 		g := w.access("access.granted/1", dealer, vinA, grantBody())
 		w.access("access.used/1", inspector, vinA, usedBody(w.hashAt(g)))

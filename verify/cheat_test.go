@@ -169,7 +169,7 @@ var historyCheats = []cheat{
 		dropHistory(f, "member/"+dealer)
 		dropHistory(f, "member/"+inspector)
 		dropHistory(f, "member/"+maker)
-	}), code: "index_absent < index_proof", says: "it shows a history, not that there is none"},
+	}), code: "index_absent < index_proof", says: "expected a proof of absence, got a proof of presence"},
 	{name: "a true signed record added that the log never saw", do: doctored(func(w *world, f *verify.File) {
 		note := w.signed(w.text(readingOf(dealer, vinA, 32000)), w.spare(dealer))
 		h := car(f)
@@ -224,13 +224,13 @@ var historyCheats = []cheat{
 	}), code: "history_future", says: "log index 17 is not below the seal's, 17"},
 	{name: "a time of the future", do: doctored(func(w *world, f *verify.File) {
 		at(w, car(f), "newest").Time = w.clock
-	}), code: "history_future", says: "its log time lies after the seal's"},
+	}), code: "history_future", says: "the entry's log time is after the seal's"},
 	{name: "a log time changed", do: doctored(func(w *world, f *verify.File) {
 		at(w, car(f), "newest").Time--
 	}), code: "index_present < index_proof", says: incomplete},
 	{name: "log times that fall", do: doctored(func(w *world, f *verify.File) {
 		at(w, car(f), "newest").Time = start.UnixMilli()
-	}), code: "history_time", says: "its log time lies before that of log index 14"},
+	}), code: "history_time", says: "the entry's log time is before log index 14"},
 	{name: "a log index changed", do: doctored(func(w *world, f *verify.File) {
 		at(w, car(f), "newest").Index = 15
 	}), code: "index_present < index_proof", says: incomplete},
@@ -256,7 +256,7 @@ var historyCheats = []cheat{
 	{name: "governance missing", do: doctored(func(w *world, f *verify.File) { dropHistory(f, "governance") }),
 		code: "history_missing", says: "the file lacks the history of governance"},
 	{name: "an author's history missing", do: doctored(func(w *world, f *verify.File) { dropHistory(f, "member/"+inspector) }),
-		code: "history_missing", says: "member/" + inspector + ", who wrote some of what it shows"},
+		code: "history_missing", says: "member/" + inspector + ", the author of some of its records"},
 	{name: "the history of one whose records are all withheld", do: doctored(func(w *world, f *verify.File) {
 		at(w, car(f), "inspection").Note = nil
 	}), opt: func(o *verify.Options) { o.AllowWithheld = true }, code: "history_extra", says: "the history of member/" + inspector},
@@ -265,7 +265,7 @@ var historyCheats = []cheat{
 	}), code: "history_extra", says: "the history of vehicle/" + vinB + " does not belong"},
 	{name: "a history twice", do: doctored(func(w *world, f *verify.File) {
 		f.Histories = append(f.Histories, f.Histories[len(f.Histories)-1])
-	}), code: "proof_form", says: "histories are sorted by subject, each once"},
+	}), code: "proof_form", says: "histories must be sorted by subject, without duplicates"},
 	{name: "a history under a name that is none", do: doctored(func(w *world, f *verify.File) {
 		f.Histories = append(f.Histories, verify.FileHistory{Subject: "vehicles/" + vinA, IndexProof: f.Histories[0].IndexProof})
 	}), code: "proof_form", says: "is not the name of a history"},
@@ -289,7 +289,7 @@ var indexCheats = []cheat{
 		f.History("vehicle/" + vinAbsent).IndexProof = absentProof(end, steps)
 		f.History("vehicle/" + vinAbsent).Subject = f.Subject
 		return f.Bytes()
-	}, code: "index_absent < index_proof", says: "the key that it shows stands elsewhere"},
+	}, code: "index_absent < index_proof", says: "the proof's key is on another path: the keys differ at bit"},
 	{name: "an absence proof that shows the key itself", do: func(w *world) []byte {
 		f := w.file(vinAbsent)
 		end, steps := indexPath(historyKey("vehicle/"+vinA), w.pairs(len(w.leaves)-1))
@@ -297,7 +297,7 @@ var indexCheats = []cheat{
 		f.History("vehicle/" + vinAbsent).IndexProof = absentProof(end, steps)
 		f.History("vehicle/" + vinAbsent).Subject = f.Subject
 		return f.Bytes()
-	}, code: "index_absent < index_proof", says: "the key that is to be absent is the one it shows"},
+	}, code: "index_absent < index_proof", says: "the proof of absence contains the key itself"},
 	{name: "the true absence proof of a look-alike VIN", do: func(w *world) []byte {
 		f := w.file(vinAbsent)
 		f.History("vehicle/" + vinAbsent).Subject = "vehicle/" + vinA
@@ -311,10 +311,10 @@ var indexCheats = []cheat{
 		f.History("vehicle/" + vinAbsent).IndexProof = w.fileHistory("vehicle/"+vinA, len(w.leaves)).IndexProof
 		return f.Bytes()
 	}, opt: func(o *verify.Options) { o.Subject = "vehicle/" + vinAbsent },
-		code: "index_absent < index_proof", says: "it shows a history, not that there is none"},
+		code: "index_absent < index_proof", says: "expected a proof of absence, got a proof of presence"},
 	{name: "an absence proof under shown records", do: doctored(func(w *world, f *verify.File) {
 		car(f).IndexProof = indexProof(historyKey("vehicle/"+vinAbsent), w.pairs(len(w.leaves)-1))
-	}), code: "index_present < index_proof", says: "it shows that there is no history"},
+	}), code: "index_present < index_proof", says: "expected a proof of presence, got a proof of absence"},
 	{name: "an absence proof of the index before the first record", do: func(w *world) []byte {
 		f := w.file(vinAbsent)
 		f.History("vehicle/" + vinAbsent).IndexProof = indexProof(historyKey("vehicle/"+vinA), w.pairs(4))
@@ -328,7 +328,7 @@ var indexCheats = []cheat{
 	{name: "steps of an index proof out of order", do: doctored(func(w *world, f *verify.File) {
 		p := car(f).IndexProof
 		p[41], p[41+33] = p[41+33], p[41]
-	}), code: "index_proof_form", says: "its bit positions do not fall"},
+	}), code: "index_proof_form", says: "its bit positions do not decrease"},
 	{name: "a step of an index proof dropped", do: doctored(func(w *world, f *verify.File) {
 		car(f).IndexProof = append(car(f).IndexProof[:41:41], car(f).IndexProof[41+33:]...)
 	}), code: "index_present < index_proof", says: "it does not lead to the index root"},

@@ -5,11 +5,11 @@ import (
 	"github.com/milepost-log/milepost/certs/fault"
 )
 
-// Caps on a checkpoint with its signatures. A line of an ML-DSA-44
-// cosignature is 3.3 kB, so that both are reached at about the same time.
+// Limits of a signed checkpoint. An ML-DSA-44 cosignature line is 3.3 kB, so the byte and line limits roughly
+// coincide.
 const (
 	MaxCheckpoint     = 256 << 10 // bytes
-	MaxCheckpointSigs = 64        // signature lines, those of unknown keys included
+	MaxCheckpointSigs = 64        // signature lines, including unknown keys
 	maxOrigin         = 255       // bytes; the ML-DSA cosigned message has one byte for its length
 )
 
@@ -25,11 +25,9 @@ type Checkpoint struct {
 	Root   [32]byte
 }
 
-// ParseCheckpointText reads the text of a checkpoint, without signatures.
-// Extension lines, which C2SP allows, are refused: ML-DSA cosignatures do not
-// cover them. The origin may be any that C2SP allows, up to 255 bytes, for a
-// node is asked about logs that it does not know. Errors have the code
-// "checkpoint_form".
+// ParseCheckpointText parses a checkpoint without signatures, or fails with checkpoint_form. It rejects C2SP
+// extension lines, which ML-DSA cosignatures do not cover. It accepts any C2SP origin up to 255 bytes, because nodes
+// receive requests about other logs.
 func ParseCheckpointText(text string) (*Checkpoint, error) {
 	bad := func(why string) (*Checkpoint, error) {
 		return nil, fault.New("checkpoint_form", "", "not a checkpoint: "+why)
@@ -52,26 +50,25 @@ func ParseCheckpointText(text string) (*Checkpoint, error) {
 		return bad("its root is not the base64 of 32 bytes")
 	}
 	if c.Text() != text {
-		return bad("it is not in its one canonical form")
+		return bad("the encoding is not canonical")
 	}
 	return c, nil
 }
 
-// Text writes the three lines out: what log and cosigners sign.
+// Text returns the three lines that the log and cosigners sign.
 func (c *Checkpoint) Text() string {
 	return c.Origin + "\n" + formatCount(c.Size) + "\n" + formatHash(c.Root) + "\n"
 }
 
-// ParseCheckpoint reads a checkpoint with its signature lines, of which it
-// checks none. Lines of any key are taken, as C2SP signed-note demands, up
-// to MaxCheckpointSigs. Errors have the code "checkpoint_form".
+// ParseCheckpoint parses a checkpoint and up to MaxCheckpointSigs signature lines from any keys, or fails with
+// checkpoint_form. It verifies no signatures.
 func ParseCheckpoint(msg []byte) (*Checkpoint, *certs.Note, error) {
 	n, err := certs.ParseNote(msg, MaxCheckpoint, MaxCheckpointSigs)
 	if err != nil {
 		return nil, nil, fault.New("checkpoint_form", "", "not a checkpoint").Because(err)
 	}
-	// A text may hold blank lines, so that anything put between the third
-	// line and the signatures is refused here.
+	// A note's text may contain blank lines, so this also rejects anything between the third line and the
+	// signatures.
 	c, err := ParseCheckpointText(n.Text)
 	if err != nil {
 		return nil, nil, err

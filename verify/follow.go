@@ -8,12 +8,11 @@ import (
 	"github.com/milepost-log/milepost/certs/fault"
 )
 
-// Follow derives from an old policy the one that is in force at the end of a
-// proof file's governance history, by the file's bridges, and says each step
-// in words. There are none if the policy never changed. The whole file must
-// verify under the old policy, and now is the caller's clock. Errors are those
-// of Verify, policy_unknown if the log never published the old policy as far
-// as the file shows, and bridge_missing if the bridges stop short.
+// Follow uses a proof file's bridges to advance an old policy to the file's latest policy, and describes each
+// change. The file must verify under the old policy at time now.
+//
+// In addition to the errors of Verify, it returns policy_unknown if the file does not contain the old policy, and
+// bridge_missing if the bridges are incomplete.
 func Follow(old *Policy, file []byte, now time.Time) (*Policy, []string, error) {
 	r := Verify(file, Options{Policy: old, Now: now, AllowWithheld: true})
 	if r.Failure != nil {
@@ -21,16 +20,16 @@ func Follow(old *Policy, file []byte, now time.Time) (*Policy, []string, error) 
 	}
 	switch g := r.Governance; {
 	case !contains(g.Policies, policyHash(old.Text())):
-		return nil, nil, fault.New("policy_unknown", "", "this policy is none of those that the log published up to where the file ends").
-			WithHint("take a newer file; a policy that was written by hand leads nowhere")
+		return nil, nil, fault.New("policy_unknown", "", "this policy is not in the file's governance history").
+			WithHint("use a newer file; a hand-written policy cannot be followed")
 	case r.Policy.Text() != g.Policy:
 		return nil, r.PolicySteps, fault.New("bridge_missing", "bridges", "the log has a newer policy than these bridges lead to").
-			WithHint("ask a node for a file that has them")
+			WithHint("fetch a file with all bridges from a node")
 	}
 	return r.Policy, r.PolicySteps, nil
 }
 
-// policyStep says how a record changed the policy, and who vouches for it.
+// policyStep describes a policy change and the signatures that authorise it.
 func policyStep(s *shown, old, next *Policy, under *Head) string {
 	says := fmt.Sprintf("%s at log index %d (%s)", s.rec.Type, s.entry.Index, FormatLogTime(s.entry.Time))
 	if id := s.rec.Body.Get("id").Str; id != "" {
@@ -45,7 +44,7 @@ func policyStep(s *shown, old, next *Policy, under *Head) string {
 			says += "; " + d.word + " " + strings.Join(keys, ", ")
 		}
 	}
-	return says + fmt.Sprintf("; under tree size %d, signed by %d of %d of before", under.Size, under.Signed, under.Of)
+	return says + fmt.Sprintf("; under tree size %d, signed by %d of %d previous cosigners", under.Size, under.Signed, under.Of)
 }
 
 // missing names the keys of a policy that another one lacks.

@@ -144,10 +144,10 @@ func TestAPolicyIsFollowed(t *testing.T) {
 	id := func(h host) string { return fmt.Sprintf("witness %q (key %08x)", h.id, h.cosigner.ID()) }
 	old := newWorld(t)
 	for i, says := range []string{
-		"node.added/1 at log index %d (2026-05-04T14:00:00.000Z), node fifth: quorum 4 of 5, was 3 of 4; added log key " + fmt.Sprintf("%08x", s.hosts[3].log.ID()) + ", " + id(s.hosts[3]) + "; under tree size %d, signed by 4 of 4 of before",
-		"node.removed/1 at log index %d (2026-05-04T16:00:00.000Z), node ulm: quorum 3 of 4, was 4 of 5; dropped log key " + fmt.Sprintf("%08x", old.hosts[3].log.ID()) + ", " + id(old.hosts[3]) + "; under tree size %d, signed by 5 of 5 of before",
-		"node.changed/1 at log index %d (2026-05-04T18:00:00.000Z), node lyon: quorum 3 of 4, was 3 of 4; added " + id(s.hosts[1]) + "; dropped " + id(old.hosts[1]) + "; under tree size %d, signed by 4 of 4 of before",
-		"node.changed/1 at log index %d (2026-05-04T20:00:00.000Z), node insurer: quorum 4 of 4, was 3 of 4; under tree size %d, signed by 4 of 4 of before",
+		"node.added/1 at log index %d (2026-05-04T14:00:00.000Z), node fifth: quorum 4 of 5, was 3 of 4; added log key " + fmt.Sprintf("%08x", s.hosts[3].log.ID()) + ", " + id(s.hosts[3]) + "; under tree size %d, signed by 4 of 4 previous cosigners",
+		"node.removed/1 at log index %d (2026-05-04T16:00:00.000Z), node ulm: quorum 3 of 4, was 4 of 5; dropped log key " + fmt.Sprintf("%08x", old.hosts[3].log.ID()) + ", " + id(old.hosts[3]) + "; under tree size %d, signed by 5 of 5 previous cosigners",
+		"node.changed/1 at log index %d (2026-05-04T18:00:00.000Z), node lyon: quorum 3 of 4, was 3 of 4; added " + id(s.hosts[1]) + "; dropped " + id(old.hosts[1]) + "; under tree size %d, signed by 4 of 4 previous cosigners",
+		"node.changed/1 at log index %d (2026-05-04T20:00:00.000Z), node insurer: quorum 4 of 4, was 3 of 4; under tree size %d, signed by 4 of 4 previous cosigners",
 	} {
 		if want := fmt.Sprintf(says, s.records[i], s.records[i]+2); steps[i] != want {
 			t.Errorf("step %d:\n%s\nwant\n%s", i, steps[i], want)
@@ -206,7 +206,7 @@ func TestAPolicyIsNotFollowed(t *testing.T) {
 	wants(t, err, "bridge_missing", "the log has a newer policy than these bridges lead to")
 	// A policy of one's own making leads nowhere, and neither does a bad file.
 	_, _, err = verify.Follow(parsed(t, "# mine\n"+s.policies[last]), s.files[last].Bytes(), s.options().Now)
-	wants(t, err, "policy_unknown", "none of those that the log published")
+	wants(t, err, "policy_unknown", "this policy is not in the file's governance history")
 	_, _, err = verify.Follow(parsed(t, s.policies[0]), []byte("{}\n"), s.options().Now)
 	wants(t, err, "proof_form", "not a proof file")
 	_, _, err = verify.Follow(nil, s.files[last].Bytes(), s.options().Now)

@@ -10,7 +10,7 @@ import (
 	"github.com/milepost-log/milepost/record/jcs"
 )
 
-// checkGenesis: the founding hashes to the origin, all founders signed.
+// checkGenesis checks that the founding object hashes to the origin and that all founders signed.
 func (a *Authority) checkGenesis(r *record.Record, at Place, sigOK SigCheck) error {
 	founding := r.Body.Get("founding")
 	if !record.FitsOrigin(r.Origin, founding) {
@@ -25,16 +25,16 @@ func (a *Authority) checkGenesis(r *record.Record, at Place, sigOK SigCheck) err
 	}
 	switch {
 	case r.Body.Has("predecessor"):
-		return fault.New("predecessor", "body.predecessor", "it goes on from another log, whose leaves are not before it")
+		return fault.New("predecessor", "body.predecessor", "the genesis continues another log, whose leaves do not precede it")
 	case r.Body.Has("seed"):
-		return fault.New("predecessor", "body.seed", "it names a node that begins, and goes on from no log")
+		return fault.New("predecessor", "body.seed", "the genesis has a seed node but no predecessor")
 	case at.Index != 0:
-		return fault.New("genesis_place", "", "a genesis stands at log index 0, or where its predecessor ends")
+		return fault.New("genesis_place", "", "a genesis must be at log index 0, or at the end of its predecessor")
 	case r.Body.Has("prev"):
 		return fault.New("prev", "body.prev", "the first record of a history has no predecessor")
 	}
 	if len(r.Sigs) != len(governors) {
-		return fault.New("threshold", "", fmt.Sprintf("a genesis is signed by all %d founders, here by %d", len(governors), len(r.Sigs)))
+		return fault.New("threshold", "", fmt.Sprintf("a genesis must be signed by all %d founders, but is signed by %d", len(governors), len(r.Sigs)))
 	}
 	if err := signedBy(r, governors, sigOK); err != nil {
 		return err
@@ -54,9 +54,8 @@ func governorsOf(v jcs.Value, at Place) ([]Governor, error) {
 	return gs, nil
 }
 
-// signedBy checks that every signature is by one of the governors and fits.
-// record.Open has made sure that the names are sorted and distinct, and the
-// genesis that no two governors share a key.
+// signedBy verifies that every signature is a governor's. record.Open has ensured that names are sorted and
+// distinct, and that no two governors share a key.
 func signedBy(r *record.Record, governors []Governor, sigOK SigCheck) error {
 	if r.Actor != "" {
 		return fault.New("actor", "actor", "governors' keys are bound to no actor, the record names "+r.Actor)
@@ -67,7 +66,7 @@ func signedBy(r *record.Record, governors []Governor, sigOK SigCheck) error {
 			return fault.New("not_governor", "", fmt.Sprintf("%s (key %08x) is not a governor at this point of the log", s.Name, s.ID))
 		}
 		if !sigOK(g.Key.Public, []byte(r.Text), s.Bytes) {
-			return fault.New("signature", "", fmt.Sprintf("the signature by governor %s does not fit the record", s.Name))
+			return fault.New("signature", "", fmt.Sprintf("the signature by governor %s does not match the record", s.Name))
 		}
 	}
 	return nil
@@ -82,9 +81,8 @@ func governorOf(governors []Governor, s certs.Sig) *Governor {
 	return nil
 }
 
-// admin returns the member whose own administrator a record claims to be
-// signed by, or nil if it is the governors' to sign. A governor may bear the
-// name of a member, so that the key decides.
+// admin returns the member whose administrator claims to have signed r, or nil if r needs the governors. The key
+// decides, because a governor and a member may share a name.
 func (a *Authority) admin(r *record.Record) *Member {
 	if r.Def == nil || !contains(r.Def.Writers, record.WriterAdmin) {
 		return nil
@@ -96,7 +94,7 @@ func (a *Authority) admin(r *record.Record) *Member {
 	return m
 }
 
-// checkGoverned: records of the governors, and of a member's admin keys.
+// checkGoverned validates a record signed by the governors or by an admin key.
 func (a *Authority) checkGoverned(r *record.Record, at Place, sigOK SigCheck) error {
 	if r.Type == "log.genesis/1" {
 		return fault.New("genesis_place", "", "the log has its genesis already")
@@ -122,7 +120,7 @@ func (a *Authority) checkGoverned(r *record.Record, at Place, sigOK SigCheck) er
 			return err
 		}
 	case len(r.Sigs) != a.Governance.Threshold:
-		return fault.New("threshold", "", fmt.Sprintf("exactly %d governors sign this, here are %d signatures", a.Governance.Threshold, len(r.Sigs)))
+		return fault.New("threshold", "", fmt.Sprintf("exactly %d governors must sign, but the record has %d signatures", a.Governance.Threshold, len(r.Sigs)))
 	default:
 		if err := signedBy(r, a.Governance.Governors, sigOK); err != nil {
 			return err
@@ -140,21 +138,18 @@ func (a *Authority) checkGoverned(r *record.Record, at Place, sigOK SigCheck) er
 	return a.checkRegistration(r, at)
 }
 
-// checkBallot keeps signatures that governors gave under their predecessors,
-// or before some of them came to office, from being used later. In the
-// governance history prev sees to that; a member's history knows nothing of
-// a change of governors, so records that governors write there name it.
+// checkBallot rejects signatures made before the latest change of governors. In the governance history, prev ensures
+// this. A member's history does not include that change, so the record must name it in refs.
 func (a *Authority) checkBallot(r *record.Record) error {
 	now := a.Governance.Appointed
 	if r.Def.Owner == "" || now == "" || contains(r.Envelope.Get("refs").Strings(), now) {
 		return nil
 	}
-	return fault.New("stale_ballot", "refs", "the governors have changed; what they sign for a member's history names that change, "+now).
-		WithHint("draft it again and have the present governors sign it")
+	return fault.New("stale_ballot", "refs", "the governors have changed; a record for a member's history must refer to that change, "+now).
+		WithHint("draft it again and have the current governors sign it")
 }
 
-// BallotRefs are the refs that a record of the governors in a member's
-// history has to carry at this point of the log; nil for none.
+// BallotRefs returns the refs that the governors must currently include in a record for a member's history.
 func (a *Authority) BallotRefs() []string {
 	if a.Governance == nil || a.Governance.Appointed == "" {
 		return nil
@@ -169,8 +164,7 @@ func orNone(s string) string {
 	return s
 }
 
-// Apply changes the state by a record that Check has let through, and
-// returns the subject whose state changed, or "" if none did.
+// Apply applies a record that has passed Check. It returns the subject whose state changed, or "".
 func (a *Authority) Apply(r *record.Record, at Place) string {
 	if r.Def == nil || !r.Def.Governed() {
 		return ""

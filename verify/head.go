@@ -9,8 +9,7 @@ import (
 	"github.com/milepost-log/milepost/certs/fault"
 )
 
-// maxAhead is how far a cosigner's clock may be ahead of the verifier's
-// before its time is not believed.
+// maxAhead is how far a cosigner's time may be ahead of the verifier's clock before it is ignored.
 const maxAhead = 10 * time.Minute
 
 // Head is a tree head that satisfies a policy.
@@ -19,38 +18,29 @@ type Head struct {
 	LogKeys      []string   // vkeys of the log keys that signed, in the policy's order
 	Cosigners    []Cosigner // every witness of the policy, in its order
 	CompleteAsOf int64      // the quorum's time, seconds since 1970 UTC; 0 if unknown
-	Signed       int        // how many cosigners of the quorum signed
-	Of           int        // how many there are
-	Quorum       int        // how many are needed at least
+	Signed       int        // number of quorum cosigners that signed
+	Of           int        // total number of quorum cosigners
+	Quorum       int        // minimum number of signatures required
 }
 
-// Cosigner is one witness of a policy and what it said of a tree head.
+// Cosigner is one witness's contribution to a checkpoint.
 type Cosigner struct {
 	Name    string // the name inside the policy
 	KeyName string
-	Signed  bool   // it signed, with a timestamp other than 0
-	Time    int64  // its time, seconds since 1970 UTC; 0 if it has not signed or its time is not believed
-	Stamp   uint64 // the timestamp as signed, also if not believed
+	Signed  bool   // the witness signed with a non-zero timestamp
+	Time    int64  // Unix seconds; 0 if unsigned or too far in the future
+	Stamp   uint64 // the timestamp as signed, even if ignored
 }
 
-// Check is the first step of verifying: it parses a checkpoint, demands the
-// policy's origin, at least one known log key's signature and the quorum's
-// cosignatures. Signatures of unknown keys are ignored; a known key on two
-// lines, or one whose signature does not verify, refuses the checkpoint
-// whatever else it holds.
+// Check parses a checkpoint and requires the policy's origin, one log signature and a quorum of cosignatures. It
+// ignores unknown keys. A duplicate or invalid signature from a known key always rejects the checkpoint.
 //
-// A cosigner's time is its timestamp. One that is more than ten minutes
-// ahead of now is no time: the cosignature counts, since what it says of the
-// tree does not depend on anyone's clock, and CompleteAsOf may come out
-// unknown. A timestamp of 0 is another matter: by C2SP tlog-cosignature its
-// signer makes no statement that this was the largest tree it had seen, and
-// C2SP tlog-witness forbids it for checkpoints, so such a cosignature is
-// verified and then does not count.
+// A cosignature dated over ten minutes after now still counts, but its time is ignored and CompleteAsOf may be
+// unknown. A cosignature with timestamp 0 is verified but does not count: under C2SP it does not claim to be the
+// largest tree seen, and tlog-witness forbids it.
 //
-// Errors: "checkpoint_form"; "checkpoint_origin"; "log_key_twice",
-// "log_key_bad", "log_key_missing"; "cosigner_twice", "cosigner_bad";
-// "cosigner_time" if the quorum is missed only for timestamps of 0;
-// "quorum_missing".
+// The error codes are checkpoint_form, checkpoint_origin, log_key_twice, log_key_bad, log_key_missing,
+// cosigner_twice, cosigner_bad, quorum_missing, and cosigner_time if only zero timestamps prevent the quorum.
 func (p *Policy) Check(checkpoint []byte, now time.Time) (*Head, error) {
 	c, n, err := ParseCheckpoint(checkpoint)
 	if err != nil {
@@ -59,12 +49,12 @@ func (p *Policy) Check(checkpoint []byte, now time.Time) (*Head, error) {
 	return p.CheckParsed(c, n, now, certs.Verifier.Verify)
 }
 
-// CheckParsed is Check of what ParseCheckpoint has read. verifies says what
-// Verifier.Verify does; it may remember what it has said.
+// CheckParsed is like Check for a parsed checkpoint. verifies must behave like Verifier.Verify and may cache
+// results.
 func (p *Policy) CheckParsed(c *Checkpoint, n *certs.Note, now time.Time, verifies func(v certs.Verifier, text, sig []byte) bool) (*Head, error) {
 	if c.Origin != p.origin {
 		return nil, fault.New("checkpoint_origin", "",
-			fmt.Sprintf("the checkpoint is of the log %q, the policy is about %q", c.Origin, p.origin))
+			fmt.Sprintf("the checkpoint belongs to log %q, but the policy is for %q", c.Origin, p.origin))
 	}
 	sigs, unknown, err := p.verified(n, verifies)
 	if err != nil {
@@ -86,8 +76,8 @@ func (p *Policy) CheckParsed(c *Checkpoint, n *certs.Note, now time.Time, verifi
 	return h, nil
 }
 
-// verified checks every signature of a key that the policy knows. It returns
-// what follows the key ID in each, and the number of lines of unknown keys.
+// verified verifies every signature from a key in the policy. It returns those signatures and the number of lines
+// from unknown keys.
 func (p *Policy) verified(n *certs.Note, verifies func(v certs.Verifier, text, sig []byte) bool) (sigs map[keyID][]byte, unknown int, err error) {
 	known := make(map[keyID]certs.Verifier, len(p.logs)+len(p.witnesses))
 	for _, v := range p.logs {
@@ -122,8 +112,7 @@ func (p *Policy) verified(n *certs.Note, verifies func(v certs.Verifier, text, s
 	return sigs, unknown, nil
 }
 
-// count fills the cosigners of h from verified signatures and demands the
-// quorum.
+// count fills in the cosigners of h from verified signatures and requires a quorum.
 func (p *Policy) count(h *Head, sigs map[keyID][]byte, unknown int, now time.Time) error {
 	votes := make([]vote, len(p.witnesses))
 	timeless := make([]vote, len(p.witnesses)) // the votes if a timestamp of 0 counted
@@ -161,7 +150,7 @@ func (p *Policy) count(h *Head, sigs map[keyID][]byte, unknown int, now time.Tim
 			h.Signed, h.Of, clip(p.quorum.name))
 	}
 	if unknown > 0 {
-		what += fmt.Sprintf(" (lines of keys that it does not know: %d)", unknown)
+		what += fmt.Sprintf(" (signatures by unknown keys: %d)", unknown)
 	}
 	return fault.New("quorum_missing", "", what).WithHint("missing: " + strings.Join(missing, ", "))
 }

@@ -128,7 +128,7 @@ func TestHeadRefusals(t *testing.T) {
 		"a bad log signature":    {flipped(0), "log_key_bad", headOrigin},
 		"too few cosigners":      {sign(t, text, l.signers(0, 3)...), "quorum_missing", "2 of 4"},
 		"no cosigner":            {sign(t, text, l.logs[0]), "quorum_missing", "0 of 4"},
-		"strangers":              {sign(t, text, append(l.signers(), stranger.nodes...)...), "quorum_missing", "does not know: 3"},
+		"strangers":              {sign(t, text, append(l.signers(), stranger.nodes...)...), "quorum_missing", "unknown keys: 3"},
 		"a cosigner twice":       {sign(t, text, l.signers(0, 1, 1)...), "cosigner_twice", "/node/porto"},
 		"a cosigner's bad line":  {flipped(4), "cosigner_bad", "/node/insurer"},
 		"an altered time":        {stamped(3, uint64(headTime.Unix()+9)), "cosigner_bad", "/node/insurer"},

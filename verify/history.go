@@ -5,8 +5,7 @@ import (
 	"encoding/binary"
 )
 
-// The first lines of what is hashed into the index, so that no key or value
-// of it can be taken for another hash of milepost.
+// Domain separators for the index's keys and values.
 const (
 	keyHeader     = "milepost/key@v1\n"
 	historyHeader = "milepost/history@v1\n"
@@ -22,7 +21,7 @@ type Entry struct {
 // SubjectKey returns the key of a subject in the index of histories:
 // SHA-256("milepost/key@v1\n" || subject).
 func SubjectKey(subject string) [32]byte {
-	buf := make([]byte, 0, 128) // on the stack for the subjects that there are
+	buf := make([]byte, 0, 128) // large enough to keep real subjects on the stack
 	buf = append(buf, keyHeader...)
 	return sha256.Sum256(append(buf, subject...))
 }
@@ -47,12 +46,10 @@ func HistoryLeaf(e Entry) [32]byte {
 	return sha256.Sum256(buf[:])
 }
 
-// HistoryRoot returns the RFC 6962 tree hash over the entries of a history,
-// in log order. Of no entries it is the hash of the empty string, to which no
-// index ever commits.
+// HistoryRoot returns the RFC 6962 tree hash of a history's entries. An empty history gives the hash of the empty
+// string, which no index contains.
 func HistoryRoot(entries []Entry) [32]byte {
-	// The roots of the perfect subtrees so far, largest first; there is one
-	// for each bit set in the number of entries taken in.
+	// Roots of the perfect subtrees so far, largest first: one for each bit set in the entry count.
 	stack := make([][32]byte, 0, 64)
 	for i, e := range entries {
 		h := HistoryLeaf(e)

@@ -9,16 +9,13 @@ import (
 	"unicode/utf8"
 )
 
-// MaxIndex is the largest log index and tree size that any format here
-// carries: 2^63-1, as the timestamps of C2SP tlog-cosignature and the sizes
-// of most log software.
+// MaxIndex is the largest log index and tree size: 2^63-1, as in C2SP timestamps and most log software.
 const MaxIndex uint64 = math.MaxInt64
 
-// b64 is RFC 4648 section 4, padded, no loose bits. It skips line breaks, so
-// what it reads is always compared with what it writes.
+// b64 is strict, padded base64 (RFC 4648 section 4). It ignores line breaks, so callers re-encode and compare.
 var b64 = base64.StdEncoding.Strict()
 
-// textLines parts s into exactly n lines, each ended by a newline.
+// textLines splits s into exactly n newline-terminated lines.
 func textLines(s string, n int) ([]string, bool) {
 	lines := strings.SplitN(s, "\n", n+2)
 	if len(lines) != n+1 || lines[n] != "" {

@@ -12,34 +12,34 @@ import (
 	"github.com/milepost-log/milepost/verify/judge"
 )
 
-// Meaning is what a vehicle's records add up to: inferred from them by this
-// program, and recomputable by anyone. It is no evidence.
+// Meaning is the interpretation of a vehicle's records. Anyone can recompute it, but it is inference rather than
+// proof.
 type Meaning struct {
-	AsOf      int64            // ms since 1970 UTC: deadlines are overdue, or not, as of then
+	AsOf      int64            // evaluation time for deadlines, in Unix ms
 	Rules     int64            // version in force at the vehicle's last record
-	Bounds    map[string]int64 // of cases, in those rules
+	Bounds    map[string]int64 // case deadlines under those rules
 	Judgement *judge.Judgement
 	Cases     []cases.Status
-	Effects   []cases.Effect    // of decisions in force, in log order
-	Marks     map[string][]Mark // by leaf hash, hex, of the vehicle's own records; those without are absent
-	Answers   *answers.Answers  // to what people ask a vehicle's history
+	Effects   []cases.Effect    // effects of decisions in force, in log order
+	Marks     map[string][]Mark // by hex leaf hash; unmarked records are absent
+	Answers   *answers.Answers  // answers to common questions about the vehicle
 
 	Standings map[string]Standing // credibility of readings, by hex leaf hash
 }
 
-// Known is what the meaning of a vehicle's records follows from.
+// Known is the input from which a Meaning is computed.
 type Known struct {
 	Entries  []judge.Entry  // the complete history of the vehicle, in log order
-	Access   []judge.Entry  // its history access/<VIN>, where it is at hand
-	Rules    *Rules         // in force at its last record
+	Access   []judge.Entry  // the vehicle's access history, if available
+	Rules    *Rules         // rules in force at the vehicle's last record
 	Cases    []cases.Status // as of AsOf
-	Effects  []cases.Effect // of decisions in force, in log order
-	Disputed []string       // leaf hashes, hex, of readings under a dispute that is open as of AsOf, or may be
+	Effects  []cases.Effect // effects of decisions in force, in log order
+	Disputed []string       // hex leaf hashes of readings that are or may be under dispute at AsOf
 	AsOf     int64          // ms since 1970 UTC
 
 	Standings map[string]Standing // credibility of readings, by hex leaf hash
 
-	// What answers need beside: see answers.Input.
+	// Further input for the answers; see answers.Input.
 	VIN       string
 	Makers    []string
 	Central   string
@@ -49,8 +49,7 @@ type Known struct {
 	LeaseKM   int64
 }
 
-// Mean says what a vehicle's records add up to. A verifier and a node use it
-// alike; what it is worth is what the records handed in are.
+// Mean interprets a vehicle's records. Both verifiers and nodes use it. It does not verify its input.
 func Mean(k *Known) *Meaning {
 	p := judge.ParamsOf(k.Rules.Judgement)
 	p.Rules = k.Rules.Version
@@ -68,7 +67,7 @@ func Mean(k *Known) *Meaning {
 		}
 	}
 	m.markEffects(records)
-	open := map[string]bool{} // whether it is known that a reading's dispute is
+	open := map[string]bool{} // true if the reading's dispute is known to be open
 	for i := range k.Cases {
 		for _, r := range k.Cases[i].Readings {
 			open[r] = open[r] || !k.Cases[i].Unclear
@@ -99,8 +98,7 @@ func (m *Meaning) mark(hash string, marks ...Mark) {
 	}
 }
 
-// CasesAbout lists the cases of a vehicle in all its histories, in the order
-// of the log, as they stand at a time (ms).
+// CasesAbout lists the cases in all of a vehicle's histories, in log order, evaluated at asOf (ms).
 func CasesAbout(b cases.Book, vehicle string, asOf int64) (all []cases.Status) {
 	for _, history := range historiesAbout(vehicle) {
 		all = append(all, cases.Statuses(b, history, asOf)...)
@@ -109,8 +107,7 @@ func CasesAbout(b cases.Book, vehicle string, asOf int64) (all []cases.Status) {
 	return all
 }
 
-// meaning is step 6, for a genuine file: Found of one about a vehicle, and what
-// it returns of one about a recall.
+// meaning interprets a genuine file. It sets Report.Found for a vehicle, and returns a summary for a campaign.
 func (c *check) meaning() (campaign *Campaign) {
 	// The quorum's time has whole seconds, and may be unknown.
 	asOf, book := max(c.rep.AsOf*1000, c.seal.Time), c.casework
@@ -149,7 +146,7 @@ func (c *check) meaning() (campaign *Campaign) {
 	return nil
 }
 
-// entries are those of a history, with the records that are shown.
+// entries converts a history to judge entries. Withheld entries have no record.
 func (c *check) entries(h *FileHistory) (out []judge.Entry) {
 	for _, e := range h.Entries {
 		entry := judge.Entry{Index: e.Index, Time: e.Time, Hash: Hex(e.Hash)}

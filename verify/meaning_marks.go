@@ -8,23 +8,22 @@ import (
 	"github.com/milepost-log/milepost/verify/judge"
 )
 
-// Mark codes: what to know of a record beside its verdict. None of them says
-// that a record is untrue.
+// Mark codes annotate a record in addition to its verdict. A mark does not mean that the record is false.
 const (
-	MarkLate         = "late"         // came into the log later than the rules expect
-	MarkVeryLate     = "very_late"    // much later
-	MarkAhead        = "future_dated" // its event time lies after its log time
-	MarkCorrected    = "corrected"    // by a decision in force another value counts; both stand in the mark
-	MarkExcluded     = "excluded"     // by a decision in force it does not count
-	MarkReattributed = "reattributed" // it makes a reading that was entered for another vehicle count here
-	MarkAdmitted     = "admitted"     // it makes evidence from outside the log count
+	MarkLate         = "late"         // logged later than the rules expect
+	MarkVeryLate     = "very_late"    // logged much later than expected
+	MarkAhead        = "future_dated" // the event time is after the log time
+	MarkCorrected    = "corrected"    // a decision corrected the value; the mark holds both values
+	MarkExcluded     = "excluded"     // a decision excluded the reading
+	MarkReattributed = "reattributed" // the record moves a reading here from another vehicle
+	MarkAdmitted     = "admitted"     // the record admits off-log evidence
 	MarkConfirmed    = "confirmed"    // an arbitrator found the reading actual
 	MarkDisputed     = "disputed"     // a dispute about it is open
-	MarkContradicts  = "contradicts"  // inferred: the reading does not fit the others
+	MarkContradicts  = "contradicts"  // inferred: the reading contradicts the others
 	MarkOneSide      = "one_side"     // inferred: one of two sides that contradict each other
 )
 
-// Mark is one thing to know of a record.
+// Mark is an annotation on a record.
 type Mark struct {
 	Code    string
 	Seconds int64  // late, very_late, future_dated: between event time and log time
@@ -35,12 +34,12 @@ type Mark struct {
 	Unclear bool   // disputed: withheld records may have ended the dispute
 	Reason  string // excluded: not_actual, duplicate or wrong_vehicle
 
-	Entered   *judge.Value // corrected: as it stands in the record
-	Effective *judge.Value // corrected, reattributed, admitted: what counts
+	Entered   *judge.Value // corrected: the original value
+	Effective *judge.Value // corrected, reattributed, admitted: the effective value
 }
 
-// timeMarks compare a record's event time with its log time (ms). Of an event
-// that is dated to the day the hour is not known: the day's end counts.
+// timeMarks compares a record's event time with its log time (ms). For an event with only a date, lateness is
+// measured from the end of that day.
 func timeMarks(r *record.Record, at int64, p *judge.Params) []Mark {
 	happened := r.EventTime
 	if r.Precision == "date" {
@@ -59,8 +58,8 @@ func timeMarks(r *record.Record, at int64, p *judge.Params) []Mark {
 	return nil
 }
 
-// markEffects marks what decisions in force make of readings, and the records
-// that brought readings in. records are those that are shown, by leaf hash.
+// markEffects marks readings affected by decisions, and records that add readings. records holds the visible records
+// by leaf hash.
 func (m *Meaning) markEffects(records map[string]*record.Record) {
 	readings := map[string]*judge.Reading{}
 	for i := range m.Judgement.Readings {

@@ -23,7 +23,7 @@ func (m *Member) key(id string) *Key {
 // Live reports whether the key may be used after the newest record.
 func (k *Key) Live() bool { return k.Revoked == nil }
 
-// on reports whether the member is one on the day of a time, in UTC.
+// on reports whether the membership is valid on the UTC date of at.
 func (m *Member) on(at time.Time) bool {
 	day := at.UTC().Format(time.DateOnly)
 	return day >= m.ValidFrom && (m.ValidTo == "" || day <= m.ValidTo)
@@ -32,13 +32,12 @@ func (m *Member) on(at time.Time) bool {
 // HasRole reports whether an actor of the member has a role.
 func (m *Member) HasRole(actor, role string) bool { return contains(m.Roles[actor], role) }
 
-// Administrators lists the actors who act for the member: they have the role
-// and an admin key that is not revoked. Sorted.
+// Administrators returns the sorted actors that have both the administrator role and an unrevoked admin key.
 func (m *Member) Administrators() []string {
 	return m.administrators(func(*Key) bool { return true })
 }
 
-// administrators counts only admin keys that stay.
+// administrators is like Administrators, considering only keys for which stays returns true.
 func (m *Member) administrators(stays func(*Key) bool) []string {
 	var actors []string
 	for _, k := range m.Keys {
@@ -50,8 +49,7 @@ func (m *Member) administrators(stays func(*Key) bool) []string {
 	return actors
 }
 
-// enoughAdministrators: a member's own record leaves it two administrators,
-// or as many as it has.
+// enoughAdministrators prevents a member's own record from reducing its administrators below two.
 func enoughAdministrators(m *Member, where string, left []string) error {
 	if len(left) >= 2 || len(left) >= len(m.Administrators()) {
 		return nil
@@ -60,8 +58,7 @@ func enoughAdministrators(m *Member, where string, left []string) error {
 		WithHint("add another administrator first, or ask the governors")
 }
 
-// classes are what the rules know a writer by: the member's kinds and, with a
-// key that is bound to an actor, KIND:role for each of the actor's roles.
+// classes returns a key's writer classes: the member's kinds, and KIND:role for each role of the key's actor.
 func (m *Member) classes(k *Key) []string {
 	classes := slices.Clone(m.Kinds)
 	if k.Actor == "" {
@@ -126,8 +123,8 @@ func (a *Authority) runsNode(member string) bool {
 	return false
 }
 
-// checkMemberRecord: what a record in a member's history says fits the state
-// that the member is in. own: a member's administrator signed it.
+// checkMemberRecord validates a record in a member's history against the member's state. own is true if the member's
+// administrator signed it.
 func (a *Authority) checkMemberRecord(m *Member, r *record.Record, at Place, own bool) error {
 	b := r.Body
 	if r.Type == "member.admitted/1" {
@@ -178,13 +175,12 @@ func orElse(s, other string) string {
 	return s
 }
 
-// applyMember changes a member by a record of its history that
-// checkMemberRecord has let through. keys are those that it registers.
+// applyMember applies a record that has passed checkMemberRecord. keys are the keys it registers.
 func (a *Authority) applyMember(r *record.Record, at Place, keys []registered) {
 	b := r.Body
 	m := &Member{Name: b.Get("name").Str}
 	if old := a.Members[m.Name]; old != nil {
-		*m = *old // what both share is added to or replaced, and never changed
+		*m = *old // shallow copy: shared slices and maps are appended to or replaced, never modified
 	}
 	a.Members[m.Name] = m
 	for _, k := range keys {
@@ -210,8 +206,7 @@ func (a *Authority) applyMember(r *record.Record, at Place, keys []registered) {
 	m.Last = Hex(r.Hash)
 }
 
-// describe takes over what a record says of a member; what it does not
-// mention stays.
+// describe copies the member details present in r and leaves the others unchanged.
 func (m *Member) describe(r *record.Record) {
 	for _, f := range r.Body.Obj {
 		switch v := f.Value; f.Name {

@@ -7,11 +7,9 @@ import (
 	"github.com/milepost-log/milepost/certs/fault"
 )
 
-// The tree of the index: a Merkle Patricia tree over (key, value) pairs of 32
-// bytes, as in the WAICT transparency specification. An inner node stands
-// where the keys below it first differ, and is hashed with that bit position,
-// so that the tree's form, and hence its root, follows from the set of pairs
-// alone. The root of the empty tree is SHA-256 of nothing.
+// The index is a Merkle Patricia tree of 32-byte keys and values, as in the WAICT transparency specification. Each
+// inner node marks the first bit at which its keys differ and includes that position in its hash. The root therefore
+// depends only on the set of pairs. The empty tree's root is the SHA-256 of the empty string.
 
 const (
 	mptMagic   = "mptproof"
@@ -19,9 +17,9 @@ const (
 	mptAbsent  = 2
 	mptStepLen = 1 + 32
 
-	// MaxMPTSteps is the cap on the steps of a proof: one for each bit of a key.
+	// MaxMPTSteps limits the steps of a proof to one per key bit.
 	MaxMPTSteps = 256
-	// MaxMPTProof is the cap on a proof in bytes that follows from it.
+	// MaxMPTProof is the resulting size limit of a proof in bytes.
 	MaxMPTProof = len(mptMagic) + 1 + 64 + MaxMPTSteps*mptStepLen
 )
 
@@ -49,17 +47,14 @@ func MPTBit(key *[32]byte, bit byte) byte {
 	return key[bit>>3] >> (7 - bit&7) & 1
 }
 
-// MPTStep is one inner node on the way from a leaf to the root.
+// MPTStep is an inner node on the path from a leaf to the root.
 type MPTStep struct {
 	Bit     byte     // the node's bit position
-	Sibling [32]byte // the root of its other side
+	Sibling [32]byte // hash of the node's other child
 }
 
-// MPTProof shows what the tree under a root holds for a key. A proof of
-// presence leads from the key's own leaf to the root. A proof of absence
-// leads there from the one leaf of another key at which the way down ends if
-// at every inner node it takes the side of the absent key: were the absent
-// key in the tree, it would stand there.
+// MPTProof proves the presence or absence of a key. A proof of presence is the path from the key's leaf to the root.
+// A proof of absence is the path from the leaf where a lookup of the key ends, which holds a different key.
 //
 //	present:  "mptproof" 01 value            then (bit, sibling)*
 //	absent:   "mptproof" 02 altKey altValue  then the same
@@ -67,11 +62,10 @@ type MPTProof struct {
 	Present bool
 	Key     [32]byte  // the other key; zero when present
 	Value   [32]byte  // the value of the key, or of the other key
-	Steps   []MPTStep // from the leaf up, the bit positions fall strictly; at most MaxMPTSteps
+	Steps   []MPTStep // from the leaf upwards, with strictly decreasing bits; at most MaxMPTSteps
 }
 
-// ParseMPTProof reads the bytes of a proof. Every input that it accepts comes
-// out of Bytes again, byte for byte. Errors have the code "index_proof_form".
+// ParseMPTProof parses a canonically encoded proof, or fails with index_proof_form.
 func ParseMPTProof(data []byte) (*MPTProof, error) {
 	bad := func(format string, args ...any) (*MPTProof, error) {
 		return nil, fault.New("index_proof_form", "", "not an index proof: "+fmt.Sprintf(format, args...))
@@ -86,8 +80,7 @@ func ParseMPTProof(data []byte) (*MPTProof, error) {
 	p := &MPTProof{Present: tag == mptPresent}
 	switch {
 	case tag != mptPresent && tag != mptAbsent:
-		// Tag 00 of the specification, for the empty tree, is refused too: a
-		// log's first batch already holds its genesis.
+		// This includes tag 00 for the empty tree, since the first batch always contains the genesis.
 		return bad("its tag %02x is unknown", tag)
 	case p.Present && len(rest) >= 32:
 		p.Value, rest = [32]byte(rest), rest[32:]
@@ -102,14 +95,14 @@ func ParseMPTProof(data []byte) (*MPTProof, error) {
 	for ; len(rest) > 0; rest = rest[mptStepLen:] {
 		s := MPTStep{Bit: rest[0], Sibling: [32]byte(rest[1:])}
 		if n := len(p.Steps); n > 0 && s.Bit >= p.Steps[n-1].Bit {
-			return bad("its bit positions do not fall")
+			return bad("its bit positions do not decrease")
 		}
 		p.Steps = append(p.Steps, s)
 	}
 	return p, nil
 }
 
-// Bytes writes the proof out.
+// Bytes encodes the proof.
 func (p *MPTProof) Bytes() []byte {
 	out := make([]byte, 0, len(mptMagic)+1+64+len(p.Steps)*mptStepLen)
 	out = append(out, mptMagic...)
@@ -131,7 +124,7 @@ func (p *MPTProof) Bytes() []byte {
 // have the code "index_proof".
 func (p *MPTProof) VerifyPresent(root, key, value [32]byte) error {
 	if !p.Present {
-		return mptRefused("it shows that there is no history, not what it holds")
+		return mptRefused("expected a proof of presence, got a proof of absence")
 	}
 	if p.Value != value {
 		return mptRefused("it is for another history of the same subject")
@@ -143,27 +136,26 @@ func (p *MPTProof) VerifyPresent(root, key, value [32]byte) error {
 // the code "index_proof".
 func (p *MPTProof) VerifyAbsent(root, key [32]byte) error {
 	if p.Present {
-		return mptRefused("it shows a history, not that there is none")
+		return mptRefused("expected a proof of absence, got a proof of presence")
 	}
 	if p.Key == key {
-		return mptRefused("the key that is to be absent is the one it shows")
+		return mptRefused("the proof of absence contains the key itself")
 	}
 	for _, s := range p.Steps {
 		if MPTBit(&p.Key, s.Bit) != MPTBit(&key, s.Bit) {
-			return mptRefused(fmt.Sprintf("the key that it shows stands elsewhere: they differ at bit %d", s.Bit))
+			return mptRefused(fmt.Sprintf("the proof's key is on another path: the keys differ at bit %d", s.Bit))
 		}
 	}
 	return p.climb(root, p.Key)
 }
 
-// climb checks that the leaf of key and the proof's value stands under root.
-// It checks the steps' order again, since a proof need not have come from
+// climb checks the path from the leaf to root. It rechecks the order of the steps, since the proof may not come from
 // ParseMPTProof.
 func (p *MPTProof) climb(root, key [32]byte) error {
 	h := MPTLeaf(key, p.Value)
 	for i, s := range p.Steps {
 		if i > 0 && s.Bit >= p.Steps[i-1].Bit {
-			return mptRefused("its bit positions do not fall")
+			return mptRefused("its bit positions do not decrease")
 		}
 		if MPTBit(&key, s.Bit) == 0 {
 			h = MPTInner(h, s.Sibling, s.Bit)

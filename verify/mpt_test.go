@@ -195,7 +195,7 @@ func TestMPTZeroSibling(t *testing.T) {
 		t.Errorf("an all-zero sibling is a hash like any other: %v", err)
 	}
 	slices.Reverse(p.Steps)
-	if err := p.VerifyPresent(root, [32]byte{}, [32]byte{}); err == nil || !strings.Contains(err.Error(), "do not fall") {
+	if err := p.VerifyPresent(root, [32]byte{}, [32]byte{}); err == nil || !strings.Contains(err.Error(), "do not decrease") {
 		t.Errorf("positions that rise: %v", err)
 	}
 }

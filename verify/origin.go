@@ -12,10 +12,8 @@ import (
 // 20 bytes of the hash of the founding statement.
 const fingerprintLen = 40
 
-// CheckOrigin refuses what is not the origin of a milepost log: a name by
-// the grammar of member names, "/", and 40 lower-case hex digits. Whether
-// the digits fit a genesis record is for others to check. Errors have the
-// code "origin_form".
+// CheckOrigin validates the syntax of an origin: a name, "/", and 40 lower-case hex digits. It fails with
+// origin_form and does not compare the digits with a genesis.
 func CheckOrigin(origin string) error {
 	cut := strings.LastIndexByte(origin, '/')
 	if cut < 0 {

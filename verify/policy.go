@@ -10,16 +10,15 @@ import (
 	"github.com/milepost-log/milepost/certs/fault"
 )
 
-// Caps on a policy file. C2SP asks for at least 32 logs, 32 witnesses and 32
-// groups; a line of an ML-DSA-44 witness is 1.8 kB.
+// Limits of a policy file. C2SP requires support for 32 logs, 32 witnesses and 32 groups; an ML-DSA-44 witness line
+// is 1.8 kB.
 const (
 	MaxPolicy      = 256 << 10 // bytes
-	MaxPolicyLines = 128       // lines that say something: comments and empty lines are not counted
+	MaxPolicyLines = 128       // lines, excluding comments and blank lines
 )
 
-// Policy is a trust policy: whose signatures make a tree head one to believe.
-// Only ParsePolicy makes one. It is never changed and safe for concurrent
-// use.
+// Policy specifies the signatures that a trusted checkpoint needs. Create one with ParsePolicy. It is immutable and
+// safe for concurrent use.
 type Policy struct {
 	text      string
 	origin    string
@@ -48,18 +47,16 @@ func (p *Policy) Logs() []certs.Verifier { return slices.Clone(p.logs) }
 // Witnesses returns the cosigners in the order of the file.
 func (p *Policy) Witnesses() []Witness { return slices.Clone(p.witnesses) }
 
-// ParsePolicy reads a C2SP tlog-policy file:
+// ParsePolicy parses a C2SP tlog-policy file:
 //
 //	log <vkey> [<url>]
 //	witness <name> <vkey> [<url>]
 //	group <name> <k>|any|all <name>...
 //	quorum <name>
 //
-// with milepost's own rules on top: at least one log line, all of them with
-// Ed25519 keys (type 0x01) of one name, which is the origin of a milepost
-// log; witness keys of types 0x04 and 0x06; no public key twice; and no
-// `quorum none`, which would believe a log alone. Errors have the code
-// "policy_form" and name the line.
+// It also requires at least one log key. All log keys must be Ed25519 (type 0x01) and named after the same milepost
+// origin. Witness keys must have type 0x04 or 0x06. Duplicate public keys and `quorum none` are rejected. Errors
+// have the code policy_form and name the line.
 func ParsePolicy(text []byte) (*Policy, error) {
 	if len(text) > MaxPolicy {
 		return nil, badPolicy("", "it has %d bytes, at most %d are allowed", len(text), MaxPolicy)
@@ -106,11 +103,10 @@ func badPolicy(where, format string, args ...any) *fault.Error {
 	return fault.New("policy_form", where, "not a trust policy: "+fmt.Sprintf(format, args...))
 }
 
-// isPolicyControl holds for what C2SP tlog-policy keeps out of a file. A
-// byte that is no UTF-8 arrives as U+FFFD and is allowed.
+// isPolicyControl reports whether C2SP tlog-policy forbids c. Invalid UTF-8 decodes as U+FFFD and is allowed.
 func isPolicyControl(c rune) bool { return c < 0x20 && c != '\t' || c == 0x7f }
 
-// keyID is what a signature line names its key by.
+// keyID identifies the key of a signature line.
 type keyID struct {
 	name string
 	id   uint32
@@ -118,7 +114,7 @@ type keyID struct {
 
 func idOf(v certs.Verifier) keyID { return keyID{v.Name(), v.ID()} }
 
-// policyReader holds what the lines so far have said.
+// policyReader holds the parser's state.
 type policyReader struct {
 	Policy
 	names  map[string]*member
@@ -226,7 +222,7 @@ func (r *policyReader) setQuorum(where string, args []string) error {
 		return badPolicy(where, "a second quorum line")
 	}
 	if args[0] == "none" {
-		return badPolicy(where, "quorum none would believe the log alone").
+		return badPolicy(where, "quorum none would trust the log without any witness").
 			WithHint("name a witness or a group of witnesses")
 	}
 	if r.quorum = r.names[args[0]]; r.quorum == nil {
@@ -238,7 +234,7 @@ func (r *policyReader) setQuorum(where string, args []string) error {
 // define gives a name to a witness or a group; they share one name space.
 func (r *policyReader) define(where string, m *member) error {
 	if m.name == "none" {
-		return badPolicy(where, "the name none has a meaning of its own")
+		return badPolicy(where, "the name none is reserved")
 	}
 	if r.names[m.name] != nil {
 		return badPolicy(where, "%q is defined twice", clip(m.name))
@@ -247,9 +243,8 @@ func (r *policyReader) define(where string, m *member) error {
 	return nil
 }
 
-// key reads a verifier key. No public key may come twice, under whatever name
-// and type: it would count as two voices. Nor may two keys share a name and
-// a key ID, for a signature line could not tell them apart.
+// key parses a verifier key. It rejects a repeated public key, which would count twice, and a repeated name and key
+// ID, which would make signature lines ambiguous.
 func (r *policyReader) key(where, vkey string) (certs.Verifier, error) {
 	v, err := certs.ParseVKey(vkey)
 	if err != nil {
@@ -257,16 +252,16 @@ func (r *policyReader) key(where, vkey string) (certs.Verifier, error) {
 	}
 	id := idOf(v)
 	if r.keys[string(v.Public())] {
-		return nil, badPolicy(where, "this public key stands on a line above")
+		return nil, badPolicy(where, "this public key appears on an earlier line")
 	}
 	if r.ids[id] {
-		return nil, badPolicy(where, "a key of the same name and key ID stands on a line above")
+		return nil, badPolicy(where, "a key of the same name and key ID appears on an earlier line")
 	}
 	r.keys[string(v.Public())], r.ids[id] = true, true
 	return v, nil
 }
 
-// clip keeps a word from a hostile file short enough for a message.
+// clip truncates untrusted text for use in a message.
 func clip(s string) string {
 	if len(s) > 64 {
 		return s[:64] + "..."
@@ -274,14 +269,11 @@ func clip(s string) string {
 	return s
 }
 
-// NewPolicy writes the default policy for a cluster with these log keys and
-// cosigners (vkeys): floor((n+1)/2)+1 of the n cosigners, but never more than
-// n, so that any two quorums of a cluster of two or more share two cosigners,
-// hence an honest one if one lies. A cosigner is named by the last segment of
-// its key name, "lyon" for "<origin>/node/lyon", or by its whole key name
-// where that would be ambiguous. The text does not depend on the order of the
-// arguments. They are not checked: ParsePolicy does, and refuses the text if
-// there is no log or no cosigner.
+// NewPolicy returns the default policy for the given log and cosigner vkeys. It requires min(floor((n+1)/2)+1, n) of
+// n cosigners. For n of two or more, any two quorums then share two cosigners and tolerate a dishonest one.
+//
+// A cosigner is named by the last segment of its key name, or by the whole name if that is ambiguous. The order of
+// the arguments does not matter. Use ParsePolicy to validate the result.
 func NewPolicy(logKeys []string, witnesses ...string) string {
 	const group = "nodes"
 	keyName := func(vkey string) string {

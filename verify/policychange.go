@@ -27,11 +27,9 @@ func policyHash(text string) string {
 	return hex.EncodeToString(h[:])
 }
 
-// checkPolicyText: the policy that a record puts in force, if any, is this
-// log's, is no former one, has the keys of all nodes as they are after the
-// record, and none that a node had before. A text stands for one time of the
-// log only, so that a verifier that holds it knows which policies came after
-// it (see bridges). keys are those that the record registers.
+// checkPolicyText validates a record's new policy, if any. It must belong to this log and contain all current and no
+// former node keys. Its text must be new, so that a verifier can locate it in the log's sequence of policies. keys
+// are the keys that the record registers.
 func (a *Authority) checkPolicyText(r *record.Record, keys []registered) error {
 	text := PolicyText(r)
 	if text == "" {
@@ -42,11 +40,11 @@ func (a *Authority) checkPolicyText(r *record.Record, keys []registered) error {
 		return fault.New("policy_form", "body.policy", err.Error())
 	}
 	if p.Origin() != r.Origin {
-		return fault.New("policy_origin", "body.policy", "the policy is of another log: "+p.Origin())
+		return fault.New("policy_origin", "body.policy", "the policy belongs to another log: "+p.Origin())
 	}
 	if a.Governance != nil && contains(a.Governance.Policies, policyHash(text)) {
-		return fault.New("policy_again", "body.policy", "this very text was in force before").
-			WithHint("a comment line with a number makes it another one")
+		return fault.New("policy_again", "body.policy", "this exact policy was in force before").
+			WithHint("add a comment line to make the text unique")
 	}
 	logs, witnesses, public := map[string]bool{}, map[string]bool{}, map[string]bool{}
 	for _, l := range p.Logs() {
@@ -55,7 +53,7 @@ func (a *Authority) checkPolicyText(r *record.Record, keys []registered) error {
 	for _, w := range p.Witnesses() {
 		witnesses[w.Key.VKey()], public[string(w.Key.Public())] = true, true
 	}
-	// A key is the same under another name. Level 1 did not see that.
+	// From level 2, a former key is also recognised under a different name.
 	byPublic := a.Governance != nil && a.Governance.Level >= 2
 	counting, former := a.nodeKeys(r, keys)
 	for _, k := range counting {
@@ -65,16 +63,15 @@ func (a *Authority) checkPolicyText(r *record.Record, keys []registered) error {
 	}
 	for _, k := range former {
 		if logs[k.VKey] || witnesses[k.VKey] || byPublic && public[string(k.Public)] {
-			return fault.New("policy_former", "body.policy", fmt.Sprintf("the policy has the %s key %s, which is no node's any more", k.Use, k.ID))
+			return fault.New("policy_former", "body.policy", fmt.Sprintf("the policy has the %s key %s, which no longer belongs to a node", k.Use, k.ID))
 		}
 	}
 	return nil
 }
 
-// nodeKeys lists the nodes' keys as they will be after a record: those that
-// count and those that do no more.
+// nodeKeys returns the current and former node keys as they will be after a record.
 func (a *Authority) nodeKeys(r *record.Record, keys []registered) (counting, former []*Key) {
-	replaced := map[string]bool{} // uses
+	replaced := map[string]bool{} // by key use
 	for _, k := range keys {
 		counting = append(counting, k.key)
 		replaced[k.key.Use] = true

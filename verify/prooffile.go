@@ -12,21 +12,21 @@ import (
 	"github.com/milepost-log/milepost/record/jcs"
 )
 
-// Caps of a proof file.
+// Limits of a proof file.
 const (
 	MaxFile      = 64 << 20 // bytes
 	MaxHistories = 4096     // governance, the subject's, and one for each author
-	MaxEntries   = 1 << 17  // in all histories together; 64 MiB hold no more of the smallest records
+	MaxEntries   = 1 << 17  // total for all histories; no more records would fit in 64 MiB
 	MaxBridges   = 256
 )
 
-// maxFileValues is how many JSON values a file within these caps has at most.
+// maxFileValues is the largest number of JSON values in a file within these limits.
 const maxFileValues = 7 + 4*MaxHistories + 4*MaxEntries + MaxBridges
 
 // FileFormat names the format of proof files.
 const FileFormat = "milepost/proof@v1"
 
-// File is a proof file: everything that a verifier needs beside its policy.
+// File is a proof file. Together with a trust policy, it is all that a verifier needs.
 type File struct {
 	Subject   string
 	Histories []FileHistory // sorted by subject
@@ -39,7 +39,7 @@ type File struct {
 type FileHistory struct {
 	Subject    string
 	Entries    []FileEntry
-	IndexProof []byte // present, or absent when there are no entries
+	IndexProof []byte // proof of presence, or of absence if there are no entries
 }
 
 // FileEntry is one record of a history: its note, or its leaf hash alone
@@ -51,7 +51,7 @@ type FileEntry struct {
 	Hash  [32]byte // leaf hash
 }
 
-// Bytes writes the file in its one form.
+// Bytes returns the canonical encoding of the file.
 func (f *File) Bytes() []byte {
 	var histories []jcs.Value
 	for _, h := range f.Histories {
@@ -85,13 +85,12 @@ func (f *File) Bytes() []byte {
 	return append(jcs.Make(fields...).Bytes(), '\n')
 }
 
-// ParseFile reads a proof file strictly: form and caps, no proof.
+// ParseFile validates a proof file's syntax and limits. It does not verify the proofs.
 func ParseFile(data []byte) (*File, error) {
 	if len(data) > MaxFile {
-		return nil, fault.New("too_large", "", fmt.Sprintf("a proof file has at most %d bytes, this one has more", MaxFile))
+		return nil, fault.New("too_large", "", fmt.Sprintf("the proof file exceeds the limit of %d bytes", MaxFile))
 	}
-	// Mail programs write the ends of its lines as Windows does. No text in the
-	// file holds a carriage return of its own: JSON escapes it.
+	// Mail programs may convert line endings to CR LF. The JSON itself never contains a raw carriage return.
 	if bytes.HasSuffix(data, []byte("\r\n")) {
 		data = bytes.ReplaceAll(data, []byte("\r\n"), []byte("\n"))
 	}
@@ -122,7 +121,7 @@ func ParseFile(data []byte) (*File, error) {
 		at := fmt.Sprintf("histories[%d]", i)
 		fh := FileHistory{Subject: h.Get("subject").Str}
 		if i > 0 && f.Histories[i-1].Subject >= fh.Subject {
-			return nil, badFile(at, "histories are sorted by subject, each once")
+			return nil, badFile(at, "histories must be sorted by subject, without duplicates")
 		}
 		if fh.IndexProof, err = strictBase64(h.Get("index_proof").Str); err != nil {
 			return nil, badFile(at+".index_proof", err.Error())
@@ -139,10 +138,9 @@ func ParseFile(data []byte) (*File, error) {
 		}
 		f.Histories = append(f.Histories, fh)
 	}
-	// What was read is written out again: unknown, missing or mistyped fields
-	// would make a difference.
+	// Re-encoding detects unknown, missing and mistyped fields.
 	if !bytes.Equal(f.Bytes(), data) {
-		return nil, badFile("", "it has a field that does not belong there, or lacks one")
+		return nil, badFile("", "the file has an unexpected or missing field")
 	}
 	return f, nil
 }
@@ -150,12 +148,12 @@ func ParseFile(data []byte) (*File, error) {
 func parseEntry(v jcs.Value, at string) (FileEntry, error) {
 	index, time := v.Get("index"), v.Get("time")
 	if index.Int < 0 || time.Int < 0 {
-		return FileEntry{}, badFile(at, "index and time are not negative")
+		return FileEntry{}, badFile(at, "index and time must not be negative")
 	}
 	e := FileEntry{Index: uint64(index.Int), Time: time.Int}
 	note, hash := v.Get("note"), v.Get("leaf_hash")
 	if (note.Kind != 0) == (hash.Kind != 0) {
-		return e, badFile(at, "an entry has a note or a leaf hash, exactly one of them")
+		return e, badFile(at, "an entry must have either a note or a leaf hash")
 	}
 	if note.Kind != 0 {
 		if len(note.Str) > record.MaxBytes {
@@ -180,7 +178,7 @@ func badFile(where, what string) *fault.Error {
 func strictBase64(s string) ([]byte, error) {
 	raw, err := base64.StdEncoding.Strict().DecodeString(s)
 	if err != nil || base64.StdEncoding.EncodeToString(raw) != s {
-		return nil, fault.New("base64", "", "it is not base64 with padding and without loose bits")
+		return nil, fault.New("base64", "", "the value is not canonical padded base64")
 	}
 	return raw, nil
 }

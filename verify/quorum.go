@@ -2,25 +2,23 @@ package verify
 
 import "slices"
 
-// member is a node of a policy's tree: a witness, or a group of members. It
-// is a tree, and no witness stands in it twice, because C2SP tlog-policy
-// lets a name be listed in at most one group.
+// member is a witness or group in a policy's quorum tree. No witness appears twice, because C2SP allows a name in at
+// most one group.
 type member struct {
 	name    string
-	witness int       // place in Policy.witnesses; -1 for a group
-	k       int       // how many of members a group needs
-	members []*member // of a group, at least k
+	witness int       // index in Policy.witnesses; -1 for a group
+	k       int       // a group's threshold
+	members []*member // a group's members, at least k
 }
 
-// vote is what one cosigner contributed to a tree head.
+// vote is one cosigner's contribution to a checkpoint.
 type vote struct {
-	counts bool  // it signed
+	counts bool  // the cosigner signed
 	time   int64 // seconds since 1970 UTC; 0 for unknown
 }
 
-// judge reports whether m witnessed the head, and since when: a witness's own
-// time, or the k-th largest time of a group's members. It is 0, unknown, if
-// fewer than k of them have a time.
+// judge reports whether m is satisfied, and its time: a witness's own time, or the kth latest time in a group. The
+// time is 0 if fewer than k members have one.
 func (m *member) judge(votes []vote) vote {
 	if m.witness >= 0 {
 		return votes[m.witness]
@@ -46,11 +44,9 @@ func (m *member) least() int {
 	return m.sumOfSmallest(m.k, (*member).least)
 }
 
-// overlap returns how many cosigners any two sets that satisfy m have in
-// common at least. Two sets that satisfy a k-of-n group satisfy at least
-// 2k-n of its members both, and can choose which: the ones that overlap
-// least. Members have no witness in common, so that they can be taken one by
-// one, and this is exact.
+// overlap returns the minimum number of cosigners shared by two sets that satisfy m. For a k-of-n group, both sets
+// satisfy at least 2k-n common members, at worst those with the smallest overlap. The result is exact because
+// members share no witnesses.
 func (m *member) overlap() int {
 	return m.sumOfSmallest(2*m.k-len(m.members), (*member).overlap)
 }
@@ -73,7 +69,7 @@ func (m *member) sumOfSmallest(n int, f func(*member) int) int {
 	return sum
 }
 
-// each calls f with the place of every witness in m.
+// each calls f with the index of every witness in m.
 func (m *member) each(f func(witness int)) {
 	if m.witness >= 0 {
 		f(m.witness)
@@ -83,23 +79,18 @@ func (m *member) each(f func(witness int)) {
 	}
 }
 
-// Tolerates returns the number of lying cosigners with which any two quorums
-// still share an honest one: the size of the smallest intersection of two
-// quorums, less one, and 0 if that would be less. For a plain k-of-n group it
-// is 2k-n-1. It is exact for every policy, nested groups included. Whether
-// any two quorums share a cosigner at all is said by Overlap: at 0 there, two
-// histories can be shown without a single lie.
+// Tolerates returns how many cosigners may be dishonest while any two quorums still share an honest one. It is
+// 2k-n-1 for a plain k-of-n group, and exact for nested groups. If Overlap is 0, even honest cosigners could sign
+// two different histories.
 func (p *Policy) Tolerates() int { return max(p.Overlap()-1, 0) }
 
-// Overlap returns the number of cosigners that any two quorums share at
-// least.
+// Overlap returns the minimum number of cosigners that any two quorums share.
 func (p *Policy) Overlap() int { return p.quorum.overlap() }
 
 // Quorum returns the size of the smallest set of cosigners that is a quorum.
 func (p *Policy) Quorum() int { return p.quorum.least() }
 
-// Of returns the number of cosigners that count toward the quorum. A policy
-// may list others, whose signatures are checked but count for nothing.
+// Of returns the number of cosigners in the quorum. Other listed witnesses are verified but not counted.
 func (p *Policy) Of() int {
 	n := 0
 	p.quorum.each(func(int) { n++ })

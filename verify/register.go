@@ -18,11 +18,9 @@ type registered struct {
 	key  *Key
 }
 
-// keysIn lists the keys that a record registers, in the order in which its
-// proofs of possession stand: of a node its log, cosigner and TLS key, as far
-// as they are new; of a member its admin, record and TLS keys; of governors
-// those that no governor of before has. The keys of the founders are not
-// among them: their signatures under the genesis say the same.
+// keysIn lists the new keys that a record registers, in the order of their proofs of possession. For a node this is
+// log, cosigner and TLS; for a member it is admin, record and TLS. Founders' keys are omitted, because their
+// signatures on the genesis prove possession.
 func (a *Authority) keysIn(r *record.Record, at Place) (keys []registered, err error) {
 	b := r.Body
 	member := b.Get("name").Str
@@ -95,12 +93,11 @@ func (a *Authority) checkRegistration(r *record.Record, at Place) error {
 	return a.checkPolicyText(r, keys)
 }
 
-// checkPossession: each key is new, under its name and as such, and its
-// proof of possession fits.
+// checkPossession requires each public key and key ID to be new and to have a valid proof of possession.
 func (a *Authority) checkPossession(r *record.Record, keys []registered) error {
 	proofs := r.Body.Get("pop").Strings()
 	if len(proofs) != len(keys) {
-		return fault.New("pop", "body.pop", fmt.Sprintf("%d keys need %d proofs of possession, here are %d", len(keys), len(keys), len(proofs)))
+		return fault.New("pop", "body.pop", fmt.Sprintf("%d keys need %d proofs of possession, but the record has %d", len(keys), len(keys), len(proofs)))
 	}
 	seen := map[string]bool{}
 	for _, g := range r.Body.Get("founding").Get("governors").List {
@@ -116,7 +113,7 @@ func (a *Authority) checkPossession(r *record.Record, keys []registered) error {
 		seen[pub], seen[pair] = true, true
 		proof, _ := base64.StdEncoding.DecodeString(proofs[i])
 		if !possessed(reg, r.Origin, proof) {
-			return fault.New("pop", fmt.Sprintf("body.pop[%d]", i), fmt.Sprintf("the proof of possession of key %s (%s of %s) does not fit", reg.key.ID, reg.key.Use, reg.name))
+			return fault.New("pop", fmt.Sprintf("body.pop[%d]", i), fmt.Sprintf("the proof of possession of key %s (%s of %s) is invalid", reg.key.ID, reg.key.Use, reg.name))
 		}
 	}
 	return nil

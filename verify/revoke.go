@@ -8,16 +8,13 @@ import (
 	"github.com/milepost-log/milepost/record"
 )
 
-// OwnReach is how far back a member's own report of a compromised key may
-// date it; the governors may go further.
+// OwnReach limits how far a member may backdate the compromise of its own key. The governors have no limit.
 const OwnReach = 30 * 24 * time.Hour
 
 const compromised = "compromised"
 
-// checkRevocation: the key is in force, or ended without anyone knowing yet
-// that it was compromised, or that it was so long before; the date reaches
-// back no further than it may; and a member's own report leaves it two
-// administrators.
+// checkRevocation requires a valid key, or a new or earlier compromise of a revoked key. It also limits backdating
+// and prevents a member from dropping below two administrators.
 func checkRevocation(m *Member, r *record.Record, at Place, own bool) error {
 	k := m.key(r.Body.Get("key_id").Str)
 	reason := r.Body.Get("reason").Str
@@ -29,29 +26,27 @@ func checkRevocation(m *Member, r *record.Record, at Place, own bool) error {
 		now := time.UnixMilli(at.Time)
 		switch {
 		case since.After(now):
-			return fault.New("since", "body.since", "it lies after the log time of this record")
+			return fault.New("since", "body.since", "the time is after the log time of this record")
 		case own && now.Sub(since) > OwnReach:
-			return fault.New("since", "body.since", "a member's own report reaches back 30 days; further is for the governors")
+			return fault.New("since", "body.since", "a member can backdate a compromise by 30 days; an earlier time needs the governors")
 		}
 	}
 	if !own {
 		return nil
 	}
-	falls := falling(m, k, r)
+	falls := affectedKeys(m, k, r)
 	return enoughAdministrators(m, "body.key_id", m.administrators(func(k *Key) bool { return !falls[k] }))
 }
 
-// dated reports whether a revocation says already that the key was
-// compromised since that time or an earlier one. An intruder who may report
-// his own keys must not be able to keep an earlier date from being told.
+// dated reports whether the key is already compromised since that time or earlier. An intruder who reports a late
+// date must not be able to block an earlier one.
 func (rev *Revocation) dated(since string) bool {
-	return rev.Reason == compromised && rev.Since <= since // one form of UTC sorts as text
+	return rev.Reason == compromised && rev.Since <= since // canonical UTC times can be compared as text
 }
 
-// falling are the keys that a revocation ends or relabels: the key itself
-// and, with a compromised administrator's key, those that it registered from
-// the given time on, and those that these registered in turn.
-func falling(m *Member, k *Key, r *record.Record) map[*Key]bool {
+// affectedKeys returns the keys that a revocation ends or relabels. For a compromised admin key, they include all
+// keys that it registered since the given time, recursively.
+func affectedKeys(m *Member, k *Key, r *record.Record) map[*Key]bool {
 	keys := map[*Key]bool{k: true}
 	if r.Body.Get("reason").Str != compromised {
 		return keys
@@ -66,11 +61,10 @@ func falling(m *Member, k *Key, r *record.Record) map[*Key]bool {
 	return keys
 }
 
-// revoke carries a revocation out. A key that had ended before stays ended
-// from where it was; only what is said of it changes.
+// revoke applies a revocation. A key that is already revoked retains its revocation index and gets only a new label.
 func revoke(m *Member, r *record.Record, at Place) {
 	id := r.Body.Get("key_id").Str
-	falls := falling(m, m.key(id), r)
+	falls := affectedKeys(m, m.key(id), r)
 	m.Keys = slices.Clone(m.Keys)
 	for i, k := range m.Keys {
 		if !falls[k] {

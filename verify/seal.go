@@ -9,8 +9,7 @@ import (
 // SealHeader is the first line of a seal.
 const SealHeader = "milepost/seal@v1"
 
-// MaxSeal is the cap on a seal in bytes. Five numbers and hashes and an
-// origin need less than half of it.
+// MaxSeal is the size limit of a seal in bytes, more than twice the size of a typical seal.
 const MaxSeal = 512
 
 // Seal is the leaf that ends every batch. Its text is six lines:
@@ -22,8 +21,7 @@ const MaxSeal = 512
 //	<log index of the previous seal; 0 for none>
 //	<base64 root of the index>
 //
-// A seal can't be taken for a record, whose header differs, nor have two
-// byte forms.
+// The header distinguishes it from a record, and it has exactly one encoding.
 type Seal struct {
 	Origin    string
 	Index     uint64   // log index of this seal, at least 1: a batch holds a record
@@ -32,10 +30,8 @@ type Seal struct {
 	IndexRoot [32]byte // root of the index of histories over every leaf before this one
 }
 
-// ParseSeal reads a seal. The seal written out again is the input, byte for
-// byte. That Index is where the leaf stands, and that Time and Prev follow
-// the seal before, is for the caller to check. Errors have the code
-// "seal_form".
+// ParseSeal parses a canonically encoded seal, or fails with seal_form. The caller must compare Index with the
+// leaf's position, and Time and Prev with the previous seal.
 func ParseSeal(leaf []byte) (*Seal, error) {
 	bad := func(format string, args ...any) (*Seal, error) {
 		return nil, fault.New("seal_form", "", "not a seal: "+fmt.Sprintf(format, args...))
@@ -68,13 +64,12 @@ func ParseSeal(leaf []byte) (*Seal, error) {
 		return bad("its index root is not the base64 of 32 bytes")
 	}
 	if string(s.Bytes()) != string(leaf) {
-		return bad("it is not in its one canonical form")
+		return bad("the encoding is not canonical")
 	}
 	return s, nil
 }
 
-// Bytes writes the seal out, as the leaf that the log holds. It does not
-// check the fields.
+// Bytes encodes the seal as a leaf without validating its fields.
 func (s *Seal) Bytes() []byte {
 	return []byte(SealHeader + "\n" +
 		s.Origin + "\n" +

@@ -113,7 +113,7 @@ func TestOneRecord(t *testing.T) {
 	if !strings.HasPrefix(r.Scope(), "the one record of vehicle/"+vinB) {
 		t.Error(r.Scope())
 	}
-	if len(r.Warnings) != 1 || !strings.Contains(r.Warnings[0], "compare its VIN with the car") {
+	if len(r.Warnings) != 1 || !strings.Contains(r.Warnings[0], "the VIN was taken from the file: compare it with the vehicle") {
 		t.Errorf("%q", r.Warnings)
 	}
 }

@@ -12,30 +12,26 @@ import (
 	"github.com/milepost-log/milepost/record"
 )
 
-// Predecessor is a log that another one goes on from: its leaves below Size
-// are the first ones of that other log, which has its genesis at Size.
+// Predecessor is a log that a successor continues. The successor begins with its first Size leaves, followed by a
+// new genesis.
 type Predecessor struct {
 	Origin string `json:"origin"`
 	Size   uint64 `json:"size"`
-	Root   string `json:"root"` // at that size, hex
-	Time   int64  `json:"time"` // log time of the genesis that goes on from it, ms
-	// Closed says that its governors had ended it in favour of the successor,
-	// so that nothing can have come after Size.
+	Root   string `json:"root"` // root hash at Size, hex
+	Time   int64  `json:"time"` // log time of the successor's genesis, ms
+	// Closed is true if the governors closed the predecessor, so no records can have been lost after Size.
 	Closed bool `json:"closed,omitempty"`
 }
 
-// NewSuccessor returns the authority of an empty log that may begin with the
-// leaves of others: whatever genesis stands first, and whichever go on from
-// it, until that of origin is reached. Until then Authority.Origin is that of
-// the leaves applied last.
+// NewSuccessor returns an empty Authority that accepts a chain of predecessor logs ending in the genesis of origin.
+// Until then, Authority.Origin is the origin of the most recent genesis.
 func NewSuccessor(origin string) *Authority {
 	a := NewAuthority("")
 	a.heir = origin
 	return a
 }
 
-// Arrived reports whether the genesis of the log itself has been applied, and
-// not merely those of its predecessors.
+// Arrived reports whether the log's own genesis has been applied.
 func (a *Authority) Arrived() bool { return a.Governance != nil && a.heir == "" }
 
 // Begins is the log index of the log's own genesis: 0, or the size of the
@@ -47,8 +43,7 @@ func (g *Governance) Begins() uint64 {
 	return 0
 }
 
-// PredecessorOf returns what a genesis says of the log that it goes on from;
-// nil if it goes on from none.
+// PredecessorOf returns the predecessor named in a genesis, or nil.
 func PredecessorOf(r *record.Record) *Predecessor {
 	p := r.Body.Get("predecessor")
 	if r.Type != "log.genesis/1" || p.Kind == 0 {
@@ -57,9 +52,8 @@ func PredecessorOf(r *record.Record) *Predecessor {
 	return &Predecessor{Origin: p.Get("origin").Str, Size: uint64(p.Get("size").Int), Root: p.Get("root").Str}
 }
 
-// CheckRoot holds a genesis against the leaves that it goes on from: root is
-// that of all leaves before it. Who has the leaves asks this, beside Check; a
-// proof file does not show it. The error has the code "predecessor".
+// CheckRoot compares the predecessor's root with the root of all leaves before the genesis, or fails with
+// predecessor. Nodes and audits call it in addition to Check; a proof file lacks the data.
 func (p *Predecessor) CheckRoot(root [32]byte) error {
 	if have := Hex(root); have != p.Root {
 		return fault.New("predecessor", "body.predecessor.root", fmt.Sprintf("the leaves before it have the root %s, not %s", have, p.Root))
@@ -67,13 +61,12 @@ func (p *Predecessor) CheckRoot(root [32]byte) error {
 	return nil
 }
 
-// CheckGenesis checks of a genesis what it shows by itself: that its founding
-// hashes to its origin, that all founders signed it, its nodes' keys and its
-// policy. Whether it may stand where it does is for Authority.Check.
+// CheckGenesis validates a genesis in isolation: its origin, founders' signatures, node keys and policy.
+// Authority.Check validates its position.
 func CheckGenesis(r *record.Record, sigOK SigCheck) error {
 	founding := r.Body.Get("founding")
 	if r.Type != "log.genesis/1" || !record.FitsOrigin(r.Origin, founding) {
-		return fault.New("genesis_origin", "body.founding", "it is no genesis whose founding hashes to "+r.Origin)
+		return fault.New("genesis_origin", "body.founding", "the record is not a genesis that hashes to "+r.Origin)
 	}
 	founders, err := governorsOf(founding, Place{})
 	if err != nil {
@@ -83,42 +76,40 @@ func CheckGenesis(r *record.Record, sigOK SigCheck) error {
 	for _, s := range r.Sigs {
 		g := governorOf(founders, s)
 		if g == nil {
-			continue // a governor of the log before
+			continue // a governor of the predecessor
 		}
 		if !sigOK(g.Key.Public, []byte(r.Text), s.Bytes) {
-			return fault.New("signature", "", fmt.Sprintf("the signature by governor %s does not fit the record", s.Name))
+			return fault.New("signature", "", fmt.Sprintf("the signature by governor %s does not match the record", s.Name))
 		}
 		signed++
 	}
 	if signed != len(founders) {
-		return fault.New("threshold", "", fmt.Sprintf("a genesis is signed by all %d founders, here by %d", len(founders), signed))
+		return fault.New("threshold", "", fmt.Sprintf("a genesis must be signed by all %d founders, but is signed by %d", len(founders), signed))
 	}
 	return NewAuthority(r.Origin).checkRegistration(r, Place{})
 }
 
-// ownOrigin reports whether records of an origin are, or were before a
-// succession, of this log.
+// ownOrigin reports whether origin belongs to this log or a predecessor.
 func (a *Authority) ownOrigin(origin string) bool {
 	return origin == a.Origin || a.Governance != nil && slices.ContainsFunc(a.Governance.Predecessors, func(p Predecessor) bool { return p.Origin == origin })
 }
 
-// checkSuccession: a genesis that goes on from the log that the state is of.
-// The governors of that one have signed it too: those who are not founders as
-// many as its threshold still lacks, so that a text has one set of signatures
-// no more than any other record of governors.
+// checkSuccession validates a genesis that continues the current log. It needs all founders, plus exactly enough
+// previous governors to reach the previous threshold. As for other governance records, surplus signatures are
+// rejected.
 func (a *Authority) checkSuccession(r *record.Record, at Place, founders []Governor, sigOK SigCheck) error {
 	g, p := a.Governance, PredecessorOf(r)
 	switch {
 	case p == nil:
 		return fault.New("genesis_place", "", "the log has its genesis already")
 	case !r.Body.Has("seed"):
-		return fault.New("predecessor", "body.seed", "it names no node that begins with the leaves before it")
+		return fault.New("predecessor", "body.seed", "the genesis names no seed node")
 	case p.Origin != a.Origin:
-		return fault.New("predecessor", "body.predecessor.origin", fmt.Sprintf("it goes on from %s, the leaves before it are of %s", p.Origin, a.Origin))
+		return fault.New("predecessor", "body.predecessor.origin", fmt.Sprintf("the genesis continues %s, but the preceding leaves belong to %s", p.Origin, a.Origin))
 	case p.Size != at.Index:
-		return fault.New("predecessor", "body.predecessor.size", fmt.Sprintf("it goes on from size %d, and stands at log index %d", p.Size, at.Index))
+		return fault.New("predecessor", "body.predecessor.size", fmt.Sprintf("the genesis continues from size %d, but is at log index %d", p.Size, at.Index))
 	case g.Closed != "" && g.Closed != r.Origin:
-		return fault.New("log_closed", "", "the log before it is closed; it goes on in "+g.Closed)
+		return fault.New("log_closed", "", "the predecessor is closed; its successor is "+g.Closed)
 	}
 	if got := r.Body.Get("prev").Str; got != g.Last {
 		return fault.New("prev", "body.prev", fmt.Sprintf("the newest record of this history is %s, not %s", orNone(g.Last), orNone(got)))
@@ -140,19 +131,19 @@ func (a *Authority) checkSuccession(r *record.Record, at Place, founders []Gover
 	}
 	slices.SortFunc(signers, func(x, y Governor) int { return strings.Compare(x.Name, y.Name) })
 	if want := len(founders) + max(0, g.Threshold-both); len(r.Sigs) != want {
-		return fault.New("threshold", "", fmt.Sprintf("all %d founders sign it, and %d of the governors of the log before, of whom %d are founders: %d signatures, here are %d",
+		return fault.New("threshold", "", fmt.Sprintf("all %d founders must sign, and %d previous governors, of whom %d are founders: expected %d signatures, got %d",
 			len(founders), g.Threshold, both, want, len(r.Sigs)))
 	}
 	for _, f := range founders {
 		if !slices.ContainsFunc(r.Sigs, func(s certs.Sig) bool { return s.Name == f.Name }) {
-			return fault.New("threshold", "", "a genesis is signed by all founders; "+f.Name+" is missing")
+			return fault.New("threshold", "", "a genesis must be signed by all founders; "+f.Name+" is missing")
 		}
 	}
 	if err := signedBy(r, signers, sigOK); err != nil {
 		return err
 	}
 	if got := r.Body.Get("feature_level").Int; got < g.Level {
-		return fault.New("feature_level", "body.feature_level", fmt.Sprintf("the log before is at feature level %d", g.Level))
+		return fault.New("feature_level", "body.feature_level", fmt.Sprintf("the predecessor is at feature level %d", g.Level))
 	}
 	if err := g.checkRules(r.Body.Get("rules"), "body.rules"); err != nil {
 		return err
@@ -160,15 +151,14 @@ func (a *Authority) checkSuccession(r *record.Record, at Place, founders []Gover
 	for _, n := range r.Body.Get("nodes").List {
 		if id := n.Get("id").Str; g.Nodes[id] != nil || g.Gone(id) {
 			return fault.New("node_exists", "body.nodes", "a node "+id+" was added before, and ids are never used again").
-				WithHint("it may have voted and cosigned: it comes back under a new id, with new keys")
+				WithHint("the node may have voted and cosigned: give it a new ID and new keys")
 		}
 	}
 	return a.checkRegistration(r, at)
 }
 
-// succeed puts the governors, nodes, rules and policy of a genesis in place of
-// those of the log that it goes on from. Members, and all that was ever
-// registered, go on.
+// succeed replaces the predecessor's governors, nodes, rules and policy with those in a genesis. Members and the set
+// of used keys are retained.
 func (a *Authority) succeed(r *record.Record, at Place) {
 	old, next := a.Governance, opened(r, at)
 	for i, g := range next.Governors {
@@ -195,8 +185,7 @@ func (a *Authority) succeed(r *record.Record, at Place) {
 	next.Predecessors = append(slices.Clone(old.Predecessors), *p)
 }
 
-// Continues says which logs this one goes on from, a sentence each, oldest
-// first; nil for none.
+// Continues returns one sentence for each predecessor, oldest first.
 func (g *Governance) Continues() (sentences []string) {
 	for _, p := range g.Predecessors {
 		day := time.UnixMilli(p.Time).UTC().Format(time.DateOnly)

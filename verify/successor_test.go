@@ -36,7 +36,7 @@ func TestALogIsRecovered(t *testing.T) {
 		}
 	}
 	// Neither policy takes the other log's file.
-	if r := refused(t, after, old, "seal_origin", origin[:len(w.name)]); !strings.Contains(fault.Hint(r.Failure), "went on as another one") {
+	if r := refused(t, after, old, "seal_origin", origin[:len(w.name)]); !strings.Contains(fault.Hint(r.Failure), "the file claims that the policy's log has a successor: ask the consortium for the new policy, and compare its fingerprint") {
 		t.Errorf("hint: %s", fault.Hint(r.Failure))
 	}
 	refused(t, before, w.options(), "seal_origin", origin)
@@ -75,7 +75,7 @@ func TestAClosedLogGoesOn(t *testing.T) {
 		t.Errorf("%s, %q", r.Scope(), r.Warnings)
 	}
 	recovered(other, succession{nonce: "another", hosts: survivors.hosts})
-	refused(t, other.file(vinA).Bytes(), other.options(), "authority < log_closed", "it goes on in "+next.origin)
+	refused(t, other.file(vinA).Bytes(), other.options(), "authority < log_closed", "its successor is "+next.origin)
 }
 
 // That a log is closed is not said on the word of a record that stands in none.
@@ -109,14 +109,14 @@ func TestNobodyCanCheatByRecovering(t *testing.T) {
 		name, code, says string
 		do               func(*world)
 	}{
-		{"strangers found it without a governor of before", "authority < threshold", "2 of the governors of the log before", func(w *world) {
+		{"strangers found it without a governor of before", "authority < threshold", "2 previous governors", func(w *world) {
 			recovered(w, succession{nonce: "x", hosts: survivors.hosts, govs: strangers(w)})
 		}},
-		{"one governor of before is one too few", "authority < threshold", "3 signatures, here are 2", func(w *world) {
+		{"one governor of before is one too few", "authority < threshold", "3 signatures, got 2", func(w *world) {
 			s := strangers(w)[1:]
 			recovered(w, succession{nonce: "x", hosts: survivors.hosts, govs: s, need: 1, signers: append(w.govs[1:2:2], s[0])})
 		}},
-		{"all governors of before where two are needed", "authority < threshold", "3 signatures, here are 4", func(w *world) {
+		{"all governors of before where two are needed", "authority < threshold", "3 signatures, got 4", func(w *world) {
 			s := strangers(w)
 			g := w.govs
 			recovered(w, succession{nonce: "x", hosts: survivors.hosts, govs: s[1:], need: 1, signers: append(g[:3:3], s[1])})
@@ -125,19 +125,19 @@ func TestNobodyCanCheatByRecovering(t *testing.T) {
 			s := strangers(w)[1:]
 			recovered(w, succession{nonce: "x", hosts: survivors.hosts, govs: s, need: 1, signers: append(w.govs[1:2:2], s[0], ed25519Key(w.t, "zz.example", "z"))})
 		}},
-		{"a founder has not signed", "authority < threshold", "3 signatures, here are 2", func(w *world) {
+		{"a founder has not signed", "authority < threshold", "3 signatures, got 2", func(w *world) {
 			recovered(w, succession{nonce: "x", hosts: survivors.hosts, signers: w.govs[:2]})
 		}},
-		{"it goes on from a smaller size", "authority < predecessor", "stands at log index", func(w *world) {
+		{"the genesis continues a smaller size", "authority < predecessor", "but is at log index", func(w *world) {
 			recovered(w, succession{nonce: "x", hosts: survivors.hosts, change: predecessor("size", jcs.Number(int64(len(w.leaves)-1)))})
 		}},
-		{"it names no node that begins", "authority < predecessor", "it names no node", func(w *world) {
+		{"the genesis names no seed node", "authority < predecessor", "the genesis names no seed node", func(w *world) {
 			recovered(w, succession{nonce: "x", hosts: survivors.hosts, change: func(b jcs.Value) jcs.Value {
 				b.Obj = slices.DeleteFunc(slices.Clone(b.Obj), func(f jcs.Field) bool { return f.Name == "seed" })
 				return b
 			}})
 		}},
-		{"it goes on from another log", "authority < predecessor", "the leaves before it are of", func(w *world) {
+		{"the genesis continues another log", "authority < predecessor", "but the preceding leaves belong to", func(w *world) {
 			recovered(w, succession{nonce: "x", hosts: survivors.hosts, change: predecessor("origin", jcs.Text(successor))})
 		}},
 		{"it leaves out the newest record of governance", "authority < prev", "the newest record of this history", func(w *world) {
@@ -175,7 +175,7 @@ func TestNobodyCanCheatByRecovering(t *testing.T) {
 			s := []certs.Signer{g}
 			recovered(w, succession{nonce: "x", hosts: survivors.hosts, govs: s, need: 1, signers: append(w.govs[:2:2], g)})
 		}},
-		{"a successor of nothing that the file shows", "authority < predecessor", "whose leaves are not before it", func(w *world) {
+		{"a successor of nothing that the file shows", "authority < predecessor", "the genesis continues another log, whose leaves do not precede it", func(w *world) {
 			*w = *emptyWorld(w.t, fullCast)
 			w.reading(dealer, vinA, 12, w.workshop(dealer))
 			w.seal()
@@ -207,7 +207,7 @@ func TestAnOldReadingIsCarriedOn(t *testing.T) {
 	w = newWrongCar(t)
 	w.note = []byte(strings.ReplaceAll(string(w.note), w.origin, successor))
 	w.moves()
-	refused(t, w.file(vinB).Bytes(), w.of(), "record < field", "is of another log, "+successor)
+	refused(t, w.file(vinB).Bytes(), w.of(), "record < field", "belongs to another log, "+successor)
 }
 
 // The state machine asks record by record, and takes up where it stood after

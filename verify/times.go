@@ -6,12 +6,10 @@ import (
 	"github.com/milepost-log/milepost/certs/fault"
 )
 
-// logTimeLayout is the one form of a log time: UTC, milliseconds, "Z".
+// logTimeLayout is the canonical log time format: UTC with milliseconds.
 const logTimeLayout = "2006-01-02T15:04:05.000Z"
 
-// The log times that a seal can carry. Its lower end is 1970 because the
-// index commits to log times as unsigned milliseconds; the upper end is that
-// of every time in milepost.
+// The range of log times. It starts in 1970 because the index stores unsigned milliseconds.
 const (
 	minLogTime int64 = 0
 	maxLogTime int64 = 32503680000000 - 1 // 2999-12-31T23:59:59.999Z
@@ -34,7 +32,7 @@ func ParseLogTime(s string) (int64, error) {
 	}
 	ms := t.UnixMilli()
 	if ms < minLogTime || ms > maxLogTime {
-		return 0, fault.New("time_form", "", "a log time lies in the years 1970 to 2999")
+		return 0, fault.New("time_form", "", "a log time must be in the years 1970 to 2999")
 	}
 	return ms, nil
 }

@@ -13,8 +13,7 @@ import (
 // TLogProofHeader is the first line of a C2SP tlog-proof.
 const TLogProofHeader = "c2sp.org/tlog-proof@v1"
 
-// Caps on a tlog-proof. A path in a tree of at most 2^63-1 leaves has at
-// most 63 hashes.
+// Limits of a tlog-proof. A path in a tree of up to 2^63-1 leaves has at most 63 hashes.
 const (
 	MaxProofHashes = 64
 	MaxTLogProof   = MaxCheckpoint + 4<<10 // bytes
@@ -34,11 +33,8 @@ type TLogProof struct {
 	Checkpoint []byte // the whole note
 }
 
-// ParseTLogProof reads a tlog-proof and the form of its checkpoint; it checks
-// neither signatures nor inclusion. The optional line "extra" of C2SP is
-// refused: nothing authenticates it, and no milepost proof has one. The proof
-// written out again is the input, byte for byte. Errors have the code
-// "proof_form", or "checkpoint_form" if that part is at fault.
+// ParseTLogProof parses a canonically encoded tlog-proof without verifying signatures or inclusion. It rejects
+// C2SP's optional "extra" line, which is not authenticated. Errors have the code proof_form or checkpoint_form.
 func ParseTLogProof(data []byte) (*TLogProof, error) {
 	bad := func(format string, args ...any) (*TLogProof, error) {
 		return nil, fault.New("proof_form", "", "not a tlog-proof: "+fmt.Sprintf(format, args...))
@@ -56,7 +52,7 @@ func ParseTLogProof(data []byte) (*TLogProof, error) {
 	}
 	number, isIndex := strings.CutPrefix(line, "index ")
 	if !ok || !isIndex {
-		return bad("its second line is no index line")
+		return bad("its second line is not an index line")
 	}
 	p := &TLogProof{}
 	if p.Index, ok = parseCount(number); !ok {
@@ -84,12 +80,12 @@ func ParseTLogProof(data []byte) (*TLogProof, error) {
 		return nil, err
 	}
 	if string(p.Bytes()) != string(data) {
-		return bad("it is not in its one canonical form")
+		return bad("the encoding is not canonical")
 	}
 	return p, nil
 }
 
-// Bytes writes the proof out.
+// Bytes encodes the proof.
 func (p *TLogProof) Bytes() []byte {
 	var b strings.Builder
 	b.WriteString(TLogProofHeader + "\nindex " + formatCount(p.Index) + "\n")
@@ -101,10 +97,8 @@ func (p *TLogProof) Bytes() []byte {
 	return []byte(b.String())
 }
 
-// CheckInclusion checks that the leaf with this RFC 6962 leaf hash stands at
-// Index in the tree of the proof's checkpoint, which it returns. The
-// checkpoint's signatures are for Policy.Check; without them this proves
-// nothing. Errors have the code "inclusion", or "checkpoint_form".
+// CheckInclusion verifies that the leaf hash is at Index under the proof's checkpoint, and returns that checkpoint.
+// The caller must also verify its signatures with Policy.Check. Errors have the code inclusion or checkpoint_form.
 func (p *TLogProof) CheckInclusion(leafHash [32]byte) (*Checkpoint, error) {
 	c, _, err := ParseCheckpoint(p.Checkpoint)
 	if err != nil {
@@ -118,7 +112,7 @@ func (p *TLogProof) CheckInclusion(leafHash [32]byte) (*Checkpoint, error) {
 		hashes[i] = p.Hashes[i][:]
 	}
 	if err := proof.VerifyInclusion(rfc6962.DefaultHasher, p.Index, c.Size, leafHash[:], hashes, c.Root[:]); err != nil {
-		// The library's message prints whole hashes as byte lists: not passed on.
+		// Omit the library's message, which prints hashes as lists of bytes.
 		return nil, fault.New("inclusion", "", fmt.Sprintf("the proof does not lead from the leaf at index %d to the root of %d leaves", p.Index, c.Size))
 	}
 	return c, nil

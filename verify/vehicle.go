@@ -9,21 +9,19 @@ import (
 	"github.com/milepost-log/milepost/verify/cases"
 )
 
-// Vehicle is what decides who may read about one vehicle, as of one place of
-// the log.
+// Vehicle holds the facts that determine read access to one vehicle, at one position in the log.
 type Vehicle struct {
-	VIN     string          // or short/<number>
-	Authors map[string]bool // members that read or did something at it: see Take
-	Grants  []Grant         // on it, in the order of the log
-	Cases   []cases.Part    // about it, but for recalls
-	Owned   time.Time       // since when it has its present owner, as far as the log tells
+	VIN     string          // a VIN, or short/<number>
+	Authors map[string]bool // members that worked on the vehicle; see Take
+	Grants  []Grant         // grants, in log order
+	Cases   []cases.Part    // cases other than recalls
+	Owned   time.Time       // start of the current ownership, as far as the log shows
 
-	writers map[string]bool // of whatever Take was shown
+	writers map[string]bool // authors of all records passed to Take
 }
 
-// Take learns from a record of the vehicle's own history, or of its workshop's,
-// at a log index, who worked at the vehicle and which of its grants have ended.
-// The grants are there already.
+// Take updates v from a vehicle or workshop record. It notes who worked on the vehicle and which grants a sale has
+// ended. v.Grants must already be filled in.
 func (a *Authority) Take(v *Vehicle, r *record.Record, index uint64) {
 	if v.writers == nil {
 		v.writers = map[string]bool{}
@@ -36,7 +34,7 @@ func (a *Authority) Take(v *Vehicle, r *record.Record, index uint64) {
 		return
 	}
 	since := r.EventTime
-	if r.Precision == "date" { // what was done on that day may still be the old owner's
+	if r.Precision == "date" { // events on the day of the sale may belong to the previous owner
 		since = since.AddDate(0, 0, 1)
 	}
 	if v.Owned.Before(since) {
@@ -49,11 +47,10 @@ func (a *Authority) Take(v *Vehicle, r *record.Record, index uint64) {
 	}
 }
 
-// allBy reports whether a member wrote all that there is about the vehicle.
+// allBy reports whether a member wrote every record of the vehicle.
 func (v *Vehicle) allBy(m *Member) bool { return m != nil && len(v.writers) == 1 && v.writers[m.Name] }
 
-// atVehicle reports whether a record tells what its author read or did at the
-// vehicle itself.
+// atVehicle reports whether a record shows that its author read or worked on the vehicle in person.
 func atVehicle(r *record.Record) bool {
 	switch r.Type {
 	case "odometer.reading/1": // a workshop's own books are imported as documents
@@ -69,8 +66,7 @@ func atVehicle(r *record.Record) bool {
 	return false
 }
 
-// concerns reports whether a record belongs to a case that a member is a party
-// to or may decide, or is what the case is about.
+// concerns reports whether a record is part of, or the target of, a case in which the member is a party or decider.
 func (a *Authority) concerns(m *Member, v *Vehicle, r *record.Record, now time.Time) bool {
 	hash, of := Hex(r.Hash), r.Body.Get("case").Str
 	return slices.ContainsFunc(v.Cases, func(c cases.Part) bool {
@@ -78,8 +74,7 @@ func (a *Authority) concerns(m *Member, v *Vehicle, r *record.Record, now time.T
 	})
 }
 
-// decides reports whether a member may decide a case about the vehicle. To do
-// so it has to know the vehicle.
+// decides reports whether a member may decide one of the vehicle's cases, which requires reading its history.
 func (a *Authority) decides(m *Member, v *Vehicle, now time.Time) bool {
 	return slices.ContainsFunc(v.Cases, func(c cases.Part) bool { return c.Lives(now) && a.decider(m, v, &c) })
 }
@@ -88,30 +83,27 @@ func (a *Authority) decider(m *Member, v *Vehicle, c *cases.Part) bool {
 	return c.Decider(m.Name, m.Kinds, a.Makers(record.VehicleSubject(v.VIN)))
 }
 
-// WholeIdentifier reports whether a manufacturer identifier tells a maker:
-// positions 1 to 3 of a VIN. Makers of few vehicles share these, with a 9 in the
-// third: theirs are 12 to 14, too (49 CFR 565, ISO 3780).
+// WholeIdentifier reports whether wmi identifies a single manufacturer. That takes VIN positions 1 to 3, plus
+// positions 12 to 14 if the third character is 9 (49 CFR 565, ISO 3780).
 func WholeIdentifier(wmi string) bool { return (wmi[2] == '9') == (len(wmi) == 6) }
 
-// makes reports whether a VIN has a whole manufacturer identifier of the member.
+// makes reports whether a VIN matches one of the member's complete manufacturer identifiers.
 func (m *Member) makes(vin string) bool {
 	return slices.ContainsFunc(m.WMI, func(wmi string) bool { return WholeIdentifier(wmi) && matches(vin, wmi) })
 }
 
-// sharesIdentifier is what logs of feature level 1 go by when they say who
-// decides a case: it takes three characters for six, and six for three.
+// sharesIdentifier is the looser match used at feature level 1, which accepts an identifier of either length.
 func (m *Member) sharesIdentifier(vin string) bool {
 	return slices.ContainsFunc(m.WMI, func(wmi string) bool { return matches(vin, wmi) })
 }
 
-// matches reports whether a VIN has the characters of an identifier in their places.
+// matches reports whether a VIN contains wmi at the identifier's positions.
 func matches(vin, wmi string) bool {
 	v, err := record.ParseVIN(vin)
 	return err == nil && (wmi == string(v[:3]) || wmi == string(v[:3]+v[11:14]))
 }
 
-// isMaker reports whether a member is the maker of a vehicle by the rules of
-// the log's feature level.
+// isMaker reports whether a member is a vehicle's manufacturer at the log's feature level.
 func (a *Authority) isMaker(m *Member, vin string) bool {
 	if a.Governance.Level < 2 {
 		return m.sharesIdentifier(vin)

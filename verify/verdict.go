@@ -9,7 +9,7 @@ import (
 	"github.com/milepost-log/milepost/record"
 )
 
-// Verdict is what a verifier says of one record.
+// Verdict is the verification result for one record.
 type Verdict string
 
 // The verdicts.
@@ -26,12 +26,12 @@ const (
 	Invalid          Verdict = "invalid"
 )
 
-// Refused reports whether a record of this verdict should not be in the log.
+// Refused reports whether the log should not have accepted a record with this verdict.
 func (v Verdict) Refused() bool {
 	return v == NotAdmitted || v == Suspended || v == NotAllowed || v == Invalid
 }
 
-// verdictOf is the verdict on a record that could not stand where it does.
+// verdictOf returns the verdict for a record that failed validation.
 func verdictOf(err error) Verdict {
 	switch fault.Code(err) {
 	case "author_unknown", "membership_over":
@@ -44,8 +44,7 @@ func verdictOf(err error) Verdict {
 	return Invalid
 }
 
-// Flags mark what is odd about the times that an author gave, beside the
-// log time that nobody chose. No record is refused for them.
+// Flags mark an author's times that are implausible given the log time. They never invalidate a record.
 const (
 	EventAhead    = "event_ahead"    // event_time more than ten minutes after the log time
 	CapturedAhead = "captured_ahead" // captured_time more than 24 hours after the log time
@@ -53,7 +52,7 @@ const (
 
 // Result is the verdict on one entry of the file's subject.
 type Result struct {
-	Subject string // the history that it stands in
+	Subject string // the history that contains the entry
 	Index   uint64
 	Time    int64 // log time, ms
 	Hash    [32]byte
@@ -65,7 +64,7 @@ type Result struct {
 	Flags   []string
 }
 
-// verdicts is step 5.
+// verdicts assigns a verdict to every entry and returns the first failure.
 func (c *check) verdicts() error {
 	c.consistent()
 	var failure error
@@ -93,7 +92,7 @@ func (c *check) verdicts() error {
 	return failure
 }
 
-// allShown: nothing is withheld, unless the caller accepts that.
+// allShown rejects withheld entries unless the caller allows them.
 func (c *check) allShown() error {
 	if c.rep.Withheld == 0 || c.opt.AllowWithheld {
 		return nil
@@ -102,9 +101,8 @@ func (c *check) allShown() error {
 		WithHint("ask the holder for the whole file, or allow withheld records")
 }
 
-// consistent holds the shown records against each other, as the state
-// machine did before it let them in: an id of an author once, and one
-// vehicle.created.
+// consistent repeats the state machine's uniqueness checks: one record per author and ID, and one vehicle.created
+// per vehicle.
 func (c *check) consistent() {
 	type named struct {
 		author string
@@ -130,9 +128,7 @@ func (c *check) consistent() {
 	}
 }
 
-// references: what a record refers to stands before it in the right history
-// of the same vehicle, as far as the file shows. It is asked at the record's
-// own place in the replay.
+// references validates a record's references during replay, skipping targets that the file withholds or omits.
 func (c *check) references(s *shown) error {
 	for _, ref := range s.rec.References() {
 		found := c.find(s, historyOf(ref.Type, s.rec.Vehicle()), ref.Hash)
@@ -173,8 +169,7 @@ func (c *check) judge(res *Result, s *shown) {
 	}
 }
 
-// revokedKey says what a later revocation means for a record that came into
-// the log at a time (ms) when the key still counted.
+// revokedKey returns the verdict and reason for a record logged at time at (ms), before its key was revoked.
 func revokedKey(k *Key, rev *Revocation, at int64) (Verdict, string) {
 	reason := k.ended()
 	switch rev.Reason {
@@ -191,7 +186,7 @@ func revokedKey(k *Key, rev *Revocation, at int64) (Verdict, string) {
 	return LaterCompromised, reason + fmt.Sprintf("; compromised since %s: this record came into the log %s that", rev.Since, side)
 }
 
-// ended says how a key was revoked.
+// ended describes a key's revocation.
 func (k *Key) ended() string {
 	rev := k.Revoked
 	s := fmt.Sprintf("key %s revoked after log index %d; reported by %s on %s", k.ID, rev.Index, rev.By, FormatLogTime(rev.Time))

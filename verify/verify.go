@@ -14,57 +14,52 @@ import (
 	"github.com/milepost-log/milepost/verify/cases"
 )
 
-// FeatureLevel is the newest feature level of a log that this program can
-// judge. A log begins at level 1, and what stands below a raise is judged by the
-// level of then. Level 2 tells a maker by its whole identifier where it says who
-// decides a case (Authority.isMaker), knows a former key in a policy under another name too,
-// and has the clocks of 2026 for the deadlines of cases (cases.ZoneAt).
+// FeatureLevel is the highest feature level that this version supports. A log starts at level 1, and each record is
+// validated at the level in force when it was added. Level 2 matches manufacturers by their complete identifier,
+// recognises former keys under new names, and uses the 2026 time zone table (cases.ZoneAt).
 const FeatureLevel = 2
 
-// Options say what the caller holds and means.
+// Options configures Verify.
 type Options struct {
-	Policy *Policy   // what must have signed; held beforehand
+	Policy *Policy   // trust policy, obtained independently of the file
 	Now    time.Time // the caller's clock
-	// Subject is the history that the caller means, vehicle/<VIN>; "" takes
-	// the file's word for it, and the report says so.
+	// Subject is the expected history, such as vehicle/<VIN>. If it is empty, the file's subject is used and the
+	// report has a warning.
 	Subject string
-	MaxAge  time.Duration // refuse a file that is complete only as of longer ago; 0 for any age
-	// AllowWithheld accepts a file in which the holder withholds the contents
-	// of some entries of the history itself.
+	MaxAge  time.Duration // maximum age of the file; 0 for no limit
+	// AllowWithheld accepts a file that withholds entries of its own subject.
 	AllowWithheld bool
-	// LeaseKM is how many kilometres a lease contract allows in all, which no
-	// record says; 0 if the caller doesn't know either.
+	// LeaseKM is a lease contract's total allowance in kilometres, which is not on the log. It is 0 if unknown.
 	LeaseKM int64
 }
 
 // OldAge is the age of a file beyond which a report carries a warning.
 const OldAge = 30 * 24 * time.Hour
 
-// Report is what a proof file shows. Its zero parts are unknown.
+// Report is the result of verifying a proof file. Fields that could not be determined are zero.
 type Report struct {
 	Verified    bool
-	Genuine     bool  // nothing in it is false or missing; Options may still refuse its age, or what is withheld
-	Failure     error // why not; a *fault.Error
+	Genuine     bool  // all proofs hold, although Options may reject the file's age or withheld entries
+	Failure     error // a *fault.Error if Verified is false
 	Subject     string
 	Origin      string
-	Head        *Head  // the tree head that satisfies the policy, the caller's own or that of the last bridge
-	Later       bool   // Head is a later one than the file's, by a bridge of its seal
+	Head        *Head  // the checkpoint that satisfies Policy
+	Later       bool   // Head comes from a bridge and is later than the file's own checkpoint
 	Size        uint64 // tree size up to which the history is complete
-	AsOf        int64  // when it was, seconds since 1970 UTC; 0 if unknown
+	AsOf        int64  // time up to which the history is complete, in Unix seconds; 0 if unknown
 	SealTime    int64  // ms
-	Tolerates   int    // liars that the policy tolerates
-	Records     int    // of the subject's own history
-	Withheld    int    // of those
+	Tolerates   int    // number of dishonest cosigners that the policy tolerates
+	Records     int    // entries in the subject's own history
+	Withheld    int    // withheld entries among Records
 	Results     []Result
 	Warnings    []string
 	Governance  *Governance
-	Policy      *Policy  // the policy held at last: the caller's own, or that of the last bridge
-	PolicySteps []string // policies followed by bridges, in words
-	// Meaning is what the records add up to: inference, not evidence. nil
-	// unless the file is verified and about a vehicle.
+	Policy      *Policy  // the caller's policy, advanced by any bridges
+	PolicySteps []string // description of each policy change followed
+	// Meaning is the interpretation of the records. It is nil unless the file is verified and concerns a vehicle.
 	Meaning  *Meaning
-	Campaign *Campaign // likewise; nil unless the file is about a recall campaign
-	Found    *Meaning  // as Meaning, of any genuine file: what Options refuse is still no secret
+	Campaign *Campaign // nil unless the file is verified and concerns a recall campaign
+	Found    *Meaning  // like Meaning, but also set for a genuine file that Options rejects
 }
 
 // check is one run of Verify.
@@ -76,10 +71,10 @@ type check struct {
 	auth *Authority
 	all  map[uint64]*shown // every entry that shows its record, by log index
 
-	rules    Rules         // in force at the last record of the file's subject
-	casework *cases.Memory // as far as the replay has come
+	rules    Rules         // rules in force at the subject's last record
+	casework *cases.Memory // case state at the current replay position
 
-	byHash   map[string]FileEntry // first entry of a history with a leaf hash, by subject, space and hex
+	byHash   map[string]FileEntry // first matching entry, keyed by "subject hexhash"
 	withheld map[string][]uint64  // log indices of withheld entries, by subject
 
 	unknown *unknownTerm // first term in the file that this version does not define
@@ -89,9 +84,9 @@ type shown struct {
 	entry   FileEntry
 	subject string
 	rec     *record.Record
-	err     error    // verdict of the authority
-	doubts  []string // what could not be checked of its case
-	carried *carried // nil unless it carries a reading that the file shows nowhere else
+	err     error    // result of the authority check
+	doubts  []string // case checks that were skipped
+	carried *carried // embedded reading, unless the file also shows the original
 }
 
 // Verify checks a proof file by the steps of docs/format.md, section 9. The
@@ -117,7 +112,7 @@ func Verify(data []byte, opt Options) *Report {
 	return c.rep
 }
 
-// inTurn takes steps up to the first that fails.
+// inTurn runs steps in order and returns the first error.
 func inTurn(steps ...func() error) error {
 	for _, step := range steps {
 		if err := step(); err != nil {
@@ -127,7 +122,7 @@ func inTurn(steps ...func() error) error {
 	return nil
 }
 
-// subject: the file is about what the caller means, and has that history.
+// subject checks that the file has the expected subject and contains its history.
 func (c *check) subject() error {
 	f := c.file
 	if _, err := record.SubjectClass(f.Subject); err != nil {
@@ -148,7 +143,7 @@ func (c *check) subject() error {
 	}
 	if c.opt.Subject == "" {
 		if c.file.ownVehicle(f.Subject) {
-			c.rep.Warnings = append(c.rep.Warnings, "the vehicle is the one that the file names: compare its VIN with the car")
+			c.rep.Warnings = append(c.rep.Warnings, "the VIN was taken from the file: compare it with the vehicle")
 		}
 	} else if f.Subject != c.opt.Subject {
 		return fault.New("subject", "subject", fmt.Sprintf("the file is about %s, not %s", f.Subject, c.opt.Subject))
@@ -161,14 +156,13 @@ func (c *check) subject() error {
 	return nil
 }
 
-// ownVehicle reports whether a history is one of the vehicle that the file
-// is about: those whose contents its holder may withhold.
+// ownVehicle reports whether subject is one of the file's vehicle's histories. Only these may have withheld entries.
 func (f *File) ownVehicle(subject string) bool {
 	return strings.HasPrefix(f.Subject, "vehicle/") && contains(historiesAbout(f.Subject), subject)
 }
 
-// records opens every note: each is well formed and of the history that it
-// stands in, and no two entries disagree about one place of the log.
+// records parses every note. It checks that each belongs to its history and that no two entries conflict at one log
+// index.
 func (c *check) records() error {
 	places := map[uint64]FileEntry{}
 	c.byHash, c.withheld = map[string]FileEntry{}, map[string][]uint64{}
@@ -201,12 +195,12 @@ func (c *check) records() error {
 				return fault.New("record_elsewhere", at, "the record does not belong to this history; it names "+strings.Join(r.Subjects, ", "))
 			}
 			if r.Def == nil && isAuthority(h.Subject) {
-				return fault.New("newer_needed", at, "a record of type "+r.Type+" decides who may write, and this program does not know it").
+				return fault.New("newer_needed", at, "a record of type "+r.Type+" affects authority, and this version does not support it").
 					WithHint("get a newer milepost")
 			}
 			if r.Def == nil {
-				// Nobody reads the body of an unknown type, and nothing bounds
-				// how many values it has: in memory they take forty times the note.
+				// Drop the body of an unknown type. It is never read, and its parsed form can be forty times the
+				// size of the note.
 				r.Body = jcs.Make()
 				r.Envelope = r.Envelope.With("body", r.Body)
 			}
@@ -216,8 +210,7 @@ func (c *check) records() error {
 	return nil
 }
 
-// belonging: the file has the histories that its shown records need, and none
-// that does not belong into it.
+// belonging checks that the file has exactly the histories that its visible records require or allow.
 func (c *check) belonging() error {
 	var own []*record.Record
 	for _, s := range c.all {
@@ -241,23 +234,23 @@ func (c *check) belonging() error {
 	}
 	if len(missing) > 0 {
 		sort.Strings(missing)
-		return fault.New("history_missing", "histories", "the file lacks the history of "+missing[0]+", who wrote some of what it shows")
+		return fault.New("history_missing", "histories", "the file lacks the history of "+missing[0]+", the author of some of its records")
 	}
 	return nil
 }
 
-// isNotice reports whether a subject is what a member announces. A file about
-// a vehicle may carry such histories, whole, for plans and outages in them.
+// isNotice reports whether subject is a member's notices. A vehicle's file may include these for service plans and
+// outages.
 func isNotice(subject string) bool { return strings.HasPrefix(subject, "notice/") }
 
-// isAuthority reports whether a subject is a history that says who may write.
+// isAuthority reports whether subject is the governance history or a member history.
 func isAuthority(subject string) bool {
 	return subject == record.Governance || strings.HasPrefix(subject, "member/")
 }
 
-// histories is step 3: each history is complete as the seal's index root says.
+// histories verifies each history against the seal's index root.
 func (c *check) histories() error {
-	// All are in order before any is looked into: diagnose replays them.
+	// Check the order first, because diagnose replays all histories.
 	if err := c.order(); err != nil {
 		return err
 	}
@@ -270,7 +263,7 @@ func (c *check) histories() error {
 		key := SubjectKey(h.Subject)
 		if len(h.Entries) == 0 {
 			if err := p.VerifyAbsent(root, key); err != nil {
-				return fault.New("index_absent", h.Subject, "that the log holds no record of it is not shown").Because(err)
+				return fault.New("index_absent", h.Subject, "the file does not prove that this history is empty").Because(err)
 			}
 			continue
 		}
@@ -286,9 +279,8 @@ func (c *check) histories() error {
 	return nil
 }
 
-// order: log indices rise, nothing lies after the seal, and log times fall
-// neither in a history nor from one to another, for deadlines and the dates
-// of compromised keys are compared with them.
+// order checks that log indices increase, that no entry follows the seal, and that log times never decrease across
+// histories. Deadlines and compromise dates depend on these times.
 func (c *check) order() error {
 	var entries []FileEntry
 	for _, h := range c.file.Histories {
@@ -300,7 +292,7 @@ func (c *check) order() error {
 			case e.Index >= c.seal.Index:
 				return fault.New("history_future", at, fmt.Sprintf("log index %d is not below the seal's, %d", e.Index, c.seal.Index))
 			case e.Time > c.seal.Time:
-				return fault.New("history_future", at, "its log time lies after the seal's")
+				return fault.New("history_future", at, "the entry's log time is after the seal's")
 			}
 		}
 		entries = append(entries, h.Entries...)
@@ -309,36 +301,34 @@ func (c *check) order() error {
 	for i, e := range entries {
 		if i > 0 && e.Time < entries[i-1].Time {
 			return fault.New("history_time", fmt.Sprintf("log index %d", e.Index),
-				fmt.Sprintf("its log time lies before that of log index %d", entries[i-1].Index))
+				fmt.Sprintf("the entry's log time is before log index %d", entries[i-1].Index))
 		}
 	}
 	return nil
 }
 
-// diagnose adds to the refusal of a history what gave it away, where that can
-// be told: a record whose own signature does not fit was changed; where all
-// fit, records were left out, added, moved or redated.
+// diagnose adds the likely cause to a history's rejection. An invalid signature indicates an altered record.
+// Otherwise records were omitted, added, moved or redated.
 func (c *check) diagnose(h FileHistory, refusal *fault.Error) error {
 	if c.unknown != nil {
 		return refusal // some records could not be opened, so they cannot be replayed
 	}
 	warnings := c.rep.Warnings
-	err := c.authority() // as far as it goes
-	// What it reports is the word of a history that is not proven.
+	err := c.authority() // replays up to the first failure
+	// Discard results derived from an unproven history.
 	c.rep.Governance, c.rep.Warnings = nil, warnings
 	for _, e := range h.Entries {
 		if s := c.all[e.Index]; s != nil && s.err != nil {
-			return refusal.WithHint(fmt.Sprintf("look at the record at log index %d: %v", e.Index, s.err))
+			return refusal.WithHint(fmt.Sprintf("check the record at log index %d: %v", e.Index, s.err))
 		}
 	}
 	if err != nil {
 		return refusal.WithHint(err.Error())
 	}
-	return refusal.WithHint("every record shown fits its signature, so some were left out, added, moved or redated")
+	return refusal.WithHint("every signature is valid, so records were left out, added, moved or redated")
 }
 
-// authority is step 4: replay of who may write, in log order, giving every
-// shown record the word of the authority at its own place.
+// authority replays all visible records in log order and checks each against the authority at its position.
 func (c *check) authority() error {
 	c.auth = c.begin()
 	c.casework = cases.NewMemory()
@@ -351,7 +341,7 @@ func (c *check) authority() error {
 		at := Place{i, s.entry.Time}
 		if s.err = c.auth.Check(s.rec, at, certs.VerifyEd25519); s.err == nil {
 			c.auth.Apply(s.rec, at)
-			if g := c.auth.Governance; g.Level > FeatureLevel { // what follows is by rules that are not known here
+			if g := c.auth.Governance; g.Level > FeatureLevel { // later records follow rules that this version lacks
 				return fault.New("newer_needed", record.Governance, fmt.Sprintf("the log is at feature level %d, this program at %d", g.Level, FeatureLevel)).
 					WithHint("get a newer milepost")
 			}
@@ -362,7 +352,7 @@ func (c *check) authority() error {
 				s.err = c.carries(s, at)
 			}
 		} else if isAuthority(s.subject) {
-			return fault.New("authority", fmt.Sprintf("%s, log index %d", s.subject, i), "this record could not stand in the log").Because(s.err)
+			return fault.New("authority", fmt.Sprintf("%s, log index %d", s.subject, i), "the log could not have accepted this record").Because(s.err)
 		} else if s.rec.Def == nil && fault.Code(s.err) == "unknown_type" && contains(c.auth.Governance.Rules.Types, s.rec.Type) {
 			s.err = c.auth.checkUnknown(s.rec, at, certs.VerifyEd25519)
 		}
@@ -371,7 +361,7 @@ func (c *check) authority() error {
 		}
 	}
 	for i, s := range c.all {
-		// The replay knew no such key at that place; by now it may.
+		// Give a better error if the key was registered later in the log.
 		if k := c.auth.Key(s.rec); fault.Code(s.err) == "key_unknown" && k != nil && k.Use == UseRecord && k.Index > i {
 			s.err = keyEarly(k)
 		}
@@ -389,9 +379,7 @@ func (c *check) authority() error {
 	return nil
 }
 
-// begin is the authority before the file's first record: of the policy's own
-// log, or of one whose leaves that begins with, if the file shows a genesis
-// that says so.
+// begin returns the initial authority. It allows predecessor logs only if the file's genesis names one.
 func (c *check) begin() *Authority {
 	origin := c.opt.Policy.Origin()
 	for _, s := range c.all {
@@ -415,7 +403,7 @@ func (c *check) indices() []uint64 {
 func (c *check) age() error {
 	asOf := c.rep.AsOf
 	if asOf == 0 {
-		c.rep.Warnings = append(c.rep.Warnings, "no usable cosignature time: as of when the history is complete is unknown")
+		c.rep.Warnings = append(c.rep.Warnings, "no usable cosignature time: the age of the file is unknown")
 		if c.opt.MaxAge > 0 {
 			return fault.New("too_old", "", "the age of the file is unknown")
 		}
@@ -463,5 +451,5 @@ func plural(n int, word string) string {
 	return word + "s"
 }
 
-// Hex writes a hash as JSON and URLs carry it.
+// Hex encodes a hash for JSON and URLs.
 func Hex(h [32]byte) string { return hex.EncodeToString(h[:]) }

@@ -9,15 +9,13 @@ import (
 	"github.com/milepost-log/milepost/record"
 )
 
-// Withhold leaves out the contents of the records that selectors name: types,
-// with or without version ("odometer.reading"), or leaf hashes of 64 hex
-// digits. Their leaf hashes stay, so that the count and the proof stay too.
-// It reaches the histories of the file's own vehicle only. Histories of
-// members that no shown record needs any more leave the file, for they would
-// tell who wrote the others. It returns how many records lost their contents.
+// Withhold removes the contents of the vehicle's records that match the selectors, and returns their number. A
+// selector is a record type, with or without version, or a hexadecimal leaf hash. The leaf hashes remain, so the
+// file still verifies. Member histories that are no longer needed are removed, because they would reveal the
+// authors.
 //
-// Errors: withhold_none for what the file does not show, unknown_type for
-// what is no type at all, record for a file that cannot be read.
+// It fails with withhold_none if a selector matches nothing, unknown_type for an invalid selector, and record for a
+// malformed file.
 func (f *File) Withhold(selectors ...string) (int, error) {
 	notes, err := f.ownNotes()
 	if err != nil {
@@ -51,9 +49,8 @@ func (f *File) Withhold(selectors ...string) (int, error) {
 	return len(gone), nil
 }
 
-// dropNotices takes out what those announced who wrote nothing that is still
-// shown, for that would name them, and lists the histories that say who may
-// write which the file needs now.
+// dropNotices removes the notices of members whose records are all withheld, since these would identify them. It
+// returns the authority histories that the file still needs.
 func (f *File) dropNotices(before []ownNote, shown []*record.Record) (needed []string) {
 	named := func(rs []*record.Record, notice string) bool {
 		return slices.Contains(AuthorityHistories(rs), "member"+strings.TrimPrefix(notice, "notice"))
@@ -67,7 +64,7 @@ func (f *File) dropNotices(before []ownNote, shown []*record.Record) (needed []s
 	})
 	needed = AuthorityHistories(shown)
 	for _, h := range f.Histories {
-		// A notice is of one member, its author.
+		// Verifying a notice needs its author's member history.
 		if isNotice(h.Subject) && len(h.Entries) > 0 {
 			needed = append(needed, "member"+strings.TrimPrefix(h.Subject, "notice"))
 		}
@@ -85,7 +82,7 @@ func (n ownNote) answersTo(selector string) bool {
 	return selector == n.rec.Type || selector == bare || selector == Hex(n.entry.Hash)
 }
 
-// ownNotes opens what the file shows of its vehicle.
+// ownNotes parses the visible records of the file's vehicle.
 func (f *File) ownNotes() (notes []ownNote, err error) {
 	for i := range f.Histories {
 		h := &f.Histories[i]
@@ -107,7 +104,7 @@ func (f *File) ownNotes() (notes []ownNote, err error) {
 	return notes, nil
 }
 
-// notHere says why a selector names nothing in a file.
+// notHere explains why a selector matches nothing.
 func notHere(selector string) error {
 	if isHash(selector) {
 		return fault.New("withhold_none", selector, "the file shows no record of this leaf hash").
@@ -116,7 +113,7 @@ func notHere(selector string) error {
 	for _, t := range record.Types() {
 		if bare, _, _ := strings.Cut(t.Name, "/"); selector == t.Name || selector == bare {
 			return fault.New("withhold_none", selector, "the file shows no record of this type").
-				WithHint("milepost history lists what there is")
+				WithHint("milepost history lists the records")
 		}
 	}
 	return record.ErrUnknownType(selector)

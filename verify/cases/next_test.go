@@ -189,7 +189,7 @@ func TestNextInWords(t *testing.T) {
 		{requested, "correction.decided/1:accepted", Possible{
 			Who: "the manufacturer's support; if the manufacturer is a party or not a member: an arbitrator of any arbitration body",
 			Not: []string{"dealer.example", "garage.example"}, Then: "in force",
-			Needs: []string{"no newer decision on the reading", "effective: the corrected values", "where the mileage falls: a record in refs not younger than the reading, or an attachment"},
+			Needs: []string{"no newer decision on the reading", "effective: the corrected values", "to lower the mileage, an attachment or a record in refs no newer than the reading"},
 		}},
 		{wrongCar, "record.reattributed/1", Possible{
 			Who: "the manufacturer's support; if the manufacturer is a party or not a member: an arbitrator of any arbitration body",

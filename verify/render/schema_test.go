@@ -80,7 +80,7 @@ func TestReportsFitTheSchema(t *testing.T) {
 		}
 	}
 	check("a recall", recallReport(t))
-	refused := check("refused", &verify.Report{Warnings: []string{"the vehicle is the one that the file names"}, Failure: fault.New("proof_form", "", "not a proof file").WithHint("get it again")})
+	refused := check("refused", &verify.Report{Warnings: []string{"the VIN was taken from the file: compare it with the vehicle"}, Failure: fault.New("proof_form", "", "not a proof file").WithHint("get it again")})
 	if refused["judgement"] != nil || refused["cases"] != nil {
 		t.Error("a file that is not verified is judged")
 	}

@@ -225,7 +225,7 @@ func brokenStory(t testing.TB) Input {
 	in := wholeStory(t)
 	in.Report.Verified, in.Report.Genuine = false, false
 	in.Report.Failure = fault.New("index_present", "vehicle/"+storyVIN, "these 9 records are not the complete, unchanged history that the log sealed").
-		WithHint("look at the record at log index 7")
+		WithHint("check the record at log index 7")
 	return in
 }
 
