@@ -133,6 +133,7 @@ func (k *preview) doubts(r *record.Record, v *car) (all []client.Warning) {
 		out := client.Warning{Code: w.Code, Text: w.Text}
 		if len(w.Suggestions) > 0 {
 			out.Suggestion = w.Suggestions[0].Text()
+			out.SuggestedValue, out.SuggestedUnit = w.Suggestions[0].Value, w.Suggestions[0].Unit
 		}
 		if !v.open && !ofTheRecord[w.Code] {
 			out = client.Warning{Code: w.Code, Text: "it does not go with what is on the log about this vehicle: read the odometer once more, and compare the VIN"}

@@ -65,6 +65,9 @@ type Warning struct {
 	Code       string `json:"code"`
 	Text       string `json:"text"`
 	Suggestion string `json:"suggestion,omitempty"`
+
+	SuggestedValue int64  `json:"suggested_value,omitempty" doc:"the suggested mileage as a number"`
+	SuggestedUnit  string `json:"suggested_unit,omitempty" doc:"its unit: KMT or SMI"`
 }
 
 // OwnRequest names vehicles, as VINs or short/NUMBER.
