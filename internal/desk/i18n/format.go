@@ -17,6 +17,9 @@ type (
 	Day      string    // a calendar day in the form 2026-01-02, which no time zone shifts
 )
 
+// Hundredths is a message argument for a quantity: 150 prints as 1.5, and 200 as 2.
+type Hundredths int64
+
 // locale holds a language's conventions for numbers and dates.
 type locale struct {
 	name           string

@@ -67,6 +67,8 @@ func (p *Printer) Format(value any) string {
 		return p.Number(v)
 	case uint64:
 		return p.Number(int64(v))
+	case Hundredths:
+		return p.Decimal(float64(v)/100, -1)
 	case money.Amount:
 		return p.Money(v)
 	case *money.Amount:
