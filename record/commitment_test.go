@@ -204,7 +204,7 @@ func TestOpeningsFitTheirRecords(t *testing.T) {
 	wantCode(t, err, "field")
 }
 
-// A body has commitments of its own; those of lists are found too.
+// Commitments are found in the body, including inside lists.
 func TestCommitmentsOfABody(t *testing.T) {
 	t.Parallel()
 	cost := CommitmentKey{7}.Commit(draftID, "cost", "129.00 EUR")
@@ -258,13 +258,13 @@ func TestOpeningsAreWrittenAndRead(t *testing.T) {
 	if _, err := FormatOpenings(nil); err == nil {
 		t.Error("a file without openings was written")
 	}
-	// It is the value that is wrong, and no file yet that could be damaged.
+	// The error must blame the value, not a damaged file.
 	for value, why := range map[string]string{"a\nb": "plate: character U+000A", strings.Repeat("x", MaxPersonalValue+1): "openings[0].value: text of 1 to 4000 bytes"} {
 		if _, err := FormatOpenings([]Opening{NewOpening(key, draftID, "plate", value)}); err == nil || !strings.HasPrefix(err.Error(), why) || strings.Contains(fault.Hint(err), "get it again") {
 			t.Errorf("%.20q: %v, %s", value, err, fault.Hint(err))
 		}
 	}
-	// The cap is that of the file, newline and all: readers stop there.
+	// The size limit includes the final newline.
 	if _, err := ParseOpenings(append(bytes.Repeat([]byte(" "), MaxOpeningsBytes), '\n')); !strings.Contains(err.Error(), "at most") {
 		t.Error(err)
 	}

@@ -8,8 +8,7 @@ import (
 	"github.com/milepost-log/milepost/record/jcs"
 )
 
-// What a buyer would miss in the one line of a record is told below it, and
-// nothing of what records only commit to.
+// Details add information for buyers and never include commitments.
 func TestWhatRecordsSayInDetail(t *testing.T) {
 	t.Parallel()
 	told := map[string][]string{}

@@ -10,7 +10,7 @@ import (
 
 var update = flag.Bool("update", false, "write docs/records.md anew")
 
-// The page about the types is what the definitions say today.
+// docs/records.md matches the current definitions.
 func TestDocsAreCurrent(t *testing.T) {
 	const page = "../docs/records.md"
 	want := Docs()
@@ -28,8 +28,7 @@ func TestDocsAreCurrent(t *testing.T) {
 	}
 }
 
-// The page tells of every type all that there is: each field, its sentence,
-// its example, and nothing that breaks a table.
+// The reference has every type's fields, description and example, in valid tables.
 func TestDocsTellEverything(t *testing.T) {
 	t.Parallel()
 	page := string(Docs())

@@ -8,7 +8,7 @@ import (
 	"github.com/milepost-log/milepost/record/jcs"
 )
 
-// A workshop signs what it read off an odometer.
+// A workshop signs an odometer reading.
 func ExampleSign() {
 	key, err := certs.NewEd25519Signer("dealer.example/lyon", make([]byte, 32)) // a real one is random
 	if err != nil {

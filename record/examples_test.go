@@ -98,15 +98,14 @@ var testRules = obj("calendars", []jcs.Value{obj("days_off", []string{"2026-12-2
 type example struct {
 	subject string // or several, with spaces between them
 	body    jcs.Value
-	also    []jcs.Value // other bodies that pass: without what may be absent
+	also    []jcs.Value // further valid bodies that omit optional fields
 }
 
-// examples is an example of every type that has every field that it may
-// have: that of the definition, unless one stands here. A new type is tested
-// by being defined.
+// examples holds a body with every field for each type. It defaults to the definition's example, so new types are
+// tested automatically.
 var examples = map[string]example{}
 
-// After those of the definitions: their files come before those of tests.
+// This runs after the definitions, because test files are initialised last.
 func init() {
 	for _, d := range Types() {
 		e := example{subject: defaultSubjects(d), also: alsoPass[d.Name]}
@@ -137,8 +136,7 @@ func defaultSubjects(d *Type) string {
 	return of[d.Subjects[0]]
 }
 
-// fullBodies are those of which the definition's example lacks a field that
-// would be out of the way there.
+// fullBodies replaces examples that omit an uncommon field.
 var fullBodies = map[string]jcs.Value{
 	"log.genesis/1": obj(
 		"feature_level", 1, "founding", testFounding, "nodes", []jcs.Value{testNode("east"), testNode("west")},
@@ -247,8 +245,7 @@ func exampleOf(typ string) jcs.Value {
 	return testEnvelope(typ, e.subject, e.body)
 }
 
-// noteOf writes a record note with a signature that nobody made: Open checks
-// none.
+// noteOf builds a note with a dummy signature, which Open does not verify.
 func noteOf(envelope jcs.Value) []byte {
 	n := certs.Note{Text: Header + "\n" + string(envelope.Bytes()) + "\n",
 		Sigs: []certs.Sig{{Name: testAuthor, ID: 1, Bytes: make([]byte, 64)}}}
@@ -291,7 +288,7 @@ func TestEveryTypeHasAnExampleThatPasses(t *testing.T) {
 	}
 }
 
-// An example that is signed is what the log takes.
+// Every example can be signed and opened.
 func TestExamplesCanBeSigned(t *testing.T) {
 	t.Parallel()
 	for _, d := range Types() {

@@ -11,18 +11,16 @@ import (
 	"github.com/milepost-log/milepost/record/jcs"
 )
 
-// The tests of this file are driven from the definitions: every field of
-// every type is broken in every way that its kind knows, and the error has
-// to name it. A new type, or a new field, is tested by being defined.
+// These tests are generated from the definitions. They invalidate every field in every way and require the error to
+// name it, so new types and fields are covered automatically.
 
-// place is one value inside a record: where it is, its definition, and how
-// to put another one there.
+// place is one value inside a record, with its path, definition and setter.
 type place struct {
 	at    string
 	kind  Kind
-	field *Field // of an object; nil for what stands in a list
+	field *Field // nil for a list element
 	value jcs.Value
-	put   func(jcs.Value) jcs.Value // the whole envelope with another value there; no value takes it out
+	put   func(jcs.Value) jcs.Value // returns the envelope with this value replaced; the zero Value removes it
 }
 
 // places walks a value along its definition.
@@ -89,9 +87,7 @@ func named(t *testing.T, envelope jcs.Value, at, why string) {
 	}
 }
 
-// refusesChange demands that the example of a type is refused once fields of
-// its body are changed, names and values in turn, and that the error names
-// the place and says why.
+// refusesChange applies name-value pairs to a type's example and expects an error with the given path and reason.
 func refusesChange(t *testing.T, typ string, change []any, at, says string) {
 	t.Helper()
 	body := examples[typ].body
@@ -105,7 +101,7 @@ func refusesChange(t *testing.T, typ string, change []any, at, says string) {
 	}
 }
 
-// wrong are values that a kind refuses, by what is wrong with them.
+// wrong returns invalid values for a kind, keyed by their fault.
 func wrong(k Kind) map[string]jcs.Value {
 	text := func(n int) jcs.Value { return jcs.Text(strings.Repeat("x", n)) }
 	switch k := k.(type) {
@@ -173,7 +169,7 @@ func TestEveryFieldRefusesWhatItIsNot(t *testing.T) {
 
 func TestNoRequiredFieldMayBeMissing(t *testing.T) {
 	t.Parallel()
-	// Optional by its definition, but not in the example, by a rule.
+	// These fields are optional, but a cross-field rule requires them in the example.
 	ruled := map[string]bool{"odometer.reading/1 body.precision": true, "odometer.reading/1 body.unit": true, "odometer.reading/1 body.value": true, "key.revoked/1 body.since": true,
 		"correction.requested/1 body.claim.value": true, "evidence.external/1 attachments": true,
 		"warranty.claim/1 body.prior": true, "part.order/1 body.case": true, "part.order/1 body.prev": true, "part.return/1 body.case": true, "part.return/1 body.prev": true,
@@ -191,7 +187,7 @@ func TestNoRequiredFieldMayBeMissing(t *testing.T) {
 				}
 				without := p.put(jcs.Value{})
 				if d.Name == "record.reattributed/1" && p.at == "body.to_vehicle" {
-					without = without.With("subjects", jcs.Texts([]string{"vehicle/" + testVIN})) // and so in one history less
+					without = without.With("subjects", jcs.Texts([]string{"vehicle/" + testVIN})) // the record then has one subject fewer
 				}
 				if !p.field.Optional || ruled[d.Name+" "+p.at] {
 					named(t, without, p.at, "leaving it out")
@@ -221,11 +217,10 @@ func TestNoObjectHasOtherFields(t *testing.T) {
 	}
 }
 
-// What is exactly at a cap passes, one over it does not.
+// A value at its limit is accepted, and a larger one is rejected.
 func TestCaps(t *testing.T) {
 	t.Parallel()
-	// Asked of the kind, not of the record: a rule over several fields may
-	// still have its say there.
+	// Validate the field alone, since a cross-field rule might still reject the record.
 	passes := func(t *testing.T, d *Type, p place, v jcs.Value, why string) {
 		t.Helper()
 		if err := p.kind.check(v, p.at); err != nil {
@@ -254,7 +249,7 @@ func TestCaps(t *testing.T) {
 						few[i] = p.value.List[0]
 					}
 					if len(jcs.Array(few...).Bytes()) > MaxBytes-1000 {
-						return // the cap on the whole record comes first
+						return // the record's size limit applies first
 					}
 					named(t, p.put(jcs.Array(few...)), p.at, "one value too many")
 					passes(t, d, p, jcs.Array(few[:k.Max]...), "as many values as may be")

@@ -36,7 +36,7 @@ func proposalOf(t testing.TB, records int) *Proposal {
 	return p
 }
 
-// Whoever drafts hears that a record is too large, not whoever signs last.
+// An oversized record is rejected when it is drafted, not at the last signature.
 func TestAProposalHasRoomForItsSignatures(t *testing.T) {
 	t.Parallel()
 	propose := func(size int) error {
@@ -63,7 +63,7 @@ func TestAProposalGathersSignaturesOneByOne(t *testing.T) {
 	if _, err := p.Records[0].Note(); fault.Code(err) != "proposal_unsigned" || !strings.Contains(err.Error(), "board.example/chair, board.example/clerk") {
 		t.Fatalf("without signatures: %v", err)
 	}
-	// The order in which they sign is no matter; each passes the file on.
+	// Signers may sign in any order.
 	for i, s := range []certs.Signer{clerk, chair} {
 		back, err := ParseProposal(p.Bytes())
 		if err != nil {

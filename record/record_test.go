@@ -128,7 +128,7 @@ func TestGovernedSignatures(t *testing.T) {
 	}
 }
 
-// A type that this program does not know is let through, its body unread.
+// Open accepts an unknown type without validating its body.
 func TestUnknownTypes(t *testing.T) {
 	t.Parallel()
 	e := testEnvelope("vehicle.painted/1", "vehicle/"+testVIN, obj("colour", "red"))
@@ -237,7 +237,7 @@ func TestEnvelopeRules(t *testing.T) {
 	}
 }
 
-// What no single field can say.
+// Cross-field rules.
 func TestRulesOfTheTypes(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
@@ -283,7 +283,7 @@ func TestRulesOfTheTypes(t *testing.T) {
 	} {
 		refusesChange(t, c.typ, c.change, c.at, c.says)
 	}
-	// No member lives inside the log.
+	// A member's name must not be below the origin.
 	inside := testOrigin + "/x"
 	keys := jcs.Texts([]string{testKey(inside, "x").VKey()})
 	body := examples["member.admitted/1"].body.With("name", jcs.Text(inside)).With("keys", keys)

@@ -8,8 +8,7 @@ import (
 	"testing"
 )
 
-// right is one line of testdata/rights.txt, which the tests of the node hold
-// the rules of a new log against, too.
+// right is one line of testdata/rights.txt. The node tests also compare a new log's rules with that file.
 type right struct{ class, writers, fields string }
 
 func rights(t *testing.T) map[string]right {
@@ -35,10 +34,8 @@ func rights(t *testing.T) map[string]right {
 	return table
 }
 
-// Who may write and read each type, the fields that it needs and those that
-// it may have, and how large each may be: a definition that is changed by
-// mistake differs from what was once decided. That the caps are kept is for
-// the tests of fields_test.go, which go by the definitions.
+// Permissions, fields and limits match an independent table, which detects accidental changes to a definition.
+// fields_test.go tests that the limits are enforced.
 func TestRightsAndFields(t *testing.T) {
 	t.Parallel()
 	want := rights(t)
@@ -58,7 +55,7 @@ func TestRightsAndFields(t *testing.T) {
 	}
 }
 
-// What every record has around its body.
+// The envelope has exactly these fields.
 func TestFieldsOfTheEnvelope(t *testing.T) {
 	t.Parallel()
 	const want = "actor?:actor attachments?:1..32 {bytes:1..1099511627776 digest:b64 kind:code media_type:t(64) salted:bool} author:name body:object " +
@@ -69,7 +66,7 @@ func TestFieldsOfTheEnvelope(t *testing.T) {
 	}
 }
 
-// formNames are the short names of the forms, by their words.
+// formNames maps each form's description to a short name.
 var formNames = map[string]string{
 	code.What: "code", keyID.What: "id", actorID.What: "actor", wmi.What: "wmi", country.What: "country", zoneName.What: "zone",
 	typeName.What: "type", hostPort.What: "host", name.What: "name", logOrigin.What: "origin", uuidForm.What: "uuid", vinForm.What: "VIN",

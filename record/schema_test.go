@@ -35,8 +35,7 @@ func compiled(t *testing.T, d *Type) func(jcs.Value) error {
 	}
 }
 
-// What Open takes, the schema takes; what Open refuses because of one field,
-// the schema refuses too, but for what no schema can say.
+// The schema accepts every valid record, and rejects every single-field error that JSON Schema can express.
 func TestSchemasAgreeWithOpen(t *testing.T) {
 	t.Parallel()
 	beyond := map[string]bool{
@@ -83,7 +82,7 @@ func TestSchemasAgreeWithOpen(t *testing.T) {
 	}
 }
 
-// A schema of a type that may stand in either of two histories takes both.
+// The schema accepts each alternative set of subjects.
 func TestSchemaOfSubjects(t *testing.T) {
 	t.Parallel()
 	valid := compiled(t, Lookup("case.evidence/1"))

@@ -87,7 +87,7 @@ func TestADraftIsCheckedAsOpenWould(t *testing.T) {
 	}
 }
 
-// Whatever Open takes is canonical, and says the same when opened again.
+// Any record that Open accepts is canonical and parses identically twice.
 func FuzzOpen(f *testing.F) {
 	for _, d := range Types() {
 		f.Add(noteOf(exampleOf(d.Name)))

@@ -6,11 +6,10 @@ import (
 	"testing"
 )
 
-// What is written without package regexp accepts what the regular expressions
-// of the schema accept, and nothing else: nodes and verifiers must agree.
+// The hand-written matchers accept exactly the same text as the schema's regular expressions.
 func TestFormsFitTheirPatterns(t *testing.T) {
 	t.Parallel()
-	noPort := regexp.MustCompile(`:[6-9][0-9]{4}$`) // over 65535, which the expression can't say
+	noPort := regexp.MustCompile(`:[6-9][0-9]{4}$`) // above 65535, which the expression cannot exclude
 	random := rand.New(rand.NewPCG(1, 2))
 	const letters = "aAzZ09fFgGIOQPCBU_-.:/+?[] \n\x00é"
 	for _, c := range []struct {

@@ -60,8 +60,7 @@ func TestDates(t *testing.T) {
 	}
 }
 
-// Where the clocks skip midnight, a date is the moment at which they did: its
-// record needs a time of day of 00:00:00.
+// If daylight saving skips midnight, a date still has the time 00:00:00, at the instant of the change.
 func TestDatesWithoutMidnight(t *testing.T) {
 	t.Parallel()
 	for _, c := range [][3]string{
@@ -79,7 +78,7 @@ func TestDatesWithoutMidnight(t *testing.T) {
 	}
 }
 
-// byPackage is ParseTime by way of the time package, which takes more forms.
+// byPackage reimplements ParseTime with package time.
 func byPackage(s string) (time.Time, bool) {
 	t, err := time.Parse(time.RFC3339, s)
 	if err != nil {

@@ -6,8 +6,7 @@ import (
 	"github.com/milepost-log/milepost/record/jcs"
 )
 
-// What people write in place of codes, numbers and VINs is understood where it
-// has one meaning; anything else is left for the type to refuse.
+// Unambiguous user input is normalised. Anything else is left for validation to reject.
 func TestTypedFields(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct{ typ, field, text, want string }{
@@ -38,7 +37,7 @@ func TestTypedFields(t *testing.T) {
 			}
 		}
 	}
-	// A part's quantity may have decimals elsewhere: 1,500 is no certain number.
+	// A quantity of 1,500 is ambiguous, because the comma may be a decimal mark.
 	if v, err := Lookup("part.order/1").Value("quantity", "1,500"); err == nil {
 		t.Errorf("%s", v.Bytes())
 	}
@@ -50,7 +49,7 @@ func TestTypedFields(t *testing.T) {
 	if got := string(Lookup("odometer.reading/1").Typed(body).Bytes()); got != want {
 		t.Errorf("%s, want %s", got, want)
 	}
-	// A unit behind the mileage counts, and never against the one that is given.
+	// A unit suffix is used unless it conflicts with the unit field.
 	for text, want := range map[string]string{
 		`{"value":"42,010 km"}`: `{"unit":"KMT","value":42010}`, `{"unit":"km","value":"42 010km"}`: `{"unit":"KMT","value":42010}`,
 		`{"unit":"mi","value":"42,010 km"}`: `{"unit":"SMI","value":"42,010 km"}`, `{"value":"42,01 km"}`: `{"value":"42,01 km"}`, `{"value":"km"}`: `{"value":"km"}`,

@@ -10,8 +10,7 @@ import (
 	"github.com/milepost-log/milepost/record/jcs"
 )
 
-// What holds across the fields of what is recorded of vehicles. Each case
-// changes the body of an example, and the error names the field.
+// Cross-field rules of vehicle records. Each case changes an example's body and expects the error to name the field.
 func TestRulesOfVehicleRecords(t *testing.T) {
 	t.Parallel()
 	none := jcs.Value{}
@@ -83,7 +82,7 @@ func TestRulesOfVehicleRecords(t *testing.T) {
 	}
 }
 
-// The visit of which only the day is known may have ended at its last second.
+// A visit with only a date may have ended in the day's last second.
 func TestAVisitIsOpenedBeforeItEnds(t *testing.T) {
 	t.Parallel()
 	e := exampleOf("service.visit/1")
@@ -116,7 +115,7 @@ func TestNoticesAreTheAuthors(t *testing.T) {
 	}
 }
 
-// What serves every kind of case stands in the history of that case.
+// Generic case records can belong to either the vehicle or the workshop history.
 func TestTypesOfTwoHistories(t *testing.T) {
 	t.Parallel()
 	for _, typ := range []string{"case.evidence/1", "case.message/1", "case.withdrawn/1"} {
@@ -153,7 +152,7 @@ func TestReattributed(t *testing.T) {
 	if err != nil || reading.Body.Get("value").Int != 31450 || reading.Vehicle() != from || string(reading.Note) != string(decode(exampleNote)) {
 		t.Errorf("%+v, %v", reading, err)
 	}
-	// The order of the two is that of their names, not of what happened.
+	// The subjects are sorted by name, regardless of direction.
 	earlier := example.body.With("to_vehicle", jcs.Text("1N4AZ0CP1DC900000"))
 	if r, err := Open(noteOf(testEnvelope(typ, "vehicle/1N4AZ0CP1DC900000 "+from, earlier))); err != nil || r.Vehicle() != from {
 		t.Errorf("%q, %v", r.Vehicle(), err)
@@ -185,7 +184,7 @@ func TestReattributed(t *testing.T) {
 			t.Errorf("%s: %s %v", why, fault.Code(err), err)
 		}
 	}
-	// As long as may be still fits into a record.
+	// The largest embedded note still fits in a record.
 	long := strings.Repeat("A", (MaxCarried+2)/3*4)
 	if len(testEnvelope(typ, from+" "+to, example.body.With("note", jcs.Text(long))).Bytes()) > MaxBytes-300 {
 		t.Error("a note of 40,000 bytes does not fit into a record")
@@ -200,8 +199,7 @@ func decode(s string) []byte {
 	return b
 }
 
-// The rules of a new log, which name every type, leave room in the genesis for
-// the nodes and the signatures of its founders.
+// The default rules leave enough space in the genesis for nodes and signatures.
 func TestRulesOfAllTypesFit(t *testing.T) {
 	t.Parallel()
 	var types []string
@@ -219,7 +217,7 @@ func TestRulesOfAllTypesFit(t *testing.T) {
 	}
 }
 
-// FuzzBodies changes one field of an example to what comes.
+// FuzzBodies replaces one field of an example with fuzzed input.
 func FuzzBodies(f *testing.F) {
 	for i, d := range Types() {
 		for j := range d.Body {

@@ -6,9 +6,7 @@ import (
 	"github.com/milepost-log/milepost/record/jcs"
 )
 
-// Every record says in a few words what it records, and which mileage it
-// gives (after the bar): a buyer reads these words, and governors before they
-// sign.
+// Every type has a summary for buyers and governors. The expected mileage follows the bar.
 func TestWhatRecordsSay(t *testing.T) {
 	t.Parallel()
 	said := map[string][]string{
@@ -225,7 +223,7 @@ func TestWhatRecordsSay(t *testing.T) {
 	}
 }
 
-// What no single field can say.
+// Cross-field rules.
 func TestRulesOverSeveralFields(t *testing.T) {
 	t.Parallel()
 	with := func(typ string, change func(jcs.Value) jcs.Value) jcs.Value {

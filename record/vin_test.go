@@ -42,10 +42,10 @@ func TestVINVectors(t *testing.T) {
 	}
 }
 
-// A misfit is an error only where the maker must set the digit.
+// A mismatch is an error only where the check digit is compulsory.
 func TestCheckDigitApplies(t *testing.T) {
 	t.Parallel()
-	const tail = "AAAAAAAAAAAAAAA" // 15 characters; position 9 a letter that never fits
+	const tail = "AAAAAAAAAAAAAAA" // 15 characters; the letter at position 9 never matches
 	for _, c := range []struct {
 		first string
 		want  CheckDigit
@@ -110,12 +110,12 @@ func FuzzParseVIN(f *testing.F) {
 			if string(v) != s || len(s) != 17 || strings.ContainsAny(s, "IOQ") {
 				t.Fatalf("%q is accepted", s)
 			}
-			// Writing the fitting digit into position 9 makes any VIN ok.
+			// Inserting the computed check digit makes any VIN valid.
 			if w := VIN(s[:8] + string(v.expectedCheck()) + s[9:]); w.CheckDigit() != CheckOK {
 				t.Fatalf("%s: %s", w, w.CheckDigit())
 			}
 		}
-		// What was never parsed has no check digit, and no panic.
+		// A malformed VIN has no check digit and causes no panic.
 		if v := VIN(s); len(s) != 17 && v.CheckDigit() != CheckNotApplicable {
 			t.Fatalf("%q is taken for a VIN", s)
 		}

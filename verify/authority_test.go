@@ -16,10 +16,9 @@ import (
 	"github.com/milepost-log/milepost/verify"
 )
 
-// The state machine asks the Authority record by record, before it appends
-// anything. These tests ask it in the same way.
+// These tests call Authority one record at a time, as the state machine does.
 
-// asked is an authority that has taken in every record of a world so far.
+// asked is an Authority with all of a world's records applied.
 type asked struct {
 	*world
 	auth *verify.Authority
@@ -56,7 +55,7 @@ func (a *asked) apply(index uint64, note []byte) string {
 // newest is the note that a fixture has just put at the end of the world.
 func (a *asked) newest(index uint64) []byte { return a.leaves[index] }
 
-// check asks about the newest leaf, at a time of the test's choosing.
+// check validates the newest leaf at the given time.
 func (a *asked) check(index uint64, at time.Time) error {
 	a.t.Helper()
 	before := a.dump()
@@ -91,9 +90,7 @@ func wants(t *testing.T, err error, code, says string) {
 	}
 }
 
-// The state of each history goes into the tree's transactions and comes back
-// after a restart: nothing is lost on the way, nor is anything remembered
-// that is not in it.
+// The encoded state contains everything that the Authority needs after a restart.
 func TestStateSurvivesARestart(t *testing.T) {
 	t.Parallel()
 	a := ask(t)
@@ -118,8 +115,7 @@ func TestStateSurvivesARestart(t *testing.T) {
 	}
 }
 
-// A state that is read is the one form of what it says: one that is damaged
-// on its disk is refused, and brings no node down.
+// Damaged state is rejected without a panic.
 func FuzzAuthorityDecode(f *testing.F) {
 	a := ask(f)
 	for _, s := range a.auth.Subjects() {
@@ -184,8 +180,7 @@ func TestApplyNamesWhatChanged(t *testing.T) {
 	}
 }
 
-// A key counts from the index after its registration to that of its
-// revocation.
+// A key is valid from the index after its registration up to its revocation.
 func TestWhereAKeyCounts(t *testing.T) {
 	t.Parallel()
 	a := ask(t)
@@ -222,7 +217,7 @@ func TestDaysOfMembership(t *testing.T) {
 		when, _ := time.Parse(time.RFC3339, at)
 		wants(t, a.check(reading, when), code, "brief.example is a member from 2026-06-01 to 2026-06-30")
 	}
-	// Its keys are its own affair, whatever the day.
+	// A member can manage its keys outside the membership period.
 	key := a.addKey("brief.example", ed25519Key(t, "brief.example", "k"), "record")
 	wants(t, a.check(key, time.Date(2030, 1, 1, 0, 0, 0, 0, time.UTC)), "", "")
 }
@@ -248,7 +243,7 @@ func TestDatesOfCompromise(t *testing.T) {
 	}
 }
 
-// Two administrators always remain, if it is up to the member.
+// A member cannot reduce itself below two administrators.
 func TestTwoAdministratorsRemain(t *testing.T) {
 	t.Parallel()
 	a := ask(t)
@@ -256,7 +251,7 @@ func TestTwoAdministratorsRemain(t *testing.T) {
 	wants(t, a.check(a.revokeKey(dealer, foreman, "lost", ""), a.now()), "administrators", "at least two administrators always remain")
 	a.leaves, a.times, a.subjects = a.leaves[:18], a.times[:18], a.subjects[:18]
 
-	// A second key of the same administrator is no second administrator.
+	// A second key does not make a second administrator.
 	same := a.addKey(dealer, ed25519Key(t, dealer, "office 2"), "admin", "actor", "office")
 	a.apply(same, a.newest(same))
 	wants(t, a.check(a.revokeKey(dealer, foreman, "lost", ""), a.now()), "administrators", "")
@@ -268,7 +263,7 @@ func TestTwoAdministratorsRemain(t *testing.T) {
 	a.apply(third, a.newest(third))
 	wants(t, a.check(a.revokeKey(dealer, foreman, "lost", ""), a.now()), "", "")
 	a.leaves, a.times, a.subjects = a.leaves[:20], a.times[:20], a.subjects[:20]
-	// But not if the third falls with the one that registered it.
+	// The third administrator does not count if the same revocation affects it.
 	office := a.revokeKey(dealer, a.office(dealer), "compromised", a.now().UTC().Format(time.RFC3339))
 	wants(t, a.check(office, a.now()), "administrators", "")
 }
@@ -315,8 +310,7 @@ func TestTLSKeysAreAdded(t *testing.T) {
 	}
 }
 
-// A key whose owner is unknown here may be registered by another member and
-// the signature check that is handed in is the one that counts.
+// Check uses the signature function supplied by the caller.
 func TestTheSignatureCheckIsHandedIn(t *testing.T) {
 	t.Parallel()
 	a := ask(t)
@@ -335,7 +329,7 @@ func TestTheSignatureCheckIsHandedIn(t *testing.T) {
 	wants(t, err, "signature", "does not match the record")
 }
 
-// Rules say who may write: a device where it says DEV, anyone where it says any.
+// The rules determine the writers, including DEV and any.
 func TestWhoMayWrite(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {

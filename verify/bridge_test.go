@@ -19,7 +19,7 @@ type grown struct {
 	policies [3]string
 	records  [3]uint64 // log indices of the records that put them in force
 	sizes    [3]int    // sizes of the first trees that cover those
-	bridges  [][]byte  // of the second and third, as their nodes keep them
+	bridges  [][]byte  // bridges to the second and third policies
 }
 
 func grow(t testing.TB) *grown {
@@ -33,7 +33,7 @@ func grow(t testing.TB) *grown {
 		g.seal()
 		g.hosts = append(g.hosts, h)
 		g.policies[i+1], g.sizes[i+1] = policy, len(g.leaves)
-		// The quorum of before and of after.
+		// Both the previous and the new quorum sign.
 		g.bridges = append(g.bridges, g.receipt(g.records[i+1], len(g.leaves), append(before, h.cosigner)...))
 	}
 	g.reading(dealer, vinA, 32000, g.spare(dealer))
@@ -41,8 +41,7 @@ func grow(t testing.TB) *grown {
 	return g
 }
 
-// newest is the true file under the newest head, which the nodes of the
-// newest policy have signed and not those of the first.
+// newest returns a genuine file whose checkpoint satisfies the newest policy but not the first.
 func (g *grown) newest() *verify.File {
 	h := g.hosts
 	f := g.fileAt("vehicle/"+vinA, len(g.leaves), h[5].log, h[5].cosigner, h[4].cosigner, h[3].cosigner, h[2].cosigner)
@@ -50,7 +49,7 @@ func (g *grown) newest() *verify.File {
 	return f
 }
 
-// holding are the options of someone who holds the i-th policy.
+// holding returns the options of a verifier with the ith policy.
 func (g *grown) holding(i int) verify.Options {
 	opt := g.options()
 	opt.Policy = parsed(g.t, g.policies[i])
@@ -117,8 +116,7 @@ func TestBridgesThatDoNotHold(t *testing.T) {
 	}
 }
 
-// The bridge to a policy that is none stops there, whatever the log says of
-// the record.
+// A bridge to a malformed policy is rejected.
 func TestABridgeToNoPolicy(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct{ policy, code, says string }{
@@ -136,14 +134,13 @@ func TestABridgeToNoPolicy(t *testing.T) {
 
 func flipped(w *world, b []byte) []byte { return flip(w, b, w.hosts[1].cosigner) }
 
-// Whoever has stolen the keys of former nodes can't lead a newer policy back
-// to theirs, though the true head of today covers the old policy record.
+// A thief with former node keys cannot lead a verifier back to an old policy.
 func TestBridgesLeadForwardOnly(t *testing.T) {
 	t.Parallel()
 	g := grow(t)
 	n := len(g.leaves)
 	today := g.receipt(g.records[1], n, g.signers()[0], g.hosts[5].cosigner, g.hosts[4].cosigner, g.hosts[3].cosigner, g.hosts[2].cosigner)
-	former := append(g.signers()[:4:4], g.hosts[4].cosigner) // a quorum of five, none of six would do with it alone
+	former := append(g.signers()[:4:4], g.hosts[4].cosigner) // a quorum of five nodes, but not of six
 
 	// A forged end of the true log, under the former quorum only.
 	forged := g.clone(t)
@@ -163,8 +160,7 @@ func TestBridgesLeadForwardOnly(t *testing.T) {
 	f.Bridges = [][]byte{today}
 	refused(t, f.Bytes(), g.holding(2), "quorum_missing", "3 of 6 cosigners signed")
 
-	// A log in which the newest policy's record has moved before the older one,
-	// so that the bridge does lead there: the order of governance gives it away.
+	// Swapping the policy records makes the bridge lead there, but breaks the governance chain.
 	forged = g.clone(t)
 	for place, i := range map[int]uint64{5: g.records[2], int(g.records[2]): 5} {
 		forged.leaves[place], forged.subjects[place] = g.leaves[i], g.subjects[i]
@@ -176,7 +172,7 @@ func TestBridgesLeadForwardOnly(t *testing.T) {
 	refused(t, f.Bytes(), g.holding(2), "authority < prev", "governance, log index 5")
 }
 
-// A policy of one's own making stands nowhere in the log.
+// A hand-written policy has no position in the log.
 func TestAPolicyOfOnesOwn(t *testing.T) {
 	t.Parallel()
 	g := grow(t)
@@ -187,7 +183,7 @@ func TestAPolicyOfOnesOwn(t *testing.T) {
 	accepted(t, g.newest().Bytes(), opt)
 }
 
-// An old file, for one who holds only a newer policy than its own.
+// A verifier with a newer policy checks an old file.
 func TestAnOldFileUnderANewPolicy(t *testing.T) {
 	t.Parallel()
 	g := grow(t)
@@ -215,7 +211,7 @@ func TestAnOldFileUnderANewPolicy(t *testing.T) {
 	opt := g.holding(2)
 	opt.MaxAge = time.Hour
 	refused(t, f.Bytes(), opt, "too_old", "complete as of 2026-05-04T12:00:00Z only")
-	// Who holds the old policy needs no bridge, and is not troubled by it.
+	// A verifier with the old policy ignores the bridge.
 	if r := accepted(t, f.Bytes(), g.holding(0)); r.Later {
 		t.Errorf("%+v", r)
 	}
@@ -231,14 +227,14 @@ func TestAnOldFileUnderANewPolicy(t *testing.T) {
 	f.Bridges = [][]byte{later}
 	f.TLogProof = flip(g.world, f.TLogProof, h[1].cosigner)
 	refused(t, f.Bytes(), g.holding(2), "cosigner_bad", "/node/lyon")
-	// Nor may the file's own tree go on after the seal.
+	// The file's own tree must still end with the seal.
 	f = old()
 	f.TLogProof = g.receipt(17, g.sizes[1], g.signers()[:4]...)
 	f.Bridges = [][]byte{later}
 	refused(t, f.Bytes(), g.holding(2), "seal_last", "the seal is leaf 17 of a tree of 20")
 }
 
-// The log takes no policy text twice: which came later would be unclear.
+// A repeated policy text is rejected, because its position would be ambiguous.
 func TestNoPolicyTwice(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)

@@ -7,9 +7,8 @@ import (
 	"github.com/milepost-log/milepost/verify"
 )
 
-// The history of a campaign is a proof file like a vehicle's: whose cars were
-// called back, and how far each has come, with none left out. Evidence that
-// stands in a car's own history only does not break the chain.
+// A campaign's proof file shows every recalled vehicle and its progress. Evidence that is only in a vehicle's
+// history does not break the chain.
 func TestACampaignInAFile(t *testing.T) {
 	t.Parallel()
 	g := newCatalogue(t)

@@ -12,8 +12,7 @@ import (
 	"github.com/milepost-log/milepost/record/jcs"
 )
 
-// longest is the largest number that something is taken with, of those up to
-// 10,000.
+// longest returns the largest accepted n up to 10,000.
 func longest(takes func(n int) bool) int64 {
 	for n := 10_000; n > 0; n-- {
 		if takes(n) {
@@ -39,8 +38,7 @@ func most(t *testing.T, typ string, path ...string) int64 {
 	return v.Get("maxItems").Int
 }
 
-// Every cap of docs/format.md, section 11, is the one that the program holds
-// to, and none of them is told of that it does not know.
+// The limits in docs/format.md, section 11, match the code exactly.
 func TestCapsAreDocumented(t *testing.T) {
 	t.Parallel()
 	words := func(err error, s string) bool { return err != nil && strings.Contains(err.Error(), s) }
@@ -98,7 +96,7 @@ func TestCapsAreDocumented(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	_, section, _ := strings.Cut(string(page), "\n| what else | at most |\n") // what stands before is written from the constants
+	_, section, _ := strings.Cut(string(page), "\n| what else | at most |\n") // the preceding table is generated from the constants
 	section, _, _ = strings.Cut(section, "\n## ")
 	for line := range strings.Lines(section) {
 		cells := strings.Split(strings.Trim(line, "| \n"), " | ")

@@ -16,8 +16,8 @@ import (
 type wrongCar struct {
 	*caseLog
 	place  uint64 // log index of the reading
-	target []byte // the reading as it stands in the log
-	note   []byte // what will be carried
+	target []byte // the logged reading
+	note   []byte // the note to embed
 	at     uint64 // log index of the record that carries it
 }
 
@@ -31,8 +31,7 @@ func newWrongCar(t testing.TB) *wrongCar {
 	return w
 }
 
-// moves has the dealer ask that the reading be given to the second car, and
-// the maker's supporter give it.
+// moves requests and decides the reattribution to the second car.
 func (w *wrongCar) moves() {
 	asked := w.add(envelope{"correction.requested/1", dealer, []string{"vehicle/" + vinA}, obj("claim", obj(), "field", "vehicle", "for", "owner",
 		"noticed_by", "owner", "reason", "wrong_vehicle", "target", leafHex(w.target)), []jcs.Field{attached("invoice")}}, w.workshop(dealer))
@@ -46,16 +45,15 @@ func (w *wrongCar) gives() {
 	w.seal()
 }
 
-// of are the options of whoever holds the second car's file.
+// of returns the options for verifying the second car's file.
 func (w *wrongCar) of() verify.Options {
 	return forSubject(w.world, "vehicle/"+vinB)
 }
 
 const elsewhere = "that it was on the log, which the file of vehicle/" + vinA + " shows"
 
-// The file of the car that a reading is given to has what its signature is
-// checked with, and says what it cannot tell. What happened to the author and
-// the key in between makes no forgery of it.
+// The receiving car's file verifies the reading's signature and reports the skipped checks. Later changes to the
+// author or key do not invalidate it.
 func TestAReadingGivenToAnotherCar(t *testing.T) {
 	t.Parallel()
 	const head = "checked for the embedded reading: its signature by " + garage + ", with key "
@@ -99,9 +97,7 @@ func TestAReadingGivenToAnotherCar(t *testing.T) {
 	}
 }
 
-// A maker's supporter and nodes that lie together give the second car a
-// reading that nobody has signed. The file of the first car shows that the
-// log has no such reading, that of the second that its author made none.
+// The manufacturer and nodes collude to reattribute an unsigned reading. Both cars' files detect this.
 func TestADoctoredNoteIsRefused(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
@@ -128,20 +124,19 @@ func TestADoctoredNoteIsRefused(t *testing.T) {
 	}
 }
 
-// sign has the reading that will be carried made anew.
+// sign replaces the reading that will be embedded.
 func (w *wrongCar) sign(author string, key certs.Signer, more ...jcs.Field) {
 	e := readingOf(author, vinA, 45_000)
 	e.more = more
 	w.note = w.signed(w.text(e), key)
 }
 
-// A key that is registered right before the record that carries the reading
-// left no place in the log for the reading.
+// A key registered directly before the reattribution cannot have signed an earlier reading.
 func TestACarriedReadingIsOlder(t *testing.T) {
 	t.Parallel()
 	for _, early := range []bool{false, true} {
 		w := newWrongCar(t)
-		w.moves() // as it should be; then once more, about a reading that no case asked for
+		w.moves() // a valid reattribution, followed by one without a request
 		w.sign(garage, w.spare(garage))
 		w.addKey(garage, w.spare(garage), "record")
 		if !early {
@@ -177,8 +172,7 @@ func TestHistoriesOfACarriedReading(t *testing.T) {
 	accepted(t, f.Bytes(), opt)
 }
 
-// The first car's file tells the place of a reading that it withholds, and
-// that there is no other one.
+// The first car's file proves the position of a withheld reading.
 func TestACarriedReadingThatIsWithheld(t *testing.T) {
 	t.Parallel()
 	w := newWrongCar(t)
@@ -192,9 +186,9 @@ func TestACarriedReadingThatIsWithheld(t *testing.T) {
 	}
 
 	w = newWrongCar(t)
-	w.sign(garage, w.workshop(garage)) // signed as it should be, and never entered
+	w.sign(garage, w.workshop(garage)) // validly signed but never logged
 	w.moves()
-	accepted(t, w.file(vinB).Bytes(), w.of()) // this one can't tell
+	accepted(t, w.file(vinB).Bytes(), w.of()) // the second car's file cannot detect this
 	f = w.withholding(vinA, "odometer.reading", "correction.requested")
 	refused(t, f.Bytes(), opt, "record < carried < reference", "the record does not appear earlier in the history of")
 }

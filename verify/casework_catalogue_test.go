@@ -10,8 +10,7 @@ import (
 	"github.com/milepost-log/milepost/verify/cases"
 )
 
-// catalogueLog is a case log with a second supporter of the maker, in whose
-// workshop a claim is filed.
+// catalogueLog is a caseLog with a second support actor and a warranty claim.
 type catalogueLog struct{ *caseLog }
 
 func newCatalogue(t testing.TB) *catalogueLog {
@@ -94,8 +93,8 @@ func (g *catalogueLog) notifies() {
 	g.puts(dealer, "recall.notified/1", inRecall, g.step("means", "post"), nil)
 }
 
-// The workshop's cases are told from a file that has its history, the car's
-// from every file; of a recall the campaign itself is elsewhere.
+// Workshop cases appear only in a file with the workshop history. Vehicle cases always appear, without the recall's
+// campaign.
 func TestCatalogueInAFile(t *testing.T) {
 	t.Parallel()
 	g := newCatalogue(t)
@@ -136,7 +135,7 @@ func TestCatalogueInAFile(t *testing.T) {
 	}
 }
 
-// What no case of the catalogue allows, in a log whose nodes let it in.
+// The verifier rejects invalid case records that dishonest nodes accepted.
 func TestForgedCatalogue(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
@@ -215,7 +214,7 @@ func TestForgedCatalogue(t *testing.T) {
 	}
 }
 
-// Withheld records leave open what they may have said, and no more.
+// Withheld records disable only the checks that depend on them.
 func TestCatalogueWithWithheldRecords(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
@@ -284,8 +283,8 @@ func TestCatalogueWithWithheldRecords(t *testing.T) {
 	}
 }
 
-// Days that are left of a deadline are counted one by one, so that times are
-// held against the seal before anything is made of them: this file took a minute.
+// Remaining days are counted in a loop, so times must be compared with the seal first to prevent a denial of
+// service.
 func TestADeadlineInAHundredMillionDays(t *testing.T) {
 	t.Parallel()
 	g := newCatalogue(t)

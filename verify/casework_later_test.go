@@ -9,9 +9,8 @@ import (
 	"github.com/milepost-log/milepost/verify/render"
 )
 
-// Whoever hands over a file cannot make somebody look silent, or a decision
-// look final, by withholding what came after: nothing is claimed of a case to
-// which a withheld record may belong. What a record has closed stays closed.
+// Withholding later records cannot make a party appear silent or a decision appear final. A closed case stays
+// closed.
 func TestWithholdingWhatCameAfter(t *testing.T) {
 	t.Parallel()
 	deny := func(g *caseLog) jcs.Value { return obj("case", g.id, "position", "denies", "prev", g.last) }
@@ -62,7 +61,7 @@ func TestWithholdingWhatCameAfter(t *testing.T) {
 		g := newCases(t)
 		hidden := c.do(g)
 		g.wait(200 * 24 * time.Hour)
-		g.add(readingOf(inspector, vinB, 70_300), g.workshop(inspector)) // life goes on elsewhere
+		g.add(readingOf(inspector, vinB, 70_300), g.workshop(inspector)) // an unrelated record advances the log time
 		g.seal()
 		opt := g.options()
 		opt.AllowWithheld, opt.Now = true, time.UnixMilli(g.clock)

@@ -17,12 +17,11 @@ const (
 	arbiter = "arbiter.example"
 )
 
-// caseLog is a log in which a car's readings are corrected and disputed. Like
-// its world it believes whatever it is told.
+// caseLog is a world with corrections and disputes. It accepts any record.
 type caseLog struct {
 	*world
 	reading1 string // by the dealer; leaf hashes, hex
-	id, last string // of the case that was opened last, and its newest record
+	id, last string // ID and newest record of the latest case
 }
 
 // newCases is a log with a maker that has a supporter ann, an arbiter that
@@ -104,8 +103,7 @@ func (g *caseLog) rules(target string) jcs.Value {
 	return obj("case", g.id, "findings", []jcs.Value{obj("finding", "not_actual", "target", target)}, "prev", g.last, "reasons", "it was lower before")
 }
 
-// A whole life of cases verifies, and what it comes to can be read off the
-// report.
+// A file with complete cases verifies, and the report shows their outcomes.
 func TestCasesInAFile(t *testing.T) {
 	t.Parallel()
 	g := newCases(t)
@@ -142,16 +140,15 @@ func TestCasesInAFile(t *testing.T) {
 	}
 }
 
-// A log whose nodes let in what no case allows: every signature is by a
-// registered key, the quorum has signed, and only the replay finds it.
+// Dishonest nodes accept invalid case records with valid signatures. Only the replay detects them.
 func TestForgedCases(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
 		name string
 		do   func(*caseLog)
-		code string // "" if the file is let through
+		code string // empty if the file verifies
 		says string
-		// whole is how the file is refused that has the car's other histories.
+		// whole is the error for a file that includes all the car's histories.
 		whole string
 	}{
 		{"a decision by an actor without the role", func(g *caseLog) {
@@ -247,13 +244,12 @@ func TestForgedCases(t *testing.T) {
 			g.wait(30 * 24 * time.Hour)
 			g.writes(dealer, "dispute.appealed/1", obj("case", g.id, "prev", g.last))
 		}, "window_closed", "the window closed at", ""},
-		// What the file cannot tell is said. The maker of the car has written
-		// nothing of what the file shows.
+		// The file lacks the manufacturer's history, so the skipped check is reported.
 		{name: "a decision by an arbitrator where a maker may decide", do: func(g *caseLog) {
 			g.asks(garage, 148_210)
 			g.writes(arbiter+":ada", "correction.decided/1", g.accepts(148_210))
 		}, says: "its case is not checked in full: the file does not show whether a member acts for this vehicle's manufacturer"},
-		// A target may stand in a history that a buyer's file lacks.
+		// The target may be in a history that a buyer's file omits.
 		{name: "a dispute about a record that is not there", do: func(g *caseLog) {
 			g.opens(garage, strings.Repeat("7", 64))
 		}, says: "the record that its case is about is withheld", whole: "record < reference"},
@@ -278,16 +274,14 @@ func TestForgedCases(t *testing.T) {
 	}
 }
 
-// Where records of a case are withheld, what follows is said not to be
-// checked in full. It is not held against it; but what is wrong for certain
-// stays wrong.
+// Records after a withheld one are reported as not fully checked. Certain violations are still rejected.
 func TestCasesWithWithheldRecords(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
 		name string
 		do   func(*caseLog) (hidden []string)
-		code string // of the refusal, if any
-		says string // in the reason of the newest record, if it is let through
+		code string // expected error code, if any
+		says string // expected in the newest record's reason if the file verifies
 	}{
 		{"the request", func(g *caseLog) []string {
 			id := g.asks(garage, 148_210)

@@ -10,7 +10,7 @@ import (
 	"github.com/milepost-log/milepost/verify"
 )
 
-// begun tells the lie in the genesis, signed by all founders.
+// begun builds a file with an altered genesis, signed by all founders.
 func begun(genesis func(jcs.Value) jcs.Value) func(*world) []byte {
 	return func(w *world) []byte {
 		w = founded(w.t, genesis)
@@ -19,8 +19,7 @@ func begun(genesis func(jcs.Value) jcs.Value) func(*world) []byte {
 	}
 }
 
-// admitted has someone admit a member, by whom the test says, and that
-// member write the newest reading.
+// admitted admits a member with the given signers and has it write the newest reading.
 func admitted(change func(jcs.Value) jcs.Value, more []jcs.Field, signers func(w *world) []certs.Signer) func(*world) []byte {
 	return lie(func(w *world) {
 		const name = "new.example"

@@ -9,7 +9,7 @@ import (
 	"github.com/milepost-log/milepost/record/jcs"
 )
 
-// hoarded is a ballot that governors sign now and that someone keeps.
+// hoarded returns a record that the governors sign now for later submission.
 func (w *world) hoarded(typ, subject string, body jcs.Value) []byte {
 	return w.signed(w.text(w.ballot(typ, subject, body)), w.govs[:w.need]...)
 }
@@ -17,7 +17,7 @@ func (w *world) hoarded(typ, subject string, body jcs.Value) []byte {
 // suspension is the body of a member's suspension.
 func suspension(name string) jcs.Value { return obj("name", name, "reason", "unpaid") }
 
-// newGovernor is the key of one who was none before.
+// newGovernor returns a new governor's key.
 func (w *world) newGovernor(name string) certs.Signer {
 	return ed25519Key(w.t, name, w.name+" governor of later")
 }
@@ -336,8 +336,7 @@ var governorCheats = []cheat{
 
 var successor = "milepost.example/next/" + strings.Repeat("0a", 20)
 
-// byActor has an actor of the dealer, who is given a role unless that is "",
-// write a reading of the first car.
+// byActor has a dealer's actor, with an optional role, write a reading of the first car.
 func (w *world) byActor(actor, role string) uint64 {
 	key := ed25519Key(w.t, dealer, "key of "+actor)
 	w.addKey(dealer, key, "record", "actor", actor)

@@ -199,7 +199,7 @@ func usedBody(grant string) jcs.Value {
 	return obj("authentication", "grant_link", "grant", grant, "size", 18, "types", "all")
 }
 
-// inCourt is lie, for a file with all the histories of the car.
+// inCourt is like lie for a file with all the car's histories.
 func inCourt(tell func(w *world)) func(*world) []byte {
 	return func(w *world) []byte {
 		tell(w)

@@ -8,12 +8,11 @@ import (
 	"github.com/milepost-log/milepost/verify"
 )
 
-// cheat is one way to doctor a proof file, and the one reason for which it
-// is to be refused. The code is the whole chain, outermost first, so that a
-// trick that happens to fail for another reason is noticed.
+// cheat is one forgery and its expected error. The code is the full chain of causes, so failure for a different
+// reason is detected.
 type cheat struct {
 	name string
-	do   func(w *world) []byte // w is honest, and this test's own
+	do   func(w *world) []byte // w is a private copy of the honest log
 	code string
 	says string
 	opt  func(*verify.Options)
@@ -80,8 +79,7 @@ func once(w *world, b []byte, old, new string) []byte {
 	return bytes.Replace(b, []byte(old), []byte(new), 1)
 }
 
-// lie has the log itself go on with something untrue, sealed, and cosigned
-// by all.
+// lie appends invalid records to the log, sealed and cosigned by all nodes.
 func lie(tell func(w *world)) func(*world) []byte {
 	return func(w *world) []byte {
 		tell(w)
@@ -130,7 +128,7 @@ func sealedAs(h *verify.FileHistory) {
 
 const incomplete = "are not the complete, unchanged history that the log sealed"
 
-// What was recorded is changed, dropped, added or moved.
+// Records are changed, dropped, added or moved.
 var historyCheats = []cheat{
 	{name: "one digit of a mileage", do: doctored(func(w *world, f *verify.File) {
 		e := at(w, car(f), "newest")
@@ -271,7 +269,7 @@ var historyCheats = []cheat{
 	}), code: "proof_form", says: "is not the name of a history"},
 }
 
-// The index proof is of something else.
+// The index proof belongs to different data.
 var indexCheats = []cheat{
 	{name: "the index proof of another key", do: doctored(func(w *world, f *verify.File) {
 		car(f).IndexProof = w.fileHistory("vehicle/"+vinB, len(w.leaves)).IndexProof

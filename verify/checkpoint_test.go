@@ -38,9 +38,7 @@ func TestCheckpointIsWrittenAsItIsRead(t *testing.T) {
 	}
 }
 
-// The Go checksum database's note reader takes our checkpoint: the log's
-// signature is a plain note signature, the cosignatures are lines of unknown
-// keys to it.
+// The Go checksum database's note parser accepts our checkpoints and ignores the cosignatures.
 func TestCheckpointIsANoteToOthers(t *testing.T) {
 	t.Parallel()
 	l, c, msg := testHead(t)
@@ -57,7 +55,7 @@ func TestCheckpointIsANoteToOthers(t *testing.T) {
 	}
 }
 
-// And ours takes a note that theirs signed.
+// We accept notes signed by the Go checksum database's code.
 func TestCheckpointSignedByOthers(t *testing.T) {
 	t.Parallel()
 	_, c, _ := testHead(t)

@@ -24,7 +24,7 @@ var update = flag.Bool("update", false, "rewrite the worked example in testdata"
 //	0 genesis  1 member  2 seal  3 reading  4 reading of another car  5 reading  6 seal
 func exampleLog(t testing.TB) *world {
 	w := emptyWorld(t, cast{"milepost.example/worked", []string{"assoc.example", maker}, 2, []string{"east", "west"}})
-	// The types of the first release, and no others: the example is to stay.
+	// Use only the first release's types, so that the example never changes.
 	var types []string
 	var rights []jcs.Value
 	for _, r := range []struct{ typ, read, write string }{
@@ -64,8 +64,7 @@ func golden(t *testing.T, name string, got []byte) {
 	}
 }
 
-// TestWorkedExample holds the worked example of docs/format.md to the code.
-// Everything in it is deterministic: the seeds of all keys are listed.
+// TestWorkedExample compares the worked example in docs/format.md with the code. All keys are deterministic.
 func TestWorkedExample(t *testing.T) {
 	t.Parallel()
 	w := exampleLog(t)

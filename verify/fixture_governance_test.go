@@ -13,10 +13,9 @@ import (
 	"github.com/milepost-log/milepost/verify"
 )
 
-// What governors and administrators do in a world. Each function puts one
-// record at its end, as those who may would write it.
+// Each helper in this file appends one correctly signed governance or member record.
 
-// following is a body with prev as the history asks for it at this point.
+// following sets a body's prev to the history's newest record.
 func (w *world) following(subject string, body jcs.Value) jcs.Value {
 	if len(w.history(subject, len(w.leaves))) == 0 {
 		return body
@@ -24,7 +23,7 @@ func (w *world) following(subject string, body jcs.Value) jcs.Value {
 	return body.With("prev", jcs.Text(w.prev(subject)))
 }
 
-// ballot is what governors sign.
+// ballot builds an envelope for the governors to sign.
 func (w *world) ballot(typ, subject string, body jcs.Value) envelope {
 	e := envelope{typ, w.govs[0].Name(), []string{subject}, w.following(subject, body), nil}
 	if w.appointed != "" && subject != "governance" {
@@ -78,7 +77,7 @@ func (w *world) governorsBody(need int, govs ...certs.Signer) jcs.Value {
 	return body
 }
 
-// appoint changes the governors, by the threshold of those before.
+// appoint changes the governors, signed by the previous threshold.
 func (w *world) appoint(need int, govs ...certs.Signer) uint64 {
 	i := w.byGovernors("governors.changed/1", "governance", w.governorsBody(need, govs...))
 	w.govs, w.need = govs, need
@@ -110,11 +109,10 @@ func mayWrite(typ string, writers ...string) func(jcs.Value) jcs.Value {
 	}
 }
 
-// numbered is a policy of a text that was not in force before.
+// numbered makes a policy's text unique.
 func numbered(n int, policy string) string { return fmt.Sprintf("# version %d\n%s", n, policy) }
 
-// changeBody is the body of a change of the node that now is h, with a policy
-// or, if that is "", without; keys are the uses of those that are new.
+// changeBody builds a node.changed body for h, with an optional policy. keys lists the uses of the new keys.
 func (w *world) changeBody(h host, policy string, keys ...string) jcs.Value {
 	fields, all := w.nodeValue(h, dealer)
 	body := obj(fields...)
@@ -141,7 +139,7 @@ func (w *world) removeHost(id, policy string) uint64 {
 	return w.byGovernors("node.removed/1", "governance", obj("id", id, "policy", lines(policy), "reason", "left"))
 }
 
-// without are the hosts less one.
+// without returns the hosts except one.
 func without(hosts []host, id string) []host {
 	return slices.DeleteFunc(slices.Clone(hosts), func(h host) bool { return h.id == id })
 }
@@ -212,12 +210,12 @@ func sortHistories(f *verify.File) {
 	slices.SortFunc(f.Histories, func(a, b verify.FileHistory) int { return strings.Compare(a.Subject, b.Subject) })
 }
 
-// undo takes back what was put after n leaves, which is not sealed yet.
+// undo removes the unsealed leaves after the first n.
 func (a *asked) undo(n int) {
 	a.leaves, a.times, a.subjects = a.leaves[:n], a.times[:n], a.subjects[:n]
 }
 
-// take applies what was just put into the log, which must be allowed.
+// take checks and applies the record at index.
 func (a *asked) take(index uint64) uint64 {
 	a.t.Helper()
 	a.apply(index, a.newest(index))

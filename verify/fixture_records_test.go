@@ -164,7 +164,7 @@ func (w *world) found(genesis func(jcs.Value) jcs.Value) {
 	w.seal()
 }
 
-// live goes on with some months in the life of two cars.
+// live adds several months of history for two cars.
 func (w *world) live() {
 	at := func(name string, i uint64) { w.places[name] = i }
 	at("created", w.add(envelope{"vehicle.created/1", maker, []string{"vehicle/" + vinA},

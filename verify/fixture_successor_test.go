@@ -10,20 +10,19 @@ import (
 	"github.com/milepost-log/milepost/record/jcs"
 )
 
-// succession is how a world goes on as another log.
+// succession configures a successor log.
 type succession struct {
 	nonce   string
 	hosts   []string
 	govs    []certs.Signer // the founders; those of the world if nil
 	need    int            // their threshold; that of the world if 0
-	signers []certs.Signer // of the genesis; the founders if nil
+	signers []certs.Signer // signers of the genesis; the founders if nil
 	change  func(jcs.Value) jcs.Value
 }
 
 var survivors = succession{nonce: "second", hosts: []string{"insurer2", "lyon2", "maker2"}}
 
-// succeed makes of a sealed world the successor that its governors agree on,
-// up to the genesis, which is not sealed yet. It returns its log index.
+// succeed appends a successor's unsealed genesis to a sealed world and returns its log index.
 func (w *world) succeed(s succession) uint64 {
 	size := len(w.leaves)
 	root := treeHash(w.leafHashes(size))
@@ -60,7 +59,7 @@ func (w *world) succeed(s succession) uint64 {
 	return w.add(envelope{"log.genesis/1", first.Name(), []string{"governance"}, body, nil}, s.signers...)
 }
 
-// recovered is a world that was recovered once, and went on.
+// recovered returns a world that has continued after one recovery.
 func recovered(w *world, s succession) *world {
 	w.succeed(s)
 	w.seal()

@@ -43,9 +43,8 @@ type host struct {
 	tls      *certs.TLSIdentity
 }
 
-// world is a log, kept as the plain list of its leaves. It believes whatever
-// it is told and its nodes sign whatever it holds: with it a test can tell
-// lies under a real quorum, so that only the verifier stands in their way.
+// world is a log stored as a list of leaves. Its nodes accept and sign anything, so that tests can present forgeries
+// with a real quorum.
 type world struct {
 	t      testing.TB
 	name   string
@@ -59,11 +58,11 @@ type world struct {
 
 	leaves   [][]byte
 	times    []int64    // log time of each leaf; 0 while unsealed
-	subjects [][]string // of each leaf, nil for a seal
+	subjects [][]string // subjects of each leaf; nil for a seal
 	lastSeal uint64
 	clock    int64 // log time of the next batch, ms
 	ids      int
-	places   map[string]uint64 // of records that tests speak of
+	places   map[string]uint64 // log indices of named records
 }
 
 func (w *world) must(err error) {
@@ -121,7 +120,7 @@ func (w *world) policyOf(hosts []host) string {
 	return verify.NewPolicy(logs, cosigners...)
 }
 
-// envelope are the fields of a record; a test changes what it wants to lie about.
+// envelope holds a record's fields, which tests may falsify.
 type envelope struct {
 	typ, author string
 	subjects    []string
@@ -162,12 +161,12 @@ func (w *world) put(note []byte, subjects ...string) uint64 {
 	return uint64(len(w.leaves) - 1)
 }
 
-// add signs a record as its author would and puts it where it says.
+// add signs a record and appends it to its subjects' histories.
 func (w *world) add(e envelope, signers ...certs.Signer) uint64 {
 	return w.put(w.signed(w.text(e), signers...), e.subjects...)
 }
 
-// sealAs ends the batch, with a seal that may say what is not so.
+// sealAs ends the batch with a seal that the test may falsify.
 func (w *world) sealAs(change func(origin *string, index *uint64, ms *int64, prev *uint64, root *hash)) {
 	index := uint64(len(w.leaves))
 	for i := range w.leaves {
@@ -277,7 +276,7 @@ func (w *world) fileAt(subject string, n int, signers ...certs.Signer) *verify.F
 	return f
 }
 
-// writers are the author of a record and that of the one that it carries.
+// writers returns the authors of a record and of its embedded reading.
 func writers(note []byte) []string {
 	author, _, _ := strings.Cut(strings.SplitAfter(string(note), `"author":"`)[1], `"`)
 	if !strings.Contains(string(note), `"type":"record.reattributed/1"`) {
@@ -296,7 +295,7 @@ func (w *world) file(vin string) *verify.File {
 	return w.fileAt("vehicle/"+vin, len(w.leaves), w.signers()...)
 }
 
-// clone is a world that a test may go on with or spoil.
+// clone returns an independent copy of the world.
 func (w *world) clone(t testing.TB) *world {
 	c := *w
 	c.t = t
@@ -308,7 +307,7 @@ func (w *world) clone(t testing.TB) *world {
 	}
 	c.hosts = append([]host(nil), w.hosts...)
 	for i := range c.hosts {
-		// The clock that it stamps with is the clone's from here on.
+		// Cosigners use the clone's clock.
 		own := c.origin + "/node/" + c.hosts[i].id
 		s, err := certs.NewCosigner(own, seed(own), func() time.Time { return time.UnixMilli(c.clock).Add(2 * time.Second) })
 		c.must(err)

@@ -11,9 +11,7 @@ import (
 	"time"
 )
 
-// The formats once more, written as plainly as the specification puts them:
-// RFC 6962 trees by recursion, the Merkle Patricia tree by parting sorted
-// keys, a seal by printing six lines. Nothing here calls the code under test.
+// This file is a naive, independent implementation of the specification. It never calls the code under test.
 
 type hash = [32]byte
 
@@ -133,7 +131,7 @@ func indexPath(key hash, pairs []pair) (end pair, steps [][]byte) {
 	return end, append(steps, append([]byte{byte(bit)}, sibling[:]...))
 }
 
-// indexProof is the proof of presence or absence, as the truth has it.
+// indexProof returns the genuine proof of presence or absence.
 func indexProof(key hash, pairs []pair) []byte {
 	end, steps := indexPath(key, pairs)
 	if end.key == key {

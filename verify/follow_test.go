@@ -11,27 +11,25 @@ import (
 	"github.com/milepost-log/milepost/verify"
 )
 
-// turned is a log whose policy changes in every way there is, with the file
-// that someone took away after each change.
+// turned is a log with every kind of policy change, and a proof file from each stage.
 type turned struct {
 	*world
 	policies []string
 	signers  [][]certs.Signer // who signs heads, at each stage
-	records  []uint64         // that put the policies in force, from the second on
-	sizes    []int            // trees of the files
+	records  []uint64         // log indices of the policy changes
+	sizes    []int            // tree sizes of the files
 	bridges  [][]byte         // to the policies, from the second on
 	files    []*verify.File
 }
 
-// turn goes on by one stage: change puts a record into the log and the hosts
-// into place, and returns the policy that it put in force.
+// turn adds one stage. change appends a record, updates the hosts and returns the new policy.
 func (s *turned) turn(change func() (uint64, string)) {
 	before := s.world.signers()
 	if change != nil {
 		i, policy := change()
 		s.seal()
 		s.records, s.policy = append(s.records, i), policy
-		// The quorum of before and of after, each key once.
+		// Both the previous and the new quorum sign, each key once.
 		both := before
 		for _, now := range s.world.signers() {
 			if !slices.ContainsFunc(both, func(b certs.Signer) bool { return b.VKey() == now.VKey() }) {
@@ -71,12 +69,12 @@ func turnOften(t testing.TB) *turned {
 		p := strings.Replace(numbered(5, s.policyOf(s.hosts)), "group nodes 3 ", "group nodes all ", 1)
 		return s.changeHost(s.hosts[0], p), p
 	})
-	s.turn(func() (uint64, string) { // another log key, and that of the node that signs heads
+	s.turn(func() (uint64, string) { // a new log key for the node that signs checkpoints
 		s.hosts[0] = s.replaced(s.hosts[0], " 2", "log", "tls")
 		p := numbered(6, s.policyOf(s.hosts))
 		return s.changeHost(s.hosts[0], p, "log", "tls"), p
 	})
-	s.turn(func() (uint64, string) { // other governors, and a node by them
+	s.turn(func() (uint64, string) { // new governors, who add a node
 		s.appoint(3, s.govs[0], s.newGovernor("insurer.example"), s.newGovernor("police.example"))
 		h := s.newHost("sixth")
 		s.hosts = append(s.hosts, h)
@@ -86,8 +84,7 @@ func turnOften(t testing.TB) *turned {
 	return s
 }
 
-// Every file that was taken away on the way verifies with every policy from
-// the first to the last.
+// The file from every stage verifies with every policy.
 func TestEveryFileWithEveryPolicy(t *testing.T) {
 	t.Parallel()
 	s := turnOften(t)
@@ -96,7 +93,7 @@ func TestEveryFileWithEveryPolicy(t *testing.T) {
 			t.Run(fmt.Sprintf("file %d, policy %d", i, j), func(t *testing.T) {
 				f := *f
 				steps := i - j
-				if j > i { // a newer policy: the seal under a head of then
+				if j > i { // a newer policy needs the seal under a later checkpoint
 					f.Bridges = append(slices.Clone(f.Bridges), s.receipt(uint64(s.sizes[i]-1), s.sizes[j], s.signers[j]...))
 					steps = 0
 				}
@@ -116,7 +113,7 @@ func TestEveryFileWithEveryPolicy(t *testing.T) {
 	}
 }
 
-// What an old policy leads to, step by step.
+// Follow advances an old policy step by step.
 func TestAPolicyIsFollowed(t *testing.T) {
 	t.Parallel()
 	s := turnOften(t)
@@ -126,7 +123,7 @@ func TestAPolicyIsFollowed(t *testing.T) {
 		for j := range s.policies {
 			next, steps, err := verify.Follow(parsed(t, s.policies[j]), f.Bytes(), now)
 			if j > i {
-				// The file is older than the policy: at best it has nothing to say.
+				// A file older than the policy cannot advance it.
 				if err == nil {
 					t.Errorf("file %d leads from policy %d to %q", i, j, next.Text())
 				}
@@ -155,8 +152,7 @@ func TestAPolicyIsFollowed(t *testing.T) {
 	}
 }
 
-// No step may lack the signatures of before. One may be left out where the
-// head of the next satisfies the policy of before as well.
+// Every bridge needs the previous quorum. A bridge can be skipped if the next one also satisfies that quorum.
 func TestAPolicyIsNotFollowed(t *testing.T) {
 	t.Parallel()
 	s := turnOften(t)
@@ -188,7 +184,7 @@ func TestAPolicyIsNotFollowed(t *testing.T) {
 				t.Errorf("step %d, %s: followed", k, name)
 			}
 		}
-		// With just enough it is.
+		// Exactly a quorum is enough.
 		if err := follow(others(s.receipt(s.records[k], size, before[:need+1]...))); err != nil {
 			t.Errorf("step %d: %v", k, err)
 		}
@@ -199,12 +195,12 @@ func TestAPolicyIsNotFollowed(t *testing.T) {
 	if err := follow(slices.Delete(slices.Clone(s.bridges), 4, 5)); err == nil {
 		t.Error("nobody whom the policy of before knows signed the head of the last step")
 	}
-	// The head of the last file satisfies the policy of before as well.
+	// The last file's checkpoint also satisfies the previous policy.
 	f := *s.files[4]
 	f.Bridges = s.bridges[:3]
 	_, _, err := verify.Follow(parsed(t, s.policies[0]), f.Bytes(), s.options().Now)
 	wants(t, err, "bridge_missing", "the log has a newer policy than these bridges lead to")
-	// A policy of one's own making leads nowhere, and neither does a bad file.
+	// Neither a hand-written policy nor an invalid file can be followed.
 	_, _, err = verify.Follow(parsed(t, "# mine\n"+s.policies[last]), s.files[last].Bytes(), s.options().Now)
 	wants(t, err, "policy_unknown", "this policy is not in the file's governance history")
 	_, _, err = verify.Follow(parsed(t, s.policies[0]), []byte("{}\n"), s.options().Now)

@@ -7,9 +7,8 @@ import (
 	"github.com/milepost-log/milepost/verify"
 )
 
-// FuzzVerify cuts a piece out of a true file, or out of one of the texts in
-// it, and puts another in its place. Whatever comes of it, Verify does not
-// panic, and what it still accepts says the same of the car.
+// FuzzVerify replaces part of a genuine file. Verify must not panic, and any accepted file must have the same
+// history.
 func FuzzVerify(f *testing.F) {
 	w := recovered(newWorld(f), survivors)
 	whole := w.file(vinA)

@@ -13,8 +13,7 @@ import (
 	"github.com/milepost-log/milepost/verify"
 )
 
-// Nothing in the log expires: ten years on everyone writes with the keys of
-// then, and the file of then verifies as on its day.
+// Keys and proof files are still valid after ten years.
 func TestTenYearsAhead(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
@@ -39,8 +38,7 @@ func TestTenYearsAhead(t *testing.T) {
 	accepted(t, old, w.options())
 }
 
-// A log that is closed proves what it holds for ever, and says where to look
-// for more.
+// A closed log's files still verify and name its successor.
 func TestAClosedLog(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
@@ -52,8 +50,7 @@ func TestAClosedLog(t *testing.T) {
 	}
 }
 
-// What a newer feature of the log allows is no forgery, but nothing that this
-// program can judge.
+// A log with a higher feature level is reported as too new, not as forged.
 func TestALogWithNewerFeatures(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
@@ -64,8 +61,7 @@ func TestALogWithNewerFeatures(t *testing.T) {
 	refused(t, w.file(vinA).Bytes(), w.options(), "newer_needed", "the log is at feature level 3, this program at 2")
 }
 
-// Rules of a new version are in force from the next record on, and what the
-// log knew it still knows.
+// New rules apply from the next record and retain all existing types.
 func TestRulesOfANewVersion(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
@@ -93,8 +89,7 @@ func TestRulesOfANewVersion(t *testing.T) {
 	}
 }
 
-// Grants stand in the access history, with who used them; a file for a court
-// has them.
+// A court's file includes the access history with grants and their uses.
 func TestACourtsFileHasTheGrants(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
@@ -114,14 +109,14 @@ func TestACourtsFileHasTheGrants(t *testing.T) {
 	if r.Records != 6 {
 		t.Errorf("%d records are counted as the vehicle's own", r.Records)
 	}
-	// What was granted may be withheld; that it was revoked stands there.
+	// A grant may be withheld while its revocation remains visible.
 	h := f.History("access/" + vinA)
 	h.Entries[0].Note = nil
 	accepted(t, f.Bytes(), w.options())
 }
 
-// Who decides a case as a car's maker, told by the whole identifier from feature
-// level 2 on. What was decided at level 1 stays judged as it was.
+// From feature level 2, the deciding manufacturer is matched by its complete identifier. Earlier decisions remain
+// valid.
 func TestWhoIsTheMakerByLevel(t *testing.T) {
 	t.Parallel()
 	a := ask(t)
@@ -145,8 +140,7 @@ func TestWhoIsTheMakerByLevel(t *testing.T) {
 	check("VF1AAAA1111001456", "large.example")
 }
 
-// A cosigner key that a node had before is the same key under another name. From
-// feature level 2 on no policy can take it up again so.
+// From feature level 2, a policy cannot reuse a former cosigner key under another name.
 func TestAFormerKeyUnderAnotherName(t *testing.T) {
 	t.Parallel()
 	for level, want := range map[int]string{1: "", 2: "policy_former"} {

@@ -14,7 +14,7 @@ import (
 	"github.com/milepost-log/milepost/verify"
 )
 
-// What a verifier says of each record of a log in which much was decided.
+// Each kind of governance change produces the expected record verdict.
 func TestVerdictsOfEveryKind(t *testing.T) {
 	t.Parallel()
 	read := func(w *world, author string, key certs.Signer) uint64 { return w.reading(author, vinA, 32000, key) }
@@ -23,7 +23,7 @@ func TestVerdictsOfEveryKind(t *testing.T) {
 	}
 	for _, c := range []struct {
 		name string
-		tell func(w *world) uint64 // and returns the log index that the verdict is on
+		tell func(w *world) uint64 // builds the situation and returns the record's log index
 		want verify.Verdict
 		says string
 	}{
@@ -116,8 +116,7 @@ func TestVerdictsOfEveryKind(t *testing.T) {
 	}
 }
 
-// The governors change; from then on only the new ones' word counts, and they
-// may be the old ones' in part.
+// After a change, only the new set of governors can sign. It may overlap the old set.
 func TestGovernorsChange(t *testing.T) {
 	t.Parallel()
 	a := ask(t)
@@ -214,7 +213,7 @@ func TestAdministrators(t *testing.T) {
 	has("office", "owner")
 	wants(t, a.check(a.revokeRole(dealer, "owner", "administrator"), a.now()), "administrators", "two administrators")
 	a.undo(len(a.leaves) - 1)
-	// The foreman's key waits for the role to come back.
+	// The foreman's key works again once the role is restored.
 	a.take(a.grantRole(dealer, "foreman", "administrator"))
 	has("foreman", "office", "owner")
 	a.take(a.grantRole(dealer, "owner", "technician"))
@@ -222,7 +221,7 @@ func TestAdministrators(t *testing.T) {
 	if m := a.auth.Members[dealer]; !m.HasRole("owner", "appraiser") || m.HasRole("owner", "support") || m.HasRole("nobody", "appraiser") || !slices.Equal(m.Roles["owner"], []string{"administrator", "appraiser", "technician"}) {
 		t.Errorf("%q", m.Roles)
 	}
-	// The governors may take what the member may not.
+	// The governors may remove all administrators.
 	for _, actor := range []string{"foreman", "office", "owner"} {
 		a.take(a.byGovernors("role.revoked/1", "member/"+dealer, obj("actor", actor, "name", dealer, "role", "administrator")))
 	}
@@ -235,7 +234,7 @@ func TestAdministrators(t *testing.T) {
 	}
 	wants(t, a.check(a.addKey(dealer, ed25519Key(t, dealer, "k"), "record"), a.now()), "not_administrator", "office of "+dealer)
 	a.undo(len(a.leaves) - 1)
-	// And help one that has nothing left: a key of an administrator is a role.
+	// They can also add new administrators, since an admin key implies the role.
 	for _, actor := range []string{"heir", "notary"} {
 		key := ed25519Key(t, dealer, actor)
 		a.take(a.byGovernors("key.added/1", "member/"+dealer, obj("actor", actor, "key", key.VKey(), "name", dealer, "pop", []string{a.pop(key, "admin")}, "use", "admin")))
@@ -245,8 +244,7 @@ func TestAdministrators(t *testing.T) {
 	a.take(uint64(len(a.leaves) - 1))
 }
 
-// A node serves readers while records change the authority: what they were
-// given stays as it was.
+// Values returned to readers are not modified by later records.
 func TestWhatWasGivenOutStays(t *testing.T) {
 	t.Parallel()
 	a := ask(t)
@@ -278,9 +276,8 @@ func TestWhatWasGivenOutStays(t *testing.T) {
 	}
 }
 
-// A record of a member costs the same however many keys that has. Copying them
-// all took a verifier ten minutes for a file of 70,000 keys. Not parallel:
-// what others allocate would count.
+// The cost of a member record must not grow with the member's keys. The test counts allocations, so it is not
+// parallel.
 func TestManyKeysAreNotCopied(t *testing.T) {
 	a := ask(t)
 	i := a.suspend(dealer)
@@ -309,7 +306,7 @@ func TestASuspendedMember(t *testing.T) {
 		wants(t, a.check(i, a.now()), "suspended", dealer+" is suspended since log index 18 (unpaid)")
 	}
 	a.undo(19)
-	// Its nodes are governance's: they go on.
+	// The member's nodes are unaffected.
 	if a.auth.NodeByPin(a.hosts[0].tls.Pin()) == nil || len(a.auth.Governance.Nodes) != 4 {
 		t.Error("a node fell with its member")
 	}
@@ -336,7 +333,7 @@ func TestAMemberChanges(t *testing.T) {
 	if !reflect.DeepEqual(*after, want) {
 		t.Errorf("%+v, want %+v", *after, want)
 	}
-	// What is not mentioned stays.
+	// Omitted fields are unchanged.
 	a.take(a.byGovernors("member.changed/1", "member/"+maker, obj("name", maker, "zone", "UTC")))
 	want.Zone, want.Last = "UTC", a.prev("member/"+maker)
 	if !reflect.DeepEqual(*a.auth.Members[maker], want) {
@@ -345,8 +342,7 @@ func TestAMemberChanges(t *testing.T) {
 	wants(t, a.check(a.byGovernors("member.changed/1", "member/"+maker, obj("name", maker, "valid_from", "2036-01-02")), a.now()), "field", "would end on 2036-01-01, before it begins on 2036-01-02")
 }
 
-// A membership that is over stops records about vehicles, and nothing else:
-// no date may take a node, a key or a cosignature away.
+// An expired membership blocks only vehicle records. Nodes, keys and cosignatures remain valid.
 func TestAMembershipThatIsOver(t *testing.T) {
 	t.Parallel()
 	a := ask(t)

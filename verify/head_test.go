@@ -22,10 +22,9 @@ func cosigVKey(name string, public []byte) string {
 	return fmt.Sprintf("%s+%x+%s", name, id[:4], base64.StdEncoding.EncodeToString(raw))
 }
 
-// outsider is an outside witness of type 0x04: written here after C2SP
-// tlog-cosignature, since milepost itself never signs so.
+// outsider implements a C2SP type 0x04 witness, a signature type that nodes never produce.
 type outsider struct {
-	certs.Signer // of type 0x01, for what does not depend on the type
+	certs.Signer // type 0x01 signer for the type-independent methods
 	key          certs.Verifier
 	private      ed25519.PrivateKey
 	stamp        uint64
@@ -65,8 +64,7 @@ func TestQuorumCosigned(t *testing.T) {
 	if len(h.LogKeys) != 1 || h.LogKeys[0] != l.logs[0].VKey() {
 		t.Errorf("signed by the log keys %q", h.LogKeys)
 	}
-	// Three signed, one second apart: all three had seen it as the largest
-	// tree at the time of the first.
+	// With exactly three signatures, the quorum's time is the earliest.
 	if h.CompleteAsOf != headTime.Unix() {
 		t.Errorf("complete as of %d, want %d", h.CompleteAsOf, headTime.Unix())
 	}
@@ -81,15 +79,14 @@ func TestQuorumCosigned(t *testing.T) {
 	if len(h.Cosigners) != 4 || len(signed) != 3 || signed["lyon"] != 0 || signed["porto"] != 1 || signed["ghent"] != 2 {
 		t.Errorf("signed: %v", signed)
 	}
-	// With the fourth, the quorum of three had it at the second's time.
+	// With four, it is the second earliest.
 	h, err = l.policy(t).Check(sign(t, c.Text(), l.signers(3, 0, 2, 1)...), headTime)
 	if err != nil || h.CompleteAsOf != headTime.Unix()+1 || h.Signed != 4 {
 		t.Errorf("%+v, %v", h, err)
 	}
 }
 
-// What a known key said can't be read two ways, and who is unknown has no
-// voice.
+// Signatures by known keys must be unambiguous, and unknown keys do not count.
 func TestHeadRefusals(t *testing.T) {
 	t.Parallel()
 	l, c, good := testHead(t)
@@ -199,8 +196,7 @@ func TestStrangersAreIgnored(t *testing.T) {
 	}
 }
 
-// A timestamp of 0 says nothing of the largest tree: such a cosignature is
-// no voice, but does no harm beside a quorum.
+// A cosignature with timestamp 0 does not count, but does not invalidate a quorum.
 func TestTimestampZero(t *testing.T) {
 	t.Parallel()
 	l, c, _ := testHead(t)
@@ -224,8 +220,7 @@ func TestTimestampZero(t *testing.T) {
 	}
 }
 
-// A clock far ahead takes away a time, not a voice: when the verifier's own
-// clock is behind, the proof still proves, and does not say as of when.
+// A future timestamp still counts towards the quorum, but the checkpoint's time becomes unknown.
 func TestTimeAhead(t *testing.T) {
 	t.Parallel()
 	l, c, _ := testHead(t)
@@ -253,7 +248,7 @@ func TestTimeAhead(t *testing.T) {
 			t.Errorf("%s: complete as of %d, want %d", s.what, h.CompleteAsOf, s.want)
 		}
 	}
-	// Ten minutes ahead is a time, a second more is not.
+	// A time up to ten minutes ahead is accepted.
 	l.clocks[2] = headTime.Add(2 * time.Second)
 	for ahead, want := range map[time.Duration]int64{10 * time.Minute: headTime.Unix(), 10*time.Minute + time.Second: 0} {
 		h, err := p.Check(sign(t, c.Text(), l.signers(0, 1, 2)...), headTime.Add(2*time.Second-ahead))
@@ -297,14 +292,14 @@ func TestNodesAndAnOutsideWitness(t *testing.T) {
 	out.stamp = 1 << 63
 	_, err = p.Check(sign(t, c.Text(), append(l.signers(0, 1, 2), out)...), headTime)
 	refused(t, err, "cosigner_bad", "witness.example/w1")
-	// A witness outside the quorum does not count, but must not lie either.
+	// A witness outside the quorum does not count, but its signature must be valid.
 	_, n, _ := ParseCheckpoint(sign(t, c.Text(), append(l.signers(0, 1, 2), idle)...))
 	n.Sigs[4].Bytes[30] ^= 1
 	_, err = p.Check(n.Bytes(), headTime)
 	refused(t, err, "cosigner_bad", "witness.example/w2")
 }
 
-// Whichever node led when the head was cut, its log key is one of the policy's.
+// Any node's log key satisfies the policy.
 func TestEveryLogKeyWillDo(t *testing.T) {
 	t.Parallel()
 	l, c, _ := testHead(t)

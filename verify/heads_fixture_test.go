@@ -102,8 +102,7 @@ func (l *headLog) signers(nodes ...int) []certs.Signer {
 	return s
 }
 
-// headTree is a Merkle tree that the Go checksum database's code keeps, as a
-// second opinion.
+// headTree is a reference Merkle tree built with the Go checksum database's code.
 type headTree struct {
 	t      testing.TB
 	hashes []tlog.Hash
@@ -157,7 +156,7 @@ func growHeadTree(t testing.TB, n int) *headTree {
 	return m
 }
 
-// refused demands an error of this code whose sentence holds the words.
+// refused expects an error with this code and substring.
 func refused(t *testing.T, err error, code, words string) {
 	t.Helper()
 	if err == nil {

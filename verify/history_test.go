@@ -12,8 +12,7 @@ import (
 	"pgregory.net/rapid"
 )
 
-// The bytes of the formats, computed by a program of another language, so that a slip in a header or a width shows
-// even if both sides of the code share it.
+// These vectors were computed in another language, so they detect errors shared by our encoder and decoder.
 func TestHistoryGolden(t *testing.T) {
 	t.Parallel()
 	e := []Entry{{0, 0, [32]byte{}}, {1, 1777880000000, LeafHash([]byte("a"))}, {1 << 40, 32503679999999, LeafHash(nil)}}

@@ -24,8 +24,7 @@ func (w *world) dated(author, day string, km int) uint64 {
 	return w.add(e, key)
 }
 
-// A verified file about a vehicle comes with what it means, as of when it is
-// complete; any other file does not.
+// Only a verified vehicle file has a Meaning, evaluated at the file's time.
 func TestMeaning(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
@@ -60,9 +59,8 @@ func forSubject(w *world, subject string) verify.Options {
 	return opt
 }
 
-// With one record withheld there is no judgement, whatever the rest looks
-// like; what it would be for the rest stands apart. Nothing is judged where
-// the caller has not allowed it, nor in a file that was doctored.
+// A withheld record prevents a judgement; the result for the other records is reported separately. A rejected file
+// has no judgement.
 func TestMeaningOfWithheldRecords(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
@@ -98,7 +96,7 @@ func TestMeaningOfWithheldRecords(t *testing.T) {
 	if r := verify.Verify(f.Bytes(), opt); fault.Code(r.Failure) != "index_present" || r.Meaning != nil {
 		t.Errorf("a doctored file is judged, or refused with %v", r.Failure)
 	}
-	// Doctored: a mileage that makes it look well.
+	// Forged: the mileage is altered to look consistent.
 	f = w.file(vinB)
 	for i := range f.History("vehicle/" + vinB).Entries {
 		if e := &f.History("vehicle/" + vinB).Entries[i]; e.Index == low {
@@ -110,8 +108,7 @@ func TestMeaningOfWithheldRecords(t *testing.T) {
 	}
 }
 
-// Late, very late and ahead are told by comparing with the log time, which
-// nobody chose; of an event dated to the day its end counts.
+// Time marks compare event time with log time. An event with only a date is measured from the end of that day.
 func TestMarksOfTime(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
@@ -174,7 +171,7 @@ func TestMeaningUsesTheRulesOfItsTime(t *testing.T) {
 		t.Errorf("version %d", m.Rules)
 	}
 	publish(3)
-	// Withheld, the last record still says which rules.
+	// The last record selects the rules even if it is withheld.
 	f := w.file(vinA)
 	h := f.History("vehicle/" + vinA)
 	h.Entries[len(h.Entries)-1].Note = nil
@@ -185,8 +182,7 @@ func TestMeaningUsesTheRulesOfItsTime(t *testing.T) {
 	}
 }
 
-// A decision that does not come is overdue as of the file's time, and the
-// report says so; a file of before it was due says that it is waited for.
+// A missing decision is reported as pending before its deadline and as overdue afterwards.
 func TestAnOverdueDecision(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
@@ -208,7 +204,7 @@ func TestAnOverdueDecision(t *testing.T) {
 		t.Errorf("on the first day: %+v\n%s", r.Meaning.Cases[0].Clocks, text)
 	}
 	w.clock += (20 * 24 * time.Hour).Milliseconds()
-	w.add(readingOf(inspector, vinB, 70_300), w.workshop(inspector)) // life goes on elsewhere
+	w.add(readingOf(inspector, vinB, 70_300), w.workshop(inspector)) // an unrelated record advances the log time
 	w.seal()
 	r, text := report()
 	if c := r.Meaning.Cases[0].Clocks[0]; c.Overdue == 0 || !c.Breached || c.Met != 0 {

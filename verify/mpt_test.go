@@ -19,8 +19,7 @@ import (
 // pair is one leaf of an index tree.
 type pair struct{ key, value [32]byte }
 
-// naiveRoot is the tree's definition, written down without any thought of
-// speed: the oracle of the index tests.
+// naiveRoot implements the tree's definition directly, as a test oracle.
 func naiveRoot(pairs []pair) [32]byte {
 	switch len(pairs) {
 	case 0:
@@ -200,8 +199,7 @@ func TestMPTZeroSibling(t *testing.T) {
 	}
 }
 
-// drawPairs draws a set of pairs whose keys crowd together, so that branches
-// stand at all depths.
+// drawPairs generates keys with long common prefixes, so that branches occur at all depths.
 func drawPairs(t *rapid.T) []pair {
 	var pairs []pair
 	seen := map[[32]byte]bool{}

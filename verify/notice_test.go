@@ -41,9 +41,8 @@ func announcedBy(t *testing.T, admit func(*world)) (*world, func() *verify.File)
 
 func notice(f *verify.File, of string) *verify.FileHistory { return f.History("notice/" + of) }
 
-// A vehicle's file may carry what members announced: whole, proven like every
-// other history, and the newest plan of the maker is what services are held
-// against. That a member announced nothing is proven too.
+// Notices, and their absence, are proved like any other history. Services are compared with the manufacturer's
+// newest plan.
 func TestNoticesInAFile(t *testing.T) {
 	t.Parallel()
 	w, file := announced(t)
@@ -64,8 +63,8 @@ func TestNoticesInAFile(t *testing.T) {
 	}
 }
 
-// The central support's plan counts where nobody makes the vehicle. That
-// nobody does, a file cannot show, and says so.
+// The central support's plan applies if the manufacturer is not a member. The report notes that a file cannot prove
+// this.
 func TestThePlanOfTheCentralSupport(t *testing.T) {
 	t.Parallel()
 	w, file := announcedBy(t, func(w *world) {
@@ -102,7 +101,7 @@ func TestLiesAboutNotices(t *testing.T) {
 		test.lie(f)
 		t.Run(test.name, func(t *testing.T) { refused(t, f.Bytes(), w.options(), test.code, test.says) })
 	}
-	// A file of anything but a vehicle has no use for them.
+	// Only a vehicle's file may include notices.
 	n := len(w.leaves)
 	f := w.fileAt("member/"+dealer, n, w.signers()...)
 	f.Histories = append(f.Histories, w.fileHistory("notice/"+dealer, n))

@@ -189,8 +189,7 @@ func manyGroups() string {
 	return b.String()
 }
 
-// Two keys of one name whose four-byte key IDs agree, found by trying
-// 213,099 keys: a signature line could not say which of them it is of.
+// These two keys, found among 213,099, share a name and key ID, so their signature lines would be ambiguous.
 func TestKeysThatCannotBeToldApart(t *testing.T) {
 	t.Parallel()
 	var keys []string
@@ -226,8 +225,7 @@ func randomMember(r *rand.Rand, from, to int) *member {
 	return g
 }
 
-// The size of the smallest quorum and the smallest overlap of two are what
-// trying all sets of witnesses gives.
+// The computed quorum size and overlap match an exhaustive search.
 func TestOverlapIsThatOfAllQuorums(t *testing.T) {
 	t.Parallel()
 	r := rand.New(rand.NewPCG(3, 4))

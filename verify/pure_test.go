@@ -15,9 +15,8 @@ import (
 
 const module = "github.com/milepost-log/milepost/"
 
-// A verifier can be taken apart from the nodes: it links no store, no Raft, no
-// HTTP. It does link crypto/tls, and with it net: the room certs reads TLS keys
-// with the same care as all others, and opens no connection.
+// The verifier links no storage, Raft or HTTP. It links crypto/tls and net only because package certs parses TLS
+// keys.
 func TestVerifierLinksNoNode(t *testing.T) {
 	t.Parallel()
 	out, err := exec.Command("go", "list", "-deps", "./...").Output()
@@ -37,15 +36,13 @@ func TestVerifierLinksNoNode(t *testing.T) {
 	}
 }
 
-// impure are packages that a verdict must not depend on, and of time what
-// looks at the machine that it is reached on: its clock and its zones.
+// impure lists the packages and time functions that depend on the machine.
 var impure = map[string][]string{
 	"os": nil, "os/exec": nil, "net": nil, "net/http": nil, "syscall": nil, "crypto/rand": nil, "math/rand": nil, "math/rand/v2": nil, "path/filepath": nil, "time/tzdata": nil,
 	"time": {"Now", "Since", "Until", "Sleep", "After", "AfterFunc", "Tick", "NewTimer", "NewTicker", "Local", "LoadLocation"},
 }
 
-// What is recorded and what it means follow from bytes alone: no clock, no
-// file, no network, so that whoever checks reaches the same verdict anywhere.
+// Verification uses no clock, files or network, so it gives the same result everywhere.
 func TestRecordAndVerifyArePure(t *testing.T) {
 	t.Parallel()
 	files := 0
@@ -55,7 +52,7 @@ func TestRecordAndVerifyArePure(t *testing.T) {
 			case err != nil:
 				return err
 			case d.IsDir() && (d.Name() == "testdata" || path == filepath.Join("judge", "trial") || path == filepath.Join("..", "record", "importer")):
-				return fs.SkipDir // a command, and the reader of files, which keeps a journal: no verifier links either
+				return fs.SkipDir // commands and the importer are not linked by verifiers
 			case d.IsDir() || !strings.HasSuffix(path, ".go") || strings.HasSuffix(path, "_test.go"):
 				return nil
 			}
@@ -82,7 +79,7 @@ func TestRecordAndVerifyArePure(t *testing.T) {
 // impurities lists the uses of impure in a file, each with its place.
 func impurities(fset *token.FileSet, file *ast.File) []string {
 	var found []string
-	local := map[string][]string{} // by the name that the file knows a package under
+	local := map[string][]string{} // keyed by import name
 	for _, spec := range file.Imports {
 		path, _ := strconv.Unquote(spec.Path.Value)
 		names, ok := impure[path]
@@ -110,7 +107,7 @@ func impurities(fset *token.FileSet, file *ast.File) []string {
 	return found
 }
 
-// The search above finds what it is to find.
+// The search detects known impurities.
 func TestImpuritiesAreFound(t *testing.T) {
 	t.Parallel()
 	const text = `package x

@@ -20,8 +20,7 @@ import (
 
 var logs = flag.Int("logs", 3, "how many random logs TestEveryHonestFileVerifies writes")
 
-// keeper lets into its log what a node would: by the rules that a verifier
-// has, but with every record at hand. What is written follows from a seed.
+// keeper builds a seeded random log and accepts the same records as a node.
 type keeper struct {
 	*catalogueLog
 	*rand.Rand
@@ -41,7 +40,7 @@ func newKeeper(t testing.TB, seed uint64) *keeper {
 	return k
 }
 
-// keep takes in a leaf, unless it may not stand there.
+// keep validates and applies a leaf.
 func (k *keeper) keep(index uint64) error {
 	at := verify.Place{Index: index, Time: cmp.Or(k.times[index], k.clock)}
 	if k.subjects[index] == nil {
@@ -82,7 +81,7 @@ func (k *keeper) find(_, hash string) cases.Found {
 	return cases.Found{}
 }
 
-// offers leaves a record on the log only if it may stand there.
+// offers retains a record only if it is valid.
 func (k *keeper) offers(index uint64) bool {
 	if k.keep(index) == nil {
 		return true
@@ -93,17 +92,15 @@ func (k *keeper) offers(index uint64) bool {
 
 func one[T any](k *keeper, of ...T) T { return of[k.IntN(len(of))] }
 
-// lacking are fields that the examples of their types do without.
+// lacking holds fields that the examples omit.
 var lacking = obj("case", strings.Repeat("0", 64), "cover_ref", strings.Repeat("0", 64), "expected", "2026-09-01",
 	"lines", []jcs.Value{obj("line", 0, "ok", true)}, "missing", []string{"photo"})
 
-// vary makes of an example another value of its kind: fewer fields or more,
-// other words and numbers, and references to records that there are, rather
-// to those that a case is about.
+// vary randomises an example's fields and references, preferring the targets of a case.
 func (k *keeper) vary(kind record.Kind, v jcs.Value, about []string) jcs.Value {
 	switch kind := kind.(type) {
 	case record.Object:
-		out, share := jcs.Make(), one(k, 1, 2, 4) // of four optional fields; with 4, those of the example
+		out, share := jcs.Make(), one(k, 1, 2, 4) // include this many in four optional fields; 4 keeps the example's fields
 		for _, f := range kind {
 			of := v.Get(f.Name)
 			if of.Kind == 0 && share < 4 {
@@ -204,7 +201,7 @@ func (k *keeper) writes(typ string, s *cases.Status, outcome string) bool {
 	return k.offers(k.add(envelope{typ, member, on, body, fields}, k.keys[who]))
 }
 
-// happens is one thing that may happen to the car, or to those who write.
+// happens adds one random vehicle or member event.
 func (k *keeper) happens() bool {
 	name := one(k, dealer, garage, maker, arbiter)
 	switch k.IntN(100) {
@@ -222,7 +219,7 @@ func (k *keeper) happens() bool {
 	typ, outcome, in := one(k, types...).Name, "", (*cases.Status)(nil)
 	all := append(verify.CasesAbout(k.book, histories["vehicle"], k.clock), verify.CasesAbout(k.book, histories["campaign"], k.clock)...)
 	if len(all) > 0 && k.IntN(4) > 0 {
-		s := one(k, all[k.IntN(len(all)):]...) // rather a newer one
+		s := one(k, all[k.IntN(len(all)):]...) // prefer recent cases
 		next := slices.DeleteFunc(cases.Next(&s), func(p cases.Possible) bool { return strings.HasPrefix(p.Type, "case.") && k.IntN(5) > 0 })
 		if s.Kind == "campaign" && k.IntN(2) == 0 {
 			typ, in = "recall.affects/1", &s
@@ -239,7 +236,7 @@ func (k *keeper) happens() bool {
 	return false
 }
 
-// randomLog is a log with so many records beside those that it begins with.
+// randomLog builds a log with the given number of additional records.
 func randomLog(t testing.TB, seed uint64, records int) *keeper {
 	k := newKeeper(t, seed)
 	for n := 0; n < records || k.subjects[len(k.leaves)-1] != nil; {
@@ -255,8 +252,7 @@ func randomLog(t testing.TB, seed uint64, records int) *keeper {
 	return k
 }
 
-// What the nodes let in, every verifier takes, whatever part of it a file has
-// and whatever its holder withholds.
+// Every file from an honest log verifies, whichever histories it includes and whichever records it withholds.
 //
 //	go test ./verify -run Honest -logs 100
 func TestEveryHonestFileVerifies(t *testing.T) {
@@ -291,8 +287,7 @@ func TestEveryHonestFileVerifies(t *testing.T) {
 	}
 }
 
-// Whatever is changed in the histories of a file, it is refused, or says the
-// same of the same records.
+// An altered file is either rejected or yields the same records and verdicts.
 func TestNoAlteredFileSaysOtherwise(t *testing.T) {
 	t.Parallel()
 	k := randomLog(t, 100, 40)

@@ -15,12 +15,11 @@ import (
 	"github.com/milepost-log/milepost/verify"
 )
 
-// story is a log whose governors, members and nodes do as chance has it,
-// rightly and wrongly.
+// story is a log with random valid and invalid governance records.
 type story struct {
 	*asked
 	rt    *rapid.T
-	tries int // a number in whatever must be new
+	tries int // counter for unique names
 	taken map[string]int
 }
 
@@ -32,7 +31,7 @@ func (s *story) odds(label string, one int) bool {
 	return rapid.IntRange(1, one).Draw(s.rt, label) == one
 }
 
-// governors are a few of a pool of people and keys, and how many are needed.
+// governors picks a random set of governors and a threshold.
 func (s *story) governors() ([]certs.Signer, int) {
 	var govs []certs.Signer
 	for _, name := range []string{"assoc.example", "insurer.example", maker, "police.example"} {
@@ -49,7 +48,7 @@ func (s *story) governors() ([]certs.Signer, int) {
 	return govs, rapid.IntRange(1, len(govs)).Draw(s.rt, "threshold")
 }
 
-// policy is one that fits the nodes as they would be, mostly.
+// policy returns a policy that usually matches the hosts.
 func (s *story) policy(hosts []host) string {
 	s.tries++
 	if s.odds("a wrong policy", 6) {
@@ -67,8 +66,7 @@ func (s *story) policy(hosts []host) string {
 	return numbered(s.tries, s.policyOf(hosts))
 }
 
-// step puts one record at the end, and returns what is to be done if the log
-// takes it.
+// step appends one record and returns a callback to run if it is accepted.
 func (s *story) step() (index uint64, then func()) {
 	name := s.of("member", dealer, inspector, maker, "late.example")
 	actor := s.of("actor", "office", "foreman", "owner", "fitter")
@@ -154,7 +152,7 @@ func (s *story) step() (index uint64, then func()) {
 	return index, then
 }
 
-// consistent are what must hold of any state that a log can reach.
+// consistent checks the invariants of any reachable state.
 func (s *story) consistent() {
 	g := s.auth.Governance
 	if g.Threshold < 1 || g.Threshold > len(g.Governors) || len(g.Nodes) < 1 {
@@ -202,12 +200,11 @@ func (s *story) consistent() {
 	}
 }
 
-// After every record the state that a restart reads back is the one that the
-// replay has reached, judges the same, and holds together.
+// After every record, the decoded state equals the replayed state and satisfies the invariants.
 func TestStateIsTheReplay(t *testing.T) {
 	t.Parallel()
 	taken := map[string]int{}
-	known := map[string]bool{} // what fits fits for ever
+	known := map[string]bool{} // cache of verified signatures
 	sigOK := func(public, text, sig []byte) bool {
 		key := string(public) + string(sig) + string(text)
 		if _, ok := known[key]; !ok {
@@ -230,7 +227,7 @@ func TestStateIsTheReplay(t *testing.T) {
 				}
 			}
 			there := slices.ContainsFunc(s.leaves[:index], func(l []byte) bool { return bytes.Equal(l, s.newest(index)) })
-			if err != nil || there { // an id is taken once: the log sees to that
+			if err != nil || there { // the log accepts each ID only once
 				s.undo(int(index))
 				continue
 			}
@@ -265,7 +262,7 @@ func TestStateIsTheReplay(t *testing.T) {
 		if !reflect.DeepEqual(replayed, s.auth) {
 			rt.Fatal("the replay makes another state")
 		}
-		// Nor does a verifier find fault with what was let in.
+		// A verifier also accepts these records.
 		opt := first.options()
 		for _, opt.Subject = range []string{"vehicle/" + vinA, "member/" + dealer, "governance"} {
 			if r := verify.Verify(s.fileAt(opt.Subject, len(s.leaves), first.signers()...).Bytes(), opt); !r.Verified {
@@ -273,7 +270,7 @@ func TestStateIsTheReplay(t *testing.T) {
 			}
 		}
 	})
-	// Which records a story has is up to chance: most types must be in some.
+	// The random stories together must cover most types.
 	missing := 0
 	for _, d := range record.Types() {
 		if d.Governed() && taken[d.Name] == 0 && d.Name != "log.genesis/1" && d.Name != "feature.raised/1" {

@@ -58,8 +58,7 @@ func TestACompleteHistory(t *testing.T) {
 	}
 }
 
-// The file is what encoding/json writes of the same document: nothing in its
-// form is ours alone.
+// encoding/json produces the same bytes for the file.
 func TestTheFileIsPlainJSON(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
@@ -224,8 +223,7 @@ func TestARetiredKeyReportedCompromised(t *testing.T) {
 	}
 }
 
-// Keys that a compromised administrator's key added share its fate, and only
-// those that it added from then on.
+// Revoking a compromised admin key also revokes the keys that it added after the compromise.
 func TestKeysAddedWithACompromisedKey(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
@@ -256,7 +254,7 @@ func TestKeysAddedWithACompromisedKey(t *testing.T) {
 	refused(t, w.file(vinA).Bytes(), w.options(), "record < key_revoked", "(compromised)")
 }
 
-// What was said of a key itself stays, where it would fall with another.
+// A key's own revocation takes precedence over an inherited one.
 func TestAKeyCompromisedByItself(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
@@ -276,12 +274,11 @@ func TestAKeyCompromisedByItself(t *testing.T) {
 	if got := since(w.clone(t), 2*time.Hour, time.Hour); got.Verdict != verify.LaterCompromised || !strings.HasSuffix(got.Reason, "after that") || strings.Contains(got.Reason, "registered with") {
 		t.Errorf("%q, %s", got.Verdict, got.Reason)
 	}
-	// But not where that was compromised earlier: an intruder could report his
-	// own key first, with a date that clears what he wrote.
+	// An earlier inherited date wins, so that an intruder cannot clear records by reporting a late date.
 	if got := since(w.clone(t), time.Minute, time.Hour); got.Verdict != verify.LaterCompromised || !strings.HasSuffix(got.Reason, "after that") || !strings.Contains(got.Reason, "registered with") {
 		t.Errorf("%q, %s", got.Verdict, got.Reason)
 	}
-	// The governors may date it further back than the member did, not nearer.
+	// The governors may move the date earlier, but not later.
 	for date, code := range map[string]string{"2020-01-01T00:00:00Z": "", stamp(0): "authority < key_unknown"} {
 		c := w.clone(t)
 		c.revokeKey(dealer, key, "compromised", stamp(time.Minute))
@@ -296,7 +293,7 @@ func TestAKeyCompromisedByItself(t *testing.T) {
 	}
 }
 
-// An administrator that retires takes nothing along.
+// Retiring an admin key does not affect the keys that it added.
 func TestKeysAddedWithARetiredKey(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
@@ -328,7 +325,7 @@ func TestGovernorsRevoke(t *testing.T) {
 	}
 }
 
-// A member may have the name of a governor; whose signature it is the key says.
+// A member and a governor may share a name; the key distinguishes them.
 func TestAGovernorThatIsAMember(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
@@ -351,7 +348,7 @@ func TestATypeOfTheFuture(t *testing.T) {
 	if res.Verdict != verify.UnknownMeaning {
 		t.Errorf("%q", res.Verdict)
 	}
-	// A file of such records, each a list of 29,000 numbers, took 5 GB.
+	// Retaining such bodies, each with 29,000 numbers, would need gigabytes.
 	if len(res.Record.Body.Obj) > 0 || len(res.Record.Envelope.Get("body").Obj) > 0 {
 		t.Error("a body that nobody can read is kept")
 	}

@@ -12,9 +12,8 @@ import (
 	"github.com/milepost-log/milepost/verify"
 )
 
-// The majority is lost, and the survivor's log goes on as another one: the
-// file of before verifies with the policy of before, the file of after, with
-// the records of both, with that of after, and says what happened.
+// After a recovery, old files verify with the old policy. New files contain both logs' records, verify with the new
+// policy and report the recovery.
 func TestALogIsRecovered(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
@@ -35,7 +34,7 @@ func TestALogIsRecovered(t *testing.T) {
 			t.Errorf("log index %d: %s, %s", res.Index, res.Verdict, res.Reason)
 		}
 	}
-	// Neither policy takes the other log's file.
+	// Neither policy accepts the other log's file.
 	if r := refused(t, after, old, "seal_origin", origin[:len(w.name)]); !strings.Contains(fault.Hint(r.Failure), "the file claims that the policy's log has a successor: ask the consortium for the new policy, and compare its fingerprint") {
 		t.Errorf("hint: %s", fault.Hint(r.Failure))
 	}
@@ -44,7 +43,7 @@ func TestALogIsRecovered(t *testing.T) {
 		t.Error("the policy of before leads to the one of after")
 	}
 
-	// And a second time, by another founder and two governors of before.
+	// Recover again, with a new founder and two previous governors.
 	middle, second := w.origin, len(w.leaves)
 	zurich := ed25519Key(t, "zurich.example", "governor")
 	recovered(w, succession{nonce: "third", hosts: []string{"insurer3", "maker3"}, govs: []certs.Signer{zurich}, need: 1,
@@ -58,8 +57,7 @@ func TestALogIsRecovered(t *testing.T) {
 	}
 }
 
-// A log that its governors closed goes on in the one that they named, in no
-// other, and nothing is missing.
+// A closed log continues only in its named successor, with no records missing.
 func TestAClosedLogGoesOn(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
@@ -78,7 +76,7 @@ func TestAClosedLogGoesOn(t *testing.T) {
 	refused(t, other.file(vinA).Bytes(), other.options(), "authority < log_closed", "its successor is "+next.origin)
 }
 
-// That a log is closed is not said on the word of a record that stands in none.
+// A rejected file cannot cause a warning that the log is closed.
 func TestARefusedFileClosesNoLog(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
@@ -96,7 +94,7 @@ func TestARefusedFileClosesNoLog(t *testing.T) {
 
 func jcsNumber(n int) string { return string(jcs.Number(int64(n)).Bytes()) }
 
-// What no successor gets past a verifier with, though its nodes sign it.
+// A verifier rejects these invalid successors even though their nodes signed them.
 func TestNobodyCanCheatByRecovering(t *testing.T) {
 	t.Parallel()
 	strangers := func(w *world) []certs.Signer {
@@ -191,8 +189,7 @@ func TestNobodyCanCheatByRecovering(t *testing.T) {
 	}
 }
 
-// A reading of before may still be moved to another car, by a note that names
-// the log of then.
+// A predecessor's reading can still be reattributed.
 func TestAnOldReadingIsCarriedOn(t *testing.T) {
 	t.Parallel()
 	w := newWrongCar(t)
@@ -203,16 +200,15 @@ func TestAnOldReadingIsCarriedOn(t *testing.T) {
 	if got := resultAt(t, r, w.at); got.Verdict != verify.Valid || !strings.Contains(got.Reason, "that "+garage+" may write it as of this record; not checked: "+elsewhere) {
 		t.Errorf("%s: %s", got.Verdict, got.Reason)
 	}
-	// One that was never of this log is none.
+	// A reading from an unrelated log cannot.
 	w = newWrongCar(t)
 	w.note = []byte(strings.ReplaceAll(string(w.note), w.origin, successor))
 	w.moves()
 	refused(t, w.file(vinB).Bytes(), w.of(), "record < field", "belongs to another log, "+successor)
 }
 
-// The state machine asks record by record, and takes up where it stood after
-// a restart, also in the middle of the leaves of before. It alone knows the
-// root that the genesis must name.
+// The state machine can restart in the middle of a predecessor's leaves, and checks the root in the successor's
+// genesis.
 func TestTheAuthorityOfASuccessor(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
@@ -253,7 +249,7 @@ func TestTheAuthorityOfASuccessor(t *testing.T) {
 	p := verify.PredecessorOf(r)
 	w.must(p.CheckRoot(root))
 	wants(t, p.CheckRoot([32]byte{1}), "predecessor", "the leaves before it have the root")
-	// A log that never awaited a successor takes none, however well signed.
+	// A log that does not expect a successor rejects one.
 	plain := ask(t)
 	wants(t, plain.auth.Check(r, verify.Place{Index: size, Time: w.clock}, certs.VerifyEd25519), "origin", "belongs to another log")
 }

@@ -26,9 +26,7 @@ func TestTLogProofIsWrittenAsItIsRead(t *testing.T) {
 	}
 }
 
-// Every leaf of every small tree is found at its index, and what the Go
-// checksum database's checker refuses we refuse: another leaf, another
-// index, a hash changed, dropped or added.
+// Inclusion checks agree with the Go checksum database's for every leaf of small trees, including altered proofs.
 func TestInclusionAgreesWithTlog(t *testing.T) {
 	t.Parallel()
 	l := newHeadLog(t, headOrigin, "lyon")

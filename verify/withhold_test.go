@@ -8,7 +8,7 @@ import (
 	"github.com/milepost-log/milepost/verify"
 )
 
-// withholding is the file of a vehicle whose holder keeps something back.
+// withholding returns a vehicle's file with some records withheld.
 func (w *world) withholding(vin string, what ...string) *verify.File {
 	w.t.Helper()
 	f := w.file(vin)
@@ -17,8 +17,7 @@ func (w *world) withholding(vin string, what ...string) *verify.File {
 	return f
 }
 
-// What a holder leaves out leaves neither the count nor the proof, and takes
-// with it the histories of those who wrote nothing that is shown.
+// Withholding preserves the count and the proof, and removes member histories that are no longer needed.
 func TestWithhold(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)

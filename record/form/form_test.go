@@ -7,8 +7,7 @@ import (
 	"github.com/milepost-log/milepost/record"
 )
 
-// The place that an error names is found in every type: for each field of
-// each type, the field itself.
+// Locate finds every field of every type by its path.
 func TestPlacesOfErrors(t *testing.T) {
 	t.Parallel()
 	for _, def := range record.Types() {

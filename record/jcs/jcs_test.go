@@ -108,7 +108,7 @@ func TestLimits(t *testing.T) {
 	}
 }
 
-// Every character there is: exactly those of the specification are refused.
+// Exactly the characters forbidden by the specification are rejected.
 func TestForbiddenCharacters(t *testing.T) {
 	t.Parallel()
 	within := func(r rune, ranges ...[2]rune) bool {
@@ -178,7 +178,7 @@ func TestReadTakesJSONAsPeopleWriteIt(t *testing.T) {
 		{`{"a":1,"b":2,"a":1}`, `field "a" is out of order or duplicated`}, {`{"a":null}`, "null is not allowed"}, {`[1.5]`, "1.5 is not an integer"},
 		{`[9007199254740992]`, "within"}, {`["\u202e"]`, "U+202E"}, {`["\u0000"]`, "U+0000"}, {`["\n"]`, "not in the canonical form|U+000A|escape"},
 		{strings.Repeat("[", 40), "nested too deeply"}, {`{1:2}`, "invalid"}, {`{"é":1}`, "ASCII"},
-		// What encoding/json puts U+FFFD for would stand so in a signed record.
+		// encoding/json would replace these with U+FFFD, which would then be signed.
 		{"{\"a\":\"Bremsbel\xe4ge\"}", "UTF-8"}, {`["\ud83d"]`, "UTF-8"}, {`["Bremsbel\ufffdge"]`, "UTF-8"},
 	} {
 		_, err := Read([]byte(c.in))
@@ -192,7 +192,7 @@ func TestReadTakesJSONAsPeopleWriteIt(t *testing.T) {
 	}
 }
 
-// What Parse takes, Append writes back, and encoding/json reads the same of it.
+// Accepted input round-trips through Append and agrees with encoding/json.
 func FuzzJCS(f *testing.F) {
 	for _, s := range []string{`{"a":[1,-2,"x\"y",true],"b":{}}`, `"\\"`, `9007199254740991`, `{"a":1,"a":2}`, "\"\u2066\"", `"a\nb"`} {
 		f.Add([]byte(s), false)
@@ -218,7 +218,7 @@ func FuzzJCS(f *testing.F) {
 	})
 }
 
-// What Read takes says what encoding/json reads, but that -0 becomes 0.
+// Read agrees with encoding/json, except that -0 becomes 0.
 func FuzzRead(f *testing.F) {
 	for _, s := range []string{" {\"b\" : [1, {}], \"a\":\"\\u00e9\\/\"}\n", `{"a":1,"a":1}`, `["\ud83d"]`, "[\"\xe4\"]", `[1.0,null]`, `{]`} {
 		f.Add([]byte(s))

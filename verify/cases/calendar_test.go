@@ -16,8 +16,7 @@ func at(t testing.TB, s string) int64 {
 	return when.UnixMilli()
 }
 
-// Day 1 is the next working day after the date of the record, in the zone of
-// who opened the case; the end of day N is the last moment in time.
+// Day 1 is the next working day in the opener's time zone. The deadline expires at the end of day N.
 func TestDue(t *testing.T) {
 	t.Parallel()
 	week := []int64{6, 7}
@@ -28,7 +27,7 @@ func TestDue(t *testing.T) {
 		from       string
 		n          int64
 		working    bool
-		want       string // the moment after
+		want       string // first instant after the deadline
 	}{
 		{"a Monday, 5 working days", "Europe/Paris", week, nil, "2026-05-04T08:00:00Z", 5, true, "2026-05-12T00:00:00+02:00"},
 		{"a Friday evening", "Europe/Paris", week, nil, "2026-05-08T20:00:00Z", 1, true, "2026-05-12T00:00:00+02:00"},
@@ -54,7 +53,7 @@ func TestDue(t *testing.T) {
 	}
 }
 
-// A deadline says from which days it comes, and which don't count.
+// Count reports a deadline's length and its non-working days.
 func TestCount(t *testing.T) {
 	t.Parallel()
 	all := []Calendar{{ID: "here", Weekend: []int64{6, 7}, DaysOff: []string{"2026-05-14"}}}
@@ -69,7 +68,7 @@ func TestCount(t *testing.T) {
 	}
 }
 
-// The program's own table gives the hours that everyone's clocks show.
+// The built-in time zone table gives the correct local times.
 func TestZones(t *testing.T) {
 	t.Parallel()
 	for _, name := range []string{"UTC", "Europe/Paris", "Europe/London", "Europe/Bucharest", "America/New_York", "America/Los_Angeles",
@@ -91,7 +90,7 @@ func TestZones(t *testing.T) {
 	}
 }
 
-// A newer table counts from a feature level on: what was decided stays.
+// The newer table applies only from its feature level.
 func TestZonesByLevel(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct{ zone, from, level1, level2 string }{
@@ -108,9 +107,7 @@ func TestZonesByLevel(t *testing.T) {
 	}
 }
 
-// A deadline refuses nothing: what it waits for is overdue from the day
-// after, may come late, and is marked. Bounds are those in force when it was
-// set.
+// A late record is accepted and marked overdue. A deadline's length is fixed when it starts.
 func TestClocks(t *testing.T) {
 	t.Parallel()
 	g := newStage(t) // Monday 4 May
@@ -141,9 +138,8 @@ func TestClocks(t *testing.T) {
 	}
 }
 
-// Zone and calendar are those of the claimant as of opening, for every
-// deadline of the case. One that runs stays as it was set, also when the
-// calendar gets other days off; one that begins only then heeds them.
+// All deadlines use the opener's zone and calendar from the time of opening. New holidays affect only deadlines that
+// start later.
 func TestClocksAsOfOpening(t *testing.T) {
 	t.Parallel()
 	usual := "2026-06-01T22:00:00Z" // 14 working days after 12 May
@@ -204,8 +200,7 @@ func TestFinalByTime(t *testing.T) {
 	}
 }
 
-// What ends a deadline is not always what it waited for: an answer that was
-// passed over, and a decision of a case that was withdrawn, never came.
+// A skipped answer or a withdrawal ends a deadline without meeting it.
 func TestNeverCame(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct {
@@ -252,7 +247,7 @@ func TestNeverCame(t *testing.T) {
 			if came != (k.Met == end) || came == (k.Ended == end) || k.Met+k.Ended != end {
 				t.Errorf("%s: %+v", name, k)
 			}
-			// As late as it was when the case went on, and no later.
+			// Lateness stops accumulating when the case continues.
 			if late := end > k.Target; late != (k.Overdue != 0) || k.Breached != (end > k.Breach) {
 				t.Errorf("%s: %+v", name, k)
 			}
@@ -263,8 +258,7 @@ func TestNeverCame(t *testing.T) {
 	}
 }
 
-// Of a case that withheld records may have moved on nothing is claimed that
-// rests on their absence; what a record has closed stays closed.
+// If records are withheld, no conclusion depends on their absence. A closed case stays closed.
 func TestUnclearClaimsNothing(t *testing.T) {
 	t.Parallel()
 	for _, sc := range scenes {

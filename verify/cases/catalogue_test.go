@@ -10,7 +10,7 @@ import (
 	"github.com/milepost-log/milepost/record/jcs"
 )
 
-// clockOf is the newest clock of a name of a case, as of a time; nil if none.
+// clockOf returns a case's most recent clock with this name, or nil.
 func (g *stage) clockOf(id, name, asOf string) *ClockStatus {
 	g.t.Helper()
 	c := g.caseOf(id)
@@ -20,9 +20,8 @@ func (g *stage) clockOf(id, name, asOf string) *ClockStatus {
 
 func (g *stage) set(when string) { g.now = time.UnixMilli(at(g.t, when)).UTC() }
 
-// Every deadline of the catalogue, set on a Friday evening in Paris before a
-// week with a day off: working days skip weekend and holiday, days of the
-// calendar do not.
+// Every deadline starts on a Friday evening in Paris before a week with a holiday. Working days skip the weekend and
+// holiday; calendar days do not.
 func TestDeadlinesOfTheCatalogue(t *testing.T) {
 	t.Parallel()
 	appeal := func(g *stage, id string) { g.brings("dealer.example", "warranty.appealed/1", id) }
@@ -34,7 +33,7 @@ func TestDeadlinesOfTheCatalogue(t *testing.T) {
 		name, clock    string
 		play           func(*stage) string
 		then           func(g *stage, id string) // on that Friday
-		target, breach string                    // the moments after; of a window, its end
+		target, breach string                    // first instants after expiry; target is the end of a window
 	}{
 		{"registration", "register", filed, none, "2026-05-12T00:00:00+02:00", "2026-05-13T00:00:00+02:00"},
 		{"registration anew", "register", after(filed, "maker.example:ann", "warranty.status/1:more_info"), by("dealer.example", "case.evidence/1"),
@@ -74,8 +73,7 @@ func TestDeadlinesOfTheCatalogue(t *testing.T) {
 	}
 }
 
-// The claimant's zone says which day it is; rules that are published later do
-// not move a deadline that runs.
+// The claimant's zone determines the date, and later rules do not move a running deadline.
 func TestZoneAndRulesOfAClaim(t *testing.T) {
 	t.Parallel()
 	for zone, want := range map[string]string{
@@ -98,8 +96,7 @@ func TestZoneAndRulesOfAClaim(t *testing.T) {
 	}
 }
 
-// While a claim is suspended its clock stands; then as many days are left as
-// were. What was overdue stays so.
+// Suspension pauses a claim's clock and preserves its remaining days. An overdue claim stays overdue.
 func TestASuspendedClockStands(t *testing.T) {
 	t.Parallel()
 	g := newStage(t)
@@ -132,8 +129,7 @@ func TestASuspendedClockStands(t *testing.T) {
 	}
 }
 
-// Days off that are published while a claim is suspended take nothing from
-// what was left.
+// Holidays published during a suspension do not reduce the remaining days.
 func TestDaysOffWhileSuspended(t *testing.T) {
 	t.Parallel()
 	g := newStage(t)
@@ -149,7 +145,7 @@ func TestDaysOffWhileSuspended(t *testing.T) {
 	}
 }
 
-// A claim that was suspended when another took its place was never overdue.
+// A claim that is replaced while suspended never becomes overdue.
 func TestASuspendedClaimIsReplaced(t *testing.T) {
 	t.Parallel()
 	g := newStage(t)
@@ -165,7 +161,7 @@ func TestASuspendedClaimIsReplaced(t *testing.T) {
 	}
 }
 
-// How many days are left is what Due takes to come to the same day.
+// Left is the inverse of Due.
 func TestLeft(t *testing.T) {
 	t.Parallel()
 	days := calendar([]Calendar{{ID: "here", Weekend: []int64{6, 7}, DaysOff: []string{"2026-05-14"}}}, "here", "Europe/Paris", 1)
@@ -185,7 +181,7 @@ func TestLeft(t *testing.T) {
 	}
 }
 
-// What each step of a claim asks for, and what is missing is named.
+// Each step of a claim enforces its requirements and names any that is missing.
 func TestWhatAClaimNeeds(t *testing.T) {
 	t.Parallel()
 	g := newStage(t)
@@ -208,7 +204,7 @@ func TestWhatAClaimNeeds(t *testing.T) {
 	none := claim(reading).With("parts_requested", jcs.Boolean(false))
 	first := g.does("dealer.example", "warranty.claim/1", none, more{attach: []string{"application", "photo"}, on: []string{shop}})
 
-	// Documents that the maker asks for: all of those that it names.
+	// Every document that the manufacturer requests is required.
 	missing := g.step(first, "missing", []string{"photo", "receipt"}, "status", "more_info")
 	lacks("missing", "maker.example:ann", "warranty.status/1", g.step(first, "status", "more_info"), more{})
 	g.does("maker.example:ann", "warranty.status/1", missing, more{on: []string{shop}})
@@ -234,7 +230,7 @@ func TestWhatAClaimNeeds(t *testing.T) {
 	one := obj("covered", jcs.Boolean(true), "line", 0, "rule", "term")
 	lacks("lines", "maker.example", "warranty.assessed/1", g.step(first, "lines", jcs.Array(one), "rules", 1), more{})
 
-	// A refusal names what it relies on, and missed maintenance the plan.
+	// A refusal cites supporting records, and the service plan for missed maintenance.
 	refusal := func(more ...any) jcs.Value { return g.step(first, append([]any{"status", "refused"}, more...)...) }
 	refs := []string{reading}
 	lacks("reason", "maker.example:ann", "warranty.status/1", refusal(), more{refs: refs})
@@ -255,7 +251,7 @@ func TestWhatAClaimNeeds(t *testing.T) {
 	lacks("examination", "dealer.example", "warranty.appealed/1", g.step(first), more{attach: []string{"justification"}})
 	lacks("justification", "dealer.example", "warranty.appealed/1", g.step(first), more{attach: []string{"examination"}})
 
-	// Payment is of what was asked for in this case.
+	// A payment must cite this case's request.
 	second := payable(g)
 	other := payable(g)
 	ask := g.caseOf(other).Last
@@ -264,7 +260,7 @@ func TestWhatAClaimNeeds(t *testing.T) {
 	lacks("invoice", "dealer.example", "warranty.payment_requested/1", g.step(reported(g), "amount", amount), more{attach: without("invoice")})
 }
 
-// A case does not go back and forth for ever; what ends it is taken still.
+// The number of state changes is limited, but the case can still be closed.
 func TestBackAndForth(t *testing.T) {
 	t.Parallel()
 	g := newStage(t)
@@ -278,7 +274,7 @@ func TestBackAndForth(t *testing.T) {
 	g.brings("dealer.example", "case.withdrawn/1", id)
 }
 
-// What a deadline waited for never came where the case ended without it.
+// A deadline is not met if the case ends without the awaited record.
 func TestADeadlineThatIsNeverMet(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct {
@@ -305,8 +301,7 @@ func TestADeadlineThatIsNeverMet(t *testing.T) {
 	}
 }
 
-// A changed claim takes the place of the earlier one, and withdraws it while
-// it is not decided.
+// An amended claim replaces its predecessor and withdraws it if it is undecided.
 func TestAChangedClaim(t *testing.T) {
 	t.Parallel()
 	again := func(prior string, version int) jcs.Value {
@@ -338,8 +333,7 @@ func TestAChangedClaim(t *testing.T) {
 	}
 }
 
-// An order is for a claim, a return of what came with an order, each of this
-// vehicle; of the rest, what is missing is named.
+// An order needs a claim, and a return needs a received order, for the same vehicle.
 func TestWhatPartsNeed(t *testing.T) {
 	t.Parallel()
 	g := newStage(t)
@@ -369,15 +363,14 @@ func TestWhatPartsNeed(t *testing.T) {
 	}
 }
 
-// A recall's records follow on each other car by car; its campaign counts the
-// cars that are named, and is not moved by them.
+// Recall records are chained per vehicle. The campaign only counts the vehicles.
 func TestARecallOfManyCars(t *testing.T) {
 	t.Parallel()
 	g := newStage(t)
 	id := published(g)
 	affects := func(cars ...string) more { return more{on: append([]string{camp}, cars...)} }
 	g.does("maker.example", "recall.affects/1", obj("case", id), affects(car))
-	g.refused("case_moved", "maker.example", "recall.affects/1", obj("case", id), affects(car)) // a car once
+	g.refused("case_moved", "maker.example", "recall.affects/1", obj("case", id), affects(car)) // each vehicle is added once
 	if c := g.store.Case(camp, id); c.Named != 1 || c.Last != id || c.Clocks[0].Met != 0 {
 		t.Errorf("with one of two: %+v", c)
 	}
@@ -388,7 +381,7 @@ func TestARecallOfManyCars(t *testing.T) {
 	}
 	g.refused("case_unknown", "maker.example", "recall.affects/1", obj("case", strings.Repeat("1", 64)), more{on: []string{camp, "vehicle/1N4AZ0CP1DC900008"}})
 	g.refused("case_unknown", "maker.example", "recall.affects/1", obj("case", id), more{on: []string{"campaign/other", "vehicle/1N4AZ0CP1DC900008"}})
-	// One car's record is no prev of another's, and another campaign's name does not do.
+	// Another vehicle's record is not a valid prev, and another campaign's name is rejected.
 	last := g.store.Case(otherCar, id).Last
 	g.refused("case_moved", "dealer.example", "recall.notified/1", obj("case", id, "means", "post", "prev", last), affects(car))
 	g.refused("case_unknown", "dealer.example", "recall.notified/1", g.step(id, "means", "post"), more{on: []string{"campaign/other", car}})
@@ -411,8 +404,8 @@ func TestARecallOfManyCars(t *testing.T) {
 	g.brings("maker.example", "recall.closed/1", id)
 	g.refused("case_state", "maker.example", "recall.affects/1", obj("case", id), more{on: []string{camp, "vehicle/1N4AZ0CP1DC900008"}})
 	g.brings("maker.example:ann", "recall.lifted/1", id)
-	g.refused("case_state", "maker.example", "recall.affects/1", obj("case", id), affects(car)) // for good
-	// Only who published it says which cars it concerns.
+	g.refused("case_state", "maker.example", "recall.affects/1", obj("case", id), affects(car)) // lifting is permanent
+	// Only the publisher can add vehicles.
 	g.makers = []string{"elsewhere.example"}
 	theirs := published(g)
 	g.refused("case_author", "elsewhere.example:m", "recall.affects/1", obj("case", theirs), more{on: []string{camp, "vehicle/1N4AZ0CP1DC900008"}})

@@ -10,8 +10,8 @@ import (
 	"github.com/milepost-log/milepost/record/jcs"
 )
 
-// An author puts its own reading right, within the window and without taking
-// mileage away; afterwards the maker must decide.
+// An author may correct its own reading within the window unless this lowers the mileage. Otherwise the manufacturer
+// decides.
 func TestSelfCorrection(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
@@ -65,7 +65,7 @@ func TestCorrectionsFormAChain(t *testing.T) {
 	g.refused("case_needs", "garage.example", "correction.requested/1", again("", 48_000), papers)
 	g.refused("case_needs", "garage.example", "correction.requested/1", again(target, 48_000), papers)
 	g.refused("no_change", "garage.example", "correction.requested/1", again(first, 84_210), papers)
-	// Never a self-correction again, however soon, and never without evidence.
+	// A second correction is never a self-correction and always needs evidence.
 	g.refused("case_needs", "dealer.example", "correction.requested/1", again(first, 48_210), more{})
 	second := g.does("dealer.example", "correction.requested/1", again(first, 48_210), papers)
 	g.state(second, "requested")
@@ -86,8 +86,7 @@ func TestCorrectionsFormAChain(t *testing.T) {
 	}
 }
 
-// What was asked for before an arbitrator found something about the reading
-// does not overturn that: a new request follows the finding.
+// A request made before an arbitrator's finding cannot overturn it. A new request is needed.
 func TestARequestThatADisputeOvertook(t *testing.T) {
 	t.Parallel()
 	g := newStage(t)
@@ -107,7 +106,7 @@ func TestARequestThatADisputeOvertook(t *testing.T) {
 	g.effect("replaced 90000, replaced 140000")
 }
 
-// Two deciders cannot cross: each signs what it saw.
+// Of two concurrent decisions, only the first is accepted.
 func TestCrossingDecisions(t *testing.T) {
 	t.Parallel()
 	g := newStage(t)
@@ -120,14 +119,13 @@ func TestCrossingDecisions(t *testing.T) {
 	}
 	unknown := obj("case", strings.Repeat("1", 64), "prev", strings.Repeat("1", 64))
 	g.refused("case_unknown", "dealer.example", "case.evidence/1", unknown, more{attach: papers})
-	// A case of the vehicle's history takes nothing from its workshop.
+	// A case in the vehicle history rejects records in the workshop history.
 	g.refused("case_unknown", "dealer.example", "case.evidence/1", g.step(id), more{attach: papers, on: []string{"workshop/1N4AZ0CP1DC900001"}})
 	g.refused("case_unknown", "dealer.example", "case.evidence/1", g.step(id), more{attach: papers, on: []string{otherCar}})
 	g.refused("case_needs", "dealer.example", "case.evidence/1", g.step(id), more{})
 }
 
-// Mileage falls only on the word of something that is not younger than the
-// reading.
+// Lowering the mileage needs evidence no newer than the reading.
 func TestFallingMileageNeedsOlderProof(t *testing.T) {
 	t.Parallel()
 	g := newStage(t)
@@ -145,12 +143,11 @@ func TestFallingMileageNeedsOlderProof(t *testing.T) {
 	g.effect("replaced 48210")
 }
 
-// Nobody decides in a case of its own: the maker's place is taken by the
-// central support, or an arbitrator.
+// Nobody decides its own case. The central support or an arbitrator replaces the manufacturer.
 func TestWhoDecidesACorrection(t *testing.T) {
 	t.Parallel()
 	g := newStage(t)
-	g.makers = []string{"elsewhere.example"} // the central support, as nobody makes the car
+	g.makers = []string{"elsewhere.example"} // the central support, as the manufacturer is not a member
 	id := requested(g)
 	g.refused("case_author", "maker.example:ann", "correction.decided/1", g.decision(id, "accepted", 150_000), more{})
 	g.does("elsewhere.example:m", "correction.decided/1", g.decision(id, "accepted", 150_000), more{})
@@ -161,7 +158,7 @@ func TestWhoDecidesACorrection(t *testing.T) {
 	g.refused("case_author", "maker.example:ann", "correction.decided/1", g.decision(id, "accepted", 150_000), more{})
 	g.does("arbiter.example:ada", "correction.decided/1", g.decision(id, "accepted", 150_000), more{})
 
-	// A firm with two trades does not decide what it asked for.
+	// A member with two kinds cannot decide its own request.
 	g = newStage(t)
 	target := g.reads("maker.example", 48_210)
 	g.wait(30 * day)
@@ -171,7 +168,7 @@ func TestWhoDecidesACorrection(t *testing.T) {
 	g.does("umpire.example:ute", "correction.decided/1", g.decision(id, "accepted", 150_000), more{})
 }
 
-// A reading of the wrong car: it leaves this history and counts in the other.
+// A reattributed reading moves to the other vehicle's history.
 func TestReattributed(t *testing.T) {
 	t.Parallel()
 	ask := func(target string) jcs.Value {
@@ -180,7 +177,7 @@ func TestReattributed(t *testing.T) {
 	g := newStage(t)
 	target := g.reads("dealer.example", 48_210)
 	other := g.reads("dealer.example", 48_300)
-	id := g.does("dealer.example", "correction.requested/1", ask(target), more{}) // soon, and yet nobody's own to decide
+	id := g.does("dealer.example", "correction.requested/1", ask(target), more{}) // prompt, but never a self-correction
 	g.state(id, "requested")
 	g.refused("case_needs", "maker.example:ann", "correction.decided/1", g.decision(id, "accepted", 1000), more{attach: papers})
 	to := strings.TrimPrefix(otherCar, "vehicle/")
@@ -194,7 +191,7 @@ func TestReattributed(t *testing.T) {
 		t.Errorf("of the other car: %+v", there)
 	}
 
-	// Whose it is may be unknown.
+	// The correct vehicle may be unknown.
 	g = newStage(t)
 	target = g.reads("dealer.example", 48_210)
 	id = g.does("dealer.example", "correction.requested/1", ask(target), more{})
@@ -202,14 +199,13 @@ func TestReattributed(t *testing.T) {
 	g.effect("excluded wrong_vehicle")
 	last := g.store.Target(car, target).Last
 	g.refused("no_change", "garage.example", "correction.requested/1", ask(target).With("after", jcs.Text(last)), more{attach: papers})
-	// It comes back by a value.
+	// Correcting the value reinstates the reading.
 	back := g.does("garage.example", "correction.requested/1", request(target, last, 48_210), more{attach: papers})
 	g.does("maker.example:ann", "correction.decided/1", g.decision(back, "accepted", 48_210), more{attach: papers})
 	g.effect("replaced 48210")
 }
 
-// The other car's side may dispute that the reading is its own: it leaves
-// that history, and what is decided about the first car stays.
+// A dispute on the receiving vehicle can exclude the reading there without affecting the original vehicle.
 func TestDisputeAboutAGivenReading(t *testing.T) {
 	t.Parallel()
 	g := newStage(t)
@@ -238,7 +234,7 @@ func TestDuplicateAndAdmitted(t *testing.T) {
 	g.wait(2 * day)
 	body := obj("claim", jcs.Make(), "field", "value", "for", "self", "noticed_by", "author", "reason", "duplicate", "target", target)
 	id := g.does("dealer.example", "correction.requested/1", body, more{attach: papers})
-	g.state(id, "requested") // leaving a reading out takes mileage away, so not by its author alone
+	g.state(id, "requested") // excluding a reading lowers the mileage, so it needs a decision
 	decided := g.decision(id, "accepted", 0).With("effective", jcs.Value{}).
 		With("admits", obj("event_time", "2025-11-03T09:00:00+01:00", "precision", "exact", "unit", "KMT", "value", 29_980))
 	g.does("maker.example:ann", "correction.decided/1", decided, more{})
@@ -250,8 +246,7 @@ func TestDuplicateAndAdmitted(t *testing.T) {
 	}
 }
 
-// Units and event times are corrected by the same rules; a change of unit
-// that lowers the mileage is one that lowers the mileage.
+// Units and event times follow the same rules, including a unit change that lowers the mileage.
 func TestOtherFields(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {

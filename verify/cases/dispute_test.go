@@ -8,7 +8,7 @@ import (
 	"github.com/milepost-log/milepost/record/jcs"
 )
 
-// What a decision finds counts at once; what an appeal finds replaces it.
+// Findings apply immediately, and an appeal replaces them.
 func TestDisputeThroughAppeal(t *testing.T) {
 	t.Parallel()
 	g := newStage(t)
@@ -65,8 +65,7 @@ func TestAppealByAnotherMember(t *testing.T) {
 	g.does("umpire.example:ute", "dispute.appeal_decided/1", body, more{attach: papers})
 }
 
-// A dispute about a decision: it stands, or what it did falls, or something
-// else counts.
+// A disputed decision can be confirmed, reversed or replaced.
 func TestDisputeAboutADecision(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
@@ -98,8 +97,7 @@ func TestDisputeAboutADecision(t *testing.T) {
 	}
 }
 
-// An appeal takes back whatever the first decision did: also that a
-// correction was undone.
+// An appeal reverses the first decision completely, restoring a correction that it undid.
 func TestAnAppealRestoresACorrection(t *testing.T) {
 	t.Parallel()
 	for finding, want := range map[string]string{"actual": "replaced 150000", "undetermined": "replaced 150000", "not_actual": ""} {
@@ -134,8 +132,7 @@ func TestDisputeAboutAReadingAndItsCorrection(t *testing.T) {
 	g.effect("replaced 60000")
 }
 
-// That a counter was replaced, or rolled over, may be disputed as a reading
-// may: if it is found not to be so, the mileage is judged without it.
+// A replacement or rollover can be disputed. If it is found false, the judgement ignores it.
 func TestDisputeAboutAReplacedCounter(t *testing.T) {
 	t.Parallel()
 	for finding, want := range map[string]string{"not_actual": "excluded not_actual", "actual": "", "undetermined": ""} {
@@ -154,8 +151,7 @@ func TestDisputeAboutAReplacedCounter(t *testing.T) {
 	}
 }
 
-// However often something was found about a reading, it can be found anew:
-// else a reading would be beyond dispute for who gets enough decisions.
+// Any number of findings is possible, so repeated decisions cannot make a reading immune to dispute.
 func TestNoReadingIsBeyondDispute(t *testing.T) {
 	t.Parallel()
 	g := newStage(t)
@@ -177,8 +173,7 @@ func TestNoReadingIsBeyondDispute(t *testing.T) {
 	}
 }
 
-// A visit says nothing that the judgement counts: a dispute about one leaves
-// the readings as they are, that which it names included, whatever is found.
+// A dispute about a visit never changes a reading, including the visit's own.
 func TestDisputeAboutAVisit(t *testing.T) {
 	t.Parallel()
 	for _, finding := range []string{"not_actual", "actual", "undetermined"} {
@@ -227,7 +222,7 @@ func TestDisputeOpening(t *testing.T) {
 	g.refused("case_needs", "fleet.example", "correction.requested/1", request(id, "", 5), papers)
 }
 
-// Whoever opens disputes that come to nothing is shown with their number.
+// An opener's unsuccessful disputes are counted.
 func TestLostDisputesAreCounted(t *testing.T) {
 	t.Parallel()
 	g := newStage(t)

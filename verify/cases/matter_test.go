@@ -7,7 +7,7 @@ import (
 	"github.com/milepost-log/milepost/record/jcs"
 )
 
-// Whom a step is for is said by name, where that is known; who may not is left out.
+// Whom names the eligible members and omits excluded ones.
 func TestWhom(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
@@ -39,7 +39,7 @@ func TestWhom(t *testing.T) {
 	}
 }
 
-// What a case is about is said in the words of who opened it.
+// Tell summarises a case from its opening record.
 func TestTell(t *testing.T) {
 	t.Parallel()
 	line := obj("pay", "warranty", "work_type", "cooling", "complaint", "loses coolant")

@@ -11,8 +11,7 @@ import (
 	"github.com/milepost-log/milepost/record/jcs"
 )
 
-// In every state of every kind of case, what Next lists is what somebody can
-// bring, and each step names all those and only those who can.
+// In every state, Next lists exactly the steps and authors that Apply accepts.
 func TestNextIsWhatApplyTakes(t *testing.T) {
 	t.Parallel()
 	for _, sc := range scenes {
@@ -61,8 +60,7 @@ func TestNextIsWhatApplyTakes(t *testing.T) {
 					g = nil // the case has moved
 				}
 			}
-			// Who is refused for another reason than who they are: the answer is
-			// not late yet, so the step is there with its time.
+			// A step that is only premature is listed with its earliest time.
 			if later := listed != nil && listed.From > 0 && len(taken) == 0; !later && (listed != nil) != (len(taken) > 0) {
 				t.Errorf("%s %s: %s is listed: %v, but is taken from %v", sc.kind, sc.state, event, listed != nil, taken)
 			}
@@ -70,8 +68,7 @@ func TestNextIsWhatApplyTakes(t *testing.T) {
 	}
 }
 
-// offered reports whether a case's Turn offers an event to the author of some facts. A
-// recall that no vehicle is in yet is not opened.
+// offered reports whether Turn offers an event to the author in f.
 func (g *stage) offered(id string, f *Facts, event string) (offered, opened bool) {
 	all := g.statuses()
 	i := slices.IndexFunc(all, func(s Status) bool {
@@ -87,8 +84,7 @@ func (g *stage) offered(id string, f *Facts, event string) (offered, opened bool
 	}), true
 }
 
-// What a case waits for, and until when, is told apart from what else may be
-// said in it.
+// Turn separates awaited steps and their deadline from optional steps.
 func TestTurn(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
@@ -131,7 +127,7 @@ func TestTurn(t *testing.T) {
 	}
 }
 
-// Whatever a case waits for has words for whoever is to do it.
+// Every awaited step has a task description.
 func TestTodo(t *testing.T) {
 	t.Parallel()
 	for _, sc := range scenes {
@@ -178,7 +174,7 @@ func wrongCar(g *stage) string {
 	return g.does("garage.example", "correction.requested/1", body, more{attach: papers})
 }
 
-// What a step says for a person names who is meant, and what it needs.
+// A step's description names its authors and requirements.
 func TestNextInWords(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
@@ -237,8 +233,7 @@ func TestNextInWords(t *testing.T) {
 	}
 }
 
-// Whoever is refused learns in words, and by name, for whom the step is; and
-// where something is missing, what to do.
+// A rejection names the allowed authors, or explains how to meet the requirement.
 func TestRefusalsSayWhatToDo(t *testing.T) {
 	t.Parallel()
 	const decides = "allowed authors: the manufacturer's support; if the manufacturer is a party or not a member: " +
@@ -268,7 +263,7 @@ func TestRefusalsSayWhatToDo(t *testing.T) {
 			m.attach = papers
 		}
 		body := c.body(g)
-		if c.hint == "" { // the one who may, to show that the others' refusal is about who they are
+		if c.hint == "" { // control: an allowed author succeeds
 			g.does(c.who, c.typ, body, m)
 			continue
 		}

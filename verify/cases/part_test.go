@@ -2,7 +2,7 @@ package cases
 
 import "testing"
 
-// Who finds a case among those that it has a part in.
+// TakesPart identifies the members involved in a case.
 func TestWhoTakesPart(t *testing.T) {
 	t.Parallel()
 	arb := []string{"ARB"}

@@ -14,9 +14,8 @@ import (
 	"github.com/milepost-log/milepost/record/jcs"
 )
 
-// Whatever is brought to the cases, in any order and by anyone: a refused
-// record changes nothing and has a code, and a replay of what was let in
-// ends in the same state, read back from its stored form at every step.
+// For random records, each rejection has a code and changes nothing. Replaying the accepted records through the
+// stored encoding gives the same state.
 func TestReplayGivesTheSame(t *testing.T) {
 	t.Parallel()
 	who := make([]string, 0, len(players))
@@ -74,7 +73,7 @@ func TestReplayGivesTheSame(t *testing.T) {
 			let, facts, hashes = append(let, r), append(facts, f), append(hashes, hashOf(r))
 			if Lookup(r.Def.Case) != nil && Lookup(r.Def.Case).opens(r) {
 				number++
-				if id := cmp.Or(r.Body.Get("case").Str, hashOf(r)); !slices.Contains(opened, id) { // a recall has that of its campaign
+				if id := cmp.Or(r.Body.Get("case").Str, hashOf(r)); !slices.Contains(opened, id) { // a recall shares its campaign's ID
 					opened = append(opened, id)
 				}
 			}
@@ -113,7 +112,7 @@ func TestReplayGivesTheSame(t *testing.T) {
 	})
 }
 
-// openings are of cases that are about an earlier record, or none.
+// openings build the opening record of each kind of case.
 var openings = []func(about string) (typ string, body jcs.Value){
 	func(about string) (string, jcs.Value) { return "warranty.claim/1", claim(about) },
 	func(about string) (string, jcs.Value) {
@@ -141,7 +140,7 @@ func (g *stage) standing(hash string) string {
 	return ""
 }
 
-// stored is a store that writes all down and reads it again.
+// stored is a Store that encodes and decodes every entry.
 type stored struct {
 	*Memory
 	t *testing.T

@@ -60,8 +60,7 @@ func newStage(t testing.TB) *stage {
 		now: time.Date(2026, 5, 4, 8, 0, 0, 0, time.UTC)} // a Monday
 }
 
-// caseOf is the case of an id, wherever it is kept; of a recall that of the
-// car, not the campaign's.
+// caseOf finds a case in any history. For a recall it returns the vehicle's case, not the campaign.
 func (g *stage) caseOf(id string) *State {
 	for _, subject := range []string{car, shop, camp} {
 		if c := g.store.Case(subject, id); c != nil {
@@ -71,7 +70,7 @@ func (g *stage) caseOf(id string) *State {
 	return nil
 }
 
-// statuses are those of all cases.
+// statuses returns the status of every case.
 func (g *stage) statuses() (all []Status) {
 	for _, subject := range []string{car, shop, camp} {
 		all = append(all, Statuses(g.store, subject, g.now.UnixMilli())...)
@@ -97,7 +96,7 @@ func (g *stage) refs() []string {
 	return all[:min(len(all), 32)]
 }
 
-// brings is an event that follows in a case, by somebody who may.
+// brings adds a follow-up event by an allowed author.
 func (g *stage) brings(who, event, id string) string {
 	g.t.Helper()
 	return g.does(who, typeOf(event), bodies[event](g, id), more{attach: papers, refs: g.refs(), on: g.place(typeOf(event), id)})
@@ -107,7 +106,7 @@ func (g *stage) wait(d time.Duration) { g.now = g.now.Add(d) }
 
 const day = 24 * time.Hour
 
-// more is what an envelope may hold beside the body.
+// more holds optional envelope fields.
 type more struct {
 	attach []string // kinds
 	refs   []string
@@ -139,7 +138,7 @@ func obj(pairs ...any) jcs.Value {
 	return jcs.Make(fields...)
 }
 
-// write makes a record; it may not stand anywhere yet.
+// write builds a record without adding it to the log.
 func (g *stage) write(who, typ string, body jcs.Value, m more) *record.Record {
 	g.t.Helper()
 	member, actor, _ := strings.Cut(who, ":")
@@ -171,7 +170,7 @@ func (g *stage) write(who, typ string, body jcs.Value, m more) *record.Record {
 	if err != nil {
 		g.t.Fatalf("%s by %s: %v\n%s", typ, who, err, body.Bytes())
 	}
-	// Cases leave signatures to others; this one has the form of one.
+	// Cases do not verify signatures, so a dummy is enough.
 	note := (&certs.Note{Text: text, Sigs: []certs.Sig{{Name: member, ID: 1, Bytes: make([]byte, 64)}}}).Bytes()
 	r, err := record.Open(note)
 	if err != nil {
@@ -220,7 +219,7 @@ func (g *stage) add(r *record.Record) error {
 	return nil
 }
 
-// does is write and add, which must go well.
+// does writes and adds a record, and expects success.
 func (g *stage) does(who, typ string, body jcs.Value, m more) string {
 	g.t.Helper()
 	r := g.write(who, typ, body, m)
@@ -230,7 +229,7 @@ func (g *stage) does(who, typ string, body jcs.Value, m more) string {
 	return hashOf(r)
 }
 
-// refused is write and add, which must end in a refusal and change nothing.
+// refused writes and adds a record, and expects a rejection that changes nothing.
 func (g *stage) refused(code, who, typ string, body jcs.Value, m more) error {
 	g.t.Helper()
 	before := g.snapshot()
@@ -297,8 +296,7 @@ func complaint(arbitrator string, targets ...string) jcs.Value {
 	return obj("arbitrator", arbitrator, "claim", "rolled_back", "for", "buyer", "remedy", "that it does not count", "targets", targets)
 }
 
-// found is a list of findings: of each target the finding and, unless 0, what
-// counts.
+// found builds findings from targets, outcomes and corrected values (0 for none).
 func found(pairs ...any) jcs.Value {
 	var list []jcs.Value
 	for i := 0; i < len(pairs); i += 3 {
@@ -315,7 +313,7 @@ func (g *stage) ruling(id string, findings jcs.Value) jcs.Value {
 	return g.step(id, "findings", findings, "reasons", "the inspection shows more")
 }
 
-// effects are those on the car, in words; those of one record by their words.
+// effects describes the effects on the vehicle, sorted by text within each record.
 func (g *stage) effects() string {
 	var all []string
 	index := map[string]uint64{}
@@ -347,9 +345,9 @@ func (g *stage) state(id, want string) {
 	}
 }
 
-// note is a record's, as record.reattributed carries it.
+// note encodes a record's note for record.reattributed.
 func (g *stage) note(hash string) string {
-	if g.records[hash].Record == nil { // of a case that is about no reading
+	if g.records[hash].Record == nil { // the case has no target reading
 		return base64.StdEncoding.EncodeToString(g.write("dealer.example", "odometer.reading/1", reading(1_000), more{}).Note)
 	}
 	return base64.StdEncoding.EncodeToString(g.records[hash].Record.Note)

@@ -95,7 +95,7 @@ func filed(g *stage) string {
 	return g.does("dealer.example", "warranty.claim/1", claim(g.reads("dealer.example", 48_210)), more{attach: papers, on: []string{shop}})
 }
 
-// after plays on: who and event in turn.
+// after extends a scenario with pairs of author and event.
 func after(play func(*stage) string, whoEvent ...string) func(*stage) string {
 	return func(g *stage) string {
 		id := play(g)
@@ -133,7 +133,7 @@ var warrantyScenes = []scene{
 		"case.message/1":               both + " > filed",
 		"case.withdrawn/1":             "dealer.example > withdrawn",
 	}, nil},
-	{"warranty", "filed", func(g *stage) string { // nobody stands for the maker
+	{"warranty", "filed", func(g *stage) string { // the manufacturer is not represented
 		g.makers = nil
 		return filed(g)
 	}, map[string]string{
@@ -178,7 +178,7 @@ var warrantyScenes = []scene{
 		"case.message/1":        both + " > partly",
 	}, map[string]string{"warranty.appealed/1 dealer.example": "window_closed"}},
 	{"warranty", "refused", refused, map[string]string{"warranty.appealed/1": "dealer.example > appealed"}, nil},
-	{"warranty", "refused", later(refused, 21), map[string]string{"warranty.appealed/1": ""}, // for good
+	{"warranty", "refused", later(refused, 21), map[string]string{"warranty.appealed/1": ""}, // final
 		map[string]string{"warranty.appealed/1 dealer.example": "window_closed"}},
 	{"warranty", "appealed", appealing, map[string]string{ // not by the refuser, ann
 		"warranty.appeal_decided/1:upheld":  "maker.example:cho > refused_final",
@@ -248,7 +248,7 @@ var partScenes = []scene{
 		"case.withdrawn/1":             "dealer.example > withdrawn",
 	}, nil},
 	{"order", "ordered", imported, map[string]string{
-		"part.order/1:in_import": "", // said already
+		"part.order/1:in_import": "", // already reported
 		"part.order/1:customs":   makerStaff + " > ordered",
 		"part.order/1:arrived":   makerStaff + " > ordered",
 		"part.order/1:shipped":   makerStaff + " > shipped",

@@ -10,18 +10,17 @@ import (
 	"github.com/milepost-log/milepost/record/jcs"
 )
 
-// scene is a case in one state, and who may do what in it; whatever is not
-// listed is refused: with case_state where the state takes no such event, else
-// with case_author.
+// scene is a case in one state, with its allowed events and authors. Other events fail with case_state, and other
+// authors with case_author.
 type scene struct {
 	kind, state string
 	play        func(*stage) (id string)
 	allowed     map[string]string // event: players, and the state that follows
-	// but is the code of what is refused to players who could do it otherwise.
+	// but holds the error codes for otherwise eligible authors.
 	but map[string]string
 }
 
-// The documents that some step or other asks for.
+// Every kind of attachment that any step requires.
 var papers = []string{"claim", "answer", "decision", "justification", "examination", "application", "photo", "defect_report", "specialist_report",
 	"job_report", "invoice", "receipt", "technical_description"}
 
@@ -106,7 +105,7 @@ var scenes = []scene{
 	{"dispute", "decided", decided, map[string]string{
 		"dispute.appealed/1": "fleet.example dealer.example > appealed",
 	}, nil},
-	{"dispute", "decided", func(g *stage) string { // for good
+	{"dispute", "decided", func(g *stage) string { // final
 		id := decided(g)
 		g.wait(21 * day)
 		return id
@@ -135,7 +134,7 @@ func requested(g *stage) string {
 	return g.does("garage.example", "correction.requested/1", request(target, "", 150_000), more{attach: papers})
 }
 
-// The maker itself has read the car, so it may not decide.
+// The manufacturer wrote the reading, so it may not decide.
 func requestedByMaker(g *stage) string {
 	target := g.reads("maker.example", 48_210)
 	g.wait(30 * day)
@@ -172,7 +171,7 @@ func (g *stage) target(id string) string {
 	return strings.Repeat("0", 64)
 }
 
-// bodies are of every event that follows in a case, otherwise in order.
+// bodies builds a valid body for every follow-up event.
 var bodies = map[string]func(g *stage, id string) jcs.Value{
 	"case.evidence/1":               func(g *stage, id string) jcs.Value { return g.step(id) },
 	"case.message/1":                func(g *stage, id string) jcs.Value { return g.step(id) },
@@ -198,15 +197,15 @@ func TestEveryStateEventAndPlayer(t *testing.T) {
 	tried := map[string]bool{}
 	for _, sc := range scenes {
 		tried[sc.kind+" "+sc.state] = true
-		var g *stage // as long as all is refused, and so nothing changed
+		var g *stage // reused until a record is accepted
 		var id string
 		for event, body := range bodies {
 			if sc.kind == "recall" && event == "recall.closed/1" {
-				continue // its campaign, which has the same id, takes that
+				continue // the campaign with the same ID accepts this event
 			}
 			for who := range players {
 				if kind := record.Lookup(typeOf(event)).Case; kind != Any && kind != sc.kind && who != "dealer.example" && who != "maker.example:ann" {
-					continue // of another kind of case: two will do
+					continue // two events from other kinds of case are enough
 				}
 				if g == nil {
 					g = newStage(t)
@@ -276,8 +275,7 @@ func TestEveryOpeningAndPlayer(t *testing.T) {
 	}
 }
 
-// The key of a device, which whoever has the vehicle can get at, does not
-// speak for its member: it asks for corrections of what it read, and no more.
+// A device key may only request corrections of its own readings, since anyone with the vehicle may reach it.
 func TestADeviceInACase(t *testing.T) {
 	t.Parallel()
 	g := newStage(t)

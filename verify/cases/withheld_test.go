@@ -9,8 +9,7 @@ import (
 	"time"
 )
 
-// withholding replays the stage's records as a verifier does that has a file
-// in which some of them are withheld: none of the others is held to be wrong.
+// withholding replays the stage's records as a verifier would with some of them withheld.
 func (g *stage) withholding(hidden func(i int) bool) error {
 	log := slices.SortedFunc(maps.Values(g.records), func(a, b Found) int { return cmp.Compare(a.Index, b.Index) })
 	withheld, shown := map[string]Found{}, map[string]Found{}
@@ -62,8 +61,7 @@ func (g *stage) withholding(hidden func(i int) bool) error {
 	return nil
 }
 
-// Whatever honest records of a case a file withholds, no other is held to be
-// wrong for it: what can't be decided then is let through.
+// Withholding any valid records never invalidates the others.
 func TestAnyRecordMayBeWithheld(t *testing.T) {
 	t.Parallel()
 	for _, sc := range append(slices.Clone(scenes),

@@ -10,8 +10,7 @@ import (
 	"github.com/milepost-log/milepost/verify"
 )
 
-// Whoever signs must be told what. A type that governors sign and that this
-// program has no words for would be shown as bare JSON.
+// Every governed type has a description, so that signers never see only raw JSON.
 func TestEveryGovernedTypeHasWords(t *testing.T) {
 	t.Parallel()
 	for _, d := range record.Types() {
@@ -24,8 +23,7 @@ func TestEveryGovernedTypeHasWords(t *testing.T) {
 	}
 }
 
-// Without a node only the new values are known; nothing may be said of old
-// ones, and no field of the record may go unsaid.
+// Without a node, the description shows every new value and no previous values.
 func TestWordsWithoutANode(t *testing.T) {
 	t.Parallel()
 	text := func(s string) jcs.Value { return jcs.Text(s) }
@@ -64,8 +62,7 @@ func TestWordsWithoutANode(t *testing.T) {
 	}
 }
 
-// From feature level 2 on a maker decides no case by an identifier that tells
-// none: whoever raises the level is told whose these are.
+// Raising the level to 2 warns about manufacturer identifiers that will stop matching.
 func TestIdentifiersThatTellNoMaker(t *testing.T) {
 	t.Parallel()
 	sit := &State{Authority: &verify.Authority{Governance: &verify.Governance{Level: 1}, Members: map[string]*verify.Member{
@@ -87,8 +84,7 @@ func TestIdentifiersThatTellNoMaker(t *testing.T) {
 	}
 }
 
-// Two keys whose IDs are the same, found in a second among forty thousand.
-// What people compare tells them apart.
+// These two keys, found among 40,000, have the same ID but different spoken digits.
 func TestSpokenDigitsTellKeysApart(t *testing.T) {
 	t.Parallel()
 	const one, other = "dealer.example/oslo+7bc97b05+AcN2AnS0CnhGwnLBAOh4d6Ux5RjxOTrWyaBV6U38bSj8", "dealer.example/oslo+7bc97b05+Ae1zpxEqdhQ+hJiF9pn80HVh5DhJ4caEG0ZPycB48rR3"

@@ -10,8 +10,7 @@ import (
 	"github.com/milepost-log/milepost/record/jcs"
 )
 
-// Who brings the papers that are listed is refused for none, and who leaves one
-// out is refused for that one.
+// The listed attachments are sufficient, and each is necessary.
 func TestPapers(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
