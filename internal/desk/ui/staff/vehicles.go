@@ -1,0 +1,219 @@
+package staff
+
+import (
+	"errors"
+	"net/http"
+	"strconv"
+	"strings"
+
+	"github.com/milepost-log/milepost/internal/desk/attachments"
+	"github.com/milepost-log/milepost/internal/desk/authz"
+	"github.com/milepost-log/milepost/internal/desk/customers"
+	"github.com/milepost-log/milepost/internal/desk/form"
+	"github.com/milepost-log/milepost/internal/desk/i18n"
+	"github.com/milepost-log/milepost/internal/desk/store"
+	"github.com/milepost-log/milepost/internal/desk/ui"
+	"github.com/milepost-log/milepost/internal/desk/vehicles"
+)
+
+// reportPolicy lets the evidence report use its own style sheet, and nothing else.
+const reportPolicy = "default-src 'none'; style-src 'unsafe-inline'; base-uri 'none'; form-action 'none'; " +
+	"frame-ancestors 'none'"
+
+// VehiclePages serves the search box, the vehicle list and each vehicle's card.
+type VehiclePages struct {
+	Vehicles  *vehicles.Service
+	Customers *customers.Service
+	Checker   bool // the desk serves the page on which a browser verifies a proof file
+}
+
+// Routes returns the pages' routes.
+func (p VehiclePages) Routes() []ui.Route {
+	return []ui.Route{
+		ui.Handle("GET /cars", authz.ViewVehicles, p.search),
+		ui.Handle("GET /cars/{vin}", authz.ViewVehicles, withVIN(p.card)),
+		ui.Handle("GET /cars/{vin}/proof", authz.ViewVehicles, withVIN(p.proof)),
+		ui.Handle("GET /cars/{vin}/report", authz.ViewVehicles, withVIN(p.report)),
+		ui.Handle("GET /cases/{vin}/{case}/report", authz.ViewCases, withVIN(p.report)),
+		ui.Handle("GET /cars/{vin}/documents/{leaf}/{number}", authz.ViewVehicles, withVIN(p.document)),
+		ui.Handle("POST /cars/{vin}/share", authz.ShareVehicles, withVIN(p.share)),
+		ui.Handle("POST /cars/{vin}/stop", authz.ShareVehicles, withVIN(p.revoke)),
+	}
+}
+
+// withVIN passes the normalised {vin} of the path to a handler.
+func withVIN(handler func(r *ui.Request, vin string) error) ui.Handler {
+	return func(r *ui.Request) error {
+		vin, err := authz.VehicleID(r.PathValue("vin"))
+		if err != nil {
+			return ui.ErrNotFound
+		}
+		return handler(r, vin)
+	}
+}
+
+// pagedList is a page of items with the links to other pages.
+type pagedList[T any] struct {
+	Items []T
+	Pager ui.Pager
+}
+
+func newPagedList[T any](r *ui.Request, param string, page store.Page[T]) pagedList[T] {
+	return pagedList[T]{Items: page.Items, Pager: r.Pager(param, page.Next)}
+}
+
+type searchView struct {
+	Query      string
+	Vehicles   pagedList[vehicles.Summary]
+	Customers  pagedList[customers.Customer]
+	InvalidVIN bool // the query has the length of a VIN
+	Behind     bool
+	CanCheckIn bool
+}
+
+func (p VehiclePages) search(r *ui.Request) error {
+	query := strings.TrimSpace(r.FormValue("q"))
+	found, err := p.Vehicles.Search(r.Context(), r.Principal, query, r.FormValue("after"))
+	if err != nil {
+		return err
+	}
+	var people store.Page[customers.Customer]
+	if query != "" && r.Principal.Can(authz.ViewCustomers) {
+		if people, err = p.Customers.Search(r.Context(), r.Principal, query, r.FormValue("customers")); err != nil {
+			return err
+		}
+	}
+	// The index comes first, because a name or an order number can happen to be a valid VIN.
+	if matches := len(found.Items) + len(people.Items); query != "" && r.FormValue("after")+r.FormValue("customers") == "" {
+		switch vin, err := authz.VehicleID(query); {
+		case matches == 0 && err == nil:
+			return r.Redirect(vehicles.Path(vin))
+		case matches == 1 && len(people.Items) == 1:
+			return r.Redirect(customerPath(people.Items[0].ID))
+		case matches == 1 && !p.Vehicles.Behind():
+			return r.Redirect(vehicles.Path(found.Items[0].VIN))
+		}
+	}
+	const vinLength = 17
+	return r.Render(http.StatusOK, ui.Page{Template: "vehicles", Title: i18n.M("menu.cars"), Section: "cars"}, searchView{
+		Query: query, Vehicles: newPagedList(r, "after", found), Customers: newPagedList(r, "customers", people),
+		InvalidVIN: len(query) >= vinLength && !strings.ContainsAny(query, " @"),
+		Behind:     p.Vehicles.Behind(), CanCheckIn: r.Principal.Can(authz.EnterVisits),
+	})
+}
+
+type cardView struct {
+	*vehicles.Card
+	Path         string
+	Registration customers.Registration
+	Unavailable  *i18n.Error // why the history cannot be shown; the card then has only the desk's own data
+	ShareForm    form.View
+	Pager        ui.Pager
+
+	Checker, CanCheckIn, CanOpenCases, CanRegister bool
+}
+
+func (p VehiclePages) card(r *ui.Request, vin string) error { return p.renderCard(r, vin, nil) }
+
+func (p VehiclePages) renderCard(r *ui.Request, vin string, shareErrors form.Errors) (err error) {
+	view := cardView{
+		Path: vehicles.Path(vin), ShareForm: shareForm(vin, shareErrors), Checker: p.Checker,
+		CanCheckIn:   r.Principal.Can(authz.EnterVisits),
+		CanOpenCases: r.Principal.Can(authz.OpenCases),
+		CanRegister:  r.Principal.Can(authz.EditCustomers),
+	}
+	costOver, _ := strconv.ParseInt(r.FormValue("cost"), 10, 32) // anything else means no filter
+	card, cardErr := p.Vehicles.Card(r.Context(), r.Principal, vin, r.Printer.Language, vehicles.Filter{
+		Kind: r.FormValue("kind"), Author: r.FormValue("who"), Year: r.FormValue("year"),
+		CostOver: costOver, After: r.FormValue("after"),
+	})
+	if r.Principal.Can(authz.ViewCustomers) {
+		if view.Registration, err = p.Customers.OfVehicle(r.Context(), r.Principal, vin); err != nil {
+			return err
+		}
+	}
+	switch {
+	case cardErr == nil:
+		view.Card, view.Pager = card, r.Pager("after", card.Timeline.Next)
+	case view.Registration.Revision > 0 && errors.Is(cardErr, vehicles.ErrUnknown):
+		view.Card, view.Unavailable = &vehicles.Card{VIN: vin}, vehicles.ErrUnknown
+	default:
+		return cardErr
+	}
+	page := ui.Page{Template: "card", Title: i18n.Raw(view.Title()), Section: "cars", URL: view.Path}
+	return r.Render(ui.FormStatus(shareErrors), page, view)
+}
+
+func shareForm(vin string, errs form.Errors) form.View {
+	return form.View{Action: vehicles.Path(vin) + "/share", Errors: errs, Spec: form.Spec{
+		Name: "share", Title: i18n.M("share.title"), Submit: i18n.M("share.submit"),
+		Fields: []form.Field{{
+			Name: "paper", Kind: form.Checkboxes, Label: i18n.M("share.proof"), Help: i18n.M("share.proof.help"),
+			Options: vehicles.OwnershipProofs,
+		}},
+	}}
+}
+
+func (p VehiclePages) share(r *ui.Request, vin string) error {
+	link, err := p.Vehicles.Share(r.Context(), r.Principal, vin, r.PostForm["paper"])
+	if errs, ok := errors.AsType[form.Errors](err); ok {
+		return p.renderCard(r, vin, errs)
+	}
+	if err != nil {
+		return err
+	}
+	page := ui.Page{Template: "share", Title: i18n.M("share.scan"), Section: "cars", URL: vehicles.Path(vin)}
+	return r.Render(http.StatusOK, page, link)
+}
+
+func (p VehiclePages) revoke(r *ui.Request, vin string) error {
+	pending, err := p.Vehicles.Revoke(r.Context(), r.Principal, vin, r.FormValue("grant"))
+	if err != nil {
+		return err
+	}
+	if pending {
+		return renderQueued(r, "cars", vehicles.Path(vin))
+	}
+	return r.Redirect(vehicles.Path(vin) + "#readers")
+}
+
+// renderQueued reports that a record is stored on the desk but not yet acknowledged by the log.
+func renderQueued(r *ui.Request, section, statusURL string) error {
+	page := ui.Page{Template: "queued", Title: i18n.M("queued.title"), Section: section, URL: statusURL}
+	return r.Render(http.StatusAccepted, page, statusURL)
+}
+
+func (p VehiclePages) proof(r *ui.Request, vin string) error {
+	file, err := p.Vehicles.Proof(r.Context(), r.Principal, vin)
+	if err != nil {
+		return err
+	}
+	return r.Download(file.Name, file.MediaType, file.Content)
+}
+
+func (p VehiclePages) report(r *ui.Request, vin string) error {
+	report, err := p.Vehicles.Report(r.Context(), r.Principal, vin, r.PathValue("case"))
+	if err != nil {
+		return err
+	}
+	r.Writer.Header().Set("Content-Security-Policy", reportPolicy)
+	return r.Send(http.StatusOK, "text/html; charset=utf-8", report)
+}
+
+// document displays photos and letters. Any other type is only the author's claim, so the file is downloaded.
+func (p VehiclePages) document(r *ui.Request, vin string) error {
+	index, err := strconv.Atoi(r.PathValue("number"))
+	if err != nil {
+		return ui.ErrNotFound
+	}
+	file, err := p.Vehicles.Document(r.Context(), r.Principal, vin, r.PathValue("leaf"), index)
+	switch {
+	case err != nil:
+		return err
+	case file.MediaType == attachments.LetterType:
+		return r.Send(http.StatusOK, "text/plain; charset=utf-8", file.Content)
+	case attachments.Displayable(file.MediaType):
+		return r.Send(http.StatusOK, file.MediaType, file.Content)
+	}
+	return r.Download(file.Name, "application/octet-stream", file.Content)
+}
