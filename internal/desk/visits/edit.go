@@ -1,0 +1,225 @@
+package visits
+
+import (
+	"cmp"
+	"context"
+	"slices"
+
+	"github.com/milepost-log/milepost/internal/desk/attachments"
+	"github.com/milepost-log/milepost/internal/desk/authz"
+	"github.com/milepost-log/milepost/internal/desk/drafts"
+	"github.com/milepost-log/milepost/internal/desk/money"
+	"github.com/milepost-log/milepost/internal/desk/store"
+	"github.com/milepost-log/milepost/internal/desk/submit"
+)
+
+// Edit is one submission of the check-in form.
+type Edit struct {
+	Input
+	ID       string
+	Revision int64 // revision of the visit when the page was loaded
+
+	// Editor identifies the loaded page, whose successive autosaves do not conflict with each other.
+	// If it is empty, the edit has no Revision either, and all of the user's edits count as one page.
+	Editor string
+
+	RemoveFile   string   // ID of an unsent file to delete; optional
+	Acknowledged []string // Warning.Token of each warning that the user has seen
+	Expired      bool     // the session has timed out, so the edit may only change the user's own draft
+}
+
+// ConflictError reports that an edit was not applied, and was stored as a separate draft instead.
+type ConflictError struct{ Draft *Visit }
+
+func (e *ConflictError) Error() string { return store.ErrConflict.Error() }
+
+// Unwrap returns store.ErrConflict.
+func (e *ConflictError) Unwrap() error { return store.ErrConflict }
+
+// SaveDraft stores an edit without signing anything, and returns the resulting visit or a *ConflictError.
+func (s *Service) SaveDraft(ctx context.Context, by authz.Principal, edit Edit) (v *Visit, err error) {
+	currency := s.currency(ctx)
+	err = s.DB.Update(ctx, func(tx *store.Tx) (err error) {
+		v, err = applyEdit(tx, by, edit, currency)
+		return err
+	})
+	if err != nil {
+		return nil, err
+	}
+	if v.redact(by); v.ID != edit.ID {
+		return nil, &ConflictError{Draft: v}
+	}
+	return v, nil
+}
+
+// applyEdit stores an edit and returns the visit that now holds it. After a conflict, that visit has another ID.
+func applyEdit(tx *store.Tx, by authz.Principal, edit Edit, currency string) (*Visit, error) {
+	v, err := loadOrBegin(tx, by, edit.ID)
+	if err != nil {
+		return nil, err
+	}
+	edit.complete(by, v)
+	if edit.conflicts(by, v, currency) {
+		return split(tx, by, edit, v, currency)
+	}
+	if v.Work() != nil {
+		v.Contact = edit.Contact // the only part of a finished visit that Save can still apply
+		return v, nil
+	}
+	if v.Revision == 0 && edit.empty() && len(v.Attachments) == 0 {
+		v.Input = edit.Input
+		return v, nil
+	}
+	if err := retractRefused(tx, v); err != nil {
+		return nil, err
+	}
+	if edit.RemoveFile != "" && !edit.Expired {
+		if err := attachments.Remove(tx, v.ID, edit.RemoveFile); err != nil {
+			return nil, err
+		}
+	}
+	if err := v.setInput(by, edit); err != nil {
+		return nil, err
+	}
+	if err := Put(tx, v); err != nil {
+		return nil, err
+	}
+	return load(tx, by, v.ID)
+}
+
+// complete normalises the edit and fills in the fields that the user's form did not have.
+func (e *Edit) complete(by authz.Principal, v *Visit) {
+	if v.ReadingID != 0 && e.VIN+e.Mileage == "" {
+		e.VIN, e.Mileage, e.Unit = v.VIN, v.Mileage, v.Unit
+	}
+	if v.ReadingID != 0 {
+		e.Order = cmp.Or(e.Order, v.Order)
+	}
+	if e.Unit != "SMI" {
+		e.Unit = "KMT"
+	}
+	if !by.Can(authz.EditCustomers) {
+		e.Contact = v.Contact
+	}
+	e.Lines = slices.Clone(e.Lines)
+	if v.Work() != nil {
+		e.Lines = e.FilledLines() // as the signed lines are stored
+	}
+	for i := range e.Lines {
+		line := &e.Lines[i]
+		if !slices.Contains(Payers, line.Pay) {
+			line.Pay = Payers[0]
+		}
+		if by.Can(authz.ViewPrices) {
+			continue
+		}
+		// A hidden price stays with its line when the line is reworded, but not when it is cleared or already signed.
+		line.Price = ""
+		if i < len(v.Lines) && !line.Empty() && (v.Work() == nil || line.Work == v.Lines[i].Work) {
+			line.Price = v.Lines[i].Price
+		}
+	}
+}
+
+func (e *Edit) editorID(by authz.Principal) string { return by.Actor() + "/" + e.Editor }
+
+// conflicts reports whether applying the edit would contradict a signed record or overwrite unseen input.
+func (e *Edit) conflicts(by authz.Principal, v *Visit, currency string) bool {
+	sameLines := slices.EqualFunc(e.FilledLines(), v.FilledLines(), func(a, b Line) bool {
+		return sameLine(a, b, currency)
+	})
+	sameArrival := sameArrival(e.Input, v.Input)
+	unchanged := sameArrival && sameLines && e.Order == v.Order
+	switch {
+	case v.Work() != nil:
+		return !sameArrival || e.Order != v.Order || e.HasWork() && !sameLines
+	case v.Reading() != nil && !sameArrival:
+		return true
+	case e.Expired && v.Outcome.Has(submit.Refused):
+		return true
+	case v.editor == e.editorID(by):
+		return false
+	case e.Expired && v.Account != by.Account:
+		return true
+	case unchanged && (v.Contact == e.Contact || v.Contact == Contact{}):
+		return false
+	case e.Editor == "":
+		return v.HasWork()
+	}
+	return e.Revision != v.Revision
+}
+
+// sameArrival reports whether two inputs name the same vehicle and mileage, however they were typed.
+func sameArrival(a, b Input) bool {
+	vehicleA, _ := authz.VehicleID(a.VIN)
+	vehicleB, _ := authz.VehicleID(b.VIN)
+	if cmp.Or(vehicleA, a.VIN) != cmp.Or(vehicleB, b.VIN) {
+		return false
+	}
+	valueA, unitA, validA := ParseMileage(a.Mileage, a.Unit)
+	valueB, unitB, validB := ParseMileage(b.Mileage, b.Unit)
+	if !validA || !validB {
+		return a.Mileage == b.Mileage
+	}
+	return valueA == valueB && unitA == unitB
+}
+
+func sameLine(a, b Line, currency string) bool {
+	if a.PriceErased || b.PriceErased {
+		a.Price, b.Price, a.PriceErased, b.PriceErased = "", "", false, false
+	}
+	for _, line := range []*Line{&a, &b} {
+		if amount, ok := money.ParseTyped(line.Price, currency); ok {
+			line.Price = amount.String()
+		}
+	}
+	return a == b
+}
+
+// setInput makes an edit the visit's next revision.
+func (v *Visit) setInput(by authz.Principal, edit Edit) error {
+	v.Revision, v.editor = v.Revision+1, edit.editorID(by)
+	if v.ReadingID != 0 {
+		v.State, v.Order, v.Contact, v.Lines = Open, edit.Order, edit.Contact, edit.Lines
+		return nil
+	}
+	v.Input, v.Account, v.VehicleName = edit.Input, by.Account, ""
+	v.Vehicle, _ = authz.VehicleID(edit.VIN) // a draft may have an incomplete VIN
+	return by.RequireVehicle(authz.EnterVisits, v.Vehicle)
+}
+
+// split stores a conflicting edit as a draft of its own, without the lines that the original has already signed.
+// The draft takes the page's editor ID, so that further edits from that page update it.
+func split(tx *store.Tx, by authz.Principal, edit Edit, original *Visit, currency string) (*Visit, error) {
+	draft, err := loadOrBegin(tx, by, cmp.Or(edit.Editor, drafts.NewID(tx.Now())))
+	if err != nil {
+		return nil, err
+	}
+	reusable := draft.State == Draft && draft.SplitFrom == original.ID && draft.editor == edit.editorID(by)
+	if draft.ID == original.ID || draft.Revision > 0 && !reusable {
+		draft = &Visit{ID: drafts.NewID(tx.Now()), State: Draft, CreatedAt: tx.Now()}
+	}
+	if original.Work() != nil && sameArrival(edit.Input, original.Input) {
+		for _, signed := range original.Lines {
+			if i := slices.IndexFunc(edit.Lines, func(l Line) bool { return sameLine(l, signed, currency) }); i >= 0 {
+				edit.Lines = slices.Delete(edit.Lines, i, i+1)
+			}
+		}
+	}
+	draft.SplitFrom = original.ID
+	if err := draft.setInput(by, edit); err != nil {
+		return nil, err
+	}
+	return draft, Put(tx, draft)
+}
+
+// retractRefused deletes the visit's refused records, so that their content can be edited and signed again.
+func retractRefused(tx *store.Tx, v *Visit) error {
+	if v.Work() == nil && v.WorkID != 0 {
+		v.State, v.WorkID = Open, 0
+	}
+	if v.Reading() == nil {
+		v.State, v.ReadingID = Draft, 0
+	}
+	return submit.Retract(tx, v.ID)
+}

@@ -1,0 +1,46 @@
+package visits
+
+import (
+	"net/url"
+	"strconv"
+	"strings"
+	"unicode"
+)
+
+// ParseEdit reads the fields of the check-in form. It accepts any input; Service.Review validates it.
+func ParseEdit(values url.Values) Edit {
+	// The last value wins, so that a button can override the field of the same name.
+	field := func(name string) string {
+		if all := values[name]; len(all) > 0 {
+			return singleLine(all[len(all)-1])
+		}
+		return ""
+	}
+	edit := Edit{ID: field("id"), Editor: field("editor"), RemoveFile: field("drop"), Acknowledged: values["seen"]}
+	edit.Revision, _ = strconv.ParseInt(field("revision"), 10, 64) // an invalid revision is outdated
+	edit.Input = Input{
+		VIN: field("vin"), Mileage: field("km"), Unit: field("unit"), Order: field("order"),
+		Contact: Contact{Plate: field("plate"), Name: field("customer"), Phone: field("phone")},
+	}
+	for i := range MaxLines {
+		row := strconv.Itoa(i)
+		if !values.Has("work" + row) {
+			break
+		}
+		edit.Lines = append(edit.Lines, Line{
+			Work: field("work" + row), Part: field("part" + row), Price: field("price" + row),
+			Pay: field("pay" + row), Campaign: field("campaign" + row),
+		})
+	}
+	return edit
+}
+
+// singleLine trims text and replaces control characters, such as the tabs in text pasted from a spreadsheet.
+func singleLine(text string) string {
+	return strings.TrimSpace(strings.Map(func(r rune) rune {
+		if unicode.IsControl(r) {
+			return ' '
+		}
+		return r
+	}, text))
+}
