@@ -7,7 +7,7 @@ SEED   ?= $(shell date +%s)
 NODES  ?= 4
 
 .DEFAULT_GOAL := help
-.PHONY: help build demo test test-own test-thirdparty race lint fuzz torture hostile fleet bench judgement release debian man wasm clean
+.PHONY: help build demo test test-own test-thirdparty race lint fuzz simulation torture hostile fleet bench judgement release debian man wasm clean
 
 help: ## list the targets
 	@awk -F ':.*## ' '/^[a-z]+:.*## /{printf "  make %-9s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -37,7 +37,7 @@ test-thirdparty:
 	@cd node/thirdparty && $(GO) test -vet=off -timeout 5m ./...
 
 race: ## run the tests of the concurrent rooms with the race detector
-	@$(GO) test -race -short -parallel 3 -timeout 30m ./certs/... ./log/... ./node/... ./verify/...
+	@$(GO) test -race -short -parallel 3 -timeout 30m ./certs/... ./log/... ./internal/node/... ./node/... ./verify/...
 
 lint: ## gofmt, go vet and staticcheck
 	@bad=$$(gofmt -l .); if [ -n "$$bad" ]; then echo "gofmt would change:"; echo "$$bad"; exit 1; fi
@@ -56,6 +56,10 @@ fuzz: ## run every fuzz target for FUZZTIME each
 	    grep elapsed "$$log" | tail -1; \
 	  done; \
 	done
+
+simulation: ## simulate Raft under network faults for SEEDS (1000) seeds, then with each workaround reverted
+	@GOGC=400 TMPDIR="$(or $(TMPDIR),$(IN_MEMORY),/tmp)" $(GO) test ./internal/node/consensus -count 1 -timeout 0 \
+	  -args -simulation.seeds $(or $(SEEDS),1000) -simulation.reverts
 
 torture: ## break a cluster of processes for DURATION, by a SEED, with NODES at first, and prove that nothing is lost
 	@$(GO) test ./node/torture -run '^TestTorture$$' -v -count 1 -timeout 0 -args -torture.duration $(DURATION) -torture.seed $(SEED) -torture.nodes $(NODES)

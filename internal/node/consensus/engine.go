@@ -77,6 +77,7 @@ type Engine struct {
 	current   atomic.Pointer[instance] // nil while Raft is stopped
 	committed atomic.Uint64            // highest commit index seen by any instance
 	refused   chan struct{}            // signalled when the ledger rejects an entry
+	wedged    chan struct{}            // signalled when a leadership transfer does not end
 	nudges    nudger
 }
 
@@ -86,12 +87,16 @@ type instance struct {
 	transport wire.RaftTransport
 	early     *wire.Early
 	ending    chan struct{} // closed once it has been told to shut down
+
+	// Each of these holds the term in which the leader is unable to write for that reason, or 0.
+	transferring  atomic.Uint64
+	notCommitting atomic.Uint64
 }
 
 // New returns an engine that has not been started.
 func New(cfg Config) *Engine {
 	cfg.StuckAfter = cmp.Or(cfg.StuckAfter, stuckAfter)
-	return &Engine{cfg: cfg, refused: make(chan struct{}, 1)}
+	return &Engine{cfg: cfg, refused: make(chan struct{}, 1), wedged: make(chan struct{}, 1)}
 }
 
 // Start starts Raft and the goroutines that supervise it.
@@ -100,7 +105,7 @@ func (e *Engine) Start() error {
 		return err
 	}
 	e.cfg.Life.Go(e.supervise)
-	e.cfg.Life.Run(e.watchCommits, e.cfg.Election.Run)
+	e.cfg.Life.Run(e.watchCommits, e.watchTransfers, e.cfg.Election.Run)
 	return nil
 }
 
@@ -164,10 +169,11 @@ func (e *Engine) startInstance() error {
 	e.cfg.Connect(guard)
 	transport := guard.RaftTransport
 	early := wire.NewEarly(transport)
-	guard.RaftTransport = early
+	fence := &termFence{RaftTransport: early}
+	guard.RaftTransport = fence
 	run := &instance{transport: transport, early: early, ending: make(chan struct{})}
 	var err error
-	if run.raft, err = e.newRaft(cfg, guard); err != nil {
+	if run.raft, err = e.newRaft(cfg, guard, fence); err != nil {
 		transport.Close()
 		return err
 	}
@@ -177,7 +183,7 @@ func (e *Engine) startInstance() error {
 	return nil
 }
 
-func (e *Engine) newRaft(cfg *raft.Config, transport raft.Transport) (*raft.Raft, error) {
+func (e *Engine) newRaft(cfg *raft.Config, transport raft.Transport, fence *termFence) (*raft.Raft, error) {
 	cache, err := raft.NewLogCache(32, e.cfg.Ledger)
 	if err != nil {
 		return nil, err
@@ -192,12 +198,16 @@ func (e *Engine) newRaft(cfg *raft.Config, transport raft.Transport) (*raft.Raft
 			return nil, fmt.Errorf("begin the ledger: %w", err)
 		}
 	}
+	stable := &stableStore{StableStore: e.cfg.Ledger, onTerm: func(term uint64) {
+		fence.term.Store(term)
+		e.cfg.Election.BeginTerm(term)
+	}}
 	var r *raft.Raft
 	err = errors.New("the ledger cannot be written")
 	made := make(chan struct{})
 	go func() { // which a failure to write the term ends
 		defer close(made)
-		r, err = raft.NewRaft(cfg, e.cfg.State, cache, &stableStore{StableStore: e.cfg.Ledger, onTerm: e.cfg.Election.BeginTerm}, snapshots, transport)
+		r, err = raft.NewRaft(cfg, e.cfg.State, cache, stable, snapshots, transport)
 	}()
 	<-made
 	if err != nil {
@@ -223,6 +233,9 @@ func (e *Engine) Stop() bool {
 	close(run.ending) // and the state machine for this, if it has failed
 	done := make(chan struct{})
 	go func() { future.Error(); close(done) }()
+	// Shutdown waits for requests in flight. Abort those that an unresponsive peer is holding up.
+	abort := time.AfterFunc(time.Second, func() { run.transport.Close() })
+	defer abort.Stop()
 	ended := false
 	select {
 	case <-done:

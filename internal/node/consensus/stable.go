@@ -6,28 +6,47 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// stableStore is where Raft keeps its term and its vote. Raft panics when the term
-// can't be written, and the process with it, before anything is closed; here
-// its main loop, which is the caller, just ends. The store has told of the
-// failure, so that the node ends too, in its own way.
+// Keys under which the library stores its latest vote.
+const (
+	voteTermKey      = "LastVoteTerm"
+	voteCandidateKey = "LastVoteCand"
+)
+
+// stableStore persists Raft's term and vote. Only Raft's main loop uses it.
+//
+// The library writes a vote's term before its candidate (hashicorp/raft#661). A crash in between would leave a vote in
+// the new term for the previous candidate, which Raft would then grant without comparing logs. stableStore reverses
+// the order, so that a crash can only alter the vote of a term that has already ended.
 type stableStore struct {
 	raft.StableStore
-	onTerm func(term uint64) // told of each term that is on disk, before Raft votes in it
+	onTerm   func(term uint64) // called once a term is on disk, before Raft votes in it
+	voteTerm uint64            // term of the vote being written
 }
 
-func (s stableStore) Set(key, val []byte) error { return exitOnError(s.StableStore.Set(key, val)) }
-
-func (s stableStore) SetUint64(key []byte, val uint64) error {
-	err := exitOnError(s.StableStore.SetUint64(key, val))
-	if val > 0 { // Raft writes the term at each start, 0 while it has none
-		s.onTerm(val)
-	}
-	return err
-}
-
-func exitOnError(err error) error {
-	if err != nil {
-		runtime.Goexit() // Raft counts its goroutines down in a defer
+func (s *stableStore) Set(key, val []byte) error {
+	exitOnError(s.StableStore.Set(key, val))
+	if string(key) == voteCandidateKey {
+		exitOnError(s.StableStore.SetUint64([]byte(voteTermKey), s.voteTerm))
 	}
 	return nil
+}
+
+func (s *stableStore) SetUint64(key []byte, term uint64) error {
+	if string(key) == voteTermKey {
+		s.voteTerm = term
+		return nil
+	}
+	exitOnError(s.StableStore.SetUint64(key, term))
+	if term > 0 { // a joining node starts with term 0
+		s.onTerm(term)
+	}
+	return nil
+}
+
+// exitOnError ends Raft's main loop after a failed write, where the library would panic. The ledger has already
+// reported the failure, so the node shuts down cleanly.
+func exitOnError(err error) {
+	if err != nil {
+		runtime.Goexit() // runs the deferred call with which Raft counts its goroutines
+	}
 }

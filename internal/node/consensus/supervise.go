@@ -39,9 +39,9 @@ func (e *Engine) supervise() {
 			return
 		case <-e.cfg.Election.Woken():
 			woken = true
+		case <-e.wedged:
+			e.cfg.Log.Warn("restarting Raft: a leadership transfer is blocking writes")
 		case <-e.refused:
-		}
-		if !woken {
 			if !e.lastIndexDiverged() {
 				continue
 			}
@@ -115,7 +115,11 @@ func (e *Engine) watchCommits(ctx context.Context) {
 		c, t, last := run.raft.CommitIndex(), run.raft.CurrentTerm(), run.raft.LastIndex()
 		if c >= last || c != commit || t != term {
 			commit, term, since = c, t, time.Now()
+			run.notCommitting.Store(0)
 			continue
+		}
+		if time.Since(since) >= e.cfg.StuckAfter/2 {
+			run.notCommitting.Store(t)
 		}
 		if time.Since(since) >= e.cfg.StuckAfter {
 			if err := e.cfg.Ledger.SetUint64(yieldKey, 1); err != nil {

@@ -28,6 +28,8 @@ type Status struct {
 	LastSeen    time.Time      // local time of that response
 	ClockOffset time.Duration  // how far the peer's clock was ahead
 	Lag         uint64         // leaves of the local tree that the peer lacked
+
+	leaderTerm uint64 // term in which the peer was the leader when the poll began, or 0
 }
 
 // Run keeps the other nodes in sight until ctx ends.
@@ -73,6 +75,10 @@ func (t *Tracker) pollAll(ctx context.Context) {
 
 func (t *Tracker) poll(ctx context.Context, p *Link) {
 	size, published, _ := t.cfg.Heads.State()
+	leaderTerm := t.cfg.Raft.Term()
+	if t.cfg.Raft.Leader() != p.ID {
+		leaderTerm = 0
+	}
 	ahead, err := p.Client.Ahead(ctx, t.cfg.Now)
 	var st *client.Status
 	if err == nil {
@@ -101,6 +107,7 @@ func (t *Tracker) poll(ctx context.Context, p *Link) {
 	if err == nil {
 		s = Status{LastSeen: t.cfg.Now(), Report: st, ClockOffset: ahead, Lag: size - min(size, st.TreeSize)}
 	}
+	s.leaderTerm = leaderTerm
 	known.status, known.polled = s, true
 }
 
