@@ -9,12 +9,12 @@ import (
 
 	"github.com/milepost-log/milepost/certs/fault"
 	"github.com/milepost-log/milepost/internal/node/election"
+	"github.com/milepost-log/milepost/internal/node/quorum"
 	"github.com/milepost-log/milepost/node/api"
 	"github.com/milepost-log/milepost/node/cluster"
 	"github.com/milepost-log/milepost/node/datadir"
 	"github.com/milepost-log/milepost/node/setback"
 	"github.com/milepost-log/milepost/node/store"
-	"github.com/milepost-log/milepost/record"
 )
 
 // SetBack says that a node that is stopped has older files than it once had; nil if
@@ -47,11 +47,8 @@ func (n *Node) quorums() (all []election.Quorum) {
 	newest, _, _ := n.heads.State()
 	policies, _ := n.registry.RequiredPolicies(newest)
 	for _, p := range policies {
-		q := election.Quorum{Needed: p.Quorum()}
-		for _, w := range p.Witnesses() {
-			q.Cosigners = append(q.Cosigners, strings.TrimPrefix(w.Key.Name(), record.NodeName(n.origin, "")))
-		}
-		all = append(all, q)
+		ids, needed := quorum.Nodes(p, n.registry.IsCosignerKey)
+		all = append(all, election.Quorum{Cosigners: ids, Needed: needed})
 	}
 	return all
 }

@@ -6,7 +6,9 @@ import (
 	"slices"
 
 	"github.com/milepost-log/milepost/certs/fault"
+	"github.com/milepost-log/milepost/internal/node/quorum"
 	"github.com/milepost-log/milepost/record"
+	"github.com/milepost-log/milepost/verify"
 )
 
 // AllFollow refuses a record that would stop a node whose program is too old
@@ -16,6 +18,10 @@ import (
 // of programs, and a node that can't follow stops, it never judges differently.
 func (n *Node) AllFollow(r *record.Record) error {
 	switch r.Type {
+	case "node.added/1", "node.changed/1", "node.removed/1":
+		var err error
+		n.state.WithAuthority(func(a *verify.Authority) { err = quorum.Check(r, a.Governance) })
+		return err
 	case "rules.published/1":
 		for _, t := range r.Body.Get("types").Strings() {
 			if !n.state.KnowsType(t) {

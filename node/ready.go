@@ -1,6 +1,7 @@
 package node
 
 import (
+	"cmp"
 	"fmt"
 	"net/http"
 	"strings"
@@ -36,13 +37,15 @@ func (n *Node) conditions() []condition {
 		}
 		return condition{name, says, err}
 	}
-	var running, leader, head, copied, clock, quorum error
+	var running, leader, head, copied, clock, noQuorum error
 	if n.life.Stopping() {
 		running = api.ErrStopping
 	}
 	leads := n.raft.Leader()
 	if leads == "" {
 		leader = n.NoLeader()
+	} else {
+		leader = cmp.Or(n.raft.WriteError(), n.peers.LeaderError())
 	}
 	if published == 0 {
 		head = heads.ErrNone
@@ -60,7 +63,7 @@ func (n *Node) conditions() []condition {
 	}
 	p := n.Policy()
 	if wait := n.rounds.QuorumWait(); wait > 2*n.peers.PollInterval() && most <= published {
-		quorum = fault.New("no_quorum", "", fmt.Sprintf("%d leaves have waited %s for %d of %d cosignatures%s",
+		noQuorum = fault.New("no_quorum", "", fmt.Sprintf("%d leaves have waited %s for %d of %d cosignatures%s",
 			newest-published, wait.Round(time.Second), p.Quorum(), p.Of(), cosign.DescribeSilent(n.peers.Silent()))).
 			WithHint("start the nodes that are down; `milepost cluster status` says who does not cosign, and why")
 	}
@@ -73,7 +76,7 @@ func (n *Node) conditions() []condition {
 		c("copy", copySays, copied),
 		c("clock", "nothing is known against this node's clock", clock),
 		c("disk", "there is room on the disk", n.disk.Err()),
-		c("quorum", fmt.Sprintf("%d of %d cosignatures come in time", p.Quorum(), p.Of()), quorum),
+		c("quorum", fmt.Sprintf("%d of %d cosignatures come in time", p.Quorum(), p.Of()), cmp.Or(n.registry.PolicyError(), noQuorum)),
 	}
 }
 

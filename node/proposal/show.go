@@ -8,6 +8,7 @@ import (
 
 	"github.com/milepost-log/milepost/certs/fault"
 	"github.com/milepost-log/milepost/certs/files"
+	"github.com/milepost-log/milepost/internal/node/quorum"
 	"github.com/milepost-log/milepost/node/cluster"
 	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/verify/governance"
@@ -52,7 +53,10 @@ func Refuses(state *governance.State, p *record.Proposed, now time.Time) error {
 	if err := cluster.CheckRegistered(p.AsIfSigned(), state.Authority.Governance.Nodes); err != nil {
 		return err
 	}
-	return state.Refuses(p, now)
+	if err := state.Refuses(p, now); err != nil {
+		return err
+	}
+	return quorum.Check(p.AsIfSigned(), state.Authority.Governance)
 }
 
 // signatures says who has signed a record and who has not.

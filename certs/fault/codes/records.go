@@ -103,6 +103,8 @@ var recordPermissionErrors = Section{Title: "Record permissions and governance",
 	{"policy_origin", refused, 0, "the policy in the record is for a different log", ""},
 	{"policy_keys", refused, 0, "the policy in the record omits a node's key", ""},
 	{"policy_former", refused, 0, "the policy in the record contains a key that no longer belongs to a node", ""},
+	{"policy_unsatisfiable", refused, 0, "the quorum of the policy in the record depends on a witness that is not a node",
+		"list outside witnesses without adding them to the quorum"},
 	{"policy_again", refused, 0, "an identical policy text has been in force before",
 		"add a comment line to make the text unique"},
 }}

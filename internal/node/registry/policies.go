@@ -2,6 +2,8 @@ package registry
 
 import (
 	"github.com/milepost-log/milepost/certs"
+	"github.com/milepost-log/milepost/certs/fault"
+	"github.com/milepost-log/milepost/internal/node/quorum"
 	"github.com/milepost-log/milepost/log"
 	"github.com/milepost-log/milepost/node/datadir"
 	"github.com/milepost-log/milepost/node/heads"
@@ -78,3 +80,27 @@ func (reg *Registry) LogKeys() (keys []certs.Verifier) {
 
 // Policies returns every policy that has been in force, oldest first. Callers must not modify the result.
 func (reg *Registry) Policies() []heads.PolicyAt { return *reg.policies.Load() }
+
+// IsCosignerKey reports whether a public key is or was the cosigner key of a node.
+func (reg *Registry) IsCosignerKey(key string) (found bool) {
+	for _, node := range reg.cfg.Founding.Genesis.Body.Get("nodes").List {
+		if node.Get("cosigner_key").Str == key {
+			return true
+		}
+	}
+	reg.cfg.State.WithAuthority(func(a *verify.Authority) { found = quorum.IsNodeKey(a.Governance, key) })
+	return found
+}
+
+// PolicyError returns an error if the next checkpoint must satisfy a policy that the nodes cannot satisfy.
+func (reg *Registry) PolicyError() error {
+	newest, _, _ := reg.cfg.Heads.State()
+	policies, _ := reg.RequiredPolicies(newest)
+	for _, p := range policies {
+		if _, needed := p.QuorumAmong(func(w verify.Witness) bool { return reg.IsCosignerKey(w.Key.VKey()) }); needed == 0 {
+			return fault.New("no_quorum", "", "the trust policy requires a witness that is not a node of this log").
+				WithHint("the log cannot acknowledge records until it is recovered: see docs/recovery.md")
+		}
+	}
+	return nil
+}

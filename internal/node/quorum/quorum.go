@@ -1,0 +1,68 @@
+package quorum
+
+import (
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/milepost-log/milepost/certs/fault"
+	"github.com/milepost-log/milepost/record"
+	"github.com/milepost-log/milepost/verify"
+)
+
+// Check returns an error with code policy_unsatisfiable if a record introduces a policy that the nodes cannot satisfy.
+// Any other fault in the record is left to the state machine.
+func Check(r *record.Record, governance *verify.Governance) error {
+	if governance == nil || !strings.HasPrefix(r.Type, "node.") {
+		return nil
+	}
+	policy, err := verify.ParsePolicy([]byte(verify.PolicyText(r)))
+	if err != nil {
+		return nil
+	}
+	// The state machine rejects new policies that list retired keys. Counting those keys here lets a client resubmit
+	// an old record and learn that it is already on the log.
+	var outside []string
+	_, needed := policy.QuorumAmong(func(w verify.Witness) bool {
+		isNode := w.Key.VKey() == r.Body.Get("cosigner_key").Str || IsNodeKey(governance, w.Key.VKey())
+		if !isNode {
+			outside = append(outside, strconv.Quote(w.Name))
+		}
+		return isNode
+	})
+	if needed > 0 {
+		return nil
+	}
+	return fault.New("policy_unsatisfiable", "body.policy",
+		"the quorum depends on witnesses that are not nodes of this log: "+strings.Join(outside, ", ")).
+		WithHint("list outside witnesses without adding them to the quorum; only nodes are asked to cosign")
+}
+
+// IsNodeKey reports whether a cosigner key belongs or belonged to a node. governance may be nil.
+func IsNodeKey(governance *verify.Governance, key string) bool {
+	if governance == nil {
+		return false
+	}
+	for _, node := range governance.Nodes {
+		if node.Cosigner.VKey == key {
+			return true
+		}
+	}
+	return slices.ContainsFunc(governance.Former, func(f verify.Former) bool { return f.Key.VKey == key })
+}
+
+// Nodes returns the IDs of the nodes that count toward a policy's quorum, and the minimum number of them that
+// signed any published checkpoint. registered reports whether a key is or was a node's cosigner key.
+func Nodes(policy *verify.Policy, registered func(key string) bool) (ids []string, needed int) {
+	isNode := func(w verify.Witness) bool { return registered(w.Key.VKey()) }
+	counted, needed := policy.QuorumAmong(isNode)
+	if needed == 0 {
+		// Nothing was published under this policy, so it need not restrict elections.
+		counted = slices.DeleteFunc(policy.Witnesses(), func(w verify.Witness) bool { return !isNode(w) })
+		needed = len(counted)
+	}
+	for _, w := range counted {
+		ids = append(ids, strings.TrimPrefix(w.Key.Name(), record.NodeName(policy.Origin(), "")))
+	}
+	return ids, needed
+}

@@ -1,0 +1,38 @@
+package verify
+
+import (
+	"slices"
+)
+
+// QuorumAmong evaluates the policy for the case that only some cosigners are available. It returns the available
+// cosigners that count toward the quorum, and the smallest number of them that satisfies it. That number is 0 if even
+// all of them together do not.
+func (p *Policy) QuorumAmong(available func(Witness) bool) (counted []Witness, quorum int) {
+	var smallest func(*member) int
+	smallest = func(m *member) int {
+		if m.witness >= 0 {
+			if !available(p.witnesses[m.witness]) {
+				return 0
+			}
+			counted = append(counted, p.witnesses[m.witness])
+			return 1
+		}
+		var sizes []int
+		for _, sub := range m.members {
+			if size := smallest(sub); size > 0 {
+				sizes = append(sizes, size)
+			}
+		}
+		if len(sizes) < m.k {
+			return 0
+		}
+		slices.Sort(sizes)
+		sum := 0
+		for _, size := range sizes[:m.k] {
+			sum += size
+		}
+		return sum
+	}
+	quorum = smallest(p.quorum)
+	return counted, quorum
+}
