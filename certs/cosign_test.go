@@ -87,7 +87,7 @@ func TestACosignerSignsCheckpointsOnly(t *testing.T) {
 		strings.Replace(checkpoint, "\n42\n", "\n9223372036854775808\n", 1), strings.Replace(checkpoint, "AA=", "AB=", 1),
 		strings.Repeat("o", 256) + checkpoint[strings.IndexByte(checkpoint, '\n'):], checkpoint[strings.IndexByte(checkpoint, '\n'):]} {
 		_, err := s.Sign([]byte(text))
-		refused(t, err, "checkpoint_form", "a checkpoint of three lines")
+		refused(t, err, "checkpoint_form", "only three-line checkpoints can be cosigned")
 	}
 	now = time.Unix(-1, 0)
 	_, err = s.Sign([]byte(checkpoint))

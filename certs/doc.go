@@ -1,12 +1,9 @@
-// Package certs is the lowest room: signed notes, the keys that sign and
-// check them, and the TLS identities whose public keys milepost pins.
+// Package certs implements signed notes, their signing and verification keys, and pinned TLS identities.
 //
-// It promises that a note or a key that it accepts has exactly one byte
-// form: whatever it parses it writes out again and compares. It knows
-// nothing of records, trees or clusters, reads no file and no clock (a
-// cosigner is handed its clock), and compiles to WebAssembly. Key files are
-// in the room certs/keyfile, so that a verifier need not link it.
+// Its parsers accept only canonical encodings, so each note or key has exactly one byte representation. The package
+// is independent of records, trees and clusters. It does not read files or the system clock, and it compiles to
+// WebAssembly. Key files are handled by certs/keyfile, which verifiers need not link.
 //
-// Formats: C2SP signed-note and tlog-cosignature; Ed25519 is RFC 8032,
-// ML-DSA-44 is FIPS 204 with an empty context.
+// The formats are C2SP signed-note and tlog-cosignature. The algorithms are Ed25519 (RFC 8032) and ML-DSA-44 (FIPS
+// 204, with an empty context).
 package certs

@@ -23,7 +23,7 @@ const (
 	MLDSA44Cosig byte = 0x06 // ML-DSA-44 cosignature, subtree/v1: nodes and outside witnesses
 )
 
-// SeedSize is the size in bytes of every private key: a seed.
+// SeedSize is the size in bytes of the seed from which each private key is derived.
 const SeedSize = 32
 
 // Verifier checks signatures of one key.
@@ -53,13 +53,13 @@ type Signer interface {
 	Possess(origin, use string) ([]byte, error)
 }
 
-// Cosigner is what NewCosigner returns: it can also sign as of a time.
+// Cosigner is a Signer that can sign with an explicit timestamp. The result of NewCosigner implements it.
 type Cosigner interface {
 	Signer
 	SignAt(text []byte, unixSeconds uint64) (Sig, error)
 }
 
-// key is what Verifier and Signer share.
+// key holds the fields common to verifiers and signers.
 type key struct {
 	name   string
 	id     uint32
@@ -83,7 +83,7 @@ func (k key) VKey() string {
 	return fmt.Sprintf("%s+%08x+%s", k.name, k.id, b64.EncodeToString(append([]byte{k.typ}, k.public...)))
 }
 
-// FormatID writes a key ID as records show it: eight lower-case hex digits.
+// FormatID formats a key ID as it appears in records: eight lower-case hex digits.
 func FormatID(id uint32) string { return fmt.Sprintf("%08x", id) }
 
 // ParseVKey reads a C2SP verifier key: name, "+", eight hex digits, "+",
@@ -94,20 +94,20 @@ func ParseVKey(s string) (Verifier, error) {
 		return nil, fault.New("key_form", "", "not a verifier key: "+why)
 	}
 	if len(s) > 4096 {
-		return bad("it is longer than 4096 bytes")
+		return bad("longer than 4096 bytes")
 	}
 	name, rest, ok1 := strings.Cut(s, "+")
 	idHex, b, ok2 := strings.Cut(rest, "+")
 	if !ok1 || !ok2 || !validKeyName(name) {
-		return bad("it does not have the form name+id+key")
+		return bad("expected name+id+key")
 	}
 	raw, err := b64.DecodeString(b)
 	if err != nil || len(raw) < 2 {
-		return bad("its last part is not base64 of a type and a key")
+		return bad("the last part is not a base64-encoded type and key")
 	}
 	k := newKey(name, raw[0], raw[1:])
 	if idHex != FormatID(k.id) || b64.EncodeToString(raw) != b {
-		return bad("its key ID does not fit its name and key")
+		return bad("the key ID does not match the name and key")
 	}
 	switch k.typ {
 	case Ed25519, Ed25519Cosig:
@@ -116,8 +116,8 @@ func ParseVKey(s string) (Verifier, error) {
 		}
 		return ed25519Verifier{k}, nil
 	case MLDSA44Cosig:
-		if len(k.public) != mldsa44.PublicKeySize { // any bytes of this size are one
-			return bad("it is not an ML-DSA-44 public key")
+		if len(k.public) != mldsa44.PublicKeySize { // any byte string of this length is a valid key
+			return bad("invalid ML-DSA-44 public key")
 		}
 		return mldsaVerifier{k, sync.OnceValue(func() *mldsa44.PublicKey {
 			pub := new(mldsa44.PublicKey)
@@ -138,9 +138,8 @@ var smallOrder = []string{
 	"ecffffffffffffffffffffffffffffffffffffffffffffffffffffffffffff7f",
 }
 
-// CheckEd25519Public refuses a public key that is not a canonical encoding
-// (RFC 8032 section 5.1.3: y below 2^255-19) or is of small order, for which
-// signatures exist that fit any text.
+// CheckEd25519Public rejects a public key that is not canonically encoded (RFC 8032 section 5.1.3: y below 2^255-19)
+// or has small order. Small-order keys have signatures that are valid for any message.
 func CheckEd25519Public(pub []byte) error {
 	bad := func(why string) error { return fault.New("key_weak", "", "not a usable Ed25519 public key: "+why) }
 	if len(pub) != ed25519.PublicKeySize {
@@ -154,21 +153,20 @@ func CheckEd25519Public(pub []byte) error {
 			canonical = canonical || b != 0xff
 		}
 		if !canonical {
-			return bad("it is not a canonical encoding")
+			return bad("non-canonical encoding")
 		}
 	}
 	for _, s := range smallOrder {
 		if hex.EncodeToString(y[:]) == s {
-			return bad("it is of small order")
+			return bad("the point has small order")
 		}
 	}
 	return nil
 }
 
-// VerifyEd25519 is RFC 8032's cofactorless check as circl makes it (S < L),
-// and refuses an R that is the identity, which would give the key away.
-// Everything in milepost that accepts an Ed25519 signature accepts exactly
-// what this function accepts.
+// VerifyEd25519 performs the cofactorless verification of RFC 8032, as implemented by circl (S < L). It also rejects
+// an identity R, which would reveal the private key. Every Ed25519 verifier in milepost must accept exactly the same
+// signatures as this function.
 func VerifyEd25519(public, text, sig []byte) bool {
 	return len(public) == ed25519.PublicKeySize && len(sig) == ed25519.SignatureSize &&
 		!RIsIdentity(sig) && ed25519.Verify(public, text, sig)
@@ -208,7 +206,7 @@ func (v ed25519Verifier) Possessed(origin, use string, proof []byte) bool {
 
 type mldsaVerifier struct {
 	key
-	pub func() *mldsa44.PublicKey // unpacking costs more than a check, and most keys are only read
+	pub func() *mldsa44.PublicKey // lazy: unpacking is slow, and most keys are parsed but never used
 }
 
 func (v mldsaVerifier) Verify(text, sig []byte) bool {
@@ -227,8 +225,7 @@ func (v mldsaVerifier) Possessed(origin, use string, proof []byte) bool {
 // maxCosignTime is the largest timestamp that C2SP tlog-cosignature allows.
 const maxCosignTime = 1<<63 - 1
 
-// CosignTime returns the timestamp, in seconds since 1970 UTC, that a
-// signature of type 0x04 or 0x06 carries; 0 if there is none.
+// CosignTime returns the Unix timestamp in seconds of a type 0x04 or 0x06 signature, or 0 if sig is too short.
 func CosignTime(sig []byte) uint64 {
 	if len(sig) < 8 {
 		return 0
@@ -236,7 +233,7 @@ func CosignTime(sig []byte) uint64 {
 	return binary.BigEndian.Uint64(sig)
 }
 
-// checkpointLines parts a checkpoint text of exactly three lines.
+// checkpointLines parses a checkpoint body of exactly three lines.
 func checkpointLines(text []byte) (origin string, size uint64, root []byte, ok bool) {
 	lines := strings.Split(string(text), "\n")
 	if len(lines) != 4 || lines[3] != "" || lines[0] == "" || len(lines[0]) > 255 {
@@ -253,9 +250,8 @@ func checkpointLines(text []byte) (origin string, size uint64, root []byte, ok b
 	return lines[0], size, root, true
 }
 
-// subtreeMessage is the cosigned_message of C2SP tlog-cosignature, over the
-// whole tree of a checkpoint. It does not cover extension lines, so a
-// checkpoint that has any gives none.
+// subtreeMessage builds the C2SP tlog-cosignature cosigned_message for a checkpoint's whole tree. The message does
+// not cover extension lines, so checkpoints with extensions are rejected.
 func subtreeMessage(name string, time uint64, text []byte) ([]byte, bool) {
 	origin, size, root, ok := checkpointLines(text)
 	if !ok || len(name) > 255 || time > maxCosignTime {
@@ -316,11 +312,11 @@ func (s cosigner) Sign(text []byte) (Sig, error) { return s.SignAt(text, uint64(
 func (s cosigner) SignAt(text []byte, t uint64) (Sig, error) {
 	msg, ok := subtreeMessage(s.name, t, text)
 	if !ok {
-		return Sig{}, fault.New("checkpoint_form", "", "a cosigner signs only a checkpoint of three lines")
+		return Sig{}, fault.New("checkpoint_form", "", "only three-line checkpoints can be cosigned")
 	}
 	sig := make([]byte, 8+mldsa44.SignatureSize)
 	binary.BigEndian.PutUint64(sig, t)
-	// Deterministic: the same head at the same second is one signature.
+	// Sign deterministically, so the same checkpoint and timestamp always give the same signature.
 	if err := mldsa44.SignTo(s.private, msg, nil, false, sig[8:]); err != nil {
 		return Sig{}, fmt.Errorf("ML-DSA-44 signature: %w", err)
 	}
@@ -333,9 +329,8 @@ func (s cosigner) Possess(origin, use string) ([]byte, error) {
 	return proof, err
 }
 
-// PossessionText is what a proof of possession signs: the log's origin, the
-// key's name, its use (record, admin, tls, log, cosigner) and the public key
-// as records show it: verifier key text, or the pin of a TLS key.
+// PossessionText returns the message signed by a proof of possession. It binds the log's origin, the key's name, its
+// use (record, admin, tls, log or cosigner) and the public key, as verifier key text or a TLS pin.
 func PossessionText(origin, name, use, public string) []byte {
 	return []byte("milepost/pop@v1\n" + origin + "\n" + name + "\n" + use + "\n" + public)
 }

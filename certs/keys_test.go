@@ -88,24 +88,24 @@ func TestParseVKeyRefuses(t *testing.T) {
 	id, key, _ := strings.Cut(rest, "+")
 	v, _ := ParseVKey(good)
 	for what, c := range map[string]struct{ vkey, code, words string }{
-		"empty":              {"", "key_form", "the form name+id+key"},
-		"no key":             {name + "+" + id, "key_form", "the form name+id+key"},
-		"no name":            {"+" + id + "+" + key, "key_form", "the form name+id+key"},
-		"a space":            {"a b+" + id + "+" + key, "key_form", "the form name+id+key"},
-		"another name":       {"other+" + id + "+" + key, "key_form", "key ID does not fit"},
-		"another ID":         {name + "+00000000+" + key, "key_form", "key ID does not fit"},
-		"an ID in capitals":  {name + "+" + strings.ToUpper(id) + "+" + key, "key_form", "key ID does not fit"},
-		"no base64":          {name + "+" + id + "+*", "key_form", "not base64"},
-		"a line break":       {name + "+" + id + "+" + key[:8] + "\n" + key[8:], "key_form", "key ID does not fit"},
-		"loose bits":         {name + "+" + id + "+AR==", "key_form", "not base64"},
-		"one byte":           {name + "+" + id + "+AQ==", "key_form", "not base64 of a type and a key"},
-		"something after":    {good + "+", "key_form", "not base64"},
+		"empty":              {"", "key_form", "expected name+id+key"},
+		"no key":             {name + "+" + id, "key_form", "expected name+id+key"},
+		"no name":            {"+" + id + "+" + key, "key_form", "expected name+id+key"},
+		"a space":            {"a b+" + id + "+" + key, "key_form", "expected name+id+key"},
+		"another name":       {"other+" + id + "+" + key, "key_form", "the key ID does not match the name and key"},
+		"another ID":         {name + "+00000000+" + key, "key_form", "the key ID does not match the name and key"},
+		"an ID in capitals":  {name + "+" + strings.ToUpper(id) + "+" + key, "key_form", "the key ID does not match the name and key"},
+		"no base64":          {name + "+" + id + "+*", "key_form", "not a base64"},
+		"a line break":       {name + "+" + id + "+" + key[:8] + "\n" + key[8:], "key_form", "the key ID does not match the name and key"},
+		"loose bits":         {name + "+" + id + "+AR==", "key_form", "not a base64"},
+		"one byte":           {name + "+" + id + "+AQ==", "key_form", "the last part is not a base64-encoded type and key"},
+		"something after":    {good + "+", "key_form", "not a base64"},
 		"too long":           {good + strings.Repeat("A", 4096), "key_form", "longer than 4096"},
 		"a type of nobody":   {vkeyOf("a", 0x02, v.Public()), "key_form", "type 0x02 is unknown"},
 		"31 bytes":           {vkeyOf("a", Ed25519, v.Public()[1:]), "key_weak", "it has 31 bytes, not 32"},
 		"33 bytes":           {vkeyOf("a", Ed25519Cosig, append([]byte{1}, v.Public()...)), "key_weak", "it has 33 bytes, not 32"},
-		"a short ML-DSA key": {vkeyOf("a", MLDSA44Cosig, make([]byte, mldsa44.PublicKeySize-1)), "key_form", "not an ML-DSA-44 public key"},
-		"a long ML-DSA key":  {vkeyOf("a", MLDSA44Cosig, make([]byte, mldsa44.PublicKeySize+1)), "key_form", "not an ML-DSA-44 public key"},
+		"a short ML-DSA key": {vkeyOf("a", MLDSA44Cosig, make([]byte, mldsa44.PublicKeySize-1)), "key_form", "invalid ML-DSA-44 public key"},
+		"a long ML-DSA key":  {vkeyOf("a", MLDSA44Cosig, make([]byte, mldsa44.PublicKeySize+1)), "key_form", "invalid ML-DSA-44 public key"},
 	} {
 		t.Run(what, func(t *testing.T) {
 			t.Parallel()

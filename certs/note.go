@@ -15,22 +15,21 @@ import (
 // Note is a C2SP signed note: a text and the signatures below it.
 type Note struct {
 	Text string // ends in a newline
-	Sigs []Sig  // in the order of the note, at least one
+	Sigs []Sig  // at least one, in their original order
 }
 
 // Sig is one signature line of a note.
 type Sig struct {
 	Name  string // key name
 	ID    uint32 // key ID: the first four bytes of SHA-256(name || "\n" || type || public key)
-	Bytes []byte // what follows the key ID; its shape depends on the key's type
+	Bytes []byte // signature after the key ID; the format depends on the key type
 }
 
 // sigPrefix begins every signature line: U+2014 and a space.
 const sigPrefix = "— "
 
-// b64 is RFC 4648 section 4 with padding and no loose bits. It skips line
-// breaks: where there are none, or what it reads is compared with what it
-// writes, every text has one form.
+// b64 is strict, padded base64 (RFC 4648 section 4). The decoder skips line breaks, so to ensure a canonical
+// encoding callers must either exclude them or re-encode and compare.
 var b64 = base64.StdEncoding.Strict()
 
 // Line returns the signature line with its newline.
@@ -41,16 +40,14 @@ func (s Sig) lineLen() int {
 }
 
 func (s Sig) appendLine(b []byte) []byte {
-	var room [4 + 8 + 2420]byte // as much as the longest signature
+	var room [4 + 8 + 2420]byte // large enough for the longest signature
 	raw := append(binary.BigEndian.AppendUint32(room[:0], s.ID), s.Bytes...)
 	b = append(append(append(b, sigPrefix...), s.Name...), ' ')
 	return append(b64.AppendEncode(b, raw), '\n')
 }
 
-// ParseNote reads a signed note of at most maxBytes with at most maxSigs
-// signature lines. It checks no signature. The note written out again is
-// the input, byte for byte: no control character but the newline gets past
-// the checks, and a line without one has one form in strict base64.
+// ParseNote parses a signed note of at most maxBytes with at most maxSigs signature lines. It does not verify the
+// signatures. Only canonical notes are accepted, so Bytes reproduces the input exactly.
 func ParseNote(msg []byte, maxBytes, maxSigs int) (*Note, error) {
 	bad := func(format string, args ...any) (*Note, error) {
 		return nil, fault.New("note_form", "", "not a signed note: "+fmt.Sprintf(format, args...))
@@ -59,7 +56,7 @@ func ParseNote(msg []byte, maxBytes, maxSigs int) (*Note, error) {
 		return nil, fault.New("too_large", "", fmt.Sprintf("the note has %d bytes, at most %d are allowed", len(msg), maxBytes))
 	}
 	if !utf8.Valid(msg) {
-		return bad("it is not valid UTF-8")
+		return bad("invalid UTF-8")
 	}
 	// The text may hold blank lines; the signatures follow the last one.
 	split := bytes.LastIndex(msg, []byte("\n\n"))
@@ -90,7 +87,7 @@ func ParseNote(msg []byte, maxBytes, maxSigs int) (*Note, error) {
 		n.Sigs = append(n.Sigs, s)
 	}
 	if len(n.Sigs) == 0 {
-		return bad("it has no signature")
+		return bad("no signature")
 	}
 	return n, nil
 }
@@ -114,7 +111,7 @@ func parseSig(line string) (Sig, error) {
 	return Sig{Name: name, ID: binary.BigEndian.Uint32(raw), Bytes: raw[4:]}, nil
 }
 
-// Bytes writes the note out.
+// Bytes serialises the note.
 func (n *Note) Bytes() []byte {
 	size := len(n.Text) + 1
 	for _, s := range n.Sigs {
@@ -127,16 +124,14 @@ func (n *Note) Bytes() []byte {
 	return b
 }
 
-// validKeyName is the rule of C2SP signed-note: not empty, no space of any
-// script, no plus sign.
+// validKeyName applies the C2SP signed-note rule: a name is non-empty and has no Unicode spaces or plus signs.
 func validKeyName(s string) bool {
 	return s != "" && len(s) <= 255 && utf8.ValidString(s) &&
 		strings.IndexFunc(s, unicode.IsSpace) < 0 && !strings.Contains(s, "+")
 }
 
-// ValidName reports whether s is a member's or governor's name: lower-case
-// segments of [a-z0-9._-] parted by "/", the first of [a-z0-9.-], none of
-// them empty, "." or "..", at most 100 bytes.
+// ValidName reports whether s is a valid member or governor name: at most 100 bytes, in segments of [a-z0-9._-]
+// separated by "/". No segment may be empty, "." or "..", and the first may not contain "_".
 func ValidName(s string) bool {
 	if s == "" || len(s) > 100 {
 		return false

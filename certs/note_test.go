@@ -98,7 +98,7 @@ func TestParseNoteRefuses(t *testing.T) {
 	}
 	for name, c := range map[string]struct{ msg, code, words string }{
 		"empty":                         {"", "note_form", "no blank line"},
-		"no signature":                  {exampleText + "\n", "note_form", "it has no signature"},
+		"no signature":                  {exampleText + "\n", "note_form", "no signature"},
 		"no blank line":                 {exampleText + line, "note_form", "no blank line"},
 		"one byte too many":             {"x" + good, "too_large", "at most"},
 		"no newline at the end":         {strings.TrimSuffix(good, "\n"), "note_form", "has no newline"},
@@ -115,11 +115,11 @@ func TestParseNoteRefuses(t *testing.T) {
 		"a control character in a name": {"a\n\n" + emDash + "a\x14 AAAAAAA=\n", "note_form", "control character 0x14 at byte 8"},
 		"a carriage return":             {strings.Replace(good, "example", "\r", 1), "note_form", "control character 0x0d at byte 11"},
 		"a carriage return in base64":   {strings.Replace(good, "=\n", "=\r\n", 1)[1:], "note_form", "control character 0x0d"},
-		"bad UTF-8":                     {strings.Replace(good, "example", "\xff", 1), "note_form", "not valid UTF-8"},
+		"bad UTF-8":                     {strings.Replace(good, "example", "\xff", 1), "note_form", "invalid UTF-8"},
 		"a second signature":            {exampleText + "\n" + Sig{"a", 1, []byte{1}}.Line() + Sig{"b", 1, []byte{1}}.Line(), "note_form", "more than 1 signature lines"},
 		"a text that does not end":      {"example\x00\n" + "\n" + line, "note_form", "control character 0x00"},
 		"text after the signatures":     {exampleText + "\n" + Sig{"a", 1, []byte{1}}.Line() + "x\n", "note_form", "more than 1"},
-		"a blank line among signatures": {exampleText + "\n" + Sig{"a", 1, []byte{1}}.Line() + "\n", "note_form", "it has no signature"},
+		"a blank line among signatures": {exampleText + "\n" + Sig{"a", 1, []byte{1}}.Line() + "\n", "note_form", "no signature"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

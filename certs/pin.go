@@ -9,9 +9,8 @@ import (
 	"github.com/milepost-log/milepost/certs/fault"
 )
 
-// pinPrefix is the DER of a SubjectPublicKeyInfo up to the 32 bytes of an
-// Ed25519 key (RFC 8410 section 4), so that a pin is the whole structure in
-// hex and `openssl pkey -pubout` shows the same bytes.
+// pinPrefix is the DER SubjectPublicKeyInfo header of an Ed25519 key (RFC 8410 section 4). A pin is the whole
+// structure in hex, so it matches the bytes from `openssl pkey -pubout`.
 const pinPrefix = "302a300506032b6570032100"
 
 // PinSize is the length of a pin in hex digits.
@@ -26,14 +25,13 @@ func PinPossessed(pin, origin, name string, proof []byte) bool {
 	return err == nil && VerifyEd25519(public, PossessionText(origin, name, "tls", pin), proof)
 }
 
-// ParsePin reads a pin. It accepts the one form that Pin writes, and no key
-// that is not canonical or is of small order (code key_weak): with such a
-// key anyone could answer a handshake.
+// ParsePin parses a pin in the format returned by Pin. It rejects non-canonical and small-order keys with key_weak,
+// because anyone could complete a handshake with such a key.
 func ParsePin(s string) (ed25519.PublicKey, error) {
 	public, err := hex.DecodeString(strings.TrimPrefix(s, pinPrefix))
 	if err != nil || len(s) != PinSize || formatPin(public) != s {
 		return nil, fault.New("pin_form", "", fmt.Sprintf("a TLS key is %d lower-case hex digits that begin with %s", PinSize, pinPrefix)).
-			WithHint("`milepost key show` prints it")
+			WithHint("run `milepost key show` to print the key")
 	}
 	if err := CheckEd25519Public(public); err != nil {
 		return nil, err

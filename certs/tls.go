@@ -1,7 +1,7 @@
 //go:build !js
 
-// A browser opens its TLS connections itself: without this file the verifier
-// that runs there is a third of a megabyte smaller on the way.
+// This file is excluded from the WebAssembly verifier, which needs no TLS. That saves a third of a megabyte of
+// download.
 
 package certs
 
@@ -20,16 +20,15 @@ import (
 	"github.com/milepost-log/milepost/certs/fault"
 )
 
-// TLSIdentity is who a node or a member is on the network: one Ed25519 key.
-// Its certificate is a mere envelope for the public key, made in memory. Its
-// dates mean nothing and nobody reads them: no expiry can stop a cluster.
+// TLSIdentity is the Ed25519 key that identifies a node or member on the network. Its certificate is generated in
+// memory and only carries the public key. Validity dates are ignored, so expiry can never stop a cluster.
 type TLSIdentity struct {
 	private ed25519.PrivateKey
 	pin     string
 	cert    tls.Certificate
 }
 
-// NewTLSIdentity returns the identity of a 32-byte seed.
+// NewTLSIdentity derives an identity from a 32-byte seed.
 func NewTLSIdentity(seed []byte) (*TLSIdentity, error) {
 	if len(seed) != SeedSize {
 		return nil, fault.New("key_form", "", fmt.Sprintf("a TLS key needs a seed of %d bytes", SeedSize))
@@ -40,13 +39,13 @@ func NewTLSIdentity(seed []byte) (*TLSIdentity, error) {
 		Subject:      pkix.Name{CommonName: ServerName},
 		DNSNames:     []string{ServerName},
 		NotBefore:    time.Date(1970, 1, 1, 0, 0, 0, 0, time.UTC),
-		NotAfter:     time.Date(9999, 12, 31, 23, 59, 59, 0, time.UTC), // RFC 5280 section 4.1.2.5: no end
+		NotAfter:     time.Date(9999, 12, 31, 23, 59, 59, 0, time.UTC), // no expiry (RFC 5280 section 4.1.2.5)
 		KeyUsage:     x509.KeyUsageDigitalSignature,
 		ExtKeyUsage:  []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth, x509.ExtKeyUsageClientAuth},
 	}
 	der, err := x509.CreateCertificate(rand.Reader, envelope, envelope, private.Public(), private)
 	if err != nil {
-		return nil, fmt.Errorf("certificate of a TLS key: %w", err)
+		return nil, fmt.Errorf("create TLS certificate: %w", err)
 	}
 	return &TLSIdentity{
 		private: private,
@@ -71,8 +70,7 @@ func (t *TLSIdentity) Possess(origin, name string) []byte {
 	return ed25519.Sign(t.private, PossessionText(origin, name, "tls", t.pin))
 }
 
-// PinOf returns the pin of the key that the peer presented, and false if it
-// presented none or one that could never be pinned.
+// PinOf returns the pin of the peer's key. It reports false if the peer presented no key or an invalid key.
 func PinOf(state tls.ConnectionState) (string, bool) {
 	pin, err := presented(state)
 	return pin, err == nil && pin != ""
@@ -88,7 +86,7 @@ func presented(state tls.ConnectionState) (string, error) {
 		return "", nil
 	case 1:
 	default:
-		// Chains mean nothing here; a second certificate is a mistake.
+		// Keys are pinned, so a certificate chain indicates a misconfiguration.
 		return bad("comes with a chain; one self-signed certificate is expected")
 	}
 	public, ok := state.PeerCertificates[0].PublicKey.(ed25519.PublicKey)
@@ -97,7 +95,7 @@ func presented(state tls.ConnectionState) (string, error) {
 	}
 	pin := formatPin(public)
 	if spki, err := hex.DecodeString(pin); err != nil || !bytes.Equal(spki, state.PeerCertificates[0].RawSubjectPublicKeyInfo) {
-		return bad("holds an Ed25519 key in an unusual form")
+		return bad("contains a non-canonical Ed25519 key")
 	}
 	if err := CheckEd25519Public(public); err != nil {
 		return "", err
@@ -105,9 +103,8 @@ func presented(state tls.ConnectionState) (string, error) {
 	return pin, nil
 }
 
-// base is what both ends share. TLS 1.3 only, and no session tickets: each
-// connection proves possession of its key anew, so that a key which was cut
-// off can't come back on an old session.
+// base returns the configuration common to clients and servers. Session tickets are disabled so that every
+// connection proves possession of its key, and a revoked key cannot resume an old session.
 func base(id *TLSIdentity, alpn []string) *tls.Config {
 	c := &tls.Config{
 		MinVersion:             tls.VersionTLS13,
@@ -121,15 +118,12 @@ func base(id *TLSIdentity, alpn []string) *tls.Config {
 	return c
 }
 
-// ServerConfig returns the configuration of a server that speaks the given
-// ALPN protocols and judges its clients by key alone. A client may stay
-// anonymous; a certificate that it does present must hold an Ed25519 key.
+// ServerConfig returns a server configuration for the given ALPN protocols that authenticates clients by key alone.
+// Clients may be anonymous, but any certificate they present must contain an Ed25519 key.
 //
-// verify is asked on every connection, with pin "" for an anonymous client
-// and alpn "" for one that offered no protocol; its error ends the handshake
-// (the client sees "bad certificate"). It is asked before the client has
-// proven possession of its key: it may refuse, but nothing else may follow
-// from it before the handshake is done.
+// verify is called for every connection, with an empty pin for an anonymous client and an empty alpn if no protocol
+// was offered. An error aborts the handshake, and the client sees "bad certificate". verify runs before the client
+// has proved possession of its key, so it may reject the client but must have no other effects.
 func ServerConfig(id *TLSIdentity, verify func(pin, alpn string) error, alpn ...string) *tls.Config {
 	c := base(id, alpn)
 	c.ClientAuth = tls.RequestClientCert
@@ -143,13 +137,11 @@ func ServerConfig(id *TLSIdentity, verify func(pin, alpn string) error, alpn ...
 	return c
 }
 
-// ClientConfig returns the configuration of a client that talks alpn to the
-// one server whose key is wantPin, and presents id unless that is nil. A
-// server with another key fails the handshake with code wrong_server_key.
+// ClientConfig returns a configuration for connecting to the server with key wantPin using protocol alpn. The client
+// presents id unless it is nil. Any other server key fails the handshake with wrong_server_key.
 func ClientConfig(id *TLSIdentity, wantPin string, alpn string) *tls.Config {
 	c := base(id, []string{alpn})
-	// Names and authorities play no part: the key is pinned below, in the
-	// hook that runs on every connection.
+	// Skip host name and CA checks: VerifyConnection checks the pinned key on every connection.
 	c.InsecureSkipVerify = true
 	c.VerifyConnection = func(state tls.ConnectionState) error {
 		pin, err := presented(state)
@@ -158,10 +150,10 @@ func ClientConfig(id *TLSIdentity, wantPin string, alpn string) *tls.Config {
 		}
 		if pin == "" || pin != wantPin {
 			return fault.New("wrong_server_key", "", fmt.Sprintf("the server's TLS key is %s, not the expected %s", shown(pin), shown(wantPin))).
-				WithHint("another program answers at this address, or the node's TLS key was changed: compare with the cluster's records before trusting it")
+				WithHint("another server is at this address, or the node's TLS key was rotated; check the key against the cluster's records before trusting it")
 		}
 		if state.NegotiatedProtocol != alpn {
-			return fault.New("tls_protocol", "", fmt.Sprintf("the server does not speak %q", alpn))
+			return fault.New("tls_protocol", "", fmt.Sprintf("the server does not support protocol %q", alpn))
 		}
 		return nil
 	}

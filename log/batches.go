@@ -6,23 +6,22 @@ import (
 	"github.com/milepost-log/milepost/verify"
 )
 
-// batch says of one batch of leaves where its records lie in the ledger, and
-// all that its seal says, so that neither is stored again.
+// batch stores the ledger positions of a batch's records and the fields of its seal, from which all its leaves can
+// be reconstructed.
 //
-// Its key is the first leaf index; its value is
+// The key is the first leaf index, and the value is
 //
 //	uvarint ledger index || uvarint time || 32-byte index root || runs
 //
-// where each run is two uvarints: how many records of the ledger entry are
-// passed over, and how many then follow as leaves. A batch that took in all
-// of its entry has one run.
+// Each run is two uvarints: the number of records skipped in the ledger entry, and the number then accepted as
+// leaves. A batch with no skipped records has one run.
 type batch struct {
 	first  uint64 // log index of the first record
 	ledger uint64 // index of the ledger entry
-	time   int64  // of the seal, in milliseconds since 1970 UTC
+	time   int64  // seal time in Unix milliseconds
 	root   [32]byte
 	runs   []run
-	count  uint64 // records; the seal's log index is first+count
+	count  uint64 // number of records; the seal's log index is first+count
 }
 
 type run struct{ pos, count uint64 }
@@ -45,7 +44,7 @@ func (b *batch) pos(i uint64) uint64 {
 		}
 		i -= r.count
 	}
-	panic("log: a record beyond its batch") // place never asks for it
+	panic("log: a record beyond its batch") // callers check the range
 }
 
 // seal rebuilds the seal that ends the batch.
@@ -80,14 +79,14 @@ func parseBatch(key, value []byte) (*batch, error) {
 	for next := uint64(0); len(in.rest) > 0 && !in.bad; {
 		r := run{pos: next + in.uvarint(), count: in.uvarint()}
 		if r.pos > 1<<32 || r.count == 0 || r.count > 1<<32 {
-			in.bad = true // no ledger entry is that long; and nothing overflows
+			in.bad = true // longer than any ledger entry; the limit also prevents overflow
 		}
 		b.runs = append(b.runs, r)
 		b.count += r.count
 		next = r.pos + r.count
 	}
 	if in.bad || b.count == 0 {
-		return nil, corrupt("the batch at leaf %d can't be read", b.first)
+		return nil, corrupt("the batch at leaf %d is corrupt", b.first)
 	}
 	return b, nil
 }
@@ -96,7 +95,7 @@ func (b *buckets) putBatch(x *batch) error {
 	return b.batches.Put(binary.BigEndian.AppendUint64(nil, x.first), x.bytes())
 }
 
-// batchOf returns the batch of a leaf, be it a record or the seal.
+// batchOf returns the batch that contains a record or seal.
 func (b *buckets) batchOf(index uint64) (*batch, error) {
 	k, v := b.batches.floor(binary.BigEndian.AppendUint64(nil, index))
 	if k == nil {
@@ -112,8 +111,7 @@ func (b *buckets) batchOf(index uint64) (*batch, error) {
 	return found, nil
 }
 
-// decoder reads the values of this package. After the first error it reads
-// zeroes; bad says so.
+// decoder reads stored values. After the first error it sets bad and returns zeros.
 type decoder struct {
 	rest []byte
 	bad  bool

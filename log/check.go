@@ -10,12 +10,11 @@ import (
 	"github.com/milepost-log/milepost/verify"
 )
 
-// What a scrub reads. bbolt's pages have no checksums, so a bit that flips on
-// the disk shows only where what is stored is computed again: leaf hashes
-// from the ledger, tiles from the tiles below, histories from the leaves. All
-// of it hangs on the root under the signed tree head.
+// This file supports scrubbing. bbolt data pages have no checksums, so corruption can be detected only by
+// recomputing stored values: leaf hashes from the ledger, tiles from lower tiles, and histories from leaves. All of
+// these are authenticated by the root in the signed checkpoint.
 
-// Batch is where the leaves of one batch come from.
+// Batch maps a batch of leaves to its ledger entry.
 type Batch struct {
 	First uint64 // log index of its first record
 	Seal  uint64 // log index of its seal
@@ -25,11 +24,10 @@ type Batch struct {
 	batch *batch
 }
 
-// Pos returns the position in the ledger entry of a record of the batch, by
-// its log index, which must be from First to below Seal.
+// Pos returns a record's position in the ledger entry. index must be in [First, Seal).
 func (b *Batch) Pos(index uint64) int { return int(b.batch.pos(index - b.First)) }
 
-// Batch returns the batch of a leaf, be it a record or the seal.
+// Batch returns the batch that contains a record or seal.
 func (v *View) Batch(index uint64) (out *Batch, err error) {
 	if err := v.leaf(index); err != nil {
 		return nil, err
@@ -40,7 +38,7 @@ func (v *View) Batch(index uint64) (out *Batch, err error) {
 			return err
 		}
 		if b.first+b.count >= v.Size {
-			return corrupt("the batch at leaf %d is said to end beyond the tree", b.first)
+			return corrupt("the batch at leaf %d extends beyond the tree", b.first)
 		}
 		out = &Batch{First: b.first, Seal: b.first + b.count, Entry: b.ledger, Time: b.time, batch: b}
 		return nil
@@ -48,15 +46,13 @@ func (v *View) Batch(index uint64) (out *Batch, err error) {
 	return out, err
 }
 
-// SealHash computes the leaf hash of a batch's seal from what the batch says.
+// SealHash recomputes the leaf hash of a batch's seal from the stored batch.
 func (v *View) SealHash(b *Batch) [32]byte {
 	return verify.LeafHash(b.batch.seal(originAt(v.origins, b.batch.first, v.log.origin)).Bytes())
 }
 
-// CheckTiles holds the stored hashes over whole chunks that end in the leaves
-// after from, up to to, against the hashes below them. A caller that goes
-// through the tree in steps has so checked every whole chunk once; the right
-// edge is checked by CheckRoot.
+// CheckTiles verifies the parent hash of every full chunk that ends at a tree size in (from, to]. Calling it on
+// consecutive ranges checks each full chunk once. CheckRoot checks the right edge.
 func (v *View) CheckTiles(from, to uint64) error {
 	if err := v.covers(to); err != nil {
 		return err
@@ -74,7 +70,7 @@ func (v *View) CheckTiles(from, to uint64) error {
 					return err
 				}
 				if perfectRoot(below) != stored[0] {
-					return corrupt("the hash stored over leaves %d to %d (level %d) is not that of the hashes below it", c<<shift, (c+1)<<shift-1, k+1)
+					return corrupt("the hash stored over leaves %d to %d (level %d) does not match the hashes below it", c<<shift, (c+1)<<shift-1, k+1)
 				}
 			}
 		}
@@ -82,7 +78,7 @@ func (v *View) CheckTiles(from, to uint64) error {
 	})
 }
 
-// CheckRoot computes the root from the stored tiles.
+// CheckRoot verifies the root against the stored tiles.
 func (v *View) CheckRoot() error {
 	if err := v.check(); err != nil {
 		return err
@@ -90,18 +86,16 @@ func (v *View) CheckRoot() error {
 	return guarded(func() error {
 		got, err := v.b.rootAt(v.Size)
 		if err == nil && got != v.Root {
-			err = corrupt("its tiles give the root %x, its tree head says %x", got, v.Root)
+			err = corrupt("the tiles hash to root %x, but the stored root is %x", got, v.Root)
 		}
 		return err
 	})
 }
 
-// CheckHistories computes up to n histories anew, those whose keys come after
-// a key, nil for the first, and holds each against what is stored and against
-// the index root of the newest seal. It tells bad of each that does not fit,
-// with the log index of its first record if that can be read, and returns the
-// last key that it looked at, nil at the end, and how many it looked at. The
-// error is of the walk itself: it can't go on.
+// CheckHistories recomputes up to n histories following the key after (nil to start), and compares each with its
+// stored value and the latest seal's index root. It calls bad for each mismatch, with the log index of the history's
+// first record if known. It returns the last key visited (nil at the end) and the number of histories checked. An
+// error means that the scan itself cannot continue.
 func (v *View) CheckHistories(after []byte, n int, bad func(first uint64, known bool, err error)) (last []byte, seen int, err error) {
 	if err := v.check(); err != nil {
 		return nil, 0, err
@@ -140,7 +134,7 @@ func (v *View) checkHistory(key *[32]byte) (first uint64, known bool, err error)
 		return 0, false, err
 	}
 	if h.count > v.Size {
-		return 0, false, corrupt("a history is said to have %d records", h.count)
+		return 0, false, corrupt("a history has an impossible length of %d records", h.count)
 	}
 	indices, err := v.b.historyIndices(key)
 	if err != nil {
@@ -161,14 +155,13 @@ func (v *View) checkHistory(key *[32]byte) (first uint64, known bool, err error)
 		made.append(e)
 	}
 	if made.count != h.count || !slices.Equal(made.frontier, h.frontier) || h.leaf != verify.MPTLeaf(*key, made.value()) {
-		return first, true, corrupt("the history that begins with leaf %d is not that of its leaves", first)
+		return first, true, corrupt("the history that begins with leaf %d does not match its leaves", first)
 	}
-	_, err = v.b.prove(v.trie, *key) // its leaf is under the newest seal's index root
+	_, err = v.b.prove(v.trie, *key) // verifies the leaf against the latest seal's index root
 	return first, true, err
 }
 
-// State returns the value of a state of the rooms above as of this view, or
-// nil. The value is the caller's to keep.
+// State returns a copy of the application state stored under key in this view, or nil.
 func (v *View) State(key string) (value []byte, err error) {
 	if err := v.check(); err != nil {
 		return nil, err
@@ -191,7 +184,7 @@ func (v *View) CountStates(prefix string) (n int, err error) {
 	return n, err
 }
 
-// Applied returns the newest ledger entry that the log had taken in.
+// Applied returns the last ledger entry applied in this view.
 func (v *View) Applied() (index, term uint64, err error) {
 	if err := v.check(); err != nil {
 		return 0, 0, err
@@ -199,7 +192,7 @@ func (v *View) Applied() (index, term uint64, err error) {
 	err = guarded(func() error {
 		at := v.b.meta.Get(metaApplied)
 		if len(at) != 16 {
-			return corrupt("its place in the ledger can't be read")
+			return corrupt("the stored ledger position is corrupt")
 		}
 		index, term = binary.BigEndian.Uint64(at), binary.BigEndian.Uint64(at[8:])
 		return nil
@@ -207,8 +200,7 @@ func (v *View) Applied() (index, term uint64, err error) {
 	return index, term, err
 }
 
-// Configuration returns the opaque bytes that Tx.SetConfiguration was given
-// last, as of this view; nil for none.
+// Configuration returns the value from Tx.SetConfiguration as of this view, or nil.
 func (v *View) Configuration() (c []byte, err error) {
 	if err := v.check(); err != nil {
 		return nil, err
@@ -220,8 +212,7 @@ func (v *View) Configuration() (c []byte, err error) {
 // FileSize is the number of bytes that WriteTo writes.
 func (v *View) FileSize() int64 { return v.bolt.Size() }
 
-// WriteTo writes a copy of tree.db as of this view: a file that Open opens.
-// It has the journal of that moment; see Flush.
+// WriteTo writes a copy of tree.db as of this view. The copy includes any unflushed journal; see Log.Flush.
 func (v *View) WriteTo(w io.Writer) (n int64, err error) {
 	if err := v.check(); err != nil {
 		return 0, err

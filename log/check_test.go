@@ -104,12 +104,12 @@ func TestReadOver(t *testing.T) {
 		bucket     func(b *buckets) *bbolt.Bucket
 		n, at      int
 	}{
-		{"a leaf hash", "is not that of the hashes below it", func(b *buckets) *bbolt.Bucket { return b.tiles.bucket }, 2, 40},
-		{"a hash of the second level", "is not that of the hashes below it", func(b *buckets) *bbolt.Bucket { return b.tiles.bucket }, 20, 7},
+		{"a leaf hash", "does not match the hashes below it", func(b *buckets) *bbolt.Bucket { return b.tiles.bucket }, 2, 40},
+		{"a hash of the second level", "does not match the hashes below it", func(b *buckets) *bbolt.Bucket { return b.tiles.bucket }, 20, 7},
 		{"the time of a batch", "a seal does not fit", func(b *buckets) *bbolt.Bucket { return b.batches.bucket }, 2, 30},
 		{"the count of a history", "", func(b *buckets) *bbolt.Bucket { return b.histories.bucket }, 3, 32},
-		{"the frontier of a history", "is not that of its leaves", func(b *buckets) *bbolt.Bucket { return b.histories.bucket }, 5, 40},
-		{"the leaf of a history", "is not that of its leaves", func(b *buckets) *bbolt.Bucket { return b.histories.bucket }, 6, 3},
+		{"the frontier of a history", "does not match its leaves", func(b *buckets) *bbolt.Bucket { return b.histories.bucket }, 5, 40},
+		{"the leaf of a history", "does not match its leaves", func(b *buckets) *bbolt.Bucket { return b.histories.bucket }, 6, 3},
 	} {
 		var k, before []byte
 		spoil(func(b *buckets) {

@@ -1,47 +1,38 @@
-// Package log is the Merkle log and the index of histories, in one BoltDB
-// file, tree.db. It knows of a record its leaf hash, its author and id, and
-// the subjects whose histories it belongs to; not what it says, who may write
-// it, how it came here, or who signs the tree head.
+// Package log stores the Merkle log and its index of histories in one bbolt file, tree.db. For each record it stores
+// the leaf hash, author, ID and subjects (the histories that the record belongs to). Record contents, permissions,
+// replication and checkpoint signing are handled elsewhere.
 //
-// # What it promises
+// # Guarantees
 //
-//   - A tree of RFC 6962 over the leaves: records, and after each batch a seal
-//     (package verify), whose index root commits to every history as of that
-//     leaf. The same calls of Add and Seal give the same tree on every node.
-//   - A transaction is on the disk whole or not at all, synced before Commit
-//     returns: leaves, index, ids, the place in the ledger and the state of
-//     the rooms above are always of one moment.
-//   - A View is the log right after a seal and never changes, while the
-//     writer goes on.
-//   - Time and writes for a record grow with the logarithm of the log, memory
-//     with the number of subjects (about 5 bytes each), neither with the
-//     number of records. Nothing reads the leaves at start. A journal
-//     (Config.Journal) adds a bounded amount of memory.
+//   - The leaves form an RFC 6962 tree. Each batch of records is followed by a seal (see package verify), whose
+//     index root commits to every history at that point. The same sequence of Add and Seal calls produces the same
+//     tree on every node.
+//   - Transactions are atomic and are synced before Commit returns. Leaves, indices, the ledger position and
+//     application state are always consistent with each other.
+//   - A View is an immutable snapshot taken after a seal. It does not block the writer.
+//   - The time and I/O per record are logarithmic in the size of the log. Memory use is about 5 bytes per subject,
+//     regardless of the number of records, plus a limited amount for Config.Journal. Open does not read the leaves.
 //
-// # What it assumes
+// # Assumptions
 //
-//   - A disk that keeps what it has said it synced, and a file system on
-//     which bbolt's order of writes holds: pages first, then the meta page
-//     that points at them, whose checksum shows whether it was written whole.
-//   - The address space for a mapping of 256 GiB, or four times the file if
-//     that is more. Under a limit on it (ulimit -v) the file can grow to less
-//     before the process must be started again; Commit then fails.
-//   - One process with the file open for writing, in it one goroutine that
-//     writes, and views that are released soon: while one is held, no page
-//     that it sees is used again, and the file grows.
-//   - The ledger, which holds the records' bytes, is at least as new as this
-//     file. What it gives is checked against the tree.
+//   - The disk honours fsync, and the file system preserves bbolt's write order: data pages first, then the
+//     checksummed meta page.
+//   - The process can map 256 GiB or four times the file size, whichever is larger. With less address space (ulimit
+//     -v), the file reaches its limit sooner; Commit then fails until the process restarts.
+//   - One goroutine in one process writes. Views are released promptly, because the file grows while they pin its
+//     pages.
+//   - The ledger, which stores the record bytes, is at least as recent as this file. Bytes read from it are verified
+//     against the tree.
 //
-// # What it leaves to others
+// # Caller responsibilities
 //
-// Which records are valid, and their order, is for the state machine above to
-// decide before Add; duplicates it finds with Lookup. A log that is broken
-// (ErrBroken) can't be mended in place: the process ends, and the next start
-// sees the last commit. A file that is lost or corrupt is made again by
-// feeding an empty one from the ledger. Open checks the right edge of the tree
-// and all histories' leaves, not every leaf and every number: an audit that
-// replays the ledger does.
+// The state machine validates and orders records before calling Add, and uses Lookup to detect duplicates. After
+// ErrBroken the process must restart, and resumes from the last commit. A lost or corrupt file is rebuilt by
+// replaying the ledger. Open verifies only the tree's right edge and the index leaves; full verification requires an
+// audit.
 //
-// At 10^7 subjects and more, Open's scan of the histories will take long
-// enough to want the trie's slots (see trie.go) kept in the file as well.
+// # Limits
+//
+// Open scans every history. From about 10^7 subjects, the scan will be slow enough to justify storing the trie's
+// slots (see trie.go) in the file.
 package log

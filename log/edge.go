@@ -6,9 +6,8 @@ import (
 	"github.com/milepost-log/milepost/verify"
 )
 
-// chunkLen is the number of hashes in a chunk, and the arity of what is
-// stored of the tree: level k of the tiles holds the roots of the perfect
-// subtrees of 16^k leaves. The binary levels between are computed on reading.
+// chunkLen is the number of hashes in a chunk, and the arity of the stored tree. Level k holds the roots of the
+// perfect subtrees of 16^k leaves. Intermediate binary levels are computed on demand.
 const (
 	chunkBits = 4
 	chunkLen  = 1 << chunkBits
@@ -32,7 +31,7 @@ func (e *edge) clone() edge {
 	return c
 }
 
-// append adds a leaf hash and hands every chunk that it fills to put.
+// append adds a leaf hash and calls put for each chunk that becomes full.
 func (e *edge) append(h [32]byte, put func(level int, chunk uint64, hashes [][32]byte) error) error {
 	for k := 0; ; k++ {
 		e.level[k] = append(e.level[k], h)
@@ -49,12 +48,11 @@ func (e *edge) append(h [32]byte, put func(level int, chunk uint64, hashes [][32
 	return nil
 }
 
-// flush hands put the chunks that are not full and have changed since the
-// tree had the given size.
+// flush calls put for each partial chunk that has changed since the tree had the given size.
 func (e *edge) flush(since uint64, put func(level int, chunk uint64, hashes [][32]byte) error) error {
 	for k, hashes := range e.level {
 		if since>>(chunkBits*k) == e.size>>(chunkBits*k) {
-			break // no hash of this level is new, nor any above
+			break // this level and all higher levels are unchanged
 		}
 		if len(hashes) == 0 {
 			continue

@@ -14,29 +14,29 @@ import (
 	"go.etcd.io/bbolt"
 )
 
-// The file's buckets. Numbers in keys are big-endian, so that bbolt's order
-// is theirs; numbers in values are uvarints unless said otherwise. Values
-// stay under half a page, or bbolt would give each a page of its own.
+// buckets holds the file's buckets. Numbers in keys are big-endian so that they sort numerically. Numbers in values
+// are uvarints unless stated otherwise. Values stay under half a page, because bbolt would otherwise give each its
+// own page.
 //
 //	meta       see meta.go
-//	batches    uint64 first leaf index -> the batch, see batches.go
+//	batches    uint64 first leaf index -> batch, see batches.go
 //	tiles      byte level || uint64 chunk number -> 1 to 16 hashes, see tiles.go
-//	histories  32-byte subject key -> the history, see histories.go
-//	spill      subject key || uint64 chunk number -> 64 older log indices of it
-//	ids        16-byte id || uint32 author number -> leaf index, see ids.go
+//	histories  32-byte subject key -> history, see histories.go
+//	spill      subject key || uint64 chunk number -> 64 older log indices of a history
+//	ids        16-byte ID || uint32 author number -> leaf index, see ids.go
 //	authors    name -> uint32 author number
-//	hashes     prefixes of leaf hashes -> leaf indices, see hashes.go
-//	state      name -> opaque bytes of the rooms above
-//	journal    changes that those above have yet to take in, if any, see journal.go
+//	hashes     leaf hash prefixes -> leaf indices, see hashes.go
+//	state      name -> opaque application state
+//	journal    unflushed changes to the other buckets, see journal.go
 type buckets struct {
 	meta, batches, tiles, histories, spill, ids, hashes, state table
 
-	authors *bbolt.Bucket // never in the journal: a number that no id uses yet does no harm
+	authors *bbolt.Bucket // not journalled, because an unused author number is harmless
 }
 
 const tableCount = 8
 
-// tables are in the order of their numbers, which the file holds.
+// tables returns the tables indexed by journal number. The order is part of the file format.
 func (b *buckets) tables() [tableCount]*table {
 	return [...]*table{&b.meta, &b.batches, &b.tiles, &b.histories, &b.spill, &b.ids, &b.hashes, &b.state}
 }
@@ -52,7 +52,7 @@ func (b *buckets) each(fn func(name string, bucket **bbolt.Bucket, fill float64)
 		{"tiles", &b.tiles.bucket, 1},
 		{"histories", &b.histories.bucket, 0},
 		{"spill", &b.spill.bucket, 0},
-		{"ids", &b.ids.bucket, 0.9}, // UUIDv7 is nearly sequential, authors' clocks being what they are
+		{"ids", &b.ids.bucket, 0.9}, // UUIDv7 is sequential apart from clock skew between authors
 		{"authors", &b.authors, 0},
 		{"hashes", &b.hashes.bucket, 1},
 		{"state", &b.state.bucket, 0},
@@ -64,13 +64,12 @@ func (b *buckets) each(fn func(name string, bucket **bbolt.Bucket, fill float64)
 	return nil
 }
 
-// openBuckets looks all buckets up at once: bbolt's lookup writes to the
-// transaction, its reads from a bucket do not, so that after this several
-// goroutines may share a read transaction.
+// openBuckets looks up all buckets in advance. A bbolt bucket lookup mutates the transaction but reads do not, so
+// several goroutines can then share a read transaction.
 func openBuckets(tx *bbolt.Tx) (b buckets, err error) {
 	err = b.each(func(name string, bucket **bbolt.Bucket, fill float64) error {
 		if *bucket = tx.Bucket([]byte(name)); *bucket == nil {
-			return corrupt("it has no bucket %q", name)
+			return corrupt("bucket %q is missing", name)
 		}
 		if fill > 0 {
 			(*bucket).FillPercent = fill
@@ -80,8 +79,8 @@ func openBuckets(tx *bbolt.Tx) (b buckets, err error) {
 	return b, err
 }
 
-// bucketsOf is openBuckets of a transaction that is to stay open. On damage it
-// ends it: the file could never be closed with one left over.
+// bucketsOf calls openBuckets for a long-lived transaction. It rolls back on failure, because a leaked transaction
+// would prevent the file from closing.
 func bucketsOf(tx *bbolt.Tx) (b buckets, err error) {
 	if err = guarded(func() error { b, err = openBuckets(tx); return err }); err != nil {
 		tx.Rollback()
@@ -97,16 +96,15 @@ func createBuckets(tx *bbolt.Tx) (b buckets, err error) {
 	return b, err
 }
 
-// mapSize is how much of the address space the file is mapped into at first.
-// bbolt can only map a file anew while no transaction reads it, and this room
-// always holds one: growing past the mapping would block for ever. So the
-// mapping is far larger than the file (it costs no memory), and MaxSize ends
-// the file below it, with an error; the next start maps four times the file.
+// mapSize returns the size of the initial memory mapping. bbolt can remap only when no read transaction is open, and
+// this package always holds one, so outgrowing the mapping would deadlock. The mapping is therefore much larger than
+// the file, which costs only address space, and MaxSize makes writes fail before it is exhausted. A restart maps at
+// least four times the file size.
 func mapSize(fileSize int64) int64 {
 	switch {
 	case math.MaxInt == math.MaxInt32:
 		return 1 << 30
-	case runtime.GOOS == "windows": // where the file becomes as large as its mapping
+	case runtime.GOOS == "windows": // Windows grows the file to the size of its mapping
 		return max(1<<30, 2*fileSize)
 	default:
 		return max(1<<38, 4*fileSize)
@@ -125,7 +123,7 @@ func openFile(path string, cfg *Config) (*bbolt.DB, error) {
 	for mapped := mapSize(size); ; mapped /= 2 {
 		opt := bbolt.Options{
 			Timeout:         time.Second,             // for the lock, if another process has the file open
-			FreelistType:    bbolt.FreelistArrayType, // every commit writes the list in order, and its pages lie closer together
+			FreelistType:    bbolt.FreelistArrayType, // already sorted for each commit, and gives better locality
 			InitialMmapSize: int(mapped),
 			MaxSize:         int(mapped - 1<<26), // bbolt grows a file by 16 MiB
 			ReadOnly:        cfg.ReadOnly,
@@ -138,7 +136,7 @@ func openFile(path string, cfg *Config) (*bbolt.DB, error) {
 		}
 		db, err := bbolt.Open(path, 0o600, &opt)
 		if errors.Is(err, syscall.ENOMEM) && mapped/4 > size+1<<28 {
-			continue // a limit on the address space; half the size may do
+			continue // the address space is limited; retry with half the size
 		}
 		if err != nil {
 			return nil, fmt.Errorf("opening the tree %s: %w", path, err)
@@ -147,14 +145,13 @@ func openFile(path string, cfg *Config) (*bbolt.DB, error) {
 	}
 }
 
-// guarded runs fn and turns a panic, or a fault on a page that the file no
-// longer has, into an error: bbolt trusts the file it maps, and a copied file
-// may be damaged.
+// guarded runs fn and converts a panic or memory fault to an error. bbolt trusts the mapped file, which may be
+// corrupt or truncated.
 func guarded(fn func() error) (err error) {
 	defer debug.SetPanicOnFault(debug.SetPanicOnFault(true))
 	defer func() {
 		if r := recover(); r != nil {
-			err = corrupt("it can't be read: %v", r)
+			err = corrupt("the file is corrupt: %v", r)
 		}
 	}()
 	return fn()

@@ -6,8 +6,7 @@ import (
 	"github.com/milepost-log/milepost/verify"
 )
 
-// Find returns the log index of a leaf with the given hash, those of this
-// transaction included.
+// Find returns the log index of a leaf with the given hash, including uncommitted leaves.
 func (tx *Tx) Find(hash [32]byte) (index uint64, found bool, err error) {
 	if err := tx.check(); err != nil {
 		return 0, false, err
@@ -23,7 +22,7 @@ func (tx *Tx) Find(hash [32]byte) (index uint64, found bool, err error) {
 	return 0, false, nil
 }
 
-// Entry returns the leaf hash and the log time of a leaf, as Last does.
+// Entry returns a leaf's hash and log time. An unsealed leaf has time 0.
 func (tx *Tx) Entry(index uint64) (verify.Entry, error) {
 	switch err := tx.check(); {
 	case err != nil:
@@ -40,10 +39,8 @@ func (tx *Tx) Entry(index uint64) (verify.Entry, error) {
 	return verify.Entry{}, outside(fmt.Sprintf("leaf %d", index), tx.size())
 }
 
-// Size returns the number of leaves, those of this transaction included: the
-// log index that the next record gets.
+// Size returns the number of leaves, including uncommitted leaves. This is the next record's log index.
 func (tx *Tx) Size() uint64 { return tx.size() }
 
-// SealTime returns the time of the newest seal, in milliseconds since 1970
-// UTC, below which the next seal's never falls.
+// SealTime returns the latest seal's time in Unix milliseconds. The next seal's time is never earlier.
 func (tx *Tx) SealTime() int64 { return tx.state.seal.Time }

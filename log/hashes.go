@@ -5,31 +5,26 @@ import (
 	"slices"
 )
 
-// The hashes bucket finds a leaf by its hash. As one key for each leaf it
-// would cost a page for each record, as much as all else together, since
-// hashes fall anywhere. So it is made of runs, as in a log-structured merge
-// tree: a run of level k covers 256·16^k leaves, and 16 runs of a level are
-// merged into one of the next. The newest leaves, less than 256, are in no
-// run; they are found by looking through their tiles.
+// The hashes bucket maps leaf hashes to indices. Hashes are random, so one key per leaf would dirty a page per
+// record, doubling the total writes. The bucket is instead organised into runs, like a log-structured merge tree. A
+// run at level k covers 256·16^k leaves, and 16 runs merge into one run at the next level. The latest leaves (fewer
+// than 256) are not in a run and are found by scanning their tiles.
 //
-// A run is cut by the top bits of the hashes into cells of 64 or so; a cell
-// is one value, of entries in no order:
+// A run is partitioned by the top bits of the hash into cells of about 64 unordered entries:
 //
 //	byte level || uint64 run || uint32 cell -> (6-byte hash prefix || leaf)*
 //
-// where leaf is its offset in the run, in as many bytes as that needs. What
-// matches a prefix is checked against the tiles, so that it does no harm if
-// two leaves share one, by chance or on purpose.
+// Here leaf is the offset within the run, using as few bytes as the level allows. Prefix matches are confirmed
+// against the tiles, so collisions are harmless even if deliberate.
 //
-// A merge goes on by one cell of all 16 runs for every 256 leaves that the
-// tree grows, so no append has to wait for a big one. How far every merge is
-// follows from the size of the tree alone; nothing is noted down.
+// Merges are incremental: for every 256 new leaves, one cell from each of the 16 runs is merged, so no append waits
+// for a large merge. Merge progress is a function of the tree size and is not stored.
 const (
 	runBits    = 8 // a run of level 0 has 2^8 leaves
-	cellBits   = 6 // and cells of 2^6
+	cellBits   = 6 // a cell has about 2^6 entries
 	fanBits    = 4 // 2^4 runs are merged into one
 	prefixLen  = 6
-	runLevels  = 8 // runs of the last have 2^36 leaves, and are not merged
+	runLevels  = 8 // top-level runs have 2^36 leaves and are never merged
 	mergeEvery = 8 // a step of each merge for every 2^8 leaves
 )
 
@@ -52,10 +47,9 @@ func cellOf(level int, prefix []byte) uint64 {
 	return uint64(binary.BigEndian.Uint32(prefix)) >> (32 - cellShift(level))
 }
 
-// merged returns how many cells of level-1 have been merged into runs of
-// level, in a tree of the given size; each run takes 2^cellShift(level-1)
-// steps. A merge begins a sixteenth of a run late, when the last of the runs
-// that it takes in is sure to be finished itself, and takes a quarter.
+// merged returns the number of merge steps completed into the given level at a tree size. Each run takes
+// 2^cellShift(level-1) steps. A merge starts after a further sixteenth of a run has been appended, so that its last
+// input is complete, and then lasts at most a quarter of a run.
 func merged(level int, size uint64) uint64 {
 	if level == 0 || level >= runLevels {
 		return 0
@@ -72,8 +66,7 @@ func merged(level int, size uint64) uint64 {
 	return (ready-1)*steps + done
 }
 
-// indexHashes takes in the leaves by which the tree has grown, once they are
-// in the tiles.
+// indexHashes indexes the leaves in [from, to), which must already be in the tiles.
 func (b *buckets) indexHashes(from, to uint64) error {
 	for run := from >> runBits; run < to>>runBits; run++ {
 		if err := b.makeRun(run); err != nil {
@@ -108,8 +101,7 @@ func (b *buckets) makeRun(run uint64) error {
 	return b.putCells(0, run, 0, cells)
 }
 
-// mergeCells moves one cell of each of the 16 runs below into the 16 cells of
-// a run that take its place.
+// mergeCells merges one cell from each of 16 lower-level runs into the corresponding 16 cells of their parent run.
 func (b *buckets) mergeCells(level int, run, cell uint64) error {
 	const fan = 1 << fanBits
 	cells := make([][]byte, fan)
@@ -151,7 +143,7 @@ func (b *buckets) putCells(level int, run, first uint64, cells [][]byte) error {
 func eachInCell(level int, cell []byte, fn func(prefix []byte, offset uint64) error) error {
 	width := prefixLen + offsetLen(level)
 	if len(cell)%width != 0 {
-		return corrupt("a cell of leaf hashes can't be read")
+		return corrupt("a cell of leaf hashes is corrupt")
 	}
 	for ; len(cell) > 0; cell = cell[width:] {
 		offset := uint64(0)
@@ -178,10 +170,9 @@ func (b *buckets) findHash(h *[32]byte, size uint64) (index uint64, found bool, 
 	}
 	for level := 0; level < runLevels && !found; level++ {
 		cell := cellOf(level, h[:])
-		runs := size >> runBits // those that exist
+		runs := size >> runBits // number of runs created at this level
 		if level > 0 {
-			// The cell's own step must be done, which it is in all but
-			// perhaps the last.
+			// Include a partly merged run only if this cell has already been merged.
 			shift := cellShift(level - 1)
 			steps := merged(level, size)
 			runs = steps >> shift
@@ -189,7 +180,7 @@ func (b *buckets) findHash(h *[32]byte, size uint64) (index uint64, found bool, 
 				runs++
 			}
 		}
-		// And those that were merged into the next level are gone.
+		// Skip runs whose cell has moved to the next level.
 		shift := cellShift(level)
 		gone := uint64(0)
 		if level+1 < runLevels {

@@ -7,21 +7,18 @@ import (
 	"github.com/milepost-log/milepost/verify"
 )
 
-// spillLen is the number of log indices that a history keeps beside its
-// value before they move to the spill bucket, 64 at a time. Until then an
-// append touches one page.
+// spillLen is the number of log indices that a history accumulates inline before moving them to the spill bucket.
+// Until then, an append touches only one page.
 const spillLen = 64
 
-// history is the state of one history, enough to append to it and to commit
-// to it. Its key is the subject key; its value is
+// history holds the state needed to extend a history and compute its commitment. The key is the subject key, and the
+// value is
 //
 //	32-byte leaf of the index tree || uvarint count || frontier || indices
 //
-// The frontier holds the roots of the perfect subtrees of the history's own
-// RFC 6962 tree, largest first: as many as count has bits. The indices are
-// the newest count%64, the first as it is, each other as its distance from
-// the one before. The leaf comes first because scans of the index tree read
-// nothing else.
+// The frontier holds the perfect subtree roots of the history's own RFC 6962 tree, largest first, one for each set
+// bit of count. The indices are the latest count%64 log indices, delta-encoded. The leaf comes first because index
+// scans read nothing else.
 type history struct {
 	leaf     [32]byte
 	count    uint64
@@ -40,7 +37,7 @@ func parseHistory(value []byte) (*history, error) {
 	h.recent = make([]uint64, 0, h.count%spillLen+1)
 	h.recent = in.indices(h.recent, int(h.count%spillLen))
 	if in.bad || len(in.rest) > 0 || h.count == 0 {
-		return nil, corrupt("a history can't be read")
+		return nil, corrupt("a history is corrupt")
 	}
 	return h, nil
 }
@@ -73,7 +70,7 @@ func (h *history) append(e verify.Entry) (spill []uint64) {
 	return spill
 }
 
-// value returns what the index commits to.
+// value returns the history's commitment in the index.
 func (h *history) value() [32]byte {
 	root := h.frontier[len(h.frontier)-1]
 	for i := len(h.frontier) - 2; i >= 0; i-- {
@@ -101,7 +98,7 @@ func (d *decoder) indices(out []uint64, n int) []uint64 {
 }
 
 func spillKey(key *[32]byte, chunk uint64) []byte {
-	return binary.BigEndian.AppendUint64(key[:], chunk) // key is full: this copies
+	return binary.BigEndian.AppendUint64(key[:], chunk) // key[:] has no spare capacity, so this copies
 }
 
 // spilled returns the 64 indices of a spilled chunk.
@@ -109,21 +106,21 @@ func (b *buckets) spilled(out []uint64, key *[32]byte, chunk uint64) ([]uint64, 
 	in := decoder{rest: b.spill.Get(spillKey(key, chunk))}
 	out = in.indices(out, spillLen)
 	if in.bad || len(in.rest) > 0 {
-		return nil, corrupt("chunk %d of a history can't be read", chunk)
+		return nil, corrupt("chunk %d of a history is corrupt", chunk)
 	}
 	return out, nil
 }
 
-// extension is what a batch adds to one history.
+// extension holds the entries that a batch adds to one history.
 type extension struct {
 	key     [32]byte
 	entries []verify.Entry
 
-	value   []byte // of the history with them
+	value   []byte // encoded history after appending the entries
 	spilled []change
 }
 
-// appendHistories adds entries to histories, each of which comes once.
+// appendHistories applies the extensions, which must have distinct keys.
 func (b *buckets) appendHistories(all []extension) error {
 	if err := b.extendAll(all); err != nil {
 		return err
@@ -143,8 +140,8 @@ func (b *buckets) appendHistories(all []extension) error {
 }
 
 func (b *buckets) extendAll(all []extension) error {
-	if mid := len(all) / 2; len(all) >= worthSplitting {
-		return sideBySide(func() error { return b.extendAll(all[:mid]) }, func() error { return b.extendAll(all[mid:]) })
+	if mid := len(all) / 2; len(all) >= parallelThreshold {
+		return inParallel(func() error { return b.extendAll(all[:mid]) }, func() error { return b.extendAll(all[mid:]) })
 	}
 	for i := range all {
 		if err := b.extend(&all[i]); err != nil {
@@ -154,7 +151,7 @@ func (b *buckets) extendAll(all []extension) error {
 	return nil
 }
 
-// extend computes what is to be written, and only reads.
+// extend computes x.value and x.spilled without writing to the buckets.
 func (b *buckets) extend(x *extension) (err error) {
 	h := &history{}
 	if old := b.histories.Get(x.key[:]); old != nil {
@@ -201,13 +198,13 @@ func (b *buckets) historyCount(key *[32]byte) (uint64, error) {
 	in.hash()
 	count := in.uvarint()
 	if in.bad {
-		return 0, corrupt("a history can't be read")
+		return 0, corrupt("a history is corrupt")
 	}
 	return count, nil
 }
 
-// atLeast reports whether a history has n entries or more. Few have spilled any,
-// so that the small spill bucket mostly tells, and the history's page is not read.
+// atLeast reports whether a history has at least n entries. Few histories spill, so for large n a lookup in the
+// small spill bucket usually avoids reading the history's page.
 func (b *buckets) atLeast(subject string, n int) (bool, error) {
 	key := verify.SubjectKey(subject)
 	if n >= spillLen && b.spill.Get(spillKey(&key, 0)) == nil {

@@ -4,15 +4,15 @@ import (
 	"encoding/binary"
 )
 
-// The ids bucket finds duplicates: (author, id) -> leaf index. The id comes
-// first in the key because UUIDv7 begins with a time, so that inserts fall
-// near the end; the author is a number because names are up to 100 bytes.
+// The ids bucket maps (author, ID) to a leaf index, to detect duplicates. The key starts with the ID because UUIDv7
+// is time-ordered, which keeps inserts near the end. Authors are stored as numbers because names can be 100 bytes
+// long.
 
 func idKey(id [16]byte, author []byte) []byte {
 	return append(append(make([]byte, 0, 20), id[:]...), author...)
 }
 
-// lookupID returns the leaf index of the record that an author gave an id.
+// lookupID returns the leaf index of the record with the given author and ID.
 func (b *buckets) lookupID(author string, id [16]byte) (index uint64, found bool, err error) {
 	number := b.authors.Get([]byte(author))
 	if number == nil {
@@ -25,7 +25,7 @@ func (b *buckets) lookupID(author string, id [16]byte) (index uint64, found bool
 	in := decoder{rest: value}
 	index = in.uvarint()
 	if in.bad || len(in.rest) > 0 {
-		return 0, false, corrupt("the leaf index of an id can't be read")
+		return 0, false, corrupt("the leaf index of a record ID is corrupt")
 	}
 	return index, true, nil
 }

@@ -9,45 +9,43 @@ import (
 	"go.etcd.io/bbolt"
 )
 
-// Histories lie in the order of hashes, so that in a large log every record
-// changes a page of its own, and even one record changes a dozen pages in all.
-// With Config.Journal a commit appends its changes to the journal bucket
-// instead, and keeps them in memory too (table.go). A flush moves them into
-// their buckets, many to a page, and deletes the journal, in one transaction.
+// Histories are ordered by hash, so in a large log each record dirties a different page, and even a one-record
+// commit writes about a dozen pages. With Config.Journal, a commit instead appends its changes to the journal bucket
+// and also applies them to in-memory tables (table.go). A flush later moves the accumulated changes into their
+// buckets and deletes the journal in one transaction.
 //
-// The other buckets are thus always a whole tree of format 1, as of the last
-// flush. A program that knows no journal takes the rest from the ledger again.
-// The journal then does not go on from that tree any more, and is dropped.
+// The other buckets therefore always hold a complete format 1 tree as of the last flush. A version without journal
+// support replays the remainder from the ledger. The journal then no longer matches the tree, and is discarded.
 //
-// The bucket is one stream of frames, cut into pieces under their uint64 offsets:
+// The bucket holds a stream of frames, split into pieces keyed by uint64 offset:
 //
 //	frame   uint32 length || uint32 CRC-32C || content
 //	change  byte table || uvarint length || key || uvarint length+1 || value
 //
-// The first frame says where the tree stood: "head" and "applied" of the meta
-// bucket. Each other one has the changes of a commit; a length+1 of 0 deletes.
+// The first frame identifies the base tree by the meta bucket's "head" and "applied" values. Each later frame holds
+// one commit's changes. A length+1 of 0 marks a deletion.
 var journalBucket = []byte("journal")
 
 const (
-	// A longer journal has more changes to a page. But it takes memory, and its flush
-	// holds up the writer: so it grows only as long as a flush writes few enough pages.
+	// A longer journal combines more changes per page, but uses more memory and blocks the writer for longer during
+	// a flush. The size limit adapts so that a flush writes about flushPages pages.
 	minJournalBytes = 3 << 20
 	maxJournalBytes = 12 << 20
 	flushPages      = 12 << 10
 
-	maxJournalCommits = 512 // a quiet log has short flushes
+	maxJournalCommits = 512 // keeps flushes short on a quiet log
 
-	pieceLen = 990 // four fill a page: bbolt writes the last page anew, and never splits one of four keys
+	pieceLen = 990 // four pieces fill a page, and bbolt never splits a page with four keys
 )
 
 var castagnoli = crc32.MakeTable(crc32.Castagnoli)
 
-// journal is what is kept in memory of the journal bucket. The zero value is none.
+// journal is the in-memory form of the journal bucket. The zero value is an empty journal.
 type journal struct {
 	tables  [tableCount]*memtable // shared with views, and never changed
-	size    uint64                // of the stream
+	size    uint64                // stream length in bytes
 	commits int
-	limit   uint64 // of its size, going by the flush before; 0 if there was none
+	limit   uint64 // size limit derived from the previous flush; 0 before the first
 	lastID  []byte // the last key of the ids bucket; nil if it is not known
 }
 
@@ -55,7 +53,7 @@ func (j *journal) full() bool {
 	return j.size >= max(j.limit, minJournalBytes) || j.commits >= maxJournalCommits
 }
 
-// limitAfter is the size for a journal after one whose flush wrote so many pages.
+// limitAfter returns the next size limit, given the previous journal's size and the pages written by its flush.
 func limitAfter(size uint64, pages int64) uint64 {
 	return min(size*flushPages/uint64(max(pages, 1)), maxJournalBytes)
 }
@@ -87,21 +85,20 @@ func (d *decoder) frame() []byte {
 	return content
 }
 
-// flushedAt says where the tree stands without the journal.
+// flushedAt identifies the state of the tree without the journal.
 func (b *buckets) flushedAt() []byte {
 	return slices.Concat(b.meta.bucket.Get(metaHead), b.meta.bucket.Get(metaApplied))
 }
 
-// show lets a transaction see the journal's changes.
-func (j *journal) show(b *buckets) {
+// overlay makes the journal's changes visible through b.
+func (j *journal) overlay(b *buckets) {
 	for i, t := range b.tables() {
 		t.newer = j.tables[i]
 	}
 	b.ids.last = j.lastID
 }
 
-// begin has the changes of a transaction collect in a frame. The journal is that
-// transaction's copy.
+// begin redirects a transaction's writes to a new frame. j must be the transaction's own copy.
 func (j *journal) begin(b *buckets) *frame {
 	f := new(frame)
 	for i, t := range b.tables() {
@@ -112,11 +109,11 @@ func (j *journal) begin(b *buckets) *frame {
 		}
 		t.number, t.frame = byte(i), f
 	}
-	if j.lastID == nil { // ids begin with a time: a new one is mostly beyond it
+	if j.lastID == nil { // IDs start with a timestamp, so most new IDs sort after this key
 		last, _ := b.ids.bucket.Cursor().Last()
 		j.lastID = bytes.Clone(last)
 	}
-	j.show(b)
+	j.overlay(b)
 	return f
 }
 
@@ -124,7 +121,7 @@ func (j *journal) begin(b *buckets) *frame {
 func (j *journal) append(tx *bbolt.Tx, b *buckets, f frame) error {
 	var stream []byte
 	if j.size == 0 {
-		if err := dropJournal(tx); err != nil { // one that an older program has left behind
+		if err := dropJournal(tx); err != nil { // a stale journal remains after running an older version
 			return err
 		}
 		stream = appendFrame(nil, b.flushedAt())
@@ -146,7 +143,7 @@ func (j *journal) append(tx *bbolt.Tx, b *buckets, f frame) error {
 
 // flush empties the journal into the buckets of a transaction.
 func (j *journal) flush(tx *bbolt.Tx, b *buckets) error {
-	j.show(b)
+	j.overlay(b)
 	for _, t := range b.tables() {
 		if err := t.flush(); err != nil {
 			return err
@@ -163,7 +160,7 @@ func dropJournal(tx *bbolt.Tx) error {
 	return tx.DeleteBucket(journalBucket)
 }
 
-// readJournal reads what was not flushed.
+// readJournal loads the unflushed changes.
 func readJournal(tx *bbolt.Tx, b *buckets) (journal, error) {
 	bucket := tx.Bucket(journalBucket)
 	if bucket == nil {
@@ -172,7 +169,7 @@ func readJournal(tx *bbolt.Tx, b *buckets) (journal, error) {
 	var stream []byte
 	err := bucket.ForEach(func(offset, piece []byte) error {
 		if len(offset) != 8 || binary.BigEndian.Uint64(offset) != uint64(len(stream)) || len(piece) > pieceLen {
-			return corrupt("its journal can't be read at byte %d", len(stream))
+			return corrupt("the journal is corrupt at byte %d", len(stream))
 		}
 		stream = append(stream, piece...)
 		return nil
@@ -183,7 +180,7 @@ func readJournal(tx *bbolt.Tx, b *buckets) (journal, error) {
 	return parseJournal(stream, b.flushedAt())
 }
 
-// parseJournal returns none if the stream goes on from another tree.
+// parseJournal decodes a stream. It returns an empty journal if the stream is based on a different tree state.
 func parseJournal(stream, flushedAt []byte) (j journal, err error) {
 	in := decoder{rest: stream}
 	if from := in.frame(); !in.bad && !bytes.Equal(from, flushedAt) {
@@ -205,7 +202,7 @@ func parseJournal(stream, flushedAt []byte) (j journal, err error) {
 		}
 	}
 	if in.bad {
-		return journal{}, corrupt("commit %d of its journal can't be read", j.commits)
+		return journal{}, corrupt("commit %d of the journal is corrupt", j.commits)
 	}
 	j.size = uint64(len(stream))
 	return j, nil

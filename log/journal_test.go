@@ -91,7 +91,7 @@ func TestTableProperty(t *testing.T) {
 			must(t, j.append(tx, b, *f))
 			j, err := readJournal(tx, b)
 			must(t, err)
-			j.show(b)
+			j.overlay(b)
 			compare()
 
 			must(t, j.flush(tx, b))
@@ -111,7 +111,7 @@ func TestAFlushLeavesFormatOne(t *testing.T) {
 		for range 70 { // histories spill, and runs of hashes are merged
 			w.vehicles(80)
 		}
-		held := w.vehicles(3 * worthSplitting).Hold()
+		held := w.vehicles(3 * parallelThreshold).Hold()
 		if w.log.Flushed() != (w == without) {
 			t.Errorf("flushed: %v", w.log.Flushed())
 		}

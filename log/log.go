@@ -12,38 +12,36 @@ import (
 	"github.com/milepost-log/milepost/verify"
 )
 
-// Ledger holds the bytes of the records; tree.db holds none.
+// Ledger provides the record bytes, which tree.db does not store.
 type Ledger interface {
-	// Notes returns the notes of the ledger entry at an index, in their
-	// order, those that the state machine passed over included. It must know
-	// every entry whose records were added, must always give the same, and
-	// must be safe for concurrent use. The log does not change what it
-	// returns.
+	// Notes returns all notes of a ledger entry in order, including those that the state machine skipped. It must
+	// return stable results for every entry whose records were added, and be safe for concurrent use. The log does
+	// not modify the result.
 	Notes(index uint64) ([][]byte, error)
 }
 
-// NoteLedger is a Ledger that gives one note for less than all of an entry.
+// NoteLedger is an optional extension of Ledger that reads one note more cheaply than a whole entry.
 type NoteLedger interface {
-	// Note returns what Notes has at a position, or nil if it has nothing there.
+	// Note returns the note at position pos of an entry, or nil if pos is out of range.
 	Note(index, pos uint64) ([]byte, error)
 }
 
-// Config says how to open a log.
+// Config holds the options for Open.
 type Config struct {
-	// Origin of the log, as its seals name it. It is kept in the file: a file
-	// of another origin is refused. Empty takes what an existing file says.
+	// Origin is the log's origin. Open rejects a file with a different origin. If Origin is empty, the origin stored
+	// in the file is used.
 	Origin string
-	// Ledger gives Leaf and Entries the bytes of records. Without it those
-	// fail and all else works.
+	// Ledger provides record bytes. If it is nil, only methods that return those bytes, such as Leaf and Entries,
+	// fail.
 	Ledger Ledger
-	// MaxSize ends the file at about so many bytes, with an error from
-	// Commit, as a full disk would. 0 is no limit beyond the address space.
+	// MaxSize is an approximate file size limit in bytes. Beyond it, Commit fails as it would on a full disk. 0
+	// means that only the address space limits the file.
 	MaxSize int
 	// ReadOnly opens an existing file without writing to it, for an audit of
 	// a copy. It fails if a process has the file open for writing.
 	ReadOnly bool
-	// Journal makes commits cheaper, for a log that has many: see journal.go.
-	// They are as durable. A journal that the file has is read in any case.
+	// Journal makes frequent commits cheaper without reducing durability; see journal.go. An existing journal is
+	// read regardless of this setting.
 	Journal bool
 
 	noSync bool // tests only: a crash may destroy the file
@@ -60,32 +58,29 @@ type Log struct {
 	db       *bbolt.DB
 	readOnly bool
 	journals bool
-	wait     time.Duration // closeWait but for tests
+	wait     time.Duration // closeWait, unless overridden by a test
 
 	mu     sync.Mutex
-	state  state         // of the newest commit
-	view   *View         // of the newest commit; nil while there is no seal
+	state  state         // state at the latest commit
+	view   *View         // view of the latest commit; nil before the first seal
 	tx     *Tx           // the open transaction, if any
-	broken error         // why no more transaction is begun
+	broken error         // commit failure that prevents further transactions
 	closed bool          // Close was called
 	views  int           // views whose read transaction is open
 	idle   chan struct{} // closed when closed is set and views falls to 0
 }
 
-// state is what the writer keeps in memory of the newest commit. Begin hands
-// a copy to the transaction; Commit puts the transaction's in its place.
+// state is the writer's in-memory state. Begin copies it into the transaction, and Commit installs the updated copy.
 type state struct {
 	meta
 	edge    edge
-	trie    *node // its nodes are shared with views and never change
+	trie    *node // immutable nodes, shared with views
 	seal    verify.Seal
 	journal journal
 }
 
-// Open opens the log kept in the file at path, or makes an empty one. It
-// checks that the file's tree head, its newest seal, the right edge of its
-// tree and its histories fit together, and reads all histories once for it,
-// but not the leaves: reading everything is an audit's work.
+// Open opens or creates the log at path. It checks that the stored root, the latest seal, the tree's right edge and
+// the history index are consistent. This scans every history but not the leaves, which only an audit reads in full.
 func Open(path string, cfg Config) (*Log, error) {
 	l := &Log{ledger: cfg.Ledger, readOnly: cfg.ReadOnly, journals: cfg.Journal, wait: closeWait, idle: make(chan struct{})}
 	err := guarded(func() (err error) {
@@ -107,7 +102,7 @@ func Open(path string, cfg Config) (*Log, error) {
 	return l, nil
 }
 
-// prepare makes the buckets of a new file, or reads the meta bucket.
+// prepare creates the buckets of a new file, or loads the metadata of an existing file.
 func (l *Log) prepare(cfg *Config) error {
 	fresh := false
 	err := l.db.View(func(tx *bbolt.Tx) error {
@@ -122,7 +117,7 @@ func (l *Log) prepare(cfg *Config) error {
 		if l.state.journal, err = readJournal(tx, &b); err != nil {
 			return err
 		}
-		l.state.journal.show(&b)
+		l.state.journal.overlay(&b)
 		l.state.meta, err = b.loadMeta(cfg)
 		return err
 	})
@@ -130,7 +125,7 @@ func (l *Log) prepare(cfg *Config) error {
 	case err != nil || !fresh:
 		return err
 	case cfg.ReadOnly:
-		return corrupt("it is empty")
+		return corrupt("the file is empty")
 	case cfg.Origin == "":
 		return misused("a new log needs its origin")
 	}
@@ -145,12 +140,12 @@ func (l *Log) prepare(cfg *Config) error {
 		return b.meta.Put(metaOrigin, []byte(cfg.Origin))
 	})
 	if err != nil {
-		return fmt.Errorf("making a new tree: %w", err)
+		return fmt.Errorf("creating the tree: %w", err)
 	}
 	return nil
 }
 
-// load rebuilds what is kept in memory and checks it against the tree head.
+// load rebuilds the in-memory state and verifies it against the stored root.
 func (l *Log) load() error {
 	if l.state.size == 0 {
 		return nil
@@ -165,7 +160,7 @@ func (l *Log) load() error {
 		return err
 	}
 	if got := s.edge.root(); got != s.root {
-		return corrupt("its tiles give the root %x, its tree head says %x", got, s.root)
+		return corrupt("the tiles hash to root %x, but the stored root is %x", got, s.root)
 	}
 	last, err := b.batchOf(s.size - 1)
 	if err != nil {
@@ -176,13 +171,13 @@ func (l *Log) load() error {
 	case err != nil:
 		return err
 	case s.seal.Index != s.size-1 || h != verify.LeafHash(s.seal.Bytes()):
-		return corrupt("its last leaf is not the seal of its last batch")
+		return corrupt("the last leaf is not the seal of the last batch")
 	}
 	if s.trie, err = b.buildTrie(); err != nil {
 		return err
 	}
 	if got := s.trie.root(); got != s.seal.IndexRoot {
-		return corrupt("its histories give the index root %x, its newest seal says %x", got, s.seal.IndexRoot)
+		return corrupt("the histories hash to index root %x, but the latest seal has %x", got, s.seal.IndexRoot)
 	}
 	v.fill(s)
 	return nil
@@ -191,8 +186,7 @@ func (l *Log) load() error {
 // Origin returns the log's origin.
 func (l *Log) Origin() string { return l.origin }
 
-// Applied returns the index and term of the newest ledger entry that the log
-// has taken in; 0 and 0 for none.
+// Applied returns the index and term of the last applied ledger entry, or zeros if there is none.
 func (l *Log) Applied() (index, term uint64) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -207,9 +201,8 @@ func (l *Log) Configuration() []byte {
 	return bytes.Clone(l.state.configuration)
 }
 
-// States calls fn for every state of the newest commit whose key begins with
-// prefix, in the order of the keys, until fn returns an error. The values are
-// fn's to keep.
+// States calls fn, in key order, for each committed state entry whose key has the given prefix. It stops at the
+// first error. fn may retain the values.
 func (l *Log) States(prefix string, fn func(key string, value []byte) error) error {
 	l.mu.Lock()
 	closed := l.closed
@@ -243,10 +236,9 @@ func (b *buckets) states(prefix string, fn func(key string, value []byte) error)
 	return nil
 }
 
-// Close ends the log. From then on View returns nil and Begin fails. It waits
-// up to ten seconds for the views that are held; if some still are, or a
-// transaction is open, it returns ErrBusy and the file stays open: release
-// them and call it again.
+// Close closes the log, after which View returns nil and Begin fails. It waits up to ten seconds for views to be
+// released. If a view or transaction is still open, it returns ErrBusy and leaves the file open; release them and
+// call Close again.
 func (l *Log) Close() error {
 	l.mu.Lock()
 	if l.tx != nil {

@@ -299,19 +299,19 @@ func TestOpenRefusals(t *testing.T) {
 		what, want string
 		path       string
 	}{
-		{"another format", "its format is", spoil(func(b *buckets) { b.meta.Put(metaFormat, []byte("2")) })},
-		{"another root", "its tiles give the root", spoil(func(b *buckets) { flip(b.meta.bucket, metaHead, 20) })},
+		{"another format", "the file has format", spoil(func(b *buckets) { b.meta.Put(metaFormat, []byte("2")) })},
+		{"another root", "the tiles hash to root", spoil(func(b *buckets) { flip(b.meta.bucket, metaHead, 20) })},
 		{"another size", "", spoil(func(b *buckets) { flip(b.meta.bucket, metaHead, 7) })},
-		{"a short head", "can't be read", spoil(func(b *buckets) { b.meta.Put(metaHead, []byte("x")) })},
-		{"a short place", "can't be read", spoil(func(b *buckets) { b.meta.Put(metaApplied, []byte("x")) })},
-		{"a changed tile", "its tiles give the root", spoil(func(b *buckets) { flip(b.tiles.bucket, last(b.tiles.bucket), 0) })},
+		{"a short head", "tree head is corrupt", spoil(func(b *buckets) { b.meta.Put(metaHead, []byte("x")) })},
+		{"a short place", "ledger position is corrupt", spoil(func(b *buckets) { b.meta.Put(metaApplied, []byte("x")) })},
+		{"a changed tile", "the tiles hash to root", spoil(func(b *buckets) { flip(b.tiles.bucket, last(b.tiles.bucket), 0) })},
 		{"a lost tile", "tile level", spoil(func(b *buckets) { b.tiles.Delete(last(b.tiles.bucket)) })},
-		{"a changed seal", "not the seal of its last batch", spoil(func(b *buckets) { flip(b.batches.bucket, last(b.batches.bucket), 3) })},
+		{"a changed seal", "the last leaf is not the seal of the last batch", spoil(func(b *buckets) { flip(b.batches.bucket, last(b.batches.bucket), 3) })},
 		{"a lost batch", "no batch has leaf", spoil(func(b *buckets) { b.batches.Delete(last(b.batches.bucket)) })},
-		{"a changed history", "its histories give the index root", spoil(func(b *buckets) { flip(b.histories.bucket, first(b.histories.bucket), 0) })},
-		{"a lost history", "its histories give the index root", spoil(func(b *buckets) { b.histories.Delete(first(b.histories.bucket)) })},
-		{"a short history", "a history can't be read", spoil(func(b *buckets) { b.histories.Put(first(b.histories.bucket), []byte("x")) })},
-		{"a lost bucket", "has no bucket", spoil(func(b *buckets) { b.meta.bucket.Tx().DeleteBucket([]byte("tiles")) })},
+		{"a changed history", "the histories hash to index root", spoil(func(b *buckets) { flip(b.histories.bucket, first(b.histories.bucket), 0) })},
+		{"a lost history", "the histories hash to index root", spoil(func(b *buckets) { b.histories.Delete(first(b.histories.bucket)) })},
+		{"a short history", "a history is corrupt", spoil(func(b *buckets) { b.histories.Put(first(b.histories.bucket), []byte("x")) })},
+		{"a lost bucket", "is missing", spoil(func(b *buckets) { b.meta.bucket.Tx().DeleteBucket([]byte("tiles")) })},
 	} {
 		refused(c.what, c.path, w.cfg, c.want)
 		if _, err := Open(c.path, w.cfg); fault.Code(err) != "tree_corrupt" {

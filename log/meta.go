@@ -6,17 +6,17 @@ import (
 	"slices"
 )
 
-// The meta bucket holds single values:
+// The meta bucket holds these values:
 //
 //	format         "1"
 //	origin         the log's origin
-//	head           uint64 size || 32-byte root, right after the newest seal
-//	applied        uint64 index || uint64 term of the newest ledger entry taken in
-//	configuration  opaque bytes of the rooms above
-//	origins        of a log that begins with the leaves of others: whose leaves
-//	               begin where; each uvarint first leaf || uvarint length || origin
+//	head           uint64 size || 32-byte root, at the latest seal
+//	applied        uint64 index || uint64 term of the last applied ledger entry
+//	configuration  opaque bytes from Tx.SetConfiguration
+//	origins        for a recovered log, the start of each origin's leaves:
+//	               (uvarint first leaf || uvarint length || origin)*
 //
-// They are written in the transaction of the leaves that they speak of.
+// They are written in the same transaction as the leaves that they describe.
 var (
 	metaFormat        = []byte("format")
 	metaOrigin        = []byte("origin")
@@ -28,7 +28,7 @@ var (
 
 const formatVersion = "1"
 
-// meta is what of it the writer keeps in memory.
+// meta is the in-memory copy of the meta bucket's mutable values.
 type meta struct {
 	size          uint64
 	root          [32]byte // all zeroes while size is 0
@@ -37,14 +37,13 @@ type meta struct {
 	origins       []span // ascending; nil for a log of one origin
 }
 
-// span says of which origin the seals from a leaf on are.
+// span gives the origin of the seals starting at leaf first.
 type span struct {
 	first  uint64
 	origin string
 }
 
-// originAt returns the origin of the seal that ends the batch of a leaf; own
-// is the log's.
+// originAt returns the origin of the seal that covers a leaf, or own if no span applies.
 func originAt(spans []span, index uint64, own string) string {
 	for i := len(spans) - 1; i >= 0; i-- {
 		if spans[i].first <= index {
@@ -75,30 +74,30 @@ func parseSpans(value []byte) (spans []span, err error) {
 		spans = append(spans, s)
 	}
 	if in.bad {
-		return nil, corrupt("whose leaves it begins with can't be read")
+		return nil, corrupt("the list of predecessor origins is corrupt")
 	}
 	return spans, nil
 }
 
 func (b *buckets) loadMeta(cfg *Config) (m meta, err error) {
 	if v := b.meta.Get(metaFormat); string(v) != formatVersion {
-		return m, corrupt("its format is %q, this program reads %q", v, formatVersion)
+		return m, corrupt("the file has format %q, but this version supports %q", v, formatVersion)
 	}
 	switch v := b.meta.Get(metaOrigin); {
 	case cfg.Origin == "":
 		cfg.Origin = string(v)
 	case string(v) != cfg.Origin:
-		return m, corrupt("it belongs to the log %s, not to %s", v, cfg.Origin)
+		return m, corrupt("the file belongs to the log %s, not to %s", v, cfg.Origin)
 	}
 	if v := b.meta.Get(metaHead); v != nil {
 		if len(v) != 40 {
-			return m, corrupt("its tree head can't be read")
+			return m, corrupt("the stored tree head is corrupt")
 		}
 		m.size, m.root = binary.BigEndian.Uint64(v), [32]byte(v[8:])
 	}
 	if v := b.meta.Get(metaApplied); v != nil {
 		if len(v) != 16 {
-			return m, corrupt("its place in the ledger can't be read")
+			return m, corrupt("the stored ledger position is corrupt")
 		}
 		m.index, m.term = binary.BigEndian.Uint64(v), binary.BigEndian.Uint64(v[8:])
 	}
@@ -107,7 +106,7 @@ func (b *buckets) loadMeta(cfg *Config) (m meta, err error) {
 	return m, err
 }
 
-// putMeta writes what differs from old.
+// putMeta writes the values that differ from old.
 func (b *buckets) putMeta(m, old *meta) error {
 	if m.size != old.size {
 		v := binary.BigEndian.AppendUint64(nil, m.size)

@@ -12,19 +12,19 @@ import (
 	"github.com/milepost-log/milepost/verify"
 )
 
-// reader puts leaves together from the file and the ledger.
+// reader reconstructs leaves from tree.db and the ledger.
 type reader struct {
 	b       *buckets
 	origin  string
 	origins []span
 	ledger  Ledger
 
-	// The ledger entry read last: a bundle reads many leaves of one entry.
+	// The last ledger entry is cached, because a bundle reads many leaves from the same entry.
 	entry uint64
 	notes [][]byte
 }
 
-// leaf returns the bytes of a leaf that the tree is known to have.
+// leaf returns the bytes of a leaf, which must exist.
 func (r *reader) leaf(index uint64) ([]byte, error) {
 	in, err := r.b.batchOf(index)
 	if err != nil {
@@ -40,13 +40,12 @@ func (r *reader) leaf(index uint64) ([]byte, error) {
 	return r.note(index, in.ledger, in.pos(index-in.first), hash)
 }
 
-// note reads a record's note from the ledger and checks that it is the one
-// that the tree holds.
+// note reads a record from the ledger and verifies it against its leaf hash.
 func (r *reader) note(index, entry, pos uint64, hash [32]byte) ([]byte, error) {
 	if r.ledger == nil {
 		return nil, misused("the log was opened without a ledger")
 	}
-	if one, ok := r.ledger.(NoteLedger); ok && r.entry != entry { // the whole entry is read for a second note of it
+	if one, ok := r.ledger.(NoteLedger); ok && r.entry != entry { // load the whole entry only on its second use
 		r.entry, r.notes = entry, nil
 		note, err := one.Note(entry, pos)
 		if err != nil {
@@ -64,10 +63,10 @@ func (r *reader) note(index, entry, pos uint64, hash [32]byte) ([]byte, error) {
 		r.entry, r.notes = entry, notes
 	}
 	if pos >= uint64(len(r.notes)) {
-		return nil, corrupt("the ledger's entry %d has %d notes, leaf %d is said to be note %d", entry, len(r.notes), index, pos)
+		return nil, corrupt("ledger entry %d has %d notes, but leaf %d refers to note %d", entry, len(r.notes), index, pos)
 	}
 	if verify.LeafHash(r.notes[pos]) != hash {
-		return nil, corrupt("the ledger's bytes of leaf %d do not have the hash that the tree holds", index)
+		return nil, corrupt("the ledger's bytes for leaf %d do not match the hash in the tree", index)
 	}
 	return r.notes[pos], nil
 }
@@ -123,11 +122,11 @@ func (b *buckets) proveNodes(nodes proof.Nodes, err error) ([][32]byte, error) {
 	return out, nil
 }
 
-// tile returns the hashes of a C2SP tile, which the tree is known to have.
+// tile returns the hashes of a C2SP tile, which must exist.
 func (b *buckets) tile(level int, n uint64, width int) ([]byte, error) {
 	out := make([]byte, 0, width*32)
 	for got := 0; got < width; got += chunkLen {
-		// Two levels of ours make one of 8 bits.
+		// One 8-bit tile level spans two 4-bit chunk levels.
 		h, err := b.hashesOf(2*level, n*tileWidth+uint64(got), min(chunkLen, width-got))
 		if err != nil {
 			return nil, err
@@ -139,7 +138,7 @@ func (b *buckets) tile(level int, n uint64, width int) ([]byte, error) {
 	return out, nil
 }
 
-// bundle returns leaves as a C2SP entry bundle holds them.
+// bundle encodes leaves as a C2SP entry bundle.
 func (r *reader) bundle(first uint64, width int) ([]byte, error) {
 	var out []byte
 	for i := range uint64(width) {

@@ -7,18 +7,15 @@ import (
 	"github.com/milepost-log/milepost/verify"
 )
 
-// Seal ends the batch: it gives the records added since the last seal their
-// log time, files them in their histories, and appends the seal, which
-// commits to all histories, as the next leaf. The time t is in milliseconds
-// since 1970 UTC; if the previous seal's is later, that is taken, so that log
-// times never fall. Without a record since the last seal there is nothing to
-// seal, and it fails.
+// Seal ends the current batch. It assigns the pending records their log time, adds them to their histories, and
+// appends a seal leaf that commits to all histories. t is in Unix milliseconds, and is raised to the previous seal's
+// time if necessary, so log time never decreases. Seal fails if no records are pending.
 func (tx *Tx) Seal(t int64) (*Sealed, error) {
 	if err := tx.check(); err != nil {
 		return nil, err
 	}
 	if len(tx.pending) == 0 {
-		return nil, misused("a seal without a record before it")
+		return nil, misused("cannot seal an empty batch")
 	}
 	t = max(t, tx.state.seal.Time)
 	if _, err := verify.ParseLogTime(verify.FormatLogTime(t)); err != nil {
@@ -32,7 +29,7 @@ func (tx *Tx) Seal(t int64) (*Sealed, error) {
 }
 
 func (tx *Tx) seal(t int64) (*Sealed, error) {
-	keys, err := tx.fileHistories(t)
+	keys, err := tx.updateHistories(t)
 	if err != nil {
 		return nil, err
 	}
@@ -65,11 +62,9 @@ func (tx *Tx) seal(t int64) (*Sealed, error) {
 	return &Sealed{Index: s.seal.Index, Time: t, Size: s.size, Root: s.root, IndexRoot: s.seal.IndexRoot}, nil
 }
 
-// fileHistories appends the pending records to their histories and returns
-// the keys of those, sorted. In that order the pages of the bucket are
-// visited one after the other, and the same order makes bbolt's file the same
-// on every node.
-func (tx *Tx) fileHistories(t int64) ([][32]byte, error) {
+// updateHistories appends the pending records to their histories and returns the sorted history keys. Sorting makes
+// page access sequential and the bbolt file identical on every node.
+func (tx *Tx) updateHistories(t int64) ([][32]byte, error) {
 	all := make([]extension, 0, len(tx.histories))
 	for subject, records := range tx.histories {
 		x := extension{key: verify.SubjectKey(subject), entries: make([]verify.Entry, len(records))}
@@ -87,11 +82,11 @@ func (tx *Tx) fileHistories(t int64) ([][32]byte, error) {
 	return keys, tx.b.appendHistories(all)
 }
 
-// Commit writes the transaction to the disk, synced, and returns the view of
-// the newest seal, nil while there is none. That view is the log's own and
-// good until the writer's next Commit; who needs it longer calls Hold. After
-// an error from the disk the log is broken: see ErrBroken. A transaction that
-// had failed before is rolled back, and the log goes on as if it had not been.
+// Commit durably writes the transaction and returns the latest view, or nil before the first seal. The log owns the
+// view, which is valid until the next Commit; call Hold to retain it.
+//
+// A disk error during the commit breaks the log; see ErrBroken. A transaction that failed earlier is rolled back,
+// and the log remains usable.
 func (tx *Tx) Commit() (*View, error) {
 	if err := tx.check(); err != nil {
 		tx.Rollback()
@@ -109,10 +104,8 @@ func (tx *Tx) Commit() (*View, error) {
 		tx.Rollback()
 		return nil, fmt.Errorf("committing: %w", err)
 	}
-	// On the disk is the state before this transaction. bbolt writes and
-	// syncs the new pages, which nothing points at yet, and then the meta
-	// page that does, so a crash within Commit leaves the state before or
-	// after it, never one between.
+	// The transaction becomes durable here. bbolt syncs the new pages before the meta page that refers to them, so a
+	// crash leaves either the old state or the new state.
 	err = tx.bolt.Commit()
 	if tx.frame == nil {
 		written := tx.bolt.Stats()
@@ -139,7 +132,7 @@ func (tx *Tx) Commit() (*View, error) {
 	return view, nil
 }
 
-// Rollback ends the transaction and forgets it. After Commit it does nothing.
+// Rollback discards the transaction. It does nothing after Commit.
 func (tx *Tx) Rollback() {
 	if tx.bolt == nil {
 		return

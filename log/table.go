@@ -8,18 +8,16 @@ import (
 	berrors "go.etcd.io/bbolt/errors"
 )
 
-// table is a bucket as a transaction sees it: with the changes that are only in
-// the journal so far. Its methods do what bbolt's of the same names do.
+// table is a bucket overlaid with its unflushed journal changes. Its methods mirror the bbolt.Bucket methods.
 type table struct {
 	bucket *bbolt.Bucket
-	number byte      // by which the journal names it
-	newer  *memtable // nil if the bucket has everything
-	last   []byte    // the bucket has no key beyond it; nil if that is not known
-	frame  *frame    // takes the writer's changes; nil if they go to the bucket
+	number byte      // table number in the journal
+	newer  *memtable // unflushed changes; may be nil
+	last   []byte    // upper limit of the bucket's keys; nil if unknown
+	frame  *frame    // receives writes; nil to write directly to the bucket
 }
 
-// memtable holds the newest change of each key. A copy shares all nodes that it
-// does not change, so that every view keeps its own at little cost.
+// memtable holds the latest change to each key. It is copy-on-write, so each view can cheaply have its own snapshot.
 type memtable = btree.BTreeG[*change]
 
 // change sets a key, or deletes it if the value is nil.
@@ -27,7 +25,7 @@ type change struct{ key, value []byte }
 
 func newMemtable() *memtable {
 	less := func(a, b *change) bool { return bytes.Compare(a.key, b.key) < 0 }
-	return btree.NewBTreeGOptions(less, btree.Options{NoLocks: true}) // what views read is never written
+	return btree.NewBTreeGOptions(less, btree.Options{NoLocks: true}) // views read immutable copies
 }
 
 func (t *table) Get(key []byte) []byte {
@@ -42,12 +40,12 @@ func (t *table) Get(key []byte) []byte {
 	return t.bucket.Get(key)
 }
 
-// Put keeps the value, which must not be nil and must not change.
+// Put retains value, which must not be nil or modified afterwards.
 func (t *table) Put(key, value []byte) error {
 	switch {
 	case t.frame == nil:
 		return t.bucket.Put(key, value)
-	// What bbolt refuses must not get into the journal: it could never be flushed.
+	// Reject keys that bbolt would reject, or the journal could never be flushed.
 	case len(key) == 0:
 		return berrors.ErrKeyRequired
 	case len(key) > bbolt.MaxKeySize:
@@ -88,8 +86,8 @@ func (t *table) flush() (err error) {
 	return err
 }
 
-// floor returns the last key that is not above a given one, or nil. It is for a
-// table whose keys only rise and are never deleted.
+// floor returns the entry with the greatest key less than or equal to key, or nil. The table's keys must be inserted
+// in increasing order and never deleted.
 func (t *table) floor(key []byte) (k, v []byte) {
 	if t.newer != nil {
 		t.newer.Descend(&change{key: key}, func(c *change) bool { k, v = c.key, c.value; return false })
@@ -100,17 +98,17 @@ func (t *table) floor(key []byte) (k, v []byte) {
 	c := t.bucket.Cursor()
 	switch k, v = c.Seek(key); {
 	case k == nil:
-		return c.Last() // not Prev: what it does past the end is not documented
+		return c.Last() // the behaviour of Prev past the end is undocumented
 	case !bytes.Equal(k, key):
 		return c.Prev()
 	}
 	return k, v
 }
 
-// cursor goes through a table in the order of its keys.
+// cursor iterates over a table in key order.
 type cursor struct {
 	bucket  *bbolt.Cursor
-	stored  change // where that stands; a nil key at the end
+	stored  change // the bucket cursor's current entry; the key is nil at the end
 	newer   btree.IterG[*change]
 	changes bool // newer is not at the end
 }

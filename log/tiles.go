@@ -6,9 +6,8 @@ import (
 	"github.com/transparency-dev/merkle/compact"
 )
 
-// A chunk of hashes is the unit of storage. 512 bytes instead of the 8 KiB of
-// a C2SP tile: the last chunk of each level is written with every batch, and
-// a tile of 256 hashes would have bbolt write two pages for it each time.
+// Hashes are stored in 512-byte chunks rather than 8 KiB C2SP tiles. Each batch rewrites the last chunk of a level,
+// and a full-size tile would cost two bbolt pages every time.
 
 func chunkKey(level int, chunk uint64) []byte {
 	return binary.BigEndian.AppendUint64([]byte{byte(level)}, chunk)
@@ -22,8 +21,7 @@ func (b *buckets) putChunk(level int, chunk uint64, hashes [][32]byte) error {
 	return b.tiles.Put(chunkKey(level, chunk), value)
 }
 
-// hashesOf returns n hashes of a level from index first on, which all lie in
-// one chunk.
+// hashesOf returns n hashes at a level, starting at index first. They must all be in one chunk.
 func (b *buckets) hashesOf(level int, first uint64, n int) ([][32]byte, error) {
 	value := b.tiles.Get(chunkKey(level, first>>chunkBits))
 	from := int(first%chunkLen) * 32
@@ -37,7 +35,7 @@ func (b *buckets) hashesOf(level int, first uint64, n int) ([][32]byte, error) {
 	return out, nil
 }
 
-// leafHash returns the hash of a leaf that the tree is known to have.
+// leafHash returns the hash of a leaf, which must exist.
 func (b *buckets) leafHash(index uint64) ([32]byte, error) {
 	h, err := b.hashesOf(0, index, 1)
 	if err != nil {
@@ -46,7 +44,7 @@ func (b *buckets) leafHash(index uint64) ([32]byte, error) {
 	return h[0], nil
 }
 
-// node returns the hash of a perfect subtree that the tree is known to have.
+// node returns the hash of a perfect subtree, which must exist.
 func (b *buckets) node(id compact.NodeID) ([32]byte, error) {
 	level, up := int(id.Level/chunkBits), id.Level%chunkBits
 	h, err := b.hashesOf(level, id.Index<<up, 1<<up)

@@ -9,29 +9,24 @@ import (
 	"github.com/milepost-log/milepost/verify"
 )
 
-// The index tree is not stored. Its leaves are the histories bucket, in key
-// order, so that the keys below any node of it are neighbours there, mostly
-// on one page. What is kept in memory is its upper part: a binary trie on the
-// bits of the key down to slots of at most slotKeys keys, of which only the
-// root is kept. The rest is computed from a scan of the bucket when a proof
-// or a new root asks for it.
+// The index tree is not stored. Its leaves are the entries of the histories bucket in key order, so the keys under
+// any node are adjacent and usually on one page. Only the upper part is held in memory: a binary trie over the key
+// bits, ending in slots of at most slotKeys keys. A slot stores only its root hash. Lower nodes are recomputed from
+// a bucket scan when needed for a proof or a new root.
 //
-// The trie is not path-compressed, yet gives the roots of the Patricia tree:
-// a node both of whose sides hold keys stands exactly where those keys first
-// differ, so it is an inner node of that tree; one with an empty side is no
-// node of it, and has the root of its other side.
+// The trie is not path-compressed, but has the same root as the Patricia tree. A node with two children is at the
+// bit where their keys first differ, so it is an inner node of the Patricia tree. A node with one child simply takes
+// that child's hash.
 //
-// A slot is split when a scan finds more than slotKeys keys in it; nothing is
-// ever deleted, so the same keys always give the same trie. Nodes never
-// change once they are made. A new root shares all but the changed paths with
-// the old, and each View keeps its own.
+// A slot splits when it exceeds slotKeys keys. Keys are never deleted, so the same keys always produce the same
+// trie. Nodes are immutable: a new root shares all unchanged paths with the old root, and each View has its own
+// root.
 
 // slotKeys trades memory (about 100 bytes for each slot, two thirds full)
 // against hashing (up to slotKeys inner nodes for each changed key).
 const slotKeys = 32
 
-// node is a subtree that is not empty; an empty one is nil. A slot has
-// neither side.
+// node is a non-empty subtree; nil represents an empty subtree. A slot is a node without children.
 type node struct {
 	hash        [32]byte
 	left, right *node
@@ -75,8 +70,8 @@ func common(a, b *[32]byte) int {
 	return 256
 }
 
-// splitLeaves returns where the right side of a tree of two or more leaves,
-// in key order, begins, and its bit position.
+// splitLeaves takes two or more sorted leaves, and returns the index at which the right subtree starts and the bit
+// that separates the subtrees.
 func splitLeaves(leaves []leaf) (mid, bit int) {
 	bit = common(&leaves[0].key, &leaves[len(leaves)-1].key)
 	lo, hi := 0, len(leaves)-1 // leaves[lo] has a 0 there, leaves[hi] a 1
@@ -99,14 +94,13 @@ func leavesRoot(leaves []leaf) [32]byte {
 	return verify.MPTInner(leavesRoot(leaves[:mid]), leavesRoot(leaves[mid:]), byte(bit))
 }
 
-// trieWalk reads the leaves of the histories bucket in order, through a
-// window of at most slotKeys+1, which is what it takes to see that a slot
-// must be split. It reads only keys at or after the one it was placed at.
+// trieWalk scans the histories bucket forwards through a window of slotKeys+1 leaves, which is just enough to detect
+// that a slot must split.
 type trieWalk struct {
 	table  *table
 	cursor *cursor
 	window []leaf
-	next   [2][]byte // what the cursor gave last; a nil key at the end
+	next   [2][]byte // the cursor's current key and value; the key is nil at the end
 	err    error
 }
 
@@ -119,12 +113,11 @@ func (w *trieWalk) seek(prefix *[32]byte) {
 	w.next[0], w.next[1] = w.cursor.Seek(prefix[:])
 }
 
-// fill makes the window as long as it gets, but takes in no key beyond the
-// prefix.
+// fill extends the window until it is full or the next key is outside the prefix.
 func (w *trieWalk) fill(prefix *[32]byte, depth int) {
 	for len(w.window) <= slotKeys && w.next[0] != nil {
 		if len(w.next[0]) != 32 || len(w.next[1]) < 32 {
-			w.err = corrupt("a history can't be read")
+			w.err = corrupt("a history is corrupt")
 			return
 		}
 		key := [32]byte(w.next[0])
@@ -136,8 +129,8 @@ func (w *trieWalk) fill(prefix *[32]byte, depth int) {
 	}
 }
 
-// build makes the subtree of the keys that begin with the first depth bits of
-// prefix, whose other bits are 0. The walk must stand at its first key.
+// build constructs the subtree of keys that share the first depth bits of prefix, whose remaining bits are 0. The
+// walk must be positioned at the subtree's first key.
 func (w *trieWalk) build(prefix [32]byte, depth int) *node {
 	w.fill(&prefix, depth)
 	n := 0
@@ -161,8 +154,8 @@ func (w *trieWalk) build(prefix [32]byte, depth int) *node {
 	return join(left, right, depth)
 }
 
-// update returns the subtree n, at depth, after the histories of the given
-// keys have changed. The keys are sorted, and all lie below n.
+// update returns a new version of subtree n that reflects changes to the given histories. The keys must be sorted
+// and belong under n.
 func (w *trieWalk) update(n *node, depth int, keys [][32]byte) *node {
 	if len(keys) == 0 {
 		return n
@@ -176,7 +169,7 @@ func (w *trieWalk) update(n *node, depth int, keys [][32]byte) *node {
 	for mid < len(keys) && verify.MPTBit(&keys[mid], byte(depth)) == 0 {
 		mid++
 	}
-	if len(keys) >= worthSplitting {
+	if len(keys) >= parallelThreshold {
 		return w.updateBoth(n, depth, keys[:mid], keys[mid:])
 	}
 	left, right := w.update(n.left, depth+1, keys[:mid]), w.update(n.right, depth+1, keys[mid:])
@@ -186,11 +179,11 @@ func (w *trieWalk) update(n *node, depth int, keys [][32]byte) *node {
 	return join(left, right, depth)
 }
 
-// updateBoth updates the two sides of n at once.
+// updateBoth updates both children of n concurrently.
 func (w *trieWalk) updateBoth(n *node, depth int, zeroes, ones [][32]byte) *node {
 	var left, right *node
 	other := newTrieWalk(w.table)
-	w.err = sideBySide(
+	w.err = inParallel(
 		func() error { left = w.update(n.left, depth+1, zeroes); return w.err },
 		func() error { right = other.update(n.right, depth+1, ones); return other.err })
 	if w.err != nil {
@@ -208,7 +201,7 @@ func truncate(key [32]byte, depth int) [32]byte {
 	return key
 }
 
-// buildTrie makes the whole trie, by one scan.
+// buildTrie builds the whole trie in one scan.
 func (b *buckets) buildTrie() (*node, error) {
 	w := newTrieWalk(&b.histories)
 	w.seek(&[32]byte{})
@@ -224,9 +217,8 @@ func (b *buckets) updateTrie(root *node, keys [][32]byte) (*node, error) {
 	return root, w.err
 }
 
-// prove makes the proof of what the index holds for a key: the way down from
-// the root, on the key's side wherever there are two, ends at the key's own
-// leaf or at the one that shows its absence.
+// prove builds a presence or absence proof for key. It descends from the root, following the key's bit at each
+// branch, to either the key's own leaf or the leaf that proves its absence.
 func (b *buckets) prove(root *node, key [32]byte) (*verify.MPTProof, error) {
 	if root == nil {
 		return nil, misused("the index is empty")
@@ -261,7 +253,7 @@ func (b *buckets) prove(root *node, key [32]byte) (*verify.MPTProof, error) {
 		return nil, w.err
 	}
 	if len(leaves) == 0 || leavesRoot(leaves) != n.hash {
-		return nil, corrupt("the histories do not give the index root")
+		return nil, corrupt("the histories do not match the index root")
 	}
 	for len(leaves) > 1 {
 		mid, bit := splitLeaves(leaves)
@@ -282,7 +274,7 @@ func (b *buckets) prove(root *node, key [32]byte) (*verify.MPTProof, error) {
 		p.Key = leaves[0].key
 	}
 	if verify.MPTLeaf(leaves[0].key, p.Value) != leaves[0].hash {
-		return nil, corrupt("a history does not give its leaf of the index")
+		return nil, corrupt("a history does not match its index leaf")
 	}
 	for i := len(steps) - 1; i >= 0; i-- {
 		p.Steps = append(p.Steps, steps[i])

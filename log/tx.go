@@ -10,12 +10,12 @@ import (
 	"github.com/milepost-log/milepost/verify"
 )
 
-// Record is what the log needs to know of a record.
+// Record holds the record metadata that the log indexes.
 type Record struct {
 	Hash     [32]byte // RFC 6962 leaf hash of the note
 	Author   string   // not empty
-	ID       [16]byte // the author's own, unique among its records
-	Subjects []string // the histories it belongs to: at least one, none twice
+	ID       [16]byte // chosen by the author; unique among the author's records
+	Subjects []string // histories that the record belongs to; non-empty, without duplicates
 }
 
 // Sealed is the state of the log right after a seal.
@@ -24,23 +24,21 @@ type Sealed struct {
 	Time      int64    // log time in milliseconds since 1970 UTC
 	Size      uint64   // Index+1
 	Root      [32]byte // RFC 6962 tree hash at Size
-	IndexRoot [32]byte // root of the index of histories, as the seal says it
+	IndexRoot [32]byte // root of the history index, as recorded in the seal
 }
 
-// Tx is one transaction of the writer. It sees its own changes; nobody else
-// does before Commit. It is not safe for concurrent use.
+// Tx is a write transaction. Its changes are visible only to itself until Commit. It is not safe for concurrent use.
 //
-// Add and Seal build up what the next tree head will cover: records collect
-// in memory until Seal gives them their time and writes them out.
+// Add buffers records in memory until Seal assigns their log time and writes them to the transaction.
 type Tx struct {
 	log    *Log
 	bolt   *bbolt.Tx
 	b      buckets
-	state  state  // starts as a copy of the log's
-	frame  *frame // its changes, for the journal; nil if they go to their buckets
-	failed error  // an I/O error after which the changes can't be trusted
+	state  state  // initially a copy of the log's state
+	frame  *frame // changes to journal; nil when writing directly to the buckets
+	failed error  // I/O error that invalidated the transaction
 
-	// The batch that Seal will end.
+	// The current, unsealed batch.
 	pending   []pendingRecord
 	batch     batch
 	histories map[string][]int // subject -> positions in pending
@@ -51,13 +49,11 @@ type pendingRecord struct {
 	pos  int
 }
 
-// Begin starts a transaction. There is one at a time: ErrBusy says that one
-// is open.
+// Begin starts a transaction. It returns ErrBusy if another transaction is open.
 func (l *Log) Begin() (*Tx, error) { return l.begin(!l.journals) }
 
-// Flush empties the journal, if there is one, by a commit of the writer's. The
-// file, and a copy of the newest view, are then whole for a program that knows
-// no journal.
+// Flush moves any journalled changes into the main buckets. Only the writer may call it. Afterwards, versions
+// without journal support can read everything in the file, or in a copy of the latest view.
 func (l *Log) Flush() error {
 	if l.Flushed() {
 		return nil
@@ -70,7 +66,7 @@ func (l *Log) Flush() error {
 	return guarded(func() error { _, err := tx.Commit(); return err })
 }
 
-// Flushed reports whether nothing is only in the journal.
+// Flushed reports whether the journal is empty.
 func (l *Log) Flushed() bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -126,7 +122,7 @@ func (l *Log) newTx() (*Tx, error) {
 	return tx, nil
 }
 
-// check says whether the transaction can still be used.
+// check returns an error if the transaction is closed or has failed.
 func (tx *Tx) check() error {
 	if tx.bolt == nil {
 		return fmt.Errorf("transaction: %w", ErrClosed)
@@ -134,7 +130,7 @@ func (tx *Tx) check() error {
 	return tx.failed
 }
 
-// fail remembers an I/O error, so that half of a change is never committed.
+// fail records an I/O error so that a partial change is never committed.
 func (tx *Tx) fail(doing string, err error) error {
 	if err != nil {
 		tx.failed = fmt.Errorf("%s: %w", doing, err)
@@ -142,11 +138,10 @@ func (tx *Tx) fail(doing string, err error) error {
 	return tx.failed
 }
 
-// size returns the number of leaves, those of the unsealed batch included.
+// size returns the number of leaves, including unsealed records.
 func (tx *Tx) size() uint64 { return tx.state.size + uint64(len(tx.pending)) }
 
-// Lookup returns the log index of the record that an author gave an id, those
-// of this transaction included.
+// Lookup returns the log index of the record with the given author and ID, including uncommitted records.
 func (tx *Tx) Lookup(author string, id [16]byte) (index uint64, found bool, err error) {
 	if err := tx.check(); err != nil {
 		return 0, false, err
@@ -154,11 +149,9 @@ func (tx *Tx) Lookup(author string, id [16]byte) (index uint64, found bool, err 
 	return tx.b.lookupID(author, id)
 }
 
-// Add appends a record, which stands at position pos of the ledger entry at
-// ledgerIndex, and returns its log index. All records between two seals are
-// of one ledger entry, in its order. A record whose (author, id) is there
-// already is refused, so ask Lookup first. An error leaves the log without
-// the record.
+// Add appends the record at position pos of ledger entry ledgerIndex, and returns its log index. All records between
+// two seals must come from one ledger entry, in order. A duplicate (author, ID) is an error, so call Lookup first.
+// On error, the record is not added.
 func (tx *Tx) Add(ledgerIndex uint64, pos int, r Record) (index uint64, err error) {
 	if err := tx.check(); err != nil {
 		return 0, err
@@ -183,7 +176,7 @@ func (tx *Tx) Add(ledgerIndex uint64, pos int, r Record) (index uint64, err erro
 		return 0, misused("record %d of ledger entry %d has the author and id of leaf %d", pos, ledgerIndex, at)
 	}
 	index = tx.size()
-	if err := tx.fail("filing an id", tx.b.putID(r.Author, r.ID, index)); err != nil {
+	if err := tx.fail("indexing a record ID", tx.b.putID(r.Author, r.ID, index)); err != nil {
 		return 0, err
 	}
 	if len(tx.pending) == 0 {
@@ -197,9 +190,8 @@ func (tx *Tx) Add(ledgerIndex uint64, pos int, r Record) (index uint64, err erro
 	return index, nil
 }
 
-// Last returns the newest entry of a history and the number of its entries,
-// those of this transaction included; the time of one that no seal covers
-// yet is 0. A count of 0 says that there is no such history.
+// Last returns a history's latest entry and its length, including uncommitted records. An unsealed entry has time 0.
+// The count is 0 if the history does not exist.
 func (tx *Tx) Last(subject string) (e verify.Entry, count uint64, err error) {
 	if err := tx.check(); err != nil {
 		return e, 0, err
@@ -222,8 +214,7 @@ func (tx *Tx) Last(subject string) (e verify.Entry, count uint64, err error) {
 	return entries[0], count, nil
 }
 
-// Count returns the number of entries of a history, those of this transaction
-// included.
+// Count returns the length of a history, including uncommitted records.
 func (tx *Tx) Count(subject string) (uint64, error) {
 	if err := tx.check(); err != nil {
 		return 0, err
@@ -241,8 +232,7 @@ func (tx *Tx) AtLeast(subject string, n int) (bool, error) {
 	return tx.b.atLeast(subject, n-len(tx.histories[subject]))
 }
 
-// History returns the entries of a history, oldest first, as Last does; nil
-// if there is no such history.
+// History returns a history's entries, oldest first, or nil if it does not exist. Unsealed entries have time 0.
 func (tx *Tx) History(subject string) ([]verify.Entry, error) {
 	if err := tx.check(); err != nil {
 		return nil, err
@@ -292,34 +282,31 @@ func (tx *Tx) reader() *reader {
 	return &reader{b: &tx.b, origin: tx.log.origin, origins: tx.state.origins, ledger: tx.log.ledger}
 }
 
-// State returns the value of a state of the rooms above, or nil. The value is
-// the caller's to keep.
+// State returns a copy of the application state stored under key, or nil.
 func (tx *Tx) State(key string) []byte {
 	if tx.check() != nil {
-		return nil // Commit will say it
+		return nil // Commit reports the error
 	}
 	return bytes.Clone(tx.b.state.Get([]byte(key)))
 }
 
-// PutState sets a state, or deletes it if the value is nil. Keys are not
-// empty and at most 32 KiB; values had better stay under 1.5 KiB. An error
-// comes out of Commit.
+// PutState stores application state, or deletes it if value is nil. Keys must be 1 byte to 32 KiB long, and values
+// should be under 1.5 KiB. Any error is reported by Commit.
 func (tx *Tx) PutState(key string, value []byte) {
 	switch {
 	case tx.check() != nil:
 	case value == nil:
-		tx.fail("deleting a state", tx.b.state.Delete([]byte(key)))
+		tx.fail("deleting state", tx.b.state.Delete([]byte(key)))
 	default:
-		tx.fail("putting a state", tx.b.state.Put([]byte(key), bytes.Clone(value)))
+		tx.fail("storing state", tx.b.state.Put([]byte(key), bytes.Clone(value)))
 	}
 }
 
-// SetApplied says which ledger entry was taken in last.
+// SetApplied records the last applied ledger entry.
 func (tx *Tx) SetApplied(index, term uint64) { tx.state.index, tx.state.term = index, term }
 
-// SetOrigin says of which origin the seals from here on are: a log that goes
-// on from another one begins with leaves that are not of its own. It is called
-// between batches.
+// SetOrigin sets the origin of subsequent seals. A recovered log needs this because it begins with its predecessor's
+// leaves. Call it only between batches.
 func (tx *Tx) SetOrigin(origin string) {
 	s := &tx.state
 	if originAt(s.origins, s.size, tx.log.origin) != origin {
@@ -327,15 +314,13 @@ func (tx *Tx) SetOrigin(origin string) {
 	}
 }
 
-// Head returns the size and the root right after the newest seal, those of
-// this transaction included.
+// Head returns the tree size and root at the latest seal, which may be uncommitted.
 func (tx *Tx) Head() (size uint64, root [32]byte) { return tx.state.size, tx.state.root }
 
-// Newest returns the newest seal, those of this transaction included.
+// Newest returns the latest seal, which may be uncommitted.
 func (tx *Tx) Newest() verify.Seal { return tx.state.seal }
 
-// Consistency returns the RFC 6962 consistency proof between the tree of the
-// first from leaves and that right after the newest seal.
+// Consistency returns the RFC 6962 consistency proof between tree size from and the size at the latest seal.
 func (tx *Tx) Consistency(from uint64) ([][32]byte, error) {
 	switch err := tx.check(); {
 	case err != nil:
@@ -346,5 +331,5 @@ func (tx *Tx) Consistency(from uint64) ([][32]byte, error) {
 	return tx.b.proveNodes(proof.Consistency(from, tx.state.size))
 }
 
-// SetConfiguration keeps opaque bytes of the rooms above.
+// SetConfiguration stores an opaque configuration for the caller.
 func (tx *Tx) SetConfiguration(c []byte) { tx.state.configuration = bytes.Clone(c) }

@@ -13,12 +13,10 @@ import (
 // tileWidth is the number of hashes of a full C2SP tile.
 const tileWidth = 256
 
-// View is the log as it was right after a seal: all of it, unchanged for as
-// long as it is held, while the writer goes on. It is one read transaction of
-// bbolt and the index trie of that moment. It is safe for concurrent use.
+// View is an immutable snapshot of the log immediately after a seal. It consists of a bbolt read transaction and the
+// matching index trie, and is safe for concurrent use.
 //
-// A view keeps the pages that it sees from being used again, so the file
-// grows while one is held: hold it for a request, not for a day.
+// A view prevents bbolt from reusing its pages, so the file grows while the view is held. Release views promptly.
 type View struct {
 	Size uint64      // number of leaves
 	Root [32]byte    // RFC 6962 tree hash at Size
@@ -32,19 +30,17 @@ type View struct {
 	refs    atomic.Int64
 }
 
-// newView begins a read transaction on the newest commit, whose state is s.
-// Only the writer commits, and it is the writer who calls this, so no other
-// commit comes between.
+// newView opens a view of the latest commit, whose state is s. Only the writer calls it, so no commit can intervene.
 func (l *Log) newView(s *state) (*View, error) {
 	bolt, err := l.db.Begin(false)
 	if err != nil {
-		return nil, fmt.Errorf("beginning to read: %w", err)
+		return nil, fmt.Errorf("begin read transaction: %w", err)
 	}
 	v := &View{log: l, bolt: bolt}
 	if v.b, err = bucketsOf(bolt); err != nil {
 		return nil, err
 	}
-	s.journal.show(&v.b)
+	s.journal.overlay(&v.b)
 	v.fill(s)
 	v.refs.Store(1)
 	l.mu.Lock()
@@ -57,8 +53,7 @@ func (v *View) fill(s *state) {
 	v.Size, v.Root, v.Seal, v.trie, v.origins = s.size, s.root, s.seal, s.trie, s.origins
 }
 
-// View returns the newest view, held for the caller, who must release it. It
-// is nil while the log has no seal, and after Close.
+// View returns the latest view, which the caller must release. It returns nil before the first seal and after Close.
 func (l *Log) View() *View {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -68,15 +63,15 @@ func (l *Log) View() *View {
 	return l.view.Hold()
 }
 
-// Views returns how many views are held. While an old one is, the file grows.
+// Views returns the number of open views. The file grows while an old view is open.
 func (l *Log) Views() int {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return l.views
 }
 
-// Hold holds the view once more and returns it. The caller must have it on
-// hold already, or be the writer before its next Commit.
+// Hold adds a reference to the view and returns it. The caller must already hold a reference, or be the writer
+// before its next Commit.
 func (v *View) Hold() *View {
 	for {
 		n := v.refs.Load()
@@ -89,7 +84,7 @@ func (v *View) Hold() *View {
 	}
 }
 
-// Release ends one hold. With the last the view ends.
+// Release drops a reference. Dropping the last reference closes the view.
 func (v *View) Release() {
 	switch n := v.refs.Add(-1); {
 	case n > 0:
@@ -97,7 +92,7 @@ func (v *View) Release() {
 	case n < 0:
 		panic("log: Release of a view that was released")
 	}
-	v.bolt.Rollback() // a read transaction: nothing can fail
+	v.bolt.Rollback() // cannot fail for a read transaction
 	l := v.log
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -106,8 +101,7 @@ func (v *View) Release() {
 	}
 }
 
-// check refuses work on a view that has ended; to be called with it held is
-// the caller's duty, and this finds the plain slips only.
+// check detects use after release. It is best effort: callers must still hold a reference.
 func (v *View) check() error {
 	if v.refs.Load() <= 0 {
 		return fmt.Errorf("view: %w", ErrClosed)
@@ -120,7 +114,7 @@ func (v *View) batch(index uint64) (in *batch, err error) {
 	return in, err
 }
 
-// leaf checks that the view has a leaf.
+// leaf checks that index is within the view.
 func (v *View) leaf(index uint64) error {
 	if err := v.check(); err != nil {
 		return err
@@ -154,9 +148,8 @@ func (v *View) AtLeast(subject string, n int) (has bool, err error) {
 	return has, err
 }
 
-// IndexProof returns the bytes of the proof that leads from the history of a
-// subject, or from there being none, to the seal's index root. One of absence
-// shows the key and value of another history.
+// IndexProof returns an encoded proof of the subject's presence or absence under the seal's index root. A proof of
+// absence reveals the key and value of a neighbouring history.
 func (v *View) IndexProof(subject string) ([]byte, error) {
 	if err := v.check(); err != nil {
 		return nil, err
@@ -179,8 +172,8 @@ func (v *View) Inclusion(index uint64) (hashes [][32]byte, err error) {
 	return hashes, err
 }
 
-// Consistency returns the RFC 6962 consistency proof between the tree of the
-// first from leaves and that at Size; empty if from is 0 or Size.
+// Consistency returns the RFC 6962 consistency proof between tree sizes from and Size. The proof is empty if from is
+// 0 or Size.
 func (v *View) Consistency(from uint64) (hashes [][32]byte, err error) {
 	if err := v.covers(from); err != nil {
 		return nil, err
@@ -189,8 +182,7 @@ func (v *View) Consistency(from uint64) (hashes [][32]byte, err error) {
 	return hashes, err
 }
 
-// RootAt returns the RFC 6962 tree hash of the first size leaves. It need not
-// be a size that any tree head was cut at.
+// RootAt returns the RFC 6962 tree hash at any size, whether or not a checkpoint has that size.
 func (v *View) RootAt(size uint64) (root [32]byte, err error) {
 	if err := v.covers(size); err != nil {
 		return root, err
@@ -199,7 +191,7 @@ func (v *View) RootAt(size uint64) (root [32]byte, err error) {
 	return root, err
 }
 
-// covers checks that the view has a tree of the given size.
+// covers checks that size does not exceed the view's size.
 func (v *View) covers(size uint64) error {
 	if err := v.check(); err != nil {
 		return err
@@ -210,8 +202,8 @@ func (v *View) covers(size uint64) error {
 	return nil
 }
 
-// Leaf returns the bytes of a leaf: a record's note, read from the ledger and
-// checked against the tree, or a seal. They must not be changed.
+// Leaf returns the bytes of a seal, or of a record read from the ledger and verified against the tree. The caller
+// must not modify them.
 func (v *View) Leaf(index uint64) (leaf []byte, err error) {
 	if err := v.leaf(index); err != nil {
 		return nil, err
@@ -220,8 +212,8 @@ func (v *View) Leaf(index uint64) (leaf []byte, err error) {
 	return leaf, err
 }
 
-// Leaves calls fn with the bytes of several leaves. Given in the order of the
-// log, those of one ledger entry cost two reads of it.
+// Leaves calls fn with the bytes of each requested leaf. If indices is sorted, each ledger entry is read at most
+// twice.
 func (v *View) Leaves(indices []uint64, fn func(index uint64, leaf []byte) error) error {
 	if err := v.check(); err != nil {
 		return err
@@ -252,8 +244,7 @@ func (v *View) LeafHash(index uint64) (hash [32]byte, err error) {
 	return hash, err
 }
 
-// Time returns the log time of a leaf in milliseconds since 1970 UTC: that of
-// the seal of its batch.
+// Time returns a leaf's log time, which is the time of its batch's seal, in Unix milliseconds.
 func (v *View) Time(index uint64) (int64, error) {
 	if err := v.leaf(index); err != nil {
 		return 0, err
@@ -265,8 +256,7 @@ func (v *View) Time(index uint64) (int64, error) {
 	return in.time, nil
 }
 
-// Find returns the log index of the leaf with a hash. If several have it, any
-// of them.
+// Find returns the log index of a leaf with the given hash. If several leaves match, it returns any one of them.
 func (v *View) Find(hash [32]byte) (index uint64, ok bool, err error) {
 	if err := v.check(); err != nil {
 		return 0, false, err
@@ -275,7 +265,7 @@ func (v *View) Find(hash [32]byte) (index uint64, ok bool, err error) {
 	return index, ok, err
 }
 
-// Lookup returns the log index of the record that an author gave an id.
+// Lookup returns the log index of the record with the given author and ID.
 func (v *View) Lookup(author string, id [16]byte) (index uint64, ok bool, err error) {
 	if err := v.check(); err != nil {
 		return 0, false, err
@@ -284,9 +274,8 @@ func (v *View) Lookup(author string, id [16]byte) (index uint64, ok bool, err er
 	return index, ok, err
 }
 
-// Place returns where the bytes of a leaf lie: a record's at position pos of
-// the ledger entry at ledgerIndex; a seal's nowhere, though the entry whose
-// records it seals is given.
+// Place returns a record's ledger entry and its position within that entry. Seals are not stored in the ledger; for
+// a seal, Place returns the entry whose records it seals.
 func (v *View) Place(index uint64) (ledgerIndex uint64, pos int, seal bool, err error) {
 	if err := v.leaf(index); err != nil {
 		return 0, 0, false, err
@@ -301,8 +290,7 @@ func (v *View) Place(index uint64) (ledgerIndex uint64, pos int, seal bool, err 
 	return in.ledger, int(in.pos(index - in.first)), false, nil
 }
 
-// IsSeal says whether leaf size-1 is a seal, so that a tree head may be cut
-// at this size.
+// IsSeal reports whether leaf size-1 is a seal, which makes size a valid checkpoint size.
 func (v *View) IsSeal(size uint64) bool {
 	if size == 0 || v.leaf(size-1) != nil {
 		return false
@@ -321,8 +309,8 @@ func (v *View) Tile(level int, n uint64, width int) (hashes []byte, err error) {
 	return hashes, err
 }
 
-// Entries returns a C2SP tlog-tiles entry bundle: the first width leaves of
-// bundle n, each after its length as a uint16.
+// Entries returns a C2SP tlog-tiles entry bundle: the first width leaves of bundle n, each prefixed with its uint16
+// length.
 func (v *View) Entries(n uint64, width int) (bundle []byte, err error) {
 	if err := v.tile(0, n, width); err != nil {
 		return nil, err

@@ -71,7 +71,7 @@ func TestAuditNamesDamage(t *testing.T) {
 			[]string{"the history of " + vehicle + " has 9 records, tree.db lists 0"}},
 		{"what the index commits to", in("tree.db", func(p string) {
 			alter(t, p, "histories", key[:], func(v []byte) []byte { v[31] ^= 1; return v })
-		}), nil, []string{"tree.db: ", "its histories give the index root"}},
+		}), nil, []string{"tree.db: ", "the histories hash to index root"}},
 		{"the first place that a history lists", in("tree.db", func(p string) {
 			alter(t, p, "histories", key[:], func(v []byte) []byte { return otherFirst(v, leaf) })
 		}), nil, []string{"entry 0 of the history of " + vehicle + " is wrong in tree.db"}},

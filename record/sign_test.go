@@ -62,7 +62,7 @@ func TestSignaturesAreSorted(t *testing.T) {
 	_, err = Sign(text, testKey("maker.example", "b"))
 	refused(t, err, "author", "the record is by assoc.example, the signature by maker.example")
 	_, err = Sign(text)
-	refused(t, err, "note_form", "it has no signature")
+	refused(t, err, "note_form", "no signature")
 }
 
 func TestADraftIsCheckedAsOpenWould(t *testing.T) {

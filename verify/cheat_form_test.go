@@ -22,31 +22,31 @@ func last(s string) func(*world) []byte {
 // The file itself: one JSON document in one form.
 var formCheats = []cheat{
 	{name: "a field twice", do: last(`,"tlog_proof":"c2sp.org/tlog-proof@v1\n"}` + "\n"), code: "proof_form < json_form", says: `field "tlog_proof" is out of order or duplicated`},
-	{name: "an unknown field", do: last(`,"zone":"UTC"}` + "\n"), code: "proof_form", says: "a field that does not belong there"},
+	{name: "an unknown field", do: last(`,"zone":"UTC"}` + "\n"), code: "proof_form", says: "an unexpected or missing field"},
 	{name: "fields out of order", do: last(`,"a":1}` + "\n"), code: "proof_form < json_form", says: `field "a" is out of order or duplicated`},
-	{name: "an unknown field in an entry", do: replaced(`{"index":16,`, `{"author":"x","index":16,`), code: "proof_form", says: "a field that does not belong there"},
-	{name: "an unknown field in a history", do: replaced(`,"subject":"governance"}`, `,"size":1,"subject":"governance"}`), code: "proof_form", says: "a field that does not belong there"},
+	{name: "an unknown field in an entry", do: replaced(`{"index":16,`, `{"author":"x","index":16,`), code: "proof_form", says: "an unexpected or missing field"},
+	{name: "an unknown field in a history", do: replaced(`,"subject":"governance"}`, `,"size":1,"subject":"governance"}`), code: "proof_form", says: "an unexpected or missing field"},
 	{name: "no format", do: replaced(`"format":"milepost/proof@v1",`, ``), code: "proof_form", says: `"" is not milepost/proof@v1`},
 	{name: "another format", do: replaced(`"format":"milepost/proof@v1",`, `"format":"milepost/proof@v2",`), code: "proof_form", says: `"milepost/proof@v2" is not milepost/proof@v1`},
 	{name: "a subject that is none", do: replaced(`"subject":"vehicle/`+vinA+`","tlog_proof"`, `"subject":"vehicle/1N4
 X","tlog_proof"`), code: "proof_form < json_form", says: "character U+000A is not allowed"},
 	{name: "a subject of two lines", do: replaced(`"subject":"vehicle/`+vinA+`","tlog_proof"`, `"subject":"vehicle/1N4\nX","tlog_proof"`), code: "proof_form", says: "subject: not a proof file: \"1N4\\nX\" is not a VIN"},
 	{name: "no seal", do: doctored(func(w *world, f *verify.File) { f.Seal = nil }), code: "seal_form", says: "not a seal"},
-	{name: "a subject that is no text", do: replaced(`"subject":"vehicle/`+vinA+`","tlog_proof"`, `"subject":17,"tlog_proof"`), code: "proof_form", says: "a field that does not belong there, or lacks one"},
+	{name: "a subject that is no text", do: replaced(`"subject":"vehicle/`+vinA+`","tlog_proof"`, `"subject":17,"tlog_proof"`), code: "proof_form", says: "an unexpected or missing field"},
 	{name: "a note that is no text", do: func(w *world) []byte {
 		b := w.file(vinA).Bytes()
 		i := bytes.Index(b, []byte(`"index":16,"note":"`)) + len(`"index":16,"note":`)
 		j := i + bytes.Index(b[i:], []byte(`","time"`)) + 1
 		return append(append(bytes.Clone(b[:i]), "true"...), b[j:]...)
-	}, code: "proof_form", says: "a field that does not belong there, or lacks one"},
+	}, code: "proof_form", says: "an unexpected or missing field"},
 	{name: "null", do: replaced(`"time":1777896000000}],"index_proof"`, `"time":null}],"index_proof"`), code: "proof_form < json_form", says: "null is not allowed"},
 	{name: "an index with a fraction", do: replaced(`"index":16,`, `"index":16.0,`), code: "proof_form < json_form", says: "numbers must be integers"},
 	{name: "an index with an exponent", do: replaced(`"index":16,`, `"index":16e0,`), code: "proof_form < json_form", says: "numbers must be integers"},
 	{name: "an index with a leading zero", do: replaced(`"index":16,`, `"index":016,`), code: "proof_form < json_form", says: "not a canonical integer"},
 	{name: "minus zero", do: replaced(`"index":0,`, `"index":-0,`), code: "proof_form < json_form", says: "not a canonical integer"},
 	{name: "an index beyond 2^53", do: replaced(`"index":16,`, `"index":9007199254740992,`), code: "proof_form < json_form", says: "not a canonical integer"},
-	{name: "a negative index", do: replaced(`"index":16,`, `"index":-16,`), code: "proof_form", says: "index and time are not negative"},
-	{name: "a number in quotes", do: replaced(`"index":16,`, `"index":"16",`), code: "proof_form", says: "a field that does not belong there"},
+	{name: "a negative index", do: replaced(`"index":16,`, `"index":-16,`), code: "proof_form", says: "index and time must not be negative"},
+	{name: "a number in quotes", do: replaced(`"index":16,`, `"index":"16",`), code: "proof_form", says: "an unexpected or missing field"},
 	{name: "a space", do: replaced(`"index":16,`, `"index": 16,`), code: "proof_form < json_form", says: "a JSON value is expected"},
 	{name: "a needless escape", do: replaced(`"format"`, `"f\u006frmat"`), code: "proof_form < json_form", says: "unsupported escape sequence"},
 	{name: "a byte before the file", do: func(w *world) []byte { return append([]byte("\ufeff"), w.file(vinA).Bytes()...) }, code: "proof_form < json_form", says: "a JSON value is expected"},
@@ -58,7 +58,7 @@ X","tlog_proof"`), code: "proof_form < json_form", says: "character U+000A is no
 	{name: "64 MiB and a byte", do: func(w *world) []byte {
 		b := w.file(vinA).Bytes()
 		return append(b, bytes.Repeat([]byte("\n"), 64<<20+1-len(b))...)
-	}, code: "too_large", says: "at most 67108864 bytes"},
+	}, code: "too_large", says: "limit of 67108864 bytes"},
 	{name: "nesting without end", do: func(w *world) []byte { return []byte(strings.Repeat(`{"a":`, 1<<20) + "\n") }, code: "proof_form < json_form", says: "nested too deeply"},
 	{name: "a million empty lists", do: func(w *world) []byte { return []byte(`{"a":[` + strings.Repeat(`[],`, 1<<20) + "[]]}\n") }, code: "proof_form < json_form", says: "too many values"},
 	{name: "more histories than may be", do: doctored(func(w *world, f *verify.File) {
@@ -71,14 +71,14 @@ X","tlog_proof"`), code: "proof_form < json_form", says: "character U+000A is no
 		entries := strings.Repeat("{},", verify.MaxEntries) + "{}"
 		return []byte(`{"format":"milepost/proof@v1","histories":[{"entries":[` + entries + `],"index_proof":""}]}` + "\n")
 	}, code: "proof_form", says: "at most 131072 entries are allowed"},
-	{name: "an entry with note and hash", do: replaced(`{"index":16,`, `{"index":16,"leaf_hash":"`+strings.Repeat("0", 64)+`",`), code: "proof_form", says: "a note or a leaf hash, exactly one of them"},
-	{name: "an entry with neither note nor hash", do: replaced(`"entries":[{"index":0,`, `"entries":[{"index":0,"time":1},{"index":0,`), code: "proof_form", says: "a note or a leaf hash, exactly one of them"},
+	{name: "an entry with note and hash", do: replaced(`{"index":16,`, `{"index":16,"leaf_hash":"`+strings.Repeat("0", 64)+`",`), code: "proof_form", says: "either a note or a leaf hash"},
+	{name: "an entry with neither note nor hash", do: replaced(`"entries":[{"index":0,`, `"entries":[{"index":0,"time":1},{"index":0,`), code: "proof_form", says: "either a note or a leaf hash"},
 	{name: "a hash in capitals", do: func(w *world) []byte {
 		f := w.file(vinA)
 		e := at(w, car(f), "inspection")
 		e.Note, e.Hash = nil, hash{0xab}
 		return once(w, f.Bytes(), `"ab0`, `"AB0`)
-	}, code: "proof_form", says: "a field that does not belong there"},
+	}, code: "proof_form", says: "an unexpected or missing field"},
 	{name: "a short hash", do: func(w *world) []byte {
 		f := w.file(vinA)
 		e := at(w, car(f), "inspection")
@@ -89,20 +89,20 @@ X","tlog_proof"`), code: "proof_form < json_form", says: "character U+000A is no
 		f := w.file(vinA)
 		p := b64(car(f).IndexProof)
 		return once(w, f.Bytes(), p, loose(p))
-	}, code: "proof_form", says: "without loose bits"},
+	}, code: "proof_form", says: "not canonical padded base64"},
 	{name: "an index proof without padding", do: func(w *world) []byte {
 		f := w.file(vinA)
 		p := b64(car(f).IndexProof)
 		return once(w, f.Bytes(), p, strings.TrimRight(p, "="))
-	}, code: "proof_form", says: "not base64 with padding"},
+	}, code: "proof_form", says: "not canonical padded base64"},
 	{name: "a line break inside an index proof", do: func(w *world) []byte {
 		f := w.file(vinA)
 		p := b64(car(f).IndexProof)
 		return once(w, f.Bytes(), p, p[:40]+`\n`+p[40:])
-	}, code: "proof_form", says: "not base64 with padding"},
+	}, code: "proof_form", says: "not canonical padded base64"},
 	{name: "text that runs backwards", do: replaced(`"format":"milepost/proof@v1"`, `"format":"milepost/`+"\u202e"+`proof@v1"`), code: "proof_form < json_form", says: "character U+202E is not allowed"},
 	{name: "a byte that is no UTF-8", do: replaced(`"format":"milepost/proof@v1"`, `"format":"milepost/`+"\xff"+`proof@v1"`), code: "proof_form < json_form", says: "not valid UTF-8"},
-	{name: "bridges that are none", do: first(`"bridges":[],`), code: "proof_form", says: "a field that does not belong there"},
+	{name: "bridges that are none", do: first(`"bridges":[],`), code: "proof_form", says: "an unexpected or missing field"},
 	{name: "a seal with a seventh line", do: doctored(func(w *world, f *verify.File) { f.Seal = append(bytes.Clone(f.Seal), "more\n"...) }), code: "seal_form", says: "exactly six lines"},
 	{name: "a seal with a leading zero", do: doctored(func(w *world, f *verify.File) { f.Seal = once(w, f.Seal, "\n17\n", "\n017\n") }), code: "seal_form", says: "its index is not a canonical decimal"},
 	{name: "a seal time without milliseconds", do: doctored(func(w *world, f *verify.File) { f.Seal = once(w, f.Seal, "12:00:00.000Z", "12:00:00Z") }), code: "seal_form", says: "not a log time"},
@@ -153,7 +153,7 @@ var recordFormCheats = []cheat{
 	{name: "a record without signature", do: doctored(func(w *world, f *verify.File) {
 		e := at(w, car(f), "newest")
 		e.Note = e.Note[:bytes.Index(e.Note, []byte("\n\n"))+2]
-	}), code: "record < note_form", says: "it has no signature"},
+	}), code: "record < note_form", says: "no signature"},
 	{name: "a record signed under another name", do: doctored(func(w *world, f *verify.File) {
 		e := at(w, car(f), "newest")
 		e.Note = w.signed(strings.SplitAfter(string(e.Note), "}\n")[0], w.workshop(maker))

@@ -159,10 +159,10 @@ var governanceCheats = []cheat{
 	}), code: "newer_needed", says: "the log is at feature level 3, this program at 2"},
 	{name: "a governance record of an unknown type", do: lie(func(w *world) {
 		w.add(envelope{"senate.convened/1", w.govs[0].Name(), []string{"governance"}, obj("level", 2, "prev", w.prev("governance")), nil}, two(w)...)
-	}), code: "newer_needed", says: "a record of type senate.convened/1 decides who may write"},
+	}), code: "newer_needed", says: "a record of type senate.convened/1 affects authority"},
 	{name: "a member record of an unknown type", do: lie(func(w *world) {
 		w.add(envelope{"member.knighted/1", w.govs[0].Name(), []string{"member/" + dealer}, obj("name", dealer, "prev", w.prev("member/"+dealer), "reason", "unpaid"), nil}, two(w)...)
-	}), code: "newer_needed", says: "a record of type member.knighted/1 decides who may write"},
+	}), code: "newer_needed", says: "a record of type member.knighted/1 affects authority"},
 
 	{name: "a member admitted by one governor of two", do: admitted(nil, nil, func(w *world) []certs.Signer { return w.govs[:1] }),
 		code: "authority < threshold", says: "exactly 2 governors must sign, but the record has 1 signatures"},

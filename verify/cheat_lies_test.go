@@ -85,7 +85,7 @@ var keyCheats = []cheat{
 		w.reading(dealer, vinA, 32000, late)
 		w.seal()
 		w.addKey(dealer, late, "record")
-	}), code: "record < key_early", says: "counts only after log index 20"},
+	}), code: "record < key_early", says: "is valid only after log index 20"},
 	{name: "a key that was revoked before", do: lie(func(w *world) {
 		w.reading(dealer, vinA, 32000, w.workshop(dealer))
 	}), code: "record < key_revoked", says: "was revoked at index 14 (retired)"},
@@ -106,18 +106,18 @@ var keyCheats = []cheat{
 		sig, err := w.spare(dealer).Sign([]byte(strings.Replace(text, "32000", "33000", 1)))
 		w.must(err)
 		return sig.Bytes
-	}), code: "record < signature", says: "does not fit the record"},
+	}), code: "record < signature", says: "does not match the record"},
 	{name: "a signature with S of L and more", do: resigned(func(w *world, _ string, sig []byte) []byte {
 		s := new(big.Int).Add(little(sig[32:]), order)
 		return append(sig[:32:32], littleBytes(s)...)
-	}), code: "record < signature", says: "does not fit the record"},
+	}), code: "record < signature", says: "does not match the record"},
 	{name: "a signature whose R is the neutral element", do: resigned(func(w *world, text string, _ []byte) []byte {
 		v, err := certs.ParseVKey(w.spare(dealer).VKey())
 		w.must(err)
 		return identityR(seed(dealer+" "+w.name+" spare"), v.Public(), []byte(text))
-	}), code: "record < signature", says: "does not fit the record"},
+	}), code: "record < signature", says: "does not match the record"},
 	{name: "a signature cut short", do: resigned(func(w *world, _ string, sig []byte) []byte { return sig[:63] }),
-		code: "record < signature", says: "does not fit the record"},
+		code: "record < signature", says: "does not match the record"},
 	{name: "a member admitted with a key of small order", do: lie(func(w *world) {
 		vkey, _, sig := weakKey("weak.example")
 		w.admit("weak.example", func(b jcs.Value) jcs.Value {
@@ -126,13 +126,13 @@ var keyCheats = []cheat{
 			return b.With("keys", jcs.Texts([]string{vkey})).With("pop", jcs.Texts(pops))
 		}, "DLR")
 		forgedBy(w, readingOf("weak.example", vinA, 32000))
-	}), code: "record < key_weak", says: "it is of small order"},
+	}), code: "record < key_weak", says: "the point has small order"},
 	{name: "a key of small order added", do: lie(func(w *world) {
 		vkey, _, sig := weakKey(dealer)
 		w.add(envelope{"key.added/1", dealer, []string{"member/" + dealer}, obj("key", vkey, "name", dealer,
 			"pop", []string{b64(sig)}, "prev", w.prev("member/"+dealer), "use", "record"), as("office")}, w.office(dealer))
 		forgedBy(w, readingOf(dealer, vinA, 32000))
-	}), code: "record < key_weak", says: "it is of small order"},
+	}), code: "record < key_weak", says: "the point has small order"},
 	{name: "a key of small order that nobody registered", do: lie(func(w *world) {
 		forgedBy(w, readingOf(dealer, vinA, 32000))
 	}), code: "record < key_unknown", says: dealer + " has no record key"},
@@ -197,7 +197,7 @@ var ruleCheats = []cheat{
 	}), code: "record < origin", says: "the record belongs to another log"},
 	{name: "a type that the rules do not know", do: lie(func(w *world) {
 		w.add(envelope{"vehicle.painted/1", dealer, []string{"vehicle/" + vinA}, obj("colour", "red"), nil}, w.spare(dealer))
-	}), code: "record < unknown_type", says: "the rules of this log do not know vehicle.painted/1"},
+	}), code: "record < unknown_type", says: "the rules of this log do not enable vehicle.painted/1"},
 	{name: "a known type that the rules leave out", do: func(w *world) []byte {
 		w = founded(w.t, func(b jcs.Value) jcs.Value {
 			return b.With("rules", b.Get("rules").With("types", jcs.Texts([]string{"log.genesis/1", "member.admitted/1"})))
@@ -205,7 +205,7 @@ var ruleCheats = []cheat{
 		w.reading(dealer, vinA, 32000, w.workshop(dealer))
 		w.seal()
 		return w.file(vinA).Bytes()
-	}, code: "record < unknown_type", says: "the rules of this log do not know odometer.reading/1"},
+	}, code: "record < unknown_type", says: "the rules of this log do not enable odometer.reading/1"},
 	{name: "an unknown type by one who may not write it", do: func(w *world) []byte {
 		w = withType(w, "vehicle.painted/1", "MFR")
 		w.add(painted(vinA), w.workshop(dealer))
@@ -236,22 +236,22 @@ var ruleCheats = []cheat{
 			obj("imported", false, "make", "Nissan", "model", "Leaf", "model_year", 2029), nil}, w.workshop(maker))
 		w.seal()
 		return w.file(vinA).Bytes()
-	}, code: "record < field", says: "2029 lies more than two years ahead"},
+	}, code: "record < field", says: "2029 is more than two years ahead"},
 	{name: "a visit without a reading", do: lie(func(w *world) {
 		w.visit(dealer, vinA, strings.Repeat("0", 64), w.spare(dealer))
-	}), code: "record < reference", says: "is no odometer.reading/1 that stands before it"},
+	}), code: "record < reference", says: "is not an earlier odometer.reading/1"},
 	{name: "a visit with another car's reading", do: lie(func(w *world) {
 		w.visit(dealer, vinA, w.ref("other car"), w.spare(dealer))
-	}), code: "record < reference", says: "is no odometer.reading/1 that stands before it"},
+	}), code: "record < reference", says: "is not an earlier odometer.reading/1"},
 	{name: "a visit that takes a visit for a reading", do: lie(func(w *world) {
 		w.visit(dealer, vinA, w.ref("visit"), w.spare(dealer))
-	}), code: "record < reference", says: "is no odometer.reading/1 that stands before it"},
+	}), code: "record < reference", says: "is not an earlier odometer.reading/1"},
 	{name: "a visit before its reading", do: lie(func(w *world) {
 		reading := w.signed(w.text(readingOf(dealer, vinA, 32000)), w.spare(dealer))
 		h := leafHash(reading)
 		w.visit(dealer, vinA, fmt.Sprintf("%x", h), w.spare(dealer))
 		w.put(reading, "vehicle/"+vinA)
-	}), code: "record < reference", says: "is no odometer.reading/1 that stands before it"},
+	}), code: "record < reference", says: "is not an earlier odometer.reading/1"},
 	{name: "one record on the log twice", do: lie(func(w *world) {
 		w.put(w.leaves[w.places["newest"]], "vehicle/"+vinA)
 	}), code: "record < id_reused", says: "the author's record at log index 16 has the same id"},
@@ -269,7 +269,7 @@ var ruleCheats = []cheat{
 		w.seal()
 		w.clock = start.Add(10 * time.Hour).UnixMilli()
 		w.reading(inspector, vinA, 32000, w.spare(inspector))
-	}), code: "history_time", says: "its log time lies before that of log index 16"},
+	}), code: "history_time", says: "log time is before log index 16"},
 }
 
 // withType is a world whose rules know one more type than this program.

@@ -1,6 +1,5 @@
-// Package durable makes names last. A file that was written and synced is
-// there after a power loss only if its name is: that stands in its directory,
-// which has to be synced as well (fsync(2), Notes).
+// Package durable creates files and directories that survive a power failure. Syncing a new file is not enough: its
+// parent directory must be synced too (see fsync(2)).
 package durable
 
 import (
@@ -11,11 +10,10 @@ import (
 	"runtime"
 )
 
-// SyncDir makes what was created, renamed and removed in a directory outlast a
-// power loss. Errors are those of the system, with the path.
+// SyncDir makes file creations, renames and deletions in dir durable.
 func SyncDir(dir string) error {
 	if runtime.GOOS == "windows" {
-		return nil // a directory cannot be opened for syncing there
+		return nil // Windows cannot sync a directory
 	}
 	d, err := os.Open(dir)
 	if err != nil {
@@ -24,10 +22,10 @@ func SyncDir(dir string) error {
 	return errors.Join(d.Sync(), d.Close())
 }
 
-// MkdirAll is os.MkdirAll of directories that outlast a power loss.
+// MkdirAll is like os.MkdirAll, but makes the new directories durable.
 func MkdirAll(dir string, perm os.FileMode) error {
 	if _, err := os.Stat(dir); !errors.Is(err, fs.ErrNotExist) {
-		return os.MkdirAll(dir, perm) // there, or it says what is wrong
+		return os.MkdirAll(dir, perm) // succeeds for an existing directory; otherwise reports the cause
 	}
 	parent := filepath.Dir(dir)
 	if err := MkdirAll(parent, perm); err != nil {

@@ -7,19 +7,18 @@ import (
 	"path/filepath"
 )
 
-// WriteFile writes a file that outlasts a power loss. It is there whole, as it was
-// before, or not at all.
+// WriteFile writes a file atomically and durably. After a power failure, the path has either its previous state or
+// the complete new contents.
 func WriteFile(path string, data []byte, perm fs.FileMode) error {
 	return put(path, data, perm, os.Rename)
 }
 
-// Create is WriteFile of a file that must not be there yet; errors.Is tells
-// fs.ErrExist.
+// Create is like WriteFile, but fails with fs.ErrExist if the file already exists.
 func Create(path string, data []byte, perm fs.FileMode) error {
 	return put(path, data, perm, os.Link)
 }
 
-// put writes beside the path and then gives the file its name.
+// put writes a temporary file in the same directory, then calls name to move it into place.
 func put(path string, data []byte, perm fs.FileMode, name func(from, to string) error) error {
 	dir := filepath.Dir(path)
 	tmp, err := os.CreateTemp(dir, ".new-*")

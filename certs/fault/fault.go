@@ -1,19 +1,19 @@
-// Package fault holds the one error type that a person or a program sees:
-// a stable code, the place, what is wrong, and what to do about it.
+// Package fault defines the error type shown to users and API clients. Each error has a stable code, a location, a
+// message and an optional hint.
 package fault
 
 import "errors"
 
-// Error is a refusal of bad input. It is returned, never logged and returned.
+// Error is a user-facing error. Return it or log it, but not both.
 type Error struct {
-	Code  string // stable, lower case with underscores; package codes says what each means
+	Code  string // stable snake_case identifier, documented in package codes
 	Where string // the file, line, field or flag; may be empty
 	What  string // one sentence without a full stop
-	Hint  string // what to do; may be empty
+	Hint  string // suggested remedy; may be empty
 	Err   error  // the cause, if any
 }
 
-// New returns a refusal with the given code, place and sentence.
+// New returns an error with the given code, location and message.
 func New(code, where, what string) *Error {
 	return &Error{Code: code, Where: where, What: what}
 }

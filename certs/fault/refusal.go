@@ -2,14 +2,14 @@ package fault
 
 import "errors"
 
-// refusal marks an error as an answer.
+// refusal wraps an error marked by Refuse.
 type refusal struct{ error }
 
 func (r refusal) Unwrap() error { return r.error }
 
-// Refuse marks an error as an answer: what was asked for was looked at, and the
-// answer is no. Other errors say that it could not be looked at.
+// Refuse marks err as a definite rejection: the request was evaluated and denied. An unmarked error means that the
+// request could not be evaluated.
 func Refuse(err error) error { return refusal{err} }
 
-// Refused reports whether an error is such an answer.
+// Refused reports whether err was marked by Refuse.
 func Refused(err error) bool { return errors.As(err, new(refusal)) }

@@ -1,3 +1,3 @@
-// Package files reads and writes the files that a person names. Its errors say
-// which file it is, and why.
+// Package files reads and writes user-specified files. Reads have a size limit, regular files are replaced
+// atomically, and errors include the path and cause.
 package files

@@ -12,15 +12,14 @@ import (
 	"github.com/milepost-log/milepost/certs/fault"
 )
 
-// Owner is the user that a file belongs to.
+// Owner returns the user ID of a file's owner.
 func Owner(path string) (uid int, ok bool) {
 	uid, _, ok = Owners(path)
 	return uid, ok
 }
 
-// Advice is what to do about an error. That is its hint, but for a file that may not
-// be read or written: commands that ran as root leave such files behind, and Advice
-// says whose they are and how to hand them over.
+// Advice returns the error's hint or, for a permission error, a command that restores access to the file. Such
+// errors are usually caused by running an earlier command as root.
 func Advice(err error) string {
 	if !errors.Is(err, fs.ErrPermission) {
 		return fault.Hint(err)
@@ -36,21 +35,21 @@ func Advice(err error) string {
 	}
 	for ; path != "" && path != filepath.Dir(path); path = filepath.Dir(path) {
 		if uid, ok := Owner(path); ok {
-			return handOver(path, uid, os.Geteuid())
+			return accessCommand(path, uid, os.Geteuid())
 		}
 	}
 	return fault.Hint(err)
 }
 
-// handOver is the command by which a user gets at a file of another.
-func handOver(path string, owner, to int) string {
+// accessCommand returns a shell command that gives user to access to path.
+func accessCommand(path string, owner, to int) string {
 	if owner == to {
 		return "chmod -R u+rwX " + path
 	}
-	return fmt.Sprintf("sudo chown -R %s: %s   # it belongs to %s, this runs as %s", UserName(to), path, UserName(owner), UserName(to))
+	return fmt.Sprintf("sudo chown -R %s: %s   # owned by %s, but milepost is running as %s", UserName(to), path, UserName(owner), UserName(to))
 }
 
-// UserName is the name of a user, or the number where there is none.
+// UserName returns the user's name, or the numeric ID if the lookup fails.
 func UserName(uid int) string {
 	if u, err := user.LookupId(strconv.Itoa(uid)); err == nil {
 		return u.Username

@@ -2,5 +2,5 @@
 
 package files
 
-// Owners are the user and the group that a file belongs to; here that is told otherwise.
+// Owners always reports false on systems without Unix file ownership.
 func Owners(string) (uid, gid int, ok bool) { return 0, 0, false }

@@ -7,7 +7,7 @@ import (
 	"syscall"
 )
 
-// Owners are the user and the group that a file belongs to.
+// Owners returns the user and group IDs of a file.
 func Owners(path string) (uid, gid int, ok bool) {
 	info, err := os.Stat(path)
 	if err != nil {

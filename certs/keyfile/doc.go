@@ -1,20 +1,18 @@
-// Package keyfile keeps private keys on disk: one file, one key.
+// Package keyfile stores private keys on disk, one key per file.
 //
-// A key file is text, mode 0600, in a strict form of four lines:
+// A key file has mode 0600 and exactly four lines:
 //
 //	milepost/key@v1
 //	use: record
 //	name: dealer.example/lyon
 //	seed: <base64 of 32 bytes>
 //
-// With a passphrase the same four lines are encrypted as age encrypts to a
-// passphrase (scrypt, C2SP age), armored, so that `age --decrypt` opens the
-// file too.
+// With a passphrase, these lines are encrypted in the armoured age format (scrypt), so `age --decrypt` can also open
+// the file.
 //
-// It promises that an existing file is never overwritten, that a new file
-// is on the disk when WriteFile returns, that a file which others can read is
-// refused, and that a seed never shows when a Key is printed or logged. It
-// leaves to others how a passphrase is asked for, and what a key may sign.
-// It assumes that the file system honours O_EXCL and fsync. On systems
-// without POSIX modes (Windows) who can read the file is not checked.
+// The package never overwrites a file, syncs new files before WriteFile returns, rejects files that other users can
+// read, and omits the seed when a Key is printed or logged. Callers are responsible for obtaining passphrases and
+// deciding what a key may sign.
+//
+// The file system must honour O_EXCL and fsync. File permissions are not checked on Windows.
 package keyfile

@@ -19,23 +19,21 @@ import (
 	"github.com/milepost-log/milepost/certs/files"
 )
 
-// MaxSize is the largest key file that is read, in bytes.
+// MaxSize is the size limit for key files, in bytes.
 const MaxSize = 16 << 10
 
-// maxWorkFactor caps what opening a stranger's file can cost: scrypt with
-// 2^20 rounds takes about four seconds and 1 GiB of memory.
+// maxWorkFactor limits the cost of opening an untrusted file: scrypt with 2^20 rounds takes about four seconds and 1
+// GiB of memory.
 const maxWorkFactor = 20
 
-// WriteFile writes the key to a new file of mode 0600, encrypted if there is
-// a passphrase (nil for none), and returns when the file and its directory
-// entry are on the disk. An existing file is left alone: code
-// key_file_exists. A passphrase that is empty or holds a line break is
-// refused (key_passphrase), for a line break is what an editor or echo added.
+// WriteFile durably writes the key to a new file with mode 0600, encrypted unless passphrase is nil. It fails with
+// key_file_exists rather than overwrite a file. It fails with key_passphrase if the passphrase is empty or contains
+// a line break, which an editor or echo probably added by accident.
 func (k *Key) WriteFile(path string, passphrase []byte) error {
 	return k.writeFile(path, passphrase, 0)
 }
 
-// writeFile lets tests choose a work factor; 0 is age's own, about a second.
+// writeFile lets tests choose the work factor. 0 selects age's default, which takes about a second.
 func (k *Key) writeFile(path string, passphrase []byte, workFactor int) error {
 	if err := k.check(); err != nil {
 		return err
@@ -49,14 +47,14 @@ func (k *Key) writeFile(path string, passphrase []byte, workFactor int) error {
 	}
 	f, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
 	if errors.Is(err, fs.ErrExist) {
-		return fault.New("key_file_exists", path, "the file exists and is left as it is").
-			WithHint("choose another name; a key that was overwritten would be lost for ever")
+		return fault.New("key_file_exists", path, "the file already exists").
+			WithHint("choose another name; overwriting the file would destroy its key")
 	}
 	if err != nil {
-		return fmt.Errorf("new key file: %w", err)
+		return fmt.Errorf("create key file: %w", err)
 	}
 	if err := fill(f, content); err != nil {
-		// What is left behind would be half a key.
+		// Do not leave a partial key file behind.
 		return errors.Join(fmt.Errorf("write key file %s: %w", path, err), os.Remove(path))
 	}
 	if err := durable.SyncDir(filepath.Dir(path)); err != nil {
@@ -99,21 +97,20 @@ func encrypt(content, passphrase []byte, workFactor int) ([]byte, error) {
 
 func checkPassphrase(p []byte) error {
 	if len(p) == 0 || bytes.ContainsAny(p, "\r\n\x00") {
-		return fault.New("key_passphrase", "", "the passphrase is empty or holds a line break").
-			WithHint("give it without the newline at its end")
+		return fault.New("key_passphrase", "", "the passphrase is empty or contains a line break").
+			WithHint("remove the trailing newline")
 	}
 	return nil
 }
 
-// ReadKeyFile reads a key file. passphrase is asked only if the file is
-// encrypted; it may be nil. Codes of the errors:
+// ReadKeyFile reads a key file. passphrase is called only if the file is encrypted, and may be nil. The error codes
+// are:
 //
-//	key_file_open   group or others can read the file
-//	key_file        it cannot be opened, or is not a key file
-//	key_passphrase  it is encrypted and the passphrase is missing or wrong
+//	key_file_open   the file is accessible to its group or other users
+//	key_file        the file is unreadable or malformed
+//	key_passphrase  the passphrase is missing or wrong
 //
-// A symbolic link is followed, since secrets are often mounted as links: what
-// counts is the mode of the file that it leads to.
+// Secrets are often mounted as symbolic links, so links are followed and the target's mode is checked.
 func ReadKeyFile(path string, passphrase func() ([]byte, error)) (*Key, error) {
 	content, err := readPrivate(path)
 	if err != nil {
@@ -132,7 +129,7 @@ func readPrivate(path string) ([]byte, error) {
 	bad := func(what string, cause error) ([]byte, error) {
 		return nil, fault.New("key_file", path, what).Because(cause)
 	}
-	// Looked at before it is opened, for opening a named pipe would wait.
+	// Check the file type first, because opening a named pipe would block.
 	info, err := os.Stat(path)
 	if err != nil {
 		return bad("the key file cannot be read", files.Bare(err))
@@ -145,12 +142,12 @@ func readPrivate(path string) ([]byte, error) {
 		return bad("the key file cannot be read", files.Bare(err))
 	}
 	defer f.Close()
-	// Looked at again, for this is the file that is read.
+	// Check the mode of the open file, in case the path was replaced in the meantime.
 	if info, err = f.Stat(); err != nil {
 		return bad("the key file cannot be read", files.Bare(err))
 	}
 	if mode := info.Mode().Perm(); mode&0o077 != 0 && runtime.GOOS != "windows" {
-		return nil, fault.New("key_file_open", path, fmt.Sprintf("others can get at this private key: its mode is %04o", mode)).
+		return nil, fault.New("key_file_open", path, fmt.Sprintf("other users can access this private key: its mode is %04o", mode)).
 			WithHint("chmod 600 " + shellQuote(path))
 	}
 	content, err := io.ReadAll(io.LimitReader(f, MaxSize+1))
@@ -159,7 +156,7 @@ func readPrivate(path string) ([]byte, error) {
 	}
 	if len(content) == 0 {
 		return nil, fault.New("key_file", path, "the key file is empty").
-			WithHint("if the machine stopped while the key was made, no one has seen that key: delete it and make it again. If not, take the file from a backup")
+			WithHint("if the machine crashed while creating the key, delete the file and create a new key; otherwise restore the file from a backup")
 	}
 	if len(content) > MaxSize {
 		return bad(fmt.Sprintf("the file has more than %d bytes", MaxSize), nil)
@@ -188,7 +185,7 @@ func open(content []byte, passphrase func() ([]byte, error)) (*Key, error) {
 	}
 	p, err := passphrase()
 	if err != nil {
-		return nil, fault.New("key_passphrase", "", "the key file is encrypted and its passphrase could not be had").Because(err)
+		return nil, fault.New("key_passphrase", "", "cannot obtain the passphrase for the encrypted key file").Because(err)
 	}
 	text, err := decrypt(content, p)
 	if err != nil {
@@ -212,7 +209,7 @@ func decrypt(content, passphrase []byte) ([]byte, error) {
 		if len(mismatch.StanzaTypes) == 1 && mismatch.StanzaTypes[0] == "scrypt" {
 			return nil, fault.New("key_passphrase", "", "the passphrase does not open this key file")
 		}
-		return nil, fault.New("key_file", "", "the file is encrypted, but not to a passphrase")
+		return nil, fault.New("key_file", "", "the file is encrypted, but not with a passphrase")
 	}
 	if err != nil {
 		return nil, fault.New("key_file", "", "the encrypted key file is damaged").Because(err)

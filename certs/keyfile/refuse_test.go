@@ -88,7 +88,7 @@ func TestRefusedFiles(t *testing.T) {
 		if fault.Code(err) != "key_file" || !strings.HasPrefix(err.Error(), path+": ") {
 			t.Errorf("%s: %v, %v", name, k, err)
 		}
-		if content == "" && !strings.Contains(fault.Hint(err), "delete it") {
+		if content == "" && !strings.Contains(fault.Hint(err), "delete the file") {
 			t.Errorf("%s: what a crash left, and no word of what to do: %v", name, err)
 		}
 		if err != nil && strings.Contains(err.Error(), "AAECAwQF") {
@@ -131,7 +131,7 @@ func TestRefusedEncryption(t *testing.T) {
 	fmt.Fprint(w, lyon)
 	w.Close()
 	a.Close()
-	try("public key", out.Bytes(), "not to a passphrase")
+	try("public key", out.Bytes(), "the file is encrypted, but not with a passphrase")
 
 	sealed, err := encrypt([]byte(lyon), []byte("secret"), quick)
 	if err != nil {

@@ -12,38 +12,36 @@ import (
 	"github.com/milepost-log/milepost/record/jcs"
 )
 
-// adminFlags are the flags of what a member's own administrators do.
+// adminFlags returns the flags for commands signed by a member's administrator.
 func adminFlags(more ...cli.Flag) []cli.Flag {
 	return clientFlags(append([]cli.Flag{
-		&cli.StringFlag{Name: "admin", EnvVars: []string{"MILEPOST_ADMIN"}, Usage: "the administrator, an `ACTOR` of the member, who signs"},
-		&cli.StringFlag{Name: "admin-key", Usage: "the administrator's key `FILE`, instead of the cluster directory's"},
+		&cli.StringFlag{Name: "admin", EnvVars: []string{"MILEPOST_ADMIN"}, Usage: "sign as administrator `ACTOR`"},
+		&cli.StringFlag{Name: "admin-key", Usage: "read the administrator's key from `FILE` instead of the cluster directory"},
 	}, more...)...)
 }
 
-// administration is what an administrator of --as signs, and the node that it is
-// sent to.
+// administration collects records signed by an administrator of the --as member and submits them to a node.
 type administration struct {
 	*proposal.Administration
 	c *cli.Context
 	s *session
 }
 
-// administer asks a node for the member's present state and reads the
-// administrator's key.
+// administer fetches the member's current state and loads the administrator's key.
 func administer(c *cli.Context) (*administration, error) {
 	s, err := dial(c, true)
 	if err != nil {
 		return nil, err
 	}
 	a := &administration{&proposal.Administration{Actor: c.String("admin"), Now: clock}, c, s}
-	if a.State, err = s.situation(c, s.member); err != nil {
+	if a.State, err = s.governanceState(c, s.member); err != nil {
 		return nil, err
 	}
 	if a.Member, err = a.State.Member(s.member); err != nil {
 		return nil, err
 	}
 	if a.Actor == "" {
-		return nil, fault.New("usage", "--admin", "which administrator signs?").
+		return nil, fault.New("usage", "--admin", "an administrator is required").
 			WithHint("add --admin ACTOR; the administrators of " + s.member + " are " + strings.Join(a.Member.Administrators(), ", "))
 	}
 	path := c.String("admin-key")
@@ -55,13 +53,13 @@ func administer(c *cli.Context) (*administration, error) {
 		return nil, err
 	}
 	if k.Use != keyfile.UseAdmin {
-		return nil, fault.New("key_use", path, fmt.Sprintf("it is a key for the use %q: an admin key is needed", k.Use))
+		return nil, fault.New("key_use", path, fmt.Sprintf("expected an admin key, found a %q key", k.Use))
 	}
 	a.Signer, err = k.Signer()
 	return a, err
 }
 
-// send submits what was signed in one go, and says what became of it.
+// send submits the signed records as one batch and prints the results.
 func (a *administration) send() error {
 	ans, err := a.s.client.SubmitAgain(a.c.Context, a.Notes...)
 	if err != nil {
@@ -92,13 +90,13 @@ func roleCommand() *cli.Command {
 		}
 	}
 	return &cli.Command{
-		Name: "role", Usage: "what an actor inside a member may do, signed by an administrator",
+		Name: "role", Usage: "manage the roles of a member's staff and devices (administrators only)",
 		Subcommands: []*cli.Command{
-			{Name: "grant", Usage: "give an actor a role", ArgsUsage: "ACTOR ROLE", Flags: adminFlags(), Action: change("role.granted/1"),
-				Description: "Roles: administrator, technician, appraiser, customer, financier, support, arbitrator. A role counts through the\n" +
-					"keys that are bound to the actor."},
-			{Name: "revoke", Usage: "take a role from an actor", ArgsUsage: "ACTOR ROLE", Flags: adminFlags(), Action: change("role.revoked/1"),
-				Description: "At least two administrators always remain."},
+			{Name: "grant", Usage: "grant a role to an actor", ArgsUsage: "ACTOR ROLE", Flags: adminFlags(), Action: change("role.granted/1"),
+				Description: "Roles: administrator, technician, appraiser, customer, financier, support, arbitrator.\n" +
+					"A role applies to every key that is bound to the actor."},
+			{Name: "revoke", Usage: "revoke an actor's role", ArgsUsage: "ACTOR ROLE", Flags: adminFlags(), Action: change("role.revoked/1"),
+				Description: "A member must always have at least two administrators."},
 		},
 	}
 }

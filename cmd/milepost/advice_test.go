@@ -121,20 +121,20 @@ type trouble struct {
 
 var troubles = []trouble{
 	{"a slip in the cluster file", func(s *site) { s.edit("cluster.toml", "name = ", "nmae = 1\nname = ") }, "",
-		`wrong +config +.*line \d+: the key "nmae" is unknown`, `docs/architecture.md`, func(s *site) { s.edit("cluster.toml", "nmae = 1\n", "") }},
+		`wrong +config +.*line \d+: the key "nmae" is unknown`, `docs/configuration.md`, func(s *site) { s.edit("cluster.toml", "nmae = 1\n", "") }},
 	{"a slip in the environment", func(s *site) { s.env = []string{"MILEPOST_NDOE=lyon"} }, "",
-		`warning +config +the environment has MILEPOST_NDOE`, `correct the name, or unset it`, func(s *site) { s.env = nil }},
+		`warning +config +unknown environment variable MILEPOST_NDOE`, `correct the name, or unset it`, func(s *site) { s.env = nil }},
 	{"the cluster file has another address than the log", func(s *site) { s.edit("cluster.toml", s.address("lyon"), "127.0.0.1:1") }, "",
-		`warning +config +the log says that lyon is at .*, the cluster file says 127.0.0.1:1`, `set the address in its \[\[node\]\]`,
+		`warning +config +lyon is registered at .*, but the cluster file has 127.0.0.1:1`, `correct the address in the \[\[node\]\]`,
 		func(s *site) { s.edit("cluster.toml", "127.0.0.1:1", s.address("lyon")) }},
 	{"the founding file is missing", func(s *site) { s.away("founding.json") }, "",
-		`wrong +founding +.*founding.json: the founding file cannot be read: no such file`, `copy founding.json there from any other node`, func(s *site) { s.back("founding.json") }},
+		`wrong +founding +.*founding.json: the genesis file cannot be read: no such file`, `copy founding.json there from any other node`, func(s *site) { s.back("founding.json") }},
 	{"root made the founding file", func(s *site) { s.rootMade("founding.json") }, "",
-		`wrong +files +.*, who runs the node, can't get at .*founding.json`, `sudo (chown -R \S+: .*)`, nil},
+		`wrong +files +the node's user .* cannot access .*founding.json`, `sudo (chown -R \S+: .*)`, nil},
 	{"root made a database", func(s *site) { s.rootMade("data/lyon/heads.db") }, "",
-		`wrong +files +.*, who runs the node, can't get at .*heads.db`, `sudo (chown -R \S+: .*)`, nil},
+		`wrong +files +the node's user .* cannot access .*heads.db`, `sudo (chown -R \S+: .*)`, nil},
 	{"the policy is missing", func(s *site) { s.away("trust.policy") }, "",
-		`wrong +policy +.*trust.policy: it cannot be read: no such file`, "`(milepost cluster policy -o \\S+)`", nil},
+		`wrong +policy +.*trust.policy: cannot read the file: no such file`, "`(milepost cluster policy -o \\S+)`", nil},
 	{"the policy is of another log", func(s *site) {
 		s.away("trust.policy")
 		s.runs("sh", "-c", "milepost cluster genesis --dir other && cp other/trust.policy trust.policy")
@@ -143,9 +143,9 @@ var troubles = []trouble{
 	}},
 	{"others can read a key", func(s *site) { s.runs("chmod", "644", "keys/node_lyon.log.key") }, "",
 		`wrong +keys +.*its mode is 0644`, `(chmod 600 \S+)`, nil},
-	{"others can put keys there", func(s *site) { s.runs("chmod", "777", "keys") }, "", `wrong +keys +others may put files into`, `(chmod 700 \S+)`, nil},
+	{"others can put keys there", func(s *site) { s.runs("chmod", "777", "keys") }, "", `wrong +keys +other users can write to`, `(chmod 700 \S+)`, nil},
 	{"a key is missing", func(s *site) { s.away("keys/node_lyon.log.key") }, "",
-		`wrong +keys +.*node_lyon.log.key: the key file cannot be read`, `put it back from where the node's keys are kept`, func(s *site) { s.back("keys/node_lyon.log.key") }},
+		`wrong +keys +.*node_lyon.log.key: the key file cannot be read`, `restore the key file from your backup; if it is lost, register a new key`, func(s *site) { s.back("keys/node_lyon.log.key") }},
 	{"another key lies there", func(s *site) {
 		s.away("keys/node_lyon.log.key")
 		s.runs("milepost", "key", "new", "--use", "log", "--name", "some.example/other", "keys/node_lyon.log.key")
@@ -154,7 +154,7 @@ var troubles = []trouble{
 		s.back("keys/node_lyon.log.key")
 	}},
 	{"the clock is wrong", func(s *site) { s.env = []string{"TEST_CLOCK=-5m"} }, "",
-		`wrong +clock +-(300|299)\.\d s off the median.*can't lead`, `let a time service .* set the clock`, func(s *site) { s.env = nil }},
+		`wrong +clock +-(300|299)\.\d s off the median.*can't lead`, `synchronise the clock with a time service`, func(s *site) { s.env = nil }},
 	{"the node is down", func(s *site) { s.c.StopNode("lyon") }, "",
 		`warning +port +.* is free: the node is not running`, "`milepost node run --node lyon` starts it", func(s *site) { s.start("lyon") }},
 	{"its data is gone", func(s *site) { s.c.StopNode("lyon"); s.away("data/lyon") }, "",
@@ -200,10 +200,10 @@ var troubles = []trouble{
 			}
 		}()
 		s.taken = l
-	}, "", `wrong +port +.* is taken, and not by this node`, `stop the program that listens there`, func(s *site) { s.taken.Close(); s.start("lyon") }},
+	}, "", `wrong +port +.* is in use by another program`, `stop the program that listens there`, func(s *site) { s.taken.Close(); s.start("lyon") }},
 	{"it is to listen where the machine is not", func(s *site) {
 		s.edit("cluster.toml", `address = "`+s.address("lyon")+`"`, `address = "`+s.address("lyon")+"\"\nlisten = \"192.0.2.1:7401\"")
-	}, "", `wrong +port +192.0.2.1:7401 can't be listened on`, `is it an address of this machine, .* set listen in its`, func(s *site) { s.edit("cluster.toml", "\nlisten = \"192.0.2.1:7401\"", "") }},
+	}, "", `wrong +port +cannot listen on 192.0.2.1:7401`, `is it an address of this machine, .* set listen in its`, func(s *site) { s.edit("cluster.toml", "\nlisten = \"192.0.2.1:7401\"", "") }},
 	{"another node is down", func(s *site) { s.c.StopNode("mutual") }, "",
 		`wrong +peer +mutual can't be reached: connection refused`, `is the node running`, func(s *site) { s.start("mutual") }},
 	{"a majority of voters is down", func(s *site) { s.c.StopNode("turin"); s.c.StopNode("leeds") }, "status",

@@ -13,10 +13,10 @@ import (
 
 func auditCommand() *cli.Command {
 	return &cli.Command{
-		Name: "audit", Usage: "replay the whole ledger of a data directory and check everything", ArgsUsage: "[DATA-DIR]",
-		Description: "Every signature, right, leaf, root, seal and history is computed anew and held against the directory.\n" +
-			"No node may be using it: stop the node, or audit a copy. Without DATA-DIR: that of --node in the cluster file.\n" +
-			"Exit status: 0 all is well, 1 something is wrong (the first wrong leaf is named), 2 the audit could not be run.",
+		Name: "audit", Usage: "replay a node's entire ledger and verify its data directory", ArgsUsage: "[DATA-DIR]",
+		Description: "Rechecks every signature and permission, recomputes every leaf, root, seal and history, and\ncompares the results with the stored data.\n" +
+			"Stop the node first, or audit a copy. DATA-DIR defaults to the data directory of --node.\n" +
+			"Exit status: 0 no errors, 1 errors found (the first invalid leaf is named), 2 the audit could not run.",
 		Flags: []cli.Flag{configFlag, dirFlag, ownNodeFlag, policyFlag, jsonFlag, checkpointFlag, askFlag},
 		Action: func(c *cli.Context) error {
 			dir, id, err := dataDir(c)
@@ -66,10 +66,10 @@ func printAudit(c *cli.Context, dir string, rep *datadir.AuditReport) error {
 		if rep.Origin != "" {
 			fmt.Fprintf(out, "Log: %s\nFingerprint: %s\n", rep.Origin, record.Fingerprint(rep.Origin))
 		}
-		fmt.Fprintf(out, "Replayed %d ledger entries: %d records under %d seals, %d refused then as now, %d histories.\n", rep.Entries, rep.Records, rep.Seals, rep.Skipped, rep.Histories)
-		fmt.Fprintf(out, "Tree size %d, root %s; %d cosigned heads fit it.\n", rep.Size, rep.Root, rep.Heads)
+		fmt.Fprintf(out, "Replayed %d ledger entries: %d records under %d seals, %d rejected records, %d histories.\n", rep.Entries, rep.Records, rep.Seals, rep.Skipped, rep.Histories)
+		fmt.Fprintf(out, "Tree size %d, root %s; %d cosigned checkpoints match.\n", rep.Size, rep.Root, rep.Heads)
 		if !rep.Quorum {
-			fmt.Fprintln(out, "Note: no head with a quorum was at hand.")
+			fmt.Fprintln(out, "Note: no checkpoint with a quorum was available.")
 		}
 	}
 	if len(rep.Wrong) > 0 || rep.SetBack != "" {

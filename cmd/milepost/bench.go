@@ -15,13 +15,13 @@ import (
 
 func benchCommand() *cli.Command {
 	return &cli.Command{
-		Name: "bench", Usage: "measure what this machine can carry",
-		Description: "Three voting nodes run in this process over TLS, quorum three of three, everything synced and checked,\n" +
-			"and take in signed records. Beside them stand this disk's syncs and this machine's signature checks a second.",
+		Name: "bench", Usage: "measure throughput and latency on this machine",
+		Description: "Submits signed records to three voting nodes in this process, with TLS, a quorum of three,\nsynchronous writes and full verification.\n" +
+			"Raw disk sync and signature verification rates are reported for comparison.",
 		Flags: []cli.Flag{
-			&cli.StringFlag{Name: "dir", Usage: "measure in this `DIR`ectory, on the disk that counts; it must be empty or absent, and the data stays; else a temporary one"},
+			&cli.StringFlag{Name: "dir", Usage: "store and retain the data in `DIR`, which must be new or empty (default: a temporary directory)"},
 			&cli.Float64Flag{Name: "seconds", Value: 5, Usage: "measure each phase for `SECONDS`"},
-			&cli.BoolFlag{Name: "grow", Usage: "also measure a log of a million records, and their import: minutes, and 6 GB of disk"},
+			&cli.BoolFlag{Name: "grow", Usage: "also measure a million-record log and import (takes minutes and 6 GB of disk space)"},
 			jsonFlag,
 		},
 		Action: func(c *cli.Context) (err error) {
@@ -30,11 +30,11 @@ func benchCommand() *cli.Command {
 			}
 			cfg := bench.Config{Dir: c.String("dir"), Seconds: c.Float64("seconds")}
 			if cfg.Seconds < 0.1 || cfg.Seconds > 600 {
-				return fault.New("usage", "--seconds", "0.1 to 600 are expected")
+				return fault.New("usage", "--seconds", "expected a value from 0.1 to 600")
 			}
 			if cfg.Dir == "" {
 				if cfg.Dir, err = os.MkdirTemp("", "milepost-bench-"); err != nil {
-					return fmt.Errorf("make a temporary directory: %w", err)
+					return fmt.Errorf("create temporary directory: %w", err)
 				}
 				defer func() { err = errors.Join(err, os.RemoveAll(cfg.Dir)) }()
 			} else if cfg.Dir, err = filepath.Abs(cfg.Dir); err != nil {
@@ -48,7 +48,7 @@ func benchCommand() *cli.Command {
 			if isTerminal(c.App.ErrWriter) {
 				cfg.Progress = func(format string, args ...any) { fmt.Fprintf(c.App.ErrWriter, format+" ...\n", args...) }
 			}
-			tuneRuntime(3) // as node run does
+			tuneRuntime(3) // use the same settings as `node run`
 			figures, err := bench.Run(c.Context, cfg)
 			if err != nil {
 				return err

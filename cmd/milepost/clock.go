@@ -2,5 +2,5 @@ package main
 
 import "time"
 
-// clock is what every command takes for the present; tests set it.
+// clock returns the current time for all commands. Tests replace it.
 var clock = time.Now

@@ -12,18 +12,18 @@ import (
 
 func clusterCommand() *cli.Command {
 	return &cli.Command{
-		Name: "cluster", Usage: "found a cluster, look at it, and change its nodes and votes",
+		Name: "cluster", Usage: "bootstrap and inspect a cluster, and manage its nodes and voters",
 		Subcommands: append(append([]*cli.Command{
 			{
-				Name: "genesis", Usage: "found a log: make the keys, the genesis and the trust policy", Description: genesisHelp,
+				Name: "genesis", Usage: "bootstrap a log: create the keys, genesis file and trust policy", Description: genesisHelp,
 				Flags: []cli.Flag{configFlag, dirFlag,
-					&cli.StringFlag{Name: "collect", Usage: "found a log with founders who sit apart, whose files are gathered in `DIR`"}},
+					&cli.StringFlag{Name: "collect", Usage: "bootstrap from the files of remote founders, collected in `DIR`"}},
 				Action: genesis,
 			},
-			{Name: "rules", Usage: "write the rules in force as JSON, to be changed and proposed as rules.published", Flags: clientFlags(outFlag), Action: clusterRules},
+			{Name: "rules", Usage: "print the current rules as JSON, to edit and propose as rules.published", Flags: clientFlags(outFlag), Action: clusterRules},
 			statusCommand(), certificatesCommand(),
 			{
-				Name: "policy", Usage: "write the trust policy of now, as a node has it from the log", Flags: clientFlags(outFlag),
+				Name: "policy", Usage: "download the current trust policy from a node", Flags: clientFlags(outFlag),
 				Action: func(c *cli.Context) error {
 					s, err := dial(c, false)
 					if err != nil {
@@ -38,7 +38,7 @@ func clusterCommand() *cli.Command {
 						return err
 					}
 					if p.Tolerates() == 0 {
-						fmt.Fprintln(c.App.ErrWriter, "milepost: warning: this policy tolerates no liar: two quorums may share only dishonest nodes")
+						fmt.Fprintln(c.App.ErrWriter, "milepost: warning: this policy tolerates no dishonest node: a single one could get conflicting checkpoints signed")
 					}
 					return write(c, c.String("o"), text)
 				},
@@ -47,13 +47,13 @@ func clusterCommand() *cli.Command {
 	}
 }
 
-// clusterRules writes the rules as a person edits them.
+// clusterRules writes the current rules as indented JSON for editing.
 func clusterRules(c *cli.Context) error {
 	s, err := dial(c, true)
 	if err != nil {
 		return err
 	}
-	sit, err := s.situation(c, "")
+	sit, err := s.governanceState(c, "")
 	if err != nil {
 		return err
 	}

@@ -15,27 +15,27 @@ import (
 	"github.com/milepost-log/milepost/node/proposal"
 )
 
-var waitFlag = &cli.DurationFlag{Name: "wait", Value: 10 * time.Minute, Usage: "give up watching after this `TIME`; nothing is undone by that"}
+var waitFlag = &cli.DurationFlag{Name: "wait", Value: 10 * time.Minute, Usage: "stop waiting after `TIME`; submitted records remain in effect"}
 
-// membershipCommands add and remove nodes while the cluster runs.
+// membershipCommands returns the commands that add and remove nodes in a running cluster.
 func membershipCommands() []*cli.Command {
 	return []*cli.Command{
 		{
-			Name: "add", Usage: "send the governors' record that adds a node, and watch until the node has joined", ArgsUsage: "FILE...|ID",
-			Description: "FILE is the proposal of a node.added that all have signed (`member propose node.added`, `member sign`), or of a new firm\n" +
-				"and its node; with the ID of a node whose record is on the log already it only watches. Start the node itself where it is to run, before or\n" +
-				"after: `milepost node run --node ID`. The node has joined when it has a copy of the whole log and its own tree\n" +
-				"is that of a head which the quorum signed, by the trust policy here. It has no vote then: `cluster promote`.\n" +
-				"Exit status: 0 joined, 1 refused, or not joined in time. Run it again at any time.",
+			Name: "add", Usage: "submit a signed proposal to add a node, and wait for the node to join", ArgsUsage: "FILE...|ID",
+			Description: "FILE is a fully signed proposal for a node, or for a new member and its node (see `member propose`\n" +
+				"and `member sign`). If the record is already on the log, give the node's ID to wait without submitting.\n" +
+				"Start the node on its own machine, before or after this command: `milepost node run --node ID`.\n" +
+				"A node has joined when it has the whole log and its tree matches a checkpoint that satisfies the local\ntrust policy. It joins as a non-voter; use `cluster promote` to make it a voter.\n" +
+				"Exit status: 0 joined, 1 rejected or timed out. The command is safe to repeat.",
 			Flags:  clientFlags(waitFlag),
 			Action: func(c *cli.Context) error { return watchNode(c, "node.added/1", (*joining.Watch).Join) },
 		},
 		{
-			Name: "remove", Usage: "send the governors' record that removes a node, and watch until the others do without it", ArgsUsage: "FILE...|ID",
-			Description: "FILE is the proposal of a node.removed that all have signed; with the ID of a node whose record is on the log\n" +
-				"already it only watches. A voter that the others can't do without is refused (few_voters): start those that are\n" +
-				"down, give another node a vote, or take this one's (`cluster demote ID`). The node stops by itself and can't be\n" +
-				"started again. Exit status: 0 removed, 1 refused, or not removed in time. Run it again at any time.",
+			Name: "remove", Usage: "submit a signed proposal to remove a node, and wait for its removal", ArgsUsage: "FILE...|ID",
+			Description: "FILE is a fully signed node.removed proposal. If the record is already on the log, give the\n" +
+				"node's ID to wait without submitting. Removal fails with few_voters if too few voters would be running:\n" +
+				"start the voters that are down, promote another node, or demote this node (`cluster demote ID`).\n" +
+				"A removed node stops automatically and cannot be restarted.\nExit status: 0 removed, 1 rejected or timed out. The command is safe to repeat.",
 			Flags:  clientFlags(waitFlag),
 			Action: func(c *cli.Context) error { return watchNode(c, "node.removed/1", (*joining.Watch).Leave) },
 		},
@@ -43,7 +43,7 @@ func membershipCommands() []*cli.Command {
 }
 
 func watchNode(c *cli.Context, typ string, follow func(*joining.Watch, context.Context) error) error {
-	args, err := operands(c, 1, -1, "a signed proposal, or the id of a node")
+	args, err := operands(c, 1, -1, "a signed proposal or a node ID")
 	if err != nil {
 		return err
 	}
@@ -63,13 +63,12 @@ func watchNode(c *cli.Context, typ string, follow func(*joining.Watch, context.C
 	defer w.EndDraw()
 	if err = follow(w, c.Context); fault.Code(err) == "not_in_time" {
 		err = fault.Refuse(fault.New("not_in_time", "", err.Error()).
-			WithHint("what is on the log stays there; run the command again with the id, `" + c.Command.HelpName + " " + w.ID + "`, to go on watching"))
+			WithHint("submitted records remain in effect; run `" + c.Command.HelpName + " " + w.ID + "` to continue waiting"))
 	}
 	return err
 }
 
-// nodeOrProposal reads what the arguments name: a node on the log already, or the
-// signed record of a type that is about one.
+// nodeOrProposal interprets args as either the ID of a registered node or copies of a signed proposal of type typ.
 func nodeOrProposal(args []string, typ string) (id string, notes [][]byte, err error) {
 	if _, err := os.Stat(args[0]); err != nil && len(args) == 1 && cluster.ValidID(args[0]) {
 		return args[0], nil, nil
@@ -81,8 +80,8 @@ func nodeOrProposal(args []string, typ string) (id string, notes [][]byte, err e
 	last := p.Records[len(p.Records)-1]
 	both := len(p.Records) == 2 && typ == "node.added/1" && p.Records[0].Record.Type == "member.admitted/1"
 	if r := last.Record; len(p.Records) != 1 && !both || r.Type != typ {
-		return "", nil, fault.New("usage", args[0], "a proposal of one "+strings.TrimSuffix(typ, "/1")+" is expected, it holds "+r.Type).
-			WithHint("`milepost member apply` sends any")
+		return "", nil, fault.New("usage", args[0], "expected a proposal with one "+strings.TrimSuffix(typ, "/1")+" record, found "+r.Type).
+			WithHint("use `milepost member apply` for other proposals")
 	}
 	for _, r := range p.Records {
 		note, err := r.Note()

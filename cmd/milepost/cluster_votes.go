@@ -13,36 +13,36 @@ import (
 	"github.com/milepost-log/milepost/node/cluster"
 )
 
-// voteCommands change who votes in Raft, and who leads.
+// voteCommands returns the commands that change the Raft voters and leader.
 func voteCommands() []*cli.Command {
-	const who = "Any node's operator may ask: the command shows the TLS key of --node, or of the node whose keys are here. Votes decide\n" +
-		"when the log goes on and never what is true; a tree head needs its quorum of signatures whoever votes.\n"
+	const who = "Any node operator may run this command. It authenticates with the TLS key of --node, or of the\n" +
+		"local node. Raft votes affect availability only: a checkpoint always needs its quorum of cosignatures.\n"
 	flags := []cli.Flag{configFlag, dirFlag, ownNodeFlag, jsonFlag}
 	return []*cli.Command{
 		{
-			Name: "promote", Usage: "give a node a vote in Raft", ArgsUsage: "ID",
-			Description: who + "The node must be registered, answer, have caught up, and have the same tree as the leader. An odd number of voters\n" +
-				"is best: a fourth one lets no more of them fail than three do.",
+			Name: "promote", Usage: "make a node a Raft voter", ArgsUsage: "ID",
+			Description: who + "The node must be registered, reachable and up to date, with the same tree as the leader.\n" +
+				"Prefer an odd number of voters: four tolerate no more failures than three.",
 			Flags: flags, Action: func(c *cli.Context) error { return changeVotes(c, node.VotePromote) },
 		},
 		{
-			Name: "demote", Usage: "take a node's vote in Raft; it goes on keeping a copy and cosigning", ArgsUsage: "ID",
-			Description: who + "Not the leader's (hand over first: `cluster transfer`), nor one that the others can't do without (few_voters). One that\n" +
-				"is down for long is better demoted, since it counts as a voter that fails.",
+			Name: "demote", Usage: "make a node a non-voter that still replicates and cosigns", ArgsUsage: "ID",
+			Description: who + "You cannot demote the leader (use `cluster transfer` first) or a voter needed for a\n" +
+				"majority (few_voters). Demote a node that will be down for long, so it does not count as a failed voter.",
 			Flags: flags, Action: func(c *cli.Context) error { return changeVotes(c, node.VoteDemote) },
 		},
 		{
-			Name: "transfer", Usage: "hand leadership over to a node, or to the voter that is furthest", ArgsUsage: "[ID]",
-			Description: who + "Before a leader is stopped for maintenance. Records on their way are taken by the next one.",
+			Name: "transfer", Usage: "transfer leadership to a node (default: the most up-to-date voter)", ArgsUsage: "[ID]",
+			Description: who + "Run this before stopping the leader. The new leader accepts any records in flight.",
 			Flags:       flags, Action: func(c *cli.Context) error { return changeVotes(c, node.VoteTransfer) },
 		},
 	}
 }
 
 func changeVotes(c *cli.Context, change string) error {
-	least, what := 1, "the id of one node"
+	least, what := 1, "one node ID"
 	if change == node.VoteTransfer {
-		least, what = 0, "at most the id of one node"
+		least, what = 0, "at most one node ID"
 	}
 	args, err := operands(c, least, 1, what)
 	if err != nil {
@@ -51,10 +51,10 @@ func changeVotes(c *cli.Context, change string) error {
 	id := ""
 	if len(args) == 1 {
 		if id = args[0]; !cluster.ValidID(id) {
-			return fault.New("usage", id, "this is no node's id")
+			return fault.New("usage", id, "invalid node ID")
 		}
 	}
-	s, err := operate(c)
+	s, err := dialAsNode(c)
 	if err != nil {
 		return err
 	}
@@ -73,7 +73,7 @@ func changeVotes(c *cli.Context, change string) error {
 	case node.VotePromote:
 		fmt.Fprintf(c.App.Writer, "%s has a vote%s. ", id, already)
 	case node.VoteDemote:
-		fmt.Fprintf(c.App.Writer, "%s has no vote%s; it goes on keeping a copy and cosigning. ", id, map[bool]string{false: " as it is"}[a.Changed])
+		fmt.Fprintf(c.App.Writer, "%s has no vote%s; it continues to replicate and cosign. ", id, map[bool]string{false: " (unchanged)"}[a.Changed])
 	case node.VoteTransfer:
 		fmt.Fprintf(c.App.Writer, "%s leads%s. ", a.Leader, already)
 	}
@@ -81,9 +81,8 @@ func changeVotes(c *cli.Context, change string) error {
 	return nil
 }
 
-// operate finds a node that answers, in the name of this machine's own: that
-// of --node, or the first whose TLS key is here.
-func operate(c *cli.Context) (*session, error) {
+// dialAsNode connects to any reachable node, authenticating as --node or as the first node with a local TLS key.
+func dialAsNode(c *cli.Context) (*session, error) {
 	cl, err := loadCluster(c)
 	if err != nil {
 		return nil, err
@@ -93,7 +92,7 @@ func operate(c *cli.Context) (*session, error) {
 		own = here[0]
 	}
 	if own == "" {
-		return nil, fault.New("usage", "--node", "no node's TLS key is in "+cl.Path("keys")).WithHint("run the command where a node runs; a change of votes is asked for with the TLS key of a node")
+		return nil, fault.New("usage", "--node", "no node TLS key found in "+cl.Path("keys")).WithHint("run the command on a node's machine; changing voters requires a node's TLS key")
 	}
 	if _, err := cl.Node(own); err != nil {
 		return nil, err

@@ -12,7 +12,7 @@ import (
 
 func completionCommand() *cli.Command {
 	return &cli.Command{
-		Name: "completion", Usage: "print what completes milepost's commands and flags in a shell", ArgsUsage: "bash|zsh|fish",
+		Name: "completion", Usage: "print a shell completion script", ArgsUsage: "bash|zsh|fish",
 		Description: "  bash   milepost completion bash > /etc/bash_completion.d/milepost\n" +
 			"  zsh    milepost completion zsh > /usr/local/share/zsh/site-functions/_milepost\n" +
 			"  fish   milepost completion fish > ~/.config/fish/completions/milepost.fish",
@@ -32,7 +32,7 @@ func completionCommand() *cli.Command {
 					return err
 				}
 			default:
-				return fault.New("usage", "", fmt.Sprintf("%q is none of bash, zsh and fish", args[0]))
+				return fault.New("usage", "", fmt.Sprintf("unsupported shell %q; expected bash, zsh or fish", args[0]))
 			}
 			_, err = fmt.Fprint(c.App.Writer, strings.TrimSpace(script)+"\n")
 			return err
@@ -40,7 +40,7 @@ func completionCommand() *cli.Command {
 	}
 }
 
-// Both ask the program itself, so that they never lag behind it.
+// The bash and zsh scripts query the binary, so they stay correct after an upgrade.
 const bashCompletion = `
 # milepost completion for bash
 _milepost() {
@@ -80,12 +80,11 @@ else
 fi
 `
 
-// completing is the last argument with which a shell asks what may come next.
+// completing is the final argument that a shell passes to request completions.
 const completing = "--generate-bash-completion"
 
-// complete lists what may come after some arguments: the flags of the command
-// if the last one begins with a minus, its subcommands if not. The library's
-// own way asks for flags that parse, and half a flag does not.
+// complete prints the command's flags if the last argument starts with "-", and its subcommands otherwise. The cli
+// library's completion cannot be used because it fails on a partly typed flag.
 func complete(app *cli.App, args []string, out io.Writer) {
 	commands, flags := app.Commands, []cli.Flag(nil)
 	last := ""

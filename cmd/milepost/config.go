@@ -17,8 +17,8 @@ import (
 	"github.com/milepost-log/milepost/node/cluster"
 )
 
-// settings are what is set outside the cluster file: by flag or environment.
-// A test holds the flags of all commands against it.
+// settings lists the options that are set by flag or environment variable rather than in the cluster file. A test
+// checks it against the flags of all commands.
 var settings = []struct{ env, flag, fallback string }{
 	{"MILEPOST_CONFIG", "config", "cluster.toml"},
 	{"MILEPOST_DIR", "dir", ""},
@@ -46,12 +46,11 @@ var settings = []struct{ env, flag, fallback string }{
 	{"MILEPOST_PASSPHRASE_FILE", "", ""},
 }
 
-// secretSettings are shown only as set or not.
+// secretSettings lists the settings whose values are never printed.
 var secretSettings = []string{"MILEPOST_GRANT"}
 
-// strangers lists the variables of the environment that begin like ours and
-// are none of ours: most often a slip of the finger.
-func strangers() (names []string) {
+// unknownVariables returns the unrecognised MILEPOST_* environment variables, which are usually typos.
+func unknownVariables() (names []string) {
 	for _, e := range os.Environ() {
 		name, v, _ := strings.Cut(e, "=")
 		if v != "" && strings.HasPrefix(name, "MILEPOST_") && !strings.HasPrefix(name, "MILEPOST_TEST_") &&
@@ -65,34 +64,34 @@ func strangers() (names []string) {
 
 func configCommand() *cli.Command {
 	return &cli.Command{
-		Name: "config", Usage: "look at the configuration",
+		Name: "config", Usage: "inspect the configuration",
 		Subcommands: []*cli.Command{{
-			Name: "check", Usage: "print every value that is in force, and where it comes from",
-			Description: "Flags go over the environment, the environment over the cluster file. An unknown key of the file, or an unknown\n" +
-				"variable that begins with MILEPOST_, is an error.",
+			Name: "check", Usage: "print each effective setting and its source",
+			Description: "Flags override the environment, which overrides the cluster file.\n" +
+				"Unknown keys in the file and unknown MILEPOST_ variables are errors.",
 			Flags:  []cli.Flag{configFlag, dirFlag, nodeFlag, asFlag, policyFlag, jsonFlag},
 			Action: configCheck,
 		}},
 	}
 }
 
-// value is one value in force.
+// value is an effective setting.
 type value struct {
 	Key    string `json:"key"`
 	Value  string `json:"value"`
-	Source string `json:"source"` // flag --x, environment X, file, default
+	Source string `json:"source"` // "flag --NAME", "environment", "file" or "default"
 }
 
 func configCheck(c *cli.Context) error {
 	if _, err := operands(c, 0, 0, "no arguments"); err != nil {
 		return err
 	}
-	if names := strangers(); len(names) > 0 {
+	if names := unknownVariables(); len(names) > 0 {
 		var known []string
 		for _, s := range settings {
 			known = append(known, s.env)
 		}
-		return fault.New("config", names[0], "there is no such variable").WithHint("there are " + strings.Join(known, ", "))
+		return fault.New("config", names[0], "unknown environment variable").WithHint("valid variables are " + strings.Join(known, ", "))
 	}
 	cl, err := loadCluster(c)
 	if err != nil {
@@ -120,8 +119,8 @@ func configCheck(c *cli.Context) error {
 	return nil
 }
 
-// sourceOf tells where a flag's value comes from. One that says the same as
-// the environment counts as the environment's.
+// sourceOf returns the source of a flag's value. A value equal to the environment's is attributed to the
+// environment.
 func sourceOf(c *cli.Context, env, flag string) string {
 	fromEnv := os.Getenv(env)
 	switch {
@@ -150,18 +149,17 @@ func settingOf(c *cli.Context, env, flag, fallback string) value {
 	return v
 }
 
-// fileValues reads which keys a cluster file sets.
+// fileValues returns the keys that a cluster file sets explicitly.
 func fileValues(path string) (map[string]any, error) {
 	data, err := os.ReadFile(path)
 	if err != nil {
-		return nil, fault.New("config", path, "cannot be read").Because(files.Bare(err))
+		return nil, fault.New("config", path, "cannot read the file").Because(files.Bare(err))
 	}
 	out := map[string]any{}
 	return out, toml.Unmarshal(data, &out)
 }
 
-// clusterValues lists the values of a cluster file, those that it leaves out
-// with what is taken instead.
+// clusterValues lists the settings of a cluster file, including defaults for omitted keys.
 func clusterValues(cl *cluster.Cluster, inFile map[string]any, dirSource string) (values []value) {
 	set := func(in map[string]any, key string) string {
 		if _, ok := in[key]; ok {

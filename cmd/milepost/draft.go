@@ -8,7 +8,7 @@ import (
 	"github.com/milepost-log/milepost/record"
 )
 
-// readDraft reads the text of a record that is not signed yet.
+// readDraft reads an unsigned record.
 func readDraft(path string) (*record.Record, error) {
 	text, err := files.Read(path, record.MaxBytes)
 	if err != nil {
@@ -18,14 +18,14 @@ func readDraft(path string) (*record.Record, error) {
 	if err != nil {
 		hint := fault.Hint(err)
 		if hint == "" {
-			hint = "a draft comes from `milepost record new`"
+			hint = "create a draft with `milepost record new`"
 		}
 		return nil, fault.New(fault.Code(err), path, err.Error()).WithHint(hint)
 	}
 	return r, nil
 }
 
-// nameRecord names a record to a person.
+// nameRecord returns a short, human-readable description of a record.
 func nameRecord(r *record.Record) string {
 	return fmt.Sprintf("%s by %s of %s, id %s", r.Type, r.Author, r.EventTime.Format("2006-01-02"), r.ID)
 }

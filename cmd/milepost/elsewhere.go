@@ -14,15 +14,14 @@ import (
 	"github.com/milepost-log/milepost/verify"
 )
 
-// Heads of other nodes, for audit and node check: data that was set back as a
-// whole is sound in itself.
+// These flags supply peer checkpoints to `audit` and `node check`. Stale data is internally consistent, so missing
+// records can be detected only by comparison with a peer.
 var (
-	askFlag        = &cli.BoolFlag{Name: "ask", Usage: "ask the cluster's other nodes for their newest tree heads and hold the data against them; without DATA-DIR that is done anyway"}
-	checkpointFlag = &cli.StringFlag{Name: "checkpoint", Usage: "a tree head from another node, in a `FILE`, that must fit"}
+	askFlag        = &cli.BoolFlag{Name: "ask", Usage: "compare the data with the latest checkpoints of the other nodes (the default without DATA-DIR)"}
+	checkpointFlag = &cli.StringFlag{Name: "checkpoint", Usage: "verify the data against another node's checkpoint in `FILE`"}
 )
 
-// elsewhere are the heads to hold the data of a node against; id is "" where nobody
-// has said whose it is.
+// elsewhere fetches the peer checkpoints to compare with node id's data. id is empty if the node is unknown.
 func elsewhere(c *cli.Context, id string) ([]datadir.Elsewhere, error) {
 	if c.Args().Present() && !c.Bool("ask") {
 		return nil, nil
@@ -34,7 +33,7 @@ func elsewhere(c *cli.Context, id string) ([]datadir.Elsewhere, error) {
 	return datadir.AskHeads(c.Context, cl, id), nil
 }
 
-// handedIn reads the head of --checkpoint; nil if there is none.
+// handedIn reads the file given by --checkpoint. It returns nil if the flag is not set.
 func handedIn(c *cli.Context) ([]byte, error) {
 	if path := c.String("checkpoint"); path != "" {
 		return files.Read(path, verify.MaxCheckpoint)
@@ -42,7 +41,8 @@ func handedIn(c *cli.Context) ([]byte, error) {
 	return nil, nil
 }
 
-// setBack says that a node's own data was set back; "" if not, or of a copy.
+// setBack returns a message if the node was restored from stale data. It returns "" otherwise, and for an explicit
+// data directory, which may be a copy.
 func setBack(c *cli.Context, id string) string {
 	if c.Args().Present() || id == "" {
 		return ""
@@ -57,7 +57,7 @@ func setBack(c *cli.Context, id string) string {
 	return err.Error()
 }
 
-// allIsWell says so, and how far that reaches.
+// allIsWell reports that the data is intact, and how complete it is known to be.
 func allIsWell(out io.Writer, dir string, size uint64, back string, held []datadir.Held) {
 	var fit []string
 	ahead := datadir.Held{}
@@ -69,15 +69,15 @@ func allIsWell(out io.Writer, dir string, size uint64, back string, held []datad
 	}
 	switch {
 	case back != "":
-		fmt.Fprintf(out, "SET BACK: %s. What is there is whole, up to size %d. Put newer files back if there are any;\n"+
-			"otherwise start the node, and it fetches from the others what it lacks.\n", back, size)
+		fmt.Fprintf(out, "SET BACK: %s. The data is intact up to size %d. Restore newer files if you have them;\n"+
+			"otherwise start the node, and it will download the missing entries from its peers.\n", back, size)
 	case len(held) == 0:
-		fmt.Fprintf(out, "ALL IS WELL in %s up to size %d, where it ends. It was held against no other node's head: whether\n"+
-			"newer records are missing can't be told. Ask the other nodes with --ask, or name a head with --checkpoint.\n", dir, size)
+		fmt.Fprintf(out, "ALL IS WELL in %s up to size %d, where it ends. No peer checkpoint was compared, so\n"+
+			"newer records may be missing. Query the peers with --ask, or supply --checkpoint.\n", dir, size)
 	case ahead.Missing > 0:
-		fmt.Fprintf(out, "ALL IS WELL in %s up to size %d, where it ends. %d more are under the head that %s shows:\n"+
-			"the node fetches them when it runs.\n", dir, size, ahead.Missing, ahead.From)
+		fmt.Fprintf(out, "ALL IS WELL in %s up to size %d, where it ends. %d more leaves are in the checkpoint from %s;\n"+
+			"the node will download them when it starts.\n", dir, size, ahead.Missing, ahead.From)
 	default:
-		fmt.Fprintf(out, "ALL IS WELL in %s. Nothing is missing under the newest heads of %s.\n", dir, strings.Join(fit, ", "))
+		fmt.Fprintf(out, "ALL IS WELL in %s. Nothing is missing compared with the latest checkpoints of %s.\n", dir, strings.Join(fit, ", "))
 	}
 }

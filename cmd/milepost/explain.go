@@ -12,20 +12,20 @@ import (
 	"github.com/milepost-log/milepost/certs/fault/codes"
 )
 
-// exitMeans says what the exit statuses mean, each at its place.
+// exitMeans describes each exit status.
 var exitMeans = []string{
-	exitDone:    "done; verified",
-	exitRefused: "the answer is no: not verified, refused, found wrong, or a node stopped by itself",
-	exitFailed:  "it could not be run: usage, files, keys, network",
-	exitThin:    "from cluster status --check alone: records can be written, and the next failure may end that",
+	exitDone:    "success; verified",
+	exitRefused: "verification failed, a request was rejected, a check found errors, or a node stopped itself",
+	exitFailed:  "the command could not run because of a usage, file, key or network error",
+	exitThin:    "cluster status --check only: the log accepts records, but one more failure could stop it",
 }
 
 func explainCommand() *cli.Command {
 	return &cli.Command{
-		Name: "explain", Usage: "say what the code of an error or a warning, or a line of a node's log, means and what to do", ArgsUsage: "[CODE|LINE]",
-		Description: "The code stands in square brackets behind an error or a warning. Without an argument all codes are listed.",
+		Name: "explain", Usage: "explain an error code, warning code or node log message", ArgsUsage: "[CODE|LINE]",
+		Description: "Codes appear in square brackets after errors and warnings. Omit the argument to list all codes.",
 		Action: func(c *cli.Context) error {
-			args, err := operands(c, 0, 1, "one code, as it stands in square brackets behind an error, or one line of a log in quotation marks")
+			args, err := operands(c, 0, 1, "one error code, or one log message in quotation marks")
 			if err != nil {
 				return err
 			}
@@ -45,11 +45,11 @@ func explainCommand() *cli.Command {
 			}
 			code, ok := codes.Find(name)
 			if !ok {
-				hint := "milepost explain lists all"
+				hint := "milepost explain lists all codes"
 				if near := nearestCode(name); near != "" {
 					hint = "did you mean " + near + "?"
 				}
-				return fault.New("usage", "", fmt.Sprintf("there is no error code %q", name)).WithHint(hint)
+				return fault.New("usage", "", fmt.Sprintf("unknown error code %q", name)).WithHint(hint)
 			}
 			fmt.Fprintf(c.App.Writer, "%s: %s\n", code.Name, plain(code.Means))
 			if code.Do != "" {
@@ -59,7 +59,7 @@ func explainCommand() *cli.Command {
 				fmt.Fprintf(c.App.Writer, "  exit status %d: %s\n", status, exitMeans[status])
 			}
 			if code.HTTP != 0 {
-				fmt.Fprintf(c.App.Writer, "  HTTP status of a node: %d\n", code.HTTP)
+				fmt.Fprintf(c.App.Writer, "  HTTP status: %d\n", code.HTTP)
 			}
 			return nil
 		},
@@ -68,7 +68,7 @@ func explainCommand() *cli.Command {
 
 var docLink = regexp.MustCompile(`\[([^]]+)\]\(([^)]+)\)`)
 
-// plain is Markdown for a terminal: a link names its page.
+// plain replaces Markdown links with page paths, for display in a terminal.
 func plain(s string) string {
 	return docLink.ReplaceAllStringFunc(s, func(link string) string {
 		m := docLink.FindStringSubmatch(link)
@@ -79,8 +79,7 @@ func plain(s string) string {
 	})
 }
 
-// nearestCode is the code that an unknown one was probably meant to be, "" if
-// none is near.
+// nearestCode returns the known code most similar to name, or "" if no code is close.
 func nearestCode(name string) string {
 	near, best := "", 0.85
 	for _, s := range append(codes.Sections(), codes.Warnings()) {

@@ -11,19 +11,19 @@ import (
 	"github.com/milepost-log/milepost/node/proposal"
 )
 
-const genesisHelp = "Reads the cluster file and writes, below its dir: keys/ (mode 0600), founding.json (what every node\n" +
-	"begins with; not secret) and trust.policy (what everyone who checks a proof needs).\n\n" +
-	"Founders who sit apart agree on one cluster file, and one of them gathers what the others send in a directory:\n" +
+const genesisHelp = "Reads the cluster file and creates these in its dir: keys/ (files of mode 0600), founding.json\n" +
+	"(the public genesis file that every node starts from) and trust.policy (needed to verify proofs).\n\n" +
+	"Remote founders agree on one cluster file, and a coordinator collects their files in a directory:\n" +
 	"  1. each governor     milepost member request governor NAME -o FILE.request\n" +
-	"     who gathers       milepost cluster genesis --collect DIR      fixes governors and threshold, and so the origin\n" +
+	"     coordinator       milepost cluster genesis --collect DIR      sets governors, threshold and origin\n" +
 	"  2. each member       milepost member request member NAME --origin ORIGIN -o FILE.request\n" +
 	"     each node         milepost member request node ID --origin ORIGIN -o FILE.request\n" +
-	"     who gathers       milepost cluster genesis --collect DIR      drafts the genesis, genesis.proposal\n" +
-	"  3. each governor     milepost member sign genesis.proposal --key KEYFILE     in turn, or copies at once\n" +
-	"     who gathers       milepost cluster genesis --collect DIR      writes founding.json and trust.policy\n" +
-	"The same command each time does the next step, and says what is missing. No secret ever goes into DIR, and who\n" +
-	"gathers can change nothing: every governor sees what it signs, and each founder finds in it what its request said to\n" +
-	"compare by telephone."
+	"     coordinator       milepost cluster genesis --collect DIR      drafts genesis.proposal\n" +
+	"  3. each governor     milepost member sign genesis.proposal --key KEYFILE     in turn, or on copies\n" +
+	"     coordinator       milepost cluster genesis --collect DIR      writes founding.json and trust.policy\n" +
+	"Each run performs the next step or reports what is missing. DIR never contains secrets. The coordinator\n" +
+	"cannot make unnoticed changes: governors review the proposal before signing, and it shows the confirmation\n" +
+	"code of each request for founders to compare by telephone."
 
 func genesis(c *cli.Context) error {
 	if _, err := operands(c, 0, 0, "no arguments"); err != nil {
@@ -39,7 +39,7 @@ func genesis(c *cli.Context) error {
 	f, err := cluster.Found(cl, clock())
 	var e *fault.Error
 	if errors.As(err, &e) && e.Code == "key_file" && e.Hint == "" {
-		return e.WithHint("are they of a genesis that broke off? Then move " + cl.Path("keys") + " away and begin again")
+		return e.WithHint("if the keys are left over from an interrupted bootstrap, move " + cl.Path("keys") + " aside and start again")
 	}
 	if err != nil {
 		return err

@@ -16,19 +16,19 @@ import (
 
 func keyCommand() *cli.Command {
 	return &cli.Command{
-		Name: "key", Usage: "make and show keys, and change which keys of a member count",
+		Name: "key", Usage: "create, inspect, register, rotate and revoke keys",
 		Subcommands: append([]*cli.Command{
 			{
-				Name: "new", Usage: "make a key file (mode 0600; never overwrites one)", ArgsUsage: "FILE",
+				Name: "new", Usage: "create a key file (mode 0600; never overwrites an existing file)", ArgsUsage: "FILE",
 				Flags: []cli.Flag{
-					&cli.StringFlag{Name: "use", Required: true, Usage: "what it is for: " + strings.Join(keyfile.Uses(), ", ")},
-					&cli.StringFlag{Name: "name", Required: true, Usage: "whose it is: the member's `NAME`; the origin for log; <origin>/node/<id> for cosigner and a node's tls"},
-					&cli.BoolFlag{Name: "passphrase", Usage: "encrypt the file with a passphrase (asked, or from MILEPOST_PASSPHRASE_FILE)"},
+					&cli.StringFlag{Name: "use", Required: true, Usage: "the key's purpose: " + strings.Join(keyfile.Uses(), ", ")},
+					&cli.StringFlag{Name: "name", Required: true, Usage: "the owner's `NAME`: a member, the origin (log key) or <origin>/node/<id> (cosigner or node TLS key)"},
+					&cli.BoolFlag{Name: "passphrase", Usage: "encrypt the file with a passphrase from a prompt or MILEPOST_PASSPHRASE_FILE"},
 				},
 				Action: newKey,
 			},
 			{
-				Name: "show", Usage: "show the public half of a key file", ArgsUsage: "FILE", Flags: []cli.Flag{jsonFlag},
+				Name: "show", Usage: "print the public key of a key file", ArgsUsage: "FILE", Flags: []cli.Flag{jsonFlag},
 				Action: func(c *cli.Context) error {
 					args, err := operands(c, 1, 1, "one key file")
 					if err != nil {
@@ -63,10 +63,10 @@ func newKey(c *cli.Context) error {
 		if len(phrase) == 0 {
 			return fault.New("key_passphrase", "", "the passphrase is empty")
 		}
-		if os.Getenv("MILEPOST_PASSPHRASE_FILE") == "" { // it was typed, unseen
-			fmt.Fprint(c.App.ErrWriter, "once more, the ")
+		if os.Getenv("MILEPOST_PASSPHRASE_FILE") == "" { // typed without echo, so ask for confirmation
+			fmt.Fprint(c.App.ErrWriter, "repeat the ")
 			if again, err := passphrase(c)(); err != nil || !bytes.Equal(phrase, again) {
-				return fault.New("key_passphrase", "", "the two passphrases differ").WithHint("no key was made; begin again").Because(err)
+				return fault.New("key_passphrase", "", "the two passphrases differ").WithHint("no key was created; try again").Because(err)
 			}
 		}
 	}

@@ -14,32 +14,31 @@ import (
 	"github.com/milepost-log/milepost/verify/governance"
 )
 
-// keyChangeCommands change which keys of a member count: what its own
-// administrators may do without the governors.
+// keyChangeCommands returns the commands with which administrators manage their member's keys without the governors.
 func keyChangeCommands() []*cli.Command {
 	reason := &cli.StringFlag{Name: "reason", Usage: "retired, lost or compromised"}
-	since := &cli.StringFlag{Name: "since", Usage: "with compromised: since what `TIME`, such as 2026-05-04T10:00:00Z; a member's own report reaches back 30 days"}
+	since := &cli.StringFlag{Name: "since", Usage: "the `TIME` of the compromise, such as 2026-05-04T10:00:00Z; at most 30 days ago"}
 	return []*cli.Command{
 		{
-			Name: "add", Usage: "register one more key of a member", ArgsUsage: "[KEYFILE]",
-			Description: "The key file is made if it is not there. Where the key is held by somebody else, who sends a request for it\n" +
-				"(`milepost member request key`), give that instead of the file.",
-			Flags:  adminFlags(append(keyFlags(), &cli.StringFlag{Name: "request", Usage: "the request `FILE` of whoever holds the key"})...),
+			Name: "add", Usage: "register an additional key for a member", ArgsUsage: "[KEYFILE]",
+			Description: "KEYFILE is created if it does not exist. If someone else holds the key, ask them to run\n" +
+				"`milepost member request key`, and pass their file with --request instead.",
+			Flags:  adminFlags(append(keyFlags(), &cli.StringFlag{Name: "request", Usage: "the key holder's request `FILE`"})...),
 			Action: addKey,
 		},
 		{
-			Name: "rotate", Usage: "exchange a key of a member: register a new one and retire the old one, with no restart",
-			Description: "Both records are sent at once; for a TLS key the second goes over a connection with the new key. The new file takes\n" +
-				"the place of the old one, which is set aside. If it breaks off, the same command goes on where it stopped.",
+			Name: "rotate", Usage: "register a new key and revoke the old key, without a restart",
+			Description: "Both records are submitted together, except that an old TLS key is revoked over a connection\n" +
+				"that uses the new key. The new key file replaces the old file, which is renamed.\nIf the command is interrupted, run it again to resume.",
 			Flags: adminFlags(
-				&cli.StringFlag{Name: "use", Value: keyfile.UseRecord, Usage: "which key: record, admin or tls"},
-				&cli.StringFlag{Name: "actor", Usage: "of which `ACTOR`, where the key is bound to one"},
-				&cli.StringFlag{Name: "reason", Value: "retired", Usage: "of the old one: retired, lost or compromised"}, since),
+				&cli.StringFlag{Name: "use", Value: keyfile.UseRecord, Usage: "the key to rotate: record, admin or tls"},
+				&cli.StringFlag{Name: "actor", Usage: "the `ACTOR` that the key is bound to, if any"},
+				&cli.StringFlag{Name: "reason", Value: "retired", Usage: "why the old key is revoked: retired, lost or compromised"}, since),
 			Action: rotateKey,
 		},
 		{
-			Name: "revoke", Usage: "have a key of a member count no more", ArgsUsage: "KEYID",
-			Description: "In force from the next record on. What the key signed before stays valid; every proof file says what became of it.",
+			Name: "revoke", Usage: "revoke a member's key", ArgsUsage: "KEYID",
+			Description: "Takes effect from the next record. Earlier signatures remain valid, and proof files report\nthe revocation.",
 			Flags:       adminFlags(reason, since), Action: revokeKey,
 		},
 	}
@@ -52,7 +51,7 @@ func addKey(c *cli.Context) error {
 	}
 	use, actor := c.String("use"), c.String("actor")
 	if (len(args) == 1) == (c.String("request") != "") && !(len(args) == 0 && actor != "") {
-		return fault.New("usage", "", "which key?").WithHint("give a key file, which is made if it is not there, or --request FILE")
+		return fault.New("usage", "", "specify exactly one key").WithHint("give a key file, which is created if necessary, or --request FILE")
 	}
 	a, err := administer(c)
 	if err != nil {
@@ -64,10 +63,10 @@ func addKey(c *cli.Context) error {
 			return err
 		}
 		if q.Kind != cluster.AskKey || q.Name != a.Member.Name || q.Origin != a.State.Authority.Origin {
-			return fault.New("request_other", path, "it is no request for a key of "+a.Member.Name+" in this log: "+proposal.Describe(q))
+			return fault.New("request_other", path, "the request is not for a key of "+a.Member.Name+" in this log: "+proposal.Describe(q))
 		}
 	} else {
-		// A key that is bound to an actor has its place below the cluster's dir.
+		// A key bound to an actor has a default path in the cluster directory.
 		path := a.s.cluster.KeyPath(a.Member.Name+"/"+actor, use)
 		if len(args) == 1 {
 			path = args[0]
@@ -87,7 +86,7 @@ func addKey(c *cli.Context) error {
 		return err
 	}
 	if made != "" {
-		fmt.Fprintf(c.App.ErrWriter, "milepost: made %s: keep it secret\n", made)
+		fmt.Fprintf(c.App.ErrWriter, "milepost: created %s; keep it secret\n", made)
 	}
 	return a.send()
 }
@@ -98,7 +97,7 @@ func revokeKey(c *cli.Context) error {
 		return err
 	}
 	if c.String("reason") == "" {
-		return fault.New("usage", "--reason", "why?").WithHint("add --reason retired, lost or compromised; with compromised also --since TIME")
+		return fault.New("usage", "--reason", "a reason is required").WithHint("add --reason retired, lost or compromised; compromised also requires --since TIME")
 	}
 	a, err := administer(c)
 	if err != nil {
@@ -130,12 +129,12 @@ func rotateKey(c *cli.Context) error {
 		holder += "/" + actor
 	}
 	if use == keyfile.UseAdmin && actor == a.Actor && c.String("reason") == "compromised" {
-		return fault.New("usage", "--admin", "a compromised admin key must not register its own successor, which would share its fate").
-			WithHint("have another administrator sign: --admin OTHER --actor " + actor)
+		return fault.New("usage", "--admin", "a compromised admin key cannot register its own successor, because that key would be invalidated too").
+			WithHint("ask another administrator to sign: --admin OTHER --actor " + actor)
 	}
 	cl := a.s.cluster
 	nextPath := cl.NextKeyPath(holder, use)
-	if err := a.mendPromotion(holder, use); err != nil {
+	if err := a.finishPromotion(holder, use); err != nil {
 		return err
 	}
 	old, err := a.KeyAt(cl.KeyPath(holder, use), use, passphrase(c))
@@ -143,8 +142,8 @@ func rotateKey(c *cli.Context) error {
 		return err
 	}
 	if old == nil {
-		return fault.New("key_unknown", cl.KeyPath(holder, use), "the log does not know this key of "+a.Member.Name).
-			WithHint("`milepost key add` registers a key, `milepost key revoke` ends one whose file is lost")
+		return fault.New("key_unknown", cl.KeyPath(holder, use), "this key is not registered to "+a.Member.Name).
+			WithHint("register it with `milepost key add`; revoke a lost key with `milepost key revoke`")
 	}
 	next, _, err := cluster.KeyAt(nextPath, use, a.Member.Name, passphrase(c))
 	if err != nil {
@@ -154,7 +153,7 @@ func rotateKey(c *cli.Context) error {
 	if err != nil {
 		return err
 	}
-	// What is on the log already was sent by a run that broke off.
+	// An interrupted run may already have registered the new key.
 	if a.Key(public) == nil {
 		q := &cluster.Request{Kind: cluster.AskKey, Name: a.Member.Name, Origin: a.State.Authority.Origin, Details: jcs.Make()}
 		device := jcs.Value{}
@@ -171,8 +170,8 @@ func rotateKey(c *cli.Context) error {
 			return err
 		}
 		if use == keyfile.UseTLS {
-			// The revocation ends the connections of the old key, and with them
-			// the answer: it goes over one with the new key.
+			// Revocation closes the old key's connections, which would lose the response. Register the new key
+			// first, and use it to send the revocation.
 			if err := a.send(); err != nil {
 				return err
 			}
@@ -199,13 +198,13 @@ func rotateKey(c *cli.Context) error {
 	if err != nil {
 		return err
 	}
-	fmt.Fprintf(c.App.Writer, "The new key, %s, is in %s.\nThe old one counts no more; its file is %s.\n", governance.KeyID(public), cl.KeyPath(holder, use), former)
+	fmt.Fprintf(c.App.Writer, "The new key, %s, is in %s.\nThe old key is revoked; its file is %s.\n", governance.KeyID(public), cl.KeyPath(holder, use), former)
 	return nil
 }
 
-// mendPromotion ends what a run that broke off at the very end left: the old
-// file set aside and the new one not yet in its place.
-func (a *administration) mendPromotion(holder, use string) error {
+// finishPromotion completes a rotation that was interrupted between moving the old key file aside and moving the new
+// file into place.
+func (a *administration) finishPromotion(holder, use string) error {
 	cl := a.s.cluster
 	if _, err := os.Stat(cl.KeyPath(holder, use)); err == nil {
 		return nil

@@ -29,7 +29,7 @@ const (
 )
 
 func main() {
-	if err := besideService(os.Args[1:]); err != nil {
+	if err := adoptService(os.Args[1:]); err != nil {
 		fmt.Fprintf(os.Stderr, "milepost: %s\n", err)
 		os.Exit(exitFailed)
 	}

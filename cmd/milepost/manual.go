@@ -9,8 +9,8 @@ import (
 
 func manCommand() *cli.Command {
 	return &cli.Command{
-		Name: "man", Usage: "print the manual page of milepost, in roff", Hidden: true,
-		Description: "`milepost man | man -l -` reads it; `make man` writes it to a file.",
+		Name: "man", Usage: "print the manual page in roff format", Hidden: true,
+		Description: "View the page with `milepost man | man -l -`, or write it to a file with `make man`.",
 		Action: func(c *cli.Context) error {
 			if _, err := operands(c, 0, 0, "no arguments"); err != nil {
 				return err
@@ -21,11 +21,10 @@ func manCommand() *cli.Command {
 	}
 }
 
-// passphraseMeans tells of MILEPOST_PASSPHRASE_FILE, the one setting without a flag.
-const passphraseMeans = "the file with the passphrase of key files"
+// passphraseMeans describes MILEPOST_PASSPHRASE_FILE, the only setting without a flag.
+const passphraseMeans = "a file containing the passphrase for key files"
 
-// manual makes a manual page (section 1) of the command table, in man(7)
-// macros. The same program writes the same page.
+// manual renders the commands as a section 1 manual page using man(7) macros. The output is reproducible.
 func manual(app *cli.App) string {
 	var b strings.Builder
 	fmt.Fprintf(&b, ".TH MILEPOST 1 \"\" \"milepost %s\" \"Milepost\"\n", app.Version)
@@ -42,7 +41,7 @@ func manual(app *cli.App) string {
 	for _, s := range settings {
 		instead := passphraseMeans
 		if s.flag != "" {
-			instead = "as --" + s.flag
+			instead = "same as --" + s.flag
 		}
 		fmt.Fprintf(&b, ".TP\n.B %s\n%s\n", roff(s.env), roff(instead))
 	}
@@ -79,8 +78,7 @@ func manualOf(b *strings.Builder, path string, c *cli.Command) {
 	}
 }
 
-// roff escapes text: a backslash, a minus that is one, and a full stop or
-// quote that begins a line.
+// roff escapes backslashes, hyphens, and full stops or quotes at the start of a line.
 func roff(s string) string {
 	s = strings.NewReplacer(`\`, `\e`, "-", `\-`).Replace(s)
 	lines := strings.Split(s, "\n")

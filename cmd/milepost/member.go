@@ -16,7 +16,7 @@ import (
 
 func memberCommand() *cli.Command {
 	return &cli.Command{
-		Name: "member", Usage: "who takes part, and what the governors decide about it",
+		Name: "member", Usage: "list members, and propose and sign governance changes",
 		Subcommands: []*cli.Command{
 			{
 				Name: "list", Usage: "show governors, nodes and members, or one member with its keys and roles", ArgsUsage: "[NAME]",
@@ -86,7 +86,7 @@ func suspendedMark(m *client.MemberAnswer) string {
 	return "; SUSPENDED since " + m.Suspended.Since + " (" + m.Suspended.Reason + ")"
 }
 
-// liveKeys counts the keys in force by use.
+// liveKeys summarises the number of active keys for each use.
 func liveKeys(m *client.MemberAnswer) string {
 	count := map[string]int{}
 	for _, k := range m.Keys {
@@ -105,7 +105,7 @@ func showGovernance(c *cli.Context, g *client.GovernanceAnswer) {
 	out := c.App.Writer
 	fmt.Fprintf(out, "Log %s\n", g.Origin)
 	if g.Closed != "" {
-		fmt.Fprintf(out, "CLOSED; it goes on in %s\n", g.Closed)
+		fmt.Fprintf(out, "CLOSED; the successor log is %s\n", g.Closed)
 	}
 	fmt.Fprintf(out, "Rules version %d, feature level %d; %d of %d governors must sign a change.\n\n", g.Rules, g.Level, g.Threshold, len(g.Governors))
 	fmt.Fprintf(out, "%-28s %s\n", "GOVERNOR", "KEY")
@@ -146,7 +146,7 @@ func showMember(c *cli.Context, m *client.MemberAnswer) {
 			}
 			state += fmt.Sprintf(", revoked at index %d, reported %s", *k.Ended, k.Reported)
 			if k.Fell != "" {
-				state += ", fell with key " + k.Fell
+				state += ", invalidated with key " + k.Fell
 			}
 		}
 		fmt.Fprintf(out, "%-10s %-8s %-14s %-8d %s\n", k.ID, k.Use, bound, k.Index, state)

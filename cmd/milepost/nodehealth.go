@@ -12,10 +12,10 @@ import (
 
 func nodeHealthCommand() *cli.Command {
 	return &cli.Command{
-		Name: "health", Usage: "ask the node on this machine whether it lives: for containers and service managers",
-		Description: "Exit status: 0 it answers, 1 it doesn't, 2 it could not be asked. With --ready it must take records too: for who sends\n" +
-			"to it, not for who restarts it.",
-		Flags: []cli.Flag{configFlag, dirFlag, ownNodeFlag, &cli.BoolFlag{Name: "ready", Usage: "0 only if records can be sent to it"}},
+		Name: "health", Usage: "check that the local node is responding (for containers and service managers)",
+		Description: "Exit status: 0 responding, 1 not responding, 2 the check could not run.\n" +
+			"Use --ready to decide where to send records, but never to decide whether to restart a node.",
+		Flags: []cli.Flag{configFlag, dirFlag, ownNodeFlag, &cli.BoolFlag{Name: "ready", Usage: "also require the node to be ready to accept records"}},
 		Action: func(c *cli.Context) error {
 			if _, err := operands(c, 0, 0, "no arguments"); err != nil {
 				return err

@@ -56,38 +56,38 @@ func TestNodeInitAsks(t *testing.T) {
 	fingerprint := record.Fingerprint(f.Origin)
 	// Each answer, and the words that must follow it; "" where it is right.
 	answers := [][2]string{
-		{"", "an answer is needed"},
-		{filepath.Join(dir, "nowhere.toml"), "cannot be read"},
-		{cl.FoundingPath(), "it is not a cluster file"},
+		{"", "a value is required"},
+		{filepath.Join(dir, "nowhere.toml"), "cannot read the file"},
+		{cl.FoundingPath(), "invalid cluster file"},
 		{file, ""},
-		{file, "not the founding of a log"},
+		{file, "invalid genesis file"},
 		{"", ""}, // the founding file beside it is offered
-		{fingerprint[:23], "twenty digits at least"},
-		{"0000 0000 0000 0000 0000", "another fingerprint"},
+		{fingerprint[:23], "at least twenty digits are required"},
+		{"0000 0000 0000 0000 0000", "a different fingerprint"},
 		{strings.ToUpper(fingerprint[:24]), ""},
-		{"Oslo Bil AS", "is not a name such as"},
+		{"Oslo Bil AS", "is not a valid member name"},
 		{"dealer.example/oslo", ""},
-		{"chief", "two names at least"},
+		{"chief", "at least two names are required, separated by commas"},
 		{"", ""},
 		{"Oslo Bil AS", ""},
 		{"", ""},
-		{"Norway", "That won't do"},
+		{"Norway", "Invalid value"},
 		{"NO", ""},
-		{"Oslo", "That won't do"},
+		{"Oslo", "Invalid value"},
 		{"Europe/Oslo", ""},
-		{"Oslo!", "is not an id"},
+		{"Oslo!", "is not a valid ID"},
 		{"turin", "run by dealer.example/turin already"},
 		{"", ""},
 		{"oslo.example", "is not host:port"},
 		{"oslo.example:70000", "is not host:port"},
-		{"0.0.0.0:7401", "no address that others reach"},
+		{"0.0.0.0:7401", "is not an address that other nodes can reach"},
 		{"127.0.0.1:7402", "is the address of node turin"},
 		{address, ""},
-		{taken.Addr().String(), "a program listens there already"},
-		{"192.0.2.1:7401", "it is no address of this machine"},
+		{taken.Addr().String(), "the address is already in use"},
+		{"192.0.2.1:7401", "the address does not belong to this machine"},
 		{"", ""},
 		{file, "it is no directory"},
-		{full, "there is another cluster file already"},
+		{full, "a different cluster file already exists"},
 		{own, ""},
 	}
 	var in strings.Builder
@@ -102,7 +102,7 @@ func TestNodeInitAsks(t *testing.T) {
 	if status := run([]string{"milepost", "node", "init", "--ask"}, strings.NewReader(in.String()), &out, &errs); status != exitDone {
 		t.Fatalf("status %d:\n%s%s", status, out.String(), errs.String())
 	}
-	if n := strings.Count(errs.String(), "That won't do"); n != wrong {
+	if n := strings.Count(errs.String(), "Invalid value"); n != wrong {
 		t.Errorf("%d answers are called wrong, not %d:\n%s", n, wrong, errs.String())
 	}
 	rest := errs.String()

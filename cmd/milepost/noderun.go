@@ -17,32 +17,32 @@ import (
 	"github.com/milepost-log/milepost/node/wire"
 )
 
-// ownNodeFlag names the node that a command is about, not one to ask.
-var ownNodeFlag = &cli.StringFlag{Name: "node", EnvVars: []string{"MILEPOST_NODE"}, Usage: "which of the cluster's nodes: its `ID`"}
+// ownNodeFlag selects the node to operate on, whereas nodeFlag selects a node to connect to.
+var ownNodeFlag = &cli.StringFlag{Name: "node", EnvVars: []string{"MILEPOST_NODE"}, Usage: "the `ID` of the local node"}
 
 func nodeCommand() *cli.Command {
 	return &cli.Command{
-		Name: "node", Usage: "run a node, and look after its data",
+		Name: "node", Usage: "run a node and manage its data",
 		Subcommands: append([]*cli.Command{nodeInitCommand(), nodeHealthCommand(), {
-			Name: "run", Usage: "run a node until it is told to stop (SIGINT, SIGTERM)",
-			Description: "A node that stops by itself says why and exits with status 1: its promises could not be kept.",
+			Name: "run", Usage: "run a node until it receives SIGINT or SIGTERM",
+			Description: "If the node cannot continue safely, it prints the reason and exits with status 1.",
 			Flags: append([]cli.Flag{
 				configFlag, dirFlag, ownNodeFlag,
-				&cli.BoolFlag{Name: "log-json", EnvVars: []string{"MILEPOST_LOG_JSON"}, Usage: "write the log as JSON lines"},
+				&cli.BoolFlag{Name: "log-json", EnvVars: []string{"MILEPOST_LOG_JSON"}, Usage: "write the diagnostic log as JSON lines"},
 				&cli.DurationFlag{Name: "scrub", EnvVars: []string{"MILEPOST_SCRUB"}, Value: node.DefaultScrub,
-					Usage: "read everything on disk once in this `TIME`, slowly, and look for flipped bits; 0 is not at all"},
+					Usage: "scan all stored data for corruption in the background once every `TIME`; 0 disables the scan"},
 				&cli.IntFlag{Name: "min-free", EnvVars: []string{"MILEPOST_MIN_FREE"}, Value: node.DefaultMinFree >> 20,
-					Usage: "take records only while this many `MIB` (mebibytes) are free where the data is, and let another node lead otherwise; 0 is no such mark"},
+					Usage: "reject records and give up leadership when free disk space is below `MIB` mebibytes; 0 disables the limit"},
 				&cli.IntFlag{Name: "document-share", EnvVars: []string{"MILEPOST_DOCUMENT_SHARE"}, Value: documents.DefaultShare >> 30,
-					Usage: "keep up to `GIB` (gibibytes) of documents for each member"},
+					Usage: "store up to `GIB` gibibytes of documents per member"},
 				&cli.IntFlag{Name: "max-requests", EnvVars: []string{"MILEPOST_MAX_REQUESTS"}, Value: api.DefaultMaxRequests,
-					Usage: "take `N` requests a second of one member, a tenth of that of an address without a member's key, and a tenth of either once they are refused; 0 is no bound"},
+					Usage: "allow `N` requests per second per member and N/10 per anonymous address; rejected requests are limited to a tenth of these rates; 0 disables the limit"},
 				&cli.StringFlag{Name: "metrics", EnvVars: []string{"MILEPOST_METRICS"},
-					Usage: "give Prometheus its metrics without a key, at an `ADDRESS` of loopback such as 127.0.0.1:7491"},
-				&cli.StringFlag{Name: "backup", EnvVars: []string{"MILEPOST_BACKUP"}, Usage: "make backups in `DIR`, best on another disk, and check each"},
-				&cli.DurationFlag{Name: "backup-every", EnvVars: []string{"MILEPOST_BACKUP_EVERY"}, Value: 24 * time.Hour, Usage: "the `TIME` from one backup to the next"},
-				&cli.IntFlag{Name: "backup-keep", EnvVars: []string{"MILEPOST_BACKUP_KEEP"}, Value: 14, Usage: "keep `N` backups: once a new one is in place, the oldest goes"},
-				&cli.StringFlag{Name: "log-level", Value: "info", EnvVars: []string{"MILEPOST_LOG_LEVEL"}, Usage: "the least that is logged: debug, info, warn or error"},
+					Usage: "serve Prometheus metrics without authentication on a loopback `ADDRESS`, such as 127.0.0.1:7491"},
+				&cli.StringFlag{Name: "backup", EnvVars: []string{"MILEPOST_BACKUP"}, Usage: "write and verify periodic backups in `DIR`, preferably on another disk"},
+				&cli.DurationFlag{Name: "backup-every", EnvVars: []string{"MILEPOST_BACKUP_EVERY"}, Value: 24 * time.Hour, Usage: "the `TIME` between backups"},
+				&cli.IntFlag{Name: "backup-keep", EnvVars: []string{"MILEPOST_BACKUP_KEEP"}, Value: 14, Usage: "retain `N` backups, deleting the oldest after a new backup succeeds"},
+				&cli.StringFlag{Name: "log-level", Value: "info", EnvVars: []string{"MILEPOST_LOG_LEVEL"}, Usage: "the minimum log level: debug, info, warn or error"},
 			}, workshopFlags()...),
 			Action: runNode,
 		}}, dataCommands()...),
@@ -64,25 +64,25 @@ func runNode(c *cli.Context) error {
 	scrub := c.Duration("scrub")
 	switch {
 	case scrub < 0:
-		return fault.New("usage", "--scrub", "a time such as 24h is expected, or 0")
+		return fault.New("usage", "--scrub", "expected a duration such as 24h, or 0")
 	case scrub == 0:
 		scrub = -1
 	}
 	minFree := int64(c.Int("min-free")) << 20
 	switch {
 	case minFree < 0 || minFree > 1<<50:
-		return fault.New("usage", "--min-free", "a number of mebibytes such as 256 is expected, or 0")
+		return fault.New("usage", "--min-free", "expected a number of mebibytes such as 256, or 0")
 	case minFree == 0:
 		minFree = -1
 	}
 	share := int64(c.Int("document-share"))
 	if share < 1 || share > 1<<20 {
-		return fault.New("usage", "--document-share", "a number of gibibytes such as 20 is expected")
+		return fault.New("usage", "--document-share", "expected a number of gibibytes such as 20")
 	}
 	maxRequests := c.Int("max-requests")
 	switch {
 	case maxRequests < 0:
-		return fault.New("usage", "--max-requests", "a number such as 10000 is expected, or 0")
+		return fault.New("usage", "--max-requests", "expected a number such as 10000, or 0")
 	case maxRequests == 0:
 		maxRequests = -1
 	}
@@ -93,13 +93,13 @@ func runNode(c *cli.Context) error {
 	backups := node.BackupPlan{Dir: c.String("backup"), Every: c.Duration("backup-every"), Keep: c.Int("backup-keep")}
 	switch {
 	case backups.Every < time.Second:
-		return fault.New("usage", "--backup-every", "a time such as 24h is expected")
+		return fault.New("usage", "--backup-every", "expected a duration such as 24h")
 	case backups.Keep < 1:
-		return fault.New("usage", "--backup-keep", "a number of backups such as 14 is expected, 1 at least").WithHint("without --backup none are made")
+		return fault.New("usage", "--backup-keep", "expected a positive number of backups, such as 14").WithHint("omit --backup to disable backups")
 	}
 	metrics := c.String("metrics")
 	if metrics != "" {
-		if err := wire.Local(metrics, "--metrics", "from elsewhere Prometheus comes to the node's own port, with a member's key"); err != nil {
+		if err := wire.Local(metrics, "--metrics", "a remote Prometheus must scrape the node's main port with a member's key"); err != nil {
 			return err
 		}
 	}
@@ -116,9 +116,9 @@ func runNode(c *cli.Context) error {
 		return err
 	}
 	fmt.Fprintf(c.App.Writer, "node %s of %s is up\n", n.ID(), n.Origin())
-	// Its port answers. That is all that `systemctl start` waits for: the first nodes of a log have no quorum yet.
+	// Notify systemd as soon as the port is open. Waiting for a quorum would block the first nodes of a new log.
 	if _, err := daemon.SdNotify(false, daemon.SdNotifyReady); err != nil {
-		logger.Warn("systemd could not be told that the node is up", "err", err)
+		logger.Warn("cannot notify systemd of startup", "err", err)
 	}
 	select {
 	case err := <-ended:
@@ -126,7 +126,7 @@ func runNode(c *cli.Context) error {
 		return fault.Refuse(fmt.Errorf("node %s has stopped: %w", n.ID(), err))
 	case <-c.Context.Done():
 		workshopEnd()
-		n.Stop(context.WithoutCancel(c.Context)) // the signal has ended it, and leadership is still to be handed over
+		n.Stop(context.WithoutCancel(c.Context)) // the context is cancelled, but Stop must still transfer leadership
 		fmt.Fprintf(c.App.Writer, "node %s has stopped\n", n.ID())
 		return nil
 	case <-n.Done():
@@ -134,11 +134,11 @@ func runNode(c *cli.Context) error {
 	}
 }
 
-// newLogger makes the log of a node, on standard error.
+// newLogger creates the node's diagnostic logger, which writes to standard error.
 func newLogger(c *cli.Context) (*slog.Logger, error) {
 	level, ok := map[string]slog.Level{"debug": slog.LevelDebug, "info": slog.LevelInfo, "warn": slog.LevelWarn, "error": slog.LevelError}[c.String("log-level")]
 	if !ok {
-		return nil, fault.New("usage", "--log-level", fmt.Sprintf("%q is none of debug, info, warn and error", c.String("log-level")))
+		return nil, fault.New("usage", "--log-level", fmt.Sprintf("unknown level %q; expected debug, info, warn or error", c.String("log-level")))
 	}
 	options := &slog.HandlerOptions{Level: level}
 	if c.Bool("log-json") {

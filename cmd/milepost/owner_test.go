@@ -43,7 +43,7 @@ func TestFilesThatRootMade(t *testing.T) {
 		run.SysProcAttr = &syscall.SysProcAttr{Credential: &syscall.Credential{Uid: 65534, Gid: 65534}}
 		out, err := run.CombinedOutput()
 		if text := string(out); err == nil || !strings.Contains(text, "permission denied") || !strings.Contains(text, "sudo chown -R "+files.UserName(65534)+": "+path) ||
-			strings.Contains(text, "DAMAGED") || strings.Contains(text, "replace the node") || strings.Contains(text, "genesis") {
+			strings.Contains(text, "DAMAGED") || strings.Contains(text, "replace the node") || strings.Contains(text, "cluster genesis") {
 			t.Errorf("%s without %s: %v\n%s", x.command, x.file, err, text)
 		}
 		s.runs("chown", "65534:65534", path)

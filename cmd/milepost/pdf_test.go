@@ -16,13 +16,13 @@ import (
 func TestReportAsPDF(t *testing.T) {
 	t.Parallel()
 	if testing.Short() {
-		t.Skip("-short leaves out the browser, which takes seconds")
+		t.Skip("browser tests are skipped with -short")
 	}
 	if !slices.ContainsFunc(pdf.Browsers, func(name string) bool { _, err := exec.LookPath(name); return err == nil }) {
 		if os.Getenv("MILEPOST_TEST_BROWSER") != "" {
 			t.Fatal("no Chromium, and MILEPOST_TEST_BROWSER is set")
 		}
-		t.Skip("no Chromium on this machine")
+		t.Skip("Chromium is not installed")
 	}
 	const files = "../../node/testdata/formats/v1/"
 	out := filepath.Join(t.TempDir(), "Report.PDF")

@@ -15,11 +15,11 @@ import (
 
 func keyPEMCommand() *cli.Command {
 	return &cli.Command{
-		Name: "pem", Usage: "write a TLS key as other programs read it: its certificate and its secret key", ArgsUsage: "FILE",
-		Description: "Writes NAME.crt and NAME.key (mode 0600, without a passphrase), NAME being that of -o. Prometheus, for one, shows\n" +
-			"them to a node as cert_file and key_file; `milepost cluster certificates` writes its ca_file. Who has the secret key\n" +
-			"reads as the member does: better give the program a key of its own (`milepost key add --use tls`).",
-		Flags:  []cli.Flag{&cli.StringFlag{Name: "o", Required: true, Usage: "the `NAME` of the two files, without .crt and .key"}},
+		Name: "pem", Usage: "export a TLS key as a PEM certificate and private key", ArgsUsage: "FILE",
+		Description: "Writes NAME.crt and NAME.key (mode 0600, unencrypted). Prometheus uses these as cert_file and\n" +
+			"key_file; `milepost cluster certificates` writes its ca_file. The private key gives the member's read\n" +
+			"access, so register a separate key for each program (`milepost key add --use tls`).",
+		Flags:  []cli.Flag{&cli.StringFlag{Name: "o", Required: true, Usage: "the base `NAME` of the .crt and .key files"}},
 		Action: writePEM,
 	}
 }
@@ -43,7 +43,7 @@ func writePEM(c *cli.Context) error {
 	}
 	name := c.String("o")
 	if _, err := os.Lstat(name + ".key"); !errors.Is(err, fs.ErrNotExist) {
-		return fault.New("file_exists", name+".key", "it is there already and is left as it is").WithHint("name another one with -o")
+		return fault.New("file_exists", name+".key", "the file already exists").WithHint("choose another name with -o")
 	}
 	if err := files.Write(name+".key", private, 0o600); err != nil {
 		return err
@@ -51,15 +51,15 @@ func writePEM(c *cli.Context) error {
 	if err := files.Write(name+".crt", certificate, 0o644); err != nil {
 		return err
 	}
-	fmt.Fprintf(c.App.Writer, "%s.crt  the certificate of %s\n%s.key  its secret key: whoever has it reads as %s does\n", name, k.Name, name, k.Name)
+	fmt.Fprintf(c.App.Writer, "%s.crt  the certificate of %s\n%s.key  the private key, which gives the read access of %s\n", name, k.Name, name, k.Name)
 	return nil
 }
 
 func certificatesCommand() *cli.Command {
 	return &cli.Command{
-		Name: "certificates", Usage: "write the certificates of all nodes as PEM, for programs that can't be told a key",
-		Description: "Each node is asked and must show the key that is pinned for it. Such a program takes the file as its authorities, and\n" +
-			"milepost as the server's name. After a node's TLS key was exchanged the file is to be written anew.",
+		Name: "certificates", Usage: "export all node certificates as PEM, for programs that cannot pin keys",
+		Description: "Connects to every node and checks its pinned key. Use the file as the program's CA bundle, with\n" +
+			"milepost as the server name. Export it again after a node's TLS key is rotated.",
 		Flags: clientFlags(outFlag), Action: writeCertificates,
 	}
 }
@@ -86,7 +86,7 @@ func writeCertificates(c *cli.Context) error {
 		}
 		pem, err := n.Client.Certificate(c.Context)
 		if err != nil {
-			return fault.New(fault.Code(err), n.ID, err.Error()).WithHint("all nodes must be up for this: " + fault.Hint(err))
+			return fault.New(fault.Code(err), n.ID, err.Error()).WithHint("all nodes must be running: " + fault.Hint(err))
 		}
 		all = append(all, pem...)
 	}

@@ -15,24 +15,24 @@ import (
 
 func personalCommand() *cli.Command {
 	return &cli.Command{
-		Name: "personal", Usage: "keep personal data out of a record, and prove it later",
+		Name: "personal", Usage: "commit to personal data without putting it on the log, and prove it later",
 		Subcommands: []*cli.Command{
 			{
-				Name: "add", Usage: "add commitments to personal data to a draft, before it is signed", ArgsUsage: "DRAFT FIELD[=VALUE]...",
-				Description: "The value itself does not go into the record, which nobody could ever erase: only a commitment does,\n" +
-					"which says nothing to who lacks its opening. The openings, with the values, are kept in DRAFT.opening:\n" +
-					"that file can be erased, and then nobody can tell any more. A field that the type has in its body, such\n" +
-					"as mark of plate.changed/1, is set there. A FIELD without =VALUE is asked for.",
+				Name: "add", Usage: "add personal data commitments to an unsigned draft", ArgsUsage: "DRAFT FIELD[=VALUE]...",
+				Description: "Records cannot be erased, so a record holds only a commitment, which reveals nothing without\n" +
+					"its opening. The openings and values are stored in DRAFT.opening; deleting that file erases them.\n" +
+					"If FIELD is a body field, such as mark in plate.changed/1, the commitment is stored in that field.\n" +
+					"If =VALUE is omitted, the value is read from standard input.",
 				Flags: []cli.Flag{
-					&cli.StringFlag{Name: "opening", Usage: "keep the openings in `FILE`"},
-					&cli.StringFlag{Name: "o", Usage: "write the draft to `FILE` instead of changing it in its place; - is standard output"},
+					&cli.StringFlag{Name: "opening", Usage: "store the openings in `FILE`"},
+					&cli.StringFlag{Name: "o", Usage: "write the draft to `FILE` instead of updating it in place; - is standard output"},
 				},
 				Action: personalAdd,
 			},
 			{
-				Name: "open", Usage: "show that values belong to the commitments of a record, offline", ArgsUsage: "RECORD|FILE.mileproof OPENINGS...",
-				Description: "Give --policy to have a proof file verified first.\n" +
-					"Exit status: 0 every value belongs to a record, 1 one does not, 2 the check could not be run.",
+				Name: "open", Usage: "check values against a record's commitments, offline", ArgsUsage: "RECORD|FILE.mileproof OPENINGS...",
+				Description: "With --policy, a proof file is verified first.\n" +
+					"Exit status: 0 all values match, 1 a value does not match, 2 the check could not run.",
 				Flags: []cli.Flag{policyFlag}, Action: personalOpen,
 			},
 		},
@@ -51,7 +51,7 @@ func personalAdd(c *cli.Context) error {
 	at := c.String("opening")
 	if at == "" {
 		if args[0] == "-" {
-			return fault.New("usage", "--opening", "where are the openings to be kept?").WithHint("add --opening FILE")
+			return fault.New("usage", "--opening", "a file for the openings is required").WithHint("add --opening FILE")
 		}
 		at = args[0] + attachment.Suffix
 	}
@@ -74,7 +74,7 @@ func personalAdd(c *cli.Context) error {
 	if err != nil {
 		return fault.New(fault.Code(err), args[0], err.Error()).WithHint(fault.Hint(err))
 	}
-	// The openings first: a draft without them could never be opened.
+	// Save the openings first, because the draft's commitments are useless without them.
 	if err := attachment.AddOpenings(at, openings...); err != nil {
 		return err
 	}
@@ -85,11 +85,11 @@ func personalAdd(c *cli.Context) error {
 	for _, o := range openings {
 		fmt.Fprintf(words, "%s: the record commits to it\n", o.Field)
 	}
-	fmt.Fprintf(words, "%s: holds the values; keep it apart from the record, and erase it when they are to be erased\n", at)
+	fmt.Fprintf(words, "%s: contains the values; store it separately from the record, and delete it to erase them\n", at)
 	return nil
 }
 
-// ask reads one line, so that a value needs not stand in the shell's history.
+// ask reads a value from standard input, which keeps the value out of the shell history.
 func ask(c *cli.Context, in *bufio.Reader, field string) (string, error) {
 	if isTerminal(c.App.Reader) {
 		fmt.Fprintf(c.App.ErrWriter, "%s: ", field)
@@ -97,13 +97,13 @@ func ask(c *cli.Context, in *bufio.Reader, field string) (string, error) {
 	line, err := in.ReadString('\n')
 	line = strings.TrimRight(line, "\r\n")
 	if line == "" {
-		return "", fault.New("usage", field, "a value is expected: FIELD=VALUE, or a line of input").Because(err)
+		return "", fault.New("usage", field, "expected a value, as FIELD=VALUE or on standard input").Because(err)
 	}
 	return line, nil
 }
 
 func personalOpen(c *cli.Context) error {
-	args, err := operands(c, 2, -1, "a record or a proof file, and one or more files of openings")
+	args, err := operands(c, 2, -1, "a record or proof file, and one or more openings files")
 	if err != nil {
 		return err
 	}
@@ -123,7 +123,7 @@ func personalOpen(c *cli.Context) error {
 	opened, asked := map[string]bool{}, map[string]bool{}
 	for _, o := range openings {
 		if o.Field == record.AttachmentField {
-			fmt.Fprintf(out, "%s: the opening of a file; `milepost attach check` uses it\n", o.Field)
+			fmt.Fprintf(out, "%s: this opening is for an attachment; use `milepost attach check`\n", o.Field)
 			continue
 		}
 		asked[o.Record] = true
@@ -150,7 +150,7 @@ func personalOpen(c *cli.Context) error {
 	return nil
 }
 
-// open finds the record that an opening belongs to, or says why none does.
+// open returns the record that an opening matches, or the reason why there is no match.
 func (b *bundle) open(o record.Opening) (*record.Record, string) {
 	var of *record.Record
 	for _, r := range b.records {
@@ -169,7 +169,7 @@ func (b *bundle) open(o record.Opening) (*record.Record, string) {
 		}
 	}
 	if of == nil {
-		return nil, "the record " + o.Record + " is not here"
+		return nil, "the record " + o.Record + " is not in the file"
 	}
 	return nil, "the record has no such commitment"
 }

@@ -14,22 +14,22 @@ import (
 
 func policyCommand() *cli.Command {
 	return &cli.Command{
-		Name: "policy", Usage: "trust policies: whose signatures make a tree head one to believe",
+		Name: "policy", Usage: "update trust policies, which specify the signatures that a checkpoint needs",
 		Subcommands: []*cli.Command{{
-			Name: "follow", Usage: "derive the policy of today from an old one, offline, by the bridges in a proof file", ArgsUsage: "OLD.policy",
-			Description: "For whoever pinned a policy years ago. Each change of the policy since then must stand under a tree head that the\n" +
-				"quorum of before has signed, and is said; if one lacks its signatures nothing is written.\n" +
-				"Exit status: 0 followed, or nothing to follow; 1 it leads nowhere; 2 it could not be run.",
+			Name: "follow", Usage: "derive the current policy from an older policy and a proof file, offline", ArgsUsage: "OLD.policy",
+			Description: "Updates a pinned policy using the bridges in a proof file. Each policy change is printed, and\n" +
+				"must be covered by a checkpoint signed by the previous quorum; otherwise no policy is written.\n" +
+				"Exit status: 0 updated or already current, 1 the changes cannot be verified, 2 the command could not run.",
 			Flags: []cli.Flag{
-				&cli.StringFlag{Name: "proof", Usage: "a proof `FILE` of today, of any vehicle of this log"},
-				&cli.StringFlag{Name: "o", Usage: "write the new policy to `FILE`, which must not be there yet; - is standard output"},
+				&cli.StringFlag{Name: "proof", Usage: "a recent proof `FILE` for any vehicle in this log"},
+				&cli.StringFlag{Name: "o", Usage: "write the new policy to `FILE`, which must not exist; - is standard output"},
 				&cli.StringFlag{Name: "at", Usage: "check as of this `TIME` (RFC 3339) instead of now"},
 			},
 			Action: followPolicy,
 		}, {
-			Name: "refresh", Usage: "add to an old proof file the way to the policy of today", ArgsUsage: "FILE",
-			Description: "For whoever holds only a newer policy than the file was made under: a node shows that the file's seal stands under\n" +
-				"the tree head of today. What the file proves stays what it was: complete as of its own seal.",
+			Name: "refresh", Usage: "make an old proof file verifiable under the current policy", ArgsUsage: "FILE",
+			Description: "Adds a node's proof that the file's seal is included in the current checkpoint.\n" +
+				"No records are added: the history is still complete only as of the file's own seal.",
 			Flags: clientFlags(&cli.StringFlag{Name: "o", Usage: "write to `FILE` (default: in place)"}), Action: refreshProof,
 		}},
 	}
@@ -60,7 +60,7 @@ func refreshProof(c *cli.Context) error {
 	if err != nil {
 		return err
 	}
-	// An earlier one of the seal makes room; those of policies stay.
+	// Replace the bridge from an earlier refresh, but retain the policy bridges.
 	if n := len(f.Bridges); n > 0 {
 		if last, err := verify.ParseTLogProof(f.Bridges[n-1]); err == nil && last.Index == seal.Index {
 			f.Bridges = f.Bridges[:n-1]
@@ -78,7 +78,7 @@ func refreshProof(c *cli.Context) error {
 	out := f.Bytes()
 	rep := verify.Verify(out, verify.Options{Policy: policy, Now: clock(), AllowWithheld: true})
 	if !rep.Verified {
-		return fault.Refuse(fault.New(fault.Code(rep.Failure), args[0], "it does not verify under the policy of today").Because(rep.Failure))
+		return fault.Refuse(fault.New(fault.Code(rep.Failure), args[0], "the file does not verify under the current policy").Because(rep.Failure))
 	}
 	path := c.String("o")
 	if path == "" {
@@ -92,12 +92,12 @@ func refreshProof(c *cli.Context) error {
 }
 
 func followPolicy(c *cli.Context) error {
-	args, err := operands(c, 1, 1, "one policy file, the old one")
+	args, err := operands(c, 1, 1, "the old policy file")
 	if err != nil {
 		return err
 	}
 	if c.String("proof") == "" {
-		return fault.New("usage", "--proof", "which file's bridges?").WithHint("add --proof FILE: a proof file that was made lately")
+		return fault.New("usage", "--proof", "a proof file is required").WithHint("add --proof FILE with a recent proof file")
 	}
 	now, err := asOf(c)
 	if err != nil {
@@ -105,7 +105,7 @@ func followPolicy(c *cli.Context) error {
 	}
 	path := c.String("o")
 	if _, err := os.Lstat(path); path != "" && path != "-" && err == nil {
-		return fault.New("file_exists", path, "it is there already and is left as it is").WithHint("name another one with -o")
+		return fault.New("file_exists", path, "the file already exists").WithHint("choose another name with -o")
 	}
 	old, err := cluster.ReadPolicy(args[0])
 	if err != nil {
@@ -116,7 +116,7 @@ func followPolicy(c *cli.Context) error {
 		return err
 	}
 	next, steps, err := verify.Follow(old, data, now)
-	// What is said goes to the side when the policy itself goes to the output.
+	// Print messages to standard error when the policy goes to standard output.
 	out := c.App.Writer
 	if path == "-" {
 		out = c.App.ErrWriter
@@ -125,10 +125,10 @@ func followPolicy(c *cli.Context) error {
 		fmt.Fprintf(out, "step %d: %s\n", i+1, s)
 	}
 	if err != nil {
-		return fault.Refuse(fault.New(fault.Code(err), args[0], "it can't be followed to the policy of "+c.String("proof")).Because(err).WithHint(fault.Hint(err)))
+		return fault.Refuse(fault.New(fault.Code(err), args[0], "cannot verify the changes from this policy to the policy in "+c.String("proof")).Because(err).WithHint(fault.Hint(err)))
 	}
-	// An old file knows nothing of what has changed since, and whose keys may be stolen by now.
-	f, _ := verify.ParseFile(data) // Follow has read it
+	// Print the file's date: an old file cannot show later policy changes or key compromises.
+	f, _ := verify.ParseFile(data) // Follow has already validated the file
 	seal, _ := verify.ParseSeal(f.Seal)
 	if at := verify.FormatLogTime(seal.Time); len(steps) == 0 {
 		fmt.Fprintf(out, "The policy was in force at %s, where the file ends: there is nothing to follow.\n", at)

@@ -14,8 +14,8 @@ import (
 	"github.com/milepost-log/milepost/certs/fault"
 )
 
-// await returns what a person types, or the end of ctx: a signal ends no read,
-// which is left behind.
+// await runs a blocking read until it returns or ctx is cancelled. Signals do not interrupt the read, so its
+// goroutine is abandoned on cancellation.
 func await[T any](ctx context.Context, read func() (T, error)) (T, error) {
 	type answer struct {
 		text T
@@ -35,41 +35,40 @@ func await[T any](ctx context.Context, read func() (T, error)) (T, error) {
 	}
 }
 
-// keyboard is the input of a command that asks: Ctrl-C ends the asking.
+// keyboard reads a command's standard input and can be interrupted with Ctrl-C.
 type keyboard struct{ c *cli.Context }
 
 func (k keyboard) Read(p []byte) (int, error) {
 	own := make([]byte, len(p))
 	n, err := await(k.c.Context, func() (int, error) { return k.c.App.Reader.Read(own) })
 	if k.c.Context.Err() != nil {
-		fmt.Fprintln(k.c.App.ErrWriter) // the question still stands in this line
+		fmt.Fprintln(k.c.App.ErrWriter) // end the prompt's line
 	}
 	return copy(p, own[:n]), err
 }
 
-// prompter asks a person for what the flags do not say.
+// prompter prompts for values that were not given as flags.
 type prompter struct {
 	c           *cli.Context
 	in          *bufio.Reader
-	out         io.Writer // questions; not what the command answers
+	out         io.Writer // receives prompts, separately from the command's output
 	interactive bool
 }
 
-// newPrompter asks on a terminal, or wherever --ask is given.
+// newPrompter returns a prompter that is interactive in a terminal or with --ask.
 func newPrompter(c *cli.Context) *prompter {
 	return &prompter{c: c, in: bufio.NewReader(keyboard{c}), out: c.App.ErrWriter, interactive: c.Bool("ask") || isTerminal(c.App.Reader)}
 }
 
-// say tells the person something, if there is one.
+// say prints a message in interactive mode only.
 func (p *prompter) say(format string, args ...any) {
 	if p.interactive {
 		fmt.Fprintf(p.out, format+"\n", args...)
 	}
 }
 
-// ask returns a flag's value, or else what a person answers, def for an empty
-// line. A person is told what is wrong and asked again until it is right;
-// without one a wrong or missing value is the error.
+// ask returns the flag's value or prompts for one, using def for an empty line. In interactive mode it repeats the
+// prompt until check passes. Otherwise a missing or invalid value is an error.
 func (p *prompter) ask(flag, question, def string, check func(string) error) (string, error) {
 	if p.c.IsSet(flag) {
 		v := p.c.String(flag)
@@ -77,10 +76,10 @@ func (p *prompter) ask(flag, question, def string, check func(string) error) (st
 		if err == nil || !p.interactive {
 			return v, at(flag, err)
 		}
-		p.wrong(err)
+		p.printError(err)
 	} else if !p.interactive {
 		if def == "" {
-			return "", fault.New("usage", "--"+flag, "it is missing: "+strings.ToLower(question[:1])+question[1:]).WithHint("add --" + flag + ", or run it on a terminal to be asked")
+			return "", fault.New("usage", "--"+flag, "missing value: "+strings.ToLower(question[:1])+question[1:]).WithHint("add --" + flag + ", or run the command in a terminal to be prompted")
 		}
 		return def, at(flag, check(def))
 	}
@@ -92,7 +91,7 @@ func (p *prompter) ask(flag, question, def string, check func(string) error) (st
 		fmt.Fprint(p.out, ": ")
 		line, err := p.in.ReadString('\n')
 		v := strings.TrimSpace(line)
-		if below, ok := strings.CutPrefix(v, "~/"); ok { // here no shell does it
+		if below, ok := strings.CutPrefix(v, "~/"); ok { // no shell expands ~ in prompt input
 			if home, err := os.UserHomeDir(); err == nil {
 				v = filepath.Join(home, below)
 			}
@@ -105,27 +104,27 @@ func (p *prompter) ask(flag, question, def string, check func(string) error) (st
 			return "", err
 		case err != nil && line == "":
 			fmt.Fprintln(p.out)
-			return "", fault.New("usage", "--"+flag, "the input ended before this was answered").WithHint("nothing was made; begin again")
+			return "", fault.New("usage", "--"+flag, "the input ended before a value was entered").WithHint("nothing was created; try again")
 		case v == "":
-			p.wrong(fault.New("usage", "", "an answer is needed"))
+			p.printError(fault.New("usage", "", "a value is required"))
 		default:
 			if err := check(v); err == nil {
 				return v, nil
 			} else {
-				p.wrong(err)
+				p.printError(err)
 			}
 		}
 	}
 }
 
-func (p *prompter) wrong(err error) {
-	fmt.Fprintf(p.out, "  That won't do: %s\n", err)
+func (p *prompter) printError(err error) {
+	fmt.Fprintf(p.out, "  Invalid value: %s\n", err)
 	if h := fault.Hint(err); h != "" {
 		fmt.Fprintf(p.out, "  (%s)\n", h)
 	}
 }
 
-// at says which flag an error is about, if the error does not say where.
+// at sets an error's location to the flag, unless it already has a location.
 func at(flag string, err error) error {
 	if e, ok := err.(*fault.Error); ok && e.Where == "" {
 		e.Where = "--" + flag

@@ -22,13 +22,13 @@ import (
 
 func signCommand() *cli.Command {
 	return &cli.Command{
-		Name: "sign", Usage: "add one signature to a proposal, in the same file", ArgsUsage: "FILE",
-		Description: "Needs the file and the key, and no node. What is signed is shown first, with the values of before where a\n" +
-			"node can be asked (--as MEMBER). Without --key it only shows the proposal.",
+		Name: "sign", Usage: "add a signature to a proposal file", ArgsUsage: "FILE",
+		Description: "Shows the proposal and, with --key, signs it in place. No node is required, but with --as MEMBER\n" +
+			"the current values are fetched from a node and shown for comparison.",
 		Flags: clientFlags(
-			&cli.StringFlag{Name: "key", Usage: "the key `FILE` of a governor who is to sign"},
-			&cli.BoolFlag{Name: "offline", Usage: "ask no node"},
-			&cli.BoolFlag{Name: "yes", Usage: "sign without asking"},
+			&cli.StringFlag{Name: "key", Usage: "the signing governor's key `FILE`"},
+			&cli.BoolFlag{Name: "offline", Usage: "do not contact a node"},
+			&cli.BoolFlag{Name: "yes", Usage: "sign without confirmation"},
 		),
 		Action: signProposal,
 	}
@@ -43,13 +43,13 @@ func signProposal(c *cli.Context) error {
 	if err != nil {
 		return err
 	}
-	sit, err := situationOf(c, p)
+	sit, err := proposalState(c, p)
 	if err != nil {
 		return err
 	}
 	proposal.Show(c.App.Writer, p, sit, clock())
 	if sit == nil {
-		fmt.Fprintln(c.App.Writer, "\nNo node was asked: only the new values are shown.")
+		fmt.Fprintln(c.App.Writer, "\nNo node was contacted, so only the new values are shown.")
 	}
 	if c.String("key") == "" {
 		return nil
@@ -59,7 +59,7 @@ func signProposal(c *cli.Context) error {
 		return err
 	}
 	if k.Use != keyfile.UseGovernor {
-		return fault.New("key_use", c.String("key"), fmt.Sprintf("it is a key for the use %q: governors sign with a governor's key", k.Use))
+		return fault.New("key_use", c.String("key"), fmt.Sprintf("expected a governor key, found a %q key", k.Use))
 	}
 	s, err := k.Signer()
 	if err != nil {
@@ -90,7 +90,7 @@ func signProposal(c *cli.Context) error {
 	return nil
 }
 
-// confirm asks the person at the terminal, if there is one.
+// confirm asks for confirmation if standard input is a terminal.
 func confirm(c *cli.Context, s certs.Signer) error {
 	if c.Bool("yes") || !isTerminal(c.App.Reader) {
 		return nil
@@ -98,17 +98,16 @@ func confirm(c *cli.Context, s certs.Signer) error {
 	fmt.Fprintf(c.App.ErrWriter, "\nSign this as %s? [y/N] ", s.Name())
 	answer, _ := bufio.NewReader(keyboard{c}).ReadString('\n')
 	if a := strings.ToLower(strings.TrimSpace(answer)); a != "y" && a != "yes" {
-		return fault.Refuse(fault.New("not_confirmed", "", "nothing is signed"))
+		return fault.Refuse(fault.New("not_confirmed", "", "nothing was signed"))
 	}
 	return nil
 }
 
-// patience is how long a command that can do without a node waits for one.
-const patience = 5 * time.Second
+// optionalNodeTimeout limits the wait for a node in commands that can also work offline.
+const optionalNodeTimeout = 5 * time.Second
 
-// situation fetches and replays the histories that decide about a record:
-// governance, and that of a member unless the name is "".
-func (s *session) situation(c *cli.Context, member string) (*governance.State, error) {
+// governanceState fetches and replays the governance history and, unless member is empty, that member's history.
+func (s *session) governanceState(c *cli.Context, member string) (*governance.State, error) {
 	var g *client.GovernanceAnswer
 	var m *client.MemberAnswer
 	err := client.Again(c.Context, func() (err error) {
@@ -136,34 +135,34 @@ func (s *session) situation(c *cli.Context, member string) (*governance.State, e
 	return governance.Replay(g.Origin, shown, s.client.Address)
 }
 
-// situationOf asks a node about what a proposal changes. It returns nil when
-// none can be asked, or none is to be.
-func situationOf(c *cli.Context, p *record.Proposal) (*governance.State, error) {
+// proposalState fetches the state that a proposal would change. It returns nil when working offline or when no node
+// is reachable.
+func proposalState(c *cli.Context, p *record.Proposal) (*governance.State, error) {
 	r := p.Records[0].Record
 	if c.Bool("offline") || c.String("as") == "" || r.Type == "log.genesis/1" {
 		return nil, nil
 	}
-	ctx, cancel := context.WithTimeout(c.Context, patience)
+	ctx, cancel := context.WithTimeout(c.Context, optionalNodeTimeout)
 	defer cancel()
 	parent := c.Context
 	c.Context = ctx
 	defer func() { c.Context = parent }()
 	s, err := dial(c, true)
 	if err != nil {
-		fmt.Fprintf(c.App.ErrWriter, "milepost: note: no node could be asked: %v\n", err)
+		fmt.Fprintf(c.App.ErrWriter, "milepost: note: cannot contact a node: %v\n", err)
 		return nil, nil
 	}
 	member := ""
 	if r.Def.Owner != "" {
 		member = r.Body.Get(r.Def.Owner).Str
 	}
-	sit, err := s.situation(c, member)
+	sit, err := s.governanceState(c, member)
 	if err != nil {
 		return nil, err
 	}
 	if sit.Authority.Origin != r.Origin {
 		return nil, fault.Refuse(fault.New("origin", "", "the proposal belongs to another log: "+r.Origin).
-			WithHint("this cluster's log is " + sit.Authority.Origin + "; --offline signs without asking it"))
+			WithHint("this cluster's log is " + sit.Authority.Origin + "; use --offline to sign without contacting it"))
 
 	}
 	return sit, nil
@@ -171,9 +170,9 @@ func situationOf(c *cli.Context, p *record.Proposal) (*governance.State, error) 
 
 func applyCommand() *cli.Command {
 	return &cli.Command{
-		Name: "apply", Usage: "send a proposal that exactly those named have signed", ArgsUsage: "FILE...",
-		Description: "Copies of one proposal that were signed apart are taken together.\n" +
-			"Exit status: 0 acknowledged, 1 a signature is missing or the log refuses it.",
+		Name: "apply", Usage: "submit a fully signed proposal", ArgsUsage: "FILE...",
+		Description: "Separately signed copies of the same proposal are merged.\n" +
+			"Exit status: 0 acknowledged, 1 a signature is missing or the log rejected the proposal.",
 		Flags: clientFlags(jsonFlag), Action: applyProposal,
 	}
 }
@@ -213,7 +212,7 @@ func applyProposal(c *cli.Context) error {
 		return err
 	}
 	if policy && !c.Bool("json") {
-		fmt.Fprintln(c.App.Writer, "The trust policy has changed: publish the one of `milepost cluster policy`. Who holds the old one can\nderive it from any new proof file with `milepost policy follow`.")
+		fmt.Fprintln(c.App.Writer, "The trust policy has changed: publish the output of `milepost cluster policy`.\nHolders of the old policy can update it from any new proof file with `milepost policy follow`.")
 	}
 	return nil
 }

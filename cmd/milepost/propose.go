@@ -18,21 +18,21 @@ import (
 
 func proposeCommand() *cli.Command {
 	return &cli.Command{
-		Name: "propose", Usage: "draft a record of governance for the governors to sign", ArgsUsage: "TYPE [FIELD=VALUE...]",
+		Name: "propose", Usage: "draft a governance record for the governors to sign", ArgsUsage: "TYPE [FIELD=VALUE...]",
 		Description: "For example:\n" +
 			"  milepost member propose member.admitted --request oslo.request documents_checked=register_extract --signers A,B -o oslo.proposal\n" +
 			"  milepost member propose member.suspended name=dealer.example/turin reason=fraud --signers A,B -o turin.proposal\n" +
 			"Types: " + strings.Join(proposal.Types(), ", ") + ".\n" +
-			"What follows from the log is filled in: the record before it, the policy after a change of nodes, the next version\n" +
-			"or level. A list is written a,b,c. A request of a firm and its node (`node init`) makes one proposal of both. The draft is checked as the log would check it; nothing is sent. It binds nobody\n" +
-			"until exactly those who are named have signed it (`member sign`) and it is sent (`member apply`).",
+			"The previous record, the policy after a node change, and the next version or level are filled in from the log.\n" +
+			"Write lists as a,b,c. A `node init` request for a new member and its node produces one proposal for both.\n" +
+			"The draft is validated but not submitted. It takes effect after all the named governors have signed it\n(`member sign`) and it has been submitted (`member apply`).",
 		Flags: clientFlags(
 			&cli.StringFlag{Name: "o", Usage: "write the proposal to `FILE` (default: TYPE.proposal)"},
-			&cli.StringSliceFlag{Name: "request", Usage: "a request `FILE` of whoever is concerned, from `milepost member request`"},
-			&cli.StringFlag{Name: "signers", Usage: "`NAMES` of the governors who are to sign, as many as the threshold: a,b"},
-			&cli.StringSliceFlag{Name: "remove", Usage: "with governors.changed: the `NAME` of a governor who leaves"},
-			&cli.StringFlag{Name: "policy", Usage: "the trust policy from then on, in `FILE`, where it is not the default one"},
-			&cli.StringFlag{Name: "body", Usage: "fields as JSON from `FILE`"},
+			&cli.StringSliceFlag{Name: "request", Usage: "the applicant's request `FILE`, from `milepost member request`"},
+			&cli.StringFlag{Name: "signers", Usage: "comma-separated `NAMES` of the governors who will sign; their number must equal the threshold"},
+			&cli.StringSliceFlag{Name: "remove", Usage: "with governors.changed: the `NAME` of a governor to remove"},
+			&cli.StringFlag{Name: "policy", Usage: "use the trust policy in `FILE` instead of generating the default policy"},
+			&cli.StringFlag{Name: "body", Usage: "read the fields from a JSON `FILE`"},
 		),
 		Action: propose,
 	}
@@ -52,7 +52,7 @@ func propose(c *cli.Context) error {
 		path = strings.TrimSuffix(opt.Type.Name, "/1") + ".proposal"
 	}
 	if _, err := os.Lstat(path); err == nil && path != "-" {
-		return fault.New("file_exists", path, "it is there already and is left as it is").WithHint("name another one with -o")
+		return fault.New("file_exists", path, "the file already exists").WithHint("choose another name with -o")
 	}
 	if body := c.String("body"); body != "" {
 		data, err := files.Read(body, record.MaxBytes)
@@ -66,13 +66,13 @@ func propose(c *cli.Context) error {
 	if opt.Body, err = form.Fields(opt.Type, opt.Body, args[1:]); err != nil {
 		return err
 	}
-	var node []*cluster.Request // that the new member is to run
+	var node []*cluster.Request // request for the new member's node, if any
 	for _, path := range listedFiles(c, "request") {
 		all, err := proposal.ReadRequests(path)
 		if err != nil {
 			return err
 		}
-		if len(all) == 2 { // of a firm and its node
+		if len(all) == 2 { // a combined request for a member and its node
 			switch opt.Type.Name {
 			case "member.admitted/1":
 				node, all = all[1:], all[:1]
@@ -86,13 +86,13 @@ func propose(c *cli.Context) error {
 	if err != nil {
 		return err
 	}
-	if opt.State, err = s.situation(c, opt.Owner()); err != nil {
+	if opt.State, err = s.governanceState(c, opt.Owner()); err != nil {
 		return err
 	}
-	if opt.Type.Name == "node.added/1" && len(opt.Requests) == 1 { // the log itself would register a node that nobody runs
+	if opt.Type.Name == "node.added/1" && len(opt.Requests) == 1 { // the log does not check the operator
 		member := opt.Requests[0].Details.Get("member").Str
 		if _, err := s.client.Member(c.Context, member, false); fault.Code(err) == "no_member" {
-			return fault.New("no_member", opt.Requests[0].Name, member+", which is to run the node, is no member yet").
+			return fault.New("no_member", opt.Requests[0].Name, member+", the node's operator, is not yet a member").
 				WithHint("admit it first: milepost member propose member.admitted")
 		}
 	}
@@ -100,9 +100,9 @@ func propose(c *cli.Context) error {
 	if err != nil {
 		return err
 	}
-	// Before anybody signs: what the log would say.
+	// Check the record against the log's rules before anyone signs it.
 	if err := proposal.Refuses(opt.State, p, clock()); err != nil {
-		return fault.Refuse(fault.New(fault.Code(err), "", "the log would refuse this").Because(err).WithHint(fault.Hint(err)))
+		return fault.Refuse(fault.New(fault.Code(err), "", "the log would reject this record").Because(err).WithHint(fault.Hint(err)))
 	}
 	whole := &record.Proposal{Records: []*record.Proposed{p}}
 	if node != nil {
@@ -111,7 +111,7 @@ func propose(c *cli.Context) error {
 			return err
 		}
 		if err := proposal.Refuses(opt.State, p, clock()); err != nil {
-			return fault.Refuse(fault.New(fault.Code(err), node[0].Name, "the log would refuse the node").Because(err).WithHint(fault.Hint(err)))
+			return fault.Refuse(fault.New(fault.Code(err), node[0].Name, "the log would reject the node").Because(err).WithHint(fault.Hint(err)))
 		}
 		whole.Records = append(whole.Records, p)
 	}
@@ -119,7 +119,7 @@ func propose(c *cli.Context) error {
 		return err
 	}
 	proposal.Show(c.App.Writer, whole, opt.State, clock())
-	fmt.Fprintf(c.App.Writer, "\nWritten to %s. Each of them, wherever they sit: milepost member sign %s --key KEYFILE\n", path, path)
+	fmt.Fprintf(c.App.Writer, "\nWritten to %s. Each signer runs: milepost member sign %s --key KEYFILE\n", path, path)
 	return nil
 }
 

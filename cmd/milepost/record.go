@@ -19,26 +19,26 @@ import (
 
 func recordCommand() *cli.Command {
 	return &cli.Command{
-		Name: "record", Usage: "make, sign, submit, import and show records",
+		Name: "record", Usage: "create, sign, submit, import and show records",
 		Subcommands: []*cli.Command{
 			recordNewCommand(),
 			{
-				Name: "sign", Usage: "sign a draft with the key of its author or, if it names one, of its actor", ArgsUsage: "DRAFT", Flags: []cli.Flag{configFlag, dirFlag, asFlag, keyFlag, outFlag},
+				Name: "sign", Usage: "sign a draft with its author's key, or its actor's key if it has an actor", ArgsUsage: "DRAFT", Flags: []cli.Flag{configFlag, dirFlag, asFlag, keyFlag, outFlag},
 				Action: signRecord,
 			},
 			{
 				Name: "submit", Usage: "send signed records to a node and wait until they are acknowledged", ArgsUsage: "RECORD...",
-				Description: "With --queue the records are on this disk first, in the member's outbox, and are then sent with all that waits\n" +
-					"there. If the line is down they stay: `pending` is NOT acknowledged, though the exit status is 0.\n" +
-					"`milepost outbox list` shows them, `milepost outbox flush` sends them.",
+				Description: "With --queue, records are saved in the member's outbox and then sent with any others queued there.\n" +
+					"If no node is reachable they remain queued: `pending` is NOT acknowledged, although the exit status is 0.\n" +
+					"List queued records with `milepost outbox list`, and send them with `milepost outbox flush`.",
 				Flags: clientFlags(jsonFlag, outboxFlag, queueFlag), Action: submitRecords,
 			},
 			recordCheckCommand(),
 			importCommand(),
 			{
-				Name: "show", Usage: "show a record: a file, or the leaf hash of one on the log", ArgsUsage: "FILE|HASH",
-				Flags: clientFlags(jsonFlag, &cli.BoolFlag{Name: "raw", Usage: "the record's bytes as they are"}, &cli.BoolFlag{Name: "receipt", Usage: "the receipt of a record on the log: a C2SP tlog-proof"},
-					&cli.StringFlag{Name: "vehicle", Usage: "the `VIN` of the record's vehicle: then the first 8 digits of HASH are enough"}),
+				Name: "show", Usage: "show a record from a file, or from the log by its leaf hash", ArgsUsage: "FILE|HASH",
+				Flags: clientFlags(jsonFlag, &cli.BoolFlag{Name: "raw", Usage: "print the record's raw bytes"}, &cli.BoolFlag{Name: "receipt", Usage: "print the record's inclusion proof as a C2SP tlog-proof"},
+					&cli.StringFlag{Name: "vehicle", Usage: "the vehicle's `VIN`, which allows HASH to be shortened to 8 digits"}),
 				Action: showRecord,
 			},
 			recordTypesCommand(), recordExampleCommand(), recordSchemaCommand(), recordDocsCommand(),
@@ -56,7 +56,7 @@ func signRecord(c *cli.Context) error {
 		return err
 	}
 	if as := c.String("as"); as != draft.Author && sourceOf(c, "MILEPOST_AS", "as") == "flag --as" {
-		return fault.New("usage", "--as", "the draft is by "+draft.Author+", and nobody else signs it").WithHint("make a draft of your own: `milepost record new`")
+		return fault.New("usage", "--as", "the draft can be signed only by "+draft.Author+", its author").WithHint("create your own draft with `milepost record new`")
 	}
 	cl, err := loadCluster(c)
 	if err != nil {
@@ -97,21 +97,21 @@ func submitRecords(c *cli.Context) error {
 	return printAnswers(c, ans, args)
 }
 
-// printAnswers says what became of each record that was sent; names are what
-// a person knows them by. It is a refusal if one was refused.
+// printAnswers prints the result for each submitted record, labelled with its entry in names. It returns a refusal
+// if any record was rejected.
 func printAnswers(c *cli.Context, ans *client.SubmitAnswer, names []string) error {
 	return printEach(c, ans, names, refusals(ans), "refused", func(i int, name string) {
 		r := ans.Records[i]
 		word := map[string]string{"accepted": "acknowledged", "present": "already on the log"}[r.Status]
 		fmt.Fprintf(c.App.Writer, "%s: %s, log index %d, leaf hash %s\n", name, word, *r.Index, r.LeafHash)
 		for _, g := range r.Ended {
-			whom := cmp.Or(g.Member, "whoever has the link")
-			fmt.Fprintf(c.App.Writer, "  another owner has the vehicle: this ended grant %s, by which %s could read it for %s\n", record.ShortHash(g.Hash), whom, strings.ReplaceAll(g.Purpose, "_", " "))
+			whom := cmp.Or(g.Member, "anyone with the link")
+			fmt.Fprintf(c.App.Writer, "  the change of owner ended grant %s, which let %s read the history for %s\n", record.ShortHash(g.Hash), whom, strings.ReplaceAll(g.Purpose, "_", " "))
 		}
 	})
 }
 
-// refusals are the errors of an answer, nil for each record that was taken.
+// refusals returns each record's error from a response, with nil for accepted records.
 func refusals(ans *client.SubmitAnswer) []*client.ErrorBody {
 	errs := make([]*client.ErrorBody, len(ans.Records))
 	for i, r := range ans.Records {
@@ -120,9 +120,8 @@ func refusals(ans *client.SubmitAnswer) []*client.ErrorBody {
 	return errs
 }
 
-// printEach prints a node's answer about several records: as JSON, or of each
-// record why it is refused or, with good, what else there is to say. It is a
-// refusal if one was refused.
+// printEach prints a batch response, either as JSON or record by record. It prints rejections itself and calls good
+// for the other records. It returns a refusal if any record was rejected.
 func printEach(c *cli.Context, ans any, names []string, errs []*client.ErrorBody, refused string, good func(i int, name string)) error {
 	asJSON := c.Bool("json")
 	if asJSON {
@@ -200,9 +199,9 @@ func showRecord(c *cli.Context) error {
 	}
 	fmt.Fprintf(out, "belongs to %s\n", strings.Join(r.Subjects, ", "))
 	fmt.Fprintf(out, "happened   %s (to the %s)\n", record.FormatTime(r.EventTime), r.Precision)
-	fmt.Fprintf(out, "signed     %s by %s, key %08x; the signature is checked by a node, and by verify\n", record.FormatTime(r.Captured), r.Author, r.Sigs[0].ID)
+	fmt.Fprintf(out, "signed     %s by %s, key %08x; this command does not verify the signature\n", record.FormatTime(r.Captured), r.Author, r.Sigs[0].ID)
 	if r.Actor != "" {
-		fmt.Fprintf(out, "actor      %s, whom the key is bound to\n", r.Actor)
+		fmt.Fprintf(out, "actor      %s, to whom the key is bound\n", r.Actor)
 	}
 	for _, a := range r.Attachments() {
 		how := "SHA-256"

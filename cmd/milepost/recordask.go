@@ -15,14 +15,13 @@ import (
 	"github.com/milepost-log/milepost/record/jcs"
 )
 
-// asker asks a person at a terminal for what is missing. A nil asker asks
-// nothing: then what is missing is an error.
+// asker prompts for missing record fields. A nil asker is non-interactive and treats missing values as errors.
 type asker struct {
 	in  *bufio.Reader
 	out io.Writer
 }
 
-// terminal returns who is to be asked: nil unless standard input is a terminal.
+// terminal returns an asker if standard input is a terminal, and nil otherwise.
 func terminal(c *cli.Context) *asker {
 	if !isTerminal(c.App.Reader) {
 		return nil
@@ -30,7 +29,7 @@ func terminal(c *cli.Context) *asker {
 	return &asker{bufio.NewReader(keyboard{c}), c.App.ErrWriter}
 }
 
-// line asks one question. The end of the input is io.ErrUnexpectedEOF.
+// line prompts for one line. It returns io.ErrUnexpectedEOF at the end of the input.
 func (a *asker) line(prompt string) (string, error) {
 	fmt.Fprintf(a.out, "%s: ", prompt)
 	s, err := a.in.ReadString('\n')
@@ -44,7 +43,7 @@ func (a *asker) line(prompt string) (string, error) {
 	return s, err
 }
 
-// yes asks a question that Enter answers with no. Where nobody is asked, it is yes.
+// yes asks a yes/no question that defaults to no. A nil asker returns true.
 func (a *asker) yes(question string) bool {
 	if a == nil {
 		return true
@@ -53,7 +52,7 @@ func (a *asker) yes(question string) bool {
 	return strings.HasPrefix(strings.ToLower(s), "y")
 }
 
-// flag returns what was given as a flag, or asks for it.
+// flag returns the given flag value, or prompts if it is empty.
 func (a *asker) flag(given, flag, question string) (string, error) {
 	if given != "" {
 		return given, nil
@@ -77,8 +76,7 @@ func (a *asker) flag(given, flag, question string) (string, error) {
 	}
 }
 
-// complete writes the draft, and asks for what its definition misses or
-// refuses, field by field, until there is nothing left.
+// complete prompts for each missing or invalid field until the draft is valid, and returns the draft's text.
 func (n *newDraft) complete(a *asker) (string, error) {
 	if err := n.begin(a); err != nil {
 		return "", err
@@ -108,26 +106,26 @@ func (n *newDraft) complete(a *asker) (string, error) {
 	}
 }
 
-// ask asks for one field, of which wrong says what is the matter, nil if nothing is.
-func (n *newDraft) ask(a *asker, p *form.Place, wrong error) error {
-	missing := wrong != nil && strings.Contains(wrong.Error(), record.Missing)
-	if wrong != nil && !missing {
-		fmt.Fprintf(a.out, "  %v\n", wrong)
-		if h := fault.Hint(wrong); h != "" {
+// ask prompts for one field, showing its validation error, if any.
+func (n *newDraft) ask(a *asker, p *form.Place, fieldErr error) error {
+	missing := fieldErr != nil && strings.Contains(fieldErr.Error(), record.Missing)
+	if fieldErr != nil && !missing {
+		fmt.Fprintf(a.out, "  %v\n", fieldErr)
+		if h := fault.Hint(fieldErr); h != "" {
 			fmt.Fprintf(a.out, "  %s\n", h)
 		}
 	}
 	fmt.Fprintf(a.out, "%s: %s\n", p.Name(), p.Field.Means)
-	parts, optional := p.Parts(), p.Field.Optional && !missing // a rule may need what the type leaves open
+	parts, optional := p.Parts(), p.Field.Optional && !missing // a rule may require an optional field
 	likely := n.offer(a, p)
 	switch {
 	case likely != "" || len(n.choices) > 0:
 	case form.IsWork(p.Field):
-		fmt.Fprintln(a.out, "  WORK: WHAT IS WRONG, such as cooling: loses coolant; or as JSON, or Enter to be asked for it part by part")
+		fmt.Fprintln(a.out, "  WORK: FAULT, such as cooling: loses coolant; or type JSON, or press Enter to fill in each part")
 	case parts.Kind != 0:
-		fmt.Fprintln(a.out, "  as JSON, or Enter to be asked for it part by part")
+		fmt.Fprintln(a.out, "  type JSON, or press Enter to fill in each part")
 	case optional:
-		fmt.Fprintln(a.out, "  Enter leaves it out")
+		fmt.Fprintln(a.out, "  press Enter to skip")
 	}
 	for {
 		s, err := a.line(p.Name())
@@ -143,7 +141,7 @@ func (n *newDraft) ask(a *asker, p *form.Place, wrong error) error {
 		if s == "" {
 			s = likely
 		}
-		if s, err = n.wholeHash(p.Field, s); err != nil {
+		if s, err = n.expandHash(p.Field, s); err != nil {
 			fmt.Fprintf(a.out, "  %v\n", err)
 			continue
 		}
@@ -168,8 +166,7 @@ func (n *newDraft) ask(a *asker, p *form.Place, wrong error) error {
 	}
 }
 
-// other takes an answer of the form FIELD=VALUE, which sets another field of
-// the body than the one that was asked for.
+// other handles input of the form FIELD=VALUE, which sets any body field regardless of the current prompt.
 func (n *newDraft) other(s string) (bool, error) {
 	name, text, ok := strings.Cut(s, "=")
 	if !ok || n.def.Field(name) == nil {
@@ -186,7 +183,7 @@ func (n *newDraft) other(s string) (bool, error) {
 	return err == nil, err
 }
 
-// askMore offers the fields that may be absent.
+// askMore prompts for optional fields.
 func (n *newDraft) askMore(a *asker) error {
 	var open []string
 	for _, f := range n.def.Body {
@@ -197,7 +194,7 @@ func (n *newDraft) askMore(a *asker) error {
 	if len(open) == 0 {
 		return nil
 	}
-	fmt.Fprintf(a.out, "There may also be %s.\n  FIELD=VALUE sets one, Enter ends\n", strings.Join(open, ", "))
+	fmt.Fprintf(a.out, "Optional fields: %s.\n  type FIELD=VALUE, or press Enter to finish\n", strings.Join(open, ", "))
 	for {
 		s, err := a.line("more")
 		if s == "" || errors.Is(err, io.ErrUnexpectedEOF) {
@@ -208,7 +205,7 @@ func (n *newDraft) askMore(a *asker) error {
 		}
 		if done, err := n.other(s); !done {
 			if err == nil {
-				err = fmt.Errorf("%q sets no field: FIELD=VALUE is expected", s)
+				err = fmt.Errorf("%q does not set a field; expected FIELD=VALUE", s)
 			}
 			fmt.Fprintf(a.out, "  %v\n", err)
 		}

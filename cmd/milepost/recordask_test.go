@@ -47,7 +47,7 @@ func TestAsking(t *testing.T) {
 			"odometer.reading", `{"precision":"exact","result":"read","source":"visual","unit":"KMT","value":84210}`,
 			[]string{"service_in", ""},
 			`{"precision":"exact","purpose":"service_in","result":"read","source":"visual","unit":"KMT","value":84210}`,
-			[]string{"purpose: occasion of the reading\n  one of delivery, service_in", "There may also be confirmed, ecu_km.\n  FIELD=VALUE sets one, Enter ends"},
+			[]string{"purpose: occasion of the reading\n  one of delivery, service_in", "Optional fields: confirmed, ecu_km.\n  type FIELD=VALUE, or press Enter to finish"},
 		},
 		"a wrong answer, again, and what a rule needs": {
 			"odometer.reading", `{}`,
@@ -59,19 +59,19 @@ func TestAsking(t *testing.T) {
 			"odometer.reading", `{"precision":"exact","purpose":"delivery","result":"read","source":"visual","unit":"KMT","value":1}`,
 			[]string{"nonsense=1", "confirmed=sentinel", "ecu_km=x", "ecu_km=1", ""},
 			`{"confirmed":["sentinel"],"ecu_km":1,"precision":"exact","purpose":"delivery","result":"read","source":"visual","unit":"KMT","value":1}`,
-			[]string{`add "sentinel" to confirmed`, "There may also be ecu_km.", "body.ecu_km: "},
+			[]string{`add "sentinel" to confirmed`, "Optional fields: ecu_km.", "body.ecu_km: "},
 		},
 		"what may be absent is left out by Enter": {
 			"odometer.reading", `{"precision":"exact","purpose":"sale","result":"unreadable","source":"visual"}`,
 			[]string{"", ""},
 			`{"purpose":"sale","result":"unreadable","source":"visual"}`,
-			[]string{"body.precision: this field requires the result read", "Enter leaves it out"},
+			[]string{"body.precision: this field requires the result read", "press Enter to skip"},
 		},
 		"an object part by part, a list of objects too": {
 			"service.visit", `{"odometer_work":false,"order_no":"A-1","reading_in":"` + askHash + `","service_type":"repair"}`,
 			[]string{"", "customer", "brakes", ""},
 			`{"lines":[{"pay":"customer","work_type":"brakes"}],"odometer_work":false,"order_no":"A-1","reading_in":"` + askHash + `","service_type":"repair"}`,
-			[]string{"as JSON, or Enter to be asked for it part by part", "lines[0].pay: who pays", "lines[0].work_type: kind of work"},
+			[]string{"type JSON, or press Enter to fill in each part", "lines[0].pay: who pays", "lines[0].work_type: kind of work"},
 		},
 		"what the rule of a correction needs": {
 			"correction.requested", `{"field":"value","for":"self","noticed_by":"author","reason":"transposed","target":"` + askHash + `"}`,
@@ -98,7 +98,7 @@ func TestAsking(t *testing.T) {
 					t.Errorf("it does not say %q:\n%s", w, dialogue)
 				}
 			}
-			if strings.Contains(name, "what a rule needs") && strings.Contains(dialogue, "rounded_1000\n  Enter leaves it out") {
+			if strings.Contains(name, "what a rule needs") && strings.Contains(dialogue, "rounded_1000\n  press Enter to skip") {
 				t.Errorf("it offers what it will not take:\n%s", dialogue)
 			}
 			if c.says == nil && dialogue != "" {

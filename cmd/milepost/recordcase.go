@@ -17,8 +17,7 @@ import (
 	"github.com/milepost-log/milepost/verify/cases"
 )
 
-// shortened reports whether a hash was given by its beginning, in the body or
-// among refs.
+// shortened reports whether the body or refs contain an abbreviated hash.
 func (n *newDraft) shortened(refs []string) bool {
 	short := func(text string) bool { return record.IsShortHash(text) || text == form.Newest }
 	found := slices.ContainsFunc(refs, short)
@@ -29,16 +28,16 @@ func (n *newDraft) shortened(refs []string) bool {
 	return found
 }
 
-// lookUp asks a node for the vehicle, makes shortened hashes whole, also
-// those of refs, and fills in what --case tells.
+// lookUp fetches the vehicle's history, expands abbreviated hashes in the body and refs, and fills in the fields
+// implied by --case.
 func (n *newDraft) lookUp(c *cli.Context, refs []string) error {
 	if c.String("case") != "" && n.def.Field("case") == nil {
-		return fault.New("usage", "--case", n.def.Name+" belongs to no case that was opened before").WithHint("leave out --case")
+		return fault.New("usage", "--case", n.def.Name+" cannot be added to an existing case").WithHint("omit --case")
 	}
 	h, err := n.look()
 	if fault.Code(err) == "no_access" {
-		return fault.New("no_access", n.vehicle, "its history can't be looked into").Because(err).
-			WithHint("give hashes with all 64 digits, and case and prev instead of --case; or ask the vehicle's dealer for a grant: milepost access grant")
+		return fault.New("no_access", n.vehicle, "cannot read the vehicle's history").Because(err).
+			WithHint("use full 64-digit hashes, and set case and prev instead of --case; or ask the vehicle's dealer for a grant: milepost access grant")
 	}
 	if err != nil {
 		return err
@@ -61,19 +60,19 @@ func (n *newDraft) lookUp(c *cli.Context, refs []string) error {
 	return n.fillCase(c, h, k)
 }
 
-// fillCase puts a draft last in its case, and says so.
+// fillCase links the draft to the latest record of its case, and prints the fields that it sets.
 func (n *newDraft) fillCase(c *cli.Context, h *client.Vehicle, k *cases.Status) error {
 	if takes := k.Takes(); !slices.Contains(takes, n.def.Name) {
-		e := fault.New("case_state", "--case", fmt.Sprintf("the %s %s is %s: it takes no %s", k.Kind, record.ShortHash(k.Case), k.Words, n.def.Name))
+		e := fault.New("case_state", "--case", fmt.Sprintf("the %s %s is %s; it does not accept %s", k.Kind, record.ShortHash(k.Case), k.Words, n.def.Name))
 		if len(takes) == 0 {
 			return e.WithHint("the case is closed; a new one may be opened")
 		}
-		return e.WithHint("it takes: " + strings.Join(takes, ", ") + "; `milepost case list VIN` tells from whom")
+		return e.WithHint("the case accepts: " + strings.Join(takes, ", ") + "; `milepost case list VIN` shows the permitted authors")
 	}
 	n.place(k)
 	n.of = k
 	if given := n.draft.Body.Get("case").Str; given != "" && given != k.Case {
-		return fault.New("usage", "--case", "the field case names another one, "+given).WithHint("leave out one of the two")
+		return fault.New("usage", "--case", "the case field specifies a different case, "+given).WithHint("use either the field or the flag")
 	}
 	out := c.App.ErrWriter
 	fmt.Fprintf(out, "milepost: the %s %s: %s\n", k.Kind, record.ShortHash(k.Case), k.Words)
@@ -88,8 +87,8 @@ func (n *newDraft) fillCase(c *cli.Context, h *client.Vehicle, k *cases.Status) 
 	return n.fillNote(c, h, k)
 }
 
-// fillCampaign finds the recall that its maker names by the campaign's number
-// alone: vehicles that it is to concern have no case of it yet.
+// fillCampaign finds a manufacturer's recall by campaign number. --case cannot be used, because a vehicle's history
+// does not contain the case until the vehicle has been added to the recall.
 func (n *newDraft) fillCampaign(c *cli.Context) error {
 	ofMaker := n.def.Name == "recall.affects/1" || n.def.Name == "recall.closed/1"
 	if !ofMaker || n.campaign == "" || c.String("case") != "" || n.draft.Body.Has("case") {
@@ -108,8 +107,8 @@ func (n *newDraft) fillCampaign(c *cli.Context) error {
 		own = slices.DeleteFunc(h.Known.Cases, func(k cases.Status) bool { return k.Kind != "campaign" || k.By.Member != n.draft.Author })
 	}
 	if len(own) != 1 {
-		return fault.New("case_unknown", "--campaign", fmt.Sprintf("%s has published %d recalls of this number", n.draft.Author, len(own))).
-			WithHint("`milepost case list` shows what it has published; case=HASH names one")
+		return fault.New("case_unknown", "--campaign", fmt.Sprintf("%s has published %d recalls with this number", n.draft.Author, len(own))).
+			WithHint("list the recalls with `milepost case list`, and select one with case=HASH")
 	}
 	n.draft.Body = n.draft.Body.With("case", jcs.Text(own[0].Case))
 	if n.def.Name == "recall.closed/1" && !n.draft.Body.Has("prev") {
@@ -118,7 +117,7 @@ func (n *newDraft) fillCampaign(c *cli.Context) error {
 	return nil
 }
 
-// place puts a draft into the history of its case, unless histories are given.
+// place assigns the draft to the history that holds its case, unless subjects were specified.
 func (n *newDraft) place(k *cases.Status) {
 	if class, _, _ := strings.Cut(k.Subject, "/"); len(n.subjects) == 0 && class != n.def.Subjects[0] && slices.ContainsFunc(n.def.Or, func(or []string) bool { return slices.Equal(or, []string{class}) }) {
 		n.subjects = []string{k.Subject}
@@ -128,8 +127,7 @@ func (n *newDraft) place(k *cases.Status) {
 	}
 }
 
-// fillNote has a record.reattributed carry the reading that its case is
-// about, unless a note is given.
+// fillNote embeds the case's target reading in a record.reattributed draft, unless a note was specified.
 func (n *newDraft) fillNote(c *cli.Context, h *client.Vehicle, k *cases.Status) error {
 	if n.def.Name != "record.reattributed/1" || n.draft.Body.Has("note") || len(k.Targets) == 0 {
 		return nil
@@ -137,10 +135,10 @@ func (n *newDraft) fillNote(c *cli.Context, h *client.Vehicle, k *cases.Status) 
 	target := k.Targets[0]
 	i := slices.IndexFunc(h.Results, func(r verify.Result) bool { return r.Record != nil && verify.Hex(r.Record.Hash) == target })
 	if i < 0 {
-		return fault.New("no_record", "--case", "the node does not show the reading that the case is about, "+target).WithHint("give its note as note=BASE64")
+		return fault.New("no_record", "--case", "the node did not return the case's target reading, "+target).WithHint("supply the signed reading as note=BASE64")
 	}
 	r := h.Results[i].Record
 	n.draft.Body = n.draft.Body.With("note", jcs.Text(base64.StdEncoding.EncodeToString(r.Note)))
-	fmt.Fprintf(c.App.ErrWriter, "  filled in: note, that of the reading %s by %s\n", record.ShortHash(target), r.Author)
+	fmt.Fprintf(c.App.ErrWriter, "  filled in: note, from reading %s by %s\n", record.ShortHash(target), r.Author)
 	return nil
 }

@@ -16,14 +16,14 @@ import (
 
 func recordCheckCommand() *cli.Command {
 	return &cli.Command{
-		Name: "check", Usage: "ask a node whether records would be accepted, and what to look at before", ArgsUsage: "RECORD...",
-		Description: "Nothing is sent to the log. Warnings block nothing: a reading that is right although it looks wrong is\n" +
-			"submitted as it is. Exit status 1 if a record would be refused.",
+		Name: "check", Usage: "check whether a node would accept records, and show any warnings", ArgsUsage: "RECORD...",
+		Description: "Nothing is added to the log. Warnings do not block submission, so submit a correct reading\n" +
+			"unchanged even if it looks implausible. The exit status is 1 if a record would be rejected.",
 		Flags: clientFlags(jsonFlag), Action: checkRecords,
 	}
 }
 
-// readNotes reads signed records from files, for what can be seen here.
+// readNotes reads signed records from files and validates their format.
 func readNotes(paths []string) (notes [][]byte, err error) {
 	for _, path := range paths {
 		note, err := files.Read(path, record.MaxBytes)
@@ -38,7 +38,7 @@ func readNotes(paths []string) (notes [][]byte, err error) {
 	return notes, nil
 }
 
-// openNote opens the record of a file, and knows a draft when it sees one.
+// openNote parses a signed record, with a specific hint if the file is an unsigned draft.
 func openNote(path string, note []byte) (*record.Record, error) {
 	r, err := record.Open(note)
 	if err == nil {
@@ -46,7 +46,7 @@ func openNote(path string, note []byte) (*record.Record, error) {
 	}
 	hint := fault.Hint(err)
 	if _, derr := record.OpenDraft(string(note)); derr == nil {
-		hint = "it is a draft: `milepost record sign` signs it"
+		hint = "the file is a draft; sign it with `milepost record sign`"
 	}
 	return nil, fault.New(fault.Code(err), path, err.Error()).WithHint(hint)
 }
@@ -75,19 +75,18 @@ func checkRecords(c *cli.Context) error {
 	return printEach(c, ans, args, errs, "would be refused", func(i int, name string) {
 		r := ans.Records[i]
 		word := map[string]string{"acceptable": "would be accepted", "present": "already on the log"}[r.Status]
-		fmt.Fprintf(c.App.Writer, "%s: %s, as far as can be told now\n", name, word)
+		fmt.Fprintf(c.App.Writer, "%s: %s, based on the log's current state\n", name, word)
 		printWarnings(c.App.Writer, name, r.Warnings)
 	})
 }
 
-// patienceForWarnings is how long a submission waits for what a node has to
-// say beforehand.
-const patienceForWarnings = 5 * time.Second
+// warningsTimeout limits the wait for a node's warnings before submission.
+const warningsTimeout = 5 * time.Second
 
-// warn tells a person what a node would have looked at before records go in.
-// It reports whether there was anything: what it can't learn it does not say.
+// warn prints a node's warnings about records before submission, and reports whether there were any. It is best
+// effort and ignores request failures.
 func warn(c *cli.Context, node *client.Client, notes [][]byte, names []string) (warned bool) {
-	ctx, cancel := context.WithTimeout(c.Context, patienceForWarnings)
+	ctx, cancel := context.WithTimeout(c.Context, warningsTimeout)
 	defer cancel()
 	for lo := 0; lo < len(notes); lo += client.MaxCheck {
 		hi := min(lo+client.MaxCheck, len(notes))

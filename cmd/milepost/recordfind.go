@@ -13,15 +13,14 @@ import (
 	"github.com/milepost-log/milepost/record/form"
 )
 
-// lookWith has a draft ask a node for its vehicle's history, once, when that is
-// needed.
+// lookWith sets up the draft's lazy lookups of arbitrators and the vehicle's history. The history is cached.
 func (n *newDraft) lookWith(c *cli.Context, ask *asker) {
 	n.arbitrators = func() (names []string) {
 		s, err := dial(c, true)
 		if err != nil {
 			return nil
 		}
-		members, _ := s.client.Members(c.Context) // without them a name can still be typed
+		members, _ := s.client.Members(c.Context) // on failure, the user can still type a name
 		for _, m := range members {
 			if slices.Contains(m.Kinds, "ARB") && m.Suspended == nil {
 				names = append(names, m.Name)
@@ -45,7 +44,7 @@ func (n *newDraft) lookWith(c *cli.Context, ask *asker) {
 		}
 		known, err = s.client.Vehicle(c.Context, n.vehicle, s.member)
 		if fault.Code(err) == "no_access" && c.String("case") == "" {
-			// What it has entered itself a member may name all the same.
+			// A member without read access may still refer to its own records.
 			if own := s.client.OwnVehicle(c.Context, n.vehicle, s.member); own != nil {
 				known, err = own, nil
 			}
@@ -54,13 +53,13 @@ func (n *newDraft) lookWith(c *cli.Context, ask *asker) {
 	}
 }
 
-// wholeHash makes what a person types for a hash, or several, whole, at a prompt.
-func (n *newDraft) wholeHash(f record.Field, s string) (string, error) {
+// expandHash converts prompt input (menu numbers or abbreviated hashes, separated by commas) to full hashes.
+func (n *newDraft) expandHash(f record.Field, s string) (string, error) {
 	if l, ok := f.Kind.(record.List); ok && len(n.choices) > 0 && !strings.HasPrefix(s, "[") {
 		all := strings.Split(s, ",")
 		for i := range all {
 			var err error
-			if all[i], err = n.wholeHash(record.Field{Name: f.Name, Kind: l.Of}, strings.TrimSpace(all[i])); err != nil {
+			if all[i], err = n.expandHash(record.Field{Name: f.Name, Kind: l.Of}, strings.TrimSpace(all[i])); err != nil {
 				return "", err
 			}
 		}
@@ -80,11 +79,11 @@ func (n *newDraft) wholeHash(f record.Field, s string) (string, error) {
 	return h.Whole(f.Name, hash)
 }
 
-// findRecord makes the beginning of a hash whole by a vehicle's history.
+// findRecord expands a hash prefix using the history of --vehicle.
 func findRecord(c *cli.Context, s *session, hash string) (string, error) {
 	vin := c.String("vehicle")
 	if vin == "" {
-		return "", fault.New("usage", "--vehicle", "of which vehicle is the record that begins with "+hash+"?").WithHint("add --vehicle VIN, or give all 64 digits")
+		return "", fault.New("usage", "--vehicle", "which vehicle has the record beginning with "+hash+"?").WithHint("add --vehicle VIN, or give all 64 digits")
 	}
 	subject, err := record.TypedVehicle(vin)
 	if err != nil {

@@ -19,25 +19,24 @@ import (
 	"github.com/milepost-log/milepost/verify/render"
 )
 
-// firstAsked are the fields that a person is asked for first, in this order, by type:
-// what the case is about, from which the rest follows.
-var firstAsked = map[string][]string{
+// promptOrder lists, for each type, the fields to prompt for first. They identify the subject of the case, which
+// determines the defaults of later fields.
+var promptOrder = map[string][]string{
 	"warranty.claim/1":       {"reading_ref", "failure_date", "lines", "parts_requested", "order_no", "for", "version"},
 	"correction.requested/1": {"target", "field", "claim", "reason", "noticed_by", "for"},
 	"dispute.opened/1":       {"targets", "claim", "remedy", "for", "arbitrator"},
 }
 
-// begin asks for what a case is about, before what is missing is asked for in the order
-// of the definition.
+// begin prompts for the fields in promptOrder. The remaining fields follow in definition order.
 func (n *newDraft) begin(a *asker) error {
 	if a == nil {
 		return nil
 	}
-	for _, name := range firstAsked[n.def.Name] {
+	for _, name := range promptOrder[n.def.Name] {
 		if n.draft.Body.Has(name) {
 			continue
 		}
-		if name == "claim" && n.def.Name == "correction.requested/1" { // what is right, of what is wrong
+		if name == "claim" && n.def.Name == "correction.requested/1" { // prompt for the correct value
 			n.draft.Body = n.draft.Body.With(name, jcs.Make())
 			if wrong := n.draft.Body.Get("field").Str; wrong != "vehicle" {
 				name += "." + wrong
@@ -46,7 +45,7 @@ func (n *newDraft) begin(a *asker) error {
 			}
 		}
 		if err := n.ask(a, form.Locate(n.def, "body."+name), nil); errors.Is(err, io.ErrUnexpectedEOF) {
-			return nil // what is missing is the error
+			return nil // the caller reports the missing field
 		} else if err != nil {
 			return err
 		}
@@ -54,15 +53,14 @@ func (n *newDraft) begin(a *asker) error {
 	return nil
 }
 
-// offer tells a person what a field may hold by what is on the log: which records, by
-// number, and what Enter takes, "" for nothing.
+// offer prints suggestions for a field based on the log, and returns the default value, or "" if there is none.
 func (n *newDraft) offer(a *asker, p *form.Place) (likely string) {
 	n.choices = nil
 	f, several := p.Field, p.Name() == "targets"
 	named := form.IsReading(f) || several
 	var h *client.Vehicle
-	if n.look != nil && (named || firstAsked[n.def.Name] != nil) {
-		h, _ = n.look() // without it everything can still be typed
+	if n.look != nil && (named || promptOrder[n.def.Name] != nil) {
+		h, _ = n.look() // on failure, the user can still type values
 	}
 	if named && h != nil {
 		return n.offerRecords(a, h, several)
@@ -70,12 +68,12 @@ func (n *newDraft) offer(a *asker, p *form.Place) (likely string) {
 	if !form.IsWork(f) {
 		fmt.Fprintf(a.out, "  %s\n", f.Words())
 	}
-	if n.look == nil || firstAsked[n.def.Name] == nil {
+	if n.look == nil || promptOrder[n.def.Name] == nil {
 		return ""
 	}
 	if p.Name() == "arbitrator" {
 		names := n.arbitrators()
-		fmt.Fprintf(a.out, "  there are %s\n", strings.Join(names, ", "))
+		fmt.Fprintf(a.out, "  arbitrators: %s\n", strings.Join(names, ", "))
 		if len(names) == 1 {
 			return names[0]
 		}
@@ -83,12 +81,12 @@ func (n *newDraft) offer(a *asker, p *form.Place) (likely string) {
 	}
 	likely, why := h.Propose(&n.draft, p.Name())
 	if likely != "" {
-		fmt.Fprintf(a.out, "  Enter takes %s\n", strings.TrimSuffix(likely+", "+why, ", "))
+		fmt.Fprintf(a.out, "  press Enter for %s\n", strings.TrimSuffix(likely+", "+why, ", "))
 	}
 	return likely
 }
 
-// offerRecords numbers the newest records that a case may be about.
+// offerRecords prints a numbered menu of recent records that a case can refer to.
 func (n *newDraft) offerRecords(a *asker, h *client.Vehicle, several bool) (likely string) {
 	recent := h.Recent(!several)
 	for i, r := range recent[:min(len(recent), 9)] {
@@ -99,17 +97,17 @@ func (n *newDraft) offerRecords(a *asker, h *client.Vehicle, several bool) (like
 	}
 	switch {
 	case len(recent) == 0:
-		fmt.Fprintln(a.out, "  the log shows none; its leaf hash can be typed")
+		fmt.Fprintln(a.out, "  no records found; type a leaf hash")
 	case several:
 		fmt.Fprintln(a.out, "  numbers such as 1,3, or leaf hashes")
 	default:
-		fmt.Fprintln(a.out, "  a number, or a leaf hash; Enter takes 1, the newest")
+		fmt.Fprintln(a.out, "  a number, or a leaf hash; press Enter for 1, the newest")
 		return "1"
 	}
 	return ""
 }
 
-// askWork takes one line of work after the other.
+// askWork reads work items until an empty line.
 func (n *newDraft) askWork(a *asker, p *form.Place, s string) error {
 	pay, lines := map[string]string{"warranty.claim/1": "warranty"}[n.def.Name], jcs.Array()
 	for s != "" {
@@ -129,16 +127,16 @@ func (n *newDraft) askWork(a *asker, p *form.Place, s string) error {
 	return nil
 }
 
-// whyPapers say what the documents are that cases ask for.
-var whyPapers = map[string]string{
-	"application": "the application for cover, signed", "photo": "a photo of what failed", "defect_report": "what is broken, for parts are asked for",
-	"specialist_report": "what a specialist says of it, for parts are asked for", "claim": "what is said to be wrong, in full", "answer": "the answer, in full",
-	"decision": "the decision, in full", "justification": "why the decision is wrong", "examination": "what was found when the car was examined since",
-	"job_report": "the report of the work", "invoice": "the invoice", "technical_description": "a drawing of the part, for it has to be made",
+// documentDescriptions describes the kinds of document that cases require.
+var documentDescriptions = map[string]string{
+	"application": "the signed application for cover", "photo": "a photo of the failure", "defect_report": "a description of the defect, required when parts are requested",
+	"specialist_report": "a specialist's assessment, required when parts are requested", "claim": "the full statement of claim", "answer": "the full response",
+	"decision": "the full decision", "justification": "the grounds for challenging the decision", "examination": "the findings of a later examination of the vehicle",
+	"job_report": "the report of the work done", "invoice": "the invoice", "technical_description": "a drawing of the part to be manufactured",
 }
 
-// askPapers asks for the documents without which nodes refuse the record.
-func (n *newDraft) askPapers(c *cli.Context, a *asker) error {
+// askDocuments prompts for the documents that nodes require with the record.
+func (n *newDraft) askDocuments(c *cli.Context, a *asker) error {
 	if a == nil {
 		return nil
 	}
@@ -149,9 +147,9 @@ func (n *newDraft) askPapers(c *cli.Context, a *asker) error {
 		name, as := kind, kind+"="
 		if kind == "" {
 			name, as = "document", ""
-			fmt.Fprintln(a.out, "document: what shows it, as KIND=FILE, such as invoice=scan.pdf\n  Enter leaves it out; without it only a reading of your own can be put right, for a day")
+			fmt.Fprintln(a.out, "document: supporting evidence as KIND=FILE, such as invoice=scan.pdf\n  press Enter to skip; without evidence you can only correct your own reading, within a day")
 		} else {
-			fmt.Fprintf(a.out, "%s: %s\n  a file; Enter leaves it out, and nodes refuse the record\n", kind, whyPapers[kind])
+			fmt.Fprintf(a.out, "%s: %s\n  type a file name; if you skip this, nodes will reject the record\n", kind, documentDescriptions[kind])
 		}
 		for {
 			path, err := a.line(name)
@@ -175,14 +173,14 @@ func (n *newDraft) askPapers(c *cli.Context, a *asker) error {
 	return nil
 }
 
-// sayCover tells who claims how the car was covered when it failed, before it is sent.
-func (n *newDraft) sayCover(a *asker, text string) {
+// printCover shows a claimant the vehicle's warranty cover on the failure date, before the claim is submitted.
+func (n *newDraft) printCover(a *asker, text string) {
 	if a == nil || n.look == nil || n.def.Name != "warranty.claim/1" {
 		return
 	}
 	h, err := n.look()
 	if err != nil {
-		return // the maker will tell
+		return // advisory only; the manufacturer decides the claim
 	}
 	r, err := record.OpenDraft(text)
 	if err != nil {

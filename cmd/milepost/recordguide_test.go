@@ -86,18 +86,18 @@ func TestCasesAreFinishedAtThePrompt(t *testing.T) {
 			`{"failure_date":"2026-05-04","for":"owner","lines":[{"complaint":"loses coolant","pay":"warranty","work_type":"cooling"},{"pay":"warranty","work_type":"air_con"}],` +
 				`"order_no":"W-2041","parts_requested":false,"reading_ref":"` + hashes[0] + `","version":1}`,
 			[]string{"application", "photo"},
-			[]string{"  1  2026-05-02 5,310 km", "  2  2026-03-04 48,210 km", "Enter takes W-2041, the order of 2026-05-03", "Enter takes 2026-05-04",
-				"cover at the failure on 2026-05-04, at 48,210 km", "powertrain in force", "photo: a photo of what failed", "nowhere.jpg: it cannot be read"},
+			[]string{"  1  2026-05-02 5,310 km", "  2  2026-03-04 48,210 km", "press Enter for W-2041, the order of 2026-05-03", "press Enter for 2026-05-04",
+				"cover at the failure on 2026-05-04, at 48,210 km", "powertrain in force", "photo: a photo of the failure", "nowhere.jpg: cannot read the file"},
 		},
 		{
 			"correction.requested/1", []string{"", "", "53100", "missing_digit", "owner", "", "invoice=" + paper},
 			`{"claim":{"value":53100},"field":"value","for":"owner","noticed_by":"owner","reason":"missing_digit","target":"` + hashes[1] + `"}`,
-			[]string{"invoice"}, []string{"Enter takes 1, the newest", "claim.value: the mileage", "as KIND=FILE"},
+			[]string{"invoice"}, []string{"a number, or a leaf hash; press Enter for 1, the newest", "claim.value: the mileage", "as KIND=FILE"},
 		},
 		{
 			"dispute.opened/1", []string{"1,2", "rolled_back", "The price is to be paid back.", "buyer", "", paper},
 			`{"arbitrator":"arbiter.example","claim":"rolled_back","for":"buyer","remedy":"The price is to be paid back.","targets":["` + hashes[2] + `","` + hashes[1] + `"]}`,
-			[]string{"claim"}, []string{"  1  2026-05-03 ", "there are arbiter.example"},
+			[]string{"claim"}, []string{"  1  2026-05-03 ", "arbitrators: arbiter.example"},
 		},
 	} {
 		t.Run(c.typ[:8], func(t *testing.T) {
@@ -111,8 +111,8 @@ func TestCasesAreFinishedAtThePrompt(t *testing.T) {
 			a := &asker{bufio.NewReader(strings.NewReader(strings.Join(c.answers, "\n") + "\n")), &out}
 			text, err := n.complete(a)
 			if err == nil {
-				n.sayCover(a, text)
-				err = n.askPapers(ctx, a)
+				n.printCover(a, text)
+				err = n.askDocuments(ctx, a)
 			}
 			if got := string(n.draft.Body.Bytes()); err != nil || got != c.body {
 				t.Errorf("%v\n%s\nwant\n%s\n%s", err, got, c.body, out.String())

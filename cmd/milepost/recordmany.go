@@ -20,33 +20,33 @@ import (
 	"github.com/milepost-log/milepost/record/form"
 )
 
-// checkMany refuses what can't be the same for each vehicle of --vehicles.
+// checkMany rejects flags that cannot apply to every vehicle in --vehicles.
 func checkMany(c *cli.Context) error {
 	if c.String("vehicles") == "" {
 		return nil
 	}
 	for _, flag := range []string{"vehicle", "case", "opening"} {
 		if c.String(flag) != "" {
-			e := fault.New("usage", "--"+flag, "it does not go with --vehicles")
+			e := fault.New("usage", "--"+flag, "this flag cannot be combined with --vehicles")
 			if flag == "case" {
-				return e.WithHint("a recall is named by --campaign NUMBER alone")
+				return e.WithHint("identify a recall with --campaign NUMBER instead")
 			}
 			return e
 		}
 	}
 	for _, flag := range []string{"attach", "personal", "ref", "subject"} {
 		if len(c.StringSlice(flag)) > 0 {
-			return fault.New("usage", "--"+flag, "it does not go with --vehicles: each record has its own")
+			return fault.New("usage", "--"+flag, "this flag applies to a single record and cannot be combined with --vehicles")
 		}
 	}
 	if dir := c.String("o"); dir == "" || dir == "-" {
-		return fault.New("usage", "-o", "where are the records to be kept?").WithHint("name a directory with -o: it gets a signed record for each vehicle")
+		return fault.New("usage", "-o", "an output directory is required").WithHint("add -o DIR; one signed record per vehicle is saved there")
 	}
 	return nil
 }
 
-// many makes the same record for each vehicle of a list, signed and kept in a
-// directory, before any is sent: a second run sends the same bytes again.
+// many creates the same record for each listed vehicle. All records are signed and saved before any is sent, so a
+// second run resends identical bytes.
 func (n *newDraft) many(c *cli.Context, signer certs.Signer, out *sending) error {
 	dir := c.String("o")
 	listed, err := bulk.ReadVehicles(c.String("vehicles"))
@@ -64,7 +64,7 @@ func (n *newDraft) many(c *cli.Context, signer certs.Signer, out *sending) error
 	var names []string
 	for _, v := range vehicles {
 		path := filepath.Join(dir, strings.ReplaceAll(v.VIN, "/", "_")+".record")
-		note, err := n.kept(c, signer, record.VehicleSubject(v.VIN), path)
+		note, err := n.loadOrSign(c, signer, record.VehicleSubject(v.VIN), path)
 		if err != nil {
 			return err
 		}
@@ -77,8 +77,8 @@ func (n *newDraft) many(c *cli.Context, signer certs.Signer, out *sending) error
 	return sendMany(c, out.session.client, notes, names)
 }
 
-// kept is the record for one vehicle, as the file has it, or made anew.
-func (n *newDraft) kept(c *cli.Context, signer certs.Signer, subject, path string) ([]byte, error) {
+// loadOrSign returns the vehicle's record from path, or signs and saves a new record if the file does not exist.
+func (n *newDraft) loadOrSign(c *cli.Context, signer certs.Signer, subject, path string) ([]byte, error) {
 	note, err := os.ReadFile(path)
 	if !errors.Is(err, fs.ErrNotExist) {
 		if err != nil {
@@ -86,7 +86,7 @@ func (n *newDraft) kept(c *cli.Context, signer certs.Signer, subject, path strin
 		}
 		r, err := record.Open(note)
 		if err != nil || r.Type != n.def.Name || r.Vehicle() != subject || !bytes.Equal(r.Body.Bytes(), n.draft.Body.Bytes()) {
-			return nil, fault.New("usage", path, "this file is another record than the one that is made here").WithHint("name another directory with -o")
+			return nil, fault.New("usage", path, "the file contains a different record").WithHint("choose another directory with -o")
 		}
 		return note, nil
 	}
@@ -104,8 +104,7 @@ func (n *newDraft) kept(c *cli.Context, signer certs.Signer, subject, path strin
 	return note, write(c, path, note)
 }
 
-// sendMany sends records, as many at a time as a node takes, tells of those
-// that were refused, and counts the rest.
+// sendMany submits records in batches, prints each rejection, and prints the totals.
 func sendMany(c *cli.Context, node *client.Client, notes [][]byte, names []string) error {
 	count := map[string]int{}
 	for from := 0; from < len(notes); from += client.MaxNotes {

@@ -28,56 +28,56 @@ import (
 
 func recordNewCommand() *cli.Command {
 	return &cli.Command{
-		Name: "new", Usage: "write a draft of a record, unsigned, or with --submit sign and send it too", ArgsUsage: "TYPE [FIELD=VALUE...]",
+		Name: "new", Usage: "create an unsigned draft or, with --submit, sign and submit a record", ArgsUsage: "TYPE [FIELD=VALUE...]",
 		Description: "For example: milepost record new odometer.reading/1 --as dealer.example/lyon --vehicle VIN\n" +
 			"  value=84210 unit=KMT precision=exact purpose=service_in result=read source=visual\n" +
-			"A list of plain texts is given as a,b,c, and what is no plain text as JSON:\n" +
+			"Write a list of strings as a,b,c and structured values as JSON:\n" +
 			"  lines='[{\"pay\":\"customer\",\"work_type\":\"oil\"}]'\n" +
-			"At a terminal, what is missing or wrong is asked for; of a warranty claim, a correction and a dispute also the documents,\n" +
-			"with what the log knows filled in: milepost record new warranty.claim --vehicle VIN --submit\n" +
-			"Warnings are shown there before anything is sent. `milepost record types TYPE` tells the fields of a type,\n" +
-			"`milepost record example TYPE` prints a body to begin from.\n" +
-			"In a case, --case fills in case and prev from a node's answer (`milepost case list VIN` shows the cases), and the\n" +
-			"note of a record.reattributed:\n" +
+			"\nIn a terminal, you are prompted for missing or invalid fields and shown any warnings before submission.\nWarranty claims, corrections and disputes also prompt for documents and suggest values from the log:\n" +
+			"  milepost record new warranty.claim --vehicle VIN --submit\n" +
+			"`milepost record types TYPE` lists the fields of a type, and\n" +
+			"`milepost record example TYPE` prints an example body.\n\n" +
+			"--case fills in case and prev, and the note of a record.reattributed.\n" +
+			"Find the case ID with `milepost case list VIN`:\n" +
 			"  milepost record new dispute.answered --vehicle VIN --case 3fa91c2b position=denies --attach answer=letter.pdf --submit\n" +
-			"A recall's vehicles are named all at once, and its case is found by its number:\n" +
+			"To add many vehicles to a recall, give its campaign number and a list:\n" +
 			"  milepost record new recall.affects --campaign 26V-014 --vehicles recalled.txt -o recalled --submit\n" +
-			"A hash of an earlier record of the vehicle may be given as its first 8 digits or more: `milepost history VIN --hashes`.\n" +
-			"reading_in=newest is the vehicle's newest reading; likewise wherever a reading is named.\n" +
-			"With --submit nothing is left behind of a record that is refused. If the outcome stays unknown, the signed\n" +
-			"record is kept, in the file of -o or in ID.record: `milepost record submit` sends the same bytes again. With --queue too the line\n" +
-			"may be down: the record waits in the outbox (`milepost outbox --help`).",
+			"\nYou can shorten the hash of an earlier record to 8 or more digits (see `milepost history VIN --hashes`).\n" +
+			"Any reference to a reading also accepts newest, as in reading_in=newest.\n\n" +
+			"With --submit, a rejected record leaves no files behind. If the outcome is unknown, the signed record is\n" +
+			"saved in the -o file or ID.record; resend it with `milepost record submit`. Add --queue to work offline:\n" +
+			"the record then waits in the outbox (see `milepost outbox --help`).",
 		Flags: append(clientFlags(
 			outFlag, keyFlag, actorFlag, queueFlag, outboxFlag,
 			&cli.StringFlag{Name: "vehicle", Usage: "the `VIN`"},
-			&cli.StringFlag{Name: "vehicles", Usage: "make the same record for each vehicle in `FILE`, LABEL=VIN or a VIN alone on each line, signed, in the directory of -o; --submit sends all in one submission"},
-			&cli.StringFlag{Name: "campaign", Usage: "the `NUMBER` of the recall that it is about: where a maker names vehicles or closes it, and has no --case"},
-			&cli.StringFlag{Name: "case", Usage: "the `ID` of the case of this vehicle that it belongs to, or its first 8 digits or more"},
-			&cli.BoolFlag{Name: "submit", Usage: "sign it, send it to a node and wait until it is acknowledged; with -o the signed record is kept"},
-			&cli.BoolFlag{Name: "json", Usage: "with --submit: print the node's answer as JSON"},
-			&cli.StringFlag{Name: "time", Usage: "when it happened: a `TIME` with offset such as 2026-05-04T10:12:00+02:00, or a date; now if not given"},
-			&cli.StringFlag{Name: "body", Usage: "the whole body as JSON from `FILE`"},
-			&cli.StringSliceFlag{Name: "ref", Usage: "the leaf `HASH` of another record that it relies on; may be given again"},
-			&cli.StringSliceFlag{Name: "subject", Usage: "a `HISTORY` that it belongs to, such as workshop/VIN, where the type leaves a choice; may be given again"},
-			&cli.StringSliceFlag{Name: "personal", Usage: "personal data as `FIELD=VALUE`: the record gets a commitment to it; may be given again. cost='120.50 EUR' is that of a visit's first line, the next one that of the second"},
-			&cli.StringFlag{Name: "opening", Usage: "with --personal: keep the values and the keys of the commitments in `FILE`; that of -o with .opening if not given"},
+			&cli.StringFlag{Name: "vehicles", Usage: "sign the same record for each vehicle in `FILE` (one VIN or LABEL=VIN per line) and save the records in the -o directory; --submit sends them together"},
+			&cli.StringFlag{Name: "campaign", Usage: "the recall's campaign `NUMBER`; manufacturers use this instead of --case to add vehicles or close a recall"},
+			&cli.StringFlag{Name: "case", Usage: "add the record to the vehicle's case `ID` (at least the first 8 digits)"},
+			&cli.BoolFlag{Name: "submit", Usage: "sign and submit the record and wait for acknowledgement; -o saves the signed record"},
+			&cli.BoolFlag{Name: "json", Usage: "with --submit: print the node's response as JSON"},
+			&cli.StringFlag{Name: "time", Usage: "the event `TIME` with offset, such as 2026-05-04T10:12:00+02:00, or a date (default: now)"},
+			&cli.StringFlag{Name: "body", Usage: "read the body from a JSON `FILE`"},
+			&cli.StringSliceFlag{Name: "ref", Usage: "the leaf `HASH` of a record that this record relies on; repeatable"},
+			&cli.StringSliceFlag{Name: "subject", Usage: "a `HISTORY` to add the record to, such as workshop/VIN, if the type allows a choice; repeatable"},
+			&cli.StringSliceFlag{Name: "personal", Usage: "add a commitment to personal data given as `FIELD=VALUE`; repeatable. Successive values such as cost='120.50 EUR' apply to successive lines of a visit"},
+			&cli.StringFlag{Name: "opening", Usage: "with --personal: store the values and commitment keys in `FILE` (default: the -o file plus .opening)"},
 		), attachFlags()...),
 		Action: newRecord,
 	}
 }
 
-// newDraft is a record in the making.
+// newDraft is a record under construction.
 type newDraft struct {
 	def         *record.Type
 	draft       record.Draft
-	vehicle     string   // subject vehicle/..., "" if none was named
-	campaign    string   // subject campaign/..., likewise
-	subjects    []string // as given
+	vehicle     string   // vehicle subject; empty if unspecified
+	campaign    string   // campaign subject; empty if unspecified
+	subjects    []string // subjects given with --subject
 	files       []attached
 	look        func() (*client.Vehicle, error)
 	arbitrators func() []string
-	of          *cases.Status // the case of --case
-	choices     []string      // leaf hashes that a person may name by a number, from 1
+	of          *cases.Status // the case selected with --case
+	choices     []string      // leaf hashes in the current menu, which is numbered from 1
 }
 
 func newRecord(c *cli.Context) error {
@@ -106,10 +106,10 @@ func newRecord(c *cli.Context) error {
 	if id := c.String("campaign"); id != "" {
 		n.campaign = record.CampaignSubject(id)
 	}
-	// Before anybody is asked for the fields: with what it needs to be sent.
+	// Load the key and connect first, so that any failure occurs before the user has filled in the fields.
 	var out *sending
 	if c.Bool("queue") && !c.Bool("submit") {
-		return fault.New("usage", "--queue", "a draft can't be sent").WithHint("add --submit")
+		return fault.New("usage", "--queue", "an unsigned draft cannot be queued").WithHint("add --submit")
 	}
 	if c.Bool("submit") {
 		if out, err = readyToSend(c, cl, author); err != nil {
@@ -163,8 +163,8 @@ func newRecord(c *cli.Context) error {
 	if err != nil {
 		return err
 	}
-	n.sayCover(ask, text)
-	if err := n.askPapers(c, ask); err != nil {
+	n.printCover(ask, text)
+	if err := n.askDocuments(c, ask); err != nil {
 		return err
 	}
 	if text, err = record.Commit(text, openings...); err != nil {
@@ -185,10 +185,9 @@ func newRecord(c *cli.Context) error {
 	return write(c, c.String("o"), []byte(text))
 }
 
-// authorOf is the member that makes a record: that of --as, or who is named
-// when asked.
+// authorOf returns the record's author from --as, or prompts for it.
 func authorOf(c *cli.Context, cl *cluster.Cluster, ask *asker) (string, error) {
-	author, err := ask.flag(c.String("as"), "--as", "which member makes the record? Members are "+strings.Join(cl.MemberNames(), ", "))
+	author, err := ask.flag(c.String("as"), "--as", "which member is the author? Members are "+strings.Join(cl.MemberNames(), ", "))
 	if err != nil {
 		return "", err
 	}
@@ -196,7 +195,7 @@ func authorOf(c *cli.Context, cl *cluster.Cluster, ask *asker) (string, error) {
 }
 
 func (n *newDraft) askVehicle(c *cli.Context, ask *asker) error {
-	vin, err := ask.flag(c.String("vehicle"), "--vehicle", "which vehicle? Its VIN, or short/NUMBER of an old-timer")
+	vin, err := ask.flag(c.String("vehicle"), "--vehicle", "which vehicle? Enter its VIN, or short/NUMBER for a classic vehicle")
 	if err != nil {
 		return err
 	}
@@ -206,7 +205,7 @@ func (n *newDraft) askVehicle(c *cli.Context, ask *asker) error {
 	return nil
 }
 
-// emptyDraft is a draft without a body, from the flags and the founding file.
+// emptyDraft builds a draft without a body from the flags and the genesis file.
 func emptyDraft(c *cli.Context, cl *cluster.Cluster, def *record.Type, author string) (d record.Draft, err error) {
 	now := clock()
 	d = record.Draft{Author: author, Actor: c.String("actor"), Captured: record.FormatUTC(now), Type: def.Name}
@@ -220,7 +219,7 @@ func emptyDraft(c *cli.Context, cl *cluster.Cluster, def *record.Type, author st
 	return d, err
 }
 
-// bodyOf reads the body of --body; without it it is empty.
+// bodyOf reads the file given by --body. Without the flag it returns an empty object.
 func bodyOf(c *cli.Context, def *record.Type) (jcs.Value, error) {
 	path := c.String("body")
 	if path == "" {
@@ -232,7 +231,7 @@ func bodyOf(c *cli.Context, def *record.Type) (jcs.Value, error) {
 	}
 	body, err := jcs.Read(data)
 	if err == nil && body.Kind != jcs.Object {
-		err = errors.New("the body is an object")
+		err = errors.New("the body must be a JSON object")
 	}
 	if err != nil {
 		return jcs.Value{}, fault.New("json_form", path, err.Error())
@@ -240,13 +239,13 @@ func bodyOf(c *cli.Context, def *record.Type) (jcs.Value, error) {
 	return def.Typed(body), nil
 }
 
-// commit makes commitments to personal data, each given as FIELD=VALUE. Those
-// that are fields of the body go there now, the others into the text.
+// commit creates commitments to personal data given as FIELD=VALUE. It sets those that are body fields; the caller
+// adds the rest to the record's text.
 func (n *newDraft) commit(given []string) (openings []record.Opening, err error) {
 	for _, g := range given {
 		name, value, ok := strings.Cut(g, "=")
 		if !ok || value == "" {
-			return nil, fault.New("usage", "--personal", "personal data is given as FIELD=VALUE")
+			return nil, fault.New("usage", "--personal", "expected personal data as FIELD=VALUE")
 		}
 		key, err := record.NewCommitmentKey(rand.Reader)
 		if err != nil {
@@ -269,8 +268,8 @@ func (n *newDraft) commit(given []string) (openings []record.Opening, err error)
 	return openings, nil
 }
 
-// lineOfCost is the first line of a visit that has no cost yet, if cost is what
-// is given; -1 for none. What an order cost is counted by its lines.
+// lineOfCost returns the index of the visit's first line without a cost, or -1 if there is none or name is not the
+// cost field. Costs belong on lines because an order's total is the sum of its lines.
 func (n *newDraft) lineOfCost(name string) int {
 	if n.def.Name != "service.visit/1" || name != importer.CostField {
 		return -1
@@ -278,16 +277,15 @@ func (n *newDraft) lineOfCost(name string) int {
 	return slices.IndexFunc(n.draft.Body.Get("lines").List, func(l jcs.Value) bool { return !l.Has(importer.CostField) })
 }
 
-// keepOpenings writes what opens the commitments, before the draft that has
-// them: without it nobody could ever open them. made is the file that was not
-// there before, "" if none.
+// keepOpenings saves the openings. Call it before saving the draft, whose commitments are useless without them. made
+// is the file's path if it was newly created, and empty otherwise.
 func keepOpenings(c *cli.Context, openings []record.Opening) (made string, err error) {
 	at := c.String("opening")
 	switch {
 	case len(openings) == 0:
 		return "", nil
 	case at == "" && (c.String("o") == "" || c.String("o") == "-"):
-		return "", fault.New("usage", "--opening", "where are the openings to be kept?").WithHint("add --opening FILE, or write the record to a file with -o")
+		return "", fault.New("usage", "--opening", "a file for the openings is required").WithHint("add --opening FILE, or write the record to a file with -o")
 	case at == "":
 		at = c.String("o") + attachment.Suffix
 	}
@@ -305,7 +303,7 @@ func (n *newDraft) needsVehicle() bool {
 	return err != nil
 }
 
-// text writes the draft, or says what is wrong with it.
+// text validates and serialises the draft.
 func (n *newDraft) text() (text string, err error) {
 	n.draft.Subjects = n.subjects
 	if len(n.subjects) == 0 {
@@ -328,7 +326,7 @@ func eventTime(s string, now time.Time, cl *cluster.Cluster, member string) (tex
 	return text, precision, nil
 }
 
-// zoneOf is the zone of a member of the cluster file; UTC if it is not there.
+// zoneOf returns a member's time zone from the cluster file, or UTC if the member is not listed.
 func zoneOf(cl *cluster.Cluster, member string) *time.Location {
 	for _, m := range cl.Members {
 		if m.Name == member {

@@ -16,17 +16,17 @@ import (
 	"github.com/milepost-log/milepost/record/jcs"
 )
 
-// sending is what a record that is being made will be signed and sent with.
+// sending holds the key and connection used to sign and submit a new record.
 type sending struct {
 	cluster *cluster.Cluster
 	author  string
 	signer  certs.Signer
 	session *session // nil with --queue
-	keep    string   // file for the signed record, "" for none
-	ask     *asker   // who is asked whether to send what there are warnings about; nil for nobody
+	keep    string   // path at which to save the signed record; may be empty
+	ask     *asker   // confirms submission after warnings; nil if non-interactive
 }
 
-// toSend reads whose records they are, if need be from a person, and is ready to send.
+// toSend determines the author, prompting if necessary, and calls readyToSend.
 func toSend(c *cli.Context) (*sending, error) {
 	cl, err := loadCluster(c)
 	if err != nil {
@@ -39,7 +39,7 @@ func toSend(c *cli.Context) (*sending, error) {
 	return readyToSend(c, cl, author)
 }
 
-// draft begins a record, and writes it with a body.
+// draft initialises n with the given body and returns its text.
 func (out *sending) draft(c *cli.Context, n *newDraft, body jcs.Value) (text string, err error) {
 	if n.draft, err = emptyDraft(c, out.cluster, n.def, out.author); err != nil {
 		return "", err
@@ -48,10 +48,10 @@ func (out *sending) draft(c *cli.Context, n *newDraft, body jcs.Value) (text str
 	return n.text()
 }
 
-// readyToSend reads the key and finds a node.
+// readyToSend loads the signing key and, unless --queue is set, connects to a node.
 func readyToSend(c *cli.Context, cl *cluster.Cluster, author string) (*sending, error) {
 	if c.String("o") == "-" {
-		return nil, fault.New("usage", "-o", "standard output tells what became of the record").WithHint("name a file")
+		return nil, fault.New("usage", "-o", "standard output is reserved for the submission result").WithHint("specify a file")
 	}
 	s, err := signerOf(c, cl, author, c.String("actor"))
 	if err != nil {
@@ -65,12 +65,11 @@ func readyToSend(c *cli.Context, cl *cluster.Cluster, author string) (*sending, 
 	return out, err
 }
 
-// signerOf reads the record key of a member or, unless actor is "", of the
-// person or device of it that the key is bound to. --key names another file.
+// signerOf loads the record key of a member or, if actor is not empty, of that actor. --key overrides the path.
 func signerOf(c *cli.Context, cl *cluster.Cluster, author, actor string) (certs.Signer, error) {
-	holder, how := author, "name the record key with --key FILE"
+	holder, how := author, "specify the record key with --key FILE"
 	if actor != "" {
-		holder, how = author+"/"+actor, "name the key of "+actor+" with --key FILE; `milepost key add --actor "+actor+"` makes and registers one"
+		holder, how = author+"/"+actor, "specify the key of "+actor+" with --key FILE; `milepost key add --actor "+actor+"` creates and registers one"
 	}
 	s, err := signer(c, cl, holder)
 	if err != nil {
@@ -82,10 +81,8 @@ func signerOf(c *cli.Context, cl *cluster.Cluster, author, actor string) (certs.
 	return s, nil
 }
 
-// send signs and submits a record and says what became of it. The signed
-// record is in the file of -o before it is sent and, if no answer says what
-// became of it, in one that is named by its id: the same bytes can be sent
-// again, whatever happens in between. What was refused leaves no file.
+// send signs and submits a record and prints the result. So that identical bytes can be resent, the record is saved
+// to the -o file before submission, or to ID.record if the outcome is unknown. A rejected record leaves no files.
 func (out *sending) send(c *cli.Context, n *newDraft, text string, openings []record.Opening) error {
 	note, err := record.Sign(text, out.signer)
 	if err != nil {
@@ -119,28 +116,28 @@ func (out *sending) send(c *cli.Context, n *newDraft, text string, openings []re
 	if out.session == nil {
 		return queueRecords(c, notes, names, all...)
 	}
-	if warn(c, out.session.client, notes, names) && !out.ask.yes("Send it all the same?") {
+	if warn(c, out.session.client, notes, names) && !out.ask.yes("Submit anyway?") {
 		forget(append(made, path, opened))
-		return fault.New("usage", "", "nothing was sent").WithHint("a reading that is right although it looks wrong is sent as it is")
+		return fault.New("usage", "", "nothing was sent").WithHint("submit a correct reading unchanged, even if it looks implausible")
 	}
 	ans, err := out.session.client.SubmitAgain(c.Context, notes...)
 	switch {
 	case err == nil && ans.Records[0].Error != nil, client.NotTaken(err):
-		forget(append(made, path, opened)) // they say nothing that is on the log
+		forget(append(made, path, opened)) // the record was not accepted
 	case err != nil:
 		if path == "" {
 			path = n.draft.ID + ".record"
 			if werr := write(c, path, note); werr != nil {
-				fmt.Fprintf(c.App.ErrWriter, "milepost: the signed record can't be kept: %v\n", werr)
+				fmt.Fprintf(c.App.ErrWriter, "milepost: cannot save the signed record: %v\n", werr)
 				return err
 			}
 		}
-		known := "whether the record is on the log is not known"
+		known := "the record may or may not be on the log"
 		if client.NotSent(err) {
-			known = "the record is NOT on the log: nobody could take it"
+			known = "the record is NOT on the log: no node could accept it"
 		}
-		fmt.Fprintf(c.App.ErrWriter, "milepost: %s; it is kept, signed, in %s\n"+
-			"  send the same bytes again: milepost record submit %s --as %s\n", known, path, path, n.draft.Author)
+		fmt.Fprintf(c.App.ErrWriter, "milepost: %s; the signed record is saved in %s\n"+
+			"  to resend it: milepost record submit %s --as %s\n", known, path, path, n.draft.Author)
 		for _, f := range n.files {
 			fmt.Fprintf(c.App.ErrWriter, "  and then: milepost document put %s %s --as %s\n", path, f.path, n.draft.Author)
 		}
@@ -155,7 +152,7 @@ func (out *sending) send(c *cli.Context, n *newDraft, text string, openings []re
 	return nil
 }
 
-// forget deletes files that were made for a record that did not go in.
+// forget deletes the files created for a record that was not accepted.
 func forget(files []string) {
 	for _, file := range files {
 		if file != "" {
@@ -164,12 +161,12 @@ func forget(files []string) {
 	}
 }
 
-// orQueue offers the outbox to who could not send a record now.
+// orQueue adds a hint about --queue if err means that the log is unavailable.
 func orQueue(err error) error {
 	var e *fault.Error
 	if !client.IsDown(err) || !errors.As(err, &e) {
 		return err
 	}
-	offered := *e // it may be one that all share
-	return offered.WithHint(strings.TrimPrefix(e.Hint+"; ", "; ") + "with --queue it waits in the outbox, from where `milepost outbox flush` sends it")
+	offered := *e // copy the error, which may be a shared value
+	return offered.WithHint(strings.TrimPrefix(e.Hint+"; ", "; ") + "use --queue to save the record in the outbox, and `milepost outbox flush` to send it later")
 }

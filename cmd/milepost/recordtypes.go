@@ -14,14 +14,14 @@ import (
 
 func recordTypesCommand() *cli.Command {
 	return &cli.Command{
-		Name: "types", Usage: "list the types of record, or the fields of one", ArgsUsage: "[TYPE]",
+		Name: "types", Usage: "list the record types, or the fields of one type", ArgsUsage: "[TYPE]",
 		Action: showTypes,
 	}
 }
 
 func recordExampleCommand() *cli.Command {
 	return &cli.Command{
-		Name: "example", Usage: "print a body of a type, as JSON for --body of `milepost record new`", ArgsUsage: "TYPE",
+		Name: "example", Usage: "print an example JSON body for `milepost record new --body`", ArgsUsage: "TYPE",
 		Action: func(c *cli.Context) error {
 			return printType(c, func(t *record.Type) ([]byte, error) { return indented([]byte(t.Example)) })
 		},
@@ -39,9 +39,9 @@ func recordSchemaCommand() *cli.Command {
 
 func recordDocsCommand() *cli.Command {
 	return &cli.Command{
-		Name: "docs", Usage: "print the page about all types, docs/records.md", Hidden: true,
+		Name: "docs", Usage: "print the record type reference, docs/records.md", Hidden: true,
 		Action: func(c *cli.Context) error {
-			if _, err := operands(c, 0, 0, "no argument"); err != nil {
+			if _, err := operands(c, 0, 0, "no arguments"); err != nil {
 				return err
 			}
 			_, err := c.App.Writer.Write(record.Docs())
@@ -86,11 +86,11 @@ func showTypes(c *cli.Context) error {
 	for _, t := range record.Types() {
 		fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%s\t%s\n", t.Name, t.Sentence, t.SubjectWords(), strings.Join(t.Writers, " "), strings.Join(t.ReadClasses(), " "), t.Fresh)
 	}
-	fmt.Fprintln(w, "\nREAD is the class of who may read: "+record.ReadClassWords())
+	fmt.Fprintln(w, "\nREAD is the class of permitted readers: "+record.ReadClassWords())
 	return w.Flush()
 }
 
-// describeType tells the fields of a type to whoever is to fill them in.
+// describeType returns a human-readable description of a type and its fields.
 func describeType(t *record.Type) []byte {
 	var b bytes.Buffer
 	fmt.Fprintf(&b, "%s: %s\n\n", t.Name, t.Sentence)
@@ -99,7 +99,7 @@ func describeType(t *record.Type) []byte {
 	for _, f := range t.Fields() {
 		optional := ""
 		if f.Optional {
-			optional = " (may be absent)"
+			optional = " (optional)"
 		}
 		fmt.Fprintf(&b, "%s%s: %s\n    %s\n", f.At, optional, f.Means, f.Words)
 	}

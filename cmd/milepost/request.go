@@ -20,39 +20,39 @@ import (
 func requestCommand() *cli.Command {
 	flags := func(more ...cli.Flag) []cli.Flag {
 		return append([]cli.Flag{configFlag, dirFlag, nodeFlag, asFlag, outFlag,
-			&cli.StringFlag{Name: "origin", Usage: "the `ORIGIN` of the log (default: that of the founding file)"}}, more...)
+			&cli.StringFlag{Name: "origin", Usage: "the log's `ORIGIN` (default: from the genesis file)"}}, more...)
 	}
-	renew := &cli.BoolFlag{Name: "renew", Usage: "make a new key, FILE.next.key, that is to take the place of the present one"}
+	renew := &cli.BoolFlag{Name: "renew", Usage: "create a replacement key, FILE.next.key"}
 	return &cli.Command{
-		Name: "request", Usage: "ask to become a member, a node or a governor, or for a key: write a file for the governors",
-		Description: "The file holds the public halves of keys and proofs of possession, and no secret. Key files are those below the\n" +
-			"cluster's dir; those that are missing are made (mode 0600). A member that wants passphrases makes them first,\n" +
-			"with `milepost key new --passphrase`.",
+		Name: "request", Usage: "create a request file for a new member, node, governor or key",
+		Description: "A request contains public keys and proofs of possession, but no secrets. Keys are read from the\n" +
+			"cluster directory, and missing keys are created (mode 0600). To protect keys with a passphrase,\n" +
+			"create them first with `milepost key new --passphrase`.",
 		Subcommands: []*cli.Command{
 			{
-				Name: "member", Usage: "a firm asks to become a member", ArgsUsage: "NAME [FIELD=VALUE...]",
+				Name: "member", Usage: "request membership for an organisation", ArgsUsage: "NAME [FIELD=VALUE...]",
 				Description: "Fields: legal_name, kind, country, zone; and wmi, tax_id, calendar where they apply. For example\n" +
 					"  milepost member request member dealer.example/oslo legal_name='Oslo Bil AS' kind=DLR country=NO zone=Europe/Oslo --admins chief,deputy\n" +
-					"What the cluster file says of the member need not be given.",
-				Flags:  flags(&cli.StringFlag{Name: "admins", Usage: "its administrators, two at least: `a,b`"}),
+					"You can omit fields that the cluster file already specifies.",
+				Flags:  flags(&cli.StringFlag{Name: "admins", Usage: "at least two administrators, as `a,b`"}),
 				Action: func(c *cli.Context) error { return request(c, cluster.AskMember) },
 			},
 			{
-				Name: "node", Usage: "a member asks to run a node, or for other keys of one", ArgsUsage: "ID",
+				Name: "node", Usage: "request a new node, or new keys for an existing node", ArgsUsage: "ID",
 				Flags: flags(
-					&cli.StringFlag{Name: "member", Usage: "the `MEMBER` that runs it (default: as in the cluster file)"},
-					&cli.StringFlag{Name: "address", Usage: "`HOST:PORT` that the others reach (default: as in the cluster file)"},
-					&cli.StringFlag{Name: "renew", Usage: "make new keys for these `USES` of a node that runs: log,cosigner,tls"}),
+					&cli.StringFlag{Name: "member", Usage: "the `MEMBER` that runs the node (default: from the cluster file)"},
+					&cli.StringFlag{Name: "address", Usage: "the `HOST:PORT` that other nodes connect to (default: from the cluster file)"},
+					&cli.StringFlag{Name: "renew", Usage: "create replacement keys for these `USES` of an existing node: log,cosigner,tls"}),
 				Action: func(c *cli.Context) error { return request(c, cluster.AskNode) },
 			},
 			{
-				Name: "governor", Usage: "a person asks to become a governor, or for another key", ArgsUsage: "NAME", Flags: flags(renew),
-				Description: "Before a log is founded there is no origin, and the request has no proof of possession: the governor's\n" +
-					"signature under the genesis takes its place.",
+				Name: "governor", Usage: "request appointment as a governor, or a new governor key", ArgsUsage: "NAME", Flags: flags(renew),
+				Description: "Before the log is bootstrapped there is no origin, so the request has no proof of possession.\n" +
+					"The governor's signature on the genesis serves as that proof.",
 				Action: func(c *cli.Context) error { return request(c, cluster.AskGovernor) },
 			},
 			{
-				Name: "key", Usage: "a member asks for one more key: of its administrators, or of the governors when it has none left", ArgsUsage: "KEYFILE",
+				Name: "key", Usage: "request an additional key from the member's administrators or, if none remain, the governors", ArgsUsage: "KEYFILE",
 				Flags:  flags(keyFlags()...),
 				Action: func(c *cli.Context) error { return request(c, cluster.AskKey) },
 			},
@@ -60,16 +60,16 @@ func requestCommand() *cli.Command {
 	}
 }
 
-// keyFlags say what a new key of a member is for and bound to.
+// keyFlags returns the flags that specify a new member key's use and binding.
 func keyFlags() []cli.Flag {
 	return []cli.Flag{
-		&cli.StringFlag{Name: "use", Value: keyfile.UseRecord, Usage: "what the key is for: record, admin or tls"},
-		&cli.StringFlag{Name: "actor", Usage: "the `ACTOR` inside the member that it is bound to"},
-		&cli.StringFlag{Name: "device", Usage: "the device that a record key is bound to: telematics, obd or camera, and :VIN if it is of one vehicle"},
+		&cli.StringFlag{Name: "use", Value: keyfile.UseRecord, Usage: "the key's purpose: record, admin or tls"},
+		&cli.StringFlag{Name: "actor", Usage: "bind the key to this `ACTOR` of the member"},
+		&cli.StringFlag{Name: "device", Usage: "bind a record key to a device: telematics, obd or camera; append :VIN to restrict it to one vehicle"},
 	}
 }
 
-// requestCluster is the cluster file, or none: who asks may not have it yet.
+// requestCluster loads the cluster file, or returns an empty configuration for an applicant who has no file yet.
 func requestCluster(c *cli.Context) (*cluster.Cluster, error) {
 	if _, err := os.Stat(c.String("config")); errors.Is(err, fs.ErrNotExist) && !c.IsSet("config") {
 		cl := &cluster.Cluster{}
@@ -89,7 +89,7 @@ func request(c *cli.Context, kind string) error {
 		max = -1
 	}
 	args, err := operands(c, 1, max, map[string]string{
-		cluster.AskMember: "a name and fields", cluster.AskNode: "a node's id", cluster.AskGovernor: "a name", cluster.AskKey: "one key file"}[kind])
+		cluster.AskMember: "a name and fields", cluster.AskNode: "a node ID", cluster.AskGovernor: "a name", cluster.AskKey: "one key file"}[kind])
 	if err != nil {
 		return err
 	}
@@ -106,7 +106,7 @@ func request(c *cli.Context, kind string) error {
 		}
 	}
 	if origin == "" && kind != cluster.AskGovernor {
-		return fault.New("usage", "--origin", "for which log?").WithHint("add --origin ORIGIN, or copy the founding file to " + cl.FoundingPath())
+		return fault.New("usage", "--origin", "the log's origin is required").WithHint("add --origin ORIGIN, or copy the genesis file to " + cl.FoundingPath())
 	}
 	a := &proposal.Asking{Cluster: cl, Origin: origin, Passphrase: passphrase(c), Note: func(line string) { fmt.Fprintf(c.App.ErrWriter, "milepost: %s\n", line) }}
 	if c.String("as") != "" {
@@ -128,7 +128,7 @@ func request(c *cli.Context, kind string) error {
 		q, err = a.Governor(args[0], c.Bool("renew"))
 	case cluster.AskKey:
 		if c.String("as") == "" {
-			return fault.New("usage", "--as", "whose key is it to be?").WithHint("add --as MEMBER")
+			return fault.New("usage", "--as", "the key's owner is required").WithHint("add --as MEMBER")
 		}
 		q, err = a.Key(args[0], c.String("as"), c.String("use"), c.String("actor"), c.String("device"))
 	}
@@ -136,7 +136,7 @@ func request(c *cli.Context, kind string) error {
 		return err
 	}
 	for _, file := range a.Made {
-		fmt.Fprintf(c.App.ErrWriter, "milepost: made %s: keep it secret, and a copy in a safe place\n", file)
+		fmt.Fprintf(c.App.ErrWriter, "milepost: created %s; keep it secret and store a copy in a safe place\n", file)
 	}
 	file := c.String("o")
 	if err := write(c, file, q.Bytes()); err != nil || file == "" || file == "-" {
@@ -144,7 +144,7 @@ func request(c *cli.Context, kind string) error {
 	}
 	out := c.App.Writer
 	fmt.Fprintf(out, "%s: a request for %s\n", file, proposal.Describe(q))
-	fmt.Fprintf(out, "Send it to those who decide; it holds no secret. Let them compare by telephone: %s\n", proposal.Spoken(q))
+	fmt.Fprintf(out, "Send the file for approval; it contains no secrets. Confirm this code by telephone: %s\n", proposal.Spoken(q))
 	for _, line := range governance.IdentifierWarnings(q.Details.Get("wmi").Strings()) {
 		fmt.Fprintln(out, line)
 	}

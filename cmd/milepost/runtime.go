@@ -7,12 +7,11 @@ import (
 	"github.com/milepost-log/milepost/node/fair"
 )
 
-// tuneRuntime lets the heap of a node grow to four times what is live before
-// it is collected, unless the environment says otherwise (GOGC). A node keeps
-// little, a few bytes a vehicle, and throws away much, above all records that
-// were opened, checked and written; at Go's own setting a tenth of the
-// processor went into collecting that. And it gives the node more processor
-// slots than there are cores, unless GOMAXPROCS says how many.
+// tuneRuntime adjusts the Go runtime for running nodes, unless GOGC or GOMAXPROCS override it.
+//
+// A node has a small live heap but allocates heavily while processing records, so at the default GOGC it spends
+// about a tenth of its CPU time on garbage collection. tuneRuntime lets the heap grow to four times its live size.
+// It also raises GOMAXPROCS above the number of cores; see fair.SlotsForDisks.
 func tuneRuntime(nodes int) {
 	if os.Getenv("GOGC") == "" {
 		debug.SetGCPercent(300)

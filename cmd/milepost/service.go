@@ -13,22 +13,22 @@ import (
 	"github.com/milepost-log/milepost/certs/files"
 )
 
-// Where the packages have a node keep its things.
+// Paths used by the system packages.
 const (
 	serviceDir = "/var/lib/milepost"
 	serviceEnv = "/etc/milepost/node.env"
 )
 
-// beside says how this command stands to the service on this machine.
-var beside struct {
-	service bool // it takes the service's configuration
-	user    bool // and runs as the service's user
+// serviceMode records whether this command is acting for the locally installed service.
+var serviceMode struct {
+	service bool // the service's configuration is in use
+	user    bool // the process has switched to the service's user
 }
 
-// besideService lets who names no cluster file, and has none in the working
-// directory, look after the node that runs as a service here: with its
-// configuration, and called by root as its user, so that no file becomes root's.
-func besideService(args []string) error {
+// adoptService selects the installed service's configuration if no cluster file is specified or present in the
+// working directory. Administrative commands run by root also switch to the service's user, so that they do not
+// create root-owned files.
+func adoptService(args []string) error {
 	if os.Getenv("MILEPOST_CONFIG") != "" || slices.ContainsFunc(args, func(a string) bool {
 		return strings.HasPrefix(strings.TrimLeft(a, "-"), "config") && strings.HasPrefix(a, "-")
 	}) {
@@ -41,47 +41,46 @@ func besideService(args []string) error {
 	if _, err := os.Stat(config); errors.Is(err, fs.ErrNotExist) {
 		return nil
 	}
-	beside.service = true
+	serviceMode.service = true
 	os.Setenv("MILEPOST_CONFIG", config)
 	if f, err := os.Open(serviceEnv); err == nil {
 		defer f.Close()
 		for lines := bufio.NewScanner(f); lines.Scan(); {
 			name, value, ok := strings.Cut(strings.TrimSpace(lines.Text()), "=")
-			// Which node it is, the keys tell; the variable would have `cluster status` ask that one alone.
+			// Skip MILEPOST_NODE: the keys identify the node, and the variable would limit `cluster status` to it.
 			if ok && strings.HasPrefix(name, "MILEPOST_") && name != "MILEPOST_NODE" && os.Getenv(name) == "" {
 				os.Setenv(name, strings.Trim(value, `"'`))
 			}
 		}
 	}
-	// The others work with files of the caller, and so does `node init` at first.
+	// Other commands need access to the caller's files. `node init` switches user after reading its input.
 	if len(args) == 0 || !slices.Contains([]string{"audit", "cluster", "config", "doctor", "key", "member", "node", "outbox"}, args[0]) || len(args) > 1 && args[1] == "init" {
 		return nil
 	}
 	return becomeOwner(serviceDir)
 }
 
-// becomeOwner has root go on as the user that a directory belongs to.
+// becomeOwner switches to the user that owns dir if the process is running as root.
 func becomeOwner(dir string) error {
 	uid, gid, ok := files.Owners(dir)
 	if !ok || os.Geteuid() != 0 || uid == 0 {
 		return nil
 	}
 	if err := become(uid, gid); err != nil {
-		return fault.New("internal", "", "this can't go on as "+files.UserName(uid)).Because(err)
+		return fault.New("internal", "", "cannot switch to user "+files.UserName(uid)).Because(err)
 	}
-	beside.user = true
+	serviceMode.user = true
 	return nil
 }
 
-// serviceAdvice is files.Advice, but for files that the user of a service may not get at
-// or that are the service's.
+// serviceAdvice extends files.Advice with hints for permission errors involving the service's user.
 func serviceAdvice(err error) string {
 	switch {
 	case !errors.Is(err, fs.ErrPermission):
-	case beside.user:
-		return "beside the service this runs as " + files.UserName(os.Geteuid()) + ": use a directory that it gets at, such as /tmp, or `-o - > FILE`"
-	case beside.service && os.Geteuid() != 0:
-		return "the files of the service are its user's: begin the command with sudo"
+	case serviceMode.user:
+		return "this command runs as the service user " + files.UserName(os.Geteuid()) + ": use a directory that this user can access, such as /tmp, or `-o - > FILE`"
+	case serviceMode.service && os.Geteuid() != 0:
+		return "the files belong to the service user: run the command with sudo"
 	}
 	return files.Advice(err)
 }

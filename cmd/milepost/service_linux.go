@@ -2,7 +2,7 @@ package main
 
 import "syscall"
 
-// become gives up root's rights for those of a user.
+// become drops root privileges and switches to the given user and group.
 func become(uid, gid int) error {
 	if err := syscall.Setgroups([]int{gid}); err != nil {
 		return err

@@ -4,5 +4,5 @@ package main
 
 import "errors"
 
-// become is for Linux alone: only there are packages.
+// become is unsupported here, because system packages exist only for Linux.
 func become(uid, gid int) error { return errors.ErrUnsupported }

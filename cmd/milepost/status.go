@@ -20,13 +20,13 @@ import (
 
 func statusCommand() *cli.Command {
 	return &cli.Command{
-		Name: "status", Usage: "one screen: who leads, who lags, who does not cosign and why",
-		Description: "Asks every node at once and says what is to be looked at. With --watch it does so each second: on a terminal the\n" +
-			"screen is drawn anew, elsewhere a line is added each time. With --node it asks that one alone.\n" +
-			"For scripts, --check asks all nodes and ends with 0 if records can be written, with 3 if they can and the next node that\n" +
-			"fails may stop that, with 1 if they can't, and with 2 if it could not look. Without --as it comes with the key of the node here.",
-		Flags: clientFlags(jsonFlag, &cli.BoolFlag{Name: "watch", Usage: "again each second, until it is interrupted"},
-			&cli.BoolFlag{Name: "check", Usage: "say in one line and by the exit status whether records can be written"}),
+		Name: "status", Usage: "show the leader and each node's health, lag and cosigning status",
+		Description: "Queries all nodes, or only --node, and lists any problems. --watch redraws the screen every second,\n" +
+			"or appends a line if the output is not a terminal. Without --as, the local node's key is used.\n" +
+			"For scripts, --check queries all nodes and sets the exit status: 0 records can be written, 3 they can but\n" +
+			"one more node failure could stop that, 1 records cannot be written, 2 the check could not run.",
+		Flags: clientFlags(jsonFlag, &cli.BoolFlag{Name: "watch", Usage: "refresh every second until interrupted"},
+			&cli.BoolFlag{Name: "check", Usage: "report in one line and the exit status whether records can be written"}),
 		Action: func(c *cli.Context) error {
 			if _, err := operands(c, 0, 0, "no arguments"); err != nil {
 				return err
@@ -34,19 +34,19 @@ func statusCommand() *cli.Command {
 			if err := asOwnNode(c); err != nil {
 				return err
 			}
-			l := &lookout{c: c, only: c.String("node")}
+			l := &statusPoller{c: c, only: c.String("node")}
 			if c.Bool("check") {
-				l.only = "" // one node can't say how many others may fail
+				l.only = "" // fault tolerance depends on the state of every node
 				if c.Bool("watch") {
-					return usage("--check looks once, --watch again and again: give one of them")
+					return usage("--check and --watch cannot be combined")
 				}
 			}
 			if c.Bool("watch") {
 				tick := time.NewTicker(time.Second)
 				defer tick.Stop()
-				return health.Watch(c.Context, c.App.Writer, columns(c.App.Writer), c.Bool("json"), tick.C, l.look)
+				return health.Watch(c.Context, c.App.Writer, columns(c.App.Writer), c.Bool("json"), tick.C, l.poll)
 			}
-			o, err := l.look(c.Context)
+			o, err := l.poll(c.Context)
 			if err != nil {
 				return err
 			}
@@ -62,14 +62,14 @@ func statusCommand() *cli.Command {
 				return o.Check()
 			}
 			if err == nil && o.Up() == 0 {
-				err = fault.Refuse(fault.New("unreachable", "", "no node can be reached").WithHint("`milepost doctor` looks for the reason"))
+				err = fault.Refuse(fault.New("unreachable", "", "no node can be reached").WithHint("run `milepost doctor` to find the cause"))
 			}
 			return err
 		},
 	}
 }
 
-// asOwnNode lets who names no member come as the node whose keys are here.
+// asOwnNode defaults --as to the node whose keys are on this machine.
 func asOwnNode(c *cli.Context) error {
 	if c.String("as") != "" {
 		return nil
@@ -85,7 +85,7 @@ func asOwnNode(c *cli.Context) error {
 	return err
 }
 
-// columns is the width of the terminal that is written to; 0 if it is none.
+// columns returns the terminal's width, or 0 if out is not a terminal.
 func columns(out io.Writer) int {
 	if !isTerminal(out) {
 		return 0
@@ -100,17 +100,17 @@ func columns(out io.Writer) int {
 	return max(width, 60)
 }
 
-// lookout asks the nodes of a cluster again and again.
-type lookout struct {
-	c     *cli.Context
-	only  string // a node's id, or "" for all
-	nodes []health.Node
-	asked time.Time // when the list of nodes was made
+// statusPoller polls the nodes of a cluster.
+type statusPoller struct {
+	c         *cli.Context
+	only      string // node ID to poll; empty for all nodes
+	nodes     []health.Node
+	refreshed time.Time // when nodes was last refreshed
 }
 
-// look makes an overview. Where a node shows another TLS key than was expected, that may have
-// been exchanged a moment ago: then it looks again, by a new list.
-func (l *lookout) look(ctx context.Context) (*health.Overview, error) {
+// poll returns a cluster overview. An unexpected TLS key may be the result of a recent rotation, so in that case
+// poll refreshes the node list and retries.
+func (l *statusPoller) poll(ctx context.Context) (*health.Overview, error) {
 	o, err := l.once(ctx)
 	if err == nil && slices.ContainsFunc(o.Nodes, func(v health.NodeView) bool { return v.Error != nil && v.Error.Code == "wrong_server_key" }) {
 		l.nodes = nil
@@ -119,10 +119,9 @@ func (l *lookout) look(ctx context.Context) (*health.Overview, error) {
 	return o, err
 }
 
-// once looks. The list of nodes is made anew twice a minute, and whenever none of them
-// answered.
-func (l *lookout) once(ctx context.Context) (*health.Overview, error) {
-	if len(l.nodes) == 0 || time.Since(l.asked) > 30*time.Second {
+// once queries the nodes. It refreshes the node list every 30 seconds, and after a poll in which no node responded.
+func (l *statusPoller) once(ctx context.Context) (*health.Overview, error) {
+	if len(l.nodes) == 0 || time.Since(l.refreshed) > 30*time.Second {
 		cl, err := loadCluster(l.c)
 		if err != nil {
 			return nil, err
@@ -135,7 +134,7 @@ func (l *lookout) once(ctx context.Context) (*health.Overview, error) {
 			_, err := cl.Node(l.only)
 			return nil, err
 		}
-		l.nodes, l.asked = nodes, time.Now()
+		l.nodes, l.refreshed = nodes, time.Now()
 	}
 	o, err := health.Ask(ctx, l.nodes, l.only, clock)
 	if err == nil && o.Up() == 0 {
@@ -144,7 +143,7 @@ func (l *lookout) once(ctx context.Context) (*health.Overview, error) {
 	return o, err
 }
 
-// statusNodes lists the nodes to ask, as the member of --as.
+// statusNodes returns the nodes to query, with clients authenticated as the --as member.
 func statusNodes(c *cli.Context, cl *cluster.Cluster) ([]health.Node, error) {
 	s, err := dialAny(c)
 	if err != nil && fault.Code(err) != "unreachable" {

@@ -1,5 +1,4 @@
-// Package logtest holds what tests of the log, and of the rooms above it,
-// share: a ledger in memory, so that neither Raft nor a disk is needed.
+// Package logtest provides an in-memory ledger, so that tests of the log and its callers do not need Raft.
 package logtest
 
 import (

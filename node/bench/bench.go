@@ -13,48 +13,47 @@ import (
 	"github.com/milepost-log/milepost/verify"
 )
 
-// Config says what to measure.
+// Config configures a benchmark run.
 type Config struct {
 	Dir      string                           // an empty or absent directory for keys and data
-	Seconds  float64                          // that each phase is measured; 5 if 0
+	Seconds  float64                          // duration of each phase (default 5)
 	Inflight []int                            // requests in flight; 1, 64 and 1,024 if nil
-	Grow     []int                            // log sizes in records, rising, at which Grow measures; none if nil
-	Progress func(format string, args ...any) // told what is going on; may be nil
+	Grow     []int                            // ascending log sizes, in records, for the growth benchmark; nil skips it
+	Progress func(format string, args ...any) // optional progress callback
 }
 
 // GrowSizes are the sizes that `milepost bench --grow` measures at.
 var GrowSizes = []int{10_000, 100_000, 1_000_000}
 
-// Figures are the result. As JSON they have exactly these fields.
+// Figures holds the benchmark results.
 type Figures struct {
-	Inflight  map[string]Phase `json:"inflight"` // by requests in flight, one record each
-	Bulk      Phase            `json:"bulk"`     // bulkRecords a request, bulkInflight requests in flight
+	Inflight  map[string]Phase `json:"inflight"` // single-record requests, keyed by concurrency
+	Bulk      Phase            `json:"bulk"`     // bulkInflight concurrent requests of bulkRecords each
 	Fdatasync float64          `json:"fdatasync_per_s"`
 	Ed25519   float64          `json:"ed25519_verify_per_s"` // circl, one core
 	Grow      *Growth          `json:"grow,omitempty"`
 
-	Expanded float64 `json:"-"` // checks a second with a node's expanded keys, one core
+	Expanded float64 `json:"-"` // verifications per second with expanded keys, on one core
 }
 
 // Phase is one measurement.
 type Phase struct {
-	Acked float64 `json:"acked_per_s"` // records acknowledged a second
-	P50   float64 `json:"p50_ms"`      // of the time from a request to its answer
+	Acked float64 `json:"acked_per_s"` // records acknowledged per second
+	P50   float64 `json:"p50_ms"`      // median request latency
 	P99   float64 `json:"p99_ms"`
-	CPU   float64 `json:"cpu_us"` // processor time a record, of nodes and clients, in microseconds; 0 where the system does not tell
+	CPU   float64 `json:"cpu_us"` // CPU microseconds per record for nodes and clients; 0 if unavailable
 }
 
-// A bulk request is smaller than a batch of Raft's, so that several fill one.
+// A bulk request is smaller than a Raft batch, so each batch combines several requests.
 const (
 	bulkRecords  = 256
 	bulkInflight = 8
 )
 
-// machineTime is how long each of the machine's own rates is measured
-// between two phases; the median counts.
+// machineTime is the duration of each baseline sample taken between phases. The median sample is reported.
 const machineTime = 300 * time.Millisecond
 
-// Run measures. With Grow it takes minutes.
+// Run runs the benchmark, which takes minutes if Config.Grow is set.
 func Run(ctx context.Context, cfg Config) (*Figures, error) {
 	if cfg.Seconds <= 0 {
 		cfg.Seconds = 5
@@ -116,20 +115,20 @@ func run(ctx context.Context, cfg *Config, f *Figures, m *machine) error {
 	return b.agree(ctx)
 }
 
-// load is a running cluster and what speaks to it.
+// load holds a running cluster and its clients.
 type load struct {
-	cluster *embed.Cluster
-	policy  *verify.Policy
-	forge   *forge
-	clients map[string]*client.Client // one of each node, to check what it holds
-	senders []*sender                 // to the leader, one for each request in flight
-	leader  string
-	acked   int // records acknowledged in all phases
+	cluster   *embed.Cluster
+	policy    *verify.Policy
+	generator *generator
+	clients   map[string]*client.Client // one client per node, for verification
+	senders   []*sender                 // connections to the leader, one per concurrent request
+	leader    string
+	acked     int // records acknowledged in all phases
 }
 
-// newLoad founds three voters in a directory below that of the measurement.
+// newLoad starts three voters in a subdirectory of the benchmark directory.
 func newLoad(ctx context.Context, cfg *Config, dir string) (_ *load, err error) {
-	cfg.Progress("founding three nodes")
+	cfg.Progress("starting three nodes")
 	starting, cancel := context.WithTimeout(ctx, 30*time.Second)
 	defer cancel()
 	c, err := embed.Start(starting, embed.Config{Dir: filepath.Join(cfg.Dir, dir), Voters: true})
@@ -145,11 +144,11 @@ func newLoad(ctx context.Context, cfg *Config, dir string) (_ *load, err error) 
 	if b.policy, err = c.Policy(); err != nil {
 		return nil, err
 	}
-	if b.forge, err = newForge(c, vehicles); err != nil {
+	if b.generator, err = newGenerator(c, vehicles); err != nil {
 		return nil, err
 	}
 	for _, id := range c.IDs() {
-		if b.clients[id], err = c.Client(id, b.forge.authors[0]); err != nil {
+		if b.clients[id], err = c.Client(id, b.generator.authors[0]); err != nil {
 			return nil, err
 		}
 	}
@@ -166,8 +165,7 @@ func (b *load) close() {
 	b.cluster.Stop()
 }
 
-// agree checks that all nodes end with one tree, no smaller than what was
-// acknowledged.
+// agree checks that all nodes converge on one tree that is large enough to hold every acknowledged record.
 func (b *load) agree(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, 10*time.Second)
 	defer cancel()
@@ -177,8 +175,7 @@ func (b *load) agree(ctx context.Context) error {
 			s := n.Status()
 			sizes[s.TreeSize], sizes[s.Published] = true, true
 		}
-		// Equal sizes that all nodes cosigned have equal roots: each signs
-		// only what its own tree gives.
+		// Each node cosigns only its own root, so equal sizes cosigned by all nodes imply equal roots.
 		if len(sizes) == 1 {
 			for size := range sizes {
 				if size < uint64(b.acked) {
@@ -189,7 +186,7 @@ func (b *load) agree(ctx context.Context) error {
 		}
 		select {
 		case <-ctx.Done():
-			return fmt.Errorf("the nodes do not come to one tree: %w", ctx.Err())
+			return fmt.Errorf("the nodes did not converge on one tree: %w", ctx.Err())
 		case <-time.After(10 * time.Millisecond):
 		}
 	}

@@ -1,13 +1,8 @@
-// Package bench measures what a machine can carry: records acknowledged a
-// second by three nodes in one process over TLS, beside the rates of the two
-// things that bound it, the disk's syncs and the processor's signature
-// checks; and, by Grow, whether what a record costs stays flat as the log
-// grows, and how quickly a history is imported and a new node catches up.
+// Package bench measures the throughput and latency of three in-process nodes connected by TLS. For comparison it
+// measures the two limiting rates: disk syncs and signature verifications. With Config.Grow it also measures the
+// cost per record as the log grows, import speed and a new node's catch-up speed.
 //
-// Every record is signed before the clock starts, and nothing is left out
-// for speed: quorum three of three, everything synced, every record checked
-// by every node. A phase ends with an error unless every record was accepted
-// and a sample of receipts, from all nodes, verifies against the policy.
-// Clients and nodes share the processors, so a node with a machine of its
-// own carries more.
+// Records are signed before timing starts. No safety feature is disabled: the quorum is three of three, writes are
+// synced, and every node verifies every record. A phase fails unless all records are accepted and a sample of
+// receipts from all nodes verifies. Clients and nodes share the CPUs, so a dedicated machine will achieve more.
 package bench

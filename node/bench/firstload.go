@@ -15,15 +15,15 @@ import (
 	"github.com/milepost-log/milepost/record/importer"
 )
 
-// FirstLoad says how a firm's history comes into a new log of three voters, and
-// how a fourth node catches up with it. Rates are records a second.
+// FirstLoad holds the results of importing a member's history into a new three-voter log, and of a fourth node
+// catching up. Rates are in records per second.
 type FirstLoad struct {
 	Records int     `json:"records"`
-	Import  float64 `json:"import_per_s"`   // as `record import` reads, signs, keeps and sends them
-	Lag     float64 `json:"lag_s"`          // the longest that a node lacked what another had, meanwhile
-	Bulk    float64 `json:"bulk_per_s"`     // of that log afterwards, signed beforehand
-	CatchUp float64 `json:"catch_up_per_s"` // that a node takes in which joins under this load
-	Grows   float64 `json:"grows_per_s"`    // that the log takes in at the same time
+	Import  float64 `json:"import_per_s"`   // end-to-end rate of `record import`
+	Lag     float64 `json:"lag_s"`          // maximum replication lag during the import
+	Bulk    float64 `json:"bulk_per_s"`     // bulk rate after the import, with pre-signed records
+	CatchUp float64 `json:"catch_up_per_s"` // catch-up rate of a node joining under bulk load
+	Grows   float64 `json:"grows_per_s"`    // append rate while that node catches up
 }
 
 func firstLoad(ctx context.Context, cfg *Config) (out FirstLoad, err error) {
@@ -47,8 +47,7 @@ func firstLoad(ctx context.Context, cfg *Config) (out FirstLoad, err error) {
 	return out, b.joinUnder(ctx, full, 2*cfg.Seconds, &out)
 }
 
-// writeReadings writes a table in the order of the days, as workshop systems
-// export it: a vehicle's ten rows lie far apart.
+// writeReadings writes a table in date order, as workshop systems do, so each vehicle's ten rows are far apart.
 func writeReadings(f *os.File, rows int) error {
 	w := bufio.NewWriter(f)
 	fmt.Fprintln(w, "vehicle,event_time,value,unit")
@@ -76,7 +75,7 @@ func (b *load) importFile(ctx context.Context, path string, out *FirstLoad) erro
 		return err
 	}
 	start := time.Now()
-	how := bulk.Options{Path: path, Client: b.clients[b.leader], Member: b.forge.authors[0], Signer: b.forge.signers[0], Origin: b.forge.origin, Zone: time.UTC, Now: time.Now}
+	how := bulk.Options{Path: path, Client: b.clients[b.leader], Member: b.generator.authors[0], Signer: b.generator.signers[0], Origin: b.generator.origin, Zone: time.UTC, Now: time.Now}
 	if how.Reader, err = importer.NewReader(f, importer.Options{Author: how.Member}); err != nil {
 		return err
 	}
@@ -96,8 +95,8 @@ func (b *load) importFile(ctx context.Context, path string, out *FirstLoad) erro
 	return b.agree(ctx)
 }
 
-// longestLag looks at the trees until over is closed. It returns the longest time
-// that the last node took to reach a size after the first one had.
+// longestLag polls the nodes until over is closed. It returns the longest delay between the first and last nodes
+// reaching a tree size.
 func (b *load) longestLag(over <-chan struct{}) (longest time.Duration) {
 	type reached struct {
 		size uint64
@@ -120,7 +119,7 @@ func (b *load) longestLag(over <-chan struct{}) (longest time.Duration) {
 	}
 }
 
-// joinUnder has a node begin with nothing while the others are under load.
+// joinUnder adds an empty node while the cluster is under load.
 func (b *load) joinUnder(ctx context.Context, s shape, seconds float64, out *FirstLoad) error {
 	note, err := registration(b.cluster.Cluster)
 	if err != nil {
@@ -134,7 +133,7 @@ func (b *load) joinUnder(ctx context.Context, s shape, seconds float64, out *Fir
 			return err
 		}
 		_, err := b.clients[b.leader].Submit(ctx, note)
-		b.policy = leader.Policy() // which counts the new node's cosignature
+		b.policy = leader.Policy() // the new policy includes the joining node
 		start, before = time.Now(), leader.Status().TreeSize
 		return err
 	}

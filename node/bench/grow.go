@@ -17,49 +17,46 @@ import (
 	"github.com/milepost-log/milepost/verify"
 )
 
-// Growth says what a log costs as it grows. It is of one node that is a
-// cluster by itself, without the network: records are opened, their
-// signatures checked, written to the ledger, appended to the tree and
-// sealed, all of it synced, and the heads cosigned.
+// Growth holds the costs of a growing log, measured on a single-node cluster without the network. They include
+// parsing, signature verification, synced ledger and tree writes, sealing and cosigning.
 type Growth struct {
 	Appends   []Append `json:"appends"`
-	Flat      float64  `json:"flat"`               // processor time at the last size against the first; of wall time where the system does not tell
-	Heap      float64  `json:"heap_and_stacks_mb"` // Go heap and stacks of the process at the last size, in 10^6 bytes
-	Restart   float64  `json:"restart_s"`          // from nothing to ready for records, files in the page cache
-	RaftDB    float64  `json:"raft_db_bytes"`      // on disk, a record
-	TreeDB    float64  `json:"tree_db_bytes"`      // on disk, a record
-	History   int      `json:"history_records"`    // records of the history that the following is about
-	ProofMake float64  `json:"proof_make_ms"`      // median, by HTTPS
+	Flat      float64  `json:"flat"`               // ratio of CPU time (or wall time) at the last and first sizes
+	Heap      float64  `json:"heap_and_stacks_mb"` // Go heap and stacks at the last size, in MB
+	Restart   float64  `json:"restart_s"`          // time from start to ready, with a warm page cache
+	RaftDB    float64  `json:"raft_db_bytes"`      // disk space per record
+	TreeDB    float64  `json:"tree_db_bytes"`      // disk space per record
+	History   int      `json:"history_records"`    // length of the history used for the proof figures
+	ProofMake float64  `json:"proof_make_ms"`      // median, over HTTPS
 	Verify    float64  `json:"proof_verify_ms"`    // median
-	ProofSize int      `json:"proof_bytes"`        // of the file
+	ProofSize int      `json:"proof_bytes"`        // size of the proof file
 
-	Join        float64 `json:"join_s"`         // until a node that began with nothing has cosigned and published all of it
-	JoinBytes   float64 `json:"join_mb"`        // that went over the network for it, both ways, in 10^6 bytes
-	JoinRestart float64 `json:"join_restart_s"` // of that node
+	Join        float64 `json:"join_s"`         // time for an empty node to cosign and publish the whole log
+	JoinBytes   float64 `json:"join_mb"`        // network traffic of the join in both directions, in MB
+	JoinRestart float64 `json:"join_restart_s"` // restart time of the joined node
 
 	FirstLoad FirstLoad `json:"first_load"`
 }
 
-// Append is the cost of a record at a size of the log, over the last half of it,
-// but at most measuredRecords. The first and the last size are measured in turn.
+// Append is the cost per record at one log size, averaged over the last half of the log or measuredRecords,
+// whichever is fewer. Measurements of the first and last sizes are interleaved.
 type Append struct {
-	Records int     `json:"records"` // in the log
-	Wall    float64 `json:"us"`      // time a record, in microseconds
-	CPU     float64 `json:"cpu_us"`  // processor time a record, in microseconds; 0 where the system does not tell
+	Records int     `json:"records"` // log size
+	Wall    float64 `json:"us"`      // wall time per record, in microseconds
+	CPU     float64 `json:"cpu_us"`  // CPU time per record, in microseconds; 0 if unavailable
 }
 
 const (
-	growRecords     = 2000    // in a submission; a request of the API can be as large
-	measuredRecords = 200_000 // before each size
-	turnRecords     = 20_000  // of those at the last size, between two logs of the first
+	growRecords     = 2000    // records per submission, within the API's limit
+	measuredRecords = 200_000 // records measured before each target size
+	turnRecords     = 20_000  // records added to the large log between small-log measurements
 )
 
-// watched is the vehicle whose history the proof is made of: a vehicle
-// beyond those that the rest is spread over.
+// watched is the vehicle used for the proof measurements. It is outside the range of the random workload.
 const watched = vehicles + 1
 
 func grow(ctx context.Context, cfg *Config) (*Growth, error) {
-	cfg.Progress("founding one node")
+	cfg.Progress("starting one node")
 	last := cfg.Grow[len(cfg.Grow)-1]
 	g, err := newGrowing(ctx, filepath.Join(cfg.Dir, "grow"), last)
 	if err != nil {
@@ -73,7 +70,7 @@ func grow(ctx context.Context, cfg *Config) (*Growth, error) {
 		if i == 0 || size < last {
 			c, err = g.to(ctx, size)
 		} else {
-			c, small, err = g.inTurn(ctx, size, cfg.Grow[0], filepath.Join(cfg.Dir, "small"))
+			c, small, err = g.interleave(ctx, size, cfg.Grow[0], filepath.Join(cfg.Dir, "small"))
 			out.Appends[0] = small.each(cfg.Grow[0])
 		}
 		if err != nil {
@@ -85,7 +82,7 @@ func grow(ctx context.Context, cfg *Config) (*Growth, error) {
 	if out.Flat = round(now.Wall / first.Wall); first.CPU > 0 {
 		out.Flat = round(now.CPU / first.CPU)
 	}
-	g.forge = nil
+	g.generator = nil
 	out.Heap = round(heapAndStacks() / 1e6)
 	if err := g.proof(ctx, out); err != nil {
 		return nil, err
@@ -97,17 +94,17 @@ func grow(ctx context.Context, cfg *Config) (*Growth, error) {
 	return out, g.join(ctx, out)
 }
 
-// growing is a log that grows.
+// growing is the log under test in the growth benchmark.
 type growing struct {
-	cluster *embed.Cluster
-	id      string
-	forge   *forge
-	records int           // so far
-	every   int           // so many records, one is of the watched vehicle
-	moved   *atomic.Int64 // bytes on the connections that nodes open
+	cluster   *embed.Cluster
+	id        string
+	generator *generator
+	records   int           // records appended so far
+	every     int           // interval between records for the watched vehicle
+	moved     *atomic.Int64 // bytes on the connections that nodes open
 }
 
-// newGrowing founds a log. The history of 100 records is spread evenly over its last size.
+// newGrowing bootstraps a log. The watched vehicle's 100 records are spread evenly up to the last size.
 func newGrowing(ctx context.Context, dir string, last int) (*growing, error) {
 	starting, cancel := context.WithTimeout(ctx, 30*time.Second)
 	defer cancel()
@@ -120,7 +117,7 @@ func newGrowing(ctx context.Context, dir string, last int) (*growing, error) {
 		return nil, err
 	}
 	g := &growing{cluster: c, id: c.IDs()[0], moved: moved, every: max(last/100, 1)}
-	if g.forge, err = newForge(c, vehicles); err != nil {
+	if g.generator, err = newGenerator(c, vehicles); err != nil {
 		c.Stop()
 		return nil, err
 	}
@@ -131,7 +128,7 @@ func (g *growing) node() *node.Node { return g.cluster.Nodes[g.id] }
 
 func measuredFrom(size int) int { return size - min(size/2, measuredRecords) }
 
-// to grows the log to a size and measures the last part of the way.
+// to grows the log to size and measures the final appends.
 func (g *growing) to(ctx context.Context, size int) (cost, error) {
 	if _, err := g.fill(ctx, measuredFrom(size)); err != nil {
 		return cost{}, err
@@ -139,9 +136,9 @@ func (g *growing) to(ctx context.Context, size int) (cost, error) {
 	return g.fill(ctx, size)
 }
 
-// inTurn grows and measures the log in turn with fresh logs of the first size, in dir.
-// One of those takes a fraction of a second, and a machine's speed drifts over minutes.
-func (g *growing) inTurn(ctx context.Context, size, first int, dir string) (large, small cost, err error) {
+// interleave alternates between growing this log and measuring new logs of the first size in dir. A small log takes
+// under a second to measure, so interleaving cancels out drift in the machine's speed.
+func (g *growing) interleave(ctx context.Context, size, first int, dir string) (large, small cost, err error) {
 	if _, err := g.fill(ctx, measuredFrom(size)); err != nil {
 		return large, small, err
 	}
@@ -172,7 +169,7 @@ func (g *growing) fill(ctx context.Context, size int) (total cost, err error) {
 	return total, nil
 }
 
-// cost is that of some records.
+// cost is the time taken to append a number of records.
 type cost struct {
 	records   int
 	wall, cpu time.Duration
@@ -185,16 +182,15 @@ func (c cost) each(size int) Append {
 	return Append{Records: size, Wall: round(float64(c.wall.Microseconds()) / n), CPU: round(float64(c.cpu.Microseconds()) / n)}
 }
 
-// submit appends fresh records in one submission. What counts is from the
-// signed bytes to the answer.
+// submit appends new records in one submission. The measured time excludes signing.
 func (g *growing) submit(ctx context.Context, n int) (cost, error) {
-	notes, err := g.forge.sign(n)
+	notes, err := g.generator.sign(n)
 	if err != nil {
 		return cost{}, err
 	}
 	for i := range notes {
 		if (g.records+i)%g.every == 0 {
-			if notes[i], err = g.forge.note(i, vehicle(watched), time.Now()); err != nil {
+			if notes[i], err = g.generator.note(i, vehicle(watched), time.Now()); err != nil {
 				return cost{}, err
 			}
 		}
@@ -214,8 +210,7 @@ func (g *growing) submit(ctx context.Context, n int) (cost, error) {
 	return c, nil
 }
 
-// heapAndStacks is what Go holds for data and goroutines, in bytes, after a
-// collection.
+// heapAndStacks returns the size of the Go heap and stacks after a garbage collection, in bytes.
 func heapAndStacks() float64 {
 	runtime.GC()
 	debug.FreeOSMemory()
@@ -277,7 +272,7 @@ func (g *growing) restart(ctx context.Context, out *Growth) error {
 	}
 	out.Restart = round(time.Since(start).Seconds())
 	if after := g.node().Status(); after.TreeSize != before.TreeSize || after.Published != before.Published {
-		return errors.New("the node came back with another tree")
+		return errors.New("the node restarted with a different tree")
 	}
 	return nil
 }

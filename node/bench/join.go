@@ -20,13 +20,11 @@ import (
 	"github.com/milepost-log/milepost/verify"
 )
 
-// joiner is the node that joins a log that has grown.
+// joiner is the ID of the node that joins the grown log.
 const joiner = "joiner"
 
-// join has governance add a node, which begins with nothing, and measures how
-// long it takes and what goes over the network until it has published the head
-// that the grown node has. From then on both must cosign. Then it is
-// restarted.
+// join adds an empty node and measures the time and network traffic until it publishes the existing node's
+// checkpoint. It then measures the new node's restart.
 func (g *growing) join(ctx context.Context, out *Growth) error {
 	note, err := registration(g.cluster.Cluster)
 	if err != nil {
@@ -34,8 +32,7 @@ func (g *growing) join(ctx context.Context, out *Growth) error {
 	}
 	ctx, cancel := context.WithTimeout(ctx, time.Hour)
 	defer cancel()
-	// The answer comes once the new node has cosigned the head that covers its
-	// own registration.
+	// The response arrives once the new node has cosigned the checkpoint that covers its registration.
 	answered := make(chan error, 1)
 	go func() {
 		for {
@@ -70,7 +67,7 @@ func (g *growing) join(ctx context.Context, out *Growth) error {
 	return nil
 }
 
-// same waits until both nodes have published one size, that of their trees.
+// same waits until both nodes have published their whole trees at the same size.
 func (g *growing) same(ctx context.Context) error {
 	for {
 		old, fresh := g.node().Status(), g.cluster.Nodes[joiner].Status()
@@ -145,7 +142,7 @@ func registration(c *cluster.Cluster) ([]byte, error) {
 	return record.Sign(text, signers...)
 }
 
-// counted opens connections whose bytes, in either direction, are counted.
+// counted returns a dialer that counts the bytes sent and received.
 func counted(moved *atomic.Int64) client.DialFunc {
 	return func(ctx context.Context, network, address string) (net.Conn, error) {
 		conn, err := new(net.Dialer).DialContext(ctx, network, address)

@@ -16,8 +16,8 @@ import (
 	"github.com/milepost-log/milepost/verify"
 )
 
-// machine collects the rates of what bounds a node, measured several times
-// between the phases: others may be using the machine too.
+// machine collects the baseline disk and CPU rates. They are sampled between phases because other load on the
+// machine varies.
 type machine struct {
 	dir                          string
 	fdatasync, ed25519, expanded []float64
@@ -40,8 +40,7 @@ func (m *machine) measure() error {
 	return nil
 }
 
-// syncRate writes pages of 4 KiB into a file that has its size already, as
-// BoltDB does, and syncs after each.
+// syncRate measures synced 4 KiB writes to a preallocated file, which is bbolt's write pattern.
 func syncRate(dir string) (rate float64, err error) {
 	path := filepath.Join(dir, "sync")
 	f, err := os.Create(path)
@@ -74,8 +73,7 @@ func syncRate(dir string) (rate float64, err error) {
 	return round(float64(n) / time.Since(start).Seconds()), nil
 }
 
-// checkRate checks signatures of texts as long as a record, one after the
-// other.
+// checkRate measures sequential signature verification of record-sized messages.
 func checkRate(check verify.SigCheck) (float64, error) {
 	public, private, err := ed25519.GenerateKey(rand.Reader)
 	if err != nil {
@@ -97,7 +95,7 @@ func checkRate(check verify.SigCheck) (float64, error) {
 	return round(float64(n) / time.Since(start).Seconds()), nil
 }
 
-// median returns the middle one of some measurements, 0 of none.
+// median returns the median of xs, or 0 if xs is empty.
 func median(xs []float64) float64 {
 	if len(xs) == 0 {
 		return 0

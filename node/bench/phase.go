@@ -17,38 +17,37 @@ import (
 	"github.com/milepost-log/milepost/verify"
 )
 
-// shape is the load of a phase.
+// shape describes the workload of a phase.
 type shape struct {
 	clients int // requests in flight
-	records int // in each
+	records int // records per request
 
-	begins func() error // called when all is signed, right before the first request; may be nil
+	begins func() error // optional hook called after signing, just before the first request
 }
 
-// fastest is how many records a second are signed for a phase beforehand. On
-// a faster machine they run out, and the phase ends early.
+// fastest returns the rate for which records are signed in advance. A faster machine runs out of records and ends
+// the phase early.
 func (s shape) fastest() float64 { return math.Min(600*float64(s.clients*s.records), 16_000) }
 
-// ack is the answer to one request.
+// ack is the response to one request.
 type ack struct {
 	at      time.Time
 	took    time.Duration
-	first   int // of its records, among those signed for the phase
+	first   int // position of the request's first record in the phase's workload
 	records int
-	index   uint64 // log index of the first
+	index   uint64 // log index of the first record
 }
 
 // receipts is how many receipts are verified at the end of a phase.
 const receipts = 30
 
-// phase keeps a number of requests in flight, first unmeasured until
-// connections are open and batches have their size, then measured. What
-// counts is what is acknowledged within the measured time.
+// phase runs a workload at constant concurrency. After a warm-up, it counts the records acknowledged within the
+// measurement window.
 func (b *load) phase(ctx context.Context, s shape, seconds float64) (Phase, error) {
 	measured := time.Duration(seconds * float64(time.Second))
 	warm := max(measured/5, min(measured, 300*time.Millisecond))
 	n := int(s.fastest()*(measured+warm).Seconds()) + s.clients*s.records
-	notes, err := b.forge.sign(n - n%s.records)
+	notes, err := b.generator.sign(n - n%s.records)
 	if err != nil {
 		return Phase{}, err
 	}
@@ -114,8 +113,8 @@ func (b *load) phase(ctx context.Context, s shape, seconds float64) (Phase, erro
 	return p, err
 }
 
-// summary gives the figures of the answers that came between two times, and
-// if whole is false of all answers where none came between.
+// summary computes the figures for responses received between from and to. If there were none and whole is false, it
+// uses all responses instead.
 func summary(acks []ack, from, to time.Time, whole bool) (p Phase, err error) {
 	var took []float64
 	records := 0
@@ -126,8 +125,7 @@ func summary(acks []ack, from, to time.Time, whole bool) (p Phase, err error) {
 		}
 	}
 	if records == 0 && len(acks) > 0 && !whole {
-		// The machine took longer for a request than was to be measured: count
-		// every answer there is, over the time that they took.
+		// A request took longer than the measurement window, so use all responses and their total duration.
 		for _, a := range acks {
 			if begun := a.at.Add(-a.took); begun.Before(from) {
 				from = begun
@@ -148,15 +146,14 @@ func summary(acks []ack, from, to time.Time, whole bool) (p Phase, err error) {
 	}, nil
 }
 
-// connect opens the connections that a phase needs, one for each client:
-// otherwise it would measure handshakes.
+// connect opens one connection per client in advance, so that handshakes are not measured.
 func (b *load) connect(n int) error {
 	var g errgroup.Group
 	g.SetLimit(32)
 	fresh := make([]*sender, max(n-len(b.senders), 0))
 	for i := range fresh {
 		g.Go(func() (err error) {
-			fresh[i], err = newSender(b.cluster, b.leader, b.forge.authors[0])
+			fresh[i], err = newSender(b.cluster, b.leader, b.generator.authors[0])
 			return err
 		})
 	}
@@ -169,7 +166,7 @@ func (b *load) connect(n int) error {
 	return err
 }
 
-// submit sends one request to the leader and checks the answer.
+// submit sends one request to the leader and validates the response.
 func submit(s *sender, notes [][]byte, first, n int) (a ack, err error) {
 	start := time.Now()
 	ans, err := s.submit(notes[first : first+n])
@@ -183,7 +180,7 @@ func submit(s *sender, notes [][]byte, first, n int) (a ack, err error) {
 		case r.Error != nil:
 			return a, fmt.Errorf("a record was refused: %s: %s", r.Error.Code, r.Error.Error)
 		case r.Status != "accepted" || r.Index == nil || *r.Index >= ans.Size:
-			return a, fmt.Errorf("an odd answer: %+v, size %d", r, ans.Size)
+			return a, fmt.Errorf("unexpected response: %+v, size %d", r, ans.Size)
 		}
 		if i == 0 {
 			a.index = *r.Index
@@ -213,7 +210,7 @@ func (b *load) receipt(ctx context.Context, id string, hash [32]byte, index uint
 		if data, err = b.clients[id].Receipt(ctx, verify.Hex(hash)); err == nil {
 			break
 		}
-		// Another node than the leader learns of a new head a little later.
+		// Followers receive a new checkpoint slightly after the leader.
 		if fault.Code(err) != "no_record" || wait > 2*time.Second {
 			return err
 		}
@@ -224,7 +221,7 @@ func (b *load) receipt(ctx context.Context, id string, hash [32]byte, index uint
 		return err
 	}
 	if p.Index != index {
-		return fmt.Errorf("it is for log index %d", p.Index)
+		return fmt.Errorf("the receipt is for log index %d", p.Index)
 	}
 	if _, err := p.CheckInclusion(hash); err != nil {
 		return err

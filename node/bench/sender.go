@@ -15,17 +15,16 @@ import (
 	"github.com/milepost-log/milepost/node/embed"
 )
 
-// sender is one HTTPS connection that submits records and waits for each
-// answer. It does the least that a client must: here clients and nodes share
-// the processors, and it is the nodes that are measured.
+// sender is a minimal synchronous HTTPS client. It shares the CPUs with the nodes being measured, so it does as
+// little work as possible.
 type sender struct {
 	conn *tls.Conn
 	in   *bufio.Reader
 	out  []byte
 }
 
-// answerWait is how long a sender waits for an answer.
-const answerWait = time.Minute
+// responseTimeout limits a sender's wait for a response.
+const responseTimeout = time.Minute
 
 func newSender(c *embed.Cluster, id, member string) (*sender, error) {
 	entry, err := c.Cluster.Node(id)
@@ -57,7 +56,7 @@ func newSender(c *embed.Cluster, id, member string) (*sender, error) {
 
 func (s *sender) close() { s.conn.Close() }
 
-// submit sends one request and reads its answer.
+// submit sends one request and reads the response.
 func (s *sender) submit(notes [][]byte) (*client.SubmitAnswer, error) {
 	body, media := notes[0], "text/plain"
 	if len(notes) > 1 {
@@ -75,7 +74,7 @@ func (s *sender) submit(notes [][]byte) (*client.SubmitAnswer, error) {
 	}
 	s.out = fmt.Appendf(s.out[:0], "POST /v1/records HTTP/1.1\r\nHost: node\r\nContent-Type: %s\r\nContent-Length: %d\r\n\r\n", media, len(body))
 	s.out = append(s.out, body...)
-	if err := s.conn.SetDeadline(time.Now().Add(answerWait)); err != nil {
+	if err := s.conn.SetDeadline(time.Now().Add(responseTimeout)); err != nil {
 		return nil, err
 	}
 	if _, err := s.conn.Write(s.out); err != nil {
@@ -83,18 +82,18 @@ func (s *sender) submit(notes [][]byte) (*client.SubmitAnswer, error) {
 	}
 	resp, err := http.ReadResponse(s.in, nil)
 	if err != nil {
-		return nil, fmt.Errorf("read the answer: %w", err)
+		return nil, fmt.Errorf("read the response: %w", err)
 	}
 	data, err := io.ReadAll(resp.Body)
 	if err != nil {
-		return nil, fmt.Errorf("read the answer: %w", err)
+		return nil, fmt.Errorf("read the response: %w", err)
 	}
 	if resp.StatusCode != http.StatusOK {
-		return nil, fmt.Errorf("the answer is %s: %s", resp.Status, data)
+		return nil, fmt.Errorf("unexpected status %s: %s", resp.Status, data)
 	}
 	out := new(client.SubmitAnswer)
 	if err := json.Unmarshal(data, out); err != nil || len(out.Records) != len(notes) {
-		return nil, fmt.Errorf("the answer is not one to %d records", len(notes))
+		return nil, fmt.Errorf("the response does not contain %d results", len(notes))
 	}
 	return out, nil
 }

@@ -1,5 +1,4 @@
-// Package browsertest finds the browser in which tests look at pages, and axe-core, which
-// looks there for what shuts people out.
+// Package browsertest locates a headless browser and the axe-core accessibility checker for tests.
 package browsertest
 
 import (
@@ -11,12 +10,12 @@ import (
 	"testing"
 )
 
-// Path finds a browser that runs without a screen, or skips the test; with
-// MILEPOST_TEST_BROWSER set there must be one, as where every change is tested.
+// Path returns the path of a Chromium browser. If none is installed it skips the test, or fails it if
+// MILEPOST_TEST_BROWSER is set, as in CI.
 func Path(t testing.TB) string {
 	t.Helper()
 	if testing.Short() {
-		t.Skip("-short leaves out the browser, which takes seconds; make test starts it where there is one")
+		t.Skip("browser tests are skipped with -short")
 	}
 	for _, name := range []string{"chromium", "chromium-browser", "google-chrome", "google-chrome-stable"} {
 		if path, err := exec.LookPath(name); err == nil {
@@ -26,30 +25,30 @@ func Path(t testing.TB) string {
 	if os.Getenv("MILEPOST_TEST_BROWSER") != "" {
 		t.Fatal("no Chromium, and MILEPOST_TEST_BROWSER is set")
 	}
-	t.Skip("no Chromium on this machine: install one to see the pages as a person does")
+	t.Skip("Chromium is not installed")
 	return ""
 }
 
-// Flags are those of a browser without a screen that asks nobody on the network.
+// Flags returns the flags for a headless browser that makes no background network requests.
 func Flags() []string {
 	flags := []string{"--headless", "--disable-quic", "--no-first-run", "--disable-background-networking", "--disable-component-update", "--disable-sync", "--disable-dev-shm-usage",
-		// These save processor time: no graphics card is imitated, the browser draws nothing of its own, and a window keeps its process from page to page.
+		// Save CPU time by disabling GPU emulation and browser UI, and by reusing the renderer process between
+		// pages.
 		"--disable-gpu", "--disable-software-rasterizer", "--disable-smooth-scrolling", "--disable-extensions",
 		"--disable-features=Translate,BackForwardCache,RenderDocument,ProactivelySwapBrowsingInstance,SpareRendererForSitePerProcess,OptimizationHints," +
 			"AutofillServerCommunication,WebUIOmniboxPopup,WebUIOmniboxAimPopup,InitialWebUI,WebUIReloadButton"}
-	if os.Geteuid() == 0 { // Chromium refuses to protect root
+	if os.Geteuid() == 0 { // Chromium's sandbox does not support running as root
 		flags = append(flags, "--no-sandbox")
 	}
 	return flags
 }
 
-// Axe returns the program axe-core where npm has it for the whole machine (npm install
-// --global axe-core), and else "".
+// Axe returns the source of axe-core if it is installed globally (npm install --global axe-core), or "" otherwise.
 var Axe = sync.OnceValue(func() string {
 	root, err := exec.Command("npm", "root", "--global").Output()
 	if err != nil {
 		return ""
 	}
-	program, _ := os.ReadFile(filepath.Join(strings.TrimSpace(string(root)), "axe-core", "axe.min.js")) // or there is none
+	program, _ := os.ReadFile(filepath.Join(strings.TrimSpace(string(root)), "axe-core", "axe.min.js")) // empty if missing
 	return string(program)
 })

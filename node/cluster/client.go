@@ -11,8 +11,8 @@ import (
 	"github.com/milepost-log/milepost/node/client"
 )
 
-// Client returns a client of one of the cluster's nodes in the name of a
-// member, whose TLS key file is read; "" is a client without an account.
+// Client returns a client for node id, authenticated with the member's TLS key file, or anonymous if member is
+// empty.
 func (c *Cluster) Client(id, member string, passphrase func() ([]byte, error)) (*client.Client, error) {
 	var identity *certs.TLSIdentity
 	if member != "" {
@@ -27,9 +27,8 @@ func (c *Cluster) Client(id, member string, passphrase func() ([]byte, error)) (
 	return c.ClientAs(id, identity)
 }
 
-// ToSelf calls fn with a client by which a node reaches itself, in its own name
-// and on this machine; while its TLS key is being exchanged, with the next one too if it
-// has another key already.
+// ToSelf calls fn with a client that connects to the local node using that node's own identity. If the node presents
+// a different key during a rotation, fn is called again with the next key.
 func (c *Cluster) ToSelf(id string, passphrase func() ([]byte, error), fn func(*client.Client) error) (err error) {
 	entry, err := c.Node(id)
 	if err != nil {
@@ -37,7 +36,7 @@ func (c *Cluster) ToSelf(id string, passphrase func() ([]byte, error), fn func(*
 	}
 	address := entry.Address
 	if host, port, serr := net.SplitHostPort(entry.Listen); serr == nil {
-		if address = entry.Listen; CheckReachable(address) != nil { // it listens on all addresses
+		if address = entry.Listen; CheckReachable(address) != nil { // wildcard listen address
 			address = net.JoinHostPort(map[bool]string{true: "::1", false: "127.0.0.1"}[host == "::"], port)
 		}
 	}
@@ -64,9 +63,8 @@ func (c *Cluster) ToSelf(id string, passphrase func() ([]byte, error), fn func(*
 	return err
 }
 
-// ClientAs is Client for an identity at hand; nil is none. The node's own TLS
-// key is pinned by the cluster file, or else by the founding; if neither has
-// it, the error's code is pin_missing.
+// ClientAs is like Client, but takes a loaded identity, or nil for anonymous access. The node's TLS key is pinned
+// from the cluster file or, failing that, the genesis. If neither has the key, the error code is pin_missing.
 func (c *Cluster) ClientAs(id string, identity *certs.TLSIdentity) (*client.Client, error) {
 	entry, err := c.Node(id)
 	if err != nil {
@@ -85,8 +83,8 @@ func (c *Cluster) ClientAs(id string, identity *certs.TLSIdentity) (*client.Clie
 		}
 	}
 	if pin == "" {
-		return nil, fault.New("pin_missing", c.path, "neither the cluster file nor the founding has the TLS key of node "+id).
-			WithHint("add tls_key to its [[node]]; `milepost key show` prints it where the node runs")
+		return nil, fault.New("pin_missing", c.path, "neither the cluster file nor the genesis file has the TLS key of node "+id).
+			WithHint("add tls_key to the node's [[node]] table; run `milepost key show` on its machine to print the key")
 	}
 	return client.NewClient(entry.Address, pin, identity, nil), nil
 }

@@ -21,64 +21,63 @@ import (
 	"github.com/milepost-log/milepost/verify"
 )
 
-// maxClusterFile is the cap on cluster.toml in bytes.
+// maxClusterFile is the size limit for cluster.toml, in bytes.
 const maxClusterFile = 1 << 20
 
-// Cluster is cluster.toml: who founds the log and who runs it. All nodes
-// share one. What is in the log goes over it: this file serves to found a
-// cluster and to find its nodes before the log is there.
+// Cluster is the contents of cluster.toml, which all nodes share. It is used to bootstrap the log and to locate
+// nodes. Once the log exists, its records take precedence over this file.
 type Cluster struct {
-	Name           string         `toml:"name" doc:"what the log's origin begins with"`
-	Dir            string         `toml:"dir" doc:"directory of keys, founding and data, relative to the file; cluster if empty"`
-	Timeout        string         `toml:"timeout" doc:"how long without a leader before an election, 100ms to 60s; 3s if empty"`
-	Founding       string         `toml:"founding" doc:"the founding file; founding.json in dir if empty"`
-	Trust          string         `toml:"policy" doc:"the trust policy file; trust.policy in dir if empty"`
-	Website        string         `toml:"website" doc:"where the consortium's website is, for links that open a car's history; without it there are none"`
-	CentralSupport string         `toml:"central_support" doc:"the founding member of kind MFR that decides corrections of cars whose maker is no member; an arbitrator does if empty"`
-	Governs        Governs        `toml:"governors" doc:"who decides"`
-	Members        []MemberConfig `toml:"member" doc:"founding members"`
-	Nodes          []NodeConfig   `toml:"node" doc:"founding nodes"`
+	Name           string         `toml:"name" doc:"prefix of the log's origin"`
+	Dir            string         `toml:"dir" doc:"directory for keys, the genesis file and data, relative to this file (default: cluster)"`
+	Timeout        string         `toml:"timeout" doc:"Raft election timeout, 100ms to 60s (default: 3s)"`
+	Founding       string         `toml:"founding" doc:"genesis file (default: founding.json in dir)"`
+	Trust          string         `toml:"policy" doc:"trust policy file (default: trust.policy in dir)"`
+	Website        string         `toml:"website" doc:"URL of the consortium's website; required for links to vehicle histories"`
+	CentralSupport string         `toml:"central_support" doc:"initial MFR member that decides corrections when a vehicle's manufacturer is not a member (default: an arbitrator)"`
+	Governs        Governs        `toml:"governors" doc:"the people who approve changes to members, nodes and rules"`
+	Members        []MemberConfig `toml:"member" doc:"initial members"`
+	Nodes          []NodeConfig   `toml:"node" doc:"initial nodes"`
 
 	path string
 }
 
 // Governs names the governors and how many of them must sign.
 type Governs struct {
-	Names     []string `toml:"names" doc:"the governors"`
-	Threshold int      `toml:"threshold" doc:"how many of them must sign"`
-	Contact   string   `toml:"contact" doc:"where firms send their requests, such as an address for mail"`
+	Names     []string `toml:"names" doc:"governor names"`
+	Threshold int      `toml:"threshold" doc:"number of governors who must sign a change"`
+	Contact   string   `toml:"contact" doc:"where applicants send requests, such as an email address"`
 }
 
-// MemberConfig is a founding member.
+// MemberConfig describes an initial member.
 type MemberConfig struct {
-	Name      string   `toml:"name" doc:"such as dealer.example/lyon"`
-	LegalName string   `toml:"legal_name" doc:"of the firm"`
-	Kind      []string `toml:"kind" doc:"DLR, MFR, and so on"`
-	Country   string   `toml:"country" doc:"two letters"`
-	Zone      string   `toml:"zone" doc:"its time zone, such as Europe/Paris"`
+	Name      string   `toml:"name" doc:"member name, such as dealer.example/lyon"`
+	LegalName string   `toml:"legal_name" doc:"registered name of the organisation"`
+	Kind      []string `toml:"kind" doc:"member kinds, such as DLR or MFR"`
+	Country   string   `toml:"country" doc:"two-letter country code"`
+	Zone      string   `toml:"zone" doc:"time zone, such as Europe/Paris"`
 	Admins    []string `toml:"admins" doc:"administrators, at least two"`
-	WMI       []string `toml:"wmi" doc:"identifiers of a maker's VINs"`
+	WMI       []string `toml:"wmi" doc:"a manufacturer's world manufacturer identifiers (VIN prefixes)"`
 }
 
-// NodeConfig is a founding node.
+// NodeConfig describes a node.
 type NodeConfig struct {
-	ID      string `toml:"id" doc:"its name among the nodes"`
-	Member  string `toml:"member" doc:"who runs it"`
-	Address string `toml:"address" doc:"host:port that the others reach"`
-	Listen  string `toml:"listen" doc:"address to listen on; address if empty"`
-	Votes   bool   `toml:"votes" doc:"whether it votes in Raft; if not it only keeps a copy and cosigns"`
-	TLSKey  string `toml:"tls_key" doc:"pin of a node that the founding does not know, or that has another key by now"`
+	ID      string `toml:"id" doc:"unique node ID"`
+	Member  string `toml:"member" doc:"member that operates the node"`
+	Address string `toml:"address" doc:"host:port that other nodes connect to"`
+	Listen  string `toml:"listen" doc:"address to listen on (default: address)"`
+	Votes   bool   `toml:"votes" doc:"whether the node is a Raft voter; non-voters still replicate and cosign"`
+	TLSKey  string `toml:"tls_key" doc:"TLS pin, for a node added or given a new key after bootstrap"`
 }
 
 // LoadCluster reads and checks cluster.toml.
 func LoadCluster(path string) (*Cluster, error) {
-	hint := "name it with --config, or set MILEPOST_CONFIG"
+	hint := "specify the cluster file with --config, or set MILEPOST_CONFIG"
 	info, err := os.Stat(path)
 	if err != nil {
 		return nil, fault.New("config", path, "cannot be read").Because(errors.Unwrap(err)).WithHint(hint)
 	}
 	if info.Size() > maxClusterFile {
-		return nil, fault.New("config", path, "it is larger than a cluster file may be")
+		return nil, fault.New("config", path, "the cluster file is too large")
 	}
 	data, err := os.ReadFile(path)
 	if err != nil {
@@ -96,8 +95,7 @@ func LoadCluster(path string) (*Cluster, error) {
 	return c, nil
 }
 
-// LoadIn is LoadCluster with another directory in the place of the file's own,
-// unless dir is "".
+// LoadIn is like LoadCluster, but a non-empty dir overrides the file's dir setting.
 func LoadIn(path, dir string) (*Cluster, error) {
 	c, err := LoadCluster(path)
 	if err != nil || dir == "" {
@@ -115,7 +113,7 @@ func ParseCluster(data []byte) (*Cluster, error) {
 	c := &Cluster{Dir: "cluster", Timeout: "3s"}
 	d := toml.NewDecoder(bytes.NewReader(data)).DisallowUnknownFields()
 	if err := d.Decode(c); err != nil {
-		e := fault.New("config", "", "it is not a cluster file")
+		e := fault.New("config", "", "invalid cluster file")
 		var strict *toml.StrictMissingError
 		var syntax *toml.DecodeError
 		switch {
@@ -123,7 +121,7 @@ func ParseCluster(data []byte) (*Cluster, error) {
 			row, _ := strict.Errors[0].Position()
 			e.Where = fmt.Sprintf("line %d", row)
 			e.What = fmt.Sprintf("the key %q is unknown", strings.Join(strict.Errors[0].Key(), "."))
-			e.Hint = "docs/architecture.md (Configuration) explains every key"
+			e.Hint = "docs/configuration.md lists the valid keys"
 		case errors.As(err, &syntax):
 			row, col := syntax.Position()
 			e.Where = fmt.Sprintf("line %d, column %d", row, col)
@@ -141,18 +139,18 @@ func (c *Cluster) check() error {
 		return fault.New("config", at, fmt.Sprintf(format, args...))
 	}
 	if !certs.ValidName(c.Name) {
-		return bad("name", "%q is not a name such as milepost.example/demo", c.Name)
+		return bad("name", "%q is not a valid name, such as milepost.example/demo", c.Name)
 	}
 	if d, err := ParseTimeout(c.Timeout); err != nil || d <= 0 {
 		return bad("timeout", "%q is not a duration from 100ms to 60s", c.Timeout)
 	}
 	if n := len(c.Governs.Names); n == 0 || c.Governs.Threshold < 1 || c.Governs.Threshold > n {
-		return bad("governors", "a threshold from 1 to the number of governors (%d) is needed, not %d", n, c.Governs.Threshold)
+		return bad("governors", "the threshold must be between 1 and the number of governors (%d), not %d", n, c.Governs.Threshold)
 	}
 	names := map[string]bool{}
 	for i, g := range c.Governs.Names {
 		if !certs.ValidName(g) || names[g] {
-			return bad(fmt.Sprintf("governors.names[%d]", i), "%q is not a name, or is there twice", g)
+			return bad(fmt.Sprintf("governors.names[%d]", i), "%q is an invalid or duplicate name", g)
 		}
 		names[g] = true
 	}
@@ -162,11 +160,11 @@ func (c *Cluster) check() error {
 		central = central || m.Name == c.CentralSupport && slices.Contains(m.Kind, "MFR")
 		at := fmt.Sprintf("member[%d]", i)
 		if !certs.ValidName(m.Name) || members[m.Name] {
-			return bad(at+".name", "%q is not a name such as dealer.example/lyon, or is there twice", m.Name)
+			return bad(at+".name", "%q is an invalid or duplicate name; use a name such as dealer.example/lyon", m.Name)
 		}
 		members[m.Name] = true
 		if len(m.Admins) < 2 {
-			return bad(at+".admins", "a member has at least two administrators")
+			return bad(at+".admins", "a member needs at least two administrators")
 		}
 	}
 	if !central {
@@ -178,11 +176,11 @@ func (c *Cluster) check() error {
 		at := fmt.Sprintf("node[%d]", i)
 		switch {
 		case n.ID == "" || ids[n.ID] || !codeID(n.ID):
-			return bad(at+".id", "%q is not an id (a-z, 0-9 and _), or is there twice", n.ID)
+			return bad(at+".id", "%q is an invalid or duplicate ID; use a-z, 0-9 and _", n.ID)
 		case !members[n.Member]:
 			return bad(at+".member", "%q is not one of the members above", n.Member)
 		case !validAddress(n.Address) || addresses[n.Address]:
-			return bad(at+".address", "%q is not host:port, or is there twice", n.Address)
+			return bad(at+".address", "%q is not host:port, or is a duplicate", n.Address)
 		case n.Listen != "" && !validAddress(n.Listen):
 			return bad(at+".listen", "%q is not host:port", n.Listen)
 		case n.TLSKey != "" && !validPin(n.TLSKey):
@@ -203,8 +201,7 @@ func codeID(s string) bool {
 	return len(s) <= 32 && s[0] >= 'a' && s[0] <= 'z' && strings.Trim(s, "abcdefghijklmnopqrstuvwxyz0123456789_") == ""
 }
 
-// ValidID reports whether a text may be a node's id: a letter, then a-z, 0-9
-// and _, 32 at most.
+// ValidID reports whether s is a valid node ID: up to 32 characters from a-z, 0-9 and _, starting with a letter.
 func ValidID(s string) bool { return s != "" && codeID(s) }
 
 func validAddress(s string) bool {
@@ -212,33 +209,32 @@ func validAddress(s string) bool {
 	return err == nil
 }
 
-// SplitAddress takes host and port of an address apart; both must be there.
+// SplitAddress splits an address into host and port, both of which are required.
 func SplitAddress(s string) (host string, port int, err error) {
 	host, text, err := net.SplitHostPort(s)
 	port, perr := strconv.Atoi(text)
 	if err != nil || host == "" || perr != nil || port <= 0 || port > 65535 {
-		return "", 0, fault.New("usage", "", fmt.Sprintf("%q is not host:port", s)).WithHint("such as node.dealer.example:7401")
+		return "", 0, fault.New("usage", "", fmt.Sprintf("%q is not host:port", s)).WithHint("for example, node.dealer.example:7401")
 	}
 	return host, port, nil
 }
 
-// CheckReachable refuses an address on which one can only listen, such as
-// 0.0.0.0:7401, where the one that others reach belongs (code field).
+// CheckReachable rejects a wildcard address such as 0.0.0.0:7401, which peers cannot connect to. The error code is
+// field.
 func CheckReachable(address string) error {
 	host, _, err := SplitAddress(address)
 	if err != nil {
 		return err
 	}
 	if ip, err := netip.ParseAddr(host); err == nil && ip.Unmap().IsUnspecified() {
-		return fault.New("field", "", address+" is no address that others reach").
-			WithHint("give the name or address by which they reach the node; what it listens on is `listen` in its [[node]]")
+		return fault.New("field", "", address+" is not an address that other nodes can reach").
+			WithHint("use the host name or address that peers connect to; set the bind address with `listen` in the [[node]] table")
 	}
 	return nil
 }
 
-// CheckRegistered is CheckReachable of the address that a record registers for
-// a node. It is advice: a log may have such a record, and that node goes on as
-// it is. nodes are those of now.
+// CheckRegistered applies CheckReachable to a new node address in a record, given the current nodes. The check is
+// advisory: an existing log may contain such an address, and the node continues to run.
 func CheckRegistered(r *record.Record, nodes map[string]*verify.Node) error {
 	address := r.Body.Get("address").Str
 	if now := nodes[r.Body.Get("id").Str]; r.Type != "node.added/1" && r.Type != "node.changed/1" || now != nil && now.Address == address {
@@ -252,7 +248,7 @@ func validPin(s string) bool {
 	return err == nil
 }
 
-// Node returns the entry of a node, or why there is none.
+// Node returns the configuration of node id.
 func (c *Cluster) Node(id string) (*NodeConfig, error) {
 	var ids []string
 	for i := range c.Nodes {
@@ -261,8 +257,8 @@ func (c *Cluster) Node(id string) (*NodeConfig, error) {
 		}
 		ids = append(ids, c.Nodes[i].ID)
 	}
-	return nil, fault.New("config", c.path, fmt.Sprintf("it has no node %q", id)).
-		WithHint("its nodes are " + strings.Join(ids, ", "))
+	return nil, fault.New("config", c.path, fmt.Sprintf("the cluster file has no node %q", id)).
+		WithHint("the nodes are " + strings.Join(ids, ", "))
 }
 
 // MemberNames lists the members of the cluster file.
@@ -283,10 +279,10 @@ func (c *Cluster) Path(elem ...string) string {
 	return filepath.Join(append([]string{dir}, elem...)...)
 }
 
-// SetDir moves keys, founding and data elsewhere (flag or environment).
+// SetDir overrides the directory for keys, the genesis file and data.
 func (c *Cluster) SetDir(dir string) { c.Dir = dir; c.path = "./" }
 
-// FoundingPath is where the founding file is.
+// FoundingPath returns the path of the genesis file.
 func (c *Cluster) FoundingPath() string {
 	if c.Founding != "" {
 		return c.Path(c.Founding)
@@ -294,7 +290,7 @@ func (c *Cluster) FoundingPath() string {
 	return c.Path("founding.json")
 }
 
-// PolicyPath is where the trust policy is.
+// PolicyPath returns the path of the trust policy.
 func (c *Cluster) PolicyPath() string {
 	if c.Trust != "" {
 		return c.Path(c.Trust)
@@ -302,7 +298,7 @@ func (c *Cluster) PolicyPath() string {
 	return c.Path("trust.policy")
 }
 
-// DataPath is a node's data directory.
+// DataPath returns a node's data directory.
 func (c *Cluster) DataPath(id string) string { return c.Path("data", id) }
 
 func ParseTimeout(s string) (time.Duration, error) {

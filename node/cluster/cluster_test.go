@@ -92,7 +92,7 @@ func FuzzCluster(f *testing.F) {
 func TestClusterRefusals(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct{ old, new, words string }{
-		{"name = \"milepost.example/small\"", "name = \"Milepost\"", "is not a name"},
+		{"name = \"milepost.example/small\"", "name = \"Milepost\"", "is not a valid name"},
 		{"votes = true", "votse = true", `"node.votse" is unknown`},
 		{"votes = true", "votes = \"yes\"", "line 16"},
 		{"votes = true", "votes = false", "at least one node must vote"},
@@ -100,8 +100,8 @@ func TestClusterRefusals(t *testing.T) {
 		{"threshold = 1", "threshold = 2", "threshold"},
 		{"127.0.0.1:7401", "127.0.0.1", "host:port"},
 		{"127.0.0.1:7401", "127.0.0.1:99999", "host:port"},
-		{"id = \"lyon\"", "id = \"Lyon\"", "is not an id"},
-		{"id = \"lyon\"", "id = \"../lyon\"", "is not an id"},
+		{"id = \"lyon\"", "id = \"Lyon\"", "invalid or duplicate ID"},
+		{"id = \"lyon\"", "id = \"../lyon\"", "invalid or duplicate ID"},
 		{"member = \"dealer.example/lyon\"", "member = \"dealer.example/turin\"", "not one of the members"},
 		{"admins = [\"chief\", \"deputy\"]", "admins = [\"chief\"]", "two administrators"},
 		{"name = \"milepost", "timeout = \"1ms\"\nname = \"milepost", "100ms to 60s"},

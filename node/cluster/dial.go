@@ -12,8 +12,8 @@ import (
 	"github.com/milepost-log/milepost/node/client"
 )
 
-// Dial finds a node that answers, in the name of a member; "" is nobody with an
-// account. It is the node of an id or, without one, the first.
+// Dial connects to the named node, or to the first reachable node if named is empty. It authenticates as member, or
+// connects anonymously if member is empty.
 func (c *Cluster) Dial(ctx context.Context, member, named string, passphrase func() ([]byte, error)) (*client.Client, error) {
 	identities := []*certs.TLSIdentity{nil}
 	if member != "" {
@@ -48,16 +48,15 @@ func (c *Cluster) Dial(ctx context.Context, member, named string, passphrase fun
 		return nil, fault.New("unreachable", "", fmt.Sprintf("none of the %d nodes can be reached", len(ids))).Because(last).
 			WithHint("are they running? `milepost node run --node " + ids[0] + "` starts one")
 	}
-	// A node that was added later, has moved, or has another key by now: the
-	// others know what governance has registered for it.
+	// The node may be new, or may have changed its address or key. Ask its peers for its registered details.
 	if found := c.locate(ctx, named, identities); found != nil {
 		return found, nil
 	}
 	return nil, last
 }
 
-// Identities are the TLS keys with which a member, or node/<id>, may come: the one
-// in use and, while an exchange is under way that broke off, the next one.
+// Identities loads the TLS keys of a member or node/<id>: the current key and, during an unfinished rotation, the
+// next key.
 func (c *Cluster) Identities(holder string, passphrase func() ([]byte, error)) (ids []*certs.TLSIdentity, err error) {
 	paths := []string{c.KeyPath(holder, keyfile.UseTLS), c.NextKeyPath(holder, keyfile.UseTLS)}
 	for i, path := range paths {
@@ -67,7 +66,7 @@ func (c *Cluster) Identities(holder string, passphrase func() ([]byte, error)) (
 		}
 		var e *fault.Error
 		if errors.Is(err, fs.ErrNotExist) && errors.As(err, &e) {
-			return nil, e.WithHint("it is the TLS key of " + holder + ": is that the right name, and the right machine?")
+			return nil, e.WithHint("this file should contain the TLS key of " + holder + "; check the name, and that you are on the right machine")
 		}
 		if err != nil {
 			return nil, err
@@ -94,18 +93,17 @@ func (c *Cluster) reach(ctx context.Context, id string, identities []*certs.TLSI
 	return nil, err
 }
 
-// locate asks the other nodes for the address and key of one, and tries it. nil is
-// none.
+// locate looks up a node's address and key through its peers and connects to it. It returns nil on failure.
 func (c *Cluster) locate(ctx context.Context, id string, identities []*certs.TLSIdentity) *client.Client {
 	for _, other := range c.Nodes {
 		if other.ID == id {
 			continue
 		}
-		met, err := c.reach(ctx, other.ID, identities)
+		peer, err := c.reach(ctx, other.ID, identities)
 		if err != nil {
 			continue
 		}
-		g, err := met.Governance(ctx, false)
+		g, err := peer.Governance(ctx, false)
 		if err != nil {
 			continue
 		}
@@ -124,8 +122,7 @@ func (c *Cluster) locate(ctx context.Context, id string, identities []*certs.TLS
 	return nil
 }
 
-// DialAsNode finds a node that answers, in the name of the node own: with its TLS
-// key in use or with the next one, whichever is in force.
+// DialAsNode connects to any reachable node as node own, trying both its current and next TLS keys.
 func (c *Cluster) DialAsNode(ctx context.Context, own string, passphrase func() ([]byte, error)) (*client.Client, error) {
 	identities, err := c.Identities("node/"+own, passphrase)
 	if err != nil {
@@ -142,6 +139,6 @@ func (c *Cluster) DialAsNode(ctx context.Context, own string, passphrase func() 
 			}
 		}
 	}
-	return nil, fault.New("unreachable", "", "no node answers, or none knows the TLS key of node "+own).
-		WithHint("is node " + own + " in force? `milepost doctor --node " + own + "` looks for the reason")
+	return nil, fault.New("unreachable", "", "no reachable node accepts the TLS key of node "+own).
+		WithHint("check that node " + own + " is registered; run `milepost doctor --node " + own + "` to find the cause")
 }

@@ -23,14 +23,14 @@ import (
 	"github.com/milepost-log/milepost/verify"
 )
 
-// Caps of a founding file.
+// Limits for a genesis file.
 const (
 	maxFounding = 8 << 20 // bytes
-	maxFounders = 512     // records: they go into one batch
+	maxFounders = 512     // records, which must fit in one batch
 )
 
-// Founding is what every node of a log begins with: the genesis record and
-// the admission of the first members. The file has the form of a bulk submit.
+// Founding is the contents of the genesis file that every node starts from: the genesis record and the admissions of
+// the initial members. The file has the format of a bulk submission.
 type Founding struct {
 	Origin  string
 	Genesis *record.Record
@@ -38,32 +38,32 @@ type Founding struct {
 	Records []*record.Record
 }
 
-// ReadFounding reads a founding file and checks it against itself: the
-// genesis hashes to its own origin, and every record may stand where it does.
+// ReadFounding reads a genesis file. It verifies that the genesis hashes to the origin and that each record is valid
+// at its position.
 func ReadFounding(path string) (*Founding, error) {
 	data, err := os.ReadFile(path)
 	if err != nil {
-		return nil, fault.New("founding", path, "the founding file cannot be read").Because(files.Bare(err)).WithHint(noFounding(path))
+		return nil, fault.New("founding", path, "the genesis file cannot be read").Because(files.Bare(err)).WithHint(missingGenesisHint(path))
 	}
 	f, err := ParseFounding(data)
 	if err != nil {
-		return nil, fault.New("founding", path, "not the founding of a log").Because(err)
+		return nil, fault.New("founding", path, "invalid genesis file").Because(err)
 	}
 	return f, nil
 }
 
-// noFounding says where to get a founding file. Where there are keys or data the
-// log has one: another genesis would found another log.
-func noFounding(path string) string {
-	for _, beside := range []string{"keys", "data", "trust.policy"} {
-		if _, err := os.Stat(filepath.Join(filepath.Dir(path), beside)); err == nil {
-			return "copy founding.json there from any other node or founder of this log: all have the same, and it is not secret"
+// missingGenesisHint explains how to obtain a genesis file. Existing keys or data mean that the log already has a
+// genesis, and creating another would start a different log.
+func missingGenesisHint(path string) string {
+	for _, sibling := range []string{"keys", "data", "trust.policy"} {
+		if _, err := os.Stat(filepath.Join(filepath.Dir(path), sibling)); err == nil {
+			return "copy founding.json there from any other node or founder of this log; all copies are identical and public"
 		}
 	}
 	return "run `milepost cluster genesis` first, or copy the file from another founder"
 }
 
-// Origin reads the origin of the cluster's log from the founding file.
+// Origin reads the log's origin from the genesis file.
 func (c *Cluster) Origin() (string, error) {
 	f, err := ReadFounding(c.FoundingPath())
 	if err != nil {
@@ -72,21 +72,21 @@ func (c *Cluster) Origin() (string, error) {
 	return f.Origin, nil
 }
 
-// checkedFoundings are the digests of the foundings that this process has found right.
-// A command asks for its founding several times, and that has signatures of every founder.
+// checkedFoundings caches the digests of verified genesis files. A command may load the file several times, and
+// verifying every founder's signatures is slow.
 var checkedFoundings sync.Map
 
-// ParseFounding reads the content of a founding file.
+// ParseFounding parses and verifies the contents of a genesis file.
 func ParseFounding(data []byte) (*Founding, error) {
 	if len(data) > maxFounding {
-		return nil, fault.New("too_large", "", "it is larger than a founding may be")
+		return nil, fault.New("too_large", "", "the genesis file is too large")
 	}
 	notes, err := client.ParseNotes(data)
 	if err != nil {
 		return nil, err
 	}
 	if len(notes) == 0 || len(notes) > maxFounders {
-		return nil, fault.New("founding", "", "it holds no record, or too many")
+		return nil, fault.New("founding", "", "the genesis file has no records, or too many")
 	}
 	digest := sha256.Sum256(data)
 	_, checked := checkedFoundings.Load(digest)
@@ -102,8 +102,7 @@ func ParseFounding(data []byte) (*Founding, error) {
 			f.Origin, f.Genesis = r.Origin, r
 			auth = verify.NewAuthority(r.Origin)
 			if verify.PredecessorOf(r) != nil && len(notes) == 1 {
-				// Whether it may stand where it does is for those to tell who have
-				// the leaves before it.
+				// A recovery genesis can be fully validated only with the predecessor log's leaves.
 				return f, verify.CheckGenesis(r, certs.VerifyEd25519)
 			}
 		}
@@ -129,11 +128,9 @@ func (f *Founding) bytes() []byte {
 	return append(b, '\n')
 }
 
-// Found makes the keys of all founders that are missing below the cluster's
-// directory, the genesis record and the admissions, signed by the governors,
-// and writes the founding file and the trust policy. It is for founders who
-// sit at one machine; it refuses to found a cluster a second time. Founders
-// who sit apart go the same way by files: NewFounding, Genesis, Founded.
+// Found bootstraps a log on one machine. It generates any missing keys, signs the genesis and the member admissions
+// with the governors' keys, and writes the genesis file and trust policy. It fails if the cluster is already
+// bootstrapped. Remote founders use NewFounding, Genesis and Founded instead.
 func Found(c *Cluster, now time.Time) (*Founding, error) {
 	if err := c.Unfounded(); err != nil {
 		return nil, err
@@ -194,12 +191,11 @@ func Found(c *Cluster, now time.Time) (*Founding, error) {
 	return f, f.Write(c)
 }
 
-// Unfounded refuses a cluster that is founded already, or would be founded for
-// good with a node that nobody reaches.
+// Unfounded checks that the cluster can be bootstrapped: it has no genesis file, and no node has a wildcard address.
 func (c *Cluster) Unfounded() error {
 	if _, err := os.Stat(c.FoundingPath()); !errors.Is(err, fs.ErrNotExist) {
-		return fault.New("founded", c.FoundingPath(), "this cluster is founded already").
-			WithHint("a log has one genesis; to begin another one choose another dir")
+		return fault.New("founded", c.FoundingPath(), "this cluster is already bootstrapped").
+			WithHint("to create another log, choose a different dir")
 	}
 	for i := range c.Nodes {
 		if err := CheckReachable(c.Nodes[i].Address); err != nil {
@@ -209,8 +205,7 @@ func (c *Cluster) Unfounded() error {
 	return nil
 }
 
-// Founded makes the founding of a genesis that all have signed, and checks it
-// as a node does.
+// Founded converts a fully signed genesis proposal to a Founding, and verifies it as a node would.
 func Founded(p *record.Proposal) (*Founding, error) {
 	f := &Founding{}
 	for _, r := range p.Records {
@@ -223,9 +218,8 @@ func Founded(p *record.Proposal) (*Founding, error) {
 	return ParseFounding(f.bytes())
 }
 
-// Write writes the founding file and the trust policy of a cluster. It
-// overwrites nothing. Where it was broken off between the two it can be called
-// again.
+// Write creates the genesis file and trust policy without overwriting existing files. It is safe to repeat after an
+// interruption.
 func (f *Founding) Write(c *Cluster) error {
 	if err := writeNew(c.PolicyPath(), []byte(verify.PolicyText(f.Genesis))); err != nil {
 		return err
@@ -233,7 +227,7 @@ func (f *Founding) Write(c *Cluster) error {
 	return writeNew(c.FoundingPath(), f.bytes())
 }
 
-// writeNew writes a file, whole or not at all. Another one must not be there yet.
+// writeNew creates a file atomically. It fails if the file already exists with different contents.
 func writeNew(path string, data []byte) error {
 	if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil {
 		return err
@@ -243,7 +237,7 @@ func writeNew(path string, data []byte) error {
 		return nil
 	}
 	if err != nil {
-		return fault.New("file_exists", path, "it is there already, or cannot be written").Because(err)
+		return fault.New("file_exists", path, "the file already exists or cannot be written").Because(err)
 	}
 	return nil
 }

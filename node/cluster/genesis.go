@@ -21,12 +21,11 @@ import (
 	"github.com/milepost-log/milepost/verify/judge"
 )
 
-// KeySource finds the key of a holder and a use, or makes it. Holders are
-// those of Cluster.KeyPath.
+// KeySource loads or generates the key for a holder and use. See Cluster.KeyPath for holder names.
 type KeySource func(holder, use, name string) (*keyfile.Key, error)
 
-// NewRequest makes a request from the keys of whoever asks: all that such a
-// request has. admins are a member's administrators.
+// NewRequest builds a request containing all the keys that its kind requires. admins lists a member's
+// administrators.
 func NewRequest(kind, name, origin string, details jcs.Value, admins []string, key KeySource) (*Request, error) {
 	q := &Request{Kind: kind, Name: name, Origin: origin, Details: details}
 	holder := name
@@ -56,8 +55,8 @@ func NewRequest(kind, name, origin string, details jcs.Value, admins []string, k
 	return q, q.Check()
 }
 
-// NewFounding fixes who founds a log and how many of them must sign later on,
-// and so the origin: from here on proofs of possession can be made for it.
+// NewFounding sets a log's initial governors and threshold, and derives the origin from them. Proofs of possession
+// can be created only once the origin is known.
 func NewFounding(c *Cluster, governors []*Request) (founding jcs.Value, origin string, err error) {
 	byName := map[string]*Request{}
 	for _, q := range governors {
@@ -81,10 +80,10 @@ func NewFounding(c *Cluster, governors []*Request) (founding jcs.Value, origin s
 }
 
 func missingRequest(whose string) error {
-	return fault.New("request_missing", "", "there is no request of "+whose)
+	return fault.New("request_missing", "", "there is no request from "+whose)
 }
 
-// Details are what a founding member says of itself.
+// Details returns the member's fields for a request.
 func (m *MemberConfig) Details() jcs.Value {
 	v := jcs.Make(
 		jcs.Field{Name: "calendar", Value: jcs.Text(CalendarID(m.Zone))}, jcs.Field{Name: "country", Value: jcs.Text(m.Country)},
@@ -96,15 +95,13 @@ func (m *MemberConfig) Details() jcs.Value {
 	return v
 }
 
-// Details are what is said of a founding node.
+// Details returns the node's fields for a request.
 func (n *NodeConfig) Details() jcs.Value {
 	return jcs.Make(jcs.Field{Name: "address", Value: jcs.Text(n.Address)}, jcs.Field{Name: "member", Value: jcs.Text(n.Member)})
 }
 
-// Genesis drafts the records that a log begins with: the genesis, for all
-// founders to sign, and the admission of each member, for as many as the
-// threshold. Every member and node of the cluster file must have sent its
-// request, which says of it what that file says.
+// Genesis drafts a log's first records: the genesis, signed by all governors, and each member's admission, signed by
+// a threshold of them. Every member and node in the cluster file must have a matching request.
 func Genesis(c *Cluster, founding jcs.Value, requests []*Request, now time.Time) (*record.Proposal, error) {
 	founders := map[string]string{}
 	for _, v := range founding.Get("governors").List {
@@ -126,8 +123,8 @@ func Genesis(c *Cluster, founding jcs.Value, requests []*Request, now time.Time)
 	return p, nil
 }
 
-// Succession drafts the genesis with which a log goes on from another one. signers
-// are the keys of all who sign it, by name; extend completes its body.
+// Succession drafts the genesis of a log that continues another log. signers maps each signer's name to its key, and
+// extend adds the remaining body fields.
 func Succession(c *Cluster, founding jcs.Value, requests []*Request, signers map[string]string, now time.Time, extend func(jcs.Value) jcs.Value) (*record.Proposed, error) {
 	g := newGenesis(c, founding, requests, signers, now)
 	g.extend = extend
@@ -145,30 +142,29 @@ func newGenesis(c *Cluster, founding jcs.Value, requests []*Request, signers map
 	return g
 }
 
-// genesis holds what is known while the first records are drafted.
+// genesis holds the inputs for drafting a log's first records.
 type genesis struct {
 	c        *Cluster
 	origin   string
 	now      time.Time
-	names    []string // of who signs, sorted
-	keys     []string // theirs
+	names    []string // signer names, sorted
+	keys     []string // signer keys, in the same order
 	requests map[string]*Request
-	extend   func(body jcs.Value) jcs.Value // nil for a log that goes on from no other
+	extend   func(body jcs.Value) jcs.Value // nil if the log has no predecessor
 }
 
-// request finds the request of a founder and holds it against the cluster
-// file, which all founders have agreed on.
+// request returns a founder's request after checking it against the agreed cluster file.
 func (g *genesis) request(kind, name string, details jcs.Value) (*Request, error) {
 	q := g.requests[kind+" "+name]
 	if q == nil {
 		return nil, missingRequest(kind + " " + name)
 	}
 	if q.Origin != g.origin {
-		return nil, fault.New("request_other", kind+" "+name, "its request is for another log: "+q.Origin).
-			WithHint("it must be made for " + g.origin)
+		return nil, fault.New("request_other", kind+" "+name, "the request is for another log: "+q.Origin).
+			WithHint("create the request for " + g.origin)
 	}
 	for _, f := range q.Details.Obj {
-		// The cluster file has no place for a commitment to a tax number.
+		// The cluster file has no field for the tax ID commitment.
 		if want := details.Get(f.Name); f.Name != "tax_id" && (want.Kind == 0 || !bytes.Equal(want.Bytes(), f.Value.Bytes())) {
 			return nil, g.differs(q, f.Name, "")
 		}
@@ -182,8 +178,8 @@ func (g *genesis) request(kind, name string, details jcs.Value) (*Request, error
 }
 
 func (g *genesis) differs(q *Request, field, more string) error {
-	return fault.New("request_differs", q.Kind+" "+q.Name, "its request and the cluster file differ in "+field+more).
-		WithHint("all founders need the same cluster file; make the request anew with it")
+	return fault.New("request_differs", q.Kind+" "+q.Name, "the request and the cluster file differ in "+field+more).
+		WithHint("create the request again from the cluster file that all founders share")
 }
 
 func (g *genesis) genesis(founding jcs.Value) (*record.Proposed, error) {
@@ -224,8 +220,7 @@ func (g *genesis) genesis(founding jcs.Value) (*record.Proposed, error) {
 	return p, err
 }
 
-// rules is version 1: every type that this program knows, written by whom
-// its definition names, read by its class.
+// rules returns version 1 of the rules, which enables every known record type with its default permissions.
 func (g *genesis) rules() jcs.Value {
 	var types []string
 	var rights []jcs.Value
@@ -263,8 +258,7 @@ func numbers(m map[string]int64) jcs.Value {
 	return jcs.Make(fields...)
 }
 
-// CalendarID is the id of a time zone's calendar: Europe/Paris gives
-// europe_paris.
+// CalendarID returns the calendar ID for a time zone, such as europe_paris for Europe/Paris.
 func CalendarID(zone string) string {
 	return strings.Map(func(r rune) rune {
 		if r >= 'a' && r <= 'z' || r >= '0' && r <= '9' {
@@ -286,7 +280,7 @@ func (g *genesis) member(m *MemberConfig) (*record.Proposed, error) {
 		}
 	}
 	if want := slices.Sorted(slices.Values(m.Admins)); !slices.Equal(slices.Sorted(slices.Values(actors)), want) {
-		return nil, g.differs(q, "admins", fmt.Sprintf(": %s there, %s here", strings.Join(actors, ", "), strings.Join(m.Admins, ", ")))
+		return nil, g.differs(q, "admins", fmt.Sprintf(": %s in the request, %s in the cluster file", strings.Join(actors, ", "), strings.Join(m.Admins, ", ")))
 	}
 	body := q.Body().With("documents_checked", jcs.Texts([]string{"founder"})).
 		With("valid_from", jcs.Text(g.now.UTC().Format(time.DateOnly)))

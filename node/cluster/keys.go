@@ -13,32 +13,31 @@ import (
 	"github.com/milepost-log/milepost/certs/keyfile"
 )
 
-// A holder's key files of one use are, below the cluster's directory:
+// Key files are stored in the cluster directory:
 //
-//	keys/<holder>.<use>.key        the key that is in use
-//	keys/<holder>.<use>.next.key   made, and to take its place once the log has it
-//	keys/<holder>.<use>.<id>.key   former ones
+//	keys/<holder>.<use>.key       the current key
+//	keys/<holder>.<use>.next.key  its replacement, pending registration on the log
+//	keys/<holder>.<use>.<id>.key  retired keys
 
-// KeyPath is where the key file of a holder and a use is. Holders are nodes
-// (node/<id>), governors and members by name.
+// KeyPath returns the path of a key file. holder is node/<id>, or the name of a governor or member.
 func (c *Cluster) KeyPath(holder, use string) string { return c.keyPath(holder, use, "") }
 
-// NextKeyPath is where the key file is that is to take the place of another.
+// NextKeyPath returns the path of the replacement key during a rotation.
 func (c *Cluster) NextKeyPath(holder, use string) string { return c.keyPath(holder, use, ".next") }
 
 func (c *Cluster) keyPath(holder, use, suffix string) string {
 	return c.Path("keys", strings.ReplaceAll(holder, "/", "_")+"."+use+suffix+".key")
 }
 
-// PromoteKey makes the next key file the one in use, and sets the present one
-// aside under its key ID. The next file must be there.
+// PromoteKey archives the current key file under its key ID and moves the next key file, which must exist, into its
+// place.
 func (c *Cluster) PromoteKey(holder, use, formerID string) (former string, err error) {
 	now, next := c.KeyPath(holder, use), c.NextKeyPath(holder, use)
 	former = c.keyPath(holder, use, "."+formerID)
 	if _, err := os.Stat(next); err != nil {
 		return "", fmt.Errorf("next key file: %w", err)
 	}
-	// A crash between the two leaves the next file alone; a second call mends it.
+	// A crash between the renames leaves no current key. Calling PromoteKey again completes the move.
 	if err := os.Rename(now, former); err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return "", fmt.Errorf("set the former key file aside: %w", err)
 	}
@@ -48,8 +47,7 @@ func (c *Cluster) PromoteKey(holder, use, formerID string) (former string, err e
 	return former, nil
 }
 
-// KeyAt reads a key file of a use and a name, or makes it when it is not
-// there yet. It never overwrites one.
+// KeyAt loads the key with the given use and name from path, or generates it if the file does not exist.
 func KeyAt(path, use, name string, passphrase func() ([]byte, error)) (k *keyfile.Key, made bool, err error) {
 	k, err = keyfile.ReadKeyFile(path, passphrase)
 	if errors.Is(err, fs.ErrNotExist) {
@@ -62,31 +60,29 @@ func KeyAt(path, use, name string, passphrase func() ([]byte, error)) (k *keyfil
 		return k, true, k.WriteFile(path, nil)
 	}
 	if err == nil && (k.Use != use || k.Name != name) {
-		err = fault.New("key_file", path, fmt.Sprintf("it is the %s key of %s, not the %s key of %s", k.Use, k.Name, use, name))
+		err = fault.New("key_file", path, fmt.Sprintf("the file contains the %s key of %s, not the %s key of %s", k.Use, k.Name, use, name))
 	}
 	return k, false, err
 }
 
-// BegunPath is where a node marks that it has begun its part in a log: beside
-// its keys, for the mark must be there when the disk with its data is not.
+// BegunPath returns the path of a node's first-start marker. The marker is stored with the keys so that it survives
+// the loss of the data disk.
 func (c *Cluster) BegunPath(id string) string { return c.Path("keys", "node_"+id+".begun") }
 
-// ReachedPath is where a node marks how far it has come (setback.Mark), beside its
-// keys for the same reason.
+// ReachedPath returns the path of a node's progress marker (setback.Mark), which is also stored with the keys.
 func (c *Cluster) ReachedPath(id string) string { return c.Path("keys", "node_"+id+".reached") }
 
-// Begun reports whether a node has marked that it has begun its part in a log.
+// Begun reports whether the node's marker shows that it has already participated in this log.
 func (c *Cluster) Begun(id, origin string) (bool, error) {
 	path := c.BegunPath(id)
 	marked, err := os.ReadFile(path)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
-		return false, fault.New("file", path, "it cannot be read").Because(err)
+		return false, fault.New("file", path, "cannot read the file").Because(err)
 	}
 	return strings.TrimSpace(string(marked)) == origin, nil
 }
 
-// NodesHere lists the nodes whose TLS keys are in this directory: on a real
-// machine the one that it runs.
+// NodesHere lists the nodes whose TLS keys are in the cluster directory. In production there is normally one.
 func (c *Cluster) NodesHere() (ids []string) {
 	for _, n := range c.Nodes {
 		if _, err := os.Stat(c.KeyPath("node/"+n.ID, keyfile.UseTLS)); err == nil {

@@ -19,9 +19,9 @@ func ReadPolicy(path string) (*verify.Policy, error) {
 		hint := fault.Hint(err)
 		switch {
 		case bytes.Contains(text, []byte(`"milepost/proof@v1"`)):
-			hint = "it is a proof file: have the two changed places?"
+			hint = "this is a proof file; check whether the two files were swapped"
 		case bytes.Contains(text, []byte("\r\n")):
-			hint = "an editor or a mail program has changed the ends of its lines: get the file again as it is"
+			hint = "an editor or mail client changed the line endings; obtain an unmodified copy"
 		}
 		return nil, fault.New(fault.Code(err), path, err.Error()).WithHint(hint)
 	}

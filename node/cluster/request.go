@@ -16,35 +16,33 @@ import (
 	"github.com/milepost-log/milepost/verify"
 )
 
-// MaxRequest is the cap on a request file in bytes.
+// MaxRequest is the size limit for a request file, in bytes.
 const MaxRequest = 512 << 10
 
 const requestFormat = "milepost/request@v1"
 
-// What a request asks for.
+// Request kinds.
 const (
-	AskMember   = "member"   // to be admitted
-	AskNode     = "node"     // a node, or other keys for one
-	AskGovernor = "governor" // to be a governor, or another key for one
-	AskKey      = "key"      // one more key for a member
+	AskMember   = "member"   // admission as a member
+	AskNode     = "node"     // a new node, or new keys for a node
+	AskGovernor = "governor" // appointment as a governor, or a new governor key
+	AskKey      = "key"      // an additional key for a member
 )
 
-// Request is what someone sends to those who decide: the public halves of
-// keys with their proofs of possession, and what is to be said of their
-// holder. It holds no secret. A file is canonical JSON and a newline:
+// Request is an application to the governors or to a member's administrators. It contains public keys, proofs of
+// possession and the applicant's details, but no secrets. The file is canonical JSON followed by a newline:
 //
 //	{"details":{...},"format":"milepost/request@v1","keys":[
 //	  {"actor":"...","device":{...},"pop":"base64","public":"vkey or pin","use":"record"}],
 //	 "kind":"member","name":"dealer.example/lyon","origin":"..."}
 //
-// The founding itself fixes the origin, so that a founding governor's request
-// has neither origin nor proof: the signature under the genesis takes its
-// place.
+// The origin is derived from the initial governors' keys, so their requests have no origin or proof of possession.
+// Their signatures on the genesis serve as the proof.
 type Request struct {
 	Kind    string
-	Name    string // of the member or governor; a node's id
+	Name    string // member name, governor name or node ID
 	Origin  string
-	Details jcs.Value // an object of fields of the record that is asked for
+	Details jcs.Value // object with fields for the requested record
 	Keys    []RequestKey
 }
 
@@ -52,13 +50,12 @@ type Request struct {
 type RequestKey struct {
 	Use    string
 	Public string // verifier key, or the pin of a TLS key
-	Actor  string // that it is bound to; "" for none
+	Actor  string // actor that the key is bound to; may be empty
 	Device jcs.Value
 	Pop    []byte
 }
 
-// requestFields are the details that each kind of request may give; the
-// definition of the record type checks their values.
+// requestFields lists the details allowed for each request kind. The record type validates their values.
 var requestFields = map[string][]string{
 	AskMember:   {"calendar", "country", "kind", "legal_name", "tax_id", "wmi", "zone"},
 	AskNode:     {"address", "member"},
@@ -66,8 +63,7 @@ var requestFields = map[string][]string{
 	AskKey:      nil,
 }
 
-// requestUses are the uses of keys of each kind of request, in the order in
-// which the record lists them.
+// requestUses lists the key uses for each request kind, in record order.
 var requestUses = map[string][]string{
 	AskMember:   {keyfile.UseAdmin, keyfile.UseRecord, keyfile.UseTLS},
 	AskNode:     {keyfile.UseLog, keyfile.UseCosigner, keyfile.UseTLS},
@@ -79,8 +75,8 @@ func badRequest(where, format string, args ...any) *fault.Error {
 	return fault.New("request_file", where, "not a request: "+fmt.Sprintf(format, args...))
 }
 
-// RequestKeyName is the name that a key of a request bears: a node's log key
-// is named as the origin, its others as the node.
+// RequestKeyName returns the required name of a key in a request. A node's log key is named after the origin, and
+// its other keys after the node.
 func RequestKeyName(kind, origin, name, use string) string {
 	switch {
 	case kind != AskNode:
@@ -94,7 +90,7 @@ func RequestKeyName(kind, origin, name, use string) string {
 // Add adds a key and its proof of possession to a request.
 func (q *Request) Add(k *keyfile.Key, actor string, device jcs.Value) error {
 	if want := RequestKeyName(q.Kind, q.Origin, q.Name, k.Use); k.Name != want {
-		return fault.New("key_file", "", fmt.Sprintf("it is a key of %s, not of %s", k.Name, want))
+		return fault.New("key_file", "", fmt.Sprintf("the key belongs to %s, not to %s", k.Name, want))
 	}
 	public, err := k.Public()
 	if err != nil {
@@ -107,15 +103,14 @@ func (q *Request) Add(k *keyfile.Key, actor string, device jcs.Value) error {
 		}
 	}
 	q.Keys = append(q.Keys, key)
-	slices.SortStableFunc(q.Keys, func(a, b RequestKey) int { return q.place(a) - q.place(b) })
+	slices.SortStableFunc(q.Keys, func(a, b RequestKey) int { return q.rank(a) - q.rank(b) })
 	return nil
 }
 
-// place is where a key stands among those of its request.
-func (q *Request) place(k RequestKey) int { return slices.Index(requestUses[q.Kind], k.Use) }
+// rank returns a key's sort position within its request.
+func (q *Request) rank(k RequestKey) int { return slices.Index(requestUses[q.Kind], k.Use) }
 
-// Possess makes the proof of possession with which a key is registered in
-// the log of an origin.
+// Possess creates the proof of possession needed to register a key in the log with the given origin.
 func Possess(k *keyfile.Key, origin string) ([]byte, error) {
 	switch k.Use {
 	case keyfile.UseTLS:
@@ -125,7 +120,7 @@ func Possess(k *keyfile.Key, origin string) ([]byte, error) {
 		}
 		return id.Possess(origin, k.Name), nil
 	case keyfile.UseCosigner:
-		s, err := k.Cosigner(time.Now) // the clock is not asked
+		s, err := k.Cosigner(time.Now) // the clock is never called
 		if err != nil {
 			return nil, err
 		}
@@ -138,25 +133,24 @@ func Possess(k *keyfile.Key, origin string) ([]byte, error) {
 	return s.Possess(origin, k.Use)
 }
 
-// Check holds a request against itself: its keys are such as it may have, and
-// each proof of possession fits.
+// Check validates a request's fields and keys, and verifies each proof of possession.
 func (q *Request) Check() error {
 	uses, known := requestUses[q.Kind]
 	switch {
 	case !known:
 		return badRequest("kind", "%.40q is not one of member, node, governor and key", q.Kind)
 	case q.Kind == AskNode && !codeID(q.Name):
-		return badRequest("name", "%.80q is not a node's id", q.Name)
+		return badRequest("name", "%.80q is not a valid node ID", q.Name)
 	case q.Kind != AskNode && !certs.ValidName(q.Name):
-		return badRequest("name", "%.80q is not a name", q.Name)
+		return badRequest("name", "%.80q is not a valid name", q.Name)
 	case q.Origin == "" && q.Kind != AskGovernor:
-		return badRequest("origin", "it names no log")
+		return badRequest("origin", "the origin is missing")
 	case q.Origin != "" && verify.CheckOrigin(q.Origin) != nil:
 		return badRequest("origin", "%.80q is not the origin of a log", q.Origin)
 	case len(q.Keys) == 0 || len(q.Keys) > 96:
-		return badRequest("keys", "1 to 96 are expected, here are %d", len(q.Keys))
+		return badRequest("keys", "expected 1 to 96 keys, found %d", len(q.Keys))
 	case len(q.Keys) > 1 && (q.Kind == AskGovernor || q.Kind == AskKey):
-		return badRequest("keys", "one is expected, here are %d", len(q.Keys))
+		return badRequest("keys", "expected one key, found %d", len(q.Keys))
 	}
 	if q.Kind == AskMember {
 		actors := map[string]bool{}
@@ -168,12 +162,12 @@ func (q *Request) Check() error {
 			}
 		}
 		if len(actors) < 2 || count[keyfile.UseRecord] == 0 || count[keyfile.UseTLS] == 0 {
-			return badRequest("keys", "a member has admin keys of two administrators at least, a record key and a TLS key")
+			return badRequest("keys", "a member needs admin keys for at least two administrators, a record key and a TLS key")
 		}
 	}
 	for _, f := range q.Details.Obj {
 		if !slices.Contains(requestFields[q.Kind], f.Name) {
-			return badRequest("details", "%.40q has no place there", f.Name)
+			return badRequest("details", "field %.40q is not allowed", f.Name)
 		}
 	}
 	if address := q.Details.Get("address").Str; address != "" {
@@ -187,16 +181,16 @@ func (q *Request) Check() error {
 		switch {
 		case !slices.Contains(uses, k.Use):
 			return badRequest(at+".use", "%.40q is not one of %s", k.Use, strings.Join(uses, ", "))
-		case i > 0 && (q.place(q.Keys[i-1]) > q.place(k) || q.Kind == AskNode && q.Keys[i-1].Use == k.Use):
-			return badRequest(at, "keys stand in the order %s", strings.Join(uses, ", "))
+		case i > 0 && (q.rank(q.Keys[i-1]) > q.rank(k) || q.Kind == AskNode && q.Keys[i-1].Use == k.Use):
+			return badRequest(at, "keys must be in the order %s", strings.Join(uses, ", "))
 		case k.Use == keyfile.UseAdmin && k.Actor == "":
-			return badRequest(at, "an administrator's key is bound to an actor")
+			return badRequest(at, "an administrator's key must be bound to an actor")
 		case k.Actor != "" && q.Kind == AskMember && k.Use != keyfile.UseAdmin:
-			return badRequest(at, "of the keys that a member begins with, only an administrator's is bound to an actor")
+			return badRequest(at, "only the admin keys of a new member can be bound to an actor")
 		case k.Actor != "" && q.Kind != AskMember && q.Kind != AskKey:
-			return badRequest(at, "only a member's key is bound to an actor")
+			return badRequest(at, "only a member's key can be bound to an actor")
 		case k.Device.Kind != 0 && (q.Kind != AskKey || k.Use != keyfile.UseRecord):
-			return badRequest(at, "only a record key is bound to a device")
+			return badRequest(at, "only a record key can be bound to a device")
 		}
 		if err := k.check(q.Origin, name); err != nil {
 			return fault.New(fault.Code(err), at, err.Error()).WithHint(fault.Hint(err))
@@ -206,12 +200,12 @@ func (q *Request) Check() error {
 }
 
 func (k *RequestKey) check(origin, name string) error {
-	fits := false
+	valid := false
 	if k.Use == keyfile.UseTLS {
 		if _, err := certs.ParsePin(k.Public); err != nil {
 			return err
 		}
-		fits = certs.PinPossessed(k.Public, origin, name, k.Pop)
+		valid = certs.PinPossessed(k.Public, origin, name, k.Pop)
 	} else {
 		v, err := certs.ParseVKey(k.Public)
 		if err != nil {
@@ -222,18 +216,18 @@ func (k *RequestKey) check(origin, name string) error {
 			want = certs.MLDSA44Cosig
 		}
 		if v.Name() != name || v.Type() != want {
-			return badRequest("", "the %s key is not one of %s", k.Use, name)
+			return badRequest("", "the %s key does not belong to %s", k.Use, name)
 		}
-		fits = origin == "" && len(k.Pop) == 0 || v.Possessed(origin, k.Use, k.Pop)
+		valid = origin == "" && len(k.Pop) == 0 || v.Possessed(origin, k.Use, k.Pop)
 	}
-	if !fits {
-		return fault.New("pop", "", fmt.Sprintf("the proof of possession of the %s key does not fit", k.Use)).
-			WithHint("it is made for one log and one name: ask for a request for this log")
+	if !valid {
+		return fault.New("pop", "", fmt.Sprintf("the proof of possession of the %s key is invalid", k.Use)).
+			WithHint("a proof is valid for only one log and name; ask for a new request for this log")
 	}
 	return nil
 }
 
-// Bytes writes the request in its one form.
+// Bytes returns the request's canonical encoding.
 func (q *Request) Bytes() []byte {
 	keys := jcs.Array()
 	for _, k := range q.Keys {
@@ -255,8 +249,8 @@ func optional(name, text string) jcs.Field {
 	return jcs.Field{Name: name, Value: jcs.Text(text)}
 }
 
-// ParseRequests reads a file of one request, or of two: a firm's, and that of the
-// node which it is to run. Each has a line.
+// ParseRequests parses a file with one request per line: either a single request, or a member request followed by a
+// request for that member's node.
 func ParseRequests(data []byte) (all []*Request, err error) {
 	for len(data) > 0 && len(all) < 2 {
 		end := bytes.IndexByte(data, '\n') + 1
@@ -273,7 +267,7 @@ func ParseRequests(data []byte) (all []*Request, err error) {
 	case len(all) == 0:
 		_, err = ParseRequest(nil)
 	case len(data) > 0 || len(all) == 2 && (all[0].Kind != AskMember || all[1].Kind != AskNode || all[1].Details.Get("member").Str != all[0].Name || all[1].Origin != all[0].Origin):
-		err = badRequest("", "beside a firm's request only that of its own node may stand")
+		err = badRequest("", "a member's request can be combined only with a request for its own node")
 	}
 	if err != nil {
 		return nil, err
@@ -286,8 +280,8 @@ func ParseRequest(data []byte) (*Request, error) {
 	body, ok := bytes.CutSuffix(data, []byte("\n"))
 	v, err := jcs.Parse(body, jcs.Limits{Bytes: MaxRequest, Depth: 6, Values: 4096})
 	if err != nil || !ok {
-		return nil, badRequest("", "it is not canonical JSON and a newline").Because(err).
-			WithHint("it comes from `milepost member request`; mail programs change bytes, so send it as an attachment")
+		return nil, badRequest("", "expected canonical JSON followed by a newline").Because(err).
+			WithHint("create the file with `milepost member request`, and send it as an attachment so that mail clients do not alter it")
 	}
 	if got := v.Get("format").Str; got != requestFormat {
 		return nil, badRequest("format", "%.40q is not %s", got, requestFormat)
@@ -298,16 +292,15 @@ func ParseRequest(data []byte) (*Request, error) {
 		q.Keys = append(q.Keys, RequestKey{
 			Use: e.Get("use").Str, Public: e.Get("public").Str, Actor: e.Get("actor").Str, Device: e.Get("device"), Pop: pop})
 	}
-	// Unknown, missing or mistyped fields would make a difference.
+	// Re-encoding detects unknown, missing and mistyped fields.
 	if !bytes.Equal(q.Bytes(), data) {
-		return nil, badRequest("", "it has a field that does not belong there, or lacks one")
+		return nil, badRequest("", "a field is unknown or missing")
 	}
 	return q, q.Check()
 }
 
-// Body returns the fields that the request gives to the record that it asks
-// for: member.admitted, node.added or key.added. Of a governor's request
-// there are none: governors.changed lists all governors at once.
+// Body returns the request's fields for a member.admitted, node.added or key.added record. It does not apply to
+// governor requests, because governors.changed lists all governors together.
 func (q *Request) Body() jcs.Value {
 	var admins, keys, pins, pops []jcs.Value
 	body := jcs.Make(q.Details.Obj...)
@@ -338,5 +331,5 @@ func (q *Request) Body() jcs.Value {
 	return body.With("name", jcs.Text(q.Name))
 }
 
-// Proof is the key's proof of possession as records carry it.
+// Proof returns the key's proof of possession as encoded in records.
 func (k *RequestKey) Proof() jcs.Value { return jcs.Text(base64.StdEncoding.EncodeToString(k.Pop)) }

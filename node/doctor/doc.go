@@ -1,4 +1,3 @@
-// Package doctor looks at the machine of one node and at its surroundings: the
-// cluster file, founding, policy, keys, disk, port, clock and the other nodes. It
-// changes nothing.
+// Package doctor diagnoses a node's environment: its cluster file, genesis file, policy, keys, disk, port, clock and
+// peers. It does not modify the node's files.
 package doctor

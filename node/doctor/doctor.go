@@ -23,46 +23,45 @@ import (
 	"github.com/milepost-log/milepost/verify/governance"
 )
 
-// States of a line, from good to bad.
+// Check states, from best to worst.
 const (
 	OK      = "ok"
 	Warning = "warning"
 	Wrong   = "wrong"
 )
 
-// Line is one thing that was looked at.
+// Line is the result of one check.
 type Line struct {
 	State string `json:"state"` // ok, warning or wrong
 	About string `json:"about"` // config, founding, policy, files, keys, data, port, disk, clock, peer, tree, version
 	Says  string `json:"says"`
-	Do    string `json:"do,omitempty"` // what to do
+	Do    string `json:"do,omitempty"` // suggested remedy
 }
 
-// doctor examines one machine. A field stays nil where the look that fills it found
-// nothing.
+// doctor checks one machine. A field remains nil if the check that sets it fails.
 type doctor struct {
 	Options
 	ctx      context.Context
 	cl       *cluster.Cluster
 	founding *cluster.Founding
-	id       string              // of this machine's node; "" if there is none
-	met      *client.Client      // of a node that answers
-	now      []client.NodeAnswer // the nodes as the log has them in force
+	id       string              // local node ID; empty if there is no local node
+	peer     *client.Client      // client for a reachable node
+	now      []client.NodeAnswer // nodes currently registered on the log
 
 	lines []Line
 }
 
-// Options say which machine's node is looked at, and how.
+// Options configures Examine.
 type Options struct {
-	Config, Dir string   // the cluster file, and the directory that takes the place of its own; may be ""
-	Node        string   // the node's id; "" for the one whose keys are here
-	Member      string   // in whose name other nodes are asked; "" for the node itself
-	Strangers   []string // variables of the environment that look like milepost's and are none
+	Config, Dir string   // cluster file, and an optional override of its dir setting
+	Node        string   // node ID; empty selects the node with local keys
+	Member      string   // member to authenticate as; empty uses the node's identity
+	Strangers   []string // unrecognised MILEPOST_* environment variables
 	Passphrase  func() ([]byte, error)
 	Now         func() time.Time
 }
 
-// Examine looks at everything, and says what is well and what is not.
+// Examine runs all checks.
 func Examine(ctx context.Context, opt Options) *Report {
 	d := &doctor{Options: opt, ctx: ctx, id: opt.Node}
 	d.examine()
@@ -75,13 +74,13 @@ func Examine(ctx context.Context, opt Options) *Report {
 	return r
 }
 
-// Report is what was found, under the worst state of its lines.
+// Report holds the check results. State is the worst state of any line.
 type Report struct {
 	State string `json:"state"`
 	Lines []Line `json:"lines"`
 }
 
-// Print writes a report for a person.
+// Print writes the report in human-readable form.
 func (r *Report) Print(w io.Writer) {
 	for _, l := range r.Lines {
 		fmt.Fprintf(w, "%-8s %-9s %s\n", l.State, l.About, l.Says)
@@ -97,7 +96,7 @@ func (d *doctor) say(state, about, do, format string, args ...any) {
 
 func (d *doctor) ok(about, format string, args ...any) { d.say(OK, about, "", format, args...) }
 
-// fails says what is wrong, with the hint of the error as what to do.
+// fails records a failed check, using the error's hint as the remedy.
 func (d *doctor) fails(about string, err error) {
 	d.say(Wrong, about, files.Advice(err), "%s [%s]", err, fault.Code(err))
 }
@@ -110,14 +109,14 @@ func (d *doctor) examine() {
 	}
 	d.ok("config", "%s: %s, %d members, %d nodes", d.Config, d.cl.Name, len(d.cl.Members), len(d.cl.Nodes))
 	for _, name := range d.Strangers {
-		d.say(Warning, "config", "correct the name, or unset it", "the environment has %s, which is none of milepost's", name)
+		d.say(Warning, "config", "correct the name, or unset it", "unknown environment variable %s", name)
 	}
 	d.examineFounding()
 	d.findNode()
 	if d.id != "" {
 		d.examineOwners()
 	}
-	d.meet()
+	d.connect()
 	if d.id != "" {
 		d.examineAddress()
 		d.examineKeys()
@@ -137,7 +136,7 @@ func (d *doctor) examineFounding() {
 	} else {
 		d.ok("founding", "%s", record.LogName(d.founding.Origin))
 		if path.Dir(d.founding.Origin) != d.cl.Name {
-			d.say(Wrong, "founding", "cluster file and founding file must belong together", "it is of %s, the cluster file of %s", d.founding.Origin, d.cl.Name)
+			d.say(Wrong, "founding", "use a cluster file and a genesis file from the same log", "the genesis file is for %s, but the cluster file is for %s", d.founding.Origin, d.cl.Name)
 		}
 	}
 	p, err := cluster.ReadPolicy(d.cl.PolicyPath())
@@ -145,19 +144,19 @@ func (d *doctor) examineFounding() {
 	case err != nil:
 		d.fails("policy", err)
 		if errors.Is(err, fs.ErrNotExist) {
-			d.lines[len(d.lines)-1].Do = "`milepost cluster policy -o " + d.cl.PolicyPath() + "` writes that of now"
+			d.lines[len(d.lines)-1].Do = "`milepost cluster policy -o " + d.cl.PolicyPath() + "` downloads the current policy"
 		}
 		return
 	case d.founding != nil && p.Logs()[0].Name() != d.founding.Origin:
-		d.say(Wrong, "policy", "get the policy of this log: `milepost cluster policy`", "it is of %s", p.Logs()[0].Name())
+		d.say(Wrong, "policy", "get the policy of this log: `milepost cluster policy`", "the policy is for %s", p.Logs()[0].Name())
 	case p.Tolerates() == 0:
-		d.say(Warning, "policy", "see docs/threat-model.md, Quorums", "%d of %d nodes: it tolerates no lying node", p.Quorum(), p.Of())
+		d.say(Warning, "policy", "see docs/threat-model.md, Quorums", "%d of %d nodes: the policy tolerates no dishonest node", p.Quorum(), p.Of())
 	default:
 		d.ok("policy", "%d of %d nodes, tolerates liars: %d", p.Quorum(), p.Of(), p.Tolerates())
 	}
 }
 
-// findNode finds out which node this machine runs.
+// findNode determines which node runs on this machine.
 func (d *doctor) findNode() {
 	if d.id != "" {
 		if _, err := d.cl.Node(d.id); err != nil {
@@ -168,17 +167,16 @@ func (d *doctor) findNode() {
 	}
 	switch here := d.cl.NodesHere(); len(here) {
 	case 0:
-		d.say(Warning, "keys", "`milepost node init` sets a node up; with --node ID its missing keys are named", "no node's keys are in %s: only the others are looked at", d.cl.Path("keys"))
+		d.say(Warning, "keys", "set up a node with `milepost node init`, or pass --node ID to list its missing keys", "no node keys found in %s: checking only the other nodes", d.cl.Path("keys"))
 	case 1:
 		d.id = here[0]
 	default:
-		d.say(Warning, "keys", "name one with --node; on real machines each node has its own keys only", "the keys of %s are all here: %s is looked at", strings.Join(here, ", "), here[0])
+		d.say(Warning, "keys", "select a node with --node; in production, each machine should hold only its own node's keys", "found the keys of %s: checking %s", strings.Join(here, ", "), here[0])
 		d.id = here[0]
 	}
 }
 
-// registered is the node's key of a use in the founding. It is "" for a node that was
-// added later.
+// registered returns the node's key for a use from the genesis, or "" if the node was added later.
 func (d *doctor) registered(use string) string {
 	if d.founding == nil {
 		return ""
@@ -193,17 +191,17 @@ func (d *doctor) registered(use string) string {
 
 func (d *doctor) examineKeys() {
 	if info, err := os.Stat(d.cl.Path("keys")); err == nil && info.Mode().Perm()&0o022 != 0 {
-		d.say(Wrong, "keys", "chmod 700 "+d.cl.Path("keys"), "others may put files into %s", d.cl.Path("keys"))
+		d.say(Wrong, "keys", "chmod 700 "+d.cl.Path("keys"), "other users can write to %s", d.cl.Path("keys"))
 	}
 	entry, _ := d.cl.Node(d.id)
-	now := d.keysNow()
+	now := d.currentKeys()
 	for _, use := range []string{keyfile.UseLog, keyfile.UseCosigner, keyfile.UseTLS} {
 		path := d.cl.KeyPath("node/"+d.id, use)
 		k, err := keyfile.ReadKeyFile(path, d.Passphrase)
 		if err != nil {
 			d.fails("keys", err)
 			if errors.Is(err, fs.ErrNotExist) {
-				d.lines[len(d.lines)-1].Do = "put it back from where the node's keys are kept; if it is lost, have another one registered: docs/governance.md, Lost keys"
+				d.lines[len(d.lines)-1].Do = "restore the key file from your backup; if it is lost, register a new key (see docs/governance.md)"
 			}
 			continue
 		}
@@ -217,58 +215,56 @@ func (d *doctor) examineKeys() {
 		case known && want != public:
 			if next, err := keyfile.ReadKeyFile(d.cl.NextKeyPath("node/"+d.id, use), d.Passphrase); err == nil {
 				if p, _ := next.Public(); p == want {
-					d.ok("keys", "%s of %s: the next one, %s, is in force", use, d.id, governance.KeyID(want))
+					d.ok("keys", "%s of %s: the next key, %s, is in force", use, d.id, governance.KeyID(want))
 					continue
 				}
 			}
 			d.say(Wrong, "keys", "find the file of that key, or ask the governors to register this one (docs/governance.md)", "%s of %s is %s, the log has %s in force", use, d.id, governance.KeyID(public), governance.KeyID(want))
 		case !known && d.registered(use) != "" && d.registered(use) != public:
-			d.say(Warning, "keys", "ask again while a node can be reached", "%s of %s is %s, the founding has %s: it may have been exchanged since", use, d.id, governance.KeyID(public), governance.KeyID(d.registered(use)))
+			d.say(Warning, "keys", "run the check again when a node is reachable", "%s of %s is %s, but the genesis has %s: the key may have been rotated", use, d.id, governance.KeyID(public), governance.KeyID(d.registered(use)))
 		case nextErr == nil:
-			d.say(Warning, "keys", "it takes effect once the governors have registered it", "a next %s key of %s waits", use, d.id)
+			d.say(Warning, "keys", "the key takes effect once the governors have registered it", "the next %s key of %s is awaiting registration", use, d.id)
 		default:
 			d.ok("keys", "%s of %s: %s", use, d.id, governance.KeyID(public))
 		}
 	}
 	if _, err := keyfile.ReadKeyFile(d.cl.KeyPath(entry.Member, keyfile.UseRecord), d.Passphrase); errors.Is(err, os.ErrNotExist) {
-		d.say(Warning, "keys", "put the member's record key beside the node's, if others are to read by grant here", "the record key of %s is not here: reads by grant are refused", entry.Member)
+		d.say(Warning, "keys", "to serve reads with a grant, store the member's record key with the node's keys", "the record key of %s is not here: reads by grant are refused", entry.Member)
 	} else if err != nil {
 		d.fails("keys", err)
 	}
 }
 
-// examineAddress holds the address that the cluster file has for this node
-// against the log's, at which the others look for it.
+// examineAddress compares the node's address in the cluster file with the registered address that its peers use.
 func (d *doctor) examineAddress() {
 	for _, n := range d.now {
 		if entry, err := d.cl.Node(d.id); err == nil && n.ID == d.id && n.Address != entry.Address {
-			d.say(Warning, "config", "set the address in its [[node]] and restart it, or have the governors change the record: docs/operations.md, Change an address",
-				"the log says that %s is at %s, the cluster file says %s", d.id, n.Address, entry.Address)
+			d.say(Warning, "config", "correct the address in the [[node]] table and restart the node, or ask the governors to register it (see docs/operations.md)",
+				"%s is registered at %s, but the cluster file has %s", d.id, n.Address, entry.Address)
 		}
 	}
 }
 
-// meet finds a node that answers, and asks it for the nodes of now.
-func (d *doctor) meet() {
+// connect finds a reachable node and fetches the current node list.
+func (d *doctor) connect() {
 	var err error
 	switch {
 	case d.Member != "":
-		d.met, err = d.cl.Dial(d.ctx, d.Member, "", d.Passphrase)
+		d.peer, err = d.cl.Dial(d.ctx, d.Member, "", d.Passphrase)
 	case d.id != "":
-		d.met, err = d.cl.DialAsNode(d.ctx, d.id, d.Passphrase)
+		d.peer, err = d.cl.DialAsNode(d.ctx, d.id, d.Passphrase)
 	default:
 		return
 	}
 	if err != nil {
-		d.met = nil
+		d.peer = nil
 		return
 	}
-	d.now, _ = health.NodesNow(d.ctx, d.met) // none: those of the founding are taken
+	d.now, _ = health.NodesNow(d.ctx, d.peer) // on failure, the genesis nodes are used
 }
 
-// keysNow are the node's public keys as the log has them in force, by use;
-// empty if no node could be asked.
-func (d *doctor) keysNow() map[string]string {
+// currentKeys returns the node's registered public keys by use, or nil if no node was reachable.
+func (d *doctor) currentKeys() map[string]string {
 	for _, n := range d.now {
 		if n.ID == d.id {
 			return map[string]string{keyfile.UseLog: n.Log, keyfile.UseCosigner: n.Cosigner, keyfile.UseTLS: n.TLS}
@@ -277,8 +273,8 @@ func (d *doctor) keysNow() map[string]string {
 	return nil
 }
 
-// existing is a directory, or the nearest one above it that is there.
-func existing(dir string) string {
+// nearestExistingDir returns dir or its nearest ancestor that exists.
+func nearestExistingDir(dir string) string {
 	for {
 		if info, err := os.Stat(dir); err == nil && info.IsDir() || filepath.Dir(dir) == dir {
 			return dir
@@ -287,14 +283,14 @@ func existing(dir string) string {
 	}
 }
 
-// examineVersion says whether the log is at a level that this program knows.
+// examineVersion checks that this binary supports the log's feature level and matches a peer's version.
 func (d *doctor) examineVersion(st *client.Status, id string) {
 	switch {
 	case st.Level > verify.FeatureLevel:
-		d.say(Wrong, "version", "install a newer milepost", "the log is at feature level %d, this program knows %d", st.Level, verify.FeatureLevel)
+		d.say(Wrong, "version", "install a newer milepost", "the log is at feature level %d, but this version supports only %d", st.Level, verify.FeatureLevel)
 	case st.Version != client.Build():
-		d.say(Warning, "version", "install the newer one on all nodes, one after the other", "%s runs %s, this program is %s", id, st.Version, client.Build())
+		d.say(Warning, "version", "upgrade all nodes to the newer version, one at a time", "%s runs %s, but this binary is %s", id, st.Version, client.Build())
 	default:
-		d.ok("version", "%s, as %s; feature level %d of %d known", client.Build(), id, st.Level, verify.FeatureLevel)
+		d.ok("version", "%s, same as %s; feature level %d of %d supported", client.Build(), id, st.Level, verify.FeatureLevel)
 	}
 }

@@ -22,36 +22,36 @@ import (
 	"github.com/milepost-log/milepost/node/wire"
 )
 
-// What a doctor warns of.
+// Thresholds for disk latency and clock skew.
 const (
-	syncSlow = 20 * time.Millisecond  // a write waits for two or three of these
+	syncSlow = 20 * time.Millisecond  // each submission waits for two or three syncs
 	syncBad  = 200 * time.Millisecond // elections begin to fail
 	skewSlow = 2 * time.Second
-	skewBad  = 2 * time.Minute // a leader proposes nothing beyond it
+	skewBad  = 2 * time.Minute // a leader stops proposing beyond this skew
 )
 
-// examineDisk looks at the room and at how fast a write is safe.
+// examineDisk checks free disk space and sync latency.
 func (d *doctor) examineDisk() {
 	data := d.cl.DataPath(d.id)
-	dir := existing(data)
+	dir := nearestExistingDir(data)
 	if info, err := os.Stat(data); err == nil && info.Mode().Perm()&0o077 != 0 {
 		d.say(Warning, "disk", "chmod 700 "+data, "others can read %s", data)
 	}
 	switch free, size, err := node.Room(dir); {
 	case err != nil:
-		d.say(Warning, "disk", "", "how much room there is in %s can't be told: %v", dir, err)
+		d.say(Warning, "disk", "", "cannot determine the free space in %s: %v", dir, err)
 	case free < health.LeastFree:
-		d.say(Wrong, "disk", "make room: a node whose disk is full stops", "%s are free in %s", health.Bytes(free), dir)
+		d.say(Wrong, "disk", "free some disk space; a node stops when its disk is full", "%s are free in %s", health.Bytes(free), dir)
 	case free*100 < size*health.LeastPercent:
-		d.say(Warning, "disk", "make room, or give it a larger disk", "%s of %s are free in %s", health.Bytes(free), health.Bytes(size), dir)
+		d.say(Warning, "disk", "free some disk space, or use a larger disk", "%s of %s are free in %s", health.Bytes(free), health.Bytes(size), dir)
 	default:
 		d.ok("disk", "%s of %s are free in %s", health.Bytes(free), health.Bytes(size), dir)
 	}
 	each, err := syncTime(dir)
-	do := "use a local disk (SSD) for the data directory, and nothing else that syncs much beside it"
+	do := "put the data directory on a local SSD without other write-heavy workloads"
 	switch {
 	case err != nil:
-		d.say(Wrong, "disk", "the node's user must be able to write there", "nothing can be written to %s: %v", dir, err)
+		d.say(Wrong, "disk", "the node's user must be able to write there", "cannot write to %s: %v", dir, err)
 	case each > syncBad:
 		d.say(Wrong, "disk", do, "a synced write takes %s: too slow to lead", each.Round(time.Millisecond))
 	case each > syncSlow:
@@ -61,7 +61,7 @@ func (d *doctor) examineDisk() {
 	}
 }
 
-// syncTime is the median time of a small write that is safe on disk.
+// syncTime returns the median latency of a small write followed by fsync.
 func syncTime(dir string) (time.Duration, error) {
 	f, err := os.CreateTemp(dir, ".milepost-doctor-*")
 	if err != nil {
@@ -85,7 +85,7 @@ func syncTime(dir string) (time.Duration, error) {
 	return times[len(times)/2], nil
 }
 
-// examinePort sees whether the node's port is free, or the node itself listens.
+// examinePort checks that the node's port is either free or in use by the node itself.
 func (d *doctor) examinePort() {
 	entry, err := d.cl.Node(d.id)
 	if err != nil {
@@ -106,29 +106,29 @@ func (d *doctor) examinePort() {
 		if err := node.SetBack(d.cl, d.id); fault.Code(err) == "set_back" {
 			d.say(Warning, "data", fault.Hint(err), "%s [%s]", err, fault.Code(err))
 		}
-		if d.wrong("founding", "files", "keys", "data") {
-			d.say(Warning, "port", "mend first what is wrong above, then start it", "%s is free: the node is not running", listen)
+		if d.hasFailure("founding", "files", "keys", "data") {
+			d.say(Warning, "port", "fix the errors above, then start the node", "%s is free: the node is not running", listen)
 			return
 		}
 		d.say(Warning, "port", "`milepost node run --node "+d.id+"` starts it", "%s is free: the node is not running", listen)
 		return
 	}
 	if !errors.Is(err, syscall.EADDRINUSE) {
-		d.say(Wrong, "port", wire.ListenHint(err), "%s can't be listened on: %v", listen, errors.Unwrap(err))
+		d.say(Wrong, "port", wire.ListenHint(err), "cannot listen on %s: %v", listen, errors.Unwrap(err))
 		return
 	}
 	client, err := d.ownNode(listen)
 	switch fault.Code(err) {
 	case "wrong_server_key":
-		d.say(Wrong, "port", "stop it, or choose another port", "%s answers with another key than this node's", listen)
+		d.say(Wrong, "port", "stop that server, or choose another port", "the server at %s does not present this node's key", listen)
 	default:
 		if err != nil {
-			d.say(Wrong, "port", "stop the program that listens there, or choose another port", "%s is taken, and not by this node: %v", listen, err)
+			d.say(Wrong, "port", "stop the program that listens there, or choose another port", "%s is in use by another program: %v", listen, err)
 			return
 		}
 		d.ok("port", "the node listens on %s", listen)
 		if err := d.ready(client); err != nil {
-			d.say(Warning, "port", fault.Hint(err), "the node takes no records: %v [%s]", err, fault.Code(err))
+			d.say(Warning, "port", fault.Hint(err), "the node is not accepting records: %v [%s]", err, fault.Code(err))
 		}
 	}
 }
@@ -138,9 +138,8 @@ func (d *doctor) ready(client *client.Client) error {
 	return err
 }
 
-// ownNode speaks to the node of this machine, whose key is the one in force or,
-// where no node could be asked, that of one of the files: the next one may have
-// been registered already.
+// ownNode connects to the local node, pinning its registered key. If no node was reachable to supply that key, it
+// tries both the current and next key files.
 func (d *doctor) ownNode(listen string) (cl *client.Client, err error) {
 	identities, err := d.cl.Identities("node/"+d.id, d.Passphrase)
 	if err != nil {
@@ -153,7 +152,7 @@ func (d *doctor) ownNode(listen string) (cl *client.Client, err error) {
 	if ip := net.ParseIP(host); ip != nil && ip.IsUnspecified() {
 		listen = net.JoinHostPort("localhost", port)
 	}
-	pins := []string{d.keysNow()[keyfile.UseTLS]}
+	pins := []string{d.currentKeys()[keyfile.UseTLS]}
 	if pins[0] == "" {
 		pins = nil
 		for _, id := range identities {
@@ -172,19 +171,18 @@ func (d *doctor) ownNode(listen string) (cl *client.Client, err error) {
 	return cl, err
 }
 
-// wrong reports whether something about one of these is.
-func (d *doctor) wrong(about ...string) bool {
+// hasFailure reports whether any check on the given topics failed.
+func (d *doctor) hasFailure(about ...string) bool {
 	return slices.ContainsFunc(d.lines, func(l Line) bool { return l.State == Wrong && slices.Contains(about, l.About) })
 }
 
-// examinePeers looks at the other nodes: whether they answer with the right
-// key, are of the same log, have the same tree, and what time it is there.
+// examinePeers checks each peer's reachability, key, origin, tree and clock.
 func (d *doctor) examinePeers() {
 	nodes := d.others()
 	var heads []*health.Head
 	var names []string
 	var ahead []time.Duration
-	told := false
+	versionChecked := false
 	for _, n := range nodes {
 		if n.ID == d.id || n.Client == nil {
 			if n.ID != d.id && n.State == "unreachable" {
@@ -201,18 +199,18 @@ func (d *doctor) examinePeers() {
 		}
 		ahead = append(ahead, off)
 		st, err := n.Client.Status(d.ctx)
-		if err == nil && !told {
+		if err == nil && !versionChecked {
 			d.examineVersion(st, n.ID)
-			told = true
+			versionChecked = true
 		}
 		h, err := health.FetchHead(d.ctx, n.Client)
 		switch {
 		case err != nil:
-			d.say(Warning, "peer", fault.Hint(err), "%s answers, and shows no tree head: %v", n.ID, err)
+			d.say(Warning, "peer", fault.Hint(err), "%s responds, but has no checkpoint: %v", n.ID, err)
 		case h.Origin != d.founding.Origin:
-			d.say(Wrong, "peer", "compare the founding files", "%s is a node of another log: %s", n.ID, h.Origin)
+			d.say(Wrong, "peer", "compare the genesis files", "%s is a node of another log: %s", n.ID, h.Origin)
 		default:
-			d.ok("peer", "%s answers with the right key; its head is of %d leaves", n.ID, h.Size)
+			d.ok("peer", "%s responds with the right key; its checkpoint has %d leaves", n.ID, h.Size)
 			heads, names = append(heads, h), append(names, n.ID)
 		}
 	}
@@ -220,25 +218,24 @@ func (d *doctor) examinePeers() {
 	d.examineTree(heads, names)
 }
 
-// others lists the nodes to ask, with the keys of now where a node that
-// answers knows them.
+// others returns the nodes to query, using their current keys if known.
 func (d *doctor) others() []health.Node {
 	var as *certs.TLSIdentity
-	if d.met != nil {
-		as = d.met.Identity()
+	if d.peer != nil {
+		as = d.peer.Identity()
 	}
-	return health.Nodes(d.cl, d.met, d.now, func(id string) (*client.Client, error) { return d.cl.ClientAs(id, as) })
+	return health.Nodes(d.cl, d.peer, d.now, func(id string) (*client.Client, error) { return d.cl.ClientAs(id, as) })
 }
 
 func (d *doctor) examineClock(ahead []time.Duration) {
 	if len(ahead) == 0 {
-		d.say(Warning, "clock", "ask again when nodes can be reached", "there is no node to compare the clock with")
+		d.say(Warning, "clock", "run the check again when other nodes are reachable", "there is no node to compare the clock with")
 		return
 	}
 	slices.Sort(ahead)
-	off := -(ahead[len(ahead)/2] + ahead[(len(ahead)-1)/2]) / 2 // of this machine, from the median of the others
+	off := -(ahead[len(ahead)/2] + ahead[(len(ahead)-1)/2]) / 2 // local offset from the peers' median
 	says := fmt.Sprintf("%+.1f s off the median of %d other nodes", off.Seconds(), len(ahead))
-	switch do := "let a time service (chrony, systemd-timesyncd, ntpd) set the clock"; {
+	switch do := "synchronise the clock with a time service (chrony, systemd-timesyncd or ntpd)"; {
 	case off.Abs() > skewBad:
 		d.say(Wrong, "clock", do, "%s: a node with this clock can't lead", says)
 	case off.Abs() > skewSlow:
@@ -248,7 +245,7 @@ func (d *doctor) examineClock(ahead []time.Duration) {
 	}
 }
 
-// examineTree computes each node's root at the smallest size that all publish.
+// examineTree compares the nodes' roots at the smallest of their published sizes.
 func (d *doctor) examineTree(heads []*health.Head, names []string) {
 	if len(heads) < 2 {
 		return
@@ -267,7 +264,7 @@ func (d *doctor) examineTree(heads []*health.Head, names []string) {
 		roots[root] = append(roots[root], names[i])
 	}
 	if len(roots) > 1 {
-		d.say(Wrong, "tree", "stop and read docs/threat-model.md: keep the heads, they are evidence", "the nodes have different trees at size %d: %v", size, roots)
+		d.say(Wrong, "tree", "save the checkpoints as evidence, and read docs/threat-model.md before continuing", "the nodes have different trees at size %d: %v", size, roots)
 		return
 	}
 	for _, same := range roots {

@@ -9,8 +9,8 @@ import (
 	"github.com/milepost-log/milepost/certs/files"
 )
 
-// examineOwners looks for files of the node that its user can't get at. Root can read
-// them all. So where root looks, the user is the owner of the cluster file's directory.
+// examineOwners finds node files that the node's user cannot access. When run as root, which can read everything, it
+// checks on behalf of the owner of the cluster file's directory.
 func (d *doctor) examineOwners() {
 	me := os.Geteuid()
 	if me == 0 {
@@ -18,7 +18,7 @@ func (d *doctor) examineOwners() {
 			me = uid
 		}
 	}
-	if me <= 0 { // no such thing here, or all of it is root's
+	if me <= 0 { // the system has no user IDs, or the node runs as root
 		return
 	}
 	var closed []string
@@ -43,5 +43,5 @@ func (d *doctor) examineOwners() {
 	if len(closed) == 0 {
 		return
 	}
-	d.say(Wrong, "files", "sudo chown -R "+files.UserName(me)+": "+strings.Join(closed, " "), "%s, who runs the node, can't get at %s: made as root?", files.UserName(me), strings.Join(closed, ", "))
+	d.say(Wrong, "files", "sudo chown -R "+files.UserName(me)+": "+strings.Join(closed, " "), "the node's user %s cannot access %s; these may have been created by root", files.UserName(me), strings.Join(closed, ", "))
 }

@@ -1,6 +1,5 @@
-// Package embed runs a whole cluster in one process, over real TLS on
-// loopback: for the demo, for `milepost bench` and for tests. It adds
-// nothing to what a node is.
+// Package embed runs a cluster of ordinary nodes in one process, connected by TLS over loopback. It is used by the
+// demo, `milepost bench` and tests.
 package embed
 
 import (
@@ -24,8 +23,7 @@ import (
 	"github.com/milepost-log/milepost/verify"
 )
 
-// Example is the example cluster, as cluster.toml has it: three dealers that
-// vote and an insurer's node that only cosigns.
+// Example is the configuration in the repository's cluster.toml: three voting dealers and a non-voting insurer.
 const Example = `name = "milepost.example/demo"
 dir = "cluster"
 timeout = "3s"
@@ -91,25 +89,25 @@ address = "127.0.0.1:7404"
 votes = false
 `
 
-// Config is a cluster to run.
+// Config configures an in-process cluster.
 type Config struct {
-	Dir      string // keys, founding and data
-	Text     string // of cluster.toml; Example if empty. Addresses are replaced by free ports
+	Dir      string // directory for keys, the genesis file and data
+	Text     string // cluster.toml contents (default Example); addresses are replaced
 	Log      *slog.Logger
-	Voters   bool                            // leave out the nodes that do not vote
-	Each     func(id string, c *node.Config) // last word on each node's configuration; may be nil
-	Timeout  string                          // of Raft; "1s" if empty
-	LastWord func(*cluster.Cluster)          // on the cluster before it is founded; may be nil
+	Voters   bool                            // omit non-voting nodes
+	Each     func(id string, c *node.Config) // optional hook to adjust each node's configuration
+	Timeout  string                          // Raft timeout (default "1s")
+	LastWord func(*cluster.Cluster)          // optional hook to adjust the cluster before bootstrap
 }
 
 // Cluster is a running cluster.
 type Cluster struct {
 	Cluster *cluster.Cluster
-	Nodes   map[string]*node.Node // by id; those that run
+	Nodes   map[string]*node.Node // running nodes by ID
 	cfg     Config
 }
 
-// New founds a cluster in an empty directory, and starts nothing.
+// New bootstraps a cluster in an empty directory without starting its nodes.
 func New(cfg Config) (*Cluster, error) {
 	if cfg.Text == "" {
 		cfg.Text = Example
@@ -148,17 +146,15 @@ func New(cfg Config) (*Cluster, error) {
 	return &Cluster{Cluster: c, Nodes: map[string]*node.Node{}, cfg: cfg}, nil
 }
 
-// nextPort counts the ports that FreeAddress has tried. Each process begins
-// elsewhere, so that what one has found free, and not opened yet, isn't found
-// by another.
+// nextPort is FreeAddress's position in the port range. Each process starts at a different offset, so concurrent
+// processes are unlikely to pick the same port.
 var nextPort atomic.Int64
 
 func init() { nextPort.Store(int64(os.Getpid()) * 997) }
 
-// FreeAddress returns a port of loopback that was free a moment ago, another
-// each time. It takes none that the system gives to outgoing connections (from
-// 32768 on Linux): one of those could get it before the node does, or while
-// the node is down.
+// FreeAddress returns a loopback address whose port was just found to be free, and a different one on each call. It
+// avoids the ephemeral range (from 32768 on Linux), where an outgoing connection could take the port while the node
+// is not running.
 func FreeAddress() (string, error) {
 	const lowest, count = 10_000, 22_000
 	var last error
@@ -184,7 +180,7 @@ func freePorts(c *cluster.Cluster) (err error) {
 	return nil
 }
 
-// Start founds a cluster and starts all its nodes.
+// Start bootstraps a cluster and starts all its nodes.
 func Start(ctx context.Context, cfg Config) (*Cluster, error) {
 	c, err := New(cfg)
 	if err != nil {
@@ -205,7 +201,7 @@ func Start(ctx context.Context, cfg Config) (*Cluster, error) {
 
 // Run starts one node.
 func (c *Cluster) Run(id string) error {
-	own := *c.Cluster // a node reads its own copy of the cluster file, as each on its own machine does
+	own := *c.Cluster // give each node its own copy, as on separate machines
 	own.Nodes = slices.Clone(own.Nodes)
 	cfg := node.Config{Cluster: &own, ID: id, Log: c.cfg.Log}
 	if cfg.Log != nil {
@@ -222,8 +218,7 @@ func (c *Cluster) Run(id string) error {
 	return nil
 }
 
-// Ready waits until every running node knows a tree head with a quorum, and
-// the founding members.
+// Ready waits until every running node has a leader, a cosigned checkpoint and the initial members.
 func (c *Cluster) Ready(ctx context.Context) error {
 	for id, n := range c.Nodes {
 		for {
@@ -232,7 +227,7 @@ func (c *Cluster) Ready(ctx context.Context) error {
 			}
 			select {
 			case <-ctx.Done():
-				return fmt.Errorf("node %s has no tree head with a quorum: %w", id, ctx.Err())
+				return fmt.Errorf("node %s has no checkpoint with a quorum: %w", id, ctx.Err())
 			case <-n.Done():
 				return fmt.Errorf("node %s: %w", id, n.Err())
 			case <-time.After(10 * time.Millisecond):
@@ -280,7 +275,7 @@ func (c *Cluster) Stop() {
 	c.Nodes = map[string]*node.Node{}
 }
 
-// Client returns a client of a node, in the name of a member; "" is nobody.
+// Client returns a client for node id, authenticated as member, or anonymous if member is empty.
 func (c *Cluster) Client(id, member string) (*client.Client, error) {
 	return c.Cluster.Client(id, member, nil)
 }
@@ -294,7 +289,7 @@ func (c *Cluster) Signer(member string) (certs.Signer, error) {
 	return k.Signer()
 }
 
-// Policy reads the trust policy of the founding.
+// Policy reads the initial trust policy.
 func (c *Cluster) Policy() (*verify.Policy, error) {
 	text, err := os.ReadFile(c.Cluster.PolicyPath())
 	if err != nil {

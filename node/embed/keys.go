@@ -13,8 +13,7 @@ import (
 	"github.com/milepost-log/milepost/record/jcs"
 )
 
-// AddKey registers the key of a request in the name of the member's first
-// administrator, as `milepost key add --request` does.
+// AddKey registers the key in a request, like `milepost key add --request`. The member's first administrator signs.
 func (c *Cluster) AddKey(ctx context.Context, request []byte) error {
 	q, err := cluster.ParseRequest(request)
 	if err != nil {
@@ -28,7 +27,7 @@ func (c *Cluster) GrantRole(ctx context.Context, member, actor, role string) err
 	return c.administer(ctx, member, "role.granted/1", jcs.Make(jcs.Field{Name: "actor", Value: jcs.Text(actor)}, jcs.Field{Name: "role", Value: jcs.Text(role)}))
 }
 
-// administer has a member's first administrator enter a record about the member.
+// administer submits a record about a member, signed by its first administrator.
 func (c *Cluster) administer(ctx context.Context, name, typ string, body jcs.Value) error {
 	admin := ""
 	for _, m := range c.Cluster.Members {
@@ -79,7 +78,7 @@ func (c *Cluster) administer(ctx context.Context, name, typ string, body jcs.Val
 		err = fault.New(ans.Records[0].Error.Code, "", ans.Records[0].Error.Error)
 	}
 	if err != nil {
-		return fmt.Errorf("enter %s of %s: %w", typ, name, err)
+		return fmt.Errorf("submit %s for %s: %w", typ, name, err)
 	}
 	return nil
 }

@@ -1,3 +1,3 @@
-// Package fair shares what a node has among those who ask: turns in a queue,
-// parts of a bounded amount, requests a second, processors and goroutines.
+// Package fair shares a node's resources among callers. It provides a round-robin queue, dynamic quotas, rate
+// limits, and helpers for sizing and reusing worker goroutines.
 package fair

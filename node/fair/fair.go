@@ -2,31 +2,30 @@ package fair
 
 import "sync"
 
-// Queue is a queue that takes one of each caller in turn: who has put a
-// thousand in does not keep waiting who comes with one.
+// Queue serves callers in round-robin order, so one caller's backlog does not delay the others.
 type Queue[T any] struct {
-	Wake chan struct{} // holds a token when there may be something to take
+	Wake chan struct{} // signalled when an item may be available
 
 	mu      sync.Mutex
 	waiting map[string][]T
-	order   []string // callers with something waiting; the first is next
+	order   []string // callers with queued items, in service order
 	held    int
 }
 
-// NewQueue makes a queue for so many takers.
-func NewQueue[T any](takers int) *Queue[T] {
-	return &Queue[T]{Wake: make(chan struct{}, takers), waiting: map[string][]T{}}
+// NewQueue returns a queue for the given number of consumers.
+func NewQueue[T any](consumers int) *Queue[T] {
+	return &Queue[T]{Wake: make(chan struct{}, consumers), waiting: map[string][]T{}}
 }
 
-func (q *Queue[T]) Push(who string, items ...T) {
+func (q *Queue[T]) Push(caller string, items ...T) {
 	if len(items) == 0 {
 		return
 	}
 	q.mu.Lock()
-	if len(q.waiting[who]) == 0 {
-		q.order = append(q.order, who)
+	if len(q.waiting[caller]) == 0 {
+		q.order = append(q.order, caller)
 	}
-	q.waiting[who] = append(q.waiting[who], items...)
+	q.waiting[caller] = append(q.waiting[caller], items...)
 	q.held += len(items)
 	q.mu.Unlock()
 	for range min(len(items), cap(q.Wake)) {
@@ -44,14 +43,14 @@ func (q *Queue[T]) Pop() (item T, ok bool) {
 	if q.held == 0 {
 		return item, false
 	}
-	who := q.order[0]
-	list := q.waiting[who]
-	item, list[0] = list[0], item // what was taken is not kept
+	caller := q.order[0]
+	list := q.waiting[caller]
+	item, list[0] = list[0], item // clear the slot for the garbage collector
 	if q.order = q.order[1:]; len(list) > 1 {
-		q.waiting[who] = list[1:]
-		q.order = append(q.order, who)
+		q.waiting[caller] = list[1:]
+		q.order = append(q.order, caller)
 	} else {
-		delete(q.waiting, who)
+		delete(q.waiting, caller)
 	}
 	q.held--
 	return item, true
@@ -63,10 +62,9 @@ func (q *Queue[T]) len() int {
 	return q.held
 }
 
-// Shares divides a bounded amount among callers. Nobody may hold more than
-// is left free: who is alone may have half, each of n callers 1/(n+1), and
-// there is always some for who comes next. (Choudhury and Hahne, "Dynamic
-// queue length thresholds for shared-memory packet switches", 1998.)
+// Shares divides a fixed capacity among callers. No caller may hold more than the remaining free capacity, so each
+// of n busy callers gets about 1/(n+1) and some is left for newcomers. See Choudhury and Hahne, "Dynamic queue
+// length thresholds for shared-memory packet switches", 1998.
 type Shares struct {
 	mu          sync.Mutex
 	total, held int
@@ -75,23 +73,23 @@ type Shares struct {
 
 func NewShares(total int) *Shares { return &Shares{total: total, by: map[string]int{}} }
 
-// Take reports whether who may have n more, which give gives back.
-func (s *Shares) Take(who string, n int) bool {
+// Take tries to reserve n units for a caller, and reports whether it succeeded. Give releases them.
+func (s *Shares) Take(caller string, n int) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.by[who]+n > s.total-s.held {
+	if s.by[caller]+n > s.total-s.held {
 		return false
 	}
 	s.held += n
-	s.by[who] += n
+	s.by[caller] += n
 	return true
 }
 
-func (s *Shares) Give(who string, n int) {
+func (s *Shares) Give(caller string, n int) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.held -= n
-	if s.by[who] -= n; s.by[who] == 0 {
-		delete(s.by, who)
+	if s.by[caller] -= n; s.by[caller] == 0 {
+		delete(s.by, caller)
 	}
 }

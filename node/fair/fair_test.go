@@ -40,8 +40,8 @@ func TestTurns(t *testing.T) {
 func TestShares(t *testing.T) {
 	t.Parallel()
 	s := NewShares(1200)
-	fill := func(who string) (n int) {
-		for s.Take(who, 1) {
+	fill := func(caller string) (n int) {
+		for s.Take(caller, 1) {
 			n++
 		}
 		return n
@@ -61,21 +61,21 @@ func TestShares(t *testing.T) {
 	s.Give("alone", 600)
 	// What they come to when each gives back and takes as it can.
 	for range 2000 {
-		for _, who := range []string{"alone", "second", "third"} {
-			if s.by[who] > 0 {
-				s.Give(who, 1)
+		for _, caller := range []string{"alone", "second", "third"} {
+			if s.by[caller] > 0 {
+				s.Give(caller, 1)
 			}
-			s.Take(who, 1)
-			s.Take(who, 1)
+			s.Take(caller, 1)
+			s.Take(caller, 1)
 		}
 	}
-	for who, n := range s.by {
+	for caller, n := range s.by {
 		if n < 250 || n > 350 {
-			t.Errorf("%s holds %d of 1200", who, n)
+			t.Errorf("%s holds %d of 1200", caller, n)
 		}
 	}
-	for who, n := range s.by {
-		s.Give(who, n)
+	for caller, n := range s.by {
+		s.Give(caller, n)
 	}
 	if s.held != 0 || len(s.by) != 0 {
 		t.Errorf("%d are left: %v", s.held, s.by)
@@ -86,9 +86,9 @@ func TestRates(t *testing.T) {
 	t.Parallel()
 	now := time.Now()
 	r := NewRates(100, func() time.Time { return now })
-	spend := func(who string, stranger bool) (n int, err error) {
+	spend := func(caller string, anonymous bool) (n int, err error) {
 		for ; err == nil; n++ {
-			err = r.Take(who, stranger)
+			err = r.Take(caller, anonymous)
 		}
 		return n - 1, err
 	}

@@ -9,87 +9,85 @@ import (
 	"github.com/milepost-log/milepost/certs/fault"
 )
 
-// Rates bounds what one caller may ask for in a second. That is looked at
-// before a body is read or a signature is checked.
+// Rates limits each caller's request rate. Check it before reading a request body or verifying a signature.
 type Rates struct {
-	perSecond float64 // less than 0 for no bound
+	perSecond float64 // negative means unlimited
 	now       func() time.Time
 
 	mu      sync.Mutex
 	buckets map[string]*bucket // by caller
-	swept   time.Time          // when those of callers that rest were last left out
+	swept   time.Time          // when idle callers were last evicted
 }
 
 func NewRates(perSecond float64, now func() time.Time) *Rates {
 	return &Rates{perSecond: perSecond, now: now, buckets: map[string]*bucket{}}
 }
 
-// bucket holds what a caller may still spend. Both kinds fill up within
-// burst.
+// bucket holds a caller's tokens for requests and for rejections. Both refill completely in burst seconds.
 type bucket struct {
 	at                time.Time
-	perSecond         float64 // of requests
+	perSecond         float64 // refill rate of request tokens
 	requests, refused float64
-	told              time.Time // when the log last said that the caller is cut short
+	lastLogged        time.Time // when throttling of this caller was last logged
 }
 
 const (
-	burst      = 2      // seconds' worth that may be spent at once
-	strangers  = 10     // a caller without a member's key has one part of so many
-	ofRefused  = 10     // and refused ones are one part of so many
-	Forwarders = 4      // a node may send on as much as so many members may send
-	maxBuckets = 10_000 // callers that are told apart
+	burst            = 2      // bucket capacity, in seconds of the rate
+	anonymousDivisor = 10     // anonymous callers get the rate divided by this
+	refusedDivisor   = 10     // rejections are limited to the rate divided by this
+	Forwarders       = 4      // a node may forward this many members' worth of traffic
+	maxBuckets       = 10_000 // maximum number of callers tracked separately
 
-	tellEvery = time.Minute // after which the log says again that a caller is cut short
+	logInterval = time.Minute // minimum interval between throttling messages per caller
 
-	StrictCosts = 10 // refusals that a strict read of a stranger counts as
+	StrictCosts = 10 // an anonymous strict read counts as this many rejections
 )
 
-// of returns a caller's bucket as of now. Called with mu held.
-func (r *Rates) of(who string, stranger bool) *bucket {
+// of returns the caller's bucket, refilled to the current time. r.mu must be held.
+func (r *Rates) of(caller string, anonymous bool) *bucket {
 	now := r.now()
-	b := r.buckets[who]
+	b := r.buckets[caller]
 	if b == nil {
 		if len(r.buckets) >= maxBuckets && now.Sub(r.swept) > time.Second {
 			r.swept = now
 			for k, b := range r.buckets {
 				if now.Sub(b.at) > burst*time.Second {
-					delete(r.buckets, k) // full again
+					delete(r.buckets, k) // the bucket has refilled completely
 				}
 			}
 		}
 		if len(r.buckets) >= maxBuckets {
-			who = "" // the many share one
+			caller = "" // further callers share one bucket
 		}
-		if b = r.buckets[who]; b == nil {
+		if b = r.buckets[caller]; b == nil {
 			each := r.perSecond
-			if stranger {
-				each /= strangers
+			if anonymous {
+				each /= anonymousDivisor
 			}
-			b = &bucket{at: now, perSecond: each, requests: each * burst, refused: each / ofRefused * burst}
-			r.buckets[who] = b
+			b = &bucket{at: now, perSecond: each, requests: each * burst, refused: each / refusedDivisor * burst}
+			r.buckets[caller] = b
 		}
 	}
 	passed := max(now.Sub(b.at).Seconds(), 0)
 	b.at = now
 	b.requests = min(b.requests+passed*b.perSecond, b.perSecond*burst)
-	b.refused = min(b.refused+passed*b.perSecond/ofRefused, b.perSecond/ofRefused*burst)
+	b.refused = min(b.refused+passed*b.perSecond/refusedDivisor, b.perSecond/refusedDivisor*burst)
 	return b
 }
 
-// Take counts a request. The error says when to come again.
-func (r *Rates) Take(who string, stranger bool) error {
+// Take charges a caller for one request. It returns a *TooFast if the caller is over its limit.
+func (r *Rates) Take(caller string, anonymous bool) error {
 	if r.perSecond < 0 {
 		return nil
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	b := r.of(who, stranger)
-	wait := max((1-b.requests)/b.perSecond, -b.refused/(b.perSecond/ofRefused))
+	b := r.of(caller, anonymous)
+	wait := max((1-b.requests)/b.perSecond, -b.refused/(b.perSecond/refusedDivisor))
 	if wait > 0 {
-		tell := b.at.Sub(b.told) >= tellEvery
+		tell := b.at.Sub(b.lastLogged) >= logInterval
 		if tell {
-			b.told = b.at
+			b.lastLogged = b.at
 		}
 		return &TooFast{math.Ceil(wait), tell}
 	}
@@ -97,25 +95,25 @@ func (r *Rates) Take(who string, stranger bool) error {
 	return nil
 }
 
-// Refuse counts n refusals, of requests or of records, after the fact.
-func (r *Rates) Refuse(who string, stranger bool, n int) {
+// Refuse charges a caller for n requests or records that have been rejected.
+func (r *Rates) Refuse(caller string, anonymous bool, n int) {
 	if r.perSecond < 0 || n == 0 {
 		return
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.of(who, stranger).refused -= float64(n)
+	r.of(caller, anonymous).refused -= float64(n)
 }
 
-// TooFast refuses a caller that asks for too much.
+// TooFast is the error for a caller that has exceeded its rate limit.
 type TooFast struct {
-	Seconds float64 // until it may come again
-	Tell    bool    // the log hasn't said so for a while
+	Seconds float64 // time to wait before retrying
+	Tell    bool    // whether to log this error; true at most once a minute per caller
 }
 
 func (e *TooFast) Error() string { return e.Unwrap().Error() }
 
 func (e *TooFast) Unwrap() error {
-	return fault.New("rate_limited", "", fmt.Sprintf("more requests came, or more were refused, than one caller may send: wait %.0f s", e.Seconds)).
-		WithHint("send more records at once, and look at why any were refused")
+	return fault.New("rate_limited", "", fmt.Sprintf("too many requests, or too many rejected requests: wait %.0f s", e.Seconds)).
+		WithHint("submit records in larger batches, and check the cause of any rejections")
 }

@@ -5,9 +5,9 @@ import (
 	"sync/atomic"
 )
 
-var cores atomic.Int64 // 0: as many as there are processor slots
+var cores atomic.Int64 // 0 means GOMAXPROCS
 
-// Workers is how many goroutines that compute make sense at a time.
+// Workers returns the number of CPU-bound goroutines worth running concurrently.
 func Workers() int {
 	if n := cores.Load(); n > 0 {
 		return int(n)
@@ -15,16 +15,14 @@ func Workers() int {
 	return runtime.GOMAXPROCS(0)
 }
 
-// SlotsForDisks gives Go more processor slots than there are cores, and leaves
-// Workers as it is. A thread that waits for the disk keeps its slot until the
-// scheduler takes it away, up to 10 ms later, and meanwhile a core has nothing
-// to do. Call it once, at the start of a program that runs so many nodes.
+// SlotsForDisks raises GOMAXPROCS above the number of cores without changing Workers. A thread blocked on disk I/O
+// holds its scheduler slot for up to 10 ms, which would otherwise leave a core idle. Call it once at startup with
+// the number of nodes in the process.
 func SlotsForDisks(nodes int) {
 	n := runtime.GOMAXPROCS(0)
 	cores.Store(int64(n))
 	runtime.GOMAXPROCS(n + nodes*diskSlots)
 }
 
-// diskSlots is how many writes a node may wait for at a time: one for each of
-// its databases.
+// diskSlots is the number of concurrent writes per node: one for each database.
 const diskSlots = 3

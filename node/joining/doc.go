@@ -1,3 +1,3 @@
-// Package joining follows a node into the cluster, or out of it, until the other
-// nodes agree and its tree is that of the log.
+// Package joining monitors the addition or removal of a node. It verifies membership against the local trust policy,
+// and reports a node as joined only when its tree matches a cosigned checkpoint.
 package joining

@@ -14,61 +14,61 @@ import (
 	"github.com/milepost-log/milepost/verify"
 )
 
-// Watch follows one node.
+// Watch monitors one node's addition or removal.
 type Watch struct {
-	Client     *client.Client // of a node that answers
-	ID         string         // of the node that is watched
-	Notes      [][]byte       // to be acknowledged first; none where the record is on the log already
-	Policy     *verify.Policy // held on this machine
+	Client     *client.Client // client for any reachable node
+	ID         string         // ID of the monitored node
+	Notes      [][]byte       // records to submit first; nil if they are already on the log
+	Policy     *verify.Policy // local trust policy
 	PolicyPath string
-	Wait       time.Duration // to give up after
+	Wait       time.Duration // overall timeout
 	Now        func() time.Time
 	Say        func(line string)
 	Draw       func(doing string, done, total uint64) // may be nil
 	EndDraw    func()
 
-	covered uint64 // size of a head that covers the notes
-	said    string // newest line
-	target  uint64 // size that a joining node is to reach
-	size    uint64 // of the tree that is compared, once the node has reached the target
-	root    string
+	covered     uint64 // size of a checkpoint that covers Notes
+	lastMessage string // last progress message
+	target      uint64 // tree size that a joining node must reach
+	size        uint64 // tree size to compare, fixed once the node reaches target
+	root        string
 }
 
-// Join has the record acknowledged and watches until the node has joined. After
-// Wait the error is not_in_time, and nothing is undone.
+// Join submits the records and waits for the node to join. After Wait it fails with not_in_time, but the records
+// remain in effect.
 func (w *Watch) Join(ctx context.Context) error { return w.follow(ctx, w.joining) }
 
-// Leave is Join for a node that is removed.
+// Leave submits the records and waits for the node's removal, with the same timeout as Join.
 func (w *Watch) Leave(ctx context.Context) error { return w.follow(ctx, w.leaving) }
 
-func (w *Watch) follow(ctx context.Context, look func(context.Context) (done bool, err error)) error {
-	enough := time.NewTimer(w.Wait) // it looks once at least
-	defer enough.Stop()
+func (w *Watch) follow(ctx context.Context, poll func(context.Context) (done bool, err error)) error {
+	deadline := time.NewTimer(w.Wait) // the loop always polls at least once
+	defer deadline.Stop()
 	for {
 		err := w.send(ctx)
 		done := false
 		if err == nil {
-			done, err = look(ctx)
+			done, err = poll(ctx)
 		}
 		switch {
-		case done || err != nil && !passing(err):
+		case done || err != nil && !isTemporary(err):
 			return err
 		case err != nil:
-			w.say("No answer yet: %v.", err)
+			w.say("No response yet: %v.", err)
 		}
 		select {
 		case <-time.After(250 * time.Millisecond):
 		case <-ctx.Done():
 			return ctx.Err()
-		case <-enough.C:
-			return fault.New("not_in_time", "", fmt.Sprintf("given up after %s. Last: %s", w.Wait, w.said))
+		case <-deadline.C:
+			return fault.New("not_in_time", "", fmt.Sprintf("timed out after %s. Last status: %s", w.Wait, w.lastMessage))
 		}
 	}
 }
 
-// send has the record acknowledged, once. That may need the cosignature of the very
-// node that is added. Until then the answer is unknown, and the same bytes are sent
-// again. Without a record, all that was acknowledged before counts.
+// send submits the records unless they have already been acknowledged. The quorum may need the new node's own
+// cosignature, so the outcome can remain unknown, and send is retried, until that node runs. If there are no
+// records, send notes the current published size instead.
 func (w *Watch) send(ctx context.Context) error {
 	switch {
 	case w.covered > 0:
@@ -80,14 +80,14 @@ func (w *Watch) send(ctx context.Context) error {
 		}
 		var st client.Status
 		if err := json.Unmarshal(data, &st); err != nil {
-			return fault.New("unexpected", w.Client.Address, "the node's answer cannot be read").Because(err)
+			return fault.New("unexpected", w.Client.Address, "cannot parse the node's response").Because(err)
 		}
 		w.covered = st.Published
 		return nil
 	}
 	ans, err := w.Client.Submit(ctx, w.Notes...)
 	switch {
-	case err != nil && !passing(err) && !client.IsOutage(err):
+	case err != nil && !isTemporary(err) && !client.IsOutage(err):
 		return fault.Refuse(err)
 	case fault.Code(err) == "unknown":
 		return fault.New("unknown", "", "the record has no quorum yet; is node "+w.ID+" running, and are all others?")
@@ -100,7 +100,7 @@ func (w *Watch) send(ctx context.Context) error {
 			continue
 		}
 		err := fault.New(r.Error.Code, "", r.Error.Error).WithHint(r.Error.Hint)
-		if passing(err) {
+		if isTemporary(err) {
 			return err
 		}
 		return fault.Refuse(err)
@@ -110,8 +110,8 @@ func (w *Watch) send(ctx context.Context) error {
 	return nil
 }
 
-// passing reports whether an error may be over in a moment.
-func passing(err error) bool {
+// isTemporary reports whether err is worth retrying.
+func isTemporary(err error) bool {
 	switch fault.Code(err) {
 	case "no_leader", "overloaded", "unknown", "behind", "no_head", "no_quorum", "unreachable", "stopping", "clock":
 		return true
@@ -119,22 +119,22 @@ func passing(err error) bool {
 	return false
 }
 
-// say prints a line when it is another one than before.
+// say prints a progress message unless it repeats the previous message.
 func (w *Watch) say(format string, args ...any) {
-	if line := fmt.Sprintf(format, args...); line != w.said {
-		w.said = line
+	if line := fmt.Sprintf(format, args...); line != w.lastMessage {
+		w.lastMessage = line
 		w.Say(line)
 	}
 }
 
-// governed proves by the trust policy of this machine how the log is governed. It also
-// returns the node that was asked, which is not the one that is watched.
-func (w *Watch) governed(ctx context.Context) (*verify.Report, *client.Client, *client.Status, error) {
+// verifiedGovernance fetches a governance proof from a node other than the monitored node, and verifies it against
+// the local trust policy. It also returns the source node's client and status.
+func (w *Watch) verifiedGovernance(ctx context.Context) (*verify.Report, *client.Client, *client.Status, error) {
 	nodes, err := health.NodesNow(ctx, w.Client)
 	if err != nil {
 		return nil, nil, nil, err
 	}
-	err = fault.New("unreachable", "", "no other node answers")
+	err = fault.New("unreachable", "", "no other node is responding")
 	for _, n := range nodes {
 		if n.ID == w.ID {
 			continue
@@ -150,12 +150,12 @@ func (w *Watch) governed(ctx context.Context) (*verify.Report, *client.Client, *
 		}
 		r := verify.Verify(data, verify.Options{Policy: w.Policy, Now: w.Now(), Subject: record.Governance})
 		if r.Failure != nil {
-			return nil, nil, nil, fault.Refuse(fault.New(fault.Code(r.Failure), n.ID, "what the node says of the nodes is not proven by the trust policy here").Because(r.Failure).
-				WithHint("compare " + w.PolicyPath + " with the one that the consortium publishes"))
+			return nil, nil, nil, fault.Refuse(fault.New(fault.Code(r.Failure), n.ID, "the node's membership proof does not verify under the local trust policy").Because(r.Failure).
+				WithHint("compare " + w.PolicyPath + " with the policy that the consortium publishes"))
 
 		}
 		if r.Size < w.covered {
-			err = fault.New("behind", n.ID, "it has yet to hear of the record")
+			err = fault.New("behind", n.ID, "the node has not received the record yet")
 			continue
 		}
 		return r, cl, st, nil
@@ -169,38 +169,38 @@ func (w *Watch) status(ctx context.Context, client *client.Client) (*client.Stat
 	return client.Status(ctx)
 }
 
-// joining is one look at a node that joins.
+// joining polls the progress of a joining node once.
 func (w *Watch) joining(ctx context.Context) (done bool, err error) {
-	r, ref, refStatus, err := w.governed(ctx)
+	r, ref, refStatus, err := w.verifiedGovernance(ctx)
 	if err != nil {
 		return false, err
 	}
 	v := r.Governance.Nodes[w.ID]
 	switch {
 	case r.Governance.Gone(w.ID):
-		return false, fault.Refuse(fault.New("node_removed", "", "governance has removed node "+w.ID).WithHint("ids are never used again: register a new one"))
+		return false, fault.Refuse(fault.New("node_removed", "", "governance has removed node "+w.ID).WithHint("IDs are never reused; register a new node"))
 	case v == nil:
-		return false, fault.Refuse(fault.New("node_unknown", "", "governance has registered no node "+w.ID).
-			WithHint("draft node.added with `milepost member propose`, have it signed, and give its file: docs/operations.md, Add a node"))
+		return false, fault.Refuse(fault.New("node_unknown", "", "the log has no registered node "+w.ID).
+			WithHint("draft node.added with `milepost member propose`, collect the signatures, and pass the proposal file; see docs/operations.md"))
 
 	}
 	st, err := w.status(ctx, w.Client.To(v.Address, v.TLS.VKey))
 	at := slices.IndexFunc(refStatus.Peers, func(p client.PeerStatus) bool { return p.Node == w.ID })
 	switch {
-	case err != nil && fault.Code(err) != "forbidden": // it has yet to read in the log whose key this is
-		w.say("%s is registered and does not answer at %s yet (%s). Start it there: milepost node run --node %s", w.ID, v.Address, health.Shortly(err), w.ID)
+	case err != nil && fault.Code(err) != "forbidden": // forbidden: the node has not replicated our key yet
+		w.say("%s is registered but is not responding at %s yet (%s). Start it there: milepost node run --node %s", w.ID, v.Address, health.Shortly(err), w.ID)
 		return false, nil
 	case err != nil || at < 0:
-		w.say("%s answers, and is about to join.", w.ID)
+		w.say("%s is responding and is about to join.", w.ID)
 		return false, nil
 	}
 	if w.target == 0 {
 		w.target = r.Size
 	}
 	if st.Published < w.target {
-		w.say("%s is in Raft and catches up.", w.ID)
+		w.say("%s has joined Raft and is catching up.", w.ID)
 		if w.Draw != nil {
-			w.Draw(w.ID+" catches up", st.TreeSize, w.target)
+			w.Draw(w.ID+" is catching up", st.TreeSize, w.target)
 		}
 		return false, nil
 	}
@@ -209,7 +209,7 @@ func (w *Watch) joining(ctx context.Context) (done bool, err error) {
 		w.EndDraw()
 	}
 	if r.Size < w.size {
-		w.say("%s has caught up; the next tree head is awaited, to compare.", w.ID)
+		w.say("%s has caught up; waiting for the next checkpoint to verify its tree.", w.ID)
 		return false, nil
 	}
 	root, err := (&health.Head{Client: ref, Checkpoint: &r.Head.Checkpoint}).RootAt(ctx, w.size)
@@ -217,15 +217,15 @@ func (w *Watch) joining(ctx context.Context) (done bool, err error) {
 		return false, err
 	}
 	if verify.Hex(root) != w.root {
-		return false, fault.Refuse(fault.New("root_mismatch", "node "+w.ID, fmt.Sprintf("its tree of %d leaves is not that of the log", w.size)).
-			WithHint("don't give it a vote; `milepost audit` where it runs says what is wrong"))
+		return false, fault.Refuse(fault.New("root_mismatch", "node "+w.ID, fmt.Sprintf("its tree of %d leaves does not match the log", w.size)).
+			WithHint("do not promote the node; run `milepost audit` on its machine to find the cause"))
 
 	}
-	w.say("%s has joined: its tree of %d leaves is that of the head which %d of %d nodes signed.", w.ID, w.size, r.Head.Signed, r.Head.Of)
+	w.say("%s has joined: its tree of %d leaves matches the checkpoint that %d of %d nodes signed.", w.ID, w.size, r.Head.Signed, r.Head.Of)
 	if st.Cosigned > 0 {
-		w.say("It cosigns, at size %d the last time.", st.Cosigned)
+		w.say("It last cosigned at size %d.", st.Cosigned)
 	} else {
-		w.say("It is asked to cosign from the next head on.")
+		w.say("It will cosign from the next checkpoint.")
 	}
 	if refStatus.Peers[at].Votes {
 		w.say("It has a vote.")
@@ -235,22 +235,22 @@ func (w *Watch) joining(ctx context.Context) (done bool, err error) {
 	return true, nil
 }
 
-// leaving is one look at a node that leaves.
+// leaving polls the progress of a node's removal once.
 func (w *Watch) leaving(ctx context.Context) (done bool, err error) {
-	r, _, refStatus, err := w.governed(ctx)
+	r, _, refStatus, err := w.verifiedGovernance(ctx)
 	if err != nil {
 		return false, err
 	}
 	if !r.Governance.Gone(w.ID) {
 		if r.Governance.Nodes[w.ID] == nil {
-			return false, fault.Refuse(fault.New("node_unknown", "", "governance has registered no node "+w.ID))
+			return false, fault.Refuse(fault.New("node_unknown", "", "the log has no registered node "+w.ID))
 		}
 		return false, fault.Refuse(fault.New("node_registered", "", "node "+w.ID+" is registered, and no record removes it").
-			WithHint("draft node.removed with `milepost member propose`, have it signed, and give its file: docs/operations.md, Remove a node"))
+			WithHint("draft node.removed with `milepost member propose`, collect the signatures, and pass the proposal file; see docs/operations.md"))
 
 	}
 	if slices.ContainsFunc(refStatus.Peers, func(p client.PeerStatus) bool { return p.Node == w.ID }) {
-		w.say("%s is registered as removed; the leader takes it out of Raft in a moment.", w.ID)
+		w.say("%s is registered as removed; waiting for the leader to remove it from Raft.", w.ID)
 		return false, nil
 	}
 	voters := 0
@@ -262,7 +262,7 @@ func (w *Watch) leaving(ctx context.Context) (done bool, err error) {
 			voters++
 		}
 	}
-	w.say("%s is no node any more: %d are left, %d of them vote, and %d must sign a tree head.", w.ID, len(refStatus.Peers)+1, voters, refStatus.Quorum)
-	w.say("It stops by itself if it runs, and can't be started again. Take it out of everyone's cluster.toml, and publish the\ntrust policy of `milepost cluster policy`.")
+	w.say("%s has been removed: %d nodes remain, %d of them vote, and %d must sign a checkpoint.", w.ID, len(refStatus.Peers)+1, voters, refStatus.Quorum)
+	w.say("The node stops automatically and cannot be restarted. Delete it from every cluster.toml, and\npublish the new trust policy from `milepost cluster policy`.")
 	return true, nil
 }

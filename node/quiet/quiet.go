@@ -1,4 +1,4 @@
-// Package quiet keeps a log readable while something fails again and again.
+// Package quiet collapses repeated warnings and errors in a diagnostic log.
 package quiet
 
 import (
@@ -9,15 +9,15 @@ import (
 	"time"
 )
 
-// Every is how often a warning or an error of one kind is written.
+// Every is the minimum interval between repeats of a warning or error.
 const Every = time.Minute
 
-// maxKinds bounds what is remembered: beyond it lines are written as they come.
+// maxKinds limits the number of distinct messages tracked. Further messages are logged without suppression.
 const maxKinds = 4096
 
-// Handler writes a warning or an error at once, and those of the same kind in the
-// minute after it as one line: the newest, with their number as `repeated`. So the last
-// line about anything tells how it stands. Of one kind are lines with the same words, peer and code.
+// Handler logs the first occurrence of a warning or error immediately. Repeats within the next minute are collapsed
+// into the latest occurrence, with their count in `repeated`, so the log always ends with the current state. A
+// repeat has the same message, peer and code.
 func Handler(h slog.Handler) slog.Handler {
 	return &handler{Handler: h, kinds: &kinds{of: map[string]*kind{}}}
 }
@@ -25,7 +25,7 @@ func Handler(h slog.Handler) slog.Handler {
 type handler struct {
 	slog.Handler
 	kinds *kinds
-	with  string // attributes of the logger, as part of the kind
+	with  string // logger attributes, which form part of the deduplication key
 }
 
 type kinds struct {
@@ -33,13 +33,13 @@ type kinds struct {
 	of map[string]*kind
 }
 
-// kind is what came of a kind since its last line.
+// kind tracks the suppressed repeats of one message.
 type kind struct {
 	held  int
-	write func(held int) // of the newest
+	write func(held int) // logs the latest repeat
 }
 
-// varies is what differs in lines of Raft's own that say the same.
+// varies matches the fields that differ between otherwise identical Raft messages.
 var varies = regexp.MustCompile(`\b(error|backoff time|term|next|previous-index|last-index|last-leader-addr|last-leader-id|time)=("(\\.|[^"])*"|\S*)`)
 
 func (h *handler) Handle(ctx context.Context, r slog.Record) error {
@@ -68,13 +68,13 @@ func (h *handler) Handle(ctx context.Context, r slog.Record) error {
 	}
 	if len(h.kinds.of) < maxKinds {
 		h.kinds.of[name] = &kind{}
-		time.AfterFunc(Every, func() { h.kinds.turn(name) })
+		time.AfterFunc(Every, func() { h.kinds.flush(name) })
 	}
 	return h.Handler.Handle(ctx, r)
 }
 
-// turn writes what was held of a kind, and forgets a kind of which nothing came.
-func (s *kinds) turn(name string) {
+// flush logs a message's suppressed repeats, or stops tracking the message if there were none.
+func (s *kinds) flush(name string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	k := s.of[name]
@@ -84,7 +84,7 @@ func (s *kinds) turn(name string) {
 	}
 	k.write(k.held)
 	k.held, k.write = 0, nil
-	time.AfterFunc(Every, func() { s.turn(name) })
+	time.AfterFunc(Every, func() { s.flush(name) })
 }
 
 func (h *handler) WithAttrs(as []slog.Attr) slog.Handler {

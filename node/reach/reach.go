@@ -1,7 +1,5 @@
-// Package reach connects to a node that is at one of two addresses: the one
-// that the log has registered for it, or that of the cluster file, where a firm
-// writes down that its machines have moved. Whoever tries an address must
-// check by its key that the node is there.
+// Package reach connects to a node at either its registered address or the address in the cluster file, which an
+// operator updates when the node moves. Callers must authenticate the node by its key at either address.
 package reach
 
 import (
@@ -10,12 +8,12 @@ import (
 	"time"
 )
 
-// headStart is how long the first address may take before the other is tried
-// beside it: nothing answers at all where a machine has gone.
+// headStart is the delay before the second address is tried concurrently. A connection to a machine that no longer
+// exists may hang rather than fail.
 const headStart = 300 * time.Millisecond
 
-// Either returns the first connection that try makes, to an address or, if
-// there is one, to the other. The error is that of the address.
+// Either returns the first successful connection to address or other, which may be empty. If both fail, it returns
+// the error for address.
 func Either[C io.Closer](ctx context.Context, address, other string, try func(context.Context, string) (C, error)) (C, error) {
 	if other == "" || other == address {
 		return try(ctx, address)
@@ -43,7 +41,7 @@ func Either[C io.Closer](ctx context.Context, address, other string, try func(co
 		case r := <-results:
 			if trying--; r.err == nil {
 				if trying > 0 {
-					go func() { // the one that is late is not needed
+					go func() { // close the slower connection
 						if late := <-results; late.err == nil {
 							late.conn.Close()
 						}

@@ -11,31 +11,31 @@ import (
 	"github.com/milepost-log/milepost/certs/fault"
 )
 
-// The value of an entry, integers big-endian:
+// An entry is stored as follows, with big-endian integers:
 //
-//	byte 0       version, 1
-//	byte 1       type of the entry, as raft.LogType
+//	byte  0      version, 1
+//	byte  1      entry type, as raft.LogType
 //	bytes 2-9    index, equal to the key
 //	bytes 10-17  term
-//	bytes 18-25  AppendedAt: seconds since 1970 UTC, signed
+//	bytes 18-25  AppendedAt: Unix seconds, signed
 //	bytes 26-29  AppendedAt: nanoseconds, below 10^9
 //	bytes 30-33  length of Extensions
 //	             Extensions, Data
-//	last 4       CRC-32C of all before: BoltDB has none for its pages
+//	last 4       CRC-32C of the preceding bytes, as bbolt data pages have no checksum
 const (
 	codecVersion = 1
 	headerSize   = 34
 	// SumSize is the number of bytes of the checksum that ends an entry.
 	SumSize = 4
 
-	// MaxEntry is the largest size in bytes of a stored entry. A batch
-	// closes at 256 KiB; this only bounds what a broken peer can store.
+	// MaxEntry is the size limit for a stored entry, in bytes. Batches are limited to about 256 KiB, so this only
+	// guards against a faulty peer.
 	MaxEntry = 64 << 20
 )
 
 var castagnoli = crc32.MakeTable(crc32.Castagnoli)
 
-// encode writes an entry. The location of AppendedAt is not kept.
+// encode serialises an entry. The time zone of AppendedAt is not stored.
 func encode(l *raft.Log) []byte {
 	b := make([]byte, headerSize, headerSize+len(l.Extensions)+len(l.Data)+SumSize)
 	b[0], b[1] = codecVersion, byte(l.Type)
@@ -48,16 +48,15 @@ func encode(l *raft.Log) []byte {
 	return binary.BigEndian.AppendUint32(b, crc32.Checksum(b, castagnoli))
 }
 
-// decode reads the entry that stands at index. The entry is made of the
-// bytes of b. Empty Extensions and Data come back as nil.
+// decode parses the entry stored at index. The result aliases b. Empty Extensions and Data are returned as nil.
 func decode(index uint64, b []byte) (*raft.Log, error) {
 	if n := len(b) - SumSize; n >= headerSize && binary.BigEndian.Uint32(b[n:]) != crc32.Checksum(b[:n], castagnoli) {
-		return nil, corrupt(fmt.Sprintf("entry %d does not fit its checksum", index))
+		return nil, corrupt(fmt.Sprintf("entry %d does not match its checksum", index))
 	}
 	return decodeBody(index, b)
 }
 
-// decodeBody is decode for bytes whose checksum is passed over.
+// decodeBody is like decode, but ignores the checksum.
 func decodeBody(index uint64, b []byte) (*raft.Log, error) {
 	bad := func(why string) (*raft.Log, error) {
 		return nil, corrupt(fmt.Sprintf("entry %d %s", index, why))
@@ -67,7 +66,7 @@ func decodeBody(index uint64, b []byte) (*raft.Log, error) {
 	}
 	body := b[:len(b)-SumSize]
 	if body[0] != codecVersion {
-		return bad(fmt.Sprintf("has version %d; this program reads %d", body[0], codecVersion))
+		return bad(fmt.Sprintf("has version %d; this binary supports %d", body[0], codecVersion))
 	}
 	ext := uint64(binary.BigEndian.Uint32(body[30:]))
 	nanos := binary.BigEndian.Uint32(body[26:])
@@ -81,7 +80,7 @@ func decodeBody(index uint64, b []byte) (*raft.Log, error) {
 		AppendedAt: time.Unix(int64(binary.BigEndian.Uint64(body[18:])), int64(nanos)).UTC(),
 	}
 	if l.Index != index {
-		return bad(fmt.Sprintf("says it is entry %d", l.Index))
+		return bad(fmt.Sprintf("contains index %d", l.Index))
 	}
 	rest := body[headerSize:len(body):len(body)]
 	if ext > 0 {
@@ -96,14 +95,14 @@ func decodeBody(index uint64, b []byte) (*raft.Log, error) {
 	return l, nil
 }
 
-// checkShape refuses what Raft would panic on or has long abandoned, so that
-// no peer can stop all nodes for good with one entry in their logs.
+// checkShape rejects obsolete entry types and entries that would make Raft panic. Otherwise one replicated entry
+// could permanently crash every node.
 func checkShape(l *raft.Log) error {
 	bad := func(why string) error {
 		return fault.New("ledger_entry", "", fmt.Sprintf("a ledger entry at index %d %s", l.Index, why))
 	}
 	if l.Index == 0 || l.Term == 0 {
-		return bad(fmt.Sprintf("of term %d", l.Term))
+		return bad(fmt.Sprintf("has an invalid index or term (term %d)", l.Term))
 	}
 	if len(l.Data) > MaxEntry-headerSize-SumSize-len(l.Extensions) {
 		return bad(fmt.Sprintf("is larger than %d bytes", MaxEntry))
@@ -112,7 +111,7 @@ func checkShape(l *raft.Log) error {
 	case raft.LogCommand, raft.LogNoop, raft.LogBarrier:
 	case raft.LogConfiguration:
 		if !isConfiguration(l.Data) {
-			return bad("holds no configuration that can be read")
+			return bad("contains an invalid configuration")
 		}
 	default:
 		return bad(fmt.Sprintf("has type %d", uint8(l.Type)))
@@ -120,8 +119,8 @@ func checkShape(l *raft.Log) error {
 	return nil
 }
 
-// isConfiguration reports whether raft.DecodeConfiguration, which panics on
-// what it can't read, reads b as a configuration with at least one voter.
+// isConfiguration reports whether b encodes a Raft configuration with at least one voter. raft.DecodeConfiguration
+// panics on invalid input.
 func isConfiguration(b []byte) (ok bool) {
 	defer func() {
 		if recover() != nil {
@@ -138,5 +137,5 @@ func isConfiguration(b []byte) (ok bool) {
 
 func corrupt(what string) *fault.Error {
 	return fault.New("ledger_corrupt", "", "the ledger is damaged: "+what).
-		WithHint("`milepost node check` names what is damaged; docs/operations.md, A damaged node, says what to do")
+		WithHint("run `milepost node check` to locate the damage, and see docs/operations.md for the remedy")
 }

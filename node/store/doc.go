@@ -1,48 +1,38 @@
-// Package store keeps the ledger: the Raft log, and Raft's own few values,
-// in one BoltDB file, raft.db.
+// Package store persists the ledger (the Raft log) and Raft's stable state in one bbolt file, raft.db.
 //
-// The Raft log is never compacted: it is where the bytes of every record
-// live, and everything else a node has on disk can be rebuilt from it. So
-// this store is stricter than Raft asks for.
+// The ledger is never compacted. It holds the bytes of every record, and the node's tree can be rebuilt from it, so
+// this store is stricter than Raft requires.
 //
-// It promises:
-//   - what StoreLogs, DeleteRange and Set accepted is synced to disk before
-//     they return; a call is stored as a whole or not at all;
-//   - entries stand at 1, 2, 3, ... without a gap, terms never fall, and each
-//     entry is of a type and shape that Raft can apply. A leader, broken or
-//     hostile, that sends something else is refused before it is stored;
-//   - an entry that was committed or applied is never deleted, even if the
-//     tree that was built from it is lost: see Store.Floor;
-//   - a damaged entry is an error (ledger_corrupt), never other bytes;
-//   - after a failed commit no further write is accepted, since nobody can
-//     say what reached the disk: the process is expected to end.
+// # Guarantees
 //
-// It assumes that fdatasync keeps its word, and one process per data
-// directory, which the lock on the file enforces.
+//   - StoreLogs, DeleteRange and Set are atomic, and sync to disk before returning.
+//   - Indices are contiguous from 1, terms never decrease, and Raft can apply every entry. Anything else from a
+//     faulty or hostile leader is rejected before it is stored.
+//   - A committed or applied entry is never deleted, even if the tree built from it is lost; see Store.Floor.
+//   - Reading a corrupt entry returns ledger_corrupt rather than incorrect data.
+//   - After a failed commit, the state on disk is unknown, so all further writes fail. The process should exit.
 //
-// It leaves to others: what an entry means and whether its time is sound
-// (Config.Check), when to end or restart Raft (Config.Failed), snapshots
-// (there are none; Snapshots tells Raft where the tree stands) and backups.
+// # Assumptions
 //
-// # Waiting in StoreLogs
+// The disk honours fdatasync. One process uses each data directory, which a file lock enforces.
 //
-// Raft hands committed entries to the state machine through a queue of 128
-// rounds, which holds their bytes in memory. A node that catches up stores
-// faster than it checks signatures, so StoreLogs waits while more than
-// Config.MaxUnapplied bytes are committed, hence queued, but not applied.
+// The caller validates entry contents and timestamps (Config.Check), stops or restarts Raft after errors
+// (Config.Failed), and manages backups. There are no Raft snapshots: Snapshots only reports the tree's position.
 //
-// Only those count, for a reason: entries that are stored but not committed
-// commit through messages that Raft's one main loop handles, and that loop
-// is the caller of StoreLogs; to wait for them would be to wait for oneself.
-// Whatever is at or below the commit index, however, the same loop has
-// already put into the queue, and the state machine empties the queue on its
-// own. So a wait ends as long as applying never waits for Raft. Entries that
-// await their commit are on disk, not in memory.
+// # Backpressure in StoreLogs
 //
-// Should the state machine stall all the same, a wait ends after
-// Config.MaxWait and the entries are stored: Raft's own queue then holds the
-// line. Store.Throttle(false) and Close end all waits; call the former
-// before raft.Shutdown, which stops the state machine and then waits for the
-// main loop. On a follower heartbeats bypass the main loop, so a wait does
-// not cost the leader its lease; on a leader it slows the proposals.
+// Raft passes committed entries to the state machine through an in-memory queue of 128 batches. A node that is
+// catching up stores entries faster than it verifies their signatures, so StoreLogs blocks while more than
+// Config.MaxUnapplied bytes are committed but not applied.
+//
+// Uncommitted entries are not counted. They are on disk rather than in memory, and committing them requires Raft's
+// main loop, which is also the caller of StoreLogs, so waiting for them would deadlock. Committed entries are
+// already queued, and the state machine drains them independently as long as it never waits for Raft.
+//
+// If the state machine stalls, StoreLogs proceeds after Config.MaxWait, and Raft's own queue limit applies.
+// Store.Throttle(false) and Close release all waiters. Call Throttle(false) before raft.Shutdown, which stops the
+// state machine and then waits for the main loop.
+//
+// Heartbeats bypass the main loop, so a blocked follower does not cost the leader its lease. On the leader, blocking
+// slows proposals.
 package store

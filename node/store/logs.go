@@ -50,25 +50,24 @@ func (s *Store) LastIndex() (uint64, error) {
 	return s.last, nil
 }
 
-// Last is the newest entry's index and term; 0 for none.
+// Last returns the last entry's index and term, or zeros if the ledger is empty.
 func (s *Store) Last() (index, term uint64) {
 	s.mu.RLock()
 	defer s.mu.RUnlock()
 	return s.last, s.lastTerm
 }
 
-// Floor returns an index at or below which every entry is known, on disk and
-// from this file alone, to have been applied once. It lags behind the state
-// machine by a call of StoreLogs or so, and is what protects the ledger
-// while a lost tree is being rebuilt and the applied index starts from 0.
+// Floor returns a lower limit on the applied index that is persisted in this file. It lags the state machine by
+// about one StoreLogs call. It protects applied entries from deletion while a lost tree is being rebuilt from index
+// 0.
 func (s *Store) Floor() uint64 {
 	s.mu.RLock()
 	defer s.mu.RUnlock()
 	return s.floor
 }
 
-// GetLog reads the entry at index into log; raft.ErrLogNotFound if there is
-// none, code ledger_corrupt if it is damaged.
+// GetLog reads the entry at index into log. It returns raft.ErrLogNotFound for a missing entry and ledger_corrupt
+// for a corrupt entry.
 func (s *Store) GetLog(index uint64, log *raft.Log) error {
 	l, err := s.Entry(index)
 	if err == nil {
@@ -77,8 +76,7 @@ func (s *Store) GetLog(index uint64, log *raft.Log) error {
 	return err
 }
 
-// Entry returns the entry at index, which belongs to the caller. Errors are
-// those of GetLog.
+// Entry returns a copy of the entry at index. It returns the same errors as GetLog.
 func (s *Store) Entry(index uint64) (own *raft.Log, err error) {
 	err = s.Read(index, func(l *raft.Log) {
 		l.Data, l.Extensions = bytes.Clone(l.Data), bytes.Clone(l.Extensions)
@@ -87,8 +85,8 @@ func (s *Store) Entry(index uint64) (own *raft.Log, err error) {
 	return own, err
 }
 
-// Read shows fn the entry at index in the pages of the database: fn copies what it
-// wants to keep. Errors are those of GetLog.
+// Read calls fn with the entry at index, without copying it. The entry's bytes are valid only during the call. Read
+// returns the same errors as GetLog.
 func (s *Store) Read(index uint64, fn func(*raft.Log)) error {
 	last, _ := s.LastIndex()
 	if index == 0 || index > last {
@@ -104,7 +102,7 @@ func (s *Store) Read(index uint64, fn func(*raft.Log)) error {
 			}
 			return err
 		}
-		// Truncated since the look above, or lost from the middle?
+		// Distinguish a concurrent truncation from a gap in the ledger.
 		if k, _ := b.Cursor().Last(); k == nil || number(k) < index {
 			return raft.ErrLogNotFound
 		}
@@ -119,9 +117,8 @@ func (s *Store) Read(index uint64, fn func(*raft.Log)) error {
 // StoreLog stores one entry.
 func (s *Store) StoreLog(log *raft.Log) error { return s.StoreLogs([]*raft.Log{log}) }
 
-// StoreLogs stores entries, which must follow the last one, in one synced
-// transaction. It may wait first: see the package. Codes: ledger_order,
-// ledger_entry, disk_full, and those of Config.Check.
+// StoreLogs appends entries in one synced transaction. It may block first; see the package documentation. It fails
+// with ledger_order, ledger_entry, disk_full or an error from Config.Check.
 func (s *Store) StoreLogs(logs []*raft.Log) error {
 	if len(logs) == 0 {
 		return nil
@@ -147,17 +144,17 @@ func (s *Store) StoreLogs(logs []*raft.Log) error {
 	if s.cfg.Storing != nil {
 		s.cfg.Storing(before, beforeTerm, logs)
 	}
-	// Never above what is stored: the mark must hold when read back.
+	// The floor must not exceed the entries already stored, or Open would reject the file.
 	floor = max(floor, min(s.applied(), logs[0].Index-1))
 	err := s.update(func(tx *bolt.Tx) error {
 		b := tx.Bucket(logBucket)
-		b.FillPercent = 1 // keys only ever rise: leave no room in a page
+		b.FillPercent = 1 // keys only increase, so pages can be filled completely
 		for i, l := range logs {
 			if err := b.Put(key(l.Index), values[i]); err != nil {
 				return fmt.Errorf("store ledger entry %d: %w", l.Index, err)
 			}
 		}
-		// Costs no page: the bucket is small enough to lie in its parent.
+		// This writes no extra page, because the small bucket is stored inline in its parent.
 		return tx.Bucket(metaBucket).Put(floorKey, key(floor))
 	})
 	if err != nil {
@@ -174,7 +171,7 @@ func (s *Store) StoreLogs(logs []*raft.Log) error {
 	return nil
 }
 
-// check judges one entry that is to follow entry last of that term.
+// check validates an entry, given the index and term of its predecessor.
 func (s *Store) check(l *raft.Log, last, term uint64) error {
 	if l.Index != last+1 || l.Term < term {
 		return fault.New("ledger_order", "", fmt.Sprintf("entry %d of term %d can't follow entry %d of term %d", l.Index, l.Term, last, term))
@@ -191,9 +188,8 @@ func (s *Store) check(l *raft.Log, last, term uint64) error {
 	return nil
 }
 
-// DeleteRange deletes the entries from lo to hi, which must reach to the
-// end: a follower's tail that lost against another leader's. It refuses to
-// delete what was committed or applied (code ledger_rewrite).
+// DeleteRange deletes entries lo to hi, which must extend to the end of the ledger. Raft uses it to remove a
+// follower's conflicting tail. Deleting a committed or applied entry fails with ledger_rewrite.
 func (s *Store) DeleteRange(lo, hi uint64) error {
 	s.writing.Lock()
 	defer s.writing.Unlock()
@@ -205,12 +201,12 @@ func (s *Store) DeleteRange(lo, hi uint64) error {
 	}
 	if kept := max(floor, s.applied(), s.committed()); lo <= kept {
 		s.Counters.Refused.Add(1)
-		return s.failed(fault.New("ledger_rewrite", "", fmt.Sprintf("entries %d to %d are to be replaced, but all up to %d are final", lo, hi, kept)).
-			WithHint("the leader's ledger and this one differ where both were final: compare the nodes' tree heads before anything else"))
+		return s.failed(fault.New("ledger_rewrite", "", fmt.Sprintf("cannot replace entries %d to %d: all entries up to %d are final", lo, hi, kept)).
+			WithHint("the leader's ledger conflicts with this node's final entries; compare the nodes' checkpoints first"))
 	}
 	if hi < last {
 		s.Counters.Refused.Add(1)
-		return s.failed(fault.New("ledger_order", "", fmt.Sprintf("to delete entries %d to %d would leave a gap before entry %d", lo, hi, last)))
+		return s.failed(fault.New("ledger_order", "", fmt.Sprintf("deleting entries %d to %d would leave a gap before entry %d", lo, hi, last)))
 	}
 	var term uint64
 	err := s.update(func(tx *bolt.Tx) error {

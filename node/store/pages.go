@@ -10,17 +10,17 @@ import (
 	"os"
 )
 
-// The file format of bbolt, as far as a walk through its pages needs it; all
-// integers in the byte order of the machine that wrote it, taken to be
-// little-endian.
+// These constants describe the parts of the bbolt file format needed to walk its pages. bbolt uses native byte
+// order, which is assumed to be little-endian.
 //
-//	page     uint64 id || uint16 flags || uint16 count || uint32 overflow || elements || keys and values
-//	branch   uint32 pos || uint32 key size || uint64 page
-//	leaf     uint32 flags || uint32 pos || uint32 key size || uint32 value size
-//	bucket   uint64 root page, 0 for one that stands inline || uint64 sequence || inline page
-//	meta     uint32 magic, version, page size, flags || bucket root || uint64 freelist, high water, transaction, FNV-1a of all before
+//	page    uint64 id || uint16 flags || uint16 count || uint32 overflow || elements || keys and values
+//	branch  uint32 pos || uint32 key size || uint64 page
+//	leaf    uint32 flags || uint32 pos || uint32 key size || uint32 value size
+//	bucket  uint64 root page (0 if inline) || uint64 sequence || inline page
+//	meta    uint32 magic, version, page size, flags || bucket root ||
+//	        uint64 freelist, high water, transaction, FNV-1a checksum
 //
-// A position is counted from the element itself.
+// pos is relative to the start of its element.
 const (
 	boltMagic    = 0xED0CDAED
 	boltVersion  = 2
@@ -35,18 +35,16 @@ const (
 	bucketLeaf   = 0x01
 )
 
-// What a page may hold with its overflow, in bytes: a flipped bit must not
-// have the walk ask for all memory there is.
+// Size limits for a page and its overflow, in bytes, so that a flipped bit cannot cause a huge allocation.
 const (
 	maxPageBytes = 2 * MaxEntry
 	maxFreelist  = 4 << 30 // 8 bytes for each free page
 )
 
-// CheckPages walks all pages of a bbolt file that nobody writes to, without
-// bbolt: each must be what it says it is, its elements within it, its keys in
-// order and between those of its parent, and reached once. bbolt trusts all
-// that; a flipped page number can lead it in a circle that no recover ends.
-// It says nothing about values. The error says the page.
+// CheckPages validates the structure of a bbolt file without using bbolt. The file must not be open for writing.
+// Each page must have the right ID and type, contain its elements, have sorted keys within its parent's range, and
+// be reachable only once. bbolt assumes all this, and a corrupt page number can send it into an endless loop. Values
+// are not checked. The error identifies the page.
 func CheckPages(path string) error {
 	f, err := os.Open(path)
 	if err != nil {
@@ -57,9 +55,8 @@ func CheckPages(path string) error {
 	return w.run()
 }
 
-// Hold keeps other processes from writing to a bbolt file, without reading
-// more of it than its meta pages, until release is called. Codes: data_in_use,
-// ledger_corrupt if neither meta page is whole.
+// Hold locks a bbolt file against writers until release is called, reading only its meta pages. It fails with
+// data_in_use, or with ledger_corrupt if both meta pages are invalid.
 func Hold(path string) (release func() error, err error) {
 	db, err := openBolt(path, Config{ReadOnly: true})
 	if err != nil {
@@ -70,12 +67,12 @@ func Hold(path string) (release func() error, err error) {
 
 type pageWalk struct {
 	f    *os.File
-	size int    // of a page, bytes
-	high uint64 // pages from here on are not in use
+	size int    // page size in bytes
+	high uint64 // high-water mark: the first unused page
 	seen []uint64
 }
 
-var errPages = errors.New("its pages do not fit together")
+var errPages = errors.New("invalid page structure")
 
 func badPage(id uint64, format string, args ...any) error {
 	return fmt.Errorf("%w: page %d %s", errPages, id, fmt.Sprintf(format, args...))
@@ -99,9 +96,9 @@ func (w *pageWalk) run() error {
 	case err != nil:
 		return fmt.Errorf("check the pages: %w", err)
 	case !found || w.size < 512 || w.size > 1<<16:
-		return fmt.Errorf("%w: neither of its meta pages is whole", errPages)
+		return fmt.Errorf("%w: both meta pages are invalid", errPages)
 	case w.high > uint64(info.Size())/uint64(w.size):
-		return fmt.Errorf("%w: it has %d bytes and should have %d pages of %d", errPages, info.Size(), w.high, w.size)
+		return fmt.Errorf("%w: the file has %d bytes but should have %d pages of %d bytes", errPages, info.Size(), w.high, w.size)
 	}
 	w.seen = make([]uint64, w.high/64+1)
 	if freelist != noFreelist {
@@ -116,12 +113,11 @@ func (w *pageWalk) run() error {
 	return w.walk(root, nil, nil)
 }
 
-// metas hands fn what stands in each of the two meta pages; it is an error if
-// one is not whole.
+// metas calls fn with the contents of each meta page. It fails if either page is invalid.
 func (w *pageWalk) metas(fn func(m []byte)) error {
 	head := make([]byte, 4096)
 	if _, err := w.f.ReadAt(head, 0); err != nil {
-		return fmt.Errorf("%w: it is too short", errPages)
+		return fmt.Errorf("%w: the file is too short", errPages)
 	}
 	for _, at := range []int64{0, int64(w.pageSize(head))} {
 		m := make([]byte, 80)
@@ -132,17 +128,16 @@ func (w *pageWalk) metas(fn func(m []byte)) error {
 		sum := fnv.New64a()
 		sum.Write(m[:56])
 		if binary.LittleEndian.Uint32(m) != boltMagic || binary.LittleEndian.Uint32(m[4:]) != boltVersion || binary.LittleEndian.Uint64(m[56:]) != sum.Sum64() {
-			// bbolt would take the other one, and be a transaction behind.
-			return fmt.Errorf("%w: its meta page at byte %d is not whole", errPages, at)
+			// bbolt would fall back to the other meta page, and could lose a transaction.
+			return fmt.Errorf("%w: the meta page at byte %d is invalid", errPages, at)
 		}
 		fn(m)
 	}
 	return nil
 }
 
-// CheckMetas reads the two meta pages of a bbolt file, and nothing else. If
-// one is not whole bbolt opens the file by the other one in silence, and at
-// its next commit writes over the broken one.
+// CheckMetas validates only the two meta pages of a bbolt file. If one is corrupt, bbolt silently uses the other and
+// overwrites the evidence at its next commit.
 func CheckMetas(path string) error {
 	f, err := os.Open(path)
 	if err != nil {
@@ -152,7 +147,7 @@ func CheckMetas(path string) error {
 	return (&pageWalk{f: f}).metas(func([]byte) {})
 }
 
-// pageSize is what a file's first meta page says, if that can be believed.
+// pageSize returns the page size in the first meta page if it is plausible, and the system page size otherwise.
 func (w *pageWalk) pageSize(head []byte) int {
 	n := int(binary.LittleEndian.Uint32(head[pageHeader+8:]))
 	if n < 512 || n > 1<<16 || n&(n-1) != 0 {
@@ -161,7 +156,7 @@ func (w *pageWalk) pageSize(head []byte) int {
 	return n
 }
 
-// read returns a page with its overflow, and notes that it was reached.
+// read returns a page with its overflow, and marks it as visited.
 func (w *pageWalk) read(id uint64) ([]byte, error) {
 	if id < 2 || id >= w.high {
 		return nil, badPage(id, "is outside the file")
@@ -172,7 +167,7 @@ func (w *pageWalk) read(id uint64) ([]byte, error) {
 	}
 	over := uint64(binary.LittleEndian.Uint32(head[12:]))
 	if got := binary.LittleEndian.Uint64(head); got != id {
-		return nil, badPage(id, "says it is page %d", got)
+		return nil, badPage(id, "has page ID %d in its header", got)
 	}
 	most := uint64(maxPageBytes)
 	if binary.LittleEndian.Uint16(head[8:]) == freelistPage {
@@ -194,11 +189,11 @@ func (w *pageWalk) read(id uint64) ([]byte, error) {
 	return p, nil
 }
 
-// checkFreelist refuses a list that names pages outside the file or twice:
-// bbolt would hand out a page that is in use.
+// checkFreelist rejects out-of-range and duplicate free pages, which could make bbolt allocate a page that is in
+// use.
 func (w *pageWalk) checkFreelist(id uint64, p []byte) error {
 	if flags := binary.LittleEndian.Uint16(p[8:]); flags != freelistPage {
-		return badPage(id, "is no list of free pages")
+		return badPage(id, "is not a freelist")
 	}
 	n, at := uint64(binary.LittleEndian.Uint16(p[10:])), pageHeader
 	if n == 0xFFFF {
@@ -217,8 +212,7 @@ func (w *pageWalk) checkFreelist(id uint64, p []byte) error {
 	return nil
 }
 
-// walk checks the tree below a page, whose keys must be from low to below
-// high; nil is no bound.
+// walk checks the subtree under a page, whose keys must be in [low, high). A nil limit is ignored.
 func (w *pageWalk) walk(id uint64, low, high []byte) error {
 	p, err := w.read(id)
 	if err != nil {
@@ -229,14 +223,14 @@ func (w *pageWalk) walk(id uint64, low, high []byte) error {
 
 func (w *pageWalk) elements(id uint64, p []byte, low, high []byte) error {
 	if len(p) < pageHeader {
-		return badPage(id, "holds a bucket that is cut short")
+		return badPage(id, "contains a truncated bucket")
 	}
 	flags, count := binary.LittleEndian.Uint16(p[8:]), int(binary.LittleEndian.Uint16(p[10:]))
 	if flags != branchPage && flags != leafPage {
 		return badPage(id, "has the unexpected type %x", flags)
 	}
 	if pageHeader+count*elementSize > len(p) || flags == branchPage && count == 0 {
-		return badPage(id, "is said to hold %d elements", count)
+		return badPage(id, "has an invalid element count of %d", count)
 	}
 	at := func(i int) (from uint64, e, k, v []byte, err error) {
 		base := pageHeader + i*elementSize
@@ -247,7 +241,7 @@ func (w *pageWalk) elements(id uint64, p []byte, low, high []byte) error {
 		}
 		from = uint64(base) + pos
 		if pos < uint64((count-i)*elementSize) || from+ksize+vsize > uint64(len(p)) {
-			return 0, nil, nil, nil, badPage(id, "has element %d outside itself", i)
+			return 0, nil, nil, nil, badPage(id, "has element %d out of range", i)
 		}
 		return from, e, p[from : from+ksize], p[from+ksize : from+ksize+vsize], nil
 	}
@@ -259,11 +253,10 @@ func (w *pageWalk) elements(id uint64, p []byte, low, high []byte) error {
 			return err
 		}
 		if from != next {
-			return badPage(id, "has element %d at byte %d, the one before ends at %d", i, from, next)
+			return badPage(id, "has element %d at byte %d, but the previous element ends at %d", i, from, next)
 		}
 		next += uint64(len(k) + len(v))
-		// The first key of a branch may be above the least one below it, never
-		// the other way round; a leaf's must keep to both bounds.
+		// Keys must be strictly increasing and within the range given by the parent branch.
 		if i > 0 && bytes.Compare(before, k) >= 0 || high != nil && bytes.Compare(k, high) >= 0 || low != nil && bytes.Compare(k, low) < 0 {
 			return badPage(id, "has the key of element %d out of order", i)
 		}
@@ -290,7 +283,7 @@ func (w *pageWalk) elements(id uint64, p []byte, low, high []byte) error {
 
 func (w *pageWalk) bucket(id uint64, v []byte) error {
 	if len(v) < bucketHeader {
-		return badPage(id, "holds a bucket that is cut short")
+		return badPage(id, "contains a truncated bucket")
 	}
 	if root := binary.LittleEndian.Uint64(v); root != 0 {
 		return w.walk(root, nil, nil)

@@ -12,20 +12,16 @@ import (
 	"github.com/milepost-log/milepost/certs/fault"
 )
 
-// A damaged entry can be written anew in place, because nothing of it is
-// decided here: the caller has found the same bytes elsewhere and held them
-// against the tree. What makes it sound:
-//   - only an entry that can't be read is ever replaced, and only by one of
-//     the same index and length, so that no entry becomes another one;
-//   - only while its key and both neighbours' keys stand where they should:
-//     damage in the structure of a page, not in a value, is not mended here,
-//     for bbolt would spread it;
-//   - bbolt writes the value to a fresh page, in a synced transaction, so a
-//     crash leaves the damaged entry or the mended one.
+// A corrupt entry can be repaired in place once the caller has fetched a copy and verified it against the tree. The
+// repair is safe for these reasons:
+//   - Only an unreadable entry is replaced, and only by an entry with the same index and length.
+//   - The entry's key and both neighbouring keys must be intact. Structural page damage is not repaired, because
+//     bbolt would propagate it.
+//   - bbolt writes the value to a new page in a synced transaction, so a crash leaves either the corrupt entry or
+//     the repaired entry.
 
-// Salvage returns what can be read of an entry without trusting it: its
-// stored bytes, and the entry that they decode to if their checksum is
-// passed over; nil if they decode to none.
+// Salvage returns an entry's unverified bytes, and the result of decoding them while ignoring the checksum. l is nil
+// if they cannot be decoded.
 func (s *Store) Salvage(index uint64) (stored []byte, l *raft.Log, err error) {
 	err = s.view(func(tx *bolt.Tx) error {
 		stored = bytes.Clone(tx.Bucket(logBucket).Get(key(index)))
@@ -38,7 +34,7 @@ func (s *Store) Salvage(index uint64) (stored []byte, l *raft.Log, err error) {
 	return stored, l, nil
 }
 
-// Stored returns the stored form of an entry, checked as Entry does.
+// Stored returns the encoded form of an entry after verifying its checksum.
 func (s *Store) Stored(index uint64) ([]byte, error) {
 	l, err := s.Entry(index)
 	if err != nil {
@@ -47,12 +43,11 @@ func (s *Store) Stored(index uint64) ([]byte, error) {
 	return encode(l), nil
 }
 
-// Parse reads the stored form of the entry at index. Code ledger_corrupt.
+// Parse decodes the stored form of the entry at index. It fails with ledger_corrupt.
 func Parse(index uint64, stored []byte) (*raft.Log, error) { return decode(index, bytes.Clone(stored)) }
 
-// SameSum reports whether the checksum that a damaged entry carries is that
-// of another's stored form: then that is what once was stored, or the
-// checksum was chosen so.
+// SameSum reports whether stored matches the checksum in the damaged entry. A match indicates the original contents,
+// but is not proof, because a CRC can be forged.
 func SameSum(damaged, stored []byte) bool {
 	if len(damaged) != len(stored) || len(stored) < SumSize {
 		return false
@@ -61,16 +56,15 @@ func SameSum(damaged, stored []byte) bool {
 	return binary.BigEndian.Uint32(damaged[len(body):]) == crc32.Checksum(body, castagnoli)
 }
 
-// Repair replaces a damaged entry that was applied by the stored form of the
-// same entry. Codes: ledger_repair (it is not one that can be replaced),
-// ledger_corrupt, disk_full.
+// Repair replaces a corrupt, already applied entry with an intact encoded copy. It fails with ledger_repair if the
+// entry is not eligible, or with ledger_corrupt or disk_full.
 func (s *Store) Repair(index uint64, stored []byte) error {
 	if _, err := decode(index, stored); err != nil {
 		return err
 	}
 	refuse := func(why string) error {
 		return fault.New("ledger_repair", "", fmt.Sprintf("entry %d of the ledger cannot be repaired in place: %s", index, why)).
-			WithHint("replace the node: docs/operations.md, A damaged node")
+			WithHint("replace the node; see docs/operations.md")
 	}
 	if index > s.applied() {
 		return refuse("it was not applied yet")
@@ -88,7 +82,7 @@ func (s *Store) Repair(index uint64, stored []byte) error {
 			return refuse("it is not damaged")
 		}
 		if len(v) != len(stored) {
-			return refuse("the other has another length")
+			return refuse("the replacement has a different length")
 		}
 		if next, _ := c.Next(); next == nil && index != s.last || next != nil && !bytes.Equal(next, key(index+1)) {
 			return refuse("the next entry is not where it should be")

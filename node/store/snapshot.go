@@ -8,9 +8,8 @@ import (
 	bolt "go.etcd.io/bbolt"
 )
 
-// Snapshot is the ledger as of one moment, for a backup: it doesn't change
-// while the store goes on. While it is held the file grows, since no page
-// that it sees is used again.
+// Snapshot is an immutable view of the ledger, used for backups. It prevents page reuse, so the file grows while it
+// is held.
 type Snapshot struct {
 	Last  uint64 // index of the last entry
 	Floor uint64 // see Store.Floor
@@ -18,7 +17,7 @@ type Snapshot struct {
 	tx *bolt.Tx
 }
 
-// Snapshot begins one, which the caller must release.
+// Snapshot returns a snapshot, which the caller must release.
 func (s *Store) Snapshot() (*Snapshot, error) {
 	tx, err := s.db.Begin(false)
 	if err != nil {
@@ -43,7 +42,7 @@ func (s *Store) Snapshot() (*Snapshot, error) {
 // Size is the number of bytes that WriteTo writes.
 func (s *Snapshot) Size() int64 { return s.tx.Size() }
 
-// WriteTo writes a file that Open opens.
+// WriteTo writes a complete ledger file.
 func (s *Snapshot) WriteTo(w io.Writer) (int64, error) {
 	n, err := s.tx.WriteTo(w)
 	if err != nil {
@@ -53,18 +52,16 @@ func (s *Snapshot) WriteTo(w io.Writer) (int64, error) {
 }
 
 // Release ends the snapshot.
-func (s *Snapshot) Release() { s.tx.Rollback() } // a read transaction: nothing can fail
+func (s *Snapshot) Release() { s.tx.Rollback() } // cannot fail for a read transaction
 
-// Disown makes a copied ledger that of another node, which has voted for
-// nobody: Raft's vote is forgotten, its term is kept. Entries above keep, and
-// above what is known to have been applied, are dropped: they were the other
-// node's to store, not this one's.
+// Disown prepares a copied ledger for use by a different node. It clears the Raft vote but retains the term. It also
+// drops entries beyond both keep and the floor, because only the original node acknowledged them.
 func (s *Store) Disown(keep uint64) error {
 	s.writing.Lock()
 	err := s.update(func(tx *bolt.Tx) error {
 		for _, k := range []string{"LastVoteTerm", "LastVoteCand"} {
 			if err := tx.Bucket(stableBucket).Delete([]byte(k)); err != nil {
-				return fmt.Errorf("forget the vote: %w", err)
+				return fmt.Errorf("clear the vote: %w", err)
 			}
 		}
 		return nil

@@ -7,21 +7,19 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// ErrNoSnapshots is returned for what would take, read or send a snapshot:
-// the ledger is never compacted, so nothing ever needs one.
+// ErrNoSnapshots is returned by any attempt to create or open a Raft snapshot. The ledger is never compacted, so
+// snapshots are never needed.
 var ErrNoSnapshots = errors.New("there are no snapshots: the ledger holds everything")
 
-// Applied is where the tree stands: what a snapshot of it would be labelled
-// with.
+// Applied describes the tree's position in the form of Raft snapshot metadata.
 type Applied struct {
-	Index, Term        uint64 // of the last ledger entry in the tree; Index 0 for none
+	Index, Term        uint64 // last applied ledger entry; Index is 0 for an empty tree
 	Configuration      raft.Configuration
 	ConfigurationIndex uint64
 }
 
-// Snapshots tells Raft at its start which entries the tree already has, so
-// that none is applied twice. Raft's NoSnapshotRestoreOnStart must be set,
-// SnapshotThreshold and TrailingLogs be math.MaxUint64.
+// Snapshots reports the tree's position to Raft at startup, so that no entry is applied twice. Raft must be
+// configured with NoSnapshotRestoreOnStart, and with SnapshotThreshold and TrailingLogs set to math.MaxUint64.
 type Snapshots struct {
 	Applied func() (Applied, error)
 }

@@ -15,7 +15,7 @@ var _ raft.StableStore = (*Store)(nil)
 // text.
 var ErrNotFound = errors.New("not found")
 
-// Set keeps a value of Raft's own, such as its vote. It is synced.
+// Set durably stores a Raft value, such as the vote.
 func (s *Store) Set(key, val []byte) error {
 	s.writing.Lock()
 	defer s.writing.Unlock()
@@ -27,7 +27,7 @@ func (s *Store) Set(key, val []byte) error {
 	}))
 }
 
-// Get returns what Set kept, or ErrNotFound.
+// Get returns the value stored by Set, or ErrNotFound.
 func (s *Store) Get(key []byte) ([]byte, error) {
 	var val []byte
 	err := s.view(func(tx *bolt.Tx) error {
@@ -41,31 +41,31 @@ func (s *Store) Get(key []byte) ([]byte, error) {
 	return val, err
 }
 
-// SetUint64 is Set of a number, such as the current term.
+// SetUint64 durably stores a number, such as the current term.
 func (s *Store) SetUint64(key []byte, val uint64) error {
 	return s.Set(key, binary.BigEndian.AppendUint64(nil, val))
 }
 
-// GetUint64 returns what SetUint64 kept, or ErrNotFound.
+// GetUint64 returns the number stored by SetUint64, or ErrNotFound.
 func (s *Store) GetUint64(key []byte) (uint64, error) {
 	v, err := s.Get(key)
 	if err != nil {
 		return 0, err
 	}
 	if len(v) != 8 {
-		return 0, corrupt(fmt.Sprintf("the value of %q is no number", key))
+		return 0, corrupt(fmt.Sprintf("the value of %q is not a number", key))
 	}
 	return number(v), nil
 }
 
-// Raft's own values, by the names that it gives them.
+// Keys that the Raft library uses for its stable state.
 var (
 	currentTerm = []byte("CurrentTerm")
 	voteTerm    = []byte("LastVoteTerm")
 	voteFor     = []byte("LastVoteCand")
 )
 
-// Term is Raft's term, 0 while there is none.
+// Term returns the current Raft term, or 0 if none is stored.
 func (s *Store) Term() (uint64, error) {
 	term, err := s.GetUint64(currentTerm)
 	if errors.Is(err, ErrNotFound) {
@@ -74,8 +74,8 @@ func (s *Store) Term() (uint64, error) {
 	return term, err
 }
 
-// Abstain begins a term in which Raft has voted already, for nobody who could
-// ask. Raft must not run.
+// Abstain advances to term and records a vote for a non-existent candidate, so the node cannot vote in that term.
+// Raft must not be running.
 func (s *Store) Abstain(term uint64) error {
 	s.writing.Lock()
 	defer s.writing.Unlock()

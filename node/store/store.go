@@ -27,60 +27,53 @@ const (
 	DefaultMaxWait      = 5 * time.Second
 )
 
-// Config is how a ledger is opened. The zero value is usable.
+// Config holds the options for Open. The zero value is usable.
 type Config struct {
-	// Applied returns the index of the last entry that the tree has on disk.
-	// Nil: only what NoteApplied was told counts.
+	// Applied returns the index of the last entry persisted in the tree. If it is nil, only NoteApplied is used.
 	Applied func() uint64
-	// Committed returns Raft's commit index (raft.CommitIndex; 0 while there
-	// is no Raft). Nil: StoreLogs never waits. Both may be called at any
-	// time, from Raft's main loop, and must not wait for Raft.
+	// Committed returns Raft's commit index, or 0 if Raft is not running. If it is nil, StoreLogs applies no
+	// backpressure. Applied and Committed may be called from Raft's main loop, and must not wait for Raft.
 	Committed func() uint64
 
-	// Check is asked about every entry before it is stored. Its error
-	// refuses the whole call. It must neither keep nor change the entry.
+	// Check validates each entry before it is stored. An error rejects the whole batch. Check must not retain or
+	// modify the entry.
 	Check func(*raft.Log) error
-	// Storing is told of entries that passed all checks, and of the place of the
-	// one before them, right before they are written. It must not wait.
+	// Storing is called just before validated entries are written, with the index and term of the preceding entry.
+	// It must not block.
 	Storing func(before, term uint64, logs []*raft.Log)
-	// Failed is told of each error of StoreLogs, DeleteRange, Set and
-	// SetUint64, before that call returns it: Raft merely logs most of them,
-	// and after a refusal in the middle of a truncation goes on with a wrong
-	// idea of its last index. It runs in Raft's main loop: start the ending
-	// or the restart of Raft elsewhere.
+	// Failed is called with each error from StoreLogs, DeleteRange, Set and SetUint64 before the error is returned.
+	// Raft only logs most of these errors, and a rejection after a truncation leaves its cached last index wrong.
+	// Failed runs in Raft's main loop, so it must stop or restart Raft from another goroutine.
 	Failed func(error)
 
-	// Damaged is told of each entry that was asked for and can't be read. It
-	// may be called at any time, from any goroutine, and must not wait.
+	// Damaged is called when a read finds a corrupt entry. It may be called from any goroutine and must not block.
 	Damaged func(index uint64)
 
-	// Begin is told when a write begins, and what it returns when that write
-	// is on disk or has failed. It may be called from any goroutine.
+	// Begin is called at the start of each write, and the function that it returns is called when the write
+	// completes or fails. It may be called from any goroutine.
 	Begin func() (end func())
 
 	MaxUnapplied int           // bytes, 0 means DefaultMaxUnapplied
 	MaxWait      time.Duration // longest single wait, 0 means DefaultMaxWait
 
-	// ReadOnly opens the file, for instance of a copied directory, without
-	// writing to it; several processes may.
+	// ReadOnly opens the file without writing to it. Several processes may do so concurrently.
 	ReadOnly bool
-	// Lenient, of a ledger that is opened for reading only, has it open though
-	// its last entry is damaged, for a check that names the damage.
+	// Lenient allows a read-only ledger to open even if its last entry is corrupt, so that the damage can be
+	// diagnosed.
 	Lenient bool
-	// MaxSize bounds the file in bytes, so that a test can fill a disk. 0
-	// means no limit.
+	// MaxSize limits the file size in bytes, so that tests can simulate a full disk. 0 means no limit.
 	MaxSize int
 }
 
-// Counters count since Open. They only rise.
+// Counters holds cumulative statistics since Open.
 type Counters struct {
 	Entries   atomic.Uint64 // entries stored
 	Bytes     atomic.Uint64 // bytes of these entries, encoded
 	Truncated atomic.Uint64 // entries deleted from the end
 	Syncs     atomic.Uint64 // write transactions, each synced
-	Refused   atomic.Uint64 // calls refused by order, shape or Check
+	Refused   atomic.Uint64 // calls rejected for order, format or by Check
 	Waits     atomic.Uint64 // calls of StoreLogs that waited
-	Overdue   atomic.Uint64 // waits that MaxWait ended
+	Overdue   atomic.Uint64 // waits that timed out after MaxWait
 }
 
 // Store is a ledger: a raft.LogStore and raft.StableStore on one file. It is
@@ -91,24 +84,23 @@ type Store struct {
 	db  *bolt.DB
 	cfg Config
 
-	writing sync.Mutex // held over a whole write; Raft writes from two goroutines
+	writing sync.Mutex // serialises writes, which Raft makes from two goroutines
 
-	mu       sync.RWMutex // guards what follows
+	mu       sync.RWMutex // guards the fields below
 	last     uint64       // index of the last entry, 0 for none
 	lastTerm uint64
-	floor    uint64 // no entry at or below was uncommitted when it was written
-	broken   error  // why no further write is accepted
+	floor    uint64 // see Floor
+	broken   error  // commit failure that prevents further writes
 
 	unapplied throttle
 }
 
-// mapSize is how much address space a small database maps at first, in bytes.
+// mapSize is the minimum initial memory mapping, in bytes.
 var mapSize int64 = 64 << 30
 
-// OpenMapped is bolt.Open for writing. It maps far more than the file: one that
-// outgrows its mapping waits for all readers, and a backup is one for hours.
-// Address space costs nothing, but on Windows, where the file would be made that
-// large; and where there is a limit on it (ulimit -v) BoltDB maps what it needs.
+// OpenMapped opens a bbolt file for writing with a mapping much larger than the file. Remapping waits for all
+// readers, and a backup can read for hours. The default mapping is used on Windows, which would grow the file to
+// match, and when address space is limited (ulimit -v).
 func OpenMapped(path string, options *bolt.Options) (*bolt.DB, error) {
 	if bits.UintSize == 64 && runtime.GOOS != "windows" {
 		size := mapSize
@@ -134,8 +126,7 @@ var (
 	format       = []byte("milepost/ledger@v1")
 )
 
-// Open opens the ledger at path, and makes it if there is none. Codes:
-// data_in_use, ledger_corrupt, disk_full.
+// Open opens or creates the ledger at path. Error codes include data_in_use, ledger_corrupt and disk_full.
 func Open(path string, cfg Config) (*Store, error) {
 	if cfg.MaxUnapplied <= 0 {
 		cfg.MaxUnapplied = DefaultMaxUnapplied
@@ -146,11 +137,10 @@ func Open(path string, cfg Config) (*Store, error) {
 	if cfg.Begin == nil {
 		cfg.Begin = func() func() { return func() {} }
 	}
-	// Look first without writing: a file that was cut short must be refused
-	// before BoltDB follows a page number past its end.
+	// Check in read-only mode first, to reject a truncated file before bbolt follows a page number past its end.
 	info, err := os.Stat(path)
 	if err == nil && info.Size() > 0 {
-		if err := checkWhole(path); err != nil {
+		if err := checkNotTruncated(path); err != nil {
 			return nil, err
 		}
 	} else if cfg.ReadOnly || err != nil && !errors.Is(err, os.ErrNotExist) {
@@ -195,16 +185,16 @@ func openError(path string, err error) error {
 	switch {
 	case errors.Is(err, berrors.ErrTimeout):
 		return fault.New("data_in_use", filepath.Dir(path), "this data directory is in use by another process").
-			WithHint("stop that node; to look into its data while it runs, look into a backup: `milepost node backup`")
+			WithHint("stop that node, or inspect a backup of it instead: `milepost node backup`")
 	case errors.Is(err, berrors.ErrInvalid), errors.Is(err, berrors.ErrChecksum), errors.Is(err, berrors.ErrVersionMismatch),
 		strings.Contains(err.Error(), "file size too small"):
-		return corrupt("it is not a BoltDB file").Because(err)
+		return corrupt("the file is not a BoltDB file").Because(err)
 	}
 	return fmt.Errorf("open the ledger: %w", WriteError(err))
 }
 
-// checkWhole refuses a file that ends before its last page.
-func checkWhole(path string) (err error) {
+// checkNotTruncated rejects a file that ends before its last page.
+func checkNotTruncated(path string) (err error) {
 	defer recoverPanic(&err)
 	db, err := openBolt(path, Config{ReadOnly: true})
 	if err != nil {
@@ -220,7 +210,7 @@ func checkWhole(path string) (err error) {
 	})
 }
 
-// load makes the buckets of a new file, or reads where an old one ends.
+// load creates the buckets of a new file, or reads the last index, term and floor of an existing file.
 func (s *Store) load() error {
 	empty := false
 	err := s.view(func(tx *bolt.Tx) error {
@@ -230,15 +220,15 @@ func (s *Store) load() error {
 			return nil
 		}
 		if meta == nil || log == nil || tx.Bucket(stableBucket) == nil {
-			return corrupt("it is not a ledger")
+			return corrupt("the file is not a ledger")
 		}
 		if f := meta.Get(formatKey); string(f) != string(format) {
-			return fault.New("ledger_version", "", fmt.Sprintf("the ledger has format %q; this program reads %q", f, format))
+			return fault.New("ledger_version", "", fmt.Sprintf("the ledger has format %q; this version supports %q", f, format))
 		}
 		if f := meta.Get(floorKey); len(f) == 8 {
 			s.floor = number(f)
 		} else if f != nil {
-			return corrupt("the mark of what was applied")
+			return corrupt("the applied index marker is invalid")
 		}
 		first, _ := log.Cursor().First()
 		k, v := log.Cursor().Last()
@@ -274,12 +264,12 @@ func (s *Store) load() error {
 
 func (s *Store) checkFloor() error {
 	if s.floor > s.last {
-		return corrupt(fmt.Sprintf("entry %d was applied once and entry %d is the last", s.floor, s.last))
+		return corrupt(fmt.Sprintf("entry %d has been applied, but the ledger ends at entry %d", s.floor, s.last))
 	}
 	return nil
 }
 
-// Close ends all waits and closes the file.
+// Close releases blocked writers and closes the file.
 func (s *Store) Close() error {
 	s.unapplied.set(false)
 	if err := s.db.Close(); err != nil {
@@ -288,14 +278,13 @@ func (s *Store) Close() error {
 	return nil
 }
 
-// view reads.
+// view runs fn in a guarded read transaction.
 func (s *Store) view(fn func(*bolt.Tx) error) error {
 	return guarded(func() error { return s.db.View(fn) })
 }
 
-// guarded runs what reads pages, as writing does too. Those that can't be read
-// or make no sense end in an error: BoltDB panics on them, and a mapped page
-// that the disk fails to deliver raises a fault.
+// guarded runs fn and converts panics and memory faults to errors. bbolt panics on corrupt pages, and an unreadable
+// mapped page raises a fault.
 func guarded(fn func() error) (err error) {
 	defer debug.SetPanicOnFault(debug.SetPanicOnFault(true))
 	defer recoverPanic(&err)
@@ -325,10 +314,10 @@ func (s *Store) update(fn func(*bolt.Tx) error) error {
 	if err := guarded(func() error { return fn(tx) }); err != nil {
 		return errors.Join(err, tx.Rollback())
 	}
-	// A commit that fails may have reached the disk or not, and BoltDB may
-	// show it to readers in either case. So this was the last write.
+	// A failed commit may or may not have reached the disk, and may be visible to readers either way, so reject all
+	// further writes.
 	if err := guarded(tx.Commit); err != nil {
-		tx.Rollback() // where it broke off in the middle
+		tx.Rollback() // needed if Commit panicked
 		err = fmt.Errorf("write to the ledger: %w", WriteError(err))
 		s.mu.Lock()
 		s.broken = err
@@ -339,8 +328,8 @@ func (s *Store) update(fn func(*bolt.Tx) error) error {
 	return nil
 }
 
-// WriteError gives a full disk its code, disk_full, and returns any other error
-// of BoltDB as it is. BoltDB hides some causes in text.
+// WriteError converts a full-disk error to disk_full and returns other errors unchanged. It also matches on text,
+// because bbolt does not wrap every cause.
 func WriteError(err error) error {
 	if err == nil {
 		return nil

@@ -6,39 +6,36 @@ import (
 	"time"
 )
 
-// throttle knows how many bytes lie between the applied and the commit
-// index. Entries stored before the file was opened count as nothing: Raft
-// reads those back at its own pace.
+// throttle tracks the number of bytes between the applied index and the commit index. Entries stored before Open are
+// not counted, because Raft replays those at its own pace.
 type throttle struct {
 	limit int
 
 	mu      sync.Mutex
 	off     bool
-	applied uint64        // as the state machine told
+	applied uint64        // highest index passed to NoteApplied
 	base    uint64        // sums[i] is the size of all entries stored up to index base+i
 	sums    []int         // entries at or below applied are dropped
 	gone    int           // the sum just before base
-	changed chan struct{} // closed when a waiting call should look again; nil while none waits
+	changed chan struct{} // closed to wake waiters; nil if there are none
 }
 
 // NoteApplied tells the store that the state machine has applied the entries
 // up to index. The state machine calls it after each batch.
 func (s *Store) NoteApplied(index uint64) { s.unapplied.note(index) }
 
-// Unapplied returns how many bytes of entries, of those that were stored since
-// the file was opened, lie above what NoteApplied was told.
+// Unapplied returns the total size of the entries that have been stored since Open but not yet applied.
 func (s *Store) Unapplied() int {
 	s.unapplied.mu.Lock()
 	defer s.unapplied.mu.Unlock()
 	return s.unapplied.upTo(math.MaxUint64) - s.unapplied.gone
 }
 
-// Throttle switches waiting in StoreLogs on, as it is at first, or off, which
-// ends the waits that are under way.
+// Throttle enables or disables backpressure in StoreLogs. It is enabled initially. Disabling it releases blocked
+// calls.
 func (s *Store) Throttle(on bool) { s.unapplied.set(on) }
 
-// wait returns once few enough bytes are committed and not applied, waiting
-// is switched off, or MaxWait is over.
+// wait blocks until the unapplied backlog is within the limit, throttling is disabled, or MaxWait elapses.
 func (s *Store) wait() {
 	if s.cfg.Committed == nil {
 		return
@@ -61,7 +58,8 @@ func (s *Store) wait() {
 	}
 }
 
-// full returns nil, or what closes when it should be asked again.
+// full returns nil if the backlog is within the limit. Otherwise it returns a channel that closes when the backlog
+// may have changed.
 func (t *throttle) full(committed uint64) <-chan struct{} {
 	t.mu.Lock()
 	defer t.mu.Unlock()

@@ -1,5 +1,6 @@
-// Package sample is where the series of node/demo/sample were before. Programs
-// that use these names go on compiling.
+// Package sample preserves the former import path of the sample series.
+//
+// Deprecated: Use [github.com/milepost-log/milepost/node/demo/sample].
 package sample
 
 import "github.com/milepost-log/milepost/node/demo/sample"

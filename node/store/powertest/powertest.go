@@ -1,25 +1,16 @@
-// Package powertest takes down what BoltDB writes to its files while a program
-// runs, and makes the files that a loss of power could have left at any moment
-// of it.
+// Package powertest records bbolt's writes and reconstructs the files that a power failure could leave at any point.
 //
-// What may be lost is what was written since the last sync of a file. Each
-// sector of 512 bytes of that is on the disk or not, whatever became of the
-// others, in any order. So every record has all that was synced, and some,
-// none or all of the rest.
+// In its failure model, synced data always survives. Each 512-byte sector written since the last sync may
+// independently survive or be lost, but is never torn.
 //
-// Writes are seen where BoltDB makes them: its DB calls one function for them,
-// which is replaced here by reflection (there is no other way in, and a test
-// fails at once if a new BoltDB has another one). Syncs can't be seen like
-// that. BoltDB makes two in a commit: after the pages of data, and after the
-// meta page that makes them count (tx.go, write and writeMeta). So data is
-// taken to be synced when the meta page is written, which Trace checks to be
-// the last write of each commit; and a meta page when that file's next commit
-// writes, or when the commit was seen to have returned. A larger file is synced
-// at its new size before anything is written there (db.go, grow), and no record
-// here is of a moment within that.
+// Writes are intercepted by replacing bbolt's internal write function through reflection. There is no public hook,
+// and tests fail immediately if a new bbolt version changes that function.
 //
-// It assumes that a disk keeps what it says it has synced, and that a sector is
-// written whole or not at all.
+// Syncs cannot be intercepted, so they are inferred. A commit syncs twice: after the data pages and after the meta
+// page (write and writeMeta in bbolt's tx.go). Data pages therefore count as synced once the meta page is written,
+// and Trace.Check confirms that this is each commit's last write. The meta page counts as synced once the commit has
+// returned or the next commit starts writing. bbolt syncs a grown file before using the new space (grow in db.go);
+// failures during that step are not simulated.
 package powertest
 
 import (
@@ -40,8 +31,7 @@ import (
 
 const sector = 512
 
-// Trace is what the files that it watches saw written, in one order. It is
-// safe for concurrent use.
+// Trace records the writes to several files in a single sequence. It is safe for concurrent use.
 type Trace struct {
 	mu     sync.Mutex
 	files  []*file
@@ -52,25 +42,25 @@ type file struct {
 	name   string
 	db     *bolt.DB
 	page   int
-	base   []byte // as it was when the watch began
-	writes int    // seen since
+	base   []byte // file contents when tracing began
+	writes int    // number of traced writes
 
-	counts  bool        // whether BoltDB keeps count
-	before  int64       // of its writes, when the watch began
-	writing *sync.Mutex // BoltDB's own, held from the begin of a writing transaction to its end
+	counts  bool        // whether bbolt statistics are enabled
+	before  int64       // bbolt's write count when tracing began
+	writing *sync.Mutex // bbolt's writer lock
 }
 
-// event is a write, or a mark of the test.
+// event is a write or a call to Mark.
 type event struct {
 	file     int // -1 for a mark
 	off      int64
 	data     []byte
 	meta     bool
-	sizes    []int64 // of all files, then
-	returned []int   // writes of each other file that belong to commits that have returned, at least
+	sizes    []int64 // size of each file at the time of the event
+	returned []int   // for each other file, the number of writes known to be committed
 }
 
-// DB returns the database that a store keeps in its field db or DB.
+// DB returns the bbolt database in a store's db or DB field.
 func DB(store any) *bolt.DB {
 	v := reflect.ValueOf(store).Elem().FieldByNameFunc(func(name string) bool { return strings.EqualFold(name, "db") })
 	if !v.IsValid() || v.Type() != reflect.TypeFor[*bolt.DB]() {
@@ -79,11 +69,10 @@ func DB(store any) *bolt.DB {
 	return (*bolt.DB)(v.UnsafePointer())
 }
 
-// Watch begins to take down what is written to some databases, from a moment
-// at which none is in the middle of a commit.
+// Watch starts tracing the given databases, after waiting for any commits in progress.
 func (t *Trace) Watch(dbs map[string]*bolt.DB) error {
 	for name, db := range dbs {
-		tx, err := db.Begin(true) // nobody else writes until all are watched
+		tx, err := db.Begin(true) // block writers until all databases are traced
 		if err != nil {
 			return fmt.Errorf("watch %s: %w", name, err)
 		}
@@ -99,9 +88,9 @@ func (t *Trace) Watch(dbs map[string]*bolt.DB) error {
 	return nil
 }
 
-var errOtherBolt = errors.New("this BoltDB writes in another way")
+var errOtherBolt = errors.New("unsupported bbolt internals")
 
-// writer is where a database keeps the function that writes its pages.
+// writer returns a pointer to the database's internal write function.
 func writer(db *bolt.DB) (*func([]byte, int64) (int, error), error) {
 	ops := reflect.ValueOf(db).Elem().FieldByName("ops")
 	if !ops.IsValid() || !ops.FieldByName("writeAt").IsValid() {
@@ -110,10 +99,9 @@ func writer(db *bolt.DB) (*func([]byte, int64) (int, error), error) {
 	return (*func([]byte, int64) (int, error))(unsafe.Pointer(ops.FieldByName("writeAt").UnsafeAddr())), nil
 }
 
-// Before has fn called before each write of a database, in the middle of its
-// commits. The write waits for it.
+// Before arranges for fn to run synchronously before each of the database's page writes.
 func Before(db *bolt.DB, fn func()) error {
-	tx, err := db.Begin(true) // nobody else writes meanwhile
+	tx, err := db.Begin(true) // block writers while installing the hook
 	if err != nil {
 		return err
 	}
@@ -132,7 +120,7 @@ func Before(db *bolt.DB, fn func()) error {
 
 func (t *Trace) watch(name string, db *bolt.DB) error {
 	if db.NoSync || db.NoGrowSync {
-		return errors.New("it does not sync")
+		return errors.New("the database has syncing disabled")
 	}
 	base, err := os.ReadFile(db.Path())
 	if err != nil {
@@ -157,8 +145,8 @@ func (t *Trace) watch(name string, db *bolt.DB) error {
 	return nil
 }
 
-// Mark notes a moment, and returns how many events came before: whatever had
-// been promised by then must hold at each of these or later.
+// Mark adds a marker and returns the number of events so far. Anything acknowledged before the call must survive a
+// failure at or after that event.
 func (t *Trace) Mark() int {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -190,7 +178,7 @@ func (t *Trace) add(e event) {
 		}
 		e.sizes = append(e.sizes, size)
 		returned := 0
-		if i != e.file { // what a file writes tells by itself what of it was synced
+		if i != e.file { // the written file's sync points are inferred from its own writes
 			returned = f.returned()
 		}
 		e.returned = append(e.returned, returned)
@@ -198,10 +186,9 @@ func (t *Trace) add(e event) {
 	t.events = append(t.events, e)
 }
 
-// returned is how many of the writes seen belong to commits that have returned.
-// BoltDB counts them; of a database that doesn't keep count, all have if nobody
-// is writing at the moment. Such a one must not be written to on and on, for
-// then nothing counts as synced that is.
+// returned reports how many traced writes belong to completed commits. It uses bbolt's statistics if they are
+// enabled. Otherwise it counts all writes when no writer is active and none when one is, so a continuously written
+// database is underestimated.
 func (f *file) returned() int {
 	if stats := f.db.Stats(); f.counts {
 		return int(stats.TxStats.GetWrite() - f.before)
@@ -213,7 +200,7 @@ func (f *file) returned() int {
 	return f.writes
 }
 
-// Check demands of each commit that its one meta page came last.
+// Check verifies that each commit ended with exactly one meta page write.
 func (t *Trace) Check() error {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -237,11 +224,10 @@ func (t *Trace) Check() error {
 	return nil
 }
 
-// Loss is how much of what was not synced is lost.
+// Loss selects which unsynced writes are lost.
 type Loss int
 
-// What was not synced is lost whole, not at all, or a part of it that is drawn
-// by lot: sector by sector, or from some write on.
+// A failure loses all unsynced data, none of it, random sectors, or every write after a random point.
 const (
 	All Loss = iota
 	None
@@ -250,8 +236,8 @@ const (
 	Losses
 )
 
-// Leave writes, under the given paths by name, what is left when power fails
-// after the first n events.
+// Leave writes the files as they would be after a power failure following the first n events. paths maps database
+// names to output paths.
 func (t *Trace) Leave(n int, loss Loss, r *rand.Rand, paths map[string]string) error {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -264,7 +250,7 @@ func (t *Trace) Leave(n int, loss Loss, r *rand.Rand, paths map[string]string) e
 }
 
 func (t *Trace) leave(at int, f *file, n int, loss Loss, r *rand.Rand, path string) error {
-	var writes []event // of this file
+	var writes []event // writes to this file
 	returned := 0
 	size := int64(len(f.base))
 	for _, e := range t.events[:n] {
@@ -278,7 +264,7 @@ func (t *Trace) leave(at int, f *file, n int, loss Loss, r *rand.Rand, path stri
 	synced := returned
 	for i, e := range writes {
 		if e.meta || i > 0 && writes[i-1].meta {
-			synced = max(synced, i) // all before it
+			synced = max(synced, i) // all earlier writes are synced
 		}
 	}
 	out, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)

@@ -15,20 +15,19 @@ import (
 	"github.com/milepost-log/milepost/record/jcs"
 )
 
-// vehicles that the records are spread over.
+// vehicles is the number of distinct vehicles in the workload.
 const vehicles = 100_000
 
-// forge makes signed odometer readings of random vehicles, by the cluster's
-// members in turn.
-type forge struct {
+// generator creates signed odometer readings for random vehicles, rotating through the cluster's members.
+type generator struct {
 	origin   string
 	authors  []string
 	signers  []certs.Signer
 	vehicles int
 }
 
-func newForge(c *embed.Cluster, vehicles int) (*forge, error) {
-	f := &forge{vehicles: vehicles}
+func newGenerator(c *embed.Cluster, vehicles int) (*generator, error) {
+	f := &generator{vehicles: vehicles}
 	for _, n := range c.Nodes {
 		f.origin = n.Origin()
 	}
@@ -42,12 +41,11 @@ func newForge(c *embed.Cluster, vehicles int) (*forge, error) {
 	return f, nil
 }
 
-// vehicle returns the subject of a made-up car.
+// vehicle returns the subject of a synthetic vehicle.
 func vehicle(n int) string { return fmt.Sprintf("vehicle/VF1BENCHMK%07d", n) }
 
-// sign makes records on all processors. Their ids are in the order of time,
-// as those of a real day are.
-func (f *forge) sign(n int) ([][]byte, error) {
+// sign creates n records using all CPUs. Their IDs are in time order, as in real traffic.
+func (f *generator) sign(n int) ([][]byte, error) {
 	notes := make([][]byte, n)
 	var g errgroup.Group
 	g.SetLimit(runtime.GOMAXPROCS(0))
@@ -67,8 +65,8 @@ func (f *forge) sign(n int) ([][]byte, error) {
 	return notes, g.Wait()
 }
 
-// note makes one record.
-func (f *forge) note(i int, subject string, at time.Time) ([]byte, error) {
+// note creates one signed record.
+func (f *generator) note(i int, subject string, at time.Time) ([]byte, error) {
 	id, err := record.NewUUIDv7(at, rand.Reader)
 	if err != nil {
 		return nil, err
