@@ -6,8 +6,8 @@ import (
 	"slices"
 )
 
-// Affine arithmetic on edwards25519 (RFC 8032 section 5.1), slow and plain,
-// to make the signatures that no library makes.
+// This file implements simple, slow affine arithmetic on edwards25519 (RFC 8032 section 5.1), to construct edge-case
+// signatures that libraries will not produce.
 
 func bigOf(s string) *big.Int {
 	n, ok := new(big.Int).SetString(s, 10)
@@ -59,7 +59,7 @@ func (p point) bytes() []byte {
 	return b
 }
 
-// decodePoint finds an x for the y of an encoding, of whichever sign.
+// decodePoint recovers a point from an encoded y coordinate, with either sign of x.
 func decodePoint(b []byte) (point, bool) {
 	b = slices.Clone(b)
 	b[31] &= 0x7f
@@ -95,7 +95,7 @@ func secret(seed []byte) (scalar *big.Int, prefix []byte) {
 	return little(d[:32]), d[32:]
 }
 
-// fit returns R and the S that makes r·B + h·A of it.
+// fit returns the signature R || S, where S·B = nonce·B + h·A.
 func fit(r []byte, nonce *big.Int, seed, public, text []byte) []byte {
 	a, _ := secret(seed)
 	h := sha512.Sum512(slices.Concat(r, public, text))
@@ -103,13 +103,12 @@ func fit(r []byte, nonce *big.Int, seed, public, text []byte) []byte {
 	return append(slices.Clone(r), littleBytes(s.Mod(s, curveL))...)
 }
 
-// neutralR signs with R the neutral element: S = h·a tells a to everyone.
+// neutralR signs with the identity as R, so S = h·a reveals the private scalar a.
 func neutralR(seed, public, text []byte) []byte {
 	return fit(point{big.NewInt(0), big.NewInt(1)}.bytes(), new(big.Int), seed, public, text)
 }
 
-// torsionR signs with an R that the point of order two was added to: a
-// check that multiplies by the cofactor takes it, the cofactorless does not.
+// torsionR adds the point of order two to R. Cofactored verification accepts the signature; cofactorless does not.
 func torsionR(seed, public, text []byte) []byte {
 	nonce := big.NewInt(123456789)
 	two := point{big.NewInt(0), new(big.Int).Sub(curveP, big.NewInt(1))}

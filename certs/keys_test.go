@@ -115,8 +115,7 @@ func TestParseVKeyRefuses(t *testing.T) {
 	}
 }
 
-// The 14 encodings of the eight points of small order that circulate, those
-// with y not below 2^255-19 included.
+// All 14 known encodings of the eight small-order points are rejected, including the non-canonical encodings.
 func TestKeysOfSmallOrder(t *testing.T) {
 	t.Parallel()
 	ff := strings.Repeat("ff", 30)
@@ -143,9 +142,9 @@ func TestKeysOfSmallOrder(t *testing.T) {
 			refused(t, err, "key_weak", c.words)
 		}
 		if c.y[:2] == "ff" {
-			continue // 18 in disguise, an ordinary point
+			continue // a non-canonical encoding of y = 18, an ordinary point
 		}
-		// The table is no typing error: eight times the point is nothing.
+		// Check the table itself: eight times each point must be the identity.
 		p, ok := decodePoint(key)
 		for range 3 {
 			p = p.add(p)
@@ -162,8 +161,8 @@ func TestKeysOfSmallOrder(t *testing.T) {
 	}
 }
 
-// What circl accepts is what we accept, but for R the neutral element. The
-// standard library stands beside it as a second opinion.
+// We accept the same signatures as circl, except when R is the identity. The standard library serves as a
+// cross-check.
 func TestSignatureRules(t *testing.T) {
 	t.Parallel()
 	seed := bytes.Repeat([]byte{7}, SeedSize)
@@ -198,7 +197,7 @@ func TestSignatureRules(t *testing.T) {
 	}
 }
 
-// A proof of possession is of one key, for one log, one name and one use.
+// A proof of possession is bound to its key, log, name and use.
 func TestPossession(t *testing.T) {
 	t.Parallel()
 	const origin = "log.example/0123456789012345678901234567890123456789"
@@ -254,8 +253,7 @@ func TestKeysNeedANameAndASeed(t *testing.T) {
 	}
 }
 
-// Whatever is accepted has one form and is no weak key, and the checksum
-// database reads the same of it.
+// Every accepted key is canonical, is not weak, and is parsed identically by x/mod/sumdb/note.
 func FuzzParseVKey(f *testing.F) {
 	s := testSigner(f, "dealer.example/lyon", 1)
 	v, _ := ParseVKey(s.VKey())

@@ -38,7 +38,7 @@ func signedNote(t testing.TB, text string, signers ...Signer) []byte {
 	return n.Bytes()
 }
 
-// refused demands an error of this code whose sentence holds the words.
+// refused requires an error with the given code and a message containing words.
 func refused(t *testing.T, err error, code, words string) {
 	t.Helper()
 	switch {
@@ -49,7 +49,7 @@ func refused(t *testing.T, err error, code, words string) {
 	}
 }
 
-// What the Go checksum database signs we read, and it reads what we sign.
+// Notes are interoperable with x/mod/sumdb/note in both directions.
 func TestNotesOfTheGoChecksumDatabase(t *testing.T) {
 	t.Parallel()
 	ours := testSigner(t, "dealer.example/lyon", 1)
@@ -155,7 +155,7 @@ func TestValidName(t *testing.T) {
 	}
 }
 
-// Whatever is accepted has one form, and is a note to the checksum database.
+// Every accepted note is canonical and is also accepted by x/mod/sumdb/note.
 func FuzzParseNote(f *testing.F) {
 	s := testSigner(f, "dealer.example/lyon", 1)
 	f.Add(signedNote(f, exampleText, s))

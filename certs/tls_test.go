@@ -31,12 +31,11 @@ func tlsIdentity(t testing.TB, b byte) *TLSIdentity {
 	return id
 }
 
-// shake runs one handshake over loopback and lets one byte cross, since a
-// TLS 1.3 client learns of the server's refusal only when it reads.
+// shake performs a handshake over loopback and transfers one byte, because a TLS 1.3 client sees the server's
+// rejection only when it reads.
 func shake(t *testing.T, server, client *tls.Config) (serverState, clientState tls.ConnectionState, serverErr, clientErr error) {
 	t.Helper()
-	// Not net.Pipe: it has no buffer, and two ends that alert each other at
-	// once would wait for ever.
+	// net.Pipe is unbuffered, so it would deadlock if both ends sent an alert simultaneously.
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
@@ -175,7 +174,7 @@ func TestWhatNeverHandshakes(t *testing.T) {
 	}
 }
 
-// A server that offers no ALPN at all must not pass as one that speaks ours.
+// A server that does not negotiate ALPN is rejected.
 func TestAServerMustSpeakTheProtocol(t *testing.T) {
 	t.Parallel()
 	node := tlsIdentity(t, 1)
@@ -204,7 +203,7 @@ func TestPin(t *testing.T) {
 	if len(id.Pin()) != 88 || PinSize != 88 {
 		t.Fatalf("a pin of %d digits", len(id.Pin()))
 	}
-	// The pin is what any other tool shows as the public key.
+	// The pin is the standard PKIX encoding of the public key.
 	spki, err := x509.MarshalPKIXPublicKey(id.private.Public())
 	if err != nil || hex.EncodeToString(spki) != id.Pin() {
 		t.Errorf("%x, %v", spki, err)

@@ -23,8 +23,7 @@ const (
 	benchVehicles = 100_000
 )
 
-// benchLog feeds records of random vehicles, without notes and signatures:
-// what is measured is this room alone.
+// benchLog appends records for random vehicles without notes or signatures, so that only this package is measured.
 type benchLog struct {
 	*log.Log
 	path   string
@@ -80,10 +79,8 @@ func (l *benchLog) batch(tb testing.TB, records, vehicles int) *log.View {
 	return v
 }
 
-// BenchmarkGrow shows what a record costs as the log grows: the cost of an
-// append, synced, in batches of 512, over the last records before each size.
-// Set MILEPOST_BENCH_SIZE to the largest size, by default 100,000, and
-// MILEPOST_BENCH_VEHICLES to the number of vehicles, by default as many.
+// BenchmarkGrow measures the cost of a synced append at increasing log sizes, in batches of 512. MILEPOST_BENCH_SIZE
+// sets the largest size (default 100,000), and MILEPOST_BENCH_VEHICLES the number of vehicles (default: the same).
 func BenchmarkGrow(b *testing.B) {
 	limit, vehicles := setting(b, "MILEPOST_BENCH_SIZE", 100_000), setting(b, "MILEPOST_BENCH_VEHICLES", benchVehicles)
 	path := filepath.Join(b.TempDir(), "tree.db")
@@ -134,8 +131,7 @@ func setting(tb testing.TB, name string, value int) int {
 	return value
 }
 
-// writtenBytes is what the process has handed to the disk so far, where the
-// system tells.
+// writtenBytes returns the bytes written to disk by this process, if the system reports them.
 func writtenBytes() (n int64) {
 	data, err := os.ReadFile("/proc/self/io")
 	if err != nil {
@@ -147,8 +143,7 @@ func writtenBytes() (n int64) {
 	return n
 }
 
-// cpuTime is the processor time that the process has taken so far, where the
-// system tells.
+// cpuTime returns the CPU time used by this process, if the system reports it.
 func cpuTime() time.Duration {
 	data, err := os.ReadFile("/proc/self/stat")
 	if err != nil {

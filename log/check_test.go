@@ -7,8 +7,8 @@ import (
 	"go.etcd.io/bbolt"
 )
 
-// readOver reads a whole tree as a scrub does and returns what does not fit.
-func readOver(t *testing.T, l *Log) (wrong []string) {
+// scrub checks the whole tree and returns the inconsistencies.
+func scrub(t *testing.T, l *Log) (wrong []string) {
 	t.Helper()
 	v := l.View()
 	defer v.Release()
@@ -44,7 +44,7 @@ func readOver(t *testing.T, l *Log) (wrong []string) {
 	return wrong
 }
 
-// An id's value that has grown at its end is not read as if it had not.
+// Lookup rejects a stored value with trailing bytes.
 func TestLookupIsStrict(t *testing.T) {
 	t.Parallel()
 	w := filled(t)
@@ -74,12 +74,11 @@ func TestLookupIsStrict(t *testing.T) {
 	}
 }
 
-// The checks of a scrub pass a sound tree, and find whatever is changed under
-// an open one: there it is not Open that looks.
+// The scrub checks accept an intact tree and detect corruption that occurs after Open.
 func TestReadOver(t *testing.T) {
 	t.Parallel()
 	w := filled(t)
-	if wrong := readOver(t, w.log); len(wrong) > 0 {
+	if wrong := scrub(t, w.log); len(wrong) > 0 {
 		t.Fatalf("a sound tree: %v", wrong)
 	}
 	spoil := func(fn func(b *buckets)) {
@@ -119,13 +118,13 @@ func TestReadOver(t *testing.T) {
 			after[c.at] ^= 1
 			c.bucket(b).Put(k, after)
 		})
-		v, err := w.log.newView(&w.log.state) // of what was just written
+		v, err := w.log.newView(&w.log.state) // includes the corruption
 		if err != nil {
 			t.Fatal(err)
 		}
 		w.log.view.Release()
 		w.log.view = v
-		if all := strings.Join(readOver(t, w.log), "\n"); all == "" || !strings.Contains(all, c.says) {
+		if all := strings.Join(scrub(t, w.log), "\n"); all == "" || !strings.Contains(all, c.says) {
 			t.Errorf("%s: %q, want %q", c.what, all, c.says)
 		}
 		spoil(func(b *buckets) { c.bucket(b).Put(k, before) })
@@ -136,7 +135,7 @@ func TestReadOver(t *testing.T) {
 	}
 	w.log.view.Release()
 	w.log.view = v
-	if wrong := readOver(t, w.log); len(wrong) > 0 {
+	if wrong := scrub(t, w.log); len(wrong) > 0 {
 		t.Errorf("after all was put back: %v", wrong)
 	}
 }

@@ -22,7 +22,7 @@ func must(t tester, err error) {
 	}
 }
 
-// journaled is a world with a first batch in its buckets, and all that follows in its journal.
+// journaled returns a world whose first batch is in the buckets and whose later batches go to the journal.
 func journaled(t *testing.T) *world {
 	w := newWorld(t, t.TempDir())
 	w.cfg.Journal = true
@@ -44,7 +44,7 @@ func (w *world) vehicles(n int) *View {
 	return w.commit(tx)
 }
 
-// A table says what a map says, wherever its keys lie.
+// A table behaves like a map, whether its keys are in the bucket or the journal.
 func TestTableProperty(t *testing.T) {
 	t.Parallel()
 	db := testFile(t)
@@ -100,7 +100,7 @@ func TestTableProperty(t *testing.T) {
 	})
 }
 
-// After a flush the file holds what it would hold had there never been a journal.
+// After a flush, the buckets are the same as if journalling had been disabled.
 func TestAFlushLeavesFormatOne(t *testing.T) {
 	t.Parallel()
 	with, without := journaled(t), newWorld(t, t.TempDir())
@@ -139,7 +139,7 @@ func TestTheJournalIsBounded(t *testing.T) {
 			tx.PutState("one", make([]byte, bytes))
 			w.commit(tx)
 		}
-		return n - 1 // the last has flushed
+		return n - 1 // the last commit flushed
 	}
 	if n := commits(1 << 20); n != minJournalBytes>>20 {
 		t.Errorf("the first journal took %d MiB", n)
@@ -155,13 +155,13 @@ func TestTheJournalIsBounded(t *testing.T) {
 	}
 }
 
-// A program that knows no journal finds the tree of the last flush, and goes on from it.
+// A version without journal support continues from the last flush.
 func TestAJournalLeftBehind(t *testing.T) {
 	t.Parallel()
 	w := journaled(t)
 	flushed := w.model.clone()
 	w.vehicles(50)
-	// Inside another bucket the journal is as little seen as by such a program.
+	// Simulate such a version by hiding the journal inside another bucket.
 	move := func(away bool) {
 		must(t, w.log.db.Update(func(tx *bbolt.Tx) error {
 			aside, err := tx.CreateBucketIfNotExists([]byte("aside"))
@@ -213,7 +213,7 @@ func TestADamagedJournalIsRefused(t *testing.T) {
 	}
 }
 
-// A flush that finds no room loses nothing.
+// A flush on a full disk loses no data.
 func TestAFlushOnAFullDisk(t *testing.T) {
 	t.Parallel()
 	w := journaled(t)
@@ -242,7 +242,7 @@ func TestTheJournalTakesNoKeyThatBoltRefuses(t *testing.T) {
 	must(t, w.log.Flush())
 }
 
-// Whatever a frame with the right checksum holds is refused, or can be written and read again.
+// A frame with a valid checksum is either rejected or survives a round trip.
 func FuzzJournal(f *testing.F) {
 	var seed frame
 	seed.add(3, &change{[]byte("key"), []byte("value")})

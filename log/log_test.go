@@ -33,8 +33,8 @@ func filled(t *testing.T) *world {
 	return w
 }
 
-// Readers go on, on the view that they hold, while the writer appends; with
-// the race detector this shows that what they share is not written to.
+// Readers use their views while the writer appends. Under the race detector, this shows that shared data is
+// immutable.
 func TestViewsWhileWriting(t *testing.T) {
 	t.Parallel()
 	w := filled(t)
@@ -189,7 +189,7 @@ func TestClose(t *testing.T) {
 	w.log.Close()
 }
 
-// A full disk: the commit fails, the log is broken, what was committed stays.
+// On a full disk the commit fails and breaks the log, but earlier commits survive.
 func TestFullDisk(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t, t.TempDir())
@@ -228,7 +228,7 @@ func TestFullDisk(t *testing.T) {
 	w.check(t, w.commit(tx), 41)
 }
 
-// What is on the disk while a transaction is open is the state before it.
+// A crash during an open transaction leaves the previous state on disk.
 func TestCrashBeforeCommit(t *testing.T) {
 	t.Parallel()
 	w := filled(t)
@@ -346,8 +346,8 @@ func TestOpenDamagedFile(t *testing.T) {
 	}
 }
 
-// A page goes bad under an open log. The writer gets an error, and whatever it
-// was doing the file can be closed: a node that can't end is never started again.
+// If a page is corrupted while the log is open, the writer gets an error and can still close the file. A node that
+// hung at shutdown would never be restarted.
 func TestDamageUnderTheWriter(t *testing.T) {
 	t.Parallel()
 	w := filled(t)

@@ -14,8 +14,8 @@ import (
 	"github.com/milepost-log/milepost/verify"
 )
 
-// Every leaf must be found by its hash while runs are made, merged and gone:
-// the model is a map. 80,000 leaves reach the third level of runs.
+// Every leaf can be found by its hash while runs are created and merged. 80,000 leaves reach the third level of
+// runs.
 func TestHashes(t *testing.T) {
 	t.Parallel()
 	leafAt := func(i uint64) [32]byte {
@@ -71,7 +71,7 @@ func TestHashes(t *testing.T) {
 	})
 }
 
-// One big seal must leave the runs that many small ones leave.
+// One large batch produces the same runs as many small batches.
 func TestHashesAtOnce(t *testing.T) {
 	t.Parallel()
 	db := testFile(t)

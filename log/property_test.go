@@ -8,10 +8,8 @@ import (
 	"pgregory.net/rapid"
 )
 
-// TestLogProperty drives a log with random batches, several in one
-// transaction, rolls some back, opens the file afresh with or without a journal, and keeps
-// views that must not change. After every step the log must say what the
-// model says.
+// TestLogProperty compares a log with its model after each random operation: appending one or more batches, rolling
+// back, reopening with or without a journal, and holding views.
 func TestLogProperty(t *testing.T) {
 	t.Parallel()
 	rapid.Check(t, func(t *rapid.T) {
@@ -89,8 +87,7 @@ func TestLogProperty(t *testing.T) {
 	})
 }
 
-// A history long enough to spill over several chunks, in one batch and over
-// many, and others beside it.
+// A history spills over several chunks, both within one batch and across batches, alongside other histories.
 func TestLongHistory(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t, t.TempDir())
@@ -138,8 +135,7 @@ func TestManyLeaves(t *testing.T) {
 	w.reopenHeld(t, v)
 }
 
-// reopenHeld opens the file again, as a crash would leave it, while the view
-// that is given goes on.
+// reopenHeld reopens the file as it would be after a crash, while v remains in use.
 func (w *world) reopenHeld(t *testing.T, v *View) {
 	copied := copyFile(t, w.path)
 	l, err := Open(copied, w.cfg)

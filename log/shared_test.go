@@ -10,15 +10,13 @@ import (
 	"go.etcd.io/bbolt"
 )
 
-// bbolt says that transactions are not safe for concurrent use. A View shares one
-// read transaction, and the buckets taken from it, between requests. It rests on
-// what bbolt does, not on what it promises:
+// bbolt documents transactions as unsafe for concurrent use, but a View shares one read transaction and its buckets
+// between requests. This relies on two implementation details:
 //
-//   - a bucket of a read transaction keeps no cache of pages or nested buckets,
-//     so that reading writes nothing but counters, which are atomic;
-//   - no page that the transaction sees is written again before it ends.
+//   - Buckets in a read transaction have no page or bucket cache, so reads modify only atomic counters.
+//   - Pages visible to the transaction are not overwritten until it ends.
 //
-// A new version of bbolt must pass this under the race detector (make race).
+// Every bbolt upgrade must pass this test under the race detector (make race).
 func TestAReadTransactionIsShared(t *testing.T) {
 	t.Parallel()
 	db, err := bbolt.Open(filepath.Join(t.TempDir(), "shared.db"), 0o600, &bbolt.Options{NoSync: true, InitialMmapSize: 256 << 20})

@@ -45,10 +45,8 @@ func scratch(t tester, db *bbolt.DB, fn func(b *buckets)) {
 	fn(&b)
 }
 
-// Keys of real subjects spread evenly. These crowd together instead, so that
-// slots split deep down, nodes have an empty side, and branches stand at any
-// bit. After every change the trie must have the root of the naive tree, the
-// form of a trie built afresh, and proofs that verify.
+// The keys are deliberately clustered, to produce deep splits, single-child nodes and branches at every bit. After
+// each change, the trie must have the reference tree's root, the same shape as a rebuilt trie, and valid proofs.
 func TestTrieProperty(t *testing.T) {
 	t.Parallel()
 	db := testFile(t)
@@ -155,8 +153,7 @@ func TestEmptyTrie(t *testing.T) {
 	})
 }
 
-// A slot that does not have the root that the trie says is noticed when a
-// proof is made of it.
+// Building a proof detects a slot whose contents do not match its hash.
 func TestTrieNoticesCorruption(t *testing.T) {
 	t.Parallel()
 	scratch(t, testFile(t), func(b *buckets) {
@@ -177,7 +174,7 @@ func TestTrieNoticesCorruption(t *testing.T) {
 			t.Error("a changed leaf went unnoticed")
 		}
 		value[3] ^= 1
-		value[40] ^= 1 // in the frontier: the leaf is right, the value is not
+		value[40] ^= 1 // corrupt the frontier but not the stored leaf hash
 		b.histories.Put(key[:], value)
 		if _, err := b.prove(root, key); err == nil {
 			t.Error("a changed frontier went unnoticed")

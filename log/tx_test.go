@@ -179,11 +179,11 @@ func TestStates(t *testing.T) {
 	if _, err := tx.Commit(); err == nil {
 		t.Error("a state without a key is committed")
 	}
-	// What failed before the disk was asked has not happened, no more.
+	// A failure before the disk write only discards the transaction.
 	w.commit(w.begin())
 }
 
-// A reader of several states sees all of them as they were at one commit.
+// A view reads all state entries as of the same commit.
 func TestStatesOfAView(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t, t.TempDir())
@@ -208,8 +208,7 @@ func TestStatesOfAView(t *testing.T) {
 	}
 }
 
-// A transaction may be rolled back at any point, and the next one begins
-// where it began.
+// A rollback at any point restores the state from before the transaction.
 func TestRollback(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t, t.TempDir())
@@ -238,7 +237,7 @@ func TestRollback(t *testing.T) {
 	w.check(t, w.commit(tx), 1)
 }
 
-// The ledger is another file: what it gives is checked against the tree.
+// Bytes read from the ledger are verified against the tree.
 func TestLedgerIsChecked(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t, t.TempDir())
@@ -276,8 +275,7 @@ func TestLedgerIsChecked(t *testing.T) {
 	v.Release()
 }
 
-// A log that begins with the leaves of others has seals of several origins,
-// and gives each as it was, also after a restart between any two.
+// A recovered log reproduces each seal with its original origin, including after a restart.
 func TestSealsOfSeveralOrigins(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t, t.TempDir())
@@ -310,7 +308,7 @@ func TestSealsOfSeveralOrigins(t *testing.T) {
 		}
 		v.Release()
 	}
-	// Forgotten again with the rest of a transaction that came to nothing.
+	// A rollback also discards the origin change.
 	tx := w.begin()
 	tx.SetOrigin("third.example/" + testOrigin[12:])
 	tx.Rollback()

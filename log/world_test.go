@@ -17,15 +17,15 @@ import (
 
 const testOrigin = "log.example/00112233445566778899aabbccddeeff00112233"
 
-// testing.T and rapid.T.
+// tester is implemented by *testing.T and *rapid.T.
 type tester interface {
 	Helper()
 	Fatal(args ...any)
 	Fatalf(format string, args ...any)
 }
 
-// world is a log beside a model of it that is too simple to be wrong: all
-// leaves in a slice, all histories in a map, the tree hashed by x/mod.
+// world pairs a log with a simple reference model: a slice of leaves, a map of histories, and a tree hashed by
+// x/mod.
 type world struct {
 	t      tester
 	path   string
@@ -33,13 +33,13 @@ type world struct {
 	log    *Log
 	ledger *logtest.Ledger
 	model
-	serial int    // of the last note made
-	origin string // of the next seal
+	serial int    // serial number of the last note
+	origin string // origin of the next seal
 }
 
 type model struct {
 	leaves    [][]byte
-	stored    []tlog.Hash // of the leaves, in x/mod's order
+	stored    []tlog.Hash // tree hashes in x/mod's storage order
 	places    []place
 	times     []int64
 	ids       [][16]byte
@@ -93,7 +93,7 @@ func (m *model) root(size int) [32]byte {
 	return h
 }
 
-// indexRoot is the index tree's definition, over all histories.
+// indexRoot computes the index root directly from its definition.
 func (m *model) indexRoot() [32]byte {
 	var leaves []leaf
 	for s, h := range m.histories {
@@ -122,7 +122,7 @@ func naiveRoot(leaves []leaf, bit int) [32]byte {
 	return verify.MPTInner(naiveRoot(side[0], bit+1), naiveRoot(side[1], bit+1), byte(bit))
 }
 
-// newWorld makes a world in dir. Tests do not sync: they stop no power.
+// newWorld creates a world in dir. Syncing is disabled, because these tests do not simulate power failures.
 func newWorld(t tester, dir string) *world {
 	w := &world{t: t, path: filepath.Join(dir, "tree.db"), ledger: &logtest.Ledger{}, origin: testOrigin}
 	w.histories = map[string][]verify.Entry{}
@@ -165,8 +165,8 @@ func (w *world) commit(tx *Tx) *View {
 	return v
 }
 
-// batch adds one batch: a record for each list of subjects; an empty list is
-// a record that the state machine passed over.
+// batch adds a batch with one record per subject list. An empty list represents a record that the state machine
+// skipped.
 func (w *world) batch(tx *Tx, t int64, subjects ...[]string) *Sealed {
 	w.t.Helper()
 	var notes [][]byte
@@ -253,9 +253,7 @@ func recordID(note []byte) (id [16]byte) {
 	return id
 }
 
-// check compares everything that a view says with the model of its moment;
-// a step above 1 thins out
-// what is looked at.
+// check compares a view with the model. A step above 1 checks only a sample.
 func (m *model) check(t tester, v *View, step int) {
 	t.Helper()
 	if v == nil {

@@ -8,8 +8,7 @@ import (
 	"testing"
 )
 
-// A file is written whole with its mode, over what was there or beside nothing,
-// and nothing else is left in its directory.
+// WriteFile creates or replaces a file with the right mode, and leaves no temporary files.
 func TestWriteFile(t *testing.T) {
 	dir := t.TempDir()
 	path := filepath.Join(dir, "file")

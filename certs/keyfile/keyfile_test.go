@@ -160,7 +160,7 @@ func TestPassphrase(t *testing.T) {
 	}
 }
 
-// The default work factor is age's own: a file of the API, opened once.
+// This is the only test that uses age's slow default work factor.
 func TestPassphraseAsShipped(t *testing.T) {
 	t.Parallel()
 	if testing.Short() {
@@ -230,7 +230,7 @@ func TestNames(t *testing.T) {
 	}
 }
 
-// Whoever logs a key by mistake shows no seed.
+// Accidentally logging a key must not reveal its seed.
 func TestSeedIsNeverPrinted(t *testing.T) {
 	t.Parallel()
 	k := newKey(t, UseTLS, "n1")

@@ -103,8 +103,8 @@ func TestRefusedFiles(t *testing.T) {
 	}
 }
 
-// A file encrypted to a public key, a damaged one and one that would take
-// minutes to try are refused as files, not blamed on the passphrase.
+// A file that is encrypted to a public key, is corrupt or has an excessive work factor is reported as an invalid
+// file rather than a wrong passphrase.
 func TestRefusedEncryption(t *testing.T) {
 	t.Parallel()
 	ask := func() ([]byte, error) { return []byte("secret"), nil }
@@ -156,7 +156,7 @@ func TestRefusedEncryption(t *testing.T) {
 	try("work factor 30", slow, "work factor")
 }
 
-// raiseWorkFactor writes 30 for 10 into an armored file's scrypt line.
+// raiseWorkFactor changes the scrypt work factor of an armoured file from 10 to 30.
 func raiseWorkFactor(armored []byte) ([]byte, error) {
 	var raw, out bytes.Buffer
 	if _, err := raw.ReadFrom(armor.NewReader(bytes.NewReader(armored))); err != nil {

@@ -14,14 +14,14 @@ import (
 	"github.com/milepost-log/milepost/node/embed"
 )
 
-// site is a machine of lyon's, with the others beside it.
+// site is the lyon node's installation, with its peers running on the same machine.
 type site struct {
 	t   *testing.T
 	c   *embed.Cluster
 	dir string
 	env []string
 
-	taken net.Listener // by another program
+	taken net.Listener // simulates another program using the port
 }
 
 func (s *site) path(name string) string { return filepath.Join(s.dir, name) }
@@ -43,12 +43,11 @@ func (s *site) edit(name, old, new string) {
 	s.write(name, strings.Replace(text, old, new, 1))
 }
 
-// away and back are a disk that is not mounted, or a file of which others have
-// a copy.
+// away hides a file or directory, as an unmounted disk would, and back restores it.
 func (s *site) away(name string) { s.check(os.Rename(s.path(name), s.path("away"))) }
 func (s *site) back(name string) { s.check(os.Rename(s.path("away"), s.path(name))) }
 
-// rootMade has everything belong to the user of the service, but for a file.
+// rootMade gives the service user ownership of everything except one file.
 func (s *site) rootMade(name string) {
 	if os.Geteuid() != 0 {
 		s.t.Skip("only root can give files away")
@@ -85,7 +84,7 @@ func (s *site) runs(name string, args ...string) {
 	}
 }
 
-// until asks until a line is found, or no more, and returns the answer from there on.
+// until repeats a command until a matching line appears or disappears, and returns the output from that line on.
 func (s *site) until(ask, line string, there bool) string {
 	s.t.Helper()
 	args := []string{"doctor", "--node", "lyon"}
@@ -94,7 +93,7 @@ func (s *site) until(ask, line string, there bool) string {
 	}
 	re := regexp.MustCompile(line)
 	for end := time.Now().Add(time.Minute); ; time.Sleep(50 * time.Millisecond) {
-		out, _ := s.command("milepost", args...).Output() // its status says that something is wrong
+		out, _ := s.command("milepost", args...).Output() // a non-zero exit status is expected
 		at := re.FindIndex(out)
 		if len(out) > 0 && (at != nil) == there {
 			if at == nil {
@@ -108,14 +107,13 @@ func (s *site) until(ask, line string, there bool) string {
 	}
 }
 
-// trouble is something that breaks. What is found must name the cause, and the
-// advice below it, followed to the letter, must mend it.
+// trouble is a fault scenario. The diagnosis must name the cause, and following its advice must fix the fault.
 type trouble struct {
 	name    string
 	breaks  func(*site)
-	ask     string // doctor if empty, or status
-	finds   string // a line
-	advises string // the line below it; the first group is a command to run
+	ask     string // "status", or empty for doctor
+	finds   string // pattern for the diagnosis
+	advises string // pattern for the advice; the first group is a command to run
 	follow  func(*site)
 }
 
@@ -212,9 +210,8 @@ var troubles = []trouble{
 		`2 nodes cosign, and 3 are needed to acknowledge anything \[no_quorum\]`, `start the nodes that are down`, func(s *site) { s.start("leeds", "mutual") }},
 }
 
-// What doctor and status find in broken situations is the cause, and whoever does
-// what they say has mended it.
-func TestAdviceMends(t *testing.T) {
+// doctor and cluster status identify the cause of each fault, and their advice fixes it.
+func TestAdviceFixesFaults(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
 	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)

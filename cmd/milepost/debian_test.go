@@ -19,7 +19,7 @@ import (
 	"github.com/milepost-log/milepost/node/embed"
 )
 
-// debian is a clean Debian below a directory.
+// debian is a clean Debian installation in a directory.
 type debian struct {
 	t    *testing.T
 	root string
@@ -36,9 +36,8 @@ func (d *debian) runs(name string, args ...string) string {
 	return string(out)
 }
 
-// A program that is built like a release's, packed, and installed in a clean Debian runs as its
-// unit would run it. Commands beside it find its configuration and its user, and the
-// main job works.
+// A release package installs on a clean Debian system and runs as its systemd unit specifies. Commands pick up the
+// service's configuration and user, and the node works end to end.
 func TestDebianPackage(t *testing.T) {
 	base := os.Getenv("MILEPOST_TEST_DEBIAN")
 	if base == "" || os.Geteuid() != 0 {
@@ -69,7 +68,7 @@ func TestDebianPackage(t *testing.T) {
 	t.Logf("installed in %.1f s", time.Since(began).Seconds())
 	d.runs("systemd-analyze", "verify", "--man=no", "/usr/lib/systemd/system/milepost.service")
 
-	// A log runs already, of another firm. The one with the package joins it by the commands of docs/installing.md.
+	// Join another member's existing log using the commands in docs/installing.md.
 	first, err := embed.FreeAddress()
 	must(err, nil)
 	own, err := embed.FreeAddress()
@@ -91,7 +90,7 @@ func TestDebianPackage(t *testing.T) {
 		t.Errorf("these are not the service's: %s", strays)
 	}
 	stop := d.start()
-	d.runs("milepost", "node", "health") // systemd has been told that the port answers, and so it does
+	d.runs("milepost", "node", "health") // the port must be open once systemd has been notified
 	for end := time.Now().Add(time.Minute); ; time.Sleep(100 * time.Millisecond) {
 		out, err := exec.Command("chroot", d.root, "milepost", "cluster", "status", "--check", "--config", "/root/lyon/cluster.toml").CombinedOutput()
 		if err == nil {
@@ -129,7 +128,7 @@ func TestDebianPackage(t *testing.T) {
 	}
 }
 
-// start runs the node as its unit says, until it has told systemd that it is up.
+// start runs the unit's command and waits for its readiness notification.
 func (d *debian) start() (stop func()) {
 	t := d.t
 	unit := readFile(t, filepath.Join(d.root, "usr/lib/systemd/system/milepost.service"))

@@ -16,15 +16,15 @@ import (
 	"github.com/milepost-log/milepost/verify"
 )
 
-// exits is one call of the program and how it ends.
+// exits is a command line and its expected result.
 type exits struct {
 	args   string // @ is the directory of the test
 	status int
 	code   string // "" for none
 }
 
-// What ends with which status, while a cluster runs and after it has stopped.
-// Scripts build on it: 1 is an answer of no, 2 is that there is no answer.
+// Scripts rely on the exit statuses: 1 is a rejection and 2 is a failure to run. They are checked with the cluster
+// running and stopped.
 func TestExitStatuses(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
@@ -156,7 +156,7 @@ func TestExitStatuses(t *testing.T) {
 	})
 }
 
-// exitFiles lays out what the calls are made with.
+// exitFiles creates the input files for the commands.
 func exitFiles(t *testing.T, at func(string) string) {
 	t.Helper()
 	file, err := os.ReadFile("../../verify/testdata/example.mileproof")
@@ -195,8 +195,7 @@ func exitFiles(t *testing.T, at func(string) string) {
 
 var namedCode = regexp.MustCompile(`(?m)\[([a-z0-9_]+)\]$|^ *code: ([a-z0-9_]+)$`)
 
-// exitRows makes calls one after the other, and holds the catalogue of error
-// codes to how they end.
+// exitRows runs the commands in order, and checks each exit status against the row and the error catalogue.
 func exitRows(t *testing.T, dir string, rows []exits) {
 	t.Helper()
 	for _, r := range rows {

@@ -9,8 +9,8 @@ import (
 	"github.com/milepost-log/milepost/certs/fault/codes"
 )
 
-// Every error code and line of a log is explained at the terminal, in words that need no page
-// around them; a code that is misspelt leads to the one that was meant.
+// explain describes every error code and every current or former log message without Markdown links, and suggests a
+// correction for a misspelt code.
 func TestExplain(t *testing.T) {
 	t.Parallel()
 	explain := func(args ...string) (int, string, string) {

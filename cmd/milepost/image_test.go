@@ -15,9 +15,8 @@ import (
 	"github.com/milepost-log/milepost/node/embed"
 )
 
-// The image that packaging/Dockerfile describes runs a node as its user, in its directory, and its
-// health check finds that well. What its first stage runs is run here, for that needs an image
-// from a registry.
+// The image in packaging/Dockerfile runs a node with the right user and directory, and passes its health check. The
+// build stage runs on the host, to avoid pulling a base image.
 func TestImage(t *testing.T) {
 	t.Parallel()
 	if os.Getenv("MILEPOST_TEST_RELEASE") == "" {
@@ -48,7 +47,7 @@ func TestImage(t *testing.T) {
 	}
 	runs("buildah", buildah("bud", "--isolation", "chroot", "--format", "docker", "--tag", "milepost", dir)...)
 	c := runs("buildah", buildah("from", "--pull-never", "localhost/milepost")...)
-	t.Cleanup(func() { exec.Command("buildah", buildah("rm", c)...).Run() }) // what it has mounted goes with it
+	t.Cleanup(func() { exec.Command("buildah", buildah("rm", c)...).Run() }) // also unmounts
 	inside := func(args ...string) []string {
 		return buildah(append([]string{"run", "--isolation", "chroot", c}, args...)...)
 	}

@@ -10,8 +10,7 @@ import (
 	"testing"
 )
 
-// Who has a Go of today installs the program from the address of a git repository, here that
-// of this checkout, and it knows its commit and does the main job.
+// `go install` works from a Git repository (this checkout). The binary reports its commit and works end to end.
 func TestGoInstall(t *testing.T) {
 	t.Parallel()
 	if os.Getenv("MILEPOST_TEST_DEBIAN") == "" {
@@ -34,7 +33,7 @@ func TestGoInstall(t *testing.T) {
 		t.Fatal(err)
 	}
 	run := exec.Command("go", "install", "-ldflags=-s -w", module+"/cmd/milepost@HEAD")
-	run.Dir = dir // of no module
+	run.Dir = dir // outside any module
 	run.Env = append(os.Environ(), "GOBIN="+dir, "GOFLAGS=-modcacherw -trimpath", "GOMODCACHE="+filepath.Join(dir, "modules"), "GOPRIVATE="+module, "GONOSUMDB=*", "GONOSUMCHECK=1", "GOSUMDB=off",
 		"GOPROXY=file://"+filepath.Join(strings.TrimSpace(string(cache)), "cache/download"), "GONOPROXY="+module,
 		"GIT_CONFIG_COUNT=1", "GIT_CONFIG_KEY_0=url.file://"+filepath.Join(dir, "repository")+".insteadOf", "GIT_CONFIG_VALUE_0=https://"+module)

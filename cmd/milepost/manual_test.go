@@ -10,9 +10,8 @@ import (
 	"github.com/urfave/cli/v2"
 )
 
-// Every variable that a flag reads is among the settings that `config check`
-// shows, with that flag, and no setting names a flag that there isn't.
-func TestSettingsAreThoseOfTheFlags(t *testing.T) {
+// The settings shown by `config check` match the flags and their environment variables in both directions.
+func TestSettingsMatchFlags(t *testing.T) {
 	t.Parallel()
 	read := map[string]string{} // variable -> flag
 	eachCommand(newApp(nil, nil, nil).Commands, func(c *cli.Command) {
@@ -44,8 +43,8 @@ func output(t *testing.T, args ...string) string {
 	return out.String()
 }
 
-// The manual page has every command and flag, and is the same each time; a
-// formatter, where there is one, has nothing to say against it.
+// The manual page lists every command and flag, is reproducible, and formats without warnings if a formatter is
+// installed.
 func TestManual(t *testing.T) {
 	t.Parallel()
 	page := output(t, "man")

@@ -42,8 +42,7 @@ address = "%s"
 votes = true
 `
 
-// runOne founds a log of one node in a directory and runs it, with more flags,
-// until the test ends.
+// runOne bootstraps a single-node log and runs it with extra flags until the test ends.
 func runOne(t *testing.T, flags ...string) *site {
 	t.Helper()
 	s := &site{t: t, dir: t.TempDir()}
@@ -66,7 +65,7 @@ func runOne(t *testing.T, flags ...string) *site {
 	return s
 }
 
-// get asks until a page answers.
+// get polls a URL until it responds.
 func get(ctx context.Context, t *testing.T, url string) []byte {
 	t.Helper()
 	for {
@@ -85,9 +84,8 @@ func get(ctx context.Context, t *testing.T, url string) []byte {
 	}
 }
 
-// The metrics have an address of their own, for which nobody needs a key. What is
-// there, the alerts and every query of the dashboard are as Prometheus wants them,
-// and the example configuration reads the node.
+// The metrics listener needs no key. Prometheus accepts the metrics, alerts and dashboard queries, and can scrape
+// the node with the example configuration.
 func TestMetricsWithoutKey(t *testing.T) {
 	t.Parallel()
 	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
@@ -102,7 +100,7 @@ func TestMetricsWithoutKey(t *testing.T) {
 	if !bytes.Contains(metrics, []byte("\nmilepost_ready 1\n")) || !bytes.Contains(metrics, []byte("\nmilepost_nodes_may_fail 0\n")) {
 		t.Errorf("the metrics lack what is known of this node:\n%s", metrics)
 	}
-	// A web page that leads a browser to this port by a name of its own gets nothing.
+	// A foreign Host header is rejected, to prevent DNS rebinding.
 	r, _ := http.NewRequest(http.MethodGet, "http://"+at+"/metrics", nil)
 	r.Host = "dealer.example"
 	if answer, err := http.DefaultClient.Do(r); err != nil || answer.StatusCode != http.StatusForbidden {
@@ -145,7 +143,7 @@ func TestMetricsWithoutKey(t *testing.T) {
 	prometheusReads(ctx, t, program, dir, 1)
 }
 
-// While another program has the port of the metrics a node runs without them, and says so.
+// If the metrics port is in use, the node logs a warning and runs without metrics.
 func TestMetricsPortIsTaken(t *testing.T) {
 	t.Parallel()
 	l, err := net.Listen("tcp", "127.0.0.1:0")
@@ -172,8 +170,7 @@ func TestMetricsPortIsTaken(t *testing.T) {
 	get(ctx, t, "http://"+l.Addr().String()+"/metrics")
 }
 
-// dashboardRules has a rule of each query of the dashboard, for promtool reads
-// no dashboards.
+// dashboardRules converts each dashboard query to a rule, because promtool cannot check dashboards.
 func dashboardRules(t *testing.T) string {
 	t.Helper()
 	var board struct {

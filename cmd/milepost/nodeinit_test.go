@@ -16,9 +16,8 @@ import (
 	"github.com/milepost-log/milepost/record"
 )
 
-// A person who errs at every prompt is told what is wrong each time, is asked
-// again, and in the end has a node whose keys nobody else can read and whose
-// request the governors can take.
+// Every prompt explains an invalid answer and asks again. The result is a node with private key files and a valid
+// request.
 func TestNodeInitAsks(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
@@ -54,14 +53,14 @@ func TestNodeInitAsks(t *testing.T) {
 	}
 	own := filepath.Join(dir, "own")
 	fingerprint := record.Fingerprint(f.Origin)
-	// Each answer, and the words that must follow it; "" where it is right.
+	// Each pair is an answer and the expected error text, or "" for a valid answer.
 	answers := [][2]string{
 		{"", "a value is required"},
 		{filepath.Join(dir, "nowhere.toml"), "cannot read the file"},
 		{cl.FoundingPath(), "invalid cluster file"},
 		{file, ""},
 		{file, "invalid genesis file"},
-		{"", ""}, // the founding file beside it is offered
+		{"", ""}, // accept the default genesis file
 		{fingerprint[:23], "at least twenty digits are required"},
 		{"0000 0000 0000 0000 0000", "a different fingerprint"},
 		{strings.ToUpper(fingerprint[:24]), ""},
@@ -76,7 +75,7 @@ func TestNodeInitAsks(t *testing.T) {
 		{"Oslo", "Invalid value"},
 		{"Europe/Oslo", ""},
 		{"Oslo!", "is not a valid ID"},
-		{"turin", "run by dealer.example/turin already"},
+		{"turin", "already run by dealer.example/turin"},
 		{"", ""},
 		{"oslo.example", "is not host:port"},
 		{"oslo.example:70000", "is not host:port"},
@@ -86,7 +85,7 @@ func TestNodeInitAsks(t *testing.T) {
 		{taken.Addr().String(), "the address is already in use"},
 		{"192.0.2.1:7401", "the address does not belong to this machine"},
 		{"", ""},
-		{file, "it is no directory"},
+		{file, "not a directory"},
 		{full, "a different cluster file already exists"},
 		{own, ""},
 	}
@@ -151,7 +150,7 @@ func TestNodeInitAsks(t *testing.T) {
 	}
 }
 
-// Input that ends makes nothing.
+// No files are created if the input ends early.
 func TestNodeInitInterrupted(t *testing.T) {
 	t.Parallel()
 	var out, errs bytes.Buffer

@@ -11,14 +11,14 @@ import (
 	"github.com/milepost-log/milepost/certs/files"
 )
 
-// Commands that were run as root leave files that the node's user can't read.
-// Each command says so, with what mends it, and calls nothing damaged.
+// Commands run as root leave files that the node's user cannot read. Each command reports the permission problem and
+// its remedy, rather than corruption.
 func TestFilesThatRootMade(t *testing.T) {
 	t.Parallel()
 	if os.Geteuid() != 0 {
 		t.Skip("only root can give files away")
 	}
-	dir, err := os.MkdirTemp("", "milepost-owner-") // others may look into it
+	dir, err := os.MkdirTemp("", "milepost-owner-") // must be accessible to another user
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -30,7 +30,7 @@ func TestFilesThatRootMade(t *testing.T) {
 		s.check(os.MkdirAll(s.path("data/lyon"), 0o700))
 		s.write("data/lyon/"+name, "")
 	}
-	s.runs("sh", "-c", "cp -L $(command -v milepost) milepost") // which that user can't run where it is
+	s.runs("sh", "-c", "cp -L $(command -v milepost) milepost") // the user cannot access the original
 	s.runs("chown", "-R", "65534:65534", dir)
 	for _, x := range []struct{ file, command string }{
 		{"founding.json", "node run"}, {"keys/node_lyon.tls.key", "cluster promote lyon"},

@@ -27,8 +27,8 @@ func readFile(t *testing.T, path string) string {
 	return string(data)
 }
 
-// A release built twice, in two places, is the same byte by byte, static,
-// holds no path of the machine, and has the checksums that stand beside it.
+// Releases built in two directories are byte-identical and static, contain no local paths, and match their
+// checksums.
 func TestReleaseIsReproducible(t *testing.T) {
 	t.Parallel()
 	if os.Getenv("MILEPOST_TEST_RELEASE") == "" {
@@ -80,7 +80,7 @@ func TestReleaseIsReproducible(t *testing.T) {
 	}
 }
 
-// The .rpm installs, here below a directory, with all that a node needs, and goes again.
+// The .rpm installs all of a node's files into a temporary root, and uninstalls cleanly.
 func TestRPMPackage(t *testing.T) {
 	t.Parallel()
 	if os.Getenv("MILEPOST_TEST_RELEASE") == "" {
@@ -101,7 +101,7 @@ func TestRPMPackage(t *testing.T) {
 	runs("../../packaging/release.sh", dist, "rpm/"+runtime.GOARCH)
 	rpm := []string{"--root", root}
 	if _, err := os.Stat("/etc/debian_version"); err == nil {
-		rpm = append(rpm, "--force-debian") // its rpm refuses to install anything otherwise
+		rpm = append(rpm, "--force-debian") // Debian's rpm otherwise refuses to install
 	}
 	packages, _ := filepath.Glob(filepath.Join(dist, "*.rpm"))
 	runs("rpm", append(rpm, "--install", "--nodeps", "--noscripts", packages[0])...)
@@ -122,8 +122,7 @@ func TestRPMPackage(t *testing.T) {
 	}
 }
 
-// The cluster file in compose/ is sound, each of its nodes has a service of
-// the same name, and every command there is one that the program has.
+// The cluster file in compose/ is valid, each node has a service with the same name, and every command used exists.
 func TestComposeFitsTheProgram(t *testing.T) {
 	t.Parallel()
 	cl, err := cluster.LoadCluster("../../packaging/compose/cluster.toml")
@@ -171,8 +170,7 @@ func TestComposeFitsTheProgram(t *testing.T) {
 	}
 }
 
-// The unit and the image start the program as it is, and the unit keeps what
-// makes it hard to get out of.
+// The systemd unit and the image use valid commands, and the unit retains its sandboxing options.
 func TestUnitAndImage(t *testing.T) {
 	t.Parallel()
 	unit := readFile(t, "../../packaging/milepost.service")
@@ -191,7 +189,7 @@ func TestUnitAndImage(t *testing.T) {
 			t.Errorf("the unit lacks %s", line)
 		}
 	}
-	// A panic ends with status 2, and so does an address that is not up yet.
+	// A panic and a temporarily unavailable address both exit with status 2.
 	for _, setting := range []string{"RestartPreventExitStatus=", "PrivateUsers=", "ProcSubset="} {
 		if strings.Contains(unit, "\n"+setting) {
 			t.Errorf("the unit has %s", setting)

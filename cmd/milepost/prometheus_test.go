@@ -16,8 +16,7 @@ import (
 	"github.com/milepost-log/milepost/node/embed"
 )
 
-// A real Prometheus, set up by the words of docs/watching.md, reads every node;
-// and it takes the alerts of packaging/.
+// A real Prometheus, configured as in docs/watching.md, scrapes every node and accepts the packaged alerts.
 func TestPrometheusByTheBook(t *testing.T) {
 	t.Parallel()
 	program, err := exec.LookPath("prometheus")
@@ -53,8 +52,8 @@ func TestPrometheusByTheBook(t *testing.T) {
 	prometheusReads(ctx, t, program, dir, len(addresses))
 }
 
-// prometheusReads runs a Prometheus by the prometheus.yml of a directory until it
-// knows of so many nodes that they are ready.
+// prometheusReads runs Prometheus with a directory's prometheus.yml until it reports the expected number of ready
+// nodes.
 func prometheusReads(ctx context.Context, t *testing.T, program, dir string, nodes int) {
 	t.Helper()
 	in := func(name string) string { return filepath.Join(dir, name) }
@@ -90,7 +89,7 @@ func prometheusReads(ctx context.Context, t *testing.T, program, dir string, nod
 	}
 }
 
-// readyIn counts the nodes of which a Prometheus knows that they are ready.
+// readyIn returns the number of nodes that Prometheus reports as ready.
 func readyIn(address string) int {
 	resp, err := http.Get("http://" + address + "/api/v1/query?query=" + url.QueryEscape("milepost_ready == 1"))
 	if err != nil {

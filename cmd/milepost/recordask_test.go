@@ -14,8 +14,7 @@ import (
 
 const askHash = "0123456789abcdef0123456789abcdef0123456789abcdef0123456789abcdef"
 
-// answering drafts a record of a type with what a person answers, line by
-// line, and returns the body and all that was asked and said.
+// answering drafts a record from scripted prompt input, and returns the body and the prompt transcript.
 func answering(t *testing.T, typ, given string, answers ...string) (body, dialogue string, err error) {
 	t.Helper()
 	def, err := record.NamedType(typ)
@@ -108,8 +107,7 @@ func TestAsking(t *testing.T) {
 	}
 }
 
-// Where the answers end, or nobody is there to ask, the error names the field
-// and says what it takes. It never waits.
+// If the input ends or is not interactive, the command fails immediately and describes the missing field.
 func TestNobodyToAsk(t *testing.T) {
 	t.Parallel()
 	for _, answers := range [][]string{{}, {"purchase"}} {

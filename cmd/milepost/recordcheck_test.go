@@ -11,8 +11,7 @@ import (
 	"github.com/milepost-log/milepost/node/client"
 )
 
-// A node that can't say what to look at keeps nothing from going in: the
-// submission goes on without a word.
+// If a node cannot provide warnings, submission continues silently.
 func TestWarningsNeverBlock(t *testing.T) {
 	t.Parallel()
 	var out, errs bytes.Buffer

@@ -24,8 +24,7 @@ const (
 	guidedLog = "milepost.example/demo/0a0a0a0a0a0a0a0a0a0a0a0a0a0a0a0a0a0a0a0a"
 )
 
-// guidedHistory is what a node says of a car: each record by its author, type, subject,
-// day and body.
+// guidedHistory builds a vehicle history from records given as author, type, subject, date and body.
 func guidedHistory(t *testing.T, records ...[5]string) (h *client.Vehicle, hashes []string) {
 	t.Helper()
 	h = &client.Vehicle{Answer: &client.HistoryAnswer{Subject: guidedCar, Known: &client.KnownAnswer{}}}
@@ -58,8 +57,8 @@ func guidedHistory(t *testing.T, records ...[5]string) (h *client.Vehicle, hashe
 	return h, hashes
 }
 
-// At a terminal a claim, a correction and a dispute are finished with a few answers: what
-// the log knows is offered, what the case needs is asked for with its reason.
+// A claim, a correction and a dispute can each be completed with a few answers. The prompts suggest values from the
+// log and explain each required document.
 func TestCasesAreFinishedAtThePrompt(t *testing.T) {
 	t.Parallel()
 	const lyon = "dealer.example/lyon"
@@ -87,7 +86,7 @@ func TestCasesAreFinishedAtThePrompt(t *testing.T) {
 				`"order_no":"W-2041","parts_requested":false,"reading_ref":"` + hashes[0] + `","version":1}`,
 			[]string{"application", "photo"},
 			[]string{"  1  2026-05-02 5,310 km", "  2  2026-03-04 48,210 km", "press Enter for W-2041, the order of 2026-05-03", "press Enter for 2026-05-04",
-				"cover at the failure on 2026-05-04, at 48,210 km", "powertrain in force", "photo: a photo of the failure", "nowhere.jpg: cannot read the file"},
+				"cover at the failure on 2026-05-04, at 48,210 km", "powertrain in force", "photo: a photo of the failure", "nowhere.jpg: it cannot be read"},
 		},
 		{
 			"correction.requested/1", []string{"", "", "53100", "missing_digit", "owner", "", "invoice=" + paper},

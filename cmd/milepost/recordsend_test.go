@@ -13,14 +13,14 @@ func stopNodes(ts *testscript.TestScript, neg bool, args []string) {
 	}
 }
 
-// startnode ID... starts nodes again that were stopped.
+// startnode ID... restarts stopped nodes.
 func startNodes(ts *testscript.TestScript, neg bool, args []string) {
 	for _, id := range args {
 		ts.Check(clusterOf(ts).Load().Run(id))
 	}
 }
 
-// captureerr is capture for what was said on standard error.
+// captureerr is like capture, but matches standard error.
 func captureErr(ts *testscript.TestScript, neg bool, args []string) {
 	m := regexp.MustCompile("(?m)" + args[1]).FindStringSubmatch(ts.ReadFile("stderr"))
 	if len(m) < 2 {

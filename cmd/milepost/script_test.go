@@ -25,8 +25,7 @@ import (
 	"github.com/milepost-log/milepost/record"
 )
 
-// patient runs more tests at a time than there are cores: scripts wait for nodes
-// more than they compute.
+// patient runs more parallel tests than there are cores, because scripts spend most of their time waiting for nodes.
 type patient struct{ *testing.M }
 
 func (p patient) Run() int {
@@ -37,8 +36,7 @@ func (p patient) Run() int {
 	return p.M.Run()
 }
 
-// TestMain lets scripts run the program; TEST_CLOCK says how far ahead of the
-// machine's its clock is.
+// TestMain makes the milepost command available to scripts. TEST_CLOCK sets the command's clock offset.
 func TestMain(m *testing.M) {
 	testscript.Main(patient{m}, map[string]func(){"milepost": func() {
 		if ahead := os.Getenv("TEST_CLOCK"); ahead != "" {
@@ -52,8 +50,7 @@ func TestMain(m *testing.M) {
 	}})
 }
 
-// TestScripts runs the command line as a person would: each script in
-// testdata/script begins with the reason why it exists.
+// TestScripts runs the end-to-end scripts in testdata/script. Each script begins with a comment stating its purpose.
 func TestScripts(t *testing.T) {
 	t.Parallel()
 	example, err := filepath.Abs("../../cluster.toml")
@@ -67,7 +64,7 @@ func TestScripts(t *testing.T) {
 	testscript.Run(t, testscript.Params{
 		Dir: "testdata/script", RequireExplicitExec: true, RequireUniqueNames: true,
 		Setup: func(e *testscript.Env) error {
-			e.Setenv("GOGC", os.Getenv("GOGC")) // as make test has it
+			e.Setenv("GOGC", os.Getenv("GOGC")) // inherit the setting from `make test`
 			e.Setenv("EXAMPLE", example)
 			e.Setenv("STORIES", stories)
 			e.Setenv("README", filepath.Join(filepath.Dir(example), "README.md"))
@@ -83,7 +80,7 @@ func TestScripts(t *testing.T) {
 	})
 }
 
-// aheadKey is where a script keeps how far its clock is ahead.
+// aheadKey is the testscript value key for the clock offset.
 type aheadKey struct{}
 
 func ahead(ts *testscript.TestScript) *atomic.Int64 { return ts.Value(aheadKey{}).(*atomic.Int64) }
@@ -118,8 +115,7 @@ func startCluster(ts *testscript.TestScript, neg bool, args []string) {
 	ts.Setenv("MILEPOST_CONFIG", filepath.Join(dir, "cluster.toml"))
 }
 
-// fetch FILE URL [BODY] keeps what a website answers, once it answers; with !
-// it must refuse.
+// fetch FILE URL [BODY] waits for a website and saves its response. With !, the request must be rejected.
 func fetch(ts *testscript.TestScript, neg bool, args []string) {
 	for deadline := time.Now().Add(time.Minute); ; time.Sleep(50 * time.Millisecond) {
 		answer, err := http.Get(args[1])
@@ -161,8 +157,7 @@ func freePort(ts *testscript.TestScript, neg bool, args []string) {
 	ts.Setenv(args[0], address)
 }
 
-// capture NAME REGEX sets an environment variable to what the first group of
-// a regular expression matches in the last output.
+// capture NAME REGEX sets an environment variable to the first capture group in the last command's output.
 func capture(ts *testscript.TestScript, neg bool, args []string) {
 	m := regexp.MustCompile("(?m)" + args[1]).FindStringSubmatch(ts.ReadFile("stdout"))
 	if len(m) < 2 {
@@ -171,15 +166,14 @@ func capture(ts *testscript.TestScript, neg bool, args []string) {
 	ts.Setenv(args[0], m[1])
 }
 
-// utc NAME DURATION sets an environment variable to a time so far from now.
+// utc NAME DURATION sets an environment variable to the current time plus DURATION.
 func utcTime(ts *testscript.TestScript, neg bool, args []string) {
 	d, err := time.ParseDuration(args[1])
 	ts.Check(err)
 	ts.Setenv(args[0], record.FormatUTC(time.Now().Add(d)))
 }
 
-// waitfor REGEX ARGS... runs milepost until it succeeds and its output
-// matches: for what a cluster does in its own time.
+// waitfor REGEX ARGS... repeats a milepost command until it succeeds with matching output.
 func waitFor(ts *testscript.TestScript, neg bool, args []string) {
 	re := regexp.MustCompile("(?m)" + args[0])
 	deadline := time.Now().Add(30 * time.Second)
@@ -194,8 +188,7 @@ func waitFor(ts *testscript.TestScript, neg bool, args []string) {
 	}
 }
 
-// ready CONFIG waits until every node of a cluster takes records, and those
-// of the members whose keys are here.
+// ready CONFIG waits until every node accepts records and knows the members whose keys are present.
 func ready(ts *testscript.TestScript, neg bool, args []string) {
 	c, err := cluster.LoadCluster(ts.MkAbs(args[0]))
 	ts.Check(err)
@@ -222,7 +215,7 @@ func ready(ts *testscript.TestScript, neg bool, args []string) {
 	}
 }
 
-// replace FILE OLD NEW rewrites a file once; OLD must be there.
+// replace FILE OLD NEW replaces the first occurrence of OLD, which must exist.
 func replace(ts *testscript.TestScript, neg bool, args []string) {
 	text := ts.ReadFile(args[0])
 	if !strings.Contains(text, args[1]) {
@@ -247,19 +240,18 @@ func maxLines(ts *testscript.TestScript, neg bool, args []string) {
 	}
 }
 
-// differs is what is another in each run of one command.
+// differs matches output that varies between runs.
 var differs = regexp.MustCompile(`[0-9a-f]{4}( [0-9a-f]{4}){9}|(tree size|log index) [0-9]+|[0-9]+ kB|[0-9.]+ s\)|` +
 	`\d{4}-\d\d-\d\d(T[0-9:.]+Z| \d\d:\d\d UTC)?|\d+ [A-Z][a-z]+ 20\d\d|127\.0\.0\.1:\d+|\b[0-9a-f]{12,}\b|--grant \S+|/#\S+|(?m:^[█▀▄ ]{30,}$)`)
 
-// documented PAGE [COMMAND] checks that a page shows the last output, below
-// the command if that is given, but for what is another in each run. A line of
-// three dots stands for any others.
+// documented PAGE [COMMAND] checks that a page contains the last output, after COMMAND if given. Values that vary
+// between runs are ignored, and a line of three dots matches any lines.
 func documented(ts *testscript.TestScript, neg bool, args []string) {
 	shown := ts.ReadFile("stdout")
 	if len(args) > 1 {
 		shown = "$ " + args[1] + "\n" + shown
 	}
-	page := strings.ReplaceAll(ts.ReadFile(args[0]), "./bin/milepost ", "milepost ") // as `make demo` has it, before it is on the path
+	page := strings.ReplaceAll(ts.ReadFile(args[0]), "./bin/milepost ", "milepost ") // path after `make demo`
 	shown, page = differs.ReplaceAllString(shown, "*"), differs.ReplaceAllString(page, "*")
 	for block := range strings.SplitSeq(page, "```\n") {
 		lines := strings.ReplaceAll(regexp.QuoteMeta(block), regexp.QuoteMeta("...\n"), "(?s:.*)")

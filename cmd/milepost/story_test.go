@@ -10,7 +10,7 @@ import (
 	"github.com/milepost-log/milepost/node/embed"
 )
 
-// clusterKey is where a script keeps the cluster that it started.
+// clusterKey is the testscript value key for the running cluster.
 type clusterKey struct{}
 
 func clusterOf(ts *testscript.TestScript) *atomic.Pointer[embed.Cluster] {
@@ -27,8 +27,7 @@ func haltCluster(ts *testscript.TestScript, neg bool, args []string) {
 	c.Stop()
 }
 
-// actor MEMBER NAME ROLE... has an administrator of a member register a key
-// for a person and grant the roles.
+// actor MEMBER NAME ROLE... registers a key for one of a member's staff and grants the roles.
 func addActor(ts *testscript.TestScript, neg bool, args []string) {
 	member, name := args[0], args[1]
 	ts.Check(ts.Exec("milepost", "key", "add", "--as", member, "--admin", "chief", "--actor", name))
@@ -37,10 +36,8 @@ func addActor(ts *testscript.TestScript, neg bool, args []string) {
 	}
 }
 
-// record NAME [+KIND=FILE...] TYPE ARGS... makes a record as a person would,
-// by record new, attach add, record sign and record submit, and sets the
-// environment variable NAME to its leaf hash. Negated, one of them must fail,
-// and the output is that of the one that did.
+// record NAME [+KIND=FILE...] TYPE ARGS... runs record new, attach add, record sign and record submit, and sets the
+// environment variable NAME to the leaf hash. With !, one step must fail, and its output is retained.
 func writeRecord(ts *testscript.TestScript, neg bool, args []string) {
 	name, args := args[0], args[1:]
 	var attach [][]string

@@ -13,8 +13,7 @@ import (
 	"github.com/milepost-log/milepost/node/bench"
 )
 
-// Nothing here depends on how fast the machine is: only that everything is
-// measured, and that the JSON has the shape that programs read.
+// Every figure is measured and the JSON has the expected fields. The test does not depend on the machine's speed.
 func TestFigures(t *testing.T) {
 	t.Parallel()
 	dir := filepath.Join(t.TempDir(), "new")

@@ -13,7 +13,7 @@ import (
 	"github.com/pelletier/go-toml/v2"
 )
 
-// A founding file is refused or checks out; it never brings a node down.
+// Parsing a genesis file never panics.
 func FuzzFounding(f *testing.F) {
 	dir := f.TempDir()
 	c, err := ParseCluster([]byte(smallCluster))
@@ -40,7 +40,7 @@ func FuzzFounding(f *testing.F) {
 	})
 }
 
-// smallCluster is the least that can be founded.
+// smallCluster is the smallest valid cluster.
 const smallCluster = `name = "milepost.example/small"
 [governors]
 names = ["board.example/chair"]
@@ -59,8 +59,7 @@ address = "127.0.0.1:7401"
 votes = true
 `
 
-// cluster.toml: whatever is accepted can be written and is accepted again;
-// whatever is refused is refused with a place.
+// An accepted cluster file survives a round trip, and every rejection has a location.
 func FuzzCluster(f *testing.F) {
 	f.Add(smallCluster)
 	f.Add(strings.Replace(smallCluster, "votes = true", "votes = false", 1))
@@ -120,8 +119,7 @@ func TestClusterRefusals(t *testing.T) {
 	}
 }
 
-// The first rules carry the bounds of cases, the parameters of the judgement,
-// and who stands for makers that are no members.
+// The initial rules contain the case limits, the judgement parameters and the central support member.
 func TestFirstRules(t *testing.T) {
 	t.Parallel()
 	text := "central_support = \"dealer.example/lyon\"\n" + strings.Replace(smallCluster, `["DLR"]`, `["DLR", "MFR"]`, 1)
@@ -144,8 +142,7 @@ func TestFirstRules(t *testing.T) {
 	}
 }
 
-// The first rules give every type to those who are to write and read it: the
-// table that was typed by hand for the tests of the room record.
+// The initial permissions match the hand-written table used by the tests of package record.
 func TestFirstRights(t *testing.T) {
 	t.Parallel()
 	table, err := os.ReadFile("../../record/testdata/rights.txt")

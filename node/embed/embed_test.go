@@ -51,7 +51,7 @@ func reading(origin, author string, s certs.Signer, vin string, km int64, at tim
 	return record.Sign(text, s)
 }
 
-// The main job: a signed reading in at a follower, an offline proof out.
+// A reading submitted to a follower can be verified offline from a proof file.
 func TestReadingInProofOut(t *testing.T) {
 	t.Parallel()
 	c := start(t)
@@ -105,8 +105,7 @@ func TestReadingInProofOut(t *testing.T) {
 	t.Log(rep.Scope())
 }
 
-// A port that another program holds is an error, and leaves nothing open: the
-// node can be started once the port is free.
+// Starting on a port that is in use fails cleanly, and succeeds once the port is free.
 func TestPortIsTaken(t *testing.T) {
 	t.Parallel()
 	c, err := embed.New(embed.Config{Dir: t.TempDir()})

@@ -10,8 +10,7 @@ import (
 	"github.com/milepost-log/milepost/verify"
 )
 
-// A program sends a record to any node, and gets a file that proves the car's
-// history to whoever has the policy.
+// This example submits a record to a node, then fetches a proof file that anyone with the trust policy can verify.
 func ExampleCluster_Client() {
 	dir, err := os.MkdirTemp("", "milepost-")
 	if err != nil {
@@ -39,7 +38,7 @@ func ExampleCluster_Client() {
 	if err != nil {
 		panic(err)
 	}
-	if _, err := node.Submit(ctx, note); err != nil { // it waits until the record can't be lost
+	if _, err := node.Submit(ctx, note); err != nil { // returns once the record is durable
 		panic(err)
 	}
 

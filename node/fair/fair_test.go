@@ -59,7 +59,7 @@ func TestShares(t *testing.T) {
 		t.Error("one that holds more than is left gets more")
 	}
 	s.Give("alone", 600)
-	// What they come to when each gives back and takes as it can.
+	// The shares converge as callers repeatedly release and reserve capacity.
 	for range 2000 {
 		for _, caller := range []string{"alone", "second", "third"} {
 			if s.by[caller] > 0 {
@@ -120,7 +120,7 @@ func TestRates(t *testing.T) {
 	if err := r.Take("member", false); err != nil {
 		t.Error(err)
 	}
-	// However many there are, they take a bounded room.
+	// Memory use is limited regardless of the number of callers.
 	for i := range maxBuckets + 1000 {
 		r.Take(fmt.Sprint("address ", i), true)
 	}

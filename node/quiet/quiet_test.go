@@ -11,8 +11,8 @@ import (
 	"time"
 )
 
-// An error that comes 75 times a minute is written twice: at once, and as it stood last. What
-// differs in words, peer or code is not held, and neither is information.
+// An error that occurs 75 times in a minute is logged twice: the first and last occurrences. Informational messages,
+// and errors with a different message, peer or code, are not suppressed.
 func TestOnceAMinute(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
@@ -45,7 +45,7 @@ level=ERROR msg="raft: failed to heartbeat to: peer=10.0.0.2:7401 backoff time=7
 		if out.String() != want {
 			t.Errorf("the log says\n%s", out.String())
 		}
-		// Once it was quiet for a minute, the next one is told at once.
+		// After a quiet minute, the next occurrence is logged immediately.
 		out.Reset()
 		log.Warn("a node does not answer", "peer", "turin", "err", errors.New("again"), "code", "unreachable")
 		if strings.Count(out.String(), "again") != 1 {

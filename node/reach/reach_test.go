@@ -17,7 +17,7 @@ type conn struct {
 
 func (c conn) Close() error { *c.closed = append(*c.closed, c.at); return nil }
 
-// How each address answers: after a while, and with an error or none.
+// answer is the delay and result of a simulated dial.
 type answer struct {
 	after time.Duration
 	err   error
@@ -46,7 +46,7 @@ func TestEither(t *testing.T) {
 				c, err := reach.Either(t.Context(), "log", "file", func(ctx context.Context, at string) (conn, error) {
 					a := map[string]answer{"log": test.log, "file": test.file}[at]
 					if a.after < time.Hour {
-						time.Sleep(a.after) // a dial that is past being cancelled
+						time.Sleep(a.after) // simulate a dial that ignores cancellation
 						return conn{at, &closed}, a.err
 					}
 					<-ctx.Done()

@@ -9,7 +9,7 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// The bytes of an entry never change: ledgers outlive programs.
+// The entry encoding must never change, because new versions read old ledgers.
 func TestGoldenEntry(t *testing.T) {
 	t.Parallel()
 	l := &raft.Log{Index: 258, Term: 3, Type: raft.LogCommand, Data: []byte("data"), Extensions: []byte("ext"),

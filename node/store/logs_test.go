@@ -46,7 +46,7 @@ func TestEveryFieldComesBack(t *testing.T) {
 			t.Errorf("entry %d:\n%s", want.Index, d)
 		}
 	}
-	// What is returned belongs to the caller.
+	// The caller owns the returned entry.
 	a, err := s.Entry(3)
 	must(t, err)
 	a.Data[0], a.Extensions[0] = 'X', 'X'
@@ -82,7 +82,7 @@ func TestACallIsStoredAsAWholeOrNotAtAll(t *testing.T) {
 			if told != 1 || s.Counters.Refused.Load() != 1 || s.Counters.Entries.Load() != 4 {
 				t.Errorf("told %d times, counters %d", told, s.Counters.Refused.Load())
 			}
-			// A refusal breaks nothing.
+			// The store remains usable after a rejection.
 			must(t, s.StoreLogs(commands(5, 6, 2)))
 			wantRange(t, s, 1, 6)
 		})
@@ -93,8 +93,8 @@ func TestACallIsStoredAsAWholeOrNotAtAll(t *testing.T) {
 	wantCode(t, s.StoreLog(command(1, 0, "")), "ledger_entry")
 }
 
-// One batch sealed in the year 9999 would poison every later time: a node
-// refuses to store it, whoever proposes it.
+// Log time never decreases, so a batch dated 9999 would corrupt all later times. Check must be able to reject it
+// before it is stored.
 func TestCheckRefusesBeforeStoring(t *testing.T) {
 	t.Parallel()
 	future := fault.New("future_time", "", "the batch is sealed in the future")
@@ -132,7 +132,7 @@ func TestFinalEntriesAreNeverDeleted(t *testing.T) {
 	wantCode(t, s.DeleteRange(8, 9), "ledger_order") // a gap
 	wantRange(t, s, 1, 10)
 
-	// A follower's tail that lost is replaced by the next leader's.
+	// A new leader replaces a follower's conflicting tail.
 	must(t, s.DeleteRange(9, 12))
 	wantRange(t, s, 1, 8)
 	must(t, s.StoreLogs(commands(9, 11, 2)))
@@ -145,10 +145,10 @@ func TestFinalEntriesAreNeverDeleted(t *testing.T) {
 	must(t, s.DeleteRange(20, 30))
 	must(t, s.DeleteRange(11, 10))
 	must(t, s.DeleteRange(8, 11))
-	// After a truncation the term of what is now last counts again.
+	// After a truncation, terms are checked against the new last entry.
 	must(t, s.StoreLog(command(8, 1, "")))
 
-	// The tree is lost: applied starts from 0, and the ledger still knows.
+	// If the tree is lost, the applied index restarts from 0 but the floor still protects applied entries.
 	must(t, s.Close())
 	s = open(t, path, Config{})
 	if f := s.Floor(); f != 7 {
@@ -163,7 +163,7 @@ func TestFinalEntriesAreNeverDeleted(t *testing.T) {
 func TestStableValues(t *testing.T) {
 	t.Parallel()
 	s := fresh(t, Config{})
-	// Raft compares this very text.
+	// Raft compares this exact text.
 	if _, err := s.Get([]byte("k")); err == nil || err.Error() != "not found" || !errors.Is(err, ErrNotFound) {
 		t.Error(err)
 	}
@@ -188,7 +188,7 @@ func TestStableValues(t *testing.T) {
 	if err := s.Set(nil, nil); err == nil {
 		t.Error("a value without a key was kept")
 	}
-	must(t, s.Set([]byte("k"), []byte("w"))) // and it broke nothing
+	must(t, s.Set([]byte("k"), []byte("w"))) // the store is still usable
 }
 
 // Raft replicates from several goroutines while its main loop stores and
@@ -233,7 +233,7 @@ func TestModel(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		run++
 		path := filepath.Join(dir, fmt.Sprintf("%d.db", run))
-		var applied uint64 // the tree's, on disk: survives reopening
+		var applied uint64 // the tree's applied index, which survives reopening
 		cfg := Config{Applied: func() uint64 { return applied }}
 		s, err := Open(path, cfg)
 		must(t, err)

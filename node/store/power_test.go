@@ -12,10 +12,8 @@ import (
 	"github.com/milepost-log/milepost/node/store/powertest"
 )
 
-// Power fails at every moment of a ledger's life, between two writes as much
-// as between two calls, and any part of what was not synced is lost: the
-// ledger opens, and is as the last call that returned has left it or as the
-// next one would have. It takes further entries.
+// Simulate a power failure after every write, losing any subset of the unsynced data. The ledger must reopen in the
+// state before or after the interrupted call, and accept new entries.
 func TestPowerLoss(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()

@@ -35,8 +35,8 @@ func damaged(t *testing.T, fn func(v []byte) []byte) (s *Store, told *[]uint64) 
 	return s, told
 }
 
-// An entry that can't be read is told of, salvaged, and replaced by the same
-// one of elsewhere; one that can be read never is, nor by another one.
+// A corrupt entry is reported, salvaged and replaced by an intact copy. Repair rejects an intact target or a
+// different entry.
 func TestRepair(t *testing.T) {
 	t.Parallel()
 	whole := encode(command(3, 1, "batch"))
@@ -70,16 +70,14 @@ func TestRepair(t *testing.T) {
 	if l, err := s.Entry(3); err != nil || string(l.Data) != "batch" {
 		t.Errorf("after the repair: %+v, %v", l, err)
 	}
-	must(t, s.StoreLogs(commands(10, 11, 1))) // it goes on
+	must(t, s.StoreLogs(commands(10, 11, 1))) // the store is still usable
 
-	// What is not a value that has changed is not mended.
+	// Structural damage is not repaired.
 	s, _ = damaged(t, func([]byte) []byte { return nil })
 	wantCode(t, s.Repair(3, whole), "ledger_repair")
 }
 
-// A snapshot opens as a ledger of its moment, whatever came later; disowned it
-// has another's entries but not its vote, and no more of them than was
-// applied.
+// A snapshot is unaffected by later writes. Disown clears its vote and drops its unapplied entries.
 func TestSnapshotAndDisown(t *testing.T) {
 	t.Parallel()
 	s := fresh(t, Config{})
@@ -118,10 +116,9 @@ func TestSnapshotAndDisown(t *testing.T) {
 	}
 }
 
-// A ledger that was larger than what is mapped at first when it was opened
-// grows while a backup reads it. BoltDB waits for its readers where a file
-// outgrows its mapping, and a node whose writes wait for so long ends.
-func TestABackupHoldsUpNoWrites(t *testing.T) { // not parallel, for mapSize
+// A ledger larger than the minimum mapping can still grow during a backup. A remap would block writes until the
+// backup ended, and the node would stop.
+func TestABackupHoldsUpNoWrites(t *testing.T) { // not parallel: modifies mapSize
 	defer func(n int64) { mapSize = n }(mapSize)
 	mapSize = 1
 	path := filepath.Join(t.TempDir(), "raft.db")
@@ -142,17 +139,15 @@ func TestABackupHoldsUpNoWrites(t *testing.T) { // not parallel, for mapSize
 	}
 }
 
-// Where a process may have less address space than a ledger likes (ulimit -v) it
-// opens all the same.
-func TestLittleAddressSpace(t *testing.T) { // not parallel, for mapSize
+// The ledger opens even if address space is limited (ulimit -v).
+func TestLittleAddressSpace(t *testing.T) { // not parallel: modifies mapSize
 	defer func(n int64) { mapSize = n }(mapSize)
-	mapSize = 1<<48 - 1<<30 // more than there is
+	mapSize = 1<<48 - 1<<30 // larger than the address space
 	s := fresh(t, Config{})
 	must(t, s.StoreLog(command(1, 1, "x")))
 }
 
-// Pages that lead in a circle, past the end, or to two places are found
-// without bbolt, which would follow them.
+// CheckPages detects cyclic, out-of-range and duplicate page references, which bbolt would follow.
 func TestCheckPages(t *testing.T) {
 	t.Parallel()
 	path := filepath.Join(t.TempDir(), "raft.db")
@@ -165,7 +160,7 @@ func TestCheckPages(t *testing.T) {
 	whole, err := os.ReadFile(path)
 	must(t, err)
 	size := os.Getpagesize()
-	branch := -1 // the live branch page: the one that bbolt would go through
+	branch := -1 // the branch page currently in use
 	for id := 2; id < len(whole)/size; id++ {
 		if p := whole[id*size:]; p[8] == branchPage && p[9] == 0 && int(p[0])|int(p[1])<<8 == id {
 			spoilt := bytes.Clone(whole)

@@ -98,8 +98,7 @@ func copyFile(t testing.TB, from, to string, n int64) {
 	must(t, err)
 }
 
-// What was acknowledged is there after the process ends at any moment: a
-// copy of the file taken between two calls opens with all of it.
+// A copy of the file taken between any two calls contains all acknowledged entries.
 func TestReopenAndCopy(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
@@ -117,7 +116,7 @@ func TestReopenAndCopy(t *testing.T) {
 	must(t, s.StoreLog(command(101, 2, "x")))
 	wantRange(t, s, 1, 101)
 
-	// An auditor reads the copy, and two of them may.
+	// Two auditors can read the copy concurrently.
 	audit := open(t, filepath.Join(dir, "copy.db"), Config{ReadOnly: true})
 	again := open(t, filepath.Join(dir, "copy.db"), Config{ReadOnly: true})
 	wantRange(t, audit, 1, 100)
@@ -146,7 +145,7 @@ func TestTwoProcessesNeverShareALedger(t *testing.T) {
 	wantRange(t, s, 1, 1)
 }
 
-// A full disk stores nothing of the call, says so, and what was there stays.
+// A write to a full disk fails with disk_full, stores nothing and preserves earlier entries.
 func TestFullDiskChangesNothing(t *testing.T) {
 	t.Parallel()
 	path := filepath.Join(t.TempDir(), "raft.db")
@@ -171,8 +170,7 @@ func TestFullDiskChangesNothing(t *testing.T) {
 		t.Errorf("Failed was told %v", told)
 	}
 	wantRange(t, s, 1, last)
-	// Nobody knows what a failed commit left on the disk: no write follows,
-	// not even one that would fit.
+	// The state after a failed commit is unknown, so even a small write is rejected.
 	wantCode(t, s.StoreLog(command(last+1, 1, "")), "disk_full")
 	wantCode(t, s.SetUint64([]byte("CurrentTerm"), 4), "disk_full")
 	wantCode(t, s.DeleteRange(last, last), "disk_full")
@@ -202,8 +200,7 @@ func TestWhatIsNoLedgerIsRefused(t *testing.T) {
 		"a text":  func(path string) { must(t, os.WriteFile(path, bytes.Repeat([]byte("milepost "), 4000), 0o600)) },
 		"a stump": func(path string) { copyFile(t, whole, path, 3000) },
 		"half a copy": func(path string) {
-			// BoltDB grows its file ahead of need, so half of it is not
-			// half of the data: cut inside the pages in use.
+			// bbolt preallocates space, so make sure that the truncation removes pages in use.
 			copyFile(t, whole, path, min(info.Size()/2, 300<<10))
 		},
 		"another database": func(path string) {
@@ -232,7 +229,7 @@ func TestWhatIsNoLedgerIsRefused(t *testing.T) {
 	}
 }
 
-// change edits the file behind the store's back.
+// change modifies the file directly, bypassing the store.
 func change(t *testing.T, path string, fn func(tx *bolt.Tx) error) {
 	t.Helper()
 	db, err := bolt.Open(path, 0o600, &bolt.Options{Timeout: time.Second})
@@ -292,8 +289,8 @@ func TestDamageIsFound(t *testing.T) {
 	}
 }
 
-// A page goes bad under an open ledger: whoever writes gets an error, no panic
-// of BoltDB's that ends the process, and the file can be closed.
+// If a page is corrupted while the ledger is open, writes return an error instead of panicking, and the file can
+// still be closed.
 func TestDamageUnderTheWriter(t *testing.T) {
 	t.Parallel()
 	path := filepath.Join(t.TempDir(), "raft.db")

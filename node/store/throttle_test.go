@@ -10,8 +10,7 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// Only what is committed and not applied counts: an entry that awaits its
-// commit must never hold back the loop that would learn of the commit.
+// Only committed, unapplied bytes count. Uncommitted entries must not block the loop that processes their commit.
 func TestOnlyCommittedBytesCount(t *testing.T) {
 	t.Parallel()
 	th := &throttle{limit: 100}
@@ -25,7 +24,7 @@ func TestOnlyCommittedBytesCount(t *testing.T) {
 	if !full(8) || !full(14) || !full(99) {
 		t.Error("entries above the limit don't make it wait")
 	}
-	// Raft was started anew: its queue is empty until it learns the index.
+	// After a restart, Raft's queue is empty until it learns the commit index.
 	if full(0) {
 		t.Error("a fresh Raft waits for what it never queued")
 	}
@@ -60,7 +59,7 @@ type waiting struct {
 	done      chan error
 }
 
-// store begins a call of StoreLogs and reports whether it is over.
+// store starts a StoreLogs call and reports whether it has returned.
 func (w *waiting) store(l *raft.Log) (over bool) {
 	go func() { w.done <- w.StoreLog(l) }()
 	synctest.Wait()

@@ -8,8 +8,7 @@ import (
 	bolt "go.etcd.io/bbolt"
 )
 
-// What breaks off while BoltDB makes a file is told from a file that had something
-// in it and was cut short.
+// Unfinished distinguishes an interrupted file creation from a truncated file that once held data.
 func TestUnfinished(t *testing.T) {
 	t.Parallel()
 	path := filepath.Join(t.TempDir(), "new.db")
