@@ -53,7 +53,8 @@ func ParseNote(msg []byte, maxBytes, maxSigs int) (*Note, error) {
 		return nil, fault.New("note_form", "", "not a signed note: "+fmt.Sprintf(format, args...))
 	}
 	if len(msg) > maxBytes {
-		return nil, fault.New("too_large", "", fmt.Sprintf("the note has %d bytes, at most %d are allowed", len(msg), maxBytes))
+		return nil, fault.New("too_large", "",
+			fmt.Sprintf("the note has %d bytes, at most %d are allowed", len(msg), maxBytes))
 	}
 	if !utf8.Valid(msg) {
 		return bad("invalid UTF-8")

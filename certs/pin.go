@@ -30,7 +30,8 @@ func PinPossessed(pin, origin, name string, proof []byte) bool {
 func ParsePin(s string) (ed25519.PublicKey, error) {
 	public, err := hex.DecodeString(strings.TrimPrefix(s, pinPrefix))
 	if err != nil || len(s) != PinSize || formatPin(public) != s {
-		return nil, fault.New("pin_form", "", fmt.Sprintf("a TLS key is %d lower-case hex digits that begin with %s", PinSize, pinPrefix)).
+		return nil, fault.New("pin_form", "",
+			fmt.Sprintf("a TLS key is %d lower-case hex digits that begin with %s", PinSize, pinPrefix)).
 			WithHint("run `milepost key show` to print the key")
 	}
 	if err := CheckEd25519Public(public); err != nil {

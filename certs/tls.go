@@ -94,7 +94,8 @@ func presented(state tls.ConnectionState) (string, error) {
 		return bad("does not hold an Ed25519 key")
 	}
 	pin := formatPin(public)
-	if spki, err := hex.DecodeString(pin); err != nil || !bytes.Equal(spki, state.PeerCertificates[0].RawSubjectPublicKeyInfo) {
+	if spki, err := hex.DecodeString(pin); err != nil ||
+		!bytes.Equal(spki, state.PeerCertificates[0].RawSubjectPublicKeyInfo) {
 		return bad("contains a non-canonical Ed25519 key")
 	}
 	if err := CheckEd25519Public(public); err != nil {
@@ -149,8 +150,10 @@ func ClientConfig(id *TLSIdentity, wantPin string, alpn string) *tls.Config {
 			return err
 		}
 		if pin == "" || pin != wantPin {
-			return fault.New("wrong_server_key", "", fmt.Sprintf("the server's TLS key is %s, not the expected %s", shown(pin), shown(wantPin))).
-				WithHint("another server is at this address, or the node's TLS key was rotated; check the key against the cluster's records before trusting it")
+			return fault.New("wrong_server_key", "",
+				fmt.Sprintf("the server's TLS key is %s, not the expected %s", shown(pin), shown(wantPin))).
+				WithHint("another server is at this address, or the node's TLS key was rotated; " +
+					"check the key against the cluster's records before trusting it")
 		}
 		if state.NegotiatedProtocol != alpn {
 			return fault.New("tls_protocol", "", fmt.Sprintf("the server does not support protocol %q", alpn))

@@ -70,7 +70,8 @@ func (v *View) CheckTiles(from, to uint64) error {
 					return err
 				}
 				if perfectRoot(below) != stored[0] {
-					return corrupt("the hash stored over leaves %d to %d (level %d) does not match the hashes below it", c<<shift, (c+1)<<shift-1, k+1)
+					return corrupt("the hash stored over leaves %d to %d (level %d) does not match the hashes below it",
+						c<<shift, (c+1)<<shift-1, k+1)
 				}
 			}
 		}

@@ -46,7 +46,8 @@ func accessCommand(path string, owner, to int) string {
 	if owner == to {
 		return "chmod -R u+rwX " + path
 	}
-	return fmt.Sprintf("sudo chown -R %s: %s   # owned by %s, but milepost is running as %s", UserName(to), path, UserName(owner), UserName(to))
+	return fmt.Sprintf("sudo chown -R %s: %s   # owned by %s, but milepost is running as %s", UserName(to), path,
+		UserName(owner), UserName(to))
 }
 
 // UserName returns the user's name, or the numeric ID if the lookup fails.

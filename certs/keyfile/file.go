@@ -147,7 +147,8 @@ func readPrivate(path string) ([]byte, error) {
 		return bad("the key file cannot be read", files.Bare(err))
 	}
 	if mode := info.Mode().Perm(); mode&0o077 != 0 && runtime.GOOS != "windows" {
-		return nil, fault.New("key_file_open", path, fmt.Sprintf("other users can access this private key: its mode is %04o", mode)).
+		return nil, fault.New("key_file_open", path,
+			fmt.Sprintf("other users can access this private key: its mode is %04o", mode)).
 			WithHint("chmod 600 " + shellQuote(path))
 	}
 	content, err := io.ReadAll(io.LimitReader(f, MaxSize+1))
@@ -156,7 +157,8 @@ func readPrivate(path string) ([]byte, error) {
 	}
 	if len(content) == 0 {
 		return nil, fault.New("key_file", path, "the key file is empty").
-			WithHint("if the machine crashed while creating the key, delete the file and create a new key; otherwise restore the file from a backup")
+			WithHint("if the machine crashed while creating the key, delete the file and create a new key; " +
+				"otherwise restore the file from a backup")
 	}
 	if len(content) > MaxSize {
 		return bad(fmt.Sprintf("the file has more than %d bytes", MaxSize), nil)

@@ -59,7 +59,9 @@ func (k *Key) check() error {
 	switch k.Use {
 	case UseRecord, UseAdmin, UseGovernor, UseDesk:
 		if !certs.ValidName(k.Name) {
-			return badName(k.Name).WithHint("use a name like dealer.example/lyon: up to 100 characters from a-z, 0-9, . and -, plus _ after the first /")
+			return badName(k.Name).
+				WithHint("use a name like dealer.example/lyon: up to 100 characters from a-z, 0-9, . and -, " +
+					"plus _ after the first /")
 		}
 	case UseLog, UseCosigner, UseTLS, UseDocuments:
 		if !validPath(k.Name) {

@@ -16,7 +16,8 @@ import (
 func adminFlags(more ...cli.Flag) []cli.Flag {
 	return clientFlags(append([]cli.Flag{
 		&cli.StringFlag{Name: "admin", EnvVars: []string{"MILEPOST_ADMIN"}, Usage: "sign as administrator `ACTOR`"},
-		&cli.StringFlag{Name: "admin-key", Usage: "read the administrator's key from `FILE` instead of the cluster directory"},
+		&cli.StringFlag{Name: "admin-key",
+			Usage: "read the administrator's key from `FILE` instead of the cluster directory"},
 	}, more...)...)
 }
 
@@ -42,7 +43,8 @@ func administer(c *cli.Context) (*administration, error) {
 	}
 	if a.Actor == "" {
 		return nil, fault.New("usage", "--admin", "an administrator is required").
-			WithHint("add --admin ACTOR; the administrators of " + s.member + " are " + strings.Join(a.Member.Administrators(), ", "))
+			WithHint("add --admin ACTOR; the administrators of " + s.member + " are " +
+				strings.Join(a.Member.Administrators(), ", "))
 	}
 	path := c.String("admin-key")
 	if path == "" {
@@ -82,7 +84,8 @@ func roleCommand() *cli.Command {
 			if err != nil {
 				return err
 			}
-			body := jcs.Make(jcs.Field{Name: "actor", Value: jcs.Text(args[0])}, jcs.Field{Name: "role", Value: jcs.Text(args[1])})
+			body := jcs.Make(jcs.Field{Name: "actor", Value: jcs.Text(args[0])},
+				jcs.Field{Name: "role", Value: jcs.Text(args[1])})
 			if err := a.Add(typ, body); err != nil {
 				return err
 			}
@@ -92,10 +95,12 @@ func roleCommand() *cli.Command {
 	return &cli.Command{
 		Name: "role", Usage: "manage the roles of a member's staff and devices (administrators only)",
 		Subcommands: []*cli.Command{
-			{Name: "grant", Usage: "grant a role to an actor", ArgsUsage: "ACTOR ROLE", Flags: adminFlags(), Action: change("role.granted/1"),
+			{Name: "grant", Usage: "grant a role to an actor", ArgsUsage: "ACTOR ROLE", Flags: adminFlags(),
+				Action: change("role.granted/1"),
 				Description: "Roles: administrator, technician, appraiser, customer, financier, support, arbitrator.\n" +
 					"A role applies to every key that is bound to the actor."},
-			{Name: "revoke", Usage: "revoke an actor's role", ArgsUsage: "ACTOR ROLE", Flags: adminFlags(), Action: change("role.revoked/1"),
+			{Name: "revoke", Usage: "revoke an actor's role", ArgsUsage: "ACTOR ROLE", Flags: adminFlags(),
+				Action:      change("role.revoked/1"),
 				Description: "A member must always have at least two administrators."},
 		},
 	}

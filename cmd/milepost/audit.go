@@ -14,7 +14,8 @@ import (
 func auditCommand() *cli.Command {
 	return &cli.Command{
 		Name: "audit", Usage: "replay a node's entire ledger and verify its data directory", ArgsUsage: "[DATA-DIR]",
-		Description: "Rechecks every signature and permission, recomputes every leaf, root, seal and history, and\ncompares the results with the stored data.\n" +
+		Description: "Rechecks every signature and permission, recomputes every leaf, root, seal and history, and\n" +
+			"compares the results with the stored data.\n" +
 			"Stop the node first, or audit a copy. DATA-DIR defaults to the data directory of --node.\n" +
 			"Exit status: 0 no errors, 1 errors found (the first invalid leaf is named), 2 the audit could not run.",
 		Flags: []cli.Flag{configFlag, dirFlag, ownNodeFlag, policyFlag, jsonFlag, checkpointFlag, askFlag},
@@ -66,7 +67,8 @@ func printAudit(c *cli.Context, dir string, rep *datadir.AuditReport) error {
 		if rep.Origin != "" {
 			fmt.Fprintf(out, "Log: %s\nFingerprint: %s\n", rep.Origin, record.Fingerprint(rep.Origin))
 		}
-		fmt.Fprintf(out, "Replayed %d ledger entries: %d records under %d seals, %d rejected records, %d histories.\n", rep.Entries, rep.Records, rep.Seals, rep.Skipped, rep.Histories)
+		fmt.Fprintf(out, "Replayed %d ledger entries: %d records under %d seals, %d rejected records, %d histories.\n",
+			rep.Entries, rep.Records, rep.Seals, rep.Skipped, rep.Histories)
 		fmt.Fprintf(out, "Tree size %d, root %s; %d cosigned checkpoints match.\n", rep.Size, rep.Root, rep.Heads)
 		if !rep.Quorum {
 			fmt.Fprintln(out, "Note: no checkpoint with a quorum was available.")

@@ -16,12 +16,15 @@ import (
 func benchCommand() *cli.Command {
 	return &cli.Command{
 		Name: "bench", Usage: "measure throughput and latency on this machine",
-		Description: "Submits signed records to three voting nodes in this process, with TLS, a quorum of three,\nsynchronous writes and full verification.\n" +
+		Description: "Submits signed records to three voting nodes in this process, with TLS, a quorum of three,\n" +
+			"synchronous writes and full verification.\n" +
 			"Raw disk sync and signature verification rates are reported for comparison.",
 		Flags: []cli.Flag{
-			&cli.StringFlag{Name: "dir", Usage: "store and retain the data in `DIR`, which must be new or empty (default: a temporary directory)"},
+			&cli.StringFlag{Name: "dir",
+				Usage: "store and retain the data in `DIR`, which must be new or empty (default: a temporary directory)"},
 			&cli.Float64Flag{Name: "seconds", Value: 5, Usage: "measure each phase for `SECONDS`"},
-			&cli.BoolFlag{Name: "grow", Usage: "also measure a million-record log and import (takes minutes and 6 GB of disk space)"},
+			&cli.BoolFlag{Name: "grow",
+				Usage: "also measure a million-record log and import (takes minutes and 6 GB of disk space)"},
 			jsonFlag,
 		},
 		Action: func(c *cli.Context) (err error) {

@@ -15,12 +15,15 @@ func clusterCommand() *cli.Command {
 		Name: "cluster", Usage: "bootstrap and inspect a cluster, and manage its nodes and voters",
 		Subcommands: append(append([]*cli.Command{
 			{
-				Name: "genesis", Usage: "bootstrap a log: create the keys, genesis file and trust policy", Description: genesisHelp,
+				Name: "genesis", Usage: "bootstrap a log: create the keys, genesis file and trust policy",
+				Description: genesisHelp,
 				Flags: []cli.Flag{configFlag, dirFlag,
-					&cli.StringFlag{Name: "collect", Usage: "bootstrap from the files of remote founders, collected in `DIR`"}},
+					&cli.StringFlag{Name: "collect",
+						Usage: "bootstrap from the files of remote founders, collected in `DIR`"}},
 				Action: genesis,
 			},
-			{Name: "rules", Usage: "print the current rules as JSON, to edit and propose as rules.published", Flags: clientFlags(outFlag), Action: clusterRules},
+			{Name: "rules", Usage: "print the current rules as JSON, to edit and propose as rules.published",
+				Flags: clientFlags(outFlag), Action: clusterRules},
 			statusCommand(), certificatesCommand(),
 			{
 				Name: "policy", Usage: "download the current trust policy from a node", Flags: clientFlags(outFlag),
@@ -38,7 +41,9 @@ func clusterCommand() *cli.Command {
 						return err
 					}
 					if p.Tolerates() == 0 {
-						fmt.Fprintln(c.App.ErrWriter, "milepost: warning: this policy tolerates no dishonest node: a single one could get conflicting checkpoints signed")
+						fmt.Fprintln(c.App.ErrWriter,
+							"milepost: warning: this policy tolerates no dishonest node: "+
+								"a single one could get conflicting checkpoints signed")
 					}
 					return write(c, c.String("o"), text)
 				},

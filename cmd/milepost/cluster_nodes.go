@@ -15,27 +15,33 @@ import (
 	"github.com/milepost-log/milepost/node/proposal"
 )
 
-var waitFlag = &cli.DurationFlag{Name: "wait", Value: 10 * time.Minute, Usage: "stop waiting after `TIME`; submitted records remain in effect"}
+var waitFlag = &cli.DurationFlag{Name: "wait", Value: 10 * time.Minute,
+	Usage: "stop waiting after `TIME`; submitted records remain in effect"}
 
 // membershipCommands returns the commands that add and remove nodes in a running cluster.
 func membershipCommands() []*cli.Command {
 	return []*cli.Command{
 		{
-			Name: "add", Usage: "submit a signed proposal to add a node, and wait for the node to join", ArgsUsage: "FILE...|ID",
-			Description: "FILE is a fully signed proposal for a node, or for a new member and its node (see `member propose`\n" +
+			Name: "add", Usage: "submit a signed proposal to add a node, and wait for the node to join",
+			ArgsUsage: "FILE...|ID",
+			Description: "FILE is a fully signed proposal for a node, " +
+				"or for a new member and its node (see `member propose`\n" +
 				"and `member sign`). If the record is already on the log, give the node's ID to wait without submitting.\n" +
 				"Start the node on its own machine, before or after this command: `milepost node run --node ID`.\n" +
-				"A node has joined when it has the whole log and its tree matches a checkpoint that satisfies the local\ntrust policy. It joins as a non-voter; use `cluster promote` to make it a voter.\n" +
+				"A node has joined when it has the whole log and its tree matches a checkpoint that satisfies the local\n" +
+				"trust policy. It joins as a non-voter; use `cluster promote` to make it a voter.\n" +
 				"Exit status: 0 joined, 1 rejected or timed out. The command is safe to repeat.",
 			Flags:  clientFlags(waitFlag),
 			Action: func(c *cli.Context) error { return watchNode(c, "node.added/1", (*joining.Watch).Join) },
 		},
 		{
-			Name: "remove", Usage: "submit a signed proposal to remove a node, and wait for its removal", ArgsUsage: "FILE...|ID",
+			Name: "remove", Usage: "submit a signed proposal to remove a node, and wait for its removal",
+			ArgsUsage: "FILE...|ID",
 			Description: "FILE is a fully signed node.removed proposal. If the record is already on the log, give the\n" +
 				"node's ID to wait without submitting. Removal fails with few_voters if too few voters would be running:\n" +
 				"start the voters that are down, promote another node, or demote this node (`cluster demote ID`).\n" +
-				"A removed node stops automatically and cannot be restarted.\nExit status: 0 removed, 1 rejected or timed out. The command is safe to repeat.",
+				"A removed node stops automatically and cannot be restarted.\n" +
+				"Exit status: 0 removed, 1 rejected or timed out. The command is safe to repeat.",
 			Flags:  clientFlags(waitFlag),
 			Action: func(c *cli.Context) error { return watchNode(c, "node.removed/1", (*joining.Watch).Leave) },
 		},
@@ -80,7 +86,8 @@ func nodeOrProposal(args []string, typ string) (id string, notes [][]byte, err e
 	last := p.Records[len(p.Records)-1]
 	both := len(p.Records) == 2 && typ == "node.added/1" && p.Records[0].Record.Type == "member.admitted/1"
 	if r := last.Record; len(p.Records) != 1 && !both || r.Type != typ {
-		return "", nil, fault.New("usage", args[0], "expected a proposal with one "+strings.TrimSuffix(typ, "/1")+" record, found "+r.Type).
+		return "", nil, fault.New("usage", args[0],
+			"expected a proposal with one "+strings.TrimSuffix(typ, "/1")+" record, found "+r.Type).
 			WithHint("use `milepost member apply` for other proposals")
 	}
 	for _, r := range p.Records {

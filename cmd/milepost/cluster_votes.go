@@ -73,7 +73,8 @@ func changeVotes(c *cli.Context, change string) error {
 	case node.VotePromote:
 		fmt.Fprintf(c.App.Writer, "%s has a vote%s. ", id, already)
 	case node.VoteDemote:
-		fmt.Fprintf(c.App.Writer, "%s has no vote%s; it continues to replicate and cosign. ", id, map[bool]string{false: " (unchanged)"}[a.Changed])
+		fmt.Fprintf(c.App.Writer, "%s has no vote%s; it continues to replicate and cosign. ", id,
+			map[bool]string{false: " (unchanged)"}[a.Changed])
 	case node.VoteTransfer:
 		fmt.Fprintf(c.App.Writer, "%s leads%s. ", a.Leader, already)
 	}
@@ -92,7 +93,8 @@ func dialAsNode(c *cli.Context) (*session, error) {
 		own = here[0]
 	}
 	if own == "" {
-		return nil, fault.New("usage", "--node", "no node TLS key found in "+cl.Path("keys")).WithHint("run the command on a node's machine; changing voters requires a node's TLS key")
+		return nil, fault.New("usage", "--node", "no node TLS key found in "+cl.Path("keys")).
+			WithHint("run the command on a node's machine; changing voters requires a node's TLS key")
 	}
 	if _, err := cl.Node(own); err != nil {
 		return nil, err

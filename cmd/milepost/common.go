@@ -18,16 +18,20 @@ import (
 )
 
 var (
-	configFlag = &cli.StringFlag{Name: "config", Value: "cluster.toml", EnvVars: []string{"MILEPOST_CONFIG"}, Usage: "the cluster `FILE`"}
-	dirFlag    = &cli.StringFlag{Name: "dir", EnvVars: []string{"MILEPOST_DIR"}, Usage: "use `DIR` for keys, the genesis file and data, overriding the cluster file"}
-	nodeFlag   = &cli.StringFlag{Name: "node", EnvVars: []string{"MILEPOST_NODE"}, Usage: "connect to node `ID` (default: any reachable node)"}
+	configFlag = &cli.StringFlag{Name: "config", Value: "cluster.toml", EnvVars: []string{"MILEPOST_CONFIG"},
+		Usage: "the cluster `FILE`"}
+	dirFlag = &cli.StringFlag{Name: "dir", EnvVars: []string{"MILEPOST_DIR"},
+		Usage: "use `DIR` for keys, the genesis file and data, overriding the cluster file"}
+	nodeFlag = &cli.StringFlag{Name: "node", EnvVars: []string{"MILEPOST_NODE"},
+		Usage: "connect to node `ID` (default: any reachable node)"}
 	asFlag     = &cli.StringFlag{Name: "as", EnvVars: []string{"MILEPOST_AS"}, Usage: "act as `MEMBER`"}
 	policyFlag = &cli.StringFlag{Name: "policy", EnvVars: []string{"MILEPOST_POLICY"}, Usage: "the trust policy `FILE`"}
 	jsonFlag   = &cli.BoolFlag{Name: "json", Usage: "print JSON"}
-	grantFlag  = &cli.StringFlag{Name: "grant", EnvVars: []string{"MILEPOST_GRANT"}, Usage: "read without an account, using the `SECRET` from a grant link"}
-	outFlag    = &cli.StringFlag{Name: "o", Usage: "write to `FILE`; - is standard output"}
-	keyFlag    = &cli.StringFlag{Name: "key", Usage: "read the record key from `FILE` instead of the cluster directory"}
-	actorFlag  = &cli.StringFlag{Name: "actor", Usage: "the `ACTOR` that the signing key is bound to, if any"}
+	grantFlag  = &cli.StringFlag{Name: "grant", EnvVars: []string{"MILEPOST_GRANT"},
+		Usage: "read without an account, using the `SECRET` from a grant link"}
+	outFlag   = &cli.StringFlag{Name: "o", Usage: "write to `FILE`; - is standard output"}
+	keyFlag   = &cli.StringFlag{Name: "key", Usage: "read the record key from `FILE` instead of the cluster directory"}
+	actorFlag = &cli.StringFlag{Name: "actor", Usage: "the `ACTOR` that the signing key is bound to, if any"}
 )
 
 // clientFlags returns the flags for commands that connect to a node.
@@ -68,7 +72,8 @@ func dialNamed(c *cli.Context, needMember bool, named string) (*session, error) 
 	}
 	s := &session{cluster: cl, member: c.String("as")}
 	if s.member == "" && needMember {
-		return nil, fault.New("usage", "--as", "a member name is required").WithHint("add --as NAME, or set MILEPOST_AS; members are " + strings.Join(cl.MemberNames(), ", "))
+		return nil, fault.New("usage", "--as", "a member name is required").
+			WithHint("add --as NAME, or set MILEPOST_AS; members are " + strings.Join(cl.MemberNames(), ", "))
 	}
 	s.client, err = cl.Dial(c.Context, s.member, named, passphrase(c))
 	return s, err
@@ -95,7 +100,8 @@ func passphrase(c *cli.Context) func() ([]byte, error) {
 			return []byte(strings.TrimRight(string(b), "\r\n")), err
 		}
 		if !term.IsTerminal(int(os.Stdin.Fd())) {
-			return nil, fault.New("key_passphrase", "", "the key file needs a passphrase, but standard input is not a terminal").
+			return nil, fault.New("key_passphrase", "",
+				"the key file needs a passphrase, but standard input is not a terminal").
 				WithHint("set MILEPOST_PASSPHRASE_FILE to a file containing the passphrase")
 		}
 		fd := int(os.Stdin.Fd())

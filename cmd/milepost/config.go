@@ -91,7 +91,8 @@ func configCheck(c *cli.Context) error {
 		for _, s := range settings {
 			known = append(known, s.env)
 		}
-		return fault.New("config", names[0], "unknown environment variable").WithHint("valid variables are " + strings.Join(known, ", "))
+		return fault.New("config", names[0], "unknown environment variable").
+			WithHint("valid variables are " + strings.Join(known, ", "))
 	}
 	cl, err := loadCluster(c)
 	if err != nil {

@@ -19,8 +19,9 @@ func doctorCommand() *cli.Command {
 			if _, err := operands(c, 0, 0, "no arguments"); err != nil {
 				return err
 			}
-			r := doctor.Examine(c.Context, doctor.Options{Config: c.String("config"), Dir: c.String("dir"), Node: c.String("node"),
-				Member: c.String("as"), Strangers: unknownVariables(), Passphrase: passphrase(c), Now: clock})
+			r := doctor.Examine(c.Context,
+				doctor.Options{Config: c.String("config"), Dir: c.String("dir"), Node: c.String("node"),
+					Member: c.String("as"), Strangers: unknownVariables(), Passphrase: passphrase(c), Now: clock})
 			if c.Bool("json") {
 				if err := json.NewEncoder(c.App.Writer).Encode(r); err != nil {
 					return err

@@ -17,7 +17,8 @@ import (
 // These flags supply peer checkpoints to `audit` and `node check`. Stale data is internally consistent, so missing
 // records can be detected only by comparison with a peer.
 var (
-	askFlag        = &cli.BoolFlag{Name: "ask", Usage: "compare the data with the latest checkpoints of the other nodes (the default without DATA-DIR)"}
+	askFlag = &cli.BoolFlag{Name: "ask",
+		Usage: "compare the data with the latest checkpoints of the other nodes (the default without DATA-DIR)"}
 	checkpointFlag = &cli.StringFlag{Name: "checkpoint", Usage: "verify the data against another node's checkpoint in `FILE`"}
 )
 
@@ -78,6 +79,7 @@ func allIsWell(out io.Writer, dir string, size uint64, back string, held []datad
 		fmt.Fprintf(out, "ALL IS WELL in %s up to size %d, where it ends. %d more leaves are in the checkpoint from %s;\n"+
 			"the node will download them when it starts.\n", dir, size, ahead.Missing, ahead.From)
 	default:
-		fmt.Fprintf(out, "ALL IS WELL in %s. Nothing is missing compared with the latest checkpoints of %s.\n", dir, strings.Join(fit, ", "))
+		fmt.Fprintf(out, "ALL IS WELL in %s. Nothing is missing compared with the latest checkpoints of %s.\n", dir,
+			strings.Join(fit, ", "))
 	}
 }

@@ -34,12 +34,14 @@ func genesis(c *cli.Context) error {
 		return err
 	}
 	if dir := c.String("collect"); dir != "" {
-		return (&proposal.Gathering{Cluster: cl, Config: c.String("config"), Dir: dir, Out: c.App.Writer, Now: clock()}).Next()
+		return (&proposal.Gathering{Cluster: cl, Config: c.String("config"), Dir: dir, Out: c.App.Writer,
+			Now: clock()}).Next()
 	}
 	f, err := cluster.Found(cl, clock())
 	var e *fault.Error
 	if errors.As(err, &e) && e.Code == "key_file" && e.Hint == "" {
-		return e.WithHint("if the keys are left over from an interrupted bootstrap, move " + cl.Path("keys") + " aside and start again")
+		return e.WithHint("if the keys are left over from an interrupted bootstrap, move " + cl.Path("keys") +
+			" aside and start again")
 	}
 	if err != nil {
 		return err

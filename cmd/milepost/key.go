@@ -21,9 +21,13 @@ func keyCommand() *cli.Command {
 			{
 				Name: "new", Usage: "create a key file (mode 0600; never overwrites an existing file)", ArgsUsage: "FILE",
 				Flags: []cli.Flag{
-					&cli.StringFlag{Name: "use", Required: true, Usage: "the key's purpose: " + strings.Join(keyfile.Uses(), ", ")},
-					&cli.StringFlag{Name: "name", Required: true, Usage: "the owner's `NAME`: a member, the origin (log key) or <origin>/node/<id> (cosigner or node TLS key)"},
-					&cli.BoolFlag{Name: "passphrase", Usage: "encrypt the file with a passphrase from a prompt or MILEPOST_PASSPHRASE_FILE"},
+					&cli.StringFlag{Name: "use", Required: true,
+						Usage: "the key's purpose: " + strings.Join(keyfile.Uses(), ", ")},
+					&cli.StringFlag{Name: "name", Required: true,
+						Usage: "the owner's `NAME`: a member, " +
+							"the origin (log key) or <origin>/node/<id> (cosigner or node TLS key)"},
+					&cli.BoolFlag{Name: "passphrase",
+						Usage: "encrypt the file with a passphrase from a prompt or MILEPOST_PASSPHRASE_FILE"},
 				},
 				Action: newKey,
 			},
@@ -66,7 +70,8 @@ func newKey(c *cli.Context) error {
 		if os.Getenv("MILEPOST_PASSPHRASE_FILE") == "" { // typed without echo, so ask for confirmation
 			fmt.Fprint(c.App.ErrWriter, "repeat the ")
 			if again, err := passphrase(c)(); err != nil || !bytes.Equal(phrase, again) {
-				return fault.New("key_passphrase", "", "the two passphrases differ").WithHint("no key was created; try again").Because(err)
+				return fault.New("key_passphrase", "", "the two passphrases differ").
+					WithHint("no key was created; try again").Because(err)
 			}
 		}
 	}

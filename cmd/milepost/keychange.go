@@ -17,29 +17,34 @@ import (
 // keyChangeCommands returns the commands with which administrators manage their member's keys without the governors.
 func keyChangeCommands() []*cli.Command {
 	reason := &cli.StringFlag{Name: "reason", Usage: "retired, lost or compromised"}
-	since := &cli.StringFlag{Name: "since", Usage: "the `TIME` of the compromise, such as 2026-05-04T10:00:00Z; at most 30 days ago"}
+	since := &cli.StringFlag{Name: "since",
+		Usage: "the `TIME` of the compromise, such as 2026-05-04T10:00:00Z; at most 30 days ago"}
 	return []*cli.Command{
 		{
 			Name: "add", Usage: "register an additional key for a member", ArgsUsage: "[KEYFILE]",
 			Description: "KEYFILE is created if it does not exist. If someone else holds the key, ask them to run\n" +
 				"`milepost member request key`, and pass their file with --request instead.",
-			Flags:  adminFlags(append(keyFlags(), &cli.StringFlag{Name: "request", Usage: "the key holder's request `FILE`"})...),
+			Flags: adminFlags(append(keyFlags(),
+				&cli.StringFlag{Name: "request", Usage: "the key holder's request `FILE`"})...),
 			Action: addKey,
 		},
 		{
 			Name: "rotate", Usage: "register a new key and revoke the old key, without a restart",
 			Description: "Both records are submitted together, except that an old TLS key is revoked over a connection\n" +
-				"that uses the new key. The new key file replaces the old file, which is renamed.\nIf the command is interrupted, run it again to resume.",
+				"that uses the new key. The new key file replaces the old file, which is renamed.\n" +
+				"If the command is interrupted, run it again to resume.",
 			Flags: adminFlags(
 				&cli.StringFlag{Name: "use", Value: keyfile.UseRecord, Usage: "the key to rotate: record, admin or tls"},
 				&cli.StringFlag{Name: "actor", Usage: "the `ACTOR` that the key is bound to, if any"},
-				&cli.StringFlag{Name: "reason", Value: "retired", Usage: "why the old key is revoked: retired, lost or compromised"}, since),
+				&cli.StringFlag{Name: "reason", Value: "retired",
+					Usage: "why the old key is revoked: retired, lost or compromised"}, since),
 			Action: rotateKey,
 		},
 		{
 			Name: "revoke", Usage: "revoke a member's key", ArgsUsage: "KEYID",
-			Description: "Takes effect from the next record. Earlier signatures remain valid, and proof files report\nthe revocation.",
-			Flags:       adminFlags(reason, since), Action: revokeKey,
+			Description: "Takes effect from the next record. Earlier signatures remain valid, and proof files report\n" +
+				"the revocation.",
+			Flags: adminFlags(reason, since), Action: revokeKey,
 		},
 	}
 }
@@ -51,7 +56,8 @@ func addKey(c *cli.Context) error {
 	}
 	use, actor := c.String("use"), c.String("actor")
 	if (len(args) == 1) == (c.String("request") != "") && !(len(args) == 0 && actor != "") {
-		return fault.New("usage", "", "specify exactly one key").WithHint("give a key file, which is created if necessary, or --request FILE")
+		return fault.New("usage", "", "specify exactly one key").
+			WithHint("give a key file, which is created if necessary, or --request FILE")
 	}
 	a, err := administer(c)
 	if err != nil {
@@ -63,7 +69,8 @@ func addKey(c *cli.Context) error {
 			return err
 		}
 		if q.Kind != cluster.AskKey || q.Name != a.Member.Name || q.Origin != a.State.Authority.Origin {
-			return fault.New("request_other", path, "the request is not for a key of "+a.Member.Name+" in this log: "+proposal.Describe(q))
+			return fault.New("request_other", path,
+				"the request is not for a key of "+a.Member.Name+" in this log: "+proposal.Describe(q))
 		}
 	} else {
 		// A key bound to an actor has a default path in the cluster directory.
@@ -97,7 +104,8 @@ func revokeKey(c *cli.Context) error {
 		return err
 	}
 	if c.String("reason") == "" {
-		return fault.New("usage", "--reason", "a reason is required").WithHint("add --reason retired, lost or compromised; compromised also requires --since TIME")
+		return fault.New("usage", "--reason", "a reason is required").
+			WithHint("add --reason retired, lost or compromised; compromised also requires --since TIME")
 	}
 	a, err := administer(c)
 	if err != nil {
@@ -129,7 +137,8 @@ func rotateKey(c *cli.Context) error {
 		holder += "/" + actor
 	}
 	if use == keyfile.UseAdmin && actor == a.Actor && c.String("reason") == "compromised" {
-		return fault.New("usage", "--admin", "a compromised admin key cannot register its own successor, because that key would be invalidated too").
+		return fault.New("usage", "--admin",
+			"a compromised admin key cannot register its own successor, because that key would be invalidated too").
 			WithHint("ask another administrator to sign: --admin OTHER --actor " + actor)
 	}
 	cl := a.s.cluster
@@ -155,7 +164,8 @@ func rotateKey(c *cli.Context) error {
 	}
 	// An interrupted run may already have registered the new key.
 	if a.Key(public) == nil {
-		q := &cluster.Request{Kind: cluster.AskKey, Name: a.Member.Name, Origin: a.State.Authority.Origin, Details: jcs.Make()}
+		q := &cluster.Request{Kind: cluster.AskKey, Name: a.Member.Name, Origin: a.State.Authority.Origin,
+			Details: jcs.Make()}
 		device := jcs.Value{}
 		if d := old.Device; d != nil {
 			device = jcs.Make(jcs.Field{Name: "kind", Value: jcs.Text(d.Kind)})
@@ -198,7 +208,8 @@ func rotateKey(c *cli.Context) error {
 	if err != nil {
 		return err
 	}
-	fmt.Fprintf(c.App.Writer, "The new key, %s, is in %s.\nThe old key is revoked; its file is %s.\n", governance.KeyID(public), cl.KeyPath(holder, use), former)
+	fmt.Fprintf(c.App.Writer, "The new key, %s, is in %s.\nThe old key is revoked; its file is %s.\n",
+		governance.KeyID(public), cl.KeyPath(holder, use), former)
 	return nil
 }
 

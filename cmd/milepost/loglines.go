@@ -113,7 +113,7 @@ var logMessages = []logMessage{
 	{
 		text:   "cannot save progress marker",
 		former: "could not mark how far this node has come",
-		advice: "the node may fail to detect a [restore from stale data](operations.md#a-node-that-was-set-back)",
+		advice: "the node may fail to detect a [restore from stale data](operations.md#a-node-restored-from-stale-data)",
 	},
 	{
 		text:   "cannot save rejected checkpoint",

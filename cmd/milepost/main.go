@@ -145,7 +145,8 @@ func newApp(in io.Reader, out, errs io.Writer) *cli.App {
 		if len(c.Subcommands) > 0 && c.Action == nil {
 			c.Action = func(ctx *cli.Context) error {
 				if ctx.Args().Present() {
-					return fault.New("usage", "", fmt.Sprintf("unknown command %q under %s", ctx.Args().First(), ctx.Command.Name)).
+					return fault.New("usage", "",
+						fmt.Sprintf("unknown command %q under %s", ctx.Args().First(), ctx.Command.Name)).
 						WithHint(ctx.Command.HelpName + " --help lists the subcommands")
 				}
 				return cli.ShowSubcommandHelp(ctx)

@@ -19,8 +19,9 @@ func memberCommand() *cli.Command {
 		Name: "member", Usage: "list members, and propose and sign governance changes",
 		Subcommands: []*cli.Command{
 			{
-				Name: "list", Usage: "show governors, nodes and members, or one member with its keys and roles", ArgsUsage: "[NAME]",
-				Flags: clientFlags(jsonFlag), Action: listMembers,
+				Name: "list", Usage: "show governors, nodes and members, or one member with its keys and roles",
+				ArgsUsage: "[NAME]",
+				Flags:     clientFlags(jsonFlag), Action: listMembers,
 			},
 			requestCommand(), proposeCommand(), signCommand(), applyCommand(), roleCommand(),
 		},
@@ -67,7 +68,8 @@ func listMembers(c *cli.Context) error {
 	showGovernance(c, g)
 	fmt.Fprintf(c.App.Writer, "\n%-28s %-10s %-24s %s\n", "MEMBER", "KIND", "VALID", "KEYS IN FORCE")
 	for _, m := range ms {
-		fmt.Fprintf(c.App.Writer, "%-28s %-10s %-24s %s%s\n", m.Name, strings.Join(m.Kinds, ","), validity(m), liveKeys(m), suspendedMark(m))
+		fmt.Fprintf(c.App.Writer,
+			"%-28s %-10s %-24s %s%s\n", m.Name, strings.Join(m.Kinds, ","), validity(m), liveKeys(m), suspendedMark(m))
 	}
 	return nil
 }
@@ -107,21 +109,24 @@ func showGovernance(c *cli.Context, g *client.GovernanceAnswer) {
 	if g.Closed != "" {
 		fmt.Fprintf(out, "CLOSED; the successor log is %s\n", g.Closed)
 	}
-	fmt.Fprintf(out, "Rules version %d, feature level %d; %d of %d governors must sign a change.\n\n", g.Rules, g.Level, g.Threshold, len(g.Governors))
+	fmt.Fprintf(out, "Rules version %d, feature level %d; %d of %d governors must sign a change.\n\n", g.Rules, g.Level,
+		g.Threshold, len(g.Governors))
 	fmt.Fprintf(out, "%-28s %s\n", "GOVERNOR", "KEY")
 	for _, v := range g.Governors {
 		fmt.Fprintf(out, "%-28s %s\n", v.Name, v.KeyID)
 	}
 	fmt.Fprintf(out, "\n%-12s %-28s %-24s %s\n", "NODE", "RUN BY", "ADDRESS", "KEYS: LOG, COSIGNER, TLS")
 	for _, n := range g.Nodes {
-		fmt.Fprintf(out, "%-12s %-28s %-24s %s %s %s\n", n.ID, n.Member, n.Address, governance.KeyID(n.Log), governance.KeyID(n.Cosigner), governance.KeyID(n.TLS))
+		fmt.Fprintf(out, "%-12s %-28s %-24s %s %s %s\n", n.ID, n.Member, n.Address, governance.KeyID(n.Log),
+			governance.KeyID(n.Cosigner), governance.KeyID(n.TLS))
 	}
 }
 
 func showMember(c *cli.Context, m *client.MemberAnswer) {
 	out := c.App.Writer
 	fmt.Fprintf(out, "%s: %s\n", m.Name, m.LegalName)
-	fmt.Fprintf(out, "kind       %s\ncountry    %s, zone %s\nvalid      %s\n", strings.Join(m.Kinds, ", "), m.Country, m.Zone, validity(m))
+	fmt.Fprintf(out, "kind       %s\ncountry    %s, zone %s\nvalid      %s\n", strings.Join(m.Kinds, ", "), m.Country,
+		m.Zone, validity(m))
 	if len(m.WMI) > 0 {
 		fmt.Fprintf(out, "wmi        %s\n", strings.Join(m.WMI, ", "))
 	}

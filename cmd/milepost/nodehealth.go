@@ -15,7 +15,8 @@ func nodeHealthCommand() *cli.Command {
 		Name: "health", Usage: "check that the local node is responding (for containers and service managers)",
 		Description: "Exit status: 0 responding, 1 not responding, 2 the check could not run.\n" +
 			"Use --ready to decide where to send records, but never to decide whether to restart a node.",
-		Flags: []cli.Flag{configFlag, dirFlag, ownNodeFlag, &cli.BoolFlag{Name: "ready", Usage: "also require the node to be ready to accept records"}},
+		Flags: []cli.Flag{configFlag, dirFlag, ownNodeFlag,
+			&cli.BoolFlag{Name: "ready", Usage: "also require the node to be ready to accept records"}},
 		Action: func(c *cli.Context) error {
 			if _, err := operands(c, 0, 0, "no arguments"); err != nil {
 				return err

@@ -34,10 +34,13 @@ func nodeInitCommand() *cli.Command {
 		Flags: []cli.Flag{
 			&cli.StringFlag{Name: "from", Usage: "the cluster `FILE` of another node"},
 			&cli.StringFlag{Name: "founding", Usage: "the genesis `FILE` (founding.json) of another node"},
-			&cli.StringFlag{Name: "fingerprint", Usage: "the log's `FINGERPRINT` as published by the consortium (at least the first twenty digits)"},
+			&cli.StringFlag{Name: "fingerprint",
+				Usage: "the log's `FINGERPRINT` as published by the consortium (at least the first twenty digits)"},
 			&cli.StringFlag{Name: "member", Usage: "the `MEMBER` that runs the node"},
-			&cli.StringFlag{Name: "admins", Usage: "the member's administrators as `a,b`, if the member is not in the cluster file"},
-			&cli.StringFlag{Name: "legal-name", Usage: "the legal `NAME` of a new member; the request then covers both membership and the node"},
+			&cli.StringFlag{Name: "admins",
+				Usage: "the member's administrators as `a,b`, if the member is not in the cluster file"},
+			&cli.StringFlag{Name: "legal-name",
+				Usage: "the legal `NAME` of a new member; the request then covers both membership and the node"},
 			&cli.StringFlag{Name: "kind", Usage: "the new member's kinds, as `CODES` such as DLR,PTI"},
 			&cli.StringFlag{Name: "country", Usage: "the new member's `COUNTRY`, such as NO"},
 			&cli.StringFlag{Name: "zone", Usage: "the new member's time `ZONE`, such as Europe/Oslo"},
@@ -104,7 +107,9 @@ func (s *setup) askFounding() error {
 			return err
 		}
 		if path.Dir(s.founding.Origin) != s.cl.Name {
-			return fault.New("founding", v, "the genesis file is for "+s.founding.Origin+", but the cluster file is for "+s.cl.Name).WithHint("copy both files from the same node")
+			return fault.New("founding", v,
+				"the genesis file is for "+s.founding.Origin+", but the cluster file is for "+s.cl.Name).
+				WithHint("copy both files from the same node")
 		}
 		s.data, err = os.ReadFile(v)
 		return err
@@ -113,17 +118,19 @@ func (s *setup) askFounding() error {
 		return err
 	}
 	full := record.Fingerprint(s.founding.Origin)
-	_, err = s.p.ask("fingerprint", "The log's fingerprint, as the consortium publishes it (all digits, or the first twenty)", "", func(v string) error {
-		digits := func(s string) string { return strings.ToLower(strings.ReplaceAll(s, " ", "")) }
-		switch v := digits(v); {
-		case len(v) < 20: // an attacker could match eight digits in minutes by trying nonces
-			return fault.New("fingerprint", "", "at least twenty digits are required")
-		case !strings.HasPrefix(digits(full), v): // do not print the actual value, or users would copy it unchecked
-			return fault.New("fingerprint", "", "the genesis file has a different fingerprint").
-				WithHint("use the fingerprint published by the consortium, not one sent with the file; stop if they differ")
-		}
-		return nil
-	})
+	_, err = s.p.ask("fingerprint",
+		"The log's fingerprint, as the consortium publishes it (all digits, or the first twenty)", "",
+		func(v string) error {
+			digits := func(s string) string { return strings.ToLower(strings.ReplaceAll(s, " ", "")) }
+			switch v := digits(v); {
+			case len(v) < 20: // an attacker could match eight digits in minutes by trying nonces
+				return fault.New("fingerprint", "", "at least twenty digits are required")
+			case !strings.HasPrefix(digits(full), v): // do not print the actual value, or users would copy it unchecked
+				return fault.New("fingerprint", "", "the genesis file has a different fingerprint").
+					WithHint("use the fingerprint published by the consortium, not one sent with the file; stop if they differ")
+			}
+			return nil
+		})
 	return err
 }
 
@@ -143,12 +150,13 @@ func (s *setup) askMember() error {
 	if slices.Contains(names, member) {
 		return nil
 	}
-	_, err = s.p.ask("admins", member+" is not in the cluster file. Its administrators (at least two)", "chief,deputy", func(v string) error {
-		if s.admins = splitNames(v); len(s.admins) < 2 || slices.ContainsFunc(s.admins, func(a string) bool { return !certs.ValidName(a) }) {
-			return fault.New("usage", "", "at least two names are required, separated by commas")
-		}
-		return nil
-	})
+	_, err = s.p.ask("admins", member+" is not in the cluster file. Its administrators (at least two)", "chief,deputy",
+		func(v string) error {
+			if s.admins = splitNames(v); len(s.admins) < 2 || slices.ContainsFunc(s.admins, func(a string) bool { return !certs.ValidName(a) }) {
+				return fault.New("usage", "", "at least two names are required, separated by commas")
+			}
+			return nil
+		})
 	return err
 }
 
@@ -159,7 +167,8 @@ func (s *setup) askMemberDetails() error {
 	}
 	for _, f := range []struct{ flag, question, def string }{
 		{"legal-name", "Legal name, to request membership too (- if already a member)", ""},
-		{"kind", "Kind of member: DLR dealer, PTI inspection, INS insurer, FLT fleet, MFR manufacturer, FIN finance, ARB arbitrator, AUD auditor", "DLR"},
+		{"kind", "Kind of member: DLR dealer, PTI inspection, INS insurer, FLT fleet, MFR manufacturer, FIN finance, " +
+			"ARB arbitrator, AUD auditor", "DLR"},
 		{"country", "Two-letter country code", ""},
 		{"zone", "Time zone, such as Europe/Oslo", ""},
 	} {
@@ -204,12 +213,15 @@ func (s *setup) askID() error {
 				continue
 			}
 			if n.Member != s.entry.Member {
-				return fault.New("usage", "", fmt.Sprintf("node %q is already run by %s", v, n.Member)).WithHint("choose another ID; IDs are never reused")
+				return fault.New("usage", "", fmt.Sprintf("node %q is already run by %s", v, n.Member)).
+					WithHint("choose another ID; IDs are never reused")
 			}
 			s.known, s.entry = true, n
 		}
 		if !cluster.ValidID(v) {
-			return fault.New("usage", "", fmt.Sprintf("%q is not a valid ID: use up to 32 characters from a-z, 0-9 and _, starting with a letter", v))
+			return fault.New("usage", "",
+				fmt.Sprintf("%q is not a valid ID: use up to 32 characters from a-z, 0-9 and _, starting with a letter",
+					v))
 		}
 		return nil
 	})
@@ -224,11 +236,14 @@ func (s *setup) askAddress() error {
 		}
 		for _, n := range s.cl.Nodes {
 			if n.Address == v && n.ID != s.entry.ID {
-				return fault.New("usage", "", fmt.Sprintf("%s is the address of node %s", v, n.ID)).WithHint("choose another port, or another host")
+				return fault.New("usage", "", fmt.Sprintf("%s is the address of node %s", v, n.ID)).
+					WithHint("choose another port, or another host")
 			}
 		}
 		if s.known && v != s.entry.Address {
-			return fault.New("usage", "", fmt.Sprintf("the cluster file lists node %s at %s", s.entry.ID, s.entry.Address)).WithHint("change the address in the shared cluster file first; see docs/operations.md")
+			return fault.New("usage", "",
+				fmt.Sprintf("the cluster file lists node %s at %s", s.entry.ID, s.entry.Address)).
+				WithHint("change the address in the shared cluster file first; see docs/operations.md")
 		}
 		return nil
 	})
@@ -261,11 +276,14 @@ func canListen(address string) error {
 	case err == nil:
 		return l.Close()
 	case errors.Is(err, syscall.EADDRINUSE):
-		return fault.New("listen", address, "the address is already in use").WithHint("choose another port, or stop the program that uses it")
+		return fault.New("listen", address, "the address is already in use").
+			WithHint("choose another port, or stop the program that uses it")
 	case errors.Is(err, syscall.EADDRNOTAVAIL):
-		return fault.New("listen", address, "the address does not belong to this machine").WithHint("use 0.0.0.0 to listen on all interfaces")
+		return fault.New("listen", address, "the address does not belong to this machine").
+			WithHint("use 0.0.0.0 to listen on all interfaces")
 	}
-	return fault.New("listen", address, "cannot listen on the address").Because(errors.Unwrap(err)).WithHint("ports below 1024 require privileges that a node should not have; choose a higher port")
+	return fault.New("listen", address, "cannot listen on the address").Because(errors.Unwrap(err)).
+		WithHint("ports below 1024 require privileges that a node should not have; choose a higher port")
 }
 
 func (s *setup) askDir() error {
@@ -282,7 +300,9 @@ func (s *setup) askDir() error {
 		}
 		have, err := os.ReadFile(filepath.Join(s.dir, "cluster.toml"))
 		if err == nil && string(have) != s.clusterText() {
-			return fault.New("file_exists", filepath.Join(v, "cluster.toml"), "a different cluster file already exists").WithHint("choose another directory, or edit that file manually")
+			return fault.New("file_exists", filepath.Join(v, "cluster.toml"),
+				"a different cluster file already exists").
+				WithHint("choose another directory, or edit that file manually")
 		}
 		if err != nil && !errors.Is(err, fs.ErrNotExist) {
 			return fault.New("file", v, "cannot read the directory").Because(files.Bare(err))
@@ -350,8 +370,10 @@ func (s *setup) make() error {
 	}
 	if registered {
 		if _, err := os.Stat(cl.KeyPath("node/"+s.entry.ID, keyfile.UseLog)); err != nil {
-			return fault.New("node_known", s.entry.ID, "the log already has keys for this node, but they are not in "+cl.Path("keys")).
-				WithHint("copy the node's three key files there; if they are lost, the governors must replace the node (see docs/operations.md)")
+			return fault.New("node_known", s.entry.ID,
+				"the log already has keys for this node, but they are not in "+cl.Path("keys")).
+				WithHint("copy the node's three key files there; if they are lost, " +
+					"the governors must replace the node (see docs/operations.md)")
 		}
 	}
 	if err := os.MkdirAll(cl.Path(), 0o700); err != nil {
@@ -409,7 +431,8 @@ func (s *setup) next(file, request string, made []string, asks []*cluster.Reques
 	}
 	if s.admins != nil && s.details == nil {
 		do("If %s is not yet a member, first request membership from the governors:", s.entry.Member)
-		out("     milepost member request member %s --config %s legal_name='...' kind=DLR country=.. zone=Europe/... -o member.request", s.entry.Member, file)
+		out("     milepost member request member %s --config %s legal_name='...' kind=DLR country=.. zone=Europe/... "+
+			"-o member.request", s.entry.Member, file)
 	}
 	if !registered {
 		to := cmp.Or(s.cl.Governs.Contact, "any of "+strings.Join(s.cl.Governs.Names, ", "))
@@ -421,9 +444,11 @@ func (s *setup) next(file, request string, made []string, asks []*cluster.Reques
 			out("       %s   %s %s", proposal.Spoken(q), q.Kind, q.Name)
 		}
 		if s.details != nil {
-			out("     A governor runs: milepost member propose member.admitted --request %s documents_checked=register_extract --signers A,B -o %s.proposal", filepath.Base(request), s.entry.ID)
+			out("     A governor runs: milepost member propose member.admitted --request %s "+
+				"documents_checked=register_extract --signers A,B -o %s.proposal", filepath.Base(request), s.entry.ID)
 		} else {
-			out("     A governor runs: milepost member propose node.added --request %s --signers A,B -o added.proposal", filepath.Base(request))
+			out("     A governor runs: milepost member propose node.added --request %s --signers A,B -o added.proposal",
+				filepath.Base(request))
 		}
 	}
 	do("Open the firewall so that other nodes can reach %s.", s.entry.Address)

@@ -28,21 +28,29 @@ func nodeCommand() *cli.Command {
 			Description: "If the node cannot continue safely, it prints the reason and exits with status 1.",
 			Flags: append([]cli.Flag{
 				configFlag, dirFlag, ownNodeFlag,
-				&cli.BoolFlag{Name: "log-json", EnvVars: []string{"MILEPOST_LOG_JSON"}, Usage: "write the diagnostic log as JSON lines"},
+				&cli.BoolFlag{Name: "log-json", EnvVars: []string{"MILEPOST_LOG_JSON"},
+					Usage: "write the diagnostic log as JSON lines"},
 				&cli.DurationFlag{Name: "scrub", EnvVars: []string{"MILEPOST_SCRUB"}, Value: node.DefaultScrub,
 					Usage: "scan all stored data for corruption in the background once every `TIME`; 0 disables the scan"},
 				&cli.IntFlag{Name: "min-free", EnvVars: []string{"MILEPOST_MIN_FREE"}, Value: node.DefaultMinFree >> 20,
-					Usage: "reject records and give up leadership when free disk space is below `MIB` mebibytes; 0 disables the limit"},
-				&cli.IntFlag{Name: "document-share", EnvVars: []string{"MILEPOST_DOCUMENT_SHARE"}, Value: documents.DefaultShare >> 30,
+					Usage: "reject records and give up leadership when free disk space is below `MIB` mebibytes; " +
+						"0 disables the limit"},
+				&cli.IntFlag{Name: "document-share", EnvVars: []string{"MILEPOST_DOCUMENT_SHARE"},
+					Value: documents.DefaultShare >> 30,
 					Usage: "store up to `GIB` gibibytes of documents per member"},
 				&cli.IntFlag{Name: "max-requests", EnvVars: []string{"MILEPOST_MAX_REQUESTS"}, Value: api.DefaultMaxRequests,
-					Usage: "allow `N` requests per second per member and N/10 per anonymous address; rejected requests are limited to a tenth of these rates; 0 disables the limit"},
+					Usage: "allow `N` requests per second per member and N/10 per anonymous address; " +
+						"rejected requests are limited to a tenth of these rates; 0 disables the limit"},
 				&cli.StringFlag{Name: "metrics", EnvVars: []string{"MILEPOST_METRICS"},
 					Usage: "serve Prometheus metrics without authentication on a loopback `ADDRESS`, such as 127.0.0.1:7491"},
-				&cli.StringFlag{Name: "backup", EnvVars: []string{"MILEPOST_BACKUP"}, Usage: "write and verify periodic backups in `DIR`, preferably on another disk"},
-				&cli.DurationFlag{Name: "backup-every", EnvVars: []string{"MILEPOST_BACKUP_EVERY"}, Value: 24 * time.Hour, Usage: "the `TIME` between backups"},
-				&cli.IntFlag{Name: "backup-keep", EnvVars: []string{"MILEPOST_BACKUP_KEEP"}, Value: 14, Usage: "retain `N` backups, deleting the oldest after a new backup succeeds"},
-				&cli.StringFlag{Name: "log-level", Value: "info", EnvVars: []string{"MILEPOST_LOG_LEVEL"}, Usage: "the minimum log level: debug, info, warn or error"},
+				&cli.StringFlag{Name: "backup", EnvVars: []string{"MILEPOST_BACKUP"},
+					Usage: "write and verify periodic backups in `DIR`, preferably on another disk"},
+				&cli.DurationFlag{Name: "backup-every", EnvVars: []string{"MILEPOST_BACKUP_EVERY"},
+					Value: 24 * time.Hour, Usage: "the `TIME` between backups"},
+				&cli.IntFlag{Name: "backup-keep", EnvVars: []string{"MILEPOST_BACKUP_KEEP"}, Value: 14,
+					Usage: "retain `N` backups, deleting the oldest after a new backup succeeds"},
+				&cli.StringFlag{Name: "log-level", Value: "info", EnvVars: []string{"MILEPOST_LOG_LEVEL"},
+					Usage: "the minimum log level: debug, info, warn or error"},
 			}, workshopFlags()...),
 			Action: runNode,
 		}}, dataCommands()...),
@@ -95,7 +103,8 @@ func runNode(c *cli.Context) error {
 	case backups.Every < time.Second:
 		return fault.New("usage", "--backup-every", "expected a duration such as 24h")
 	case backups.Keep < 1:
-		return fault.New("usage", "--backup-keep", "expected a positive number of backups, such as 14").WithHint("omit --backup to disable backups")
+		return fault.New("usage", "--backup-keep", "expected a positive number of backups, such as 14").
+			WithHint("omit --backup to disable backups")
 	}
 	metrics := c.String("metrics")
 	if metrics != "" {
@@ -105,7 +114,9 @@ func runNode(c *cli.Context) error {
 	}
 	tuneRuntime(1)
 	n, err := node.Start(node.Config{
-		Cluster: cl, ID: id, Now: clock, Scrub: scrub, MinFree: minFree, DocumentShare: share << 30, MaxRequests: maxRequests, Backups: backups, Metrics: metrics, Passphrase: passphrase(c), Log: logger.With("node", id),
+		Cluster: cl, ID: id, Now: clock, Scrub: scrub, MinFree: minFree, DocumentShare: share << 30,
+		MaxRequests: maxRequests, Backups: backups, Metrics: metrics, Passphrase: passphrase(c),
+		Log: logger.With("node", id),
 	})
 	if err != nil {
 		return err
@@ -136,9 +147,11 @@ func runNode(c *cli.Context) error {
 
 // newLogger creates the node's diagnostic logger, which writes to standard error.
 func newLogger(c *cli.Context) (*slog.Logger, error) {
-	level, ok := map[string]slog.Level{"debug": slog.LevelDebug, "info": slog.LevelInfo, "warn": slog.LevelWarn, "error": slog.LevelError}[c.String("log-level")]
+	level, ok := map[string]slog.Level{"debug": slog.LevelDebug, "info": slog.LevelInfo, "warn": slog.LevelWarn,
+		"error": slog.LevelError}[c.String("log-level")]
 	if !ok {
-		return nil, fault.New("usage", "--log-level", fmt.Sprintf("unknown level %q; expected debug, info, warn or error", c.String("log-level")))
+		return nil, fault.New("usage", "--log-level",
+			fmt.Sprintf("unknown level %q; expected debug, info, warn or error", c.String("log-level")))
 	}
 	options := &slog.HandlerOptions{Level: level}
 	if c.Bool("log-json") {

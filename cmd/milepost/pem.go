@@ -51,7 +51,9 @@ func writePEM(c *cli.Context) error {
 	if err := files.Write(name+".crt", certificate, 0o644); err != nil {
 		return err
 	}
-	fmt.Fprintf(c.App.Writer, "%s.crt  the certificate of %s\n%s.key  the private key, which gives the read access of %s\n", name, k.Name, name, k.Name)
+	fmt.Fprintf(c.App.Writer,
+		"%s.crt  the certificate of %s\n%s.key  the private key, which gives the read access of %s\n", name, k.Name,
+		name, k.Name)
 	return nil
 }
 

@@ -19,18 +19,21 @@ func personalCommand() *cli.Command {
 		Subcommands: []*cli.Command{
 			{
 				Name: "add", Usage: "add personal data commitments to an unsigned draft", ArgsUsage: "DRAFT FIELD[=VALUE]...",
-				Description: "Records cannot be erased, so a record holds only a commitment, which reveals nothing without\n" +
+				Description: "Records cannot be erased, so a record holds only a commitment, " +
+					"which reveals nothing without\n" +
 					"its opening. The openings and values are stored in DRAFT.opening; deleting that file erases them.\n" +
 					"If FIELD is a body field, such as mark in plate.changed/1, the commitment is stored in that field.\n" +
 					"If =VALUE is omitted, the value is read from standard input.",
 				Flags: []cli.Flag{
 					&cli.StringFlag{Name: "opening", Usage: "store the openings in `FILE`"},
-					&cli.StringFlag{Name: "o", Usage: "write the draft to `FILE` instead of updating it in place; - is standard output"},
+					&cli.StringFlag{Name: "o",
+						Usage: "write the draft to `FILE` instead of updating it in place; - is standard output"},
 				},
 				Action: personalAdd,
 			},
 			{
-				Name: "open", Usage: "check values against a record's commitments, offline", ArgsUsage: "RECORD|FILE.mileproof OPENINGS...",
+				Name: "open", Usage: "check values against a record's commitments, offline",
+				ArgsUsage: "RECORD|FILE.mileproof OPENINGS...",
 				Description: "With --policy, a proof file is verified first.\n" +
 					"Exit status: 0 all values match, 1 a value does not match, 2 the check could not run.",
 				Flags: []cli.Flag{policyFlag}, Action: personalOpen,

@@ -16,13 +16,15 @@ func policyCommand() *cli.Command {
 	return &cli.Command{
 		Name: "policy", Usage: "update trust policies, which specify the signatures that a checkpoint needs",
 		Subcommands: []*cli.Command{{
-			Name: "follow", Usage: "derive the current policy from an older policy and a proof file, offline", ArgsUsage: "OLD.policy",
+			Name: "follow", Usage: "derive the current policy from an older policy and a proof file, offline",
+			ArgsUsage: "OLD.policy",
 			Description: "Updates a pinned policy using the bridges in a proof file. Each policy change is printed, and\n" +
 				"must be covered by a checkpoint signed by the previous quorum; otherwise no policy is written.\n" +
 				"Exit status: 0 updated or already current, 1 the changes cannot be verified, 2 the command could not run.",
 			Flags: []cli.Flag{
 				&cli.StringFlag{Name: "proof", Usage: "a recent proof `FILE` for any vehicle in this log"},
-				&cli.StringFlag{Name: "o", Usage: "write the new policy to `FILE`, which must not exist; - is standard output"},
+				&cli.StringFlag{Name: "o",
+					Usage: "write the new policy to `FILE`, which must not exist; - is standard output"},
 				&cli.StringFlag{Name: "at", Usage: "check as of this `TIME` (RFC 3339) instead of now"},
 			},
 			Action: followPolicy,
@@ -30,7 +32,8 @@ func policyCommand() *cli.Command {
 			Name: "refresh", Usage: "make an old proof file verifiable under the current policy", ArgsUsage: "FILE",
 			Description: "Adds a node's proof that the file's seal is included in the current checkpoint.\n" +
 				"No records are added: the history is still complete only as of the file's own seal.",
-			Flags: clientFlags(&cli.StringFlag{Name: "o", Usage: "write to `FILE` (default: in place)"}), Action: refreshProof,
+			Flags:  clientFlags(&cli.StringFlag{Name: "o", Usage: "write to `FILE` (default: in place)"}),
+			Action: refreshProof,
 		}},
 	}
 }
@@ -78,7 +81,8 @@ func refreshProof(c *cli.Context) error {
 	out := f.Bytes()
 	rep := verify.Verify(out, verify.Options{Policy: policy, Now: clock(), AllowWithheld: true})
 	if !rep.Verified {
-		return fault.Refuse(fault.New(fault.Code(rep.Failure), args[0], "the file does not verify under the current policy").Because(rep.Failure))
+		return fault.Refuse(fault.New(fault.Code(rep.Failure), args[0],
+			"the file does not verify under the current policy").Because(rep.Failure))
 	}
 	path := c.String("o")
 	if path == "" {
@@ -125,7 +129,9 @@ func followPolicy(c *cli.Context) error {
 		fmt.Fprintf(out, "step %d: %s\n", i+1, s)
 	}
 	if err != nil {
-		return fault.Refuse(fault.New(fault.Code(err), args[0], "cannot verify the changes from this policy to the policy in "+c.String("proof")).Because(err).WithHint(fault.Hint(err)))
+		return fault.Refuse(fault.New(fault.Code(err), args[0],
+			"cannot verify the changes from this policy to the policy in "+c.String("proof")).Because(err).
+			WithHint(fault.Hint(err)))
 	}
 	// Print the file's date: an old file cannot show later policy changes or key compromises.
 	f, _ := verify.ParseFile(data) // Follow has already validated the file
@@ -133,7 +139,8 @@ func followPolicy(c *cli.Context) error {
 	if at := verify.FormatLogTime(seal.Time); len(steps) == 0 {
 		fmt.Fprintf(out, "The policy was in force at %s, where the file ends: there is nothing to follow.\n", at)
 	} else {
-		fmt.Fprintf(out, "The policy at %s, where the file ends: quorum %d of %d, tolerates liars: %d\n", at, next.Quorum(), next.Of(), next.Tolerates())
+		fmt.Fprintf(out, "The policy at %s, where the file ends: quorum %d of %d, tolerates liars: %d\n", at,
+			next.Quorum(), next.Of(), next.Tolerates())
 	}
 	if path == "" {
 		return nil

@@ -57,7 +57,8 @@ type prompter struct {
 
 // newPrompter returns a prompter that is interactive in a terminal or with --ask.
 func newPrompter(c *cli.Context) *prompter {
-	return &prompter{c: c, in: bufio.NewReader(keyboard{c}), out: c.App.ErrWriter, interactive: c.Bool("ask") || isTerminal(c.App.Reader)}
+	return &prompter{c: c, in: bufio.NewReader(keyboard{c}), out: c.App.ErrWriter, interactive: c.Bool("ask") ||
+		isTerminal(c.App.Reader)}
 }
 
 // say prints a message in interactive mode only.
@@ -79,7 +80,8 @@ func (p *prompter) ask(flag, question, def string, check func(string) error) (st
 		p.printError(err)
 	} else if !p.interactive {
 		if def == "" {
-			return "", fault.New("usage", "--"+flag, "missing value: "+strings.ToLower(question[:1])+question[1:]).WithHint("add --" + flag + ", or run the command in a terminal to be prompted")
+			return "", fault.New("usage", "--"+flag, "missing value: "+strings.ToLower(question[:1])+question[1:]).
+				WithHint("add --" + flag + ", or run the command in a terminal to be prompted")
 		}
 		return def, at(flag, check(def))
 	}
@@ -104,7 +106,8 @@ func (p *prompter) ask(flag, question, def string, check func(string) error) (st
 			return "", err
 		case err != nil && line == "":
 			fmt.Fprintln(p.out)
-			return "", fault.New("usage", "--"+flag, "the input ended before a value was entered").WithHint("nothing was created; try again")
+			return "", fault.New("usage", "--"+flag, "the input ended before a value was entered").
+				WithHint("nothing was created; try again")
 		case v == "":
 			p.printError(fault.New("usage", "", "a value is required"))
 		default:

@@ -75,7 +75,8 @@ func signProposal(c *cli.Context) error {
 	if err := write(c, args[0], p.Bytes()); err != nil {
 		return err
 	}
-	fmt.Fprintf(c.App.Writer, "\nSigned by %s (key %s)%s.\n", s.Name(), certs.FormatID(s.ID()), map[bool]string{true: fmt.Sprintf(": %d records", n)}[n > 1])
+	fmt.Fprintf(c.App.Writer, "\nSigned by %s (key %s)%s.\n", s.Name(), certs.FormatID(s.ID()),
+		map[bool]string{true: fmt.Sprintf(": %d records", n)}[n > 1])
 	missing := map[string]bool{}
 	for _, r := range p.Records {
 		for _, name := range r.Missing() {
@@ -85,7 +86,8 @@ func signProposal(c *cli.Context) error {
 	if len(missing) == 0 {
 		fmt.Fprintf(c.App.Writer, "All have signed.\n")
 	} else {
-		fmt.Fprintf(c.App.Writer, "Not signed yet by %s: pass %s on to them.\n", strings.Join(slices.Sorted(maps.Keys(missing)), ", "), args[0])
+		fmt.Fprintf(c.App.Writer, "Not signed yet by %s: pass %s on to them.\n",
+			strings.Join(slices.Sorted(maps.Keys(missing)), ", "), args[0])
 	}
 	return nil
 }
@@ -212,7 +214,9 @@ func applyProposal(c *cli.Context) error {
 		return err
 	}
 	if policy && !c.Bool("json") {
-		fmt.Fprintln(c.App.Writer, "The trust policy has changed: publish the output of `milepost cluster policy`.\nHolders of the old policy can update it from any new proof file with `milepost policy follow`.")
+		fmt.Fprintln(c.App.Writer,
+			"The trust policy has changed: publish the output of `milepost cluster policy`.\n"+
+				"Holders of the old policy can update it from any new proof file with `milepost policy follow`.")
 	}
 	return nil
 }

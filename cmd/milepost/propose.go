@@ -20,16 +20,21 @@ func proposeCommand() *cli.Command {
 	return &cli.Command{
 		Name: "propose", Usage: "draft a governance record for the governors to sign", ArgsUsage: "TYPE [FIELD=VALUE...]",
 		Description: "For example:\n" +
-			"  milepost member propose member.admitted --request oslo.request documents_checked=register_extract --signers A,B -o oslo.proposal\n" +
-			"  milepost member propose member.suspended name=dealer.example/turin reason=fraud --signers A,B -o turin.proposal\n" +
+			"  milepost member propose member.admitted --request oslo.request " +
+			"documents_checked=register_extract --signers A,B -o oslo.proposal\n" +
+			"  milepost member propose member.suspended name=dealer.example/turin reason=fraud " +
+			"--signers A,B -o turin.proposal\n" +
 			"Types: " + strings.Join(proposal.Types(), ", ") + ".\n" +
-			"The previous record, the policy after a node change, and the next version or level are filled in from the log.\n" +
+			"The previous record, the policy after a node change, " +
+			"and the next version or level are filled in from the log.\n" +
 			"Write lists as a,b,c. A `node init` request for a new member and its node produces one proposal for both.\n" +
-			"The draft is validated but not submitted. It takes effect after all the named governors have signed it\n(`member sign`) and it has been submitted (`member apply`).",
+			"The draft is validated but not submitted. It takes effect after all the named governors have signed it\n" +
+			"(`member sign`) and it has been submitted (`member apply`).",
 		Flags: clientFlags(
 			&cli.StringFlag{Name: "o", Usage: "write the proposal to `FILE` (default: TYPE.proposal)"},
 			&cli.StringSliceFlag{Name: "request", Usage: "the applicant's request `FILE`, from `milepost member request`"},
-			&cli.StringFlag{Name: "signers", Usage: "comma-separated `NAMES` of the governors who will sign; their number must equal the threshold"},
+			&cli.StringFlag{Name: "signers",
+				Usage: "comma-separated `NAMES` of the governors who will sign; their number must equal the threshold"},
 			&cli.StringSliceFlag{Name: "remove", Usage: "with governors.changed: the `NAME` of a governor to remove"},
 			&cli.StringFlag{Name: "policy", Usage: "use the trust policy in `FILE` instead of generating the default policy"},
 			&cli.StringFlag{Name: "body", Usage: "read the fields from a JSON `FILE`"},
@@ -43,7 +48,8 @@ func propose(c *cli.Context) error {
 	if err != nil {
 		return err
 	}
-	opt := proposal.Options{Body: jcs.Make(), Leaving: listedWords(c, "remove"), Signers: splitNames(c.String("signers")), Policy: c.String("policy"), Now: clock()}
+	opt := proposal.Options{Body: jcs.Make(), Leaving: listedWords(c, "remove"),
+		Signers: splitNames(c.String("signers")), Policy: c.String("policy"), Now: clock()}
 	if opt.Type, err = proposal.TypeOf(args[0]); err != nil {
 		return err
 	}
@@ -102,7 +108,8 @@ func propose(c *cli.Context) error {
 	}
 	// Check the record against the log's rules before anyone signs it.
 	if err := proposal.Refuses(opt.State, p, clock()); err != nil {
-		return fault.Refuse(fault.New(fault.Code(err), "", "the log would reject this record").Because(err).WithHint(fault.Hint(err)))
+		return fault.Refuse(fault.New(fault.Code(err), "", "the log would reject this record").Because(err).
+			WithHint(fault.Hint(err)))
 	}
 	whole := &record.Proposal{Records: []*record.Proposed{p}}
 	if node != nil {
@@ -111,7 +118,8 @@ func propose(c *cli.Context) error {
 			return err
 		}
 		if err := proposal.Refuses(opt.State, p, clock()); err != nil {
-			return fault.Refuse(fault.New(fault.Code(err), node[0].Name, "the log would reject the node").Because(err).WithHint(fault.Hint(err)))
+			return fault.Refuse(fault.New(fault.Code(err), node[0].Name, "the log would reject the node").Because(err).
+				WithHint(fault.Hint(err)))
 		}
 		whole.Records = append(whole.Records, p)
 	}

@@ -23,13 +23,17 @@ func recordCommand() *cli.Command {
 		Subcommands: []*cli.Command{
 			recordNewCommand(),
 			{
-				Name: "sign", Usage: "sign a draft with its author's key, or its actor's key if it has an actor", ArgsUsage: "DRAFT", Flags: []cli.Flag{configFlag, dirFlag, asFlag, keyFlag, outFlag},
+				Name: "sign", Usage: "sign a draft with its author's key, or its actor's key if it has an actor",
+				ArgsUsage: "DRAFT", Flags: []cli.Flag{configFlag, dirFlag, asFlag, keyFlag, outFlag},
 				Action: signRecord,
 			},
 			{
-				Name: "submit", Usage: "send signed records to a node and wait until they are acknowledged", ArgsUsage: "RECORD...",
-				Description: "With --queue, records are saved in the member's outbox and then sent with any others queued there.\n" +
-					"If no node is reachable they remain queued: `pending` is NOT acknowledged, although the exit status is 0.\n" +
+				Name: "submit", Usage: "send signed records to a node and wait until they are acknowledged",
+				ArgsUsage: "RECORD...",
+				Description: "With --queue, records are saved in the member's outbox and then sent with " +
+					"any others queued there.\n" +
+					"If no node is reachable they remain queued: `pending` is NOT acknowledged, " +
+					"although the exit status is 0.\n" +
 					"List queued records with `milepost outbox list`, and send them with `milepost outbox flush`.",
 				Flags: clientFlags(jsonFlag, outboxFlag, queueFlag), Action: submitRecords,
 			},
@@ -37,8 +41,10 @@ func recordCommand() *cli.Command {
 			importCommand(),
 			{
 				Name: "show", Usage: "show a record from a file, or from the log by its leaf hash", ArgsUsage: "FILE|HASH",
-				Flags: clientFlags(jsonFlag, &cli.BoolFlag{Name: "raw", Usage: "print the record's raw bytes"}, &cli.BoolFlag{Name: "receipt", Usage: "print the record's inclusion proof as a C2SP tlog-proof"},
-					&cli.StringFlag{Name: "vehicle", Usage: "the vehicle's `VIN`, which allows HASH to be shortened to 8 digits"}),
+				Flags: clientFlags(jsonFlag, &cli.BoolFlag{Name: "raw", Usage: "print the record's raw bytes"},
+					&cli.BoolFlag{Name: "receipt", Usage: "print the record's inclusion proof as a C2SP tlog-proof"},
+					&cli.StringFlag{Name: "vehicle",
+						Usage: "the vehicle's `VIN`, which allows HASH to be shortened to 8 digits"}),
 				Action: showRecord,
 			},
 			recordTypesCommand(), recordExampleCommand(), recordSchemaCommand(), recordDocsCommand(),
@@ -56,7 +62,8 @@ func signRecord(c *cli.Context) error {
 		return err
 	}
 	if as := c.String("as"); as != draft.Author && sourceOf(c, "MILEPOST_AS", "as") == "flag --as" {
-		return fault.New("usage", "--as", "the draft can be signed only by "+draft.Author+", its author").WithHint("create your own draft with `milepost record new`")
+		return fault.New("usage", "--as", "the draft can be signed only by "+draft.Author+", its author").
+			WithHint("create your own draft with `milepost record new`")
 	}
 	cl, err := loadCluster(c)
 	if err != nil {
@@ -106,7 +113,8 @@ func printAnswers(c *cli.Context, ans *client.SubmitAnswer, names []string) erro
 		fmt.Fprintf(c.App.Writer, "%s: %s, log index %d, leaf hash %s\n", name, word, *r.Index, r.LeafHash)
 		for _, g := range r.Ended {
 			whom := cmp.Or(g.Member, "anyone with the link")
-			fmt.Fprintf(c.App.Writer, "  the change of owner ended grant %s, which let %s read the history for %s\n", record.ShortHash(g.Hash), whom, strings.ReplaceAll(g.Purpose, "_", " "))
+			fmt.Fprintf(c.App.Writer, "  the change of owner ended grant %s, which let %s read the history for %s\n",
+				record.ShortHash(g.Hash), whom, strings.ReplaceAll(g.Purpose, "_", " "))
 		}
 	})
 }
@@ -199,7 +207,8 @@ func showRecord(c *cli.Context) error {
 	}
 	fmt.Fprintf(out, "belongs to %s\n", strings.Join(r.Subjects, ", "))
 	fmt.Fprintf(out, "happened   %s (to the %s)\n", record.FormatTime(r.EventTime), r.Precision)
-	fmt.Fprintf(out, "signed     %s by %s, key %08x; this command does not verify the signature\n", record.FormatTime(r.Captured), r.Author, r.Sigs[0].ID)
+	fmt.Fprintf(out, "signed     %s by %s, key %08x; this command does not verify the signature\n",
+		record.FormatTime(r.Captured), r.Author, r.Sigs[0].ID)
 	if r.Actor != "" {
 		fmt.Fprintf(out, "actor      %s, to whom the key is bound\n", r.Actor)
 	}

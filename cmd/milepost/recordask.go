@@ -121,7 +121,8 @@ func (n *newDraft) ask(a *asker, p *form.Place, fieldErr error) error {
 	switch {
 	case likely != "" || len(n.choices) > 0:
 	case form.IsWork(p.Field):
-		fmt.Fprintln(a.out, "  WORK: FAULT, such as cooling: loses coolant; or type JSON, or press Enter to fill in each part")
+		fmt.Fprintln(a.out,
+			"  WORK: FAULT, such as cooling: loses coolant; or type JSON, or press Enter to fill in each part")
 	case parts.Kind != 0:
 		fmt.Fprintln(a.out, "  type JSON, or press Enter to fill in each part")
 	case optional:

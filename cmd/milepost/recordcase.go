@@ -37,7 +37,8 @@ func (n *newDraft) lookUp(c *cli.Context, refs []string) error {
 	h, err := n.look()
 	if fault.Code(err) == "no_access" {
 		return fault.New("no_access", n.vehicle, "cannot read the vehicle's history").Because(err).
-			WithHint("use full 64-digit hashes, and set case and prev instead of --case; or ask the vehicle's dealer for a grant: milepost access grant")
+			WithHint("use full 64-digit hashes, and set case and prev instead of --case; " +
+				"or ask the vehicle's dealer for a grant: milepost access grant")
 	}
 	if err != nil {
 		return err
@@ -63,16 +64,19 @@ func (n *newDraft) lookUp(c *cli.Context, refs []string) error {
 // fillCase links the draft to the latest record of its case, and prints the fields that it sets.
 func (n *newDraft) fillCase(c *cli.Context, h *client.Vehicle, k *cases.Status) error {
 	if takes := k.Takes(); !slices.Contains(takes, n.def.Name) {
-		e := fault.New("case_state", "--case", fmt.Sprintf("the %s %s is %s; it does not accept %s", k.Kind, record.ShortHash(k.Case), k.Words, n.def.Name))
+		e := fault.New("case_state", "--case",
+			fmt.Sprintf("the %s %s is %s; it does not accept %s", k.Kind, record.ShortHash(k.Case), k.Words, n.def.Name))
 		if len(takes) == 0 {
 			return e.WithHint("the case is closed; a new one may be opened")
 		}
-		return e.WithHint("the case accepts: " + strings.Join(takes, ", ") + "; `milepost case list VIN` shows the permitted authors")
+		return e.WithHint("the case accepts: " + strings.Join(takes, ", ") +
+			"; `milepost case list VIN` shows the permitted authors")
 	}
 	n.place(k)
 	n.of = k
 	if given := n.draft.Body.Get("case").Str; given != "" && given != k.Case {
-		return fault.New("usage", "--case", "the case field specifies a different case, "+given).WithHint("use either the field or the flag")
+		return fault.New("usage", "--case", "the case field specifies a different case, "+given).
+			WithHint("use either the field or the flag")
 	}
 	out := c.App.ErrWriter
 	fmt.Fprintf(out, "milepost: the %s %s: %s\n", k.Kind, record.ShortHash(k.Case), k.Words)
@@ -107,7 +111,8 @@ func (n *newDraft) fillCampaign(c *cli.Context) error {
 		own = slices.DeleteFunc(h.Known.Cases, func(k cases.Status) bool { return k.Kind != "campaign" || k.By.Member != n.draft.Author })
 	}
 	if len(own) != 1 {
-		return fault.New("case_unknown", "--campaign", fmt.Sprintf("%s has published %d recalls with this number", n.draft.Author, len(own))).
+		return fault.New("case_unknown", "--campaign",
+			fmt.Sprintf("%s has published %d recalls with this number", n.draft.Author, len(own))).
 			WithHint("list the recalls with `milepost case list`, and select one with case=HASH")
 	}
 	n.draft.Body = n.draft.Body.With("case", jcs.Text(own[0].Case))
@@ -135,7 +140,8 @@ func (n *newDraft) fillNote(c *cli.Context, h *client.Vehicle, k *cases.Status) 
 	target := k.Targets[0]
 	i := slices.IndexFunc(h.Results, func(r verify.Result) bool { return r.Record != nil && verify.Hex(r.Record.Hash) == target })
 	if i < 0 {
-		return fault.New("no_record", "--case", "the node did not return the case's target reading, "+target).WithHint("supply the signed reading as note=BASE64")
+		return fault.New("no_record", "--case", "the node did not return the case's target reading, "+target).
+			WithHint("supply the signed reading as note=BASE64")
 	}
 	r := h.Results[i].Record
 	n.draft.Body = n.draft.Body.With("note", jcs.Text(base64.StdEncoding.EncodeToString(r.Note)))

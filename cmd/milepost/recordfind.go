@@ -83,7 +83,8 @@ func (n *newDraft) expandHash(f record.Field, s string) (string, error) {
 func findRecord(c *cli.Context, s *session, hash string) (string, error) {
 	vin := c.String("vehicle")
 	if vin == "" {
-		return "", fault.New("usage", "--vehicle", "which vehicle has the record beginning with "+hash+"?").WithHint("add --vehicle VIN, or give all 64 digits")
+		return "", fault.New("usage", "--vehicle", "which vehicle has the record beginning with "+hash+"?").
+			WithHint("add --vehicle VIN, or give all 64 digits")
 	}
 	subject, err := record.TypedVehicle(vin)
 	if err != nil {

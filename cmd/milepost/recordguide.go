@@ -147,9 +147,12 @@ func (n *newDraft) askDocuments(c *cli.Context, a *asker) error {
 		name, as := kind, kind+"="
 		if kind == "" {
 			name, as = "document", ""
-			fmt.Fprintln(a.out, "document: supporting evidence as KIND=FILE, such as invoice=scan.pdf\n  press Enter to skip; without evidence you can only correct your own reading, within a day")
+			fmt.Fprintln(a.out,
+				"document: supporting evidence as KIND=FILE, such as invoice=scan.pdf\n"+
+					"  press Enter to skip; without evidence you can only correct your own reading, within a day")
 		} else {
-			fmt.Fprintf(a.out, "%s: %s\n  type a file name; if you skip this, nodes will reject the record\n", kind, documentDescriptions[kind])
+			fmt.Fprintf(a.out, "%s: %s\n  type a file name; if you skip this, nodes will reject the record\n", kind,
+				documentDescriptions[kind])
 		}
 		for {
 			path, err := a.line(name)

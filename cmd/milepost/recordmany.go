@@ -36,11 +36,13 @@ func checkMany(c *cli.Context) error {
 	}
 	for _, flag := range []string{"attach", "personal", "ref", "subject"} {
 		if len(c.StringSlice(flag)) > 0 {
-			return fault.New("usage", "--"+flag, "this flag applies to a single record and cannot be combined with --vehicles")
+			return fault.New("usage", "--"+flag,
+				"this flag applies to a single record and cannot be combined with --vehicles")
 		}
 	}
 	if dir := c.String("o"); dir == "" || dir == "-" {
-		return fault.New("usage", "-o", "an output directory is required").WithHint("add -o DIR; one signed record per vehicle is saved there")
+		return fault.New("usage", "-o", "an output directory is required").
+			WithHint("add -o DIR; one signed record per vehicle is saved there")
 	}
 	return nil
 }
@@ -71,7 +73,8 @@ func (n *newDraft) many(c *cli.Context, signer certs.Signer, out *sending) error
 		notes, names = append(notes, note), append(names, path)
 	}
 	if out == nil {
-		fmt.Fprintf(c.App.Writer, "%s: %d signed records; `milepost record submit %s/*.record` sends them\n", dir, len(notes), dir)
+		fmt.Fprintf(c.App.Writer,
+			"%s: %d signed records; `milepost record submit %s/*.record` sends them\n", dir, len(notes), dir)
 		return nil
 	}
 	return sendMany(c, out.session.client, notes, names)
@@ -85,8 +88,10 @@ func (n *newDraft) loadOrSign(c *cli.Context, signer certs.Signer, subject, path
 			return nil, fault.New("file", path, err.Error())
 		}
 		r, err := record.Open(note)
-		if err != nil || r.Type != n.def.Name || r.Vehicle() != subject || !bytes.Equal(r.Body.Bytes(), n.draft.Body.Bytes()) {
-			return nil, fault.New("usage", path, "the file contains a different record").WithHint("choose another directory with -o")
+		if err != nil || r.Type != n.def.Name || r.Vehicle() != subject ||
+			!bytes.Equal(r.Body.Bytes(), n.draft.Body.Bytes()) {
+			return nil, fault.New("usage", path, "the file contains a different record").
+				WithHint("choose another directory with -o")
 		}
 		return note, nil
 	}
@@ -120,7 +125,8 @@ func sendMany(c *cli.Context, node *client.Client, notes [][]byte, names []strin
 			}
 		}
 	}
-	fmt.Fprintf(c.App.Writer, "%d acknowledged, %d already on the log, %d refused\n", count["accepted"], count["present"], count["refused"])
+	fmt.Fprintf(c.App.Writer,
+		"%d acknowledged, %d already on the log, %d refused\n", count["accepted"], count["present"], count["refused"])
 	if count["refused"] > 0 {
 		return fault.Refuse(errShown)
 	}

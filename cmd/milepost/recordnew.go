@@ -28,18 +28,21 @@ import (
 
 func recordNewCommand() *cli.Command {
 	return &cli.Command{
-		Name: "new", Usage: "create an unsigned draft or, with --submit, sign and submit a record", ArgsUsage: "TYPE [FIELD=VALUE...]",
+		Name: "new", Usage: "create an unsigned draft or, with --submit, sign and submit a record",
+		ArgsUsage: "TYPE [FIELD=VALUE...]",
 		Description: "For example: milepost record new odometer.reading/1 --as dealer.example/lyon --vehicle VIN\n" +
 			"  value=84210 unit=KMT precision=exact purpose=service_in result=read source=visual\n" +
 			"Write a list of strings as a,b,c and structured values as JSON:\n" +
 			"  lines='[{\"pay\":\"customer\",\"work_type\":\"oil\"}]'\n" +
-			"\nIn a terminal, you are prompted for missing or invalid fields and shown any warnings before submission.\nWarranty claims, corrections and disputes also prompt for documents and suggest values from the log:\n" +
+			"\nIn a terminal, you are prompted for missing or invalid fields and shown any warnings before submission.\n" +
+			"Warranty claims, corrections and disputes also prompt for documents and suggest values from the log:\n" +
 			"  milepost record new warranty.claim --vehicle VIN --submit\n" +
 			"`milepost record types TYPE` lists the fields of a type, and\n" +
 			"`milepost record example TYPE` prints an example body.\n\n" +
 			"--case fills in case and prev, and the note of a record.reattributed.\n" +
 			"Find the case ID with `milepost case list VIN`:\n" +
-			"  milepost record new dispute.answered --vehicle VIN --case 3fa91c2b position=denies --attach answer=letter.pdf --submit\n" +
+			"  milepost record new dispute.answered --vehicle VIN --case 3fa91c2b position=denies " +
+			"--attach answer=letter.pdf --submit\n" +
 			"To add many vehicles to a recall, give its campaign number and a list:\n" +
 			"  milepost record new recall.affects --campaign 26V-014 --vehicles recalled.txt -o recalled --submit\n" +
 			"\nYou can shorten the hash of an earlier record to 8 or more digits (see `milepost history VIN --hashes`).\n" +
@@ -50,17 +53,28 @@ func recordNewCommand() *cli.Command {
 		Flags: append(clientFlags(
 			outFlag, keyFlag, actorFlag, queueFlag, outboxFlag,
 			&cli.StringFlag{Name: "vehicle", Usage: "the `VIN`"},
-			&cli.StringFlag{Name: "vehicles", Usage: "sign the same record for each vehicle in `FILE` (one VIN or LABEL=VIN per line) and save the records in the -o directory; --submit sends them together"},
-			&cli.StringFlag{Name: "campaign", Usage: "the recall's campaign `NUMBER`; manufacturers use this instead of --case to add vehicles or close a recall"},
+			&cli.StringFlag{Name: "vehicles",
+				Usage: "sign the same record for each vehicle in `FILE` (one VIN or LABEL=VIN per line) " +
+					"and save the records in the -o directory; --submit sends them together"},
+			&cli.StringFlag{Name: "campaign",
+				Usage: "the recall's campaign `NUMBER`; " +
+					"manufacturers use this instead of --case to add vehicles or close a recall"},
 			&cli.StringFlag{Name: "case", Usage: "add the record to the vehicle's case `ID` (at least the first 8 digits)"},
-			&cli.BoolFlag{Name: "submit", Usage: "sign and submit the record and wait for acknowledgement; -o saves the signed record"},
+			&cli.BoolFlag{Name: "submit",
+				Usage: "sign and submit the record and wait for acknowledgement; -o saves the signed record"},
 			&cli.BoolFlag{Name: "json", Usage: "with --submit: print the node's response as JSON"},
-			&cli.StringFlag{Name: "time", Usage: "the event `TIME` with offset, such as 2026-05-04T10:12:00+02:00, or a date (default: now)"},
+			&cli.StringFlag{Name: "time",
+				Usage: "the event `TIME` with offset, such as 2026-05-04T10:12:00+02:00, or a date (default: now)"},
 			&cli.StringFlag{Name: "body", Usage: "read the body from a JSON `FILE`"},
 			&cli.StringSliceFlag{Name: "ref", Usage: "the leaf `HASH` of a record that this record relies on; repeatable"},
-			&cli.StringSliceFlag{Name: "subject", Usage: "a `HISTORY` to add the record to, such as workshop/VIN, if the type allows a choice; repeatable"},
-			&cli.StringSliceFlag{Name: "personal", Usage: "add a commitment to personal data given as `FIELD=VALUE`; repeatable. Successive values such as cost='120.50 EUR' apply to successive lines of a visit"},
-			&cli.StringFlag{Name: "opening", Usage: "with --personal: store the values and commitment keys in `FILE` (default: the -o file plus .opening)"},
+			&cli.StringSliceFlag{Name: "subject",
+				Usage: "a `HISTORY` to add the record to, such as workshop/VIN, if the type allows a choice; repeatable"},
+			&cli.StringSliceFlag{Name: "personal",
+				Usage: "add a commitment to personal data given as `FIELD=VALUE`; repeatable. " +
+					"Successive values such as cost='120.50 EUR' apply to successive lines of a visit"},
+			&cli.StringFlag{Name: "opening",
+				Usage: "with --personal: store the values and commitment keys in `FILE` (default: " +
+					"the -o file plus .opening)"},
 		), attachFlags()...),
 		Action: newRecord,
 	}
@@ -187,7 +201,8 @@ func newRecord(c *cli.Context) error {
 
 // authorOf returns the record's author from --as, or prompts for it.
 func authorOf(c *cli.Context, cl *cluster.Cluster, ask *asker) (string, error) {
-	author, err := ask.flag(c.String("as"), "--as", "which member is the author? Members are "+strings.Join(cl.MemberNames(), ", "))
+	author, err := ask.flag(c.String("as"), "--as",
+		"which member is the author? Members are "+strings.Join(cl.MemberNames(), ", "))
 	if err != nil {
 		return "", err
 	}
@@ -195,7 +210,8 @@ func authorOf(c *cli.Context, cl *cluster.Cluster, ask *asker) (string, error) {
 }
 
 func (n *newDraft) askVehicle(c *cli.Context, ask *asker) error {
-	vin, err := ask.flag(c.String("vehicle"), "--vehicle", "which vehicle? Enter its VIN, or short/NUMBER for a classic vehicle")
+	vin, err := ask.flag(c.String("vehicle"), "--vehicle",
+		"which vehicle? Enter its VIN, or short/NUMBER for a classic vehicle")
 	if err != nil {
 		return err
 	}
@@ -260,7 +276,8 @@ func (n *newDraft) commit(given []string) (openings []record.Opening, err error)
 		o := record.NewOpening(key, n.draft.ID, name, value)
 		openings = append(openings, o)
 		if line >= 0 {
-			n.draft.Body = form.SetAt(n.draft.Body, []string{"lines", strconv.Itoa(line), importer.CostField}, jcs.Text(o.Commitment))
+			n.draft.Body = form.SetAt(n.draft.Body, []string{"lines", strconv.Itoa(line), importer.CostField},
+				jcs.Text(o.Commitment))
 		} else if n.def.Field(name) != nil {
 			n.draft.Body = n.draft.Body.With(name, jcs.Text(o.Commitment))
 		}
@@ -285,7 +302,8 @@ func keepOpenings(c *cli.Context, openings []record.Opening) (made string, err e
 	case len(openings) == 0:
 		return "", nil
 	case at == "" && (c.String("o") == "" || c.String("o") == "-"):
-		return "", fault.New("usage", "--opening", "a file for the openings is required").WithHint("add --opening FILE, or write the record to a file with -o")
+		return "", fault.New("usage", "--opening", "a file for the openings is required").
+			WithHint("add --opening FILE, or write the record to a file with -o")
 	case at == "":
 		at = c.String("o") + attachment.Suffix
 	}

@@ -51,7 +51,8 @@ func (out *sending) draft(c *cli.Context, n *newDraft, body jcs.Value) (text str
 // readyToSend loads the signing key and, unless --queue is set, connects to a node.
 func readyToSend(c *cli.Context, cl *cluster.Cluster, author string) (*sending, error) {
 	if c.String("o") == "-" {
-		return nil, fault.New("usage", "-o", "standard output is reserved for the submission result").WithHint("specify a file")
+		return nil, fault.New("usage", "-o", "standard output is reserved for the submission result").
+			WithHint("specify a file")
 	}
 	s, err := signerOf(c, cl, author, c.String("actor"))
 	if err != nil {
@@ -69,7 +70,8 @@ func readyToSend(c *cli.Context, cl *cluster.Cluster, author string) (*sending, 
 func signerOf(c *cli.Context, cl *cluster.Cluster, author, actor string) (certs.Signer, error) {
 	holder, how := author, "specify the record key with --key FILE"
 	if actor != "" {
-		holder, how = author+"/"+actor, "specify the key of "+actor+" with --key FILE; `milepost key add --actor "+actor+"` creates and registers one"
+		holder, how = author+"/"+actor, "specify the key of "+actor+" with --key FILE; `milepost key add --actor "+
+			actor+"` creates and registers one"
 	}
 	s, err := signer(c, cl, holder)
 	if err != nil {
@@ -118,7 +120,8 @@ func (out *sending) send(c *cli.Context, n *newDraft, text string, openings []re
 	}
 	if warn(c, out.session.client, notes, names) && !out.ask.yes("Submit anyway?") {
 		forget(append(made, path, opened))
-		return fault.New("usage", "", "nothing was sent").WithHint("submit a correct reading unchanged, even if it looks implausible")
+		return fault.New("usage", "", "nothing was sent").
+			WithHint("submit a correct reading unchanged, even if it looks implausible")
 	}
 	ans, err := out.session.client.SubmitAgain(c.Context, notes...)
 	switch {
@@ -168,5 +171,6 @@ func orQueue(err error) error {
 		return err
 	}
 	offered := *e // copy the error, which may be a shared value
-	return offered.WithHint(strings.TrimPrefix(e.Hint+"; ", "; ") + "use --queue to save the record in the outbox, and `milepost outbox flush` to send it later")
+	return offered.WithHint(strings.TrimPrefix(e.Hint+"; ", "; ") +
+		"use --queue to save the record in the outbox, and `milepost outbox flush` to send it later")
 }

@@ -84,7 +84,8 @@ func showTypes(c *cli.Context) error {
 	w := tabwriter.NewWriter(c.App.Writer, 0, 0, 2, ' ', 0)
 	fmt.Fprintln(w, "TYPE\tWHAT IT RECORDS\tHISTORY\tWRITTEN BY\tREAD\tHOW SOON")
 	for _, t := range record.Types() {
-		fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%s\t%s\n", t.Name, t.Sentence, t.SubjectWords(), strings.Join(t.Writers, " "), strings.Join(t.ReadClasses(), " "), t.Fresh)
+		fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%s\t%s\n", t.Name, t.Sentence, t.SubjectWords(), strings.Join(t.Writers, " "),
+			strings.Join(t.ReadClasses(), " "), t.Fresh)
 	}
 	fmt.Fprintln(w, "\nREAD is the class of permitted readers: "+record.ReadClassWords())
 	return w.Flush()

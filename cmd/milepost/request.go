@@ -31,8 +31,10 @@ func requestCommand() *cli.Command {
 		Subcommands: []*cli.Command{
 			{
 				Name: "member", Usage: "request membership for an organisation", ArgsUsage: "NAME [FIELD=VALUE...]",
-				Description: "Fields: legal_name, kind, country, zone; and wmi, tax_id, calendar where they apply. For example\n" +
-					"  milepost member request member dealer.example/oslo legal_name='Oslo Bil AS' kind=DLR country=NO zone=Europe/Oslo --admins chief,deputy\n" +
+				Description: "Fields: legal_name, kind, country, zone; and wmi, tax_id, calendar where they apply. " +
+					"For example\n" +
+					"  milepost member request member dealer.example/oslo legal_name='Oslo Bil AS' " +
+					"kind=DLR country=NO zone=Europe/Oslo --admins chief,deputy\n" +
 					"You can omit fields that the cluster file already specifies.",
 				Flags:  flags(&cli.StringFlag{Name: "admins", Usage: "at least two administrators, as `a,b`"}),
 				Action: func(c *cli.Context) error { return request(c, cluster.AskMember) },
@@ -40,19 +42,25 @@ func requestCommand() *cli.Command {
 			{
 				Name: "node", Usage: "request a new node, or new keys for an existing node", ArgsUsage: "ID",
 				Flags: flags(
-					&cli.StringFlag{Name: "member", Usage: "the `MEMBER` that runs the node (default: from the cluster file)"},
-					&cli.StringFlag{Name: "address", Usage: "the `HOST:PORT` that other nodes connect to (default: from the cluster file)"},
-					&cli.StringFlag{Name: "renew", Usage: "create replacement keys for these `USES` of an existing node: log,cosigner,tls"}),
+					&cli.StringFlag{Name: "member",
+						Usage: "the `MEMBER` that runs the node (default: from the cluster file)"},
+					&cli.StringFlag{Name: "address",
+						Usage: "the `HOST:PORT` that other nodes connect to (default: from the cluster file)"},
+					&cli.StringFlag{Name: "renew",
+						Usage: "create replacement keys for these `USES` of an existing node: log,cosigner,tls"}),
 				Action: func(c *cli.Context) error { return request(c, cluster.AskNode) },
 			},
 			{
-				Name: "governor", Usage: "request appointment as a governor, or a new governor key", ArgsUsage: "NAME", Flags: flags(renew),
-				Description: "Before the log is bootstrapped there is no origin, so the request has no proof of possession.\n" +
+				Name: "governor", Usage: "request appointment as a governor, or a new governor key", ArgsUsage: "NAME",
+				Flags: flags(renew),
+				Description: "Before the log is bootstrapped there is no origin, " +
+					"so the request has no proof of possession.\n" +
 					"The governor's signature on the genesis serves as that proof.",
 				Action: func(c *cli.Context) error { return request(c, cluster.AskGovernor) },
 			},
 			{
-				Name: "key", Usage: "request an additional key from the member's administrators or, if none remain, the governors", ArgsUsage: "KEYFILE",
+				Name: "key", Usage: "request an additional key from the member's administrators or, if none remain, " +
+					"the governors", ArgsUsage: "KEYFILE",
 				Flags:  flags(keyFlags()...),
 				Action: func(c *cli.Context) error { return request(c, cluster.AskKey) },
 			},
@@ -65,7 +73,8 @@ func keyFlags() []cli.Flag {
 	return []cli.Flag{
 		&cli.StringFlag{Name: "use", Value: keyfile.UseRecord, Usage: "the key's purpose: record, admin or tls"},
 		&cli.StringFlag{Name: "actor", Usage: "bind the key to this `ACTOR` of the member"},
-		&cli.StringFlag{Name: "device", Usage: "bind a record key to a device: telematics, obd or camera; append :VIN to restrict it to one vehicle"},
+		&cli.StringFlag{Name: "device",
+			Usage: "bind a record key to a device: telematics, obd or camera; append :VIN to restrict it to one vehicle"},
 	}
 }
 
@@ -106,7 +115,8 @@ func request(c *cli.Context, kind string) error {
 		}
 	}
 	if origin == "" && kind != cluster.AskGovernor {
-		return fault.New("usage", "--origin", "the log's origin is required").WithHint("add --origin ORIGIN, or copy the genesis file to " + cl.FoundingPath())
+		return fault.New("usage", "--origin", "the log's origin is required").
+			WithHint("add --origin ORIGIN, or copy the genesis file to " + cl.FoundingPath())
 	}
 	a := &proposal.Asking{Cluster: cl, Origin: origin, Passphrase: passphrase(c), Note: func(line string) { fmt.Fprintf(c.App.ErrWriter, "milepost: %s\n", line) }}
 	if c.String("as") != "" {
@@ -144,7 +154,8 @@ func request(c *cli.Context, kind string) error {
 	}
 	out := c.App.Writer
 	fmt.Fprintf(out, "%s: a request for %s\n", file, proposal.Describe(q))
-	fmt.Fprintf(out, "Send the file for approval; it contains no secrets. Confirm this code by telephone: %s\n", proposal.Spoken(q))
+	fmt.Fprintf(out,
+		"Send the file for approval; it contains no secrets. Confirm this code by telephone: %s\n", proposal.Spoken(q))
 	for _, line := range governance.IdentifierWarnings(q.Details.Get("wmi").Strings()) {
 		fmt.Fprintln(out, line)
 	}

@@ -54,7 +54,9 @@ func adoptService(args []string) error {
 		}
 	}
 	// Other commands need access to the caller's files. `node init` switches user after reading its input.
-	if len(args) == 0 || !slices.Contains([]string{"audit", "cluster", "config", "doctor", "key", "member", "node", "outbox"}, args[0]) || len(args) > 1 && args[1] == "init" {
+	if len(args) == 0 ||
+		!slices.Contains([]string{"audit", "cluster", "config", "doctor", "key", "member", "node", "outbox"},
+			args[0]) || len(args) > 1 && args[1] == "init" {
 		return nil
 	}
 	return becomeOwner(serviceDir)
@@ -78,7 +80,8 @@ func serviceAdvice(err error) string {
 	switch {
 	case !errors.Is(err, fs.ErrPermission):
 	case serviceMode.user:
-		return "this command runs as the service user " + files.UserName(os.Geteuid()) + ": use a directory that this user can access, such as /tmp, or `-o - > FILE`"
+		return "this command runs as the service user " + files.UserName(os.Geteuid()) +
+			": use a directory that this user can access, such as /tmp, or `-o - > FILE`"
 	case serviceMode.service && os.Geteuid() != 0:
 		return "the files belong to the service user: run the command with sudo"
 	}

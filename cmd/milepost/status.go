@@ -62,7 +62,8 @@ func statusCommand() *cli.Command {
 				return o.Check()
 			}
 			if err == nil && o.Up() == 0 {
-				err = fault.Refuse(fault.New("unreachable", "", "no node can be reached").WithHint("run `milepost doctor` to find the cause"))
+				err = fault.Refuse(fault.New("unreachable", "", "no node can be reached").
+					WithHint("run `milepost doctor` to find the cause"))
 			}
 			return err
 		},

@@ -75,7 +75,8 @@ func (b *load) importFile(ctx context.Context, path string, out *FirstLoad) erro
 		return err
 	}
 	start := time.Now()
-	how := bulk.Options{Path: path, Client: b.clients[b.leader], Member: b.generator.authors[0], Signer: b.generator.signers[0], Origin: b.generator.origin, Zone: time.UTC, Now: time.Now}
+	how := bulk.Options{Path: path, Client: b.clients[b.leader], Member: b.generator.authors[0],
+		Signer: b.generator.signers[0], Origin: b.generator.origin, Zone: time.UTC, Now: time.Now}
 	if how.Reader, err = importer.NewReader(f, importer.Options{Author: how.Member}); err != nil {
 		return err
 	}

@@ -76,9 +76,11 @@ func (f *generator) note(i int, subject string, at time.Time) ([]byte, error) {
 	text, err := record.Draft{
 		Author: f.authors[who], Origin: f.origin, ID: id, Type: "odometer.reading/1", Subjects: []string{subject},
 		Captured: record.FormatUTC(read), EventTime: record.FormatUTC(read), Precision: "second",
-		Body: jcs.Make(jcs.Field{Name: "precision", Value: jcs.Text("exact")}, jcs.Field{Name: "purpose", Value: jcs.Text("service_in")},
+		Body: jcs.Make(jcs.Field{Name: "precision", Value: jcs.Text("exact")},
+			jcs.Field{Name: "purpose", Value: jcs.Text("service_in")},
 			jcs.Field{Name: "result", Value: jcs.Text("read")}, jcs.Field{Name: "source", Value: jcs.Text("visual")},
-			jcs.Field{Name: "unit", Value: jcs.Text("KMT")}, jcs.Field{Name: "value", Value: jcs.Number(2 + mrand.Int64N(400_000))}),
+			jcs.Field{Name: "unit", Value: jcs.Text("KMT")}, jcs.Field{Name: "value",
+				Value: jcs.Number(2 + mrand.Int64N(400_000))}),
 	}.Text()
 	if err != nil {
 		return nil, err

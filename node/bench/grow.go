@@ -179,7 +179,8 @@ func (c cost) plus(d cost) cost { return cost{c.records + d.records, c.wall + d.
 
 func (c cost) each(size int) Append {
 	n := float64(c.records)
-	return Append{Records: size, Wall: round(float64(c.wall.Microseconds()) / n), CPU: round(float64(c.cpu.Microseconds()) / n)}
+	return Append{Records: size, Wall: round(float64(c.wall.Microseconds()) / n),
+		CPU: round(float64(c.cpu.Microseconds()) / n)}
 }
 
 // submit appends new records in one submission. The measured time excludes signing.

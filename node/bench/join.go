@@ -71,7 +71,8 @@ func (g *growing) join(ctx context.Context, out *Growth) error {
 func (g *growing) same(ctx context.Context) error {
 	for {
 		old, fresh := g.node().Status(), g.cluster.Nodes[joiner].Status()
-		if n := old.TreeSize; n >= uint64(g.records) && old.Published == n && fresh.TreeSize == n && fresh.Published == n && fresh.Leader != "" {
+		if n := old.TreeSize; n >= uint64(g.records) && old.Published == n && fresh.TreeSize == n &&
+			fresh.Published == n && fresh.Leader != "" {
 			return nil
 		}
 		select {
@@ -99,7 +100,8 @@ func registration(c *cluster.Cluster) ([]byte, error) {
 	q := &cluster.Request{Kind: cluster.AskNode, Name: joiner, Origin: founding.Origin, Details: jcs.Make(
 		jcs.Field{Name: "address", Value: jcs.Text(address)}, jcs.Field{Name: "member", Value: jcs.Text(member)})}
 	for _, use := range []string{keyfile.UseLog, keyfile.UseCosigner, keyfile.UseTLS} {
-		k, _, err := cluster.KeyAt(c.KeyPath("node/"+joiner, use), use, cluster.RequestKeyName(q.Kind, q.Origin, joiner, use), nil)
+		k, _, err := cluster.KeyAt(c.KeyPath("node/"+joiner, use), use,
+			cluster.RequestKeyName(q.Kind, q.Origin, joiner, use), nil)
 		if err != nil {
 			return nil, err
 		}

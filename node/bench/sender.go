@@ -72,7 +72,8 @@ func (s *sender) submit(notes [][]byte) (*client.SubmitAnswer, error) {
 		}
 		media = "application/json"
 	}
-	s.out = fmt.Appendf(s.out[:0], "POST /v1/records HTTP/1.1\r\nHost: node\r\nContent-Type: %s\r\nContent-Length: %d\r\n\r\n", media, len(body))
+	s.out = fmt.Appendf(s.out[:0],
+		"POST /v1/records HTTP/1.1\r\nHost: node\r\nContent-Type: %s\r\nContent-Length: %d\r\n\r\n", media, len(body))
 	s.out = append(s.out, body...)
 	if err := s.conn.SetDeadline(time.Now().Add(responseTimeout)); err != nil {
 		return nil, err

@@ -31,7 +31,8 @@ func Path(t testing.TB) string {
 
 // Flags returns the flags for a headless browser that makes no background network requests.
 func Flags() []string {
-	flags := []string{"--headless", "--disable-quic", "--no-first-run", "--disable-background-networking", "--disable-component-update", "--disable-sync", "--disable-dev-shm-usage",
+	flags := []string{"--headless", "--disable-quic", "--no-first-run", "--disable-background-networking",
+		"--disable-component-update", "--disable-sync", "--disable-dev-shm-usage",
 		// Save CPU time by disabling GPU emulation and browser UI, and by reusing the renderer process between
 		// pages.
 		"--disable-gpu", "--disable-software-rasterizer", "--disable-smooth-scrolling", "--disable-extensions",

@@ -83,7 +83,8 @@ func (c *Cluster) ClientAs(id string, identity *certs.TLSIdentity) (*client.Clie
 		}
 	}
 	if pin == "" {
-		return nil, fault.New("pin_missing", c.path, "neither the cluster file nor the genesis file has the TLS key of node "+id).
+		return nil, fault.New("pin_missing", c.path,
+			"neither the cluster file nor the genesis file has the TLS key of node "+id).
 			WithHint("add tls_key to the node's [[node]] table; run `milepost key show` on its machine to print the key")
 	}
 	return client.NewClient(entry.Address, pin, identity, nil), nil

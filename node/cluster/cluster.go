@@ -145,7 +145,8 @@ func (c *Cluster) check() error {
 		return bad("timeout", "%q is not a duration from 100ms to 60s", c.Timeout)
 	}
 	if n := len(c.Governs.Names); n == 0 || c.Governs.Threshold < 1 || c.Governs.Threshold > n {
-		return bad("governors", "the threshold must be between 1 and the number of governors (%d), not %d", n, c.Governs.Threshold)
+		return bad("governors",
+			"the threshold must be between 1 and the number of governors (%d), not %d", n, c.Governs.Threshold)
 	}
 	names := map[string]bool{}
 	for i, g := range c.Governs.Names {
@@ -214,7 +215,8 @@ func SplitAddress(s string) (host string, port int, err error) {
 	host, text, err := net.SplitHostPort(s)
 	port, perr := strconv.Atoi(text)
 	if err != nil || host == "" || perr != nil || port <= 0 || port > 65535 {
-		return "", 0, fault.New("usage", "", fmt.Sprintf("%q is not host:port", s)).WithHint("for example, node.dealer.example:7401")
+		return "", 0, fault.New("usage", "", fmt.Sprintf("%q is not host:port", s)).
+			WithHint("for example, node.dealer.example:7401")
 	}
 	return host, port, nil
 }
@@ -228,7 +230,8 @@ func CheckReachable(address string) error {
 	}
 	if ip, err := netip.ParseAddr(host); err == nil && ip.Unmap().IsUnspecified() {
 		return fault.New("field", "", address+" is not an address that other nodes can reach").
-			WithHint("use the host name or address that peers connect to; set the bind address with `listen` in the [[node]] table")
+			WithHint("use the host name or address that peers connect to; " +
+				"set the bind address with `listen` in the [[node]] table")
 	}
 	return nil
 }
@@ -237,7 +240,8 @@ func CheckReachable(address string) error {
 // advisory: an existing log may contain such an address, and the node continues to run.
 func CheckRegistered(r *record.Record, nodes map[string]*verify.Node) error {
 	address := r.Body.Get("address").Str
-	if now := nodes[r.Body.Get("id").Str]; r.Type != "node.added/1" && r.Type != "node.changed/1" || now != nil && now.Address == address {
+	if now := nodes[r.Body.Get("id").Str]; r.Type != "node.added/1" && r.Type != "node.changed/1" || now != nil &&
+		now.Address == address {
 		return nil
 	}
 	return CheckReachable(address)

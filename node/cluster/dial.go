@@ -66,7 +66,8 @@ func (c *Cluster) Identities(holder string, passphrase func() ([]byte, error)) (
 		}
 		var e *fault.Error
 		if errors.Is(err, fs.ErrNotExist) && errors.As(err, &e) {
-			return nil, e.WithHint("this file should contain the TLS key of " + holder + "; check the name, and that you are on the right machine")
+			return nil, e.WithHint("this file should contain the TLS key of " + holder +
+				"; check the name, and that you are on the right machine")
 		}
 		if err != nil {
 			return nil, err

@@ -43,7 +43,8 @@ type Founding struct {
 func ReadFounding(path string) (*Founding, error) {
 	data, err := os.ReadFile(path)
 	if err != nil {
-		return nil, fault.New("founding", path, "the genesis file cannot be read").Because(files.Bare(err)).WithHint(missingGenesisHint(path))
+		return nil, fault.New("founding", path, "the genesis file cannot be read").Because(files.Bare(err)).
+			WithHint(missingGenesisHint(path))
 	}
 	f, err := ParseFounding(data)
 	if err != nil {

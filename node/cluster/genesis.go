@@ -68,7 +68,8 @@ func NewFounding(c *Cluster, governors []*Request) (founding jcs.Value, origin s
 		if q == nil || q.Kind != AskGovernor {
 			return founding, "", missingRequest("governor " + g)
 		}
-		list = append(list, jcs.Make(jcs.Field{Name: "name", Value: jcs.Text(g)}, jcs.Field{Name: "key", Value: jcs.Text(q.Keys[0].Public)}))
+		list = append(list, jcs.Make(jcs.Field{Name: "name", Value: jcs.Text(g)},
+			jcs.Field{Name: "key", Value: jcs.Text(q.Keys[0].Public)}))
 	}
 	nonce := make([]byte, 16)
 	rand.Read(nonce)
@@ -86,7 +87,8 @@ func missingRequest(whose string) error {
 // Details returns the member's fields for a request.
 func (m *MemberConfig) Details() jcs.Value {
 	v := jcs.Make(
-		jcs.Field{Name: "calendar", Value: jcs.Text(CalendarID(m.Zone))}, jcs.Field{Name: "country", Value: jcs.Text(m.Country)},
+		jcs.Field{Name: "calendar", Value: jcs.Text(CalendarID(m.Zone))}, jcs.Field{Name: "country",
+			Value: jcs.Text(m.Country)},
 		jcs.Field{Name: "kind", Value: jcs.Texts(m.Kind)}, jcs.Field{Name: "legal_name", Value: jcs.Text(m.LegalName)},
 		jcs.Field{Name: "zone", Value: jcs.Text(m.Zone)})
 	if len(m.WMI) > 0 {
@@ -97,7 +99,8 @@ func (m *MemberConfig) Details() jcs.Value {
 
 // Details returns the node's fields for a request.
 func (n *NodeConfig) Details() jcs.Value {
-	return jcs.Make(jcs.Field{Name: "address", Value: jcs.Text(n.Address)}, jcs.Field{Name: "member", Value: jcs.Text(n.Member)})
+	return jcs.Make(jcs.Field{Name: "address", Value: jcs.Text(n.Address)},
+		jcs.Field{Name: "member", Value: jcs.Text(n.Member)})
 }
 
 // Genesis drafts a log's first records: the genesis, signed by all governors, and each member's admission, signed by
@@ -165,7 +168,8 @@ func (g *genesis) request(kind, name string, details jcs.Value) (*Request, error
 	}
 	for _, f := range q.Details.Obj {
 		// The cluster file has no field for the tax ID commitment.
-		if want := details.Get(f.Name); f.Name != "tax_id" && (want.Kind == 0 || !bytes.Equal(want.Bytes(), f.Value.Bytes())) {
+		if want := details.Get(f.Name); f.Name != "tax_id" &&
+			(want.Kind == 0 || !bytes.Equal(want.Bytes(), f.Value.Bytes())) {
 			return nil, g.differs(q, f.Name, "")
 		}
 	}
@@ -241,8 +245,10 @@ func (g *genesis) rules() jcs.Value {
 			jcs.Field{Name: "weekend", Value: jcs.Array(jcs.Number(6), jcs.Number(7))}))
 	}
 	rules := jcs.Make(
-		jcs.Field{Name: "calendars", Value: jcs.Array(calendars...)}, jcs.Field{Name: "cases", Value: numbers(cases.DefaultBounds())},
-		jcs.Field{Name: "judgement", Value: numbers(judge.DefaultParams())}, jcs.Field{Name: "rights", Value: jcs.Array(rights...)},
+		jcs.Field{Name: "calendars", Value: jcs.Array(calendars...)}, jcs.Field{Name: "cases",
+			Value: numbers(cases.DefaultBounds())},
+		jcs.Field{Name: "judgement", Value: numbers(judge.DefaultParams())}, jcs.Field{Name: "rights",
+			Value: jcs.Array(rights...)},
 		jcs.Field{Name: "types", Value: jcs.Texts(types)}, jcs.Field{Name: "version", Value: jcs.Number(1)})
 	if g.c.CentralSupport != "" {
 		rules = rules.With("central_support", jcs.Text(g.c.CentralSupport))
@@ -280,7 +286,9 @@ func (g *genesis) member(m *MemberConfig) (*record.Proposed, error) {
 		}
 	}
 	if want := slices.Sorted(slices.Values(m.Admins)); !slices.Equal(slices.Sorted(slices.Values(actors)), want) {
-		return nil, g.differs(q, "admins", fmt.Sprintf(": %s in the request, %s in the cluster file", strings.Join(actors, ", "), strings.Join(m.Admins, ", ")))
+		return nil, g.differs(q, "admins",
+			fmt.Sprintf(": %s in the request, %s in the cluster file", strings.Join(actors, ", "),
+				strings.Join(m.Admins, ", ")))
 	}
 	body := q.Body().With("documents_checked", jcs.Texts([]string{"founder"})).
 		With("valid_from", jcs.Text(g.now.UTC().Format(time.DateOnly)))

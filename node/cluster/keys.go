@@ -60,7 +60,8 @@ func KeyAt(path, use, name string, passphrase func() ([]byte, error)) (k *keyfil
 		return k, true, k.WriteFile(path, nil)
 	}
 	if err == nil && (k.Use != use || k.Name != name) {
-		err = fault.New("key_file", path, fmt.Sprintf("the file contains the %s key of %s, not the %s key of %s", k.Use, k.Name, use, name))
+		err = fault.New("key_file", path,
+			fmt.Sprintf("the file contains the %s key of %s, not the %s key of %s", k.Use, k.Name, use, name))
 	}
 	return k, false, err
 }

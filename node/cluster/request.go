@@ -236,7 +236,8 @@ func (q *Request) Bytes() []byte {
 			jcs.Field{Name: "public", Value: jcs.Text(k.Public)}, jcs.Field{Name: "use", Value: jcs.Text(k.Use)}))
 	}
 	v := jcs.Make(
-		jcs.Field{Name: "details", Value: jcs.Make(q.Details.Obj...)}, jcs.Field{Name: "format", Value: jcs.Text(requestFormat)},
+		jcs.Field{Name: "details", Value: jcs.Make(q.Details.Obj...)}, jcs.Field{Name: "format",
+			Value: jcs.Text(requestFormat)},
 		jcs.Field{Name: "keys", Value: keys}, jcs.Field{Name: "kind", Value: jcs.Text(q.Kind)},
 		jcs.Field{Name: "name", Value: jcs.Text(q.Name)}, optional("origin", q.Origin))
 	return append(v.Bytes(), '\n')
@@ -266,7 +267,8 @@ func ParseRequests(data []byte) (all []*Request, err error) {
 	switch {
 	case len(all) == 0:
 		_, err = ParseRequest(nil)
-	case len(data) > 0 || len(all) == 2 && (all[0].Kind != AskMember || all[1].Kind != AskNode || all[1].Details.Get("member").Str != all[0].Name || all[1].Origin != all[0].Origin):
+	case len(data) > 0 || len(all) == 2 && (all[0].Kind != AskMember || all[1].Kind != AskNode ||
+		all[1].Details.Get("member").Str != all[0].Name || all[1].Origin != all[0].Origin):
 		err = badRequest("", "a member's request can be combined only with a request for its own node")
 	}
 	if err != nil {
@@ -281,7 +283,8 @@ func ParseRequest(data []byte) (*Request, error) {
 	v, err := jcs.Parse(body, jcs.Limits{Bytes: MaxRequest, Depth: 6, Values: 4096})
 	if err != nil || !ok {
 		return nil, badRequest("", "expected canonical JSON followed by a newline").Because(err).
-			WithHint("create the file with `milepost member request`, and send it as an attachment so that mail clients do not alter it")
+			WithHint("create the file with `milepost member request`, " +
+				"and send it as an attachment so that mail clients do not alter it")
 	}
 	if got := v.Get("format").Str; got != requestFormat {
 		return nil, badRequest("format", "%.40q is not %s", got, requestFormat)
@@ -314,7 +317,8 @@ func (q *Request) Body() jcs.Value {
 			body = jcs.Make(optional("actor", k.Actor), jcs.Field{Name: "device", Value: k.Device},
 				jcs.Field{Name: "key", Value: public}, jcs.Field{Name: "use", Value: jcs.Text(k.Use)})
 		case k.Use == keyfile.UseAdmin:
-			admins = append(admins, jcs.Make(jcs.Field{Name: "actor", Value: jcs.Text(k.Actor)}, jcs.Field{Name: "key", Value: public}))
+			admins = append(admins,
+				jcs.Make(jcs.Field{Name: "actor", Value: jcs.Text(k.Actor)}, jcs.Field{Name: "key", Value: public}))
 		case k.Use == keyfile.UseRecord:
 			keys = append(keys, public)
 		case k.Use == keyfile.UseTLS:
@@ -326,7 +330,8 @@ func (q *Request) Body() jcs.Value {
 	case AskNode:
 		return body.With("id", jcs.Text(q.Name))
 	case AskMember:
-		body = body.With("admin_keys", jcs.Array(admins...)).With("keys", jcs.Array(keys...)).With("tls_keys", jcs.Array(pins...))
+		body = body.With("admin_keys", jcs.Array(admins...)).With("keys", jcs.Array(keys...)).With("tls_keys",
+			jcs.Array(pins...))
 	}
 	return body.With("name", jcs.Text(q.Name))
 }

@@ -41,9 +41,11 @@ func (d *doctor) examineDisk() {
 	case err != nil:
 		d.say(Warning, "disk", "", "cannot determine the free space in %s: %v", dir, err)
 	case free < health.LeastFree:
-		d.say(Wrong, "disk", "free some disk space; a node stops when its disk is full", "%s are free in %s", health.Bytes(free), dir)
+		d.say(Wrong, "disk",
+			"free some disk space; a node stops when its disk is full", "%s are free in %s", health.Bytes(free), dir)
 	case free*100 < size*health.LeastPercent:
-		d.say(Warning, "disk", "free some disk space, or use a larger disk", "%s of %s are free in %s", health.Bytes(free), health.Bytes(size), dir)
+		d.say(Warning, "disk", "free some disk space, or use a larger disk",
+			"%s of %s are free in %s", health.Bytes(free), health.Bytes(size), dir)
 	default:
 		d.ok("disk", "%s of %s are free in %s", health.Bytes(free), health.Bytes(size), dir)
 	}
@@ -120,10 +122,12 @@ func (d *doctor) examinePort() {
 	client, err := d.ownNode(listen)
 	switch fault.Code(err) {
 	case "wrong_server_key":
-		d.say(Wrong, "port", "stop that server, or choose another port", "the server at %s does not present this node's key", listen)
+		d.say(Wrong, "port", "stop that server, or choose another port",
+			"the server at %s does not present this node's key", listen)
 	default:
 		if err != nil {
-			d.say(Wrong, "port", "stop the program that listens there, or choose another port", "%s is in use by another program: %v", listen, err)
+			d.say(Wrong, "port", "stop the program that listens there, or choose another port",
+				"%s is in use by another program: %v", listen, err)
 			return
 		}
 		d.ok("port", "the node listens on %s", listen)
@@ -229,7 +233,8 @@ func (d *doctor) others() []health.Node {
 
 func (d *doctor) examineClock(ahead []time.Duration) {
 	if len(ahead) == 0 {
-		d.say(Warning, "clock", "run the check again when other nodes are reachable", "there is no node to compare the clock with")
+		d.say(Warning, "clock", "run the check again when other nodes are reachable",
+			"there is no node to compare the clock with")
 		return
 	}
 	slices.Sort(ahead)
@@ -264,7 +269,8 @@ func (d *doctor) examineTree(heads []*health.Head, names []string) {
 		roots[root] = append(roots[root], names[i])
 	}
 	if len(roots) > 1 {
-		d.say(Wrong, "tree", "save the checkpoints as evidence, and read docs/threat-model.md before continuing", "the nodes have different trees at size %d: %v", size, roots)
+		d.say(Wrong, "tree", "save the checkpoints as evidence, and read docs/threat-model.md before continuing",
+			"the nodes have different trees at size %d: %v", size, roots)
 		return
 	}
 	for _, same := range roots {

@@ -28,7 +28,8 @@ func (d *doctor) examineOwners() {
 		if err != nil || !ok || uid == me {
 			return
 		}
-		if need := map[bool]fs.FileMode{true: 0o005, false: 0o004}[info.IsDir()]; info.Mode().Perm()&need != need || strings.HasPrefix(path, d.cl.DataPath(d.id)) {
+		if need := map[bool]fs.FileMode{true: 0o005, false: 0o004}[info.IsDir()]; info.Mode().Perm()&need != need ||
+			strings.HasPrefix(path, d.cl.DataPath(d.id)) {
 			closed = append(closed, path)
 		}
 	}
@@ -43,5 +44,7 @@ func (d *doctor) examineOwners() {
 	if len(closed) == 0 {
 		return
 	}
-	d.say(Wrong, "files", "sudo chown -R "+files.UserName(me)+": "+strings.Join(closed, " "), "the node's user %s cannot access %s; these may have been created by root", files.UserName(me), strings.Join(closed, ", "))
+	d.say(Wrong, "files", "sudo chown -R "+files.UserName(me)+": "+strings.Join(closed, " "),
+		"the node's user %s cannot access %s; these may have been created by root", files.UserName(me),
+		strings.Join(closed, ", "))
 }

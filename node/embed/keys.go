@@ -24,7 +24,8 @@ func (c *Cluster) AddKey(ctx context.Context, request []byte) error {
 
 // GrantRole gives an actor of a member a role, as `milepost member role grant` does.
 func (c *Cluster) GrantRole(ctx context.Context, member, actor, role string) error {
-	return c.administer(ctx, member, "role.granted/1", jcs.Make(jcs.Field{Name: "actor", Value: jcs.Text(actor)}, jcs.Field{Name: "role", Value: jcs.Text(role)}))
+	return c.administer(ctx, member, "role.granted/1",
+		jcs.Make(jcs.Field{Name: "actor", Value: jcs.Text(actor)}, jcs.Field{Name: "role", Value: jcs.Text(role)}))
 }
 
 // administer submits a record about a member, signed by its first administrator.

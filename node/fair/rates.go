@@ -114,6 +114,7 @@ type TooFast struct {
 func (e *TooFast) Error() string { return e.Unwrap().Error() }
 
 func (e *TooFast) Unwrap() error {
-	return fault.New("rate_limited", "", fmt.Sprintf("too many requests, or too many rejected requests: wait %.0f s", e.Seconds)).
+	return fault.New("rate_limited", "",
+		fmt.Sprintf("too many requests, or too many rejected requests: wait %.0f s", e.Seconds)).
 		WithHint("submit records in larger batches, and check the cause of any rejections")
 }

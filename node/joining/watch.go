@@ -106,7 +106,8 @@ func (w *Watch) send(ctx context.Context) error {
 		return fault.Refuse(err)
 	}
 	w.covered = ans.Size
-	w.say("%s on the log, at log index %d.", map[bool]string{true: "The record is", false: "The records are"}[last == 0], *ans.Records[last].Index)
+	w.say("%s on the log, at log index %d.",
+		map[bool]string{true: "The record is", false: "The records are"}[last == 0], *ans.Records[last].Index)
 	return nil
 }
 
@@ -150,7 +151,8 @@ func (w *Watch) verifiedGovernance(ctx context.Context) (*verify.Report, *client
 		}
 		r := verify.Verify(data, verify.Options{Policy: w.Policy, Now: w.Now(), Subject: record.Governance})
 		if r.Failure != nil {
-			return nil, nil, nil, fault.Refuse(fault.New(fault.Code(r.Failure), n.ID, "the node's membership proof does not verify under the local trust policy").Because(r.Failure).
+			return nil, nil, nil, fault.Refuse(fault.New(fault.Code(r.Failure), n.ID,
+				"the node's membership proof does not verify under the local trust policy").Because(r.Failure).
 				WithHint("compare " + w.PolicyPath + " with the policy that the consortium publishes"))
 
 		}
@@ -178,17 +180,20 @@ func (w *Watch) joining(ctx context.Context) (done bool, err error) {
 	v := r.Governance.Nodes[w.ID]
 	switch {
 	case r.Governance.Gone(w.ID):
-		return false, fault.Refuse(fault.New("node_removed", "", "governance has removed node "+w.ID).WithHint("IDs are never reused; register a new node"))
+		return false, fault.Refuse(fault.New("node_removed", "", "governance has removed node "+w.ID).
+			WithHint("IDs are never reused; register a new node"))
 	case v == nil:
 		return false, fault.Refuse(fault.New("node_unknown", "", "the log has no registered node "+w.ID).
-			WithHint("draft node.added with `milepost member propose`, collect the signatures, and pass the proposal file; see docs/operations.md"))
+			WithHint("draft node.added with `milepost member propose`, collect the signatures, " +
+				"and pass the proposal file; see docs/operations.md"))
 
 	}
 	st, err := w.status(ctx, w.Client.To(v.Address, v.TLS.VKey))
 	at := slices.IndexFunc(refStatus.Peers, func(p client.PeerStatus) bool { return p.Node == w.ID })
 	switch {
 	case err != nil && fault.Code(err) != "forbidden": // forbidden: the node has not replicated our key yet
-		w.say("%s is registered but is not responding at %s yet (%s). Start it there: milepost node run --node %s", w.ID, v.Address, health.Shortly(err), w.ID)
+		w.say("%s is registered but is not responding at %s yet (%s). Start it there: milepost node run --node %s",
+			w.ID, v.Address, health.Shortly(err), w.ID)
 		return false, nil
 	case err != nil || at < 0:
 		w.say("%s is responding and is about to join.", w.ID)
@@ -217,11 +222,13 @@ func (w *Watch) joining(ctx context.Context) (done bool, err error) {
 		return false, err
 	}
 	if verify.Hex(root) != w.root {
-		return false, fault.Refuse(fault.New("root_mismatch", "node "+w.ID, fmt.Sprintf("its tree of %d leaves does not match the log", w.size)).
+		return false, fault.Refuse(fault.New("root_mismatch", "node "+w.ID,
+			fmt.Sprintf("its tree of %d leaves does not match the log", w.size)).
 			WithHint("do not promote the node; run `milepost audit` on its machine to find the cause"))
 
 	}
-	w.say("%s has joined: its tree of %d leaves matches the checkpoint that %d of %d nodes signed.", w.ID, w.size, r.Head.Signed, r.Head.Of)
+	w.say("%s has joined: its tree of %d leaves matches the checkpoint that %d of %d nodes signed.", w.ID, w.size,
+		r.Head.Signed, r.Head.Of)
 	if st.Cosigned > 0 {
 		w.say("It last cosigned at size %d.", st.Cosigned)
 	} else {
@@ -246,7 +253,8 @@ func (w *Watch) leaving(ctx context.Context) (done bool, err error) {
 			return false, fault.Refuse(fault.New("node_unknown", "", "the log has no registered node "+w.ID))
 		}
 		return false, fault.Refuse(fault.New("node_registered", "", "node "+w.ID+" is registered, and no record removes it").
-			WithHint("draft node.removed with `milepost member propose`, collect the signatures, and pass the proposal file; see docs/operations.md"))
+			WithHint("draft node.removed with `milepost member propose`, collect the signatures, " +
+				"and pass the proposal file; see docs/operations.md"))
 
 	}
 	if slices.ContainsFunc(refStatus.Peers, func(p client.PeerStatus) bool { return p.Node == w.ID }) {
@@ -262,7 +270,9 @@ func (w *Watch) leaving(ctx context.Context) (done bool, err error) {
 			voters++
 		}
 	}
-	w.say("%s has been removed: %d nodes remain, %d of them vote, and %d must sign a checkpoint.", w.ID, len(refStatus.Peers)+1, voters, refStatus.Quorum)
-	w.say("The node stops automatically and cannot be restarted. Delete it from every cluster.toml, and\npublish the new trust policy from `milepost cluster policy`.")
+	w.say("%s has been removed: %d nodes remain, %d of them vote, and %d must sign a checkpoint.", w.ID,
+		len(refStatus.Peers)+1, voters, refStatus.Quorum)
+	w.say("The node stops automatically and cannot be restarted. Delete it from every cluster.toml, and\n" +
+		"publish the new trust policy from `milepost cluster policy`.")
 	return true, nil
 }

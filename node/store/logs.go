@@ -174,7 +174,8 @@ func (s *Store) StoreLogs(logs []*raft.Log) error {
 // check validates an entry, given the index and term of its predecessor.
 func (s *Store) check(l *raft.Log, last, term uint64) error {
 	if l.Index != last+1 || l.Term < term {
-		return fault.New("ledger_order", "", fmt.Sprintf("entry %d of term %d can't follow entry %d of term %d", l.Index, l.Term, last, term))
+		return fault.New("ledger_order", "",
+			fmt.Sprintf("entry %d of term %d can't follow entry %d of term %d", l.Index, l.Term, last, term))
 	}
 	if err := checkShape(l); err != nil {
 		return err
@@ -201,12 +202,14 @@ func (s *Store) DeleteRange(lo, hi uint64) error {
 	}
 	if kept := max(floor, s.applied(), s.committed()); lo <= kept {
 		s.Counters.Refused.Add(1)
-		return s.failed(fault.New("ledger_rewrite", "", fmt.Sprintf("cannot replace entries %d to %d: all entries up to %d are final", lo, hi, kept)).
+		return s.failed(fault.New("ledger_rewrite", "",
+			fmt.Sprintf("cannot replace entries %d to %d: all entries up to %d are final", lo, hi, kept)).
 			WithHint("the leader's ledger conflicts with this node's final entries; compare the nodes' checkpoints first"))
 	}
 	if hi < last {
 		s.Counters.Refused.Add(1)
-		return s.failed(fault.New("ledger_order", "", fmt.Sprintf("deleting entries %d to %d would leave a gap before entry %d", lo, hi, last)))
+		return s.failed(fault.New("ledger_order", "",
+			fmt.Sprintf("deleting entries %d to %d would leave a gap before entry %d", lo, hi, last)))
 	}
 	var term uint64
 	err := s.update(func(tx *bolt.Tx) error {

@@ -98,7 +98,8 @@ func (w *pageWalk) run() error {
 	case !found || w.size < 512 || w.size > 1<<16:
 		return fmt.Errorf("%w: both meta pages are invalid", errPages)
 	case w.high > uint64(info.Size())/uint64(w.size):
-		return fmt.Errorf("%w: the file has %d bytes but should have %d pages of %d bytes", errPages, info.Size(), w.high, w.size)
+		return fmt.Errorf("%w: the file has %d bytes but should have %d pages of %d bytes", errPages, info.Size(),
+			w.high, w.size)
 	}
 	w.seen = make([]uint64, w.high/64+1)
 	if freelist != noFreelist {
@@ -127,7 +128,8 @@ func (w *pageWalk) metas(fn func(m []byte)) error {
 		m = m[pageHeader:]
 		sum := fnv.New64a()
 		sum.Write(m[:56])
-		if binary.LittleEndian.Uint32(m) != boltMagic || binary.LittleEndian.Uint32(m[4:]) != boltVersion || binary.LittleEndian.Uint64(m[56:]) != sum.Sum64() {
+		if binary.LittleEndian.Uint32(m) != boltMagic || binary.LittleEndian.Uint32(m[4:]) != boltVersion ||
+			binary.LittleEndian.Uint64(m[56:]) != sum.Sum64() {
 			// bbolt would fall back to the other meta page, and could lose a transaction.
 			return fmt.Errorf("%w: the meta page at byte %d is invalid", errPages, at)
 		}
@@ -257,7 +259,8 @@ func (w *pageWalk) elements(id uint64, p []byte, low, high []byte) error {
 		}
 		next += uint64(len(k) + len(v))
 		// Keys must be strictly increasing and within the range given by the parent branch.
-		if i > 0 && bytes.Compare(before, k) >= 0 || high != nil && bytes.Compare(k, high) >= 0 || low != nil && bytes.Compare(k, low) < 0 {
+		if i > 0 && bytes.Compare(before, k) >= 0 || high != nil && bytes.Compare(k, high) >= 0 || low != nil &&
+			bytes.Compare(k, low) < 0 {
 			return badPage(id, "has the key of element %d out of order", i)
 		}
 		before = k

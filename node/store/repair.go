@@ -63,7 +63,8 @@ func (s *Store) Repair(index uint64, stored []byte) error {
 		return err
 	}
 	refuse := func(why string) error {
-		return fault.New("ledger_repair", "", fmt.Sprintf("entry %d of the ledger cannot be repaired in place: %s", index, why)).
+		return fault.New("ledger_repair", "",
+			fmt.Sprintf("entry %d of the ledger cannot be repaired in place: %s", index, why)).
 			WithHint("replace the node; see docs/operations.md")
 	}
 	if index > s.applied() {

@@ -223,7 +223,8 @@ func (s *Store) load() error {
 			return corrupt("the file is not a ledger")
 		}
 		if f := meta.Get(formatKey); string(f) != string(format) {
-			return fault.New("ledger_version", "", fmt.Sprintf("the ledger has format %q; this version supports %q", f, format))
+			return fault.New("ledger_version", "",
+				fmt.Sprintf("the ledger has format %q; this version supports %q", f, format))
 		}
 		if f := meta.Get(floorKey); len(f) == 8 {
 			s.floor = number(f)

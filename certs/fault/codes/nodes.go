@@ -94,7 +94,7 @@ var storageErrors = Section{Title: "Storage", Codes: []Code{
 	{"data_in_use", failed, 0, "another process is using the data directory",
 		"stop that process, or use a copy of the directory"},
 	{"set_back", failed, 503, "the node was restored from stale data and lacks entries that it once stored",
-		"start the peers named in the message; see [operations.md](operations.md#a-node-that-was-set-back)"},
+		"start the peers named in the message; see [operations.md](operations.md#a-node-restored-from-stale-data)"},
 	{"damaged", either, 503, "the node's data is corrupt, so it will not cosign and may not start",
 		"the message identifies the data; see [operations.md](operations.md#a-damaged-node)"},
 	{"disk_full", either, 507, "there is too little disk space to accept records; no data has been lost",
