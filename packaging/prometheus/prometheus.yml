@@ -1,5 +1,5 @@
-# Prometheus on the machine of a node that runs with --metrics 127.0.0.1:7491. From another machine it comes with a member's key:
-# docs/watching.md.
+# Scrapes a local node started with --metrics 127.0.0.1:7491.
+# Remote scraping requires a member's TLS key; see docs/watching.md.
 rule_files: [rules.yml]
 scrape_configs:
   - job_name: milepost

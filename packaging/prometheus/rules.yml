@@ -1,94 +1,94 @@
-# Alerts for Prometheus. The first group is worth waking someone; docs/watching.md explains each metric.
+# Alerts for Prometheus. Page an operator for the first group; docs/watching.md explains each metric.
 groups:
   - name: milepost-now
     rules:
       - alert: MilepostContradiction
         expr: increase(milepost_refused_heads_total[10m]) > 0 or max by (peer) (milepost_peer_silent{code="root_mismatch"}) > 0
-        annotations: {summary: "two trees: a node lies or has lost data; read docs/threat-model.md, keep the evidence directory"}
+        annotations: {summary: "conflicting trees: a node is dishonest or has lost data; preserve the evidence directory and read docs/threat-model.md"}
       - alert: MilepostNoQuorum
         expr: max(milepost_quorum_wait_seconds) > 30
-        annotations: {summary: "nothing is acknowledged: see milepost cluster status"}
+        annotations: {summary: "records are not being acknowledged: run milepost cluster status"}
       - alert: MilepostNoLeader
         expr: max(milepost_leader_known) == 0
         for: 30s
-        annotations: {summary: "nothing is recorded: is a majority of voters up?"}
+        annotations: {summary: "the cluster has no leader: check that a majority of voters is running"}
       - alert: MilepostNoReserve
         expr: min(milepost_nodes_may_fail) == 0 and max(milepost_nodes_may_fail_at_best) > 0
         for: 2m
-        annotations: {summary: "the next node that fails stops records or signatures: bring the others back"}
+        annotations: {summary: "one more node failure will stop the log: start the nodes that are down"}
       - alert: MilepostDiskNearlyFull
         expr: milepost_disk_free_bytes < 1073741824 or predict_linear(milepost_disk_free_bytes[6h], 86400) < 0 or milepost_disk_short == 1
         for: 10m
-        annotations: {summary: "make room: below its mark a node takes no records, and with none left it stops"}
+        annotations: {summary: "free some disk space: a node rejects records below --min-free, and stops when the disk is full"}
   - name: milepost-today
     rules:
       - alert: MilepostNodeDown
         expr: max by (peer) (milepost_peer_up) == 0
         for: 5m
-        annotations: {summary: "no node reaches {{ $labels.peer }}"}
+        annotations: {summary: "no node can reach {{ $labels.peer }}"}
       - alert: MilepostNodeNotReady
         expr: milepost_ready == 0
         for: 5m
-        annotations: {summary: "GET /readyz?format=text says why"}
+        annotations: {summary: "a node is not ready: see GET /readyz?format=text"}
       - alert: MilepostBehind
         expr: milepost_lag_leaves > 1000 or max by (peer) (milepost_peer_lag_leaves) > 1000
         for: 5m
-        annotations: {summary: "a node does not catch up"}
+        annotations: {summary: "a node is not catching up"}
       - alert: MilepostClock
         expr: abs(quantile by (peer) (0.5, milepost_peer_clock_offset_seconds)) > 2
         for: 5m
-        annotations: {summary: "the clock of {{ $labels.peer }} is off"}
+        annotations: {summary: "the clock of {{ $labels.peer }} is wrong"}
       - alert: MilepostRefusedEntries
         expr: increase(milepost_refused_entries_total[10m]) > 0
-        annotations: {summary: "a node refuses what the leader sends: whose clock is wrong?"}
+        annotations: {summary: "a node is rejecting the leader's entries: check both clocks"}
       - alert: MilepostSlowCosigning
         expr: histogram_quantile(0.99, sum by (le) (rate(milepost_cosign_round_seconds_bucket[10m]))) > 2
         for: 10m
-        annotations: {summary: "a slow disk or a slow line: see milepost_cosignature_seconds by peer"}
+        annotations: {summary: "cosigning is slow: use milepost_cosignature_seconds to find the peer with a slow disk or connection"}
       - alert: MilepostSlowDisk
         expr: histogram_quantile(0.99, sum by (le, instance) (rate(milepost_store_seconds_bucket{file="raft.db"}[10m]))) > 0.2
         for: 10m
-        annotations: {summary: "elections begin to fail on such a disk: milepost doctor measures it"}
+        annotations: {summary: "disk latency is high enough to disrupt elections: measure it with milepost doctor"}
       - alert: MilepostOutbox
         expr: milepost_outbox_oldest_seconds > 3600
-        annotations: {summary: "records of the workshop wait, on this machine's disk only: milepost outbox list"}
+        annotations: {summary: "workshop records are queued and exist only on this machine: run milepost outbox list"}
       - alert: MilepostKeys
         expr: milepost_node_key_registered == 0
         for: 10m
-        annotations: {summary: "the log has another key in force than the node holds: milepost doctor"}
+        annotations: {summary: "the node does not hold its registered key: run milepost doctor"}
       - alert: MilepostNoBackup
         expr: milepost_backup_failed == 1
         for: 1h
-        annotations: {summary: "backups fail: the log of the node says why"}
+        annotations: {summary: "backups are failing: see the node's diagnostic log"}
       - alert: MilepostDamage
         expr: milepost_damage_found_total > 0
-        annotations: {summary: "the disk or the memory is failing: docs/operations.md, A damaged node"}
+        annotations: {summary: "corruption found, so the disk or memory may be failing: see docs/operations.md"}
       - alert: MilepostDamageStays
         expr: milepost_damaged_entries > 0
         for: 1h
-        annotations: {summary: "no other node mends what is damaged: are they up?"}
+        annotations: {summary: "corrupt entries have not been repaired: check that the other nodes are running"}
       - alert: MilepostSilent
         expr: max by (peer, code) (milepost_peer_silent) == 1
         for: 5m
-        annotations: {summary: "{{ $labels.peer }} does not cosign: {{ $labels.code }}"}
+        annotations: {summary: "{{ $labels.peer }} is not cosigning: {{ $labels.code }}"}
       - alert: MilepostRefusedNode
         expr: increase(milepost_peer_refusals_total{code=~"root_mismatch|cosignature|cosigner_bad|ledger_rewrite"}[10m]) > 0
-        annotations: {summary: "{{ $labels.peer }} lies, is broken or has lost data: look at both nodes' logs"}
+        annotations: {summary: "{{ $labels.peer }} is dishonest, is faulty or has lost data: check both nodes' diagnostic logs"}
       - alert: MilepostFlood
         expr: increase(milepost_peer_refusals_total{code="overloaded"}[10m]) > 300
-        annotations: {summary: "{{ $labels.peer }} sends too much at a time"}
+        annotations: {summary: "{{ $labels.peer }} is sending too many concurrent requests"}
       - alert: MilepostOldHead
         expr: time() - milepost_published_timestamp_seconds > 7200
-        annotations: {summary: "even an idle log signs anew each hour: see milepost cluster status"}
+        annotations: {summary: "the checkpoint is stale, although even an idle log is signed hourly: run milepost cluster status"}
       - alert: MilepostElections
         expr: delta(milepost_raft_term[1h]) > 5
-        annotations: {summary: "the leader changes too often: a slow disk or a bad line"}
+        annotations: {summary: "the leader changes too often: check for a slow disk or an unreliable network"}
       - alert: MilepostOutboxRefused
         expr: milepost_outbox_refused > (milepost_outbox_refused offset 1h)
-        annotations: {summary: "the log has refused records of the workshop: milepost outbox list"}
+        annotations: {summary: "the log has rejected workshop records: run milepost outbox list"}
       - alert: MilepostStolenKeys
         expr: sum by (instance) (milepost_member_keys{state="compromised"}) > (sum by (instance) (milepost_member_keys{state="compromised"} offset 1h) or 0 * sum by (instance) (milepost_member_keys))
-        annotations: {summary: "a member's key is reported as compromised"}
+        annotations: {summary: "a member's key has been reported as compromised"}
   - name: milepost-this-week
     rules:
       - alert: MilepostVersions
@@ -98,7 +98,7 @@ groups:
       - alert: MilepostNextKey
         expr: milepost_node_key_next == 1
         for: 7d
-        annotations: {summary: "a next {{ $labels.use }} key waits: finish its exchange"}
+        annotations: {summary: "a new {{ $labels.use }} key awaits registration: complete the rotation"}
       - alert: MilepostScrub
         expr: milepost_scrub_last_pass_timestamp_seconds > 0 and time() - milepost_scrub_last_pass_timestamp_seconds > 3 * 86400
-        annotations: {summary: "the scrub has not read the whole disk for three days; with a longer --scrub, raise this bound"}
+        annotations: {summary: "no scrub has completed in three days; raise this threshold if --scrub is longer"}
