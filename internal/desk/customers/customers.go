@@ -16,8 +16,8 @@ import (
 type Config struct {
 	DB *store.DB
 
-	// OnErase removes contact details from the unsaved forms about one of an erased customer's vehicles. Optional.
-	OnErase func(tx *store.Tx, vin string) error
+	// OnErase removes an erased customer's details from unsaved forms. Optional.
+	OnErase func(tx *store.Tx, customer Contact, vins []string) error
 }
 
 // Service manages customers and number plates.
@@ -177,7 +177,8 @@ func (s *Service) Erase(ctx context.Context, by authz.Principal, id int64) error
 		return err
 	}
 	return s.cfg.DB.Update(ctx, func(tx *store.Tx) error {
-		if _, err := get(tx, id); err != nil {
+		customer, err := get(tx, id)
+		if err != nil {
 			return err
 		}
 		vins, err := store.All(tx, store.Column[string],
@@ -186,18 +187,16 @@ func (s *Service) Erase(ctx context.Context, by authz.Principal, id int64) error
 			return err
 		}
 		for _, vin := range vins {
-			if err := s.eraseRegistration(tx, vin); err != nil {
+			if err := register(tx, vin, "", 0); err != nil {
+				return err
+			}
+		}
+		if s.cfg.OnErase != nil {
+			if err := s.cfg.OnErase(tx, customer.Contact, vins); err != nil {
 				return err
 			}
 		}
 		tx.Purge()
 		return errors.Join(tx.Exec(`DELETE FROM customers WHERE id = ?`, id), recordEvent(tx, by, "customer.erased", id))
 	})
-}
-
-func (s *Service) eraseRegistration(tx *store.Tx, vin string) error {
-	if err := register(tx, vin, "", 0); err != nil || s.cfg.OnErase == nil {
-		return err
-	}
-	return s.cfg.OnErase(tx, vin)
 }

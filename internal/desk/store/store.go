@@ -20,7 +20,6 @@ import (
 	"github.com/gofrs/flock"
 	"github.com/ncruces/go-sqlite3"
 	"github.com/ncruces/go-sqlite3/driver"
-	"github.com/ncruces/go-sqlite3/ext/fts5"
 	_ "github.com/ncruces/go-sqlite3/vfs/xts" // registers the encrypting file layer
 	"golang.org/x/crypto/xts"
 
@@ -171,12 +170,7 @@ func (db *DB) connect(connections int, readOnly bool) (*sql.DB, error) {
 		settings += `PRAGMA journal_mode = wal; PRAGMA synchronous = full; PRAGMA foreign_keys = on;
 			PRAGMA secure_delete = on; PRAGMA journal_size_limit = 16777216; PRAGMA cache_size = -16384;`
 	}
-	pool, err := driver.Open(uri(db.cfg.Path), func(conn *sqlite3.Conn) error {
-		if err := conn.Exec(settings); err != nil {
-			return err
-		}
-		return fts5.Register(conn)
-	})
+	pool, err := driver.Open(uri(db.cfg.Path), func(conn *sqlite3.Conn) error { return conn.Exec(settings) })
 	if err != nil {
 		return nil, db.classify(err)
 	}

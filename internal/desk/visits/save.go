@@ -69,8 +69,11 @@ func (s *Service) sign(tx *submit.Tx, by authz.Principal, v *Visit, review *Revi
 	if err := Index(tx.Tx, v, v.record(v.ReadingID)); err != nil {
 		return err
 	}
-	if v.Contact != (Contact{}) && by.Can(authz.EditCustomers) {
-		if _, err := s.Customers.CheckIn(tx.Tx, by, v.checkIn()); err != nil {
+	// Only users who may edit customers can enter contact details (see Edit.complete). When a mechanic saves the
+	// reception's draft, the details are therefore stored on the reception's authority.
+	if len(v.checkIn().Validate()) == 0 {
+		reception := authz.Principal{Account: by.Account, Role: authz.Reception}
+		if _, err := s.Customers.CheckIn(tx.Tx, reception, v.checkIn()); err != nil {
 			return err
 		}
 		v.Contact = Contact{}

@@ -2,10 +2,13 @@ package visits
 
 import (
 	"errors"
+	"slices"
 
 	"github.com/milepost-log/milepost/internal/desk/attachments"
 	"github.com/milepost-log/milepost/internal/desk/authz"
+	"github.com/milepost-log/milepost/internal/desk/customers"
 	"github.com/milepost-log/milepost/internal/desk/drafts"
+	"github.com/milepost-log/milepost/internal/desk/search"
 	"github.com/milepost-log/milepost/internal/desk/store"
 	"github.com/milepost-log/milepost/internal/desk/submit"
 	"github.com/milepost-log/milepost/record"
@@ -107,8 +110,21 @@ func loadOrBegin(tx *store.Tx, by authz.Principal, id string) (*Visit, error) {
 	return &Visit{ID: id, State: Draft, Account: by.Account, CreatedAt: tx.Now()}, nil
 }
 
-// EraseContactDetails removes the contact details that are still in unsaved input for a vehicle. Drafts without a
-// valid VIN lose theirs too, because they might concern the same customer.
-func EraseContactDetails(tx *store.Tx, vehicle string) error {
-	return tx.Exec(`UPDATE visits SET input = json_remove(input, '$.contact') WHERE vehicle IN (?, '')`, vehicle)
+// EraseContactDetails clears the unsaved contact details that match a customer's name, phone number or vehicles.
+func EraseContactDetails(tx *store.Tx, customer customers.Contact, vehicles []string) error {
+	unsaved, err := store.All(tx, scan, `SELECT `+columns+` FROM visits WHERE input -> 'contact' IS NOT NULL`)
+	if err != nil {
+		return err
+	}
+	name, phone := search.Normalise(customer.Name), search.PhoneKey(customer.Phone)
+	for _, v := range unsaved {
+		samePhone := phone != "" && search.PhoneKey(v.Contact.Phone) == phone
+		if samePhone || search.Normalise(v.Contact.Name) == name || slices.Contains(vehicles, v.Vehicle) {
+			v.Contact = Contact{}
+			if err := Put(tx, v); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
 }

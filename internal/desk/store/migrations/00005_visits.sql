@@ -21,3 +21,4 @@ CREATE INDEX visits_by_reading ON visits (reading_id);
 CREATE INDEX visits_by_work ON visits (work_id);
 CREATE INDEX visits_open ON visits (id) WHERE state = 'open';
 CREATE INDEX visits_drafts ON visits (account, id) WHERE state = 'draft';
+CREATE INDEX visits_with_contact ON visits (id) WHERE input -> 'contact' IS NOT NULL;

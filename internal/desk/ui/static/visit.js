@@ -1,52 +1,91 @@
 // The check-in form: saves a draft and shows the server's checks while the user types, and uploads photos.
 if (document.getElementById('visit')) {
   const form = document.getElementById('visit');
-  const liveRegions = ['line', 'car', 'last', 'warnings', 'notes', 'unit'];
-  let latestRequest = 0;
+  const photos = document.getElementById('photos');
+  const uploadError = photos.querySelector('.error');
+  const uploading = document.getElementById('uploading');
+  const liveRegions = ['connection', 'car', 'last', 'warnings', 'notes', 'unit', 'on-file', 'other-actions'];
   let edits = 0;
   let timer = 0;
-  let activeUploads = 0;
-  let saveAfterUploads = false;
 
-  // check posts the draft and replaces the given regions with those of the response.
-  const check = async (regions, button) => {
-    const request = ++latestRequest;
-    const editsSent = edits;
-    let page;
-    try {
-      const response = await fetch('/visit/check', { method: 'POST', body: textFields(form, button) });
-      if (response.redirected) {
-        location = response.url;
-        return;
-      }
-      page = new DOMParser().parseFromString(await response.text(), 'text/html');
-    } catch {
-      return; // The next keystroke tries again.
-    }
-    if (request !== latestRequest || !page.getElementById('visit')) return;
-    if (editsSent === edits) form.dataset.kept = 'yes';
-    for (const id of regions) {
+  // Drafts are posted one at a time, so that an older one never overwrites a newer one.
+  let checks = Promise.resolve();
+  let activeChecks = 0;
+  let activeUploads = 0;
+  let deferredSubmit = null; // the submit event that waits for checks and uploads
+
+  const resumeSubmit = () => {
+    if (!deferredSubmit || activeChecks || activeUploads) return;
+    const button = deferredSubmit.submitter;
+    deferredSubmit = null;
+    uploading.hidden = true;
+    form.requestSubmit(button);
+  };
+
+  const replaceRegions = (page, ids) => {
+    for (const id of ids) {
       const current = document.getElementById(id);
       const updated = page.getElementById(id);
       if (current && updated && current.innerHTML !== updated.innerHTML) current.replaceWith(updated);
     }
-    if (button?.name === 'km') {
-      form.elements.km.value = page.getElementById('km').value;
+  };
+
+  // applyButton shows the result of a button without discarding text that was typed in the meantime.
+  const applyButton = (page, button) => {
+    if (button.name === 'km') {
+      form.elements.km.value = button.value;
       form.elements.km.focus();
+    } else if (button.name === 'more' || button.name === 'recall') {
+      const current = form.querySelectorAll('#lines .line');
+      page.querySelectorAll('#lines .line').forEach((line, i) => {
+        const campaign = (row) => row.querySelector('[type=hidden]').value;
+        if (!current[i]) document.getElementById('lines').append(line);
+        else if (campaign(line) !== campaign(current[i])) current[i].replaceWith(line);
+        else return;
+        line.querySelector('input').focus();
+      });
     }
-    if (button?.name === 'more' || button?.name === 'recall') {
-      document.querySelector('#lines .line:last-child input')?.focus();
+  };
+
+  const postDraft = async (button) => {
+    const editsSent = edits;
+    const body = textFields(form);
+    if (button) body.append(button.name, button.value);
+    const response = await fetch('/visit/check', { method: 'POST', body });
+    if (response.redirected) { // The session expired, or the visit was changed elsewhere.
+      if (editsSent !== edits) return postDraft();
+      form.dataset.kept = 'yes';
+      deferredSubmit = null;
+      location = response.url;
+      return;
     }
-    if (location.pathname === '/visit' && (form.elements.vin?.value || form.elements.km?.value)) {
+    const page = new DOMParser().parseFromString(await response.text(), 'text/html');
+    const updated = page.getElementById('visit');
+    if (!updated) return;
+    form.elements.revision.value = updated.elements.revision.value;
+    if (editsSent === edits) form.dataset.kept = 'yes';
+    if (button) applyButton(page, button);
+    // A warning that appears after Save was pressed must not count as seen.
+    if (!deferredSubmit) replaceRegions(page, [...liveRegions, 'attachments']);
+    if (location.pathname === '/visit' && form.elements.revision.value !== '0') {
       history.replaceState(null, '', '/visit/' + form.elements.id.value);
     }
+  };
+
+  const check = (button) => {
+    activeChecks++;
+    // After a network error, the next keystroke tries again.
+    checks = checks.then(() => postDraft(button)).catch(() => {}).then(() => {
+      activeChecks--;
+      resumeSubmit();
+    });
   };
 
   form.addEventListener('input', () => {
     edits++;
     delete form.dataset.kept;
     clearTimeout(timer);
-    timer = setTimeout(check, draftDelay, liveRegions);
+    timer = setTimeout(check, draftDelay);
   });
 
   addEventListener('pagehide', () => {
@@ -57,27 +96,24 @@ if (document.getElementById('visit')) {
     clearTimeout(timer);
     if (event.submitter?.getAttribute('formaction') === '/visit/check') {
       event.preventDefault();
-      check([...liveRegions, 'lines', 'attachments'], event.submitter);
-    } else if (activeUploads) {
+      check(event.submitter);
+    } else if (activeChecks || activeUploads) {
       event.preventDefault();
-      saveAfterUploads = true;
-      document.getElementById('uploading').hidden = false;
-    } else {
-      latestRequest++; // Ignore checks that are still in flight.
+      deferredSubmit = event;
+      uploading.hidden = !activeUploads;
     }
   });
 
-  const photos = document.getElementById('photos');
-  const uploadError = photos.querySelector('.error');
-
+  // upload returns a message if the file needs the user's attention.
   const upload = async (file) => {
     try {
       const body = await shrinkPhoto(file);
       const response = await fetch(`/visit/${form.elements.id.value}/papers`, { method: 'POST', body });
-      if (response.redirected) uploadError.textContent = photos.dataset.signedOut;
-      else if (!response.ok) uploadError.textContent = await response.text();
+      if (response.redirected) return photos.dataset.signedOut;
+      if (!response.ok) return await response.text();
+      return response.headers.has('Milepost-Location') ? photos.dataset.location : '';
     } catch {
-      uploadError.textContent = photos.dataset.interrupted;
+      return photos.dataset.interrupted;
     }
   };
 
@@ -85,17 +121,15 @@ if (document.getElementById('visit')) {
   photos.querySelector('[type=file]').addEventListener('change', async (event) => {
     uploadError.textContent = '';
     activeUploads++;
-    for (const file of [...event.target.files]) await upload(file);
+    for (const file of [...event.target.files]) {
+      uploadError.textContent = await upload(file) || uploadError.textContent;
+    }
     event.target.value = '';
     activeUploads--;
-    if (!activeUploads && saveAfterUploads) {
-      saveAfterUploads = false;
-      document.getElementById('uploading').hidden = true;
-      if (!uploadError.textContent && form.reportValidity()) {
-        form.requestSubmit();
-        return;
-      }
+    if (uploadError.textContent) {
+      deferredSubmit = null;
+      uploading.hidden = true;
     }
-    check([...liveRegions, 'attachments']);
+    check();
   });
 }

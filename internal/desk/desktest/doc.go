@@ -1,0 +1,6 @@
+// Package desktest runs real nodes and desks on loopback, and drives their pages as a user would, with or without a
+// browser. Its helpers fail the test on any unexpected error, so call them from the test's own goroutine.
+//
+// A log and its desks share one clock, which tests can advance. Every page that a User loads is checked for missing
+// translations and internal errors.
+package desktest

@@ -1,0 +1,60 @@
+package desk
+
+import (
+	"github.com/milepost-log/milepost/internal/desk/attachments"
+	"github.com/milepost-log/milepost/internal/desk/auth"
+	"github.com/milepost-log/milepost/internal/desk/customers"
+	"github.com/milepost-log/milepost/internal/desk/jobs"
+	"github.com/milepost-log/milepost/internal/desk/logclient"
+	"github.com/milepost-log/milepost/internal/desk/readmodel"
+	"github.com/milepost-log/milepost/internal/desk/status"
+	"github.com/milepost-log/milepost/internal/desk/store"
+	"github.com/milepost-log/milepost/internal/desk/submit"
+	"github.com/milepost-log/milepost/internal/desk/vehicles"
+	"github.com/milepost-log/milepost/internal/desk/visits"
+)
+
+// Services holds the components of a desk, for commands and tests.
+type Services struct {
+	DB          *store.DB
+	Log         *logclient.Client
+	Jobs        *jobs.Queue
+	Model       *readmodel.Model
+	Attachments *attachments.Service
+	Submit      *submit.Service
+
+	Auth      *auth.Service
+	Customers *customers.Service
+	Vehicles  *vehicles.Service
+	Visits    *visits.Service
+	Status    *status.Service
+}
+
+// buildServices creates every component other than DB and Log.
+func (d *Desk) buildServices(logOrigin string) {
+	d.Jobs = jobs.New(d.DB, d.cfg.Log)
+	d.Attachments = attachments.New(d.DB, d.Log, d.Jobs)
+	d.Auth = auth.New(auth.Config{DB: d.DB, Directory: d.Log, Member: d.cfg.Member, LogOrigin: logOrigin, URL: d.URL})
+	d.Model = readmodel.New(readmodel.Config{
+		DB: d.DB, Log: d.Log, Logger: d.cfg.Log,
+		OnErasure: func(tx *store.Tx, erasure readmodel.Erasure) error {
+			return attachments.Erase(tx, erasure.Record, erasure.Digest)
+		},
+	})
+	d.Submit = submit.New(submit.Config{
+		DB: d.DB, Log: d.Log, Jobs: d.Jobs, Attachments: d.Attachments, Origin: logOrigin, Signer: d.Auth.Signer,
+		OnAccepted: func(vehicle string) {
+			d.Model.Invalidate(vehicle)
+			d.Model.Wake()
+		},
+	})
+	d.Customers = customers.New(customers.Config{DB: d.DB, OnErase: visits.EraseContactDetails})
+	d.Vehicles = vehicles.New(vehicles.Config{
+		DB: d.DB, Log: d.Log, Model: d.Model, Submit: d.Submit, Attachments: d.Attachments,
+		Website: d.cfg.Cluster.Website,
+	})
+	d.Visits = &visits.Service{
+		DB: d.DB, Log: d.Log, Model: d.Model, Submit: d.Submit, Attachments: d.Attachments, Customers: d.Customers,
+	}
+	d.Status = status.New(status.Config{DB: d.DB, Jobs: d.Jobs, Log: d.Log, Cluster: d.cfg.Cluster})
+}

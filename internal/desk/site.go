@@ -1,0 +1,90 @@
+package desk
+
+import (
+	"context"
+	"io/fs"
+	"net/http"
+	"path/filepath"
+	"slices"
+	"time"
+
+	"github.com/milepost-log/milepost/internal/desk/auth"
+	"github.com/milepost-log/milepost/internal/desk/ui"
+	"github.com/milepost-log/milepost/internal/desk/ui/account"
+	"github.com/milepost-log/milepost/internal/desk/ui/staff"
+	"github.com/milepost-log/milepost/node/web"
+)
+
+func (d *Desk) buildRoutes() (routes []ui.Route) {
+	for _, pages := range []interface{ Routes() []ui.Route }{
+		&account.Pages{
+			Auth: d.Auth, Passkeys: auth.NewPasskeys(d.Auth), SSO: auth.NewSSO(d.Auth, d.cfg.SSO, d.cfg.Log),
+			Status: d.Status,
+		},
+		&staff.TodayPages{Auth: d.Auth, Visits: d.Visits, Submit: d.Submit, Now: d.cfg.Now},
+		&staff.VisitPages{Visits: d.Visits, Customers: d.Customers},
+		&staff.VehiclePages{Vehicles: d.Vehicles, Customers: d.Customers, Checker: d.checker != nil},
+		&staff.CustomerPages{Customers: d.Customers, Vehicles: d.Vehicles},
+	} {
+		routes = append(routes, pages.Routes()...)
+	}
+	return routes
+}
+
+// Routes returns every route of the staff site with its access rule.
+func (d *Desk) Routes() []ui.Route { return slices.Clone(d.routes) }
+
+// Handler returns the staff site.
+func (d *Desk) Handler() http.Handler {
+	return ui.NewHandler(ui.Config{
+		Origin:       d.URL,
+		Routes:       d.routes,
+		Templates:    []fs.FS{account.Templates, staff.Templates},
+		Menu:         staff.Menu,
+		Static:       d.checkerFiles(),
+		Authenticate: d.Auth.Authenticate,
+		Host: func(ctx context.Context) (string, *time.Location) {
+			return d.Log.Host(ctx).LegalName, d.Log.Zone(ctx)
+		},
+		Now: d.cfg.Now,
+		Log: d.cfg.Log,
+	})
+}
+
+// openChecker prepares the page on which a browser verifies a proof file without trusting the desk's verdict.
+func (d *Desk) openChecker() error {
+	if d.cfg.Page == nil {
+		return nil
+	}
+	policy, err := d.Log.Policy()
+	if err != nil {
+		return err
+	}
+	nodes := d.Log.Nodes()
+	cfg := web.Config{
+		Page: d.cfg.Page, Policy: policy, Dir: filepath.Join(d.cfg.Dir, "web"), Member: nodes[0].Identity(),
+		Now: d.cfg.Now, Log: d.cfg.Log,
+	}
+	for _, node := range nodes {
+		cfg.Nodes = append(cfg.Nodes, web.Node{Address: node.Address, Pin: node.Pin()})
+	}
+	d.checker, err = web.New(cfg)
+	return err
+}
+
+// checkerFiles returns handlers for the checker's public files. The proof file itself requires a session.
+func (d *Desk) checkerFiles() map[string]http.Handler {
+	if d.checker == nil {
+		return nil
+	}
+	site := d.checker.Handler()
+	files := map[string]http.Handler{"GET /check": http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		r = r.Clone(r.Context())
+		r.URL.Path = "/"
+		site.ServeHTTP(w, r)
+	})}
+	for _, path := range d.checker.Files() {
+		files["GET "+path] = site
+	}
+	return files
+}

@@ -1,0 +1,154 @@
+package staff
+
+import (
+	"net/http"
+	"strings"
+	"time"
+
+	"github.com/milepost-log/milepost/internal/desk/auth"
+	"github.com/milepost-log/milepost/internal/desk/authz"
+	"github.com/milepost-log/milepost/internal/desk/i18n"
+	"github.com/milepost-log/milepost/internal/desk/submit"
+	"github.com/milepost-log/milepost/internal/desk/ui"
+	"github.com/milepost-log/milepost/internal/desk/visits"
+)
+
+// TodayPages serves the home page, which lists all unfinished work.
+type TodayPages struct {
+	Auth   *auth.Service
+	Visits *visits.Service
+	Submit *submit.Service
+	Now    func() time.Time
+}
+
+// Routes returns the routes of the pages.
+func (p *TodayPages) Routes() []ui.Route {
+	return []ui.Route{
+		ui.Handle("GET /{$}", authz.OwnAccount, p.show),
+		ui.Handle("POST /send", authz.SignRecords, p.retry),
+		ui.Handle("POST /drafts/{id}/discard", authz.SignRecords, p.discard),
+	}
+}
+
+// todayView is the data of today.html.
+type todayView struct {
+	Now   time.Time
+	Setup auth.Setup
+
+	InWorkshop, VisitDrafts, FormDrafts, Pending, Refused workList
+
+	Uploads, FailedJobs  int
+	CanCheckIn, CanRetry bool
+}
+
+// workList is one page of unfinished work.
+type workList struct {
+	Items []workItem
+	Pager ui.Pager
+}
+
+// Visible reports whether there are items, or a link back to the first page.
+func (l workList) Visible() bool { return len(l.Items) > 0 || l.Pager.First != "" }
+
+type workItem struct {
+	Title   string // names the vehicle; may be empty
+	Vehicle string // shown if it differs from Title
+	Detail  i18n.Message
+	At      time.Time
+	Refused bool
+	URL     string // empty if the user cannot open the item
+	Discard string // ID of the form, if the user can discard it from the list
+}
+
+func (p *TodayPages) show(r *ui.Request) (err error) {
+	if !r.Principal.Can(authz.ViewVisits) {
+		return r.Redirect("/cars")
+	}
+	view := todayView{
+		Now: p.Now(), CanCheckIn: r.Principal.Can(authz.EnterVisits), CanRetry: r.Principal.Can(authz.SignRecords),
+	}
+	if view.Setup, err = p.Auth.Setup(r.Context(), r.Principal); err != nil {
+		return err
+	}
+	if err := p.addBacklog(r, &view); err != nil {
+		return err
+	}
+	if view.CanCheckIn {
+		if err := p.addVisits(r, &view); err != nil {
+			return err
+		}
+	}
+	return r.Render(http.StatusOK, ui.Page{Template: "today", Title: i18n.M("menu.today"), Section: "today"}, view)
+}
+
+func (p *TodayPages) addVisits(r *ui.Request, view *todayView) error {
+	open, err := p.Visits.InWorkshop(r.Context(), r.Principal, r.FormValue("open"))
+	if err != nil {
+		return err
+	}
+	drafts, err := p.Visits.Drafts(r.Context(), r.Principal, r.FormValue("drafts"))
+	view.InWorkshop = workList{visitItems(open.Items), r.Pager("open", open.Next)}
+	view.VisitDrafts = workList{visitItems(drafts.Items), r.Pager("drafts", drafts.Next)}
+	return err
+}
+
+func visitItems(list []*visits.Visit) (items []workItem) {
+	for _, v := range list {
+		item := workItem{Title: v.Title(), Vehicle: v.Vehicle, At: v.CreatedAt, URL: editURL(v)}
+		if v.State != visits.Draft {
+			item.Detail = i18n.Distance(v.CurrentMileage(), v.Unit)
+		}
+		items = append(items, item)
+	}
+	return items
+}
+
+func (p *TodayPages) addBacklog(r *ui.Request, view *todayView) error {
+	backlog, err := p.Submit.Backlog(r.Context(), r.Principal, submit.BacklogCursors{
+		Pending: r.FormValue("pending"), Refused: r.FormValue("refused"), Drafts: r.FormValue("forms"),
+	})
+	if err != nil {
+		return err
+	}
+	view.Uploads, view.FailedJobs = backlog.Uploads, backlog.Jobs.Failed
+	view.Pending = workList{recordItems(r.Principal, backlog.Pending.Items), r.Pager("pending", backlog.Pending.Next)}
+	view.Refused = workList{recordItems(r.Principal, backlog.Refused.Items), r.Pager("refused", backlog.Refused.Next)}
+	view.FormDrafts.Pager = r.Pager("forms", backlog.Drafts.Next)
+	for _, draft := range backlog.Drafts.Items {
+		item := workItem{Title: draft.Vehicle, At: draft.UpdatedAt, URL: draft.Link(), Discard: draft.FormID}
+		view.FormDrafts.Items = append(view.FormDrafts.Items, item)
+	}
+	return nil
+}
+
+func recordItems(user authz.Principal, records []submit.Record) (items []workItem) {
+	for _, record := range records {
+		item := workItem{Title: record.Vehicle, At: record.SignedAt, Refused: record.State == submit.Refused}
+		isVisit, isOwn := strings.HasPrefix(record.Path, "/visit/"), record.Account == user.Account
+		if isOwn || isVisit && user.Can(authz.EnterVisits) {
+			item.URL = record.Path
+		}
+		if item.Refused {
+			item.Detail = submit.Explain(record.Refusal)
+		}
+		if item.Refused && !isVisit && (isOwn || user.Can(authz.ManageAccounts)) {
+			item.Discard = record.FormID
+		}
+		items = append(items, item)
+	}
+	return items
+}
+
+func (p *TodayPages) retry(r *ui.Request) error {
+	if err := p.Submit.Retry(r.Context(), r.Principal); err != nil {
+		return err
+	}
+	return r.Redirect("/")
+}
+
+func (p *TodayPages) discard(r *ui.Request) error {
+	if err := p.Submit.DiscardForm(r.Context(), r.Principal, r.PathValue("id")); err != nil {
+		return err
+	}
+	return r.Redirect("/")
+}

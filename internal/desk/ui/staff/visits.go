@@ -1,0 +1,184 @@
+package staff
+
+import (
+	"errors"
+	"io"
+	"net/http"
+
+	"github.com/milepost-log/milepost/internal/desk/attachments"
+	"github.com/milepost-log/milepost/internal/desk/authz"
+	"github.com/milepost-log/milepost/internal/desk/customers"
+	"github.com/milepost-log/milepost/internal/desk/form"
+	"github.com/milepost-log/milepost/internal/desk/i18n"
+	"github.com/milepost-log/milepost/internal/desk/ui"
+	"github.com/milepost-log/milepost/internal/desk/visits"
+	"github.com/milepost-log/milepost/internal/media"
+)
+
+// VisitPages serves the check-in form and saved visits.
+type VisitPages struct {
+	Visits    *visits.Service
+	Customers *customers.Service
+}
+
+// Routes returns the routes of the pages.
+func (p *VisitPages) Routes() []ui.Route {
+	return []ui.Route{
+		ui.Handle("GET /visit", authz.EnterVisits, p.begin),
+		ui.Handle("GET /visit/{id}", authz.EnterVisits, p.show),
+		ui.Handle("POST /visit/check", authz.EnterVisits, p.check).OnExpired(p.saveExpired),
+		ui.Handle("POST /visit", authz.EnterVisits, p.save).OnExpired(p.saveExpired),
+		ui.Handle("POST /visit/{id}/slip", authz.EnterVisits, p.correct),
+		ui.Handle("POST /visit/{id}/close", authz.EnterVisits, p.close),
+		ui.Handle("POST /visit/{id}/discard", authz.EnterVisits, p.discard),
+		ui.Handle("POST /visit/{id}/papers", authz.EnterVisits, p.upload).
+			WithUploads(attachments.MaxBytes).ForScript(),
+		ui.Handle("GET /visit/{id}/papers/{paper}", authz.EnterVisits, p.download),
+	}
+}
+
+func editURL(v *visits.Visit) string { return v.Path() + "?go=on" }
+
+func (p *VisitPages) begin(r *ui.Request) error {
+	if id := r.FormValue("like"); id != "" { // the released address for correcting a refused visit
+		v, err := p.Visits.Get(r.Context(), r.Principal, id)
+		if err != nil {
+			return err
+		}
+		return r.Redirect(editURL(v))
+	}
+	return p.showForm(r, p.Visits.Begin(r.Context(), r.FormValue("vin")))
+}
+
+func (p *VisitPages) show(r *ui.Request) error {
+	v, err := p.Visits.Get(r.Context(), r.Principal, r.PathValue("id"))
+	if err != nil {
+		return err
+	}
+	if v.State == visits.Draft || v.Work() == nil && r.FormValue("go") != "" {
+		return p.showForm(r, v)
+	}
+	return p.renderSaved(r, v, nil)
+}
+
+// readEdit parses the form and applies the button that was pressed, if it adds a line.
+func readEdit(r *ui.Request) visits.Edit {
+	edit := visits.ParseEdit(r.PostForm)
+	if campaign := r.PostForm.Get("recall"); campaign != "" {
+		for len(edit.Lines) > 0 && edit.Lines[len(edit.Lines)-1].Empty() {
+			edit.Lines = edit.Lines[:len(edit.Lines)-1]
+		}
+		work := r.Printer.T("visit.recall.work", "number", campaign)
+		edit.Lines = append(edit.Lines, visits.Line{Work: work, Campaign: campaign, Pay: "campaign"})
+	}
+	if r.PostForm.Has("more") {
+		edit.Lines = append(edit.Lines, visits.Line{})
+	}
+	edit.Lines = edit.Lines[:min(len(edit.Lines), visits.MaxLines)]
+	return edit
+}
+
+// check stores a draft and shows the form again. The page's script calls it while the user types.
+func (p *VisitPages) check(r *ui.Request) error {
+	v, err := p.Visits.SaveDraft(r.Context(), r.Principal, readEdit(r))
+	if err != nil {
+		return redirectConflict(r, err)
+	}
+	if v.Work() != nil {
+		return r.Redirect(v.Path())
+	}
+	return p.showForm(r, v)
+}
+
+func (p *VisitPages) save(r *ui.Request) error {
+	edit := readEdit(r)
+	blocked, err := p.Visits.Save(r.Context(), r.Principal, edit)
+	if err != nil {
+		return redirectConflict(r, err)
+	}
+	if blocked != nil {
+		return p.renderForm(r, http.StatusUnprocessableEntity, blocked)
+	}
+	return r.Redirect("/visit/" + edit.ID)
+}
+
+// redirectConflict leads to the draft that holds a conflicting edit. It returns any other error unchanged.
+func redirectConflict(r *ui.Request, err error) error {
+	if conflict, ok := errors.AsType[*visits.ConflictError](err); ok {
+		return r.Redirect(conflict.Draft.Path())
+	}
+	return err
+}
+
+func (p *VisitPages) saveExpired(r *ui.Request) (resumeURL string) {
+	edit := readEdit(r)
+	edit.Expired = true
+	v, err := p.Visits.SaveDraft(r.Context(), r.Principal, edit)
+	if conflict, ok := errors.AsType[*visits.ConflictError](err); ok {
+		return conflict.Draft.Path()
+	}
+	if err != nil || v.Revision == 0 {
+		return ""
+	}
+	return editURL(v)
+}
+
+func (p *VisitPages) correct(r *ui.Request) error {
+	failure := p.Visits.CorrectMileage(r.Context(), r.Principal, r.PathValue("id"), r.PostFormValue("km"))
+	problems, invalid := errors.AsType[form.Errors](failure)
+	if failure != nil && !invalid {
+		return failure
+	}
+	v, err := p.Visits.Get(r.Context(), r.Principal, r.PathValue("id"))
+	if err != nil {
+		return err
+	}
+	if invalid {
+		return p.renderSaved(r, v, problems)
+	}
+	return r.Redirect(v.Path())
+}
+
+func (p *VisitPages) close(r *ui.Request) error {
+	if err := p.Visits.Close(r.Context(), r.Principal, r.PathValue("id")); err != nil {
+		return err
+	}
+	return r.Redirect("/")
+}
+
+func (p *VisitPages) discard(r *ui.Request) error {
+	if err := p.Visits.Discard(r.Context(), r.Principal, r.PathValue("id"), readEdit(r).Revision); err != nil {
+		return err
+	}
+	return r.Redirect("/")
+}
+
+// upload takes a file as the request body and responds with its ID.
+func (p *VisitPages) upload(r *ui.Request) error {
+	content, err := io.ReadAll(r.Body)
+	if _, tooLarge := errors.AsType[*http.MaxBytesError](err); tooLarge {
+		return r.Text(http.StatusRequestEntityTooLarge, attachments.ErrTooLarge.Message)
+	}
+	if err != nil {
+		return err
+	}
+	file, err := p.Visits.Attach(r.Context(), r.Principal, r.PathValue("id"), content)
+	if err != nil {
+		return err
+	}
+	if file.MayHaveLocation {
+		r.Writer.Header().Set("Milepost-Location", "unchecked")
+	}
+	return r.Text(http.StatusOK, i18n.Raw(file.ID))
+}
+
+func (p *VisitPages) download(r *ui.Request) error {
+	file, content, err := p.Visits.File(r.Context(), r.Principal, r.PathValue("id"), r.PathValue("paper"))
+	if err != nil {
+		return err
+	}
+	if attachments.Displayable(file.MediaType) {
+		return r.Send(http.StatusOK, file.MediaType, content)
+	}
+	return r.Download(file.Kind+media.Extension(file.MediaType), "application/octet-stream", content)
+}
