@@ -53,7 +53,7 @@ func describeError(err error) (status int, view errorView) {
 		return http.StatusInternalServerError,
 			errorView{Message: i18n.M("error.internal"), Hint: i18n.M("error.internal.hint")}
 	case code == "desk_storage":
-		return http.StatusInternalServerError,
+		return http.StatusInsufficientStorage,
 			errorView{Message: i18n.M("error.storage"), Hint: i18n.M("error.internal.hint")}
 	case code == "desk_conflict":
 		return status, errorView{Message: i18n.M("error.conflict")}
@@ -66,7 +66,7 @@ func describeError(err error) (status int, view errorView) {
 
 func (r *Request) renderError(err error) {
 	status, view := describeError(err)
-	if status == http.StatusInternalServerError && r.Context().Err() == nil {
+	if status >= http.StatusInternalServerError && status != http.StatusServiceUnavailable && r.Context().Err() == nil {
 		r.server.Log.Error("request failed", "route", r.route.Pattern, "err", err)
 	}
 	r.Writer.Header().Del("Content-Disposition")

@@ -102,7 +102,7 @@ func TestErrorPages(t *testing.T) {
 	}{
 		{authz.ErrForbidden, http.StatusForbidden, "keine Berechtigung"},
 		{fmt.Errorf("secret detail"), http.StatusInternalServerError, "interner Fehler"},
-		{fault.New("desk_storage", "/secret/desk.db", "full"), http.StatusInternalServerError, "nichts gespeichert"},
+		{fault.New("desk_storage", "/secret/desk.db", "full"), http.StatusInsufficientStorage, "nichts gespeichert"},
 		{fault.New("unreachable", "secret:7511", "down"), http.StatusServiceUnavailable, "Keine Verbindung"},
 		{fault.New("vin", "", "too short"), http.StatusUnprocessableEntity, `lang="en"><bdi>too short`},
 	} {
