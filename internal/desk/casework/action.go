@@ -1,0 +1,106 @@
+package casework
+
+import (
+	"slices"
+	"time"
+
+	"github.com/milepost-log/milepost/internal/desk/attachments"
+	"github.com/milepost-log/milepost/internal/desk/form"
+	"github.com/milepost-log/milepost/internal/desk/i18n"
+	"github.com/milepost-log/milepost/internal/desk/submit"
+	"github.com/milepost-log/milepost/internal/desk/vehicles"
+	"github.com/milepost-log/milepost/record/jcs"
+)
+
+// action is a step that a user may take: a form, and the records that its input produces.
+type action struct {
+	form.Spec
+	visitPhotos []attachments.Attachment // photos of a visit that the user may send with the form
+
+	// build converts input that has passed validation against the fields.
+	build func(in input) ([]submit.Entry, form.Errors)
+}
+
+// entries validates the input and converts it into records.
+func (a *action) entries(in input) ([]submit.Entry, form.Errors) {
+	errs := a.Validate(in.values, in.uploadedFields())
+	for _, field := range a.Fields {
+		if !validChoices(field, in.values[field.Name]) {
+			errs[field.Name] = i18n.M("case.invalid_choice")
+		}
+		if day := in.text(field.Name); field.Kind == form.Date && day != "" {
+			if _, err := time.Parse(time.DateOnly, day); err != nil {
+				errs[field.Name] = i18n.M("case.invalid_date")
+			}
+		}
+	}
+	for _, uploaded := range in.uploadedFields() {
+		if !slices.ContainsFunc(a.Fields, func(field form.Field) bool { return field.Name == uploaded }) {
+			errs[""] = i18n.M("error.malformed")
+		}
+	}
+	if len(errs) > 0 {
+		return nil, errs
+	}
+	return a.build(in)
+}
+
+func validChoices(field form.Field, values []string) bool {
+	if field.Kind != form.Radio && field.Kind != form.Select && field.Kind != form.Checkboxes {
+		return true
+	}
+	for _, value := range values {
+		if value != "" && !slices.ContainsFunc(field.Options, func(o form.Option) bool { return o.Value == value }) {
+			return false
+		}
+	}
+	return true
+}
+
+// filePrefix begins the name of every file field. The rest of the name is the kind of attachment.
+const filePrefix = "file:"
+
+func fileField(kind string, help i18n.Message) form.Field {
+	return form.Field{Name: filePrefix + kind, Kind: form.File, Label: vehicles.CodeLabel("document.kind", kind), Help: help}
+}
+
+func required(field form.Field) form.Field {
+	field.Required = true
+	return field
+}
+
+// options offers codes with the labels that the catalogue has under the given prefix.
+func options(prefix string, codes ...string) (all []form.Option) {
+	for _, code := range codes {
+		all = append(all, form.Option{Value: code, Label: vehicles.CodeLabel(prefix, code)})
+	}
+	return all
+}
+
+// checkbox is a field with a single box.
+func checkbox(name string, label, statement i18n.Message) form.Field {
+	return form.Field{Name: name, Kind: form.Checkboxes, Label: label, Options: []form.Option{{Value: "yes", Label: statement}}}
+}
+
+// reasonsField is for the grounds of a decision, which become part of the record itself.
+var reasonsField = form.Field{
+	Name: "reasons", Kind: form.TextArea, Label: i18n.M("case.reasons"), Help: i18n.M("case.permanent"), Required: true,
+}
+
+func single(entry submit.Entry) ([]submit.Entry, form.Errors) { return []submit.Entry{entry}, nil }
+
+func invalid(field string, message i18n.Message) ([]submit.Entry, form.Errors) {
+	return nil, form.Errors{field: message}
+}
+
+func letter(kind, content string) map[string]string { return map[string]string{kind: content} }
+
+func text(name, value string) jcs.Field { return jcs.Field{Name: name, Value: jcs.Text(value)} }
+
+func number(name string, value int64) jcs.Field {
+	return jcs.Field{Name: name, Value: jcs.Number(value)}
+}
+
+func boolean(name string, value bool) jcs.Field {
+	return jcs.Field{Name: name, Value: jcs.Boolean(value)}
+}

@@ -1,0 +1,86 @@
+package casework
+
+import (
+	"context"
+
+	"github.com/milepost-log/milepost/internal/desk/authz"
+	"github.com/milepost-log/milepost/internal/desk/form"
+	"github.com/milepost-log/milepost/internal/desk/readmodel"
+	"github.com/milepost-log/milepost/internal/desk/store"
+	"github.com/milepost-log/milepost/internal/desk/vehicles"
+	"github.com/milepost-log/milepost/verify/cases"
+)
+
+// Agenda is one page each of the open cases that await the user and those that await others, earliest deadline first.
+type Agenda struct {
+	Mine, Others store.Page[Item]
+	Behind       bool // recent changes on the log may be missing
+}
+
+// Item is a case in a list.
+type Item struct {
+	*NextStep
+	URL     string
+	Kind    string // as in cases.Status
+	Vehicle string // make and model; may be empty
+	VIN     string
+	Opener  string      // legal name
+	Facts   []form.Fact // only for cases that await the user
+}
+
+// Agenda lists the open cases from the read model, so it works while the log is unavailable.
+func (s *Service) Agenda(ctx context.Context, by authz.Principal, mineAfter, othersAfter string) (Agenda, error) {
+	scope, err := by.Scope(authz.ViewCases)
+	if err != nil {
+		return Agenda{}, err
+	}
+	s.cfg.Model.CatchUp(ctx)
+	actor := s.actor(ctx, by)
+	query := readmodel.CaseQuery{Scope: scope, Actor: actor.Actor, Roles: actor.Roles}
+	for recordType := range actionBuilders {
+		if by.CanSubmit(recordType) {
+			query.Types = append(query.Types, recordType)
+		}
+	}
+	var mine, others store.Page[readmodel.Case]
+	err = s.cfg.DB.View(ctx, func(tx *store.Tx) (err error) {
+		query.Mine, query.After = true, mineAfter
+		if mine, err = readmodel.ListCases(tx, query); err != nil {
+			return err
+		}
+		query.Mine, query.After = false, othersAfter
+		others, err = readmodel.ListCases(tx, query)
+		return err
+	})
+	if err != nil {
+		return Agenda{}, err
+	}
+	return Agenda{
+		Mine: s.items(ctx, by, actor, mine), Others: s.items(ctx, by, actor, others), Behind: s.cfg.Model.Behind(),
+	}, nil
+}
+
+func (s *Service) items(
+	ctx context.Context, by authz.Principal, actor *cases.Actor, listed store.Page[readmodel.Case],
+) store.Page[Item] {
+	items := store.Page[Item]{Next: listed.Next}
+	for _, c := range listed.Items {
+		p := position{status: &c.Status, makers: c.Makers, now: s.cfg.DB.Now()}
+		item := Item{
+			NextStep: s.nextStep(ctx, p, p.turn(by, actor)),
+			URL:      CasePath(c.VIN, c.Status.Case), Kind: c.Status.Kind, Vehicle: c.VehicleName, VIN: c.VIN,
+			Opener: s.cfg.Log.Member(ctx, c.Status.By.Member).LegalName,
+		}
+		if item.NextStep == nil { // the time for an appeal has just run out
+			continue
+		}
+		if item.Mine {
+			item.Facts = []form.Fact{vehicles.ShortVerdict(c.Assessment.Verdict)}
+		}
+		if item.Mine && item.Kind == "warranty" {
+			item.Facts = append(item.Facts, warrantyFacts(c.Assessment)...)
+		}
+		items.Items = append(items.Items, item)
+	}
+	return items
+}
