@@ -2,6 +2,7 @@ package main
 
 import (
 	"errors"
+	"fmt"
 	"os"
 	"strings"
 	"time"
@@ -10,99 +11,135 @@ import (
 	"github.com/urfave/cli/v2"
 
 	"github.com/milepost-log/milepost/certs/fault"
-	"github.com/milepost-log/milepost/node/bulk"
+	"github.com/milepost-log/milepost/internal/importplan"
+	"github.com/milepost-log/milepost/internal/importrun"
+	"github.com/milepost-log/milepost/internal/vehiclelist"
 	"github.com/milepost-log/milepost/record/importer"
 )
 
+const importDescription = `FILE is a CSV file or an XLSX workbook, and may be compressed with gzip.
+The whole file is checked before anything is submitted. Records cannot be removed, so start with --dry-run.
+Refused rows are listed with their reasons, and the other rows are imported.
+An import can be interrupted and run again: no row is recorded twice.
+
+Formats that are recognised by their columns:
+%s
+Other files need a mapping:
+  --map vehicle=car,event_time=date,value=odo,unit=mi
+Add dates=dmy (mdy, ymd) or decimal=comma (point) if dates or numbers are ambiguous, and attach=COLUMN for photos.
+With order_no, the rows of each order become one service visit and its reading on arrival:
+  order_no=wo,opened_at=in,service_type=repair,work_type=group,pay=internal,hours=h,cost=labour+parts,currency=EUR
+The log holds only a commitment to each cost. The amounts are stored in FILE.openings, which you should back up,
+and are uploaded to the nodes unless you add --keep-costs.
+
+Checks that --confirm overrides:
+  sentinel     the odometer really showed 0, 1 or 999999
+  date         a date such as 1 January 1970 is real
+  unit         the mapped unit or currency is right, although the file names another
+  vehicle      the VIN is right, although the file names other vehicles
+  columns      no unquoted comma has split a number
+  same_time    different mileages at the same time are all correct
+  same_order   the work is additional to the logged order with the same number
+  moved        the rows belong to the vehicle that has the plate now
+  keep_logged  skip rows that differ from the log`
+
 func importCommand() *cli.Command {
-	var known []string
+	var formats strings.Builder
 	for _, p := range importer.Presets() {
-		known = append(known, "  "+p.About)
+		fmt.Fprintf(&formats, "  %s\n", p.About)
 	}
 	return &cli.Command{
-		Name: "import", Usage: "sign and submit the odometer readings or work orders of a CSV file", ArgsUsage: "FILE",
-		Description: "With --dry-run nothing is signed or sent: it shows what would be. Look at that first, for nothing on the log can be taken back.\n" +
-			"Can be stopped and run again: what was sent is not sent twice. Refused rows are told by their reasons, the rest goes in.\n" +
-			"Files that are recognised by their columns:\n" + strings.Join(known, "\n") + "\n" +
-			"Others need --map, such as --map vehicle=car,event_time=date,value=odo,unit=mi\n" +
-			"Where a date or a number may mean two things and the file does not settle it, --map dates=dmy (mdy, ymd) and decimal=comma (point) do.\n" +
-			"With order_no in it the rows of an order are a service.visit with its lines, and its reading on arrival:\n" +
-			"  order_no=wo,opened_at=in,service_type=repair,work_type=group,pay=internal,hours=h,cost=labour+parts,currency=EUR\n" +
-			"A line of an order is known again by its order_no, work_type, op_code and part_no, so map these as before.\n" +
-			"attach=COLUMN names photos and papers of the rows; the nodes keep them (milepost document).\n" +
-			"Of telematics one reading a day goes in for each vehicle.\n" +
-			"What an order cost does not go on the log, only a commitment to it: the openings are kept beside the CSV file,\n" +
-			"one file a vehicle in FILE.openings. Back them up. The nodes keep the amounts too, for who may open the documents\n" +
-			"of these orders (milepost document share); with --keep-costs they don't.",
+		Name: "import", Usage: "import odometer readings or work orders from a CSV or XLSX file", ArgsUsage: "FILE",
+		Description: fmt.Sprintf(importDescription, &formats),
 		Flags: clientFlags(keyFlag,
-			&cli.BoolFlag{Name: "keep-costs", Usage: "don't hand in to the nodes what orders cost"},
-			&cli.BoolFlag{Name: "dry-run", Usage: "show what would be signed, and sign and send nothing"},
-			&cli.StringSliceFlag{Name: "vehicle", Usage: "`LABEL=VIN` for each vehicle of the file, or VIN alone for a file of one vehicle"},
+			&cli.BoolFlag{Name: "dry-run", Usage: "show the plan without importing anything"},
+			&cli.StringFlag{Name: "plan", Usage: "write the status and reason of every row to `FILE`, as CSV"},
+			&cli.BoolFlag{Name: "strict", Usage: "import nothing if any row is suspicious, changed or rejected"},
+			&cli.StringSliceFlag{Name: "vehicle", Usage: "`LABEL=VIN` for each vehicle, or one VIN for the whole file"},
 			vehiclesFlag,
-			&cli.StringFlag{Name: "zone", Usage: "the time `ZONE` of times without one, such as Europe/London"},
-			&cli.StringFlag{Name: "map", Usage: "which column holds what: `FIELD=COLUMN,...`"},
-			&cli.StringFlag{Name: "encoding", Usage: "the `ENCODING` of a file that does not tell it, such as windows-1251 or shift_jis"},
-			&cli.StringSliceFlag{Name: "confirm", Usage: "a `WARNING` that you have seen: sentinel (0, 1 and 999999 were really shown), same_time (two readings at one time are right), same_order (an order came back under its number), moved (a plate is on another car now)"},
-			&cli.BoolFlag{Name: "warn", Usage: "ask the node about each reading beforehand, and print what it would look at"},
-			&cli.StringFlag{Name: "journal", Usage: "the `FILE` that remembers what was signed (default: the CSV file's name and .journal)"},
+			&cli.StringFlag{Name: "zone", Usage: "time `ZONE` of times without an offset, such as Europe/London"},
+			&cli.StringFlag{Name: "map", Usage: "the column of each field: `FIELD=COLUMN,...`"},
+			&cli.StringFlag{Name: "sheet", Usage: "`NAME` of the worksheet to read"},
+			&cli.StringFlag{Name: "encoding", Usage: "`ENCODING` of the file, such as windows-1251 or shift_jis"},
+			&cli.StringSliceFlag{Name: "confirm", Usage: "override a `CHECK` after reviewing its message"},
+			&cli.BoolFlag{Name: "warn", Usage: "also print the node's advisory warnings, such as late entry"},
+			&cli.BoolFlag{Name: "keep-costs", Usage: "do not upload costs to the nodes"},
+			&cli.StringFlag{Name: "journal", Usage: "store the signed records in `PATH` (default: FILE.journal)"},
 		),
 		Action: importFile,
 	}
 }
 
 func importFile(c *cli.Context) error {
-	args, err := operands(c, 1, 1, "one CSV file")
+	args, err := operands(c, 1, 1, "one CSV or XLSX file")
 	if err != nil {
 		return err
 	}
 	f, err := os.Open(args[0])
 	if err != nil {
-		return fault.New("file", args[0], "it cannot be read").Because(errors.Unwrap(err))
+		return fault.New("file", args[0], "the file cannot be read").Because(errors.Unwrap(err))
 	}
 	defer f.Close()
-	how := bulk.Options{Path: args[0], Journal: c.String("journal"), Dry: c.Bool("dry-run"), Warn: c.Bool("warn"), Confirm: listedWords(c, "confirm"), KeepCosts: c.Bool("keep-costs"), Now: clock}
 	opt, err := importOptions(c)
 	if err != nil {
 		return err
 	}
-	how.Vehicles = opt.Vehicles
-	if how.Reader, err = importer.NewReader(f, opt); err != nil {
+	run := importrun.Options{
+		Path: args[0], Vehicles: opt.Vehicles, Confirm: listedWords(c, "confirm"), Now: clock,
+		JournalPath: c.String("journal"), PlanPath: c.String("plan"),
+		DryRun: c.Bool("dry-run"), Strict: c.Bool("strict"), Warn: c.Bool("warn"), KeepCosts: c.Bool("keep-costs"),
+	}
+	if run.Reader, err = importer.NewReader(f, opt); err != nil {
 		return err
 	}
-	if err := connectImport(c, &how); err != nil {
+	if err := connectImport(c, &run); err != nil {
 		return err
 	}
-	if info, err := f.Stat(); err == nil && isTerminal(c.App.ErrWriter) {
-		b := progressbar.NewOptions64(info.Size(), progressbar.OptionSetWriter(c.App.ErrWriter),
-			progressbar.OptionShowBytes(true), progressbar.OptionClearOnFinish(), progressbar.OptionThrottle(100*time.Millisecond))
-		how.Progress, how.EndProgress = func(read int64) { b.Set64(read) }, func() { b.Finish() }
+	if isTerminal(c.App.ErrWriter) {
+		bar := progressbar.NewOptions(100, progressbar.OptionSetWriter(c.App.ErrWriter),
+			progressbar.OptionClearOnFinish(), progressbar.OptionThrottle(100*time.Millisecond))
+		run.Progress = func(done, total int) { bar.Set(max(1, 100*done/(total+1))) }
+		run.EndProgress = func() { bar.Finish() }
 	}
-	refused, err := bulk.Import(c.Context, how, c.App.Writer, c.App.ErrWriter)
-	if err == nil && refused > 0 {
+	result, err := importrun.Run(c.Context, run, c.App.Writer, c.App.ErrWriter)
+	if err == nil && result.Refused > 0 {
 		err = fault.Refuse(errShown)
 	}
 	return err
 }
 
-// importOptions reads the flags that say how the file is to be read.
+// importOptions parses the flags that describe the file.
 func importOptions(c *cli.Context) (opt importer.Options, err error) {
-	opt = importer.Options{Author: c.String("as"), Encoding: c.String("encoding")}
+	opt = importer.Options{Author: c.String("as"), Encoding: c.String("encoding"), Sheet: c.String("sheet")}
 	for _, w := range listedWords(c, "confirm") {
-		if !bulk.Confirms(w) {
+		if !importplan.Confirms(w) {
 			opt.Confirm = append(opt.Confirm, w)
 		}
 	}
 	if opt.Author == "" && c.Bool("dry-run") {
-		opt.Author = "nobody" // who signs matters for ids only
+		opt.Author = "nobody" // the author affects only the record IDs
+	}
+	labelColumn := ""
+	if m := c.String("map"); m != "" {
+		if opt.Mapping, err = importer.ParseMapping(m); err != nil {
+			return opt, err
+		}
+		labelColumn = opt.Mapping.Columns[importer.FieldVehicle]
 	}
 	vehicles := listedVehicles(c, "vehicle")
 	if path := c.String("vehicles"); path != "" {
-		more, err := bulk.ReadVehicles(path)
+		items, err := vehiclelist.ReadFile(path, labelColumn)
 		if err != nil {
 			return opt, err
 		}
-		for _, v := range more {
-			vehicles = append(vehicles, v.Text)
+		for _, item := range items {
+			if _, err := importer.ParseVehicles([]string{item.Text}); err != nil {
+				where := fmt.Sprintf("%s, line %d", path, item.Line)
+				return opt, fault.New(fault.Code(err), where, err.Error()).WithHint(fault.Hint(err))
+			}
+			if len(items) == 1 || strings.Contains(item.Text, "=") { // rows can name an unlabelled vehicle by its VIN
+				vehicles = append(vehicles, item.Text)
+			}
 		}
 	}
 	if opt.Vehicles, err = importer.ParseVehicles(vehicles); err != nil {
@@ -113,28 +150,24 @@ func importOptions(c *cli.Context) (opt importer.Options, err error) {
 			return opt, err
 		}
 	}
-	if m := c.String("map"); m != "" {
-		opt.Mapping, err = importer.ParseMapping(m)
-	}
-	return opt, err
+	return opt, nil
 }
 
-// connectImport finds a node and reads the key. A dry run does without, and tells
-// less then.
-func connectImport(c *cli.Context, how *bulk.Options) error {
+// connectImport connects to a node and loads the signing key. A dry run can continue without either.
+func connectImport(c *cli.Context, run *importrun.Options) error {
 	s, err := dial(c, true)
 	if err == nil {
-		if how.Origin, err = s.cluster.Origin(); err == nil {
-			how.Signer, err = signer(c, s.cluster, s.member)
+		if run.Author.Origin, err = s.cluster.Origin(); err == nil {
+			run.Author.Key, err = signer(c, s.cluster, s.member)
 		}
 	}
 	if err != nil {
-		if how.Dry {
-			how.Unasked, err = err, nil
+		if run.DryRun {
+			run.Offline, err = err, nil
 		}
 		return err
 	}
-	how.Client, how.Member, how.Zone = s.client, s.member, zoneOf(s.cluster, s.member)
-	how.Names = s.cluster.Path("imports", strings.ReplaceAll(s.member, "/", "_")+".vehicles")
+	run.Client, run.Author.Member, run.Zone = s.client, s.member, zoneOf(s.cluster, s.member)
+	run.LabelsPath = s.cluster.Path("imports", strings.ReplaceAll(s.member, "/", "_")+".vehicles")
 	return nil
 }

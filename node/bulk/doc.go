@@ -1,4 +1,5 @@
-// Package bulk enters many records at once. It reads lists of vehicles, and imports
-// files of readings and work orders: it signs what the log lacks, keeps that on this
-// disk and sends it, so that a second run goes on where one broke off.
+// Package bulk imports files of odometer readings and work orders, and reads lists of vehicles.
+//
+// An import validates the whole file before it submits a record. It can be interrupted and run again without
+// recording a row twice. It assumes that it may write its journal and openings next to the imported file.
 package bulk

@@ -3,6 +3,7 @@ package importer
 import (
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 )
@@ -37,7 +38,7 @@ func readDate(s string) (m meanings, err error) {
 	unclear := func(why string) (meanings, error) {
 		return meanings{}, fmt.Errorf("%.40q is not a date that is understood: %s", s, why)
 	}
-	told := func(d date) (meanings, error) {
+	certain := func(d date) (meanings, error) {
 		switch {
 		case d.exists():
 			return meanings{d, d, d}, nil
@@ -58,7 +59,7 @@ func readDate(s string) (m meanings, err error) {
 		if !ok {
 			return unclear("YYYY-MM-DD is expected")
 		}
-		return told(d)
+		return certain(d)
 	}
 	if at < 0 {
 		return unclear("YYYY-MM-DD is expected")
@@ -79,7 +80,7 @@ func readDate(s string) (m meanings, err error) {
 	case first && last:
 		return unclear("year, month and day are expected")
 	case first:
-		return told(date{n[0], n[1], n[2]})
+		return certain(date{n[0], n[1], n[2]})
 	}
 	for i, d := range [...]date{{year(n[2], last), n[1], n[0]}, {year(n[2], last), n[0], n[1]}, {year(n[0], false), n[1], n[2]}} {
 		if d.exists() && (!last || dateOrders[i] != DatesYearFirst) {
@@ -156,6 +157,8 @@ func namedDate(s string) (d date, ok bool) {
 type dates struct {
 	given   DateOrder // by a person or the known format; "" if by none
 	typed   bool      // there is no file, but one date that somebody typed
+	epoch   bool      // the column name allows Unix time
+	trend   trend
 	against [len(dateOrders)]int
 	line    [len(dateOrders)]int // that rules an order out
 	thisYear,
@@ -163,10 +166,10 @@ type dates struct {
 }
 
 // see takes a date of the file into account.
-func (d *dates) see(s string, line int) {
+func (d *dates) observe(s string, line int) meanings {
 	m, err := readDate(s)
 	if err != nil {
-		return
+		return m
 	}
 	soonest := d.thisYear + 1
 	for _, day := range m {
@@ -187,13 +190,14 @@ func (d *dates) see(s string, line int) {
 			d.line[i] = line
 		}
 	}
-	if m.certain() || len(s) >= 8 {
-		y := max(m[0].year, m[1].year, m[2].year)
+	// Placeholder dates must not make the file appear to span years.
+	if y := max(m[0].year, m[1].year, m[2].year); y > 1980 && (m.certain() || len(s) >= 8) {
 		if d.first == 0 || y < d.first {
 			d.first = y
 		}
 		d.last = max(d.last, y)
 	}
+	return m
 }
 
 // day returns what a date means, as far as the file as a whole leaves no
@@ -203,20 +207,22 @@ func (d *dates) day(s string) (date, error) {
 	if err != nil || m.certain() {
 		return m[0], err
 	}
-	var open []int
-	for i, order := range dateOrders {
-		if d.given == order {
-			if m[i] == (date{}) {
-				return date{}, fmt.Errorf("%.40q is not a date that is understood: there is no such day with dates=%s", s, order)
-			}
-			return m[i], nil
+	open := d.candidates()
+	if i := slices.Index(dateOrders[:], d.given); i >= 0 {
+		switch {
+		case m[i] == (date{}):
+			return date{}, fmt.Errorf("%.40q is not a valid date: there is no such day with dates=%s", s, d.given)
+		case len(open) == 1 && open[0] != i && m[open[0]] != m[i]:
+			return date{}, fmt.Errorf("%.40q would be read %s, but line %d has the %s: correct that line or use --map dates=%s",
+				s, describeOrder(d.given), d.line[i], describeOrder(dateOrders[open[0]]), dateOrders[open[0]])
 		}
-		if d.against[i] < 2 {
-			open = append(open, i)
-		}
+		return m[i], nil
+	}
+	if i, ok := d.trend.choose(open); ok {
+		return m[i], nil
 	}
 	if len(open) == 1 && m[open[0]] == (date{}) {
-		return date{}, fmt.Errorf("%.40q is not a date that is understood: the other dates of the file are %s", s, words(dateOrders[open[0]]))
+		return date{}, fmt.Errorf("%.40q is not a date that is understood: the other dates of the file are %s", s, describeOrder(dateOrders[open[0]]))
 	}
 	var may []string
 	var flags []string
@@ -242,21 +248,30 @@ func (d *dates) day(s string) (date, error) {
 	return date{}, fmt.Errorf("%.40q may be %s, and no other date of the file tells: say %s", s, strings.Join(may, " or "), strings.Join(flags, " or "))
 }
 
-// settled names the order that the file was found to have; "" if it needed none.
-func (d *dates) settled() DateOrder {
-	found := DatesYMD
-	for i, order := range dateOrders {
+// candidates returns the indexes of the date orders that no date of the file rules out.
+func (d *dates) candidates() (open []int) {
+	for i := range dateOrders {
 		if d.against[i] < 2 {
-			if found != DatesYMD || d.against == [len(dateOrders)]int{} {
-				return DatesYMD
-			}
-			found = order
+			open = append(open, i)
 		}
 	}
-	return found
+	return open
 }
 
-func words(o DateOrder) string {
+// note explains how the date order was inferred. It returns "" if no order was inferred.
+func (d *dates) note() string {
+	open := d.candidates()
+	switch i, byTrend := d.trend.choose(open); {
+	case d.given != "":
+	case byTrend:
+		return fmt.Sprintf("dates are read %s, because only then does the mileage increase", describeOrder(dateOrders[i]))
+	case len(open) == 1:
+		return fmt.Sprintf("dates are read %s, as line %d shows", describeOrder(dateOrders[open[0]]), slices.Max(d.line[:]))
+	}
+	return ""
+}
+
+func describeOrder(o DateOrder) string {
 	return map[DateOrder]string{DatesDMY: "day first", DatesMDY: "month first", DatesYearFirst: "year first"}[o]
 }
 

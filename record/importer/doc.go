@@ -1,20 +1,14 @@
-// Package importer turns odometer readings and work orders in files of others
-// into drafts of odometer.reading/1 and service.visit/1 records.
+// Package importer converts tables of odometer readings and work orders into drafts of odometer.reading/1 and
+// service.visit/1 records.
 //
-// It reads in steps, each a file: letters (text.go), lines and cells (row.go),
-// where the table is and what its columns are (table.go, formats.go,
-// mapping.go), what the file as a whole says of its dates and numbers (date.go,
-// number.go), and then row by row the draft (reader.go), with the rows of a
-// work order put together (order.go, gather.go).
+// A Reader makes two passes. The first surveys the whole file to determine what its dates and numbers mean, and to
+// find evidence that contradicts the mapping. The second returns the drafts, with the rows of each work order
+// combined.
 //
-// It promises that a row is either a draft that record accepts or a refusal
-// with its line and a reason; that no refused row keeps the rest from going
-// on, but for the rows of its own order; that nothing is guessed: where the
-// whole file leaves two meanings, the refusal names both and what decides; and
-// that the same row gets the same id in every run, and in every version.
+// Every row becomes a valid draft, or is rejected or skipped with its line and a reason. A rejected row affects
+// only its own work order. An ambiguous value is never guessed: the error names both meanings and the option that
+// chooses between them. The same row gets the same record ID in every run and every version.
 //
-// It leaves to others the signing and sending, what is on the log, and what a
-// reading means. Reader reads what it is handed, twice, and opens no file;
-// Journal, which keeps signed notes between two runs, is the one part here that
-// has a file.
+// The package does not know what is on the log, and neither signs nor submits. It assumes that the file does not
+// change between the passes.
 package importer

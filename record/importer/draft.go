@@ -64,8 +64,8 @@ func (d Draft) Record() record.Draft {
 	}
 }
 
-// shown is what the odometer showed, as the id takes it in.
-func (r Reading) shown() string {
+// idValue is what the odometer showed, as the id takes it in.
+func (r Reading) idValue() string {
 	if r.Result != "read" {
 		return r.Result + "\n"
 	}
@@ -73,7 +73,7 @@ func (r Reading) shown() string {
 }
 
 // said is shown for a person.
-func (r Reading) said() string {
+func (r Reading) describe() string {
 	if r.Result != "read" {
 		return r.Result
 	}
@@ -106,7 +106,7 @@ func (d Draft) idTime() string { return cmp.Or(d.FrozenTime, d.EventTime) }
 // seed is all of what StableID hashes but the occurrence: equal for
 // identical rows.
 func (d Draft) seed(author string) string {
-	return "milepost/import-id@v1\n" + author + "\n" + string(d.VIN) + "\n" + d.idTime() + "\n" + d.shown() + "\n"
+	return "milepost/import-id@v1\n" + author + "\n" + string(d.VIN) + "\n" + d.idTime() + "\n" + d.idValue() + "\n"
 }
 
 // key is the same for identical rows, and as good as never for others.

@@ -3,12 +3,18 @@ package importer
 import (
 	"bufio"
 	"bytes"
+	"cmp"
 	"encoding/csv"
 	"encoding/json"
-	"fmt"
+	"errors"
 	"io"
+	"regexp"
+
+	"golang.org/x/text/encoding/unicode"
+	"golang.org/x/text/transform"
 
 	"github.com/milepost-log/milepost/certs/fault"
+	"github.com/milepost-log/milepost/internal/table"
 )
 
 // dvsaHeader are the columns that the JSON of DVSA's MOT history API becomes.
@@ -17,6 +23,7 @@ var dvsaHeader = []string{"registration", "completedDate", "odometerValue", "odo
 // dvsaVehicle is a vehicle as the API answers and as its bulk files have it.
 type dvsaVehicle struct {
 	Registration string     `json:"registration"`
+	VIN          string     `json:"vin"`
 	Tests        []dvsaTest `json:"motTests"`
 }
 
@@ -27,43 +34,42 @@ type dvsaTest struct {
 	Result    string `json:"odometerResultType"`
 }
 
-// fromJSON returns the table that DVSA's JSON is made into, or the source as it is.
-func fromJSON(in *source) (*source, error) {
-	if err := in.rewind(0); err != nil {
-		return nil, fmt.Errorf("read the file: %w", err)
+// jsonStart matches the start of a JSON object or a list of objects, but not a header such as [Date],[Odometer].
+var jsonStart = regexp.MustCompile(`^\s*(\{\s*["}]|\[\s*[{\]])`)
+
+// fromJSON converts DVSA's JSON to a table. It returns any other file unchanged.
+func fromJSON(file *table.File) (*table.File, error) {
+	in, err := file.Reader()
+	if err != nil {
+		return nil, err
 	}
-	b := bufio.NewReader(in)
-	if head, _ := b.Peek(3); string(head) == "\ufeff" {
-		b.Discard(3)
+	b := bufio.NewReader(transform.NewReader(in, unicode.BOMOverride(transform.Nop)))
+	head, _ := b.Peek(b.Size()) // a read error occurs again when the table is read
+	if !jsonStart.Match(head) {
+		return file, nil
 	}
-	first := byte(' ')
-	for first == ' ' || first == '\t' || first == '\r' || first == '\n' {
-		head, err := b.Peek(1)
-		if err == io.EOF {
-			return in, nil
-		}
-		if err != nil {
-			return nil, fmt.Errorf("read the file: %w", err)
-		}
-		if first = head[0]; first != '{' && first != '[' {
-			b.Discard(1)
-		}
+	converted, err := dvsaTable(b, bytes.TrimSpace(head)[0] == '[')
+	if err != nil {
+		return nil, err
 	}
-	if first != '{' && first != '[' {
-		return in, nil
-	}
-	table, err := dvsaTable(b, first == '[')
-	return &source{ReadSeeker: bytes.NewReader(table)}, err
+	return table.Open(bytes.NewReader(converted))
 }
+
+// maxVehicleJSON limits the size of one vehicle, in bytes.
+const maxVehicleJSON = 8 << 20
 
 // dvsaTable makes a table of one vehicle, a list of them, or one after the
 // other, with a row for each test.
 func dvsaTable(in io.Reader, list bool) ([]byte, error) {
 	bad := func(err error) ([]byte, error) {
+		if errors.As(err, new(*fault.Error)) {
+			return nil, err
+		}
 		return nil, fault.New("import_header", "", "this is JSON, and not what DVSA's MOT history API answers").Because(err).
 			WithHint("of other JSON make a CSV file; records of one's own go through the watched folder: docs/outbox.md")
 	}
-	d := json.NewDecoder(in)
+	limited := &io.LimitedReader{R: in, N: maxVehicleJSON}
+	d := json.NewDecoder(limited)
 	d.UseNumber()
 	if list {
 		if _, err := d.Token(); err != nil {
@@ -73,18 +79,14 @@ func dvsaTable(in io.Reader, list bool) ([]byte, error) {
 	var out bytes.Buffer
 	w := csv.NewWriter(&out)
 	w.Write(dvsaHeader)
-	for n := 0; ; n++ {
-		if list && !d.More() {
-			break
-		}
+	recognised, vehicles := false, 0
+	for ; d.More(); vehicles++ {
 		var v dvsaVehicle
-		err := d.Decode(&v)
-		if err == io.EOF && n > 0 {
-			break
-		}
-		if err != nil || v.Registration == "" {
+		if err := d.Decode(&v); err != nil {
 			return bad(err)
 		}
+		limited.N = maxVehicleJSON
+		recognised = recognised || v.Registration != "" || v.Tests != nil
 		for _, t := range v.Tests {
 			value := ""
 			switch x := t.Value.(type) {
@@ -93,11 +95,18 @@ func dvsaTable(in io.Reader, list bool) ([]byte, error) {
 			case json.Number:
 				value = x.String()
 			}
-			w.Write([]string{v.Registration, t.Completed, value, t.Unit, t.Result})
+			w.Write([]string{cmp.Or(v.Registration, v.VIN), t.Completed, value, t.Unit, t.Result})
+			if out.Len() > table.MaxBuffered {
+				return nil, fault.New("import_too_long", "", "the file has more tests than are read at once").WithHint("split it and import the parts")
+			}
 		}
-		if out.Len() > maxMemory {
-			return nil, fault.New("import_too_long", "", "the file has more tests than are read at once").WithHint("split it and import the parts")
-		}
+	}
+	// A list must be closed, and a sequence must be followed by the end of the file.
+	if _, err := d.Token(); list && err != nil || !list && err != io.EOF || limited.N == 0 {
+		return bad(err)
+	}
+	if !recognised && (!list || vehicles > 0) {
+		return bad(nil)
 	}
 	w.Flush()
 	return out.Bytes(), w.Error()

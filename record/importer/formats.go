@@ -105,6 +105,14 @@ var presets = []Preset{
 		Mapping: fillUps("fuelio", "Data", "Odo (mi)", DatesYMD, inMiles),
 	},
 	{
+		Header:  []string{"Date", "Odo (km)", "Full"},
+		Mapping: fillUps("fuelio", "Date", "Odo (km)", DatesYMD, inKilometres),
+	},
+	{
+		Header:  []string{"Date", "Odo (mi)", "Full"},
+		Mapping: fillUps("fuelio", "Date", "Odo (mi)", DatesYMD, inMiles),
+	},
+	{
 		About:   "Drivvo's export of one vehicle, in English, Portuguese or Spanish",
 		Header:  []string{"Odometer (km)", "Date", "Total cost"},
 		Mapping: fillUps("drivvo", "Date", "Odometer (km)", DatesYMD, inKilometres),
@@ -120,6 +128,14 @@ var presets = []Preset{
 	{
 		Header:  []string{"Odómetro (km)", "Fecha"},
 		Mapping: fillUps("drivvo", "Fecha", "Odómetro (km)", DatesYMD, inKilometres),
+	},
+	{
+		Header:  []string{"Odômetro (mi)", "Data", "Valor total"},
+		Mapping: fillUps("drivvo", "Data", "Odômetro (mi)", DatesYMD, inMiles),
+	},
+	{
+		Header:  []string{"Odómetro (mi)", "Fecha"},
+		Mapping: fillUps("drivvo", "Fecha", "Odómetro (mi)", DatesYMD, inMiles),
 	},
 	{
 		About:   "Spritmonitor's fill-ups of one vehicle, in German or English; the English ones say no unit: --map unit=km",

@@ -201,7 +201,7 @@ func TestDatesOfAFile(t *testing.T) {
 	} {
 		d := dates{thisYear: 2026}
 		for i, s := range strings.Fields(c.file) {
-			d.see(s, i+1)
+			d.observe(s, i+1)
 		}
 		day, err := d.day(c.cell)
 		got := day.String()
@@ -225,9 +225,9 @@ func TestNumbersBeside(t *testing.T) {
 	} {
 		n := numbers{}
 		for _, s := range strings.Fields(c.beside) {
-			n.seeBeside(s, 2)
+			n.observeUnmapped(s, 2)
 		}
-		n.see(c.read, 2, false)
+		n.observe(c.read, 2, false)
 		if got, _, err := n.mileage("61,402", "SMI", &dates{}); got != c.want || (err == nil) != (c.want != 0) {
 			t.Errorf("%q beside, %q read: %d, %v", c.beside, c.read, got, err)
 		}
@@ -254,7 +254,7 @@ func TestNumbersOfAFile(t *testing.T) {
 	} {
 		n := numbers{}
 		for i, s := range strings.Fields(c.file) {
-			n.see(s, i+1, false)
+			n.observe(s, i+1, false)
 		}
 		got, _, err := n.mileage(c.cell, "KMT", &dates{})
 		if got != c.want || (err == nil) != (c.why == "") || err != nil && !strings.Contains(err.Error(), c.why) {

@@ -2,12 +2,9 @@ package importer
 
 import (
 	"bytes"
-	"encoding/csv"
 	"io"
 	"os"
 	"path/filepath"
-	"slices"
-	"strings"
 	"testing"
 
 	"github.com/milepost-log/milepost/record"
@@ -69,26 +66,6 @@ func FuzzImport(f *testing.F) {
 				ids[o.ID] = true
 			}
 			checkDraft(t, row.Draft)
-		}
-	})
-}
-
-// Whatever encoding/csv accepts as one record, splitRow accepts as the same.
-func FuzzSplitRow(f *testing.F) {
-	for _, s := range []string{`a,b`, `"a,b",c`, `"a""b"`, `a"b`, `"a"b`, `"a`, ``, `,`, `"",""`} {
-		f.Add(s)
-	}
-	f.Fuzz(func(t *testing.T, s string) {
-		if strings.ContainsAny(s, "\r\n") {
-			return // encoding/csv drops carriage returns and blank lines
-		}
-		got, err := splitRow(s, ',')
-		want, wantErr := csv.NewReader(strings.NewReader(s)).Read()
-		if wantErr == io.EOF {
-			want, wantErr = []string{""}, nil
-		}
-		if (err == nil) != (wantErr == nil) && len(want) < maxColumns || err == nil && !slices.Equal(got, want) {
-			t.Fatalf("%q: %q, %v; encoding/csv: %q, %v", s, got, err, want, wantErr)
 		}
 	})
 }

@@ -32,15 +32,27 @@ import (
 // secret but what the records hold. Methods are not safe for concurrent use.
 type Journal struct {
 	f      *os.File
-	places map[string]place // by record id
+	index  map[[16]byte]extent // by record id
 	size   int64
 	broken error // of a write; the end of the file is then unknown
 }
 
-// place is where the line of a note is in the file.
-type place struct {
-	at     int64
-	length int
+// extent packs the offset and the length of a line into one word, because a journal can have millions of lines.
+type extent int64
+
+const extentLengthBits = 20 // enough for maxJournalLine
+
+func newExtent(offset int64, length int) extent {
+	return extent(offset<<extentLengthBits | int64(length))
+}
+
+func (e extent) offset() int64 { return int64(e >> extentLengthBits) }
+func (e extent) length() int   { return int(e & (1<<extentLengthBits - 1)) }
+
+// indexKey returns the key of an ID in the index. An invalid ID gives a key that is never stored.
+func indexKey(id string) [16]byte {
+	key, _ := record.ParseUUID(id)
+	return key
 }
 
 const (
@@ -69,7 +81,7 @@ func OpenJournal(path, origin, author string) (*Journal, error) {
 	if err != nil {
 		return nil, fmt.Errorf("open the import journal: %w", err)
 	}
-	j := &Journal{f: f, places: map[string]place{}}
+	j := &Journal{f: f, index: map[[16]byte]extent{}}
 	if err := j.open(path, journalHead{journalFormat, origin, author}); err != nil {
 		return nil, errors.Join(err, f.Close())
 	}
@@ -145,10 +157,10 @@ func (j *Journal) load(path string, head journalHead) error {
 			if err := record.CheckUUIDv7(l.ID); err != nil {
 				return broken(err)
 			}
-			if _, twice := j.places[l.ID]; twice || l.Note == "" {
+			if _, twice := j.index[indexKey(l.ID)]; twice || l.Note == "" {
 				return broken(errors.New("the id is there twice, or the note is empty"))
 			}
-			j.places[l.ID] = place{j.size, len(text)}
+			j.index[indexKey(l.ID)] = newExtent(j.size, len(text))
 		}
 		j.size += int64(len(text))
 	}
@@ -176,16 +188,16 @@ func strictJSON(text []byte, into any) error {
 }
 
 // Len returns the number of notes.
-func (j *Journal) Len() int { return len(j.places) }
+func (j *Journal) Len() int { return len(j.index) }
 
 // Note returns the note that was signed for an id, and whether there is one.
 func (j *Journal) Note(id string) ([]byte, bool, error) {
-	p, ok := j.places[id]
+	p, ok := j.index[indexKey(id)]
 	if !ok {
 		return nil, false, nil
 	}
-	text := make([]byte, p.length)
-	if _, err := j.f.ReadAt(text, p.at); err != nil {
+	text := make([]byte, p.length())
+	if _, err := j.f.ReadAt(text, p.offset()); err != nil {
 		return nil, false, fmt.Errorf("import journal: %w", err)
 	}
 	var l journalLine
@@ -202,13 +214,13 @@ func (j *Journal) Add(id string, note []byte) error {
 	if err := record.CheckUUIDv7(id); err != nil {
 		return err
 	}
-	if _, twice := j.places[id]; twice || len(note) == 0 || len(note) > record.MaxBytes || !utf8.Valid(note) {
+	if _, twice := j.index[indexKey(id)]; twice || len(note) == 0 || len(note) > record.MaxBytes || !utf8.Valid(note) {
 		return fmt.Errorf("import journal: %s has a note already, or this is none of at most %d bytes of UTF-8", id, record.MaxBytes)
 	}
 	at := j.size
 	n, err := j.write(journalLine{id, string(note)})
 	if err == nil {
-		j.places[id] = place{at, n}
+		j.index[indexKey(id)] = newExtent(at, n)
 	}
 	return err
 }

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/milepost-log/milepost/certs/fault"
+	"github.com/milepost-log/milepost/internal/table"
 )
 
 // Fields of a reading that a mapping can name.
@@ -90,8 +91,10 @@ var codes = map[string][]string{
 // commonWords are understood in every file, whatever their case.
 var commonWords = map[string]map[string]string{
 	FieldUnit: {
-		"mi": "SMI", "mile": "SMI", "miles": "SMI", "smi": "SMI",
-		"km": "KMT", "kms": "KMT", "kmt": "KMT", "kilometre": "KMT", "kilometres": "KMT", "kilometer": "KMT", "kilometers": "KMT",
+		"mi": "SMI", "mile": "SMI", "miles": "SMI", "smi": "SMI", "mls": "SMI",
+		"meilen": "SMI", "milles": "SMI", "millas": "SMI", "milhas": "SMI", "miglia": "SMI", "mijl": "SMI",
+		"km": "KMT", "kms": "KMT", "kmt": "KMT",
+		"kilometre": "KMT", "kilometres": "KMT", "kilometer": "KMT", "kilometers": "KMT",
 	},
 }
 
@@ -152,7 +155,7 @@ func ParseMapping(spec string) (*Mapping, error) {
 	if len(spec) > maxSpec {
 		return bad("it has more than %d bytes", maxSpec)
 	}
-	parts, err := splitRow(spec, ',')
+	parts, err := table.Split(spec, ',')
 	if err != nil {
 		return bad("%v", err)
 	}
@@ -243,9 +246,9 @@ func (m *Mapping) over(preset *Mapping) *Mapping {
 	return sum
 }
 
-// places finds the mapping's columns in a header: field to indexes.
-func (m *Mapping) places(header []string) (map[string][]int, error) {
-	places := map[string][]int{}
+// locate finds the mapping's columns in a header: field to indexes.
+func (m *Mapping) locate(header []string) (map[string][]int, error) {
+	found := map[string][]int{}
 	for _, f := range fields {
 		name := m.Columns[f]
 		if name == "" {
@@ -255,9 +258,9 @@ func (m *Mapping) places(header []string) (map[string][]int, error) {
 		if err != nil {
 			return nil, err
 		}
-		places[f] = at
+		found[f] = at
 	}
-	return places, nil
+	return found, nil
 }
 
 // columns finds one column of a name or, of a field that may have several,

@@ -78,7 +78,7 @@ func TestCodesAreTheRecordTypes(t *testing.T) {
 			}
 		}
 		if p.Header != nil {
-			if _, err := p.places(p.Header); err != nil {
+			if _, err := p.locate(p.Header); err != nil {
 				t.Errorf("preset %s: %v", p.Name, err)
 			}
 		}

@@ -8,6 +8,7 @@ import (
 	"regexp"
 	"strconv"
 	"strings"
+	"unicode/utf8"
 
 	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/record/jcs"
@@ -117,13 +118,13 @@ func (d Draft) Visit(reading string, costs []string) record.Draft {
 // which being the cells of order_no, work_type, op_code and part_no, each with
 // "\n" behind it: an order may have several lines. What was paid and how long it
 // took is not among them, so that a mapping may be completed later.
-func (o *Order) stableID(author string, vin record.VIN, which string, seen map[[16]byte]int) string {
+func (o *Order) stableID(author string, vin record.VIN, which string, seen map[[16]byte]int32) string {
 	at := cmp.Or(o.FrozenTime, o.EventTime)
 	seed := "milepost/import-visit-id@v1\n" + author + "\n" + string(vin) + "\n" + at + "\n" + which
 	sum := sha256.Sum256([]byte(seed))
 	key := [16]byte(sum[:16])
 	seen[key]++
-	h := sha256.Sum256([]byte(seed + strconv.Itoa(seen[key])))
+	h := sha256.Sum256([]byte(seed + strconv.Itoa(int(seen[key]))))
 	var ms int64
 	if t, err := record.ParseTime(at); err == nil {
 		ms = t.UnixMilli()
@@ -136,7 +137,10 @@ func (o *Order) stableID(author string, vin record.VIN, which string, seen map[[
 // is wrong.
 func (r *Reader) order(row *Row, cell func(field string) string, cells []string) (field string, err error) {
 	d := &row.Draft
-	o := &Order{EventTime: d.EventTime, FrozenTime: d.FrozenTime, EventPrecision: d.EventPrecision, OrderNo: cell(FieldOrder), OpCode: cell(FieldOpCode), PartNo: cell(FieldPart), Hours100: -1}
+	o := &Order{
+		EventTime: d.EventTime, FrozenTime: d.FrozenTime, EventPrecision: d.EventPrecision,
+		OrderNo: cell(FieldOrder), OpCode: cell(FieldOpCode), PartNo: cell(FieldPart), Hours100: -1,
+	}
 	// Before anything is refused: a line that is put right later has kept its place.
 	which := cell(FieldOrder) + "\n" + cell(FieldWorkType) + "\n" + cell(FieldOpCode) + "\n" + cell(FieldPart) + "\n"
 	o.ID = o.stableID(r.options.Author, d.VIN, which, r.seen)
@@ -144,13 +148,15 @@ func (r *Reader) order(row *Row, cell func(field string) string, cells []string)
 		field string
 		do    func() error
 	}{
+		{FieldOrder, func() error { return checkIdentifier(o.OrderNo) }},
+		{FieldPart, func() error { return checkIdentifier(o.PartNo) }},
 		{FieldServiceType, func() error { return r.word(FieldServiceType, &o.ServiceType)(cell(FieldServiceType)) }},
 		{FieldPay, func() error { return r.word(FieldPay, &o.Pay)(cell(FieldPay)) }},
 		{FieldWorkType, func() error { return r.workType(cell(FieldWorkType), &o.WorkType) }},
 		{FieldOpened, func() error { return r.opened(row, o, cell(FieldOpened)) }},
 		{FieldHours, func() (err error) {
 			if h := cell(FieldHours); h != "" {
-				if o.Hours100, err = r.numbers.hundredths(h); err == nil && (o.Hours100 < 0 || o.Hours100 > maxHours100) {
+				if o.Hours100, err = r.numbers.hours(h); err == nil && (o.Hours100 < 0 || o.Hours100 > maxHours100) {
 					err = fmt.Errorf("%.40q are no hours that a line takes", h)
 				}
 			}
@@ -162,9 +168,11 @@ func (r *Reader) order(row *Row, cell func(field string) string, cells []string)
 				return nil
 			}
 			currency := ""
-			err := r.word(FieldCurrency, &currency)(cell(FieldCurrency))
+			if err := r.word(FieldCurrency, &currency)(cell(FieldCurrency)); err != nil {
+				return err
+			}
 			o.Cost += " " + currency
-			return err
+			return r.signals.checkCurrency(cells, currency)
 		}},
 	} {
 		if err := step.do(); err != nil {
@@ -211,28 +219,73 @@ func (r *Reader) workType(cell string, to *string) error {
 	if cell == "" {
 		return errors.New("no kind of work is named")
 	}
-	code, ok := record.TypedCode(cell)
+	if err := checkIdentifier(cell); err != nil {
+		return err
+	}
+	code, ok := workCode(cell)
 	if !ok {
-		return fmt.Errorf("%.40q gives no code of 1 to 32 letters and digits that begins with a letter: say work_type.WORD=code", cell)
+		return fmt.Errorf("%.40q is not plain text in Latin letters: map it with work_type.WORD=code", cell)
 	}
 	*to = code
 	return nil
 }
 
+// markup matches HTML tags, HTML entities and terminal escape sequences.
+var markup = regexp.MustCompile(`<[A-Za-z/][^>]*>|&#?[A-Za-z0-9]+;|\x1b`)
+
+// workCode derives a code from a description. A code starts with a letter and has at most 32 characters, so "30K
+// service" gets a prefix, and a long description is shortened and ends with a hash that keeps it distinct. Later
+// imports recognise a line by this code, so the derivation must never change.
+func workCode(description string) (code string, ok bool) {
+	const maxLength, hashBytes = 32, 3
+	if code, ok = record.TypedCode(description); ok {
+		return code, true
+	}
+	untranslatable := func(r rune) bool {
+		if r < utf8.RuneSelf {
+			return false
+		}
+		_, ok := record.TypedCode("a" + string(r))
+		return !ok
+	}
+	if code == "" || markup.MatchString(description) || strings.ContainsFunc(description, untranslatable) {
+		return "", false
+	}
+	if hasDigit(code[:1]) {
+		code = "work_" + code
+	}
+	if len(code) > maxLength {
+		sum := sha256.Sum256([]byte(code))
+		code = fmt.Sprintf("%s_%x", strings.TrimRight(code[:maxLength-1-2*hashBytes], "_"), sum[:hashBytes])
+	}
+	return code, true
+}
+
+// spreadsheetDamage matches a long number in scientific notation, and error values such as #REF!.
+var spreadsheetDamage = regexp.MustCompile(`^([0-9]([.,][0-9]+)?[Ee]\+[0-9]+|#N/A|#[A-Z/0]+[!?]|#FORMULA.*|###+)$`)
+
+// checkIdentifier rejects text that a spreadsheet has put in place of the real value.
+func checkIdentifier(cell string) error {
+	if spreadsheetDamage.MatchString(cell) {
+		return fmt.Errorf("a spreadsheet has replaced the value with %.40q: export the column as text", cell)
+	}
+	return nil
+}
+
 // sum adds up what the line cost; it is "" if all cells are empty.
 func (r *Reader) sum(cells []string) (string, error) {
-	total, said := int64(0), false
-	for _, at := range r.places[FieldCost] {
-		if cells[at] == "" {
+	total, found := int64(0), false
+	for _, at := range r.columns[FieldCost] {
+		if strings.Trim(cells[at], "-–— $€£") == "" { // accounting formats show nothing as a dash
 			continue
 		}
-		n, err := r.numbers.hundredths(cells[at])
+		n, err := r.numbers.amount(cleanText(cells[at]))
 		if err != nil {
 			return "", err
 		}
-		total, said = total+n, true
+		total, found = total+n, true
 	}
-	if !said {
+	if !found {
 		return "", nil
 	}
 	return inHundredths(total), nil

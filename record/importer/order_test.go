@@ -46,7 +46,8 @@ func TestWorkOrders(t *testing.T) {
 		{in + "," + out + ",100,A-1,Brakes (front),PM,1.5,10.0,2.25,P-1", "maintenance brakes_front 150 12.25 EUR P-1"},
 		{in + "," + out + ",100,A-1,BRAKES,repair,,,,", "repair brakes -1  "},
 		{in + "," + out + ",100,A-1,???,repair,0,0,,", "repair unknown 0 0.00 EUR "},
-		{in + "," + out + ",100,A-1,2 wheels,repair,,,,", "import_order work_type"},
+		{in + "," + out + ",100,A-1,2 wheels,repair,,,,", "repair work_2_wheels -1  "},
+		{in + "," + out + ",100,A-1,Шины,repair,,,,", "import_order work_type"},
 		{in + "," + out + ",100,A-1,???!,repair,,,,", "import_order group"},
 		{in + "," + out + ",100,A-1,x,fixing,,,,", "import_order kind"},
 		{in + "," + out + ",100,,x,repair,,,,", "import_order order_no"},
@@ -140,7 +141,8 @@ func TestWorkTypes(t *testing.T) {
 	for cell, want := range map[string]string{
 		"Révision": "revision", "Re\u0301vision": "revision", "Ölwechsel": "olwechsel", "Bremsbeläge vorne": "bremsbelage_vorne", "Große Inspektion": "grosse_inspektion",
 		"Œuvre": "oeuvre", "Mata 👨‍🔧 ✅": "mata", "**Brakes** / front": "brakes_front", "ＯＩＬ": "oil",
-		"Замена oil": "", "机油": "", "<b>Oil</b>": "", "RÃ©vision": "", "Bremsbel\ufffdge": "", "Bremsbel\xe4ge neu, Öl": "", "SÃO": "sao", "R&eacute;vision": "", "!": "", strings.Repeat("a", 33): "",
+		"Замена oil": "", "机油": "", "<b>Oil</b>": "", "RÃ©vision": "", "Bremsbel\ufffdge": "", "Bremsbel\xe4ge neu, Öl": "", "SÃO": "sao", "R&eacute;vision": "", "!": "",
+		strings.Repeat("a", 33): strings.Repeat("a", 25) + "_852785",
 	} {
 		rows, err := orders(t, strings.Replace(orderMap, ",kind.x=y", "", 1),
 			"car,in,out,odo,wo,group,kind,h,labour,parts,part\nx,2024-01-02T08:00Z,2024-01-03T17:00Z,100,A-1,\""+cell+"\",repair,,,,\n")

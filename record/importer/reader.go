@@ -1,141 +1,134 @@
 package importer
 
 import (
-	"crypto/sha256"
-	"errors"
 	"fmt"
 	"io"
 	"iter"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/milepost-log/milepost/certs"
 	"github.com/milepost-log/milepost/certs/fault"
+	"github.com/milepost-log/milepost/internal/table"
 	"github.com/milepost-log/milepost/record"
 )
 
-// MaxRows is the largest number of readings in one file: ids are told apart
-// by counting identical rows, which takes memory.
-const MaxRows = 5_000_000
+// MaxRows is the maximum number of rows in one file.
+const MaxRows = table.MaxRows
 
-// Options say how a file is to be read.
+// Options configure a Reader.
 type Options struct {
-	Author  string   // member name of whoever will sign; the ids depend on it
-	Mapping *Mapping // nil: recognised by the header
-	// Vehicles gives the VIN of each label in the vehicle column. The label
-	// "" is the one vehicle of a file that has no such column.
+	Author  string   // name of the member that will sign; record IDs depend on it
+	Mapping *Mapping // nil to recognise the format by its header
+	// Vehicles gives the VIN for each label in the vehicle column. For a file without that column, it has a single
+	// entry with the label "".
 	Vehicles map[string]record.VIN
-	Zone     *time.Location // of times without an offset; nil: they are refused
-	Confirm  []string       // codes of warnings that a person has seen; known is "sentinel"
-	Encoding string         // such as windows-1251; "": found out
+	Zone     *time.Location // zone of times without an offset; if nil, such times are rejected
+	Confirm  []string       // checks that the user overrides: sentinel, vehicle, unit or columns
+	Encoding string         // such as windows-1251; "" to detect it
+	Sheet    string         // worksheet to read; "" for the one that has the mapped columns
 }
 
-// Row is one row of the file: a draft, or the reason why it is none. The rows
-// of one work order are one.
+// Row is a draft, or the reason why a row was rejected. The rows of a work order are combined into one Row.
 type Row struct {
-	Line  int      // of its beginning, from 1
-	More  []int    // lines of the further rows of a work order
-	Draft Draft    // if Err is nil
-	Err   error    // a *fault.Error whose Where names line and column
-	Notes []string // what was decided where the row was unclear
+	Line  int      // first line, from 1
+	More  []int    // lines of the other rows of a work order
+	Draft Draft    // valid if Err is nil
+	Err   error    // a *fault.Error whose Where gives the line and column
+	Notes []string // how unclear values were interpreted
 }
 
-// Reader reads readings from one file.
+// Reader reads drafts from one file.
 type Reader struct {
-	*table
-	in       *source
-	letters  letters
-	rows     *rows
+	*layout
+	table    *table.Table
 	options  Options
 	vehicles *labels
-	dates    dates
-	numbers  numbers
-	seen     map[[16]byte]int // identical rows so far
-	read     int
-	before   []string // the row before, in a file of work orders
-	orders   gathering
-	ready    []Row
-	notes    []string // of the file as a whole
+
+	// Results of the survey.
+	dates   dates
+	numbers numbers
+	signals *signals
+	shifts  *shifts
+	orders  orderGroups
+
+	pass  pass
+	seen  map[[16]byte]int32 // number of identical rows so far, which is part of a record ID
+	ready []Row              // completed rows that Next has not returned yet
 }
 
-// NewReader finds the table and looks at the whole file once: that decides
-// what its dates and numbers mean. It reads the source twice, from memory if
-// that is no file. Codes of its errors: import_encoding, import_header (no
-// header, or not one that fits), import_mapping, import_zone and
-// import_vehicle (the options do not fit the file); an error of the source is
-// wrapped.
+// NewReader locates the table in a CSV, XLSX or DVSA JSON file, which may be compressed with gzip, and surveys it.
+// If in does not support random access, it is copied into memory.
+//
+// Errors have the code import_encoding, import_header or import_too_long if the file is unusable, and
+// import_mapping, import_zone or import_vehicle if the options do not match it. A read error is wrapped.
 func NewReader(in io.Reader, o Options) (*Reader, error) {
 	if !certs.ValidName(o.Author) {
-		return nil, fault.New("import_mapping", "", "the readings need the name of a member as their author")
+		return nil, fault.New("import_mapping", "", "the author of the readings must be the name of a member")
 	}
 	for _, c := range o.Confirm {
-		if c != confirmSentinel {
+		if !slices.Contains(confirmable, c) {
 			return nil, fault.New("import_mapping", "", fmt.Sprintf("%.40q cannot be confirmed", c)).
-				WithHint("what can be confirmed is " + confirmSentinel)
+				WithHint("`milepost record import --help` lists the checks")
 		}
 	}
-	r := &Reader{options: o, vehicles: newLabels(o.Vehicles), seen: map[[16]byte]int{}}
-	var err error
-	if r.in, err = newSource(in); err != nil {
-		return nil, fmt.Errorf("read the file: %w", err)
+	r := &Reader{options: o, vehicles: newLabels(o.Vehicles), seen: map[[16]byte]int32{}}
+	for _, step := range []func() error{
+		func() error { return r.findTable(in) },
+		r.checkOptions,
+		r.survey,
+		func() error { return r.signals.resolveUnit() },
+		r.startPass,
+	} {
+		if err := step(); err != nil {
+			return nil, err
+		}
 	}
-	if r.in, err = fromJSON(r.in); err != nil {
-		return nil, err
-	}
-	if r.letters, err = findLetters(r.in, o.Encoding); err != nil {
-		return nil, wrapped("read the file", err)
-	}
-	if err := r.rewind(); err != nil {
-		return nil, err
-	}
-	if r.table, err = findTable(r.rows, o.Mapping); err != nil {
-		return nil, err
-	}
-	if err := r.checkOptions(); err != nil {
-		return nil, err
-	}
-	if err := r.survey(); err != nil {
-		return nil, err
-	}
-	return r, r.rewind()
+	return r, nil
 }
 
-func wrapped(doing string, err error) error {
-	if e := (*fault.Error)(nil); errors.As(err, &e) {
+func (r *Reader) findTable(in io.Reader) error {
+	file, err := table.Open(in)
+	if err != nil {
 		return err
 	}
-	return fmt.Errorf("%s: %w", doing, err)
+	if file, err = fromJSON(file); err != nil {
+		return err
+	}
+	o := r.options
+	r.table, err = file.Find(table.Options{Encoding: o.Encoding, Sheet: o.Sheet}, func(header []string) error {
+		l, err := newLayout(header, o.Mapping)
+		if err == nil {
+			r.layout = l
+		}
+		return err
+	})
+	if err != nil {
+		return err
+	}
+	r.signals, r.shifts = newSignals(r.layout, o.Confirm), newShifts(r.layout, r.table)
+	return nil
 }
 
-// checkOptions refuses what would refuse every row.
+// checkOptions rejects options that would cause every row to be rejected.
 func (r *Reader) checkOptions() error {
-	hasColumn := len(r.places[FieldVehicle]) > 0
 	_, alone := r.options.Vehicles[""]
-	switch {
+	switch hasColumn := r.hasColumn(FieldVehicle); {
 	case hasColumn && alone:
-		return fault.New("import_vehicle", "", fmt.Sprintf("the file names its vehicles in the column %q, so a VIN needs the name beside it", r.mapping.Columns[FieldVehicle])).
-			WithHint("say NAME=VIN, with a name of that column")
+		return fault.New("import_vehicle", "", fmt.Sprintf(
+			"the file names its vehicles in the column %q, so each VIN needs a label", r.mapping.Columns[FieldVehicle])).
+			WithHint("use NAME=VIN, with a name from that column")
 	case !hasColumn && (!alone || len(r.options.Vehicles) != 1):
-		return fault.New("import_vehicle", "", "the file has no column for the vehicle, so it needs one VIN for all rows").WithHint("add --vehicle VIN")
-	}
-	if len(r.places[FieldUnit]) == 0 && r.mapping.Constants[FieldUnit] == "" {
-		if r.mapping.Constants[FieldUnit] = unitOf(r.mapping.Columns[FieldValue]); r.mapping.Constants[FieldUnit] == "" {
-			return fault.New("import_mapping", "", "the unit of the odometer is not given").WithHint("add unit=mi or unit=km to the mapping")
-		}
+		return fault.New("import_vehicle", "", "no column is mapped to the vehicle, so one VIN is needed for all rows").
+			WithHint("add --vehicle VIN, or vehicle=COLUMN to --map")
 	}
 	if r.mapping.orders() {
-		for _, f := range []string{FieldServiceType, FieldWorkType, FieldPay} {
-			if r.mapping.Columns[f] == "" && r.mapping.Constants[f] == "" {
-				return fault.New("import_mapping", "", "a work order has a "+f+", and none is given").WithHint("add " + f + "=COLUMN to the mapping; service_type and pay may be a code that holds for the whole file")
-			}
+		if err := r.checkOrderMapping(); err != nil {
+			return err
 		}
-		if (r.mapping.Columns[FieldCost] != "") != (r.mapping.Columns[FieldCurrency] != "" || r.mapping.Constants[FieldCurrency] != "") {
-			return fault.New("import_mapping", "", "cost and currency go together").WithHint("add currency=EUR, or what the cost is in")
-		}
-		if c := r.mapping.Constants[FieldCurrency]; c != "" && slices.Contains(r.header, c) && !slices.ContainsFunc(r.places[FieldCost], func(at int) bool { return r.header[at] == c }) {
-			return fault.New("import_mapping", "", "currency="+c+" may be a currency or the column of that name").WithHint("say currency=column:" + c + ", or rename the column")
-		}
+	}
+	if r.inUTC() {
+		r.options.Zone = time.UTC
 	}
 	if r.options.Zone == nil && r.preset != nil && r.preset.zone != "" {
 		var err error
@@ -150,34 +143,71 @@ func (r *Reader) checkOptions() error {
 	return nil
 }
 
-// Mapping returns the mapping in use, as it was recognised.
+// inUTC reports whether the name of the time column specifies UTC, without an offset.
+func (r *Reader) inUTC() bool {
+	name := r.mapping.Columns[FieldEventTime]
+	return utcColumn.Mentions(name) && !hasDigit(name)
+}
+
+func (r *Reader) checkOrderMapping() error {
+	given := func(field string) bool { return r.hasColumn(field) || r.mapping.Constants[field] != "" }
+	for _, f := range []string{FieldServiceType, FieldWorkType, FieldPay} {
+		if !given(f) {
+			return fault.New("import_mapping", "", "a work order needs the field "+f).
+				WithHint("add " + f + "=COLUMN to the mapping; service_type and pay may be one code for the whole file")
+		}
+	}
+	if given(FieldCost) != given(FieldCurrency) {
+		return fault.New("import_mapping", "", "cost and currency must be mapped together").
+			WithHint("for example cost=Amount,currency=EUR")
+	}
+	code := r.mapping.Constants[FieldCurrency]
+	if i := slices.Index(r.header, code); code != "" && i >= 0 && !r.holds(i, FieldCost) {
+		return fault.New("import_mapping", "", "currency="+code+" may be a currency or the column of that name").
+			WithHint("use currency=column:" + code + ", or rename the column")
+	}
+	return nil
+}
+
+// Mapping returns the mapping in use, including the parts that come from a preset.
 func (r *Reader) Mapping() Mapping { return *r.mapping }
 
-// Bytes returns how much of the source has been taken in, for a progress bar.
-func (r *Reader) Bytes() int64 { return r.in.bytes }
+// Bytes returns the number of bytes consumed so far.
+func (r *Reader) Bytes() int64 { return r.pass.rows.Position() }
 
-// Notes says how the file was read, as far as that is not plain: what it was
-// recognised as, what its dates and numbers were found to mean, and what of it
-// is not read.
+// Notes describes how the file was interpreted: its format, its date and number notation, and the unread parts.
 func (r *Reader) Notes() []string {
 	var notes []string
-	say := func(format string, args ...any) { notes = append(notes, fmt.Sprintf(format, args...)) }
+	add := func(format string, args ...any) { notes = append(notes, fmt.Sprintf(format, args...)) }
 	if r.preset != nil && r.preset.Name != "milepost" {
-		say("recognised as %s: its mileage is %q, its date %q", r.preset.Name, r.mapping.Columns[FieldValue], r.mapping.Columns[FieldEventTime])
+		add("recognised as %s: its mileage is %q, its date %q",
+			r.preset.Name, r.mapping.Columns[FieldValue], r.mapping.Columns[FieldEventTime])
 	}
-	if r.letters.name != "utf-8" {
-		say("read as %s", r.letters.name)
+	if note := r.dates.note(); note != "" {
+		add("%s", note)
 	}
-	if o := r.dates.settled(); r.dates.given == "" && o != "" {
-		say("dates are read %s, as line %d tells", words(o), slices.Max(r.dates.line[:]))
+	if r.inUTC() {
+		add("times are read as UTC, as the column %q specifies", r.mapping.Columns[FieldEventTime])
 	}
 	if r.numbers.thousandsOnly(&r.dates) {
-		say("a %s in the mileage is read as the mark between thousands: the readings lie years apart", markName(r.numbers.mark))
+		add("a %s in the mileage is read as a thousands separator, because the readings span several years",
+			markName(r.numbers.mark))
 	}
-	if names := r.unused(); len(names) > 0 {
-		say("columns that are not read: %s", list(names))
+	if names := r.unmappedNames(); len(names) > 0 {
+		add("columns that are not read: %s", table.QuoteNames(names))
 	}
-	return append(append(notes, r.passed...), r.notes...)
+	return append(notes, r.table.Notes...)
+}
+
+// Skipped yields the line and the reason for each row that Next has passed over so far, such as a subtotal.
+func (r *Reader) Skipped() iter.Seq2[int, string] {
+	return func(yield func(int, string) bool) {
+		for _, row := range r.pass.skipped {
+			if !yield(row.line, row.reason) {
+				return
+			}
+		}
+	}
 }
 
 // Unused returns the labels of Options.Vehicles that no row had so far.
@@ -192,31 +222,29 @@ func (r *Reader) Unused() []string {
 	return labels
 }
 
-// Next returns the next row; blank ones are passed over. At the end the
-// error is io.EOF; any other ends the reading. A refused row is no error.
+// Next returns the next row, or io.EOF at the end. A rejected row is reported in Row.Err; any error from Next
+// itself ends the reading.
 func (r *Reader) Next() (Row, error) {
 	for len(r.ready) == 0 {
-		cells, first, why, err := r.next()
+		source, err := r.nextData()
+		if err == io.EOF {
+			if len(r.orders.remaining) > 0 {
+				return Row{}, fault.New("file", "", "the file changed while it was being read")
+			}
+			r.seen, r.orders = map[[16]byte]int32{}, orderGroups{} // release the memory
+		}
 		if err != nil {
 			return Row{}, err
 		}
-		if r.read++; r.read > MaxRows {
-			return Row{}, fault.New("import_too_long", fmt.Sprintf("line %d", first.number), fmt.Sprintf("the file has more than %d rows", MaxRows)).
-				WithHint("split it and import the parts")
+		row := orderRow{Row: Row{Line: source.Line}, continued: r.pass.continued}
+		if source.Unterminated {
+			row.Notes = append(row.Notes, "the file ends without a line break; check that this row is complete")
 		}
-		row := Row{Line: first.number}
-		if why != nil {
-			row.Err = fault.New("import_row", fmt.Sprintf("line %d", row.Line), why.Error())
-			return row, nil
+		r.parse(&row, source)
+		if !r.belongsToOrder(source) {
+			return row.Row, nil
 		}
-		if first.noBreak {
-			row.Notes = append(row.Notes, "the file ends within this line; if it was cut off, check the row")
-		}
-		r.draft(&row, cells)
-		if !r.mapping.orders() || len(cells) < len(r.header) {
-			return row, nil
-		}
-		r.ready = r.orders.add(r.orderKey(cells), row, r.checkVisit)
+		r.ready = r.orders.add(r.orderKey(source.Cells), row, r.checkVisit)
 	}
 	row := r.ready[0]
 	r.ready = r.ready[1:]
@@ -233,131 +261,4 @@ func (r *Reader) All() iter.Seq2[Row, error] {
 			}
 		}
 	}
-}
-
-// draft fills in the row's draft or error.
-func (r *Reader) draft(row *Row, cells []string) {
-	refuse := func(code, field string, err error) {
-		where := fmt.Sprintf("line %d", row.Line)
-		if name := r.mapping.Columns[field]; name != "" {
-			where += fmt.Sprintf(", column %.60q", name)
-		}
-		row.Err = fault.New(code, where, err.Error()).WithHint(fault.Hint(err))
-		row.Draft = Draft{}
-	}
-	if len(cells) != len(r.header) {
-		refuse("import_row", "", fmt.Errorf("the row has %d fields, the header %d", len(cells), len(r.header)))
-		return
-	}
-	if field, ok := r.stray(cells); ok {
-		refuse("import_encoding", field, errors.New("a letter in it was lost to another encoding: write it again"))
-		return
-	}
-	cell := func(field string) string { return cleanText(r.cell(cells, field)) }
-	note := func(s string) {
-		if s != "" {
-			row.Notes = append(row.Notes, s)
-		}
-	}
-	d := &row.Draft
-	for _, step := range []struct {
-		code, field string
-		do          func(cell string) error
-	}{
-		{"import_vehicle", FieldVehicle, func(cell string) (err error) {
-			said := ""
-			d.VIN, said, err = r.vehicles.vehicle(cell)
-			note(said)
-			return err
-		}},
-		// Before the time and value, for these say that the row is no reading at all.
-		{"import_word", FieldPurpose, r.word(FieldPurpose, &d.Purpose)},
-		{"import_word", FieldResult, r.word(FieldResult, &d.Result)},
-		{"import_word", FieldSource, r.word(FieldSource, &d.Source)},
-		{"import_time", FieldEventTime, func(cell string) error {
-			m, err := parseMoment(cell, &r.dates, r.options.Zone)
-			d.EventTime, d.FrozenTime, d.EventPrecision = m.text, m.frozen, m.precision
-			note(m.note)
-			return err
-		}},
-		{"import_word", FieldUnit, r.whenRead(d, r.word(FieldUnit, &d.Unit))},
-		{"import_word", FieldPrecision, r.whenRead(d, r.word(FieldPrecision, &d.Precision))},
-		{"import_value", FieldValue, r.whenRead(d, func(cell string) (err error) {
-			said := ""
-			if d.Value, said, err = r.numbers.mileage(cell, d.Unit, &r.dates); err == nil {
-				note(said)
-				err = d.checkSentinel(r.options.Confirm)
-			}
-			return err
-		})},
-	} {
-		if err := step.do(cell(step.field)); err != nil {
-			refuse(step.code, step.field, err)
-			return
-		}
-	}
-	for name := range strings.SplitSeq(r.cell(cells, FieldAttach), ";") {
-		if name = tidy(name); name != "" {
-			d.Files = append(d.Files, name)
-		}
-	}
-	if r.mapping.orders() {
-		if field, err := r.order(row, cell, cells); err != nil {
-			refuse("import_order", field, err)
-			return
-		}
-		// Several orders of one arrival share its reading.
-		d.ID = StableID(r.options.Author, *d, 1)
-		return
-	}
-	key := d.key(r.options.Author)
-	r.seen[key]++
-	d.ID = StableID(r.options.Author, *d, r.seen[key])
-}
-
-// whenRead leaves a step out for an odometer that was not read.
-func (r *Reader) whenRead(d *Draft, step func(string) error) func(string) error {
-	return func(cell string) error {
-		if d.Result != "read" {
-			return nil
-		}
-		return step(cell)
-	}
-}
-
-// word sets a field of few words from its column, constant or default.
-func (r *Reader) word(field string, to *string) func(string) error {
-	return func(cell string) error {
-		if len(r.places[field]) == 0 {
-			if *to = r.mapping.Constants[field]; *to == "" {
-				*to = defaults[field]
-				if field == FieldPurpose && r.mapping.orders() {
-					*to = "service_in"
-				}
-			}
-			return nil
-		}
-		if why := r.mapping.Refuse[field][strings.ToLower(cell)]; why != "" {
-			return errors.New(why)
-		}
-		c, ok := r.mapping.code(field, cell)
-		if !ok {
-			known := strings.Join(codes[field], ", ")
-			if field == FieldCurrency {
-				known = "codes such as EUR"
-			}
-			return fmt.Errorf("%.40q is not known here; known are %s", cell, known)
-		}
-		*to = c
-		return nil
-	}
-}
-
-// orderKey is the same for the rows of one work order.
-func (r *Reader) orderKey(cells []string) [16]byte {
-	h := sha256.New()
-	for _, f := range []string{FieldVehicle, FieldOrder, FieldEventTime, FieldOpened, FieldServiceType} {
-		fmt.Fprintf(h, "%s\n", r.cell(cells, f))
-	}
-	return [16]byte(h.Sum(nil)[:16])
 }

@@ -243,7 +243,7 @@ func TestOurOwnColumns(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	o.Mapping = m
+	o.Mapping, o.Confirm = m, []string{confirmUnit} // the mapping overrides the unit column
 	rows, _ = readAll(t, strings.NewReader(in), o)
 	for i, r := range rows {
 		if r.Err != nil || i == 4 && r.Draft.Precision != "rounded_1000" || i == 0 && r.Draft.Unit != "SMI" {

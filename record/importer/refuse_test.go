@@ -11,6 +11,7 @@ import (
 	"testing/iotest"
 
 	"github.com/milepost-log/milepost/certs/fault"
+	"github.com/milepost-log/milepost/internal/table"
 	"github.com/milepost-log/milepost/record"
 )
 
@@ -18,51 +19,51 @@ func TestRefusedRows(t *testing.T) {
 	t.Parallel()
 	const head = "vehicle,event_time,value,unit\n"
 	for row, want := range map[string]string{
-		"car,2024-01-02,68160.0,mi":             "",
-		"car,2024-01-02,068160,mi":              "",
-		"car,2024-01-02,68160.00,Miles":         "",
-		"car,2024-01-02,1999999,km":             "",
-		"car,2024-01-02,2000000,km":             "import_value: line 2, column \"value\"",
-		"car,2024-01-02,00068160,km":            "import_value", // eight digits
-		"car,2024-01-02,68160.5,mi":             "",
-		"car,2024-01-02,6.8E+04,mi":             "import_value", // digits are lost
-		"car,2024-01-02,6.8160E+04,mi":          "",
-		"car,2024-01-02,68.160,km":              "import_value", // sixty-eight thousand in Germany
-		"car,2024-01-02,\"68,160\",mi":          "import_value",
-		"car,2024-01-02,-5,mi":                  "import_value",
-		"car,2024-01-02,+5,mi":                  "import_value",
-		"car,2024-01-02,6e4,mi":                 "import_value",
-		"car,2024-01-02,68160.,mi":              "import_value",
-		"car,2024-01-02,.0,mi":                  "import_value",
-		"car,2024-01-02,,mi":                    "import_value",
-		"car,2024-01-02,68160 mi,mi":            "",
-		"car,2024-01-02,68160 km,mi":            "import_value",
-		"car,2024-01-02,٦٨,mi":                  "import_value",
-		"car,2024-01-02,0,mi":                   "import_value",
-		"car,2024-01-02,1.0,mi":                 "import_value",
-		"car,2024-01-02,999999,mi":              "import_value",
-		"car,2024-01-02,5000,leagues":           "import_word: line 2, column \"unit\"",
-		"car,2024-01-02,5000,":                  "import_word",
-		"cat,2024-01-02,5000,mi":                "import_vehicle: line 2, column \"vehicle\"",
-		",2024-01-02,5000,mi":                   "import_vehicle",
-		"VF1SAMPLE9E00000I,2024-01-02,5000,mi":  "", // the last is a 1: no VIN has an I
-		"VF1SAMPLE9E00000Q,2024-01-02,5000,mi":  "import_vehicle",
-		"VF1SAMPLE9E000001,2024-01-02,5000,mi":  "",
-		"car,2024-02-30,5000,mi":                "import_time: line 2, column \"event_time\"",
-		"car,,5000,mi":                          "import_time",
-		"car,2024-01-02,5000":                   "import_row: line 2: the row has 3 fields",
-		"car,2024-01-02,5000,mi,more":           "import_row",
-		"car,2024-01-02,5000,mi,,":              "",
-		"car,2024-01-02,5000,\"mi":              "import_row",
-		"car,2024-01-02,5000,m\"i":              "import_row",
-		"car,2024-01-02,5000,\"mi\"x":           "import_word",
-		"car,2024-01-02,\"50\"00,mi":            "import_value",
-		"car,2024-01-02," + "5000,mi\x00":       "",
-		"car,2024-01-02,5000,\u202eim":          "import_word",
-		strings.Repeat("a", maxRowBytes+1):      "import_row",
-		strings.Repeat(",", maxColumns):         "import_row",
-		"car,2024-01-02,5000,mi" + "\r":         "",
-		"  car  , 2024-01-02 ,\t5000,\u00a0mi ": "",
+		"car,2024-01-02,68160.0,mi":              "",
+		"car,2024-01-02,068160,mi":               "",
+		"car,2024-01-02,68160.00,Miles":          "",
+		"car,2024-01-02,1999999,km":              "",
+		"car,2024-01-02,2000000,km":              "import_value: line 2, column \"value\"",
+		"car,2024-01-02,00068160,km":             "import_value", // eight digits
+		"car,2024-01-02,68160.5,mi":              "",
+		"car,2024-01-02,6.8E+04,mi":              "import_value", // digits are lost
+		"car,2024-01-02,6.8160E+04,mi":           "",
+		"car,2024-01-02,68.160,km":               "import_value", // sixty-eight thousand in Germany
+		"car,2024-01-02,\"68,160\",mi":           "import_value",
+		"car,2024-01-02,-5,mi":                   "import_value",
+		"car,2024-01-02,+5,mi":                   "import_value",
+		"car,2024-01-02,6e4,mi":                  "import_value",
+		"car,2024-01-02,68160.,mi":               "import_value",
+		"car,2024-01-02,.0,mi":                   "import_value",
+		"car,2024-01-02,,mi":                     "import_value",
+		"car,2024-01-02,68160 mi,mi":             "",
+		"car,2024-01-02,68160 km,mi":             "import_value",
+		"car,2024-01-02,٦٨,mi":                   "import_value",
+		"car,2024-01-02,0,mi":                    "import_value",
+		"car,2024-01-02,1.0,mi":                  "import_value",
+		"car,2024-01-02,999999,mi":               "import_value",
+		"car,2024-01-02,5000,leagues":            "import_word: line 2, column \"unit\"",
+		"car,2024-01-02,5000,":                   "import_word",
+		"cat,2024-01-02,5000,mi":                 "import_vehicle: line 2, column \"vehicle\"",
+		",2024-01-02,5000,mi":                    "import_vehicle",
+		"VF1SAMPLE9E00000I,2024-01-02,5000,mi":   "", // the last is a 1: no VIN has an I
+		"VF1SAMPLE9E00000Q,2024-01-02,5000,mi":   "import_vehicle",
+		"VF1SAMPLE9E000001,2024-01-02,5000,mi":   "",
+		"car,2024-02-30,5000,mi":                 "import_time: line 2, column \"event_time\"",
+		"car,,5000,mi":                           "import_time",
+		"car,2024-01-02,5000":                    "import_row: line 2: the row has 3 fields",
+		"car,2024-01-02,5000,mi,more":            "import_row",
+		"car,2024-01-02,5000,mi,,":               "",
+		"car,2024-01-02,5000,\"mi":               "import_row",
+		"car,2024-01-02,5000,m\"i":               "import_row",
+		"car,2024-01-02,5000,\"mi\"x":            "import_word",
+		"car,2024-01-02,\"50\"00,mi":             "import_value",
+		"car,2024-01-02," + "5000,mi\x00":        "",
+		"car,2024-01-02,5000,\u202eim":           "import_word",
+		strings.Repeat("a", table.MaxRowBytes+1): "import_row",
+		strings.Repeat(",", table.MaxColumns):    "import_row",
+		"car,2024-01-02,5000,mi" + "\r":          "",
+		"  car  , 2024-01-02 ,\t5000,\u00a0mi ":  "",
 	} {
 		// What follows is read whatever the row is.
 		rows, _ := readAll(t, strings.NewReader(head+row+"\ncar,2025-01-02,6000,mi\n"), options(t, map[string]record.VIN{"car": scenic}))
@@ -119,7 +120,7 @@ func TestRefusedFiles(t *testing.T) {
 		{"unknown header, semicolons", "a;b;c\n", "", one(), "import_header", `"a", "b", "c"`},
 		{"missing column", "car,day,miles\n", "vehicle=car,event_time=date,value=miles,unit=mi", cars, "import_header", `"car", "day", "miles"`},
 		{"column twice", "day,km,km\n", "event_time=day,value=column:km,unit=km", one(), "import_header", `"km"`},
-		{"header too long", strings.Repeat("a", maxRowBytes+1) + "\n", "", one(), "import_header", ""},
+		{"header too long", strings.Repeat("a", table.MaxRowBytes+1) + "\n", "", one(), "import_header", ""},
 		{"no unit", "vehicle,event_time,value\n", "", cars, "import_mapping", "unit=mi"},
 		{"a VIN for all, but a column of vehicles", own, "", one(), "import_vehicle", "NAME=VIN"},
 		{"a named VIN, but no column", "day,miles\n", "event_time=day,value=miles,unit=mi", cars, "import_vehicle", ""},

@@ -1,223 +1,143 @@
 package importer
 
 import (
-	"bufio"
-	"bytes"
 	"errors"
 	"fmt"
-	"io"
+	"slices"
 	"strings"
-	"unicode"
-	"unicode/utf8"
 
-	"golang.org/x/text/unicode/norm"
-	"golang.org/x/text/width"
+	"github.com/milepost-log/milepost/certs/fault"
+	"github.com/milepost-log/milepost/internal/table"
 )
 
-// Caps of a file. A row over one of them is refused and the rest goes on.
-const (
-	maxRowBytes = 64 << 10
-	maxRowLines = 64 // lines of one row, where a quoted field has line breaks
-	maxColumns  = 1000
-	maxPreamble = 100 // blank and comment lines before the header
-)
-
-var (
-	errOpenQuote  = errors.New("a quote is not closed")
-	errAfterQuote = errors.New("after a closing quote something other than the delimiter follows")
-	errLongRow    = fmt.Errorf("the row has more than %d bytes or %d lines", maxRowBytes, maxRowLines)
-)
-
-// splitRow splits a row as RFC 4180 has it: a field that begins with a quote
-// ends at the next single one, and two stand for one. It returns
-// errOpenQuote if the row may go on in the next line, and errAfterQuote for a
-// field such as "Full tank" 2, which looseRow reads.
-func splitRow(row string, delimiter byte) ([]string, error) { return split(row, delimiter, false) }
-
-// looseRow is splitRow for programs that write quotes within quotes as they
-// are: such a quote is text, and what follows it belongs to the field.
-func looseRow(row string, delimiter byte) ([]string, error) { return split(row, delimiter, true) }
-
-func split(row string, delimiter byte, loose bool) ([]string, error) {
-	var fields []string
-	for {
-		if len(fields) == maxColumns {
-			return nil, fmt.Errorf("the row has more than %d fields", maxColumns)
+// parse fills in the row's draft or error.
+func (r *Reader) parse(row *orderRow, source table.Row) {
+	reject := func(code, field string, err error) {
+		where := fmt.Sprintf("line %d", row.Line)
+		if name := r.mapping.Columns[field]; name != "" {
+			where += fmt.Sprintf(", column %.60q", name)
 		}
-		if !strings.HasPrefix(row, `"`) {
-			field, rest, more := strings.Cut(row, string(delimiter))
-			if strings.Contains(field, `"`) {
-				return nil, errors.New("a quote stands within a field that does not begin with one")
+		text := err.Error()
+		if code != "import_row" && source.Width > r.table.Width && !r.table.Workbook {
+			text += "; an unquoted delimiter may have shifted the cells"
+			row.completed = ""
+		}
+		row.Err = fault.New(code, where, text).WithHint(fault.Hint(err))
+		row.Draft = Draft{}
+	}
+	if source.Err == nil && !slices.Contains(r.options.Confirm, confirmColumns) {
+		source.Err = r.shifts.check(source)
+	}
+	if source.Err != nil {
+		reject("import_row", "", source.Err)
+		return
+	}
+	cells := source.Cells
+	if field, ok := r.garbledField(cells); ok {
+		reject("import_encoding", field, errors.New("a letter in it was lost to another encoding: write it again"))
+		return
+	}
+	cell := func(field string) string { return cleanText(r.cell(cells, field)) }
+	note := func(s string) {
+		if s != "" {
+			row.Notes = append(row.Notes, s)
+		}
+	}
+	d := &row.Draft
+	for _, step := range []struct {
+		code, field string
+		do          func(cell string) error
+	}{
+		{"import_vehicle", FieldVehicle, func(cell string) (err error) {
+			remark := ""
+			d.VIN, remark, err = r.vehicles.vehicle(cell)
+			if err != nil {
+				return err
 			}
-			fields = append(fields, field)
-			if !more {
-				return fields, nil
+			note(remark)
+			return r.signals.checkVIN(cells, d.VIN)
+		}},
+		// Before the time and value, for these say that the row is no reading at all.
+		{"import_word", FieldPurpose, r.word(FieldPurpose, &d.Purpose)},
+		{"import_word", FieldResult, r.word(FieldResult, &d.Result)},
+		{"import_word", FieldSource, r.word(FieldSource, &d.Source)},
+		{"import_time", FieldEventTime, func(cell string) error {
+			m, err := parseMoment(cell, &r.dates, r.options.Zone)
+			d.EventTime, d.FrozenTime, d.EventPrecision = m.text, m.frozen, m.precision
+			row.completed = m.text
+			note(m.note)
+			return err
+		}},
+		{"import_word", FieldUnit, r.whenRead(d, r.word(FieldUnit, &d.Unit))},
+		{"import_word", FieldUnit, r.whenRead(d, func(string) error { return r.signals.checkUnit(cells, d.Unit) })},
+		{"import_word", FieldPrecision, r.whenRead(d, r.word(FieldPrecision, &d.Precision))},
+		{"import_value", FieldValue, r.whenRead(d, func(cell string) (err error) {
+			remark := ""
+			if d.Value, remark, err = r.numbers.mileage(cell, d.Unit, &r.dates); err == nil {
+				note(remark)
+				err = d.checkSentinel(r.options.Confirm)
 			}
-			row = rest
-			continue
+			return err
+		})},
+	} {
+		if err := step.do(cell(step.field)); err != nil {
+			reject(step.code, step.field, err)
+			return
 		}
-		field, rest, err := cutQuoted(row[1:])
-		if err != nil {
-			return nil, err
+	}
+	for name := range strings.SplitSeq(r.cell(cells, FieldAttach), ";") {
+		if name = table.Trim(name); name != "" {
+			d.Files = append(d.Files, name)
 		}
-		after, next, more := strings.Cut(rest, string(delimiter))
-		if after != "" {
-			if !loose {
-				return nil, errAfterQuote
-			}
-			field += `"` + strings.TrimSuffix(after, `"`)
+	}
+	if r.mapping.orders() {
+		if field, err := r.order(&row.Row, cell, cells); err != nil {
+			reject("import_order", field, err)
+			return
 		}
-		fields = append(fields, field)
-		if !more {
-			return fields, nil
+		// Several orders of one arrival share its reading.
+		d.ID = StableID(r.options.Author, *d, 1)
+		return
+	}
+	key := d.key(r.options.Author)
+	r.seen[key]++
+	d.ID = StableID(r.options.Author, *d, int(r.seen[key]))
+}
+
+// whenRead leaves a step out for an odometer that was not read.
+func (r *Reader) whenRead(d *Draft, step func(string) error) func(string) error {
+	return func(cell string) error {
+		if d.Result != "read" {
+			return nil
 		}
-		row = next
+		return step(cell)
 	}
 }
 
-// cutQuoted returns what stands before the closing quote and after it.
-func cutQuoted(s string) (field, rest string, err error) {
-	var b strings.Builder
-	for {
-		i := strings.IndexByte(s, '"')
-		if i < 0 {
-			return "", "", errOpenQuote
-		}
-		b.WriteString(s[:i])
-		s = s[i+1:]
-		if !strings.HasPrefix(s, `"`) {
-			return b.String(), s, nil
-		}
-		b.WriteByte('"')
-		s = s[1:]
-	}
-}
-
-// tidy cuts off what can't be seen around a cell: blanks of all kinds, and what
-// fixed-width exports and web pages leave there.
-func tidy(cell string) string {
-	return strings.TrimFunc(cell, func(r rune) bool { return unicode.IsSpace(r) || r == 0 || r == '\u200b' || r == '\ufeff' })
-}
-
-// cleanText writes full-width letters and digits as everybody does.
-func cleanText(cell string) string {
-	if strings.ContainsFunc(cell, func(r rune) bool { return r >= utf8.RuneSelf }) {
-		return norm.NFC.String(width.Fold.String(cell))
-	}
-	return cell
-}
-
-// line is one line of a file without its end.
-type line struct {
-	text    string
-	number  int  // from 1
-	long    bool // it was over the cap; text is empty
-	noBreak bool // the file ended in it
-}
-
-// rows reads a file row by row. A quote that is never closed costs its own
-// line, not the rest of the file: the lines that were read ahead are put back.
-type rows struct {
-	in        *bufio.Reader
-	delimiter byte
-	columns   int    // of the header
-	back      []line // read ahead and put back, first first
-	number    int    // lines read from in
-}
-
-func newRows(in io.Reader) *rows { return &rows{in: bufio.NewReaderSize(in, maxRowBytes)} }
-
-// next returns the next line; io.EOF at the end, any other error of the
-// source as it is.
-func (r *rows) next() (line, error) {
-	if len(r.back) > 0 {
-		l := r.back[0]
-		r.back = r.back[1:]
-		return l, nil
-	}
-	r.number++
-	l := line{number: r.number}
-	part, err := r.in.ReadSlice('\n')
-	for errors.Is(err, bufio.ErrBufferFull) {
-		l.long = true
-		part, err = r.in.ReadSlice('\n')
-	}
-	switch {
-	case err == io.EOF && len(part) == 0 && !l.long:
-		return line{}, io.EOF
-	case err == io.EOF:
-		l.noBreak = true
-	case err != nil:
-		return line{}, err
-	}
-	if !l.long {
-		l.text = norm.NFC.String(string(bytes.TrimSuffix(bytes.TrimSuffix(part, []byte("\n")), []byte("\r"))))
-	}
-	return l, nil
-}
-
-// row returns the fields of the next row, trimmed, and its first line; why
-// says what is wrong with this row alone, err what ends the reading.
-func (r *rows) row() (fields []string, first line, why error, err error) {
-	first, err = r.next()
-	if err != nil {
-		return nil, first, nil, err
-	}
-	if first.long {
-		return nil, first, errLongRow, nil
-	}
-	fields, why = splitRow(first.text, r.delimiter)
-	if why == errAfterQuote {
-		if loose, err := looseRow(first.text, r.delimiter); err == nil && len(loose) == r.columns {
-			fields, why = loose, nil
-		}
-	}
-	if why == errOpenQuote {
-		if fields, why, err = r.goOn(&first); err != nil {
-			return nil, first, nil, err
-		}
-	}
-	for i, f := range fields {
-		fields[i] = tidy(f)
-	}
-	return fields, first, why, nil
-}
-
-// goOn reads the further lines of a row whose first line leaves a quote open.
-func (r *rows) goOn(first *line) (fields []string, why error, err error) {
-	text := first.text
-	var ahead []line
-	for {
-		l, err := r.next()
-		if err != nil && err != io.EOF {
-			return nil, nil, err
-		}
-		why = errOpenQuote
-		if err == nil {
-			ahead = append(ahead, l)
-			text += "\n" + l.text
-			if l.long || len(text) > maxRowBytes || len(ahead) >= maxRowLines {
-				why = errLongRow
-			} else if fields, why = splitRow(text, r.delimiter); why != errOpenQuote {
-				first.noBreak = l.noBreak
-				if why == nil && r.isOne(*first, l, fields) {
-					return fields, nil, nil
-				} else if why == nil {
-					why = fmt.Errorf("by its quotes the row goes on to line %d, but it does not look like one: is a quote not closed?", l.number)
+// word sets a field of few words from its column, constant or default.
+func (r *Reader) word(field string, to *string) func(string) error {
+	return func(cell string) error {
+		if !r.hasColumn(field) {
+			if *to = r.mapping.Constants[field]; *to == "" {
+				*to = defaults[field]
+				if field == FieldPurpose && r.mapping.orders() {
+					*to = "service_in"
 				}
-			} else {
-				continue
 			}
+			return nil
 		}
-		r.back = append(ahead, r.back...)
-		return nil, why, nil
+		if why := r.mapping.Refuse[field][strings.ToLower(cell)]; why != "" {
+			return errors.New(why)
+		}
+		c, ok := r.mapping.code(field, cell)
+		if !ok {
+			known := strings.Join(codes[field], ", ")
+			if field == FieldCurrency {
+				known = "codes such as EUR"
+			}
+			return fmt.Errorf("%.40q is not known here; known are %s", cell, known)
+		}
+		*to = c
+		return nil
 	}
-}
-
-// isOne reports whether the fields between two lines are those of one row. The
-// stray quotes of two rows would otherwise make one of them, with the vehicle of
-// the first and the mileage of the last, and swallow what stands between them.
-func (r *rows) isOne(first, last line, fields []string) bool {
-	whole := func(l line) bool { return strings.Count(l.text, string(r.delimiter)) == r.columns-1 }
-	return len(fields) >= r.columns && strings.Join(fields[r.columns:], "") == "" && !(whole(first) && whole(last))
 }

@@ -8,137 +8,196 @@ import (
 	"strings"
 	"time"
 	"unicode/utf8"
+
+	"github.com/milepost-log/milepost/internal/table"
 )
 
-// rewind begins anew, below the header if that is known.
-func (r *Reader) rewind() error {
-	if err := r.in.rewind(r.letters.skip); err != nil {
-		return fmt.Errorf("read the file again: %w", err)
-	}
-	r.rows = newRows(r.letters.text(r.in))
-	if r.table == nil {
-		return nil
-	}
-	for r.rows.number < r.line {
-		if _, err := r.rows.next(); err != nil {
-			return fmt.Errorf("read the file again: %w", err)
-		}
-	}
-	r.rows.delimiter, r.rows.columns = r.delimiter, len(r.header)
-	return nil
+// pass is the state of one pass over the rows.
+type pass struct {
+	rows      *table.Rows
+	previous  []string // cells of the previous work order row
+	continued bool     // the current row took its date from the previous one
+	// otherTable is set after a second header with different columns. It applies to every row below that header.
+	otherTable error
+	skipped    []skippedRow
 }
 
-// survey looks at all rows below the header.
+type skippedRow struct {
+	line   int
+	reason string
+}
+
+func (r *Reader) startPass() error {
+	rows, err := r.table.Rows()
+	r.pass = pass{rows: rows}
+	return err
+}
+
+// survey makes the first pass over the file.
 func (r *Reader) survey() error {
 	r.dates.given, r.dates.thisYear = r.mapping.Dates, time.Now().Year()
+	r.dates.epoch = epochColumn.Mentions(r.mapping.Columns[FieldEventTime])
 	r.numbers.given = map[string]byte{"comma": ',', "point": '.'}[r.mapping.Decimal]
-	r.rows.delimiter, r.rows.columns = r.delimiter, len(r.header)
-	beside := r.unread()
+	if err := r.startPass(); err != nil {
+		return err
+	}
 	for {
-		cells, first, why, err := r.next()
+		row, err := r.nextData()
 		if err == io.EOF {
-			r.before = nil
 			return nil
 		}
 		if err != nil {
 			return err
 		}
-		if why != nil || len(cells) < len(r.header) {
-			continue
+		if r.belongsToOrder(row) {
+			r.orders.expect(r.orderKey(row.Cells))
 		}
-		for _, f := range []string{FieldEventTime, FieldOpened} {
-			if s := r.cell(cells, f); s != "" {
-				day, _ := cutClock(s)
-				r.dates.see(day, first.number)
-			}
+		if err := r.signals.observe(row); err != nil {
+			return err
 		}
-		for _, f := range []string{FieldValue, FieldHours, FieldCost} {
-			for _, at := range r.places[f] {
-				r.numbers.see(cells[at], first.number, f == FieldValue)
-			}
-		}
-		for _, at := range beside {
-			r.numbers.seeBeside(cells[at], first.number)
-		}
-		if r.mapping.orders() {
-			r.orders.expect(r.orderKey(cells))
+		if row.Err == nil {
+			r.shifts.observe(row)
+			r.observeNotation(row)
 		}
 	}
 }
 
-// next returns the next row that is not blank, as far as the table goes.
-func (r *Reader) next() (cells []string, first line, why, err error) {
+// observeNotation collects evidence of the date order and the decimal mark.
+func (r *Reader) observeNotation(row table.Row) {
+	for _, field := range []string{FieldEventTime, FieldOpened} {
+		if s := r.cell(row.Cells, field); s != "" {
+			day, _ := cutClock(normaliseTime(cleanText(s)))
+			if m := r.dates.observe(day, row.Line); field == FieldEventTime && !m.certain() {
+				r.dates.trend.observe(r.cell(row.Cells, FieldVehicle), m, r.cell(row.Cells, FieldValue))
+			}
+		}
+	}
+	for _, field := range []string{FieldValue, FieldHours, FieldCost} {
+		for _, i := range r.columns[field] {
+			digits, _ := cutSymbol(row.Cells[i])
+			r.numbers.observe(digits, row.Line, field == FieldValue)
+		}
+	}
+	for _, i := range r.unmapped {
+		r.numbers.observeUnmapped(row.Cells[i], row.Line)
+	}
+}
+
+// nextData returns the next row that is not skipped, with at least as many cells as the header.
+func (r *Reader) nextData() (table.Row, error) {
 	for {
-		cells, first, why, err = r.rows.row()
-		if err == io.EOF {
-			return nil, first, nil, io.EOF
-		}
+		row, err := r.pass.rows.Next()
 		if err != nil {
-			return nil, first, nil, fmt.Errorf("read line %d: %w", r.rows.number, err)
+			return row, err
 		}
-		if name, ok := sectionOf(first.text); r.section != "" && ok {
-			r.leaveOut(fmt.Sprintf("line %d on: the section %q is not read", first.number, name))
-			return nil, first, nil, io.EOF
+		row.Cells = append(row.Cells, make([]string, max(0, len(r.header)-len(row.Cells)))...)
+		reason := r.notData(row)
+		if reason == "" && r.mapping.orders() && !r.isStrayText(row) {
+			r.fillDown(row.Cells)
 		}
-		if why == nil && strings.Join(cells, "") == "" || strings.HasPrefix(first.text, "```") {
-			continue
+		if r.pass.otherTable != nil {
+			row.Err = r.pass.otherTable
 		}
-		// Spreadsheets put empty cells behind the last column.
-		for len(cells) > len(r.header) && cells[len(cells)-1] == "" {
-			cells = cells[:len(cells)-1]
+		if reason == "" && row.Err == nil {
+			reason = r.noEvent(row.Cells)
 		}
-		if why == nil && len(cells) >= len(r.header) {
-			when := r.cell(cells, FieldEventTime)
-			if isTotal(cells, when) {
-				r.leaveOut(fmt.Sprintf("line %d adds the others up and is not read", first.number))
-				continue
-			}
-			if first.number == r.line+1 && isUnits(cells, when) {
-				r.leaveOut(fmt.Sprintf("line %d tells units and is not read", first.number))
-				continue
-			}
-			if r.mapping.orders() {
-				r.fillDown(cells)
-			}
+		if reason == "" {
+			return row, nil
 		}
-		return cells, first, why, nil
+		r.pass.skipped = append(r.pass.skipped, skippedRow{row.Line, reason})
 	}
 }
 
-// leaveOut notes what of the file is not read, once.
-func (r *Reader) leaveOut(what string) {
-	if !slices.Contains(r.notes, what) {
-		r.notes = append(r.notes, what)
+// notData returns the reason why a row belongs to the layout of a report rather than to its data, or "".
+func (r *Reader) notData(row table.Row) string {
+	isColumn := func(field string) bool {
+		name := r.header[r.columns[field][0]]
+		return slices.ContainsFunc(row.Cells, func(cell string) bool { return strings.EqualFold(cell, name) })
 	}
-}
-
-// cell returns a field's cell; what stands in several columns is one text.
-func (r *Reader) cell(cells []string, field string) string {
-	at := r.places[field]
-	switch len(at) {
-	case 0:
+	sameName := func(cell, name string) bool {
+		return folded(strings.TrimLeft(cell, "#")) == folded(strings.TrimLeft(name, "#"))
+	}
+	when := r.cell(row.Cells, FieldEventTime)
+	dated := hasDigit(when)
+	switch {
+	case !dated && slices.EqualFunc(row.Cells, r.header, sameName):
+		r.pass.otherTable = nil
+		return "the row repeats the header"
+	case strings.HasPrefix(row.Cells[0], "# ") && table.CountFilled(row.Cells) == 1:
+		return "the row is a comment"
+	case r.isTotal(row.Cells, when):
+		return "the row is a total or subtotal"
+	case dated || hasDigit(row.Text):
 		return ""
-	case 1:
-		return cells[at[0]]
+	case row.Line == r.table.Line+1 && row.Err == nil && (when == "" || unitOf(r.cell(row.Cells, FieldValue)) != ""):
+		r.signals.unitsRow = r.cell(row.Cells, FieldValue)
+		return "the row lists units"
+	case when != "" && (isColumn(FieldEventTime) || isColumn(FieldValue)):
+		r.pass.otherTable = fmt.Errorf("line %d starts a table with different columns: import it separately", row.Line)
 	}
-	var parts []string
-	for _, i := range at {
-		if cells[i] != "" {
-			parts = append(parts, cells[i])
-		}
-	}
-	return strings.Join(parts, " ")
+	return ""
 }
 
-// spoiled is what a letter becomes in the wrong encoding: a replacement
-// character, or UTF-8 read as a Western code page, as in RÃ©vision.
-var spoiled = regexp.MustCompile("\ufffd|[ÃÂ][\u0080-\u00bf€‚ƒ„…†‡ˆ‰Š‹ŒŽ‘’“”•–—˜™š›œžŸ]")
+// totalLabel recognises "Subtotal" and "Total for order 5101", but not the oil "Total Quartz 5W-30".
+var totalLabel = table.NewVocabulary(
+	"total totals subtotal subtotals sum summe zwischensumme gesamt gesamtsumme gesamtbetrag endsumme endbetrag "+
+		"auftragssumme rechnungssumme rechnungsbetrag ubertrag somme totaux totaal subtotaal totale subtotale "+
+		"suma soma summa razem celkem итого 合計 小計 合计 小计 due carried brought",
+	"sub grand sous order invoice job work repair ro wo page vehicle report running for of no nr net gross amount "+
+		"cost costs price parts labour labor incl inc including excl ex excluding vat tax balance forward to pay "+
+		"eur usd gbp chf netto brutto auftrag rechnung inkl mwst ht ttc facture commande general generale geral "+
+		"ordine fattura factura parziale parcial iva btw")
 
-// stray finds a cell with a letter that was lost to another encoding, here or
-// before.
-func (r *Reader) stray(cells []string) (field string, found bool) {
+// isTotal reports whether a row adds up other rows.
+func (r *Reader) isTotal(cells []string, when string) bool {
+	if when != "" && !hasDigit(when[:1]) && totalLabel.Mentions(when) {
+		return true
+	}
+	if work := r.cell(cells, FieldWorkType); work != "" {
+		if _, mapped := r.mapping.Words[FieldWorkType][strings.ToLower(work)]; mapped {
+			return false
+		}
+		order := r.cell(cells, FieldOrder)
+		if order != "" {
+			work = strings.ReplaceAll(work, order, "")
+		} else if r.pass.previous != nil {
+			work = strings.ReplaceAll(work, r.cell(r.pass.previous, FieldOrder), "")
+		}
+		return totalLabel.Matches(work) || totalLabel.Mentions(order)
+	}
+	if hasDigit(when) && !r.mapping.orders() {
+		return false // Total is also a chain of filling stations
+	}
+	return slices.ContainsFunc(cells, totalLabel.Matches) ||
+		totalLabel.Mentions(r.cell(cells, FieldOrder)+" "+r.cell(cells, FieldVehicle))
+}
+
+// missingValues are the ways in which loggers write that they have no value, in lower case.
+var missingValues = []string{"", "-", "--", "null", `\n`, "nan", "na", "n/a", "none", "nil", "unknown", "unavailable"}
+
+// noEvent returns the reason why a well-formed row has nothing to record, or "".
+func (r *Reader) noEvent(cells []string) string {
+	if r.signals.isCancelled(cells) {
+		return "the status column marks the order as cancelled or as a quotation"
+	}
+	if r.mapping.orders() || !slices.Contains(missingValues, strings.ToLower(r.cell(cells, FieldValue))) {
+		return ""
+	}
+	var source, result string
+	if r.word(FieldSource, &source)(r.cell(cells, FieldSource)) == nil && (source == "telematics" || source == "obd") &&
+		r.word(FieldResult, &result)(r.cell(cells, FieldResult)) == nil && result == "read" {
+		return "the device reported no mileage"
+	}
+	return ""
+}
+
+// mojibake matches a replacement character, or UTF-8 that was decoded as a Western code page, as in RÃ©vision.
+var mojibake = regexp.MustCompile("\ufffd|[ÃÂ][\u0080-\u00bf€‚ƒ„…†‡ˆ‰Š‹ŒŽ‘’“”•–—˜™š›œžŸ]")
+
+// garbledField returns a field whose text was damaged by a wrong encoding.
+func (r *Reader) garbledField(cells []string) (field string, found bool) {
 	for _, f := range fields {
-		if s := r.cell(cells, f); !utf8.ValidString(s) || spoiled.MatchString(s) {
+		if s := r.cell(cells, f); !isASCII(s) && (!utf8.ValidString(s) || mojibake.MatchString(s)) {
 			return f, true
 		}
 	}

@@ -1,11 +1,10 @@
 package importer
 
 import (
-	"bytes"
-	"io"
 	"time"
 
 	"github.com/milepost-log/milepost/certs/fault"
+	"github.com/milepost-log/milepost/internal/table"
 	"github.com/milepost-log/milepost/record"
 )
 
@@ -16,7 +15,7 @@ func When(s string, zone *time.Location) (text, precision string, err error) {
 	if text, precision, err = record.When(s, zone); err == nil {
 		return text, precision, nil
 	}
-	m, other := parseMoment(tidy(cleanText(s)), &dates{typed: true, thisYear: time.Now().Year()}, zone)
+	m, other := parseMoment(table.Trim(cleanText(s)), &dates{typed: true, thisYear: time.Now().Year()}, zone)
 	if other != nil {
 		return "", "", fault.New("time_form", "", other.Error()).WithHint("write it as 2026-05-04T10:12:00+02:00, 2026-05-04 10:12 or 2026-05-04")
 	}
@@ -26,17 +25,5 @@ func When(s string, zone *time.Location) (text, precision string, err error) {
 // Text returns what a program wrote in UTF-16 or a Western code page as UTF-8
 // without a mark. Code import_encoding.
 func Text(data []byte) ([]byte, error) {
-	in, err := newSource(bytes.NewReader(data))
-	if err != nil {
-		return nil, err
-	}
-	l, err := findLetters(in, "")
-	if err != nil {
-		return nil, err
-	}
-	if err := in.rewind(l.skip); err != nil {
-		return nil, err
-	}
-	l.oldMac = false // it is no table of lines
-	return io.ReadAll(l.text(in))
+	return table.Decode(data)
 }

@@ -59,7 +59,11 @@ func parseMoment(s string, d *dates, zone *time.Location) (moment, error) {
 	if s == "" {
 		return moment{}, errNoDate
 	}
-	text, rest := cutClock(s)
+	if d.epoch {
+		s = fromEpoch(s)
+	}
+	text, rest := cutClock(normaliseTime(s))
+	rest, abbreviation := cutAbbreviation(rest)
 	day, err := d.day(text)
 	if err != nil {
 		return moment{}, err
@@ -70,6 +74,11 @@ func parseMoment(s string, d *dates, zone *time.Location) (moment, error) {
 	if !dated {
 		if offset, err = m.parseClock(rest, &c); err != nil {
 			return moment{}, fmt.Errorf("%.40q is not understood: %w", s, err)
+		}
+	}
+	if offset == "" && abbreviation != "" {
+		if offset, err = abbreviatedOffset(abbreviation, c, zone); err != nil {
+			return moment{}, err
 		}
 	}
 	if offset == "" {

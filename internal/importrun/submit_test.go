@@ -1,4 +1,4 @@
-package bulk
+package importrun
 
 import (
 	"slices"
@@ -9,10 +9,10 @@ import (
 )
 
 // A request is bounded by the number of its notes and by their bytes.
-func TestFitting(t *testing.T) {
+func TestRequestSize(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct{ notes, each, want int }{{3, 650, 3}, {4000, 650, client.MaxNotes}, {500, record.MaxBytes, 34}} {
-		if got := len(fitting(slices.Repeat([][]byte{make([]byte, c.each)}, c.notes))); got != c.want {
+		if got := len(firstRequest(slices.Repeat([][]byte{make([]byte, c.each)}, c.notes))); got != c.want {
 			t.Errorf("of %d notes of %d bytes %d go, want %d", c.notes, c.each, got, c.want)
 		}
 	}

@@ -1,0 +1,83 @@
+package importer
+
+import (
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+
+	"golang.org/x/text/currency"
+)
+
+// currencySymbols lists the currencies for which each symbol, in upper case, may stand.
+var currencySymbols = map[string][]string{
+	"$": {"USD", "CAD", "AUD", "NZD", "MXN", "SGD", "HKD", "TWD", "ARS", "CLP", "COP", "UYU"},
+	"€": {"EUR"}, "EURO": {"EUR"}, "£": {"GBP", "EGP", "GIP"}, "¥": {"JPY", "CNY"}, "円": {"JPY"}, "元": {"CNY"},
+	"US$": {"USD"}, "C$": {"CAD"}, "CA$": {"CAD"}, "A$": {"AUD"}, "AU$": {"AUD"}, "NZ$": {"NZD"}, "MX$": {"MXN"},
+	"S$": {"SGD"}, "HK$": {"HKD"}, "R$": {"BRL"}, "R": {"ZAR"}, "RM": {"MYR"}, "RP": {"IDR"}, "RS": {"INR", "PKR", "LKR"},
+	"KR": {"SEK", "NOK", "DKK", "ISK"}, "FR": {"CHF"}, "SFR": {"CHF"}, "ZŁ": {"PLN"}, "KČ": {"CZK"}, "FT": {"HUF"},
+	"LEI": {"RON"}, "TL": {"TRY"}, "₺": {"TRY"}, "₹": {"INR"}, "₽": {"RUB"}, "₴": {"UAH"}, "₩": {"KRW"}, "₪": {"ILS"},
+	"฿": {"THB"}, "₱": {"PHP"},
+}
+
+// currencyInName finds the currency in a column name. It is limited to codes that are not also words.
+var currencyInName = regexp.MustCompile(
+	`(R|US|C|A|NZ)?\$|[€£¥]|\b(?i:EUR|USD|GBP|CHF|CAD|AUD|NZD|JPY|SEK|NOK|DKK|PLN|CZK|HUF|BRL|MXN|INR|ZAR)\b`)
+
+// isCurrency reports whether symbol is a currency symbol or an ISO 4217 code.
+func isCurrency(symbol string) bool {
+	_, err := currency.ParseISO(symbol)
+	return err == nil || currencySymbols[strings.ToUpper(symbol)] != nil
+}
+
+// symbolMatches reports whether a symbol or code, which may be empty, can stand for the currency with this code.
+func symbolMatches(symbol, code string) bool {
+	symbol = strings.ToUpper(symbol)
+	return symbol == "" || symbol == code || slices.Contains(currencySymbols[symbol], code)
+}
+
+// cutSymbol separates a number from the currency or unit around it. A credit, whether written as (75.00), 75.00-,
+// 75.00 CR or -$75.00, is returned with a leading minus. Text that has no such form is returned unchanged.
+func cutSymbol(cell string) (digits, symbol string) {
+	first, last := strings.IndexAny(cell, "0123456789"), strings.LastIndexAny(cell, "0123456789")
+	if first < 0 || first == 0 && last == len(cell)-1 {
+		return cell, ""
+	}
+	before, digits, after := cell[:first], cell[first:last+1], cell[last+1:]
+	if rest := strings.TrimRight(before, ".,"); rest != before && !strings.ContainsFunc(rest, isLetter) {
+		before, digits = rest, "0"+before[len(rest):]+digits // $.50
+	} else if rest != before {
+		return cell, "" // Fr.50 may be fifty francs or half a franc
+	}
+	if dash := wholeAmount.FindString(after); dash != "" {
+		digits, after = digits+dash[:1]+"00", after[len(dash):]
+	}
+	sign := ""
+	if strings.Contains(before, "(") && strings.Contains(after, ")") {
+		before, after = strings.Replace(before, "(", "-", 1), strings.Replace(after, ")", "", 1)
+	}
+	around := before + " " + after
+	if at := creditMark.FindStringIndex(around); at != nil {
+		sign, around = "-", around[:at[0]]+around[at[1]:]
+	}
+	return sign + digits, strings.TrimSuffix(strings.TrimSpace(around), ".")
+}
+
+var (
+	wholeAmount = regexp.MustCompile(`^[.,][-–—]+`) // as in 48,- or 48.–
+	creditMark  = regexp.MustCompile(`[-−–]|\bCR$`)
+)
+
+// amount parses a cost in hundredths. Its symbol is compared with the currency separately.
+func (f *numbers) amount(cell string) (int64, error) {
+	digits, symbol := cutSymbol(cell)
+	if symbol != "" && !isCurrency(symbol) {
+		return 0, fmt.Errorf("%.40q is not an amount", cell)
+	}
+	// No currency with a symbol has three decimals, so $1,310 has a thousands separator.
+	if n, err := readNumber(digits); err == nil && n.ambiguous && n.mark == ',' && f.decimal() == 0 &&
+		strings.ContainsAny(symbol, "$£¥₹") {
+		digits = strings.Replace(digits, ",", "", 1)
+	}
+	return f.hundredths(digits)
+}

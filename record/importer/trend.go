@@ -1,0 +1,60 @@
+package importer
+
+import (
+	"cmp"
+	"strconv"
+	"strings"
+)
+
+// trend determines the date order from the mileage when no date has a day above 12. In the right order, later
+// dates have higher mileages.
+type trend struct {
+	previous  map[string]datedMileage // last row of each vehicle
+	decreases [len(dateOrders)]int    // pairs of rows that show a decrease, for each date order
+}
+
+type datedMileage struct {
+	date    meanings
+	mileage int
+}
+
+// maxTrendVehicles limits memory. A sample is enough to determine the order.
+const maxTrendVehicles = 10_000
+
+func (t *trend) observe(vehicle string, m meanings, cell string) {
+	n, err := readNumber(cell)
+	if n.ambiguous {
+		n.whole += n.decimals
+	}
+	mileage, _ := strconv.Atoi(n.whole)
+	previous, known := t.previous[vehicle]
+	if err != nil || !known && len(t.previous) >= maxTrendVehicles {
+		return
+	}
+	for i := range m {
+		if known && m[i].compare(previous.date[i])*cmp.Compare(mileage, previous.mileage) < 0 {
+			t.decreases[i]++
+		}
+	}
+	if t.previous == nil {
+		t.previous = map[string]datedMileage{}
+	}
+	t.previous[strings.Clone(vehicle)] = datedMileage{m, mileage}
+}
+
+// choose returns the candidate order without any decrease, provided that every other candidate has at least two.
+// One decrease could be a typo or a rollback.
+func (t *trend) choose(candidates []int) (order int, ok bool) {
+	plausible := 0
+	for _, i := range candidates {
+		if t.decreases[i] < 2 {
+			order = i
+			plausible++
+		}
+	}
+	return order, len(candidates) > 1 && plausible == 1 && t.decreases[order] == 0
+}
+
+func (d date) compare(other date) int {
+	return cmp.Or(cmp.Compare(d.year, other.year), cmp.Compare(d.month, other.month), cmp.Compare(d.day, other.day))
+}
