@@ -3,6 +3,7 @@ package desk
 import (
 	"github.com/milepost-log/milepost/internal/desk/attachments"
 	"github.com/milepost-log/milepost/internal/desk/auth"
+	"github.com/milepost-log/milepost/internal/desk/casework"
 	"github.com/milepost-log/milepost/internal/desk/customers"
 	"github.com/milepost-log/milepost/internal/desk/jobs"
 	"github.com/milepost-log/milepost/internal/desk/logclient"
@@ -27,6 +28,7 @@ type Services struct {
 	Customers *customers.Service
 	Vehicles  *vehicles.Service
 	Visits    *visits.Service
+	Cases     *casework.Service
 	Status    *status.Service
 }
 
@@ -56,5 +58,9 @@ func (d *Desk) buildServices(logOrigin string) {
 	d.Visits = &visits.Service{
 		DB: d.DB, Log: d.Log, Model: d.Model, Submit: d.Submit, Attachments: d.Attachments, Customers: d.Customers,
 	}
+	d.Cases = casework.New(casework.Config{
+		DB: d.DB, Log: d.Log, Model: d.Model, Submit: d.Submit, Attachments: d.Attachments, Visits: d.Visits,
+		AccountName: d.Auth.Name,
+	})
 	d.Status = status.New(status.Config{DB: d.DB, Jobs: d.Jobs, Log: d.Log, Cluster: d.cfg.Cluster})
 }

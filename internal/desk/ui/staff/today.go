@@ -7,6 +7,7 @@ import (
 
 	"github.com/milepost-log/milepost/internal/desk/auth"
 	"github.com/milepost-log/milepost/internal/desk/authz"
+	"github.com/milepost-log/milepost/internal/desk/casework"
 	"github.com/milepost-log/milepost/internal/desk/i18n"
 	"github.com/milepost-log/milepost/internal/desk/submit"
 	"github.com/milepost-log/milepost/internal/desk/ui"
@@ -17,6 +18,7 @@ import (
 type TodayPages struct {
 	Auth   *auth.Service
 	Visits *visits.Service
+	Cases  *casework.Service
 	Submit *submit.Service
 	Now    func() time.Time
 }
@@ -32,8 +34,9 @@ func (p *TodayPages) Routes() []ui.Route {
 
 // todayView is the data of today.html.
 type todayView struct {
-	Now   time.Time
-	Setup auth.Setup
+	Now    time.Time
+	Setup  auth.Setup
+	Agenda agendaView
 
 	InWorkshop, VisitDrafts, FormDrafts, Pending, Refused workList
 
@@ -72,6 +75,11 @@ func (p *TodayPages) show(r *ui.Request) (err error) {
 	}
 	if err := p.addBacklog(r, &view); err != nil {
 		return err
+	}
+	if r.Principal.Can(authz.ViewCases) {
+		if view.Agenda, err = loadAgenda(r, p.Cases, byUrgency); err != nil {
+			return err
+		}
 	}
 	if view.CanCheckIn {
 		if err := p.addVisits(r, &view); err != nil {
