@@ -19,6 +19,9 @@ import (
 	"github.com/milepost-log/milepost/record"
 )
 
+// heicHeader is enough of a HEIC photo to identify its type.
+const heicHeader = "\x00\x00\x00\x18ftypheic\x00\x00\x00\x00mif1heic"
+
 func wantRecords(t *testing.T, log *desktest.Log, vin string, types ...string) []*record.Record {
 	t.Helper()
 	records := log.Records(vin)
@@ -217,7 +220,7 @@ func TestVisitFiles(t *testing.T) {
 	invoice := path + "/papers/" + ada.Attach(form, pdf).HTML
 	ada.Attach(form, pdf) // a repeated upload adds nothing
 	photo := path + "/papers/" + ada.Attach(form, desktest.GeotaggedJPEG(t)).HTML
-	ada.Attach(form, []byte("\x00\x00\x00\x18ftypheic\x00\x00\x00\x00mif1heic")).WantStatus(http.StatusOK)
+	ada.Attach(form, []byte(heicHeader)).WantStatus(http.StatusOK)
 	ada.SaveVisit(form).Shows("3 files have not been sent").Lacks("attached")
 	ada.Post(path+"/close", nil).Shows("has changed")
 	mechanic.Try(invoice).WantStatus(http.StatusForbidden)
