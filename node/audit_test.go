@@ -76,22 +76,22 @@ func TestAuditNamesDamage(t *testing.T) {
 			alter(t, p, "histories", key[:], func(v []byte) []byte { return otherFirst(v, leaf) })
 		}), nil, []string{"entry 0 of the history of " + vehicle + " is wrong in tree.db"}},
 		{"a member", in("tree.db", func(p string) { flipAll(t, p, []byte("Garage de Lyon")) }), nil,
-			[]string{"what tree.db says of member/dealer.example/lyon is not what the ledger gives"}},
+			[]string{"the state of member/dealer.example/lyon does not match the ledger"}},
 		{"a member that nobody admitted", in("tree.db", func(p string) {
 			alter(t, p, "state", []byte("authority/member/dealer.example/oslo"), func([]byte) []byte { return []byte("{}") })
-		}), nil, []string{"what tree.db says of member/dealer.example/oslo is not in the ledger"}},
+		}), nil, []string{"the state of member/dealer.example/oslo in tree.db has no source in the ledger"}},
 		{"a case", in("tree.db", func(p string) { flipAll(t, p, []byte(`"reason":"digit_typo"`)) }), nil,
-			[]string{"what tree.db says of case/" + vehicle + "/", "is not what the ledger gives"}},
+			[]string{"the state of case/" + vehicle + "/", "does not match the ledger"}},
 		{"what a case says of a record", in("tree.db", func(p string) { flipAll(t, p, []byte(`","open":"`)) }), nil,
-			[]string{"what tree.db says of target/" + vehicle + "/", "is not what the ledger gives"}},
+			[]string{"the state of target/" + vehicle + "/", "does not match the ledger"}},
 		{"a head that was cosigned", in("heads.db", func(p string) {
 			alter(t, p, "cosigned", nil, func(v []byte) []byte { v[0] ^= 1; return v })
-		}), nil, []string{"a head that this node cosigned at size ", ", the ledger gives "}},
-		{"the newest head with a quorum", in("heads.db", func(p string) {
+		}), nil, []string{"a checkpoint that this node cosigned at size ", ", the ledger gives "}},
+		{"the published checkpoint", in("heads.db", func(p string) {
 			alter(t, p, "published", []byte("newest"), func(v []byte) []byte {
 				return bytes.Replace(v, []byte(fmt.Sprintf("\n%d\n", size)), []byte(fmt.Sprintf("\n%d\n", size-1)), 1)
 			})
-		}), nil, []string{fmt.Sprintf("the newest head with a quorum at size %d has root ", size-1)}},
+		}), nil, []string{fmt.Sprintf("the published checkpoint at size %d has root ", size-1)}},
 		{"all heads", in("heads.db", func(p string) { must(t, os.Remove(p)) }), nil, []string{"heads.db is missing"}},
 	} {
 		t.Run(s.name, func(t *testing.T) {

@@ -5,11 +5,9 @@ import (
 	"github.com/milepost-log/milepost/node/heads"
 )
 
-// liveBackup begins a backup of this running node. The order makes it
-// consistent without stopping anything: a head is cosigned only after the
-// tree has reached it, and the tree takes only what the ledger holds. So the
-// head comes first, then heads.db, then the tree, then the ledger, and each is
-// covered by the next.
+// liveBackup snapshots the running node. It captures the checkpoint, heads.db, the tree and the ledger, in that
+// order. Each of these only ever refers to data already in the next, so the backup is consistent without stopping
+// the node.
 func (n *Node) liveBackup() (*datadir.Source, error) {
 	if err := n.scrubber.Err(); err != nil {
 		return nil, err
@@ -18,8 +16,8 @@ func (n *Node) liveBackup() (*datadir.Source, error) {
 	if err := n.heads.View(func(h *heads.Head) error { b.Checkpoint = h.Note; return nil }); err != nil {
 		return nil, err
 	}
-	// Who asks may be a program that knows no journal. A backup matters more than
-	// that where the disk is nearly full.
+	// Flush the journal, which the previous version cannot read. If the disk is nearly full, back up without
+	// flushing.
 	if n.disk.Err() == nil {
 		resume, err := n.state.Flush()
 		defer resume()

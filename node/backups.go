@@ -16,31 +16,29 @@ import (
 	"github.com/milepost-log/milepost/node/datadir"
 )
 
-// BackupPlan says which backups a node makes by itself. Each is checked, and the
-// oldest goes once the newest is in place.
+// BackupPlan configures automatic backups. An old backup is deleted only after a new one has been verified.
 type BackupPlan struct {
-	Dir   string        // "" for none
-	Every time.Duration // counted from the newest one there, also after a restart
+	Dir   string        // empty to disable them
+	Every time.Duration // interval since the newest backup in Dir, which survives restarts
 	Keep  int
 
 	Documents bool // include this node's documents
 }
 
-// Backups take no more than half of the time of a disk: after each piece they
-// rest for as long as it took. Pieces are synced one by one, for else the
-// system would write out all at once, and keep the ledger waiting.
+// A backup uses at most half of the disk's time, by pausing after each chunk for as long as the chunk took. Each
+// chunk is synced separately, because one large flush would delay ledger writes.
 const (
-	backupPiece = 4 << 20 // bytes
+	backupChunk = 4 << 20 // bytes
 	backupRetry = 10 * time.Minute
-	backupFirst = 10 * time.Second // until a new log has something to back up
+	backupFirst = 10 * time.Second // retry interval while a new log has no checkpoint
 )
 
 // keepBackups makes backups until ctx ends.
 func (n *Node) keepBackups(ctx context.Context, plan BackupPlan) {
 	newest := prometheus.NewGauge(prometheus.GaugeOpts{
-		Name: "milepost_backup_timestamp_seconds", Help: "When the newest backup that this node has made by itself was begun, seconds since 1970 UTC; 0 if there is none."})
+		Name: "milepost_backup_timestamp_seconds", Help: "Start of the latest automatic backup, in seconds since 1970 UTC; 0 if there is none."})
 	failed := prometheus.NewGauge(prometheus.GaugeOpts{
-		Name: "milepost_backup_failed", Help: "1 if the last backup that was due could not be made, 0 if not."})
+		Name: "milepost_backup_failed", Help: "1 if the latest automatic backup failed, otherwise 0."})
 	n.metrics.Registry.MustRegister(newest, failed)
 	datadir.DropPartial(plan.Dir, n.id)
 	for {
@@ -74,12 +72,12 @@ func (n *Node) keepBackups(ctx context.Context, plan BackupPlan) {
 	}
 }
 
-// backUp makes one backup, and deletes those that are too many.
+// backUp makes one backup and deletes those beyond the retention count.
 func (n *Node) backUp(ctx context.Context, plan BackupPlan) error {
 	if err := durable.MkdirAll(plan.Dir, 0o700); err != nil {
-		return fault.New("file", plan.Dir, "the directory of backups cannot be made").Because(err)
+		return fault.New("file", plan.Dir, "cannot create the backup directory").Because(err)
 	}
-	if err := n.roomForBackup(plan); err != nil {
+	if err := n.checkBackupSpace(plan); err != nil {
 		return err
 	}
 	begun, last := n.now(), time.Now()
@@ -92,12 +90,12 @@ func (n *Node) backUp(ctx context.Context, plan BackupPlan) error {
 	m, err := datadir.Backup(ctx, datadir.BackupOptions{
 		Cluster: n.cluster, ID: n.id, Dir: datadir.KeptDir(plan.Dir, n.id, begun), Now: n.now, Stream: n.streamBackup, Progress: rest,
 		Documents: plan.Documents, Passphrase: func() ([]byte, error) { return n.keys.Passphrase(), nil },
-		Wrap: func(w io.Writer) io.Writer { return &gentleWriter{w: w, rest: func() { rest(0, 0) }} },
+		Wrap: func(w io.Writer) io.Writer { return &throttledWriter{w: w, rest: func() { rest(0, 0) }} },
 	})
 	if err != nil {
 		return err
 	}
-	n.log.Info("a backup was made", "size", m.TreeSize)
+	n.log.Info("backup completed", "size", m.TreeSize)
 	kept, err := datadir.KeptBackups(plan.Dir, n.id)
 	for i := max(plan.Keep, 1); err == nil && i < len(kept); i++ {
 		err = kept[i].Remove()
@@ -108,10 +106,9 @@ func (n *Node) backUp(ctx context.Context, plan BackupPlan) error {
 	return nil
 }
 
-// roomForBackup refuses a backup after which the node could have too little room
-// itself, for the two may share a disk. Older backups are left: they may be the
-// last ones.
-func (n *Node) roomForBackup(plan BackupPlan) error {
+// checkBackupSpace refuses a backup that could leave the node short of space, since they may share a disk. It never
+// deletes older backups to make space.
+func (n *Node) checkBackupSpace(plan BackupPlan) error {
 	dir := plan.Dir
 	free, size, err := n.disk.SpaceAt(dir)
 	need := n.disk.Usage().Used + n.disk.Reserve()
@@ -119,16 +116,16 @@ func (n *Node) roomForBackup(plan BackupPlan) error {
 		need += uint64(n.papers.Size())
 	}
 	if err != nil || size == 0 || free >= need {
-		return nil // where it can't be told, the copy finds out
+		return nil // if the free space is unknown, attempt the backup
 	}
 	return fault.New("disk_full", dir, fmt.Sprintf("a backup needs %d MiB there, and %d are free", need>>20, free>>20)).
-		WithHint("make room there, keep fewer backups (--backup-keep), or put them on another disk")
+		WithHint("free some space, keep fewer backups (--backup-keep), or use another disk")
 }
 
-// streamBackup hands the data of this node to take, as GET /v1/backup does.
+// streamBackup passes the same stream as GET /v1/backup to take.
 func (n *Node) streamBackup(take func(io.Reader) error) error {
 	if !n.backingUp.CompareAndSwap(false, true) {
-		return fault.New("backup_busy", "", "another backup of this node is under way").WithHint("wait until it is done")
+		return fault.New("backup_busy", "", "another backup of this node is in progress").WithHint("wait until it is done")
 	}
 	defer n.backingUp.Store(false)
 	b, err := n.liveBackup()
@@ -139,8 +136,7 @@ func (n *Node) streamBackup(take func(io.Reader) error) error {
 		return err
 	}
 	r, w := io.Pipe()
-	// The databases can't be closed while they are read: a disk for backups that
-	// hangs must not hold that up.
+	// The databases cannot close during a backup, so a hung backup disk must not block shutdown.
 	defer context.AfterFunc(n.life.Context(), func() { w.CloseWithError(api.ErrStopping) })()
 	read := make(chan struct{})
 	if !n.life.Go(func() {
@@ -157,16 +153,16 @@ func (n *Node) streamBackup(take func(io.Reader) error) error {
 	return err
 }
 
-// gentleWriter syncs and rests after each piece.
-type gentleWriter struct {
+// throttledWriter syncs and pauses after each chunk.
+type throttledWriter struct {
 	w    io.Writer
 	n    int
 	rest func()
 }
 
-func (g *gentleWriter) Write(p []byte) (int, error) {
+func (g *throttledWriter) Write(p []byte) (int, error) {
 	n, err := g.w.Write(p)
-	if g.n += n; err == nil && g.n >= backupPiece {
+	if g.n += n; err == nil && g.n >= backupChunk {
 		g.n = 0
 		if f, ok := g.w.(interface{ Sync() error }); ok {
 			err = f.Sync()

@@ -127,7 +127,7 @@ func TestForgedTransition(t *testing.T) {
 	rep, err := datadir.Audit(t.Context(), c.Cluster.Cluster.DataPath("lyon"), datadir.AuditOptions{Policy: c.policy(), Now: time.Now()})
 	must(t, err)
 	wrong := strings.Join(rep.Wrong, "\n")
-	if rep.FirstLeaf == nil || *rep.FirstLeaf != size || !strings.Contains(wrong, "may not stand in the log") || !strings.Contains(wrong, "may not submit case.withdrawn/1") {
+	if rep.FirstLeaf == nil || *rep.FirstLeaf != size || !strings.Contains(wrong, "is not allowed on the log") || !strings.Contains(wrong, "may not submit case.withdrawn/1") {
 		t.Errorf("the audit of %d leaves finds: %s", size, wrong)
 	}
 	c.StopNode("turin")

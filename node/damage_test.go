@@ -29,7 +29,7 @@ func stoppedNode(t *testing.T, c *testCluster) (dir string, note []byte, leaf ui
 		c.ack("turin", c.reading(car, 30_000), note) // one of them is there already
 	}
 	size, _ := c.agree()
-	c.eventually("lyon having the newest head with a quorum", func() bool {
+	c.eventually("lyon having the published checkpoint", func() bool {
 		return strings.Contains(string(c.published("lyon")), fmt.Sprintf("\n%d\n", size))
 	})
 	dir = t.TempDir()
@@ -71,18 +71,18 @@ func TestCheckNamesDamage(t *testing.T) {
 		says       []string
 	}{
 		{"a byte of a record", "raft.db", func(p string) { flipAll(t, p, []byte(r.Text[40:])) },
-			[]string{"node lyon, raft.db", fmt.Sprintf("leaf %d,", leaf), verify.Hex(hash), "position 0 of ledger entry", "do not have the leaf hash"}},
+			[]string{"node lyon, raft.db", fmt.Sprintf("leaf %d,", leaf), verify.Hex(hash), "position 0 of ledger entry", "the record does not match its leaf hash in the tree"}},
 		{"a leaf hash", "tree.db", func(p string) { flipAll(t, p, hash[:]) },
-			[]string{"node lyon, tree.db", fmt.Sprintf("leaf %d,", leaf), "odometer.reading/1 by dealer.example/lyon", r.ID, "not under the tree's own root"}},
+			[]string{"node lyon, tree.db", fmt.Sprintf("leaf %d,", leaf), "odometer.reading/1 by dealer.example/lyon", r.ID, "is not included in the tree's root"}},
 		{"an id", "tree.db", func(p string) { flipAll(t, p, r.UUID[:]) }, []string{fmt.Sprintf("leaf %d,", leaf), "index of ids"}},
 		{"the name of a history", "tree.db", func(p string) { flipAll(t, p, key[:]) }, []string{"node lyon, tree.db", "histor"}},
-		{"the authority", "tree.db", func(p string) { flipAll(t, p, []byte("Garage de Lyon")) }, []string{"tree.db", "member/dealer.example/lyon is not what the ledger gives"}},
+		{"the authority", "tree.db", func(p string) { flipAll(t, p, []byte("Garage de Lyon")) }, []string{"tree.db", "member/dealer.example/lyon does not match the ledger"}},
 		{"a case", "tree.db", func(p string) { flipAll(t, p, []byte(`"reason":"digit_typo"`)) },
-			[]string{"tree.db", "what it says of case/" + r.Subject("vehicle"), "is not what the ledger gives"}},
+			[]string{"tree.db", "the state of case/" + r.Subject("vehicle"), "does not match the ledger"}},
 		{"what a case says of a record", "tree.db", func(p string) { flipAll(t, p, []byte(`","open":"`)) },
-			[]string{"tree.db", "what it says of target/" + r.Subject("vehicle"), "is not what the ledger gives"}},
+			[]string{"tree.db", "the state of target/" + r.Subject("vehicle"), "does not match the ledger"}},
 		{"the term of its place in the ledger", "tree.db", func(p string) { flipAll(t, p, place) },
-			[]string{"tree.db", fmt.Sprintf("it has taken ledger entry %d of term", applied)}},
+			[]string{"tree.db", fmt.Sprintf("the tree applied ledger entry %d of term", applied)}},
 		{"a file cut short", "tree.db", func(p string) { must(t, os.Truncate(p, 8192)) }, []string{"tree.db"}},
 		{"a missing file", "heads.db", func(p string) { must(t, os.Remove(p)) }, []string{"heads.db", "missing"}},
 		{"no database", "raft.db", func(p string) { must(t, os.WriteFile(p, []byte("raft"), 0o600)) }, []string{"raft.db"}},

@@ -23,9 +23,8 @@ import (
 // documentsDir is where a node stores documents, within its data directory.
 const documentsDir = "documents"
 
-// roomForRecords is how many times the room that records need must be free for a
-// node to take documents: these stop first.
-const roomForRecords = 4
+// documentSpaceFactor multiplies the free space required for records, so that a filling disk stops documents first.
+const documentSpaceFactor = 4
 
 func (n *Node) openDocuments(cfg Config) error {
 	var noKey error
@@ -33,14 +32,14 @@ func (n *Node) openDocuments(cfg Config) error {
 	if err != nil {
 		n.log.Warn("document storage is disabled: the key is unavailable", "err", err)
 		key = new(keyfile.Key)
-		noKey = fault.New("no_document_key", "", "node "+n.id+" can't keep or open documents: its key for them can't be had").
-			WithHint("ask another node; this one's operator finds the reason in its log")
+		noKey = fault.New("no_document_key", "", "node "+n.id+" cannot store or open documents: its documents key is unavailable").
+			WithHint("use another node; this node's diagnostic log gives the reason")
 	}
-	s, err := documents.Open(documents.Config{Dir: filepath.Join(n.dir, documentsDir), Key: key.Seed, Share: cfg.DocumentShare, Room: n.roomForDocument, NoKey: noKey})
+	s, err := documents.Open(documents.Config{Dir: filepath.Join(n.dir, documentsDir), Key: key.Seed, Share: cfg.DocumentShare, Room: n.checkDocumentSpace, NoKey: noKey})
 	if err != nil {
 		return err
 	}
-	n.papers = documents.NewCopies(documents.Copies{Store: s, ID: n.id, Nodes: n.keepers, Find: n.findDocument, Log: n.log, Settle: cfg.settle})
+	n.papers = documents.NewCopies(documents.Copies{Store: s, ID: n.id, Nodes: n.documentPeers, Find: n.findDocument, Log: n.log, Settle: cfg.settle})
 	return nil
 }
 
@@ -49,7 +48,7 @@ func (n *Node) openDocuments(cfg Config) error {
 func (n *Node) forgetDocuments() {
 	if n.papers != nil {
 		if err := n.papers.EraseTransferred(); err != nil {
-			n.log.Error("the documents of a removed node can't be deleted", "err", err)
+			n.log.Error("cannot delete the documents of the removed node", "err", err)
 		}
 	}
 	dir := filepath.Join(n.dir, documentsDir)
@@ -74,8 +73,8 @@ func (n *Node) documentWarnings() (warnings []client.ErrorBody) {
 	return warnings
 }
 
-// documentsKey reads the key that wraps those of the documents, or makes it. It gets
-// the passphrase of the node's other keys, if they have one.
+// documentsKey reads or creates the key that wraps the documents' keys. It uses the same passphrase as the node's
+// other keys.
 func (n *Node) documentsKey() (*keyfile.Key, error) {
 	path := n.cluster.KeyPath("node/"+n.id, keyfile.UseDocuments)
 	k, err := keyfile.ReadKeyFile(path, func() ([]byte, error) { return n.keys.Passphrase(), nil })
@@ -88,18 +87,17 @@ func (n *Node) documentsKey() (*keyfile.Key, error) {
 	return k, k.WriteFile(path, n.keys.Passphrase())
 }
 
-// roomForDocument says why there is no room for so many bytes; nil if there is.
-func (n *Node) roomForDocument(size int64) error {
-	if d := n.disk.Usage(); d.Least > 0 && d.Free < roomForRecords*d.Least+uint64(size) {
-		return fault.New("disk_full", "", fmt.Sprintf("%d MiB are free on the disk of node %s, which takes documents while there are %d", d.Free>>20, n.id, roomForRecords*d.Least>>20)).
-			WithHint("free space there, or hand the document in at another node")
+// checkDocumentSpace fails if storing size bytes would leave too little free space.
+func (n *Node) checkDocumentSpace(size int64) error {
+	if d := n.disk.Usage(); d.Least > 0 && d.Free < documentSpaceFactor*d.Least+uint64(size) {
+		return fault.New("disk_full", "", fmt.Sprintf("%d MiB are free on the disk of node %s, which needs %d MiB to accept documents", d.Free>>20, n.id, documentSpaceFactor*d.Least>>20)).
+			WithHint("free some disk space, or upload the document to another node")
 	}
 	return nil
 }
 
-// keepers are the nodes that may keep copies of documents: the member that runs
-// this one, and the others.
-func (n *Node) keepers() (member string, others []documents.Peer) {
+// documentPeers returns this node's member, and the peers that can store copies.
+func (n *Node) documentPeers() (member string, others []documents.Peer) {
 	nodes, seen := n.NodesNow(), n.peers.Statuses()
 	for _, l := range n.peers.Links() {
 		if v := nodes[l.ID]; v != nil {
@@ -117,7 +115,7 @@ func (n *Node) keepers() (member string, others []documents.Peer) {
 func (n *Node) findDocument(name documents.Name) (d *documents.Document, size uint64, err error) {
 	leaf, err := hex.DecodeString(name.Leaf)
 	if err != nil || len(leaf) != 32 {
-		return nil, 0, fault.New("no_record", "", "this is no leaf hash")
+		return nil, 0, fault.New("no_record", "", "invalid leaf hash")
 	}
 	err = n.heads.View(func(h *heads.Head) error {
 		index, ok, err := h.View.Find([32]byte(leaf))
@@ -125,7 +123,7 @@ func (n *Node) findDocument(name documents.Name) (d *documents.Document, size ui
 			return err
 		}
 		if !ok {
-			return fault.New("no_record", "", "no record of this leaf hash is in the tree")
+			return fault.New("no_record", "", "the log has no record with this leaf hash")
 		}
 		note, err := h.View.Leaf(index)
 		if err != nil {

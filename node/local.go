@@ -13,9 +13,8 @@ import (
 	"github.com/milepost-log/milepost/verify"
 )
 
-// Submit takes record notes as POST /v1/records does, from within the
-// process and at the leader only (code no_leader elsewhere). At most 2,000
-// notes, each of which has its own outcome in the answer.
+// Submit is the in-process equivalent of POST /v1/records for up to 2,000 notes. It fails with no_leader unless this
+// node leads. The response has an outcome for each note.
 func (n *Node) Submit(ctx context.Context, notes ...[]byte) (*client.SubmitAnswer, error) {
 	switch {
 	case len(notes) == 0 || len(notes) > client.MaxNotes:
@@ -28,13 +27,11 @@ func (n *Node) Submit(ctx context.Context, notes ...[]byte) (*client.SubmitAnswe
 	return n.api.Submit(ctx, "node "+n.id, notes)
 }
 
-// SigCheck returns the check of record signatures that nodes make, with a
-// cache of its own. It accepts exactly what certs.VerifyEd25519 accepts.
+// SigCheck returns the signature verifier that nodes use, with a new cache. It accepts exactly the same signatures
+// as certs.VerifyEd25519.
 func SigCheck() verify.SigCheck { return fsm.NewSigCache().Verify }
 
-// SubmitEach takes record notes as POST /v1/records does at this node, whether
-// it leads or sends them on, from within the process. Each of the 1 to 2,000
-// has its own outcome in the answer, also a single one.
+// SubmitEach is like Submit, but forwards the notes if this node is not the leader.
 func (n *Node) SubmitEach(ctx context.Context, notes ...[]byte) (*client.SubmitAnswer, error) {
 	if len(notes) == 0 || len(notes) > client.MaxNotes {
 		return nil, fault.New("request_form", "", "1 to 2,000 records are expected")
@@ -44,17 +41,16 @@ func (n *Node) SubmitEach(ctx context.Context, notes ...[]byte) (*client.SubmitA
 	return n.api.Accept(ctx, "node "+n.id, notes)
 }
 
-// PutDocument takes a document of a record of this node's member as PUT
-// /v1/records/{hash}/documents/{digest} does, from within the process.
+// PutDocument uploads a document in-process. The record's author must be this node's member.
 func (n *Node) PutDocument(ctx context.Context, leaf, digest string, key record.CommitmentKey, _ int64, content io.Reader, size uint64) (*client.HandedInAnswer, error) {
 	if err := n.WaitPublished(ctx, size, api.ErrLate); err != nil {
 		return nil, err
 	}
-	member, _ := n.keepers()
+	member, _ := n.documentPeers()
 	return n.api.HandIn(ctx, member, leaf, digest, key, content)
 }
 
-// Hashes are the leaf hashes of a history, oldest first, as this node has it.
+// Hashes returns the leaf hashes in this node's copy of a history, oldest first.
 func (n *Node) Hashes(subject string) (hashes []string, err error) {
 	err = n.heads.View(func(h *heads.Head) error {
 		entries, err := h.View.History(subject)
@@ -66,8 +62,7 @@ func (n *Node) Hashes(subject string) (hashes []string, err error) {
 	return hashes, err
 }
 
-// Receipt is the receipt of a record by its leaf hash, a C2SP tlog-proof, as
-// GET /v1/records/{hash}/receipt gives it.
+// Receipt returns the C2SP tlog-proof of the record with a leaf hash.
 func (n *Node) Receipt(_ context.Context, leafHash string) (text []byte, err error) {
 	err = n.api.WithLeafOf(leafHash, func(h *heads.Head, index uint64) error {
 		text, err = api.Receipt(h.View, index, h.Note)

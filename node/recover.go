@@ -10,16 +10,16 @@ import (
 	"github.com/milepost-log/milepost/node/datadir"
 )
 
-// mayRun refuses a data directory that another log has gone on from, and the
-// seed of such a log that has nothing to begin with.
+// mayRun refuses to start on a data directory that has been recovered into a successor log, or as a successor's seed
+// node without data.
 func (n *Node) mayRun() error {
 	if err := datadir.RefuseRecovered(n.dir, ""); err != nil || n.predecessor == nil || n.id != n.founding.Genesis.Body.Get("seed").Str {
 		return err
 	}
 	_, err := os.Stat(filepath.Join(n.dir, datadir.LedgerFile))
 	if errors.Is(err, fs.ErrNotExist) {
-		return fault.New("seed_empty", n.dir, "the log begins on this node, and it has nothing to begin with").
-			WithHint("bring over what is left of the log before: `milepost node recover`; once the log has begun, a node that lost its data comes back under a new id")
+		return fault.New("seed_empty", n.dir, "this node is the seed of the recovered log, but it has no data").
+			WithHint("import the previous log with `milepost node recover`; if the new log has already started, register this node again under a new ID")
 	}
 	return err
 }

@@ -10,32 +10,31 @@ import (
 	"github.com/milepost-log/milepost/verify/cases"
 )
 
-// Read classes that the rules give to types.
+// Read classes, which the rules assign to record types.
 const (
 	ClassVehicle  = "V" // the vehicle's history
 	ClassWorkshop = "W" // trouble codes, warranty, part orders
 	ClassAccess   = "A" // grants, reads, issued reports
 )
 
-// Reader is who asks to read, as the connection shows it. The zero Reader is
-// nobody.
+// Reader is the authenticated sender of a read request. The zero Reader is anonymous.
 type Reader struct {
 	Node   *Node   // a node of the cluster
-	Member *Member // whose TLS key it is
-	Actor  string  // that this key is bound to; "" for the member's own systems
-	Secret []byte  // of the link of a grant
-	Over   bool    // it is no member on this day: see At
+	Member *Member // owner of the TLS key
+	Actor  string  // person to whom the key is bound; empty for the member's own systems
+	Secret []byte  // secret of a grant's link
+	Over   bool    // the membership is not valid today; set by At
 }
 
-// At returns the reader as of a time: before its membership begins, and once
-// it has ended, a member reads nothing but what it wrote itself.
+// At evaluates the reader's membership at a time. Outside its membership period, a member may read only its own
+// records.
 func (r Reader) At(now time.Time) Reader {
 	r.Over = r.Member != nil && !r.Member.on(now)
 	return r
 }
 
-// ReaderByPin returns who has a TLS key: a node, a member that is not
-// suspended, or nobody. It points into the authority's state.
+// ReaderByPin returns the owner of a TLS key: a node, a member that is not suspended, or the zero Reader. The result
+// points into the authority's state.
 func (a *Authority) ReaderByPin(pin string) Reader {
 	r := Reader{Node: a.NodeByPin(pin)}
 	if m, k := a.memberKey(pin); m != nil {
@@ -44,11 +43,9 @@ func (a *Authority) ReaderByPin(pin string) Reader {
 	return r
 }
 
-// MayRead decides whether a reader may see the contents of a record about a
-// vehicle: of a type, in some histories, that happened on a day (YYYY-MM-DD,
-// in the offset of its event time). now is the node's clock. by is the grant that allows it,
-// nil if the reader needs none. Where the vehicle's history has records that
-// the reader may not see, it gets their leaf hashes.
+// MayRead decides whether a reader may see the content of a vehicle's record, given its type, its histories and its
+// event day (YYYY-MM-DD, in the event's own offset). now is the node's clock. by is the grant that gives access, or
+// nil if the reader needs none.
 func (a *Authority) MayRead(r Reader, v *Vehicle, typ string, histories []string, day string, now time.Time) (by *Grant, err error) {
 	r = r.At(now)
 	classes, moved := a.classesIn(typ, histories)
@@ -60,15 +57,14 @@ func (a *Authority) MayRead(r Reader, v *Vehicle, typ string, histories []string
 	return v.granted(r, now, func(g *Grant) bool { return a.covers(r, g, typ, classes, moved, day) })
 }
 
-// covers reports whether a grant opens records of a type and day to a reader; classes
-// and moved are those of classesIn.
+// covers reports whether a grant's scope includes a record type and day. classes and moved come from classesIn.
 func (a *Authority) covers(r Reader, g *Grant, typ string, classes []string, moved bool, day string) bool {
 	named := g.Types == nil || contains(g.Types, typ) && (!moved || a.opens(g, classes[0]))
 	return named && r.mayUse(g, classes...) && (g.From == "" || day >= g.From) && (g.To == "" || day <= g.To)
 }
 
-// MaySee decides about one record as MayRead does, and shows a member also what
-// it wrote itself, and what a case is about that it is a party to or may decide.
+// MaySee is like MayRead, but also lets a member see its own records and the records of cases in which it is a party
+// or the decider.
 func (a *Authority) MaySee(r Reader, v *Vehicle, rec *record.Record, now time.Time) (by *Grant, err error) {
 	if a.hasPart(r, v, rec, now) {
 		return nil, nil
@@ -76,7 +72,7 @@ func (a *Authority) MaySee(r Reader, v *Vehicle, rec *record.Record, now time.Ti
 	return a.MayRead(r, v, rec.Type, rec.Subjects, rec.EventTime.Format(time.DateOnly), now)
 }
 
-// hasPart reports whether a reader wrote a record, or handles a case that it concerns.
+// hasPart reports whether a reader wrote a record or handles a case that involves the record.
 func (a *Authority) hasPart(r Reader, v *Vehicle, rec *record.Record, now time.Time) bool {
 	m := r.Member
 	return m != nil && m.Suspended == nil && (r.insider() && rec.Author == m.Name || r.handlesCases() && m.on(now) && a.concerns(m, v, rec, now))
@@ -150,8 +146,8 @@ func (a *Authority) MayHaveDocuments(r Reader, v *Vehicle, rec *record.Record, s
 	return by, nil
 }
 
-// MayOpen decides whether a reader may see that there are records at all in a
-// vehicle's history of a read class: some of them, or their leaf hashes.
+// MayOpen decides whether a reader may open a vehicle's history of a read class. Individual records may still be
+// withheld.
 func (a *Authority) MayOpen(r Reader, v *Vehicle, class string, now time.Time) (by *Grant, err error) {
 	r = r.At(now)
 	if a.ownRight(r, v, class, now) || class != ClassAccess && v.allBy(r.member()) && r.insider() {
@@ -160,8 +156,8 @@ func (a *Authority) MayOpen(r Reader, v *Vehicle, class string, now time.Time) (
 	return v.granted(r, now, func(g *Grant) bool { return a.opens(g, class) && r.mayUse(g, class) })
 }
 
-// Right says why a reader needs no grant for a vehicle's own history, in the
-// words of access.read: work, maker, decision, audit or node; "" if it does.
+// Right returns the reader's own right to a vehicle history, as logged in access.read: work, maker, decision, audit
+// or node. It is empty if the reader needs a grant.
 func (a *Authority) Right(r Reader, v *Vehicle, now time.Time) string {
 	if r.Node != nil {
 		return "node"
@@ -184,26 +180,24 @@ func (a *Authority) Right(r Reader, v *Vehicle, now time.Time) string {
 	return ""
 }
 
-// MayReadAll decides about entry bundles, which hold whatever is in the log.
+// MayReadAll decides whether a reader may fetch entry bundles, which contain the whole log.
 func MayReadAll(r Reader) error {
 	if r.Node != nil || r.member() != nil && r.insider() && contains(r.Member.Kinds, "AUD") {
 		return nil
 	}
-	return fault.New("no_access", "", "the log as a whole is for auditors")
+	return fault.New("no_access", "", "only auditors may read the whole log")
 }
 
-// MayReadMembers decides about the histories that every member reads: those
-// of members, of governance, of campaigns and notices.
+// MayReadMembers decides whether a reader may see the member, governance, campaign and notice histories.
 func MayReadMembers(r Reader) error {
 	if r.Node != nil || r.member() != nil {
 		return nil
 	}
-	return fault.New("no_access", "", "this is for members")
+	return fault.New("no_access", "", "only current members may read this history")
 }
 
-// classesIn are the read classes of a record. What serves every kind of case
-// is read as the history that it stands in: moved says that this is another
-// than its type's.
+// classesIn returns a record's read classes. A type that can appear in several histories takes the class of the
+// history that contains the record. moved reports that this is not the type's default history.
 func (a *Authority) classesIn(typ string, histories []string) (classes []string, moved bool) {
 	def := record.Lookup(typ)
 	if def == nil || len(def.Or) == 0 || len(histories) == 0 {
@@ -216,7 +210,7 @@ func (a *Authority) classesIn(typ string, histories []string) (classes []string,
 	return []string{record.ClassOf(class)}, true
 }
 
-// readClasses are those that the rules give to a type, or else its definition.
+// readClasses returns a type's read classes from the rules, falling back to its definition.
 func (a *Authority) readClasses(typ string) []string {
 	if classes := a.Governance.Rules.Read[typ]; classes != nil {
 		return classes
@@ -227,8 +221,8 @@ func (a *Authority) readClasses(typ string) []string {
 	return nil
 }
 
-// member is the reader's member unless it is over, or suspended, which a
-// Reader that is older than the suspension may be.
+// member returns the reader's member, or nil if the membership is invalid or has been suspended since the Reader was
+// created.
 func (r Reader) member() *Member {
 	if r.Member == nil || r.Over || r.Member.Suspended != nil {
 		return nil
@@ -236,44 +230,41 @@ func (r Reader) member() *Member {
 	return r.Member
 }
 
-// Insider reports whether the reader speaks for its member: no customer does, and
-// no financier.
+// Insider reports whether the reader acts for its member. Customers and financiers do not.
 func (r Reader) Insider() bool { return r.Member != nil && r.insider() }
 
 // Customer reports whether the reader's key is bound to a person who has no role other than customer. Such a reader
 // inherits none of the member's rights to vehicles, and needs a link for each vehicle.
 func (r Reader) Customer() bool { return r.Member != nil && !r.handlesCases() }
 
-// insider reports whether the reader acts for the firm: it is one of its own
-// systems, or an actor with another role than that of a customer or financier.
+// insider reports whether the reader is one of the member's own systems, or has a role other than customer or
+// financier.
 func (r Reader) insider() bool {
 	return r.acts(func(role string) bool { return role != "customer" && role != "financier" })
 }
 
-// handlesCases reports whether the reader acts for the firm in its cases.
-// Financiers do: they pay what was approved.
+// handlesCases reports whether the reader acts for the member in cases. This includes financiers, who pay approved
+// claims.
 func (r Reader) handlesCases() bool {
 	return r.acts(func(role string) bool { return role != "customer" })
 }
 
-// acts reports whether the reader is one of its member's own systems, or an
-// actor with a role that does.
+// acts reports whether the reader is one of the member's own systems, or has a role that satisfies does.
 func (r Reader) acts(does func(role string) bool) bool {
 	return r.Actor == "" || slices.ContainsFunc(r.Member.Roles[r.Actor], does)
 }
 
-// mayUse reports whether a grant opens read classes to the reader. To customers
-// and financiers a grant of their member opens the vehicle's own history only.
+// mayUse reports whether the reader may use a grant for the read classes. A grant to the member gives its financiers
+// only the vehicle history.
 func (r Reader) mayUse(g *Grant, classes ...string) bool {
 	return g.Member == "" || r.insider() || contains(classes, ClassVehicle)
 }
 
-// ownRight reports whether a reader needs no grant for a read class. That a
-// member opened a case, approved or announced something, or granted access,
-// gives it none: else it could let itself in.
+// ownRight reports whether a reader may read a class without a grant. Opening a case, approving, announcing or
+// granting gives no such right, because a member could otherwise admit itself.
 func (a *Authority) ownRight(r Reader, v *Vehicle, class string, now time.Time) bool {
 	if r.Node != nil {
-		return true // it holds all of it anyway
+		return true // a node stores the whole log anyway
 	}
 	m := r.member()
 	if m == nil {

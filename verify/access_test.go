@@ -236,7 +236,7 @@ func TestARevokedGrant(t *testing.T) {
 	wants(t, err, "grant_revoked", "the grant was revoked")
 	v.Grants = nil // that of another vehicle
 	_, err = a.auth.MayRead(link, v, "odometer.reading/1", nil, "2026-05-04", a.now())
-	wants(t, err, "no_access", "no grant on this vehicle")
+	wants(t, err, "no_access", "this reader has neither a grant nor a right of its own to this vehicle")
 }
 
 // The rules say which class a type has; where they are silent its definition
@@ -251,14 +251,14 @@ func TestTheClassOfAType(t *testing.T) {
 	}
 	wants(t, read("service.visit/1"), "", "")
 	a.auth.Governance.Rules.Read["service.visit/1"] = []string{"W"}
-	wants(t, read("service.visit/1"), "no_access", "no grant on this vehicle")
+	wants(t, read("service.visit/1"), "no_access", "this reader has neither a grant nor a right of its own to this vehicle")
 	a.auth.Governance.Rules.Read["service.visit/1"] = []string{"W", "V"}
 	wants(t, read("service.visit/1"), "", "")
 	delete(a.auth.Governance.Rules.Read, "service.visit/1")
 	wants(t, read("service.visit/1"), "", "")
 	delete(a.auth.Governance.Rules.Read, "access.granted/1")
-	wants(t, read("access.granted/1"), "no_access", "no grant on this vehicle")
-	wants(t, read("vehicle.painted/1"), "no_access", "no grant on this vehicle")
+	wants(t, read("access.granted/1"), "no_access", "this reader has neither a grant nor a right of its own to this vehicle")
+	wants(t, read("vehicle.painted/1"), "no_access", "this reader has neither a grant nor a right of its own to this vehicle")
 }
 
 // What serves every kind of case is read as the history that it stands in;

@@ -7,26 +7,25 @@ import (
 	"slices"
 )
 
-// Erasure is a document that was erased, and which nodes have confirmed that they
-// keep no copy.
+// Erasure describes an erased document and the nodes' confirmations of its deletion.
 type Erasure struct {
 	Record    string           `json:"record"` // leaf hash, hex
-	Digest    string           `json:"digest"` // that the record has of it, hex; "" if the file does not show that record
+	Digest    string           `json:"digest"` // the document's digest, hex; empty if the file does not reveal it
 	By        string           `json:"by"`
 	Basis     string           `json:"basis"`
 	Time      int64            `json:"time"`      // log time, ms
 	Confirmed map[string]int64 `json:"confirmed"` // by node: log time, ms
-	Missing   []string         `json:"missing"`   // nodes of the log that have not, sorted
+	Missing   []string         `json:"missing"`   // nodes that have not confirmed, sorted
 }
 
-// Erasures lists the erasures in a file, in the order of the log. Missing are nodes as
-// of the end of the file.
+// Erasures lists the erasures in a proof file in log order. Missing refers to the nodes registered at the end of the
+// file.
 func (r *Report) Erasures() (all []Erasure) {
 	seen := map[string]*Erasure{}
 	results := slices.Clone(r.Results)
 	slices.SortFunc(results, func(a, b Result) int { return int(int64(a.Index) - int64(b.Index)) })
 	var order []string
-	personal := map[string]Result{} // by the record that they are about, if it is not shown
+	personal := map[string]Result{} // personal.erased records whose target is withheld, by target
 	shown := map[string]Result{}    // by leaf hash
 	add := func(digest string, by Result) {
 		b := by.Record.Body
@@ -49,11 +48,11 @@ func (r *Report) Erasures() (all []Erasure) {
 		case e.Record.Type == "personal.erased/1":
 			about := shown[of].Record
 			switch {
-			case !slices.Contains(r.Governance.Rules.Types, "document.erased/1"): // nodes keep no values
+			case !slices.Contains(r.Governance.Rules.Types, "document.erased/1"): // nodes store no values under these rules
 			case about == nil:
 				personal[of] = e
 				add("", e)
-			case about.Author == e.Record.Author: // another's erases only what that one kept
+			case about.Author == e.Record.Author: // another member's record covers only that member's own copy
 				for _, c := range about.Commitments() {
 					if sum, err := base64.StdEncoding.DecodeString(c.Commitment); err == nil && slices.Contains(b.Get("fields").Strings(), c.Field) {
 						add(hex.EncodeToString(sum), e)
@@ -64,7 +63,7 @@ func (r *Report) Erasures() (all []Erasure) {
 		case node == "":
 			add(digest, e)
 		default:
-			if by, ok := personal[of]; ok && seen[of+digest] == nil { // the confirmation tells the digest
+			if by, ok := personal[of]; ok && seen[of+digest] == nil { // the confirmation reveals the digest
 				delete(seen, of)
 				order = slices.DeleteFunc(order, func(key string) bool { return key == of })
 				add(digest, by)

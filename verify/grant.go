@@ -13,24 +13,24 @@ import (
 	"github.com/milepost-log/milepost/record"
 )
 
-// Grant is what an access.granted says, and what became of it.
+// Grant holds the terms of an access.granted record and its current state.
 type Grant struct {
 	Hash    string   `json:"hash"`                    // leaf hash of the record, hex
-	Author  string   `json:"author"`                  // member that granted
-	Member  string   `json:"member,omitempty"`        // grantee, or
+	Author  string   `json:"author"`                  // granting member
+	Member  string   `json:"member,omitempty"`        // grantee; empty for a link
 	Secret  string   `json:"secret_sha256,omitempty"` // SHA-256 of the secret of a link, hex
-	Purpose string   `json:"purpose,omitempty"`       // what for
-	Basis   string   `json:"basis,omitempty"`         // what the right to grant rests on
-	Types   []string `json:"types,omitempty"`         // nil for all
-	From    string   `json:"from,omitempty"`          // first day of event times, YYYY-MM-DD
-	To      string   `json:"to,omitempty"`            // last day
+	Purpose string   `json:"purpose,omitempty"`       // why the grantee reads
+	Basis   string   `json:"basis,omitempty"`         // justification for granting
+	Types   []string `json:"types,omitempty"`         // record types covered; nil for all
+	From    string   `json:"from,omitempty"`          // first event day covered, YYYY-MM-DD
+	To      string   `json:"to,omitempty"`            // last event day covered
 	Expires int64    `json:"expires"`                 // ms since 1970 UTC
 	Revoked bool     `json:"revoked,omitempty"`
-	Sold    string   `json:"sold,omitempty"`  // leaf hash of the record by which another owner ended it, hex
+	Sold    string   `json:"sold,omitempty"`  // leaf hash of the change of owner that ended the grant
 	Index   uint64   `json:"index,omitempty"` // log index, if it is known
 }
 
-// GrantOf reads an access.granted that Check and CheckReference let through.
+// GrantOf parses an access.granted record that has passed Check and CheckReference.
 func GrantOf(r *record.Record) Grant {
 	b := r.Body
 	expires, _ := record.ParseUTC(b.Get("expires").Str)
@@ -41,36 +41,34 @@ func GrantOf(r *record.Record) Grant {
 	}
 }
 
-// OfOwner reports whether a grant rests on who owned the vehicle when it was
-// made: it is an owner's or a buyer's, or given for ownership papers.
+// OfOwner reports whether a grant ends with the current ownership: it is for an owner or buyer, or is based on
+// ownership documents.
 func (g *Grant) OfOwner() bool {
 	return g.Basis == "ownership_papers" || g.Purpose == "ownership" || g.Purpose == "purchase"
 }
 
-// readsFor are the kinds of member that read for a purpose. For any other one,
-// such as to buy or to own a car, a member of any kind may read.
-var readsFor = map[string]string{"insurance": "INS", "fleet": "FLT", "finance": "FIN", "court": "ARB"}
+// kindForPurpose maps a grant's purpose to the kind of member that it requires. Other purposes suit any member.
+var kindForPurpose = map[string]string{"insurance": "INS", "fleet": "FLT", "finance": "FIN", "court": "ARB"}
 
-// PurposeFits reports whether the purpose of a grant, as `milepost access
-// grant` writes it, is one that a member of some kinds can have.
+// PurposeFits reports whether a member of the given kinds may use a grant with this purpose.
 func PurposeFits(purpose string, kinds []string) bool {
-	kind := readsFor[purpose]
+	kind := kindForPurpose[purpose]
 	return kind == "" || contains(kinds, kind)
 }
 
-// granted looks for a grant to the reader that is in force and covers what is
-// asked for. Without one it says what the nearest lacks.
+// granted finds a grant to the reader that is in force and satisfies covers. Otherwise it explains why the reader's
+// latest grant does not apply.
 func (v *Vehicle) granted(r Reader, now time.Time, covers func(*Grant) bool) (*Grant, error) {
-	err := fault.New("no_access", "", "no grant on this vehicle is for this reader, and it has no right of its own").
-		WithHint("whoever has the vehicle there can grant access: milepost access grant")
+	err := fault.New("no_access", "", "this reader has neither a grant nor a right of its own to this vehicle").
+		WithHint("a dealer or the manufacturer can grant access with `milepost access grant`")
 	if r.Customer() {
 		err = fault.New("no_access", "", "a customer's key needs a grant for each vehicle").
 			WithHint("ask the dealer for a link (`milepost access grant VIN --link --for owner`) and pass its secret with --grant")
 	}
 	if r.Over {
-		err = fault.New("no_access", "", fmt.Sprintf("%s is a member from %s to %s: it reads only what it wrote", r.Member.Name, r.Member.ValidFrom, orOpen(r.Member.ValidTo)))
+		err = fault.New("no_access", "", fmt.Sprintf("%s is a member from %s to %s; outside that period it may read only its own records", r.Member.Name, r.Member.ValidFrom, orOpen(r.Member.ValidTo)))
 	}
-	for i := len(v.Grants) - 1; i >= 0; i-- { // the newest says best why not
+	for i := len(v.Grants) - 1; i >= 0; i-- { // newest first, for the most relevant error
 		g := &v.Grants[i]
 		if !g.isFor(r) {
 			continue
@@ -80,11 +78,11 @@ func (v *Vehicle) granted(r Reader, now time.Time, covers func(*Grant) bool) (*G
 		case g.Revoked:
 			why = fault.New("grant_revoked", "", "the grant was revoked")
 		case g.Sold != "":
-			why = fault.New("grant_revoked", "", "the vehicle has another owner since: that ended the grant")
+			why = fault.New("grant_revoked", "", "the grant ended when the vehicle changed owner")
 		case !now.Before(time.UnixMilli(g.Expires)):
 			why = fault.New("grant_expired", "", "the grant expired at "+FormatLogTime(g.Expires))
 		case g.Member != "" && !PurposeFits(g.Purpose, r.Member.Kinds):
-			why = fault.New("grant_scope", "", fmt.Sprintf("the grant is for %s, which %s (%s) can't read for", g.Purpose, g.Member, strings.Join(r.Member.Kinds, ", ")))
+			why = fault.New("grant_scope", "", fmt.Sprintf("the grant's purpose is %s, which does not apply to %s (%s)", g.Purpose, g.Member, strings.Join(r.Member.Kinds, ", ")))
 		case !covers(g):
 			why = fault.New("grant_scope", "", "the grant is for other records of this vehicle")
 		default:
@@ -97,7 +95,8 @@ func (v *Vehicle) granted(r Reader, now time.Time, covers func(*Grant) bool) (*G
 	return nil, err
 }
 
-// isFor reports whether a grant is a reader's.
+// isFor reports whether the reader is the grantee or has the link. A member's grant to itself never applies, and a
+// grant to a member does not extend to its customers.
 func (g *Grant) isFor(r Reader) bool {
 	if m := r.member(); m != nil && g.Member == m.Name && g.Author != m.Name && !r.Customer() {
 		return true
@@ -109,7 +108,7 @@ func (g *Grant) isFor(r Reader) bool {
 	return subtle.ConstantTimeCompare([]byte(hex.EncodeToString(sum[:])), []byte(g.Secret)) == 1
 }
 
-// opens reports whether a grant is for records of a read class.
+// opens reports whether a grant covers any type in a read class.
 func (a *Authority) opens(g *Grant, class string) bool {
 	return g.Types == nil || slices.ContainsFunc(g.Types, func(t string) bool { return contains(a.readClasses(t), class) })
 }

@@ -20,37 +20,37 @@ func accessCommand() *cli.Command {
 		table += fmt.Sprintf("  %-8s %s; basis %s\n", r.Who, record.ScopeWords(r.Scope(&known)), r.Basis)
 	}
 	return &cli.Command{
-		Name: "access", Usage: "let somebody read a vehicle's history, see who may and who did, and end it",
+		Name: "access", Usage: "grant, list and revoke access to a vehicle's history",
 		Subcommands: []*cli.Command{
 			{
-				Name: "grant", Usage: "let a member, or whoever has a link, read a vehicle's history for a time", ArgsUsage: "[LABEL=VIN|VIN]...",
-				Description: "For dealers and manufacturers, once they have seen by what right it is asked for. --for chooses what is opened:\n" + table +
-					"With --link the secret is made here and printed once, in the command that the reader runs and in the link that a phone\n" +
-					"opens; the log gets only its SHA-256. Whoever has it may read until the grant ends, and each use is on the log:\n" +
+				Name: "grant", Usage: "give a member or the holder of a link temporary access to a vehicle's history", ArgsUsage: "[LABEL=VIN|VIN]...",
+				Description: "For dealers and manufacturers. Check the requester's entitlement first. --for selects the scope:\n" + table +
+					"--link generates a secret and prints it once, as a command and as a link for a phone. The log stores only\n" +
+					"its SHA-256. Anyone with the secret can read until the grant ends. To see each use, run\n" +
 					"`milepost access list VIN`.\n" +
-					"For single types or years there is `milepost record new access.granted`.",
+					"To grant individual record types or years, use `milepost record new access.granted`.",
 				Flags: clientFlags(keyFlag, actorFlag, vehiclesFlag, webFlag,
 					&cli.StringFlag{Name: "to", Usage: "the `MEMBER` that may read"},
-					&cli.BoolFlag{Name: "link", Usage: "somebody without an account may read: whoever has the secret that is printed"},
-					&cli.StringFlag{Name: "for", Usage: "`WHOM` it is for: " + access.ReaderNames()},
-					&cli.IntFlag{Name: "days", Value: 30, Usage: "for how many `DAYS`"},
-					&cli.StringFlag{Name: "basis", Usage: "the `BASIS` of the right to grant, where it is not what --for says: " + record.Lookup("access.granted/1").Field("basis").Words()},
-					&cli.StringFlag{Name: "documents", Usage: "the `PAPERS` that you have seen, such as registration,identity; needed with the basis ownership_papers"},
-					&cli.BoolFlag{Name: "open-documents", Usage: "they may also open the photos, reports and invoices of your own records"}),
+					&cli.BoolFlag{Name: "link", Usage: "create a secret link for someone without an account"},
+					&cli.StringFlag{Name: "for", Usage: "the kind of `READER`: " + access.ReaderNames()},
+					&cli.IntFlag{Name: "days", Value: 30, Usage: "duration of the grant in `DAYS`"},
+					&cli.StringFlag{Name: "basis", Usage: "the `BASIS` for the grant, if not the default for --for: " + record.Lookup("access.granted/1").Field("basis").Words()},
+					&cli.StringFlag{Name: "documents", Usage: "the `DOCUMENTS` that you checked, such as registration,identity; required for the basis ownership_papers"},
+					&cli.BoolFlag{Name: "open-documents", Usage: "also share the photos, reports and invoices of your own records"}),
 				Action: grantAccess,
 			},
 			{
-				Name: "list", Usage: "list who may read a vehicle's history, for what and until when, and who did", ArgsUsage: "VIN",
-				Description: "For the vehicle's dealers, its manufacturer and auditors; others by a grant that opens this. Who worked at the\n" +
-					"vehicle, its manufacturer, auditors and who decides a case about it need no grant: these are told once a member\n" +
-					"and day, a few seconds after they read. An owner lists with --grant and the secret of an owner's link.\n" +
-					"This is a node's word; `milepost prove VIN --with access` gives a proof.",
+				Name: "list", Usage: "list a vehicle's grants and logged reads", ArgsUsage: "VIN",
+				Description: "For the vehicle's dealers, its manufacturer and auditors. An owner passes the secret of an owner's link\n" +
+					"with --grant. Reads that need no grant are logged once per member and day, within a few seconds.\n" +
+					"Grants, links and sales from a dealer that never had the vehicle are marked.\n" +
+					"The list is not a proof; use `milepost prove VIN --with access` for one.",
 				Flags: clientFlags(grantFlag, jsonFlag), Action: listAccess,
 			},
 			{
-				Name: "revoke", Usage: "end a grant before its time", ArgsUsage: "VIN GRANT",
-				Description: "GRANT is its leaf hash, as it was printed; who may see `milepost access list VIN` needs only the first 8 digits.\n" +
-					"Who granted ends it, or a manufacturer. What was read before stays read.",
+				Name: "revoke", Usage: "end a grant before it expires", ArgsUsage: "VIN GRANT",
+				Description: "GRANT is the grant's leaf hash. If you may run `milepost access list VIN`, the first 8 digits are enough.\n" +
+					"The granting member or a manufacturer may revoke it. The reader retains anything already downloaded.",
 				Flags: clientFlags(keyFlag, actorFlag), Action: revokeAccess,
 			},
 		},

@@ -24,8 +24,7 @@ import (
 	"github.com/milepost-log/milepost/verify/fleet"
 )
 
-// maxGrantDays is how long a grant is at most: a contract's time, and no slip
-// of the keyboard.
+// maxGrantDays is long enough for any contract and short enough to catch typos.
 const maxGrantDays = 3660
 
 func grantAccess(c *cli.Context) error {
@@ -33,7 +32,7 @@ func grantAccess(c *cli.Context) error {
 	if err != nil {
 		return err
 	}
-	who, body, err := grantAsked(c)
+	who, body, err := parseGrantFlags(c)
 	if err != nil {
 		return err
 	}
@@ -46,14 +45,14 @@ func grantAccess(c *cli.Context) error {
 		return err
 	}
 	s := out.session
-	// The secret stays here until the log has its digest.
+	// The secret is not printed until the log has its digest.
 	grantee, secret := jcs.Field{Name: "member", Value: jcs.Text(c.String("to"))}, ""
 	if c.Bool("link") {
 		var key [32]byte
 		rand.Read(key[:]) // never fails
 		sum := sha256.Sum256(key[:])
 		grantee, secret = jcs.Field{Name: "secret_sha256", Value: jcs.Text(hex.EncodeToString(sum[:]))}, base64.StdEncoding.EncodeToString(key[:])
-	} else if err := s.mayGet(c, who, c.String("to")); err != nil {
+	} else if err := s.checkGrantee(c, who, c.String("to")); err != nil {
 		return err
 	}
 	proof, err := s.client.GovernanceProof(c.Context)
@@ -70,7 +69,7 @@ func grantAccess(c *cli.Context) error {
 		return err
 	}
 	var notes [][]byte
-	var named []string // the vehicles of the notes
+	var named []string // the VIN for each note
 	var rest error
 	for _, v := range vehicles {
 		note, err := n.grant(c, out, v.VIN, body)
@@ -88,16 +87,15 @@ func grantAccess(c *cli.Context) error {
 	return cmp.Or(out.sendGrants(c, named, notes, who, body, secret, website), rest)
 }
 
-// mayGet makes sure that the log has a member of a name, of a kind that reads
-// for this: the nodes would show it nothing otherwise.
-func (s *session) mayGet(c *cli.Context, who *access.Reader, member string) error {
+// checkGrantee verifies that the member exists and would be able to use the grant.
+func (s *session) checkGrantee(c *cli.Context, who *access.Reader, member string) error {
 	var m *client.MemberAnswer
 	err := client.Again(c.Context, func() (err error) {
 		m, err = s.client.Member(c.Context, member, false)
 		return err
 	})
 	if fault.Code(err) == "no_member" {
-		return fault.New("no_member", "--to", err.Error()).WithHint("`milepost member list` shows the members; who is none gets a --link")
+		return fault.New("no_member", "--to", err.Error()).WithHint("`milepost member list` shows the members; use --link for anyone else")
 	}
 	switch {
 	case err != nil:
@@ -106,19 +104,18 @@ func (s *session) mayGet(c *cli.Context, who *access.Reader, member string) erro
 		return fault.New("usage", "--to", "a member's grant to itself opens nothing").
 			WithHint("record your own odometer reading, or ask another dealer or the manufacturer for a grant")
 	case m.Suspended != nil:
-		return fault.New("usage", "--to", member+" is suspended: it would read nothing")
+		return fault.New("usage", "--to", member+" is suspended and could not use the grant")
 	case m.ValidTo != "" && m.ValidTo < clock().UTC().Format(time.DateOnly):
-		return fault.New("usage", "--to", fmt.Sprintf("%s was a member until %s: it would read nothing", member, m.ValidTo))
+		return fault.New("usage", "--to", fmt.Sprintf("%s was a member until %s and could not use the grant", member, m.ValidTo))
 	case !verify.PurposeFits(who.Purpose, m.Kinds):
-		return fault.New("usage", "--for", fmt.Sprintf("%s is %s: it can't read for %s", member, strings.Join(m.Kinds, ", "), who.Purpose)).
-			WithHint("--for says what the member itself is to the vehicle: " + access.ReaderNames())
+		return fault.New("usage", "--for", fmt.Sprintf("%s is a member of kind %s and cannot use a grant for %s", member, strings.Join(m.Kinds, ", "), who.Purpose)).
+			WithHint("--for specifies the member's relationship to the vehicle: " + access.ReaderNames())
 	}
 	return nil
 }
 
-// grantAsked reads what the flags say: who is to read, and the body of the
-// record as far as it is the same for all vehicles.
-func grantAsked(c *cli.Context) (who *access.Reader, body jcs.Value, err error) {
+// parseGrantFlags returns the kind of reader and the body fields that are common to all vehicles.
+func parseGrantFlags(c *cli.Context) (who *access.Reader, body jcs.Value, err error) {
 	i := slices.IndexFunc(access.Readers, func(r access.Reader) bool { return r.Who == c.String("for") })
 	days, documents, basis := c.Int("days"), listed(c.String("documents")), c.String("basis")
 	if i >= 0 && basis == "" {
@@ -126,14 +123,14 @@ func grantAsked(c *cli.Context) (who *access.Reader, body jcs.Value, err error) 
 	}
 	switch {
 	case c.Bool("link") == (c.String("to") != ""):
-		err = fault.New("usage", "--to, --link", "who may read?").WithHint("add --to MEMBER, or --link for somebody without an account: one of the two")
+		err = fault.New("usage", "--to, --link", "specify exactly one grantee").WithHint("add either --to MEMBER, or --link for someone without an account")
 	case i < 0:
-		err = fault.New("usage", "--for", "for whom is it?").WithHint("one of " + access.ReaderNames() + ": that chooses what is opened")
+		err = fault.New("usage", "--for", "specify the kind of reader").WithHint("one of " + access.ReaderNames() + "; this selects the scope")
 	case days < 1 || days > maxGrantDays:
 		err = fault.New("usage", "--days", fmt.Sprintf("a grant is for 1 to %d days, not %d", maxGrantDays, days))
 	case basis == "ownership_papers" && len(documents) == 0:
-		err = fault.New("usage", "--documents", "which papers show whose vehicle it is?").
-			WithHint("look at them and add --documents registration,identity; or say what else it rests on, such as --basis consent")
+		err = fault.New("usage", "--documents", "specify the documents that prove ownership").
+			WithHint("check them and add --documents registration,identity; or give another basis, such as --basis consent")
 	}
 	if err != nil {
 		return nil, body, err
@@ -152,8 +149,8 @@ func grantAsked(c *cli.Context) (who *access.Reader, body jcs.Value, err error) 
 // grant makes and signs the record for one vehicle.
 func (n *newDraft) grant(c *cli.Context, out *sending, vin string, body jcs.Value) (note []byte, err error) {
 	if strings.HasPrefix(vin, "short/") {
-		return nil, fault.New("subject", vin, "a short chassis number has no history of who may read it, so there are no grants for it").
-			WithHint("fetch its file and hand that on: milepost prove " + vin)
+		return nil, fault.New("subject", vin, "a vehicle with a short chassis number has no access history, so it cannot have grants").
+			WithHint("give the reader its proof file instead: milepost prove " + vin)
 	}
 	n.vehicle, n.draft.Body = record.VehicleSubject(vin), body
 	if n.draft.ID, err = record.NewUUIDv7(clock(), rand.Reader); err != nil {
@@ -169,9 +166,8 @@ func (n *newDraft) grant(c *cli.Context, out *sending, vin string, body jcs.Valu
 	return record.Sign(text, out.signer)
 }
 
-// needHistory makes sure that there is something to read: a grant for a
-// mistyped VIN helps nobody. For the basis presence it names the author's own
-// reading of the day.
+// needHistory checks that the vehicle has records, to catch a mistyped VIN. For the basis presence, it also adds a
+// reference to the author's reading from today.
 func (n *newDraft) needHistory(c *cli.Context, s *session) error {
 	var h *client.HistoryAnswer
 	err := client.Again(c.Context, func() (err error) {
@@ -179,7 +175,7 @@ func (n *newDraft) needHistory(c *cli.Context, s *session) error {
 		return err
 	})
 	if fleet.MayRefuse(fault.Code(err)) {
-		h, err = &client.HistoryAnswer{}, nil // the author has entered none of its records
+		h, err = &client.HistoryAnswer{}, nil // the vehicle has records that the author may not read
 	} else if err == nil && len(h.Entries) == 0 {
 		err = fault.New("no_history", n.vehicle, "the log has no record of this vehicle, so there is nothing to read").WithHint("compare the VIN with the car, letter by letter")
 	}
@@ -197,14 +193,13 @@ func (n *newDraft) needHistory(c *cli.Context, s *session) error {
 			return nil
 		}
 	}
-	return fault.Refuse(fault.New("presence", n.vehicle, n.draft.Author+" has entered no reading of it today").
+	return fault.Refuse(fault.New("presence", n.vehicle, n.draft.Author+" has entered no reading of this vehicle today").
 		WithHint("read the odometer and submit that first: milepost record new odometer.reading"))
 
 }
 
-// sendGrants submits the grants, says what became of each and, for a link,
-// what its holder is to run. The secret is told to nobody before the log has a
-// grant for it.
+// sendGrants submits the grants and prints each outcome. It prints a link's secret only if at least one grant was
+// accepted.
 func (out *sending) sendGrants(c *cli.Context, names []string, notes [][]byte, who *access.Reader, body jcs.Value, secret, website string) error {
 	words, node, whom := c.App.Writer, out.session.client, c.String("to")
 	if secret != "" {
@@ -219,7 +214,7 @@ func (out *sending) sendGrants(c *cli.Context, names []string, notes [][]byte, w
 			for _, vin := range names {
 				fmt.Fprintf(words, "%s: not granted, as far as is known\n", vin)
 			}
-			failed = fault.New(fault.Code(err), "", err.Error()).WithHint("run the command again: to grant the same twice does no harm")
+			failed = fault.New(fault.Code(err), "", err.Error()).WithHint("run the command again; a duplicate grant is harmless")
 			break
 		}
 		err = printEach(c, ans, names[:n], refusals(ans), "refused", func(i int, vin string) {
@@ -235,7 +230,7 @@ func (out *sending) sendGrants(c *cli.Context, names []string, notes [][]byte, w
 	if secret == "" || len(open) == 0 {
 		return failed
 	}
-	fmt.Fprint(words, "\nThe reader runs this, beside the trust policy that the consortium publishes. The secret is shown this once:\n\n")
+	fmt.Fprint(words, "\nThe reader needs the consortium's trust policy and these commands. The secret is shown only once:\n\n")
 	for _, vin := range open {
 		fmt.Fprintf(words, "milepost prove %s --node %s@%s --policy trust.policy%s --grant %s\n", vin, node.Pin(), node.Address, who.With(), secret)
 		fmt.Fprintf(words, "milepost verify %s --policy trust.policy --vin %s\n", proofName(vin), vin)

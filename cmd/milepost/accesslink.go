@@ -18,8 +18,7 @@ import (
 var webFlag = &cli.StringFlag{Name: "web", EnvVars: []string{"MILEPOST_WEB"},
 	Usage: "the `URL` of the consortium's website, for the link that --link prints (default: the cluster file's website)"}
 
-// websiteOf is the address of the consortium's website, which ends in a slash;
-// "" if nobody has said one.
+// websiteOf returns the URL of the consortium's website with a trailing slash, or "" if none is configured.
 func websiteOf(c *cli.Context, cl *cluster.Cluster) (string, error) {
 	address := cmp.Or(c.String("web"), cl.Website)
 	if address == "" {
@@ -27,28 +26,28 @@ func websiteOf(c *cli.Context, cl *cluster.Cluster) (string, error) {
 	}
 	u, err := url.Parse(address)
 	if err != nil || u.Host == "" || u.Scheme != "https" && u.Scheme != "http" || u.RawQuery+u.Fragment != "" || u.User != nil {
-		return "", fault.New("usage", "--web", fmt.Sprintf("%q is no address of a website", address)).WithHint("such as https://check.consortium.example")
+		return "", fault.New("usage", "--web", fmt.Sprintf("%q is not a valid website address", address)).WithHint("such as https://check.consortium.example")
 	}
 	return strings.TrimSuffix(u.String(), "/") + "/", nil
 }
 
-// printLinks writes what a reader opens on a phone. The secret stands behind
-// the #, which no browser sends: it is in no log of the website.
+// printLinks prints the links for a phone. The secret is in the URL fragment, which browsers do not send, so it
+// never appears in server logs.
 func printLinks(out io.Writer, website string, vins []string, secret string) error {
 	if website == "" {
-		_, err := fmt.Fprint(out, "\nWith the address of the consortium's website (--web URL, or website in the cluster file) a link for a phone is printed too.\n")
+		_, err := fmt.Fprint(out, "\nTo also print a link for a phone, specify the consortium's website (--web URL, or website in the cluster file).\n")
 		return err
 	}
 	key, err := base64.StdEncoding.DecodeString(secret)
 	if err != nil {
 		return err
 	}
-	fmt.Fprint(out, "\nOr opens this, on any phone:\n\n")
+	fmt.Fprint(out, "\nOn a phone, open this link instead:\n\n")
 	for _, vin := range vins {
 		link := website + "#" + vin + "." + base64.RawURLEncoding.EncodeToString(key)
 		fmt.Fprintln(out, link)
 		if len(vins) > 1 {
-			continue // a list is passed on, and not scanned
+			continue // a list of links needs no QR codes
 		}
 		code, err := qr.Encode(link, qr.L)
 		if err != nil {
@@ -59,10 +58,10 @@ func printLinks(out io.Writer, website string, vins []string, secret string) err
 	return nil
 }
 
-// drawQR writes a code, two rows in a line. A terminal is told to show it black
-// on white, whatever its own colours are; paper is white.
+// drawQR renders a QR code with two rows per line. colours forces black on white, regardless of the terminal's
+// theme.
 func drawQR(code *qr.Code, colours bool) string {
-	const margin = 4 // ISO/IEC 18004 asks for so much around it
+	const margin = 4 // quiet zone required by ISO/IEC 18004
 	var b strings.Builder
 	for y := -margin; y < code.Size+margin; y += 2 {
 		if colours {

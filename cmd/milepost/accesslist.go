@@ -12,7 +12,7 @@ import (
 	"github.com/milepost-log/milepost/verify/access"
 )
 
-// grantsOn asks for the grants on a vehicle.
+// grantsOn fetches a vehicle's grants and logged reads.
 func (s *session) grantsOn(c *cli.Context, subject string) (*access.List, error) {
 	h, _, err := s.client.History(c.Context, subject, url.Values{"with": {"access"}})
 	if err != nil {
@@ -63,7 +63,7 @@ func revokeAccess(c *cli.Context) error {
 		return err
 	}
 	if g.State != "in_force" {
-		fmt.Fprintf(c.App.Writer, "grant %s is %s already: nothing is left to end\n", record.ShortHash(g.Grant), g.State)
+		fmt.Fprintf(c.App.Writer, "grant %s is %s already: there is nothing to revoke\n", record.ShortHash(g.Grant), g.State)
 		return nil
 	}
 	text, err := out.draft(c, n, jcs.Make(jcs.Field{Name: "grant", Value: jcs.Text(g.Grant)}))

@@ -156,7 +156,7 @@ var troubles = []trouble{
 	{"the node is down", func(s *site) { s.c.StopNode("lyon") }, "",
 		`warning +port +.* is free: the node is not running`, "`milepost node run --node lyon` starts it", func(s *site) { s.start("lyon") }},
 	{"its data is gone", func(s *site) { s.c.StopNode("lyon"); s.away("data/lyon") }, "",
-		`wrong +data +.*node lyon has run before, and its ledger is not there \[data_missing\]`, `is the disk with its data mounted\?`, func(s *site) {
+		`wrong +data +.*node lyon has run before, but its ledger is missing \[data_missing\]`, `is the disk with its data mounted\?`, func(s *site) {
 			s.back("data/lyon")
 			s.start("lyon")
 		}},
@@ -181,7 +181,7 @@ var troubles = []trouble{
 		s.runs("mkdir", "-p", "data/lyon/evidence")
 		s.write("data/lyon/evidence/size-9-1-00", "one")
 		s.write("data/lyon/evidence/size-9-2-ff", "another")
-	}, "", `wrong +data +.*2 tree heads that contradict each other \[contradiction\]`, `whose tree is wrong before any node is started: .* move the heads to a safe place`, func(s *site) {
+	}, "", `wrong +data +.*2 checkpoints contradict each other \[contradiction\]`, `whose tree is wrong before any node is started: .* move the heads to a safe place`, func(s *site) {
 		s.runs("sh", "-c", "mkdir safe && mv data/lyon/evidence/size-* safe")
 		s.start("lyon")
 	}},
@@ -203,7 +203,7 @@ var troubles = []trouble{
 		s.edit("cluster.toml", `address = "`+s.address("lyon")+`"`, `address = "`+s.address("lyon")+"\"\nlisten = \"192.0.2.1:7401\"")
 	}, "", `wrong +port +cannot listen on 192.0.2.1:7401`, `is it an address of this machine, .* set listen in its`, func(s *site) { s.edit("cluster.toml", "\nlisten = \"192.0.2.1:7401\"", "") }},
 	{"another node is down", func(s *site) { s.c.StopNode("mutual") }, "",
-		`wrong +peer +mutual can't be reached: connection refused`, `is the node running`, func(s *site) { s.start("mutual") }},
+		`wrong +peer +mutual can't be reached: connection refused`, `check that the node is running and that its address is correct`, func(s *site) { s.start("mutual") }},
 	{"a majority of voters is down", func(s *site) { s.c.StopNode("turin"); s.c.StopNode("leeds") }, "status",
 		`1 of 3 voters are up, and 2 are needed to record anything \[no_majority\]`, `start voters until a majority is up`, func(s *site) { s.start("turin", "leeds") }},
 	{"too few nodes can sign", func(s *site) { s.c.StopNode("leeds"); s.c.StopNode("mutual") }, "status",

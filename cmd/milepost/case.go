@@ -20,23 +20,23 @@ import (
 
 func caseCommand() *cli.Command {
 	return &cli.Command{
-		Name: "case", Usage: "see cases: corrections, disputes, warranty, parts, recalls; and what may come next in them",
+		Name: "case", Usage: "list corrections, disputes, warranty claims, part orders and recalls, with their next steps",
 		Subcommands: []*cli.Command{{
-			Name: "list", Usage: "list the cases of a vehicle, or all that you have a part in, as a node knows them", ArgsUsage: "[VIN]",
-			Description: "Without a VIN: the open cases, of any vehicle, that --as opened, is the maker or arbitrator for, or whose\n" +
-				"records they are about; what is overdue comes first. Of a recall the campaign is listed, not each\n" +
-				"vehicle: `milepost history campaign/NUMBER` tells how far it has come.\n" +
-				"Of each case: its id, how it stands, which car and what it is about, what --as is to do and by when or whom it waits\n" +
-				"for, its documents, and amounts as far as --as may open them or --key does. Times are those of the member's zone. With --all also its newest\n" +
-				"record, all deadlines, and which records it takes next, from whom and with what. `milepost record new TYPE\n" +
-				"--vehicle VIN --case ID` makes one of them. Warranty claims, part orders and returns are for who may read the vehicle's workshop\n" +
-				"history; others get the rest. Who may not read the vehicle gets the cases that it has a part in, and what\n" +
-				"these are about, until a month after they end. --case shows one case alone, of any vehicle if there is no VIN.\n" +
-				"This is a node's word; `milepost prove` and `milepost verify` give a proof.",
+			Name: "list", Usage: "list a vehicle's cases, or all of your open cases", ArgsUsage: "[VIN]",
+			Description: "Without a VIN, lists the open cases in which --as is a party, the manufacturer or an arbitrator, earliest\n" +
+				"deadline first. A recall is listed once; `milepost history campaign/NUMBER` shows its progress.\n" +
+				"Each entry shows the case's ID, state, vehicle and subject, who must act and by when, its documents, and\n" +
+				"any amounts that --as or --key can open. Times are in the member's time zone.\n" +
+				"--all adds the latest record, all deadlines and the possible next records. To create one of those, run\n" +
+				"`milepost record new TYPE --vehicle VIN --case ID`.\n" +
+				"Warranty claims, part orders and returns require access to the workshop history. A member without access\n" +
+				"to the vehicle sees its own cases and the records that they concern, until a month after they end.\n" +
+				"--case shows a single case, and needs no VIN if the case is open.\n" +
+				"The list is not a proof; use `milepost prove` and `milepost verify` for one.",
 			Flags: clientFlags(grantFlag, jsonFlag, unitFlag, openingFlag,
-				&cli.StringFlag{Name: "case", Usage: "only the case with this `ID`, or the beginning of it"},
-				&cli.StringFlag{Name: "actor", Usage: "what is for this `ACTOR` of the member, not for any"},
-				&cli.BoolFlag{Name: "all", Usage: "tell all that there is of each case"}), Action: listCases,
+				&cli.StringFlag{Name: "case", Usage: "show only the case with this `ID` or ID prefix"},
+				&cli.StringFlag{Name: "actor", Usage: "show the next steps for this `ACTOR` rather than for the whole member"},
+				&cli.BoolFlag{Name: "all", Usage: "show full details of each case"}), Action: listCases,
 		}},
 	}
 }
@@ -73,7 +73,7 @@ func listCases(c *cli.Context) error {
 	return printCases(c, s, k.Cases, render.Brief{Makers: makers, AsOf: k.AsOf, Results: h.Results, Unit: unit}, true)
 }
 
-// printCases tells of cases in short, or with --all of all that there is.
+// printCases prints a summary of each case, or full details with --all.
 func printCases(c *cli.Context, s *session, list []cases.Status, b render.Brief, oneCar bool) error {
 	if len(list) == 0 {
 		return nil
@@ -88,7 +88,7 @@ func printCases(c *cli.Context, s *session, list []cases.Status, b render.Brief,
 		if err != nil {
 			return err
 		}
-		// Unless somebody is named, the member has people for whatever is to be done.
+		// Without --actor, assume that the member has staff in every role.
 		b.Reader = cases.Actor{Party: cases.Party{Member: s.member, Actor: "*"}, Kinds: m.Kinds, Roles: []string{"support", "financier", "arbitrator"}}
 		if actor := c.String("actor"); actor != "" {
 			b.Reader.Actor, b.Reader.Roles = actor, m.Roles[actor]
@@ -109,7 +109,7 @@ func printCases(c *cli.Context, s *session, list []cases.Status, b render.Brief,
 		b.Openings = append(b.Openings, more...)
 	}
 	if !oneCar && len(b.Openings) > 0 {
-		for i := range list { // what it was opened with, and what came last, may have amounts
+		for i := range list { // the opening and latest records may contain amounts
 			more, err := s.client.Records(c.Context, slices.Compact([]string{list[i].Case, list[i].Last})...)
 			if err != nil {
 				return err
@@ -125,8 +125,7 @@ func hasAmount(e verify.Result) bool {
 	return e.Record != nil && slices.ContainsFunc(e.Record.Commitments(), func(c record.Committed) bool { return record.IsAmount(c.Field) })
 }
 
-// vehicleOfCase finds a node and the vehicle: the one that is named, or else
-// that of the open case.
+// vehicleOfCase connects to a node and returns the vehicle given as an argument, or else the vehicle of --case.
 func vehicleOfCase(c *cli.Context) (s *session, subject string, err error) {
 	if c.Args().Len() > 0 {
 		return vehicleOf(c)
@@ -145,12 +144,12 @@ func vehicleOfCase(c *cli.Context) (s *session, subject string, err error) {
 	}
 	class, vin, _ := strings.Cut(one.Subject, "/")
 	if class == "campaign" {
-		return nil, "", fault.New("usage", "--case", "it is a recall of many vehicles").WithHint("milepost history " + one.Subject)
+		return nil, "", fault.New("usage", "--case", "the case is a recall of many vehicles").WithHint("milepost history " + one.Subject)
 	}
 	return s, record.VehicleSubject(vin), nil
 }
 
-// listOwnCases lists the open cases in which the asker takes part.
+// listOwnCases lists the open cases in which the caller takes part.
 func listOwnCases(c *cli.Context, unit render.Unit) error {
 	s, err := dial(c, true)
 	if err != nil {

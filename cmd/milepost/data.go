@@ -14,51 +14,51 @@ import (
 	"github.com/milepost-log/milepost/record"
 )
 
-// dataCommands look after a node's data directory.
+// dataCommands returns the commands that administer a node's data directory.
 func dataCommands() []*cli.Command {
-	own := &cli.StringFlag{Name: "node", EnvVars: []string{"MILEPOST_NODE"}, Usage: "which of the cluster's nodes: its `ID`"}
+	own := &cli.StringFlag{Name: "node", EnvVars: []string{"MILEPOST_NODE"}, Usage: "the node's `ID`"}
 	return []*cli.Command{
 		recoverCommand(own),
 		importDocumentsCommand(own),
 		{
-			Name: "backup", Usage: "copy a node's data, consistent, while it runs or is stopped", ArgsUsage: "DIR",
-			Description: "DIR must not exist yet, or be empty. A running node goes on; it is asked in its own name, with the TLS\n" +
-				"key of the node, so the command runs where the node does. The copy holds raft.db, tree.db, heads.db and\n" +
-				"manifest.json; it is read and checked whole before it appears under its name. It holds no keys: keep those\n" +
-				"elsewhere, with cluster.toml and founding.json. While a backup is taken the node's files grow.\n" +
-				"`milepost audit DIR` replays a backup, `milepost node check DIR` reads it once more.",
+			Name: "backup", Usage: "make a consistent backup of a running or stopped node", ArgsUsage: "DIR",
+			Description: "DIR must be new or empty. Run the command on the node's machine, because it uses the node's TLS key.\n" +
+				"The backup contains raft.db, tree.db, heads.db and manifest.json, and appears under its name only after\n" +
+				"it has been verified. It contains no keys: store those separately, together with cluster.toml and\n" +
+				"founding.json. A running node continues to serve requests, but its files grow during the backup.\n" +
+				"To verify the backup later, use `milepost node check DIR` or `milepost audit DIR`.",
 			Flags: []cli.Flag{configFlag, dirFlag, own, jsonFlag,
 				&cli.BoolFlag{Name: "documents", Usage: "include the node's documents; restoring them requires its documents key"}},
 			Action: nodeBackup,
 		},
 		{
-			Name: "restore", Usage: "begin a new node from another node's backup", ArgsUsage: "BACKUP",
-			Description: "Everything is verified before anything is put in place: the manifest, every hash, every page, every record's\n" +
-				"signature and right, every root, and the tree head's quorum. The node's data directory must not exist yet, or\n" +
-				"be empty. What the backup's node voted and cosigned stays behind; what came later the node fetches when it\n" +
-				"starts. A node that is lost does not come back under its old id, for since the backup it may have voted and\n" +
-				"cosigned: register a new one (docs/operations.md, Add a node) and restore under that.",
+			Name: "restore", Usage: "initialise a new node from another node's backup", ArgsUsage: "BACKUP",
+			Description: "The node's data directory must be new or empty. The manifest, pages, hashes, signatures, write rights and\n" +
+				"the checkpoint's quorum are all verified first. Documents are restored if the backup has them. The source\n" +
+				"node's votes and cosignatures are not copied. On starting, the node fetches later records and erasures.\n" +
+				"A lost node cannot reuse its ID, because it may have voted or cosigned since the backup. Register a new\n" +
+				"ID (docs/operations.md, Add a node) and restore under that.",
 			Flags: []cli.Flag{configFlag, dirFlag, own, policyFlag, jsonFlag, documentsKeyFlag}, Action: nodeRestore,
 		},
 		{
-			Name: "rebuild", Usage: "make tree.db anew from raft.db", ArgsUsage: "[DATA-DIR]",
-			Description: "The node must be stopped. Every record is checked again, and the new tree must give the root of every head\n" +
-				"that the node has cosigned. The old tree stays in its place until then, and is kept as tree.db.old.\n" +
-				"Without DATA-DIR: that of --node in the cluster file.",
+			Name: "rebuild", Usage: "rebuild tree.db from raft.db", ArgsUsage: "[DATA-DIR]",
+			Description: "The node must be stopped. Every record is verified again, and the new tree must match every checkpoint\n" +
+				"that the node has cosigned. Only then is the old tree renamed to tree.db.old.\n" +
+				"DATA-DIR defaults to the data directory of --node.",
 			Flags: []cli.Flag{configFlag, dirFlag, own, jsonFlag}, Action: nodeRebuild,
 		},
 		{
-			Name: "check", Usage: "read everything in a data directory, a copy or a backup, and name what is damaged", ArgsUsage: "[DATA-DIR]",
-			Description: "Every page is looked at, every hash computed anew from the ledger's bytes up to the roots of the cosigned heads.\n" +
-				"Signatures and rights of records are for `milepost audit`. The node must be stopped; one that runs does the\n" +
-				"same by itself, slowly (node run --scrub). Without DATA-DIR: that of --node in the cluster file.\n" +
-				"Exit status: 0 all is well, 1 something is damaged, 2 the check could not be run.",
+			Name: "check", Usage: "check the databases in a data directory or backup for corruption", ArgsUsage: "[DATA-DIR]",
+			Description: "Reads every page and recomputes every hash, from the ledger up to the cosigned checkpoints. To verify\n" +
+				"signatures and write rights, use `milepost audit`. The node must be stopped; a running node checks itself\n" +
+				"in the background (node run --scrub). DATA-DIR defaults to the data directory of --node.\n" +
+				"Exit status: 0 intact, 1 corrupt, 2 the check could not be run.",
 			Flags: []cli.Flag{configFlag, dirFlag, own, jsonFlag, askFlag}, Action: nodeCheck,
 		},
 	}
 }
 
-// ownNode is the cluster and the node that --node names.
+// ownNode returns the cluster and the ID of the node selected by --node.
 func ownNode(c *cli.Context) (*cluster.Cluster, string, error) {
 	cl, err := loadCluster(c)
 	if err != nil {
@@ -78,8 +78,8 @@ func ownNode(c *cli.Context) (*cluster.Cluster, string, error) {
 	return cl, n.ID, nil
 }
 
-// dataDir is the data directory that is named, or that of --node; id is ""
-// where nobody has said whose it is.
+// dataDir returns the directory given as an argument, or else the directory of --node. id is empty if the node is
+// unknown.
 func dataDir(c *cli.Context) (dir, id string, err error) {
 	args, err := operands(c, 0, 1, "one data directory")
 	if err != nil {
@@ -95,8 +95,7 @@ func dataDir(c *cli.Context) (dir, id string, err error) {
 	return cl.DataPath(id), id, nil
 }
 
-// bar draws progress on a terminal. The function that it returns may be nil;
-// end is to be called in any case.
+// bar returns a progress callback, which is nil unless stderr is a terminal. The caller must always call end.
 func bar(c *cli.Context) (progress func(doing string, done, total uint64), end func()) {
 	if !isTerminal(c.App.ErrWriter) || c.Bool("json") {
 		return nil, func() {}
@@ -109,7 +108,7 @@ func bar(c *cli.Context) (progress func(doing string, done, total uint64), end f
 	}, func() { b.Finish() }
 }
 
-// silent makes progress of one thing of progress that may be nil.
+// silent binds a description to a progress callback, which may be nil.
 func silent(progress func(string, uint64, uint64), doing string) func(done, total uint64) {
 	if progress == nil {
 		return nil
@@ -181,10 +180,10 @@ func nodeRestore(c *cli.Context) error {
 	if c.Bool("json") {
 		return json.NewEncoder(out).Encode(rep)
 	}
-	fmt.Fprintf(out, "Node %s begins with %d records under %d seals, replayed and found right: tree size %d, root %s.\n", id, rep.Records, rep.Seals, rep.Size, rep.Root)
+	fmt.Fprintf(out, "Node %s begins with %d records under %d seals, replayed and verified: tree size %d, root %s.\n", id, rep.Records, rep.Seals, rep.Size, rep.Root)
 	fmt.Fprintf(out, "Log: %s\nFingerprint: %s\n", rep.Origin, record.Fingerprint(rep.Origin))
 	printDocuments(c, rep.Documents)
-	fmt.Fprintf(out, "Start it: milepost node run --node %s. What came later it fetches from the others, once the governors have registered it.\n", id)
+	fmt.Fprintf(out, "Start it: milepost node run --node %s. Once the governors have registered it, it fetches later records from its peers.\n", id)
 	return nil
 }
 
@@ -203,7 +202,7 @@ func nodeRebuild(c *cli.Context) error {
 		return err
 	}
 	end()
-	// The damage that the node stopped for is gone if nothing else is wrong.
+	// Clear the corruption marker only if the other files are intact too.
 	check, err := datadir.Check(c.Context, dir, datadir.CheckOptions{Node: id, Progress: silent(progress, "checking")})
 	if err != nil {
 		return err
@@ -214,9 +213,9 @@ func nodeRebuild(c *cli.Context) error {
 			return err
 		}
 	} else {
-		fmt.Fprintf(out, "tree.db is made anew from %d ledger entries: tree size %d, root %s; %d kept heads fit it.\n", rep.Entries, rep.Size, rep.Root, rep.Heads)
+		fmt.Fprintf(out, "tree.db was rebuilt from %d ledger entries: tree size %d, root %s; %d stored checkpoints match it.\n", rep.Entries, rep.Size, rep.Root, rep.Heads)
 		if rep.Aside != "" {
-			fmt.Fprintf(out, "The old one is %s; delete it when the node runs.\n", rep.Aside)
+			fmt.Fprintf(out, "The previous tree is %s; delete it once the node is running.\n", rep.Aside)
 		}
 	}
 	if len(check.Damage) > 0 {
@@ -274,7 +273,7 @@ func nodeCheck(c *cli.Context) error {
 	}
 	cleared, err := datadir.ClearDamage(dir)
 	if cleared {
-		fmt.Fprintln(c.App.ErrWriter, "milepost: the node had stopped for damage that is not there any more; it can be started again")
+		fmt.Fprintln(c.App.ErrWriter, "milepost: the corruption that stopped the node is gone; it can be started again")
 	}
 	if err == nil && rep.SetBack != "" {
 		return fault.Refuse(errShown)

@@ -24,37 +24,37 @@ import (
 )
 
 func documentCommand() *cli.Command {
-	vehicle := &cli.StringFlag{Name: "vehicle", Usage: "the `VIN` of the record's vehicle: then the first 8 digits of its leaf hash are enough"}
+	vehicle := &cli.StringFlag{Name: "vehicle", Usage: "the `VIN` of the record's vehicle, which lets you shorten the leaf hash to 8 digits"}
 	return &cli.Command{
-		Name: "document", Usage: "hand in and open the photos, reports and invoices that records name",
+		Name: "document", Usage: "upload, download, share and erase photos, reports and invoices",
 		Description: "RECORD is a record's leaf hash, or the file that holds it.",
 		Subcommands: []*cli.Command{
 			{
-				Name: "list", Usage: "list the documents of a record, or of all records of a vehicle, and where they are", ArgsUsage: "RECORD|VIN",
+				Name: "list", Usage: "list the documents of a record or vehicle, and the nodes that store them", ArgsUsage: "RECORD|VIN",
 				Flags: clientFlags(vehicle, grantFlag, jsonFlag), Action: listDocuments,
 			},
 			{
-				Name: "put", Usage: "hand in documents of your own record", ArgsUsage: "RECORD FILE...",
-				Description: "They are handed in once nodes of two members have them on their disks. To send one again is always safe.\n" +
-					"Who opens them: docs/documents.md.",
+				Name: "put", Usage: "upload documents for one of your records", ArgsUsage: "RECORD FILE...",
+				Description: "An upload is complete once nodes of two members have stored it. It is always safe to upload again.\n" +
+					"docs/documents.md explains who may open documents.",
 				Flags: clientFlags(vehicle, openingFlag), Action: putDocuments,
 			},
 			{
-				Name: "get", Usage: "open documents of a record: all, or those of some numbers", ArgsUsage: "RECORD [NUMBER...]",
-				Description: "Each is checked against the record. With one whose digest is salted comes its opening, by which `milepost attach check` can tell.",
+				Name: "get", Usage: "download all of a record's documents, or selected ones", ArgsUsage: "RECORD [NUMBER...]",
+				Description: "Each document is verified against the record. A salted document is saved with its opening, for `milepost attach check`.",
 				Flags:       clientFlags(vehicle, grantFlag, &cli.StringFlag{Name: "o", Value: ".", Usage: "write them to `DIR`"}), Action: getDocuments,
 			},
 			shareCommand(vehicle),
 			{
-				Name: "erase", Usage: "have all nodes delete documents of a record, for ever", ArgsUsage: "RECORD NUMBER...",
-				Description: "For the record's author, or an arbitrator. Neither an open case about the record nor a hold may stand against it.\n" +
-					"The record itself stays. What somebody has opened before stays with him.",
-				Flags: clientFlags(vehicle, keyFlag, actorFlag, &cli.StringFlag{Name: "basis", Value: "request", Usage: "on what `GROUND`, as a code"}), Action: eraseDocuments,
+				Name: "erase", Usage: "permanently delete documents from all nodes", ArgsUsage: "RECORD NUMBER...",
+				Description: "For the record's author, or the arbitrator of a case about it. An open case or a hold prevents erasure.\n" +
+					"The record stays on the log, and copies that were already downloaded are not affected.",
+				Flags: clientFlags(vehicle, keyFlag, actorFlag, &cli.StringFlag{Name: "basis", Value: "request", Usage: "the `REASON` for the erasure, as a code"}), Action: eraseDocuments,
 			},
 			{
-				Name: "certificate", Usage: "show which nodes have deleted what was erased, offline", ArgsUsage: "FILE.mileproof",
-				Description: "The file is that of the vehicle: `milepost prove VIN --with workshop -o FILE.mileproof`.\n" +
-					"Exit status: 0 all nodes have confirmed each erasure, 1 one has not, or the file does not verify.",
+				Name: "certificate", Usage: "verify offline which nodes have confirmed each erasure", ArgsUsage: "FILE.mileproof",
+				Description: "Create the vehicle's proof file with `milepost prove VIN --with workshop -o FILE.mileproof`.\n" +
+					"Exit status: 0 all nodes have confirmed, 1 a confirmation is missing or the file does not verify.",
 				Flags: []cli.Flag{policyFlag, jsonFlag}, Action: certifyErasures,
 			},
 		},
@@ -130,8 +130,7 @@ func listDocuments(c *cli.Context) error {
 	return nil
 }
 
-// withDocuments lists the records of a vehicle that name documents, as far as the
-// member may read them.
+// withDocuments lists the vehicle's visible records that have documents.
 func (s *session) withDocuments(c *cli.Context, subject string) (found []*record.Record, err error) {
 	h, err := s.client.Vehicle(c.Context, subject, s.member)
 	if err != nil {
@@ -176,7 +175,7 @@ func putDocuments(c *cli.Context) error {
 	return nil
 }
 
-// handIn sends one file that a record names, and says where it is.
+// handIn uploads one of a record's files and prints where it is stored.
 func (s *session) handIn(c *cli.Context, r *record.Record, path string, openings []record.Opening) error {
 	p, err := documents.Match(r, path, openings)
 	if err != nil {
@@ -185,11 +184,11 @@ func (s *session) handIn(c *cli.Context, r *record.Record, path string, openings
 	return s.put(c, path, p)
 }
 
-// handInValues sends the values of a file of openings that a record commits to.
+// handInValues uploads the values from an openings file to which the record commits.
 func (s *session) handInValues(c *cli.Context, r *record.Record, path string, openings []record.Opening) error {
 	values := documents.Opened(r, openings)
 	if len(values) == 0 {
-		return fault.New("document_other", path, "it opens nothing that the record commits to")
+		return fault.New("document_other", path, "the file has no opening for this record")
 	}
 	for i := range values {
 		if err := s.put(c, path, &values[i]); err != nil {
@@ -208,7 +207,7 @@ func (s *session) put(c *cli.Context, name string, p *documents.Paper) error {
 	return nil
 }
 
-// keptAt says where a document is.
+// keptAt formats the result of an upload. Scripts parse this line.
 func keptAt(name string, p *documents.Paper, a *client.HandedInAnswer) string {
 	where := strings.Join(a.Nodes, " and ")
 	if len(a.Nodes) == 1 {
@@ -236,10 +235,10 @@ func getDocuments(c *cli.Context) error {
 	}
 	all, numbers := documents.Of(r), args[1:]
 	if len(listed.Documents) != len(all) {
-		return fault.New("unexpected", s.client.Address, fmt.Sprintf("the record names %d documents, and the node lists %d", len(all), len(listed.Documents))).WithHint("ask another node, and tell this one's operator")
+		return fault.New("unexpected", s.client.Address, fmt.Sprintf("the record names %d documents, and the node lists %d", len(all), len(listed.Documents))).WithHint("use another node, and notify this node's operator")
 	}
 	for i := range all {
-		handedIn := all[i].Field == "" || listed.Documents[i].State != client.DocumentMissing // most values stay with their author
+		handedIn := all[i].Field == "" || listed.Documents[i].State != client.DocumentMissing // most values are never uploaded
 		if len(args) == 1 && handedIn {
 			numbers = append(numbers, strconv.Itoa(i+1))
 		}
@@ -247,11 +246,11 @@ func getDocuments(c *cli.Context) error {
 	if len(numbers) == 0 {
 		return fault.Refuse(fault.New("no_document", "", "the record names no documents"))
 	}
-	var absent error // the last of those that are not to be had: the others are opened
+	var absent error // the latest unavailable document; the others are still downloaded
 	for _, text := range numbers {
 		n, err := strconv.Atoi(text)
 		if err != nil || n < 1 || n > len(all) {
-			return fault.New("usage", "", fmt.Sprintf("%q is no number of a document: the record has 1 to %d", text, len(all)))
+			return fault.New("usage", "", fmt.Sprintf("%q is not a valid document number: the record has 1 to %d", text, len(all)))
 		}
 		if err = s.saveAnyCopy(c, listed, &all[n-1], n); err == nil {
 			continue
@@ -296,14 +295,14 @@ func (s *session) dialHolder(c *cli.Context, listed *client.DocumentsAnswer, id 
 	}
 	pin, address, _ := strings.Cut(listed.At[id], "@")
 	if _, err := certs.ParsePin(pin); err != nil {
-		return nil, fault.New("unexpected", s.client.Address, "the node does not say where node "+id+" is")
+		return nil, fault.New("unexpected", s.client.Address, "the address given for node "+id+" is invalid")
 	}
 	found := s.client.To(address, pin)
 	found.Grant = s.client.Grant
 	return found, nil
 }
 
-// save fetches a document into the directory of -o.
+// save downloads a document into the directory given by -o.
 func save(c *cli.Context, from *client.Client, d *documents.Document, number int) error {
 	if d.Field != "" {
 		o, err := documents.FetchValue(c.Context, from, d)
@@ -348,7 +347,7 @@ func eraseDocuments(c *cli.Context) error {
 	for _, text := range args[1:] {
 		number, err := strconv.Atoi(text)
 		if err != nil || number < 1 || number > len(all) {
-			return fault.New("usage", "", fmt.Sprintf("%q is no number of a document: the record has %d", text, len(all)))
+			return fault.New("usage", "", fmt.Sprintf("%q is not a valid document number: the record has %d", text, len(all)))
 		}
 		d := all[number-1]
 		n := &newDraft{def: record.Lookup("document.erased/1"), subjects: []string{d.History}}

@@ -17,11 +17,11 @@ import (
 
 func shareCommand(vehicle cli.Flag) *cli.Command {
 	return &cli.Command{
-		Name: "share", Usage: "let who may read a record, or who reads by a grant, open documents of your records", ArgsUsage: "RECORD | VIN GRANT",
-		Description: "RECORD alone opens its documents to whoever may read that record. VIN and GRANT open the documents of all records\n" +
-			"that you have entered about the vehicle, as far as the grant covers them; to an owner those since the last sale.\n" +
-			"`milepost access grant --open-documents` does so at once. --end takes it back; what was opened before stays known.",
-		Flags: clientFlags(vehicle, keyFlag, actorFlag, &cli.BoolFlag{Name: "end", Usage: "they may open them no longer"}), Action: shareDocuments,
+		Name: "share", Usage: "share your documents with a record's readers or with a grantee", ArgsUsage: "RECORD | VIN GRANT",
+		Description: "RECORD shares that record's documents with everyone who may read it. VIN GRANT shares the documents of all\n" +
+			"your records that the grant covers; an owner gets only those since the last sale. To grant and share in one\n" +
+			"step, use `milepost access grant --open-documents`. --end does not affect documents already downloaded.",
+		Flags: clientFlags(vehicle, keyFlag, actorFlag, &cli.BoolFlag{Name: "end", Usage: "stop sharing"}), Action: shareDocuments,
 	}
 }
 
@@ -58,19 +58,18 @@ func shareDocuments(c *cli.Context) error {
 	return out.send(c, n, text, nil)
 }
 
-// sharing drafts the record that opens documents, or ends that.
+// sharing drafts the record that starts or stops sharing documents.
 func (out *sending) sharing(c *cli.Context, vehicle string, with jcs.Field, open bool) (n *newDraft, text string, err error) {
 	if strings.HasPrefix(vehicle, "vehicle/short/") {
-		return nil, "", fault.New("subject", vehicle, "a short chassis number has no history of who may read it, so its documents can't be opened to others").
-			WithHint("hand them over yourself: milepost document get")
+		return nil, "", fault.New("subject", vehicle, "a vehicle with a short chassis number has no access history, so its documents cannot be shared").
+			WithHint("download them with `milepost document get` and send them directly")
 	}
 	n = &newDraft{def: record.Lookup("documents.shared/1"), vehicle: vehicle}
 	text, err = out.draft(c, n, jcs.Make(jcs.Field{Name: "open", Value: jcs.Boolean(open)}, jcs.Field{Name: "with", Value: jcs.Make(with)}))
 	return n, text, err
 }
 
-// shareWith opens documents to who reads by grants that were made just now, by
-// vehicle.
+// shareWith shares documents under newly created grants. grants[i] belongs to vins[i].
 func (out *sending) shareWith(c *cli.Context, vins, grants []string) error {
 	var notes [][]byte
 	for i, vin := range vins {
@@ -88,7 +87,7 @@ func (out *sending) shareWith(c *cli.Context, vins, grants []string) error {
 		n := min(len(notes), client.MaxNotes)
 		ans, err := out.session.client.SubmitAgain(c.Context, notes[:n]...)
 		if err == nil {
-			err = printEach(c, ans, vins[:n], refusals(ans), "documents not opened", func(_ int, vin string) {
+			err = printEach(c, ans, vins[:n], refusals(ans), "documents not shared", func(_ int, vin string) {
 				fmt.Fprintf(c.App.Writer, "%s: they may open the documents of %s's records, too\n", vin, c.String("as"))
 			})
 		}
@@ -100,15 +99,14 @@ func (out *sending) shareWith(c *cli.Context, vins, grants []string) error {
 	return nil
 }
 
-// grantNamed finds a grant on a vehicle. Who may not see the list needs its whole
-// leaf hash.
+// grantNamed finds a grant on a vehicle. A caller who may not list the grants must give the full leaf hash.
 func (s *session) grantNamed(c *cli.Context, vehicle, id string) (*access.Grant, error) {
 	all, err := s.grantsOn(c, vehicle)
 	if err == nil {
 		return all.Find(id)
 	}
 	if fleet.MayRefuse(fault.Code(err)) && len(id) == 64 {
-		return &access.Grant{Grant: id, State: "in_force"}, nil // to have granted gives no right to read; the log knows the grant
+		return &access.Grant{Grant: id, State: "in_force"}, nil // the granter may lack read access; the log validates the hash
 	}
 	return nil, err
 }

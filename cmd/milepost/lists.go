@@ -9,11 +9,10 @@ import (
 	"github.com/milepost-log/milepost/record"
 )
 
-// A value of a flag that may be given again comes as it was typed, for an
-// address has commas in it. The flags below take lists too, which are divided
-// where a comma can't belong to a value.
+// Values of repeatable flags are not split automatically, because some, such as addresses, contain commas. These
+// functions split a value only where the comma cannot be part of an item.
 
-// listedWords are the values of a flag whose values have no commas: hashes, names.
+// listedWords splits the values of a flag whose items never contain commas, such as hashes and names.
 func listedWords(c *cli.Context, flag string) (list []string) {
 	for _, value := range c.StringSlice(flag) {
 		list = append(list, divide(value, func(string) bool { return true })...)
@@ -21,8 +20,7 @@ func listedWords(c *cli.Context, flag string) (list []string) {
 	return list
 }
 
-// listedFiles are the values of a flag that takes FILE or KIND=FILE. A file
-// that is there may have commas in its name.
+// listedFiles splits the values of a flag that takes FILE or KIND=FILE. The name of an existing file is not split.
 func listedFiles(c *cli.Context, flag string) (list []string) {
 	for _, value := range c.StringSlice(flag) {
 		_, path, _ := strings.Cut(value, "=")
@@ -35,8 +33,8 @@ func listedFiles(c *cli.Context, flag string) (list []string) {
 	return list
 }
 
-// listedVehicles are the values of a flag that takes LABEL=VIN or a VIN alone:
-// what is neither before a comma begins a label.
+// listedVehicles splits the values of a flag that takes LABEL=VIN or VIN. Any other text before a comma is part of a
+// label.
 func listedVehicles(c *cli.Context, flag string) (list []string) {
 	for _, value := range c.StringSlice(flag) {
 		list = append(list, divide(value, func(part string) bool {
@@ -47,7 +45,7 @@ func listedVehicles(c *cli.Context, flag string) (list []string) {
 	return list
 }
 
-// divide cuts a value at the commas before which a part is whole.
+// divide splits a value at each comma that follows a complete item.
 func divide(value string, whole func(part string) bool) (list []string) {
 	part := ""
 	for more := true; more; {

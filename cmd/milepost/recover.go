@@ -15,20 +15,20 @@ import (
 
 func recoverCommand(own cli.Flag) *cli.Command {
 	return &cli.Command{
-		Name: "recover", Usage: "go on with another log from the one node that is left",
-		Description: "For when the majority of the voting nodes is lost for good. While they may come back, wait: what they\n" +
-			"acknowledged comes back with them. Of the nodes that are left, take the one with the largest tree (node check).\n" +
-			"What is left becomes the beginning of a log with an origin and a fingerprint of its own, for never are there\n" +
-			"two heads of one origin. It needs a cluster file of its own: the same but for founding, policy and [[node]],\n" +
-			"where every node has an id that was never used. The same command each time does the next step:\n" +
-			"  1. it says what is left and what may be lost, and fixes the new origin\n" +
-			"  2. with every node's request (member request node) in the --collect directory, it drafts the genesis\n" +
-			"  3. with the governors' signatures (member sign), it writes founding and policy and makes this node's data\n" +
-			"The genesis names this node as the one that begins: on any other the command refuses, and `node run` is enough.\n" +
-			"The survivor's data stay as they are, marked so that no node runs on them. docs/recovery.md has it step by step.",
+		Name: "recover", Usage: "start a successor log from a surviving node's data",
+		Description: "Use this only if a majority of the voters is permanently lost. If they may return, wait: they have every\n" +
+			"acknowledged record. Choose the surviving node with the largest tree (node check). Its records and documents\n" +
+			"become the start of a log with a new origin and fingerprint, so that one origin never has two histories.\n" +
+			"Create a new cluster file that differs in founding, policy and [[node]], and give every node an unused ID.\n" +
+			"Then run this command three times:\n" +
+			"  1. It reports what survived and what may be lost, and chooses the new origin.\n" +
+			"  2. Once --collect has every node's request (member request node), it drafts the genesis.\n" +
+			"  3. Once the governors have signed (member sign), it writes the genesis file, the policy and this node's data.\n" +
+			"The genesis names this node as the seed. The other nodes need only `node run`.\n" +
+			"The survivor's data is marked so that no node can run on it, but is otherwise unchanged. See docs/recovery.md.",
 		Flags: []cli.Flag{
 			configFlag, dirFlag, own, jsonFlag, documentsKeyFlag,
-			&cli.StringFlag{Name: "from", Required: true, Usage: "the data `DIRECTORY` that is left, of a node that is stopped"},
+			&cli.StringFlag{Name: "from", Required: true, Usage: "the data `DIRECTORY` of the stopped surviving node"},
 			&cli.StringFlag{Name: "collect", Usage: "the `DIRECTORY` in which requests and signatures are gathered"},
 		},
 		Action: nodeRecover,
@@ -65,11 +65,11 @@ func nodeRecover(c *cli.Context) error {
 	if c.Bool("json") {
 		return json.NewEncoder(out).Encode(rep)
 	}
-	fmt.Fprintf(out, "Node %s begins the log that goes on from %s.\n", id, rep.Predecessor)
+	fmt.Fprintf(out, "Node %s starts the log that succeeds %s.\n", id, rep.Predecessor)
 	fmt.Fprintf(out, "  log          %s\n", rep.Origin)
-	fmt.Fprintf(out, "  fingerprint  %s   publish this, and that it takes the place of\n", record.Fingerprint(rep.Origin))
+	fmt.Fprintf(out, "  fingerprint  %s   publish this as the replacement for\n", record.Fingerprint(rep.Origin))
 	fmt.Fprintf(out, "               %s\n", record.Fingerprint(rep.Predecessor))
-	fmt.Fprintf(out, "  kept         all %d leaves, replayed and found right; root with the genesis %s\n", rep.Size, rep.Root)
+	fmt.Fprintf(out, "  kept         all %d leaves, replayed and verified; root with the genesis %s\n", rep.Size, rep.Root)
 	fmt.Fprintf(out, "  founding     %s   every node needs it, with this cluster file\n", cl.FoundingPath())
 	fmt.Fprintf(out, "  policy       %s   everyone who checks a proof needs it; older files keep the old one\n", cl.PolicyPath())
 	printDocuments(c, rep.Documents)
@@ -78,10 +78,10 @@ func nodeRecover(c *cli.Context) error {
 	return nil
 }
 
-// gatherSuccessor does the next step towards a genesis that all have signed.
+// gatherSuccessor performs the next step towards a fully signed genesis.
 func gatherSuccessor(c *cli.Context, cl *cluster.Cluster, seed string) error {
 	if c.String("collect") == "" {
-		return fault.New("usage", "--collect", "where are requests and signatures gathered?").WithHint("make a directory and add --collect DIRECTORY")
+		return fault.New("usage", "--collect", "specify a directory for the requests and signatures").WithHint("make a directory and add --collect DIRECTORY")
 	}
 	progress, end := bar(c)
 	defer end()

@@ -17,8 +17,7 @@ import (
 	"github.com/milepost-log/milepost/verify"
 )
 
-// readerOf is who asks to read: by TLS key, by the secret of a grant's link,
-// or nobody.
+// readerOf identifies the reader by TLS key and by link secret. Either may be absent.
 func (srv *Server) readerOf(r *http.Request, c Caller) (verify.Reader, error) {
 	var reader verify.Reader
 	if c.Pin != "" {
@@ -30,17 +29,16 @@ func (srv *Server) readerOf(r *http.Request, c Caller) (verify.Reader, error) {
 	if h := r.Header.Get("Authorization"); h != "" {
 		secret, err := base64.StdEncoding.Strict().DecodeString(strings.TrimPrefix(h, client.GrantScheme))
 		if err != nil || len(secret) != 32 || !strings.HasPrefix(h, client.GrantScheme) {
-			return reader, fault.New("request_form", "Authorization", "it is not "+client.GrantScheme+"and base64 of 32 bytes")
+			return reader, fault.New("request_form", "Authorization", "expected the scheme "+client.GrantScheme+"followed by 32 bytes in base64")
 		}
 		reader.Secret = secret
 	}
 	return reader, nil
 }
 
-// vehicleAt gathers, from one view of the log, what decides who may read
-// about a vehicle: who worked at it, the grants on it and its cases. The records
-// of its own history are shown to see on the way, which may be nil; there are
-// count of them and of its workshop's.
+// vehicleAt loads the facts that determine read access to a vehicle: the members that worked on it, its grants and
+// its cases. If see is not nil, it is called for each record of the vehicle history. count is the number of records
+// in the vehicle and workshop histories.
 func (srv *Server) vehicleAt(view *log.View, subject string, see func(verify.Entry, *record.Record)) (v *verify.Vehicle, count int, err error) {
 	vin := strings.TrimPrefix(subject, "vehicle/")
 	v = &verify.Vehicle{VIN: vin, Authors: map[string]bool{}}
@@ -68,17 +66,17 @@ func (srv *Server) vehicleAt(view *log.View, subject string, see func(verify.Ent
 	return v, count, nil
 }
 
-// reading is one request to read about a vehicle.
+// reading holds the read check for one request and one vehicle, and collects the facts needed to log the read.
 type reading struct {
 	srv    *Server
 	reader verify.Reader
 	on     *verify.Vehicle
-	count  int       // records of the vehicle, but for those of access/<VIN>
+	count  int       // records in the vehicle and workshop histories
 	view   *log.View // held by the request
 	size   uint64
-	right  string                   // why no grant was needed, as access.read has it; "" if one was, or nothing was there
+	right  string                   // the right to log in access.read; empty if no such record is needed
 	used   map[string]*verify.Grant // grants that were needed, by hash
-	types  map[string]bool          // of the records shown by them
+	types  map[string]bool          // record types disclosed under those grants
 }
 
 func (srv *Server) newReading(reader verify.Reader, h *heads.Head, subject string) (*reading, error) {
@@ -89,13 +87,13 @@ func (srv *Server) newReading(reader verify.Reader, h *heads.Head, subject strin
 	return &reading{srv: srv, reader: reader, on: on, count: count, view: h.View, size: h.Size, used: map[string]*verify.Grant{}, types: map[string]bool{}}, nil
 }
 
-// openVehicle begins a reading of a vehicle's history, or says why it may not
-// be read. That there is none is for every member to know.
+// openVehicle starts a read of a vehicle's history, or returns the refusal. Any member may learn that a vehicle has
+// no history.
 func (srv *Server) openVehicle(reader verify.Reader, c Caller, h *heads.Head, subject string) (*reading, error) {
 	var by *verify.Grant
 	if reader.Node == nil && reader.Member == nil {
-		// It reads by a grant or not at all. Anybody may ask, and a VIN stands on
-		// every windscreen: a no must not cost a whole history.
+		// An anonymous reader needs a grant. VINs are public, so check the grants first: a refusal must not cost
+		// loading a whole history.
 		on := verify.Vehicle{VIN: strings.TrimPrefix(subject, "vehicle/")}
 		var err error
 		if on.Grants, err = fsm.GrantsOn(h.View, on.VIN); err != nil {
@@ -103,7 +101,7 @@ func (srv *Server) openVehicle(reader verify.Reader, c Caller, h *heads.Head, su
 		}
 		srv.State.WithAuthority(func(a *verify.Authority) { _, err = a.MayOpen(reader, &on, verify.ClassVehicle, srv.Now()) })
 		if err != nil {
-			return nil, srv.stranger(c, reader, err)
+			return nil, srv.explainRefusal(c, reader, err)
 		}
 	}
 	rd, err := srv.newReading(reader, h, subject)
@@ -119,11 +117,10 @@ func (srv *Server) openVehicle(reader verify.Reader, c Caller, h *heads.Head, su
 		}
 	})
 	rd.note(by, "")
-	return rd, srv.stranger(c, reader, err)
+	return rd, srv.explainRefusal(c, reader, err)
 }
 
-// open says whether the reader may have one more of the vehicle's histories,
-// workshop/ or access/, in a file.
+// open checks that the reader may also open the vehicle's workshop or access history.
 func (rd *reading) open(subject string) (err error) {
 	class := verify.ClassAccess
 	if strings.HasPrefix(subject, "workshop/") {
@@ -135,9 +132,8 @@ func (rd *reading) open(subject string) (err error) {
 	return err
 }
 
-// notices lists the histories of what was announced that matters to the
-// vehicle: by its makers, and by the authors of the records that the reader
-// may see. They are for members.
+// notices lists the notice histories of the vehicle's manufacturers and of the authors of visible records. Only
+// members may read notices.
 func (rd *reading) notices(h *heads.Head, subject string) (subjects, makers []string, err error) {
 	if err := verify.MayReadMembers(rd.reader); err != nil {
 		return nil, nil, err
@@ -155,16 +151,16 @@ func (rd *reading) notices(h *heads.Head, subject string) (subjects, makers []st
 	return subjects, makers, err
 }
 
-// stranger puts a plainer refusal in the place of another for whoever comes
-// with neither a member's key nor a grant.
-func (srv *Server) stranger(c Caller, reader verify.Reader, err error) error {
+// explainRefusal replaces a refusal with an authentication error if the caller has neither a member's key nor a
+// link.
+func (srv *Server) explainRefusal(c Caller, reader verify.Reader, err error) error {
 	if err != nil && reader.Node == nil && reader.Member == nil && reader.Secret == nil {
 		return srv.Admit(c, Members)
 	}
 	return err
 }
 
-// note remembers that a grant was needed.
+// note records that the read used a grant.
 func (rd *reading) note(by *verify.Grant, typ string) {
 	if by == nil {
 		return
@@ -175,7 +171,7 @@ func (rd *reading) note(by *verify.Grant, typ string) {
 	}
 }
 
-// shows decides whether the reader may see the contents of a record.
+// shows reports whether the reader may see a record's content.
 func (rd *reading) shows(r *record.Record) bool {
 	var by *verify.Grant
 	var err error
@@ -188,8 +184,8 @@ func (rd *reading) shows(r *record.Record) bool {
 	return err == nil
 }
 
-// withhold leaves out the contents that the reader may not see, and never
-// the count: the leaf hash stays.
+// withhold removes the content of records that the reader may not see. Their leaf hashes remain, so the history
+// stays complete.
 func (rd *reading) withhold(h *verify.FileHistory) error {
 	for i := range h.Entries {
 		e := &h.Entries[i]
@@ -204,8 +200,8 @@ func (rd *reading) withhold(h *verify.FileHistory) error {
 	return nil
 }
 
-// mayReadRecord decides whether a reader may see a single record. He may if he may
-// see it in the history of one of its vehicles.
+// mayReadRecord checks access to a single record. It is enough that the record is visible in the history of one of
+// its vehicles.
 func (srv *Server) mayReadRecord(r *http.Request, c Caller, h *heads.Head, rec *record.Record) (*reading, error) {
 	reader, err := srv.readerOf(r, c)
 	if err != nil {
@@ -213,7 +209,7 @@ func (srv *Server) mayReadRecord(r *http.Request, c Caller, h *heads.Head, rec *
 	}
 	vehicles := rec.Vehicles()
 	if len(vehicles) == 0 {
-		return nil, srv.stranger(c, reader, verify.MayReadMembers(reader))
+		return nil, srv.explainRefusal(c, reader, verify.MayReadMembers(reader))
 	}
 	for _, vehicle := range vehicles {
 		rd, err := srv.newReading(reader, h, vehicle)
@@ -228,6 +224,6 @@ func (srv *Server) mayReadRecord(r *http.Request, c Caller, h *heads.Head, rec *
 		}
 		return rd, nil
 	}
-	return nil, srv.stranger(c, reader, fault.New("no_access", "", "this reader may not see this record").
-		WithHint("whoever has the vehicle there can grant access: milepost access grant"))
+	return nil, srv.explainRefusal(c, reader, fault.New("no_access", "", "this reader may not see this record").
+		WithHint("a dealer or the manufacturer can grant access with `milepost access grant`"))
 }

@@ -15,7 +15,7 @@ import (
 	"github.com/milepost-log/milepost/verify"
 )
 
-// Caller is who sent a request: a peer is who its pinned TLS key says.
+// Caller identifies the sender of a request by its TLS key.
 type Caller struct {
 	Pin    string
 	Node   *verify.Node
@@ -34,23 +34,21 @@ func (c Caller) String() string {
 	return "nobody"
 }
 
-// Who may call an endpoint.
+// audience specifies who may call an endpoint.
 type audience int
 
 const (
-	Public  audience = iota // anyone, without a client certificate too
+	Public  audience = iota // anyone, even without a client certificate
 	Members                 // members and nodes
-	Nodes                   // nodes
+	Nodes                   // nodes only
 )
 
 func (a audience) String() string { return [...]string{"public", "members", "nodes"}[a] }
 
-// pinOfConn is the key, in the context of a connection's requests, of the pin
-// of its client.
+// pinOfConn is the context key for the pin of the client's TLS key.
 type pinOfConn struct{}
 
-// WithPin reads the pin off a connection, whose handshake is done, once for
-// all its requests.
+// WithPin stores the client's pin in the context of a connection. The TLS handshake must be complete.
 func WithPin(ctx context.Context, c net.Conn) context.Context {
 	if t, ok := c.(*tls.Conn); ok {
 		if pin, ok := certs.PinOf(t.ConnectionState()); ok {
@@ -60,7 +58,7 @@ func WithPin(ctx context.Context, c net.Conn) context.Context {
 	return ctx
 }
 
-// callerOf tells who is at the other end of the connection.
+// callerOf identifies the client of a request.
 func (srv *Server) callerOf(r *http.Request) (c Caller) {
 	pin, ok := r.Context().Value(pinOfConn{}).(string)
 	if !ok {
@@ -71,30 +69,31 @@ func (srv *Server) callerOf(r *http.Request) (c Caller) {
 		c.Node, c.member = a.NodeByPin(pin), a.MemberByPin(pin)
 	})
 	if c.Node == nil && c.member == nil {
-		c.Node = srv.FoundingNode(pin) // before genesis is applied here
+		c.Node = srv.FoundingNode(pin) // this node may not have applied the genesis yet
 	}
 	return c
 }
 
+// Admit fails unless the caller belongs to the audience.
 func (srv *Server) Admit(c Caller, who audience) error {
 	switch {
 	case who == Public, c.Node != nil, who == Members && c.member != nil:
 		return nil
 	case c.Pin == "":
-		return fault.New("unauthenticated", "", "this needs the TLS key of a member").WithHint("name the member with --as, so that its key file is used")
+		return fault.New("unauthenticated", "", "this request needs the TLS key of a member").WithHint("specify the member with --as, so that its key file is used")
 	case who == Nodes:
-		return fault.New("forbidden", "", "this is for nodes of the cluster only")
+		return fault.New("forbidden", "", "only the cluster's nodes may use this endpoint")
 	}
 	founded := false
 	srv.State.WithAuthority(func(a *verify.Authority) { founded = len(a.Members) > 0 })
-	if !founded { // a moment after the first start nobody is known yet
+	if !founded { // a new node knows no members until it has applied their records
 		return heads.ErrNone
 	}
-	return fault.New("forbidden", "", "this TLS key belongs to no member of the log").WithHint("the key may have been revoked, its member suspended, or its registration has not reached this node yet")
+	return fault.New("forbidden", "", "this TLS key does not belong to a member of the log").WithHint("the key may be revoked, the member may be suspended, or this node may not have received the registration yet")
 }
 
-// callerName is who a request counts for: the member, also where a node sends
-// it on for one; a node; or an address, where no key tells.
+// callerName returns the name under which a request is rate limited: a member, a node or, for unknown keys, an
+// address. A forwarded request counts for the member that sent it.
 func (srv *Server) callerName(c Caller, r *http.Request) (who string, stranger bool) {
 	switch {
 	case c.Node != nil:

@@ -13,9 +13,9 @@ import (
 	"github.com/milepost-log/milepost/verify/cases"
 )
 
-// The history of a recall campaign is for every member, whole.
+// Every member may read the whole history of a recall campaign.
 
-// campaignParam reads {id}, for a caller who is a member today.
+// campaignParam checks that the caller acts for a current member, and parses {id}.
 func (srv *Server) campaignParam(r *http.Request, c Caller) (subject string, err error) {
 	reader, err := srv.readerOf(r, c)
 	if err == nil {

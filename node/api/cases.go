@@ -18,8 +18,8 @@ import (
 	"github.com/milepost-log/milepost/verify/cases"
 )
 
-// getCases goes through the states of all cases. Recalls are left out, of
-// which one campaign makes thousands: the campaign tells of them.
+// getCases lists the caller's cases. It omits the per-vehicle cases of recalls, which can run into thousands; the
+// campaign endpoint reports those.
 func (srv *Server) getCases(w http.ResponseWriter, r *http.Request, c Caller) error {
 	if err := srv.Strict(r); err != nil {
 		return err
@@ -58,7 +58,7 @@ func (srv *Server) getCases(w http.ResponseWriter, r *http.Request, c Caller) er
 			}
 		}
 		out.Cases, out.Next, out.More = paginate(w, p, out.Cases, key)
-		if err := tell(h.View, out.Cases); err != nil {
+		if err := summariseCases(h.View, out.Cases); err != nil {
 			return err
 		}
 		out.Makers = map[string][]string{}
@@ -105,8 +105,7 @@ func (srv *Server) casesOf(view *log.View, reader verify.Reader, asOf int64) ([]
 	return all, err
 }
 
-// casesAbout lists the cases of a vehicle in which a reader takes part, those
-// that ended less than a month ago too.
+// casesAbout lists a vehicle's cases in which a reader takes part, including cases that ended less than a month ago.
 func (srv *Server) casesAbout(view *log.View, reader verify.Reader, vehicle string, asOf int64) ([]cases.Status, error) {
 	all := []cases.Status{}
 	for _, subject := range []string{vehicle, "workshop" + strings.TrimPrefix(vehicle, "vehicle")} {
@@ -126,8 +125,8 @@ func (srv *Server) casesAbout(view *log.View, reader verify.Reader, vehicle stri
 	return all, nil
 }
 
-// tell adds to cases what the records that opened them say of the matter.
-func tell(view *log.View, all []cases.Status) error {
+// summariseCases adds a summary from each case's opening record.
+func summariseCases(view *log.View, all []cases.Status) error {
 	for i := range all {
 		note, err := view.Leaf(all[i].Index)
 		if err != nil {

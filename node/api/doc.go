@@ -1,6 +1,10 @@
-// Package api answers the requests that a node gets: it knows the callers, bounds
-// what each may ask for, decides who may read what, checks records before they are
-// proposed, and describes itself in OpenAPI. What it needs of the node stands in
-// Node. Whatever it says of a record before the log has it is advice: the state
-// machine decides.
+// Package api implements a node's HTTP API: authentication, rate limits, read checks, submissions, documents, the
+// change feed and the OpenAPI description. It reaches the rest of the node through the Node interface.
+//
+// Records are served from the latest checkpoint that a quorum has cosigned. The use of a grant is on the log, and a
+// read without a grant is on disk, before the response is sent. A submission is acknowledged only once a cosigned
+// checkpoint covers it.
+//
+// The state machine has the final say on records. Read checks and the rules in admission.go are enforced only here,
+// so they assume that the node is honest.
 package api

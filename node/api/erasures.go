@@ -17,8 +17,7 @@ import (
 	"github.com/milepost-log/milepost/record/jcs"
 )
 
-// Gone refuses a document that is erased, as far as this node knows. Code:
-// document_erased.
+// Gone returns an error with the code document_erased if this node knows that the document was erased.
 func (srv *Server) Gone(n documents.Name) error {
 	view := srv.Heads.Newest()
 	if view == nil {
@@ -27,15 +26,15 @@ func (srv *Server) Gone(n documents.Name) error {
 	defer view.Release()
 	by, err := view.State(fsm.ErasedState + n.Leaf + "/" + n.Sum)
 	if err == nil && by != nil {
-		err = fault.New("document_erased", "", "the document is erased: record "+string(by)+" says so")
+		err = fault.New("document_erased", "", "the document is erased: record "+string(by)+" ordered the erasure")
 	}
 	return err
 }
 
-// notBehind refuses to hand out documents while this node may not have heard of the
-// newest erasures: before it has caught up after its start, and without a quorum.
-// What was erased while it was down is deleted first.
-func (srv *Server) notBehind(ctx context.Context) error {
+// requireCurrentErasures fails if this node could be unaware of a recent erasure: before it has caught up after
+// starting, or without a recent checkpoint. The first successful call deletes the documents that were erased while
+// the node was down.
+func (srv *Server) requireCurrentErasures(ctx context.Context) error {
 	if !srv.erased.caughtUp.Load() {
 		ctx, cancel := context.WithTimeout(ctx, AnswerTimeout)
 		defer cancel()
@@ -56,20 +55,20 @@ func (srv *Server) notBehind(ctx context.Context) error {
 	})
 }
 
-// erasures deletes what is erased from this node, and has the member that runs it
-// confirm that on the log.
+// erasures deletes erased documents from this node, and confirms each deletion on the log on behalf of the node's
+// member.
 type erasures struct {
-	pen
+	memberSigner
 	caughtUp atomic.Bool
-	deleted  sync.Map // the states of the erasures that were carried out since the start
-	size     uint64   // of the tree that was looked through last
+	deleted  sync.Map // state keys of the erasures applied since the node started
+	size     uint64   // tree size at the last complete scan
 }
 
-// erasure is one that this node has not confirmed yet.
+// erasure is an erasure that this node has not confirmed yet.
 type erasure struct {
 	documents.Name
 	history string
-	at      int64 // log time of the record that erased it, ms
+	at      int64 // log time of the erasure record, in ms
 }
 
 func (e *erasures) run(ctx context.Context) {
@@ -81,14 +80,14 @@ func (e *erasures) run(ctx context.Context) {
 			return
 		case <-tick.C:
 		}
-		if err := e.look(ctx); err != nil && ctx.Err() == nil && !IsOutage(err) {
-			e.srv.Log.Warn("an erased document is not deleted yet, or that can't be confirmed", "err", err)
+		if err := e.process(ctx); err != nil && ctx.Err() == nil && !IsOutage(err) {
+			e.srv.Log.Warn("cannot delete an erased document or confirm its deletion", "err", err)
 		}
 	}
 }
 
-// look goes through the erasures once the tree has grown.
-func (e *erasures) look(ctx context.Context) error {
+// process applies and confirms outstanding erasures, if the tree has grown.
+func (e *erasures) process(ctx context.Context) error {
 	var due []erasure
 	size := e.size
 	err := e.srv.Heads.View(func(h *heads.Head) error {
@@ -127,8 +126,8 @@ func (e *erasures) look(ctx context.Context) error {
 	return err
 }
 
-// sweep deletes what is erased, also if this node has confirmed that: it may have been
-// set back to older files since.
+// sweep deletes all erased documents. It includes confirmed erasures, because the node may since have been restored
+// from older files.
 func (e *erasures) sweep(h *heads.Head) error {
 	return h.View.States(fsm.ErasedState, func(key string, _ []byte) error {
 		if _, done := e.deleted.Load(key); done {
@@ -146,7 +145,7 @@ func (e *erasures) sweep(h *heads.Head) error {
 	})
 }
 
-// erasedDocument finds the document that the state of an erasure names.
+// erasedDocument returns the document to which an erasure's state key refers.
 func erasedDocument(view *log.View, key string) (*documents.Document, error) {
 	leaf, digest, _ := strings.Cut(strings.TrimPrefix(key, fsm.ErasedState), "/")
 	rec, _, err := recordAt(view, leaf)
@@ -156,7 +155,7 @@ func erasedDocument(view *log.View, key string) (*documents.Document, error) {
 	return documents.Find(rec, digest)
 }
 
-// recordAt opens the record of a leaf hash.
+// recordAt returns the record with a leaf hash, and its log index.
 func recordAt(view *log.View, leaf string) (*record.Record, uint64, error) {
 	hash, err := parseHash(leaf)
 	if err != nil {
@@ -173,7 +172,7 @@ func recordAt(view *log.View, leaf string) (*record.Record, uint64, error) {
 	return r, index, err
 }
 
-// confirm writes down that this node keeps no copy.
+// confirm records on the log that this node has no copy of the documents.
 func (e *erasures) confirm(ctx context.Context, due []erasure) error {
 	if err := e.identify(); err != nil || e.signer == nil {
 		return err
@@ -181,7 +180,7 @@ func (e *erasures) confirm(ctx context.Context, due []erasure) error {
 	var notes [][]byte
 	now := e.srv.Now().UTC()
 	for _, d := range due {
-		// The id says document and node, so that the same is never written twice.
+		// Deriving the ID from the document and the node prevents duplicate confirmations.
 		h := sha256.Sum256([]byte("milepost/document-erased-id@v1\n" + d.Leaf + "\n" + d.Sum + "\n" + e.srv.ID))
 		text, err := record.Draft{
 			Author: e.member, Origin: e.srv.Origin, Type: fsm.DocumentErased, Subjects: []string{d.history},
@@ -206,7 +205,7 @@ func (e *erasures) confirm(ctx context.Context, due []erasure) error {
 	}
 	for _, a := range answer.Records {
 		if a.Error != nil && a.Error.Code != "document_erased" && a.Error.Code != "id_reused" {
-			e.signer = nil // the member may have exchanged its key
+			e.signer = nil // the member may have rotated its key
 			return fault.New(a.Error.Code, "", a.Error.Error)
 		}
 	}

@@ -17,7 +17,7 @@ import (
 	"github.com/milepost-log/milepost/verify/fleet"
 )
 
-// parseFleet reads a request for a fleet's figures.
+// parseFleet parses a request for a fleet report.
 func parseFleet(body []byte) (vehicles []fleet.Vehicle, o fleet.Options, err error) {
 	bad := func(where, what string) ([]fleet.Vehicle, fleet.Options, error) {
 		return nil, o, fault.New("request_form", where, what)
@@ -26,10 +26,10 @@ func parseFleet(body []byte) (vehicles []fleet.Vehicle, o fleet.Options, err err
 	d := json.NewDecoder(bytes.NewReader(body))
 	d.DisallowUnknownFields()
 	if err := d.Decode(&q); err != nil || d.More() {
-		return bad("", `not {"vehicles":[{"vin":"...","label":"..."}]}, with "from" and "to" as "YYYY-MM-DD", "ahead_days" and "lines" where wanted`)
+		return bad("", `expected {"vehicles":[{"vin":"...","label":"..."}]}, optionally with "from" and "to" (YYYY-MM-DD), "ahead_days" and "lines"`)
 	}
 	if n := len(q.Vehicles); n == 0 || n > client.MaxFleet {
-		return bad("vehicles", fmt.Sprintf("1 to %d are expected, here are %d", client.MaxFleet, n))
+		return bad("vehicles", fmt.Sprintf("expected 1 to %d vehicles, got %d", client.MaxFleet, n))
 	}
 	seen := map[string]bool{}
 	for i, v := range q.Vehicles {
@@ -39,7 +39,7 @@ func parseFleet(body []byte) (vehicles []fleet.Vehicle, o fleet.Options, err err
 			return nil, o, fault.New(fault.Code(err), at, err.Error())
 		}
 		if seen[string(vin)] {
-			return bad(at, string(vin)+" stands there twice")
+			return bad(at, string(vin)+" is listed twice")
 		}
 		seen[string(vin)] = true
 		vehicles = append(vehicles, fleet.Vehicle{Label: v.Label, VIN: string(vin)})
@@ -51,21 +51,20 @@ func parseFleet(body []byte) (vehicles []fleet.Vehicle, o fleet.Options, err err
 	return vehicles, o, nil
 }
 
-// postFleet answers with what the histories of many vehicles add up to, as far
-// as the caller may read them. Costs stay unopened: whoever holds the openings
-// adds them up itself, as milepost fleet does.
+// postFleet reports on those of the requested vehicles that the caller may read. It omits costs: clients fetch the
+// openings and add them up, as `milepost fleet` does.
 func (srv *Server) postFleet(w http.ResponseWriter, r *http.Request, c Caller) error {
-	return srv.addUp(w, r, c, func(vehicles []fleet.Vehicle, o fleet.Options) any { return fleet.Of(vehicles, nil, o) })
+	return srv.serveFleet(w, r, c, func(vehicles []fleet.Vehicle, o fleet.Options) any { return fleet.Of(vehicles, nil, o) })
 }
 
-// postCounts answers with counts that name no vehicle.
+// postCounts returns aggregate counts that identify no vehicle.
 func (srv *Server) postCounts(w http.ResponseWriter, r *http.Request, c Caller) error {
-	return srv.addUp(w, r, c, func(vehicles []fleet.Vehicle, o fleet.Options) any {
+	return srv.serveFleet(w, r, c, func(vehicles []fleet.Vehicle, o fleet.Options) any {
 		return fleet.CountsOf(vehicles, fleet.Of(vehicles, nil, o), o)
 	})
 }
 
-func (srv *Server) addUp(w http.ResponseWriter, r *http.Request, c Caller, answer func([]fleet.Vehicle, fleet.Options) any) error {
+func (srv *Server) serveFleet(w http.ResponseWriter, r *http.Request, c Caller, answer func([]fleet.Vehicle, fleet.Options) any) error {
 	body, err := io.ReadAll(r.Body)
 	if err != nil {
 		return ReadError(err)
@@ -106,8 +105,8 @@ func (srv *Server) addUp(w http.ResponseWriter, r *http.Request, c Caller, answe
 	})
 }
 
-// inFleet reads one vehicle's history, with the workshop's where that may be
-// read. Whoever may not read it learns the code.
+// inFleet loads one vehicle's history, and its workshop history if the reader may open it. A refusal is stored in
+// v.Refused.
 func (srv *Server) inFleet(reader verify.Reader, c Caller, h *heads.Head, v *fleet.Vehicle) (*reading, error) {
 	subject := record.VehicleSubject(v.VIN)
 	rd, err := srv.openVehicle(reader, c, h, subject)
@@ -118,7 +117,7 @@ func (srv *Server) inFleet(reader verify.Reader, c Caller, h *heads.Head, v *fle
 	if err != nil {
 		return nil, err
 	}
-	with := beside{notices: true}
+	with := historyOptions{notices: true}
 	if workshop := "workshop/" + v.VIN; rd.open(workshop) == nil {
 		with.histories = []string{workshop}
 	}

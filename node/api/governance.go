@@ -61,8 +61,7 @@ func memberAnswer(m *verify.Member) *client.MemberAnswer {
 	return out
 }
 
-// getGovernance answers how the log is governed; ?history=true adds the
-// records that made it so.
+// getGovernance returns the governance state. ?history=true adds the governance records.
 func (srv *Server) getGovernance(w http.ResponseWriter, r *http.Request, c Caller) error {
 	return srv.answerAuthority(w, r, record.Governance, func(a *verify.Authority, size uint64, history []client.HistoryEntry) (any, error) {
 		if a.Governance == nil {
@@ -95,12 +94,11 @@ func (srv *Server) getMembers(w http.ResponseWriter, r *http.Request, c Caller) 
 	return nil
 }
 
-// getMember answers about one member; ?history=true adds the records that
-// made it so. The slashes in its name are escaped.
+// getMember returns one member, whose name has its slashes escaped. ?history=true adds the member's records.
 func (srv *Server) getMember(w http.ResponseWriter, r *http.Request, c Caller) error {
 	name := r.PathValue("name")
 	if !certs.ValidName(name) {
-		return fault.New("request_form", "name", "a member's name is expected, its slashes written as %2F")
+		return fault.New("request_form", "name", "expected a member's name, with slashes written as %2F")
 	}
 	return srv.answerAuthority(w, r, record.MemberSubject(name), func(a *verify.Authority, _ uint64, history []client.HistoryEntry) (any, error) {
 		m := a.Members[name]
@@ -113,19 +111,18 @@ func (srv *Server) getMember(w http.ResponseWriter, r *http.Request, c Caller) e
 	})
 }
 
-// getBridge answers with the tlog-proof of a seal, ?seal=<log index>, under
-// the newest cosigned head: by it a verifier whose policy is newer than a
-// proof file comes to the file's own head. It shows nothing but hashes, which
-// the tiles show as well.
+// getBridge returns the inclusion proof of a seal (?seal=<log index>) in the latest cosigned checkpoint. A verifier
+// uses it to check a proof file that is older than its trust policy. The proof contains only hashes, which are
+// public in the tiles anyway.
 func (srv *Server) getBridge(w http.ResponseWriter, r *http.Request, c Caller) error {
 	index, err := strconv.ParseUint(r.URL.Query().Get("seal"), 10, 62)
 	if err != nil {
-		return fault.New("request_form", "seal", "the log index of a seal is expected")
+		return fault.New("request_form", "seal", "expected the log index of a seal")
 	}
 	return srv.Heads.View(func(h *heads.Head) error {
 		if index >= h.Size || !h.View.IsSeal(index+1) {
-			return fault.New("no_record", "", "there is no seal at this log index under a cosigned head").
-				WithHint("a proof file's seal says its log index; is the file of this log?")
+			return fault.New("no_record", "", "no cosigned checkpoint has a seal at this log index").
+				WithHint("use the index in the proof file's seal, and check that the file comes from this log")
 		}
 		data, err := Receipt(h.View, index, h.Note)
 		if err != nil {
@@ -135,15 +132,14 @@ func (srv *Server) getBridge(w http.ResponseWriter, r *http.Request, c Caller) e
 	})
 }
 
-// answerAuthority reads the state of now and, if that is asked for, the
-// history up to the published head. With ?consistency=strict the head covers
-// all that was acknowledged, so that history and state are of one piece.
+// answerAuthority responds with the current state and, on request, the subject's history up to the published
+// checkpoint. The state can be ahead of the history unless the request has ?consistency=strict.
 func (srv *Server) answerAuthority(w http.ResponseWriter, r *http.Request, subject string, fn func(*verify.Authority, uint64, []client.HistoryEntry) (any, error)) error {
 	withHistory := false
 	if h := r.URL.Query().Get("history"); h != "" {
 		var err error
 		if withHistory, err = strconv.ParseBool(h); err != nil {
-			return fault.New("request_form", "history", "true or false is expected")
+			return fault.New("request_form", "history", "expected true or false")
 		}
 	}
 	if err := srv.Strict(r); err != nil {

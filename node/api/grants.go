@@ -19,13 +19,12 @@ import (
 	"github.com/milepost-log/milepost/verify/answers"
 )
 
-// tellEnded adds to an answer which grants ended with a sale that it tells of.
-// The records are acknowledged: what can't be read now is left out, and `milepost
-// access list` tells it.
-func (srv *Server) tellEnded(out *client.SubmitAnswer, notes [][]byte) {
+// addEndedGrants adds the grants that each submitted sale ended to the response. The records are already
+// acknowledged, so a failure is only logged; `milepost access list` shows the same information.
+func (srv *Server) addEndedGrants(out *client.SubmitAnswer, notes [][]byte) {
 	for i := range out.Records {
 		a := &out.Records[i]
-		a.Ended = nil // a leader's word, where the record was sent on to it
+		a.Ended = nil // do not trust the leader's list in a forwarded response
 		if a.Error != nil || !bytes.Contains(notes[i], []byte(`"ownership.changed/1"`)) && !bytes.Contains(notes[i], []byte(`"vehicle.sold/1"`)) {
 			continue
 		}

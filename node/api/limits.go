@@ -6,25 +6,25 @@ import (
 	"github.com/milepost-log/milepost/certs/fault"
 )
 
-// Caps of the API.
+// Limits of the API.
 const (
-	maxBody    = 8 << 20   // bytes of a request
-	maxBodies  = 128 << 20 // bytes of submissions that are read or answered
-	maxHandled = 32768     // records that are checked, wait or are proposed; more are answered 503
+	maxBody    = 8 << 20   // bytes per request
+	maxBodies  = 128 << 20 // total bytes of the submissions in progress
+	maxHandled = 32768     // total records in progress; further submissions get status 503
 
-	// AnswerTimeout is how long any answer may take.
+	// AnswerTimeout limits how long a request waits for the cluster.
 	AnswerTimeout = 20 * time.Second
 
-	// MaxAhead is how far a time may lie ahead of a node's clock.
+	// MaxAhead is how far a timestamp may be ahead of a node's clock.
 	MaxAhead = 10 * time.Minute
 )
 
-// Outcomes that are no refusal: the client may send the same bytes again.
+// Temporary errors, after which the client may repeat the request.
 var (
 	ErrNoLeader = fault.New("no_leader", "", "there is no leader at the moment").WithHint("try again in a moment; sending the same bytes again is always safe")
 	ErrBusy     = fault.New("overloaded", "", "too many records are waiting").WithHint("try again in a moment; sending the same bytes again is always safe")
-	ErrStopping = fault.New("stopping", "", "the node is stopping").WithHint("send it to another node")
+	ErrStopping = fault.New("stopping", "", "the node is stopping").WithHint("send the request to another node")
 
-	// ErrLate is for reads; writes have client.ErrUnknown.
-	ErrLate = fault.New("behind", "", "no tree head that the quorum cosigned covers this yet").WithHint("are enough nodes up? try again in a moment")
+	// ErrLate means that a read timed out waiting for a checkpoint. The equivalent for writes is client.ErrUnknown.
+	ErrLate = fault.New("behind", "", "this node has no sufficiently recent cosigned checkpoint yet").WithHint("check that enough nodes are running, and try again in a moment")
 )

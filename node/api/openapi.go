@@ -12,8 +12,7 @@ import (
 	"github.com/milepost-log/milepost/verify/render"
 )
 
-// Describe says in OpenAPI 3.1 what endpoints there are. Those for nodes only are
-// left out.
+// Describe returns an OpenAPI 3.1 description of the endpoints, omitting those reserved for nodes.
 func Describe(endpoints []Endpoint) []byte {
 	paths, schemas := object{}, object{"Error": render.SchemaOf(reflect.TypeFor[client.ErrorBody]())}
 	for _, e := range endpoints {
@@ -24,7 +23,7 @@ func Describe(endpoints []Endpoint) []byte {
 		path = strings.ReplaceAll(path, "...}", "}")
 		op := object{"summary": e.Says, "operationId": operationID(method, path), "parameters": parametersOf(path, e.Query), "responses": object{
 			"200":     object{"description": "done", "content": contentOf(e.Gives, schemas)},
-			"default": object{"description": "an error: docs/errors.md has every code", "content": object{InJSON: object{"schema": schemaRef("Error")}}},
+			"default": object{"description": "an error; docs/errors.md lists the codes", "content": object{InJSON: object{"schema": schemaRef("Error")}}},
 		}}
 		if e.Whom != "" {
 			op["description"] = "For " + e.Whom + "."
@@ -44,17 +43,17 @@ func Describe(endpoints []Endpoint) []byte {
 	doc := object{
 		"openapi": "3.1.0",
 		"info": object{"title": "milepost", "version": "v1", "license": object{"name": "Apache-2.0"},
-			"description": "A node of a shared log of vehicle histories. docs/api.md says more of each endpoint. There are no certificate authorities: a client compares the node's TLS key with its pin."},
+			"description": "The API of a node in a shared log of vehicle histories; see docs/api.md. Clients authenticate the node by its pinned TLS key, not through a certificate authority."},
 		"servers": []object{{"url": "https://{address}", "variables": object{"address": object{"default": "127.0.0.1:7401"}}}},
 		"paths":   paths,
 		"components": object{"schemas": schemas, "securitySchemes": object{
-			"member": object{"type": "mutualTLS", "description": "The TLS key that the log has registered for a member, shown in the handshake (mutual TLS)."},
-			"grant":  object{"type": "apiKey", "in": "header", "name": "Authorization", "description": client.GrantScheme + "and the base64 of a grant's secret."},
+			"member": object{"type": "mutualTLS", "description": "Mutual TLS with a key that is registered for the member on the log."},
+			"grant":  object{"type": "apiKey", "in": "header", "name": "Authorization", "description": client.GrantScheme + "followed by the grant's secret in base64."},
 		}},
 	}
 	out, err := json.MarshalIndent(doc, "", "  ")
 	if err != nil {
-		panic(err) // plain data only
+		panic(err) // the document contains only plain data
 	}
 	return append(out, '\n')
 }
@@ -63,7 +62,7 @@ type object = map[string]any
 
 var inPath = regexp.MustCompile(`\{([a-z]+)\}`)
 
-// operationID names an operation by its method and path: get_vehicles_vin_proof.
+// operationID derives an ID such as get_vehicles_vin_proof from a method and path.
 func operationID(method, path string) string {
 	words := strings.FieldsFunc(strings.TrimPrefix(path, "/v1"), func(r rune) bool { return strings.ContainsRune("/{}-.", r) })
 	return strings.ToLower(method) + "_" + strings.Join(words, "_")
@@ -81,8 +80,7 @@ func parametersOf(path string, query []Parameter) []object {
 	return all
 }
 
-// contentOf describes the forms of a body, and puts the schemas of types by
-// their names.
+// contentOf describes the formats of a body, and adds the schemas of its types to schemas.
 func contentOf(forms []any, schemas object) object {
 	out := object{}
 	for _, f := range forms {
@@ -107,7 +105,7 @@ func contentOf(forms []any, schemas object) object {
 
 func named(t reflect.Type, schemas object) object {
 	name := strings.ToUpper(t.Name()[:1]) + t.Name()[1:]
-	if !strings.Contains(t.PkgPath(), "/node") { // fleet.Report
+	if !strings.Contains(t.PkgPath(), "/node") { // for example, fleet.Report becomes FleetReport
 		pkg := t.PkgPath()[strings.LastIndexByte(t.PkgPath(), '/')+1:]
 		name = strings.ToUpper(pkg[:1]) + pkg[1:] + name
 	}
@@ -117,7 +115,7 @@ func named(t reflect.Type, schemas object) object {
 
 func schemaRef(name string) object { return object{"$ref": "#/components/schemas/" + name} }
 
-// openAPI is made once: that takes 10 ms, and anybody may ask.
+// openAPI caches the description, because the endpoint is public and generating it takes about 10 ms.
 var openAPI struct {
 	sync.Once
 	text []byte

@@ -18,14 +18,14 @@ import (
 	"github.com/milepost-log/milepost/verify/fleet"
 )
 
-// getOpenings hands out the values that records of a vehicle commit to, such as what
-// work cost, as far as the caller may have them and this node does.
+// getOpenings returns committed values, such as costs, from a vehicle's records. It includes the values that the
+// caller may open and this node stores.
 func (srv *Server) getOpenings(w http.ResponseWriter, r *http.Request, c Caller) error {
 	subject, err := vehicleParam(r)
 	if err != nil {
 		return err
 	}
-	if err := srv.notBehind(r.Context()); err != nil {
+	if err := srv.requireCurrentErasures(r.Context()); err != nil {
 		return err
 	}
 	reader, err := srv.readerOf(r, c)
@@ -38,7 +38,7 @@ func (srv *Server) getOpenings(w http.ResponseWriter, r *http.Request, c Caller)
 		if refused != nil && (c.member == nil || !fleet.MayRefuse(fault.Code(refused))) {
 			return refused
 		}
-		if refused != nil { // a party to a case may open what belongs to that
+		if refused != nil { // a party to a case may still open the values filed in it
 			if rd, err = srv.newReading(reader, h, subject); err != nil {
 				return err
 			}
@@ -59,16 +59,16 @@ func (srv *Server) getOpenings(w http.ResponseWriter, r *http.Request, c Caller)
 	for _, d := range due {
 		o, err := srv.opening(r.Context(), &d)
 		switch {
-		case errors.Is(err, fs.ErrNotExist), fault.Code(err) == "document_damaged", fault.Code(err) == "no_document_key": // another node has it, whole
+		case errors.Is(err, fs.ErrNotExist), fault.Code(err) == "document_damaged", fault.Code(err) == "no_document_key": // another node may have an intact copy
 			missing = append(missing, d.Name)
 		case err != nil:
-			srv.Log.Warn("a value can't be read", "record", d.Leaf, "document", d.Sum, "err", err)
+			srv.Log.Warn("cannot read a committed value", "record", d.Leaf, "document", d.Sum, "err", err)
 		default:
 			out.Openings = append(out.Openings, *o)
 		}
 	}
 	known, have := srv.NodesNow(), map[string]bool{}
-	for some := range slices.Chunk(missing, maxAsked) {
+	for some := range slices.Chunk(missing, heldBatch) {
 		for _, nodes := range srv.Documents.Where(r.Context(), some...) {
 			for _, id := range nodes {
 				if v := known[id]; v != nil && !have[id] {
@@ -82,10 +82,9 @@ func (srv *Server) getOpenings(w http.ResponseWriter, r *http.Request, c Caller)
 	return nil
 }
 
-const maxAsked = 1000 // documents that other nodes are asked for at once
+const heldBatch = 1000 // documents per request to a peer
 
-// values lists what records of a vehicle commit to of a field, or of any, and the
-// reader may have.
+// values lists the committed values that the reader may open. An empty field selects all fields.
 func (rd *reading) values(h *heads.Head, subject, field string) (due []documents.Document, err error) {
 	for _, s := range []string{subject, "workshop/" + rd.on.VIN} {
 		err := fsm.EachRecord(h.View, s, func(_ verify.Entry, rec *record.Record) error {
@@ -106,7 +105,7 @@ func (rd *reading) values(h *heads.Head, subject, field string) (due []documents
 	return due, nil
 }
 
-// opening reads a value that this node has.
+// opening reads a committed value from the local store.
 func (srv *Server) opening(ctx context.Context, d *documents.Document) (*client.OpeningAnswer, error) {
 	f, err := srv.Documents.Whole(ctx, d)
 	if err != nil {

@@ -18,12 +18,11 @@ import (
 )
 
 const (
-	maxOwnEntries = 20_000 // of histories after which an answer ends, with its vehicle
-	ownAtOnce     = 1000   // entries that are read in one turn
+	maxOwnEntries = 20_000 // the response ends with the vehicle that exceeds this many history entries
+	ownBatch      = 1000   // entries read per scheduling turn
 )
 
-// postOwn tells a member what it has entered itself about vehicles. It wrote
-// these records, so nobody's grant is used.
+// postOwn returns a member's own records for a list of vehicles. This needs no grant.
 func (srv *Server) postOwn(w http.ResponseWriter, r *http.Request, c Caller) error {
 	body, err := io.ReadAll(r.Body)
 	if err != nil {
@@ -31,7 +30,7 @@ func (srv *Server) postOwn(w http.ResponseWriter, r *http.Request, c Caller) err
 	}
 	var in client.OwnRequest
 	if err := json.Unmarshal(body, &in); err != nil || len(in.Vehicles) == 0 || len(in.Vehicles) > client.MaxOwnVehicles {
-		return fault.New("request_form", "vehicles", fmt.Sprintf("a list of 1 to %d VINs is expected", client.MaxOwnVehicles))
+		return fault.New("request_form", "vehicles", fmt.Sprintf("expected a list of 1 to %d VINs", client.MaxOwnVehicles))
 	}
 	reader, err := srv.readerOf(r, c)
 	if err != nil {
@@ -67,7 +66,7 @@ func (srv *Server) postOwn(w http.ResponseWriter, r *http.Request, c Caller) err
 			}
 		}
 		slices.Sort(entries)
-		for some := range slices.Chunk(entries, ownAtOnce) {
+		for some := range slices.Chunk(entries, ownBatch) {
 			var failed error
 			if err := srv.inTurn(r.Context(), who, func() { failed = readOwn(&out, h.View, some, of, c.member.Name) }); err != nil {
 				return err
@@ -87,7 +86,7 @@ func (srv *Server) postOwn(w http.ResponseWriter, r *http.Request, c Caller) err
 	return nil
 }
 
-// readOwn adds the records of an author among some leaves.
+// readOwn adds the author's records among the given leaves to the response.
 func readOwn(a *client.OwnAnswer, view *log.View, indices []uint64, of map[uint64]vehicleEntry, author string) error {
 	return view.Leaves(indices, func(index uint64, leaf []byte) error {
 		r, err := record.Open(leaf)

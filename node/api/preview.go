@@ -19,13 +19,11 @@ import (
 	"github.com/milepost-log/milepost/verify/cases"
 )
 
-// maxChecked is how many records one request may have checked: each reads
-// and judges a vehicle's history.
+// maxChecked limits the records per request, because each check loads and assesses a vehicle's history.
 const maxChecked = 256
 
-// postCheck says whether records would be accepted, as far as can be told
-// now, and warns. It changes nothing, here or elsewhere, and is answered from
-// this node's own view: the state machine alone decides.
+// postCheck predicts whether records would be accepted, and returns warnings. It changes nothing and uses only this
+// node's view, so the state machine may decide differently.
 func (srv *Server) postCheck(w http.ResponseWriter, r *http.Request, c Caller) error {
 	who, stranger := srv.callerName(c, r)
 	notes, _, done, err := srv.readNotes(r, who)
@@ -34,7 +32,7 @@ func (srv *Server) postCheck(w http.ResponseWriter, r *http.Request, c Caller) e
 		return err
 	}
 	if len(notes) > maxChecked {
-		return fault.New("request_form", "notes", fmt.Sprintf("at most %d records are checked at once, here are %d", maxChecked, len(notes)))
+		return fault.New("request_form", "notes", fmt.Sprintf("at most %d records can be checked per request, got %d", maxChecked, len(notes)))
 	}
 	return srv.Heads.View(func(h *heads.Head) error {
 		k := &preview{srv: srv, caller: c, view: h.View, cars: map[string]*car{}, earlier: map[[32]byte]*record.Record{},
@@ -59,7 +57,7 @@ func (srv *Server) postCheck(w http.ResponseWriter, r *http.Request, c Caller) e
 	})
 }
 
-// check answers for one record; the error is of this node.
+// check predicts the outcome for one record. An error is a failure of this node, not a refusal.
 func (k *preview) check(note []byte) (out client.CheckedRecord, err error) {
 	r, err := k.srv.precheck(note)
 	if err == nil {
@@ -104,7 +102,7 @@ func (k *preview) check(note []byte) (out client.CheckedRecord, err error) {
 	if err != nil {
 		return out, err
 	}
-	refused, err := k.stands(r, v)
+	refused, err := k.checkAgainstHistory(r, v)
 	if err != nil {
 		return out, err
 	}
@@ -121,7 +119,7 @@ func refusedCheck(err error) client.CheckedRecord {
 	return client.CheckedRecord{Status: "refused", Error: &body}
 }
 
-// authorised asks the authority as of now.
+// authorised checks a record's signatures and write rights against the current state.
 func (srv *Server) authorised(r *record.Record) (err error) {
 	srv.State.WithAuthority(func(a *verify.Authority) {
 		err = a.Check(r, verify.Place{Index: verify.MaxIndex, Time: srv.Now().UnixMilli()}, srv.State.Sigs.Verify)
@@ -139,9 +137,9 @@ func (k *preview) same(r *record.Record, index uint64) (bool, error) {
 	return err == nil && n.Text == r.Text, nil
 }
 
-// stands decides what the state machine decides from other records of the
-// vehicle; err is of this node.
-func (k *preview) stands(r *record.Record, v *car) (refused, err error) {
+// checkAgainstHistory repeats the state machine's checks that depend on the vehicle's other records. err is a
+// failure of this node.
+func (k *preview) checkAgainstHistory(r *record.Record, v *car) (refused, err error) {
 	k.srv.State.WithAuthority(func(a *verify.Authority) {
 		refused = fsm.RefuseRead(a, r, func(key string) bool {
 			var state []byte
@@ -153,7 +151,7 @@ func (k *preview) stands(r *record.Record, v *car) (refused, err error) {
 		return refused, err
 	}
 	if r.Type == "vehicle.created/1" && v.created {
-		return fault.New("created_twice", "type", r.Vehicle()+" has its vehicle.created already"), nil
+		return fault.New("created_twice", "type", r.Vehicle()+" already has a vehicle.created record"), nil
 	}
 	for _, ref := range r.References() {
 		other, _, err := k.find(ref.Hash)
@@ -168,11 +166,11 @@ func (k *preview) stands(r *record.Record, v *car) (refused, err error) {
 	return k.takeCase(r)
 }
 
-// unlogged is the index of records of the same request.
+// unlogged is the placeholder index for earlier records of the same request.
 const unlogged = verify.MaxIndex
 
-// find looks for a record by its leaf hash: in the tree, and among those that
-// were checked before it in the same request. nil if there is none.
+// find looks up a leaf hash in the tree and among the request's earlier records. It returns nil if there is no such
+// record.
 func (k *preview) find(hash string) (r *record.Record, index uint64, err error) {
 	raw, err := hex.DecodeString(hash)
 	if err != nil || len(raw) != 32 {
@@ -193,22 +191,22 @@ func (k *preview) find(hash string) (r *record.Record, index uint64, err error) 
 	return r, index, nil
 }
 
-// firstRecord warns that a history begins: most often a mistyped VIN.
+// firstRecord warns that a record starts a new history, which often means a mistyped VIN.
 const firstRecord = "first_record"
 
-// characters warns of one that JSON is to do without (RFC 7493, section 2.1). Logs
-// have records with such, so that nobody refuses them.
+// characters warns about Unicode noncharacters (RFC 7493, section 2.1). They cannot be refused, because existing
+// logs contain them.
 func (k *preview) characters(r *record.Record) []client.Warning {
 	i := strings.IndexFunc(r.Text, jcs.Noncharacter)
-	if i < 0 || !k.asksAuthor(r) {
+	if i < 0 || !k.callerIsAuthor(r) {
 		return nil
 	}
 	c, _ := utf8.DecodeRuneInString(r.Text[i:])
-	return []client.Warning{{Code: "noncharacter", Text: fmt.Sprintf("U+%04X stands for no character: the file that the text came from is damaged, or in another encoding", c)}}
+	return []client.Warning{{Code: "noncharacter", Text: fmt.Sprintf("U+%04X is not a valid character: the source file is corrupt or uses another encoding", c)}}
 }
 
-// asksAuthor reports whether the caller wrote the record.
-func (k *preview) asksAuthor(r *record.Record) (author bool) {
+// callerIsAuthor reports whether the caller acts for the record's author.
+func (k *preview) callerIsAuthor(r *record.Record) (author bool) {
 	k.srv.State.WithAuthority(func(a *verify.Authority) {
 		reader := a.ReaderByPin(k.caller.Pin)
 		author = reader.Member != nil && reader.Member.Name == r.Author && !reader.Customer()
@@ -216,12 +214,11 @@ func (k *preview) asksAuthor(r *record.Record) (author bool) {
 	return author
 }
 
-// warnings are what the author should look at, but for what the record
-// confirms already. Only the record's own author gets any: to others they
-// would tell of a history that they may not read. An author who may not read
-// it yet gets the code, and neither figures nor suggestions.
+// warnings lists possible entry errors, except those that the record already confirms. Only the author receives
+// warnings, because they reveal facts about the history. An author who may not read the history yet receives the
+// codes without figures or suggestions.
 func (k *preview) warnings(r *record.Record, v *car) []client.Warning {
-	if !k.asksAuthor(r) {
+	if !k.callerIsAuthor(r) {
 		return nil
 	}
 	var all []client.Warning
@@ -229,12 +226,12 @@ func (k *preview) warnings(r *record.Record, v *car) []client.Warning {
 		all = append(all, client.Warning{Code: firstRecord, Text: "this is the first record of this VIN: compare it with the car, letter by letter"})
 	}
 	if len(v.entries) > 0 {
-		all = append(all, k.doubts(r, v)...)
+		all = append(all, k.mileageWarnings(r, v)...)
 	}
 	if record.VIN(strings.TrimPrefix(r.Vehicle(), "vehicle/")).CheckDigit() == record.CheckBad {
-		all = append(all, client.Warning{Code: "check_digit", Text: "the check digit of this VIN does not fit: a letter or digit is mistyped, compare it with the car"})
+		all = append(all, client.Warning{Code: "check_digit", Text: "the check digit of this VIN does not match: a character is probably mistyped, so compare it with the car"})
 	}
-	if w := k.twice(r, v); w != nil {
+	if w := k.duplicateWarning(r, v); w != nil {
 		all = append(all, *w)
 	}
 	confirmed := r.Body.Get("confirmed").Strings()

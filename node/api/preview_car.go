@@ -12,22 +12,21 @@ import (
 	"github.com/milepost-log/milepost/verify/judge"
 )
 
-// preview is one request to check records. All that it learns and supposes
-// ends with it.
+// preview holds the temporary state of one request to check records.
 type preview struct {
 	srv     *Server
 	caller  Caller
 	view    *log.View
-	cars    map[string]*car             // by subject vehicle/...
-	earlier map[[32]byte]*record.Record // of this request, as if they had gone in
-	book    *cases.Memory               // this request's own copy of the cases of
-	read    map[string]bool             // these subjects
+	cars    map[string]*car             // by vehicle subject
+	earlier map[[32]byte]*record.Record // the request's earlier records, treated as accepted
+	book    *cases.Memory               // private copy of the cases
+	read    map[string]bool             // subjects whose cases are in book
 }
 
-// car is a vehicle as this node knows it, with what goes before in the request.
+// car is a vehicle's state, including the request's earlier records.
 type car struct {
-	entries []judge.Entry // of its own history
-	created bool          // it has its vehicle.created
+	entries []judge.Entry // the vehicle history
+	created bool          // the history has a vehicle.created record
 	open    bool          // the caller may read its history without any grant
 }
 
@@ -48,8 +47,8 @@ func (k *preview) car(vehicle string) (*car, error) {
 	return v, nil
 }
 
-// mayOpen reports whether the caller may read a vehicle's history in its own
-// right: a read by grant would have to be written down.
+// mayOpen reports whether the caller may read the history without a grant. Grants are ignored, because their use
+// would have to be logged.
 func (k *preview) mayOpen(on *verify.Vehicle) (open bool) {
 	on.Grants = nil
 	k.srv.State.WithAuthority(func(a *verify.Authority) {
@@ -59,7 +58,7 @@ func (k *preview) mayOpen(on *verify.Vehicle) (open bool) {
 	return open
 }
 
-// takeCase takes a record into its case, in this request's own copy.
+// takeCase applies a record to the private copy of its case.
 func (k *preview) takeCase(r *record.Record) (refused, err error) {
 	if err := k.readCases(slices.Concat(r.Subjects, r.Vehicles())...); err != nil || r.Def.Case == "" {
 		return nil, err
@@ -78,7 +77,7 @@ func (k *preview) takeCase(r *record.Record) (refused, err error) {
 	return refused, err
 }
 
-// readCases reads the cases of subjects, once.
+// readCases loads the cases of subjects that are not loaded yet.
 func (k *preview) readCases(subjects ...string) error {
 	for _, s := range subjects {
 		if k.read[s] {
@@ -92,7 +91,7 @@ func (k *preview) readCases(subjects ...string) error {
 	return nil
 }
 
-// found is what a case may know of an earlier record.
+// found looks up an earlier record for the case engine.
 func (k *preview) found(hash string) (found cases.Found, err error) {
 	r, index, err := k.find(hash)
 	if r == nil || err != nil {
@@ -105,7 +104,7 @@ func (k *preview) found(hash string) (found cases.Found, err error) {
 	return cases.Found{Record: r, Index: index, Time: at}, err
 }
 
-// add supposes that a record has gone in.
+// add treats a record as accepted for the rest of the request.
 func (k *preview) add(r *record.Record, v *car) {
 	k.earlier[r.Hash] = r
 	if r.Subject("vehicle") == "" {
@@ -119,8 +118,8 @@ func (k *preview) add(r *record.Record, v *car) {
 	v.created = v.created || r.Type == "vehicle.created/1"
 }
 
-// doubts asks the judgement what the record would change.
-func (k *preview) doubts(r *record.Record, v *car) (all []client.Warning) {
+// mileageWarnings returns the warnings that the record would add to the mileage assessment.
+func (k *preview) mileageWarnings(r *record.Record, v *car) (all []client.Warning) {
 	vehicle, now := r.Vehicle(), k.srv.Now().UnixMilli()
 	h := &judge.History{Entries: v.entries, Effects: cases.Effects(k.book, vehicle), Disputed: cases.Disputed(k.book, vehicle, now),
 		RolledBack: cases.RolledBack(cases.Statuses(k.book, vehicle, now))}
@@ -135,13 +134,13 @@ func (k *preview) doubts(r *record.Record, v *car) (all []client.Warning) {
 			out.Suggestion = w.Suggestions[0].Text()
 			out.SuggestedValue, out.SuggestedUnit = w.Suggestions[0].Value, w.Suggestions[0].Unit
 		}
-		if !v.open && !ofTheRecord[w.Code] {
-			out = client.Warning{Code: w.Code, Text: "it does not go with what is on the log about this vehicle: read the odometer once more, and compare the VIN"}
+		if !v.open && !selfContained[w.Code] {
+			out = client.Warning{Code: w.Code, Text: "the reading is inconsistent with this vehicle's history: check the odometer and the VIN"}
 		}
 		all = append(all, out)
 	}
 	return all
 }
 
-// ofTheRecord are the warnings that tell of nothing but the record itself.
-var ofTheRecord = map[string]bool{"late": true, "very_late": true, "future_dated": true, judge.WarnSentinel: true}
+// selfContained lists the warnings that reveal nothing about other records.
+var selfContained = map[string]bool{"late": true, "very_late": true, "future_dated": true, judge.WarnSentinel: true}

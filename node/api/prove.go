@@ -9,7 +9,7 @@ import (
 	"github.com/milepost-log/milepost/verify"
 )
 
-// Receipt writes the C2SP tlog-proof of one leaf under a cosigned head.
+// Receipt returns the C2SP tlog-proof of a leaf in a cosigned checkpoint.
 func Receipt(view *log.View, index uint64, checkpoint []byte) ([]byte, error) {
 	hashes, err := view.Inclusion(index)
 	if err != nil {
@@ -18,9 +18,9 @@ func Receipt(view *log.View, index uint64, checkpoint []byte) ([]byte, error) {
 	return (&verify.TLogProof{Index: index, Hashes: hashes, Checkpoint: checkpoint}).Bytes(), nil
 }
 
-// ProofFile makes the proof file of the first subject. It holds the histories
-// of all subjects, the histories that say who may write, and the way from them to
-// the cosigned head. withhold leaves out what the reader may not see.
+// ProofFile builds the proof file for the first subject. It contains the histories of all subjects, the histories
+// that authorise their authors, and the proofs that link them to the checkpoint. withhold removes content that the
+// reader may not see.
 func ProofFile(view *log.View, subjects []string, checkpoint []byte, bridges [][]byte, withhold func(*verify.FileHistory) error) (f *verify.File, err error) {
 	f = &verify.File{Subject: subjects[0], Seal: view.Seal.Bytes(), Bridges: bridges}
 	var shown []*record.Record
@@ -65,10 +65,10 @@ func FileHistory(view *log.View, subject string, withhold func(*verify.FileHisto
 		if err != nil {
 			return h, fmt.Errorf("history of %s: %w", subject, err)
 		}
-		// A recall may name a million vehicles: a few such answers at once would
-		// take all memory, and no client reads one.
+		// A recall can list a million vehicles. Stop early, because a few such responses would exhaust memory and no
+		// client accepts them.
 		if size += len(note); size > verify.MaxFile {
-			return h, errTooMuch
+			return h, errResponseTooLarge
 		}
 		h.Entries = append(h.Entries, verify.FileEntry{Index: e.Index, Time: e.Time, Note: note, Hash: e.Hash})
 	}

@@ -8,15 +8,13 @@ import (
 	"github.com/milepost-log/milepost/verify"
 )
 
-// DefaultMaxRequests is how many requests a second a node takes of one
-// member, unless Config says otherwise. Of an address without a member's key
-// it takes a tenth. Of either it takes a tenth of that once they are refused.
+// DefaultMaxRequests is the default limit on requests per second from one member. An address without a member's key
+// gets a tenth of that. Refused requests are limited to a tenth of the caller's rate.
 const DefaultMaxRequests = 10_000
 
-// mayAsk counts a request. What a node sends on counts for the member that it
-// names, and for the node: it could name any, and use up what each of them may
-// ask for. No honest one sends on more than its own callers may ask of it.
-func (srv *Server) mayAsk(c Caller, who string, stranger bool) error {
+// checkRate counts a request against the rate limits. A forwarded request counts for the member and also for the
+// forwarding node, which could otherwise exhaust every member's limit. An honest node stays within its limit.
+func (srv *Server) checkRate(c Caller, who string, stranger bool) error {
 	if c.Node != nil && who != c.String() {
 		if err := srv.relays.Take(c.String(), false); err != nil {
 			return err
@@ -25,7 +23,7 @@ func (srv *Server) mayAsk(c Caller, who string, stranger bool) error {
 	return srv.rates.Take(who, stranger)
 }
 
-// countRefused counts refused records as mayAsk does requests.
+// countRefused counts refused records against the same limits as checkRate.
 func (srv *Server) countRefused(c Caller, who string, stranger bool, records int) {
 	if c.Node != nil && who != c.String() {
 		srv.relays.Refuse(c.String(), false, records)
@@ -38,31 +36,30 @@ func (srv *Server) hasMember(name string) (ok bool) {
 	return ok
 }
 
-// fewAtOnce keeps a node that floods another one with requests from taking its
-// processors and its disk: what is beyond maxAtOnce is refused before it is
-// read. What a node may send is not limited by time, since a busy leader has
-// hundreds of heads cosigned a second.
-func (srv *Server) fewAtOnce(kind string, fn func(http.ResponseWriter, *http.Request, Caller) error) func(http.ResponseWriter, *http.Request, Caller) error {
+// limitConcurrency refuses a peer's requests beyond maxPeerRequests before reading them, so that a flood cannot
+// monopolise the CPU and disk. A rate limit would not work, because a busy leader requests hundreds of cosignatures
+// per second.
+func (srv *Server) limitConcurrency(kind string, fn func(http.ResponseWriter, *http.Request, Caller) error) func(http.ResponseWriter, *http.Request, Caller) error {
 	var mu sync.Mutex
-	underWay := map[string]int{} // by node
+	inProgress := map[string]int{} // by node
 	return func(w http.ResponseWriter, r *http.Request, c Caller) error {
 		id := c.Node.ID
 		mu.Lock()
-		if underWay[id] >= maxAtOnce {
+		if inProgress[id] >= maxPeerRequests {
 			mu.Unlock()
-			err := fault.New("overloaded", "", "this node has too many such requests of "+id+" under way").WithHint("try again in a moment")
+			err := fault.New("overloaded", "", "too many requests of this kind from "+id+" are in progress").WithHint("try again in a moment")
 			if srv.RefusedOf(id, 0, err, "flood") {
 				srv.Log.Warn("too many concurrent requests from peer", "peer", id, "request", kind, "err", err)
 			}
 			return err
 		}
-		underWay[id]++
+		inProgress[id]++
 		mu.Unlock()
 		defer func() {
 			mu.Lock()
 			defer mu.Unlock()
-			if underWay[id]--; underWay[id] == 0 {
-				delete(underWay, id)
+			if inProgress[id]--; inProgress[id] == 0 {
+				delete(inProgress, id)
 			}
 		}()
 		r.Body = http.MaxBytesReader(w, r.Body, maxHeadBody)
@@ -70,9 +67,9 @@ func (srv *Server) fewAtOnce(kind string, fn func(http.ResponseWriter, *http.Req
 	}
 }
 
-// maxAtOnce is how many requests of one kind a node may have under way here
-// at a time. An honest one has one, and for a moment those that it gave up.
-const maxAtOnce = 4
+// maxPeerRequests limits a peer's concurrent requests of one kind. An honest peer has one, plus any that it has just
+// abandoned.
+const maxPeerRequests = 4
 
-// maxHeadBody is the cap on a request that carries a tree head, in bytes.
+// maxHeadBody limits the size, in bytes, of a request that carries a checkpoint.
 const maxHeadBody = 512 << 10

@@ -20,17 +20,17 @@ func TestANodeCannotSpendForEverybody(t *testing.T) {
 	served := 0
 	for i := range 100 {
 		member := fmt.Sprint("member ", i)
-		if n.mayAsk(liar, member, false) == nil {
+		if n.checkRate(liar, member, false) == nil {
 			n.countRefused(liar, member, false, 21)
 		}
-		if n.mayAsk(Caller{}, member, false) == nil && n.mayAsk(honest, member, false) == nil {
+		if n.checkRate(Caller{}, member, false) == nil && n.checkRate(honest, member, false) == nil {
 			served++
 		}
 	}
 	if served != 100-fair.Forwarders {
 		t.Errorf("%d of 100 members are served", served)
 	}
-	if err := n.mayAsk(liar, liar.String(), false); err != nil {
+	if err := n.checkRate(liar, liar.String(), false); err != nil {
 		t.Errorf("what it asks for itself: %v", err)
 	}
 }

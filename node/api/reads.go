@@ -31,11 +31,11 @@ const (
 // readLogger records reads without a grant as access.read, once per member, vehicle and day. A request waits until
 // its read is on this node's disk, but not for the log, so reads continue to work without a quorum.
 type readLogger struct {
-	pen      // used only by run
-	queue    *readQueue
-	interval time.Duration
-	wake     chan struct{}
-	rejected atomic.Int64 // reads refused since the last warning, because the queue was full
+	memberSigner // used only by run
+	queue        *readQueue
+	interval     time.Duration
+	wake         chan struct{}
+	rejected     atomic.Int64 // reads refused since the last warning, because the queue was full
 }
 
 func newReadLogger(srv *Server, interval time.Duration) *readLogger {
@@ -43,7 +43,7 @@ func newReadLogger(srv *Server, interval time.Duration) *readLogger {
 	if err != nil {
 		srv.Log.Warn("cannot load pending read records", "err", err)
 	}
-	return &readLogger{pen: pen{srv: srv}, queue: queue, interval: cmp.Or(interval, readsInterval), wake: make(chan struct{}, 1)}
+	return &readLogger{memberSigner: memberSigner{srv: srv}, queue: queue, interval: cmp.Or(interval, readsInterval), wake: make(chan struct{}, 1)}
 }
 
 // hasReads reports whether a vehicle has an access history. Vehicles with a short chassis number do not.
@@ -180,8 +180,7 @@ func (l *readLogger) submit(ctx context.Context, batch []pendingRead) (finished 
 	return finished, err
 }
 
-// sign makes the record of a read. Its id says member, vehicle and day, so that
-// the same is never written twice in the name of one member.
+// sign creates the access.read record. Deriving its ID from the member, vehicle and day prevents duplicates.
 func (l *readLogger) sign(r *pendingRead) ([]byte, error) {
 	h := sha256.Sum256([]byte("milepost/access-read-id@v1\n" + r.key()))
 	day := r.At.Truncate(24 * time.Hour)
@@ -197,8 +196,8 @@ func (l *readLogger) sign(r *pendingRead) ([]byte, error) {
 	return record.Sign(text, l.signer)
 }
 
-// readsSince is the log time, in ms, from which on the rules list access.read; 0
-// if they don't.
+// readsSince returns the log time, in ms, since which the rules have continuously enabled access.read, or 0 if it is
+// disabled.
 func readsSince(view *log.View) (since int64, err error) {
 	err = fsm.EachRecord(view, record.Governance, func(e verify.Entry, r *record.Record) error {
 		rules := r.Body
@@ -215,10 +214,10 @@ func readsSince(view *log.View) (since int64, err error) {
 		return nil
 	})
 	if err != nil {
-		return 0, fmt.Errorf("since when reads are written down: %w", err)
+		return 0, fmt.Errorf("find the start of read logging: %w", err)
 	}
 	return since, nil
 }
 
-// ReadsWaiting counts the reads without a grant that are not written down yet.
+// ReadsWaiting returns the number of reads that are not on the log yet.
 func (srv *Server) ReadsWaiting() int { return len(srv.reads.queue.list()) }

@@ -15,17 +15,17 @@ import (
 	"github.com/milepost-log/milepost/record"
 )
 
-// Strict makes a read linearizable when the caller asks for it: what was
-// acknowledged anywhere before the request is in the answer.
+// Strict makes a read linearisable if it has ?consistency=strict. The response then reflects every record that any
+// node acknowledged before the request.
 func (srv *Server) Strict(r *http.Request) error {
 	switch c := r.URL.Query().Get("consistency"); c {
 	case "":
 		return nil
 	case "strict":
 	default:
-		return fault.New("request_form", "consistency", fmt.Sprintf("%q is unknown; strict is what there is", c))
+		return fault.New("request_form", "consistency", fmt.Sprintf("unknown value %q; the only option is strict", c))
 	}
-	// It takes an entry of the ledger, which stays there for good.
+	// A strict read adds a permanent ledger entry, so anonymous callers pay extra for it.
 	if who, stranger := srv.callerName(srv.callerOf(r), r); stranger {
 		srv.rates.Refuse(who, stranger, fair.StrictCosts)
 	}
@@ -37,12 +37,12 @@ func (srv *Server) Strict(r *http.Request) error {
 func parseHash(text string) (h [32]byte, err error) {
 	raw, err := hex.DecodeString(text)
 	if err != nil || len(raw) != 32 || hex.EncodeToString(raw) != text {
-		return h, fault.New("request_form", "hash", "a leaf hash of 64 lower-case hexadecimal digits is expected")
+		return h, fault.New("request_form", "hash", "expected a leaf hash of 64 lower-case hexadecimal digits")
 	}
 	return [32]byte(raw), nil
 }
 
-// withLeaf finds a record below the published head.
+// withLeaf finds the record named by {hash} in the published checkpoint.
 func (srv *Server) withLeaf(r *http.Request, fn func(h *heads.Head, index uint64) error) error {
 	if err := srv.Strict(r); err != nil {
 		return err
@@ -50,6 +50,7 @@ func (srv *Server) withLeaf(r *http.Request, fn func(h *heads.Head, index uint64
 	return srv.WithLeafOf(r.PathValue("hash"), fn)
 }
 
+// WithLeafOf calls fn with the published checkpoint and the index of the record with a leaf hash.
 func (srv *Server) WithLeafOf(leafHash string, fn func(h *heads.Head, index uint64) error) error {
 	hash, err := parseHash(leafHash)
 	if err != nil {
@@ -61,8 +62,8 @@ func (srv *Server) WithLeafOf(leafHash string, fn func(h *heads.Head, index uint
 			return err
 		}
 		if !ok || h.View.IsSeal(index+1) {
-			return fault.New("no_record", "", "no record of this leaf hash is in the tree").
-				WithHint("a record that was just sent may not be under a cosigned head yet: try again in a moment")
+			return fault.New("no_record", "", "the log has no record with this leaf hash").
+				WithHint("if the record was just submitted, try again in a moment")
 		}
 		return fn(h, index)
 	})

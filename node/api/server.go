@@ -19,41 +19,41 @@ import (
 	"github.com/milepost-log/milepost/verify"
 )
 
-// Node is what the API needs of the node that it serves.
+// Node is the interface through which the API reaches the node.
 type Node interface {
 	Leads() bool
-	LeaderClient() (id string, c *client.Client) // nil if nobody leads, or this node
-	NoLeader() error                             // says what is missing for one
-	Awaits(follower string)                      // notes that it has sent a request on
+	LeaderClient() (id string, c *client.Client) // nil if there is no leader or this node leads
+	NoLeader() error                             // explains why there is no leader
+	Awaits(follower string)                      // notes that a follower is waiting for a forwarded request
 
 	NodesNow() map[string]*verify.Node
-	FoundingNode(pin string) *verify.Node // who a TLS key is of before the log says it
+	FoundingNode(pin string) *verify.Node // looks up a TLS key in the genesis file
 	Policy() *verify.Policy
 
-	MayTake() error                                // why no records are taken; nil if they are
-	AllFollow(r *record.Record) error              // refuses what some node does not know yet
-	MayLeave(ctx context.Context, id string) error // refuses what would leave too few nodes
+	MayTake() error                                // nil if the node currently accepts records
+	AllFollow(r *record.Record) error              // refuses a record that the nodes cannot support
+	MayLeave(ctx context.Context, id string) error // refuses a removal that would leave too few voters
 	Propose(ctx context.Context, who string, records []*record.Record) ([]Answer, error)
 	Acknowledged(ctx context.Context, size uint64) error // waits for the quorum
 
-	Settled(ctx context.Context, forwarded bool) error                     // waits for all that was acknowledged before
-	WaitPublished(ctx context.Context, size uint64, late error) error      // waits for a head of a size
-	Refresh(ctx context.Context)                                           // has an old head cosigned anew
-	Blame(peer string, size uint64, err error)                             // notes what was refused of another node
-	RefusedOf(peer string, size uint64, err error, line string) (say bool) // likewise; say is whether the log is to have a line
+	Settled(ctx context.Context, forwarded bool) error                     // waits for all previously acknowledged records
+	WaitPublished(ctx context.Context, size uint64, late error) error      // waits for a checkpoint of at least size
+	Refresh(ctx context.Context)                                           // renews stale cosignatures
+	Blame(peer string, size uint64, err error)                             // records a peer's invalid message
+	RefusedOf(peer string, size uint64, err error, line string) (say bool) // like Blame, and reports whether to log it
 }
 
-// Answer is what became of one of several records that were proposed.
+// Answer is the outcome of one record in a proposal.
 type Answer struct {
-	Slot    int // position among them
+	Slot    int // position in the proposal
 	Outcome fsm.Outcome
-	Size    uint64 // tree size that covers it; 0 when refused
+	Size    uint64 // tree size that covers the record; 0 if it was refused
 }
 
-// Config is what a server is made of.
+// Config holds a server's dependencies and settings.
 type Config struct {
-	Node                       // that is served
-	Ctx        context.Context // ends with the node
+	Node
+	Ctx        context.Context // cancelled when the node stops
 	ID, Dir    string
 	Origin     string
 	Cluster    *cluster.Cluster
@@ -63,43 +63,43 @@ type Config struct {
 	State      *fsm.Machine
 	Heads      *heads.Store
 	Documents  *documents.Copies
-	Refusals   func(code string) // counts them
-	PerSecond  float64           // requests of one member; less than 0 for no bound
+	Refusals   func(code string) // counts a refusal in the metrics
+	PerSecond  float64           // rate limit per member; negative for none
 	RateClock  func() time.Time
-	ReadsEvery time.Duration                             // so long reads without a grant are gathered; 0 for the usual
-	Others     []Endpoint                                // that the node serves itself
-	Says       func(notes [][]byte) *client.SubmitAnswer // unset in a real node: what it says of records that it does nothing with
+	ReadsEvery time.Duration                             // interval for submitting read records; 0 for the default
+	Others     []Endpoint                                // endpoints that the node implements itself
+	Says       func(notes [][]byte) *client.SubmitAnswer // test hook that fakes the response to a submission
 }
 
-// Server answers the requests that a node gets.
+// Server handles a node's HTTP requests.
 type Server struct {
 	Config
-	work   *fair.Queue[func()] // checks of records that callers wait for
-	bodies *fair.Shares        // bytes of submissions, by caller
-	Places *fair.Shares        // records under way at this leader, by caller
-	rates  *fair.Rates
-	relays *fair.Rates  // of nodes, for what they send on
-	moving *fair.Shares // documents that go in or out, by caller
-	usage  *usage
-	reads  *readLogger
-	erased *erasures
-	pace   pace
+	work           *fair.Queue[func()] // CPU-heavy work, scheduled fairly between callers
+	bodies         *fair.Shares        // bytes of submissions, by caller
+	Places         *fair.Shares        // records in progress on this leader, by caller
+	rates          *fair.Rates
+	relays         *fair.Rates  // forwarded requests, by node
+	transfers      *fair.Shares // document transfers, by caller
+	usage          *usage
+	reads          *readLogger
+	erased         *erasures
+	uploadThrottle uploadThrottle
 }
 
-// New returns a server, which Run is to be called of.
+// New returns a server. The caller must also call Run.
 func New(cfg Config) *Server {
 	if cfg.RateClock == nil {
 		cfg.RateClock = time.Now
 	}
 	srv := &Server{Config: cfg, work: fair.NewQueue[func()](fair.Workers()), bodies: fair.NewShares(maxBodies), Places: fair.NewShares(maxHandled),
-		rates: fair.NewRates(cfg.PerSecond, cfg.RateClock), relays: fair.NewRates(fair.Forwarders*cfg.PerSecond, cfg.RateClock), moving: fair.NewShares(maxMoving)}
+		rates: fair.NewRates(cfg.PerSecond, cfg.RateClock), relays: fair.NewRates(fair.Forwarders*cfg.PerSecond, cfg.RateClock), transfers: fair.NewShares(maxTransfers)}
 	srv.openUsage()
 	srv.reads = newReadLogger(srv, cfg.ReadsEvery)
-	srv.erased = &erasures{pen: pen{srv: srv}}
+	srv.erased = &erasures{memberSigner: memberSigner{srv: srv}}
 	return srv
 }
 
-// Run does what callers wait for, and writes down who read, until the node ends.
+// Run executes queued work, applies erasures and logs reads until the node stops.
 func (srv *Server) Run() {
 	var running sync.WaitGroup
 	for range cap(srv.work.Wake) {
@@ -110,20 +110,21 @@ func (srv *Server) Run() {
 	running.Wait()
 }
 
-// all are the endpoints of the node.
+// all returns the server's and the node's endpoints.
 func (srv *Server) all() []Endpoint { return append(srv.Endpoints(), srv.Others...) }
 
+// Routes returns the handler for all endpoints.
 func (srv *Server) Routes() http.Handler {
 	mux := http.NewServeMux()
 	for _, e := range srv.all() {
 		serve := func(w http.ResponseWriter, r *http.Request, c Caller) error { return e.Serve(w, r, c) }
 		if e.Few {
-			serve = srv.fewAtOnce(path.Base(e.Pattern), serve)
+			serve = srv.limitConcurrency(path.Base(e.Pattern), serve)
 		}
 		mux.HandleFunc(e.Pattern, func(w http.ResponseWriter, r *http.Request) {
 			c := srv.callerOf(r)
 			name, stranger := srv.callerName(c, r)
-			err := srv.mayAsk(c, name, stranger)
+			err := srv.checkRate(c, name, stranger)
 			if err == nil {
 				err = srv.Admit(c, e.Who)
 			}
@@ -137,7 +138,7 @@ func (srv *Server) Routes() http.Handler {
 				if e.Streams {
 					err = serve(w, r, c)
 				} else {
-					out := &prepared{ResponseWriter: w}
+					out := &bufferedResponse{ResponseWriter: w}
 					if err = serve(out, r, c); err == nil {
 						out.send()
 					}
@@ -152,8 +153,7 @@ func (srv *Server) Routes() http.Handler {
 		})
 	}
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		// What the mux would answer itself, in plain text or by a redirect, is
-		// an error in its one shape here.
+		// Replace the mux's plain-text errors and redirects with JSON errors.
 		if _, pattern := mux.Handler(r); pattern != "" && path.Clean(r.URL.Path) == r.URL.Path {
 			mux.ServeHTTP(w, r)
 			return

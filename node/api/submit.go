@@ -19,13 +19,12 @@ import (
 	"github.com/milepost-log/milepost/verify"
 )
 
-// postRecords takes one record note as text, or {"notes":[...]}. Any node
-// takes it and checks it; a follower sends it on to the leader, one hop.
+// postRecords accepts one record as text, or several as {"notes":[...]}. A follower forwards them to the leader.
 func (srv *Server) postRecords(w http.ResponseWriter, r *http.Request, c Caller) error {
 	ctx, cancel := context.WithTimeout(r.Context(), AnswerTimeout)
 	defer cancel()
 	if r.Header.Get(client.ForwardedHeader) != "" && !srv.Leads() {
-		return ErrNoLeader // sent on once already; the leader has just changed
+		return ErrNoLeader // the leader has just changed, and a request is forwarded only once
 	}
 	who, stranger := srv.callerName(c, r)
 	notes, bulk, done, err := srv.readNotes(r, who)
@@ -37,7 +36,7 @@ func (srv *Server) postRecords(w http.ResponseWriter, r *http.Request, c Caller)
 	if err != nil {
 		return err
 	}
-	srv.tellEnded(out, notes)
+	srv.addEndedGrants(out, notes)
 	if bulk {
 		srv.countRefused(c, who, stranger, out.Refused())
 	}
@@ -49,8 +48,7 @@ func (srv *Server) postRecords(w http.ResponseWriter, r *http.Request, c Caller)
 	return nil
 }
 
-// readNotes reads one record note as text, or {"notes":[...]}, if there is
-// room for so many bytes of this caller's; done gives the room back.
+// readNotes reads a submission if it fits in the caller's memory quota. done releases the quota.
 func (srv *Server) readNotes(r *http.Request, who string) (notes [][]byte, bulk bool, done func(), err error) {
 	size := int(r.ContentLength)
 	if size < 0 || size > maxBody {
@@ -71,7 +69,7 @@ func (srv *Server) readNotes(r *http.Request, who string) (notes [][]byte, bulk 
 	return notes, true, done, err
 }
 
-// Accept takes records at this node: as the leader, or by sending them on.
+// Accept submits records directly if this node leads, and forwards them otherwise.
 func (srv *Server) Accept(ctx context.Context, who string, notes [][]byte) (out *client.SubmitAnswer, err error) {
 	switch {
 	case srv.MayTake() != nil:
@@ -84,11 +82,12 @@ func (srv *Server) Accept(ctx context.Context, who string, notes [][]byte) (out 
 	return out, err
 }
 
+// ReadError wraps a failure to read the request body.
 func ReadError(err error) error {
 	return fmt.Errorf("read the request: %w", &bodyError{err})
 }
 
-// bodyError keeps a cut-off body from counting as an error of this node.
+// bodyError marks a truncated request body as the client's error rather than an internal one.
 type bodyError struct{ err error }
 
 func (e *bodyError) Error() string { return e.err.Error() }
@@ -99,14 +98,13 @@ func (e *bodyError) Unwrap() []error {
 func bulkNotes(body []byte) ([][]byte, error) {
 	notes, err := client.ParseNotes(body)
 	if err == nil && (len(notes) == 0 || len(notes) > client.MaxNotes) {
-		err = fault.New("request_form", "notes", fmt.Sprintf("1 to %d records are expected, here are %d", client.MaxNotes, len(notes)))
+		err = fault.New("request_form", "notes", fmt.Sprintf("expected 1 to %d records, got %d", client.MaxNotes, len(notes)))
 	}
 	return notes, err
 }
 
-// precheck opens a record and checks whatever can be checked before it has
-// its place in the log. It is advice to the sender; the state machine
-// decides. Two checks are here alone, since they look at a clock.
+// precheck parses a record and runs the checks that do not depend on its position in the log. The state machine
+// repeats most of them, but not those that use the clock or the state of peers.
 func (srv *Server) precheck(note []byte) (*record.Record, error) {
 	r, err := record.Open(note)
 	if err != nil {
@@ -128,7 +126,7 @@ func (srv *Server) precheck(note []byte) (*record.Record, error) {
 		}
 	}
 	if !srv.State.Precheck(r) {
-		// It may be a governance record, or be refused: ask the authority.
+		// The fast check does not cover governance records or explain refusals, so run the full check.
 		srv.State.WithAuthority(func(a *verify.Authority) {
 			at := verify.Place{Index: verify.MaxIndex, Time: now.UnixMilli()}
 			err = a.Check(r, at, srv.State.Sigs.Verify)
@@ -137,16 +135,16 @@ func (srv *Server) precheck(note []byte) (*record.Record, error) {
 		case "signature", "origin", "key_revoked", "not_allowed":
 			return nil, err
 		}
-		// What is unknown here may have come into the log a moment ago.
+		// Other errors may only mean that this node has not applied a recent record yet.
 	}
 	return r, nil
 }
 
-// CheckTimes refuses a record whose times lie ahead of a clock (code future):
-// by more than 10 minutes when it happened, by a day when it was signed.
+// CheckTimes returns an error with the code future if a record's event time is more than 10 minutes ahead of now, or
+// its signing time more than a day.
 func CheckTimes(r *record.Record, now time.Time) error {
 	if r.EventTime.After(now.Add(MaxAhead)) {
-		return fault.New("future", "event_time", "the event lies in the future: "+record.FormatTime(r.EventTime)).
+		return fault.New("future", "event_time", "the event is in the future: "+record.FormatTime(r.EventTime)).
 			WithHint("check the clock and the time zone of the workshop system")
 	}
 	if r.Captured.After(now.Add(24 * time.Hour)) {
@@ -156,7 +154,7 @@ func CheckTimes(r *record.Record, now time.Time) error {
 	return nil
 }
 
-// precheckAll checks records in the caller's turns. The error is an outage.
+// precheckAll prechecks records in parallel. errs holds the refusals; err is a temporary failure of the node.
 func (srv *Server) precheckAll(ctx context.Context, who string, notes [][]byte) (recs []*record.Record, errs []error, err error) {
 	recs, errs = make([]*record.Record, len(notes)), make([]error, len(notes))
 	const chunk = 32
@@ -171,13 +169,13 @@ func (srv *Server) precheckAll(ctx context.Context, who string, notes [][]byte) 
 	return recs, errs, srv.inTurn(ctx, who, parts...)
 }
 
-// inTurn has a caller's work done, on as many cores as there are, one part of
-// each caller in turn; what is left when ctx ends is left out.
+// inTurn runs parts on the worker pool, which alternates between callers. Parts that have not started when ctx ends
+// are skipped.
 func (srv *Server) inTurn(ctx context.Context, who string, parts ...func()) error {
-	done := make(chan any, len(parts)) // what a part panicked with; nil
+	done := make(chan any, len(parts)) // each part's panic value, or nil
 	for i, part := range parts {
 		parts[i] = func() {
-			defer func() { done <- recover() }() // it ends this request, and not the process
+			defer func() { done <- recover() }() // a panic aborts the request, not the process
 			if ctx.Err() == nil {
 				part()
 			}
@@ -210,7 +208,7 @@ func (srv *Server) runFairly(r *http.Request, c Caller, work func() error) error
 	return result
 }
 
-// worker does what callers wait for in inTurn.
+// worker runs the parts queued by inTurn.
 func (srv *Server) worker(ctx context.Context) {
 	for {
 		if part, ok := srv.work.Pop(); ok {
@@ -225,15 +223,15 @@ func (srv *Server) worker(ctx context.Context) {
 	}
 }
 
-// Submit is the leader's way: check, batch, agree, and wait for the quorum.
+// Submit runs on the leader. It checks and proposes the records, then waits for a cosigned checkpoint that covers
+// them.
 func (srv *Server) Submit(ctx context.Context, who string, notes [][]byte) (*client.SubmitAnswer, error) {
 	if srv.Says != nil {
 		if out := srv.Says(notes); out != nil {
 			return out, nil
 		}
 	}
-	// From here on until the answer: a check of signatures is what most of
-	// the time goes into.
+	// Reserve capacity before checking signatures, which is the most expensive step.
 	if !srv.Places.Take(who, len(notes)) {
 		return nil, ErrBusy
 	}
@@ -243,7 +241,7 @@ func (srv *Server) Submit(ctx context.Context, who string, notes [][]byte) (*cli
 	if err != nil {
 		return nil, err
 	}
-	answered, size, err := srv.decide(recs, errs)
+	answered, size, err := srv.screen(recs, errs)
 	if err != nil {
 		return nil, err
 	}
@@ -288,15 +286,14 @@ func (srv *Server) Submit(ctx context.Context, who string, notes [][]byte) (*cli
 			out.Size = max(out.Size, a.Size)
 		}
 	}
-	// An acknowledgement means: on a majority of disks, and under a head that
-	// the quorum signed.
+	// A record is acknowledged only when it is on a majority of disks and covered by a cosigned checkpoint.
 	if err := srv.Acknowledged(ctx, out.Size); err != nil {
 		return nil, err
 	}
 	return out, srv.Heads.View(func(h *heads.Head) error { srv.coveredBy(h, out); return nil })
 }
 
-// coveredBy names the head that covers the records of an answer.
+// coveredBy adds the checkpoint to a response.
 func (srv *Server) coveredBy(h *heads.Head, a *client.SubmitAnswer) {
 	a.Size = h.Size
 	a.Checkpoint = (&verify.Checkpoint{Origin: srv.Origin, Size: h.Size, Root: h.View.Root}).Text()
@@ -307,13 +304,12 @@ func refusedAnswer(err error) client.RecordAnswer {
 	return client.RecordAnswer{Status: "refused", Error: &body}
 }
 
-// IsOutage tells errors of the service from refusals of a record.
+// IsOutage reports whether an error is a failure of the service rather than a refusal of the record.
 func IsOutage(err error) bool {
 	return HTTPStatus(fault.Code(err)) >= http.StatusInternalServerError
 }
 
-// forward sends a submission on to the leader. The form of a single one is
-// checked first, so that what nobody would take costs the leader nothing.
+// forward sends a submission to the leader. A single record is prechecked first, to spare the leader invalid ones.
 func (srv *Server) forward(ctx context.Context, who string, notes [][]byte) (*client.SubmitAnswer, error) {
 	if len(notes) == 1 {
 		_, errs, err := srv.precheckAll(ctx, who, notes)
@@ -331,13 +327,13 @@ func (srv *Server) forward(ctx context.Context, who string, notes [][]byte) (*cl
 	}
 	out, err := leader.Forward(ctx, who, notes)
 	switch fault.Code(err) {
-	case "unreachable", "stopping", "wrong_server_key": // it exchanges its key
+	case "unreachable", "stopping", "wrong_server_key": // the leader may be rotating its key
 		return nil, ErrNoLeader
 	}
 	if err != nil {
 		return nil, err
 	}
-	// Read your writes: the head that covers the records is known here too.
+	// Wait for the checkpoint here too, so that the client can read its writes.
 	if err := srv.WaitPublished(ctx, out.Size, client.ErrUnknown); err != nil {
 		return nil, err
 	}
@@ -348,8 +344,8 @@ func (srv *Server) forward(ctx context.Context, who string, notes [][]byte) (*cl
 	return out, nil
 }
 
-// checkAnswer holds what a leader says against this node's own tree: a record
-// that it calls accepted is there. The answer then names this node's head.
+// checkAnswer verifies that every record that the leader reports as accepted is in this node's tree. It then puts
+// this node's checkpoint in the response.
 func (srv *Server) checkAnswer(out *client.SubmitAnswer, notes [][]byte) error {
 	return srv.Heads.View(func(h *heads.Head) error {
 		for i, a := range out.Records {
@@ -365,15 +361,15 @@ func (srv *Server) checkAnswer(out *client.SubmitAnswer, notes [][]byte) error {
 					continue
 				}
 			}
-			return fault.New("unexpected", "", "the leader says that a record is on the log where it is not")
+			return fault.New("unexpected", "", "the leader acknowledged a record that is not at the reported log index")
 		}
 		srv.coveredBy(h, out)
 		return nil
 	})
 }
 
-// sameText reports whether a record on the log differs from another in its
-// signature at most: that one was sent again, signed anew.
+// sameText reports whether a note equals the record at a log index apart from its signatures, as it does when a
+// client signs it again.
 func sameText(view *log.View, index uint64, note []byte) bool {
 	leaf, err := view.Leaf(index)
 	if err != nil {

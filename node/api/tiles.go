@@ -12,7 +12,7 @@ import (
 )
 
 func (srv *Server) getCheckpoint(w http.ResponseWriter, r *http.Request, c Caller) error {
-	w.Header().Set("Cache-Control", "no-cache") // C2SP tlog-tiles: not beyond a few seconds
+	w.Header().Set("Cache-Control", "no-cache") // C2SP tlog-tiles allows caching for a few seconds at most
 	return srv.Heads.View(func(h *heads.Head) error { return WriteText(w, client.Plain, h.Note) })
 }
 
@@ -28,8 +28,8 @@ func (srv *Server) getTile(w http.ResponseWriter, r *http.Request, c Caller) err
 	})
 }
 
-// getEntries serves entry bundles: /tile/entries/<N>[.p/<W>]. They are for
-// members, so no cache that others share may keep them.
+// getEntries serves entry bundles: /tile/entries/<N>[.p/<W>]. They are confidential, so shared caches must not store
+// them.
 func (srv *Server) getEntries(w http.ResponseWriter, r *http.Request, c Caller) error {
 	reader, err := srv.readerOf(r, c)
 	if err == nil {
@@ -43,18 +43,17 @@ func (srv *Server) getEntries(w http.ResponseWriter, r *http.Request, c Caller) 
 	})
 }
 
-// serveTile parses a tile's path and serves it when the published head
-// covers it; shift is how many leaves, as a power of two, one hash stands
-// for. What a path names never changes, so a cache of that kind may keep it.
+// serveTile serves a tile if the published checkpoint covers it. Each hash represents 2^shift leaves. Tiles are
+// immutable; cache specifies whether public or only private caches may store them.
 func (srv *Server) serveTile(w http.ResponseWriter, cache, path string, shift int, read func(*heads.Head, uint64, int) ([]byte, error)) error {
 	number, width, ok := parseTilePath(path)
 	if !ok {
-		return fault.New("no_tile", "", "not the path of a tile")
+		return fault.New("no_tile", "", "invalid tile path")
 	}
 	return srv.Heads.View(func(h *heads.Head) error {
 		have := h.Size >> shift
 		if first := number * 256; first >= have || first+uint64(width) > have {
-			return fault.New("no_tile", "", "the tree does not reach there")
+			return fault.New("no_tile", "", "the tree is not large enough to contain this tile")
 		}
 		data, err := read(h, number, width)
 		if err != nil {
@@ -65,8 +64,8 @@ func (srv *Server) serveTile(w http.ResponseWriter, cache, path string, shift in
 	})
 }
 
-// parseTilePath reads the <N>[.p/<W>] of C2SP tlog-tiles: N in groups of
-// three digits, all but the last with an x before it.
+// parseTilePath parses the <N>[.p/<W>] of C2SP tlog-tiles. N is written in groups of three digits, and every group
+// except the last has the prefix x.
 func parseTilePath(path string) (number uint64, width int, ok bool) {
 	width = 256
 	if base, w, partial := strings.Cut(path, ".p/"); partial {
@@ -94,6 +93,6 @@ func parseTilePath(path string) (number uint64, width int, ok bool) {
 		}
 		number = number*1000 + n
 	}
-	// No tree has so many leaves, and 256 times the number is to be a number too.
+	// No tree is this large, and multiplying the number by 256 must not overflow.
 	return number, width, number < 1<<55
 }

@@ -20,34 +20,32 @@ import (
 
 const accessUsed = "access.used/1"
 
-// usage writes access.used records, in the name of the member that runs this
-// node.
+// usage writes access.used records on behalf of the member that runs this node.
 type usage struct {
-	pen
+	memberSigner
 
-	mu   sync.Mutex           // held while a record is written: readers by a grant wait for it
-	done map[string]time.Time // grant and reader -> hour for which it is on the log
+	mu   sync.Mutex           // held while records are submitted, which blocks other reads with a grant
+	done map[string]time.Time // latest logged hour, by grant and reader
 }
 
-// pen signs in the name of the member that runs this node.
-type pen struct {
+// memberSigner signs records on behalf of the member that runs this node.
+type memberSigner struct {
 	srv    *Server
 	member string
-	signer certs.Signer // nil: the member's record key is not here, or not read yet
+	signer certs.Signer // nil if the member's record key is missing or not loaded yet
 }
 
 func (srv *Server) openUsage() {
-	srv.usage = &usage{pen: pen{srv: srv}, done: map[string]time.Time{}}
+	srv.usage = &usage{memberSigner: memberSigner{srv: srv}, done: map[string]time.Time{}}
 	if err := srv.usage.identify(); err != nil {
 		srv.Log.Warn("reads with a grant are disabled: the member's record key is unavailable", "err", err)
 	}
 }
 
-// identify makes sure of the record key of the member that runs this node. A
-// node may join after it has started, its member exchange the key, or another
-// member take it over: then the key is read when it is needed. While the node
-// is registered nowhere there is none, and no error.
-func (u *pen) identify() error {
+// identify loads the record key of the node's member if necessary. The key is loaded on demand because the node may
+// join, change member or have the key rotated while it runs. For an unregistered node, signer stays nil without an
+// error.
+func (u *memberSigner) identify() error {
 	v := u.srv.NodesNow()[u.srv.ID]
 	if v == nil || u.signer != nil && u.member == v.Member {
 		return nil
@@ -61,13 +59,13 @@ func (u *pen) identify() error {
 	return err
 }
 
-// use is a grant that a reading needed.
+// use is one read's use of one grant.
 type use struct {
 	*reading
 	grant *verify.Grant
 }
 
-// reader is who used it, and how it showed itself.
+// reader returns the grantee and its authentication method.
 func (u use) reader() (who, authentication string) {
 	if u.grant.Member != "" {
 		return u.grant.Member, "tls"
@@ -80,9 +78,8 @@ func (u use) key() string {
 	return u.grant.Hash + " " + who
 }
 
-// record writes down, on the log, which grants readings used, before anything
-// is handed over: one access.used a grant, reader and hour. Those that needed none
-// are queued.
+// record logs reads, and must succeed before any data is returned. Uses of grants go on the log, once per grant,
+// reader and hour. Other reads go into the durable queue.
 func (u *usage) record(ctx context.Context, readings ...*reading) error {
 	if err := u.recordGrants(ctx, readings); err != nil {
 		return err
@@ -96,8 +93,7 @@ func (u *usage) recordGrants(ctx context.Context, readings []*reading) error {
 	}
 	now := u.srv.Now().UTC()
 	hour := now.Truncate(time.Hour)
-	// The reader holds a view of the tree while it waits, for the others here
-	// and for the quorum: not for longer than any answer may take.
+	// Limit the wait for the lock and the quorum, because the request holds a view of the tree.
 	ctx, cancel := context.WithTimeout(ctx, AnswerTimeout)
 	defer cancel()
 	u.mu.Lock()
@@ -118,7 +114,7 @@ func (u *usage) recordGrants(ctx context.Context, readings []*reading) error {
 	}
 	refused, err := u.write(ctx, due, now)
 	if err == nil && refused != nil {
-		// The member may have exchanged its key since this node read it.
+		// The member may have rotated its key since this node loaded it.
 		u.signer = nil
 		refused, err = u.write(ctx, due, now)
 	}
@@ -139,12 +135,12 @@ func (u *usage) recordGrants(ctx context.Context, readings []*reading) error {
 	return nil
 }
 
-// write has records of use put on the log, or says why one was refused.
+// write submits access.used records and returns the first refusal, if any.
 func (u *usage) write(ctx context.Context, due []use, now time.Time) (refused *client.ErrorBody, err error) {
 	if err := u.identify(); err != nil || u.signer == nil {
 		u.srv.Log.Warn("rejected read: cannot record grant use", "member", u.member, "err", err)
-		return nil, fault.New("no_usage_key", "", "this node cannot write down that a grant was used").
-			WithHint("ask another node; this one's operator finds the reason in its log")
+		return nil, fault.New("no_usage_key", "", "this node cannot record the use of a grant").
+			WithHint("use another node; this node's diagnostic log gives the reason")
 	}
 	notes := make([][]byte, len(due))
 	for i, one := range due {
@@ -170,8 +166,7 @@ func (u *usage) note(one use, now time.Time) ([]byte, error) {
 	if len(one.types) > 0 {
 		types = jcs.Texts(slices.Sorted(maps.Keys(one.types)))
 	}
-	// The id says grant, reader and hour, so that a node that restarts does
-	// not write the same twice.
+	// Deriving the ID from the grant, reader and hour prevents duplicates after a restart.
 	hour := now.Truncate(time.Hour)
 	h := sha256.Sum256([]byte("milepost/access-used-id@v1\n" + one.key() + "\n" + hour.Format(time.RFC3339)))
 	_, authentication := one.reader()

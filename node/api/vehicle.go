@@ -18,7 +18,7 @@ import (
 	"github.com/milepost-log/milepost/verify/cases"
 )
 
-// known is what this node knows beside any records.
+// known returns the current time and the rules needed to interpret records.
 func (srv *Server) known() *client.KnownAnswer {
 	k := &client.KnownAnswer{AsOf: srv.Now().UnixMilli(), Cases: []cases.Status{}, Effects: []cases.Effect{}, Disputed: []string{}}
 	srv.State.WithAuthority(func(a *verify.Authority) {
@@ -28,8 +28,7 @@ func (srv *Server) known() *client.KnownAnswer {
 	return k
 }
 
-// knownOf is what this node knows beside a vehicle's records in some of its
-// histories.
+// knownOf extends known with the cases and decisions in the given histories of a vehicle.
 func (srv *Server) knownOf(view *log.View, subject string, histories []string) (*client.KnownAnswer, error) {
 	book := cases.NewMemory()
 	if err := fsm.Casework(view, book, histories...); err != nil {
@@ -37,7 +36,7 @@ func (srv *Server) knownOf(view *log.View, subject string, histories []string) (
 	}
 	k := srv.known()
 	k.Cases = append(k.Cases, verify.CasesAbout(book, subject, k.AsOf)...)
-	if err := tell(view, k.Cases); err != nil {
+	if err := summariseCases(view, k.Cases); err != nil {
 		return nil, err
 	}
 	srv.State.WithAuthority(func(a *verify.Authority) { k.Makers = a.Makers(subject) })
@@ -46,22 +45,22 @@ func (srv *Server) knownOf(view *log.View, subject string, histories []string) (
 	return k, nil
 }
 
-// beside is what a reader wants with a vehicle's own history.
-type beside struct {
-	histories []string // of the same vehicle
-	notices   bool     // what its makers and authors announced
-	meaning   bool     // what it adds up to
+// historyOptions specifies the additions requested with a vehicle's history.
+type historyOptions struct {
+	histories []string // other histories of the same vehicle
+	notices   bool     // notices from its manufacturers and record authors
+	meaning   bool     // the mileage assessment and other derived facts
 	leaseKM   int64
 }
 
-// parseBeside reads ?with=workshop,access,notices,meaning and ?lease_km.
-func parseBeside(r *http.Request, subject string, may ...string) (b beside, err error) {
+// parseHistoryOptions parses ?with=workshop,access,notices,meaning and ?lease_km.
+func parseHistoryOptions(r *http.Request, subject string, may ...string) (b historyOptions, err error) {
 	q := r.URL.Query()
 	if with := q.Get("with"); with != "" {
 		seen := map[string]bool{}
 		for _, what := range strings.Split(with, ",") {
 			if !slices.Contains(may, what) || seen[what] {
-				return b, fault.New("request_form", "with", fmt.Sprintf("%q is not one of %s, each once, parted by commas", what, strings.Join(may, ", ")))
+				return b, fault.New("request_form", "with", fmt.Sprintf("%q is unknown or repeated; expected a comma-separated list of %s", what, strings.Join(may, ", ")))
 			}
 			seen[what] = true
 		}
@@ -75,7 +74,7 @@ func parseBeside(r *http.Request, subject string, may ...string) (b beside, err 
 	if lease := q.Get("lease_km"); lease != "" {
 		b.leaseKM, err = strconv.ParseInt(lease, 10, 64)
 		if err != nil || b.leaseKM < 1 || b.leaseKM > record.MaxOdometer {
-			return b, fault.New("request_form", "lease_km", "it is not a distance in whole kilometres")
+			return b, fault.New("request_form", "lease_km", "expected a distance in whole kilometres")
 		}
 	}
 	return b, nil
@@ -91,7 +90,7 @@ func (srv *Server) getVehicle(w http.ResponseWriter, r *http.Request, c Caller) 
 	if err != nil {
 		return err
 	}
-	with, err := parseBeside(r, subject, "workshop", "access", "notices", "meaning")
+	with, err := parseHistoryOptions(r, subject, "workshop", "access", "notices", "meaning")
 	if err != nil {
 		return err
 	}
@@ -120,9 +119,8 @@ func (srv *Server) getVehicle(w http.ResponseWriter, r *http.Request, c Caller) 
 	})
 }
 
-// answer gathers what the reader may see of a vehicle. What it needed grants
-// for is to be written down before it is handed over.
-func (rd *reading) answer(h *heads.Head, subject string, with *beside) (*client.HistoryAnswer, error) {
+// answer builds the history that the reader may see. The caller must log the read before sending it.
+func (rd *reading) answer(h *heads.Head, subject string, with *historyOptions) (*client.HistoryAnswer, error) {
 	for _, s := range with.histories {
 		if err := rd.open(s); err != nil {
 			return nil, err
@@ -162,7 +160,7 @@ func (rd *reading) answer(h *heads.Head, subject string, with *beside) (*client.
 	return out, err
 }
 
-// addNotices adds what the vehicle's makers and authors announced.
+// addNotices adds the notices from the vehicle's manufacturers and record authors.
 func (rd *reading) addNotices(h *heads.Head, a *client.HistoryAnswer) error {
 	subjects, makers, err := rd.notices(h, a.Subject)
 	if err != nil {
@@ -184,7 +182,7 @@ func (srv *Server) getProof(w http.ResponseWriter, r *http.Request, c Caller) er
 	if err != nil {
 		return err
 	}
-	with, err := parseBeside(r, subject, "workshop", "access", "notices")
+	with, err := parseHistoryOptions(r, subject, "workshop", "access", "notices")
 	if err != nil {
 		return err
 	}
@@ -225,12 +223,12 @@ func (srv *Server) getProof(w http.ResponseWriter, r *http.Request, c Caller) er
 	})
 }
 
-var errTooMuch = fault.New("too_large", "", "the answer would be larger than a proof file may be")
+var errResponseTooLarge = fault.New("too_large", "", "the response would exceed the size limit of a proof file")
 
 func writeProof(w http.ResponseWriter, h *heads.Head, f *verify.File) error {
 	data := f.Bytes()
 	if len(data) > verify.MaxFile {
-		return errTooMuch
+		return errResponseTooLarge
 	}
 	w.Header().Set(client.SizeHeader, strconv.FormatUint(h.Size, 10))
 	return WriteText(w, "application/json", data)

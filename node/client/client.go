@@ -25,22 +25,22 @@ import (
 	"github.com/milepost-log/milepost/verify"
 )
 
-// Client speaks the HTTPS API of one node. It is safe for concurrent use.
+// Client calls the HTTPS API of one node. It is safe for concurrent use.
 type Client struct {
 	Address string // host:port
-	also    string // another address at which the node may be; "" for none
-	Grant   string // base64 of the secret of a grant's link, for who has no account; "" for none
+	also    string // optional fallback address
+	Grant   string // optional secret of a grant's link, in base64
 	pin     string
 	id      *certs.TLSIdentity
 	dial    DialFunc
 	Http    *http.Client
 }
 
-// DialFunc opens a network connection; nil is the ordinary one.
+// DialFunc opens a network connection. Nil selects the default dialer.
 type DialFunc func(ctx context.Context, network, address string) (net.Conn, error)
 
-// NewClient returns a client of the node at address whose TLS key is pinned.
-// A nil identity is a client without an account, for the public endpoints.
+// NewClient returns a client for the node with the given address and TLS key pin. With a nil identity the client is
+// anonymous.
 func NewClient(address, pin string, id *certs.TLSIdentity, dial DialFunc) *Client {
 	if dial == nil {
 		dial = (&net.Dialer{Timeout: 5 * time.Second, KeepAlive: 15 * time.Second}).DialContext
@@ -57,8 +57,7 @@ func NewClient(address, pin string, id *certs.TLSIdentity, dial DialFunc) *Clien
 	}}}
 }
 
-// Or returns a client of the same node, which may also be at another address:
-// its key tells.
+// Or returns a client for the same node with a fallback address. The pin authenticates the node at either address.
 func (c *Client) Or(address string) *Client {
 	if address == "" || address == c.Address {
 		return c
@@ -87,21 +86,21 @@ func (c *Client) Or(address string) *Client {
 	return other
 }
 
-// As returns a client of the same node in the name of another TLS key.
+// As returns a client for the same node with a different identity.
 func (c *Client) As(id *certs.TLSIdentity) *Client {
 	return NewClient(c.Address, c.pin, id, c.dial).Or(c.also)
 }
 
-// To returns a client of another node in the name of the same TLS key.
+// To returns a client for another node with the same identity.
 func (c *Client) To(address, pin string) *Client { return NewClient(address, pin, c.id, c.dial) }
 
-// Pin is the node's own TLS key, as configuration shows it.
+// Pin returns the node's TLS key in the form used in configuration.
 func (c *Client) Pin() string { return c.pin }
 
-// Identity is the TLS key that the client comes with; nil is none.
+// Identity returns the client's TLS identity, or nil.
 func (c *Client) Identity() *certs.TLSIdentity { return c.id }
 
-// Close ends idle connections.
+// Close closes idle connections.
 func (c *Client) Close() { c.Http.CloseIdleConnections() }
 
 // Submit sends record notes and waits until they are acknowledged.
@@ -112,13 +111,13 @@ func (c *Client) Submit(ctx context.Context, notes ...[]byte) (*SubmitAnswer, er
 	return c.SubmitEach(ctx, notes...)
 }
 
-// SubmitEach is Submit, but a refusal comes in the answer also if there is
-// one note only: an error then says nothing about any of them.
+// SubmitEach is like Submit, but always returns refusals in the response, even for a single note. An error therefore
+// never concerns an individual record.
 func (c *Client) SubmitEach(ctx context.Context, notes ...[]byte) (*SubmitAnswer, error) {
 	return c.submit(ctx, http.Header{"Content-Type": {"application/json"}}, bulkBody(notes), len(notes))
 }
 
-// Forward sends notes on to the leader, by the name of who sent them.
+// Forward sends notes to the leader on behalf of the caller who.
 func (c *Client) Forward(ctx context.Context, who string, notes [][]byte) (*SubmitAnswer, error) {
 	header := http.Header{"Content-Type": {"application/json"}}
 	header.Set(ForwardedHeader, "1")
@@ -138,8 +137,7 @@ func (c *Client) submit(ctx context.Context, header http.Header, body []byte, co
 	return out, nil
 }
 
-// Check asks what would become of records if they were sent now; it changes
-// nothing.
+// Check predicts the outcome of submitting records, without changing anything.
 func (c *Client) Check(ctx context.Context, notes ...[]byte) (*CheckAnswer, error) {
 	data, err := c.Do(ctx, http.MethodPost, "/v1/records/check", http.Header{"Content-Type": {"application/json"}}, bulkBody(notes))
 	if err != nil {
@@ -147,13 +145,12 @@ func (c *Client) Check(ctx context.Context, notes ...[]byte) (*CheckAnswer, erro
 	}
 	out := new(CheckAnswer)
 	if err := json.Unmarshal(data, out); err != nil || len(out.Records) != len(notes) {
-		return nil, fault.New("unexpected", c.Address, "the answer is not one of POST /v1/records/check")
+		return nil, fault.New("unexpected", c.Address, "invalid response to POST /v1/records/check")
 	}
 	return out, nil
 }
 
-// Own fetches the caller's own records of some vehicles; the answer may be of
-// the first ones only.
+// Own fetches the caller's own records for a list of vehicles. The response may cover only the start of the list.
 func (c *Client) Own(ctx context.Context, vehicles ...string) (*OwnAnswer, error) {
 	body, err := json.Marshal(OwnRequest{Vehicles: vehicles})
 	if err != nil {
@@ -165,7 +162,7 @@ func (c *Client) Own(ctx context.Context, vehicles ...string) (*OwnAnswer, error
 	}
 	out := new(OwnAnswer)
 	if err := json.Unmarshal(data, out); err != nil || out.Vehicles < 1 || out.Vehicles > len(vehicles) {
-		return nil, fault.New("unexpected", c.Address, "the answer is not one of POST /v1/records/own")
+		return nil, fault.New("unexpected", c.Address, "invalid response to POST /v1/records/own")
 	}
 	return out, nil
 }
@@ -175,8 +172,8 @@ func (c *Client) Get(ctx context.Context, path string) ([]byte, error) {
 	return c.Do(ctx, http.MethodGet, path, nil, nil)
 }
 
-// Proof fetches the proof file of a subject, vehicle/<VIN> or campaign/<id>. It can
-// carry the vehicle's other histories too: with names workshop, access.
+// Proof fetches the proof file of vehicle/<VIN> or campaign/<id>. with selects additional histories, such as
+// workshop and access.
 func (c *Client) Proof(ctx context.Context, subject string, with ...string) ([]byte, error) {
 	path := HistoryPath(subject) + "/proof"
 	if len(with) > 0 {
@@ -185,7 +182,7 @@ func (c *Client) Proof(ctx context.Context, subject string, with ...string) ([]b
 	return c.Get(ctx, path)
 }
 
-// HistoryPath is where the API serves the history vehicle/... or campaign/...
+// HistoryPath returns the API path for a vehicle or campaign subject.
 func HistoryPath(subject string) string {
 	class, name, _ := strings.Cut(subject, "/")
 	return "/v1/" + class + "s/" + url.PathEscape(name)
@@ -208,17 +205,16 @@ func (c *Client) Certificate(ctx context.Context) ([]byte, error) {
 	}
 	defer resp.Body.Close()
 	if resp.TLS == nil || len(resp.TLS.PeerCertificates) == 0 {
-		return nil, fault.New("unexpected", c.Address, "the answer came without a certificate")
+		return nil, fault.New("unexpected", c.Address, "the node presented no certificate")
 	}
 	return certs.CertificatePEM(resp.TLS.PeerCertificates[0].Raw), nil
 }
 
-// maxAnswer is the cap on an answer: a proof file is the largest.
+// maxAnswer limits the size of a response. Proof files are the largest.
 const maxAnswer = verify.MaxFile + 1<<20
 
-// Do makes one request. A node's error comes back as *fault.Error with the
-// node's code; what did not reach a node, or whose answer was lost, has the
-// code unreachable, or unknown for a submission that may have been taken.
+// Do sends one request. It returns a node's error as a *fault.Error with the node's code. A network failure has the
+// code unreachable, or unknown if the node may have processed the request.
 func (c *Client) Do(ctx context.Context, method, path string, header http.Header, body []byte) ([]byte, error) {
 	var sent atomic.Bool
 	ctx = httptrace.WithClientTrace(ctx, &httptrace.ClientTrace{GotConn: func(httptrace.GotConnInfo) { sent.Store(true) }})
@@ -236,16 +232,16 @@ func (c *Client) Do(ctx context.Context, method, path string, header http.Header
 	if err != nil {
 		e := c.unreached(err)
 		if e.Code == "unreachable" && sent.Load() && method == http.MethodPost {
-			e = fault.New("unknown", c.Address, "no answer came").Because(cause(err)).WithHint(ErrUnknown.Hint)
+			e = fault.New("unknown", c.Address, "the node did not respond").Because(cause(err)).WithHint(ErrUnknown.Hint)
 		}
 		return nil, e
 	}
 	defer resp.Body.Close()
 	data, err := io.ReadAll(io.LimitReader(resp.Body, maxAnswer+1))
 	if err != nil || len(data) > maxAnswer {
-		return nil, fault.New("unknown", c.Address, "the answer broke off").Because(err).WithHint(ErrUnknown.Hint)
+		return nil, fault.New("unknown", c.Address, "the response was interrupted").Because(err).WithHint(ErrUnknown.Hint)
 	}
-	harmless(data)
+	sanitiseJSON(data)
 	if resp.StatusCode == http.StatusOK {
 		return data, nil
 	}
@@ -257,29 +253,29 @@ func (c *Client) Do(ctx context.Context, method, path string, header http.Header
 	return nil, c.refusal(resp, data)
 }
 
-// unreached is the error of a request that has no answer.
+// unreached converts a transport error into a coded error.
 func (c *Client) unreached(err error) *fault.Error {
-	var refused *fault.Error // by certs.ClientConfig: not the node that is expected there
+	var refused *fault.Error // from certs.ClientConfig, if the server's key does not match the pin
 	if errors.As(err, &refused) {
 		return fault.New(refused.Code, c.Address, refused.What).WithHint(refused.Hint)
 	}
 	return fault.New("unreachable", c.Address, "the node cannot be reached").Because(cause(err)).
-		WithHint("is the node running, and is its address right?")
+		WithHint("check that the node is running and that its address is correct")
 }
 
-// refusal is the error that a node answers with.
+// refusal decodes a node's error response.
 func (c *Client) refusal(resp *http.Response, data []byte) error {
 	var e ErrorBody
 	if json.Unmarshal(data, &e) == nil && e.Code != "" {
 		return fault.New(e.Code, "", e.Error).WithHint(e.Hint)
 	}
-	return fault.New("unexpected", c.Address, strings.TrimSpace(fmt.Sprintf("the answer is %d %s", resp.StatusCode, http.StatusText(resp.StatusCode))))
+	return fault.New("unexpected", c.Address, strings.TrimSpace(fmt.Sprintf("the response has the status %d %s", resp.StatusCode, http.StatusText(resp.StatusCode))))
 }
 
-// harmless puts blanks into the JSON of an answer for characters that no
-// record may have: a node may lie, and a terminal does what such ones say. In
-// proof files and all else that is signed there are none. What is no JSON stays.
-func harmless(data []byte) {
+// sanitiseJSON replaces characters that records may not contain with spaces, so that a dishonest node cannot send
+// terminal control sequences. Signed content never contains such characters. Data that is not JSON is left
+// unchanged.
+func sanitiseJSON(data []byte) {
 	if !json.Valid(data) {
 		return
 	}
@@ -289,7 +285,7 @@ func harmless(data []byte) {
 		if escaped {
 			switch size = 2; data[i+1] {
 			case 'u':
-				n, _ := strconv.ParseUint(string(data[i+2:i+6]), 16, 16) // four digits: it is valid
+				n, _ := strconv.ParseUint(string(data[i+2:i+6]), 16, 16) // valid JSON has four hex digits here
 				r, size = rune(n), 6
 			case 'b', 'f', 'r', 't':
 				r = 0
@@ -302,8 +298,7 @@ func harmless(data []byte) {
 	}
 }
 
-// Stream fetches a path whose answer may be of any length and hands it to
-// take as it comes. Errors are those of do and of take.
+// Stream fetches a response of any length and passes its body to take. It fails like Do, or with take's error.
 func (c *Client) Stream(ctx context.Context, path string, take func(io.Reader) error) error {
 	return c.stream(ctx, path, func(resp *http.Response) error { return take(resp.Body) })
 }
@@ -325,7 +320,7 @@ func (c *Client) stream(ctx context.Context, path string, take func(*http.Respon
 		return take(resp)
 	}
 	data, _ := io.ReadAll(io.LimitReader(resp.Body, 1<<16))
-	harmless(data)
+	sanitiseJSON(data)
 	return c.refusal(resp, data)
 }
 

@@ -16,40 +16,40 @@ import (
 	"github.com/milepost-log/milepost/record"
 )
 
-// OpeningHeader carries the key of the opening of a salted document, base64.
+// OpeningHeader carries a salted document's opening key, in base64.
 const OpeningHeader = "Milepost-Opening"
 
 // States of a document.
 const (
 	DocumentKept    = "kept"
-	DocumentMissing = "missing" // not handed in, or no node that has it answers
+	DocumentMissing = "missing" // not uploaded, or stored only on unreachable nodes
 	DocumentErased  = "erased"
 )
 
 // DocumentsAnswer lists the documents that a record names.
 type DocumentsAnswer struct {
-	Record    string           `json:"record" doc:"its leaf hash"`
+	Record    string           `json:"record" doc:"the record's leaf hash"`
 	Documents []DocumentAnswer `json:"documents" doc:"in the author's order"`
-	// At is where the nodes with copies are, KEY@HOST:PORT by their names.
-	At map[string]string `json:"at,omitempty" doc:"where nodes that have copies are: TLS key, @, host and port, by the node's name"`
+	// At maps the ID of each node with a copy to its KEY@HOST:PORT.
+	At map[string]string `json:"at,omitempty" doc:"KEY@HOST:PORT of each node with a copy, by node ID"`
 }
 
-// DocumentAnswer is one of them.
+// DocumentAnswer describes one document.
 type DocumentAnswer struct {
-	Number    int      `json:"number" doc:"from 1, in the author's order"`
-	Digest    string   `json:"digest" doc:"that of the record, in hex: the document's name in paths"`
+	Number    int      `json:"number" doc:"position in the record, starting at 1"`
+	Digest    string   `json:"digest" doc:"the digest in the record, in hex, as used in paths"`
 	Kind      string   `json:"kind"`
-	Field     string   `json:"field,omitempty" doc:"of a value that the record commits to, such as cost; absent of a file"`
-	MediaType string   `json:"media_type" doc:"the author's word: a node sends every document as bytes to be saved"`
+	Field     string   `json:"field,omitempty" doc:"field name of a committed value, such as cost; absent for a file"`
+	MediaType string   `json:"media_type" doc:"as declared by the author; downloads are always application/octet-stream"`
 	Bytes     int64    `json:"bytes"`
-	State     string   `json:"state" doc:"kept; erased; or missing: not handed in yet, or no node that has it answers"`
-	Nodes     []string `json:"nodes" doc:"that answer and have a copy"`
-	MayOpen   bool     `json:"may_open" doc:"whether the caller may open it"`
+	State     string   `json:"state" doc:"kept, erased, or missing (not uploaded, or only on unreachable nodes)"`
+	Nodes     []string `json:"nodes" doc:"reachable nodes with a copy"`
+	MayOpen   bool     `json:"may_open" doc:"whether the caller may open the document"`
 }
 
-// String says in a line what there is, and where.
+// String describes the document and its location in one line.
 func (d *DocumentAnswer) String() string {
-	where := "not handed in yet, or no node that has it answers"
+	where := "not uploaded yet, or stored only on unreachable nodes"
 	switch d.State {
 	case DocumentKept:
 		where = "kept at " + strings.Join(d.Nodes, " and ")
@@ -65,28 +65,28 @@ func (d *DocumentAnswer) String() string {
 	return fmt.Sprintf("%d. %s, %s, %d bytes: %s", d.Number, d.Kind, d.MediaType, d.Bytes, where)
 }
 
-// HandedInAnswer tells where copies of a document are.
+// HandedInAnswer acknowledges an upload.
 type HandedInAnswer struct {
-	Nodes []string `json:"nodes" doc:"that have synced it to their disks: of two members, unless the log has nodes of one only"`
+	Nodes []string `json:"nodes" doc:"nodes that have synced the document; they belong to two members if the log has two with nodes"`
 }
 
-// OpeningsAnswer has the values that records of a vehicle commit to.
+// OpeningsAnswer holds the values to which a vehicle's records commit.
 type OpeningsAnswer struct {
-	Openings []OpeningAnswer `json:"openings" doc:"those that the caller may have and this node has"`
-	At       []string        `json:"at" doc:"other nodes that have more: TLS key, @, host and port"`
+	Openings []OpeningAnswer `json:"openings" doc:"the values that the caller may open and this node stores"`
+	At       []string        `json:"at" doc:"KEY@HOST:PORT of nodes that store further values"`
 }
 
-// OpeningAnswer is one of them, with the fields of a file of openings.
+// OpeningAnswer is one committed value, in the format of an openings file.
 type OpeningAnswer struct {
-	Commitment string `json:"commitment" doc:"as it stands in the record"`
+	Commitment string `json:"commitment" doc:"the commitment in the record"`
 	Field      string `json:"field"`
-	Key        string `json:"key" doc:"base64: the commitment is made with it"`
-	Record     string `json:"record" doc:"the record's id"`
+	Key        string `json:"key" doc:"the commitment key, in base64"`
+	Record     string `json:"record" doc:"the record's ID"`
 	Value      string `json:"value"`
 }
 
-// Openings fetches the values of a field that records of a vehicle commit to, from all
-// nodes that have some. What none gives now is missing.
+// Openings fetches a field's committed values for a vehicle from every node that stores some. It omits values that
+// are stored only on unreachable nodes.
 func (c *Client) Openings(ctx context.Context, subject, field string) (all []record.Opening, err error) {
 	path := HistoryPath(subject) + "/openings?field=" + url.QueryEscape(field)
 	out := new(OpeningsAnswer)
@@ -97,7 +97,7 @@ func (c *Client) Openings(ctx context.Context, subject, field string) (all []rec
 	for _, at := range out.At {
 		pin, address, _ := strings.Cut(at, "@")
 		if _, err := certs.ParsePin(pin); err != nil {
-			return nil, fault.New("unexpected", c.Address, "the node does not say where other nodes are")
+			return nil, fault.New("unexpected", c.Address, "the node sent an invalid address for a peer")
 		}
 		other, more := c.To(address, pin), new(OpeningsAnswer)
 		other.Grant = c.Grant
@@ -110,7 +110,7 @@ func (c *Client) Openings(ctx context.Context, subject, field string) (all []rec
 		for _, o := range a.Openings {
 			key, err := base64.StdEncoding.DecodeString(o.Key)
 			if err != nil || len(key) != len(record.CommitmentKey{}) {
-				return nil, fault.New("unexpected", c.Address, "an opening that the node sends can't be read")
+				return nil, fault.New("unexpected", c.Address, "the node sent a malformed opening")
 			}
 			if open := (record.Opening{Commitment: o.Commitment, Field: o.Field, Key: record.CommitmentKey(key), Record: o.Record, Value: o.Value}); open.Fits() {
 				all = append(all, open)
@@ -120,10 +120,10 @@ func (c *Client) Openings(ctx context.Context, subject, field string) (all []rec
 	return all, nil
 }
 
-// HeldRequest asks a node which documents it has; nodes ask each other.
+// HeldRequest asks a peer which of the listed documents it stores.
 type HeldRequest struct {
 	Documents []HeldDocument `json:"documents"`
-	Lost      bool           `json:"lost,omitempty"`   // the caller's copies were damaged: the node reads its own, and sees to a second one
+	Lost      bool           `json:"lost,omitempty"`   // the caller lost its copies; the peer verifies and replicates its own
 	Verify    bool           `json:"verify,omitempty"` // report only copies that match their digest and that the node will retain
 }
 
@@ -134,7 +134,7 @@ type HeldDocument struct {
 	Digest string `json:"digest"`
 }
 
-// HeldAnswer says of each whether it is there.
+// HeldAnswer reports, in request order, whether the node stores each document.
 type HeldAnswer struct {
 	Held []bool `json:"held"`
 }
@@ -143,14 +143,14 @@ func documentPath(leaf, digest string) string {
 	return "/v1/records/" + leaf + "/documents/" + digest
 }
 
-// Documents lists the documents that a record names, by its leaf hash.
+// Documents lists the documents of the record with the given leaf hash.
 func (c *Client) Documents(ctx context.Context, leaf string) (*DocumentsAnswer, error) {
 	out := new(DocumentsAnswer)
 	return out, c.getJSON(ctx, "/v1/records/"+leaf+"/documents", out)
 }
 
-// PutDocument hands a document in. key is that of its opening, and counts where its
-// digest is salted. size is that of the tree which has the record, 0 if any has.
+// PutDocument uploads a document. key is the opening key of a salted digest. If size is not 0, the node first waits
+// until its tree has that size, and so contains the record.
 func (c *Client) PutDocument(ctx context.Context, leaf, digest string, key record.CommitmentKey, bytes int64, content io.Reader, size uint64) (*HandedInAnswer, error) {
 	req, err := http.NewRequestWithContext(ctx, http.MethodPut, "https://"+c.Address+documentPath(leaf, digest), io.NopCloser(content))
 	if err != nil {
@@ -159,7 +159,7 @@ func (c *Client) PutDocument(ctx context.Context, leaf, digest string, key recor
 	req.ContentLength = bytes
 	req.Header.Set("Content-Type", "application/octet-stream")
 	if bytes > 1<<16 {
-		req.Header.Set("Expect", "100-continue") // what is refused is not sent
+		req.Header.Set("Expect", "100-continue") // avoid sending a body that will be refused
 	}
 	req.Header.Set(OpeningHeader, base64.StdEncoding.EncodeToString(key[:]))
 	if size > 0 {
@@ -174,19 +174,18 @@ func (c *Client) PutDocument(ctx context.Context, leaf, digest string, key recor
 	if err != nil {
 		return nil, c.unreached(err)
 	}
-	harmless(data)
+	sanitiseJSON(data)
 	if resp.StatusCode != http.StatusOK {
 		return nil, c.refusal(resp, data)
 	}
 	out := new(HandedInAnswer)
 	if err := json.Unmarshal(data, out); err != nil {
-		return nil, fault.New("unexpected", c.Address, "the answer does not say where the document is")
+		return nil, fault.New("unexpected", c.Address, "invalid response to the upload")
 	}
 	return out, nil
 }
 
-// Document fetches a document and hands it to take as it comes, with the key of its
-// opening.
+// Document downloads a document and passes its opening key and content to take.
 func (c *Client) Document(ctx context.Context, leaf, digest string, take func(key record.CommitmentKey, content io.Reader) error) error {
 	return c.stream(ctx, documentPath(leaf, digest), func(resp *http.Response) error {
 		key, err := OpeningOf(resp.Header)
@@ -197,8 +196,7 @@ func (c *Client) Document(ctx context.Context, leaf, digest string, take func(ke
 	})
 }
 
-// OpeningOf reads the key of a document's opening; zeros if there is none. Code:
-// request_form.
+// OpeningOf parses OpeningHeader, returning a zero key if it is absent. Code: request_form.
 func OpeningOf(h http.Header) (key record.CommitmentKey, err error) {
 	text := h.Get(OpeningHeader)
 	if text == "" {
@@ -206,7 +204,7 @@ func OpeningOf(h http.Header) (key record.CommitmentKey, err error) {
 	}
 	raw, err := base64.StdEncoding.Strict().DecodeString(text)
 	if err != nil || len(raw) != len(key) {
-		return key, fault.New("request_form", OpeningHeader, "it is not base64 of 32 bytes")
+		return key, fault.New("request_form", OpeningHeader, "expected 32 bytes in base64")
 	}
 	return record.CommitmentKey(raw), nil
 }
@@ -223,7 +221,7 @@ func (c *Client) Held(ctx context.Context, q *HeldRequest) (*HeldAnswer, error) 
 	}
 	out := new(HeldAnswer)
 	if err := json.Unmarshal(data, out); err != nil || len(out.Held) != len(q.Documents) {
-		return nil, fault.New("unexpected", c.Address, "the answer is not one of POST /v1/documents/held")
+		return nil, fault.New("unexpected", c.Address, "invalid response to POST /v1/documents/held")
 	}
 	return out, nil
 }

@@ -11,20 +11,20 @@ import (
 	"github.com/milepost-log/milepost/verify"
 )
 
-// GovernanceAnswer is how the log is governed, as a node knows it. It is no
-// proof: every proof file carries the history that shows it.
+// GovernanceAnswer is a node's view of the log's governance. It is not a proof; every proof file contains the
+// governance history.
 type GovernanceAnswer struct {
 	Origin    string           `json:"origin"`
-	Size      uint64           `json:"size"` // of the cosigned tree that History is complete up to
+	Size      uint64           `json:"size"` // tree size up to which History is complete
 	Governors []GovernorAnswer `json:"governors"`
 	Threshold int              `json:"threshold"`
 	Nodes     []NodeAnswer     `json:"nodes"` // sorted by id
 	Rules     int64            `json:"rules_version"`
-	Types     []string         `json:"types"` // that the rules know
+	Types     []string         `json:"types"` // record types listed in the rules
 	Level     int64            `json:"feature_level"`
 	Policy    string           `json:"policy"`
-	Policies  int              `json:"policies"`         // how many there have been
-	Closed    string           `json:"closed,omitempty"` // origin of the log that follows
+	Policies  int              `json:"policies"`         // number of policies so far
+	Closed    string           `json:"closed,omitempty"` // origin of the successor log
 	Last      string           `json:"last"`             // leaf hash of the newest record
 	History   []HistoryEntry   `json:"history,omitempty"`
 }
@@ -36,7 +36,7 @@ type GovernorAnswer struct {
 	KeyID string `json:"key_id"`
 }
 
-// NodeAnswer is one node as governance registered it.
+// NodeAnswer is a node's registration.
 type NodeAnswer struct {
 	ID       string `json:"id"`
 	Member   string `json:"member"`
@@ -46,7 +46,7 @@ type NodeAnswer struct {
 	TLS      string `json:"tls_key"`
 }
 
-// MemberAnswer is a member as a node knows it.
+// MemberAnswer is a node's view of a member.
 type MemberAnswer struct {
 	Name      string              `json:"name"`
 	LegalName string              `json:"legal_name"`
@@ -63,7 +63,7 @@ type MemberAnswer struct {
 	History   []HistoryEntry      `json:"history,omitempty"`
 }
 
-// SuspendedAnswer says since when a member is suspended, and why.
+// SuspendedAnswer gives the time of and reason for a member's suspension.
 type SuspendedAnswer struct {
 	Index  uint64 `json:"index"`
 	Since  string `json:"since"` // log time
@@ -77,49 +77,47 @@ type KeyAnswer struct {
 	Public   string         `json:"public"` // verifier key, or the pin of a TLS key
 	Actor    string         `json:"actor,omitempty"`
 	Device   *verify.Device `json:"device,omitempty"`
-	State    string         `json:"state"` // live, or the reason of its revocation
-	Index    uint64         `json:"index"` // of its registration
+	State    string         `json:"state"` // "live", or the reason for revocation
+	Index    uint64         `json:"index"` // log index of the registration
 	Ended    *uint64        `json:"ended,omitempty"`
-	Since    string         `json:"since,omitempty"`     // of a compromised key
-	Fell     string         `json:"fell_with,omitempty"` // key ID of the compromised admin key that it fell with
-	Reported string         `json:"reported,omitempty"`  // by whom and when
+	Since    string         `json:"since,omitempty"`     // when the key was compromised
+	Fell     string         `json:"fell_with,omitempty"` // ID of the compromised admin key whose revocation included this key
+	Reported string         `json:"reported,omitempty"`  // who revoked the key, and when
 }
 
-// VotesAnswer is what a change of votes led to.
+// VotesAnswer is the result of a change to the voters or the leader.
 type VotesAnswer struct {
-	Changed bool     `json:"changed"` // false if it was so before
+	Changed bool     `json:"changed"` // false if no change was needed
 	Leader  string   `json:"leader"`
 	Voters  []string `json:"voters"` // ids, sorted
 }
 
-// Governance asks how the log is governed, including all that was
-// acknowledged before; with history its records come too.
+// Governance fetches the governance state with a strict read, optionally including its records.
 func (c *Client) Governance(ctx context.Context, history bool) (*GovernanceAnswer, error) {
 	out := new(GovernanceAnswer)
 	return out, c.getJSON(ctx, "/v1/governance?consistency=strict&history="+strconv.FormatBool(history), out)
 }
 
-// Members lists the members, including all that was acknowledged before.
+// Members lists the members with a strict read.
 func (c *Client) Members(ctx context.Context) ([]*MemberAnswer, error) {
 	var out []*MemberAnswer
 	err := c.getJSON(ctx, "/v1/members?consistency=strict", &out)
 	return out, err
 }
 
-// Member asks about one member, like Governance. The error's code is
-// no_member if there is none of this name.
+// Member fetches one member with a strict read. Code: no_member.
 func (c *Client) Member(ctx context.Context, name string, history bool) (*MemberAnswer, error) {
 	out := new(MemberAnswer)
 	return out, c.getJSON(ctx, "/v1/members/"+url.PathEscape(name)+"?consistency=strict&history="+strconv.FormatBool(history), out)
 }
 
-// MemberAsKnown asks what this node knows of a member, which needs no quorum.
+// MemberAsKnown fetches the node's current view of a member, which needs no quorum.
 func (c *Client) MemberAsKnown(ctx context.Context, name string) (*MemberAnswer, error) {
 	out := new(MemberAnswer)
 	return out, c.getJSON(ctx, "/v1/members/"+url.PathEscape(name), out)
 }
 
-// Bridge fetches the tlog-proof of a seal under the newest head.
+// Bridge fetches the tlog-proof of a seal in the latest checkpoint.
 func (c *Client) Bridge(ctx context.Context, seal uint64) ([]byte, error) {
 	return c.Get(ctx, "/v1/bridge?seal="+strconv.FormatUint(seal, 10))
 }
@@ -130,14 +128,13 @@ func (c *Client) getJSON(ctx context.Context, path string, out any) error {
 		return err
 	}
 	if err := json.Unmarshal(data, out); err != nil {
-		return fault.New("unexpected", c.Address, "the node's answer cannot be read").Because(err)
+		return fault.New("unexpected", c.Address, "cannot parse the node's response").Because(err)
 	}
 	return nil
 }
 
-// ChangeVotes asks for a change of votes, one of the Vote constants, in the
-// name of a node. The id may be empty for a transfer: to any. It is safe to
-// ask again.
+// ChangeVotes promotes or demotes a node, or transfers leadership to it. The client must use a node's identity. For
+// a transfer, an empty id selects any voter. It is safe to retry.
 func (c *Client) ChangeVotes(ctx context.Context, change, id string) (*VotesAnswer, error) {
 	return c.SendVotes(ctx, change, id, nil)
 }
@@ -149,7 +146,7 @@ func (c *Client) SendVotes(ctx context.Context, change, id string, header http.H
 	}
 	out := new(VotesAnswer)
 	if err := json.Unmarshal(data, out); err != nil {
-		return nil, fault.New("unexpected", c.Address, "the node's answer cannot be read").Because(err)
+		return nil, fault.New("unexpected", c.Address, "cannot parse the node's response").Because(err)
 	}
 	return out, nil
 }

@@ -18,64 +18,60 @@ import (
 	"github.com/milepost-log/milepost/verify/judge"
 )
 
-// HistoryAnswer is the history of a vehicle, or of a recall campaign, as a
-// node knows it. It is no proof.
+// HistoryAnswer is a node's view of the history of a vehicle or recall campaign. It is not a proof.
 type HistoryAnswer struct {
 	Subject string         `json:"subject"`
-	Size    uint64         `json:"size" doc:"tree size that it is complete up to"`
+	Size    uint64         `json:"size" doc:"tree size up to which the history is complete"`
 	Entries []HistoryEntry `json:"entries"`
-	Known   *KnownAnswer   `json:"known,omitempty" doc:"what the meaning of the history follows from beside the records; absent where this reader may not see all of them"`
-	// ReadsSince says from when on reads without a grant are written down.
-	ReadsSince int64 `json:"reads_since,omitempty" doc:"with=access: since when reads without a grant are on the log (access.read), ms since 1970 UTC; absent if they are not"`
+	Known   *KnownAnswer   `json:"known,omitempty" doc:"context needed to interpret the records; absent if any record is withheld"`
+	// ReadsSince is when logging of reads without a grant began.
+	ReadsSince int64 `json:"reads_since,omitempty" doc:"with=access: when logging of reads without a grant began, ms since 1970 UTC; absent if disabled"`
 	// Unattended is present for readers of the access history, such as owners and auditors.
 	Unattended []verify.Unattended `json:"unattended,omitempty" doc:"grants, links and sales from dealers that never had the vehicle"`
-	// With ?with=notices: what the vehicle's makers and the authors of its
-	// records announced.
-	Makers  []string        `json:"makers,omitempty" doc:"with=notices: members whose service plans count for the vehicle"`
+	// ?with=notices adds the notices from the vehicle's manufacturers and record authors.
+	Makers  []string        `json:"makers,omitempty" doc:"with=notices: members whose service plans apply to the vehicle"`
 	Notices []NoticeHistory `json:"notices,omitempty" doc:"with=notices"`
-	Meaning *MeaningAnswer  `json:"meaning,omitempty" doc:"with=meaning: inference, no record says it; absent where known is"`
-	Answer  *buyer.Answer   `json:"answer,omitempty" doc:"with=meaning: inference: may this mileage be trusted?"`
+	Meaning *MeaningAnswer  `json:"meaning,omitempty" doc:"with=meaning: conclusions drawn from the records; absent if known is absent"`
+	Answer  *buyer.Answer   `json:"answer,omitempty" doc:"with=meaning: the verdict on whether the mileage can be trusted"`
 }
 
 // HistoryEntry is one record of a history.
 type HistoryEntry struct {
-	Subject  string `json:"subject,omitempty" doc:"the history, if it is another than the answer's"`
+	Subject  string `json:"subject,omitempty" doc:"the entry's history, if it differs from the response's subject"`
 	Index    uint64 `json:"index"`
 	Time     int64  `json:"time" doc:"log time, ms since 1970 UTC"`
 	LeafHash string `json:"leaf_hash"`
-	Note     string `json:"note,omitempty" doc:"absent where this reader may not see it"`
+	Note     string `json:"note,omitempty" doc:"the signed record; absent if withheld"`
 }
 
-// NoticeHistory is all that one member announced.
+// NoticeHistory holds one member's notices.
 type NoticeHistory struct {
 	Member  string         `json:"member"`
 	Entries []HistoryEntry `json:"entries"`
 }
 
-// KnownAnswer is what a node adds to a history, so that a reader who holds no
-// proof can work out what it means: verify.Mean.
+// KnownAnswer is the context that verify.Mean needs to interpret a history without a proof file.
 type KnownAnswer struct {
 	AsOf      int64            `json:"as_of" doc:"ms since 1970 UTC"`
 	Rules     int64            `json:"rules_version"`
-	Bounds    map[string]int64 `json:"bounds" doc:"of cases, in the rules in force now"`
-	Judgement map[string]int64 `json:"judgement" doc:"its parameters"`
-	Calendars []cases.Calendar `json:"calendars,omitempty" doc:"of the rules in force now: which days are working days"`
+	Bounds    map[string]int64 `json:"bounds" doc:"case deadlines and limits in the current rules"`
+	Judgement map[string]int64 `json:"judgement" doc:"parameters of the mileage assessment"`
+	Calendars []cases.Calendar `json:"calendars,omitempty" doc:"working-day calendars in the current rules"`
 	Cases     []cases.Status   `json:"cases"`
-	Makers    []string         `json:"makers,omitempty" doc:"members that stand for the vehicle's maker in its cases"`
-	Effects   []cases.Effect   `json:"effects" doc:"of decisions in force"`
+	Makers    []string         `json:"makers,omitempty" doc:"members that act for the manufacturer in the vehicle's cases"`
+	Effects   []cases.Effect   `json:"effects" doc:"effects of the decisions in force"`
 	Disputed  []string         `json:"disputed" doc:"leaf hashes of readings under an open dispute"`
 }
 
-// MeaningAnswer is what a vehicle's records add up to, for programs that don't
-// work it out themselves. The fields are those of milepost verify --json.
+// MeaningAnswer holds the conclusions drawn from a vehicle's records, for clients that do not compute them. The
+// fields match `milepost verify --json`.
 type MeaningAnswer struct {
 	Judgement json.RawMessage  `json:"judgement"`
 	Recalls   []string         `json:"open_recalls" doc:"campaigns that are open on the vehicle"`
 	Answers   *answers.Answers `json:"answers"`
 }
 
-// Results opens the records of a history that a node sent; nobody has proved
-// them. Code: unexpected.
+// Results parses the history's records without verifying them. Code: unexpected.
 func (a *HistoryAnswer) Results() ([]verify.Result, error) { return resultsOf(a.Subject, a.Entries) }
 
 func resultsOf(subject string, entries []HistoryEntry) (results []verify.Result, err error) {
@@ -97,7 +93,7 @@ func resultsOf(subject string, entries []HistoryEntry) (results []verify.Result,
 	return results, nil
 }
 
-// EntriesOf are the results of one history, as what judges them takes them.
+// EntriesOf converts the results for one subject into input for package judge.
 func EntriesOf(results []verify.Result, subject string) (entries []judge.Entry) {
 	for _, r := range results {
 		if r.Subject == subject {
@@ -107,8 +103,7 @@ func EntriesOf(results []verify.Result, subject string) (entries []judge.Entry) 
 	return entries
 }
 
-// Mean works out what a vehicle's history adds up to, and opens its records.
-// leaseKM is what a lease contract allows in all, 0 if that is not known.
+// Mean parses and assesses a vehicle's history. leaseKM is the total distance that a lease allows, or 0 if unknown.
 func (a *HistoryAnswer) Mean(leaseKM int64) (*verify.Meaning, []verify.Result, error) {
 	results, err := a.Results()
 	if err != nil {
@@ -137,9 +132,9 @@ func (a *HistoryAnswer) Mean(leaseKM int64) (*verify.Meaning, []verify.Result, e
 	return verify.Mean(&known), results, nil
 }
 
-// BuyersAnswer answers what a buyer asks of the vehicle, by what Mean returned,
-// in a unit or in that of the readings. It is as good as the node's word, and nil
-// for a recall campaign, or where the node said too little.
+// BuyersAnswer derives the buyer's verdict from the results of Mean. An empty unit selects the unit of the readings.
+// The verdict relies on the node's honesty. It is nil for a recall campaign, or if the response lacks the necessary
+// context.
 func (a *HistoryAnswer) BuyersAnswer(m *verify.Meaning, results []verify.Result, unit string) *buyer.Answer {
 	r := &verify.Report{Genuine: true, Subject: a.Subject, AsOf: m.AsOf / 1000, Found: m, Results: results}
 	for _, e := range results {
@@ -151,12 +146,12 @@ func (a *HistoryAnswer) BuyersAnswer(m *verify.Meaning, results []verify.Result,
 		}
 	}
 	if a.Known == nil && r.Withheld == 0 {
-		return nil // what is hidden in another history may be a dispute about this one
+		return nil // a withheld record in another history could be a dispute about this one
 	}
 	return buyer.Of(r, buyer.Question{VIN: a.Subject, Now: time.UnixMilli(m.AsOf), Unit: unit})
 }
 
-// AddMeaning adds the buyer's answer, and the meaning where all records are shown.
+// AddMeaning adds the buyer's verdict and, if no record is withheld, the full assessment.
 func (a *HistoryAnswer) AddMeaning(leaseKM int64) error {
 	m, results, err := a.Mean(leaseKM)
 	if err != nil {
@@ -173,8 +168,7 @@ func (a *HistoryAnswer) AddMeaning(leaseKM int64) error {
 	return nil
 }
 
-// InFleet makes of a vehicle's history what a fleet's figures are added up
-// from.
+// InFleet fills in a vehicle's input for a fleet report.
 func (a *HistoryAnswer) InFleet(v *fleet.Vehicle) error {
 	m, results, err := a.Mean(0)
 	if err != nil {
@@ -185,11 +179,11 @@ func (a *HistoryAnswer) InFleet(v *fleet.Vehicle) error {
 	return nil
 }
 
-// Campaign works out of a campaign's history how far the recall has come.
+// Campaign computes a recall's progress from its history.
 func (a *HistoryAnswer) Campaign() (*verify.Campaign, error) {
 	results, err := a.Results()
 	if err == nil && a.Known == nil {
-		err = fault.New("unexpected", a.Subject, "the node did not say how its cases stand")
+		err = fault.New("unexpected", a.Subject, "the response lacks the status of the recall's cases")
 	}
 	if err != nil {
 		return nil, err

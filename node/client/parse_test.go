@@ -48,7 +48,7 @@ func TestATerminalObeysNoNode(t *testing.T) {
 		{"\xff{\x1b", ""}, // a tile
 	} {
 		data := []byte(c.said)
-		if harmless(data); string(data) != cmp.Or(c.shown, c.said) {
+		if sanitiseJSON(data); string(data) != cmp.Or(c.shown, c.said) {
 			t.Errorf("%q is shown as %q", c.said, data)
 		}
 	}

@@ -11,8 +11,8 @@ import (
 	"github.com/milepost-log/milepost/verify/judge"
 )
 
-// Recent lists records of the vehicle that a case may be about, the newest first:
-// readings alone, or whatever happened to it.
+// Recent lists the records that a case could concern, newest first. If readings is true, it lists only odometer
+// readings.
 func (h *Vehicle) Recent(readings bool) (all []*record.Record) {
 	for _, r := range h.Results {
 		if r.Record != nil && r.Record.Def != nil && r.Record.Vehicle() == h.Answer.Subject && (r.Record.Type == "odometer.reading/1" || !readings && r.Record.Def.Case == "") {
@@ -24,10 +24,10 @@ func (h *Vehicle) Recent(readings bool) (all []*record.Record) {
 	return all
 }
 
-// Propose says what a field of a draft that opens a case most likely holds, by what
-// is on the log, and why; "" if nothing speaks for a value. h may be nil.
+// Propose suggests a value, with a reason, for a field of a draft that opens a case. It returns empty strings if the
+// history suggests nothing. h may be nil.
 func (h *Vehicle) Propose(d *record.Draft, field string) (value, why string) {
-	ofOwn := func() bool { // the reading that is to be put right
+	ofOwn := func() bool { // whether the author wrote the reading to be corrected
 		target := d.Body.Get("target").Str
 		return h != nil && slices.ContainsFunc(h.Results, func(r verify.Result) bool {
 			return r.Record != nil && verify.Hex(r.Hash) == target && r.Record.Author == d.Author
@@ -64,8 +64,8 @@ func (h *Vehicle) Propose(d *record.Draft, field string) (value, why string) {
 	return "", ""
 }
 
-// WithClaim works out what the vehicle's history says once a warranty claim is in it,
-// by the claim's leaf hash "".
+// WithClaim assesses the history as if it included a warranty claim. In the result, the claim has an empty leaf
+// hash.
 func (h *Vehicle) WithClaim(claim *record.Record) (*answers.Answers, error) {
 	m, _, err := h.Answer.Mean(0)
 	if err != nil {

@@ -12,14 +12,13 @@ import (
 	"github.com/milepost-log/milepost/verify"
 )
 
-// ParseNotes reads {"notes":["...", ...]}, the form of a bulk submission and
-// of a founding file, with nothing else in it or after it.
+// ParseNotes strictly parses {"notes":["...", ...]}, the format of bulk submissions and genesis files.
 func ParseNotes(data []byte) (notes [][]byte, err error) {
 	bad := func(why string) ([][]byte, error) {
 		return nil, fault.New("json_form", "", "not {\"notes\":[...]}: "+why)
 	}
 	if !utf8.Valid(data) {
-		return bad("it is not UTF-8")
+		return bad("the text is not UTF-8")
 	}
 	d := json.NewDecoder(bytes.NewReader(data))
 	for _, want := range []json.Token{json.Delim('{'), "notes", json.Delim('[')} {
@@ -41,26 +40,25 @@ func ParseNotes(data []byte) (notes [][]byte, err error) {
 		}
 	}
 	if _, err := d.Token(); err != io.EOF {
-		return bad("bytes follow it")
+		return bad("unexpected data after the object")
 	}
 	return notes, nil
 }
 
-// CheckAnswer says what would become of records if they were sent now.
+// CheckAnswer predicts the outcome of a submission.
 type CheckAnswer struct {
 	Records []CheckedRecord `json:"records"`
-	Size    uint64          `json:"size"` // of the cosigned tree that was looked at
+	Size    uint64          `json:"size"` // tree size used for the check
 }
 
-// CheckedRecord is the answer for one record.
+// CheckedRecord is the prediction for one record.
 type CheckedRecord struct {
 	Status   string     `json:"status"` // acceptable, present or refused
 	Error    *ErrorBody `json:"error,omitempty"`
 	Warnings []Warning  `json:"warnings,omitempty"`
 }
 
-// Warning is what its author should look at before sending a record. It
-// blocks nothing.
+// Warning points out a possible entry error. It does not prevent submission.
 type Warning struct {
 	Code       string `json:"code"`
 	Text       string `json:"text"`
@@ -75,18 +73,17 @@ type OwnRequest struct {
 	Vehicles []string `json:"vehicles" doc:"VINs, at most 1,000"`
 }
 
-// OwnAnswer has the caller's own records of the first vehicles that were asked
-// about.
+// OwnAnswer holds the caller's own records for the first of the requested vehicles.
 type OwnAnswer struct {
-	Vehicles int         `json:"vehicles" doc:"how many of the vehicles it is about, from the first on: ask again for the others"`
-	Records  []OwnRecord `json:"records" doc:"those of the vehicles' own histories, in the order of the log"`
+	Vehicles int         `json:"vehicles" doc:"number of vehicles covered, from the start of the list; request the rest again"`
+	Records  []OwnRecord `json:"records" doc:"records from the vehicle histories, in log order"`
 
 	// Shared is nil in the response of a previous version, and otherwise at least empty.
 	Shared    []string         `json:"shared" doc:"the vehicles whose histories also have records of other members"`
 	ShareUsed map[string]int64 `json:"share_used,omitempty" doc:"by vehicle: bytes used of the caller's share of a long history"`
 }
 
-// OwnRecord is one of them.
+// OwnRecord is one of the caller's records.
 type OwnRecord struct {
 	Vehicle   string          `json:"vehicle"`
 	Index     uint64          `json:"index"`
@@ -99,7 +96,7 @@ type OwnRecord struct {
 	Body      json.RawMessage `json:"body"`
 }
 
-// Refused counts the records of an answer that were.
+// Refused returns the number of refused records.
 func (a *SubmitAnswer) Refused() (count int) {
 	for i := range a.Records {
 		if a.Records[i].Error != nil {
@@ -109,45 +106,44 @@ func (a *SubmitAnswer) Refused() (count int) {
 	return count
 }
 
-// RecordAnswer is what a node says of one submitted record.
+// RecordAnswer is the outcome for one submitted record.
 type RecordAnswer struct {
 	Status   string     `json:"status"` // accepted, present or refused
 	Index    *uint64    `json:"index,omitempty"`
 	LeafHash string     `json:"leaf_hash,omitempty"`
 	Error    *ErrorBody `json:"error,omitempty"`
-	// Ended are the grants that ended with a record, since the vehicle has
-	// another owner.
-	Ended []verify.Grant `json:"ended_grants,omitempty" doc:"grants to read the vehicle that ended with it, of owners and buyers of before"`
+	// Ended lists the grants that this record ended by changing the vehicle's owner.
+	Ended []verify.Grant `json:"ended_grants,omitempty" doc:"previous owners' and buyers' grants that this record ended"`
 }
 
-// How many records one request takes.
+// Limits per request.
 const (
-	MaxNotes       = 2000 // of a submission
-	MaxOwnVehicles = 1000 // that one OwnRequest may name
-	MaxCheck       = 64   // that a node is asked about beforehand
+	MaxNotes       = 2000 // records in a submission
+	MaxOwnVehicles = 1000 // vehicles in an OwnRequest
+	MaxCheck       = 64   // records that a client checks before submitting
 )
 
-// SubmitAnswer is the answer to a submission.
+// SubmitAnswer is the response to a submission.
 type SubmitAnswer struct {
 	Records    []RecordAnswer `json:"records"`
-	Size       uint64         `json:"size"`       // size of a cosigned tree that covers all that were accepted
-	Checkpoint string         `json:"checkpoint"` // its three lines; signed at /checkpoint
+	Size       uint64         `json:"size"`       // size of a cosigned tree that covers the accepted records
+	Checkpoint string         `json:"checkpoint"` // checkpoint text; /checkpoint serves it with signatures
 }
 
-// ErrorBody is the one shape of errors.
+// ErrorBody is the JSON format of every error.
 type ErrorBody struct {
 	Code  string `json:"code"`
 	Error string `json:"error"`
 	Hint  string `json:"hint,omitempty"`
 }
 
-// bulkBody is {"notes":[...]}.
+// bulkBody encodes notes as {"notes":[...]}.
 func bulkBody(notes [][]byte) []byte {
 	var in NotesJSON
 	for _, n := range notes {
 		in.Notes = append(in.Notes, string(n))
 	}
-	body, _ := json.Marshal(in) // strings always can
+	body, _ := json.Marshal(in) // encoding strings cannot fail
 	return body
 }
 
@@ -155,22 +151,21 @@ type NotesJSON struct {
 	Notes []string `json:"notes"`
 }
 
-// Record fetches the record of a leaf hash, or its receipt. The answer is of that
-// record; whose signatures stand below it, a policy tells.
+// Record fetches a record or its receipt, and checks that it matches the leaf hash. It does not verify signatures.
 func (c *Client) Record(ctx context.Context, leafHash [32]byte, receipt bool) ([]byte, error) {
 	path := "/v1/records/" + verify.Hex(leafHash)
 	if receipt {
 		path += "/receipt"
 	}
 	answer, err := c.Get(ctx, path)
-	if err == nil && !isOf(leafHash, answer, receipt) {
-		err = fault.New("unexpected", c.Address, "the node's answer is about something else than this record")
+	if err == nil && !matchesLeaf(leafHash, answer, receipt) {
+		err = fault.New("unexpected", c.Address, "the node's response does not match the requested record")
 	}
 	return answer, err
 }
 
-// isOf reports whether an answer is the record of a leaf hash, or a receipt of it.
-func isOf(leafHash [32]byte, answer []byte, receipt bool) bool {
+// matchesLeaf reports whether a record or receipt belongs to a leaf hash.
+func matchesLeaf(leafHash [32]byte, answer []byte, receipt bool) bool {
 	if !receipt {
 		return verify.LeafHash(answer) == leafHash
 	}

@@ -10,7 +10,7 @@ import (
 func TestAnAnswerIsOfTheRecord(t *testing.T) {
 	t.Parallel()
 	asked := verify.LeafHash([]byte("this one"))
-	if !isOf(asked, []byte("this one"), false) || isOf(asked, []byte("another"), false) || isOf(asked, []byte("this one"), true) {
+	if !matchesLeaf(asked, []byte("this one"), false) || matchesLeaf(asked, []byte("another"), false) || matchesLeaf(asked, []byte("this one"), true) {
 		t.Error("it is not told apart")
 	}
 }

@@ -11,7 +11,7 @@ import (
 	"github.com/milepost-log/milepost/node/setback"
 )
 
-// Status fetches what a node says of itself.
+// Status fetches the node's status.
 func (c *Client) Status(ctx context.Context) (*Status, error) {
 	data, err := c.Get(ctx, "/v1/status")
 	if err != nil {
@@ -21,20 +21,19 @@ func (c *Client) Status(ctx context.Context) (*Status, error) {
 	return s, json.Unmarshal(data, s)
 }
 
-// Refusal is what this node refused of another one: the other lies, or has
-// lost data, or this node has.
+// Refusal summarises invalid messages from a peer. Either the peer is dishonest, or one of the two nodes has lost
+// data.
 type Refusal struct {
-	Node  string    `json:"node" doc:"its id"`
-	Since string    `json:"since" doc:"when this node first refused this of it"`
-	Last  string    `json:"last" doc:"and last"`
-	Count uint64    `json:"count" doc:"how often"`
-	Size  uint64    `json:"size,omitempty" doc:"of the tree head that it was about last"`
-	Error ErrorBody `json:"error" doc:"of the last time"`
+	Node  string    `json:"node" doc:"the peer's ID"`
+	Since string    `json:"since" doc:"time of the first refusal"`
+	Last  string    `json:"last" doc:"time of the latest refusal"`
+	Count uint64    `json:"count" doc:"number of refusals"`
+	Size  uint64    `json:"size,omitempty" doc:"size of the checkpoint in the latest refusal"`
+	Error ErrorBody `json:"error" doc:"the latest error"`
 }
 
-// Grave reports whether no honest node does what was refused. The others,
-// such as a tree head from before, may come of a bad moment: a machine that
-// was asleep finds all that it was asked meanwhile at once.
+// Grave reports whether the refused messages could not have come from an honest node. Others, such as a stale
+// checkpoint, can be harmless: a machine that wakes from sleep receives a backlog of old requests.
 func (r Refusal) Grave() bool {
 	if r.Error.Code == "overloaded" {
 		return r.Count >= floodCount
@@ -43,75 +42,74 @@ func (r Refusal) Grave() bool {
 		"log_unknown", "consistency", "request_form", "unexpected", "newer_needed", "ledger_entry", "ledger_rewrite"}, r.Error.Code)
 }
 
-// floodCount is how many requests are refused as too many at a time before
-// that is called a flood.
+// floodCount is the number of excess concurrent requests that counts as a flood.
 const floodCount = 100
 
-// Status is what a node says of itself.
+// Status is a node's report on itself and its peers.
 type Status struct {
-	Node      string       `json:"node" doc:"its id"`
-	Origin    string       `json:"origin" doc:"of the log"`
+	Node      string       `json:"node" doc:"this node's ID"`
+	Origin    string       `json:"origin" doc:"the log's origin"`
 	Role      string       `json:"role" doc:"leader, follower, candidate, observer (a node without a vote) or stopped"`
-	Leader    string       `json:"leader" doc:"its id, empty if there is none"`
-	Term      uint64       `json:"term" doc:"Raft's"`
-	Applied   uint64       `json:"applied" doc:"newest ledger entry in the tree"`
+	Leader    string       `json:"leader" doc:"the leader's ID; empty if there is none"`
+	Term      uint64       `json:"term" doc:"the Raft term"`
+	Applied   uint64       `json:"applied" doc:"latest ledger entry applied to the tree"`
 	TreeSize  uint64       `json:"tree_size" doc:"leaves in this node's tree"`
-	Root      string       `json:"root" doc:"of that tree, hex; empty while it is empty"`
-	Cosigned  uint64       `json:"cosigned" doc:"size of the newest head that this node cosigned; 0 if it never did"`
-	Published uint64       `json:"published" doc:"size of the newest head with a quorum"`
-	AsOf      string       `json:"as_of" doc:"the quorum's time of that head"`
-	Quorum    int          `json:"quorum" doc:"cosignatures that a head needs, by the policy in force"`
-	Cosigners int          `json:"cosigners" doc:"that the policy counts"`
-	Tolerates int          `json:"tolerates" doc:"liars that the policy tolerates"`
+	Root      string       `json:"root" doc:"root hash of the tree, in hex; empty for an empty tree"`
+	Cosigned  uint64       `json:"cosigned" doc:"size of the latest checkpoint that this node cosigned; 0 if none"`
+	Published uint64       `json:"published" doc:"size of the latest checkpoint with a quorum"`
+	AsOf      string       `json:"as_of" doc:"the quorum's timestamp for that checkpoint"`
+	Quorum    int          `json:"quorum" doc:"cosignatures that the current policy requires"`
+	Cosigners int          `json:"cosigners" doc:"number of cosigners in the policy"`
+	Tolerates int          `json:"tolerates" doc:"number of dishonest nodes that the policy tolerates"`
 	Time      string       `json:"time" doc:"the node's clock"`
-	Version   string       `json:"version" doc:"of its program"`
-	Level     int64        `json:"feature_level" doc:"of the log"`
-	Supports  int64        `json:"feature_level_max" doc:"the newest that its program knows"`
-	Disk      Disk         `json:"disk" doc:"in bytes"`
-	NotReady  []ErrorBody  `json:"not_ready" doc:"why records can't be sent here; empty if they can"`
-	Silent    []Silence    `json:"silent" doc:"on the leader: who did not cosign when asked last"`
-	Refused   []Refusal    `json:"refused" doc:"what this node refused of other nodes since it started, one for each node and code"`
+	Version   string       `json:"version" doc:"the node's software version"`
+	Level     int64        `json:"feature_level" doc:"the log's feature level"`
+	Supports  int64        `json:"feature_level_max" doc:"highest feature level that the node supports"`
+	Disk      Disk         `json:"disk" doc:"disk space, in bytes"`
+	NotReady  []ErrorBody  `json:"not_ready" doc:"reasons why the node cannot accept records; empty if it can"`
+	Silent    []Silence    `json:"silent" doc:"on the leader: peers that did not cosign when last asked"`
+	Refused   []Refusal    `json:"refused" doc:"invalid messages from peers since startup, by peer and error code"`
 	Peers     []PeerStatus `json:"peers" doc:"the other nodes"`
-	Warnings  []ErrorBody  `json:"warnings,omitempty" doc:"what is to be looked at at this node though it takes records"`
+	Warnings  []ErrorBody  `json:"warnings,omitempty" doc:"problems that need attention but do not block records"`
 }
 
-// PeerStatus is another node, as far as this one knows.
+// PeerStatus is a node's view of one peer.
 type PeerStatus struct {
-	Node    string `json:"node" doc:"its id"`
-	Address string `json:"address" doc:"where this node reaches it"`
-	Votes   bool   `json:"votes" doc:"whether it has a vote in Raft"`
+	Node    string `json:"node" doc:"the peer's ID"`
+	Address string `json:"address" doc:"the address that this node uses for the peer"`
+	Votes   bool   `json:"votes" doc:"whether the peer is a Raft voter"`
 	*Sighting
 }
 
-// Sighting is what a node last saw of another one; nil until it has looked.
+// Sighting is the result of the latest poll of a peer.
 type Sighting struct {
-	Seen     string     `json:"seen" doc:"when it answered last; empty if it never did. This and what follows is there once this node has looked"`
-	Error    *ErrorBody `json:"error,omitempty" doc:"why it does not answer now"`
-	TreeSize uint64     `json:"tree_size" doc:"leaves in its tree"`
-	Behind   uint64     `json:"behind" doc:"leaves of this node's tree that it lacked"`
-	Ahead    float64    `json:"clock_ahead" doc:"seconds that its clock is ahead of this node's; below 0 if it is behind"`
-	Version  string     `json:"version" doc:"of its program"`
-	Supports int64      `json:"feature_level_max" doc:"that its program knows"`
-	Ready    bool       `json:"ready" doc:"whether it takes records"`
+	Seen     string     `json:"seen" doc:"time of the last response, or empty; this and the following fields appear after the first poll"`
+	Error    *ErrorBody `json:"error,omitempty" doc:"why the latest poll failed"`
+	TreeSize uint64     `json:"tree_size" doc:"leaves in the peer's tree"`
+	Behind   uint64     `json:"behind" doc:"leaves by which the peer trailed this node"`
+	Ahead    float64    `json:"clock_ahead" doc:"seconds by which the peer's clock is ahead; negative if it is behind"`
+	Version  string     `json:"version" doc:"the peer's software version"`
+	Supports int64      `json:"feature_level_max" doc:"highest feature level that the peer supports"`
+	Ready    bool       `json:"ready" doc:"whether the peer accepts records"`
 }
 
-// Silence is why a node did not cosign.
+// Silence explains why a node did not cosign.
 type Silence struct {
-	Node  string    `json:"node" doc:"its id"`
-	Since string    `json:"since" doc:"from when on"`
-	Size  uint64    `json:"size" doc:"leaves of the head that it was asked about last"`
-	Error ErrorBody `json:"error" doc:"why"`
+	Node  string    `json:"node" doc:"the peer's ID"`
+	Since string    `json:"since" doc:"when the peer stopped cosigning"`
+	Size  uint64    `json:"size" doc:"size of the checkpoint in the latest request"`
+	Error ErrorBody `json:"error" doc:"why the request failed"`
 }
 
-// Disk is the room that a node's data directory has, in bytes.
+// Disk reports the space available to a node's data directory, in bytes.
 type Disk struct {
-	Free  uint64 `json:"free" doc:"to this node, without what the system keeps back"`
-	Size  uint64 `json:"size" doc:"of the data directory's file system; 0 where it can't be told"`
-	Used  uint64 `json:"used" doc:"by the node's databases"`
-	Least uint64 `json:"least" doc:"mark below which the node takes no records; 0 for none"`
-	Short bool   `json:"short" doc:"whether it takes none because of it"`
+	Free  uint64 `json:"free" doc:"space available to the node, excluding the system's reserve"`
+	Size  uint64 `json:"size" doc:"size of the data directory's file system; 0 if unknown"`
+	Used  uint64 `json:"used" doc:"space used by the node's databases"`
+	Least uint64 `json:"least" doc:"free space required to accept records; 0 for no minimum"`
+	Short bool   `json:"short" doc:"whether the node refuses records for lack of space"`
 
-	Files map[string]uint64 `json:"-"` // sizes of the databases in bytes, by name: at the node itself
+	Files map[string]uint64 `json:"-"` // database sizes by file name; not sent to clients
 }
 
 func ParseStatus(data []byte) (*Status, error) {
@@ -119,8 +117,7 @@ func ParseStatus(data []byte) (*Status, error) {
 	return s, json.Unmarshal(data, s)
 }
 
-// Ahead asks how far a node's clock is ahead of the caller's. Half the time
-// that the answer took is how far it may be off.
+// Ahead measures how far the node's clock is ahead of the caller's, to within half the round-trip time.
 func (c *Client) Ahead(ctx context.Context, now func() time.Time) (time.Duration, error) {
 	before := now()
 	data, err := c.Get(ctx, "/v1/time")
@@ -130,12 +127,12 @@ func (c *Client) Ahead(ctx context.Context, now func() time.Time) (time.Duration
 	after := now()
 	t, err := time.Parse(time.RFC3339Nano, strings.TrimSpace(string(data)))
 	if err != nil {
-		return 0, fault.New("unexpected", c.Address, "the node's answer is not a time").Because(err)
+		return 0, fault.New("unexpected", c.Address, "the node's response is not a valid time").Because(err)
 	}
 	return t.Sub(before.Add(after.Sub(before) / 2)), nil
 }
 
-// Reach asks a node how far it is. A program that can't tell is older.
+// Reach fetches the node's ledger position. older is true if the node's version lacks the endpoint.
 func (c *Client) Reach(ctx context.Context) (r *setback.Reach, older bool) {
 	data, err := c.Get(ctx, "/v1/reach")
 	if fault.Code(err) == "not_found" {

@@ -18,7 +18,7 @@ import (
 	"github.com/milepost-log/milepost/verify/fleet"
 )
 
-// History asks for the records of a subject and returns the answer also as it came.
+// History fetches a subject's records, and also returns the raw response.
 func (c *Client) History(ctx context.Context, subject string, query url.Values) (*HistoryAnswer, []byte, error) {
 	path := HistoryPath(subject)
 	if len(query) > 0 {
@@ -30,30 +30,30 @@ func (c *Client) History(ctx context.Context, subject string, query url.Values) 
 	}
 	h := new(HistoryAnswer)
 	if err := json.Unmarshal(data, h); err != nil {
-		return nil, nil, fault.New("unexpected", c.Address, "the node's answer is no history").Because(err)
+		return nil, nil, fault.New("unexpected", c.Address, "the node's response is not a valid history").Because(err)
 	}
 	return h, data, nil
 }
 
-// Vehicle is what a node says of a vehicle to who may see all of it.
+// Vehicle holds a vehicle's records and cases, as reported by a node.
 type Vehicle struct {
-	Answer  *HistoryAnswer // Known is there
+	Answer  *HistoryAnswer // includes Known, except in the result of OwnVehicle
 	Results []verify.Result
 }
 
-// workshopToo asks for a vehicle's workshop history beside its own.
-var workshopToo = url.Values{"with": {"workshop"}}
+// withWorkshop requests the workshop history in addition to the vehicle history.
+var withWorkshop = url.Values{"with": {"workshop"}}
 
-// Vehicle asks for a vehicle's records and cases, as far as the asker may see its
-// histories. Where it may not, member gets the cases that it has a part in.
+// Vehicle fetches the records and cases that the caller may read. A member without access to the history gets only
+// the cases in which it takes part.
 func (c *Client) Vehicle(ctx context.Context, subject, member string) (*Vehicle, error) {
-	answer, _, err := c.History(ctx, subject, workshopToo)
-	if code := fault.Code(err); code == "no_access" || code == "grant_scope" { // not the workshop's
+	answer, _, err := c.History(ctx, subject, withWorkshop)
+	if code := fault.Code(err); code == "no_access" || code == "grant_scope" { // retry without the workshop history
 		answer, _, err = c.History(ctx, subject, nil)
 	}
 	if err == nil && answer.Known == nil {
-		err = fault.New("no_access", subject, "some of its records are hidden from this reader, so that its cases can't be told").
-			WithHint("ask as a member that may read all of them, or with a grant for all")
+		err = fault.New("no_access", subject, "some records are hidden from this reader, so the vehicle's cases cannot be determined").
+			WithHint("use a member or a grant that may read the whole history")
 	}
 	if fleet.MayRefuse(fault.Code(err)) && member != "" {
 		if own, failed := c.ownCases(ctx, subject); failed != nil || own != nil {
@@ -67,9 +67,8 @@ func (c *Client) Vehicle(ctx context.Context, subject, member string) (*Vehicle,
 	return &Vehicle{answer, results}, err
 }
 
-// ownCases asks for the cases of a vehicle that the asker has a part in, and
-// what they are about: all that a party sees that may not read the vehicle. nil
-// if there are none.
+// ownCases fetches the caller's cases about a vehicle and the records that they concern. It returns nil if there are
+// none.
 func (c *Client) ownCases(ctx context.Context, subject string) (*Vehicle, error) {
 	own, err := c.CasesAbout(ctx, strings.TrimPrefix(subject, "vehicle/"))
 	if err != nil || len(own.Cases) == 0 {
@@ -85,7 +84,7 @@ func (c *Client) ownCases(ctx context.Context, subject string) (*Vehicle, error)
 	return h, err
 }
 
-// Records fetches records by their leaf hashes, as far as the asker may see them.
+// Records fetches records by leaf hash. Records that the caller may not see are marked as withheld.
 func (c *Client) Records(ctx context.Context, hashes ...string) ([]verify.Result, error) {
 	_, results, err := c.records(ctx, hashes)
 	return results, err
@@ -103,7 +102,7 @@ func (c *Client) records(ctx context.Context, hashes []string) (entries []Histor
 	return entries, results, err
 }
 
-// Case finds a case by its id or the beginning of it.
+// Case finds a case by its ID or a prefix of it.
 func (h *Vehicle) Case(id string) (*cases.Status, error) {
 	id = strings.ToLower(id)
 	if !record.IsShortHash(id) && (len(id) != 64 || strings.Trim(id, "0123456789abcdef") != "") {
@@ -135,8 +134,8 @@ func (h *Vehicle) listHint() string {
 	return "`milepost case list VIN` shows them: " + strings.Join(ids, ", ")
 }
 
-// Whole makes the beginning of a leaf hash whole: that of a record of the
-// vehicle. Anything else it leaves as it is.
+// Whole expands a prefix of one of the vehicle's leaf hashes, or the keyword for the newest reading. It returns
+// other values unchanged.
 func (h *Vehicle) Whole(at, hash string) (string, error) {
 	if hash == form.Newest {
 		if r := h.Newest(); r != nil {
@@ -154,8 +153,7 @@ func (h *Vehicle) Whole(at, hash string) (string, error) {
 	return record.WholeHash(at, hash, among)
 }
 
-// Newest returns the reading that was taken last of the vehicle, nil if there
-// is none that the asker may see.
+// Newest returns the most recent visible odometer reading, or nil.
 func (h *Vehicle) Newest() (found *record.Record) {
 	for _, r := range h.Results {
 		if r.Record != nil && r.Record.Type == "odometer.reading/1" && r.Record.Vehicle() == h.Answer.Subject && (found == nil || !r.Record.EventTime.Before(found.EventTime)) {
@@ -165,7 +163,7 @@ func (h *Vehicle) Newest() (found *record.Record) {
 	return found
 }
 
-// Entry says which record of a vehicle has a leaf hash.
+// Entry describes the record with a leaf hash, for use in a message.
 func (h *Vehicle) Entry(hash string) string {
 	for _, r := range h.Results {
 		if verify.Hex(r.Hash) == hash && r.Record != nil {
@@ -175,8 +173,7 @@ func (h *Vehicle) Entry(hash string) string {
 	return ""
 }
 
-// OwnVehicle is a vehicle's history with nothing but the asker's own records;
-// nil if there are none.
+// OwnVehicle returns a history that contains only the caller's own records, or nil if there are none.
 func (c *Client) OwnVehicle(ctx context.Context, subject, member string) *Vehicle {
 	ans, err := c.Own(ctx, strings.TrimPrefix(subject, record.VehicleSubject("")))
 	if err != nil || len(ans.Records) == 0 {

@@ -12,41 +12,39 @@ import (
 	"github.com/milepost-log/milepost/verify/fleet"
 )
 
-// CasesAnswer lists the open cases in which a member takes part, whatever
-// vehicle they are about: what is overdue first, then what is due soonest.
+// CasesAnswer lists the cases in which a member takes part, earliest deadline first.
 type CasesAnswer struct {
-	Size  uint64         `json:"size" doc:"of the newest head with a quorum"`
+	Size  uint64         `json:"size" doc:"size of the latest cosigned checkpoint"`
 	AsOf  int64          `json:"as_of" doc:"ms since 1970 UTC"`
 	Cases []cases.Status `json:"cases"`
 	More  int            `json:"more,omitempty" doc:"number of cases on later pages"`
 	Next  string         `json:"next,omitempty" doc:"cursor of the next page; absent on the last page"`
-	// Makers tells with cases.Status.Turn whose turn it is.
-	Makers map[string][]string `json:"makers,omitempty" doc:"who stands for the maker of a vehicle, by the subject of its cases"`
+	// Makers is the input that cases.Status.Turn needs to determine who must act next.
+	Makers map[string][]string `json:"makers,omitempty" doc:"members that act for the manufacturer, by the case's subject"`
 }
 
-// MaxFleet is how many vehicles one request adds up.
+// MaxFleet limits the number of vehicles per request.
 const MaxFleet = 1000
 
-// FleetRequest names the vehicles whose figures are to be added up, and what of
-// them: fleet.Options.
+// FleetRequest specifies the vehicles and the options (see fleet.Options) for a fleet report.
 type FleetRequest struct {
 	Vehicles []FleetVehicle `json:"vehicles"`
 	From     string         `json:"from,omitempty" doc:"only visits completed on this day, YYYY-MM-DD, or later"`
 	To       string         `json:"to,omitempty" doc:"only visits completed on this day or before"`
-	Ahead    int            `json:"ahead_days,omitempty" doc:"tell of services and inspections that will be due within so many days"`
-	Lines    bool           `json:"lines,omitempty" doc:"each line of each visit, beside the sums"`
+	Ahead    int            `json:"ahead_days,omitempty" doc:"include services and inspections due within this many days"`
+	Lines    bool           `json:"lines,omitempty" doc:"include each line of each visit as well as the totals"`
 }
 
-// FleetVehicle is one of them.
+// FleetVehicle is one vehicle in a FleetRequest.
 type FleetVehicle struct {
-	Label string `json:"label,omitempty" doc:"the caller's own name of it"`
+	Label string `json:"label,omitempty" doc:"the caller's own name for the vehicle"`
 	VIN   string `json:"vin"`
 }
 
-// GrantsAnswer lists the vehicles that a member may read by a grant.
+// GrantsAnswer lists a member's grants that are in force.
 type GrantsAnswer struct {
 	Size   uint64         `json:"size"`
-	Grants []VehicleGrant `json:"grants" doc:"in force now, by VIN"`
+	Grants []VehicleGrant `json:"grants" doc:"grants in force, sorted by VIN"`
 	Next   string         `json:"next,omitempty" doc:"cursor of the next page; absent on the last page"`
 }
 
@@ -91,7 +89,7 @@ func (c *Client) CasesAbout(ctx context.Context, vin string) (*CasesAnswer, erro
 // Cases lists all open cases in which the caller takes part. More is zero unless the node is too old to paginate.
 func (c *Client) Cases(ctx context.Context) (*CasesAnswer, error) { return c.CasesAbout(ctx, "") }
 
-// Fleet asks what the histories of many vehicles add up to, without costs.
+// Fleet fetches a fleet report, which excludes costs.
 func (c *Client) Fleet(ctx context.Context, q FleetRequest) (*fleet.Report, error) {
 	body, err := json.Marshal(q)
 	if err != nil {
@@ -103,7 +101,7 @@ func (c *Client) Fleet(ctx context.Context, q FleetRequest) (*fleet.Report, erro
 	}
 	out := new(fleet.Report)
 	if err := json.Unmarshal(data, out); err != nil {
-		return nil, fault.New("unexpected", c.Address, "the node's answer cannot be read").Because(err)
+		return nil, fault.New("unexpected", c.Address, "cannot parse the node's response").Because(err)
 	}
 	return out, nil
 }

@@ -6,20 +6,20 @@ import (
 	"sync"
 )
 
-// Version is the program's version, whichever source of it was built.
+// Version is the release version, without the commit.
 const Version = "0.1.0-dev"
 
-// commit is set by packaging/release.sh, whose builds know nothing of version control.
+// commit is set by packaging/release.sh, whose builds have no version control information.
 var commit string
 
-// Build is the version with the commit that was built, such as 0.1.0-dev+1a2b3c4d5e6f, and
-// .changed behind it where files differed from that; the version alone where nobody can tell.
+// Build returns the version and, if known, the commit, as in 0.1.0-dev+1a2b3c4d5e6f. The suffix .changed marks
+// uncommitted changes.
 var Build = sync.OnceValue(func() string {
 	info, _ := debug.ReadBuildInfo()
 	return build(commit, info)
 })
 
-// pseudo is how `go install` of a repository's address calls a version.
+// pseudo matches a Go module pseudo-version.
 var pseudo = regexp.MustCompile(`[-.]\d{14}-([0-9a-f]{12})(\+dirty)?$`)
 
 func build(commit string, info *debug.BuildInfo) string {

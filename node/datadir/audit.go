@@ -22,17 +22,17 @@ import (
 	"github.com/milepost-log/milepost/verify"
 )
 
-// AuditOptions say what an audit holds the data against beside itself.
+// AuditOptions supplies external evidence with which Audit compares the data.
 type AuditOptions struct {
-	Policy     *verify.Policy // nil: only what the data itself says
-	Checkpoint []byte         // a tree head from elsewhere that must fit, and all of it be there; nil for none
-	Elsewhere  []Elsewhere    // heads of other nodes, which may be ahead
+	Policy     *verify.Policy // nil to use the policy in the log
+	Checkpoint []byte         // optional checkpoint that the tree must contain
+	Elsewhere  []Elsewhere    // peers' checkpoints, which may be ahead of the tree
 	Now        time.Time
 	Progress   func(done, total uint64) // may be nil
-	Temp       string                   // where the replay grows, about a quarter of the ledger; "" is the system's place
+	Temp       string                   // scratch directory, needing about a quarter of the ledger's size; empty for the default
 }
 
-// AuditReport is what an audit found. Wrong is empty when all is well.
+// AuditReport is the result of an audit. Wrong is empty if the audit passed.
 type AuditReport struct {
 	Origin    string   `json:"origin"`
 	Entries   uint64   `json:"ledger_entries"`
@@ -40,12 +40,12 @@ type AuditReport struct {
 	Root      string   `json:"root"`
 	Records   uint64   `json:"records"`
 	Seals     uint64   `json:"seals"`
-	Skipped   uint64   `json:"skipped"` // records of the ledger that the state machine refuses, then as now
+	Skipped   uint64   `json:"skipped"` // ledger records that the state machine refuses
 	Histories int      `json:"histories"`
-	Heads     int      `json:"heads"` // cosigned tree heads that were held against the tree
+	Heads     int      `json:"heads"` // cosigned checkpoints compared with the tree
 	Quorum    bool     `json:"quorum"`
-	Held      []Held   `json:"held_against"`       // heads of other nodes that fit
-	SetBack   string   `json:"set_back,omitempty"` // what the node once had beyond this, for whoever knows
+	Held      []Held   `json:"held_against"`       // peers' checkpoints that match
+	SetBack   string   `json:"set_back,omitempty"` // set by the caller if the data is known to be stale
 	FirstLeaf *uint64  `json:"first_wrong_leaf,omitempty"`
 	Wrong     []string `json:"wrong"`
 
@@ -57,21 +57,20 @@ const auditChunk = 32
 
 // audit is one run of Audit.
 type audit struct {
-	opt      AuditOptions
-	dir      string
-	rep      *AuditReport
-	ledger   *store.Store
-	kept     *log.Log  // tree.db of the data directory; nil if it cannot be opened
-	keptView *log.View // its newest view
-	replay   *log.Log  // made anew from the ledger
-	state    *fsm.Machine
-	subjects map[string]bool
+	opt        AuditOptions
+	dir        string
+	rep        *AuditReport
+	ledger     *store.Store
+	kept       *log.Log  // the stored tree.db; nil if it cannot be opened
+	storedView *log.View // latest view of the stored tree
+	replay     *log.Log  // the tree rebuilt from the ledger
+	state      *fsm.Machine
+	subjects   map[string]bool
 }
 
-// Audit replays the whole ledger of a data directory that no node is using:
-// every signature and right is checked, every leaf, root, seal and history
-// computed anew and held against what the directory has. The error is of the
-// audit; what it finds wrong is in the report, the first wrong leaf by name.
+// Audit replays the ledger of a data directory that is not in use. It verifies every signature and write right,
+// recomputes every leaf, root, seal and history, and compares them with the stored data. Findings, including the
+// first incorrect leaf, are in the report; an error means that the audit could not run.
 func Audit(ctx context.Context, dir string, opt AuditOptions) (*AuditReport, error) {
 	a := &audit{opt: opt, dir: dir, rep: &AuditReport{Wrong: []string{}, Held: []Held{}}, subjects: map[string]bool{}}
 	defer a.close()
@@ -96,7 +95,7 @@ func Audit(ctx context.Context, dir string, opt AuditOptions) (*AuditReport, err
 	}
 	tmp, err := os.MkdirTemp(a.opt.Temp, ".milepost-audit-")
 	if err != nil {
-		return nil, fmt.Errorf("make a place to replay in: %w", err)
+		return nil, fmt.Errorf("create a scratch directory: %w", err)
 	}
 	defer os.RemoveAll(tmp)
 	if a.replay, err = log.Open(filepath.Join(tmp, TreeFile), log.Config{Origin: a.rep.Origin, Ledger: fsm.LedgerNotes{Store: a.ledger}}); err != nil {
@@ -119,8 +118,8 @@ func (a *audit) wrong(format string, args ...any) {
 }
 
 func (a *audit) close() {
-	if a.keptView != nil {
-		a.keptView.Release()
+	if a.storedView != nil {
+		a.storedView.Release()
 	}
 	for _, l := range []*log.Log{a.kept, a.replay} {
 		if l != nil {
@@ -132,7 +131,7 @@ func (a *audit) close() {
 	}
 }
 
-// findOrigin reads the origin off the ledger and holds it against the rest.
+// findOrigin reads the origin from the ledger and compares it with the tree and the policy.
 func (a *audit) findOrigin() error {
 	origins, err := originsOf(a.ledger)
 	if err != nil {
@@ -145,15 +144,15 @@ func (a *audit) findOrigin() error {
 	a.rep.Origin = origin
 	switch {
 	case a.kept != nil && a.kept.Origin() != origin:
-		return fmt.Errorf("raft.db is of the log %s, tree.db of %s", origin, a.kept.Origin())
+		return fmt.Errorf("raft.db belongs to the log %s, but tree.db belongs to %s", origin, a.kept.Origin())
 	case a.opt.Policy != nil && a.opt.Policy.Origin() != origin:
-		return fmt.Errorf("the data is of the log %s, the policy of %s", origin, a.opt.Policy.Origin())
+		return fmt.Errorf("the data belongs to the log %s, but the policy belongs to %s", origin, a.opt.Policy.Origin())
 	}
 	return nil
 }
 
-// amongPredecessors reports whether a tree still has no leaves but those of
-// logs that its own goes on from, the newest of an origin.
+// amongPredecessors reports whether a recovered log's tree so far contains only its predecessors' leaves, the latest
+// of them from origin.
 func amongPredecessors(tree *log.Log, origin string) bool {
 	v := tree.View()
 	if v == nil {
@@ -163,8 +162,7 @@ func amongPredecessors(tree *log.Log, origin string) bool {
 	return v.Seal.Origin == origin && origin != tree.Origin()
 }
 
-// run replays the ledger up to where the tree stands, and compares the
-// leaves as they come.
+// run replays the ledger up to the stored tree's position, comparing leaves as it goes.
 func (a *audit) run(ctx context.Context) error {
 	end, err := a.ledger.LastIndex()
 	if err != nil {
@@ -173,11 +171,11 @@ func (a *audit) run(ctx context.Context) error {
 	if a.kept != nil {
 		applied, _ := a.kept.Applied()
 		if applied > end {
-			a.wrong("tree.db has taken ledger entry %d, raft.db ends with %d", applied, end)
+			a.wrong("tree.db has applied ledger entry %d, but raft.db ends with %d", applied, end)
 		} else {
-			end = applied // what follows may never have been agreed upon
+			end = applied // later entries may not be committed
 		}
-		a.keptView = a.kept.View()
+		a.storedView = a.kept.View()
 	}
 	var chunk []*raft.Log
 	flush := func() error {
@@ -221,7 +219,7 @@ func (a *audit) run(ctx context.Context) error {
 	return flush()
 }
 
-// leaves counts what a chunk gave and compares its leaves with those kept.
+// leaves counts the results of a chunk and compares its leaves with the stored tree.
 func (a *audit) leaves(chunk []*raft.Log, results []any) {
 	refused := map[uint64]string{}  // ledger entry -> the first refusal in it
 	barred := map[[32]byte]string{} // leaf hash of a refused record -> the refusal
@@ -231,7 +229,7 @@ func (a *audit) leaves(chunk []*raft.Log, results []any) {
 			switch {
 			case o.Err != nil:
 				a.rep.Skipped++
-				why := fmt.Sprintf("record %d of ledger entry %d may not stand in the log: %v", pos, chunk[i].Index, o.Err)
+				why := fmt.Sprintf("record %d of ledger entry %d is not allowed on the log: %v", pos, chunk[i].Index, o.Err)
 				barred[o.Hash] = why
 				if refused[chunk[i].Index] == "" {
 					refused[chunk[i].Index] = why
@@ -254,14 +252,14 @@ func (a *audit) leaves(chunk []*raft.Log, results []any) {
 		return
 	}
 	defer made.Release()
-	if a.keptView == nil {
+	if a.storedView == nil {
 		return
 	}
 	for i := a.rep.Size; i < made.Size; i++ {
 		want, err := made.LeafHash(i)
 		var have [32]byte
 		if err == nil {
-			have, err = a.keptView.LeafHash(i)
+			have, err = a.storedView.LeafHash(i)
 		}
 		if err == nil && want == have {
 			continue
@@ -290,7 +288,7 @@ func (a *audit) leaves(chunk []*raft.Log, results []any) {
 	a.rep.Size, a.rep.Root = made.Size, verify.Hex(made.Root)
 }
 
-// compare holds the whole replay against the data directory, once all leaves agree.
+// compare checks the rest of the stored data against the replay, after all leaves have matched.
 func (a *audit) compare() error {
 	made := a.replay.View()
 	if made == nil {
@@ -299,7 +297,7 @@ func (a *audit) compare() error {
 	}
 	defer made.Release()
 	a.rep.Size, a.rep.Root, a.rep.Histories = made.Size, verify.Hex(made.Root), len(a.subjects)
-	if v := a.keptView; v != nil {
+	if v := a.storedView; v != nil {
 		if v.Size != made.Size || v.Root != made.Root {
 			a.wrong("the ledger gives tree size %d, root %s; tree.db has %d, %s", made.Size, verify.Hex(made.Root), v.Size, verify.Hex(v.Root))
 		}
@@ -317,14 +315,14 @@ func (a *audit) compare() error {
 	}
 	heads := a.opt.Elsewhere
 	if a.opt.Checkpoint != nil {
-		const handedIn = "the checkpoint that was handed in"
+		const supplied = "the supplied checkpoint"
 		before := len(a.rep.Wrong)
-		if a.head(made, handedIn, a.opt.Checkpoint); len(a.rep.Wrong) == before {
-			heads = append(heads, Elsewhere{handedIn, a.opt.Checkpoint})
+		if a.head(made, supplied, a.opt.Checkpoint); len(a.rep.Wrong) == before {
+			heads = append(heads, Elsewhere{supplied, a.opt.Checkpoint})
 		}
 	}
 	var err error
-	a.rep.Held, err = holdAgainst(made, a.rep.Origin, heads, a.opt.Policy, a.opt.Now, func(err error) { a.wrong("%v", err) })
+	a.rep.Held, err = compareWithPeers(made, a.rep.Origin, heads, a.opt.Policy, a.opt.Now, func(err error) { a.wrong("%v", err) })
 	return err
 }
 
@@ -358,8 +356,7 @@ func (a *audit) histories(made, kept *log.View) error {
 	return nil
 }
 
-// states compares what tree.db says of members, keys and rules, of cases, and of
-// who was granted access.
+// states compares the stored and replayed state under a key prefix.
 func (a *audit) states(prefix string) error {
 	kept := map[string]string{}
 	err := a.kept.States(prefix, func(key string, value []byte) error {
@@ -371,13 +368,13 @@ func (a *audit) states(prefix string) error {
 	}
 	err = a.replay.States(prefix, func(key string, value []byte) error {
 		if kept[key] != string(value) {
-			a.wrong("what tree.db says of %s is not what the ledger gives", strings.TrimPrefix(key, fsm.AuthorityState))
+			a.wrong("the state of %s in tree.db does not match the ledger", strings.TrimPrefix(key, fsm.AuthorityState))
 		}
 		delete(kept, key)
 		return nil
 	})
 	for _, key := range slices.Sorted(maps.Keys(kept)) {
-		a.wrong("what tree.db says of %s is not in the ledger", strings.TrimPrefix(key, fsm.AuthorityState))
+		a.wrong("the state of %s in tree.db has no source in the ledger", strings.TrimPrefix(key, fsm.AuthorityState))
 	}
 	return err
 }

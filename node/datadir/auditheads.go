@@ -14,12 +14,11 @@ import (
 	"github.com/milepost-log/milepost/verify"
 )
 
-// heads holds every head that the node cosigned, and the newest with a
-// quorum, against the replayed tree.
+// heads compares the published checkpoint, and every checkpoint that the node cosigned, with the replayed tree.
 func (a *audit) heads(made *log.View) error {
 	path := filepath.Join(a.dir, heads.File)
 	if _, err := os.Stat(path); err != nil {
-		a.wrong("heads.db is missing: what this node cosigned is unknown")
+		a.wrong("heads.db is missing, so this node's cosignatures cannot be checked")
 		return nil
 	}
 	db, err := bolt.Open(path, 0o400, &bolt.Options{ReadOnly: true, Timeout: time.Second})
@@ -31,7 +30,7 @@ func (a *audit) heads(made *log.View) error {
 	return db.View(func(tx *bolt.Tx) error {
 		b := tx.Bucket(heads.CosignedBucket)
 		if b == nil {
-			a.wrong("heads.db holds no heads")
+			a.wrong("heads.db contains no checkpoints")
 			return nil
 		}
 		newest, _ := b.Cursor().Last()
@@ -45,19 +44,18 @@ func (a *audit) heads(made *log.View) error {
 				tree = a.replayTo(size)
 				defer tree.Release()
 			}
-			a.root(tree, "a head that this node cosigned", size, [32]byte(v[:32]))
+			a.root(tree, "a checkpoint that this node cosigned", size, [32]byte(v[:32]))
 			return nil
 		})
 		if note := tx.Bucket(heads.PublishedBucket).Get([]byte("newest")); note != nil && err == nil {
-			a.head(made, "the newest head with a quorum", append([]byte(nil), note...))
+			a.head(made, "the published checkpoint", append([]byte(nil), note...))
 		}
 		return err
 	})
 }
 
-// replayTo replays beyond tree.db until a size is reached or the ledger gives no
-// more. A node keeps a head while its tree is written: after a crash the newest
-// one may be ahead of tree.db, but never of the ledger.
+// replayTo continues the replay until the tree reaches size or the ledger ends. Checkpoints and the tree are written
+// concurrently, so after a crash a checkpoint can be ahead of tree.db, but never ahead of the ledger.
 func (a *audit) replayTo(size uint64) *log.View {
 	for i := a.rep.Entries + 1; ; i++ {
 		v := a.replay.View()
@@ -85,8 +83,7 @@ func (a *audit) root(made *log.View, what string, size uint64, root [32]byte) {
 	}
 }
 
-// head checks a whole checkpoint: its signatures by the policy, its root by
-// the tree.
+// head verifies a checkpoint's signatures against the policy and its root against the tree.
 func (a *audit) head(made *log.View, what string, note []byte) {
 	c, _, err := verify.ParseCheckpoint(note)
 	if err != nil {

@@ -27,30 +27,29 @@ import (
 	bolt "go.etcd.io/bbolt"
 )
 
-// BackupOptions say whose data is backed up, and where to.
+// BackupOptions specifies the node to back up and the destination.
 type BackupOptions struct {
 	Cluster    *cluster.Cluster
-	ID         string // of the node
-	Dir        string // new or empty
+	ID         string // node ID
+	Dir        string // destination, which must be new or empty
 	Passphrase func() ([]byte, error)
-	Now        func() time.Time // nil is time.Now
+	Now        func() time.Time // nil for time.Now
 
 	// Documents includes the node's documents, encrypted under its documents key.
 	Documents bool
 
-	// Stream gives the data of the node that this process runs; nil asks or reads it.
+	// Stream supplies the data of a node that runs in this process. It is nil otherwise.
 	Stream func(take func(io.Reader) error) error
 	// Progress is called while the copy is checked; it may be nil.
 	Progress func(done, total uint64)
 
-	Wrap func(io.Writer) io.Writer // between the data and the file; nil for nothing
+	Wrap func(io.Writer) io.Writer // optional wrapper for each database file's writer
 }
 
-// Backup copies a node's data, consistent, with a manifest, and reads the
-// whole copy (Check) before it is put in place. A node that runs is asked for
-// it in its own name, with its own TLS key; the files of one that doesn't are
-// read. Codes: data_dir, no_head, damaged, backup_busy, backup_damaged,
-// dir_not_empty, disk_full, unreachable and those of key files.
+// Backup makes a consistent copy of a node's data with a manifest, and verifies it with Check before moving it into
+// place. It streams the data from a running node using the node's own TLS key, or reads the files of a stopped node.
+// Codes: data_dir, no_head, damaged, backup_busy, backup_damaged, dir_not_empty, disk_full, unreachable, and key
+// file errors.
 func Backup(ctx context.Context, opt BackupOptions) (*Manifest, error) {
 	if _, err := opt.Cluster.Node(opt.ID); err != nil {
 		return nil, err
@@ -60,7 +59,7 @@ func Backup(ctx context.Context, opt BackupOptions) (*Manifest, error) {
 	}
 	data := opt.Cluster.DataPath(opt.ID)
 	if _, err := os.Stat(filepath.Join(data, LedgerFile)); err != nil {
-		return nil, fault.New("data_dir", data, "there is no raft.db in it").WithHint("run the command where the node runs")
+		return nil, fault.New("data_dir", data, "the directory has no raft.db").WithHint("run the command where the node runs")
 	}
 	s, err := stage(opt.Dir)
 	if err != nil {
@@ -82,7 +81,7 @@ func Backup(ctx context.Context, opt BackupOptions) (*Manifest, error) {
 		return nil, rep.Damage[0].Fault()
 	}
 	if rep.Origin != m.Origin || rep.Size != m.TreeSize || rep.Root != m.Root {
-		return nil, backupDamaged(TreeFile, fmt.Sprintf("it has size %d and root %s, its manifest says %d and %s", rep.Size, rep.Root, m.TreeSize, m.Root))
+		return nil, backupDamaged(TreeFile, fmt.Sprintf("the tree has size %d and root %s, but the manifest specifies %d and %s", rep.Size, rep.Root, m.TreeSize, m.Root))
 	}
 	if opt.Documents {
 		if m.Documents, err = opt.backUpDocuments(ctx, data, s.tmp); err != nil {
@@ -92,13 +91,13 @@ func Backup(ctx context.Context, opt BackupOptions) (*Manifest, error) {
 	return m, s.place()
 }
 
-// flushCopy empties the journal that the tree of a node has after a crash, so that
-// a program that knows no journal can restore the backup too.
+// flushCopy empties any journal in the copied tree, so that the previous version, which has no journal, can restore
+// the backup.
 func flushCopy(dir string, m *Manifest) error {
 	path := filepath.Join(dir, TreeFile)
 	tree, err := log.Open(path, log.Config{})
 	if err != nil {
-		return nil // the check of the copy says what is wrong with it
+		return nil // Check reports the problem
 	}
 	if tree.Flushed() {
 		return tree.Close()
@@ -118,13 +117,13 @@ func flushCopy(dir string, m *Manifest) error {
 	}
 	f.SHA256 = hex.EncodeToString(h.Sum(nil))
 	data := m.Bytes()
-	if err := json.Unmarshal(data, m); err != nil { // for its own sum
+	if err := json.Unmarshal(data, m); err != nil { // updates m.Sum
 		return err
 	}
 	return store.WriteError(durable.WriteFile(filepath.Join(dir, manifestFile), data, 0o600))
 }
 
-// stream takes the data from where it is.
+// stream passes the backup stream from the appropriate source to take.
 func (opt *BackupOptions) stream(ctx context.Context, data string, take func(io.Reader) error) error {
 	if opt.Stream != nil {
 		return opt.Stream(take)
@@ -140,12 +139,12 @@ func (opt *BackupOptions) stream(ctx context.Context, data string, take func(io.
 	return opt.read(data, take)
 }
 
-// ask has the running node stream a backup.
+// ask requests the backup stream from the running node.
 func (opt *BackupOptions) ask(ctx context.Context, take func(io.Reader) error) error {
 	return opt.Cluster.ToSelf(opt.ID, opt.Passphrase, func(c *client.Client) error { return c.Stream(ctx, "/v1/backup", take) })
 }
 
-// read streams the files of a node that is stopped, through the same code.
+// read produces the same stream from a stopped node's files.
 func (opt *BackupOptions) read(data string, take func(io.Reader) error) error {
 	b, err := openBackup(data, opt.ID)
 	if err != nil {
@@ -161,17 +160,17 @@ func (opt *BackupOptions) read(data string, take func(io.Reader) error) error {
 	return err
 }
 
-// Take writes a streamed backup into a directory and holds it against its
-// manifest, which comes last: a stream that broke off has none.
+// Take writes a backup stream to a directory and verifies it against the manifest. The manifest comes last, so a
+// truncated stream lacks it.
 func (opt *BackupOptions) Take(dir string, r io.Reader) (*Manifest, error) {
 	t := tar.NewReader(r)
 	next := func(name string) error {
 		h, err := t.Next()
 		if err == nil && h.Name != name {
-			err = fmt.Errorf("%.40q comes where %s should", h.Name, name)
+			err = fmt.Errorf("found %.40q where %s was expected", h.Name, name)
 		}
 		if err != nil {
-			return brokeOff(name, err)
+			return interrupted(name, err)
 		}
 		return nil
 	}
@@ -192,7 +191,7 @@ func (opt *BackupOptions) Take(dir string, r io.Reader) (*Manifest, error) {
 	}
 	data, err := io.ReadAll(io.LimitReader(t, maxManifest))
 	if err != nil {
-		return nil, brokeOff(manifestFile, err)
+		return nil, interrupted(manifestFile, err)
 	}
 	m, err := ParseManifest(data)
 	if err != nil {
@@ -200,11 +199,11 @@ func (opt *BackupOptions) Take(dir string, r io.Reader) (*Manifest, error) {
 	}
 	for i, f := range got {
 		if m.Files[i] != f {
-			return nil, backupDamaged(f.Name, "it is not what its manifest says")
+			return nil, backupDamaged(f.Name, "the file does not match the manifest")
 		}
 	}
 	if m.Node != opt.ID {
-		return nil, backupDamaged(manifestFile, "it is of node "+m.Node)
+		return nil, backupDamaged(manifestFile, "the backup belongs to node "+m.Node)
 	}
 	if err := durable.WriteFile(filepath.Join(dir, manifestFile), data, 0o600); err != nil {
 		return nil, fmt.Errorf("write %s: %w", manifestFile, store.WriteError(err))
@@ -212,12 +211,11 @@ func (opt *BackupOptions) Take(dir string, r io.Reader) (*Manifest, error) {
 	return m, nil
 }
 
-func brokeOff(name string, err error) error {
-	return fault.New("unexpected", name, "the stream of the backup broke off").Because(err).WithHint("take the backup again")
+func interrupted(name string, err error) error {
+	return fault.New("unexpected", name, "the backup stream was interrupted").Because(err).WithHint("take the backup again")
 }
 
-// streamed is a file of a streamed backup, whose errors are not taken for
-// those of the disk that it is written to.
+// streamed reads one file of a backup stream, and marks read errors so that they are not mistaken for disk errors.
 type streamed struct {
 	io.Reader
 	name string
@@ -226,12 +224,12 @@ type streamed struct {
 func (s streamed) Read(b []byte) (int, error) {
 	n, err := s.Reader.Read(b)
 	if err != nil && err != io.EOF {
-		err = brokeOff(s.name, err)
+		err = interrupted(s.name, err)
 	}
 	return n, err
 }
 
-// Source is a node's data as of one moment.
+// Source is a consistent snapshot of a node's data.
 type Source struct {
 	Node, Origin string
 	Checkpoint   []byte
@@ -247,8 +245,7 @@ func (b *Source) Release() {
 	}
 }
 
-// Begin takes the three moments. The caller releases the backup, also after
-// an error.
+// Begin snapshots the three databases. The caller must call Release, even after an error.
 func (b *Source) Begin(heads *bolt.DB, tree *log.Log, ledger *store.Store) (err error) {
 	if b.heads, err = heads.Begin(false); err != nil {
 		return fmt.Errorf("read heads.db: %w", err)
@@ -265,7 +262,7 @@ func (b *Source) Begin(heads *bolt.DB, tree *log.Log, ledger *store.Store) (err 
 	return nil
 }
 
-// openBackup begins a backup of a data directory that no node is using.
+// openBackup snapshots a data directory that is not in use.
 func openBackup(dir, id string) (b *Source, err error) {
 	b = &Source{Node: id}
 	defer func() {
@@ -291,12 +288,12 @@ func openBackup(dir, id string) (b *Source, err error) {
 	b.ends = append(b.ends, func() { db.Close() })
 	b.Checkpoint = heads.SavedHead(db)
 	if len(b.Checkpoint) == 0 {
-		return b, fault.New("no_head", dir, "the node has never known a tree head with a quorum").WithHint("there is nothing to back up yet")
+		return b, fault.New("no_head", dir, "the node has no cosigned checkpoint").WithHint("there is nothing to back up yet")
 	}
 	return b, b.Begin(db, tree, ledger)
 }
 
-// Write streams the backup as a tar file, the manifest last.
+// Write streams the backup as a tar archive that ends with the manifest.
 func (b *Source) Write(w io.Writer, now time.Time) error {
 	applied, term, err := b.tree.Applied()
 	if err != nil {

@@ -20,17 +20,16 @@ import (
 	"github.com/milepost-log/milepost/verify"
 )
 
-// CheckOptions say whose data is checked.
+// CheckOptions configures Check.
 type CheckOptions struct {
-	Node     string                   // id of the node, to be named; the directory's name if empty
-	Progress func(done, total uint64) // of ledger entries; may be nil
+	Node     string                   // node ID for the report; defaults to the directory's name
+	Progress func(done, total uint64) // counts ledger entries; may be nil
 
-	Elsewhere []Elsewhere // heads of other nodes to hold the tree against
-	Now       time.Time   // for them
+	Elsewhere []Elsewhere // peers' checkpoints to compare with the tree
+	Now       time.Time   // time at which those checkpoints are verified
 }
 
-// CheckReport is what a check read and what it found wrong. Damage is empty
-// when all is well.
+// CheckReport is the result of a check. Damage is empty if the data is intact.
 type CheckReport struct {
 	Node      string   `json:"node"`
 	Origin    string   `json:"origin"`
@@ -41,18 +40,17 @@ type CheckReport struct {
 	Seals     uint64   `json:"seals"`
 	Histories int      `json:"histories"`
 	Heads     int      `json:"heads"`
-	Held      []Held   `json:"held_against"`       // heads of other nodes that fit
-	SetBack   string   `json:"set_back,omitempty"` // what the node once had beyond this, for whoever knows
+	Held      []Held   `json:"held_against"`       // peers' checkpoints that match
+	SetBack   string   `json:"set_back,omitempty"` // set by the caller if the data is known to be stale
 	Damage    []Damage `json:"damage"`
 }
 
-// maxDamage is how many single damages a report names.
+// maxDamage limits the number of findings in a report.
 const maxDamage = 1000
 
-// Check reads everything in a data directory that no node is using, or in a
-// copy or a backup, and computes what can be computed: see walk. It finds
-// what a disk does to data; whether the records may stand in the log is for
-// Audit. The error is of the check itself (codes data_dir, data_in_use).
+// Check detects corruption in the databases of a stopped node or a backup, by recomputing all derived data. Unlike
+// Audit, it does not verify that records are authorised. An error means that the check could not run (codes
+// data_dir, data_in_use).
 func Check(ctx context.Context, dir string, opt CheckOptions) (*CheckReport, error) {
 	if opt.Node == "" {
 		opt.Node = filepath.Base(dir)
@@ -62,7 +60,7 @@ func Check(ctx context.Context, dir string, opt CheckOptions) (*CheckReport, err
 	if err := hasLedger(dir); err != nil {
 		return nil, err
 	}
-	// Pages first: bbolt can't be let loose on a file whose pages do not fit.
+	// Check the pages first, because bbolt can crash on a structurally corrupt file.
 	for _, name := range []string{LedgerFile, TreeFile, heads.File} {
 		if err := k.pages(name); err != nil {
 			return nil, err
@@ -71,17 +69,17 @@ func Check(ctx context.Context, dir string, opt CheckOptions) (*CheckReport, err
 	return k.rep, k.run(ctx)
 }
 
-// hasLedger refuses a directory that is no node's, and one with files that may
-// not be read: that is no damage. Code data_dir.
+// hasLedger rejects a directory that has no ledger or lacks read permission, so that neither is reported as
+// corruption. Code: data_dir.
 func hasLedger(dir string) error {
 	for _, name := range Databases {
 		f, err := os.Open(filepath.Join(dir, name))
 		if errors.Is(err, fs.ErrPermission) {
-			return fault.New("data_dir", dir, "not all of it may be read").Because(err)
+			return fault.New("data_dir", dir, "permission to read some files is missing").Because(err)
 		}
 		f.Close()
 		if name == LedgerFile && err != nil {
-			return fault.New("data_dir", dir, "there is no raft.db in it").WithHint("name a node's data directory")
+			return fault.New("data_dir", dir, "the directory has no raft.db").WithHint("specify a node's data directory")
 		}
 	}
 	return nil
@@ -91,7 +89,7 @@ type checker struct {
 	opt   CheckOptions
 	dir   string
 	rep   *CheckReport
-	sound map[string]bool // files whose pages fit together
+	sound map[string]bool // files with a valid page structure
 	ends  []func() error
 }
 
@@ -111,12 +109,11 @@ func (k *checker) bad(file string, err error) {
 	k.found(Damage{Node: k.opt.Node, File: file, What: err.Error()})
 }
 
-// pages holds a file against writers, for as long as the check takes, and
-// walks its pages.
+// pages locks a file against writers for the rest of the check, and verifies its page structure.
 func (k *checker) pages(name string) error {
 	path := filepath.Join(k.dir, name)
 	if _, err := os.Stat(path); err != nil {
-		k.bad(name, errors.New("it is missing"))
+		k.bad(name, errors.New("the file is missing"))
 		return nil
 	}
 	release, err := store.Hold(path)
@@ -173,16 +170,16 @@ func (k *checker) run(ctx context.Context) error {
 		return err
 	}
 	if slices.ContainsFunc(k.rep.Damage, func(d Damage) bool { return d.File == TreeFile }) {
-		return nil // a damaged tree can't say whether heads.db is whole; a new one will
+		return nil // heads.db cannot be checked until the tree is rebuilt
 	}
 	if err := k.heads(view); err != nil || len(k.rep.Damage) > 0 {
-		return err // what is damaged is held against nothing
+		return err // corrupt data is not compared with peers
 	}
-	k.rep.Held, err = holdAgainst(view, origin, k.opt.Elsewhere, nil, k.opt.Now, func(err error) { k.bad(TreeFile, err) })
+	k.rep.Held, err = compareWithPeers(view, origin, k.opt.Elsewhere, nil, k.opt.Now, func(err error) { k.bad(TreeFile, err) })
 	return err
 }
 
-// tree walks ledger and tree.
+// tree compares the tree with the ledger.
 func (k *checker) tree(ctx context.Context, w *walk, view *log.View) error {
 	const budget, histories = 4 << 20, 1000
 	applied, _, err := view.Applied()
@@ -191,7 +188,7 @@ func (k *checker) tree(ctx context.Context, w *walk, view *log.View) error {
 		return errWalkEnds
 	}
 	if last, _ := w.ledger.LastIndex(); last < applied {
-		w.bad(Damage{File: LedgerFile}, "it ends with entry %d, the tree has taken %d", last, applied)
+		w.bad(Damage{File: LedgerFile}, "the ledger ends with entry %d, but the tree has applied %d", last, applied)
 		return errWalkEnds
 	}
 	for done := false; !done; {
@@ -217,7 +214,7 @@ func (k *checker) tree(ctx context.Context, w *walk, view *log.View) error {
 	return w.End(view)
 }
 
-// entries reads the ledger from an entry on: what the tree has not taken.
+// entries reads the ledger entries that the tree has not applied.
 func (k *checker) entries(ctx context.Context, ledger *store.Store, from uint64) error {
 	last, err := ledger.LastIndex()
 	if err != nil {
@@ -238,14 +235,14 @@ func (k *checker) entries(ctx context.Context, ledger *store.Store, from uint64)
 func (k *checker) heads(view *log.View) error {
 	db, err := bolt.Open(filepath.Join(k.dir, heads.File), 0o400, &bolt.Options{ReadOnly: true, Timeout: time.Second})
 	if err != nil {
-		k.bad(heads.File, fmt.Errorf("it cannot be opened: %w", err))
+		k.bad(heads.File, fmt.Errorf("cannot open the file: %w", err))
 		return nil
 	}
 	defer db.Close()
 	w := &HeadWalk{Node: k.opt.Node, Found: k.found, still: true}
 	for done := false; !done; {
 		if done, err = w.Step(db, view, 10_000); err != nil {
-			break // told
+			break // already reported
 		}
 	}
 	k.rep.Heads = w.heads

@@ -19,19 +19,18 @@ import (
 const (
 	LedgerFile = "raft.db"
 	TreeFile   = "tree.db"
-	markFile   = "damaged.json" // the damage that a running node stopped for
+	markFile   = "damaged.json" // records the corruption that stopped the node
 )
 
-// Damage is one thing in a data directory that is not what the signed tree
-// says, as exactly as it could be told.
+// Damage locates, as precisely as possible, stored data that does not match the signed tree.
 type Damage struct {
 	Node     string  `json:"node"`
 	File     string  `json:"file"`
 	Entry    uint64  `json:"ledger_entry,omitempty"`
-	Position *int    `json:"position,omitempty"` // of the record in its ledger entry
+	Position *int    `json:"position,omitempty"` // the record's position in its ledger entry
 	Leaf     *uint64 `json:"leaf,omitempty"`     // log index
 	LeafHash string  `json:"leaf_hash,omitempty"`
-	Record   string  `json:"record,omitempty"` // type, author and id, as far as they can be read
+	Record   string  `json:"record,omitempty"` // type, author and ID, if readable
 	What     string  `json:"what"`
 }
 
@@ -58,69 +57,68 @@ func (d Damage) String() string {
 	return at + d.What
 }
 
-// damageHint says what helps against damage of a file.
+// damageHint returns the remedy for corruption in a file.
 func damageHint(file string) string {
 	switch file {
 	case TreeFile:
-		return "stop the node and run `milepost node rebuild`: tree.db is made again from raft.db"
+		return "stop the node and run `milepost node rebuild`, which recreates tree.db from raft.db"
 	case LedgerFile:
-		return "a running node mends it from another one where that can be proven; where not, " + heads.ReplaceNode
+		return "a running node repairs the entry from a peer if it can verify the replacement; otherwise, " + heads.ReplaceNode
 	}
 	return heads.ReplaceNode
 }
 
-// Fault is the error of a node that knows of the damage.
+// Fault returns the finding as an error with a hint.
 func (d Damage) Fault() *fault.Error {
 	return fault.New("damaged", "", d.String()).WithHint(damageHint(d.File))
 }
 
-// MarkDamaged notes on disk what the node stops for, so that it isn't started
-// again, and used for hours, before the scrub comes by once more.
+// MarkDamaged saves the findings that stop a node. Without the marker, a restarted node could run for hours before
+// the scrub found them again.
 func MarkDamaged(dir string, all []Damage) error {
 	data, err := json.MarshalIndent(all, "", "  ")
 	if err != nil {
 		return err
 	}
 	if err := durable.WriteFile(filepath.Join(dir, markFile), append(data, '\n'), 0o600); err != nil {
-		return fmt.Errorf("note the damage: %w", err)
+		return fmt.Errorf("save the corruption marker: %w", err)
 	}
 	return nil
 }
 
-// RefuseDamaged refuses a data directory that was found damaged.
+// RefuseDamaged fails if the data directory has a corruption marker.
 func RefuseDamaged(dir string) error {
 	data, err := os.ReadFile(filepath.Join(dir, markFile))
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil
 	}
 	if errors.Is(err, fs.ErrPermission) {
-		return fault.New("data_dir", dir, "it cannot be read").Because(err)
+		return fault.New("data_dir", dir, "cannot read the corruption marker").Because(err)
 	}
 	var all []Damage
 	if err == nil {
 		err = json.Unmarshal(data, &all)
 	}
 	if err != nil || len(all) == 0 {
-		return fault.New("damaged", dir, "this node stopped because of damage").Because(err).
+		return fault.New("damaged", dir, "this node stopped because its data is corrupt").Because(err).
 			WithHint("run `milepost node check`")
 	}
 	return all[0].Fault()
 }
 
-// ClearDamage forgets, after a check that found nothing, that a data
-// directory was damaged. It reports whether there was anything to forget.
+// ClearDamage removes the corruption marker after a successful check, and reports whether there was one.
 func ClearDamage(dir string) (bool, error) {
 	err := os.Remove(filepath.Join(dir, markFile))
 	if errors.Is(err, fs.ErrNotExist) {
 		return false, nil
 	}
 	if err != nil {
-		return false, fault.New("file", filepath.Join(dir, markFile), "it cannot be removed").Because(err)
+		return false, fault.New("file", filepath.Join(dir, markFile), "cannot remove the corruption marker").Because(err)
 	}
 	return true, nil
 }
 
-// Advice says what helps against damage, each thing once.
+// Advice returns the distinct remedies for a list of findings.
 func Advice(all []Damage) (hints []string) {
 	for _, d := range all {
 		if h := damageHint(d.File); !slices.Contains(hints, h) {

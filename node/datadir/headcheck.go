@@ -17,9 +17,8 @@ import (
 	"github.com/milepost-log/milepost/verify"
 )
 
-// PoliciesIn reads all policies of an origin that were ever in force from the
-// governance history of a view, oldest first. Those of predecessors are not
-// among them: no head of theirs is one of this log.
+// PoliciesIn returns every policy that the log with this origin has had, oldest first. It excludes predecessors'
+// policies, which never apply to this log's checkpoints.
 func PoliciesIn(view *log.View, origin string) (all []heads.PolicyAt, err error) {
 	err = fsm.EachRecord(view, record.Governance, func(e verify.Entry, r *record.Record) (err error) {
 		if r.Origin != origin {
@@ -31,7 +30,7 @@ func PoliciesIn(view *log.View, origin string) (all []heads.PolicyAt, err error)
 	return all, err
 }
 
-// policyAtSize is the policy in force for a head of a size; nil if none is.
+// policyAtSize returns the policy for a checkpoint of the given size, or nil.
 func policyAtSize(all []heads.PolicyAt, size uint64) (p *verify.Policy) {
 	for i := range all {
 		if all[i].Index < size {
@@ -41,24 +40,24 @@ func policyAtSize(all []heads.PolicyAt, size uint64) (p *verify.Policy) {
 	return p
 }
 
-// HeadWalk holds what heads.db keeps against a tree, in steps.
+// HeadWalk incrementally compares the checkpoints in heads.db with a tree.
 type HeadWalk struct {
 	Node  string
 	Found func(Damage)
-	next  []byte // key of the next cosigned head; nil for the first
+	next  []byte // key of the next cosigned checkpoint; nil at the start
 	heads int
-	still bool // nothing grows while this walks: the node is stopped
+	still bool // the node is stopped, so the tree cannot grow
 }
 
 func (w *HeadWalk) bad(format string, args ...any) {
 	w.Found(Damage{Node: w.Node, File: heads.File, What: fmt.Sprintf(format, args...)})
 }
 
-// Step goes on by n heads; done says that all were seen, the published one and
-// the bridges too. Heads beyond the view are left to the next time.
+// Step checks the next n checkpoints. done is true once it has checked them all, including the published checkpoint
+// and the bridges. It skips checkpoints beyond the view.
 func (w *HeadWalk) Step(db *bolt.DB, v *log.View, n int) (done bool, err error) {
 	all, err := PoliciesIn(v, v.Seal.Origin)
-	if err != nil { // which is not for heads.db to answer
+	if err != nil { // not a fault of heads.db
 		d := Damage{Node: w.Node, File: TreeFile, What: err.Error()}
 		if fault.Code(err) == "ledger_corrupt" {
 			d.File = LedgerFile
@@ -70,7 +69,7 @@ func (w *HeadWalk) Step(db *bolt.DB, v *log.View, n int) (done bool, err error) 
 		return db.View(func(tx *bolt.Tx) error {
 			cosigned, published, bridges := tx.Bucket(heads.CosignedBucket), tx.Bucket(heads.PublishedBucket), tx.Bucket(heads.BridgesBucket)
 			if cosigned == nil || published == nil || bridges == nil {
-				w.bad("it is not a file of heads")
+				w.bad("the file is not a checkpoint database")
 				return errWalkEnds
 			}
 			c := cosigned.Cursor()
@@ -86,15 +85,15 @@ func (w *HeadWalk) Step(db *bolt.DB, v *log.View, n int) (done bool, err error) 
 			done = true
 			w.published(v, all, published.Get([]byte("newest")))
 			if k, _ := published.Cursor().First(); k != nil && published.Get([]byte("newest")) == nil {
-				w.bad("the newest head with a quorum stands under another name")
+				w.bad("the published checkpoint is stored under the wrong key")
 			}
 			return bridges.ForEach(func(k, val []byte) error {
 				p, err := verify.ParseTLogProof(val)
 				if err == nil && (len(k) != 8 || p.Index != binary.BigEndian.Uint64(k)) {
-					err = errors.New("it is of another record")
+					err = errors.New("the bridge belongs to another record")
 				}
 				if err != nil {
-					w.bad("a head that changed the policy: %v", err)
+					w.bad("the checkpoint of a policy change: %v", err)
 				}
 				return nil
 			})
@@ -116,28 +115,27 @@ func (w *HeadWalk) cosigned(v *log.View, all []heads.PolicyAt, k, val []byte) {
 	if size > v.Size {
 		// In a running node the tree may have grown since the view was taken.
 		if size > v.Size+1<<32 || w.still && !logSigned(headText(v, size, val), all) {
-			w.bad("a cosigned head is said to cover %d leaves", size)
+			w.bad("a cosigned checkpoint claims to cover %d leaves", size)
 		}
 		return
 	}
 	w.heads++
 	if root, err := v.RootAt(size); err != nil || root != [32]byte(val[:32]) {
-		w.bad("the head that this node cosigned at size %d has root %x, its tree gives %s", size, val[:32], verify.Hex(root))
+		w.bad("the checkpoint that this node cosigned at size %d has root %x, but its tree gives %s", size, val[:32], verify.Hex(root))
 		return
 	}
 	if !logSigned(headText(v, size, val), all) {
-		w.bad("the log key's signature that was cosigned at size %d does not fit", size)
+		w.bad("the log signature on the checkpoint cosigned at size %d is invalid", size)
 	}
 }
 
-// headText writes an entry of the cosigned heads as the note that it is of.
+// headText reconstructs the signed note from a stored checkpoint.
 func headText(v *log.View, size uint64, val []byte) []byte {
 	c := verify.Checkpoint{Origin: v.Seal.Origin, Size: size, Root: [32]byte(val[:32])}
 	return []byte(c.Text() + "\n" + string(val[40:]))
 }
 
-// logSigned reports whether a note carries a signature of a log key of any of
-// the policies.
+// logSigned reports whether a note is signed by a log key from any of the policies.
 func logSigned(msg []byte, all []heads.PolicyAt) bool {
 	note, err := certs.ParseNote(msg, verify.MaxCheckpoint, 4)
 	if err != nil {
@@ -161,23 +159,22 @@ func (w *HeadWalk) published(v *log.View, all []heads.PolicyAt, note []byte) {
 	}
 	c, _, err := verify.ParseCheckpoint(note)
 	if err != nil {
-		w.bad("the newest head with a quorum: %v", err)
+		w.bad("the published checkpoint: %v", err)
 		return
 	}
 	if c.Size > v.Size {
 		return
 	}
 	if root, err := v.RootAt(c.Size); err != nil || root != c.Root {
-		w.bad("the newest head with a quorum, of size %d, has root %s, the tree gives %s", c.Size, verify.Hex(c.Root), verify.Hex(root))
+		w.bad("the published checkpoint of size %d has root %s, but the tree gives %s", c.Size, verify.Hex(c.Root), verify.Hex(root))
 		return
 	}
 	policy := policyAtSize(all, c.Size)
 	if policy == nil {
 		return
 	}
-	// In the far future no cosignature lies ahead: this is about bytes, not
-	// about clocks.
+	// Use a distant date, so that clock skew is not reported as corruption.
 	if _, err := policy.Check(note, time.Date(2999, 1, 1, 0, 0, 0, 0, time.UTC)); err != nil {
-		w.bad("the newest head with a quorum: %v", err)
+		w.bad("the published checkpoint: %v", err)
 	}
 }

@@ -18,27 +18,27 @@ import (
 	"github.com/milepost-log/milepost/verify"
 )
 
-// A backup is a directory of four files: raft.db, tree.db and heads.db as of
-// one moment, and manifest.json, which says what they are. It holds no keys.
+// A backup is a directory with consistent copies of raft.db, tree.db and heads.db, described by manifest.json. It
+// may also contain documents, but never keys.
 const (
 	manifestFile   = "manifest.json"
 	manifestFormat = "milepost/backup@v1"
 	maxManifest    = 1 << 20 // bytes
 )
 
-// Manifest says what a backup holds.
+// Manifest describes a backup.
 type Manifest struct {
 	Format      string         `json:"format"` // milepost/backup@v1
 	Version     string         `json:"version"`
 	Origin      string         `json:"origin"`
-	Node        string         `json:"node"` // whose data it is
+	Node        string         `json:"node"` // ID of the source node
 	Made        string         `json:"made"` // RFC 3339, by the node's clock
 	TreeSize    uint64         `json:"tree_size"`
 	Root        string         `json:"root"` // at TreeSize, hex
 	Applied     uint64         `json:"applied"`
 	AppliedTerm uint64         `json:"applied_term"`
 	LedgerLast  uint64         `json:"ledger_last"` // last entry of raft.db, not below Applied
-	Checkpoint  string         `json:"checkpoint"`  // the newest head with a quorum, of a size up to TreeSize, with its signatures
+	Checkpoint  string         `json:"checkpoint"`  // the published checkpoint with its signatures; its size is at most TreeSize
 	Files       []ManifestFile `json:"files"`       // in the order of backupFiles
 	Sum         string         `json:"manifest_sha256"`
 
@@ -62,14 +62,13 @@ var backupFiles = []ManifestFile{
 	{Name: LedgerFile, Format: "milepost/ledger@v1"},
 }
 
-// Bytes writes the manifest in its one form, with the hash over all of it but
-// that hash.
+// Bytes returns the canonical encoding of the manifest, including a hash of its other fields.
 func (m *Manifest) Bytes() []byte {
 	c := *m
 	c.Sum, c.Documents = "", nil
 	data, err := json.MarshalIndent(&c, "", "  ")
 	if err != nil {
-		panic(err) // strings and numbers
+		panic(err) // the manifest contains only strings and numbers
 	}
 	h := sha256.Sum256(data)
 	c.Sum = hex.EncodeToString(h[:])
@@ -80,7 +79,7 @@ func (m *Manifest) Bytes() []byte {
 }
 
 func backupDamaged(where, what string) *fault.Error {
-	return fault.New("backup_damaged", where, what).WithHint("take another backup; this one is not what was written")
+	return fault.New("backup_damaged", where, what).WithHint("use another backup; this one has changed since it was written")
 }
 
 // ParseManifest reads manifest.json strictly. Codes: backup_damaged,
@@ -88,25 +87,25 @@ func backupDamaged(where, what string) *fault.Error {
 func ParseManifest(data []byte) (*Manifest, error) {
 	m := new(Manifest)
 	if err := json.Unmarshal(data, m); err != nil {
-		return nil, backupDamaged(manifestFile, "it cannot be read").Because(err)
+		return nil, backupDamaged(manifestFile, "cannot parse the manifest").Because(err)
 	}
 	if m.Format != manifestFormat {
-		return nil, fault.New("backup_version", manifestFile, fmt.Sprintf("the backup has the format %.40q, this program reads %s", m.Format, manifestFormat)).
-			WithHint("use the milepost that wrote it, or a newer one")
+		return nil, fault.New("backup_version", manifestFile, fmt.Sprintf("the backup has the format %.40q, but this version reads %s", m.Format, manifestFormat)).
+			WithHint("use the version of milepost that wrote the backup, or a newer one")
 	}
 	if !bytes.Equal(m.Bytes(), data) {
-		return nil, backupDamaged(manifestFile, "it does not fit its own hash")
+		return nil, backupDamaged(manifestFile, "the manifest does not match its own hash")
 	}
 	if len(m.Files) != len(backupFiles) {
-		return nil, backupDamaged(manifestFile, "it does not list the files of a backup")
+		return nil, backupDamaged(manifestFile, "the manifest does not list the expected files")
 	}
 	for i, f := range m.Files {
 		if f.Name != backupFiles[i].Name {
-			return nil, backupDamaged(manifestFile, "it does not list the files of a backup")
+			return nil, backupDamaged(manifestFile, "the manifest does not list the expected files")
 		}
 		if f.Format != backupFiles[i].Format {
-			return nil, fault.New("backup_version", f.Name, fmt.Sprintf("it has the format %.40q, this program reads %s", f.Format, backupFiles[i].Format)).
-				WithHint("use the milepost that wrote it, or a newer one")
+			return nil, fault.New("backup_version", f.Name, fmt.Sprintf("the file has the format %.40q, but this version reads %s", f.Format, backupFiles[i].Format)).
+				WithHint("use the version of milepost that wrote the backup, or a newer one")
 		}
 	}
 	return m, nil
@@ -118,8 +117,8 @@ func ReadManifest(dir string) (*Manifest, error) {
 	path := filepath.Join(dir, manifestFile)
 	f, err := os.Open(path)
 	if err != nil {
-		return nil, fault.New("backup_missing", dir, "there is no backup in it").Because(err).
-			WithHint("name a directory that `milepost node backup` wrote")
+		return nil, fault.New("backup_missing", dir, "the directory contains no backup").Because(err).
+			WithHint("specify a directory created by `milepost node backup`")
 	}
 	defer f.Close()
 	data, err := io.ReadAll(io.LimitReader(f, maxManifest))
@@ -129,24 +128,24 @@ func ReadManifest(dir string) (*Manifest, error) {
 	return ParseManifest(data)
 }
 
-// head checks the manifest's tree head as far as it can be without the tree.
+// head parses the manifest's checkpoint and checks its origin and size.
 func (m *Manifest) head() (*certs.Note, error) {
 	c, note, err := verify.ParseCheckpoint([]byte(m.Checkpoint))
 	if err == nil && (c.Origin != m.Origin || c.Size > m.TreeSize) {
-		err = fmt.Errorf("it is of %s at size %d", c.Origin, c.Size)
+		err = fmt.Errorf("the checkpoint is for %s at size %d", c.Origin, c.Size)
 	}
 	if err != nil {
-		return nil, backupDamaged(manifestFile, "its tree head does not fit").Because(err)
+		return nil, backupDamaged(manifestFile, "the checkpoint does not match the manifest").Because(err)
 	}
 	return note, nil
 }
 
-// hashedFile writes a new file, mode 0600, from a stream, synced, and returns
-// its size and SHA-256. Code disk_full; io errors of the source as they are.
+// hashedFile writes a stream to a new private file, syncs it, and returns its size and SHA-256. It fails with
+// disk_full or the stream's own error.
 func hashedFile(path string, from io.Reader, wrap func(io.Writer) io.Writer) (size int64, sum string, err error) {
 	f, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
 	if err != nil {
-		return 0, "", fmt.Errorf("make %s: %w", path, store.WriteError(err))
+		return 0, "", fmt.Errorf("create %s: %w", path, store.WriteError(err))
 	}
 	var to io.Writer = f
 	if wrap != nil {
@@ -166,14 +165,14 @@ func hashedFile(path string, from io.Reader, wrap func(io.Writer) io.Writer) (si
 	return size, hex.EncodeToString(h.Sum(nil)), nil
 }
 
-// staged is a directory under construction beside its final place, which
-// must not exist or be empty: it appears there whole or not at all.
+// staged is a temporary directory that is renamed to its destination once complete. The destination must be absent
+// or empty.
 type staged struct {
 	tmp, dir string
 	placed   bool
 }
 
-// stage begins a directory. Codes: dir_not_empty, file, disk_full.
+// stage creates the temporary directory for dir. Codes: dir_not_empty, file, disk_full.
 func stage(dir string) (*staged, error) {
 	dir, err := filepath.Abs(dir)
 	if err != nil {
@@ -184,11 +183,11 @@ func stage(dir string) (*staged, error) {
 	}
 	parent := filepath.Dir(dir)
 	if err := durable.MkdirAll(parent, 0o700); err != nil {
-		return nil, fault.New("file", parent, "the directory cannot be made").Because(err)
+		return nil, fault.New("file", parent, "cannot create the directory").Because(err)
 	}
 	tmp, err := os.MkdirTemp(parent, "."+filepath.Base(dir)+".partial-")
 	if err != nil {
-		return nil, fault.New("file", parent, "nothing can be written there").Because(store.WriteError(err))
+		return nil, fault.New("file", parent, "the directory is not writable").Because(store.WriteError(err))
 	}
 	return &staged{tmp: tmp, dir: dir}, nil
 }
@@ -199,30 +198,30 @@ func mustBeEmpty(dir string) error {
 	case os.IsNotExist(err):
 		return nil
 	case err != nil:
-		return fault.New("file", dir, "it is no directory that can be read").Because(err)
+		return fault.New("file", dir, "the path is not a readable directory").Because(err)
 	case len(entries) > 0:
-		return fault.New("dir_not_empty", dir, "the directory holds something already, and is left as it is").
-			WithHint("name a directory that does not exist yet")
+		return fault.New("dir_not_empty", dir, "the directory is not empty, and was left unchanged").
+			WithHint("specify a directory that does not exist yet")
 	}
 	return nil
 }
 
-// place puts the directory where it belongs, synced.
+// place durably renames the directory to its destination.
 func (s *staged) place() error {
 	if err := durable.SyncDir(s.tmp); err != nil {
 		return err
 	}
-	if err := os.Remove(s.dir); err != nil && !os.IsNotExist(err) { // an empty one
-		return fault.New("dir_not_empty", s.dir, "the directory holds something already, and is left as it is").Because(err)
+	if err := os.Remove(s.dir); err != nil && !os.IsNotExist(err) { // removes only an empty directory
+		return fault.New("dir_not_empty", s.dir, "the directory is not empty, and was left unchanged").Because(err)
 	}
 	if err := os.Rename(s.tmp, s.dir); err != nil {
-		return fault.New("file", s.dir, "it cannot be put in place").Because(err)
+		return fault.New("file", s.dir, "cannot move the directory into place").Because(err)
 	}
 	s.placed = true
 	return durable.SyncDir(filepath.Dir(s.dir))
 }
 
-// drop removes what was not placed.
+// drop removes the temporary directory unless it has been placed.
 func (s *staged) drop() {
 	if !s.placed {
 		os.RemoveAll(s.tmp)

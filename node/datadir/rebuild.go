@@ -24,31 +24,28 @@ import (
 	"github.com/milepost-log/milepost/verify"
 )
 
-// RebuildReport says what a rebuild made.
+// RebuildReport describes a rebuilt tree.
 type RebuildReport struct {
 	Origin  string `json:"origin"`
-	Entries uint64 `json:"ledger_entries"` // the newest that was taken
+	Entries uint64 `json:"ledger_entries"` // last ledger entry applied
 	Size    uint64 `json:"tree_size"`
 	Root    string `json:"root"`
-	Heads   int    `json:"heads"` // kept heads whose roots it gave again
+	Heads   int    `json:"heads"` // stored checkpoints that the tree matches
 	Aside   string `json:"set_aside,omitempty"`
 }
 
-// rebuildFile is where the new tree grows; asideFile is where the former one
-// goes.
+// The new tree is built in rebuildFile, and the previous tree is renamed to asideFile.
 const (
 	rebuildFile = "tree.db.new"
 	asideFile   = "tree.db.old"
 )
 
-// Rebuild makes tree.db anew from raft.db, in a data directory that no node
-// is using: the same state machine takes the same entries, signatures and
-// all. It goes as far as the ledger is known to be final: what was applied
-// once, and what a kept head covers; a node that starts does the rest. The
-// new tree must give the root of every head that heads.db keeps. Until it is
-// whole the former one stays where it is; then that is set aside as
-// tree.db.old. Codes: data_dir, data_in_use, rebuild_differs, ledger_corrupt,
-// ledger_empty, heads_corrupt, disk_full.
+// Rebuild recreates a stopped node's tree.db by replaying raft.db with full verification. It replays the entries
+// known to be committed: those applied before or covered by a stored checkpoint. The node applies the rest when it
+// starts.
+//
+// The new tree must match every checkpoint in heads.db. Only then is the previous tree renamed to tree.db.old.
+// Codes: data_dir, data_in_use, rebuild_differs, ledger_corrupt, ledger_empty, heads_corrupt, disk_full.
 func Rebuild(ctx context.Context, dir string, progress func(done, total uint64)) (rep *RebuildReport, err error) {
 	if err := hasLedger(dir); err != nil {
 		return nil, err
@@ -60,15 +57,15 @@ func Rebuild(ctx context.Context, dir string, progress func(done, total uint64))
 	err = store.CheckPages(filepath.Join(dir, LedgerFile))
 	release()
 	if err != nil {
-		return nil, fault.New("ledger_corrupt", dir, "raft.db is damaged").Because(err).WithHint(damageHint(LedgerFile))
+		return nil, fault.New("ledger_corrupt", dir, "raft.db is corrupt").Because(err).WithHint(damageHint(LedgerFile))
 	}
-	// Open for writing, though nothing is written: it keeps everyone else out.
+	// Open for writing only to obtain the exclusive lock.
 	ledger, err := store.Open(filepath.Join(dir, LedgerFile), store.Config{})
 	if err != nil {
 		return nil, err
 	}
 	defer ledger.Close()
-	newest, origin, err := keptHeads(dir, func(uint64, [32]byte) error { return nil })
+	newest, origin, err := eachStoredHead(dir, func(uint64, [32]byte) error { return nil })
 	if err != nil {
 		return nil, err
 	}
@@ -86,8 +83,8 @@ func Rebuild(ctx context.Context, dir string, progress func(done, total uint64))
 		}
 	}
 	path := filepath.Join(dir, rebuildFile)
-	if err := os.Remove(path); err != nil && !os.IsNotExist(err) { // of one that was broken off
-		return nil, fault.New("file", path, "it cannot be removed").Because(err)
+	if err := os.Remove(path); err != nil && !os.IsNotExist(err) { // left by an interrupted rebuild
+		return nil, fault.New("file", path, "cannot remove the file").Because(err)
 	}
 	defer func() {
 		if err != nil {
@@ -100,7 +97,7 @@ func Rebuild(ctx context.Context, dir string, progress func(done, total uint64))
 	}
 	rep, err = rebuild(ctx, tree, ledger, max(ledger.Floor(), appliedOf(dir, ledger)), newest, progress)
 	if err == nil {
-		err = rep.fits(tree, dir, newest)
+		err = rep.matchCheckpoints(tree, dir, newest)
 	}
 	if cerr := tree.Close(); err == nil && cerr != nil {
 		err = fmt.Errorf("close the new tree: %w", cerr)
@@ -112,9 +109,8 @@ func Rebuild(ctx context.Context, dir string, progress func(done, total uint64))
 	return rep, rep.place(dir)
 }
 
-// originsOf reads the origins off a ledger: that of its first record, a
-// genesis that must hash to it, and those of each genesis that goes on from
-// the one before.
+// originsOf returns the origins in a ledger: first the one that its initial genesis hashes to, then one for each
+// successor's genesis.
 func originsOf(ledger *store.Store) (origins []string, err error) {
 	last, err := ledger.LastIndex()
 	if err != nil {
@@ -123,7 +119,7 @@ func originsOf(ledger *store.Store) (origins []string, err error) {
 	for i := uint64(1); i <= last; i++ {
 		e, err := ledger.Entry(i)
 		if err != nil && origins != nil {
-			break // for whoever reads it to tell
+			break // the replay reports this error
 		}
 		if err != nil {
 			return nil, fmt.Errorf("ledger entry %d cannot be read: %w", i, err)
@@ -152,16 +148,15 @@ func originsOf(ledger *store.Store) (origins []string, err error) {
 		}
 	}
 	if origins == nil {
-		return nil, fault.New("ledger_empty", "", "the ledger holds no record").WithHint("the node has nothing yet: start it")
+		return nil, fault.New("ledger_empty", "", "the ledger holds no record").WithHint("start the node; it has no data yet")
 	}
 	return origins, nil
 }
 
-// keptHeads hands fn the size and root of each head that a node has put its
-// name to, and of the published one. There is one for nearly every batch of the
-// log's life: too many to hold. It returns the largest size, and the origin of
-// the published head, "" if there is none.
-func keptHeads(dir string, fn func(size uint64, root [32]byte) error) (newest uint64, origin string, err error) {
+// eachStoredHead calls fn with the size and root of the published checkpoint and of each one that the node cosigned.
+// There are too many to return in a slice. It returns the largest size and the published checkpoint's origin, if
+// any.
+func eachStoredHead(dir string, fn func(size uint64, root [32]byte) error) (newest uint64, origin string, err error) {
 	path := filepath.Join(dir, heads.File)
 	if _, err := os.Stat(path); os.IsNotExist(err) {
 		return 0, "", nil
@@ -184,7 +179,7 @@ func keptHeads(dir string, fn func(size uint64, root [32]byte) error) (newest ui
 	err = db.View(func(tx *bolt.Tx) error {
 		b := tx.Bucket(heads.CosignedBucket)
 		if b == nil {
-			return heads.HeadsCorrupt(errors.New("it holds no heads"))
+			return heads.HeadsCorrupt(errors.New("the file contains no checkpoints"))
 		}
 		if same := b.Get(binary.BigEndian.AppendUint64(nil, published.Size)); newest > 0 && !bytes.HasPrefix(same, published.Root[:]) {
 			if err := fn(published.Size, published.Root); err != nil {
@@ -203,7 +198,7 @@ func keptHeads(dir string, fn func(size uint64, root [32]byte) error) (newest ui
 	return newest, published.Origin, err
 }
 
-// oldTree opens the former tree; nil if that can't be read.
+// oldTree opens the previous tree, or returns nil if it is unreadable.
 func oldTree(dir string) *log.Log {
 	path := filepath.Join(dir, TreeFile)
 	if store.CheckPages(path) != nil {
@@ -216,7 +211,7 @@ func oldTree(dir string) *log.Log {
 	return old
 }
 
-// appliedOf is what the former tree had taken, if that can still be told.
+// appliedOf returns the last ledger entry that the previous tree applied, or 0 if unknown.
 func appliedOf(dir string, ledger *store.Store) uint64 {
 	old := oldTree(dir)
 	if old == nil {
@@ -225,13 +220,12 @@ func appliedOf(dir string, ledger *store.Store) uint64 {
 	defer old.Close()
 	index, term := old.Applied()
 	if e, err := ledger.Entry(index); err != nil || e.Term != term {
-		return 0 // what it says is part of the damage
+		return 0 // the stored position is itself corrupt
 	}
 	return index
 }
 
-// rebuild replays the ledger up to an entry, and on until a tree size is
-// reached.
+// rebuild replays the ledger up to the entry end, then continues until the tree has the size newest.
 func rebuild(ctx context.Context, tree *log.Log, ledger *store.Store, end, newest uint64, progress func(done, total uint64)) (*RebuildReport, error) {
 	st, err := fsm.Open(tree, tree.Origin())
 	if err != nil {
@@ -263,7 +257,7 @@ func rebuild(ctx context.Context, tree *log.Log, ledger *store.Store, end, newes
 	if err := Replay(ledger, 1, min(end, last), take); err != nil {
 		return nil, err
 	}
-	// Entry by entry past the end: not one more than is needed is final.
+	// Apply one entry at a time, because entries beyond the checkpoint may not be committed.
 	for i := end + 1; i <= last && !reached(); i++ {
 		if err := Replay(ledger, i, i, take); err != nil {
 			return nil, err
@@ -272,8 +266,7 @@ func rebuild(ctx context.Context, tree *log.Log, ledger *store.Store, end, newes
 	return rep, ctx.Err()
 }
 
-// Replay hands on, in chunks, the entries of a ledger from one index up to
-// another that the state machine takes; the others hold nothing for it.
+// Replay passes a range of ledger entries to take in chunks, skipping those that the state machine ignores.
 func Replay(ledger *store.Store, from, to uint64, take func(chunk []*raft.Log) error) error {
 	var chunk []*raft.Log
 	for i := from; i <= to; i++ {
@@ -294,38 +287,37 @@ func Replay(ledger *store.Store, from, to uint64, take func(chunk []*raft.Log) e
 	return nil
 }
 
-// fits holds the new tree against the kept heads.
-func (rep *RebuildReport) fits(tree *log.Log, dir string, newest uint64) error {
+// matchCheckpoints compares the new tree with the stored checkpoints.
+func (rep *RebuildReport) matchCheckpoints(tree *log.Log, dir string, newest uint64) error {
 	differs := func(what string) error {
 		return fault.New("rebuild_differs", "", what).
-			WithHint("raft.db is not what this node cosigned from: leave everything as it is, run `milepost audit`, and replace the node")
+			WithHint("raft.db differs from the ledger that this node cosigned: change nothing, run `milepost audit`, and replace the node")
 	}
 	v := tree.View()
 	if v == nil {
 		if newest > 0 {
-			return differs(fmt.Sprintf("the ledger gives no tree, and a kept head covers %d leaves", newest))
+			return differs(fmt.Sprintf("the ledger gives no tree, but a stored checkpoint covers %d leaves", newest))
 		}
 		return nil
 	}
 	defer v.Release()
 	rep.Size, rep.Root = v.Size, verify.Hex(v.Root)
 	if newest > v.Size {
-		return differs(fmt.Sprintf("the ledger gives %d leaves, and a kept head covers %d", v.Size, newest))
+		return differs(fmt.Sprintf("the ledger gives %d leaves, but a stored checkpoint covers %d", v.Size, newest))
 	}
-	_, _, err := keptHeads(dir, func(size uint64, want [32]byte) error {
+	_, _, err := eachStoredHead(dir, func(size uint64, want [32]byte) error {
 		rep.Heads++
 		root, err := v.RootAt(size)
 		if err == nil && root != want {
-			err = differs(fmt.Sprintf("the ledger gives the root %s at size %d, the kept head has %s", verify.Hex(root), size, verify.Hex(want)))
+			err = differs(fmt.Sprintf("the ledger gives the root %s at size %d, but the stored checkpoint has %s", verify.Hex(root), size, verify.Hex(want)))
 		}
 		return err
 	})
 	return err
 }
 
-// place sets the former tree aside and puts the new one in its place. A crash
-// between the two leaves no tree.db: the node then makes one itself, or a
-// second rebuild does.
+// place renames the previous tree and then the new one. A crash in between leaves no tree.db, which the node or
+// another rebuild recreates.
 func (rep *RebuildReport) place(dir string) error {
 	path := filepath.Join(dir, TreeFile)
 	aside := filepath.Join(dir, asideFile)
@@ -333,7 +325,7 @@ func (rep *RebuildReport) place(dir string) error {
 	case err == nil:
 		rep.Aside = aside
 	case !os.IsNotExist(err):
-		return fmt.Errorf("set the former tree aside: %w", err)
+		return fmt.Errorf("rename the previous tree: %w", err)
 	}
 	if err := os.Rename(filepath.Join(dir, rebuildFile), path); err != nil {
 		return fmt.Errorf("put the new tree in place: %w", err)

@@ -21,20 +21,20 @@ import (
 	"github.com/milepost-log/milepost/verify"
 )
 
-// recoveredFile marks a data directory that another log went on from.
+// recoveredFile marks a data directory from which a successor log was created.
 const recoveredFile = "successor.json"
 
-// RecoverOptions say which node goes on from what.
+// RecoverOptions specifies the source and destination of a recovery.
 type RecoverOptions struct {
-	Cluster  *cluster.Cluster // of the log that goes on; its founding file is the signed genesis
-	ID       string           // of the node: the seed that the genesis names
-	From     string           // data directory of the survivor, stopped
+	Cluster  *cluster.Cluster // the successor's cluster, with its signed genesis file
+	ID       string           // the seed node named in the genesis
+	From     string           // data directory of the stopped surviving node
 	Now      time.Time
 	Progress func(done, total uint64) // may be nil
 	Keys     DocumentKeys             // for the survivor's documents
 }
 
-// RecoverReport says what a recovered log begins with.
+// RecoverReport describes the initial state of a successor log.
 type RecoverReport struct {
 	Origin      string `json:"origin"`
 	Predecessor string `json:"predecessor"`
@@ -45,16 +45,13 @@ type RecoverReport struct {
 	Documents *DocumentReport `json:"documents,omitempty"` // nil if the survivor has none
 }
 
-// Recover makes the data directory of the node that a log begins with which
-// goes on from another one. Its ledger is: Raft's first configuration, in
-// which this node alone votes; the entries of the survivor's ledger that made
-// the leaves of the predecessor, as they are; the genesis. The same state
-// machine takes them, signatures and all, and must give the root that the
-// governors have signed. Other nodes fetch that ledger from this one.
+// Recover creates the data directory for the seed node of a successor log. The new ledger has a Raft configuration
+// with the seed as the only voter, then the survivor's record entries, then the new genesis. Replaying it with full
+// verification must produce the root that the governors signed. The survivor's documents and pending reads are
+// carried over. The other nodes replicate from the seed.
 //
-// The survivor's directory stays as it is, but for a mark that no other log
-// goes on from it and no node runs on it. Codes: not_seed, predecessor,
-// recovered, data_in_use, dir_not_empty, disk_full, and those of a ledger.
+// The survivor's directory only gains a marker, which prevents running a node on it or creating a second successor.
+// Codes: not_seed, predecessor, recovered, data_in_use, dir_not_empty, disk_full, and ledger errors.
 func Recover(ctx context.Context, opt RecoverOptions) (*RecoverReport, error) {
 	if _, err := opt.Cluster.Node(opt.ID); err != nil {
 		return nil, err
@@ -65,11 +62,11 @@ func Recover(ctx context.Context, opt RecoverOptions) (*RecoverReport, error) {
 	}
 	p := verify.PredecessorOf(founding.Genesis)
 	if p == nil {
-		return nil, fault.New("predecessor", opt.Cluster.FoundingPath(), "this founding goes on from no other log")
+		return nil, fault.New("predecessor", opt.Cluster.FoundingPath(), "the genesis names no predecessor log")
 	}
 	if seed := founding.Genesis.Body.Get("seed").Str; seed != opt.ID {
-		return nil, fault.New("not_seed", "node "+opt.ID, "the governors have signed that the log begins on node "+seed+", and on no other").
-			WithHint("start this node as it is: milepost node run --node " + opt.ID + "; it fetches everything from there")
+		return nil, fault.New("not_seed", "node "+opt.ID, "the signed genesis specifies that the log begins on node "+seed+" only").
+			WithHint("start this node without data: milepost node run --node " + opt.ID + "; it replicates from the seed")
 	}
 	if err := RefuseRecovered(opt.From, founding.Origin); err != nil {
 		return nil, err
@@ -90,8 +87,7 @@ func Recover(ctx context.Context, opt RecoverOptions) (*RecoverReport, error) {
 	if err := copyPendingReads(opt.From, s.tmp); err != nil {
 		return nil, err
 	}
-	// From here on no other log may begin with these leaves. A crash before
-	// the directory is in place leaves a mark that lets this log begin again.
+	// The marker prevents a second successor. After a crash at this point, the same recovery can be repeated.
 	if err := markRecovered(opt.From, founding.Origin, p); err != nil {
 		return nil, err
 	}
@@ -117,11 +113,11 @@ type recovery struct {
 	opt      *RecoverOptions
 	founding *cluster.Founding
 	p        *verify.Predecessor
-	dir      string // where it grows
+	dir      string // staging directory
 	ledger   *store.Store
-	last     uint64 // newest entry of it
+	last     uint64 // last entry of the new ledger
 	chunk    []*raft.Log
-	bytes    int // of chunk
+	bytes    int // size of chunk
 }
 
 func (r *recovery) run(ctx context.Context) (rep *RecoverReport, err error) {
@@ -135,14 +131,14 @@ func (r *recovery) run(ctx context.Context) (rep *RecoverReport, err error) {
 	return r.replay(ctx)
 }
 
-// copy takes over what made the leaves of the predecessor.
+// copy copies the ledger entries that produced the predecessor's leaves.
 func (r *recovery) copy(from *store.Store, view *log.View) error {
 	differs := func(what string) error {
 		return fault.New("predecessor", r.opt.From, what).
-			WithHint("the governors have signed what was there when the genesis was drafted: take that node's data, or have another genesis signed")
+			WithHint("use the data from which the genesis was drafted, or have the governors sign a new genesis")
 	}
 	if view.Seal.Origin != r.p.Origin || view.Size != r.p.Size || verify.Hex(view.Root) != r.p.Root {
-		return differs(fmt.Sprintf("it holds %s at size %d with root %s, the genesis goes on from %s at size %d with root %s",
+		return differs(fmt.Sprintf("the directory has %s at size %d with root %s, but the genesis continues %s at size %d with root %s",
 			view.Seal.Origin, view.Size, verify.Hex(view.Root), r.p.Origin, r.p.Size, r.p.Root))
 	}
 	end, _, _, err := view.Place(view.Size - 1)
@@ -155,7 +151,7 @@ func (r *recovery) copy(from *store.Store, view *log.View) error {
 			return fmt.Errorf("ledger entry %d of the survivor: %w", i, err)
 		}
 		if e.Type != raft.LogCommand {
-			continue // Raft's own, of nodes that are no more
+			continue // Raft's internal entries concern the old nodes
 		}
 		if err := r.store(e.Data); err != nil {
 			return err
@@ -180,10 +176,10 @@ func (r *recovery) flush() error {
 	return err
 }
 
-// recoverChunk is how many bytes of the ledger are written at once.
+// recoverChunk is the number of ledger bytes written per transaction.
 const recoverChunk = 4 << 20
 
-// begin makes the new ledger, as Raft would.
+// begin bootstraps the new ledger.
 func (r *recovery) begin() (err error) {
 	if r.ledger, err = store.Open(filepath.Join(r.dir, LedgerFile), store.Config{}); err != nil {
 		return err
@@ -193,8 +189,7 @@ func (r *recovery) begin() (err error) {
 		id := g.Get("id").Str
 		s := raft.Server{Suffrage: raft.Nonvoter, ID: raft.ServerID(id), Address: raft.ServerAddress(g.Get("address").Str)}
 		if id == r.opt.ID {
-			// Alone: the others have nothing yet, and could elect one of
-			// themselves that lacks the leaves of the predecessor.
+			// Only the seed votes. Otherwise the empty nodes could elect a leader without the predecessor's leaves.
 			s.Suffrage = raft.Voter
 		}
 		if n, err := r.opt.Cluster.Node(id); err == nil {
@@ -207,13 +202,13 @@ func (r *recovery) begin() (err error) {
 	_, transport := raft.NewInmemTransport("")
 	none := store.Snapshots{Applied: func() (a store.Applied, err error) { return a, nil }}
 	if err := raft.BootstrapCluster(cfg, r.ledger, r.ledger, none, transport, c); err != nil {
-		return fmt.Errorf("begin the ledger: %w", err)
+		return fmt.Errorf("bootstrap the ledger: %w", err)
 	}
 	r.last = 1
 	return nil
 }
 
-// replay makes the tree of the new ledger, adds the genesis, and takes that.
+// replay builds the tree from the new ledger, then appends and applies the genesis.
 func (r *recovery) replay(ctx context.Context) (rep *RecoverReport, err error) {
 	tree, err := log.Open(filepath.Join(r.dir, TreeFile), log.Config{Origin: r.founding.Origin, Ledger: fsm.LedgerNotes{Store: r.ledger}})
 	if err != nil {
@@ -228,7 +223,7 @@ func (r *recovery) replay(ctx context.Context) (rep *RecoverReport, err error) {
 	if err != nil {
 		return nil, err
 	}
-	var refused error // why the record taken last was refused
+	var refused error // the latest refusal
 	st.Skipped = func(_ uint64, _ int, err error) { refused = err }
 	end := r.last
 	take := func(chunk []*raft.Log) error {
@@ -243,7 +238,7 @@ func (r *recovery) replay(ctx context.Context) (rep *RecoverReport, err error) {
 	if err := Replay(r.ledger, 1, end, take); err != nil {
 		return nil, err
 	}
-	// The ledger then knows of itself that all up to here is final.
+	// Record in the ledger that these entries are committed.
 	r.ledger.NoteApplied(end)
 	genesis := &fsm.Batch{Time: r.opt.Now.UnixMilli(), Notes: [][]byte{r.founding.Genesis.Note}}
 	if err := errors.Join(r.store(genesis.Encode()), r.flush()); err != nil {
@@ -254,7 +249,7 @@ func (r *recovery) replay(ctx context.Context) (rep *RecoverReport, err error) {
 		return nil, err
 	}
 	if !st.Auth.Arrived() {
-		return nil, fmt.Errorf("the genesis cannot stand after these leaves: %w", refused)
+		return nil, fmt.Errorf("the genesis is not valid after the predecessor's records: %w", refused)
 	}
 	h, err := heads.Open(r.dir)
 	if err != nil {
@@ -266,8 +261,8 @@ func (r *recovery) replay(ctx context.Context) (rep *RecoverReport, err error) {
 	return &RecoverReport{Origin: r.founding.Origin, Predecessor: r.p.Origin, Size: r.p.Size, Entries: r.last, Root: verify.Hex(view.Root)}, nil
 }
 
-// marked is the content of recoveredFile.
-type marked struct {
+// successorMarker is the content of recoveredFile.
+type successorMarker struct {
 	Successor string `json:"successor"`
 	Size      uint64 `json:"size"`
 }
@@ -275,9 +270,9 @@ type marked struct {
 func markRecovered(dir, origin string, p *verify.Predecessor) error {
 	path := filepath.Join(dir, recoveredFile)
 	if _, err := os.Stat(path); err == nil {
-		return nil // of an attempt that was broken off; it names this origin
+		return nil // left by an interrupted attempt with the same origin
 	}
-	data, err := json.Marshal(marked{origin, p.Size})
+	data, err := json.Marshal(successorMarker{origin, p.Size})
 	if err == nil {
 		err = durable.WriteFile(path, append(data, '\n'), 0o600)
 	}
@@ -287,23 +282,22 @@ func markRecovered(dir, origin string, p *verify.Predecessor) error {
 	return nil
 }
 
-// RefuseRecovered refuses a data directory that another log than that of
-// origin has gone on from.
+// RefuseRecovered fails if the directory was recovered into a log other than origin.
 func RefuseRecovered(dir, origin string) error {
 	data, err := os.ReadFile(filepath.Join(dir, recoveredFile))
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil
 	}
-	var m marked
+	var m successorMarker
 	if err == nil {
 		err = json.Unmarshal(data, &m)
 	}
 	if err != nil {
-		return fault.New("file", filepath.Join(dir, recoveredFile), "it cannot be read").Because(err)
+		return fault.New("file", filepath.Join(dir, recoveredFile), "cannot read the recovery marker").Because(err)
 	}
 	if m.Successor == origin {
 		return nil
 	}
-	return fault.New("recovered", dir, fmt.Sprintf("the log of this directory was recovered at size %d; it goes on in %s", m.Size, m.Successor)).
-		WithHint("keep the directory as a copy; a node of the new log begins with an empty one, under a new id")
+	return fault.New("recovered", dir, fmt.Sprintf("the log in this directory was recovered at size %d and continues as %s", m.Size, m.Successor)).
+		WithHint("keep the directory as an archive; a node of the new log needs an empty directory and a new ID")
 }

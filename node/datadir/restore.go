@@ -24,30 +24,27 @@ import (
 	"github.com/milepost-log/milepost/verify"
 )
 
-// RestoreOptions say which node begins with which backup.
+// RestoreOptions specifies a backup and the node to initialise from it.
 type RestoreOptions struct {
 	Cluster  *cluster.Cluster
-	ID       string // of the node: one that has never run
-	Backup   string // directory
+	ID       string // a node that has never run
+	Backup   string // backup directory
 	Policy   *verify.Policy
 	Now      time.Time
 	Progress func(doing string, done, total uint64) // may be nil
 
 	Keys DocumentKeys // for the backup's documents, if it has any
 
-	Wrap func(io.Writer) io.Writer // tests: a disk that fills up
+	Wrap func(io.Writer) io.Writer // lets tests simulate a full disk
 }
 
-// Restore begins a new node's data directory from any node's backup. The
-// files are copied and held against the manifest; then the copy, not the
-// backup, is checked (Check) and replayed (Audit), and only then put in place.
+// Restore creates a new node's data directory from any node's backup. It copies the files, compares them with the
+// manifest, and runs Check and Audit on the copy before moving it into place. Documents in the backup are
+// re-encrypted for the new node.
 //
-// What belongs to the other node stays behind: its vote, its memory of what
-// it cosigned, and what its ledger held beyond what was applied. A node never
-// comes back under its old id: since the backup it may have voted and
-// cosigned, and nobody here can know. Codes: restore_same_node,
-// restore_other_log, restore_wrong, backup_missing, backup_damaged,
-// backup_version, dir_not_empty, disk_full.
+// The source node's vote, cosignatures and unapplied ledger entries are dropped. A node cannot be restored under its
+// old ID, because it may have voted or cosigned since the backup. Codes: restore_same_node, restore_other_log,
+// restore_wrong, backup_missing, backup_damaged, backup_version, dir_not_empty, disk_full.
 func Restore(ctx context.Context, opt RestoreOptions) (*AuditReport, error) {
 	if _, err := opt.Cluster.Node(opt.ID); err != nil {
 		return nil, err
@@ -61,20 +58,20 @@ func Restore(ctx context.Context, opt RestoreOptions) (*AuditReport, error) {
 		return nil, err
 	}
 	if m.Origin != founding.Origin {
-		return nil, fault.New("restore_other_log", opt.Backup, "the backup is of the log "+m.Origin).
-			WithHint("the founding file here is of " + founding.Origin)
+		return nil, fault.New("restore_other_log", opt.Backup, "the backup belongs to the log "+m.Origin).
+			WithHint("this cluster's genesis file belongs to " + founding.Origin)
 	}
 	head, err := m.head()
 	if err != nil {
 		return nil, err
 	}
-	if err := mayBegin(opt.ID, m, head, founding); err != nil {
+	if err := requireUnusedID(opt.ID, m, head, founding); err != nil {
 		return nil, err
 	}
 	if begun, err := opt.Cluster.Begun(opt.ID, founding.Origin); err != nil {
 		return nil, err
 	} else if begun {
-		return nil, sameNode(opt.ID, "it has run before, and may have voted and cosigned: "+opt.Cluster.BegunPath(opt.ID)+" says so")
+		return nil, sameNode(opt.ID, "the node has run before and may have voted or cosigned, as "+opt.Cluster.BegunPath(opt.ID)+" shows")
 	}
 	s, err := stage(opt.Cluster.DataPath(opt.ID))
 	if err != nil {
@@ -104,23 +101,22 @@ func Restore(ctx context.Context, opt RestoreOptions) (*AuditReport, error) {
 
 func sameNode(id, why string) error {
 	return fault.New("restore_same_node", "node "+id, why).
-		WithHint("a node that is lost comes back under a new id with new keys, which the governors register; to move one, stop it and move its data directory and keys: docs/operations.md")
+		WithHint("the governors must register a lost node again with a new ID and new keys; to move a node, stop it and move its data directory and keys: docs/operations.md")
 }
 
-// mayBegin refuses an id that may have voted or cosigned before, as far as
-// the manifest and the founding tell.
-func mayBegin(id string, m *Manifest, head *certs.Note, founding *cluster.Founding) error {
+// requireUnusedID rejects an ID that, according to the manifest or the genesis, may have voted or cosigned.
+func requireUnusedID(id string, m *Manifest, head *certs.Note, founding *cluster.Founding) error {
 	if id == m.Node {
-		return sameNode(id, "the backup is its own: since then it may have voted and cosigned, and would do so again, otherwise")
+		return sameNode(id, "this is the node's own backup, so it could contradict votes and cosignatures made since")
 	}
 	for _, g := range founding.Genesis.Body.Get("nodes").List {
 		if g.Get("id").Str == id {
-			return sameNode(id, "it is a node of the founding, and may have voted and cosigned")
+			return sameNode(id, "the node is listed in the genesis and may have voted or cosigned")
 		}
 	}
 	for _, sig := range head.Sigs {
 		if sig.Name == record.NodeName(m.Origin, id) {
-			return sameNode(id, "it has cosigned the backup's tree head: it has run before")
+			return sameNode(id, "the node has run before: it cosigned the backup's checkpoint")
 		}
 	}
 	return nil
@@ -132,22 +128,22 @@ func (opt *RestoreOptions) say(doing string, done, total uint64) {
 	}
 }
 
-// copy copies one file and holds what was written against the manifest.
+// copy copies one file and compares the result with the manifest.
 func (opt *RestoreOptions) copy(f ManifestFile, to string) error {
 	opt.say("copying "+f.Name, 0, 1)
 	path := filepath.Join(opt.Backup, f.Name)
 	in, err := os.Open(path)
 	if err != nil {
-		return backupDamaged(path, "it cannot be read").Because(errors.Unwrap(err))
+		return backupDamaged(path, "cannot read the file").Because(errors.Unwrap(err))
 	}
 	defer in.Close()
-	// One byte more than there should be is enough to see that it is too long.
+	// One extra byte is enough to detect an oversized file.
 	size, sum, err := hashedFile(filepath.Join(to, f.Name), io.LimitReader(in, f.Size+1), opt.Wrap)
 	if err != nil {
 		return err
 	}
 	if size != f.Size || sum != f.SHA256 {
-		return backupDamaged(path, "its bytes are not those that the manifest names")
+		return backupDamaged(path, "the file does not match the manifest")
 	}
 	return nil
 }
@@ -156,7 +152,7 @@ func (opt *RestoreOptions) copy(f ManifestFile, to string) error {
 func (opt *RestoreOptions) verify(ctx context.Context, dir string, m *Manifest) (*AuditReport, error) {
 	wrong := func(what string) error {
 		return fault.New("restore_wrong", opt.Backup, what).
-			WithHint("this backup is not what the log says, though it is what was written: take one of another node, and have this node looked into")
+			WithHint("the backup is intact, but its data is invalid: use another node's backup, and investigate the node that made this one")
 	}
 	check, err := Check(ctx, dir, CheckOptions{Node: m.Node, Progress: func(done, total uint64) { opt.say("checking", done, total) }})
 	if err != nil {
@@ -176,14 +172,14 @@ func (opt *RestoreOptions) verify(ctx context.Context, dir string, m *Manifest) 
 	case len(rep.Wrong) > 0:
 		return nil, wrong(strings.Join(rep.Wrong, "; "))
 	case !rep.Quorum:
-		return nil, wrong("its tree head is not cosigned by the quorum")
+		return nil, wrong("the backup's checkpoint is not cosigned by a quorum")
 	case rep.Origin != m.Origin || rep.Size != m.TreeSize || rep.Root != m.Root:
-		return nil, wrong(fmt.Sprintf("the ledger gives size %d and root %s, the manifest says %d and %s", rep.Size, rep.Root, m.TreeSize, m.Root))
+		return nil, wrong(fmt.Sprintf("the ledger gives size %d and root %s, but the manifest specifies %d and %s", rep.Size, rep.Root, m.TreeSize, m.Root))
 	}
 	return rep, nil
 }
 
-// disown takes away from the copy what was the other node's own.
+// disown removes the source node's own state from the copy.
 func (opt *RestoreOptions) disown(dir string, m *Manifest) error {
 	ledger, err := store.Open(filepath.Join(dir, LedgerFile), store.Config{})
 	if err != nil {
@@ -203,7 +199,7 @@ func (opt *RestoreOptions) disownLedger(dir string, ledger *store.Store, m *Mani
 	}
 	defer tree.Close()
 	if index, term := tree.Applied(); index != m.Applied || term != m.AppliedTerm {
-		return backupDamaged(TreeFile, fmt.Sprintf("it has taken entry %d of term %d, its manifest says %d of %d", index, term, m.Applied, m.AppliedTerm))
+		return backupDamaged(TreeFile, fmt.Sprintf("the tree has applied entry %d of term %d, but the manifest specifies entry %d of term %d", index, term, m.Applied, m.AppliedTerm))
 	}
 	at, err := fsm.AppliedState(tree)
 	if err != nil {
@@ -211,7 +207,7 @@ func (opt *RestoreOptions) disownLedger(dir string, ledger *store.Store, m *Mani
 	}
 	for _, server := range at.Configuration.Servers {
 		if string(server.ID) == opt.ID && server.Suffrage == raft.Voter {
-			return sameNode(opt.ID, "it is a voter of the cluster already, and may have voted")
+			return sameNode(opt.ID, "the node is already a voter and may have voted")
 		}
 	}
 	st, err := fsm.Open(tree, m.Origin)
@@ -219,22 +215,21 @@ func (opt *RestoreOptions) disownLedger(dir string, ledger *store.Store, m *Mani
 		return err
 	}
 	if g := st.Auth.Governance; g != nil && g.Gone(opt.ID) {
-		return fault.New("node_removed", "", "governance has removed this node").WithHint("ids are never used again: register a new one")
+		return fault.New("node_removed", "", "governance has removed this node").WithHint("node IDs cannot be reused; register a new one")
 	}
 	return ledger.Disown(m.Applied)
 }
 
-// newHeads puts a heads.db in place of the copied one that has what the
-// cluster decided, the published head and the bridges, and nothing of what
-// the other node cosigned.
+// newHeads replaces heads.db with a copy that has only the published checkpoint and the bridges, without the source
+// node's cosignatures.
 func newHeads(dir string) (err error) {
 	path := filepath.Join(dir, heads.File)
 	if err := os.Rename(path, path+".from"); err != nil {
-		return fmt.Errorf("set the other node's heads aside: %w", err)
+		return fmt.Errorf("rename the source node's heads.db: %w", err)
 	}
 	from, err := bolt.Open(path+".from", 0o400, &bolt.Options{ReadOnly: true, Timeout: time.Second})
 	if err != nil {
-		return fmt.Errorf("read the other node's heads: %w", err)
+		return fmt.Errorf("read the source node's heads.db: %w", err)
 	}
 	h, err := heads.Open(dir)
 	if err != nil {
@@ -252,10 +247,10 @@ func newHeads(dir string) (err error) {
 	})
 	h.Close()
 	if err := errors.Join(err, from.Close()); err != nil {
-		return fmt.Errorf("begin heads.db: %w", store.WriteError(err))
+		return fmt.Errorf("create heads.db: %w", store.WriteError(err))
 	}
 	if err := os.Remove(path + ".from"); err != nil {
-		return fmt.Errorf("drop the other node's heads: %w", err)
+		return fmt.Errorf("delete the source node's heads.db: %w", err)
 	}
 	return nil
 }

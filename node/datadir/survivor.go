@@ -20,18 +20,17 @@ import (
 	"github.com/milepost-log/milepost/verify"
 )
 
-// Survivor is what is left of a log on one node: what another log can go on
-// from.
+// Survivor describes one node's copy of a log, from which a successor log can be created.
 type Survivor struct {
 	Origin    string
-	Size      uint64 // of its tree, which ends with a seal
+	Size      uint64 // tree size; the last leaf is a seal
 	Root      [32]byte
-	SealTime  int64  // ms
-	Published uint64 // size of the newest head with a quorum that the node has known
-	Beyond    int    // records in its ledger that it never knew to be final
+	SealTime  int64  // ms since 1970 UTC
+	Published uint64 // size of the node's published checkpoint
+	Beyond    int    // ledger records not known to be committed
 
 	governance []placedRecord
-	rules      jcs.Value // in force
+	rules      jcs.Value // the current rules
 	auth       *verify.Authority
 }
 
@@ -40,9 +39,8 @@ type placedRecord struct {
 	at verify.Place
 }
 
-// ReadSurvivor audits the data directory of a node that is stopped, all of it
-// (Audit), and reads what a log that goes on from it needs to know. Codes:
-// recover_wrong, recovered, and those of Audit.
+// ReadSurvivor audits a stopped node's data directory and loads the state needed to create a successor. Codes:
+// recover_wrong, recovered, and any from Audit.
 func ReadSurvivor(ctx context.Context, dir string, now time.Time, progress func(done, total uint64)) (*Survivor, error) {
 	if err := RefuseRecovered(dir, ""); err != nil {
 		return nil, err
@@ -52,8 +50,8 @@ func ReadSurvivor(ctx context.Context, dir string, now time.Time, progress func(
 		return nil, err
 	}
 	if len(rep.Wrong) > 0 {
-		return nil, fault.New("recover_wrong", dir, "an audit finds it wrong: "+strings.Join(rep.Wrong, "; ")).
-			WithHint("begin with another node's data; if there is none, `milepost node check` and `milepost node rebuild` may make this one whole")
+		return nil, fault.New("recover_wrong", dir, "the data failed its audit: "+strings.Join(rep.Wrong, "; ")).
+			WithHint("use another node's data; if there is none, `milepost node check` and `milepost node rebuild` may repair this copy")
 	}
 	s := &Survivor{}
 	err = s.open(dir, func(ledger *store.Store, view *log.View) error { return s.read(dir, ledger, view) })
@@ -63,7 +61,7 @@ func ReadSurvivor(ctx context.Context, dir string, now time.Time, progress func(
 	return s, nil
 }
 
-// open opens a data directory for reading, and hands on its newest view.
+// open opens a data directory read-only and calls fn with its latest view.
 func (s *Survivor) open(dir string, fn func(*store.Store, *log.View) error) (err error) {
 	ledger, err := store.Open(filepath.Join(dir, LedgerFile), store.Config{ReadOnly: true})
 	if err != nil {
@@ -78,7 +76,7 @@ func (s *Survivor) open(dir string, fn func(*store.Store, *log.View) error) (err
 	s.Origin = tree.Origin()
 	view := tree.View()
 	if view == nil {
-		return fault.New("ledger_empty", dir, "the node has no record: there is nothing to go on from")
+		return fault.New("ledger_empty", dir, "the node has no records")
 	}
 	defer view.Release()
 	return fn(ledger, view)
@@ -87,10 +85,10 @@ func (s *Survivor) open(dir string, fn func(*store.Store, *log.View) error) (err
 func (s *Survivor) read(dir string, ledger *store.Store, view *log.View) error {
 	s.Size, s.Root, s.SealTime = view.Size, view.Root, view.Seal.Time
 	var err error
-	if s.Published, _, err = keptHeads(dir, func(uint64, [32]byte) error { return nil }); err != nil {
+	if s.Published, _, err = eachStoredHead(dir, func(uint64, [32]byte) error { return nil }); err != nil {
 		return err
 	}
-	s.Published = min(s.Published, s.Size) // no cosignature of a head beyond the tree has left
+	s.Published = min(s.Published, s.Size) // the node never released a cosignature beyond its tree
 	applied, _, err := view.Applied()
 	if err != nil {
 		return err
@@ -121,8 +119,7 @@ func (s *Survivor) read(dir string, ledger *store.Store, view *log.View) error {
 	return err
 }
 
-// replay is the authority of the governance history as a log of an origin
-// sees it, which may be one that goes on from it.
+// replay applies the governance history for a log with the given origin, which may be a successor's.
 func (s *Survivor) replay(origin string) (*verify.Authority, error) {
 	auth := verify.NewSuccessor(origin)
 	for _, r := range s.governance {
@@ -134,17 +131,16 @@ func (s *Survivor) replay(origin string) (*verify.Authority, error) {
 	return auth, nil
 }
 
-// Founding is FoundingWith of governors of the log alone.
+// Founding is FoundingWith without new governors or keys.
 func (s *Survivor) Founding(c *cluster.Cluster) (founding jcs.Value, origin string, err error) {
 	return s.FoundingWith(c, nil)
 }
 
-// FoundingWith fixes who governs the log that goes on, and so its origin: the
-// governors that the cluster file names, each with the key of its request or, if
-// it sent none, with the one that the log has of it.
+// FoundingWith determines the successor's governors, and therefore its origin. Each governor in the cluster file
+// uses the key from its request or, without a request, its existing key.
 func (s *Survivor) FoundingWith(c *cluster.Cluster, requests []*cluster.Request) (founding jcs.Value, origin string, err error) {
 	if next := s.auth.Governance.Closed; next != "" {
-		return founding, "", fault.New("log_closed", "", "this log is closed: it goes on in "+next+", and in no other")
+		return founding, "", fault.New("log_closed", "", "this log is closed and may continue as "+next+" only")
 	}
 	var governors []*cluster.Request
 	for _, g := range s.auth.Governance.Governors {
@@ -152,13 +148,13 @@ func (s *Survivor) FoundingWith(c *cluster.Cluster, requests []*cluster.Request)
 	}
 	for _, q := range requests {
 		if q.Kind == cluster.AskGovernor {
-			governors = append(governors, q) // the later one of a name counts
+			governors = append(governors, q) // a later entry for the same name takes precedence
 		}
 	}
 	founding, origin, err = cluster.NewFounding(c, governors)
 	if fault.Code(err) == "request_missing" {
-		return founding, "", fault.New("config", "governors.names", "not all of these govern the log").Because(err).
-			WithHint("its governors are " + strings.Join(s.governors(), ", ") + "; name those who can still sign. A new one sends a request: `milepost member request governor NAME`")
+		return founding, "", fault.New("config", "governors.names", "some of these names are not governors of the log").Because(err).
+			WithHint("the governors are " + strings.Join(s.governors(), ", ") + "; list those who can still sign. A new governor sends a request: `milepost member request governor NAME`")
 	}
 	return founding, origin, err
 }
@@ -170,9 +166,8 @@ func (s *Survivor) governors() (names []string) {
 	return names
 }
 
-// Genesis drafts the genesis that goes on from here, for all founders to sign
-// and as many other governors as the threshold still lacks. seed is the node
-// that begins with these leaves.
+// Genesis drafts the successor's genesis. All new governors must sign it, plus enough previous governors to reach
+// the previous threshold. seed is the node that starts with the survivor's data.
 func (s *Survivor) Genesis(c *cluster.Cluster, founding jcs.Value, seed string, requests []*cluster.Request, now time.Time) (*record.Proposal, error) {
 	if _, err := c.Node(seed); err != nil {
 		return nil, err
@@ -181,7 +176,7 @@ func (s *Survivor) Genesis(c *cluster.Cluster, founding jcs.Value, seed string, 
 	for _, v := range founding.Get("governors").List {
 		keys[v.Get("name").Str] = v.Get("key").Str
 	}
-	lacking := s.auth.Governance.Threshold // of governors of the log before
+	lacking := s.auth.Governance.Threshold // signatures still needed from previous governors
 	for _, old := range s.auth.Governance.Governors {
 		if keys[old.Name] == old.Key.VKey {
 			lacking--
@@ -201,7 +196,7 @@ func (s *Survivor) Genesis(c *cluster.Cluster, founding jcs.Value, seed string, 
 	return &record.Proposal{Records: []*record.Proposed{first}}, s.Check(first, now)
 }
 
-// extend completes the body of a genesis that goes on from here.
+// extend adds the predecessor's details to the body of the genesis.
 func (s *Survivor) extend(body jcs.Value) jcs.Value {
 	return body.With("feature_level", jcs.Number(s.auth.Governance.Level)).
 		With("predecessor", jcs.Make(jcs.Field{Name: "origin", Value: jcs.Text(s.Origin)},
@@ -210,13 +205,13 @@ func (s *Survivor) extend(body jcs.Value) jcs.Value {
 		With("rules", s.rules.With("version", jcs.Number(s.auth.Governance.Rules.Version+1)))
 }
 
-// Check decides whether a genesis goes on from here, as it would be when all
-// have signed. That what is signed fits the proposal has seen to.
+// Check reports whether a draft genesis would be a valid successor once fully signed. The proposal has already
+// verified the existing signatures.
 func (s *Survivor) Check(draft *record.Proposed, now time.Time) error {
 	r := draft.AsIfSigned()
 	p := verify.PredecessorOf(r)
 	if p == nil {
-		return fault.New("predecessor", "", "this genesis goes on from no other log")
+		return fault.New("predecessor", "", "the genesis names no predecessor log")
 	}
 	auth, err := s.replay(r.Origin)
 	if err != nil {

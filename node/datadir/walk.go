@@ -20,32 +20,28 @@ import (
 	"github.com/milepost-log/milepost/verify/cases"
 )
 
-// walk reads a ledger and its tree side by side, everything in them once, in
-// steps: `node check` takes them one after the other, the scrub of a running
-// node with pauses between. It computes leaf hashes from the ledger's bytes,
-// tiles from the tiles below, histories from their leaves, and what governance,
-// members and cases are from their records. Signatures of records are left to
-// an audit: the tree's root, which cosigners signed, vouches for the bytes.
+// walk incrementally compares a tree with its ledger. `node check` runs the steps back to back; a running node's
+// scrub pauses between them. The walk recomputes leaf hashes, tiles, histories, and the state of governance, members
+// and cases. It leaves record signatures to Audit, because the cosigned root already authenticates the bytes.
 type walk struct {
 	node   string
 	ledger *store.Store
 	found  func(Damage)
 
-	auth    *verify.Authority // as the records say, in their order
-	Cases   *caseStates       // as the records say, in their order
-	whole   bool              // auth and cases have seen all of them
-	created int               // vehicles that have their vehicle.created
-	config  []byte            // newest configuration of Raft, after its index
+	auth    *verify.Authority // recomputed from the records
+	Cases   *caseStates       // recomputed from the records
+	whole   bool              // no record was skipped, so auth and Cases are complete
+	created int               // number of vehicles with a vehicle.created record
+	config  []byte            // latest Raft configuration, prefixed with its index
 
-	entry, Leaf    uint64 // next of each
+	entry, Leaf    uint64 // next ledger entry and next leaf
 	term           uint64
 	records, seals uint64
 	histories      int
-	lastKey        []byte // of the histories looked at
+	lastKey        []byte // key of the last history checked
 }
 
-// errWalkEnds says that the rest can't be reached; what is in the way has
-// been told.
+// errWalkEnds means that corruption, which has already been reported, prevents the walk from continuing.
 var errWalkEnds = errors.New("the rest cannot be read")
 
 func NewWalk(node, origin string, ledger *store.Store, found func(Damage)) *walk {
@@ -59,8 +55,7 @@ func (w *walk) bad(d Damage, format string, args ...any) {
 
 func (w *walk) badTree(err error) { w.bad(Damage{File: TreeFile}, "%v", err) }
 
-// LedgerStep goes on by about so many bytes of the ledger, up to where a view
-// stands; done says that it is there.
+// LedgerStep checks about budget bytes of the ledger. done is true once it has reached the view's position.
 func (w *walk) LedgerStep(v *log.View, budget int) (done bool, read int, err error) {
 	applied, _, err := v.Applied()
 	if err != nil {
@@ -77,13 +72,13 @@ func (w *walk) LedgerStep(v *log.View, budget int) (done bool, read int, err err
 		}
 		read += n
 		if err := w.Cases.err; err != nil {
-			return false, read, fmt.Errorf("keep the states of cases aside: %w", err)
+			return false, read, fmt.Errorf("spill case states to disk: %w", err)
 		}
 	}
 	return true, read, nil
 }
 
-// next looks at one entry and the leaves that were made of it.
+// next checks one ledger entry and its leaves.
 func (w *walk) next(v *log.View) (read int, err error) {
 	i := w.entry
 	w.entry++
@@ -94,16 +89,16 @@ func (w *walk) next(v *log.View) (read int, err error) {
 			return 0, errWalkEnds
 		}
 		if b.First != w.Leaf {
-			w.bad(Damage{File: TreeFile, Leaf: &b.First}, "its batch begins at leaf %d, the one before ends below %d", b.First, w.Leaf)
+			w.bad(Damage{File: TreeFile, Leaf: &b.First}, "the batch begins at leaf %d, but the previous batch ends before %d", b.First, w.Leaf)
 			return 0, errWalkEnds
 		}
 		if b.Entry < i {
-			w.bad(Damage{File: TreeFile, Leaf: &b.First, Entry: b.Entry}, "its batch is said to come from an earlier ledger entry than it can")
+			w.bad(Damage{File: TreeFile, Leaf: &b.First, Entry: b.Entry}, "the batch refers to a ledger entry that is too early")
 			w.Leaf, w.whole, b = b.Seal+1, false, nil
 		}
 	}
 	if b != nil && b.Entry != i {
-		b = nil // the entry gave no leaves
+		b = nil // the entry produced no leaves
 	}
 	e, err := w.ledger.Entry(i)
 	if err != nil {
@@ -114,7 +109,7 @@ func (w *walk) next(v *log.View) (read int, err error) {
 		return 0, nil
 	}
 	if e.Term < w.term {
-		w.bad(Damage{File: LedgerFile, Entry: i}, "it is of term %d, the one before of %d", e.Term, w.term)
+		w.bad(Damage{File: LedgerFile, Entry: i}, "the entry has term %d, but the previous entry has term %d", e.Term, w.term)
 	}
 	w.term = e.Term
 	if e.Type == raft.LogConfiguration {
@@ -128,7 +123,7 @@ func (w *walk) next(v *log.View) (read int, err error) {
 			w.leaves(v, b, batch)
 		}
 	} else if b != nil {
-		w.bad(Damage{File: TreeFile, Leaf: &b.First, Entry: i}, "its batch is said to come from a ledger entry that holds no records")
+		w.bad(Damage{File: TreeFile, Leaf: &b.First, Entry: i}, "the batch refers to a ledger entry without records")
 		w.whole = false
 	}
 	if b != nil {
@@ -137,8 +132,7 @@ func (w *walk) next(v *log.View) (read int, err error) {
 	return len(e.Data) + 64, nil
 }
 
-// BadEntry names an entry that can't be read and, if its bytes still give its
-// records, which of these it is.
+// BadEntry reports an unreadable ledger entry and, if it can still be parsed, the affected record.
 func (w *walk) BadEntry(v *log.View, i uint64, b *log.Batch, cause error) {
 	d := Damage{File: LedgerFile, Entry: i}
 	if b == nil {
@@ -153,7 +147,7 @@ func (w *walk) BadEntry(v *log.View, i uint64, b *log.Batch, cause error) {
 		}
 	}
 	if notes == nil {
-		w.bad(d, "its records, leaves %d to %d, cannot be told apart: %v", b.First, b.Seal-1, cause)
+		w.bad(d, "the entry's records, leaves %d to %d, cannot be parsed: %v", b.First, b.Seal-1, cause)
 		return
 	}
 	named := 0
@@ -168,14 +162,14 @@ func (w *walk) BadEntry(v *log.View, i uint64, b *log.Batch, cause error) {
 		if pos < len(notes) {
 			d.Record = describe(notes[pos])
 		}
-		w.bad(d, "its bytes do not have the leaf hash that the tree holds")
+		w.bad(d, "the record does not match its leaf hash in the tree")
 	}
 	if named == 0 {
-		w.bad(d, "its records, leaves %d to %d, are whole; the damage is beside them: %v", b.First, b.Seal-1, cause)
+		w.bad(d, "the entry is corrupt, but its records, leaves %d to %d, are intact: %v", b.First, b.Seal-1, cause)
 	}
 }
 
-// describe says which record a note is, "" if it can't be read.
+// describe identifies a record for a report. It returns "" if the note cannot be parsed.
 func describe(note []byte) string {
 	r, err := record.Open(note)
 	if err != nil {
@@ -184,7 +178,7 @@ func describe(note []byte) string {
 	return fmt.Sprintf("%s by %s, id %s", r.Type, r.Author, r.ID)
 }
 
-// leaves holds the records of an entry against the tree's leaves.
+// leaves compares an entry's records with the tree's leaves.
 func (w *walk) leaves(v *log.View, b *log.Batch, batch *fsm.Batch) {
 	for leaf := b.First; leaf < b.Seal; leaf++ {
 		pos := b.Pos(leaf)
@@ -199,7 +193,7 @@ func (w *walk) leaves(v *log.View, b *log.Batch, batch *fsm.Batch) {
 		w.badTree(err)
 	case want != v.SealHash(b):
 		seal := b.Seal
-		w.bad(Damage{File: TreeFile, Leaf: &seal, LeafHash: verify.Hex(want)}, "the seal that its batch gives has another leaf hash, %s", verify.Hex(v.SealHash(b)))
+		w.bad(Damage{File: TreeFile, Leaf: &seal, LeafHash: verify.Hex(want)}, "the recomputed seal has a different leaf hash, %s", verify.Hex(v.SealHash(b)))
 	}
 	w.seals++
 	if err := v.CheckTiles(b.First, b.Seal+1); err != nil {
@@ -207,15 +201,15 @@ func (w *walk) leaves(v *log.View, b *log.Batch, batch *fsm.Batch) {
 	}
 }
 
-// record checks one leaf. The error is damage of tree.db; what is wrong with
-// the ledger it tells itself.
+// record checks one leaf. It returns corruption in tree.db as an error, and reports corruption in the ledger
+// directly.
 func (w *walk) record(v *log.View, b *log.Batch, leaf uint64, pos int, batch *fsm.Batch) error {
 	stored, err := v.LeafHash(leaf)
 	if err != nil {
 		return err
 	}
 	if pos >= len(batch.Notes) {
-		return fmt.Errorf("it is said to stand at a position that its ledger entry of %d records does not have", len(batch.Notes))
+		return fmt.Errorf("the leaf's position is outside its ledger entry of %d records", len(batch.Notes))
 	}
 	note := batch.Notes[pos]
 	if hash := verify.LeafHash(note); hash != stored {
@@ -223,36 +217,36 @@ func (w *walk) record(v *log.View, b *log.Batch, leaf uint64, pos int, batch *fs
 		d := Damage{File: TreeFile, Leaf: &leaf, Entry: b.Entry, Position: &pos, LeafHash: verify.Hex(hash), Record: describe(note)}
 		switch {
 		case !Included(v, leaf, stored):
-			w.bad(d, "its leaf hash in tree.db is %s, which is not under the tree's own root", verify.Hex(stored))
+			w.bad(d, "the leaf hash in tree.db, %s, is not included in the tree's root", verify.Hex(stored))
 		case slices.ContainsFunc(batch.Notes, func(n []byte) bool { return verify.LeafHash(n) == stored }):
-			w.bad(d, "its place in the ledger is wrong in tree.db")
+			w.bad(d, "tree.db has the wrong ledger position for the leaf")
 		default:
 			d.File, d.LeafHash = LedgerFile, verify.Hex(stored)
-			w.bad(d, "the ledger holds another record there, with leaf hash %s, under a checksum that fits: this is no flipped bit", verify.Hex(hash))
+			w.bad(d, "the ledger holds another record there, with leaf hash %s and a valid checksum, which suggests tampering", verify.Hex(hash))
 		}
 		return nil
 	}
 	r, err := record.Open(note)
 	if err != nil {
-		return fmt.Errorf("a leaf that is no record: %w", err)
+		return fmt.Errorf("the leaf is not a valid record: %w", err)
 	}
 	w.records++
 	switch at, ok, err := v.Lookup(r.Author, r.UUID); {
 	case err != nil:
 		return err
 	case !ok || at != leaf:
-		return fmt.Errorf("the index of ids does not lead to it")
+		return fmt.Errorf("the ID index does not point to the leaf")
 	}
 	switch _, ok, err := v.Find(stored); {
 	case err != nil:
 		return err
 	case !ok:
-		return fmt.Errorf("the index of leaf hashes does not lead to it")
+		return fmt.Errorf("the leaf hash index does not point to the leaf")
 	}
 	if r.Type == "vehicle.created/1" {
 		w.created++
 		if s, err := v.State(fsm.CreatedState + r.Subject("vehicle")); err != nil || len(s) == 0 {
-			return fmt.Errorf("tree.db does not know that the vehicle was created")
+			return fmt.Errorf("tree.db does not record that the vehicle was created")
 		}
 	}
 	if w.whole {
@@ -263,8 +257,7 @@ func (w *walk) record(v *log.View, b *log.Batch, leaf uint64, pos int, batch *fs
 	return nil
 }
 
-// takeCase takes a record into its case as the state machine did. Whether it
-// may stand there is for an audit: what is refused changes nothing.
+// takeCase applies a record to its case, as the state machine did. It ignores refusals, which Audit reports.
 func (w *walk) takeCase(v *log.View, r *record.Record, at verify.Place) {
 	if r.Def.Case == "" || w.auth.Governance == nil || w.auth.Members[r.Author] == nil {
 		return
@@ -285,14 +278,14 @@ func (w *walk) takeCase(v *log.View, r *record.Record, at verify.Place) {
 			}
 		}
 		if err != nil {
-			w.whole = false // told where that leaf is read
+			w.whole = false // reported when the walk reaches that leaf
 		}
 		return found
 	}
 	cases.Apply(w.Cases, r, f)
 }
 
-// Included reports whether a leaf hash is under the root of a view.
+// Included reports whether a leaf hash is included in a view's root.
 func Included(v *log.View, leaf uint64, hash [32]byte) bool {
 	p, err := v.Inclusion(leaf)
 	if err != nil {
@@ -305,7 +298,7 @@ func Included(v *log.View, leaf uint64, hash [32]byte) bool {
 	return proof.VerifyInclusion(rfc6962.DefaultHasher, leaf, v.Size, hash[:], hashes, v.Root[:]) == nil
 }
 
-// HistoryStep goes on by n histories.
+// HistoryStep checks the next n histories.
 func (w *walk) HistoryStep(v *log.View, n int) (done bool, err error) {
 	last, seen, err := v.CheckHistories(w.lastKey, n, func(first uint64, known bool, err error) {
 		d := Damage{File: TreeFile}
@@ -325,12 +318,11 @@ func (w *walk) HistoryStep(v *log.View, n int) (done bool, err error) {
 	return last == nil, nil
 }
 
-// End checks, once the ledger is read up to where a view stands, what is one
-// for all leaves: the root, the right edge, and the state. The error is of the
-// walk, not of what it read.
+// End checks the root, the right edge and the state, after the walk has reached the view's position. An error is a
+// failure of the walk, not a finding.
 func (w *walk) End(v *log.View) error {
 	if w.Leaf != v.Size {
-		w.bad(Damage{File: TreeFile}, "its leaves from %d on come from no ledger entry", w.Leaf)
+		w.bad(Damage{File: TreeFile}, "the leaves from %d onwards have no ledger entry", w.Leaf)
 	}
 	if err := v.CheckRoot(); err != nil {
 		w.badTree(err)
@@ -339,15 +331,15 @@ func (w *walk) End(v *log.View) error {
 	case err != nil:
 		w.badTree(err)
 	case len(w.config) > 0 && string(c) != string(w.config):
-		w.bad(Damage{File: TreeFile}, "its configuration of Raft is not the ledger's newest")
+		w.bad(Damage{File: TreeFile}, "the stored Raft configuration is not the latest in the ledger")
 	}
 	if index, term, err := v.Applied(); err != nil {
 		w.badTree(err)
 	} else if e, err := w.ledger.Entry(index); err == nil && e.Term != term {
-		w.bad(Damage{File: TreeFile}, "it has taken ledger entry %d of term %d, the ledger's is of %d", index, term, e.Term)
+		w.bad(Damage{File: TreeFile}, "the tree applied ledger entry %d in term %d, but the ledger has term %d", index, term, e.Term)
 	}
 	if !w.whole {
-		return nil // what governance, members and cases are can't be told; the reason has been
+		return nil // the state cannot be recomputed; the cause has been reported
 	}
 	for _, s := range w.auth.Subjects() {
 		w.state(v, fsm.AuthorityState+s, w.auth.Encode(s))
@@ -370,17 +362,17 @@ func (w *walk) End(v *log.View) error {
 		if n, err := v.CountStates(c.prefix); err != nil {
 			w.badTree(err)
 		} else if n != c.want {
-			w.bad(Damage{File: TreeFile}, "it has %d states of %s, the ledger gives %d", n, c.prefix, c.want)
+			w.bad(Damage{File: TreeFile}, "the tree has %d states under %s, but the ledger gives %d", n, c.prefix, c.want)
 		}
 	}
 	return nil
 }
 
-// state holds a state of tree.db against what the ledger gives.
+// state compares a stored state with its recomputed value.
 func (w *walk) state(v *log.View, key string, want []byte) {
 	if kept, err := v.State(key); err != nil {
 		w.badTree(err)
 	} else if string(kept) != string(want) {
-		w.bad(Damage{File: TreeFile}, "what it says of %s is not what the ledger gives", strings.TrimPrefix(key, fsm.AuthorityState))
+		w.bad(Damage{File: TreeFile}, "the state of %s does not match the ledger", strings.TrimPrefix(key, fsm.AuthorityState))
 	}
 }

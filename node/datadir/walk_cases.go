@@ -15,19 +15,17 @@ import (
 	"github.com/milepost-log/milepost/verify/cases"
 )
 
-// maxHeldStates is how many states of cases a walk holds in memory, at about
-// 800 bytes each. A recall alone may open a million cases, on each node.
+// maxHeldStates limits the case states in memory, at about 800 bytes each. A single recall can open a million cases.
 const maxHeldStates = 32 << 10
 
-// caseStates is a cases.Store: states of cases by their keys in tree.db, as
-// they stand there. What doesn't fit into memory is in a file that is gone once
-// this is closed.
+// caseStates is a cases.Store with the same keys and encoding as tree.db. It spills to a temporary file, which is
+// deleted on close.
 type caseStates struct {
-	Dir  string // for the file; "" is the system's place for such
-	most int    // held in memory; 0 is maxHeldStates
+	Dir  string // directory for the file; empty for the default
+	most int    // limit on states in memory; 0 for maxHeldStates
 	held map[string][]byte
-	rest *bolt.DB // nil while all are held
-	err  error    // of the file; the states can't be trusted then
+	rest *bolt.DB // nil until the first spill
+	err  error    // file error, after which the states are unreliable
 }
 
 var restBucket = []byte("states")
@@ -67,7 +65,7 @@ func (m *caseStates) set(key string, v []byte) {
 	}
 }
 
-// spill moves what is held to the file.
+// spill moves the states in memory to the file.
 func (m *caseStates) spill() error {
 	if m.rest == nil {
 		f, err := os.CreateTemp(m.Dir, ".milepost-cases-")
@@ -76,7 +74,7 @@ func (m *caseStates) spill() error {
 		}
 		f.Close()
 		m.rest, err = bolt.Open(f.Name(), 0o600, &bolt.Options{NoSync: true, NoGrowSync: true, NoFreelistSync: true, Timeout: time.Second})
-		os.Remove(f.Name()) // where a file that is open can be: nothing is left of a process that is killed
+		os.Remove(f.Name()) // unlink now where the system allows it, so that a crash leaves nothing behind
 		if err != nil {
 			return err
 		}
@@ -96,7 +94,7 @@ func (m *caseStates) spill() error {
 	})
 }
 
-// each calls fn for every state, in the order of the keys.
+// each calls fn for every state in key order.
 func (m *caseStates) each(fn func(key string, state []byte)) error {
 	if m.rest == nil {
 		for _, key := range slices.Sorted(maps.Keys(m.held)) {

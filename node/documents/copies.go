@@ -20,20 +20,20 @@ import (
 // Peer is another node of the log.
 type Peer struct {
 	ID, Member string
-	Up         bool // it answered a moment ago
+	Up         bool // the peer responded to the latest status request
 	Client     *client.Client
 }
 
-// Copies is the part of one node in keeping each document at nodes of two members.
+// Copies replicates a node's documents, so that nodes of two members store each one.
 type Copies struct {
 	*Store
-	ID    string                                           // of this node
-	Nodes func() (member string, others []Peer)            // who runs this node, and all others
-	Find  func(Name) (d *Document, size uint64, err error) // what the log says of a document, at a tree size
+	ID    string                                           // this node's ID
+	Nodes func() (member string, others []Peer)            // returns this node's member and its peers
+	Find  func(Name) (d *Document, size uint64, err error) // looks up a document, and the current tree size
 	Log   *slog.Logger
 
-	// Settle is how long another node must be away, or back, before copies are
-	// counted again; 0 for usual. A restart is no loss.
+	// Settle is the delay between a peer going down or up and the next repair pass, which avoids copying during a
+	// restart. Zero selects the default.
 	Settle time.Duration
 
 	lost     chan Name // documents of which a peer has lost its copy
@@ -43,7 +43,7 @@ type Copies struct {
 
 // NewCopies initialises c, whose exported fields must be set.
 func NewCopies(c Copies) *Copies {
-	c.lost = make(chan Name, askedAtOnce)
+	c.lost = make(chan Name, heldBatch)
 	c.drain = &drainState{requests: make(chan struct{}, 1)}
 	c.warnings = new(atomic.Pointer[[]error])
 	return &c
@@ -52,13 +52,13 @@ func NewCopies(c Copies) *Copies {
 const (
 	wantedCopies = 2 // on nodes of different members
 	settle       = 20 * time.Second
-	lookEvery    = time.Second
-	askedAtOnce  = 1000
-	sendPatience = 2 * time.Minute
+	pollInterval = time.Second
+	heldBatch    = 1000
+	sendTimeout  = 2 * time.Minute
 )
 
-// HandIn keeps a document here and has a node of another member keep it too. It
-// returns the nodes that have synced it. Codes are those of Store.Put, and one_copy.
+// HandIn stores an uploaded document and replicates it to another member's node. It returns the nodes that have
+// synced it. It fails with one_copy or an error from Store.Put.
 func (c *Copies) HandIn(ctx context.Context, d *Document, key record.CommitmentKey, content io.Reader) (nodes []string, err error) {
 	if c.Check(d) == nil && !c.drain.active() {
 		return c.ensure(ctx, d)
@@ -123,14 +123,14 @@ func (c *Copies) replicate(ctx context.Context, d *Document, holders []string) (
 	if enough {
 		return holders, nil
 	}
-	return holders, fault.New("one_copy", "", "the document is at one node only, and no node of another member takes it now").Because(firstErr).
-		WithHint("send it again: it is handed in once nodes of two members have it")
+	return holders, fault.New("one_copy", "", "no other member's node can store a second copy of the document at present").Because(firstErr).
+		WithHint("upload the document again; an upload is complete once nodes of two members have stored it")
 }
 
-// ranked puts nodes into the order in which they are to keep a document: who
-// answers first, then the author's own, then as chance has it, alike on all nodes.
+// ranked orders peers by preference for storing a document: reachable nodes first, then the author's nodes, then by
+// a hash that is the same on every node.
 func ranked(n Name, peers []Peer) []Peer {
-	chance := func(p Peer) []byte {
+	rank := func(p Peer) []byte {
 		h := sha256.Sum256([]byte(n.Leaf + p.ID))
 		return h[:]
 	}
@@ -141,11 +141,11 @@ func ranked(n Name, peers []Peer) []Peer {
 		return 1
 	}
 	return slices.SortedFunc(slices.Values(peers), func(a, b Peer) int {
-		return cmp.Or(first(a.Up)-first(b.Up), first(a.Member == n.Author)-first(b.Member == n.Author), bytes.Compare(chance(a), chance(b)))
+		return cmp.Or(first(a.Up)-first(b.Up), first(a.Member == n.Author)-first(b.Member == n.Author), bytes.Compare(rank(a), rank(b)))
 	})
 }
 
-// send gives another node a copy.
+// send uploads a copy to a peer.
 func (c *Copies) send(ctx context.Context, p Peer, d *Document) error {
 	_, size, err := c.Find(d.Name)
 	if err != nil {
@@ -156,13 +156,13 @@ func (c *Copies) send(ctx context.Context, p Peer, d *Document) error {
 		return err
 	}
 	defer f.Close()
-	ctx, cancel := context.WithTimeout(ctx, sendPatience)
+	ctx, cancel := context.WithTimeout(ctx, sendTimeout)
 	defer cancel()
 	_, err = p.Client.PutDocument(ctx, d.Leaf, d.Sum, f.Key, f.Bytes, f, size)
 	return err
 }
 
-// Where lists, of each document, the other nodes that answer and have it.
+// Where returns, for each document, the reachable peers that store it.
 func (c *Copies) Where(ctx context.Context, names ...Name) [][]string {
 	return c.ask(ctx, client.HeldRequest{}, names)
 }
@@ -178,12 +178,12 @@ func (c *Copies) ask(ctx context.Context, q client.HeldRequest, names []Name) []
 	_, peers := c.Nodes()
 	answers := make(chan answer)
 	for _, p := range peers {
-		patience := 10 * time.Second
+		timeout := 10 * time.Second
 		if !p.Up {
-			patience = time.Second // it may be back
+			timeout = time.Second // the peer may have come back
 		}
 		go func() {
-			ctx, cancel := context.WithTimeout(ctx, patience)
+			ctx, cancel := context.WithTimeout(ctx, timeout)
 			defer cancel()
 			a, err := p.Client.Held(ctx, &q)
 			if err != nil {
@@ -207,7 +207,7 @@ func (c *Copies) ask(ctx context.Context, q client.HeldRequest, names []Name) []
 	return where
 }
 
-// Held answers another node's question.
+// Held reports to a peer which of the listed documents this node stores.
 func (c *Copies) Held(q *client.HeldRequest) *client.HeldAnswer {
 	out := &client.HeldAnswer{Held: make([]bool, len(q.Documents))}
 	for i, h := range q.Documents {
@@ -231,8 +231,7 @@ func (c *Copies) Held(q *client.HeldRequest) *client.HeldAnswer {
 	return out
 }
 
-// Whole opens a document of this node's. One that turns out to be damaged is told
-// to the other nodes, so that there are two copies again.
+// Whole opens and verifies a local document. If the copy is corrupt, it asks the peers to replace it.
 func (c *Copies) Whole(ctx context.Context, d *Document) (*File, error) {
 	f, err := c.Open(d)
 	if fault.Code(err) != "document_damaged" {

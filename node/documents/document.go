@@ -14,29 +14,28 @@ import (
 	"github.com/milepost-log/milepost/record"
 )
 
-// MaxBytes is the size of the largest document that nodes keep.
+// MaxBytes is the size limit for a stored document.
 const MaxBytes = 32 << 20
 
-// Name names a document: an attachment of a record on the log.
+// Name identifies a document by its record and digest.
 type Name struct {
-	Author string // of the record
-	Leaf   string // its leaf hash, hex
-	Sum    string // the digest that the record has of it, in hex
+	Author string // the record's author
+	Leaf   string // the record's leaf hash, in hex
+	Sum    string // the document's digest in the record, in hex
 }
 
-// valid tells names from paths, and whatever else another node may ask for.
+// valid reports whether the name is well formed, and therefore safe to use in a path.
 func (n Name) valid() bool {
 	isHash := func(text string) bool { return len(text) == 64 && strings.Trim(text, "0123456789abcdef") == "" }
 	return certs.ValidName(n.Author) && isHash(n.Leaf) && isHash(n.Sum)
 }
 
-// Document is what its record says of it: a file that it names, or a value that it
-// commits to, such as what a line of work cost.
+// Document describes a file that a record names, or a value that it commits to, such as a cost.
 type Document struct {
 	Name
-	record.Attachment        // of a value the kind is its field, and the size is not known
-	Field             string // of a value; "" of a file
-	History           string // of the vehicle, in which its erasure is to stand; "" if it can't be erased
+	record.Attachment        // for a value, Kind is the field name and the size is unknown
+	Field             string // the value's field name; empty for a file
+	History           string // subject in which an erasure is recorded; empty if there is none
 	recordID          string
 }
 
@@ -52,10 +51,10 @@ func Of(r *record.Record) (all []Document) {
 	add := func(a record.Attachment, field string) {
 		digest, err := base64.StdEncoding.DecodeString(a.Digest)
 		if err != nil {
-			return // its form was checked
+			return // unreachable: the record has been validated
 		}
 		if slices.ContainsFunc(all, func(d Document) bool { return d.Digest == a.Digest && field != "" }) {
-			return // a value may stand in the body and beside it
+			return // the same commitment may appear inside and outside the body
 		}
 		all = append(all, Document{Name: Name{Author: r.Author, Leaf: hex.EncodeToString(r.Hash[:]), Sum: hex.EncodeToString(digest)},
 			Attachment: a, Field: field, History: history, recordID: r.ID})
@@ -69,45 +68,43 @@ func Of(r *record.Record) (all []Document) {
 	return all
 }
 
-// Keepable says why nodes never keep this document; nil if they may. Codes: not_allowed,
-// too_large.
+// Keepable returns an error if nodes can never store this document. Codes: not_allowed, too_large.
 func (d *Document) Keepable() error {
 	switch {
 	case d.History == "":
-		return fault.New("not_allowed", "", "nodes keep documents of records about vehicles only: others could never be erased").
-			WithHint("hand it over yourself: the record proves which file is meant")
+		return fault.New("not_allowed", "", "nodes store documents only for records about vehicles, because other documents could not be erased").
+			WithHint("send the file to its recipient directly; the record still proves its authenticity")
 	case d.Bytes > MaxBytes:
 		return ErrTooLarge(d.Bytes)
 	}
 	return nil
 }
 
-// most is how many bytes it has, or may have.
-func (d *Document) most() int64 {
+// maxSize returns a file's size, or the size limit for a value.
+func (d *Document) maxSize() int64 {
 	if d.Field != "" {
 		return record.MaxPersonalValue
 	}
 	return d.Bytes
 }
 
-// May reports whether it may have so many bytes.
+// May reports whether bytes is a valid size for the document.
 func (d *Document) May(bytes int64) bool {
 	if d.Field != "" {
-		return bytes > 0 && bytes <= d.most()
+		return bytes > 0 && bytes <= d.maxSize()
 	}
 	return bytes == d.Bytes
 }
 
-// Find returns the document of a record that has a digest, in hex. Code:
-// no_document.
+// Find returns the record's document with the given hex digest. Code: no_document.
 func Find(r *record.Record, digest string) (*Document, error) {
 	for _, d := range Of(r) {
 		if d.Sum == digest {
 			return &d, nil
 		}
 	}
-	return nil, fault.New("no_document", "", "the record names no document of this digest").
-		WithHint("`milepost document list` shows what it names")
+	return nil, fault.New("no_document", "", "the record names no document with this digest").
+		WithHint("`milepost document list` shows the record's documents")
 }
 
 // hash returns a hash whose sum is the document's digest.

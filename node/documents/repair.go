@@ -14,8 +14,8 @@ import (
 	"github.com/milepost-log/milepost/node/client"
 )
 
-// Run counts the copies whenever another node is away or back, and reads each
-// document of this node once in a time, pace, until ctx ends; 0 is not at all.
+// Run maintains the copies until ctx ends. It runs a repair pass hourly and after a peer goes down or up. It also
+// verifies every local document once per pace, unless pace is 0.
 func (c *Copies) Run(ctx context.Context, pace time.Duration) {
 	var background sync.WaitGroup
 	defer background.Wait()
@@ -23,7 +23,7 @@ func (c *Copies) Run(ctx context.Context, pace time.Duration) {
 	if pace > 0 && c.cfg.NoKey == nil {
 		background.Go(func() { c.scrub(ctx, pace) })
 	}
-	tick := time.NewTicker(lookEvery)
+	tick := time.NewTicker(pollInterval)
 	defer tick.Stop()
 	var up []string
 	delay := cmp.Or(c.Settle, settle)
@@ -60,7 +60,7 @@ func (c *Copies) Run(ctx context.Context, pace time.Duration) {
 			repairWithin(delay)
 		}
 		if time.Now().After(due) {
-			due = time.Now().Add(3 * delay) // again soon, where a copy is missing
+			due = time.Now().Add(3 * delay) // retry soon unless the pass succeeds
 			if c.repair(ctx) {
 				due = due.Add(time.Hour)
 			}
@@ -73,11 +73,11 @@ func (c *Copies) Run(ctx context.Context, pace time.Duration) {
 func (c *Copies) repair(ctx context.Context) bool {
 	names, err := c.Names()
 	if err != nil {
-		c.Log.Error("the documents can't be listed", "err", err)
+		c.Log.Error("cannot list documents", "err", err)
 		return false
 	}
 	single, unreadable := 0, 0
-	for batch := range slices.Chunk(names, askedAtOnce) {
+	for batch := range slices.Chunk(names, heldBatch) {
 		var lost []Name
 		for i, holders := range c.Where(ctx, batch...) {
 			if ctx.Err() != nil {
@@ -129,23 +129,23 @@ func (c *Copies) Warnings() (warnings []error) {
 	return warnings
 }
 
-// unlessErased looks a document of this node's up, and deletes it if it is erased.
+// unlessErased looks up a local document, and deletes it if it has been erased.
 func (c *Copies) unlessErased(n Name) (*Document, error) {
 	d, _, err := c.Find(n)
 	if fault.Code(err) == "document_erased" {
 		if err := c.Erase(n); err != nil {
-			c.Log.Warn("an erased document is not deleted yet, or that can't be confirmed", "err", err)
+			c.Log.Warn("cannot delete an erased document or confirm its deletion", "err", err)
 		}
 	}
 	return d, err
 }
 
-// scrub reads all documents, over and over.
+// scrub verifies all documents continuously, spreading each pass over pace.
 func (c *Copies) scrub(ctx context.Context, pace time.Duration) {
 	for {
 		names, err := c.Names()
 		if err != nil {
-			c.Log.Error("the documents can't be listed", "err", err)
+			c.Log.Error("cannot list documents", "err", err)
 		}
 		timer := time.NewTicker(max(pace/time.Duration(len(names)+1), time.Millisecond))
 		for _, n := range append(names, Name{}) {
@@ -153,7 +153,7 @@ func (c *Copies) scrub(ctx context.Context, pace time.Duration) {
 				if f, err := c.Whole(ctx, d); err == nil {
 					f.Close()
 				} else if !errors.Is(err, fs.ErrNotExist) && fault.Code(err) != "document_damaged" {
-					c.Log.Error("a document can't be read", "record", d.Leaf, "document", d.Sum, "err", err)
+					c.Log.Error("cannot read document", "record", d.Leaf, "document", d.Sum, "err", err)
 				}
 			}
 			select {

@@ -17,9 +17,8 @@ import (
 	"github.com/milepost-log/milepost/record"
 )
 
-// A file begins with this line and the wrapped keys: 32 bytes that the document is
-// encrypted with, and the 32 of its opening, AES-256-GCM with a random nonce before
-// them. The rest is the document in the DARE format 2.0.
+// A file starts with magic, a random nonce, and two 32-byte keys wrapped with AES-256-GCM: the content key and the
+// opening key. The content follows in DARE 2.0 format.
 const magic = "milepost/document@v1\n"
 
 const (
@@ -28,7 +27,7 @@ const (
 )
 
 func sealedSize(bytes int64) int64 {
-	n, _ := sio.EncryptedSize(uint64(bytes)) // it fits: see MaxBytes
+	n, _ := sio.EncryptedSize(uint64(bytes)) // cannot overflow, given MaxBytes
 	return int64(headerSize) + int64(n)
 }
 
@@ -48,10 +47,10 @@ func (s *Store) wrapping() cipher.AEAD {
 	return aead
 }
 
-// bound ties the keys to their document: they open no other.
-func (n Name) bound() []byte { return []byte(n.Author + "\n" + n.Leaf + "\n" + n.Sum) }
+// associatedData binds the wrapped keys to their document.
+func (n Name) associatedData() []byte { return []byte(n.Author + "\n" + n.Leaf + "\n" + n.Sum) }
 
-// seal writes a document encrypted, and checks on the way that it is the one meant.
+// seal encrypts a document while verifying it against its digest.
 func (s *Store) seal(to io.Writer, d *Document, opening record.CommitmentKey, content io.Reader) error {
 	keys := make([]byte, 32, 64)
 	rand.Read(keys)
@@ -59,28 +58,28 @@ func (s *Store) seal(to io.Writer, d *Document, opening record.CommitmentKey, co
 	if err != nil {
 		return err
 	}
-	if _, err := to.Write(s.wrapping().Seal([]byte(magic), nil, append(keys, opening[:]...), d.bound())); err != nil {
-		return failed(err)
+	if _, err := to.Write(s.wrapping().Seal([]byte(magic), nil, append(keys, opening[:]...), d.associatedData())); err != nil {
+		return diskError(err)
 	}
 	from := d.Checked(opening, content)
 	if _, err := io.Copy(out, from); err != nil {
-		return cmp.Or(from.err, failed(err))
+		return cmp.Or(from.err, diskError(err))
 	}
-	return failed(out.Close())
+	return diskError(out.Close())
 }
 
-// Checking reads a document, and ends in an error unless it is the one that was meant.
+// Checking is a reader that fails at the end unless the content matches the document's digest.
 type Checking struct {
 	from io.Reader
 	d    *Document
 	sum  hash.Hash
 	n    int64
-	err  error // of what is read, and not of the disk that it goes to
+	err  error // set for errors in the content, to distinguish them from disk errors
 }
 
-// Checked reads content as this document. Codes: document_other, body.
+// Checked returns a reader that verifies content against the document. Codes: document_other, body.
 func (d *Document) Checked(opening record.CommitmentKey, content io.Reader) *Checking {
-	return &Checking{from: io.LimitReader(content, d.most()+1), d: d, sum: d.hash(opening)}
+	return &Checking{from: io.LimitReader(content, d.maxSize()+1), d: d, sum: d.hash(opening)}
 }
 
 func (c *Checking) Read(p []byte) (n int, err error) {
@@ -89,29 +88,29 @@ func (c *Checking) Read(p []byte) (n int, err error) {
 	c.n += int64(n)
 	switch {
 	case err != nil && err != io.EOF:
-		c.err = fault.New("body", "", "the document broke off").Because(err)
+		c.err = fault.New("body", "", "the document transfer was interrupted").Because(err)
 	case err == io.EOF && (!c.d.May(c.n) || record.FormatDigest(c.sum.Sum(nil)) != c.d.Digest):
 		c.err = fault.New("document_other", "", "this is not the document that the record names").
-			WithHint("the very file is needed, and of a salted one the opening that was made with it")
+			WithHint("use the exact file that was attached; a salted attachment also needs its opening")
 	}
 	return n, cmp.Or(c.err, err)
 }
 
-// errDamaged is of a file that does not open, or is not what it should be.
-var errDamaged = fault.New("document_damaged", "", "this node's copy of the document is damaged").WithHint("ask another node, or this one again in a minute")
+// errDamaged means that a file cannot be decrypted or does not match its digest.
+var errDamaged = fault.New("document_damaged", "", "this node's copy of the document is corrupt").WithHint("use another node, or try again in a minute")
 
 // File is a document that is being read.
 type File struct {
 	io.Reader
-	Key   record.CommitmentKey // of the opening, if its digest is salted
+	Key   record.CommitmentKey // the opening key, if the digest is salted
 	Bytes int64
 	file  *os.File
 }
 
 func (f *File) Close() error { return f.file.Close() }
 
-// Open opens a document once it has read all of it, so that nobody is handed half
-// of one. Codes: document_damaged; errors.Is tells fs.ErrNotExist.
+// Open verifies a whole document before returning a reader for it. It fails with document_damaged, or with
+// fs.ErrNotExist if there is no copy.
 func (s *Store) Open(d *Document) (*File, error) {
 	f, err := os.Open(s.path(d.Name))
 	if err != nil {
@@ -133,7 +132,7 @@ func (s *Store) unwrapKeys(f *os.File, n Name) ([]byte, error) {
 	if _, err := io.ReadFull(f, header); err != nil || !bytes.HasPrefix(header, []byte(magic)) {
 		return nil, errDamaged
 	}
-	keys, err := s.wrapping().Open(nil, nil, header[len(magic):], n.bound())
+	keys, err := s.wrapping().Open(nil, nil, header[len(magic):], n.associatedData())
 	if err != nil {
 		return nil, errDamaged
 	}
@@ -164,7 +163,7 @@ func (s *Store) open(f *os.File, d *Document) (*File, error) {
 	return out, nil
 }
 
-// Check reads a document as Open does.
+// Check verifies a stored document.
 func (s *Store) Check(d *Document) error {
 	f, err := s.Open(d)
 	if err != nil {
@@ -173,7 +172,7 @@ func (s *Store) Check(d *Document) error {
 	return f.Close()
 }
 
-// overwriteKey makes a file one that nobody can read.
+// overwriteKey makes a file unreadable by zeroing its wrapped keys.
 func overwriteKey(path string) error {
 	f, err := os.OpenFile(path, os.O_WRONLY, 0)
 	if err != nil {

@@ -18,33 +18,32 @@ import (
 	"github.com/milepost-log/milepost/record"
 )
 
-// DefaultShare is how many bytes a node keeps for one member, unless Config says
-// otherwise.
+// DefaultShare is the default quota, in bytes, for one member's documents on a node.
 const DefaultShare = 20 << 30
 
-// Config is how a store is kept.
+// Config configures a Store.
 type Config struct {
 	Dir   string
 	Key   [32]byte                // wraps the keys of the documents
-	NoKey error                   // why Key can't be had; then documents are only erased
-	Share int64                   // bytes for the documents of one member; 0 for DefaultShare
-	Room  func(bytes int64) error // says why there is no room on the disk; nil if there is always
+	NoKey error                   // set if Key is unavailable; the store can then only erase
+	Share int64                   // quota per member, in bytes; 0 for DefaultShare
+	Room  func(bytes int64) error // checks for free disk space; may be nil
 
 	// Shared means that a running node may be using Dir, so Open must not remove its unfinished uploads.
 	Shared bool
 }
 
-// Store keeps documents on one disk:
+// Store holds documents in a directory:
 //
-//	<author>/<leaf hash>-<digest>            a document, whole
-//	<author>/<leaf hash>-<digest>.damaged    one that was found damaged
-//	<author>/incoming-*                      one that is being written
+//	<author>/<leaf hash>-<digest>          a complete document
+//	<author>/<leaf hash>-<digest>.damaged  a copy that failed verification
+//	<author>/incoming-*                    an upload in progress
 type Store struct {
 	cfg    Config
-	before func() // unset but in tests: called before each change on the disk
+	before func() // test hook, called before each change on disk
 
 	mu   sync.Mutex
-	used map[string]int64 // by member, in bytes on the disk
+	used map[string]int64 // bytes on disk, by member
 }
 
 const (
@@ -52,7 +51,7 @@ const (
 	damaged  = ".damaged"
 )
 
-// Open opens a store, or begins one. What a crash left half written is removed.
+// Open opens a store, which need not exist yet, and removes uploads that a crash interrupted.
 func Open(cfg Config) (*Store, error) {
 	cfg.Share = cmp.Or(cfg.Share, DefaultShare)
 	s := &Store{cfg: cfg, before: func() {}, used: map[string]int64{}}
@@ -65,14 +64,14 @@ func Open(cfg Config) (*Store, error) {
 	})
 }
 
-// walk shows all files of the store.
+// walk calls see for each file in the store.
 func (s *Store) walk(see func(author, path string, info fs.FileInfo) error) error {
 	members, err := os.ReadDir(s.cfg.Dir)
 	if errors.Is(err, fs.ErrNotExist) {
-		return nil // the first document makes it
+		return nil // the first upload creates the directory
 	}
 	if err != nil {
-		return failed(err)
+		return diskError(err)
 	}
 	for _, m := range members {
 		author, err := url.PathUnescape(m.Name())
@@ -81,7 +80,7 @@ func (s *Store) walk(see func(author, path string, info fs.FileInfo) error) erro
 		}
 		files, err := os.ReadDir(filepath.Join(s.cfg.Dir, m.Name()))
 		if err != nil {
-			return failed(err)
+			return diskError(err)
 		}
 		for _, f := range files {
 			info, err := f.Info()
@@ -92,14 +91,14 @@ func (s *Store) walk(see func(author, path string, info fs.FileInfo) error) erro
 				err = see(author, filepath.Join(s.cfg.Dir, m.Name(), f.Name()), info)
 			}
 			if err != nil {
-				return failed(err)
+				return diskError(err)
 			}
 		}
 	}
 	return nil
 }
 
-// Names lists the documents that are kept, in the order of their names.
+// Names lists the stored documents in name order.
 func (s *Store) Names() (all []Name, err error) {
 	err = s.walk(func(author, path string, _ fs.FileInfo) error {
 		leaf, sum, ok := strings.Cut(filepath.Base(path), "-")
@@ -126,7 +125,7 @@ func (s *Store) Has(n Name) bool {
 	return err == nil
 }
 
-// Used is how many bytes a member's documents take on the disk.
+// Used returns the disk space, in bytes, that a member's documents occupy.
 func (s *Store) Used(member string) int64 {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -143,7 +142,7 @@ func (s *Store) Size() (total int64) {
 	return total
 }
 
-// reserve makes sure of the room for a document.
+// reserve checks the free disk space and charges size to the member's quota.
 func (s *Store) reserve(member string, size int64) error {
 	if s.cfg.Room != nil {
 		if err := s.cfg.Room(size); err != nil {
@@ -153,8 +152,8 @@ func (s *Store) reserve(member string, size int64) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.used[member]+size > s.cfg.Share {
-		return fault.New("share_full", "", fmt.Sprintf("the documents of %s take %d of the %d MiB that this node keeps for a member", member, s.used[member]>>20, s.cfg.Share>>20)).
-			WithHint("erase documents that nobody needs, or ask the operators of the nodes for a larger share")
+		return fault.New("share_full", "", fmt.Sprintf("the documents of %s use %d of the %d MiB that this node allows per member", member, s.used[member]>>20, s.cfg.Share>>20)).
+			WithHint("erase documents that are no longer needed, or ask the node operators for a larger quota")
 	}
 	s.used[member] += size
 	return nil
@@ -168,16 +167,15 @@ func (s *Store) free(member string, size int64) {
 	}
 }
 
-// ErrTooLarge refuses a document of so many bytes.
+// ErrTooLarge returns the error for a document that exceeds MaxBytes.
 func ErrTooLarge(bytes int64) error {
-	return fault.New("too_large", "", fmt.Sprintf("the document has %d bytes; nodes keep documents of up to %d", bytes, MaxBytes)).
-		WithHint("hand it over yourself: the record proves which file is meant")
+	return fault.New("too_large", "", fmt.Sprintf("the document has %d bytes; nodes store documents of up to %d", bytes, MaxBytes)).
+		WithHint("send the file to its recipient directly; the record still proves its authenticity")
 }
 
-// Put keeps a document once it is whole, on the disk and proven to be what its
-// record names; until then, and after any error, it is not there. key is that of
-// the opening of a salted digest. Codes: document_other, too_large, share_full,
-// disk_full and those of Config.Room.
+// Put stores a document atomically: it becomes visible only once it is complete, synced and verified against its
+// record. key is the opening key of a salted digest. Codes: document_other, too_large, share_full, disk_full, and
+// any from Config.Room.
 func (s *Store) Put(d *Document, key record.CommitmentKey, content io.Reader) (err error) {
 	if s.cfg.NoKey != nil {
 		return s.cfg.NoKey
@@ -185,7 +183,7 @@ func (s *Store) Put(d *Document, key record.CommitmentKey, content io.Reader) (e
 	if d.Bytes > MaxBytes {
 		return ErrTooLarge(d.Bytes)
 	}
-	size := sealedSize(d.most())
+	size := sealedSize(d.maxSize())
 	if err := s.reserve(d.Author, size); err != nil {
 		return err
 	}
@@ -197,25 +195,25 @@ func (s *Store) Put(d *Document, key record.CommitmentKey, content io.Reader) (e
 	}()
 	s.before()
 	if err := durable.MkdirAll(s.dir(d.Name), 0o700); err != nil {
-		return failed(err)
+		return diskError(err)
 	}
 	s.before()
 	f, err := os.CreateTemp(s.dir(d.Name), incoming)
 	if err != nil {
-		return failed(err)
+		return diskError(err)
 	}
 	defer os.Remove(f.Name())
-	err = s.seal(&steps{f, s.before}, d, key, content)
+	err = s.seal(&hookedWriter{f, s.before}, d, key, content)
 	if err == nil {
 		s.before()
-		err = failed(f.Sync())
+		err = diskError(f.Sync())
 	}
 	if err := errors.Join(err, f.Close()); err != nil {
 		return err
 	}
 	if info, serr := os.Stat(f.Name()); serr != nil {
-		return failed(serr)
-	} else if spare := size - info.Size(); spare > 0 { // of a value the size was not known
+		return diskError(serr)
+	} else if spare := size - info.Size(); spare > 0 { // a value's size was not known in advance
 		s.free(d.Author, spare)
 		size = info.Size()
 	}
@@ -224,39 +222,37 @@ func (s *Store) Put(d *Document, key record.CommitmentKey, content io.Reader) (e
 	_, there := os.Lstat(s.path(d.Name))
 	s.before()
 	if err := os.Rename(f.Name(), s.path(d.Name)); err != nil {
-		return failed(err)
+		return diskError(err)
 	}
-	kept = there != nil // else it took the place of the same document
+	kept = there != nil // replacing an existing copy uses no extra quota
 	s.before()
 	if err := durable.SyncDir(s.dir(d.Name)); err != nil {
-		return failed(err)
+		return diskError(err)
 	}
 	s.removeLocked(d.Author, s.path(d.Name)+damaged)
 	return nil
 }
 
-// steps tells of each write.
-type steps struct {
+// hookedWriter calls before ahead of each write.
+type hookedWriter struct {
 	io.Writer
 	before func()
 }
 
-func (w *steps) Write(p []byte) (int, error) {
+func (w *hookedWriter) Write(p []byte) (int, error) {
 	w.before()
 	return w.Writer.Write(p)
 }
 
-// SetAside keeps a damaged document from counting as a copy. What is left of it
-// stays until there is a whole one.
+// SetAside stops a corrupt file from counting as a copy. The file is retained until an intact copy replaces it.
 func (s *Store) SetAside(n Name) error {
 	if err := os.Rename(s.path(n), s.path(n)+damaged); err != nil && !errors.Is(err, fs.ErrNotExist) {
-		return failed(err)
+		return diskError(err)
 	}
-	return failed(durable.SyncDir(s.dir(n)))
+	return diskError(durable.SyncDir(s.dir(n)))
 }
 
-// Erase deletes a document with its key, and what is left of a damaged one. One
-// that is not there is no error.
+// Erase deletes a document and its key, including any corrupt copy. It succeeds if the document is absent.
 func (s *Store) Erase(n Name) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -268,11 +264,10 @@ func (s *Store) Erase(n Name) error {
 	if err := errors.Join(s.removeLocked(n.Author, path), s.removeLocked(n.Author, path+damaged)); err != nil {
 		return err
 	}
-	return failed(durable.SyncDir(s.dir(n)))
+	return diskError(durable.SyncDir(s.dir(n)))
 }
 
-// removeLocked deletes a file. Its key goes first: what a disk keeps of a deleted
-// file can't be read then.
+// removeLocked deletes a file. It overwrites the key first, so that blocks left on the disk cannot be decrypted.
 func (s *Store) removeLocked(author, path string) error {
 	info, err := os.Lstat(path)
 	if errors.Is(err, fs.ErrNotExist) {
@@ -289,10 +284,10 @@ func (s *Store) removeLocked(author, path string) error {
 	if err == nil {
 		s.used[author] -= info.Size()
 	}
-	return failed(err)
+	return diskError(err)
 }
 
-// EraseAll deletes all documents: of a node that is one no longer.
+// EraseAll deletes all documents and the store's directory.
 func EraseAll(dir string) error {
 	s, err := Open(Config{Dir: dir})
 	if err != nil {
@@ -302,11 +297,11 @@ func EraseAll(dir string) error {
 	for _, n := range all {
 		err = errors.Join(err, s.Erase(n))
 	}
-	return errors.Join(err, failed(os.RemoveAll(dir)))
+	return errors.Join(err, diskError(os.RemoveAll(dir)))
 }
 
-// failed gives an error of the disk its code: disk_full, or none.
-func failed(err error) error {
+// diskError adds the code disk_full to an error where that applies.
+func diskError(err error) error {
 	if err = store.WriteError(err); err == nil || fault.Code(err) != "internal" {
 		return err
 	}

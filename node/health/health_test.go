@@ -44,7 +44,7 @@ func views(change func(map[string]*NodeView)) []NodeView {
 }
 
 func down(v *NodeView, code, why string) {
-	v.State, v.Status, v.Error = "unreachable", nil, &client.ErrorBody{Code: code, Error: why, Hint: "is the node running, and is its address right?"}
+	v.State, v.Status, v.Error = "unreachable", nil, &client.ErrorBody{Code: code, Error: why, Hint: "check that the node is running and that its address is correct"}
 }
 
 var then = time.Date(2026, 11, 22, 7, 20, 0, 0, time.UTC)

@@ -125,7 +125,7 @@ func TestAFileByItsLink(t *testing.T) {
 	down := Node{gone.Addr().String(), fakeNode(t, oneCar(t, &asked)).Pin}
 	busy := fakeNode(t, func(w http.ResponseWriter, r *http.Request) {
 		w.WriteHeader(http.StatusServiceUnavailable)
-		fmt.Fprint(w, `{"code":"no_usage_key","error":"this node cannot write down that a grant was used"}`)
+		fmt.Fprint(w, `{"code":"no_usage_key","error":"this node cannot record the use of a grant"}`)
 	})
 	s := newSite(t, t.TempDir(), down, busy, fakeNode(t, oneCar(t, &asked)))
 	answer, text := do(t, s, "POST", "/proof", asks(carVIN, secret))

@@ -1,3 +1,3 @@
-// Package access says who may read a vehicle's history and who did, as the history
-// of access tells, and what a grant to a kind of reader opens.
+// Package access summarises a vehicle's grants and logged reads, and defines the standard scope of a grant for each
+// kind of reader. It only presents records: it neither verifies them nor enforces access.
 package access

@@ -13,29 +13,28 @@ import (
 	"github.com/milepost-log/milepost/verify/answers"
 )
 
-// List is who may read a vehicle, and who did.
+// List summarises who may read a vehicle's history and who has read it.
 type List struct {
 	Subject string   `json:"subject"`
 	Size    uint64   `json:"size"`
-	Grants  []*Grant `json:"grants"` // the newest last
-	Reads   []Read   `json:"reads"`  // without a grant, the newest last
-	// ReadsSince is from when on these are written down; "" if they are not.
+	Grants  []*Grant `json:"grants"` // oldest first
+	Reads   []Read   `json:"reads"`  // reads without a grant, oldest first
+	// ReadsSince is when logging of such reads began; empty if they are not logged.
 	ReadsSince string `json:"reads_since,omitempty"`
-	// Shared are records whose documents are open to whoever may read them, by leaf hash.
+	// Shared lists the leaf hashes of records whose documents are shared with all their readers.
 	Shared   []string `json:"shared,omitempty"`
-	Withheld int      `json:"withheld"` // records that the asker may not see: there may be other grants
+	Withheld int      `json:"withheld"` // access records hidden from the caller, which may include grants
 	// Unattended lists the grants, links and sales from dealers that never had the vehicle; see Mark.
 	Unattended []verify.Unattended `json:"unattended,omitempty"`
 }
 
-// Grant is one of them, and what was made of it. Times are log times but for
-// Expires.
+// Grant describes a grant and its uses. All times except Expires are log times.
 type Grant struct {
 	Grant      string   `json:"grant"`            // leaf hash
-	State      string   `json:"state"`            // in_force, expired, revoked, or ended with the old ownership
-	Member     string   `json:"member,omitempty"` // who may read; absent for whoever has the link
+	State      string   `json:"state"`            // in_force, expired, revoked, or ended (by a change of owner)
+	Member     string   `json:"member,omitempty"` // grantee; empty for a link
 	Purpose    string   `json:"purpose"`
-	Scope      string   `json:"scope"` // in words
+	Scope      string   `json:"scope"` // human-readable description
 	Expires    string   `json:"expires"`
 	By         string   `json:"by"`
 	Granted    string   `json:"granted"`
@@ -43,30 +42,28 @@ type Grant struct {
 	Documents  []string `json:"documents_checked,omitempty"`
 	Revoked    *Moment  `json:"revoked,omitempty"`
 	Ended      *Moment  `json:"ended,omitempty"`
-	Shared     []string `json:"documents_of,omitempty"` // members whose records' documents it opens
-	Used       []Moment `json:"used"`                   // at most one an hour
+	Shared     []string `json:"documents_of,omitempty"` // members that share their documents under this grant
+	Used       []Moment `json:"used"`                   // at most one per hour
 	Unattended bool     `json:"unattended,omitempty"`   // the granting dealer never had the vehicle
 	ofOwner    bool
 }
 
-// Read is that a member read without a grant, at most one a day.
+// Read is a member's read without a grant. At most one is logged per day.
 type Read struct {
 	Member string `json:"member"`
-	Right  string `json:"right"` // why it needed none: work, maker, decision, party, audit or node
-	Time   string `json:"time"`  // its first reading on that day
-	By     string `json:"by"`    // whose node was asked
+	Right  string `json:"right"` // work, maker, decision, party, audit or node
+	Time   string `json:"time"`  // time of the day's first read
+	By     string `json:"by"`    // member whose node served the read
 }
 
-// Moment is when something happened, and whose record says so: of a use that
-// is the member whose node was asked.
+// Moment is the time and author of a record. The author of a use is the member whose node served it.
 type Moment struct {
 	Time string `json:"time"`
 	By   string `json:"by"`
 }
 
-// Of tells it from the records of the vehicle's history and its history of access, up
-// to a tree size. since is from when on reads without a grant are written down, in
-// ms; 0 if they are not.
+// Of builds the list from the vehicle and access histories up to a tree size. since is when logging of reads without
+// a grant began, in ms, or 0 if they are not logged.
 func Of(subject string, size uint64, since int64, results []verify.Result, now time.Time) *List {
 	out, byHash := &List{Subject: subject, Size: size, Grants: []*Grant{}, Reads: []Read{}}, map[string]*Grant{}
 	if since > 0 {
@@ -81,7 +78,7 @@ func Of(subject string, size uint64, since int64, results []verify.Result, now t
 		}
 		b, at := r.Record.Body, Moment{verify.FormatLogTime(r.Time), r.Record.Author}
 		if answers.OtherOwner(r.Record) {
-			out.change(at)
+			out.endOwnership(at)
 			continue
 		}
 		switch of := byHash[b.Get("grant").Str]; {
@@ -125,7 +122,7 @@ func (all *List) Mark(unattended []verify.Unattended) {
 
 const unattendedNote = "  note    this dealer never had the vehicle: it had recorded no reading or work"
 
-// share adds to what is open, or takes away from it.
+// share adds an item to a list of shared items, or removes it.
 func share(all []string, what string, open bool) []string {
 	all = slices.DeleteFunc(all, func(s string) bool { return s == what })
 	if open {
@@ -134,8 +131,8 @@ func share(all []string, what string, open bool) []string {
 	return all
 }
 
-// change ends the grants that rested on the old ownership.
-func (all *List) change(at Moment) {
+// endOwnership ends the grants that depended on the previous owner.
+func (all *List) endOwnership(at Moment) {
 	for _, g := range all.Grants {
 		if g.ofOwner && g.State == "in_force" {
 			g.State, g.Ended = "ended", &at
@@ -143,7 +140,7 @@ func (all *List) change(at Moment) {
 	}
 }
 
-// Print writes the list for a person; address is that of the node whose word it is.
+// Print writes the list as text. address identifies the node that supplied the records.
 func (all *List) Print(out io.Writer, address string) {
 	count := fmt.Sprintf("%d grants", len(all.Grants))
 	if len(all.Grants) == 1 {
@@ -167,17 +164,17 @@ func (all *List) Print(out io.Writer, address string) {
 	}
 }
 
-// showReads says who read without a grant, and from when on that is known.
+// showReads prints the reads without a grant, and the period for which they are known.
 func (all *List) showReads(out io.Writer) {
 	switch {
 	case strings.HasPrefix(all.Subject, "vehicle/short/"):
-		fmt.Fprint(out, "\nread: not known, for a short chassis number has no history of that\n")
+		fmt.Fprint(out, "\nread: not known, because a vehicle with a short chassis number has no access history\n")
 		return
 	case all.ReadsSince == "":
-		fmt.Fprint(out, "\nread without a grant: not known, for the rules of this log don't list access.read\n")
+		fmt.Fprint(out, "\nread without a grant: not known, because the rules of this log do not enable access.read\n")
 		return
 	}
-	fmt.Fprintf(out, "\nread without a grant, once a member and day, as written down since %s:\n", all.ReadsSince)
+	fmt.Fprintf(out, "\nread without a grant, logged once per member and day since %s:\n", all.ReadsSince)
 	for _, r := range all.Reads {
 		fmt.Fprintf(out, "  %s %s, which %s, at the node of %s\n", r.Time, r.Member, record.RightWords(r.Right), r.By)
 	}
@@ -189,7 +186,7 @@ func (all *List) showReads(out io.Writer) {
 func (g *Grant) show(out io.Writer) {
 	state := map[string]string{"in_force": "in force until " + g.Expires, "expired": "expired at " + g.Expires}[g.State]
 	if g.Ended != nil {
-		state = fmt.Sprintf("ended at %s: another owner, says %s", g.Ended.Time, g.Ended.By)
+		state = fmt.Sprintf("ended at %s: change of owner recorded by %s", g.Ended.Time, g.Ended.By)
 	}
 	if g.Revoked != nil {
 		state = fmt.Sprintf("revoked at %s by %s", g.Revoked.Time, g.Revoked.By)
@@ -223,7 +220,7 @@ func (g *Grant) show(out io.Writer) {
 	}
 }
 
-// Find finds a grant by its leaf hash or the beginning of it.
+// Find looks up a grant by its leaf hash or a prefix of it.
 func (all *List) Find(id string) (*Grant, error) {
 	hint := "`milepost access list VIN` shows them"
 	id = strings.ToLower(id)
@@ -236,10 +233,10 @@ func (all *List) Find(id string) (*Grant, error) {
 	}
 	switch found := record.BeginWith(id, hashes); len(found) {
 	case 0:
-		return nil, fault.New("reference", id, "no grant on "+all.Subject+" begins with it").WithHint(hint)
+		return nil, fault.New("reference", id, "no grant on "+all.Subject+" begins with these digits").WithHint(hint)
 	case 1:
 		return all.Grants[slices.Index(hashes, found[0])], nil
 	default:
-		return nil, fault.New("usage", id, "several grants begin with it").WithHint("give more digits: " + found[0] + " or " + found[1])
+		return nil, fault.New("usage", id, "several grants begin with these digits").WithHint("give more digits: " + found[0] + " or " + found[1])
 	}
 }

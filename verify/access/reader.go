@@ -9,16 +9,14 @@ import (
 	"github.com/milepost-log/milepost/verify"
 )
 
-// Reader is who wants to read a vehicle, and what follows from that for a
-// grant.
+// Reader is a kind of grantee, with the default purpose, basis and scope of its grants.
 type Reader struct {
 	Who, Purpose, Basis string
-	classes             []string // read classes that it opens; nil for everything
+	classes             []string // read classes covered; nil for all
 }
 
-// Readers are those whom a grant may be for. What stands in a vehicle's own history
-// is meant to be shown; trouble codes and claims, and who else has read it,
-// are not a buyer's business.
+// Readers lists the kinds of grantee. A buyer gets the vehicle history, but not trouble codes, claims or the list of
+// other readers.
 var Readers = []Reader{
 	{"buyer", "purchase", "ownership_papers", []string{verify.ClassVehicle}},
 	{"owner", "ownership", "ownership_papers", nil},
@@ -28,7 +26,7 @@ var Readers = []Reader{
 	{"court", "court", "order_of_court", nil},
 }
 
-// ReaderNames lists them.
+// ReaderNames returns the names in Readers, separated by commas.
 func ReaderNames() string {
 	var names []string
 	for _, r := range Readers {
@@ -37,7 +35,7 @@ func ReaderNames() string {
 	return strings.Join(names, ", ")
 }
 
-// Scope is the field types of a grant to the reader, by the rules in force.
+// Scope returns the value of a grant's types field under the given rules.
 func (r *Reader) Scope(rules *verify.Rules) jcs.Value {
 	if r.classes == nil {
 		return jcs.Text("all")
@@ -55,7 +53,7 @@ func (r *Reader) Scope(rules *verify.Rules) jcs.Value {
 	return jcs.Texts(types)
 }
 
-// With is what `milepost prove` needs to fetch all that the reader may see.
+// With returns the `milepost prove` option that fetches every history that the reader may see.
 func (r *Reader) With() string {
 	var histories []string
 	for _, h := range []struct{ class, name string }{{verify.ClassWorkshop, "workshop"}, {verify.ClassAccess, "access"}} {

@@ -9,8 +9,8 @@ import (
 	"github.com/milepost-log/milepost/certs/fault/codes"
 )
 
-// Again tries until a node gives an answer that is not "in a moment": after
-// five seconds, or one more try that began before, that one stands.
+// Again calls try until it returns something other than a temporary error. After 20 retries or seven seconds, it
+// returns the last result.
 func Again(ctx context.Context, try func() error) error {
 	for i, end := 0, time.Now().Add(7*time.Second); ; i++ {
 		err := try()
@@ -28,10 +28,9 @@ func Again(ctx context.Context, try func() error) error {
 	}
 }
 
-// SubmitAgain is Submit, again and again with the same bytes while the outcome
-// is open: that is always safe. A refusal of a single record comes as an
-// answer, not as an error. An error says what is known after all tries: that
-// there is no leader now does not undo that one may have taken the notes.
+// SubmitAgain is like Submit, but resends the same bytes after temporary errors, which is always safe. The refusal
+// of a single record is returned in the response, not as an error. If any attempt had an unknown outcome, a final
+// no_leader or unreachable is reported as unknown.
 func (c *Client) SubmitAgain(ctx context.Context, notes ...[]byte) (ans *SubmitAnswer, err error) {
 	var open error
 	err = Again(ctx, func() error {
@@ -54,18 +53,18 @@ func (c *Client) SubmitAgain(ctx context.Context, notes ...[]byte) (ans *SubmitA
 	}
 }
 
-// IsOutage reports whether an error says nothing of the record itself: a node
-// answered with a status of 5xx, or never came to it.
+// IsOutage reports whether a request failed for a reason unrelated to its records: a 5xx status, or a refusal before
+// they were examined.
 func IsOutage(err error) bool {
 	code := fault.Code(err)
 	known, _ := codes.Find(code)
-	return known.HTTP >= http.StatusInternalServerError && code != "internal" || notLookedAt[code]
+	return known.HTTP >= http.StatusInternalServerError && code != "internal" || rejectedUnread[code]
 }
 
-var notLookedAt = map[string]bool{"rate_limited": true, "forbidden": true, "unauthenticated": true, "too_large": true, "unexpected": true}
+var rejectedUnread = map[string]bool{"rate_limited": true, "forbidden": true, "unauthenticated": true, "too_large": true, "unexpected": true}
 
-// IsDown reports whether the line is down, or the log can't take anything now.
-// That is what an outbox is for.
+// IsDown reports whether the log is unreachable or temporarily unable to accept records, in which case they should
+// be queued.
 func IsDown(err error) bool { return down[fault.Code(err)] }
 
 var down = map[string]bool{
@@ -73,14 +72,13 @@ var down = map[string]bool{
 	"clock": true, "stopping": true, "outbox_busy": true,
 }
 
-// NotSent reports whether an error of SubmitAgain says that no leader ever had
-// the records.
+// NotSent reports whether an error from SubmitAgain means that the records never reached a leader.
 func NotSent(err error) bool {
 	code := fault.Code(err)
 	return code == "no_leader" || code == "unreachable"
 }
 
-// NotTaken reports whether a node refused before it took the records.
+// NotTaken reports whether a node rejected the request before processing its records.
 func NotTaken(err error) bool {
 	code := fault.Code(err)
 	return code == "forbidden" || code == "unauthenticated" || code == "too_large"

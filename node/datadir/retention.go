@@ -12,30 +12,30 @@ import (
 	"github.com/milepost-log/milepost/certs/fault"
 )
 
-// keptForm is the time in the name of a backup that a node makes by itself.
-const keptForm = "20060102T150405Z"
+// backupTimeLayout formats the time in the name of an automatic backup.
+const backupTimeLayout = "20060102T150405Z"
 
-// Kept is a backup that a node has made by itself.
+// Kept is an automatic backup.
 type Kept struct {
 	Dir  string
 	Made time.Time
 }
 
-// KeptDir is where such a backup is put.
+// KeptDir returns the directory for an automatic backup.
 func KeptDir(dir, id string, made time.Time) string {
-	return filepath.Join(dir, id+"-"+made.UTC().Format(keptForm))
+	return filepath.Join(dir, id+"-"+made.UTC().Format(backupTimeLayout))
 }
 
-// KeptBackups lists those of a node in a directory, the newest first. What has
-// another name, or no manifest, is none of them.
+// KeptBackups lists a node's automatic backups, newest first. It ignores directories with other names or without a
+// manifest.
 func KeptBackups(dir, id string) (all []Kept, err error) {
 	entries, err := os.ReadDir(dir)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
-		return nil, fault.New("file", dir, "the backups there cannot be listed").Because(err)
+		return nil, fault.New("file", dir, "cannot list the backups").Because(err)
 	}
 	for _, e := range entries {
 		text, ok := strings.CutPrefix(e.Name(), id+"-")
-		made, err := time.Parse(keptForm, text)
+		made, err := time.Parse(backupTimeLayout, text)
 		if _, merr := os.Stat(filepath.Join(dir, e.Name(), manifestFile)); ok && err == nil && merr == nil {
 			all = append(all, Kept{filepath.Join(dir, e.Name()), made})
 		}
@@ -44,9 +44,8 @@ func KeptBackups(dir, id string) (all []Kept, err error) {
 	return all, nil
 }
 
-// NextKept is how long to wait for the next backup, with those that there are, one
-// each turn. A clock that was ahead when the newest was made puts the next one
-// off by one turn at most.
+// NextKept returns the delay until the next backup. The delay never exceeds one interval, even if the newest backup
+// is dated in the future.
 func NextKept(kept []Kept, every time.Duration, now time.Time) time.Duration {
 	if len(kept) == 0 {
 		return 0
@@ -54,8 +53,7 @@ func NextKept(kept []Kept, every time.Duration, now time.Time) time.Duration {
 	return min(max(kept[0].Made.Add(every).Sub(now), 0), every)
 }
 
-// Remove deletes a backup. One that is deleted in part has the name of one that was
-// made in part.
+// Remove deletes a backup. It renames the backup first, so that DropPartial cleans up after an interrupted deletion.
 func (k Kept) Remove() error {
 	gone := filepath.Join(filepath.Dir(k.Dir), "."+filepath.Base(k.Dir)+".partial-old")
 	if err := os.Rename(k.Dir, gone); err != nil {
@@ -64,7 +62,7 @@ func (k Kept) Remove() error {
 	return os.RemoveAll(gone)
 }
 
-// DropPartial deletes what a process that was killed has left of such backups.
+// DropPartial deletes incomplete automatic backups left by a crash.
 func DropPartial(dir, id string) {
 	left, _ := filepath.Glob(filepath.Join(dir, "."+id+"-*Z.partial-*"))
 	for _, path := range left {

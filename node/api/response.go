@@ -14,46 +14,45 @@ import (
 	"github.com/milepost-log/milepost/node/fair"
 )
 
-// prepared is an answer that goes out when its handler is done. Handlers hold
-// a view of the tree, while which tree.db grows by all that is written, and a
-// reader may be as slow as it likes.
-type prepared struct {
+// bufferedResponse holds a response until its handler returns. A handler holds a view of the tree, and tree.db
+// cannot reuse pages while a view is open, so handlers must not wait for slow clients.
+type bufferedResponse struct {
 	http.ResponseWriter
 	status int
 	parts  [][]byte
 }
 
-func (p *prepared) WriteHeader(status int) { p.status = status }
+func (p *bufferedResponse) WriteHeader(status int) { p.status = status }
 
-func (p *prepared) Write(b []byte) (int, error) {
+func (p *bufferedResponse) Write(b []byte) (int, error) {
 	p.parts = append(p.parts, bytes.Clone(b))
 	return len(b), nil
 }
 
-func (p *prepared) send() {
+func (p *bufferedResponse) send() {
 	if p.status != 0 {
 		p.ResponseWriter.WriteHeader(p.status)
 	}
 	for _, b := range p.parts {
 		if _, err := p.ResponseWriter.Write(b); err != nil {
-			return // the reader has gone
+			return // the client has disconnected
 		}
 	}
 }
 
-// noHandler tells a wrong method from a wrong path.
+// noHandler distinguishes an unsupported method from an unknown path.
 func noHandler(mux *http.ServeMux, w http.ResponseWriter, r *http.Request) error {
 	for _, method := range []string{http.MethodGet, http.MethodPost, http.MethodPut} {
 		other := &http.Request{Method: method, URL: r.URL, Host: r.Host}
 		if _, pattern := mux.Handler(other); pattern != "" && path.Clean(r.URL.Path) == r.URL.Path {
 			w.Header().Set("Allow", method)
-			return fault.New("method", "", "this is "+method+" only")
+			return fault.New("method", "", "this endpoint supports "+method+" only")
 		}
 	}
-	return fault.New("not_found", "", "there is nothing here of this name").WithHint("docs/api.md lists what there is")
+	return fault.New("not_found", "", "there is no endpoint at this path").WithHint("docs/api.md lists the endpoints")
 }
 
-// HTTPStatus is the status that an error code is answered with.
+// HTTPStatus returns the HTTP status for an error code.
 func HTTPStatus(code string) int {
 	if c, _ := codes.Find(code); c.HTTP != 0 {
 		return c.HTTP
@@ -61,14 +60,16 @@ func HTTPStatus(code string) int {
 	return http.StatusUnprocessableEntity
 }
 
+// ErrorBody converts an error to its JSON form.
 func ErrorBody(err error) client.ErrorBody {
 	return client.ErrorBody{Code: fault.Code(err), Error: err.Error(), Hint: fault.Hint(err)}
 }
 
+// WriteJSON sends a JSON response.
 func WriteJSON(w http.ResponseWriter, status int, v any) {
 	data, err := json.Marshal(v)
 	if err != nil {
-		status, data = http.StatusInternalServerError, []byte(`{"code":"internal","error":"the answer could not be written"}`)
+		status, data = http.StatusInternalServerError, []byte(`{"code":"internal","error":"cannot encode the response"}`)
 	}
 	w.Header().Set("Content-Type", "application/json")
 	w.Header().Set("Content-Length", strconv.Itoa(len(data)+1))
@@ -76,22 +77,19 @@ func WriteJSON(w http.ResponseWriter, status int, v any) {
 	w.Write(append(data, '\n'))
 }
 
+// WriteText sends data with status 200.
 func WriteText(w http.ResponseWriter, contentType string, data []byte) error {
 	w.Header().Set("Content-Type", contentType)
 	w.Header().Set("Content-Length", strconv.Itoa(len(data)))
-	_, err := w.Write(data)
-	if err != nil {
-		return nil // the caller has gone
-	}
+	w.Write(data) // an error means that the client has disconnected
 	return nil
 }
 
-// refuse writes an error in its one shape. What is internal is logged and
-// not told.
+// refuse writes a JSON error response. The details of internal errors are logged, not sent.
 func (srv *Server) refuse(w http.ResponseWriter, r *http.Request, err error) {
 	var tooLarge *http.MaxBytesError
 	if errors.As(err, &tooLarge) {
-		err = fault.New("too_large", "", "the body is larger than "+strconv.Itoa(maxBody)+" bytes").WithHint("send fewer records at once")
+		err = fault.New("too_large", "", "the body is larger than "+strconv.Itoa(maxBody)+" bytes").WithHint("send fewer records per request")
 	}
 	code := fault.Code(err)
 	status := HTTPStatus(code)
@@ -105,7 +103,7 @@ func (srv *Server) refuse(w http.ResponseWriter, r *http.Request, err error) {
 			c := srv.callerOf(r)
 			who, _ := srv.callerName(c, r)
 			if c.Node != nil && who != c.String() {
-				who += ", sent on by " + c.String()
+				who += ", forwarded by " + c.String()
 			}
 			srv.Log.Warn("caller throttled", "caller", who, "err", err)
 		}
@@ -114,7 +112,7 @@ func (srv *Server) refuse(w http.ResponseWriter, r *http.Request, err error) {
 	body := ErrorBody(err)
 	if code == "internal" {
 		srv.Log.Error("request failed", "path", r.URL.Path, "err", err)
-		body.Error = "an error inside the node; its log says more"
+		body.Error = "internal error; see the node's diagnostic log"
 	}
 	WriteJSON(w, status, body)
 }

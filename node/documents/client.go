@@ -21,32 +21,31 @@ import (
 	"github.com/milepost-log/milepost/verify"
 )
 
-// Opening is that of a salted document, as a file of openings has it. value is "" but
-// for what is no file.
+// Opening returns the opening of a salted document. value is empty for a file.
 func (d *Document) Opening(key record.CommitmentKey, value string) record.Opening {
 	return record.Opening{Commitment: d.Digest, Field: cmp.Or(d.Field, record.AttachmentField), Key: key, Record: d.recordID, Value: value}
 }
 
-// Paper is a document in the hands of its author.
+// Paper is a document that is ready to upload.
 type Paper struct {
 	Document
-	Key  record.CommitmentKey // of its opening, if it is salted
+	Key  record.CommitmentKey // the opening key, if the digest is salted
 	Size int64
 	Open func() (io.ReadCloser, error)
 }
 
-// FilePaper is the paper that a file is.
+// FilePaper prepares a file for upload.
 func FilePaper(d Document, key record.CommitmentKey, path string) Paper {
 	return Paper{d, key, d.Bytes, func() (io.ReadCloser, error) {
 		f, err := os.Open(path)
 		if err != nil {
-			return nil, fault.New("file", path, "it cannot be read").Because(files.Bare(err))
+			return nil, fault.New("file", path, "cannot read the file").Because(files.Bare(err))
 		}
 		return f, nil
 	}}
 }
 
-// Opened lists the values that a record commits to and openings open.
+// Opened prepares for upload each of a record's committed values that has a matching opening.
 func Opened(r *record.Record, openings []record.Opening) (values []Paper) {
 	for _, d := range Of(r) {
 		i := slices.IndexFunc(openings, func(o record.Opening) bool {
@@ -61,18 +60,17 @@ func Opened(r *record.Record, openings []record.Opening) (values []Paper) {
 	return values
 }
 
-// Taker is who papers are handed to: a node, or its client.
+// Taker accepts uploads. Both a node and its client implement it.
 type Taker interface {
 	PutDocument(ctx context.Context, leaf, digest string, key record.CommitmentKey, bytes int64, content io.Reader, size uint64) (*client.HandedInAnswer, error)
 }
 
-// NotYet reports whether an error of handing in says that the rules of the log, or the
-// program of the node, are of before documents. That is no trouble of the document's.
+// NotYet reports whether an upload failed because the log's rules or the node's version do not support documents.
 func NotYet(err error) bool {
 	return err != nil && slices.Contains([]string{"not_allowed", "not_found", "no_document"}, fault.Code(err))
 }
 
-// Send hands a paper in, again and again while the node says "in a moment".
+// Send uploads the document, retrying after temporary errors.
 func (p *Paper) Send(ctx context.Context, to Taker) (out *client.HandedInAnswer, err error) {
 	return out, client.Again(ctx, func() error {
 		content, err := p.Open()
@@ -85,8 +83,8 @@ func (p *Paper) Send(ctx context.Context, to Taker) (out *client.HandedInAnswer,
 	})
 }
 
-// Missing counts the files of records that no node has, by leaf hash. It asks about the
-// newest first, and leaves out what the node does not tell within two seconds.
+// Missing counts, by leaf hash, each record's files that no node stores. It starts with the newest record and gives
+// up after two seconds.
 func Missing(ctx context.Context, c *client.Client, results []verify.Result) map[[32]byte]int {
 	ctx, cancel := context.WithTimeout(ctx, 2*time.Second)
 	defer cancel()
@@ -110,23 +108,23 @@ func Missing(ctx context.Context, c *client.Client, results []verify.Result) map
 	return missing
 }
 
-// FetchValue gets a value, once it has proved to be the one that the record commits to.
+// FetchValue downloads a value and verifies it against the record's commitment.
 func FetchValue(ctx context.Context, c *client.Client, d *Document) (o record.Opening, err error) {
 	err = client.Again(ctx, func() error {
 		return c.Document(ctx, d.Leaf, d.Sum, func(key record.CommitmentKey, in io.Reader) error {
-			value, err := io.ReadAll(io.LimitReader(in, d.most()+1))
+			value, err := io.ReadAll(io.LimitReader(in, d.maxSize()+1))
 			o = d.Opening(key, string(value))
 			return err
 		})
 	})
 	if err == nil && !o.Fits() {
-		err = fault.New("unexpected", c.Address, "the node sent another value than the record commits to").WithHint("ask another node, and tell this one's operator")
+		err = fault.New("unexpected", c.Address, "the node sent a value that does not match the record").WithHint("use another node, and notify this node's operator")
 	}
 	return o, err
 }
 
-// Match finds out which document of a record a file is. Only its opening can tell for
-// one that is salted. Code: document_other.
+// Match determines which of a record's documents a file is. A salted document also needs its opening. Code:
+// document_other.
 func Match(r *record.Record, path string, openings []record.Opening) (*Paper, error) {
 	type candidate struct {
 		Document
@@ -152,12 +150,12 @@ func Match(r *record.Record, path string, openings []record.Opening) (*Paper, er
 	}
 	f, err := os.Open(path)
 	if err != nil {
-		return nil, fault.New("file", path, "it cannot be read").Because(files.Bare(err))
+		return nil, fault.New("file", path, "cannot read the file").Because(files.Bare(err))
 	}
 	defer f.Close()
 	size, err := io.Copy(io.MultiWriter(into...), f)
 	if err != nil {
-		return nil, fault.New("file", path, "it cannot be read").Because(files.Bare(err))
+		return nil, fault.New("file", path, "cannot read the file").Because(files.Bare(err))
 	}
 	for _, c := range candidates {
 		if c.Bytes == size && record.FormatDigest(c.sum.Sum(nil)) == c.Digest {
@@ -166,20 +164,21 @@ func Match(r *record.Record, path string, openings []record.Opening) (*Paper, er
 		}
 	}
 	return nil, fault.New("document_other", path, "the record names no such file").
-		WithHint("the very file is needed, and of a salted one the opening that was made with it: " + path + ".opening")
+		WithHint("use the exact file that was attached; a salted attachment also needs its opening, " + path + ".opening")
 }
 
-// Fetch gets a document from a node into a new file of a directory, once it has
-// proved to be the one that the record names. It returns its path.
+// Fetch downloads a document, verifies it against the record, and saves it as a new file in dir.
 func Fetch(ctx context.Context, c *client.Client, d *Document, number int, dir string) (path string, key record.CommitmentKey, err error) {
 	path = filepath.Join(dir, d.fileName(number))
 	if _, err := os.Lstat(path); err == nil {
-		return path, key, fault.New("file", path, "there is a file of this name, and it stays").WithHint("name another directory with -o")
+		return path, key, fault.New("file", path, "the file already exists and was not overwritten").WithHint("specify another directory with -o")
 	}
 	if err := os.MkdirAll(dir, 0o755); err != nil {
-		return path, key, fault.New("file", dir, "the directory cannot be made").Because(files.Bare(err))
+		return path, key, fault.New("file", dir, "cannot create the directory").Because(files.Bare(err))
 	}
-	unwritten := func(err error) error { return fault.New("file", path, "it cannot be written").Because(files.Bare(err)) }
+	unwritten := func(err error) error {
+		return fault.New("file", path, "cannot write the file").Because(files.Bare(err))
+	}
 	f, err := os.CreateTemp(dir, ".document-*")
 	if err != nil {
 		return path, key, unwritten(err)
@@ -201,7 +200,7 @@ func Fetch(ctx context.Context, c *client.Client, d *Document, number int, dir s
 		return path, key, err
 	}
 	if record.FormatDigest(sum.Sum(nil)) != d.Digest {
-		return path, key, fault.New("unexpected", c.Address, "the node sent another document than the record names").WithHint("ask another node, and tell this one's operator")
+		return path, key, fault.New("unexpected", c.Address, "the node sent a document that does not match the record").WithHint("use another node, and notify this node's operator")
 	}
 	if err := errors.Join(f.Sync(), os.Rename(f.Name(), path)); err != nil {
 		return path, key, unwritten(err)
@@ -214,8 +213,8 @@ func rewind(f *os.File) error {
 	return err
 }
 
-// fileName names the file of a document. What would run when it is opened, such as
-// HTML, gets no ending by which it would.
+// fileName returns the name for a downloaded document. Active content such as HTML gets no extension, so that
+// opening the file does not execute it.
 func (d *Document) fileName(number int) string {
 	return fmt.Sprintf("%d-%s%s", number, d.Kind, media.Extension(d.MediaType))
 }

@@ -14,25 +14,23 @@ import (
 	"github.com/milepost-log/milepost/verify"
 )
 
-// decided answers, from the published head, what the state machine would not
-// add: records that are on the log, and some that it is sure to refuse. A
-// proposal stays in the ledger of every node for ever, whatever becomes of its
-// records. Whatever else may depend on records under way is proposed: the state
-// machine alone decides.
-type decided struct {
+// screening uses the published checkpoint to filter out duplicates and records that are certain to be refused. This
+// saves space, because a proposal stays in every ledger permanently even if its records are refused. Any record
+// whose outcome could depend on proposals in flight is left to the state machine.
+type screening struct {
 	srv     *Server
 	view    *log.View
 	added   map[string]int       // entries that this submission adds to histories
-	shares  map[string]fsm.Share // with this submission, by subject, a blank and author
-	refused map[string]struct{}  // leaf hashes of this submission that go nowhere
+	shares  map[string]fsm.Share // quota use including this submission, by "subject author"
+	refused map[string]struct{}  // leaf hashes of this submission's refused records
 }
 
-// decide answers a submission's records as far as it can: nil for each that is
-// to be proposed. size covers those that are present.
-func (srv *Server) decide(recs []*record.Record, errs []error) (answers []*client.RecordAnswer, size uint64, err error) {
+// screen returns the outcome of each record that need not be proposed, and nil for the others. size is a tree size
+// that covers the duplicates.
+func (srv *Server) screen(recs []*record.Record, errs []error) (answers []*client.RecordAnswer, size uint64, err error) {
 	answers = make([]*client.RecordAnswer, len(recs))
 	err = srv.Heads.View(func(h *heads.Head) error {
-		d := &decided{srv: srv, view: h.View, added: map[string]int{}, shares: map[string]fsm.Share{}, refused: map[string]struct{}{}}
+		d := &screening{srv: srv, view: h.View, added: map[string]int{}, shares: map[string]fsm.Share{}, refused: map[string]struct{}{}}
 		for i, r := range recs {
 			if errs[i] != nil {
 				if r != nil {
@@ -55,13 +53,13 @@ func (srv *Server) decide(recs []*record.Record, errs []error) (answers []*clien
 		}
 		return nil
 	})
-	if err == heads.ErrNone { // the log begins
+	if err == heads.ErrNone { // the log is being bootstrapped
 		err = nil
 	}
 	return answers, size, err
 }
 
-func (d *decided) answer(r *record.Record) (there *client.RecordAnswer, refused, err error) {
+func (d *screening) answer(r *record.Record) (there *client.RecordAnswer, refused, err error) {
 	index, found, err := d.view.Lookup(r.Author, r.UUID)
 	if err != nil {
 		return nil, nil, err
@@ -80,7 +78,7 @@ func (d *decided) answer(r *record.Record) (there *client.RecordAnswer, refused,
 		if _, gone := d.refused[ref.Hash]; !gone {
 			continue
 		}
-		other, err := d.on(ref.Hash)
+		other, err := d.onLog(ref.Hash)
 		if err != nil {
 			return nil, nil, err
 		}
@@ -92,12 +90,12 @@ func (d *decided) answer(r *record.Record) (there *client.RecordAnswer, refused,
 	if refused, err = d.srv.checkAdmission(d.view, r); refused != nil || err != nil {
 		return nil, refused, err
 	}
-	refused, err = d.room(r)
+	refused, err = d.checkQuota(r)
 	return nil, refused, err
 }
 
-// on reports whether the record of a leaf hash is on the log.
-func (d *decided) on(hash string) (bool, error) {
+// onLog reports whether the log has a record with this leaf hash.
+func (d *screening) onLog(hash string) (bool, error) {
 	raw, err := hex.DecodeString(hash)
 	if err != nil || len(raw) != 32 {
 		return false, nil
@@ -106,13 +104,12 @@ func (d *decided) on(hash string) (bool, error) {
 	return ok, err
 }
 
-// Of an author's share of a long history, readings that devices send by
-// themselves get no more than this: the rest is for who works on the car.
+// telematicsShare is the part of an author's quota in a long history that telematics readings may use. The rest is
+// reserved for workshop records.
 const telematicsShare = fsm.ShareBurst / 2
 
-// room keeps telematics from using up their author's share of a vehicle's
-// history, and refuses what is beyond the share before it is proposed.
-func (d *decided) room(r *record.Record) (refused, err error) {
+// checkQuota refuses a record that exceeds its author's quota in a history, or the telematics part of that quota.
+func (d *screening) checkQuota(r *record.Record) (refused, err error) {
 	at := d.srv.Now().UnixMilli()
 	for _, subject := range r.Subjects {
 		if !fsm.HasShares(r, subject) {
@@ -139,8 +136,8 @@ func (d *decided) room(r *record.Record) (refused, err error) {
 		after, ok := before.Take(int64(len(r.Note))+fsm.ShareEach, at)
 		if ok && after.Used > telematicsShare && isTelematics(r) {
 			d.added[subject]--
-			return fault.New("history_share", "", fmt.Sprintf("telematics of %s have filled their part of %s: the rest is for the workshop", r.Author, subject)).
-				WithHint("one reading a day is enough: send no more"), nil
+			return fault.New("history_share", "", fmt.Sprintf("telematics readings from %s have used their quota in %s; the rest is reserved for workshop records", r.Author, subject)).
+				WithHint("send at most one reading per day"), nil
 		}
 		if !ok {
 			d.added[subject]--

@@ -12,22 +12,21 @@ import (
 	"github.com/milepost-log/milepost/verify"
 )
 
-// Elsewhere is a tree head that another node has published. A directory that was
-// set back as a whole is sound in itself: only what others signed tells.
+// Elsewhere is a checkpoint published by a peer. Stale data is internally consistent, so only a peer's checkpoint
+// reveals it.
 type Elsewhere struct {
-	From string // who showed it
+	From string // the peer's ID
 	Note []byte
 }
 
-// Held is a head from elsewhere that a tree was held against, and fits.
+// Held is a peer's checkpoint that does not conflict with the tree.
 type Held struct {
 	From    string `json:"from"`
 	Size    uint64 `json:"size"`
-	Missing uint64 `json:"missing"` // leaves under it that the tree does not have
+	Missing uint64 `json:"missing"` // leaves in the checkpoint that the tree lacks
 }
 
-// AskHeads asks the nodes of a cluster, but for the one whose data is looked at,
-// for their newest heads. Who does not answer is left out.
+// AskHeads fetches the latest checkpoint from every reachable node except the one named by but.
 func AskHeads(ctx context.Context, c *cluster.Cluster, but string) (heads []Elsewhere) {
 	ctx, cancel := context.WithTimeout(ctx, 3*time.Second)
 	defer cancel()
@@ -53,9 +52,9 @@ func AskHeads(ctx context.Context, c *cluster.Cluster, but string) (heads []Else
 	return heads
 }
 
-// holdAgainst holds a tree against heads from elsewhere. A policy of nil is the one
-// that the tree itself has in force at a head's size.
-func holdAgainst(v *log.View, origin string, shown []Elsewhere, policy *verify.Policy, now time.Time, wrong func(error)) ([]Held, error) {
+// compareWithPeers compares a tree with peers' checkpoints. If policy is nil, it uses the log's own policy at each
+// checkpoint's size.
+func compareWithPeers(v *log.View, origin string, shown []Elsewhere, policy *verify.Policy, now time.Time, wrong func(error)) ([]Held, error) {
 	held := []Held{}
 	if len(shown) == 0 {
 		return held, nil
@@ -67,7 +66,7 @@ func holdAgainst(v *log.View, origin string, shown []Elsewhere, policy *verify.P
 	for _, e := range shown {
 		c, _, err := verify.ParseCheckpoint(e.Note)
 		if err != nil {
-			wrong(fmt.Errorf("the head of %s: %w", e.From, err))
+			wrong(fmt.Errorf("the checkpoint from %s: %w", e.From, err))
 			continue
 		}
 		p := policy
@@ -78,10 +77,10 @@ func holdAgainst(v *log.View, origin string, shown []Elsewhere, policy *verify.P
 			continue
 		}
 		if _, err := p.Check(e.Note, now); err != nil && c.Size <= v.Size {
-			wrong(fmt.Errorf("the head of %s: %w", e.From, err))
+			wrong(fmt.Errorf("the checkpoint from %s: %w", e.From, err))
 			continue
 		} else if err != nil {
-			continue // the policy may have changed where this tree has not come yet
+			continue // the policy may have changed beyond the end of this tree
 		}
 		h := Held{From: e.From, Size: c.Size, Missing: c.Size - min(c.Size, v.Size)}
 		if h.Missing == 0 {
@@ -90,7 +89,7 @@ func holdAgainst(v *log.View, origin string, shown []Elsewhere, policy *verify.P
 				return held, err
 			}
 			if root != c.Root {
-				wrong(fault.New("root_mismatch", "", fmt.Sprintf("the quorum signed another root for size %d, as %s shows: %s, the tree here gives %s",
+				wrong(fault.New("root_mismatch", "", fmt.Sprintf("the quorum signed another root for size %d: %s has %s, but this tree has %s",
 					c.Size, e.From, verify.Hex(c.Root), verify.Hex(root))))
 				continue
 			}

@@ -12,17 +12,16 @@ import (
 	"github.com/milepost-log/milepost/verify"
 )
 
-// onceEach are the fields by which an author's record is known again: two of
-// one type with the same ones are most often one that was entered twice, and
-// a part that goes back twice is credited twice.
-var onceEach = map[string]string{
+// referenceFields maps record types to the field that holds the author's own reference number. A repeated number
+// usually means a duplicate entry; a duplicate part return would be credited twice.
+var referenceFields = map[string]string{
 	"service.visit/1": "order_no", "warranty.claim/1": "order_no", "part.return/1": "order_case", "part.order/1": "part_no",
 	"inspection.result/1": "test_no",
 }
 
-// twice warns of a record that its author seems to have entered already.
-func (k *preview) twice(r *record.Record, v *car) *client.Warning {
-	field := onceEach[r.Type]
+// duplicateWarning warns if the author appears to have entered the record already.
+func (k *preview) duplicateWarning(r *record.Record, v *car) *client.Warning {
+	field := referenceFields[r.Type]
 	what := r.Body.Get(field)
 	if field == "" || what.Kind != jcs.String || r.Body.Get("version").Int > 1 {
 		return nil
@@ -41,7 +40,7 @@ func (k *preview) twice(r *record.Record, v *car) *client.Warning {
 			before = other
 		}
 	}
-	// Claims and parts stand in the workshop's history.
+	// Claims and part records are in the workshop history.
 	if at := slices.IndexFunc(r.Subjects, func(s string) bool { return strings.HasPrefix(s, "workshop/") }); at >= 0 && before == nil {
 		if err := fsm.EachRecord(k.view, r.Subjects[at], func(_ verify.Entry, other *record.Record) error {
 			if same(other) {
@@ -49,7 +48,7 @@ func (k *preview) twice(r *record.Record, v *car) *client.Warning {
 			}
 			return nil
 		}); err != nil {
-			return nil // it blocks nothing
+			return nil // the warning is only advisory
 		}
 	}
 	if before == nil {
@@ -59,6 +58,6 @@ func (k *preview) twice(r *record.Record, v *car) *client.Warning {
 	if len(name) == 64 {
 		name = name[:12]
 	}
-	return &client.Warning{Code: "entered_twice", Text: fmt.Sprintf("%s has entered a %s with the %s %s for this vehicle already, of %s: is this the same one?",
+	return &client.Warning{Code: "entered_twice", Text: fmt.Sprintf("%s has already entered a %s with the %s %s for this vehicle, dated %s: is this a duplicate?",
 		r.Author, strings.TrimSuffix(r.Type, "/1"), strings.ReplaceAll(field, "_", " "), name, before.EventTime.Format("2006-01-02"))}
 }

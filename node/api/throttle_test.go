@@ -14,7 +14,7 @@ func TestPaceOfDocuments(t *testing.T) {
 		least   time.Duration
 		most    time.Duration
 	}{{100, 680 * time.Second, 710 * time.Second}, {0, 28 * time.Second, 29 * time.Second}} {
-		p, start := &pace{}, time.Now()
+		p, start := &uploadThrottle{}, time.Now()
 		now, size := start, uint64(1000)
 		for sent := 0; sent < 3_000_000_000; sent += 1 << 20 {
 			now = now.Add(p.wait(1<<20, size+c.records*uint64(now.Sub(start).Seconds()), now))
