@@ -40,6 +40,7 @@ func membershipCommands() []*cli.Command {
 			Description: "FILE is a fully signed node.removed proposal. If the record is already on the log, give the\n" +
 				"node's ID to wait without submitting. Removal fails with few_voters if too few voters would be running:\n" +
 				"start the voters that are down, promote another node, or demote this node (`cluster demote ID`).\n" +
+				"The command waits while the node transfers its documents to the remaining nodes.\n" +
 				"A removed node stops automatically and cannot be restarted.\n" +
 				"Exit status: 0 removed, 1 rejected or timed out. The command is safe to repeat.",
 			Flags:  clientFlags(waitFlag),
@@ -69,7 +70,8 @@ func watchNode(c *cli.Context, typ string, follow func(*joining.Watch, context.C
 	defer w.EndDraw()
 	if err = follow(w, c.Context); fault.Code(err) == "not_in_time" {
 		err = fault.Refuse(fault.New("not_in_time", "", err.Error()).
-			WithHint("submitted records remain in effect; run `" + c.Command.HelpName + " " + w.ID + "` to continue waiting"))
+			WithHint("submitted records remain in effect; run `" + c.Command.HelpName + " " + strings.Join(args, " ") +
+				"` to continue waiting"))
 	}
 	return err
 }

@@ -47,6 +47,8 @@ func nodeCommand() *cli.Command {
 					Usage: "write and verify periodic backups in `DIR`, preferably on another disk"},
 				&cli.DurationFlag{Name: "backup-every", EnvVars: []string{"MILEPOST_BACKUP_EVERY"},
 					Value: 24 * time.Hour, Usage: "the `TIME` between backups"},
+				&cli.BoolFlag{Name: "backup-documents", EnvVars: []string{"MILEPOST_BACKUP_DOCUMENTS"},
+					Usage: "include this node's documents in each backup"},
 				&cli.IntFlag{Name: "backup-keep", EnvVars: []string{"MILEPOST_BACKUP_KEEP"}, Value: 14,
 					Usage: "retain `N` backups, deleting the oldest after a new backup succeeds"},
 				&cli.StringFlag{Name: "log-level", Value: "info", EnvVars: []string{"MILEPOST_LOG_LEVEL"},
@@ -98,7 +100,10 @@ func runNode(c *cli.Context) error {
 	if err != nil {
 		return err
 	}
-	backups := node.BackupPlan{Dir: c.String("backup"), Every: c.Duration("backup-every"), Keep: c.Int("backup-keep")}
+	backups := node.BackupPlan{
+		Dir: c.String("backup"), Every: c.Duration("backup-every"), Keep: c.Int("backup-keep"),
+		Documents: c.Bool("backup-documents"),
+	}
 	switch {
 	case backups.Every < time.Second:
 		return fault.New("usage", "--backup-every", "expected a duration such as 24h")

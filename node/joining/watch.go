@@ -53,6 +53,8 @@ func (w *Watch) follow(ctx context.Context, poll func(context.Context) (done boo
 		switch {
 		case done || err != nil && !isTemporary(err):
 			return err
+		case fault.Code(err) == "documents_pending":
+			w.say("Waiting: %v.", err)
 		case err != nil:
 			w.say("No response yet: %v.", err)
 		}
@@ -114,7 +116,8 @@ func (w *Watch) send(ctx context.Context) error {
 // isTemporary reports whether err is worth retrying.
 func isTemporary(err error) bool {
 	switch fault.Code(err) {
-	case "no_leader", "overloaded", "unknown", "behind", "no_head", "no_quorum", "unreachable", "stopping", "clock":
+	case "no_leader", "overloaded", "unknown", "behind", "no_head", "no_quorum", "unreachable", "stopping", "clock",
+		"documents_pending":
 		return true
 	}
 	return false
