@@ -6,14 +6,16 @@ version: ${VERSION}
 section: net
 maintainer: ${MAINTAINER}
 description: |
-  A shared log of vehicle histories that nobody can alter.
-  This package runs a firm's node as a service, and holds the commands to
-  sign, submit and check records.
+  A permissioned, append-only audit log for vehicle histories.
+  This package provides services for a node, a desk and the buyers' website,
+  and the commands to sign, submit and verify records.
 homepage: https://github.com/milepost-log/milepost
 license: Apache-2.0
 contents:
   - {src: stage/, dst: /, type: tree}
   - {src: node.env, dst: /etc/milepost/node.env, type: config|noreplace, file_info: {mode: 0644}}
+  - {src: desk.env, dst: /etc/milepost/desk.env, type: config|noreplace, file_info: {mode: 0644}}
+  - {src: web.env, dst: /etc/milepost/web.env, type: config|noreplace, file_info: {mode: 0644}}
 scripts:
   postinstall: scripts/postinstall.sh
   preremove: scripts/preremove.sh

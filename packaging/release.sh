@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
-# Builds static programs and packages that anyone can build again, byte by byte, and SHA256SUMS of them.
+# Builds reproducible static binaries and packages, and their SHA256SUMS.
 #   packaging/release.sh OUT [GOOS/GOARCH | js/wasm | deb/GOARCH | rpm/GOARCH]...
-# Nodes are meant for Linux; for macOS and Windows it is the same program, there for verifying and signing.
-# For browsers, js/wasm, it is the page that checks proof files.
+# Nodes are supported on Linux. The macOS and Windows binaries are for verifying and signing.
+# The js/wasm target is the checker page for browsers.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 out=$1
@@ -18,20 +18,20 @@ export GOFLAGS=-mod=readonly GOTOOLCHAIN=local
 tmp=$(mktemp -d)
 trap 'rm -rf "$tmp"' EXIT
 
-# No paths, no C, and no build id: nothing of this machine is in it.
+# Without paths, cgo and a build ID, the binary does not depend on the build machine.
 program() { # GOOS GOARCH FILE
   CGO_ENABLED=0 GOOS=$1 GOARCH=$2 GOAMD64=v1 GOARM64=v8.0 "$go" build -trimpath -buildvcs=false \
     -ldflags "-s -w -buildid= -X github.com/milepost-log/milepost/node/client.commit=$commit" -o "$3" ./cmd/milepost
 }
 
-# What is in a package: the program, and all that goes with it on Linux.
+# Builds a Linux package with the binary, units, manual and sample configuration.
 package() { # deb|rpm GOARCH FILE
   local stage=$tmp/$1-$2/stage here=$tmp/milepost
   local share=$stage/usr/share
   [ -e "$here" ] || program "$("$go" env GOHOSTOS)" "$("$go" env GOHOSTARCH)" "$here" # writes manual and completions
   program linux "$2" "$tmp/program"
   install -D -m 0755 "$tmp/program" "$stage/usr/bin/milepost"
-  install -D -m 0644 packaging/milepost.service "$stage/usr/lib/systemd/system/milepost.service"
+  install -D -m 0644 -t "$stage/usr/lib/systemd/system" packaging/*.service
   install -D -m 0644 packaging/milepost.sysusers "$stage/usr/lib/sysusers.d/milepost.conf"
   install -d "$share/man/man1" "$share/bash-completion/completions" "$share/fish/vendor_completions.d" "$share/milepost" "$share/doc/milepost"
   local zsh=$share/zsh/site-functions
@@ -44,11 +44,12 @@ package() { # deb|rpm GOARCH FILE
   [ -e "$tmp/checker.html" ] || "$go" run ./cmd/checker "$tmp/checker.html"
   install -m 0644 "$tmp/checker.html" "$share/milepost/checker.html"
   install -D -m 0644 -t "$share/milepost/prometheus" packaging/prometheus/*
+  install -D -m 0644 -t "$share/milepost/proxy" packaging/proxy/*
   install -m 0644 cluster.toml "$share/milepost/cluster.toml"
   packaging/install-docs.sh "$share/doc/milepost"
   install -m 0644 LICENSE "$share/doc/milepost/copyright"
   chmod -R u=rwX,go=rX "$stage"
-  cp -r packaging/nfpm.yaml packaging/node.env packaging/scripts "$tmp/$1-$2/"
+  cp -r packaging/nfpm.yaml packaging/*.env packaging/scripts "$tmp/$1-$2/"
   find "$tmp/$1-$2" -exec touch -h -d "@$SOURCE_DATE_EPOCH" {} +
   (cd "$tmp/$1-$2" && VERSION=$version${commit:+"+$commit"} ARCH=$2 MAINTAINER=$maintainer "$go" run "$nfpm" package --packager "$1" --target "$3" >"$tmp/log" 2>&1) || { cat "$tmp/log"; return 1; }
 }

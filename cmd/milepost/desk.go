@@ -3,108 +3,175 @@ package main
 import (
 	"cmp"
 	"context"
-	"crypto/tls"
-	"errors"
 	"fmt"
 	"net"
+	"net/url"
 	"strings"
 
 	"github.com/urfave/cli/v2"
-	"golang.org/x/sync/errgroup"
 
 	"github.com/milepost-log/milepost/certs/fault"
-	"github.com/milepost-log/milepost/node/desk"
-	"github.com/milepost-log/milepost/node/web"
+	"github.com/milepost-log/milepost/certs/files"
+	"github.com/milepost-log/milepost/certs/keyfile"
+	"github.com/milepost-log/milepost/internal/desk"
+	"github.com/milepost-log/milepost/internal/desk/auth"
+	"github.com/milepost-log/milepost/internal/desk/backup"
+	"github.com/milepost-log/milepost/internal/desk/ui"
+	"github.com/milepost-log/milepost/internal/monitor"
+	publicdesk "github.com/milepost-log/milepost/node/desk"
 )
 
 func deskCommand() *cli.Command {
-	return &cli.Command{
-		Name: "desk", Usage: "serve the pages on which the people of a member take cars in and look at them",
-		Description: "At first it prints an address at which the first administrator makes an account; everybody else is invited there.\n" +
-			"It listens on this machine alone, for its own browser or a proxy with HTTPS: then --url says what address browsers\n" +
-			"see. --tls-cert has it serve HTTPS itself. docs/desk.md tells how to set it up in a firm.",
-		Flags: []cli.Flag{configFlag, dirFlag, asFlag,
-			&cli.StringFlag{Name: "listen", Usage: "`HOST:PORT` to listen on (default: 127.0.0.1:7490)"},
-			&cli.StringFlag{Name: "url", Usage: "the `URL` under which browsers find it (default: http://localhost:7490)"},
-			&cli.StringFlag{Name: "tls-cert", Usage: "serve HTTPS with the certificate in `FILE`; read again when it changes"},
-			&cli.StringFlag{Name: "tls-key", Usage: "its key `FILE`"},
-			&cli.StringFlag{Name: "page", Usage: "the page's `FILE` on which a browser checks a car's file itself (default: checker.html beside the program)"},
-			&cli.StringFlag{Name: "data", Usage: "the `DIR`ectory for what it keeps (default: desk/MEMBER in the cluster's directory)"},
-			&cli.BoolFlag{Name: "invite", Usage: "print an invitation for one more administrator, for who can't get in any more"},
-			&cli.BoolFlag{Name: "log-json", EnvVars: []string{"MILEPOST_LOG_JSON"}, Usage: "write the log as JSON lines"},
-			&cli.StringFlag{Name: "log-level", Value: "info", EnvVars: []string{"MILEPOST_LOG_LEVEL"}, Usage: "the least that is logged: debug, info, warn or error"}},
-		Action: serveDesk,
+	dataFlag := &cli.StringFlag{
+		Name: "data", Usage: "store the desk's data in `DIR` (default: desk/MEMBER in the cluster's directory)",
 	}
+	return &cli.Command{
+		Name: "desk", Usage: "serve the web application in which a member's staff record visits and handle cases",
+		Description: "A new desk prints a link at which the first administrator creates an account and invites the others.\n" +
+			"Without --tls-cert it listens on loopback only. Behind an HTTPS proxy, set --url to the address that\n" +
+			"browsers use. See docs/desk.md and docs/desk-operations.md.",
+		Flags: httpServerFlags(configFlag, dirFlag, asFlag, dataFlag,
+			&cli.StringFlag{Name: "listen", Usage: "`HOST:PORT` to listen on (default: 127.0.0.1:7490)"},
+			&cli.StringFlag{Name: "url", Usage: "the public `URL` of the desk (default: http://localhost:7490)"},
+			&cli.BoolFlag{Name: "invite", Usage: "print an invitation for a new administrator, if none can sign in"},
+			&cli.StringFlag{Name: "oidc-issuer", Usage: "let staff sign in through the OpenID Connect provider at `URL`"},
+			&cli.StringFlag{Name: "oidc-client-id", Usage: "the desk's client `ID` at that provider"},
+			&cli.StringFlag{Name: "oidc-client-secret-file", Usage: "read the client secret from `FILE`"},
+		),
+		Action: serveDesk,
+		Subcommands: []*cli.Command{
+			{
+				Name: "backup", Usage: "copy the desk's database, even while the desk runs", ArgsUsage: "DIR",
+				Description: "DIR must be new or empty. The backup is encrypted with the member's desk key, which it does\n" +
+					"not contain. Store a copy of that key separately.",
+				Flags:  []cli.Flag{configFlag, dirFlag, asFlag, dataFlag},
+				Action: deskBackupAction(backup.Create, "backed up the desk in %s to %s\n"),
+			},
+			{
+				Name: "restore", Usage: "recreate the desk's data directory from a backup", ArgsUsage: "BACKUP",
+				Description: "Stop the desk and move its data directory aside first. All sessions and invitations end.",
+				Flags:       []cli.Flag{configFlag, dirFlag, asFlag, dataFlag},
+				Action: deskBackupAction(backup.Restore, "restored the desk in %s from %s\n"+
+					"repeat any account changes and customer erasures made since the backup\n"),
+			},
+		},
+	}
+}
+
+// locateDesk returns the part of the configuration that identifies a desk and its files.
+func locateDesk(c *cli.Context) (desk.Config, error) {
+	cl, err := loadCluster(c)
+	if err != nil {
+		return desk.Config{}, err
+	}
+	member := c.String("as")
+	if member == "" {
+		return desk.Config{}, fault.New("usage", "--as", "the member that hosts the desk is not specified").
+			WithHint("add --as NAME, or set MILEPOST_AS; members are " + strings.Join(cl.MemberNames(), ", "))
+	}
+	dir := cmp.Or(c.String("data"), cl.Path("desk", strings.ReplaceAll(member, "/", "_")))
+	return desk.Config{Cluster: cl, Member: member, Dir: dir, Passphrase: passphrase(c), Now: clock}, nil
 }
 
 func serveDesk(c *cli.Context) error {
 	if _, err := operands(c, 0, 0, "no arguments"); err != nil {
 		return err
 	}
-	cl, err := loadCluster(c)
+	cfg, err := locateDesk(c)
 	if err != nil {
 		return err
 	}
-	member := c.String("as")
-	if member == "" {
-		return fault.New("usage", "--as", "whose desk is it?").WithHint("add --as NAME, or set MILEPOST_AS; members are " + strings.Join(cl.MemberNames(), ", "))
+	server, err := newHTTPServer(c)
+	if err != nil {
+		return err
 	}
-	if err := validateWebFlags(c); err != nil {
+	if cfg.SSO, err = ssoConfig(c); err != nil {
+		return err
+	}
+	if cfg.Page, err = checkingPage(c.String("page")); err != nil && c.String("page") != "" {
 		return err
 	}
 	address := cmp.Or(c.String("listen"), "127.0.0.1:7490")
-	var secure *tls.Config
-	if cert := c.String("tls-cert"); cert != "" {
-		if secure, err = web.CertFiles(cert, c.String("tls-key")); err != nil {
-			return err
-		}
+	if server.tls == nil && !publicdesk.OnThisMachine(address) {
+		return fault.New("usage", "--listen", "passwords would be sent to "+address+" without HTTPS").
+			WithHint("add --tls-cert and --tls-key, or listen on 127.0.0.1 behind a reverse proxy")
 	}
-	if secure == nil && !desk.OnThisMachine(address) { // before a port is open
-		return fault.New("usage", "--listen", "passwords would come to "+address+" without HTTPS").WithHint("add --tls-cert and --tls-key, or listen on 127.0.0.1 with a proxy before it")
+	if err := server.open(address, c.String("metrics")); err != nil {
+		return err
 	}
-	url := c.String("url")
-	if url == "" && secure != nil {
-		return fault.New("usage", "--url", "under which address do browsers find it?").WithHint("add --url https://desk.firm.example")
-	}
-	l, err := listen(address)
+	defer server.close()
+	origin, err := deskOrigin(c.String("url"), server)
 	if err != nil {
 		return err
 	}
-	defer l.Close()
-	if url == "" {
-		url = fmt.Sprintf("http://localhost:%d", l.Addr().(*net.TCPAddr).Port)
-	}
-	log, err := newLogger(c)
-	if err != nil {
-		return err
-	}
-	page, err := checkingPage(c.String("page"))
-	if err != nil && c.String("page") != "" {
-		return err
-	}
-	d, err := desk.New(desk.Config{Cluster: cl, Page: page, Member: member, URL: url, Passphrase: passphrase(c), Now: clock, Log: log,
-		Dir: cmp.Or(c.String("data"), cl.Path("desk", strings.ReplaceAll(member, "/", "_")))})
+	cfg.URL, cfg.Log = origin.String(), server.logger
+
+	d, err := desk.Open(c.Context, cfg)
 	if err != nil {
 		return err
 	}
 	defer d.Close()
-	fmt.Fprintf(c.App.Writer, "the desk of %s is up: %s\n", member, url)
-	empty, err := d.Empty()
+	fmt.Fprintf(c.App.Writer, "the desk of %s is up: %s\n", cfg.Member, cfg.URL)
+	if err := printInvitation(c, d.Auth); err != nil {
+		return err
+	}
+	return server.run(c.Context, d.Handler(), monitor.New("desk", d.Status.Ready, d.Status), untilCancelled(d.Run))
+}
+
+func deskOrigin(publicURL string, server *httpServer) (*url.URL, error) {
+	if publicURL == "" && server.tls != nil {
+		return nil, fault.New("usage", "--url", "the desk's public address is required with HTTPS").
+			WithHint("add --url https://desk.garage.example")
+	}
+	local := fmt.Sprintf("http://localhost:%d", server.site.Addr().(*net.TCPAddr).Port)
+	return ui.ParseOrigin(cmp.Or(publicURL, local))
+}
+
+func printInvitation(c *cli.Context, accounts *auth.Service) error {
+	empty, err := accounts.Empty(c.Context)
+	if err != nil || !empty && !c.Bool("invite") {
+		return err
+	}
+	link, err := accounts.InviteAdministrator(c.Context)
 	if err != nil {
 		return err
 	}
-	if empty || c.Bool("invite") {
-		join, err := d.FirstInvite()
+	fmt.Fprintf(c.App.Writer, "make an administrator's account, within three days: %s\n", link)
+	return nil
+}
+
+func ssoConfig(c *cli.Context) (auth.SSOConfig, error) {
+	const maxSecretBytes = 4096
+	cfg := auth.SSOConfig{Issuer: c.String("oidc-issuer"), ClientID: c.String("oidc-client-id")}
+	if path := c.String("oidc-client-secret-file"); path != "" {
+		secret, err := files.Read(path, maxSecretBytes)
+		if err != nil {
+			return cfg, err
+		}
+		cfg.ClientSecret = strings.TrimSpace(string(secret))
+	}
+	return cfg, cfg.Validate()
+}
+
+// deskBackupAction runs backup.Create or backup.Restore, and prints report with the data and backup directories.
+func deskBackupAction(operation func(context.Context, string, string, [32]byte) error, report string) cli.ActionFunc {
+	return func(c *cli.Context) error {
+		backupDir, err := backupOperand(c)
 		if err != nil {
 			return err
 		}
-		fmt.Fprintf(c.App.Writer, "make an administrator's account, within three days: %s\n", join)
+		cfg, err := locateDesk(c)
+		if err != nil {
+			return err
+		}
+		key, err := keyfile.ReadKeyFile(cfg.Cluster.KeyPath(cfg.Member, keyfile.UseDesk), cfg.Passphrase)
+		if err != nil {
+			return err
+		}
+		if err := operation(c.Context, cfg.Dir, backupDir, key.Seed); err != nil {
+			return err
+		}
+		fmt.Fprintf(c.App.Writer, report, cfg.Dir, backupDir)
+		return nil
 	}
-	g, ctx := errgroup.WithContext(c.Context)
-	g.Go(func() error { return d.Run(ctx) })
-	g.Go(func() error { return web.Serve(ctx, l, secure, d.Handler()) })
-	if err := g.Wait(); err != nil && !errors.Is(err, context.Canceled) {
-		return fault.Refuse(fmt.Errorf("the desk has stopped: %w", err))
-	}
-	return nil
 }

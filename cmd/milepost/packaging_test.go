@@ -105,7 +105,10 @@ func TestRPMPackage(t *testing.T) {
 	}
 	packages, _ := filepath.Glob(filepath.Join(dist, "*.rpm"))
 	runs("rpm", append(rpm, "--install", "--nodeps", "--noscripts", packages[0])...)
-	for _, path := range []string{"etc/milepost/node.env", "usr/lib/systemd/system/milepost.service", "usr/lib/sysusers.d/milepost.conf", "usr/share/man/man1/milepost.1.gz",
+	for _, path := range []string{
+		"etc/milepost/desk.env", "usr/lib/systemd/system/milepost-desk.service",
+		"etc/milepost/web.env", "usr/lib/systemd/system/milepost-web.service",
+		"etc/milepost/node.env", "usr/lib/systemd/system/milepost.service", "usr/lib/sysusers.d/milepost.conf", "usr/share/man/man1/milepost.1.gz",
 		"usr/share/zsh/site-functions/_milepost", "usr/share/milepost/cluster.toml"} {
 		if _, err := os.Stat(filepath.Join(root, path)); err != nil {
 			t.Error(err)

@@ -3,44 +3,48 @@ package main
 import (
 	"cmp"
 	"context"
-	"crypto/tls"
 	"errors"
 	"fmt"
 	"io/fs"
+	"log/slog"
 	"net"
+	"net/http"
 	"os"
 	"path/filepath"
 	"strings"
 
 	"github.com/urfave/cli/v2"
-	"golang.org/x/sync/errgroup"
 
 	"github.com/milepost-log/milepost/certs"
 	"github.com/milepost-log/milepost/certs/fault"
 	"github.com/milepost-log/milepost/certs/files"
+	"github.com/milepost-log/milepost/internal/monitor"
 	"github.com/milepost-log/milepost/node/client"
 	"github.com/milepost-log/milepost/node/cluster"
 	"github.com/milepost-log/milepost/node/web"
 )
 
 func webCommand() *cli.Command {
+	dataFlag := &cli.StringFlag{
+		Name: "data", Usage: "store the website's data in `DIR` (default: web in the cluster's directory)",
+	}
 	return &cli.Command{
-		Name: "web", Usage: "serve the consortium's website, where a buyer checks a car's file in the browser",
-		Description: "It has the checking page, the trust policy of today, and the files of cars whose link a buyer opens, fetched from\n" +
-			"the nodes. `milepost access grant --link` makes such links. By itself it speaks plain HTTP to a proxy on this machine;\n" +
-			"--domain or --tls-cert has it serve HTTPS. With --as the nodes are asked for a new trust policy each hour, without it\n" +
-			"the policy goes on by the files that buyers fetch.",
-		Flags: clientFlags(policyFlag,
+		Name: "web", Usage: "serve the consortium's website, where buyers verify a vehicle's history in the browser",
+		Description: "The website serves the checker page and the current trust policy, and fetches proof files for links\n" +
+			"created with `milepost access grant --link`. By default it serves plain HTTP to a local proxy; --domain or\n" +
+			"--tls-cert enables HTTPS. With --as it polls the nodes hourly for a new trust policy. Otherwise it follows\n" +
+			"the policy through the files that buyers fetch. See docs/desk-operations.md.",
+		Flags: httpServerFlags(clientFlags(policyFlag, dataFlag,
 			&cli.StringFlag{Name: "listen", Usage: "`HOST:PORT` to listen on (default: 127.0.0.1:8080, with HTTPS :443)"},
-			&cli.StringFlag{Name: "domain", Usage: "serve HTTPS as `DOMAIN`, with a certificate from Let's Encrypt, whose terms you accept; needs ports 443 and 80"},
-			&cli.StringFlag{Name: "acme", Usage: "with --domain, ask another certificate authority than Let's Encrypt: the `URL` of its ACME directory"},
-			&cli.StringFlag{Name: "tls-cert", Usage: "serve HTTPS with the certificate in `FILE`; read again when it changes"},
-			&cli.StringFlag{Name: "tls-key", Usage: "its key `FILE`"},
-			&cli.StringFlag{Name: "page", Usage: "the checking page's `FILE` (default: checker.html beside the program)"},
-			&cli.StringFlag{Name: "data", Usage: "the `DIR`ectory for what it keeps (default: web in the cluster's directory)"},
-			&cli.BoolFlag{Name: "log-json", EnvVars: []string{"MILEPOST_LOG_JSON"}, Usage: "write the log as JSON lines"},
-			&cli.StringFlag{Name: "log-level", Value: "info", EnvVars: []string{"MILEPOST_LOG_LEVEL"}, Usage: "the least that is logged: debug, info, warn or error"}),
-		Action: serveWeb,
+			&cli.StringFlag{
+				Name: "domain",
+				Usage: "serve HTTPS for `DOMAIN` with a certificate from Let's Encrypt, whose terms you accept; " +
+					"needs ports 443 and 80",
+			},
+			&cli.StringFlag{Name: "acme", Usage: "with --domain, the ACME directory `URL` of another certificate authority"},
+		)...),
+		Action:      serveWeb,
+		Subcommands: webBackupCommands(dataFlag),
 	}
 }
 
@@ -48,10 +52,15 @@ func serveWeb(c *cli.Context) error {
 	if _, err := operands(c, 0, 0, "no arguments"); err != nil {
 		return err
 	}
-	if err := validateWebFlags(c); err != nil {
+	domain := c.String("domain")
+	if err := validateDomain(domain, c.String("tls-cert")); err != nil {
 		return err
 	}
-	cfg, err := webConfig(c)
+	server, err := newHTTPServer(c)
+	if err != nil {
+		return err
+	}
+	cfg, err := webConfig(c, server.logger)
 	if err != nil {
 		return err
 	}
@@ -59,75 +68,74 @@ func serveWeb(c *cli.Context) error {
 	if err != nil {
 		return err
 	}
-	g, ctx := errgroup.WithContext(c.Context)
-	var secure *tls.Config
-	address, scheme := cmp.Or(c.String("listen"), "127.0.0.1:8080"), "http"
-	if c.String("domain")+c.String("tls-cert") != "" {
-		address, scheme = cmp.Or(c.String("listen"), ":443"), "https"
-	}
-	switch {
-	case c.String("tls-cert") != "":
-		if secure, err = web.CertFiles(c.String("tls-cert"), c.String("tls-key")); err != nil {
-			return err
-		}
-	case c.String("domain") != "":
-		automatic, redirect := site.Automatic(c.String("domain"), c.String("acme"))
-		l, err := listen(":80")
+	tasks := []backgroundTask{untilCancelled(site.Run)}
+	if domain != "" {
+		var redirect http.Handler
+		server.tls, redirect = site.Automatic(domain, c.String("acme"))
+		plain, err := listen(":80")
 		if err != nil {
 			return err
 		}
-		secure = automatic
-		g.Go(func() error { return web.ServeRedirect(ctx, l, redirect) })
+		defer plain.Close()
+		tasks = append(tasks, func(ctx context.Context) error { return web.ServeRedirect(ctx, plain, redirect) })
 	}
-	l, err := listen(address)
-	if err != nil {
+
+	address, scheme := "127.0.0.1:8080", "http"
+	if server.tls != nil {
+		address, scheme = ":443", "https"
+	}
+	if err := server.open(cmp.Or(c.String("listen"), address), c.String("metrics")); err != nil {
 		return err
 	}
-	if a, ok := l.Addr().(*net.TCPAddr); ok && secure == nil && !a.IP.IsLoopback() {
-		cfg.Log.Warn("links that open a car's history come here without HTTPS; put a proxy before it, or use --domain or --tls-cert", "address", a)
+	defer server.close()
+	bound := server.site.Addr().(*net.TCPAddr)
+	if server.tls == nil && !bound.IP.IsLoopback() {
+		cfg.Log.Warn("buyers' links are served without HTTPS; use a proxy, --domain or --tls-cert", "address", bound)
 	}
-	fmt.Fprintf(c.App.Writer, "the website is up: %s://%s\n", scheme, cmp.Or(c.String("domain"), l.Addr().String()))
-	g.Go(func() error { site.Run(ctx); return nil })
-	g.Go(func() error { return site.Serve(ctx, l, secure) })
-	if err := g.Wait(); err != nil && !errors.Is(err, context.Canceled) {
-		return fault.Refuse(fmt.Errorf("the website has stopped: %w", err))
-	}
-	return nil
+	fmt.Fprintf(c.App.Writer, "the website is up: %s://%s\n", scheme, cmp.Or(domain, bound.String()))
+	return server.run(c.Context, site.Handler(), monitor.New("web", anyNodeResponds(cfg.Nodes)), tasks...)
 }
 
-func validateWebFlags(c *cli.Context) error {
-	cert, key, domain := c.String("tls-cert"), c.String("tls-key"), c.String("domain")
+func validateDomain(domain, certFile string) error {
 	switch {
-	case (cert == "") != (key == ""):
-		return fault.New("usage", "--tls-cert, --tls-key", "a certificate and its key go together")
-	case cert != "" && domain != "":
-		return fault.New("usage", "--domain, --tls-cert", "a certificate comes from Let's Encrypt or from a file: one of the two")
-	case domain != "" && strings.ContainsAny(domain, "/: "):
-		return fault.New("usage", "--domain", fmt.Sprintf("%q is no name such as check.consortium.example", domain))
+	case domain != "" && certFile != "":
+		return fault.New("usage", "--domain, --tls-cert", "these flags cannot be combined")
+	case strings.ContainsAny(domain, "/: "):
+		return fault.New("usage", "--domain", fmt.Sprintf("%q is not a domain name such as check.consortium.example", domain))
 	}
 	return nil
 }
 
-func listen(address string) (net.Listener, error) {
-	l, err := net.Listen("tcp", address)
-	if err != nil {
-		return nil, fault.New("listen", address, "it can't be listened on").Because(files.Bare(err)).WithHint("another program may have it; --listen names another address")
+// anyNodeResponds returns the website's readiness check: a buyer's link needs at least one node.
+func anyNodeResponds(nodes []web.Node) func(context.Context) error {
+	var clients []*client.Client
+	for _, node := range nodes {
+		clients = append(clients, client.NewClient(node.Address, node.Pin, nil, nil))
 	}
-	return l, nil
+	return func(ctx context.Context) error {
+		results := make(chan error, len(clients))
+		for _, node := range clients {
+			go func() {
+				_, err := node.Ahead(ctx, clock)
+				results <- err
+			}()
+		}
+		for range clients {
+			if <-results == nil {
+				return nil
+			}
+		}
+		return fault.New("unreachable", "", "no node responds")
+	}
 }
 
-// webConfig gathers what the site needs: from the cluster file, or for who has
-// none from --node KEY@HOST:PORT, --policy and --data.
-func webConfig(c *cli.Context) (*web.Config, error) {
-	logger, err := newLogger(c)
-	if err != nil {
-		return nil, err
-	}
-	cfg := &web.Config{Dir: c.String("data"), Now: clock, Log: logger}
+// webConfig builds the website's configuration from the cluster file, or from --node KEY@HOST:PORT and --policy.
+func webConfig(c *cli.Context, logger *slog.Logger) (cfg *web.Config, err error) {
+	cfg = &web.Config{Dir: c.String("data"), Now: clock, Log: logger}
 	path := c.String("policy")
 	if pin, address, ok := strings.Cut(c.String("node"), "@"); ok {
 		if _, err := certs.ParsePin(pin); err != nil {
-			return nil, fault.New("usage", "--node", "before the @ stands the node's TLS key").Because(err)
+			return nil, fault.New("usage", "--node", "the part before the @ must be the node's TLS key").Because(err)
 		}
 		cfg.Nodes, cfg.Dir = []web.Node{{Address: address, Pin: pin}}, cmp.Or(cfg.Dir, "web")
 	} else {
@@ -148,7 +156,7 @@ func webConfig(c *cli.Context) (*web.Config, error) {
 		}
 	}
 	if path == "" {
-		return nil, fault.New("usage", "--policy", "whose signatures make a file true?").WithHint("add --policy FILE: the trust policy of the log")
+		return nil, fault.New("usage", "--policy", "the log's trust policy is required").WithHint("add --policy FILE")
 	}
 	if cfg.Policy, err = cluster.ReadPolicy(path); err != nil {
 		return nil, err
@@ -168,13 +176,12 @@ func clusterNodes(cl *cluster.Cluster) (all []web.Node, err error) {
 		all = append(all, web.Node{Address: client.Address, Pin: client.Pin()})
 	}
 	if len(all) > 0 {
-		err = nil // the nodes that are known tell of the others
+		err = nil // the website learns the other nodes from these
 	}
 	return all, err
 }
 
-// checkingPage reads the page that is named, or that lies beside the program:
-// where `make build` puts it, and releases have it.
+// checkingPage reads the checker page from path, or from the locations used by `make build`, releases and packages.
 func checkingPage(path string) ([]byte, error) {
 	if path != "" {
 		return files.Read(path, web.MaxPage)
@@ -186,12 +193,13 @@ func checkingPage(path string) ([]byte, error) {
 	if real, err := filepath.EvalSymlinks(program); err == nil {
 		program = real
 	}
-	for _, name := range []string{"checker.html", "milepost-" + client.Version + "-checker.html", "../share/milepost/checker.html"} {
-		beside := filepath.Join(filepath.Dir(program), name)
-		if _, err := os.Stat(beside); !errors.Is(err, fs.ErrNotExist) {
-			return files.Read(beside, web.MaxPage)
+	names := []string{"checker.html", "milepost-" + client.Version + "-checker.html", "../share/milepost/checker.html"}
+	for _, name := range names {
+		candidate := filepath.Join(filepath.Dir(program), name)
+		if _, err := os.Stat(candidate); !errors.Is(err, fs.ErrNotExist) {
+			return files.Read(candidate, web.MaxPage)
 		}
 	}
-	return nil, fault.New("no_page", filepath.Dir(program), "the checking page, checker.html, isn't beside the program").
-		WithHint("`make build` puts it there, and each release has it; --page names it elsewhere")
+	return nil, fault.New("no_page", filepath.Dir(program), "checker.html was not found next to the binary").
+		WithHint("`make build` and every release provide it; use --page for another location")
 }

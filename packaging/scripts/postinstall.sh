@@ -1,17 +1,22 @@
 #!/bin/sh
-# The user, the directories, and a restart of a node that ran with the program of before.
+# Creates the users and directories, and restarts services that are running the previous version.
 set -e
+services="milepost milepost-desk milepost-web"
 if command -v systemd-sysusers >/dev/null; then
   systemd-sysusers milepost.conf
-elif ! getent passwd milepost >/dev/null; then
-  useradd --system --user-group --home-dir /var/lib/milepost --no-create-home --shell /usr/sbin/nologin milepost
 fi
 mkdir -p /var/backups
-for dir in /var/lib/milepost /var/backups/milepost; do
-  [ -d "$dir" ] || install -d -o milepost -g milepost -m 0700 "$dir"
+for name in $services; do
+  getent passwd "$name" >/dev/null ||
+    useradd --system --user-group --home-dir "/var/lib/$name" --no-create-home --shell /usr/sbin/nologin "$name"
+  for dir in "/var/lib/$name" "/var/backups/$name"; do
+    [ -d "$dir" ] || install -d -o "$name" -g "$name" -m 0700 "$dir"
+  done
 done
 if [ -d /run/systemd/system ]; then
   systemctl daemon-reload
-  systemctl try-restart milepost || echo "milepost: the node does not start again: journalctl -u milepost says why" >&2
+  for name in $services; do
+    systemctl try-restart "$name" || echo "milepost: $name failed to restart; see journalctl -u $name" >&2
+  done
 fi
-[ -e /var/lib/milepost/cluster.toml ] || echo "milepost: to set up this firm's node: sudo milepost node init"
+[ -e /var/lib/milepost/cluster.toml ] || echo "milepost: to set up a node, run: sudo milepost node init"

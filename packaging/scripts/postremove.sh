@@ -1,4 +1,4 @@
 #!/bin/sh
-# Keys and data stay: a node that is lost can't come back under its name.
+# Keys and data are retained, because a node that loses them cannot rejoin under the same name.
 set -e
 if [ -d /run/systemd/system ]; then systemctl daemon-reload; fi

@@ -1,6 +1,6 @@
 #!/bin/sh
-# Before an upgrade the node goes on.
+# Stop the services on removal, but not before an upgrade.
 set -e
 case "$1" in
-  remove | 0) if [ -d /run/systemd/system ]; then systemctl disable --now milepost; fi ;;
+  remove | 0) if [ -d /run/systemd/system ]; then systemctl disable --now milepost milepost-desk milepost-web; fi ;;
 esac

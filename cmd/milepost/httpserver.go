@@ -1,0 +1,133 @@
+package main
+
+import (
+	"context"
+	"crypto/tls"
+	"errors"
+	"fmt"
+	"log/slog"
+	"net"
+	"net/http"
+
+	"github.com/coreos/go-systemd/v22/daemon"
+	"github.com/urfave/cli/v2"
+	"golang.org/x/sync/errgroup"
+
+	"github.com/milepost-log/milepost/certs/fault"
+	"github.com/milepost-log/milepost/certs/files"
+	"github.com/milepost-log/milepost/internal/monitor"
+	"github.com/milepost-log/milepost/node/web"
+	"github.com/milepost-log/milepost/node/wire"
+)
+
+// httpServerFlags appends the flags that desk and web share.
+func httpServerFlags(flags ...cli.Flag) []cli.Flag {
+	return append(flags,
+		&cli.StringFlag{Name: "tls-cert", Usage: "serve HTTPS with the certificate in `FILE`, reloaded when it changes"},
+		&cli.StringFlag{Name: "tls-key", Usage: "the certificate's key `FILE`"},
+		&cli.StringFlag{Name: "page", Usage: "the checker page's `FILE` (default: checker.html next to the binary)"},
+		// MILEPOST_METRICS is not read here: it names the port of a node on the same machine.
+		&cli.StringFlag{Name: "metrics", Usage: "serve Prometheus metrics at a loopback `ADDRESS` such as 127.0.0.1:7492"},
+		&cli.BoolFlag{Name: "log-json", EnvVars: []string{"MILEPOST_LOG_JSON"}, Usage: "write diagnostic logs as JSON lines"},
+		&cli.StringFlag{
+			Name: "log-level", Value: "info", EnvVars: []string{"MILEPOST_LOG_LEVEL"},
+			Usage: "minimum level of diagnostic logs: debug, info, warn or error",
+		},
+	)
+}
+
+// httpServer runs the desk or the website, with readiness and metrics.
+type httpServer struct {
+	logger  *slog.Logger
+	tls     *tls.Config  // nil for plain HTTP
+	site    net.Listener // set by open
+	metrics net.Listener // set by open; nil without --metrics
+}
+
+// newHTTPServer reads the shared flags. It opens no port.
+func newHTTPServer(c *cli.Context) (s *httpServer, err error) {
+	s = &httpServer{}
+	cert, key := c.String("tls-cert"), c.String("tls-key")
+	if (cert == "") != (key == "") {
+		return nil, fault.New("usage", "--tls-cert, --tls-key", "a certificate and its key must be given together")
+	}
+	if cert != "" {
+		if s.tls, err = web.CertFiles(cert, key); err != nil {
+			return nil, err
+		}
+	}
+	if address := c.String("metrics"); address != "" {
+		if err := wire.Local(address, "--metrics", "metrics are served without authentication"); err != nil {
+			return nil, err
+		}
+	}
+	s.logger, err = newLogger(c)
+	return s, err
+}
+
+func (s *httpServer) open(address, metricsAddress string) (err error) {
+	if s.site, err = listen(address); err != nil || metricsAddress == "" {
+		return err
+	}
+	if s.metrics, err = listen(metricsAddress); err != nil {
+		s.site.Close()
+	}
+	return err
+}
+
+func (s *httpServer) close() {
+	s.site.Close()
+	if s.metrics != nil {
+		s.metrics.Close()
+	}
+}
+
+// backgroundTask runs until its context is cancelled. An error stops the server.
+type backgroundTask func(context.Context) error
+
+// untilCancelled adapts a task that cannot fail.
+func untilCancelled(run func(context.Context)) backgroundTask {
+	return func(ctx context.Context) error {
+		run(ctx)
+		return nil
+	}
+}
+
+// run serves until ctx is cancelled.
+func (s *httpServer) run(ctx context.Context, site http.Handler, m *monitor.Monitor, tasks ...backgroundTask) error {
+	group, ctx := errgroup.WithContext(ctx)
+	for _, task := range tasks {
+		group.Go(func() error { return task(ctx) })
+	}
+	group.Go(func() error { return web.Serve(ctx, s.site, s.tls, m.Wrap(site)) })
+	if s.metrics != nil {
+		group.Go(func() error { return web.Serve(ctx, s.metrics, nil, loopbackOnly(s.metrics, m.Metrics())) })
+	}
+	if _, err := daemon.SdNotify(false, daemon.SdNotifyReady); err != nil {
+		s.logger.Warn("cannot notify systemd that the server is ready", "err", err)
+	}
+	if err := group.Wait(); err != nil && !errors.Is(err, context.Canceled) {
+		return fault.Refuse(fmt.Errorf("the server has stopped: %w", err))
+	}
+	return nil
+}
+
+// loopbackOnly refuses requests that a web page sends to a loopback port through DNS rebinding.
+func loopbackOnly(listener net.Listener, next http.Handler) http.Handler {
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if !wire.AskedLocally(r, listener) {
+			http.Error(w, "the Host header must name this loopback address", http.StatusMisdirectedRequest)
+			return
+		}
+		next.ServeHTTP(w, r)
+	})
+}
+
+func listen(address string) (net.Listener, error) {
+	listener, err := net.Listen("tcp", address)
+	if err != nil {
+		return nil, fault.New("listen", address, "cannot listen on this address").Because(files.Bare(err)).
+			WithHint("another program may be using the port; choose another with --listen or --metrics")
+	}
+	return listener, nil
+}
