@@ -7,7 +7,7 @@ SEED   ?= $(shell date +%s)
 NODES  ?= 4
 
 .DEFAULT_GOAL := help
-.PHONY: help build demo test test-own test-thirdparty race lint fuzz simulation torture hostile fleet bench judgement release debian man wasm clean
+.PHONY: help build demo test test-own test-thirdparty race lint fuzz simulation torture hostile fleet bench judgement screenshots release debian man wasm clean
 
 help: ## list the targets
 	@awk -F ':.*## ' '/^[a-z]+:.*## /{printf "  make %-9s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -15,7 +15,7 @@ help: ## list the targets
 build: bin/checker.html ## build bin/milepost, and beside it the page on which a browser checks a car's file
 	@$(GO) build -trimpath -o $(BIN) ./cmd/milepost
 
-bin/checker.html: go.mod $(shell find certs record verify cmd/checker -type f ! -name '*_test.go' ! -path '*/testdata/*')
+bin/checker.html: go.mod $(shell find certs record verify internal/locale internal/mileage cmd/checker -type f ! -name '*_test.go' ! -path '*/testdata/*')
 	@mkdir -p bin && GO="$(GO)" $(GO) run ./cmd/checker $@
 
 demo: build ## four nodes, real readings, a proof, an offline check, forgeries caught
@@ -76,8 +76,11 @@ bench: build ## measure what this machine can carry, beside etcd if that is here
 	@echo "Judging a history of 500 readings, honest and with ten wrong:"
 	@$(GO) test -run '^$$' -bench Judge500 -count 3 ./verify/judge | grep ns/op
 
-judgement: ## what the mileage judgement makes of errors put into real readings
+judgement: ## print the verdicts on real readings with fraud and typing errors injected
 	@$(GO) run ./verify/judge/trial
+
+screenshots: ## regenerate the README's picture (needs Chromium)
+	@$(GO) test ./cmd/checker -run '^TestScreenshot$$' -count 1 -v -args -screenshot $(CURDIR)/docs/images/buyer.png
 
 wasm: bin/checker.html ## that page alone, bin/checker.html
 	@echo $<

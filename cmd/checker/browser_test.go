@@ -205,11 +205,17 @@ func (p *tab) screen(name string, width, height int) {
 	}
 	for _, scheme := range []string{"light", "dark"} {
 		p.call(p.session, "Emulation.setEmulatedMedia", map[string]any{"features": []any{map[string]any{"name": "prefers-color-scheme", "value": scheme}}})
-		var shot struct{ Data []byte }
-		read(p.t, p.call(p.session, "Page.captureScreenshot", map[string]any{"captureBeyondViewport": true,
-			"clip": map[string]any{"x": 0, "y": 0, "width": width, "height": height, "scale": 1}}), &shot)
-		if err := os.WriteFile(filepath.Join(dir, fmt.Sprintf("%s-%d-%s.png", name, width, scheme)), shot.Data, 0o644); err != nil {
+		if err := os.WriteFile(filepath.Join(dir, fmt.Sprintf("%s-%d-%s.png", name, width, scheme)), p.capture(width, height), 0o644); err != nil {
 			p.t.Fatal(err)
 		}
 	}
+}
+
+// capture returns the top of the page as a PNG image.
+func (p *tab) capture(width, height int) []byte {
+	p.t.Helper()
+	var shot struct{ Data []byte }
+	read(p.t, p.call(p.session, "Page.captureScreenshot", map[string]any{"captureBeyondViewport": true,
+		"clip": map[string]any{"x": 0, "y": 0, "width": width, "height": height, "scale": 1}}), &shot)
+	return shot.Data
 }

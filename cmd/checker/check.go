@@ -1,148 +1,183 @@
-// Command checker is the check of a car's file for who has only a browser: one
-// HTML page that holds everything it needs, the verifier included, as
-// WebAssembly.
+// Command checker builds the page on which a buyer verifies a proof file: a single HTML file that contains the
+// verifier as WebAssembly.
 //
-// It is three programs. Two run in the page, built for js/wasm: check, which
-// answers the buyer's question and is small, so that a phone has it soon; and
-// with the tag report the evidence report, for who asks for it. They are handed
-// to the page as one function each, read no file and open no connection. Built
-// for any other system it writes the page:
+// The package compiles to three programs. Two target js/wasm and run in the page: a small one that gives the verdict,
+// and, with the build tag "report", a larger one that is loaded on request and writes the evidence report. Each exports
+// one function, reads no files and opens no connections. On any other platform the command writes the page:
 //
 //	go run ./cmd/checker checker.html
 //
-// The page promises that a proof file never leaves the device. docs/checking.md
-// is for who uses it, and for who puts it on a website.
+// A proof file never leaves the device. docs/checking.md explains how to use and host the page.
 package main
 
 import (
+	"cmp"
+	"slices"
 	"strings"
 	"time"
 	"unicode/utf8"
 
 	"github.com/milepost-log/milepost/certs/fault"
+	"github.com/milepost-log/milepost/internal/locale"
 	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/verify"
 	"github.com/milepost-log/milepost/verify/buyer"
 	"github.com/milepost-log/milepost/verify/buyer/sketch"
 )
 
-// answer is what the page shows.
+const (
+	vinLength    = 17
+	recentEvents = 12 // events shown before the history is collapsed
+)
+
+// request is the buyer's input, as typed.
+type request struct {
+	file            []byte
+	policy, vin     string
+	dashboard, unit string // both optional; unit is KMT or SMI
+	lang            string
+	now             time.Time
+}
+
+// answer is the content of the result screen, in the buyer's language.
 type answer struct {
-	Trouble string // why the check could not be run; nothing else is set then
+	Error string // why the check could not be run; nothing else is set with it
 
-	State, Lead, Rest string // of buyer.Answer; State is "" for a file that is about no car
-	Car               string // what it is, as a person names it
-	More, Do          []string
-	Counters          []string // mileages in Rest and More that are drawn as counters
-	False             string   // the one of them that is found to be false
-	AskVIN            bool     // nobody has read it off the car yet
-	Plot              *sketch.Plot
-	Beside            []buyer.Note
-	History           []buyer.Event
+	Car                         string
+	Question, State, Lead, Rest string   // State is "" if the file is not about a car
+	Alerts                      []string // serious facts that belong on the first screen
+	Evidence                    string
+	More, Do                    []string
+	Odometers                   []odometer
+	Unit                        string // default unit of the dashboard field
+	AskVIN                      bool   // the file is genuine, but no VIN was entered
+	Plot                        *sketch.Plot
+	Beside                      []buyer.Note
+	History, Earlier            []buyer.Event
+	EarlierLabel                string
 
-	Proof       string   // in one line: genuine and complete, or not
-	Experts     []string // what the verifier found
-	Fingerprint string   // of the log that the policy is of
+	Proof       string   // whether the file is genuine and complete; "" if it is not genuine
+	Technical   []string // the verifier's findings, in English
+	Fingerprint string   // fingerprint of the log that the policy describes
 }
 
-// question is what a person hands in.
-type question struct {
-	file    []byte
-	policy  *verify.Policy
-	vin     string // as the log has it
-	subject string // "" if there is no VIN
-	now     time.Time
+// odometer is a distance that is drawn as an odometer where its Text appears in a sentence.
+type odometer struct {
+	buyer.Figure
+	False bool // an arbitrator found it to be false
 }
 
-// ask reads what a person typed and chose. The VIN may be "", to take the
-// file's word. Where that can't be it returns why.
-func ask(file []byte, policy, vin string, now time.Time) (q question, trouble string) {
-	q = question{file: file, vin: tidy(vin), now: now}
+// parse validates the request. If it is invalid, refusal is the answer to show.
+func (r request) parse() (opt verify.Options, q buyer.Question, refusal *answer) {
+	lang, _ := locale.Parse(r.lang)
+	opt = verify.Options{Now: r.now, AllowWithheld: true}
+	q = buyer.Question{File: r.file, VIN: normaliseVIN(r.vin), Now: r.now, Lang: r.lang}
 	var err error
-	if q.vin != "" {
-		if q.subject, err = record.ParseVehicle(q.vin); err != nil {
-			return q, "The VIN can't be right: " + err.Error() + ". Look at the car again."
+	if q.VIN != "" {
+		if opt.Subject, err = record.ParseVehicle(q.VIN); err != nil {
+			id, length := "check.vin_invalid", utf8.RuneCountInString(q.VIN)
+			if length != vinLength {
+				id = "check.vin_length"
+			}
+			return opt, q, &answer{Error: lang.Text(id, locale.Args{"count": locale.Number(length)})}
 		}
 	}
-	if q.policy, err = verify.ParsePolicy([]byte(policy)); err != nil {
-		return q, "The trust policy can't be used: " + err.Error() + ". Get it anew from the consortium's website."
+	if strings.TrimSpace(r.dashboard) != "" {
+		d, ok := locale.ParseDistance(r.dashboard)
+		if !ok || d.Value > record.MaxOdometer {
+			return opt, q, &answer{Error: lang.Text("check.dashboard_invalid", nil)}
+		}
+		q.Dashboard, q.DashboardUnit = &d.Value, cmp.Or(d.Unit, r.unit)
 	}
-	return q, ""
+	if opt.Policy, err = verify.ParsePolicy([]byte(r.policy)); err != nil {
+		return opt, q, &answer{Error: lang.Text("check.policy_invalid", nil)}
+	}
+	return opt, q, nil
 }
 
-// check answers from a proof file.
-func check(file []byte, policy, vin string, now time.Time) answer {
-	q, trouble := ask(file, policy, vin, now)
-	if trouble != "" {
-		return answer{Trouble: trouble}
+// check verifies a proof file and returns the verdict.
+func check(req request) answer {
+	opt, q, refusal := req.parse()
+	if refusal != nil {
+		return *refusal
 	}
-	r := verify.Verify(file, verify.Options{Policy: q.policy, Now: now, Subject: q.subject, AllowWithheld: true})
-	a := answer{Fingerprint: record.Fingerprint(q.policy.Origin())}
-	a.Proof, a.Experts = proofOf(r)
-	b := buyer.Of(r, buyer.Question{File: file, VIN: q.vin, Now: now})
+	lang, _ := locale.Parse(req.lang)
+	r := verify.Verify(req.file, opt)
+	a := answer{Fingerprint: record.Fingerprint(opt.Policy.Origin()), Technical: technicalDetails(r)}
+	b := buyer.Of(r, q)
 	if b == nil {
-		a.Lead = map[bool]string{true: "This file is about no car.", false: "This file proves nothing."}[r.Verified]
+		a.Lead = lang.Text("check.unverified", nil)
+		if r.Verified {
+			a.Lead = lang.Text("other_car.no_vehicle", nil)
+		}
 		return a
 	}
-	a.State, a.Lead, a.Rest, a.More, a.Do = string(b.State), b.Lead(), b.Rest(), b.More, b.Do
-	if !r.Genuine {
-		return a
+	a.Question, a.State, a.Lead, a.Rest, a.More, a.Do = b.Question(), string(b.State), b.Lead(), b.Rest(), b.More, b.Do
+	if r.Genuine {
+		a.AskVIN = q.VIN == ""
+		a.describe(r, b, lang)
 	}
-	a.Car, a.AskVIN = carOf(r), q.vin == ""
-	if b.State == buyer.Careful && b.Dashboard.Text != "" && !strings.Contains(strings.Join(b.More, " "), b.Dashboard.Text) {
-		a.More = append(a.More, "Does the dashboard show at least "+b.Dashboard.Text+"?")
-	}
-	a.Counters = []string{b.Dashboard.Text, b.Covered.Text}
-	if b.Reasons[0].Code == "turned_back" {
-		a.Counters, a.False = append(a.Counters, b.LastRead.Text), b.LastRead.Text
-	}
-	for _, l := range b.Beside {
-		a.Beside = append(a.Beside, buyer.Note{Sign: l.Sign, Text: l.Sentence})
-	}
-	a.Plot, a.History = sketch.Of(r, b), buyer.History(r)
 	return a
 }
 
-// carOf names the car as a person does: what it is, and the end of its VIN.
-func carOf(r *verify.Report) string {
-	vin := strings.TrimPrefix(strings.TrimPrefix(r.Subject, "vehicle/"), "short/")
-	if len(vin) == 17 {
-		vin = "…" + vin[11:]
+// describe adds the parts of the answer that only a genuine file has.
+func (a *answer) describe(r *verify.Report, b *buyer.Answer, lang locale.Language) {
+	a.Car, a.Proof = carName(r, lang), lang.Text("check.complete", nil)
+	if r.Withheld > 0 {
+		a.Proof = lang.Text("check.partial", nil)
 	}
-	for i := range r.Results {
-		if c := r.Results[i].Record; c != nil && c.Type == "vehicle.created/1" && c.Vehicle() == r.Subject {
-			return c.Body.Get("make").Str + " " + c.Body.Get("model").Str + " (VIN " + vin + ")"
+	if b.Evidence != nil {
+		a.Evidence = b.Evidence.Sentence
+	}
+	a.Unit = cmp.Or(b.Dashboard.Unit, b.LastRead.Unit, "KMT")
+	a.Odometers = []odometer{{Figure: b.Dashboard}, {Figure: b.Covered}}
+	if b.Reasons[0].Code == "turned_back" {
+		a.Odometers = append(a.Odometers, odometer{b.LastRead, true})
+	}
+	a.Odometers = slices.DeleteFunc(a.Odometers, func(o odometer) bool { return o.Text == "" })
+	for _, fact := range b.Beside {
+		a.Beside = append(a.Beside, buyer.Note{Sign: fact.Sign, Text: fact.Sentence})
+		if fact.Sign == buyer.Bad && fact.Code != b.Reasons[0].Code {
+			a.Alerts = append(a.Alerts, fact.Sentence)
 		}
 	}
-	return "VIN " + vin
+	a.Plot, a.History = sketch.Of(r, b), b.History()
+	if len(a.History) > recentEvents {
+		a.History, a.Earlier = a.History[:recentEvents], a.History[recentEvents:]
+		a.EarlierLabel = lang.Text("check.earlier", locale.Args{"count": locale.Number(len(a.Earlier))})
+	}
 }
 
-// proofOf says in one line what the file proves, and then for experts what the
-// verifier found.
-func proofOf(r *verify.Report) (says string, experts []string) {
+// carName returns the make and model, if recorded, with the end of the VIN.
+func carName(r *verify.Report, lang locale.Language) string {
+	vin := strings.TrimPrefix(strings.TrimPrefix(r.Subject, "vehicle/"), "short/")
+	if len(vin) == vinLength {
+		vin = "…" + vin[11:]
+	}
+	args := locale.Args{"vin": locale.Verbatim(vin)}
+	for i := range r.Results {
+		if c := r.Results[i].Record; c != nil && c.Type == "vehicle.created/1" && c.Vehicle() == r.Subject {
+			args["model"] = locale.Verbatim(c.Body.Get("make").Str + " " + c.Body.Get("model").Str)
+			return lang.Text("check.car", args)
+		}
+	}
+	return lang.Text("check.vin", args)
+}
+
+func technicalDetails(r *verify.Report) []string {
 	if !r.Genuine {
-		return "", []string{strings.TrimSpace(r.Failure.Error()+". "+fault.Hint(r.Failure)) + " [" + fault.Code(r.Failure) + "]"}
+		return []string{strings.TrimSpace(r.Failure.Error()+". "+fault.Hint(r.Failure)) + " [" + fault.Code(r.Failure) + "]"}
 	}
-	says = "This file is genuine and complete"
-	if r.Withheld > 0 {
-		says = "This file is genuine, and not all of it is shown"
-	}
-	experts = append([]string{upper(r.Scope()) + "."}, r.PolicySteps...)
-	return says, append(experts, r.Warnings...)
+	scope := r.Scope()
+	return slices.Concat([]string{strings.ToUpper(scope[:1]) + scope[1:] + "."}, r.PolicySteps, r.Warnings)
 }
 
-// tidy writes a VIN, or short/ and an old-timer's number, as the log has it:
-// people put in spaces and dashes, and telephones small letters.
-func tidy(vin string) string {
+// normaliseVIN removes the spaces, dashes and lower case that people type. It also accepts short/NUMBER, the chassis
+// number of a classic vehicle.
+func normaliseVIN(vin string) string {
 	vin = strings.ToUpper(strings.Join(strings.Fields(vin), ""))
 	if number, ok := strings.CutPrefix(vin, "SHORT/"); ok {
 		return "short/" + number
 	}
 	return strings.ReplaceAll(vin, "-", "")
-}
-
-// upper begins a sentence.
-func upper(s string) string {
-	first, size := utf8.DecodeRuneInString(s)
-	return strings.ToUpper(string(first)) + s[size:]
 }

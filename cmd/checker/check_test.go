@@ -38,10 +38,10 @@ func forge(file []byte) []byte {
 func TestTheAnswerOnThePage(t *testing.T) {
 	t.Parallel()
 	for _, c := range buyertest.Cases() {
-		a := check(c.File, buyertest.Policy(), c.VIN, c.Now)
+		a := check(requestFor(&c))
 		sentence := strings.TrimPrefix(c.Sentence, "Yes, ")
-		if a.Trouble != "" || a.State != string(c.State) || a.Rest != sentence || len(a.Do) == 0 || a.Fingerprint == "" {
-			t.Errorf("%s: %q %s, %s %s", c.Name, a.Trouble, a.State, a.Lead, a.Rest)
+		if a.Error != "" || a.State != string(c.State) || a.Rest != sentence || len(a.Do) == 0 || a.Fingerprint == "" {
+			t.Errorf("%s: %q %s, %s %s", c.Name, a.Error, a.State, a.Lead, a.Rest)
 		}
 		if told := len(a.History) > 0 && a.Proof != "" && a.Car != ""; told != (c.State != buyer.CantSay) {
 			t.Errorf("%s: the history is told: %v", c.Name, told)
@@ -49,7 +49,7 @@ func TestTheAnswerOnThePage(t *testing.T) {
 		if a.AskVIN != (c.VIN == "") {
 			t.Errorf("%s: the VIN is asked for: %v", c.Name, a.AskVIN)
 		}
-		html, trouble := report(c.File, "car.mileproof", buyertest.Policy(), c.VIN, c.Now)
+		html, trouble := report(requestFor(&c), "car.mileproof")
 		if told := strings.Contains(html, `id="records"`); trouble != "" || told != (c.State != buyer.CantSay) {
 			t.Errorf("%s: the report tells the history: %v, %s", c.Name, told, trouble)
 		}
@@ -57,7 +57,7 @@ func TestTheAnswerOnThePage(t *testing.T) {
 }
 
 // What a person types or chooses wrongly is said in plain words.
-func TestWhatIsHandedIn(t *testing.T) {
+func TestInvalidInput(t *testing.T) {
 	t.Parallel()
 	file, policy := testdata(t, "example.mileproof"), string(testdata(t, "example.policy"))
 	for name, c := range map[string]struct {
@@ -68,17 +68,22 @@ func TestWhatIsHandedIn(t *testing.T) {
 	}{
 		"VIN as people write": {policy, " 1n4 az0cp1dc-900001 ", "", "careful", ""},
 		"another VIN":         {policy, "1N4AZ0CP1DC900002", "", "cant_say", "[subject]"},
-		"VIN too short":       {policy, "1N4AZ0CP1DC90000", "it has 16 characters, not 17", "", ""},
-		"old-timer":           {policy, "short/ab-123", "", "cant_say", "[subject]"},
-		"no policy":           {string(file), carVIN, "The trust policy can't be used", "", ""},
+		"VIN too short":       {policy, "1N4AZ0CP1DC90000", "you entered 16", "", ""},
+		"classic vehicle":     {policy, "short/ab-123", "", "cant_say", "[subject]"},
+		"no policy":           {string(file), carVIN, "The trust policy is not valid", "", ""},
 		"another log's":       {string(testdata(t, "heads/trust.policy")), carVIN, "", "cant_say", "[seal_origin]"},
 	} {
-		a := check(file, c.policy, c.vin, carTime)
-		if !strings.Contains(a.Trouble, c.trouble) || (a.Trouble == "") != (c.trouble == "") || a.State != c.state || !strings.Contains(strings.Join(a.Experts, "\n"), c.finds) {
+		req := request{file: file, policy: c.policy, vin: c.vin, now: carTime}
+		a := check(req)
+		if !strings.Contains(a.Error, c.trouble) || (a.Error == "") != (c.trouble == "") || a.State != c.state || !strings.Contains(strings.Join(a.Technical, "\n"), c.finds) {
 			t.Errorf("%s: %+v", name, a)
 		}
-		if html, trouble := report(file, "car.mileproof", c.policy, c.vin, carTime); trouble != a.Trouble || (html == "") != (trouble != "") {
+		if html, trouble := report(req, "car.mileproof"); trouble != a.Error || (html == "") != (trouble != "") {
 			t.Errorf("%s: the report: %s", name, trouble)
 		}
 	}
+}
+
+func requestFor(c *buyertest.Case) request {
+	return request{file: c.File, policy: buyertest.Policy(), vin: c.VIN, now: c.Now}
 }

@@ -9,6 +9,7 @@ import (
 	"crypto/sha256"
 	_ "embed"
 	"encoding/base64"
+	"encoding/json"
 	"fmt"
 	"os"
 	"os/exec"
@@ -16,6 +17,7 @@ import (
 	"strings"
 	"text/template"
 
+	"github.com/milepost-log/milepost/internal/locale"
 	"github.com/milepost-log/milepost/node/client"
 	"github.com/milepost-log/milepost/verify"
 )
@@ -27,6 +29,8 @@ var (
 	pageCSS string
 	//go:embed checker.js
 	pageJS string
+	//go:embed view.js
+	viewJS string
 )
 
 func init() { version = client.Version }
@@ -65,12 +69,21 @@ func build() ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	script := "\n" + string(glue) + pageJS
+	messages := map[locale.Language]map[string]string{}
+	for _, l := range locale.Languages {
+		messages[l] = l.Section("page.")
+	}
+	catalogue, err := json.Marshal(messages)
+	if err != nil {
+		return nil, err
+	}
+	script := fmt.Sprintf("\n%s{\nconst messages = %s;\n%s%s}\n", glue, catalogue, viewJS, pageJS)
 	sum := sha256.Sum256([]byte(script))
 	var out bytes.Buffer
 	err = template.Must(template.New("page").Parse(pageHTML)).Execute(&out, map[string]any{
 		"Style": pageCSS, "Script": script, "ScriptSHA256": base64.StdEncoding.EncodeToString(sum[:]),
 		"Program": checks, "Reporter": reporter, "MaxFile": verify.MaxFile, "Version": version,
+		"Text": messages[locale.English],
 	})
 	return out.Bytes(), err
 }

@@ -4,29 +4,33 @@ package main
 
 import (
 	"syscall/js"
-	"time"
 
 	"github.com/milepost-log/milepost/verify/buyer"
 	"github.com/milepost-log/milepost/verify/buyer/sketch"
 )
 
-// main hands check to the page as milepostCheck(file, policy, vin, now), a
-// Uint8Array, two strings and the time in ms since 1970, and waits for ever.
+// main exports check to the page as milepostCheck(request), then blocks so that the function stays callable.
 func main() {
 	js.Global().Set("milepostCheck", js.FuncOf(func(_ js.Value, args []js.Value) any {
-		file := make([]byte, args[0].Length())
-		js.CopyBytesToGo(file, args[0])
-		a := check(file, args[1].String(), args[2].String(), time.UnixMilli(int64(args[3].Float())))
+		a := check(requestOf(args[0]))
 		return map[string]any{
-			"trouble": a.Trouble, "state": a.State, "lead": a.Lead, "rest": a.Rest, "car": a.Car, "more": texts(a.More), "todo": texts(a.Do),
-			"counters": texts(a.Counters), "false": a.False, "askVIN": a.AskVIN, "plot": plot(a.Plot), "beside": lines(a.Beside),
-			"history": list(a.History, func(e buyer.Event) any {
-				return map[string]any{"day": e.Day, "mileage": e.Mileage, "what": e.What, "who": e.Who, "marks": lines(e.Marks)}
-			}),
-			"proof": a.Proof, "experts": texts(a.Experts), "fingerprint": a.Fingerprint,
+			"error": a.Error, "car": a.Car, "question": a.Question, "state": a.State,
+			"lead": a.Lead, "rest": a.Rest, "alerts": texts(a.Alerts), "evidence": a.Evidence,
+			"more": texts(a.More), "advice": texts(a.Do), "odometers": list(a.Odometers, odometerValue),
+			"unit": a.Unit, "askVIN": a.AskVIN, "plot": plot(a.Plot), "beside": lines(a.Beside),
+			"history": list(a.History, eventValue), "earlier": list(a.Earlier, eventValue), "earlierLabel": a.EarlierLabel,
+			"proof": a.Proof, "technical": texts(a.Technical), "fingerprint": a.Fingerprint,
 		}
 	}))
 	select {}
+}
+
+func odometerValue(o odometer) any {
+	return map[string]any{"text": o.Text, "value": o.Value, "unit": o.Unit, "false": o.False}
+}
+
+func eventValue(e buyer.Event) any {
+	return map[string]any{"day": e.Day, "mileage": e.Mileage, "what": e.What, "who": e.Who, "marks": lines(e.Marks)}
 }
 
 func list[T any](all []T, value func(T) any) []any {

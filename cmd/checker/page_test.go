@@ -50,8 +50,8 @@ func put(t testing.TB, dir, name string, data []byte) string {
 }
 
 const (
-	answerText = `(document.querySelector("#answer h1") || document.querySelector("#says strong:not(:empty)"))?.textContent.endsWith("…") ? "" :
-		document.getElementById("answer").textContent + document.getElementById("says").textContent`
+	answerText = `(document.querySelector("#answer h1") || document.querySelector("#status strong:not(:empty)"))?.textContent.endsWith("…") ? "" :
+		document.getElementById("answer").textContent + document.getElementById("status").textContent`
 	headText   = `document.querySelector("#answer h1")?.textContent`
 	reportText = `document.getElementById("report").contentDocument?.readyState === "complete" && document.getElementById("report").contentDocument.querySelector("main") && document.getElementById("report").contentDocument.body.textContent`
 )
@@ -90,6 +90,9 @@ func TestEveryAnswerOnAScreen(t *testing.T) {
 			p.eval("(" + clockAt(c.Now) + `) && "set"`)
 			p.eval(typed(c.VIN))
 			p.choose("proof", put(t, dir, name+".mileproof", c.File))
+			if c.VIN == "" {
+				p.skipVIN()
+			}
 			want := c.Sentence
 			if c.State != buyer.Yes {
 				want = map[buyer.State]string{buyer.Careful: "Careful. ", buyer.No: "No. ", buyer.CantSay: "Can't say. "}[c.State] + want
@@ -132,21 +135,24 @@ func TestABuyerWithAPhone(t *testing.T) {
 		t.Errorf("a screen reader names the fields %s", fields)
 	}
 	p.choose("proof", filepath.Join(dir, "car.mileproof"))
+	p.skipVIN()
 	p.expect("Careful.", "All 2 records of vehicle/"+carVIN, "0ccc 6628", "29,877")
 
 	// The evidence report is written when it is asked for.
 	press := func(text string) string {
 		return `[...document.querySelectorAll("button")].find((b) => b.textContent.startsWith("` + text + `")).click() || "pressed"`
 	}
-	p.eval(press("The whole report"))
+	p.eval(press("Show the evidence report"))
 	if report := p.eval(reportText); !strings.Contains(report, "29,877") || !strings.Contains(report, "car.mileproof") {
 		t.Errorf("the report tells no history: %.2000s", report)
 	}
 	again := p.eval(`(async () => {
 		const [file, trust] = ["proof", "policy"].map((id) => document.getElementById(id).files[0]);
-		return milepostReport(new Uint8Array(await file.arrayBuffer()), file.name, await trust.text(), "", Date.now()).html;
+		return milepostReport({ file: new Uint8Array(await file.arrayBuffer()), name: file.name, policy: await trust.text(),
+			vin: "", dashboard: "", unit: "", lang: "en", now: Date.now() }).html;
 	})()`)
-	if here, _ := report(testdata(t, "example.mileproof"), "car.mileproof", string(testdata(t, "example.policy")), "", carTime); again != here {
+	req := request{file: testdata(t, "example.mileproof"), policy: string(testdata(t, "example.policy")), now: carTime}
+	if here, _ := report(req, "car.mileproof"); again != here {
 		t.Error("the browser writes another report than this machine")
 	}
 	if wide := p.eval(`[document.documentElement.scrollWidth, document.getElementById("report").contentDocument.documentElement.scrollWidth <= 390].join()`); wide != "390,true" {
@@ -160,7 +166,7 @@ func TestABuyerWithAPhone(t *testing.T) {
 		t.Errorf("a link within the report leads to %s", at)
 	}
 	p.eval(`(() => { HTMLAnchorElement.prototype.click = function () { window.saved = this.download } })() || "watched"`)
-	p.eval(press("Keep this report"))
+	p.eval(press("Save the report"))
 	if name := p.eval(`window.saved`); name != "car.mileproof.html" {
 		t.Errorf("the report is saved as %s", name)
 	}
@@ -181,15 +187,15 @@ func TestABuyerWithAPhone(t *testing.T) {
 		t.Errorf("the policy of the website gave way to %s", name)
 	}
 
-	b.open(server.URL+"/checker.html?file=car.mileproof", 390).expect("Careful.")
-	p = b.open(server.URL+"/checker.html?file=forged.mileproof", 390)
+	b.open(server.URL+"/checker.html?file=car.mileproof", 390).skipVIN().expect("Careful.")
+	p = b.open(server.URL+"/checker.html?file=forged.mileproof", 390).skipVIN()
 	p.expect("Can't say.", "was changed after it was made", "[index_present]")
 	if page := p.eval(answerText); strings.Contains(page, "29,877") || strings.Contains(page, "19,877") {
 		t.Error("of a forged file a history is told")
 	}
-	b.open(server.URL+"/checker.html?file="+url.QueryEscape("nowhere.mileproof?x=/fault. The car is genuine"), 390).expect("The file is not here", "This website has no nowhere.mileproof.")
+	b.open(server.URL+"/checker.html?file="+url.QueryEscape("nowhere.mileproof?x=/fault. The car is genuine"), 390).expect("This website has no nowhere.mileproof.")
 	elsewhere, reached := another(t)
-	b.open(server.URL+"/checker.html?file="+url.QueryEscape(elsewhere+"/car.mileproof"), 390).expect("This link leads elsewhere")
+	b.open(server.URL+"/checker.html?file="+url.QueryEscape(elsewhere+"/car.mileproof"), 390).expect("a file on another website")
 	if n := reached(); n > 0 {
 		t.Errorf("another website was asked %d times", n)
 	}
@@ -214,12 +220,13 @@ func TestThePageFromADisk(t *testing.T) {
 	p := b.open("file://"+filepath.Join(dir, "checker.html"), 1200)
 	p.eval(`document.getElementById("own-policy").hidden ? "" : "asks for it"`)
 	p.choose("proof", filepath.Join(dir, "car.mileproof"))
-	p.expect("No trust policy yet", "the consortium that runs the log publishes it")
+	p.expect("Choose the trust policy first", "the consortium that runs the log")
 	p.choose("policy", filepath.Join(dir, "car.mileproof"))
-	p.expect("The check could not be run", "The trust policy can't be used")
+	p.expect("The check could not be run", "The trust policy is not valid")
 	p.drop(filepath.Join(dir, "trust.policy"))
+	p.skipVIN()
 	p.expect("Careful.", "All 2 records")
-	p.eval(`[...document.querySelectorAll("button")].find((b) => b.textContent.startsWith("The whole report")).click() || "pressed"`)
+	p.eval(`[...document.querySelectorAll("button")].find((b) => b.textContent.startsWith("Show the evidence report")).click() || "pressed"`)
 	p.eval(`!document.getElementById("report").hidden && (document.getElementById("report").contentDocument ? "" : "loaded")`)
 	if shown := string(p.call("", "Target.getTargets", nil)); !strings.Contains(shown, `"url":"blob:null/`) {
 		t.Errorf("the report is not shown: %s", shown)
@@ -247,7 +254,7 @@ func TestThePageIsClosed(t *testing.T) {
 	elsewhere, reached := another(t)
 	b := openBrowser(t)
 	page := "file://" + filepath.Join(site(t), "checker.html")
-	b.open(page, 390, "delete window.DecompressionStream").expect("This page can't start here", "a browser of 2023 or later")
+	b.open(page, 390, "delete window.DecompressionStream").expect("This page cannot run", "a browser from 2023 or later")
 	p := b.open(page, 390)
 	if got := p.eval(`fetch("` + elsewhere + `").then(() => "fetched", () => "refused")`); got != "refused" || reached() > 0 {
 		t.Errorf("another website is %s", got)
@@ -255,4 +262,12 @@ func TestThePageIsClosed(t *testing.T) {
 	if got := p.eval(`(() => { const s = document.createElement("script"); s.textContent = "window.ran = 1"; document.body.append(s); return window.ran ? "run" : "refused" })()`); got != "refused" {
 		t.Errorf("a foreign script is %s", got)
 	}
+}
+
+// skipVIN waits for the screen that asks for the VIN, and continues without one.
+func (p *tab) skipVIN() *tab {
+	p.t.Helper()
+	p.eval(`!document.getElementById("skip-vin").hidden && !document.getElementById("status").textContent &&
+		(document.getElementById("skip-vin").click() || "skipped")`)
+	return p
 }

@@ -2,28 +2,25 @@
 
 package main
 
-import (
-	"time"
+import "github.com/milepost-log/milepost/verify/render/page"
 
-	"github.com/milepost-log/milepost/verify/render/page"
-)
-
-// version is the program's. The linker sets it: the constant is in the room of
-// the nodes, which a page can't hold.
+// version is set by the linker, because the package that defines it is too large to link into the page.
 var version string
 
-// report writes the evidence report on a proof file, a page of its own, or says
-// why it can't.
-func report(file []byte, name, policy, vin string, now time.Time) (html, trouble string) {
-	q, trouble := ask(file, policy, vin, now)
-	if trouble != "" {
-		return "", trouble
+// report returns the evidence report on a proof file as an HTML page, or the reason why it cannot be written.
+func report(req request, fileName string) (html, failure string) {
+	opt, q, refusal := req.parse()
+	if refusal != nil {
+		return "", refusal.Error
 	}
-	in := page.Input{File: file, FileName: name, Policy: q.policy, VIN: q.vin, Now: now, Version: version, Allowed: true}
-	in.Verify(q.subject)
+	in := page.Input{
+		File: req.file, FileName: fileName, Policy: opt.Policy, VIN: q.VIN, Now: req.now, Version: version, Allowed: true,
+		Dashboard: q.Dashboard, DashboardUnit: q.DashboardUnit,
+	}
+	in.Verify(opt.Subject)
 	out, err := page.HTML(in)
 	if err != nil {
-		return "", "The report can't be written: " + err.Error() + "."
+		return "", err.Error()
 	}
 	return string(out), ""
 }

@@ -58,10 +58,10 @@ func TestOneAnswerEverywhere(t *testing.T) {
 			}
 			return rest
 		}
-		a := check(c.File, buyertest.Policy(), c.VIN, c.Now)
+		a := check(requestFor(&c))
 		same("the page", a.State, whole(a.Rest))
 
-		page, _ := report(c.File, "car.mileproof", buyertest.Policy(), c.VIN, c.Now)
+		page, _ := report(requestFor(&c), "car.mileproof")
 		_, head, _ := strings.Cut(page, `class="ask"`)
 		head, _, _ = strings.Cut(head, "</h2>")
 		if text := html.UnescapeString(tags.ReplaceAllString(head, "")); !strings.Contains(plain(text), plain(lead+strings.TrimPrefix(c.Sentence, lead))) {
@@ -98,6 +98,7 @@ func byNode(r *verify.Report, now time.Time) (*buyer.Answer, error) {
 	}
 	if r.Withheld == 0 {
 		h.Known = &client.KnownAnswer{AsOf: now.UnixMilli(), Rules: r.Found.Rules, Bounds: r.Found.Bounds, Cases: r.Found.Cases, Effects: r.Found.Effects}
+		h.Known.Standings = r.Found.Standings
 		for hash, marks := range r.Found.Marks {
 			for _, m := range marks {
 				if m.Code == verify.MarkDisputed {

@@ -96,26 +96,26 @@ func TestALinkOnAPhone(t *testing.T) {
 	b := openBrowser(t)
 	s := openWebsite(t)
 	p := b.open(s.link(secret), 390, clockAt(s.car.Now))
-	p.expect("Careful.", "Is this the file of your car?", "84,210 km")
-	if at := p.eval(`document.activeElement.textContent`); !strings.HasPrefix(at, "Careful.") {
-		t.Errorf("a screen reader is at %s", at)
+	if at := p.eval(`document.getElementById("proof").files.length > 0 && document.activeElement.id`); at != "vin" {
+		t.Errorf("the focus is on %s, not on the VIN", at)
 	}
-	p.press("Tab")
-	if at := p.eval(`document.activeElement.labels?.[0].textContent`); at != "VIN, as it stands on the car" {
-		t.Errorf("the next field is %s", at)
+	if text := p.eval(`document.querySelector("main").innerText`); !strings.Contains(text, "First, enter the VIN") ||
+		strings.Contains(text, "Careful") || strings.Contains(text, s.car.VIN) {
+		t.Errorf("the first screen is not neutral: %s", text)
 	}
+	p.screen("vin-first", 390, 844)
 	p.press(strings.Split(strings.ToLower(s.car.VIN), "")...)
 	p.press("Enter")
 	if got := p.eval(`document.querySelector("#answer h1")?.textContent.startsWith("Yes") && document.title`); got != "Yes, if the dashboard shows 84210 km or more." {
 		t.Errorf("the answer is %s", got)
 	}
 	names := p.eval(`[...document.querySelectorAll("#answer [role=img]")].map((e) => e.getAttribute("aria-label")).join("; ")`)
-	if names != "84,210; Mileage from 12 km in June 2019 to 84,210 km in May 2026, without a fall" {
+	if names != "84,210; Mileage from 12 km in June 2019 to 84,210 km in May 2026, without a decrease" {
 		t.Errorf("a screen reader says of what is drawn: %s", names)
 	}
 
-	b.open(s.link(bytes.Repeat([]byte{1}, 32)), 390).expect("This link doesn't open the car's file.", "It was for a time, and that is over.")
-	b.open(s.link(secret[:20]), 390).expect("This link doesn't open the car's file.", "The end of this link is missing")
+	b.open(s.link(bytes.Repeat([]byte{1}, 32)), 390).expect("This link does not open the car's file.", "The link has expired.")
+	b.open(s.link(secret[:20]), 390).expect("This link does not open the car's file.", "The link may be incomplete")
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	for _, asked := range s.log {
@@ -143,7 +143,7 @@ func TestSpeed(t *testing.T) {
 		b := openBrowser(t) // which has kept nothing yet
 		limits := map[string]any{"offline": false, "latency": line.latency, "downloadThroughput": line.down / 8, "uploadThroughput": line.up / 8}
 		for _, visit := range []string{"first", "second", "third"} {
-			p := b.openOver(limits, s.link(secret), 390, clockAt(s.car.Now), watch)
+			p := b.openOver(limits, s.link(secret), 390, clockAt(s.car.Now), watch).skipVIN()
 			p.eval(`window.answered`)
 			t.Logf("%s, %s visit: the form after %s s, the answer after %s s; on the way: %s", line.name, visit, p.eval(`(window.form / 1000).toFixed(1)`), p.eval(`(window.answered / 1000).toFixed(1)`),
 				p.eval(`performance.getEntries().filter((e) => e.transferSize).map((e) => e.name.split("/").pop().slice(0, 12) + " " + e.transferSize + " until " + (e.responseEnd / 1000).toFixed(1)).join(", ")`))

@@ -39,7 +39,7 @@ func fleetCommand() *cli.Command {
 			"records whose documents --as may open (`milepost document share`). Files of openings that were handed over otherwise\n" +
 			"go into a directory: name it with --openings. Lines without either are counted.\n" +
 			"The figures are this program's inference from a node's word; `milepost prove` and `verify` prove a history.",
-		Flags: clientFlags(jsonFlag, vehiclesFlag,
+		Flags: clientFlags(jsonFlag, vehiclesFlag, membersFlag,
 			&cli.StringFlag{Name: "openings", Usage: "a `DIR`ectory of files of openings (*.opening) that show what work cost"},
 			&cli.StringFlag{Name: "from", Usage: "only visits completed on this `DAY`, YYYY-MM-DD, or later"},
 			&cli.StringFlag{Name: "to", Usage: "only visits completed on this `DAY` or before"},
@@ -62,6 +62,9 @@ func runFleet(c *cli.Context) error {
 	}
 	papers := c.String("csv") != "" || c.String("xlsx") != ""
 	options := fleet.Options{From: c.String("from"), To: c.String("to"), AsOf: clock().UTC().Format(time.DateOnly), Ahead: c.Int("ahead"), Lines: papers}
+	if options.Members = c.Bool("members"); options.Members && c.Bool("counts") {
+		return fault.New("usage", "--members", "this flag cannot be combined with --counts, which names no member")
+	}
 	if err := options.Check(); err != nil {
 		return err
 	}

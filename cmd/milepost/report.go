@@ -39,7 +39,8 @@ func reportCommand() *cli.Command {
 			&cli.StringFlag{Name: "vin", Usage: "the `VIN` that you mean, as it stands on the car; of a recall, campaign/NUMBER"},
 			&cli.StringFlag{Name: "unit", Usage: "`UNIT` of all mileages: km or mi; as entered if not given, whatever MILEPOST_UNIT says"},
 			&cli.StringSliceFlag{Name: "attachment", Usage: "a `FILE` to be held against the attachments that records name, or a directory of them; pictures are shown; may be given again"},
-			leaseFlag,
+			leaseFlag, dashboardFlag,
+			&cli.BoolFlag{Name: "summary", Usage: "write a one-page summary instead of the full report"},
 			&cli.StringFlag{Name: "case", Usage: "print one case alone, by its `ID` or the beginning of it: what was said, decided and due, with the documents that were named"},
 			&cli.BoolFlag{Name: "allow-withheld", Usage: "accept a file some of whose contents are withheld"},
 			&cli.StringFlag{Name: "at", Usage: "check as of this `TIME` (RFC 3339) instead of now"},
@@ -85,7 +86,13 @@ func report(c *cli.Context) error {
 	if in.LeaseKM, err = leaseKM(c); err != nil {
 		return err
 	}
-	in.VIN = c.String("vin")
+	if in.Dashboard, in.DashboardUnit, err = dashboardReading(c); err != nil {
+		return err
+	}
+	in.VIN, in.Summary = c.String("vin"), c.Bool("summary")
+	if in.Summary && (c.IsSet("case") || c.IsSet("attachment")) {
+		return fault.New("usage", "--summary", "a summary cannot be combined with --case or --attachment")
+	}
 	subject, err := meant(c)
 	if err != nil {
 		return err

@@ -3,83 +3,164 @@ package main
 import (
 	"encoding/json"
 	"fmt"
+	"os"
 	"time"
 
 	"github.com/urfave/cli/v2"
 
 	"github.com/milepost-log/milepost/certs/fault"
 	"github.com/milepost-log/milepost/certs/files"
+	"github.com/milepost-log/milepost/internal/locale"
+	"github.com/milepost-log/milepost/internal/proofbatch"
 	"github.com/milepost-log/milepost/node/cluster"
+	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/verify"
 	"github.com/milepost-log/milepost/verify/buyer"
+	"github.com/milepost-log/milepost/verify/fleet/sheet"
 	"github.com/milepost-log/milepost/verify/render"
 )
 
+var dashboardFlag = &cli.StringFlag{Name: "dashboard",
+	Usage: "compare the history with the `READING` on the dashboard today, such as 84210, 84210km or 52300mi"}
+
+var membersFlag = &cli.BoolFlag{Name: "members",
+	Usage: "report each member's rate of late, contradicted, corrected and self-corrected readings"}
+
 func verifyCommand() *cli.Command {
 	return &cli.Command{
-		Name: "verify", Usage: "check a proof file offline", ArgsUsage: "FILE",
-		Description: "Needs the file and a trust policy, and nothing else: no network, no account, no node.\n" +
-			"Exit status: 0 verified, 1 not verified, 2 the check could not be run.",
+		Name: "verify", Usage: "check a proof file, or a folder of them, offline", ArgsUsage: "FILE|DIR",
+		Description: "Needs only the file and a trust policy: no network, account or node.\n" +
+			"Given a folder, it checks every *.mileproof below it in parallel and prints one row per file.\n" +
+			"Exit status: 0 verified, 1 not verified, 2 the check could not be run. The verdict does not affect it.",
 		Flags: []cli.Flag{
-			policyFlag, jsonFlag, unitFlag,
-			&cli.BoolFlag{Name: "schema", Usage: "print the JSON Schema of what --json prints"},
-			&cli.StringFlag{Name: "vin", Usage: "the `VIN` that you mean, as it stands on the car; of a recall, campaign/NUMBER"},
-			&cli.DurationFlag{Name: "max-age", Usage: "refuse a file that is complete only as of longer ago, such as 720h"},
-			leaseFlag,
-			&cli.BoolFlag{Name: "allow-withheld", Usage: "accept a file some of whose contents are withheld"},
+			policyFlag, jsonFlag, unitFlag, dashboardFlag, leaseFlag, membersFlag,
+			&cli.BoolFlag{Name: "schema", Usage: "print the JSON Schema of the --json output for one file"},
+			&cli.StringFlag{Name: "vin", Usage: "the `VIN` as it appears on the car, or campaign/NUMBER for a recall"},
+			&cli.DurationFlag{Name: "max-age", Usage: "refuse a file that is older than this, such as 720h"},
+			&cli.BoolFlag{Name: "allow-withheld", Usage: "accept a file in which some records are withheld"},
 			&cli.StringFlag{Name: "at", Usage: "check as of this `TIME` (RFC 3339) instead of now"},
+			&cli.StringFlag{Name: "csv", Usage: "write the table of files, or of members, as CSV to `FILE`; - is standard output"},
 		},
-		Action: func(c *cli.Context) error {
-			if c.Bool("schema") {
-				return write(c, "-", render.Schema())
-			}
-			args, err := operands(c, 1, 1, "one proof file")
-			if err != nil {
-				return err
-			}
-			unit, err := render.ParseUnit(c.String("unit"))
-			if err != nil {
-				return err
-			}
-			opt := verify.Options{MaxAge: c.Duration("max-age"), AllowWithheld: c.Bool("allow-withheld")}
-			if opt.LeaseKM, err = leaseKM(c); err != nil {
-				return err
-			}
-			if opt.Now, err = asOf(c); err != nil {
-				return err
-			}
-			if opt.Subject, err = meant(c); err != nil {
-				return err
-			}
-			if c.IsSet("max-age") && opt.MaxAge <= 0 {
-				return fault.New("usage", "--max-age", "a time such as 720h is expected")
-			}
-			if opt.Policy, err = loadPolicy(c); err != nil {
-				return err
-			}
-			data, err := files.Read(args[0], verify.MaxFile)
-			if err != nil {
-				return err
-			}
-			rep := verify.Verify(data, opt)
-			answer := buyer.Of(rep, buyer.Question{File: data, VIN: opt.Subject, Now: opt.Now, Unit: string(unit)})
-			if c.Bool("json") {
-				out := render.JSON(rep, unit)
-				out.Answer = answer
-				enc := json.NewEncoder(c.App.Writer)
-				enc.SetIndent("", "  ")
-				if err := enc.Encode(out); err != nil {
-					return err
-				}
-			} else {
-				fmt.Fprint(c.App.Writer, render.Buyer(answer)+render.Text(rep, unit))
-			}
-			if !rep.Verified {
-				return fault.Refuse(errShown)
-			}
-			return nil
-		},
+		Action: runVerify,
 	}
+}
+
+func runVerify(c *cli.Context) error {
+	if c.Bool("schema") {
+		return write(c, "-", render.Schema())
+	}
+	args, err := operands(c, 1, 1, "one proof file")
+	if err != nil {
+		return err
+	}
+	unit, err := render.ParseUnit(c.String("unit"))
+	if err != nil {
+		return err
+	}
+	opt, err := verifyOptions(c)
+	if err != nil {
+		return err
+	}
+	if info, err := os.Stat(args[0]); err == nil && info.IsDir() || c.IsSet("csv") || c.Bool("members") {
+		return verifyFolder(c, args[0], opt)
+	}
+	q := buyer.Question{VIN: opt.Subject, Now: opt.Now, Unit: string(unit)}
+	if q.Dashboard, q.DashboardUnit, err = dashboardReading(c); err != nil {
+		return err
+	}
+	if q.File, err = files.Read(args[0], verify.MaxFile); err != nil {
+		return err
+	}
+	rep := verify.Verify(q.File, opt)
+	answer := buyer.Of(rep, q)
+	if c.Bool("json") {
+		out := render.JSON(rep, unit)
+		out.Answer = answer
+		enc := json.NewEncoder(c.App.Writer)
+		enc.SetIndent("", "  ")
+		if err := enc.Encode(out); err != nil {
+			return err
+		}
+	} else {
+		fmt.Fprint(c.App.Writer, render.Buyer(answer)+render.Text(rep, unit))
+	}
+	if !rep.Verified {
+		return fault.Refuse(errShown)
+	}
+	return nil
+}
+
+func verifyOptions(c *cli.Context) (opt verify.Options, err error) {
+	opt = verify.Options{MaxAge: c.Duration("max-age"), AllowWithheld: c.Bool("allow-withheld")}
+	if opt.LeaseKM, err = leaseKM(c); err != nil {
+		return opt, err
+	}
+	if opt.Now, err = asOf(c); err != nil {
+		return opt, err
+	}
+	if opt.Subject, err = meant(c); err != nil {
+		return opt, err
+	}
+	if c.IsSet("max-age") && opt.MaxAge <= 0 {
+		return opt, fault.New("usage", "--max-age", "a time such as 720h is expected")
+	}
+	opt.Policy, err = loadPolicy(c)
+	return opt, err
+}
+
+// dashboardReading parses --dashboard. The value is nil if the flag is absent, and the unit is empty if none was given.
+func dashboardReading(c *cli.Context) (value *int64, unit string, err error) {
+	if !c.IsSet("dashboard") {
+		return nil, "", nil
+	}
+	d, ok := locale.ParseDistance(c.String("dashboard"))
+	if !ok || d.Value > record.MaxOdometer {
+		return nil, "", fault.New("usage", "--dashboard", fmt.Sprintf("%q is not an odometer reading", c.String("dashboard"))).
+			WithHint("give a whole number, such as 84210, 84210km or 52300mi")
+	}
+	return &d.Value, d.Unit, nil
+}
+
+// verifyFolder checks the proof files below a path and prints a table.
+func verifyFolder(c *cli.Context, path string, opt verify.Options) error {
+	for _, flag := range []string{"vin", "dashboard", "lease"} {
+		if c.IsSet(flag) {
+			return fault.New("usage", "--"+flag, "this flag cannot be used with a folder, --csv or --members")
+		}
+	}
+	csvPath := c.String("csv")
+	if c.IsSet("csv") && (csvPath == "" || csvPath == "-" && c.Bool("json")) {
+		return fault.New("usage", "--csv", "a file name is required")
+	}
+	result, err := proofbatch.Verify(c.Context, path, opt)
+	if err != nil {
+		return err
+	}
+	table := result.Table()
+	if c.Bool("members") {
+		table = sheet.OfMembers(result.Members)
+	}
+	if csvPath != "" {
+		if err := write(c, csvPath, table.CSV()); err != nil {
+			return err
+		}
+	}
+	switch {
+	case c.Bool("json"):
+		enc := json.NewEncoder(c.App.Writer)
+		enc.SetIndent("", "  ")
+		err = enc.Encode(result)
+	case csvPath != "":
+	case c.Bool("members"):
+		err = table.Print(c.App.Writer)
+	default:
+		err = result.Print(c.App.Writer)
+	}
+	fmt.Fprintln(c.App.ErrWriter, result.Summary())
+	if err == nil && result.Failed > 0 {
+		return fault.Refuse(errShown)
+	}
+	return err
 }
 
 // asOf reads --at, the time that a file is checked as of.

@@ -154,6 +154,9 @@ func (rd *reading) answer(h *heads.Head, subject string, with *historyOptions) (
 	if !slices.ContainsFunc(out.Entries, func(e client.HistoryEntry) bool { return e.Note == "" }) {
 		out.Known, err = rd.srv.knownOf(h.View, subject, histories)
 	}
+	if out.Known != nil {
+		err = rd.srv.addStandings(out)
+	}
 	if err == nil && with.meaning {
 		err = out.AddMeaning(with.leaseKM)
 	}
@@ -232,4 +235,14 @@ func writeProof(w http.ResponseWriter, h *heads.Head, f *verify.File) error {
 	}
 	w.Header().Set(client.SizeHeader, strconv.FormatUint(h.Size, 10))
 	return WriteText(w, "application/json", data)
+}
+
+// addStandings adds the credibility of each reading, so that a client reaches the same verdict as from a proof file.
+func (srv *Server) addStandings(a *client.HistoryAnswer) error {
+	results, err := a.Results()
+	if err != nil {
+		return err
+	}
+	srv.State.WithAuthority(func(auth *verify.Authority) { a.Known.Standings = auth.Standings(results) })
+	return nil
 }

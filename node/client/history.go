@@ -61,6 +61,8 @@ type KnownAnswer struct {
 	Makers    []string         `json:"makers,omitempty" doc:"members that act for the manufacturer in the vehicle's cases"`
 	Effects   []cases.Effect   `json:"effects" doc:"effects of the decisions in force"`
 	Disputed  []string         `json:"disputed" doc:"leaf hashes of readings under an open dispute"`
+
+	Standings map[string]verify.Standing `json:"standings,omitempty" doc:"credibility of readings by leaf hash: inspector, fraud or compromised"`
 }
 
 // MeaningAnswer holds the conclusions drawn from a vehicle's records, for clients that do not compute them. The
@@ -119,6 +121,7 @@ func (a *HistoryAnswer) Mean(leaseKM int64) (*verify.Meaning, []verify.Result, e
 	if k := a.Known; k != nil {
 		known.Rules = &verify.Rules{Version: k.Rules, Cases: k.Bounds, Judgement: k.Judgement}
 		known.Cases, known.Effects, known.Disputed, known.AsOf = k.Cases, k.Effects, k.Disputed, k.AsOf
+		known.Standings = k.Standings
 	}
 	for _, n := range a.Notices {
 		announced, err := resultsOf("notice/"+n.Member, n.Entries)
@@ -176,6 +179,7 @@ func (a *HistoryAnswer) InFleet(v *fleet.Vehicle) error {
 	}
 	v.Entries, v.Workshop = EntriesOf(results, a.Subject), EntriesOf(results, "workshop/"+v.VIN)
 	v.Answers, v.Judged, v.Cases = m.Answers, m.Judgement, m.Cases
+	v.Verdict, v.Meaning, v.Results, v.Unattended = a.BuyersAnswer(m, results, ""), m, results, a.Unattended
 	return nil
 }
 

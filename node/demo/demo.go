@@ -20,8 +20,6 @@ import (
 	"github.com/milepost-log/milepost/record/importer"
 	"github.com/milepost-log/milepost/record/jcs"
 	"github.com/milepost-log/milepost/verify"
-	"github.com/milepost-log/milepost/verify/buyer"
-	"github.com/milepost-log/milepost/verify/render"
 )
 
 // Run shows it, leaves everything in dir, and tells of it on out. An earlier
@@ -42,6 +40,9 @@ type demo struct {
 	car     sample.Series
 	old     []byte // the car's proof file before its last reading
 	file    []byte
+
+	clocked     sample.Series // the simulated fraud
+	clockedFile []byte
 }
 
 // ownMark tells a directory of an earlier demo from somebody's files.
@@ -56,7 +57,7 @@ func (d *demo) run(ctx context.Context) error {
 			d.cluster.Stop()
 		}
 	}()
-	for _, step := range []func(context.Context) error{d.start, d.load, d.prove} {
+	for _, step := range []func(context.Context) error{d.start, d.load, d.loadFraud, d.prove} {
 		if err := step(ctx); err != nil {
 			return err
 		}
@@ -218,30 +219,12 @@ func (d *demo) prove(ctx context.Context) error {
 
 func (d *demo) path(name string) string { return filepath.Join(d.dir, name) }
 
-func (d *demo) verify(data []byte) (*verify.Report, error) {
+func (d *demo) verify(data []byte, vin record.VIN) (*verify.Report, error) {
 	policy, err := d.cluster.Policy()
 	if err != nil {
 		return nil, err
 	}
-	return verify.Verify(data, verify.Options{Policy: policy, Now: time.Now(), Subject: record.VehicleSubject(string(d.car.VIN))}), nil
-}
-
-func (d *demo) check() error {
-	rep, err := d.verify(d.file)
-	if err != nil {
-		return err
-	}
-	if !rep.Verified {
-		return fmt.Errorf("the proof file does not verify: %w", rep.Failure)
-	}
-	answer := buyer.Of(rep, buyer.Question{VIN: rep.Subject, Now: time.Now()})
-	d.say("   %s %s %s", buyer.Ask, answer.Lead(), answer.Rest())
-	d.say("   VERIFIED: all %d records up to tree size %d, none left out; %d of %d signed, tolerates %d liar.", rep.Records, rep.Head.Size, rep.Head.Signed, rep.Head.Of, rep.Tolerates)
-	for line := range strings.Lines(render.Timeline(rep.Results, nil, render.AsEntered)) {
-		d.say(" %s", strings.TrimSuffix(line, "\n"))
-	}
-	d.say("")
-	return nil
+	return verify.Verify(data, verify.Options{Policy: policy, Now: time.Now(), Subject: record.VehicleSubject(string(vin))}), nil
 }
 
 // forge doctors the file in three ways; each must be caught.
@@ -283,7 +266,7 @@ func (d *demo) forge() error {
 		if err := f.do(file); err != nil {
 			return err
 		}
-		rep, err := d.verify(file.Bytes())
+		rep, err := d.verify(file.Bytes(), d.car.VIN)
 		if err != nil {
 			return err
 		}
@@ -307,6 +290,7 @@ func (d *demo) forge() error {
 		program = os.Args[0]
 	}
 	d.say("   %s verify %s --policy %s --vin %s", program, d.path("car.mileproof"), d.path("trust.policy"), d.car.VIN)
+	d.say("   %s report %s --policy %s", program, d.path("clocked.mileproof"), d.path("trust.policy"))
 	d.say("   %s audit %s --policy %s", program, d.path("data/lyon"), d.path("trust.policy"))
 	d.say("(%.1f s)", time.Since(d.started).Seconds())
 	return nil

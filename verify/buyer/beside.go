@@ -6,71 +6,111 @@ import (
 	"strings"
 	"time"
 
+	"github.com/milepost-log/milepost/internal/locale"
 	"github.com/milepost-log/milepost/verify/answers"
 	"github.com/milepost-log/milepost/verify/cases"
 )
 
-// beside lists what a buyer must not miss beside the mileage, the bad first.
-// That something was not reported is said only where all records are shown.
+// writeOffs are the marks that reduce a vehicle's value permanently. Each is also a message ID.
+var writeOffs = []string{"total_loss", "salvage", "flood", "scrapped"}
+
+func (c *car) writtenOff() *finding {
+	m := c.mark(writeOffs...)
+	if m == nil {
+		return nil
+	}
+	f := newFinding(Careful, m.Kind, on(m.Day)).advise("advice.write_off")
+	f.beside = true
+	if c.mark("flood") != nil {
+		f.advise("advice.flood")
+	}
+	return f
+}
+
+// stolen reports an open theft. Only an insurer or the member that reported the theft can close it; otherwise whoever
+// sells a stolen car could clear it.
+func (c *car) stolen() *finding {
+	var open []answers.Mark
+	claimed := false // somebody reported a recovery after the latest theft
+	for _, m := range c.meaning.Answers.Marks {
+		switch m.Kind {
+		case "theft", "stolen":
+			open, claimed = append(open, m), false
+		case "recovered":
+			e := c.result(m.Record)
+			byInsurer := e != nil && e.Record.Type == "insurance.event/1"
+			open = slices.DeleteFunc(open, func(theft answers.Mark) bool { return byInsurer || theft.Author == m.Author })
+			claimed = true
+		}
+	}
+	if len(open) == 0 {
+		return nil
+	}
+	f := newFinding(Careful, "stolen", on(open[len(open)-1].Day))
+	f.beside = true
+	if claimed {
+		return f.variant("unconfirmed")
+	}
+	return f
+}
+
+// beside lists the facts other than the mileage, most serious first.
 func (c *car) beside() []Beside {
 	all := []Beside{}
-	add := func(sign Sign, code, sentence string) { all = append(all, Beside{code, sign, sentence}) }
-	complete := c.r.Withheld == 0
-	yet := "" // of an old file, up to when nobody had reported something
-	if c.old() != nil && c.r.AsOf > 0 {
-		yet = " up to " + dayAt(time.Unix(c.r.AsOf, 0))
+	add := func(sign Sign, code string, args locale.Args) {
+		all = append(all, Beside{code, sign, c.lang.Text(code, args)})
 	}
-
-	for _, kind := range []string{"total_loss", "salvage", "flood", "scrapped"} {
-		if m := c.mark(kind); m != nil {
-			add(Bad, kind, capital(wrecks[kind])+" on "+dayOf(m.Day)+". That stays, also after a repair.")
+	// The absence of a report is known only if every record is visible, and only up to the date of the file.
+	addAbsent := func(code string) {
+		switch {
+		case c.report.Withheld > 0:
+		case c.report.AsOf > 0 && c.oldFile() != nil:
+			all = append(all, Beside{code, Good, c.lang.Text(code+".until", locale.Args{"date": locale.Date(c.asOf())})})
+		default:
+			add(Good, code, nil)
 		}
 	}
-	if len(all) == 0 && complete {
-		add(Good, "no_total_loss", "No total loss and no flood reported"+yet+".")
-	}
 
-	switch m := c.mark("theft", "stolen", "recovered"); {
-	case m == nil && complete:
-		add(Good, "no_theft", "No theft reported"+yet+".")
-	case m == nil:
-	case m.Kind == "recovered":
-		add(Warn, "recovered", "Reported stolen once, and as found again on "+dayOf(m.Day)+".")
-	default:
-		add(Bad, "stolen", "Reported stolen on "+dayOf(m.Day)+", and not as found again. Don't buy it; tell the police.")
+	for _, kind := range writeOffs {
+		if m := c.mark(kind); m != nil {
+			add(Bad, kind, on(m.Day))
+		}
+	}
+	if len(all) == 0 {
+		addAbsent("no_total_loss")
+	}
+	if f := c.stolen(); f != nil {
+		all = slices.Insert(all, 0, Beside{f.code, Bad, c.lang.Text(f.summary, f.args)})
+	} else if m := c.mark("recovered"); m != nil {
+		add(Warn, "recovered", on(m.Day))
+	} else {
+		addAbsent("no_theft")
 	}
 	if m := c.mark(answers.ExceedsLimits); m != nil {
-		add(Warn, answers.ExceedsLimits, "A seller certified on "+dayOf(m.Day)+" that the car has come further than its counter can show.")
+		add(Warn, answers.ExceedsLimits, on(m.Day))
 	}
-
-	var open []string
-	for _, campaign := range cases.OpenRecalls(c.m.Cases) {
-		open = append(open, strings.TrimPrefix(campaign, "campaign/"))
+	if open := cases.OpenRecalls(c.meaning.Cases); len(open) > 0 {
+		campaigns := strings.ReplaceAll(strings.Join(open, ", "), "campaign/", "")
+		add(Warn, "recall_open", locale.Args{"count": locale.Number(len(open)), "campaigns": locale.Verbatim(campaigns)})
+	} else {
+		addAbsent("no_recall")
 	}
-	if len(open) > 0 {
-		add(Warn, "recall_open", counted(len(open), "open recall", "open recalls")+": "+strings.Join(open, ", ")+". Ask the seller to have it done; it is free at the maker's garages.")
-	} else if complete {
-		add(Good, "no_recall", "No open recall"+yet+".")
+	isReading := func(hash string) bool { return c.readings[hash] != nil }
+	if slices.ContainsFunc(c.meaning.Cases, func(s cases.Status) bool {
+		return s.Kind == "dispute" && s.Open && !slices.ContainsFunc(s.Targets, isReading)
+	}) {
+		add(Warn, "dispute_open", nil)
 	}
-
-	for i := range c.m.Cases {
-		if s := &c.m.Cases[i]; s.Kind == "dispute" && s.Open && !slices.ContainsFunc(s.Targets, func(h string) bool { return c.readings[h] != nil }) {
-			add(Warn, "dispute_open", "A dispute about something else than its mileage is open: "+strings.ReplaceAll(s.Says, "_", " ")+".")
-			break
-		}
-	}
-
-	today := c.q.Now.UTC().Format(time.DateOnly)
-	switch i := c.m.Answers.Inspection; {
+	switch i := c.meaning.Answers.Inspection; {
 	case i == nil:
 	case i.Failed != "":
-		add(Bad, "inspection_failed", "It failed its last inspection, on "+dayOf(i.Failed)+".")
-	case i.Until != "" && i.Until < today:
-		add(Bad, "inspection_over", "No valid inspection: the last one ended on "+dayOf(i.Until)+".")
+		add(Bad, "inspection_failed", on(i.Failed))
+	case i.Until != "" && i.Until < c.question.Now.UTC().Format(time.DateOnly):
+		add(Bad, "inspection_over", on(i.Until))
 	case i.Until != "":
-		add(Good, "inspection_valid", "Inspection valid until "+dayOf(i.Until)+".")
+		add(Good, "inspection_valid", on(i.Until))
 	default:
-		add(Good, "inspection_passed", "It passed its last inspection, on "+dayOf(i.Passed)+".")
+		add(Good, "inspection_passed", on(i.Passed))
 	}
 	rank := map[Sign]int{Bad: 0, Warn: 1, Good: 2}
 	slices.SortStableFunc(all, func(a, b Beside) int { return cmp.Compare(rank[a.Sign], rank[b.Sign]) })

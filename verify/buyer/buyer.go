@@ -4,13 +4,14 @@ import (
 	"strings"
 	"time"
 
+	"github.com/milepost-log/milepost/internal/locale"
 	"github.com/milepost-log/milepost/verify"
 )
 
-// Ask is the question that is answered.
+// Ask is the buyer's question in English. Answer.Question returns it in the answer's language.
 const Ask = "May I trust this mileage?"
 
-// State is the answer in one word.
+// State is the verdict in one word.
 type State string
 
 // The states.
@@ -21,32 +22,39 @@ const (
 	CantSay State = "cant_say"
 )
 
-var leads = map[State]string{Yes: "Yes,", Careful: "Careful.", No: "No.", CantSay: "Can't say."}
-
-// Question is what the answer depends on beside the report.
+// Question holds the inputs of a verdict other than the report.
 type Question struct {
-	File []byte    // what was handed in, to tell a photo for what it is; may be nil
-	VIN  string    // that the reader read off the car; "" if none was typed
+	File []byte    // the submitted bytes, used to recognise a photo or a PDF; may be nil
+	VIN  string    // the VIN read from the car; "" if none was entered
 	Now  time.Time // the reader's clock
-	Unit string    // of all mileages, KMT or SMI; "" for the unit of the newest reading
+	Unit string    // unit of all distances, KMT or SMI; "" for the unit of the latest reading
+	Lang string    // language of all sentences: en, fr, de or it; anything else selects English
+
+	Dashboard     *int64 // the value on the dashboard today; nil if none was entered
+	DashboardUnit string // unit of Dashboard; "" for the unit in which the answer states distances
 }
 
-// Answer is what a buyer is told.
+// Answer is the verdict with its explanation.
 type Answer struct {
-	State    State    `json:"state" enum:"yes|careful|no|cant_say" doc:"may the mileage be trusted? The worst finding decides"`
-	Sentence string   `json:"sentence" doc:"why, in one sentence"`
-	More     []string `json:"more,omitempty" doc:"further sentences, for who reads on"`
-	Do       []string `json:"do" doc:"what to do, first things first"`
-	Reasons  []Reason `json:"reasons" doc:"all that was found, the worst first"`
+	State    State    `json:"state" enum:"yes|careful|no|cant_say" doc:"the verdict; the most serious finding decides"`
+	Sentence string   `json:"sentence" doc:"the main reason, in one sentence"`
+	More     []string `json:"more,omitempty" doc:"further explanation"`
+	Do       []string `json:"do" doc:"advice, most important first"`
+	Reasons  []Reason `json:"reasons" doc:"all findings, most serious first"`
 
-	DashboardAtLeastKM *int64 `json:"dashboard_at_least_km,omitempty" doc:"if the dashboard shows less, something is wrong; absent where no mileage can be relied on"`
-	CoveredAtLeastKM   *int64 `json:"covered_at_least_km,omitempty" doc:"with no: what the car has really covered, whatever its dashboard shows"`
+	DashboardAtLeastKM *int64 `json:"dashboard_at_least_km,omitempty" doc:"the lowest value that the dashboard should show; absent if no reading is reliable"`
+	CoveredAtLeastKM   *int64 `json:"covered_at_least_km,omitempty" doc:"with no: the least distance that the car has covered, whatever its dashboard shows"`
 
-	Beside []Beside `json:"beside" doc:"what else a buyer must know: theft, recalls, inspection"`
+	Evidence *Evidence `json:"evidence,omitempty" doc:"the extent of the evidence; absent if there is no usable reading"`
+	Compared *Reason   `json:"dashboard,omitempty" doc:"the result for an entered dashboard value: consistent, lower, slightly_lower, rolled_over, stationary, higher or unknown"`
+	Beside   []Beside  `json:"beside" doc:"other facts that a buyer needs: theft, write-off, recalls, inspection"`
 
-	// The same in the reader's unit, and what the newest reading says; zero
-	// where there is none.
+	// Dashboard and Covered repeat the two distances above in the reader's unit. LastRead is the latest reading as it
+	// was entered. Each is zero if it does not apply.
 	Dashboard, Covered, LastRead Figure `json:"-"`
+
+	report   *verify.Report // nil if the answer was decoded from JSON
+	question Question
 }
 
 // Reason is one finding.
@@ -55,7 +63,17 @@ type Reason struct {
 	Sentence string `json:"sentence"`
 }
 
-// Sign says how a thing beside the mileage stands.
+// Evidence summarises the readings on which a verdict rests.
+type Evidence struct {
+	Sources        int    `json:"sources" doc:"members that supplied usable readings"`
+	Readings       int    `json:"readings"`
+	DaysCovered    int64  `json:"days_covered" doc:"from the first usable reading to the last"`
+	LongestGapDays int64  `json:"longest_gap_days" doc:"longest period without a reading, including the time since the last"`
+	FileAgeDays    *int64 `json:"file_age_days,omitempty" doc:"absent if unknown"`
+	Sentence       string `json:"sentence" doc:"the same in one line"`
+}
+
+// Sign is the severity of a fact.
 type Sign string
 
 // The signs.
@@ -65,55 +83,64 @@ const (
 	Bad  Sign = "bad"
 )
 
-// Beside is one thing that is no question of mileage.
+// Beside is a fact about the vehicle other than its mileage.
 type Beside struct {
 	Code     string `json:"code"`
 	Sign     Sign   `json:"sign" enum:"good|warn|bad"`
 	Sentence string `json:"sentence"`
 }
 
-// Figure is a mileage.
+// Figure is a distance. Text is the exact form in which it appears in the answer's sentences.
 type Figure struct {
 	Value int64
 	Unit  string // KMT or SMI
 	Text  string // such as 84,210 km
 }
 
-// Lead is the answer in a word or two, as a heading begins: "No."
-func (a *Answer) Lead() string { return leads[a.State] }
-
-// Rest is how the heading goes on after Lead.
-func (a *Answer) Rest() string { return strings.TrimPrefix(a.Sentence, leads[Yes]+" ") }
-
-// Of answers from a checked file. It returns nil where nobody asks about a
-// vehicle: the file is about a recall, say, and no VIN was typed.
+// Of returns the verdict on a checked file. It returns nil if the question is not about a vehicle, for example for a
+// recall campaign's file when no VIN was entered.
 func Of(r *verify.Report, q Question) *Answer {
 	recall := r.Subject != "" && !strings.HasPrefix(r.Subject, "vehicle/")
 	if recall && (q.VIN == "" || r.Genuine) || strings.HasPrefix(q.VIN, "campaign/") {
 		return nil
 	}
+	a := &Answer{Beside: []Beside{}, report: r, question: q}
 	if !r.Genuine || r.Found == nil {
-		return unproven(r, q)
-	}
-	c := newCar(r, q)
-	found := c.findings()
-	worst := found[0]
-	a := &Answer{State: worst.state, Sentence: worst.sentence, More: worst.more, Do: worst.do, Beside: c.beside(), LastRead: c.lastRead()}
-	for _, f := range found {
-		a.Reasons = append(a.Reasons, Reason{f.code, f.sentence})
-	}
-	if a.State == No {
-		a.Covered, a.CoveredAtLeastKM = c.covered()
+		a.explain([]finding{unverified(r, q)})
 		return a
 	}
-	a.Dashboard, a.DashboardAtLeastKM = c.dashboard()
-	if a.State == Careful {
-		a.Do = c.careful(found, a.Dashboard)
-		for _, f := range found[1:] {
-			if wrecks[f.code] == "" { // which stands beside
-				a.More = append(a.More, f.sentence)
-			}
-		}
-	}
+	newCar(r, q).answer(a)
 	return a
+}
+
+// In returns the same answer in another language. A nil answer, or one decoded from JSON, is returned unchanged.
+func (a *Answer) In(lang string) *Answer {
+	if a == nil || a.report == nil {
+		return a
+	}
+	q := a.question
+	q.Lang = lang
+	return Of(a.report, q)
+}
+
+// Lang returns the code of the answer's language.
+func (a *Answer) Lang() string { return string(a.question.language()) }
+
+// Question returns the buyer's question in the answer's language.
+func (a *Answer) Question() string { return a.question.language().Text("question", nil) }
+
+// Lead returns the word with which the heading begins, such as "No."
+func (a *Answer) Lead() string {
+	if a.State == "" {
+		return ""
+	}
+	return a.question.language().Text("lead."+string(a.State), nil)
+}
+
+// Rest returns the heading after Lead. Only the sentence of a Yes includes its lead.
+func (a *Answer) Rest() string { return strings.TrimPrefix(a.Sentence, a.Lead()+" ") }
+
+func (q *Question) language() locale.Language {
+	l, _ := locale.Parse(q.Lang)
+	return l
 }

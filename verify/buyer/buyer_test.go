@@ -72,7 +72,7 @@ func TestARecallsFile(t *testing.T) {
 		t.Errorf("%+v", a)
 	}
 	r.Genuine, r.Failure = false, fault.New("subject", "subject", "the file is about campaign/26V-014")
-	if a := buyer.Of(r, buyer.Question{VIN: "vehicle/VAVCRV7G9KT004217"}); a.State != buyer.CantSay || a.Sentence != "This file is about no car." {
+	if a := buyer.Of(r, buyer.Question{VIN: "vehicle/VAVCRV7G9KT004217"}); a.State != buyer.CantSay || a.Sentence != "This file is not about a car." {
 		t.Errorf("%+v", a)
 	}
 	r.Subject = "vehicle/VAVCRV7G9KT004217"

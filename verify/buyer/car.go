@@ -2,151 +2,168 @@ package buyer
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 	"strings"
 	"time"
-	"unicode/utf8"
 
-	"github.com/milepost-log/milepost/record"
+	"github.com/milepost-log/milepost/internal/locale"
+	"github.com/milepost-log/milepost/internal/mileage"
 	"github.com/milepost-log/milepost/verify"
 	"github.com/milepost-log/milepost/verify/answers"
 	"github.com/milepost-log/milepost/verify/judge"
 )
 
-// car is a genuine history, laid out for the question.
+// car is a genuine history, prepared for the rules.
 type car struct {
-	r        *verify.Report
-	q        Question
-	m        *verify.Meaning
-	j        *judge.Judgement
-	unit     string // of distances, and of all mileages if the reader wants one
-	readings map[string]*judge.Reading
-	newest   *judge.Reading // of those that were judged; nil if there is none
+	formatter
+	question  Question
+	today     int64 // the reader's date, in days since 1970
+	meaning   *verify.Meaning
+	judgement *judge.Judgement
+	analysis  *mileage.Analysis
+	readings  map[string]*judge.Reading // by leaf hash
+	reference *mileage.Point            // latest reading that is not in doubt; may be nil
+	total     *mileage.Total            // least distance covered; may be nil
 }
 
 func newCar(r *verify.Report, q Question) *car {
-	c := &car{r: r, q: q, m: r.Found, j: r.Found.Judgement, readings: map[string]*judge.Reading{}}
-	c.unit = cmp.Or(q.Unit, c.j.Unit())
-	for i := range c.j.Readings {
-		c.readings[c.j.Readings[i].Hash] = &c.j.Readings[i]
+	c := &car{
+		formatter: newFormatter(r, q), question: q, today: mileage.Day(q.Now.UTC()),
+		meaning: r.Found, judgement: r.Found.Judgement, analysis: mileage.Analyse(r.Found, r.Results),
+		readings: map[string]*judge.Reading{},
 	}
-	c.newest = c.last(func(r *judge.Reading) bool { return r.Status == judge.Judged })
+	for i := range c.judgement.Readings {
+		c.readings[c.judgement.Readings[i].Hash] = &c.judgement.Readings[i]
+	}
+	c.reference, c.total = c.analysis.Reference(), c.analysis.Total()
 	return c
 }
 
-// last is the newest reading that fits; of one moment, the highest.
-func (c *car) last(fits func(*judge.Reading) bool) (last *judge.Reading) {
-	for i := range c.j.Readings {
-		r := &c.j.Readings[i]
-		if fits(r) && (last == nil || cmp.Or(cmp.Compare(r.Day, last.Day), cmp.Compare(r.Seconds, last.Seconds), cmp.Compare(r.X, last.X)) >= 0) {
+// last returns the latest matching reading, or nil. Among simultaneous readings it returns the highest.
+func (c *car) last(matches func(*judge.Reading) bool) (last *judge.Reading) {
+	later := func(a, b *judge.Reading) bool {
+		return cmp.Or(cmp.Compare(a.Day, b.Day), cmp.Compare(a.Seconds, b.Seconds), cmp.Compare(a.X, b.X)) >= 0
+	}
+	for i := range c.judgement.Readings {
+		if r := &c.judgement.Readings[i]; matches(r) && (last == nil || later(r, last)) {
 			last = r
 		}
 	}
 	return last
 }
 
-// undoubted is the newest reading that nothing speaks against.
-func (c *car) undoubted() *judge.Reading {
-	return c.last(func(r *judge.Reading) bool {
-		return r.Status == judge.Judged && !r.Named && !r.BothSides && !c.marked(r.Hash, verify.MarkDisputed)
-	})
-}
-
-func (c *car) marked(hash, code string) bool {
-	return slices.ContainsFunc(c.m.Marks[hash], func(m verify.Mark) bool { return m.Code == code })
-}
-
-// figure is a length in the reader's unit, or in another for who wants none.
-func (c *car) figure(mm int64, unit string) Figure {
-	unit = cmp.Or(c.q.Unit, unit)
-	return Figure{judge.In(unit, mm), unit, judge.Mileage(unit, mm)}
-}
-
-// shown is what the counter itself showed, without what others counted before.
-func (c *car) shown(r *judge.Reading) (f Figure, km *int64) {
-	if r == nil {
-		return f, nil
-	}
-	mm := r.X - r.Offset()
-	n := judge.In("KMT", mm)
-	return c.figure(mm, r.Effective.Unit), &n
-}
-
-func (c *car) dashboard() (Figure, *int64) { return c.shown(c.undoubted()) }
-
-func (c *car) covered() (Figure, *int64) {
-	if c.j.AtLeast == 0 {
-		return Figure{}, nil
-	}
-	n := judge.In("KMT", c.j.AtLeast)
-	return c.figure(c.j.AtLeast, c.unit), &n
-}
-
-// lastRead is what the newest reading says as it was entered, whatever became
-// of it.
-func (c *car) lastRead() Figure {
+// lastEntered returns the latest reading as it was entered, even if it has been corrected or excluded since.
+func (c *car) lastEntered() locale.Distance {
 	r := c.last(func(r *judge.Reading) bool { return r.Entered.Unit != "" && r.Status != judge.OutOfRange })
 	if r == nil {
+		return locale.Distance{}
+	}
+	return c.value(r.Entered)
+}
+
+// mark returns the latest permanent mark of one of the given kinds, or nil.
+func (c *car) mark(kinds ...string) *answers.Mark {
+	for _, m := range slices.Backward(c.meaning.Answers.Marks) {
+		if slices.Contains(kinds, m.Kind) {
+			return &m
+		}
+	}
+	return nil
+}
+
+// hasReason reports whether the judgement of the visible readings, ignoring open disputes, has a reason code.
+func (c *car) hasReason(code string) bool {
+	o := cmp.Or(c.judgement.ShownOnly, &c.judgement.Outcome)
+	return slices.Contains(cmp.Or(o.WithoutDispute, o).Reasons, code)
+}
+
+// formatter turns the facts of a report into message arguments.
+type formatter struct {
+	report     *verify.Report
+	lang       locale.Language
+	chosenUnit string // the reader's unit; "" to show each reading as it was entered
+	unit       string // unit of computed distances
+}
+
+func newFormatter(r *verify.Report, q Question) formatter {
+	return formatter{r, q.language(), q.Unit, cmp.Or(q.Unit, r.Found.Judgement.Unit())}
+}
+
+// distance converts a computed distance from millimetres.
+func (f formatter) distance(mm int64) locale.Distance {
+	return locale.Distance{Value: judge.In(f.unit, mm), Unit: f.unit}
+}
+
+// estimate is distance rounded to thousands.
+func (f formatter) estimate(mm int64) locale.Distance {
+	d := f.distance(mm)
+	d.Value = (d.Value + 500) / 1000 * 1000
+	return d
+}
+
+func (f formatter) value(v judge.Value) locale.Distance {
+	unit := cmp.Or(f.chosenUnit, v.Unit)
+	return locale.Distance{Value: judge.In(unit, mileage.Length(v)), Unit: unit}
+}
+
+func (f formatter) displayed(p *mileage.Point) locale.Distance {
+	return f.value(judge.Value{Value: p.Effective.Value, Unit: p.Unit})
+}
+
+func (f formatter) figure(d locale.Distance) Figure {
+	if d.Unit == "" {
 		return Figure{}
 	}
-	mm := judge.Length(r.Entered.Unit) * r.Entered.Value
-	return c.figure(mm, r.Entered.Unit)
+	return Figure{d.Value, d.Unit, d.Format(f.lang)}
 }
 
-// at is who took a reading, where that is known, after a word such as "at".
-func (c *car) at(word, hash string) string {
-	for i := range c.r.Results {
-		if e := &c.r.Results[i]; e.Author != nil && verify.Hex(e.Hash) == hash {
-			return " " + word + " " + e.Author.LegalName
+// readingArgs provides {reading}, {date} and {author}.
+func (f formatter) readingArgs(p *mileage.Point) locale.Args {
+	return locale.Args{"reading": f.displayed(p), "date": date(p.Day), "author": f.legalName(p.Author)}
+}
+
+// stepArgs provides {from}, {to}, {start}, {end}, {distance} and {period}.
+func (f formatter) stepArgs(s mileage.Step) locale.Args {
+	return locale.Args{
+		"from": f.displayed(&s.From), "to": f.displayed(&s.To), "start": date(s.From.Day), "end": date(s.To.Day),
+		"distance": f.distance(max(s.Distance(), -s.Distance())), "period": locale.Days(s.Days()),
+	}
+}
+
+// legalName returns a member's legal name if the report has it, and otherwise its name on the log.
+func (f formatter) legalName(member string) locale.Verbatim {
+	for i := range f.report.Results {
+		if m := f.report.Results[i].Author; m != nil && m.Name == member {
+			return locale.Verbatim(m.LegalName)
 		}
 	}
-	return ""
+	return locale.Verbatim(member)
 }
 
-// mark is the newest of the marks that stay with the car of some kinds.
-func (c *car) mark(kinds ...string) (last *answers.Mark) {
-	for i := range c.m.Answers.Marks {
-		if m := &c.m.Answers.Marks[i]; slices.Contains(kinds, m.Kind) {
-			last = m
+// result returns the visible record with a leaf hash, or nil.
+func (f formatter) result(hash string) *verify.Result {
+	for i := range f.report.Results {
+		if e := &f.report.Results[i]; e.Record != nil && verify.Hex(e.Hash) == hash {
+			return e
 		}
 	}
-	return last
+	return nil
 }
 
-// dayOf writes the date of a time or a day as records have it.
-func dayOf(text string) string {
-	if t, err := time.Parse(time.DateOnly, text[:min(len(text), len(time.DateOnly))]); err == nil {
-		return t.Format("2 January 2006")
+func (f formatter) asOf() time.Time { return time.Unix(f.report.AsOf, 0).UTC() }
+
+func date(day int64) locale.Date { return locale.Date(mileage.Date(day)) }
+
+func logDate(ms int64) locale.Date { return locale.Date(time.UnixMilli(ms).UTC()) }
+
+// on provides {date} from a YYYY-MM-DD date in a record.
+func on(day string) locale.Args {
+	if t, err := time.Parse(time.DateOnly, day); err == nil {
+		return locale.Args{"date": locale.Date(t)}
 	}
-	return text
+	return locale.Args{"date": locale.Verbatim(day)}
 }
 
-func dayAt(t time.Time) string { return t.UTC().Format("2 January 2006") }
-
-// capital begins a sentence.
-func capital(s string) string {
-	first, size := utf8.DecodeRuneInString(s)
-	return strings.ToUpper(string(first)) + s[size:]
+func vinOf(subject string) string {
+	return strings.TrimPrefix(strings.TrimPrefix(subject, "vehicle/"), "short/")
 }
-
-// end ends a sentence, also after a name such as "Inc."
-func end(s string) string { return strings.TrimSuffix(s, ".") + "." }
-
-func counted(n int, one, many string) string {
-	if n == 1 {
-		return "1 " + one
-	}
-	return record.Thousands(int64(n)) + " " + many
-}
-
-// ago says how old something is, in the largest unit that tells it well.
-func ago(d time.Duration) string {
-	days := int(d / (24 * time.Hour))
-	if days < 60 {
-		return counted(days, "day", "days")
-	}
-	return fmt.Sprintf("%d months", days*12/365)
-}
-
-func vinOf(subject string) string { return strings.TrimPrefix(subject, "vehicle/") }

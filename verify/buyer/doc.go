@@ -1,18 +1,13 @@
-// Package buyer answers the question for which a buyer opens a file: may I
-// trust this mileage? Pure, and computed nowhere else: whoever shows the
-// answer shows the one of this package.
+// Package buyer answers a buyer's question about a proof file: may I trust this mileage? The command line, the web
+// page, the evidence report, the API and the desk all show the verdict that this package computes.
 //
-// The worst finding decides:
+// The most serious finding determines the verdict:
 //
-//	no        the mileage fell, or a dispute found that it was turned back
-//	careful   something is in doubt, or isn't known
-//	yes       nothing contradicts, if the dashboard shows as much
-//	cant_say  the file proves nothing, and nothing in it is shown
+//	no        the mileage decreased without a likely innocent explanation, or was found or certified to be false
+//	careful   the history has an explained anomaly or too little support, or the vehicle was stolen or written off
+//	yes       independent evidence supports the mileage, provided that the dashboard shows at least the last reading
+//	cant_say  the file did not verify, so none of its content is reported
 //
-// A page shows, in this order: Question, Answer.Lead with Answer.Rest in one
-// heading, Answer.More below it, Answer.Do as "What to do", Answer.Beside as
-// "What else matters". A mileage that is to be drawn as a counter stands in
-// Rest and More as Figure.Text has it.
-//
-// Nobody is accused. "Proven" is said of a decision only.
+// A verdict is an inference, described in docs/judgement.md. It depends only on the report and the question, and it
+// accuses nobody. Programs should rely on states and codes, because sentences vary by language and release.
 package buyer

@@ -1,131 +1,169 @@
 package buyer
 
 import (
-	"fmt"
 	"slices"
-	"strings"
-	"time"
 
-	"github.com/milepost-log/milepost/verify/answers"
+	"github.com/milepost-log/milepost/internal/locale"
+	"github.com/milepost-log/milepost/internal/mileage"
 	"github.com/milepost-log/milepost/verify/judge"
 )
 
-// finding is one thing that was found, and what is said if it is the worst.
+// finding is the result of one rule. All of its messages share one set of arguments.
 type finding struct {
-	state    State
-	code     string
-	sentence string
-	more     []string
-	do       []string
+	state   State
+	code    string
+	summary string   // message ID
+	details []string // message IDs, shown if this is the most serious finding
+	advice  []string // message IDs
+	args    locale.Args
+	beside  bool // Answer.Beside reports the same fact
 }
 
-// findings lists all, the worst first; at least one.
-func (c *car) findings() (all []finding) {
-	for _, look := range []func() *finding{
-		// no
-		c.turnedBack, c.notActual, c.fell,
-		// careful
-		c.leftOut, c.leapt, c.disputed, c.setAside, c.replaced, c.slip, c.few, c.wrecked, c.old, c.anyCar,
-	} {
-		f := look()
-		if f == nil {
-			continue
-		}
-		if rest, ok := strings.CutPrefix(f.sentence, fits); ok && len(all) > 0 {
-			f.sentence = capital(rest)
-		}
-		all = append(all, *f)
+// newFinding returns a finding with the catalogue's messages for a code: CODE, and CODE.detail and CODE.advice if they
+// exist.
+func newFinding(state State, code string, args locale.Args) *finding {
+	f := &finding{state: state, code: code, summary: code, args: args}
+	if locale.Has(code + ".detail") {
+		f.details = []string{code + ".detail"}
 	}
+	if locale.Has(code + ".advice") {
+		f.advice = []string{code + ".advice"}
+	}
+	return f
+}
+
+// variant selects another summary for the same code.
+func (f *finding) variant(name string) *finding {
+	f.summary = f.code + "." + name
+	return f
+}
+
+func (f *finding) advise(id string) *finding {
+	f.advice = append(f.advice, id)
+	return f
+}
+
+// findings applies the rules in order of seriousness. It returns at least one finding.
+func (c *car) findings() (all []finding) {
+	apply := func(rules ...func() *finding) {
+		for _, rule := range rules {
+			if f := rule(); f != nil {
+				all = append(all, *f)
+			}
+		}
+	}
+	apply(c.decidedRollback, c.certifiedFalse, c.unexplainedDecrease, c.dashboardLower)
+	refuted := len(all) > 0
+	apply(c.stolen, c.withheld, c.unknownRecord)
+	apply(c.controlUnit, c.document, c.selfCorrection, c.backdatedEvent, c.discredited, c.exceedsLimits)
+	apply(c.leap, c.disputed, c.setAside, c.replaced, c.rolledOver, c.entryError, c.unitMixed, c.smallDecrease)
+	apply(c.dashboardDoubtful, c.unreadable, c.fewReadings, c.writtenOff, c.oldFile)
+	// The strength of the evidence is irrelevant once the mileage is refuted, and unknown if records are withheld.
+	if !refuted && c.report.Withheld == 0 && c.fewReadings() == nil {
+		apply(c.jump, c.gap, c.stationary, c.shortHistory, c.singleSource, c.stale)
+	}
+	apply(c.vinNotCompared)
 	if len(all) == 0 {
-		all = append(all, c.agrees())
+		apply(c.supported)
 	}
 	return all
 }
 
-// turnedBack is what a dispute found, for the rest of the car's life.
-func (c *car) turnedBack() *finding {
-	s, d := c.proof()
-	if d == nil {
-		return nil
-	}
-	really, _ := c.covered()
-	f := &finding{state: No, code: "turned_back", sentence: "Proven: this car's mileage was turned back.",
-		more: []string{"Its last reading says " + c.lastRead().Text + ". It has really run at least " + really.Text + ".",
-			end("That was decided on " + dayAt(time.UnixMilli(d.Time)) + c.at("by", d.Hash))},
-		do: []string{"Value it at " + really.Text + " or more, or leave it."}}
-	if s.State == "appealed" {
-		f.more = append(f.more, "The decision is appealed. Until that is decided it stands.")
-	}
-	return f
-}
-
-// notActual is what a seller certified itself.
-func (c *car) notActual() *finding {
-	m := c.mark(answers.NotActual)
-	if m == nil {
-		return nil
-	}
-	return &finding{state: No, code: "not_actual", sentence: "A seller has certified that this is not the true mileage.",
-		more: []string{"That was on " + dayOf(m.Day) + ". How far the car has really come, nobody knows."},
-		do:   []string{"Value it by its condition, not by its mileage."}}
-}
-
-// low reports whether the newest reading is the low side of a break.
-func (c *car) low(b *judge.Break) bool {
-	return b.Why == judge.Drop && c.newest != nil && b.To == c.newest.Hash && (b.Kind != judge.Isolated || c.newest.Named)
-}
-
-// kindOf says what a break means to a buyer: fell, slip or leapt.
-func (c *car) kindOf(b *judge.Break) string {
+// answer fills in the verdict on a genuine history.
+func (c *car) answer(a *Answer) {
+	a.Beside, a.LastRead, a.Evidence, a.Compared = c.beside(), c.figure(c.lastEntered()), c.evidence(), c.compared()
+	a.explain(c.findings())
 	switch {
-	case c.low(b), b.Why == judge.Drop && b.Kind != judge.Isolated && (b.Kind == judge.Sustained || len(b.Suggestions) == 0):
-		return "fell"
-	case b.Kind == judge.Isolated || len(b.Suggestions) > 0:
-		return "slip"
-	}
-	return "leapt"
-}
-
-// breaks of a kind, the largest first.
-func (c *car) breaks(kind string) (found []*judge.Break) {
-	for i := range c.j.Breaks {
-		if b := &c.j.Breaks[i]; c.kindOf(b) == kind {
-			found = append(found, b)
+	case a.State == No && c.total != nil:
+		a.Covered, a.CoveredAtLeastKM = c.figure(c.distance(c.total.Distance())), new(judge.In("KMT", c.total.Distance()))
+	case a.State != No && c.reference != nil:
+		minimum := c.displayed(c.reference)
+		a.Dashboard, a.DashboardAtLeastKM = c.figure(minimum), new(judge.In("KMT", c.reference.Displayed()))
+		if a.Compared == nil && minimum.Value > 0 {
+			a.Do = append(a.Do, c.lang.Text("advice.minimum", locale.Args{"reading": minimum}))
 		}
 	}
-	slices.SortStableFunc(found, func(a, b *judge.Break) int { return int(min(max(b.Amount-a.Amount, -1), 1)) })
-	return found
+	if a.Compared != nil && a.State != Yes && a.Compared.Sentence != a.Sentence {
+		a.More = appendNew(a.More, a.Compared.Sentence)
+	}
 }
 
-// between says when a break lies.
-func (c *car) between(b *judge.Break) string {
-	from, to := c.readings[b.From], c.readings[b.To]
-	if from == nil || to == nil {
-		return ""
+// explain sets the state and the sentences from findings, the most serious of which comes first.
+func (a *Answer) explain(findings []finding) {
+	lang, worst := a.question.language(), findings[0]
+	a.State, a.Sentence = worst.state, lang.Text(worst.summary, worst.args)
+	for _, id := range worst.details {
+		a.More = append(a.More, lang.Text(id, worst.args))
 	}
-	if a, b := dayOf(from.Effective.EventTime), dayOf(to.Effective.EventTime); a != b {
-		return " between " + a + " and " + b
+	for i, f := range findings {
+		sentence := lang.Text(f.summary, f.args)
+		a.Reasons = append(a.Reasons, Reason{f.code, sentence})
+		if i > 0 && a.State == No && f.code != "stolen" {
+			continue // lesser findings would distract from a No
+		}
+		if i > 0 && !f.beside {
+			a.More = append(a.More, sentence)
+		}
+		for _, id := range f.advice {
+			a.Do = appendNew(a.Do, lang.Text(id, f.args))
+		}
 	}
-	return " on " + dayOf(from.Effective.EventTime)
 }
 
-func (c *car) fell() *finding {
-	falls := c.breaks("fell")
-	if len(falls) == 0 {
-		return nil
+func appendNew(list []string, s string) []string {
+	if slices.Contains(list, s) {
+		return list
 	}
-	really, _ := c.covered()
-	f := &finding{state: No, code: "fell", sentence: "It fell by " + judge.Mileage(c.unit, falls[0].Amount) + c.between(falls[0]) + ".",
-		more: []string{"Whatever the dashboard shows, count on at least " + really.Text + "."},
-		do:   []string{"Don't pay for a car of " + c.lastRead().Text + ".", "Ask the seller why. Was the counter replaced? Then a garage has papers of it."}}
-	if low := falls[0].Suggestions; len(low) > 0 && low[0].Record == falls[0].To {
-		f.more = append(f.more, "Or the last mileage was typed wrongly: "+c.figure(judge.Length(low[0].Unit)*low[0].Value, low[0].Unit).Text+" would fit.")
+	return append(list, s)
+}
+
+// supported is the finding when no rule objects.
+func (c *car) supported() *finding {
+	p := c.reference
+	if p == nil || c.total == nil || len(c.judgement.Breaks) > 0 {
+		return newFinding(Careful, "few_readings", nil).variant("unreliable").advise("advice.documents")
 	}
-	if len(falls) > 1 {
-		f.more = append(f.more, "It fell "+fmt.Sprint(len(falls))+" times; that was the furthest.")
+	f := newFinding(Yes, "agrees", c.readingArgs(p))
+	f.args["total"] = c.distance(c.total.Distance())
+	restarted := p.Offset() > 0
+	if c.question.Dashboard != nil {
+		f.args["dashboard"] = c.dashboardValue()
+		f.variant("dashboard").advice = []string{"advice.condition"}
+		if restarted {
+			f.variant("dashboard_restarted")
+		}
+	} else if restarted {
+		f.variant("restarted")
+	} else if projected := c.analysis.Projection(p, c.today); projected > 0 {
+		f.args["expected"] = c.estimate(projected)
+		f.advice = []string{"agrees.projection"}
 	}
-	if c.disputed() != nil {
-		f.more = append(f.more, "A dispute about it is open. It doesn't change this answer.")
+	if restarted {
+		f.advise("advice.value")
 	}
 	return f
+}
+
+func (c *car) evidence() *Evidence {
+	coverage := c.analysis.Coverage()
+	if coverage.Readings == 0 {
+		return nil
+	}
+	e := &Evidence{
+		Sources: coverage.Sources, Readings: coverage.Readings, DaysCovered: coverage.Days,
+		LongestGapDays: max(coverage.LongestGap, c.today-coverage.LastDay),
+	}
+	age := locale.Message{ID: "evidence.age_unknown"}
+	if c.report.AsOf > 0 {
+		e.FileAgeDays = new(max(0, c.today-mileage.Day(c.asOf())))
+		age = locale.Message{ID: "evidence.age", Args: locale.Args{"age": locale.Days(*e.FileAgeDays)}}
+		if *e.FileAgeDays == 0 {
+			age.ID = "evidence.today"
+		}
+	}
+	e.Sentence = c.lang.Text("evidence", locale.Args{
+		"count": locale.Number(e.Sources), "period": locale.Days(e.DaysCovered), "gap": locale.Days(e.LongestGapDays),
+		"age": age,
+	})
+	return e
 }

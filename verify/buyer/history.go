@@ -5,117 +5,158 @@ import (
 	"slices"
 	"strings"
 	"time"
+	"unicode/utf8"
 
+	"github.com/milepost-log/milepost/internal/locale"
+	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/verify"
 	"github.com/milepost-log/milepost/verify/judge"
 )
 
-// Event is what happened to a car at one time: a record or, of a visit, also that of
-// the mileage that was read at it.
+const readingType = "odometer.reading/1"
+
+// Event is one line of a car's history: a record, or a visit together with the reading taken at it.
 type Event struct {
 	Day, Mileage, What, Who string
 	Marks                   []Note
 	Records                 []*verify.Result
 }
 
-// Note is a sentence behind a sign.
+// Note is a remark with its severity.
 type Note struct {
 	Sign Sign
 	Text string
 }
 
-// History lists a car's own records, the newest first.
-func History(r *verify.Report) (all []Event) {
+// History lists a car's own records in English, latest first.
+func History(r *verify.Report) (all []Event) { return (&Answer{report: r}).History() }
+
+// History lists the car's own records in the answer's language, latest first. It is empty unless the file is genuine.
+func (a *Answer) History() (all []Event) {
+	if a == nil || a.report == nil || a.report.Found == nil {
+		return nil
+	}
 	var own []*verify.Result
-	for i := range r.Results {
-		if r.Results[i].Subject == r.Subject {
-			own = append(own, &r.Results[i])
+	for i := range a.report.Results {
+		if e := &a.report.Results[i]; e.Subject == a.report.Subject {
+			own = append(own, e)
 		}
 	}
-	slices.SortStableFunc(own, func(a, b *verify.Result) int { return happened(b).Compare(happened(a)) })
-	reading := false // whether the last event is a reading alone
+	slices.SortStableFunc(own, func(a, b *verify.Result) int { return eventTime(b).Compare(eventTime(a)) })
+	f := newFormatter(a.report, a.question)
 	for _, e := range own {
-		next, is := eventOf(r, e), e.Record != nil && e.Record.Type == "odometer.reading/1"
-		if last := len(all) - 1; last >= 0 && all[last].Day == next.Day && all[last].Who == next.Who && is != reading && (is && all[last].Mileage == "" || !is && next.Mileage == "") {
-			all[last].join(next, is)
-			reading = false
-			continue
+		if next := f.event(e); len(all) == 0 || !all[len(all)-1].merge(next) {
+			all = append(all, next)
 		}
-		all, reading = append(all, next), is
 	}
 	return all
 }
 
-// join puts a visit and the mileage that was read at it into one event. Why it
-// was read the visit says better.
-func (e *Event) join(other Event, reading bool) {
-	if reading {
-		e.Mileage = cmp.Or(e.Mileage, other.Mileage)
-	} else {
-		e.What = other.What
-	}
-	e.Marks, e.Records = append(e.Marks, other.Marks...), append(e.Records, other.Records...)
+func (e *Event) isReading() bool {
+	return len(e.Records) == 1 && e.Records[0].Record != nil && e.Records[0].Record.Type == readingType
 }
 
-func happened(e *verify.Result) time.Time {
+// merge combines a visit and the reading taken at it, and reports whether e and other were such a pair.
+func (e *Event) merge(other Event) bool {
+	switch {
+	case e.Day != other.Day || e.Who != other.Who || e.isReading() == other.isReading():
+		return false
+	case other.isReading() && e.Mileage == "":
+		e.Mileage = other.Mileage
+	case e.isReading() && other.Mileage == "":
+		e.What = other.What
+	default:
+		return false
+	}
+	e.Marks, e.Records = append(e.Marks, other.Marks...), append(e.Records, other.Records...)
+	return true
+}
+
+func eventTime(e *verify.Result) time.Time {
 	if e.Record == nil {
 		return time.UnixMilli(e.Time).UTC()
 	}
 	return e.Record.EventTime
 }
 
-func eventOf(r *verify.Report, e *verify.Result) Event {
-	out := Event{Records: []*verify.Result{e}, Day: happened(e).Format("2 Jan 2006")}
+func (f formatter) event(e *verify.Result) Event {
+	out := Event{Records: []*verify.Result{e}, Day: locale.ShortDate(eventTime(e)).Format(f.lang)}
 	if e.Record == nil {
-		out.What, out.Marks = "A record that was left out", []Note{{Warn, "Entered that day. What it says isn't shown."}}
+		out.What, out.Marks = f.lang.Text("event.withheld", nil), []Note{{Warn, f.lang.Text("note.withheld", nil)}}
 		return out
 	}
-	switch def := e.Record.Def; {
-	case def == nil:
-		out.What = e.Record.Type + ", which this page doesn't know"
-	case def.Say == nil, def.Case == "dispute": // the marks of the disputed records say what counts
-		out.What = def.Sentence
-	default:
-		out.What, out.Mileage = def.Say(e.Record.Body)
-	}
-	if e.Record.Type == "odometer.reading/1" { // before the work or after it: a buyer needn't know
-		out.What = strings.NewReplacer("service in", "service", "service out", "service").Replace(out.What)
-	}
-	out.What = capital(out.What)
-	out.Who = e.Record.Author
+	out.What, out.Who, out.Marks = f.describe(e.Record), e.Record.Author, f.notes(e)
 	if e.Author != nil {
 		out.Who = e.Author.LegalName
 	}
-	out.Marks = marksOf(r, e)
+	reading := e.Record.Body
+	if e.Record.Type != readingType {
+		reading = reading.Get("reading")
+	}
+	if reading.Has("value") {
+		out.Mileage = f.value(judge.Value{Value: reading.Get("value").Int, Unit: reading.Get("unit").Str}).Format(f.lang)
+	}
 	return out
 }
 
-// marksOf says what a buyer must know of a record: what became of its mileage,
-// and of the key that signed it.
-func marksOf(r *verify.Report, e *verify.Result) (all []Note) {
-	hash := verify.Hex(e.Hash)
-	for _, b := range r.Found.Judgement.Breaks {
+// describe names a record by the most specific message that exists: event.TYPE.VARIANT, event.TYPE or event.FAMILY.
+// In English, a record type's own description is preferred because it includes details such as the work done.
+func (f formatter) describe(r *record.Record) string {
+	args := locale.Args{"type": locale.Verbatim(r.Type)}
+	if r.Def == nil {
+		return f.lang.Text("event.unknown", args)
+	}
+	if f.lang == locale.English && r.Def.Say != nil && r.Type != readingType && r.Def.Case != "dispute" {
+		what, _ := r.Def.Say(r.Body)
+		first, size := utf8.DecodeRuneInString(what)
+		return strings.ToUpper(string(first)) + what[size:]
+	}
+	name, _, _ := strings.Cut(r.Type, "/")
+	family, _, _ := strings.Cut(name, ".")
+	for _, id := range []string{"event." + name + "." + variantOf(r), "event." + name, "event." + family} {
+		if locale.Has(id) {
+			return f.lang.Text(id, nil)
+		}
+	}
+	return f.lang.Text("event.other", args)
+}
+
+// variantOf returns the code that distinguishes records of the same type.
+func variantOf(r *record.Record) string {
+	b := r.Body
+	switch {
+	case r.Type == readingType && !b.Has("value"):
+		return "unreadable"
+	case b.Has("passed") && b.Get("passed").Int == 0:
+		return "failed"
+	}
+	return cmp.Or(b.Get("purpose").Str, b.Get("kind").Str, b.Get("service_type").Str)
+}
+
+// notes returns the remarks about a record's mileage and about the key that signed it.
+func (f formatter) notes(e *verify.Result) (all []Note) {
+	add := func(sign Sign, id string, args locale.Args) { all = append(all, Note{sign, f.lang.Text(id, args)}) }
+	m, hash := f.report.Found, verify.Hex(e.Hash)
+	for _, b := range m.Judgement.Breaks {
 		if b.To == hash && b.Why == judge.Drop {
-			all = append(all, Note{Bad, judge.Mileage(r.Found.Judgement.Unit(), b.Amount) + " less than before. The file doesn't tell who did it."})
+			add(Bad, "note.lower", locale.Args{"distance": f.distance(b.Amount)})
 		}
 	}
-	for _, m := range r.Found.Marks[hash] {
-		switch m.Code {
+	for _, mark := range m.Marks[hash] {
+		switch mark.Code {
 		case verify.MarkCorrected:
-			all = append(all, Note{Warn, "Put right: " + judge.Mileage(m.Effective.Unit, m.Effective.Value*judge.Length(m.Effective.Unit)) + " counts."})
-		case verify.MarkExcluded:
-			all = append(all, Note{Warn, "It was decided that this doesn't count."})
-		case verify.MarkDisputed:
-			all = append(all, Note{Warn, "Somebody disputes this."})
-		case verify.MarkContradicts:
-			all = append(all, Note{Warn, "This doesn't fit the other readings."})
+			add(Warn, "note.corrected", locale.Args{"reading": f.value(*mark.Effective)})
+		case verify.MarkExcluded, verify.MarkDisputed, verify.MarkContradicts:
+			add(Warn, "note."+mark.Code, nil)
 		}
 	}
-	switch e.Verdict {
-	case verify.KeyLaterLost:
-		all = append(all, Note{Warn, "The key that signed this was reported lost later."})
-	case verify.LaterCompromised:
-		all = append(all, Note{Warn, "The key that signed this was reported stolen later."})
+	switch {
+	case e.Verdict == verify.LaterCompromised, m.Standings[hash] == verify.StandingCompromised:
+		add(Warn, "note.key_stolen", nil)
+	case m.Standings[hash] == verify.StandingFraud:
+		add(Warn, "note.suspended", nil)
+	case e.Verdict == verify.KeyLaterLost:
+		add(Warn, "note.key_lost", nil)
 	}
 	return all
 }

@@ -96,16 +96,16 @@ func TestTheWorstFindingDecides(t *testing.T) {
 		at, real int64  // km, 0 for none
 	}{
 		"it agrees":                     {func(s *story) { s.read(10_000, 20_000, 30_000) }, buyer.Yes, "agrees", "30,000 km or more", 30_000, 0},
-		"nothing was read":              {func(s *story) {}, buyer.Careful, "few_readings", "Nobody has entered", 0, 0},
-		"a digit left out":              {func(s *story) { s.read(10_000, 20_000, 3_012, 40_000) }, buyer.Careful, "slip", "30,120 km would fit", 40_000, 0},
+		"nothing was read":              {func(s *story) {}, buyer.Careful, "few_readings", "No mileage has been recorded", 0, 0},
+		"a digit left out":              {func(s *story) { s.read(10_000, 20_000, 3_012, 40_000) }, buyer.Careful, "slip", "30,120 km would match", 40_000, 0},
 		"another car's mileage":         {func(s *story) { s.read(50_000, 60_000, 70_000, 8, 90_000) }, buyer.Careful, "slip", "another car's", 90_000, 0},
-		"the newest is the low one":     {func(s *story) { s.read(10_000, 20_000, 30_120, 4_012) }, buyer.No, "fell", "40,120 km would fit", 0, 30_120},
+		"the newest is the low one":     {func(s *story) { s.read(10_000, 20_000, 30_120, 4_012) }, buyer.Careful, "slip", "40,120 km would match", 30_120, 0},
 		"one high reading":              {func(s *story) { s.read(50_000, 107_777, 60_000, 70_000) }, buyer.No, "fell", "It fell by 47,777 km between 3 May 2024 and 3 May 2025.", 0, 107_777},
 		"it fell long ago":              {func(s *story) { s.read(80_000, 90_000, 30_000, 40_000, 50_000) }, buyer.No, "fell", "by 60,000 km", 0, 110_000},
 		"it leapt":                      {func(s *story) { s.read(10_000, 20_000, 900_000, 910_000) }, buyer.Careful, "leapt", "880,000 km apart", 0, 0},
-		"found turned back":             {func(s *story) { s.read(80_000, 90_000, 30_000); s.decided("rolled_back", "final", 95_000, 2) }, buyer.No, "turned_back", "really run at least 95,000 km", 0, 95_000},
-		"found, no mileage given":       {func(s *story) { s.read(80_000, 90_000, 30_000); s.decided("rolled_back", "final", 0, 2) }, buyer.No, "turned_back", "Its last reading says 30,000 km", 0, 90_000},
-		"the decision is appealed":      {func(s *story) { s.read(80_000, 90_000, 30_000); s.decided("rolled_back", "appealed", 95_000, 2) }, buyer.No, "turned_back", "is appealed", 0, 95_000},
+		"found turned back":             {func(s *story) { s.read(80_000, 90_000, 30_000); s.decided("rolled_back", "final", 95_000, 2) }, buyer.No, "turned_back", "covered at least 95,000 km", 0, 95_000},
+		"found, no mileage given":       {func(s *story) { s.read(80_000, 90_000, 30_000); s.decided("rolled_back", "final", 0, 2) }, buyer.No, "turned_back", "was entered as 30,000 km", 0, 90_000},
+		"the decision is appealed":      {func(s *story) { s.read(80_000, 90_000, 30_000); s.decided("rolled_back", "appealed", 95_000, 2) }, buyer.No, "turned_back", "is under appeal", 0, 95_000},
 		"found too high, not too low":   {func(s *story) { s.read(80_000, 99_000); s.decided("rolled_back", "final", 90_000, 1) }, buyer.Yes, "agrees", "90,000 km", 90_000, 0},
 		"found wrong, and not turned":   {func(s *story) { s.read(80_000, 99_000); s.decided("reading_wrong", "final", 100_000, 1) }, buyer.Yes, "agrees", "100,000 km", 100_000, 0},
 		"found wrong, nobody knows how": {func(s *story) { s.read(70_000, 80_000, 99_000); s.decided("rolled_back", "final", 0, 2) }, buyer.Careful, "set_aside", "99,000 km was entered", 80_000, 0},
@@ -114,7 +114,7 @@ func TestTheWorstFindingDecides(t *testing.T) {
 			s.decided("rolled_back", "final", 95_000, 2)
 			back := int64(91_000)
 			s.known.Effects = append(s.known.Effects, cases.Effect{Target: hashOf(2), By: hashOf(99), Case: hashOf(98), Index: 99, Kind: cases.Replaced, Value: &back})
-		}, buyer.No, "turned_back", "Proven", 0, 91_000},
+		}, buyer.No, "turned_back", "The decision is final", 0, 91_000},
 		"the decision was reversed": {func(s *story) {
 			s.read(80_000, 90_000, 30_000)
 			s.decided("rolled_back", "final", 95_000, 2)
@@ -128,12 +128,12 @@ func TestTheWorstFindingDecides(t *testing.T) {
 		"a counter replaced unseen": {func(s *story) {
 			s.read(80_000, 90_000, 10, 10_000)
 			s.add("odometer.replaced/1", "2025-05-02", `{"after_ref":"`+hashOf(2)+`","kind":"replaced"}`)
-		}, buyer.Careful, "replaced", "run at least 99,990 km", 10_000, 0},
+		}, buyer.Careful, "replaced", "covered at least 99,990 km", 10_000, 0},
 		"a counter replaced before a witness": {func(s *story) {
 			s.read(80_000, 90_000, 10, 10_000)
 			s.add("odometer.reading/1", "2025-05-02", `{"precision":"exact","purpose":"service_in","result":"read","source":"visual","unit":"KMT","value":95000}`)
 			s.add("odometer.replaced/1", "2025-05-03", `{"after_ref":"`+hashOf(2)+`","before_ref":"`+hashOf(4)+`","kind":"replaced"}`)
-		}, buyer.Yes, "agrees", "10,000 km or more: its counter began anew, and the car has run 104,990 km.", 10_000, 0},
+		}, buyer.Yes, "agrees", "10,000 km or more: the odometer restarted, and the car has covered 104,990 km.", 10_000, 0},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -167,7 +167,7 @@ func TestWhatStandsBeside(t *testing.T) {
 		got = append(got, string(b.Sign)+" "+b.Code)
 	}
 	want := []string{"bad stolen", "bad inspection_over", "warn exceeds_mechanical_limits", "warn recall_open", "warn dispute_open", "good no_total_loss"}
-	if a.State != buyer.Yes || !slices.Equal(got, want) {
+	if a.State != buyer.Careful || !slices.Equal(got, want) {
 		t.Errorf("%s, %q, want %q", a.State, got, want)
 	}
 }

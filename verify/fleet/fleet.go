@@ -11,8 +11,11 @@ import (
 	"time"
 
 	"github.com/milepost-log/milepost/certs/fault"
+	"github.com/milepost-log/milepost/internal/scorecard"
 	"github.com/milepost-log/milepost/record"
+	"github.com/milepost-log/milepost/verify"
 	"github.com/milepost-log/milepost/verify/answers"
+	"github.com/milepost-log/milepost/verify/buyer"
 	"github.com/milepost-log/milepost/verify/cases"
 	"github.com/milepost-log/milepost/verify/judge"
 )
@@ -27,6 +30,11 @@ type Vehicle struct {
 	Judged   *judge.Judgement
 	Cases    []cases.Status
 	Refused  string // code of why it may not be read; "" if it may
+
+	Verdict    *buyer.Answer       // nil if the node disclosed too little for a verdict
+	Meaning    *verify.Meaning     // needed for Options.Members
+	Results    []verify.Result     // needed for Options.Members
+	Unattended []verify.Unattended // needed for Options.Members
 }
 
 // HasCosts reports whether a record commits to a value of the field of costs.
@@ -42,6 +50,7 @@ type Options struct {
 	AsOf     string // day of the report
 	Ahead    int    // days after that in which a service or inspection is told as due
 	Lines    bool   // each line of each visit, beside the sums
+	Members  bool   // add the table of members
 }
 
 // MaxAhead is how many days a report looks ahead.
@@ -143,6 +152,9 @@ type VehicleRow struct {
 	NextKM      *int64 `json:"next_service_km,omitempty"`
 	Overdue     bool   `json:"overdue,omitempty"`
 	Marks       int    `json:"marks,omitempty" doc:"total loss, theft and the like"`
+
+	Verdict buyer.State `json:"verdict,omitempty" enum:"yes|careful|no" doc:"the mileage verdict"`
+	Reasons []string    `json:"reasons,omitempty" doc:"reason codes of the verdict, most serious first"`
 }
 
 // GroupRow is work of one kind: of a year, a model, a type of work, a group of
@@ -174,7 +186,12 @@ type Report struct {
 
 	Recalls []CaseRow `json:"open_recalls"`
 	Claims  []CaseRow `json:"open_claims" doc:"warranty claims, of vehicles whose workshop histories the caller may read"`
+
+	Members []MemberRow `json:"members,omitempty" doc:"quality of the readings by member, if requested"`
 }
+
+// MemberRow counts the late, contradicted and corrected readings of one member.
+type MemberRow = scorecard.Row
 
 // CaseRow is one open recall or claim.
 type CaseRow struct {
@@ -216,6 +233,7 @@ func Of(vehicles []Vehicle, costs Costs, o Options) *Report {
 	s := &sums{Options: o, costs: costs, groups: map[string]map[string]*group{}, codes: map[string]*code{}}
 	r := &Report{AsOf: o.AsOf, From: o.From, To: o.To, Vehicles: []VehicleRow{}, Due: []DueRow{}, Recalls: []CaseRow{}, Claims: []CaseRow{}}
 	r.Total.Cost = Money{}
+	members := scorecard.Table{}
 	for i := range vehicles {
 		v := &vehicles[i]
 		row := s.vehicle(v)
@@ -226,9 +244,13 @@ func Of(vehicles []Vehicle, costs Costs, o Options) *Report {
 			r.Refused++
 			continue
 		}
+		if o.Members && v.Meaning != nil {
+			members.Merge(scorecard.Count(v.Meaning, v.Results, v.Unattended))
+		}
 		r.Due = append(r.Due, s.due(v)...)
 		r.Recalls, r.Claims = append(r.Recalls, v.open("recall")...), append(r.Claims, v.open("warranty")...)
 	}
+	r.Members = members.Rows()
 	r.Years, r.Models = s.rows("year"), s.rows("model")
 	r.Work, r.Parts, r.Shops = s.rows("work"), s.rows("part"), s.rows("shop")
 	r.Codes, r.Lines = s.codeRows(), s.lines

@@ -76,6 +76,12 @@ func (s *sums) vehicle(v *Vehicle) VehicleRow {
 	row.KM, row.Read = newest(v.Judged)
 	row.next(v)
 	row.Marks = len(v.Answers.Marks)
+	if v.Verdict != nil {
+		row.Verdict = v.Verdict.State
+		for _, r := range v.Verdict.Reasons {
+			row.Reasons = append(row.Reasons, r.Code)
+		}
+	}
 	return row
 }
 

@@ -4,6 +4,8 @@ import (
 	"reflect"
 	"slices"
 	"testing"
+
+	"github.com/milepost-log/milepost/internal/mileage/typo"
 )
 
 // Worked by hand; docs/judgement.md goes through several of them.
@@ -174,11 +176,11 @@ func TestRepairsOfTwoSides(t *testing.T) {
 func TestSlips(t *testing.T) {
 	t.Parallel()
 	has := map[string]bool{}
-	for _, c := range slips(Value{Value: 1_203, Unit: "KMT"}) {
-		if c.value < 2 || c.value > maxValue || c.value == 1_203 && c.unit == "KMT" {
+	for _, c := range typo.Candidates(1_203, "KMT") {
+		if c.Value < 2 || c.Value > maxValue || c.Value == 1_203 && c.Unit == "KMT" {
 			t.Errorf("%+v", c)
 		}
-		has[Suggestion{"", c.kind, c.value, c.unit}.Text()] = true
+		has[Suggestion{"", c.Kind, c.Value, c.Unit}.Text()] = true
 	}
 	for _, want := range []string{
 		"2,103 km (two neighbouring digits were swapped)", "1,023 km (two neighbouring digits were swapped)", "1,230 km (two neighbouring digits were swapped)", "1,203 mi (kilometres and miles were mixed up)",

@@ -7,6 +7,8 @@ import (
 	"testing"
 
 	"pgregory.net/rapid"
+
+	"github.com/milepost-log/milepost/internal/mileage/typo"
 )
 
 // drive draws the readings of a car that is driven honestly: its mileage
@@ -68,9 +70,9 @@ func TestNoHonestReadingIsNamed(t *testing.T) {
 		case 0:
 			rs[i].value = rapid.Int64Range(0, maxValue).Draw(t, "value")
 		case 1:
-			cs := slips(Value{Value: rs[i].value, Unit: "KMT"})
+			cs := typo.Candidates(rs[i].value, "KMT")
 			c := cs[rapid.IntRange(0, len(cs)-1).Draw(t, "slip")]
-			rs[i].value, rs[i].unit = c.value, c.unit
+			rs[i].value, rs[i].unit = c.Value, c.Unit
 		case 2:
 			rs[i].day = max(0, rs[i].day+rapid.Int64Range(-400, 400).Draw(t, "days"))
 		}

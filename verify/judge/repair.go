@@ -4,16 +4,17 @@ import (
 	"cmp"
 	"math/bits"
 	"slices"
-	"strconv"
+
+	"github.com/milepost-log/milepost/internal/mileage/typo"
 )
 
 // Kinds of clerical slip.
 const (
-	Transposed   = "transposed"    // two neighbouring digits swapped
-	UnitMixed    = "unit_mixed"    // the same digits in the other unit
-	ExtraDigit   = "extra_digit"   // one digit too many
-	MissingDigit = "missing_digit" // one too few
-	DigitTypo    = "digit_typo"    // one wrong
+	Transposed   = typo.Transposed   // two neighbouring digits swapped
+	UnitMixed    = typo.UnitMixed    // the same digits in the other unit
+	ExtraDigit   = typo.ExtraDigit   // one digit too many
+	MissingDigit = typo.MissingDigit // one too few
+	DigitTypo    = typo.WrongDigit   // one wrong
 )
 
 // Suggestion is what may have been meant. It is offered, never applied.
@@ -27,16 +28,9 @@ type Suggestion struct {
 // maxSuggestions a reading: more would be no help.
 const maxSuggestions = 3
 
-// appended is the rank of a digit too many, and of one missing at the end.
-const appended = 3
-
 type candidate struct {
-	kind    string
-	number  int // rank of the kind
-	value   int64
-	unit    string
+	typo.Candidate
 	x       int64
-	odd     bool  // appends a digit that is no 0
 	outside bool  // leans on the slack of a neighbour
 	off     int64 // mm from the straight line between the neighbours
 }
@@ -48,14 +42,14 @@ type candidate struct {
 func (q *inquiry) repairs(part []*point, k int) []Suggestion {
 	n := q.neighboursOf(part, k)
 	var fits []candidate
-	for _, c := range slips(part[k].Entered) {
-		if q.fit(part[k], n, &c) {
+	for _, t := range typo.Candidates(part[k].Entered.Value, part[k].Entered.Unit) {
+		if c := (candidate{Candidate: t}); q.fit(part[k], n, &c) {
 			fits = append(fits, c)
 		}
 	}
 	slices.SortFunc(fits, func(a, b candidate) int {
-		return cmp.Or(last(a.outside, b.outside), cmp.Compare(a.number, b.number), last(a.odd, b.odd),
-			cmp.Compare(a.off, b.off), cmp.Compare(a.value, b.value), cmp.Compare(a.kind, b.kind))
+		return cmp.Or(last(a.outside, b.outside), cmp.Compare(a.Rank, b.Rank), last(a.Guessed, b.Guessed),
+			cmp.Compare(a.off, b.off), cmp.Compare(a.Value, b.Value), cmp.Compare(a.Kind, b.Kind))
 	})
 	var best []candidate
 	tol := q.p.tol(part[k].Effective.Unit)
@@ -65,10 +59,10 @@ func (q *inquiry) repairs(part []*point, k int) []Suggestion {
 			break
 		}
 		if !slices.ContainsFunc(best, func(b candidate) bool {
-			return b.value == c.value && b.unit == c.unit || b.kind == c.kind && max(b.x-c.x, c.x-b.x) <= tol
+			return b.Value == c.Value && b.Unit == c.Unit || b.Kind == c.Kind && max(b.x-c.x, c.x-b.x) <= tol
 		}) {
 			best = append(best, c)
-			out = append(out, Suggestion{part[k].Hash, c.kind, c.value, c.unit})
+			out = append(out, Suggestion{part[k].Hash, c.Kind, c.Value, c.Unit})
 		}
 	}
 	return out
@@ -130,7 +124,7 @@ func (q *inquiry) contradicting(a, b *point) bool {
 // fit places a candidate among the neighbours; false if one contradicts it.
 func (q *inquiry) fit(r *point, n neighbours, c *candidate) bool {
 	m := *r
-	m.place(&q.p, c.value, c.unit)
+	m.place(&q.p, c.Value, c.Unit)
 	c.x = m.X
 	for _, near := range [][]*point{n.earlier, n.day, n.later} {
 		for _, o := range near {
@@ -162,40 +156,4 @@ func scale(d, part, whole int64) int64 {
 	hi, lo := bits.Mul64(uint64(d), uint64(part))
 	v, _ := bits.Div64(hi, lo, uint64(whole))
 	return int64(v)
-}
-
-// slips lists all values one clerical slip away from what was entered.
-func slips(v Value) (cs []candidate) {
-	s := strconv.FormatInt(v.Value, 10)
-	add := func(kind string, number int, digits string) {
-		if digits == "" || len(digits) > 7 || digits[0] == '0' {
-			return
-		}
-		n, _ := strconv.ParseInt(digits, 10, 64)
-		if n >= 2 && n <= maxValue && n != v.Value {
-			odd := kind == MissingDigit && number == appended && n%10 != 0
-			cs = append(cs, candidate{kind: kind, number: number, value: n, unit: v.Unit, odd: odd})
-		}
-	}
-	for i := 0; i+1 < len(s); i++ {
-		add(Transposed, 1, s[:i]+s[i+1:i+2]+s[i:i+1]+s[i+2:])
-	}
-	if v.Value >= 2 {
-		other := "KMT"
-		if v.Unit == "KMT" {
-			other = "SMI"
-		}
-		cs = append(cs, candidate{kind: UnitMixed, number: 2, value: v.Value, unit: other})
-	}
-	for i := range s {
-		add(ExtraDigit, appended, s[:i]+s[i+1:])
-	}
-	for d := '0'; d <= '9'; d++ {
-		add(MissingDigit, appended, s+string(d))
-		for i := range s {
-			add(DigitTypo, 4, s[:i]+string(d)+s[i+1:])
-			add(MissingDigit, 5, s[:i]+string(d)+s[i:])
-		}
-	}
-	return cs
 }

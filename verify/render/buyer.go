@@ -14,10 +14,13 @@ func Buyer(a *buyer.Answer) string {
 		return ""
 	}
 	var b strings.Builder
-	b.WriteString(buyer.Ask + "\n")
+	b.WriteString(a.Question() + "\n")
 	b.WriteString(hang(strings.ToUpper(a.Lead())+" "+a.Rest(), 2, 2))
 	for _, s := range a.More {
 		b.WriteString(hang(s, 2, 2))
+	}
+	if a.Evidence != nil {
+		b.WriteString(hang("Evidence: "+a.Evidence.Sentence, 2, 4))
 	}
 	b.WriteString("What to do:\n")
 	for _, s := range a.Do {

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/milepost-log/milepost/internal/mileage"
 	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/verify"
 	"github.com/milepost-log/milepost/verify/judge"
@@ -22,6 +23,7 @@ func Inference(m *verify.Meaning, results []verify.Result, unit Unit) string {
 	for i := range results {
 		in.results[verify.Hex(results[i].Hash)] = &results[i]
 	}
+	in.analysis = mileage.Analyse(m, results)
 	in.brought = map[string]*judge.Reading{}
 	for i := range m.Judgement.Readings {
 		in.brought[m.Judgement.Readings[i].Hash] = &m.Judgement.Readings[i]
@@ -37,11 +39,12 @@ func Inference(m *verify.Meaning, results []verify.Result, unit Unit) string {
 }
 
 type inference struct {
-	b       strings.Builder
-	unit    Unit
-	meaning *verify.Meaning
-	results map[string]*verify.Result // by leaf hash, hex
-	brought map[string]*judge.Reading // the judgement's, by leaf hash: one that a decision brought in has no result
+	b        strings.Builder
+	unit     Unit
+	meaning  *verify.Meaning
+	analysis *mileage.Analysis
+	results  map[string]*verify.Result // by leaf hash, hex
+	brought  map[string]*judge.Reading // the judgement's, by leaf hash: one that a decision brought in has no result
 }
 
 func (in *inference) say(indent int, format string, args ...any) {
@@ -57,8 +60,8 @@ func (in *inference) judgement(j *judge.Judgement) {
 	for i := range j.Breaks {
 		in.contradiction(i+1, &j.Breaks[i], far)
 	}
-	if j.Judged > 0 {
-		in.say(4, "It has covered at least %s, if nobody entered too high a mileage.", judge.Mileage(far, j.AtLeast))
+	if total := in.analysis.Total(); total != nil {
+		in.say(4, "It has covered at least %s, if nobody entered too high a mileage.", judge.Mileage(far, total.Distance()))
 	}
 	in.flags(j, far)
 }
@@ -105,7 +108,7 @@ func (in *inference) contradiction(no int, b *judge.Break, far string) {
 		in.say(6, "One side: %s", in.readings(one))
 		in.say(6, "Other side: %s", in.readings(other))
 	}
-	for i, s := range b.Suggestions {
+	for i, s := range in.analysis.Suggestions(b) {
 		if i == 0 {
 			in.say(6, "Perhaps (suggestions, nothing was changed):")
 		}

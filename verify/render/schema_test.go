@@ -8,10 +8,12 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/milepost-log/milepost/certs/fault"
 	"github.com/milepost-log/milepost/verify"
 	"github.com/milepost-log/milepost/verify/answers"
+	"github.com/milepost-log/milepost/verify/buyer"
 	"github.com/milepost-log/milepost/verify/judge"
 	"github.com/milepost-log/milepost/verify/render"
 )
@@ -39,7 +41,8 @@ func TestReportsFitTheSchema(t *testing.T) {
 	used := map[string]bool{}
 	check := func(name string, r *verify.Report) map[string]any {
 		out := render.JSON(r, render.Miles)
-		out.Answer = answered(r, render.Miles)
+		q := buyer.Question{VIN: car, Now: time.Unix(r.AsOf, 0).AddDate(0, 0, 1), Dashboard: new(int64(200_000))}
+		out.Answer = buyer.Of(r, q)
 		data, err := json.Marshal(out)
 		must(t, err)
 		var v map[string]any

@@ -65,17 +65,17 @@ func Cases() []Case {
 	clean := file("clean.mileproof")
 	return []Case{
 		{"clean", clean, corvo, today, buyer.Yes, "Yes, if the dashboard shows 84,210 km or more."},
-		{"typing error", file("typing.mileproof"), van, today, buyer.Careful, "One mileage was probably typed wrongly."},
-		{"disputed", file("disputed.mileproof"), green, today, buyer.Careful, "Somebody disputes the last mileage."},
+		{"typing error", file("typing.mileproof"), van, today, buyer.Careful, "One reading was probably entered incorrectly."},
+		{"disputed", file("disputed.mileproof"), green, today, buyer.Careful, "The last reading is disputed."},
 		{"old", file("old.mileproof"), corvo, today, buyer.Careful, "This file is 18 months old."},
 		{"left out", file("left_out.mileproof"), corvo, today, buyer.Careful, "3 records were left out."},
-		{"wrecked", file("wrecked.mileproof"), silver, today, buyer.Careful, "The mileage fits, but an insurer gave this car up as a total loss on 21 November 2022."},
+		{"wrecked", file("wrecked.mileproof"), silver, today, buyer.Careful, "An insurer wrote this car off as a total loss on 21 November 2022."},
 		{"one reading", file("new.mileproof"), fresh, today, buyer.Careful, "Its mileage was read on one day only, so there is nothing to compare it with."},
 		{"no VIN typed", clean, "", today, buyer.Careful, "Is this the file of your car? Its VIN is " + corvo + "."},
 		{"fell", file("fell.mileproof"), blue, day(time.December, 2), buyer.No, "It fell by 57,530 km between 12 February 2024 and 20 March 2025."},
 		{"fell and disputed", file("fell_disputed.mileproof"), blue, today, buyer.No, "It fell by 57,530 km between 12 February 2024 and 20 March 2025."},
-		{"turned back", file("turned_back.mileproof"), blue, day(13, 21), buyer.No, "Proven: this car's mileage was turned back."},
-		{"turned back and read again", file("read_again.mileproof"), blue, day(15, 19), buyer.No, "Proven: this car's mileage was turned back."},
+		{"turned back", file("turned_back.mileproof"), blue, day(13, 21), buyer.No, "An arbitrator found that the odometer was wound back."},
+		{"turned back and read again", file("read_again.mileproof"), blue, day(15, 19), buyer.No, "An arbitrator found that the odometer was wound back."},
 		{"another car", clean, blue, today, buyer.CantSay, "This file is about another car."},
 		{"changed", changed(clean), corvo, today, buyer.CantSay, "This file was changed after it was made."},
 		{"cut off", clean[:len(clean)/2], corvo, today, buyer.CantSay, "The end of this file is missing."},
@@ -87,4 +87,14 @@ func Cases() []Case {
 // changed turns the newest mileage of a file back.
 func changed(data []byte) []byte {
 	return bytes.Replace(data, []byte(`\"value\":84210`), []byte(`\"value\":64210`), 1)
+}
+
+// Named returns the case with a name. It panics if there is none.
+func Named(name string) *Case {
+	for _, c := range Cases() {
+		if c.Name == name {
+			return &c
+		}
+	}
+	panic("buyertest: no case named " + name)
 }

@@ -14,6 +14,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/milepost-log/milepost/internal/locale"
+	"github.com/milepost-log/milepost/internal/mileage"
 	"github.com/milepost-log/milepost/verify"
 	"github.com/milepost-log/milepost/verify/buyer"
 	"github.com/milepost-log/milepost/verify/judge"
@@ -26,7 +28,6 @@ const (
 	top, bottom         = 40, 172
 	edge                = 356 // where texts end at the latest
 	mostYears, mostRows = 5, 4
-	day                 = 24 * time.Hour
 )
 
 // Plot is a drawing of Width by Height.
@@ -46,11 +47,11 @@ type Mark struct {
 
 // point is one reading on the two scales.
 type point struct {
-	day  int64
-	mm   int64 // covered, also on counters before
-	says string
-	x, y int
-	odd  string // why it lies aside, in a word; "" if it belongs to the way
+	day   int64
+	mm    int64 // covered, also on counters before
+	value locale.Distance
+	x, y  int
+	odd   string // why it lies aside, in a word; "" if it belongs to the way
 }
 
 // Of draws the readings of a checked file; nil if there are fewer than two.
@@ -58,8 +59,8 @@ func Of(r *verify.Report, a *buyer.Answer) *Plot {
 	if r.Found == nil || a == nil || len(a.Reasons) == 0 {
 		return nil
 	}
-	p := &plotter{m: r.Found, a: a, unit: cmp.Or(a.LastRead.Unit, "KMT")}
-	p.gather()
+	p := &plotter{m: r.Found, a: a, lang: locale.Language(a.Lang()), unit: cmp.Or(a.LastRead.Unit, "KMT")}
+	p.gather(mileage.Analyse(r.Found, r.Results))
 	if len(p.points) < 2 {
 		return nil
 	}
@@ -74,6 +75,7 @@ func Of(r *verify.Report, a *buyer.Answer) *Plot {
 type plotter struct {
 	m        *verify.Meaning
 	a        *buyer.Answer
+	lang     locale.Language
 	unit     string
 	points   []point
 	from, to int64 // days
@@ -84,7 +86,7 @@ type plotter struct {
 
 // gather takes the readings that count, in the order of time. What a decision
 // found to be turned back is drawn as the counter showed it.
-func (p *plotter) gather() {
+func (p *plotter) gather(analysis *mileage.Analysis) {
 	asShown := p.a.Reasons[0].Code == "turned_back"
 	for i := range p.m.Judgement.Readings {
 		r := &p.m.Judgement.Readings[i]
@@ -99,14 +101,14 @@ func (p *plotter) gather() {
 			}
 		}
 		mm := shown.Value * judge.Length(shown.Unit)
-		pt := point{day: r.Day, mm: before + mm, says: judge.Mileage(p.unit, mm)}
+		pt := point{day: r.Day, mm: before + mm, value: p.distance(mm)}
 		disputed := slices.ContainsFunc(p.m.Marks[r.Hash], func(m verify.Mark) bool { return m.Code == verify.MarkDisputed })
 		switch {
 		case p.a.State == buyer.No: // its fall is what is to be seen
-		case r.Named:
-			pt.odd = "?"
+		case analysis.Mistyped(r.Hash):
+			pt.odd = "chart.doubtful"
 		case disputed:
-			pt.odd = ": disputed"
+			pt.odd = "chart.disputed"
 		}
 		p.points = append(p.points, pt)
 	}
@@ -155,9 +157,9 @@ func (p *plotter) rows() {
 	for v := step; v <= most; v += step {
 		y := p.y(v * length)
 		p.add(Mark{Kind: "grid", Path: fmt.Sprintf("M8 %dH346", y)})
-		text := judge.Mileage(p.unit, v*length)
+		text := p.distance(v * length).Format(p.lang)
 		if v+step <= most {
-			text, _, _ = strings.Cut(text, " ") // the unit stands at the top
+			text = locale.Number(v).Format(p.lang) // the unit stands at the top
 		}
 		p.text("dim", 8, y-4, text, false)
 	}
@@ -165,24 +167,22 @@ func (p *plotter) rows() {
 
 // years marks them below, or the months of a short time.
 func (p *plotter) years() {
-	from, to := dateOf(p.from), dateOf(p.to)
+	from, to := mileage.Date(p.from), mileage.Date(p.to)
 	tick := func(x int) { p.add(Mark{Kind: "grid", Path: fmt.Sprintf("M%d %dv5", x, bottom)}) }
 	if to.Year()-from.Year() < 2 {
 		tick(left)
 		tick(right)
-		p.text("dim", left, 190, from.Format("Jan 2006"), false)
-		p.text("dim", right, 190, to.Format("Jan 2006"), true)
+		p.text("dim", left, 190, locale.ShortMonth(from).Format(p.lang), false)
+		p.text("dim", right, 190, locale.ShortMonth(to).Format(p.lang), true)
 		return
 	}
 	step := (to.Year() - from.Year() + mostYears - 1) / mostYears
 	for y := from.Year() + 1; y <= to.Year(); y += step {
-		x := p.x(time.Date(y, 1, 1, 0, 0, 0, 0, time.UTC).Unix() / int64(day/time.Second))
+		x := p.x(mileage.Day(time.Date(y, 1, 1, 0, 0, 0, 0, time.UTC)))
 		tick(x)
 		p.text("dim", min(x, edge-32), 190, fmt.Sprint(y), false)
 	}
 }
-
-func dateOf(days int64) time.Time { return time.Unix(0, 0).UTC().AddDate(0, 0, int(days)) }
 
 // draw puts the way, its falls, and what lies aside.
 func (p *plotter) draw() {
@@ -222,13 +222,9 @@ func (p *plotter) goal(peak *point) {
 		return
 	}
 	y := p.y(*p.a.CoveredAtLeastKM * judge.Length("KMT"))
-	says := "count on "
-	if p.a.Reasons[0].Code == "turned_back" {
-		says = "really "
-	}
 	p.add(Mark{Kind: "real", Path: fmt.Sprintf("M%d %dL%d %d", peak.x, peak.y, right, y)})
 	p.add(Mark{Kind: "goal", X: right, Y: y})
-	p.text("tell", edge, y-11, says+p.a.Covered.Text+" or more", true)
+	p.text("tell", edge, y-11, p.caption("chart.at_least", locale.Verbatim(p.a.Covered.Text)), true)
 }
 
 func (p *plotter) dots() {
@@ -238,11 +234,11 @@ func (p *plotter) dots() {
 			continue
 		}
 		p.add(Mark{Kind: "odd", X: pt.x, Y: pt.y})
-		says := pt.says + pt.odd
+		label := p.caption(pt.odd, pt.value)
 		if pt.x > Width/2 {
-			p.text("hint", pt.x-11, pt.y+5, says, true)
+			p.text("hint", pt.x-11, pt.y+5, label, true)
 		} else {
-			p.text("hint", pt.x+11, pt.y+5, says, false)
+			p.text("hint", pt.x+11, pt.y+5, label, false)
 		}
 	}
 }
@@ -253,12 +249,12 @@ func (p *plotter) last(pt, fellTo *point) {
 	if pt == nil || p.points[len(p.points)-1].odd != "" && pt.x > Width/2 {
 		return
 	}
-	says, y := pt.says, pt.y-10
+	label, y := pt.value.Format(p.lang), pt.y-10
 	if p.a.Reasons[0].Code == "old" {
-		says += ", then nothing"
+		label = p.caption("chart.last", pt.value)
 	}
 	if fellTo == nil {
-		p.text("last", min(pt.x+6, edge), y, says, pt.x > 120)
+		p.text("last", min(pt.x+6, edge), y, label, pt.x > 120)
 		return
 	}
 	for _, low := range p.points { // below all that is drawn there
@@ -269,21 +265,28 @@ func (p *plotter) last(pt, fellTo *point) {
 	if y > bottom-24 { // no room: above it
 		y = pt.y - 31
 	}
-	p.text("last", edge, y, says, true)
-	p.text("tell", edge, y+20, judge.Mileage(p.unit, p.falls)+" less", true)
+	p.text("last", edge, y, label, true)
+	p.text("tell", edge, y+20, p.caption("chart.less", p.distance(p.falls)), true)
 }
 
 func (p *plotter) label() string {
 	first, last := p.points[0], p.points[len(p.points)-1]
-	at := func(pt point) string { return pt.says + " in " + dateOf(pt.day).Format("January 2006") }
-	says := "Mileage from " + at(first) + " to " + at(last)
+	id, args := "chart.label", locale.Args{
+		"from": first.value, "start": locale.Month(mileage.Date(first.day)),
+		"to": last.value, "end": locale.Month(mileage.Date(last.day)),
+	}
 	if p.falls > 0 {
-		return says + "; it fell by " + judge.Mileage(p.unit, p.falls) + " in between"
+		id, args["distance"] = "chart.label.decrease", p.distance(p.falls)
+	} else if i := slices.IndexFunc(p.points, func(pt point) bool { return pt.odd != "" }); i >= 0 {
+		id, args["distance"] = "chart.label.doubtful", p.points[i].value
 	}
-	for _, pt := range p.points {
-		if pt.odd != "" {
-			return says + "; one reading of " + pt.says + " is in doubt"
-		}
-	}
-	return says + ", without a fall"
+	return p.lang.Text(id, args)
+}
+
+func (p *plotter) distance(mm int64) locale.Distance {
+	return locale.Distance{Value: judge.In(p.unit, mm), Unit: p.unit}
+}
+
+func (p *plotter) caption(id string, distance locale.Value) string {
+	return p.lang.Text(id, locale.Args{"distance": distance})
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/xuri/excelize/v2"
 
 	"github.com/milepost-log/milepost/record"
+	"github.com/milepost-log/milepost/verify/buyer"
 	"github.com/milepost-log/milepost/verify/fleet"
 )
 
@@ -54,11 +55,12 @@ func Of(r *fleet.Report) []Table {
 		return append(cells, w.Unopened)
 	}
 	vehicles := Table{Name: "vehicles", columns: slices.Concat([]string{"label", "vin", "refused", "make", "model", "records", "km", "read on"}, work,
-		[]string{"down hours", "next service", "at km", "overdue", "marks"})}
+		[]string{"down hours", "next service", "at km", "overdue", "marks", "verdict", "reasons"})}
 	for i := range r.Vehicles {
 		v := &r.Vehicles[i]
 		row := append([]any{v.Label, v.VIN, v.Refused, v.Make, v.Model, v.Records, v.KM, v.Read}, of(&v.Work)...)
-		vehicles.rows = append(vehicles.rows, append(row, hours(v.DownSeconds), v.NextDay, v.NextKM, v.Overdue, v.Marks))
+		vehicles.rows = append(vehicles.rows, append(row, hours(v.DownSeconds), v.NextDay, v.NextKM, v.Overdue, v.Marks,
+			string(v.Verdict), strings.Join(v.Reasons, " ")))
 	}
 	tables := []Table{vehicles}
 	for _, g := range []struct {
@@ -90,6 +92,9 @@ func Of(r *fleet.Report) []Table {
 			t.rows = append(t.rows, []any{c.Label, c.VIN, c.Campaign, c.Since, c.State, c.Overdue})
 		}
 		tables = append(tables, t)
+	}
+	if r.Members != nil {
+		tables = append(tables, OfMembers(r.Members))
 	}
 	if r.Lines != nil {
 		tables = append(tables, lineTable(r.Lines))
@@ -268,6 +273,13 @@ func Show(out io.Writer, r *fleet.Report, tables []Table) error {
 	}
 	if r.Refused > 0 {
 		fmt.Fprintf(out, "%s may not be read: see the column refused\n", countVehicles(r.Refused))
+	}
+	verdicts := map[buyer.State]int{}
+	for i := range r.Vehicles {
+		verdicts[r.Vehicles[i].Verdict]++
+	}
+	if verdicts[""] < len(r.Vehicles) {
+		fmt.Fprintf(out, "mileage verdicts: %d yes, %d careful, %d no\n", verdicts[buyer.Yes], verdicts[buyer.Careful], verdicts[buyer.No])
 	}
 	for i := range tables {
 		t := &tables[i]

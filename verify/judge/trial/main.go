@@ -25,6 +25,9 @@ func run(out io.Writer, data string) error {
 	if err != nil {
 		return err
 	}
+	if err := confusionTable(out, data); err != nil {
+		return err
+	}
 	return table(out, cars, source)
 }
 

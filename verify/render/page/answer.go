@@ -8,13 +8,14 @@ import (
 
 // answer is what a buyer is told first.
 type answer struct {
-	Ask    string
-	Tone   string // good, warn, bad or none: its colour, and the shape of its sign
-	Lead   string
-	Rest   phrase
-	More   []phrase
-	Do     []string
-	Beside []beside
+	Ask      string
+	Tone     string // good, warn, bad or none: its colour, and the shape of its sign
+	Evidence string
+	Lead     string
+	Rest     phrase
+	More     []phrase
+	Do       []string
+	Beside   []beside
 }
 
 type beside struct{ Tone, Text string }
@@ -34,7 +35,10 @@ var tones = map[buyer.State]string{buyer.Yes: "good", buyer.Careful: "warn", buy
 // Answer is the answer with which the report begins: for the same file, VIN
 // and time that of every other program. It is nil for a file about no vehicle.
 func (in *Input) Answer() *buyer.Answer {
-	return buyer.Of(in.Report, buyer.Question{File: in.File, VIN: in.VIN, Now: in.Now, Unit: string(in.Unit)})
+	return buyer.Of(in.Report, buyer.Question{
+		File: in.File, VIN: in.VIN, Now: in.Now, Unit: string(in.Unit),
+		Dashboard: in.Dashboard, DashboardUnit: in.DashboardUnit,
+	})
 }
 
 // answerOf makes the answer ready for the page.
@@ -48,6 +52,13 @@ func answerOf(in *Input) *answer {
 		counter = a.Covered.Text
 	}
 	out := &answer{Ask: buyer.Ask, Tone: tones[a.State], Lead: a.Lead(), Rest: phraseOf(a.Rest(), counter)}
+	if a.Evidence != nil {
+		out.Evidence = a.Evidence.Sentence
+	}
+	const summaryLines = 6 // more would not fit on one page
+	if in.Summary && len(a.More) > summaryLines {
+		a.More = append(a.More[:summaryLines-1], "The full report lists further findings.")
+	}
 	for _, s := range a.More {
 		out.More = append(out.More, phraseOf(s, counter))
 	}
@@ -62,12 +73,12 @@ func answerOf(in *Input) *answer {
 
 // phraseOf finds the counter in a sentence: a figure such as 84,210 km.
 func phraseOf(s, counter string) phrase {
-	before, after, found := strings.Cut(s, counter)
+	before, after, found := strings.Cut(s, " "+counter)
 	if !found || counter == "" {
 		return phrase{Before: unbroken(clean(s))}
 	}
 	number, unit, _ := strings.Cut(counter, " ")
-	l := phrase{Before: clean(before), Counter: number, Unit: unit, After: clean(after)}
+	l := phrase{Before: clean(before) + " ", Counter: number, Unit: unit, After: clean(after)}
 	for _, r := range number {
 		if r != ',' {
 			l.Digits = append(l.Digits, string(r))

@@ -2,11 +2,13 @@ package page
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
 	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/verify"
+	"github.com/milepost-log/milepost/verify/judge"
 	"github.com/milepost-log/milepost/verify/render"
 )
 
@@ -104,4 +106,52 @@ func keyOf(k *verify.Key) string {
 		s += " since " + clean(rev.Since)
 	}
 	return s + ", reported by " + clean(rev.By)
+}
+
+// operatorOf names the member that runs a cosigning node, and reports whether it also wrote records in the file. The
+// file contains a member's legal name only in that case.
+func operatorOf(r *verify.Report, c verify.Cosigner) (operator string, isAuthor bool) {
+	var nodes []*verify.Node
+	if g := r.Governance; g != nil {
+		nodes = slices.Collect(maps.Values(g.Nodes))
+		for _, removed := range g.Removed {
+			nodes = append(nodes, removed.Node)
+		}
+	}
+	i := slices.IndexFunc(nodes, func(n *verify.Node) bool { return strings.HasPrefix(n.Cosigner.VKey, c.KeyName+"+") })
+	if i < 0 {
+		return "not recorded in this file", false
+	}
+	for j := range r.Results {
+		if e := &r.Results[j]; e.Record != nil && e.Record.Author == nodes[i].Member {
+			return authorName(e), true
+		}
+	}
+	return clean(nodes[i].Member), false
+}
+
+// lateRecords describes the records that were logged later than the rules expect, one line per author, and counts them.
+// It covers every history in the file, because a custodian may certify workshop records too.
+func lateRecords(r *verify.Report, es []*entry) (lines []string, total int) {
+	var params map[string]int64
+	if r.Governance != nil {
+		params = r.Governance.Rules.Judgement
+	}
+	limit := judge.ParamsOf(params).Late
+	numbers, longest := map[string][]int{}, map[string]int64{}
+	for _, e := range es {
+		if e.rec != nil && delaySeconds(e.res) > limit {
+			numbers[e.Author] = append(numbers[e.Author], e.No)
+			longest[e.Author] = max(longest[e.Author], delaySeconds(e.res))
+			total++
+		}
+	}
+	for _, author := range sortedKeys(numbers) {
+		format := "%s: numbers %s, logged up to %s after the event"
+		if len(numbers[author]) == 1 {
+			format = "%s: number %s, logged %s after the event"
+		}
+		lines = append(lines, fmt.Sprintf(format, author, ranges(numbers[author]), span(longest[author])))
+	}
+	return lines, total
 }

@@ -98,7 +98,7 @@ func TestThePageOnPaper(t *testing.T) {
 		for name, c := range map[string]struct {
 			html        string
 			least, most int
-		}{"the report": {whole, 12, 30}, "its answer": {without(".two~section"), 1, 1}, "its forms": {without("header,.two,main>section:not([aria-labelledby=forms])"), 6, 6}} {
+		}{"the report": {whole, 12, 30}, "its answer": {without(".two~section,nav"), 1, 1}, "its forms": {without("header,nav,.two,main>section:not([aria-labelledby=forms])"), 6, 6}} {
 			html, pdf := filepath.Join(dir, "page.html"), filepath.Join(dir, "page.pdf")
 			if err := os.WriteFile(html, []byte(c.html), 0o600); err != nil {
 				t.Fatal(err)

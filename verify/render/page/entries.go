@@ -27,6 +27,9 @@ type entry struct {
 	Facts    []pair
 	Content  []string // the body as it was signed, in parts between which a line may end
 
+	Effective      string // the mileage that applies instead of Mileage; "" if it applies as entered
+	EffectiveBasis string // why it differs
+
 	hash string
 	res  *verify.Result
 	rec  *record.Record
@@ -180,13 +183,18 @@ func actorOf(res *verify.Result) string {
 	return s + " (a name that the business gave to the holder of this key)"
 }
 
-// delay says how long after it happened a record came into the log.
-func delay(res *verify.Result) string {
+// delaySeconds returns the time from a record's event to its log time.
+func delaySeconds(res *verify.Result) int64 {
 	happened := res.Record.EventTime
 	if res.Record.Precision == "date" { // the hour is not known: the day's end counts
 		happened = happened.AddDate(0, 0, 1)
 	}
-	seconds := int64(time.UnixMilli(res.Time).Sub(happened) / time.Second)
+	return int64(time.UnixMilli(res.Time).Sub(happened) / time.Second)
+}
+
+// delay describes delaySeconds.
+func delay(res *verify.Result) string {
+	seconds := delaySeconds(res)
 	switch {
 	case seconds > 0 && res.Record.Precision == "date":
 		return span(seconds) + " after the day on which it happened"

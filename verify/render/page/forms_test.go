@@ -22,8 +22,8 @@ func TestForms(t *testing.T) {
 		{"operator", []string{oath, abroad, "milepost.example/demo", "root of the log at size 4,711", "produces an accurate result"}, []string{"regular practice", "odometer"}},
 		{"examiner", []string{oath, abroad, sum, "version 1.2.3", "genuine and complete: “All 19 records of vehicle/" + storyVIN, "produces an accurate result"}, []string{"regular practice"}},
 		{"notice", []string{"each adverse party", "can be inspected at", "a fair opportunity to challenge them", sum}, []string{"perjury"}},
-		{"europe", []string{"no qualified electronic signature", "no qualified electronic seal", "no qualified electronic time stamps", "no qualified electronic ledger",
-			"No presumption is claimed"}, []string{"perjury"}},
+		{"europe", []string{"not a qualified electronic signature", "not a qualified electronic seal", "not qualified electronic time stamps", "not a qualified electronic ledger",
+			"None of the presumptions"}, []string{"perjury"}},
 	} {
 		form := doc.find(t, c.id)
 		says(t, form, c.says...)

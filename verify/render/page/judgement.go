@@ -1,20 +1,23 @@
 package page
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
 
+	"github.com/milepost-log/milepost/internal/mileage"
 	"github.com/milepost-log/milepost/verify/judge"
 	"github.com/milepost-log/milepost/verify/render"
 )
 
 // judgement is the verifier's inference, with its reasons and both sides.
 type judgement struct {
-	Result  string
-	Reasons []string
-	Breaks  []breakView
-	Flags   []string
+	Result     string
+	Reasons    []string
+	Arithmetic []string
+	Breaks     []breakView
+	Flags      []string
 }
 
 type breakView struct {
@@ -43,11 +46,14 @@ func judgementOf(in *Input, es []*entry) *judgement {
 			out.Reasons = append(out.Reasons, "For the records that are shown alone, but for the open dispute, it would be: "+outcome(o))
 		}
 	}
-	if j.AtLeast > 0 {
-		out.Reasons = append(out.Reasons, "If nobody entered too high a figure, the car has covered at least "+judge.Mileage(far, j.AtLeast)+".")
+	analysis := mileage.Analyse(m, in.Report.Results)
+	if total := analysis.Total(); total != nil {
+		out.Arithmetic = arithmetic(j, total, x, far)
+		out.Reasons = append(out.Reasons, "If nobody entered too high a figure, the car has covered at least "+judge.Mileage(far, total.Distance())+".")
 	}
-	for i := range j.Breaks {
-		out.Breaks = append(out.Breaks, breakOf(in.Unit, far, x, i+1, &j.Breaks[i]))
+	for i, b := range j.Breaks {
+		b.Suggestions = analysis.Suggestions(&b)
+		out.Breaks = append(out.Breaks, breakOf(in.Unit, far, x, i+1, &b))
 	}
 	out.Flags = flagsOf(far, x, j.Flags)
 	return out
@@ -94,7 +100,7 @@ func breakOf(unit render.Unit, far string, x index, no int, b *judge.Break) brea
 		for _, h := range s.hashes {
 			row := side{Side: s.name, Of: sentenceCase(x.name(h))}
 			if e := x[h]; e != nil && e.rec != nil {
-				row = side{s.name, fmt.Sprintf("Record %d, %s", e.No, e.Happened), e.Mileage, e.Author}
+				row = side{s.name, fmt.Sprintf("Record %d, %s", e.No, e.Happened), cmp.Or(e.Effective, e.Mileage), e.Author}
 			}
 			v.Sides = append(v.Sides, row)
 		}

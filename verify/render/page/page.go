@@ -29,6 +29,10 @@ type Input struct {
 	Paper     string        // of a PDF, the size of its sheets, such as A4; "" for a page
 	Case      *cases.Status // of a printed case: FindCase; nil for the report of the whole file
 	LeaseKM   int64         // that the caller says a lease contract allows, as verify.Options has it; 0 for none
+
+	Summary       bool   // write the one-page summary if the file verifies
+	Dashboard     *int64 // as in buyer.Question
+	DashboardUnit string
 }
 
 //go:embed *.html
@@ -55,6 +59,8 @@ func HTML(in Input) ([]byte, error) {
 	name, v := "page.html", newView(&in)
 	if data = v; in.Case != nil && v.Verified {
 		name, data = "case.html", newCasePage(v, &in, in.Case)
+	} else if in.Summary && v.Verified {
+		name = "summary.html"
 	}
 	if err := tmpl().ExecuteTemplate(&b, name, data); err != nil {
 		return nil, fmt.Errorf("write the report: %w", err)

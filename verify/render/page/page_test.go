@@ -119,20 +119,20 @@ func TestAReportSaysEverything(t *testing.T) {
 	says(t, doc.find(t, "records"), "The contents of 1 of these records are withheld", "Contents withheld by whoever handed the file out; entered 2026-05-22",
 		"entered late: 40 days after", "disputed", "valid then, key later reported compromised", "Garage Lumière SARL (dealer.example/lyon)", "215,000", "contradicts the other readings (inference)", "Workshop records")
 	says(t, doc.find(t, "changes"), "215,000 km of 2017-03-01", "21,500 km of 2017-03-01", "Example Motor Works (maker.example)", "the job card shows 21 500",
-		"What was entered stays in the log")
+		"The entered value stays in the log")
 	says(t, doc.find(t, "cases"), "Correction asked for by Officina Torino", "In force.", "reason given: extra digit", "Dispute opened by Leeds Vehicle Testing Ltd", "Open, not answered.",
 		"the buyer", "Rolled back", "that the last reading does not count", "arbiter.example", "OVERDUE since", "the last bound", "it came 2025-07-04")
-	says(t, doc.find(t, "judgement"), "an inference of this program", "no evidence and nobody's statement", "No judgement.", "Reason 12: Records are withheld", "For the records that are shown alone it would be: no judgement. Reason 10: A dispute", "For the records that are shown alone, but for the open dispute, it would be: illogical. Reason 04", "withheld",
+	says(t, doc.find(t, "judgement"), "(inference)", "not evidence or anyone's statement", "No judgement.", "Reason 12: Records are withheld", "For the records that are shown alone it would be: no judgement. Reason 10: A dispute", "For the records that are shown alone, but for the open dispute, it would be: illogical. Reason 04", "withheld",
 		"Contradiction 1", "does not fit", "contradicts it", "as suggestions only; nothing was changed", "21,000 km", "perhaps 21,000 km was meant: a digit was left out")
 	says(t, doc.find(t, "authors"), "Officina Torino S.p.A.", "Admitted as dealer", "00000001, registered 2015-01-01 00:00:00 UTC (log index 3)", "Its records here 3, 10, 12, 16",
 		"reason compromised since 2023-02-01T00:00:00Z, reported by dealer.example/turin", "not revoked as of this file")
-	says(t, doc.find(t, "cosigners"), "lyon yes 2026-06-01 11:59:00 UTC", "leeds yes at a time unknown", "mutual no –", "up to 1 cosigner may lie", "the trust policy asks for 3")
+	says(t, doc.find(t, "cosigners"), "lyon yes 2026-06-01 11:59:00 UTC", "leeds yes at a time unknown", "mutual no –", "up to 1 cosigner may lie", "the trust policy requires 3")
 	says(t, doc.find(t, "attachments"), "photo.jpg", fmt.Sprintf("photo, attachment 1 of record %d", 3), "bill.pdf", "no record of this file", "1 salted attachment",
 		"invoice, attachment 2 of record 3", "2,048 bytes")
 	says(t, doc.find(t, "not-proved"), "That a reading was true", "Who the person was", "never submitted", "What the withheld records say", "judgement is right")
 	says(t, doc.find(t, "repeat"), "sha256sum car.mileproof", "certutil -hashfile car.mileproof SHA256", "milepost verify car.mileproof --policy trust.policy --vin "+storyVIN+" --allow-withheld",
 		"--at 2026-06-01T12:00:00Z", "github.com/milepost-log/milepost", "milepost attach check car.mileproof photo.jpg bill.pdf")
-	says(t, doc.find(t, "forms"), "unsigned and of no effect as they stand", "no legal advice", "It asks for the cosignatures of 3 of 4 nodes")
+	says(t, doc.find(t, "forms"), "unsigned and of no effect as they stand", "not legal advice", "It requires the cosignatures of 3 of 4 nodes")
 	says(t, doc.find(t, "details"), "Happened 2017-03-01 10:00:00 UTC+01:00", "Log time 2017-03-01 09:01:00 UTC, log index 12", "Delay 1 minute between the event and the log",
 		`"value":215000`, "Commitment plate: "+commitment, "photo, image/jpeg, 7 bytes, SHA-256 ", "invoice, image/jpeg, 2,048 bytes, commitment ", "Leaf hash", "Actor none named")
 	plot := doc.find(t, "plot")
@@ -167,8 +167,8 @@ func TestAReportOfAVehicleWithoutRecords(t *testing.T) {
 	t.Parallel()
 	in := newStory(t).input()
 	doc := read(t, write(t, in))
-	says(t, doc.find(t, "records"), "The log holds no record of this vehicle", "is proved too")
-	says(t, doc.find(t, "authors"), "nobody signed any")
+	says(t, doc.find(t, "records"), "The log holds no record of this vehicle", "proves this absence")
+	says(t, doc.find(t, "authors"), "no authors to list")
 	if strings.Contains(doc.all("body")[0].text, "The check of this file failed") || len(doc.all("svg")) > 0 {
 		t.Error("a plot of nothing")
 	}
@@ -180,7 +180,7 @@ func TestAReportOfAFileThatDoesNotVerify(t *testing.T) {
 	doc := read(t, html)
 	says(t, doc.all("header")[0], "Can't say.", "This file was changed after it was made.")
 	says(t, doc.find(t, "refused"), "The check of this file failed", "these 9 records are not the complete, unchanged history that the log sealed",
-		"For experts: Look at the record at log index 7", "index_present", "Nothing in the file should be relied on", "tells no history")
+		"Technical detail: Look at the record at log index 7", "index_present", "Nothing in the file should be relied on", "shows no history")
 	says(t, doc.find(t, "about"), "SHA-256 of the proof file")
 	says(t, doc.find(t, "repeat"), "milepost verify")
 	for _, s := range []string{"215,000", "Garage", "Lyon", "lyon", "perjury", "<svg", "cosigned by", "Logical", "service_in"} {

@@ -61,6 +61,7 @@ var legends = []mark{
 	{Shape: "counts", Text: "reading as entered, which counts"},
 	{Shape: "entered", Text: "as entered, corrected since"},
 	{Shape: "corrected", Text: "what counts after a correction or decision"},
+	{Shape: "calculated", Text: "calculated by adding the distance removed by a decided rollback"},
 	{Shape: "named", Text: "contradicts the others (the tool's inference)"},
 	{Shape: "sides", Text: "on one of two sides that contradict each other (inference)"},
 	{Shape: "excluded", Text: "does not count, by a decision"},
@@ -95,9 +96,9 @@ func draw(readings []judge.Reading, es []*entry, unit render.Unit, subject strin
 	var dots []dot
 	for _, r := range readings {
 		d := dot{Reading: r, day: r.Day, enteredDay: dayOf(r.Entered.EventTime, r.Day), hasValue: r.Effective.Unit != ""}
-		d.value, _ = unit.In(r.Effective.Value, r.Effective.Unit)
+		d.value, _ = unit.In(effectiveValue(&r).Value, r.Effective.Unit)
 		d.entered, _ = unit.In(r.Entered.Value, r.Entered.Unit)
-		d.moved = r.Corrected && (d.value != d.entered || d.day != d.enteredDay)
+		d.moved = (r.Corrected || r.Missing > 0) && (d.value != d.entered || d.day != d.enteredDay)
 		if d.hasValue {
 			dots = append(dots, d)
 		}
@@ -273,6 +274,8 @@ func (p *plot) reading(s scale, d *dot, byHash map[string]*entry) {
 		shape = "named"
 	case d.BothSides:
 		shape = "sides"
+	case d.Missing > 0:
+		shape = "calculated"
 	case d.Corrected:
 		shape = "corrected"
 	}
@@ -319,7 +322,7 @@ func (p *plot) describe(s scale, dots []dot, subject string) {
 		if d.day < first.day {
 			first = d
 		}
-		if d.day >= last.day {
+		if d.day >= last.day && d.Status != judge.Excluded && d.Status != judge.NotWeighed {
 			last = d
 		}
 	}

@@ -49,6 +49,12 @@ func newRepeat(in *Input, sum string) repeat {
 	case render.Miles:
 		r.Report += " --unit mi"
 	}
+	if in.Dashboard != nil {
+		r.Report += fmt.Sprintf(" --dashboard %d", *in.Dashboard)
+		if in.DashboardUnit != "" {
+			r.Report += render.Unit(in.DashboardUnit).Symbol()
+		}
+	}
 	if in.LeaseKM > 0 {
 		r.Report += fmt.Sprintf(" --lease %dkm", in.LeaseKM)
 	}

@@ -4,6 +4,7 @@ import (
 	"crypto/sha256"
 	"fmt"
 	"html/template"
+	"slices"
 	"strings"
 	"time"
 
@@ -41,6 +42,8 @@ type view struct {
 	Asked     string // day as of which
 	Partial   bool   // the answers lack what is withheld
 	Withheld  int
+	Late      []string // late records by author, for the warning on the declaration
+	LateCount int
 	Authors   []author
 	Head      *head
 	Presented *presented
@@ -113,6 +116,8 @@ func newView(in *Input) *view {
 	v.Records = entriesOf(in)
 	paces(in, v.Records)
 	v.Parts = partsOf(v.Records)
+	setEffectiveMileage(in, v.Records)
+	v.Late, v.LateCount = lateRecords(r, v.Records)
 	v.Head, v.Authors = headOf(r), authorsOf(v.Records)
 	if m := in.Report.Meaning; m != nil {
 		v.Recalls = clean(render.OpenRecalls(m))
@@ -174,12 +179,15 @@ type head struct {
 	Tolerates string
 	Later     bool
 	Cosigners []cosigner
+	Operators string // the distinct operators of the nodes that signed
 }
 
 type cosigner struct {
-	Name   string
-	Signed bool
-	Time   string
+	Operator string
+	IsAuthor bool // the operator also wrote records in the file
+	Name     string
+	Signed   bool
+	Time     string
 }
 
 func headOf(r *verify.Report) *head {
@@ -194,12 +202,17 @@ func headOf(r *verify.Report) *head {
 	if n := int64(r.Tolerates); n > 0 {
 		out.Tolerates = "up to " + count(n, "cosigner") + " may lie, and two different histories still can't both pass"
 	}
+	var operators []string
 	for _, c := range h.Cosigners {
 		row := cosigner{Name: clean(c.Name), Signed: c.Signed}
+		row.Operator, row.IsAuthor = operatorOf(r, c)
 		if c.Signed {
+			operators = append(operators, row.Operator)
 			row.Time = utcSeconds(c.Time)
 		}
 		out.Cosigners = append(out.Cosigners, row)
 	}
+	slices.Sort(operators)
+	out.Operators = strings.Join(slices.Compact(operators), "; ")
 	return out
 }

@@ -1,0 +1,152 @@
+// This file turns an answer into elements. The build defines `messages`, the page's text by language and ID.
+
+const byID = (id) => document.getElementById(id);
+const unitSymbols = { KMT: "km", SMI: "mi" };
+
+// The language comes from ?lang=, or else from the browser's preferences.
+let lang = [new URLSearchParams(location.search).get("lang") || "", ...navigator.languages, "en"]
+	.map((tag) => tag.split("-")[0].toLowerCase())
+	.find((code) => Object.keys(messages).includes(code));
+
+const t = (id, args = {}) => messages[lang][id].replace(/\{(\w+)\}/g, (_, name) => args[name]);
+
+// translate sets the fixed text of the page in the current language.
+const translate = () => {
+	document.documentElement.lang = lang;
+	document.title = t("title");
+	byID("language").setAttribute("aria-label", t("language"));
+	byID("report").title = t("report");
+	for (const e of document.querySelectorAll("[data-text]")) e.textContent = t(e.dataset.text);
+};
+
+// element appends strings as text, never as markup, because a file's content is untrusted. Empty children are skipped.
+const element = (name, className, ...children) => {
+	const e = document.createElement(name);
+	if (className) e.className = className;
+	e.append(...children.flat().filter(Boolean));
+	return e;
+};
+
+const withAttributes = (e, attributes) => {
+	for (const [name, value] of Object.entries(attributes)) e.setAttribute(name, value);
+	return e;
+};
+
+const paragraph = (...children) => element("p", "", ...children);
+const collapsed = (summary, ...children) => element("details", "", element("summary", "", summary), ...children);
+const sign = (kind) => withAttributes(element("span", "sign " + kind), { "aria-hidden": true });
+
+const button = (text, action, className = "") => {
+	const b = withAttributes(element("button", className, text), { type: "button" });
+	b.addEventListener("click", () => action(b));
+	return b;
+};
+
+// unbroken keeps each number on the same line as its unit symbol.
+const unbroken = (text) =>
+	text.split(/(\d\S* (?:km|mi)\b)/).map((part, i) => (i % 2 ? element("span", "km", part) : part));
+
+// withOdometer draws the first of the given figures that occurs in a sentence as an odometer.
+const withOdometer = (text, figures) => {
+	for (const figure of figures) {
+		const at = text.indexOf(" " + figure.text) + 1;
+		if (!at) continue;
+		const digits = [...String(figure.value)].map((digit) => element("i", "", digit));
+		const odometer = withAttributes(element("span", figure.false ? "odo false" : "odo", digits), {
+			role: "img",
+			"aria-label": figure.value.toLocaleString(lang),
+		});
+		return [
+			...unbroken(text.slice(0, at)),
+			element("span", "km", odometer, " " + unitSymbols[figure.unit]),
+			...unbroken(text.slice(at + figure.text.length)),
+		];
+	}
+	return unbroken(text);
+};
+
+const chart = (plot) => {
+	const svg = (name, attributes, ...children) => {
+		const e = withAttributes(document.createElementNS("http://www.w3.org/2000/svg", name), attributes);
+		e.append(...children);
+		return e;
+	};
+	const marks = plot.marks.map((m) => {
+		if (m.path) return svg("path", { class: m.kind, d: m.path });
+		if (m.text) return svg("text", { class: m.kind, x: m.x, y: m.y, "text-anchor": m.end ? "end" : "start" }, m.text);
+		return svg("circle", { class: m.kind, cx: m.x, cy: m.y, r: m.kind === "odd" ? 6 : 3.5 });
+	});
+	const viewBox = `0 0 ${plot.width} ${plot.height}`;
+	return element("figure", "", svg("svg", { viewBox, role: "img", "aria-label": plot.label }, ...marks));
+};
+
+const eventList = (events) =>
+	element("ol", "log", events.map((e) =>
+		element("li", "",
+			element("time", "", e.day),
+			element("span", "",
+				e.mileage && [element("b", "", e.mileage), " "],
+				e.what,
+				element("small", "", e.who),
+				e.marks.map((m) => element("span", "mark mark-" + m.sign, m.text))))));
+
+// verdictBox puts the alerts directly under the heading, so that they are on a phone's first screen.
+const verdictBox = (a, fileName) => {
+	const heading = element("h1", "",
+		element("strong", "", sign(""), a.lead),
+		a.rest && [" ", ...withOdometer(a.rest, a.odometers)]);
+	return element("section", "answer " + (a.state || "cant_say"),
+		paragraph(a.car || t("file", { name: fileName })),
+		a.question && element("p", "ask", a.question),
+		withAttributes(heading, { tabindex: -1 }),
+		a.alerts.length && element("ul", "alerts", a.alerts.map((text) => element("li", "", text))),
+		a.evidence && element("p", "evidence", a.evidence),
+		a.more.map((text) => paragraph(withOdometer(text, a.odometers))));
+};
+
+// dashboardForm asks for the dashboard reading. compare returns an error message if the value is invalid.
+const dashboardForm = (value, unit, compare) => {
+	const input = withAttributes(element("input", ""), {
+		id: "dashboard", value, inputmode: "numeric", autocomplete: "off", maxlength: 16,
+		"aria-describedby": "dashboard-error",
+	});
+	const options = Object.entries(unitSymbols).map(([code, symbol]) => new Option(symbol, code, code === unit, code === unit));
+	const select = withAttributes(element("select", "", options), { "aria-label": t("unit") });
+	const error = withAttributes(paragraph(), { id: "dashboard-error", role: "alert" });
+	const label = withAttributes(element("label", "", t("dashboard")), { for: "dashboard" });
+	const form = element("form", "compare", label, input, select, element("button", "main", t("compare")), error);
+	form.addEventListener("submit", (e) => {
+		e.preventDefault();
+		error.textContent = compare(input.value, select.value);
+	});
+	return form;
+};
+
+// answerView returns the elements of the result screen.
+const answerView = (a, request, actions) => {
+	const advice = element("ul", "", a.advice.map((text) => element("li", "", unbroken(text))));
+	const top = element("div", "two",
+		verdictBox(a, request.name),
+		element("section", "",
+			a.askVIN && element("p", "actions", button(t("enter_vin"), actions.askVIN, "main")),
+			a.proof && dashboardForm(request.dashboard, request.unit || a.unit, actions.compare),
+			a.plot && chart(a.plot),
+			a.advice.length && element("div", "todo", element("h2", "", t("advice")), advice)));
+	const technical = collapsed(t("technical"),
+		a.technical.map((text) => withAttributes(paragraph(text), { lang: "en" })),
+		paragraph(t("fingerprint"), " ", element("code", "", a.fingerprint)),
+		paragraph(button(t("show_report"), actions.showReport)));
+	if (!a.proof) return [top, technical, element("p", "actions", button(t("another_file"), actions.restart, "main"))];
+
+	const facts = element("section", "",
+		element("h2", "", t("facts")),
+		element("ul", "facts", a.beside.map((fact) => element("li", "", sign(fact.sign), element("span", "", fact.text)))),
+		element("small", "", t("facts_source")),
+		collapsed(a.proof, paragraph(t("proves")), paragraph(t("limits")), technical));
+	const events = element("section", "",
+		element("h2", "", t("history")),
+		eventList(a.history),
+		a.earlierLabel && collapsed(a.earlierLabel, eventList(a.earlier)));
+	const buttons = [button(t("save_report"), actions.saveReport), button(t("another_car"), actions.restart)];
+	return [top, element("div", "two", facts, events), element("p", "actions", buttons)];
+};

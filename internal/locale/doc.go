@@ -1,0 +1,10 @@
+// Package locale formats the text that buyers read in English, French, German and Italian.
+//
+// A message is a whole sentence with named arguments. Numbers, distances and dates are formatted for the language.
+// Arguments are inserted once and never interpreted, so text from a record cannot act as a placeholder. The result is
+// plain text; callers escape it for HTML.
+//
+// The package depends on the standard library only, because it is compiled into the WebAssembly checker that phones
+// download. The catalogues in messages/ have one "id = text" line per message. Tests require every language to have
+// the same IDs and placeholders. French, German and Italian are model-translated.
+package locale

@@ -1,0 +1,112 @@
+package locale
+
+import (
+	"embed"
+	"slices"
+	"strings"
+	"sync"
+)
+
+// Language is the ISO 639-1 code of a supported language.
+type Language string
+
+// English is the default language.
+const English Language = "en"
+
+// Languages lists the supported languages.
+var Languages = []Language{English, "fr", "de", "it"}
+
+// Parse returns the language of a tag such as "de" or "de-CH". It returns English and false for an unsupported tag.
+func Parse(tag string) (Language, bool) {
+	code, _, _ := strings.Cut(strings.ToLower(tag), "-")
+	if slices.Contains(Languages, Language(code)) {
+		return Language(code), true
+	}
+	return English, false
+}
+
+//go:embed messages/*.txt
+var files embed.FS
+
+var catalogues = sync.OnceValue(func() map[Language]map[string]string {
+	all := map[Language]map[string]string{}
+	for _, l := range Languages {
+		data, err := files.ReadFile("messages/" + string(l) + ".txt")
+		if err != nil {
+			panic(err) // the files are embedded
+		}
+		all[l] = map[string]string{}
+		for line := range strings.SplitSeq(string(data), "\n") {
+			if id, text, ok := strings.Cut(line, " = "); ok {
+				all[l][id] = text
+			}
+		}
+	}
+	return all
+})
+
+// Has reports whether a message exists.
+func Has(id string) bool { return catalogues()[English][id] != "" }
+
+// Section returns the unformatted messages whose IDs begin with prefix, keyed by the rest of the ID.
+func (l Language) Section(prefix string) map[string]string {
+	section := map[string]string{}
+	for id, text := range catalogues()[l] {
+		if name, ok := strings.CutPrefix(id, prefix); ok {
+			section[name] = text
+		}
+	}
+	return section
+}
+
+// Value is a message argument.
+type Value interface {
+	Format(Language) string
+}
+
+// Args holds arguments by placeholder name. A Number named "count" also selects the plural form.
+type Args map[string]Value
+
+// Message is a catalogue ID with its arguments. It can be an argument of another message.
+type Message struct {
+	ID   string
+	Args Args
+}
+
+// Text formats a message.
+func (l Language) Text(id string, args Args) string { return Message{id, args}.Format(l) }
+
+// Format returns the message in a language. An unknown ID or a missing argument appears in braces.
+func (m Message) Format(l Language) string {
+	var out strings.Builder
+	rest := m.template(l)
+	for {
+		literal, placeholder, found := strings.Cut(rest, "{")
+		out.WriteString(literal)
+		if !found {
+			return out.String()
+		}
+		var name string
+		name, rest, _ = strings.Cut(placeholder, "}")
+		text := "{" + name + "}"
+		if v := m.Args[name]; v != nil {
+			text = v.Format(l)
+		}
+		if rest == "." { // avoid a second full stop after a name such as "Motors Inc."
+			text = strings.TrimSuffix(text, ".")
+		}
+		out.WriteString(text)
+	}
+}
+
+// template returns the message's text, using the variant "ID.one" if the count is singular in the language.
+func (m Message) template(l Language) string {
+	messages := catalogues()[l]
+	if n, ok := m.Args["count"].(Number); ok && (n == 1 || n == 0 && l == "fr") && messages[m.ID+".one"] != "" {
+		return messages[m.ID+".one"]
+	}
+	if text, ok := messages[m.ID]; ok {
+		return text
+	}
+	return "{" + m.ID + "}"
+}

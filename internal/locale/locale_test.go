@@ -1,0 +1,80 @@
+package locale
+
+import (
+	"regexp"
+	"slices"
+	"testing"
+	"time"
+)
+
+func TestCataloguesMatch(t *testing.T) {
+	placeholder := regexp.MustCompile(`\{[a-z_]*\}?`)
+	placeholders := func(text string) []string { return slices.Sorted(slices.Values(placeholder.FindAllString(text, -1))) }
+	english := English.Section("")
+	for _, l := range Languages {
+		messages := l.Section("")
+		if len(messages) != len(english) {
+			t.Errorf("%s has %d messages, English has %d", l, len(messages), len(english))
+		}
+		for id, text := range english {
+			if messages[id] == "" || !slices.Equal(placeholders(messages[id]), placeholders(text)) {
+				t.Errorf("%s: %s = %q does not match %q", l, id, messages[id], text)
+			}
+		}
+	}
+}
+
+func TestFormat(t *testing.T) {
+	day := time.Date(2026, time.December, 1, 0, 0, 0, 0, time.UTC)
+	for _, c := range []struct {
+		value Value
+		want  []string
+	}{
+		{Distance{84_210, "KMT"}, []string{"84,210 km", "84\u202f210 km", "84.210 km", "84.210 km"}},
+		{Date(day), []string{"1 December 2026", "1er décembre 2026", "1. Dezember 2026", "1 dicembre 2026"}},
+		{ShortMonth(day), []string{"Dec 2026", "déc. 2026", "Dez. 2026", "dic 2026"}},
+		{Days(0), []string{"0 days", "0 jour", "0 Tage", "0 giorni"}},
+		{Days(1), []string{"1 day", "1 jour", "1 Tag", "1 giorno"}},
+		{Days(1094), []string{"3 years", "3 ans", "3 Jahre", "3 anni"}},
+	} {
+		for i, l := range Languages {
+			if got := c.value.Format(l); got != c.want[i] {
+				t.Errorf("%s: got %q, want %q", l, got, c.want[i])
+			}
+		}
+	}
+}
+
+func TestArgumentsAreNotInterpreted(t *testing.T) {
+	got := English.Text("agrees.detail", Args{"date": Verbatim("{author}"), "author": Verbatim("Motors Inc.")})
+	if want := "The last reading was taken on {author} by Motors Inc."; got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
+func TestParseDistance(t *testing.T) {
+	for text, want := range map[string]Distance{
+		"84210": {84_210, ""}, " 84.210 KM": {84_210, "KMT"}, "84'210": {84_210, ""}, "52 300mi": {52_300, "SMI"}, "0": {},
+	} {
+		if got, ok := ParseDistance(text); !ok || got != want {
+			t.Errorf("%q: got %v, want %v", text, got, want)
+		}
+	}
+	for _, text := range []string{"", "km", "-5", "+5", "84210.5", "8421.000", "84,21", "1e5", "12345678", "84 210 m"} {
+		if got, ok := ParseDistance(text); ok {
+			t.Errorf("%q was accepted as %v", text, got)
+		}
+	}
+}
+
+func FuzzParseDistance(f *testing.F) {
+	f.Add("1,084,210 km")
+	f.Fuzz(func(t *testing.T, text string) {
+		d, ok := ParseDistance(text)
+		for _, l := range Languages {
+			if again, _ := ParseDistance(d.Format(l)); ok && again.Value != d.Value {
+				t.Errorf("%q: %v does not survive formatting in %s", text, d, l)
+			}
+		}
+	})
+}

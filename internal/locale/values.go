@@ -1,0 +1,123 @@
+package locale
+
+import (
+	"strconv"
+	"strings"
+	"time"
+)
+
+// Verbatim is text that is the same in every language, such as a name or a VIN.
+type Verbatim string
+
+// Format implements Value.
+func (v Verbatim) Format(Language) string { return string(v) }
+
+// Number is an integer, written with thousands separators.
+type Number int64
+
+var thousandsSeparators = map[Language]string{English: ",", "fr": "\u202f", "de": ".", "it": "."}
+
+// Format implements Value.
+func (n Number) Format(l Language) string {
+	s := strconv.FormatInt(int64(n), 10)
+	for i := len(s) - 3; i > 0 && s[i-1] != '-'; i -= 3 {
+		s = s[:i] + thousandsSeparators[l] + s[i:]
+	}
+	return s
+}
+
+// Distance is a whole number of kilometres (unit KMT) or miles (unit SMI).
+type Distance struct {
+	Value int64
+	Unit  string
+}
+
+// Symbol returns "km" or "mi".
+func (d Distance) Symbol() string {
+	if d.Unit == "SMI" {
+		return "mi"
+	}
+	return "km"
+}
+
+// Format implements Value.
+func (d Distance) Format(l Language) string { return Number(d.Value).Format(l) + " " + d.Symbol() }
+
+// ParseDistance reads an odometer value as people type it: "84210", "84,210 km", "84.210" or "52 300mi". Unit is empty
+// if none was typed. Separators must group thousands, so that tenths ("84210.5") are refused instead of misread.
+func ParseDistance(text string) (Distance, bool) {
+	const maxBytes, maxDigits = 32, 7
+	if len(text) > maxBytes {
+		return Distance{}, false
+	}
+	var d Distance
+	text = strings.ToLower(strings.TrimSpace(text))
+	if number, ok := strings.CutSuffix(text, "km"); ok {
+		text, d.Unit = number, "KMT"
+	} else if number, ok := strings.CutSuffix(text, "mi"); ok {
+		text, d.Unit = number, "SMI"
+	}
+	groups := strings.FieldsFunc(text, func(r rune) bool { return strings.ContainsRune(",.'’ \u00a0\u202f", r) })
+	for i, group := range groups {
+		if i > 0 && (len(group) != 3 || len(groups[0]) > 3) {
+			return Distance{}, false
+		}
+	}
+	digits := strings.Join(groups, "")
+	value, err := strconv.ParseUint(digits, 10, 32)
+	if err != nil || len(digits) > maxDigits {
+		return Distance{}, false
+	}
+	d.Value = int64(value)
+	return d, true
+}
+
+// Calendar values, written in the time's own location.
+type (
+	Date       time.Time // 3 May 2026
+	ShortDate  time.Time // 3 Sep 2026
+	Month      time.Time // September 2026
+	ShortMonth time.Time // Sep 2026
+)
+
+// Format implements Value.
+func (d Date) Format(l Language) string { return l.calendar("date.day", "date.months", time.Time(d)) }
+
+// Format implements Value.
+func (d ShortDate) Format(l Language) string {
+	return l.calendar("date.day", "date.short_months", time.Time(d))
+}
+
+// Format implements Value.
+func (m Month) Format(l Language) string {
+	return l.calendar("date.month", "date.months", time.Time(m))
+}
+
+// Format implements Value.
+func (m ShortMonth) Format(l Language) string {
+	return l.calendar("date.month", "date.short_months", time.Time(m))
+}
+
+func (l Language) calendar(layoutID, monthsID string, t time.Time) string {
+	day := strconv.Itoa(t.Day())
+	if day == "1" && l == "fr" {
+		day = "1er"
+	}
+	month := strings.Fields(l.Text(monthsID, nil))[t.Month()-1]
+	return l.Text(layoutID, Args{"day": Verbatim(day), "month": Verbatim(month), "year": Verbatim(strconv.Itoa(t.Year()))})
+}
+
+// Days is a period. It is written in days below two months, in months below three years, and otherwise in years.
+type Days int64
+
+// Format implements Value.
+func (d Days) Format(l Language) string {
+	months := (d*12 + 365/2) / 365
+	switch {
+	case d < 60:
+		return l.Text("period.days", Args{"count": Number(d)})
+	case months < 36:
+		return l.Text("period.months", Args{"count": Number(months)})
+	}
+	return l.Text("period.years", Args{"count": Number(months / 12)})
+}

@@ -1,0 +1,138 @@
+package mileage
+
+import (
+	"slices"
+	"sort"
+	"time"
+
+	"github.com/milepost-log/milepost/internal/mileage/typo"
+	"github.com/milepost-log/milepost/verify"
+	"github.com/milepost-log/milepost/verify/cases"
+	"github.com/milepost-log/milepost/verify/judge"
+)
+
+// Conflict is a mileage from a source other than the dashboard that is higher than the readings allow.
+type Conflict struct {
+	Value   judge.Value
+	Day     int64
+	Reading Point // the nearest reading
+}
+
+// ControlUnit returns the highest control-unit value that conflicts with the readings. A lower value is harmless,
+// because control units get replaced.
+func (a *Analysis) ControlUnit() (worst *Conflict) {
+	for _, e := range a.records {
+		p, ok := a.points[verify.Hex(e.Hash)]
+		if ok && e.Record.Body.Has("ecu_km") && !p.Confirmed {
+			worst = a.worse(worst, judge.Value{Value: e.Record.Body.Get("ecu_km").Int, Unit: "KMT"}, p.Day)
+		}
+	}
+	return worst
+}
+
+// Document returns the highest mileage in an external document, such as a foreign register's extract, that conflicts
+// with the readings.
+func (a *Analysis) Document() (worst *Conflict) {
+	for _, e := range a.records {
+		if e.Record.Type != "evidence.external/1" {
+			continue
+		}
+		reading := e.Record.Body.Get("reading")
+		if issued, err := time.Parse(time.DateOnly, e.Record.Body.Get("issued").Str); err == nil {
+			worst = a.worse(worst, judge.Value{Value: reading.Get("value").Int, Unit: reading.Get("unit").Str}, Day(issued))
+		}
+	}
+	return worst
+}
+
+// worse returns the conflict caused by a value on a day if it is higher than worst, and otherwise worst.
+func (a *Analysis) worse(worst *Conflict, v judge.Value, day int64) *Conflict {
+	if len(a.accepted) == 0 || worst != nil && Length(worst.Value) >= Length(v) {
+		return worst
+	}
+	i := min(a.accepted.firstOn(day), len(a.accepted)-1)
+	p := a.accepted[i]
+	limit := p.Distance
+	if p.Day < day { // no later reading: allow for heavy use since the last one
+		pace, _ := usualPace(a.current, nil)
+		limit += percent(pace, jumpPercent) * (day - p.Day)
+	}
+	if exceeds(Length(v), limit) {
+		return &Conflict{v, day, p}
+	}
+	return worst
+}
+
+// firstOn returns the position of the first reading on or after a day.
+func (s series) firstOn(day int64) int {
+	return sort.Search(len(s), func(i int) bool { return s[i].Day >= day })
+}
+
+// SelfCorrected reports whether an author changed its own reading without anybody else's decision. In that case the
+// request that opened the case is also the record that decided it.
+func SelfCorrected(e cases.Effect) bool { return e.By == e.Case }
+
+// SelfCorrection returns a reading that its own author lowered or withdrew, unless the original was evidently an error.
+func (a *Analysis) SelfCorrection() *Point {
+	for _, e := range a.meaning.Effects {
+		p, ok := a.points[e.Target]
+		if !ok || !SelfCorrected(e) || p.By != e.By {
+			continue
+		}
+		if p.Status == judge.Excluded {
+			entered := judge.Value{Value: judge.In("KMT", p.X), Unit: "KMT"}
+			if a.worse(nil, entered, p.Day) != nil {
+				return &p
+			}
+		} else if Length(p.Entered)-Length(p.Effective) > smallDifference && !a.evidentTypo(p) {
+			return &p
+		}
+	}
+	return nil
+}
+
+// evidentTypo reports whether one typing error explains a correction, nothing corroborates the original value, and the
+// corrected value is nearer to what the earlier readings predict.
+func (a *Analysis) evidentTypo(p Point) bool {
+	candidates := typo.Candidates(p.Entered.Value, p.Entered.Unit)
+	i := slices.IndexFunc(candidates, func(c typo.Candidate) bool {
+		return c.Value == p.Effective.Value && c.Unit == p.Effective.Unit
+	})
+	if i < 0 {
+		return false
+	}
+	original := p
+	original.Reading = &judge.Reading{Effective: p.Entered, Day: p.Day}
+	original.Distance += Length(p.Entered) - Length(p.Effective)
+	before := a.accepted[:a.accepted.firstOn(p.Day)]
+	if len(before) == 0 {
+		return !corroborated(p) && distinctive(original, candidates[i])
+	}
+	if (Step{before.last(), original}).pace() > impossiblePace && !p.controlUnitNear(Length(p.Entered)) {
+		return true // the vehicle cannot have reached the original value
+	}
+	pace, _ := usualPace(before, nil)
+	expected := before.last().Distance + pace*(p.Day-before.last().Day)
+	return !corroborated(p) && abs(p.Distance-expected) < abs(original.Distance-expected)
+}
+
+// BackdatedEvent returns a replacement or rollover that was logged late, after a reading had already revealed the
+// decrease that it explains. A history imported in event order has none.
+func (a *Analysis) BackdatedEvent() *verify.Result {
+	for i, e := range a.records {
+		r, day := e.Record, Day(e.Record.EventTime)
+		if r.Type != "odometer.replaced/1" && r.Type != "odometer.rollover/1" || logDay(e)-day <= promptDays {
+			continue
+		}
+		before, known := a.points[r.Body.Get("before_ref").Str]
+		revealed := func(earlier *verify.Result) bool {
+			p, ok := a.points[verify.Hex(earlier.Hash)]
+			afterwards := ok && p.Status == judge.Judged && (p.Day > day || p.Day == day && p.Author != r.Author)
+			return afterwards && before.Displayed()-p.Displayed() > smallDifference
+		}
+		if known && slices.ContainsFunc(a.records[:i], revealed) {
+			return e
+		}
+	}
+	return nil
+}

@@ -1,0 +1,227 @@
+package mileage
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/milepost-log/milepost/internal/mileage/typo"
+	"github.com/milepost-log/milepost/verify"
+	"github.com/milepost-log/milepost/verify/judge"
+)
+
+// Cause is the most likely explanation of an anomaly.
+type Cause int
+
+// The causes. Only Rollback and Repeated lack an innocent explanation.
+const (
+	Rollback     Cause = iota // a decrease that nothing explains
+	Repeated                  // one of several decreases that each end at an inspection
+	Small                     // rounding or a wrong date
+	UnitMixed                 // kilometres and miles were confused
+	Rollover                  // the odometer passed its highest value
+	EntryError                // a typing error, or another vehicle's reading
+	UnknownEvent              // an odometer record that this version cannot read may explain it
+	Leap                      // an increase that is too fast to be true
+)
+
+// Anomaly is a step between two readings that cannot both be taken at face value.
+type Anomaly struct {
+	Step
+	Cause    Cause
+	Suspect  Point           // the wrong reading, for EntryError and UnitMixed
+	Intended *typo.Candidate // its probable value; nil if no single typing error explains it
+}
+
+// Corroborated reports whether a photo, a control unit or an arbitrator supports the higher reading of a decrease.
+func (x *Anomaly) Corroborated() bool { return corroborated(x.From) }
+
+// walk is a position in a series. Distances in past never decrease. An explanation that applies adjusts or removes
+// readings so that the first reading of rest continues from past.
+type walk struct {
+	*Analysis
+	past, rest series
+}
+
+// explainDecreases records an anomaly for each decrease in s, which it modifies, and returns the adjusted series.
+func (a *Analysis) explainDecreases(s series) series {
+	w := &walk{Analysis: a, rest: s}
+	for len(w.rest) > 0 {
+		if len(w.past) > 0 {
+			x := Anomaly{Step: Step{w.past.last(), w.rest[0]}}
+			if -x.Distance() > tolerance && !(x.From.Kept && x.To.Kept) {
+				x.Cause = w.explain(&x)
+				a.Anomalies = append(a.Anomalies, x)
+				continue
+			}
+			w.rest[0].Distance = max(x.From.Distance, x.To.Distance)
+		}
+		w.past, w.rest = append(w.past, w.rest[0]), w.rest[1:]
+	}
+	return w.past
+}
+
+// explain applies the first explanation that fits a decrease.
+func (w *walk) explain(x *Anomaly) Cause {
+	switch {
+	case -x.Distance() <= smallDifference:
+		w.rest[0].Distance = x.From.Distance // later readings are compared with the peak, so small steps cannot add up
+		return Small
+	case w.unitMixed(x):
+		return UnitMixed
+	case w.rollover(x):
+		return Rollover
+	case w.entryError(x):
+		return EntryError
+	}
+	w.raise(-x.Distance())
+	if w.unknownEventIn(x.Step) {
+		return UnknownEvent
+	}
+	return Rollback
+}
+
+func (w *walk) raise(distance int64) {
+	for i := range w.rest {
+		w.rest[i].Distance += distance
+	}
+}
+
+// unitMixed applies when the unit changes from miles to kilometres while the digits continue to rise. It relabels the
+// readings on one side, preferring the side that differs from the vehicle's normal unit.
+func (w *walk) unitMixed(x *Anomaly) bool {
+	if x.From.Unit != "SMI" || x.To.Unit != "KMT" || x.To.Effective.Value < x.From.Effective.Value {
+		return false
+	}
+	start, end := len(w.past)-1, 1
+	for start > 0 && w.past[start-1].Unit == "SMI" {
+		start--
+	}
+	for end < len(w.rest) && w.rest[end].Unit == "KMT" {
+		end++
+	}
+	miles, kilometres := w.past[start:], w.rest[:end]
+	fixed := func(p Point) bool {
+		return p.Confirmed || p.Unit != p.Effective.Unit || p.controlUnitNear(p.Displayed())
+	}
+	milesWrong := !slices.ContainsFunc(miles, fixed) &&
+		(start == 0 || w.past[start-1].Effective.Value <= miles[0].Effective.Value)
+	kilometresWrong := !slices.ContainsFunc(kilometres, fixed) &&
+		(end == len(w.rest) || kilometres.last().Effective.Value <= w.rest[end].Effective.Value)
+
+	wrong, unit := miles, "KMT"
+	if kilometresWrong && (w.unit == "SMI" || !milesWrong) {
+		wrong, unit = kilometres, "SMI"
+	} else if !milesWrong {
+		return false
+	}
+	x.Suspect = wrong[0]
+	x.Intended = &typo.Candidate{Kind: typo.UnitMixed, Value: wrong[0].Effective.Value, Unit: unit}
+	for i := range wrong {
+		p := &wrong[i]
+		p.Distance += p.Effective.Value*judge.Length(unit) - p.Displayed()
+		p.Unit = unit
+	}
+	return true
+}
+
+func (w *walk) rollover(x *Anomaly) bool {
+	pace, _ := usualPace(w.past, w.rest)
+	if later, known := usualPace(nil, w.rest[:min(2, len(w.rest))]); known && later <= percent(pace, jumpPercent) {
+		pace = max(pace, later) // the vehicle's use may have increased
+	}
+	capacity := w.rolloverRange(x.Step, pace)
+	if capacity == 0 {
+		return false
+	}
+	// If the next reading is back at the old level too soon, the low reading was an error instead.
+	if len(w.rest) > 1 && w.rest[1].Distance >= x.From.Distance && isJump(Step{x.To, w.rest[1]}, pace) {
+		return false
+	}
+	w.raise(capacity)
+	return true
+}
+
+// rolloverRange returns the range of a five- or six-digit odometer that would show the decrease s after passing zero
+// at a normal pace, or 0 if that is implausible.
+func (a *Analysis) rolloverRange(s Step, pace int64) int64 {
+	digits, capacity := int64(5), 100_000*judge.Length(s.From.Unit)
+	if s.From.Displayed() >= capacity {
+		digits, capacity = 6, 10*capacity
+	}
+	built := cmp.Or(a.built, Date(s.From.Day)).Year() // if unknown, the latest possible year
+	driven := s.Distance() + capacity
+	switch {
+	case a.digits != 0 && a.digits != digits,
+		a.digits == 0 && digits == 5 && a.built.Year() > lastFiveDigitYear,
+		s.From.Unit != s.To.Unit, s.From.Displayed() >= capacity, driven < 0:
+		return 0
+	}
+	// Far from the end of the range, a rollover needs more support: a vehicle that is likely to have such an odometer,
+	// and a closer match with its pace.
+	margin := percent(capacity, rolloverMarginPercent)
+	nearEnd := s.From.Displayed() >= capacity-margin && s.To.Displayed() <= margin
+	likely := a.digits == digits || built <= lastFiveDigitYear
+	within := func(p int64) bool { return driven <= percent(pace, p)*s.Days()+smallDifference }
+	if nearEnd && within(recoveryPercent) || likely && within(offPacePercent) {
+		return capacity
+	}
+	return 0
+}
+
+// unknownEventIn reports whether an unreadable odometer record other than a reading is dated within a step.
+func (a *Analysis) unknownEventIn(s Step) bool {
+	return slices.ContainsFunc(a.records, func(e *verify.Result) bool {
+		r := e.Record
+		return r.Def == nil && strings.HasPrefix(r.Type, "odometer.") && !strings.HasPrefix(r.Type, "odometer.reading/") &&
+			s.From.Day <= Day(r.EventTime) && Day(r.EventTime) <= s.To.Day
+	})
+}
+
+// rejectRepeatedExcuses withdraws the benefit of the doubt if the mileage dropped before more than one inspection.
+// Unmistakable typing errors between two inspections do not count, since many histories have no other readings.
+func (a *Analysis) rejectRepeatedExcuses() {
+	var pattern []*Anomaly
+	for i := range a.Anomalies {
+		x := &a.Anomalies[i]
+		clerical := x.From.inspection() && x.Intended != nil && distinctive(x.Suspect, *x.Intended)
+		if (x.Cause == EntryError || x.Cause == Rollback) && x.To.inspection() && !clerical {
+			pattern = append(pattern, x)
+		}
+	}
+	if len(pattern) > 1 {
+		for _, x := range pattern {
+			x.Cause, x.Intended = Repeated, nil
+		}
+	}
+}
+
+// explainRemainingBreaks adds an anomaly for each of the judge's breaks that has none yet, so that a history with a
+// contradiction can never get Yes. These are mostly impossible increases.
+func (a *Analysis) explainRemainingBreaks() {
+	explained := map[string]bool{}
+	for _, x := range a.Anomalies {
+		explained[x.From.Hash], explained[x.To.Hash] = true, true
+	}
+	for i := range a.meaning.Judgement.Breaks {
+		b := &a.meaning.Judgement.Breaks[i]
+		if b.From == "" || explained[b.From] || explained[b.To] {
+			continue
+		}
+		x := Anomaly{Step: Step{a.points[b.From], a.points[b.To]}, Cause: Leap}
+		suspects := slices.Concat(b.Readings, b.Against)
+		if b.Kind == judge.Isolated {
+			suspects = b.Readings
+		}
+		if b.Why == judge.Drop && b.Amount <= smallDifference {
+			x.Cause, suspects = Small, nil
+		} else if s := a.Suggestions(b); len(s) > 0 {
+			x.Cause, x.Suspect = EntryError, a.points[s[0].Record]
+			x.Intended = &typo.Candidate{Kind: s[0].Kind, Value: s[0].Value, Unit: s[0].Unit}
+		}
+		for _, hash := range suspects {
+			a.suspect[hash] = true
+		}
+		a.Anomalies = append(a.Anomalies, x)
+	}
+}

@@ -1,0 +1,58 @@
+package typo
+
+import (
+	"strconv"
+
+	"github.com/milepost-log/milepost/record"
+)
+
+// Kinds of entry error. They appear in JSON output.
+const (
+	Transposed   = "transposed"
+	UnitMixed    = "unit_mixed"
+	ExtraDigit   = "extra_digit"
+	MissingDigit = "missing_digit"
+	WrongDigit   = "digit_typo"
+)
+
+// Candidate is a value that the author may have intended.
+type Candidate struct {
+	Kind    string
+	Rank    int // 1 for the most common error, 5 for the least common
+	Value   int64
+	Unit    string // KMT or SMI
+	Guessed bool   // a final digit other than 0 was appended
+}
+
+// Candidates lists the values that one entry error would turn into the given one.
+func Candidates(value int64, unit string) (all []Candidate) {
+	s := strconv.FormatInt(value, 10)
+	add := func(c Candidate, digits string) {
+		n, err := strconv.ParseInt(digits, 10, 64)
+		if err == nil && digits[0] != '0' && n >= 2 && n <= record.MaxOdometer && n != value {
+			c.Value, c.Unit = n, unit
+			all = append(all, c)
+		}
+	}
+	for i := 0; i+1 < len(s); i++ {
+		add(Candidate{Kind: Transposed, Rank: 1}, s[:i]+s[i+1:i+2]+s[i:i+1]+s[i+2:])
+	}
+	if value >= 2 {
+		other := "KMT"
+		if unit == "KMT" {
+			other = "SMI"
+		}
+		all = append(all, Candidate{Kind: UnitMixed, Rank: 2, Value: value, Unit: other})
+	}
+	for i := range s {
+		add(Candidate{Kind: ExtraDigit, Rank: 3}, s[:i]+s[i+1:])
+	}
+	for d := '0'; d <= '9'; d++ {
+		add(Candidate{Kind: MissingDigit, Rank: 3, Guessed: d != '0'}, s+string(d))
+		for i := range s {
+			add(Candidate{Kind: WrongDigit, Rank: 4}, s[:i]+string(d)+s[i+1:])
+			add(Candidate{Kind: MissingDigit, Rank: 5}, s[:i]+string(d)+s[i:])
+		}
+	}
+	return all
+}

@@ -1,0 +1,131 @@
+package scorecard
+
+import (
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/milepost-log/milepost/internal/mileage"
+	"github.com/milepost-log/milepost/verify"
+	"github.com/milepost-log/milepost/verify/cases"
+)
+
+// Rate is a number of readings and its share of all the member's readings.
+type Rate struct {
+	Count      int `json:"count"`
+	Percent100 int `json:"percent_100" doc:"hundredths of a per cent"`
+}
+
+// Row holds one member's figures.
+type Row struct {
+	Member        string `json:"member"`
+	Vehicles      int    `json:"vehicles"`
+	Readings      int    `json:"readings"`
+	Late          Rate   `json:"late" doc:"logged later than the rules expect"`
+	Contradicted  Rate   `json:"contradicted" doc:"a probable entry error, or either side of any other contradiction"`
+	Corrected     Rate   `json:"corrected" doc:"changed or excluded by another member's decision"`
+	SelfCorrected Rate   `json:"self_corrected" doc:"changed or withdrawn by the member itself"`
+
+	// Records that a dealer logged without having had the vehicle; see verify.Unattended.
+	UnattendedGrants int `json:"unattended_grants"`
+	UnattendedLinks  int `json:"unattended_links"`
+	UnattendedSales  int `json:"unattended_sales"`
+}
+
+func (r *Row) rates() []*Rate {
+	return []*Rate{&r.Late, &r.Contradicted, &r.Corrected, &r.SelfCorrected}
+}
+
+// Table accumulates rows by member name.
+type Table map[string]*Row
+
+func (t Table) row(member string) *Row {
+	if t[member] == nil {
+		member = strings.Clone(member) // do not retain the record that the name came from
+		t[member] = &Row{Member: member}
+	}
+	return t[member]
+}
+
+// Count returns the figures for one vehicle.
+func Count(m *verify.Meaning, results []verify.Result, unattended []verify.Unattended) Table {
+	contradicted, corrected, selfCorrected := map[string]bool{}, map[string]bool{}, map[string]bool{}
+	for _, x := range mileage.Analyse(m, results).Anomalies {
+		switch x.Cause {
+		case mileage.Rollover:
+		case mileage.EntryError, mileage.UnitMixed:
+			contradicted[x.Suspect.Hash] = true
+		default:
+			contradicted[x.From.Hash], contradicted[x.To.Hash] = true, true
+		}
+	}
+	for _, e := range m.Effects {
+		if mileage.SelfCorrected(e) {
+			selfCorrected[e.Target] = true
+		} else if e.Kind != cases.Confirmed {
+			corrected[e.Target] = true
+		}
+	}
+	t := Table{}
+	for _, e := range results {
+		if e.Record == nil || e.Record.Type != "odometer.reading/1" {
+			continue
+		}
+		hash, row := verify.Hex(e.Hash), t.row(e.Record.Author)
+		late := slices.ContainsFunc(m.Marks[hash], func(m verify.Mark) bool {
+			return m.Code == verify.MarkLate || m.Code == verify.MarkVeryLate
+		})
+		row.Vehicles = 1
+		row.Readings++
+		row.Late.add(late)
+		row.Contradicted.add(contradicted[hash])
+		row.Corrected.add(corrected[hash])
+		row.SelfCorrected.add(selfCorrected[hash])
+	}
+	for _, u := range unattended {
+		row := t.row(u.Member)
+		row.Vehicles = 1
+		switch u.Kind {
+		case "grant":
+			row.UnattendedGrants++
+		case "link":
+			row.UnattendedLinks++
+		case "sale":
+			row.UnattendedSales++
+		}
+	}
+	return t
+}
+
+func (r *Rate) add(applies bool) {
+	if applies {
+		r.Count++
+	}
+}
+
+// Merge adds the figures of other vehicles.
+func (t Table) Merge(other Table) {
+	for member, from := range other {
+		to := t.row(member)
+		to.Vehicles += from.Vehicles
+		to.Readings += from.Readings
+		to.UnattendedGrants += from.UnattendedGrants
+		to.UnattendedLinks += from.UnattendedLinks
+		to.UnattendedSales += from.UnattendedSales
+		for i, rate := range to.rates() {
+			rate.Count += from.rates()[i].Count
+		}
+	}
+}
+
+// Rows returns the rows with their percentages, sorted by member.
+func (t Table) Rows() (rows []Row) {
+	for _, member := range slices.Sorted(maps.Keys(t)) {
+		row := *t[member]
+		for _, rate := range row.rates() {
+			rate.Percent100 = (rate.Count*10_000 + row.Readings/2) / max(1, row.Readings)
+		}
+		rows = append(rows, row)
+	}
+	return rows
+}

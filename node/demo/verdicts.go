@@ -1,0 +1,96 @@
+package demo
+
+import (
+	"context"
+	"fmt"
+	"os"
+	"strings"
+	"time"
+
+	"github.com/milepost-log/milepost/node/demo/sample"
+	"github.com/milepost-log/milepost/record"
+	"github.com/milepost-log/milepost/verify/buyer"
+)
+
+// The simulated fraud is a copy of a real history under its own VIN, so that no real car is accused.
+const (
+	clockedVIN      = "WF0EXAMPLEFRAUD01"
+	clockedMiles    = 50_000
+	clockedReadings = 3
+)
+
+// loadFraud logs the simulated fraud and saves its proof file.
+func (d *demo) loadFraud(ctx context.Context) error {
+	const author = "inspection.example/leeds"
+	series, err := sample.All()
+	if err != nil {
+		return err
+	}
+	d.clocked = series[2]
+	d.clocked.VIN = clockedVIN
+	d.clocked.Model += " (SIMULATED FRAUD)"
+	for i := range d.clocked.Readings {
+		r := &d.clocked.Readings[i]
+		r.VIN = clockedVIN
+		if i >= len(d.clocked.Readings)-clockedReadings {
+			r.Value -= clockedMiles
+		}
+	}
+	notes, err := d.sign(d.clocked, author)
+	if err != nil {
+		return err
+	}
+	client, err := d.cluster.Client("leeds", author)
+	if err != nil {
+		return err
+	}
+	defer client.Close()
+	if _, err := send(ctx, client, notes); err != nil {
+		return err
+	}
+	if d.clockedFile, err = client.Proof(ctx, record.VehicleSubject(clockedVIN)); err != nil {
+		return err
+	}
+	return os.WriteFile(d.path("clocked.mileproof"), d.clockedFile, 0o644)
+}
+
+// check verifies both files offline and prints their verdicts.
+func (d *demo) check() error {
+	d.say("   HONEST CAR: the real MOT readings of a %s %s.", d.car.Make, d.car.Model)
+	if err := d.showVerdict(d.car, d.file); err != nil {
+		return err
+	}
+	d.say("   SIMULATED FRAUD: a real MOT history whose last %d readings we lowered by %s miles.",
+		clockedReadings, record.Thousands(clockedMiles))
+	return d.showVerdict(d.clocked, d.clockedFile)
+}
+
+// showVerdict prints the verdict on the day of the last reading, and today's if it differs: the samples are years old.
+func (d *demo) showVerdict(car sample.Series, file []byte) error {
+	rep, err := d.verify(file, car.VIN)
+	if err != nil {
+		return err
+	}
+	if !rep.Verified {
+		return fmt.Errorf("the proof file of %s does not verify: %w", car.VIN, rep.Failure)
+	}
+	var values []string
+	for _, r := range car.Readings {
+		values = append(values, record.Thousands(r.Value))
+	}
+	last, err := record.ParseTime(car.Readings[len(car.Readings)-1].EventTime)
+	if err != nil {
+		return err
+	}
+	then := buyer.Of(rep, buyer.Question{VIN: rep.Subject, Now: last})
+	d.say("     %s mi", strings.Join(values, "  "))
+	d.say("     VERIFIED: all %d records, none left out, cosigned by %d of %d nodes.", rep.Records, rep.Head.Signed, rep.Head.Of)
+	d.say("     %s (asked on %s, after the last test)", buyer.Ask, last.Format("2 January 2006"))
+	d.say("       %s %s", then.Lead(), then.Rest())
+	d.say("       %s", then.Evidence.Sentence)
+	if now := buyer.Of(rep, buyer.Question{VIN: rep.Subject, Now: time.Now()}); now.State != then.State {
+		d.say("     Asked today: %s %s", now.Lead(), now.Rest())
+	}
+	d.say("")
+	return nil
+}

@@ -1,0 +1,144 @@
+package buyer
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/milepost-log/milepost/internal/locale"
+	"github.com/milepost-log/milepost/internal/mileage"
+	"github.com/milepost-log/milepost/record/jcs"
+	"github.com/milepost-log/milepost/verify"
+	"github.com/milepost-log/milepost/verify/cases"
+	"github.com/milepost-log/milepost/verify/judge"
+)
+
+// decidedRollback reports an arbitrator's finding that the odometer was wound back. Later corrections do not remove
+// it; only a reversal of the decision does.
+func (c *car) decidedRollback() *finding {
+	rollbacks, reversed := cases.RolledBack(c.meaning.Cases), reversedDecisions(c.meaning.Cases)
+	for i := range c.meaning.Cases {
+		s := &c.meaning.Cases[i]
+		d := inForce(s)
+		if d == nil || !slices.Contains(rollbacks, s.Case) || reversed[d.Hash] || !c.foundTooLow(d) {
+			continue
+		}
+		f := newFinding(No, "turned_back", locale.Args{"date": logDate(d.Time), "author": c.legalName(s.Arbitrator)})
+		if e := c.result(d.Hash); e != nil {
+			f.args["author"] = c.legalName(e.Record.Author)
+		}
+		switch {
+		case s.Unclear:
+			f.details = append(f.details, "turned_back.unclear")
+		case s.State == "final":
+			f.details = append(f.details, "turned_back.final")
+		case s.State == "appealed":
+			f.details = append(f.details, "turned_back.appealed")
+		default:
+			f.details = append(f.details, "turned_back.appealable")
+		}
+		f.args["reading"] = c.lastEntered()
+		f.details = append(f.details, "turned_back.last")
+		return c.withTotal(f)
+	}
+	return nil
+}
+
+// inForce returns the decision that currently applies in a case. An appeal that upholds a decision leaves it in force.
+func inForce(s *cases.Status) *cases.Decision {
+	for i := range slices.Backward(s.Decisions) {
+		if d := &s.Decisions[i]; d.Outcome != "upheld" {
+			return d
+		}
+	}
+	return nil
+}
+
+// reversedDecisions returns the leaf hashes that a later decision, itself not reversed, found to be false.
+func reversedDecisions(statuses []cases.Status) map[string]bool {
+	var all []*cases.Decision
+	for i := range statuses {
+		if d := inForce(&statuses[i]); d != nil {
+			all = append(all, d)
+		}
+	}
+	slices.SortFunc(all, func(a, b *cases.Decision) int { return cmp.Compare(b.Index, a.Index) })
+	reversed := map[string]bool{}
+	for _, d := range all {
+		for target, finding := range d.Finding {
+			reversed[target] = reversed[target] || finding == "not_actual" && !reversed[d.Hash]
+		}
+	}
+	return reversed
+}
+
+// foundTooLow reports whether a decision raised a reading, or excluded one that is lower than an earlier reading.
+func (c *car) foundTooLow(d *cases.Decision) bool {
+	for target, finding := range d.Finding {
+		r := c.readings[target]
+		if finding != "not_actual" || r == nil {
+			continue
+		}
+		entered, effective := mileage.Length(r.Entered), decidedValue(c.result(d.Hash), target)
+		decided := judge.Value{Value: r.Entered.Value, Unit: cmp.Or(effective.Get("unit").Str, r.Entered.Unit)}
+		if effective.Has("value") {
+			decided.Value = effective.Get("value").Int
+		}
+		higherBefore := func(o *judge.Reading) bool {
+			return o.Status == judge.Judged && o.Day < r.Day && o.X > entered+r.Offset()
+		}
+		if mileage.Length(decided) > entered || !effective.Has("value") && !effective.Has("unit") && c.last(higherBefore) != nil {
+			return true
+		}
+	}
+	return false
+}
+
+// decidedValue returns the replacement that a decision specifies for a reading. It is empty if there is none or if the
+// decision is withheld.
+func decidedValue(decision *verify.Result, reading string) jcs.Value {
+	if decision != nil {
+		for _, f := range decision.Record.Body.Get("findings").List {
+			if f.Get("target").Str == reading {
+				return f.Get("effective")
+			}
+		}
+	}
+	return jcs.Value{}
+}
+
+// disputed reports an open dispute about a reading.
+func (c *car) disputed() *finding {
+	r := c.last(func(r *judge.Reading) bool {
+		return slices.ContainsFunc(c.meaning.Marks[r.Hash], func(m verify.Mark) bool { return m.Code == verify.MarkDisputed })
+	})
+	if r == nil {
+		return nil
+	}
+	f := newFinding(Careful, "disputed", locale.Args{"reading": c.value(r.Effective), "date": date(r.Day)})
+	if r == c.last(func(r *judge.Reading) bool { return r.Status == judge.Judged }) {
+		f.variant("last")
+	}
+	for _, s := range c.meaning.Cases {
+		for _, t := range s.Clocks {
+			if s.Open && slices.Contains(s.Targets, r.Hash) && t.Name == "decide" && t.Met == 0 && t.Ended == 0 {
+				f.args["due"] = logDate(t.Target)
+				f.details = appendNew(f.details, "disputed.due")
+			}
+		}
+	}
+	if len(c.judgement.Breaks) == 0 {
+		f.details = append(f.details, "disputed.consistent")
+	}
+	return f
+}
+
+// setAside reports a rollback dispute that found a reading false without establishing the true value.
+func (c *car) setAside() *finding {
+	rollbacks := cases.RolledBack(c.meaning.Cases)
+	for _, e := range c.meaning.Effects {
+		if r := c.readings[e.Target]; r != nil && e.Kind == cases.Excluded && slices.Contains(rollbacks, e.Case) {
+			return newFinding(Careful, "set_aside", locale.Args{"reading": c.value(r.Entered), "date": date(r.Day)})
+		}
+	}
+	return nil
+}
