@@ -61,7 +61,9 @@ func validChoices(field form.Field, values []string) bool {
 const filePrefix = "file:"
 
 func fileField(kind string, help i18n.Message) form.Field {
-	return form.Field{Name: filePrefix + kind, Kind: form.File, Label: vehicles.CodeLabel("document.kind", kind), Help: help}
+	return form.Field{
+		Name: filePrefix + kind, Kind: form.File, Label: vehicles.CodeLabel("document.kind", kind), Help: help,
+	}
 }
 
 func required(field form.Field) form.Field {
@@ -79,7 +81,9 @@ func options(prefix string, codes ...string) (all []form.Option) {
 
 // checkbox is a field with a single box.
 func checkbox(name string, label, statement i18n.Message) form.Field {
-	return form.Field{Name: name, Kind: form.Checkboxes, Label: label, Options: []form.Option{{Value: "yes", Label: statement}}}
+	return form.Field{
+		Name: name, Kind: form.Checkboxes, Label: label, Options: []form.Option{{Value: "yes", Label: statement}},
+	}
 }
 
 // reasonsField is for the grounds of a decision, which become part of the record itself.

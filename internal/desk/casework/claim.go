@@ -172,7 +172,9 @@ func (o *opening) parseClaimLines(in input, rows int) (lines []jcs.Value, amount
 			}
 		}
 		amounts = append(amounts, submit.Amount{Field: "cost", Value: price.String(), Line: len(lines)})
-		lines = append(lines, jcs.Make(text("correction", work), text("pay", "warranty"), text("work_type", in.text(groupField))))
+		lines = append(lines, jcs.Make(
+			text("correction", work), text("pay", "warranty"), text("work_type", in.text(groupField)),
+		))
 	}
 	return lines, amounts, errs
 }

@@ -48,14 +48,16 @@ func (o *opening) buildCorrection(in input) ([]submit.Entry, form.Errors) {
 		if !ok || unit != target.Effective.Unit || value == target.Effective.Value {
 			return invalid("km", i18n.M("correction.unchanged"))
 		}
-		claim, field, reason = jcs.Make(number("value", value)), "value", visits.EntryErrorReason(target.Effective.Value, value)
+		claim, field = jcs.Make(number("value", value)), "value"
+		reason = visits.EntryErrorReason(target.Effective.Value, value)
 	}
 	noticedBy := "other"
 	if target.Author == o.host {
 		noticedBy = "author"
 	}
-	readAt, err := record.ParseTime(target.Entered.EventTime)
-	if !in.hasFile("proof") && (target.Author != o.host || err == nil && o.now.Sub(readAt) > selfCorrectionWindow) {
+	logged := o.history.Find(target.Hash) // nil for a reading that was moved here from another vehicle
+	recent := logged != nil && o.now.Sub(time.UnixMilli(logged.Time)) <= selfCorrectionWindow
+	if !in.hasFile("proof") && (target.Author != o.host || !recent) {
 		return invalid(filePrefix+"proof", i18n.M("correction.proof.required"))
 	}
 	body := jcs.Make(

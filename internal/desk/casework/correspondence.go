@@ -58,7 +58,8 @@ func (s *Service) loadEntry(ctx context.Context, c *caseFile, r *record.Record) 
 	}
 	entry.addLetter(r.Body.Get("reasons").Str)
 	for _, document := range vehicles.Documents(c.user, c.history, r) {
-		if file := r.Attachments()[document.Index]; file.MediaType != attachments.LetterType || file.Bytes > maxLetterBytes {
+		file := r.Attachments()[document.Index]
+		if file.MediaType != attachments.LetterType || file.Bytes > maxLetterBytes {
 			entry.Documents = append(entry.Documents, document)
 			continue
 		}

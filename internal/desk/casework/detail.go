@@ -95,7 +95,9 @@ func (c *caseFile) describe() *Detail {
 	complete := max(1, stages[c.Kind].complete[c.State])
 	for i, name := range stages[c.Kind].names {
 		if i < complete || c.Open {
-			d.Stages = append(d.Stages, Stage{Name: i18n.M("case.stage." + name), Done: i < complete, Current: i == complete})
+			d.Stages = append(d.Stages, Stage{
+				Name: i18n.M("case.stage." + name), Done: i < complete, Current: i == complete,
+			})
 		}
 	}
 	if c.Kind == "dispute" || c.Kind == "correction" {

@@ -91,7 +91,8 @@ func (c *caseFile) decideDispute(steps []cases.Possible) *action {
 		})
 		if result := c.history.Find(target); result != nil && result.Record.Type == odometerReading {
 			spec.Fields = append(spec.Fields, form.Field{
-				Name: indexed("km", i), Kind: form.Mileage, Label: i18n.M("dispute.mileage"), Help: i18n.M("case.if_known"),
+				Name: indexed("km", i), Kind: form.Mileage, Label: i18n.M("dispute.mileage"),
+				Help: i18n.M("case.if_known"),
 			})
 		}
 	}

@@ -53,5 +53,7 @@ func missedServiceFact(service answers.Service) form.Fact {
 			Detail: i18n.M("claim.fact.late.detail", "day", i18n.Day(service.Day)),
 		}
 	}
-	return form.Fact{Tone: "warn", Text: i18n.M("claim.fact.missed", "due", due), Detail: i18n.M("claim.fact.missed.detail")}
+	return form.Fact{
+		Tone: "warn", Text: i18n.M("claim.fact.missed", "due", due), Detail: i18n.M("claim.fact.missed.detail"),
+	}
 }

@@ -109,7 +109,9 @@ func (s *Service) parties(ctx context.Context, p position, step cases.Possible) 
 	slices.Sort(candidates)
 	for _, name := range slices.Compact(candidates) {
 		member := s.cfg.Log.Member(ctx, name)
-		i := slices.IndexFunc(readmodel.CaseRoles, func(role string) bool { return p.allows(step, name, member.Kinds, role) })
+		i := slices.IndexFunc(readmodel.CaseRoles, func(role string) bool {
+			return p.allows(step, name, member.Kinds, role)
+		})
 		if i < 0 {
 			continue
 		}
@@ -129,7 +131,9 @@ func (s *Service) parties(ctx context.Context, p position, step cases.Possible) 
 }
 
 func (p position) allows(step cases.Possible, member string, kinds []string, role string) bool {
-	actor := &cases.Actor{Party: cases.Party{Member: member, Actor: readmodel.AnyActor}, Kinds: kinds, Roles: []string{role}}
+	actor := &cases.Actor{
+		Party: cases.Party{Member: member, Actor: readmodel.AnyActor}, Kinds: kinds, Roles: []string{role},
+	}
 	turn := p.status.Turn(actor, p.makers, p.now.UnixMilli())
 	return slices.ContainsFunc(slices.Concat(turn.Next, turn.Also, turn.Later), func(allowed cases.Possible) bool {
 		return allowed.Type == step.Type && allowed.Outcome == step.Outcome

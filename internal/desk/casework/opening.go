@@ -86,7 +86,9 @@ const visitPhotosField = "along"
 // copyVisitPhotos adds copies of a visit's photos to the draft, or leaves them out if the user has unticked the box.
 func (s *Service) copyVisitPhotos(ctx context.Context, sub *submission, photos []attachments.Attachment) error {
 	if !sub.in.has(visitPhotosField) {
-		sub.in.files = slices.DeleteFunc(sub.in.files, func(file attachments.Attachment) bool { return file.SourceID != "" })
+		sub.in.files = slices.DeleteFunc(sub.in.files, func(file attachments.Attachment) bool {
+			return file.SourceID != ""
+		})
 		return nil
 	}
 	for _, photo := range photos {

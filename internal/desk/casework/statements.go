@@ -72,7 +72,9 @@ func (c *caseFile) claimStatusStatements(body jcs.Value) []i18n.Message {
 		approved := approvedLines(body)
 		return []i18n.Message{
 			i18n.M("claim.statement.approved_lines", "lines", c.describeLines(approved)),
-			i18n.M("claim.statement.refused_lines", "lines", c.describeLines(func(line int) bool { return !approved(line) })),
+			i18n.M("claim.statement.refused_lines", "lines", c.describeLines(func(line int) bool {
+				return !approved(line)
+			})),
 		}
 	}
 	lines := []i18n.Message{vehicles.CodeLabel("claim.status", status)}

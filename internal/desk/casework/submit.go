@@ -213,7 +213,9 @@ func (s *Service) process(ctx context.Context, sub *submission) (Result, error) 
 	}
 	change := sub.change()
 	change.Detail = entries[len(entries)-1].Type
-	err = s.cfg.Submit.Commit(ctx, change, func(writer *submit.Writer) error { return sub.sign(writer, w.subject, entries) })
+	err = s.cfg.Submit.Commit(ctx, change, func(writer *submit.Writer) error {
+		return sub.sign(writer, w.subject, entries)
+	})
 	if err != nil {
 		return Result{}, err
 	}
@@ -223,7 +225,9 @@ func (s *Service) process(ctx context.Context, sub *submission) (Result, error) 
 // withoutAction handles a form for a step that the case does not offer. After a double click the reason is that the
 // other request has just taken the step.
 func (s *Service) withoutAction(ctx context.Context, sub *submission, w *workspace) (Result, error) {
-	repeated, err := store.Read(ctx, s.cfg.DB, func(tx *store.Tx) (bool, error) { return submit.Repeated(tx, sub.change()) })
+	repeated, err := store.Read(ctx, s.cfg.DB, func(tx *store.Tx) (bool, error) {
+		return submit.Repeated(tx, sub.change())
+	})
 	switch {
 	case err != nil:
 		return Result{}, err

@@ -22,6 +22,8 @@ type Registration struct {
 	Revision int64
 	Plate    string
 	Customer Customer // zero if there is none, or if the vehicle has been sold since
+
+	latest Customer // the current or else the former customer
 }
 
 // CheckIn holds the details that staff enter for a vehicle.
@@ -65,14 +67,18 @@ func (s *Service) OfVehicle(ctx context.Context, by authz.Principal, vin string)
 
 func registrationOf(tx *store.Tx, vin string) (r Registration, err error) {
 	var customer int64
-	err = tx.Get(`SELECT revision, plate, CASE WHEN has_customer THEN customer ELSE 0 END
+	var current bool
+	err = tx.Get(`SELECT revision, plate, coalesce(customer, 0), has_customer
 		FROM registrations JOIN vehicles ON vehicles.id = vehicle WHERE vin = ?`, vin).
-		Scan(&r.Revision, &r.Plate, &customer)
+		Scan(&r.Revision, &r.Plate, &customer, &current)
 	switch {
 	case errors.Is(err, store.ErrNotFound):
 		return r, nil
 	case err == nil && customer != 0:
-		r.Customer, err = get(tx, customer)
+		r.latest, err = get(tx, customer)
+	}
+	if current {
+		r.Customer = r.latest
 	}
 	return r, err
 }
@@ -93,10 +99,10 @@ func (s *Service) CheckIn(tx *store.Tx, by authz.Principal, in CheckIn) (int64, 
 	}
 	customer := current.Customer.ID
 	if contact.Name != "" {
-		if current.Customer.sameName(contact) {
-			contact = Contact{Name: current.Customer.Name, Phone: cmp.Or(contact.Phone, current.Customer.Phone)}
+		if current.latest.sameName(contact) {
+			contact = Contact{Name: current.latest.Name, Phone: cmp.Or(contact.Phone, current.latest.Phone)}
 		}
-		if customer, err = resolve(tx, by, current.Customer, contact); err != nil {
+		if customer, err = resolve(tx, by, current.latest, contact); err != nil {
 			return 0, err
 		}
 	}
@@ -114,7 +120,8 @@ func (s *Service) Register(ctx context.Context, by authz.Principal, in CheckIn, 
 			return err
 		}
 		contact := in.contact()
-		if current.Plate == in.plate() && current.Customer.Name == contact.Name && current.Customer.Phone == contact.Phone {
+		if current.Plate == in.plate() &&
+			current.Customer.Name == contact.Name && current.Customer.Phone == contact.Phone {
 			return nil // a repeated request
 		}
 		if current.Revision != revision {
@@ -122,7 +129,10 @@ func (s *Service) Register(ctx context.Context, by authz.Principal, in CheckIn, 
 		}
 		var customer int64
 		if contact.Name != "" {
-			if customer, err = resolve(tx, by, current.Customer, contact); err != nil {
+			if current.Customer.ID == 0 && current.latest.sameName(contact) { // the form did not show the phone
+				contact.Phone = cmp.Or(contact.Phone, current.latest.Phone)
+			}
+			if customer, err = resolve(tx, by, current.latest, contact); err != nil {
 				return err
 			}
 		}
@@ -157,11 +167,11 @@ func (s *Service) Assign(ctx context.Context, by authz.Principal, customer int64
 }
 
 // resolve finds or adds the customer whom a name and phone number describe. The name alone identifies the vehicle's
-// current customer. Any other customer must match in both, so that namesakes are not merged.
-func resolve(tx *store.Tx, by authz.Principal, current Customer, contact Contact) (int64, error) {
-	if current.sameName(contact) {
-		current.Name, current.Phone = contact.Name, contact.Phone
-		return current.ID, update(tx, by, current)
+// latest customer. Any other customer must match in both, so that namesakes are not merged.
+func resolve(tx *store.Tx, by authz.Principal, latest Customer, contact Contact) (int64, error) {
+	if latest.sameName(contact) {
+		latest.Name, latest.Phone = contact.Name, contact.Phone
+		return latest.ID, update(tx, by, latest)
 	}
 	candidates, err := find(tx, contact.Phone, "")
 	if err != nil {

@@ -25,8 +25,9 @@ func TestFailover(t *testing.T) {
 		{name: "a refusal is final", failures: failures{"c": "no_access"}, tried: "c", code: "no_access"},
 		{name: "outage", failures: failures{"a": "no_leader", "b": "no_quorum", "c": "unreachable"},
 			tried: "cab", code: "no_quorum", offline: true},
-		{name: "a missing document is not an outage", failures: failures{"a": "not_here", "b": "not_here", "c": "not_here"},
-			tried: "cab", code: "not_here"},
+		{name: "a missing document is not an outage",
+			failures: failures{"a": "not_here", "b": "not_here", "c": "not_here"},
+			tried:    "cab", code: "not_here"},
 	} {
 		tried, code := "", ""
 		err := c.Do(t.Context(), func(_ context.Context, node *client.Client) error {
@@ -64,7 +65,8 @@ func TestOfflineClientUsesTheClusterFile(t *testing.T) {
 	c := New(Config{Member: "dealer.example", Cluster: &cluster.Cluster{Members: []cluster.MemberConfig{
 		{Name: "dealer.example", LegalName: "Garage", Zone: "Europe/Paris"},
 	}}})
-	if name, zone := c.Host(t.Context()).LegalName, c.Zone(t.Context()); name != "Garage" || zone.String() != "Europe/Paris" {
+	name, zone := c.Host(t.Context()).LegalName, c.Zone(t.Context())
+	if name != "Garage" || zone.String() != "Europe/Paris" {
 		t.Errorf("host is %q in %v", name, zone)
 	}
 	if c.Registered(t.Context(), "key")[0] {

@@ -80,7 +80,9 @@ func (c *Client) Member(ctx context.Context, name string) *client.MemberAnswer {
 	}
 	for _, m := range c.cfg.Cluster.Members {
 		if m.Name == name {
-			return &client.MemberAnswer{Name: name, LegalName: m.LegalName, Country: m.Country, Zone: m.Zone, Kinds: m.Kind}
+			return &client.MemberAnswer{
+				Name: name, LegalName: m.LegalName, Country: m.Country, Zone: m.Zone, Kinds: m.Kind,
+			}
 		}
 	}
 	return &client.MemberAnswer{Name: name, LegalName: name}

@@ -16,10 +16,11 @@ import (
 
 // snapshot is the current state of one vehicle, fetched from a node and ready to be stored.
 type snapshot struct {
-	rights   client.VehicleRights
-	activity activity
-	summary  *summary // nil if the history was not read
-	cases    []indexedCase
+	rights      client.VehicleRights
+	activity    activity
+	hasCustomer bool     // at the time of the fetch
+	summary     *summary // nil if the history was not read
+	cases       []indexedCase
 }
 
 // fetchSnapshots fetches the state of some vehicles. It holds only one history in memory at a time.
@@ -45,13 +46,13 @@ func (m *Model) fetchSnapshots(ctx context.Context, node *client.Client, vins []
 	snapshots := make([]snapshot, len(vins))
 	for i, vin := range vins {
 		s := &snapshots[i]
-		s.rights, s.activity = rights[i], activities[vin]
+		s.rights, s.activity, s.hasCustomer = rights[i], activities[vin], slices.Contains(withCustomer, vin)
 		if s.rights.Cases {
 			if err := m.addCases(ctx, node, s); err != nil {
 				return nil, err
 			}
 		}
-		if s.rights.History && (len(s.cases) > 0 || slices.Contains(withCustomer, vin)) {
+		if s.rights.History && (len(s.cases) > 0 || s.hasCustomer) {
 			if err := m.addHistory(ctx, node, s); err != nil {
 				return nil, err
 			}
@@ -149,7 +150,7 @@ func saveSnapshots(tx *store.Tx, snapshots []snapshot) error {
 				return err
 			}
 		}
-		if err := applyRights(tx, s.rights); err != nil {
+		if err := applyRights(tx, s.rights, s.hasCustomer); err != nil {
 			return err
 		}
 	}
@@ -182,8 +183,9 @@ func (s *snapshot) save(tx *store.Tx) error {
 
 func readable(rights client.VehicleRights) bool { return rights.History || rights.Cases }
 
-// applyRights drops a vehicle that the member may no longer read, and schedules the next check.
-func applyRights(tx *store.Tx, rights client.VehicleRights) error {
+// applyRights drops a vehicle that the member may no longer read, and schedules the next check. A refresh that
+// was requested for a new customer stays due, unless the caller has just made it.
+func applyRights(tx *store.Tx, rights client.VehicleRights, refreshed bool) error {
 	if !readable(rights) {
 		if err := dropVehicles(tx, "vin = ?", rights.VIN); err != nil {
 			return err
@@ -193,5 +195,6 @@ func applyRights(tx *store.Tx, rights client.VehicleRights) error {
 	if rights.Until != 0 { // the lower bound prevents a busy loop if the node's clock is behind
 		wait = min(wait, max(time.Second, time.UnixMilli(rights.Until).Sub(tx.Now())))
 	}
-	return tx.Exec(`UPDATE vehicles SET check_at = ? WHERE vin = ?`, tx.Now().Add(wait), rights.VIN)
+	return tx.Exec(`UPDATE vehicles SET check_at = ? WHERE vin = ? AND (check_at <> 0 OR ? OR NOT has_customer)`,
+		tx.Now().Add(wait), rights.VIN, refreshed)
 }

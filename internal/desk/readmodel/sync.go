@@ -188,7 +188,7 @@ func (m *Model) checkVehicles(ctx context.Context, node *client.Client) error {
 	}
 	return m.cfg.DB.Update(ctx, func(tx *store.Tx) error {
 		for _, rights := range all {
-			if err := applyRights(tx, rights); err != nil {
+			if err := applyRights(tx, rights, false); err != nil {
 				return err
 			}
 		}

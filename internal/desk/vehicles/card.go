@@ -59,7 +59,7 @@ func (s *Service) Card(
 		CanShare: by.Can(authz.ShareVehicles) && s.shareable(vin),
 	}
 	if history.Verdict != nil && history.Verdict.State != buyer.Yes {
-		card.Advice = history.Verdict.Do
+		card.Advice = history.Verdict.In(string(lang)).Do
 	}
 	for _, status := range slices.Backward(history.Meaning.Cases) {
 		if by.Can(authz.ViewCases) && status.Kind != "recall" {
@@ -95,7 +95,7 @@ func Verdict(history *readmodel.History, lang i18n.Language) form.Fact {
 	}
 	fact := ShortVerdict(history.Verdict.State)
 	if history.Verdict.State != buyer.Yes {
-		verdict := history.Verdict
+		verdict := history.Verdict.In(string(lang))
 		fact.Text, fact.Detail = i18n.Raw(verdict.Lead()), i18n.Raw(verdict.Rest())
 	}
 	return fact
@@ -106,7 +106,7 @@ func Plot(history *readmodel.History, lang i18n.Language) *sketch.Plot {
 	if history.Verdict == nil {
 		return nil
 	}
-	return sketch.Of(history.Report(), history.Verdict)
+	return sketch.Of(history.Report(), history.Verdict.In(string(lang)))
 }
 
 func tiles(history *readmodel.History) (all []Tile) {

@@ -56,7 +56,8 @@ func visitDetails(body jcs.Value) []i18n.Message {
 		lines = append(lines, i18n.Value(append(items, CodeLabel("history.pay", line.Get("pay").Str))))
 	}
 	if next := body.Get("next_service"); next.Has("date") || next.Has("km") {
-		lines = append(lines, i18n.M("history.next_service", "limit", DayOrDistance(next.Get("date").Str, next.Get("km").Int)))
+		limit := DayOrDistance(next.Get("date").Str, next.Get("km").Int)
+		lines = append(lines, i18n.M("history.next_service", "limit", limit))
 	}
 	return lines
 }

@@ -83,6 +83,10 @@ func (s *Service) Document(ctx context.Context, by authz.Principal, vin, leaf st
 		load = s.cfg.Model.CaseHistory
 	}
 	history, err := s.open(ctx, by, vin, load)
+	if err == nil && history.Find(leaf) == nil { // the record may be newer than the cached history
+		s.cfg.Model.Invalidate(vin)
+		history, err = s.open(ctx, by, vin, load)
+	}
 	if err != nil {
 		return File{}, err
 	}

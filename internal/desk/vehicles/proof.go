@@ -69,7 +69,8 @@ func (s *Service) fetchProof(ctx context.Context, by authz.Principal, vin string
 	}
 	input.Verify(history.Subject())
 	if failure := input.Report.Failure; !input.Report.Verified {
-		return input, fault.New(fault.Code(failure), "", "the node sent a proof file that does not verify").Because(failure)
+		return input, fault.New(fault.Code(failure), "", "the node sent a proof file that does not verify").
+			Because(failure)
 	}
 	return input, nil
 }

@@ -44,7 +44,9 @@ func Path(vin string) string { return "/cars/" + url.PathEscape(vin) }
 type historyLoader func(ctx context.Context, vin string) (*readmodel.History, error)
 
 // open returns a vehicle's history if the user may view it.
-func (s *Service) open(ctx context.Context, by authz.Principal, vin string, load historyLoader) (*readmodel.History, error) {
+func (s *Service) open(
+	ctx context.Context, by authz.Principal, vin string, load historyLoader,
+) (*readmodel.History, error) {
 	if err := by.RequireVehicle(authz.ViewVehicles, vin); err != nil {
 		return nil, err
 	}

@@ -182,7 +182,9 @@ func (s *Service) currentRules(ctx context.Context) (*verify.Rules, error) {
 }
 
 // send submits a record that contains no typed input, so a refusal is reported and the record is discarded.
-func (s *Service) send(ctx context.Context, by authz.Principal, action string, entry submit.Entry) (pending bool, err error) {
+func (s *Service) send(
+	ctx context.Context, by authz.Principal, action string, entry submit.Entry,
+) (pending bool, err error) {
 	change := submit.Change{
 		FormID: drafts.NewID(s.cfg.DB.Now()), By: by, Path: Path(entry.Vehicle),
 		Action: action, Subject: record.VehicleSubject(entry.Vehicle),

@@ -94,7 +94,7 @@ func eventsOf(history *readmodel.History, lang i18n.Language) (events []Event) {
 	if verdict == nil { // used for its list of events only
 		verdict = buyer.Of(history.Report(), buyer.Question{VIN: history.Subject()})
 	}
-	for _, described := range buyer.History(history.Report()) {
+	for _, described := range verdict.In(string(lang)).History() {
 		event := Event{Event: described}
 		at := time.UnixMilli(event.Records[0].Time).UTC()
 		if records := event.disclosed(); len(records) > 0 {

@@ -47,7 +47,9 @@ func loadAgenda(r *ui.Request, service *casework.Service, heading caseHeading) (
 	}
 	view := agendaView{Behind: agenda.Behind}
 	view.add(agenda.Mine.Items, r.Pager("mine", agenda.Mine.Next), heading)
-	view.add(agenda.Others.Items, r.Pager("others", agenda.Others.Next), func(casework.Item) string { return "agenda.others" })
+	view.add(agenda.Others.Items, r.Pager("others", agenda.Others.Next), func(casework.Item) string {
+		return "agenda.others"
+	})
 	return view, nil
 }
 

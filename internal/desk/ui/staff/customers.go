@@ -169,11 +169,16 @@ func (p CustomerPages) renderRegistration(r *ui.Request, vin string, errs form.E
 		Registration customers.Registration
 		Form         form.View
 	}{vin, registration, editForm(r, path, registrationSpec(registration), errs)}
-	return r.Render(ui.FormStatus(errs), ui.Page{Template: "registration", Title: view.Form.Title, Section: "cars", URL: path}, view)
+	page := ui.Page{Template: "registration", Title: view.Form.Title, Section: "cars", URL: path}
+	return r.Render(ui.FormStatus(errs), page, view)
 }
 
 func (p CustomerPages) register(r *ui.Request, vin string) error {
-	in := customers.CheckIn{VIN: vin, Plate: r.FormValue("plate"), Name: r.FormValue("customer"), Phone: r.FormValue("phone")}
+	in := customers.CheckIn{
+		VIN: vin, Plate: r.FormValue("plate"), Name: r.FormValue("customer"), Phone: r.FormValue("phone"),
+	}
 	err := p.Customers.Register(r.Context(), r.Principal, in, postedRevision(r))
-	return afterEdit(r, err, vehicles.Path(vin), func(errs form.Errors) error { return p.renderRegistration(r, vin, errs) })
+	return afterEdit(r, err, vehicles.Path(vin), func(errs form.Errors) error {
+		return p.renderRegistration(r, vin, errs)
+	})
 }

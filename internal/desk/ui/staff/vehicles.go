@@ -11,6 +11,7 @@ import (
 	"github.com/milepost-log/milepost/internal/desk/customers"
 	"github.com/milepost-log/milepost/internal/desk/form"
 	"github.com/milepost-log/milepost/internal/desk/i18n"
+	"github.com/milepost-log/milepost/internal/desk/logclient"
 	"github.com/milepost-log/milepost/internal/desk/store"
 	"github.com/milepost-log/milepost/internal/desk/ui"
 	"github.com/milepost-log/milepost/internal/desk/vehicles"
@@ -84,7 +85,8 @@ func (p VehiclePages) search(r *ui.Request) error {
 		}
 	}
 	// The index comes first, because a name or an order number can happen to be a valid VIN.
-	if matches := len(found.Items) + len(people.Items); query != "" && r.FormValue("after")+r.FormValue("customers") == "" {
+	matches := len(found.Items) + len(people.Items)
+	if query != "" && r.FormValue("after")+r.FormValue("customers") == "" {
 		switch vin, err := authz.VehicleID(query); {
 		case matches == 0 && err == nil:
 			return r.Redirect(vehicles.Path(vin))
@@ -101,6 +103,8 @@ func (p VehiclePages) search(r *ui.Request) error {
 		Behind:     p.Vehicles.Behind(), CanCheckIn: r.Principal.Can(authz.EnterVisits),
 	})
 }
+
+var errHistoryOffline = i18n.NewError("unreachable", i18n.M("error.offline")).WithHint(i18n.M("error.offline.hint"))
 
 type cardView struct {
 	*vehicles.Card
@@ -137,6 +141,8 @@ func (p VehiclePages) renderCard(r *ui.Request, vin string, shareErrors form.Err
 		view.Card, view.Pager = card, r.Pager("after", card.Timeline.Next)
 	case view.Registration.Revision > 0 && errors.Is(cardErr, vehicles.ErrUnknown):
 		view.Card, view.Unavailable = &vehicles.Card{VIN: vin}, vehicles.ErrUnknown
+	case view.Registration.Revision > 0 && logclient.IsUnavailable(cardErr):
+		view.Card, view.Unavailable = &vehicles.Card{VIN: vin}, errHistoryOffline
 	default:
 		return cardErr
 	}
