@@ -16,7 +16,7 @@ import (
 	"github.com/milepost-log/milepost/verify/cases"
 )
 
-// reader is a member of one kind, of some relation to the car.
+// reader returns a Reader for a member of the given kind.
 func reader(kind string, change ...func(*verify.Member)) verify.Reader {
 	m := &verify.Member{Name: "reader.example", Kinds: []string{kind}}
 	for _, c := range change {
@@ -25,8 +25,8 @@ func reader(kind string, change ...func(*verify.Member)) verify.Reader {
 	return verify.Reader{Member: m}
 }
 
-// What is one's own: what one wrote, also when the membership is over, and what
-// a case is about that one is a party to, until a month after its end.
+// A member can read its own records, even after its membership ends. A party to a case can read the case's targets
+// until a month after it closes.
 func TestWhoSeesOneRecord(t *testing.T) {
 	t.Parallel()
 	a := ask(t)
@@ -71,7 +71,7 @@ func TestWhoSeesOneRecord(t *testing.T) {
 		}
 	}
 
-	// Who wrote all that there is sees that there is nothing else.
+	// A member that wrote every record can see that the history is complete.
 	v := &verify.Vehicle{VIN: vinA, Authors: map[string]bool{}}
 	opens := func(who verify.Reader, class string) bool {
 		_, err := a.auth.MayOpen(who, v, class, now)
@@ -87,8 +87,7 @@ func TestWhoSeesOneRecord(t *testing.T) {
 	}
 }
 
-// A case of the workshop's is told to those who handle it for the firm: a maker's
-// financier pays what was approved.
+// A workshop case is visible to the staff who handle it, including the manufacturer's financier who pays the claim.
 func TestWhoIsToldOfACase(t *testing.T) {
 	t.Parallel()
 	a := ask(t)
@@ -106,7 +105,7 @@ func TestWhoIsToldOfACase(t *testing.T) {
 	}
 }
 
-// granted puts a grant on the first car into the log, by the dealer.
+// granted logs a grant by the dealer for the first vehicle.
 func (a *asked) granted(change func(jcs.Value) jcs.Value) *record.Record {
 	a.t.Helper()
 	body := grantBody()
@@ -123,7 +122,7 @@ func secretHash(n byte) string {
 	return hex.EncodeToString(h[:])
 }
 
-// What a grant opens, to whom and when; and why not.
+// A grant is limited by scope, grantee and time, and each denial has a specific code.
 func TestWhatAGrantOpens(t *testing.T) {
 	t.Parallel()
 	a := ask(t)
@@ -148,7 +147,7 @@ func TestWhatAGrantOpens(t *testing.T) {
 		day    string
 		now    time.Time
 		code   string
-		opened string // "" for the class of the type, or a code
+		opened string // expected error code; empty if access is allowed
 	}{
 		{"with the link", nil, link, "odometer.reading/1", "2026-05-04", a.now(), "", ""},
 		{"with the link, what is the workshop's", nil, link, "diagnostic.scan/1", "2026-05-04", a.now(), "", ""},
@@ -190,7 +189,7 @@ func TestWhatAGrantOpens(t *testing.T) {
 	}
 }
 
-// The state machine finds what a record refers to anywhere in the log.
+// The state machine resolves a record's references across the whole log.
 func TestReferences(t *testing.T) {
 	t.Parallel()
 	a := ask(t)
@@ -217,7 +216,7 @@ func TestReferences(t *testing.T) {
 	}
 }
 
-// A revoked grant opens nothing; another one may still.
+// A revoked grant gives no access, but does not affect other grants.
 func TestARevokedGrant(t *testing.T) {
 	t.Parallel()
 	a := ask(t)
@@ -234,13 +233,13 @@ func TestARevokedGrant(t *testing.T) {
 	v.Grants = after[:1]
 	_, err = a.auth.MayRead(link, v, "odometer.reading/1", nil, "2026-05-04", a.now())
 	wants(t, err, "grant_revoked", "the grant was revoked")
-	v.Grants = nil // that of another vehicle
+	v.Grants = nil // the grant is for another vehicle
 	_, err = a.auth.MayRead(link, v, "odometer.reading/1", nil, "2026-05-04", a.now())
 	wants(t, err, "no_access", "this reader has neither a grant nor a right of its own to this vehicle")
 }
 
-// The rules say which class a type has; where they are silent its definition
-// does, and what neither knows nobody reads but by a grant of everything.
+// A type's read class comes from the rules, or else from its definition. An unknown type is readable only with an
+// unrestricted grant.
 func TestTheClassOfAType(t *testing.T) {
 	t.Parallel()
 	a := ask(t)
@@ -261,8 +260,8 @@ func TestTheClassOfAType(t *testing.T) {
 	wants(t, read("vehicle.painted/1"), "no_access", "this reader has neither a grant nor a right of its own to this vehicle")
 }
 
-// What serves every kind of case is read as the history that it stands in;
-// what stands in two is read by who may read either.
+// A generic case record takes the read class of its history. A record in two histories is readable by readers of
+// either.
 func TestTheClassWhereARecordStands(t *testing.T) {
 	t.Parallel()
 	a := ask(t)
@@ -285,12 +284,12 @@ func TestTheClassWhereARecordStands(t *testing.T) {
 	for _, c := range []struct {
 		typ   string
 		on    []string
-		types []string // of the grant; nil for all
+		types []string // types covered by the grant; nil for all
 		code  string
 	}{
 		{"case.evidence/1", shop, nil, ""},
 		{"case.evidence/1", car, []string{"case.evidence/1"}, ""},
-		{"case.evidence/1", shop, []string{"case.evidence/1"}, "grant_scope"}, // of the car's own history, as a buyer's is
+		{"case.evidence/1", shop, []string{"case.evidence/1"}, "grant_scope"}, // like a buyer's, this grant covers only the vehicle history
 		{"case.evidence/1", shop, []string{"case.evidence/1", "warranty.claim/1"}, ""},
 		{"warranty.claim/1", shop, []string{"odometer.reading/1", "recall.affects/1"}, "grant_scope"},
 		{"recall.affects/1", campaign, []string{"recall.affects/1"}, ""},
@@ -313,8 +312,7 @@ func TestTheClassWhereARecordStands(t *testing.T) {
 	}
 }
 
-// A TLS key opens the door for its member until it is revoked or the member
-// suspended; a node's until it is replaced.
+// A member's TLS key authenticates it until revocation or suspension. A node's key does so until it is replaced.
 func TestReadersByTheirPins(t *testing.T) {
 	t.Parallel()
 	a := ask(t)
@@ -340,8 +338,8 @@ func TestReadersByTheirPins(t *testing.T) {
 	}
 }
 
-// Who may open the documents of a record: what its author has opened by a grant, or to
-// all who may read it; an owner only what came since the last sale.
+// Documents are accessible if their author has shared them by grant or with all readers of the record. An owner can
+// access only documents added since the last sale.
 func TestWhoOpensDocuments(t *testing.T) {
 	t.Parallel()
 	a := ask(t)

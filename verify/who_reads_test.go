@@ -12,8 +12,8 @@ import (
 	"github.com/milepost-log/milepost/verify/cases"
 )
 
-// What tells by its type alone that its author was at the car, and what does not.
-// Readings, scans and software tell it by where they come from: see the table.
+// These lists separate the record types that prove the author was at the vehicle from those that do not. For
+// readings, scans and software it depends on the source; see the table.
 const (
 	atTheCar = `odometer.replaced/1 odometer.rollover/1 service.visit/1 part.fitted/1 inspection.result/1 recall.remedied/1 warranty.job_report/1`
 	notThere = `vehicle.created/1 vehicle.sold/1 ownership.changed/1 plate.changed/1 odometer.disclosure/1 modification.declared/1 evidence.external/1 insurance.event/1
@@ -26,11 +26,10 @@ const (
 	byTheirSource = `odometer.reading/1 diagnostic.scan/1 software.updated/1`
 )
 
-// Who reads what, and when: each kind of member and of person, each way to have
-// touched a car, each class of history. V is the car's own, W its workshop's, A who
-// may read it, M those that every member reads, C what a case of the workshop is
-// about where W is closed. What is expected was written down from docs/api.md and
-// docs/access.md, and never taken from the program.
+// This is the read permission matrix for each kind of member, role and involvement with a vehicle. V is the vehicle
+// history, W the workshop history, A the access history, M the histories open to all members, and C the targets of a
+// workshop case when W is denied. The expected values come from docs/api.md and docs/access.md, not from the
+// implementation.
 func TestWhoReadsWhat(t *testing.T) {
 	t.Parallel()
 	a := ask(t)
@@ -48,7 +47,7 @@ func TestWhoReadsWhat(t *testing.T) {
 		v      *verify.Vehicle
 		reader verify.Reader
 	}
-	// wrote is a record of a type that the reader signed by hand.
+	// wrote adds a manually entered record by the reader.
 	wrote := func(typ string, fields ...any) func(*scene) {
 		r := *byHand
 		body, err := jcs.Read([]byte(record.Lookup(typ).Example))
@@ -65,7 +64,7 @@ func TestWhoReadsWhat(t *testing.T) {
 		return func(s *scene) { s.reader.Member.ValidTo = now.Add(-before).Format(time.DateOnly) }
 	}
 	begins := func(s *scene) { s.reader.Member.ValidFrom = now.Add(day).Format(time.DateOnly) }
-	// in has a part in a dispute that is open, or ended some time ago.
+	// in gives the reader a role in an open or closed dispute.
 	in := func(part string, ended time.Duration) func(*scene) {
 		return func(s *scene) {
 			c := cases.Part{Status: cases.Status{Kind: "dispute", State: "opened", Open: true, Arbitrator: "else.example"}, Records: []string{verify.Hex(disputed.Hash)}}
@@ -79,7 +78,7 @@ func TestWhoReadsWhat(t *testing.T) {
 				c.Authors = []string{dealer}
 			case "arbitrator":
 				c.Arbitrator = dealer
-			case "arbitrators": // of whatever body
+			case "arbitrators": // from any arbitration body
 				c.State = "appealed"
 			}
 			s.v.Cases = append(s.v.Cases, c)
@@ -100,7 +99,7 @@ func TestWhoReadsWhat(t *testing.T) {
 		return func(s *scene) { change(&s.v.Grants[len(s.v.Grants)-1]) }
 	}
 	expired, revoked := but(func(g *verify.Grant) { g.Expires = now.UnixMilli() }), but(func(g *verify.Grant) { g.Revoked = true })
-	afterwards := but(func(g *verify.Grant) { g.Index = 15 }) // later than whatever the reader wrote
+	afterwards := but(func(g *verify.Grant) { g.Index = 15 }) // after all the reader's records
 	sold, resold := wrote("ownership.changed/1", "kind", "sale"), wrote("vehicle.sold/1", "kind", "resale")
 	person := func(roles ...string) func(*scene) {
 		return func(s *scene) {

@@ -18,8 +18,8 @@ import (
 	"github.com/milepost-log/milepost/node/browsertest"
 )
 
-// browser is one that runs without a screen, and is spoken to over a pipe in
-// the Chrome DevTools Protocol: messages of JSON that end in a zero byte.
+// browser is a headless browser controlled over a pipe with the Chrome DevTools Protocol (NUL-terminated JSON
+// messages).
 type browser struct {
 	t    testing.TB
 	to   io.Writer
@@ -27,11 +27,11 @@ type browser struct {
 	sent int
 }
 
-// openBrowser starts a browser of its own, or skips the test.
+// openBrowser starts a new browser, or skips the test.
 func openBrowser(t testing.TB) *browser {
 	t.Helper()
 	path := browsertest.Path(t)
-	if _, err := built(); err != nil { // it takes long, and the browser would wait
+	if _, err := built(); err != nil { // finish the slow build before starting the browser
 		t.Fatal(err)
 	}
 	hears, to, err := os.Pipe()
@@ -45,7 +45,7 @@ func openBrowser(t testing.TB) *browser {
 	ctx, cancel := context.WithTimeout(context.Background(), 3*time.Minute)
 	args := append(browsertest.Flags(), "--user-data-dir="+filepath.Join(t.TempDir(), "profile"), "--remote-debugging-pipe")
 	cmd := exec.CommandContext(ctx, path, args...)
-	cmd.ExtraFiles = []*os.File{hears, speaks} // 3 and 4, as the protocol has it
+	cmd.ExtraFiles = []*os.File{hears, speaks} // the protocol uses file descriptors 3 and 4
 	cmd.WaitDelay = 5 * time.Second
 	if err := cmd.Start(); err != nil {
 		t.Fatal(err)
@@ -100,21 +100,20 @@ func (b *browser) call(tab, method string, params map[string]any) json.RawMessag
 	}
 }
 
-// tab is a page that is open on a screen.
+// tab is an open browser tab.
 type tab struct {
 	*browser
 	session string
 }
 
-// open opens a page on a screen so wide. Its clock stands at carTime; the
-// scripts run before its own.
+// open loads a page at the given screen width, with its clock fixed at carTime. The scripts run before the page's
+// own.
 func (b *browser) open(url string, width int, scripts ...string) *tab {
 	b.t.Helper()
 	return b.openOver(nil, url, width, scripts...)
 }
 
-// openOver is open over a slow line, as Network.emulateNetworkConditions has
-// it; nil is the line that there is.
+// openOver is like open, with Network.emulateNetworkConditions parameters. nil disables throttling.
 func (b *browser) openOver(line map[string]any, url string, width int, scripts ...string) *tab {
 	b.t.Helper()
 	var target struct{ TargetID, SessionID string }
@@ -145,7 +144,7 @@ func read(t testing.TB, text json.RawMessage, v any) {
 	}
 }
 
-// eval returns what an expression gives in the page, once that is not "".
+// eval evaluates an expression in the page until it returns a non-empty string.
 func (p *tab) eval(expression string) string {
 	p.t.Helper()
 	var got struct {
@@ -164,7 +163,7 @@ func (p *tab) eval(expression string) string {
 	return ""
 }
 
-// choose does what a person does with a field for files.
+// choose selects a file in a file input.
 func (p *tab) choose(id, path string) {
 	p.t.Helper()
 	var field struct{ Result struct{ ObjectID string } }
@@ -172,7 +171,7 @@ func (p *tab) choose(id, path string) {
 	p.call(p.session, "DOM.setFileInputFiles", map[string]any{"files": []string{path}, "objectId": field.Result.ObjectID})
 }
 
-// drop does what a person does who drags a file onto the page.
+// drop drags a file onto the page.
 func (p *tab) drop(path string) {
 	p.t.Helper()
 	for _, kind := range []string{"dragEnter", "dragOver", "drop"} {
@@ -181,7 +180,7 @@ func (p *tab) drop(path string) {
 	}
 }
 
-// press does what a person does with a keyboard.
+// press sends key presses.
 func (p *tab) press(keys ...string) {
 	p.t.Helper()
 	for _, k := range keys {
@@ -195,8 +194,7 @@ func (p *tab) press(keys ...string) {
 	}
 }
 
-// screen keeps a picture of the page's first screens, light or dark, in the
-// directory that MILEPOST_TEST_SCREENS names; without it, nothing.
+// screen saves light and dark screenshots in the directory MILEPOST_TEST_SCREENS, if that is set.
 func (p *tab) screen(name string, width, height int) {
 	p.t.Helper()
 	dir := os.Getenv("MILEPOST_TEST_SCREENS")

@@ -13,8 +13,7 @@ import (
 	"github.com/milepost-log/milepost/verify/buyer/buyertest"
 )
 
-// The worked example of docs/format.md: two readings of one car, at the same
-// moment, which can't both be right.
+// The worked example from docs/format.md has two simultaneous, conflicting readings of this vehicle.
 const carVIN = "1N4AZ0CP1DC900001"
 
 var carTime = time.Date(2026, 5, 4, 11, 0, 0, 0, time.UTC)
@@ -33,8 +32,7 @@ func forge(file []byte) []byte {
 	return bytes.Replace(file, []byte(`\"value\":29877`), []byte(`\"value\":19877`), 1)
 }
 
-// The page says what every other answer says, and tells a history only of a
-// genuine file of the car that is meant.
+// The page gives the standard verdict, and shows a history only for a genuine file with the right VIN.
 func TestTheAnswerOnThePage(t *testing.T) {
 	t.Parallel()
 	for _, c := range buyertest.Cases() {
@@ -56,7 +54,7 @@ func TestTheAnswerOnThePage(t *testing.T) {
 	}
 }
 
-// What a person types or chooses wrongly is said in plain words.
+// Invalid input produces a plain-language error.
 func TestInvalidInput(t *testing.T) {
 	t.Parallel()
 	file, policy := testdata(t, "example.mileproof"), string(testdata(t, "example.policy"))

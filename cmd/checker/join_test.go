@@ -8,7 +8,7 @@ import (
 	"testing"
 )
 
-// The program's memory begins as the linker wrote it, whatever is joined.
+// Joining data segments does not change the program's initial memory.
 func TestJoinKeepsTheMemory(t *testing.T) {
 	t.Parallel()
 	pieces := []piece{{8, []byte("one")}, {16, []byte("two")}, {63, []byte("three")}, {70_000, []byte("far")}, {70_003, []byte("next")}, {200_000, bytes.Repeat([]byte{7}, 200)}}

@@ -13,8 +13,8 @@ import (
 	"github.com/milepost-log/milepost/node/browsertest"
 )
 
-// The programs of the page carry no names, files and lines of functions. That they run
-// all the same is for the tests that open the page.
+// The page's WebAssembly binaries contain no function names, file names or line numbers. The browser tests check
+// that they still run.
 func TestProgramsWithoutLines(t *testing.T) {
 	t.Parallel()
 	browsertest.Path(t)
@@ -46,7 +46,7 @@ func TestProgramsWithoutLines(t *testing.T) {
 	}
 }
 
-// Whatever the table holds, it can't make the build fail.
+// A malformed table cannot break the build.
 func TestDropLinesOfDamagedTables(t *testing.T) {
 	t.Parallel()
 	table := append(append([]byte("before"), tableMark...), bytes.Repeat([]byte{1, 0, 0, 0, 0, 0, 0, 0}, 64)...)

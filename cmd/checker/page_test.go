@@ -19,8 +19,7 @@ import (
 	"github.com/milepost-log/milepost/verify/buyer/buyertest"
 )
 
-// built is the page, made once: that takes long. Only tests that have a
-// browser ask for it.
+// built builds the page once. The build is slow, so only browser tests use it.
 var built = sync.OnceValues(build)
 
 // site is a directory with the page, a trust policy, and files to be checked,
@@ -56,7 +55,7 @@ const (
 	reportText = `document.getElementById("report").contentDocument?.readyState === "complete" && document.getElementById("report").contentDocument.querySelector("main") && document.getElementById("report").contentDocument.body.textContent`
 )
 
-// expect waits for an answer that says all of this.
+// expect waits for a result that contains all the given strings.
 func (p *tab) expect(says ...string) {
 	p.t.Helper()
 	answer := p.eval(answerText)
@@ -67,14 +66,13 @@ func (p *tab) expect(says ...string) {
 	}
 }
 
-// typed is what a script does in place of a person who types a VIN.
+// typed returns a script that simulates typing a VIN.
 func typed(vin string) string {
 	return `(() => { const vin = document.getElementById("vin"); vin.value = "` + vin + `"; vin.dispatchEvent(new Event("input")); return "typed" + document.getElementById("answer").textContent })()`
 }
 
-// A stranger sees in five seconds whether the mileage can be trusted, on a
-// phone and on a desk, in the light and in the dark. MILEPOST_TEST_SCREENS
-// names a directory for the pictures.
+// Each verdict is clearly visible on phone and desktop screens, in light and dark mode. Set MILEPOST_TEST_SCREENS to
+// a directory to save screenshots.
 func TestEveryAnswerOnAScreen(t *testing.T) {
 	t.Parallel()
 	b := openBrowser(t)
@@ -114,7 +112,7 @@ func TestEveryAnswerOnAScreen(t *testing.T) {
 	}
 }
 
-// A buyer with a phone opens the page on any website of static files.
+// A buyer opens the page on a phone from a static website.
 func TestABuyerWithAPhone(t *testing.T) {
 	t.Parallel()
 	b := openBrowser(t)
@@ -138,7 +136,7 @@ func TestABuyerWithAPhone(t *testing.T) {
 	p.skipVIN()
 	p.expect("Careful.", "All 2 records of vehicle/"+carVIN, "0ccc 6628", "29,877")
 
-	// The evidence report is written when it is asked for.
+	// The evidence report is generated on demand.
 	press := func(text string) string {
 		return `[...document.querySelectorAll("button")].find((b) => b.textContent.startsWith("` + text + `")).click() || "pressed"`
 	}
@@ -171,7 +169,7 @@ func TestABuyerWithAPhone(t *testing.T) {
 		t.Errorf("the report is saved as %s", name)
 	}
 
-	// What has been said is taken back when the VIN changes.
+	// Changing the VIN clears the result.
 	if left := p.eval(typed("1n4az0cp1dc900002")); left != "typed" {
 		t.Errorf("the answer for another VIN stays: %s", left)
 	}
@@ -180,7 +178,7 @@ func TestABuyerWithAPhone(t *testing.T) {
 	p.choose("proof", filepath.Join(dir, "photo.jpg"))
 	p.expect("Can't say.", "This is a photo")
 
-	// A seller's own policy, dragged here with the file, takes nobody's place.
+	// A seller's policy dropped on the page does not replace the trusted policy.
 	p.drop(put(t, t.TempDir(), "seller.policy", testdata(t, "example.policy")))
 	p.expect("Can't say.", "This is not a car's file")
 	if name := p.eval(`document.getElementById("policy").files[0].name`); name != "trust.policy" {
@@ -235,7 +233,7 @@ func TestThePageFromADisk(t *testing.T) {
 	p.expect("Can't say.")
 }
 
-// another is a website of somebody else, and how often it was asked.
+// another starts a third-party website and counts its requests.
 func another(t testing.TB) (url string, reached func() int64) {
 	t.Helper()
 	var n atomic.Int64
@@ -247,8 +245,7 @@ func another(t testing.TB) (url string, reached func() int64) {
 	return s.URL, n.Load
 }
 
-// An old browser says so. In any other nothing that the page would fetch from
-// elsewhere, or run that it did not bring, gets past the browser.
+// An unsupported browser gets an error message. Other browsers block all external requests and foreign scripts.
 func TestThePageIsClosed(t *testing.T) {
 	t.Parallel()
 	elsewhere, reached := another(t)

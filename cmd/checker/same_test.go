@@ -20,8 +20,7 @@ import (
 
 var tags = regexp.MustCompile(`<[^>]*>`)
 
-// Of one file, VIN and time the command, the page, the evidence report and a
-// node's answer say the same.
+// The command, the page, the evidence report and a node give the same verdict for the same file, VIN and time.
 func TestOneAnswerEverywhere(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
@@ -52,7 +51,7 @@ func TestOneAnswerEverywhere(t *testing.T) {
 		}
 		same("the command", said.Answer.State, said.Answer.Sentence)
 
-		whole := func(rest string) string { // a yes begins its sentence
+		whole := func(rest string) string { // a Yes verdict is the start of its sentence
 			if c.State == buyer.Yes {
 				return lead + " " + rest
 			}
@@ -68,7 +67,7 @@ func TestOneAnswerEverywhere(t *testing.T) {
 			t.Errorf("%s, the report: %q, not %q", c.Name, text, want)
 		}
 
-		// A node is asked about a VIN, has no file that could be bad, and none that could be old.
+		// A node is queried by VIN, so invalid and outdated files do not apply.
 		if r := verify.Verify(c.File, c.Options()); r.Genuine && c.VIN != "" && c.Name != "old" {
 			b, err := byNode(r, c.Now)
 			if err != nil {
@@ -79,10 +78,10 @@ func TestOneAnswerEverywhere(t *testing.T) {
 	}
 }
 
-// plain leaves the letters and digits: a mileage may be drawn as a counter.
+// plain strips everything but letters and digits, because a mileage may be drawn as an odometer.
 func plain(text string) string { return regexp.MustCompile(`[^A-Za-z0-9]`).ReplaceAllString(text, "") }
 
-// byNode is the answer to a member that asks a node for the same records.
+// byNode returns the verdict that a member would get from a node for the same records.
 func byNode(r *verify.Report, now time.Time) (*buyer.Answer, error) {
 	h := client.HistoryAnswer{Subject: r.Subject}
 	for i := range r.Results {

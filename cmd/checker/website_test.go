@@ -24,8 +24,8 @@ import (
 
 var secret = bytes.Repeat([]byte{0xfb}, 32)
 
-// website is what `milepost web` serves, with a node that has one car's file
-// for whoever shows the secret. Its log are the addresses that were asked for.
+// website runs `milepost web` with a node that serves one proof file to holders of the secret. It records the
+// requested URLs.
 type website struct {
 	url  string
 	car  buyertest.Case
@@ -84,13 +84,12 @@ func openWebsite(t testing.TB) *website {
 	return s
 }
 
-// link is what `milepost access grant --link` prints.
+// link returns a URL as printed by `milepost access grant --link`.
 func (s *website) link(secret []byte) string {
 	return s.url + "/#" + s.car.VIN + "." + base64.RawURLEncoding.EncodeToString(secret)
 }
 
-// A buyer opens the link that the seller sent, reads the VIN off the car, and
-// has his answer without touching anything but the keyboard.
+// A buyer opens the seller's link, types the VIN and gets the verdict, using only the keyboard.
 func TestALinkOnAPhone(t *testing.T) {
 	t.Parallel()
 	b := openBrowser(t)
@@ -125,9 +124,8 @@ func TestALinkOnAPhone(t *testing.T) {
 	}
 }
 
-// TestSpeed measures what docs/checking.md says, with MILEPOST_TEST_SPEED set:
-// over the two 4G lines that Chrome's developer tools know, the slow one as
-// Lighthouse emulates it.
+// With MILEPOST_TEST_SPEED set, TestSpeed measures the load times in docs/checking.md. It uses Chrome's two 4G
+// profiles, with the slow profile emulated as in Lighthouse.
 func TestSpeed(t *testing.T) {
 	if os.Getenv("MILEPOST_TEST_SPEED") == "" {
 		t.Skip("MILEPOST_TEST_SPEED=1 measures how long a phone waits for the answer")
@@ -138,9 +136,9 @@ func TestSpeed(t *testing.T) {
 		new MutationObserver(() => { if (document.querySelector("#answer h1")) window.answered ??= performance.now(); }).observe(document, { childList: true, subtree: true })`
 	for _, line := range []struct {
 		name              string
-		latency, down, up int // ms, and bits a second
+		latency, down, up int // milliseconds, and bits per second
 	}{{"slow 4G", 150, 1_600_000, 750_000}, {"fast 4G", 165, 9_000_000, 1_500_000}} {
-		b := openBrowser(t) // which has kept nothing yet
+		b := openBrowser(t) // with an empty cache
 		limits := map[string]any{"offline": false, "latency": line.latency, "downloadThroughput": line.down / 8, "uploadThroughput": line.up / 8}
 		for _, visit := range []string{"first", "second", "third"} {
 			p := b.openOver(limits, s.link(secret), 390, clockAt(s.car.Now), watch).skipVIN()

@@ -11,8 +11,8 @@ import (
 	"github.com/milepost-log/milepost/verify/access"
 )
 
-// What --for opens follows from the read classes in the rules, not from those
-// that this program would give; docs/access.md has each with its basis.
+// The scope of --for comes from the read classes in the log's rules, not the binary's defaults. docs/access.md lists
+// each value with its basis.
 func TestReadersGetTheirClasses(t *testing.T) {
 	t.Parallel()
 	page := readFile(t, "../../docs/access.md")
@@ -32,7 +32,7 @@ func TestReadersGetTheirClasses(t *testing.T) {
 	}
 }
 
-// docs/scope.md names no type of record that there isn't.
+// Every record type mentioned in docs/scope.md exists.
 func TestScopeNamesRecords(t *testing.T) {
 	t.Parallel()
 	named := regexp.MustCompile("`([a-z]+\\.[a-z_]+)`").FindAllStringSubmatch(readFile(t, "../../docs/scope.md"), -1)

@@ -72,8 +72,7 @@ func cents(t *testing.T, s string) int64 {
 	return n
 }
 
-// expected are a vehicle's, or a group's, figures as they follow from the
-// sample, computed apart from the program.
+// expected holds the figures for a vehicle or group, computed independently from the sample.
 type expected struct {
 	lines, repairs int
 	hours, cents   int64
@@ -110,7 +109,7 @@ func sumsOf(t *testing.T, orders []workOrder, by func(workOrder) string) map[str
 	return out
 }
 
-// completed is when an order is said to be done.
+// completed returns an order's completion time.
 func completed(t *testing.T, o workOrder) time.Time {
 	at, err := time.Parse("2006-01-02T15:04", o.opened+"T08:00")
 	if err != nil {
@@ -119,10 +118,9 @@ func completed(t *testing.T, o workOrder) time.Time {
 	return at.Add(time.Duration(max(1, o.hours)) * time.Hour)
 }
 
-// A fleet's workshop brings in the work orders of sixteen years, its client
-// reads them by a contract's grants, and the tables of cost, downtime and
-// components are those that the orders give when they are added up apart.
-// Every 25th vehicle; -whole-fleet takes all 250.
+// A workshop imports sixteen years of work orders, and its fleet client reads them through contract grants. The
+// cost, downtime and component tables must match independently computed totals. The test uses every 25th vehicle, or
+// all 250 with -whole-fleet.
 func TestFleetStory(t *testing.T) {
 	t.Parallel()
 	orders := workOrders(t)
@@ -226,12 +224,12 @@ func TestFleetStory(t *testing.T) {
 		}
 	}
 
-	// A period, and the same figures on every kind of paper.
+	// Restrict the period, and compare the figures across output formats.
 	in2015 := slices.Clone(orders)
 	in2015 = slices.DeleteFunc(in2015, func(o workOrder) bool { return completed(t, o).Year() != 2015 })
 	year := readFleet(t, cli(exitDone, append(ask, "--openings", at("orders.csv.openings"), "--from", "2015-01-01", "--to", "2015-12-31")...))
 	checkWork(t, "2015", &year.Total, sumsOf(t, in2015, func(workOrder) string { return "" })[""])
-	checkPapers(t, at("tables"), at("fleet.xlsx"), r, all.cents)
+	checkExports(t, at("tables"), at("fleet.xlsx"), r, all.cents)
 	shown := cli(exitDone, "fleet", "--as", "fleet.example", "--vehicles", at("cars.txt"), "--openings", at("orders.csv.openings"))
 	for _, want := range []string{fmt.Sprintf("%d vehicles", len(vins)), fmt.Sprintf("cost: %d.%02d USD", all.cents/100, all.cents%100), "work types", "normal_wear_target"} {
 		if !strings.Contains(shown, want) {
@@ -245,8 +243,7 @@ func TestFleetStory(t *testing.T) {
 	}
 }
 
-// checkAPI asks a node for the same figures: all but the costs, which it is
-// never told.
+// checkAPI requests the same figures from a node, except for costs.
 func checkAPI(t *testing.T, ctx context.Context, c *embed.Cluster, vins map[string]string, lines int) {
 	t.Helper()
 	var q client.FleetRequest
@@ -309,9 +306,8 @@ func checkGroups(t *testing.T, rows []fleet.GroupRow, want map[string]*expected)
 	}
 }
 
-// checkPapers adds up the costs again that stand in the CSV file and in the
-// workbook.
-func checkPapers(t *testing.T, tables, book string, r *fleet.Report, want int64) {
+// checkExports totals the costs in the CSV file and the workbook.
+func checkExports(t *testing.T, tables, book string, r *fleet.Report, want int64) {
 	t.Helper()
 	f, err := os.Open(filepath.Join(tables, "vehicles.csv"))
 	if err != nil {
@@ -352,7 +348,7 @@ func checkPapers(t *testing.T, tables, book string, r *fleet.Report, want int64)
 	}
 }
 
-// grantFleet has the workshop grant its client the histories by contract.
+// grantFleet creates the workshop's contract grants for its client.
 func grantFleet(t *testing.T, ctx context.Context, c *embed.Cluster, vins []string) {
 	t.Helper()
 	const member = "dealer.example/lyon"

@@ -11,8 +11,7 @@ import (
 	"github.com/urfave/cli/v2"
 )
 
-// Each flag that may be given again is read as its command reads it: free text
-// stays one value, and lists of what has no commas go on being divided.
+// Repeatable flags preserve commas in free text, and split values that cannot contain commas.
 func TestCommasInFlags(t *testing.T) {
 	t.Chdir(t.TempDir())
 	for _, name := range []string{"scan, page 1.pdf", "a.pdf"} {

@@ -12,7 +12,7 @@ import (
 	"github.com/milepost-log/milepost/node/pdf"
 )
 
-// A report as a PDF, by a real browser, on the paper that is asked for.
+// A real browser renders the report as a PDF with the requested paper size.
 func TestReportAsPDF(t *testing.T) {
 	t.Parallel()
 	if testing.Short() {

@@ -8,7 +8,7 @@ import (
 	"github.com/milepost-log/milepost/certs/fault"
 )
 
-// What is read as a submission holds the notes and nothing else.
+// An accepted submission contains only the notes.
 func FuzzNotes(f *testing.F) {
 	for _, s := range []string{`{"notes":["a","b\n"]}`, `{"notes":[]}`, ` { "notes" : [ "\u00e9" ] } `, `{"notes":["a"],"notes":["b"]}`, `{"Notes":["a"]}`,
 		`{"notes":["a"]}{}`, `{"notes":"a"}`, `{"notes":[null]}`, `{"notes":["a",]}`, `[]`, `{}`, "{\"notes\":[\"\xff\"]}", `{"notes":["\ud800"]}`} {
@@ -22,7 +22,7 @@ func FuzzNotes(f *testing.F) {
 			}
 			return
 		}
-		// The standard library reads it the same, however lenient it is.
+		// The more lenient standard library must produce the same result.
 		var in NotesJSON
 		if err := json.Unmarshal(data, &in); err != nil {
 			t.Fatalf("%q is read, though it is no JSON: %v", data, err)
@@ -38,8 +38,7 @@ func FuzzNotes(f *testing.F) {
 	})
 }
 
-// What a node says is printed on a terminal, which would obey some of it. What
-// is signed comes through as it is.
+// Terminal control sequences in a node's response are neutralised, but signed data is unchanged.
 func TestATerminalObeysNoNode(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct{ said, shown string }{

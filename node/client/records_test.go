@@ -6,7 +6,7 @@ import (
 	"github.com/milepost-log/milepost/verify"
 )
 
-// A node that is asked for one record can't answer with another.
+// The client rejects a response that contains a different record from the one requested.
 func TestAnAnswerIsOfTheRecord(t *testing.T) {
 	t.Parallel()
 	asked := verify.LeafHash([]byte("this one"))

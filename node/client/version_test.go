@@ -5,7 +5,7 @@ import (
 	"testing"
 )
 
-// Each way to build the program tells of the commit, as far as it knows it.
+// Each build method reports the commit if it is available.
 func TestBuild(t *testing.T) {
 	t.Parallel()
 	const revision = "10d7c34ab5cd10d7c34ab5cd10d7c34ab5cd10d7"

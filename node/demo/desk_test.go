@@ -16,8 +16,7 @@ import (
 	"github.com/milepost-log/milepost/node/cluster"
 )
 
-// The demo's desk is open with what it prints. The card of one car shows a recall, and two cases
-// are open on the log.
+// The details printed by the demo give access to its desk. One vehicle shows a recall, and two cases are open.
 func TestDesk(t *testing.T) {
 	t.Parallel()
 	if testing.Short() {

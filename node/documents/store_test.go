@@ -42,7 +42,7 @@ func wants(t testing.TB, err error, code string) {
 	}
 }
 
-// documentOf is what a record says of some bytes, salted.
+// documentOf returns the salted document metadata and key for content.
 func documentOf(content []byte) (*Document, record.CommitmentKey) {
 	var key record.CommitmentKey
 	rand.Read(key[:])
@@ -92,7 +92,7 @@ func TestDocumentsAreKept(t *testing.T) {
 	if _, err := s.Open(d); !errors.Is(err, fs.ErrNotExist) || s.Has(d.Name) {
 		t.Errorf("before it is there: %v", err)
 	}
-	for range 2 { // again is no second one
+	for range 2 { // a repeated upload is idempotent
 		must(t, s.Put(d, key, bytes.NewReader(content)))
 		holds(t, s, d, content, key)
 		if used := s.Used(author); used != sealedSize(int64(len(content))) {
@@ -128,7 +128,7 @@ func stored(t testing.TB, dir string) map[string][]byte {
 	return all
 }
 
-// What is not the document that the record names leaves nothing behind.
+// An upload that does not match the record leaves no files behind.
 func TestOtherFilesAreRefused(t *testing.T) {
 	t.Parallel()
 	dir, content := t.TempDir(), photo(100_000)
@@ -166,8 +166,7 @@ type errorReader struct{ err error }
 
 func (r errorReader) Read([]byte) (int, error) { return 0, r.err }
 
-// A process that ends before any of its changes to the disk leaves the document
-// whole, or not at all, and it counts once.
+// After a crash at any write, the document is either complete or absent, and is counted once.
 func TestCrashesWhileADocumentIsWritten(t *testing.T) {
 	t.Parallel()
 	dir, content := t.TempDir(), photo(300_000)
@@ -191,7 +190,7 @@ func TestCrashesWhileADocumentIsWritten(t *testing.T) {
 			if len(all) != 0 || s.Used(author) != 0 {
 				t.Errorf("crash %d: %d files are left, %d bytes counted", i, len(all), s.Used(author))
 			}
-		} else if i < put || s.Has(d.Name) { // while it is erased, its key goes first
+		} else if i < put || s.Has(d.Name) { // erasure deletes the key first
 			whole++
 			holds(t, s, d, content, key)
 		}
@@ -210,12 +209,11 @@ func TestCrashesWhileADocumentIsWritten(t *testing.T) {
 	}
 }
 
-// killedAt tells the process that TestKilledAtEachWrite starts before which of its
-// writes it ends.
+// killedAt is the environment variable that selects the write at which TestKilledAtEachWrite's child process dies.
 const killedAt = "TEST_KILLED_AT"
 
-// A process that is killed at any write of a hand-in leaves the document whole or not
-// at all, and the next one counts it once.
+// Killing the process at any write of an upload leaves the document complete or absent. After a restart it is
+// counted once.
 func TestKilledAtEachWrite(t *testing.T) {
 	content := bytes.Repeat([]byte("the leak "), 20_000)
 	d, key := documentWith(record.CommitmentKey{7}, content)
@@ -259,7 +257,7 @@ func TestKilledAtEachWrite(t *testing.T) {
 	}
 }
 
-// A document's file gets a name by which nothing runs, whatever its author says of it.
+// A document never gets an executable file name, whatever metadata its author supplies.
 func TestNamesOfFiles(t *testing.T) {
 	t.Parallel()
 	for kind, want := range map[string]string{"image/jpeg": "2-photo.jpg", "text/html": "2-photo", "application/x-msdownload": "2-photo", "../../x": "2-photo"} {
@@ -276,7 +274,7 @@ func TestNamesOfFiles(t *testing.T) {
 	}
 }
 
-// Any flipped bit is found, and a damaged document is replaced by a whole one.
+// Any flipped bit is detected, and a corrupt document is replaced by an intact copy.
 func TestFlippedBitsAreFound(t *testing.T) {
 	t.Parallel()
 	dir, content := t.TempDir(), photo(150_000)
@@ -314,8 +312,7 @@ func TestFlippedBitsAreFound(t *testing.T) {
 	}
 }
 
-// One round of the scrub names a copy with a flipped bit and sets it aside, deletes an
-// erased one, and leaves a whole one.
+// One scrub pass reports and quarantines a corrupt copy, deletes an erased document and retains an intact document.
 func TestScrub(t *testing.T) {
 	t.Parallel()
 	s := open(t, t.TempDir())

@@ -5,12 +5,12 @@ import (
 	"testing"
 )
 
-// A ledger entry is read in one form only, and written the same.
+// Only canonical ledger entries are accepted, and they survive a round trip.
 func FuzzBatch(f *testing.F) {
 	f.Add((&Batch{Time: 1777880000000, Notes: [][]byte{[]byte("a"), []byte("bb")}}).Encode())
 	f.Add((&Batch{Time: 0, Notes: [][]byte{bytes.Repeat([]byte("x"), 300)}}).Encode())
 	f.Add((&Batch{Time: maxTime + 1, Notes: [][]byte{[]byte("a")}}).Encode())
-	f.Add([]byte{1, 0, 0, 0, 0, 0, 0, 0, 0, 0x81, 0x00, 1, 'a'}) // a count in a longer form
+	f.Add([]byte{1, 0, 0, 0, 0, 0, 0, 0, 0, 0x81, 0x00, 1, 'a'}) // non-minimal count encoding
 	f.Add([]byte{1, 0, 0, 0, 0, 0, 0, 0, 0, 1, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0x01, 'a'})
 	f.Add([]byte{2, 0, 0, 0, 0, 0, 0, 0, 0, 1, 1, 'a'})
 	f.Add([]byte{})

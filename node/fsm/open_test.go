@@ -10,7 +10,7 @@ func entryOf(index uint64, note string) *raft.Log {
 	return &raft.Log{Index: index, Type: raft.LogCommand, Data: (&Batch{Notes: [][]byte{[]byte(note)}}).Encode()}
 }
 
-// What was opened ahead counts only for the very entry that is committed.
+// A speculatively parsed entry is used only if the identical entry is committed.
 func TestEntriesOpenedAhead(t *testing.T) {
 	t.Parallel()
 	var s Machine

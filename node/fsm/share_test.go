@@ -2,7 +2,7 @@ package fsm
 
 import "testing"
 
-// What an author has taken comes back with log time, and never more than that.
+// An author's quota refills as log time passes, up to its maximum.
 func TestShareComesBack(t *testing.T) {
 	t.Parallel()
 	const day = 24 * 60 * 60 * 1000

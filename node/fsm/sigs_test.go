@@ -14,16 +14,13 @@ import (
 	"github.com/milepost-log/milepost/certs"
 )
 
-// Two ways of checking signatures that differ anywhere would split the
-// cluster and its verifiers. So nodes' ways, with a key's table and without,
-// are held against certs' and Go's over honest signatures, mutilated ones, and
-// those at the edges where
-// implementations are known to differ ("Taming the many EdDSAs", Chalkias et
-// al. 2020): keys and R of small or mixed order, encodings that are not
-// canonical, S at and above the group order.
+// Any disagreement between signature verifiers would split the cluster from its clients. These tests compare the
+// node's verifiers, with and without precomputed tables, against certs and the standard library. They cover valid
+// and corrupted signatures and the edge cases in "Taming the many EdDSAs" (Chalkias et al., 2020): small-order and
+// mixed-order points, non-canonical encodings, and S at or above the group order.
 
 var (
-	byExpanded = withTableAt(0) // never
+	byExpanded = withTableAt(0) // never builds a table
 	byTable    = withTableAt(1)
 )
 
@@ -33,7 +30,7 @@ func withTableAt(checks uint32) *sigCache {
 	return c
 }
 
-// agree compares all ways and returns what they say.
+// agree checks that all verifiers give the same result, and returns it.
 func agree(t testing.TB, public, text, sig []byte) bool {
 	t.Helper()
 	want := certs.VerifyEd25519(public, text, sig)
@@ -43,7 +40,7 @@ func agree(t testing.TB, public, text, sig []byte) bool {
 		}
 	}
 	if len(public) != 32 || len(sig) != 64 || certs.RIsIdentity(sig) || !(*curve.CompressedEdwardsY)(public).IsCanonicalVartime() {
-		return want // Go takes keys that are not canonical, and any R
+		return want // the standard library accepts non-canonical keys and any R
 	}
 	if got := ed25519.Verify(public, text, sig); got != want {
 		t.Fatalf("Go says %v, certs says %v\nkey  %x\ntext %x\nsig  %x", got, want, public, text, sig)
@@ -51,8 +48,8 @@ func agree(t testing.TB, public, text, sig []byte) bool {
 	return want
 }
 
-// A key that is checked often gets a table, and the oldest table goes when
-// there are too many; what is accepted stays the same all the while.
+// A frequently used key gets a table, and the oldest table is evicted when the cache is full. Neither changes which
+// signatures are accepted.
 func TestBusyKeysGetTables(t *testing.T) {
 	t.Parallel()
 	c := withTableAt(3)
@@ -107,9 +104,8 @@ func scalarOf(seed string) *scalar.Scalar {
 	return s
 }
 
-// encode writes a point, y not reduced if odd asks for it and there is such
-// an encoding (y + p fits 255 bits for y below 19), and with the other sign
-// bit if flip does, which for x = 0 is not canonical either.
+// encode serialises a point. With odd, y is left unreduced if possible (y + p fits in 255 bits for y < 19). With
+// flip, the sign bit is inverted, which is non-canonical for x = 0.
 func encode(p *curve.EdwardsPoint, odd, flip bool) []byte {
 	b, err := p.MarshalBinary()
 	if err != nil {
@@ -133,15 +129,15 @@ func encode(p *curve.EdwardsPoint, odd, flip bool) []byte {
 	return b
 }
 
-// forged is a signature made with a known secret, in which the key and R may
-// carry a point of small order and be encoded oddly, and S may be too large.
+// forged describes a signature made with a known secret. Its key and R may have a small-order component or a
+// non-canonical encoding, and S may be out of range.
 type forged struct {
-	secret, nonce string // "" is the zero scalar: the point is of small order alone
+	secret, nonce string // "" is the zero scalar, which gives a pure small-order point
 	torsionA      int    // 0 to 7
 	torsionR      int
 	oddA, oddR    bool
 	flipA, flipR  bool
-	overS         int // times L that S is too large
+	overS         int // multiple of L added to S
 	negateS       bool
 	text          []byte
 }
@@ -192,9 +188,8 @@ func reversed(b []byte) []byte {
 	return out
 }
 
-// All torsions of key and R, with and without a secret, in all encodings, for
-// several texts: the challenge decides whether the torsion cancels, and both
-// outcomes must occur.
+// Try every torsion component and encoding of the key and R, with and without a secret. The challenge determines
+// whether the torsion cancels, so several messages are used to produce both outcomes.
 func TestSignaturesOfSmallAndMixedOrder(t *testing.T) {
 	t.Parallel()
 	accepted, refused := 0, 0
@@ -272,8 +267,7 @@ func TestSignatureEdges(t *testing.T) {
 	}
 }
 
-// FuzzSignatures compares both ways over bytes as they come, and over forged
-// signatures whose making they steer.
+// FuzzSignatures compares the verifiers on raw input and on forged signatures derived from it.
 func FuzzSignatures(f *testing.F) {
 	honest := forged{secret: "a", nonce: "b", text: []byte("text")}
 	public, sig := honest.make()

@@ -15,9 +15,8 @@ import (
 	"github.com/milepost-log/milepost/verify"
 )
 
-// A node that catches up takes thousands of leaves in with each transaction.
-// No head settles on a seal among them, and while a view of one is held no
-// page that it sees is used again: tree.db would grow to many times its size.
+// A node that is catching up applies thousands of leaves per transaction. It must not hold views of those
+// intermediate seals, which would prevent page reuse and greatly inflate tree.db.
 func TestCatchingUpKeepsTheTreeSmall(t *testing.T) {
 	t.Parallel()
 	grown := func(held bool) int64 {
@@ -47,7 +46,7 @@ func TestCatchingUpKeepsTheTreeSmall(t *testing.T) {
 	}
 }
 
-// grow adds a batch of records, made of a ledger entry, to a tree.
+// grow appends a batch of records for one ledger entry.
 func grow(t *testing.T, tree *log.Log, r *rand.Rand, entry uint64, records int) *log.View {
 	t.Helper()
 	tx, err := tree.Begin()
@@ -72,9 +71,8 @@ func grow(t *testing.T, tree *log.Log, r *rand.Rand, entry uint64, records int) 
 	return view
 }
 
-// Under load many batches come between a node's cosignature and the head that
-// the quorum has signed. The node publishes that head all the same: whoever sent
-// it records waits for that.
+// Under load, many batches are applied between a node's cosignature and the arrival of the quorum's checkpoint. The
+// node must still publish that checkpoint, because submitters are waiting for it.
 func TestCosignedTreeStaysForItsHead(t *testing.T) {
 	t.Parallel()
 	tree, err := log.Open(filepath.Join(t.TempDir(), "tree.db"), log.Config{Origin: "milepost.example/test/0"})
@@ -103,7 +101,7 @@ func TestCosignedTreeStaysForItsHead(t *testing.T) {
 		if err := h.Keep(&verify.Checkpoint{Size: size}, "", 0); err != nil {
 			t.Fatal(err)
 		}
-		h.settles = time.Now().Add(time.Hour) // however slow this machine is
+		h.settles = time.Now().Add(time.Hour) // independent of the machine's speed
 		write(2 * maxRecent)
 		if lost { // the round is long over
 			h.settles = time.Now()
@@ -124,8 +122,7 @@ func TestCosignedTreeStaysForItsHead(t *testing.T) {
 	}
 }
 
-// A page of heads.db goes bad under a node: whatever it writes, it gets an error,
-// and no panic of BoltDB's.
+// If a page of heads.db is corrupted while open, every write returns an error rather than panicking.
 func TestDamagedHeadsAreAnError(t *testing.T) {
 	t.Parallel()
 	told := 0

@@ -10,7 +10,7 @@ import (
 	"github.com/milepost-log/milepost/verify"
 )
 
-// counted counts how often a key is asked.
+// counted counts a key's verifications.
 type counted struct {
 	certs.Verifier
 	asked *int
@@ -18,8 +18,7 @@ type counted struct {
 
 func (c counted) Verify(text, sig []byte) bool { *c.asked++; return c.Verifier.Verify(text, sig) }
 
-// What is remembered is one signature of one text by one key, and only a good
-// one: whatever differs in any of them is asked about, each time.
+// The cache holds only valid signatures, keyed by signature, text and key. Anything else is verified every time.
 func TestSeenSignatures(t *testing.T) {
 	t.Parallel()
 	verifier := func(s certs.Signer) certs.Verifier {

@@ -17,7 +17,7 @@ import (
 	"github.com/milepost-log/milepost/node/client"
 )
 
-// views is a cluster of four nodes in which all is well; change spoils it.
+// views returns a healthy four-node cluster, modified by change.
 func views(change func(map[string]*NodeView)) []NodeView {
 	const origin = "milepost.example/demo/c4f7ac69fa28a875f3dc4ae683ca339ed7c9da9b"
 	ids := []string{"lyon", "turin", "leeds", "mutual"}
@@ -49,7 +49,7 @@ func down(v *NodeView, code, why string) {
 
 var then = time.Date(2026, 11, 22, 7, 20, 0, 0, time.UTC)
 
-// The one screen: when all is well, and when much is not.
+// The status screen renders both a healthy and a failing cluster.
 func TestStatusScreen(t *testing.T) {
 	t.Parallel()
 	well := newOverview(views(nil), then)
@@ -93,8 +93,7 @@ func TestStatusScreen(t *testing.T) {
 	}
 }
 
-// Each thing that is wrong is found, under its code and at its node, and
-// nothing else is.
+// Each problem produces exactly the expected findings, with the right code and node.
 func TestStatusFindings(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct {
@@ -147,7 +146,7 @@ func TestStatusFindings(t *testing.T) {
 		"silent": {func(v map[string]*NodeView) {
 			v["lyon"].Status.Silent = []client.Silence{{Node: "turin", Error: client.ErrorBody{Code: "behind"}}}
 		}, ":no_reserve turin:behind"},
-		// What a node that led long ago remembers says nothing of now.
+		// A former leader's observations are ignored.
 		"silent once": {func(v map[string]*NodeView) {
 			v["leeds"].Status.Silent = []client.Silence{{Node: "turin", Error: client.ErrorBody{Code: "behind"}}}
 		}, ""},
@@ -166,8 +165,8 @@ func TestStatusFindings(t *testing.T) {
 	}
 }
 
-// For scripts: 0 while records can be written, 3 once the next failure may end that, 1 when it has; and what goes to a
-// program is whole.
+// The exit status is 0 while records can be written, 3 if one more failure could stop that, and 1 once it has
+// stopped. Output for programs is never truncated.
 func TestStatusCheck(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct {
@@ -207,15 +206,14 @@ func TestStatusCheck(t *testing.T) {
 			t.Errorf("%s: a line for a program is cut", name)
 		}
 	}
-	// Two nodes have no reserve even when both are up: nothing is to be brought back.
+	// A two-node cluster tolerates no failure even when healthy, so it is not reported as degraded.
 	two := Strength{Voters: 2, VotersUp: 2, Cosigners: 2, Cosigning: 2, Quorum: 2}
 	if two.MayFail() != 0 || two.AtBest() != 0 {
 		t.Errorf("of two nodes %d may fail, at best %d", two.MayFail(), two.AtBest())
 	}
 }
 
-// --watch draws anew on a terminal, adds lines or JSON elsewhere, goes on
-// after a failure, and ends in good order.
+// --watch redraws in a terminal, appends lines or JSON otherwise, continues after a failure and exits cleanly.
 func TestStatusWatch(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct {
@@ -252,15 +250,15 @@ func TestStatusWatch(t *testing.T) {
 			t.Errorf("%s: %d looks, %v:\n%q", name, calls, err, out.b.String())
 		}
 	}
-	// What can't be begun is an error.
+	// A failure of the first poll is an error.
 	if err := Watch(t.Context(), &bytes.Buffer{}, 0, false, nil, func(context.Context) (*Overview, error) { return nil, io.EOF }); !errors.Is(err, io.EOF) {
 		t.Errorf("an error at the beginning: %v", err)
 	}
 }
 
-// endingWriter ends a watch once so many pieces were written.
+// endingWriter cancels a watch after a given number of writes.
 type endingWriter struct {
-	b     bytes.Buffer // not embedded: its WriteString would go past Write
+	b     bytes.Buffer // not embedded, because WriteString would bypass Write
 	after int
 	end   func()
 }

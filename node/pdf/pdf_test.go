@@ -11,9 +11,9 @@ import (
 	"time"
 )
 
-// pretender writes a program that is started in the place of a browser. Under
-// root it runs as nobody, who must be able to read it.
-func pretender(t *testing.T, script string) string {
+// fakeBrowser writes a script that replaces the browser. It must be readable by the nobody user, which runs it when
+// the test runs as root.
+func fakeBrowser(t *testing.T, script string) string {
 	t.Helper()
 	if runtime.GOOS == "windows" {
 		t.Skip("it is a shell script")
@@ -31,11 +31,11 @@ func pretender(t *testing.T, script string) string {
 	return path
 }
 
-// A browser learns nothing of milepost's settings, some of which are secret,
-// leaves nothing behind, and can't hold up a report for ever.
+// The browser does not inherit milepost's settings, which may be secret. It leaves no files behind and is subject to
+// a timeout.
 func TestABrowserIsContained(t *testing.T) {
 	t.Setenv("MILEPOST_GRANT", "a-secret")
-	data, err := Print(t.Context(), pretender(t, `{ echo "%PDF-"; env; pwd; } >"$pdf"`), []byte("<p>page</p>"))
+	data, err := Print(t.Context(), fakeBrowser(t, `{ echo "%PDF-"; env; pwd; } >"$pdf"`), []byte("<p>page</p>"))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -50,7 +50,7 @@ func TestABrowserIsContained(t *testing.T) {
 	ctx, cancel := context.WithTimeout(t.Context(), 200*time.Millisecond)
 	defer cancel()
 	began := time.Now()
-	if _, err := Print(ctx, pretender(t, "sleep 600"), nil); err == nil || time.Since(began) > 2*time.Minute {
+	if _, err := Print(ctx, fakeBrowser(t, "sleep 600"), nil); err == nil || time.Since(began) > 2*time.Minute {
 		t.Errorf("after %v a browser that hangs gives %v", time.Since(began), err)
 	}
 }
@@ -62,7 +62,7 @@ func TestWhatABrowserSays(t *testing.T) {
 		"exit 0":                "it made no PDF: it ended as if it had",
 		`echo "<html>" >"$pdf"`: "it made no PDF: it ended as if it had",
 	} {
-		if _, err := Print(t.Context(), pretender(t, script), nil); err == nil || !strings.Contains(err.Error(), want) {
+		if _, err := Print(t.Context(), fakeBrowser(t, script), nil); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: %v, want %s", script, err, want)
 		}
 	}

@@ -10,8 +10,8 @@ import (
 	"github.com/milepost-log/milepost/record/jcs"
 )
 
-// The file in which the first step of a founding is kept lies among files
-// that strangers send: it is what that step wrote, or refused.
+// The origin file shares a directory with untrusted files, so only the exact output of the first bootstrap step is
+// accepted.
 func FuzzParseFounding(f *testing.F) {
 	const name = "milepost.example/small"
 	founding := func(threshold int64) jcs.Value {

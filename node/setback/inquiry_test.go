@@ -9,7 +9,7 @@ import (
 	"github.com/milepost-log/milepost/certs/fault"
 )
 
-// said is a node that has answered: its term and the place of what it applied.
+// said returns a peer response with the given term and applied index.
 func said(id string, term, index uint64) Node {
 	at := Place{term, index}
 	return Node{ID: id, Votes: id != "mutual", Cosigns: true, Tried: true, Reach: &Reach{Term: term, Applied: at, Stored: at}}
@@ -32,7 +32,7 @@ func TestJudge(t *testing.T) {
 		others    []Node
 		n, k      int
 		ok        bool
-		term, end uint64 // of the floor
+		term, end uint64 // expected floor
 		bar       uint64
 	}{
 		{"one node has nobody to ask", own, nil, 1, 1, true, 3, 7, 3},
@@ -59,13 +59,13 @@ func TestJudge(t *testing.T) {
 	}
 }
 
-// What was final anywhere stays: a node that was set back also goes by what a
-// voter has stored and not applied.
+// To preserve every final entry, a node restored from stale data also considers entries that a voter has stored but
+// not applied.
 func TestWhoWasSetBackGoesByWhatIsStored(t *testing.T) {
 	turin := said("turin", 3, 8)
 	turin.Reach.Stored.Index = 9
 	mutual := said("mutual", 3, 8)
-	mutual.Reach.Stored.Index = 10 // it has no vote, so nothing became final by it
+	mutual.Reach.Stored.Index = 10 // a non-voter's storage cannot have committed anything
 	q := &Inquiry{Own: said("lyon", 3, 6), Others: []Node{turin, mutual, said("leeds", 3, 8)}, Cosigners: 4, Quorum: 3}
 	if b, ok := q.Judge(); !ok || b.Floor.Index != 8 {
 		t.Errorf("as after any start: %v %+v", ok, b)
@@ -76,8 +76,8 @@ func TestWhoWasSetBackGoesByWhatIsStored(t *testing.T) {
 	}
 }
 
-// An entry that is final on one node, and was not acknowledged, is worth waiting
-// for where a voter has it, and no floor for ever: that node may lie.
+// An unacknowledged entry that one node reports as final is awaited if a voter has it. It does not become a
+// permanent floor, because that node may be dishonest.
 func TestFinalOnOneNode(t *testing.T) {
 	q := &Inquiry{Own: said("lyon", 3, 6), Others: []Node{said("turin", 3, 9), said("mutual", 3, 12), said("leeds", 3, 6)}, Cosigners: 4, Quorum: 3}
 	b, ok := q.Judge()
@@ -92,7 +92,7 @@ func TestFinalOnOneNode(t *testing.T) {
 	if b, ok = q.Judge(); !ok || b.Floor.Index != 6 || b.Patient().Floor.Index != 9 {
 		t.Errorf("%v %+v, for a while %+v", ok, b, b.Patient())
 	}
-	q.Others[1] = said("mutual", 3, 999) // nobody else has
+	q.Others[1] = said("mutual", 3, 999) // no other node has the entry
 	if b, ok = q.Judge(); !ok || b.Patient().Floor.Index != 6 {
 		t.Errorf("%v %+v, for a while %+v", ok, b, b.Patient())
 	}

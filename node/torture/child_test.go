@@ -25,8 +25,7 @@ import (
 	"github.com/milepost-log/milepost/node/cluster"
 )
 
-// The test binary runs itself with these in its environment, and is a node
-// then.
+// When these environment variables are set, the test binary runs as a node.
 const (
 	envNode   = "MILEPOST_TORTURE_NODE"
 	envConfig = "MILEPOST_TORTURE_CONFIG"
@@ -35,8 +34,8 @@ const (
 
 func TestMain(m *testing.M) {
 	if id := os.Getenv(envNode); id != "" {
-		if err := beNode(id); err != nil {
-			fmt.Fprintf(os.Stderr, "%s[%s] %v\n", lastWords, fault.Code(err), err)
+		if err := runAsNode(id); err != nil {
+			fmt.Fprintf(os.Stderr, "%s[%s] %v\n", exitPrefix, fault.Code(err), err)
 			os.Exit(1)
 		}
 		os.Exit(0)
@@ -44,21 +43,19 @@ func TestMain(m *testing.M) {
 	os.Exit(m.Run())
 }
 
-// lastWords begin the line in which a node says why it ended.
-const lastWords = "the node ended: "
+// exitPrefix starts the line on which a node reports why it exited.
+const exitPrefix = "the node ended: "
 
-// tiny is how far a file may grow while its disk is full, in bytes. All that a
-// commit writes lies beyond, but for bbolt's two meta pages, which are written
-// last.
+// tiny is the file size limit that simulates a full disk, in bytes. Only bbolt's two meta pages are below it, and a
+// commit writes those last.
 const tiny = 8 << 10
 
-// beNode runs until a signal, or until the test that started it is gone. What
-// it is told on its standard input: "clock <ns>", how far it is ahead of the
-// machine's; "disk full".
-func beNode(id string) error {
+// runAsNode runs a node until it receives a signal or the parent test exits. It reads two commands from standard
+// input: "clock <ns>" sets the clock offset, and "disk full" simulates a full disk.
+func runAsNode(id string) error {
 	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGTERM)
 	defer stop()
-	signal.Ignore(unix.SIGXFSZ) // the write fails, and nothing else happens
+	signal.Ignore(unix.SIGXFSZ) // fail the write instead of killing the process
 	var ahead atomic.Int64
 	go func() {
 		for lines := bufio.NewScanner(os.Stdin); lines.Scan(); {
@@ -68,8 +65,8 @@ func beNode(id string) error {
 				ns, _ := strconv.ParseInt(value, 10, 64)
 				ahead.Store(ns)
 			case "disk":
-				// A bound on the size of files is what comes closest to a disk without room: it
-				// is the system that refuses the write, in the middle if need be.
+				// A file size limit closely simulates a full disk: the kernel rejects the write, possibly part-way
+				// through.
 				unix.Setrlimit(unix.RLIMIT_FSIZE, &unix.Rlimit{Cur: tiny, Max: tiny})
 			}
 		}
@@ -91,13 +88,12 @@ func beNode(id string) error {
 		n.Stop(context.Background())
 		return nil
 	case <-n.Done():
-		n.Stop(context.Background()) // waits for its end
+		n.Stop(context.Background()) // waits for shutdown
 		return n.Err()
 	}
 }
 
-// throughRelay opens connections over the test's process, which knows the
-// faults of each line.
+// throughRelay dials through the parent test process, which injects network faults.
 func throughRelay(id string) client.DialFunc {
 	return func(ctx context.Context, network, address string) (net.Conn, error) {
 		conn, err := new(net.Dialer).DialContext(ctx, network, os.Getenv(envRelay))
@@ -106,7 +102,7 @@ func throughRelay(id string) client.DialFunc {
 		}
 		end := context.AfterFunc(ctx, func() { conn.SetDeadline(time.Unix(1, 0)) })
 		if _, err = fmt.Fprintf(conn, "%s %s\n", id, address); err == nil {
-			_, err = conn.Read(make([]byte, 1)) // that the other end is reached
+			_, err = conn.Read(make([]byte, 1)) // the relay confirms the connection
 		}
 		if !end() {
 			err = ctx.Err()

@@ -25,27 +25,26 @@ import (
 
 const dealer = "dealer.example/lyon"
 
-// clients send records, read and fetch proofs until they are told to stop.
-// Whatever one of them has begun it ends: it sends the same bytes again until
-// they are acknowledged.
+// clients submits records, reads histories and fetches proofs until stopped. Each submission is retried until it is
+// acknowledged.
 type clients struct {
 	w       *world
 	signer  certs.Signer
-	cars    [followed]atomic.Int64 // the generation of each car that is followed
-	stop    context.Context        // begin nothing new
-	patient context.Context        // give up
+	cars    [followed]atomic.Int64 // current generation of each tracked vehicle
+	stop    context.Context        // cancelled to stop starting operations
+	patient context.Context        // cancelled to abandon retries
 	running sync.WaitGroup
 
 	mu     sync.Mutex
-	some   []ack // records to ask receipts for
+	some   []ack // sample of records for receipt requests
 	again  int   // submissions sent more than once
 	reads  int
-	errors map[string]int // codes met
+	errors map[string]int // error counts by code
 }
 
 const (
-	followed = 6  // cars at a time whose whole history is followed
-	perCar   = 40 // records, after which another car takes a car's place
+	followed = 6  // number of vehicles whose full histories are tracked at a time
+	perCar   = 40 // records per tracked vehicle before it is replaced
 	inBulk   = 20
 )
 
@@ -89,8 +88,7 @@ func (c *clients) bulk(r *mathrand.Rand, who int) {
 	c.deliver(r, notes)
 }
 
-// follow writes one record of a car that is followed, or reads its whole
-// history.
+// follow writes a record for a tracked vehicle, or reads its history.
 func (c *clients) follow(r *mathrand.Rand, who int) {
 	n := r.IntN(followed)
 	g := c.cars[n].Load()
@@ -108,7 +106,7 @@ func (c *clients) follow(r *mathrand.Rand, who int) {
 	c.w.seen.operation(o)
 }
 
-// read is a strict read. One that gets no answer has seen nothing.
+// read performs a strict read. Failed reads are not recorded.
 func (c *clients) read(r *mathrand.Rand, car string) {
 	cl, id := c.any(r)
 	ctx, cancel := context.WithTimeout(c.patient, 8*time.Second)
@@ -135,15 +133,14 @@ func (c *clients) read(r *mathrand.Rand, car string) {
 	c.w.seen.operation(o)
 }
 
-// deliver sends notes until they are acknowledged, and reports whether they
-// were before its patience ended.
+// deliver retries notes until they are acknowledged. It reports false if it had to give up.
 func (c *clients) deliver(r *mathrand.Rand, notes [][]byte) bool {
 	for try := 0; c.patient.Err() == nil; try++ {
 		client, id := c.any(r)
 		ctx, cancel := context.WithTimeout(c.patient, 8*time.Second)
 		ans, err := client.Submit(ctx, notes...)
 		cancel()
-		if err == nil && c.took(id, notes, ans) {
+		if err == nil && c.recordAcks(id, notes, ans) {
 			if try > 0 {
 				c.mu.Lock()
 				c.again++
@@ -160,9 +157,9 @@ func (c *clients) deliver(r *mathrand.Rand, notes [][]byte) bool {
 	return false
 }
 
-// took writes down what was acknowledged. A record may be refused for the
-// time of it, by a node whose clock is off; then it is sent again.
-func (c *clients) took(id string, notes [][]byte, ans *client.SubmitAnswer) (all bool) {
+// recordAcks records the acknowledgements in a response. A node with a skewed clock may reject a record's timestamp,
+// in which case the record is retried.
+func (c *clients) recordAcks(id string, notes [][]byte, ans *client.SubmitAnswer) (all bool) {
 	all = true
 	for i, a := range ans.Records {
 		h := verify.LeafHash(notes[i])
@@ -190,24 +187,23 @@ func (c *clients) took(id string, notes [][]byte, ans *client.SubmitAnswer) (all
 	return all
 }
 
-// checkpoint writes down a tree head that was shown as its three lines.
+// checkpoint records an observed three-line checkpoint body.
 func (w *world) checkpoint(text, from string) {
 	c, err := verify.ParseCheckpointText(text)
 	if err != nil {
-		w.seen.bad(fmt.Sprintf("%s shows a head that is none: %v: %.300q", from, err, text))
+		w.seen.bad(fmt.Sprintf("%s returned an invalid checkpoint: %v: %.300q", from, err, text))
 		return
 	}
 	w.seen.head(c.Size, c.Root, from)
 }
 
-// signedHead is checkpoint for a head with its signatures.
+// signedHead records an observed signed checkpoint.
 func (w *world) signedHead(note []byte, from string) {
 	text, _, _ := strings.Cut(string(note), "\n\n")
 	w.checkpoint(text+"\n", from)
 }
 
-// prove fetches a proof file and verifies it under the policy of the
-// founding, as someone would who comes later than the fastest clock.
+// prove fetches a proof file and verifies it under the genesis policy, at a time later than any node's clock.
 func (c *clients) prove(r *mathrand.Rand, who int) {
 	pause(c.stop, 100*time.Millisecond)
 	client, id := c.any(r)

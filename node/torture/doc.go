@@ -1,15 +1,12 @@
-// Package torture runs a cluster of real processes while it breaks them, and
-// proves afterwards that nothing was lost: `make torture`.
+// Package torture injects faults into a cluster of real processes, then verifies that no data was lost. Run it with
+// `make torture`.
 //
-// All of it is test files. The test binary runs itself as the nodes. What they
-// say to each other goes through the test's process, where lines are cut,
-// held and slowed; processes are killed and frozen by signals; clocks, and how
-// far a node's files may grow, are set through a node's standard input.
+// The package contains only tests. The test binary re-executes itself as the nodes and relays their traffic, so it
+// can drop, stall and delay connections. It kills and freezes nodes with signals, and sets clock offsets and file
+// size limits through their standard input.
 //
-// Which faults strike when, and which nodes, is a pure function of the seed
-// (schedule). What the clients and the machine do in between is not: a seed
-// that found something finds it again often, not always.
+// The fault schedule is a pure function of the seed. Client and operating system timing is not, so a failing seed
+// often, but not always, reproduces the failure.
 //
-// What was seen is written down while it goes on (evidence), and judged
-// afterwards by code that speaks to nobody (check).
+// Observations are collected during the run (evidence) and evaluated offline afterwards (check).
 package torture

@@ -13,47 +13,45 @@ type hash = [32]byte
 // ack is a record that was acknowledged.
 type ack struct {
 	hash  hash
-	index uint64 // in the log
+	index uint64 // log index
 }
 
-// head is a tree head that some node has shown to somebody.
+// head is an observed checkpoint.
 type head struct {
 	size uint64
 	root hash
 	from string // where it was seen
 }
 
-// operation is one of a client on a car whose whole history is followed: a
-// record that was added, sent again with the same bytes for as long as it
-// took, or a read with consistency=strict that was answered.
+// operation is a client operation on a tracked vehicle: a write, including all its retries, or a successful strict
+// read.
 type operation struct {
 	car       string
-	call, ret int64 // ns since the start; ret is never where no answer came
+	call, ret int64 // nanoseconds since the start; ret is `never` without a response
 	write     bool
-	hash      hash  // of the record written
-	seen      []ack // by a read: the whole history
+	hash      hash  // leaf hash of the written record
+	seen      []ack // history returned by a read
 }
 
 const never = int64(1) << 62
 
-// leaf is one of a tree as it is on a node's disk.
+// leaf is a tree leaf read from a node's disk.
 type leaf struct {
 	hash hash
 	seal bool
 }
 
-// evidence is all that a run has seen. Its methods are safe for concurrent
-// use while it goes on.
+// evidence holds a run's observations. Its methods are safe for concurrent use.
 type evidence struct {
 	mu         sync.Mutex
 	started    time.Time
 	acks       []ack
 	heads      map[head]bool
 	operations []operation
-	proofs     int      // files, and receipts, that verified
-	wrong      []string // what was wrong the moment it was seen
+	proofs     int      // number of verified proof files and receipts
+	wrong      []string // violations detected during the run
 
-	// What is on the disks at the end.
+	// The nodes' final state on disk.
 	trees   map[string][]leaf
 	partial map[string]bool // nodes that were removed: their trees end early
 }

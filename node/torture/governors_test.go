@@ -26,7 +26,7 @@ import (
 // governors add and remove nodes, one after the other.
 type governors struct {
 	c     *clients
-	prev  string // leaf hash of their newest record
+	prev  string // leaf hash of the latest governance record
 	names []string
 	keys  []certs.Signer
 	nodes map[string]jcs.Value
@@ -69,15 +69,14 @@ func (g *governors) change(e event) error {
 	case added:
 		return g.add(e.who[0])
 	case replaced:
-		// Its disk is lost. It goes before the new one comes: until that has
-		// caught up, the quorum would need a node that is gone for good.
+		// Remove the failed node first. Otherwise the quorum would depend on it until its replacement had caught up.
 		m := g.c.w.at(e.who[0])
 		m.mu.Lock()
 		if m.run != nil {
 			m.run.kill()
 		}
 		m.run, m.gone = nil, true
-		g.c.w.ought(os.RemoveAll(filepath.Join(g.c.w.cluster.DataPath(m.id), "documents")))
+		g.c.w.mustSucceed(os.RemoveAll(filepath.Join(g.c.w.cluster.DataPath(m.id), "documents")))
 		g.c.w.documents.lose(m.id, time.Time{})
 		m.mu.Unlock()
 		if err := g.remove(e.who[0], "damaged"); err != nil {
@@ -120,8 +119,8 @@ func (g *governors) remove(id, reason string) error {
 	if err := g.decide("node.removed/1", jcs.Make(jcs.Field{Name: "id", Value: jcs.Text(id)}, jcs.Field{Name: "reason", Value: jcs.Text(reason)})); err != nil {
 		return err
 	}
-	// One that was cut off or not up to date is told by nobody: the others don't
-	// speak to it any more. It waits for a leader and does no harm.
+	// A partitioned or lagging node may never learn of its removal, because its peers stop contacting it. It waits
+	// harmlessly for a leader.
 	m := g.c.w.at(id)
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -129,8 +128,8 @@ func (g *governors) remove(id, reason string) error {
 	return nil
 }
 
-// decide has the governors sign a record, and sends it until it is
-// acknowledged: under a head with the quorums of before and after.
+// decide signs a governance record and retries it until it is acknowledged, which requires both the old and new
+// quorums.
 func (g *governors) decide(typ string, body jcs.Value) error {
 	var logs, cosigners []string
 	for _, n := range g.nodes {
@@ -138,7 +137,7 @@ func (g *governors) decide(typ string, body jcs.Value) error {
 	}
 	slices.Sort(logs)
 	slices.Sort(cosigners)
-	g.changes++ // no policy comes twice, though the nodes may be those of before
+	g.changes++ // each policy text must be unique, even for the same nodes
 	text := fmt.Sprintf("# change %d\n", g.changes) + verify.NewPolicy(logs, cosigners...)
 	policy := strings.Split(strings.TrimSuffix(text, "\n"), "\n")
 	id, err := record.NewUUIDv7(time.Now(), rand.Reader)
@@ -169,7 +168,7 @@ func (g *governors) decide(typ string, body jcs.Value) error {
 			ans, err := g.c.w.client(id).Submit(ctx, note)
 			cancel()
 			switch {
-			case err == nil && g.c.took(id, [][]byte{note}, ans):
+			case err == nil && g.c.recordAcks(id, [][]byte{note}, ans):
 				return nil
 			case err != nil && definite(err):
 				return err
@@ -184,8 +183,7 @@ func (g *governors) decide(typ string, body jcs.Value) error {
 	}
 }
 
-// definite tells a refusal of the record itself from what another try, or
-// another node, may bring.
+// definite reports whether err is a permanent rejection of the record.
 func definite(err error) bool {
 	code := fault.Code(err)
 	return strings.HasPrefix(code, "policy_") || code == "prev" || code == "pop" || code == "threshold"

@@ -13,12 +13,12 @@ import (
 	"syscall"
 )
 
-// process is a node in a process of its own, from one start to its end.
+// process is one run of a node in a child process.
 type process struct {
 	cmd   *exec.Cmd
 	stdin io.WriteCloser
 	ended chan struct{}
-	err   error // once ended
+	err   error // exit error, set once the process has ended
 	said  *tail
 }
 
@@ -50,20 +50,19 @@ func (p *process) running() bool {
 	}
 }
 
-// tell writes a line to the node's standard input. A node that has ended hears
-// nothing any more.
+// tell writes a line to the node's standard input. It has no effect if the node has exited.
 func (p *process) tell(format string, args ...any) { fmt.Fprintf(p.stdin, format+"\n", args...) }
 
 func (p *process) signal(s syscall.Signal) { p.cmd.Process.Signal(s) }
 
-// kill is kill -9.
+// kill sends SIGKILL.
 func (p *process) kill() {
 	p.signal(syscall.SIGKILL)
 	<-p.ended
 	p.stdin.Close()
 }
 
-// stop asks a node to end, and waits.
+// stop shuts a node down gracefully and waits for it.
 func (p *process) stop() error {
 	p.signal(syscall.SIGTERM)
 	<-p.ended
@@ -74,10 +73,9 @@ func (p *process) stop() error {
 	return nil
 }
 
-// why returns the code and the words that a node ended with by itself; of one
-// that was killed there are none.
+// why returns the error code and message that a node exited with. Both are empty if it was killed.
 func (p *process) why() (code, words string) {
-	_, line, ok := strings.Cut(p.said.String(), lastWords+"[")
+	_, line, ok := strings.Cut(p.said.String(), exitPrefix+"[")
 	if !ok {
 		return "", ""
 	}
@@ -86,7 +84,7 @@ func (p *process) why() (code, words string) {
 	return code, words
 }
 
-// tail keeps the end of what a node writes.
+// tail retains the most recent output of a node.
 type tail struct {
 	mu sync.Mutex
 	b  []byte

@@ -14,8 +14,7 @@ import (
 	"github.com/milepost-log/milepost/node/wire/wiretest"
 )
 
-// relay carries what nodes say to each other, with the faults of a network
-// that it owns. Clients go to the nodes directly.
+// relay forwards traffic between nodes and injects network faults. Clients connect to the nodes directly.
 type relay struct {
 	*wiretest.Network
 	listener net.Listener
@@ -43,8 +42,7 @@ func (r *relay) address() string { return r.listener.Addr().String() }
 
 func (r *relay) close() { r.listener.Close() }
 
-// carry serves one connection. Its first line says from whom and to which
-// address it goes.
+// carry forwards one connection, whose first line gives the source node and destination address.
 func (r *relay) carry(near net.Conn) {
 	defer near.Close()
 	in := bufio.NewReader(near)
@@ -65,7 +63,7 @@ func (r *relay) carry(near net.Conn) {
 	if _, err := near.Write([]byte{'!'}); err != nil {
 		return
 	}
-	// The end of either direction ends both: nobody here half-closes.
+	// Nodes never half-close, so closing either direction closes both.
 	var both sync.WaitGroup
 	both.Go(func() { io.Copy(far, in); near.Close(); far.Close() })
 	both.Go(func() { io.Copy(near, far); near.Close(); far.Close() })

@@ -16,32 +16,32 @@ const (
 	killed    kind = "kill -9"
 	frozen    kind = "SIGSTOP"
 	restarted kind = "restart"
-	halved    kind = "partition"            // two sides that lose every packet between them
-	oneWay    kind = "one-way loss"         // one node isn't heard any more, and hears
-	isolated  kind = "leader isolated"      // by cut lines
-	slowed    kind = "slow lines"           // of one node
-	jumped    kind = "clock jump"           // ahead or back
+	halved    kind = "partition"            // all packets between two groups are lost
+	oneWay    kind = "one-way loss"         // one node receives but cannot send
+	isolated  kind = "leader isolated"      // the leader's connections are cut
+	slowed    kind = "slow lines"           // one node's connections are delayed
+	jumped    kind = "clock jump"           // forwards or backwards
 	full      kind = "disk full"            // no file may grow
-	setBack   kind = "set back"             // a voter goes on from a copy of its files
+	setBack   kind = "set back"             // a voter restarts from stale files
 	added     kind = "node added"           // without a vote
 	removed   kind = "node removed"         // while it runs
-	replaced  kind = "node replaced"        // it is killed and its data deleted; another one takes its place
-	leader         = "the leader"           // whoever that is when the fault strikes
-	longest        = 90 * time.Minute       // that a clock jumps
-	patience       = 2 * time.Minute        // until everything is whole again; never waited out in a run that passes
-	settle         = 500 * time.Millisecond // between two faults of a node
-	hears          = 3 * time.Second        // that a node which starts has for asking the others
+	replaced  kind = "node replaced"        // killed, wiped and replaced by a new node
+	leader         = "the leader"           // resolved when the fault starts
+	longest        = 90 * time.Minute       // maximum clock jump
+	patience       = 2 * time.Minute        // recovery timeout; never reached in a passing run
+	settle         = 500 * time.Millisecond // minimum gap between faults on one node
+	hears          = 3 * time.Second        // time allowed for a starting node to query its peers
 )
 
 var kinds = []kind{killed, frozen, restarted, halved, oneWay, isolated, slowed, jumped, full, setBack, added, removed, replaced}
 
-// event is one fault: it strikes at a time and ends a while later.
+// event is a fault with a start time and duration.
 type event struct {
-	at, length time.Duration // from the start
+	at, length time.Duration // at is relative to the start of the run
 	kind       kind
-	who        []string // the nodes that it strikes; of replaced: the old one and the new one
+	who        []string // affected nodes; for replaced, the old and new node
 	by         time.Duration
-	mark       bool // of setBack: what lies beside the node's keys is of the copy too
+	mark       bool // for setBack: whether the progress marker is also restored
 }
 
 func (e event) String() string {
@@ -58,20 +58,18 @@ func (e event) String() string {
 	return s
 }
 
-// schedule lays out faults: each kind once before any of them comes again,
-// each node under one fault of its own at a time. A node that is set back with its
-// mark does not know it: that is safe while it can ask the others, as the threat
-// model says, so it is the only fault then. It is a pure function.
+// schedule is a pure function that plans the faults. Each kind occurs once before any repeats, and each node has one
+// fault at a time. A node restored with its progress marker cannot detect the restore locally. The threat model
+// guarantees safety only if it can then reach its peers, so no other fault overlaps that fault.
 func schedule(seed uint64, duration time.Duration, founders []string) []event {
 	r := rand.New(rand.NewPCG(seed, 0x6d696c65))
 	between := func(lo, hi time.Duration) time.Duration {
 		return (lo + rand64(r, hi-lo)).Round(10 * time.Millisecond)
 	}
 	nodes := slices.Clone(founders)
-	// Those that vote stay: with one of three gone for good, the next kill would
-	// only show that two of two can't do without one.
-	extra := []string{founders[len(founders)-1]} // that may go: with what was added later
-	busy := map[string]time.Duration{}           // node -> when its last fault is over
+	// Voters are never removed: with only two left, the next kill would simply stop the cluster.
+	extra := []string{founders[len(founders)-1]} // removable nodes, including those added later
+	busy := map[string]time.Duration{}           // end time of each node's last fault
 	free := func(at time.Duration, among []string) string {
 		var idle []string
 		for _, id := range among {
@@ -86,7 +84,7 @@ func schedule(seed uint64, duration time.Duration, founders []string) []event {
 	}
 	var out []event
 	var bag []kind
-	var over time.Duration // when all faults so far are
+	var over time.Duration // end time of all faults so far
 	number := 0
 	for at := between(300*time.Millisecond, time.Second); at < duration; at += between(400*time.Millisecond, 1600*time.Millisecond) {
 		if len(bag) == 0 {
@@ -111,7 +109,7 @@ func schedule(seed uint64, duration time.Duration, founders []string) []event {
 		case removed, replaced:
 			old := free(at, extra)
 			if old == "" || e.kind == removed && len(nodes) < len(founders) {
-				bag = append(bag, e.kind) // later
+				bag = append(bag, e.kind) // retry later
 				continue
 			}
 			e.length, e.who = 0, []string{old}
@@ -126,7 +124,7 @@ func schedule(seed uint64, duration time.Duration, founders []string) []event {
 		default:
 			among := nodes
 			if e.kind == setBack {
-				among = founders[:len(founders)-1] // who votes
+				among = founders[:len(founders)-1] // voters
 			}
 			id := free(at, among)
 			if id == "" {

@@ -19,15 +19,14 @@ import (
 )
 
 var (
-	duration = flag.Duration("torture.duration", 0, "how long faults strike; 0 for the short form")
-	seed     = flag.Uint64("torture.seed", 1, "of the schedule of faults")
-	nodes    = flag.Int("torture.nodes", 4, "that the log is founded with: all but one vote")
+	duration = flag.Duration("torture.duration", 0, "how long to inject faults; 0 for a short run")
+	seed     = flag.Uint64("torture.seed", 1, "seed of the fault schedule")
+	nodes    = flag.Int("torture.nodes", 4, "number of initial nodes; all but one are voters")
 )
 
-// Nodes are killed, frozen, cut off, slowed, given wrong clocks and full
-// disks, added, removed and replaced while clients write and read. Nothing
-// that was acknowledged is lost or doubled, all nodes come to one tree, every
-// head ever shown is of it, and strict reads are linearizable.
+// Nodes are killed, frozen, partitioned, slowed, given skewed clocks and full disks, added, removed and replaced
+// while clients write and read. No acknowledged record may be lost or duplicated, all nodes must converge on one
+// tree, every checkpoint must be consistent with it, and strict reads must be linearizable.
 func TestTorture(t *testing.T) {
 	t.Parallel()
 	length := *duration
@@ -83,7 +82,7 @@ func TestTorture(t *testing.T) {
 	<-g.done
 	stopClients()
 	c.running.Wait()
-	say("the clients are served")
+	say("the clients have finished")
 	w.oneSize(patient)
 	w.checkDocuments(patient)
 	w.awaitReadRecords(patient)
@@ -91,7 +90,7 @@ func TestTorture(t *testing.T) {
 	gone := quiet.end()
 	stopWatching()
 	watchers.Wait()
-	say("all nodes have one size")
+	say("all nodes have the same tree size")
 	w.gather(t)
 	v := check(w.seen)
 	report(w, c, v, gone, say)
@@ -103,7 +102,7 @@ func TestTorture(t *testing.T) {
 	}
 }
 
-// play strikes as the schedule says.
+// play injects the scheduled faults.
 func (w *world) play(ctx context.Context, plan []event, g *governors) {
 	start := time.Now()
 	var under sync.WaitGroup
@@ -119,7 +118,7 @@ func (w *world) play(ctx context.Context, plan []event, g *governors) {
 			continue
 		}
 		under.Go(func() {
-			end := w.strike(e)
+			end := w.inject(e)
 			if end == nil {
 				w.say("%v: does not apply now", e)
 				return
@@ -131,7 +130,7 @@ func (w *world) play(ctx context.Context, plan []event, g *governors) {
 	}
 }
 
-// ready waits until the founding is through.
+// ready waits for the bootstrap to complete.
 func (w *world) ready(ctx context.Context) {
 	w.t.Helper()
 	for _, id := range w.founders() {
@@ -150,7 +149,7 @@ func (w *world) ready(ctx context.Context) {
 	}
 }
 
-// oneSize waits until all nodes that stay have published the same tree.
+// oneSize waits until all remaining nodes have published the same tree.
 func (w *world) oneSize(ctx context.Context) {
 	w.t.Helper()
 	for {
@@ -178,8 +177,7 @@ func (w *world) oneSize(ctx context.Context) {
 	}
 }
 
-// diagnose says what each node knows, for whoever has to find out why they
-// don't go on.
+// diagnose logs each node's state, to help debug a stalled cluster.
 func (w *world) diagnose() {
 	for _, id := range w.ids() {
 		ctx, cancel := context.WithTimeout(context.Background(), 2*time.Second)
@@ -189,7 +187,7 @@ func (w *world) diagnose() {
 	}
 	w.each(func(m *machine) {
 		if m.run != nil {
-			w.say("%s said last:\n%s", m.id, m.run.said.last(60))
+			w.say("last output of %s:\n%s", m.id, m.run.said.last(60))
 		}
 	})
 }
@@ -225,8 +223,7 @@ func (s *silence) end() time.Duration {
 	return s.longest
 }
 
-// watch looks at each node again and again: whether it leads, and which head
-// it shows.
+// watch polls each node's role and checkpoint.
 func (w *world) watch(ctx context.Context, quiet *silence) {
 	var all sync.WaitGroup
 	defer all.Wait()
@@ -256,7 +253,7 @@ func (w *world) watch(ctx context.Context, quiet *silence) {
 	}
 }
 
-// gather ends the nodes and reads what is on their disks.
+// gather stops the nodes and reads their trees from disk.
 func (w *world) gather(t *testing.T) {
 	t.Helper()
 	var ending sync.WaitGroup
@@ -264,11 +261,11 @@ func (w *world) gather(t *testing.T) {
 		if m.run != nil {
 			ending.Go(func() {
 				err := m.run.stop()
-				if code, _ := m.run.why(); m.leaves && code == "node_removed" { // it has just heard
+				if code, _ := m.run.why(); m.leaves && code == "node_removed" { // it has just learnt of its removal
 					return
 				}
 				if err != nil {
-					w.seen.bad(fmt.Sprintf("%s does not end in good order: %v", m.id, err))
+					w.seen.bad(fmt.Sprintf("%s did not shut down cleanly: %v", m.id, err))
 				}
 			})
 		}
@@ -278,8 +275,8 @@ func (w *world) gather(t *testing.T) {
 		dir := w.cluster.DataPath(m.id)
 		tree, ledger, err := openBoth(dir)
 		if err != nil {
-			if !m.gone && !m.leaves { // a node that has lost its disk has none, and one may never have begun
-				w.seen.bad(fmt.Sprintf("what %s has on disk can't be opened: %v", m.id, err))
+			if !m.gone && !m.leaves { // a removed node may have been wiped or never started
+				w.seen.bad(fmt.Sprintf("cannot open the data of %s: %v", m.id, err))
 			}
 			return
 		}
@@ -318,7 +315,7 @@ func openBoth(dir string) (*log.Log, *store.Store, error) {
 	return tree, ledger, nil
 }
 
-// leavesOf reads all leaf hashes of a tree, which must give its own root.
+// leavesOf reads all leaf hashes of a tree and checks them against its root.
 func leavesOf(tree *log.Log) ([]leaf, error) {
 	v := tree.View()
 	if v == nil {
@@ -340,7 +337,7 @@ func leavesOf(tree *log.Log) ([]leaf, error) {
 	return out, nil
 }
 
-// report prints what was done and what came of it.
+// report prints the injected faults and the results.
 func report(w *world, c *clients, v *verdict, leaderless time.Duration, say func(string, ...any)) {
 	var b bytes.Buffer
 	fmt.Fprintf(&b, "seed %d\nfaults injected:", *seed)
@@ -350,13 +347,13 @@ func report(w *world, c *clients, v *verdict, leaderless time.Duration, say func
 		total += w.faults[k]
 	}
 	fmt.Fprintf(&b, " in all %d\n", total)
-	fmt.Fprintf(&b, "nodes that ended by themselves: %v\n", w.unasked)
+	fmt.Fprintf(&b, "nodes that stopped themselves: %v\n", w.unasked)
 	fmt.Fprintf(&b, "records acknowledged: %d, %d submissions sent again\n", w.seen.acked(), c.again)
 	fmt.Fprintf(&b, "records lost: %d\n", v.lost)
 	fmt.Fprintf(&b, "strict reads: %d; proof files and receipts verified: %d; tree heads seen: %d; leaves: %d\n",
 		c.reads, w.seen.proofs, len(w.seen.heads), len(w.seen.trees[w.founders()[0]]))
 	fmt.Fprintf(&b, "longest time without a leader: %.1f s\n", leaderless.Seconds())
-	fmt.Fprintf(&b, "what clients met: %v\n", c.errors)
+	fmt.Fprintf(&b, "client errors: %v\n", c.errors)
 	fmt.Fprintf(&b, "inconsistent: %d", len(v.wrong))
 	say("%s", b.String())
 }

@@ -23,49 +23,47 @@ import (
 	"github.com/milepost-log/milepost/verify"
 )
 
-// world is the cluster and all that is done to it.
+// world holds the cluster under test and its fault injection state.
 type world struct {
 	t       *testing.T
 	relay   *relay
-	cluster *cluster.Cluster // of the founding
+	cluster *cluster.Cluster // initial configuration
 	origin  string
-	policy  *verify.Policy // of the founding
+	policy  *verify.Policy // genesis policy
 	seen    *evidence
 	say     func(format string, args ...any)
 
 	documents documentLedger
 
 	mu      sync.Mutex
-	cfg     cluster.Cluster     // with the nodes that were added
-	machine map[string]*machine // by node id; those that were registered
+	cfg     cluster.Cluster     // current configuration, including added nodes
+	machine map[string]*machine // registered nodes by ID
 	clients map[string]*client.Client
 	faults  map[kind]int
-	unasked map[string]int // codes with which nodes ended by themselves
+	unasked map[string]int // unrequested node exits by error code
 }
 
 // machine is where one node runs.
 type machine struct {
 	id, config string
 
-	mu     sync.Mutex // held while the node is started or ended
-	run    *process   // nil while it is to be down
-	leaves bool       // governance has removed it; it may not know yet
-	gone   bool       // it knows, or was lost before
+	mu     sync.Mutex // held while starting or stopping the node
+	run    *process   // nil while the node is meant to be down
+	leaves bool       // removed by governance, although the node may not know yet
+	gone   bool       // the node has exited after removal, or was wiped
 	bound  bool       // its disk is full until the next start
 	frozen bool
 }
 
-// mayEnd are the codes that a node may end with by itself: its disk is full,
-// it led without a majority, it was removed, or another process of the machine
-// has its port for a moment. Nothing else that is done here
-// is a reason.
-var mayEnd = []string{"disk_full", "no_majority", "node_removed", "listen"}
+// allowedExitCodes lists the only valid reasons for a node to stop itself during the test: a full disk, leading
+// without a majority, removal, or a port briefly used by another process.
+var allowedExitCodes = []string{"disk_full", "no_majority", "node_removed", "listen"}
 
 func newWorld(t *testing.T, nodes int, say func(string, ...any)) *world {
 	t.Helper()
 	w := &world{t: t, seen: newEvidence(), say: say, machine: map[string]*machine{}, clients: map[string]*client.Client{}, faults: map[kind]int{}, unasked: map[string]int{}}
 	c, err := embed.New(embed.Config{Dir: t.TempDir(), LastWord: func(c *cluster.Cluster) {
-		for i := len(c.Nodes); i < nodes; i++ { // one more that votes, before the last, which does not
+		for i := len(c.Nodes); i < nodes; i++ { // insert extra voters before the final non-voter
 			address, err := embed.FreeAddress()
 			w.must(err)
 			c.Nodes = slices.Insert(c.Nodes, i-1, cluster.NodeConfig{ID: fmt.Sprintf("voter%d", i), Member: c.Members[0].Name, Address: address, Votes: true})
@@ -102,7 +100,7 @@ func (w *world) must(err error) {
 	}
 }
 
-// founders are the ids that a schedule begins with.
+// founders returns the IDs of the initial nodes.
 func (w *world) founders() (ids []string) {
 	for _, n := range w.cluster.Nodes {
 		ids = append(ids, n.ID)
@@ -142,7 +140,7 @@ func (w *world) ids() (ids []string) {
 	return ids
 }
 
-// each calls fn for every machine, by id, while that is left alone.
+// each calls fn for every machine in ID order, holding that machine's lock.
 func (w *world) each(fn func(*machine)) {
 	w.mu.Lock()
 	ids := sorted(w.machine)
@@ -171,8 +169,8 @@ func (w *world) startLocked(m *machine) (err error) {
 	return err
 }
 
-// supervise starts nodes that ended by themselves again, as systemd would,
-// once their disk has room. It writes down what none may end with.
+// supervise restarts nodes that exit, as systemd would, once they have disk space. It records any exit with an
+// unexpected code.
 func (w *world) supervise(ctx context.Context) {
 	for ctx.Err() == nil {
 		w.each(func(m *machine) {
@@ -193,8 +191,8 @@ func (w *world) supervise(ctx context.Context) {
 				m.gone = true
 				return
 			case words == "" && ended.err != nil:
-				w.seen.bad(fmt.Sprintf("%s ended and doesn't say why: %v\n%s", m.id, ended.err, ended.said))
-			case words != "" && !slices.Contains(mayEnd, code):
+				w.seen.bad(fmt.Sprintf("%s exited without a reason: %v\n%s", m.id, ended.err, ended.said))
+			case words != "" && !slices.Contains(allowedExitCodes, code):
 				w.seen.bad(fmt.Sprintf("%s ended by itself: [%s] %s", m.id, code, words))
 			}
 			if m.bound { // until the fault is over
@@ -208,9 +206,9 @@ func (w *world) supervise(ctx context.Context) {
 	}
 }
 
-// strike begins a fault and returns how it ends; nil where it does not apply
-// now, or ends by itself.
-func (w *world) strike(e event) (end func()) {
+// inject starts a fault and returns a function that ends it. It returns nil if the fault is not applicable or ends
+// automatically.
+func (w *world) inject(e event) (end func()) {
 	id := e.who[0]
 	if e.kind == isolated {
 		for end := time.Now().Add(e.length); ; pause(context.Background(), 50*time.Millisecond) {
@@ -223,7 +221,7 @@ func (w *world) strike(e event) (end func()) {
 		}
 	}
 	m := w.at(id)
-	if m == nil { // its addition is not through yet
+	if m == nil { // the node has not been added yet
 		return nil
 	}
 	m.mu.Lock()
@@ -251,17 +249,17 @@ func (w *world) strike(e event) (end func()) {
 		m.run.kill()
 		copied := time.Now()
 		kept, err := w.copyOf(id)
-		w.ought(err)
-		w.ought(w.startLocked(m))
+		w.mustSucceed(err)
+		w.mustSucceed(w.startLocked(m))
 		end = func() {
 			m.mu.Lock()
 			defer m.mu.Unlock()
 			if m.run != nil {
 				m.run.kill()
 			}
-			w.ought(kept.putBack(e.mark))
+			w.mustSucceed(kept.restore(e.mark))
 			w.documents.lose(id, copied)
-			w.ought(w.startLocked(m))
+			w.mustSucceed(w.startLocked(m))
 		}
 	case frozen:
 		p := m.run
@@ -276,7 +274,7 @@ func (w *world) strike(e event) (end func()) {
 	case full:
 		m.run.tell("disk full")
 		m.bound = true
-		end = func() { // a node that was not asked to write is still up
+		end = func() { // the node is still running if it had nothing to write
 			m.mu.Lock()
 			defer m.mu.Unlock()
 			if m.run != nil {
@@ -315,14 +313,14 @@ func (w *world) strike(e event) (end func()) {
 	return end
 }
 
-// ought writes down what must not fail while faults strike.
-func (w *world) ought(err error) {
+// mustSucceed records a violation if err is not nil.
+func (w *world) mustSucceed(err error) {
 	if err != nil {
 		w.seen.bad(err.Error())
 	}
 }
 
-// kept is a copy of a node's files and of the mark beside its keys.
+// kept is a backup of a node's files and progress marker.
 type kept struct{ data, mark, copy string }
 
 func (w *world) copyOf(id string) (k kept, err error) {
@@ -337,8 +335,8 @@ func (w *world) copyOf(id string) (k kept, err error) {
 	return k, errors.Join(os.WriteFile(filepath.Join(k.copy, "mark"), mark, 0o600), os.CopyFS(filepath.Join(k.copy, "data"), os.DirFS(k.data)))
 }
 
-// putBack sets the node's files back, and its mark if that is of the copy too.
-func (k kept) putBack(mark bool) error {
+// restore restores the node's files and, if mark is set, its progress marker.
+func (k kept) restore(mark bool) error {
 	err := os.RemoveAll(k.data)
 	if mark {
 		err = errors.Join(err, os.Rename(filepath.Join(k.copy, "mark"), k.mark))
@@ -346,7 +344,7 @@ func (k kept) putBack(mark bool) error {
 	return errors.Join(err, os.Rename(filepath.Join(k.copy, "data"), k.data), os.RemoveAll(k.copy))
 }
 
-// idsBut lists the other nodes without asking their machines.
+// idsBut lists the other nodes without locking their machines.
 func (w *world) idsBut(m *machine) (ids []string) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -372,7 +370,7 @@ func (w *world) heal(these, those []string) {
 	}
 }
 
-// leads is the node that says that it leads; "" if none does.
+// leads returns the ID of a node that claims to be the leader, or "".
 func (w *world) leads() string {
 	for _, id := range w.ids() {
 		ctx, cancel := context.WithTimeout(context.Background(), time.Second)
@@ -385,7 +383,7 @@ func (w *world) leads() string {
 	return ""
 }
 
-// client speaks to a node in the name of the dealer who writes.
+// client returns a client for a node, authenticated as the dealer.
 func (w *world) client(id string) *client.Client {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -405,7 +403,7 @@ func (w *world) client(id string) *client.Client {
 	return w.clients[id]
 }
 
-// pause waits, or until ctx ends.
+// pause sleeps for d or until ctx is cancelled.
 func pause(ctx context.Context, d time.Duration) {
 	t := time.NewTimer(d)
 	defer t.Stop()

@@ -39,10 +39,10 @@ func testdata(t testing.TB, name string) []byte {
 	return data
 }
 
-// secret is that of the one grant that the fake node knows.
+// secret belongs to the fake node's only grant.
 var secret = bytes.Repeat([]byte{0xfb}, 32)
 
-// fakeNode answers as a node does about one car.
+// fakeNode simulates a node with one vehicle.
 func fakeNode(t testing.TB, handler http.HandlerFunc) Node {
 	t.Helper()
 	id, err := certs.NewTLSIdentity(bytes.Repeat([]byte{7}, 32))
@@ -72,7 +72,7 @@ func oneCar(t testing.TB, asked *atomic.Int64) http.HandlerFunc {
 	}
 }
 
-// smallPage is as `make wasm` builds it, with a program that is none.
+// smallPage builds a page like `make wasm`, but with a dummy program.
 func smallPage(t testing.TB, program []byte) []byte {
 	t.Helper()
 	return []byte(`<!DOCTYPE html><meta http-equiv="Content-Security-Policy" content="default-src 'none'; connect-src 'self'"><p>form</p>` +
@@ -112,8 +112,7 @@ func asks(vin string, grant []byte) string {
 	return fmt.Sprintf(`{"vin":%q,"grant":%q}`, vin, base64.RawURLEncoding.EncodeToString(grant))
 }
 
-// A link brings the car's file, from a node that answers; whatever else is
-// asked for brings a sentence that a buyer understands.
+// A link returns the vehicle's proof file from a reachable node. Any other request gets a plain-language error.
 func TestAFileByItsLink(t *testing.T) {
 	t.Parallel()
 	var asked atomic.Int64
@@ -165,8 +164,7 @@ func TestAFileByItsLink(t *testing.T) {
 	}
 }
 
-// The form comes without the programs, which the browser fetches once; the
-// whole page is there for who wants to keep it.
+// The form is served separately from its cacheable programs. The self-contained page is available for download.
 func TestThePageInParts(t *testing.T) {
 	t.Parallel()
 	program := []byte("\x00asm" + strings.Repeat("program ", 1000))
@@ -225,8 +223,7 @@ func TestThePageInParts(t *testing.T) {
 	}
 }
 
-// What was learnt of the log's governance outlasts a restart, and is checked
-// again: the disk is trusted no more than a node.
+// The cached governance proof survives a restart and is verified again, because the disk is not trusted.
 func TestThePolicyIsKept(t *testing.T) {
 	t.Parallel()
 	var asked atomic.Int64
@@ -257,8 +254,7 @@ func TestThePolicyIsKept(t *testing.T) {
 	}
 }
 
-// A certificate that was renewed is served without a restart, and a request
-// that is under way comes to its end when the site stops.
+// A renewed certificate is served without a restart, and requests in progress complete during shutdown.
 func TestServing(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
@@ -313,7 +309,7 @@ func TestServing(t *testing.T) {
 	}
 }
 
-// Certificates are asked for in the site's own name only.
+// Certificates are requested only for the site's own name.
 func TestNoCertificateForOthers(t *testing.T) {
 	t.Parallel()
 	var asked atomic.Int64

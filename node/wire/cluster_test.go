@@ -20,18 +20,17 @@ import (
 	"github.com/milepost-log/milepost/node/wire/wiretest"
 )
 
-// long is how long a test waits for what should happen soon.
+// long is a generous timeout for events that should occur promptly.
 const long = time.Minute
 
-// tree stands for tree.db: it outlives its node's process, and knows how
-// far it got.
+// tree simulates tree.db. It retains its applied position across node restarts.
 type tree struct {
 	mu      sync.Mutex
 	at      store.Applied
 	applied []uint64 // indices, in the order they were applied
 	data    []string
 	changed chan struct{}
-	gate    sync.Mutex // held by a test: applying stalls
+	gate    sync.Mutex // a test holds this to stall the state machine
 }
 
 func (t *tree) note(change func()) {
@@ -144,11 +143,11 @@ func (c *cluster) must(err error) {
 	}
 }
 
-// start runs a node on what is on its disk.
+// start runs a node from its stored state.
 func (c *cluster) start(nd *node) {
 	var err error
 	var r *raft.Raft
-	var mu sync.Mutex // Committed may be asked while Raft is being made
+	var mu sync.Mutex // Committed may be called while Raft is being constructed
 	nd.store, err = store.Open(nd.path, store.Config{
 		Applied: nd.tree.index,
 		Committed: func() uint64 {
@@ -169,7 +168,7 @@ func (c *cluster) start(nd *node) {
 	cfg.HeartbeatTimeout, cfg.ElectionTimeout, cfg.LeaderLeaseTimeout = 1500*time.Millisecond, 1500*time.Millisecond, 1500*time.Millisecond
 	cfg.CommitTimeout = 20 * time.Millisecond
 	cfg.SnapshotThreshold, cfg.TrailingLogs = math.MaxUint64, math.MaxUint64
-	cfg.SnapshotInterval = 10 * time.Millisecond // so that one would be taken if ever
+	cfg.SnapshotInterval = 10 * time.Millisecond // would expose any attempt to take a snapshot
 	cfg.NoSnapshotRestoreOnStart = true
 	cfg.MaxAppendEntries = 4
 	cfg.Logger = hclog.NewNullLogger()
@@ -280,8 +279,7 @@ func (c *cluster) others(than *node) (others []*node) {
 	return others
 }
 
-// A node restarts from its raft.db and its tree: nothing is applied twice,
-// nothing is missed, and no snapshot is ever asked for.
+// A node restarts from raft.db and its tree without repeating or missing entries, and without snapshots.
 func TestAClusterRestartsFromItsLedger(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t, 3)
@@ -307,13 +305,13 @@ func TestAClusterRestartsFromItsLedger(t *testing.T) {
 	}
 	c.settle(60)
 
-	// A node comes without anything, and catches up by AppendEntries.
+	// An empty node catches up through AppendEntries.
 	c.stop(follower)
 	follower.tree, follower.path = &tree{changed: make(chan struct{})}, follower.path+".new"
 	c.start(follower)
 	c.settle(60)
 
-	// All of them restart; what they hold is what they held.
+	// All nodes restart with their state intact.
 	for _, nd := range c.nodes {
 		c.stop(nd)
 	}
@@ -332,8 +330,7 @@ func TestAClusterRestartsFromItsLedger(t *testing.T) {
 	}
 }
 
-// A leader whose cable is pulled loses its office, and its tail of entries
-// that found no majority is replaced when it is back.
+// An isolated leader loses leadership, and its uncommitted entries are replaced when it reconnects.
 func TestAnIsolatedLeaderIsReplaced(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t, 3)
@@ -344,7 +341,7 @@ func TestAnIsolatedLeaderIsReplaced(t *testing.T) {
 		if i == 0 {
 			c.network.Hold(old.name, other.name) // packets are lost
 		} else {
-			c.network.Cut(old.name, other.name) // the line is dead
+			c.network.Cut(old.name, other.name) // connections are closed
 		}
 	}
 	lost := old.raft.Apply([]byte("lost"), long)
@@ -368,8 +365,8 @@ func TestAnIsolatedLeaderIsReplaced(t *testing.T) {
 	c.settle(25)
 }
 
-// A node that catches up faster than it can apply stores no more than fits:
-// it waits, stays a follower of the same leader meanwhile, and goes on.
+// A node that receives entries faster than it can apply them blocks at its backlog limit, remains a follower of the
+// same leader, and later continues.
 func TestCatchingUpWaitsForTheStateMachine(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t, 3)
@@ -392,7 +389,7 @@ func TestCatchingUpWaitsForTheStateMachine(t *testing.T) {
 	if last, _ := follower.store.LastIndex(); last > 60 {
 		t.Errorf("%d entries were stored before it waited", last)
 	}
-	c.write(leader, 101, 110) // the others go on
+	c.write(leader, 101, 110) // the other nodes continue
 	follower.tree.gate.Unlock()
 	c.settle(110)
 }

@@ -11,7 +11,7 @@ import (
 	"github.com/milepost-log/milepost/node/wire"
 )
 
-// spoken takes down what is sent, and answers when it is told to.
+// spoken is a fake transport that records messages and responds on demand.
 type spoken struct {
 	wire.RaftTransport
 	mu      sync.Mutex
@@ -43,7 +43,7 @@ func (s *spoken) heard() []uint64 {
 	return slices.Clone(s.entries)
 }
 
-// message is one with the entries from first to last.
+// message returns a request with entries first to last.
 func message(term, first, last uint64) *raft.AppendEntriesRequest {
 	req := &raft.AppendEntriesRequest{Term: term, PrevLogEntry: first - 1}
 	for i := first; i <= last; i++ {
@@ -52,8 +52,7 @@ func message(term, first, last uint64) *raft.AppendEntriesRequest {
 	return req
 }
 
-// Entries that were sent early are not sent again, and count for Raft exactly if
-// the other node has said that it has them.
+// Entries sent early are not resent, and count as replicated only if the peer acknowledged them.
 func TestEarlyEntries(t *testing.T) {
 	t.Parallel()
 	s := &spoken{answers: make(chan error, 16)}
@@ -69,11 +68,11 @@ func TestEarlyEntries(t *testing.T) {
 			t.Errorf("it was sent the entries up to %v, want %v", got, heard)
 		}
 	}
-	e.Send("b", "b:1", message(3, 5, 5)) // of whom nothing is known
+	e.Send("b", "b:1", message(3, 5, 5)) // the peer's position is unknown
 	s.answers <- nil
 	raftSends(message(3, 1, 5), true, 5)
-	e.Send("b", "b:1", message(3, 8, 8)) // it lacks those before
-	e.Send("b", "b:1", message(2, 6, 6)) // of another term
+	e.Send("b", "b:1", message(3, 8, 8)) // the peer lacks the preceding entries
+	e.Send("b", "b:1", message(2, 6, 6)) // wrong term
 
 	s.answers <- nil
 	e.Send("b", "b:1", message(3, 6, 7))
@@ -81,28 +80,28 @@ func TestEarlyEntries(t *testing.T) {
 	s.answers <- nil
 	s.answers <- nil
 	e.Send("b", "b:1", message(3, 8, 8))
-	e.Send("b", "b:1", message(3, 9, 9)) // after the one before
+	e.Send("b", "b:1", message(3, 9, 9)) // depends on a skipped message
 	raftSends(message(3, 8, 9), true, 5, 7, 8, 9)
 
-	// What did not arrive, and what came after it, is Raft's to send.
+	// Raft resends a lost message and all later entries.
 	s.answers <- errors.New("the line is cut")
 	e.Send("b", "b:1", message(3, 10, 10))
 	e.Send("b", "b:1", message(3, 11, 11))
 	s.answers <- nil
 	raftSends(message(3, 10, 11), true, 5, 7, 8, 9, 10, 11)
 
-	// A node that has lost entries says so, and gets them all.
+	// A peer that has lost entries rejects the message and is sent them all.
 	s.answers <- errRefused
 	raftSends(message(3, 12, 12), false, 5, 7, 8, 9, 10, 11, 12)
 	s.answers <- nil
 	raftSends(message(3, 4, 7), true, 5, 7, 8, 9, 10, 11, 12, 7)
 
-	// And so in another term.
+	// The same applies in a new term.
 	s.answers <- nil
 	raftSends(message(4, 7, 7), true, 5, 7, 8, 9, 10, 11, 12, 7, 7)
 }
 
-// Where nobody answers, only so much waits to be sent.
+// The queue for an unresponsive peer is limited.
 func TestEarlyEntriesAreBounded(t *testing.T) {
 	t.Parallel()
 	s := &spoken{answers: make(chan error, 100)}

@@ -7,8 +7,8 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// Behind what a message compares, a follower may have entries of a former leader.
-// Raft must not be told that they are final.
+// A follower may have a former leader's entries beyond the range that a message verifies. The message must not
+// commit them.
 func TestAMessageCommitsOnlyWhatItCompares(t *testing.T) {
 	t.Parallel()
 	g := &Guard{Now: time.Now, Answers: func(any) (any, error, bool) { return nil, nil, false }}

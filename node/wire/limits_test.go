@@ -39,8 +39,7 @@ func hello(t testing.TB, pin string) []byte {
 	return buf[:n]
 }
 
-// halfOpen opens connections whose clients say nothing, half a hello, or a
-// hello and no more.
+// halfOpen opens connections that stall before, during or after the ClientHello.
 func halfOpen(t *testing.T, p *Port, pin string) (open []net.Conn) {
 	t.Helper()
 	greeting := hello(t, pin)
@@ -52,8 +51,7 @@ func halfOpen(t *testing.T, p *Port, pin string) (open []net.Conn) {
 	return open
 }
 
-// Half-open connections keep nobody waiting, though only one handshake is
-// computed at a time: others are served while all of them are still there.
+// Half-open connections do not block other clients, although only one handshake is computed at a time.
 func TestHalfOpenConnectionsBlockNobody(t *testing.T) {
 	t.Parallel()
 	r := newRecords()
@@ -70,7 +68,7 @@ func TestHalfOpenConnectionsBlockNobody(t *testing.T) {
 	}
 }
 
-// They end in time, each of them.
+// Every half-open connection times out.
 func TestHalfOpenConnectionsEnd(t *testing.T) {
 	t.Parallel()
 	r := newRecords()
@@ -85,8 +83,7 @@ func TestHalfOpenConnectionsEnd(t *testing.T) {
 	}
 }
 
-// Raft must not wait for ever for a node that takes a connection and is
-// silent, as a stopped process does.
+// Dialling times out if the peer accepts the connection but never responds, as a suspended process does.
 func TestDialEndsInTime(t *testing.T) {
 	t.Parallel()
 	silent, err := net.Listen("tcp", "127.0.0.1:0")
@@ -107,8 +104,8 @@ func TestDialEndsInTime(t *testing.T) {
 	}
 }
 
-// A burst of fresh connections is served, only slower. Not beside the tests
-// with clusters: here the clients' work would be a burst of its own.
+// A burst of new connections is served, although more slowly. The test is not parallel, because its load would
+// disturb the cluster tests.
 func TestABurstIsServed(t *testing.T) {
 	r := newRecords()
 	node, id := r.member(t, 1, func(c *Config) {
@@ -162,7 +159,7 @@ func TestLimits(t *testing.T) {
 		t.Cleanup(func() { c.Close() })
 		return c
 	}
-	// Raft's connections count among themselves only.
+	// Raft connections have a separate limit.
 	_, first := join(t, layer, to)
 	_, second := join(t, layer, to)
 	join(t, layer, to)
@@ -174,7 +171,7 @@ func TestLimits(t *testing.T) {
 	waitConns(t, node, 0, 2)
 	join(t, layer, to)
 
-	web() // no host has more than are left free
+	web() // a host may not hold more connections than remain free
 	web()
 	waitConns(t, node, 2, 3)
 	wantEnd(t, web())
@@ -185,10 +182,10 @@ func TestLimits(t *testing.T) {
 	wantEnd(t, raw(t, node))
 	wantFull(t, full)
 
-	// What is closed makes room.
+	// Closing a connection frees its slot.
 	silent.Close()
 	waitHost(t, node, 3)
-	<-full // the silent one, as no TLS
+	<-full // the silent connection is reported as a TLS failure
 	second.Close()
 	join(t, layer, to)
 }
@@ -223,7 +220,7 @@ func TestHostOf(t *testing.T) {
 
 func isFull(err error) bool { return errors.Is(err, errFull) }
 
-// waitFor waits for what has no channel of its own.
+// waitFor polls until ok returns true.
 func waitFor(t *testing.T, what string, ok func() bool) {
 	t.Helper()
 	look, late := time.NewTicker(2*time.Millisecond), time.After(long)
@@ -254,8 +251,7 @@ func waitHost(t *testing.T, p *Port, n int) {
 	})
 }
 
-// Raft's decoder takes whatever comes into memory, so there is an end to it;
-// what was answered counts no more.
+// Raft's decoder buffers its input, so message size is limited. The count resets after each response.
 func TestAMessageHasAnEnd(t *testing.T) {
 	t.Parallel()
 	r := newRecords()

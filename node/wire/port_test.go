@@ -20,7 +20,7 @@ import (
 	"github.com/milepost-log/milepost/certs/fault"
 )
 
-// long is how long a test waits for what should happen at once.
+// long is a generous timeout for events that should occur immediately.
 const long = 20 * time.Second
 
 func identity(t testing.TB, b byte) *certs.TLSIdentity {
@@ -32,7 +32,7 @@ func identity(t testing.TB, b byte) *certs.TLSIdentity {
 	return id
 }
 
-// records is what the cluster's records say about keys, for all its nodes.
+// records is the key registry shared by the test nodes.
 type records struct {
 	mu      sync.Mutex
 	nodes   map[string]string // pin -> node
@@ -75,7 +75,7 @@ func (r *records) revoke(pin string) {
 	r.revoked[pin] = true
 }
 
-// member opens the port of a node that the records know.
+// member opens the port of a registered node.
 func (r *records) member(t testing.TB, b byte, change func(*Config)) (*Port, *certs.TLSIdentity) {
 	t.Helper()
 	id := identity(t, b)
@@ -147,7 +147,7 @@ func join(t testing.TB, from, to *RaftLayer) (near, far net.Conn) {
 	return near, far
 }
 
-// talk checks that a line works in both directions.
+// talk checks that a connection works in both directions.
 func talk(t testing.TB, a, b net.Conn) {
 	t.Helper()
 	for _, c := range [][2]net.Conn{{a, b}, {b, a}} {
@@ -224,7 +224,7 @@ func TestStrangersAreRefusedWithAReason(t *testing.T) {
 	serve(t, node)
 	node.Raft()
 
-	// A stranger that knows our key.
+	// An unregistered peer that knows our key.
 	other, err := Listen("127.0.0.1:0", Config{Identity: identity(t, 9), PinsOf: r.pinsOf, RaftPeer: r.raftPeer})
 	if err != nil {
 		t.Fatal(err)
@@ -234,7 +234,7 @@ func TestStrangersAreRefusedWithAReason(t *testing.T) {
 	if fault.Code(err) != "peer_refused" || !strings.Contains(err.Error(), node.Addr().String()) || fault.Hint(err) == "" {
 		t.Errorf("a stranger: %v", err)
 	}
-	// An address where another key answers, and one that nobody knows.
+	// An address that presents the wrong key, and an unknown address.
 	member, _ := r.member(t, 2, nil)
 	r.at["127.0.0.1:1"] = id.Pin()
 	r.at[other.Addr().String()] = id.Pin()
@@ -309,7 +309,7 @@ func TestStrangersAreRefusedWithAReason(t *testing.T) {
 	}
 }
 
-// Revoking a key cuts its holder off: connections end, and none comes back.
+// Revoking a key closes its connections and prevents new connections.
 func TestCloseKeyCutsOff(t *testing.T) {
 	t.Parallel()
 	r := newRecords()
@@ -355,8 +355,7 @@ func TestCloseKeyCutsOff(t *testing.T) {
 	}
 }
 
-// A key may be revoked while its holder's handshake is under way, after it
-// was judged and before CloseKey could find the connection.
+// A key may be revoked during a handshake, after it was checked but before CloseKey can see the connection.
 func TestAKeyIsJudgedAgainOnceRegistered(t *testing.T) {
 	t.Parallel()
 	r := newRecords()
@@ -375,8 +374,7 @@ func TestAKeyIsJudgedAgainOnceRegistered(t *testing.T) {
 	}
 }
 
-// The leader has exchanged its key, and its connections break before the others
-// have heard of it, which they do from the leader.
+// The leader rotates its key and loses its connections before it has replicated the rotation to its peers.
 func TestANewKeyThatTheOthersDoNotKnowYet(t *testing.T) {
 	t.Parallel()
 	r := newRecords()

@@ -18,7 +18,7 @@ const (
 	maker  = "maker.example"
 )
 
-// car is a history as a test tells it.
+// car builds a vehicle history for a test.
 type car struct {
 	t  *testing.T
 	in Input
@@ -74,7 +74,7 @@ func (c *car) plan(author, name, intervals, wmi, vds string) {
 	c.announce(author, "service.plan/1", "2019-12-01", `{"intervals":[`+intervals+`],"model_match":{"vds_pattern":"`+vds+`","wmi":"`+wmi+`"},"plan":"`+name+`"}`)
 }
 
-// ask answers as of a day.
+// ask computes the answers as of a date.
 func (c *car) ask(day string) *Answers {
 	c.t.Helper()
 	at, err := time.Parse(time.DateOnly, day)
@@ -86,7 +86,7 @@ func (c *car) ask(day string) *Answers {
 	return Of(&c.in)
 }
 
-// said is a service in one line: outcome, when it was due, when it was done.
+// said summarises a service's outcome, due point and completion in one line.
 func said(s Service) string {
 	num := func(n *int64) string {
 		if n == nil {
@@ -117,9 +117,9 @@ func same(t *testing.T, got []string, want ...string) {
 
 const yearly = `{"km":20000,"months":12,"op_codes":["OIL"],"tolerance_days":30,"tolerance_km":1500}`
 
-// A service is due a year or 20,000 km after the last, whichever comes first,
-// and in time up to the tolerance, the last day and kilometre of it included.
-func TestServicesAreHeldAgainstThePlan(t *testing.T) {
+// A service is due after a year or 20,000 km, whichever comes first. The tolerance includes its last day and
+// kilometre.
+func TestServicesAreComparedWithThePlan(t *testing.T) {
 	t.Parallel()
 	for _, test := range []struct {
 		name, at string
@@ -144,12 +144,12 @@ func TestServicesAreHeldAgainstThePlan(t *testing.T) {
 	}
 }
 
-// What is due next: not yet, due, overdue by the day or by the newest reading.
+// The next service is not yet due, due, or overdue by date or mileage.
 func TestTheNextService(t *testing.T) {
 	t.Parallel()
 	for _, test := range []struct {
 		asOf string
-		km   int // of a reading on the day before
+		km   int // reading on the previous day
 		want string
 	}{
 		{"2021-05-31", 25_000, "ahead due 2021-06-01/30000 done /? +0/0"},
@@ -164,17 +164,17 @@ func TestTheNextService(t *testing.T) {
 		c.visit("2020-06-01", 10_000, "OIL")
 		c.read("2021-01-01", test.km)
 		got := services(t, c.ask(test.asOf), 0)
-		// Nobody says when the car was new, so the first can't be judged by date.
+		// The delivery date is unknown, so the first service cannot be judged by date.
 		same(t, got, "unclear due /20000 done 2020-06-01/10000 +0/0", test.want)
 	}
 }
 
-// What can't be told to be due can't be told not to be either.
+// With insufficient data, a service's status is unknown rather than not due.
 func TestWhetherAServiceIsDueMayBeUnknown(t *testing.T) {
 	t.Parallel()
 	c := newCar(t)
 	c.plan(maker, "p", yearly+`,{"months":12,"op_codes":["BELT"]},{"km":90000,"op_codes":["PUMP"]}`, "1N4", "AZ0CP?")
-	c.read("2016-01-01", 10_000) // nobody says when the car was new
+	c.read("2016-01-01", 10_000) // the delivery date is unknown
 	a := c.ask("2026-01-01")
 	same(t, services(t, a, 0), "unclear due /20000 done /? +0/0")
 	same(t, services(t, a, 1), "unclear due /? done /? +0/0")
@@ -183,8 +183,8 @@ func TestWhetherAServiceIsDueMayBeUnknown(t *testing.T) {
 	same(t, services(t, c.ask("2026-01-01"), 0), "due due /20000 done /? +0/0")
 }
 
-// An interval is kept by a visit that completes its operations, be it in
-// several visits; other work doesn't count, and each interval counts alone.
+// An interval is met when its operations are completed, possibly over several visits. Other work is ignored, and
+// intervals are independent.
 func TestIntervalsCountTheirOwnOperations(t *testing.T) {
 	t.Parallel()
 	c := newCar(t)
@@ -203,8 +203,8 @@ func TestIntervalsCountTheirOwnOperations(t *testing.T) {
 		"ahead due /76000 done /? +0/0")
 }
 
-// A distance goes on over an odometer that was replaced; where nobody read
-// the old one, whether a service was in time by distance is not told.
+// Distance carries over an odometer replacement. If the old odometer was not read, timeliness by distance is
+// unknown.
 func TestServicesAcrossAReplacedOdometer(t *testing.T) {
 	t.Parallel()
 	c := newCar(t)
@@ -223,8 +223,7 @@ func TestServicesAcrossAReplacedOdometer(t *testing.T) {
 		"ahead due /27005 done /? +0/0")
 }
 
-// A plan is for the vehicle if its maker published it for this VIN; of one
-// name the newest counts.
+// A plan applies if the vehicle's manufacturer published it for this VIN. The latest plan with each name is used.
 func TestWhichPlansCount(t *testing.T) {
 	t.Parallel()
 	for _, test := range []struct {
@@ -255,8 +254,7 @@ func TestWhichPlansCount(t *testing.T) {
 	}
 }
 
-// A lease is told from its start to its return, in distance covered; what the
-// contract allows is for the caller to say.
+// A lease reports the distance from start to return. The caller supplies the contractual allowance.
 func TestLeases(t *testing.T) {
 	t.Parallel()
 	const end = `{"kind":"lease_end"}`
@@ -290,7 +288,7 @@ func TestLeases(t *testing.T) {
 	} {
 		c := newCar(t)
 		c.in.LeaseKM = 45_000
-		c.add("ownership.changed/1", "2019-02-01", end) // of a lease before this log
+		c.add("ownership.changed/1", "2019-02-01", end) // ends a lease that predates the log
 		c.add("vehicle.sold/1", "2020-02-01", `{"kind":"lease_start","reading_ref":"`+c.read("2020-02-01", 12)+`"}`)
 		test.tell(c)
 		a := c.ask("2024-01-01")
@@ -308,7 +306,7 @@ func TestLeases(t *testing.T) {
 	}
 }
 
-// Marks stay: a total loss is one after repair too. Damage is none.
+// Marks are permanent: a total loss remains after repair. Ordinary damage is not a mark.
 func TestMarksAndSoftware(t *testing.T) {
 	t.Parallel()
 	c := newCar(t)
@@ -339,7 +337,7 @@ func TestMarksAndSoftware(t *testing.T) {
 	same(t, units, "ABS 11 2022-07-01 ota  2 true", "VCM 2 2022-05-01 shop  2 false")
 }
 
-// What a seller certifies is a mark and never enters the judgement.
+// A seller's disclosure is a mark and does not affect the judgement.
 func TestDisclosuresLeaveTheJudgementAlone(t *testing.T) {
 	t.Parallel()
 	c := newCar(t)
@@ -349,14 +347,14 @@ func TestDisclosuresLeaveTheJudgementAlone(t *testing.T) {
 	before := c.in.Judgement.JSON()
 	c.add("odometer.disclosure/1", "2021-01-01", `{"certification":"not_actual","reading_ref":"`+last+`","transfer_date":"2021-01-01"}`)
 	a := c.ask("2022-01-01")
-	// The record itself lies in the range that was looked at.
+	// The disclosure extends the range of examined records.
 	after := bytes.Replace(c.in.Judgement.JSON(), []byte(`"range":[0,2]`), []byte(`"range":[0,1]`), 1)
 	if len(a.Marks) != 1 || !bytes.Equal(before, after) {
 		t.Errorf("%+v\n%s\n%s", a.Marks, before, after)
 	}
 }
 
-// A gap is 400 days without a record. With one withheld nobody can tell.
+// A gap is 400 days without a record. Gaps cannot be determined if a record is withheld.
 func TestGapsAndOutages(t *testing.T) {
 	t.Parallel()
 	c := newCar(t)
@@ -381,13 +379,13 @@ func TestGapsAndOutages(t *testing.T) {
 	}
 }
 
-// A cover is in force by date, and by the newest reading where it reaches to
-// a distance; of one coverage the newest record counts.
+// Cover is limited by date and, if it has a distance limit, by the latest reading. The latest record for each
+// coverage applies.
 func TestCovers(t *testing.T) {
 	t.Parallel()
 	for _, test := range []struct {
 		asOf string
-		km   int // 0: nobody has read it
+		km   int // 0 means no reading
 		want string
 	}{
 		{"2020-01-31", 10, "ahead"}, {"2020-02-01", 10, "in_force"}, {"2023-01-31", 100_000, "in_force"}, {"2023-02-01", 10, "expired"},

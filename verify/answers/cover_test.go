@@ -16,9 +16,8 @@ func (c *car) cover(coverage, from, to string, transferable bool, more string) {
 	c.workshop(maker, "warranty.cover/1", from, fmt.Sprintf(`{"coverage":%q,"ends":%q,%s"parts_groups":["all"],"starts":%q,"transferable":%t}`, coverage, to, more, from, transferable))
 }
 
-// A cover that is not transferable ends with the first change of owner after
-// it began; one for ever with the vehicle goes on, and the sale to whom it
-// was given ends none.
+// Non-transferable cover ends at the first change of owner after it began. Transferable cover continues, and the
+// sale to the original beneficiary ends neither.
 func TestACoverEndsWithTheSale(t *testing.T) {
 	t.Parallel()
 	const first = `{"kind":"first_sale","reading_ref":"x"}`
@@ -52,8 +51,7 @@ func TestACoverEndsWithTheSale(t *testing.T) {
 	}
 }
 
-// A claim is held against the covers of the day on which it failed, at the
-// reading that it names, whatever became of them since.
+// A claim is checked against the cover at its failure date and reading, regardless of later changes.
 func TestCoverAtTheFailure(t *testing.T) {
 	t.Parallel()
 	for _, test := range []struct {
@@ -64,7 +62,7 @@ func TestCoverAtTheFailure(t *testing.T) {
 		{"2020-01-31", 10, "whole ahead, engine ahead"},
 		{"2021-05-31", 60_000, "whole in_force, engine in_force"},
 		{"2021-06-02", 100_001, "whole sold, engine exhausted"},
-		{"2023-02-01", 10, "whole sold, engine in_force"}, // by the extension, which came to the log later
+		{"2023-02-01", 10, "whole sold, engine in_force"}, // covered by an extension logged later
 		{"2026-02-01", 10, "whole sold, engine expired"},
 	} {
 		c := newCar(t)

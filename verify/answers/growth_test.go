@@ -5,8 +5,7 @@ import (
 	"testing"
 )
 
-// What one writer adds makes a file no slower to check than its size does:
-// twice the records take about twice the memory, and so the time.
+// The cost of checking a file is linear: twice the records need about twice the allocations.
 func TestWorkGrowsWithTheRecords(t *testing.T) {
 	for name, more := range map[string]func(c *car, i int){
 		"covers and claims": func(c *car, i int) {
@@ -42,8 +41,8 @@ func TestWorkGrowsWithTheRecords(t *testing.T) {
 	}
 }
 
-// Of more than there is room for, the newest is told, and how much is not.
-func TestWhatIsLeftOut(t *testing.T) {
+// Beyond the limit, the latest items are reported with a count of those omitted.
+func TestOmittedItems(t *testing.T) {
 	c := newCar(t)
 	for i := range maxPlans + 2 {
 		c.plan(maker, fmt.Sprint("p", i), `{"km":10000,"op_codes":["OIL"]}`, "1N4", "??????")

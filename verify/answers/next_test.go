@@ -6,9 +6,9 @@ import (
 	"testing"
 )
 
-// What a workshop said of the next service is held against the day and the
-// newest reading; ahead of it the car's own pace says when.
-func TestWhatTheWorkshopSaidIsNext(t *testing.T) {
+// A workshop's next-service advice is compared with the date and latest reading. The vehicle's daily distance
+// predicts when it will fall due.
+func TestWorkshopNextService(t *testing.T) {
 	t.Parallel()
 	named := func(c *car, at string, km int, next string) {
 		c.add("service.visit/1", at, `{"lines":[{"pay":"customer","work_type":"oil"}],"next_service":`+next+`,"odometer_work":false,"order_no":"A","reading_in":"`+c.read(at, km)+`","service_type":"maintenance"}`)
@@ -54,7 +54,7 @@ func TestWhatTheWorkshopSaidIsNext(t *testing.T) {
 	}
 }
 
-// A car's pace is that of its last year, not of its life.
+// The daily distance is averaged over the last year, not the vehicle's lifetime.
 func TestTheExpectedDayOfAPlannedService(t *testing.T) {
 	t.Parallel()
 	c := newCar(t)
@@ -106,8 +106,7 @@ func TestInspections(t *testing.T) {
 	}
 }
 
-// The last scan is by when it was made; a modification before it may explain
-// a warning, and is no matter where there is none.
+// The latest scan is chosen by event time. An earlier modification is reported only if it may explain a warning.
 func TestConditionAtTheLastScan(t *testing.T) {
 	t.Parallel()
 	const found, clean = `{"dtcs":[{"code":"P0A80","status":"stored"}],"source":"workshop","tool":"x"}`, `{"battery_12v_mv":12480,"source":"workshop","tool":"x"}`

@@ -11,7 +11,7 @@ import (
 	"github.com/milepost-log/milepost/verify/buyer/buyertest"
 )
 
-// Every state, from real files: a history, a policy, a VIN and a time.
+// Every verdict state is produced from a real proof file, policy, VIN and time.
 func TestStates(t *testing.T) {
 	t.Parallel()
 	for _, c := range buyertest.Cases() {
@@ -32,7 +32,7 @@ func TestStates(t *testing.T) {
 	}
 }
 
-// The worst doubt comes first, and no other is kept from the reader.
+// All doubts are reported, with the most serious first.
 func TestEveryDoubtIsSaid(t *testing.T) {
 	t.Parallel()
 	c := buyertest.Cases()[1]
@@ -43,7 +43,7 @@ func TestEveryDoubtIsSaid(t *testing.T) {
 	}
 }
 
-// What people hand over in place of a file is told for what it is.
+// Files commonly mistaken for a proof file are identified.
 func TestWhatIsNoFile(t *testing.T) {
 	t.Parallel()
 	like := buyertest.Cases()[0]
@@ -64,7 +64,7 @@ func TestWhatIsNoFile(t *testing.T) {
 	}
 }
 
-// A recall's file is no answer about a car, and no wrong one either.
+// A recall's proof file gives no vehicle verdict, but is not reported as invalid.
 func TestARecallsFile(t *testing.T) {
 	t.Parallel()
 	r := &verify.Report{Subject: "campaign/26V-014", Genuine: true}

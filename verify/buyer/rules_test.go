@@ -19,8 +19,7 @@ const vin = "vehicle/VAVCRV7G9KT004217"
 
 var today = time.Date(2026, 12, 18, 12, 0, 0, 0, time.UTC)
 
-// story is a car's history, each record by its own firm, with what is known of
-// its cases. A record's leaf hash is its number.
+// story is a vehicle history with its cases. Each record has a different author, and its number as its leaf hash.
 type story struct {
 	t     *testing.T
 	known verify.Known
@@ -52,7 +51,7 @@ func (s *story) read(km ...int) {
 	}
 }
 
-// decided is a dispute about readings that says so, and what became of it.
+// decided adds a dispute about readings with the given claim and outcome.
 func (s *story) decided(says, state string, counts int64, targets ...int) {
 	id, by := s.add("dispute.opened/1", "2026-06-01", `{}`), 0
 	var findings []string
@@ -83,8 +82,7 @@ func (s *story) answer() *buyer.Answer {
 	return buyer.Of(r, buyer.Question{VIN: vin, Now: today})
 }
 
-// The worst finding decides, and nothing that was put right since makes a
-// counter that was turned back a good one.
+// The worst finding determines the verdict, and later corrections never clear an odometer rollback.
 func TestTheWorstFindingDecides(t *testing.T) {
 	t.Parallel()
 	const disclosed = `{"certification":%q,"reading_ref":"x","transfer_date":"2026-06-01"}`
@@ -92,7 +90,7 @@ func TestTheWorstFindingDecides(t *testing.T) {
 		tell     func(s *story)
 		state    buyer.State
 		code     string
-		says     string // in the sentence or what stands below it
+		says     string // expected in the verdict sentence or its details
 		at, real int64  // km, 0 for none
 	}{
 		"it agrees":                     {func(s *story) { s.read(10_000, 20_000, 30_000) }, buyer.Yes, "agrees", "30,000 km or more", 30_000, 0},
@@ -118,7 +116,7 @@ func TestTheWorstFindingDecides(t *testing.T) {
 		"the decision was reversed": {func(s *story) {
 			s.read(80_000, 90_000, 30_000)
 			s.decided("rolled_back", "final", 95_000, 2)
-			s.decided("other", "final", 0, 4) // the record that decided
+			s.decided("other", "final", 0, 4) // the decision record
 			s.known.Effects = nil
 		}, buyer.No, "fell", "It fell by 60,000 km", 0, 90_000},
 		"certified as not the true one": {func(s *story) {
@@ -149,7 +147,7 @@ func TestTheWorstFindingDecides(t *testing.T) {
 	}
 }
 
-// What else a buyer must not miss stands beside the answer, and changes none.
+// Other important facts are shown alongside the verdict without changing it.
 func TestWhatStandsBeside(t *testing.T) {
 	t.Parallel()
 	s := &story{t: t}

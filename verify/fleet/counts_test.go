@@ -7,8 +7,7 @@ import (
 	"testing"
 )
 
-// What goes to a marketing department counts vehicles and names none, also not
-// by being the only one of its kind.
+// Marketing counts identify no vehicle, even indirectly through a rare model.
 func TestCountsNameNoVehicle(t *testing.T) {
 	t.Parallel()
 	var all []Vehicle
@@ -31,7 +30,7 @@ func TestCountsNameNoVehicle(t *testing.T) {
 			t.Errorf("%+v stands for few", r)
 		}
 	}
-	// Three rare cars were sold: that is nobody's business.
+	// The sale of three rare cars must not be identifiable.
 	if want := "repaired brakes Nissan Leaf 6; repaired other other 6; sold resale 2024-03 Nissan Leaf 9"; strings.Join(got, "; ") != want {
 		t.Errorf("%s\nwant %s", strings.Join(got, "; "), want)
 	}

@@ -31,8 +31,8 @@ func vehicle(label string, es ...judge.Entry) Vehicle {
 		Answers: answers.Of(&answers.Input{Entries: es, Judgement: j, AsOf: 1_800_000_000_000})}
 }
 
-// Costs are those that an opening shows, each currency for itself; overlapping
-// orders hold a vehicle once; a part of a repair counts for its group.
+// Costs come from openings and are totalled per currency. Overlapping orders count once towards downtime, and each
+// part counts towards its component group.
 func TestSums(t *testing.T) {
 	t.Parallel()
 	var openings []record.Opening
@@ -90,7 +90,7 @@ func TestSums(t *testing.T) {
 	if len(r.Recalls) != 1 || r.Recalls[0].Campaign != "26V-014" || !r.Recalls[0].Overdue || r.Recalls[0].Since != "2023-11-14" || len(r.Claims) != 1 || r.Claims[0].Overdue {
 		t.Errorf("%+v %+v", r.Recalls, r.Claims)
 	}
-	// The last and the first day of a period are in it.
+	// A period includes its first and last days.
 	for _, test := range []struct {
 		o    Options
 		want int
@@ -101,7 +101,7 @@ func TestSums(t *testing.T) {
 	}
 }
 
-// Plans of the maker go before what a workshop said.
+// The manufacturer's plan takes precedence over a workshop's advice.
 func TestDueByPlan(t *testing.T) {
 	t.Parallel()
 	v := vehicle("1", entry(t, "service.visit/1", "v", "2024-03-02T08:00:00Z", `{"service_type":"repair","next_service":{"km":1},"lines":[{"pay":"customer","work_type":"x"}]}`))
@@ -124,8 +124,8 @@ func TestDueByPlan(t *testing.T) {
 	}
 }
 
-// What will be due soon is told in time to ring the customer up: by its day, by
-// the day when the vehicle gets there at its own pace, or as an inspection.
+// Upcoming work is reported early enough to contact the customer, whether it is due by date, by projected mileage or
+// for an inspection.
 func TestDueAhead(t *testing.T) {
 	t.Parallel()
 	km := int64(60_000)
@@ -152,7 +152,7 @@ func TestDueAhead(t *testing.T) {
 	}
 }
 
-// A code counts once a scan; the lines stand one by one where they are wanted.
+// A fault code counts once per scan. Individual work lines are listed on request.
 func TestCodesAndLines(t *testing.T) {
 	t.Parallel()
 	cost := record.NewOpening(record.CommitmentKey{1}, "v", "cost", "10.50 EUR")

@@ -26,9 +26,8 @@ func BenchmarkJudge500(b *testing.B) {
 	}
 }
 
-// BenchmarkReplacedWithoutEnd judges a history in which somebody says with
-// every reading that the counter was replaced. Twice the readings take twice
-// the time.
+// BenchmarkReplacedWithoutEnd judges a history with an odometer replacement at every reading. The time should be
+// linear in the number of readings.
 func BenchmarkReplacedWithoutEnd(b *testing.B) {
 	for _, n := range []int{5_000, 10_000} {
 		h := &History{}

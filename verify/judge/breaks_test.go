@@ -8,7 +8,7 @@ import (
 	"github.com/milepost-log/milepost/internal/mileage/typo"
 )
 
-// Worked by hand; docs/judgement.md goes through several of them.
+// The expected results were worked out by hand; docs/judgement.md explains several.
 func TestBreaks(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct {
@@ -80,7 +80,7 @@ func TestBreakTellsTheDistance(t *testing.T) {
 	}
 }
 
-// The same slip at a confirmed reading names nobody.
+// A confirmed reading with the same typo is not singled out.
 func TestConfirmedIsNeverNamed(t *testing.T) {
 	t.Parallel()
 	h := rows(series(50_000, 60_000, 70_000, 80_000, 90_000, 7_000, 95_000)...)
@@ -95,7 +95,7 @@ func TestConfirmedIsNeverNamed(t *testing.T) {
 	if len(j.Breaks[0].Suggestions) != 0 {
 		t.Error("a repair is offered for a reading that an arbitrator found actual")
 	}
-	// Against it alone, another reading may be named.
+	// A reading that conflicts only with the confirmed reading can be singled out.
 	h = rows(series(50_000, 60_000, 7_000)...)
 	h.Effects = confirm(1)
 	if n, _ := named(judged(t, h)); !slices.Equal(n, []int{2}) {
@@ -109,7 +109,7 @@ func TestRepairs(t *testing.T) {
 		entered row
 		want    []string
 	}{
-		"two digits swapped":         {row{value: 56_000}, nil}, // it agrees: nothing to repair
+		"two digits swapped":         {row{value: 56_000}, nil}, // consistent, so nothing is suggested
 		"swapped in front":           {row{value: 560_500}, []string{"56,000 km (a digit too many was entered)", "56,500 km (a digit too many was entered)", "50,500 km (a digit too many was entered)"}},
 		"swapped, and falls":         {row{value: 15_900}, []string{"51,900 km (two neighbouring digits were swapped)", "55,900 km (a digit was mistyped)"}},
 		"miles taken for kilometres": {row{value: 34_000}, []string{"34,000 mi (kilometres and miles were mixed up)", "54,000 km (a digit was mistyped)"}},
@@ -136,8 +136,8 @@ func TestRepairs(t *testing.T) {
 	}
 }
 
-// Where two series are as heavy, a repair of the one must not stand against
-// the other: it would leave the break as it is.
+// When two series have equal weight, a suggested correction must not conflict with the other series, because the
+// break would remain.
 func TestRepairsOfTwoSides(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct {

@@ -9,13 +9,13 @@ import (
 	"github.com/milepost-log/milepost/record/jcs"
 )
 
-// row is a reading of a test, in km and taken by eye unless it says more.
+// row is a test reading. By default it is a visual reading in kilometres.
 type row struct {
 	day       int64  // since 2020-01-01
 	at        string // "hh:mm"; "" when only the day is known
 	value     int64
 	unit      string // "" is KMT
-	author    string // "" is one of its own
+	author    string // "" is a unique author
 	source    string // "" is visual
 	precision string // "" is exact
 	result    string // "" is read
@@ -64,7 +64,7 @@ func (r row) entry(i int) Entry {
 	return entry(i, readingType, or(r.author, fmt.Sprintf("author%d", i)), when, precision, body...)
 }
 
-// entry makes the record of number i, logged an hour after its event.
+// entry builds record i, logged an hour after its event.
 func entry(i int, typ, author string, when time.Time, precision string, body ...jcs.Field) Entry {
 	return Entry{
 		Index: uint64(i), Time: when.Add(time.Hour).UnixMilli(), Hash: hashOf(i),
@@ -89,7 +89,7 @@ func judged(t testing.TB, h *History) *Judgement {
 	return Judge(h, ParamsOf(nil), epoch.AddDate(10, 0, 0).UnixMilli())
 }
 
-// named lists the numbers of the readings named, listed those on two sides.
+// named returns the numbers of the readings that are singled out, and of those listed on either side of a break.
 func named(j *Judgement) (named, listed []int) {
 	for _, r := range j.Readings {
 		var i int

@@ -2,7 +2,7 @@ package judge
 
 import "testing"
 
-// Each bound from both sides.
+// Each limit is tested from both sides.
 func TestContradiction(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct {

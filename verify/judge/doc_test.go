@@ -10,7 +10,7 @@ import (
 
 var update = flag.Bool("update", false, "write the table of docs/judgement.md anew")
 
-// why tells the unit of each parameter, and the reason for its value.
+// why gives each parameter's unit and rationale.
 var why = map[string]string{
 	"tol_kmt_m":              "m: tolerance of a fall, of readings in km; that of the Dutch vehicle authority (RDW)",
 	"tol_smi_m":              "m: the same in miles",
@@ -41,7 +41,7 @@ var why = map[string]string{
 	"weight_admitted":        "by a decision",
 }
 
-// docs/judgement.md has the parameters that the program judges by.
+// docs/judgement.md lists the parameters that the code uses.
 func TestDocTable(t *testing.T) {
 	const path, begin, end = "../../docs/judgement.md", "<!-- parameters, written by go test ./verify/judge -run Doc -update -->\n", "<!-- end -->"
 	data, err := os.ReadFile(path)

@@ -21,7 +21,7 @@ func effect(i int, kind string, e cases.Effect) cases.Effect {
 
 func to(v int64) *int64 { return &v }
 
-// What decisions make of a history with one slip in it.
+// Decisions change the judgement of a history with one entry error.
 func TestDecisions(t *testing.T) {
 	t.Parallel()
 	slip := series(50_000, 60_000, 7_000, 80_000)
@@ -97,9 +97,8 @@ func TestDecisions(t *testing.T) {
 	}
 }
 
-// What a decision makes a reading weigh, and what that is enough for: outside
-// evidence loses against one reading taken by eye, and one that an arbitrator
-// found actual wins against three.
+// Decisions change a reading's weight. External evidence loses to one visual reading, whereas a reading upheld by an
+// arbitrator outweighs three.
 func TestWeightsByDecision(t *testing.T) {
 	t.Parallel()
 	outside := []cases.Effect{{By: hashOf(901), Kind: cases.Admitted, Value: to(40_000), Unit: "KMT", Precision: "exact", EventTime: "2020-07-30T00:00:00Z", Author: "arbiter", Index: 901}}
@@ -169,7 +168,7 @@ func TestThinning(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct {
 		rows    []row
-		weights []int64 // 0: left out
+		weights []int64 // 0 means excluded
 	}{
 		"in and out of one visit":            {[]row{{value: 1_000, author: "a"}, {value: 1_010, author: "a"}}, []int64{1, 1}},
 		"a failed test and its retest":       {[]row{{value: 1_000, author: "a"}, {value: 1_000, author: "a"}}, []int64{2, 0}},
@@ -198,8 +197,7 @@ func TestThinning(t *testing.T) {
 	}
 }
 
-// A reading entered for another vehicle comes with its note, and is judged
-// by what that says.
+// A reattributed reading is judged from its embedded note.
 func TestReattributed(t *testing.T) {
 	t.Parallel()
 	note := noteOf(t, row{day: 250, value: 70_000})

@@ -9,8 +9,7 @@ import (
 	"github.com/milepost-log/milepost/verify/cases"
 )
 
-// Whatever the history, it is judged, the same way each time, and the answer
-// is canonical JSON.
+// Any history produces a deterministic judgement in canonical JSON.
 func FuzzJudge(f *testing.F) {
 	f.Add([]byte{})
 	f.Add([]byte{0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19, 20})
@@ -44,8 +43,7 @@ func FuzzJudge(f *testing.F) {
 	})
 }
 
-// wild makes a history of any bytes: values and times that no record may
-// hold, references to anything, and decisions on anything.
+// wild builds a history from arbitrary bytes, including invalid values, times, references and decisions.
 func wild(data []byte) (*History, Params) {
 	next := func() int64 {
 		if len(data) == 0 {

@@ -5,8 +5,8 @@ import (
 	"testing"
 )
 
-// Version 1, figure by figure as docs/judgement.md gives it. Proofs of long
-// ago are judged by these where their rules set no other.
+// The version 1 parameters match docs/judgement.md. Old proofs depend on these defaults unless their rules override
+// them.
 func TestVersion1(t *testing.T) {
 	t.Parallel()
 	codes := map[string]int64{

@@ -11,9 +11,8 @@ import (
 	"github.com/milepost-log/milepost/internal/mileage/typo"
 )
 
-// drive draws the readings of a car that is driven honestly: its mileage
-// never falls, and no day has more than 900 km. Readings of one day are of
-// one journey.
+// drive generates honest readings: the mileage never falls or rises by more than 900 km a day. Readings on the same
+// day belong to one journey.
 func drive(t *rapid.T, n int) []row {
 	var rs []row
 	day, km := int64(0), rapid.Int64Range(2, 200_000).Draw(t, "start")
@@ -41,8 +40,7 @@ func drive(t *rapid.T, n int) []row {
 	return rs
 }
 
-// A logical history stays logical when honest readings are added; and all
-// that are left out change nothing either.
+// A logical history stays logical when honest or excluded readings are added.
 func TestHonestReadingsStayLogical(t *testing.T) {
 	t.Parallel()
 	rapid.Check(t, func(t *rapid.T) {
@@ -59,8 +57,7 @@ func TestHonestReadingsStayLogical(t *testing.T) {
 	})
 }
 
-// Whatever one author enters, and whatever it weighs, no reading but that one
-// is ever named.
+// One author's reading, whatever its value or weight, never causes an honest reading to be singled out.
 func TestNoHonestReadingIsNamed(t *testing.T) {
 	t.Parallel()
 	rapid.Check(t, func(t *rapid.T) {
@@ -106,7 +103,7 @@ func TestOrderOfSubmission(t *testing.T) {
 	})
 }
 
-// verdict is all of a judgement that the readings decide.
+// verdict returns the parts of a judgement that depend on the readings.
 func verdict(j *Judgement) string {
 	s := fmt.Sprint(j.Result, j.Reasons, j.AtLeast, j.Judged, "\n")
 	for _, b := range j.Breaks {
@@ -118,8 +115,7 @@ func verdict(j *Judgement) string {
 	return s
 }
 
-// A reading told in the other unit, to the nearest whole number, changes
-// nothing unless it stands within a unit of a bound.
+// Converting a reading to the other unit and rounding changes nothing, unless it is within one unit of a limit.
 func TestTheOtherUnit(t *testing.T) {
 	t.Parallel()
 	rapid.Check(t, func(t *rapid.T) {
@@ -144,7 +140,7 @@ func TestTheOtherUnit(t *testing.T) {
 	})
 }
 
-// marks says which readings the heaviest series keep.
+// marks reports which readings belong to the heaviest series.
 func marks(j *Judgement) (out []string) {
 	for _, r := range j.Readings {
 		out = append(out, fmt.Sprint(r.Hash, r.Kept))
@@ -153,8 +149,7 @@ func marks(j *Judgement) (out []string) {
 	return out
 }
 
-// nearABound reports whether some pair is within two units of changing how it
-// compares, or of changing its order or the jump between it.
+// nearABound reports whether a change of two units could alter any pair's consistency, order or jump flag.
 func nearABound(rs []row) bool {
 	const unit = 2 * mileMM
 	p := ParamsOf(nil)

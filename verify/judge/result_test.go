@@ -10,8 +10,7 @@ import (
 	"github.com/milepost-log/milepost/verify/cases"
 )
 
-// Every row of the table, in its order: the first that holds decides, those
-// after it follow.
+// The first matching row of the result table determines the result, and later matches are listed after it.
 func TestResults(t *testing.T) {
 	t.Parallel()
 	good := func() *History { return rows(series(50_000, 60_000, 70_000)...) }
@@ -148,8 +147,8 @@ func TestJSON(t *testing.T) {
 	}
 }
 
-// With records withheld and a dispute open, what the rest gives stands in it
-// both with the dispute and without.
+// With withheld records and an open dispute, the JSON includes the judgement of the remaining records both with and
+// without the dispute.
 func TestJSONWithheldAndDisputed(t *testing.T) {
 	t.Parallel()
 	h := rows(series(50_000, 60_000, 70_000)...)

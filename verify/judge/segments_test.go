@@ -11,7 +11,7 @@ import (
 	"github.com/milepost-log/milepost/verify/cases"
 )
 
-// happening is an event of the counter, by numbers of readings; -1 for none.
+// happening is an odometer event. It refers to readings by number, or -1 for none.
 type happening struct {
 	typ           string
 	day           int64
@@ -54,15 +54,15 @@ func created(h *History, day int64, fields ...jcs.Field) *History {
 
 func TestReplacementsAndRollovers(t *testing.T) {
 	t.Parallel()
-	// Of one day: the old counter at 90,000, the new one at 10.
+	// On the same day, the old odometer reads 90,000 and the new odometer 10.
 	swap := []row{{day: 0, value: 80_000}, {day: 90, value: 89_900, author: "inspector"}, {day: 100, value: 90_000, author: "garage"}, {day: 100, value: 10, author: "garage"}, {day: 200, value: 10_000}}
-	// The same, with the independent reading so many days before.
+	// The same, with the independent reading a given number of days earlier.
 	ago := func(days, value int64) []row {
 		return []row{swap[0], {day: 100 - days, value: value, author: "inspector"}, swap[2], swap[3], swap[4]}
 	}
-	// The old counter dead, and its mileage estimated: neither line is judged.
+	// The old odometer has failed and its mileage is estimated, so neither reading is judged.
 	dead := []row{swap[0], {day: 90, value: 90_000, author: "inspector"}, {day: 100, value: 89_000, author: "garage", source: "estimate"}, {day: 100, value: 10, author: "garage", source: "estimate"}, swap[4]}
-	// A counter of five digits at the floor of a rollover, or a km below it.
+	// A five-digit odometer at the minimum value for a rollover, or 1 km below.
 	floor := func(before int64) []row {
 		return []row{swap[0], swap[1], {day: 100, value: before, author: "garage"}, {day: 115, value: 100, author: "garage"}, swap[4]}
 	}
@@ -136,8 +136,8 @@ func TestReplacementsAndRollovers(t *testing.T) {
 	}
 }
 
-// An event record that a decision found not actual does not count either.
-func TestAnEventThatWasNot(t *testing.T) {
+// An event is ignored if a decision found that it did not occur.
+func TestRejectedEventIsIgnored(t *testing.T) {
 	t.Parallel()
 	h := with(rows(series(50_000, 60_000, 10, 5_000)...), happening{replacedType, 200, 1, 2, 0, ""})
 	if j := judged(t, h); j.Result != NoJudgement {
@@ -149,10 +149,9 @@ func TestAnEventThatWasNot(t *testing.T) {
 	}
 }
 
-// Of the day of a replacement, where no time of day is known, the mileage
-// tells which counter was read; as near to both, only within the tolerance of
-// the new one is it that.
-func TestMileagePartsTheCountersOfADay(t *testing.T) {
+// Without times of day, the mileage determines which odometer a reading on the replacement date belongs to. An
+// equidistant reading belongs to the new odometer only if it is within its tolerance.
+func TestMileageSeparatesOdometers(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct {
 		before, after int64 // -1: unreadable
@@ -189,8 +188,8 @@ func TestMileagePartsTheCountersOfADay(t *testing.T) {
 	}
 }
 
-// With both times of day known, they decide what was read after the event.
-func TestTimesOfDayPartTheCounters(t *testing.T) {
+// If both times of day are known, they determine which readings follow the event.
+func TestTimeOfDaySeparatesOdometers(t *testing.T) {
 	t.Parallel()
 	h := rows(
 		row{day: 0, value: 70_000, author: "inspector"}, row{day: 20, at: "08:00", value: 70_100, author: "garage"},
@@ -206,7 +205,7 @@ func TestTimesOfDayPartTheCounters(t *testing.T) {
 	}
 }
 
-// What the car has covered, if nobody entered too high a figure.
+// The minimum distance driven assumes that no reading is too high.
 func TestDistanceAtLeast(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct {
@@ -230,8 +229,8 @@ func TestDistanceAtLeast(t *testing.T) {
 	}
 }
 
-// Which counter a reading is of is what holding it against each event says,
-// also where an event names readings of a wrong date.
+// Segment assignment matches a direct comparison of each reading with each event, even if an event refers to
+// misdated readings.
 func TestSegmentsAreThoseOfEachEvent(t *testing.T) {
 	t.Parallel()
 	rapid.Check(t, func(t *rapid.T) {
@@ -272,8 +271,8 @@ func TestSegmentsAreThoseOfEachEvent(t *testing.T) {
 	})
 }
 
-// A counter is not changed seventeen times a day, and who says so adds no
-// work for every reading, and gets no judgement.
+// An implausible number of odometer events, such as seventeen in a day, prevents a judgement and adds no per-reading
+// work.
 func TestEventsWithoutEnd(t *testing.T) {
 	t.Parallel()
 	h := rows(row{value: 50_000}, row{day: 100, value: 51_000})

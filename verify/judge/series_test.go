@@ -6,7 +6,7 @@ import (
 	"pgregory.net/rapid"
 )
 
-// The definition, tried on every set of readings there is.
+// The result matches a brute-force search over every subset of readings.
 func TestSeriesAgainstEverySet(t *testing.T) {
 	t.Parallel()
 	rapid.Check(t, func(t *rapid.T) {
@@ -25,7 +25,7 @@ func TestSeriesAgainstEverySet(t *testing.T) {
 			rs = append(rs, r)
 		}
 		params := DefaultParams()
-		// A jump that such small figures can pass.
+		// Lower the jump limit so that these small values can exceed it.
 		params["jump_mi"], params["jump_year_mi"] = 700, 100
 		q := &inquiry{h: rows(rs...), p: ParamsOf(params), out: &Judgement{}}
 		q.gather()
@@ -55,7 +55,7 @@ func TestSeriesAgainstEverySet(t *testing.T) {
 	})
 }
 
-// weigh returns what a set weighs, and whether it is consistent.
+// weigh returns a subset's weight and whether it is consistent.
 func (q *inquiry) weigh(part []*point, set uint) (w int64, ok bool) {
 	var top *point
 	for i, r := range part {
@@ -78,8 +78,7 @@ func (q *inquiry) weigh(part []*point, set uint) (w int64, ok bool) {
 	return w, true
 }
 
-// A history that nobody could have driven, of the greatest length that is
-// judged reading by reading, is done in seconds.
+// An impossible history of the maximum fully judged length completes in seconds.
 func TestHugeHistory(t *testing.T) {
 	t.Parallel()
 	n := 4_000
@@ -103,7 +102,7 @@ func TestHugeHistory(t *testing.T) {
 	}
 }
 
-// Beyond the bound, the lowest and highest of a month stand for it.
+// Beyond the limit, each month is represented by its lowest and highest readings.
 func TestBeyondTheBound(t *testing.T) {
 	t.Parallel()
 	if testing.Short() {

@@ -7,16 +7,16 @@ import (
 	"github.com/milepost-log/milepost/verify/cases"
 )
 
-// dispute is the id of the one in which a counter was found turned back.
+// dispute is the ID of the dispute that established a rollback.
 const dispute = "d"
 
 func found(i int, value int64) cases.Effect {
 	return effect(i, cases.Replaced, cases.Effect{Case: dispute, Value: to(value)})
 }
 
-// The decision puts readings right, not the counter. Who reads it next, or had
-// read it before somebody noticed, is in line with it.
-func TestReadingsOfACounterThatWasTurnedBack(t *testing.T) {
+// A decision corrects readings, not the odometer itself. Other readings of the rolled-back odometer, before or after
+// the decision, remain consistent.
+func TestReadingsAfterRollback(t *testing.T) {
 	t.Parallel()
 	fallen := []int64{128_000, 148_900, 91_370, 96_820, 102_110, 110_000}
 	takenOut := effect(2, cases.Excluded, cases.Effect{Case: dispute, Reason: "not_actual"})
@@ -56,9 +56,8 @@ func TestReadingsOfACounterThatWasTurnedBack(t *testing.T) {
 	}
 }
 
-// A new counter may be read before the record of its replacement is there, and
-// people enter the hours of one visit as they remember them. Nobody is out of
-// line with either.
+// No reading is singled out if a new odometer is read before its replacement is recorded, or if the times within one
+// visit are approximate.
 func TestNobodyIsNamedAtAReplacement(t *testing.T) {
 	t.Parallel()
 	old := []row{{day: 0, value: 60_000}, {day: 300, value: 80_000, author: "inspector"}, {day: 600, value: 100_000}}

@@ -10,7 +10,7 @@ import (
 	"github.com/milepost-log/milepost/record/jcs"
 )
 
-// signed is a reading as it is entered, half an hour after its event.
+// signed returns a reading signed half an hour after its event.
 func signed(r row) *record.Record {
 	rec := r.entry(0).Record
 	rec.Captured = rec.EventTime.Add(30 * time.Minute)
@@ -69,7 +69,7 @@ func TestWarnings(t *testing.T) {
 	}
 }
 
-// The delay is that until the record was signed.
+// The delay is measured from the event to the signing time.
 func TestWarningsOfTime(t *testing.T) {
 	t.Parallel()
 	for hours, want := range map[int]string{24: "", 30: "late", 130: "very_late", -1: "future_dated"} {
@@ -104,7 +104,7 @@ func TestWarningsOfEvents(t *testing.T) {
 			t.Errorf("%s: %q, want %s", c.typ, got, c.want)
 		}
 	}
-	// What it does is no concern of other types.
+	// These warnings do not apply to other record types.
 	other := entry(0, "service.visit/1", "garage", epoch, "date", field("odometer_work", jcs.Boolean(false))).Record
 	other.Captured = other.EventTime
 	if ws := Warn(h, other, ParamsOf(nil)); len(ws) != 0 {

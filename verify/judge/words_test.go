@@ -6,8 +6,7 @@ import (
 	"testing"
 )
 
-// Distances that nobody entered are in the unit of the newest reading that is
-// judged, whatever the order of submission.
+// Derived distances use the unit of the latest judged reading, regardless of submission order.
 func TestUnitOfDistances(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct {
@@ -62,7 +61,7 @@ func TestWordsOfBreaks(t *testing.T) {
 	}
 }
 
-// A break without an other side is parted where the mileage changes.
+// A break without an opposing series is split where the mileage changes.
 func TestSides(t *testing.T) {
 	t.Parallel()
 	b := Break{Readings: []string{"a", "b", "c"}, From: "b", To: "c"}
@@ -75,7 +74,7 @@ func TestSides(t *testing.T) {
 	}
 }
 
-// A warning is in the unit that its author reads, and says how much.
+// A warning states the distance in the author's unit.
 func TestWordsOfFlags(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {

@@ -10,8 +10,7 @@ import (
 	"github.com/milepost-log/milepost/verify/render"
 )
 
-// recallReport is a campaign of four vehicles, of which the owners of two wait
-// for word.
+// recallReport is a campaign of four vehicles, two of whose owners have not been notified.
 func recallReport(t *testing.T) *verify.Report {
 	b := newLogbook(t)
 	published := b.apart("campaign/26V-014", maker, "recall.published/1", "2026-04-01T10:00:00+02:00",
@@ -50,7 +49,7 @@ func TestHowFarARecallHasCome(t *testing.T) {
 	}
 }
 
-// A node may tell of a recall and leave out the record that published it.
+// A node may return a recall without the record that published it.
 func TestARecallWithoutItsRecord(t *testing.T) {
 	t.Parallel()
 	all := []cases.Status{{Case: "ab", Kind: "campaign", Subject: "campaign/26V-014"}}

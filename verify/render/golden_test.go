@@ -33,13 +33,12 @@ const (
 	judges = "arbitration.example"
 )
 
-// logbook is a vehicle's history as a story tells it, without a log: what is
-// rendered here was verified before.
+// logbook builds a vehicle history without a log. Rendering assumes that its input has been verified.
 type logbook struct {
 	t        *testing.T
 	results  []verify.Result
 	known    verify.Known
-	subjects []string // of the records that are added
+	subjects []string // subjects for new records
 	authored map[string]*verify.Member
 }
 
@@ -53,8 +52,7 @@ func newLogbook(t *testing.T) *logbook {
 	}}
 }
 
-// add files a record that happened at a time and was logged so long after,
-// and returns its leaf hash in hex. The body is JSON.
+// add appends a record with the given event time, logging delay and JSON body. It returns the leaf hash in hex.
 func (b *logbook) add(author, typ, event string, after time.Duration, body string, more ...jcs.Field) string {
 	b.t.Helper()
 	n := len(b.results)
@@ -86,7 +84,7 @@ func (b *logbook) add(author, typ, event string, after time.Duration, body strin
 	return verify.Hex(r.Hash)
 }
 
-// read files a reading that was logged within the hour.
+// read appends a reading that was logged within an hour.
 func (b *logbook) read(author, event string, value int64, unit string) string {
 	b.t.Helper()
 	return b.add(author, "odometer.reading/1", event, time.Hour, reading(value, unit))
@@ -96,7 +94,7 @@ func reading(value int64, unit string) string {
 	return fmt.Sprintf(`{"precision":"exact","purpose":"service_in","result":"read","source":"visual","unit":%q,"value":%d}`, unit, value)
 }
 
-// apart makes a record of another history than the vehicle's own.
+// apart builds a record outside the vehicle's own history.
 func (b *logbook) apart(subject, author, typ, event, body string) judge.Entry {
 	b.t.Helper()
 	of := b.subjects
@@ -109,7 +107,7 @@ func (b *logbook) apart(subject, author, typ, event, body string) judge.Entry {
 	return judge.Entry{Index: e.Index, Time: e.Time, Hash: hash, Record: e.Record}
 }
 
-// workshop files a record in the workshop's history of the vehicle.
+// workshop appends a record to the vehicle's workshop history.
 func (b *logbook) workshop(author, typ, event, body string) {
 	b.t.Helper()
 	subject := "workshop/" + strings.TrimPrefix(car, "vehicle/")
@@ -119,13 +117,13 @@ func (b *logbook) workshop(author, typ, event, body string) {
 		Author: b.authored[author], Key: &verify.Key{}, Verdict: verify.Valid})
 }
 
-// announce files a notice of a member.
+// announce appends a member's notice.
 func (b *logbook) announce(author, typ, event, body string) {
 	b.t.Helper()
 	b.known.Notices = append(b.known.Notices, b.apart("notice/"+author, author, typ, event, body))
 }
 
-// withhold takes the contents of a record away.
+// withhold removes a record's contents.
 func (b *logbook) withhold(hash string) {
 	for i := range b.results {
 		if e := &b.results[i]; verify.Hex(e.Hash) == hash {
@@ -134,7 +132,7 @@ func (b *logbook) withhold(hash string) {
 	}
 }
 
-// report is what a verifier would hand over, as of a time.
+// report returns the verifier's report as of a time.
 func (b *logbook) report(asOf string) *verify.Report {
 	b.t.Helper()
 	at, err := record.ParseTime(asOf)
@@ -161,7 +159,7 @@ func (b *logbook) report(asOf string) *verify.Report {
 	return r
 }
 
-// answered is what a buyer is told who typed the VIN.
+// answered returns the verdict for a buyer who entered the VIN.
 func answered(r *verify.Report, unit render.Unit) *buyer.Answer {
 	return buyer.Of(r, buyer.Question{VIN: car, Now: time.Unix(r.AsOf, 0), Unit: string(unit)})
 }
@@ -181,7 +179,7 @@ func ms(t *testing.T, at string) int64 {
 
 const day = 24 * time.Hour
 
-// The stories, each told to a reader of one unit.
+// stories lists the scenarios and the display unit of each.
 var stories = []struct {
 	name string
 	unit render.Unit
@@ -350,7 +348,7 @@ var stories = []struct {
 			Decisions: []cases.Decision{{Hash: decided, By: cases.Party{Member: judges}, Index: 19, Time: at, Finding: map[string]string{low: "actual"}}}}
 		other := one
 		other.Case, other.State, other.Words, other.Decisions = strings.Repeat("cd", 32), "withdrawn", "withdrawn", nil
-		late := one // by another than the arbitrator that it names
+		late := one // decided by a different arbitrator from the one named
 		late.Case, late.Decisions = strings.Repeat("ef", 32), []cases.Decision{{Hash: decided, By: cases.Party{Member: "umpire.example"}, Index: 19, Time: ms(b.t, "2026-06-01T10:00:00Z")}}
 		late.Clocks = []cases.ClockStatus{{Name: "decide", Set: set, Target: passed[1].Target, Breach: passed[1].Breach, Met: late.Decisions[0].Time,
 			Overdue: passed[1].Target + 1, Breached: true, Rules: 1}}
@@ -460,8 +458,7 @@ func attached(kind string) jcs.Field {
 		jcs.Field{Name: "salted", Value: jcs.Boolean(false)}))}
 }
 
-// What a layman reads of each story is as it was read and approved, and no
-// line is wider than the page.
+// Each scenario matches its reviewed golden file, and no line exceeds the page width.
 func TestStories(t *testing.T) {
 	t.Parallel()
 	for _, s := range stories {

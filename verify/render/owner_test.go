@@ -14,10 +14,9 @@ import (
 	"github.com/milepost-log/milepost/verify/render"
 )
 
-// A history follows the car and never shows who had it. A record holds no
-// more of a person than commitments; no sentence, and no answer, shows even
-// these: two equal ones would tell that the same person is meant. In JSON
-// they stand in the record itself alone, verbatim.
+// A history never identifies an owner. Records hold only commitments to personal data, and even those are not
+// rendered, because equal commitments would link records to one person. In JSON they appear only inside the verbatim
+// record.
 func TestNoFormerOwnerIsShown(t *testing.T) {
 	t.Parallel()
 	committed := 0
@@ -38,7 +37,7 @@ func TestNoFormerOwnerIsShown(t *testing.T) {
 			fields = append(fields, attached("invoice"))
 		}
 		if len(typ.Subjects) > 1 || typ.Name == "record.reattributed/1" {
-			continue // carries another record, and a campaign's list has no persons
+			continue // these types have no personal data of their own
 		}
 		b.add(lyon, typ.Name, "2026-05-04T10:12:00+02:00", time.Hour, typ.Example, fields...)
 		secrets := []string{"former_owner"}
@@ -69,7 +68,7 @@ func TestNoFormerOwnerIsShown(t *testing.T) {
 			}
 		}
 	}
-	// plate, claim, from, to and cost, beside the one of each record
+	// Count plate, claim, from, to and cost, plus one commitment per record.
 	if committed < 30 {
 		t.Errorf("only %d commitments were looked for", committed)
 	}

@@ -32,8 +32,8 @@ func TestSchemaIsPublished(t *testing.T) {
 	}
 }
 
-// Every story's report fits the schema, and has no field that the schema
-// does not know; and each field that the schema promises is filled in some.
+// Every scenario's report matches the schema with no extra fields, and every schema field is populated in some
+// report.
 func TestReportsFitTheSchema(t *testing.T) {
 	t.Parallel()
 	var s map[string]any
@@ -73,7 +73,7 @@ func TestReportsFitTheSchema(t *testing.T) {
 			t.Errorf("no story has the mark %s", code)
 		}
 	}
-	many := newLogbook(t).report("2026-05-04T12:00:00Z") // more readings than a story tells
+	many := newLogbook(t).report("2026-05-04T12:00:00Z") // more readings than any scenario has
 	many.Meaning.Judgement.Flags = []judge.Flag{{Code: "thinned", Count: 7}}
 	many.Meaning.Answers = &answers.Answers{MoreCovers: 2, MorePlans: 1, Plans: []answers.Plan{{Central: true, Intervals: []answers.Interval{{Operations: []string{"OIL"}, Earlier: 3, Services: []answers.Service{}}}}}}
 	check("many readings", many)
@@ -97,7 +97,7 @@ func TestReportsFitTheSchema(t *testing.T) {
 	}
 }
 
-// misfits holds a value against the part of JSON Schema that Schema uses.
+// misfits validates a value against the subset of JSON Schema that Schema uses.
 func misfits(s map[string]any, v any, at string) (flaws []string) {
 	flaw := func(format string, args ...any) { flaws = append(flaws, at+": "+fmt.Sprintf(format, args...)) }
 	if one, ok := s["enum"].([]any); ok && !slices.Contains(one, v) {
@@ -168,7 +168,7 @@ func promised(s map[string]any, at string) (fields []string) {
 	return fields
 }
 
-// filled gathers the fields of a value that say something.
+// filled collects the non-empty fields of a value.
 func filled(v any, at string, fields map[string]bool) {
 	switch v := v.(type) {
 	case map[string]any:
@@ -185,7 +185,7 @@ func filled(v any, at string, fields map[string]bool) {
 	}
 }
 
-// told is the report of a story for a program.
+// told returns a scenario's JSON report.
 func told(t *testing.T, story string, unit render.Unit) *render.Report {
 	t.Helper()
 	for _, s := range stories {
@@ -199,7 +199,7 @@ func told(t *testing.T, story string, unit render.Unit) *render.Report {
 	return nil
 }
 
-// Which mileage counts stands beside what was entered, for programs too.
+// The JSON report includes both the entered and the effective mileage.
 func TestEffectiveValues(t *testing.T) {
 	t.Parallel()
 	out := told(t, "corrected", render.Miles)
@@ -215,7 +215,7 @@ func TestEffectiveValues(t *testing.T) {
 	}
 }
 
-// A program can tell what came late from what never came.
+// The JSON report distinguishes late responses from missing responses.
 func TestNeverCameForPrograms(t *testing.T) {
 	t.Parallel()
 	clocks := told(t, "passed over", render.AsEntered).Cases[0].Clocks

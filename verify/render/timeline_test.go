@@ -10,8 +10,7 @@ import (
 	"github.com/milepost-log/milepost/verify/render"
 )
 
-// The reasons of a decision are shown whole and as its author's words: they
-// don't leave the page by its side, and close no quotes.
+// A decision's reasons are quoted in full. They wrap within the page and cannot close the quotation.
 func TestReasonsInTheTimeline(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct{ reasons, want string }{

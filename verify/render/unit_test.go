@@ -7,7 +7,7 @@ import (
 	"github.com/milepost-log/milepost/verify/judge"
 )
 
-// A mile is 1,609,344 mm; what falls on a half is rounded up.
+// A mile is 1,609,344 mm. Halves round up.
 func TestUnits(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {

@@ -38,7 +38,7 @@ func TestAll(t *testing.T) {
 		if first.Value != w.first || last.Value != w.last || first.EventTime != w.from {
 			t.Errorf("%s: %d at %s to %d, want %d at %s to %d", s.Label, first.Value, first.EventTime, last.Value, w.first, w.from, w.last)
 		}
-		// None of these cars gives cause for a mileage flag.
+		// None of these vehicles should trigger a mileage flag.
 		for j := 1; j < len(s.Readings); j++ {
 			if a, b := s.Readings[j-1], s.Readings[j]; b.Value < a.Value || eventTime(b).Before(eventTime(a)) {
 				t.Errorf("%s: %d at %s after %d at %s", s.Label, b.Value, b.EventTime, a.Value, a.EventTime)

@@ -119,7 +119,7 @@ func TestSlowLines(t *testing.T) {
 	const delay = 50 * time.Millisecond
 	n.Delay("a", "b", delay)
 	start := time.Now()
-	for range 10 { // sent at once, so under way together
+	for range 10 { // all ten are in flight together
 		if _, err := near.Write([]byte("x")); err != nil {
 			t.Fatal(err)
 		}

@@ -8,9 +8,8 @@ import (
 	"github.com/xuri/excelize/v2"
 )
 
-// Excel opens no sheet of more rows than it has, header included: what is
-// longer goes on in another one.
-func TestSheetsAreAsLongAsExcelTakes(t *testing.T) {
+// A table that exceeds Excel's row limit, including the header, continues on another sheet.
+func TestSheetsRespectExcelRowLimit(t *testing.T) {
 	t.Parallel()
 	for _, test := range []struct{ rows, first, second int }{
 		{1_048_575, 1_048_575, 0},
@@ -30,7 +29,7 @@ func TestSheetsAreAsLongAsExcelTakes(t *testing.T) {
 	}
 }
 
-// What is others' words can't become a formula of whoever opens the table.
+// Untrusted text cannot become a spreadsheet formula.
 func TestTablesHoldNoFormulas(t *testing.T) {
 	t.Parallel()
 	tables := []Table{{Name: "x", columns: []string{"a", "b", "c"}, rows: [][]any{

@@ -7,10 +7,10 @@ import (
 	"testing"
 )
 
-// data is where the readings are that are not part of the project.
+// data is the directory of external readings, which are not in the repository.
 const data = "../../../../shared/data"
 
-// cars are all series; with -short only those that are part of the project.
+// cars returns all series, or only the bundled series with -short.
 func cars(t *testing.T) []series {
 	t.Helper()
 	dir := data
@@ -33,7 +33,7 @@ func cars(t *testing.T) []series {
 	return cars
 }
 
-// No break in any series as it is, whatever the tolerance.
+// No unmodified series has a break, at any tolerance.
 func TestHonestSeries(t *testing.T) {
 	t.Parallel()
 	cars := cars(t)
@@ -44,8 +44,8 @@ func TestHonestSeries(t *testing.T) {
 	}
 }
 
-// Every slip that contradicts another reading is named or listed, nearly all
-// are named, with the truth among the suggestions; and no honest reading is.
+// Every typo that conflicts with another reading is singled out or listed. Nearly all are singled out, with the true
+// value among the suggestions, and no honest reading is singled out.
 func TestTypos(t *testing.T) {
 	t.Parallel()
 	sum := tally{name: "all"}
@@ -64,7 +64,7 @@ func TestTypos(t *testing.T) {
 	}
 }
 
-// Another car's reading is named or listed.
+// A reading from another vehicle is singled out or listed.
 func TestStrangers(t *testing.T) {
 	t.Parallel()
 	check(t, strangers(variants(cars(t)), 500))
@@ -77,10 +77,8 @@ func check(t *testing.T, r tally) {
 	}
 }
 
-// A counter turned back. Where two readings of one side contradict the other,
-// the level shifted and nobody is named, at every such place. Elsewhere both
-// sides are listed, but for a lone low reading: that does show a false
-// mileage, and may be named.
+// An odometer rollback with two conflicting readings on one side is a level shift, and no reading is singled out.
+// Otherwise both sides are listed, except that a lone low reading shows a false mileage and may be singled out.
 func TestRollbacks(t *testing.T) {
 	t.Parallel()
 	p := rollbacks(variants(cars(t)))

@@ -9,7 +9,7 @@ import (
 	"github.com/milepost-log/milepost/verify/buyer/buyertest"
 )
 
-// inputOf is a file in somebody's hands, who asks for a report.
+// inputOf returns the report input for a test case's proof file.
 func inputOf(t testing.TB, c *buyertest.Case) Input {
 	t.Helper()
 	policy, err := verify.ParsePolicy([]byte(buyertest.Policy()))
@@ -21,8 +21,8 @@ func inputOf(t testing.TB, c *buyertest.Case) Input {
 	return in
 }
 
-// The answer comes first, in the words of every other program. A figure to
-// compare with the dashboard is drawn as a counter, and read out as a number.
+// The verdict comes first, worded as in every other output. The mileage to compare with the dashboard is drawn as an
+// odometer, but screen readers announce it as a number.
 func TestTheAnswerComesFirst(t *testing.T) {
 	t.Parallel()
 	for _, c := range buyertest.Cases() {
@@ -34,7 +34,7 @@ func TestTheAnswerComesFirst(t *testing.T) {
 			}
 		}
 		want := c.Sentence
-		if c.State != buyer.Yes { // whose sentence begins with its lead
+		if c.State != buyer.Yes { // the Yes sentence already starts with its lead
 			want = (&buyer.Answer{State: c.State}).Lead() + " " + want
 		}
 		if tone := header.all("div")[0].attrs["class"]; !strings.Contains(text, buyer.Ask+" "+want) || tone != "answer "+tones[c.State] {

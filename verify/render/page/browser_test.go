@@ -17,7 +17,7 @@ import (
 	"github.com/milepost-log/milepost/node/browsertest"
 )
 
-// run starts the browser for one page, apart from any other that runs.
+// run opens one page in an isolated browser instance.
 func run(t *testing.T, path string, args ...string) []byte {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(context.Background(), 3*time.Minute)
@@ -34,9 +34,8 @@ func run(t *testing.T, path string, args ...string) []byte {
 	return out
 }
 
-// On a phone nothing stands beside the screen, nothing is fetched, and
-// nothing that a record says is run. The frame around the page measures it:
-// the page itself may run no script.
+// On a phone the page does not overflow, fetch resources or execute record contents. A surrounding frame takes the
+// measurements, because the page cannot run scripts.
 func TestThePageInABrowser(t *testing.T) {
 	t.Parallel()
 	path := browsertest.Path(t)
@@ -82,8 +81,7 @@ document.querySelector("pre").textContent+="[width "+e.scrollWidth+" of "+f.widt
 	}
 }
 
-// On both usual papers what a buyer reads fits on the first sheet, each form is
-// a sheet of its own, and none runs over.
+// On both paper sizes, the buyer's summary fits on the first sheet and each form fills exactly one sheet.
 func TestThePageOnPaper(t *testing.T) {
 	t.Parallel()
 	path := browsertest.Path(t)

@@ -7,8 +7,7 @@ import (
 	"github.com/milepost-log/milepost/verify/cases"
 )
 
-// What came late is told from what never came, and from what may have come
-// and be withheld.
+// The text distinguishes late, missing and possibly withheld responses.
 func TestClockText(t *testing.T) {
 	t.Parallel()
 	const day = 86_400_000

@@ -9,8 +9,7 @@ import (
 	"github.com/milepost-log/milepost/verify/judge"
 )
 
-// The page has every line of a visit, however long, in the overview and where
-// the record stands in full; and beside a claim how it was covered.
+// Every line of a visit appears in both the overview and the full record, and each claim shows its cover.
 func TestWorkAndClaimsInFull(t *testing.T) {
 	t.Parallel()
 	s := newStory(t)

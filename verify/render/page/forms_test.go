@@ -5,8 +5,7 @@ import (
 	"testing"
 )
 
-// Each form has its own signature, and says only what the one who signs it can
-// know.
+// Each form has its own signature, and states only facts that its signatory can know.
 func TestForms(t *testing.T) {
 	t.Parallel()
 	doc := read(t, write(t, wholeStory(t)))

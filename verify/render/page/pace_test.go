@@ -5,15 +5,14 @@ import (
 	"time"
 )
 
-// The history stands in the order in which things happened, whenever they came
-// into the log, with the distance a day from one reading to the next.
+// The history is ordered by event time rather than log time, and shows the daily distance between readings.
 func TestTheOrderOfDates(t *testing.T) {
 	t.Parallel()
 	s := newStory(t)
 	lyon, turin := "dealer.example/lyon", "dealer.example/turin"
 	s.reading(lyon, "2020-01-01T10:00:00+01:00", 1_000, "KMT")
 	s.reading(lyon, "2022-01-01T10:00:00+01:00", 40_000, "KMT")
-	s.add(turin, "odometer.reading/1", "2020-12-31T10:00:00+01:00", 800*24*time.Hour, // an old paper, entered late
+	s.add(turin, "odometer.reading/1", "2020-12-31T10:00:00+01:00", 800*24*time.Hour, // entered late
 		`{"precision":"exact","purpose":"service_in","result":"read","source":"document","unit":"KMT","value":15600}`)
 	s.reading(turin, "2022-01-01T18:00:00+01:00", 40_005, "KMT")
 	s.reading(lyon, "2023-01-01T10:00:00+01:00", 20_000, "KMT")

@@ -18,13 +18,13 @@ import (
 type element struct {
 	name     string
 	attrs    map[string]string
-	text     string // white space made single
+	text     string // with white space collapsed
 	children []*element
 	parent   *element
 }
 
-// read parses a page. It is written as XML too, so that a strict parser can
-// tell whether every element is closed and every special character escaped.
+// read parses a page as strict XML, which checks that every element is closed and every special character is
+// escaped.
 func read(t testing.TB, html string) *element {
 	t.Helper()
 	d := xml.NewDecoder(strings.NewReader(html))
@@ -95,8 +95,7 @@ func says(t testing.TB, e *element, texts ...string) {
 	}
 }
 
-// On paper a line that ended within a number would show another mileage; and
-// what a verdict says is said once.
+// A printed number must not wrap, because it could be misread as a different mileage. Each verdict appears once.
 func TestARecordInFull(t *testing.T) {
 	t.Parallel()
 	html := write(t, wholeStory(t))
@@ -140,8 +139,7 @@ func TestAReportSaysEverything(t *testing.T) {
 		"odometer replaced", "contents are withheld", "Record 3, 2017-03-01: 215,000 km as entered, corrected since", "2017-03-01: 21,500 km counts")
 }
 
-// Distances, which nobody entered, are in the unit of the newest reading where
-// the reader asks for none.
+// Derived distances default to the unit of the latest reading.
 func TestDistancesInTheUnitOfTheNewestReading(t *testing.T) {
 	t.Parallel()
 	s := newStory(t)
@@ -162,7 +160,7 @@ func TestDistancesInTheUnitOfTheNewestReading(t *testing.T) {
 	says(t, read(t, write(t, in)).find(t, "judgement"), "the mileage falls by 64,374 km.", "covered at least 217,261 km")
 }
 
-// A page of records that nobody shows says that there are none.
+// The report for an empty history states that there are no records.
 func TestAReportOfAVehicleWithoutRecords(t *testing.T) {
 	t.Parallel()
 	in := newStory(t).input()
@@ -193,7 +191,7 @@ func TestAReportOfAFileThatDoesNotVerify(t *testing.T) {
 	}
 }
 
-// A reader may have nothing but this one file, and trusts no other.
+// The report must not depend on any other file.
 func TestAReportIsSelfContained(t *testing.T) {
 	t.Parallel()
 	for name, in := range map[string]Input{"good": wholeStory(t), "broken": brokenStory(t)} {
@@ -225,7 +223,7 @@ func TestAReportIsSelfContained(t *testing.T) {
 	}
 }
 
-// What a screen reader, a keyboard and a printer need.
+// The report supports screen readers, keyboards and printing.
 func TestAReportIsAccessible(t *testing.T) {
 	t.Parallel()
 	for name, in := range map[string]Input{"good": wholeStory(t), "broken": brokenStory(t), "empty": newStory(t).input()} {
@@ -286,11 +284,11 @@ func TestAReportIsAccessible(t *testing.T) {
 	}
 }
 
-// Records and file names are written by strangers.
+// Records and file names are untrusted input.
 func TestNothingInARecordBecomesMarkup(t *testing.T) {
 	t.Parallel()
 	const evil = `</bdi></code></style><script>alert(1)</script><img src=x onerror=alert(2)>{{.}}&amp;'"` + "`"
-	// Text of records can't hold marks that turn its direction; names of files can.
+	// Record text cannot contain bidirectional control characters, but file names can.
 	const turned = "a\u202egpj.exe\u200b\x00\n\u2066b"
 	plain := func() Input {
 		s := newStory(t)

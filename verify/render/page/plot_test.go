@@ -27,7 +27,7 @@ func shapes(p *plot) map[string]int {
 	return n
 }
 
-// Whatever is drawn lies in the field, and is explained; nothing else is.
+// Every mark is inside the plot area, and the legend explains exactly the marks that are used.
 func TestThePlotOfALife(t *testing.T) {
 	t.Parallel()
 	p := plotted(t, wholeStory(t))
@@ -58,7 +58,7 @@ func TestThePlotOfALife(t *testing.T) {
 			t.Errorf("%+v lies outside, or has no text", m)
 		}
 	}
-	// The replaced odometer parts the line, and so does the long gap.
+	// The line breaks at the odometer replacement and at the long gap.
 	if len(p.Splits) != 1 || len(p.Gaps) != 1 || len(p.Moves) != 1 || len(p.Lines) != 3 {
 		t.Errorf("splits %v, gaps %v, moves %v, lines %v", p.Splits, p.Gaps, p.Moves, p.Lines)
 	}
@@ -79,7 +79,7 @@ func TestBothSidesOfARollback(t *testing.T) {
 	if n["named"] > 0 || n["sides"] < 2 || p.Unit != "mi" {
 		t.Errorf("%v in %s", n, p.Unit)
 	}
-	// No line leads from one side to the other, and both have theirs.
+	// Each side has its own line, and no line connects them.
 	if len(p.Lines) != 2 || len(strings.Fields(p.Lines[0])) != 4 || len(strings.Fields(p.Lines[1])) != 3 || len(p.Gaps) != 0 {
 		t.Errorf("lines %q, gaps %v", p.Lines, p.Gaps)
 	}
@@ -96,7 +96,7 @@ func TestBothSidesOfARollback(t *testing.T) {
 	}
 }
 
-// What an arbitrator set aside is still drawn, as what it is.
+// A reading that an arbitrator set aside is still drawn, with a distinct mark.
 func TestThePlotShowsWhatDoesNotCount(t *testing.T) {
 	t.Parallel()
 	s := newStory(t)
@@ -170,7 +170,7 @@ func TestWords(t *testing.T) {
 	}
 }
 
-// The delay between an event and its entry is told as exactly as the event.
+// The logging delay is shown with the same precision as the event time.
 func TestDelays(t *testing.T) {
 	t.Parallel()
 	s := newStory(t)

@@ -23,14 +23,13 @@ const (
 
 var storyNow = time.Date(2026, 6, 1, 12, 0, 0, 0, time.UTC)
 
-// story is a history that a report is made of. Its signatures are genuine,
-// but nothing checks them: a page takes the verifier's word.
+// story builds a history for a report. Its signatures are valid, but the page does not verify them.
 type story struct {
 	t       testing.TB
 	members map[string]*verify.Member
 	results []verify.Result
 	known   verify.Known
-	more    []jcs.Field // of the next record's envelope
+	more    []jcs.Field // extra envelope fields for the next record
 }
 
 func newStory(t testing.TB) *story {
@@ -49,8 +48,7 @@ func newStory(t testing.TB) *story {
 	return s
 }
 
-// add puts a record on the log so long after it happened, and returns its
-// leaf hash.
+// add appends a record with the given logging delay, and returns its leaf hash.
 func (s *story) add(author, typ, happened string, delay time.Duration, body string) string {
 	s.t.Helper()
 	v, err := jcs.Read([]byte(body))
@@ -88,7 +86,7 @@ func (s *story) add(author, typ, happened string, delay time.Duration, body stri
 	return s.put(verify.Result{Subject: subject, Time: at.Add(delay).UnixMilli(), Hash: r.Hash, Record: r, Author: m, Key: m.Keys[0], Verdict: verify.Valid})
 }
 
-// withhold puts a record on the log of which only the place is shown.
+// withhold appends a withheld record.
 func (s *story) withhold(at string) string {
 	t, err := record.ParseTime(at)
 	if err != nil {
@@ -112,7 +110,7 @@ func (s *story) reading(author, happened string, value int64, unit string) strin
 		fmt.Sprintf(`{"precision":"exact","purpose":"service_in","result":"read","source":"visual","unit":%q,"value":%d}`, unit, value))
 }
 
-// place is the log index of a record that was added.
+// place returns a record's log index and log time.
 func (s *story) place(hash string) (index uint64, ms int64) {
 	for _, r := range s.results {
 		if verify.Hex(r.Hash) == hash {
@@ -123,7 +121,7 @@ func (s *story) place(hash string) (index uint64, ms int64) {
 	return 0, 0
 }
 
-// input makes the verifier's report, and what else a page is made of.
+// input builds the verifier's report and the other page inputs.
 func (s *story) input() Input {
 	root := sha256.Sum256([]byte("root"))
 	rep := &verify.Report{
@@ -143,7 +141,7 @@ func (s *story) input() Input {
 	return Input{Report: rep, FileName: "car.mileproof", File: []byte("the file"), Now: storyNow, Version: "1.2.3", VIN: storyVIN}
 }
 
-// The whole life of a car: corrected, disputed, replaced, partly withheld.
+// wholeStory is a vehicle history with a correction, a dispute, an odometer replacement and withheld records.
 func wholeStory(t testing.TB) Input {
 	s := newStory(t)
 	lyon, turin, leeds := "dealer.example/lyon", "dealer.example/turin", "inspection.example/leeds"
@@ -219,8 +217,7 @@ func attachmentOf(size int64, kind string, salted bool) jcs.Value {
 		jcs.Field{Name: "kind", Value: jcs.Text(kind)}, jcs.Field{Name: "media_type", Value: jcs.Text("image/jpeg")}, jcs.Field{Name: "salted", Value: jcs.Boolean(salted)})
 }
 
-// brokenStory is a file that does not verify, although a history was read
-// from it before that came out.
+// brokenStory is a file that fails verification after its history has been parsed.
 func brokenStory(t testing.TB) Input {
 	in := wholeStory(t)
 	in.Report.Verified, in.Report.Genuine = false, false
