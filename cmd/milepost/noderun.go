@@ -146,7 +146,7 @@ func runNode(c *cli.Context) error {
 		fmt.Fprintf(c.App.Writer, "node %s has stopped\n", n.ID())
 		return nil
 	case <-n.Done():
-		return fault.Refuse(fmt.Errorf("node %s has stopped by itself: %w", n.ID(), n.Err()))
+		return fault.Refuse(fmt.Errorf("node %s stopped after a fatal error: %w", n.ID(), n.Err()))
 	}
 }
 

@@ -139,7 +139,7 @@ func followPolicy(c *cli.Context) error {
 	if at := verify.FormatLogTime(seal.Time); len(steps) == 0 {
 		fmt.Fprintf(out, "The policy was in force at %s, where the file ends: there is nothing to follow.\n", at)
 	} else {
-		fmt.Fprintf(out, "The policy at %s, where the file ends: quorum %d of %d, tolerates liars: %d\n", at,
+		fmt.Fprintf(out, "The policy at %s, where the file ends: quorum %d of %d, tolerates %d dishonest\n", at,
 			next.Quorum(), next.Of(), next.Tolerates())
 	}
 	if path == "" {

@@ -155,7 +155,7 @@ func (d *doctor) examineFounding() {
 		d.say(Warning, "policy", "see docs/threat-model.md, Quorums",
 			"%d of %d nodes: the policy tolerates no dishonest node", p.Quorum(), p.Of())
 	default:
-		d.ok("policy", "%d of %d nodes, tolerates liars: %d", p.Quorum(), p.Of(), p.Tolerates())
+		d.ok("policy", "%d of %d nodes, tolerates %d dishonest", p.Quorum(), p.Of(), p.Tolerates())
 	}
 }
 

@@ -10,14 +10,13 @@ import (
 	"github.com/milepost-log/milepost/verify"
 )
 
-// Head is a tree head as a node publishes it now.
+// Head is a node's currently published checkpoint.
 type Head struct {
 	Client *client.Client
 	*verify.Checkpoint
 }
 
-// FetchHead fetches the newest head of a node. Its signatures are not looked
-// at: this is for comparing nodes, not for trusting one.
+// FetchHead fetches a node's latest checkpoint for comparison with other nodes. It does not verify the signatures.
 func FetchHead(ctx context.Context, client *client.Client) (*Head, error) {
 	data, err := client.Get(ctx, "/checkpoint")
 	if err != nil {
@@ -27,9 +26,8 @@ func FetchHead(ctx context.Context, client *client.Client) (*Head, error) {
 	return &Head{client, c}, err
 }
 
-// RootAt computes the root that the tree under a head had at an earlier size,
-// from the node's tiles (C2SP tlog-tiles), each of which must belong to the
-// head's root.
+// RootAt computes the root at an earlier tree size from the node's C2SP tiles, verifying each tile against the
+// checkpoint.
 func (h *Head) RootAt(ctx context.Context, size uint64) ([32]byte, error) {
 	tree := tlog.Tree{N: int64(h.Size), Hash: tlog.Hash(h.Root)}
 	root, err := tlog.TreeHash(int64(size), tlog.TileHashReader(tree, tileReader{ctx, h.Client}))
@@ -42,12 +40,12 @@ type tileReader struct {
 	client *client.Client
 }
 
-// Height is that of C2SP tlog-tiles.
+// Height returns the C2SP tlog-tiles tile height.
 func (r tileReader) Height() int { return 8 }
 
 func (r tileReader) ReadTiles(tiles []tlog.Tile) (data [][]byte, err error) {
 	for _, t := range tiles {
-		// The path of the Go checksum database has the height in it, the standard's has not.
+		// Go checksum database paths include the height, but C2SP paths do not.
 		b, err := r.client.Get(r.ctx, "/"+strings.Replace(t.Path(), "tile/8/", "tile/", 1))
 		if err != nil {
 			return nil, err

@@ -15,11 +15,11 @@ import (
 	"github.com/milepost-log/milepost/node/cluster"
 )
 
-// Timeout is how long a node may take to say how it stands.
+// Timeout limits a status request to one node.
 const Timeout = 3 * time.Second
 
-// Ask asks the nodes, or only one, how they stand and draws their answers
-// together. An error is the caller's, not a node's.
+// Ask queries all nodes, or just the node named by only, and combines their responses. Node failures appear in the
+// overview; an error means that the caller was not authorised.
 func Ask(ctx context.Context, nodes []Node, only string, now func() time.Time) (*Overview, error) {
 	var views []NodeView
 	for _, n := range nodes {
@@ -41,7 +41,7 @@ func Ask(ctx context.Context, nodes []Node, only string, now func() time.Time) (
 	for i, err := range errs {
 		switch fault.Code(err) {
 		case "forbidden", "unauthenticated":
-			return nil, err // of the caller, not of the node
+			return nil, err // the caller's credentials are at fault
 		}
 		if err != nil && views[i].State == "unreachable" {
 			views[i].Error = &client.ErrorBody{Code: fault.Code(err), Error: Shortly(err), Hint: fault.Hint(err)}
@@ -50,7 +50,7 @@ func Ask(ctx context.Context, nodes []Node, only string, now func() time.Time) (
 	return newOverview(views, now()), nil
 }
 
-// Shortly is why a node can't be reached, without what the line says anyway.
+// Shortly returns the cause of a connection error without the address and operation.
 func Shortly(err error) string {
 	s := err.Error()
 	for _, known := range []string{"connection refused", "no route to host", "network is unreachable", "no such host", "i/o timeout", "connection reset by peer"} {
@@ -59,20 +59,19 @@ func Shortly(err error) string {
 		}
 	}
 	if strings.HasSuffix(s, "context deadline exceeded") {
-		return fmt.Sprintf("no answer in %s", Timeout)
+		return fmt.Sprintf("no response in %s", Timeout)
 	}
 	return s
 }
 
-// Node is a node to ask. Without a client, Why says why not.
+// Node is a node to query. If Client is nil, Why gives the reason.
 type Node struct {
-	ID, State string // unreachable, as long as it has not answered, or removed
+	ID, State string // State is "removed", or "unreachable" until the node responds
 	Client    *client.Client
 	Why       error
 }
 
-// NodesNow are the nodes as governance has them, as far as one node knows:
-// it is asked when the cluster may have no leader.
+// NodesNow returns the registered nodes according to one node's local state, so it works without a leader.
 func NodesNow(ctx context.Context, cl *client.Client) ([]client.NodeAnswer, error) {
 	data, err := cl.Get(ctx, "/v1/governance")
 	if err != nil {
@@ -80,15 +79,14 @@ func NodesNow(ctx context.Context, cl *client.Client) ([]client.NodeAnswer, erro
 	}
 	var g client.GovernanceAnswer
 	if err := json.Unmarshal(data, &g); err != nil {
-		return nil, fmt.Errorf("read the node's answer: %w", err)
+		return nil, fmt.Errorf("read the node's response: %w", err)
 	}
 	return g.Nodes, nil
 }
 
-// Nodes lists the nodes of the cluster file, and those that governance has added.
-// now has their addresses and TLS keys in force, from the node met. Where it is
-// empty, founded gives the client that the cluster file and the founding tell of.
-func Nodes(cl *cluster.Cluster, met *client.Client, now []client.NodeAnswer, founded func(id string) (*client.Client, error)) (nodes []Node) {
+// Nodes lists the nodes in the cluster file and those registered later. now holds their current addresses and TLS
+// keys, as fetched from peer. If now is empty, founded creates clients from the cluster and genesis files.
+func Nodes(cl *cluster.Cluster, peer *client.Client, now []client.NodeAnswer, founded func(id string) (*client.Client, error)) (nodes []Node) {
 	known := map[string]client.NodeAnswer{}
 	for _, n := range now {
 		known[n.ID] = n
@@ -96,7 +94,7 @@ func Nodes(cl *cluster.Cluster, met *client.Client, now []client.NodeAnswer, fou
 	for _, n := range cl.Nodes {
 		st := Node{ID: n.ID, State: "unreachable"}
 		if k, ok := known[n.ID]; ok {
-			st.Client = met.To(k.Address, k.TLS).Or(n.Address)
+			st.Client = peer.To(k.Address, k.TLS).Or(n.Address)
 			delete(known, n.ID)
 		} else if len(now) > 0 {
 			st.State = "removed"
@@ -106,7 +104,7 @@ func Nodes(cl *cluster.Cluster, met *client.Client, now []client.NodeAnswer, fou
 		nodes = append(nodes, st)
 	}
 	for _, id := range slices.Sorted(maps.Keys(known)) {
-		nodes = append(nodes, Node{ID: id, State: "unreachable", Client: met.To(known[id].Address, known[id].TLS)})
+		nodes = append(nodes, Node{ID: id, State: "unreachable", Client: peer.To(known[id].Address, known[id].TLS)})
 	}
 	return nodes
 }

@@ -14,21 +14,21 @@ type Overview struct {
 	Origin      string     `json:"origin"`
 	Fingerprint string     `json:"fingerprint"`
 	Time        string     `json:"time"`   // the caller's clock
-	Leader      string     `json:"leader"` // that the most nodes name; "" if none
+	Leader      string     `json:"leader"` // the leader reported by most nodes; may be empty
 	Term        uint64     `json:"term"`
-	Published   uint64     `json:"published"` // the largest size under a quorum
+	Published   uint64     `json:"published"` // largest cosigned tree size
 	AsOf        string     `json:"as_of"`
 	Quorum      int        `json:"quorum"`
 	Cosigners   int        `json:"cosigners"`
-	Tolerates   int        `json:"tolerates"` // liars
+	Tolerates   int        `json:"tolerates"` // number of dishonest nodes tolerated
 	Voters      int        `json:"voters"`
 	VotersUp    int        `json:"voters_up"`
-	Cosigning   int        `json:"cosigning"` // nodes that are up and cosigned when asked last
-	Whole       bool       `json:"whole"`     // all nodes were asked, and not one alone
-	MayFail     int        `json:"may_fail"`  // nodes that may still fail before records or signatures stop; below 0 once they have
+	Cosigning   int        `json:"cosigning"` // running nodes that signed the last cosigning request
+	Whole       bool       `json:"whole"`     // whether all nodes were queried
+	MayFail     int        `json:"may_fail"`  // further failures tolerated; negative if the log has stopped
 	Level       int64      `json:"feature_level"`
 	Nodes       []NodeView `json:"nodes"`
-	Findings    []Finding  `json:"findings"` // what is to be looked at
+	Findings    []Finding  `json:"findings"` // problems that need attention
 }
 
 // NodeView is one node in an overview.
@@ -37,13 +37,13 @@ type NodeView struct {
 	State  string            `json:"state"` // up, unreachable or removed
 	Error  *client.ErrorBody `json:"error,omitempty"`
 	Votes  bool              `json:"votes"`
-	Lag    uint64            `json:"lag"`                      // leaves that its tree lacks of the largest published one
-	Clock  float64           `json:"clock_ahead"`              // seconds that it is ahead of the nodes' median
-	Silent *client.Silence   `json:"no_cosignature,omitempty"` // why it did not cosign when the leader asked last
+	Lag    uint64            `json:"lag"`                      // leaves behind the largest published tree
+	Clock  float64           `json:"clock_ahead"`              // seconds ahead of the cluster median
+	Silent *client.Silence   `json:"no_cosignature,omitempty"` // why the last cosigning request failed
 	Status *client.Status    `json:"status,omitempty"`
 }
 
-// Finding is one thing that an operator should look at.
+// Finding is a problem that needs an operator's attention.
 type Finding struct {
 	Node string `json:"node"` // "" for the cluster as a whole
 	Code string `json:"code"`
@@ -51,7 +51,7 @@ type Finding struct {
 	Hint string `json:"hint,omitempty"`
 }
 
-// Up counts the nodes that answered.
+// Up returns the number of nodes that responded.
 func (o *Overview) Up() (n int) {
 	for i := range o.Nodes {
 		if o.Nodes[i].Status != nil {
@@ -76,12 +76,12 @@ func (v *NodeView) ask(ctx context.Context, client *client.Client, now func() ti
 	return nil
 }
 
-// newOverview puts together what the nodes said. now is the caller's clock.
+// newOverview combines the nodes' reports. now is the caller's time.
 func newOverview(views []NodeView, now time.Time) *Overview {
 	o := &Overview{Time: record.FormatUTC(now), Nodes: views, Findings: []Finding{}}
 	leaders := map[string]int{}
 	var clocks []float64
-	var newest *client.Status // of those that answer, who knows the largest head
+	var newest *client.Status // status of the node with the largest checkpoint
 	for i := range views {
 		st := views[i].Status
 		if st == nil {

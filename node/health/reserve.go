@@ -6,13 +6,13 @@ import (
 	"github.com/milepost-log/milepost/certs/fault"
 )
 
-// How much a cluster still stands, for people and for scripts.
+// This file computes a cluster's remaining fault tolerance.
 
 func (o *Overview) strength() Strength {
 	return Strength{Voters: o.Voters, VotersUp: o.VotersUp, Cosigners: o.Cosigners, Cosigning: o.Cosigning, Quorum: o.Quorum}
 }
 
-// count fills in what follows from what the nodes said.
+// count computes the overview's derived totals.
 func (o *Overview) count() {
 	o.Whole = len(o.Nodes) >= o.Voters
 	for i := range o.Nodes {
@@ -23,12 +23,12 @@ func (o *Overview) count() {
 	o.MayFail = o.strength().MayFail()
 }
 
-// thin reports whether failures have used up the reserve that the cluster has.
-func (o *Overview) thin() bool { return o.MayFail == 0 && o.strength().AtBest() > 0 }
+// degraded reports whether failures have exhausted the cluster's fault tolerance.
+func (o *Overview) degraded() bool { return o.MayFail == 0 && o.strength().AtBest() > 0 }
 
-// Reserve is how many more nodes may fail, in a line.
+// Reserve describes the remaining fault tolerance in one line.
 func (o *Overview) Reserve() string {
-	switch err := o.writes(); {
+	switch err := o.writeError(); {
 	case err != nil:
 		return "No records can be written."
 	case o.MayFail == 0:
@@ -39,10 +39,10 @@ func (o *Overview) Reserve() string {
 	return fmt.Sprintf("Records can be written. %d more nodes may fail before records or signatures stop.", o.MayFail)
 }
 
-// writes says why no records can be written; nil if they can.
-func (o *Overview) writes() error {
+// writeError returns the reason why records cannot be written, or nil.
+func (o *Overview) writeError() error {
 	if o.Up() == 0 {
-		return fault.New("unreachable", "", "no node can be reached").WithHint("`milepost doctor` looks for the reason")
+		return fault.New("unreachable", "", "no node can be reached").WithHint("run `milepost doctor` to find the cause")
 	}
 	for _, f := range o.Findings {
 		switch f.Code {
@@ -68,30 +68,30 @@ func (o *Overview) writes() error {
 	return why
 }
 
-// Check says why no records can be written, as a refusal, or else (code
-// no_reserve) that the next failure may end that.
+// Check returns a refusal if records cannot be written, and no_reserve if one more failure could stop the log.
 func (o *Overview) Check() error {
-	if err := o.writes(); err != nil {
+	if err := o.writeError(); err != nil {
 		return fault.Refuse(err)
 	}
-	if o.thin() {
-		return fault.New("no_reserve", "", "no further node may fail").WithHint("bring the others back soon: `milepost cluster status` names them")
+	if o.degraded() {
+		return fault.New("no_reserve", "", "no further node may fail").
+			WithHint("start the nodes that are down: `milepost cluster status` lists them")
 	}
 	return nil
 }
 
-// Strength is what of a cluster is up, and what it needs.
+// Strength holds a cluster's configured and available voters and cosigners.
 type Strength struct {
-	Voters, VotersUp     int // in Raft, which orders the records
-	Cosigners, Cosigning int // whose signatures make a tree head count
-	Quorum               int // signatures that a head needs
+	Voters, VotersUp     int // Raft voters: total and running
+	Cosigners, Cosigning int // cosigners: total and currently signing
+	Quorum               int // cosignatures required per checkpoint
 }
 
-// MayFail is how many more nodes may fail, whichever they are, before records or
-// signatures stop. It is below 0 once they have stopped.
+// MayFail returns how many more arbitrary nodes can fail without stopping the log. It is negative if the log has
+// already stopped.
 func (s Strength) MayFail() int { return min(s.VotersUp-(s.Voters/2+1), s.Cosigning-s.Quorum) }
 
-// AtBest is MayFail while nothing is down. A log of one or two nodes has no reserve.
+// AtBest returns MayFail with all nodes running. It is 0 for a cluster of one or two nodes.
 func (s Strength) AtBest() int {
 	s.VotersUp, s.Cosigning = s.Voters, s.Cosigners
 	return s.MayFail()

@@ -13,11 +13,11 @@ import (
 	"github.com/milepost-log/milepost/record"
 )
 
-// Screen is an overview for a person: all of a cluster of five in 24 lines while
-// all is well. Lines are cut at so many columns, 0 for not at all.
+// Screen renders the overview for a terminal. A healthy five-node cluster fits in 24 lines. Lines are truncated to
+// columns, unless it is 0.
 func (o *Overview) Screen(columns int) string {
 	var b strings.Builder
-	cut := func(s string, rest int) string { // of a line, rest columns are taken
+	cut := func(s string, rest int) string { // rest is the width already used
 		if columns == 0 {
 			return s
 		}
@@ -28,34 +28,35 @@ func (o *Overview) Screen(columns int) string {
 	}
 	if o.Up() > 0 {
 		line("%s", record.LogName(o.Origin))
-		leader := "No node leads."
+		leader := "There is no leader."
 		if o.Leader != "" {
 			leader = fmt.Sprintf("%s leads (term %d).", o.Leader, o.Term)
 		}
-		head := "No tree head has a quorum yet."
+		head := "No checkpoint has a quorum yet."
 		if o.Published > 0 {
-			head = fmt.Sprintf("%d leaves under a head of %s that the quorum signed.", o.Published, o.AsOf)
+			head = fmt.Sprintf("%d leaves in the checkpoint cosigned at %s.", o.Published, o.AsOf)
 		}
 		line("%s %s", leader, head)
 		cosign, raft := fmt.Sprintf("; %d cosign", o.Cosigning), fmt.Sprintf("%d of %d voters up", o.VotersUp, o.Voters)
 		if !o.Whole {
 			cosign, raft = "", fmt.Sprintf("%d voters", o.Voters)
 		}
-		line("Quorum: %d of %d nodes, tolerates liars: %d%s.  Raft: %s.  Feature level %d.",
+		line("Quorum: %d of %d nodes, tolerates %d dishonest%s.  Raft: %s.  Feature level %d.",
 			o.Quorum, o.Cosigners, o.Tolerates, cosign, raft, o.Level)
 		if o.Whole {
 			line("%s", o.Reserve())
 		}
 		line("")
 	}
-	line("%-12s %-10s %-6s %10s %8s  %-14s %9s %10s  %s", "NODE", "ROLE", "READY", "LEAVES", "LAG", "COSIGNS", "CLOCK", "DISK FREE", "VERSION")
+	line("%-12s %-10s %-6s %10s %8s  %-14s %9s %10s  %s", "NODE", "ROLE", "READY", "LEAVES", "LAG", "COSIGNS", "CLOCK",
+		"DISK FREE", "VERSION")
 	for i := range o.Nodes {
 		v := &o.Nodes[i]
 		st := v.Status
 		if st == nil {
 			why := ""
 			if v.Votes {
-				why = ", a voter" // the role says it of the others
+				why = ", a voter" // running nodes show this in the ROLE column
 			}
 			if v.Error != nil {
 				why += ": " + v.Error.Error
@@ -75,14 +76,15 @@ func (o *Overview) Screen(columns int) string {
 		if st.Disk.Size > 0 {
 			free = Bytes(st.Disk.Free)
 		}
-		line("%-12s %-10s %-6s %10d %8d  %-14s %7.1f s %10s  %s", v.Node, st.Role, ready, st.TreeSize, v.Lag, cosigns, v.Clock, free, st.Version)
+		line("%-12s %-10s %-6s %10d %8d  %-14s %7.1f s %10s  %s", v.Node, st.Role, ready, st.TreeSize, v.Lag, cosigns,
+			v.Clock, free, st.Version)
 	}
 	line("")
 	if len(o.Findings) == 0 {
 		line("All is well.")
 		return b.String()
 	}
-	line("To be looked at:")
+	line("Needs attention:")
 	for _, f := range o.Findings {
 		line("  %s", cut(f.String(), 2))
 		if f.Hint != "" {
@@ -92,7 +94,7 @@ func (o *Overview) Screen(columns int) string {
 	return b.String()
 }
 
-// clip bounds a text to a number of columns.
+// clip truncates s to the given width.
 func clip(s string, columns int) string {
 	r := []rune(s)
 	if len(r) <= columns {
@@ -109,39 +111,40 @@ func (f Finding) String() string {
 	return s
 }
 
-// row is an overview in one line, for what is appended to a file.
+// row renders the overview as a single line, for output that is not a terminal.
 func (o *Overview) row() string {
 	leader := o.Leader
 	if leader == "" {
 		leader = "none"
 	}
-	parts := []string{fmt.Sprintf("%s leader %s, published %d, %d of %d nodes up, %d cosign", o.Time, leader, o.Published, o.Up(), len(o.Nodes), o.Cosigning)}
+	parts := []string{fmt.Sprintf("%s leader %s, published %d, %d of %d nodes up, %d cosign", o.Time, leader,
+		o.Published, o.Up(), len(o.Nodes), o.Cosigning)}
 	for _, f := range o.Findings {
 		parts = append(parts, f.String())
 	}
 	return strings.Join(parts, "; ") + "\n"
 }
 
-// Watch shows an overview now and at every tick until ctx ends: on a
-// terminal the screen is drawn anew, elsewhere a line is added. What fails
-// after the first time is shown, and tried again.
-func Watch(ctx context.Context, out io.Writer, columns int, asJSON bool, tick <-chan time.Time, look func(context.Context) (*Overview, error)) error {
+// Watch prints an overview immediately and at every tick until ctx is cancelled. It redraws a terminal, and appends
+// a line to other outputs. Errors after the first poll are printed and retried.
+func Watch(ctx context.Context, out io.Writer, columns int, asJSON bool, tick <-chan time.Time, poll func(context.Context) (*Overview, error)) error {
 	for first := true; ; first = false {
-		o, err := look(ctx)
+		o, err := poll(ctx)
 		switch {
 		case ctx.Err() != nil:
 			return nil
 		case err != nil && first:
 			return err
 		case err != nil && asJSON:
-			err = json.NewEncoder(out).Encode(client.ErrorBody{Code: fault.Code(err), Error: err.Error(), Hint: fault.Hint(err)})
+			err = json.NewEncoder(out).Encode(client.ErrorBody{Code: fault.Code(err), Error: err.Error(),
+				Hint: fault.Hint(err)})
 		case err != nil:
 			_, err = fmt.Fprintf(out, "%v\n", err)
 		case asJSON:
 			err = json.NewEncoder(out).Encode(o)
 		case columns > 0:
-			// Home, draw, then clear what was longer before: no flicker. On a narrow
-			// terminal lines are cut off, for wrapped ones would push the screen up.
+			// Overwrite the screen and then clear the remainder, to avoid flicker. Disable line wrapping, which
+			// would scroll a narrow terminal.
 			text := strings.ReplaceAll(o.Screen(columns), "\n", "\x1b[K\n")
 			_, err = fmt.Fprintf(out, "\x1b[?7l\x1b[H%s\x1b[K%s (ctrl-c ends)\x1b[?7h\x1b[J", text, o.Time)
 		default:

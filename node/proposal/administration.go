@@ -16,19 +16,18 @@ import (
 	"github.com/milepost-log/milepost/verify/governance"
 )
 
-// Administration is what one administrator of a member signs at once: records of the
-// member's history, each naming the one before.
+// Administration builds a chain of member records signed by one administrator.
 type Administration struct {
 	State  *governance.State
 	Member *verify.Member
 	Actor  string
 	Signer certs.Signer
 	Now    func() time.Time
-	Notes  [][]byte // signed, and not sent yet
-	Said   []string // what each of them is, in a word or two
+	Notes  [][]byte // signed records awaiting submission
+	Said   []string // a short description of each note
 }
 
-// Add drafts and signs one more record, and refuses what the log would.
+// Add drafts, validates and signs another record.
 func (a *Administration) Add(typ string, body jcs.Value) error {
 	now := a.Now()
 	id, err := record.NewUUIDv7(now, rand.Reader)
@@ -36,9 +35,11 @@ func (a *Administration) Add(typ string, body jcs.Value) error {
 		return err
 	}
 	draft := record.Draft{
-		Actor: a.Actor, Author: a.Member.Name, Body: body.With("name", jcs.Text(a.Member.Name)).With("prev", jcs.Text(a.Member.Last)),
-		Captured: record.FormatUTC(now), EventTime: record.FormatUTC(now), ID: id, Origin: a.State.Authority.Origin, Precision: "second",
-		Subjects: []string{record.MemberSubject(a.Member.Name)}, Type: typ,
+		Actor: a.Actor, Author: a.Member.Name,
+		Body:     body.With("name", jcs.Text(a.Member.Name)).With("prev", jcs.Text(a.Member.Last)),
+		Captured: record.FormatUTC(now), EventTime: record.FormatUTC(now), ID: id, Origin: a.State.Authority.Origin,
+		Precision: "second",
+		Subjects:  []string{record.MemberSubject(a.Member.Name)}, Type: typ,
 	}
 	text, err := draft.Text()
 	if err != nil {
@@ -49,7 +50,8 @@ func (a *Administration) Add(typ string, body jcs.Value) error {
 		return err
 	}
 	if err := Refuses(a.State, p, now); err != nil {
-		return fault.Refuse(fault.New(fault.Code(err), "", "the log would refuse this").Because(err).WithHint(fault.Hint(err)))
+		return fault.Refuse(fault.New(fault.Code(err), "", "the log would reject this record").Because(err).
+			WithHint(fault.Hint(err)))
 	}
 	note, err := record.Sign(text, a.Signer)
 	if err != nil {
@@ -61,12 +63,12 @@ func (a *Administration) Add(typ string, body jcs.Value) error {
 	}
 	a.Said = append(a.Said, short(r))
 	a.State.Apply(r, a.Now())
-	a.Member = a.State.Authority.Members[a.Member.Name] // as it is then
+	a.Member = a.State.Authority.Members[a.Member.Name] // updated by Apply
 	a.Notes = append(a.Notes, note)
 	return nil
 }
 
-// short says in a word or two what an administrator has just asked for.
+// short returns a brief description of an administrative record.
 func short(r *record.Record) string {
 	b := r.Body
 	what := strings.TrimSuffix(r.Type, "/1")
@@ -79,7 +81,7 @@ func short(r *record.Record) string {
 	return fmt.Sprintf("%s %s %s", what, b.Get("actor").Str, b.Get("role").Str)
 }
 
-// Revoke adds the end of a key. since is for a key that was compromised, or "".
+// Revoke adds a key revocation. since is the time of compromise, if any.
 func (a *Administration) Revoke(id, reason, since string) error {
 	body := jcs.Make(jcs.Field{Name: "key_id", Value: jcs.Text(id)}, jcs.Field{Name: "reason", Value: jcs.Text(reason)})
 	if since != "" {
@@ -88,19 +90,19 @@ func (a *Administration) Revoke(id, reason, since string) error {
 	return a.Add("key.revoked/1", body)
 }
 
-// KeyAt returns the member's key, as the log has it, whose file is at a
-// path; nil if the log has it not.
+// KeyAt returns the member's registered key that matches the key file at path, or nil if it is not registered.
 func (a *Administration) KeyAt(path, use string, passphrase func() ([]byte, error)) (*verify.Key, error) {
 	k, err := keyfile.ReadKeyFile(path, passphrase)
 	if err != nil {
 		if _, missing := os.Stat(path); missing != nil {
-			return nil, fault.New("key_file", path, "there is no such key file").
-				WithHint("without it `milepost key add` registers a new key, and `milepost key revoke KEYID --reason lost` ends the old one")
+			return nil, fault.New("key_file", path, "the key file does not exist").
+				WithHint("register a new key with `milepost key add`, " +
+					"and revoke the old key with `milepost key revoke KEYID --reason lost`")
 		}
 		return nil, err
 	}
 	if k.Use != use || k.Name != a.Member.Name {
-		return nil, fault.New("key_file", path, fmt.Sprintf("it is the %s key of %s", k.Use, k.Name))
+		return nil, fault.New("key_file", path, fmt.Sprintf("the file contains the %s key of %s", k.Use, k.Name))
 	}
 	public, err := k.Public()
 	if err != nil {
@@ -109,7 +111,7 @@ func (a *Administration) KeyAt(path, use string, passphrase func() ([]byte, erro
 	return a.Key(public), nil
 }
 
-// Key returns the member's key of a public half, or nil.
+// Key returns the member's registered key with the given public key, or nil.
 func (a *Administration) Key(public string) *verify.Key {
 	for _, k := range a.Member.Keys {
 		if k.VKey == public {

@@ -1,4 +1,4 @@
-// Package proposal makes what governors and administrators sign: requests of those
-// who ask, drafts of records from them and from what the log says, and the genesis
-// of founders who sit apart. What the log would refuse is told before anybody signs.
+// Package proposal prepares records for governors and administrators to sign. It creates request files, drafts
+// records from requests and the log's state, and coordinates a bootstrap between remote founders. Drafts can be
+// checked against the log's rules before anyone signs them.
 package proposal

@@ -16,7 +16,7 @@ import (
 	"github.com/milepost-log/milepost/verify/governance"
 )
 
-// Types lists what governors may propose: all but the genesis.
+// Types lists the record types that governors can propose, which excludes the genesis.
 func Types() (names []string) {
 	for _, t := range record.Types() {
 		if t.Governed() && t.Name != "log.genesis/1" {
@@ -26,7 +26,7 @@ func Types() (names []string) {
 	return names
 }
 
-// TypeOf finds such a type by its name.
+// TypeOf looks up one of Types by name.
 func TypeOf(name string) (*record.Type, error) {
 	if !strings.Contains(name, "/") {
 		name += "/1"
@@ -34,37 +34,37 @@ func TypeOf(name string) (*record.Type, error) {
 	if t := record.Lookup(name); t != nil && t.Governed() && t.Name != "log.genesis/1" {
 		return t, nil
 	}
-	return nil, fault.New("usage", name, "this is no type of record that governors sign").
-		WithHint("types are " + strings.Join(Types(), ", ") + "; ordinary records are made with `milepost record new`")
+	return nil, fault.New("usage", name, "governors do not sign this record type").
+		WithHint("types are " + strings.Join(Types(), ", ") + "; create ordinary records with `milepost record new`")
 }
 
-// Options say what governors are to sign.
+// Options describes the governance record to draft.
 type Options struct {
 	Type     *record.Type
-	Body     jcs.Value // fields that are given
+	Body     jcs.Value // explicitly specified fields
 	Requests []*cluster.Request
-	Leaving  []string // governors who leave
-	Signers  []string // governors who are to sign
-	Policy   string   // a file with the trust policy from then on; "" for the default one
+	Leaving  []string // governors to remove
+	Signers  []string // governors who will sign
+	Policy   string   // path of the new trust policy; empty for the default policy
 
 	State *governance.State
 	Now   time.Time
 }
 
-// drafting is one governance record in the making.
+// drafting is a governance record under construction.
 type drafting struct {
 	Options
-	body jcs.Value // as given, then as it will be
+	body jcs.Value // Options.Body plus the derived fields
 	gov  *verify.Governance
 }
 
-// Draft fills in what follows from requests and from the log, for the signers that
-// are named. Refuses tells what the log would say of it.
+// Draft builds a record for the named signers, deriving fields from the requests and the log. Use Refuses to
+// validate it.
 func Draft(opt Options) (*record.Proposed, error) {
 	return (&drafting{Options: opt, body: opt.Body, gov: opt.State.Authority.Governance}).draft()
 }
 
-// Owner is the member in whose history the record will stand, "" for none.
+// Owner returns the member whose history will contain the record, or "" if there is none.
 func (o *Options) Owner() string {
 	if o.Type.Owner == "" {
 		return ""
@@ -80,7 +80,7 @@ func (o *Options) Owner() string {
 
 func (d *drafting) draft() (*record.Proposed, error) {
 	if d.gov.Closed != "" {
-		return nil, fault.Refuse(fault.New("log_closed", "", "this log is closed; it goes on in "+d.gov.Closed))
+		return nil, fault.Refuse(fault.New("log_closed", "", "this log is closed; its successor is "+d.gov.Closed))
 	}
 	fill := fillers[d.Type.Name]
 	if fill == nil {
@@ -127,9 +127,8 @@ func (d *drafting) draft() (*record.Proposed, error) {
 	return record.Propose(text, keys...)
 }
 
-// signers are the governors who are to sign, sorted by name; the first is the
-// record's author. Their names stand in the proposal from the beginning,
-// because the author's is part of what they sign.
+// signers returns the signing governors, sorted by name. They must be chosen in advance, because the first is the
+// record's author and so is part of the signed text.
 func (d *drafting) signers() ([]verify.Governor, error) {
 	var all []string
 	for _, g := range d.gov.Governors {
@@ -141,14 +140,15 @@ func (d *drafting) signers() ([]verify.Governor, error) {
 		names = all
 	}
 	if len(names) == 0 {
-		return nil, fault.New("usage", "--signers", "who is to sign?").WithHint(hint)
+		return nil, fault.New("usage", "--signers", "the signers must be specified").WithHint(hint)
 	}
 	slices.Sort(names)
 	if len(slices.Compact(slices.Clone(names))) != len(names) {
-		return nil, fault.New("usage", "--signers", "a name stands there twice").WithHint(hint)
+		return nil, fault.New("usage", "--signers", "a name is listed twice").WithHint(hint)
 	}
 	if len(names) != d.gov.Threshold {
-		return nil, fault.New("threshold", "--signers", fmt.Sprintf("exactly %d governors sign, not %d", d.gov.Threshold, len(names))).WithHint(hint)
+		return nil, fault.New("threshold", "--signers",
+			fmt.Sprintf("exactly %d governors sign, not %d", d.gov.Threshold, len(names))).WithHint(hint)
 	}
 	var out []verify.Governor
 	for _, name := range names {
@@ -161,7 +161,7 @@ func (d *drafting) signers() ([]verify.Governor, error) {
 	return out, nil
 }
 
-// sortedNodes lists the present nodes by id.
+// sortedNodes returns the current nodes, sorted by ID.
 func (d *drafting) sortedNodes() (nodes []*verify.Node) {
 	for _, id := range slices.Sorted(maps.Keys(d.gov.Nodes)) {
 		nodes = append(nodes, d.gov.Nodes[id])

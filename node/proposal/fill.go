@@ -16,8 +16,7 @@ import (
 	"github.com/milepost-log/milepost/verify"
 )
 
-// fillers add to a draft's body what follows from requests and from the log. Fields
-// that a person has given stay as they are.
+// fillers derive a draft's body fields from the requests and the log. They preserve explicitly specified fields.
 var fillers = map[string]func(*drafting) error{
 	"member.admitted/1":   (*drafting).fillAdmitted,
 	"key.added/1":         (*drafting).fillKey,
@@ -36,11 +35,11 @@ func (d *drafting) noRequest() error {
 	return nil
 }
 
-// request returns the one request of a kind that the type needs.
+// request returns the draft's only request, which must be of the given kind.
 func (d *drafting) request(kind string) (*cluster.Request, error) {
 	if len(d.Requests) != 1 {
 		return nil, fault.New("usage", "--request", d.Type.Name+" needs exactly one request").
-			WithHint(fmt.Sprintf("whoever is concerned makes it with `milepost member request %s`", kind))
+			WithHint(fmt.Sprintf("the applicant creates it with `milepost member request %s`", kind))
 	}
 	return d.Requests[0], d.checkRequest(d.Requests[0], kind)
 }
@@ -48,10 +47,11 @@ func (d *drafting) request(kind string) (*cluster.Request, error) {
 func (d *drafting) checkRequest(q *cluster.Request, kind string) error {
 	switch {
 	case q.Kind != kind:
-		return fault.New("request_other", q.Name, fmt.Sprintf("it is a request for a %s, %s needs one for a %s", q.Kind, d.Type.Name, kind))
+		return fault.New("request_other", q.Name,
+			fmt.Sprintf("the request is for a %s, but %s needs a request for a %s", q.Kind, d.Type.Name, kind))
 	case q.Origin != d.State.Authority.Origin:
 		return fault.New("request_other", q.Name, "the request is for another log: "+orNone(q.Origin)).
-			WithHint("it must be made with --origin " + d.State.Authority.Origin)
+			WithHint("create the request with --origin " + d.State.Authority.Origin)
 	}
 	return nil
 }
@@ -63,8 +63,8 @@ func orNone(s string) string {
 	return s
 }
 
-// take puts the given fields over those that a request gives.
-func (d *drafting) take(from jcs.Value) {
+// mergeDefaults adds the fields of from to the body, without overriding existing fields.
+func (d *drafting) mergeDefaults(from jcs.Value) {
 	for _, f := range d.body.Obj {
 		from = from.With(f.Name, f.Value)
 	}
@@ -82,7 +82,7 @@ func (d *drafting) fillAdmitted() error {
 	if err != nil {
 		return err
 	}
-	d.take(q.Body())
+	d.mergeDefaults(q.Body())
 	if !d.body.Has("documents_checked") {
 		return fault.New("usage", "documents_checked", "which documents of the member were checked?").
 			WithHint("for example documents_checked=register_extract,tax_certificate")
@@ -99,7 +99,7 @@ func (d *drafting) fillAdmitted() error {
 func (d *drafting) fillKey() error {
 	q, err := d.request(cluster.AskKey)
 	if err == nil {
-		d.take(q.Body())
+		d.mergeDefaults(q.Body())
 	}
 	return err
 }
@@ -123,12 +123,14 @@ func (d *drafting) fillGovernors() error {
 		keys[q.Name], pops[q.Name] = q.Keys[0].Public, q.Keys[0].Proof()
 	}
 	if len(d.Requests) == 0 && len(d.Leaving) == 0 && len(d.body.Obj) == 0 {
-		return fault.New("usage", "", "what changes about the governors?").
-			WithHint("--request FILE adds one or gives one another key, --remove NAME lets one go, threshold=N says how many sign")
+		return fault.New("usage", "", "no change to the governors was specified").
+			WithHint("use --request FILE to add a governor or replace a key, --remove NAME to remove a governor, " +
+				"or threshold=N")
 	}
 	var list, proofs []jcs.Value
 	for _, name := range slices.Sorted(maps.Keys(keys)) {
-		list = append(list, jcs.Make(jcs.Field{Name: "key", Value: jcs.Text(keys[name])}, jcs.Field{Name: "name", Value: jcs.Text(name)}))
+		list = append(list, jcs.Make(jcs.Field{Name: "key", Value: jcs.Text(keys[name])},
+			jcs.Field{Name: "name", Value: jcs.Text(name)}))
 		if pop, ok := pops[name]; ok {
 			proofs = append(proofs, pop)
 		}
@@ -146,11 +148,11 @@ func (d *drafting) fillNodeAdded() error {
 	if err != nil {
 		return err
 	}
-	d.take(q.Body())
+	d.mergeDefaults(q.Body())
 	return d.fillPolicy(d.sortedNodes(), &nodeKeys{d.body.Get("log_key").Str, d.body.Get("cosigner_key").Str})
 }
 
-// nodeKeys are the two keys of a node that stand in a policy.
+// nodeKeys holds the two keys of a node that appear in a policy.
 type nodeKeys struct{ log, cosigner string }
 
 func (d *drafting) fillNodeChanged() error {
@@ -168,7 +170,8 @@ func (d *drafting) fillNodeChanged() error {
 		return d.noNode(id)
 	}
 	base := jcs.Make(
-		jcs.Field{Name: "address", Value: jcs.Text(n.Address)}, jcs.Field{Name: "cosigner_key", Value: jcs.Text(n.Cosigner.VKey)},
+		jcs.Field{Name: "address", Value: jcs.Text(n.Address)}, jcs.Field{Name: "cosigner_key",
+			Value: jcs.Text(n.Cosigner.VKey)},
 		jcs.Field{Name: "id", Value: jcs.Text(id)}, jcs.Field{Name: "log_key", Value: jcs.Text(n.Log.VKey)},
 		jcs.Field{Name: "member", Value: jcs.Text(n.Member)}, jcs.Field{Name: "tls_key", Value: jcs.Text(n.TLS.VKey)})
 	if q != nil {
@@ -176,10 +179,10 @@ func (d *drafting) fillNodeChanged() error {
 			base = base.With(f.Name, f.Value)
 		}
 	}
-	d.take(base)
+	d.mergeDefaults(base)
 	log, cosigner := d.body.Get("log_key").Str, d.body.Get("cosigner_key").Str
 	if log == n.Log.VKey && cosigner == n.Cosigner.VKey && d.Policy == "" {
-		return nil // the policy in force stays
+		return nil // the current policy remains valid
 	}
 	var others []*verify.Node
 	for _, o := range d.sortedNodes() {
@@ -212,8 +215,8 @@ func (d *drafting) noNode(id string) error {
 		WithHint("the nodes are " + strings.Join(slices.Sorted(maps.Keys(d.gov.Nodes)), ", "))
 }
 
-// fillPolicy sets the trust policy for the nodes that there are from then on. It is the
-// one that is given. Otherwise it is the default one, if the present one is too.
+// fillPolicy sets the trust policy for the new set of nodes. If no policy was specified it generates the default
+// policy, provided that the current policy is also the default.
 func (d *drafting) fillPolicy(nodes []*verify.Node, more *nodeKeys) error {
 	var text string
 	if path := d.Policy; path != "" {
@@ -226,11 +229,12 @@ func (d *drafting) fillPolicy(nodes []*verify.Node, more *nodeKeys) error {
 		}
 		text = string(data)
 	} else {
-		if sayingLines(d.gov.Policy) != sayingLines(defaultPolicy(d.sortedNodes(), nil)) {
-			return fault.New("usage", "--policy", "the policy in force is not the default one for these nodes, so its successor must be written by hand").
-				WithHint("take `milepost cluster policy`, change it, and give it with --policy FILE")
+		if stripComments(d.gov.Policy) != stripComments(defaultPolicy(d.sortedNodes(), nil)) {
+			return fault.New("usage", "--policy",
+				"the current policy is customised, so its successor must be written by hand").
+				WithHint("edit the output of `milepost cluster policy`, and pass it with --policy FILE")
 		}
-		// No text may come twice; the number makes each one new.
+		// Each policy text must be unique, so add a serial number.
 		text = fmt.Sprintf("# policy %d of this log\n%s", len(d.gov.Policies)+1, defaultPolicy(nodes, more))
 	}
 	var lines []jcs.Value
@@ -254,8 +258,8 @@ func defaultPolicy(nodes []*verify.Node, more *nodeKeys) string {
 	return verify.NewPolicy(logs, cosigners...)
 }
 
-// sayingLines is a policy without comments and empty lines.
-func sayingLines(text string) string {
+// stripComments removes comments and empty lines from a policy.
+func stripComments(text string) string {
 	var out []string
 	for _, l := range strings.Split(text, "\n") {
 		if l = strings.TrimSpace(l); l != "" && l[0] != '#' {
@@ -270,15 +274,16 @@ func (d *drafting) fillRules() error {
 		return err
 	}
 	if !d.body.Has("types") {
-		return fault.New("usage", "--body", "which rules?").
-			WithHint("`milepost cluster rules -o rules.json` writes those in force; change them and give them with --body rules.json")
+		return fault.New("usage", "--body", "the new rules are required").
+			WithHint("export the current rules with `milepost cluster rules -o rules.json`, edit them, " +
+				"and pass --body rules.json")
 	}
 	for _, t := range d.body.Get("types").Strings() {
 		if record.Lookup(t) == nil {
 			return newerNeeded("the type " + t)
 		}
 	}
-	// The file is written from the rules in force, so it bears their version.
+	// An exported file still has the current rules' version number.
 	if v := d.body.Get("version"); v.Kind == 0 || v.Int == d.gov.Rules.Version {
 		d.body = d.body.With("version", jcs.Number(d.gov.Rules.Version+1))
 	}
@@ -293,9 +298,8 @@ func (d *drafting) fillFeature() error {
 	return d.noRequest()
 }
 
-// newerNeeded refuses to draft what would stop every node that runs this
-// program.
+// newerNeeded returns the error for a record that would stop every node running this version.
 func newerNeeded(what string) error {
-	return fault.New("newer_needed", "", "this program does not know "+what+": every node that runs it would stop").
-		WithHint("install a newer milepost on all nodes first, then propose it with that one")
+	return fault.New("newer_needed", "", "this version does not support "+what+": every node that runs it would stop").
+		WithHint("upgrade milepost on all nodes first, then create the proposal with the new version")
 }

@@ -24,13 +24,13 @@ import (
 	"github.com/milepost-log/milepost/verify/governance"
 )
 
-// Files of the directory in which a founding is gathered.
+// Files that the coordinator creates in the collection directory.
 const (
 	originFile   = "origin.json"
 	proposalFile = "genesis.proposal"
 )
 
-// Founded says what has come of a founding.
+// Founded prints a summary of a completed bootstrap.
 func Founded(out io.Writer, cl *cluster.Cluster, f *cluster.Founding, config string) error {
 	p, err := verify.ParsePolicy([]byte(verify.PolicyText(f.Genesis)))
 	if err != nil {
@@ -39,7 +39,7 @@ func Founded(out io.Writer, cl *cluster.Cluster, f *cluster.Founding, config str
 	fmt.Fprintf(out, "  fingerprint  %s   publish this where everyone can find it\n", record.Fingerprint(f.Origin))
 	fmt.Fprintf(out, "  governors    %d, of whom %d must sign\n", len(cl.Governs.Names), cl.Governs.Threshold)
 	fmt.Fprintf(out, "  members      %d\n", len(cl.Members))
-	fmt.Fprintf(out, "  quorum       %d of %d nodes; tolerates liars: %d\n", p.Quorum(), p.Of(), p.Tolerates())
+	fmt.Fprintf(out, "  quorum       %d of %d nodes; tolerates %d dishonest\n", p.Quorum(), p.Of(), p.Tolerates())
 	fmt.Fprintf(out, "  founding     %s   every node needs it\n", cl.FoundingPath())
 	fmt.Fprintf(out, "  policy       %s   everyone who checks a proof needs it\n", cl.PolicyPath())
 	for _, w := range governance.ThresholdWarnings(cl.Governs.Threshold, len(cl.Governs.Names)) {
@@ -49,16 +49,15 @@ func Founded(out io.Writer, cl *cluster.Cluster, f *cluster.Founding, config str
 	return nil
 }
 
-// Gathering is the founding of a log by founders who sit apart, whose files lie in a
-// directory.
+// Gathering coordinates a bootstrap between remote founders, whose files are collected in a directory.
 type Gathering struct {
 	Cluster *cluster.Cluster
 	Config  string // path of the cluster file
 	Dir     string
-	Out     io.Writer // told what was done, and what comes next
+	Out     io.Writer // receives progress messages and next steps
 	Now     time.Time
 
-	// Of a log that goes on from another one, and the node that begins it.
+	// For a recovery: the surviving data of the previous log, and the ID of the seed node.
 	After *datadir.Survivor
 	Seed  string
 
@@ -66,13 +65,14 @@ type Gathering struct {
 	missing  []string
 }
 
-// Next does the next step that can be done.
+// Next advances the bootstrap as far as the collected files allow.
 func (g *Gathering) Next() error {
 	if err := g.Cluster.Unfounded(); err != nil {
 		return err
 	}
 	if info, err := os.Stat(g.Dir); err != nil || !info.IsDir() {
-		return fault.New("file", g.Dir, "there is no such directory").WithHint("make it, and put into it what the founders send")
+		return fault.New("file", g.Dir, "there is no such directory").
+			WithHint("create the directory and put the founders' files in it")
 	}
 	if err := g.read(); err != nil {
 		return err
@@ -92,9 +92,11 @@ func (g *Gathering) Next() error {
 		}
 	}
 	if len(missing) > 0 {
-		g.say("The genesis is in %s. Not signed yet by: %s", g.path(proposalFile), strings.Join(slices.Sorted(maps.Keys(missing)), ", "))
-		g.say("Each of them: milepost member sign %s --key KEYFILE, and back into %s with it.", proposalFile, g.Dir)
-		g.say("`milepost member sign %s` without a key shows it in words. Copies may be signed at once, under any names that end in .proposal.", proposalFile)
+		g.say("The genesis is in %s. Not signed yet by: %s", g.path(proposalFile),
+			strings.Join(slices.Sorted(maps.Keys(missing)), ", "))
+		g.say("Each signer runs milepost member sign %s --key KEYFILE and returns the file to %s.", proposalFile, g.Dir)
+		g.say("Without a key, `milepost member sign %s` only displays it. "+
+			"Signers may use separate copies named *.proposal.", proposalFile)
 		return nil
 	}
 	f, err := cluster.Founded(p)
@@ -117,13 +119,13 @@ func (g *Gathering) say(format string, args ...any) {
 
 func (g *Gathering) path(name string) string { return filepath.Join(g.Dir, name) }
 
-// Begun reports whether the origin of the log is fixed.
+// Begun reports whether the log's origin has been determined.
 func (g *Gathering) Begun() bool {
 	_, err := os.Stat(g.path(originFile))
 	return !errors.Is(err, fs.ErrNotExist)
 }
 
-// read reads all requests of the directory.
+// read loads all requests in the directory.
 func (g *Gathering) read() error {
 	paths, err := filepath.Glob(g.path("*.request"))
 	if err != nil {
@@ -138,11 +140,11 @@ func (g *Gathering) read() error {
 		}
 		who := q.Kind + " " + q.Name
 		if other := from[who]; other != "" {
-			return fault.New("request_twice", path, fmt.Sprintf("a second request of %s; the first is %s", who, other)).
-				WithHint("ask them which one is right, by telephone, and remove the other")
+			return fault.New("request_twice", path, fmt.Sprintf("a second request from %s; the first is %s", who, other)).
+				WithHint("ask the sender by telephone which is correct, and remove the other")
 		}
 		if !g.expected(q) {
-			return fault.New("request_other", path, "the cluster file does not know "+who)
+			return fault.New("request_other", path, "the cluster file does not list "+who)
 		}
 		from[who] = path
 		g.requests = append(g.requests, q)
@@ -183,15 +185,15 @@ func (g *Gathering) has(kind, name string) bool {
 	return false
 }
 
-// founding is step 1. It fixes who founds and how many must sign, and so the origin,
-// once the last governor's key is there.
+// founding performs step 1. Once all governor keys have arrived, it sets the governors and threshold, which
+// determine the origin.
 func (g *Gathering) founding() (founding jcs.Value, origin string, err error) {
 	data, err := os.ReadFile(g.path(originFile))
 	if err == nil {
 		return g.parseFounding(data)
 	}
 	if !errors.Is(err, fs.ErrNotExist) {
-		return founding, "", fault.New("file", g.path(originFile), "it cannot be read").Because(err)
+		return founding, "", fault.New("file", g.path(originFile), "cannot read the file").Because(err)
 	}
 	var missing []string
 	for _, name := range g.Cluster.Governs.Names {
@@ -201,7 +203,7 @@ func (g *Gathering) founding() (founding jcs.Value, origin string, err error) {
 	}
 	if len(missing) > 0 {
 		g.say("Step 1: the governors' keys. Missing in %s: %s", g.Dir, strings.Join(missing, ", "))
-		g.say("Each of them: milepost member request governor NAME -o FILE.request")
+		g.say("Each governor runs: milepost member request governor NAME -o FILE.request")
 		return founding, "", nil
 	}
 	if g.After != nil {
@@ -231,21 +233,23 @@ func (g *Gathering) foundingFile(founding jcs.Value, origin string) []byte {
 	return append(v.Bytes(), '\n')
 }
 
-// parseFounding reads what step 1 wrote. Governors and threshold must still
-// be those of the cluster file and the requests.
+// parseFounding parses the output of step 1, and checks that its governors and threshold still match the cluster
+// file and requests.
 func (g *Gathering) parseFounding(data []byte) (founding jcs.Value, origin string, err error) {
 	path := g.path(originFile)
 	v, err := jcs.Read(data)
 	if err != nil {
-		return founding, "", fault.New("founding", path, "it cannot be read").Because(err)
+		return founding, "", fault.New("founding", path, "cannot parse the file").Because(err)
 	}
 	founding, origin = v.Get("founding"), v.Get("origin").Str
 	if !bytes.Equal(g.foundingFile(founding, origin), data) || record.Origin(g.Cluster.Name, founding) != origin {
-		return founding, "", fault.New("founding", path, "it is not what the first step wrote").WithHint("remove it to begin again; all requests must then be made anew")
+		return founding, "", fault.New("founding", path, "the file has been modified since step 1").
+			WithHint("remove the file to start again; all requests must then be recreated")
 	}
 	changed := fault.New("founding", path, "governors or threshold have changed since the origin was fixed").
-		WithHint("undo that, or remove " + path + " to begin again; all requests must then be made anew")
-	if int(founding.Get("threshold").Int) != g.Cluster.Governs.Threshold || len(founding.Get("governors").List) != len(g.Cluster.Governs.Names) {
+		WithHint("undo that, or remove " + path + " to start again; all requests must then be recreated")
+	if int(founding.Get("threshold").Int) != g.Cluster.Governs.Threshold ||
+		len(founding.Get("governors").List) != len(g.Cluster.Governs.Names) {
 		return founding, "", changed
 	}
 	for _, q := range g.requests {
@@ -263,8 +267,8 @@ func (g *Gathering) parseFounding(data []byte) (founding jcs.Value, origin strin
 	return founding, origin, nil
 }
 
-// proposal is steps 2 and 3. It drafts the genesis once the last request is there, and
-// from then on takes up the signatures of all copies.
+// proposal performs steps 2 and 3. It drafts the genesis once all requests have arrived, and later merges the
+// signatures from all copies.
 func (g *Gathering) proposal(founding jcs.Value, origin string) (*record.Proposal, error) {
 	paths, err := filepath.Glob(g.path("*.proposal"))
 	if err != nil {
@@ -277,12 +281,13 @@ func (g *Gathering) proposal(founding jcs.Value, origin string) (*record.Proposa
 			return nil, err
 		}
 		if first := p.Records[0].Record; first.Type != "log.genesis/1" || first.Origin != origin {
-			return nil, fault.New("proposal_other", paths[0], "it is not the genesis of "+origin)
+			return nil, fault.New("proposal_other", paths[0], "the proposal is not the genesis of "+origin)
 		}
 		if g.After != nil {
 			if err := g.After.Check(p.Records[0], g.Now); err != nil {
 				return nil, fault.Refuse(fault.New(fault.Code(err), paths[0], err.Error()).
-					WithHint("has the survivor's node run since this was drafted? Then remove the proposals, draft again, and have it signed again"))
+					WithHint("if the surviving node has run since this was drafted, remove the proposals, " +
+						"then draft and sign again"))
 
 			}
 		}
@@ -318,25 +323,26 @@ func (g *Gathering) proposal(founding jcs.Value, origin string) (*record.Proposa
 	if err := files.Write(g.path(proposalFile), p.Bytes(), 0o644); err != nil {
 		return nil, err
 	}
-	g.say("Step 3: all of these sign this.")
+	g.say("Step 3: the governors sign this proposal.")
 	Show(g.Out, p, nil, g.Now)
 	g.say("")
 	return p, nil
 }
 
-// Survey says what is left of a log, and what may be lost.
+// Survey prints a summary of a log's surviving data and possible losses.
 func (g *Gathering) Survey(from string) {
 	s := g.After
-	g.say("What is left in %s, replayed and found right:", from)
+	g.say("Surviving data in %s, replayed and verified:", from)
 	g.say("  log          %s", s.Origin)
 	g.say("  size         %d leaves, root %s", s.Size, verify.Hex(s.Root))
 	g.say("  last record  %s", verify.FormatLogTime(s.SealTime))
 	g.say("  newest head  size %d is the largest that this node has cosigned or seen cosigned", s.Published)
-	g.say("What may be lost: every record that the lost nodes acknowledged after that, and that is not among these leaves.")
-	g.say("This node can't know of them. Any receipt, proof file or tree head of a size above %d shows that there were some:", s.Size)
-	g.say("ask members and witnesses, and whether another node that is left has a larger tree.")
+	g.say("Possible losses: any later records that the lost nodes acknowledged.")
+	g.say("This node cannot detect them. Any receipt, proof file or checkpoint of a size above %d proves a loss:", s.Size)
+	g.say("ask members and witnesses, and check whether another surviving node has a larger tree.")
 	if s.Beyond > 0 {
-		g.say("%d records are in its ledger that it never knew to be final. They are not taken over: who sent them signs them anew.", s.Beyond)
+		g.say("%d records in the ledger are not known to be final and will not be carried over. "+
+			"Their authors must sign them again.", s.Beyond)
 	}
 	g.say("")
 }

@@ -17,7 +17,7 @@ import (
 	"github.com/milepost-log/milepost/verify/governance"
 )
 
-// ReadRequests reads the requests of a file: one, or those of a firm and its node.
+// ReadRequests reads a file containing one request, or the requests for a member and its node.
 func ReadRequests(path string) ([]*cluster.Request, error) {
 	data, err := files.Read(path, 2*cluster.MaxRequest)
 	if err != nil {
@@ -30,19 +30,20 @@ func ReadRequests(path string) ([]*cluster.Request, error) {
 	return all, nil
 }
 
-// ReadRequest reads a request from a file of one.
+// ReadRequest reads a file that must contain exactly one request.
 func ReadRequest(path string) (*cluster.Request, error) {
 	all, err := ReadRequests(path)
 	if err != nil {
 		return nil, err
 	}
 	if len(all) > 1 {
-		return nil, fault.New("request_other", path, "it asks for two things, a member and its node, and one is expected")
+		return nil, fault.New("request_other", path,
+			"expected one request, but the file has requests for both a member and its node")
 	}
 	return all[0], nil
 }
 
-// Spoken are the digits to compare of a request, as governance.Changes says them.
+// Spoken returns a request's confirmation code, as also shown by governance.Changes.
 func Spoken(q *cluster.Request) string {
 	var keys []string
 	for _, k := range q.Keys {
@@ -51,32 +52,32 @@ func Spoken(q *cluster.Request) string {
 	return governance.Spoken(keys...)
 }
 
-// Describe says what a request asks for.
+// Describe returns a short description of a request.
 func Describe(q *cluster.Request) string {
 	if q.Origin == "" {
-		return q.Kind + " " + q.Name + " in a log that is yet to be founded"
+		return q.Kind + " " + q.Name + " in a log that has not been bootstrapped yet"
 	}
 	return q.Kind + " " + q.Name + " in " + record.LogName(q.Origin)
 }
 
-// Asking makes requests, with the keys of whoever asks.
+// Asking creates requests using the applicant's keys.
 type Asking struct {
 	Cluster    *cluster.Cluster
 	Origin     string
 	Passphrase func() ([]byte, error)
-	Made       []string          // key files that were not there
-	Note       func(line string) // told of keys that an earlier request was for
-	// InForce asks a node which keys are in force. nil where nobody can be asked.
+	Made       []string          // paths of newly generated key files
+	Note       func(line string) // receives messages about keys from earlier requests
+	// InForce fetches the registered keys from a node. It is nil when working offline.
 	InForce func() (*client.GovernanceAnswer, error)
 }
 
-// Governor asks for a governor, or with renew for another key of one.
+// Governor creates a request for a new governor or, with renew, for a governor's replacement key.
 func (a *Asking) Governor(name string, renew bool) (*cluster.Request, error) {
 	return cluster.NewRequest(cluster.AskGovernor, name, a.Origin, jcs.Make(), nil, a.source(renew))
 }
 
-// source finds key files in their places, or makes them. With next these are the files
-// that are to take the place of others.
+// source returns a KeySource that loads or generates keys at their standard paths. With next, it uses the paths of
+// the replacement keys.
 func (a *Asking) source(next bool) cluster.KeySource {
 	return func(holder, use, name string) (*keyfile.Key, error) {
 		path := a.Cluster.KeyPath(holder, use)
@@ -92,9 +93,8 @@ func (a *Asking) source(next bool) cluster.KeySource {
 	}
 }
 
-// settle looks at a next key file that is there already. If its key is in force, an
-// earlier exchange is over: the file takes its place, and the next one can be made. If
-// not, a request for it is under way.
+// settle handles an existing next key file. If that key is registered, the earlier rotation is complete and the file
+// becomes the current key. Otherwise the key is requested again.
 func (a *Asking) settle(holder, use, path string) error {
 	next, err := keyfile.ReadKeyFile(path, a.Passphrase)
 	if err != nil {
@@ -105,8 +105,8 @@ func (a *Asking) settle(holder, use, path string) error {
 		return err
 	}
 	if a.InForce == nil {
-		return fault.New("usage", "--as", path+" is there already, and only a node can tell whether it is in force").
-			WithHint("add --as MEMBER, so that a node is asked")
+		return fault.New("usage", "--as", path+" already exists, and a node is needed to check whether it is in force").
+			WithHint("add --as MEMBER to query a node")
 	}
 	g, err := a.InForce()
 	if err != nil {
@@ -120,7 +120,7 @@ func (a *Asking) settle(holder, use, path string) error {
 		inForce = inForce || public == v.Key
 	}
 	if !inForce {
-		a.Note(path + " is there already and not in force yet: it is asked for again")
+		a.Note(path + " already exists and is not in force yet: requesting it again")
 		return nil
 	}
 	now, err := keyfile.ReadKeyFile(a.Cluster.KeyPath(holder, use), a.Passphrase)
@@ -133,7 +133,8 @@ func (a *Asking) settle(holder, use, path string) error {
 	}
 	former, err := a.Cluster.PromoteKey(holder, use, governance.KeyID(was))
 	if err == nil {
-		a.Note(fmt.Sprintf("%s is in force and now %s; the one before is %s", path, a.Cluster.KeyPath(holder, use), former))
+		a.Note(fmt.Sprintf("%s is in force and was moved to %s; the previous key is in %s", path,
+			a.Cluster.KeyPath(holder, use), former))
 	}
 	return err
 }
@@ -146,12 +147,12 @@ func (a *Asking) at(path, use, name string) (*keyfile.Key, error) {
 	return k, err
 }
 
-// Member asks for a member, with the fields that are given as NAME=VALUE.
+// Member creates a membership request from fields given as NAME=VALUE.
 func (a *Asking) Member(name string, fields, admins []string) (*cluster.Request, error) {
 	details := jcs.Make()
 	for i := range a.Cluster.Members {
 		if m := &a.Cluster.Members[i]; m.Name == name {
-			for _, f := range m.Details().Obj { // `node init` writes down a name and administrators alone
+			for _, f := range m.Details().Obj { // `node init` may have left fields empty
 				if f.Value.Str != "" || len(f.Value.List) > 0 {
 					details = details.With(f.Name, f.Value)
 				}
@@ -167,17 +168,18 @@ func (a *Asking) Member(name string, fields, admins []string) (*cluster.Request,
 	}
 	for _, f := range []string{"country", "kind", "legal_name", "zone"} {
 		if !details.Has(f) {
-			return nil, fault.New("usage", f, "this field is missing").WithHint("add " + f + "=VALUE; `milepost member request member --help` has an example")
+			return nil, fault.New("usage", f, "this field is missing").
+				WithHint("add " + f + "=VALUE; `milepost member request member --help` has an example")
 		}
 	}
 	if len(admins) < 2 {
-		return nil, fault.New("usage", "--admins", "a member has at least two administrators").WithHint("add --admins a,b")
+		return nil, fault.New("usage", "--admins", "a member needs at least two administrators").WithHint("add --admins a,b")
 	}
 	return cluster.NewRequest(cluster.AskMember, name, a.Origin, details, admins, a.source(false))
 }
 
-// Node asks for a node, or for other keys of one for the uses of renew. member and
-// address go before what the cluster file says.
+// Node creates a request for a new node, or for replacement keys for the uses in renew. member and address override
+// the cluster file.
 func (a *Asking) Node(id, member, address string, renew []string) (*cluster.Request, error) {
 	n := cluster.NodeConfig{ID: id}
 	for _, have := range a.Cluster.Nodes {
@@ -190,15 +192,15 @@ func (a *Asking) Node(id, member, address string, renew []string) (*cluster.Requ
 	}
 	n.Member, n.Address = cmp.Or(member, n.Member), cmp.Or(address, n.Address)
 	if n.Member == "" || n.Address == "" {
-		return nil, fault.New("usage", "--member, --address", "who runs the node, and where do the others reach it?")
+		return nil, fault.New("usage", "--member, --address", "the node's operator and address are required")
 	}
 	return cluster.NewRequest(cluster.AskNode, id, a.Origin, n.Details(), nil, a.source(false))
 }
 
-// renewNode asks for other keys of a node: its new ones alone are in it.
+// renewNode creates a request that contains only a node's replacement keys.
 func (a *Asking) renewNode(id, member, address string, uses []string) (*cluster.Request, error) {
 	q := &cluster.Request{Kind: cluster.AskNode, Name: id, Origin: a.Origin, Details: jcs.Make()}
-	// Only what is said on the command line changes beside the keys.
+	// Change other details only if they were given explicitly.
 	if member != "" {
 		q.Details = q.Details.With("member", jcs.Text(member))
 	}
@@ -207,7 +209,7 @@ func (a *Asking) renewNode(id, member, address string, uses []string) (*cluster.
 	}
 	for _, use := range uses {
 		if use != keyfile.UseLog && use != keyfile.UseCosigner && use != keyfile.UseTLS {
-			return nil, fault.New("usage", "--renew", fmt.Sprintf("%q is none of log, cosigner and tls", use))
+			return nil, fault.New("usage", "--renew", fmt.Sprintf("unknown key use %q; expected log, cosigner or tls", use))
 		}
 		k, err := a.source(true)("node/"+id, use, cluster.RequestKeyName(cluster.AskNode, a.Origin, id, use))
 		if err != nil {
@@ -220,7 +222,7 @@ func (a *Asking) renewNode(id, member, address string, uses []string) (*cluster.
 	return q, q.Check()
 }
 
-// Key asks for one more key of a member, in a file that is made if it is not there.
+// Key creates a request for an additional member key, generating the key file if necessary.
 func (a *Asking) Key(path, member, use, actor, device string) (*cluster.Request, error) {
 	k, err := a.at(path, use, member)
 	if err != nil {
@@ -229,8 +231,7 @@ func (a *Asking) Key(path, member, use, actor, device string) (*cluster.Request,
 	return KeyRequest(k, a.Origin, actor, device)
 }
 
-// KeyRequest makes the request for one key of a member, bound to an actor or to a
-// device, KIND or KIND:VIN, unless these are "".
+// KeyRequest creates a request for a member key, optionally bound to an actor or a device (KIND or KIND:VIN).
 func KeyRequest(k *keyfile.Key, origin, actor, device string) (*cluster.Request, error) {
 	bound := jcs.Value{}
 	if device != "" {

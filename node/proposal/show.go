@@ -27,8 +27,7 @@ func Read(path string) (*record.Proposal, error) {
 	return p, nil
 }
 
-// Show says what a proposal changes, and who has signed it and who
-// has not.
+// Show prints a proposal's changes and signature status.
 func Show(out io.Writer, p *record.Proposal, state *governance.State, now time.Time) {
 	fmt.Fprintf(out, "Log: %s\n", record.LogName(p.Records[0].Record.Origin))
 	for _, r := range p.Records {
@@ -47,8 +46,7 @@ func Show(out io.Writer, p *record.Proposal, state *governance.State, now time.T
 	}
 }
 
-// Refuses says why the log would refuse a proposed record now, nil if it
-// would not.
+// Refuses returns the reason why the log would reject a proposed record now, or nil.
 func Refuses(state *governance.State, p *record.Proposed, now time.Time) error {
 	if err := cluster.CheckRegistered(p.AsIfSigned(), state.Authority.Governance.Nodes); err != nil {
 		return err
@@ -59,7 +57,7 @@ func Refuses(state *governance.State, p *record.Proposed, now time.Time) error {
 	return quorum.Check(p.AsIfSigned(), state.Authority.Governance)
 }
 
-// signatures says who has signed a record and who has not.
+// signatures lists who has and has not signed a record.
 func signatures(r *record.Proposed) string {
 	missing := r.Missing()
 	var signed []string
@@ -75,7 +73,7 @@ func signatures(r *record.Proposed) string {
 	return "signed by " + strings.Join(signed, ", ") + "; not yet by " + strings.Join(missing, ", ")
 }
 
-// ReadCopies reads copies of one proposal and takes their signatures together.
+// ReadCopies reads copies of one proposal and merges their signatures.
 func ReadCopies(paths []string) (p *record.Proposal, err error) {
 	for _, path := range paths {
 		copied, err := Read(path)

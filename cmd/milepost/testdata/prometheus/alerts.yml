@@ -11,7 +11,7 @@ tests:
       - {eval_time: 1m, alertname: MilepostNoReserve}
       - eval_time: 6m
         alertname: MilepostNoReserve
-        exp_alerts: [{exp_annotations: {summary: "the next node that fails stops records or signatures: bring the others back"}}]
+        exp_alerts: [{exp_annotations: {summary: "one more node failure will stop the log: start the nodes that are down"}}]
   # A log of one node never had a reserve.
   - interval: 1m
     input_series:
