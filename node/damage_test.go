@@ -74,7 +74,7 @@ func TestCheckNamesDamage(t *testing.T) {
 			[]string{"node lyon, raft.db", fmt.Sprintf("leaf %d,", leaf), verify.Hex(hash), "position 0 of ledger entry", "the record does not match its leaf hash in the tree"}},
 		{"a leaf hash", "tree.db", func(p string) { flipAll(t, p, hash[:]) },
 			[]string{"node lyon, tree.db", fmt.Sprintf("leaf %d,", leaf), "odometer.reading/1 by dealer.example/lyon", r.ID, "is not included in the tree's root"}},
-		{"an id", "tree.db", func(p string) { flipAll(t, p, r.UUID[:]) }, []string{fmt.Sprintf("leaf %d,", leaf), "index of ids"}},
+		{"an id", "tree.db", func(p string) { flipAll(t, p, r.UUID[:]) }, []string{fmt.Sprintf("leaf %d,", leaf), "ID index"}},
 		{"the name of a history", "tree.db", func(p string) { flipAll(t, p, key[:]) }, []string{"node lyon, tree.db", "histor"}},
 		{"the authority", "tree.db", func(p string) { flipAll(t, p, []byte("Garage de Lyon")) }, []string{"tree.db", "member/dealer.example/lyon does not match the ledger"}},
 		{"a case", "tree.db", func(p string) { flipAll(t, p, []byte(`"reason":"digit_typo"`)) },
