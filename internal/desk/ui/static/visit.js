@@ -33,8 +33,8 @@ if (document.getElementById('visit')) {
   // applyButton shows the result of a button without discarding text that was typed in the meantime.
   const applyButton = (page, button) => {
     if (button.name === 'km') {
-      form.elements.km.value = button.value;
-      form.elements.km.focus();
+      document.getElementById('km').value = button.value;
+      document.getElementById('km').focus();
     } else if (button.name === 'more' || button.name === 'recall') {
       const current = form.querySelectorAll('#lines .line');
       page.querySelectorAll('#lines .line').forEach((line, i) => {
