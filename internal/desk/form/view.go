@@ -16,7 +16,6 @@ type View struct {
 	Errors   Errors
 	Uploaded []string // File fields for which the desk already holds a file
 	Autosave bool     // the browser posts a draft to the current page, with ?keep=on, while the user types
-	Locked   bool     // the form has been signed and can no longer be edited
 }
 
 // Control is a field with its current value and error.

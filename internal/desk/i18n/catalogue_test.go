@@ -123,3 +123,12 @@ func TestTemplatesUseOnlyTheCatalogue(t *testing.T) {
 		}
 	}
 }
+
+func TestAuditActionsAreTranslated(t *testing.T) {
+	action := regexp.MustCompile(`(?:Action: +|recordEvent\(.*?)"(\w+\.\w+)"`)
+	for path, source := range sources(t, ".go") {
+		for _, match := range action.FindAllStringSubmatch(source, -1) {
+			checkUse(t, path, "audit."+match[1], func(string) bool { return false })
+		}
+	}
+}

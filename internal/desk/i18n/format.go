@@ -12,9 +12,8 @@ import (
 
 // Message arguments that select how a time is printed.
 type (
-	Date     time.Time // the day in the printer's zone: 2 January 2026
-	DateTime time.Time // the day and time in the printer's zone: 2 January 2026, 15:04
-	Day      string    // a calendar day in the form 2026-01-02, which no time zone shifts
+	Date time.Time // the day in the printer's zone: 2 January 2026
+	Day  string    // a calendar day in the form 2026-01-02, which no time zone shifts
 )
 
 // Hundredths is a message argument for a quantity: 150 prints as 1.5, and 200 as 2.

@@ -56,7 +56,7 @@ func (p *Printer) Text(m Message) string {
 }
 
 // Format renders a message argument: a string, an integer (with digit grouping, so pass years and IDs as strings), a
-// money.Amount, a Message, a list of strings or messages, or one of this package's time types.
+// money.Amount, a Message, a list of strings or messages, a time.Time, a Date or a Day.
 func (p *Printer) Format(value any) string {
 	switch v := value.(type) {
 	case string:
@@ -89,8 +89,6 @@ func (p *Printer) Format(value any) string {
 		return p.Date(time.Time(v))
 	case Day:
 		return p.Day(string(v))
-	case DateTime:
-		return p.DateTime(time.Time(v))
 	case time.Time:
 		return p.DateTime(v)
 	}

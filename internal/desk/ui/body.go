@@ -1,6 +1,8 @@
 package ui
 
 import (
+	"bytes"
+	"cmp"
 	"errors"
 	"io"
 	"mime"
@@ -60,14 +62,29 @@ func (u *uploadReader) Read(p []byte) (int, error) {
 	return n, err
 }
 
-// parseSmallForm parses the form of a route without uploads before its handler runs. FormValue would otherwise hide a
-// truncated or oversized body, and the handler would act on empty fields.
+// parseSmallForm parses the form of a route without uploads before its handler runs, so that no handler acts on a
+// truncated or oversized body.
 func (r *Request) parseSmallForm() error {
 	if r.Method != http.MethodPost || r.route.maxUpload > 0 {
 		return nil
 	}
-	_, err := r.ReadForm()
+	body, err := io.ReadAll(r.Body)
+	if err != nil {
+		return bodyError(err)
+	}
+	r.Body = io.NopCloser(bytes.NewReader(body))
+	_, err = r.ReadForm()
+	r.Body = io.NopCloser(bytes.NewReader(body)) // for handlers that expect JSON
 	return err
+}
+
+// PostFormValue returns a posted field. Unlike the method of http.Request it never reads the body, which would spool
+// uploads to unencrypted temporary files. On a route with uploads, call ReadForm first.
+func (r *Request) PostFormValue(name string) string { return r.PostForm.Get(name) }
+
+// FormValue is like PostFormValue, but falls back on the URL's query.
+func (r *Request) FormValue(name string) string {
+	return cmp.Or(r.PostFormValue(name), r.URL.Query().Get(name))
 }
 
 // ReadForm reads a URL-encoded or multipart form. Afterwards FormValue and PostForm have its text fields too.

@@ -25,6 +25,7 @@ func multipartBody(text string, fileBytes int) string {
 }
 
 func summariseForm(r *Request) (string, error) {
+	r.FormValue("keep") // must not consume the body
 	submission, err := r.ReadForm()
 	return fmt.Sprintf("%s-%d-files-%d-errors", r.FormValue("text"), len(submission.Files), len(submission.Errors)), err
 }
