@@ -83,6 +83,9 @@ func simulate(t *testing.T, voters int, timeout time.Duration, scenario func(*si
 			running.Wait()
 			time.Sleep(time.Hour) // lets delayed messages and pooled goroutines finish
 		}()
+		// The nodes' timers keep simulated time running, so a blocked scenario would otherwise spin indefinitely.
+		overdue := time.AfterFunc(20*progressLimit, func() { panic(t.Name() + " is blocked") })
+		defer overdue.Stop()
 		synctest.Wait()
 		c.requireProgress()
 		scenario(c)
