@@ -33,19 +33,18 @@ func (n *Node) observeState(watchdog *disk.Watchdog) {
 	n.state.Skipped = n.onSkipped
 }
 
-// unlockTimeout is enough for the new keys of a node that has their passphrase.
+// unlockTimeout is how long the state machine waits for rotated keys to be loaded.
 const unlockTimeout = 5 * time.Second
 
-// onView is told of every new seal, once it is on disk.
+// onView is called for each new seal once it is on disk.
 func (n *Node) onView(v *log.View, governanceChanged bool) {
 	if governanceChanged {
 		if err := n.registry.LoadPolicies(v); err != nil {
 			n.life.Fail(err)
 			return
 		}
-		// Whoever is to unlock a new key may take his time, and the state machine
-		// does not wait for him: this node signs with what it has, and hands over
-		// if it leads.
+		// Loading a key may prompt for a passphrase. Until that is entered, the node signs with the keys it has, and
+		// gives up leadership if they are not enough.
 		exchanged := make(chan struct{})
 		go func() { defer close(exchanged); n.rotateKeys() }()
 		select {
@@ -57,23 +56,21 @@ func (n *Node) onView(v *log.View, governanceChanged bool) {
 	n.exchange.TreeGrew()
 }
 
-// onSkipped is told of every record of the ledger that the state machine
-// refused. An honest leader has checked what it proposes, so this is rare: a
-// key that was revoked a moment before, or a leader that lies.
+// onSkipped is called for each ledger record that the state machine rejects. The leader validates records first, so
+// this usually means that a key was just revoked or that the leader is dishonest.
 func (n *Node) onSkipped(index uint64, pos int, err error) {
 	n.metrics.Skipped.WithLabelValues(fault.Code(err)).Inc()
-	n.log.Warn("a record of the ledger is skipped", "entry", index, "position", pos, "err", err)
+	n.log.Warn("skipped invalid record in ledger", "entry", index, "position", pos, "err", err)
 }
 
-// rotateKeys follows a change of this node's own keys in governance: new
-// key files are read, and the port identifies itself with the new TLS key.
+// rotateKeys reloads this node's keys after a governance change and switches to the new TLS key, if any.
 func (n *Node) rotateKeys() {
 	if n.NodesNow()[n.id] == nil {
-		return // removed; reconcile says so once the last head is cosigned
+		return // removed; the membership manager stops the node once the removal is published
 	}
 	before := n.keys.Identity()
 	if err := n.keys.Reload(); err != nil {
-		n.life.Fail(fmt.Errorf("the log has registered other keys for this node: %w", err))
+		n.life.Fail(fmt.Errorf("load this node's newly registered keys: %w", err))
 		return
 	}
 	if id := n.keys.Identity(); id != before && n.port != nil {

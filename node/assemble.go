@@ -85,7 +85,7 @@ func (n *Node) assembleServices(cfg Config, address string, watchdog *disk.Watch
 		CloseStrangers: func() { n.port.CloseStrangers() },
 	})
 	clock := clockcheck.New(n.now, n.peers.QueryClocks, func(err error) {
-		n.log.Error("nothing is proposed", "err", err)
+		n.log.Error("proposals suspended", "err", err)
 		if n.Leads() {
 			n.life.Run(n.raft.HandOver) // another node's clock may be correct
 		}

@@ -10,8 +10,8 @@ import (
 	"github.com/milepost-log/milepost/node/api"
 )
 
-// firstConfiguration is Raft's beginning, the same on every founding node:
-// the nodes of the genesis, with the votes that cluster.toml gives them.
+// firstConfiguration returns the initial Raft configuration, or nil for a joining node. It must be identical on all
+// initial nodes: the nodes of the genesis record, with their votes from cluster.toml.
 func (n *Node) firstConfiguration() *raft.Configuration {
 	if n.registry.Joining() {
 		return nil
@@ -29,14 +29,14 @@ func (n *Node) firstConfiguration() *raft.Configuration {
 		if s.Votes {
 			suffrage = raft.Voter
 		}
-		c.Servers = append(c.Servers, raft.Server{Suffrage: suffrage, ID: raft.ServerID(s.ID), Address: raft.ServerAddress(s.Address)})
+		c.Servers = append(c.Servers, raft.Server{Suffrage: suffrage, ID: raft.ServerID(s.ID),
+			Address: raft.ServerAddress(s.Address)})
 	}
 	return &c
 }
 
-// bootstrapLog proposes the founding records, while this node leads, until they
-// are all on the log: the leader that proposed the genesis may have crashed
-// before the admissions.
+// bootstrapLog proposes missing bootstrap records whenever this node leads, until all are on the log. An earlier
+// leader may have crashed after proposing only some of them.
 func (n *Node) bootstrapLog(ctx context.Context) {
 	tick := time.NewTicker(50 * time.Millisecond)
 	defer tick.Stop()
@@ -46,16 +46,15 @@ func (n *Node) bootstrapLog(ctx context.Context) {
 			return
 		}
 		if missing[0].Type == "log.genesis/1" {
-			missing = missing[:1] // without it the others would be refused, were only its batch to fail
+			missing = missing[:1] // the other records are invalid until the genesis is committed
 		}
 		if n.Leads() {
-			// Whether they were taken shows in the state; who led before may
-			// have done the same, and the second time is "already there".
+			// Resubmitting is harmless, and the next iteration checks the result.
 			answers, err := n.batcher.Submit(ctx, n.id, missing)
 			for i := range answers {
 				if o := answers[i].Outcome; err == nil && o.Err != nil && !api.IsOutage(o.Err) {
-					n.log.Error("a record of the founding was refused", "type", missing[i].Type, "err", o.Err)
-					return // it will be the next time as well
+					n.log.Error("bootstrap record rejected", "type", missing[i].Type, "err", o.Err)
+					return // a retry would be rejected too
 				}
 			}
 		}
@@ -67,14 +66,14 @@ func (n *Node) bootstrapLog(ctx context.Context) {
 	}
 }
 
-// markBegun is called once Raft's term is on disk, and before the first vote.
-// Keys may come from a read-only mount; the node runs all the same.
+// markBegun writes the first-start marker, after Raft has stored a term and before the first vote. A failure is not
+// fatal, because the key directory may be read-only.
 func (n *Node) markBegun() {
 	begun, err := n.cluster.Begun(n.id, n.origin)
 	if err == nil && !begun {
 		err = durable.WriteFile(n.cluster.BegunPath(n.id), []byte(n.origin+"\n"), 0o600)
 	}
 	if err != nil {
-		n.log.Warn("could not mark that this node has begun", "err", err)
+		n.log.Warn("cannot save first-start marker", "err", err)
 	}
 }

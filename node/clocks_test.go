@@ -70,13 +70,13 @@ func TestLeaderAYearAhead(t *testing.T) {
 	// lead, or it would win and end like that again and again.
 	clock.set("lyon", 0)
 	c.run("lyon")
-	if !c.said("lyon", "lets another node lead") {
+	if !c.said("lyon", "deferring election") {
 		t.Error("lyon stands for election at once")
 	}
 	c.agree()
 	c.StopNode("lyon")
 	c.run("lyon")
-	if book, _ := c.logs.Load("lyon"); strings.Count(book.(*logbook).String(), "lets another node lead") != 1 {
+	if book, _ := c.logs.Load("lyon"); strings.Count(book.(*logbook).String(), "deferring election") != 1 {
 		t.Error("lyon goes on to let the others lead")
 	}
 	c.agree()

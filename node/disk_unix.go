@@ -4,8 +4,7 @@ package node
 
 import "golang.org/x/sys/unix"
 
-// Room returns the bytes that are free to this user in the file system of a
-// path, and the file system's size.
+// Room returns the space available to this user and the total size of the file system at path, in bytes.
 func Room(path string) (free, size uint64, err error) {
 	var s unix.Statfs_t
 	if err := unix.Statfs(path, &s); err != nil {

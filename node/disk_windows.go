@@ -2,8 +2,7 @@ package node
 
 import "golang.org/x/sys/windows"
 
-// Room returns the bytes that are free to this user in the file system of a
-// path, and the file system's size.
+// Room returns the space available to this user and the total size of the file system at path, in bytes.
 func Room(path string) (free, size uint64, err error) {
 	p, err := windows.UTF16PtrFromString(path)
 	if err != nil {

@@ -1,14 +1,11 @@
-// Package node is a running member of the cluster: Raft, batching, the state
-// machine that decides what is valid, cosigning by quorum, the exchange of
-// tree heads between nodes, and the HTTPS API.
+// Package node runs one node of a milepost cluster. Start opens the data directory and connects consensus, batching
+// and cosigning (under internal/node) to the state machine (node/fsm) and the HTTPS API (node/api).
 //
-// It promises that an acknowledged record is on the disks of a majority and
-// under a tree head that the quorum of cosigners signed; that a node signs
-// only what its own tree and index gave; and that what the state machine
-// decides depends on the replicated log alone, never on a clock, on
-// randomness or on the order of a map. What the API checks before that is
-// advice to the sender.
+// An acknowledged record is on the disks of a majority of voters and is covered by a checkpoint that a quorum has
+// cosigned. A node signs only roots that it computed itself. The state machine's decisions depend only on the
+// replicated log, never on a clock, randomness or map order. The API applies further checks before proposing a
+// record, but replay does not repeat them.
 //
-// The Raft log is the ledger: it is never compacted and snapshots are never
-// taken or sent. Storage is in node/store, the network port in node/wire.
+// These guarantees assume that disks retain synced writes and that no more cosigners are dishonest than the trust
+// policy tolerates. The Raft log, called the ledger, is never compacted.
 package node

@@ -17,8 +17,8 @@ import (
 	"github.com/milepost-log/milepost/node/store"
 )
 
-// SetBack says that a node that is stopped has older files than it once had; nil if
-// it has not, or if it runs. Code set_back.
+// SetBack returns an error with code set_back if a stopped node was restored from stale data. It returns nil for a
+// running node.
 func SetBack(c *cluster.Cluster, id string) error {
 	founding, err := cluster.ReadFounding(c.FoundingPath())
 	if err != nil {
@@ -30,7 +30,7 @@ func SetBack(c *cluster.Cluster, id string) error {
 	}
 	ledger, err := store.Open(filepath.Join(c.DataPath(id), datadir.LedgerFile), store.Config{ReadOnly: true})
 	if err != nil {
-		return nil // it runs, or whoever opens it says what is wrong
+		return nil // the node is running, or starting it will report the problem
 	}
 	defer ledger.Close()
 	own := setback.Reach{Had: mark.Reached}
@@ -38,8 +38,8 @@ func SetBack(c *cluster.Cluster, id string) error {
 	if !mark.SetBack && !own.Stored.Less(mark.Reached) {
 		return nil
 	}
-	return fault.New("set_back", c.DataPath(id), "the files were set back: "+own.Lacks()).
-		WithHint("put newer files back if there are any; otherwise start the node, and it fetches from the others what it lacks")
+	return fault.New("set_back", c.DataPath(id), "the node was restored from stale data: "+own.Lacks()).
+		WithHint("restore newer files if you have them; otherwise start the node, which fetches the missing entries from its peers")
 }
 
 // quorums describes the policies that the next checkpoint must satisfy, for the election guard.
@@ -53,12 +53,11 @@ func (n *Node) quorums() (all []election.Quorum) {
 	return all
 }
 
-// NoLeader is errNoLeader, and names the voters that do not answer if no
-// majority is left without them, or what this node waits for.
+// NoLeader returns an error with code no_leader that explains what is preventing an election.
 func (n *Node) NoLeader() error {
 	if n.registry.Joining() && len(n.raft.Servers()) == 0 {
-		return fault.New(api.ErrNoLeader.Code, "", "this node waits to be let in").
-			WithHint("it joins by itself once the governors' record of it is on the log: `milepost cluster add` sends that, and watches")
+		return fault.New(api.ErrNoLeader.Code, "", "this node is waiting to be admitted").
+			WithHint("the node joins automatically once the governors' record is on the log; submit it with `milepost cluster add`")
 	}
 	voters, away := 0, []string(nil)
 	for _, s := range n.raft.Servers() {
@@ -73,6 +72,8 @@ func (n *Node) NoLeader() error {
 	if len(away) == 0 || voters-len(away) > voters/2 {
 		return n.election.NoLeaderError()
 	}
-	return fault.New(api.ErrNoLeader.Code, "", fmt.Sprintf("there is no leader: %d of %d voters must be up, and these do not answer: %s", voters/2+1, voters, strings.Join(away, ", "))).
-		WithHint("start them; then send the same bytes again: that is always safe")
+	return fault.New(api.ErrNoLeader.Code, "",
+		fmt.Sprintf("there is no leader: %d of %d voters must be up, and these do not respond: %s", voters/2+1,
+			voters, strings.Join(away, ", "))).
+		WithHint("start those nodes, then resubmit the same records, which is always safe")
 }

@@ -12,8 +12,7 @@ import (
 	"github.com/milepost-log/milepost/verify"
 )
 
-// gauges tells Prometheus how a node stands at the moment it asks.
-// The table of metrics in docs/watching.md is made of the descriptions.
+// gauges reports the node's state at scrape time. The table in docs/watching.md is generated from the help texts.
 type gauges struct{ n *Node }
 
 func desc(name, help string, labels ...string) *prometheus.Desc {
@@ -21,56 +20,88 @@ func desc(name, help string, labels ...string) *prometheus.Desc {
 }
 
 var (
-	buildDesc       = desc("milepost_build_info", "Always 1; the labels say which program this is.", "version", "go", "node")
-	readyDesc       = desc("milepost_ready", "1 if records can be sent to this node, 0 if not.")
-	notReadyDesc    = desc("milepost_not_ready", "1 for each reason why records can't be sent to this node, by error code.", "code")
-	leaderDesc      = desc("milepost_leader", "1 if this node leads, 0 if not.")
-	hasLeaderDesc   = desc("milepost_leader_known", "1 if this node knows who leads, 0 if not.")
-	termDesc        = desc("milepost_raft_term", "Raft's term: it rises with every election.")
-	appliedDesc     = desc("milepost_applied_index", "Newest ledger entry in this node's tree.")
-	treeDesc        = desc("milepost_tree_size", "Leaves in this node's tree.")
-	publishedDesc   = desc("milepost_published_size", "Leaves under the newest tree head with a quorum of cosignatures.")
-	publishedAtDesc = desc("milepost_published_timestamp_seconds", "Unix time, in seconds, of the newest tree head with a quorum, as the quorum's clocks say; an idle log signs anew each hour.")
-	waitDesc        = desc("milepost_quorum_wait_seconds", "For how many seconds the newest leaves have waited for a quorum; 0 if none wait.")
-	lagDesc         = desc("milepost_lag_leaves", "Leaves under a published head of another node that this node's tree lacks.")
-	quorumDesc      = desc("milepost_quorum_cosigners", "Cosignatures that a tree head needs.")
-	cosignersDesc   = desc("milepost_policy_cosigners", "Cosigners that the policy in force counts.")
-	toleratesDesc   = desc("milepost_tolerated_liars", "Lying cosigners that the policy in force tolerates.")
-	mayFailDesc     = desc("milepost_nodes_may_fail", "Nodes that may still fail before records or signatures stop, as this node sees it; below 0 once they have.")
-	atBestDesc      = desc("milepost_nodes_may_fail_at_best", "milepost_nodes_may_fail while all nodes are up: 0 for a log of one or two.")
-	levelDesc       = desc("milepost_feature_level", "Feature level of the log.")
-	maxLevelDesc    = desc("milepost_feature_level_max", "Newest feature level that this program knows.")
+	buildDesc = desc("milepost_build_info",
+		"Always 1; the labels identify the build and the node.", "version", "go", "node")
+	readyDesc = desc("milepost_ready",
+		"1 if records can be sent to this node, 0 if not.")
+	notReadyDesc = desc("milepost_not_ready",
+		"1 for each reason why this node cannot accept records, by error code.", "code")
+	leaderDesc = desc("milepost_leader",
+		"1 if this node is the leader, 0 if not.")
+	hasLeaderDesc = desc("milepost_leader_known",
+		"1 if this node knows the current leader, 0 if not.")
+	termDesc = desc("milepost_raft_term",
+		"Current Raft term, which increases with every election.")
+	appliedDesc = desc("milepost_applied_index",
+		"Index of the latest ledger entry applied to this node's tree.")
+	treeDesc = desc("milepost_tree_size",
+		"Leaves in this node's tree.")
+	publishedDesc = desc("milepost_published_size",
+		"Leaves covered by the latest published checkpoint.")
+	publishedAtDesc = desc("milepost_published_timestamp_seconds",
+		"Unix time, in seconds, at which the quorum signed the latest checkpoint; renewed hourly on an idle log.")
+	waitDesc = desc("milepost_quorum_wait_seconds",
+		"Time in seconds that new leaves have been waiting for a quorum; 0 if none are waiting.")
+	lagDesc = desc("milepost_lag_leaves",
+		"Leaves that a peer has published and this node has not yet applied.")
+	quorumDesc = desc("milepost_quorum_cosigners",
+		"Cosignatures that a checkpoint needs.")
+	cosignersDesc = desc("milepost_policy_cosigners",
+		"Cosigners that count toward the quorum of the current policy.")
+	toleratesDesc = desc("milepost_tolerated_liars",
+		"Dishonest cosigners that the current policy tolerates.")
+	mayFailDesc = desc("milepost_nodes_may_fail",
+		"Further nodes that can fail before the log stops, as seen by this node; negative once it has stopped.")
+	atBestDesc = desc("milepost_nodes_may_fail_at_best",
+		"Value of milepost_nodes_may_fail when all nodes are up; 0 for a cluster of one or two nodes.")
+	levelDesc = desc("milepost_feature_level",
+		"Feature level of the log.")
+	maxLevelDesc = desc("milepost_feature_level_max",
+		"Highest feature level that this version supports.")
 
-	peerUpDesc     = desc("milepost_peer_up", "1 if the other node answered this one a moment ago, 0 if not.", "peer")
-	peerLagDesc    = desc("milepost_peer_lag_leaves", "Leaves of this node's tree that the other node's lacked.", "peer")
-	peerClockDesc  = desc("milepost_peer_clock_offset_seconds", "How many seconds the other node's clock is ahead of this one's; below 0 if it is behind.", "peer")
-	peerSilentDesc = desc("milepost_peer_silent", "On the leader: 1 if the other node did not cosign the head that it was asked about last, by error code.", "peer", "code")
+	peerUpDesc = desc("milepost_peer_up",
+		"1 if the peer responded to the latest poll, 0 if not.", "peer")
+	peerLagDesc = desc("milepost_peer_lag_leaves",
+		"Leaves by which the peer was behind this node at the latest poll.", "peer")
+	peerClockDesc = desc("milepost_peer_clock_offset_seconds",
+		"Offset in seconds of the peer's clock; positive if it is ahead of this node's.", "peer")
+	peerSilentDesc = desc("milepost_peer_silent",
+		"On the leader: 1 if the peer failed its latest cosigning request, by error code.", "peer", "code")
 
-	keyDesc        = desc("milepost_node_key_registered", "1 if this node holds the key of this use that the log has in force for it, 0 if not.", "use")
-	keyNextDesc    = desc("milepost_node_key_next", "1 if a key of this use waits to take the place of the present one, 0 if not.", "use")
-	memberKeysDesc = desc("milepost_member_keys", "Keys of members that the log knows, by use and state: live, or why they were revoked.", "use", "state")
+	keyDesc = desc("milepost_node_key_registered",
+		"1 if this node holds its registered key for this use, 0 if not.", "use")
+	keyNextDesc = desc("milepost_node_key_next",
+		"1 if a replacement key for this use is waiting to be registered, 0 if not.", "use")
+	memberKeysDesc = desc("milepost_member_keys",
+		"Registered member keys, by use and state (live, or the reason for revocation).", "use", "state")
 
-	diskFreeDesc = desc("milepost_disk_free_bytes", "Bytes free to this node in the file system of its data directory.")
-	diskSizeDesc = desc("milepost_disk_size_bytes", "Size in bytes of the file system of the data directory.")
-	diskMinDesc  = desc("milepost_disk_least_bytes", "Mark of free bytes below which this node takes no records (--min-free); 0 for none.")
-	diskFullDesc = desc("milepost_disk_short", "1 if this node takes no records because its disk is nearly full, 0 if not.")
-	fileDesc     = desc("milepost_database_bytes", "Size in bytes of a database file of this node.", "file")
+	diskFreeDesc = desc("milepost_disk_free_bytes",
+		"Bytes free to this node in the file system of its data directory.")
+	diskSizeDesc = desc("milepost_disk_size_bytes",
+		"Size in bytes of the file system of the data directory.")
+	diskMinDesc = desc("milepost_disk_least_bytes",
+		"Free bytes below which this node rejects records (--min-free); 0 if disabled.")
+	diskFullDesc = desc("milepost_disk_short",
+		"1 if this node rejects records because its disk is nearly full, 0 if not.")
+	fileDesc = desc("milepost_database_bytes",
+		"Size in bytes of a database file of this node.", "file")
 )
 
 // Describe implements prometheus.Collector.
 func (g gauges) Describe(out chan<- *prometheus.Desc) {
 	for _, d := range []*prometheus.Desc{
-		buildDesc, readyDesc, notReadyDesc, leaderDesc, hasLeaderDesc, termDesc, appliedDesc, treeDesc, publishedDesc, publishedAtDesc, waitDesc,
-		lagDesc, quorumDesc, cosignersDesc, toleratesDesc, mayFailDesc, atBestDesc, levelDesc, maxLevelDesc, peerUpDesc, peerLagDesc, peerClockDesc, peerSilentDesc,
+		buildDesc, readyDesc, notReadyDesc, leaderDesc, hasLeaderDesc, termDesc, appliedDesc, treeDesc, publishedDesc,
+		publishedAtDesc, waitDesc,
+		lagDesc, quorumDesc, cosignersDesc, toleratesDesc, mayFailDesc, atBestDesc, levelDesc, maxLevelDesc, peerUpDesc,
+		peerLagDesc, peerClockDesc, peerSilentDesc,
 		keyDesc, keyNextDesc, memberKeysDesc, diskFreeDesc, diskSizeDesc, diskMinDesc, diskFullDesc, fileDesc,
 	} {
 		out <- d
 	}
 }
 
-// Collect implements prometheus.Collector. It waits for no other node and does
-// not measure the disk, both are looked at beside it; of files it asks only
-// whether a next key is there.
+// Collect implements prometheus.Collector. It uses cached peer and disk measurements, and touches the file system
+// only to list pending keys and evidence.
 func (g gauges) Collect(out chan<- prometheus.Metric) {
 	put := func(d *prometheus.Desc, v float64, labels ...string) {
 		out <- prometheus.MustNewConstMetric(d, prometheus.GaugeValue, v, labels...)
@@ -125,7 +156,7 @@ func (g gauges) Collect(out chan<- prometheus.Metric) {
 	}
 }
 
-// keys tells of the node's own keys, and of all members' by number.
+// keys reports the state of the node's own keys and counts the members' keys.
 func (g gauges) keys(put func(*prometheus.Desc, float64, ...string)) {
 	n := g.n
 	own, waiting := n.NodesNow()[n.id], n.keys.Pending()

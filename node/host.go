@@ -11,9 +11,9 @@ import (
 	"github.com/milepost-log/milepost/verify"
 )
 
-// What the API needs of the node that it serves: see api.Node.
+// The methods in this file implement api.Node.
 
-// MayTake says why this node takes no records; nil if it does.
+// MayTake returns an error if this node is stopping or there is too little disk space for new records.
 func (n *Node) MayTake() error {
 	if n.life.Stopping() {
 		return api.ErrStopping
@@ -21,8 +21,7 @@ func (n *Node) MayTake() error {
 	return n.disk.Err()
 }
 
-// LeaderClient is the way to the node that leads; nil if there is none, or it is
-// this one.
+// LeaderClient returns a client for the leader, or nil if no other node is known to lead.
 func (n *Node) LeaderClient() (id string, c *client.Client) {
 	if p := n.peers.Leader(); p != nil {
 		return p.ID, p.Client
@@ -35,8 +34,8 @@ func (n *Node) Propose(ctx context.Context, who string, records []*record.Record
 	return n.batcher.Submit(ctx, who, records)
 }
 
-// Settled waits until this node's tree and head have all that was acknowledged
-// anywhere before. A follower asks the leader, one hop.
+// Settled waits until this node has published everything that any node acknowledged before the call. A follower asks
+// the leader for its tree size, unless the request was already forwarded.
 func (n *Node) Settled(ctx context.Context, forwarded bool) error {
 	if n.Leads() {
 		if err := n.raft.Barrier(ctx); err != nil {
@@ -49,7 +48,8 @@ func (n *Node) Settled(ctx context.Context, forwarded bool) error {
 	if p == nil || forwarded {
 		return api.ErrNoLeader
 	}
-	data, err := p.Client.Do(ctx, http.MethodGet, "/v1/status?consistency=strict", http.Header{client.ForwardedHeader: {"1"}}, nil)
+	data, err := p.Client.Do(ctx, http.MethodGet, "/v1/status?consistency=strict",
+		http.Header{client.ForwardedHeader: {"1"}}, nil)
 	if err != nil {
 		if fault.Code(err) == api.ErrLate.Code {
 			return api.ErrLate

@@ -134,7 +134,7 @@ func TestImpostorLeader(t *testing.T) {
 			t.Fatalf("%s: the ledger ends at %d, it did at %d", what, now, last)
 		}
 	}
-	if c.said("turin", "raft is started again") {
+	if c.said("turin", "restarting Raft: its last index") {
 		t.Errorf("raft was started again for nothing:\n%s", c.logOf("turin"))
 	}
 	term++
@@ -152,7 +152,7 @@ func TestImpostorLeader(t *testing.T) {
 	if liar.send("turin", term, last, lastTerm, entry(last+1, poisoned)) {
 		t.Error("an entry of the future was stored")
 	}
-	c.eventually("raft being started again", func() bool { return c.said("turin", "raft is started again") })
+	c.eventually("raft being started again", func() bool { return c.said("turin", "restarting Raft: its last index") })
 	if now, _ := turin.Entry(0); now != last {
 		t.Fatalf("the ledger ends at %d, it did at %d", now, last)
 	}
@@ -164,7 +164,7 @@ func TestImpostorLeader(t *testing.T) {
 		t.Error("history was rewritten")
 	}
 	refused(t, c.ended("turin"), "ledger_rewrite")
-	for _, words := range []string{`msg="a leader wants to rewrite what is final" peer=lyon`, `msg="refused to store a ledger entry" peer=lyon`} {
+	for _, words := range []string{`msg="leader tried to rewrite final entries" peer=lyon`, `msg="refused to store a ledger entry" peer=lyon`} {
 		if !c.said("turin", words) {
 			t.Errorf("the log does not say %s", words)
 		}

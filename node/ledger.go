@@ -16,9 +16,8 @@ import (
 	"github.com/milepost-log/milepost/node/store"
 )
 
-// openLedger opens raft.db and refuses, before they are stored, entries that
-// cannot be decoded or come from the future: once stored they would be
-// acknowledged, and once committed they would bind every node.
+// openLedger opens raft.db. Entries that are malformed or dated in the future are rejected before they are stored,
+// because a stored entry counts toward a commit that would bind every node.
 func (n *Node) openLedger(cfg store.Config, watchdog *disk.Watchdog) (*store.Store, error) {
 	// The ledger is read during startup, before the other components exist.
 	cfg.Applied = func() uint64 {
@@ -47,16 +46,15 @@ func (n *Node) openLedger(cfg store.Config, watchdog *disk.Watchdog) (*store.Sto
 	cfg.Failed = func(err error) {
 		var refused *entryRefusal
 		if code := fault.Code(err); !errors.As(err, &refused) && code != "ledger_order" && code != "ledger_entry" {
-			// A disk that failed once can't be trusted with the next write; and
-			// who is to rewrite what is final must not go on without a person.
+			// A failed disk write and an attempt to rewrite committed entries both need an operator.
 			if leader := n.raft.Leader(); fault.Code(err) == "ledger_rewrite" && n.RefusedOf(leader, 0, err, "rewrite") {
-				n.log.Error("a leader wants to rewrite what is final", "peer", leader, "err", err)
+				n.log.Error("leader tried to rewrite final entries", "peer", leader, "err", err)
 			}
 			n.life.Fail(fmt.Errorf("ledger: %w", err))
 			return
 		}
 		n.metrics.RefusedEntries.Inc()
-		leader := n.raft.Leader() // who sends entries; its name may be a moment old
+		leader := n.raft.Leader() // the probable sender; leadership may just have changed
 		if n.RefusedOf(leader, 0, err, "entry") {
 			n.log.Error("refused to store a ledger entry", "peer", leader, "err", err)
 		}
@@ -65,7 +63,7 @@ func (n *Node) openLedger(cfg store.Config, watchdog *disk.Watchdog) (*store.Sto
 	return store.Open(filepath.Join(n.dir, datadir.LedgerFile), cfg)
 }
 
-// entryRefusal is why a ledger entry is not stored here.
+// entryRefusal marks an error as a rejected entry rather than a storage failure.
 type entryRefusal struct{ err error }
 
 func (e *entryRefusal) Error() string { return e.err.Error() }
@@ -81,7 +79,8 @@ func (n *Node) checkEntry(l *raft.Log) error {
 		return &entryRefusal{err}
 	}
 	if ahead := time.UnixMilli(b.Time).Sub(n.now()); ahead > api.MaxAhead {
-		return &entryRefusal{fault.New("clock", "", fmt.Sprintf("entry %d is dated %s ahead of this node's clock", l.Index, ahead.Round(time.Second)))}
+		return &entryRefusal{fault.New("clock", "",
+			fmt.Sprintf("entry %d is dated %s ahead of this node's clock", l.Index, ahead.Round(time.Second)))}
 	}
 	return nil
 }

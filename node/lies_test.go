@@ -169,7 +169,7 @@ func followerRefusesForeignRoot(t *testing.T, c *testCluster) {
 	counted := c.metric(follower, "milepost_refused_heads_total")
 	_, err := c.askCosign(leader, follower, c.checkpoint(size, wrong, leader), none)
 	refused(t, err, "root_mismatch")
-	if !c.said(follower, "refused to cosign a root that is not this tree's") {
+	if !c.said(follower, "refused to cosign: root differs from the local tree") {
 		t.Error("it does not say so in its log")
 	}
 	seen := c.metric(follower, "milepost_refused_heads_total")
@@ -364,7 +364,7 @@ func oneLiarStopsNobody(t *testing.T, c *testCluster) {
 	for _, to := range []string{"turin", "leeds", "mutual"} {
 		err := node.PushHead(t.Context(), c.nodeClient("lyon", to), c.checkpoint(size, root, "lyon", "lyon"))
 		refused(t, err, "root_mismatch")
-		if !c.said(to, "contradicts this node's tree") {
+		if !c.said(to, "conflicts with the local tree") {
 			t.Errorf("%s says nothing", to)
 		}
 		kept, _ := filepath.Glob(filepath.Join(c.Cluster.Cluster.DataPath(to), "evidence", fmt.Sprintf("refused-%d-*", size)))

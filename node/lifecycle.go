@@ -7,16 +7,14 @@ import (
 	"github.com/milepost-log/milepost/internal/node/disk"
 )
 
-// Done is closed when the node stops by itself or by Stop.
+// Done returns a channel that is closed when the node fails or is stopped.
 func (n *Node) Done() <-chan struct{} { return n.life.Done() }
 
-// Err says why the node stopped, once Done is closed.
+// Err returns the reason why the node stopped, or nil until Done is closed.
 func (n *Node) Err() error { return n.life.Err() }
 
-// Stop shuts the node down: it takes no more records, hands leadership over,
-// waits for the requests under way and closes its files. It returns when all
-// that is done, whoever began it; only where a call of a database hangs it
-// returns before, since that may never be.
+// Stop rejects new records, transfers leadership, waits for requests in progress and closes the node's files. It
+// returns once the shutdown is complete, or earlier if a database call hangs. It may be called repeatedly.
 func (n *Node) Stop(ctx context.Context) { n.life.Stop(ctx) }
 
 func (n *Node) shutDown(ctx context.Context) {
@@ -26,7 +24,7 @@ func (n *Node) shutDown(ctx context.Context) {
 	n.release()
 }
 
-// release closes whatever was opened, in reverse.
+// release closes the node's resources. It also handles a node that failed partway through Start.
 func (n *Node) release() {
 	if n.server != nil {
 		ctx, cancel := context.WithTimeout(context.Background(), 3*time.Second)
@@ -40,7 +38,7 @@ func (n *Node) release() {
 		if n.election != nil {
 			n.election.MarkApplied()
 		}
-		resume, _ := n.state.Flush() // for older programs; where it fails the journal stays, and has everything
+		resume, _ := n.state.Flush() // previous versions cannot read the journal; on failure it stays intact
 		resume()
 	}
 	if n.port != nil {
@@ -56,7 +54,7 @@ func (n *Node) release() {
 	}
 	if n.tree != nil {
 		if err := n.tree.Close(); err != nil {
-			n.log.Warn("tree.db stays open", "err", err)
+			n.log.Warn("cannot close tree.db", "err", err)
 		}
 	}
 	if n.ledger != nil {

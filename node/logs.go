@@ -10,13 +10,16 @@ import (
 	"github.com/milepost-log/milepost/internal/node/lifecycle"
 )
 
-// A node's log has few and stable keys, so that a program can be told what to
-// look for; docs/watching.md lists every line with its level and keys:
+// The diagnostic log uses a few stable keys. docs/watching.md lists every message.
 //
-//	node     who logs it              err      the error, in words
-//	peer     the other node           code     the error's stable code
-//	size     of a tree head, leaves   entry    index in the ledger
-//	index    index in the log         path     of a request
+//	node   this node's ID
+//	peer   another node's ID
+//	err    error text
+//	code   stable error code
+//	size   tree size in leaves
+//	index  index in the Merkle log
+//	entry  index in the ledger
+//	path   request path
 
 // withCodes adds the stable code of an error to a line that logs one.
 type withCodes struct{ slog.Handler }
@@ -50,8 +53,7 @@ func (h withCodes) WithAttrs(as []slog.Attr) slog.Handler {
 
 func (h withCodes) WithGroup(name string) slog.Handler { return withCodes{h.Handler.WithGroup(name)} }
 
-// noteChanges logs who leads, which nodes answer and whether this one is
-// ready, whenever that changes. One goroutine calls it.
+// logChanges logs each change of leader or readiness until ctx ends. Scripts wait for the text of the ready message.
 func (n *Node) logChanges(ctx context.Context) {
 	// The initial value ensures that readiness is logged even if the node is ready at the first check.
 	was := struct{ leader, notReady string }{notReady: "starting"}
@@ -59,9 +61,9 @@ func (n *Node) logChanges(ctx context.Context) {
 		if leads := n.raft.Leader(); leads != was.leader {
 			was.leader = leads
 			if leads == "" {
-				n.log.Warn("no node leads")
+				n.log.Warn("there is no leader")
 			} else {
-				n.log.Info("a node leads", "peer", leads)
+				n.log.Info("leader elected", "peer", leads)
 			}
 		}
 		ready := ""
@@ -69,7 +71,7 @@ func (n *Node) logChanges(ctx context.Context) {
 			if c.Err != nil {
 				ready = fault.Code(c.Err)
 				if ready != was.notReady && ready != "stopping" {
-					n.log.Warn("not ready: records can't be sent here", "err", c.Err)
+					n.log.Warn("not ready to accept records", "err", c.Err)
 				}
 				break
 			}

@@ -478,7 +478,7 @@ func TestALeaderThatIsBehindRemovesNobody(t *testing.T) {
 	})
 	letGo()
 	c.agree()
-	if c.said("turin", "a node leaves Raft") {
+	if c.said("turin", "removing peer from Raft") {
 		t.Error("turin has removed ghent, of which it had not read yet")
 	}
 }

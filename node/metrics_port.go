@@ -12,12 +12,11 @@ import (
 	"github.com/milepost-log/milepost/node/wire"
 )
 
-// metricsPortRetry is how long a node waits for a port that another program has.
+// metricsPortRetry is the interval between attempts to open the metrics port.
 const metricsPortRetry = 10 * time.Second
 
-// serveMetrics answers programs on this machine, which need no key: GET /metrics,
-// /healthz and /readyz as on the node's own port, until the node ends. While the port is
-// taken the node does without it, and says so.
+// serveMetrics serves /metrics, /healthz and /readyz on a loopback address, without authentication, until the node
+// stops. If the port is in use, it logs a warning and keeps trying.
 func (n *Node) serveMetrics(address string) {
 	for {
 		l, err := wire.ListenLocal(address, "--metrics", "")
@@ -27,7 +26,7 @@ func (n *Node) serveMetrics(address string) {
 			return
 		}
 		if n.noMetrics.Swap(&err) == nil {
-			n.log.Warn("there are no metrics: their port can't be opened", "err", err)
+			n.log.Warn("cannot open metrics port", "err", err)
 		}
 		select {
 		case <-n.life.Context().Done():
@@ -43,7 +42,7 @@ func (n *Node) serveLocal(l net.Listener) {
 		"GET /metrics": n.getMetrics, "GET /healthz": n.getHealth, "GET /readyz": n.getReady,
 	} {
 		mux.HandleFunc(pattern, func(w http.ResponseWriter, r *http.Request) {
-			err := error(fault.New("forbidden", "Host", "this port answers under its address of loopback only"))
+			err := error(fault.New("forbidden", "Host", "this port only accepts requests for its loopback address"))
 			if wire.AskedLocally(r, l) {
 				err = serve(w, r, api.Caller{})
 			}
@@ -52,7 +51,8 @@ func (n *Node) serveLocal(l net.Listener) {
 			}
 		})
 	}
-	server := &http.Server{Handler: mux, ReadTimeout: 10 * time.Second, WriteTimeout: time.Minute, ErrorLog: slog.NewLogLogger(n.log.Handler(), slog.LevelDebug)}
+	server := &http.Server{Handler: mux, ReadTimeout: 10 * time.Second, WriteTimeout: time.Minute,
+		ErrorLog: slog.NewLogLogger(n.log.Handler(), slog.LevelDebug)}
 	context.AfterFunc(n.life.Context(), func() { server.Close() })
 	server.Serve(l)
 }

@@ -33,37 +33,38 @@ import (
 	"github.com/milepost-log/milepost/verify"
 )
 
-// Config is how one node is run.
+// Config configures one node.
 type Config struct {
 	Cluster    *cluster.Cluster
-	ID         string                 // which of the cluster's nodes
-	Passphrase func() ([]byte, error) // for key files that have one; nil for none
-	Log        *slog.Logger           // nil discards
-	Now        func() time.Time       // nil is time.Now; tests set it
-	Dial       client.DialFunc        // nil is the ordinary one; tests inject faults
-	MaxSize    int                    // bytes that each database may take; 0 for no bound
-	Scrub      time.Duration          // that one reading of everything on disk takes; 0 is DefaultScrub, less than 0 none
-	MinFree    int64                  // bytes that must be free where the data is for records to be taken; 0 is DefaultMinFree, less than 0 none
+	ID         string                 // ID of this node in Cluster
+	Passphrase func() ([]byte, error) // unlocks encrypted key files; may be nil
+	Log        *slog.Logger           // nil discards the diagnostic log
+	Now        func() time.Time       // nil selects time.Now
+	Dial       client.DialFunc        // nil selects the default dialer
+	MaxSize    int                    // size limit of each database in bytes; 0 for no limit
+	Scrub      time.Duration          // duration of one scrub pass; 0 selects DefaultScrub, negative disables
+	MinFree    int64                  // free bytes needed to accept records; 0 selects DefaultMinFree, negative disables
 
-	Backups BackupPlan // that the node makes by itself
+	Backups BackupPlan // automatic backups
 
-	DocumentShare int64 // bytes of documents that are kept for one member; 0 is documents.DefaultShare
+	DocumentShare int64 // document quota per member in bytes; 0 selects documents.DefaultShare
 
-	Metrics string // address of loopback for programs on this machine; "" for none
+	Metrics string // loopback address for unauthenticated metrics; "" disables them
 
-	MaxRequests int // a second of one member; 0 is DefaultMaxRequests, less than 0 no bound
+	MaxRequests int // requests per second and member; 0 selects api.DefaultMaxRequests, negative disables the limit
 
-	rateClock  func() time.Time                                 // of rates; nil is time.Now
-	wall       func() time.Time                                 // nil is the machine's, without the monotonic part
-	lookEvery  time.Duration                                    // 0 is the constant of that name; tests shorten it
-	readsEvery time.Duration                                    // 0 is the constant of that name; tests change it
-	settle     time.Duration                                    // documents.Copies.Settle; tests shorten it
-	stuckAfter time.Duration                                    // 0 is the constant of that name; tests shorten it
-	hangTicks  <-chan time.Time                                 // when to look for calls that hang; nil for each half second
-	roomEvery  time.Duration                                    // 0 is the constant of that name; tests shorten it
-	measure    func(path string) (free, size uint64, err error) // nil is Room; tests fill disks with it
-	hang       func(file string)                                // nil in every real node: keeps a call of a database
-	hooks      *testHooks                                       // nil in every real node
+	// The remaining fields are set only by tests. Zero values select the defaults.
+	rateClock  func() time.Time                                 // clock for rate limits
+	wall       func() time.Time                                 // clock for detecting a suspended machine
+	lookEvery  time.Duration                                    // interval between polls of peers
+	readsEvery time.Duration                                    // interval between batches of read records
+	settle     time.Duration                                    // see documents.Copies.Settle
+	stuckAfter time.Duration                                    // see consensus.Config.StuckAfter
+	hangTicks  <-chan time.Time                                 // drives the disk watchdog
+	roomEvery  time.Duration                                    // interval between disk space checks
+	measure    func(path string) (free, size uint64, err error) // replaces Room
+	hang       func(file string)                                // may block a database call
+	hooks      *testHooks                                       // simulated faults
 }
 
 // Node is a running node. It connects the components under internal/node and serves them through the API. It runs
@@ -106,10 +107,10 @@ type Node struct {
 	noMetrics atomic.Pointer[error] // reason why the metrics port is not open, or nil
 }
 
-// Origin is the origin of the node's log.
+// Origin returns the origin of the node's log.
 func (n *Node) Origin() string { return n.origin }
 
-// Founded reports whether all founding records are in this node's tree.
+// Founded reports whether all bootstrap records are in this node's tree.
 func (n *Node) Founded() bool {
 	view := n.heads.Newest()
 	if view == nil {
@@ -124,22 +125,22 @@ func (n *Node) Founded() bool {
 	return true
 }
 
-// ID is the node's id.
+// ID returns the node's ID.
 func (n *Node) ID() string { return n.id }
 
-// Contradiction is why a node stopped: it holds two heads of one size.
+// Contradiction is the error with which a node stops when it holds two checkpoints of one size with different roots.
 type Contradiction struct {
 	Size     uint64
-	SignedBy string // nodes that stand behind the head which is not this node's, with blanks between
-	Evidence string // directory that holds both
+	SignedBy string // space-separated signers of the conflicting checkpoint
+	Evidence string // directory that holds both checkpoints
 }
 
 func (e *Contradiction) Error() string {
-	return fmt.Sprintf("two tree heads of size %d with different roots exist: a node has lied or lost data; both are in %s, the one that is not this node's is signed by %s", e.Size, e.Evidence, e.SignedBy)
+	return fmt.Sprintf("two checkpoints of size %d have different roots: a node is dishonest or has lost data; both are saved in %s, and the conflicting one is signed by %s", e.Size, e.Evidence, e.SignedBy)
 }
 
-// DefaultScrub is how long one pass of the scrub takes.
+// DefaultScrub is the default duration of one scrub pass.
 const DefaultScrub = 24 * time.Hour
 
-// Measure adds to what GET /metrics tells: of what runs beside the node.
+// Measure registers an additional collector for GET /metrics.
 func (n *Node) Measure(c prometheus.Collector) error { return n.metrics.Registry.Register(c) }

@@ -21,25 +21,21 @@ import (
 	"github.com/milepost-log/milepost/verify"
 )
 
-// checkMetaPages warns when a database has one broken meta page: it is then opened
-// as of one transaction earlier, if the broken page was the newer one.
+// checkMetaPages warns about a database with one corrupt meta page. If that was the newer page, bbolt opens the
+// database as of the previous transaction.
 //
-// It only warns, for what it sees may be two things. Either power failed while
-// the page was being written: then nobody was told of that transaction, and to
-// go back is right. (The 64 bytes with the checksum are in one sector, so that
-// few disks can leave them half written; but to refuse would make a power
-// failure of all nodes at once the end of the cluster.) Or the disk has lost
-// what was synced: then raft.db may have forgotten its newest entries or its
-// vote, like a node restored from a copy, and should be replaced. tree.db
-// takes the entries in again. heads.db forgets the newest cosignature, and no
-// more comes of that than of its loss: the node signs at each size only what
-// its own tree gives there, and that can't go back, for a ledger that is
-// shorter than its tree is refused (ledger_short).
+// There are two possible causes. If power failed during the write, the transaction was never acknowledged and
+// rolling back is correct. Refusing to start would then let a power failure at all nodes end the cluster, so this is
+// only a warning.
+//
+// If the disk lost a synced write instead, raft.db may lack its latest entries or vote, and the node should be
+// replaced. tree.db simply applies the entries again. heads.db forgets one cosignature, which is harmless: the node
+// only signs roots of its own tree, and a ledger shorter than that tree is rejected (ledger_short).
 func (n *Node) checkMetaPages() {
 	for _, name := range datadir.Databases {
 		err := store.CheckMetas(filepath.Join(n.dir, name))
 		if err != nil && !errors.Is(err, fs.ErrNotExist) && !errors.Is(err, fs.ErrPermission) {
-			n.log.Warn("a database has a broken meta page and may be one transaction behind", "file", name, "err", err)
+			n.log.Warn("database has a corrupt meta page and may be one transaction behind", "file", name, "err", err)
 		}
 	}
 }
@@ -52,7 +48,8 @@ func (n *Node) openStores(maxSize int, watchdog *disk.Watchdog) (err error) {
 	if n.hooks.maxTree > 0 {
 		maxSize = n.hooks.maxTree
 	}
-	n.tree, err = log.Open(filepath.Join(n.dir, datadir.TreeFile), log.Config{Origin: n.origin, Ledger: fsm.LedgerNotes{Store: n.ledger}, MaxSize: maxSize, Journal: true})
+	n.tree, err = log.Open(filepath.Join(n.dir, datadir.TreeFile), log.Config{Origin: n.origin,
+		Ledger: fsm.LedgerNotes{Store: n.ledger}, MaxSize: maxSize, Journal: true})
 	if err != nil {
 		return store.WriteError(err)
 	}
@@ -64,7 +61,7 @@ func (n *Node) openStores(maxSize int, watchdog *disk.Watchdog) (err error) {
 		return err
 	}
 	if st.Auth.Governance == nil && n.predecessor == nil {
-		st.Auth = verify.NewAuthority(n.origin) // nothing comes before its genesis
+		st.Auth = verify.NewAuthority(n.origin) // the log starts with its own genesis
 	}
 	if err := n.replayFinal(st); err != nil {
 		return err
@@ -77,7 +74,7 @@ func (n *Node) openStores(maxSize int, watchdog *disk.Watchdog) (err error) {
 	return nil
 }
 
-// checkLedger refuses a raft.db that tree.db was not made from.
+// checkLedger verifies that tree.db was built from this raft.db.
 func (n *Node) checkLedger() error {
 	index, term := n.tree.Applied()
 	first, err := n.ledger.FirstIndex()
@@ -89,11 +86,13 @@ func (n *Node) checkLedger() error {
 		return err
 	}
 	if first > 1 || last < index {
-		return fault.New("ledger_short", n.dir, fmt.Sprintf("the ledger holds entries %d to %d, the tree has taken %d", first, last, index)).
-			WithHint("raft.db is older than tree.db: put the right one back, or replace the node: docs/operations.md")
+		return fault.New("ledger_short", n.dir,
+			fmt.Sprintf("the ledger holds entries %d to %d, but the tree has applied entry %d", first, last, index)).
+			WithHint("raft.db is older than tree.db; restore the matching file or replace the node: docs/operations.md")
 	}
-	foreign := fault.New("ledger_foreign", n.dir, fmt.Sprintf("entry %d of the ledger is not the one that the tree has taken", index)).
-		WithHint("raft.db is not the one that tree.db was made from: put the right one back, or replace the node: docs/operations.md")
+	foreign := fault.New("ledger_foreign", n.dir,
+		fmt.Sprintf("ledger entry %d differs from the entry that the tree applied", index)).
+		WithHint("tree.db was built from a different raft.db; restore the matching file or replace the node: docs/operations.md")
 	if index > 0 {
 		e, err := n.ledger.Entry(index)
 		if err != nil {
@@ -105,11 +104,10 @@ func (n *Node) checkLedger() error {
 	}
 	if v := n.tree.View(); v != nil {
 		defer v.Release()
-		// The last record before the newest seal: its bytes are the ledger's,
-		// its hash is the tree's.
+		// Reading the latest record compares its bytes in the ledger with its hash in the tree.
 		if _, err := v.Leaf(v.Size - 2); err != nil {
 			if fault.Code(err) == "ledger_corrupt" {
-				return err // damage, of the right ledger
+				return err // the right ledger, but corrupt
 			}
 			return foreign.Because(err)
 		}
@@ -118,28 +116,26 @@ func (n *Node) checkLedger() error {
 	return nil
 }
 
-// replayFinal brings a tree that was lost up to what the ledger alone knows to
-// be final. Without it the node would know the keys of the founding only, and
-// refuse a leader that has exchanged its own since: the one to tell it the
-// rest.
+// replayFinal rebuilds a lost or outdated tree up to the last entry that the ledger marks as committed. Otherwise
+// the node would only know the genesis keys, and would reject a leader that has rotated its key since.
 func (n *Node) replayFinal(st *fsm.Machine) error {
 	index, _ := n.tree.Applied()
 	floor := n.ledger.Floor()
 	if index >= floor {
 		return nil
 	}
-	n.log.Info("the tree is behind the ledger and catches up", "applied", index, "final", floor)
+	n.log.Info("replaying the ledger into the tree", "applied", index, "final", floor)
 	err := datadir.Replay(n.ledger, index+1, floor, func(chunk []*raft.Log) error {
 		return log.Guard(func() error { _, err := st.Take(chunk); return err })
 	})
 	if err != nil {
-		return fmt.Errorf("take the ledger up to entry %d: %w", floor, err)
+		return fmt.Errorf("replay the ledger up to entry %d: %w", floor, err)
 	}
 	n.ledger.NoteApplied(floor)
 	return nil
 }
 
-// open takes everything from disk that the node is made of.
+// open validates the data directory, then loads the databases, policies and keys.
 func (n *Node) open(cfg Config, watchdog *disk.Watchdog) error {
 	if err := datadir.ClearUnfinished(n.dir); err != nil {
 		return err
@@ -148,7 +144,7 @@ func (n *Node) open(cfg Config, watchdog *disk.Watchdog) error {
 		return err
 	}
 	if err := durable.MkdirAll(n.dir, 0o700); err != nil {
-		return fault.New("data_dir", n.dir, "the data directory cannot be made").Because(err)
+		return fault.New("data_dir", n.dir, "cannot create the data directory").Because(err)
 	}
 	if err := datadir.RefuseDamaged(n.dir); err != nil {
 		return err
@@ -159,7 +155,7 @@ func (n *Node) open(cfg Config, watchdog *disk.Watchdog) error {
 	if err := n.openStores(cfg.MaxSize, watchdog); err != nil {
 		return err
 	}
-	// BoltDB syncs what is in a new file, and not that there is one.
+	// bbolt syncs the contents of a new file but not its directory entry.
 	if err := durable.SyncDir(n.dir); err != nil {
 		return fault.New("data_dir", n.dir, "the data directory cannot be synced").Because(err)
 	}

@@ -14,7 +14,7 @@ import (
 	"github.com/milepost-log/milepost/verify"
 )
 
-// postAddCheckpoint is C2SP tlog-witness add-checkpoint.
+// postAddCheckpoint implements add-checkpoint from C2SP tlog-witness.
 func (n *Node) postAddCheckpoint(w http.ResponseWriter, r *http.Request, c api.Caller) error {
 	body, err := io.ReadAll(r.Body)
 	if err != nil {
@@ -45,7 +45,7 @@ func (n *Node) postAddCheckpoint(w http.ResponseWriter, r *http.Request, c api.C
 	return api.WriteText(w, client.Plain, []byte(lines.String()))
 }
 
-// postHead takes a head that another node published or cosigned.
+// postHead receives a checkpoint that a peer published or cosigned.
 func (n *Node) postHead(w http.ResponseWriter, r *http.Request, c api.Caller) error {
 	body, err := io.ReadAll(r.Body)
 	if err != nil {
@@ -58,8 +58,7 @@ func (n *Node) postHead(w http.ResponseWriter, r *http.Request, c api.Caller) er
 	return nil
 }
 
-// postFresh asks the leader for a round with an unchanged tree, so that a
-// proof file says that it is complete as of now.
+// postFresh schedules a cosigning round for an unchanged tree, so that proof files carry a recent time.
 func (n *Node) postFresh(w http.ResponseWriter, r *http.Request, c api.Caller) error {
 	if !n.Leads() {
 		return api.ErrNoLeader
@@ -69,7 +68,7 @@ func (n *Node) postFresh(w http.ResponseWriter, r *http.Request, c api.Caller) e
 	return nil
 }
 
-// getBridges hands the kept heads of policy changes to another node.
+// getBridges returns the stored proofs of policy changes.
 func (n *Node) getBridges(w http.ResponseWriter, r *http.Request, c api.Caller) error {
 	out := heads.BridgesJSON{Bridges: []string{}}
 	newest, _, _ := n.heads.State()
@@ -80,9 +79,8 @@ func (n *Node) getBridges(w http.ResponseWriter, r *http.Request, c api.Caller) 
 	return nil
 }
 
-// getGovernanceProof answers with the proof file of the governance history.
-// It is for members and nodes, and for nodes of before: one that was down when
-// its key was exchanged, or when it was removed, learns of it by this.
+// getGovernanceProof returns the proof file of the governance history. Former node keys may also read it, so that a
+// node that was offline can learn of its key rotation or removal.
 func (n *Node) getGovernanceProof(w http.ResponseWriter, r *http.Request, c api.Caller) error {
 	if err := n.api.Admit(c, api.Members); err != nil && !n.registry.WasNode(c.Pin) {
 		return err
@@ -92,7 +90,8 @@ func (n *Node) getGovernanceProof(w http.ResponseWriter, r *http.Request, c api.
 		if err != nil {
 			return err
 		}
-		f := &verify.File{Subject: record.Governance, Histories: []verify.FileHistory{own}, Seal: h.View.Seal.Bytes(), Bridges: n.heads.Bridges(h.Size)}
+		f := &verify.File{Subject: record.Governance, Histories: []verify.FileHistory{own}, Seal: h.View.Seal.Bytes(),
+			Bridges: n.heads.Bridges(h.Size)}
 		if f.TLogProof, err = api.Receipt(h.View, h.Size-1, h.Note); err != nil {
 			return err
 		}

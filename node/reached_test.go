@@ -57,7 +57,7 @@ func TestALeaderThatNobodyReaches(t *testing.T) {
 		return slices.Contains([]string{"turin", "leeds"}, leader)
 	})
 	c.ack("leeds", c.readings(1)...)
-	if !c.said("lyon", "most of the others do not reach this one") {
+	if !c.said("lyon", "most peers cannot reach this node") {
 		t.Error("lyon does not say why it leads no more")
 	}
 }

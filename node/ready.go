@@ -17,18 +17,17 @@ import (
 	"github.com/milepost-log/milepost/node/heads"
 )
 
-// maxBehindBy is how many leaves a node may lack and still say that it is ready.
+// maxBehindBy is the largest lag, in leaves, at which a node is still ready.
 const maxBehindBy = 10_000
 
-// condition is one thing that must be right for a node to take records.
+// condition is the result of one readiness check.
 type condition struct {
-	Name string // stable; docs/watching.md lists them
-	Says string // how it stands, in words
-	Err  error  // why it is not right; nil if it is
+	Name string // stable name, listed in docs/watching.md
+	Says string // description of the result
+	Err  error  // nil if the check passed
 }
 
-// conditions looks at all that must be right for records to be sent here, in the
-// order in which a person would look.
+// conditions runs the readiness checks, in the order in which an operator would troubleshoot.
 func (n *Node) conditions() []condition {
 	newest, published, _ := n.heads.State()
 	c := func(name, says string, err error) condition {
@@ -55,28 +54,30 @@ func (n *Node) conditions() []condition {
 	if most > newest {
 		copySays = fmt.Sprintf("this node's tree lacks %d leaves that %s has", most-newest, of)
 		if most-newest > maxBehindBy {
-			copied = fault.New("behind", "", copySays).WithHint("it catches up by itself; send to another node meanwhile")
+			copied = fault.New("behind", "", copySays).
+				WithHint("the node catches up automatically; submit to another node in the meantime")
 		}
 	}
 	if n.Leads() {
-		clock = clockcheck.Compare(n.peers.ClockOffsets()) // what the leader would find if it were to propose now
+		clock = clockcheck.Compare(n.peers.ClockOffsets()) // predicts the check before the next proposal
 	}
 	p := n.Policy()
 	if wait := n.rounds.QuorumWait(); wait > 2*n.peers.PollInterval() && most <= published {
 		noQuorum = fault.New("no_quorum", "", fmt.Sprintf("%d leaves have waited %s for %d of %d cosignatures%s",
 			newest-published, wait.Round(time.Second), p.Quorum(), p.Of(), cosign.DescribeSilent(n.peers.Silent()))).
-			WithHint("start the nodes that are down; `milepost cluster status` says who does not cosign, and why")
+			WithHint("start the nodes that are down; `milepost cluster status` shows which nodes are not cosigning and why")
 	}
 	return []condition{
 		c("running", "the node is up", running),
-		c("data", "nothing on this node's disk is known to be damaged", n.scrubber.Err()),
-		c("past", "this node has all that it ever had", n.election.StaleDataError()),
+		c("data", "no corruption has been found on disk", n.scrubber.Err()),
+		c("past", "this node's data is not stale", n.election.StaleDataError()),
 		c("leader", leads+" leads", leader),
-		c("head", fmt.Sprintf("a tree head of %d leaves has its quorum", published), head),
+		c("head", fmt.Sprintf("a checkpoint of %d leaves is published", published), head),
 		c("copy", copySays, copied),
-		c("clock", "nothing is known against this node's clock", clock),
-		c("disk", "there is room on the disk", n.disk.Err()),
-		c("quorum", fmt.Sprintf("%d of %d cosignatures come in time", p.Quorum(), p.Of()), cmp.Or(n.registry.PolicyError(), noQuorum)),
+		c("clock", "no clock skew has been detected", clock),
+		c("disk", "there is enough disk space", n.disk.Err()),
+		c("quorum", fmt.Sprintf("%d of %d cosignatures arrive in time", p.Quorum(), p.Of()),
+			cmp.Or(n.registry.PolicyError(), noQuorum)),
 	}
 }
 
@@ -89,7 +90,7 @@ func (n *Node) getMetrics(w http.ResponseWriter, r *http.Request, c api.Caller) 
 	return nil
 }
 
-// readyAnswer is /readyz as JSON.
+// readyAnswer is the JSON response of /readyz.
 type readyAnswer struct {
 	Ready  bool              `json:"ready"`
 	Node   string            `json:"node"`
@@ -104,9 +105,8 @@ type conditionAnswer struct {
 	Hint string `json:"hint,omitempty"`
 }
 
-// getReady says whether records can be sent here, and if not, why not: as
-// "ready" or an error like any other, or with ?format=text or json check by
-// check, for a person or a program.
+// getReady responds with "ready" or with the error of the first failed check. With ?format=text or ?format=json it
+// lists every check.
 func (n *Node) getReady(w http.ResponseWriter, r *http.Request, c api.Caller) error {
 	format := r.URL.Query().Get("format")
 	if format != "" && format != "text" && format != "json" {
@@ -147,7 +147,7 @@ func (n *Node) getReady(w http.ResponseWriter, r *http.Request, c api.Caller) er
 		fmt.Fprintf(&words, "%s\n", map[bool]string{true: "ready", false: "not ready"}[answer.Ready])
 		w.Header().Set("Content-Type", client.Plain)
 		w.WriteHeader(status)
-		_, _ = w.Write([]byte(words.String())) // the caller may have gone
+		_, _ = w.Write([]byte(words.String())) // the client may have disconnected
 		return nil
 	}
 	return api.WriteText(w, client.Plain, []byte("ready\n"))

@@ -256,7 +256,7 @@ func TestDataThatIsNotMounted(t *testing.T) {
 			for _, e := range c.Nodes["ghent"].Status().NotReady {
 				says += e.Code + " " + e.Error + "; "
 			}
-			return c.Nodes["ghent"].Decided() && strings.Contains(says, "waits to be let in") && !strings.Contains(says, "set_back")
+			return c.Nodes["ghent"].Decided() && strings.Contains(says, "this node is waiting to be admitted") && !strings.Contains(says, "set_back")
 		})
 		c.StopNode("ghent")
 		must(t, os.RemoveAll(c.Cluster.Cluster.DataPath("ghent")))

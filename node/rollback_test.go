@@ -30,7 +30,7 @@ func TestADiskThatGoesBack(t *testing.T) {
 		}, ""},
 		{"by a meta page", func(string) {
 			flipBit(t, filepath.Join(dir, "heads.db"), int64(os.Getpagesize())*int64(node.NewerMeta(filepath.Join(dir, "heads.db")))+40, 1)
-		}, "a database has a broken meta page"},
+		}, "database has a corrupt meta page"},
 	} {
 		t.Run(s.name, func(t *testing.T) {
 			defer func(t testing.TB) { c.t = t }(c.t)

@@ -91,7 +91,7 @@ func TestLeaderShortOfRoom(t *testing.T) {
 			t.Errorf("%s is %v, want %v", name, got, want)
 		}
 	}
-	if !c.said("lyon", "the disk is nearly full") {
+	if !c.said("lyon", "disk nearly full") {
 		t.Error("its log does not say so")
 	}
 

@@ -80,7 +80,7 @@ func TestScrubMendsTheLedger(t *testing.T) {
 	c.damageLedger("lyon", note[60:])
 	c.eventually("the damage being mended", func() bool { return c.metric("lyon", "milepost_damage_mended_total") > 0 })
 	hash := verify.Hex(verify.LeafHash(note))
-	if !c.said("lyon", "leaf hash "+hash) || !c.said("lyon", "node lyon, raft.db: leaf ") || !c.said("lyon", "was mended") {
+	if !c.said("lyon", "leaf hash "+hash) || !c.said("lyon", "node lyon, raft.db: leaf ") || !c.said("lyon", "repaired corrupt ledger entry") {
 		t.Errorf("the damage was not named:\n%s", c.logOf("lyon"))
 	}
 	// damageLedger may have flipped the bits once more after they were mended.
@@ -117,7 +117,7 @@ func TestDamagedNodeCosignsNothing(t *testing.T) {
 		_, err := c.as("lyon", "").Get(t.Context(), "/readyz")
 		return fault.Code(err) == "damaged"
 	})
-	c.eventually("the others' lies being refused", func() bool { return c.said("lyon", "is not the one under the signed tree head") })
+	c.eventually("the others' lies being refused", func() bool { return c.said("lyon", "does not match the published checkpoint") })
 	if n := c.metric("lyon", "milepost_damage_mended_total"); n > 0 {
 		t.Error("a lie was written into the ledger")
 	}
@@ -165,7 +165,7 @@ func TestNoOtherTermIsMendedIn(t *testing.T) {
 		if c.metric("lyon", "milepost_damage_mended_total") > 0 {
 			t.Fatal("a lie was written into the ledger")
 		}
-		return c.said("lyon", "the entries around it are of terms")
+		return c.said("lyon", "but the neighbouring entries have terms")
 	})
 	lying.Store(false)
 	c.eventually("the entry being mended", func() bool { return c.metric("lyon", "milepost_damage_mended_total") > 0 })

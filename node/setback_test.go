@@ -115,7 +115,7 @@ func TestSetBackWhileAnotherIsAway(t *testing.T) {
 				c.run(id)
 			}
 			if what == files { // turin has nobody but mutual to vouch for what there was
-				c.trouble("lyon", "this node was set back: it has ledger entry", "and had", "votes again once it has heard from leeds", "start leeds")
+				c.trouble("lyon", "this node was restored from stale data: its ledger ends at entry", "but had reached", "votes again once it has heard from leeds", "start leeds")
 				if c.Nodes["lyon"].MayStand() || c.Nodes["turin"].MayStand() {
 					t.Error("they elect somebody before leeds is heard")
 				}
@@ -288,8 +288,8 @@ func TestNobodyCanTell(t *testing.T) {
 	for _, n := range c.Cluster.Cluster.Nodes {
 		c.run(n.ID)
 	}
-	c.trouble("lyon", "nobody can tell what was acknowledged since", "turin was set back: it has ledger entry", "mutual was set back", "docs/recovery.md")
-	c.trouble("leeds", "nobody can tell what was acknowledged since", "lyon was set back")
+	c.trouble("lyon", "no node can confirm which records were acknowledged", "turin was restored from stale data: its ledger ends at entry", "mutual was restored", "docs/recovery.md")
+	c.trouble("leeds", "no node can confirm which records were acknowledged", "lyon was restored")
 
 	alone := newClusterWith(t, embed.Config{LastWord: func(c *cluster.Cluster) { c.Nodes = c.Nodes[:1] }}, nil)
 	alone.run("lyon")

@@ -28,12 +28,13 @@ func (n *Node) getStatus(w http.ResponseWriter, r *http.Request, c api.Caller) e
 	return nil
 }
 
-// Status describes the node now.
+// Status returns the node's current status.
 func (n *Node) Status() *client.Status {
 	newest, published, _ := n.heads.State()
 	p := n.Policy()
 	s := &client.Status{
-		Node: n.id, Origin: n.origin, Leader: n.raft.Leader(), Applied: n.state.Bound.Load(), TreeSize: newest, Cosigned: n.heads.LastCosigned(),
+		Node: n.id, Origin: n.origin, Leader: n.raft.Leader(), Applied: n.state.Bound.Load(), TreeSize: newest,
+		Cosigned:  n.heads.LastCosigned(),
 		Published: published, Quorum: p.Quorum(), Cosigners: p.Of(), Tolerates: p.Tolerates(),
 		Time: record.FormatUTC(n.now()), Version: client.Build(), Role: "stopped", Supports: n.state.Program.Knows(),
 		NotReady: []client.ErrorBody{}, Silent: n.peers.Silent(), Refused: n.peers.Rejections(), Peers: []client.PeerStatus{},
@@ -62,7 +63,8 @@ func (n *Node) Status() *client.Status {
 				}
 				continue
 			}
-			s.Peers = append(s.Peers, client.PeerStatus{Node: string(srv.ID), Address: string(srv.Address), Votes: srv.Suffrage == raft.Voter, Sighting: n.peers.Sighting(string(srv.ID))})
+			s.Peers = append(s.Peers, client.PeerStatus{Node: string(srv.ID), Address: string(srv.Address),
+				Votes: srv.Suffrage == raft.Voter, Sighting: n.peers.Sighting(string(srv.ID))})
 		}
 	}
 	sort.Slice(s.Peers, func(i, j int) bool { return s.Peers[i].Node < s.Peers[j].Node })
@@ -74,17 +76,18 @@ func (n *Node) Status() *client.Status {
 	return s
 }
 
-// warnings are what an operator should look at here though records are taken.
+// warnings lists problems that need an operator's attention but do not block records.
 func (n *Node) warnings() (all []client.ErrorBody) {
 	say := func(code, hint, says string) {
 		all = append(all, client.ErrorBody{Code: code, Error: says, Hint: hint})
 	}
 	if uses := n.keys.Pending(); len(uses) > 0 {
-		say("next_key", "it takes effect once the governors have registered it", "a next key waits: "+strings.Join(uses, ", "))
+		say("next_key", "the key takes effect once the governors have registered it",
+			"a new key is awaiting registration: "+strings.Join(uses, ", "))
 	}
 	if kept := len(n.witness.RejectedFiles()); kept > 0 {
-		say("evidence", "one of the nodes lies or has lost data: docs/threat-model.md, Using evidence. Once that is settled, move the files to another place",
-			fmt.Sprintf("tree heads that contradict its tree are in %s: %d", filepath.Join(n.dir, "evidence"), kept))
+		say("evidence", "a node is dishonest or has lost data: see docs/threat-model.md, Using evidence. Move the files elsewhere once this is resolved",
+			fmt.Sprintf("conflicting checkpoints saved in %s: %d", filepath.Join(n.dir, "evidence"), kept))
 	}
 	if err := n.noMetrics.Load(); err != nil {
 		all = append(all, api.ErrorBody(*err))
@@ -92,8 +95,7 @@ func (n *Node) warnings() (all []client.ErrorBody) {
 	return append(all, n.documentWarnings()...)
 }
 
-// strength counts what this node sees of the cluster. A node that it has not
-// looked at yet counts as up.
+// strength counts the available voters and cosigners. A peer that has not been polled yet counts as available.
 func (n *Node) strength(s *client.Status) health.Strength {
 	out := health.Strength{Cosigners: s.Cosigners, Quorum: s.Quorum}
 	seen, silent := n.peers.Statuses(), map[string]bool{}

@@ -82,7 +82,7 @@ func TestRollingUpgrade(t *testing.T) {
 			})
 		}
 	}
-	refusedAt("this program knows feature level 1, not 2")
+	refusedAt("this version supports feature level 1, not 2")
 	for i, id := range []string{"mutual", "leeds", "turin", "lyon"} {
 		p.upgrade(c, id)
 		c.ack("turin", c.reading(newVIN(), int64(10_000+i)))
@@ -99,7 +99,7 @@ func TestRollingUpgrade(t *testing.T) {
 			c.lead("turin")
 			_, err := c.as("leeds", auditor).Submit(t.Context(), ballot)
 			refused(t, err, "newer_needed")
-			if err == nil || !strings.Contains(err.Error(), "node lyon knows feature level 1, not 2") {
+			if err == nil || !strings.Contains(err.Error(), "node lyon supports feature level 1, not 2") {
 				t.Errorf("it says %v", err)
 			}
 		}

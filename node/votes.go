@@ -13,15 +13,14 @@ import (
 	"github.com/milepost-log/milepost/node/cluster"
 )
 
-// Changes of votes that may be asked for.
+// Changes accepted by POST /v1/votes/{change}.
 const (
-	VotePromote  = "promote"  // a node gets a vote
-	VoteDemote   = "demote"   // a node loses its vote
-	VoteTransfer = "transfer" // another node leads
+	VotePromote  = "promote"  // make a node a voter
+	VoteDemote   = "demote"   // make a node a non-voter
+	VoteTransfer = "transfer" // transfer leadership
 )
 
-// postVotes changes who votes in Raft, or who leads. Any node may ask; the
-// leader decides.
+// postVotes changes the voters or the leader. Any node may request a change; the leader decides.
 func (n *Node) postVotes(w http.ResponseWriter, r *http.Request, c api.Caller) error {
 	change, id := r.PathValue("change"), r.URL.Query().Get("node")
 	do := map[string]func(context.Context, string) (bool, error){
@@ -31,14 +30,14 @@ func (n *Node) postVotes(w http.ResponseWriter, r *http.Request, c api.Caller) e
 		return fault.New("request_form", "change", "promote, demote or transfer is expected")
 	}
 	if !cluster.ValidID(id) && (id != "" || change != VoteTransfer) {
-		return fault.New("request_form", "node", "the id of a node is expected")
+		return fault.New("request_form", "node", "a node ID is expected")
 	}
 	ctx, cancel := context.WithTimeout(r.Context(), api.AnswerTimeout)
 	defer cancel()
 	if !n.Leads() {
 		return n.forwardVotes(ctx, w, r, change, id)
 	}
-	n.log.Info("a change of votes is asked for", "change", change, "peer", id, "by", c.String())
+	n.log.Info("voter change requested", "change", change, "peer", id, "by", c.String())
 	changed, err := do(ctx, id)
 	if err != nil {
 		return err
@@ -54,7 +53,7 @@ func (n *Node) postVotes(w http.ResponseWriter, r *http.Request, c api.Caller) e
 	return nil
 }
 
-// forwardVotes sends the question on to the leader, one hop.
+// forwardVotes forwards the request to the leader, unless it was already forwarded.
 func (n *Node) forwardVotes(ctx context.Context, w http.ResponseWriter, r *http.Request, change, id string) error {
 	p := n.peers.Leader()
 	if p == nil || r.Header.Get(client.ForwardedHeader) != "" {

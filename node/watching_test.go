@@ -98,7 +98,7 @@ func testOneDown(t *testing.T, c *testCluster) {
 		return false
 	})
 	c.eventually("it being logged", func() bool {
-		return c.said("turin", `msg="a node does not answer" peer=mutual`) && c.said("lyon", `msg="no cosignature" peer=mutual`)
+		return c.said("turin", `msg="peer is not responding" peer=mutual`) && c.said("lyon", `msg="peer did not cosign" peer=mutual`)
 	})
 	if st := c.Nodes["lyon"].Status(); len(st.NotReady) > 0 {
 		t.Errorf("one node of four is no reason not to be ready: %+v", st.NotReady)
@@ -192,7 +192,7 @@ func testWellAgain(t *testing.T, c *testCluster) {
 		}
 		return len(st.Silent) == 0 && up == 3
 	})
-	if !c.said("lyon", `msg="a node cosigns again" peer=mutual`) {
+	if !c.said("lyon", `msg="peer is cosigning again" peer=mutual`) {
 		t.Error("it is not logged")
 	}
 }

@@ -168,7 +168,7 @@ var troubles = []trouble{
 			"result=read", "source=visual", "--submit", "--node", "lyon", "-o", s.path("a.record"))
 		s.c.StopNode("lyon")
 		s.runs("sh", "-c", "rm -r data/lyon && mv old data/lyon")
-	}, "", `warning +data +.*the files were set back: .* \[set_back\]`, `otherwise start the node, and it fetches from the others what it lacks`, func(s *site) { s.start("lyon") }},
+	}, "", `warning +data +.*restored from stale data: .* \[set_back\]`, `otherwise start the node, which fetches the missing entries from its peers`, func(s *site) { s.start("lyon") }},
 	{"its tree is damaged", func(s *site) {
 		s.c.StopNode("lyon")
 		s.write("data/lyon/damaged.json", `[{"node":"lyon","file":"tree.db","what":"a page was changed"}]`)
@@ -201,7 +201,7 @@ var troubles = []trouble{
 	}, "", `wrong +port +.* is in use by another program`, `stop the program that listens there`, func(s *site) { s.taken.Close(); s.start("lyon") }},
 	{"it is to listen where the machine is not", func(s *site) {
 		s.edit("cluster.toml", `address = "`+s.address("lyon")+`"`, `address = "`+s.address("lyon")+"\"\nlisten = \"192.0.2.1:7401\"")
-	}, "", `wrong +port +cannot listen on 192.0.2.1:7401`, `is it an address of this machine, .* set listen in its`, func(s *site) { s.edit("cluster.toml", "\nlisten = \"192.0.2.1:7401\"", "") }},
+	}, "", `wrong +port +cannot listen on 192.0.2.1:7401`, `address belongs to this machine .* set listen in the`, func(s *site) { s.edit("cluster.toml", "\nlisten = \"192.0.2.1:7401\"", "") }},
 	{"another node is down", func(s *site) { s.c.StopNode("mutual") }, "",
 		`wrong +peer +mutual can't be reached: connection refused`, `check that the node is running and that its address is correct`, func(s *site) { s.start("mutual") }},
 	{"a majority of voters is down", func(s *site) { s.c.StopNode("turin"); s.c.StopNode("leeds") }, "status",

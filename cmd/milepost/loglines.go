@@ -301,6 +301,10 @@ var logMessages = []logMessage{
 		advice: "an internal error occurred in the node",
 	},
 	{
+		text:   "restarting Raft: a leadership transfer is blocking writes",
+		advice: "writes resume after the next election; see [consensus](consensus.md#known-library-issues)",
+	},
+	{
 		text:   "restarting Raft: its last index no longer matches the ledger",
 		former: "raft is started again, its last index is not the ledger's any more",
 		advice: "this follows the rejection of a ledger entry",

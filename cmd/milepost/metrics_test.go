@@ -106,7 +106,7 @@ func TestMetricsWithoutKey(t *testing.T) {
 	if answer, err := http.DefaultClient.Do(r); err != nil || answer.StatusCode != http.StatusForbidden {
 		t.Errorf("by another name: %v %v", answer, err)
 	}
-	if out, err := s.command("milepost", "node", "run", "--node", "lyon", "--metrics", "0.0.0.0:7491").CombinedOutput(); err == nil || !strings.Contains(string(out), "is not an address of loopback") {
+	if out, err := s.command("milepost", "node", "run", "--node", "lyon", "--metrics", "0.0.0.0:7491").CombinedOutput(); err == nil || !strings.Contains(string(out), "is not a loopback address") {
 		t.Errorf("an address that others reach: %v %s", err, out)
 	}
 
@@ -163,7 +163,7 @@ func TestMetricsPortIsTaken(t *testing.T) {
 			t.Fatalf("the status says nothing of it: %s", out)
 		}
 	}
-	if log := readFile(t, s.path("log")); !strings.Contains(log, "there are no metrics") {
+	if log := readFile(t, s.path("log")); !strings.Contains(log, "cannot open metrics port") {
 		t.Errorf("the log says nothing of it: %s", log)
 	}
 	l.Close()

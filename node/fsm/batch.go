@@ -8,15 +8,15 @@ import (
 	"github.com/milepost-log/milepost/record"
 )
 
-// Caps of one batch, which is one entry of the Raft log.
+// Limits of one batch, which is one entry of the Raft log.
 const (
 	batchVersion    = 1
 	MaxBatchRecords = 512
-	MaxBatchBytes   = 256 << 10 // closes a batch; a single record may be larger than what is left
+	MaxBatchBytes   = 256 << 10 // size at which a batch is closed
 	maxEntryBytes   = MaxBatchBytes + record.MaxBytes + 16
 )
 
-// Batch is what a leader proposes: records in order, and its clock.
+// Batch is a leader's proposal: its current time and an ordered list of records. The encoding is:
 //
 //	byte version (1) || uint64 time (ms since 1970) || uvarint count || (uvarint length || note)*
 type Batch struct {
@@ -49,9 +49,8 @@ func DecodeBatch(data []byte) (*Batch, error) {
 		return bad("its size is wrong")
 	}
 	if data[0] != batchVersion {
-		// Nodes that know this version apply the entry. Skipping it here would
-		// make another tree.
-		return nil, fault.New("newer_needed", "", fmt.Sprintf("a ledger entry is of version %d, which this program does not know", data[0])).
+		// Newer nodes apply this entry, so skipping it would fork the tree.
+		return nil, fault.New("newer_needed", "", fmt.Sprintf("a ledger entry has format version %d, which this version of milepost does not support", data[0])).
 			WithHint("install a newer milepost")
 	}
 	b := &Batch{Time: int64(binary.BigEndian.Uint64(data[1:]))}
@@ -70,15 +69,15 @@ func DecodeBatch(data []byte) (*Batch, error) {
 		rest = rest[used+int(l):]
 	}
 	if len(rest) > 0 || b.Time < 0 || b.Time > maxTime {
-		return bad("bytes follow, or the time is out of range")
+		return bad("it has trailing bytes, or its time is out of range")
 	}
 	return b, nil
 }
 
-// maxTime is the end of the year 2999, where the formats end.
+// maxTime is the end of the year 2999, the latest time that the formats allow.
 const maxTime = 32503679999999
 
-// minimalUvarint refuses the longer forms that binary.Uvarint takes.
+// minimalUvarint is like binary.Uvarint but rejects non-minimal encodings.
 func minimalUvarint(b []byte) (uint64, int) {
 	n, used := binary.Uvarint(b)
 	if used > 1 && b[used-1] == 0 {

@@ -10,14 +10,13 @@ import (
 	"github.com/milepost-log/milepost/verify/cases"
 )
 
-// Keys of the states of cases, followed by a subject and a leaf hash.
+// Key prefixes for case state, followed by a subject and a leaf hash.
 const (
 	CaseState   = "case/"
 	TargetState = "target/"
 )
 
-// takeCase takes a record that is about to be appended into its case. Nearly
-// every record has none.
+// takeCase applies a record to its case, if it has one, before the record is appended.
 func (s *Machine) takeCase(tx *log.Tx, r *record.Record, at verify.Place) (refused, err error) {
 	if r.Def.Case == "" {
 		return nil, nil
@@ -31,11 +30,11 @@ func (s *Machine) takeCase(tx *log.Tx, r *record.Record, at verify.Place) (refus
 	return refused, c.err
 }
 
-// caseStore keeps cases in the tree's transaction.
+// caseStore stores cases in the tree's transaction.
 type caseStore struct {
 	tx   *log.Tx
 	time int64 // log time of the batch that the transaction is adding, ms
-	err  error // of the disk, or a state that cannot be read: the first
+	err  error // first storage or decoding error
 }
 
 func (c *caseStore) Case(subject, id string) *cases.State {
@@ -66,8 +65,7 @@ func stored[T any](c *caseStore, key string, decode func([]byte) (*T, error)) *T
 	return v
 }
 
-// find looks through the whole log: a leaf hash is there once, and whoever
-// asks looks at the record's own subjects.
+// find looks up a record by leaf hash in the whole log. The caller checks the record's subjects.
 func (c *caseStore) find(_, hash string) (found cases.Found) {
 	raw, err := hex.DecodeString(hash)
 	if err != nil || len(raw) != 32 {
@@ -78,7 +76,7 @@ func (c *caseStore) find(_, hash string) (found cases.Found) {
 		var e verify.Entry
 		if e, err = c.tx.Entry(index); err == nil {
 			found = cases.Found{Index: index, Time: e.Time}
-			if found.Time == 0 { // of this batch: its seal is to come
+			if found.Time == 0 { // the record is in the current batch, which is not sealed yet
 				found.Time = c.time
 			}
 			found.Record, err = openLeaf(c.tx, index)
@@ -90,7 +88,7 @@ func (c *caseStore) find(_, hash string) (found cases.Found) {
 	return found
 }
 
-// Casework reads the cases of subjects, as they stand in a view, into a book.
+// Casework loads the cases of the given subjects from a view into book.
 func Casework(view *log.View, book *cases.Memory, subjects ...string) error {
 	for _, subject := range subjects {
 		err := view.States(CaseState+subject+"/", func(_ string, value []byte) error {
@@ -117,8 +115,8 @@ func Casework(view *log.View, book *cases.Memory, subjects ...string) error {
 	return nil
 }
 
-// PartsIn reads the cases of a history as far as they decide who may read, as
-// they stand at a time (ms). Recalls give nobody a part in a car.
+// PartsIn returns the case participants that determine read access to a history at asOf (Unix milliseconds). Recalls
+// are skipped, because they grant no access.
 func PartsIn(view *log.View, subject string, asOf int64) (parts []cases.Part, err error) {
 	err = view.States(CaseState+subject+"/", func(_ string, value []byte) error {
 		if bytes.Contains(value, OfRecall) {
@@ -135,5 +133,5 @@ func PartsIn(view *log.View, subject string, asOf int64) (parts []cases.Part, er
 	return parts, err
 }
 
-// OfRecall is what the state of a recall's case holds, and no other.
+// OfRecall is a byte sequence that occurs only in the stored state of recall cases.
 var OfRecall = []byte(`"kind":"recall"`)

@@ -1,4 +1,6 @@
-// Package fsm is the state machine: it applies the entries of the ledger to the
-// tree, alike on every node. What it would decide differently about records
-// that exist waits for the next feature level.
+// Package fsm is the replicated state machine, which applies ledger entries to the tree.
+//
+// It is deterministic: the same entries produce the same tree on every node. It assumes that entries are committed
+// and arrive in order, but not that the leader validated them. Any change to which records it accepts needs a new
+// feature level.
 package fsm

@@ -16,19 +16,18 @@ import (
 	"github.com/milepost-log/milepost/verify/cases"
 )
 
-// DocumentErased is the type by which a document is erased, and by which nodes
-// confirm it.
+// DocumentErased is the record type that orders or confirms the erasure of a document.
 const DocumentErased = "document.erased/1"
 
-// ErasedState marks documents that are erased, and ErasedAtState the nodes that
-// confirmed it: the leaf hash of the record, a slash, the digest in hex, and of a
-// node a slash and its id. The value is the leaf hash of the record that says so.
+// Key prefixes for erasures. ErasedState + "<leaf hash>/<hex digest>" marks an erased document. ErasedAtState +
+// "<leaf hash>/<hex digest>/<node ID>" marks a node's confirmation. The value is the leaf hash of the erasure
+// record.
 const (
 	ErasedState   = "erased/"
 	ErasedAtState = "erasedat/"
 )
 
-// erased decides about the record of an erasure, and returns the states that it sets.
+// erased validates an erasure record and returns the state keys that it sets.
 func (s *Machine) erased(tx *log.Tx, r *record.Record, t int64) (states []string, refused, err error) {
 	switch r.Type {
 	case DocumentErased:
@@ -40,10 +39,9 @@ func (s *Machine) erased(tx *log.Tx, r *record.Record, t int64) (states []string
 	return states, nil, err
 }
 
-// personal lists the values that are erased by their author's personal.erased. The
-// type is older than documents, so that it may stand whatever it says: it erases nothing
-// that must be kept. Before the rules list document.erased nodes have no values, and
-// programs that don't know it set no state here.
+// personal returns the state keys of the values that a personal.erased record erases. That type predates documents,
+// so the record is never rejected; values that must be retained are skipped instead. No state is set until the rules
+// list document.erased, which keeps previous versions in agreement.
 func (s *Machine) personal(tx *log.Tx, r *record.Record, t int64) (states []string, err error) {
 	if !slices.Contains(s.Auth.Governance.Rules.Types, DocumentErased) {
 		return nil, nil
@@ -68,7 +66,7 @@ func (s *Machine) personal(tx *log.Tx, r *record.Record, t int64) (states []stri
 	return states, nil
 }
 
-// erasure decides about a document.erased, and returns the state that it sets.
+// erasure validates a document.erased record and returns the state key that it sets.
 func (s *Machine) erasure(tx *log.Tx, r *record.Record, t int64) (state string, refused, err error) {
 	document, node := r.Body.Get("record").Str+"/"+r.Body.Get("digest").Str, r.Body.Get("node").Str
 	by := tx.State(ErasedState + document)
@@ -76,29 +74,29 @@ func (s *Machine) erasure(tx *log.Tx, r *record.Record, t int64) (state string, 
 		v := s.Auth.Governance.Nodes[node]
 		switch state = ErasedAtState + document + "/" + node; {
 		case v == nil || v.Member != r.Author:
-			refused = fault.New("not_allowed", "body.node", r.Author+" runs no node "+node)
+			refused = fault.New("not_allowed", "body.node", r.Author+" does not operate node "+node)
 		case by == nil:
-			refused = fault.New("reference", "body.digest", "nobody has erased this document")
+			refused = fault.New("reference", "body.digest", "this document has not been erased")
 		case tx.State(state) != nil:
-			refused = fault.New("document_erased", "body.node", "node "+node+" has confirmed it already")
+			refused = fault.New("document_erased", "body.node", "node "+node+" has already confirmed the erasure")
 		}
 		return state, refused, nil
 	}
 	if by != nil {
-		return "", fault.New("document_erased", "body.digest", "the document is erased already, by record "+string(by)), nil
+		return "", fault.New("document_erased", "body.digest", "the document was already erased by record "+string(by)), nil
 	}
 	other, err := s.recordOf(tx, r.Body.Get("record").Str)
 	if err != nil || other == nil {
-		return "", nil, errors.Join(err, errors.New("the record of an erasure has gone")) // it was there: see checkReference
+		return "", nil, errors.Join(err, errors.New("the record that the erasure refers to is missing")) // checkReference found it
 	}
 	digest, _ := hex.DecodeString(r.Body.Get("digest").Str)
 	is := record.FormatDigest(digest)
 	if !slices.ContainsFunc(other.Attachments(), func(a record.Attachment) bool { return a.Digest == is }) &&
 		!slices.ContainsFunc(other.Commitments(), func(c record.Committed) bool { return c.Commitment == is }) {
-		return "", fault.New("no_document", "body.digest", "the record names no document of this digest"), nil
+		return "", fault.New("no_document", "body.digest", "the record has no document with this digest"), nil
 	}
 	if m := s.Auth.Members[r.Author]; r.Author != other.Author && !(slices.Contains(m.Kinds, "ARB") && slices.Contains(m.Roles[r.Actor], "arbitrator")) {
-		return "", fault.New("not_allowed", "author", "a document is erased by the author of its record, "+other.Author+", or by order of an arbitrator"), nil
+		return "", fault.New("not_allowed", "author", "a document can only be erased by the author of its record, "+other.Author+", or by order of an arbitrator"), nil
 	}
 	refused, err = heldBack(tx, r.Vehicle(), other, t)
 	return ErasedState + document, refused, err
@@ -116,8 +114,8 @@ func (s *Machine) recordOf(tx *log.Tx, hash string) (*record.Record, error) {
 	return openLeaf(tx, index)
 }
 
-// heldBack refuses to erase what an open case concerns, or a hold. Both are looked up
-// in the vehicle's histories: an erasure is rare.
+// heldBack rejects an erasure if the record is subject to an open case or a hold. It scans the vehicle's histories,
+// which is acceptable because erasures are rare.
 func heldBack(tx *log.Tx, vehicle string, other *record.Record, t int64) (refused, err error) {
 	hash, holds := verify.Hex(other.Hash), map[string]bool{}
 	for _, subject := range []string{vehicle, "workshop/" + strings.TrimPrefix(vehicle, "vehicle/")} {
@@ -151,14 +149,14 @@ func heldBack(tx *log.Tx, vehicle string, other *record.Record, t int64) (refuse
 				return nil, err
 			}
 			if p := c.Part(t, t); p.Open && (id == hash || other.Body.Get("case").Str == id || slices.Contains(p.Records, hash)) {
-				return fault.New("document_held", "body.record", "the "+c.Kind+" "+id[:12]+" is open, and is about this record").
+				return fault.New("document_held", "body.record", "the "+c.Kind+" "+id[:12]+" is open and concerns this record").
 					WithHint("erase the document once the case has ended"), nil
 			}
 		}
 	}
-	if len(holds) > 0 { // named in the same order by every node
-		refused = fault.New("document_held", "body.record", "the documents of this record must be kept: a hold of "+strings.Join(slices.Sorted(maps.Keys(holds)), "; of ")).
-			WithHint("who placed it ends it with hold.released")
+	if len(holds) > 0 { // sorted, so that every node reports the same text
+		refused = fault.New("document_held", "body.record", "the documents of this record are under a hold placed by "+strings.Join(slices.Sorted(maps.Keys(holds)), "; by ")).
+			WithHint("the member that placed the hold can end it with hold.released")
 	}
 	return refused, nil
 }

@@ -11,19 +11,16 @@ import (
 	"github.com/milepost-log/milepost/verify"
 )
 
-// GrantedState marks a vehicle that a member was once granted access to:
-// member, a blank, VIN. What became of the grant its access history tells.
+// GrantedState + "<member> <VIN>" marks that a member has at some time been granted access to a vehicle. The access
+// history shows whether the grant still applies.
 const GrantedState = "granted/"
 
-// GrantsState says where the grants on a vehicle stand in the log, and whether
-// they were revoked: VIN, a blank, log index in 16 hex digits; inForce or revoked.
-// Every read asks for them, and must not wait for all that was ever written
-// down of reads.
+// GrantsState + "<VIN> <log index as 16 hex digits>" indexes a vehicle's grants; the value is inForce or revoked.
+// The index spares each read a scan of the whole access history.
 const GrantsState = "grants/"
 
-// SharedState says whether the author of records has opened their documents: author, a
-// blank, and the leaf hash of a grant, for who reads by it, or of a record, for whoever
-// may read that one. It is 1 or 0.
+// SharedState + "<author> <leaf hash>" is 1 if the author shares its documents and 0 if not. A grant's hash shares
+// them with the grantee; a record's hash shares them with anyone who may read that record.
 const SharedState = "shared/"
 
 const (
@@ -31,8 +28,7 @@ const (
 	inForce = 1
 )
 
-// noteGrant remembers who may read what by a record that was appended at a log
-// index.
+// noteGrant updates the grant and sharing indexes for a newly appended record.
 func noteGrant(tx *log.Tx, r *record.Record, index uint64) error {
 	vin, state := strings.TrimPrefix(r.Vehicle(), "vehicle/"), byte(inForce)
 	switch r.Type {
@@ -45,7 +41,7 @@ func noteGrant(tx *log.Tx, r *record.Record, index uint64) error {
 		if err != nil {
 			return err
 		}
-		if index, _, err = tx.Find([32]byte(grant)); err != nil { // it is there: see checkReference
+		if index, _, err = tx.Find([32]byte(grant)); err != nil { // checkReference found the grant
 			return err
 		}
 		state = revoked
@@ -60,7 +56,7 @@ func noteGrant(tx *log.Tx, r *record.Record, index uint64) error {
 	return nil
 }
 
-// Shared tells what the author of records has opened: see SharedState.
+// Shared returns a function that reports whether an author shares documents under a leaf hash. See SharedState.
 func Shared(view *log.View, author string) func(hash string) bool {
 	return func(hash string) bool {
 		state, err := view.State(SharedState + author + " " + hash)

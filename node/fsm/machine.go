@@ -21,53 +21,52 @@ import (
 	"github.com/milepost-log/milepost/verify"
 )
 
-// Keys of the state that rides in the tree's transactions.
+// Key prefixes of the state that is committed together with the tree.
 const (
 	AuthorityState = "authority/" // + subject
-	CreatedState   = "created/"   // + vehicle subject: it has its vehicle.created
+	CreatedState   = "created/"   // + vehicle subject; set once vehicle.created is recorded
 )
 
-// Machine is the replicated state machine: the tree, and who may write. It
-// decides from the ledger alone. Raft calls ApplyBatch from one goroutine,
-// audit calls Take. Flush writes between them; everything else only reads.
+// Machine is the replicated state machine: the tree and the write permissions, derived only from the ledger. One
+// goroutine applies entries, through ApplyBatch (Raft) or Take (audit). Flush is the only other writer.
 type Machine struct {
 	tree   *log.Log
 	origin string
 
-	mu   sync.RWMutex // guards auth against apply, which alone changes it
+	mu   sync.RWMutex // guards Auth, which only the applying goroutine modifies
 	Auth *verify.Authority
 	Sigs *sigCache
 
 	Program Program
 
 	ahead   ahead
-	writing sync.Mutex // held by whoever is the tree's one writer
-	broken  error      // why nothing is applied any more; of the goroutine that applies
+	writing sync.Mutex // held while the tree is written
+	broken  error      // first fatal error; owned by the applying goroutine
 
-	Own     sync.Map                                  // first byte of a proposal's data -> *proposal: this node's own, checked already
-	Applied func(*log.View)                           // told of each new view, after it is on disk
-	Begin   func(*raft.Log)                           // told at the start of each batch of entries
-	Sealed  func(*log.Tx)                             // told of each transaction that changes no authority, before it is written
-	Writes  func() func()                             // told when a write of the tree begins; what it returns, when it is over
-	Settled func(uint64)                              // told of the newest Raft index that is applied and on disk
-	Fatal   func(error)                               // an error that must end the process
-	Changed func([]string)                            // subjects of authority that changed
-	Skipped func(entry uint64, pos int, reason error) // told of each record that the state machine refused
+	Own     sync.Map                                  // this node's verified *Proposal values, by the address of their data
+	Applied func(*log.View)                           // called with each new view once it is on disk
+	Begin   func(*raft.Log)                           // called with the last entry before a group is applied
+	Sealed  func(*log.Tx)                             // called before writing a transaction that leaves Auth unchanged
+	Writes  func() func()                             // called before each write; its result is called afterwards
+	Settled func(uint64)                              // called with the latest Raft index that is applied and on disk
+	Fatal   func(error)                               // called with an error that must stop the node
+	Changed func([]string)                            // called with the governance and member subjects that changed
+	Skipped func(entry uint64, pos int, reason error) // called for each rejected record
 	Bound   atomic.Uint64                             // newest Raft index applied and on disk
 }
 
-// Outcome is what became of one record of a batch.
+// Outcome is the result of applying one record.
 type Outcome struct {
 	Index   uint64
 	Hash    [32]byte
-	Present bool // it was there before, the same
+	Present bool // the same record was already on the log
 	Err     error
 }
 
-// BatchResult is what ApplyBatch answers for one ledger entry.
+// BatchResult is the result of applying one ledger entry.
 type BatchResult struct {
 	Records []Outcome
-	Size    uint64 // tree size that covers all of them
+	Size    uint64 // tree size that covers all its records
 	root    [32]byte
 }
 
@@ -76,16 +75,15 @@ type BatchResult struct {
 type Proposal struct {
 	Batch   *Batch
 	Records []*record.Record
-	After   <-chan struct{} // closed once the batch before it is with Raft, or has failed
-	Handed  func()          // this one is
+	After   <-chan struct{} // closed once the previous batch is enqueued in Raft or has failed
+	Handed  func()          // called once this batch is enqueued
 }
 
-// Program is what a program makes of the ledger. The zero value is this one;
-// tests run others.
+// Program describes the capabilities of a milepost version. The zero value is this version; tests simulate others.
 type Program struct {
-	Level   int64    // newest feature level that it knows; 0 for verify.FeatureLevel
-	Types   []string // record types that it knows beside those of this one
-	Lawless bool     // it takes what no case allows
+	Level   int64    // highest supported feature level; 0 selects verify.FeatureLevel
+	Types   []string // additional supported record types
+	Lawless bool     // accept records that violate the case rules
 }
 
 func (p Program) Knows() int64 { return cmp.Or(p.Level, verify.FeatureLevel) }
@@ -115,19 +113,18 @@ func OpenOf(tree *log.Log, origin string, p Program) (*Machine, error) {
 	return s, nil
 }
 
-// knowsRules refuses to run when the log has types or a feature level that
-// this program lacks: it would judge differently from the others.
+// knowsRules fails if the log uses a record type or feature level that this version lacks, since it would diverge.
 func (s *Machine) knowsRules() error {
 	g := s.Auth.Governance
 	if g == nil {
 		return nil
 	}
 	if g.Level > s.Program.Knows() {
-		return fault.New("newer_needed", "", fmt.Sprintf("the log is at feature level %d, this program at %d", g.Level, s.Program.Knows())).WithHint("install a newer milepost")
+		return fault.New("newer_needed", "", fmt.Sprintf("the log is at feature level %d, but this version only supports %d", g.Level, s.Program.Knows())).WithHint("install a newer milepost")
 	}
 	for _, t := range g.Rules.Types {
 		if !s.KnowsType(t) {
-			return fault.New("newer_needed", "", "the log knows "+t+", this program does not").WithHint("install a newer milepost")
+			return fault.New("newer_needed", "", "the log uses "+t+", which this version does not support").WithHint("install a newer milepost")
 		}
 	}
 	return nil
@@ -137,17 +134,15 @@ func (s *Machine) KnowsType(t string) bool {
 	return record.Lookup(t) != nil || slices.Contains(s.Program.Types, t)
 }
 
-// WithAuthority calls fn with the authority as of the newest record, which
-// fn must neither keep nor change.
+// WithAuthority calls fn with the current authority. fn must not retain or modify it.
 func (s *Machine) WithAuthority(fn func(*verify.Authority)) {
 	s.mu.RLock()
 	defer s.mu.RUnlock()
 	fn(s.Auth)
 }
 
-// ApplyBatch implements raft.BatchingFSM: one transaction for all. After an
-// error nothing is ever applied again: the answers are that error, and the
-// node ends.
+// ApplyBatch implements raft.BatchingFSM and applies all entries in one transaction. After a failure it calls Fatal,
+// applies nothing more and returns that error for every entry.
 func (s *Machine) ApplyBatch(entries []*raft.Log) []any {
 	if s.broken == nil {
 		s.Begin(entries[len(entries)-1])
@@ -187,7 +182,7 @@ func (s *Machine) Take(entries []*raft.Log) ([]any, error) {
 	if err != nil {
 		return nil, err
 	}
-	defer tx.Rollback() // nothing after Commit
+	defer tx.Rollback() // no effect after Commit
 	results := make([]any, len(entries))
 	var changed []string
 	for i, e := range entries {
@@ -208,8 +203,8 @@ func (s *Machine) Take(entries []*raft.Log) ([]any, error) {
 	if err != nil {
 		return nil, store.WriteError(err)
 	}
-	// On disk from here on. A crash before this line applies the same entries
-	// again, from the ledger, to the same end.
+	// The entries are now durable. After an earlier crash they would be replayed from the ledger with the same
+	// result.
 	s.Bound.Store(entries[len(entries)-1].Index)
 	s.Settled(entries[len(entries)-1].Index)
 	if len(changed) > 0 {
@@ -221,8 +216,7 @@ func (s *Machine) Take(entries []*raft.Log) ([]any, error) {
 	return results, nil
 }
 
-// Flush empties the tree's journal. Nothing is applied until resume is called,
-// which has to be after an error too.
+// Flush empties the tree's journal and blocks further entries. The caller must call resume, even after an error.
 func (s *Machine) Flush() (resume func(), err error) {
 	s.writing.Lock()
 	defer s.Writes()()
@@ -256,9 +250,8 @@ func (s *Machine) applyEntry(tx *log.Tx, e *raft.Log, p *Proposal, changed *[]st
 	return res, nil
 }
 
-// applyRecord decides about one record and, if it may stand, appends it. The
-// error that it returns is of the disk; what is wrong with the record is in
-// the outcome.
+// applyRecord validates one record and appends it if it is valid. A rejection is stored in the outcome; a returned
+// error is fatal.
 func (s *Machine) applyRecord(tx *log.Tx, ledgerIndex uint64, pos int, r *record.Record, t int64, o *Outcome, changed *[]string) error {
 	o.Hash = r.Hash
 	index, found, err := tx.Lookup(r.Author, r.UUID)
@@ -275,7 +268,7 @@ func (s *Machine) applyRecord(tx *log.Tx, ledgerIndex uint64, pos int, r *record
 	if p := verify.PredecessorOf(r); p != nil {
 		size, root := tx.Head()
 		if size != at.Index { // in the middle of a batch
-			o.Err = fault.New("predecessor", "body.predecessor.size", fmt.Sprintf("the leaves before it end at size %d", size))
+			o.Err = fault.New("predecessor", "body.predecessor.size", fmt.Sprintf("the predecessor's leaves end at size %d", size))
 		} else {
 			o.Err = p.CheckRoot(root)
 		}
@@ -289,7 +282,7 @@ func (s *Machine) applyRecord(tx *log.Tx, ledgerIndex uint64, pos int, r *record
 	}
 	vehicle := r.Subject("vehicle")
 	if r.Type == "vehicle.created/1" && tx.State(CreatedState+vehicle) != nil {
-		o.Err = fault.New("created_twice", "type", vehicle+" has its vehicle.created already")
+		o.Err = fault.New("created_twice", "type", vehicle+" already has a vehicle.created record")
 		return nil
 	}
 	for _, ref := range r.References() {
@@ -297,9 +290,9 @@ func (s *Machine) applyRecord(tx *log.Tx, ledgerIndex uint64, pos int, r *record
 			return err
 		}
 	}
-	// Not a verifier's to ask: a file has the histories of authors only.
+	// Offline verifiers cannot check this, because a proof file only has the histories of record authors.
 	if m := r.Body.Get("member").Str; r.Type == "node.added/1" && s.Auth.Members[m] == nil {
-		o.Err = fault.New("no_member", "body.member", m+" is not admitted: it could not run a node").WithHint("admit it first: docs/governance.md")
+		o.Err = fault.New("no_member", "body.member", m+" is not an admitted member and cannot operate a node").WithHint("admit the member first: docs/governance.md")
 		return nil
 	}
 	shares, refused, err := sharesOf(tx, r, t)
@@ -334,24 +327,24 @@ func (s *Machine) applyRecord(tx *log.Tx, ledgerIndex uint64, pos int, r *record
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	subject := s.Auth.Apply(r, at)
-	if subject != "" && !slices.Contains(*changed, subject) { // its state is written once, whatever its size
+	if subject != "" && !slices.Contains(*changed, subject) { // write each subject's state only once
 		*changed = append(*changed, subject)
 	}
 	if subject == record.Governance {
-		// Before anything that this program might judge differently is on disk.
+		// Stop before committing anything under rules that this version does not support.
 		return s.knowsRules()
 	}
 	return nil
 }
 
-// again answers for a record whose author and id are on the log.
+// again sets the outcome of a record whose author and ID are already on the log.
 func (s *Machine) again(tx *log.Tx, r *record.Record, index uint64, o *Outcome) error {
 	hash, err := tx.LeafHash(index)
 	if err != nil {
 		return err
 	}
 	if hash != r.Hash {
-		// The signature may differ where the text does not.
+		// The same text may carry a different signature.
 		leaf, err := tx.Leaf(index)
 		if err != nil {
 			return err
@@ -365,8 +358,7 @@ func (s *Machine) again(tx *log.Tx, r *record.Record, index uint64, o *Outcome) 
 	return nil
 }
 
-// checkReference finds the record that r refers to, which must be on the log
-// already, and asks the authority.
+// checkReference checks that the record to which r refers is on the log and that the reference is allowed.
 func (s *Machine) checkReference(tx *log.Tx, r *record.Record, ref record.Reference) (refused, err error) {
 	hash, err := hex.DecodeString(ref.Hash)
 	if err != nil {

@@ -13,26 +13,24 @@ import (
 	"github.com/milepost-log/milepost/verify"
 )
 
-// ahead are the entries that are opened before their turn.
+// ahead holds entries that are being parsed and verified before they are committed.
 type ahead struct {
 	mu      sync.Mutex
-	entries map[uint64]opening // by their index in the ledger
-	newest  chan struct{}      // closed once the newest of them is opened
+	entries map[uint64]opening // by ledger index
+	newest  chan struct{}      // closed once the latest entry has been processed
 }
 
-// opening is an entry whose records are opened once, by whoever asks first.
+// opening parses and verifies an entry once, on first use.
 type opening struct {
 	data []byte
 	open func() (*Proposal, error)
 }
 
-// maxAhead bounds the memory that they take, about 2 MB each, and the work that
-// a leader can cause with entries that it never commits.
+// maxAhead limits the entries processed in advance. Each takes about 2 MB, and the leader may never commit them.
 const maxAhead = 16
 
-// Expect begins to open entries that are being stored. Their signatures are
-// then checked while the disks write, and not between two transactions.
-// Nothing is decided by it.
+// Expect starts verifying the signatures in entries that are being stored, so that verification overlaps with the
+// disk write. It does not affect any outcome.
 func (s *Machine) Expect(entries []*raft.Log) {
 	a := &s.ahead
 	a.mu.Lock()
@@ -41,7 +39,7 @@ func (s *Machine) Expect(entries []*raft.Log) {
 		a.entries = map[uint64]opening{}
 	}
 	for index := range a.entries {
-		if index <= s.Bound.Load() { // an entry without records took its place
+		if index <= s.Bound.Load() { // replaced by an entry without records
 			delete(a.entries, index)
 		}
 	}
@@ -62,7 +60,7 @@ func (s *Machine) Expect(entries []*raft.Log) {
 	}
 }
 
-// openAll opens entries side by side: a ledger that is read again has many small ones.
+// openAll parses and verifies entries concurrently, which speeds up the replay of many small entries.
 func (s *Machine) openAll(entries []*raft.Log, work []*Proposal) (err error) {
 	if len(entries) == 1 {
 		work[0], err = s.opened(entries[0])
@@ -76,8 +74,7 @@ func (s *Machine) openAll(entries []*raft.Log, work []*Proposal) (err error) {
 	return g.Wait()
 }
 
-// opened returns the records of an entry with their signatures checked, or nil
-// for an entry of Raft's own.
+// opened returns an entry's parsed and verified records, or nil for a Raft-internal entry.
 func (s *Machine) opened(e *raft.Log) (*Proposal, error) {
 	if e.Type != raft.LogCommand {
 		return nil, nil
@@ -95,8 +92,8 @@ func (s *Machine) opened(e *raft.Log) (*Proposal, error) {
 	return s.open(e)
 }
 
-// own returns what this node proposed itself, and has checked already. The
-// identity of the data tells that, never a field inside it, which anyone could set.
+// own returns the already verified proposal if this node proposed the entry. It matches on the address of the data,
+// which a peer cannot forge.
 func (s *Machine) own(e *raft.Log) *Proposal {
 	if len(e.Data) == 0 {
 		return nil
@@ -116,7 +113,7 @@ func (s *Machine) open(e *raft.Log) (*Proposal, error) {
 	const chunk = 32
 	from := func(lo int) error {
 		for i := lo; i < min(lo+chunk, len(b.Notes)); i++ {
-			p.Records[i], _ = record.Open(b.Notes[i]) // nil: refused in its turn, with its reason
+			p.Records[i], _ = record.Open(b.Notes[i]) // a nil record is rejected when the entry is applied
 			s.Precheck(p.Records[i])
 		}
 		return nil
@@ -132,13 +129,11 @@ func (s *Machine) open(e *raft.Log) (*Proposal, error) {
 	return p, g.Wait()
 }
 
-// checked marks a record whose one signature fits its author's key. A key is
-// registered once for ever under its name and ID, so that the mark stays
-// true whatever happens before the record is applied; whether the key counts
-// there is decided then.
+// checked marks a record whose single signature matches its author's key. A key's name and ID are never reused, so
+// the mark stays valid. Whether the key is still authorised is decided when the record is applied.
 type checked struct{ public, sig []byte }
 
-// Precheck checks an ordinary record's signature ahead of its turn.
+// Precheck verifies an ordinary record's signature in advance and reports whether it is valid.
 func (s *Machine) Precheck(r *record.Record) bool {
 	if r == nil || len(r.Sigs) != 1 {
 		return false
@@ -153,7 +148,7 @@ func (s *Machine) Precheck(r *record.Record) bool {
 	return true
 }
 
-// check asks the authority, trusting the mark of precheck.
+// check authorises a record, skipping a signature that Precheck has verified.
 func (s *Machine) check(r *record.Record, at verify.Place) error {
 	mark, ok := r.Checked.(checked)
 	return s.Auth.Check(r, at, func(public, text, sig []byte) bool {

@@ -12,10 +12,10 @@ import (
 
 const AccessRead = "access.read/1"
 
-// ReadKeys mark the reads that are on the log: read/<VIN> <member> <day>.
+// ReadKeys + "<VIN> <member> <day>" marks a read that is recorded on the log.
 const ReadKeys = "read/"
 
-// readState is the key that a record of a read marks; "" for any other record.
+// readState returns the state key for a read record, or "" for any other record.
 func readState(r *record.Record) string {
 	if r.Type != AccessRead {
 		return ""
@@ -23,23 +23,23 @@ func readState(r *record.Record) string {
 	return ReadKeys + strings.TrimPrefix(r.Vehicle(), "vehicle/") + " " + r.Body.Get("member").Str + " " + r.EventTime.UTC().Format(time.DateOnly)
 }
 
-// RefuseRead refuses a second record of a read on the same day, and one of a
-// reader that is no member. known reports whether a key is in the state.
+// RefuseRead rejects a read record that duplicates one from the same day or names an unknown member. known reports
+// whether a state key exists.
 func RefuseRead(a *verify.Authority, r *record.Record, known func(key string) bool) error {
 	key := readState(r)
 	if key == "" {
 		return nil
 	}
 	if m := r.Body.Get("member").Str; a.Members[m] == nil {
-		return fault.New("no_member", "body.member", m+" is not admitted: it can't have read")
+		return fault.New("no_member", "body.member", m+" is not an admitted member")
 	}
 	if known(key) {
-		return fault.New("read_twice", "body.member", "that this member read about the vehicle on this day is on the log already")
+		return fault.New("read_twice", "body.member", "a read of this vehicle by this member is already recorded for this day")
 	}
 	return nil
 }
 
-// Lists reports whether the rules of the log have a type.
+// Lists reports whether the log's rules enable a record type.
 func (s *Machine) Lists(typ string) (listed bool) {
 	s.WithAuthority(func(a *verify.Authority) {
 		listed = a.Governance != nil && slices.Contains(a.Governance.Rules.Types, typ)

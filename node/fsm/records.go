@@ -13,12 +13,12 @@ import (
 	"github.com/milepost-log/milepost/verify"
 )
 
-// Reused refuses a record whose author has used its id for another one.
+// Reused returns the error for a record whose author has already used its ID for a different record.
 func Reused(r *record.Record, index uint64) error {
 	return fault.New("id_reused", "id", fmt.Sprintf("%s has used this id for another record, at log index %d", r.Author, index))
 }
 
-// EachRecord hands fn the records of a history, oldest first.
+// EachRecord calls fn for each record of a history, oldest first.
 func EachRecord(view *log.View, subject string, fn func(verify.Entry, *record.Record) error) error {
 	entries, err := view.History(subject)
 	if err != nil {
@@ -40,8 +40,7 @@ func EachRecord(view *log.View, subject string, fn func(verify.Entry, *record.Re
 	return nil
 }
 
-// LedgerNotes is the tree's way to the bytes of records: they are stored
-// once, in the Raft log.
+// LedgerNotes gives the tree access to record bytes, which are stored only in the Raft log.
 type LedgerNotes struct{ Store *store.Store }
 
 func (l LedgerNotes) Notes(index uint64) ([][]byte, error) {
@@ -56,7 +55,7 @@ func (l LedgerNotes) Notes(index uint64) ([][]byte, error) {
 	return b.Notes, nil
 }
 
-// Note implements log.NoteLedger: an entry may be 500 times as large as a record.
+// Note implements log.NoteLedger. It copies one record rather than the entry, which may be 500 times as large.
 func (l LedgerNotes) Note(index, pos uint64) (note []byte, err error) {
 	err = l.Store.Read(index, func(e *raft.Log) {
 		if b, err := DecodeBatch(e.Data); err == nil && pos < uint64(len(b.Notes)) {
@@ -69,7 +68,7 @@ func (l LedgerNotes) Note(index, pos uint64) (note []byte, err error) {
 	return note, nil
 }
 
-// AppliedState tells Raft where the tree stands, in place of a snapshot.
+// AppliedState returns the tree's position in the ledger, which Raft uses instead of a snapshot.
 func AppliedState(tree *log.Log) (store.Applied, error) {
 	var a store.Applied
 	a.Index, a.Term = tree.Applied()

@@ -10,29 +10,26 @@ import (
 	"github.com/milepost-log/milepost/record"
 )
 
-// A proof file holds whole histories, and at most 64 MiB: of the vehicle, and
-// of each member that wrote about it. Whoever could fill one of these would
-// make a car unprovable for ever, to hide one record in it. And whoever reads a
-// car waits for all grants on it, and for what its authors announced. So of a
-// history that has grown long each author has a share, which grows with time.
+// Quotas on long histories. A proof file contains complete histories and is limited to 64 MiB, so an author could
+// hide a record by flooding a history until the vehicle is unprovable. Long grant and notice histories also slow
+// down reads. Each author therefore has a quota per long history, which refills over time.
 const (
-	ShareFrom  = 256     // entries that a history has before anything is counted: few ever do
-	ShareBurst = 1 << 20 // bytes that an author may add to it at once
-	shareDaily = 8 << 10 // and that come back with each day of log time
-	ShareEach  = 200     // what an entry takes in a file beside its note
+	ShareFrom  = 256     // history length at which quotas start to apply
+	ShareBurst = 1 << 20 // bytes that an author may add in one burst
+	shareDaily = 8 << 10 // bytes refilled per day of log time
+	ShareEach  = 200     // overhead of one entry in a proof file, in bytes
 )
 
-// ShareState keeps what an author has taken of a long history: subject, a
-// blank, author; uint64 bytes || uint64 log time, ms.
+// ShareState + "<subject> <author>" stores quota usage as uint64 bytes || uint64 log time in milliseconds.
 const ShareState = "share/"
 
-// Share is what an author has taken of one history.
+// Share is an author's quota usage in one history.
 type Share struct {
-	Used int64 // bytes that have not come back yet
-	At   int64 // as of this log time, ms
+	Used int64 // bytes not yet refilled
+	At   int64 // log time of Used, in milliseconds
 }
 
-// Take adds a record's bytes, if there is room for them.
+// Take charges a record's bytes to the quota. ok is false if they exceed it.
 func (s Share) Take(bytes, at int64) (after Share, ok bool) {
 	const day = 24 * 60 * 60 * 1000
 	back := (at - s.At) / 1000 * shareDaily / (day / 1000)
@@ -40,9 +37,8 @@ func (s Share) Take(bytes, at int64) (after Share, ok bool) {
 	return after, after.Used <= ShareBurst
 }
 
-// HasShares reports whether a record of a history counts. What governors record
-// does not, nor what ends a grant or says that it was used, nor a maker's plans,
-// which are many.
+// HasShares reports whether a record counts toward the quota. Governance records, records that end a grant or log
+// its use, and manufacturers' plans are exempt.
 func HasShares(r *record.Record, subject string) bool {
 	switch class, _, _ := strings.Cut(subject, "/"); class {
 	case "vehicle", "workshop":
@@ -53,8 +49,8 @@ func HasShares(r *record.Record, subject string) bool {
 	return r.Type == "access.granted/1" || r.Type == "outage.declared/1"
 }
 
-// sharesOf counts a record against its author's share of each long history,
-// and returns the states to put once the record may stand.
+// sharesOf charges a record to its author's quota in each long history, and returns the state to store if the record
+// is accepted.
 func sharesOf(tx *log.Tx, r *record.Record, at int64) (states map[string][]byte, refused, err error) {
 	for _, subject := range r.Subjects {
 		if !HasShares(r, subject) {
@@ -86,5 +82,5 @@ func sharesOf(tx *log.Tx, r *record.Record, at int64) (states map[string][]byte,
 
 func NoShare(r *record.Record, subject string) error {
 	return fault.New("history_share", "", fmt.Sprintf("%s has added so much to %s that proof files would grow too large", r.Author, subject)).
-		WithHint(fmt.Sprintf("%d kB more may come each day: leave out what nobody needs, and put large texts into attachments", shareDaily>>10))
+		WithHint(fmt.Sprintf("the quota refills by %d kB a day; omit unnecessary data and put long texts in attachments", shareDaily>>10))
 }

@@ -13,33 +13,31 @@ import (
 	"github.com/milepost-log/milepost/certs"
 )
 
-// sigCache checks Ed25519 signatures with keys that were prepared once: every
-// node checks every record, and that bounds what a cluster can carry. A key is
-// expanded when it is first met, which halves the cost of a check, and gets a
-// table of multiples once it has proved busy, which halves it again. Either way
-// accepts exactly what certs.VerifyEd25519 accepts (cofactorless, S < L,
-// canonical keys); FuzzSignatures compares the three, and no release goes out
-// without it. The batch verifier of the same library has other rules and must
-// never be used.
+// sigCache verifies Ed25519 signatures with precomputed keys, because verification limits a cluster's throughput.
+// Expanding a key on first use halves the cost. A table of multiples for a frequently used key halves it again.
+//
+// Both paths must accept exactly the same signatures as certs.VerifyEd25519 (cofactorless, S < L, canonical keys).
+// FuzzSignatures compares the three and must pass before a release. Never use the library's batch verifier, which
+// applies different rules.
 type sigCache struct {
 	busyAt uint32 // checks after which a key gets a table
 
 	mu    sync.Mutex
 	keys  map[[32]byte]*list.Element
-	order *list.List  // of *expanded, most recently used first
-	busy  []*expanded // those with a table, oldest first
+	order *list.List  // *expanded values, most recently used first
+	busy  []*expanded // keys with a table, oldest first
 }
 
 type expanded struct {
 	public [32]byte
 	key    *voi.ExpandedPublicKey
-	checks atomic.Uint32                               // since it last had no table
-	table  atomic.Pointer[curve.EdwardsBasepointTable] // of the key, negated; nil while it is not busy
+	checks atomic.Uint32                               // verifications counted toward busyAt
+	table  atomic.Pointer[curve.EdwardsBasepointTable] // multiples of the negated key; nil for a rarely used key
 }
 
 const (
-	maxExpanded = 4096 // keys of about 1.3 kB each are kept
-	maxTables   = 256  // of about 40 kB each
+	maxExpanded = 4096 // cached keys, about 1.3 kB each
+	maxTables   = 256  // cached tables, about 40 kB each
 	busyAt      = 64   // a table costs as much as a few checks
 )
 
@@ -70,7 +68,7 @@ func (c *sigCache) Verify(public, text, sig []byte) bool {
 	return voi.VerifyExpandedWithOptions(k.key, text, sig, voiOptions)
 }
 
-// expand returns nil for what is no key.
+// expand returns the cached expansion of a public key, or nil if the key is invalid.
 func (c *sigCache) expand(public [32]byte) *expanded {
 	c.mu.Lock()
 	if e := c.keys[public]; e != nil {
@@ -100,12 +98,12 @@ func (c *sigCache) expand(public [32]byte) *expanded {
 	return k
 }
 
-// tabulate gives a key a table, and takes the oldest one from its key if there
-// are too many: if that is still busy it soon has another.
+// tabulate builds a key's table and evicts the oldest table if necessary. A key that is still busy soon gets a new
+// one.
 func (c *sigCache) tabulate(k *expanded) *curve.EdwardsBasepointTable {
 	var a curve.EdwardsPoint
 	if _, err := a.SetCompressedY((*curve.CompressedEdwardsY)(&k.public)); err != nil {
-		return nil // it is a key, or would not have been expanded
+		return nil // unreachable: expand has validated the key
 	}
 	t := curve.NewEdwardsBasepointTable(a.Neg(&a))
 	k.table.Store(t)

@@ -2,16 +2,15 @@ package heads
 
 import "github.com/milepost-log/milepost/verify"
 
-// Coming is the head of a tree that is being written to the disk. Nothing but
-// a failure of this node keeps it from being there in a moment, and after that
-// the ledger gives the same tree again.
+// Coming is the head of a tree that is being written to disk. Its entries are committed, so even after a crash the
+// ledger produces the same tree.
 type Coming struct {
 	verify.Checkpoint
-	From  uint64     // a smaller size, or 0
-	Proof [][32]byte // of consistency, from there
+	From  uint64     // an earlier tree size, or 0
+	Proof [][32]byte // consistency proof from that size
 }
 
-// Expect tells of a head that is coming; Add of its tree ends that.
+// Expect announces a tree head that is being written. Add clears it.
 func (h *Store) Expect(c *Coming) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
@@ -19,7 +18,7 @@ func (h *Store) Expect(c *Coming) {
 	h.wake()
 }
 
-// Coming returns the head that is coming, or nil.
+// Coming returns the tree head that is being written, or nil.
 func (h *Store) Coming() *Coming {
 	h.mu.Lock()
 	defer h.mu.Unlock()

@@ -1,3 +1,5 @@
-// Package heads keeps the tree heads that a node cosigned and those that the
-// quorum did, in heads.db: no node ever cosigns two roots of one size.
+// Package heads stores a node's cosigned and published checkpoints in heads.db.
+//
+// It never records two roots for one size, and the published size never decreases. It assumes that callers verify
+// checkpoints first, and call Keep before they release a cosignature.
 package heads

@@ -19,7 +19,7 @@ import (
 	berrors "go.etcd.io/bbolt/errors"
 )
 
-// Head is a tree head that satisfies the policy, as this node publishes it.
+// Head is a published checkpoint, which satisfies the trust policy.
 type Head struct {
 	Size uint64
 	Note []byte // the checkpoint with its signatures
@@ -27,32 +27,29 @@ type Head struct {
 	View *log.View // the tree at this head
 }
 
-// Store keeps the tree heads of this node: on disk every one that it
-// cosigned and the newest that it knows to satisfy the policy, in memory the
-// views of recent seals until a head settles on one of them.
+// Store persists every checkpoint that this node cosigned and the latest published one. It also holds views of
+// recent seals until one of them is published.
 type Store struct {
 	DB     *bolt.DB
-	Writes func() func() // told when a write begins; what it returns, when it is over
+	Writes func() func() // called before each write; the returned function is called after it
 
 	mu        sync.Mutex
-	recent    []*log.View              // ascending; as many as maxRecent allows
-	coming    *Coming                  // what recent gets next; nil while nothing is being written
+	recent    []*log.View              // in ascending order of size, limited by maxRecent
+	coming    *Coming                  // tree head being written, or nil
 	published *Head                    // nil until there is one
 	moved     chan struct{}            // closed and replaced when published or recent change
 	cosigned  uint64                   // size of the newest head cosigned
-	settles   time.Time                // until then that head may come back with the quorum's signatures
+	settles   time.Time                // deadline for that checkpoint to reach a quorum
 	onDisk    uint64                   // size of the published head last saved
 	awaited   map[uint64]chan struct{} // tree size -> closed once the published head covers it
 	hasBridge map[uint64]bool          // log indices of the policy records with a bridge on disk
 }
 
-// What is held open of recent seals. A head settles within a few batches; where
-// none does, older views are of no more use. While one is held tree.db grows by
-// all that is written: a node that catches up takes thousands of leaves in at a
-// time, and no head settles on any of them.
+// Limits on the views held open. A checkpoint is normally published within a few batches. An open view prevents
+// tree.db from reusing pages, which matters when a node catches up without publishing.
 const (
 	maxRecent       = 128     // views
-	maxRecentLeaves = 8 << 10 // between the oldest and the newest
+	maxRecentLeaves = 8 << 10 // leaves between the oldest and the newest view
 )
 
 var (
@@ -60,14 +57,13 @@ var (
 	PublishedBucket = []byte("published")
 )
 
-// File is the file of a data directory that holds them.
+// File is the name of the database in the data directory.
 const File = "heads.db"
 
-// ReplaceNode is what helps where a node can't mend its files.
+// ReplaceNode is the hint for corruption that a node cannot repair.
 const ReplaceNode = "replace the node: docs/operations.md, A damaged node"
 
-// Open opens heads.db, or makes it. Code heads_corrupt if its pages make
-// no sense: bbolt panics on them.
+// Open opens or creates heads.db. It converts bbolt's panics on corrupt pages into errors with code heads_corrupt.
 func Open(dir string) (h *Store, err error) {
 	var db *bolt.DB
 	defer func() {
@@ -86,7 +82,7 @@ func Open(dir string) (h *Store, err error) {
 }
 
 func HeadsCorrupt(err error) error {
-	return fault.New("heads_corrupt", File, "it cannot be read").Because(err).WithHint(ReplaceNode)
+	return fault.New("heads_corrupt", File, "the database cannot be read").Because(err).WithHint(ReplaceNode)
 }
 
 func openHeadsFile(dir string) (*bolt.DB, error) {
@@ -152,9 +148,8 @@ func (h *Store) update(fn func(*bolt.Tx) error) (err error) {
 	return h.DB.Update(fn)
 }
 
-// Keep records, on disk, that this node cosigns a head, before anybody sees
-// the cosignature. At one size there is never a second root. One call at a
-// time; readers of heads do not wait for the disk.
+// Keep durably records that this node is cosigning a checkpoint. It rejects a second root for the same size. Calls
+// must not overlap; they do not block readers.
 func (h *Store) Keep(c *verify.Checkpoint, logLine string, stamp uint64) error {
 	err := h.update(func(tx *bolt.Tx) error {
 		b := tx.Bucket(CosignedBucket)
@@ -193,9 +188,8 @@ func (h *Store) LastCosigned() uint64 {
 	return h.cosigned
 }
 
-// Add takes a new view of the tree; it owns the hold. However much is written
-// during a round, the tree under the head that was cosigned stays: without it
-// that head could not be published here.
+// Add takes ownership of a new view and evicts old ones. The view of the last cosigned checkpoint is retained during
+// its round, because publishing needs it.
 func (h *Store) Add(v *log.View) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
@@ -217,8 +211,7 @@ func (h *Store) Add(v *log.View) {
 	h.wake()
 }
 
-// settling reports whether a size is that of a head cosigned here whose round
-// may still be under way. Called with mu held.
+// settling reports whether size is the last cosigned size and its round may still be running. The caller holds mu.
 func (h *Store) settling(size uint64) bool {
 	return size == h.cosigned && (h.published == nil || h.published.Size < size) && time.Now().Before(h.settles)
 }
@@ -228,9 +221,8 @@ func (h *Store) wake() {
 	h.moved = make(chan struct{})
 }
 
-// Covered returns a channel that is closed once the published head covers a
-// tree size. A thousand requests may wait, each for the size of its batch:
-// every head wakes only those that it serves.
+// Covered returns a channel that is closed once the published checkpoint has at least the given size. Each size has
+// its own channel, so a checkpoint wakes only the requests that it covers.
 func (h *Store) Covered(size uint64) <-chan struct{} {
 	h.mu.Lock()
 	defer h.mu.Unlock()
@@ -246,7 +238,7 @@ func (h *Store) Covered(size uint64) <-chan struct{} {
 	return c
 }
 
-// Newest returns the newest view with a hold, or nil.
+// Newest returns the latest view, or nil. The caller must release it.
 func (h *Store) Newest() *log.View {
 	h.mu.Lock()
 	defer h.mu.Unlock()
@@ -256,14 +248,14 @@ func (h *Store) Newest() *log.View {
 	return nil
 }
 
-// Publish makes a head that satisfies the policy the published one, if it is
-// newer. The view is the tree at its size.
+// Publish replaces the published checkpoint with a verified one and returns true, unless it is not newer. view must
+// have the checkpoint's size.
 func (h *Store) Publish(view *log.View, note []byte, asOf time.Time) bool {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	size := view.Size
 	if len(h.recent) == 0 {
-		return false // closed meanwhile
+		return false // the store is closed
 	}
 	if p := h.published; p != nil {
 		if size < p.Size || size == p.Size && !asOf.After(p.Time) {
@@ -286,7 +278,7 @@ func (h *Store) Publish(view *log.View, note []byte, asOf time.Time) bool {
 	return true
 }
 
-// Save keeps the newest published head over a restart.
+// Save writes the published checkpoint to disk if its size has changed.
 func (h *Store) Save() error {
 	h.mu.Lock()
 	p := h.published
@@ -299,10 +291,10 @@ func (h *Store) Save() error {
 	return store.WriteError(h.update(func(tx *bolt.Tx) error { return tx.Bucket(PublishedBucket).Put([]byte("newest"), p.Note) }))
 }
 
-// Saved returns the published head of before a restart, or nil.
+// Saved returns the checkpoint last written by Save, or nil.
 func (h *Store) Saved() (note []byte) { return SavedHead(h.DB) }
 
-// Current returns the published head with a hold on its view, or nil.
+// Current returns the published checkpoint, or nil. The caller must release its view.
 func (h *Store) Current() *Head {
 	h.mu.Lock()
 	defer h.mu.Unlock()
@@ -328,12 +320,12 @@ func (h *Store) State() (newest, published uint64, moved <-chan struct{}) {
 	return newest, published, h.moved
 }
 
-// Assemble writes a checkpoint with signatures.
+// Assemble encodes a checkpoint with its signatures.
 func Assemble(text string, sigs ...certs.Sig) []byte {
 	return (&certs.Note{Text: text, Sigs: sigs}).Bytes()
 }
 
-// SavedHead is the published head that heads.db keeps over a restart, or nil.
+// SavedHead reads the saved checkpoint from an open heads.db, or returns nil.
 func SavedHead(db *bolt.DB) (note []byte) {
 	log.Guard(func() error {
 		return db.View(func(tx *bolt.Tx) error {
@@ -346,12 +338,12 @@ func SavedHead(db *bolt.DB) (note []byte) {
 	return note
 }
 
-const RoundTimeout = 3 * time.Second // after which a round without quorum gives way to the next
+const RoundTimeout = 3 * time.Second // time limit of one cosigning round
 
-// ErrNone says that no head is published yet.
-var ErrNone = fault.New("no_head", "", "no tree head has been cosigned by the quorum yet").WithHint("are enough nodes up? try again in a moment")
+// ErrNone means that no checkpoint has been published yet.
+var ErrNone = fault.New("no_head", "", "no checkpoint has been cosigned by a quorum yet").WithHint("check that enough nodes are running, then try again")
 
-// View calls fn with the published head and the tree under it. Error ErrNone.
+// View calls fn with the published checkpoint, or returns ErrNone.
 func (h *Store) View(fn func(*Head) error) error {
 	newest := h.Current()
 	if newest == nil {

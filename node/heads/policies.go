@@ -19,8 +19,8 @@ type PolicyAt struct {
 	Policy *verify.Policy
 }
 
-// BridgesBucket keeps, for ever, the tlog-proof of each policy record but
-// the genesis under the first head that covers it: log index -> tlog-proof.
+// BridgesBucket maps the log index of each policy change to its bridge: the record's tlog-proof under the first
+// checkpoint that covers it. Bridges are never deleted.
 var BridgesBucket = []byte("bridges")
 
 func AppendPolicy(all []PolicyAt, index uint64, r *record.Record) ([]PolicyAt, error) {
@@ -35,13 +35,12 @@ func AppendPolicy(all []PolicyAt, index uint64, r *record.Record) ([]PolicyAt, e
 	return append(all, PolicyAt{index, r.Hash, p}), nil
 }
 
-// BridgesJSON is how nodes hand each other the bridges.
+// BridgesJSON is the response of GET /v1/bridges.
 type BridgesJSON struct {
 	Bridges []string `json:"bridges"`
 }
 
-// Counted are the cosigners that any of some policies counts, by name and
-// key ID.
+// Counted returns the cosigner keys listed in any of the policies, indexed by CosignerID.
 func Counted(policies []*verify.Policy) map[string]certs.Verifier {
 	keys := map[string]certs.Verifier{}
 	for _, p := range policies {
@@ -54,7 +53,7 @@ func Counted(policies []*verify.Policy) map[string]certs.Verifier {
 
 func CosignerID(name string, id uint32) string { return name + "+" + certs.FormatID(id) }
 
-// KeepBridge stores a bridge for ever.
+// KeepBridge stores a bridge permanently.
 func (h *Store) KeepBridge(index uint64, proof []byte) error {
 	err := h.update(func(tx *bolt.Tx) error {
 		return tx.Bucket(BridgesBucket).Put(binary.BigEndian.AppendUint64(nil, index), proof)
@@ -68,14 +67,14 @@ func (h *Store) KeepBridge(index uint64, proof []byte) error {
 	return nil
 }
 
-// Bridged reports whether there is a bridge over a policy record.
+// Bridged reports whether the policy record at a log index has a bridge.
 func (h *Store) Bridged(index uint64) bool {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	return h.hasBridge[index]
 }
 
-// Bridges returns all bridges over records below a tree size, ascending.
+// Bridges returns the bridges of all policy records within a tree size, in log order.
 func (h *Store) Bridges(size uint64) (proofs [][]byte) {
 	h.DB.View(func(tx *bolt.Tx) error {
 		return tx.Bucket(BridgesBucket).ForEach(func(k, v []byte) error {
@@ -88,7 +87,7 @@ func (h *Store) Bridges(size uint64) (proofs [][]byte) {
 	return proofs
 }
 
-// At returns the view of one of the recent seals with a hold, or nil.
+// At returns the recent view of the given size, or nil. The caller must release it.
 func (h *Store) At(size uint64) *log.View {
 	h.mu.Lock()
 	defer h.mu.Unlock()

@@ -9,28 +9,26 @@ import (
 	"github.com/milepost-log/milepost/verify"
 )
 
-// Seen remembers good signatures of heads. A node meets each of them several
-// times: in the answer of who signed, under the head that is put together, and
-// as the others pass it on.
+// Seen caches valid checkpoint signatures. A node sees each several times: in the cosigner's response, on the
+// assembled checkpoint and in gossip.
 type Seen struct {
 	ed25519 verify.SigCheck
 
 	mu     sync.Mutex
 	good   map[[32]byte]bool
-	recent [maxSeen][32]byte // a ring of what is in good
+	recent [maxSeen][32]byte // ring buffer of the keys in good, for eviction
 	next   int
 }
 
-// maxSeen is enough for the heads of a few rounds with a policy of many nodes.
+// maxSeen covers a few rounds in a large cluster.
 const maxSeen = 256
 
-// NewSeen returns an empty memory. Plain Ed25519 signatures are checked by
-// check, which accepts what certs.VerifyEd25519 does.
+// NewSeen returns an empty cache. check verifies plain Ed25519 signatures and must agree with certs.VerifyEd25519.
 func NewSeen(check verify.SigCheck) *Seen {
 	return &Seen{ed25519: check, good: map[[32]byte]bool{}}
 }
 
-// Verify says what v.Verify does.
+// Verify returns the same result as v.Verify, using the cache.
 func (s *Seen) Verify(v certs.Verifier, text, sig []byte) bool {
 	h := sha256.New()
 	var size [8]byte

@@ -24,22 +24,22 @@ func TestOnceAMinute(t *testing.T) {
 			return a
 		}}))).With("node", "lyon")
 		for i := range 75 {
-			log.Warn("a node does not answer", "peer", "turin", "err", fmt.Errorf("try %d", i), "code", "unreachable")
+			log.Warn("peer is not responding", "peer", "turin", "err", fmt.Errorf("try %d", i), "code", "unreachable")
 			time.Sleep(time.Millisecond)
 			log.Error(fmt.Sprintf("raft: failed to heartbeat to: peer=10.0.0.2:7401 backoff time=%dms error=\"no %d\"", i, i))
 			time.Sleep(500 * time.Millisecond)
 		}
-		log.Warn("a node does not answer", "peer", "leeds", "err", errors.New("none"), "code", "unreachable")
+		log.Warn("peer is not responding", "peer", "leeds", "err", errors.New("none"), "code", "unreachable")
 		log.Info("ready")
 		log.Info("ready")
 		time.Sleep(3 * Every)
 		synctest.Wait()
-		want := `level=WARN msg="a node does not answer" node=lyon peer=turin err="try 0" code=unreachable
+		want := `level=WARN msg="peer is not responding" node=lyon peer=turin err="try 0" code=unreachable
 level=ERROR msg="raft: failed to heartbeat to: peer=10.0.0.2:7401 backoff time=0ms error=\"no 0\"" node=lyon
-level=WARN msg="a node does not answer" node=lyon peer=leeds err=none code=unreachable
+level=WARN msg="peer is not responding" node=lyon peer=leeds err=none code=unreachable
 level=INFO msg=ready node=lyon
 level=INFO msg=ready node=lyon
-level=WARN msg="a node does not answer" node=lyon peer=turin err="try 74" code=unreachable repeated=74
+level=WARN msg="peer is not responding" node=lyon peer=turin err="try 74" code=unreachable repeated=74
 level=ERROR msg="raft: failed to heartbeat to: peer=10.0.0.2:7401 backoff time=74ms error=\"no 74\"" node=lyon repeated=74
 `
 		if out.String() != want {
@@ -47,7 +47,7 @@ level=ERROR msg="raft: failed to heartbeat to: peer=10.0.0.2:7401 backoff time=7
 		}
 		// After a quiet minute, the next occurrence is logged immediately.
 		out.Reset()
-		log.Warn("a node does not answer", "peer", "turin", "err", errors.New("again"), "code", "unreachable")
+		log.Warn("peer is not responding", "peer", "turin", "err", errors.New("again"), "code", "unreachable")
 		if strings.Count(out.String(), "again") != 1 {
 			t.Errorf("the next one: %q", out.String())
 		}

@@ -1,46 +1,37 @@
-// Package setback keeps a node whose files were set back from harming the log.
+// Package setback prevents a node that was restored from stale data from losing acknowledged records.
 //
-// Somebody copies last night's files over a node's data, or restores a snapshot
-// of its machine. The node has then forgotten entries that it acknowledged, and
-// how it voted. With one other voter it could elect a leader without these
-// entries, and what was acknowledged would be gone. So:
+// A node restored from an old copy or a machine snapshot has forgotten entries and votes. Together with one other
+// voter it could elect a leader that lacks acknowledged entries.
 //
-//  1. Beside its keys a node marks how far it has come (Mark). The mark never
-//     falls. Files that end before it were set back.
+// # Rules
 //
-//  2. Whenever it starts, whatever the mark says, a node takes part in no
-//     election until it has asked the others how far they are (Inquiry). It
-//     follows a leader and stores entries meanwhile.
+// Each node stores a progress marker (Mark) with its keys. The marker never decreases, so a ledger that ends before
+// it is stale. After every start, whatever the marker shows, the node stays out of elections until it has surveyed
+// its peers (Inquiry). It still follows a leader.
 //
-//  3. Of n cosigners at least k signed whatever was acknowledged. So of g others
-//     that forgot nothing at least w = g-(n-k) have it. The w-th largest place
-//     that they applied is the floor: the node elects nobody whose log ends
-//     before it, and does not stand for election before its own log reaches it.
-//     The w-th highest term is the bar: in an election of then it may have voted.
-//     Fewer than w liars can raise neither.
+// At least k of n cosigners signed every acknowledged entry. Among g peers with intact data, at least w = g-(n-k)
+// therefore hold it. The w-th highest applied position is the floor: the node neither campaigns with nor votes for a
+// log that ends before it. The w-th highest term is the bar: the node may have voted up to that term, so it only
+// votes in later ones. Fewer than w dishonest peers cannot raise either value.
 //
-//  4. A node that knows that it was set back also asks every other voter, and
-//     takes the largest place that one of them has stored: what was final
-//     anywhere stays.
+// A node that knows it was restored also waits for every other voter, and uses the highest position that any of them
+// has stored. This preserves all committed entries.
 //
-//  5. What is final on another node may be more than was acknowledged. A leader
-//     without it would put that node out of the log for good. So for a while after a
-//     start the word of one node is enough for a floor, if a voter has the entry; for
-//     longer it is not, for that node may lie. A node whose files are of an older term
-//     than its mark waits that long for every voter's answer.
+// An entry can be committed without having been acknowledged, and a leader without it would force its holder to stop
+// permanently. For a short time after a start, one peer's report therefore raises the floor, provided that a voter
+// holds the entry. The time is limited because that peer may be dishonest. A node whose ledger has an older term
+// than its marker waits up to that long for every voter.
 //
-// Whoever can rightly win an election has all that was applied, so a floor keeps
-// no good candidate out; and where too few nodes answer, too few are up to
-// acknowledge anything.
+// The floor excludes no legitimate candidate, since an election winner holds all applied entries. If too few peers
+// respond, too few are running to acknowledge records anyway.
 //
-// The package decides and does not act: package node asks, and keeps from Raft
-// what Bounds refuses. Program model goes through every order of events of a
-// small cluster with these very decisions:
+// This package only computes the bounds; internal/node/election enforces them. A model checker runs the same code:
 //
 //	go run ./node/setback/model
 //
-// What remains is a machine that was set back with its mark, if an old leader
-// wakes before the first answers come, or if its forgotten vote elected a leader
-// of which nobody who answers has heard. Files that lack only the last second before
-// a crash are in the same position: the mark does not know that second.
+// # Limits
+//
+// If the marker is restored too, two risks remain: an old leader may resume before the first responses arrive, or
+// the forgotten vote may have elected a leader unknown to all responding peers. The same applies to files that lack
+// only the last second before a crash, because the marker is updated once a second.
 package setback

@@ -5,8 +5,8 @@ import (
 	"slices"
 )
 
-// Place is that of a ledger entry. Of two logs the one that ends at the larger
-// place has all that was committed in the other.
+// Place is the position of a ledger entry. Of two logs, the one that ends at the later place holds every entry
+// committed in the other.
 type Place struct {
 	Term  uint64 `json:"term"`
 	Index uint64 `json:"index"`
@@ -19,51 +19,50 @@ func (p Place) compare(q Place) int {
 	return cmp.Or(cmp.Compare(p.Term, q.Term), cmp.Compare(p.Index, q.Index))
 }
 
-// Reach is how far a node is, as it tells others that start.
+// Reach is the progress that a node reports to a starting peer.
 type Reach struct {
-	Term    uint64 `json:"term"`     // newest that it knows
-	Applied Place  `json:"applied"`  // newest entry that it knows to be final
-	Stored  Place  `json:"stored"`   // newest entry in its ledger
-	SetBack bool   `json:"set_back"` // it lacks what it once had
-	Had     Place  `json:"had"`      // what that was, at least
+	Term    uint64 `json:"term"`     // latest known term
+	Applied Place  `json:"applied"`  // latest entry known to be committed
+	Stored  Place  `json:"stored"`   // latest entry in the ledger
+	SetBack bool   `json:"set_back"` // the node was restored from stale data and has not caught up
+	Had     Place  `json:"had"`      // position of the progress marker at startup
 }
 
-// Node is a node, as far as the one that asks has heard of it.
+// Node holds the role and the survey response of one node.
 type Node struct {
 	ID      string
 	Votes   bool
 	Cosigns bool   // the policy counts its cosignature
-	Tried   bool   // it has answered, or failed to
-	Reach   *Reach // its newest answer; nil if there is none
-	Older   bool   // its program can't tell how far it is: Reach is empty
+	Tried   bool   // a request has succeeded or failed
+	Reach   *Reach // latest response, or nil
+	Older   bool   // the node's version cannot report progress, so Reach is empty
 }
 
-// vouches reports whether a node has all that it ever signed.
+// vouches reports whether a node is a cosigner that still holds everything it signed.
 func (n *Node) vouches() bool { return n.Cosigns && n.Reach != nil && !n.Reach.SetBack }
 
-// Inquiry is what a node that has started knows of the others.
+// Inquiry holds the survey responses that a starting node has collected.
 type Inquiry struct {
 	Own       Node
 	Others    []Node
-	Cosigners int // that the policy counts
-	Quorum    int // of them
+	Cosigners int // number of nodes that count toward the quorum
+	Quorum    int // number of cosignatures that a checkpoint needs
 }
 
-// Bounds are what a node goes by in elections, and with leaders, since it started.
+// Bounds restrict which candidates and leaders a node accepts after it starts.
 type Bounds struct {
-	Floor Place  // a log that ends before it lacks what was acknowledged
-	Final Place  // the newest entry of a voter that is final by the word of one node, which may lie: worth waiting for, for a while
-	Bar   uint64 // in terms up to this one the node may have voted
+	Floor Place  // a log that ends before this place may lack acknowledged entries
+	Final Place  // latest entry that a voter holds and a single, possibly dishonest, node reports as committed
+	Bar   uint64 // highest term in which the node may already have voted
 }
 
-// Elects reports whether the node may vote for a candidate in a term whose log
-// ends with the entry last.
+// Elects reports whether the node may vote in term for a candidate whose log ends at last.
 func (b Bounds) Elects(term uint64, last Place) bool { return term > b.Bar && !last.Less(b.Floor) }
 
-// Follows reports whether the node may take entries of a leader of a term.
+// Follows reports whether the node may accept entries from the leader of a term.
 func (b Bounds) Follows(term uint64) bool { return term >= b.Bar }
 
-// Join is the stricter of two bounds in each respect.
+// Join combines two bounds, taking the stricter value of each field.
 func (b Bounds) Join(c Bounds) Bounds {
 	if b.Floor.Less(c.Floor) {
 		b.Floor = c.Floor
@@ -75,8 +74,8 @@ func (b Bounds) Join(c Bounds) Bounds {
 	return b
 }
 
-// Patient are the bounds of a node that has just started: who leads without what is
-// final on another voter puts that one out of the log for good.
+// Patient raises the floor to Final, for use shortly after a start. A leader that lacks an entry committed on
+// another node would force that node to stop permanently.
 func (b Bounds) Patient() Bounds {
 	if b.Floor.Less(b.Final) {
 		b.Floor = b.Final
@@ -84,7 +83,7 @@ func (b Bounds) Patient() Bounds {
 	return b
 }
 
-// Judge draws the bounds from the answers; ok is false while there are too few.
+// Judge computes the bounds. ok is false until enough nodes have responded.
 func (q *Inquiry) Judge() (b Bounds, ok bool) {
 	vouch := make([]Reach, 0, len(q.Others)+1)
 	for i := range q.Others {
@@ -103,7 +102,7 @@ func (q *Inquiry) Judge() (b Bounds, ok bool) {
 	b.Bar = vouch[w-1].Term
 	slices.SortFunc(vouch, func(r, s Reach) int { return s.Applied.compare(r.Applied) })
 	b.Floor = vouch[w-1].Applied
-	var stored Place // the newest that another voter has
+	var stored Place // latest entry stored by another voter
 	for i := range q.Others {
 		if o := &q.Others[i]; o.Votes && o.vouches() && stored.Less(o.Reach.Stored) {
 			stored = o.Reach.Stored
@@ -120,9 +119,8 @@ func (q *Inquiry) Judge() (b Bounds, ok bool) {
 	return b, true
 }
 
-// countsItself reports whether the node's own word has to do: nobody is left
-// to ask, or the quorum is so small that fewer nodes than would have to answer
-// can acknowledge records. A node that was set back has no say.
+// countsItself reports whether the node must rely on its own progress. That is so if all cosigners have responded,
+// or if acknowledging a record takes fewer nodes than the survey would. A restored node never counts itself.
 func (q *Inquiry) countsItself() bool {
 	if !q.Own.vouches() {
 		return false
@@ -131,7 +129,7 @@ func (q *Inquiry) countsItself() bool {
 	return !slices.ContainsFunc(q.Others, func(o Node) bool { return o.Cosigns && o.Reach == nil && !(small && o.Tried) })
 }
 
-// VotersToHear are the other voters that have yet to say how far they are.
+// VotersToHear lists the other voters that have not reported their progress.
 func (q *Inquiry) VotersToHear() (ids []string) {
 	for i := range q.Others {
 		if o := &q.Others[i]; o.Votes && (o.Reach == nil || o.Older) {

@@ -10,15 +10,14 @@ import (
 	"github.com/milepost-log/milepost/certs/fault"
 )
 
-// Mark is how far a node has come in a log. It lies beside the node's keys, where
-// a copy of its data does not reach.
+// Mark is a node's progress marker. It is stored with the keys, so restoring the data directory does not affect it.
 type Mark struct {
-	Term    uint64 // newest that the node has known
-	Reached Place  // newest entry that it has applied
-	SetBack bool   // its files were older than that, and it has yet to get all that it lacks
+	Term    uint64 // highest term seen
+	Reached Place  // latest applied entry
+	SetBack bool   // the node was restored from stale data and has not caught up
 }
 
-// Raise is the mark of a node that has come as far as another one says, too.
+// Raise returns the marker advanced to at least the term and position of to.
 func (m Mark) Raise(to Mark) Mark {
 	m.Term = max(m.Term, to.Term)
 	if m.Reached.Less(to.Reached) {
@@ -32,7 +31,7 @@ const (
 	setBackLine = "set back\n"
 )
 
-// Text is the content of the mark's file.
+// Text returns the contents of the marker file.
 func (m Mark) Text(origin string) []byte {
 	text := fmt.Appendf(nil, markForm, origin, m.Term, m.Reached.Index, m.Reached.Term)
 	if m.SetBack {
@@ -41,22 +40,22 @@ func (m Mark) Text(origin string) []byte {
 	return text
 }
 
-// ReadMark reads the mark of a node in the log of an origin: the zero Mark where
-// there is none, or one of another log. Code file if it can't be read.
+// ReadMark reads a progress marker. It returns the zero Mark if the file is missing or belongs to another log, and
+// an error with code file if it is unreadable.
 func ReadMark(path, origin string) (m Mark, err error) {
 	text, err := os.ReadFile(path)
 	if errors.Is(err, fs.ErrNotExist) {
 		return m, nil
 	}
 	if err != nil {
-		return m, fault.New("file", path, "it cannot be read").Because(errors.Unwrap(err))
+		return m, fault.New("file", path, "cannot read the progress marker").Because(errors.Unwrap(err))
 	}
 	var of string
 	m.SetBack = bytes.HasSuffix(text, []byte(setBackLine))
 	_, err = fmt.Sscanf(string(text), markForm, &of, &m.Term, &m.Reached.Index, &m.Reached.Term)
 	if err != nil || string(m.Text(of)) != string(text) {
-		return Mark{}, fault.New("file", path, "it is not the mark of how far a node has come").
-			WithHint("delete it: the node asks the others how far the log was, and writes it anew")
+		return Mark{}, fault.New("file", path, "the file is not a valid progress marker").
+			WithHint("delete the file; the node checks its progress with its peers and writes a new one")
 	}
 	if of != origin {
 		return Mark{}, nil

@@ -134,7 +134,7 @@ func (v *verdict) heads(e *evidence, whole []leaf) {
 		}
 		for _, h := range shown {
 			if string(root) != string(h.root[:]) {
-				v.add("the head of size %d shown by %s is not of the tree that came of it", h.size, h.from)
+				v.add("the checkpoint of size %d shown by %s is not of the tree that came of it", h.size, h.from)
 			}
 		}
 	}

@@ -107,7 +107,7 @@ func TestCheckerFindsDoctoredHistories(t *testing.T) {
 		"a node that is behind":             {func(e *evidence) { e.trees["turin"] = e.trees["turin"][:18] }, "turin has 18 leaves", 1},
 		"two heads of one size":             {func(e *evidence) { e.head(8, made(5), "leeds") }, "two heads of size 8 differ", 0},
 		"a head of a fork, alone of its size": {func(e *evidence) { e.head(12, rootOf(fork(e)[:12]), "turin") },
-			"the head of size 12 shown by turin is not of the tree", 0},
+			"the checkpoint of size 12 shown by turin is not of the tree", 0},
 		"a head of what is no more":          {func(e *evidence) { e.head(30, made(5), "leeds") }, "a head of size 30 was shown by leeds", 0},
 		"a stale read":                       {func(e *evidence) { e.operations[5].seen = e.operations[5].seen[:1] }, "A are not linearizable", 0},
 		"a read of what was not written yet": {func(e *evidence) { e.operations[0].seen = e.operations[2].seen }, "A are not linearizable", 0},

@@ -12,8 +12,8 @@ import (
 	"github.com/milepost-log/milepost/certs/fault"
 )
 
-// accept takes connections as long as there is a place for them. What it
-// does not take waits in the kernel's queue, which is bounded.
+// accept accepts connections while fewer than MaxPending are in their handshake. Others wait in the kernel's
+// backlog.
 func (p *Port) accept() {
 	var pause time.Duration
 	for {
@@ -28,7 +28,7 @@ func (p *Port) accept() {
 			if errors.Is(err, net.ErrClosed) {
 				return
 			}
-			// Out of file descriptors, most likely: others will be freed.
+			// The process has probably run out of file descriptors, so back off.
 			pause = min(max(2*pause, 5*time.Millisecond), time.Second)
 			select {
 			case <-time.After(pause):
@@ -50,7 +50,7 @@ func (p *Port) accept() {
 	}
 }
 
-// receive makes the handshake of a connection and passes it on.
+// receive performs the handshake and passes the connection to its listener.
 func (p *Port) receive(l *link) {
 	conn, to, err := p.handshake(l)
 	if err != nil {
@@ -66,9 +66,8 @@ func (p *Port) receive(l *link) {
 	}
 }
 
-// handshake returns a connection that is registered and let in, and the door
-// where it is expected.
-func (p *Port) handshake(l *link) (net.Conn, *door, error) {
+// handshake authenticates and registers a connection, and returns it with the listener for its protocol.
+func (p *Port) handshake(l *link) (net.Conn, *connQueue, error) {
 	if err := l.beginHandshake(); err != nil {
 		return nil, nil, err
 	}
@@ -85,15 +84,14 @@ func (p *Port) handshake(l *link) (net.Conn, *door, error) {
 		layer = p.raft
 		p.mu.Unlock()
 		if layer == nil {
-			return nil, nil, fault.New("peer_unavailable", "", "this node does not run Raft at the moment")
+			return nil, nil, fault.New("peer_unavailable", "", "Raft is not running on this node")
 		}
-		kind, to = raftPeer, layer.door
+		kind, to = raftPeer, layer.connQueue
 	}
 	if err := p.know(l, kind, pin, layer); err != nil {
 		return nil, nil, err
 	}
-	// The key may have been revoked since the handshake looked at it. From
-	// here on CloseKey finds the connection.
+	// The key may have been revoked during the handshake. From here on, CloseKey can find the connection.
 	if err := p.admits(pin, state.NegotiatedProtocol); err != nil {
 		return nil, nil, err
 	}
@@ -108,7 +106,7 @@ func (p *Port) handshake(l *link) (net.Conn, *door, error) {
 func (p *Port) refuse(remote net.Addr, err error) {
 	why, counter := "peer", &p.Counters.RefusedPeer
 	switch code := fault.Code(err); {
-	case errors.Is(err, net.ErrClosed): // this end gave up
+	case errors.Is(err, net.ErrClosed): // closed locally
 		return
 	case errors.Is(err, os.ErrDeadlineExceeded):
 		why, counter = "timeout", &p.Counters.RefusedTimeout
@@ -121,8 +119,7 @@ func (p *Port) refuse(remote net.Addr, err error) {
 	p.cfg.Refused(remote, why, err)
 }
 
-// drain lets the peer read why it was refused: to close at once, with bytes
-// of its unread, would make TCP throw away the alert on its way.
+// drain lets the peer read the TLS alert. Closing with unread data would reset the connection and discard the alert.
 func drain(l *link) {
 	l.SetDeadline(time.Now().Add(time.Second))
 	if half, ok := l.Conn.(interface{ CloseWrite() error }); ok && half.CloseWrite() == nil {

@@ -1,40 +1,27 @@
-// Package wire is a node's one TCP port. Everything on it is TLS 1.3 with
-// pinned Ed25519 keys (see certs.ServerConfig); the protocol that the two
-// ends agree on in the handshake (ALPN) parts Raft from HTTPS, so that a
-// dealer opens one port.
+// Package wire implements a node's single TCP port. All traffic uses TLS 1.3 with pinned Ed25519 keys (see
+// certs.ServerConfig), and ALPN separates Raft from HTTPS.
 //
-// It promises:
-//   - only a peer whose key Config.RaftPeer knows reaches Raft, and Raft only
-//     talks to a key that Config.PinsOf expects at an address;
-//   - an HTTPS client may be anonymous; http.Request.TLS is set, and
-//     certs.PinOf(*r.TLS) says who it is;
-//   - a key that its hook no longer accepts, and that was then passed to
-//     CloseKey, has no open connection and gets no new one. (A connection is
-//     registered first and judged again after that, so none slips between.)
-//   - a node's key that Config.RaftPeer no longer knows has no Raft connection to
-//     this port once CloseStrangers was called;
-//   - what Accept and Dial return has its handshake behind it, both ends'
-//     refusals included: Raft's transport sets no deadline there;
-//   - a flood of fresh connections costs the node memory for the pending ones
-//     but no more than MaxComputing cores: computing the handshakes waits its
-//     turn, waiting for a slow client's bytes holds no turn;
-//   - of the HTTPS connections no holder of keys, and no address, takes so many
-//     that none is left for another.
+// # Guarantees
 //
-// It assumes that hooks answer at once and may be called from many
-// goroutines.
+// Only keys accepted by Config.RaftPeer reach Raft, and Raft only connects to keys returned by Config.PinsOf. HTTPS
+// clients may be anonymous; certs.PinOf(*r.TLS) identifies those that are not. Accept and Dial return connections
+// whose handshake is complete, because Raft's transport sets no deadline for it.
 //
-// It leaves to others: what a key may do once it is in, HTTP's own timeouts
-// (set http.Server's ReadHeaderTimeout and IdleTimeout), and floods from many
-// addresses, which a firewall must hold off; Raft's open connections live on
-// through one.
+// Once the callbacks reject a key and CloseKey has been called, that key has no connection and cannot open one.
+// CloseStrangers does the same for the incoming Raft connections of unregistered keys.
+//
+// A flood of new connections uses at most MaxComputing cores, and slow clients do not delay other handshakes. No key
+// holder or address can occupy all HTTPS connections.
+//
+// # Assumptions
+//
+// Callbacks must return promptly and be safe for concurrent use. The caller authorises requests and sets
+// http.Server's ReadHeaderTimeout and IdleTimeout. Floods from many addresses need a firewall, although established
+// Raft connections survive them.
 //
 // # Idle connections
 //
-// Raft's transport waits for the next request without a deadline, and rightly
-// so: it pools connections that may next be needed at an election, weeks
-// later. So none is set here. A peer that vanished without a word is noticed
-// by TCP keepalive instead, after some 25 s; and on Raft's connections data
-// that stays unacknowledged for 15 s ends them (TCP_USER_TIMEOUT, Linux). Not
-// on HTTPS: there a client may pause a download for longer than that.
+// Raft connections have no idle deadline, because a pooled connection may not be needed until the next election. TCP
+// keepalive detects a lost peer after about 25 s. On Linux, a Raft connection also closes if data stays
+// unacknowledged for 15 s. HTTPS connections are exempt, since a client may pause a download.
 package wire

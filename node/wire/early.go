@@ -8,12 +8,12 @@ import (
 	"github.com/milepost-log/milepost/node/fair"
 )
 
-// Early sends the others what a leader has to store while its own disk writes
-// it. That is as safe as to wait: an entry counts as stored where it is (Ongaro,
-// "Consensus: Bridging Theory and Practice", 10.2.1). Raft does not know of it.
-// It writes the entries, then sends them, and only then counts anybody: who has
-// them by then is not sent them again, and Raft gets his answer at once. So it
-// commits nothing that is not on the leader's own disk.
+// Early lets a leader replicate entries in parallel with its own disk write (Ongaro, "Consensus: Bridging Theory and
+// Practice", 10.2.1).
+//
+// The library still writes first and sends afterwards. If a follower has already confirmed the entries by then,
+// Early reports success without sending them again. No entry is therefore committed before it is on the leader's
+// disk.
 type Early struct {
 	RaftTransport
 
@@ -21,30 +21,28 @@ type Early struct {
 	others map[raft.ServerID]*follower
 }
 
-// follower is another node as the leader of a term knows it.
+// follower is the replication state of one peer in one term.
 type follower struct {
 	term uint64
-	has  uint64 // the index up to which its ledger is this one's
+	has  uint64 // highest index known to match the leader's ledger
 	sent []*early
 }
 
-// early are entries under way to a follower.
+// early is a request in flight to a follower.
 type early struct {
 	last     uint64
 	answered chan struct{}
 }
 
-// NewEarly returns a transport that speaks by another one.
+// NewEarly wraps a transport.
 func NewEarly(t RaftTransport) *Early {
 	return &Early{RaftTransport: t, others: map[raft.ServerID]*follower{}}
 }
 
-// maxEarly batches are under way to a follower at a time: where nobody answers
-// for a while they would take up more and more memory.
+// maxEarly limits the requests queued for one follower, so that an unresponsive peer cannot exhaust memory.
 const maxEarly = 4
 
-// Send sends entries early if the follower has all before them, or is being
-// sent that.
+// Send replicates entries in the background, provided that all preceding entries are confirmed or in flight.
 func (e *Early) Send(id raft.ServerID, at raft.ServerAddress, req *raft.AppendEntriesRequest) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
@@ -104,7 +102,7 @@ func (e *Early) AppendEntries(id raft.ServerID, at raft.ServerAddress, req *raft
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	switch f := e.others[id]; {
-	case !resp.Success: // it may have lost entries: Raft looks for where it stands
+	case !resp.Success: // the follower may have lost entries; let Raft find the match point
 		delete(e.others, id)
 	case last > 0 && (f == nil || f.term != req.Term):
 		e.others[id] = &follower{term: req.Term, has: last}
@@ -114,8 +112,7 @@ func (e *Early) AppendEntries(id raft.ServerID, at raft.ServerAddress, req *raft
 	return nil
 }
 
-// arrived waits for what is under way, and reports whether a follower has said
-// in this term that it has the entries up to last.
+// arrived waits for requests in flight and reports whether a follower has confirmed entries up to last in this term.
 func (e *Early) arrived(id raft.ServerID, term, last uint64) bool {
 	e.mu.Lock()
 	f := e.others[id]

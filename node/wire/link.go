@@ -10,11 +10,10 @@ import (
 	"time"
 )
 
-// maxHandshake bounds a handshake including its waits for a turn.
+// maxHandshake limits the total duration of a handshake, including waits for a CPU slot.
 const maxHandshake = 30 * time.Second
 
-// link is one TCP connection below TLS. It lies there because http.Server
-// wants to see the *tls.Conn itself.
+// link tracks one TCP connection. It sits below TLS, because http.Server needs an unwrapped *tls.Conn.
 type link struct {
 	net.Conn // as WrapConn returned it
 	raw      net.Conn
@@ -27,8 +26,8 @@ type link struct {
 	kind  kind
 	host  netip.Prefix
 	pin   string     // the peer's key, "" while unknown
-	share string     // whose share of the HTTPS connections it takes
-	layer *RaftLayer // whose connection it is, for Raft
+	share string     // holder or address whose HTTPS quota it uses
+	layer *RaftLayer // owning layer of a Raft connection
 }
 
 type kind int
@@ -42,8 +41,7 @@ const (
 
 var errFull = errors.New("too many connections")
 
-// open registers a connection. It fails once the port is closed, and for an
-// incoming one whose host has too many.
+// open registers a connection. It fails if the port is closed or the remote host has too many incoming connections.
 func (p *Port) open(raw net.Conn, k kind) (*link, error) {
 	l := &link{Conn: p.cfg.WrapConn(raw), raw: raw, port: p, kind: k}
 	if k == pending {
@@ -56,7 +54,7 @@ func (p *Port) open(raw net.Conn, k kind) (*link, error) {
 	}
 	if k == pending {
 		if p.hosts[l.host] >= p.cfg.MaxPerHost {
-			return nil, fmt.Errorf("%w: %d of %s", errFull, p.cfg.MaxPerHost, l.host)
+			return nil, fmt.Errorf("%w: %d from %s", errFull, p.cfg.MaxPerHost, l.host)
 		}
 		p.hosts[l.host]++
 	}
@@ -64,7 +62,7 @@ func (p *Port) open(raw net.Conn, k kind) (*link, error) {
 	return l, nil
 }
 
-// know registers whose connection a link is, and for what.
+// know records a link's peer and protocol, and enforces the corresponding limits.
 func (p *Port) know(l *link, k kind, pin string, layer *RaftLayer) error {
 	share := l.host.String()
 	if pin != "" && k == served {
@@ -79,10 +77,9 @@ func (p *Port) know(l *link, k kind, pin string, layer *RaftLayer) error {
 	}
 	switch k {
 	case served:
-		// Who is alone has half, each of n has 1/(n+1): there is always a
-		// connection for who comes next.
+		// Each of n holders can use at most 1/(n+1) of the connections, which always leaves some for a new client.
 		if own := p.shares[share]; own >= p.cfg.MaxConns-p.served {
-			return fmt.Errorf("%w: %d for HTTPS of %s, of %d", errFull, own, share, p.served)
+			return fmt.Errorf("%w: %d HTTPS connections from %s, %d in total", errFull, own, share, p.served)
 		}
 		p.served++
 		p.shares[share]++
@@ -95,9 +92,9 @@ func (p *Port) know(l *link, k kind, pin string, layer *RaftLayer) error {
 			}
 		}
 		if n >= p.cfg.MaxPerPeer {
-			return fmt.Errorf("%w: %d for Raft of one peer", errFull, n)
+			return fmt.Errorf("%w: %d Raft connections from one peer", errFull, n)
 		}
-		p.leaveHost(l) // limits are for strangers
+		p.leaveHost(l) // the per-host limit does not apply to Raft peers
 	}
 	l.kind, l.pin, l.layer = k, pin, layer
 	if pin != "" {
@@ -131,7 +128,7 @@ func (p *Port) forget(l *link) {
 	}
 }
 
-// leaveHost is called with mu held.
+// leaveHost removes a link from its host's count. The caller holds mu.
 func (p *Port) leaveHost(l *link) {
 	if p.hosts[l.host]--; p.hosts[l.host] <= 0 {
 		delete(p.hosts, l.host)
@@ -150,7 +147,7 @@ func hostOf(addr net.Addr) netip.Prefix {
 // itself, or for IPv6 its /64.
 func Host(ip netip.Addr) netip.Prefix {
 	ip = ip.Unmap().WithZone("")
-	bits := 64 // one subscriber has at least this much of IPv6
+	bits := 64 // a subscriber usually controls a whole /64
 	if ip.Is4() {
 		bits = 32
 	}
@@ -174,7 +171,7 @@ func (l *link) abort() {
 	l.Close()
 }
 
-// Read gives up the turn to compute while it waits for the client.
+// Read releases the handshake's CPU slot while it waits for the client.
 func (l *link) Read(b []byte) (int, error) {
 	if l.turn == nil {
 		return l.Conn.Read(b)
@@ -187,12 +184,10 @@ func (l *link) Read(b []byte) (int, error) {
 	return n, l.takeTurn()
 }
 
-// turn is the right to compute a part of a handshake. It is held between the
-// reads of the handshake and never during one, so that slow clients keep
-// nobody waiting.
+// turn tracks a handshake's use of a CPU slot. The slot is never held during a read, so slow clients block nobody.
 type turn struct {
 	held            bool
-	start, deadline time.Time // the deadline is for the client's part only
+	start, deadline time.Time // the deadline excludes time spent waiting for a slot
 }
 
 func (l *link) beginHandshake() error {
@@ -214,8 +209,7 @@ func (l *link) endTurn() {
 	}
 }
 
-// takeTurn waits for a turn. The wait is ours, so the client gets as much
-// longer, up to maxHandshake in all.
+// takeTurn waits for a CPU slot and extends the client's deadline by that wait, up to maxHandshake.
 func (l *link) takeTurn() error {
 	begin := time.Now()
 	timer := time.NewTimer(l.turn.start.Add(maxHandshake).Sub(begin))

@@ -24,7 +24,7 @@ func TestListenHint(t *testing.T) {
 		err  error
 		want string
 	}{
-		{taken, "stop the program"}, {elsewhere, "is its network up?"}, {fmt.Errorf("listen: %w", syscall.EACCES), "below 1024"},
+		{taken, "stop the program"}, {elsewhere, "check that the address belongs to this machine and its network is up; if peers use a different address, set listen in the [[node]] entry"}, {fmt.Errorf("listen: %w", syscall.EACCES), "below 1024"},
 	} {
 		if got := wire.ListenHint(test.err); test.err == nil || !strings.Contains(got, test.want) {
 			t.Errorf("%v: %q", test.err, got)

@@ -17,7 +17,7 @@ import (
 	"github.com/milepost-log/milepost/node/fair"
 )
 
-// The protocols of the port, as ALPN names them.
+// ALPN identifiers of the port's protocols.
 const (
 	ALPNRaft = "milepost-raft/1"
 	ALPNHTTP = "http/1.1"
@@ -28,37 +28,33 @@ const (
 	DefaultHandshakeTimeout = 5 * time.Second
 	DefaultMaxPending       = 2048
 	DefaultMaxConns         = 4096
-	DefaultMaxPerHost       = 1536 // less than MaxPending: no one host fills that
+	DefaultMaxPerHost       = 1536 // below MaxPending, so that one host cannot fill the queue
 	DefaultMaxPerPeer       = 64
 )
 
-// Config is who a port belongs to and whom it lets in.
+// Config sets a port's identity, access checks and limits.
 type Config struct {
 	Identity *certs.TLSIdentity
 
-	// RaftPeer returns the node that a key belongs to, if that node may
-	// speak Raft with us. Nil: the port offers no Raft.
+	// RaftPeer returns the ID of the node that may use a key for Raft. If it is nil, the port does not offer Raft.
 	RaftPeer func(pin string) (nodeID string, ok bool)
-	// PinsOf returns the keys that are expected at a Raft address, the likeliest
-	// first: more than one while the node there exchanges its key.
+	// PinsOf returns the keys expected at a Raft address, most likely first. There are several during a key
+	// rotation.
 	PinsOf func(addr raft.ServerAddress) []string
-	// AlsoAt returns another address at which the node of a Raft address may be,
-	// "" for none. Nil: there never is one.
+	// AlsoAt returns a fallback for a Raft address, or "". It may be nil.
 	AlsoAt func(addr raft.ServerAddress) string
-	// HTTPSPeer refuses keys, such as revoked ones, on HTTPS. Nil: none. It
-	// is not asked about anonymous clients.
+	// HTTPSPeer rejects HTTPS client keys, such as revoked ones. It may be nil, and is not called for anonymous
+	// clients.
 	HTTPSPeer func(pin string) error
-	// Holder names whom a key belongs to, as one of those who share the
-	// connections; "" for nobody who is known, who then counts by address.
+	// Holder returns the owner of a key, for connection quotas. If it returns "", the client's address is used.
 	Holder func(pin string) string
-	// Advertise is the address by which the other nodes know this one; ""
-	// means the address that is listened on.
+	// Advertise is the address that peers use for this node. It defaults to the listening address.
 	Advertise string
 
 	HandshakeTimeout time.Duration // for a client's part of a handshake, and for a whole Dial
-	MaxComputing     int           // handshakes computed at a time; 0 means one per two cores, so that they leave some
+	MaxComputing     int           // handshakes computed concurrently; 0 selects half the cores
 	MaxPending       int           // connections whose handshake is not done; more wait in the kernel
-	MaxConns         int           // HTTPS connections, of which no holder has more than are left free
+	MaxConns         int           // HTTPS connections; no holder may use more than remain free
 	MaxPerHost       int           // HTTPS and pending connections of one address (IPv6: one /64)
 	MaxPerPeer       int           // incoming Raft connections of one key
 
@@ -66,15 +62,14 @@ type Config struct {
 	// below TLS. Tests inject faults there.
 	Dialer   func(ctx context.Context, network, addr string) (net.Conn, error)
 	WrapConn func(net.Conn) net.Conn
-	// Refused is told of each incoming connection that is not let in. The
-	// reason is full, timeout, tls or peer.
+	// Refused is called for each rejected incoming connection. The reason is full, timeout, tls or peer.
 	Refused func(remote net.Addr, reason string, err error)
 }
 
-// Counters count since Listen. They only rise.
+// Counters holds cumulative connection counts since Listen.
 type Counters struct {
 	Accepted       atomic.Uint64 // incoming connections
-	Handshakes     atomic.Uint64 // of these, let in
+	Handshakes     atomic.Uint64 // incoming connections that were admitted
 	Dialled        atomic.Uint64 // outgoing connections, handshake done
 	RefusedFull    atomic.Uint64 // over a limit of connections
 	RefusedTimeout atomic.Uint64 // too slow in the handshake
@@ -93,9 +88,9 @@ type Port struct {
 	listener  net.Listener
 	self      atomic.Pointer[self]
 	alpn      []string
-	https     *door
-	computing chan struct{} // a turn to compute a handshake
-	pending   chan struct{} // a place for a connection without handshake
+	https     *connQueue
+	computing chan struct{} // semaphore of CPU slots for handshakes
+	pending   chan struct{} // semaphore for connections in their handshake
 	closed    chan struct{}
 	running   sync.WaitGroup // the accept loop and the handshakes
 
@@ -105,8 +100,8 @@ type Port struct {
 	pins   map[string]map[*link]struct{}
 	hosts  map[netip.Prefix]int // pending and HTTPS links
 	served int                  // HTTPS links
-	shares map[string]int       // of these, by holder
-	raft   *RaftLayer           // nil while nobody listens for Raft
+	shares map[string]int       // HTTPS links by holder
+	raft   *RaftLayer           // nil while Raft is not running
 }
 
 // Listen opens a port at addr, host:port.
@@ -150,21 +145,19 @@ func Listen(addr string, cfg Config) (*Port, error) {
 		hosts:     map[netip.Prefix]int{},
 		shares:    map[string]int{},
 	}
-	p.https = newDoor(listener.Addr())
+	p.https = newConnQueue(listener.Addr())
 	alpn := []string{ALPNHTTP}
 	if cfg.RaftPeer != nil {
 		alpn = []string{ALPNRaft, ALPNHTTP}
 	}
-	// A client that offers protocols, none of them ours, fails in the
-	// handshake; one that offers none at all is taken to speak HTTP/1.1.
+	// A client that offers only unknown protocols fails the handshake. A client that offers none gets HTTP/1.1.
 	p.alpn = alpn
 	p.SetIdentity(cfg.Identity)
 	p.running.Go(p.accept)
 	return p, nil
 }
 
-// SetIdentity makes the port identify itself with another key, towards
-// whoever connects from now on and whomever it dials.
+// SetIdentity changes the TLS key for all new incoming and outgoing connections.
 func (p *Port) SetIdentity(id *certs.TLSIdentity) {
 	next := &self{identity: id, server: certs.ServerConfig(id, p.admits, p.alpn...)}
 	if before := p.self.Load(); before != nil {
@@ -173,10 +166,10 @@ func (p *Port) SetIdentity(id *certs.TLSIdentity) {
 	p.self.Store(next)
 }
 
-// self is what the port identifies itself with.
+// self holds the port's TLS identity.
 type self struct {
 	identity *certs.TLSIdentity
-	former   *certs.TLSIdentity // nil for none
+	former   *certs.TLSIdentity // previous identity, or nil
 	server   *tls.Config
 }
 
@@ -186,16 +179,14 @@ func setDefault[T int | time.Duration](field *T, value T) {
 	}
 }
 
-// Addr returns the address that is listened on.
+// Addr returns the listening address.
 func (p *Port) Addr() net.Addr { return p.listener.Addr() }
 
-// HTTPS returns the listener of the HTTPS connections, for http.Server.Serve.
-// Its connections are *tls.Conn whose handshake is done. Closing it ends
-// HTTPS for good.
+// HTTPS returns a listener for http.Server.Serve. It yields *tls.Conn values whose handshake is complete, and cannot
+// be reopened once closed.
 func (p *Port) HTTPS() net.Listener { return p.https }
 
-// Conns returns how many HTTPS connections are open, and how many of Raft,
-// either direction.
+// Conns counts the open HTTPS connections, and the Raft connections in both directions.
 func (p *Port) Conns() (https, raft int) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -207,9 +198,8 @@ func (p *Port) Conns() (https, raft int) {
 	return p.served, raft
 }
 
-// CloseKey closes every connection with the holder of a key at once, without
-// the politeness of TLS, and returns how many there were. Make the hooks
-// refuse the key first.
+// CloseKey aborts every connection that uses a key and returns their number. The callbacks must already reject the
+// key.
 func (p *Port) CloseKey(pin string) int {
 	p.mu.Lock()
 	var links []*link
@@ -223,9 +213,8 @@ func (p *Port) CloseKey(pin string) int {
 	return len(links)
 }
 
-// CloseStrangers closes the Raft connections of those whom Config.RaftPeer
-// knows no more. Those that this end has dialled stay: who was asked only
-// answers, and a node whose key is exchanged hears of it by them.
+// CloseStrangers closes incoming Raft connections whose key Config.RaftPeer no longer accepts. Outgoing connections
+// stay open: the peer can only respond on them, and needs them to learn of its key rotation.
 func (p *Port) CloseStrangers() {
 	p.mu.Lock()
 	var links []*link
@@ -273,12 +262,11 @@ func (p *Port) Close() error {
 	return nil
 }
 
-// admits judges a key for a protocol: in the handshake, and again once the
-// connection is registered.
+// admits checks whether a key may use a protocol. It runs during the handshake and again after registration.
 func (p *Port) admits(pin, alpn string) error {
 	if alpn == ALPNRaft {
 		if pin == "" {
-			return fault.New("peer_unknown", "", "a client without a TLS key asks to speak Raft")
+			return fault.New("peer_unknown", "", "Raft connections require a TLS client key")
 		}
 		if _, ok := p.cfg.RaftPeer(pin); !ok {
 			return fault.New("peer_unknown", "", "TLS key "+pin+" belongs to no node of this cluster")
@@ -291,20 +279,20 @@ func (p *Port) admits(pin, alpn string) error {
 	return p.cfg.HTTPSPeer(pin)
 }
 
-// door is a net.Listener that is handed its connections.
-type door struct {
+// connQueue is a net.Listener that receives its connections from the port.
+type connQueue struct {
 	addr   net.Addr
 	conns  chan net.Conn
 	closed chan struct{}
 	once   sync.Once
 }
 
-func newDoor(addr net.Addr) *door {
-	return &door{addr: addr, conns: make(chan net.Conn), closed: make(chan struct{})}
+func newConnQueue(addr net.Addr) *connQueue {
+	return &connQueue{addr: addr, conns: make(chan net.Conn), closed: make(chan struct{})}
 }
 
-// hand gives c to Accept, or closes it if nobody will ask any more.
-func (d *door) hand(c net.Conn) {
+// hand passes c to Accept, or closes c if the listener is closed.
+func (d *connQueue) hand(c net.Conn) {
 	select {
 	case d.conns <- c:
 	case <-d.closed:
@@ -312,7 +300,7 @@ func (d *door) hand(c net.Conn) {
 	}
 }
 
-func (d *door) Accept() (net.Conn, error) {
+func (d *connQueue) Accept() (net.Conn, error) {
 	select {
 	case c := <-d.conns:
 		return c, nil
@@ -321,9 +309,9 @@ func (d *door) Accept() (net.Conn, error) {
 	}
 }
 
-func (d *door) Addr() net.Addr { return d.addr }
+func (d *connQueue) Addr() net.Addr { return d.addr }
 
-func (d *door) Close() error {
+func (d *connQueue) Close() error {
 	d.once.Do(func() { close(d.closed) })
 	return nil
 }

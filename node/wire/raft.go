@@ -19,23 +19,21 @@ import (
 	"github.com/milepost-log/milepost/node/reach"
 )
 
-// welcomed is the one byte by which the accepting node says that it has
-// checked the other's key. A TLS 1.3 client has its handshake behind it
-// before the server has looked at its certificate; without this byte a
-// refusal would first show as an odd error of some later request.
+// welcomed is the byte with which the server confirms that it has accepted the client's key. In TLS 1.3 the client
+// finishes its handshake first, so a rejection would otherwise only appear on a later request.
 const welcomed = 0x01
 
 // stall is how long data on a Raft connection may stay unacknowledged. It is
 // longer than store.DefaultMaxWait, during which a follower may not read.
 const stall = 15 * time.Second
 
-// maxMessage is how many bytes may come in between two that go out: a request
-// or an answer. Raft's own are of four ledger entries at most, 1.3 MB.
+// maxMessage limits the bytes read between two writes, and so the size of a request or response. A legitimate
+// request has at most four entries, about 1.3 MB.
 const maxMessage = 8 << 20
 
 // RaftLayer is the raft.StreamLayer of a port. Its connections are RaftConn.
 type RaftLayer struct {
-	*door
+	*connQueue
 	port *Port
 }
 
@@ -44,22 +42,21 @@ var _ raft.StreamLayer = (*RaftLayer)(nil)
 // RaftConn is a connection with a node of the cluster.
 type RaftConn struct {
 	*tls.Conn
-	NodeID string // as RaftPeer named it; "" on the dialling side
+	NodeID string // result of Config.RaftPeer; "" on the dialling side
 	Pin    string
 	layer  *RaftLayer
-	taken  atomic.Int64 // bytes that came in since the last went out
+	taken  atomic.Int64 // bytes read since the last write
 }
 
-// Read returns io.EOF once the layer is closed, so that Raft's transport does
-// not log its own end as an error on every connection. A message that does not
-// end is cut off (code too_large): Raft would take it all into memory.
+// Read fails with code too_large on an oversized message, which Raft would otherwise buffer in full. After the layer
+// is closed it returns io.EOF, so that Raft does not log a shutdown as an error.
 func (c *RaftConn) Read(b []byte) (int, error) {
 	n, err := c.Conn.Read(b)
 	if err != nil && c.layer.ended() {
 		err = io.EOF
 	}
 	if c.taken.Add(int64(n)) > maxMessage {
-		return 0, fault.New("too_large", "", fmt.Sprintf("a message of Raft's has more than %d bytes", maxMessage))
+		return 0, fault.New("too_large", "", fmt.Sprintf("a Raft message exceeds %d bytes", maxMessage))
 	}
 	return n, err
 }
@@ -69,15 +66,14 @@ func (c *RaftConn) Write(b []byte) (int, error) {
 	return c.Conn.Write(b)
 }
 
-// Raft returns a new stream layer. One is open at a time: the one before is
-// closed with its connections, since raft.NetworkTransport closes its stream
-// layer for good and a node may have to start its Raft anew.
+// Raft returns a new stream layer and closes the previous one. Each restart of Raft needs a new layer, because
+// raft.NetworkTransport closes its layer permanently.
 func (p *Port) Raft() *RaftLayer {
 	addr := p.listener.Addr()
 	if p.cfg.Advertise != "" {
 		addr = advertised(p.cfg.Advertise)
 	}
-	layer := &RaftLayer{door: newDoor(addr), port: p}
+	layer := &RaftLayer{connQueue: newConnQueue(addr), port: p}
 	p.mu.Lock()
 	before := p.raft
 	p.raft = layer
@@ -97,10 +93,9 @@ type advertised string
 func (a advertised) Network() string { return "tcp" }
 func (a advertised) String() string  { return string(a) }
 
-// Close ends the layer and closes its connections, also those that Raft's
-// transport still reads from.
+// Close closes the layer and all its connections, including those in use.
 func (r *RaftLayer) Close() error {
-	r.door.Close()
+	r.connQueue.Close()
 	p := r.port
 	p.mu.Lock()
 	if p.raft == r {
@@ -158,7 +153,7 @@ func (r *RaftLayer) Dial(address raft.ServerAddress, timeout time.Duration) (net
 	for _, pin = range pins {
 		conn, err = dial(self.identity)
 		if fault.Code(err) == "peer_refused" && self.former != nil {
-			// A leader tells the others of its new key by Raft alone.
+			// Peers only learn of the leader's new key through Raft, so try the previous key.
 			conn, err = dial(self.former)
 		}
 		if fault.Code(err) != "wrong_server_key" {
@@ -170,14 +165,13 @@ func (r *RaftLayer) Dial(address raft.ServerAddress, timeout time.Duration) (net
 	}
 	if !slices.Contains(p.cfg.PinsOf(address), pin) {
 		conn.Close()
-		return nil, fault.New("peer_unknown", string(address), "the node's TLS key was changed meanwhile")
+		return nil, fault.New("peer_unknown", string(address), "the peer's TLS key changed during the handshake")
 	}
 	return &RaftConn{Conn: conn, Pin: pin, layer: r}, nil
 }
 
-// Dial connects to the node at addr, whose key must be pin, for HTTPS; it
-// serves as http.Transport.DialTLSContext. Refusals of our own key show at
-// the first read only.
+// Dial opens an HTTPS connection to the node at addr, whose key must be pin. If the peer rejects this node's key,
+// the error only appears on the first read.
 func (p *Port) Dial(ctx context.Context, addr, pin string) (net.Conn, error) {
 	conn, err := p.dial(ctx, addr, pin, p.self.Load().identity, ALPNHTTP, nil)
 	if err != nil {
@@ -213,39 +207,39 @@ func (p *Port) dial(ctx context.Context, addr, pin string, own *certs.TLSIdentit
 		return nil, dialError(addr, err)
 	}
 	if layer != nil {
-		boundStall(raw)
+		setUserTimeout(raw)
 		var b [1]byte
 		if _, err := io.ReadFull(conn, b[:]); err != nil {
 			return nil, dialError(addr, err)
 		}
 		if b[0] != welcomed {
-			return nil, fault.New("tls_protocol", addr, "the node speaks another version of Raft's protocol")
+			return nil, fault.New("tls_protocol", addr, "the peer uses a different version of the Raft protocol")
 		}
 	}
 	p.Counters.Dialled.Add(1)
 	return conn, l.SetDeadline(time.Time{})
 }
 
-// dialError tells a refusal by the other end from a failure on the way.
+// dialError distinguishes a rejection by the peer from a network failure.
 func dialError(addr string, err error) error {
 	var op *net.OpError
 	switch {
 	case errors.As(err, &op) && op.Op == "remote error" && strings.HasSuffix(err.Error(), "no application protocol"):
-		return fault.New("tls_protocol", addr, "the node does not speak this protocol here").Because(err)
-	case errors.As(err, &op) && op.Op == "remote error": // an alert, says crypto/tls
-		return fault.New("peer_refused", addr, "the node refuses this node's TLS key").Because(err).
+		return fault.New("tls_protocol", addr, "the peer does not offer this protocol").Because(err)
+	case errors.As(err, &op) && op.Op == "remote error": // how crypto/tls reports an alert
+		return fault.New("peer_refused", addr, "the peer rejected this node's TLS key").Because(err).
 			WithHint("check that the other node's records or cluster.toml hold this node's current TLS key")
 	case errors.Is(err, io.EOF):
-		return fault.New("peer_unavailable", addr, "the node does not run Raft at the moment").Because(err)
+		return fault.New("peer_unavailable", addr, "Raft is not running on the peer").Because(err)
 	case fault.Code(err) != "internal":
-		return fault.New(fault.Code(err), addr, "the node there is not the expected one").Because(err)
+		return fault.New(fault.Code(err), addr, "the server is not the expected node").Because(err)
 	}
 	return fmt.Errorf("handshake with %s: %w", addr, err)
 }
 
-// welcome tells the peer that it is let in.
+// welcome confirms to the peer that its key was accepted.
 func (r *RaftLayer) welcome(conn *tls.Conn, l *link, pin string) (net.Conn, error) {
-	boundStall(l.raw)
+	setUserTimeout(l.raw)
 	id, _ := r.port.cfg.RaftPeer(pin)
 	l.SetDeadline(time.Now().Add(r.port.cfg.HandshakeTimeout))
 	if _, err := conn.Write([]byte{welcomed}); err != nil {

@@ -6,15 +6,15 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// boundStall ends a connection whose peer acknowledges nothing for too long.
-// Keepalive alone does not see that while there is data on its way.
-func boundStall(raw net.Conn) {
+// setUserTimeout makes the kernel close a connection whose data stays unacknowledged. Keepalive only covers idle
+// connections.
+func setUserTimeout(raw net.Conn) {
 	tcp, ok := raw.(*net.TCPConn)
 	if !ok {
 		return
 	}
 	if c, err := tcp.SyscallConn(); err == nil {
-		// Without it the kernel's own, longer timeout applies.
+		// On failure, the kernel's longer default timeout applies.
 		c.Control(func(fd uintptr) {
 			unix.SetsockoptInt(int(fd), unix.IPPROTO_TCP, unix.TCP_USER_TIMEOUT, int(stall.Milliseconds()))
 		})

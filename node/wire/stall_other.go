@@ -4,5 +4,5 @@ package wire
 
 import "net"
 
-// boundStall leaves it to keepalive and the kernel's own timeout.
-func boundStall(net.Conn) {}
+// setUserTimeout does nothing on this platform; keepalive and the kernel's default timeout apply.
+func setUserTimeout(net.Conn) {}

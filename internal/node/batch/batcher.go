@@ -12,28 +12,27 @@ import (
 	"github.com/milepost-log/milepost/record"
 )
 
-// Bounds of a leader.
+// Batching limits.
 const (
-	maxWait     = 5 * time.Millisecond // that a batch waits for more records while another is under way
-	maxInFlight = 2                    // batches between proposal and answer
+	maxWait     = 5 * time.Millisecond // time to wait for more records while another batch is in flight
+	maxInFlight = 2                    // batches proposed but not yet applied
 )
 
-// item is one record on its way through the pool.
+// item is a queued record.
 type item struct {
 	rec  *record.Record
-	done chan<- api.Answer // has room for the answers of all items that share it
+	done chan<- api.Answer // buffered for all items of the submission
 	slot int               // position in the submission
 }
 
-// Batcher gathers records into batches, one of each caller in turn, and proposes
-// them: at once when idle, else when a batch is full or has waited long enough
-// and one of the few places in flight is free. One goroutine owns the batch
-// being filled. How many may wait is the caller's business.
+// Batcher fills batches with one record from each caller in turn. It proposes a batch immediately if none is in
+// flight. Otherwise it waits until the batch is full or maxWait has passed, and fewer than maxInFlight are in
+// flight.
 type Batcher struct {
 	waiting *fair.Queue[item]
 	propose func(*fsm.Proposal) (*fsm.BatchResult, error) // blocks until applied
 	now     func() time.Time
-	ended   chan struct{} // closed when run has returned
+	ended   chan struct{} // closed when Run has returned
 }
 
 // New returns a batcher that passes each batch to propose. Call Run to start it.
@@ -41,8 +40,7 @@ func New(propose func(*fsm.Proposal) (*fsm.BatchResult, error), now func() time.
 	return &Batcher{waiting: fair.NewQueue[item](1), propose: propose, now: now, ended: make(chan struct{})}
 }
 
-// Submit puts records of a caller into the pool and waits for the answers of
-// all. The records' signatures have been checked.
+// Submit queues a caller's verified records and waits for all their outcomes.
 func (p *Batcher) Submit(ctx context.Context, caller string, recs []*record.Record) ([]api.Answer, error) {
 	done := make(chan api.Answer, len(recs))
 	items := make([]item, len(recs))
@@ -84,7 +82,7 @@ func (f *openBatch) full() bool {
 	return f.extra != nil || len(f.items) >= fsm.MaxBatchRecords || f.bytes >= fsm.MaxBatchBytes
 }
 
-// take empties the batch; the record that did not fit begins the next.
+// take returns the batch's items, and starts the next batch with the record that did not fit.
 func (f *openBatch) take() []item {
 	items, extra := f.items, f.extra
 	*f = openBatch{}
@@ -94,13 +92,13 @@ func (f *openBatch) take() []item {
 	return items
 }
 
-// Run fills batches until ctx ends. While all places are taken it goes on
-// openBatch: a larger batch costs less than another one.
+// Run fills and proposes batches until ctx ends. A batch keeps growing while it waits for a slot, because one large
+// batch costs less than two small ones.
 func (p *Batcher) Run(ctx context.Context) {
 	defer close(p.ended)
 	freed := make(chan struct{}, maxInFlight)
 	inFlight := 0
-	last := make(chan struct{}) // of the batch before: closed once Raft has it, or it has failed
+	last := make(chan struct{}) // closed once the previous batch is enqueued in Raft or has failed
 	close(last)
 	var next openBatch
 	due := time.NewTimer(maxWait) // runs while next holds records and is not overdue
@@ -142,9 +140,8 @@ func (p *Batcher) Run(ctx context.Context) {
 	}
 }
 
-// commit proposes a batch and answers everyone who waits for it. Raft gets the
-// batches in the order of their records, for these may name one another: a
-// batch is handed on after the one before, which closes after.
+// commit proposes a batch and delivers the outcomes. Records may refer to earlier ones, so batches must stay in
+// order: this batch is enqueued once after is closed, and then closes handed.
 func (p *Batcher) commit(items []item, after <-chan struct{}, handed chan struct{}) {
 	done := sync.OnceFunc(func() { close(handed) })
 	defer done()

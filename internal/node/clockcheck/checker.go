@@ -11,29 +11,27 @@ import (
 	"github.com/milepost-log/milepost/node/api"
 )
 
-// Bounds on clocks. A leader that is off proposes nothing; a node stores no
-// entry from the future, for one batch sealed in the year 9999 would poison
-// every later time.
+// Limits and intervals of the clock check.
 const (
 	maxLeaderSkew = 2 * time.Minute
 
 	clockEvery   = time.Minute
-	clockTimeout = 2 * time.Second // for the answers of the others
+	clockTimeout = 2 * time.Second // time allowed for peers to respond
 )
 
-// Checker compares this node's time with that of the others.
+// Checker compares this node's clock with its peers' clocks. It is safe for concurrent use.
 type Checker struct {
-	offsets func(ctx context.Context) []time.Duration // how far the others are ahead of this node, those that answered
-	onSkew  func(error)                               // told of each verdict against this node
+	offsets func(ctx context.Context) []time.Duration // how far each responding peer is ahead
+	onSkew  func(error)                               // called after each failed check
 	spawn   func(func()) bool
 	now     func() time.Time // this node's clock
 
 	mu         sync.Mutex
-	inProgress chan struct{} // closed when the check under way is over; nil if there is none
-	term       uint64        // of the verdict
-	checked    time.Time     // monotonic: when the others were asked for it
-	wall       time.Time     // this node's clock then
-	err        error         // the verdict
+	inProgress chan struct{} // closed when the running check ends; nil if none is running
+	term       uint64        // term of the latest check
+	checked    time.Time     // monotonic start time of the latest check
+	wall       time.Time     // this node's clock at that time
+	err        error         // result of the latest check
 }
 
 // New returns a checker for the clock now. offsets queries the peers, onSkew is called after each failed check, and
@@ -42,17 +40,14 @@ func New(now func() time.Time, offsets func(context.Context) []time.Duration, on
 	return &Checker{now: now, offsets: offsets, onSkew: onSkew, spawn: spawn}
 }
 
-// jumped reports whether this node's clock was set since the others were asked.
-// Called with mu held.
+// jumped reports whether the clock has jumped since the latest check. The caller holds mu.
 func (c *Checker) jumped() bool {
 	return (c.now().Round(0).Sub(c.wall) - time.Since(c.checked)).Abs() > maxLeaderSkew
 }
 
-// Check returns nil if this node, as the leader of a term, may propose: its
-// Checker was within two minutes of the median of the nodes that answered. It
-// waits for their answers before the first batch of a term, and after its clock
-// has jumped; later they are asked each minute beside the work, since a node that is down would
-// hold everything up.
+// Check returns nil if the leader's clock is close enough to the median to propose. It waits for the peers before
+// the first batch of a term and after a clock jump. Otherwise it repeats the check in the background every minute,
+// so that an unreachable peer does not delay writes.
 func (c *Checker) Check(ctx context.Context, term uint64) error {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -73,7 +68,7 @@ func (c *Checker) Check(ctx context.Context, term uint64) error {
 	return c.err
 }
 
-// begin has the others asked, unless that is under way. Called with mu held.
+// begin starts a check unless one is running. The caller holds mu.
 func (c *Checker) begin(term uint64) <-chan struct{} {
 	if c.inProgress != nil {
 		return c.inProgress
@@ -96,7 +91,7 @@ func (c *Checker) begin(term uint64) <-chan struct{} {
 	return inProgress
 }
 
-// Compare takes how far the others are ahead of this node.
+// Compare returns an error if the local clock is too far from the median, given the offsets of the peers' clocks.
 func Compare(others []time.Duration) error {
 	all := append([]time.Duration{0}, others...)
 	sort.Slice(all, func(i, j int) bool { return all[i] < all[j] })
@@ -108,5 +103,5 @@ func Compare(others []time.Duration) error {
 		return nil
 	}
 	return fault.New("clock", "", fmt.Sprintf("the leader's clock is %s off the nodes' median", skew.Round(time.Second).Abs())).
-		WithHint("its operator must set the clock; the record was not stored, try again later")
+		WithHint("the record was not stored; retry after the leader's operator has corrected the clock")
 }

@@ -84,7 +84,10 @@ func simulate(t *testing.T, voters int, timeout time.Duration, scenario func(*si
 			time.Sleep(time.Hour) // lets delayed messages and pooled goroutines finish
 		}()
 		// The nodes' timers keep simulated time running, so a blocked scenario would otherwise spin indefinitely.
-		overdue := time.AfterFunc(20*progressLimit, func() { panic(t.Name() + " is blocked") })
+		overdue := time.AfterFunc(20*progressLimit, func() {
+			t.Error("no progress: the scenario is blocked")
+			cancel()
+		})
 		defer overdue.Stop()
 		synctest.Wait()
 		c.requireProgress()

@@ -20,22 +20,19 @@ import (
 	"github.com/milepost-log/milepost/node/wire"
 )
 
-// Raft's own bounds. The lease can't be changed later and must not exceed
-// the heartbeat timeout; that starts short, so that a cluster that starts
-// has a leader soon, and then grows to what the open internet needs.
+// Raft timing. The lease is fixed at startup and must not exceed the heartbeat timeout. That timeout starts short,
+// for a quick first election, and is then raised to the configured value.
 const (
-	raftLease        = 750 * time.Millisecond // a busy machine may keep a goroutine waiting for half of that
+	raftLease        = 750 * time.Millisecond // allows for scheduling delays on a busy machine
 	raftFirstTimeout = 750 * time.Millisecond
-	transportTimeout = 30 * time.Second // covers one whole AppendEntries on a slow line
-	stuckAfter       = 10 * time.Second // a leader whose own entry finds no majority for so long ends
-	yieldTimeouts    = 10               // so many timeouts such a node lets the others elect one of their own
+	transportTimeout = 30 * time.Second // enough for a full AppendEntries on a slow connection
+	stuckAfter       = 10 * time.Second // default for Config.StuckAfter
+	yieldTimeouts    = 10               // election timeouts to wait after stopping with no_majority
 )
 
-// yieldKey marks, beside Raft's own values, a node that ended for want of a
-// majority. Nobody else has its newest entries, so no other log is as long,
-// and a node begins with a short timeout: it would win each election, and
-// stop everybody again, until a clock is right or a disk has room. Its entries
-// can't have been committed; once another node leads they are replaced.
+// yieldKey marks a node that stopped with no_majority, and makes it delay its next campaign. Such a node has the
+// longest log, so it would otherwise win again and block the cluster with the same entries. Those entries are
+// uncommitted, and the next leader replaces them.
 var yieldKey = []byte("NoMajority")
 
 // noElection is Raft's timeout while this node must not campaign.
@@ -81,12 +78,12 @@ type Engine struct {
 	nudges    nudger
 }
 
-// current is Raft from one start to its end.
+// instance is one run of Raft, from start to shutdown.
 type instance struct {
 	raft      *raft.Raft
 	transport wire.RaftTransport
 	early     *wire.Early
-	ending    chan struct{} // closed once it has been told to shut down
+	ending    chan struct{} // closed when shutdown begins
 
 	// Each of these holds the term in which the leader is unable to write for that reason, or 0.
 	transferring  atomic.Uint64
@@ -122,8 +119,8 @@ func ConnectPort(guard *wire.Guard, port *wire.Port) {
 	})
 }
 
-// startWithSurvey starts Raft, as after a start of the machine: it follows at once,
-// and elects once the others have said how far they are.
+// startWithSurvey starts Raft with a reset election guard. The node follows a leader immediately, but votes only
+// after its peers have reported their progress.
 func (e *Engine) startWithSurvey() error {
 	if err := e.cfg.Election.Reset(); err != nil {
 		return err
@@ -135,8 +132,7 @@ func (e *Engine) startWithSurvey() error {
 	return nil
 }
 
-// startInstance starts Raft on the open stores, also after a refusal to store an
-// entry, when Raft's idea of its last index can't be trusted any more.
+// startInstance starts a new Raft instance on the open ledger.
 func (e *Engine) startInstance() error {
 	e.mu.Lock()
 	defer e.mu.Unlock()
@@ -148,12 +144,12 @@ func (e *Engine) startInstance() error {
 	first := raftFirstTimeout
 	if v, err := e.cfg.Ledger.GetUint64(yieldKey); err == nil && v != 0 {
 		first = yieldTimeouts * max(e.cfg.Timeout, raftFirstTimeout)
-		e.cfg.Log.Warn("lets another node lead: what this one had to propose found no majority", "for", first)
+		e.cfg.Log.Warn("deferring election: this node's last proposal did not reach a majority", "for", first)
 		if err := e.cfg.Ledger.SetUint64(yieldKey, 0); err != nil {
 			return err
 		}
 	}
-	cfg.HeartbeatTimeout, cfg.ElectionTimeout, cfg.LeaderLeaseTimeout = noElection, noElection, raftLease // see pace
+	cfg.HeartbeatTimeout, cfg.ElectionTimeout, cfg.LeaderLeaseTimeout = noElection, noElection, raftLease // see adjustTimeouts
 	cfg.CommitTimeout = 50 * time.Millisecond
 	cfg.TrailingLogs, cfg.SnapshotThreshold = math.MaxUint64, math.MaxUint64
 	cfg.SnapshotInterval = 24 * time.Hour
@@ -195,7 +191,7 @@ func (e *Engine) newRaft(cfg *raft.Config, transport raft.Transport, fence *term
 	}
 	if !has && e.cfg.Bootstrap != nil {
 		if err := raft.BootstrapCluster(cfg, e.cfg.Ledger, e.cfg.Ledger, snapshots, transport, *e.cfg.Bootstrap); err != nil {
-			return nil, fmt.Errorf("begin the ledger: %w", err)
+			return nil, fmt.Errorf("bootstrap the ledger: %w", err)
 		}
 	}
 	stable := &stableStore{StableStore: e.cfg.Ledger, onTerm: func(term uint64) {
@@ -205,7 +201,7 @@ func (e *Engine) newRaft(cfg *raft.Config, transport raft.Transport, fence *term
 	var r *raft.Raft
 	err = errors.New("the ledger cannot be written")
 	made := make(chan struct{})
-	go func() { // which a failure to write the term ends
+	go func() { // exitOnError ends this goroutine if the term cannot be written
 		defer close(made)
 		r, err = raft.NewRaft(cfg, e.cfg.State, cache, stable, snapshots, transport)
 	}()
@@ -216,8 +212,7 @@ func (e *Engine) newRaft(cfg *raft.Config, transport raft.Transport, fence *term
 	return r, nil
 }
 
-// Stop reports whether Raft has ended, so that another may be started on
-// the same stores.
+// Stop shuts down the current instance. It reports whether that finished, so that the ledger can be reused.
 func (e *Engine) Stop() bool {
 	e.mu.Lock()
 	defer e.mu.Unlock()
@@ -230,7 +225,7 @@ func (e *Engine) Stop() bool {
 	// Raft's main loop may be waiting in StoreLogs for the state machine.
 	e.cfg.Ledger.Throttle(false)
 	future := run.raft.Shutdown()
-	close(run.ending) // and the state machine for this, if it has failed
+	close(run.ending) // releases FailApply
 	done := make(chan struct{})
 	go func() { future.Error(); close(done) }()
 	// Shutdown waits for requests in flight. Abort those that an unresponsive peer is holding up.
@@ -241,16 +236,16 @@ func (e *Engine) Stop() bool {
 	case <-done:
 		ended = true
 	case <-time.After(10 * time.Second):
-		e.cfg.Log.Warn("raft does not stop")
+		e.cfg.Log.Warn("Raft shutdown timed out")
 	}
 	run.transport.Close()
 	return ended
 }
 
-// adjustTimeouts gives Raft its timeouts: while this node must not be elected hardly an
-// end, then the first ones, and the final ones once there is a leader.
+// adjustTimeouts leaves elections disabled until this node may campaign. It then applies the first timeout, and the
+// configured timeout once there is a leader.
 func (e *Engine) adjustTimeouts(run *instance, first time.Duration) {
-	begins := time.Now().Add(first + rand.N(first)) // as Raft would wait for a leader
+	begins := time.Now().Add(first + rand.N(first)) // the same random wait that Raft uses
 	tick := time.NewTicker(20 * time.Millisecond)
 	defer tick.Stop()
 	until := func(ok func() bool) bool {
@@ -279,6 +274,6 @@ func (e *Engine) setTimeouts(run *instance, d time.Duration) {
 	c := run.raft.ReloadableConfig()
 	c.HeartbeatTimeout, c.ElectionTimeout = d, d
 	if err := run.raft.ReloadConfig(c); err != nil {
-		e.cfg.Log.Warn("raft keeps its timeouts", "err", err)
+		e.cfg.Log.Warn("cannot update Raft timeouts", "err", err)
 	}
 }

@@ -9,29 +9,29 @@ import (
 	"github.com/hashicorp/go-hclog"
 )
 
-// raftLogger sends Raft's log lines to ours, its chatter left out.
+// raftLogger forwards Raft's warnings and errors to l.
 func raftLogger(l *slog.Logger) hclog.Logger {
 	return hclog.NewInterceptLogger(&hclog.LoggerOptions{
 		Name: "raft", Level: hclog.Warn, Output: &slogWriter{log: l, now: time.Now}, DisableTime: true,
 	})
 }
 
-// maxRaftLines is how many of its own lines Raft may log a second: it has one
-// for each message that it refuses, and a peer may send thousands.
+// maxRaftLines limits Raft's log messages per second. Raft logs every rejected request, and a peer can send
+// thousands.
 const maxRaftLines = 20
 
-// slogWriter is called by one goroutine at a time: the logger holds a lock.
+// slogWriter applies that limit. It needs no lock, because hclog serialises writes.
 type slogWriter struct {
 	log            *slog.Logger
 	now            func() time.Time
-	second         int64 // Unix time
-	lines, dropped int   // in that second
+	second         int64 // current Unix second
+	lines, dropped int   // counts for the current second
 }
 
 func (w *slogWriter) Write(p []byte) (int, error) {
 	if s := w.now().Unix(); s != w.second {
 		if w.dropped > 0 {
-			w.log.Warn("more lines of Raft's were left out", "lines", w.dropped)
+			w.log.Warn("suppressed Raft log messages", "lines", w.dropped)
 		}
 		w.second, w.lines, w.dropped = s, 0, 0
 	}
@@ -43,8 +43,7 @@ func (w *slogWriter) Write(p []byte) (int, error) {
 	return len(p), nil
 }
 
-// raftLine logs a line of Raft's own, such as "[WARN]  raft: heartbeat timeout
-// reached", at its level.
+// raftLine logs a line such as "[WARN]  raft: heartbeat timeout reached" at the level in its prefix.
 func raftLine(log *slog.Logger, line string) {
 	level := slog.LevelInfo
 	if rest, ok := strings.CutPrefix(line, "["); ok {

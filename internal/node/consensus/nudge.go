@@ -8,19 +8,16 @@ import (
 	"github.com/milepost-log/milepost/node/fair"
 )
 
-// nudger tells followers at once what is committed. Otherwise they would
-// learn it with the next AppendEntries, up to CommitTimeout later, and their
-// cosignatures would come that late.
+// nudger notifies followers of a commit immediately. Raft would wait up to CommitTimeout, which would delay their
+// cosignatures.
 type nudger struct {
 	mu   sync.Mutex
 	busy map[raft.ServerID]bool
-	next map[raft.ServerID]*raft.AppendEntriesRequest // newest wins
+	next map[raft.ServerID]*raft.AppendEntriesRequest // latest unsent notification for each follower
 }
 
-// Nudge sends every peer an empty AppendEntries that says that the entry
-// just committed is. Its previous entry is that same entry, with that
-// entry's own term, so that a follower which lacks it merely refuses; zeroes
-// would be a heartbeat. The reply is of no interest.
+// Nudge sends each follower an empty AppendEntries that announces the commit of last. The request names last as its
+// previous entry, so a follower without that entry rejects it. Responses are ignored.
 func (e *Engine) Nudge(last *raft.Log) {
 	run := e.current.Load()
 	if run == nil {
@@ -32,8 +29,8 @@ func (e *Engine) Nudge(last *raft.Log) {
 	})
 }
 
-// SendEarly is told of the entries that this node is about to store. If it leads,
-// the others store them at the same time; if it follows, it checks their signatures.
+// SendEarly lets a leader replicate entries while it is still writing them. before and term identify the preceding
+// entry. On a follower it does nothing.
 func (e *Engine) SendEarly(before, term uint64, logs []*raft.Log) {
 	run := e.current.Load()
 	if run == nil {
@@ -45,8 +42,7 @@ func (e *Engine) SendEarly(before, term uint64, logs []*raft.Log) {
 	})
 }
 
-// toFollowers calls fn with each other node, and with the beginning of what the
-// leader of a term may tell it, if this node is that.
+// toFollowers calls fn with each peer and a new request, provided that this node is the leader in ofTerm.
 func (e *Engine) toFollowers(run *instance, ofTerm uint64, fn func(raft.Server, *raft.AppendEntriesRequest)) {
 	r, t := run.raft, run.transport
 	term := r.CurrentTerm()
@@ -57,8 +53,9 @@ func (e *Engine) toFollowers(run *instance, ofTerm uint64, fn func(raft.Server, 
 	for _, s := range r.GetConfiguration().Configuration().Servers {
 		if string(s.ID) != e.cfg.ID {
 			fn(s, &raft.AppendEntriesRequest{
-				RPCHeader: raft.RPCHeader{ProtocolVersion: raft.ProtocolVersionMax, ID: []byte(e.cfg.ID), Addr: t.EncodePeer(raft.ServerID(e.cfg.ID), local)},
-				Term:      term,
+				RPCHeader: raft.RPCHeader{ProtocolVersion: raft.ProtocolVersionMax, ID: []byte(e.cfg.ID),
+					Addr: t.EncodePeer(raft.ServerID(e.cfg.ID), local)},
+				Term: term,
 			})
 		}
 	}

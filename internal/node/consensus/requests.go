@@ -81,6 +81,6 @@ func (e *Engine) awaitTransfer(ctx context.Context, run *instance, transfer raft
 	ctx, cancel := context.WithTimeout(ctx, transferWait)
 	defer cancel()
 	if err := run.wait(ctx, transfer); err != nil && ctx.Err() == nil {
-		e.cfg.Log.Warn("leadership could not be handed over", "err", err)
+		e.cfg.Log.Warn("cannot transfer leadership", "err", err)
 	}
 }

@@ -18,7 +18,7 @@ func (e *Engine) Leads() bool {
 	return r != nil && r.State() == raft.Leader
 }
 
-// Leader returns the leader's id, or "".
+// Leader returns the leader's ID, or "" if none is known.
 func (e *Engine) Leader() string {
 	r := e.Raft()
 	if r == nil {
@@ -28,7 +28,7 @@ func (e *Engine) Leader() string {
 	return string(id)
 }
 
-// Servers are those that Raft has now, as far as this node knows.
+// Servers returns the latest Raft configuration known to this node.
 func (e *Engine) Servers() []raft.Server {
 	r := e.Raft()
 	if r == nil {
@@ -47,8 +47,7 @@ func (e *Engine) Server(id string) (raft.Server, bool) {
 	return raft.Server{}, false
 }
 
-// CommitIndex is the highest index known to be committed, which a Raft that
-// was started again has yet to learn.
+// CommitIndex returns the highest index known to be committed. Unlike Raft's own value, it survives a Raft restart.
 func (e *Engine) CommitIndex() uint64 {
 	if run := e.current.Load(); run != nil {
 		for c := run.raft.CommitIndex(); ; {

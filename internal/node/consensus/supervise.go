@@ -18,9 +18,8 @@ func (e *Engine) EntryRejected() {
 	}
 }
 
-// FailApply is what the state machine calls when the tree can't be written.
-// It holds Raft up until that is told to end, so that nobody takes the entry
-// for applied.
+// FailApply stops the node after the state machine failed to write the tree. It blocks until Raft is shutting down,
+// so that the entry is never reported as applied.
 func (e *Engine) FailApply(err error) {
 	e.cfg.Life.Fail(err)
 	if run := e.current.Load(); run != nil {
@@ -28,9 +27,8 @@ func (e *Engine) FailApply(err error) {
 	}
 }
 
-// supervise looks after Raft once the ledger has refused something. If
-// that came in the middle of a truncation, Raft goes on with a wrong idea of
-// its last index, and only starting it again helps.
+// supervise restarts Raft after a suspected suspend, after a stuck transfer, or when Raft's cached last index is
+// wrong. The last case arises when the ledger rejects an entry just after a truncation.
 func (e *Engine) supervise() {
 	for {
 		woken := false
@@ -45,9 +43,9 @@ func (e *Engine) supervise() {
 			if !e.lastIndexDiverged() {
 				continue
 			}
-			e.cfg.Log.Warn("raft is started again, its last index is not the ledger's any more")
+			e.cfg.Log.Warn("restarting Raft: its last index no longer matches the ledger")
 		}
-		err := fmt.Errorf("raft cannot be started again: the old one does not stop")
+		err := fmt.Errorf("cannot restart Raft: the previous instance did not stop")
 		if e.Stop() {
 			if woken {
 				err = e.startWithSurvey()
@@ -67,9 +65,8 @@ func (e *Engine) supervise() {
 	}
 }
 
-// lastIndexDiverged compares Raft's cached last index with the ledger's. They differ
-// for a moment while an entry is being stored too, so it looks until it has seen
-// the same difference twice, or none.
+// lastIndexDiverged compares Raft's cached last index with the ledger's. They also differ briefly during a write, so
+// a difference only counts if it is seen twice.
 func (e *Engine) lastIndexDiverged() bool {
 	for before := [2]uint64{}; ; {
 		run := e.current.Load()
@@ -93,9 +90,8 @@ func (e *Engine) lastIndexDiverged() bool {
 	}
 }
 
-// watchCommits ends a leader whose entries find no majority: heartbeats renew its
-// lease though nobody stores what it sends, so Raft would never step down by
-// itself.
+// watchCommits stops a leader whose entries do not reach a majority. Raft would never step down in that case,
+// because heartbeats keep renewing the lease.
 func (e *Engine) watchCommits(ctx context.Context) {
 	tick := time.NewTicker(e.cfg.StuckAfter / 20)
 	defer tick.Stop()
@@ -123,10 +119,12 @@ func (e *Engine) watchCommits(ctx context.Context) {
 		}
 		if time.Since(since) >= e.cfg.StuckAfter {
 			if err := e.cfg.Ledger.SetUint64(yieldKey, 1); err != nil {
-				e.cfg.Log.Warn("the node may lead again at once", "err", err)
+				e.cfg.Log.Warn("cannot save election delay marker", "err", err)
 			}
-			e.cfg.Life.Fail(fault.New("no_majority", "", fmt.Sprintf("an own entry found no majority for %s: the other nodes refuse or cannot store it", e.cfg.StuckAfter)).
-				WithHint("look into the other nodes' logs: they say what they refuse; is this node's clock right?"))
+			e.cfg.Life.Fail(fault.New("no_majority", "",
+				fmt.Sprintf("this leader could not commit for %s: its peers reject or cannot store its entries",
+					e.cfg.StuckAfter)).
+				WithHint("check this node's clock, and the peers' diagnostic logs for rejected entries"))
 			return
 		}
 	}

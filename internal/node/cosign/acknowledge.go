@@ -12,13 +12,11 @@ import (
 	"github.com/milepost-log/milepost/node/client"
 )
 
-// quorumTimeout is how long a leader waits for signatures that it has reason
-// to think won't come: two rounds without them.
+// quorumTimeout is how long a request waits before checking whether a quorum is still possible.
 const quorumTimeout = 4 * time.Second
 
-// Acknowledged waits until the quorum has signed a head that covers a size. If
-// too few nodes are there to sign one, who waits is told soon, and by name,
-// which are missing.
+// Acknowledged waits until a checkpoint of at least the given size is published. If too few nodes are cosigning, it
+// fails early and names the missing ones.
 func (r *Rounds) Acknowledged(ctx context.Context, size uint64) error {
 	for {
 		brief, cancel := context.WithTimeout(ctx, quorumTimeout)
@@ -33,19 +31,19 @@ func (r *Rounds) Acknowledged(ctx context.Context, size uint64) error {
 	}
 }
 
-// quorumMissing says of a leader that too few nodes sign, nil if enough do. One
-// that is behind will sign in a moment.
+// quorumMissing returns an error on the leader if too few nodes cosign. Lagging nodes count as available.
 func (r *Rounds) quorumMissing() error {
 	p := r.cfg.Registry.Policy()
 	missing := slices.DeleteFunc(r.cfg.Peers.Silent(), func(s client.Silence) bool { return s.Error.Code == "behind" })
 	if p.Of()-len(missing) >= p.Quorum() {
 		return nil
 	}
-	return fault.New("unknown", "", fmt.Sprintf("not acknowledged: there is no quorum, for %d of %d nodes must sign%s", p.Quorum(), p.Of(), DescribeSilent(missing))).
-		WithHint("start the nodes that are down; then send the same bytes again: that is always safe, and tells")
+	return fault.New("unknown", "", fmt.Sprintf("not acknowledged: there is no quorum; %d of %d nodes must sign%s",
+		p.Quorum(), p.Of(), DescribeSilent(missing))).
+		WithHint("start the nodes that are down, then resubmit the same records, which is safe and reports their status")
 }
 
-// DescribeSilent names those who do not cosign.
+// DescribeSilent formats the nodes that are not cosigning as a suffix for an error message.
 func DescribeSilent(silent []client.Silence) string {
 	var names []string
 	for _, s := range silent {
@@ -57,16 +55,15 @@ func DescribeSilent(silent []client.Silence) string {
 	return "; none from " + strings.Join(names, ", ")
 }
 
-// headWait is since when the published head stands still though the tree has
-// outgrown it.
+// headWait tracks how long the published checkpoint has been stuck behind the tree.
 type headWait struct {
 	mu        sync.Mutex
 	published uint64
-	since     time.Time // monotonic; zero while all is published
+	since     time.Time // zero while the whole tree is published
 }
 
-// QuorumWait is for how long the published head has stood still though the tree
-// has outgrown it.
+// QuorumWait returns how long the published checkpoint has been stuck behind the tree. It measures from the first
+// call that observed this, so it must be called regularly.
 func (r *Rounds) QuorumWait() time.Duration {
 	newest, published, _ := r.cfg.Heads.State()
 	s := &r.headWait

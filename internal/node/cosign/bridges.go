@@ -13,8 +13,8 @@ import (
 	"github.com/milepost-log/milepost/verify"
 )
 
-// storeBridges puts the head that first covers policy records beside their
-// proofs of inclusion, on disk, before the head is published.
+// storeBridges stores a bridge for each policy record: its inclusion proof under a checkpoint that satisfies both
+// the previous and the new policy. This must happen before that checkpoint is published.
 func (x *Exchange) storeBridges(view *log.View, note []byte, records []heads.PolicyAt) error {
 	for _, r := range records {
 		proof, err := api.Receipt(view, r.Index, note)
@@ -24,19 +24,18 @@ func (x *Exchange) storeBridges(view *log.View, note []byte, records []heads.Pol
 		if err := x.cfg.Heads.KeepBridge(r.Index, proof); err != nil {
 			return err
 		}
-		x.cfg.Log.Info("the policy has changed; the head of before and after is kept", "index", r.Index, "size", view.Size)
+		x.cfg.Log.Info("stored policy change checkpoint", "index", r.Index, "size", view.Size)
 	}
 	return nil
 }
 
-// FetchBridge asks the other nodes in turn for bridges, and reports whether the
-// one over a policy record is here then.
+// FetchBridge requests bridges from each peer in turn, and reports whether the policy record at index now has one.
 func (x *Exchange) FetchBridge(ctx context.Context, index uint64) bool {
 	ctx, cancel := context.WithTimeout(ctx, 2*time.Second)
 	defer cancel()
 	for _, p := range x.cfg.Peers.Links() {
 		if err := x.fetchBridges(ctx, p); err != nil {
-			continue // as long as it is one of those that sign, the leader asks it
+			continue // try the next peer
 		}
 		if x.cfg.Heads.Bridged(index) {
 			return true
@@ -45,21 +44,20 @@ func (x *Exchange) FetchBridge(ctx context.Context, index uint64) bool {
 	return false
 }
 
-// fetchBridges asks another node for bridges that this one lacks.
+// fetchBridges imports missing bridges from a peer.
 func (x *Exchange) fetchBridges(ctx context.Context, p *peers.Link) error {
 	data, err := p.Client.Get(ctx, "/v1/bridges")
 	if err != nil {
 		return err
 	}
 	if err := x.acceptBridges(data); err != nil {
-		return fmt.Errorf("bridges of %s: %w", p.ID, err)
+		return fmt.Errorf("import bridges from %s: %w", p.ID, err)
 	}
 	return nil
 }
 
-// acceptBridges takes the bridges that another node has and this one lacks:
-// it was down when the head of before and after was cosigned. Each must fit
-// this node's own tree.
+// acceptBridges stores the bridges that this node missed while offline. Each must match the local tree and satisfy
+// both policies.
 func (x *Exchange) acceptBridges(data []byte) error {
 	var in heads.BridgesJSON
 	if err := json.Unmarshal(data, &in); err != nil {
@@ -95,7 +93,7 @@ func (x *Exchange) acceptBridges(data []byte) error {
 	return nil
 }
 
-// matchesTree checks that a head is one of this node's own tree.
+// matchesTree checks a checkpoint's root against the local tree.
 func (x *Exchange) matchesTree(c *verify.Checkpoint) error {
 	view := x.cfg.Heads.Newest()
 	if view == nil {
@@ -104,7 +102,7 @@ func (x *Exchange) matchesTree(c *verify.Checkpoint) error {
 	defer view.Release()
 	root, err := view.RootAt(c.Size)
 	if err == nil && root != c.Root {
-		err = fmt.Errorf("the head of size %d is not of this tree", c.Size)
+		err = fmt.Errorf("the checkpoint of size %d does not match the local tree", c.Size)
 	}
 	return err
 }

@@ -15,9 +15,9 @@ import (
 )
 
 const (
-	waitForTree  = 2 * time.Second  // that a node asked to cosign waits to reach the size
-	freshEvery   = time.Hour        // an idle head is cosigned anew
-	freshForFile = 10 * time.Second // a proof file gets a head no older than this, if it can be had
+	waitForTree  = 2 * time.Second  // how long a cosigning request waits for the local tree
+	freshEvery   = time.Hour        // age at which an idle log's checkpoint is cosigned again
+	freshForFile = 10 * time.Second // preferred maximum age of the checkpoint in a proof file
 )
 
 // Raft is the part of the consensus engine that cosigning uses.

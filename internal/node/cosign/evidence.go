@@ -9,11 +9,9 @@ import (
 	"github.com/milepost-log/milepost/verify"
 )
 
-// ownCheckpoint is this node's tree head of a size as a note that stands as
-// saveEvidence, with a log key's signature and a cosignature: the published one,
-// or what this node cosigned then, signature for signature. At a size that it
-// never cosigned it signs now, with a timestamp of 0: it has seen larger
-// trees (C2SP tlog-cosignature).
+// ownCheckpoint returns this node's signed checkpoint of a size, for use as evidence. It prefers the published
+// checkpoint, then reproduces the one it cosigned. For any other size it signs now with timestamp 0, which makes no
+// claim that the size is the latest (C2SP tlog-cosignature).
 func (w *Witness) ownCheckpoint(size uint64) ([]byte, error) {
 	if h := w.cfg.Heads.Current(); h != nil {
 		defer h.View.Release()
@@ -52,27 +50,26 @@ func (w *Witness) ownCheckpoint(size uint64) ([]byte, error) {
 	return []byte(text), nil
 }
 
-// maxRejected bounds the refused heads that are kept; the first tell most.
+// maxRejected limits the rejected checkpoints that are retained. The earliest are the most informative.
 const maxRejected = 64
 
-// saveRejected keeps a head that was refused, for whoever looks into it.
+// saveRejected saves a rejected checkpoint for investigation.
 func (w *Witness) saveRejected(msg []byte) {
 	if len(w.RejectedFiles()) >= maxRejected {
 		return
 	}
 	if _, err := saveEvidence(w.cfg.Dir, "refused", msg); err != nil {
-		w.cfg.Log.Error("a refused head could not be kept", "err", err)
+		w.cfg.Log.Error("cannot save rejected checkpoint", "err", err)
 	}
 }
 
-// RejectedFiles are the files of those that are kept.
+// RejectedFiles returns the paths of the saved rejected checkpoints.
 func (w *Witness) RejectedFiles() []string {
 	kept, _ := filepath.Glob(filepath.Join(w.cfg.Dir, "evidence", "refused-*"))
 	return kept
 }
 
-// saveEvidence writes heads, synced, where a person and a court can find them,
-// and returns the directory.
+// saveEvidence writes checkpoints durably to the evidence directory and returns its path.
 func saveEvidence(dir, kind string, heads ...[]byte) (string, error) {
 	dir = filepath.Join(dir, "evidence")
 	if err := durable.MkdirAll(dir, 0o700); err != nil {

@@ -13,8 +13,7 @@ import (
 	"github.com/milepost-log/milepost/verify"
 )
 
-// gossipEvery is how often a node tells the others what it cosigned, and
-// looks whether it missed a published head.
+// gossipEvery is the interval at which a node shares its latest cosigned checkpoint and fetches any that it missed.
 const gossipEvery = 500 * time.Millisecond
 
 // Exchange publishes checkpoints and compares them with those of peers. It is safe for concurrent use.
@@ -42,9 +41,8 @@ func (x *Exchange) TreeGrew() {
 	}
 }
 
-// Receive takes a head from another node: evidence of a lie if it
-// contradicts this node's tree, the published head if it satisfies the
-// policy, and nothing otherwise.
+// Receive processes a peer's checkpoint. It saves the checkpoint as evidence if it conflicts with the local tree,
+// and publishes it if it satisfies the policy.
 func (x *Exchange) Receive(from string, msg []byte) error {
 	c, note, err := verify.ParseCheckpoint(msg)
 	if err != nil {
@@ -59,20 +57,20 @@ func (x *Exchange) Receive(from string, msg []byte) error {
 
 func (x *Exchange) check(from string, c *verify.Checkpoint, note *certs.Note, msg []byte) error {
 	if c.Origin != x.cfg.Origin {
-		return fault.New("log_unknown", "", "a head of another log: "+c.Origin)
+		return fault.New("log_unknown", "", "the checkpoint belongs to another log: "+c.Origin)
 	}
 	ahead := x.witness.ahead(c.Size)
 	if _, ok := x.witness.logSignature(note); !ok {
-		if ahead { // the log may have exchanged its key there
-			return fault.New("behind", "", "a head beyond this node's tree is signed by no log key that it knows")
+		if ahead { // the key may be registered in an entry that is not applied yet
+			return fault.New("behind", "", "the checkpoint is ahead of this node's tree and signed by an unknown log key")
 		}
-		return fault.New("log_key_missing", "", "no log key of the policy signed this head")
+		return fault.New("log_key_missing", "", "no log key of the policy signed this checkpoint")
 	}
 	if ahead {
 		x.mu.Lock()
 		x.pending[from] = msg
 		x.mu.Unlock()
-		// The tree may have come that far before the head was put there.
+		// The tree may have caught up just before the checkpoint was queued.
 		if !x.witness.ahead(c.Size) {
 			x.recheckPending()
 		}
@@ -93,7 +91,7 @@ func (x *Exchange) check(from string, c *verify.Checkpoint, note *certs.Note, ms
 	return x.publish(c, note, msg)
 }
 
-// recheckPending looks again at heads that were ahead of the tree.
+// recheckPending processes the checkpoints that were ahead of the tree again.
 func (x *Exchange) recheckPending() {
 	x.mu.Lock()
 	pending := x.pending
@@ -101,13 +99,13 @@ func (x *Exchange) recheckPending() {
 	x.mu.Unlock()
 	for from, msg := range pending {
 		if err := x.Receive(from, msg); err != nil {
-			x.cfg.Log.Warn("a head was refused", "peer", from, "err", err)
+			x.cfg.Log.Warn("rejected checkpoint", "peer", from, "err", err)
 		}
 	}
 }
 
-// Run tells the other nodes what this one cosigned, whoever leads: a
-// leader that shows two of them different trees is found out by this.
+// Run shares this node's cosigned checkpoints with all peers until ctx ends. This exposes a leader that shows
+// different trees to different nodes.
 func (x *Exchange) Run(ctx context.Context) {
 	tick := time.NewTicker(gossipEvery)
 	defer tick.Stop()
@@ -127,14 +125,13 @@ func (x *Exchange) Run(ctx context.Context) {
 		}
 		x.catchUp(ctx)
 		if err := x.cfg.Heads.Save(); err != nil {
-			x.cfg.Life.Fail(fmt.Errorf("keep the published head: %w", err))
+			x.cfg.Life.Fail(fmt.Errorf("save the published checkpoint: %w", err))
 		}
 	}
 }
 
-// catchUp fetches the published head from the leader when the tree here is
-// past the one that is known: heads are sent once, and this node may have
-// been down.
+// catchUp fetches the leader's checkpoint if the local tree is ahead of the published one. This node may have been
+// offline when the checkpoint was announced.
 func (x *Exchange) catchUp(ctx context.Context) {
 	newest, published, _ := x.cfg.Heads.State()
 	if newest <= published || x.cfg.Raft.Leads() {
@@ -148,14 +145,14 @@ func (x *Exchange) catchUp(ctx context.Context) {
 	defer cancel()
 	if _, unbridged := x.cfg.Registry.RequiredPolicies(newest); len(unbridged) > 0 {
 		if err := x.fetchBridges(ctx, p); err != nil {
-			x.cfg.Log.Warn("the leader's bridges were not taken", "err", err)
+			x.cfg.Log.Warn("cannot import policy bridges from leader", "err", err)
 		}
 	}
 	note, err := p.Client.Get(ctx, "/checkpoint")
 	if err != nil {
-		return // it has none yet, or is down: the next time
+		return // retried at the next tick
 	}
 	if err := x.Receive(p.ID, note); err != nil {
-		x.cfg.Log.Warn("the leader's head was refused", "peer", p.ID, "err", err)
+		x.cfg.Log.Warn("rejected checkpoint from leader", "peer", p.ID, "err", err)
 	}
 }

@@ -14,45 +14,44 @@ import (
 	"github.com/milepost-log/milepost/verify"
 )
 
-// contradiction: a head that a log key signed has another root than this
-// node's tree at that size. If two nodes stand behind that root, on one note
-// or on several, the tree has forked and this node stops with both heads
-// kept. One node alone, which signs as log and cosigner what no one else has,
-// is a liar or has lost data: its head is kept and refused, and it does not
-// stop the others by it.
+// handleConflict handles a checkpoint that a log key signed but whose root differs from the local tree's.
+//
+// If at least two nodes have signed that root, in one note or several, the log has forked: this node saves both
+// checkpoints and stops. With a single signer the checkpoint is only saved and rejected, so that one dishonest node
+// cannot stop the others.
 func (x *Exchange) handleConflict(from string, c *verify.Checkpoint, note *certs.Note, msg []byte) error {
 	x.cfg.Metrics.RefusedHeads.Inc()
 	signers := x.addSigners(c, x.signers(note))
 	signed := strings.Join(signers, " ")
-	refused := fault.New("root_mismatch", "", fmt.Sprintf("this node's own tree has another root at size %d", c.Size))
+	refused := fault.New("root_mismatch", "", fmt.Sprintf("this node's tree has a different root at size %d", c.Size))
 	if x.cfg.Peers.RecordRejection(from, c.Size, refused, "head") || len(signers) > 1 {
-		x.cfg.Log.Error("a tree head contradicts this node's tree", "peer", from, "size", c.Size, "theirs", verify.Hex(c.Root), "signed_by", signed, "err", refused)
+		x.cfg.Log.Error("checkpoint conflicts with the local tree", "peer", from, "size", c.Size, "theirs",
+			verify.Hex(c.Root), "signed_by", signed, "err", refused)
 	}
 	if len(signers) < 2 || x.cfg.IgnoreForks {
 		x.witness.saveRejected(msg)
 		return refused
 	}
-	// Another such head may come in while this one is being dealt with.
+	// Several conflicting checkpoints may arrive concurrently.
 	if x.contradicted.CompareAndSwap(false, true) {
-		x.cfg.Life.BeginStop() // it signs nothing more
+		x.cfg.Life.BeginStop() // prevents further cosigning
 		own, err := x.witness.ownCheckpoint(c.Size)
 		if err != nil {
-			err = fmt.Errorf("this node's own head of size %d: %w", c.Size, err)
+			err = fmt.Errorf("sign this node's checkpoint of size %d: %w", c.Size, err)
 			x.cfg.Life.Fail(err)
 			return err
 		}
 		dir, err := saveEvidence(x.cfg.Dir, "size", own, msg)
 		if err != nil {
-			x.cfg.Log.Error("evidence could not be written", "err", err)
+			x.cfg.Log.Error("cannot write evidence", "err", err)
 		}
 		x.broadcast(own)
 		x.cfg.Life.Fail(x.cfg.ForkError(c.Size, signed, dir))
 	}
-	return fault.New("contradiction", "", "two tree heads of one size exist; this node has stopped")
+	return fault.New("contradiction", "", "two checkpoints of the same size conflict; this node has stopped")
 }
 
-// broadcast sends the other nodes this node's side of a contradiction before it
-// stops: some may not have heard of it yet.
+// broadcast sends this node's side of a fork to all peers, which may not have detected it yet.
 func (x *Exchange) broadcast(head []byte) {
 	ctx, cancel := context.WithTimeout(x.cfg.Life.Context(), 2*time.Second)
 	defer cancel()
@@ -63,8 +62,7 @@ func (x *Exchange) broadcast(head []byte) {
 	wg.Wait()
 }
 
-// addSigners adds those who stand behind a foreign head to those who are known
-// to stand behind its root, and returns all.
+// addSigners records the signers of a conflicting checkpoint and returns all its known signers.
 func (x *Exchange) addSigners(c *verify.Checkpoint, signers []string) []string {
 	x.mu.Lock()
 	defer x.mu.Unlock()
@@ -81,8 +79,7 @@ func (x *Exchange) addSigners(c *verify.Checkpoint, signers []string) []string {
 	return known
 }
 
-// signers lists who signed a head, with any of their keys that the
-// policy knows: nodes by id, outside witnesses by name.
+// signers lists the holders of the policy keys that signed a note: nodes by ID, outside witnesses by name.
 func (x *Exchange) signers(note *certs.Note) (names []string) {
 	owner := map[string]string{}
 	for id, v := range x.cfg.Registry.Nodes() {

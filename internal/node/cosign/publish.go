@@ -21,8 +21,7 @@ func (x *Exchange) Restore() {
 	}
 }
 
-// satisfies checks a head against all policies that it must satisfy, and
-// returns it as the newest of them sees it.
+// satisfies verifies a checkpoint against every required policy and returns the result under the latest.
 func (x *Exchange) satisfies(c *verify.Checkpoint, note *certs.Note) (h *verify.Head, unbridged []heads.PolicyAt, err error) {
 	policies, unbridged := x.cfg.Registry.RequiredPolicies(c.Size)
 	for _, p := range policies {
@@ -33,13 +32,9 @@ func (x *Exchange) satisfies(c *verify.Checkpoint, note *certs.Note) (h *verify.
 	return h, unbridged, nil
 }
 
-// publish takes a head that satisfies the policy, if the tree here is that
-// far, and tells the other nodes when this one leads. The first head that
-// covers a change of policy must satisfy the policy of before too, and is
-// kept for ever before anyone is shown it.
+// publish publishes a checkpoint if it satisfies the required policies and a view of that size is available.
 //
-// The error is of a signature that a key of the policy can't have made; that
-// the quorum has not signed is none.
+// It returns an error only for an invalid or duplicate signature. A missing quorum is not an error.
 func (x *Exchange) publish(c *verify.Checkpoint, note *certs.Note, msg []byte) error {
 	h, unbridged, err := x.satisfies(c, note)
 	if view := x.cfg.Heads.At(c.Size); view != nil {
@@ -55,11 +50,11 @@ func (x *Exchange) publish(c *verify.Checkpoint, note *certs.Note, msg []byte) e
 	return nil
 }
 
-// publishChecked is publish of a head that the policies have been asked
-// about, on the tree at its size; it is the first to cover the unbridged records.
+// publishChecked stores the bridges for the unbridged policy records, then publishes a verified checkpoint. The
+// leader also sends it to its peers. view must have the checkpoint's size.
 func (x *Exchange) publishChecked(view *log.View, note []byte, h *verify.Head, unbridged []heads.PolicyAt) {
 	if err := x.storeBridges(view, note, unbridged); err != nil {
-		x.cfg.Log.Warn("a head that changes the policy could not be kept", "size", h.Size, "err", err)
+		x.cfg.Log.Warn("cannot store policy change checkpoint", "size", h.Size, "err", err)
 		return
 	}
 	asOf := time.Unix(h.CompleteAsOf, 0)
@@ -68,7 +63,7 @@ func (x *Exchange) publishChecked(view *log.View, note []byte, h *verify.Head, u
 	}
 	if x.cfg.Raft.Leads() {
 		for _, p := range x.cfg.Peers.Links() {
-			if len(unbridged) > 0 { // every node keeps this one
+			if len(unbridged) > 0 { // every node needs this checkpoint for its bridges
 				p.Expedite()
 			}
 			p.Push(peers.Published, note)
@@ -76,8 +71,8 @@ func (x *Exchange) publishChecked(view *log.View, note []byte, h *verify.Head, u
 	}
 }
 
-// WaitPublished waits until a cosigned head covers a tree size. The error
-// that it returns when that takes too long is late.
+// WaitPublished waits until a checkpoint of at least the given size is published. It returns late if ctx ends or the
+// node stops first.
 func (x *Exchange) WaitPublished(ctx context.Context, size uint64, late error) error {
 	covered := x.cfg.Heads.Covered(size)
 	select {

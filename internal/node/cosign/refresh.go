@@ -17,7 +17,7 @@ func (r *Rounds) Renew() {
 	}
 }
 
-// renewBefore has the published head cosigned anew if its time is before another.
+// renewBefore schedules a round if the published checkpoint is older than the given time.
 func (r *Rounds) renewBefore(before time.Time) {
 	r.fresh.Store(before.UnixNano())
 	select {
@@ -26,8 +26,8 @@ func (r *Rounds) renewBefore(before time.Time) {
 	}
 }
 
-// Refresh has an old head cosigned anew, so that a file is complete as of
-// now. It does its best: without a quorum the old head must do.
+// Refresh tries to have an old checkpoint cosigned again, so that a proof file carries a recent time. Without a
+// quorum it returns and the old checkpoint stays in use.
 func (r *Rounds) Refresh(ctx context.Context) {
 	fresh := func() bool {
 		h := r.cfg.Heads.Current()

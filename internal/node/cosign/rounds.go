@@ -16,7 +16,7 @@ import (
 )
 
 const (
-	roundRetry = 250 * time.Millisecond // between rounds without quorum, and to look whether this node leads
+	roundRetry = 250 * time.Millisecond // pause after a failed round, and between leadership checks
 )
 
 // Rounds collects cosignatures while this node is the leader. It is safe for concurrent use.
@@ -29,11 +29,10 @@ type Rounds struct {
 	headWait headWait
 }
 
-// Run runs while this node lives; whenever it leads and its tree has
-// outgrown the published head, or that head has grown old, it has one head
-// response by all, and then the next.
+// Run performs one round at a time until ctx ends. The leader starts a round whenever its tree is ahead of the
+// published checkpoint or that checkpoint is too old.
 func (r *Rounds) Run(ctx context.Context) {
-	var last time.Time // when an unchanged tree was cosigned last
+	var last time.Time // start of the latest round for an unchanged tree
 	for {
 		newest, published, moved := r.cfg.Heads.State()
 		old := published == 0
@@ -41,7 +40,7 @@ func (r *Rounds) Run(ctx context.Context) {
 			old = r.cfg.Now().Sub(h.Time) > freshEvery || r.fresh.Load() > h.Time.UnixNano()
 			h.View.Release()
 		}
-		// With the cosigners' clocks off, a head may be old for ever.
+		// If the cosigners' clocks are slow, the checkpoint always looks old, so limit the rate.
 		old = old && time.Since(last) >= roundRetry
 		if c := r.cfg.Heads.Coming(); c != nil {
 			newest = max(newest, c.Size)
@@ -69,16 +68,15 @@ func (r *Rounds) Run(ctx context.Context) {
 	}
 }
 
-// response is what one node answered in a round.
+// response is one node's result in a round.
 type response struct {
 	by   string
 	sigs []certs.Sig
 	err  error
 }
 
-// round has the newest head cosigned and, with a quorum, publishes it. A
-// node that is slower than the quorum is not cut short: its answer is of no
-// more use, but the connection and the knowledge of its newest size are.
+// round collects cosignatures for the latest tree head, and reports whether it reached a quorum. Requests to slower
+// peers are allowed to finish, which preserves their connections and last cosigned sizes.
 func (r *Rounds) round(ctx context.Context) bool {
 	c := r.tip()
 	if c == nil {
@@ -86,11 +84,11 @@ func (r *Rounds) round(ctx context.Context) bool {
 	}
 	defer c.release()
 	if c.Origin != r.cfg.Origin {
-		return false // still among the leaves of the predecessor
+		return false // still replaying the predecessor log
 	}
 	start := time.Now()
 	policies, _ := r.cfg.Registry.RequiredPolicies(c.Size)
-	var sigs []certs.Sig // of the log first, then of cosigners as they come
+	var sigs []certs.Sig // log signatures, then cosignatures in order of arrival
 	for _, s := range r.cfg.Keys.LogSigners(policies) {
 		sig, err := s.Sign([]byte(c.Text()))
 		if err != nil {
@@ -100,8 +98,7 @@ func (r *Rounds) round(ctx context.Context) bool {
 		sigs = append(sigs, sig)
 	}
 	if !signedForAll(policies, sigs) {
-		// This leader was removed. The policy that follows does not know its
-		// key, so another node must gather the signatures.
+		// A required policy lists none of this leader's keys, for example after its removal.
 		r.cfg.Raft.HandOver(ctx)
 		return false
 	}
@@ -123,7 +120,7 @@ func (r *Rounds) round(ctx context.Context) bool {
 				sigs, err = r.validSignatures(record.NodeName(r.cfg.Origin, id), c.Text(), sigs, keys)
 			}
 			if fault.Code(err) == "cosignature" && r.cfg.Peers.RecordRejection(id, c.Size, err, "cosignature") {
-				r.cfg.Log.Error("a node's cosignature is none", "peer", id, "size", c.Size, "err", err)
+				r.cfg.Log.Error("invalid cosignature from peer", "peer", id, "size", c.Size, "err", err)
 			}
 			r.cfg.Peers.RecordCosign(id, c.Size, err)
 			if err == nil {
@@ -134,10 +131,11 @@ func (r *Rounds) round(ctx context.Context) bool {
 			c.release()
 		}
 	}
-	// The leader's own cosignature goes the way of all others.
+	// The leader's own cosignature passes the same checks as any other.
 	request(r.cfg.ID, func() ([]certs.Sig, error) {
 		old := r.cfg.Heads.LastCosigned()
-		return r.witness.Cosign(ctx, r.cfg.ID, &peers.CosignRequest{Checkpoint: checkpoint, Old: old, Proof: c.consistency(ctx, old)})
+		return r.witness.Cosign(ctx, r.cfg.ID, &peers.CosignRequest{Checkpoint: checkpoint, Old: old,
+			Proof: c.consistency(ctx, old)})
 	})
 	for _, p := range links {
 		request(p.ID, func() ([]certs.Sig, error) { return p.Cosign(ctx, decided, c.Size, checkpoint, c.consistency) })
@@ -175,19 +173,18 @@ func (r *Rounds) round(ctx context.Context) bool {
 		return true
 	}
 	if contradicted > len(links)/2 && policy.Of()-contradicted < policy.Quorum() && !r.cfg.IgnoreForks {
-		// Most others have another tree: it is this one that is wrong, and
-		// while it leads nothing can be acknowledged.
-		r.cfg.Life.Fail(fault.New("root_mismatch", "", fmt.Sprintf("%d other nodes have another root at size %d: this node's tree is wrong", contradicted, c.Size)).
-			WithHint("see what `milepost audit` says of the data directory; tree.db can be rebuilt from raft.db"))
+		// Most peers disagree, so the local tree is wrong. Nothing can be acknowledged while this node leads.
+		r.cfg.Life.Fail(fault.New("root_mismatch", "",
+			fmt.Sprintf("%d other nodes have a different root at size %d: this node's tree is wrong", contradicted,
+				c.Size)).
+			WithHint("run `milepost audit` on the data directory; tree.db can be rebuilt from raft.db"))
 	}
 	return false
 }
 
-// validSignatures are the signatures of a node's answer that count. Those by keys that
-// are not known here are ignored (C2SP tlog-witness): a node that exchanges its
-// key signs with both as long as it has not seen the head that covers the
-// exchange. A garbled signature, or a copy of another node's, would spoil the
-// head for every verifier.
+// validSignatures returns the signatures in a node's response that count toward the quorum. Unknown keys are ignored
+// (C2SP tlog-witness), because a node signs with two keys during a rotation. An invalid or duplicate signature, or
+// one copied from another node, is an error: verifiers would reject the whole checkpoint.
 func (r *Rounds) validSignatures(name, text string, sigs []certs.Sig, keys map[string]certs.Verifier) (good []certs.Sig, err error) {
 	for _, sig := range sigs {
 		k := keys[heads.CosignerID(sig.Name, sig.ID)]
@@ -196,13 +193,13 @@ func (r *Rounds) validSignatures(name, text string, sigs []certs.Sig, keys map[s
 		}
 		twice := slices.ContainsFunc(good, func(s certs.Sig) bool { return s.ID == sig.ID })
 		if twice || sig.Name != name || !r.cfg.Seen.Verify(k, []byte(text), sig.Bytes) {
-			return nil, fault.New("cosignature", "", "the answer is no cosignature by this node of this head")
+			return nil, fault.New("cosignature", "", "the response is not the peer's valid cosignature of this checkpoint")
 		}
 		good = append(good, sig)
 	}
 	if len(good) == 0 {
-		return nil, fault.New("not_cosigner", "", "the node signs with no key that the policy counts").
-			WithHint("`milepost doctor` on its machine tells which key is missing there")
+		return nil, fault.New("not_cosigner", "", "the peer did not sign with a key listed in the policy").
+			WithHint("run `milepost doctor` on the peer's machine to find the missing key")
 	}
 	return good, nil
 }

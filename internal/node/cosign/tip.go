@@ -8,17 +8,16 @@ import (
 	"github.com/milepost-log/milepost/verify"
 )
 
-// tip is the newest head of this node's tree. While the tree is being written
-// to the disk, the others are asked for their cosignatures already.
+// tip is the latest local tree head. A round may start while that tree is still being written.
 type tip struct {
 	verify.Checkpoint
 	witness *Witness
-	view    *log.View     // the tree at its size; nil while that is being written
-	coming  *heads.Coming // then
+	view    *log.View     // tree at the tip's size; nil while it is being written
+	coming  *heads.Coming // set while the tree is being written
 }
 
-// Expect is told of each transaction of the tree that changes no authority,
-// right before it is written.
+// Expect announces a tree head just before its transaction is written. It must not be called for transactions that
+// change governance or membership.
 func (r *Rounds) Expect(tx *log.Tx) {
 	c := &heads.Coming{Checkpoint: verify.Checkpoint{Origin: tx.Newest().Origin}}
 	c.Size, c.Root = tx.Head()
@@ -27,7 +26,7 @@ func (r *Rounds) Expect(tx *log.Tx) {
 	}
 	if r.cfg.Raft.Leads() {
 		var err error
-		c.From = r.cfg.Heads.LastCosigned() // as the others most likely have
+		c.From = r.cfg.Heads.LastCosigned() // most peers will have cosigned the same size
 		if c.Proof, err = tx.Consistency(c.From); err != nil {
 			return // the round waits for the tree
 		}
@@ -35,7 +34,7 @@ func (r *Rounds) Expect(tx *log.Tx) {
 	r.cfg.Heads.Expect(c)
 }
 
-// tip returns nil before there is a head. The caller releases it.
+// tip returns the latest tree head, or nil if the tree is empty. The caller must release it.
 func (r *Rounds) tip() *tip {
 	if c := r.cfg.Heads.Coming(); c != nil {
 		return &tip{witness: r.witness, Checkpoint: c.Checkpoint, coming: c}
@@ -44,7 +43,8 @@ func (r *Rounds) tip() *tip {
 	if view == nil {
 		return nil
 	}
-	return &tip{witness: r.witness, Checkpoint: verify.Checkpoint{Origin: view.Seal.Origin, Size: view.Size, Root: view.Root}, view: view}
+	return &tip{witness: r.witness, Checkpoint: verify.Checkpoint{Origin: view.Seal.Origin, Size: view.Size,
+		Root: view.Root}, view: view}
 }
 
 func (t *tip) hold() {
@@ -59,8 +59,7 @@ func (t *tip) release() {
 	}
 }
 
-// tree returns the tree at the tip's size with a hold, once it is written; nil
-// if that takes too long.
+// tree waits until the tip is written and returns its view, or nil on timeout. The caller must release the view.
 func (t *tip) tree(ctx context.Context) *log.View {
 	if t.view != nil {
 		return t.view.Hold()
@@ -73,7 +72,7 @@ func (t *tip) tree(ctx context.Context) *log.View {
 	return t.witness.cfg.Heads.At(t.Size)
 }
 
-// consistency is the proof that leads to the tip from a smaller size.
+// consistency returns the consistency proof from an earlier size to the tip, or nil if there is none.
 func (t *tip) consistency(ctx context.Context, from uint64) [][32]byte {
 	if t.coming != nil && t.coming.From == from {
 		return t.coming.Proof

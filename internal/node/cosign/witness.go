@@ -41,10 +41,9 @@ func (w *Witness) Announced() uint64 {
 	return 0
 }
 
-// Cosign signs a tree head, after this node's own tree gave the same root at
-// that size and the last leaf there is a seal: the index root under the
-// signature is one that this node computed. from is the node that asks, which
-// may be this one.
+// Cosign signs a checkpoint if the local tree has the same root at that size and ends there with a seal. The
+// signature therefore also covers an index root that this node computed. from is the requesting node, possibly this
+// one.
 func (w *Witness) Cosign(ctx context.Context, from string, req *peers.CosignRequest) (sigs []certs.Sig, err error) {
 	c, note, err := verify.ParseCheckpoint(req.Checkpoint)
 	if err != nil {
@@ -57,17 +56,19 @@ func (w *Witness) Cosign(ctx context.Context, from string, req *peers.CosignRequ
 		}
 	}()
 	if err := w.cfg.Corruption(); err != nil {
-		return nil, err // of what is known to be damaged nothing is signed
+		return nil, err // never sign on the basis of corrupt data
 	}
 	if c.Origin != w.cfg.Origin {
 		return nil, fault.New("log_unknown", "", "this node cosigns only "+w.cfg.Origin)
 	}
 	if w.cfg.Predecessor != nil && c.Size <= w.cfg.Predecessor.Size {
-		return nil, fault.New("log_unknown", "", fmt.Sprintf("heads up to size %d are of %s", w.cfg.Predecessor.Size, w.cfg.Predecessor.Origin))
+		return nil, fault.New("log_unknown", "",
+			fmt.Sprintf("checkpoints up to size %d belong to %s", w.cfg.Predecessor.Size, w.cfg.Predecessor.Origin))
 	}
 	logSig, ok := w.logSignature(note)
-	if !ok && w.ahead(c.Size) { // the log may have exchanged its key there
-		return nil, fault.New("behind", "", "a head beyond this node's tree is signed by no log key that it knows").WithHint("try again in a moment")
+	if !ok && w.ahead(c.Size) { // the key may be registered in an entry that is not applied yet
+		return nil, fault.New("behind", "", "the checkpoint is ahead of this node's tree and signed by an unknown log key").
+			WithHint("try again in a moment")
 	}
 	if !ok {
 		return nil, fault.New("log_key_missing", "", "no log key of the policy signed this checkpoint")
@@ -75,8 +76,7 @@ func (w *Witness) Cosign(ctx context.Context, from string, req *peers.CosignRequ
 	if req.Old > c.Size {
 		return nil, fault.New("old_size", "", "the old size is larger than the checkpoint's")
 	}
-	// C2SP tlog-witness: who does not know what was cosigned last is told that
-	// first, whatever else is wrong.
+	// C2SP tlog-witness: a wrong old size takes precedence over the errors below.
 	if last := w.cfg.Heads.LastCosigned(); last != req.Old && w.ahead(c.Size) {
 		return nil, client.ErrOldSize{Size: last}
 	}
@@ -92,10 +92,11 @@ func (w *Witness) Cosign(ctx context.Context, from string, req *peers.CosignRequ
 		}
 	}
 	if root != c.Root || written && !view.IsSeal(c.Size) {
-		err := fault.New("root_mismatch", "", fmt.Sprintf("this node's own tree has another root at size %d", c.Size))
+		err := fault.New("root_mismatch", "", fmt.Sprintf("this node's tree has a different root at size %d", c.Size))
 		w.cfg.Metrics.RefusedHeads.Inc()
 		if w.cfg.Peers.RecordRejection(from, c.Size, err, "cosign") {
-			w.cfg.Log.Error("refused to cosign a root that is not this tree's", "peer", from, "size", c.Size, "theirs", verify.Hex(c.Root), "own", verify.Hex(root), "err", err)
+			w.cfg.Log.Error("refused to cosign: root differs from the local tree", "peer", from, "size", c.Size,
+				"theirs", verify.Hex(c.Root), "own", verify.Hex(root), "err", err)
 		}
 		w.saveRejected(req.Checkpoint)
 		if last := w.cfg.Heads.LastCosigned(); last != req.Old {
@@ -112,9 +113,9 @@ func (w *Witness) Cosign(ctx context.Context, from string, req *peers.CosignRequ
 	if last := w.cfg.Heads.LastCosigned(); last != req.Old {
 		return nil, client.ErrOldSize{Size: last}
 	}
-	// C2SP: the empty tree is consistent with any, so there is nothing to prove.
+	// The empty tree is consistent with every tree, so C2SP requires an empty proof.
 	if req.Old == 0 && len(req.Proof) > 0 {
-		return nil, fault.New("consistency", "", "a consistency proof from size 0 has no hashes")
+		return nil, fault.New("consistency", "", "a consistency proof from size 0 must be empty")
 	}
 	if req.Old > 0 {
 		oldRoot, err := view.RootAt(req.Old)
@@ -126,13 +127,13 @@ func (w *Witness) Cosign(ctx context.Context, from string, req *peers.CosignRequ
 			hashes[i] = req.Proof[i][:]
 		}
 		if err := proof.VerifyConsistency(rfc6962.DefaultHasher, req.Old, c.Size, hashes, oldRoot[:], c.Root[:]); err != nil {
-			return nil, fault.New("consistency", "", "the consistency proof does not fit").Because(err)
+			return nil, fault.New("consistency", "", "the consistency proof is invalid").Because(err)
 		}
 	}
 	policies, _ := w.cfg.Registry.RequiredPolicies(c.Size)
 	keys := w.cfg.Keys.Cosigners(policies)
 	if len(keys) == 0 {
-		return nil, fault.New("not_cosigner", "", "the policy counts no key of this node")
+		return nil, fault.New("not_cosigner", "", "the policy does not list a cosigner key of this node")
 	}
 	if sigs, err = w.storeAndSign(c, logSig, keys); err != nil {
 		return nil, err
@@ -149,9 +150,8 @@ func (w *Witness) Cosign(ctx context.Context, from string, req *peers.CosignRequ
 	return sigs, nil
 }
 
-// storeAndSign returns cosignatures once the head is on disk: a node that restarts
-// still knows what it put its name to. The disk takes longer and so comes first;
-// the signatures are made while it writes.
+// storeAndSign signs a checkpoint while writing it to disk. It returns the signatures only after the write, so that
+// the node remembers what it signed after a crash.
 func (w *Witness) storeAndSign(c *verify.Checkpoint, logSig certs.Sig, keys []certs.Cosigner) ([]certs.Sig, error) {
 	stamp := uint64(w.cfg.Now().Unix())
 	sigs, signed := make([]certs.Sig, len(keys)), make(chan error, 1)
@@ -163,21 +163,20 @@ func (w *Witness) storeAndSign(c *verify.Checkpoint, logSig certs.Sig, keys []ce
 		signed <- err
 	})
 	if err := w.cfg.Heads.Keep(c, logSig.Line(), stamp); err != nil {
-		w.cfg.Life.Fail(fmt.Errorf("keep a cosigned head: %w", err))
+		w.cfg.Life.Fail(fmt.Errorf("store the cosigned checkpoint: %w", err))
 		return nil, err
 	}
 	return sigs, <-signed
 }
 
-// ownHead is the newest head that this node cosigned, as it tells others.
+// ownHead is the latest checkpoint that this node cosigned, as shared with peers.
 type ownHead struct {
 	size uint64
 	note certs.Note
 }
 
-// logSignature returns a signature line of a log key, and false if there is
-// none or one of them does not verify (C2SP tlog-witness: such a note is
-// malformed, whatever else signed it).
+// logSignature returns a log key's signature on a note. It fails if there is none, or if any log signature is
+// invalid, as C2SP tlog-witness requires.
 func (w *Witness) logSignature(note *certs.Note) (found certs.Sig, ok bool) {
 	for _, v := range w.cfg.Registry.LogKeys() {
 		for _, s := range note.Sigs {
@@ -193,15 +192,14 @@ func (w *Witness) logSignature(note *certs.Note) (found certs.Sig, ok bool) {
 	return found, ok
 }
 
-// ahead reports whether a size lies beyond this node's tree.
+// ahead reports whether the local tree has not reached a size yet.
 func (w *Witness) ahead(size uint64) bool {
 	newest, _, _ := w.cfg.Heads.State()
 	return size > newest || newest == 0
 }
 
-// treeFor waits until the tree is written as far as a head, or that is being
-// done and the head is the one that is coming. It returns a view of it, or of the
-// tree of before, with a hold, to judge the head and the size before it by.
+// treeFor waits until the tree has reached the checkpoint's size, or until exactly that checkpoint is being written.
+// In the second case written is false and the view only covers old. The caller must release the view.
 func (w *Witness) treeFor(ctx context.Context, c *verify.Checkpoint, old uint64) (view *log.View, written bool, err error) {
 	ctx, cancel := context.WithTimeout(ctx, waitForTree)
 	defer cancel()
@@ -217,14 +215,15 @@ func (w *Witness) treeFor(ctx context.Context, c *verify.Checkpoint, old uint64)
 		select {
 		case <-moved:
 		case <-ctx.Done():
-			return nil, false, fault.New("behind", "", fmt.Sprintf("this node has reached size %d, not %d", newest, c.Size)).WithHint("try again in a moment")
+			return nil, false,
+				fault.New("behind", "", fmt.Sprintf("this node has reached size %d, not %d", newest, c.Size)).
+					WithHint("try again in a moment")
 		}
 	}
 }
 
-// waitForSize waits until the tree has reached a size and returns a view of
-// it with a hold.
+// waitForSize waits until the tree on disk has reached a size. The caller must release the view.
 func (w *Witness) waitForSize(ctx context.Context, size uint64) (*log.View, error) {
-	view, _, err := w.treeFor(ctx, &verify.Checkpoint{Size: size}, 0) // which is never coming
+	view, _, err := w.treeFor(ctx, &verify.Checkpoint{Size: size}, 0) // never matches a pending write
 	return view, err
 }

@@ -44,7 +44,7 @@ func (m *Monitor) SpaceAt(path string) (free, size uint64, err error) { return m
 // Reserve returns the free space, in bytes, at which a node with a full disk accepts records again.
 func (m *Monitor) Reserve() uint64 { return uint64(max(m.cfg.MinFree, 0) / 4 * 5) }
 
-// Check measures the disk and decides whether records are taken.
+// Check measures the disk and updates Usage and Err.
 func (m *Monitor) Check() {
 	last, d := m.Usage(), m.measure()
 	if m.cfg.MinFree > 0 && d.Size > 0 {
@@ -53,17 +53,16 @@ func (m *Monitor) Check() {
 		d.Short = d.Free < d.Least || was && d.Free < d.Least+d.Least/4
 		switch {
 		case d.Short && !was:
-			m.cfg.Log.Error("the disk is nearly full: no records are taken", "free", d.Free, "least", d.Least)
+			m.cfg.Log.Error("disk nearly full; rejecting records", "free", d.Free, "least", d.Least)
 		case was && !d.Short:
-			m.cfg.Log.Info("there is room on the disk again", "free", d.Free, "least", d.Least)
+			m.cfg.Log.Info("disk space is sufficient again", "free", d.Free, "least", d.Least)
 		}
 	}
 	m.usage.Store(d)
 	m.full.Store(m.shortage())
 }
 
-// Err says why this node takes no records for want of room on disks; nil
-// if it does.
+// Err returns an error if this node or too many of its peers lack the disk space for new records.
 func (m *Monitor) Err() error {
 	if err := m.full.Load(); err != nil {
 		return err
@@ -89,6 +88,8 @@ func (m *Monitor) shortage() *fault.Error {
 	if !d.Short {
 		return m.cfg.ClusterShortage()
 	}
-	return fault.New("disk_full", "", fmt.Sprintf("%d MiB are free on the disk of node %s, which takes records while there are %d", d.Free>>20, m.cfg.ID, d.Least>>20)).
-		WithHint("free space there: the node goes on by itself; meanwhile send to another node")
+	return fault.New("disk_full", "",
+		fmt.Sprintf("%d MiB are free on the disk of node %s, which needs %d MiB to accept records", d.Free>>20,
+			m.cfg.ID, d.Least>>20)).
+		WithHint("free space on that node, which then resumes automatically; submit to another node in the meantime")
 }

@@ -10,23 +10,21 @@ import (
 	"github.com/milepost-log/milepost/certs/fault"
 )
 
-// A call of a database that has not come back after hangAfter ends the
-// process: while Raft's main loop waits for a disk, its heartbeats go on, and
-// nobody else would ever lead.
+// A database call that takes longer than hangAfter stops the node. A leader keeps sending heartbeats while its disk
+// hangs, so no other node would be elected.
 const (
 	hangAfter = 10 * time.Second
-	hangTicks = 20 // of the watchdog, within hangAfter
+	hangTicks = 20 // watchdog ticks per hangAfter
 )
 
-// Watchdog notices calls of the databases that do not come back. It counts
-// its own looks and not the time: a process or a machine that was stopped for
-// a while must not take that for a disk that hangs.
+// Watchdog detects database calls that do not return. It counts ticks rather than elapsed time, so that a suspended
+// process does not mistake the pause for a hung disk.
 type Watchdog struct {
-	seconds *prometheus.HistogramVec // of calls, by file
-	hang    func(file string)        // in tests: may keep a call for as long as it likes
+	seconds *prometheus.HistogramVec // call durations, by file
+	hang    func(file string)        // lets tests block a call
 
 	mu    sync.Mutex
-	calls map[*storeCall]struct{} // under way
+	calls map[*storeCall]struct{} // calls in progress
 }
 
 type storeCall struct {
@@ -40,8 +38,7 @@ func NewWatchdog(seconds *prometheus.HistogramVec, hang func(file string)) *Watc
 	return &Watchdog{seconds: seconds, hang: hang, calls: map[*storeCall]struct{}{}}
 }
 
-// Begin notes that a call of a file begins; the function that it returns
-// notes the end.
+// Begin records the start of a call on a file. Call the returned function when it ends.
 func (w *Watchdog) Begin(file string) (end func()) {
 	c := &storeCall{file: file, begun: time.Now()}
 	w.mu.Lock()
@@ -58,7 +55,7 @@ func (w *Watchdog) Begin(file string) (end func()) {
 	}
 }
 
-// tick returns the file of a call that has been under way for too many looks.
+// tick ages the calls in progress and returns the file of the oldest one that is overdue.
 func (w *Watchdog) tick() (file string, hangs bool) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -83,8 +80,8 @@ func (w *Watchdog) Watch(stop <-chan struct{}, ticks <-chan time.Time) error {
 		case <-ticks:
 		}
 		if file, hangs := w.tick(); hangs {
-			return fault.New("disk_hangs", "", fmt.Sprintf("a call of %s has not come back for %s", file, hangAfter)).
-				WithHint("look at the disk of the data directory; the node can be started again when it answers")
+			return fault.New("disk_hangs", "", fmt.Sprintf("an operation on %s has not returned for %s", file, hangAfter)).
+				WithHint("check the disk of the data directory, and restart the node once the disk responds")
 		}
 	}
 }

@@ -15,10 +15,10 @@ import (
 )
 
 const (
-	queryTimeout     = 2 * time.Second  // that another node may take to say how far it is
-	markEvery        = time.Second      // while the ledger grows: a copy that is older is known as such, after a crash too
-	suspendThreshold = 10 * time.Second // a wall clock that jumps so far says that the machine was asleep
-	gracePeriod      = 15 * time.Second // so long after a start one voter's word that an entry is final is enough
+	queryTimeout     = 2 * time.Second  // time allowed for a peer to report its progress
+	markEvery        = time.Second      // interval between marker updates while the ledger grows
+	suspendThreshold = 10 * time.Second // wall clock jump that suggests a suspended machine
+	gracePeriod      = 15 * time.Second // time after a start during which one peer's commit claim is trusted
 )
 
 // Quorum describes a trust policy in terms of nodes.
@@ -75,8 +75,7 @@ func New(cfg Config) *Guard {
 // Woken signals that the machine may have been suspended. The receiver must stop Raft and call Reset.
 func (g *Guard) Woken() <-chan struct{} { return g.woken }
 
-// currentBounds are the bounds as they hold at the moment; nil while there are none.
-// Called with mu held.
+// currentBounds returns the bounds that apply now, or nil during the survey. The caller holds mu.
 func (g *Guard) currentBounds() *setback.Bounds {
 	if g.bounds == nil || time.Since(g.since) >= gracePeriod {
 		return g.bounds
@@ -85,12 +84,12 @@ func (g *Guard) currentBounds() *setback.Bounds {
 	return &b
 }
 
-// Reset reads how far this node has come before, and sees to it that Raft,
-// which does not run yet, votes in no term a second time.
+// Reset compares the ledger with the progress marker and blocks voting until the next survey succeeds. It also
+// prevents a second vote in the marker's term. Raft must be stopped.
 func (g *Guard) Reset() error {
 	mark, err := setback.ReadMark(g.cfg.MarkPath, g.cfg.Origin)
 	if err != nil {
-		g.cfg.Log.Warn("how far this node had come is not known", "err", err)
+		g.cfg.Log.Warn("cannot read progress marker", "err", err)
 	}
 	term, err := g.cfg.Ledger.Term()
 	if err != nil {
@@ -111,7 +110,7 @@ func (g *Guard) Reset() error {
 		return nil
 	}
 	g.writeMark()
-	g.cfg.Log.Error("this node was set back: its files are older than it is", "has", last.Index, "had", mark.Reached.Index)
+	g.cfg.Log.Error("node was restored from stale data", "has", last.Index, "had", mark.Reached.Index)
 	if len(g.cfg.Peers()) == 0 {
 		return g.currentInquiry().Trouble(nil)
 	}
@@ -123,10 +122,10 @@ func (g *Guard) lastEntry() (p setback.Place) {
 	return p
 }
 
-// Reach is how far this node is.
+// Reach returns this node's progress, as reported to peers.
 func (g *Guard) Reach() (r setback.Reach, err error) {
 	r.Applied.Index, r.Applied.Term = g.cfg.Applied()
-	// The tree lags, and never sees the empty entry with which a term begins.
+	// The tree lags behind the commit index, and never receives the no-op entry that starts a term.
 	if c := g.cfg.CommitIndex(); c > r.Applied.Index {
 		_ = g.cfg.Ledger.Read(c, func(entry *raft.Log) { // on failure the tree's position is still a valid lower bound
 			r.Applied = setback.Place{Term: entry.Term, Index: entry.Index}
@@ -140,8 +139,7 @@ func (g *Guard) Reach() (r setback.Reach, err error) {
 	return r, err
 }
 
-// MayCampaign reports whether this node may be elected: it has all that was
-// acknowledged before it started.
+// MayCampaign reports whether this node holds every entry that was acknowledged before it started.
 func (g *Guard) MayCampaign() bool {
 	last := g.lastEntry()
 	g.mu.Lock()
@@ -150,8 +148,8 @@ func (g *Guard) MayCampaign() bool {
 	return b != nil && !last.Less(b.Floor)
 }
 
-// Intercept answers what this node can't leave to Raft; ok is false for all
-// else.
+// Intercept rejects a Raft request that violates the bounds, and returns the response to send. If ok is false, the
+// request must be passed to Raft.
 func (g *Guard) Intercept(message any) (resp any, err error, ok bool) {
 	g.mu.Lock()
 	b := g.currentBounds()
@@ -161,12 +159,12 @@ func (g *Guard) Intercept(message any) (resp any, err error, ok bool) {
 		if b == nil || !b.Elects(m.Term, setback.Place{Term: m.LastLogTerm, Index: m.LastLogIndex}) {
 			resp := &raft.RequestVoteResponse{RPCHeader: m.RPCHeader, Term: m.Term}
 			if b != nil {
-				resp.Term = max(m.Term, b.Bar) // the next time it asks in a later one
+				resp.Term = max(m.Term, b.Bar) // makes the candidate retry in a later term
 			}
 			return resp, nil, true
 		}
 	case *raft.RequestPreVoteRequest:
-		// What the bar is for does not count here: terms could never rise above it.
+		// Pre-votes ignore the term bar, or the term could never rise above it.
 		if b == nil || (setback.Place{Term: m.LastLogTerm, Index: m.LastLogIndex}).Less(b.Floor) {
 			return &raft.RequestPreVoteResponse{RPCHeader: m.RPCHeader, Term: m.Term}, nil, true
 		}
@@ -182,9 +180,10 @@ func (g *Guard) Intercept(message any) (resp any, err error, ok bool) {
 	return nil, nil, false
 }
 
-var errCannotCampaign = fault.New("node_behind", "", "this node has just started and does not lead before it knows how far the log was")
+var errCannotCampaign = fault.New("node_behind", "",
+	"this node cannot lead until it has confirmed that its ledger is up to date")
 
-// CheckCampaign refuses to ask for votes that this node must not count.
+// CheckCampaign returns an error if this node must not request votes in a term.
 func (g *Guard) CheckCampaign(term uint64) error {
 	g.mu.Lock()
 	defer g.mu.Unlock()
@@ -194,8 +193,7 @@ func (g *Guard) CheckCampaign(term uint64) error {
 	return nil
 }
 
-// StaleDataError says what keeps this node from elections, if somebody has to see
-// to it or should know.
+// StaleDataError returns an error for the operator if stale data is keeping this node out of elections.
 func (g *Guard) StaleDataError() error {
 	q := g.currentInquiry()
 	g.mu.Lock()
@@ -204,15 +202,17 @@ func (g *Guard) StaleDataError() error {
 	return q.Trouble(b)
 }
 
-// NoLeaderError is errNoLeader, and says whom this node waits for if it has just
-// started.
+// NoLeaderError returns an error with code no_leader. During the survey it names the peers that must still respond.
 func (g *Guard) NoLeaderError() error {
 	q := g.currentInquiry()
 	g.mu.Lock()
 	surveying := g.bounds == nil
 	g.mu.Unlock()
 	if waits := q.Waits(); surveying && !q.Own.Reach.SetBack && waits != "" {
-		return fault.New("no_leader", "", "no node leads; this one has started, and votes once it has heard from "+waits).WithHint("start " + waits)
+		return fault.New("no_leader", "",
+			"there is no leader; this node has just started and will vote once it has heard from "+waits).
+			WithHint("start " + waits)
 	}
-	return fault.New("no_leader", "", "no node leads").WithHint("start voters until a majority is up: `milepost cluster status` shows them")
+	return fault.New("no_leader", "", "there is no leader").
+		WithHint("start voters until a majority is up: `milepost cluster status` shows them")
 }

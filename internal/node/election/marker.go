@@ -14,7 +14,7 @@ func (g *Guard) BeginTerm(term uint64) {
 	g.raiseMark(setback.Mark{Term: term})
 }
 
-// raiseMark writes how far this node has come, if that is further than before.
+// raiseMark advances the progress marker and writes it if it changed.
 func (g *Guard) raiseMark(to setback.Mark) {
 	g.mu.Lock()
 	before := g.mark
@@ -26,8 +26,7 @@ func (g *Guard) raiseMark(to setback.Mark) {
 	}
 }
 
-// writeMark puts the mark on disk. Keys may come from a read-only mount; the node
-// runs all the same.
+// writeMark writes the progress marker. A failure is not fatal, because the key directory may be read-only.
 func (g *Guard) writeMark() {
 	g.writing.Lock()
 	defer g.writing.Unlock()
@@ -35,7 +34,7 @@ func (g *Guard) writeMark() {
 	mark := g.mark
 	g.mu.Unlock()
 	if err := durable.WriteFile(g.cfg.MarkPath, mark.Text(g.cfg.Origin), 0o600); err != nil {
-		g.cfg.Log.Warn("could not mark how far this node has come", "err", err)
+		g.cfg.Log.Warn("cannot save progress marker", "err", err)
 	}
 }
 
@@ -45,9 +44,8 @@ func (g *Guard) MarkApplied() {
 	g.raiseMark(setback.Mark{Reached: setback.Place{Term: term, Index: index}})
 }
 
-// Run raises the mark while the ledger grows, and takes a wall clock that
-// jumps for a machine that was asleep, or was put back to a picture of its memory:
-// it then begins as after a start.
+// Run updates the progress marker until ctx ends. It also signals Woken when the wall clock jumps, because the
+// machine may have been suspended or restored from a memory snapshot.
 func (g *Guard) Run(ctx context.Context) {
 	mark, check := time.NewTicker(markEvery), time.NewTicker(time.Second)
 	defer mark.Stop()
@@ -66,7 +64,7 @@ func (g *Guard) Run(ctx context.Context) {
 				continue
 			}
 			begun, wall = time.Now(), now
-			g.cfg.Log.Warn("the machine's clock has jumped, as after a sleep: this node asks the others how far the log is", "by", jump.Round(time.Second))
+			g.cfg.Log.Warn("system clock jumped; checking log progress with peers", "by", jump.Round(time.Second))
 			select {
 			case g.woken <- struct{}{}:
 			default:

@@ -39,7 +39,7 @@ func (g *Guard) currentInquiry() *setback.Inquiry {
 func (g *Guard) inquiry(policy Quorum) *setback.Inquiry {
 	own, err := g.Reach()
 	if err != nil {
-		g.cfg.Log.Error("the ledger does not say how far it is", "err", err)
+		g.cfg.Log.Error("cannot read ledger position", "err", err)
 	}
 	votes := map[string]bool{}
 	for _, s := range g.cfg.Servers() {
@@ -60,8 +60,8 @@ func (g *Guard) inquiry(policy Quorum) *setback.Inquiry {
 	return q
 }
 
-// Survey asks the other nodes how far they are, until this node has all that
-// was acknowledged before. Each further answer makes the bounds more exact.
+// Survey queries the peers' progress until this node holds every acknowledged entry. Each response refines the
+// bounds.
 func (g *Guard) Survey(ctx context.Context) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
@@ -72,7 +72,7 @@ func (g *Guard) Survey(ctx context.Context) {
 	g.mu.Unlock()
 	updated := make(chan struct{}, 1)
 	queried := map[string]bool{}
-	tick := time.NewTicker(200 * time.Millisecond) // there may be other nodes by now
+	tick := time.NewTicker(200 * time.Millisecond) // picks up new peers and replication progress
 	defer tick.Stop()
 	for {
 		for _, id := range g.cfg.Peers() {
@@ -81,7 +81,7 @@ func (g *Guard) Survey(ctx context.Context) {
 				g.cfg.Life.Go(func() { g.query(ctx, id, round, updated) })
 			}
 		}
-		heard := g.votersResponded() // first: an answer that comes while they are judged is judged the next time
+		heard := g.votersResponded() // checked first, so that the bounds include the last response
 		if g.updateBounds() && g.MayCampaign() {
 			g.markCaughtUp()
 			if heard {
@@ -97,7 +97,7 @@ func (g *Guard) Survey(ctx context.Context) {
 	}
 }
 
-// votersResponded reports whether no other voter's answer can still make a difference.
+// votersResponded reports whether all other voters have responded or the grace period is over.
 func (g *Guard) votersResponded() bool {
 	g.mu.Lock()
 	late := time.Since(g.since) >= gracePeriod
@@ -105,7 +105,7 @@ func (g *Guard) votersResponded() bool {
 	return late || len(g.currentInquiry().VotersToHear()) == 0
 }
 
-// query asks one node until it has said that it has all that it had.
+// query polls one peer until it reports its progress and is not itself stale.
 func (g *Guard) query(ctx context.Context, id string, round uint64, updated chan<- struct{}) {
 	for pause := 50 * time.Millisecond; ; pause = min(2*pause, time.Second) {
 		o := setback.Node{Tried: true}
@@ -135,8 +135,8 @@ func (g *Guard) query(ctx context.Context, id string, round uint64, updated chan
 	}
 }
 
-// updateBounds reports whether enough nodes have answered. While the policy
-// changes, what was acknowledged may be so by either.
+// updateBounds recomputes the bounds and reports whether enough peers have responded. During a policy change it
+// combines both policies, since either may have acknowledged a record.
 func (g *Guard) updateBounds() bool {
 	g.mu.Lock()
 	unsure := g.unsure
@@ -157,19 +157,19 @@ func (g *Guard) updateBounds() bool {
 	g.bounds = &bounds
 	g.mu.Unlock()
 	if first && setBack {
-		g.cfg.Log.Warn("this node votes again, for whoever has all that was acknowledged", "up_to", bounds.Floor.Index)
+		g.cfg.Log.Warn("voting resumed for candidates that hold all acknowledged entries", "up_to", bounds.Floor.Index)
 	}
 	return true
 }
 
-// markCaughtUp ends what began when this node was set back.
+// markCaughtUp clears the marker's stale-data flag.
 func (g *Guard) markCaughtUp() {
 	g.mu.Lock()
 	was := g.mark.SetBack
 	g.mark.SetBack = false
 	g.mu.Unlock()
 	if was {
-		g.cfg.Log.Info("this node has all again that it lacked", "entry", g.lastEntry().Index)
+		g.cfg.Log.Info("node has caught up", "entry", g.lastEntry().Index)
 		g.writeMark()
 	}
 }

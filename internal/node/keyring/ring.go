@@ -68,12 +68,11 @@ func (r *Ring) Has(use, public string) bool { return r.keys.Load().has(use, publ
 // FirstLogSigner returns the log key that was loaded first.
 func (r *Ring) FirstLogSigner() certs.Signer { return r.keys.Load().logs[0] }
 
-// Uses are those of a node's own keys.
+// Uses lists the kinds of key that every node registers.
 var Uses = []string{keyfile.UseLog, keyfile.UseCosigner, keyfile.UseTLS}
 
-// Reload reads the node's key files, those in use and the next ones where
-// there are any, and holds them against what the log has registered. Keys
-// that were at hand before stay.
+// Reload reads the current and next key files and compares them with the registered keys. Signing keys that were
+// loaded earlier are retained.
 func (r *Ring) Reload() error {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -106,14 +105,15 @@ func (r *Ring) Reload() error {
 	return nil
 }
 
-// loadUse reads the files of one use. want is the registered public half, ""
-// while the log does not know this node yet: then the file in use counts.
+// loadUse reads the key files for one use. want is the registered public key, or "" to accept the current file while
+// the node is still joining.
 func (r *Ring) loadUse(set *keySet, use, name, want string) error {
 	if set.has(use, want) {
-		return nil // files that may want a passphrase are read only when they must be
+		return nil // avoids an unnecessary passphrase prompt
 	}
 	found := false
-	for i, path := range []string{r.cfg.Cluster.KeyPath("node/"+r.cfg.ID, use), r.cfg.Cluster.NextKeyPath("node/"+r.cfg.ID, use)} {
+	for i, path := range []string{r.cfg.Cluster.KeyPath("node/"+r.cfg.ID, use),
+		r.cfg.Cluster.NextKeyPath("node/"+r.cfg.ID, use)} {
 		k, err := keyfile.ReadKeyFile(path, r.passphrase)
 		if errors.Is(err, fs.ErrNotExist) && (i == 1 || found) {
 			continue
@@ -122,7 +122,8 @@ func (r *Ring) loadUse(set *keySet, use, name, want string) error {
 			return err
 		}
 		if k.Use != use || k.Name != name {
-			return foreignKey(path, fmt.Sprintf("it is the %s key of %s, not the %s key of %s", k.Use, k.Name, use, name))
+			return foreignKey(path,
+				fmt.Sprintf("the file holds the %s key of %s, not the %s key of %s", k.Use, k.Name, use, name))
 		}
 		public, err := k.Public()
 		if err != nil {
@@ -142,23 +143,25 @@ func (r *Ring) loadUse(set *keySet, use, name, want string) error {
 		}
 	}
 	if !found {
-		return foreignKey(r.cfg.Cluster.KeyPath("node/"+r.cfg.ID, use), "it is not the "+use+" key that the log has registered for this node")
+		return foreignKey(r.cfg.Cluster.KeyPath("node/"+r.cfg.ID, use),
+			"the file does not hold the "+use+" key that the log has registered for this node")
 	}
 	return nil
 }
 
-// Pending are the uses of which a next key is there and not in force yet.
+// Pending returns the uses for which a next key exists but is not registered yet.
 func (r *Ring) Pending() (uses []string) {
 	set := r.keys.Load()
 	for _, use := range Uses {
-		if info, err := os.Stat(r.cfg.Cluster.NextKeyPath("node/"+r.cfg.ID, use)); err == nil && !os.SameFile(info, set.next[use]) {
+		if info, err := os.Stat(r.cfg.Cluster.NextKeyPath("node/"+r.cfg.ID, use)); err == nil && !os.SameFile(info,
+			set.next[use]) {
 			uses = append(uses, use)
 		}
 	}
 	return uses
 }
 
-// LogSigners are the node's log keys that any of some policies lists.
+// LogSigners returns this node's log keys that appear in any of the policies.
 func (r *Ring) LogSigners(policies []*verify.Policy) (out []certs.Signer) {
 	listed := map[string]bool{}
 	for _, p := range policies {
@@ -174,7 +177,7 @@ func (r *Ring) LogSigners(policies []*verify.Policy) (out []certs.Signer) {
 	return out
 }
 
-// Cosigners are the node's cosigner keys that any of some policies counts.
+// Cosigners returns this node's cosigner keys that appear in any of the policies.
 func (r *Ring) Cosigners(policies []*verify.Policy) (out []certs.Cosigner) {
 	keys := heads.Counted(policies)
 	for _, s := range r.keys.Load().cosigners {
@@ -186,17 +189,16 @@ func (r *Ring) Cosigners(policies []*verify.Policy) (out []certs.Cosigner) {
 }
 
 func foreignKey(path, why string) error {
-	return fault.New("key_file", path, why).WithHint("the founding file and the keys must come from the same founding; a new key waits in a .next.key file")
+	return fault.New("key_file", path, why).
+		WithHint("the keys and the genesis file must belong to the same log; put a replacement key in a .next.key file")
 }
 
-// keyring is the node's own keys. While a key is being exchanged it holds
-// both: the head that covers the exchange is signed with the one of before
-// and the one of after. It is never changed, only replaced.
+// keySet is an immutable set of loaded keys. After a rotation it holds both the old and the new signing keys.
 type keySet struct {
 	logs      []certs.Signer
 	cosigners []certs.Cosigner
 	identity  *certs.TLSIdentity
-	next      map[string]fs.FileInfo // .next files whose key is in force already, by use
+	next      map[string]fs.FileInfo // .next.key files whose key is already registered, by use
 }
 
 func (r *keySet) has(use, public string) bool {
@@ -217,7 +219,7 @@ func (r *keySet) has(use, public string) bool {
 	return use == keyfile.UseTLS && r.identity != nil && r.identity.Pin() == public
 }
 
-// add takes a key up; the TLS identity is the one that counts.
+// add adds a key to the set. A TLS key is used only if it is the registered one.
 func (r *keySet) add(k *keyfile.Key, public string, registered bool, now func() time.Time) error {
 	if r.has(k.Use, public) {
 		return nil

@@ -69,7 +69,7 @@ func (g *Group) Run(loops ...func(context.Context)) {
 // current operation.
 func (g *Group) Fail(err error) {
 	g.doneOnce.Do(func() {
-		g.log.Error("the node stops", "err", err)
+		g.log.Error("node is stopping after a fatal error", "err", err)
 		g.err = err
 		g.BeginStop()
 		close(g.done)

@@ -12,10 +12,11 @@ import (
 	"github.com/milepost-log/milepost/node/client"
 )
 
-// discoverEvery is how often a node that knows of no leader asks for the nodes.
+// discoverEvery is the interval between discovery attempts.
 const discoverEvery = 2 * time.Second
 
-// Discover asks for the nodes of now for as long as nobody leads here.
+// Discover requests governance proofs from every known address while this node has no leader. After a long outage
+// the peers may have rotated their keys, moved or removed this node, so that Raft connections are rejected.
 func (m *Manager) Discover(ctx context.Context) {
 	tick := time.NewTicker(discoverEvery)
 	defer tick.Stop()
@@ -35,17 +36,17 @@ func (m *Manager) discoverOnce(ctx context.Context) {
 	for _, address := range m.knownAddresses() {
 		data, err := m.fetchGovernance(ctx, address)
 		if err != nil {
-			continue // it is down, or has none: the next one, or the next time
+			continue // try the next address
 		}
 		switch err := m.cfg.Registry.AcceptProof(data); fault.Code(err) {
 		case "node_removed":
 			m.cfg.OnRemoved()
 			m.cfg.Life.Fail(err)
 			return
-		case "behind": // as far as is known here
+		case "behind": // the proof contains nothing new
 		default:
 			if err != nil {
-				m.cfg.Log.Warn("a proof of the nodes was refused", "address", address, "err", err)
+				m.cfg.Log.Warn("rejected cluster membership proof", "address", address, "err", err)
 				continue
 			}
 			m.cfg.RotateKeys() // the proof may also register new keys for this node
@@ -53,8 +54,7 @@ func (m *Manager) discoverOnce(ctx context.Context) {
 	}
 }
 
-// knownAddresses are those of all other nodes that this one has heard of: the
-// log's, and where that may be old those of its own cluster file.
+// knownAddresses returns the peers' addresses from both the log and the cluster file, since either may be outdated.
 func (m *Manager) knownAddresses() (all []string) {
 	for id, v := range m.cfg.Registry.Nodes() {
 		if id != m.cfg.ID {
@@ -70,8 +70,8 @@ func (m *Manager) knownAddresses() (all []string) {
 	return slices.Compact(all)
 }
 
-// fetchGovernance asks whoever answers at an address. It tells its own key,
-// which is public, and learns nothing that it does not check.
+// fetchGovernance requests a governance proof without authenticating the server. This is safe because the request
+// contains no secret and the proof is verified against the trust policy.
 func (m *Manager) fetchGovernance(ctx context.Context, address string) ([]byte, error) {
 	identity := m.cfg.Keys.Identity()
 	anyone := certs.ClientConfig(identity, "", "http/1.1")

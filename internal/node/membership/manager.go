@@ -59,27 +59,23 @@ func New(cfg Config) *Manager { return &Manager{cfg: cfg} }
 // nodes that governance has registered.
 const reconcileEvery = 500 * time.Millisecond
 
-// Reconcile lets Raft follow governance: a node that was added gets copies
-// (it has no vote), one that has moved is reached where it is now, one that
-// was removed gets no more.
+// Reconcile applies node additions, moves and removals to the Raft configuration until ctx ends.
 //
-// One that was added joins at once, for its cosignature may be missing from
-// the head that covers its registration. One that was removed counts until
-// such a head is kept (nodesNow), for the same reason.
+// A new node joins immediately, as a non-voter, because the checkpoint that covers its registration may need its
+// cosignature. For the same reason, a removed node stays until the checkpoint that covers its removal is stored.
 func (m *Manager) Reconcile(ctx context.Context) {
 	tick := time.NewTicker(reconcileEvery)
 	defer tick.Stop()
-	var barrierTerm uint64 // newest term that this node leads in and has applied all of before
+	var barrierTerm uint64 // latest term in which this leader has applied all earlier entries
 	for {
 		select {
 		case <-ctx.Done():
 			return
 		case <-tick.C:
 		}
-		m.cfg.CloseStrangers() // with the key of a node that was removed, or its former one
+		m.cfg.CloseStrangers() // disconnects removed nodes and retired keys
 		if index, removed := m.cfg.Registry.RemovedAt(); removed {
-			// It may have been cut off before it saw the head that covers its
-			// removal; the others tell everyone.
+			// This node may have been disconnected before it received the checkpoint that covers its removal.
 			if m.cfg.Heads.Bridged(index) || m.cfg.FetchBridge(ctx, index) {
 				m.cfg.OnRemoved()
 				m.cfg.Life.Fail(registry.ErrRemoved)
@@ -91,8 +87,7 @@ func (m *Manager) Reconcile(ctx context.Context) {
 		if r == nil || r.State() != raft.Leader {
 			continue
 		}
-		// Who has just been elected may not have read yet of nodes that Raft has:
-		// it would remove them, and with them their votes.
+		// A new leader may not have applied recent registrations yet, and would wrongly remove those nodes.
 		if term := r.CurrentTerm(); term != barrierTerm {
 			if m.await(r.Barrier(time.Second)) != nil {
 				continue
@@ -103,9 +98,7 @@ func (m *Manager) Reconcile(ctx context.Context) {
 	}
 }
 
-// reconcileServers changes at the leader what differs between Raft's servers and
-// the nodes that are registered: who is there, and at which address. Votes
-// are not registered: they are asked for (changeVotes).
+// reconcileServers makes Raft's servers and addresses match the registry. It leaves votes unchanged.
 func (m *Manager) reconcileServers() {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -122,11 +115,11 @@ func (m *Manager) reconcileServers() {
 		v := nodes[string(s.ID)]
 		switch {
 		case v == nil:
-			m.cfg.Log.Info("a node leaves Raft", "peer", s.ID)
+			m.cfg.Log.Info("removing peer from Raft", "peer", s.ID)
 			m.await(r.RemoveServer(s.ID, 0, time.Second))
 		case string(s.Address) != v.Address && !taken[raft.ServerAddress(v.Address)]:
-			m.cfg.Log.Info("a node has moved", "peer", s.ID, "from", s.Address, "to", v.Address)
-			change := r.AddNonvoter // keeps the vote of one that has it
+			m.cfg.Log.Info("updating peer address", "peer", s.ID, "from", s.Address, "to", v.Address)
+			change := r.AddNonvoter // also updates the address of an existing server
 			if s.Suffrage == raft.Voter {
 				change = r.AddVoter
 			}
@@ -134,17 +127,15 @@ func (m *Manager) reconcileServers() {
 		}
 	}
 	for id, v := range nodes {
-		// A node that comes in another's place may have its address, and waits
-		// until that one has left.
+		// A replacement may reuse its predecessor's address, and must then wait until that node has left.
 		if !known[id] && !taken[raft.ServerAddress(v.Address)] {
-			m.cfg.Log.Info("a node joins Raft, without a vote", "peer", id, "address", v.Address)
+			m.cfg.Log.Info("adding peer to Raft as a non-voter", "peer", id, "address", v.Address)
 			m.await(r.AddNonvoter(raft.ServerID(id), raft.ServerAddress(v.Address), 0, time.Second))
 		}
 	}
 }
 
-// await waits for a change of Raft's servers, or for the barrier before it:
-// neither has a context of its own.
+// await waits for a Raft future, with a timeout, and logs a failure.
 func (m *Manager) await(f raft.Future) error {
 	done := make(chan error, 1)
 	go func() { done <- f.Error() }()
@@ -157,7 +148,7 @@ func (m *Manager) await(f raft.Future) error {
 		err = client.ErrUnknown
 	}
 	if err != nil {
-		m.cfg.Log.Warn("Raft's servers did not change", "err", err)
+		m.cfg.Log.Warn("cannot change Raft configuration", "err", err)
 	}
 	return err
 }

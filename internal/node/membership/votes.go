@@ -18,11 +18,10 @@ import (
 	"github.com/milepost-log/milepost/verify"
 )
 
-// maxVoteLag is how many ledger entries a node may lack and still be given a
-// vote, or leadership: it fetches them in a moment.
+// maxVoteLag is the largest lag, in ledger entries, at which a node may become a voter or the leader.
 const maxVoteLag = 64
 
-// statusTimeout bounds how long the leader asks a node how it stands.
+// statusTimeout limits the leader's status request to a peer.
 const statusTimeout = 3 * time.Second
 
 // Promote gives a node a vote, and reports whether it had none. It must be called on the leader.
@@ -52,8 +51,7 @@ func (m *Manager) exclusively(ctx context.Context, id string, change changeFunc)
 	return change(ctx, r, id)
 }
 
-// promote gives a vote to a node that is registered, answers, and has caught
-// up with the same tree.
+// promote gives a vote to a node that is registered, reachable and up to date with the same tree.
 func (m *Manager) promote(ctx context.Context, r *raft.Raft, id string) (changed bool, err error) {
 	if err := m.cfg.Registry.RequirePublished(id); err != nil {
 		return false, err
@@ -61,18 +59,19 @@ func (m *Manager) promote(ctx context.Context, r *raft.Raft, id string) (changed
 	s, ok := m.cfg.Raft.Server(id)
 	switch {
 	case !ok:
-		return false, fault.New("node_behind", "", id+" has not joined yet").WithHint("the leader lets it join by itself: try again in a moment")
+		return false, fault.New("node_behind", "", id+" has not joined yet").
+			WithHint("the leader adds the node automatically; try again in a moment")
 	case s.Suffrage == raft.Voter:
 		return false, nil
 	}
 	if _, err := m.caughtUp(ctx, id); err != nil {
 		return false, err
 	}
-	m.cfg.Log.Info("a node gets a vote", "peer", id)
+	m.cfg.Log.Info("promoting peer to voter", "peer", id)
 	return true, changeError(m.await(r.AddVoter(s.ID, s.Address, 0, statusTimeout)))
 }
 
-// demote takes a node's vote. It goes on keeping a copy and cosigning.
+// demote removes a node's vote. The node continues to replicate and cosign.
 func (m *Manager) demote(ctx context.Context, r *raft.Raft, id string) (changed bool, err error) {
 	s, ok := m.cfg.Raft.Server(id)
 	switch {
@@ -81,17 +80,17 @@ func (m *Manager) demote(ctx context.Context, r *raft.Raft, id string) (changed 
 	case s.Suffrage != raft.Voter:
 		return false, nil
 	case id == m.cfg.ID:
-		return false, fault.New("node_leads", "", id+" leads: who leads has a vote").WithHint("hand leadership over first: `milepost cluster transfer`")
+		return false, fault.New("node_leads", "", id+" is the leader and must keep its vote").
+			WithHint("transfer leadership first: `milepost cluster transfer`")
 	}
 	if live, voters := m.liveVoters(ctx, id); live < (voters-1)/2+1 {
-		return false, fewVoters(id, "without the vote of", live, voters-1)
+		return false, fewVoters(id, "without the vote of "+id+",", live, voters-1)
 	}
-	m.cfg.Log.Info("a node loses its vote", "peer", id)
+	m.cfg.Log.Info("demoting peer to non-voter", "peer", id)
 	return true, changeError(m.await(r.DemoteVoter(s.ID, 0, statusTimeout)))
 }
 
-// transfer hands leadership over, to a node or, if id is "", to the one that
-// is furthest.
+// transfer moves leadership to the given node, or to the most up-to-date voter if id is "".
 func (m *Manager) transfer(ctx context.Context, r *raft.Raft, id string) (changed bool, err error) {
 	if id == m.cfg.ID {
 		return false, nil
@@ -105,14 +104,15 @@ func (m *Manager) transfer(ctx context.Context, r *raft.Raft, id string) (change
 	case !ok:
 		return false, registry.UnknownNode(id)
 	case s.Suffrage != raft.Voter:
-		return false, fault.New("no_vote", "", id+" has no vote, and only a voter can lead").WithHint("give it one first: `milepost cluster promote " + id + "`")
+		return false, fault.New("no_vote", "", id+" has no vote, and only a voter can lead").
+			WithHint("promote the node first: `milepost cluster promote " + id + "`")
 	default:
 		if _, err := m.caughtUp(ctx, id); err != nil {
 			return false, err
 		}
 	}
-	m.cfg.Log.Info("leadership is handed over", "peer", s.ID)
-	m.await(r.LeadershipTransferToServer(s.ID, s.Address)) // who leads then says whether it worked
+	m.cfg.Log.Info("transferring leadership", "peer", s.ID)
+	m.await(r.LeadershipTransferToServer(s.ID, s.Address)) // the loop below checks the outcome
 	for tick := time.NewTicker(10 * time.Millisecond); ; {
 		switch now := m.cfg.Raft.Leader(); {
 		case now == string(s.ID):
@@ -121,7 +121,7 @@ func (m *Manager) transfer(ctx context.Context, r *raft.Raft, id string) (change
 		case ctx.Err() != nil:
 			tick.Stop()
 			return false, fault.New("not_transferred", "", fmt.Sprintf("%s did not become the leader", s.ID)).
-				WithHint("`milepost cluster status` says who leads; try again, or name another one")
+				WithHint("`milepost cluster status` shows the current leader; try again, or choose another node")
 		}
 		select {
 		case <-tick.C:
@@ -130,7 +130,7 @@ func (m *Manager) transfer(ctx context.Context, r *raft.Raft, id string) (change
 	}
 }
 
-// bestVoter is the voter, other than this node, that answers and is furthest.
+// bestVoter returns the most up-to-date reachable voter other than this node.
 func (m *Manager) bestVoter(ctx context.Context) (best raft.Server, err error) {
 	var mu sync.Mutex
 	var wg sync.WaitGroup
@@ -154,38 +154,37 @@ func (m *Manager) bestVoter(ctx context.Context) (best raft.Server, err error) {
 	wg.Wait()
 	if best.ID == "" {
 		slices.Sort(why)
-		return best, fault.New("node_behind", "", "no other voter could lead: "+strings.Join(append(why, "there is none")[:max(len(why), 1)], "; ")).
+		return best, fault.New("node_behind", "",
+			"no other voter could lead: "+strings.Join(append(why, "there is none")[:max(len(why), 1)], "; ")).
 			WithHint("start another voter, or give a node a vote: `milepost cluster promote ID`")
 	}
 	return best, nil
 }
 
-// CheckRemoval refuses a record that removes a node whose vote Raft can't do
-// without. It is not in the state machine, which knows nothing of who is up:
-// as with clocks, the leader refuses what it had better not propose.
+// CheckRemoval returns an error if removing a node would leave no running majority. The leader checks this before
+// proposing, because the state machine cannot know which nodes are up.
 func (m *Manager) CheckRemoval(ctx context.Context, id string) error {
 	s, ok := m.cfg.Raft.Server(id)
 	if !ok || s.Suffrage != raft.Voter {
 		return nil
 	}
-	// It stops as soon as the record is final, which may be before Raft has
-	// done without it: the others are to be a majority as Raft is now.
+	// The removed node may stop before Raft's configuration changes, so the rest must form a majority of the current
+	// one.
 	if live, voters := m.liveVoters(ctx, id); live < voters/2+1 {
-		return fewVoters(id, "once it is gone,", live, voters).WithHint("start the voters that are down, give another node a vote (`milepost cluster promote ID`), or take this one's first (`milepost cluster demote " + id + "`)")
+		return fewVoters(id, "once it is gone,", live, voters).
+			WithHint("start the voters that are down, promote another node (`milepost cluster promote ID`), or demote this node first (`milepost cluster demote " + id + "`)")
 	}
 	return nil
 }
 
 func fewVoters(id, when string, live, voters int) *fault.Error {
-	if when != "once it is gone," {
-		when += " " + id + ","
-	}
-	return fault.New("few_voters", "node "+id, fmt.Sprintf("%s %d of %d voters would be up, and %d are needed to record anything", when, live, voters, voters/2+1)).
+	return fault.New("few_voters", "node "+id,
+		fmt.Sprintf("%s %d of %d voters would be up, and %d are needed to record anything", when, live, voters,
+			voters/2+1)).
 		WithHint("start the voters that are down, or give another node a vote first: `milepost cluster promote ID`")
 }
 
-// voterStatus asks a node how it stands: it must answer, and follow this
-// leader.
+// voterStatus requests a peer's status and checks that the peer follows this leader.
 func (m *Manager) voterStatus(ctx context.Context, id string) (*client.Status, error) {
 	ctx, cancel := context.WithTimeout(ctx, statusTimeout)
 	defer cancel()
@@ -196,16 +195,18 @@ func (m *Manager) voterStatus(ctx context.Context, id string) (*client.Status, e
 		st, err := p.Client.Status(ctx)
 		switch {
 		case err != nil:
-			return nil, fault.New("node_unreachable", "", id+" does not answer the leader, "+m.cfg.ID).Because(err).WithHint("start it, and look at the line between the two")
+			return nil, fault.New("node_unreachable", "", id+" does not respond to the leader, "+m.cfg.ID).Because(err).
+				WithHint("start the node and check its connection to the leader")
 		case st.Leader != m.cfg.ID:
-			return nil, fault.New("node_behind", "", id+" does not follow the leader, "+m.cfg.ID).WithHint("its log says why; try again in a moment")
+			return nil, fault.New("node_behind", "", id+" does not follow the leader, "+m.cfg.ID).
+				WithHint("try again in a moment, or check that node's diagnostic log")
 		}
 		return st, nil
 	}
 	return nil, registry.UnknownNode(id)
 }
 
-// caughtUp refuses a node that lacks much of the ledger, or has another tree.
+// caughtUp returns a peer's status, or an error if the peer lags too far or has a different tree.
 func (m *Manager) caughtUp(ctx context.Context, id string) (*client.Status, error) {
 	applied := m.cfg.State.Bound.Load()
 	st, err := m.voterStatus(ctx, id)
@@ -213,7 +214,9 @@ func (m *Manager) caughtUp(ctx context.Context, id string) (*client.Status, erro
 		return nil, err
 	}
 	if applied > st.Applied+maxVoteLag {
-		return nil, fault.New("node_behind", "", fmt.Sprintf("%s lacks %d of %d ledger entries", id, applied-st.Applied, applied)).WithHint("it catches up by itself; `milepost cluster status` shows how far it is")
+		return nil, fault.New("node_behind", "",
+			fmt.Sprintf("%s lacks %d of %d ledger entries", id, applied-st.Applied, applied)).
+			WithHint("the node catches up automatically; `milepost cluster status` shows its progress")
 	}
 	view := m.cfg.Heads.Newest()
 	if view == nil {
@@ -221,21 +224,21 @@ func (m *Manager) caughtUp(ctx context.Context, id string) (*client.Status, erro
 	}
 	defer view.Release()
 	if st.TreeSize == 0 || st.TreeSize > view.Size {
-		return st, nil // it was asked before this node took the newest batch
+		return st, nil // there is no common size at which to compare roots
 	}
 	root, err := view.RootAt(st.TreeSize)
 	if err != nil {
 		return nil, err
 	}
 	if st.Root != verify.Hex(root) {
-		return nil, fault.New("root_mismatch", "", fmt.Sprintf("%s has another tree at size %d than the leader, %s", id, st.TreeSize, m.cfg.ID)).
-			WithHint("one of the two is wrong: `milepost audit` there and here, and docs/threat-model.md")
+		return nil, fault.New("root_mismatch", "",
+			fmt.Sprintf("the tree of %s at size %d differs from the tree of the leader, %s", id, st.TreeSize, m.cfg.ID)).
+			WithHint("run `milepost audit` on both nodes to find the faulty one, and see docs/threat-model.md")
 	}
 	return st, nil
 }
 
-// liveVoters counts the voters there are, and those that are up and follow
-// this leader, itself included, the node without left out of the latter.
+// liveVoters counts all voters, and the live ones: this leader and its reachable followers, excluding without.
 func (m *Manager) liveVoters(ctx context.Context, without string) (live, voters int) {
 	var mu sync.Mutex
 	var wg sync.WaitGroup
@@ -264,10 +267,10 @@ func (m *Manager) liveVoters(ctx context.Context, without string) (live, voters 
 	return live, voters
 }
 
-// changeError is what became of a change of Raft's servers.
+// changeError converts a failed configuration change into an API error.
 func changeError(err error) error {
 	if err != nil && fault.Code(err) == "internal" {
-		return api.ErrNoLeader // Raft's own reasons: it leads no more, or is handing over
+		return api.ErrNoLeader // leadership was lost or is being transferred
 	}
 	return err
 }

@@ -6,8 +6,7 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// YieldForDiskSpace hands leadership to the voter with room that has most of the log.
-// Where none has room it stays: the others could do no better.
+// YieldForDiskSpace transfers leadership to the most up-to-date voter with enough disk space, if there is one.
 func (m *Manager) YieldForDiskSpace(ctx context.Context) {
 	var to raft.Server
 	var size uint64
@@ -26,8 +25,9 @@ func (m *Manager) YieldForDiskSpace(ctx context.Context) {
 	m.cfg.Raft.HandOverTo(ctx, to)
 }
 
-// YieldIfUnreachable hands leadership over once most of the others have not reached
-// this node at two looks in a row, if there is a voter that they reach better.
+// YieldIfUnreachable transfers leadership to a more reachable voter after two consecutive polls in which most peers
+// could not reach this node. A leader only needs outgoing connections for Raft, so it could otherwise stay in office
+// while no follower can forward records to it.
 func (m *Manager) YieldIfUnreachable(ctx context.Context) {
 	missed := m.cfg.Peers.CountUnableToReach(m.cfg.ID)
 	if !m.cfg.Raft.Leads() || 2*missed <= len(m.cfg.Peers.ClockOffsets()) {
@@ -50,6 +50,6 @@ func (m *Manager) YieldIfUnreachable(ctx context.Context) {
 	if to.ID == "" {
 		return
 	}
-	m.cfg.Log.Warn("another node is to lead: most of the others do not reach this one", "peer", to.ID, "address", m.cfg.Address)
+	m.cfg.Log.Warn("transferring leadership: most peers cannot reach this node", "peer", to.ID, "address", m.cfg.Address)
 	m.cfg.Raft.HandOverTo(ctx, to)
 }

@@ -36,27 +36,27 @@ func New() *Set {
 		}, []string{"code"}),
 		ConnsRefused: prometheus.NewCounterVec(prometheus.CounterOpts{
 			Name: "milepost_refused_connections_total",
-			Help: "Incoming connections that were not let in, by reason: full (over a limit), timeout, tls, or peer (a key that may not).",
+			Help: "Rejected incoming connections, by reason: full (over a limit), timeout, tls, or peer (unauthorised key).",
 		}, []string{"reason"}),
 		Skipped: prometheus.NewCounterVec(prometheus.CounterOpts{
 			Name: "milepost_skipped_records_total",
-			Help: "Records of ledger entries that the state machine refused, by error code.",
+			Help: "Ledger records that the state machine rejected, by error code.",
 		}, []string{"code"}),
 		RefusedHeads: prometheus.NewCounter(prometheus.CounterOpts{
 			Name: "milepost_refused_heads_total",
-			Help: "Tree heads refused because this node's own tree has another root, so that a node lies or has lost data: look at the log at once.",
+			Help: "Checkpoints rejected because their root differs from the local tree; investigate immediately.",
 		}),
 		RefusedEntries: prometheus.NewCounter(prometheus.CounterOpts{
 			Name: "milepost_refused_entries_total",
-			Help: "Ledger entries that this node refused to store: from the future, or not decodable.",
+			Help: "Ledger entries rejected because they were malformed or dated in the future.",
 		}),
 		PeerRefusals: prometheus.NewCounterVec(prometheus.CounterOpts{
 			Name: "milepost_peer_refusals_total",
-			Help: "What this node refused of another one, by error code: tree heads, cosignatures, requests, ledger entries.",
+			Help: "Checkpoints, cosignatures, requests and ledger entries rejected from a peer, by error code.",
 		}, []string{"peer", "code"}),
 		Cosigned: prometheus.NewCounter(prometheus.CounterOpts{
 			Name: "milepost_cosigned_heads_total",
-			Help: "Tree heads that this node cosigned.",
+			Help: "Checkpoints that this node cosigned.",
 		}),
 		RoundSeconds: prometheus.NewHistogram(prometheus.HistogramOpts{
 			Name:    "milepost_cosign_round_seconds",
@@ -64,35 +64,35 @@ func New() *Set {
 			Buckets: prometheus.ExponentialBuckets(0.001, 2, 13)}),
 		ScrubPasses: prometheus.NewCounter(prometheus.CounterOpts{
 			Name: "milepost_scrub_passes_total",
-			Help: "Times that the scrub has read everything on disk since the node started.",
+			Help: "Scrub passes completed since the node started.",
 		}),
 		Scrubbed: prometheus.NewGauge(prometheus.GaugeOpts{
 			Name: "milepost_scrub_last_pass_timestamp_seconds",
-			Help: "When the last pass of the scrub ended, seconds since 1970 UTC; 0 if none has since the node started.",
+			Help: "Unix time, in seconds, at which the latest scrub pass ended; 0 if none has since the node started.",
 		}),
 		ScrubLeaves: prometheus.NewGauge(prometheus.GaugeOpts{
 			Name: "milepost_scrub_leaves",
-			Help: "Leaves that the pass of the scrub under way has read.",
+			Help: "Leaves read by the current scrub pass.",
 		}),
 		DamageFound: prometheus.NewCounterVec(prometheus.CounterOpts{
 			Name: "milepost_damage_found_total",
-			Help: "Damage found on this node's disk, by file: look at the log at once.",
+			Help: "Cases of corruption found on disk, by file; investigate immediately.",
 		}, []string{"file"}),
 		DamageMended: prometheus.NewCounter(prometheus.CounterOpts{
 			Name: "milepost_damage_mended_total",
-			Help: "Damaged ledger entries that were mended from another node.",
+			Help: "Corrupt ledger entries repaired from a peer.",
 		}),
 		Damaged: prometheus.NewGauge(prometheus.GaugeOpts{
 			Name: "milepost_damaged_entries",
-			Help: "Damaged ledger entries that are not mended yet; above 0 this node cosigns nothing.",
+			Help: "Corrupt ledger entries awaiting repair; cosigning is suspended while there are any.",
 		}),
 		CosignSeconds: prometheus.NewHistogramVec(prometheus.HistogramOpts{
 			Name:    "milepost_cosignature_seconds",
-			Help:    "Time until a node that was asked for its cosignature gave it, in seconds, on the leader.",
+			Help:    "Duration of successful cosigning requests, in seconds, on the leader.",
 			Buckets: prometheus.ExponentialBuckets(0.001, 2, 13)}, []string{"peer"}),
 		StoreSeconds: prometheus.NewHistogramVec(prometheus.HistogramOpts{
 			Name:    "milepost_store_seconds",
-			Help:    "Time of one write to a database, synced, in seconds, by file.",
+			Help:    "Duration of synced database writes, in seconds, by file.",
 			Buckets: prometheus.ExponentialBuckets(0.0005, 2, 15)}, []string{"file"}),
 	}
 	m.Registry.MustRegister(m.Refusals, m.ConnsRefused, m.Skipped, m.RefusedHeads, m.RefusedEntries, m.PeerRefusals,

@@ -5,25 +5,23 @@ import (
 	"time"
 )
 
-// announcer says when a follower is sent a published head. Each costs the follower
-// a check of every cosignature, and where heads follow each other closely the next
-// one outdates it at once. Then it gets the newest after a short pause, unless
-// somebody waits there.
+// announcer coalesces the published checkpoints sent to one follower, which must verify every cosignature on each.
+// On a busy log the follower gets only the latest after a short pause, unless its clients are waiting.
 type announcer struct {
 	mu      sync.Mutex
-	last    time.Time // when the newest head was published
-	streak  int       // heads in a row without a pause between them
-	awaited time.Time // until then the follower has callers who wait for heads
-	held    bool      // a pause is running
+	last    time.Time // time of the latest publication
+	streak  int       // consecutive checkpoints at most headPause apart
+	awaited time.Time // coalescing is disabled until this time
+	held    bool      // a delayed send is scheduled
 }
 
 const (
 	headPause  = 25 * time.Millisecond
 	busyStreak = 32
-	awaitedFor = time.Second // after a follower has sent a request on
+	awaitedFor = time.Second // how long coalescing is disabled after a forwarded request
 )
 
-// published calls send at once, or after the pause.
+// published calls send immediately or schedules it after the pause.
 func (a *announcer) published(send func()) {
 	a.mu.Lock()
 	defer a.mu.Unlock()

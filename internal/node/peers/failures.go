@@ -12,24 +12,22 @@ import (
 	"github.com/milepost-log/milepost/record"
 )
 
-// logEvery is how often the log repeats that a node does not cosign: a
-// node that is down would otherwise fill it, a line a round.
+// logEvery limits how often a recurring peer failure is logged.
 const logEvery = time.Minute
 
-// refusal is what was refused of a node for one reason.
+// refusal summarises a peer's rejected messages with one error code.
 type refusal struct {
-	since, last time.Time            // by this node's clock
-	logged      map[string]time.Time // line of the log -> when it last said so, monotonic
+	since, last time.Time            // local times of the first and latest rejection
+	logged      map[string]time.Time // when each log message was last written
 	count, size uint64
 	err         error
 }
 
-// RecordRejection notes that something was refused of another node, for status and
-// metrics, and reports whether the log is to say so in a line: the first time,
-// and then no more than once a minute, however often it happens.
+// RecordRejection counts a rejected message from a peer for status and metrics. It reports whether the caller should
+// log the message identified by line, which is allowed once a minute for each peer and code.
 func (t *Tracker) RecordRejection(peer string, size uint64, err error, line string) bool {
 	if peer == "" || peer == t.cfg.ID {
-		return true // nobody else to name
+		return true // there is no peer to attribute it to
 	}
 	code := fault.Code(err)
 	t.cfg.Metrics.PeerRefusals.WithLabelValues(peer, code).Inc()
@@ -49,14 +47,15 @@ func (t *Tracker) RecordRejection(peer string, size uint64, err error, line stri
 	return true
 }
 
-// Rejections is what Status tells of them, sorted by node and code.
+// Rejections returns the recorded rejections, sorted by node and code.
 func (t *Tracker) Rejections() []client.Refusal {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	out := []client.Refusal{}
 	for id, p := range t.byID {
 		for _, r := range p.refused {
-			out = append(out, client.Refusal{Node: id, Since: record.FormatUTC(r.since), Last: record.FormatUTC(r.last), Count: r.count, Size: r.size, Error: api.ErrorBody(r.err)})
+			out = append(out, client.Refusal{Node: id, Since: record.FormatUTC(r.since), Last: record.FormatUTC(r.last),
+				Count: r.count, Size: r.size, Error: api.ErrorBody(r.err)})
 		}
 	}
 	sort.Slice(out, func(i, j int) bool {
@@ -68,8 +67,8 @@ func (t *Tracker) Rejections() []client.Refusal {
 	return out
 }
 
-// Blame notes what another node asked and was refused, unless that is an
-// outage or was noted where it was found.
+// Blame records and logs a peer's rejected request. It skips temporary failures, and root conflicts, which are
+// recorded where they are detected.
 func (t *Tracker) Blame(peer string, size uint64, err error) {
 	switch fault.Code(err) {
 	case "root_mismatch", "contradiction", "internal":
@@ -79,23 +78,22 @@ func (t *Tracker) Blame(peer string, size uint64, err error) {
 		return
 	}
 	if t.RecordRejection(peer, size, err, "request") {
-		t.cfg.Log.Warn("a node's request was refused", "peer", peer, "size", size, "err", err)
+		t.cfg.Log.Warn("rejected request from peer", "peer", peer, "size", size, "err", err)
 	}
 }
 
-// cosignFailure is about a node that does not cosign.
+// cosignFailure describes why a node is not cosigning.
 type cosignFailure struct {
-	err    error     // why it did not the last time
-	size   uint64    // byID the head that it was asked about then
-	since  time.Time // by this node's clock: when an error of this code began
-	logged time.Time // monotonic: when the log last said so
+	err    error     // latest error
+	size   uint64    // checkpoint size of the latest request
+	since  time.Time // local time at which this error code first occurred
+	logged time.Time // when the failure was last logged
 }
 
-// RecordCosign logs why a node did not cosign, when that changes and each minute,
-// and when it cosigns again.
+// RecordCosign records the result of a cosigning request. It logs each change, and a lasting failure once a minute.
 func (t *Tracker) RecordCosign(id string, size uint64, err error) {
 	if errors.Is(err, context.Canceled) || errors.Is(err, context.DeadlineExceeded) && fault.Code(err) == "internal" {
-		return // the round was decided without it
+		return // the round ended before the request was sent
 	}
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -103,7 +101,7 @@ func (t *Tracker) RecordCosign(id string, size uint64, err error) {
 	if err == nil {
 		if p.cosignFailure != nil {
 			p.cosignFailure = nil
-			t.cfg.Log.Info("a node cosigns again", "peer", id)
+			t.cfg.Log.Info("peer is cosigning again", "peer", id)
 		}
 		return
 	}
@@ -114,13 +112,12 @@ func (t *Tracker) RecordCosign(id string, size uint64, err error) {
 	last.err, last.size = err, size
 	if time.Since(last.logged) >= logEvery {
 		last.logged = time.Now()
-		t.cfg.Log.Warn("no cosignature", "peer", id, "size", size, "err", err)
+		t.cfg.Log.Warn("peer did not cosign", "peer", id, "size", size, "err", err)
 	}
 }
 
-// wasUnavailable reports whether a node did not cosign for no other reason than that it was
-// down, behind, or about to show its next TLS key. Once it is back it is asked anew: an idle
-// log has no round for an hour, and all that time the node would pass for silent.
+// wasUnavailable reports whether a peer failed to cosign only because it was down, lagging or rotating its TLS key.
+// Such a peer gets a new round when it returns; on an idle log it would otherwise appear silent for an hour.
 func (t *Tracker) wasUnavailable(id string) bool {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -135,8 +132,7 @@ func (t *Tracker) wasUnavailable(id string) bool {
 	return false
 }
 
-// Silent lists who did not cosign when this node, as the leader, asked last;
-// nobody where it does not lead. What was removed is not asked any more.
+// Silent lists the registered nodes whose latest cosigning request failed. It is empty unless this node leads.
 func (t *Tracker) Silent() []client.Silence {
 	out := []client.Silence{}
 	if !t.cfg.Raft.Leads() {
@@ -147,7 +143,8 @@ func (t *Tracker) Silent() []client.Silence {
 	defer t.mu.Unlock()
 	for id, p := range t.byID {
 		if c := p.cosignFailure; c != nil && nodes[id] != nil {
-			out = append(out, client.Silence{Node: id, Since: record.FormatUTC(c.since), Size: c.size, Error: api.ErrorBody(c.err)})
+			out = append(out, client.Silence{Node: id, Since: record.FormatUTC(c.since), Size: c.size,
+				Error: api.ErrorBody(c.err)})
 		}
 	}
 	sort.Slice(out, func(i, j int) bool { return out[i].Node < out[j].Node })

@@ -11,18 +11,18 @@ import (
 	"github.com/milepost-log/milepost/node/client"
 )
 
-// link is another node, as this one speaks to it.
+// Link is the HTTPS connection to one peer.
 type Link struct {
 	ID     string
-	pin    string // its TLS key
+	pin    string // the peer's TLS key
 	Client *client.Client
-	end    context.CancelFunc // ends run: another peer takes its place
+	end    context.CancelFunc // stops run when the link is replaced
 
-	busy chan struct{} // holds a token while a cosignature is asked for: one at a time
-	old  uint64        // size that the peer cosigned last, as far as known; guarded by busy
+	busy chan struct{} // semaphore that allows one cosigning request at a time
+	old  uint64        // last size that the peer is known to have cosigned; guarded by busy
 
 	mu     sync.Mutex
-	outbox [pushKinds][]byte // newest head of each kind still to be sent
+	outbox [pushKinds][]byte // latest unsent checkpoint of each kind
 	wake   chan struct{}
 	heads  announcer
 }
@@ -31,8 +31,8 @@ type Link struct {
 type Kind int
 
 const (
-	Published Kind = iota // satisfies the policy
-	Cosigned              // what this node cosigned
+	Published Kind = iota // signed by a quorum
+	Cosigned              // cosigned by this node
 	pushKinds
 )
 
@@ -40,8 +40,7 @@ func newLink(id string, client *client.Client) *Link {
 	return &Link{ID: id, Client: client, busy: make(chan struct{}, 1), wake: make(chan struct{}, 1)}
 }
 
-// Push puts a head into the outbox; an older one of its kind that was not
-// sent yet is dropped. It never waits.
+// Push queues a checkpoint, replacing any unsent one of the same kind. It never blocks.
 func (p *Link) Push(kind Kind, note []byte) {
 	p.mu.Lock()
 	p.outbox[kind] = note
@@ -61,8 +60,7 @@ func (p *Link) send() {
 	}
 }
 
-// run sends what is in the outbox until ctx ends. What did not arrive is sent
-// again, later and later, unless a newer head takes its place.
+// run sends queued checkpoints until ctx ends, and retries with exponential backoff.
 func (p *Link) run(ctx context.Context, log *slog.Logger) {
 	var pause time.Duration
 	again := time.NewTimer(0)
@@ -83,7 +81,7 @@ func (p *Link) run(ctx context.Context, log *slog.Logger) {
 	}
 }
 
-// flush reports whether everything arrived.
+// flush sends the queued checkpoints. It returns false if any needs a retry.
 func (p *Link) flush(ctx context.Context, log *slog.Logger) bool {
 	p.mu.Lock()
 	out := p.outbox
@@ -107,7 +105,7 @@ func (p *Link) flush(ctx context.Context, log *slog.Logger) bool {
 			}
 			p.mu.Unlock()
 		default:
-			log.Error("a node refuses a head of this one", "peer", p.ID, "err", err)
+			log.Error("peer rejected this node's checkpoint", "peer", p.ID, "err", err)
 		}
 	}
 	return all

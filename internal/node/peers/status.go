@@ -15,10 +15,7 @@ import (
 	"github.com/milepost-log/milepost/record"
 )
 
-// DefaultPollEvery is how often a node looks at the others. It is for those who
-// watch, and for a leader to know who has room on its disk.
-// When the newest leaves have waited for a quorum for twice as long, it says
-// that there is none.
+// DefaultPollEvery is the default interval between status requests to each peer.
 const DefaultPollEvery = 5 * time.Second
 
 // Status is the result of the latest poll of a peer.
@@ -32,10 +29,10 @@ type Status struct {
 	leaderTerm uint64 // term in which the peer was the leader when the poll began, or 0
 }
 
-// Run keeps the other nodes in sight until ctx ends.
+// Run polls the peers until ctx ends.
 func (t *Tracker) Run(ctx context.Context) {
 	begun := time.Now()
-	var notified time.Time // whether the others reach this node
+	var notified time.Time // latest call of AfterPoll
 	for {
 		t.pollAll(ctx)
 		if time.Since(notified) >= t.cfg.PollEvery {
@@ -44,7 +41,7 @@ func (t *Tracker) Run(ctx context.Context) {
 		}
 		pause := t.cfg.PollEvery
 		if time.Since(begun) < 2*DefaultPollEvery {
-			pause = min(pause, DefaultPollEvery/10) // the others may have started a moment later
+			pause = min(pause, DefaultPollEvery/10) // peers may still be starting
 		}
 		select {
 		case <-ctx.Done():
@@ -55,7 +52,7 @@ func (t *Tracker) Run(ctx context.Context) {
 }
 
 func (t *Tracker) pollAll(ctx context.Context) {
-	ctx, cancel := context.WithTimeout(ctx, DefaultPollEvery) // a slow answer is one all the same
+	ctx, cancel := context.WithTimeout(ctx, DefaultPollEvery) // independent of a shortened poll interval
 	defer cancel()
 	var wg sync.WaitGroup
 	seen := map[string]bool{}
@@ -67,7 +64,7 @@ func (t *Tracker) pollAll(ctx context.Context) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	for id, p := range t.byID {
-		if !seen[id] { // it was removed
+		if !seen[id] { // the peer was removed
 			p.polled, p.status = false, Status{}
 		}
 	}
@@ -88,7 +85,7 @@ func (t *Tracker) poll(ctx context.Context, p *Link) {
 		st.Published = t.verifiedSize(ctx, p)
 	}
 	if t.cfg.Life.Context().Err() != nil {
-		return // the node is stopping, which says nothing of the other one
+		return // errors during shutdown are not the peer's fault
 	}
 	if err == nil && st.TreeSize >= published && t.cfg.Raft.Leads() && t.wasUnavailable(p.ID) {
 		t.cfg.OnReturn()
@@ -99,9 +96,9 @@ func (t *Tracker) poll(ctx context.Context, p *Link) {
 	s := known.status
 	switch {
 	case err != nil && s.Err == nil:
-		t.cfg.Log.Warn("a node does not answer", "peer", p.ID, "err", err)
+		t.cfg.Log.Warn("peer is not responding", "peer", p.ID, "err", err)
 	case err == nil && s.Err != nil:
-		t.cfg.Log.Info("a node answers again", "peer", p.ID)
+		t.cfg.Log.Info("peer is responding again", "peer", p.ID)
 	}
 	s.Err = err
 	if err == nil {
@@ -111,8 +108,8 @@ func (t *Tracker) poll(ctx context.Context, p *Link) {
 	known.status, known.polled = s, true
 }
 
-// verifiedSize is the size of another node's published head, or 0 if the quorum did not
-// sign it. No node takes itself to be behind because another one says so.
+// verifiedSize returns the size of a peer's published checkpoint, or 0 unless a quorum signed it. This prevents a
+// dishonest peer from making this node appear to lag.
 func (t *Tracker) verifiedSize(ctx context.Context, p *Link) uint64 {
 	note, err := p.Client.Get(ctx, "/checkpoint")
 	if err != nil {
@@ -131,7 +128,7 @@ func (t *Tracker) Status(id string) (Status, bool) {
 	return s, ok
 }
 
-// Statuses are those of all nodes that were looked at, by id.
+// Statuses returns the latest poll results by peer ID.
 func (t *Tracker) Statuses() map[string]Status {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -144,8 +141,7 @@ func (t *Tracker) Statuses() map[string]Status {
 	return all
 }
 
-// Furthest returns the largest published size that another node told of, and
-// that node.
+// Furthest returns the largest size that a responding peer has published, and that peer.
 func (t *Tracker) Furthest() (size uint64, id string) {
 	for peer, s := range t.Statuses() {
 		if s.Err == nil && (s.Report.Published > size || s.Report.Published == size && peer < id) {
@@ -155,7 +151,7 @@ func (t *Tracker) Furthest() (size uint64, id string) {
 	return size, id
 }
 
-// ClockOffsets lists how far the clocks of the nodes that answer are ahead.
+// ClockOffsets returns how far each responding peer's clock was ahead at the latest poll.
 func (t *Tracker) ClockOffsets() (ahead []time.Duration) {
 	for _, s := range t.Statuses() {
 		if s.Err == nil {
@@ -165,7 +161,7 @@ func (t *Tracker) ClockOffsets() (ahead []time.Duration) {
 	return ahead
 }
 
-// CountUnableToReach counts the other nodes that answer and do not reach a node.
+// CountUnableToReach counts the responding peers that report the given node as unreachable.
 func (t *Tracker) CountUnableToReach(id string) (count int) {
 	for _, s := range t.Statuses() {
 		if s.Err != nil || s.Report == nil {
@@ -180,7 +176,7 @@ func (t *Tracker) CountUnableToReach(id string) (count int) {
 	return count
 }
 
-// Sighting is what Status tells of a sight.
+// Sighting returns a peer's latest poll result in the format of the status API, or nil.
 func (t *Tracker) Sighting(id string) *client.Sighting {
 	s, ok := t.Status(id)
 	if !ok {
@@ -193,12 +189,13 @@ func (t *Tracker) Sighting(id string) *client.Sighting {
 	if s.Err != nil {
 		body := api.ErrorBody(s.Err)
 		if body.Code == "internal" {
-			body = api.ErrorBody(fault.New("unreachable", "", "no answer came").Because(s.Err))
+			body = api.ErrorBody(fault.New("unreachable", "", "no response").Because(s.Err))
 		}
 		out.Error = &body
 	}
 	if st := s.Report; st != nil {
-		out.TreeSize, out.Version, out.Supports, out.Ready = st.TreeSize, st.Version, st.Supports, s.Err == nil && len(st.NotReady) == 0
+		out.TreeSize, out.Version, out.Supports, out.Ready = st.TreeSize, st.Version, st.Supports,
+			s.Err == nil && len(st.NotReady) == 0
 	}
 	return out
 }
@@ -235,8 +232,9 @@ func (t *Tracker) DiskShortage() *fault.Error {
 	if ableVoters > voters/2 && len(able) >= t.cfg.Registry.Policy().Quorum() {
 		return nil
 	}
-	return fault.New("disk_full", "", fmt.Sprintf("too few nodes have room on their disks: there is none at %s", strings.Join(short, ", "))).
-		WithHint("free space there: the cluster goes on by itself")
+	return fault.New("disk_full", "",
+		fmt.Sprintf("too few nodes have enough disk space; nearly full: %s", strings.Join(short, ", "))).
+		WithHint("free space on those nodes; the cluster then resumes automatically")
 }
 
 // PollInterval returns the time between two polls of a peer.

@@ -61,15 +61,15 @@ type Tracker struct {
 	byID map[string]*peer
 }
 
-// peer is what this node knows of another one.
+// peer holds the state for one other node.
 type peer struct {
-	configured string // its address in this node's cluster file
-	link       *Link  // the way to it; nil until it is spoken to
+	configured string // address in the local cluster file
+	link       *Link  // nil until first use
 
-	status        Status              // as it was a moment ago
-	polled        bool                // there is a status
-	cosignFailure *cosignFailure      // why it does not cosign, while it doesn't
-	refused       map[string]*refusal // what was refused of it, by code: one line for each, whatever the number, so that a flood takes no room
+	status        Status              // result of the latest poll
+	polled        bool                // status is valid
+	cosignFailure *cosignFailure      // nil while the peer cosigns
+	refused       map[string]*refusal // by error code, so that a flood uses no extra memory
 }
 
 // New returns a tracker. Connections are opened on first use; Run starts the polling.
@@ -89,7 +89,7 @@ func (t *Tracker) get(id string) *peer {
 	return t.byID[id]
 }
 
-// Links returns the ways to the other nodes, sorted by id.
+// Links returns the connections to all registered peers, sorted by ID.
 func (t *Tracker) Links() []*Link {
 	nodes := t.cfg.Registry.Nodes()
 	t.mu.Lock()
@@ -118,7 +118,7 @@ func (t *Tracker) Links() []*Link {
 	return out
 }
 
-// Cosigners are the other nodes with one of some cosigner keys.
+// Cosigners returns the connections to the peers that own any of the given cosigner keys.
 func (t *Tracker) Cosigners(keys map[string]certs.Verifier) []*Link {
 	names := map[string]bool{}
 	for _, k := range keys {
@@ -127,8 +127,7 @@ func (t *Tracker) Cosigners(keys map[string]certs.Verifier) []*Link {
 	return slices.DeleteFunc(t.Links(), func(p *Link) bool { return !names[record.NodeName(t.cfg.Origin, p.ID)] })
 }
 
-// Expedite notes that a follower has sent a request on: it answers its caller once
-// it has the next head.
+// Expedite records that a follower has forwarded a request and needs the next checkpoint without delay.
 func (t *Tracker) Expedite(follower string) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -137,7 +136,7 @@ func (t *Tracker) Expedite(follower string) {
 	}
 }
 
-// QueryClocks asks the other nodes how far they are ahead of this one.
+// QueryClocks measures how far each responding peer's clock is ahead of the local clock.
 func (t *Tracker) QueryClocks(ctx context.Context) []time.Duration {
 	var mu sync.Mutex
 	var out []time.Duration
@@ -155,8 +154,8 @@ func (t *Tracker) QueryClocks(ctx context.Context) []time.Duration {
 	return out
 }
 
-// FallbackAddress is where else than at Raft's address a node may be. To change that
-// address needs a leader, and there is none after all have moved at once.
+// FallbackAddress returns the cluster file's address for the node at a Raft address. It is needed when all nodes
+// move together, because updating Raft's addresses requires a leader.
 func (t *Tracker) FallbackAddress(addr raft.ServerAddress) string {
 	if v := t.cfg.Registry.NodeAt(addr, t.cfg.Raft.Servers()); v != nil {
 		t.mu.Lock()
@@ -166,8 +165,7 @@ func (t *Tracker) FallbackAddress(addr raft.ServerAddress) string {
 	return ""
 }
 
-// PinsAt are the keys of the node that Raft has at an address. While a
-// node moves that is not the address that the log has registered for it.
+// PinsAt returns the TLS keys accepted from the node at a Raft address.
 func (t *Tracker) PinsAt(addr raft.ServerAddress) []string {
 	if v := t.cfg.Registry.NodeAt(addr, t.cfg.Raft.Servers()); v != nil {
 		return t.cfg.Registry.RaftPins(v)

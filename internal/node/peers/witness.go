@@ -24,10 +24,8 @@ type CosignRequest struct {
 // ProofFunc returns the consistency proof from an earlier tree size to the checkpoint being cosigned.
 type ProofFunc func(ctx context.Context, from uint64) [][32]byte
 
-// cosign asks the peer to cosign a head (C2SP tlog-witness add-checkpoint).
-// When the peer's newest size is another than assumed it says so, and is
-// asked once more. While the peer is busy with an earlier head it waits until
-// decided ends.
+// Cosign requests the peer's cosignature (C2SP tlog-witness add-checkpoint), and retries once if the peer reports a
+// different old size. decided only limits the wait for an earlier request to finish; ctx limits the request itself.
 func (p *Link) Cosign(ctx, decided context.Context, size uint64, checkpoint []byte, prove ProofFunc) ([]certs.Sig, error) {
 	select {
 	case p.busy <- struct{}{}:
@@ -48,11 +46,11 @@ func (p *Link) Cosign(ctx, decided context.Context, size uint64, checkpoint []by
 		if err != nil {
 			return nil, err
 		}
-		// The answer is signature lines; they form a note with the text.
+		// The response holds only signature lines. Prepend the checkpoint text to parse them as a note.
 		text, _, _ := strings.Cut(string(checkpoint), "\n\n")
 		note, err := certs.ParseNote([]byte(text+"\n\n"+string(data)), maxCosignResponse, 4)
 		if err != nil {
-			return nil, fault.New("cosignature", "", "the answer is no signature lines").Because(err)
+			return nil, fault.New("cosignature", "", "the response does not consist of signature lines").Because(err)
 		}
 		p.old = size
 		return note.Sigs, nil
@@ -73,7 +71,7 @@ func FormatCosignRequest(r *CosignRequest) []byte {
 	return []byte(b.String())
 }
 
-// ParseCosignRequest reads the body of add-checkpoint strictly.
+// ParseCosignRequest parses the body of an add-checkpoint request. It accepts only the canonical encoding.
 func ParseCosignRequest(body []byte) (*CosignRequest, error) {
 	bad := func(why string) (*CosignRequest, error) {
 		return nil, fault.New("request_form", "", "not an add-checkpoint request: "+why)
@@ -98,7 +96,7 @@ func ParseCosignRequest(body []byte) (*CosignRequest, error) {
 		r.Proof = append(r.Proof, [32]byte(h))
 	}
 	if string(FormatCosignRequest(r)) != string(body) {
-		return bad("it is not in its one form")
+		return bad("the encoding is not canonical")
 	}
 	return r, nil
 }

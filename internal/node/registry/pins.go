@@ -31,9 +31,8 @@ func (reg *Registry) RaftPeer(pin string) (string, bool) {
 	return "", false
 }
 
-// RaftPins are the TLS keys by which a node may speak Raft: its own and, until
-// a published head covers their exchange, the one of before. The node hears of
-// its new key by Raft alone, and that head may need its cosignature.
+// RaftPins returns the TLS keys that a node may use for Raft. Its previous key stays valid until the rotation is
+// published, because the node learns of the rotation through Raft and may have to cosign it.
 func (reg *Registry) RaftPins(v *verify.Node) []string {
 	pins := []string{v.TLS.VKey}
 	_, published, _ := reg.cfg.Heads.State()
@@ -42,7 +41,8 @@ func (reg *Registry) RaftPins(v *verify.Node) []string {
 			return
 		}
 		for _, f := range a.Governance.Former {
-			if f.Key.Use == verify.UseTLS && f.Name == record.NodeName(reg.cfg.Origin, v.ID) && f.Key.Revoked.Index >= published {
+			if f.Key.Use == verify.UseTLS && f.Name == record.NodeName(reg.cfg.Origin,
+				v.ID) && f.Key.Revoked.Index >= published {
 				pins = append(pins[:1], f.Key.VKey)
 			}
 		}
@@ -67,7 +67,7 @@ func (reg *Registry) NodeAt(addr raft.ServerAddress, servers []raft.Server) *ver
 	return nil
 }
 
-// Holder names whom a TLS key belongs to.
+// Holder returns the name of the node or member that owns a TLS key, or "".
 func (reg *Registry) Holder(pin string) string {
 	if v := reg.NodeByPin(pin); v != nil {
 		return "node " + v.ID
@@ -81,8 +81,7 @@ func (reg *Registry) Holder(pin string) string {
 	return name
 }
 
-// RejectRevoked keeps revoked TLS keys from coming back. A key that nobody
-// ever registered is let in, to what is public.
+// RejectRevoked returns an error for a revoked TLS key. Unregistered keys are allowed, for public endpoints.
 func (reg *Registry) RejectRevoked(pin string) (err error) {
 	reg.cfg.State.WithAuthority(func(a *verify.Authority) {
 		for _, m := range a.Members {
@@ -96,8 +95,7 @@ func (reg *Registry) RejectRevoked(pin string) (err error) {
 	return err
 }
 
-// DisabledPins closes the connections of TLS keys that no longer count, or
-// whose member is suspended.
+// DisabledPins returns the member TLS keys that are revoked or belong to a suspended member.
 func (reg *Registry) DisabledPins() []string {
 	var pins []string
 	reg.cfg.State.WithAuthority(func(a *verify.Authority) {
@@ -112,7 +110,7 @@ func (reg *Registry) DisabledPins() []string {
 	return pins
 }
 
-// WasNode reports whether a TLS key was a node's once.
+// WasNode reports whether a TLS key formerly belonged to a node.
 func (reg *Registry) WasNode(pin string) (was bool) {
 	reg.cfg.State.WithAuthority(func(a *verify.Authority) {
 		was = a.Governance != nil && slices.ContainsFunc(a.Governance.Former, func(f verify.Former) bool {

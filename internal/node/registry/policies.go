@@ -10,8 +10,7 @@ import (
 	"github.com/milepost-log/milepost/verify"
 )
 
-// LoadPolicies reads all policies from the governance history, oldest
-// first; before there is one, the genesis' own.
+// LoadPolicies reads all policies from the governance history. For an empty tree it uses the genesis policy.
 func (reg *Registry) LoadPolicies(view *log.View) error {
 	var all []heads.PolicyAt
 	if view != nil {
@@ -30,16 +29,15 @@ func (reg *Registry) LoadPolicies(view *log.View) error {
 	return nil
 }
 
-// Policy is the policy in force.
+// Policy returns the current trust policy.
 func (reg *Registry) Policy() *verify.Policy {
 	all := *reg.policies.Load()
 	return all[len(all)-1].Policy
 }
 
-// RequiredPolicies lists the policies that a head of a size must satisfy: the one in
-// force there and, if it is the first head to cover a policy record, also
-// the one of before. unbridged are the policy records that no kept head
-// covers yet.
+// RequiredPolicies returns the policies that a checkpoint of the given size must satisfy, oldest first. The first
+// checkpoint after a policy change must also satisfy the previous policy. unbridged lists the changes for which no
+// such checkpoint is stored yet.
 func (reg *Registry) RequiredPolicies(size uint64) (policies []*verify.Policy, unbridged []heads.PolicyAt) {
 	all := *reg.policies.Load()
 	last := 0
@@ -63,8 +61,8 @@ func (reg *Registry) RequiredPolicies(size uint64) (policies []*verify.Policy, u
 	return policies, unbridged
 }
 
-// LogKeys are the log keys of all policies there were: a head that covers an
-// exchange of keys is signed with the one of before and the one of after.
+// LogKeys returns the log keys of all current and past policies. The checkpoint that covers a key rotation is signed
+// with both the old and the new key.
 func (reg *Registry) LogKeys() (keys []certs.Verifier) {
 	seen := map[string]bool{}
 	for _, p := range *reg.policies.Load() {

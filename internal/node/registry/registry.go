@@ -37,9 +37,8 @@ type Registry struct {
 // New returns a registry. Call LoadPolicies before using it.
 func New(cfg Config) *Registry { return &Registry{cfg: cfg} }
 
-// Nodes lists the nodes by id, as the log has them. Before the log is there
-// they come from the genesis. A node that was down may have been shown a proof of
-// newer ones: then they come from that.
+// Nodes returns a new map of the registered nodes by ID. It uses an accepted proof if that is ahead of the local
+// tree, and the genesis record if the tree is empty.
 func (reg *Registry) Nodes() map[string]*verify.Node {
 	if l := reg.provenAhead(); l != nil {
 		return maps.Clone(l.Nodes)
@@ -47,12 +46,11 @@ func (reg *Registry) Nodes() map[string]*verify.Node {
 	nodes := map[string]*verify.Node{}
 	reg.cfg.State.WithAuthority(func(a *verify.Authority) {
 		if !a.Arrived() {
-			return // the nodes of a predecessor are none of this log's
+			return // the predecessor's nodes do not belong to this log
 		}
 		maps.Copy(nodes, a.Governance.Nodes)
-		// Until a head that covers its removal is kept, a node is one still:
-		// the quorum of before counts it, and it may be the leader that
-		// gathers that quorum.
+		// A removed node counts until its removal is published. The previous policy may need its cosignature, and it
+		// may be the leader that collects them.
 		for _, v := range a.Governance.Removed {
 			if v.Index > a.Governance.Begins() && !reg.cfg.Heads.Bridged(v.Index) {
 				nodes[v.ID] = v.Node
@@ -83,15 +81,15 @@ func (reg *Registry) Self() (*verify.Node, error) {
 	if reg.Joining() {
 		return nil, nil
 	}
-	return nil, fault.New("config", "node."+reg.cfg.ID, "the log knows no node of this id").
-		WithHint("the founding file and cluster.toml must belong together")
+	return nil, fault.New("config", "node."+reg.cfg.ID, "no node with this ID is registered on the log").
+		WithHint("check that the genesis file and cluster.toml belong to the same log")
 }
 
 // ErrRemoved stops a node that the governors have removed.
 var ErrRemoved = fault.New("node_removed", "", "governance has removed this node").
-	WithHint("keep its data directory as a copy, or delete it; it can't be started as a node again")
+	WithHint("the node cannot be started again; archive or delete its data directory")
 
-// RemovedAt is the log index of the record that removed this node, if one did.
+// RemovedAt returns the log index of the record that removed this node, if any.
 func (reg *Registry) RemovedAt() (index uint64, removed bool) {
 	reg.cfg.State.WithAuthority(func(a *verify.Authority) {
 		if a.Governance == nil {
@@ -106,10 +104,9 @@ func (reg *Registry) RemovedAt() (index uint64, removed bool) {
 	return index, removed
 }
 
-// Joining reports whether this node is none of the founding ones: it then
-// waits to be brought up to date, and begins no Raft of its own. In a log that
-// goes on from another one only the seed has anything to begin with, which
-// Recover gave it.
+// Joining reports whether this node must wait to be added instead of bootstrapping Raft. That applies to nodes
+// absent from the genesis record, and to all nodes of a recovered log, whose seed node is prepared by
+// datadir.Recover.
 func (reg *Registry) Joining() bool {
 	if reg.cfg.Predecessor != nil {
 		return true
@@ -122,8 +119,7 @@ func (reg *Registry) Joining() bool {
 	return true
 }
 
-// RequirePublished refuses a node that governance has not registered, or has not
-// yet under a published head.
+// RequirePublished returns an error unless a published checkpoint covers the node's registration.
 func (reg *Registry) RequirePublished(id string) (err error) {
 	_, published, _ := reg.cfg.Heads.State()
 	reg.cfg.State.WithAuthority(func(a *verify.Authority) {
@@ -144,10 +140,10 @@ func (reg *Registry) RequirePublished(id string) (err error) {
 // UnknownNode returns the error for a node ID that is not registered.
 func UnknownNode(id string) error {
 	return fault.New("node_unknown", "", "governance has registered no node "+id).
-		WithHint("`milepost member list` shows the nodes there are; to add one: docs/operations.md, Add a node")
+		WithHint("`milepost member list` shows the registered nodes; to add one, see docs/operations.md, Add a node")
 }
 
-// MissingGenesisRecords lists the founding records that are not on the log yet.
+// MissingGenesisRecords lists the bootstrap records that are not on the log yet.
 func (reg *Registry) MissingGenesisRecords() (missing []*record.Record) {
 	reg.cfg.State.WithAuthority(func(a *verify.Authority) {
 		for _, r := range reg.cfg.Founding.Records {
@@ -159,15 +155,13 @@ func (reg *Registry) MissingGenesisRecords() (missing []*record.Record) {
 	return missing
 }
 
-// provenNodes are the nodes of a head that this node's own tree has not
-// reached.
+// provenNodes is the governance state from a proof that was ahead of the local tree.
 type provenNodes struct {
-	size uint64 // of that head's tree
+	size uint64 // tree size of the proof
 	*verify.Governance
 }
 
-// provenAhead is what this node was shown last, or nil if its own tree has
-// come as far.
+// provenAhead returns the latest accepted proof, or nil once the local tree has caught up with it.
 func (reg *Registry) provenAhead() *provenNodes {
 	s := reg.proven.Load()
 	if s == nil {
@@ -179,10 +173,9 @@ func (reg *Registry) provenAhead() *provenNodes {
 	return s
 }
 
-// AcceptProof believes a proof file of the governance history under the
-// policy in force here, or what that leads to. Codes: node_removed if this
-// node is none any more, behind if this node's own tree is as far, and those
-// of verify.Verify.
+// AcceptProof verifies a governance proof against the current policy and adopts its node list. It fails with
+// node_removed if the proof removes this node, with behind if it contains nothing new, or with a code from
+// verify.Verify.
 func (reg *Registry) AcceptProof(data []byte) error {
 	r := verify.Verify(data, verify.Options{Policy: reg.Policy(), Now: reg.cfg.Now(), Subject: record.Governance})
 	if r.Failure != nil {
@@ -198,7 +191,7 @@ func (reg *Registry) AcceptProof(data []byte) error {
 	case r.Governance.Gone(reg.cfg.ID):
 		return ErrRemoved
 	}
-	reg.cfg.Log.Info("the nodes of now, by a proof that is ahead of this node's tree", "size", r.Size)
+	reg.cfg.Log.Info("updated peers from a proof ahead of the local tree", "size", r.Size)
 	reg.proven.Store(&provenNodes{r.Size, r.Governance})
 	return nil
 }

@@ -6,16 +6,14 @@ import (
 	"github.com/milepost-log/milepost/node/datadir"
 )
 
-// damageSet is the damage that a running node knows of and can live with for a
-// while: entries of the ledger that another node may still mend.
+// damageSet holds the corrupt ledger entries that are awaiting repair.
 type damageSet struct {
 	mu      sync.Mutex
 	entries map[uint64]datadir.Damage
-	suspect chan uint64 // entries that somebody asked for in vain
+	suspect chan uint64 // entries that a reader failed to read
 
-	// inspecting is held from before something is read until what was found in it
-	// has been judged and mended. Otherwise what one reader finds may be mended
-	// for another one meanwhile, and then look like a tree that is wrong.
+	// inspecting is held from the start of a read until its findings are handled. Otherwise a concurrent repair
+	// could make a corrupt ledger entry look like a corrupt tree.
 	inspecting sync.Mutex
 }
 
@@ -23,15 +21,15 @@ func newDamageSet() *damageSet {
 	return &damageSet{entries: map[uint64]datadir.Damage{}, suspect: make(chan uint64, 16)}
 }
 
-// report is told of an entry that can't be read; it never waits.
+// report queues an unreadable entry for inspection. It never blocks.
 func (d *damageSet) report(index uint64) {
 	select {
 	case d.suspect <- index:
-	default: // the scrub will come by
+	default: // the next scrub pass will find it
 	}
 }
 
-// add notes damage and reports whether it is news.
+// add records a corrupt entry and reports whether it is new.
 func (d *damageSet) add(x datadir.Damage) bool {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -55,7 +53,7 @@ func (d *damageSet) list() (out []datadir.Damage) {
 	return out
 }
 
-// err is why nothing is cosigned: nil while no damage is known.
+// err describes one of the corrupt entries, or returns nil if there are none.
 func (d *damageSet) err() error {
 	d.mu.Lock()
 	defer d.mu.Unlock()

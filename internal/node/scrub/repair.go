@@ -21,13 +21,11 @@ import (
 	"github.com/milepost-log/milepost/verify"
 )
 
-// repairEvery is how often a node with a damaged ledger asks the others again.
+// repairEvery is the interval between attempts to repair a corrupt entry.
 const repairEvery = 10 * time.Second
 
-// RunRepairs looks after ledger entries that somebody asked for in vain, Raft or
-// a reader, and asks again for those that could not be mended. Meanwhile the
-// node cosigns nothing, and does not lead: it could not bring others up to
-// date.
+// RunRepairs inspects suspect entries and retries failed repairs until ctx ends. While an entry is corrupt, the node
+// gives up leadership, because it could not replicate that entry.
 func (s *Scrubber) RunRepairs(ctx context.Context) {
 	tick := time.NewTicker(repairEvery)
 	defer tick.Stop()
@@ -52,14 +50,13 @@ func (s *Scrubber) RunRepairs(ctx context.Context) {
 	}
 }
 
-// inspect names what is damaged in an entry, and mends it, if it is news.
-// The caller holds judging.
+// inspect diagnoses a newly found corrupt entry and tries to repair it. The caller holds inspecting.
 func (s *Scrubber) inspect(ctx context.Context, entry uint64) {
 	s.damage.mu.Lock()
 	_, known := s.damage.entries[entry]
 	s.damage.mu.Unlock()
 	if known {
-		return // mendAll comes by
+		return // repairAll will retry
 	}
 	view := s.cfg.Tree.View()
 	if view == nil {
@@ -76,7 +73,7 @@ func (s *Scrubber) inspect(ctx context.Context, entry uint64) {
 	s.assess(ctx, found)
 }
 
-// repairAll tries to mend what is known to be damaged. The caller holds judging.
+// repairAll tries to repair every known corrupt entry. The caller holds inspecting.
 func (s *Scrubber) repairAll(ctx context.Context) {
 	repaired := map[uint64]bool{}
 	for _, d := range s.damage.list() {
@@ -86,17 +83,18 @@ func (s *Scrubber) repairAll(ctx context.Context) {
 		repaired[d.Entry] = true
 		by, err := s.repair(ctx, d.Entry)
 		if err != nil {
-			s.cfg.Log.Error("a damaged ledger entry could not be mended; nothing is cosigned until it is", "entry", d.Entry, "err", err, "hint", fault.Hint(err))
+			s.cfg.Log.Error("cannot repair corrupt ledger entry; cosigning is suspended", "entry", d.Entry, "err", err,
+				"hint", fault.Hint(err))
 			continue
 		}
 		s.damage.repaired(d.Entry)
 		s.cfg.Metrics.DamageMended.Inc()
-		s.cfg.Log.Warn("a damaged ledger entry was mended", "entry", d.Entry, "peer", by, "damage", d.String())
+		s.cfg.Log.Warn("repaired corrupt ledger entry", "entry", d.Entry, "peer", by, "damage", d.String())
 	}
 	s.cfg.Metrics.Damaged.Set(float64(len(s.damage.list())))
 }
 
-// termsAround bounds the term of an entry that was applied: terms never fall.
+// termsAround derives the possible terms of an applied entry from its neighbours, since terms never decrease.
 func (s *Scrubber) termsAround(entry uint64) (minTerm, maxTerm uint64) {
 	term := func(i uint64) uint64 {
 		if stored, _, err := s.cfg.Ledger.Salvage(i); err == nil {
@@ -104,7 +102,7 @@ func (s *Scrubber) termsAround(entry uint64) (minTerm, maxTerm uint64) {
 				return l.Term
 			}
 		}
-		return 0 // damaged too
+		return 0 // also corrupt
 	}
 	last, maxTerm := s.cfg.Tree.Applied()
 	if entry == last {
@@ -121,11 +119,10 @@ func (s *Scrubber) termsAround(entry uint64) (minTerm, maxTerm uint64) {
 	return minTerm, maxTerm
 }
 
-// repair fetches an entry from the other nodes in turn, until one is proven to
-// be what was stored here once, and writes it in the damaged one's place.
+// repair requests an entry from each peer in turn and stores the first copy that verifies.
 func (s *Scrubber) repair(ctx context.Context, entry uint64) (from string, err error) {
 	if !s.unreadable(entry) {
-		return "this node itself", nil // a second read gave it: the disk mended it, or someone else
+		return "this node itself", nil // the entry has become readable again
 	}
 	damaged, _, err := s.cfg.Ledger.Salvage(entry)
 	if err != nil {
@@ -133,11 +130,11 @@ func (s *Scrubber) repair(ctx context.Context, entry uint64) (from string, err e
 	}
 	h := s.cfg.Heads.Current()
 	if h == nil {
-		return "", fault.New("no_head", "", "there is no signed tree head to hold it against")
+		return "", fault.New("no_head", "", "there is no published checkpoint to verify a replacement against")
 	}
 	defer h.View.Release()
 	minTerm, maxTerm := s.termsAround(entry)
-	err = fault.New("unreachable", "", "no other node gave the entry")
+	err = fault.New("unreachable", "", "no peer supplied the entry")
 	for _, p := range s.cfg.Links() {
 		ctx, cancel := context.WithTimeout(ctx, api.AnswerTimeout)
 		stored, gerr := p.Client.Get(ctx, "/v1/ledger/"+strconv.FormatUint(entry, 10))
@@ -159,8 +156,7 @@ func (s *Scrubber) repair(ctx context.Context, entry uint64) (from string, err e
 	return "", err
 }
 
-// batchOfEntry finds the batch that was made of a ledger entry; nil if none
-// was, for batches follow each other as their entries do.
+// batchOfEntry finds the batch created from a ledger entry, or nil if there is none. Batches are ordered by entry.
 func batchOfEntry(v *log.View, entry uint64) (b *log.Batch, err error) {
 	at := sort.Search(int(v.Size), func(i int) bool {
 		x, berr := v.Batch(uint64(i))
@@ -179,16 +175,16 @@ func batchOfEntry(v *log.View, entry uint64) (b *log.Batch, err error) {
 	return b, nil
 }
 
-// verifyReplacement holds an entry that another node gave against the tree under a
-// signed head. Its records must have the leaf hashes there, which binds their
-// every byte, and its time must give the seal's. What the tree does not bind
-// (header, lengths, records that were refused or were there before) must be
-// what is stored here in the damaged entry; where that is what is damaged, the
-// checksum stored here must fit, the term lie between those of the entries
-// around it, and no such record be among it: a checksum can be forged.
+// verifyReplacement checks a peer's copy of an entry against the published tree. The records must match the leaf
+// hashes, and the time must match the seal.
+//
+// The tree does not cover the header, the lengths, or rejected and duplicate records. Those bytes must equal the
+// local ones. If they differ, the local checksum must match and the term must be within the given range. Because a
+// checksum can be forged, the entry must then also contain no rejected or duplicate record.
 func verifyReplacement(v *log.View, entry uint64, damaged, stored []byte, minTerm, maxTerm uint64) error {
 	refuse := func(format string, args ...any) error {
-		return fault.New("ledger_repair", "", fmt.Sprintf("entry %d of the ledger cannot be repaired in place: ", entry)+fmt.Sprintf(format, args...)).
+		return fault.New("ledger_repair", "",
+			fmt.Sprintf("entry %d of the ledger cannot be repaired in place: ", entry)+fmt.Sprintf(format, args...)).
 			WithHint(heads.ReplaceNode)
 	}
 	l, err := store.Parse(entry, stored)
@@ -196,10 +192,10 @@ func verifyReplacement(v *log.View, entry uint64, damaged, stored []byte, minTer
 		return err
 	}
 	if len(damaged) != len(stored) {
-		return refuse("what is stored here has %d bytes, the other's %d", len(damaged), len(stored))
+		return refuse("the local copy has %d bytes and the peer's copy has %d", len(damaged), len(stored))
 	}
 	if l.Type != raft.LogCommand {
-		return refuse("it holds no records, and the tree does not say what it held")
+		return refuse("the entry holds no records, so the tree cannot verify it")
 	}
 	batch, err := fsm.DecodeBatch(l.Data)
 	if err != nil {
@@ -210,18 +206,18 @@ func verifyReplacement(v *log.View, entry uint64, damaged, stored []byte, minTer
 		return err
 	}
 	if b == nil {
-		return refuse("no record of it is under a signed tree head")
+		return refuse("no published checkpoint covers any of its records")
 	}
 	places := noteRanges(l.Data, len(stored)-store.SumSize-len(l.Data))
 	mine, theirs := bytes.Clone(damaged), bytes.Clone(stored)
 	for leaf := b.First; leaf < b.Seal; leaf++ {
 		pos := b.Pos(leaf)
 		if pos >= len(batch.Notes) {
-			return refuse("the other's has %d records", len(batch.Notes))
+			return refuse("the peer's copy has only %d records", len(batch.Notes))
 		}
 		hash := verify.LeafHash(batch.Notes[pos])
 		if kept, err := v.LeafHash(leaf); err != nil || kept != hash || !datadir.Included(v, leaf, hash) {
-			return refuse("the other's record for leaf %d is not the one under the signed tree head", leaf)
+			return refuse("the peer's record for leaf %d does not match the published checkpoint", leaf)
 		}
 		clear(mine[places[pos][0]:places[pos][1]])
 		clear(theirs[places[pos][0]:places[pos][1]])
@@ -235,23 +231,23 @@ func verifyReplacement(v *log.View, entry uint64, damaged, stored []byte, minTer
 		before = in.Time
 	}
 	if max(batch.Time, before) != b.Time {
-		return refuse("the other's has another time")
+		return refuse("the peer's copy has a different time")
 	}
 	body := len(stored) - store.SumSize
 	if bytes.Equal(mine[:body], theirs[:body]) {
 		return nil
 	}
 	if l.Term < minTerm || l.Term > maxTerm {
-		return refuse("the other's is of term %d, the entries around it are of terms %d to %d", l.Term, minTerm, maxTerm)
+		return refuse("the peer's copy has term %d, but the neighbouring entries have terms %d to %d", l.Term, minTerm, maxTerm)
 	}
 	if uint64(len(batch.Notes)) == b.Seal-b.First && store.SameSum(damaged, stored) {
 		return nil
 	}
-	return refuse("the damage is in what the tree does not bind")
+	return refuse("the corrupt bytes are not covered by the tree")
 }
 
-// noteRanges says where in a stored entry its records lie; data, which
-// decodeBatch has read, begins at base.
+// noteRanges returns the byte range of each record in a stored entry. data is a valid batch that starts at offset
+// base.
 func noteRanges(data []byte, base int) (out [][2]int) {
 	at := 9
 	n, used := binary.Uvarint(data[at:])

@@ -54,19 +54,16 @@ func (s *Scrubber) Err() error { return s.damage.err() }
 // Suspect schedules a check of a ledger entry that could not be read. It never blocks.
 func (s *Scrubber) Suspect(entry uint64) { s.damage.report(entry) }
 
-// Bounds of one step of the scrub: what it reads before it lets go of its view
-// of the tree, and rests.
+// Amounts read in one step, after which the scrubber releases its view and pauses.
 const (
-	scrubBytes     = 256 << 10 // of the ledger
+	scrubBytes     = 256 << 10 // ledger bytes
 	scrubHistories = 256
 	scrubHeads     = 256
-	historyBytes   = 512 // that a history, or a head, counts for in the pace
+	historyBytes   = 512 // assumed size of a history or checkpoint, for pacing
 )
 
-// Run reads everything that this node has on disk, over and over, one pass
-// in scrubPace: a bit that flips on a disk is found while the other nodes still
-// have theirs. What it finds ends the node, but for ledger entries, which may
-// be mended: see mend.
+// Run verifies all data on disk once per period until ctx ends, so that corruption is found while peers still have
+// intact copies.
 func (s *Scrubber) Run(ctx context.Context) {
 	if s.cfg.Period < 0 {
 		return
@@ -87,14 +84,13 @@ func (s *Scrubber) Run(ctx context.Context) {
 	}
 }
 
-// pauseAfter is how long the scrub rests for so many bytes read. All that there
-// is to read grows under it: a node that joins has next to nothing when its
-// first pass begins, and the whole log soon after.
+// pauseAfter returns the pause after reading some bytes. It uses the current database size, because the data of a
+// joining node grows quickly during its first pass.
 func (s *Scrubber) pauseAfter(bytes int) time.Duration {
 	return time.Duration(float64(s.cfg.Period) * min(1, float64(bytes)/float64(max(s.cfg.UsedBytes(), 1))))
 }
 
-// pass is one pass; it reports whether it came to its end.
+// pass verifies everything once and reports whether it finished.
 func (s *Scrubber) pass(ctx context.Context) bool {
 	var found []datadir.Damage
 	collect := func(d datadir.Damage) { found = append(found, d) }
@@ -102,8 +98,7 @@ func (s *Scrubber) pass(ctx context.Context) bool {
 	w.Cases.Dir = s.cfg.Dir
 	defer w.Cases.Close()
 	checkpoints := &datadir.HeadWalk{Node: s.cfg.ID, Found: collect}
-	// step runs one step on the newest tree, rests as long as it has earned,
-	// and reports whether to go on.
+	// step runs fn on the latest view, handles its findings and pauses.
 	step := func(fn func(v *log.View) (done bool, bytes int, err error)) (done, proceed bool) {
 		v := s.cfg.Tree.View()
 		if v == nil {
@@ -131,17 +126,15 @@ func (s *Scrubber) pass(ctx context.Context) bool {
 		func(v *log.View) (bool, int, error) {
 			done, err := checkpoints.Step(s.cfg.Heads.DB, v, scrubHeads)
 			if len(found) > 0 {
-				// The tree may have been damaged since this pass read it, and heads.db
-				// be whole: the two need different remedies.
+				// The fault may be in the tree rather than in heads.db, and the remedies differ.
 				if tree := s.readAgain(ctx, v); len(tree) > 0 {
 					found = tree
 				}
 			}
 			return done, scrubHeads * historyBytes, err
 		},
-		ledger, // what came in since, which may be hours
-		// And the last of it in one go, so that the end is held against the
-		// very tree that was read.
+		ledger, // entries added during this pass
+		// Read the remainder without pausing, so that the final comparison uses the same view.
 		func(v *log.View) (bool, int, error) {
 			for {
 				done, _, err := w.LedgerStep(v, scrubBytes)
@@ -164,8 +157,7 @@ func (s *Scrubber) pass(ctx context.Context) bool {
 	return true
 }
 
-// readAgain reads ledger and tree in one go, and returns what is wrong with
-// them.
+// readAgain verifies the ledger and tree without pausing and returns the findings.
 func (s *Scrubber) readAgain(ctx context.Context, v *log.View) (found []datadir.Damage) {
 	w := datadir.NewWalk(s.cfg.ID, s.cfg.Origin, s.cfg.Ledger, func(d datadir.Damage) { found = append(found, d) })
 	w.Cases.Dir = s.cfg.Dir
@@ -179,25 +171,24 @@ func (s *Scrubber) readAgain(ctx context.Context, v *log.View) (found []datadir.
 	return found
 }
 
-// assess decides about damage: entries of the ledger that can't be read are
-// kept in mind and mended, and the node goes on without cosigning; with
-// anything else it ends. It reports whether to go on. The caller holds judging.
+// assess handles findings and reports whether the node can continue. Unreadable ledger entries are queued for
+// repair; anything else stops the node. The caller holds inspecting.
 func (s *Scrubber) assess(ctx context.Context, found []datadir.Damage) bool {
 	var fatal []datadir.Damage
 	for _, d := range found {
 		s.cfg.Metrics.DamageFound.WithLabelValues(d.File).Inc()
 		if d.File == datadir.LedgerFile && d.Entry > 0 && s.unreadable(d.Entry) {
 			if s.damage.add(d) {
-				s.cfg.Log.Error("damage was found on this node's disk", "damage", d.String())
+				s.cfg.Log.Error("corruption found on disk", "damage", d.String())
 			}
 			continue
 		}
-		s.cfg.Log.Error("damage was found on this node's disk", "damage", d.String())
+		s.cfg.Log.Error("corruption found on disk", "damage", d.String())
 		fatal = append(fatal, d)
 	}
 	if len(fatal) > 0 {
 		if err := datadir.MarkDamaged(s.cfg.Dir, fatal); err != nil {
-			s.cfg.Log.Error("the damage could not be noted on disk", "err", err)
+			s.cfg.Log.Error("cannot save corruption marker", "err", err)
 		}
 		s.cfg.Life.Fail(fatal[0].Fault())
 		return false
@@ -206,8 +197,7 @@ func (s *Scrubber) assess(ctx context.Context, found []datadir.Damage) bool {
 	return true
 }
 
-// unreadable reports whether an entry's stored bytes are damaged; unlike
-// Store.Entry it tells nobody.
+// unreadable reports whether a stored entry is corrupt. Unlike Store.Entry, it does not trigger Suspect.
 func (s *Scrubber) unreadable(entry uint64) bool {
 	stored, _, err := s.cfg.Ledger.Salvage(entry)
 	if err == nil {

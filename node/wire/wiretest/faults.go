@@ -1,6 +1,5 @@
-// Package wiretest puts faults between nodes that run in one process: cut
-// cables, lost packets and slow lines, per pair of named ends. Kernels in
-// test machines often lack network emulation; this needs none.
+// Package wiretest injects disconnections, packet loss and latency between named endpoints in one process. It needs
+// no network emulation in the kernel.
 package wiretest
 
 import (
@@ -13,8 +12,7 @@ import (
 	"time"
 )
 
-// Network is the cabling between named ends. All lines are sound at first.
-// It is safe for concurrent use.
+// Network holds the faults between named endpoints. It is safe for concurrent use.
 type Network struct {
 	mu    sync.Mutex
 	names map[string]string // address -> name
@@ -22,7 +20,7 @@ type Network struct {
 	conns map[*relay]struct{}
 }
 
-// way is one direction of a line.
+// way is one direction of the path between two endpoints.
 type way struct {
 	cut, held bool
 	delay     time.Duration
@@ -34,33 +32,30 @@ func New() *Network {
 	return &Network{names: map[string]string{}, ways: map[[2]string]*way{}, conns: map[*relay]struct{}{}}
 }
 
-// Name says whose address addr is. An address without a name is its own.
+// Name assigns an address to an endpoint. An unassigned address is its own name.
 func (n *Network) Name(addr, name string) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	n.names[addr] = name
 }
 
-// Cut breaks the line between two ends: open connections fail at once, and
-// so do new ones.
+// Cut disconnects two endpoints: open and new connections fail immediately.
 func (n *Network) Cut(a, b string) { n.set(a, b, true, func(w *way) { w.cut = true }) }
 
-// Hold loses every packet between two ends: nothing fails, nothing arrives.
-// What was sent arrives after Heal, as TCP would send it again.
+// Hold simulates total packet loss between two endpoints. Data arrives after Heal, as if TCP had retransmitted it.
 func (n *Network) Hold(a, b string) { n.set(a, b, true, func(w *way) { w.held = true }) }
 
-// HoldOneWay is Hold for what goes from one end to the other.
+// HoldOneWay is like Hold, for one direction only.
 func (n *Network) HoldOneWay(from, to string) {
 	n.set(from, to, false, func(w *way) { w.held = true })
 }
 
-// Delay makes everything between two ends arrive later, in either direction,
-// without narrowing the line.
+// Delay adds latency in both directions without limiting bandwidth.
 func (n *Network) Delay(a, b string, d time.Duration) {
 	n.set(a, b, true, func(w *way) { w.delay = d })
 }
 
-// Heal ends every fault between two ends.
+// Heal removes all faults between two endpoints.
 func (n *Network) Heal(a, b string) {
 	n.set(a, b, true, func(w *way) { w.cut, w.held, w.delay = false, false, 0 })
 }
@@ -100,7 +95,7 @@ func (n *Network) set(a, b string, both bool, change func(*way)) {
 	}
 }
 
-// way is called with mu held.
+// way returns the state of one direction. The caller holds mu.
 func (n *Network) way(from, to string) *way {
 	w := n.ways[[2]string{from, to}]
 	if w == nil {
@@ -116,8 +111,7 @@ func (n *Network) look(from, to string) way {
 	return *n.way(from, to)
 }
 
-// Dialer returns how the end named from makes connections; it fits
-// wire.Config.Dialer.
+// Dialer returns the dial function of an endpoint, for wire.Config.Dialer.
 func (n *Network) Dialer(from string) func(ctx context.Context, network, addr string) (net.Conn, error) {
 	return func(ctx context.Context, network, addr string) (net.Conn, error) {
 		n.mu.Lock()
@@ -126,7 +120,7 @@ func (n *Network) Dialer(from string) func(ctx context.Context, network, addr st
 		if !ok {
 			to = addr
 		}
-		for _, pair := range [][2]string{{from, to}, {to, from}} { // SYN and its answer
+		for _, pair := range [][2]string{{from, to}, {to, from}} { // SYN and SYN-ACK
 			if err := n.pass(ctx, pair[0], pair[1], time.Now()); err != nil {
 				return nil, fmt.Errorf("dial %s: %w", addr, err)
 			}
@@ -146,7 +140,7 @@ func (n *Network) Dialer(from string) func(ctx context.Context, network, addr st
 	}
 }
 
-// pass returns when something sent at that time arrives.
+// pass blocks until data sent at the given time would arrive.
 func (n *Network) pass(ctx context.Context, from, to string, sent time.Time) error {
 	for {
 		w := n.look(from, to)
@@ -197,8 +191,7 @@ type chunk struct {
 	sent  time.Time
 }
 
-// pump carries what src says to dst. The end of src arrives at dst after all
-// that was said before.
+// pump copies src to dst through the network's faults. EOF arrives after all preceding data.
 func (r *relay) pump(dst io.Writer, src io.Reader, from, to string) {
 	defer r.close()
 	ctx, cancel := context.WithCancel(context.Background())
@@ -210,7 +203,7 @@ func (r *relay) pump(dst io.Writer, src io.Reader, from, to string) {
 		case <-ctx.Done():
 		}
 	}()
-	chunks := make(chan chunk, 256) // as much as a socket would take on its way
+	chunks := make(chan chunk, 256) // approximates a socket buffer
 	go func() {
 		defer close(chunks)
 		for {
@@ -239,7 +232,7 @@ func (r *relay) pump(dst io.Writer, src io.Reader, from, to string) {
 	r.network.pass(ctx, from, to, time.Now()) // the FIN travels too
 }
 
-// named shows the addresses of the real connection.
+// named reports the addresses of the underlying connection.
 type named struct {
 	net.Conn
 	real net.Conn

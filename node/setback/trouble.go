@@ -8,14 +8,13 @@ import (
 	"github.com/milepost-log/milepost/certs/fault"
 )
 
-// Trouble says for an operator what a node lacks, whom it waits for, and what to
-// do; nil if it has all that it ever had and can take part in elections. bounds
-// is nil while the node is asking. Code set_back.
+// Trouble returns an error with code set_back that describes the missing data and the remedy, or nil if stale data
+// is not blocking this node. bounds is nil during the survey.
 func (q *Inquiry) Trouble(bounds *Bounds) error {
 	own := q.Own.Reach
 	lacks := ""
 	if own.SetBack {
-		lacks = "this node was set back: " + own.Lacks()
+		lacks = "this node was restored from stale data: " + own.Lacks()
 	}
 	trouble := func(hint, format string, args ...any) error {
 		text := fmt.Sprintf(format, args...)
@@ -24,29 +23,28 @@ func (q *Inquiry) Trouble(bounds *Bounds) error {
 		}
 		return fault.New("set_back", "", text).WithHint(hint)
 	}
-	const recovery = "put newer files back if there are any; otherwise the log goes on from the directory that has the most: docs/recovery.md"
+	const recovery = "restore newer files if you have them; otherwise recover the log from the most complete data directory: docs/recovery.md"
 	silent := q.silent()
 	switch {
 	case bounds == nil && len(silent) == 0:
-		return trouble(recovery, "nobody can tell what was acknowledged since%s", q.setBackToo())
+		return trouble(recovery, "no node can confirm which records were acknowledged%s", q.setBackToo())
 	case bounds == nil && own.SetBack:
 		who := strings.Join(silent, ", ")
-		return trouble("start "+who+"; then this node catches up by itself", "it votes again once it has heard from %s", who)
+		return trouble("start "+who+"; this node then catches up automatically", "it votes again once it has heard from %s", who)
 	case bounds == nil || !own.Stored.Less(bounds.Floor):
 		return nil
 	}
 	if holder := q.onlyHolder(bounds.Floor); holder != nil {
-		return trouble("the log goes on from "+holder.ID+"'s directory: docs/recovery.md",
+		return trouble("recover the log from "+holder.ID+"'s directory: docs/recovery.md",
 			"%s has the ledger up to entry %d, and no voter has more than %d", holder.ID, holder.Reach.Applied.Index, q.newestOfVoters().Index)
 	}
 	if own.SetBack {
-		return trouble("nothing: it fetches what it lacks by itself", "it catches up to entry %d", bounds.Floor.Index)
+		return trouble("no action is needed; the node fetches the missing entries automatically", "it is catching up to entry %d", bounds.Floor.Index)
 	}
 	return nil
 }
 
-// Waits says whom a node that has started, and lacks nothing, has yet to hear from
-// before it takes part in elections; "" if there is nobody.
+// Waits names the peers that must respond before a node with intact data may vote, or returns "".
 func (q *Inquiry) Waits() string {
 	silent := q.silent()
 	need := q.Cosigners - q.Quorum + 1
@@ -65,12 +63,12 @@ func (q *Inquiry) Waits() string {
 	}
 }
 
-// Lacks says what a node that was set back has, and what it had.
+// Lacks describes how far a restored node's ledger has regressed.
 func (r *Reach) Lacks() string {
-	return fmt.Sprintf("it has ledger entry %d and had %d", r.Stored.Index, r.Had.Index)
+	return fmt.Sprintf("its ledger ends at entry %d but had reached %d", r.Stored.Index, r.Had.Index)
 }
 
-// silent are the nodes whose answers may still decide something.
+// silent lists the nodes whose missing responses could still affect the bounds.
 func (q *Inquiry) silent() (ids []string) {
 	for i := range q.Others {
 		if o := &q.Others[i]; (o.Cosigns || o.Votes) && (o.Reach == nil || o.Older && o.Votes && q.Own.Reach.SetBack) {
@@ -80,19 +78,19 @@ func (q *Inquiry) silent() (ids []string) {
 	return ids
 }
 
-// setBackToo names the other nodes that were set back.
+// setBackToo describes the peers that were also restored from stale data.
 func (q *Inquiry) setBackToo() string {
 	var b strings.Builder
 	for i := range q.Others {
 		if o := &q.Others[i]; o.Reach != nil && o.Reach.SetBack {
-			fmt.Fprintf(&b, "; %s was set back: %s", o.ID, o.Reach.Lacks())
+			fmt.Fprintf(&b, "; %s was restored from stale data: %s", o.ID, o.Reach.Lacks())
 		}
 	}
 	return b.String()
 }
 
-// onlyHolder is a node without a vote that has a ledger up to the floor, if all
-// voters have answered and none of them has. Who has yet to be let in knows of no voters.
+// onlyHolder returns a non-voter whose ledger reaches the floor, if all voters have responded and none of theirs
+// does. It returns nil on a joining node, which does not know the voters yet.
 func (q *Inquiry) onlyHolder(floor Place) (holder *Node) {
 	known := q.Own.Votes || slices.ContainsFunc(q.Others, func(o Node) bool { return o.Votes })
 	if !known || len(q.VotersToHear()) > 0 || !q.newestOfVoters().Less(floor) {
