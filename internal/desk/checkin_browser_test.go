@@ -28,6 +28,7 @@ func TestCheckInWithABrowser(t *testing.T) {
 	b.TabTo("#save", "\r")
 	b.See("It is on the log.")
 	b.Open("/")
+	b.See("AB-123-CD")
 	b.Inspect("today")
 
 	// On the second visit, two digits are transposed.

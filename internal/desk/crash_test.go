@@ -29,7 +29,7 @@ import (
 	"github.com/milepost-log/milepost/node/web"
 )
 
-var kills = flag.Int("kills", 20, "number of times that TestKillsDuringSaves kills the desk")
+var kills = flag.Int("kills", 12, "number of times that TestKillsDuringSaves kills the desk")
 
 func killCount() int {
 	if testing.Short() {

@@ -124,6 +124,25 @@ func TestErasingACustomerClearsVisitDrafts(t *testing.T) {
 	wantRows(t, d, 1, "visits WHERE input LIKE '%Modele%'")
 }
 
+func TestAdministratorDiscardsDraftsOfAClosedAccount(t *testing.T) {
+	t.Parallel()
+	d := desktest.Start(t)
+	ada, leaver := d.Hire("Ada", authz.Administrator), d.Hire("Leo", authz.Reception)
+	visit := leaver.Post("/visit/check", leaver.NewVisit(desktest.VIN(1), "", "customer", "Odile")).Form("editor")
+	letter := desktest.Set(nil, "id", d.Visits.NewEditor(), "do", "dispute", "say", "Odile doubts it")
+	leaver.Post("/cars/"+desktest.VIN(2)+"/open/dispute?keep=on", letter)
+	discardLetter := "/drafts/" + letter.Get("id") + "/discard"
+	ada.Get("/").Lacks(desktest.VIN(1), desktest.VIN(2))
+	ada.Post(discardLetter, nil).WantStatus(http.StatusNotFound)
+
+	desktest.Must(t, d.Auth.As(ada.Principal).Close(t.Context(), leaver.Account))
+	ada.Get("/").Shows("Left by a closed account", desktest.VIN(1), desktest.VIN(2))
+	ada.Post(discardLetter, nil)
+	ada.Post("/visit/"+visit.Get("id")+"/discard", visit)
+	wantRows(t, d, 0, "drafts")
+	wantRows(t, d, 0, "visits")
+}
+
 func TestRestoredDeskDoesNotRepeatAVisit(t *testing.T) {
 	t.Parallel()
 	d, vin := desktest.Start(t), desktest.VIN(1)

@@ -21,7 +21,9 @@ func (d *Desk) buildRoutes() (routes []ui.Route) {
 			Auth: d.Auth, Passkeys: auth.NewPasskeys(d.Auth), SSO: auth.NewSSO(d.Auth, d.cfg.SSO, d.cfg.Log),
 			Status: d.Status,
 		},
-		&staff.TodayPages{Auth: d.Auth, Visits: d.Visits, Cases: d.Cases, Submit: d.Submit, Now: d.cfg.Now},
+		&staff.TodayPages{
+			Auth: d.Auth, Visits: d.Visits, Customers: d.Customers, Cases: d.Cases, Submit: d.Submit, Now: d.cfg.Now,
+		},
 		&staff.VisitPages{Visits: d.Visits, Customers: d.Customers},
 		&staff.VehiclePages{Vehicles: d.Vehicles, Customers: d.Customers, Checker: d.checker != nil},
 		&staff.CasePages{Cases: d.Cases},

@@ -163,6 +163,8 @@ func TestConcurrentEditsOfAVisit(t *testing.T) {
 	edit := ada.CheckIn(vin, "84210").Path + "?go=on"
 	first, second, third := ada.Get(edit).Form("editor"), ada.Get(edit).Form("editor"), ada.Get(edit).Form("editor")
 
+	ada.Post("/visit/check", third) // changes nothing, so the other tabs stay current
+
 	// A page may overwrite its own autosaves, but not those of another tab.
 	ada.Post("/visit/check", desktest.Set(first, "work0", "Oil")).Lacks(notAdded)
 	ada.Post("/visit/check", desktest.Set(first, "work0", "Oil change", "price0", "99.95")).Lacks(notAdded)

@@ -117,7 +117,7 @@ func (s *Service) put(ctx context.Context, leaf, digest string, key record.Commi
 		return s.db.Update(ctx, func(tx *store.Tx) error { return markUploaded(tx, leaf, digest) })
 	case fault.Code(err) == "document_erased":
 		return s.db.Update(ctx, func(tx *store.Tx) error { return Erase(tx, leaf, digest) })
-	case logclient.IsUnavailable(err):
+	case logclient.IsUnavailable(err), fault.Code(err) == "not_allowed": // the log's rules have yet to enable documents
 		return jobs.Unavailable(err)
 	}
 	return err

@@ -7,6 +7,7 @@ import (
 	"regexp"
 	"time"
 
+	"github.com/milepost-log/milepost/internal/desk/authz"
 	"github.com/milepost-log/milepost/internal/desk/i18n"
 	"github.com/milepost-log/milepost/internal/desk/store"
 	"github.com/milepost-log/milepost/record"
@@ -91,11 +92,21 @@ func Get(tx *store.Tx, account int64, formID string) (Draft, error) {
 	return store.One(tx, scan, `SELECT `+columns+` FROM drafts WHERE form_id = ? AND account = ?`, formID, account)
 }
 
-// List returns a page of the drafts that an account has not submitted, newest first.
-func List(tx *store.Tx, account int64, after string) (store.Page[Draft], error) {
+// InCareOf returns an SQL condition on a column "account" that selects a user's own drafts. For an administrator it
+// also selects the drafts of closed accounts, whose personal data nobody else could find and discard.
+func InCareOf(user authz.Principal) (condition string, args []any) {
+	if user.Can(authz.ManageAccounts) {
+		return "account IN (SELECT ? UNION ALL SELECT id FROM accounts WHERE closed = 1)", []any{user.Account}
+	}
+	return "account = ?", []any{user.Account}
+}
+
+// List returns a page of the unsubmitted drafts in a user's care, newest first.
+func List(tx *store.Tx, user authz.Principal, after string) (store.Page[Draft], error) {
+	inCare, args := InCareOf(user)
 	return store.List(tx, scan, store.Query{
-		Select: columns, From: "drafts", Args: []any{account},
-		Where: "account = ? AND NOT EXISTS (SELECT 1 FROM submissions s WHERE s.form_id = drafts.form_id)",
+		Select: columns, From: "drafts", Args: args,
+		Where: inCare + " AND NOT EXISTS (SELECT 1 FROM submissions s WHERE s.form_id = drafts.form_id)",
 		Key:   []string{"form_id"}, Descending: true, After: after,
 	})
 }

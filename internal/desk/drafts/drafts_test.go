@@ -4,6 +4,7 @@ import (
 	"net/url"
 	"testing"
 
+	"github.com/milepost-log/milepost/internal/desk/authz"
 	"github.com/milepost-log/milepost/internal/desk/store"
 	"github.com/milepost-log/milepost/internal/desk/store/storetest"
 )
@@ -24,7 +25,7 @@ func TestDraftBelongsToOneAccountAndPage(t *testing.T) {
 		if _, err := Get(tx, 2, id); err != store.ErrNotFound {
 			t.Errorf("reading another account's draft: %v", err)
 		}
-		if page, err := List(tx, 2, ""); err != nil || len(page.Items) > 0 {
+		if page, err := List(tx, authz.Principal{Account: 2}, ""); err != nil || len(page.Items) > 0 {
 			t.Errorf("another account lists %v (%v)", page, err)
 		}
 		draft, err := Get(tx, 1, id)

@@ -14,7 +14,7 @@ import (
 // Backlog is the work that has not reached the log.
 type Backlog struct {
 	Pending, Refused store.Page[Record]
-	Drafts           store.Page[drafts.Draft] // the user's own
+	Drafts           store.Page[drafts.Draft] // see drafts.InCareOf
 	Uploads          int                      // accepted records whose files or amounts are still to be uploaded
 	Jobs             jobs.Stats
 }
@@ -41,22 +41,23 @@ func (s *Service) Backlog(ctx context.Context, by authz.Principal, after Backlog
 		if b.Uploads, err = attachments.QueuedUploads(tx); err != nil {
 			return err
 		}
-		b.Drafts, err = drafts.List(tx, by.Account, after.Drafts)
+		b.Drafts, err = drafts.List(tx, by, after.Drafts)
 		return err
 	})
 	return b, err
 }
 
-// DiscardForm is Discard for a single-step form that belongs to the user. An administrator may also discard the
-// refused form of a colleague, who may have left.
+// DiscardForm is Discard for a single-step form in the user's care. An administrator may also discard the
+// refused form of any colleague.
 func (s *Service) DiscardForm(ctx context.Context, by authz.Principal, formID string) error {
 	if err := by.Require(authz.SignRecords); err != nil {
 		return err
 	}
 	return s.cfg.DB.Update(ctx, func(tx *store.Tx) error {
-		allowed, err := store.Value[bool](tx, `SELECT EXISTS (SELECT 1 FROM drafts WHERE form_id = ?1 AND account = ?2)
-			OR EXISTS (SELECT 1 FROM records WHERE form_id = ?1 AND state = 'refused' AND (account = ?2 OR ?3))`,
-			formID, by.Account, by.Can(authz.ManageAccounts))
+		inCare, args := drafts.InCareOf(by)
+		allowed, err := store.Value[bool](tx, `SELECT EXISTS (SELECT 1 FROM drafts WHERE `+inCare+` AND form_id = ?)
+			OR EXISTS (SELECT 1 FROM records WHERE form_id = ? AND state = 'refused' AND (account = ? OR ?))`,
+			append(args, formID, formID, by.Account, by.Can(authz.ManageAccounts))...)
 		if err != nil {
 			return err
 		}

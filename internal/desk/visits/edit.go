@@ -178,7 +178,12 @@ func sameLine(a, b Line, currency string) bool {
 
 // setInput makes an edit the visit's next revision.
 func (v *Visit) setInput(by authz.Principal, edit Edit) error {
-	v.Revision, v.editor = v.Revision+1, edit.editorID(by)
+	// An edit that changes nothing, such as the autosave after an upload, must not make other pages outdated.
+	unchanged := sameArrival(v.Input, edit.Input) && v.Order == edit.Order && v.Contact == edit.Contact &&
+		slices.Equal(v.FilledLines(), edit.FilledLines())
+	if !unchanged || v.Revision == 0 {
+		v.Revision, v.editor = v.Revision+1, edit.editorID(by)
+	}
 	if v.ReadingID != 0 {
 		v.State, v.Order, v.Contact, v.Lines = Open, edit.Order, edit.Contact, edit.Lines
 		return nil

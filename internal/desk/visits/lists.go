@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"github.com/milepost-log/milepost/internal/desk/authz"
+	"github.com/milepost-log/milepost/internal/desk/drafts"
 	"github.com/milepost-log/milepost/internal/desk/store"
 )
 
@@ -13,9 +14,10 @@ func (s *Service) InWorkshop(ctx context.Context, by authz.Principal, after stri
 		AND NOT EXISTS (SELECT 1 FROM records r WHERE r.id = reading_id AND r.state = 'refused')`)
 }
 
-// Drafts returns a page of the user's unsaved visits, newest first.
+// Drafts returns a page of the unsaved visits in the user's care, newest first.
 func (s *Service) Drafts(ctx context.Context, by authz.Principal, after string) (store.Page[*Visit], error) {
-	return s.list(ctx, by, after, `state = 'draft' AND account = ?`, by.Account)
+	inCare, args := drafts.InCareOf(by)
+	return s.list(ctx, by, after, `state = 'draft' AND `+inCare, args...)
 }
 
 func (s *Service) list(

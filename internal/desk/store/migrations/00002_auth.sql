@@ -16,6 +16,7 @@ CREATE TABLE accounts (
     key_revoked    INTEGER NOT NULL DEFAULT 0, -- as last reported by the log
     user_handle    BLOB UNIQUE -- identifies the account to WebAuthn authenticators
 ) STRICT;
+CREATE INDEX accounts_closed ON accounts (id) WHERE closed = 1;
 CREATE INDEX accounts_open ON accounts (id) WHERE closed = 0;
 CREATE INDEX accounts_by_role ON accounts (role);
 

@@ -8,6 +8,7 @@ import (
 	"github.com/milepost-log/milepost/internal/desk/auth"
 	"github.com/milepost-log/milepost/internal/desk/authz"
 	"github.com/milepost-log/milepost/internal/desk/casework"
+	"github.com/milepost-log/milepost/internal/desk/customers"
 	"github.com/milepost-log/milepost/internal/desk/i18n"
 	"github.com/milepost-log/milepost/internal/desk/submit"
 	"github.com/milepost-log/milepost/internal/desk/ui"
@@ -16,11 +17,12 @@ import (
 
 // TodayPages serves the home page, which lists all unfinished work.
 type TodayPages struct {
-	Auth   *auth.Service
-	Visits *visits.Service
-	Cases  *casework.Service
-	Submit *submit.Service
-	Now    func() time.Time
+	Auth      *auth.Service
+	Visits    *visits.Service
+	Customers *customers.Service
+	Cases     *casework.Service
+	Submit    *submit.Service
+	Now       func() time.Time
 }
 
 // Routes returns the routes of the pages.
@@ -54,8 +56,9 @@ type workList struct {
 func (l workList) Visible() bool { return len(l.Items) > 0 || l.Pager.First != "" }
 
 type workItem struct {
-	Title   string // names the vehicle; may be empty
-	Vehicle string // shown if it differs from Title
+	Title   string       // names the vehicle; may be empty
+	Vehicle string       // shown if it differs from Title
+	Contact i18n.Message // plate and customer
 	Detail  i18n.Message
 	At      time.Time
 	Refused bool
@@ -95,16 +98,28 @@ func (p *TodayPages) addVisits(r *ui.Request, view *todayView) error {
 		return err
 	}
 	drafts, err := p.Visits.Drafts(r.Context(), r.Principal, r.FormValue("drafts"))
-	view.InWorkshop = workList{visitItems(open.Items), r.Pager("open", open.Next)}
-	view.VisitDrafts = workList{visitItems(drafts.Items), r.Pager("drafts", drafts.Next)}
-	return err
+	if err != nil {
+		return err
+	}
+	view.InWorkshop = workList{visitItems(r.Principal, open.Items), r.Pager("open", open.Next)}
+	view.VisitDrafts = workList{visitItems(r.Principal, drafts.Items), r.Pager("drafts", drafts.Next)}
+	for i, item := range view.InWorkshop.Items {
+		contact, err := contactOnFile(r, p.Customers, item.Vehicle)
+		if err != nil {
+			return err
+		}
+		view.InWorkshop.Items[i].Contact = i18n.Value(contact.Values())
+	}
+	return nil
 }
 
-func visitItems(list []*visits.Visit) (items []workItem) {
+func visitItems(user authz.Principal, list []*visits.Visit) (items []workItem) {
 	for _, v := range list {
 		item := workItem{Title: v.Title(), Vehicle: v.Vehicle, At: v.CreatedAt, URL: editURL(v)}
 		if v.State != visits.Draft {
 			item.Detail = i18n.Distance(v.CurrentMileage(), v.Unit)
+		} else if v.Account != user.Account {
+			item.Detail = i18n.M("today.closed_account")
 		}
 		items = append(items, item)
 	}
@@ -124,6 +139,9 @@ func (p *TodayPages) addBacklog(r *ui.Request, view *todayView) error {
 	view.FormDrafts.Pager = r.Pager("forms", backlog.Drafts.Next)
 	for _, draft := range backlog.Drafts.Items {
 		item := workItem{Title: draft.Vehicle, At: draft.UpdatedAt, URL: draft.Link(), Discard: draft.FormID}
+		if draft.Account != r.Principal.Account {
+			item.URL, item.Detail = "", i18n.M("today.closed_account")
+		}
 		view.FormDrafts.Items = append(view.FormDrafts.Items, item)
 	}
 	return nil

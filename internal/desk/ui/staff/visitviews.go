@@ -10,6 +10,7 @@ import (
 
 	"github.com/milepost-log/milepost/internal/desk/attachments"
 	"github.com/milepost-log/milepost/internal/desk/authz"
+	"github.com/milepost-log/milepost/internal/desk/customers"
 	"github.com/milepost-log/milepost/internal/desk/form"
 	"github.com/milepost-log/milepost/internal/desk/i18n"
 	"github.com/milepost-log/milepost/internal/desk/readmodel"
@@ -75,7 +76,7 @@ func (p *VisitPages) renderForm(r *ui.Request, status int, review *visits.Review
 		Payers: visits.Payers, SuggestedWork: visits.SuggestedWork(),
 		ShowPrices: r.Principal.Can(authz.ViewPrices), EditContact: r.Principal.Can(authz.EditCustomers),
 	}
-	if view.OnFile, err = p.contactOnFile(r, view.VIN); err != nil {
+	if view.OnFile, err = contactOnFile(r, p.Customers, view.VIN); err != nil {
 		return err
 	}
 	if view.Reading() != nil {
@@ -98,12 +99,12 @@ func (p *VisitPages) renderForm(r *ui.Request, status int, review *visits.Review
 }
 
 // contactOnFile returns the plate and customer of a vehicle, if the VIN is valid and the user may see them.
-func (p *VisitPages) contactOnFile(r *ui.Request, typedVIN string) (visits.Contact, error) {
+func contactOnFile(r *ui.Request, directory *customers.Service, typedVIN string) (visits.Contact, error) {
 	vehicle, _ := authz.VehicleID(typedVIN)
 	if vehicle == "" || !r.Principal.Can(authz.ViewCustomers) {
 		return visits.Contact{}, nil
 	}
-	stored, err := p.Customers.OfVehicle(r.Context(), r.Principal, vehicle)
+	stored, err := directory.OfVehicle(r.Context(), r.Principal, vehicle)
 	return visits.Contact{Plate: stored.Plate, Name: stored.Customer.Name, Phone: stored.Customer.Phone}, err
 }
 
@@ -145,7 +146,7 @@ func (p *VisitPages) renderSaved(r *ui.Request, v *visits.Visit, problems form.E
 		CanOpenCases: r.Principal.Can(authz.OpenCases),
 		CanCorrect:   p.Visits.Correctable(v), Correction: r.PostForm.Get("km"), Errors: problems,
 	}
-	if view.OnFile, err = p.contactOnFile(r, v.Vehicle); err != nil {
+	if view.OnFile, err = contactOnFile(r, p.Customers, v.Vehicle); err != nil {
 		return err
 	}
 	if view.Pending {
