@@ -74,7 +74,7 @@ func TestWithholdingWhatCameAfter(t *testing.T) {
 			t.Errorf("%s: it is %s, unclear: %v", c.name, s.State, s.Unclear)
 		}
 		text := strings.Join(strings.Fields(render.Text(r, render.AsEntered)), " ")
-		const note = "how it stands is not known. Records that may belong to it are withheld: it may stand otherwise than the shown ones say."
+		const note = "how it stands is not known. Withheld records may belong to this case, so its state may differ."
 		if strings.Contains(text, note) != c.unclear {
 			t.Errorf("%s:\n%s", c.name, text)
 		}

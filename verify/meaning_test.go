@@ -200,7 +200,7 @@ func TestAnOverdueDecision(t *testing.T) {
 		}
 		return r, render.Text(r, render.AsEntered)
 	}
-	if r, text := report(); r.Meaning.Cases[0].Clocks[0].Overdue != 0 || !strings.Contains(text, "Waiting: no decision yet by the maker's support") {
+	if r, text := report(); r.Meaning.Cases[0].Clocks[0].Overdue != 0 || !strings.Contains(text, "Waiting: no decision yet by the manufacturer's support") {
 		t.Errorf("on the first day: %+v\n%s", r.Meaning.Cases[0].Clocks, text)
 	}
 	w.clock += (20 * 24 * time.Hour).Milliseconds()
@@ -210,7 +210,7 @@ func TestAnOverdueDecision(t *testing.T) {
 	if c := r.Meaning.Cases[0].Clocks[0]; c.Overdue == 0 || !c.Breached || c.Met != 0 {
 		t.Errorf("three weeks later: %+v", c)
 	}
-	if !strings.Contains(text, "OVERDUE: no decision by the maker's support") || !strings.Contains(text, "within 5 working days, overdue") {
+	if !strings.Contains(text, "OVERDUE: no decision by the manufacturer's support") || !strings.Contains(text, "within 5 working days, overdue") {
 		t.Errorf("three weeks later:\n%s", text)
 	}
 }

@@ -7,19 +7,16 @@ import (
 	"errors"
 )
 
-// dataSection is the section of a WebAssembly program that says what its
-// memory begins with (core specification, 5.5.14).
+// dataSection is the ID of the WebAssembly section that initialises memory (core specification, 5.5.14).
 const dataSection = 11
 
-// maxGap is how many zeros join takes along rather than begin anew.
+// maxGap is the longest run of zeros that join stores instead of starting a new segment.
 const maxGap = 4096
 
-var errWasm = errors.New("the linker's output is not understood")
+var errWasm = errors.New("cannot parse the linker's WebAssembly output")
 
-// join writes a program's data in a few long pieces. Go's linker leaves out
-// each run of eight zeros, and names a place in memory for what follows: a
-// hundred thousand times, which packs worse than the zeros. The memory that the
-// program finds is the same.
+// join merges a program's data segments into a few long ones without changing its initial memory. Go's linker starts
+// a new segment after every run of eight zeros, and the resulting 100,000 headers compress worse than the zeros.
 func join(program []byte) ([]byte, error) {
 	const header = 8
 	if len(program) < header {
@@ -46,19 +43,18 @@ func join(program []byte) ([]byte, error) {
 	return out, nil
 }
 
-// piece is what memory holds from a place on.
+// piece is a data segment: the initial content of memory at an address.
 type piece struct {
 	at   int
 	data []byte
 }
 
-// readData reads the pieces, in the order of their places, and joins those that
-// lie close to each other.
+// readData parses the segments, which are in address order, and merges those that are close together.
 func readData(section []byte) (pieces []piece, err error) {
 	count, n := binary.Uvarint(section)
 	section = section[max(n, 0):]
 	for range count {
-		// Memory 0, at an i32.const, and its end.
+		// The header is memory index 0, followed by the address as "i32.const N; end".
 		at, n := signed(section[min(2, len(section)):])
 		if n == 0 || section[0] != 0 || section[1] != 0x41 || len(section) < 3+n || section[2+n] != 0x0b {
 			return nil, errWasm
@@ -91,7 +87,7 @@ func writeData(pieces []piece) []byte {
 	return out
 }
 
-// signed reads a LEB128 number that is not negative; n is 0 if there is none.
+// signed decodes a non-negative signed LEB128 number. n is 0 if the input is invalid or negative.
 func signed(b []byte) (value, n int) {
 	for i := 0; i < len(b) && i < 5; i++ {
 		value |= int(b[i]&0x7f) << (7 * i)

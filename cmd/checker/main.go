@@ -49,8 +49,7 @@ func main() {
 	}
 }
 
-// build makes the page. One source and one release of Go give the same bytes
-// on any machine.
+// build returns the page. The same source and Go release produce the same bytes on any machine.
 func build() ([]byte, error) {
 	checks, err := program("")
 	if err != nil {
@@ -64,7 +63,7 @@ func build() ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	// It fits the release of Go that built the programs, and no other.
+	// The glue code must come from the Go release that built the programs.
 	glue, err := os.ReadFile(filepath.Join(strings.TrimSpace(string(root)), "lib", "wasm", "wasm_exec.js"))
 	if err != nil {
 		return nil, err
@@ -88,8 +87,7 @@ func build() ([]byte, error) {
 	return out.Bytes(), err
 }
 
-// program builds what the page runs, with a build tag or none, as the page
-// holds it: base64 of gzip.
+// program builds a WebAssembly program with an optional build tag, and returns it gzipped and base64-encoded.
 func program(tag string) (string, error) {
 	dir, err := os.MkdirTemp("", "checker-")
 	if err != nil {
@@ -97,7 +95,7 @@ func program(tag string) (string, error) {
 	}
 	defer os.RemoveAll(dir)
 	path := filepath.Join(dir, "checker.wasm")
-	// A call that isn't inlined costs a little time and saves a tenth of the way.
+	// Disabling inlining costs a little speed and saves a tenth of the download.
 	if _, err := run("build", "-trimpath", "-buildvcs=false", "-tags", tag, "-gcflags=all=-l", "-ldflags", "-s -w -buildid= -X main.version="+version,
 		"-o", path, "github.com/milepost-log/milepost/cmd/checker"); err != nil {
 		return "", err
@@ -113,7 +111,7 @@ func program(tag string) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	if strings.HasPrefix(string(release), tableOf) {
+	if strings.HasPrefix(string(release), supportedRelease) {
 		dropLines(wasm)
 	}
 	var packed bytes.Buffer
@@ -128,7 +126,7 @@ func program(tag string) (string, error) {
 	return base64.StdEncoding.EncodeToString(packed.Bytes()), err
 }
 
-// run runs the go command, which $GO may name, for the browser's system.
+// run runs the go command for js/wasm. $GO overrides the command.
 func run(args ...string) ([]byte, error) {
 	cmd := exec.Command(cmp.Or(os.Getenv("GO"), "go"), args...)
 	cmd.Env = append(os.Environ(), "GOOS=js", "GOARCH=wasm", "GOWASM=", "GOFLAGS=-mod=readonly", "GOTOOLCHAIN=local")

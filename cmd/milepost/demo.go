@@ -8,15 +8,15 @@ import (
 
 func demoCommand() *cli.Command {
 	return &cli.Command{
-		Name: "demo", Usage: "four nodes in this process, real readings, a proof, an offline check, three forgeries caught",
-		Flags: []cli.Flag{&cli.StringFlag{Name: "dir", Value: "demo", Usage: "the `DIR`ectory to leave everything in; an earlier demo there is replaced"},
-			&cli.BoolFlag{Name: "desk", Usage: "open the desk of a garage instead, with cars and cases in it, until Ctrl-C"}},
+		Name: "demo", Usage: "run a four-node log with real readings, then check an honest car, a clocked car and three forgeries",
+		Flags: []cli.Flag{&cli.StringFlag{Name: "dir", Value: "demo", Usage: "the output `DIR`ectory; an earlier demo there is replaced"},
+			&cli.BoolFlag{Name: "desk", Usage: "run a garage's desk with sample cars and cases instead, until Ctrl-C"}},
 		Action: func(c *cli.Context) error {
 			if _, err := operands(c, 0, 0, "no arguments"); err != nil {
 				return err
 			}
 			if c.Bool("desk") {
-				page, _ := checkingPage("") // without it the desk has one button less
+				page, _ := checkingPage("") // the desk works without the page
 				return demo.Desk(c.Context, c.String("dir"), page, c.App.Writer)
 			}
 			return demo.Run(c.Context, c.String("dir"), c.App.Writer)

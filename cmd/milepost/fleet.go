@@ -25,26 +25,25 @@ import (
 	"github.com/milepost-log/milepost/verify/fleet/sheet"
 )
 
-// fleetAtOnce is how many histories are asked for at a time: the node writes
-// down each use of a grant before it answers.
-const fleetAtOnce = 8
+// fleetAtOnce is the number of concurrent history requests. Each waits for the node to log its use of a grant.
+const fleetConcurrency = 8
 
 func fleetCommand() *cli.Command {
 	return &cli.Command{
-		Name: "fleet", Usage: "add up what many vehicles cost, how long they stood, what failed, what is due", ArgsUsage: "[LABEL=VIN|VIN]...",
-		Description: "For a client that runs many vehicles: those that are named or, if none is, all that --as was granted access to.\n" +
-			"A history is read by the right that it has: a grant (fleet_contract), or records of its own. Vehicles that may\n" +
-			"not be read are listed as such, and the exit status is then 1.\n" +
-			"Costs are not on the log. The nodes have the amounts that whoever did the work has handed in, and give those of\n" +
-			"records whose documents --as may open (`milepost document share`). Files of openings that were handed over otherwise\n" +
-			"go into a directory: name it with --openings. Lines without either are counted.\n" +
-			"The figures are this program's inference from a node's word; `milepost prove` and `verify` prove a history.",
+		Name: "fleet", Usage: "report the mileage verdicts, costs, downtime, failures and due services of many vehicles", ArgsUsage: "[LABEL=VIN|VIN]...",
+		Description: "Reports on the named vehicles or, by default, on all vehicles that --as has been granted access to.\n" +
+			"Reading a history requires a grant (fleet_contract) or the member's own records of the vehicle. Vehicles\n" +
+			"that cannot be read are listed with the reason, and the exit status is then 1.\n" +
+			"Costs are stored off-log. The nodes supply the amounts that workshops have uploaded and shared with --as\n" +
+			"(`milepost document share`). To use openings that you received in another way, put them in a directory\n" +
+			"and pass --openings. Lines with an unknown cost are counted separately.\n" +
+			"The figures come from a node's unverified responses; use `milepost prove` and `verify` for proof.",
 		Flags: clientFlags(jsonFlag, vehiclesFlag, membersFlag,
-			&cli.StringFlag{Name: "openings", Usage: "a `DIR`ectory of files of openings (*.opening) that show what work cost"},
+			&cli.StringFlag{Name: "openings", Usage: "a `DIR`ectory of *.opening files that reveal costs"},
 			&cli.StringFlag{Name: "from", Usage: "only visits completed on this `DAY`, YYYY-MM-DD, or later"},
 			&cli.StringFlag{Name: "to", Usage: "only visits completed on this `DAY` or before"},
-			&cli.IntFlag{Name: "ahead", Usage: "tell also of services and inspections that will be due within `DAYS`"},
-			&cli.BoolFlag{Name: "counts", Usage: "only counts that name no vehicle, workshop or cost, each of 5 vehicles at least: for whom it is no business whose they are"},
+			&cli.IntFlag{Name: "ahead", Usage: "also list services and inspections that will be due within `DAYS`"},
+			&cli.BoolFlag{Name: "counts", Usage: "print only anonymous counts for third parties, each covering at least 5 vehicles"},
 			&cli.StringFlag{Name: "csv", Usage: "also write each table as a CSV file into `DIR`"},
 			&cli.StringFlag{Name: "xlsx", Usage: "also write all tables as sheets of one Excel `FILE`"}),
 		Action: runFleet,
@@ -93,7 +92,7 @@ func runFleet(c *cli.Context) error {
 	}
 	if dir := c.String("csv"); dir != "" {
 		if err := os.MkdirAll(dir, 0o755); err != nil {
-			return fault.New("file", dir, "it cannot be made").Because(errors.Unwrap(err))
+			return fault.New("file", dir, "cannot create the directory").Because(errors.Unwrap(err))
 		}
 		for _, t := range tables {
 			if err := files.Write(filepath.Join(dir, t.Name+".csv"), t.CSV(), 0o644); err != nil {
@@ -125,7 +124,7 @@ func runFleet(c *cli.Context) error {
 	return err
 }
 
-// granted are the vehicles that the asker may read by a grant.
+// granted returns the vehicles that the member may read by a grant.
 func (s *session) granted(c *cli.Context) (vehicles []fleet.Vehicle, err error) {
 	var list *client.GrantsAnswer
 	if err := client.Again(c.Context, func() (err error) { list, err = s.client.Grants(c.Context); return err }); err != nil {
@@ -137,22 +136,22 @@ func (s *session) granted(c *cli.Context) (vehicles []fleet.Vehicle, err error) 
 		}
 	}
 	if len(vehicles) == 0 {
-		return nil, usage("which vehicles? None is granted to " + s.member + ": name them, or a file of them with --vehicles")
+		return nil, usage("no vehicles are granted to " + s.member + ": name the vehicles, or list them in a file and pass --vehicles")
 	}
 	return vehicles, nil
 }
 
-// readCosts reads the openings of costs in a directory; "" for none.
+// readCosts reads the cost openings in dir, which may be "".
 func readCosts(dir string) (openings []record.Opening, err error) {
 	if dir == "" {
 		return nil, nil
 	}
 	if info, err := os.Stat(dir); err != nil || !info.IsDir() {
-		return nil, fault.New("file", dir, "it is no directory that can be read").Because(err)
+		return nil, fault.New("file", dir, "not a readable directory").Because(err)
 	}
 	paths, err := filepath.Glob(filepath.Join(dir, "*"+attachment.Suffix))
 	if err != nil {
-		return nil, fault.New("file", dir, "it cannot be read").Because(err)
+		return nil, fault.New("file", dir, "cannot read the directory").Because(err)
 	}
 	for _, path := range paths {
 		more, err := attachment.ReadOpenings(path)
@@ -164,8 +163,8 @@ func readCosts(dir string) (openings []record.Opening, err error) {
 	return openings, nil
 }
 
-// histories reads the vehicles' histories from the node, and what the nodes may tell of
-// their costs. Those that may not be read say why; any other error ends it.
+// histories fetches the vehicles' histories and cost openings. A denied vehicle is marked as refused; any other
+// error stops the run.
 func (s *session) histories(c *cli.Context, vehicles []fleet.Vehicle) ([]record.Opening, error) {
 	openings := make([][]record.Opening, len(vehicles))
 	var bar *progressbar.ProgressBar
@@ -175,12 +174,12 @@ func (s *session) histories(c *cli.Context, vehicles []fleet.Vehicle) ([]record.
 	}
 	var g errgroup.Group
 	var failed, without atomic.Bool
-	g.SetLimit(fleetAtOnce)
+	g.SetLimit(fleetConcurrency)
 	for i := range vehicles {
 		v := &vehicles[i]
 		g.Go(func() error {
 			if failed.Load() {
-				return nil // the first error is told
+				return nil // only the first error is reported
 			}
 			err := client.Again(c.Context, func() (err error) {
 				openings[i], err = s.fill(c, v, &without)
@@ -203,14 +202,14 @@ func (s *session) histories(c *cli.Context, vehicles []fleet.Vehicle) ([]record.
 	return slices.Concat(openings...), err
 }
 
-// fill reads the history of one vehicle and what it means, and opens its costs.
+// fill fetches and interprets one vehicle's history, and returns its cost openings.
 func (s *session) fill(c *cli.Context, v *fleet.Vehicle, without *atomic.Bool) ([]record.Opening, error) {
 	ask := func(with string) (*client.HistoryAnswer, error) {
 		h, _, err := s.client.History(c.Context, record.VehicleSubject(v.VIN), url.Values{"with": {with}})
 		return h, err
 	}
 	h, err := ask("workshop,notices")
-	if code := fault.Code(err); code == "no_access" || code == "grant_scope" { // not the workshop's, where claims are
+	if code := fault.Code(err); code == "no_access" || code == "grant_scope" { // retry without the workshop history
 		h, err = ask("notices")
 	}
 	if err != nil {
@@ -222,8 +221,8 @@ func (s *session) fill(c *cli.Context, v *fleet.Vehicle, without *atomic.Bool) (
 	return s.amounts(c, v.VIN, importer.CostField, without)
 }
 
-// amounts opens those of a vehicle. A node without a quorum tells histories and no
-// amounts: that is noted once, in without, and it is not asked again.
+// amounts fetches a vehicle's cost openings. A node without a quorum cannot supply them; amounts then warns once and
+// sets without to skip further requests.
 func (s *session) amounts(c *cli.Context, vin, field string, without *atomic.Bool) ([]record.Opening, error) {
 	if without.Load() {
 		return nil, nil
@@ -232,9 +231,9 @@ func (s *session) amounts(c *cli.Context, vin, field string, without *atomic.Boo
 	switch code := fault.Code(err); {
 	case code == "not_found", fleet.MayRefuse(code): // an older node, or nothing for this reader
 		return nil, nil
-	case client.IsDown(err) && code != "rate_limited" && code != "overloaded": // these two pass in a moment
+	case client.IsDown(err) && code != "rate_limited" && code != "overloaded": // these two are temporary and are retried
 		if !without.Swap(true) {
-			fmt.Fprintf(c.App.ErrWriter, "milepost: note: amounts that the nodes keep are left out: %v [%s]\n", err, code)
+			fmt.Fprintf(c.App.ErrWriter, "milepost: note: amounts stored on the nodes are left out: %v [%s]\n", err, code)
 		}
 		return nil, nil
 	}

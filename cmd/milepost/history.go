@@ -19,16 +19,16 @@ import (
 	"github.com/milepost-log/milepost/verify/render"
 )
 
-var leaseFlag = &cli.StringFlag{Name: "lease", Usage: "the `DISTANCE` that a lease contract allows in all, such as 45000km: what was driven beyond it is then told"}
+var leaseFlag = &cli.StringFlag{Name: "lease", Usage: "the total `DISTANCE` that a lease allows, such as 45000km; any excess is reported"}
 
 var unitFlag = &cli.StringFlag{Name: "unit", EnvVars: []string{"MILEPOST_UNIT"}, Usage: "show mileages in `UNIT`: km, mi or as-entered"}
 
 func historyCommand() *cli.Command {
 	return &cli.Command{
-		Name: "history", Usage: "show a vehicle's history, or how far a recall has come, as a node knows it", ArgsUsage: "VIN|campaign/NUMBER",
-		Description: "This is a node's word; `milepost prove` and `milepost verify` give a proof.",
+		Name: "history", Usage: "show a vehicle's history or a recall's progress, as reported by a node", ArgsUsage: "VIN|campaign/NUMBER",
+		Description: "The node's response is not verified; use `milepost prove` and `milepost verify` for proof.",
 		Flags: clientFlags(grantFlag, jsonFlag, unitFlag, leaseFlag,
-			&cli.BoolFlag{Name: "hashes", Usage: "show the beginning of each record's leaf hash, which names it in a correction, a claim or a dispute"},
+			&cli.BoolFlag{Name: "hashes", Usage: "show each record's abbreviated leaf hash, for use in a correction, claim or dispute"},
 			&cli.BoolFlag{Name: "strict", Usage: "include everything acknowledged anywhere before now"},
 			&cli.StringFlag{Name: "with", Usage: "also the vehicle's other `HISTORIES`: workshop, access or workshop,access"}),
 		Action: func(c *cli.Context) error {
@@ -49,10 +49,10 @@ func historyCommand() *cli.Command {
 				query.Set("consistency", "strict")
 			}
 			with := listed(c.String("with"))
-			if s.member != "" && isVehicle(subject) && !slices.Contains(with, "notices") { // what members announced is for members
+			if s.member != "" && isVehicle(subject) && !slices.Contains(with, "notices") { // only members may read notices
 				with = append(with, "notices")
 			}
-			if c.Bool("json") && isVehicle(subject) { // programs read it there; for people this one works it out
+			if c.Bool("json") && isVehicle(subject) { // text output computes the meaning locally
 				with = append(with, "meaning")
 				if lease > 0 {
 					query.Set("lease_km", strconv.FormatInt(lease, 10))
@@ -78,7 +78,7 @@ func historyCommand() *cli.Command {
 	}
 }
 
-// tell writes a node's word about a vehicle, or a recall, for a person.
+// tell formats a node's response about a vehicle or a recall as text.
 func (s *session) tell(c *cli.Context, h *client.HistoryAnswer, unit render.Unit, lease int64) (string, error) {
 	m, results, err := h.Mean(lease)
 	if err != nil {
@@ -114,13 +114,13 @@ func leaseKM(c *cli.Context) (int64, error) {
 	unit, err := render.ParseUnit(strings.TrimSpace(strings.TrimPrefix(text, digits)))
 	n, nerr := strconv.ParseInt(digits, 10, 64)
 	if err != nil || nerr != nil || unit == render.AsEntered || n < 1 || n > record.MaxOdometer {
-		return 0, fault.New("usage", "--lease", fmt.Sprintf("%q is no distance such as 45000km or 28000mi", text))
+		return 0, fault.New("usage", "--lease", fmt.Sprintf("%q is not a distance such as 45000km or 28000mi", text))
 	}
 	n, _ = render.Kilometres.In(n, string(unit))
 	return n, nil
 }
 
-// vehicleOf takes a command's one operand, a VIN, and a node to ask about it.
+// vehicleOf parses the command's VIN operand and connects to a node.
 func vehicleOf(c *cli.Context) (*session, string, error) {
 	args, err := operands(c, 1, 1, "one VIN")
 	if err != nil {
@@ -147,8 +147,7 @@ func sessionAbout(c *cli.Context, name string, parse func(string) (string, error
 	return s, subject, err
 }
 
-// dialReader finds a node in the name of a member or, with --grant, of whoever has
-// the link of a grant.
+// dialReader connects to a node as a member, or with the secret given by --grant.
 func dialReader(c *cli.Context) (*session, error) {
 	s, err := dial(c, c.String("grant") == "")
 	if err == nil {
@@ -170,16 +169,16 @@ func isVehicle(subject string) bool { return strings.HasPrefix(subject, "vehicle
 
 func proveCommand() *cli.Command {
 	return &cli.Command{
-		Name: "prove", Usage: "fetch the proof file of a vehicle's whole history, or of a recall's", ArgsUsage: "VIN|campaign/NUMBER",
+		Name: "prove", Usage: "fetch the proof file of a vehicle's or a recall's complete history", ArgsUsage: "VIN|campaign/NUMBER",
 		Description: "The file is checked against this cluster's own policy before it is written.\n" +
-			"--withhold leaves out the contents of records, by type or leaf hash, and never their count: whoever\n" +
-			"checks the file sees how many are withheld, and then gets no judgement of the mileage.\n" +
-			"Who has no account comes with the secret of a grant's link, and needs no cluster file: --node KEY@HOST:PORT names\n" +
+			"--withhold omits the contents of records, selected by type or leaf hash. Anyone who checks the file\n" +
+			"sees how many records are withheld, and the verdict cannot be Yes.\n" +
+			"With the secret from a grant's link you need no account or cluster file: --node KEY@HOST:PORT names\n" +
 			"the node, --policy the trust policy. `milepost access grant --link` prints the whole command.",
 		Flags: clientFlags(grantFlag, policyFlag,
 			&cli.StringFlag{Name: "o", Usage: "write to `FILE` (default: VIN.mileproof)"},
-			&cli.StringFlag{Name: "with", Usage: "also the vehicle's other `HISTORIES`: workshop, access; and notices, what its makers and workshops announced: service plans and outages. Parted by commas"},
-			&cli.StringFlag{Name: "withhold", Usage: "leave out the contents of records of these `TYPES`, or with these leaf hashes; parted by commas"}),
+			&cli.StringFlag{Name: "with", Usage: "also include these comma-separated `HISTORIES`: workshop, access, notices (service plans and outages)"},
+			&cli.StringFlag{Name: "withhold", Usage: "omit the contents of records with these comma-separated `TYPES` or leaf hashes"}),
 		Action: prove,
 	}
 }
@@ -190,7 +189,7 @@ func prove(c *cli.Context) error {
 		return err
 	}
 	var data []byte
-	err = client.Again(c.Context, func() (err error) { // a use of a grant is written down first
+	err = client.Again(c.Context, func() (err error) { // the node must first log the use of a grant
 		data, err = s.client.Proof(c.Context, subject, listed(c.String("with"))...)
 		return err
 	})
@@ -202,7 +201,7 @@ func prove(c *cli.Context) error {
 		return err
 	}
 	if what := listed(c.String("withhold")); len(what) > 0 {
-		for i := range what { // a hash may be given by its beginning
+		for i := range what { // expand abbreviated hashes
 			for _, r := range rep.Results {
 				if hash := verify.Hex(r.Hash); record.IsShortHash(what[i]) && strings.HasPrefix(hash, what[i]) {
 					what[i] = hash
@@ -230,12 +229,12 @@ func prove(c *cli.Context) error {
 	return nil
 }
 
-// proofName is the name of a proof file where none is given.
+// proofName returns the default name of a proof file.
 func proofName(of string) string {
 	return strings.ReplaceAll(strings.TrimPrefix(of, "campaign/"), "/", "_") + ".mileproof"
 }
 
-// withhold leaves out contents of a proof file that was checked.
+// withhold removes record contents from a verified proof file.
 func withhold(data []byte, what []string) ([]byte, error) {
 	f, err := verify.ParseFile(data)
 	if err != nil {
@@ -247,7 +246,7 @@ func withhold(data []byte, what []string) ([]byte, error) {
 	return f.Bytes(), nil
 }
 
-// listed parts a list that a person typed with commas.
+// listed splits a list separated by commas or spaces.
 func listed(s string) []string {
 	return strings.FieldsFunc(s, func(r rune) bool { return r == ',' || r == ' ' })
 }

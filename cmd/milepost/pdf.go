@@ -10,22 +10,22 @@ import (
 )
 
 var browserFlag = &cli.StringFlag{Name: "browser", EnvVars: []string{"MILEPOST_BROWSER"},
-	Usage: "the `PROGRAM` that prints a PDF: a Chromium, Chrome or Edge; if not given the first one on PATH"}
+	Usage: "the `PROGRAM` that prints a PDF: Chromium, Chrome or Edge (default: the first on PATH)"}
 
 func isPDF(path string) bool { return strings.EqualFold(filepath.Ext(path), ".pdf") }
 
-// papers are the sizes of sheets, by the names that style sheets have for them.
+// papers maps --paper values to CSS page sizes.
 var papers = map[string]string{"a4": "A4", "letter": "letter"}
 
 func paperOf(c *cli.Context, out string) (string, error) {
 	name := strings.ToLower(c.String("paper"))
 	switch {
 	case papers[name] == "":
-		return "", fault.New("usage", "--paper", "there is a4 and letter")
+		return "", fault.New("usage", "--paper", "the paper size must be a4 or letter")
 	case isPDF(out):
 		return papers[name], nil
 	case c.IsSet("paper"):
-		return "", fault.New("usage", "--paper", "a page has no paper before it is printed").WithHint("name a PDF with -o, or choose the paper in the browser")
+		return "", fault.New("usage", "--paper", "the paper size applies only to a PDF").WithHint("name a PDF with -o, or choose the paper in the browser")
 	}
 	return "", nil
 }

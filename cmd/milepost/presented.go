@@ -15,8 +15,8 @@ import (
 	"github.com/milepost-log/milepost/verify"
 )
 
-// bundle is what attachments and openings are held against: one record, or
-// those that a proof file shows.
+// bundle holds the records against which attachments and openings are checked: one record, or the visible records of
+// a proof file.
 type bundle struct {
 	records  []*record.Record
 	withheld int
@@ -83,8 +83,7 @@ func bundleOf(f *verify.File) (*bundle, error) {
 	return b, nil
 }
 
-// openingsFor gathers the openings that are handed in, and those that lie
-// beside the files.
+// openingsFor collects the openings given by flag and those stored next to the files.
 func openingsFor(c *cli.Context, files []string) (openings []record.Opening, err error) {
 	for _, path := range listedFiles(c, "key") {
 		more, err := attachment.ReadOpenings(path)

@@ -26,22 +26,22 @@ import (
 func reportCommand() *cli.Command {
 	return &cli.Command{
 		Name: "report", Usage: "write the evidence report of a proof file, for a court or an insurer", ArgsUsage: "FILE",
-		Description: "One page that needs nothing else: to read, to print, to file. It begins with the answer to the buyer's question. Of a\n" +
-			"file that does not verify it says so and tells no history. docs/evidence.md says how to read it.\n" +
+		Description: "The report is a self-contained HTML page that begins with the mileage verdict. If the file does not\n" +
+			"verify, the report explains why and shows no history. See docs/evidence.md.\n" +
 			"With -o NAME.pdf a Chromium on this machine prints it, without a network.\n" +
 			"--case prints one case alone: milepost prove VIN --with workshop -o car.mileproof && milepost report car.mileproof --case ID -o claim.pdf\n" +
-			"Exit status: 0 verified, 1 not verified (the report is written all the same), 2 it could not be run.\n" +
-			"All that is offline. With --issue the log also gets a report.issued/1, signed by --as: the SHA-256 of the file that is written, up\n" +
-			"to where it tells the history, and for whom it is. Should a mileage in it be corrected later, that shows.",
+			"Exit status: 0 verified, 1 not verified (the report is still written), 2 the check could not be run.\n" +
+			"Only --issue needs a network. It logs a report.issued/1 record, signed by --as, with the report's SHA-256,\n" +
+			"its log position and the kind of recipient, so that later corrections can be flagged.",
 		Flags: clientFlags(
 			policyFlag, openingFlag, actorFlag,
-			&cli.StringFlag{Name: "issue", Usage: "put on the log that the report was given out, and to `WHOM`: owner, buyer, insurer, court or dealer"},
-			&cli.StringFlag{Name: "vin", Usage: "the `VIN` that you mean, as it stands on the car; of a recall, campaign/NUMBER"},
-			&cli.StringFlag{Name: "unit", Usage: "`UNIT` of all mileages: km or mi; as entered if not given, whatever MILEPOST_UNIT says"},
-			&cli.StringSliceFlag{Name: "attachment", Usage: "a `FILE` to be held against the attachments that records name, or a directory of them; pictures are shown; may be given again"},
+			&cli.StringFlag{Name: "issue", Usage: "log that the report was issued, and to `WHOM`: owner, buyer, insurer, court or dealer"},
+			&cli.StringFlag{Name: "vin", Usage: "the `VIN` as it appears on the car, or campaign/NUMBER for a recall"},
+			&cli.StringFlag{Name: "unit", Usage: "`UNIT` of all mileages: km or mi (default: as entered; MILEPOST_UNIT is ignored)"},
+			&cli.StringSliceFlag{Name: "attachment", Usage: "a `FILE` or directory to match against the records' attachments; pictures are included; repeatable"},
 			leaseFlag, dashboardFlag,
 			&cli.BoolFlag{Name: "summary", Usage: "write a one-page summary instead of the full report"},
-			&cli.StringFlag{Name: "case", Usage: "print one case alone, by its `ID` or the beginning of it: what was said, decided and due, with the documents that were named"},
+			&cli.StringFlag{Name: "case", Usage: "print only the case with this `ID` or ID prefix: its submissions, decisions, deadlines and documents"},
 			&cli.BoolFlag{Name: "allow-withheld", Usage: "accept a file some of whose contents are withheld"},
 			&cli.StringFlag{Name: "at", Usage: "check as of this `TIME` (RFC 3339) instead of now"},
 			&cli.StringFlag{Name: "o", Usage: "write to `FILE`, a page or a .pdf (default: the proof file's name with .html); - is standard output"},
@@ -69,7 +69,7 @@ func report(c *cli.Context) error {
 		}
 	}
 	if out == "-" && c.String("issue") != "" {
-		return fault.New("usage", "-o", "standard output tells what became of the record").WithHint("name a file for the report")
+		return fault.New("usage", "-o", "--issue uses standard output for its own result").WithHint("name a file for the report")
 	}
 	if in.Paper, err = paperOf(c, out); err != nil {
 		return err
@@ -138,11 +138,10 @@ func report(c *cli.Context) error {
 	return issue()
 }
 
-// issueReport makes ready to put on the log that a report was given out. The
-// function that it returns does so, once the report is written.
+// issueReport prepares a report.issued record. Call the returned function to submit it once the report is written.
 func issueReport(c *cli.Context, r *verify.Report, data []byte) (func() error, error) {
 	if !isVehicle(r.Subject) {
-		return nil, fault.New("usage", "--issue", "it is for reports of vehicles; this one is of "+r.Subject)
+		return nil, fault.New("usage", "--issue", "only a vehicle's report can be issued; this report is about "+r.Subject)
 	}
 	out, err := toSend(c)
 	if err != nil {
@@ -157,14 +156,13 @@ func issueReport(c *cli.Context, r *verify.Report, data []byte) (func() error, e
 		return nil, form.Hint(n.def, err)
 	}
 	if n.draft.Origin != r.Origin {
-		return nil, fault.New("usage", "--issue", "the file is of another log than this cluster: "+record.LogName(r.Origin))
+		return nil, fault.New("usage", "--issue", "the file belongs to a different log from this cluster: "+record.LogName(r.Origin))
 	}
-	out.keep = "" // -o is the report's
+	out.keep = "" // -o names the report, not the record
 	return func() error { return out.send(c, n, text, nil) }, nil
 }
 
-// presentTo holds the files that were handed in against the records of a
-// proof file that verifies.
+// presentTo matches the supplied attachments against the records of a verified proof file.
 func presentTo(c *cli.Context, data []byte) (*page.Presented, error) {
 	f, err := verify.ParseFile(data)
 	if err != nil {
@@ -182,13 +180,12 @@ func presentTo(c *cli.Context, data []byte) (*page.Presented, error) {
 	return attachment.Match(b.records, files, openings)
 }
 
-// presentedFiles puts the files of a directory, such as `milepost document get -o DIR`
-// fills, in its place.
+// presentedFiles replaces each directory in paths with the files in it.
 func presentedFiles(paths []string) (all []string) {
 	for _, path := range paths {
 		entries, err := os.ReadDir(path)
 		if err != nil {
-			all = append(all, path) // a file, or what can't be read: that is told when it is
+			all = append(all, path) // a plain file; any read error is reported later
 			continue
 		}
 		for _, e := range entries {
@@ -200,8 +197,7 @@ func presentedFiles(paths []string) (all []string) {
 	return all
 }
 
-// reportDone says what was written, and with which answer it begins. A report
-// of a file that does not verify is an answer of no.
+// reportDone prints the verdict and the output path. It returns a refusal if the file did not verify.
 func reportDone(c *cli.Context, in *page.Input, out string) error {
 	words, r := c.App.Writer, in.Report
 	if out == "-" {

@@ -163,7 +163,7 @@ func verifyFolder(c *cli.Context, path string, opt verify.Options) error {
 	return err
 }
 
-// asOf reads --at, the time that a file is checked as of.
+// asOf returns the time given by --at, or the current time.
 func asOf(c *cli.Context) (time.Time, error) {
 	if !c.IsSet("at") {
 		return clock(), nil
@@ -175,9 +175,8 @@ func asOf(c *cli.Context) (time.Time, error) {
 	return t, nil
 }
 
-// meant reads --vin, the vehicle that the caller means; "" if there is none.
-// An empty value is no leave to check the file of any car: it is the variable
-// of a script that was never set.
+// meant returns the subject given by --vin, or "" if the flag is absent. An empty value is an error, because it
+// usually comes from an unset variable in a script.
 func meant(c *cli.Context) (subject string, err error) {
 	if !c.IsSet("vin") {
 		return "", nil
@@ -188,8 +187,8 @@ func meant(c *cli.Context) (subject string, err error) {
 	return subject, nil
 }
 
-// verify checks a file that a node gave, against the policy of --policy or
-// that which this cluster was founded with: nobody takes a node's word.
+// verify checks a file from a node against --policy or the cluster's initial policy, so that the node need not be
+// trusted.
 func (s *session) verify(c *cli.Context, data []byte, subject string) (*verify.Report, error) {
 	load := func() (*verify.Policy, error) { return loadPolicy(c) }
 	if c.String("policy") == "" && s.cluster != nil {

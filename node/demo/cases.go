@@ -17,8 +17,7 @@ import (
 	"github.com/milepost-log/milepost/record/jcs"
 )
 
-// withMaker is the example cluster with who calls cars back and who decides disputes;
-// neither runs a node.
+// withMaker is the example cluster plus a manufacturer and an arbitrator, neither of which runs a node.
 const withMaker = `central_support = "maker.example"
 ` + embed.Example + `
 [[member]]
@@ -39,8 +38,7 @@ zone = "Europe/Brussels"
 admins = ["chief", "deputy"]
 `
 
-// openCases has others want something of the garage, and the garage of them: one car is called
-// back, its maker is to pay for a repair of it, and the buyer of another one disputes a reading.
+// openCases gives the garage a recall and a warranty claim for one car, and a buyer's dispute about another.
 func (d *demo) openCases(ctx context.Context) error {
 	series, err := sample.All()
 	if err != nil {
@@ -74,7 +72,7 @@ func (d *demo) openCases(ctx context.Context) error {
 	return nil
 }
 
-// paper is a document that a record names.
+// paper is an attachment of a record.
 type paper struct {
 	kind string
 	data []byte
@@ -82,18 +80,18 @@ type paper struct {
 
 func letter(kind, text string) paper { return paper{kind, []byte(text + "\n")} }
 
-// photo is a picture of nothing in particular.
+// photo returns a placeholder image.
 func photo() paper {
 	picture := image.NewGray(image.Rect(0, 0, 320, 240))
 	for i := range picture.Pix {
 		picture.Pix[i] = byte(i / 320)
 	}
 	var b bytes.Buffer
-	png.Encode(&b, picture) // a buffer takes everything
+	png.Encode(&b, picture) // writing to memory cannot fail
 	return paper{"photo", b.Bytes()}
 }
 
-// enter signs a record in a member's name, sends it, and hands its papers in.
+// enter signs and submits a record as a member, and uploads its attachments.
 func (d *demo) enter(ctx context.Context, author, typ, vehicle, body string, papers ...paper) (hash string, err error) {
 	signer, err := d.cluster.Signer(author)
 	if err != nil {

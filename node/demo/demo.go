@@ -22,19 +22,18 @@ import (
 	"github.com/milepost-log/milepost/verify"
 )
 
-// Run shows it, leaves everything in dir, and tells of it on out. An earlier
-// demo in dir is replaced.
+// Run runs the demo, writing its files to dir and its commentary to out. It replaces an earlier demo in dir.
 func Run(ctx context.Context, dir string, out io.Writer) error {
 	return (&demo{out: out, dir: filepath.Clean(dir), started: time.Now(), text: embed.Example}).run(ctx)
 }
 
-// demo is one demonstration: a story of four steps.
+// demo is the state of one run.
 type demo struct {
 	out     io.Writer
 	dir     string
 	started time.Time
-	garage  string                // that signs all readings; "" where each is signed by its own firm
-	text    string                // of cluster.toml
+	garage  string                // member that signs all readings; "" to choose one per series
+	text    string                // content of cluster.toml
 	newest  map[record.VIN]string // leaf hash of each car's newest reading
 	cluster *embed.Cluster
 	car     sample.Series
@@ -45,7 +44,7 @@ type demo struct {
 	clockedFile []byte
 }
 
-// ownMark tells a directory of an earlier demo from somebody's files.
+// ownMark is a file that identifies a demo directory, which is safe to overwrite.
 const ownMark = ".milepost-demo"
 
 func (d *demo) run(ctx context.Context) error {
@@ -74,9 +73,9 @@ func (d *demo) say(format string, args ...any) { fmt.Fprintf(d.out, format+"\n",
 func (d *demo) prepare() error {
 	if entries, err := os.ReadDir(d.dir); err == nil && len(entries) > 0 {
 		if _, err := os.Stat(filepath.Join(d.dir, ownMark)); err != nil {
-			return fault.New("dir_not_empty", d.dir, "the directory holds something else than an earlier demo").WithHint("name another one with --dir")
+			return fault.New("dir_not_empty", d.dir, "the directory contains files that are not from an earlier demo").WithHint("name another one with --dir")
 		}
-		for _, e := range entries { // not the directory itself: somebody may stand in it
+		for _, e := range entries { // retain the directory itself, which may be a shell's working directory
 			if e.Name() == ownMark {
 				continue
 			}
@@ -86,7 +85,7 @@ func (d *demo) prepare() error {
 		}
 	}
 	if err := os.MkdirAll(d.dir, 0o755); err != nil {
-		return fault.New("file", d.dir, "the directory cannot be made").Because(errors.Unwrap(err))
+		return fault.New("file", d.dir, "cannot create the directory").Because(errors.Unwrap(err))
 	}
 	return os.WriteFile(filepath.Join(d.dir, ownMark), nil, 0o644)
 }
@@ -100,14 +99,14 @@ func (d *demo) start(ctx context.Context) error {
 		return err
 	}
 	leader := d.cluster.Nodes[d.cluster.IDs()[0]]
-	d.say("1. Four firms found a log: two dealers and an inspection body vote, an insurer only cosigns.")
-	d.say("   Every node is up over TLS; a tree head counts when three of the four nodes have signed it.")
+	d.say("1. Four members start a log: two dealers and an inspection body vote, an insurer only cosigns.")
+	d.say("   The nodes connect over TLS; a checkpoint is valid when three of the four have signed it.")
 	d.say("   Fingerprint of the log: %s", record.Fingerprint(leader.Origin()))
 	return nil
 }
 
-// load signs and submits the real series: the British ones by the inspection
-// body, the American one by a dealer, each through another firm's node.
+// load submits the real series, each through another member's node. The inspection body signs the British series,
+// and a dealer the American one.
 func (d *demo) load(ctx context.Context) error {
 	series, err := sample.All()
 	if err != nil {
@@ -147,12 +146,12 @@ func (d *demo) load(ctx context.Context) error {
 		}
 		total += len(notes)
 	}
-	d.say("2. %d signed records of %d real cars go in (DVSA, OGL v3; corynissen/my-mpg, MIT), each", total, len(series))
-	d.say("   through another firm's node: on a majority of disks and cosigned by the quorum before the answer.")
+	d.say("2. They submit %d signed records of %d real cars (DVSA, OGL v3; corynissen/my-mpg, MIT).", total, len(series))
+	d.say("   Each is stored on a majority of disks and cosigned by the quorum before it is acknowledged.")
 	return nil
 }
 
-// send returns the leaf hash of the last one.
+// send submits records and returns the leaf hash of the last.
 func send(ctx context.Context, client *client.Client, notes [][]byte) (last string, err error) {
 	ans, err := client.Submit(ctx, notes...)
 	if err != nil {
@@ -227,9 +226,9 @@ func (d *demo) verify(data []byte, vin record.VIN) (*verify.Report, error) {
 	return verify.Verify(data, verify.Options{Policy: policy, Now: time.Now(), Subject: record.VehicleSubject(string(vin))}), nil
 }
 
-// forge doctors the file in three ways; each must be caught.
+// forge alters the file in three ways, each of which must be detected.
 func (d *demo) forge() error {
-	d.say("4. Now we cheat.")
+	d.say("4. Now we forge the honest car's file.")
 	subject := record.VehicleSubject(string(d.car.VIN))
 	last := d.car.Readings[len(d.car.Readings)-1].Value
 	lower := last - 20_000
@@ -248,7 +247,7 @@ func (d *demo) forge() error {
 			h.Entries = append(h.Entries[:5:5], h.Entries[6:]...)
 			return nil
 		}},
-		{"The last record is dropped, and an old, genuine tree head swapped in for the present one.", func(f *verify.File) error {
+		{"The last record is dropped, and the checkpoint is replaced with a genuine older one.", func(f *verify.File) error {
 			old, err := verify.ParseFile(d.old)
 			if err != nil {
 				return err
@@ -284,7 +283,7 @@ func (d *demo) forge() error {
 		}
 	}
 	d.say("")
-	d.say("All is in %s/. Next, try to cheat yourself, and look into a node's ledger:", d.dir)
+	d.say("The files are in %s/. Next, verify one yourself, write a report, or audit a node's ledger:", d.dir)
 	program := "milepost"
 	if _, err := exec.LookPath(program); err != nil { // `make demo` runs it where it was built
 		program = os.Args[0]

@@ -17,15 +17,15 @@ import (
 	"github.com/milepost-log/milepost/record"
 )
 
-// How to sign in at the demo's desk. It listens on this machine alone.
+// Credentials of the demo's desk, which listens only on loopback.
 const (
 	deskEmail    = "reception@lyon.example"
 	deskPassword = "three plain words"
 	codeLasts    = 30 * time.Second
 )
 
-// Desk founds the demo's log in dir, has the cars that it has readings of come in at a
-// garage, and serves its desk until ctx ends; page is the checking page, nil for none.
+// Desk bootstraps the demo log in dir, checks the sample cars in at a garage, and serves its desk until ctx ends.
+// page is the buyer's page and may be nil.
 func Desk(ctx context.Context, dir string, page []byte, out io.Writer) error {
 	d := &demo{out: io.Discard, dir: filepath.Clean(dir), started: time.Now(), garage: "dealer.example/lyon", text: withMaker}
 	if err := d.prepare(); err != nil {
@@ -42,7 +42,7 @@ func Desk(ctx context.Context, dir string, page []byte, out io.Writer) error {
 		return err
 	}
 	l, err := net.Listen("tcp", "127.0.0.1:7490")
-	if err != nil { // a desk runs there already
+	if err != nil { // the port is in use
 		if l, err = net.Listen("tcp", "127.0.0.1:0"); err != nil {
 			return err
 		}
@@ -62,7 +62,7 @@ func Desk(ctx context.Context, dir string, page []byte, out io.Writer) error {
 		if err != nil {
 			return err
 		}
-		if err := d.comeIn(ctx, pages, who); err != nil {
+		if err := d.checkInCars(ctx, pages, who); err != nil {
 			return err
 		}
 		fmt.Fprintf(out, "The desk of a garage, with a log of four firms behind it, until you press Ctrl-C:\n\n   %s\n\nE-mail    %s\nPassword  %s\n", url, deskEmail, deskPassword)
@@ -71,9 +71,9 @@ func Desk(ctx context.Context, dir string, page []byte, out io.Writer) error {
 	return g.Wait()
 }
 
-// comeIn has the log know the account's key, and the cars come in: some wait for their
-// work. How far they have come since their last real reading follows from their pace.
-func (d *demo) comeIn(ctx context.Context, pages *desk.Desk, who *desk.Account) error {
+// comeIn registers the account's key and checks the cars in, leaving some visits open. Their mileages are
+// extrapolated from the real readings.
+func (d *demo) checkInCars(ctx context.Context, pages *desk.Desk, who *desk.Account) error {
 	request, err := pages.KeyRequest(who)
 	if err != nil {
 		return err
@@ -108,7 +108,7 @@ func (d *demo) comeIn(ctx context.Context, pages *desk.Desk, who *desk.Account) 
 	return nil
 }
 
-// showCodes shows the code to sign in with, as an app on a phone does.
+// showCodes prints the current one-time code, as an authenticator app would.
 func showCodes(ctx context.Context, secret string, out io.Writer) error {
 	for {
 		now := time.Now()

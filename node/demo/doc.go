@@ -1,4 +1,3 @@
-// Package demo shows in a minute what the log is for: it founds a log of four
-// firms in this process, has real readings signed and proven, checks the proof
-// offline, and then cheats three times.
+// Package demo bootstraps a four-member log in one process and submits real odometer readings. It then verifies an
+// honest car and a simulated fraud offline, and shows that three forged files are rejected.
 package demo

@@ -4,6 +4,6 @@ package pdf
 
 import "os/exec"
 
-func roomForBrowser() string { return "" }
+func browserTempDir() string { return "" }
 
 func contain(*exec.Cmd, string) error { return nil }

@@ -9,20 +9,20 @@ import (
 	"syscall"
 )
 
-// nobody is the user whom every Unix has for what is to have no rights.
+// nobody is the ID of the conventional unprivileged user.
 const nobody = 65534
 
-// roomForBrowser is where the browser's directory is made; "" is the usual
-// place. That of root may be closed to nobody.
-func roomForBrowser() string {
+// roomForBrowser returns the parent of the browser's working directory, or "" for the default. Root's temporary
+// directory may be inaccessible to the user nobody.
+func browserTempDir() string {
 	if os.Geteuid() == 0 {
 		return "/tmp"
 	}
 	return ""
 }
 
-// contain makes a browser end with all its processes. Chromium gives up its
-// sandbox under root, so that there it runs as nobody, whose the page then is.
+// contain ensures that cancelling the browser also ends its child processes. Chromium cannot use its sandbox as
+// root, so in that case it runs as the user nobody, who is given ownership of the page.
 func contain(cmd *exec.Cmd, page string) error {
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
 	cmd.Cancel = func() error { return syscall.Kill(-cmd.Process.Pid, syscall.SIGKILL) }

@@ -1,2 +1,2 @@
-// Package pdf has a browser on this machine print a page.
+// Package pdf converts an HTML page to PDF with a locally installed Chromium.
 package pdf

@@ -15,17 +15,16 @@ import (
 	"github.com/milepost-log/milepost/certs/fault"
 )
 
-// Browsers are the names by which systems know a Chromium.
+// Browsers lists the executable names of Chromium-based browsers.
 var Browsers = []string{"chromium", "chromium-browser", "google-chrome", "google-chrome-stable", "microsoft-edge", "msedge"}
 
-// within is how long a browser may take over a report. One of 1,000 records
-// took it 72 seconds on two cores that had much else to do.
+// within is the time limit for printing. A report of 1,000 records took 72 seconds on two heavily loaded cores.
 const within = 3 * time.Minute
 
-const printYourself = "or write a page, -o report.html, open it in any browser, and print it into a PDF there"
+const printYourself = "or write HTML with -o report.html, open it in any browser and print it to PDF"
 
-// Browser finds the browser that is to make the PDF out: the program own or, where that
-// is "", the first Chromium on the path.
+// Browser returns the path of the browser named by own or, if own is empty, of the first Chromium on the PATH. out
+// names the PDF in errors.
 func Browser(own, out string) (string, error) {
 	names := Browsers
 	if own != "" {
@@ -33,23 +32,22 @@ func Browser(own, out string) (string, error) {
 	}
 	for _, name := range names {
 		if path, err := exec.LookPath(name); err == nil {
-			return filepath.Abs(path) // it runs in a directory of its own
+			return filepath.Abs(path) // the browser runs in another directory
 		}
 	}
 	if own != "" {
-		return "", fault.New("pdf", own, "there is no such program to make a PDF").WithHint("name a Chromium with --browser; " + printYourself)
+		return "", fault.New("pdf", own, "the browser for making the PDF was not found").WithHint("name a Chromium with --browser; " + printYourself)
 	}
 	return "", fault.New("pdf", out, "a PDF needs a Chromium, and none is on the PATH").WithHint("install Chromium, or name one with --browser; " + printYourself)
 }
 
-// Print has a browser print a page that needs nothing else. The browser
-// sees a directory of its own, no network, none of milepost's settings, and
-// ends in time.
+// Print converts a self-contained page to PDF. The browser gets a private directory and a time limit, and has no
+// access to the network or to milepost's environment variables.
 func Print(ctx context.Context, browser string, html []byte) ([]byte, error) {
 	failed := func(err error) error {
-		return fault.New("pdf", browser, "it made no PDF").Because(err).WithHint("name another Chromium with --browser; " + printYourself)
+		return fault.New("pdf", browser, "the browser made no PDF").Because(err).WithHint("name another Chromium with --browser; " + printYourself)
 	}
-	dir, err := os.MkdirTemp(roomForBrowser(), "milepost-pdf-")
+	dir, err := os.MkdirTemp(browserTempDir(), "milepost-pdf-")
 	if err != nil {
 		return nil, failed(err)
 	}
@@ -84,10 +82,10 @@ func Print(ctx context.Context, browser string, html []byte) ([]byte, error) {
 		if data, err = os.ReadFile(made); err == nil && bytes.HasPrefix(data, []byte("%PDF-")) {
 			return data, nil
 		}
-		err = errors.New("it ended as if it had")
+		err = errors.New("it exited without an error")
 	}
 	if lines := strings.Split(strings.TrimSpace(said.String()), "\n"); lines[len(lines)-1] != "" {
-		err = fmt.Errorf("%w, and said: %s", err, lines[len(lines)-1])
+		err = fmt.Errorf("%w, with the message: %s", err, lines[len(lines)-1])
 	}
 	return nil, failed(err)
 }

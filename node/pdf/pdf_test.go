@@ -58,9 +58,9 @@ func TestABrowserIsContained(t *testing.T) {
 func TestWhatABrowserSays(t *testing.T) {
 	t.Parallel()
 	for script, want := range map[string]string{
-		"echo first >&2; echo no display >&2; exit 3": "it made no PDF: exit status 3, and said: no display",
-		"exit 0":                "it made no PDF: it ended as if it had",
-		`echo "<html>" >"$pdf"`: "it made no PDF: it ended as if it had",
+		"echo first >&2; echo no display >&2; exit 3": "the browser made no PDF: exit status 3, and said: no display",
+		"exit 0":                "the browser made no PDF: it exited without an error",
+		`echo "<html>" >"$pdf"`: "the browser made no PDF: it exited without an error",
 	} {
 		if _, err := Print(t.Context(), fakeBrowser(t, script), nil); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: %v, want %s", script, err, want)

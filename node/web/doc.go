@@ -1,14 +1,10 @@
-// Package web is the consortium's website: the page on which a browser checks
-// a proof file, the trust policy of today, and proof files by grant. It fetches
-// those from the nodes, whose pinned keys no browser trusts.
+// Package web is the consortium's website. It serves the buyer's page and the current trust policy, and relays proof
+// files from the nodes, whose pinned TLS keys browsers do not trust.
 //
-// It promises that the policy it hands out follows from the one that its
-// operator named, step by step as verify.Follow checks them, also after a
-// restart without any node; that a grant's secret and a VIN come in a request's
-// body, and go to a node and nowhere else: not into a log, nor onto the disk;
-// and that one visitor can't take the place of all others.
+// The served policy always derives from the operator's policy by steps that verify.Follow accepts, even after a
+// restart with no node available. A grant's secret and the VIN arrive in the request body and are sent only to a
+// node; they are never logged or stored. Requests are limited in size, number and duration.
 //
-// It decides nothing about a proof file. The browser does, with the page's own
-// verifier. But who can change this website can change the page too:
-// docs/threat-model.md says what follows.
+// The site does not judge proof files: the page's verifier does. Anyone who controls the site can replace that page,
+// however; see docs/threat-model.md.
 package web

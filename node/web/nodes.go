@@ -13,23 +13,22 @@ import (
 	"github.com/milepost-log/milepost/node/client"
 )
 
-// Node is where a node of the log is reached.
+// Node holds the connection details of a log node.
 type Node struct {
 	Address string // host:port
-	Pin     string // its TLS key
+	Pin     string // pinned TLS key
 }
 
-// nodes asks whichever node answers.
+// nodes sends each request to the first available node.
 type nodes struct {
-	first []Node // of the cluster file
+	first []Node // from the cluster file
 	trust *trust
 
 	mu      sync.Mutex
 	clients map[Node]*client.Client
 }
 
-// all lists the nodes of today, as the log has them, and then those of the
-// cluster file: it may be older, or the log not asked yet.
+// all lists the nodes in the latest governance history, followed by those in the cluster file as a fallback.
 func (n *nodes) all() (all []Node) {
 	for _, v := range n.trust.known.Load().nodes {
 		all = append(all, Node{v.Address, v.TLS.VKey})
@@ -43,7 +42,7 @@ func (n *nodes) all() (all []Node) {
 	return all
 }
 
-// client keeps connections open from one question to the next.
+// client returns a cached client, so that connections are reused.
 func (n *nodes) client(of Node) *client.Client {
 	n.mu.Lock()
 	defer n.mu.Unlock()
@@ -53,8 +52,7 @@ func (n *nodes) client(of Node) *client.Client {
 	return n.clients[of]
 }
 
-// ask puts a question to one node after the other until one can answer. A
-// refusal is an answer. If none can, the error has the code unreachable.
+// ask tries each node until one returns a result or a refusal. If none does, the error code is unreachable.
 func (n *nodes) ask(ctx context.Context, question func(*client.Client) ([]byte, error)) ([]byte, error) {
 	var last error
 	for _, v := range n.all() {
@@ -67,11 +65,10 @@ func (n *nodes) ask(ctx context.Context, question func(*client.Client) ([]byte, 
 		}
 		last = err
 	}
-	return nil, fault.New("unreachable", "", "none of the nodes can answer").Because(last).WithHint("try again in a moment")
+	return nil, fault.New("unreachable", "", "no node is available").Because(last).WithHint("try again in a moment")
 }
 
-// refuses reports whether an error is a node's answer about what was asked,
-// which no other node would answer differently.
+// refuses reports whether an error concerns the request itself, so that every node would return it.
 func refuses(err error) bool {
 	switch code := fault.Code(err); code {
 	case "unexpected", "wrong_server_key", "rate_limited":
@@ -90,8 +87,7 @@ func (n *nodes) proof(ctx context.Context, subject, grant string) ([]byte, error
 	})
 }
 
-// governance fetches the proof file of the governance history, which is for
-// members.
+// governance fetches the proof file of the governance history, which only members may read.
 func (n *nodes) governance(ctx context.Context, member *certs.TLSIdentity) ([]byte, error) {
 	return n.ask(ctx, func(c *client.Client) ([]byte, error) {
 		c = c.As(member)

@@ -25,31 +25,31 @@ import (
 	"github.com/milepost-log/milepost/certs/fault"
 )
 
-// MaxPage is the cap on the checking page in bytes.
+// MaxPage is the maximum size of the buyer's page, in bytes.
 const MaxPage = 32 << 20
 
-// maxProgram is the cap on one of its programs, unpacked.
+// maxProgram is the maximum uncompressed size of a WebAssembly program in the page.
 const maxProgram = 64 << 20
 
-// page is the checking page, taken apart: the form comes at once, and the
-// programs in it are fetched beside it and kept by the browser.
+// page is the buyer's page, split so that the form loads immediately and the browser fetches and caches the programs
+// separately.
 type page struct {
-	whole    *packed // one file, for who wants to keep it
-	form     *packed // the same without the programs, which it then fetches
-	policy   string  // the Content-Security-Policy in it
+	whole    *packed // the single-file version, for offline use
+	form     *packed // the version that fetches its programs
+	policy   string  // the page's Content-Security-Policy
 	programs map[string]*packed
-	preload  string // the Link header that has the first program fetched early
+	preload  string // Link header that preloads the first program
 }
 
-// packed is a file as it goes over the line.
+// packed is a response body in each available encoding.
 type packed struct {
 	kind   string
 	gzip   []byte
-	plain  []byte                 // nil for a program: there is no browser that runs it and takes no gzip
-	brotli atomic.Pointer[[]byte] // nil until it is made
+	plain  []byte                 // nil for a program, because every browser that can run it accepts gzip
+	brotli atomic.Pointer[[]byte] // nil until compression has finished
 }
 
-// embedded finds the programs in the page: base64 of gzip.
+// embedded matches a gzipped, base64-encoded program in the page.
 var embedded = regexp.MustCompile(`<script type="application/octet-stream" id="([a-z]+)">([A-Za-z0-9+/=]+)</script>`)
 
 var policyMeta = regexp.MustCompile(`<meta http-equiv="Content-Security-Policy" content="([^"]+)">`)
@@ -60,7 +60,7 @@ func parsePage(html []byte) (*page, error) {
 	}
 	rules := policyMeta.FindSubmatch(html)
 	if rules == nil || !embedded.Match(html) {
-		return nil, bad("it is not the checking page")
+		return nil, bad("the file is not the checking page")
 	}
 	p := &page{whole: pack("text/html; charset=utf-8", html), policy: string(rules[1]), programs: map[string]*packed{}}
 	var failed error
@@ -71,10 +71,10 @@ func parsePage(html []byte) (*page, error) {
 			_, err = unpack(data)
 		}
 		if err != nil {
-			failed = bad("the program " + string(m[1]) + " in it is damaged")
+			failed = bad("the program " + string(m[1]) + " in the page is damaged")
 			return nil
 		}
-		// Its name tells its bytes, so that a browser may keep it for ever.
+		// The name includes a content hash, so browsers can cache the file indefinitely.
 		sum := sha256.Sum256(data)
 		path := "/" + string(m[1]) + "-" + hex.EncodeToString(sum[:12]) + ".wasm"
 		p.programs[path] = &packed{kind: "application/wasm", gzip: data}
@@ -89,8 +89,8 @@ func parsePage(html []byte) (*page, error) {
 
 func pack(kind string, data []byte) *packed {
 	var b bytes.Buffer
-	z, _ := gzip.NewWriterLevel(&b, gzip.BestCompression) // the level is a known one
-	z.Write(data)                                         // into memory
+	z, _ := gzip.NewWriterLevel(&b, gzip.BestCompression) // the level is valid
+	z.Write(data)                                         // writing to memory cannot fail
 	z.Close()
 	return &packed{kind: kind, gzip: b.Bytes(), plain: data}
 }
@@ -102,14 +102,13 @@ func unpack(data []byte) ([]byte, error) {
 	}
 	out, err := io.ReadAll(io.LimitReader(z, maxProgram+1))
 	if err == nil && len(out) > maxProgram {
-		err = fmt.Errorf("it has more than %d bytes", maxProgram)
+		err = fmt.Errorf("the program exceeds %d bytes", maxProgram)
 	}
 	return out, err
 }
 
-// squeeze packs the programs once more, with Brotli: a quarter less on the
-// way. That takes a core for a minute, so it is done beside the serving,
-// and kept in dir.
+// squeeze recompresses the programs with Brotli, which saves a quarter of the download. It needs about a minute of
+// CPU time, so it runs in the background and caches its results in dir.
 func (p *page) squeeze(ctx context.Context, dir string, log *slog.Logger) {
 	for _, name := range slices.Sorted(maps.Keys(p.programs)) { // the check comes before the report
 		f := p.programs[name]
@@ -124,7 +123,7 @@ func (p *page) squeeze(ctx context.Context, dir string, log *slog.Logger) {
 			}
 		}
 		if err != nil {
-			log.Warn("a program of the page stays packed less well", "file", path, "err", err)
+			log.Warn("cannot compress the page's program with Brotli; serving gzip", "file", path, "err", err)
 			continue
 		}
 		f.brotli.Store(&data)
@@ -162,7 +161,7 @@ func chunks(data []byte, size int) func(func([]byte) bool) {
 	}
 }
 
-// serve writes the file in the best form that the browser takes.
+// serve writes the file in the smallest encoding that the browser accepts.
 func (f *packed) serve(w http.ResponseWriter, r *http.Request) {
 	h, accepts := w.Header(), r.Header.Get("Accept-Encoding")
 	h.Set("Content-Type", f.kind)
@@ -182,7 +181,7 @@ func (f *packed) serve(w http.ResponseWriter, r *http.Request) {
 	}
 }
 
-// takes reads an Accept-Encoding header.
+// takes reports whether an Accept-Encoding header allows a coding.
 func takes(accepts, coding string) bool {
 	for one := range strings.SplitSeq(accepts, ",") {
 		name, weight, _ := strings.Cut(one, ";")

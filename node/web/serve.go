@@ -18,18 +18,17 @@ import (
 	"github.com/milepost-log/milepost/certs/fault"
 )
 
-// Serve answers on a listener until ctx ends, and lets what is under way come
-// to its end. A nil config is plain HTTP.
+// Serve serves the site until ctx ends, then lets requests in progress finish. A nil config selects plain HTTP.
 func (s *Site) Serve(ctx context.Context, l net.Listener, secure *tls.Config) error {
 	return Serve(ctx, l, secure, s.Handler())
 }
 
-// Serve answers for a handler as Site.Serve does.
+// Serve is like Site.Serve for any handler.
 func Serve(ctx context.Context, l net.Listener, secure *tls.Config, handler http.Handler) error {
 	server := &http.Server{
 		Handler: handler, TLSConfig: secure, MaxHeaderBytes: 16 << 10,
 		ReadHeaderTimeout: 10 * time.Second, ReadTimeout: 30 * time.Second, IdleTimeout: 2 * time.Minute,
-		WriteTimeout: 10 * time.Minute, // a large file over a bad line
+		WriteTimeout: 10 * time.Minute, // allows a large file on a slow connection
 	}
 	ended := make(chan struct{})
 	context.AfterFunc(ctx, func() {
@@ -51,8 +50,8 @@ func Serve(ctx context.Context, l net.Listener, secure *tls.Config, handler http
 	return nil
 }
 
-// CertFiles serves TLS with a certificate from files, which are read again
-// when they have changed: whoever renews them need not restart the site.
+// CertFiles returns a TLS configuration that reloads the certificate files when they change, so that renewal needs
+// no restart.
 func CertFiles(certFile, keyFile string) (*tls.Config, error) {
 	var mu sync.Mutex
 	var now *tls.Certificate
@@ -66,10 +65,10 @@ func CertFiles(certFile, keyFile string) (*tls.Config, error) {
 		}
 		c, err := tls.LoadX509KeyPair(certFile, keyFile)
 		if err != nil && now != nil {
-			return now, nil // the two files are being exchanged
+			return now, nil // the files may be in the middle of a renewal
 		}
 		if err != nil {
-			return nil, fault.New("tls_cert", certFile, "it is no certificate with its key").Because(err)
+			return nil, fault.New("tls_cert", certFile, "cannot load the certificate and its key").Because(err)
 		}
 		now, read = &c, info.ModTime()
 		return now, nil
@@ -80,10 +79,9 @@ func CertFiles(certFile, keyFile string) (*tls.Config, error) {
 	return &tls.Config{MinVersion: tls.VersionTLS12, GetCertificate: get}, nil
 }
 
-// Automatic serves TLS with certificates that a certificate authority gives
-// out by ACME (RFC 8555) for one domain; directory is the authority's, "" that
-// of Let's Encrypt. The handler answers its questions on port 80, and leads
-// everybody else to HTTPS.
+// Automatic returns a TLS configuration that obtains a domain's certificates by ACME (RFC 8555). An empty directory
+// URL selects Let's Encrypt. The handler is for port 80: it responds to challenges and redirects other requests to
+// HTTPS.
 func (s *Site) Automatic(domain, directory string) (*tls.Config, http.Handler) {
 	m := &autocert.Manager{
 		Prompt: autocert.AcceptTOS, HostPolicy: autocert.HostWhitelist(domain), Cache: autocert.DirCache(filepath.Join(s.cfg.Dir, "acme")),
@@ -94,7 +92,7 @@ func (s *Site) Automatic(domain, directory string) (*tls.Config, http.Handler) {
 	return secure, m.HTTPHandler(nil)
 }
 
-// ServeRedirect answers on port 80 what Automatic says.
+// ServeRedirect serves the handler from Automatic over plain HTTP.
 func ServeRedirect(ctx context.Context, l net.Listener, handler http.Handler) error {
 	return Serve(ctx, l, nil, handler)
 }

@@ -16,28 +16,26 @@ import (
 	"github.com/milepost-log/milepost/verify"
 )
 
-// governanceFile is the proof file of the governance history that led to the
-// policy of today, below Config.Dir. It is checked again whenever it is read,
-// so the disk is trusted no more than a node.
+// governanceFile, in Config.Dir, stores the governance proof that leads to the current policy. It is verified on
+// every load, so the disk need not be trusted.
 const governanceFile = "governance.mileproof"
 
-// trust is the policy that the website hands out. It begins with the one that
-// its operator named, and goes on by what nodes show.
+// trust tracks the policy that the site serves. It starts with the operator's policy and follows verified changes.
 type trust struct {
 	start *verify.Policy
 	dir   string
 	now   func() time.Time
 	log   *slog.Logger
 
-	mu    sync.Mutex // of learn
+	mu    sync.Mutex // serialises learn
 	known atomic.Pointer[governed]
 }
 
-// governed is what the newest governance history says.
+// governed is the state derived from the latest governance history.
 type governed struct {
 	policy  *verify.Policy
-	nodes   map[string]*verify.Node // nil before any node was asked
-	size    uint64                  // of the tree that it is from
+	nodes   map[string]*verify.Node // nil until a governance history has been received
+	size    uint64                  // tree size of that history
 	records int
 }
 
@@ -51,14 +49,14 @@ func openTrust(cfg *Config) (*trust, error) {
 	if err == nil {
 		_, err = t.follow(data)
 	}
-	if err != nil { // the operator's own policy is newer, or the disk is damaged: the nodes will tell
-		t.log.Warn("what was kept of the log's governance doesn't follow from the trust policy, and is left aside", "err", err)
+	if err != nil { // the operator's policy is newer or the file is corrupt; the nodes will supply a new one
+		t.log.Warn("ignoring the stored governance history, which does not follow from the trust policy", "err", err)
 	}
 	return t, nil
 }
 
-// learn takes what a proof file shows of the governance history, if it is
-// newer than what is known. Any file of the log will do: each has that history.
+// learn adopts a proof file's governance history if it is newer than the known one. Every proof file contains that
+// history.
 func (t *trust) learn(data []byte) error {
 	f, err := verify.ParseFile(data)
 	if err != nil {
@@ -74,7 +72,7 @@ func (t *trust) learn(data []byte) error {
 	if len(own.Entries) <= before.records {
 		return nil
 	}
-	// Of a vehicle's file nothing else is kept.
+	// Discard the vehicle's data before storing the file.
 	f.Subject, f.Histories = record.Governance, []verify.FileHistory{*own}
 	data = f.Bytes()
 	g, err := t.follow(data)
@@ -87,8 +85,7 @@ func (t *trust) learn(data []byte) error {
 	return durable.WriteFile(filepath.Join(t.dir, governanceFile), data, 0o644)
 }
 
-// follow checks a proof file of the governance history from the first policy
-// on, and takes over what it leads to.
+// follow verifies a governance proof from the initial policy and adopts the resulting policy.
 func (t *trust) follow(data []byte) (*governed, error) {
 	policy, _, err := verify.Follow(t.start, data, t.now())
 	if err != nil {

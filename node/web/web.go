@@ -22,26 +22,26 @@ import (
 	"github.com/milepost-log/milepost/verify"
 )
 
-// Bounds of the site.
+// Limits and defaults.
 const (
-	// DefaultFollow is how often the nodes are asked for the policy of today.
+	// DefaultFollow is the default interval between requests for the current policy.
 	DefaultFollow = time.Hour
 	maxQuestion   = 1 << 10 // bytes of a request for a proof file
-	maxFetches    = 32      // proof files that are fetched at once; the next ones wait
+	maxFetches    = 32      // concurrent proof downloads; further requests wait
 	fetchTimeout  = 30 * time.Second
 )
 
-// Config is what a site needs.
+// Config configures a Site.
 type Config struct {
 	Page   []byte         // the checking page, as `make wasm` builds it
-	Policy *verify.Policy // that the operator trusts; the site follows it
-	Nodes  []Node         // of the cluster file
-	Dir    string         // for what is kept over a restart; made if it isn't there
+	Policy *verify.Policy // the initial policy, trusted by the operator
+	Nodes  []Node         // from the cluster file
+	Dir    string         // persistent state; created if missing
 
-	// Member asks for the policy, which is for members. Without it the policy
-	// goes on by what the proof files show that visitors fetch.
+	// Member is the identity used to poll for policy changes. If it is nil, the site learns of changes only from the
+	// proof files that visitors fetch.
 	Member *certs.TLSIdentity
-	Follow time.Duration // between two questions for it; 0 is DefaultFollow
+	Follow time.Duration // polling interval; 0 means DefaultFollow
 	Now    func() time.Time
 	Log    *slog.Logger
 }
@@ -52,11 +52,10 @@ type Site struct {
 	page    *page
 	trust   *trust
 	nodes   *nodes
-	fetches chan struct{} // a place for each proof file that is being fetched
+	fetches chan struct{} // semaphore for proof downloads
 }
 
-// New makes a site. Errors: code page_form if it isn't the checking page, and
-// those of the disk.
+// New creates a site. It fails with code page_form if cfg.Page is not the buyer's page, or with a file error.
 func New(cfg Config) (*Site, error) {
 	if cfg.Now == nil {
 		cfg.Now = time.Now
@@ -68,7 +67,7 @@ func New(cfg Config) (*Site, error) {
 		cfg.Follow = DefaultFollow
 	}
 	if err := durable.MkdirAll(cfg.Dir, 0o700); err != nil {
-		return nil, fault.New("file", cfg.Dir, "the directory can't be made").Because(err)
+		return nil, fault.New("file", cfg.Dir, "cannot create the directory").Because(err)
 	}
 	s := &Site{cfg: cfg, fetches: make(chan struct{}, maxFetches)}
 	var err error
@@ -82,8 +81,8 @@ func New(cfg Config) (*Site, error) {
 	return s, nil
 }
 
-// Pack packs the programs of the page as small as can be, so that a phone has
-// them sooner. That takes a core for a minute, once: the result is kept.
+// Pack compresses the page's programs for faster downloads. It needs about a minute of CPU time, and the result is
+// cached on disk.
 func (s *Site) Pack(ctx context.Context) { s.page.squeeze(ctx, s.cfg.Dir, s.cfg.Log) }
 
 // Run packs the programs and follows the policy until ctx ends.
@@ -92,7 +91,7 @@ func (s *Site) Run(ctx context.Context) {
 	s.Follow(ctx)
 }
 
-// Follow follows the policy until ctx ends.
+// Follow polls for policy changes until ctx ends.
 func (s *Site) Follow(ctx context.Context) {
 	if s.cfg.Member == nil {
 		return
@@ -108,12 +107,12 @@ func (s *Site) Follow(ctx context.Context) {
 			err = s.trust.learn(data)
 		}
 		if err != nil && ctx.Err() == nil {
-			s.cfg.Log.Warn("the trust policy could not be followed; the last one stands", "err", err)
+			s.cfg.Log.Warn("cannot update the trust policy; serving the previous one", "err", err)
 		}
 	}
 }
 
-// Policy is the trust policy that the site hands out.
+// Policy returns the trust policy that the site currently serves.
 func (s *Site) Policy() *verify.Policy { return s.trust.known.Load().policy }
 
 // Handler serves the site.
@@ -144,19 +143,17 @@ func (s *Site) Handler() http.Handler {
 	return s.guarded(http.NewCrossOriginProtection().Handler(mux))
 }
 
-// Files are the paths that the page needs beside it.
+// Files returns the other URL paths that the page needs.
 func (s *Site) Files() []string {
 	return append(slices.Sorted(maps.Keys(s.page.programs)), "/checker.html", "/trust.policy")
 }
 
-// guarded sets the headers that keep others out of the page, and the page to
-// itself.
+// guarded adds the page's security headers.
 func (s *Site) guarded(next http.Handler) http.Handler {
 	return Guard(s.page.policy+"; frame-ancestors 'none'", next)
 }
 
-// Guard sets the headers of pages that no other website is to use, or to be used
-// by: policy is their Content-Security-Policy.
+// Guard adds headers that isolate pages from other websites. policy is the Content-Security-Policy.
 func Guard(policy string, next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		h := w.Header()
@@ -173,8 +170,7 @@ func Guard(policy string, next http.Handler) http.Handler {
 	})
 }
 
-// question is what the page asks for a proof file with. It is a body, and no
-// address: those stand in logs and histories.
+// question is a request for a proof file. It is sent in the body because URLs end up in logs and browser histories.
 type question struct {
 	VIN   string `json:"vin"`
 	Grant string `json:"grant"` // base64url of the secret
@@ -190,7 +186,7 @@ func (s *Site) postProof(w http.ResponseWriter, r *http.Request) {
 	pack("application/json", data).serve(w, r)
 }
 
-// fetch gets the file that a request is for.
+// fetch returns the requested proof file.
 func (s *Site) fetch(w http.ResponseWriter, r *http.Request) ([]byte, error) {
 	var q question
 	d := json.NewDecoder(http.MaxBytesReader(w, r.Body, maxQuestion))
@@ -200,11 +196,11 @@ func (s *Site) fetch(w http.ResponseWriter, r *http.Request) ([]byte, error) {
 	}
 	subject, err := record.ParseVehicle(q.VIN)
 	if err != nil {
-		return nil, fault.New("request_form", "vin", "this link names no car").WithHint("ask for the link again, whole")
+		return nil, fault.New("request_form", "vin", "the link contains no valid VIN").WithHint("ask for the complete link")
 	}
 	secret, err := base64.RawURLEncoding.Strict().DecodeString(strings.TrimRight(q.Grant, "="))
 	if err != nil || len(secret) != 32 {
-		return nil, fault.New("request_form", "grant", "the end of this link is missing").WithHint("ask for the link again, whole")
+		return nil, fault.New("request_form", "grant", "the end of this link is missing").WithHint("ask for the complete link")
 	}
 	ctx, cancel := context.WithTimeout(r.Context(), fetchTimeout)
 	defer cancel()
@@ -212,19 +208,19 @@ func (s *Site) fetch(w http.ResponseWriter, r *http.Request) ([]byte, error) {
 	case s.fetches <- struct{}{}:
 		defer func() { <-s.fetches }()
 	case <-ctx.Done():
-		return nil, fault.New("overloaded", "", "too many people ask at the moment").WithHint("try again in a moment")
+		return nil, fault.New("overloaded", "", "the website has too many requests").WithHint("try again in a moment")
 	}
 	data, err := s.nodes.proof(ctx, subject, base64.StdEncoding.EncodeToString(secret))
 	if err != nil {
 		return nil, err
 	}
-	if err := s.trust.learn(data); err != nil { // the browser says what is wrong with it
-		s.cfg.Log.Warn("a node's proof file could not be followed", "err", err)
+	if err := s.trust.learn(data); err != nil { // the browser reports an invalid file to the visitor
+		s.cfg.Log.Warn("cannot follow the trust policy in a node's proof file", "err", err)
 	}
 	return data, nil
 }
 
-// refuse answers as a node does, without a word of which node said so.
+// refuse writes an error in the API's format, without revealing which node returned it.
 func (s *Site) refuse(w http.ResponseWriter, err error) {
 	code := fault.Code(err)
 	body := client.ErrorBody{Code: code, Error: "the file could not be fetched", Hint: fault.Hint(err)}

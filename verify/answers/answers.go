@@ -9,64 +9,61 @@ import (
 	"github.com/milepost-log/milepost/verify/judge"
 )
 
-// Input is what the questions are put to.
+// Input holds the records from which the answers are derived.
 type Input struct {
-	VIN       string           // or short/<number>
+	VIN       string           // a VIN, or short/<number>
 	Entries   []judge.Entry    // the complete history of the vehicle, in log order
-	Judgement *judge.Judgement // of these; says what each reading counts as
-	AsOf      int64            // ms since 1970 UTC: what is due, or open, is so as of then
-	Workshop  []judge.Entry    // its workshop history, in log order; nil where the caller may not see it, or has not got it
-	LeaseKM   int64            // kilometres that a lease contract allows in all; 0 if nobody says
+	Judgement *judge.Judgement // judgement of Entries; supplies each reading's effective value
+	AsOf      int64            // evaluation time, in Unix milliseconds
+	Workshop  []judge.Entry    // the workshop history in log order; nil if unavailable
+	LeaseKM   int64            // total allowance of a lease in kilometres; 0 if unknown
 
-	// Makers are the members whose plans count for the vehicle, Central that of
-	// them which does so as the central support, for want of a maker: "" if none
-	// does, or if it is known that there is no maker. NoticesOf are
-	// those of whom all notices are at hand, Notices these, in log order.
+	// Makers lists the members whose service plans apply. Central names the one that is included only as central
+	// support because the file shows no manufacturer; it is otherwise empty. NoticesOf lists the members whose
+	// notices are complete, and Notices holds those notices in log order.
 	Makers    []string
 	Central   string
 	NoticesOf []string
 	Notices   []judge.Entry
 }
 
-// Answers are what a vehicle's history answers. Days are YYYY-MM-DD in the
-// offset of the event; distances are whole kilometres that the vehicle had
-// covered, which differ from its odometer once that was replaced.
+// Answers holds the facts derived from a vehicle's history. Dates are YYYY-MM-DD in the event's time zone. Distances
+// are total kilometres covered, which differ from the odometer after a replacement.
 type Answers struct {
 	AsOf    string `json:"as_of" doc:"day (UTC) as of which something is due, overdue or open"`
-	Partial bool   `json:"partial,omitempty" doc:"records are withheld, and these answers do not know what they say"`
+	Partial bool   `json:"partial,omitempty" doc:"withheld records are not taken into account"`
 
-	// Whoever isn't named here may have published a plan, or declared an outage.
-	NoticesOf []string `json:"notices_of,omitempty" doc:"members of whom all notices, plans and declared outages, were at hand"`
+	// A member that is not listed may have published a plan or declared an outage.
+	NoticesOf []string `json:"notices_of,omitempty" doc:"members whose notices (plans and outages) were available"`
 
-	Plans      []Plan      `json:"plans,omitempty" doc:"service plans of the vehicle's maker"`
-	MorePlans  int         `json:"more_plans,omitempty" doc:"older ones beyond 16, which are not told of"`
-	Next       *Next       `json:"next_service,omitempty" doc:"the next service as the newest visit that names one says"`
+	Plans      []Plan      `json:"plans,omitempty" doc:"the manufacturer's service plans"`
+	MorePlans  int         `json:"more_plans,omitempty" doc:"number of older plans omitted beyond the limit of 16"`
+	Next       *Next       `json:"next_service,omitempty" doc:"the next service, according to the latest visit that specifies one"`
 	Inspection *Inspection `json:"inspection,omitempty"`
 	Software   []Software  `json:"software,omitempty" doc:"newest software by control unit"`
 	Marks      []Mark      `json:"marks,omitempty" doc:"total loss, salvage, flood, theft, scrapping, and recoveries; a mileage that its seller certified not to be the actual one"`
 	Leases     []Lease     `json:"leases,omitempty"`
-	LeaseKM    int64       `json:"-"` // that was asked about, lease or none
-	Gaps       []Gap       `json:"gaps,omitempty" doc:"times without any record; no data is not no work"`
-	Outages    []Outage    `json:"outages,omitempty" doc:"times in which a member that wrote about the vehicle could enter no records"`
+	LeaseKM    int64       `json:"-"` // the caller's allowance, even if there is no lease
+	Gaps       []Gap       `json:"gaps,omitempty" doc:"periods without records; work may still have been done"`
+	Outages    []Outage    `json:"outages,omitempty" doc:"periods in which one of the vehicle's authors could not enter records"`
 
-	// These are known where the workshop history is at hand.
+	// These fields require the workshop history.
 	Condition  *Condition `json:"condition,omitempty" doc:"what the last scan of the control units found"`
 	Covers     []Cover    `json:"covers,omitempty" doc:"warranty cover"`
-	MoreCovers int        `json:"more_covers,omitempty" doc:"coverages beyond the first 32, which are not told of, nor at a claim"`
-	Claims     []Claim    `json:"claims,omitempty" doc:"warranty claims, each with the cover at its failure; how they stand is among the cases"`
+	MoreCovers int        `json:"more_covers,omitempty" doc:"number of coverages omitted beyond the limit of 32"`
+	Claims     []Claim    `json:"claims,omitempty" doc:"warranty claims with the cover at the time of failure; their states are under cases"`
 
-	claims map[string]int // place in Claims, by record
+	claims map[string]int // index into Claims, by leaf hash
 }
 
-// What is held against each other grows with the square of what somebody puts
-// on the log. No vehicle comes near these bounds; what lies beyond is counted.
+// Limits on work that is quadratic in the number of records. Items beyond them are only counted.
 const (
 	maxPlans    = 16
 	maxCovers   = 32
-	maxServices = 200 // of one interval
+	maxServices = 200 // per interval
 )
 
-// Claim is that of a record, by its leaf hash; nil if it is none.
+// Claim returns the claim with a leaf hash, or nil.
 func (a *Answers) Claim(hash string) *Claim {
 	if i, ok := a.claims[hash]; ok {
 		return &a.Claims[i]
@@ -74,8 +71,7 @@ func (a *Answers) Claim(hash string) *Claim {
 	return nil
 }
 
-// Of answers. It never fails: what can't be told is left out or said to be
-// unknown.
+// Of derives the answers. It never fails: anything that cannot be determined is omitted or marked as unknown.
 func Of(in *Input) *Answers {
 	h := newHistory(in)
 	a := &Answers{AsOf: h.today, Partial: h.partial, NoticesOf: in.NoticesOf}
@@ -95,17 +91,17 @@ func Of(in *Input) *Answers {
 	return a
 }
 
-// event is a record of the vehicle that is shown.
+// event is a visible record of the vehicle.
 type event struct {
 	*record.Record
 	hash string
 	day  string
 }
 
-// history is the input, laid out for questions.
+// history is the indexed input.
 type history struct {
 	in       *Input
-	events   []event // in the order in which things happened
+	events   []event // in event order
 	readings map[string]*judge.Reading
 	today    string
 	partial  bool
@@ -131,7 +127,7 @@ func newHistory(in *Input) *history {
 	return h
 }
 
-// of lists the events of some types.
+// of returns the events with the given types.
 func (h *history) of(types ...string) (out []event) {
 	for _, e := range h.events {
 		if slices.Contains(types, e.Type) {
@@ -141,8 +137,7 @@ func (h *history) of(types ...string) (out []event) {
 	return out
 }
 
-// mileage is how far the vehicle had come at a reading, on the scale of the
-// part that the reading belongs to.
+// mileage is the total distance at a reading, on the scale of the reading's part.
 type mileage struct {
 	mm    int64
 	part  int
@@ -160,7 +155,7 @@ func (h *history) at(hash string) mileage {
 	return mileage{r.X, r.Part, true, r.Named || r.BothSides || r.Status == judge.Excluded, hash}
 }
 
-// newest is the mileage at the last reading that counts.
+// newest returns the mileage at the latest judged reading that is not suspect.
 func (h *history) newest() (m mileage) {
 	var last *judge.Reading
 	for i := range h.in.Judgement.Readings {
@@ -177,7 +172,7 @@ func (h *history) newest() (m mileage) {
 
 const kilometre = 1_000_000 // mm
 
-// km writes a distance in whole kilometres, rounded half up.
+// km converts millimetres to kilometres, rounding half up.
 func km(mm int64) *int64 {
 	n := (mm + kilometre/2) / kilometre
 	return &n
@@ -190,16 +185,15 @@ func (m mileage) km() *int64 {
 	return km(m.mm)
 }
 
-// since is how far it is from one mileage to another, mm; not known across an
-// odometer that was replaced unread.
+// since returns the millimetres between two mileages. The distance is unknown across a replacement with an unknown
+// final value.
 func (m mileage) since(from mileage) (mm int64, known bool) {
 	return m.mm - from.mm, m.known && from.known && m.part == from.part
 }
 
 func dayOf(t time.Time) string { return t.Format(time.DateOnly) }
 
-// months is a day so many months later: the same day of the month, or its
-// last. "" stays "".
+// months adds n months to a date, clamping to the end of the month. It returns "" for an empty date.
 func months(day string, n int64) string {
 	t, err := time.Parse(time.DateOnly, day)
 	if err != nil {
@@ -210,7 +204,7 @@ func months(day string, n int64) string {
 	return dayOf(first.AddDate(0, 0, min(t.Day(), last)-1))
 }
 
-// days is a day so many days later.
+// days adds n days to a date.
 func days(day string, n int64) string {
 	t, err := time.Parse(time.DateOnly, day)
 	if err != nil {

@@ -2,12 +2,12 @@ package answers
 
 import "github.com/milepost-log/milepost/verify/judge"
 
-// Condition is what the last scan of the vehicle's control units found.
+// Condition holds the findings of the latest diagnostic scan.
 type Condition struct {
 	Day      string   `json:"day"`
 	KM       *int64   `json:"km,omitempty"`
 	Found    []string `json:"found" doc:"trouble codes, wear of the brake pads, batteries; in words"`
-	Modified string   `json:"modified,omitempty" doc:"where it found a warning: day of the newest modification declared before it, which may be what the warning is of"`
+	Modified string   `json:"modified,omitempty" doc:"date of the latest earlier modification, which may have caused the scan's warning"`
 	Author   string   `json:"author"`
 	Record   string   `json:"record" doc:"leaf hash of the diagnostic.scan"`
 }

@@ -8,17 +8,17 @@ import (
 	"github.com/milepost-log/milepost/record"
 )
 
-// How a warranty cover stands.
+// States of a warranty cover.
 const (
-	CoverAhead     = "ahead"     // it begins later
-	CoverInForce   = "in_force"  // by date and by the newest reading
-	CoverExpired   = "expired"   // its last day is over
-	CoverSold      = "sold"      // it is not transferable, and the vehicle has had another owner since it began
-	CoverExhausted = "exhausted" // the vehicle has come further than it reaches
-	CoverUnclear   = "unclear"   // it reaches to a distance, and how far the vehicle has come is not known
+	CoverAhead     = "ahead"     // not yet started
+	CoverInForce   = "in_force"  // within both its dates and its distance limit
+	CoverExpired   = "expired"   // past its last day
+	CoverSold      = "sold"      // not transferable, and the owner has changed
+	CoverExhausted = "exhausted" // past its distance limit
+	CoverUnclear   = "unclear"   // it has a distance limit, and the mileage is unknown
 )
 
-// Cover is what the maker covers, as its newest record of the coverage says.
+// Cover is a warranty coverage, according to the manufacturer's latest record of it.
 type Cover struct {
 	Coverage     string   `json:"coverage"`
 	State        string   `json:"state" enum:"ahead|in_force|expired|sold|exhausted|unclear"`
@@ -41,13 +41,13 @@ type Transfer struct {
 	Record string `json:"record" doc:"leaf hash"`
 }
 
-// Claim is a warranty claim, held against the covers at hand.
+// Claim is a warranty claim with the state of each cover at the time of the failure.
 type Claim struct {
 	Record string  `json:"record" doc:"leaf hash of the warranty.claim"`
-	Day    string  `json:"failure_day" doc:"as the claim says"`
+	Day    string  `json:"failure_day" doc:"as stated in the claim"`
 	KM     *int64  `json:"km,omitempty" doc:"at the reading that the claim names"`
 	Doubt  bool    `json:"doubt,omitempty" doc:"that reading contradicts others, or was set aside"`
-	Covers []Cover `json:"covers,omitempty" doc:"how each coverage stood on that day and at that reading"`
+	Covers []Cover `json:"covers,omitempty" doc:"state of each coverage at that date and reading"`
 }
 
 func (h *history) claims() (out []Claim) {
@@ -61,9 +61,8 @@ func (h *history) claims() (out []Claim) {
 	return out
 }
 
-// coverages lays out what the workshop history says of each coverage: of its
-// records those, by first day, that no later one, with as early a first
-// day, takes the place of. It returns how many coverages it leaves out.
+// coverages indexes the cover records by coverage and start date. A later record supersedes those that start on or
+// after its own start date. It returns the number of coverages beyond maxCovers.
 func (h *history) coverages() (more int) {
 	at := map[string]int{}
 	for _, e := range h.in.Workshop {
@@ -94,8 +93,8 @@ func (h *history) coverages() (more int) {
 	return max(0, len(at)-maxCovers)
 }
 
-// covers lists how each coverage in the workshop history stands on a day and
-// at a mileage: by its newest record that had begun by then, if one had.
+// covers returns the state of each coverage at a date and mileage, using the latest record that had started by then,
+// if any.
 func (h *history) covers(day string, now mileage) (out []Cover) {
 	for _, list := range h.covered {
 		begun := sort.Search(len(list), func(i int) bool { return list[i].Starts > day })
@@ -129,21 +128,19 @@ func (c *Cover) stands(day string, now mileage, transfers []Transfer) {
 	}
 }
 
-// otherOwner are the kinds of vehicle.sold and ownership.changed after which
-// somebody else has the vehicle.
+// otherOwner lists the kinds of vehicle.sold and ownership.changed that transfer the vehicle.
 var otherOwner = []string{"sale", "lease_end", "inheritance", "repossession", "resale", "export"}
 
-// OtherOwner reports whether a record says that somebody else has the vehicle
-// from then on: not that it was scrapped, stolen or found.
+// OtherOwner reports whether a record transfers the vehicle to a new owner. Scrapping, theft and recovery do not.
 func OtherOwner(r *record.Record) bool {
 	return (r.Type == "vehicle.sold/1" || r.Type == "ownership.changed/1") && slices.Contains(otherOwner, r.Body.Get("kind").Str)
 }
 
-// firstSaleDays is how long after a vehicle was first sold or leased out a
-// change of owner by sale is still that same sale, entered by somebody else.
+// firstSaleDays is the period after the first sale or lease in which another sale record is treated as a duplicate
+// of it.
 const firstSaleDays = 31
 
-// changesOfOwner are those after the first sale.
+// changesOfOwner lists the transfers after the first sale.
 func (h *history) changesOfOwner() (out []Transfer) {
 	first := ""
 	for _, e := range h.of("vehicle.sold/1", "ownership.changed/1") {
@@ -155,6 +152,6 @@ func (h *history) changesOfOwner() (out []Transfer) {
 			out = append(out, Transfer{kind, e.day, e.hash})
 		}
 	}
-	slices.SortStableFunc(out, func(a, b Transfer) int { return cmp.Compare(a.Day, b.Day) }) // zones differ
+	slices.SortStableFunc(out, func(a, b Transfer) int { return cmp.Compare(a.Day, b.Day) }) // time zones can put dates out of event order
 	return out
 }

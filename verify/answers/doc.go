@@ -1,15 +1,10 @@
-// Package answers works out what people ask a vehicle's history: was it
-// serviced when its maker's plan says, and when is the next service due; which
-// software does each control unit have; was it ever a total loss; how far was
-// it driven on a lease; when did nobody write anything.
+// Package answers derives facts other than the mileage from a vehicle's history: service compliance, warranty cover,
+// software versions, write-offs, lease distance and gaps.
 //
-// Every answer is an inference from the records at hand, and anyone can
-// compute it again: the package is pure, and its only time is the one that it
-// is handed. It promises that an answer names the records that it rests on,
-// and that what the records don't tell is said to be unknown and never
-// guessed. It assumes records that were verified, or are somebody's word.
+// The results are inferences that depend only on the input, so anyone can recompute them. Each names the records it
+// is based on, and anything that the records do not establish is reported as unknown. The package does not verify
+// its input.
 //
-// No data is not no work: a service that is not on the log is called not
-// shown, never not done. Nobody's name is in an answer but those of the
-// members that signed: owners are commitments, which are not even looked at.
+// A service without a record is reported as not shown, never as not done. Results name only the members that signed
+// records, never owners.
 package answers

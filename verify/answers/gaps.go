@@ -2,12 +2,11 @@ package answers
 
 import "time"
 
-// GapDays is from how many days on a time without a record is a gap: a year,
-// by which a car that is driven is inspected or serviced in most countries,
-// and five weeks on top.
+// GapDays is the shortest period without records that is reported: an annual service or inspection interval plus
+// five weeks.
 const GapDays = 400
 
-// Gap is a time in which nobody wrote about the vehicle.
+// Gap is a period without records.
 type Gap struct {
 	From string `json:"from" doc:"day of the record before it"`
 	To   string `json:"to" doc:"day of the record after it, or as_of"`
@@ -15,7 +14,7 @@ type Gap struct {
 	Open bool   `json:"open,omitempty" doc:"no record has come since"`
 }
 
-// Outage is a time in which a member says that it could enter no records.
+// Outage is a period in which a member declared that it could not enter records.
 type Outage struct {
 	Member string `json:"member"`
 	From   string `json:"from" doc:"UTC"`
@@ -24,8 +23,7 @@ type Outage struct {
 	Record string `json:"record" doc:"leaf hash of the outage.declared"`
 }
 
-// gaps are told by when things happened. What is withheld happened at a time
-// that nobody can tell: then there is no gap to speak of.
+// gaps finds gaps by event date. It reports none if records are withheld, because their dates are unknown.
 func (h *history) gaps() (out []Gap) {
 	if h.partial || len(h.events) == 0 {
 		return nil
@@ -44,8 +42,8 @@ func (h *history) gaps() (out []Gap) {
 	return out
 }
 
-// outages are those of members that wrote about the vehicle, from its first
-// record on: work of that time may have come in late, or never.
+// outages lists the outages of the vehicle's authors since its first record. Work from those periods may be late or
+// missing.
 func (h *history) outages() (out []Outage) {
 	if len(h.events) == 0 {
 		return nil
@@ -55,7 +53,7 @@ func (h *history) outages() (out []Outage) {
 	for _, e := range h.events {
 		authors[e.Author] = true
 	}
-	// An outage that was declared while it lasted is declared again with its end.
+	// An ongoing outage is declared again when it ends.
 	type begun struct{ member, from string }
 	newest := map[begun]int{}
 	for i, n := range h.in.Notices {

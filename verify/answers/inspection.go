@@ -1,13 +1,13 @@
 package answers
 
-// Inspection is how the vehicle stands with its periodic inspection.
+// Inspection is the status of the vehicle's periodic inspection.
 type Inspection struct {
 	Passed string `json:"passed,omitempty" doc:"day of the newest inspection that it passed"`
 	Until  string `json:"valid_until,omitempty" doc:"last day on which that is valid, as its record says"`
 	Over   bool   `json:"over,omitempty" doc:"that day is past"`
 	Failed string `json:"failed,omitempty" doc:"day of the newest inspection, if it failed that one"`
-	Author string `json:"author" doc:"of the newest that it passed, else of the newest"`
-	Record string `json:"record" doc:"leaf hash of that one"`
+	Author string `json:"author" doc:"author of the latest passed inspection, or else of the latest inspection"`
+	Record string `json:"record" doc:"leaf hash of that inspection"`
 }
 
 func (h *history) inspection() (i *Inspection) {

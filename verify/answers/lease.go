@@ -9,17 +9,15 @@ type Lease struct {
 	BeginRecord string `json:"begin_record" doc:"leaf hash of the vehicle.sold"`
 	EndRecord   string `json:"end_record,omitempty" doc:"leaf hash of the ownership.changed"`
 	From        *int64 `json:"from_km,omitempty"`
-	To          *int64 `json:"to_km,omitempty" doc:"at the return; of a lease that lasts, at the newest reading"`
-	KM          *int64 `json:"km,omitempty" doc:"covered on the lease; absent where the readings don't tell"`
-	Allowed     int64  `json:"allowed_km,omitempty" doc:"what the caller says that the contract allows; no contract is on the log"`
-	Excess      int64  `json:"excess_km,omitempty" doc:"covered beyond that"`
+	To          *int64 `json:"to_km,omitempty" doc:"at the return, or at the latest reading if the lease continues"`
+	KM          *int64 `json:"km,omitempty" doc:"distance driven on the lease; absent if unknown"`
+	Allowed     int64  `json:"allowed_km,omitempty" doc:"the allowance supplied by the caller; contracts are not on the log"`
+	Excess      int64  `json:"excess_km,omitempty" doc:"distance beyond the allowance"`
 	Doubt       bool   `json:"doubt,omitempty" doc:"a reading that it rests on contradicts others, or was set aside"`
 }
 
-// leases finds each lease: from the record that begins it to the one that
-// ends it, with the readings that they name. Where the record of the return
-// names none, the reading that was taken for it that day or the day before
-// stands in.
+// leases pairs the start and end records of each lease with their readings. If the end record references no reading,
+// a lease_end reading from that day or the day before is used.
 func (h *history) leases() (out []Lease) {
 	var from mileage
 	open := false

@@ -6,7 +6,7 @@ import (
 	"slices"
 )
 
-// Mark is something grave that befell the vehicle.
+// Mark is a serious event that stays on the vehicle's record.
 type Mark struct {
 	Kind     string `json:"kind" enum:"total_loss|salvage|flood|theft|recovered|stolen|scrapped|not_actual|exceeds_mechanical_limits" doc:"the last two are what a seller certified of the mileage (49 CFR 580.5)"`
 	Day      string `json:"day"`
@@ -15,26 +15,24 @@ type Mark struct {
 	Record   string `json:"record" doc:"leaf hash"`
 }
 
-// What a seller certifies of a mileage that does not tell how far the vehicle
-// has come.
+// Certifications by a seller that the odometer does not show the true mileage.
 const (
 	NotActual     = "not_actual"
 	ExceedsLimits = "exceeds_mechanical_limits"
 )
 
-// grave is what is a mark, by type of record.
-var grave = map[string][]string{
+// grave lists the kinds that are marks, by record type.
+var markKinds = map[string][]string{
 	"insurance.event/1":     {"total_loss", "salvage", "flood", "theft", "recovered"},
 	"ownership.changed/1":   {"stolen", "recovered", "scrapped"},
 	"odometer.disclosure/1": {NotActual, ExceedsLimits},
 }
 
-// marks lists what insurers and others reported that stays with a vehicle for
-// good: a repaired scratch is no mark, a total loss is one also after repair.
+// marks lists the vehicle's permanent marks. Ordinary damage is not a mark; a total loss remains one after repair.
 func (h *history) marks() (out []Mark) {
-	for _, e := range h.of(slices.Collect(maps.Keys(grave))...) {
+	for _, e := range h.of(slices.Collect(maps.Keys(markKinds))...) {
 		kind := cmp.Or(e.Body.Get("kind").Str, e.Body.Get("certification").Str)
-		if slices.Contains(grave[e.Type], kind) {
+		if slices.Contains(markKinds[e.Type], kind) {
 			out = append(out, Mark{Kind: kind, Day: e.day, Severity: e.Body.Get("severity").Str, Author: e.Author, Record: e.hash})
 		}
 	}
@@ -50,11 +48,11 @@ type Software struct {
 	Campaign string `json:"campaign,omitempty"`
 	Author   string `json:"author"`
 	Record   string `json:"record" doc:"leaf hash"`
-	Updates  int    `json:"updates" doc:"that the history shows"`
-	Missing  bool   `json:"missing,omitempty" doc:"an update began from another version than the one before it left: one between them is not shown"`
+	Updates  int    `json:"updates" doc:"number of updates in the history"`
+	Missing  bool   `json:"missing,omitempty" doc:"an intermediate update is missing from the history"`
 }
 
-// software is the state of each control unit as its last update left it.
+// software returns the latest software version of each control unit.
 func (h *history) software() (out []Software) {
 	units := map[string]*Software{}
 	for _, e := range h.of("software.updated/1") {

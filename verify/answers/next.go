@@ -6,19 +6,18 @@ import (
 	"github.com/milepost-log/milepost/verify/judge"
 )
 
-// Next is when a workshop said that the next service is due: at a day or on
-// the odometer, whichever comes first.
+// Next is the next service as specified by a workshop: a date or an odometer value, whichever comes first.
 type Next struct {
 	Day      string `json:"day,omitempty"`
-	KM       int64  `json:"km,omitempty" doc:"as it stands in the record: on the odometer"`
+	KM       int64  `json:"km,omitempty" doc:"odometer value, as recorded"`
 	Author   string `json:"author"`
 	Record   string `json:"record" doc:"leaf hash of the visit"`
-	Outcome  string `json:"outcome" enum:"ahead|due|overdue|unclear" doc:"by the day of the answer and by the newest reading; a workshop names no tolerance"`
-	Since    string `json:"since,omitempty" doc:"day of a later maintenance that names no next service: it may have been this one"`
+	Outcome  string `json:"outcome" enum:"ahead|due|overdue|unclear" doc:"by the evaluation date and the latest reading, without tolerance"`
+	Since    string `json:"since,omitempty" doc:"date of later maintenance that may have been this service"`
 	Expected string `json:"expected_day,omitempty" doc:"estimate: when the vehicle gets to km at its own pace; absent if day comes first"`
 }
 
-// next is what the newest visit that names one says of the next service.
+// next evaluates the next service from the latest visit that specifies one.
 func (h *history) next() (n *Next) {
 	var visit event
 	for _, e := range h.of("service.visit/1") {
@@ -50,9 +49,8 @@ func (h *history) next() (n *Next) {
 	return n
 }
 
-// onOdometer is how far the vehicle will have come when the odometer that it
-// left a visit with shows so many kilometres. It is not known where that one
-// was not read, or showed as much already: then something else was meant.
+// onOdometer converts an odometer value specified at a visit into total distance. The result is unknown if the visit
+// has no reading or the odometer had already reached the value.
 func (h *history) onOdometer(visit event, km int64) mileage {
 	left := visit.Body.Get("reading_out").Str
 	if left == "" {
@@ -69,16 +67,16 @@ func (h *history) onOdometer(visit event, km int64) mileage {
 	return at
 }
 
-// A vehicle's pace is taken from its newest reading and the one nearest to a
-// year before it, at least two months; it says nothing of ten years ahead.
+// The pace is measured from the reading nearest to paceDays before the latest, over at least paceAtLeast days. It is
+// extrapolated by at most paceAhead days.
 const (
 	paceDays    = 365
 	paceAtLeast = 60
 	paceAhead   = 3650
 )
 
-// expected is the day on which the vehicle gets to a mileage at its own pace;
-// "" where the readings don't tell, or another day, unless "", comes first.
+// expected estimates the date on which the vehicle reaches a mileage. It returns "" if there is no estimate or if
+// the date other comes first.
 func (h *history) expected(to mileage, other string) string {
 	now := h.newest()
 	rest, known := to.since(now)

@@ -7,28 +7,27 @@ import (
 	"github.com/milepost-log/milepost/record/jcs"
 )
 
-// What became of a service that a plan asks for.
+// Outcomes of a scheduled service.
 const (
 	Met     = "met"     // done in time, by date and by distance
 	Late    = "late"    // done, later than the plan and its tolerance allow
-	Unclear = "unclear" // the records don't tell whether it was in time, or is due
+	Unclear = "unclear" // the records do not show whether it was on time or is due
 	Ahead   = "ahead"   // not done, and not due yet
 	Due     = "due"     // not shown as done, and within the tolerance
 	Overdue = "overdue" // not shown as done, and beyond the tolerance
 )
 
-// Plan is a service plan for this vehicle, and how its history keeps it.
+// Plan is a service plan with the vehicle's compliance.
 type Plan struct {
 	Plan      string     `json:"plan"`
-	Author    string     `json:"author" doc:"the maker that published it"`
-	Central   bool       `json:"central,omitempty" doc:"that is the central support, whose plans count because the file shows no member that makes the vehicle"`
+	Author    string     `json:"author" doc:"the manufacturer that published the plan"`
+	Central   bool       `json:"central,omitempty" doc:"the author is central support, because the file shows no manufacturer"`
 	Record    string     `json:"record" doc:"leaf hash of the service.plan"`
 	Begins    string     `json:"begins,omitempty" doc:"day from which months count: first registration or first sale; absent where neither is shown"`
 	Intervals []Interval `json:"intervals"`
 }
 
-// Interval is one interval of a plan. It begins anew with each service that
-// did all of its operations.
+// Interval is one interval of a plan. It restarts whenever all its operations have been completed.
 type Interval struct {
 	No            int       `json:"no" doc:"its place in the plan; the first is 0, as in warranty.status"`
 	KM            int64     `json:"km,omitempty"`
@@ -36,27 +35,25 @@ type Interval struct {
 	ToleranceKM   int64     `json:"tolerance_km,omitempty"`
 	ToleranceDays int64     `json:"tolerance_days,omitempty"`
 	Operations    []string  `json:"op_codes"`
-	Services      []Service `json:"services" doc:"those done, in order, and last the one that is open"`
+	Services      []Service `json:"services" doc:"completed services in order, followed by the outstanding one"`
 	Earlier       int       `json:"earlier,omitempty" doc:"services done before those listed, of which there are 200 at most"`
 }
 
-// Service is one service that an interval asks for: due at a day or at a
-// distance, whichever comes first.
+// Service is one scheduled service, due at a date or a distance, whichever comes first.
 type Service struct {
 	Outcome string `json:"outcome" enum:"met|late|unclear|ahead|due|overdue"`
 	DueDay  string `json:"due_day,omitempty"`
 	DueKM   *int64 `json:"due_km,omitempty"`
 	Day     string `json:"day,omitempty" doc:"when it was done"`
-	KM      *int64 `json:"km,omitempty" doc:"and at which distance"`
+	KM      *int64 `json:"km,omitempty" doc:"distance at which it was done"`
 	Record  string `json:"record,omitempty" doc:"leaf hash of the visit that completed it"`
 	Days    int64  `json:"late_days,omitempty" doc:"beyond the tolerance"`
 	OverKM  int64  `json:"late_km,omitempty" doc:"beyond the tolerance"`
 
-	Expected string `json:"expected_day,omitempty" doc:"estimate, of one that is not due yet: when the vehicle gets to due_km at its own pace; absent if due_day comes first"`
+	Expected string `json:"expected_day,omitempty" doc:"estimated date of reaching due_km; absent if due_day comes first"`
 }
 
-// plans holds the history against the newest plan of each name that matches
-// the vehicle.
+// plans compares the history with the latest version of each plan that matches the vehicle.
 func (h *history) plans() (out []Plan, more int) {
 	var names []string
 	newest := map[string]int{}
@@ -84,8 +81,7 @@ func (h *history) plans() (out []Plan, more int) {
 	return out, more
 }
 
-// begins is the day from which a plan counts: the vehicle's first
-// registration, else its first sale; "" where the history shows neither.
+// begins returns the start date for plans: the first registration, or else the first sale, or else "".
 func (h *history) begins() string {
 	for _, e := range h.of("vehicle.created/1") {
 		if d := e.Body.Get("first_registration").Str; d != "" {
@@ -100,8 +96,7 @@ func (h *history) begins() string {
 	return ""
 }
 
-// work is what was done on the vehicle: its visits, and the places in them at
-// which each operation was done.
+// work lists the vehicle's visits and, for each operation, the positions of the visits that included it.
 type work struct {
 	visits []event
 	did    map[string][]int
@@ -120,11 +115,10 @@ func (h *history) operations() *work {
 	return w
 }
 
-// all lists the visits that completed a service of some operations, each of
-// which begins anew then.
+// all returns the visits at which the whole set of operations was completed. Counting restarts after each.
 func (w *work) all(operations []string) (done []event) {
 	operations = distinct(operations)
-	at := make([][]int, len(operations)) // where each was done since
+	at := make([][]int, len(operations)) // remaining visits for each operation
 	for i, op := range operations {
 		at[i] = w.did[op]
 	}
@@ -147,14 +141,13 @@ func (w *work) all(operations []string) (done []event) {
 	}
 }
 
-// interval says of each service that the interval asks for whether it was
-// done in time.
+// interval evaluates each service that an interval requires.
 func (h *history) interval(no int, v jcs.Value, begin string, w *work) Interval {
 	iv := Interval{
 		No: no, KM: v.Get("km").Int, Months: v.Get("months").Int, Operations: v.Get("op_codes").Strings(),
 		ToleranceKM: v.Get("tolerance_km").Int, ToleranceDays: v.Get("tolerance_days").Int, Services: []Service{},
 	}
-	// A new vehicle has covered nothing, on the counter that it came with.
+	// The first interval starts at zero on the original odometer.
 	lastDay, last := begin, mileage{known: true}
 	done := w.all(iv.Operations)
 	if iv.Earlier = max(0, len(done)-maxServices); iv.Earlier > 0 {
@@ -184,7 +177,7 @@ func distinct(codes []string) []string {
 	return slices.Compact(codes)
 }
 
-// asked is the service that is due after the last one.
+// asked returns the service that is due after the last one.
 func (iv *Interval) asked(lastDay string, last mileage) (s Service) {
 	if iv.Months > 0 {
 		s.DueDay = months(lastDay, iv.Months)
@@ -195,8 +188,8 @@ func (iv *Interval) asked(lastDay string, last mileage) (s Service) {
 	return s
 }
 
-// over is by how much a service at a day and a mileage is late, beyond the
-// tolerance: 0 if it isn't. unknown says that one of them can't be compared.
+// over returns how far a date and mileage exceed the tolerance, or zeros. unknown reports that one of them could not
+// be compared.
 func (s *Service) over(iv *Interval, day string, at, last mileage) (lateDays, lateKM int64, unknown bool) {
 	if iv.Months > 0 {
 		if s.DueDay == "" {
@@ -216,7 +209,7 @@ func (s *Service) over(iv *Interval, day string, at, last mileage) (lateDays, la
 	return lateDays, lateKM, unknown
 }
 
-// judge says whether a service that was done was done in time.
+// judge sets the outcome of a completed service.
 func (s *Service) judge(iv *Interval, at, last mileage) {
 	unknown := false
 	s.Days, s.OverKM, unknown = s.over(iv, s.Day, at, last)
@@ -230,7 +223,7 @@ func (s *Service) judge(iv *Interval, at, last mileage) {
 	}
 }
 
-// open says how the service stands that is not shown as done.
+// open sets the outcome of the outstanding service.
 func (s *Service) open(iv *Interval, today string, now, last mileage) {
 	unknown := false
 	s.Days, s.OverKM, unknown = s.over(iv, today, now, last)

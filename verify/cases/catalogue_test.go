@@ -49,7 +49,7 @@ func TestDeadlinesOfTheCatalogue(t *testing.T) {
 		{"credit", "credit", after(returning, "maker.example:bob", "part.return/1:accepted"), by("maker.example", "part.return/1:received"),
 			"2026-05-23T00:00:00+02:00", "2026-06-08T00:00:00+02:00"},
 		{"naming of the cars", "affects", published, none, "2026-05-13T00:00:00+02:00", "2026-05-19T00:00:00+02:00"},
-		{"word to the owner", "notify", recalled, none, "2026-05-19T00:00:00+02:00", "2026-06-09T00:00:00+02:00"},
+		{"the notice to the owner", "notify", recalled, none, "2026-05-19T00:00:00+02:00", "2026-06-09T00:00:00+02:00"},
 	} {
 		g := newStage(t)
 		g.edit = func(f *Facts) { f.Calendars[0].DaysOff = []string{"2026-05-14"} } // Ascension

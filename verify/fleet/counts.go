@@ -6,38 +6,36 @@ import (
 	"strings"
 )
 
-// Least is how many vehicles a row of counts stands for at least: fewer could
-// be told from each other by who knows one of them.
+// Least is the minimum number of vehicles in a row of counts. A smaller group could reveal individual vehicles.
 const Least = 5
 
-// Counts are the facts about many vehicles that may go to whom it is no
-// business whose they are: no vehicle, order, cost or workshop is in them.
+// Counts holds anonymous statistics for third parties. It identifies no vehicle, order, cost or workshop.
 type Counts struct {
 	AsOf     string     `json:"as_of"`
 	From     string     `json:"from,omitempty"`
 	To       string     `json:"to,omitempty"`
-	Vehicles int        `json:"vehicles" doc:"whose histories were read"`
-	Least    int        `json:"least" doc:"vehicles that each row stands for at least; smaller groups are counted as other, or left out"`
+	Vehicles int        `json:"vehicles" doc:"number of vehicles whose histories were read"`
+	Least    int        `json:"least" doc:"minimum vehicles per row; smaller groups are merged as other or omitted"`
 	Rows     []CountRow `json:"rows"`
 }
 
-// CountRow is how often something was the case.
+// CountRow counts one kind of event.
 type CountRow struct {
 	What     string `json:"what" enum:"sold|service_due|recall_open|repaired|trouble_code"`
 	Of       string `json:"of" doc:"kind of sale, campaign, type of work, or trouble code; other for several"`
 	Month    string `json:"month,omitempty" doc:"YYYY-MM, of sales and of services to come"`
-	Model    string `json:"model,omitempty" doc:"other for several"`
+	Model    string `json:"model,omitempty" doc:"the model, or other for a merged group"`
 	Count    int    `json:"count"`
 	Vehicles int    `json:"vehicles"`
 }
 
-// fact is one thing that was the case of one vehicle.
+// fact is one event of one vehicle.
 type fact struct {
 	CountRow
 	vin string
 }
 
-// CountsOf counts what a report of the same vehicles says of each.
+// CountsOf derives the counts from vehicles and their report.
 func CountsOf(vehicles []Vehicle, r *Report, o Options) *Counts {
 	c := &Counts{AsOf: r.AsOf, From: r.From, To: r.To, Vehicles: len(r.Vehicles) - r.Refused, Least: Least}
 	var facts []fact
@@ -76,13 +74,13 @@ func CountsOf(vehicles []Vehicle, r *Report, o Options) *Counts {
 	for _, d := range r.Recalls {
 		add(d.VIN, "recall_open", d.Campaign, "")
 	}
-	c.Rows = hidden(facts)
+	c.Rows = anonymise(facts)
 	return c
 }
 
-// hidden counts facts so that no row stands for few vehicles. What is too small
-// is counted again without its model, then without what it is of.
-func hidden(facts []fact) []CountRow {
+// hidden groups facts into rows of at least Least vehicles. Smaller groups are merged across models, then across
+// categories, and finally dropped.
+func anonymise(facts []fact) []CountRow {
 	rows := []CountRow{}
 	for _, blur := range []func(*fact){func(*fact) {}, func(f *fact) { f.Model = "other" }, func(f *fact) { f.Of = "other" }} {
 		groups, small := map[CountRow][]fact{}, []fact(nil)

@@ -11,15 +11,14 @@ import (
 type DueRow struct {
 	Label    string `json:"label,omitempty"`
 	VIN      string `json:"vin"`
-	What     string `json:"what" doc:"plan and interval, or who said so"`
+	What     string `json:"what" doc:"the plan and interval, or the workshop that specified the service"`
 	Overdue  bool   `json:"overdue"`
 	Day      string `json:"day,omitempty"`
 	KM       *int64 `json:"km,omitempty"`
 	Expected string `json:"expected_day,omitempty" doc:"estimate: when the vehicle gets to km at its own pace"`
 }
 
-// due lists what is due of a vehicle by the day up to which the report looks
-// ahead.
+// due lists a vehicle's services and inspections that are due within the report's look-ahead period.
 func (s *sums) due(v *Vehicle) (rows []DueRow) {
 	today, _ := time.Parse(time.DateOnly, s.AsOf)
 	until := dayOf(today.AddDate(0, 0, s.Ahead))
@@ -33,14 +32,13 @@ func (s *sums) due(v *Vehicle) (rows []DueRow) {
 	return rows
 }
 
-// openService is what is to be done next, and how that stands.
+// openService is an outstanding service and its outcome.
 type openService struct {
 	DueRow
 	outcome string
 }
 
-// services lists those of a vehicle that are to come: by the maker's plans,
-// else as the newest visit says.
+// services lists a vehicle's outstanding services from the manufacturer's plans, or else from the latest visit.
 func services(v *Vehicle) (all []openService) {
 	for _, p := range v.Answers.Plans {
 		for _, i := range p.Intervals {
@@ -58,7 +56,7 @@ func services(v *Vehicle) (all []openService) {
 	return all
 }
 
-// inspection is the next one, if the last says until when it is valid.
+// inspection returns the next inspection, if the last one has an expiry date.
 func inspection(v *Vehicle) []openService {
 	i := v.Answers.Inspection
 	if i == nil || i.Until == "" {
@@ -71,7 +69,7 @@ func inspection(v *Vehicle) []openService {
 	return []openService{row}
 }
 
-// next takes the first service to come into a vehicle's row.
+// next records the earliest outstanding service in the row.
 func (row *VehicleRow) next(v *Vehicle) {
 	for _, s := range services(v) {
 		row.Overdue = row.Overdue || s.outcome == answers.Overdue

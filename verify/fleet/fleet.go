@@ -20,16 +20,16 @@ import (
 	"github.com/milepost-log/milepost/verify/judge"
 )
 
-// Vehicle is the history of one vehicle, as its client may see it.
+// Vehicle is one vehicle's history, as far as the caller may read it.
 type Vehicle struct {
-	Label    string // the client's own name of it; may be ""
+	Label    string // the caller's name for the vehicle; may be empty
 	VIN      string
 	Entries  []judge.Entry
-	Workshop []judge.Entry // its workshop history, where that may be read
+	Workshop []judge.Entry // the workshop history, if readable
 	Answers  *answers.Answers
 	Judged   *judge.Judgement
 	Cases    []cases.Status
-	Refused  string // code of why it may not be read; "" if it may
+	Refused  string // error code if access was denied
 
 	Verdict    *buyer.Answer       // nil if the node disclosed too little for a verdict
 	Meaning    *verify.Meaning     // needed for Options.Members
@@ -37,26 +37,26 @@ type Vehicle struct {
 	Unattended []verify.Unattended // needed for Options.Members
 }
 
-// HasCosts reports whether a record commits to a value of the field of costs.
+// HasCosts reports whether any record has a commitment for the given cost field.
 func (v *Vehicle) HasCosts(field string) bool {
 	return slices.ContainsFunc(v.Entries, func(e judge.Entry) bool {
 		return e.Record != nil && slices.ContainsFunc(e.Record.Commitments(), func(c record.Committed) bool { return c.Field == field })
 	})
 }
 
-// Options say what is added up, and told. Days are YYYY-MM-DD.
+// Options selects the content of a report. Dates are YYYY-MM-DD.
 type Options struct {
-	From, To string // visits completed from one day to the other; each "" for no bound
+	From, To string // inclusive range of visit completion dates; "" for no limit
 	AsOf     string // day of the report
-	Ahead    int    // days after that in which a service or inspection is told as due
-	Lines    bool   // each line of each visit, beside the sums
+	Ahead    int    // also list services and inspections due within this many days
+	Lines    bool   // include every line of every visit
 	Members  bool   // add the table of members
 }
 
-// MaxAhead is how many days a report looks ahead.
+// MaxAhead is the maximum of Options.Ahead.
 const MaxAhead = 3660
 
-// Check refuses what is no day, and what is too far ahead. Code usage.
+// Check validates the options. Its errors have the code usage.
 func (o *Options) Check() error {
 	for _, day := range []string{o.From, o.To} {
 		if _, err := time.Parse(time.DateOnly, day); day != "" && err != nil {
@@ -69,13 +69,12 @@ func (o *Options) Check() error {
 	return nil
 }
 
-// MayRefuse reports whether an error's code says that a vehicle's history may
-// not be read: the others are added up all the same.
+// MayRefuse reports whether an error code denies access to one vehicle. The report continues with the others.
 func MayRefuse(code string) bool {
 	return slices.Contains([]string{"no_access", "grant_scope", "grant_expired", "grant_revoked"}, code)
 }
 
-// Costs opens the commitments to costs: amount by record id and commitment.
+// Costs holds opened amounts by record ID and commitment.
 type Costs map[[2]string]Amount
 
 // Amount is a sum of money.
@@ -86,8 +85,7 @@ type Amount struct {
 
 var amountForm = regexp.MustCompile(`^(-?[0-9]{1,12})\.([0-9]{2}) ([A-Z]{3})$`)
 
-// ParseAmount reads an amount as the value of an opening has it: 567.00 USD,
-// or -25.00 USD for a credit.
+// ParseAmount parses the value of an opening, such as "567.00 USD", or "-25.00 USD" for a credit.
 func ParseAmount(s string) (Amount, bool) {
 	m := amountForm.FindStringSubmatch(s)
 	if m == nil {
@@ -97,8 +95,7 @@ func ParseAmount(s string) (Amount, bool) {
 	return Amount{n, m[3]}, err == nil
 }
 
-// OpenCosts keeps those openings of a field that fit their commitments and
-// hold an amount.
+// OpenCosts collects the amounts from a field's openings, skipping those that do not match their commitments.
 func OpenCosts(field string, openings []record.Opening) Costs {
 	c := Costs{}
 	for _, o := range openings {
@@ -109,7 +106,7 @@ func OpenCosts(field string, openings []record.Opening) Costs {
 	return c
 }
 
-// Money is sums by currency, in hundredths.
+// Money holds totals by currency, in hundredths.
 type Money map[string]int64
 
 func (m Money) add(a Amount) { m[a.Currency] += a.Hundredths }
@@ -127,7 +124,7 @@ func (m Money) Text() string {
 	return strings.Join(parts, " + ")
 }
 
-// Work is what was done and what it took.
+// Work totals visits, labour and costs.
 type Work struct {
 	Visits   int   `json:"visits"`
 	Lines    int   `json:"lines"`
@@ -136,18 +133,18 @@ type Work struct {
 	Unopened int   `json:"costs_unopened,omitempty" doc:"lines that commit to a cost which the caller can't open"`
 }
 
-// VehicleRow is what the records say of one vehicle.
+// VehicleRow summarises one vehicle.
 type VehicleRow struct {
 	Label   string `json:"label,omitempty"`
 	VIN     string `json:"vin"`
-	Refused string `json:"refused,omitempty" doc:"code of the error: its history may not be read"`
+	Refused string `json:"refused,omitempty" doc:"error code if access to the history was denied"`
 	Make    string `json:"make,omitempty"`
 	Model   string `json:"model,omitempty"`
 	Records int    `json:"records"`
 	KM      *int64 `json:"km,omitempty" doc:"at the newest reading that counts"`
 	Read    string `json:"read,omitempty" doc:"day of that reading"`
 	Work
-	DownSeconds int64  `json:"down_seconds" doc:"in which at least one order was open"`
+	DownSeconds int64  `json:"down_seconds" doc:"time during which at least one order was open"`
 	NextDay     string `json:"next_service_day,omitempty"`
 	NextKM      *int64 `json:"next_service_km,omitempty"`
 	Overdue     bool   `json:"overdue,omitempty"`
@@ -157,8 +154,7 @@ type VehicleRow struct {
 	Reasons []string    `json:"reasons,omitempty" doc:"reason codes of the verdict, most serious first"`
 }
 
-// GroupRow is work of one kind: of a year, a model, a type of work, a group of
-// parts.
+// GroupRow totals the work for one year, model, work type, part group or workshop.
 type GroupRow struct {
 	Group    string `json:"group"`
 	Vehicles int    `json:"vehicles"`
@@ -179,8 +175,8 @@ type Report struct {
 	Models   []GroupRow   `json:"models"`
 	Work     []GroupRow   `json:"work_types" doc:"most repairs first"`
 	Parts    []GroupRow   `json:"part_groups" doc:"by part number up to its first -, most repairs first"`
-	Shops    []GroupRow   `json:"workshops" doc:"by who did the work; what it cost there says nothing of how it was done"`
-	Codes    []CodeRow    `json:"trouble_codes" doc:"of vehicles whose workshop histories the caller may read, in most vehicles first"`
+	Shops    []GroupRow   `json:"workshops" doc:"by workshop"`
+	Codes    []CodeRow    `json:"trouble_codes" doc:"from readable workshop histories, most widespread first"`
 	Due      []DueRow     `json:"services_due" doc:"services and inspections that are due or overdue, or will be within the days ahead; the longest overdue first"`
 	Lines    []LineRow    `json:"lines,omitempty" doc:"each line of each visit, where asked for"`
 
@@ -197,10 +193,10 @@ type MemberRow = scorecard.Row
 type CaseRow struct {
 	Label    string `json:"label,omitempty"`
 	VIN      string `json:"vin"`
-	Campaign string `json:"campaign,omitempty" doc:"of a recall"`
+	Campaign string `json:"campaign,omitempty" doc:"campaign number of a recall"`
 	Since    string `json:"since" doc:"day on which it was opened"`
 	State    string `json:"state" doc:"in words"`
-	Overdue  bool   `json:"overdue" doc:"something that it waits for is late"`
+	Overdue  bool   `json:"overdue" doc:"a step of the case is overdue"`
 	Case     string `json:"case" doc:"leaf hash of the record that opened it"`
 }
 
@@ -214,7 +210,7 @@ type LineRow struct {
 	Kind  string  `json:"service_type"`
 	Work  string  `json:"work_type"`
 	Done  string  `json:"done,omitempty" doc:"what was done, in the workshop's words"`
-	Parts string  `json:"parts,omitempty" doc:"numbers, parted by blanks"`
+	Parts string  `json:"parts,omitempty" doc:"part numbers, separated by spaces"`
 	Hours int64   `json:"hours_100"`
 	Pay   string  `json:"pay"`
 	Cost  *Amount `json:"cost,omitempty" doc:"absent if no opening shows it"`
@@ -228,7 +224,7 @@ type CodeRow struct {
 	Newest   string `json:"newest" doc:"day of the last scan that found it"`
 }
 
-// Of adds up.
+// Of builds the report.
 func Of(vehicles []Vehicle, costs Costs, o Options) *Report {
 	s := &sums{Options: o, costs: costs, groups: map[string]map[string]*group{}, codes: map[string]*code{}}
 	r := &Report{AsOf: o.AsOf, From: o.From, To: o.To, Vehicles: []VehicleRow{}, Due: []DueRow{}, Recalls: []CaseRow{}, Claims: []CaseRow{}}

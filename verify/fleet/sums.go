@@ -12,7 +12,7 @@ import (
 	"github.com/milepost-log/milepost/verify/judge"
 )
 
-// sums is a report in the making.
+// sums accumulates a report.
 type sums struct {
 	Options
 	costs  Costs
@@ -21,7 +21,7 @@ type sums struct {
 	lines  []LineRow
 }
 
-// group is a row in the making; a visit, and a vehicle, count once in it.
+// group accumulates a row, counting each visit and vehicle once.
 type group struct {
 	GroupRow
 	visits, vehicles map[string]bool
@@ -89,7 +89,7 @@ func (o *Options) holds(day string) bool {
 	return (o.From == "" || day >= o.From) && (o.To == "" || day <= o.To)
 }
 
-// upkeep are visits that no failure led to.
+// upkeep lists the service types that are not repairs.
 var upkeep = []string{"maintenance", "inspection", "recall"}
 
 // visit adds up the lines of one visit, for its vehicle and in every group.
@@ -138,7 +138,7 @@ func (s *sums) line(w *Work, r *record.Record, line jcs.Value) {
 	}
 }
 
-// cost is what a line cost, if it commits to that and an opening shows it.
+// cost returns a line's cost, or nil if it has none or its opening is missing.
 func (s *sums) cost(r *record.Record, line jcs.Value) *Amount {
 	if a, ok := s.costs[[2]string{r.ID, line.Get("cost").Str}]; ok {
 		return &a
@@ -146,13 +146,13 @@ func (s *sums) cost(r *record.Record, line jcs.Value) *Amount {
 	return nil
 }
 
-// code is a trouble code in the making of its row.
+// code accumulates the row of a trouble code.
 type code struct {
 	CodeRow
 	vehicles map[string]bool
 }
 
-// scans counts the trouble codes of a vehicle's scans, each once a scan.
+// scans counts a vehicle's trouble codes, once per scan.
 func (s *sums) scans(v *Vehicle) {
 	for _, e := range v.Workshop {
 		if e.Record == nil || e.Record.Type != "diagnostic.scan/1" || !s.holds(dayOf(e.Record.EventTime)) {
@@ -190,7 +190,7 @@ func (s *sums) codeRows() []CodeRow {
 
 type span struct{ from, to time.Time }
 
-// union is how long at least one of some spans lasts.
+// union returns the total time covered by spans that may overlap.
 func union(spans []span) (sum time.Duration) {
 	slices.SortFunc(spans, func(a, b span) int { return a.from.Compare(b.from) })
 	var end time.Time
@@ -206,7 +206,7 @@ func union(spans []span) (sum time.Duration) {
 	return sum
 }
 
-// newest is what the newest reading that counts says, in kilometres covered.
+// newest returns the total kilometres and the date of the latest judged reading that is not suspect.
 func newest(j *judge.Judgement) (km *int64, day string) {
 	var last *judge.Reading
 	for i := range j.Readings {

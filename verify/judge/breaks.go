@@ -4,34 +4,33 @@ import "slices"
 
 // Kinds of break.
 const (
-	Isolated  = "isolated"   // the readings are named: alone against all others
-	Sustained = "sustained"  // the level shifted and stayed
-	Tied      = "tied"       // an equally heavy series holds a reading that this one leaves out
+	Isolated  = "isolated"   // the readings contradict all others and are named as suspect
+	Sustained = "sustained"  // the mileage shifted to a new level and continued from there
+	Tied      = "tied"       // an equally heavy series contains a reading that this one omits
 	BothSides = "both_sides" // either side may be right
 )
 
-// Break is a block of readings that the heaviest series leaves out. Only an
-// isolated break names its readings; all others list two sides.
+// Break is a run of readings that the heaviest consistent series omits. Only an isolated break names its readings as
+// suspect; the other kinds list two sides.
 type Break struct {
 	Kind        string
 	Why         string   // drop, too_fast or impossible_speed
-	From, To    string   // leaf hashes: between these two the mileage fell or leapt
+	From, To    string   // leaf hashes of the readings between which the mileage fell or jumped
 	Amount      int64    // mm between From and To, not negative
 	OneDay      bool     // both were read on one day, and From is not known to be the first
 	Readings    []string // leaf hashes of the readings left out
-	Against     []string // leaf hashes of the readings kept that contradict them
+	Against     []string // leaf hashes of the kept readings that contradict them
 	Suggestions []Suggestion
 }
 
-// maxListed bounds the hashes that all breaks together list as the other side,
-// minListed what each of them may list however many there are. Only a history
-// that is broken from end to end comes near them.
+// maxListed limits the total length of all Against lists, but each may always have minListed entries. Only a history
+// full of contradictions reaches these limits.
 const (
 	maxListed = 100_000
 	minListed = 16
 )
 
-// findBreaks reads the breaks off the series of every part.
+// findBreaks derives the breaks from each part's heaviest series.
 func (q *inquiry) findBreaks() {
 	runs := 1
 	for i, r := range q.judged {
@@ -51,19 +50,17 @@ func (q *inquiry) findBreaks() {
 				i = j
 			}
 		}
-		q.strained(part)
+		q.findSpeedBreaks(part)
 	}
 }
 
-// strained finds what the series itself can't tell: it compares speeds along
-// readings of rising mileage, and of two that it keeps one may still be too
-// far from the other for the time between them, when it lies in the slack of
-// a third. Nobody is named.
-func (q *inquiry) strained(part []*point) {
+// strained adds a break for kept readings that are too far apart for the time between them. The series search misses
+// such a pair when one reading is within the slack of a third. Neither reading is named.
+func (q *inquiry) findSpeedBreaks(part []*point) {
 	if len(part) == 0 {
 		return
 	}
-	least := part[0].X + part[0].half // of those up to the one looked at
+	least := part[0].X + part[0].half // lowest mileage so far
 	for k, r := range part {
 		if !r.Kept {
 			continue
@@ -79,7 +76,7 @@ func (q *inquiry) strained(part []*point) {
 				continue
 			}
 			if b.From == "" {
-				b.From, b.Why, b.Amount, b.OneDay = a.Hash, q.p.contradict(a, r), r.X-a.X, ofOneDay(a, r)
+				b.From, b.Why, b.Amount, b.OneDay = a.Hash, q.p.contradict(a, r), r.X-a.X, unorderedSameDay(a, r)
 			}
 			b.Against = append(b.Against, a.Hash)
 			a.BothSides, r.BothSides = true, true
@@ -90,7 +87,7 @@ func (q *inquiry) strained(part []*point) {
 	}
 }
 
-// breakOf judges the run part[i:j].
+// breakOf classifies the run part[i:j].
 func (q *inquiry) breakOf(part []*point, i, j int) Break {
 	run := part[i:j]
 	b := Break{Kind: q.kindOf(part, i, j)}
@@ -108,7 +105,7 @@ func (q *inquiry) breakOf(part []*point, i, j int) Break {
 		r.BothSides = b.Kind != Isolated
 	}
 	against := q.against(part, i, j, true)
-	if len(against) == 0 && q.peaceful(run) {
+	if len(against) == 0 && q.mutuallyConsistent(run) {
 		against = q.against(part, i, j, false)
 	}
 	for _, r := range against {
@@ -118,12 +115,12 @@ func (q *inquiry) breakOf(part []*point, i, j int) Break {
 	from, to, why := q.gapOf(part, i, j, against)
 	if from != nil {
 		b.From, b.To, b.Why = from.Hash, to.Hash, why
-		b.Amount, b.OneDay = max(from.X-to.X, to.X-from.X), ofOneDay(from, to)
+		b.Amount, b.OneDay = max(from.X-to.X, to.X-from.X), unorderedSameDay(from, to)
 	}
 	return b
 }
 
-func ofOneDay(from, to *point) bool {
+func unorderedSameDay(from, to *point) bool {
 	return from.Day == to.Day && (from.DateOnly || to.DateOnly || from.Seconds >= to.Seconds)
 }
 
@@ -155,10 +152,8 @@ func (q *inquiry) kindOf(part []*point, i, j int) string {
 	return Isolated
 }
 
-// outvoted reports whether more than one witness speaks against the reading:
-// two readings kept, of different authors or days, or one that an arbitrator
-// confirmed. One against one is no ground for naming either, whatever their
-// sources weigh: the one of more weight may hold the slip.
+// outvoted reports whether part[k] is contradicted by two kept readings with different authors or days, or by one
+// that an arbitrator confirmed. A single ordinary reading is not enough, because it could be the wrong one.
 func (q *inquiry) outvoted(part []*point, k int) bool {
 	var first *point
 	for m, r := range part {
@@ -175,9 +170,8 @@ func (q *inquiry) outvoted(part []*point, k int) bool {
 	return false
 }
 
-// peak reports whether the reading stands above those kept. A dip can't be
-// honest, for no car goes down and up again; a peak can, if the counter was
-// turned back after it.
+// peak reports whether part[k] is higher than the kept readings allow. A dip is always wrong, but a peak may be a
+// true reading that a rollback followed.
 func (q *inquiry) peak(part []*point, k int) bool {
 	for m, r := range part {
 		switch {
@@ -198,7 +192,7 @@ func keptBefore(part []*point, k int) bool {
 	return false
 }
 
-// compare takes two readings by their place in the part, in either order.
+// compare is contradict for two positions in a part, in either order.
 func (q *inquiry) compare(part []*point, a, b int) string {
 	if a > b {
 		a, b = b, a
@@ -206,8 +200,8 @@ func (q *inquiry) compare(part []*point, a, b int) string {
 	return q.p.contradict(part[a], part[b])
 }
 
-// against lists the readings outside the run that contradict one of it, in
-// order: all that there is room for, from the nearest on.
+// against returns the readings outside the run that contradict it, in order. If there are more than q.room, it
+// returns the nearest.
 func (q *inquiry) against(part []*point, i, j int, kept bool) (rs []*point) {
 	look := func(m int) {
 		if kept && !part[m].Kept {
@@ -237,7 +231,7 @@ func (q *inquiry) against(part []*point, i, j int, kept bool) (rs []*point) {
 	return rs
 }
 
-func (q *inquiry) peaceful(run []*point) bool {
+func (q *inquiry) mutuallyConsistent(run []*point) bool {
 	for k, a := range run {
 		for _, b := range run[k+1:] {
 			if q.p.contradict(a, b) != "" {
@@ -248,9 +242,8 @@ func (q *inquiry) peaceful(run []*point) bool {
 	return true
 }
 
-// gapOf finds the pair between which the mileage fell, else leapt: neighbours
-// in the order where there are such, else a reading of the run and the
-// nearest that contradicts it.
+// gapOf finds the pair between which the mileage fell or, failing that, jumped. It prefers adjacent readings, then a
+// reading in the run and the nearest one that contradicts it.
 func (q *inquiry) gapOf(part []*point, i, j int, against []*point) (from, to *point, why string) {
 	for m := max(i, 1); m <= j && m < len(part); m++ {
 		if c := q.p.contradict(part[m-1], part[m]); c == Drop || c != "" && why == "" {

@@ -2,16 +2,14 @@ package judge
 
 import "math/bits"
 
-// How two readings contradict each other. Of two that do, either one is
-// wrong or something happened to the counter between them.
+// Kinds of contradiction. Either one reading is wrong, or the odometer was changed between the two.
 const (
 	Drop            = "drop"             // the mileage fell from one day to a later one
-	TooFast         = "too_fast"         // more was covered than a car covers in the time
-	ImpossibleSpeed = "impossible_speed" // more than any car could
+	TooFast         = "too_fast"         // the distance is implausible for the time
+	ImpossibleSpeed = "impossible_speed" // the distance is physically impossible
 )
 
-// contradict compares two readings of one part, a before b in the order. It
-// returns "" when both may be right.
+// contradict returns the contradiction between a and a later reading b of the same part, or "" if both may be right.
 func (p *Params) contradict(a, b *point) string {
 	switch {
 	case drop(a, b):
@@ -30,12 +28,11 @@ func (p *Params) tooFast(a, b *point) bool {
 	return p.over(a, b, p.Rate) || p.RateImpossible < p.Rate && p.over(a, b, p.RateImpossible)
 }
 
-// over reports whether even the least distance between two readings, each
-// rounded in the car's favour, is more than a rate in km a day allows.
+// over reports whether the distance between two readings exceeds a rate in km per day, even after allowing for
+// rounding.
 func (p *Params) over(a, b *point, rate int64) bool {
 	d := (b.X - b.half) - (a.X + a.half)
-	// Most pairs need no more than this: a day is always allowed, and the days
-	// between two dates, less three for the time of day and the zones.
+	// Fast path: use a lower bound of the elapsed time, subtracting three days for times of day and zones.
 	if d <= rate*kmMM*max(1, b.Day-a.Day-3) {
 		return false
 	}
@@ -57,14 +54,14 @@ func between(a, b *point) int64 {
 	return max(a.Day-b.Day, b.Day-a.Day) * daySeconds
 }
 
-// jump reports whether the mileage leapt both by distance and by year.
+// jump reports whether a step exceeds both the absolute and the annual jump thresholds.
 func (p *Params) jump(a, b *point) bool {
 	d := b.X - a.X
 	return d >= p.JumpDistance*mileMM && more(d, yearSeconds, p.JumpYear*mileMM, max(between(a, b), daySeconds))
 }
 
-// more reports a*b > c*d of numbers that aren't negative, in 128 bits: a
-// distance in mm times a duration in seconds does not fit 64.
+// more reports whether a*b > c*d for non-negative numbers. It uses 128 bits, because millimetres times seconds can
+// overflow 64.
 func more(a, b, c, d int64) bool {
 	h1, l1 := bits.Mul64(uint64(a), uint64(b))
 	h2, l2 := bits.Mul64(uint64(c), uint64(d))

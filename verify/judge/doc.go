@@ -1,11 +1,8 @@
-// Package judge infers from a vehicle's complete history which mileage
-// stands: whether one mileage that never falls could have produced the
-// readings, which of them contradict the rest, and whether they allow a
-// suspect to be named. docs/judgement.md is the specification.
+// Package judge tests whether an odometer that never runs backwards could have produced a vehicle's readings. It
+// finds the readings that contradict each other and, where possible, names the suspect one. docs/judgement.md is the
+// specification; package buyer builds the verdict on the result.
 //
-// It promises that its verdict depends on the records, the rules' parameters
-// and the time handed in alone, and not on the order of submission; and that
-// no reading is named where an honest course of events explains all of them.
-// It is an inference that anyone can recompute, never evidence. Pure: whole
-// numbers, no clock, no map order.
+// The result depends only on the records, the rule parameters and the given time, not on the order of submission. No
+// reading is named in a history that honest use explains. The package uses no clock, floating-point arithmetic or
+// map order, so anyone can recompute the result. It is an inference, not evidence.
 package judge

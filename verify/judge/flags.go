@@ -9,18 +9,18 @@ import (
 	"github.com/milepost-log/milepost/verify/cases"
 )
 
-// Flag is a remark for a person. A flag never changes the result.
+// Flag is an observation that does not affect the judgement's result.
 type Flag struct {
 	Code    string
 	Record  string // leaf hash; "" when it is about the vehicle
-	By      string // leaf hash of the decision, of confirmed_by_decision and corrected_after_report
-	Days    int64  // of gap, jump and static
-	Seconds int64  // of late, very_late and future_dated
-	Amount  int64  // mm, of jump and static
-	Count   int64  // of thinned
+	By      string // leaf hash of the decision, for confirmed_by_decision and corrected_after_report
+	Days    int64  // length of the period, for gap, jump and static
+	Seconds int64  // delay, for late, very_late and future_dated
+	Amount  int64  // distance in mm, for jump and static
+	Count   int64  // number of readings, for thinned
 }
 
-// flag remarks on readings, their steps, and the vehicle.
+// flag adds the flags for readings, steps between readings, and the vehicle.
 func (q *inquiry) flag() {
 	add := func(f Flag) { q.out.Flags = append(q.out.Flags, f) }
 	for _, r := range q.all {
@@ -97,7 +97,8 @@ func (q *inquiry) flagReading(r *point, add func(Flag)) {
 	}
 }
 
-// flagDelay compares event and log time. A bare date ends with its day.
+// flagDelay compares event time and log time. For an event without a time of day, the delay starts at the end of the
+// day.
 func (q *inquiry) flagDelay(r *point, add func(Flag)) {
 	if !validTime(r.rec.EventTime) {
 		return
@@ -122,8 +123,7 @@ func (r *point) confirmed(code string) bool {
 	return r.rec != nil && slices.Contains(r.rec.Body.Get("confirmed").Strings(), code)
 }
 
-// flagDuplicates finds what one author entered twice: the same day, value and
-// purpose. The first in the log is the original.
+// flagDuplicates flags readings that repeat an earlier one's author, day, value and purpose.
 func (q *inquiry) flagDuplicates(add func(Flag)) {
 	type key struct {
 		author, purpose, unit string
@@ -142,9 +142,8 @@ func (q *inquiry) flagDuplicates(add func(Flag)) {
 	}
 }
 
-// flagStep looks at two readings kept, one after the other. Distances are
-// remarkable by themselves or by the year; over a few days the latter would
-// find every long journey, so no less than jump_days count.
+// flagStep checks two consecutive kept readings. The annual rate is measured over at least jump_days, so that a long
+// journey is not flagged.
 func (q *inquiry) flagStep(a, b *point, add func(Flag)) {
 	p, d, t, days := &q.p, b.X-a.X, between(a, b), b.Day-a.Day
 	if d >= p.JumpDistance*mileMM || d > 0 && more(d, yearSeconds, p.JumpYear*mileMM, max(t, p.JumpDays*daySeconds)) {
@@ -161,8 +160,7 @@ func (q *inquiry) flagStep(a, b *point, add func(Flag)) {
 	}
 }
 
-// flagReports finds decisions that came after a report of the mileage had
-// been given out.
+// flagReports flags decisions made after a mileage report was issued.
 func (q *inquiry) flagReports(add func(Flag)) {
 	first := slices.IndexFunc(q.h.Access, func(e Entry) bool { return e.Record != nil && e.Record.Type == "report.issued/1" })
 	if first < 0 {

@@ -7,14 +7,14 @@ import (
 	"github.com/milepost-log/milepost/verify/cases"
 )
 
-// History is what is judged: the complete history of one vehicle.
+// History is the input of a judgement: the complete history of one vehicle.
 type History struct {
-	Entries  []Entry        // of vehicle/<VIN>, in log order
-	Effects  []cases.Effect // of decisions in force, in log order
-	Disputed []string       // leaf hashes, hex, of readings under a dispute that is open as of the judgement
-	Access   []Entry        // of access/<VIN>, where it is at hand: which reports were given out
+	Entries  []Entry        // entries of vehicle/<VIN>, in log order
+	Effects  []cases.Effect // effects of the decisions in force, in log order
+	Disputed []string       // hex leaf hashes of readings under an open dispute
+	Access   []Entry        // entries of access/<VIN>, if available; used to find issued reports
 
-	RolledBack []string // ids, hex, of disputes that say that a counter was turned back
+	RolledBack []string // hex IDs of disputes that allege a rollback
 }
 
 // Entry is one record of the history.
@@ -33,18 +33,17 @@ const (
 	Logical                = "logical"
 )
 
-// Judgement is what the records allow to be inferred. Breaks, flags and
-// distance are always those of the records at hand, also where Result is
-// no_judgement: neither a dispute nor a withheld record hides a finding.
+// Judgement is the inference from a history. Breaks, flags and distance are computed from the visible records even
+// if Result is no_judgement, so a dispute or a withheld record cannot hide a finding.
 type Judgement struct {
 	AsOf    int64 // ms since 1970 UTC
 	Rules   int64 // version of the rules
 	First   uint64
 	Last    uint64 // log indices of the first and the last entry
-	Entries int    // with those withheld
+	Entries int    // including withheld entries
 
 	Outcome
-	ShownOnly *Outcome // what the rest gives, where records are withheld
+	ShownOnly *Outcome // outcome for the visible records, if some are withheld
 
 	Breaks    []Break
 	Corrected []Correction
@@ -55,69 +54,66 @@ type Judgement struct {
 	Judged   int
 	Withheld int
 
-	AtLeast int64 // mm that the car has covered if nobody entered too high a figure
+	AtLeast int64 // least distance covered in mm, assuming that no reading is too high
 
-	// Readings are all readings that the history shows, by event: what a
-	// timeline or a plot needs. They are not part of JSON.
+	// Readings lists all visible readings in event order, for timelines and charts. They are omitted from the JSON.
 	Readings []Reading
 
-	unrecorded int // replacements that only a reading tells of
+	unrecorded int // number of replacements implied only by a reading's purpose
 }
 
 // Outcome is a result and its reasons.
 type Outcome struct {
 	Result         string
-	Reasons        []string // codes; the first one decided
-	WithoutDispute *Outcome // what the readings give but for an open dispute, where that is the reason
+	Reasons        []string // reason codes; the first determines Result
+	WithoutDispute *Outcome // outcome ignoring the open dispute, if there is one
 }
 
-// Correction is a reading that counts otherwise than it was entered.
+// Correction is a reading whose effective value differs from the entered one.
 type Correction struct {
 	Record, By         string // leaf hashes: the reading, the decision
 	Entered, Effective Value
 }
 
-// Exclusion is a reading that a decision took out of the judged set.
+// Exclusion is a reading that a decision removed from the judged set.
 type Exclusion struct {
 	Record, By string
 	Reason     string // not_actual, duplicate or wrong_vehicle
 }
 
-// Admission is a reading that a decision let in.
+// Admission is a reading that a decision added to the judged set.
 type Admission struct {
-	Record, By string // the reading; of outside evidence the decision itself
+	Record, By string // leaf hashes of the reading and the decision; both are the decision's for external evidence
 	Kind       string // cases.Admitted or cases.Reattributed
 }
 
-// maxJudged bounds the work, which grows with the square of the number of
-// readings: some seconds at the bound, if they all contradict each other. No
-// car comes near it.
+// maxJudged limits the number of judged readings, because the work is quadratic. At the limit, the worst case takes
+// a few seconds.
 const maxJudged = 20_000
 
-// inquiry is the working state of one judgement. Nothing outlives it.
+// inquiry is the working state of one call to Judge.
 type inquiry struct {
 	h      *History
 	p      Params
 	all    []*point          // every reading, in log order
-	byHash map[string]*point // the first of each hash
+	byHash map[string]*point // first reading with each leaf hash
 	judged []*point          // in order: part, day, x
 	parts  [][]*point        // judged, by part
 
-	created    *Entry // of type vehicle.created, the first
+	created    *Entry // the first vehicle.created record
 	withheld   int
-	unattested bool // a replacement nobody else vouches for, or an unreadable one
-	rollovers  bool // a rollover nobody else vouches for, or an implied one
+	unattested bool // a replacement is unattested or lacks a readable value
+	rollovers  bool // a rollover is unattested or only implied
 	ignored    []*event
 	coarse     int // readings left out by maxJudged
 
 	breaks []Break
-	room   int // readings that a break may list as the other side
+	room   int // maximum length of each break's Against list
 	out    *Judgement
 }
 
-// Judge infers what a history means. asOf is the time of the seal that closes
-// it, ms since 1970 UTC. It never fails: what can't be used is listed and
-// left out.
+// Judge evaluates a history as of asOf, the time of its closing seal in Unix milliseconds. It never fails: unusable
+// readings are listed but not judged.
 func Judge(h *History, p Params, asOf int64) *Judgement {
 	q := &inquiry{h: h, p: p, out: &Judgement{AsOf: asOf, Rules: p.Rules, Entries: len(h.Entries)}}
 	if n := len(h.Entries); n > 0 {

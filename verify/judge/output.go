@@ -8,16 +8,16 @@ import (
 	"github.com/milepost-log/milepost/record/jcs"
 )
 
-// Format names the form of JSON.
+// Format identifies the JSON format.
 const Format = "milepost/judgement@v1"
 
-// km is mm in whole kilometres, rounded half up.
+// km converts millimetres to kilometres, rounding half up.
 func km(mm int64) int64 { return In("KMT", mm) }
 
-// Length is how many mm a unit, KMT or SMI, has; 0 for any other.
+// Length returns the millimetres in one unit (KMT or SMI), or 0 for an unknown unit.
 func Length(unit string) int64 { return unitMM(unit) }
 
-// In is mm in whole units, KMT or SMI, rounded half up.
+// In converts millimetres to a unit (KMT or SMI), rounding half up.
 func In(unit string, mm int64) int64 {
 	u := unitMM(unit)
 	if u == 0 {
@@ -33,8 +33,8 @@ func In(unit string, mm int64) int64 {
 	return n
 }
 
-// JSON returns the judgement in canonical form; docs/judgement.md lists the
-// fields. What does not apply is absent.
+// JSON returns the judgement as canonical JSON, described in docs/report.schema.json. Fields that do not apply are
+// omitted.
 func (j *Judgement) JSON() []byte {
 	return jcs.Make(
 		field("admitted", list(j.Admitted, func(a Admission) jcs.Value {
@@ -62,7 +62,7 @@ func (j *Judgement) JSON() []byte {
 	).Bytes()
 }
 
-// span is the log indices of the first and the last entry.
+// span returns the log indices of the first and last entries.
 func (j *Judgement) span() jcs.Value {
 	if j.Entries == 0 {
 		return jcs.Array()
@@ -70,8 +70,7 @@ func (j *Judgement) span() jcs.Value {
 	return jcs.Array(whole(int64(min(j.First, jcs.MaxInt))), whole(int64(min(j.Last, jcs.MaxInt))))
 }
 
-// seal writes the time of the judgement; what no record may hold is brought
-// to the nearest that it may.
+// seal formats the time of the judgement, clamped to the range that records allow.
 func seal(ms int64) string {
 	low := time.Date(1900, 1, 1, 0, 0, 0, 0, time.UTC)
 	top := time.Date(2999, 12, 31, 23, 59, 59, 0, time.UTC)
@@ -125,7 +124,7 @@ func field(name string, v jcs.Value) jcs.Field { return jcs.Field{Name: name, Va
 func text(name, s string) jcs.Field            { return field(name, jcs.Text(s)) }
 func number(name string, n int64) jcs.Field    { return field(name, whole(n)) }
 
-// whole keeps a number within what JSON carries.
+// whole clamps a number to the range that JSON represents exactly.
 func whole(n int64) jcs.Value { return jcs.Number(min(max(n, -jcs.MaxInt), jcs.MaxInt)) }
 
 func list[T any](ts []T, value func(T) jcs.Value) jcs.Value {

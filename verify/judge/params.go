@@ -15,28 +15,27 @@ const (
 	maxValue = record.MaxOdometer
 )
 
-// Params are the parameters of the judgement, as of one version of the rules.
-// The comments give the unit; docs/judgement.md the reason for each value.
+// Params holds the judgement's parameters under one version of the rules. docs/judgement.md gives the reason for
+// each value.
 type Params struct {
-	Rules int64 // version of the rules that they come from; printed, nothing else
+	Rules int64 // rules version, for output only
 
-	TolKMT, TolSMI                       int64 // m: drop tolerance of readings in km, in miles
-	HalfExact, Half10, Half100, Half1000 int64 // units of the reading: half of its rounding step
+	TolKMT, TolSMI                       int64 // tolerated decrease in metres, for readings in km and in miles
+	HalfExact, Half10, Half100, Half1000 int64 // half the rounding step, in the reading's unit
 	Rate, RateImpossible                 int64 // km a day
 	JumpDistance, JumpYear, JumpDays     int64 // miles, miles a year, days
 	StaticDays, StaticDistance           int64 // days, miles
 	GapDays                              int64 // days
-	RolloverFloor                        int64 // per cent of the counter's range
+	RolloverFloor                        int64 // per cent of the odometer's range
 	AttestDays                           int64 // days
-	Late, VeryLate, Future               int64 // s
+	Late, VeryLate, Future               int64 // seconds
 	OBD, Telematics, Photo, Visual       int64 // weights by source
 	Document, Estimate                   int64
 	WeightConfirmed, WeightAdmitted      int64 // weights given by decisions
 }
 
-// knobs lists what the rules may set. A value outside its bounds counts as
-// the nearest bound: the bounds keep the sums of the series within 64 bits,
-// and never stop a log whose rules hold a slip.
+// knobs lists the parameters that the rules can set. Values are clamped to their range, which keeps sums within 64
+// bits and prevents a typo in the rules from stopping the log.
 var knobs = []struct {
 	code         string
 	v1, low, top int64
@@ -80,9 +79,8 @@ func DefaultParams() map[string]int64 {
 	return m
 }
 
-// ParamsOf reads the parameters of a rules version. A code that is missing
-// has the value of version 1, an unknown one is ignored, and a value outside
-// its bounds counts as the nearest bound. Rules is 1 until the caller sets it.
+// ParamsOf reads parameters from the rules. Missing codes get their default, unknown codes are ignored, and values
+// are clamped to their range. Rules is 1 until the caller sets it.
 func ParamsOf(m map[string]int64) Params {
 	p := Params{Rules: 1}
 	for _, k := range knobs {

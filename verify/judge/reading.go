@@ -13,35 +13,35 @@ type Value struct {
 	EventTime string // with offset
 }
 
-// What became of a reading.
+// Values of Reading.Status.
 const (
 	Judged     = "judged"
-	Unreadable = "unreadable"   // the counter could not be read
-	NoOdometer = "no_odometer"  // there is none
-	Excluded   = "excluded"     // by a decision
+	Unreadable = "unreadable"   // the odometer could not be read
+	NoOdometer = "no_odometer"  // the vehicle has no odometer
+	Excluded   = "excluded"     // excluded by a decision
 	NotWeighed = "not_weighed"  // its source has no weight: shown, never judged
-	Thinned    = "thinned"      // others of the author's day, or device's month, stand for it
-	OutOfRange = "out_of_range" // no value that a record may hold
+	Thinned    = "thinned"      // represented by other readings from the same author and period
+	OutOfRange = "out_of_range" // the value or time is outside the range that records allow
 )
 
-// Reading is one reading as the judgement sees it.
+// Reading is an odometer reading with the results of the judgement.
 type Reading struct {
-	Hash     string // leaf hash, hex; of admitted evidence that of the decision
-	Index    uint64 // log index; of reattributed and admitted readings the decision's
+	Hash     string // hex leaf hash; for admitted evidence, the decision's hash
+	Index    uint64 // log index; for reattributed and admitted readings, the decision's index
 	Author   string
 	Source   string // visual, photo, obd, telematics, document, estimate; "" when admitted
 	Rounding string // exact, rounded_10, ...
 	DateOnly bool   // the time of day is unknown
 
 	Entered   Value
-	Effective Value // what counts; differs from Entered when Corrected
+	Effective Value // the value used; differs from Entered if Corrected
 
-	Day     int64 // of Effective, in its own offset: days since 1970-01-01
-	Seconds int64 // the same moment, s since 1970 UTC
-	X       int64 // mm on the scale of its part: offsets of replaced counters are in
-	Missing int64 // mm that its counter lacks since it was turned back; they are in X
+	Day     int64 // local date of Effective, in days since 1970-01-01
+	Seconds int64 // time of Effective, in Unix seconds
+	X       int64 // total distance within the part in mm, including replaced odometers
+	Missing int64 // mm removed by a decided rollback; included in X
 	Segment int   // number of replacements and rollovers before it
-	Part    int   // only readings of one part can be compared
+	Part    int   // readings are comparable only within the same part
 	Weight  int64
 
 	Status    string
@@ -49,41 +49,40 @@ type Reading struct {
 	Corrected bool
 	Confirmed bool // an arbitrator found it actual
 
-	Kept      bool // every heaviest series holds it
+	Kept      bool // in every heaviest series
 	Named     bool // suspect of an isolated break
-	BothSides bool // listed on one of two sides, nobody being named
+	BothSides bool // on one side of a break that names no suspect
 }
 
-// Offset is what counters that were replaced, or have rolled over, had counted
-// before: mm that X has beyond what the reading's own counter shows.
+// Offset returns the millimetres by which X exceeds the displayed value, because of replacements, rollovers or a
+// decided rollback.
 func (r *Reading) Offset() int64 { return r.X - r.Effective.Value*unitMM(r.Effective.Unit) }
 
 // point is a reading under judgement.
 type point struct {
 	Reading
-	entry   *Entry // nil when it is no entry of this history
+	entry   *Entry // nil if a decision brought the reading in
 	rec     *record.Record
-	reason  string // of an exclusion
+	reason  string // reason for an exclusion
 	how     string // cases.Admitted or cases.Reattributed
 	zone    time.Time
-	mm      int64 // of Effective, on its own counter
+	mm      int64 // Effective in mm, without any offset
 	half    int64 // half the rounding step, mm
 	slack   int64 // half the tolerance and half the rounding step, mm
 	off     int64 // x - mm
 	low, up int64 // x ∓ slack
-	settled bool  // it contradicts no other of its part
-	some    bool  // some heaviest series holds it
+	settled bool  // contradicts no other reading in its part
+	some    bool  // in at least one heaviest series
 }
 
-// setTime takes the moment that counts.
+// setTime sets the effective time.
 func (r *point) setTime(t time.Time, dateOnly bool) {
 	y, m, d := t.Date()
 	r.Day = time.Date(y, m, d, 0, 0, 0, 0, time.UTC).Unix() / daySeconds
 	r.Seconds, r.DateOnly, r.zone = t.Unix(), dateOnly, t
 }
 
-// place puts the reading at a value of its counter; unit, rounding and
-// offset stand.
+// place sets the reading's value and recomputes its slack, retaining the offset.
 func (r *point) place(p *Params, value int64, unit string) {
 	r.mm = value * unitMM(unit)
 	r.half = p.half(r.Rounding, unit)
@@ -97,9 +96,8 @@ func (r *point) shift(off int64) {
 	r.low, r.up = r.X-r.slack, r.X+r.slack
 }
 
-// earlier is the order of readings. Readings of one day can't fall, for they
-// are ordered by mileage; what is equal in both is parted by what the records
-// themselves say, so that nothing depends on the order of submission.
+// earlier defines the order of readings. Within a day they are ordered by mileage, so they never decrease. Ties are
+// broken by record content, which makes the order independent of submission.
 func earlier(a, b *point) bool {
 	switch {
 	case a.Part != b.Part:

@@ -8,16 +8,16 @@ import (
 	"github.com/milepost-log/milepost/internal/mileage/typo"
 )
 
-// Kinds of clerical slip.
+// Kinds of entry error.
 const (
 	Transposed   = typo.Transposed   // two neighbouring digits swapped
 	UnitMixed    = typo.UnitMixed    // the same digits in the other unit
 	ExtraDigit   = typo.ExtraDigit   // one digit too many
-	MissingDigit = typo.MissingDigit // one too few
-	DigitTypo    = typo.WrongDigit   // one wrong
+	MissingDigit = typo.MissingDigit // one digit missing
+	DigitTypo    = typo.WrongDigit   // one digit wrong
 )
 
-// Suggestion is what may have been meant. It is offered, never applied.
+// Suggestion is a value that the author may have intended. It is never applied automatically.
 type Suggestion struct {
 	Record string // leaf hash of the reading
 	Kind   string
@@ -25,20 +25,18 @@ type Suggestion struct {
 	Unit   string
 }
 
-// maxSuggestions a reading: more would be no help.
+// maxSuggestions is the limit per reading.
 const maxSuggestions = 3
 
 type candidate struct {
 	typo.Candidate
 	x       int64
-	outside bool  // leans on the slack of a neighbour
+	outside bool  // fits only within a neighbour's slack
 	off     int64 // mm from the straight line between the neighbours
 }
 
-// repairs lists what part[k] may have been meant to say: the values one slip
-// away that no neighbour contradicts, best first. Of the digits that may have
-// been left off at the end a 0 is likeliest: people round, and which digit it
-// was nobody can tell.
+// repairs lists the values one entry error away from part[k] that no neighbour contradicts, best first. A missing
+// final digit is assumed to be 0, because people round and the true digit cannot be known.
 func (q *inquiry) repairs(part []*point, k int) []Suggestion {
 	n := q.neighboursOf(part, k)
 	var fits []candidate
@@ -68,7 +66,7 @@ func (q *inquiry) repairs(part []*point, k int) []Suggestion {
 	return out
 }
 
-// last sorts what is so behind what is not.
+// last compares booleans so that true sorts after false.
 func last(a, b bool) int {
 	switch {
 	case a == b:
@@ -79,20 +77,19 @@ func last(a, b bool) int {
 	return -1
 }
 
-// neighbours of a reading: of the readings kept, and of those on the other
-// side of its break, the nearest of other days and all of its own.
+// neighbours holds the readings that a repair must agree with: all on the same day, and the nearest earlier and
+// later ones, both among the kept readings and on the other side of the break.
 type neighbours struct {
 	earlier, later []*point // nearest first
 	day            []*point
 }
 
-// neighboursOf looks at the other side where no kept reading contradicts
-// part[k]. What contradicts it then stands in a series as heavy as any, and a
-// repair that fits the kept readings alone could leave the break as it is.
+// neighboursOf includes the other side of the break if no kept reading outweighs part[k]. Otherwise a repair could
+// agree with the kept readings and still leave the break in place.
 func (q *inquiry) neighboursOf(part []*point, k int) (n neighbours) {
 	outdone := !part[k].some && slices.ContainsFunc(part, func(r *point) bool { return r.Kept && q.contradicting(part[k], r) })
 	side := func(m, step int) (rs []*point) {
-		kept, other := false, outdone // found
+		kept, other := false, outdone // whether each kind of neighbour has been found
 		for ; m >= 0 && m < len(part) && !(kept && other); m += step {
 			r, found := part[m], &other
 			if r.Kept {
@@ -113,7 +110,7 @@ func (q *inquiry) neighboursOf(part []*point, k int) (n neighbours) {
 	return n
 }
 
-// contradicting takes two readings in either order.
+// contradicting reports whether two readings, given in either order, contradict each other.
 func (q *inquiry) contradicting(a, b *point) bool {
 	if earlier(b, a) {
 		a, b = b, a
@@ -121,7 +118,7 @@ func (q *inquiry) contradicting(a, b *point) bool {
 	return q.p.contradict(a, b) != ""
 }
 
-// fit places a candidate among the neighbours; false if one contradicts it.
+// fit scores a candidate against the neighbours. It returns false if one of them contradicts it.
 func (q *inquiry) fit(r *point, n neighbours, c *candidate) bool {
 	m := *r
 	m.place(&q.p, c.Value, c.Unit)

@@ -1,6 +1,6 @@
 package judge
 
-// conclude finds result and reasons, and the distance.
+// conclude sets the result, the reasons and the least distance.
 func (q *inquiry) conclude() {
 	o := q.out
 	o.Breaks, o.Judged, o.Withheld = q.breaks, len(q.judged), q.withheld
@@ -18,8 +18,8 @@ func (q *inquiry) conclude() {
 	o.Outcome = outcome
 }
 
-// outcome goes through what the readings themselves say. The first row that
-// holds decides; the reasons of the others that hold follow it.
+// outcome evaluates the readings alone. The first matching row determines the result, and every matching row adds
+// its reason.
 func (q *inquiry) outcome() Outcome {
 	decided := len(q.out.Corrected)+len(q.out.Excluded)+len(q.out.Admitted) > 0
 	o := Outcome{Result: Logical}
@@ -74,10 +74,9 @@ func (q *inquiry) newlyImported() bool {
 	return since < 2
 }
 
-// atLeast is what the car has covered if nobody entered too high a figure, in
-// mm: the highest mileage of any reading that isn't named, and what was
-// covered after it on its own level where that is lower and stayed. A counter
-// that was replaced unread begins anywhere: of it only its growth counts.
+// atLeast returns the least distance covered in mm, assuming that no reading is too high. It is the highest reading
+// that is not suspect, plus the distance driven after a sustained decrease. After a replacement with an unknown
+// final value, only the new odometer's increase is added.
 func (q *inquiry) atLeast() int64 {
 	sustained := map[string]bool{}
 	for _, b := range q.breaks {
@@ -119,7 +118,7 @@ func (q *inquiry) atLeast() int64 {
 	return max(sum, 0)
 }
 
-// growth is what the readings cover from the first on, those named left out.
+// growth returns the greatest increase over the first reading, ignoring suspect readings.
 func growth(rs []*point) int64 {
 	var first *point
 	most := int64(0)

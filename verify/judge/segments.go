@@ -13,19 +13,19 @@ const (
 	rolloverType = "odometer.rollover/1"
 )
 
-// event is a counter replaced or rolled over.
+// event is an odometer replacement or rollover.
 type event struct {
 	entry         *Entry
 	replaced      bool
-	before, after *point // nil when there is none that says a mileage
-	last          *point // of an earlier day; nil if there is none
+	before, after *point // the referenced readings; nil if they have no usable value
+	last          *point // the last reading on an earlier day, or nil
 	digits        int64
 	day, sec      int64
 	dateOnly      bool
 }
 
-// events lists what happened to the counter, in order of day. A rollover
-// whose counter was nowhere near its end is set aside: the fall stands.
+// events lists the odometer events by day. A rollover far from the end of the odometer's range is ignored, so its
+// decrease remains a contradiction.
 func (q *inquiry) events() []*event {
 	gone := map[string]bool{}
 	for _, e := range q.h.Effects {
@@ -53,23 +53,20 @@ func (q *inquiry) events() []*event {
 		es = append(es, e)
 	}
 	sort.SliceStable(es, func(i, j int) bool { return es[i].day < es[j].day })
-	es = q.unrecorded(happenedOnce(es))
+	es = q.unrecorded(deduplicate(es))
 	ofDay := map[int64]int{}
 	return slices.DeleteFunc(es, func(e *event) bool {
 		ofDay[e.day]++
-		q.unattested = q.unattested || ofDay[e.day] > maxOfDay
-		return ofDay[e.day] > maxOfDay
+		q.unattested = q.unattested || ofDay[e.day] > maxEventsPerDay
+		return ofDay[e.day] > maxEventsPerDay
 	})
 }
 
-// maxOfDay bounds how many events of one day the readings near it are held
-// against: the first on the log. Nobody changes a counter so often, and
-// nobody's word for the rest is taken.
-const maxOfDay = 16
+// maxOfDay limits the events considered per day, in log order. Further events are treated as unattested.
+const maxEventsPerDay = 16
 
-// happenedOnce leaves one of the records that tell the same: it was entered
-// twice, or by two who saw it. The least leaf hash stands for all.
-func happenedOnce(es []*event) []*event {
+// happenedOnce removes duplicate records of the same event, retaining the one with the lowest leaf hash.
+func deduplicate(es []*event) []*event {
 	type what struct {
 		replaced           bool
 		day, before, after int64
@@ -96,9 +93,8 @@ func happenedOnce(es []*event) []*event {
 	return once
 }
 
-// unrecorded adds the replacements that only a reading tells of, as the first
-// of a new counter: their own records may come yet. What the old one showed at
-// last is not known until then.
+// unrecorded adds the replacements implied by an after_replacement reading that has no replacement record yet. The
+// old odometer's final value is unknown for these.
 func (q *inquiry) unrecorded(es []*event) []*event {
 	first := func(r *point) bool { return r.rec != nil && r.rec.Body.Get("purpose").Str == "after_replacement" }
 	if len(es) == 0 && !slices.ContainsFunc(q.all, first) {
@@ -123,12 +119,12 @@ func (q *inquiry) unrecorded(es []*event) []*event {
 			e.last = all[i-1]
 		}
 	}
-	var one *event // that was added last
+	var one *event // the event added last
 	for _, r := range all {
 		if recorded[r.Day] || !first(r) {
 			continue
 		}
-		last := all[firstOf(all, r.Day+1)-1] // of the day, or of the one before it
+		last := all[firstOf(all, r.Day+1)-1] // highest reading of this day, or else of the previous one
 		if before := firstOf(all, r.Day); last.mm == r.mm && before > 0 {
 			last = all[before-1]
 		}
@@ -146,7 +142,7 @@ func (q *inquiry) unrecorded(es []*event) []*event {
 	return es
 }
 
-// mileage returns the reading of a hash if it says a mileage that counts.
+// mileage returns the reading with a leaf hash if its value is usable.
 func (q *inquiry) mileage(hash string) *point {
 	r := q.byHash[hash]
 	if r == nil || r.Status == Unreadable || r.Status == NoOdometer || r.Status == OutOfRange || r.Status == Excluded && r.reason != "duplicate" {
@@ -155,7 +151,7 @@ func (q *inquiry) mileage(hash string) *point {
 	return r
 }
 
-// span is the range of the counter in mm.
+// span returns the odometer's range in mm.
 func (e *event) span() int64 {
 	n := int64(1)
 	for range min(max(e.digits, 5), 7) {
@@ -164,10 +160,9 @@ func (e *event) span() int64 {
 	return n * unitMM(e.before.Effective.Unit)
 }
 
-// follows reports whether a reading was taken after the event. Where only
-// the day is known, the mileage decides: it is near what the old counter
-// showed, or what the new one did. So it does on the event's own day if the
-// two lie far apart, for people enter the hour of a visit as they remember it.
+// follows reports whether a reading was taken after the event. If the times do not settle it, the reading is
+// assigned to the odometer with the nearer value. Values also take precedence on the event's day if the two
+// odometers differ greatly, because times of day are often entered from memory.
 func (e *event) follows(r *point, p *Params) bool {
 	switch {
 	case r == e.before:
@@ -194,20 +189,18 @@ func (e *event) follows(r *point, p *Params) bool {
 	return after < before || after == before && after < tol
 }
 
-// old is what the old counter showed, as far as anybody knows.
+// old returns the last known reading of the old odometer.
 func (e *event) old() *point { return cmp.Or(e.before, e.last) }
 
-// apart reports whether no car gets from what one counter showed to what the
-// other did in a day.
+// apart reports whether the old and new odometers differ by more than two days of driving.
 func (e *event) apart(p *Params) bool {
 	return e.replaced && e.old() != nil && e.after != nil && distance(e.old(), e.after) > 2*p.Rate*kmMM
 }
 
 func distance(a, b *point) int64 { return max(a.mm-b.mm, b.mm-a.mm) }
 
-// layOut brings the readings of every counter that the car had onto one
-// scale, and into order. Where a replaced counter could not be read, the
-// scale ends, and what follows is a part of its own.
+// layOut converts the readings of all the vehicle's odometers to one scale and sorts them. A replacement with an
+// unknown value starts a new part.
 func (q *inquiry) layOut() {
 	es := q.events()
 	offs, parts := make([]int64, len(es)+1), make([]int, len(es)+1)
@@ -252,13 +245,13 @@ func (q *inquiry) layOut() {
 	}
 }
 
-// near is within how many dates of each other the times of day can tell which
-// of two happened first: zones lie up to 28 hours apart.
+// near is the largest difference in dates at which the time of day can still change the order. Time zone offsets
+// differ by up to 28 hours.
 const near = 2
 
 // segments counts for each reading the events that it follows.
 func (q *inquiry) segments(es []*event) {
-	for _, e := range es { // what an event names is before and after it, whatever its date
+	for _, e := range es { // referenced readings stay on their side of the event, whatever their dates
 		if e.before != nil && e.before.Day > e.day+near {
 			e.before.Segment--
 		}
@@ -276,8 +269,8 @@ func (q *inquiry) segments(es []*event) {
 	}
 }
 
-// attested reports whether somebody else read the counter shortly before the
-// event, and what the event says of it agrees. rs are those of its counter.
+// attested reports whether another member read the odometer shortly before the event and agrees with its final
+// value. rs holds that odometer's readings.
 func (q *inquiry) attested(e *event, rs []*point, off int64) bool {
 	if e.before == nil || e.replaced && e.after == nil {
 		return false
@@ -302,7 +295,7 @@ func (q *inquiry) attested(e *event, rs []*point, off int64) bool {
 	return false
 }
 
-// order sorts the judged readings and parts them.
+// order sorts the judged readings and splits them into parts.
 func (q *inquiry) order() {
 	sort.SliceStable(q.judged, func(i, j int) bool { return earlier(q.judged[i], q.judged[j]) })
 	q.parts = q.parts[:0]
@@ -315,13 +308,11 @@ func (q *inquiry) order() {
 	}
 }
 
-// imply finds the rollovers of a five-digit counter that nobody recorded: a
-// counter near its end, then a mileage that fell, and that agrees once
-// 100,000 is added. A fall that the next reading undoes, and that it could
-// not undo after a rollover, is none.
+// imply finds unrecorded rollovers of a five-digit odometer: a decrease near the end of the range that disappears
+// when 100,000 is added. It is not a rollover if the next reading returns to the old level too soon.
 func (q *inquiry) imply(part []*point) {
 	const span, floor = 100_000, 90_000
-	var last *point // the highest of the days before
+	var last *point // highest reading on earlier days
 	off := int64(0)
 	for i := 0; i < len(part); {
 		j := i
@@ -355,8 +346,7 @@ func (q *inquiry) imply(part []*point) {
 	}
 }
 
-// undone reports whether the next reading agrees with the counter as it was
-// before a supposed rollover, and can't be reached after it.
+// undone reports whether the next reading is consistent without the supposed rollover and inconsistent with it.
 func (q *inquiry) undone(last, turned, next *point, off, step int64) bool {
 	stays, goes := *next, *next
 	stays.shift(next.off + off)

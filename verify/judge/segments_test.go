@@ -276,7 +276,7 @@ func TestSegmentsAreThoseOfEachEvent(t *testing.T) {
 func TestEventsWithoutEnd(t *testing.T) {
 	t.Parallel()
 	h := rows(row{value: 50_000}, row{day: 100, value: 51_000})
-	for i := range maxOfDay + 5 {
+	for i := range maxEventsPerDay + 5 {
 		h.Entries = append(h.Entries, row{day: 50, value: int64(50_000 + i)}.entry(len(h.Entries)))
 		h = with(h, happening{replacedType, 50, len(h.Entries) - 1, len(h.Entries) - 1, 0, ""})
 	}
@@ -285,7 +285,7 @@ func TestEventsWithoutEnd(t *testing.T) {
 	for _, r := range j.Readings {
 		last = max(last, r.Segment)
 	}
-	if last != maxOfDay || !slices.Equal(j.Reasons, []string{"02"}) {
+	if last != maxEventsPerDay || !slices.Equal(j.Reasons, []string{"02"}) {
 		t.Errorf("%d segments, reasons %v", last+1, j.Reasons)
 	}
 }

@@ -7,7 +7,7 @@ import (
 
 const readingType = "odometer.reading/1"
 
-// gather takes every reading of the history as it was entered.
+// gather collects the history's readings as they were entered.
 func (q *inquiry) gather() {
 	q.byHash = map[string]*point{}
 	for i := range q.h.Entries {
@@ -32,7 +32,7 @@ func (q *inquiry) add(r *point) {
 	}
 }
 
-// enter takes over what a record of a reading says.
+// enter initialises the point from a reading record.
 func (r *point) enter(p *Params, rec *record.Record) {
 	b := rec.Body
 	r.rec, r.Author, r.Source, r.Rounding = rec, rec.Author, b.Get("source").Str, b.Get("precision").Str
@@ -56,9 +56,8 @@ func (r *point) enter(p *Params, rec *record.Record) {
 	}
 }
 
-// decide applies the decisions in force, in log order. The record stays as it
-// was: only what counts of it changes. A later decision on the same reading
-// stands above an earlier one.
+// decide applies the decisions in force in log order, so a later decision overrides an earlier one. Only effective
+// values change.
 func (q *inquiry) decide() {
 	for _, e := range q.h.Effects {
 		switch e.Kind {
@@ -90,7 +89,7 @@ func (q *inquiry) decide() {
 
 func (r *point) apply(p *Params, e cases.Effect) {
 	if r.Status == Excluded && e.Kind != cases.Excluded {
-		r.Status, r.reason = Judged, "" // a later decision lets it back in
+		r.Status, r.reason = Judged, "" // a later decision reinstates the reading
 	}
 	if r.Status != Judged && r.Status != NotWeighed {
 		return
@@ -110,8 +109,8 @@ func (r *point) apply(p *Params, e cases.Effect) {
 	}
 }
 
-// replace takes over what differs. A decision that gives a value, unit or
-// time that no record may hold changes nothing.
+// replace applies the fields that a decision changes. It ignores a value, unit or time that would be invalid in a
+// record.
 func (r *point) replace(e cases.Effect) {
 	v := r.Effective
 	if e.Value != nil && *e.Value >= 0 && *e.Value <= maxValue {
@@ -124,7 +123,7 @@ func (r *point) replace(e cases.Effect) {
 		if t, err := record.ParseTime(e.EventTime); err == nil {
 			h, m, s := t.Clock()
 			v.EventTime = e.EventTime
-			// No precision comes with a decided time: midnight is taken for a bare date.
+			// A decided time has no precision field, so midnight is treated as a date only.
 			r.setTime(t, r.DateOnly || h == 0 && m == 0 && s == 0)
 		}
 	}
@@ -132,7 +131,7 @@ func (r *point) replace(e cases.Effect) {
 	r.Corrected = v != r.Entered
 }
 
-// admit takes in a reading of evidence from outside the log.
+// admit adds a reading from off-log evidence.
 func (q *inquiry) admit(e cases.Effect) {
 	t, err := record.ParseTime(e.EventTime)
 	if err != nil || e.Value == nil || *e.Value < 0 || *e.Value > maxValue || unitMM(e.Unit) == 0 {
@@ -149,8 +148,8 @@ func (q *inquiry) admit(e cases.Effect) {
 	q.add(r)
 }
 
-// reattribute takes in a reading that was entered for another vehicle. Where
-// the effect carries no note, the reading has left this vehicle.
+// reattribute adds a reading that was entered for another vehicle. An effect without a note moves the reading away
+// from this vehicle instead.
 func (q *inquiry) reattribute(e cases.Effect) {
 	if e.Note == "" {
 		if r := q.byHash[e.Target]; r != nil {
@@ -169,9 +168,8 @@ func (q *inquiry) reattribute(e cases.Effect) {
 	q.add(r)
 }
 
-// thin lets two readings stand for many of one author: of a device's
-// calendar month, and of anyone's day. Another author's reading of the same
-// day stays, for it corroborates.
+// thin retains only an author's lowest and highest reading per day, or per month for a device. Other authors'
+// readings on the same day are retained as corroboration.
 func (q *inquiry) thin() {
 	q.coarsen(func(r *point) (group, bool) {
 		return month(r, r.Author), r.Source == "obd" || r.Source == "telematics"
@@ -210,8 +208,8 @@ func month(r *point, author string) group {
 	return group{author, int64(r.zone.Year())*12 + int64(r.zone.Month())}
 }
 
-// coarsen keeps the lowest and the highest judged reading of each group and
-// calls both for each of the two.
+// coarsen retains the lowest and highest judged reading of each group. If they differ, it calls the function both on
+// each.
 func (q *inquiry) coarsen(of func(*point) (group, bool), both func(*point)) {
 	type ends struct{ low, high *point }
 	at := map[group]int{}
@@ -240,7 +238,7 @@ func (q *inquiry) coarsen(of func(*point) (group, bool), both func(*point)) {
 		}
 	}
 	for _, g := range groups {
-		// Two readings of the same mileage say no more than one.
+		// Equal readings count once.
 		if g.low.mm == g.high.mm {
 			g.high = g.low
 		}
@@ -252,8 +250,8 @@ func (q *inquiry) coarsen(of func(*point) (group, bool), both func(*point)) {
 	}
 }
 
-// stronger says which of two equal values of a group stands for both: the one
-// with more weight, then the first by event.
+// stronger reports whether a should represent a group instead of the equal reading b. It prefers greater weight,
+// then the earlier event.
 func stronger(a, b *point) bool {
 	switch {
 	case a.Confirmed != b.Confirmed:

@@ -1,16 +1,14 @@
 package judge
 
-// point weights outrank any number of jumps: there are fewer than 2^20.
+// unitOfWeight scales weights so that one unit outweighs any number of jump penalties.
 const unitOfWeight = 1 << 20
 
-// series finds the heaviest consistent sets of a part's readings, and marks
-// which readings some of them, and which all of them, hold.
+// series finds the heaviest consistent sets of a part's readings, and marks the readings that are in some or all of
+// them.
 //
-// A set is consistent when one mileage that never falls could have produced
-// it, each reading within its slack: for each reading b, and that one before
-// it with the greatest low, a, up(b) >= low(a) and the way from a to b isn't
-// too fast. Such a set is a path along readings of rising low; what lies
-// between two of them and inside the slack of the first costs nothing.
+// A set is consistent if a non-decreasing mileage passes within the slack of every reading. Formally, let a be the
+// reading before b with the greatest low; then up(b) >= low(a), and the step from a to b is not too fast. Such a set
+// is a path through readings of increasing low, plus the readings within the slack of each step's start.
 func (q *inquiry) series(part []*point) {
 	if q.consistent(part) {
 		for _, r := range part {
@@ -21,7 +19,7 @@ func (q *inquiry) series(part []*point) {
 	q.settle(part)
 	ls := lanes(part)
 	n := len(part)
-	ahead := make([]int64, n+1) // F: heaviest from the start to b; of n, to the end
+	ahead := make([]int64, n+1) // F: greatest weight from the start to each reading; index n is the end
 	for i, r := range part {
 		ahead[i] = unitOfWeight * r.Weight
 	}
@@ -29,10 +27,10 @@ func (q *inquiry) series(part []*point) {
 		q.edges(part, ls, i, func(j int, gain int64) { ahead[j] = max(ahead[j], ahead[i]+gain) })
 	}
 	total := ahead[n]
-	behind := make([]int64, n+1) // G: heaviest from a to the end
-	crossed := make([]bool, n)   // some heaviest set passes over it
+	behind := make([]int64, n+1) // G: greatest weight from each reading to the end
+	crossed := make([]bool, n)   // some heaviest set omits the reading
 	for i := n - 1; i >= 0; i-- {
-		best, furthest := int64(-1), 0 // the last of the steps that gain most
+		best, furthest := int64(-1), 0 // the furthest step with the greatest gain
 		q.edges(part, ls, i, func(j int, gain int64) {
 			if g := gain + behind[j]; g >= best {
 				best, furthest = g, j
@@ -40,7 +38,7 @@ func (q *inquiry) series(part []*point) {
 		})
 		behind[i] = best
 		if ahead[i]+best != total {
-			continue // no heaviest set ends an edge here
+			continue // the reading is on no heaviest path
 		}
 		part[i].some = true
 		for k := i + 1; k < furthest; k++ {
@@ -65,7 +63,7 @@ func (q *inquiry) series(part []*point) {
 	}
 }
 
-// consistent is the usual case, in one pass.
+// consistent checks in one pass whether all readings agree, which is the usual case.
 func (q *inquiry) consistent(part []*point) bool {
 	var top *point
 	for _, r := range part {
@@ -79,13 +77,12 @@ func (q *inquiry) consistent(part []*point) bool {
 	return true
 }
 
-// settle marks the readings that contradict no other. Every heaviest set
-// holds them, so that no step needs to be tried that passes over one; what is
-// left of the square is where the readings contradict each other.
+// settle marks the readings that contradict no other. Every heaviest set contains them, so the search need not try
+// steps that skip one. The work is then quadratic only around contradictions.
 func (q *inquiry) settle(part []*point) {
 	n := len(part)
-	least := make([]int64, n) // lowest X, as rounded, of those up to each
-	high := part[0].low       // greatest low of those before
+	least := make([]int64, n) // running minimum of X, allowing for rounding
+	high := part[0].low       // greatest low among earlier readings
 	for i, r := range part {
 		r.settled = r.up >= high
 		high = max(high, r.low)
@@ -94,7 +91,7 @@ func (q *inquiry) settle(part []*point) {
 			least[i] = min(least[i], least[i-1])
 		}
 	}
-	up := part[n-1].up // least up of those after
+	up := part[n-1].up // least up among later readings
 	for i := n - 1; i >= 0; i-- {
 		r := part[i]
 		r.settled = r.settled && r.low <= up
@@ -107,8 +104,7 @@ func (q *inquiry) settle(part []*point) {
 	}
 }
 
-// never reports that nothing of a day or before, and from a mileage on, can
-// be too far from r.
+// never reports whether the step to r is slow enough from every reading of at least x on or before day.
 func (p *Params) never(x, day int64, r *point) bool {
 	return r.X-r.half-x <= min(p.Rate, p.RateImpossible)*kmMM*max(1, r.Day-day-3)
 }
@@ -116,8 +112,7 @@ func (p *Params) never(x, day int64, r *point) bool {
 // inBand reports whether e, later than a in the order, lies within a's slack.
 func inBand(a, e *point) bool { return e.low < a.low && a.low <= e.up }
 
-// lane is what edges asks of a reading, side by side in memory: it is asked
-// of every pair.
+// lane holds the fields that edges reads for every pair, packed for cache locality.
 type lane struct {
 	low, up, x, near, far, day, weight int64
 	settled                            bool
@@ -131,12 +126,12 @@ func lanes(part []*point) []lane {
 	return ls
 }
 
-// edges calls f for every step from reading i to a later one, and to the end,
-// with what it gains. Behind a settled reading it need not look.
+// edges calls f with the gain of each step from reading i to a later reading or to the end. It stops at the first
+// settled reading.
 func (q *inquiry) edges(part []*point, ls []lane, i int, f func(j int, gain int64)) {
 	a := ls[i]
 	band := int64(0)
-	// Bounds that most pairs keep; what passes them is looked at exactly.
+	// Cheap limits that exclude most pairs before the exact checks.
 	rate := min(q.p.Rate, q.p.RateImpossible) * kmMM
 	leap, leapDay := q.p.JumpDistance*mileMM, q.p.JumpYear*mileMM/365
 	for j := i + 1; j < len(ls); j++ {

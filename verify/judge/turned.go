@@ -7,17 +7,15 @@ import (
 	"github.com/milepost-log/milepost/verify/cases"
 )
 
-// level is that of a counter which a dispute found turned back. The decision
-// puts its readings right and leaves the counter as it is: whoever reads it
-// later, or had read it before somebody noticed, reads so much too little.
+// level is the shortfall of an odometer that a dispute found to be wound back. The decision corrects specific
+// readings, but other readings of the same odometer remain too low by this amount.
 type level struct {
-	anchor  point // the reading that the decision is of, where it belongs
+	anchor  point // the decided reading, at its corrected mileage
 	missing int64 // mm
 }
 
-// raise brings readings of a counter that was turned back onto the scale of
-// before, by adding what is missing to those that are too low as they stand. A
-// counter that was set right again needs nothing, and gets nothing.
+// raise adds the shortfall of a wound-back odometer to the readings that are too low without it. Readings taken
+// after the odometer was restored are unchanged.
 func (q *inquiry) raise() {
 	if len(q.h.RolledBack) == 0 {
 		return
@@ -53,7 +51,7 @@ func (q *inquiry) raise() {
 			}
 			if anchor != nil && r.By == "" && r.Missing == 0 && q.p.below(anchor, r, missing) {
 				lift(r, missing)
-				if r.X > anchor.X { // else it is a slip, or the counter was turned back once more
+				if r.X > anchor.X { // otherwise it is an entry error or a further rollback
 					anchor = r
 				}
 			}
@@ -64,8 +62,7 @@ func (q *inquiry) raise() {
 	}
 }
 
-// below reports whether r stands lower than what was read before it, and would
-// not be too far from it with what is missing.
+// below reports whether r is lower than an earlier reading, and would be reachable from it with the shortfall added.
 func (p *Params) below(before, r *point, missing int64) bool {
 	return r.up < before.low && !p.tooFast(before, r.higher(missing))
 }
@@ -76,7 +73,7 @@ func (r *point) higher(mm int64) *point {
 	return &h
 }
 
-// levels lists what disputes found in a part, by day.
+// levels lists the decided rollbacks in a part, by day.
 func (q *inquiry) levels(part []*point) (levels []level) {
 	for _, e := range q.h.Effects {
 		r := q.byHash[e.Target]
@@ -99,8 +96,8 @@ func (q *inquiry) levels(part []*point) (levels []level) {
 	return levels
 }
 
-// follow takes over what was missing before, where only a fall tells it and the
-// counter wasn't set right between the two.
+// follow inherits the previous shortfall if this one was only estimated from a decrease and the odometer was not
+// restored in between.
 func (l *level) follow(before *level, part []*point) {
 	more := before.missing - l.missing
 	between := part[firstOf(part, before.anchor.Day):firstOf(part, l.anchor.Day)]
@@ -110,9 +107,8 @@ func (l *level) follow(before *level, part []*point) {
 	}
 }
 
-// fallTo is how far the counter had been turned back at the least, where a
-// decision took a reading out and found no other mileage: from the last
-// reading that agrees with the one before it.
+// fallTo estimates the least size of a rollback when the decision excluded r without giving a value. It measures
+// from the last reading that agrees with its predecessor.
 func (q *inquiry) fallTo(part []*point, r *point) int64 {
 	k, lowest := firstOf(part, r.Day)-1, r.X
 	for ; k > 0 && q.p.contradict(part[k-1], part[k]) != ""; k-- {
@@ -124,12 +120,12 @@ func (q *inquiry) fallTo(part []*point, r *point) int64 {
 	return part[k].X - lowest
 }
 
-// firstOf is the place of the first reading of a day, or of a later one.
+// firstOf returns the position of the first reading on or after a day.
 func firstOf(part []*point, day int64) int {
 	return sort.Search(len(part), func(i int) bool { return part[i].Day >= day })
 }
 
-// topsBefore gives for each reading the highest of earlier days.
+// topsBefore returns, for each reading, the highest reading on earlier days.
 func topsBefore(part []*point) []*point {
 	tops := make([]*point, len(part))
 	var top, ofDay *point
@@ -137,7 +133,7 @@ func topsBefore(part []*point) []*point {
 		if i > 0 && part[i-1].Day != r.Day && (top == nil || ofDay.X >= top.X) {
 			top = ofDay
 		}
-		tops[i], ofDay = top, r // the last of a day is its highest
+		tops[i], ofDay = top, r // a day's last reading is its highest
 	}
 	return tops
 }

@@ -9,17 +9,16 @@ import (
 	"github.com/milepost-log/milepost/record"
 )
 
-// Warning is what a person should look at before a record is entered. It
-// never blocks: an author who saw it and keeps the value puts the code into
-// `confirmed`.
+// Warning is something to check before a record is entered. It never blocks the record. An author who has checked
+// the value adds the code to the field "confirmed".
 type Warning struct {
 	Code        string
 	Text        string
 	Against     []string     // leaf hashes of the readings that it contradicts
-	Suggestions []Suggestion // what may have been meant, best first
+	Suggestions []Suggestion // probable intended values, best first
 }
 
-// Codes of warnings that are no flags.
+// Warning codes that are not also flag codes.
 const (
 	WarnDrop           = "drop"
 	WarnRate           = "rate"
@@ -31,9 +30,8 @@ const (
 
 var codeOf = map[string]string{Drop: WarnDrop, TooFast: WarnRate, ImpossibleSpeed: WarnRateImpossible}
 
-// Warn tells what adding a record to a history would change: the break that
-// it would make or take part in, and the flags that it would get. The record
-// is judged as if it came onto the log when it was signed.
+// Warn returns the breaks and flags that adding a record would cause. The record is judged as if it were logged when
+// it was signed.
 func Warn(h *History, r *record.Record, p Params) []Warning {
 	hash := hex.EncodeToString(r.Hash[:])
 	entry := Entry{Time: r.Captured.UnixMilli(), Hash: hash, Record: r}
@@ -66,16 +64,15 @@ func Warn(h *History, r *record.Record, p Params) []Warning {
 		}
 	}
 	for _, c := range []struct{ typ, reason, code string }{{replacedType, "02", WarnReplacement}, {rolloverType, "01", WarnRollover}} {
-		told := before.gives(c.reason) && before.unrecorded <= after.unrecorded // not by a replacement that this record is of
+		told := before.gives(c.reason) && before.unrecorded <= after.unrecorded // unless this record documents the implied replacement
 		if r.Type == c.typ && after.gives(c.reason) && !told {
-			ws = append(ws, Warning{Code: c.code, Text: "no one else is on the log as having read the counter shortly before"})
+			ws = append(ws, Warning{Code: c.code, Text: "no other member has logged a reading of the odometer shortly before"})
 		}
 	}
 	return ws
 }
 
-// warnBreak tells of a break that the record takes part in, or that was not
-// there without it.
+// warnBreak returns a warning for a break that is new or that includes the record.
 func warnBreak(b *Break, had []Break, hash string, j *Judgement) (Warning, bool) {
 	mine := slices.Contains(b.Readings, hash)
 	others := append(slices.Clone(b.Readings), b.Against...)

@@ -8,9 +8,8 @@ import (
 	"github.com/milepost-log/milepost/record"
 )
 
-// The words of a judgement for a layman stand here and nowhere else: who
-// writes a warning, a text or a page sets them into its own frame. Reasons
-// and what is said of a break are sentences, the rest are phrases.
+// This file holds the English descriptions of a judgement that warnings, terminal output and reports share. Reasons
+// and break texts are sentences; the rest are phrases.
 
 // Mileage writes a length in a unit, KMT or SMI: "128,400 km".
 func Mileage(unit string, mm int64) string { return mileage(unit, In(unit, mm)) }
@@ -26,8 +25,7 @@ func mileage(unit string, n int64) string {
 	return record.Thousands(n) + name
 }
 
-// Unit is the unit, KMT or SMI, of the newest judged reading: that of
-// distances, which nobody entered, for a reader who asks for none.
+// Unit returns the unit (KMT or SMI) of the latest judged reading. It is the default unit for computed distances.
 func (j *Judgement) Unit() string {
 	var newest *Reading
 	for i := range j.Readings {
@@ -43,21 +41,21 @@ func (j *Judgement) Unit() string {
 }
 
 var reasons = map[string]string{
-	"00": "One mileage that never falls could have produced every reading that was judged.",
-	"01": "The counter began anew at zero, or seems to have, and no reading of somebody else shortly before attests it.",
-	"02": "The odometer was replaced or repaired, and its last mileage is unreadable, or no reading of somebody else shortly before attests it.",
-	"04": "No single mileage that never falls could have produced these readings: some contradict others.",
+	"00": "All judged readings are consistent with an odometer that never ran backwards.",
+	"01": "The odometer rolled over, or seems to have, and no other member read it shortly before.",
+	"02": "The odometer was replaced or repaired, and its final value was unreadable or not confirmed by another member.",
+	"04": "Some readings contradict others: no correctly working odometer could have produced them all.",
 	"05": "The vehicle was imported, and there are fewer than two readings since.",
-	"06": "There are no two readings of different days to compare.",
+	"06": "Readings from at least two different days are needed for a comparison.",
 	"10": "A dispute about one of the readings is open.",
-	"12": "Records are withheld: one that is hidden could contradict the rest.",
-	"13": "A decision in force changed, set aside or added a reading; what was entered stands in the history beside it.",
+	"12": "Records are withheld, and one of them could contradict the rest.",
+	"13": "A decision in force changed, excluded or added a reading; the history also shows the original entry.",
 }
 
-// ReasonText says in a sentence what a reason's code means; "" if unknown.
+// ReasonText explains a reason code in one sentence. It returns "" for an unknown code.
 func ReasonText(code string) string { return reasons[code] }
 
-// Title says in a few words what a break is.
+// Title returns a short description of the break.
 func (b *Break) Title() string {
 	switch {
 	case b.Kind == Isolated && len(b.Readings) == 1:
@@ -67,14 +65,13 @@ func (b *Break) Title() string {
 	case b.Kind == Sustained:
 		return "the mileage shifted and stayed there"
 	case b.Kind == Tied:
-		return "as much speaks for one side as for the other"
+		return "both sides have equal support"
 	}
 	return "either side may be right"
 }
 
-// Move says how the mileage moves from one side of a break to the other. how
-// says by how much, or from where to where. Of one day the order is the
-// mileage's own, and tells nothing of a rise or a fall.
+// Move describes the change across a break; how gives the amount or the two values. Readings on the same day have no
+// known order, so no direction is stated for them.
 func (b *Break) Move(how string) string {
 	switch {
 	case b.Why == Drop:
@@ -82,33 +79,32 @@ func (b *Break) Move(how string) string {
 	case b.OneDay && b.Why == ImpossibleSpeed:
 		return "the mileage varies " + how + " on one day, further than any car drives"
 	case b.OneDay:
-		return "the mileage varies " + how + " on one day, further than a car comes in that time"
+		return "the mileage varies " + how + " on one day, further than a car covers in that time"
 	case b.Why == ImpossibleSpeed:
 		return "the mileage rises " + how + ", faster than any car drives"
 	}
 	return "the mileage rises " + how + ", more than a car covers in that time"
 }
 
-// Text says in whole sentences what may lie behind a break. Nobody is named
-// whom the readings do not name.
+// Text describes the possible causes of a break. It blames a reading only if the break is isolated.
 func (b *Break) Text() string {
 	const undecided = "The readings do not say which side is wrong."
 	switch {
 	case b.Kind == Isolated:
-		s := "The others agree with each other, and leave no room for it."
+		s := "The other readings agree with each other and rule it out."
 		if len(b.Readings) > 1 {
-			s = "The others agree with each other, and leave no room for them."
+			s = "The other readings agree with each other and rule them out."
 		}
 		if len(b.Suggestions) == 0 {
-			s += " No clerical slip of the usual kinds explains it; perhaps it is another vehicle's reading. This history can't tell which."
+			s += " No likely typing error explains it; it may be another vehicle's reading, or the odometer may have been altered."
 		}
 		return s
 	case b.Kind == Sustained && b.Why == Drop:
-		return "A counter that was turned back, or changed without a record, looks like this; so does a row of wrong entries on one side. " + undecided
+		return "Possible causes are a rollback, an unrecorded odometer replacement, or several wrong entries. " + undecided
 	case b.Kind == Sustained:
-		return "A counter that was changed without a record looks like this; so does a row of wrong entries on one side. " + undecided
+		return "Possible causes are an unrecorded odometer replacement or several wrong entries. " + undecided
 	case b.Kind == BothSides && b.Why == Drop:
-		return "A wrong entry on one side looks like this; so does a counter that was turned back. " + undecided
+		return "Possible causes are a wrong entry or a rollback. " + undecided
 	}
 	return undecided
 }
@@ -119,12 +115,12 @@ func (b *Break) Sides() (one, other []string) {
 	if len(b.Against) > 0 {
 		return b.Readings, b.Against
 	}
-	// They contradict each other: what lies before the change, and after it.
+	// The run contradicts itself, so split it at the change.
 	i := slices.Index(b.Readings, b.From) + 1
 	return b.Readings[:i], b.Readings[i:]
 }
 
-// moveText says of a break between which two readings it lies.
+// moveText describes a break with the values of its two readings.
 func (j *Judgement) moveText(b *Break) string {
 	var from, to *Reading
 	for i := range j.Readings {
@@ -158,7 +154,7 @@ func inDays(n int64) string {
 	return record.Thousands(n) + " days"
 }
 
-var slipNames = map[string]string{
+var errorDescriptions = map[string]string{
 	Transposed:   "two neighbouring digits were swapped",
 	UnitMixed:    "kilometres and miles were mixed up",
 	ExtraDigit:   "a digit too many was entered",
@@ -166,8 +162,8 @@ var slipNames = map[string]string{
 	DigitTypo:    "a digit was mistyped",
 }
 
-// Slip says which clerical slip the suggestion would undo.
-func (s Suggestion) Slip() string { return slipNames[s.Kind] }
+// Slip describes the entry error that the suggestion would correct.
+func (s Suggestion) Slip() string { return errorDescriptions[s.Kind] }
 
 // Text writes a suggestion: "128,400 km (a digit was left out)".
 func (s Suggestion) Text() string { return mileage(s.Unit, s.Value) + " (" + s.Slip() + ")" }
@@ -178,7 +174,7 @@ var exclusions = map[string]string{
 	"wrong_vehicle": "it is a reading of another car",
 }
 
-// ExclusionText says why a decision took a reading out.
+// ExclusionText explains why a decision excluded a reading.
 func ExclusionText(reason string) string {
 	if s := exclusions[reason]; s != "" {
 		return s
@@ -187,9 +183,9 @@ func ExclusionText(reason string) string {
 }
 
 var flags = map[string]string{
-	"check_digit_bad":        "the check digit of the VIN does not fit, so the VIN may be mistyped",
+	"check_digit_bad":        "the VIN's check digit does not match, so the VIN may be mistyped",
 	"confirmed_by_decision":  "found to be the actual mileage by an arbitrator",
-	"corrected_after_report": "corrected after a report had been given out",
+	"corrected_after_report": "corrected after a report had been issued",
 	"duplicate":              "entered twice by the same author",
 	"estimate":               "an estimate, which is shown and never judged",
 	"future_dated":           "dated ahead of its entry",
@@ -198,20 +194,19 @@ var flags = map[string]string{
 	"jump":                   "an unusually large distance since the reading before",
 	"late":                   "entered late",
 	"rate_warned":            "a large distance in a short time, which the author was asked about and confirmed",
-	"rollover_implausible":   "a rollover of a counter that was nowhere near its end",
+	"rollover_implausible":   "a rollover of an odometer that was far from its maximum",
 	"rounded":                "a rounded figure",
 	"sentinel_confirmed":     "a figure that looks like a default, which the author was asked about and confirmed",
 	"static":                 "hardly any distance in a long time",
-	"thinned":                "very many readings, so that some stand for others of the same month",
-	"unit_changed":           "another unit than that of the reading before",
+	"thinned":                "so many readings that only a sample of each month was judged",
+	"unit_changed":           "a different unit from the previous reading",
 	"very_late":              "entered very late",
 }
 
-// FlagText says in a few words what a flag's code means; "" if unknown.
+// FlagText describes a flag code in a phrase. It returns "" for an unknown code.
 func FlagText(code string) string { return flags[code] }
 
-// Detail says how much it is, distances in a unit, KMT or SMI; "" where a
-// flag has no figures.
+// Detail formats the flag's figures, with distances in unit (KMT or SMI). It returns "" if there are none.
 func (f *Flag) Detail(unit string) string {
 	switch f.Code {
 	case "jump", "static":
@@ -233,7 +228,7 @@ func afterEvent(seconds int64) string {
 	return inDays(seconds/daySeconds) + " after the event"
 }
 
-// text says of one flag what it means, and how much it is.
+// text returns the flag's description with its figures.
 func (f *Flag) text(unit string) string {
 	s := FlagText(f.Code)
 	if d := f.Detail(unit); d != "" {

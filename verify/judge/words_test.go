@@ -34,16 +34,16 @@ func TestWordsOfBreaks(t *testing.T) {
 		title, move string
 		text        string
 	}{
-		"a dip":           {series(50_000, 60_000, 7_000, 80_000), "a reading that does not fit the others", "the mileage falls from 60,000 km to 7,000 km", "leave no room for it."},
-		"two dips":        {series(50_000, 60_000, 7_000, 700, 80_000), "readings that do not fit the others", "the mileage falls from 60,000 km to 7,000 km", "no room for them."},
+		"a dip":           {series(50_000, 60_000, 7_000, 80_000), "a reading that does not fit the others", "the mileage falls from 60,000 km to 7,000 km", "The other readings agree with each other and rule it out."},
+		"two dips":        {series(50_000, 60_000, 7_000, 700, 80_000), "readings that do not fit the others", "the mileage falls from 60,000 km to 7,000 km", "The other readings agree with each other and rule them out."},
 		"no slip":         {series(40_000, 50_000, 9, 60_004, 70_000), "a reading that does not fit the others", "the mileage falls from 50,000 km to 9 km", "another vehicle's reading"},
 		"a rollback":      {series(80_000, 90_000, 100_000, 40_000, 50_000, 60_000, 70_000), "the mileage shifted and stayed there", "the mileage falls from 100,000 km to 40,000 km", "turned back"},
-		"one against one": {series(60_000, 50_000), "as much speaks for one side as for the other", "the mileage falls from 60,000 km to 50,000 km", "which side is wrong"},
-		"a peak":          {series(50_000, 100_000, 60_000, 70_000), "either side may be right", "the mileage falls from 100,000 km to 60,000 km", "A wrong entry on one side"},
+		"one against one": {series(60_000, 50_000), "both sides have equal support", "the mileage falls from 60,000 km to 50,000 km", "which side is wrong"},
+		"a peak":          {series(50_000, 100_000, 60_000, 70_000), "either side may be right", "the mileage falls from 100,000 km to 60,000 km", "Possible causes are a wrong entry or a rollback."},
 		"in miles":        {[]row{{value: 50_000, unit: "SMI"}, {day: 9, value: 51_000, unit: "SMI"}, {day: 10, value: 520_000, unit: "SMI"}}, "a reading that does not fit the others", "the mileage rises from 51,000 mi to 520,000 mi in a day, faster than any car drives", "no room"},
-		"of one day":      {[]row{{value: 84_210}, {value: 3_000}}, "as much speaks for one side as for the other", "the mileage varies between 3,000 km and 84,210 km on one day, further than any car drives", "which side"},
-		"within hours":    {[]row{{at: "09:00", value: 84_210}, {at: "10:00", value: 82_210}}, "as much speaks for one side as for the other", "the mileage varies between 82,210 km and 84,210 km on one day, further than a car comes in that time", "which side"},
-		"up within hours": {[]row{{at: "09:00", value: 3_000}, {at: "10:00", value: 84_210}}, "as much speaks for one side as for the other", "the mileage rises from 3,000 km to 84,210 km in a day, faster than any car drives", "which side"},
+		"of one day":      {[]row{{value: 84_210}, {value: 3_000}}, "both sides have equal support", "the mileage varies between 3,000 km and 84,210 km on one day, further than any car drives", "which side"},
+		"within hours":    {[]row{{at: "09:00", value: 84_210}, {at: "10:00", value: 82_210}}, "both sides have equal support", "the mileage varies between 82,210 km and 84,210 km on one day, further than a car covers in that time", "which side"},
+		"up within hours": {[]row{{at: "09:00", value: 3_000}, {at: "10:00", value: 84_210}}, "both sides have equal support", "the mileage rises from 3,000 km to 84,210 km in a day, faster than any car drives", "which side"},
 		"a leap":          {[]row{{value: 50_000}, {day: 9, value: 51_000}, {day: 11, value: 64_444}}, "either side may be right", "the mileage rises from 51,000 km to 64,444 km in 2 days, more than a car covers in that time", "which side"},
 	} {
 		j := judged(t, rows(c.rows...))
@@ -86,8 +86,8 @@ func TestWordsOfFlags(t *testing.T) {
 		{Flag{Code: "static", Amount: 0, Days: 300}, "KMT", "hardly any distance in a long time: 0 km in 300 days"},
 		{Flag{Code: "late", Seconds: 30 * 3600}, "KMT", "entered late: 30 hours after the event"},
 		{Flag{Code: "very_late", Seconds: 12*86_400 + 1}, "KMT", "entered very late: 12 days after the event"},
-		{Flag{Code: "unit_changed"}, "KMT", "another unit than that of the reading before"},
-		{Flag{Code: "thinned", Count: 2_345}, "KMT", "very many readings, so that some stand for others of the same month: 2,345 not judged"},
+		{Flag{Code: "unit_changed"}, "KMT", "a different unit from the previous reading"},
+		{Flag{Code: "thinned", Count: 2_345}, "KMT", "so many readings that only a sample of each month was judged: 2,345 not judged"},
 	} {
 		if got := c.f.text(c.unit); got != c.want {
 			t.Errorf("%q, want %q", got, c.want)

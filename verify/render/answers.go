@@ -9,14 +9,14 @@ import (
 	"github.com/milepost-log/milepost/verify/answers"
 )
 
-// Answer is what a vehicle's history says to one question, in sentences.
+// Answer is a titled group of findings about one topic.
 type Answer struct {
 	Title string
 	Lines []string
 }
 
-// Answers puts into words what a history answers: one Answer a question, none
-// for questions that it says nothing to. Distances are in the reader's unit.
+// Answers describes the facts derived from a history, omitting topics without data. Distances are in the reader's
+// unit.
 func Answers(a *answers.Answers, unit Unit) (out []Answer) {
 	if a == nil {
 		return nil
@@ -27,11 +27,11 @@ func Answers(a *answers.Answers, unit Unit) (out []Answer) {
 			out = append(out, Answer{title, lines})
 		}
 	}
-	add("Marks that stay with the vehicle", w.marks(a.Marks))
+	add("Permanent marks", w.marks(a.Marks))
 	add("Condition at the last scan", w.condition(a.Condition))
 	add("Warranty", w.covers(a.Covers, a.MoreCovers))
 	if a.MorePlans > 0 {
-		add("Service plans", []string{counted(a.MorePlans, "older plan") + ", of which nothing is told here"})
+		add("Service plans", []string{counted(a.MorePlans, "older plan") + " not shown"})
 	}
 	for i := range a.Plans {
 		p := &a.Plans[i]
@@ -43,8 +43,8 @@ func Answers(a *answers.Answers, unit Unit) (out []Answer) {
 	for i := range a.Leases {
 		add("Lease", w.lease(&a.Leases[i]))
 	}
-	if len(a.Leases) == 0 && a.LeaseKM > 0 { // silence would read as "within"
-		add("Lease", []string{"the history shows none of this vehicle that " + w.km(a.LeaseKM) + " could be held against"})
+	if len(a.Leases) == 0 && a.LeaseKM > 0 { // without this line the reader would assume there is no excess
+		add("Lease", []string{"the history shows no lease to compare with the " + w.km(a.LeaseKM) + " allowance"})
 	}
 	var silent []string
 	for _, g := range a.Gaps {
@@ -52,16 +52,16 @@ func Answers(a *answers.Answers, unit Unit) (out []Answer) {
 		if g.Open {
 			to = "now, " + g.To
 		}
-		silent = append(silent, fmt.Sprintf("no record from %s to %s, %s days; no data is not no work", g.From, to, record.Thousands(g.Days)))
+		silent = append(silent, fmt.Sprintf("no record from %s to %s, %s days; work may still have been done", g.From, to, record.Thousands(g.Days)))
 	}
 	for _, o := range a.Outages {
-		to := "on, and it lasts"
+		to := "onwards"
 		if o.To != "" {
 			to = "to " + o.To
 		}
 		silent = append(silent, fmt.Sprintf("%s could enter no records from %s %s (%s)", o.Member, o.From, to, plainWords(o.Reason)))
 	}
-	add("Silence", silent)
+	add("Gaps", silent)
 	return out
 }
 
@@ -72,7 +72,7 @@ func answersText(a *answers.Answers, unit Unit) string {
 		return ""
 	}
 	var b strings.Builder
-	b.WriteString(hang("What else the history answers, as of "+a.AsOf+": this program's inference too.", 0, 2))
+	b.WriteString(hang("Other findings as of "+a.AsOf+" (also inferred).", 0, 2))
 	for _, p := range parts {
 		b.WriteString(hang(p.Title+":", 2, 4))
 		for _, l := range p.Lines {
@@ -80,7 +80,7 @@ func answersText(a *answers.Answers, unit Unit) string {
 		}
 	}
 	if a.Partial {
-		b.WriteString(hang("Records are withheld: what they say is not in these answers.", 2, 4))
+		b.WriteString(hang("Withheld records are not taken into account.", 2, 4))
 	}
 	return b.String()
 }
@@ -89,10 +89,10 @@ type answerWords struct{ unit Unit }
 
 func (w answerWords) km(n int64) string { return w.unit.Mileage(n, string(Kilometres)) }
 
-// disclosures say what a seller certified, after 49 CFR 580.5 (e).
+// disclosures describes a seller's certifications under 49 CFR 580.5(e).
 var disclosures = map[string]struct{ mark, means string }{
 	answers.NotActual:     {"MILEAGE NOT ACTUAL", "the odometer reading does not reflect the actual mileage and should not be relied upon"},
-	answers.ExceedsLimits: {"MILEAGE IN EXCESS OF MECHANICAL LIMITS", "the vehicle has come further than its odometer can show"},
+	answers.ExceedsLimits: {"MILEAGE IN EXCESS OF MECHANICAL LIMITS", "the vehicle has covered more than its odometer can show"},
 }
 
 func (w answerWords) marks(marks []answers.Mark) (lines []string) {
@@ -112,7 +112,7 @@ func (w answerWords) marks(marks []answers.Mark) (lines []string) {
 
 var coverStates = map[string]string{
 	answers.CoverAhead: "not begun", answers.CoverInForce: "IN FORCE", answers.CoverExpired: "expired",
-	answers.CoverExhausted: "ended by distance", answers.CoverUnclear: "in force by date; how far the vehicle has come is not known",
+	answers.CoverExhausted: "ended by distance", answers.CoverUnclear: "in force by date; the mileage is unknown",
 }
 
 var transfers = map[string]string{"lease_end": "the end of a lease", "inheritance": "inheritance", "repossession": "repossession"}
@@ -124,14 +124,14 @@ func coverState(c *answers.Cover) string {
 	return coverStates[c.State]
 }
 
-// CoverAtFailure says of a warranty claim, by its leaf hash, how the covers
-// stood when it failed; "" of every other record.
+// CoverAtFailure describes the state of the covers at the failure date of the warranty claim with a leaf hash. It
+// returns "" for any other record.
 func CoverAtFailure(a *answers.Answers, hash string, unit Unit) string {
 	if a == nil || a.Claim(hash) == nil {
 		return ""
 	}
 	c := a.Claim(hash)
-	at := "at a mileage that the records don't tell"
+	at := "at an unknown mileage"
 	if c.KM != nil {
 		at = "at " + answerWords{unit}.km(*c.KM)
 	}
@@ -164,19 +164,19 @@ func (w answerWords) covers(covers []answers.Cover, more int) (lines []string) {
 		lines = append(lines, text)
 	}
 	if more > 0 {
-		lines = append(lines, counted(more, "further coverage")+", of which nothing is told here")
+		lines = append(lines, counted(more, "further coverage")+" not shown")
 	}
 	return lines
 }
 
 func (w answerWords) plan(p *answers.Plan) (lines []string) {
 	if p.Central {
-		lines = append(lines, "by the central support: the file shows no member that makes the vehicle")
+		lines = append(lines, "published by central support, because the file shows no manufacturer for the vehicle")
 	}
 	if p.Begins != "" {
 		lines = append(lines, "months count from "+p.Begins)
 	} else {
-		lines = append(lines, "from when months count is not known: no record shows a first registration or sale")
+		lines = append(lines, "the start date is unknown: no record shows a first registration or sale")
 	}
 	for i := range p.Intervals {
 		v := &p.Intervals[i]
@@ -199,7 +199,7 @@ func (w answerWords) plan(p *answers.Plan) (lines []string) {
 }
 
 var outcomes = map[string]string{
-	answers.Met: "met", answers.Late: "LATE", answers.Unclear: "whether in time the records don't tell",
+	answers.Met: "met", answers.Late: "LATE", answers.Unclear: "timing unclear from the records",
 	answers.Ahead: "not due yet", answers.Due: "due, and within the tolerance", answers.Overdue: "OVERDUE: not shown as done",
 }
 
@@ -209,7 +209,7 @@ func (w answerWords) service(s *answers.Service) string {
 		due = strings.TrimPrefix(due+" or at "+w.km(*s.DueKM), " or ")
 	}
 	if due == "" {
-		due = "at a time unknown"
+		due = "at an unknown time"
 	}
 	text := "due " + due + ": " + outcomes[s.Outcome] + expected(s.Expected)
 	var by []string
@@ -232,12 +232,12 @@ func (w answerWords) service(s *answers.Service) string {
 	return text
 }
 
-// expected marks an estimate as one.
+// expected formats an estimated date.
 func expected(day string) string {
 	if day == "" {
 		return ""
 	}
-	return "; estimate: at its own pace the vehicle gets there about " + day
+	return "; estimate: at its usual pace the vehicle reaches this around " + day
 }
 
 func (w answerWords) next(n *answers.Next) []string {
@@ -251,13 +251,13 @@ func (w answerWords) next(n *answers.Next) []string {
 	how := outcomes[n.Outcome]
 	switch {
 	case n.Since != "":
-		how = "whether the maintenance of " + n.Since + " was this one the records don't tell"
+		how = "it is unclear whether the maintenance of " + n.Since + " was this service"
 	case n.Outcome == answers.Due:
 		how = "due now"
 	case n.Outcome == answers.Unclear:
-		how = "how far it is from that the records don't tell"
+		how = "the remaining distance is unknown"
 	}
-	return []string{"due " + due + ", said " + n.Author + ": " + how + expected(n.Expected)}
+	return []string{"due " + due + ", according to " + n.Author + ": " + how + expected(n.Expected)}
 }
 
 func (w answerWords) inspection(i *answers.Inspection) (lines []string) {
@@ -269,10 +269,10 @@ func (w answerWords) inspection(i *answers.Inspection) (lines []string) {
 	case i.Until != "":
 		lines = append(lines, "valid until "+i.Until+", passed "+i.Passed+" at "+i.Author)
 	case i.Passed != "":
-		lines = append(lines, "passed "+i.Passed+" at "+i.Author+"; until when that is valid its record does not say")
+		lines = append(lines, "passed "+i.Passed+" at "+i.Author+"; no expiry date is recorded")
 	}
 	if i.Failed != "" {
-		lines = append(lines, "FAILED on "+i.Failed+", and none passed is shown since")
+		lines = append(lines, "FAILED on "+i.Failed+", with no pass recorded since")
 	}
 	return lines
 }
@@ -294,7 +294,7 @@ func (w answerWords) condition(c *answers.Condition) (lines []string) {
 
 func (w answerWords) software(units []answers.Software) (lines []string) {
 	for _, s := range units {
-		text := fmt.Sprintf("%s has %s since %s, by %s", s.ECU, s.Version, s.Day, s.Author)
+		text := fmt.Sprintf("%s has run %s since %s, installed by %s", s.ECU, s.Version, s.Day, s.Author)
 		if s.Method == "ota" {
 			text += ", over the air"
 		}
@@ -318,7 +318,7 @@ func (w answerWords) lease(l *answers.Lease) []string {
 	}
 	switch {
 	case l.KM == nil:
-		text += ": how far it was driven the readings don't tell"
+		text += ": the distance driven is unknown"
 	default:
 		text += fmt.Sprintf(": %s covered, from %s to %s", w.km(*l.KM), w.km(*l.From), w.km(*l.To))
 	}
@@ -331,7 +331,7 @@ func (w answerWords) lease(l *answers.Lease) []string {
 		lines = append(lines, fmt.Sprintf("within the %s that the contract is said to allow", w.km(l.Allowed)))
 	}
 	if l.Doubt {
-		lines = append(lines, "a reading that this rests on contradicts others, or was set aside: see the judgement")
+		lines = append(lines, "this relies on a contradicted or excluded reading: see the judgement")
 	}
 	return lines
 }

@@ -7,8 +7,7 @@ import (
 	"github.com/milepost-log/milepost/verify/buyer"
 )
 
-// Buyer writes the answer to a buyer's question, which stands before all else.
-// "" for nil: there is none for a file about no vehicle.
+// Buyer formats the verdict for a terminal. It returns "" for nil.
 func Buyer(a *buyer.Answer) string {
 	if a == nil {
 		return ""
@@ -38,8 +37,7 @@ func Buyer(a *buyer.Answer) string {
 	return b.String() + "\n"
 }
 
-// genuine says in plain words what "verified" means, before its details; ""
-// where it isn't so.
+// genuine returns the plain-language line that precedes the verification details, or "" if the file is not genuine.
 func genuine(r *verify.Report) string {
 	switch {
 	case !r.Genuine:

@@ -10,9 +10,7 @@ import (
 	"github.com/milepost-log/milepost/verify/cases"
 )
 
-// Campaign puts into words how far a recall has come: one Answer for each that
-// was published under the campaign's number, with what it is for and how each
-// of its vehicles stands.
+// Campaign describes the progress of each recall published under a campaign number.
 func Campaign(c *verify.Campaign) (out []Answer) {
 	if c == nil {
 		return nil
@@ -26,7 +24,7 @@ func Campaign(c *verify.Campaign) (out []Answer) {
 		a := Answer{Title: fmt.Sprintf("%s %s by %s, %s", kind, b.Get("campaign").Str, r.Status.By.Member, r.Status.Words), Lines: []string{
 			"published on " + logDay(r.Status.Opened), "component: " + b.Get("component").Str, "defect: " + b.Get("defect").Str,
 			"consequence: " + b.Get("consequence").Str, "remedy: " + b.Get("remedy").Str,
-			fmt.Sprintf("%s named of %s that it concerns%s", counted(len(r.Vehicles), "vehicle"), record.Thousands(b.Get("affected").Int), late(&r.Status)),
+			fmt.Sprintf("%s listed of %s affected%s", counted(len(r.Vehicles), "vehicle"), record.Thousands(b.Get("affected").Int), late(&r.Status)),
 		}}
 		open := 0
 		for _, v := range r.Vehicles {
@@ -45,7 +43,7 @@ func Campaign(c *verify.Campaign) (out []Answer) {
 	return out
 }
 
-// CampaignText writes it for a terminal.
+// CampaignText formats Campaign for a terminal.
 func CampaignText(c *verify.Campaign) string {
 	if len(c.Recalls) == 0 {
 		return "No recall of this number is on the log.\n"
@@ -63,14 +61,13 @@ func CampaignText(c *verify.Campaign) string {
 	return b.String()
 }
 
-// standing are vehicles whose recall stands alike.
+// standing is a group of vehicles in the same recall state.
 type standing struct {
 	words string
 	vins  []string
 }
 
-// byState groups vehicles by how their recall stands: those first that are
-// still to be seen to.
+// byState groups vehicles by recall state, open states first.
 func byState(all []cases.Status) (groups []standing) {
 	for _, open := range []bool{true, false} {
 		for i := range all {
@@ -89,7 +86,7 @@ func byState(all []cases.Status) (groups []standing) {
 	return groups
 }
 
-// late says since when an open case waits for what is overdue.
+// late returns a note on an overdue case, or "".
 func late(s *cases.Status) string {
 	if since := s.OverdueSince(); since != 0 {
 		return ", OVERDUE since " + logDay(since)

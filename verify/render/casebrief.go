@@ -12,21 +12,19 @@ import (
 	"github.com/milepost-log/milepost/verify/cases"
 )
 
-// Brief is who reads a short list of cases, and with what.
+// Brief holds the reader and the context for a short list of cases.
 type Brief struct {
 	Reader   cases.Actor
-	Makers   func(subject string) []string // who stands for the maker of a case's vehicle
+	Makers   func(subject string) []string // members acting as manufacturer for a vehicle
 	AsOf     int64
-	Zone     *time.Location // the reader's
+	Zone     *time.Location // the reader's time zone
 	Results  []verify.Result
-	Openings []record.Opening // of amounts
+	Openings []record.Opening // openings of amounts
 	Unit     Unit
 }
 
-// List tells of each case in a few lines what matters to the reader: which car, what
-// it is about, how it stands, what is to be done by when and by whom, and amounts. What
-// the reader is to do comes first, what is closed last. A list about one car doesn't
-// name it.
+// List summarises each case: its vehicle, subject, state, next step and amounts. Cases that await the reader come
+// first, and closed ones last. oneCar omits the VIN.
 func (b *Brief) List(list []cases.Status, oneCar bool) string {
 	order := func(c *cases.Status) int {
 		switch {
@@ -68,7 +66,7 @@ func (b *Brief) one(l *caseList, c *cases.Status, oneCar bool) {
 	}
 }
 
-// matter says in one sentence what a case is about.
+// matter describes the subject of a case in one line.
 func (l *caseList) matter(c *cases.Status) string {
 	var parts []string
 	for _, h := range c.Targets {
@@ -100,7 +98,7 @@ func (l *caseList) matter(c *cases.Status) string {
 	return strings.TrimPrefix(strings.Join(parts, "; ")+"; opened "+logDay(c.Opened)+" by "+c.By.Member+behalf(c), "; ")
 }
 
-// documents says which documents the records of a case name, as far as they are shown.
+// documents lists the attachments of a case's visible records.
 func (l *caseList) documents(c *cases.Status) {
 	var own []*verify.Result
 	for hash, e := range l.results {
@@ -118,7 +116,7 @@ func (l *caseList) documents(c *cases.Status) {
 	}
 }
 
-// next says what the reader is to do, or else whom the case waits for, and until when.
+// next writes the reader's next step, or else the party that the case is waiting for, with the deadline.
 func (b *Brief) next(l *caseList, c *cases.Status) {
 	makers := b.Makers(c.Subject)
 	own, all := c.Turn(&b.Reader, makers, b.AsOf), c.Turn(nil, makers, b.AsOf)
@@ -138,7 +136,7 @@ func (b *Brief) next(l *caseList, c *cases.Status) {
 		l.row("you may", "appeal, until %s", b.moment(own.Also[appeal(&own)].Until))
 	case appeal(&all) >= 0:
 		p := &all.Also[appeal(&all)]
-		l.row("next", "nothing, unless %s appeals until %s", c.Whom(p, makers), b.moment(p.Until))
+		l.row("next", "nothing, unless %s appeals by %s", c.Whom(p, makers), b.moment(p.Until))
 	default:
 		l.row("next", "nothing more")
 	}
@@ -158,7 +156,7 @@ func (b *Brief) moment(ms int64) string {
 	return time.UnixMilli(ms).In(b.Zone).Format("Mon 2006-01-02 15:04")
 }
 
-// amounts are what the records of a case commit to, as far as openings show it.
+// amounts lists the amounts in a case for which there are openings, and counts the rest.
 func (b *Brief) amounts(c *cases.Status) string {
 	var shown []string
 	sealed := 0

@@ -9,30 +9,29 @@ import (
 	"github.com/milepost-log/milepost/verify/cases"
 )
 
-// ListedCase is a case for a program that takes part in it: how it stands and
-// what may come next.
+// ListedCase is the JSON form of a case with its possible next steps.
 type ListedCase struct {
 	Case
 	OrderNo string     `json:"order_no,omitempty" doc:"the opener's own number"`
 	Matter  string     `json:"matter,omitempty" doc:"what it is about, in the opener's words"`
-	Prev    string     `json:"prev" doc:"leaf hash of its newest record: what prev of the next one must be"`
-	Next    []NextStep `json:"next" doc:"what may come next; nothing of a closed case"`
+	Prev    string     `json:"prev" doc:"leaf hash of the latest record, which the next record must give as prev"`
+	Next    []NextStep `json:"next" doc:"possible next steps; empty for a closed case"`
 }
 
 // NextStep is a step that a case may take next. Times are RFC 3339.
 type NextStep struct {
 	Type      string   `json:"type"`
-	Outcome   string   `json:"outcome,omitempty" doc:"that the record names as outcome or status, where the step is for that one alone"`
-	Who       string   `json:"who" doc:"by whom, in words"`
-	Not       []string `json:"not,omitempty" doc:"members, or MEMBER, ACTOR, that may not although they are"`
-	Needs     []string `json:"needs,omitempty" doc:"beside the fields of the type, in words"`
-	Then      string   `json:"then,omitempty" doc:"how the case stands after it, in words, if otherwise than before"`
+	Outcome   string   `json:"outcome,omitempty" doc:"the outcome or status that the record must have, if the step requires one"`
+	Who       string   `json:"who" doc:"who may take the step"`
+	Not       []string `json:"not,omitempty" doc:"members, or MEMBER, ACTOR pairs, that are excluded"`
+	Needs     []string `json:"needs,omitempty" doc:"requirements in addition to the type's fields"`
+	Then      string   `json:"then,omitempty" doc:"the resulting state, if it changes"`
 	NotBefore string   `json:"not_before,omitempty"`
 	Until     string   `json:"until,omitempty" doc:"the end of its window"`
 }
 
-// CasesJSON writes a vehicle's cases as they stand as of a time (ms) in a log
-// of size entries, for programs; or those of many, if the subject is "".
+// CasesJSON encodes cases as of a time (Unix ms) and tree size. An empty subject indicates a list covering several
+// vehicles.
 func CasesJSON(subject string, size uint64, asOf int64, list []cases.Status) []byte {
 	out := struct {
 		Subject string       `json:"subject"`
@@ -57,10 +56,8 @@ func CasesJSON(subject string, size uint64, asOf int64, list []cases.Status) []b
 	return append(b, '\n')
 }
 
-// Cases writes a vehicle's cases for a person who takes part in them, as they
-// stand as of a time (ms): those first in which something is still to come.
-// The records that they are about are looked up among results. Without any the
-// cases are of many vehicles, and each names its own.
+// Cases describes cases in full as of a time (Unix ms), open ones first. Their targets are looked up in results. If
+// results is empty, each case names its vehicle.
 func Cases(list []cases.Status, results []verify.Result, asOf int64, unit Unit) string {
 	l := caseList{inference: inference{unit: unit, results: map[string]*verify.Result{}}, asOf: asOf}
 	for i := range results {
@@ -81,11 +78,10 @@ type caseList struct {
 	asOf int64
 }
 
-// listedAt is where what is said of a case begins.
+// listedAt is the column at which a row's text starts.
 const listedAt = 12
 
-// row writes one fact of a case; the name is left out where it is that of the
-// row above.
+// row writes one labelled fact. An empty name continues the previous row.
 func (l *caseList) row(name, format string, args ...any) {
 	text := strings.TrimLeft(hang(fmt.Sprintf(format, args...), listedAt, listedAt+2), " ")
 	fmt.Fprintf(&l.b, "  %-*s%s", listedAt-2, name, text)
@@ -110,7 +106,7 @@ func (l *caseList) oneCase(c *cases.Status) {
 		l.row("newest", "%s", c.Last)
 	}
 	if c.Unclear {
-		l.row("note", "records that may belong to it are withheld: it may stand otherwise than the shown ones say")
+		l.row("note", "withheld records may belong to this case, so its state may differ")
 	}
 	actor := ""
 	if c.By.Actor != "" {
@@ -180,10 +176,10 @@ func (l *caseList) decision(d *cases.Decision) string {
 var clockNames = map[string]string{
 	"answer": "the answer", "decide": "the decision", "final": "the decision on the appeal", "appeal": "an appeal", "register": "the registration",
 	"report": "the report of the work", "pay": "the payment", "unique": "the decision on a unique part", "credit": "the credit",
-	"notify": "word to the owner", "affects": "the list of all vehicles",
+	"notify": "the notice to the owner", "affects": "the list of all vehicles",
 }
 
-// ClockName says what a deadline or a window is for.
+// ClockName describes the step to which a deadline or window applies.
 func ClockName(name string) string {
 	if s := clockNames[name]; s != "" {
 		return s
@@ -197,18 +193,18 @@ func (l *caseList) clock(c *cases.Status, t *cases.ClockStatus) string {
 		s := fmt.Sprintf("%s: until %s", name, moment(t.Target))
 		switch {
 		case t.Met != 0:
-			s += ", it came " + moment(t.Met)
+			s += ", submitted " + moment(t.Met)
 		case t.Over:
-			s += ", which is over"
+			s += ", now expired"
 		}
 		return s
 	}
 	s := fmt.Sprintf("%s: by %s", name, moment(t.Target))
 	switch {
 	case t.Paused != 0:
-		return fmt.Sprintf("%s: the clock stands since %s", name, moment(t.Paused))
+		return fmt.Sprintf("%s: paused since %s", name, moment(t.Paused))
 	case c.Unclear:
-		return s + "; whether it came is not known"
+		return s + "; the outcome is not known"
 	case t.Ended != 0:
 		s += ", it NEVER CAME: the case " + c.Without() + " " + moment(t.Ended)
 	case t.Overdue != 0 && t.Met == 0:

@@ -8,8 +8,7 @@ import (
 	"github.com/milepost-log/milepost/verify/cases"
 )
 
-// cases tells of the cases about the vehicle, those first in which something
-// is still to come.
+// cases writes the vehicle's cases, open ones first.
 func (in *inference) cases() {
 	if len(in.meaning.Cases) == 0 {
 		return
@@ -24,11 +23,10 @@ func (in *inference) cases() {
 	}
 }
 
-// recalls tells which recalls are open on the vehicle: that none is follows
-// from its complete history, if all of that is shown.
+// recalls writes the vehicle's open recalls.
 func (in *inference) recalls() { in.b.WriteString("\n" + hang(OpenRecalls(in.meaning), 0, 2)) }
 
-// OpenRecalls says for a person which recalls are open on a vehicle.
+// OpenRecalls describes a vehicle's open recalls. It reports "none" only if no record is withheld.
 func OpenRecalls(m *verify.Meaning) string {
 	var open []string
 	for _, campaign := range cases.OpenRecalls(m.Cases) {
@@ -48,17 +46,17 @@ func OpenRecalls(m *verify.Meaning) string {
 }
 
 var caseTitles = map[string]string{
-	"correction": "Correction asked for", "dispute": "Dispute opened", "warranty": "Warranty claimed", "order": "Part ordered", "return": "Return of a part asked for",
+	"correction": "Correction requested", "dispute": "Dispute opened", "warranty": "Warranty claimed", "order": "Part ordered", "return": "Part return requested",
 	"recall": "Vehicle recalled", "campaign": "Recall published",
 }
 
-// CaseTitle says what happened when a case of a kind was opened.
+// CaseTitle returns the heading for a kind of case.
 func CaseTitle(kind string) string { return caseTitles[kind] }
 
 func (in *inference) oneCase(c *cases.Status) {
 	in.say(2, "%s by %s%s on %s (log index %d, case %s): %s.", CaseTitle(c.Kind), c.By.Member, behalf(c), logDay(c.Opened), c.Index, short(c.Case), c.Words)
 	if c.Unclear {
-		in.say(4, "Records that may belong to it are withheld: it may stand otherwise than the shown ones say.")
+		in.say(4, "Withheld records may belong to this case, so its state may differ.")
 	}
 	for _, h := range c.Targets {
 		if e := in.results[h]; e != nil && e.Record != nil {
@@ -68,10 +66,10 @@ func (in *inference) oneCase(c *cases.Status) {
 		}
 	}
 	if c.Claim != nil {
-		in.say(4, "It says: %s. Reason given: %s.", in.claim(c), plainWords(c.Claim.Reason))
+		in.say(4, "Claim: %s. Reason given: %s.", in.claim(c), plainWords(c.Claim.Reason))
 	}
 	if c.Says != "" {
-		in.say(4, "It says: %s.", plainWords(c.Says))
+		in.say(4, "Claim: %s.", plainWords(c.Says))
 	}
 	for _, s := range Particulars(c) {
 		in.say(4, "%s.", s)
@@ -87,7 +85,7 @@ func (in *inference) oneCase(c *cases.Status) {
 	}
 }
 
-// Particulars are what some kinds of case have and others not.
+// Particulars returns the details that are specific to a kind of case.
 func Particulars(c *cases.Status) (all []string) {
 	if c.Campaign != "" {
 		all = append(all, "Recall campaign "+strings.TrimPrefix(c.Campaign, "campaign/"))
@@ -96,9 +94,9 @@ func Particulars(c *cases.Status) (all []string) {
 		all = append(all, "For case "+short(c.About))
 	}
 	if c.Replaced != "" {
-		s := "A changed claim is in its place: case " + short(c.Replaced)
-		if c.Open && len(c.Decisions) > 0 { // else both might be paid
-			s += "; what was decided of this one stands"
+		s := "Replaced by an amended claim: case " + short(c.Replaced)
+		if c.Open && len(c.Decisions) > 0 { // warn, because both claims might be paid
+			s += "; the decisions on this one still apply"
 		}
 		all = append(all, s)
 	}
@@ -106,12 +104,12 @@ func Particulars(c *cases.Status) (all []string) {
 		all = append(all, "Documents missing: "+plainWords(strings.Join(c.Missing, ", ")))
 	}
 	if len(c.Done) > 0 {
-		all = append(all, "On its way: "+plainWords(strings.Join(c.Done, ", then ")))
+		all = append(all, "Progress: "+plainWords(strings.Join(c.Done, ", then ")))
 	}
 	return all
 }
 
-// behalf says for whom a case was opened, "" if for its opener.
+// behalf returns a phrase naming the party for whom a case was opened, or "" if the opener acts for itself.
 func behalf(c *cases.Status) string {
 	if c.For == "" || c.For == "self" {
 		return ""
@@ -129,7 +127,7 @@ func (in *inference) claim(c *cases.Status) string {
 		if e := in.results[c.Targets[0]]; unit == "" && e != nil && e.Record != nil {
 			unit = e.Record.Body.Get("unit").Str
 		}
-		parts = append(parts, "the counter showed "+strings.TrimSpace(in.unit.Mileage(*l.Value, unit)))
+		parts = append(parts, "the odometer showed "+strings.TrimSpace(in.unit.Mileage(*l.Value, unit)))
 	} else if l.Unit != "" {
 		parts = append(parts, "the unit was "+Unit(l.Unit).Symbol())
 	}
@@ -165,23 +163,23 @@ func (in *inference) decision(d *cases.Decision) string {
 	return s
 }
 
-// steps say what a deadline waits for, and from whom.
+// steps describes the missing step and the responsible party for each deadline.
 var steps = map[string]struct{ what, who string }{
-	"correction decide": {"no decision", "the maker's support or an arbitrator in its place"},
-	"dispute answer":    {"no answer", "those whose records are disputed"},
+	"correction decide": {"no decision", "the manufacturer's support or an arbitrator in its place"},
+	"dispute answer":    {"no answer", "the authors of the disputed records"},
 	"dispute decide":    {"no decision", "the arbitrator"},
 	"dispute final":     {"no decision on the appeal", "another arbitrator"},
-	"warranty register": {"no registration", "the maker's support"},
-	"warranty decide":   {"no decision", "the maker's support"},
-	"warranty final":    {"no decision on the appeal", "the maker's support, not by who decided before"},
+	"warranty register": {"no registration", "the manufacturer's support"},
+	"warranty decide":   {"no decision", "the manufacturer's support"},
+	"warranty final":    {"no decision on the appeal", "a different person in the manufacturer's support"},
 	"warranty report":   {"no report of the work", "the dealer"},
-	"warranty pay":      {"no payment", "the maker's financier"},
-	"order decide":      {"no order or refusal", "the maker"},
-	"order unique":      {"no order or refusal", "the maker"},
-	"return decide":     {"no decision", "the maker's financier"},
-	"return credit":     {"no credit", "the maker's financier"},
-	"recall notify":     {"no word to the owner", "the maker or a dealer"},
-	"campaign affects":  {"no list of all vehicles", "the maker"},
+	"warranty pay":      {"no payment", "the manufacturer's financier"},
+	"order decide":      {"no order or refusal", "the manufacturer"},
+	"order unique":      {"no order or refusal", "the manufacturer"},
+	"return decide":     {"no decision", "the manufacturer's financier"},
+	"return credit":     {"no credit", "the manufacturer's financier"},
+	"recall notify":     {"no notice to the owner", "the manufacturer or a dealer"},
+	"campaign affects":  {"no list of all vehicles", "the manufacturer"},
 }
 
 func (in *inference) clock(c *cases.Status, t *cases.ClockStatus) {
@@ -193,17 +191,17 @@ func (in *inference) clock(c *cases.Status, t *cases.ClockStatus) {
 	switch {
 	case who != "the arbitrator":
 	case len(c.Decisions) > 0:
-		who = c.Decisions[0].By.Member // another than was named, if that one let the last bound pass
+		who = c.Decisions[0].By.Member // may differ from the named arbitrator if that one missed the final deadline
 	case c.Arbitrator != "":
 		who = c.Arbitrator
 	}
 	limit := in.limit(c.Kind, t)
 	breach := ""
 	if t.Breached {
-		breach = fmt.Sprintf("; the last bound, %s, is passed too", moment(t.Breach))
+		breach = fmt.Sprintf("; the final deadline, %s, has also passed", moment(t.Breach))
 	}
 	if t.Paused != 0 {
-		in.say(4, "The clock stands since %s: %s by %s.", moment(t.Paused), step.what, who)
+		in.say(4, "Paused since %s: %s by %s.", moment(t.Paused), step.what, who)
 		return
 	}
 	awaited := strings.TrimPrefix(step.what, "no ")
@@ -219,8 +217,7 @@ func (in *inference) clock(c *cases.Status, t *cases.ClockStatus) {
 	}
 }
 
-// limit says in days how long a deadline is, where the rules that set it are
-// those at hand.
+// limit describes a deadline's length in days, if it was set under the current rules.
 func (in *inference) limit(kind string, t *cases.ClockStatus) string {
 	def := cases.Lookup(kind)
 	name := kind + "_" + t.Name + "_target"

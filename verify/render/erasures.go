@@ -9,8 +9,7 @@ import (
 	"github.com/milepost-log/milepost/verify"
 )
 
-// Erasures says of each document that was erased which nodes have confirmed that they
-// keep no copy.
+// Erasures lists each erased document and the nodes that have confirmed its deletion.
 func Erasures(r *verify.Report, all []verify.Erasure) string {
 	out := fmt.Sprintf("%s: %d documents erased, as of %s; the proof file verifies\n", r.Subject, len(all), verify.FormatLogTime(r.AsOf*1000))
 	for _, e := range all {

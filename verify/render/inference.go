@@ -12,9 +12,8 @@ import (
 	"github.com/milepost-log/milepost/verify/judge"
 )
 
-// Inference writes what a vehicle's records add up to: the judgement of its
-// mileage with its reasons, in plain sentences, and the cases about it. It is
-// the program's inference and says so. "" if there is nothing to say.
+// Inference formats the judgement of the mileage, the cases and the other derived facts, labelled as inference. It
+// returns "" if m is nil.
 func Inference(m *verify.Meaning, results []verify.Result, unit Unit) string {
 	if m == nil {
 		return ""
@@ -28,7 +27,7 @@ func Inference(m *verify.Meaning, results []verify.Result, unit Unit) string {
 	for i := range m.Judgement.Readings {
 		in.brought[m.Judgement.Readings[i].Hash] = &m.Judgement.Readings[i]
 	}
-	in.b.WriteString("What the mileage adds up to: this program's inference from these records, not evidence.\n")
+	in.b.WriteString("Judgement of the mileage (inferred from these records, not evidence):\n")
 	in.judgement(m.Judgement)
 	in.cases()
 	in.recalls()
@@ -44,7 +43,7 @@ type inference struct {
 	meaning  *verify.Meaning
 	analysis *mileage.Analysis
 	results  map[string]*verify.Result // by leaf hash, hex
-	brought  map[string]*judge.Reading // the judgement's, by leaf hash: one that a decision brought in has no result
+	brought  map[string]*judge.Reading // all readings by leaf hash, including those that a decision added
 }
 
 func (in *inference) say(indent int, format string, args ...any) {
@@ -54,7 +53,7 @@ func (in *inference) say(indent int, format string, args ...any) {
 func (in *inference) judgement(j *judge.Judgement) {
 	in.outcome(2, &j.Outcome, in.basis(j))
 	if j.ShownOnly != nil {
-		in.outcome(4, j.ShownOnly, "That is for the records shown alone: the others could change it.")
+		in.outcome(4, j.ShownOnly, "This applies to the visible records only: the others could change it.")
 	}
 	far := string(in.unit.Far(j))
 	for i := range j.Breaks {
@@ -66,15 +65,14 @@ func (in *inference) judgement(j *judge.Judgement) {
 	in.flags(j, far)
 }
 
-// outcome writes a result with its reasons, and below it what it would be but
-// for a dispute.
+// outcome writes a result with its reasons, followed by the result without any open dispute.
 func (in *inference) outcome(indent int, o *judge.Outcome, why string) {
 	in.say(indent, "%s. %s", strings.ToUpper(plainWords(o.Result)), why)
 	for _, r := range o.Reasons {
 		in.say(indent+2, "Reason %s: %s", r, judge.ReasonText(r))
 	}
 	if o.WithoutDispute != nil {
-		in.outcome(indent+2, o.WithoutDispute, "That is without the dispute.")
+		in.outcome(indent+2, o.WithoutDispute, "This ignores the dispute.")
 	}
 }
 
@@ -89,8 +87,7 @@ func (in *inference) basis(j *judge.Judgement) string {
 	return s + "."
 }
 
-// contradiction tells of one break: who, when, what, and what may have
-// happened.
+// contradiction describes one break, its readings and its possible causes.
 func (in *inference) contradiction(no int, b *judge.Break, far string) {
 	in.say(4, "Contradiction %d: %s.", no, b.Title())
 	how := b.Move("by " + judge.Mileage(far, b.Amount))
@@ -114,14 +111,13 @@ func (in *inference) contradiction(no int, b *judge.Break, far string) {
 		}
 		of := ""
 		if len(b.Readings) > 1 {
-			of = " for that of " + in.when(s.Record)
+			of = " for the reading of " + in.when(s.Record)
 		}
 		in.say(8, "%s%s: %s", in.unit.Mileage(s.Value, s.Unit), of, s.Slip())
 	}
 }
 
-// readings lists readings with their dates, mileages and authors; of many,
-// the first and the last.
+// readings lists readings with their dates, values and authors. A long list is shortened in the middle.
 func (in *inference) readings(hashes []string) string {
 	const most = 4
 	var parts []string
@@ -148,7 +144,7 @@ func (in *inference) reading(hash string) string {
 	return in.record(e.Record)
 }
 
-// record names a record: what it says, by whom and when.
+// record describes a record by its content, author and date.
 func (in *inference) record(r *record.Record) string {
 	t := timeline{unit: in.unit}
 	what, mileage := t.describe(r)
@@ -168,11 +164,10 @@ func (in *inference) when(hash string) string {
 	return "record " + short(hash)
 }
 
-// short is the beginning of a leaf hash, enough to tell two apart.
+// short abbreviates a leaf hash.
 func short(hash string) string { return hash[:min(12, len(hash))] }
 
-// flags tell what is worth knowing and never decides. Those of delay stand
-// with their records.
+// flags writes the judgement's flags, except delays, which the timeline shows.
 func (in *inference) flags(j *judge.Judgement, far string) {
 	details := map[string][]string{}
 	for i := range j.Flags {
@@ -191,6 +186,6 @@ func (in *inference) flags(j *judge.Judgement, far string) {
 		parts = append(parts, s)
 	}
 	if len(parts) > 0 {
-		in.say(4, "Noted, and never held against the history: %s.", strings.Join(parts, "; "))
+		in.say(4, "Other observations: %s.", strings.Join(parts, "; "))
 	}
 }

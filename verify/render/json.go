@@ -14,34 +14,34 @@ import (
 	"github.com/milepost-log/milepost/verify/judge"
 )
 
-// Report is a verifier's report for programs; docs/format.md, section 10. The
-// tags doc and enum go into the JSON Schema.
+// Report is the JSON form of a verifier's report; see docs/format.md, section 10. The doc and enum tags are copied
+// into the JSON Schema.
 type Report struct {
-	Answer      *buyer.Answer `json:"answer,omitempty" doc:"inference: may this mileage be trusted? There for every file but one about no vehicle"`
+	Answer      *buyer.Answer `json:"answer,omitempty" doc:"inference: the mileage verdict; absent if the file is not about a vehicle"`
 	Verified    bool          `json:"verified"`
 	Code        string        `json:"code,omitempty" doc:"why the file is not verified: docs/format.md, section 9"`
 	Reason      string        `json:"reason,omitempty" doc:"the same as a sentence"`
 	Hint        string        `json:"hint,omitempty" doc:"what to do"`
 	Scope       string        `json:"scope" doc:"what is shown, as a sentence (docs/format.md, 9.9), or: nothing is established"`
 	Subject     string        `json:"subject" doc:"the history; empty if it could not be read"`
-	Origin      string        `json:"origin" doc:"of the policy held"`
-	Fingerprint string        `json:"fingerprint" doc:"of the policy held, in groups of four"`
-	TreeSize    uint64        `json:"tree_size" doc:"of the head that satisfies the policy: the file's own, or that of the later bridge; 0 if there is none"`
-	Root        string        `json:"root" doc:"of that head; empty if there is none"`
-	AsOf        string        `json:"complete_as_of,omitempty" doc:"by docs/format.md, 9.4: not the time of a later bridge, whose head is larger than what the file shows"`
+	Origin      string        `json:"origin" doc:"according to the trust policy"`
+	Fingerprint string        `json:"fingerprint" doc:"fingerprint of the trust policy's log, in groups of four"`
+	TreeSize    uint64        `json:"tree_size" doc:"size of the checkpoint that satisfies the policy: the file's own or a later bridge's; 0 if there is none"`
+	Root        string        `json:"root" doc:"root hash of that checkpoint; empty if there is none"`
+	AsOf        string        `json:"complete_as_of,omitempty" doc:"time up to which the history is complete (docs/format.md, 9.4); a later bridge does not advance it"`
 	Records     int           `json:"records" doc:"entries of the subject's history"`
 	Withheld    int           `json:"withheld" doc:"how many of them are withheld"`
-	Tolerates   int           `json:"tolerates_liars" doc:"by the policy held"`
-	Cosigners   []Cosigner    `json:"cosigners" doc:"of the policy held"`
+	Tolerates   int           `json:"tolerates_liars" doc:"dishonest cosigners that the policy tolerates"`
+	Cosigners   []Cosigner    `json:"cosigners" doc:"according to the trust policy"`
 	Warnings    []string      `json:"warnings"`
-	// What follows is inference: there for a verified file about a vehicle.
+	// The following fields are inferences. They are present for a verified vehicle file.
 	Judgement json.RawMessage `json:"judgement,omitempty" doc:"inference: docs/judgement.md"`
-	Cases     []Case          `json:"cases,omitempty" doc:"inference: cases about the vehicle, as of complete_as_of; those of its workshop history if the file has that. Of a recall's file: the campaign, and the recall of each vehicle"`
+	Cases     []Case          `json:"cases,omitempty" doc:"inference: the vehicle's cases as of complete_as_of, including workshop cases if the file has that history; for a recall, the campaign and each vehicle's case"`
 	Recalls   []string        `json:"open_recalls,omitempty" doc:"inference: campaigns that are open on the vehicle; where withheld is not 0, there may be others"`
 
-	Answers *answers.Answers `json:"answers,omitempty" doc:"inference: what people ask a vehicle's history"`
+	Answers *answers.Answers `json:"answers,omitempty" doc:"inference: other facts derived from the history"`
 
-	Entries   []Entry `json:"entries" doc:"those of the subject's history, of workshop/ and of access/"`
+	Entries   []Entry `json:"entries" doc:"entries of the subject's history and of any workshop and access history"`
 	NotProved string  `json:"not_proved"`
 }
 
@@ -68,10 +68,10 @@ type Entry struct {
 	Mileage  string `json:"mileage,omitempty" doc:"in the unit of --unit, with a ~ if it was converted"`
 	Note     string `json:"note,omitempty"`
 
-	Details   []string `json:"details,omitempty" doc:"what the record says beside text, a short line each"`
-	Entered   *Value   `json:"entered,omitempty" doc:"of a reading of which another value counts: what was entered"`
-	Effective *Value   `json:"effective,omitempty" doc:"inference: and what counts by a decision in force"`
-	Marks     []Mark   `json:"marks,omitempty" doc:"inference: what to know of the record beside its verdict"`
+	Details   []string `json:"details,omitempty" doc:"further facts from the record, one per line"`
+	Entered   *Value   `json:"entered,omitempty" doc:"the original value of a corrected reading"`
+	Effective *Value   `json:"effective,omitempty" doc:"inference: the corrected value"`
+	Marks     []Mark   `json:"marks,omitempty" doc:"inference: annotations on the record"`
 }
 
 // Value is a mileage and when it was read.
@@ -81,22 +81,22 @@ type Value struct {
 	EventTime string `json:"event_time"`
 }
 
-// Mark is one thing to know of a record.
+// Mark is an annotation on a record.
 type Mark struct {
-	Code      string `json:"code" doc:"late, very_late: it came into the log later than the rules expect; an event dated to the day counts from the end of that day. future_dated: its event time lies after its log time. corrected, excluded: by a decision in force another value counts, or it does not count. reattributed: it makes a reading that was entered for another vehicle count here. admitted: it makes evidence from outside the log count. confirmed: an arbitrator found the reading actual. disputed: a dispute about it is open. contradicts: the judgement names it. one_side: the judgement lists it on one of two sides that contradict each other. None says that a record is untrue" enum:"late|very_late|future_dated|corrected|excluded|reattributed|admitted|confirmed|disputed|contradicts|one_side"`
+	Code      string `json:"code" doc:"late, very_late: logged later than the rules expect. future_dated: the event time is after the log time. corrected, excluded: a decision changed or removed the reading. reattributed, admitted: the record adds a reading from another vehicle or from off-log evidence. confirmed: an arbitrator found the reading actual. disputed: a dispute is open. contradicts: the judgement names the reading as suspect. one_side: it is on one side of a contradiction. No mark means that a record is false" enum:"late|very_late|future_dated|corrected|excluded|reattributed|admitted|confirmed|disputed|contradicts|one_side"`
 	Seconds   int64  `json:"seconds,omitempty" doc:"between event time and log time"`
 	By        string `json:"by,omitempty" doc:"leaf hash of the record that decided"`
 	Index     uint64 `json:"index,omitempty" doc:"its log index"`
 	Author    string `json:"author,omitempty" doc:"its author"`
 	Case      string `json:"case,omitempty" doc:"leaf hash of the record that opened the case"`
 	Reason    string `json:"reason,omitempty" enum:"not_actual|duplicate|wrong_vehicle"`
-	Unclear   bool   `json:"unclear,omitempty" doc:"of disputed: withheld records may have ended the dispute"`
+	Unclear   bool   `json:"unclear,omitempty" doc:"for disputed: withheld records may have ended the dispute"`
 	Entered   *Value `json:"entered,omitempty"`
 	Effective *Value `json:"effective,omitempty"`
 }
 
-// JSON returns a report for programs, mileages in the reader's unit. Answer is
-// the caller's to set: it depends on the VIN that was typed.
+// JSON converts a report, with mileages in the reader's unit. The caller sets Answer, which depends on the reader's
+// input.
 func JSON(r *verify.Report, unit Unit) *Report {
 	t := timeline{unit: unit}
 	out := &Report{
@@ -108,7 +108,7 @@ func JSON(r *verify.Report, unit Unit) *Report {
 		out.Code, out.Reason, out.Hint = fault.Code(r.Failure), r.Failure.Error(), fault.Hint(r.Failure)
 	}
 	if h := r.Head; h != nil {
-		// A later head vouches for an old file, and makes it no younger.
+		// A later checkpoint can vouch for an old file, but does not change its date.
 		out.TreeSize, out.Root, out.AsOf = h.Size, verify.Hex(h.Root), seconds(r.AsOf)
 		for _, c := range h.Cosigners {
 			out.Cosigners = append(out.Cosigners, Cosigner{c.Name, c.Signed, seconds(c.Time)})

@@ -7,36 +7,36 @@ import (
 	"github.com/milepost-log/milepost/verify/cases"
 )
 
-// Case is one case about the vehicle, for programs. Times are RFC 3339.
+// Case is the JSON form of a case. Times are RFC 3339.
 type Case struct {
 	Case       string     `json:"case" doc:"leaf hash of the record that opened it"`
 	Kind       string     `json:"kind" enum:"campaign|correction|dispute|order|recall|return|warranty"`
 	State      string     `json:"state" doc:"docs/cases.md lists the states of each kind; if unclear, as the newest record shown left it"`
-	Words      string     `json:"words" doc:"the state for a person"`
-	Open       bool       `json:"open" doc:"something may still come of it"`
-	Unclear    bool       `json:"unclear,omitempty" doc:"withheld records may belong to it: it may stand otherwise, and clocks say only what was set"`
+	Words      string     `json:"words" doc:"description of the state"`
+	Open       bool       `json:"open" doc:"further steps are possible"`
+	Unclear    bool       `json:"unclear,omitempty" doc:"withheld records may belong to the case, so its state and deadlines may differ"`
 	Index      uint64     `json:"index" doc:"log index of the record that opened it"`
 	Opened     string     `json:"opened" doc:"its log time"`
 	By         string     `json:"by"`
 	Actor      string     `json:"actor,omitempty"`
 	For        string     `json:"for,omitempty" doc:"self, owner, buyer or fleet"`
-	Claim      *Claim     `json:"claim,omitempty" doc:"of a correction: what it asks for"`
-	Says       string     `json:"says,omitempty" doc:"of a dispute: what it claims"`
+	Claim      *Claim     `json:"claim,omitempty" doc:"the change that a correction requests"`
+	Says       string     `json:"says,omitempty" doc:"the allegation in a dispute"`
 	Arbitrator string     `json:"arbitrator,omitempty"`
-	Targets    []string   `json:"targets" doc:"leaf hashes of the records that it is about: of corrections and disputes"`
-	Campaign   string     `json:"campaign,omitempty" doc:"of a recall: its number"`
+	Targets    []string   `json:"targets" doc:"leaf hashes of the records that a correction or dispute concerns"`
+	Campaign   string     `json:"campaign,omitempty" doc:"campaign number of a recall"`
 	Vehicle    string     `json:"vehicle,omitempty" doc:"VIN, in a list of cases about many vehicles"`
 	About      string     `json:"about,omitempty" doc:"id of the claim that an order is for, or of the order whose part goes back"`
-	Replaced   string     `json:"replaced,omitempty" doc:"id of the changed warranty claim that is in its place; what was decided of this one stands"`
+	Replaced   string     `json:"replaced,omitempty" doc:"ID of the amended claim that replaces this one; decisions on this one still apply"`
 	Missing    []string   `json:"missing,omitempty" doc:"kinds of attachment that a warranty claim lacks"`
-	Done       []string   `json:"done,omitempty" doc:"what was said of an order on its way, in that order"`
+	Done       []string   `json:"done,omitempty" doc:"progress reports of an order, oldest first"`
 	Answered   []string   `json:"answered,omitempty" doc:"who answered a dispute"`
 	Decisions  []Decision `json:"decisions,omitempty"`
 	Clocks     []Clock    `json:"clocks,omitempty" doc:"deadlines and windows"`
 	Lost       int        `json:"lost,omitempty" doc:"disputes about this vehicle that its opener withdrew or lost"`
 }
 
-// Claim is what a correction asks for; only what differs is there.
+// Claim is the change that a correction requests. Unchanged fields are omitted.
 type Claim struct {
 	Field     string `json:"field"`
 	Reason    string `json:"reason"`
@@ -45,32 +45,31 @@ type Claim struct {
 	EventTime string `json:"event_time,omitempty"`
 }
 
-// Decision is one that was taken in a case.
+// Decision is a decision in a case.
 type Decision struct {
-	Record  string `json:"record" doc:"leaf hash"`
-	Index   uint64 `json:"index"`
-	Time    string `json:"time" doc:"log time"`
-	By      string `json:"by"`
-	Actor   string `json:"actor,omitempty"`
-	Outcome string `json:"outcome,omitempty"`
-	// Findings are by target.
+	Record   string            `json:"record" doc:"leaf hash"`
+	Index    uint64            `json:"index"`
+	Time     string            `json:"time" doc:"log time"`
+	By       string            `json:"by"`
+	Actor    string            `json:"actor,omitempty"`
+	Outcome  string            `json:"outcome,omitempty"`
 	Findings map[string]string `json:"findings,omitempty" doc:"by leaf hash of the target: actual, not_actual or undetermined"`
 }
 
 // Clock is a deadline or a window of a case.
 type Clock struct {
 	Name     string `json:"name"`
-	Window   bool   `json:"window,omitempty" doc:"it ends a right; the others are deadlines, which end nothing"`
+	Window   bool   `json:"window,omitempty" doc:"a right expires with a window; a missed deadline is only reported"`
 	Set      string `json:"set"`
-	Target   string `json:"target" doc:"the last moment in time"`
+	Target   string `json:"target" doc:"the last moment that is on time"`
 	Breach   string `json:"breach,omitempty" doc:"the last moment before the breach"`
-	Stands   string `json:"stands_since,omitempty" doc:"since when the clock stands: the case is suspended"`
-	Met      string `json:"met,omitempty" doc:"when what it waited for came"`
-	Ended    string `json:"ended,omitempty" doc:"when the case went on, or was withdrawn, without it: it never came"`
-	Overdue  string `json:"overdue_since,omitempty" doc:"since when what it waits for was, or is, late"`
+	Stands   string `json:"stands_since,omitempty" doc:"start of the pause, if the case is suspended"`
+	Met      string `json:"met,omitempty" doc:"when the awaited step was taken"`
+	Ended    string `json:"ended,omitempty" doc:"when the case continued or was withdrawn without the awaited step"`
+	Overdue  string `json:"overdue_since,omitempty" doc:"when the awaited step became overdue"`
 	Breached bool   `json:"breached,omitempty"`
 	Over     bool   `json:"over,omitempty" doc:"the window has closed"`
-	Rules    int64  `json:"rules" doc:"version of the rules that its bounds are from"`
+	Rules    int64  `json:"rules" doc:"version of the rules that set the deadline"`
 }
 
 func caseOf(s *cases.Status) Case {
@@ -95,7 +94,7 @@ func caseOf(s *cases.Status) Case {
 	return c
 }
 
-// instant writes ms since 1970 UTC, "" for 0.
+// instant formats Unix milliseconds. It returns "" for 0.
 func instant(ms int64) string {
 	if ms == 0 {
 		return ""

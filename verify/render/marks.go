@@ -10,8 +10,8 @@ import (
 	"github.com/milepost-log/milepost/verify/judge"
 )
 
-// sayMark says in words what to know of a record.
-func (t *timeline) sayMark(m verify.Mark) string {
+// sayMark describes a mark.
+func (t *timeline) describeMark(m verify.Mark) string {
 	switch m.Code {
 	case verify.MarkCorrected:
 		return fmt.Sprintf("corrected: %s was entered, %s counts (%s)", t.figure(m.Entered, m.Effective), t.figure(m.Effective, m.Entered), decided(m))
@@ -20,16 +20,16 @@ func (t *timeline) sayMark(m verify.Mark) string {
 	case verify.MarkReattributed:
 		return fmt.Sprintf("a reading entered for another car counts here: %s", t.figure(m.Effective, nil))
 	case verify.MarkAdmitted:
-		return fmt.Sprintf("lets a reading from outside the log count: %s", t.figure(m.Effective, nil))
+		return fmt.Sprintf("admits a reading from outside the log: %s", t.figure(m.Effective, nil))
 	case verify.MarkConfirmed:
 		return fmt.Sprintf("found to be the actual mileage (%s)", decided(m))
 	case verify.MarkDisputed:
 		if m.Unclear {
-			return "disputed: how that stands is not known, see below"
+			return "disputed: the state of the dispute is unknown, see below"
 		}
 		return "disputed: a dispute about it is open, see below"
 	case verify.MarkAhead:
-		return "dated ahead: by its own time it happened after it was entered"
+		return "dated ahead: its event time is later than its log time"
 	case verify.MarkContradicts:
 		return "does not fit the other readings, see below"
 	case verify.MarkOneSide:
@@ -45,8 +45,7 @@ func decided(m verify.Mark) string {
 	return fmt.Sprintf("decided by %s, log index %d", m.Author, m.Index)
 }
 
-// figure writes a mileage, with the time at which it was read where that
-// differs from another figure's.
+// figure formats a mileage, adding its date if that differs from other's.
 func (t *timeline) figure(f, other *judge.Value) string {
 	if f == nil {
 		return "a mileage that is withheld"
@@ -58,7 +57,7 @@ func (t *timeline) figure(f, other *judge.Value) string {
 	return s
 }
 
-// dayOf is the date of a time as records write it.
+// dayOf returns the date part of a record's timestamp.
 func dayOf(text string) string {
 	if t, err := record.ParseTime(text); err == nil {
 		return day(t)
@@ -66,5 +65,5 @@ func dayOf(text string) string {
 	return text
 }
 
-// moment writes a log time (ms) for a person.
+// moment formats a log time (Unix ms) to the minute.
 func moment(ms int64) string { return time.UnixMilli(ms).UTC().Format("2006-01-02 15:04") + " UTC" }

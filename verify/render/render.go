@@ -1,5 +1,5 @@
-// Package render turns what a verifier found into what a person reads: a
-// timeline and the words around it. Pure; it decides nothing.
+// Package render formats a verifier's report as text or JSON. Its output depends only on its arguments, and it
+// verifies nothing.
 package render
 
 import (
@@ -13,12 +13,12 @@ import (
 	"github.com/milepost-log/milepost/verify"
 )
 
-// NotProved says what no proof file can show.
-const NotProved = `Not proved: that a reading was true when it was entered; that work done outside this log was
-entered; who held a signing key. No data is not no work.`
+// NotProved states the limits of every proof file.
+const NotProved = `Not proved: that a reading was true when it was entered, or who held a signing key.
+A gap in the history does not mean that no work was done.`
 
-// Text writes a report for a person, mileages in the reader's unit. Lines fit
-// into 100 columns unless a name is longer.
+// Text formats a report for a terminal, with mileages in the reader's unit. Lines are at most 100 columns unless a
+// name is longer.
 func Text(r *verify.Report, unit Unit) string {
 	var b strings.Builder
 	b.WriteString(genuine(r))
@@ -51,7 +51,7 @@ func Text(r *verify.Report, unit Unit) string {
 		return b.String()
 	}
 	story := Timeline(r.Results, r.Meaning, unit)
-	if r.Campaign != nil { // a line for each of a thousand vehicles, once
+	if r.Campaign != nil { // a timeline would repeat each of many vehicles
 		story = CampaignText(r.Campaign)
 	}
 	for _, part := range []string{story, Authors(r.Results), Inference(r.Meaning, r.Results, unit)} {
@@ -63,8 +63,7 @@ func Text(r *verify.Report, unit Unit) string {
 	return b.String()
 }
 
-// Authors says who the authors of the records shown are, as the log admitted
-// them. "" where that is not known.
+// Authors lists the legal names and kinds of the visible records' authors. It returns "" if they are unknown.
 func Authors(results []verify.Result) string {
 	lines := map[string]string{}
 	for _, e := range results {
@@ -79,7 +78,7 @@ func Authors(results []verify.Result) string {
 	if len(lines) == 0 {
 		return ""
 	}
-	return "Who they are, as the log admitted them:\n" + strings.Join(sorted(lines), "")
+	return "Authors, as admitted to the log:\n" + strings.Join(sorted(lines), "")
 }
 
 var kindsOfMember = map[string]string{
@@ -87,7 +86,7 @@ var kindsOfMember = map[string]string{
 	"ARB": "arbitrator", "FLT": "corporate fleet", "AUD": "auditor",
 }
 
-// KindOfMember is a kind of member in words; docs/records.md, Who.
+// KindOfMember returns the name of a member kind; see docs/records.md.
 func KindOfMember(kind string) string {
 	if w := kindsOfMember[kind]; w != "" {
 		return w
@@ -103,8 +102,7 @@ func sorted(m map[string]string) (values []string) {
 	return values
 }
 
-// Describe says in a few words what a record records, and the mileage that
-// it gives, "" if none.
+// Describe returns a short description of a record, and its mileage if it has one.
 func Describe(r *record.Record) (what, mileage string) {
 	if r.Def == nil {
 		return r.Type + " (unknown here)", ""
@@ -115,8 +113,7 @@ func Describe(r *record.Record) (what, mileage string) {
 	return r.Def.Say(r.Body)
 }
 
-// Details say, a short line each, what Describe leaves out and a buyer would
-// want to know.
+// Details returns further facts from a record that matter to a buyer, one per line.
 func Details(r *record.Record) []string {
 	if r.Def == nil || r.Def.Details == nil {
 		return nil

@@ -7,9 +7,8 @@ import (
 	"strings"
 )
 
-// Schema returns the JSON Schema (draft 2020-12) of what JSON gives, made
-// from the types themselves: their json tags name the fields, their doc tags
-// say what they hold. Fields may be added, so that it forbids none.
+// Schema returns the JSON Schema (draft 2020-12) of Report, generated from its json and doc tags. It allows unknown
+// fields, because releases may add some.
 func Schema() []byte {
 	s := SchemaOf(reflect.TypeFor[Report]())
 	s["$schema"] = "https://json-schema.org/draft/2020-12/schema"
@@ -23,8 +22,7 @@ func Schema() []byte {
 
 type schema = map[string]any
 
-// SchemaOf returns the JSON Schema of what encoding/json writes of a type.
-// Nobody but programmers can make it panic: by a type of which it has none.
+// SchemaOf returns the JSON Schema of a type's JSON encoding. It panics on an unsupported type.
 func SchemaOf(t reflect.Type) map[string]any {
 	if t == reflect.TypeFor[json.RawMessage]() {
 		t = reflect.TypeFor[judgementForm]()
@@ -61,7 +59,7 @@ func structSchema(t reflect.Type) schema {
 			continue
 		}
 		s := SchemaOf(f.Type)
-		if f.Anonymous { // its fields stand among the others
+		if f.Anonymous { // embedded fields are inlined
 			maps.Copy(fields, s["properties"].(schema))
 			if f.Type.Kind() != reflect.Pointer {
 				required = append(required, s["required"].([]string)...)

@@ -1,26 +1,25 @@
 package render
 
-// The types below are the form of the judgement's JSON, which the room judge
-// writes itself; the schema is made from them, and a test holds them against
-// what that room writes.
+// These types mirror the JSON that package judge writes. They exist to generate the schema, and a test compares them
+// with real output.
 
 type judgementForm struct {
 	Format         string       `json:"format" enum:"milepost/judgement@v1"`
-	AsOf           string       `json:"as_of" doc:"the time that it was made for"`
+	AsOf           string       `json:"as_of" doc:"evaluation time"`
 	Result         string       `json:"result" enum:"logical|logical_after_correction|illogical|no_judgement"`
-	Reasons        []string     `json:"reasons" doc:"codes of two digits; the first decided"`
-	Rules          string       `json:"rules" doc:"version of the rules whose parameters it is made with"`
+	Reasons        []string     `json:"reasons" doc:"two-digit codes; the first determines the result"`
+	Rules          string       `json:"rules" doc:"version of the rules that supplied the parameters"`
 	Range          []uint64     `json:"range" doc:"log indices of the first and the last record; empty if there is none"`
 	Judged         int          `json:"judged" doc:"readings that were judged"`
 	Withheld       int          `json:"withheld" doc:"records of the vehicle's history whose contents are withheld"`
 	Breaks         []breakForm  `json:"breaks" doc:"where readings contradict each other"`
-	Corrected      []corrected  `json:"corrected" doc:"readings of which another value counts than was entered"`
+	Corrected      []corrected  `json:"corrected" doc:"readings that a decision corrected"`
 	Excluded       []excluded   `json:"excluded" doc:"readings that a decision sets aside"`
-	Admitted       []admitted   `json:"admitted" doc:"readings that a decision lets in"`
-	Flags          []flagForm   `json:"flags" doc:"what is worth knowing and never decides"`
-	Distance       int64        `json:"distance_at_least_km" doc:"what the car has covered if nobody entered too high a figure"`
-	ShownOnly      *shownForm   `json:"shown_only,omitempty" doc:"only with reason 12: what it would be for the records that are shown"`
-	WithoutDispute *outcomeForm `json:"without_dispute,omitempty" doc:"only with reason 10: what it would be without the open dispute"`
+	Admitted       []admitted   `json:"admitted" doc:"readings that a decision added"`
+	Flags          []flagForm   `json:"flags" doc:"observations that do not affect the result"`
+	Distance       int64        `json:"distance_at_least_km" doc:"least distance covered, assuming that no reading is too high"`
+	ShownOnly      *shownForm   `json:"shown_only,omitempty" doc:"with reason 12: the result for the visible records"`
+	WithoutDispute *outcomeForm `json:"without_dispute,omitempty" doc:"with reason 10: the result without the open dispute"`
 }
 
 type outcomeForm struct {
@@ -31,7 +30,7 @@ type outcomeForm struct {
 type shownForm struct {
 	Result         string       `json:"result"`
 	Reasons        []string     `json:"reasons"`
-	WithoutDispute *outcomeForm `json:"without_dispute,omitempty" doc:"only with reason 10: what it would be without the open dispute"`
+	WithoutDispute *outcomeForm `json:"without_dispute,omitempty" doc:"with reason 10: the result without the open dispute"`
 }
 
 type breakForm struct {
@@ -40,7 +39,7 @@ type breakForm struct {
 	Readings    []string         `json:"readings" doc:"leaf hashes"`
 	Against     []string         `json:"against" doc:"leaf hashes of the readings that contradict them"`
 	From        string           `json:"from" doc:"leaf hash of the reading before the mileage changed"`
-	To          string           `json:"to" doc:"and of the one after"`
+	To          string           `json:"to" doc:"leaf hash of the reading after the change"`
 	Amount      int64            `json:"amount_km"`
 	Suggestions []suggestionForm `json:"suggestions" doc:"at most three a reading, the best first; nothing was changed"`
 }

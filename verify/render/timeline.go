@@ -11,38 +11,32 @@ import (
 	"github.com/milepost-log/milepost/verify"
 )
 
-// columns is the width of a page that a person reads.
+// columns is the width of terminal output.
 const columns = 100
 
-// Layout of a line of the timeline: where what a record says begins, and how
-// much of it stands on the author's line. The rest follows below, as far as
-// the page is wide.
+// Start column and first-line width of a record's description in the timeline. Continuation lines use the full
+// width.
 const (
 	whatAt    = 28
 	whatWidth = 38
 )
 
-// mostDetails is how many details of one record stand in the timeline. The
-// evidence report has all.
+// mostDetails limits the details shown per record. The evidence report shows all.
 const mostDetails = 5
 
-// Timeline writes what happened, one line a record and below it, in words,
-// what to know about it. A vehicle's records stand in the order in which
-// things happened, those whose contents are withheld at the day when they
-// came into the log; other histories stand in the order of the log. m may be
-// nil.
+// Timeline writes one line per record, followed by its details and marks. Vehicle records are in event order, with
+// withheld ones at their log time; other histories are in log order. m may be nil.
 func Timeline(results []verify.Result, m *verify.Meaning, unit Unit) string {
 	return timelines(results, timeline{unit: unit, meaning: m})
 }
 
-// TimelineWithHashes is Timeline with the beginning of each record's leaf hash,
-// for whoever is about to refer to one.
+// TimelineWithHashes is Timeline with each record's abbreviated leaf hash.
 func TimelineWithHashes(results []verify.Result, m *verify.Meaning, unit Unit) string {
 	return timelines(results, timeline{unit: unit, meaning: m, hashes: true})
 }
 
-// TimelineAtNode is Timeline, with hashes or without, that says how many of each
-// record's files no node has. missing is by leaf hash.
+// TimelineAtNode is Timeline with the number of attachments that have not been uploaded, given by leaf hash in
+// missing.
 func TimelineAtNode(results []verify.Result, m *verify.Meaning, unit Unit, hashes bool, missing map[[32]byte]int) string {
 	return timelines(results, timeline{unit: unit, meaning: m, hashes: hashes, missing: missing})
 }
@@ -63,21 +57,20 @@ func timelines(results []verify.Result, of timeline) string {
 }
 
 var headings = map[string]string{
-	"workshop": "for dealers, its maker and arbitrators only",
+	"workshop": "for dealers, its manufacturer and arbitrators only",
 	"access":   "who may read its history, and who did",
 }
 
 func class(subject string) string { return subject[:strings.IndexByte(subject+"/", '/')] }
 
-// byHistory parts results by history, the vehicle's own first, and sorts that
-// one by what happened when.
+// byHistory groups results by history. The vehicle's own history comes first, in event order.
 func byHistory(results []verify.Result) (parts [][]verify.Result) {
 	for _, c := range []string{"vehicle", "", "workshop", "access"} {
 		var part []verify.Result
 		for _, e := range results {
 			at := class(e.Subject)
 			if at == "notice" {
-				continue // of all that a member announced the answers tell what matters here
+				continue // relevant notices appear under the other findings
 			}
 			if at == c || c == "" && at != "vehicle" && headings[at] == "" {
 				part = append(part, e)
@@ -94,8 +87,7 @@ func byHistory(results []verify.Result) (parts [][]verify.Result) {
 	return parts
 }
 
-// Happened is the time at which a record stands in a history: of one whose
-// contents are withheld only the log's is known.
+// Happened returns a record's event time, or its log time if it is withheld.
 func Happened(e verify.Result) time.Time {
 	if e.Record == nil {
 		return time.UnixMilli(e.Time).UTC()
@@ -103,16 +95,16 @@ func Happened(e verify.Result) time.Time {
 	return e.Record.EventTime
 }
 
-// timeline gathers lines. Late entries in a row that came in on one day share
-// one remark: an import of old papers is one fact, not fifty.
+// timeline accumulates lines. Consecutive late entries logged on the same day share one remark, so that an import is
+// reported once.
 type timeline struct {
-	missing map[[32]byte]int // files that are not handed in, by record
+	missing map[[32]byte]int // attachments not yet uploaded, by leaf hash
 	unit    Unit
 	meaning *verify.Meaning
 	hashes  bool
 
 	lines []string
-	late  []lateness // of the entries above that have no other remark
+	late  []lateness // late entries that await their shared remark
 }
 
 type lateness struct {
@@ -161,8 +153,7 @@ func (t *timeline) line(day, mileage, what, who string) {
 	}
 }
 
-// details stand behind a dash, and no line of them begins where remarks do:
-// they are the author's words.
+// details writes the author's text after a dash, so that it cannot be mistaken for milepost's own remarks.
 func (t *timeline) details(r *record.Record) {
 	all := Details(r)
 	n := len(all)
@@ -177,14 +168,14 @@ func (t *timeline) details(r *record.Record) {
 	}
 	if s := Documents(r); s != "" {
 		if n := t.missing[r.Hash]; n > 0 {
-			s += fmt.Sprintf("; %d not handed in yet", n)
+			s += fmt.Sprintf("; %d not uploaded yet", n)
 		}
 		t.remark("- documents: " + s)
 	}
 }
 
-// Documents says which documents records name, by their kinds: "photo (3), invoice";
-// "" if none.
+// Documents summarises the records' attachments by kind, such as "photo (3), invoice". It returns "" if there are
+// none.
 func Documents(records ...*record.Record) string {
 	var kinds []string
 	count := map[string]int{}
@@ -207,7 +198,7 @@ func (t *timeline) remark(s string) {
 	t.lines = append(t.lines, hang(s, whatAt+2, whatAt+4))
 }
 
-// flush says of the entries above, whose only remark it is, that they are late.
+// flush writes the shared remark for the pending late entries.
 func (t *timeline) flush() {
 	n := len(t.late)
 	if n == 0 {
@@ -229,15 +220,14 @@ func (t *timeline) flush() {
 	t.late = nil
 }
 
-// describe says what a record records, with its mileage in the reader's unit.
+// describe is Describe with the mileage in the reader's unit.
 func (t *timeline) describe(r *record.Record) (what, mileage string) {
 	what, mileage = Describe(r)
 	return what, t.unit.Of(r, mileage)
 }
 
-// remarks are what to know of an entry: late apart, for it is gathered. Why
-// something was decided stands in its author's words, in quotes: they must
-// not pass for a remark of this program.
+// remarks returns an entry's annotations, with lateness separate so that it can be grouped. A decision's reasons are
+// quoted, so that they cannot be mistaken for milepost's own remarks.
 func (t *timeline) remarks(e verify.Result) (late *lateness, remarks []string) {
 	if reasons := e.Record.Body.Get("reasons"); e.Record.Def != nil && reasons.Kind == jcs.String {
 		remarks = append(remarks, "reasons given: \""+strings.ReplaceAll(reasons.Str, "\"", "'")+"\"")
@@ -248,7 +238,7 @@ func (t *timeline) remarks(e verify.Result) (late *lateness, remarks []string) {
 				late = &lateness{logDay(e.Time), time.Duration(m.Seconds) * time.Second}
 				continue
 			}
-			remarks = append(remarks, t.sayMark(m))
+			remarks = append(remarks, t.describeMark(m))
 		}
 		if s := CoverAtFailure(t.meaning.Answers, verify.Hex(e.Hash), t.unit); s != "" {
 			remarks = append(remarks, s)
@@ -265,7 +255,7 @@ func (t *timeline) remarks(e verify.Result) (late *lateness, remarks []string) {
 	return late, remarks
 }
 
-// lapse says roughly how long, rounded down.
+// lapse formats a duration in its largest suitable unit, rounded down.
 func lapse(d time.Duration) string {
 	hours := int(d / time.Hour)
 	for _, s := range []struct {

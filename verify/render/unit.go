@@ -19,13 +19,12 @@ const (
 	Miles      Unit = "SMI"
 )
 
-// millimetres in one unit of a counter: a mile is exactly 1,609,344 mm, and
-// no coarser whole unit holds it.
+// millimetres holds the length of each unit. Millimetres represent a mile exactly.
 var millimetres = map[Unit]int64{Kilometres: 1_000_000, Miles: 1_609_344}
 
 var symbols = map[Unit]string{Kilometres: "km", Miles: "mi"}
 
-// Symbol is what stands behind a figure: km or mi.
+// Symbol returns km or mi.
 func (u Unit) Symbol() string { return symbols[u] }
 
 // ParseUnit reads km, mi or as-entered, as a person types it.
@@ -38,11 +37,11 @@ func ParseUnit(s string) (Unit, error) {
 	case "", "as-entered":
 		return AsEntered, nil
 	}
-	return "", fault.New("usage", "--unit", fmt.Sprintf("%q is no unit; known are km, mi and as-entered", s))
+	return "", fault.New("usage", "--unit", fmt.Sprintf("%q is not a valid unit; use km, mi or as-entered", s))
 }
 
-// In converts a value of a counter into the reader's unit, rounded half up,
-// and says in which unit it then is. A unit that is not known is left alone.
+// In converts an odometer value to the reader's unit, rounding half up, and returns the resulting unit. A value in
+// an unknown unit is unchanged.
 func (u Unit) In(value int64, unit string) (int64, Unit) {
 	from := Unit(unit)
 	to := millimetres[u]
@@ -52,8 +51,7 @@ func (u Unit) In(value int64, unit string) (int64, Unit) {
 	return (value*millimetres[from] + to/2) / to, u
 }
 
-// Mileage writes a value of a counter in the reader's unit: "84,210 km". A
-// value that was converted carries a ~, for it is not what stood there.
+// Mileage formats an odometer value in the reader's unit, such as "84,210 km". A converted value is prefixed with ~.
 func (u Unit) Mileage(value int64, unit string) string {
 	v, in := u.In(value, unit)
 	about := ""
@@ -63,8 +61,7 @@ func (u Unit) Mileage(value int64, unit string) string {
 	return about + record.Thousands(v) + " " + in.Symbol()
 }
 
-// Far is the unit in which distances are written, which nobody entered: where
-// the reader wants none, that of the newest judged reading.
+// Far returns the unit for computed distances: the reader's, or else the unit of the latest judged reading.
 func (u Unit) Far(j *judge.Judgement) Unit {
 	if u == AsEntered {
 		return Unit(j.Unit())
@@ -72,13 +69,12 @@ func (u Unit) Far(j *judge.Judgement) Unit {
 	return u
 }
 
-// Of writes the mileage that a record gives in the reader's unit; mileage is
-// what Describe says of it.
+// Of formats a record's mileage in the reader's unit. mileage is the text that Describe returned.
 func (u Unit) Of(r *record.Record, mileage string) string {
 	if mileage == "" {
 		return ""
 	}
-	// A paper from outside the log has its mileage in a reading.
+	// An external document has its mileage in the field "reading".
 	for _, v := range []jcs.Value{r.Body, r.Body.Get("reading")} {
 		if value, unit := v.Get("value"), v.Get("unit"); value.Kind == jcs.Int && unit.Kind == jcs.String {
 			return u.Mileage(value.Int, unit.Str)

@@ -1,8 +1,7 @@
-// Package sample holds real odometer series for the demonstration: facts
-// that their sources allow to be quoted, with invented VINs.
+// Package sample holds real odometer series for the demo. Their licences allow redistribution, and the VINs are
+// invented.
 //
-// Each file names its source and licence in its first lines, and can be
-// imported as it is with `milepost record import`.
+// Each file names its source and licence in its first lines, and can be imported with `milepost record import`.
 package sample
 
 import (
@@ -23,19 +22,17 @@ var files embed.FS
 
 // Series is one vehicle and its readings.
 type Series struct {
-	Label  string     // as the files call it, such as UK1
+	Label  string     // name in the data files, such as UK1
 	VIN    record.VIN // invented
 	Make   string
 	Model  string
 	Zone   string // IANA name
 	Source string // who published the readings, and the licence
-	// Readings are by event time. Their ID is left empty: it depends on who
-	// signs them.
+	// Readings are in event order. Their IDs are empty, because an ID depends on the author.
 	Readings []importer.Draft
 }
 
-// All returns the series in the order of vehicles.csv. An error is a mistake
-// in this package.
+// All returns the series in the order of vehicles.csv. An error indicates a bug in this package.
 func All() ([]Series, error) {
 	f, err := files.Open("vehicles.csv")
 	if err != nil {
@@ -49,7 +46,7 @@ func All() ([]Series, error) {
 		return nil, fmt.Errorf("sample vehicles: %w", err)
 	}
 	if len(rows) == 0 || strings.Join(rows[0], ",") != "label,vin,make,model,zone,readings,source" {
-		return nil, fmt.Errorf("sample vehicles: the header is not the expected one")
+		return nil, fmt.Errorf("sample vehicles: unexpected header")
 	}
 	var all []Series
 	for _, r := range rows[1:] {
@@ -65,7 +62,7 @@ func All() ([]Series, error) {
 	return all, nil
 }
 
-// read fills in the readings of this vehicle from a file of several.
+// read loads this vehicle's readings from a file that may cover several vehicles.
 func (s *Series) read(name string) error {
 	zone, err := importer.ParseZone(s.Zone)
 	if err != nil {
@@ -90,7 +87,7 @@ func (s *Series) read(name string) error {
 		if err != nil {
 			return err
 		}
-		if row.Err == nil { // the others are other vehicles'
+		if row.Err == nil { // rows with errors belong to other vehicles
 			row.Draft.ID = ""
 			s.Readings = append(s.Readings, row.Draft)
 		}

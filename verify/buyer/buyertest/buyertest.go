@@ -1,6 +1,5 @@
-// Package buyertest holds real files for tests of whatever shows a buyer's
-// answer: one for each state, with the answer that is expected. The cars and
-// firms are invented; TestBuyersFiles of package verify writes the files.
+// Package buyertest provides signed proof files and their expected verdicts, for testing code that displays a
+// verdict. The cars and members are invented. TestBuyersFiles in package verify generates the files.
 package buyertest
 
 import (
@@ -23,20 +22,20 @@ func file(name string) []byte {
 	return data
 }
 
-// Policy is the text of the trust policy that all files are of.
+// Policy returns the trust policy for all the files.
 func Policy() string { return string(file("trust.policy")) }
 
-// Case is a file in somebody's hands, and what he is to be told.
+// Case is a buyer's input and the expected verdict.
 type Case struct {
 	Name     string
 	File     []byte
-	VIN      string // that he typed; "" if he didn't
+	VIN      string // as entered by the buyer; may be empty
 	Now      time.Time
 	State    buyer.State
 	Sentence string
 }
 
-// Options are those with which a page or a command checks the file of a case.
+// Options returns the options for verifying the case's file.
 func (c *Case) Options() verify.Options {
 	p, err := verify.ParsePolicy([]byte(Policy()))
 	if err != nil {
@@ -53,12 +52,12 @@ const (
 	corvo  = "VAVCRV7G9KT004217" // grey, 2019
 	van    = "VAVPRT4B2RT001176" // white, 2024
 	green  = "VAVCRV7G5JT002648"
-	silver = "VAVCRV7G1JT003301" // was in a flood
-	blue   = "VAVCRV7G8HT009035" // was turned back
-	fresh  = "VAVCRV7G6TT005512" // just handed over
+	silver = "VAVCRV7G1JT003301" // flood damage
+	blue   = "VAVCRV7G8HT009035" // clocked
+	fresh  = "VAVCRV7G6TT005512" // newly delivered
 )
 
-// Cases are all states of the answer. Each call returns its own copy.
+// Cases returns examples of every verdict. Each call returns a new copy.
 func Cases() []Case {
 	day := func(month time.Month, day int) time.Time { return time.Date(2026, month, day, 17, 4, 0, 0, time.UTC) }
 	today := day(time.December, 18)
@@ -84,7 +83,7 @@ func Cases() []Case {
 	}
 }
 
-// changed turns the newest mileage of a file back.
+// changed forges a file by lowering its latest reading.
 func changed(data []byte) []byte {
 	return bytes.Replace(data, []byte(`\"value\":84210`), []byte(`\"value\":64210`), 1)
 }

@@ -1,10 +1,8 @@
-// Package sketch draws a car's mileage for a buyer, in few strokes: whether it
-// rises, and if not, where it fell and what to count on instead. The evidence
-// report has the plot with every detail.
+// Package sketch lays out a simple mileage chart for buyers. It shows any decrease and the least distance covered.
+// The evidence report has a more detailed chart.
 //
-// It decides nothing: what is wrong is what the judgement and the buyer's
-// answer say. Pure, and without markup: a page draws each Mark with the class
-// of its kind.
+// The chart reflects the verdict and uses its language. The package produces no markup: a page draws each Mark,
+// using its kind as the CSS class.
 package sketch
 
 import (
@@ -21,37 +19,37 @@ import (
 	"github.com/milepost-log/milepost/verify/judge"
 )
 
-// Measures, in the plot's own units.
+// Dimensions, in SVG units.
 const (
 	Width, Height       = 360, 196
 	left, right         = 16, 345
 	top, bottom         = 40, 172
-	edge                = 356 // where texts end at the latest
+	edge                = 356 // right limit for labels
 	mostYears, mostRows = 5, 4
 )
 
 // Plot is a drawing of Width by Height.
 type Plot struct {
-	Label string // what it shows, for who can't see it
-	Marks []Mark // the later ones lie above
+	Label string // description for screen readers
+	Marks []Mark // in drawing order
 }
 
 // Mark is one stroke, point or text.
 type Mark struct {
-	Kind string // grid, way, fall or real: a stroke; dot, odd or goal: a point; dim, last, tell or hint: a text
-	Path string // of a stroke, as SVG has it
-	X, Y int    // of a point or a text
+	Kind string // strokes: grid, way, fall, real; points: dot, odd, goal; labels: dim, last, tell, hint
+	Path string // SVG path data of a stroke
+	X, Y int    // position of a point or label
 	Text string
-	End  bool // the text ends at X, and doesn't begin there
+	End  bool // the label is right-aligned at X
 }
 
-// point is one reading on the two scales.
+// point is a reading and its position in the chart.
 type point struct {
 	day   int64
-	mm    int64 // covered, also on counters before
+	mm    int64 // total distance, including earlier odometers
 	value locale.Distance
 	x, y  int
-	odd   string // why it lies aside, in a word; "" if it belongs to the way
+	odd   string // message ID of an outlier's caption; "" for a point on the line
 }
 
 // Of draws the readings of a checked file; nil if there are fewer than two.
@@ -80,12 +78,12 @@ type plotter struct {
 	points   []point
 	from, to int64 // days
 	max      int64 // mm
-	falls    int64 // mm of the deepest
+	falls    int64 // largest decrease, in mm
 	out      Plot
 }
 
-// gather takes the readings that count, in the order of time. What a decision
-// found to be turned back is drawn as the counter showed it.
+// gather collects the judged readings in time order. After a decided rollback, it uses the values that the odometer
+// displayed.
 func (p *plotter) gather(analysis *mileage.Analysis) {
 	asShown := p.a.Reasons[0].Code == "turned_back"
 	for i := range p.m.Judgement.Readings {
@@ -104,7 +102,7 @@ func (p *plotter) gather(analysis *mileage.Analysis) {
 		pt := point{day: r.Day, mm: before + mm, value: p.distance(mm)}
 		disputed := slices.ContainsFunc(p.m.Marks[r.Hash], func(m verify.Mark) bool { return m.Code == verify.MarkDisputed })
 		switch {
-		case p.a.State == buyer.No: // its fall is what is to be seen
+		case p.a.State == buyer.No: // draw the decrease instead of hiding it as an outlier
 		case analysis.Mistyped(r.Hash):
 			pt.odd = "chart.doubtful"
 		case disputed:
@@ -159,13 +157,13 @@ func (p *plotter) rows() {
 		p.add(Mark{Kind: "grid", Path: fmt.Sprintf("M8 %dH346", y)})
 		text := p.distance(v * length).Format(p.lang)
 		if v+step <= most {
-			text = locale.Number(v).Format(p.lang) // the unit stands at the top
+			text = locale.Number(v).Format(p.lang) // only the top label has the unit
 		}
 		p.text("dim", 8, y-4, text, false)
 	}
 }
 
-// years marks them below, or the months of a short time.
+// years labels the horizontal axis with years, or with months if the period is short.
 func (p *plotter) years() {
 	from, to := mileage.Date(p.from), mileage.Date(p.to)
 	tick := func(x int) { p.add(Mark{Kind: "grid", Path: fmt.Sprintf("M%d %dv5", x, bottom)}) }
@@ -184,7 +182,7 @@ func (p *plotter) years() {
 	}
 }
 
-// draw puts the way, its falls, and what lies aside.
+// draw adds the line, its decreases and the outliers.
 func (p *plotter) draw() {
 	var way []string
 	var before, peak, fellTo *point
@@ -199,7 +197,7 @@ func (p *plotter) draw() {
 		if pt.odd != "" {
 			continue
 		}
-		// Where the judgement found nothing, a few kilometres less are rounding.
+		// Unless the verdict is No, ignore a decrease that is too small to see.
 		if before != nil && before.mm > pt.mm && (p.a.State == buyer.No || before.y+2 < pt.y) {
 			end()
 			p.add(Mark{Kind: "fall", Path: fmt.Sprintf("M%d %dL%d %d", before.x, before.y, pt.x, pt.y)})
@@ -216,7 +214,7 @@ func (p *plotter) draw() {
 	p.last(before, fellTo)
 }
 
-// goal is the mileage to count on in place of the one that fell.
+// goal marks the least distance covered.
 func (p *plotter) goal(peak *point) {
 	if p.a.CoveredAtLeastKM == nil || peak == nil {
 		return
@@ -243,8 +241,8 @@ func (p *plotter) dots() {
 	}
 }
 
-// last writes the newest mileage beside its point, and how far it fell. Where
-// the reading after it is in doubt, that one says enough.
+// last labels the latest point with its mileage and the largest decrease, unless an outlier's label would overlap
+// it.
 func (p *plotter) last(pt, fellTo *point) {
 	if pt == nil || p.points[len(p.points)-1].odd != "" && pt.x > Width/2 {
 		return
@@ -257,12 +255,12 @@ func (p *plotter) last(pt, fellTo *point) {
 		p.text("last", min(pt.x+6, edge), y, label, pt.x > 120)
 		return
 	}
-	for _, low := range p.points { // below all that is drawn there
+	for _, low := range p.points { // move below the nearby points
 		if low.x > edge-80 {
 			y = max(y, low.y+20)
 		}
 	}
-	if y > bottom-24 { // no room: above it
+	if y > bottom-24 { // no space below, so move above
 		y = pt.y - 31
 	}
 	p.text("last", edge, y, label, true)

@@ -35,7 +35,7 @@ func (h hundredths) String() string {
 	return fmt.Sprintf("%d.%02d", int64(h)/100, int64(h)%100)
 }
 
-// hours of downtime, to hundredths.
+// hours converts seconds to hours with two decimals.
 func hours(seconds int64) hundredths { return hundredths((seconds + 18) / 36) }
 
 // Of lays a report out in tables, with a column of costs for each currency in
@@ -111,7 +111,7 @@ func OfCounts(c *fleet.Counts) Table {
 	return t
 }
 
-// lineTable is what a client filters by vehicle, day, work or cost.
+// lineTable lists every line of every visit.
 func lineTable(lines []fleet.LineRow) Table {
 	t := Table{Name: "lines", columns: []string{"label", "vin", "day", "workshop", "order", "service type", "work type", "done", "parts", "hours", "paid by", "cost", "currency"}}
 	for _, l := range lines {
@@ -138,9 +138,8 @@ func cellText(v any) string {
 	return fmt.Sprint(v)
 }
 
-// guarded is a text that a spreadsheet doesn't run: order numbers and labels
-// are others' words, and one that begins like a formula would be taken for it.
-func guarded(v any) string {
+// guarded escapes text that a spreadsheet would run as a formula. Order numbers and labels are untrusted.
+func escapeFormula(v any) string {
 	s := cellText(v)
 	if _, text := v.(string); text && s != "" && strings.ContainsRune("=+-@\t\r", rune(s[0])) {
 		return "'" + s
@@ -156,15 +155,15 @@ func (t *Table) CSV() []byte {
 	for _, row := range t.rows {
 		cells := make([]string, len(row))
 		for i, v := range row {
-			cells[i] = guarded(v)
+			cells[i] = escapeFormula(v)
 		}
 		w.Write(cells)
 	}
-	w.Flush() // into memory: it can't fail
+	w.Flush() // writing to memory cannot fail
 	return b.Bytes()
 }
 
-// sheetRows is how many rows a sheet has in Excel, the header's included.
+// sheetRows is Excel's row limit, including the header.
 const sheetRows = excelize.TotalRows
 
 // sheets divides tables that are longer than a sheet: visits, visits_2, ...
@@ -182,8 +181,8 @@ func sheets(tables []Table) (out []Table) {
 	return out
 }
 
-// Workbook writes tables as the sheets of an Excel file. Numbers are numbers there, and text is
-// text whatever it begins with.
+// Workbook writes tables as the sheets of an Excel file. Numbers are stored as numbers, and text is never treated as
+// a formula.
 func Workbook(tables []Table) ([]byte, error) {
 	f := excelize.NewFile()
 	defer f.Close()
@@ -249,11 +248,10 @@ func fill(f *excelize.File, t *Table, header int) error {
 	return w.Flush()
 }
 
-// shown is how many rows of a table a person is shown.
+// shown is the number of rows of each table that Show prints.
 const shown = 10
 
-// Show writes a fleet's figures for a person: the sums, and of each
-// table what stands out.
+// Show prints a fleet's totals and the first rows of each table.
 func Show(out io.Writer, r *fleet.Report, tables []Table) error {
 	period := ""
 	if r.From != "" || r.To != "" {
@@ -269,7 +267,7 @@ func Show(out io.Writer, r *fleet.Report, tables []Table) error {
 		fmt.Fprintf(out, "cost: %s\n", text)
 	}
 	if n := r.Total.Unopened; n > 0 {
-		fmt.Fprintf(out, "%s lines commit to a cost that no opening shows\n", record.Thousands(int64(n)))
+		fmt.Fprintf(out, "%s lines have a cost for which no opening is available\n", record.Thousands(int64(n)))
 	}
 	if r.Refused > 0 {
 		fmt.Fprintf(out, "%s may not be read: see the column refused\n", countVehicles(r.Refused))
@@ -298,9 +296,9 @@ func Show(out io.Writer, r *fleet.Report, tables []Table) error {
 	return nil
 }
 
-// ShowCounts writes the table of OfCounts for a person.
+// ShowCounts prints the table from OfCounts.
 func ShowCounts(out io.Writer, r *fleet.Report, counts *Table) error {
-	fmt.Fprintf(out, "%s as of %s; each row stands for %d at least\n\n", countVehicles(len(r.Vehicles)-r.Refused), r.AsOf, fleet.Least)
+	fmt.Fprintf(out, "%s as of %s; each row covers at least %d vehicles\n\n", countVehicles(len(r.Vehicles)-r.Refused), r.AsOf, fleet.Least)
 	return counts.show(out, len(counts.rows))
 }
 
@@ -311,7 +309,7 @@ func countVehicles(n int) string {
 	return record.Thousands(int64(n)) + " vehicles"
 }
 
-// show aligns the first rows of a table, without columns that are all empty.
+// show prints the first rows of a table, omitting empty columns.
 func (t *Table) show(out io.Writer, most int) error {
 	rows := t.rows[:min(most, len(t.rows))]
 	var keep []int

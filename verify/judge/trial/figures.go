@@ -6,17 +6,17 @@ import (
 	"github.com/milepost-log/milepost/verify/judge"
 )
 
-// tally counts what became of injected errors.
+// tally counts the outcomes of injected errors.
 type tally struct {
 	name     string
 	injected int
-	silent   int // it contradicts nothing: no method can see it
+	silent   int // the error contradicts no other reading
 	visible  int
-	named    int // the error, and nothing else
-	listed   int // among two sides
+	named    int // only the wrong reading was named
+	listed   int // listed on one of two sides
 	wrong    int // an honest reading was named
-	missed   int // it contradicts, and appears nowhere
-	repaired int // of the named: the truth is among the first three suggestions
+	missed   int // contradicts another reading but was not reported
+	repaired int // named, with the true value among the first three suggestions
 }
 
 func (t *tally) add(o tally) {
@@ -30,8 +30,7 @@ func (t *tally) add(o tally) {
 	t.repaired += o.repaired
 }
 
-// count judges readings of which number i is wrong; truth is what it was, and
-// h the history as entered but for that reading.
+// count judges a history in which reading i is wrong. truth is its true value, and h holds the other readings.
 func (t *tally) count(h *judge.History, rs []entered, i int, truth entered) {
 	was := h.Entries[i]
 	h.Entries[i] = rs[i].entry(i)
@@ -80,7 +79,7 @@ func offered(j *judge.Judgement, i int, truth entered) bool {
 	return false
 }
 
-// honestRow is what becomes of the series as they are, at one tolerance.
+// honestRow is the outcome for the unmodified series at one tolerance.
 type honestRow struct {
 	tolerance       string
 	cars, readings  int
@@ -88,7 +87,7 @@ type honestRow struct {
 	jumps, standing int
 }
 
-// honest judges the series as they are, at three tolerances.
+// honest judges the unmodified series at three tolerances.
 func honest(cars []series) (rows []honestRow) {
 	for _, c := range []struct {
 		name   string
@@ -115,7 +114,7 @@ func honest(cars []series) (rows []honestRow) {
 	return rows
 }
 
-// typos puts one slip of each kind into each reading of each series.
+// typos injects one error of each kind into each reading of each series.
 func typos(all []series) (rows []tally) {
 	rng := rand.New(rand.NewPCG(1, 4))
 	for _, slip := range slips {
@@ -125,7 +124,7 @@ func typos(all []series) (rows []tally) {
 			h := history(rs)
 			for i, truth := range rs {
 				ok := false
-				for range 8 { // a random slip may change nothing
+				for range 8 { // a random error may change nothing
 					if rs[i], ok = slip.make(rng, truth); ok {
 						break
 					}

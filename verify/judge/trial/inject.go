@@ -25,8 +25,7 @@ func (s series) entered() []entered {
 	return out
 }
 
-// history makes the history of readings that one author took by eye, whose
-// hashes are their numbers.
+// history builds a history of visual readings by one author. Each reading's hash is its position.
 func history(rs []entered) *judge.History {
 	h := &judge.History{}
 	for i, r := range rs {
@@ -55,9 +54,8 @@ var millimetres = map[string]int64{"KMT": 1_000_000, "SMI": 1_609_344}
 
 func (r entered) mm() int64 { return r.value * millimetres[r.unit] }
 
-// contradicts says by itself, apart from package judge, whether two readings
-// contradict each other: the one of the later day stands 100 km lower, or they
-// are further apart than 1,000 km a day and one day more.
+// contradicts is an oracle independent of package judge. Two readings contradict each other if the later is over 100
+// km lower, or if they imply more than 1,000 km a day with one extra day allowed.
 func contradicts(a, b entered) bool {
 	const km = 1_000_000
 	days := int64(b.day.Sub(a.day) / (24 * time.Hour))
@@ -68,7 +66,7 @@ func contradicts(a, b entered) bool {
 	return days > 0 && up < -100*km || up > 1000*km*(max(days, 1)+1)
 }
 
-// contradicted says whether reading i contradicts another one.
+// contradicted reports whether reading i contradicts another one.
 func contradicted(rs []entered, i int) bool {
 	for j, r := range rs {
 		if j != i && contradicts(rs[i], r) {
@@ -78,7 +76,7 @@ func contradicted(rs []entered, i int) bool {
 	return false
 }
 
-// slip is a kind of clerical error; make returns false where it can't be made.
+// slip is a kind of entry error. make returns false if it cannot be applied to the reading.
 type slip struct {
 	name string
 	make func(rng *rand.Rand, r entered) (entered, bool)

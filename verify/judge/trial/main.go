@@ -1,6 +1,5 @@
-// Command trial puts errors into real series of readings and prints what the
-// judgement makes of them. The figures are those of docs/judgement.md; the
-// tests of this package hold them to what is promised.
+// Command trial injects fraud and entry errors into real odometer series, and prints the resulting verdicts and
+// judgements. docs/judgement.md quotes the figures, and this package's tests enforce limits on them.
 package main
 
 import (
@@ -36,7 +35,7 @@ func table(out io.Writer, cars []series, source string) error {
 	w := tabwriter.NewWriter(out, 0, 0, 2, ' ', tabwriter.AlignRight)
 	line := func(format string, args ...any) { fmt.Fprintf(w, format+"\n", args...) }
 
-	line("Readings as they are (%s)", source)
+	line("Unmodified readings (%s)", source)
 	line("tolerance\tcars\treadings\tbreaks\tjump flags\tstatic flags\t")
 	for _, r := range honest(cars) {
 		line("%s\t%d\t%d\t%d\t%d\t%d\t", r.tolerance, r.cars, r.readings, r.breaks, r.jumps, r.standing)
@@ -45,7 +44,7 @@ func table(out io.Writer, cars []series, source string) error {
 
 	line("\nOne reading wrong (the series, and every 5th and 20th reading of the long ones)")
 	line("error\tinjected\tcontradict nothing\tcontradict\tnamed\tlisted\tmissed\thonest named\ttruth in first three\t")
-	sum := tally{name: "all slips"}
+	sum := tally{name: "all entry errors"}
 	row := func(t tally) {
 		line("%s\t%d\t%d\t%d\t%d\t%d\t%d\t%d\t%d\t", t.name, t.injected, t.silent, t.visible, t.named, t.listed, t.missed, t.wrong, t.repaired)
 	}
@@ -56,10 +55,10 @@ func table(out io.Writer, cars []series, source string) error {
 	row(sum)
 	row(strangers(all, 500))
 	w.Flush()
-	line("\nof 100 slips that contradict, named: %s; of 100 named, the truth among the first three: %s",
+	line("\nper cent of contradicting errors named: %s; per cent of those with the true value in the first three suggestions: %s",
 		percent(sum.named, sum.visible), percent(sum.repaired, sum.named))
 
-	line("\nCounter turned back by 40,000 miles, at every place")
+	line("\nOdometer wound back by 40,000 miles, at every position")
 	line("readings to leave out for the sides to agree\tplaces\tunseen\tlevel shifted\tboth sides\tlow one named\thonest named\t")
 	cuts := turned{name: "all places"}
 	place := func(t *turned) {

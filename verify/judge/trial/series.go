@@ -17,7 +17,7 @@ import (
 //go:embed testdata/*.txt
 var files embed.FS
 
-// reading is a mileage of a day, in the series' unit.
+// reading is a dated mileage, in the series' unit.
 type reading struct {
 	day   time.Time
 	value int64
@@ -60,7 +60,7 @@ func parse(text string) (cars []series, err error) {
 			cars = append(cars, series{name: f[1], unit: f[2]})
 			continue
 		case len(cars) == 0:
-			return nil, fmt.Errorf("%q stands before the first car", line)
+			return nil, fmt.Errorf("line %q comes before the first car", line)
 		}
 		if _, err := fmt.Sscanf(line, "%s %d", &day, &r.value); err != nil {
 			return nil, fmt.Errorf("%q: %w", line, err)
@@ -74,9 +74,8 @@ func parse(text string) (cars []series, err error) {
 	return cars, lines.Err()
 }
 
-// nissans reads the three cars that are no part of the project: their licence
-// lets them be used, and not be quoted here. The error is fs.ErrNotExist
-// where the folder is absent.
+// nissans reads three series whose licence does not allow them in the repository. It returns fs.ErrNotExist if the
+// file is absent.
 func nissans(dir string) (cars []series, err error) {
 	f, err := os.Open(filepath.Join(dir, "nissan_3cars_fuelups_miles.csv"))
 	if err != nil {
@@ -104,8 +103,8 @@ func nissans(dir string) (cars []series, err error) {
 	return cars, nil
 }
 
-// generated returns three cars that are driven like the Nissans: a tank every
-// week or two, at times two in a day, at times a month without.
+// generated returns three synthetic series that resemble the Nissans: a refuelling every week or two, occasionally
+// two in a day or none for a month.
 func generated() (cars []series) {
 	rng := rand.New(rand.NewPCG(2026, 11))
 	for _, c := range []struct {
@@ -130,7 +129,7 @@ func generated() (cars []series) {
 	return cars
 }
 
-// load returns all series, and a word on where they are from.
+// load returns all series and a description of their source.
 func load(dir string) ([]series, string, error) {
 	cars, err := quoted()
 	if err != nil {
@@ -152,8 +151,7 @@ func (s series) every(n int) series {
 	return out
 }
 
-// variants are the series, and the long ones thinned to such as a garage
-// would see.
+// variants returns the series, plus sparser copies of the long ones that resemble garage visits.
 func variants(cars []series) []series {
 	out := append([]series(nil), cars...)
 	for _, s := range cars {

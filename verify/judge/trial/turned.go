@@ -7,15 +7,15 @@ import (
 	"github.com/milepost-log/milepost/verify/judge"
 )
 
-// turned counts what becomes of a counter turned back by 40,000 miles.
+// turned counts the outcomes of a 40,000-mile rollback.
 type turned struct {
 	name        string
 	cuts        int
-	silent      int // nothing is said
+	silent      int // not detected
 	sustained   int // both sides listed: the level shifted and stayed
 	bothSides   int // both sides listed: either may be right
-	namedLow    int // a reading after the cut is named: it shows a false mileage
-	namedHonest int // a reading from before the cut is named
+	namedLow    int // a false reading after the rollback is named
+	namedHonest int // a true reading before the rollback is named
 }
 
 func (t *turned) add(o turned) {
@@ -27,7 +27,7 @@ func (t *turned) add(o turned) {
 	t.namedHonest += o.namedHonest
 }
 
-// count judges readings of which those from the cut on are turned back.
+// count judges a history whose readings are wound back from position cut onwards.
 func (t *turned) count(rs []entered, cut int) {
 	t.cuts++
 	j := judge.Judge(history(rs), judge.ParamsOf(nil), 0)
@@ -55,25 +55,24 @@ func (t *turned) count(rs []entered, cut int) {
 	}
 }
 
-// places tells the cuts apart by what would have to be left out for the two
-// sides to agree. Readings of one day are one: a visit is one witness.
+// places groups rollbacks by the readings that must be removed to make the history consistent. Readings on the same
+// day count as one.
 type places struct {
 	two     turned // two or more readings of one side
 	oneEach turned // one reading of each side
-	oneHigh turned // one reading from before the cut
-	oneLow  turned // one reading from after it
-	none    turned // nothing: as much was driven before the next reading
+	oneHigh turned // one reading before the rollback
+	oneLow  turned // one reading after the rollback
+	none    turned // none, because the distance was driven again before the next reading
 }
 
 func (p *places) rows() []*turned {
 	return []*turned{&p.two, &p.oneEach, &p.oneHigh, &p.oneLow, &p.none}
 }
 
-// pair is the days of two readings that contradict each other, of the one
-// before the cut and of the one after it.
+// pair holds the days of two contradicting readings, before and after the rollback.
 type pair [2]time.Time
 
-// of says by itself, apart from package judge, which kind of cut this is.
+// of classifies a rollback without using package judge.
 func (p *places) of(high, low []entered) *turned {
 	var pairs []pair
 	for _, a := range high {
@@ -91,7 +90,7 @@ func (p *places) of(high, low []entered) *turned {
 	case oneDay(pairs, 1):
 		return &p.oneLow
 	}
-	// One of the first pair has to go. Is one of the other side then enough?
+	// One reading of the first pair must be removed. Check whether one from the other side then suffices.
 	for side := range 2 {
 		rest := slices.DeleteFunc(slices.Clone(pairs), func(c pair) bool { return c[side].Equal(pairs[0][side]) })
 		if oneDay(rest, 1-side) {
@@ -106,7 +105,7 @@ func oneDay(pairs []pair, side int) bool {
 	return !slices.ContainsFunc(pairs, func(c pair) bool { return !c[side].Equal(pairs[0][side]) })
 }
 
-// rollbacks turns the counter back at every place of each series.
+// rollbacks injects a rollback at every position of each series.
 func rollbacks(all []series) *places {
 	const back = 40_000
 	p := &places{turned{name: "two or more of one side"}, turned{name: "one of each"}, turned{name: "one before"}, turned{name: "one after"}, turned{name: "none"}}

@@ -6,10 +6,10 @@ import (
 	"github.com/milepost-log/milepost/verify/buyer"
 )
 
-// answer is what a buyer is told first.
+// answer is the verdict at the top of the report.
 type answer struct {
 	Ask      string
-	Tone     string // good, warn, bad or none: its colour, and the shape of its sign
+	Tone     string // good, warn, bad or none; selects the colour and the sign
 	Evidence string
 	Lead     string
 	Rest     phrase
@@ -20,8 +20,7 @@ type answer struct {
 
 type beside struct{ Tone, Text string }
 
-// phrase is a sentence, with the mileage in it that a reader holds against the
-// dashboard drawn like the counter there.
+// phrase is a sentence in which one mileage may be drawn as an odometer.
 type phrase struct {
 	Before  string
 	Counter string // "" if there is none
@@ -32,8 +31,7 @@ type phrase struct {
 
 var tones = map[buyer.State]string{buyer.Yes: "good", buyer.Careful: "warn", buyer.No: "bad", buyer.CantSay: "none"}
 
-// Answer is the answer with which the report begins: for the same file, VIN
-// and time that of every other program. It is nil for a file about no vehicle.
+// Answer returns the verdict with which the report begins. It is nil if the file is not about a vehicle.
 func (in *Input) Answer() *buyer.Answer {
 	return buyer.Of(in.Report, buyer.Question{
 		File: in.File, VIN: in.VIN, Now: in.Now, Unit: string(in.Unit),
@@ -41,7 +39,7 @@ func (in *Input) Answer() *buyer.Answer {
 	})
 }
 
-// answerOf makes the answer ready for the page.
+// answerOf prepares the verdict for the template.
 func answerOf(in *Input) *answer {
 	a := in.Answer()
 	if a == nil {
@@ -71,7 +69,7 @@ func answerOf(in *Input) *answer {
 	return out
 }
 
-// phraseOf finds the counter in a sentence: a figure such as 84,210 km.
+// phraseOf splits a sentence around a figure such as "84,210 km".
 func phraseOf(s, counter string) phrase {
 	before, after, found := strings.Cut(s, " "+counter)
 	if !found || counter == "" {

@@ -19,8 +19,7 @@ type author struct {
 	Keys  []string
 }
 
-// authorsOf lists who signed the records shown, in the order of first use,
-// each with the numbers of its records and the keys that signed them.
+// authorsOf lists the authors of the visible records in order of appearance, with their record numbers and keys.
 func authorsOf(es []*entry) (as []author) {
 	at := map[string]int{}
 	used := map[string]bool{}
@@ -48,7 +47,7 @@ func authorsOf(es []*entry) (as []author) {
 	return as
 }
 
-// ranges writes numbers as a form wants them: "1 to 3, 7".
+// ranges formats numbers as ranges, such as "1 to 3, 7".
 func ranges(ns []int) string {
 	slices.Sort(ns)
 	var parts []string
@@ -78,7 +77,7 @@ func memberFacts(m *verify.Member) []pair {
 	}
 	facts = append(facts, pair{"Membership", valid, false})
 	if len(m.Documents) > 0 {
-		facts = append(facts, pair{"Papers checked on admission", words(clean(strings.Join(m.Documents, ", "))), false})
+		facts = append(facts, pair{"Documents checked on admission", words(clean(strings.Join(m.Documents, ", "))), false})
 	}
 	if s := m.Suspended; s != nil {
 		facts = append(facts, pair{"Suspended", utc(s.Time) + ", reason " + words(clean(s.Reason)), false})
@@ -101,7 +100,7 @@ func keyOf(k *verify.Key) string {
 	if rev == nil {
 		return s + "; not revoked as of this file"
 	}
-	s += "; revoked " + utc(rev.Time) + " (it counts up to log index " + record.Thousands(int64(rev.Index)) + "), reason " + words(clean(rev.Reason))
+	s += "; revoked " + utc(rev.Time) + " (valid up to log index " + record.Thousands(int64(rev.Index)) + "), reason " + words(clean(rev.Reason))
 	if rev.Since != "" {
 		s += " since " + clean(rev.Since)
 	}

@@ -12,8 +12,7 @@ import (
 	"github.com/milepost-log/milepost/verify/render"
 )
 
-// casePage is the printed case: what was said and decided in one case, out of a proof
-// file that has more.
+// casePage is the printable view of one case in a proof file.
 type casePage struct {
 	*view
 	State     string
@@ -32,7 +31,7 @@ type deadline struct {
 	Late          bool
 }
 
-// said is one record of the case: who says what, with which documents.
+// said is one submission or decision in a case.
 type said struct {
 	No               int
 	When, Who, What  string
@@ -40,14 +39,14 @@ type said struct {
 	Documents        []document
 }
 
-// document is a file that a record names.
+// document is an attachment of a record.
 type document struct{ Kind, Size, Digest string }
 
 var caseNames = map[string]string{
 	"correction": "Correction", "dispute": "Dispute", "warranty": "Warranty claim", "order": "Part order", "return": "Return of a part", "recall": "Recall", "campaign": "Recall",
 }
 
-// FindCase finds a case in a report that verified, by its id or the beginning of it.
+// FindCase finds a case in a verified report by its ID or a prefix of it.
 func (in *Input) FindCase(id string) (*cases.Status, error) {
 	var found []*cases.Status
 	var ids []string
@@ -62,9 +61,9 @@ func (in *Input) FindCase(id string) (*cases.Status, error) {
 	if len(found) == 1 {
 		return found[0], nil
 	}
-	hint := "the file has no case; claims and parts are in one made with `milepost prove VIN --with workshop`"
+	hint := "the file has no case; to include claims and parts, use `milepost prove VIN --with workshop`"
 	if len(ids) > 0 {
-		hint = "it has " + strings.Join(ids, ", ") + "; claims and parts are in one made with --with workshop"
+		hint = "it has " + strings.Join(ids, ", ") + "; to include claims and parts, make the file with --with workshop"
 	}
 	return nil, fault.New("case_unknown", "--case", fmt.Sprintf("%d cases of this file begin with %s", len(found), id)).WithHint(hint)
 }
@@ -72,7 +71,7 @@ func (in *Input) FindCase(id string) (*cases.Status, error) {
 func newCasePage(v *view, in *Input, c *cases.Status) *casePage {
 	x := indexOf(v.Records)
 	p := &casePage{view: v, State: sentence(c.Words), Open: c.Open}
-	zone, name := cases.Zone(c.Zone), clean(c.Zone) // in which its days end
+	zone, name := cases.Zone(c.Zone), clean(c.Zone) // time zone of the deadlines
 	if zone == time.UTC {
 		name = "UTC"
 	}
@@ -107,7 +106,7 @@ func newCasePage(v *view, in *Input, c *cases.Status) *casePage {
 	fact("Claim", sentence(words(clean(c.Says))))
 	fact("Arbitrator", clean(c.Arbitrator))
 	if c.Unclear {
-		fact("Note", "Records that may belong to the case are withheld: it may stand otherwise than the shown ones say.")
+		fact("Note", "Withheld records may belong to this case, so its state may differ.")
 	}
 	p.Facts = append(p.Facts, pair{"Number on the log", c.Case, true})
 	for _, t := range c.Clocks {
@@ -116,13 +115,13 @@ func newCasePage(v *view, in *Input, c *cases.Status) *casePage {
 		case c.Unclear:
 			d.Came = "not known"
 		case t.Paused != 0:
-			d.By, d.Came = "–", "the clock stands since "+moment(t.Paused)
+			d.By, d.Came = "–", "paused since "+moment(t.Paused)
 		case t.Met != 0:
 			d.Came = moment(t.Met)
 		case t.Ended != 0:
 			d.Came = "never: the case " + c.Without()
 		case t.Window && t.Over:
-			d.Came = "nobody did"
+			d.Came = "not used"
 		default:
 			d.Came = "not yet"
 		}
@@ -151,7 +150,7 @@ func newCasePage(v *view, in *Input, c *cases.Status) *casePage {
 	return p
 }
 
-// documentsOf lists the documents that a record names.
+// documentsOf lists a record's attachments.
 func documentsOf(e *entry) (all []document) {
 	for _, a := range e.rec.Attachments() {
 		all = append(all, document{sentenceCase(words(clean(a.Kind))), clean(a.MediaType) + ", " + count(a.Bytes, "byte"), a.Digest})
@@ -159,7 +158,7 @@ func documentsOf(e *entry) (all []document) {
 	return all
 }
 
-// linesOf are the lines of a claim, each with what the maker found and decided last.
+// linesOf returns the lines of a claim, each with the manufacturer's latest assessment and decision.
 func linesOf(opening *entry, es []*entry, c *cases.Status) (all []lineView) {
 	if opening == nil || opening.rec == nil || c.Kind != "warranty" {
 		return nil

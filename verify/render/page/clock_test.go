@@ -26,7 +26,7 @@ func TestClockText(t *testing.T) {
 		{never, cases.Status{State: "decided", Open: true}, "it never came: the case continued without it 1970-01-08", "OVERDUE"},
 		{never, cases.Status{State: "withdrawn"}, "it never came: the case was withdrawn without it 1970-01-08", "OVERDUE"},
 		{cases.ClockStatus{Name: "answer", Set: day, Target: 6 * day, Breach: 8 * day}, cases.Status{State: "opened", Open: true, Unclear: true},
-			"whether it came is not known", "running"},
+			"the outcome is not known", "running"},
 		{cases.ClockStatus{Name: "appeal", Set: day, Target: 6 * day, Window: true}, cases.Status{State: "decided", Open: true, Unclear: true}, "Until 1970-01-07", "pen until"},
 	} {
 		if got := clockText(&c.clock, &c.status); !strings.Contains(got, c.want) || strings.Contains(got, c.not) {

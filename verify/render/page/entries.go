@@ -11,21 +11,21 @@ import (
 	"github.com/milepost-log/milepost/verify/render"
 )
 
-// entry is one record of the file, or the place of one that is withheld.
+// entry is one record of the file, which may be withheld.
 type entry struct {
 	No       int // from 1, in the order of the page
 	History  string
 	What     string
-	Details  []string // what else it says
-	Happened string   // shown in the overview: the day
+	Details  []string // further facts from the record
+	Happened string   // event date
 	Mileage  string
-	Pace     *pace  // since the reading before; nil if that can't be told
-	Author   string // legal name and name
+	Pace     *pace  // since the previous reading; nil if unknown
+	Author   string // legal name and name on the log
 	Marks    []string
-	Refused  bool // its verdict
+	Refused  bool // the record is invalid
 	Withheld bool
 	Facts    []pair
-	Content  []string // the body as it was signed, in parts between which a line may end
+	Content  []string // the signed body, split where a line may break
 
 	Effective      string // the mileage that applies instead of Mileage; "" if it applies as entered
 	EffectiveBasis string // why it differs
@@ -35,17 +35,17 @@ type entry struct {
 	rec  *record.Record
 }
 
-// part is one history of the vehicle, in the order in which things happened.
+// part is one of the vehicle's histories, in event order.
 type part struct {
 	Heading string
-	Paces   bool // some record has one
+	Paces   bool // at least one record has a pace
 	Records []*entry
 }
 
 var partHeadings = map[string]string{
 	"vehicle":  "History of the vehicle",
-	"workshop": "Workshop records: for dealers, the maker and arbitrators",
-	"notice":   "What a member announced: plans, and times without records",
+	"workshop": "Workshop records: for dealers, the manufacturer and arbitrators",
+	"notice":   "Notices by a member: service plans and outages",
 	"access":   "Who was given access to the history, and who used it",
 }
 
@@ -58,8 +58,7 @@ func entriesOf(in *Input) (es []*entry) {
 	return es
 }
 
-// partsOf parts the records by history, the vehicle's own first, and numbers
-// them through.
+// partsOf groups the records by history, the vehicle's own first, and numbers them consecutively.
 func partsOf(es []*entry) (parts []part) {
 	at := map[string]int{}
 	for _, class := range []string{"vehicle", ""} {
@@ -98,17 +97,17 @@ func entryOf(in *Input, res *verify.Result) *entry {
 	log := pair{"Log time", utc(res.Time) + ", log index " + record.Thousands(int64(res.Index)), false}
 	leaf := pair{"Leaf hash", e.hash, true}
 	if e.rec == nil {
-		e.What, e.Withheld, e.Happened = "Contents withheld by whoever handed the file out; entered "+utc(res.Time)[:10], true, "–"
-		e.Facts = []pair{log, {"Verdict", "Withheld: that a record stands here, and when it came into the log, is proved; what it says is not shown.", false}, leaf}
+		e.What, e.Withheld, e.Happened = "Contents withheld by the file's supplier; entered "+utc(res.Time)[:10], true, "–"
+		e.Facts = []pair{log, {"Verdict", "Withheld: the record's existence and log time are proved, but its content is not shown.", false}, leaf}
 		return e
 	}
 	r := e.rec
 	what, mileage := render.Describe(r)
-	if v := r.Vehicle(); v != "" && strings.HasPrefix(res.Subject, "campaign/") { // one of many
+	if v := r.Vehicle(); v != "" && strings.HasPrefix(res.Subject, "campaign/") { // a campaign covers many vehicles
 		what += ": " + strings.TrimPrefix(v, "vehicle/")
 	}
 	e.What, e.Mileage = sentenceCase(clean(what)), unbroken(clean(mileageIn(in.Unit, r, mileage)))
-	e.Content = strings.SplitAfter(clean(string(r.Body.Bytes())), ",") // a line that ended within a number would show another one
+	e.Content = strings.SplitAfter(clean(string(r.Body.Bytes())), ",") // a line break within a number would be misleading
 	for _, s := range render.Details(r) {
 		e.Details = append(e.Details, sentenceCase(unbroken(clean(s))))
 	}
@@ -146,7 +145,7 @@ func entryOf(in *Input, res *verify.Result) *entry {
 	return e
 }
 
-// typeOf names a type with what it records.
+// typeOf returns a record's type with its description.
 func typeOf(r *record.Record) string {
 	if r.Def == nil {
 		return r.Type + ", which this program does not know: the signature is checked, the meaning is not known"
@@ -154,8 +153,7 @@ func typeOf(r *record.Record) string {
 	return r.Type + ": " + r.Def.Sentence
 }
 
-// mileageIn writes the mileage that a record gives in the reader's unit,
-// with the one that stands in the record where they differ.
+// mileageIn formats a record's mileage in the reader's unit, adding the original if it was converted.
 func mileageIn(unit render.Unit, r *record.Record, mileage string) string {
 	if in := unit.Of(r, mileage); in != mileage {
 		return in + " (as entered " + mileage + ")"
@@ -186,7 +184,7 @@ func actorOf(res *verify.Result) string {
 // delaySeconds returns the time from a record's event to its log time.
 func delaySeconds(res *verify.Result) int64 {
 	happened := res.Record.EventTime
-	if res.Record.Precision == "date" { // the hour is not known: the day's end counts
+	if res.Record.Precision == "date" { // measure from the end of the day
 		happened = happened.AddDate(0, 0, 1)
 	}
 	return int64(time.UnixMilli(res.Time).Sub(happened) / time.Second)

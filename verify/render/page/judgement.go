@@ -38,12 +38,12 @@ func judgementOf(in *Input, es []*entry) *judgement {
 	far := string(in.Unit.Far(j))
 	out := &judgement{Result: sentence(words(j.Result)), Reasons: append(reasonsOf(&j.Outcome), basis(j)...)}
 	if o := j.WithoutDispute; o != nil {
-		out.Reasons = append(out.Reasons, "But for the open dispute it would be: "+outcome(o))
+		out.Reasons = append(out.Reasons, "Without the open dispute the result would be: "+outcome(o))
 	}
 	if o := j.ShownOnly; o != nil {
-		out.Reasons = append(out.Reasons, "For the records that are shown alone it would be: "+outcome(o))
+		out.Reasons = append(out.Reasons, "For the visible records alone the result would be: "+outcome(o))
 		if o := o.WithoutDispute; o != nil {
-			out.Reasons = append(out.Reasons, "For the records that are shown alone, but for the open dispute, it would be: "+outcome(o))
+			out.Reasons = append(out.Reasons, "For the visible records alone, without the open dispute, the result would be: "+outcome(o))
 		}
 	}
 	analysis := mileage.Analyse(m, in.Report.Results)
@@ -64,7 +64,7 @@ func basis(j *judge.Judgement) []string {
 	if j.Withheld == 0 {
 		return []string{s}
 	}
-	return []string{s, fmt.Sprintf("The contents of %s are withheld, and nobody knows what they would add.", count(int64(j.Withheld), "record"))}
+	return []string{s, fmt.Sprintf("The contents of %s are withheld and could change the result.", count(int64(j.Withheld), "record"))}
 }
 
 func outcome(o *judge.Outcome) string {
@@ -78,8 +78,7 @@ func reasonsOf(o *judge.Outcome) (out []string) {
 	return out
 }
 
-// breakOf says what contradicts what, distances in the unit far. Only an
-// isolated break names anybody.
+// breakOf describes a contradiction, with distances in the unit far. Only an isolated break blames a reading.
 func breakOf(unit render.Unit, far string, x index, no int, b *judge.Break) breakView {
 	how := b.Move("by " + judge.Mileage(far, b.Amount))
 	if b.From != "" && b.To != "" {
@@ -111,8 +110,7 @@ func breakOf(unit render.Unit, far string, x index, no int, b *judge.Break) brea
 	return v
 }
 
-// flagsOf gathers the flags: of many of a kind the records are listed. Those
-// of delay stand with their records.
+// flagsOf groups the flags by code and lists their records. Delays are shown with each record instead.
 func flagsOf(far string, x index, flags []judge.Flag) (out []string) {
 	at := map[string][]string{}
 	for i := range flags {

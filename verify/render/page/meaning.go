@@ -11,18 +11,17 @@ import (
 	"github.com/milepost-log/milepost/verify/render"
 )
 
-// remark is one thing to know of a record: in a line of the overview, and in
-// full where the record stands.
+// remark is an annotation, in a short form for the history table and a long form for the record's details.
 type remark struct{ brief, long string }
 
-// marksOf says what to know of a record beside its verdict.
+// marksOf returns a record's annotations.
 func marksOf(in *Input, e *entry) (rs []remark) {
 	if e.res.Verdict != verify.Valid {
-		rs = append(rs, remark{string(e.res.Verdict), ""}) // in full it is the verdict itself
+		rs = append(rs, remark{string(e.res.Verdict), ""}) // the details already show the verdict
 	}
 	for _, f := range e.res.Flags {
 		if f == verify.CapturedAhead {
-			rs = append(rs, remark{"signed, by its author's clock, after it was entered", "By its author's clock it was signed more than a day after the log took it: that clock was wrong."})
+			rs = append(rs, remark{"signed, by its author's clock, after it was entered", "By its author's clock it was signed more than a day after it was logged, so that clock was wrong."})
 		}
 	}
 	if in.Report.Meaning == nil {
@@ -45,7 +44,7 @@ func markText(unit render.Unit, m verify.Mark) remark {
 	case verify.MarkLate, verify.MarkVeryLate:
 		return remark{"entered late: " + span(m.Seconds) + " after", "It came into the log " + span(m.Seconds) + " after the event, later than the rules expect."}
 	case verify.MarkAhead:
-		return remark{"dated ahead of its entry", "Its event time lies " + span(max(m.Seconds, -m.Seconds)) + " after its log time."}
+		return remark{"dated ahead of its entry", "Its event time is " + span(max(m.Seconds, -m.Seconds)) + " after its log time."}
 	case verify.MarkCorrected:
 		s := value(unit, m.Effective) + " counts " + decided + "; " + value(unit, m.Entered) + " was entered"
 		return remark{"corrected: " + s, "Corrected. " + sentence(s)}
@@ -53,18 +52,18 @@ func markText(unit render.Unit, m verify.Mark) remark {
 		s := "does not count " + decided + ": " + clean(judge.ExclusionText(m.Reason))
 		return remark{s, "It " + s + "."}
 	case verify.MarkReattributed:
-		s := "makes a reading count here that was entered for another vehicle: " + value(unit, m.Effective)
+		s := "adds a reading that was entered for another vehicle: " + value(unit, m.Effective)
 		return remark{s, "It " + s + "."}
 	case verify.MarkAdmitted:
-		s := "makes evidence from outside the log count: " + value(unit, m.Effective)
+		s := "admits evidence from outside the log: " + value(unit, m.Effective)
 		return remark{s, "It " + s + "."}
 	case verify.MarkConfirmed:
 		return remark{"found actual " + decided, "An arbitrator found the reading to be the actual mileage, " + decided + "."}
 	case verify.MarkDisputed:
 		if m.Unclear {
-			return remark{"disputed: how that stands is not known", "A dispute about this reading was opened; records that may belong to it are withheld, so how it stands is not known."}
+			return remark{"disputed: the state of the dispute is unknown", "A dispute about this reading was opened. Its state is unknown, because records that may belong to it are withheld."}
 		}
-		return remark{"disputed: a dispute about it is open", "A dispute about this reading is open as of the tree head above."}
+		return remark{"disputed: a dispute about it is open", "A dispute about this reading is open as of the date of the file."}
 	case verify.MarkContradicts:
 		return remark{"contradicts the other readings (inference)", "Inference: the reading does not fit the others; see the judgement."}
 	case verify.MarkOneSide:
@@ -85,7 +84,7 @@ func value(unit render.Unit, v *judge.Value) string {
 	return s
 }
 
-// change is what a decision in force makes of a reading.
+// change is the effect of a decision on a reading.
 type change struct{ Of, Entered, Counts, By, Why string }
 
 // index finds entries by leaf hash.
@@ -101,7 +100,7 @@ func indexOf(es []*entry) index {
 	return x
 }
 
-// name names a record to a reader of the page.
+// name returns the phrase by which the report refers to a record.
 func (x index) name(hash string) string {
 	e := x[hash]
 	switch {
@@ -176,7 +175,7 @@ func changesOf(in *Input, es []*entry) (out []change) {
 	return out
 }
 
-// caseView is one case: how it stands, and step by step how it came there.
+// caseView is a case's state and its steps.
 type caseView struct {
 	Title string
 	Facts []pair
@@ -197,7 +196,7 @@ func casesOf(in *Input, es []*entry) (out []caseView) {
 		}
 		v.fact("State", sentence(c.Words))
 		if c.Unclear {
-			v.fact("Note", "Records that may belong to the case are withheld: it may stand otherwise than the shown ones say.")
+			v.fact("Note", "Withheld records may belong to this case, so its state may differ.")
 		}
 		if c.For != "" && c.For != "self" {
 			v.fact("On behalf of", "the "+words(clean(c.For)))
@@ -215,7 +214,7 @@ func casesOf(in *Input, es []*entry) (out []caseView) {
 			v.fact("Particulars", sentence(clean(s)))
 		}
 		if e := x[c.Case]; e != nil && e.rec != nil && e.rec.Body.Has("remedy") {
-			v.fact("What is asked for", clean(e.rec.Body.Get("remedy").Str))
+			v.fact("Remedy requested", clean(e.rec.Body.Get("remedy").Str))
 		}
 		if c.Arbitrator != "" {
 			v.fact("Arbitrator", clean(c.Arbitrator))
@@ -262,7 +261,7 @@ func claimText(unit render.Unit, c *cases.Claim) string {
 	if c.EventTime != "" {
 		parts = append(parts, "read at "+clean(c.EventTime))
 	}
-	s := words(clean(c.Field)) + " should be otherwise"
+	s := words(clean(c.Field)) + " is wrong"
 	if len(parts) > 0 {
 		s = words(clean(c.Field)) + " should be: " + strings.Join(parts, ", ")
 	}
@@ -298,9 +297,9 @@ func clockText(t *cases.ClockStatus, c *cases.Status) string {
 	case t.Window:
 		return sentence("open until " + utc(t.Target))
 	case t.Paused != 0:
-		return sentence("set " + utc(t.Set) + "; the clock stands since " + utc(t.Paused))
+		return sentence("set " + utc(t.Set) + "; paused since " + utc(t.Paused))
 	case c.Unclear:
-		s += "; whether it came is not known"
+		s += "; the outcome is not known"
 	case t.Ended != 0:
 		s += "; it never came: the case " + c.Without() + " " + utc(t.Ended)
 	case t.Met != 0 && t.Overdue != 0:
@@ -313,7 +312,7 @@ func clockText(t *cases.ClockStatus, c *cases.Status) string {
 		s += "; still running"
 	}
 	if t.Breached {
-		s += "; the last bound, " + utc(t.Breach) + ", was passed too"
+		s += "; the final deadline, " + utc(t.Breach) + ", was also missed"
 	}
 	return sentence(s)
 }

@@ -4,17 +4,15 @@ import (
 	"github.com/milepost-log/milepost/verify/judge"
 )
 
-// pace is how far the vehicle came since the reading before.
+// pace is the distance covered since the previous reading.
 type pace struct {
-	PerDay string // "" within one day, and where the mileage fell
-	Way    string // and in how many days
+	PerDay string // "" for a decrease or a reading on the same day
+	Way    string // the distance and the number of days
 	Fell   bool
 }
 
-// paces tells the pace of each reading, by what counts: a correction is
-// followed, and what a replaced counter had counted is added. A reading that
-// contradicts the others is held against the one before it, and none against
-// it.
+// paces sets each reading's pace, allowing for corrections and replaced odometers. A suspect reading gets a pace but
+// is not used as the start of the next.
 func paces(in *Input, es []*entry) {
 	m := in.Report.Meaning
 	if m == nil || m.Judgement == nil {

@@ -14,21 +14,21 @@ import (
 	"github.com/milepost-log/milepost/verify/render"
 )
 
-// Input is all that a report is made of.
+// Input holds everything that determines a report.
 type Input struct {
 	Report    *verify.Report
-	FileName  string // of the proof file, without its directory
+	FileName  string // base name of the proof file
 	File      []byte // the proof file itself, for its size and SHA-256
 	Policy    *verify.Policy
-	Presented *Presented // nil if no attachments were handed in or looked for
+	Presented *Presented // nil if attachments were not checked
 	Unit      render.Unit
 	Now       time.Time     // when the report is made
-	Version   string        // of the program
-	VIN       string        // that the caller means; "" takes the file's word for it
+	Version   string        // milepost version
+	VIN       string        // the VIN that the caller expects; "" accepts any
 	Allowed   bool          // withheld records are accepted
-	Paper     string        // of a PDF, the size of its sheets, such as A4; "" for a page
-	Case      *cases.Status // of a printed case: FindCase; nil for the report of the whole file
-	LeaseKM   int64         // that the caller says a lease contract allows, as verify.Options has it; 0 for none
+	Paper     string        // paper size of a PDF, such as A4; "" for HTML
+	Case      *cases.Status // a single case to print, from FindCase; nil for the whole file
+	LeaseKM   int64         // as in verify.Options
 
 	Summary       bool   // write the one-page summary if the file verifies
 	Dashboard     *int64 // as in buyer.Question
@@ -41,11 +41,10 @@ var templates embed.FS
 //go:embed page.css
 var pageCSS string
 
-// tmpl is parsed when a page is written, and not at every start of a program.
+// tmpl is parsed on first use, so that other commands start faster.
 var tmpl = sync.OnceValue(func() *template.Template { return template.Must(template.ParseFS(templates, "*.html")) })
 
-// Verify makes the verifier's report, which the page is about. The subject is
-// the history that the caller means by VIN; "" if none is meant.
+// Verify verifies File and sets Report. subject is the expected history, or "" to accept any.
 func (in *Input) Verify(subject string) {
 	in.Report = verify.Verify(in.File, verify.Options{
 		Policy: in.Policy, Now: in.Now, Subject: subject, AllowWithheld: in.Allowed, LeaseKM: in.LeaseKM,
@@ -68,9 +67,8 @@ func HTML(in Input) ([]byte, error) {
 	return b.Bytes(), nil
 }
 
-// Style is the page's style sheet, for other pages that are to look like it,
-// with the footer that paper carries on each sheet. It goes into the sheet as
-// it is, in quotes.
+// Style returns the report's style sheet with a footer for printed pages. The footer is inserted into a CSS string
+// without escaping.
 func Style(footer string) template.CSS {
 	return template.CSS(strings.Replace(pageCSS, "FOOTER", footer, 1))
 }

@@ -115,17 +115,17 @@ func TestAReportSaysEverything(t *testing.T) {
 	says(t, doc.find(t, "genuine"), "This file is genuine, but not all of it is shown", "All 19 records of vehicle/"+storyVIN, "cosigned by 3 of 4 nodes (tolerates 1 liar)", "1 withheld", "Proved", "Stated", "Inferred")
 	says(t, doc.find(t, "about"), "car.mileproof", "SHA-256 of the proof file", "0123 4567 89ab", "milepost.example/demo", "milepost 1.2.3, 2026-06-01 12:00:00 UTC",
 		"Compare the fingerprint")
-	says(t, doc.find(t, "records"), "The contents of 1 of these records are withheld", "Contents withheld by whoever handed the file out; entered 2026-05-22",
+	says(t, doc.find(t, "records"), "The contents of 1 of these records are withheld", "Contents withheld by the file's supplier; entered 2026-05-22",
 		"entered late: 40 days after", "disputed", "valid then, key later reported compromised", "Garage Lumière SARL (dealer.example/lyon)", "215,000", "contradicts the other readings (inference)", "Workshop records")
 	says(t, doc.find(t, "changes"), "215,000 km of 2017-03-01", "21,500 km of 2017-03-01", "Example Motor Works (maker.example)", "the job card shows 21 500",
 		"The entered value stays in the log")
-	says(t, doc.find(t, "cases"), "Correction asked for by Officina Torino", "In force.", "reason given: extra digit", "Dispute opened by Leeds Vehicle Testing Ltd", "Open, not answered.",
-		"the buyer", "Rolled back", "that the last reading does not count", "arbiter.example", "OVERDUE since", "the last bound", "it came 2025-07-04")
-	says(t, doc.find(t, "judgement"), "(inference)", "not evidence or anyone's statement", "No judgement.", "Reason 12: Records are withheld", "For the records that are shown alone it would be: no judgement. Reason 10: A dispute", "For the records that are shown alone, but for the open dispute, it would be: illogical. Reason 04", "withheld",
+	says(t, doc.find(t, "cases"), "Correction requested by Officina Torino", "In force.", "reason given: extra digit", "Dispute opened by Leeds Vehicle Testing Ltd", "Open, not answered.",
+		"the buyer", "Rolled back", "that the last reading does not count", "arbiter.example", "OVERDUE since", "the final deadline", "it came 2025-07-04")
+	says(t, doc.find(t, "judgement"), "(inference)", "not evidence or anyone's statement", "No judgement.", "Reason 12: Records are withheld", "For the visible records alone the result would be: no judgement. Reason 10: A dispute", "For the visible records alone, without the open dispute, the result would be: illogical. Reason 04", "withheld",
 		"Contradiction 1", "does not fit", "contradicts it", "as suggestions only; nothing was changed", "21,000 km", "perhaps 21,000 km was meant: a digit was left out")
 	says(t, doc.find(t, "authors"), "Officina Torino S.p.A.", "Admitted as dealer", "00000001, registered 2015-01-01 00:00:00 UTC (log index 3)", "Its records here 3, 10, 12, 16",
 		"reason compromised since 2023-02-01T00:00:00Z, reported by dealer.example/turin", "not revoked as of this file")
-	says(t, doc.find(t, "cosigners"), "lyon yes 2026-06-01 11:59:00 UTC", "leeds yes at a time unknown", "mutual no –", "up to 1 cosigner may lie", "the trust policy requires 3")
+	says(t, doc.find(t, "cosigners"), "lyon yes 2026-06-01 11:59:00 UTC", "leeds yes an unknown time", "mutual no –", "up to 1 cosigner may lie", "the trust policy requires 3")
 	says(t, doc.find(t, "attachments"), "photo.jpg", fmt.Sprintf("photo, attachment 1 of record %d", 3), "bill.pdf", "no record of this file", "1 salted attachment",
 		"invoice, attachment 2 of record 3", "2,048 bytes")
 	says(t, doc.find(t, "not-proved"), "That a reading was true", "Who the person was", "never submitted", "What the withheld records say", "judgement is right")
@@ -135,7 +135,7 @@ func TestAReportSaysEverything(t *testing.T) {
 	says(t, doc.find(t, "details"), "Happened 2017-03-01 10:00:00 UTC+01:00", "Log time 2017-03-01 09:01:00 UTC, log index 12", "Delay 1 minute between the event and the log",
 		`"value":215000`, "Commitment plate: "+commitment, "photo, image/jpeg, 7 bytes, SHA-256 ", "invoice, image/jpeg, 2,048 bytes, commitment ", "Leaf hash", "Actor none named")
 	plot := doc.find(t, "plot")
-	says(t, plot, "Mileage of "+storyVIN+" over time, in km", "as entered, corrected since", "what counts after a correction", "contradicts the others (the tool's inference)",
+	says(t, plot, "Mileage of "+storyVIN+" over time, in km", "as entered, corrected since", "value after a correction or decision", "contradicts the others (inference)",
 		"odometer replaced", "contents are withheld", "Record 3, 2017-03-01: 215,000 km as entered, corrected since", "2017-03-01: 21,500 km counts")
 }
 

@@ -11,29 +11,29 @@ import (
 	"github.com/milepost-log/milepost/verify/render"
 )
 
-// The plot's measures, in its own units; the page scales it to its width.
+// Dimensions of the chart, in SVG units.
 const (
 	plotWidth, plotHeight                    = 640, 360
 	plotLeft, plotRight, plotTop, plotBottom = 96, 18, 16, 56
 	plotAcross, plotUp                       = plotWidth - plotLeft - plotRight, plotHeight - plotTop - plotBottom
-	gapDays                                  = 548 // between two readings, drawn as a gap
+	gapDays                                  = 548 // a longer period without readings is drawn as a gap
 	daySeconds                               = 86_400
 	maxXTicks, maxYTicks                     = 6, 6
 )
 
-// plot is the mileage over time: what was entered, and what counts.
+// plot is the chart of entered and effective mileage over time.
 type plot struct {
 	Width, Height            int
-	Left, Right, Top, Bottom int // edges of the field
+	Left, Right, Top, Bottom int // edges of the plotting area
 	Title, Desc              string
 	Unit                     string
 	XTicks, YTicks           []tick
-	Lines                    []string // points of polylines through the readings that count
-	Gaps, Moves              []line   // long times without a reading; from what was entered to what counts
-	Falls                    []line   // from one of two sides down to the other
-	Splits                   []split  // where a counter was replaced or rolled over
+	Lines                    []string // polylines through the effective readings
+	Gaps, Moves              []line   // periods without readings; links from entered to effective values
+	Falls                    []line   // decreases between the two sides of a break
+	Splits                   []split  // odometer replacements and rollovers
 	Points                   []mark
-	Newest                   mark // what the newest reading says
+	Newest                   mark // label of the latest reading
 	Legend                   []mark
 }
 
@@ -50,24 +50,24 @@ type split struct {
 	Text string
 }
 
-// mark is one reading; its shape says what it is, its colour only repeats that.
+// mark is one reading. Its shape carries the meaning, so the chart does not depend on colour.
 type mark struct {
-	Shape string // counts, corrected, entered, named, sides, excluded, aside, withheld
+	Shape string // one of the shapes in legends
 	X, Y  int
 	Text  string
 }
 
 var legends = []mark{
-	{Shape: "counts", Text: "reading as entered, which counts"},
-	{Shape: "entered", Text: "as entered, corrected since"},
-	{Shape: "corrected", Text: "what counts after a correction or decision"},
+	{Shape: "counts", Text: "reading, used as entered"},
+	{Shape: "entered", Text: "entered value, since adjusted"},
+	{Shape: "corrected", Text: "value after a correction or decision"},
 	{Shape: "calculated", Text: "calculated by adding the distance removed by a decided rollback"},
-	{Shape: "named", Text: "contradicts the others (the tool's inference)"},
+	{Shape: "named", Text: "contradicts the others (inference)"},
 	{Shape: "sides", Text: "on one of two sides that contradict each other (inference)"},
-	{Shape: "excluded", Text: "does not count, by a decision"},
+	{Shape: "excluded", Text: "excluded by a decision"},
 	{Shape: "aside", Text: "shown, but not judged"},
 	{Shape: "withheld", Text: "a record whose contents are withheld, at its log time"},
-	{Shape: "line", Text: "through readings in a row that agree"},
+	{Shape: "line", Text: "consecutive readings that agree"},
 	{Shape: "fall", Text: "the mileage falls"},
 	{Shape: "gap", Text: "more than 18 months without a reading that agrees"},
 	{Shape: "split", Text: "odometer replaced, or rolled over"},
@@ -82,11 +82,11 @@ func plotOf(in *Input, es []*entry) *plot {
 	return draw(m.Judgement.Readings, es, in.Unit.Far(m.Judgement), in.Report.Subject)
 }
 
-// dot is a reading on the two scales.
+// dot is a reading in the chart's units.
 type dot struct {
 	judge.Reading
-	day             int64 // of what counts
-	value           int64 // what counts, in the plot's unit
+	day             int64 // effective date
+	value           int64 // effective value
 	enteredDay      int64
 	entered         int64
 	hasValue, moved bool
@@ -142,7 +142,7 @@ func dayOf(eventTime string, otherwise int64) int64 {
 type scale struct {
 	from, to int64 // days
 	max      int64 // value at the top
-	step     int64 // between ticks of value
+	step     int64 // interval between ticks on the value axis
 }
 
 func scaleOf(dots []dot, es []*entry) scale {
@@ -164,8 +164,7 @@ func scaleOf(dots []dot, es []*entry) scale {
 	return s
 }
 
-// niceStep is the smallest 1, 2 or 5 times a power of ten that needs no more
-// ticks than there is room for.
+// niceStep returns the smallest step of 1, 2 or 5 times a power of ten that needs at most maxYTicks ticks.
 func niceStep(most int64) int64 {
 	for power := int64(1); ; power *= 10 {
 		for _, n := range []int64{1, 2, 5} {
@@ -208,9 +207,8 @@ func (p *plot) ticks(s scale) {
 	}
 }
 
-// lines joins the readings that agree, apart for each counter. Where two
-// sides contradict each other the line breaks between them, and runs through
-// both: the plot takes no side that the judgement does not take.
+// lines joins the consistent readings of each odometer. Both sides of a break get a line, so that the chart is as
+// neutral as the judgement.
 func (p *plot) lines(s scale, dots []dot) {
 	var agree []dot
 	for _, d := range dots {
@@ -302,7 +300,7 @@ func (p *plot) add(shape string, x, y int, text string) {
 	p.Points = append(p.Points, mark{shape, x, y, text})
 }
 
-// legend explains what is drawn, and nothing else.
+// legend lists only the shapes that the chart uses.
 func (p *plot) legend() {
 	drawn := map[string]bool{"line": len(p.Lines) > 0, "fall": len(p.Falls) > 0, "gap": len(p.Gaps) > 0, "split": len(p.Splits) > 0}
 	for _, m := range p.Points {
@@ -315,7 +313,7 @@ func (p *plot) legend() {
 	}
 }
 
-// describe says in words what the plot shows, for who can't see it.
+// describe sets the chart's text alternative for screen readers.
 func (p *plot) describe(s scale, dots []dot, subject string) {
 	first, last := dots[0], dots[0]
 	for _, d := range dots {
@@ -341,5 +339,5 @@ func (p *plot) describe(s scale, dots []dot, subject string) {
 			p.Desc += fmt.Sprintf("; %d %s", n, c.text)
 		}
 	}
-	p.Desc += ". The same readings stand in the list of records."
+	p.Desc += ". The history table lists the same readings."
 }

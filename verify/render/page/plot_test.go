@@ -112,7 +112,7 @@ func TestThePlotShowsWhatDoesNotCount(t *testing.T) {
 		t.Errorf("%+v would be cut off", last)
 	}
 	doc := read(t, write(t, in))
-	says(t, doc.find(t, "plot"), "does not count, by a decision", "70,000 km", "1 set aside by a decision")
+	says(t, doc.find(t, "plot"), "excluded by a decision", "70,000 km", "1 set aside by a decision")
 	says(t, doc.find(t, "changes"), "Record 2 70,000 km", "Nothing: it was found not to be true")
 }
 

@@ -2,22 +2,21 @@ package page
 
 import "github.com/milepost-log/milepost/record"
 
-// Presented is what became of the files that were handed in as attachments.
+// Presented is the result of matching supplied files against the records' attachments.
 type Presented struct {
-	Files   []File // in the order in which they were handed in
-	Missing []Slot // attachments of the records that no file was handed in for
+	Files   []File // in the order supplied
+	Missing []Slot // attachments for which no file was supplied
 }
 
-// File is one file that was handed in.
+// File is one supplied file.
 type File struct {
 	Name   string // without its directory
 	Bytes  int64
 	SHA256 [32]byte
-	Of     []Slot // the attachments that it is, by the hash of its content
-	Closed int    // salted attachments of its size that could not be compared, for want of their openings
+	Of     []Slot // the attachments whose digest it matches
+	Closed int    // salted attachments of the same size that could not be compared without their openings
 
-	// Picture is the file itself where a record names it and the page shows it: a JPEG,
-	// PNG, GIF or WebP, as Type says.
+	// Picture holds the content of a matched JPEG, PNG, GIF or WebP file for display. Type is its media type.
 	Picture []byte
 	Type    string
 }

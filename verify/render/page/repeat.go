@@ -11,15 +11,15 @@ import (
 	"github.com/milepost-log/milepost/verify/render"
 )
 
-// repeat is how to check again what the page says, on any machine.
+// repeat holds the commands that reproduce the check.
 type repeat struct {
 	Version string
-	Hash    []pair // which command, on which system
+	Hash    []pair // hash command for each operating system
 	Sum     string
 	Verify  string
 	Report  string
-	PDF     bool   // the report is one
-	Attach  string // "" if no attachments were handed in
+	PDF     bool   // the report is a PDF
+	Attach  string // "" if no attachments were supplied
 }
 
 func newRepeat(in *Input, sum string) repeat {
@@ -73,10 +73,10 @@ func newRepeat(in *Input, sum string) repeat {
 	return r
 }
 
-// Pictures are the kinds of file that the page shows.
+// Pictures holds the media types that the report displays.
 var Pictures = map[string]bool{"image/jpeg": true, "image/png": true, "image/gif": true, "image/webp": true}
 
-// presented is what became of the files that were handed in.
+// presented is the view of Presented.
 type presented struct {
 	Files   []file
 	Missing []string
@@ -85,7 +85,7 @@ type presented struct {
 type file struct {
 	Name, SHA256, Size string
 	Of                 []string // records that it belongs to
-	Closed             string   // why that can't be told
+	Closed             string   // why the file could not be compared
 	Picture            template.URL
 }
 
@@ -97,7 +97,7 @@ func presentedOf(in *Input, es []*entry) *presented {
 	for _, e := range es {
 		number[e.res.Hash] = e.No
 	}
-	// A record of another history of the file has no number on the page.
+	// A record that the report does not list has no number.
 	name := func(s Slot) string {
 		of := words(clean(s.Kind)) + ", attachment " + record.Thousands(int64(s.Number)) + " of "
 		if n := number[s.Record.Hash]; n > 0 {

@@ -14,21 +14,21 @@ import (
 	"github.com/milepost-log/milepost/verify/render"
 )
 
-// view is what the template sets: text that is ready, in the page's order.
+// view is the template's data.
 type view struct {
 	Style template.CSS
 	Paper string
 	Title string
 
-	Answer  *answer // nil of a file about no vehicle
-	Genuine bool    // though the caller's wishes may refuse it
+	Answer  *answer // nil if the file is not about a vehicle
+	Genuine bool    // true even if the caller's options reject the file
 	AsOf    string  // day up to which the file is complete; "" if unknown
 	Result
 	Steps []string // policies that were followed
 
-	Identity    []pair // which file, by what means
+	Identity    []pair // identifies the file, the log and the verifier
 	Log         string
-	Fingerprint string // of the log
+	Fingerprint string // the log's fingerprint
 
 	Plot      *plot
 	Judgement *judgement
@@ -36,11 +36,11 @@ type view struct {
 	Parts     []part
 	Changes   []change
 	Cases     []caseView
-	Recalls   string          // which are open; "" where nothing is inferred
-	Campaign  []render.Answer // how far a recall has come, in the report of its own file
+	Recalls   string          // open recalls; "" if the file is not about a vehicle
+	Campaign  []render.Answer // progress of a recall, for a campaign's file
 	Answers   []render.Answer
-	Asked     string // day as of which
-	Partial   bool   // the answers lack what is withheld
+	Asked     string // evaluation date of Answers
+	Partial   bool   // Answers ignores withheld records
 	Withheld  int
 	Late      []string // late records by author, for the warning on the declaration
 	LateCount int
@@ -51,7 +51,7 @@ type view struct {
 	Made      string // when the report was made, and by which program
 }
 
-// Result is what a report says first, in whole sentences.
+// Result is the outcome of verification, in sentences.
 type Result struct {
 	Verified bool
 	Scope    string
@@ -61,7 +61,7 @@ type Result struct {
 	Warnings []string
 }
 
-// ResultOf takes it from the verifier's report.
+// ResultOf derives a Result from the verifier's report.
 func ResultOf(r *verify.Report) Result {
 	out := Result{Verified: r.Verified}
 	for _, w := range r.Warnings {
@@ -75,7 +75,7 @@ func ResultOf(r *verify.Report) Result {
 	return out
 }
 
-// pair is a term and what is said of it.
+// pair is an entry of a definition list.
 type pair struct {
 	Term, Text string
 	Mono       bool // a hash or an id
@@ -130,7 +130,7 @@ func newView(in *Input) *view {
 	return v
 }
 
-// answers takes over what the history answers.
+// answers adds the facts derived from the history.
 func (v *view) answers(in *Input) {
 	m := in.Report.Meaning
 	if m == nil {
@@ -140,7 +140,7 @@ func (v *view) answers(in *Input) {
 	v.Answers = ready(render.Answers(m.Answers, in.Unit))
 }
 
-// ready makes answers ready for the page.
+// ready sanitises answers for the page.
 func ready(all []render.Answer) (out []render.Answer) {
 	for _, a := range all {
 		p := render.Answer{Title: clean(a.Title)}
@@ -152,8 +152,7 @@ func ready(all []render.Answer) (out []render.Answer) {
 	return out
 }
 
-// sentence begins with a capital letter, unless its first word is a name or
-// code, and ends in a full stop.
+// sentence adds a full stop, and capitalises the first word unless it is a name or code.
 func sentence(s string) string {
 	if s == "" {
 		return ""
@@ -168,7 +167,7 @@ func sentence(s string) string {
 	return s
 }
 
-// head is the tree head that the file's completeness rests on.
+// head is the checkpoint that proves the file complete.
 type head struct {
 	Size      string
 	Root      string
@@ -197,10 +196,10 @@ func headOf(r *verify.Report) *head {
 	}
 	out := &head{
 		Size: record.Thousands(int64(h.Size)), Root: verify.Hex(h.Root), AsOf: utcSeconds(r.AsOf), Signed: h.Signed, Of: h.Of, Quorum: h.Quorum, Later: r.Later,
-		Tolerates: "no cosigner may lie: with one liar among them, two different histories could both pass",
+		Tolerates: "every cosigner must be honest, or two different histories could both verify",
 	}
 	if n := int64(r.Tolerates); n > 0 {
-		out.Tolerates = "up to " + count(n, "cosigner") + " may lie, and two different histories still can't both pass"
+		out.Tolerates = "up to " + count(n, "cosigner") + " can be dishonest without two different histories both verifying"
 	}
 	var operators []string
 	for _, c := range h.Cosigners {

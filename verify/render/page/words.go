@@ -9,9 +9,8 @@ import (
 	"github.com/milepost-log/milepost/record"
 )
 
-// clean makes text that somebody else chose safe to set beside one's own: what
-// cannot be seen, or turns the direction of what is around it, is written
-// out. Markup is left to the template.
+// clean replaces invisible and text-direction characters in untrusted text with escape sequences. The template
+// escapes markup.
 func clean(s string) string {
 	ok := func(r rune) bool {
 		return r == ' ' || r != unicode.ReplacementChar && unicode.IsGraphic(r) && !unicode.Is(unicode.Zs, r)
@@ -39,12 +38,12 @@ func utc(ms int64) string { return time.UnixMilli(ms).UTC().Format("2006-01-02 1
 // utcSeconds writes a time in seconds since 1970.
 func utcSeconds(s int64) string {
 	if s == 0 {
-		return "at a time unknown"
+		return "an unknown time"
 	}
 	return utc(s * 1000)
 }
 
-// happened writes an event time as exactly as its author gave it.
+// happened formats an event time at the precision that its author gave.
 func happened(r *record.Record) string {
 	zone := " UTC" + r.EventTime.Format("-07:00")
 	if strings.HasSuffix(zone, "+00:00") {
@@ -59,8 +58,7 @@ func happened(r *record.Record) string {
 	return r.EventTime.Format("2006-01-02 15:04:05") + zone
 }
 
-// span writes a number of seconds, at least 0, in its two largest units; from
-// a month on in whole days.
+// span formats a non-negative number of seconds in its two largest units, or in whole days from 30 days.
 func span(seconds int64) string {
 	if days := seconds / 86400; days >= 30 {
 		return count(days, "day")
@@ -84,7 +82,7 @@ func span(seconds int64) string {
 	return ""
 }
 
-// count writes a number with its thing: "1 day", "2,000 records".
+// count formats a number with a noun, such as "1 day" or "2,000 records".
 func count(n int64, thing string) string {
 	if n != 1 {
 		thing += "s"
@@ -92,10 +90,10 @@ func count(n int64, thing string) string {
 	return record.Thousands(n) + " " + thing
 }
 
-// words writes a code as a person reads it.
+// words replaces the underscores in a code with spaces.
 func words(code string) string { return strings.ReplaceAll(code, "_", " ") }
 
-// quote writes a word of a command line for a POSIX shell.
+// quote quotes an argument for a POSIX shell.
 func quote(s string) string {
 	plain := func(r rune) bool {
 		return r < unicode.MaxASCII && (unicode.IsLetter(r) || unicode.IsDigit(r) || strings.ContainsRune("._-/", r))
