@@ -41,6 +41,7 @@ const askVIN = () => {
 const restart = () => {
 	if (location.hash.length > 1) history.replaceState(null, "", location.pathname + location.search);
 	form.reset();
+	linkFetched = undefined;
 	policyFetched = fetchPolicy();
 	reset();
 	setVINOnly(false);
@@ -51,10 +52,10 @@ const check = async ({ withoutVIN = false } = {}) => {
 	reset();
 	const current = generation;
 	notify(() => [t("checking")]);
-	await Promise.all([policyFetched, linkFetched]);
+	const [linkFailure] = await Promise.all([linkFetched, policyFetched]);
 	if (current !== generation) return;
 	const [file] = proof.files, [trust] = policy.files;
-	if (!file) return notify(() => [t("no_file")]);
+	if (!file) return notify(linkFailure || (() => [t("no_file")]));
 	if (!trust) return notify(() => [t("no_policy"), t("policy_help")]);
 	if (file.size > proof.dataset.max) return notify(() => [t("too_large")]);
 	try {
@@ -184,7 +185,7 @@ const fetchByName = async (link) => {
 	if (!(await fetchInto(proof, url, name))) return () => [t("link_refused"), t("link_missing", { name }), t("new_link")];
 };
 
-// followLink asks for the VIN immediately, while the file and the verifier download.
+// followLink asks for the VIN immediately, while the file and the verifier download. It returns a notice on failure.
 const followLink = async () => {
 	const grant = location.hash.slice(1), name = new URLSearchParams(location.search).get("file");
 	if (!online || !(grant.includes(".") || name)) return;
@@ -196,6 +197,7 @@ const followLink = async () => {
 		setVINOnly(false);
 		notify(notice);
 	}
+	return notice;
 };
 
 // load starts one of the programs, once. A failed attempt can be repeated.

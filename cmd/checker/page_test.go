@@ -229,6 +229,7 @@ func TestThePageFromADisk(t *testing.T) {
 	if shown := string(p.call("", "Target.getTargets", nil)); !strings.Contains(shown, `"url":"blob:null/`) {
 		t.Errorf("the report is not shown: %s", shown)
 	}
+	p.eval(`(scrollTo(0, 0), "scrolled")`) // so that the file is not dropped on the report's frame
 	p.drop(filepath.Join(dir, "forged.mileproof"))
 	p.expect("Can't say.")
 }

@@ -134,7 +134,7 @@ func TestScreenshot(t *testing.T) {
 	if *screenshot == "" {
 		t.Skip("run by make screenshots")
 	}
-	const height, margin = 790, 24
+	const height, margin = 860, 24
 	names := []string{"clean", "typing error", "fell"}
 	picture := image.NewRGBA(image.Rect(0, 0, len(names)*(phoneWidth+margin)+margin, height+2*margin))
 	draw.Draw(picture, picture.Rect, image.NewUniform(color.Gray{Y: 0xdd}), image.Point{}, draw.Src)

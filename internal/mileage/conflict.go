@@ -116,8 +116,8 @@ func (a *Analysis) evidentTypo(p Point) bool {
 	return !corroborated(p) && abs(p.Distance-expected) < abs(original.Distance-expected)
 }
 
-// BackdatedEvent returns a replacement or rollover that was logged late, after a reading had already revealed the
-// decrease that it explains. A history imported in event order has none.
+// BackdatedEvent returns a replacement or rollover that was logged late and could be an excuse for a rollback: a
+// reading had already revealed the decrease, or the supposedly new odometer starts far from zero.
 func (a *Analysis) BackdatedEvent() *verify.Result {
 	for i, e := range a.records {
 		r, day := e.Record, Day(e.Record.EventTime)
@@ -130,7 +130,10 @@ func (a *Analysis) BackdatedEvent() *verify.Result {
 			afterwards := ok && p.Status == judge.Judged && (p.Day > day || p.Day == day && p.Author != r.Author)
 			return afterwards && before.Displayed()-p.Displayed() > smallDifference
 		}
-		if known && slices.ContainsFunc(a.records[:i], revealed) {
+		after, hasAfter := a.points[r.Body.Get("after_ref").Str]
+		setLower := known && hasAfter && r.Type == "odometer.replaced/1" &&
+			after.Displayed() > newVehicle && before.Displayed()-after.Displayed() > smallDifference
+		if setLower || known && slices.ContainsFunc(a.records[:i], revealed) {
 			return e
 		}
 	}

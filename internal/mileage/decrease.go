@@ -64,7 +64,7 @@ func (a *Analysis) explainDecreases(s series) series {
 // explain applies the first explanation that fits a decrease.
 func (w *walk) explain(x *Anomaly) Cause {
 	switch {
-	case -x.Distance() <= smallDifference:
+	case -x.Distance() <= smallDifference, roundedDown(x.Step):
 		w.rest[0].Distance = x.From.Distance // later readings are compared with the peak, so small steps cannot add up
 		return Small
 	case w.unitMixed(x):
@@ -79,6 +79,12 @@ func (w *walk) explain(x *Anomaly) Cause {
 		return UnknownEvent
 	}
 	return Rollback
+}
+
+// roundedDown reports whether the later reading is the earlier one as a round figure, such as 115,000 for 118,400.
+func roundedDown(s Step) bool {
+	return s.To.Effective.Value%roundFigure == 0 &&
+		-s.Distance() < min(roundFigure*judge.Length(s.To.Unit), percent(s.From.Distance, roundingPercent))
 }
 
 func (w *walk) raise(distance int64) {

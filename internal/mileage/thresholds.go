@@ -10,6 +10,8 @@ const (
 const (
 	tolerance       = 100 * km   // a smaller decrease is ignored
 	smallDifference = 2_000 * km // a decrease up to this is rounding or a wrong date, too little to be worth a fraud
+	roundFigure     = 5_000      // people round to multiples of this many units
+	roundingPercent = 5          // but by less than this share of the mileage
 
 	retestDays     = 60 // a wrong value may be copied for this long
 	retestReadings = 4  // and into at most this many readings

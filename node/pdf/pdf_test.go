@@ -58,7 +58,7 @@ func TestABrowserIsContained(t *testing.T) {
 func TestWhatABrowserSays(t *testing.T) {
 	t.Parallel()
 	for script, want := range map[string]string{
-		"echo first >&2; echo no display >&2; exit 3": "the browser made no PDF: exit status 3, and said: no display",
+		"echo first >&2; echo no display >&2; exit 3": "the browser made no PDF: exit status 3, with the message: no display",
 		"exit 0":                "the browser made no PDF: it exited without an error",
 		`echo "<html>" >"$pdf"`: "the browser made no PDF: it exited without an error",
 	} {

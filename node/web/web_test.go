@@ -139,8 +139,8 @@ func TestAFileByItsLink(t *testing.T) {
 	}{
 		{asks(carVIN, bytes.Repeat([]byte{1}, 32)), 403, "no_access"},
 		{asks(carVIN, secret[:20]), 400, "the end of this link is missing"},
-		{asks("1N4AZ0CP1DC9", secret), 400, "names no car"},
-		{asks("../../v1/status", secret), 400, "names no car"},
+		{asks("1N4AZ0CP1DC9", secret), 400, "no valid VIN"},
+		{asks("../../v1/status", secret), 400, "no valid VIN"},
 		{`{"vin":1}`, 400, "json_form"},
 		{`{"vin":"` + strings.Repeat("A", 2000) + `"}`, 400, "json_form"},
 		{"", 400, "json_form"},

@@ -37,7 +37,7 @@ func TestHowFarARecallHasCome(t *testing.T) {
   defect: the diaphragm may tear
   consequence: longer braking distance
   remedy: replace the booster
-  4 vehicles named of 5 that it concerns, OVERDUE since 2026-04-08
+  4 vehicles listed of 5 affected, OVERDUE since 2026-04-08
   1 carried out or lifted, 3 still open
   2 vehicles, open, the owner is not told, OVERDUE since 2026-04-08: VF1RECAA000000001
     VF1RECAA000000003

@@ -77,7 +77,7 @@ func TestReportsFitTheSchema(t *testing.T) {
 	many.Meaning.Judgement.Flags = []judge.Flag{{Code: "thinned", Count: 7}}
 	many.Meaning.Answers = &answers.Answers{MoreCovers: 2, MorePlans: 1, Plans: []answers.Plan{{Central: true, Intervals: []answers.Interval{{Operations: []string{"OIL"}, Earlier: 3, Services: []answers.Service{}}}}}}
 	check("many readings", many)
-	for _, left := range []string{"2 further coverages, of", "1 older plan, of", "- 3 earlier services"} {
+	for _, left := range []string{"2 further coverages not shown", "1 older plan not shown", "- 3 earlier services"} {
 		if !strings.Contains(render.Text(many, render.Miles), left) {
 			t.Errorf("%q is not told", left)
 		}

@@ -108,7 +108,7 @@ func TestTheTable(t *testing.T) {
 	if err := table(&out, few, "those of the project"); err != nil {
 		t.Fatal(err)
 	}
-	for _, want := range []string{"those of the project", "two digits swapped", "another car's reading", "turned back"} {
+	for _, want := range []string{"those of the project", "two digits swapped", "another car's reading", "wound back"} {
 		if !strings.Contains(out.String(), want) {
 			t.Errorf("the table lacks %q:\n%s", want, out.String())
 		}

@@ -125,7 +125,7 @@ func TestAReportSaysEverything(t *testing.T) {
 		"Contradiction 1", "does not fit", "contradicts it", "as suggestions only; nothing was changed", "21,000 km", "perhaps 21,000 km was meant: a digit was left out")
 	says(t, doc.find(t, "authors"), "Officina Torino S.p.A.", "Admitted as dealer", "00000001, registered 2015-01-01 00:00:00 UTC (log index 3)", "Its records here 3, 10, 12, 16",
 		"reason compromised since 2023-02-01T00:00:00Z, reported by dealer.example/turin", "not revoked as of this file")
-	says(t, doc.find(t, "cosigners"), "lyon yes 2026-06-01 11:59:00 UTC", "leeds yes an unknown time", "mutual no –", "up to 1 cosigner may lie", "the trust policy requires 3")
+	says(t, doc.find(t, "cosigners"), "lyon yes 2026-06-01 11:59:00 UTC", "leeds yes an unknown time", "mutual no –", "up to 1 cosigner can be dishonest", "the trust policy requires 3")
 	says(t, doc.find(t, "attachments"), "photo.jpg", fmt.Sprintf("photo, attachment 1 of record %d", 3), "bill.pdf", "no record of this file", "1 salted attachment",
 		"invoice, attachment 2 of record 3", "2,048 bytes")
 	says(t, doc.find(t, "not-proved"), "That a reading was true", "Who the person was", "never submitted", "What the withheld records say", "judgement is right")
@@ -135,8 +135,8 @@ func TestAReportSaysEverything(t *testing.T) {
 	says(t, doc.find(t, "details"), "Happened 2017-03-01 10:00:00 UTC+01:00", "Log time 2017-03-01 09:01:00 UTC, log index 12", "Delay 1 minute between the event and the log",
 		`"value":215000`, "Commitment plate: "+commitment, "photo, image/jpeg, 7 bytes, SHA-256 ", "invoice, image/jpeg, 2,048 bytes, commitment ", "Leaf hash", "Actor none named")
 	plot := doc.find(t, "plot")
-	says(t, plot, "Mileage of "+storyVIN+" over time, in km", "as entered, corrected since", "value after a correction or decision", "contradicts the others (inference)",
-		"odometer replaced", "contents are withheld", "Record 3, 2017-03-01: 215,000 km as entered, corrected since", "2017-03-01: 21,500 km counts")
+	says(t, plot, "Mileage of "+storyVIN+" over time, in km", "entered value, since adjusted", "value after a correction or decision", "contradicts the others (inference)",
+		"odometer replaced", "contents are withheld", "Record 3, 2017-03-01: 215,000 km as entered, since adjusted", "2017-03-01: 21,500 km counts")
 }
 
 // Derived distances default to the unit of the latest reading.
@@ -178,7 +178,7 @@ func TestAReportOfAFileThatDoesNotVerify(t *testing.T) {
 	doc := read(t, html)
 	says(t, doc.all("header")[0], "Can't say.", "This file was changed after it was made.")
 	says(t, doc.find(t, "refused"), "The check of this file failed", "these 9 records are not the complete, unchanged history that the log sealed",
-		"Technical detail: Look at the record at log index 7", "index_present", "Nothing in the file should be relied on", "shows no history")
+		"Technical detail: Check the record at log index 7", "index_present", "Nothing in the file should be relied on", "shows no history")
 	says(t, doc.find(t, "about"), "SHA-256 of the proof file")
 	says(t, doc.find(t, "repeat"), "milepost verify")
 	for _, s := range []string{"215,000", "Garage", "Lyon", "lyon", "perjury", "<svg", "cosigned by", "Logical", "service_in"} {

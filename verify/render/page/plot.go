@@ -286,7 +286,7 @@ func (p *plot) reading(s scale, d *dot, byHash map[string]*entry) {
 	if d.moved {
 		ex, ey := s.x(d.enteredDay), s.y(d.entered)
 		p.Moves = append(p.Moves, line{ex, ey, x, y})
-		p.add("entered", ex, ey, fmt.Sprintf("%s%s: %s %s as entered, corrected since", where, dayText(d.enteredDay), record.Thousands(d.entered), p.Unit))
+		p.add("entered", ex, ey, fmt.Sprintf("%s%s: %s %s as entered, since adjusted", where, dayText(d.enteredDay), record.Thousands(d.entered), p.Unit))
 		if shape == "corrected" {
 			value += " counts"
 		}
