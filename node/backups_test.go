@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/milepost-log/milepost/internal/nodetest"
 	"github.com/milepost-log/milepost/node"
 	"github.com/milepost-log/milepost/node/datadir"
 )
@@ -21,10 +22,10 @@ func TestBackupsByThemselves(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "backups")
 	others := []string{"notes", "turin-20260504T120000Z", "lyon-2026-05-04"}
 	for _, name := range append([]string{".lyon-20260504T120000Z.partial-1"}, others...) {
-		must(t, os.MkdirAll(filepath.Join(dir, name), 0o700))
+		nodetest.Must(t, os.MkdirAll(filepath.Join(dir, name), 0o700))
 	}
 	var full atomic.Bool
-	c := startCluster(t, func(id string, cfg *node.Config) {
+	c := nodetest.Start(t, func(id string, cfg *node.Config) {
 		if id == "lyon" {
 			cfg.Backups = node.BackupPlan{Dir: dir, Every: time.Second, Keep: 2}
 			cfg.Disk(10*time.Millisecond, func(path string) (free, size uint64, err error) {
@@ -35,32 +36,32 @@ func TestBackupsByThemselves(t *testing.T) {
 			})
 		}
 	})
-	c.ack("turin", c.readings(3)...)
+	c.Ack("turin", c.Readings(3)...)
 	seen := map[string]bool{}
-	c.eventually("four backups, of which two stay", func() bool {
+	c.Eventually("four backups, of which two stay", func() bool {
 		kept, err := datadir.KeptBackups(dir, "lyon")
-		must(t, err)
+		nodetest.Must(t, err)
 		for _, k := range kept {
 			seen[k.Dir] = true
 		}
 		return len(seen) > 3 && len(kept) == 2
 	})
 	full.Store(true)
-	c.eventually("a backup that fails for want of room", func() bool { return c.metric("lyon", "milepost_backup_failed") == 1 })
+	c.Eventually("a backup that fails for want of room", func() bool { return metric(c, "lyon", "milepost_backup_failed") == 1 })
 	kept, err := datadir.KeptBackups(dir, "lyon")
-	must(t, err)
-	if len(kept) != 2 || c.metric("lyon", "milepost_backup_timestamp_seconds") != float64(kept[0].Made.Unix()) {
-		t.Errorf("%d backups stay, and the metric says %v", len(kept), c.metric("lyon", "milepost_backup_timestamp_seconds"))
+	nodetest.Must(t, err)
+	if len(kept) != 2 || metric(c, "lyon", "milepost_backup_timestamp_seconds") != float64(kept[0].Made.Unix()) {
+		t.Errorf("%d backups stay, and the metric says %v", len(kept), metric(c, "lyon", "milepost_backup_timestamp_seconds"))
 	}
 	for _, k := range kept {
 		rep, err := datadir.Audit(t.Context(), k.Dir, datadir.AuditOptions{Now: time.Now()})
-		must(t, err)
+		nodetest.Must(t, err)
 		if len(rep.Wrong) > 0 || rep.Records == 0 {
 			t.Errorf("the audit of %s: %+v", k.Dir, rep)
 		}
 	}
 	entries, err := os.ReadDir(dir)
-	must(t, err)
+	nodetest.Must(t, err)
 	var left []string
 	for _, e := range entries {
 		if !slices.ContainsFunc(kept, func(k datadir.Kept) bool { return filepath.Base(k.Dir) == e.Name() }) {
@@ -70,7 +71,7 @@ func TestBackupsByThemselves(t *testing.T) {
 	if slices.Sort(others); !slices.Equal(left, others) {
 		t.Errorf("beside its backups there are %v, want %v", left, others)
 	}
-	if !c.said("lyon", "a backup needs") {
+	if !c.Logged("lyon", "a backup needs") {
 		t.Error("the log does not say why there is no backup")
 	}
 }
@@ -79,8 +80,8 @@ func TestBackupsByThemselves(t *testing.T) {
 // is told to.
 func TestBackupDiskHangs(t *testing.T) {
 	t.Parallel()
-	c := startCluster(t, nil)
-	c.ack("turin", c.readings(3)...)
+	c := nodetest.Start(t, nil)
+	c.Ack("turin", c.Readings(3)...)
 	hangs, goOn, ended := make(chan struct{}), make(chan struct{}), make(chan error, 1)
 	go func() {
 		ended <- c.Nodes["lyon"].StreamBackup(func(r io.Reader) error {
@@ -92,8 +93,8 @@ func TestBackupDiskHangs(t *testing.T) {
 		})
 	}()
 	<-hangs
-	c.ack("lyon", c.readings(3)...)
+	c.Ack("lyon", c.Readings(3)...)
 	c.StopNode("lyon") // waits until its files are closed
 	close(goOn)
-	refused(t, <-ended, "stopping")
+	nodetest.WantCode(t, <-ended, "stopping")
 }

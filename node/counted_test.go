@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/milepost-log/milepost/certs"
+	"github.com/milepost-log/milepost/internal/nodetest"
 	"github.com/milepost-log/milepost/node"
 )
 
@@ -13,7 +14,7 @@ import (
 // C2SP tlog-witness has it, and nobody is accused.
 func TestAnUnknownKeyBesideAGoodSignature(t *testing.T) {
 	t.Parallel()
-	c := startCluster(t, func(id string, cfg *node.Config) {
+	c := nodetest.Start(t, func(id string, cfg *node.Config) {
 		if id != "mutual" {
 			return
 		}
@@ -22,9 +23,9 @@ func TestAnUnknownKeyBesideAGoodSignature(t *testing.T) {
 			return append([]certs.Sig{next}, sigs...)
 		}})
 	})
-	c.lead("lyon")
+	lead(c, "lyon")
 	c.StopNode("turin")
-	c.ack("leeds", c.readings(1)...) // which needs mutual's signature
+	c.Ack("leeds", c.Readings(1)...) // which needs mutual's signature
 	if refused := c.Nodes["lyon"].Status().Refused; len(refused) > 0 {
 		t.Errorf("lyon accuses: %+v", refused)
 	}

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/milepost-log/milepost/certs/fault"
+	"github.com/milepost-log/milepost/internal/nodetest"
 	"github.com/milepost-log/milepost/log"
 	"github.com/milepost-log/milepost/node/client"
 	"github.com/milepost-log/milepost/node/cluster"
@@ -23,7 +24,7 @@ var voters = []string{"lyon", "turin", "leeds"}
 // load is clients that submit readings in bulks to any node and try again
 // with the same bytes until they are acknowledged.
 type load struct {
-	c     *testCluster
+	c     *nodetest.Harness
 	acked atomic.Int64
 
 	mu    sync.Mutex
@@ -38,7 +39,7 @@ func (l *load) client(ctx context.Context, who, n int) error {
 	for sent := 0; sent < n; {
 		bulk := make([][]byte, min(50+r.IntN(51), n-sent))
 		for i := range bulk {
-			bulk[i] = l.c.reading(vin(who*100_000+(sent+i)%700), int64(1000+sent+i))
+			bulk[i] = l.c.Reading(nodetest.VIN(who*100_000+(sent+i)%700), int64(1000+sent+i))
 		}
 		if err := l.deliver(ctx, r, ids, bulk); err != nil {
 			return fmt.Errorf("client %d after %d records: %w", who, sent, err)
@@ -51,15 +52,15 @@ func (l *load) client(ctx context.Context, who, n int) error {
 func (l *load) deliver(ctx context.Context, r *mathrand.Rand, ids []string, bulk [][]byte) error {
 	for try := 0; ; try++ {
 		once, cancel := context.WithTimeout(ctx, 10*time.Second)
-		ans, err := l.c.as(ids[r.IntN(len(ids))], dealer).Submit(once, bulk...)
+		ans, err := l.c.As(ids[r.IntN(len(ids))], nodetest.Dealer).Submit(once, bulk...)
 		cancel()
 		if err == nil {
 			return l.note(try, bulk, ans)
 		}
-		if ctx.Err() != nil || !outage(err) {
+		if ctx.Err() != nil || !nodetest.IsOutage(err) {
 			return fmt.Errorf("%w (%s)", err, fault.Code(err))
 		}
-		pause(time.Duration(20+r.IntN(100)) * time.Millisecond)
+		nodetest.Pause(time.Duration(20+r.IntN(100)) * time.Millisecond)
 	}
 }
 
@@ -91,17 +92,17 @@ func TestKillLeaderThenFollower(t *testing.T) {
 	t.Parallel()
 	started := time.Now()
 	records, clients := 20_000, 8
-	if raceEnabled || testing.Short() {
+	if nodetest.RaceEnabled || testing.Short() {
 		records = 4_000
 	}
-	c := newCluster(t, nil)
+	c := nodetest.New(t, nil)
 	p := newProcesses(t, c.Cluster.Cluster)
 	for _, n := range c.Cluster.Cluster.Nodes {
-		must(t, p.start(n.ID))
+		nodetest.Must(t, p.start(n.ID))
 	}
 	w := &remote{c}
 	w.leader()
-	eventually(t, "admissions at all nodes", func() bool {
+	nodetest.Eventually(t, "admissions at all nodes", func() bool {
 		for _, n := range c.Cluster.Cluster.Nodes {
 			if w.status(n.ID) == nil {
 				return false
@@ -126,7 +127,7 @@ func TestKillLeaderThenFollower(t *testing.T) {
 	reach := func(part int) {
 		t.Helper()
 		for int(l.acked.Load()) < records*part/100 && ctx.Err() == nil {
-			pause(time.Millisecond)
+			nodetest.Pause(time.Millisecond)
 		}
 	}
 	reach(20)
@@ -135,10 +136,10 @@ func TestKillLeaderThenFollower(t *testing.T) {
 	killed := time.Now()
 	before := l.acked.Load()
 	for l.acked.Load() < before+200 && ctx.Err() == nil {
-		pause(time.Millisecond)
+		nodetest.Pause(time.Millisecond)
 	}
 	t.Logf("%s, the leader, was killed at %d records; 200 more were acknowledged after %v", leader, before, time.Since(killed).Round(time.Millisecond))
-	must(t, p.start(leader))
+	nodetest.Must(t, p.start(leader))
 	reach(50)
 	w.caughtUp(ctx, leader)
 	now := w.leader()
@@ -151,7 +152,7 @@ func TestKillLeaderThenFollower(t *testing.T) {
 	p.kill(victim)
 	t.Logf("%s, a follower, was killed at %d records", victim, l.acked.Load())
 	reach(70)
-	must(t, p.start(victim))
+	nodetest.Must(t, p.start(victim))
 	running.Wait()
 	if t.Failed() {
 		return
@@ -160,7 +161,7 @@ func TestKillLeaderThenFollower(t *testing.T) {
 
 	// The cluster goes on, at every node.
 	for _, n := range c.Cluster.Cluster.Nodes {
-		ans := c.ack(n.ID, c.reading(newVIN(), 5000))
+		ans := c.Ack(n.ID, c.Reading(nodetest.NewVIN(), 5000))
 		if ans.Records[0].Status != "accepted" {
 			t.Errorf("at %s: %+v", n.ID, ans)
 		}
@@ -169,7 +170,7 @@ func TestKillLeaderThenFollower(t *testing.T) {
 	l.receipts()
 	// Graceful ends, then look at what is on the disks.
 	for _, id := range p.ids() {
-		must(t, p.stop(id))
+		nodetest.Must(t, p.stop(id))
 	}
 	var first [32]byte
 	for _, n := range c.Cluster.Cluster.Nodes {
@@ -181,9 +182,9 @@ func TestKillLeaderThenFollower(t *testing.T) {
 			t.Errorf("%s has the root %x, others have %x", n.ID, root[:4], first[:4])
 		}
 	}
-	if !raceEnabled {
-		rep, err := datadir.Audit(t.Context(), c.Cluster.Cluster.DataPath(leader), datadir.AuditOptions{Policy: c.policy(), Now: time.Now()})
-		must(t, err)
+	if !nodetest.RaceEnabled {
+		rep, err := datadir.Audit(t.Context(), c.Cluster.Cluster.DataPath(leader), datadir.AuditOptions{Policy: c.TrustPolicy(), Now: time.Now()})
+		nodetest.Must(t, err)
 		if len(rep.Wrong) > 0 || !rep.Quorum {
 			t.Errorf("the audit of %s finds %v", leader, rep.Wrong)
 		}
@@ -193,45 +194,30 @@ func TestKillLeaderThenFollower(t *testing.T) {
 
 // receipts fetches the receipt of some records at every node and checks it.
 func (l *load) receipts() {
-	t := l.c.t
-	policy := l.c.policy()
+	t := l.c.T
+	policy := l.c.TrustPolicy()
 	left := 25
 	for hash, index := range l.index {
 		if left--; left < 0 {
 			return
 		}
 		for _, id := range []string{"lyon", "turin", "leeds", "mutual"} {
-			data, err := l.c.as(id, "").Receipt(t.Context(), verify.Hex(hash))
-			must(t, err)
-			checkReceipt(t, policy, data, hash, index)
+			data, err := l.c.As(id, "").Receipt(t.Context(), verify.Hex(hash))
+			nodetest.Must(t, err)
+			nodetest.CheckReceipt(t, policy, data, hash, index)
 		}
-	}
-}
-
-func checkReceipt(t testing.TB, policy *verify.Policy, data []byte, hash [32]byte, index uint64) {
-	t.Helper()
-	proof, err := verify.ParseTLogProof(data)
-	must(t, err)
-	if proof.Index != index {
-		t.Errorf("the receipt is of leaf %d, not %d", proof.Index, index)
-	}
-	if _, err := proof.CheckInclusion(hash); err != nil {
-		t.Errorf("receipt of leaf %d: %v", index, err)
-	}
-	if _, err := policy.Check(proof.Checkpoint, time.Now()); err != nil {
-		t.Errorf("receipt of leaf %d: %v", index, err)
 	}
 }
 
 // check opens a node's tree: every acknowledged record is at its index and
 // nowhere else, and besides the founding there is nothing.
 func (l *load) check(id string, records int) (root [32]byte) {
-	t := l.c.t
+	t := l.c.T
 	t.Helper()
 	founding, err := cluster.ReadFounding(l.c.Cluster.Cluster.FoundingPath())
-	must(t, err)
+	nodetest.Must(t, err)
 	tree, err := log.Open(filepath.Join(l.c.Cluster.Cluster.DataPath(id), "tree.db"), log.Config{ReadOnly: true})
-	must(t, err)
+	nodetest.Must(t, err)
 	defer tree.Close()
 	v := tree.View()
 	defer v.Release()
@@ -239,13 +225,13 @@ func (l *load) check(id string, records int) (root [32]byte) {
 	seals := 0
 	for i := range v.Size {
 		_, _, seal, err := v.Place(i)
-		must(t, err)
+		nodetest.Must(t, err)
 		if seal {
 			seals++
 			continue
 		}
 		hash, err := v.LeafHash(i)
-		must(t, err)
+		nodetest.Must(t, err)
 		if old, twice := at[hash]; twice {
 			t.Fatalf("%s has a record at %d and at %d", id, old, i)
 		}
@@ -264,12 +250,12 @@ func (l *load) check(id string, records int) (root [32]byte) {
 }
 
 // remote looks at nodes that run elsewhere.
-type remote struct{ *testCluster }
+type remote struct{ *nodetest.Harness }
 
 func (r *remote) status(id string) *client.Status {
-	ctx, cancel := context.WithTimeout(r.t.Context(), time.Second)
+	ctx, cancel := context.WithTimeout(r.T.Context(), time.Second)
 	defer cancel()
-	s, err := r.as(id, dealer).Status(ctx)
+	s, err := r.As(id, nodetest.Dealer).Status(ctx)
 	if err != nil {
 		return nil
 	}
@@ -277,8 +263,8 @@ func (r *remote) status(id string) *client.Status {
 }
 
 func (r *remote) leader() (leader string) {
-	r.t.Helper()
-	r.eventually("a leader", func() bool {
+	r.T.Helper()
+	r.Eventually("a leader", func() bool {
 		for _, id := range voters {
 			if s := r.status(id); s != nil && s.Role == "leader" {
 				leader = id
@@ -292,9 +278,9 @@ func (r *remote) leader() (leader string) {
 
 // caughtUp waits until a node has what the leader had a moment ago.
 func (r *remote) caughtUp(ctx context.Context, id string) {
-	r.t.Helper()
+	r.T.Helper()
 	want := uint64(0)
-	r.eventually(id+" catching up", func() bool {
+	r.Eventually(id+" catching up", func() bool {
 		if want == 0 {
 			if s := r.status(r.leader()); s != nil {
 				want = s.TreeSize
@@ -306,8 +292,8 @@ func (r *remote) caughtUp(ctx context.Context, id string) {
 }
 
 func (r *remote) oneSize() {
-	r.t.Helper()
-	r.eventually("one size everywhere", func() bool {
+	r.T.Helper()
+	r.Eventually("one size everywhere", func() bool {
 		var size uint64
 		for _, n := range r.Cluster.Cluster.Nodes {
 			s := r.status(n.ID)

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/milepost-log/milepost/certs/fault"
+	"github.com/milepost-log/milepost/internal/nodetest"
 	"github.com/milepost-log/milepost/node"
 )
 
@@ -27,9 +28,9 @@ func (d *disks) limit(id string, max, tree int) {
 	d.max[id], d.tree[id] = max, tree
 }
 
-func startOnDisks(t *testing.T, max map[string]int) (*testCluster, *disks) {
+func startOnDisks(t *testing.T, max map[string]int) (*nodetest.Harness, *disks) {
 	d := &disks{max: max, tree: map[string]int{}}
-	return startCluster(t, func(id string, cfg *node.Config) {
+	return nodetest.Start(t, func(id string, cfg *node.Config) {
 		d.Lock()
 		defer d.Unlock()
 		cfg.MaxSize = d.max[id]
@@ -52,48 +53,48 @@ func TestFullDisk(t *testing.T) {
 	c, disks := startOnDisks(t, map[string]int{"lyon": 2 << 20, "turin": plenty, "leeds": plenty, "mutual": 1 << 20})
 	acked := map[string]uint64{} // leaf hash -> index
 	load := func() {
-		for _, r := range c.ack("turin", c.readings(5)...).Records {
+		for _, r := range c.Ack("turin", c.Readings(5)...).Records {
 			acked[r.LeafHash] = *r.Index
 		}
 	}
-	c.lead("lyon")
+	lead(c, "lyon")
 	for _, id := range []string{"mutual", "lyon"} {
-		c.fill(id, load)
+		fill(c, id, load)
 		load()
 		disks.limit(id, plenty, 0)
-		c.run(id)
-		c.ready()
-		c.agree()
+		c.StartNode(id)
+		c.WaitReady()
+		c.WaitAgreed()
 	}
 	for _, id := range c.IDs() {
-		c.holds(id, acked)
+		holds(c, id, acked)
 	}
 }
 
 // fill loads until a node has ended for want of room.
-func (c *testCluster) fill(id string, load func()) {
-	c.t.Helper()
-	for end := time.Now().Add(2 * patience); time.Now().Before(end); {
+func fill(c *nodetest.Harness, id string, load func()) {
+	c.T.Helper()
+	for end := time.Now().Add(2 * nodetest.Timeout); time.Now().Before(end); {
 		select {
 		case <-c.Nodes[id].Done():
-			refused(c.t, c.ended(id), "disk_full")
+			nodetest.WantCode(c.T, c.WaitStopped(id), "disk_full")
 			return
 		default:
 			load()
-			c.ballast()
+			ballast(c)
 			last, _ := c.Nodes["turin"].Ledger() // one that has room
-			c.eventually(id+" keeping up, or full", func() bool {
+			c.Eventually(id+" keeping up, or full", func() bool {
 				own, _ := c.Nodes[id].Ledger()
 				return own >= last || c.Nodes[id].Err() != nil
 			})
 		}
 	}
-	c.t.Fatalf("%s is never full: %+v", id, c.Nodes[id].Status())
+	c.T.Fatalf("%s is never full: %+v", id, c.Nodes[id].Status())
 }
 
 // ballast makes the ledger larger by a quarter of a megabyte: by what every
 // node stores and none takes for a record. It reports whether that was stored.
-func (c *testCluster) ballast() bool {
+func ballast(c *nodetest.Harness) bool {
 	junk := bytes.Repeat([]byte("junk "), 12_000)
 	leader := c.Nodes[c.Leader()]
 	if leader == nil {
@@ -104,14 +105,14 @@ func (c *testCluster) ballast() bool {
 }
 
 // holds checks that a node has every acknowledged record at its index.
-func (c *testCluster) holds(id string, acked map[string]uint64) {
-	c.t.Helper()
+func holds(c *nodetest.Harness, id string, acked map[string]uint64) {
+	c.T.Helper()
 	for hash, index := range acked {
 		raw, err := hex.DecodeString(hash)
-		must(c.t, err)
+		nodetest.Must(c.T, err)
 		got, ok, err := c.Nodes[id].Find([32]byte(raw))
 		if err != nil || !ok || got != index {
-			c.t.Fatalf("%s has an acknowledged record of index %d at %d (%v, %v)", id, index, got, ok, err)
+			c.T.Fatalf("%s has an acknowledged record of index %d at %d (%v, %v)", id, index, got, ok, err)
 		}
 	}
 }
@@ -133,13 +134,13 @@ func TestAllDisksFull(t *testing.T) {
 		return n
 	}
 	for running() >= 3 {
-		c.ballast()
-		bulk := c.readings(5)
+		ballast(c)
+		bulk := c.Readings(5)
 		ctx, cancel := context.WithTimeout(t.Context(), 5*time.Second)
-		ans, err := c.as("turin", dealer).Submit(ctx, bulk...)
+		ans, err := c.As("turin", nodetest.Dealer).Submit(ctx, bulk...)
 		cancel()
 		if err != nil {
-			if !outage(err) && fault.Code(err) != "disk_full" {
+			if !nodetest.IsOutage(err) && fault.Code(err) != "disk_full" {
 				t.Fatalf("%v (%s)", err, fault.Code(err))
 			}
 			unsure = bulk
@@ -151,7 +152,7 @@ func TestAllDisksFull(t *testing.T) {
 	}
 	for _, id := range ids {
 		if err := c.Nodes[id].Err(); err != nil {
-			refused(t, err, "disk_full")
+			nodetest.WantCode(t, err, "disk_full")
 		}
 		c.StopNode(id)
 		disks.limit(id, plenty, 0)
@@ -160,13 +161,13 @@ func TestAllDisksFull(t *testing.T) {
 		t.Fatalf("%d records were acknowledged, %d were not", len(acked), len(unsure))
 	}
 	for _, id := range ids {
-		c.run(id)
+		c.StartNode(id)
 	}
-	c.ready()
-	c.ack("leeds", unsure...)
-	c.agree()
+	c.WaitReady()
+	c.Ack("leeds", unsure...)
+	c.WaitAgreed()
 	for _, id := range ids {
-		c.holds(id, acked)
+		holds(c, id, acked)
 	}
 }
 
@@ -176,26 +177,26 @@ func TestAllDisksFull(t *testing.T) {
 func TestFullDiskUnderTheTree(t *testing.T) {
 	t.Parallel()
 	c, disks := startOnDisks(t, map[string]int{})
-	c.ack("turin", c.readings(50)...)
-	c.lead("lyon")
+	c.Ack("turin", c.Readings(50)...)
+	lead(c, "lyon")
 	for id, room := range map[string]int{"mutual": 64 << 10, "leeds": 1} { // leeds can't even make the file
 		c.StopNode(id)
-		must(t, os.Remove(filepath.Join(c.Cluster.Cluster.DataPath(id), "tree.db")))
+		nodetest.Must(t, os.Remove(filepath.Join(c.Cluster.Cluster.DataPath(id), "tree.db")))
 		disks.limit(id, 0, room)
 		begun := time.Now()
 		// What is known to be final is applied before the node is up.
 		err := c.Run(id)
 		if err == nil {
-			err = c.ended(id)
+			err = c.WaitStopped(id)
 		}
-		refused(t, err, "disk_full")
+		nodetest.WantCode(t, err, "disk_full")
 		if took := time.Since(begun); took > 8*time.Second {
 			t.Errorf("%s takes %v to end", id, took)
 		}
 		disks.limit(id, 0, 0)
-		c.run(id)
-		c.ready()
-		c.agree()
+		c.StartNode(id)
+		c.WaitReady()
+		c.WaitAgreed()
 	}
-	c.ack("leeds", c.reading(newVIN(), 50_000))
+	c.Ack("leeds", c.Reading(nodetest.NewVIN(), 50_000))
 }

@@ -39,7 +39,10 @@ func (n *Node) openDocuments(cfg Config) error {
 	if err != nil {
 		return err
 	}
-	n.papers = documents.NewCopies(documents.Copies{Store: s, ID: n.id, Nodes: n.documentPeers, Find: n.findDocument, Log: n.log, Settle: cfg.settle})
+	n.papers = documents.NewCopies(documents.Copies{
+		Store: s, ID: n.id, Nodes: n.documentPeers, Find: n.findDocument, Log: n.log,
+		Settle: cfg.DocumentRepairDelay,
+	})
 	return nil
 }
 

@@ -3,13 +3,9 @@ package node
 import (
 	"bytes"
 	"encoding/binary"
-	"fmt"
 	"hash/crc32"
-	"io"
 	"os"
 	"path/filepath"
-	"slices"
-	"strings"
 	"time"
 
 	bolt "go.etcd.io/bbolt"
@@ -21,113 +17,6 @@ import (
 )
 
 // What tests of backups, repairs and checks need from the inside.
-
-// ManifestBytes writes a manifest with a hash that fits.
-func ManifestBytes(m *datadir.Manifest) []byte { return m.Bytes() }
-
-// BackupDisk has a backup written to a disk of its own.
-func BackupDisk(opt *datadir.BackupOptions, wrap func(io.Writer) io.Writer) { opt.Wrap = wrap }
-
-// RestoreDisk has a node restored to a disk of its own.
-func RestoreDisk(opt *datadir.RestoreOptions, wrap func(io.Writer) io.Writer) { opt.Wrap = wrap }
-
-// OwnMemory is what a node that is down knows of its own doings: Raft's votes,
-// and how many heads it cosigned.
-func OwnMemory(dir string) (votes []string, cosigned int) {
-	l, err := store.Open(filepath.Join(dir, datadir.LedgerFile), store.Config{ReadOnly: true})
-	if err != nil {
-		panic(err)
-	}
-	defer l.Close()
-	for _, key := range []string{"LastVoteTerm", "LastVoteCand"} {
-		if v, err := l.Get([]byte(key)); err == nil {
-			votes = append(votes, string(v))
-		}
-	}
-	h, err := heads.Open(dir)
-	if err != nil {
-		panic(err)
-	}
-	defer h.Close()
-	h.DB.View(func(tx *bolt.Tx) error {
-		cosigned = tx.Bucket(heads.CosignedBucket).Stats().KeyN
-		return nil
-	})
-	return votes, cosigned
-}
-
-// Dump is all that a bbolt file says to whoever reads it with bbolt, but for
-// what stands under no checksum and no root: Raft's term and vote, the mark of
-// what was applied, and when heads were cosigned.
-func Dump(path string) string {
-	var b strings.Builder
-	err := log.Guard(func() error {
-		db, err := bolt.Open(path, 0o400, &bolt.Options{ReadOnly: true, Timeout: time.Second})
-		if err != nil {
-			return err
-		}
-		defer db.Close()
-		return db.View(func(tx *bolt.Tx) error {
-			return tx.ForEach(func(name []byte, bucket *bolt.Bucket) error {
-				return bucket.ForEach(func(k, v []byte) error {
-					switch {
-					case string(name) == "stable", string(k) == "floor":
-						return nil
-					case string(name) == "cosigned" && len(v) > 40:
-						v = append(append([]byte{}, v[:32]...), v[40:]...)
-					}
-					fmt.Fprintf(&b, "%s %x %x\n", name, k, v)
-					return nil
-				})
-			})
-		})
-	})
-	if err != nil {
-		return err.Error()
-	}
-	return b.String()
-}
-
-// Differ returns the first lines in which two dumps differ.
-func Differ(before, after string) string {
-	a, b := strings.Split(before, "\n"), strings.Split(after, "\n")
-	for i := range min(len(a), len(b)) {
-		if a[i] != b[i] {
-			return fmt.Sprintf("%.150s\n%.150s", a[i], b[i])
-		}
-	}
-	return fmt.Sprintf("%d and %d lines", len(a), len(b))
-}
-
-// UsedPages lists the pages of a bbolt file that hold something.
-//
-// DataPages leaves out the list of free pages: bbolt reads it first of all,
-// and panics there with the file locked, until the process ends.
-func UsedPages(path string) []int { return pagesOf(path, "free") }
-func DataPages(path string) []int { return pagesOf(path, "free", "freelist") }
-
-func pagesOf(path string, without ...string) (pages []int) {
-	db, err := bolt.Open(path, 0o400, &bolt.Options{ReadOnly: true, PreLoadFreelist: true, Timeout: time.Second})
-	if err != nil {
-		panic(err)
-	}
-	defer db.Close()
-	db.View(func(tx *bolt.Tx) error {
-		for id := 0; ; id++ {
-			p, err := tx.Page(id)
-			if p == nil || err != nil {
-				return err
-			}
-			if !slices.Contains(without, p.Type) {
-				for i := 0; i <= p.OverflowCount; i++ {
-					pages = append(pages, id+i)
-				}
-			}
-			id += p.OverflowCount
-		}
-	})
-	return pages
-}
 
 // OtherEntry is a stored ledger entry of the same length whose first record is
 // another one, under a checksum that fits.

@@ -1,13 +1,10 @@
 package node
 
 import (
-	"bytes"
 	"context"
 	"errors"
 	"fmt"
 	"io"
-	"net/http"
-	"os"
 	"path/filepath"
 	"strings"
 	"time"
@@ -64,13 +61,6 @@ var ErrNoLeader error = api.ErrNoLeader
 
 // SightEvery shortens the time between two looks at the other nodes.
 func (c *Config) SightEvery(d time.Duration) { c.lookEvery = d }
-
-// Settle changes how long another node must be away before copies of documents are
-// counted again.
-func (c *Config) Settle(d time.Duration) { c.settle = d }
-
-// ReadsEvery changes how long reads without a grant are gathered.
-func (c *Config) ReadsEvery(d time.Duration) { c.readsEvery = d }
 
 // StuckAfter shortens the time after which a leader without majority ends.
 func (c *Config) StuckAfter(d time.Duration) { c.stuckAfter = d }
@@ -255,74 +245,6 @@ func CosignBody(old uint64, proof [][32]byte, checkpoint []byte) []byte {
 	return peers.FormatCosignRequest(&peers.CosignRequest{Old: old, Proof: proof, Checkpoint: checkpoint})
 }
 
-// DoctorLedger rewrites the raft.db of a node that is down: a note becomes
-// another in the entry that holds it. Everything that derives from it is
-// deleted, so that the node builds a tree of the doctored ledger.
-func DoctorLedger(dir string, old, doctored []byte) error {
-	return DoctorBatch(dir, old, func(notes [][]byte) [][]byte {
-		for i := range notes {
-			if bytes.Equal(notes[i], old) {
-				notes[i] = doctored
-			}
-		}
-		return notes
-	})
-}
-
-// DoctorBatch is DoctorLedger with a change of any kind to the notes of the
-// entry that holds one.
-func DoctorBatch(dir string, held []byte, change func(notes [][]byte) [][]byte) error {
-	path := filepath.Join(dir, "raft.db")
-	if err := os.Rename(path, path+".true"); err != nil {
-		return err
-	}
-	from, err := store.Open(path+".true", store.Config{ReadOnly: true})
-	if err != nil {
-		return err
-	}
-	defer from.Close()
-	to, err := store.Open(path, store.Config{})
-	if err != nil {
-		return err
-	}
-	defer to.Close()
-	for _, key := range []string{"CurrentTerm", "LastVoteTerm", "LastVoteCand"} {
-		v, err := from.Get([]byte(key))
-		if errors.Is(err, store.ErrNotFound) {
-			continue
-		}
-		if err == nil {
-			err = to.Set([]byte(key), v)
-		}
-		if err != nil {
-			return err
-		}
-	}
-	found := false
-	last, _ := from.LastIndex()
-	for i := uint64(1); i <= last; i++ {
-		e, err := from.Entry(i)
-		if err != nil {
-			return err
-		}
-		if e.Type == raft.LogCommand && bytes.Contains(e.Data, held) {
-			b, err := fsm.DecodeBatch(e.Data)
-			if err != nil {
-				return err
-			}
-			b.Notes, found = change(b.Notes), true
-			e.Data = b.Encode()
-		}
-		if err := to.StoreLog(e); err != nil {
-			return err
-		}
-	}
-	if !found {
-		return errors.New("the note is not in the ledger")
-	}
-	return errors.Join(os.Remove(filepath.Join(dir, "tree.db")), os.Remove(filepath.Join(dir, "heads.db")))
-}
-
 // RootAt is the root of this node's tree at a size.
 func (n *Node) RootAt(size uint64) ([32]byte, error) {
 	v := n.heads.Newest()
@@ -370,12 +292,6 @@ func AskCosign(ctx context.Context, c *client.Client, checkpoint []byte, proof f
 func PushHead(ctx context.Context, c *client.Client, head []byte) error {
 	_, err := c.Do(ctx, "POST", "/v1/heads", nil, head)
 	return err
-}
-
-// Raw makes any request and returns the whole answer.
-func Raw(c *client.Client, req *http.Request) (*http.Response, error) {
-	req.URL.Scheme, req.URL.Host = "https", c.Address
-	return c.Http.Do(req)
 }
 
 // ReadsWaiting counts the reads without a grant that are not written down yet.

@@ -12,6 +12,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
+	"github.com/milepost-log/milepost/internal/nodetest"
 	"github.com/milepost-log/milepost/node"
 	"github.com/milepost-log/milepost/verify"
 )
@@ -61,26 +62,26 @@ func (f *forkTransport) AppendEntriesPipeline(raft.ServerID, raft.ServerAddress)
 func TestForkedLeader(t *testing.T) {
 	t.Parallel()
 	var lies atomic.Pointer[fork]
-	c := startCluster(t, func(id string, cfg *node.Config) {
+	c := nodetest.Start(t, func(id string, cfg *node.Config) {
 		if id == "lyon" {
 			cfg.Lie(node.Lies{Transport: func(tr raft.Transport) raft.Transport {
 				return &forkTransport{tr.(*raft.NetworkTransport), &lies}
 			}, Rounds: func() bool { return lies.Load() == nil }})
 		}
 	})
-	c.lead("lyon")
-	c.ack("lyon", c.readings(3)...)
-	before, _ := c.agree()
+	lead(c, "lyon")
+	c.Ack("lyon", c.Readings(3)...)
+	before, _ := c.WaitAgreed()
 
-	car := newVIN()
-	truth, other := c.reading(car, 180_000), c.reading(car, 80_000)
+	car := nodetest.NewVIN()
+	truth, other := c.Reading(car, 180_000), c.Reading(car, 80_000)
 	now := time.Now()
 	lie := &fork{marker: truth, other: node.EncodeBatch(now, other), to: map[raft.ServerID]bool{"leeds": true, "mutual": true}}
 	lies.Store(lie)
 	if _, err := c.Nodes["lyon"].Force(now, truth); err != nil {
 		t.Fatal(err)
 	}
-	c.eventually("the batch at all nodes", func() bool {
+	c.Eventually("the batch at all nodes", func() bool {
 		for _, n := range c.Nodes {
 			if size, _ := n.TreeHead(); size != before+2 {
 				return false
@@ -107,9 +108,9 @@ func TestForkedLeader(t *testing.T) {
 		var asking sync.WaitGroup
 		for to, root := range roots {
 			asking.Go(func() {
-				_, err := c.askCosign("lyon", to, c.checkpoint(size, root, "lyon"), c.Nodes[to].Consistency)
+				_, err := askCosign(c, "lyon", to, c.Checkpoint(size, root, "lyon"), c.Nodes[to].Consistency)
 				// A node may have heard of the other side already, and stopped.
-				if i == 0 && err != nil && !outage(err) || i == 1 && err == nil {
+				if i == 0 && err != nil && !nodetest.IsOutage(err) || i == 1 && err == nil {
 					t.Errorf("%s is asked about root %s: %v", to, verify.Hex(root)[:8], err)
 				}
 				if err == nil {
@@ -126,7 +127,7 @@ func TestForkedLeader(t *testing.T) {
 	}
 	for _, id := range []string{"turin", "leeds", "mutual"} {
 		var found *node.Contradiction
-		if err := c.ended(id); !errors.As(err, &found) {
+		if err := c.WaitStopped(id); !errors.As(err, &found) {
 			t.Errorf("%s ends with %v", id, err)
 			continue
 		}
@@ -136,6 +137,6 @@ func TestForkedLeader(t *testing.T) {
 		if !slices.Contains(strings.Fields(found.SignedBy), "lyon") {
 			t.Errorf("%s names %s", id, found.SignedBy)
 		}
-		c.checkEvidence(found)
+		checkEvidence(c, found)
 	}
 }

@@ -23,6 +23,7 @@ import (
 	"github.com/milepost-log/milepost/certs"
 	"github.com/milepost-log/milepost/certs/fault"
 	"github.com/milepost-log/milepost/certs/keyfile"
+	"github.com/milepost-log/milepost/internal/nodetest"
 	"github.com/milepost-log/milepost/node"
 	"github.com/milepost-log/milepost/node/client"
 	"github.com/milepost-log/milepost/node/cluster"
@@ -48,7 +49,7 @@ import (
 // into the directory of formatsVersion, if that is not there yet.
 const formatsVersion = "v1"
 
-var update = flag.Bool("update", false, "TestFormats writes the directory of a new version, TestOpenAPIIsPublished docs/openapi.json")
+var update = flag.Bool("update", false, "write the fixture directory for a new version")
 
 const formatsDir = "testdata/formats"
 
@@ -73,7 +74,7 @@ func TestFormats(t *testing.T) {
 		writeFormats(t, filepath.Join(formatsDir, formatsVersion))
 	}
 	dirs, err := filepath.Glob(formatsDir + "/v*")
-	must(t, err)
+	nodetest.Must(t, err)
 	if len(dirs) == 0 {
 		t.Fatal("no format is kept")
 	}
@@ -88,25 +89,25 @@ func TestFormats(t *testing.T) {
 func readFormats(t *testing.T, dir string) {
 	var want formatsExpected
 	data, err := os.ReadFile(filepath.Join(dir, "expected.json"))
-	must(t, err)
-	must(t, json.Unmarshal(data, &want))
+	nodetest.Must(t, err)
+	nodetest.Must(t, json.Unmarshal(data, &want))
 	files := map[string][]byte{}
 	for name, sum := range want.SHA256 {
 		files[name], err = os.ReadFile(filepath.Join(dir, name))
-		must(t, err)
+		nodetest.Must(t, err)
 		if h := sha256.Sum256(files[name]); hex.EncodeToString(h[:]) != sum {
 			t.Errorf("%s is not what landed", name)
 		}
 	}
 	policy, err := verify.ParsePolicy(files["trust.policy"])
-	must(t, err)
+	nodetest.Must(t, err)
 
 	rep := verify.Verify(files["car.mileproof"], verify.Options{Policy: policy, Now: time.Now(), Subject: want.Subject})
 	if !rep.Verified || rep.Records != want.Records || rep.Scope() != want.Scope {
 		t.Errorf("%s: %v", rep.Scope(), rep.Failure)
 	}
 	receipt, err := verify.ParseTLogProof(files["receipt.tlog-proof"])
-	must(t, err)
+	nodetest.Must(t, err)
 	if _, err := receipt.CheckInclusion(verify.LeafHash(files["reading.record"])); err != nil {
 		t.Errorf("the receipt: %v", err)
 	}
@@ -115,9 +116,9 @@ func readFormats(t *testing.T, dir string) {
 	}
 	for name, passphrase := range map[string]func() ([]byte, error){"plain.key": nil, "passphrase.key": func() ([]byte, error) { return []byte("demo"), nil }} {
 		path := filepath.Join(t.TempDir(), name)
-		must(t, os.WriteFile(path, files[name], 0o600))
+		nodetest.Must(t, os.WriteFile(path, files[name], 0o600))
 		k, err := keyfile.ReadKeyFile(path, passphrase)
-		must(t, err)
+		nodetest.Must(t, err)
 		if public, err := k.Public(); err != nil || public != want.Key {
 			t.Errorf("%s is the key %s (%v)", name, public, err)
 		}
@@ -131,25 +132,25 @@ func readStoppedCluster(t *testing.T, archive []byte, want *formatsExpected, pol
 	dir := t.TempDir()
 	unzip(t, archive, dir)
 	c, err := cluster.LoadCluster(filepath.Join(dir, "cluster.toml"))
-	must(t, err)
+	nodetest.Must(t, err)
 	for _, id := range keptNodes {
 		rep, err := datadir.Audit(t.Context(), c.DataPath(id), datadir.AuditOptions{Policy: policy, Now: time.Now(), Temp: t.TempDir()})
-		must(t, err)
+		nodetest.Must(t, err)
 		if len(rep.Wrong) > 0 || rep.Size != want.Size || rep.Root != want.Root || rep.Origin != want.Origin {
 			t.Errorf("the data of %s: %+v", id, rep)
 		}
-		if rep := check(t, c.DataPath(id)); len(rep.Damage) > 0 || rep.Root != want.Root {
+		if rep := nodetest.CheckDataDir(t, c.DataPath(id)); len(rep.Damage) > 0 || rep.Root != want.Root {
 			t.Errorf("the data of %s: %+v", id, rep)
 		}
 	}
 	m, err := datadir.ReadManifest(filepath.Join(dir, "backup"))
-	must(t, err)
+	nodetest.Must(t, err)
 	if m.TreeSize != want.Size || m.Root != want.Root {
 		t.Errorf("the backup: %+v", m)
 	}
 	for _, f := range m.Files {
 		data, err := os.ReadFile(filepath.Join(dir, "backup", f.Name))
-		must(t, err)
+		nodetest.Must(t, err)
 		if h := sha256.Sum256(data); hex.EncodeToString(h[:]) != f.SHA256 {
 			t.Errorf("%s of the backup is not what its manifest says", f.Name)
 		}
@@ -159,7 +160,7 @@ func readStoppedCluster(t *testing.T, archive []byte, want *formatsExpected, pol
 	ports := map[string]string{}
 	for i := range c.Nodes {
 		c.Nodes[i].Listen, err = embed.FreeAddress()
-		must(t, err)
+		nodetest.Must(t, err)
 		ports[c.Nodes[i].Address] = c.Nodes[i].Listen
 	}
 	dial := func(ctx context.Context, network, address string) (net.Conn, error) {
@@ -170,31 +171,31 @@ func readStoppedCluster(t *testing.T, archive []byte, want *formatsExpected, pol
 		own := *c
 		own.Nodes = slices.Clone(c.Nodes)
 		nodes[n.ID], err = node.Start(node.Config{Cluster: &own, ID: n.ID, Dial: dial})
-		must(t, err)
+		nodetest.Must(t, err)
 		t.Cleanup(func() { nodes[n.ID].Stop(context.Background()) })
 		if size, root := nodes[n.ID].TreeHead(); slices.Contains(keptNodes, n.ID) && (size != want.Size || verify.Hex(root) != want.Root) {
 			t.Errorf("%s starts with a tree of %d leaves, root %x", n.ID, size, root)
 		}
 	}
-	signer, err := keyOf(t, c, dealer, keyfile.UseRecord).Signer()
-	must(t, err)
-	identity, err := keyOf(t, c, dealer, keyfile.UseTLS).TLS()
-	must(t, err)
+	signer, err := keyOf(t, c, nodetest.Dealer, keyfile.UseRecord).Signer()
+	nodetest.Must(t, err)
+	identity, err := keyOf(t, c, nodetest.Dealer, keyfile.UseTLS).TLS()
+	nodetest.Must(t, err)
 	pin, err := keyOf(t, c, "node/turin", keyfile.UseTLS).Public()
-	must(t, err)
+	nodetest.Must(t, err)
 	cl := client.NewClient(c.Nodes[1].Address, pin, identity, dial)
 	t.Cleanup(cl.Close)
-	h := &testCluster{t: t, origin: want.Origin, signer: signer}
-	note := h.reading(want.Subject[len("vehicle/"):], 200_000)
-	eventually(t, "a record taken by the nodes of then", func() bool {
+	h := &nodetest.Harness{T: t, Origin: want.Origin, DealerSigner: signer}
+	note := h.Reading(want.Subject[len("vehicle/"):], 200_000)
+	nodetest.Eventually(t, "a record taken by the nodes of then", func() bool {
 		_, err := cl.Submit(t.Context(), note)
-		if err != nil && !outage(err) {
+		if err != nil && !nodetest.IsOutage(err) {
 			t.Fatal(err)
 		}
 		return err == nil
 	})
 	file, err := cl.Proof(t.Context(), want.Subject)
-	must(t, err)
+	nodetest.Must(t, err)
 	if rep := verify.Verify(file, verify.Options{Policy: policy, Now: time.Now(), Subject: want.Subject}); !rep.Verified || rep.Records != want.Records+1 {
 		t.Errorf("the file of now: %s: %v", rep.Scope(), rep.Failure)
 	}
@@ -202,22 +203,22 @@ func readStoppedCluster(t *testing.T, archive []byte, want *formatsExpected, pol
 	// and who asks is told that it is not. Rules that do change that.
 	access := func() (h client.HistoryAnswer) {
 		data, err := cl.Get(t.Context(), client.HistoryPath(want.Subject)+"?with=access")
-		must(t, err)
-		must(t, json.Unmarshal(data, &h))
+		nodetest.Must(t, err)
+		nodetest.Must(t, json.Unmarshal(data, &h))
 		return h
 	}
 	if h := access(); h.ReadsSince != 0 || nodes["turin"].ReadsWaiting() != 0 {
 		t.Errorf("reads are written down since %d, %d wait", h.ReadsSince, nodes["turin"].ReadsWaiting())
 	}
-	rules := h.withReads(c)
-	eventually(t, "rules with a type of now", func() bool {
+	rules := withReads(h, c)
+	nodetest.Eventually(t, "rules with a type of now", func() bool {
 		_, err := cl.Submit(t.Context(), rules)
-		if err != nil && !outage(err) && fault.Code(err) != "newer_needed" { // it has not seen all nodes yet
+		if err != nil && !nodetest.IsOutage(err) && fault.Code(err) != "newer_needed" { // it has not seen all nodes yet
 			t.Fatal(err)
 		}
 		return err == nil
 	})
-	eventually(t, "who read, on the log", func() bool {
+	nodetest.Eventually(t, "who read, on the log", func() bool {
 		h := access()
 		return h.ReadsSince > 0 && len(nodes["turin"].AccessHistory(want.Subject[len("vehicle/"):])) == 1
 	})
@@ -225,9 +226,9 @@ func readStoppedCluster(t *testing.T, archive []byte, want *formatsExpected, pol
 
 // withReads are the rules of a founding, as the governors publish them anew with
 // access.read among the types.
-func (c *testCluster) withReads(of *cluster.Cluster) []byte {
+func withReads(c *nodetest.Harness, of *cluster.Cluster) []byte {
 	f, err := cluster.ReadFounding(of.FoundingPath())
-	must(c.t, err)
+	nodetest.Must(c.T, err)
 	rules, read := f.Genesis.Body.Get("rules"), jcs.Text("access.read/1")
 	types := append(rules.Get("types").Strings(), read.Str)
 	slices.Sort(types)
@@ -235,21 +236,21 @@ func (c *testCluster) withReads(of *cluster.Cluster) []byte {
 	names := slices.Sorted(slices.Values(of.Governs.Names[:of.Governs.Threshold]))
 	var signers []certs.Signer
 	for _, name := range names {
-		s, err := keyOf(c.t, of, name, keyfile.UseGovernor).Signer()
-		must(c.t, err)
+		s, err := keyOf(c.T, of, name, keyfile.UseGovernor).Signer()
+		nodetest.Must(c.T, err)
 		signers = append(signers, s)
 	}
-	d := c.draft("VF1AAAA0000000001")
+	d := c.Draft("VF1AAAA0000000001")
 	d.Author, d.Type, d.Subjects = names[0], "rules.published/1", []string{record.Governance}
 	d.Body = rules.With("types", jcs.Texts(types)).With("rights", jcs.Array(append(rules.Get("rights").List, right)...)).
 		With("version", jcs.Number(rules.Get("version").Int+1)).With("prev", jcs.Text(verify.Hex(f.Genesis.Hash)))
-	return c.sign(d, signers...)
+	return c.Sign(d, signers...)
 }
 
 func keyOf(t testing.TB, c *cluster.Cluster, holder, use string) *keyfile.Key {
 	t.Helper()
 	k, err := keyfile.ReadKeyFile(c.KeyPath(holder, use), nil)
-	must(t, err)
+	nodetest.Must(t, err)
 	return k
 }
 
@@ -258,49 +259,49 @@ func writeFormats(t *testing.T, to string) {
 	if _, err := os.Stat(to); err == nil {
 		t.Fatalf("%s is there: what has landed never changes; a new format is a new version", to)
 	}
-	c := startCluster(t, nil)
-	car := newVIN()
-	reading := c.reading(car, 23_456)
-	ans := c.ack("turin", reading)
-	asked := c.asks(other, car, reading, 123_456)
-	c.ack("turin", asked, c.follows(dealer, "case.evidence/1", car, asked, asked))
-	size, root := c.agree()
-	want := formatsExpected{Origin: c.origin, Size: size, Root: verify.Hex(root), Subject: record.VehicleSubject(car), SHA256: map[string]string{}}
-	file, err := c.as("turin", dealer).Proof(t.Context(), want.Subject)
-	must(t, err)
-	rep := verify.Verify(file, verify.Options{Policy: c.policy(), Now: time.Now()})
+	c := nodetest.Start(t, nil)
+	car := nodetest.NewVIN()
+	reading := c.Reading(car, 23_456)
+	ans := c.Ack("turin", reading)
+	asked := c.CorrectionRequest(nodetest.OtherDealer, car, reading, 123_456)
+	c.Ack("turin", asked, c.CaseStep(nodetest.Dealer, "case.evidence/1", car, asked, asked))
+	size, root := c.WaitAgreed()
+	want := formatsExpected{Origin: c.Origin, Size: size, Root: verify.Hex(root), Subject: record.VehicleSubject(car), SHA256: map[string]string{}}
+	file, err := c.As("turin", nodetest.Dealer).Proof(t.Context(), want.Subject)
+	nodetest.Must(t, err)
+	rep := verify.Verify(file, verify.Options{Policy: c.TrustPolicy(), Now: time.Now()})
 	want.Records, want.Scope = rep.Records, rep.Scope()
-	receipt, err := c.as("turin", dealer).Receipt(t.Context(), ans.Records[0].LeafHash)
-	must(t, err)
+	receipt, err := c.As("turin", nodetest.Dealer).Receipt(t.Context(), ans.Records[0].LeafHash)
+	nodetest.Must(t, err)
 	for _, id := range c.IDs() {
-		c.eventually("the newest head at "+id, func() bool { return c.Nodes[id].Status().Published == size })
+		c.Eventually("the newest head at "+id, func() bool { return c.Nodes[id].Status().Published == size })
 	}
 	c.Stop()
 
 	from := c.Cluster.Cluster.Path()
-	_, err = c.backup("lyon", filepath.Join(from, "backup"))
-	must(t, err)
+	_, err = c.Backup("lyon", filepath.Join(from, "backup"))
+	nodetest.Must(t, err)
 	relative := *c.Cluster.Cluster
 	relative.Dir = "."
 	text, err := toml.Marshal(&relative)
-	must(t, err)
-	must(t, os.WriteFile(filepath.Join(from, "cluster.toml"), text, 0o600))
-	key := c.key(dealer, keyfile.UseRecord)
+	nodetest.Must(t, err)
+	nodetest.Must(t, os.WriteFile(filepath.Join(from, "cluster.toml"), text, 0o600))
+	key := c.Key(nodetest.Dealer, keyfile.UseRecord)
 	want.Key, err = key.Public()
-	must(t, err)
+	nodetest.Must(t, err)
 	keys := t.TempDir()
-	must(t, key.WriteFile(filepath.Join(keys, "plain.key"), nil))
-	must(t, key.WriteFile(filepath.Join(keys, "passphrase.key"), []byte("demo")))
+	nodetest.Must(t, key.WriteFile(filepath.Join(keys, "plain.key"), nil))
+	nodetest.Must(t, key.WriteFile(filepath.Join(keys, "passphrase.key"), []byte("demo")))
 	plain, err := os.ReadFile(filepath.Join(keys, "plain.key"))
-	must(t, err)
+	nodetest.Must(t, err)
 	sealed, err := os.ReadFile(filepath.Join(keys, "passphrase.key"))
-	must(t, err)
+	nodetest.Must(t, err)
 	policy, err := os.ReadFile(c.Cluster.Cluster.PolicyPath())
-	must(t, err)
+	nodetest.Must(t, err)
 
-	must(t, os.MkdirAll(to, 0o755))
+	nodetest.Must(t, os.MkdirAll(to, 0o755))
 	write := func(name string, data []byte) {
-		must(t, os.WriteFile(filepath.Join(to, name), data, 0o644))
+		nodetest.Must(t, os.WriteFile(filepath.Join(to, name), data, 0o644))
 		h := sha256.Sum256(data)
 		want.SHA256[name] = hex.EncodeToString(h[:])
 	}
@@ -309,8 +310,8 @@ func writeFormats(t *testing.T, to string) {
 		write(name, data)
 	}
 	data, err := json.MarshalIndent(want, "", "  ")
-	must(t, err)
-	must(t, os.WriteFile(filepath.Join(to, "expected.json"), append(data, '\n'), 0o644))
+	nodetest.Must(t, err)
+	nodetest.Must(t, os.WriteFile(filepath.Join(to, "expected.json"), append(data, '\n'), 0o644))
 }
 
 func zipped(t testing.TB, dir string) []byte {
@@ -318,7 +319,7 @@ func zipped(t testing.TB, dir string) []byte {
 	var b bytes.Buffer
 	z := zip.NewWriter(&b)
 	z.RegisterCompressor(zip.Deflate, func(w io.Writer) (io.WriteCloser, error) { return flate.NewWriter(w, flate.BestCompression) })
-	must(t, filepath.WalkDir(dir, func(path string, d fs.DirEntry, err error) error {
+	nodetest.Must(t, filepath.WalkDir(dir, func(path string, d fs.DirEntry, err error) error {
 		if d.IsDir() && filepath.Base(filepath.Dir(path)) == "data" && !slices.Contains(keptNodes, d.Name()) {
 			return fs.SkipDir
 		}
@@ -340,24 +341,24 @@ func zipped(t testing.TB, dir string) []byte {
 		_, err = w.Write(data)
 		return err
 	}))
-	must(t, z.Close())
+	nodetest.Must(t, z.Close())
 	return b.Bytes()
 }
 
 func unzip(t testing.TB, archive []byte, dir string) {
 	t.Helper()
 	z, err := zip.NewReader(bytes.NewReader(archive), int64(len(archive)))
-	must(t, err)
+	nodetest.Must(t, err)
 	for _, f := range z.File {
 		if !filepath.IsLocal(f.Name) {
 			t.Fatalf("%s leads out of the archive", f.Name)
 		}
 		path := filepath.Join(dir, f.Name)
-		must(t, os.MkdirAll(filepath.Dir(path), 0o700))
+		nodetest.Must(t, os.MkdirAll(filepath.Dir(path), 0o700))
 		r, err := f.Open()
-		must(t, err)
+		nodetest.Must(t, err)
 		data, err := io.ReadAll(r)
-		must(t, err)
-		must(t, os.WriteFile(path, data, 0o600)) // keys that others can read are refused
+		nodetest.Must(t, err)
+		nodetest.Must(t, os.WriteFile(path, data, 0o600)) // keys that others can read are refused
 	}
 }

@@ -23,17 +23,17 @@ import (
 	"github.com/milepost-log/milepost/certs"
 	"github.com/milepost-log/milepost/certs/fault"
 	"github.com/milepost-log/milepost/certs/keyfile"
-	"github.com/milepost-log/milepost/node"
+	"github.com/milepost-log/milepost/internal/nodetest"
 	"github.com/milepost-log/milepost/node/client"
 )
 
 // siege is what one hostile client after the other does to a node.
 type siege struct {
-	c        *testCluster
+	c        *nodetest.Harness
 	address  string
 	pin      string
 	dial     client.DialFunc // from an address of its own, where there is one
-	bad      []request
+	bad      []nodetest.Request
 	hello    []byte
 	keys     map[string]*certs.TLSIdentity // member, node, stranger; nil for nobody
 	outcomes sync.Map                      // kind and outcome -> *atomic.Int64
@@ -61,24 +61,24 @@ type attacker struct {
 var attacks = []attack{
 	{"a bad record by a member", 30, func(s *siege, a *attacker) string {
 		r := s.bad[a.rand.IntN(len(s.bad))]
-		return s.call(a, "member", r.method, r.path, r.content, r.body)
+		return s.call(a, "member", r.Method, r.Path, r.Content, r.Body)
 	}},
 	{"a bulk of bad records by a member", 2, func(s *siege, a *attacker) string {
 		var notes []string
 		for range 50 {
-			notes = append(notes, strconv.Quote(strings.ToValidUTF8(string(s.bad[a.rand.IntN(len(s.bad))].body), "?")))
+			notes = append(notes, strconv.Quote(strings.ToValidUTF8(string(s.bad[a.rand.IntN(len(s.bad))].Body), "?")))
 		}
 		return s.call(a, "member", "POST", "/v1/records", "application/json", []byte(`{"notes":[`+strings.Join(notes, ",")+`]}`))
 	}},
 	{"an API request of any kind", 25, func(s *siege, a *attacker) string {
-		paths := []string{"/v1/records", "/v1/records/check", "/v1/vehicles/" + vin(1), "/v1/vehicles/%00", "/v1/status?consistency=loose", "/tile/entries/000", "/tile/9/999", "/add-checkpoint",
+		paths := []string{"/v1/records", "/v1/records/check", "/v1/vehicles/" + nodetest.VIN(1), "/v1/vehicles/%00", "/v1/status?consistency=loose", "/tile/entries/000", "/tile/9/999", "/add-checkpoint",
 			"/v1/heads", "/v1/ledger/1", "/v1/backup", "/v1/../etc/passwd", "/metrics", "/v1/records/" + strings.Repeat("ab", 32) + "/receipt", "/" + string(a.noise(20, 'a', 'z'))}
 		methods := []string{"GET", "POST", "PUT", "DELETE", "HEAD", "TRACE"}
 		who := []string{"", "stranger", "member"}
 		return s.call(a, who[a.rand.IntN(3)], methods[a.rand.IntN(6)], paths[a.rand.IntN(len(paths))], "application/json", a.noise(a.rand.IntN(2000), 0, 255))
 	}},
 	{"garbage to cosign, by a node's key", 8, func(s *siege, a *attacker) string {
-		body := append([]byte("old 0\n\n"+s.c.origin+"\n"), a.noise(200, 0, 255)...)
+		body := append([]byte("old 0\n\n"+s.c.Origin+"\n"), a.noise(200, 0, 255)...)
 		return s.call(a, "node", "POST", []string{"/add-checkpoint", "/v1/heads"}[a.rand.IntN(2)], "", body)
 	}},
 	{"fuzzed HTTP over TLS", 5, func(s *siege, a *attacker) string {
@@ -152,7 +152,7 @@ func (s *siege) call(a *attacker, who, method, path, content string, body []byte
 	if content != "" {
 		req.Header.Set("Content-Type", content)
 	}
-	resp, err := node.Raw(cl, req)
+	resp, err := nodetest.RawRequest(cl, req)
 	if err != nil {
 		return "cut off"
 	}
@@ -225,7 +225,7 @@ func (s *siege) run(seed uint64, count, workers, perSecond int) {
 		all.Go(func() {
 			a := &attacker{rand: mathrand.New(mathrand.NewPCG(seed, uint64(w))), clients: map[string]*client.Client{}}
 			for i := next.Add(1); i <= int64(count); i = next.Add(1) {
-				pause(time.Until(begun.Add(time.Duration(i) * time.Second / time.Duration(perSecond))))
+				nodetest.Pause(time.Until(begun.Add(time.Duration(i) * time.Second / time.Duration(perSecond))))
 				pick := a.rand.IntN(weights)
 				for _, k := range attacks {
 					if pick -= k.weight; pick < 0 {
@@ -250,9 +250,9 @@ type honest struct {
 	all   sync.WaitGroup
 }
 
-func (c *testCluster) honest(at string, clients int) *honest {
+func honestNodes(c *nodetest.Harness, at string, clients int) *honest {
 	h := &honest{stop: make(chan struct{})}
-	cl := c.as(at, dealer)
+	cl := c.As(at, nodetest.Dealer)
 	for range clients {
 		h.all.Go(func() {
 			for {
@@ -261,14 +261,14 @@ func (c *testCluster) honest(at string, clients int) *honest {
 					return
 				default:
 				}
-				ctx, cancel := context.WithTimeout(context.Background(), patience)
-				ans, err := cl.Submit(ctx, c.reading(newVIN(), 10))
+				ctx, cancel := context.WithTimeout(context.Background(), nodetest.Timeout)
+				ans, err := cl.Submit(ctx, c.Reading(nodetest.NewVIN(), 10))
 				cancel()
 				switch {
 				case err == nil && ans.Records[0].Status == "accepted":
 					h.acked.Add(1)
-				case err == nil || !outage(err):
-					c.t.Errorf("an honest record: %+v, %v (%s)", ans, err, fault.Code(err))
+				case err == nil || !nodetest.IsOutage(err):
+					c.T.Errorf("an honest record: %+v, %v (%s)", ans, err, fault.Code(err))
 					return
 				}
 			}
@@ -305,28 +305,28 @@ func TestHostile(t *testing.T) {
 	t.Parallel()
 	const perSecond = 1000
 	count, window, seed := 1000, 500*time.Millisecond, uint64(1)
-	if raceEnabled || testing.Short() {
+	if nodetest.RaceEnabled || testing.Short() {
 		count = 200
 	}
 	long := os.Getenv("MILEPOST_TEST_HOSTILE") != ""
 	if long {
 		var err error
 		count, err = strconv.Atoi(os.Getenv("MILEPOST_TEST_HOSTILE"))
-		must(t, err)
+		nodetest.Must(t, err)
 		window, seed = 15*time.Second, uint64(time.Now().UnixNano())
 		if text := os.Getenv("MILEPOST_TEST_SEED"); text != "" {
 			seed, err = strconv.ParseUint(text, 10, 64)
-			must(t, err)
+			nodetest.Must(t, err)
 		}
 	}
-	c := newCluster(t, nil)
+	c := nodetest.New(t, nil)
 	p := newProcesses(t, c.Cluster.Cluster)
 	for _, n := range c.Cluster.Cluster.Nodes {
-		must(t, p.start(n.ID))
+		nodetest.Must(t, p.start(n.ID))
 	}
 	w := &remote{c}
 	w.leader()
-	eventually(t, "admissions at all nodes", func() bool {
+	nodetest.Eventually(t, "admissions at all nodes", func() bool {
 		for _, n := range c.Cluster.Cluster.Nodes {
 			if w.status(n.ID) == nil {
 				return false
@@ -336,21 +336,21 @@ func TestHostile(t *testing.T) {
 	})
 	target := w.leader()
 	for _, n := range c.Cluster.Cluster.Nodes {
-		c.ack(n.ID, c.reading(newVIN(), 10))
+		c.Ack(n.ID, c.Reading(nodetest.NewVIN(), 10))
 	}
 	entry, err := c.Cluster.Cluster.Node(target)
-	must(t, err)
+	nodetest.Must(t, err)
 	// An event in the future is one no more when the siege has lasted a minute.
-	bad := slices.DeleteFunc(c.badRecords(), func(r request) bool { return r.code == "future" })
+	bad := slices.DeleteFunc(c.BadRecords(), func(r nodetest.Request) bool { return r.Code == "future" })
 	s := &siege{c: c, address: entry.Address, bad: bad, keys: map[string]*certs.TLSIdentity{}}
-	s.pin, err = c.key("node/"+target, keyfile.UseTLS).Public()
-	must(t, err)
-	other := map[string]string{"member": other, "node": "node/mutual"}
+	s.pin, err = c.Key("node/"+target, keyfile.UseTLS).Public()
+	nodetest.Must(t, err)
+	other := map[string]string{"member": nodetest.OtherDealer, "node": "node/mutual"}
 	for who, holder := range other {
-		s.keys[who], err = c.key(holder, keyfile.UseTLS).TLS()
-		must(t, err)
+		s.keys[who], err = c.Key(holder, keyfile.UseTLS).TLS()
+		nodetest.Must(t, err)
 	}
-	s.keys["stranger"] = c.callers(target, "stranger").Identity()
+	s.keys["stranger"] = c.ClientFor(target, "stranger").Identity()
 	dialer := net.Dialer{Timeout: attackTimeout}
 	if runtime.GOOS == "linux" {
 		dialer.LocalAddr = &net.TCPAddr{IP: net.IPv4(127, 0, 0, 2)}
@@ -360,13 +360,13 @@ func TestHostile(t *testing.T) {
 	go tls.Client(a, certs.ClientConfig(nil, s.pin, "http/1.1")).Handshake()
 	s.hello = make([]byte, 16<<10)
 	n, err := b.Read(s.hello)
-	must(t, err)
+	nodetest.Must(t, err)
 	a.Close()
 	s.hello = s.hello[:n]
 
 	pid := p.byID[target].cmd.Process.Pid
-	h := c.honest(target, 16)
-	quiet := func() { pause(window) }
+	h := honestNodes(c, target, 16)
+	quiet := func() { nodetest.Pause(window) }
 	h.rate(quiet) // warm
 	before := h.rate(quiet)
 	memoryBefore, most := memory(pid), 0
@@ -413,7 +413,7 @@ func TestHostile(t *testing.T) {
 	default:
 	}
 	for _, n := range c.Cluster.Cluster.Nodes {
-		c.ack(n.ID, c.reading(newVIN(), 10))
+		c.Ack(n.ID, c.Reading(nodetest.NewVIN(), 10))
 	}
 	if most > memoryBefore+512 {
 		t.Errorf("the node's memory has grown from %d to %d MiB", memoryBefore, most)
@@ -422,6 +422,6 @@ func TestHostile(t *testing.T) {
 		t.Errorf("honest clients keep %.2f of their speed", ratio)
 	}
 	for _, id := range p.ids() {
-		must(t, p.stop(id))
+		nodetest.Must(t, p.stop(id))
 	}
 }

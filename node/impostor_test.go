@@ -11,6 +11,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"github.com/milepost-log/milepost/certs/keyfile"
+	"github.com/milepost-log/milepost/internal/nodetest"
 	"github.com/milepost-log/milepost/node"
 	"github.com/milepost-log/milepost/node/wire"
 )
@@ -18,34 +19,34 @@ import (
 // impostor speaks Raft with a node's key and address while that node is
 // down: a leader that sends what it likes.
 type impostor struct {
-	c         *testCluster
+	c         *nodetest.Harness
 	id        string
 	address   string
 	port      *wire.Port
 	transport *raft.NetworkTransport
 }
 
-func (c *testCluster) impostor(id string) *impostor {
-	c.t.Helper()
-	identity, err := c.key("node/"+id, keyfile.UseTLS).TLS()
-	must(c.t, err)
+func newImpostor(c *nodetest.Harness, id string) *impostor {
+	c.T.Helper()
+	identity, err := c.Key("node/"+id, keyfile.UseTLS).TLS()
+	nodetest.Must(c.T, err)
 	entry, err := c.Cluster.Cluster.Node(id)
-	must(c.t, err)
+	nodetest.Must(c.T, err)
 	pins := map[raft.ServerAddress]string{}
 	for _, n := range c.Cluster.Cluster.Nodes {
-		pin, err := c.key("node/"+n.ID, keyfile.UseTLS).Public()
-		must(c.t, err)
+		pin, err := c.Key("node/"+n.ID, keyfile.UseTLS).Public()
+		nodetest.Must(c.T, err)
 		pins[raft.ServerAddress(n.Address)] = pin
 	}
 	port, err := wire.Listen(entry.Address, wire.Config{
 		Identity: identity, RaftPeer: func(string) (string, bool) { return "", false },
 		PinsOf: func(a raft.ServerAddress) []string { return []string{pins[a]} },
 	})
-	must(c.t, err)
+	nodetest.Must(c.T, err)
 	i := &impostor{c: c, id: id, address: entry.Address, port: port, transport: raft.NewNetworkTransportWithConfig(&raft.NetworkTransportConfig{
 		Stream: port.Raft(), MaxPool: 1, Timeout: 5 * time.Second,
 	})}
-	c.t.Cleanup(i.end)
+	c.T.Cleanup(i.end)
 	return i
 }
 
@@ -57,16 +58,16 @@ func (i *impostor) end() {
 // send makes a node a follower of a term and offers it entries after the one
 // at prev. It reports whether they were stored.
 func (i *impostor) send(to string, term, prev, prevTerm uint64, entries ...*raft.Log) bool {
-	i.c.t.Helper()
+	i.c.T.Helper()
 	target, err := i.c.Cluster.Cluster.Node(to)
-	must(i.c.t, err)
+	nodetest.Must(i.c.T, err)
 	for _, e := range entries {
 		if e.Type == raft.LogCommand && e.Term == 0 {
 			e.Term = term
 		}
 	}
 	var resp raft.AppendEntriesResponse
-	i.c.eventually("an answer of "+to, func() bool { // its Raft may just be starting again
+	i.c.Eventually("an answer of "+to, func() bool { // its Raft may just be starting again
 		if i.c.Nodes[to].Err() != nil {
 			return true // it has ended over it
 		}
@@ -86,7 +87,7 @@ func (i *impostor) send(to string, term, prev, prevTerm uint64, entries ...*raft
 func TestImpostorLeader(t *testing.T) {
 	t.Parallel()
 	var still atomic.Pointer[time.Time] // what turin's clock stands at, if not nil
-	c := startCluster(t, func(id string, cfg *node.Config) {
+	c := nodetest.Start(t, func(id string, cfg *node.Config) {
 		if id == "turin" {
 			cfg.Now = func() time.Time {
 				if at := still.Load(); at != nil {
@@ -96,26 +97,28 @@ func TestImpostorLeader(t *testing.T) {
 			}
 		}
 	})
-	c.lead("lyon")
-	c.ack("turin", c.readings(3)...)
-	size, root := c.agree()
+	lead(c, "lyon")
+	c.Ack("turin", c.Readings(3)...)
+	size, root := c.WaitAgreed()
 	// Alone with the impostor, turin can win no election.
 	for _, id := range []string{"lyon", "leeds", "mutual"} {
 		c.StopNode(id)
 	}
 	turin := c.Nodes["turin"]
-	liar := c.impostor("lyon")
+	liar := newImpostor(c, "lyon")
 	last, lastTerm := turin.Entry(0)
 	term := turin.Status().Term + 1
 	entry := func(index uint64, data []byte) *raft.Log {
 		return &raft.Log{Index: index, Type: raft.LogCommand, Data: data}
 	}
-	sound := node.EncodeBatch(time.Now(), c.reading(newVIN(), 50_000))
-	poisoned := node.EncodeBatch(time.Now().AddDate(1, 0, 0), c.reading(newVIN(), 60_000))
+	sound := node.EncodeBatch(time.Now(), c.Reading(nodetest.NewVIN(), 50_000))
+	poisoned := node.EncodeBatch(time.Now().AddDate(1, 0, 0), c.Reading(nodetest.NewVIN(), 60_000))
 	// How far ahead a batch is would change between its making and its judging.
 	stopped := time.Now()
 	still.Store(&stopped)
-	ahead := func(d time.Duration) []byte { return node.EncodeBatch(stopped.Add(d), c.reading(newVIN(), 60_000)) }
+	ahead := func(d time.Duration) []byte {
+		return node.EncodeBatch(stopped.Add(d), c.Reading(nodetest.NewVIN(), 60_000))
+	}
 
 	for what, e := range map[string]*raft.Log{
 		"garbage":         entry(last+1, []byte("garbage")),
@@ -134,8 +137,8 @@ func TestImpostorLeader(t *testing.T) {
 			t.Fatalf("%s: the ledger ends at %d, it did at %d", what, now, last)
 		}
 	}
-	if c.said("turin", "restarting Raft: its last index") {
-		t.Errorf("raft was started again for nothing:\n%s", c.logOf("turin"))
+	if c.Logged("turin", "restarting Raft: its last index") {
+		t.Errorf("raft was started again for nothing:\n%s", logOf(c, "turin"))
 	}
 	term++
 	if !liar.send("turin", term, last, lastTerm, entry(last+1, ahead(9*time.Minute+50*time.Second))) {
@@ -152,7 +155,7 @@ func TestImpostorLeader(t *testing.T) {
 	if liar.send("turin", term, last, lastTerm, entry(last+1, poisoned)) {
 		t.Error("an entry of the future was stored")
 	}
-	c.eventually("raft being started again", func() bool { return c.said("turin", "restarting Raft: its last index") })
+	c.Eventually("raft being started again", func() bool { return c.Logged("turin", "restarting Raft: its last index") })
 	if now, _ := turin.Entry(0); now != last {
 		t.Fatalf("the ledger ends at %d, it did at %d", now, last)
 	}
@@ -163,23 +166,23 @@ func TestImpostorLeader(t *testing.T) {
 	if liar.send("turin", term, before, beforeTerm, entry(last, sound)) {
 		t.Error("history was rewritten")
 	}
-	refused(t, c.ended("turin"), "ledger_rewrite")
+	nodetest.WantCode(t, c.WaitStopped("turin"), "ledger_rewrite")
 	for _, words := range []string{`msg="leader tried to rewrite final entries" peer=lyon`, `msg="refused to store a ledger entry" peer=lyon`} {
-		if !c.said("turin", words) {
+		if !c.Logged("turin", words) {
 			t.Errorf("the log does not say %s", words)
 		}
 	}
 	liar.end()
 
 	for _, id := range []string{"lyon", "turin", "leeds", "mutual"} {
-		c.run(id)
+		c.StartNode(id)
 	}
-	c.ready()
-	if s, r := c.agree(); s != size || r != root {
+	c.WaitReady()
+	if s, r := c.WaitAgreed(); s != size || r != root {
 		t.Errorf("the tree is another: %d leaves, %d before", s, size)
 	}
-	c.ack("turin", c.reading(newVIN(), 70_000))
-	c.agree()
+	c.Ack("turin", c.Reading(nodetest.NewVIN(), 70_000))
+	c.WaitAgreed()
 }
 
 // A node without a vote sends what Raft has no answer to but a panic, an
@@ -187,10 +190,10 @@ func TestImpostorLeader(t *testing.T) {
 // still elect a leader.
 func TestWhatRaftCantTake(t *testing.T) {
 	t.Parallel()
-	c := startCluster(t, nil)
-	c.lead("lyon")
+	c := nodetest.Start(t, nil)
+	lead(c, "lyon")
 	c.StopNode("mutual")
-	liar := c.impostor("mutual")
+	liar := newImpostor(c, "mutual")
 	header := raft.RPCHeader{ProtocolVersion: raft.ProtocolVersionMax, ID: []byte("mutual"), Addr: []byte(liar.address)}
 	last, lastTerm := c.Nodes["turin"].Entry(0)
 	endless, end := io.Pipe()
@@ -229,29 +232,29 @@ func TestWhatRaftCantTake(t *testing.T) {
 		t.Run(lie.name, func(t *testing.T) {
 			for _, id := range []string{"leeds", "lyon", "turin"} {
 				entry, err := c.Cluster.Cluster.Node(id)
-				must(t, err)
+				nodetest.Must(t, err)
 				lie.tell(raft.Server{ID: raft.ServerID(id), Address: raft.ServerAddress(entry.Address)}, c.Nodes[id].Status().Term+1)
 			}
-			c.ack("turin", c.reading(newVIN(), 50_000))
+			c.Ack("turin", c.Reading(nodetest.NewVIN(), 50_000))
 			last, lastTerm = c.Nodes["turin"].Entry(0)
 		})
 	}
-	c.lead(c.followers()[0])
-	c.ack("turin", c.reading(newVIN(), 50_000))
+	lead(c, c.Followers()[0])
+	c.Ack("turin", c.Reading(nodetest.NewVIN(), 50_000))
 }
 
 // A node without a vote can't have itself elected, or say what it likes, in
 // the name of one that has.
 func TestANodeSpeaksForItself(t *testing.T) {
 	t.Parallel()
-	c := startCluster(t, nil)
-	c.lead("lyon")
+	c := nodetest.Start(t, nil)
+	lead(c, "lyon")
 	c.StopNode("mutual")
-	liar := c.impostor("mutual")
+	liar := newImpostor(c, "mutual")
 	turin, err := c.Cluster.Cluster.Node("turin")
-	must(t, err)
+	nodetest.Must(t, err)
 	leeds, err := c.Cluster.Cluster.Node("leeds")
-	must(t, err)
+	nodetest.Must(t, err)
 	ask := &raft.RequestVoteRequest{
 		RPCHeader: raft.RPCHeader{ProtocolVersion: raft.ProtocolVersionMax, ID: []byte("turin"), Addr: []byte(turin.Address)},
 		Term:      c.Nodes["leeds"].Status().Term + 1, LastLogIndex: 1 << 40, LastLogTerm: 1 << 40, LeadershipTransfer: true,
@@ -260,6 +263,6 @@ func TestANodeSpeaksForItself(t *testing.T) {
 	if err := liar.transport.RequestVote("leeds", raft.ServerAddress(leeds.Address), ask, &vote); err == nil || vote.Granted {
 		t.Errorf("it gets a vote in turin's name: %+v", vote)
 	}
-	c.names(role{liar: "mutual"}, "request_form", "leeds")
-	c.ack("turin", c.reading(newVIN(), 50_000))
+	waitBlamed(c, role{liar: "mutual"}, "request_form", "leeds")
+	c.Ack("turin", c.Reading(nodetest.NewVIN(), 50_000))
 }

@@ -3,6 +3,7 @@ package node_test
 import (
 	"testing"
 
+	"github.com/milepost-log/milepost/internal/nodetest"
 	"github.com/milepost-log/milepost/node/cluster"
 	"github.com/milepost-log/milepost/node/embed"
 	"github.com/milepost-log/milepost/record/jcs"
@@ -13,24 +14,24 @@ import (
 // copies before there is such a head.
 func TestTwoNodesJoinAtOnce(t *testing.T) {
 	t.Parallel()
-	c := startCluster(t, nil)
-	b := newBoard(c)
-	delete(b.nodes, "mutual")
-	b.decide("node.removed/1", jcs.Make(jcs.Field{Name: "id", Value: jcs.Text("mutual")}, jcs.Field{Name: "reason", Value: jcs.Text("left")}))
-	refused(t, c.ended("mutual"), "node_removed")
+	c := nodetest.Start(t, nil)
+	b := nodetest.NewBoard(c)
+	delete(b.Registered, "mutual")
+	b.Decide("node.removed/1", jcs.Make(jcs.Field{Name: "id", Value: jcs.Text("mutual")}, jcs.Field{Name: "reason", Value: jcs.Text("left")}))
+	nodetest.WantCode(t, c.WaitStopped("mutual"), "node_removed")
 
 	var notes [][]byte
 	for _, id := range []string{"ghent", "porto"} {
 		address, err := embed.FreeAddress()
-		must(t, err)
-		entry := jcs.Make(jcs.Field{Name: "id", Value: jcs.Text(id)}, jcs.Field{Name: "member", Value: jcs.Text(dealer)}, jcs.Field{Name: "address", Value: jcs.Text(address)})
-		c.Cluster.Cluster.Nodes = append(c.Cluster.Cluster.Nodes, cluster.NodeConfig{ID: id, Member: dealer, Address: address})
-		entry, pops := b.newKeys(id, entry, c.Cluster.Cluster.KeyPath)
-		b.nodes[id] = entry
-		notes = append(notes, b.cast("node.added/1", entry.With("pop", pops).With("policy", jcs.Texts(b.policyText()))))
+		nodetest.Must(t, err)
+		entry := jcs.Make(jcs.Field{Name: "id", Value: jcs.Text(id)}, jcs.Field{Name: "member", Value: jcs.Text(nodetest.Dealer)}, jcs.Field{Name: "address", Value: jcs.Text(address)})
+		c.Cluster.Cluster.Nodes = append(c.Cluster.Cluster.Nodes, cluster.NodeConfig{ID: id, Member: nodetest.Dealer, Address: address})
+		entry, pops := b.NewKeys(id, entry, c.Cluster.Cluster.KeyPath)
+		b.Registered[id] = entry
+		notes = append(notes, b.Cast("node.added/1", entry.With("pop", pops).With("policy", jcs.Texts(b.PolicyText()))))
 	}
-	c.run("ghent")
-	c.run("porto")
-	b.follow(b.ack("leeds", notes...))
-	c.agree()
+	c.StartNode("ghent")
+	c.StartNode("porto")
+	b.Follow(b.Ack("leeds", notes...))
+	c.WaitAgreed()
 }

@@ -8,6 +8,7 @@ import (
 
 	bolt "go.etcd.io/bbolt"
 
+	"github.com/milepost-log/milepost/internal/nodetest"
 	"github.com/milepost-log/milepost/log"
 	"github.com/milepost-log/milepost/node/client"
 	"github.com/milepost-log/milepost/node/datadir"
@@ -18,17 +19,17 @@ import (
 // files of a node that was stopped, and backups.
 func TestNoJournalForOlderPrograms(t *testing.T) {
 	t.Parallel()
-	c := startCluster(t, nil)
+	c := nodetest.Start(t, nil)
 	data := c.Cluster.Cluster.DataPath("mutual")
 	var size uint64
 	grow := func() {
-		c.ack("lyon", c.readings(3)...)
-		size, _ = c.agree()
+		c.Ack("lyon", c.Readings(3)...)
+		size, _ = c.WaitAgreed()
 	}
 	holds := func(what, dir string, flushed bool) {
 		t.Helper()
 		tree, err := log.Open(filepath.Join(dir, datadir.TreeFile), log.Config{ReadOnly: true})
-		must(t, err)
+		nodetest.Must(t, err)
 		defer tree.Close()
 		v := tree.View()
 		defer v.Release()
@@ -39,7 +40,7 @@ func TestNoJournalForOlderPrograms(t *testing.T) {
 
 	grow()
 	streamed := t.TempDir()
-	must(t, c.Cluster.Cluster.ToSelf("mutual", nil, func(self *client.Client) error {
+	nodetest.Must(t, c.Cluster.Cluster.ToSelf("mutual", nil, func(self *client.Client) error {
 		return self.Stream(t.Context(), "/v1/backup", func(r io.Reader) error {
 			_, err := (&datadir.BackupOptions{ID: "mutual"}).Take(streamed, r)
 			return err
@@ -49,19 +50,19 @@ func TestNoJournalForOlderPrograms(t *testing.T) {
 
 	grow()
 	crashed := filepath.Join(t.TempDir(), datadir.TreeFile)
-	must(t, powertest.DB(c.Nodes["mutual"].Stores()[datadir.TreeFile]).View(func(tx *bolt.Tx) error { return tx.CopyFile(crashed, 0o600) }))
+	nodetest.Must(t, powertest.DB(c.Nodes["mutual"].Stores()[datadir.TreeFile]).View(func(tx *bolt.Tx) error { return tx.CopyFile(crashed, 0o600) }))
 	c.StopNode("mutual")
 	holds("a node that was stopped", data, true)
 
-	must(t, os.Rename(crashed, filepath.Join(data, datadir.TreeFile)))
+	nodetest.Must(t, os.Rename(crashed, filepath.Join(data, datadir.TreeFile)))
 	backup := filepath.Join(t.TempDir(), "backup")
-	_, err := c.backup("mutual", backup)
-	must(t, err)
+	_, err := c.Backup("mutual", backup)
+	nodetest.Must(t, err)
 	holds("a node that has crashed", data, false)
 	holds("its backup", backup, true)
-	c.run("mutual")
-	c.ready()
-	newBoard(c).join("ghent")
-	_, err = c.restore("ghent", backup)
-	must(t, err)
+	c.StartNode("mutual")
+	c.WaitReady()
+	nodetest.NewBoard(c).Join("ghent")
+	_, err = c.Restore("ghent", backup)
+	nodetest.Must(t, err)
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"github.com/milepost-log/milepost/certs"
+	"github.com/milepost-log/milepost/internal/nodetest"
 	"github.com/milepost-log/milepost/node"
 	"github.com/milepost-log/milepost/node/client"
 	"github.com/milepost-log/milepost/record"
@@ -28,7 +29,7 @@ func TestALyingNodesWords(t *testing.T) {
 		t.Run(r.name, func(t *testing.T) {
 			t.Parallel()
 			var garble atomic.Bool
-			c := startCluster(t, func(id string, cfg *node.Config) {
+			c := nodetest.Start(t, func(id string, cfg *node.Config) {
 				if id == r.liar {
 					cfg.Lie(node.Lies{Cosign: func(sigs []certs.Sig) []certs.Sig {
 						if garble.Load() {
@@ -38,11 +39,11 @@ func TestALyingNodesWords(t *testing.T) {
 					}})
 				}
 			})
-			c.lead(r.leader)
-			c.play(t,
-				scene{"replays old heads", func(t *testing.T, c *testCluster) { c.replays(r) }},
-				scene{"cosigns garbage", func(t *testing.T, c *testCluster) { c.cosignsGarbage(r, &garble) }},
-				scene{"floods", func(t *testing.T, c *testCluster) { c.floods(r) }})
+			lead(c, r.leader)
+			c.RunSubtests(t,
+				nodetest.Subtest{Name: "replays old heads", Run: func(t *testing.T, c *nodetest.Harness) { replays(c, r) }},
+				nodetest.Subtest{Name: "cosigns garbage", Run: func(t *testing.T, c *nodetest.Harness) { cosignsGarbage(c, r, &garble) }},
+				nodetest.Subtest{Name: "floods", Run: func(t *testing.T, c *nodetest.Harness) { floods(c, r) }})
 			for _, id := range c.IDs() {
 				if err := c.Nodes[id].Err(); err != nil {
 					t.Errorf("%s has stopped: %v", id, err)
@@ -62,129 +63,121 @@ func spoiled(sigs []certs.Sig) []certs.Sig {
 	return sigs
 }
 
-// published is the newest head with a quorum that a node shows.
-func (c *testCluster) published(id string) []byte {
-	c.t.Helper()
-	head, err := c.as(id, "").Get(c.t.Context(), "/checkpoint")
-	must(c.t, err)
-	return head
-}
-
-func (c *testCluster) replays(r role) {
-	car := newVIN()
-	c.ack("leeds", c.reading(car, 50_000))
-	c.agree()
-	old := c.published("leeds")
-	oldFile, err := c.as("leeds", dealer).Proof(c.t.Context(), record.VehicleSubject(car))
-	must(c.t, err)
-	c.ack("leeds", c.reading(car, 60_000))
-	size, _ := c.agree()
+func replays(c *nodetest.Harness, r role) {
+	car := nodetest.NewVIN()
+	c.Ack("leeds", c.Reading(car, 50_000))
+	c.WaitAgreed()
+	old := c.Published("leeds")
+	oldFile, err := c.As("leeds", nodetest.Dealer).Proof(c.T.Context(), record.VehicleSubject(car))
+	nodetest.Must(c.T, err)
+	c.Ack("leeds", c.Reading(car, 60_000))
+	size, _ := c.WaitAgreed()
 	for _, id := range r.honest() {
-		c.eventually("the newest head at "+id, func() bool { return c.Nodes[id].Status().Published == size })
+		c.Eventually("the newest head at "+id, func() bool { return c.Nodes[id].Status().Published == size })
 		// To show a true head again is no lie, and changes nothing.
-		must(c.t, node.PushHead(c.t.Context(), c.nodeClient(r.liar, id), old))
+		nodetest.Must(c.T, node.PushHead(c.T.Context(), c.NodeClient(r.liar, id), old))
 		if now := c.Nodes[id].Status().Published; now != size {
-			c.t.Errorf("%s went back from a head of %d leaves to %d", id, size, now)
+			c.T.Errorf("%s went back from a head of %d leaves to %d", id, size, now)
 		}
-		_, err := c.askCosign(r.liar, id, old, func(uint64) [][32]byte { return nil })
-		refused(c.t, err, "old_size")
+		_, err := askCosign(c, r.liar, id, old, func(uint64) [][32]byte { return nil })
+		nodetest.WantCode(c.T, err, "old_size")
 	}
-	c.names(r, "old_size", r.honest()...)
+	waitBlamed(c, r, "old_size", r.honest()...)
 	// The new history under the old head is no file; the old file is true, and
 	// says as of when.
-	file, err := c.as("leeds", dealer).Proof(c.t.Context(), record.VehicleSubject(car))
-	must(c.t, err)
+	file, err := c.As("leeds", nodetest.Dealer).Proof(c.T.Context(), record.VehicleSubject(car))
+	nodetest.Must(c.T, err)
 	f, err := verify.ParseFile(file)
-	must(c.t, err)
+	nodetest.Must(c.T, err)
 	p, err := verify.ParseTLogProof(f.TLogProof)
-	must(c.t, err)
+	nodetest.Must(c.T, err)
 	p.Checkpoint = old
 	f.TLogProof = p.Bytes()
-	c.fails(f.Bytes(), "inclusion")
-	rep := verify.Verify(oldFile, verify.Options{Policy: c.policy(), Now: time.Now().Add(time.Hour), MaxAge: time.Minute})
-	refused(c.t, rep.Failure, "too_old")
-	c.ack("turin", c.reading(newVIN(), 70_000))
-	c.agree()
+	fails(c, f.Bytes(), "inclusion")
+	rep := verify.Verify(oldFile, verify.Options{Policy: c.TrustPolicy(), Now: time.Now().Add(time.Hour), MaxAge: time.Minute})
+	nodetest.WantCode(c.T, rep.Failure, "too_old")
+	c.Ack("turin", c.Reading(nodetest.NewVIN(), 70_000))
+	c.WaitAgreed()
 }
 
-func (c *testCluster) cosignsGarbage(r role, garble *atomic.Bool) {
-	car := newVIN()
-	c.ack("leeds", c.reading(car, 50_000))
-	c.agree()
-	file, err := c.as("leeds", dealer).Proof(c.t.Context(), record.VehicleSubject(car))
-	must(c.t, err)
+func cosignsGarbage(c *nodetest.Harness, r role, garble *atomic.Bool) {
+	car := nodetest.NewVIN()
+	c.Ack("leeds", c.Reading(car, 50_000))
+	c.WaitAgreed()
+	file, err := c.As("leeds", nodetest.Dealer).Proof(c.T.Context(), record.VehicleSubject(car))
+	nodetest.Must(c.T, err)
 	f, err := verify.ParseFile(file)
-	must(c.t, err)
+	nodetest.Must(c.T, err)
 	p, err := verify.ParseTLogProof(f.TLogProof)
-	must(c.t, err)
+	nodetest.Must(c.T, err)
 	// The head of the file with a cosignature by the liar that is none.
 	head, n, err := verify.ParseCheckpoint(p.Checkpoint)
-	must(c.t, err)
-	cosigner, err := c.key("node/"+r.liar, "cosigner").Cosigner(time.Now)
-	must(c.t, err)
-	n.Sigs = slices.DeleteFunc(n.Sigs, func(s certs.Sig) bool { return s.Name == record.NodeName(c.origin, r.liar) })
+	nodetest.Must(c.T, err)
+	cosigner, err := c.Key("node/"+r.liar, "cosigner").Cosigner(time.Now)
+	nodetest.Must(c.T, err)
+	n.Sigs = slices.DeleteFunc(n.Sigs, func(s certs.Sig) bool { return s.Name == record.NodeName(c.Origin, r.liar) })
 	sig, err := cosigner.Sign([]byte(head.Text()))
-	must(c.t, err)
+	nodetest.Must(c.T, err)
 	n.Sigs = append(n.Sigs, spoiled([]certs.Sig{sig})...)
 	p.Checkpoint = n.Bytes()
 	f.TLogProof = p.Bytes()
-	c.fails(f.Bytes(), "cosigner_bad")
+	fails(c, f.Bytes(), "cosigner_bad")
 
 	if r.leader == r.liar {
 		// As the leader it hands such heads round as the newest.
 		for _, id := range r.honest() {
-			refused(c.t, node.PushHead(c.t.Context(), c.nodeClient(r.liar, id), p.Checkpoint), "cosigner_bad")
+			nodetest.WantCode(c.T, node.PushHead(c.T.Context(), c.NodeClient(r.liar, id), p.Checkpoint), "cosigner_bad")
 		}
-		c.names(r, "cosigner_bad", r.honest()...)
+		waitBlamed(c, r, "cosigner_bad", r.honest()...)
 	} else {
 		garble.Store(true)
-		c.eventually("a leader naming who does not cosign", func() bool {
-			c.lead(r.leader)
-			c.ack("leeds", c.reading(newVIN(), 50_000))
+		c.Eventually("a leader naming who does not cosign", func() bool {
+			lead(c, r.leader)
+			c.Ack("leeds", c.Reading(nodetest.NewVIN(), 50_000))
 			silent := c.Nodes[r.leader].Status().Silent
 			return len(silent) == 1 && silent[0].Node == r.liar && silent[0].Error.Code == "cosignature"
 		})
-		c.names(r, "cosignature", r.leader)
+		waitBlamed(c, r, "cosignature", r.leader)
 		garble.Store(false)
 	}
-	c.ack("leeds", c.reading(newVIN(), 60_000))
-	c.agree()
-	if _, err := c.policy().Check(c.published("leeds"), time.Now()); err != nil {
-		c.t.Errorf("the published head: %v", err)
+	c.Ack("leeds", c.Reading(nodetest.NewVIN(), 60_000))
+	c.WaitAgreed()
+	if _, err := c.TrustPolicy().Check(c.Published("leeds"), time.Now()); err != nil {
+		c.T.Errorf("the published head: %v", err)
 	}
 }
 
 // floods sends thousands of add-checkpoint requests and heads from one node
 // to all others, of all kinds, more at a time than they take.
-func (c *testCluster) floods(r role) {
-	c.ack("leeds", c.readings(2)...)
-	size, root := c.agree()
-	old := c.published("leeds")
+func floods(c *nodetest.Harness, r role) {
+	c.Ack("leeds", c.Readings(2)...)
+	size, root := c.WaitAgreed()
+	old := c.Published("leeds")
 	var wrong [][]byte
 	for i := range 100 {
 		other := root
 		other[i%32] ^= byte(i + 1)
-		wrong = append(wrong, c.checkpoint(size-uint64(i%2), other, r.liar, r.liar))
+		wrong = append(wrong, c.Checkpoint(size-uint64(i%2), other, r.liar, r.liar))
 	}
 	bodies := append([][]byte{old, []byte("garbage"), bytes.Repeat([]byte("x"), 1<<20)}, wrong...)
-	ahead := c.checkpoint(size+1_000_000, root, r.liar) // which a node waits for, for a while
+	ahead := c.Checkpoint(size+1_000_000, root, r.liar) // which a node waits for, for a while
 	none := func(uint64) [][32]byte { return nil }
-	ctx := c.t.Context()
+	ctx := c.T.Context()
 	var sent atomic.Int64
 	var stop atomic.Bool
 	var flood sync.WaitGroup
 	for _, id := range r.honest() {
-		cl := c.nodeClient(r.liar, id)
+		cl := c.NodeClient(r.liar, id)
 		for range 5 {
 			flood.Go(func() {
-				for ; !stop.Load(); pause(10 * time.Millisecond) {
+				for ; !stop.Load(); nodetest.Pause(10 * time.Millisecond) {
 					sent.Add(1)
 					_, _ = node.AskCosign(ctx, cl, ahead, none)
 				}
 			})
 		}
 		flood.Go(func() {
-			for i := 0; !stop.Load(); pause(time.Millisecond) {
+			for i := 0; !stop.Load(); nodetest.Pause(time.Millisecond) {
 				i++
 				sent.Add(1)
 				if body := bodies[i%len(bodies)]; i%3 == 0 {
@@ -199,31 +192,31 @@ func (c *testCluster) floods(r role) {
 	if r.leader == r.liar {
 		// It takes the places of its own requests for cosignatures: whether
 		// anything is acknowledged is its choice, as ever.
-		eventually(c.t, "the flood", func() bool { return sent.Load() >= 1500 })
+		nodetest.Eventually(c.T, "the flood", func() bool { return sent.Load() >= 1500 })
 	} else {
 		for acked < 3 || sent.Load() < 1500 {
-			c.ack("leeds", c.reading(newVIN(), 50_000))
+			c.Ack("leeds", c.Reading(nodetest.NewVIN(), 50_000))
 			acked++
 		}
 	}
 	stop.Store(true)
 	flood.Wait()
-	c.ack("leeds", c.reading(newVIN(), 50_000))
-	c.t.Logf("%d records were acknowledged beside %d requests", acked, sent.Load())
-	c.names(r, "overloaded", r.honest()...)
-	c.names(r, "root_mismatch", r.honest()...)
+	c.Ack("leeds", c.Reading(nodetest.NewVIN(), 50_000))
+	c.T.Logf("%d records were acknowledged beside %d requests", acked, sent.Load())
+	waitBlamed(c, r, "overloaded", r.honest()...)
+	waitBlamed(c, r, "root_mismatch", r.honest()...)
 	for _, id := range r.honest() {
 		pending, foreign, refused := c.Nodes[id].Kept()
 		files, _ := filepath.Glob(filepath.Join(c.Cluster.Cluster.DataPath(id), "evidence", "*"))
 		if pending > 3 || foreign > 64 || refused > 16 || len(files) > 64+4 {
-			c.t.Errorf("%s keeps %d heads, %d roots, %d lines and %d files", id, pending, foreign, refused, len(files))
+			c.T.Errorf("%s keeps %d heads, %d roots, %d lines and %d files", id, pending, foreign, refused, len(files))
 		}
-		book, _ := c.logs.Load(id)
-		if n := strings.Count(book.(*logbook).String(), "peer="+r.liar); n > 60 {
-			c.t.Errorf("%s has logged %d lines about it", id, n)
+		book, _ := c.Logs.Load(id)
+		if n := strings.Count(book.(*nodetest.LogBuffer).String(), "peer="+r.liar); n > 60 {
+			c.T.Errorf("%s has logged %d lines about it", id, n)
 		}
 	}
-	c.agree()
+	c.WaitAgreed()
 }
 
 // A leader says of a record that it is on the log, and throws it away. Who sent
@@ -231,7 +224,7 @@ func (c *testCluster) floods(r role) {
 func TestALeaderThatStoresNothing(t *testing.T) {
 	t.Parallel()
 	var lies atomic.Bool
-	c := startCluster(t, func(_ string, cfg *node.Config) {
+	c := nodetest.Start(t, func(_ string, cfg *node.Config) {
 		cfg.Lie(node.Lies{Submit: func(notes [][]byte) *client.SubmitAnswer {
 			if !lies.Load() {
 				return nil
@@ -240,31 +233,31 @@ func TestALeaderThatStoresNothing(t *testing.T) {
 			return &client.SubmitAnswer{Size: 2, Records: []client.RecordAnswer{{Status: "accepted", Index: &index, LeafHash: verify.Hex(verify.LeafHash(notes[0]))}}}
 		}})
 	})
-	liar, at := c.leader(), c.followers()[0]
-	note := c.reading(newVIN(), 50_000)
+	liar, at := c.WaitLeader(), c.Followers()[0]
+	note := c.Reading(nodetest.NewVIN(), 50_000)
 	lies.Store(true)
-	if ans, err := c.as(at, dealer).Submit(t.Context(), note); err == nil {
+	if ans, err := c.As(at, nodetest.Dealer).Submit(t.Context(), note); err == nil {
 		t.Errorf("it is acknowledged: %+v", ans.Records[0])
-	} else if !outage(err) {
+	} else if !nodetest.IsOutage(err) {
 		t.Errorf("the answer is %v", err)
 	}
-	c.names(role{liar: liar}, "unexpected", at)
+	waitBlamed(c, role{liar: liar}, "unexpected", at)
 	lies.Store(false)
-	c.ack(at, note)
+	c.Ack(at, note)
 }
 
 // One node claims to have far more than there is. The others don't take
 // themselves to be behind for that, and stay ready.
 func TestANodeThatBoasts(t *testing.T) {
 	t.Parallel()
-	c := startCluster(t, func(id string, cfg *node.Config) {
+	c := nodetest.Start(t, func(id string, cfg *node.Config) {
 		cfg.SightEvery(20 * time.Millisecond)
 		if id == "mutual" {
 			cfg.Lie(node.Lies{Status: func(s *client.Status) { s.Published, s.TreeSize = 1<<40, 1<<40 }})
 		}
 	})
-	c.ack("leeds", c.reading(newVIN(), 50_000))
-	c.eventually("leeds having heard it", func() bool {
+	c.Ack("leeds", c.Reading(nodetest.NewVIN(), 50_000))
+	c.Eventually("leeds having heard it", func() bool {
 		return slices.ContainsFunc(c.Nodes["leeds"].Status().Peers, func(p client.PeerStatus) bool { return p.Sighting != nil && p.TreeSize == 1<<40 })
 	})
 	for _, e := range c.Nodes["leeds"].Status().NotReady {
@@ -282,12 +275,12 @@ func TestAFloodOfRaft(t *testing.T) {
 	for _, id := range []string{"leeds", "mutual"} {
 		t.Run(id, func(t *testing.T) {
 			t.Parallel()
-			c := startCluster(t, nil)
-			c.lead("lyon")
-			c.ack("lyon", c.readings(2)...)
-			c.agree()
+			c := nodetest.Start(t, nil)
+			lead(c, "lyon")
+			c.Ack("lyon", c.Readings(2)...)
+			c.WaitAgreed()
 			c.StopNode(id)
-			liar := c.impostor(id)
+			liar := newImpostor(c, id)
 			term := c.Nodes["lyon"].Status().Term
 			header := raft.RPCHeader{ProtocolVersion: raft.ProtocolVersionMax, ID: []byte(id), Addr: []byte(liar.address)}
 			var sent, taken atomic.Int64
@@ -295,11 +288,11 @@ func TestAFloodOfRaft(t *testing.T) {
 			var flood sync.WaitGroup
 			for _, to := range []string{"lyon", "turin"} {
 				entry, err := c.Cluster.Cluster.Node(to)
-				must(t, err)
+				nodetest.Must(t, err)
 				at, addr := raft.ServerID(to), raft.ServerAddress(entry.Address)
 				for range 2 {
 					flood.Go(func() {
-						for ; !stop.Load(); pause(time.Millisecond) {
+						for ; !stop.Load(); nodetest.Pause(time.Millisecond) {
 							var appended raft.AppendEntriesResponse
 							if liar.transport.AppendEntries(at, addr, &raft.AppendEntriesRequest{RPCHeader: header, Term: term - 1, Entries: []*raft.Log{{Index: 1, Term: 1, Type: raft.LogCommand, Data: bytes.Repeat([]byte("x"), 4096)}}}, &appended) == nil && appended.Success {
 								taken.Add(1)
@@ -317,7 +310,7 @@ func TestAFloodOfRaft(t *testing.T) {
 			}
 			acked := 0
 			for acked < 3 || sent.Load() < 1500 {
-				c.ack("turin", c.reading(newVIN(), 50_000))
+				c.Ack("turin", c.Reading(nodetest.NewVIN(), 50_000))
 				acked++
 			}
 			stop.Store(true)
@@ -327,13 +320,13 @@ func TestAFloodOfRaft(t *testing.T) {
 				t.Errorf("%d of its entries were taken", taken.Load())
 			}
 			for _, other := range []string{"lyon", "turin"} {
-				if !c.said(other, "rejecting") || !c.said(other, liar.address) {
+				if !c.Logged(other, "rejecting") || !c.Logged(other, liar.address) {
 					t.Errorf("the log of %s does not name it", other)
 				}
 			}
 			liar.end()
-			c.run(id)
-			c.agree()
+			c.StartNode(id)
+			c.WaitAgreed()
 		})
 	}
 }

@@ -49,6 +49,13 @@ type Config struct {
 
 	DocumentShare int64 // document quota per member in bytes; 0 selects documents.DefaultShare
 
+	// DocumentRepairDelay is how long after a peer goes down or up the node replaces missing copies of documents.
+	// Zero selects 20 seconds.
+	DocumentRepairDelay time.Duration
+
+	// ReadLogInterval is how often reads without a grant are submitted to the log. Zero selects two seconds.
+	ReadLogInterval time.Duration
+
 	Metrics string // loopback address for unauthenticated metrics; "" disables them
 
 	MaxRequests int // requests per second and member; 0 selects api.DefaultMaxRequests, negative disables the limit
@@ -57,8 +64,6 @@ type Config struct {
 	rateClock  func() time.Time                                 // clock for rate limits
 	wall       func() time.Time                                 // clock for detecting a suspended machine
 	lookEvery  time.Duration                                    // interval between polls of peers
-	readsEvery time.Duration                                    // interval between batches of read records
-	settle     time.Duration                                    // see documents.Copies.Settle
 	stuckAfter time.Duration                                    // see consensus.Config.StuckAfter
 	hangTicks  <-chan time.Time                                 // drives the disk watchdog
 	roomEvery  time.Duration                                    // interval between disk space checks

@@ -9,19 +9,20 @@ import (
 	"time"
 
 	"github.com/milepost-log/milepost/certs/fault"
+	"github.com/milepost-log/milepost/internal/nodetest"
 	"github.com/milepost-log/milepost/node"
 )
 
 // limited makes a submission at a node and returns the code of its refusal
 // and when to come again.
-func (c *testCluster) limited(at, member string, notes ...[]byte) (code, again string) {
-	c.t.Helper()
-	ctx, cancel := context.WithTimeout(c.t.Context(), patience)
+func limited(c *nodetest.Harness, at, member string, notes ...[]byte) (code, again string) {
+	c.T.Helper()
+	ctx, cancel := context.WithTimeout(c.T.Context(), nodetest.Timeout)
 	defer cancel()
 	req, err := http.NewRequestWithContext(ctx, http.MethodPost, "https://"+at+"/v1/records", bytes.NewReader(notes[0]))
-	must(c.t, err)
-	resp, err := node.Raw(c.as(at, member), req)
-	must(c.t, err)
+	nodetest.Must(c.T, err)
+	resp, err := nodetest.RawRequest(c.As(at, member), req)
+	nodetest.Must(c.T, err)
 	resp.Body.Close()
 	if resp.StatusCode == http.StatusTooManyRequests {
 		return "rate_limited", resp.Header.Get("Retry-After")
@@ -35,17 +36,17 @@ func (c *testCluster) limited(at, member string, notes ...[]byte) (code, again s
 func TestRefusedMemberIsLimited(t *testing.T) {
 	t.Parallel()
 	begun := time.Now()
-	c := startCluster(t, func(id string, cfg *node.Config) {
+	c := nodetest.Start(t, func(id string, cfg *node.Config) {
 		cfg.MaxRequests = 4000
 		cfg.RateClock(func() time.Time { return begun }) // what was spent does not come back
 	})
-	leader, followers := c.leader(), c.followers()
+	leader, followers := c.WaitLeader(), c.Followers()
 	junk := make([][]byte, 2000)
 	for i := range junk {
 		junk[i] = []byte("junk")
 	}
-	c.eventually("an answer", func() bool {
-		ans, err := c.as(followers[0], other).Submit(t.Context(), junk...)
+	c.Eventually("an answer", func() bool {
+		ans, err := c.As(followers[0], nodetest.OtherDealer).Submit(t.Context(), junk...)
 		if err != nil {
 			return fault.Code(err) == "rate_limited" // an answer was lost
 		}
@@ -57,25 +58,25 @@ func TestRefusedMemberIsLimited(t *testing.T) {
 		return true
 	})
 	cut := func(at string) bool {
-		code, again := c.limited(at, other, c.reading(newVIN(), 10))
+		code, again := limited(c, at, nodetest.OtherDealer, c.Reading(nodetest.NewVIN(), 10))
 		return code == "rate_limited" && again != ""
 	}
-	c.eventually("being cut short there", func() bool { return cut(followers[0]) })
-	c.eventually("being cut short by whoever led", func() bool {
+	c.Eventually("being cut short there", func() bool { return cut(followers[0]) })
+	c.Eventually("being cut short by whoever led", func() bool {
 		return slices.ContainsFunc([]string{leader, "lyon", "turin", "leeds"}, func(at string) bool { return at != followers[0] && cut(at) })
 	})
 	for _, at := range []string{leader, followers[0]} {
-		c.ack(at, c.reading(newVIN(), 10)) // by another member
+		c.Ack(at, c.Reading(nodetest.NewVIN(), 10)) // by another member
 	}
-	if !c.said(followers[0], "caller throttled") {
+	if !c.Logged(followers[0], "caller throttled") {
 		t.Error("its log does not say so")
 	}
 	// A member can't say that it sends for another one.
-	req, err := http.NewRequestWithContext(t.Context(), http.MethodPost, "https://"+followers[0]+"/v1/records", bytes.NewReader(c.reading(newVIN(), 10)))
-	must(t, err)
-	req.Header.Set("Milepost-Member", dealer)
-	resp, err := node.Raw(c.as(followers[0], other), req)
-	must(t, err)
+	req, err := http.NewRequestWithContext(t.Context(), http.MethodPost, "https://"+followers[0]+"/v1/records", bytes.NewReader(c.Reading(nodetest.NewVIN(), 10)))
+	nodetest.Must(t, err)
+	req.Header.Set("Milepost-Member", nodetest.Dealer)
+	resp, err := nodetest.RawRequest(c.As(followers[0], nodetest.OtherDealer), req)
+	nodetest.Must(t, err)
 	resp.Body.Close()
 	if resp.StatusCode != http.StatusTooManyRequests {
 		t.Errorf("in another's name: %s", resp.Status)
@@ -86,29 +87,29 @@ func TestRefusedMemberIsLimited(t *testing.T) {
 // again, while there is still a place for another member.
 func TestNoisyMemberLeavesRoom(t *testing.T) {
 	t.Parallel()
-	c := startCluster(t, nil)
+	c := nodetest.Start(t, nil)
 	room := 0
 	for _, id := range c.IDs() { // whichever leads
-		for room = 0; c.Nodes[id].Occupy(dealer, 1); room++ {
+		for room = 0; c.Nodes[id].Occupy(nodetest.Dealer, 1); room++ {
 		}
 	}
 	if room != 16384 {
 		t.Errorf("who is alone has %d places", room)
 	}
-	at := c.followers()[0]
-	note := c.reading(newVIN(), 10)
-	c.eventually("a refusal", func() bool {
-		_, err := c.as(at, dealer).Submit(t.Context(), note)
+	at := c.Followers()[0]
+	note := c.Reading(nodetest.NewVIN(), 10)
+	c.Eventually("a refusal", func() bool {
+		_, err := c.As(at, nodetest.Dealer).Submit(t.Context(), note)
 		return fault.Code(err) == "overloaded"
 	})
-	c.eventually("another member's record", func() bool {
-		_, err := c.as(at, other).Submit(t.Context(), note) // who sends it in need not be its author
+	c.Eventually("another member's record", func() bool {
+		_, err := c.As(at, nodetest.OtherDealer).Submit(t.Context(), note) // who sends it in need not be its author
 		return err == nil
 	})
 	for _, id := range c.IDs() {
-		c.Nodes[id].Vacate(dealer, room)
+		c.Nodes[id].Vacate(nodetest.Dealer, room)
 	}
-	c.ack(at, note)
+	c.Ack(at, note)
 }
 
 // A strict read takes an entry of the ledger, which stays there for good: who
@@ -116,11 +117,11 @@ func TestNoisyMemberLeavesRoom(t *testing.T) {
 func TestStrangersCantFillTheLedger(t *testing.T) {
 	t.Parallel()
 	begun := time.Now()
-	c := startCluster(t, func(id string, cfg *node.Config) { cfg.RateClock(func() time.Time { return begun }) })
-	at := c.leader()
-	path := "/v1/records/" + c.ack(at, c.reading(newVIN(), 10)).Records[0].LeafHash + "/receipt?consistency=strict"
+	c := nodetest.Start(t, func(id string, cfg *node.Config) { cfg.RateClock(func() time.Time { return begun }) })
+	at := c.WaitLeader()
+	path := "/v1/records/" + c.Ack(at, c.Reading(nodetest.NewVIN(), 10)).Records[0].LeafHash + "/receipt?consistency=strict"
 	read := func(member string) error {
-		_, err := c.as(at, member).Get(t.Context(), path)
+		_, err := c.As(at, member).Get(t.Context(), path)
 		return err
 	}
 	got := 0
@@ -130,6 +131,6 @@ func TestStrangersCantFillTheLedger(t *testing.T) {
 	if got < 5 || got > 50 {
 		t.Errorf("a stranger gets %d", got)
 	}
-	refused(t, read(""), "rate_limited")
-	must(t, try(func() error { return read(dealer) }))
+	nodetest.WantCode(t, read(""), "rate_limited")
+	nodetest.Must(t, nodetest.Retry(func() error { return read(nodetest.Dealer) }))
 }

@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/milepost-log/milepost/internal/nodetest"
 	"github.com/milepost-log/milepost/node"
 	"github.com/milepost-log/milepost/node/client"
 	"github.com/milepost-log/milepost/node/cluster"
@@ -19,15 +20,15 @@ import (
 // What goes on at the same time must not be told before all of it is on disk.
 
 // submitting sends a record and gives the answer when it comes.
-func (c *testCluster) submitting(id string, note []byte) <-chan *client.SubmitAnswer {
+func submitting(c *nodetest.Harness, id string, note []byte) <-chan *client.SubmitAnswer {
 	answered := make(chan *client.SubmitAnswer, 1)
-	as := c.as(id, dealer)
+	as := c.As(id, nodetest.Dealer)
 	go func() {
-		ctx, cancel := context.WithTimeout(context.Background(), patience)
+		ctx, cancel := context.WithTimeout(context.Background(), nodetest.Timeout)
 		defer cancel()
 		ans, err := as.Submit(ctx, note)
 		if err != nil {
-			c.t.Errorf("a record at %s: %v", id, err)
+			c.T.Errorf("a record at %s: %v", id, err)
 		}
 		answered <- ans
 	}()
@@ -39,20 +40,20 @@ func (c *testCluster) submitting(id string, note []byte) <-chan *client.SubmitAn
 // has cosigned a head that its tree lacks; it comes to the same tree again.
 func TestCosignatureWaitsForTheTree(t *testing.T) {
 	t.Parallel()
-	c := newClusterWith(t, embed.Config{LastWord: func(c *cluster.Cluster) { c.Nodes = c.Nodes[:1] }}, nil)
+	c := nodetest.NewWith(t, embed.Config{LastWord: func(c *cluster.Cluster) { c.Nodes = c.Nodes[:1] }}, nil)
 	id := c.Cluster.Cluster.Nodes[0].ID
-	c.run(id)
-	c.ready()
-	c.ack(id, c.readings(3)...)
-	size, _ := c.agree()
+	c.StartNode(id)
+	c.WaitReady()
+	c.Ack(id, c.Readings(3)...)
+	size, _ := c.WaitAgreed()
 
 	held := make(chan struct{})
 	letGo := sync.OnceFunc(func() { close(held) })
 	t.Cleanup(letGo)
-	must(t, powertest.Before(powertest.DB(c.Nodes[id].Stores()[datadir.TreeFile]), func() { <-held }))
-	note := c.reading(newVIN(), 50_000)
-	answered := c.submitting(id, note)
-	c.eventually("a cosigned head beyond the tree", func() bool { return c.Nodes[id].LastCosigned() > size })
+	nodetest.Must(t, powertest.Before(powertest.DB(c.Nodes[id].Stores()[datadir.TreeFile]), func() { <-held }))
+	note := c.Reading(nodetest.NewVIN(), 50_000)
+	answered := submitting(c, id, note)
+	c.Eventually("a cosigned head beyond the tree", func() bool { return c.Nodes[id].LastCosigned() > size })
 	if st := c.Nodes[id].Status(); st.Published != size || st.TreeSize != size {
 		t.Errorf("size %d and published %d, though nothing above %d is on disk", st.TreeSize, st.Published, size)
 	}
@@ -60,7 +61,7 @@ func TestCosignatureWaitsForTheTree(t *testing.T) {
 		t.Errorf("the others are told of a cosignature at size %d", head)
 	}
 	data := c.Cluster.Cluster.DataPath(id)
-	must(t, os.CopyFS(data+".cut", os.DirFS(data))) // as a loss of power leaves it
+	nodetest.Must(t, os.CopyFS(data+".cut", os.DirFS(data))) // as a loss of power leaves it
 	select {
 	case ans := <-answered:
 		t.Fatalf("acknowledged before the tree is on disk: %+v", ans)
@@ -68,14 +69,14 @@ func TestCosignatureWaitsForTheTree(t *testing.T) {
 	}
 	letGo()
 	first := <-answered
-	_, root := c.agree()
+	_, root := c.WaitAgreed()
 	c.StopNode(id)
 
-	must(t, os.Rename(data, data+".whole"))
-	must(t, os.Rename(data+".cut", data))
-	must(t, os.Remove(c.Cluster.Cluster.ReachedPath(id)))
+	nodetest.Must(t, os.Rename(data, data+".whole"))
+	nodetest.Must(t, os.Rename(data+".cut", data))
+	nodetest.Must(t, os.Remove(c.Cluster.Cluster.ReachedPath(id)))
 	cosigned, err := node.CosignedRoots(data)
-	must(t, err)
+	nodetest.Must(t, err)
 	if got, ok := cosigned[first.Size]; !ok || got != root {
 		t.Fatalf("the head of size %d is not among those cosigned", first.Size)
 	}
@@ -87,14 +88,14 @@ func TestCosignatureWaitsForTheTree(t *testing.T) {
 	if err != nil || len(audit.Wrong) > 0 || audit.Size != size || audit.Heads < len(cosigned) {
 		t.Fatalf("the audit after the cut: %v, %+v", err, audit)
 	}
-	c.run(id)
-	c.ready()
-	if again := c.ack(id, note).Records[0]; again.Status != "present" || *again.Index != *first.Records[0].Index {
+	c.StartNode(id)
+	c.WaitReady()
+	if again := c.Ack(id, note).Records[0]; again.Status != "present" || *again.Index != *first.Records[0].Index {
 		t.Errorf("the record is %+v, it was acknowledged as %+v", again, first.Records[0])
 	}
-	c.ack(id, c.reading(newVIN(), 60_000))
+	c.Ack(id, c.Reading(nodetest.NewVIN(), 60_000))
 	c.StopNode(id)
-	audit, err = datadir.Audit(t.Context(), data, datadir.AuditOptions{Policy: c.policy(), Now: time.Now(), Temp: t.TempDir()})
+	audit, err = datadir.Audit(t.Context(), data, datadir.AuditOptions{Policy: c.TrustPolicy(), Now: time.Now(), Temp: t.TempDir()})
 	if err != nil || len(audit.Wrong) > 0 || !audit.Quorum {
 		t.Errorf("%v, %+v", err, audit)
 	}
@@ -105,7 +106,7 @@ func TestCosignatureWaitsForTheTree(t *testing.T) {
 func TestNothingIsFinalBeforeTheLeaderHasStoredIt(t *testing.T) {
 	t.Parallel()
 	var held atomic.Pointer[chan struct{}]
-	c := startCluster(t, func(id string, cfg *node.Config) {
+	c := nodetest.Start(t, func(id string, cfg *node.Config) {
 		if id == "lyon" {
 			cfg.Hang(make(chan time.Time), func(file string) {
 				if gate := held.Load(); gate != nil && file == datadir.LedgerFile {
@@ -114,17 +115,17 @@ func TestNothingIsFinalBeforeTheLeaderHasStoredIt(t *testing.T) {
 			})
 		}
 	})
-	c.lead("lyon")
-	c.ack("lyon", c.readings(3)...)
-	size, _ := c.agree()
+	lead(c, "lyon")
+	c.Ack("lyon", c.Readings(3)...)
+	size, _ := c.WaitAgreed()
 	before, _ := c.Nodes["lyon"].Ledger()
 	gate := make(chan struct{})
 	letGo := sync.OnceFunc(func() { held.Store(nil); close(gate) })
 	t.Cleanup(letGo)
 	held.Store(&gate)
-	answered := c.submitting("lyon", c.reading(newVIN(), 50_000))
-	for _, id := range c.followers() {
-		c.eventually(id+" storing what the leader has not", func() bool {
+	answered := submitting(c, "lyon", c.Reading(nodetest.NewVIN(), 50_000))
+	for _, id := range c.Followers() {
+		c.Eventually(id+" storing what the leader has not", func() bool {
 			last, _ := c.Nodes[id].Ledger()
 			return last == before+1
 		})
@@ -143,5 +144,5 @@ func TestNothingIsFinalBeforeTheLeaderHasStoredIt(t *testing.T) {
 	if ans := <-answered; ans == nil || ans.Records[0].Status != "accepted" {
 		t.Errorf("%+v", ans)
 	}
-	c.agree()
+	c.WaitAgreed()
 }

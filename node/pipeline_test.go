@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/milepost-log/milepost/internal/nodetest"
 	"github.com/milepost-log/milepost/node"
 )
 
@@ -51,7 +52,7 @@ func TestAFollowerThatRefusesGetsTheRest(t *testing.T) {
 	t.Parallel()
 	answers := &heldAnswers{}
 	var behind atomic.Bool // turin's clock is, so that it refuses what is dated now
-	c := newCluster(t, func(id string, cfg *node.Config) {
+	c := nodetest.New(t, func(id string, cfg *node.Config) {
 		if id != "turin" {
 			cfg.Dial = answers.dial
 			return
@@ -64,27 +65,27 @@ func TestAFollowerThatRefusesGetsTheRest(t *testing.T) {
 		}
 	})
 	entry, err := c.Cluster.Cluster.Node("turin")
-	must(t, err)
+	nodetest.Must(t, err)
 	answers.from = entry.Address
 	for _, n := range c.Cluster.Cluster.Nodes {
-		c.run(n.ID)
+		c.StartNode(n.ID)
 	}
-	c.ready()
-	c.lead("lyon")
+	c.WaitReady()
+	lead(c, "lyon")
 	lyon, turin := c.Nodes["lyon"], c.Nodes["turin"]
 	for range 10 {
-		refused := c.metric("turin", "milepost_refused_entries_total")
+		refused := metric(c, "turin", "milepost_refused_entries_total")
 		letGo := answers.hold()
 		behind.Store(true)
 		for range 3 {
-			if _, err := lyon.Force(time.Now(), c.reading(newVIN(), 50_000)); err != nil {
+			if _, err := lyon.Force(time.Now(), c.Reading(nodetest.NewVIN(), 50_000)); err != nil {
 				t.Errorf("without turin: %v", err)
 			}
 		}
 		letGo()
-		c.eventually("turin refusing an entry", func() bool { return c.metric("turin", "milepost_refused_entries_total") > refused })
+		c.Eventually("turin refusing an entry", func() bool { return metric(c, "turin", "milepost_refused_entries_total") > refused })
 		behind.Store(false)
-		c.eventually("turin having all entries", func() bool {
+		c.Eventually("turin having all entries", func() bool {
 			last, _ := lyon.Ledger()
 			now, _ := turin.Ledger()
 			return now == last

@@ -11,6 +11,7 @@ import (
 
 	bolt "go.etcd.io/bbolt"
 
+	"github.com/milepost-log/milepost/internal/nodetest"
 	"github.com/milepost-log/milepost/log"
 	"github.com/milepost-log/milepost/node"
 	"github.com/milepost-log/milepost/node/cluster"
@@ -27,16 +28,16 @@ import (
 // it has cosigned. It starts and goes on.
 func TestPowerLoss(t *testing.T) {
 	t.Parallel()
-	c := newClusterWith(t, embed.Config{LastWord: func(c *cluster.Cluster) { c.Nodes = c.Nodes[:1] }}, nil)
+	c := nodetest.NewWith(t, embed.Config{LastWord: func(c *cluster.Cluster) { c.Nodes = c.Nodes[:1] }}, nil)
 	id := c.Cluster.Cluster.Nodes[0].ID
-	c.run(id)
-	c.ready()
+	c.StartNode(id)
+	c.WaitReady()
 	var trace powertest.Trace
 	dbs := map[string]*bolt.DB{}
 	for name, store := range c.Nodes[id].Stores() {
 		dbs[name] = powertest.DB(store)
 	}
-	must(t, trace.Watch(dbs))
+	nodetest.Must(t, trace.Watch(dbs))
 	type promise struct {
 		from  int // event
 		notes map[string]uint64
@@ -47,23 +48,23 @@ func TestPowerLoss(t *testing.T) {
 	first := trace.Mark()
 	for i := range 12 {
 		if i%4 == 3 {
-			must(t, c.Nodes[id].FlushTree())
+			nodetest.Must(t, c.Nodes[id].FlushTree())
 		}
-		ans := c.ack(id, c.readings(1+r.IntN(40))...)
+		ans := c.Ack(id, c.Readings(1+r.IntN(40))...)
 		p := promise{from: trace.Mark(), notes: map[string]uint64{}}
 		for _, a := range ans.Records {
 			p.notes[a.LeafHash] = *a.Index
 		}
 		var err error
 		p.head, err = verify.ParseCheckpointText(ans.Checkpoint)
-		must(t, err)
+		nodetest.Must(t, err)
 		promises = append(promises, p)
 	}
 	c.StopNode(id)
-	must(t, trace.Check())
+	nodetest.Must(t, trace.Check())
 
 	data := c.Cluster.Cluster.DataPath(id)
-	must(t, os.Rename(data, data+".whole"))
+	nodetest.Must(t, os.Rename(data, data+".whole"))
 	images := 40
 	if testing.Short() {
 		images = 10
@@ -75,28 +76,28 @@ func TestPowerLoss(t *testing.T) {
 			loss = powertest.Loss(i/2) % powertest.Losses
 		}
 		where := fmt.Sprintf("event %d of %d, loss %d", n, trace.Len(), loss)
-		must(t, os.Mkdir(data, 0o700))
+		nodetest.Must(t, os.Mkdir(data, 0o700))
 		paths := map[string]string{}
 		for name := range dbs {
 			paths[name] = filepath.Join(data, name)
 		}
-		must(t, trace.Leave(n, loss, r, paths))
+		nodetest.Must(t, trace.Leave(n, loss, r, paths))
 		rep, err := datadir.Check(t.Context(), data, datadir.CheckOptions{Node: id})
 		if err != nil || len(rep.Damage) > 0 {
 			t.Fatalf("%s: %v, %+v", where, err, rep)
 		}
 		tree, err := log.Open(filepath.Join(data, "tree.db"), log.Config{ReadOnly: true})
-		must(t, err)
+		nodetest.Must(t, err)
 		v := tree.View()
 		cosigned, err := node.CosignedRoots(data)
-		must(t, err)
+		nodetest.Must(t, err)
 		for _, p := range promises {
 			if p.from > n {
 				continue
 			}
 			for leaf, want := range p.notes {
 				raw, err := hex.DecodeString(leaf)
-				must(t, err)
+				nodetest.Must(t, err)
 				if got, ok, err := v.Find([32]byte(raw)); err != nil || !ok || got != want {
 					t.Fatalf("%s: a record acknowledged at index %d is at %d (%v, %v)", where, want, got, ok, err)
 				}
@@ -106,19 +107,19 @@ func TestPowerLoss(t *testing.T) {
 			}
 		}
 		v.Release()
-		must(t, tree.Close())
+		nodetest.Must(t, tree.Close())
 		if i < 2 {
-			must(t, os.Remove(c.Cluster.Cluster.ReachedPath(id))) // it says how far the node came after this moment
-			c.run(id)
-			c.ready()
-			c.ack(id, c.reading(newVIN(), 50_000))
+			nodetest.Must(t, os.Remove(c.Cluster.Cluster.ReachedPath(id))) // it says how far the node came after this moment
+			c.StartNode(id)
+			c.WaitReady()
+			c.Ack(id, c.Reading(nodetest.NewVIN(), 50_000))
 			c.StopNode(id)
-			rep, err := datadir.Audit(t.Context(), data, datadir.AuditOptions{Policy: c.policy(), Now: time.Now(), Temp: t.TempDir()})
+			rep, err := datadir.Audit(t.Context(), data, datadir.AuditOptions{Policy: c.TrustPolicy(), Now: time.Now(), Temp: t.TempDir()})
 			if err != nil || len(rep.Wrong) > 0 || !rep.Quorum {
 				t.Fatalf("%s: %v, %+v", where, err, rep)
 			}
 		}
-		must(t, os.RemoveAll(data))
+		nodetest.Must(t, os.RemoveAll(data))
 	}
 	t.Logf("%d of %d moments, %d promises", len(moments), trace.Len()-first, len(promises))
 }

@@ -19,6 +19,7 @@ import (
 
 	"github.com/pelletier/go-toml/v2"
 
+	"github.com/milepost-log/milepost/internal/nodetest"
 	"github.com/milepost-log/milepost/node"
 	"github.com/milepost-log/milepost/node/cluster"
 )
@@ -92,15 +93,15 @@ type processes struct {
 func newProcesses(t testing.TB, c *cluster.Cluster) *processes {
 	t.Helper()
 	text, err := toml.Marshal(c)
-	must(t, err)
+	nodetest.Must(t, err)
 	p := &processes{t: t, config: filepath.Join(c.Path(), "cluster.toml"), byID: map[string]*process{}}
-	must(t, os.WriteFile(p.config, text, 0o600))
+	nodetest.Must(t, os.WriteFile(p.config, text, 0o600))
 	t.Cleanup(func() {
 		for _, id := range p.ids() {
 			p.kill(id)
 		}
 		if t.Failed() && os.Getenv("MILEPOST_TEST_LOG") != "" {
-			p.output.Range(func(id, book any) bool { t.Logf("output of %s:\n%s", id, book.(*logbook)); return true })
+			p.output.Range(func(id, book any) bool { t.Logf("output of %s:\n%s", id, book.(*nodetest.LogBuffer)); return true })
 		}
 	})
 	return p
@@ -120,10 +121,10 @@ func (p *processes) start(id string) error {
 	if err != nil {
 		return err
 	}
-	book, _ := p.output.LoadOrStore(id, &logbook{})
+	book, _ := p.output.LoadOrStore(id, &nodetest.LogBuffer{})
 	cmd := exec.Command(self)
 	cmd.Env = append(os.Environ(), envNode+"="+id, envConfig+"="+p.config)
-	cmd.Stdout, cmd.Stderr = book.(*logbook), book.(*logbook)
+	cmd.Stdout, cmd.Stderr = book.(*nodetest.LogBuffer), book.(*nodetest.LogBuffer)
 	stdin, err := cmd.StdinPipe()
 	if err != nil {
 		return err
@@ -167,7 +168,7 @@ func (p *processes) stop(id string) error {
 	run.stdin.Close()
 	if run.err != nil {
 		book, _ := p.output.Load(id)
-		tail := []byte(book.(*logbook).String())
+		tail := []byte(book.(*nodetest.LogBuffer).String())
 		tail = tail[max(0, len(tail)-2000):]
 		return fmt.Errorf("%s: %w\n%s", id, run.err, bytes.TrimSpace(tail))
 	}

@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/milepost-log/milepost/internal/nodetest"
 	"github.com/milepost-log/milepost/node/cluster"
 	"github.com/milepost-log/milepost/node/embed"
 	"github.com/milepost-log/milepost/record"
@@ -19,24 +20,24 @@ import (
 func TestAddressesThatNobodyReaches(t *testing.T) {
 	t.Parallel()
 	for _, bad := range []string{"0.0.0.0:7401", "[::]:7401", "[::ffff:0.0.0.0]:7401"} {
-		refused(t, cluster.CheckReachable(bad), "field")
+		nodetest.WantCode(t, cluster.CheckReachable(bad), "field")
 
 		dir := t.TempDir()
 		c, err := cluster.ParseCluster([]byte(strings.Replace(embed.Example, "127.0.0.1:7401", bad, 1)))
-		must(t, err)
+		nodetest.Must(t, err)
 		c.SetDir(dir)
 		_, err = cluster.Found(c, time.Now())
-		refused(t, err, "config")
+		nodetest.WantCode(t, err, "config")
 		if _, err := os.Stat(c.Path("keys")); !errors.Is(err, fs.ErrNotExist) {
 			t.Errorf("%s: keys are left behind", bad)
 		}
 
 		r := &record.Record{Type: "node.changed/1", Body: jcs.Make(jcs.Field{Name: "address", Value: jcs.Text(bad)}, jcs.Field{Name: "id", Value: jcs.Text("lyon")})}
-		refused(t, cluster.CheckRegistered(r, map[string]*verify.Node{"lyon": {ID: "lyon", Address: "lyon.example:7401"}}), "field")
+		nodetest.WantCode(t, cluster.CheckRegistered(r, map[string]*verify.Node{"lyon": {ID: "lyon", Address: "lyon.example:7401"}}), "field")
 		// A log that was founded so before exchanges its keys all the same.
-		must(t, cluster.CheckRegistered(r, map[string]*verify.Node{"lyon": {ID: "lyon", Address: bad}}))
+		nodetest.Must(t, cluster.CheckRegistered(r, map[string]*verify.Node{"lyon": {ID: "lyon", Address: bad}}))
 	}
 	for _, good := range []string{"127.0.0.1:7401", "node.example:7401", "[2001:db8::1]:7401"} {
-		must(t, cluster.CheckReachable(good))
+		nodetest.Must(t, cluster.CheckReachable(good))
 	}
 }

@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/milepost-log/milepost/internal/nodetest"
 	"github.com/milepost-log/milepost/node"
 )
 
@@ -17,8 +18,8 @@ import (
 // another one was.
 func TestAllAddressesChanged(t *testing.T) {
 	t.Parallel()
-	c := startCluster(t, nil)
-	c.ack("lyon", c.readings(1)...)
+	c := nodetest.Start(t, nil)
+	c.Ack("lyon", c.Readings(1)...)
 	c.Stop()
 	nodes := c.Cluster.Cluster.Nodes
 	first := nodes[0].Address
@@ -29,14 +30,14 @@ func TestAllAddressesChanged(t *testing.T) {
 		}
 		nodes[i].Address = next
 	}
-	clear(c.clients)
+	clear(c.Clients)
 	for _, n := range nodes {
-		c.run(n.ID)
+		c.StartNode(n.ID)
 	}
 	for _, n := range nodes {
-		c.ack(n.ID, c.readings(1)...)
+		c.Ack(n.ID, c.Readings(1)...)
 	}
-	c.agree()
+	c.WaitAgreed()
 }
 
 // A leader hears the others by connections that it made itself. If nobody
@@ -44,20 +45,20 @@ func TestAllAddressesChanged(t *testing.T) {
 func TestALeaderThatNobodyReaches(t *testing.T) {
 	t.Parallel()
 	var port closablePort
-	c := startCluster(t, func(id string, cfg *node.Config) {
+	c := nodetest.Start(t, func(id string, cfg *node.Config) {
 		cfg.SightEvery(200 * time.Millisecond)
 		cfg.Dial = port.dial
 	})
-	c.lead("lyon")
+	lead(c, "lyon")
 	entry, err := c.Cluster.Cluster.Node("lyon")
-	must(t, err)
+	nodetest.Must(t, err)
 	port.close(entry.Address)
-	c.eventually("another leader", func() bool {
+	c.Eventually("another leader", func() bool {
 		leader := c.Nodes["turin"].Status().Leader
 		return slices.Contains([]string{"turin", "leeds"}, leader)
 	})
-	c.ack("leeds", c.readings(1)...)
-	if !c.said("lyon", "most peers cannot reach this node") {
+	c.Ack("leeds", c.Readings(1)...)
+	if !c.Logged("lyon", "most peers cannot reach this node") {
 		t.Error("lyon does not say why it leads no more")
 	}
 }

@@ -9,6 +9,7 @@ import (
 
 	"github.com/milepost-log/milepost/certs/fault"
 	"github.com/milepost-log/milepost/certs/keyfile"
+	"github.com/milepost-log/milepost/internal/nodetest"
 	"github.com/milepost-log/milepost/node/cluster"
 	"github.com/milepost-log/milepost/record/jcs"
 )
@@ -23,7 +24,7 @@ func seeded(holder, use, name string) (*keyfile.Key, error) {
 func requestFor(t testing.TB, kind, name, origin string, details jcs.Value) *cluster.Request {
 	t.Helper()
 	q, err := cluster.NewRequest(kind, name, origin, details, []string{"chief", "deputy"}, seeded)
-	must(t, err)
+	nodetest.Must(t, err)
 	return q
 }
 
@@ -37,8 +38,8 @@ func TestRequestsComeBackAsTheyWere(t *testing.T) {
 	t.Parallel()
 	spare := &cluster.Request{Kind: cluster.AskKey, Name: "dealer.example/oslo", Origin: someOrigin}
 	k, err := seeded("", keyfile.UseRecord, "dealer.example/oslo")
-	must(t, err)
-	must(t, spare.Add(k, "anna", jcs.Make(jcs.Field{Name: "kind", Value: jcs.Text("obd")})))
+	nodetest.Must(t, err)
+	nodetest.Must(t, spare.Add(k, "anna", jcs.Make(jcs.Field{Name: "kind", Value: jcs.Text("obd")})))
 	for name, q := range map[string]*cluster.Request{
 		"a member":          oslo(t),
 		"a node":            requestFor(t, cluster.AskNode, "oslo", someOrigin, (&cluster.NodeConfig{Address: "127.0.0.1:1", Member: "dealer.example/oslo"}).Details()),
@@ -141,12 +142,12 @@ func TestANextKeyTakesThePlaceOfTheOneBefore(t *testing.T) {
 		t.Fatalf("somebody else's key: %v", err)
 	}
 	next, _, err := cluster.KeyAt(c.NextKeyPath(holder, use), use, name, nil)
-	must(t, err)
+	nodetest.Must(t, err)
 	former, err := c.PromoteKey(holder, use, "00000001")
-	must(t, err)
+	nodetest.Must(t, err)
 	read := func(path string) *keyfile.Key {
 		k, err := keyfile.ReadKeyFile(path, nil)
-		must(t, err)
+		nodetest.Must(t, err)
 		return k
 	}
 	if read(c.KeyPath(holder, use)).Seed != next.Seed || read(former).Seed != first.Seed {
@@ -156,7 +157,7 @@ func TestANextKeyTakesThePlaceOfTheOneBefore(t *testing.T) {
 		t.Errorf("the former key is in %s", former)
 	}
 	// A run that broke off between the two renames leaves the next key alone.
-	must(t, os.Rename(c.KeyPath(holder, use), c.NextKeyPath(holder, use)))
+	nodetest.Must(t, os.Rename(c.KeyPath(holder, use), c.NextKeyPath(holder, use)))
 	if _, err := c.PromoteKey(holder, use, "00000002"); err != nil || read(c.KeyPath(holder, use)).Seed != next.Seed {
 		t.Fatalf("after a run that broke off: %v", err)
 	}

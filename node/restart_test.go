@@ -2,7 +2,6 @@ package node_test
 
 import (
 	"context"
-	"io"
 	"os"
 	"path/filepath"
 	"strings"
@@ -14,6 +13,7 @@ import (
 	bolt "go.etcd.io/bbolt"
 
 	"github.com/milepost-log/milepost/certs/keyfile"
+	"github.com/milepost-log/milepost/internal/nodetest"
 	"github.com/milepost-log/milepost/node"
 	"github.com/milepost-log/milepost/node/client"
 	"github.com/milepost-log/milepost/node/cluster"
@@ -25,35 +25,35 @@ import (
 // is published, and what was acknowledged.
 func TestRestarts(t *testing.T) {
 	t.Parallel()
-	c := startCluster(t, nil)
+	c := nodetest.Start(t, nil)
 	var acked []*client.SubmitAnswer
 	var notes [][]byte
 	load := func(at string) {
-		notes = append(notes, c.readings(3)...)
-		acked = append(acked, c.ack(at, notes[len(notes)-3:]...))
+		notes = append(notes, c.Readings(3)...)
+		acked = append(acked, c.Ack(at, notes[len(notes)-3:]...))
 	}
 	load("turin")
 	for _, id := range []string{"lyon", "turin", "leeds", "mutual"} {
-		size, root := c.agree()
+		size, root := c.WaitAgreed()
 		c.StopNode(id)
-		c.run(id)
-		c.ready()
-		if s, r := c.agree(); s != size || r != root {
+		c.StartNode(id)
+		c.WaitReady()
+		if s, r := c.WaitAgreed(); s != size || r != root {
 			t.Errorf("after a restart of %s the tree is another: %d leaves, %d before", id, s, size)
 		}
 		load(id)
 	}
-	size, root := c.agree()
+	size, root := c.WaitAgreed()
 	c.Stop()
 	for _, id := range []string{"mutual", "leeds", "turin", "lyon"} {
-		c.run(id)
+		c.StartNode(id)
 	}
-	c.ready()
-	if s, r := c.agree(); s != size || r != root {
+	c.WaitReady()
+	if s, r := c.WaitAgreed(); s != size || r != root {
 		t.Errorf("after a restart of all the tree is another: %d leaves, %d before", s, size)
 	}
 	for _, id := range c.IDs() {
-		ans := c.ack(id, notes...)
+		ans := c.Ack(id, notes...)
 		for i, r := range ans.Records {
 			if was := acked[i/3].Records[i%3]; r.Status != "present" || *r.Index != *was.Index {
 				t.Errorf("%s: record %d is %s at %d, was at %d", id, i, r.Status, *r.Index, *was.Index)
@@ -72,7 +72,7 @@ func TestRestarts(t *testing.T) {
 func TestFoundingIsPersistent(t *testing.T) {
 	t.Parallel()
 	var proposals atomic.Int32
-	c := startCluster(t, func(id string, cfg *node.Config) {
+	c := nodetest.Start(t, func(id string, cfg *node.Config) {
 		cfg.Lie(node.Lies{Propose: func() error {
 			if proposals.Add(1)%2 == 1 {
 				return node.ErrNoLeader
@@ -80,40 +80,40 @@ func TestFoundingIsPersistent(t *testing.T) {
 			return nil
 		}})
 	})
-	c.ack("turin", c.reading(newVIN(), 50_000))
-	c.agree()
+	c.Ack("turin", c.Reading(nodetest.NewVIN(), 50_000))
+	c.WaitAgreed()
 }
 
 // The disk was full while a node's files were made. Once there is room it begins.
 func TestFilesWhoseMakingBrokeOff(t *testing.T) {
 	t.Parallel()
-	c := newClusterWith(t, embed.Config{}, nil)
+	c := nodetest.NewWith(t, embed.Config{}, nil)
 	dir := c.Cluster.Cluster.DataPath("lyon")
-	must(t, os.MkdirAll(dir, 0o700))
+	nodetest.Must(t, os.MkdirAll(dir, 0o700))
 	for _, name := range datadir.Databases {
 		db, err := bolt.Open(filepath.Join(dir, name), 0o600, nil)
-		must(t, err)
-		must(t, db.Close())
-		must(t, os.Truncate(filepath.Join(dir, name), 8192))
+		nodetest.Must(t, err)
+		nodetest.Must(t, db.Close())
+		nodetest.Must(t, os.Truncate(filepath.Join(dir, name), 8192))
 	}
 	for _, n := range c.Cluster.Cluster.Nodes {
-		c.run(n.ID)
+		c.StartNode(n.ID)
 	}
-	c.ready()
-	c.ack("lyon", c.reading(newVIN(), 50_000))
-	c.agree()
+	c.WaitReady()
+	c.Ack("lyon", c.Reading(nodetest.NewVIN(), 50_000))
+	c.WaitAgreed()
 }
 
 // A leader that is stopped hands over: though elections wait for 20 seconds
 // in this cluster, the next one leads at once, and no client loses anything.
 func TestStopHandsOver(t *testing.T) {
 	t.Parallel()
-	c := newClusterWith(t, embed.Config{Timeout: "20s"}, nil)
+	c := nodetest.NewWith(t, embed.Config{Timeout: "20s"}, nil)
 	for _, n := range c.Cluster.Cluster.Nodes {
-		c.run(n.ID)
+		c.StartNode(n.ID)
 	}
-	c.ready()
-	leader := c.leader()
+	c.WaitReady()
+	leader := c.WaitLeader()
 	at := "turin"
 	if leader == at {
 		at = "leeds"
@@ -125,7 +125,7 @@ func TestStopHandsOver(t *testing.T) {
 	for range 3 {
 		wg.Go(func() {
 			for !stop.Load() {
-				ans := c.ack(at, c.readings(2)...)
+				ans := c.Ack(at, c.Readings(2)...)
 				mu.Lock()
 				for _, r := range ans.Records {
 					acked[r.LeafHash] = *r.Index
@@ -135,16 +135,16 @@ func TestStopHandsOver(t *testing.T) {
 		})
 	}
 	count := func() int { mu.Lock(); defer mu.Unlock(); return len(acked) }
-	c.eventually("some records", func() bool { return count() > 20 })
+	c.Eventually("some records", func() bool { return count() > 20 })
 	old := c.Nodes[leader].Status().Term
 	n := c.Nodes[leader]
 	delete(c.Nodes, leader)
 	begun := time.Now()
 	n.Stop(context.Background())
-	next := c.leader()
+	next := c.WaitLeader()
 	took := time.Since(begun)
 	before := count()
-	c.eventually("more records", func() bool { return count() > before+10 })
+	c.Eventually("more records", func() bool { return count() > before+10 })
 	stop.Store(true)
 	wg.Wait()
 	if took > 15*time.Second {
@@ -153,9 +153,9 @@ func TestStopHandsOver(t *testing.T) {
 	if term := c.Nodes[next].Status().Term; term != old+1 {
 		t.Errorf("the term went from %d to %d", old, term)
 	}
-	c.agree()
+	c.WaitAgreed()
 	for id := range c.Nodes {
-		c.holds(id, acked)
+		holds(c, id, acked)
 	}
 }
 
@@ -163,95 +163,95 @@ func TestStopHandsOver(t *testing.T) {
 // ledger. A second process finds the directory in use.
 func TestLostTree(t *testing.T) {
 	t.Parallel()
-	c := startCluster(t, nil)
-	c.ack("turin", c.readings(100)...)
-	size, root := c.agree()
+	c := nodetest.Start(t, nil)
+	c.Ack("turin", c.Readings(100)...)
+	size, root := c.WaitAgreed()
 	for _, id := range []string{"lyon", "mutual"} {
 		c.StopNode(id)
-		must(t, os.Remove(filepath.Join(c.Cluster.Cluster.DataPath(id), "tree.db")))
-		c.run(id)
-		c.ready()
-		if s, r := c.agree(); s != size || r != root {
+		nodetest.Must(t, os.Remove(filepath.Join(c.Cluster.Cluster.DataPath(id), "tree.db")))
+		c.StartNode(id)
+		c.WaitReady()
+		if s, r := c.WaitAgreed(); s != size || r != root {
 			t.Errorf("%s has built a tree of %d leaves, want %d", id, s, size)
 		}
 	}
 	// A data directory has one process; the second is told so, and the first
 	// goes on.
 	_, err := node.Start(node.Config{Cluster: c.Cluster.Cluster, ID: "lyon"})
-	refused(t, err, "data_in_use")
-	c.ack("mutual", c.reading(newVIN(), 50_000))
-	c.agree()
+	nodetest.WantCode(t, err, "data_in_use")
+	c.Ack("mutual", c.Reading(nodetest.NewVIN(), 50_000))
+	c.WaitAgreed()
 }
 
 // A raft.db that tree.db was not made from is refused: an older one, and
 // another log's.
 func TestForeignLedger(t *testing.T) {
 	t.Parallel()
-	c := startCluster(t, nil)
-	c.ack("turin", c.readings(3)...)
-	c.agree()
+	c := nodetest.Start(t, nil)
+	c.Ack("turin", c.Readings(3)...)
+	c.WaitAgreed()
 	c.StopNode("leeds")
 	ledger := filepath.Join(c.Cluster.Cluster.DataPath("leeds"), "raft.db")
 	older := filepath.Join(t.TempDir(), "older")
-	copyFile(t, ledger, older)
-	c.run("leeds")
-	c.ready()
-	c.ack("turin", c.readings(3)...)
-	c.agree()
+	nodetest.CopyFile(t, ledger, older)
+	c.StartNode("leeds")
+	c.WaitReady()
+	c.Ack("turin", c.Readings(3)...)
+	c.WaitAgreed()
 	c.StopNode("leeds")
 	newest := filepath.Join(t.TempDir(), "newest")
-	copyFile(t, ledger, newest)
+	nodetest.CopyFile(t, ledger, newest)
 
-	copyFile(t, older, ledger)
-	refused(t, c.Run("leeds"), "ledger_short")
-	must(t, os.Remove(ledger))
-	refused(t, c.Run("leeds"), "data_missing")
-	must(t, os.Remove(c.Cluster.Cluster.BegunPath("leeds")))
-	refused(t, c.Run("leeds"), "ledger_short")
+	nodetest.CopyFile(t, older, ledger)
+	nodetest.WantCode(t, c.Run("leeds"), "ledger_short")
+	nodetest.Must(t, os.Remove(ledger))
+	nodetest.WantCode(t, c.Run("leeds"), "data_missing")
+	nodetest.Must(t, os.Remove(c.Cluster.Cluster.BegunPath("leeds")))
+	nodetest.WantCode(t, c.Run("leeds"), "ledger_short")
 
 	// As long as it should be, of the right terms, with another last record.
-	last := c.reading(newVIN(), 70_000)
-	copyFile(t, newest, ledger)
-	c.run("leeds")
-	c.ready()
-	c.ack("turin", last)
-	c.agree()
+	last := c.Reading(nodetest.NewVIN(), 70_000)
+	nodetest.CopyFile(t, newest, ledger)
+	c.StartNode("leeds")
+	c.WaitReady()
+	c.Ack("turin", last)
+	c.WaitAgreed()
 	c.StopNode("leeds")
-	copyFile(t, ledger, newest)
+	nodetest.CopyFile(t, ledger, newest)
 	doctored := t.TempDir()
 	for _, db := range []string{"raft.db", "tree.db", "heads.db"} {
-		copyFile(t, filepath.Join(c.Cluster.Cluster.DataPath("leeds"), db), filepath.Join(doctored, db))
+		nodetest.CopyFile(t, filepath.Join(c.Cluster.Cluster.DataPath("leeds"), db), filepath.Join(doctored, db))
 	}
-	must(t, node.DoctorLedger(doctored, last, c.reading(newVIN(), 70_000)))
-	copyFile(t, filepath.Join(doctored, "raft.db"), ledger)
-	refused(t, c.Run("leeds"), "ledger_foreign")
+	nodetest.Must(t, nodetest.TamperLedger(doctored, last, c.Reading(nodetest.NewVIN(), 70_000)))
+	nodetest.CopyFile(t, filepath.Join(doctored, "raft.db"), ledger)
+	nodetest.WantCode(t, c.Run("leeds"), "ledger_foreign")
 
-	copyFile(t, newest, ledger)
-	c.run("leeds")
-	c.ready()
-	c.agree()
+	nodetest.CopyFile(t, newest, ledger)
+	c.StartNode("leeds")
+	c.WaitReady()
+	c.WaitAgreed()
 }
 
 // A voter whose disk is not mounted does not begin anew: it would forget how it
 // voted. One that has yet to be let in has nothing to forget.
 func TestDataThatIsNotMounted(t *testing.T) {
 	t.Parallel()
-	c := startCluster(t, nil)
+	c := nodetest.Start(t, nil)
 	data := c.Cluster.Cluster.DataPath("turin")
 	c.StopNode("turin")
-	must(t, os.Rename(data, data+".elsewhere"))
-	refused(t, c.Run("turin"), "data_missing")
+	nodetest.Must(t, os.Rename(data, data+".elsewhere"))
+	nodetest.WantCode(t, c.Run("turin"), "data_missing")
 	if _, err := os.Stat(data); err == nil {
 		t.Error("a data directory was made in the place of the one that is missing")
 	}
-	must(t, os.Rename(data+".elsewhere", data))
-	c.run("turin")
-	c.ready()
+	nodetest.Must(t, os.Rename(data+".elsewhere", data))
+	c.StartNode("turin")
+	c.WaitReady()
 
-	newBoard(c).newNode("ghent")
+	newNode(nodetest.NewBoard(c), "ghent")
 	for range 2 {
-		c.run("ghent")
-		c.eventually("ghent saying that it waits to be let in, and of its past nothing", func() bool {
+		c.StartNode("ghent")
+		c.Eventually("ghent saying that it waits to be let in, and of its past nothing", func() bool {
 			says := ""
 			for _, e := range c.Nodes["ghent"].Status().NotReady {
 				says += e.Code + " " + e.Error + "; "
@@ -259,7 +259,7 @@ func TestDataThatIsNotMounted(t *testing.T) {
 			return c.Nodes["ghent"].Decided() && strings.Contains(says, "this node is waiting to be admitted") && !strings.Contains(says, "set_back")
 		})
 		c.StopNode("ghent")
-		must(t, os.RemoveAll(c.Cluster.Cluster.DataPath("ghent")))
+		nodetest.Must(t, os.RemoveAll(c.Cluster.Cluster.DataPath("ghent")))
 	}
 }
 
@@ -267,57 +267,45 @@ func TestDataThatIsNotMounted(t *testing.T) {
 // are refused at the start, before anybody else is bothered.
 func TestForeignKeys(t *testing.T) {
 	t.Parallel()
-	c, foreign := newCluster(t, nil), newCluster(t, nil)
+	c, foreign := nodetest.New(t, nil), nodetest.New(t, nil)
 	for _, use := range []string{keyfile.UseLog, keyfile.UseCosigner, keyfile.UseTLS} {
 		own := c.Cluster.Cluster.KeyPath("node/lyon", use)
 		kept := filepath.Join(t.TempDir(), "kept")
-		copyFile(t, own, kept)
+		nodetest.CopyFile(t, own, kept)
 		for _, from := range []string{foreign.Cluster.Cluster.KeyPath("node/lyon", use), c.Cluster.Cluster.KeyPath("node/turin", use)} {
-			copyFile(t, from, own)
-			refused(t, c.Run("lyon"), "key_file")
+			nodetest.CopyFile(t, from, own)
+			nodetest.WantCode(t, c.Run("lyon"), "key_file")
 		}
-		copyFile(t, kept, own)
+		nodetest.CopyFile(t, kept, own)
 	}
 	// The data of another founding.
-	foreign.run("lyon")
-	foreign.run("turin")
-	foreign.run("leeds")
-	foreign.eventually("a tree", func() bool { size, _ := foreign.Nodes["lyon"].TreeHead(); return size > 0 })
+	foreign.StartNode("lyon")
+	foreign.StartNode("turin")
+	foreign.StartNode("leeds")
+	foreign.Eventually("a tree", func() bool { size, _ := foreign.Nodes["lyon"].TreeHead(); return size > 0 })
 	foreign.Stop()
 	for _, db := range []string{"raft.db", "tree.db", "heads.db"} {
-		must(t, os.MkdirAll(c.Cluster.Cluster.DataPath("lyon"), 0o700))
-		copyFile(t, filepath.Join(foreign.Cluster.Cluster.DataPath("lyon"), db), filepath.Join(c.Cluster.Cluster.DataPath("lyon"), db))
+		nodetest.Must(t, os.MkdirAll(c.Cluster.Cluster.DataPath("lyon"), 0o700))
+		nodetest.CopyFile(t, filepath.Join(foreign.Cluster.Cluster.DataPath("lyon"), db), filepath.Join(c.Cluster.Cluster.DataPath("lyon"), db))
 	}
-	refused(t, c.Run("lyon"), "tree_corrupt")
-	must(t, os.RemoveAll(c.Cluster.Cluster.DataPath("lyon")))
+	nodetest.WantCode(t, c.Run("lyon"), "tree_corrupt")
+	nodetest.Must(t, os.RemoveAll(c.Cluster.Cluster.DataPath("lyon")))
 	for _, id := range []string{"lyon", "turin", "leeds", "mutual"} {
-		c.run(id)
+		c.StartNode(id)
 	}
-	c.ready()
+	c.WaitReady()
 }
 
 // A founder's machine went down between the trust policy and the founding file:
 // what was signed is written once more. What is of another founding stays.
 func TestFoundingBrokenOff(t *testing.T) {
 	t.Parallel()
-	own := newCluster(t, nil).Cluster.Cluster
+	own := nodetest.New(t, nil).Cluster.Cluster
 	f, err := cluster.ReadFounding(own.FoundingPath())
-	must(t, err)
-	must(t, os.Remove(own.FoundingPath()))
-	must(t, f.Write(own))
-	must(t, os.Remove(own.FoundingPath()))
-	must(t, os.WriteFile(own.PolicyPath(), []byte("another\n"), 0o600))
-	refused(t, f.Write(own), "file_exists")
-}
-
-func copyFile(t testing.TB, from, to string) {
-	t.Helper()
-	in, err := os.Open(from)
-	must(t, err)
-	defer in.Close()
-	out, err := os.OpenFile(to, os.O_WRONLY|os.O_CREATE|os.O_TRUNC, 0o600)
-	must(t, err)
-	_, err = io.Copy(out, in)
-	must(t, err)
-	must(t, out.Close())
+	nodetest.Must(t, err)
+	nodetest.Must(t, os.Remove(own.FoundingPath()))
+	nodetest.Must(t, f.Write(own))
+	nodetest.Must(t, os.Remove(own.FoundingPath()))
+	nodetest.Must(t, os.WriteFile(own.PolicyPath(), []byte("another\n"), 0o600))
+	nodetest.WantCode(t, f.Write(own), "file_exists")
 }

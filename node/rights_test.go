@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/milepost-log/milepost/certs/fault"
+	"github.com/milepost-log/milepost/internal/nodetest"
 	"github.com/milepost-log/milepost/node"
 	"github.com/milepost-log/milepost/node/client"
 	"github.com/milepost-log/milepost/node/embed"
@@ -48,13 +49,13 @@ func TestEveryTypeForEveryKindOfMember(t *testing.T) {
 			fmt.Fprintf(&more, "[[member]]\nname = %q\nlegal_name = %q\nkind = [%q]\ncountry = \"FR\"\nzone = \"UTC\"\nadmins = [\"chief\", \"deputy\"]\n\n", ofKind(m.kind, wrote), m.kind, m.kind)
 		}
 	}
-	c := newClusterWith(t, embed.Config{Text: strings.Replace(embed.Example, "[[node]]", more.String()+"[[node]]", 1)}, func(_ string, cfg *node.Config) { cfg.Lie(node.Lies{Lawless: true}) })
+	c := nodetest.NewWith(t, embed.Config{Text: strings.Replace(embed.Example, "[[node]]", more.String()+"[[node]]", 1)}, func(_ string, cfg *node.Config) { cfg.Lie(node.Lies{Lawless: true}) })
 	for _, n := range c.Cluster.Cluster.Nodes {
-		c.run(n.ID)
+		c.StartNode(n.ID)
 	}
-	c.ready()
+	c.WaitReady()
 	const car = "1N4AZ0CP1DC900001" // that of the examples
-	classes, hashes, authors := c.oneOfEachType(car)
+	classes, hashes, authors := oneOfEachType(c, car)
 
 	secret := sha256.Sum256([]byte("the secret of the buyer's link"))
 	ofVehicle, some := []string{}, []string{"insurance.event/1", "odometer.reading/1"}
@@ -64,8 +65,8 @@ func TestEveryTypeForEveryKindOfMember(t *testing.T) {
 		}
 	}
 	slices.Sort(ofVehicle)
-	c.grantBy("dlr.writer.example", car, jcs.Field{Name: "secret_sha256", Value: jcs.Text(fmt.Sprintf("%x", sha256.Sum256(secret[:])))}, time.Now().Add(time.Hour), jcs.Texts(ofVehicle))
-	c.grantBy("dlr.writer.example", car, jcs.Field{Name: "member", Value: jcs.Text("ins.stranger.example")}, time.Now().Add(time.Hour), jcs.Texts(some))
+	c.GrantBy("dlr.writer.example", car, jcs.Field{Name: "secret_sha256", Value: jcs.Text(fmt.Sprintf("%x", sha256.Sum256(secret[:])))}, time.Now().Add(time.Hour), jcs.Texts(ofVehicle))
+	c.GrantBy("dlr.writer.example", car, jcs.Field{Name: "member", Value: jcs.Text("ins.stranger.example")}, time.Now().Add(time.Hour), jcs.Texts(some))
 
 	type reader struct {
 		name   string
@@ -76,14 +77,14 @@ func TestEveryTypeForEveryKindOfMember(t *testing.T) {
 		return func(_, class string) bool { return strings.ContainsAny(class, letters) }
 	}
 	link, err := c.Client("leeds", "")
-	must(t, err)
+	nodetest.Must(t, err)
 	defer link.Close()
 	link.Grant = base64.StdEncoding.EncodeToString(secret[:])
-	readers := []reader{{"nobody", c.as("leeds", ""), func(string, string) bool { return false }}, {"a buyer by a link", link, byClass("V")}}
+	readers := []reader{{"nobody", c.As("leeds", ""), func(string, string) bool { return false }}, {"a buyer by a link", link, byClass("V")}}
 	for _, m := range memberKinds {
 		for _, wrote := range []bool{true, false} {
 			r := reader{name: ofKind(m.kind, wrote)}
-			r.client, r.sees = c.as("leeds", r.name), byClass("C"+map[bool]string{true: m.wrote, false: m.not}[wrote])
+			r.client, r.sees = c.As("leeds", r.name), byClass("C"+map[bool]string{true: m.wrote, false: m.not}[wrote])
 			if r.name == "ins.stranger.example" {
 				r.sees = func(typ, class string) bool { return slices.Contains(some, typ) || strings.Contains(class, "C") }
 			}
@@ -95,7 +96,7 @@ func TestEveryTypeForEveryKindOfMember(t *testing.T) {
 	for _, r := range readers {
 		t.Run(r.name, func(t *testing.T) {
 			for typ, hash := range hashes {
-				err := try(func() error { _, err := r.client.Get(t.Context(), "/v1/records/"+hash); return err })
+				err := nodetest.Retry(func() error { _, err := r.client.Get(t.Context(), "/v1/records/"+hash); return err })
 				if sees := r.sees(typ, classes[typ]); sees != (err == nil) {
 					t.Errorf("%s (%s): %v, want %v", typ, classes[typ], err, sees)
 				}
@@ -108,7 +109,7 @@ func TestEveryTypeForEveryKindOfMember(t *testing.T) {
 				return
 			}
 			var h client.HistoryAnswer
-			must(t, json.Unmarshal(data, &h))
+			nodetest.Must(t, json.Unmarshal(data, &h))
 			for _, e := range h.Entries {
 				for typ, hash := range hashes {
 					if hash == e.LeafHash && (e.Note != "") != r.sees(typ, classes[typ]) {
@@ -123,10 +124,10 @@ func TestEveryTypeForEveryKindOfMember(t *testing.T) {
 // oneOfEachType puts a record of every type that is about a vehicle on the
 // log, made of the example in its definition, and returns their read classes,
 // as testdata/rights.txt of the records has them, leaf hashes and authors.
-func (c *testCluster) oneOfEachType(car string) (classes, hashes, authors map[string]string) {
-	c.t.Helper()
+func oneOfEachType(c *nodetest.Harness, car string) (classes, hashes, authors map[string]string) {
+	c.T.Helper()
 	text, err := os.ReadFile("../record/testdata/rights.txt")
-	must(c.t, err)
+	nodetest.Must(c.T, err)
 	classes, hashes, authors = map[string]string{}, map[string]string{}, map[string]string{}
 	waiting := map[string]*record.Type{}
 	for line := range strings.Lines(string(text)) {
@@ -137,28 +138,28 @@ func (c *testCluster) oneOfEachType(car string) (classes, hashes, authors map[st
 		}
 	}
 	there := func(typ string) string { return hashes[typ] }
-	second := c.ackAs("leeds", "dlr.writer.example", c.exampleOf(record.Lookup("odometer.reading/1"), "dlr.writer.example", car, nil, "")).Records[0].LeafHash
+	second := c.AckAs("leeds", "dlr.writer.example", exampleOf(c, record.Lookup("odometer.reading/1"), "dlr.writer.example", car, nil, "")).Records[0].LeafHash
 	for len(waiting) > 0 {
 		before := len(waiting)
 		for name, def := range waiting {
-			if note := c.exampleOf(def, writerOf(def), car, there, second); note != nil {
-				hashes[name], authors[name] = c.ackAs("leeds", "dlr.writer.example", note).Records[0].LeafHash, writerOf(def)
+			if note := exampleOf(c, def, writerOf(def), car, there, second); note != nil {
+				hashes[name], authors[name] = c.AckAs("leeds", "dlr.writer.example", note).Records[0].LeafHash, writerOf(def)
 				delete(waiting, name)
 			}
 		}
 		if len(waiting) == before {
-			c.t.Fatalf("these refer to records that there are none of: %v", waiting)
+			c.T.Fatalf("these refer to records that there are none of: %v", waiting)
 		}
 	}
 	for _, m := range memberKinds { // each has written something
 		author := ofKind(m.kind, true)
 		for _, typ := range []string{"odometer.reading/1", "dispute.opened/1"} {
 			if def := record.Lookup(typ); slices.Contains(def.Writers, m.kind) || slices.Contains(def.Writers, "any") {
-				c.ackAs("leeds", author, c.exampleOf(def, author, car, there, second))
+				c.AckAs("leeds", author, exampleOf(c, def, author, car, there, second))
 			}
 		}
 	}
-	c.agree()
+	c.WaitAgreed()
 	return classes, hashes, authors
 }
 
@@ -170,37 +171,37 @@ func writerOf(def *record.Type) string {
 		}
 	}
 	if slices.Contains(def.Writers, "NODE") {
-		return dealer
+		return nodetest.Dealer
 	}
 	return "dlr.writer.example"
 }
 
 // exampleOf signs the example of a type. It refers to the records that are there; nil if one is missing yet.
 // The two readings around a replaced odometer are not the same one.
-func (c *testCluster) exampleOf(def *record.Type, author, car string, there func(typ string) string, second string) []byte {
-	c.t.Helper()
+func exampleOf(c *nodetest.Harness, def *record.Type, author, car string, there func(typ string) string, second string) []byte {
+	c.T.Helper()
 	body, err := jcs.Read([]byte(def.Example))
-	must(c.t, err)
+	nodetest.Must(c.T, err)
 	if def.Field("note") != nil { // a reading of this log
-		body = body.With("note", jcs.Text(base64.StdEncoding.EncodeToString(c.reading(car, 50_000))))
+		body = body.With("note", jcs.Text(base64.StdEncoding.EncodeToString(c.Reading(car, 50_000))))
 	}
 	ofItsOwn := def.Name == fsm.DocumentErased // it takes a record of the same author that no case concerns
 	if ofItsOwn {
-		reading := c.ackAs("leeds", author, c.exampleOf(record.Lookup("odometer.reading/1"), author, car, nil, "")).Records[0].LeafHash
+		reading := c.AckAs("leeds", author, exampleOf(c, record.Lookup("odometer.reading/1"), author, car, nil, "")).Records[0].LeafHash
 		body = jcs.Make(jcs.Field{Name: "basis", Value: jcs.Text("request")}, jcs.Field{Name: "digest", Value: jcs.Text(fmt.Sprintf("%x", sha256.Sum256(nil)))},
 			jcs.Field{Name: "record", Value: jcs.Text(reading)})
 	}
 	signer, err := c.Signer(author)
-	must(c.t, err)
-	d := c.draft(car)
-	d.Author, d.Type, d.Body, d.More = author, def.Name, body, aPhoto()
+	nodetest.Must(c.T, err)
+	d := c.Draft(car)
+	d.Author, d.Type, d.Body, d.More = author, def.Name, body, nodetest.PhotoAttachment()
 	d.Subjects, err = def.SubjectsOf(body, author, record.VehicleSubject(car), "campaign/26V-014")
-	must(c.t, err)
+	nodetest.Must(c.T, err)
 	if ofItsOwn {
-		return c.sign(d, signer)
+		return c.Sign(d, signer)
 	}
-	r, err := record.Open(c.sign(d, signer))
-	must(c.t, err)
+	r, err := record.Open(c.Sign(d, signer))
+	nodetest.Must(c.T, err)
 	used := map[string]bool{}
 	for _, ref := range r.References() {
 		if ref.Type == def.Name { // of another one of the same kind: it may be absent
@@ -221,7 +222,7 @@ func (c *testCluster) exampleOf(def *record.Type, author, car string, there func
 			}
 			return text, nil
 		})
-		must(c.t, err)
+		nodetest.Must(c.T, err)
 	}
-	return c.sign(d, signer)
+	return c.Sign(d, signer)
 }

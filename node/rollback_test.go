@@ -5,6 +5,7 @@ import (
 	"path/filepath"
 	"testing"
 
+	"github.com/milepost-log/milepost/internal/nodetest"
 	"github.com/milepost-log/milepost/node"
 )
 
@@ -14,7 +15,7 @@ import (
 // signs again what its tree gives, and nothing else.
 func TestADiskThatGoesBack(t *testing.T) {
 	t.Parallel()
-	c := startCluster(t, nil)
+	c := nodetest.Start(t, nil)
 	dir := c.Cluster.Cluster.DataPath("lyon")
 	all := []string{"raft.db", "tree.db", "heads.db"}
 	for _, s := range []struct {
@@ -22,50 +23,52 @@ func TestADiskThatGoesBack(t *testing.T) {
 		back func(kept string)
 		says string
 	}{
-		{"its heads", func(kept string) { copyFile(t, filepath.Join(kept, "heads.db"), filepath.Join(dir, "heads.db")) }, ""},
+		{"its heads", func(kept string) {
+			nodetest.CopyFile(t, filepath.Join(kept, "heads.db"), filepath.Join(dir, "heads.db"))
+		}, ""},
 		{"all of it", func(kept string) {
 			for _, db := range all {
-				copyFile(t, filepath.Join(kept, db), filepath.Join(dir, db))
+				nodetest.CopyFile(t, filepath.Join(kept, db), filepath.Join(dir, db))
 			}
 		}, ""},
 		{"by a meta page", func(string) {
-			flipBit(t, filepath.Join(dir, "heads.db"), int64(os.Getpagesize())*int64(node.NewerMeta(filepath.Join(dir, "heads.db")))+40, 1)
+			nodetest.FlipBit(t, filepath.Join(dir, "heads.db"), int64(os.Getpagesize())*int64(node.NewerMeta(filepath.Join(dir, "heads.db")))+40, 1)
 		}, "database has a corrupt meta page"},
 	} {
 		t.Run(s.name, func(t *testing.T) {
-			defer func(t testing.TB) { c.t = t }(c.t)
-			c.t = t
+			defer func(t testing.TB) { c.T = t }(c.T)
+			c.T = t
 			c.StopNode("lyon")
 			kept := t.TempDir()
 			for _, db := range all {
-				copyFile(t, filepath.Join(dir, db), filepath.Join(kept, db))
+				nodetest.CopyFile(t, filepath.Join(dir, db), filepath.Join(kept, db))
 			}
-			c.run("lyon")
-			c.ready()
+			c.StartNode("lyon")
+			c.WaitReady()
 			before := c.Nodes["lyon"].LastCosigned()
-			c.eventually("lyon cosigning", func() bool { // which is late where the others were enough
-				c.ack("turin", c.reading(newVIN(), 50_000))
+			c.Eventually("lyon cosigning", func() bool { // which is late where the others were enough
+				c.Ack("turin", c.Reading(nodetest.NewVIN(), 50_000))
 				return c.Nodes["lyon"].LastCosigned() > before
 			})
-			c.agree()
+			c.WaitAgreed()
 			size := c.Nodes["lyon"].LastCosigned()
 			root, err := c.Nodes["turin"].RootAt(size)
-			must(t, err)
+			nodetest.Must(t, err)
 			c.StopNode("lyon")
 			s.back(kept)
-			c.run("lyon")
-			c.ready()
-			if s.says != "" && !c.said("lyon", s.says) {
+			c.StartNode("lyon")
+			c.WaitReady()
+			if s.says != "" && !c.Logged("lyon", s.says) {
 				t.Error("it does not warn")
 			}
-			c.lead("turin")
-			c.eventually("lyon having all", func() bool { at, _ := c.Nodes["lyon"].TreeHead(); return at >= size })
+			lead(c, "turin")
+			c.Eventually("lyon having all", func() bool { at, _ := c.Nodes["lyon"].TreeHead(); return at >= size })
 			wrong := root
 			wrong[3] ^= 1
-			_, err = c.askCosign("turin", "lyon", c.checkpoint(size, wrong, "turin", "turin"), c.Nodes["turin"].Consistency)
-			refused(t, err, "root_mismatch")
-			c.ack("leeds", c.reading(newVIN(), 60_000))
-			c.agree()
+			_, err = askCosign(c, "turin", "lyon", c.Checkpoint(size, wrong, "turin", "turin"), c.Nodes["turin"].Consistency)
+			nodetest.WantCode(t, err, "root_mismatch")
+			c.Ack("leeds", c.Reading(nodetest.NewVIN(), 60_000))
+			c.WaitAgreed()
 		})
 	}
 }

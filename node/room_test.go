@@ -1,13 +1,16 @@
 package node_test
 
 import (
+	"bytes"
 	"context"
+	"net/http"
 	"sync"
 	"sync/atomic"
 	"testing"
 	"time"
 
 	"github.com/milepost-log/milepost/certs/fault"
+	"github.com/milepost-log/milepost/internal/nodetest"
 	"github.com/milepost-log/milepost/node"
 )
 
@@ -38,29 +41,29 @@ func (f *free) of(id string) uint64 {
 
 // startWithRoom runs a cluster whose nodes believe what the test says of
 // their disks.
-func startWithRoom(t *testing.T) (*testCluster, *free) {
+func startWithRoom(t *testing.T) (*nodetest.Harness, *free) {
 	f := &free{bytes: map[string]uint64{"lyon": ample, "turin": ample, "leeds": ample, "mutual": ample}}
-	return startCluster(t, func(id string, cfg *node.Config) {
+	return nodetest.Start(t, func(id string, cfg *node.Config) {
 		cfg.MinFree = mark
 		cfg.SightEvery(50 * time.Millisecond)
 		cfg.Disk(20*time.Millisecond, func(string) (uint64, uint64, error) { return f.of(id), 2 * ample, nil })
 	}), f
 }
 
-// short waits until a node says that it takes no records, or that it does.
-func (c *testCluster) short(id string, want bool) {
-	c.t.Helper()
-	c.eventually(id+" seeing its disk", func() bool { return c.Nodes[id].Status().Disk.Short == want })
+// waitDiskShort waits until a node says that it takes no records, or that it does.
+func waitDiskShort(c *nodetest.Harness, id string, want bool) {
+	c.T.Helper()
+	c.Eventually(id+" seeing its disk", func() bool { return c.Nodes[id].Status().Disk.Short == want })
 }
 
 // through submits until all are acknowledged, also while whoever leads is
 // short of room and has yet to hand over.
-func (c *testCluster) through(id string, notes ...[]byte) {
-	c.t.Helper()
-	c.eventually("an acknowledgement by "+id, func() bool {
-		_, err := c.as(id, dealer).Submit(c.t.Context(), notes...)
-		if err != nil && !outage(err) && fault.Code(err) != "disk_full" {
-			c.t.Fatal(err)
+func through(c *nodetest.Harness, id string, notes ...[]byte) {
+	c.T.Helper()
+	c.Eventually("an acknowledgement by "+id, func() bool {
+		_, err := c.As(id, nodetest.Dealer).Submit(c.T.Context(), notes...)
+		if err != nil && !nodetest.IsOutage(err) && fault.Code(err) != "disk_full" {
+			c.T.Fatal(err)
 		}
 		return err == nil
 	})
@@ -71,36 +74,36 @@ func (c *testCluster) through(id string, notes ...[]byte) {
 func TestLeaderShortOfRoom(t *testing.T) {
 	t.Parallel()
 	c, disks := startWithRoom(t)
-	c.lead("lyon")
+	lead(c, "lyon")
 	disks.set(mark-1, "lyon")
-	c.eventually("another leader", func() bool { id := c.Leader(); return id != "" && id != "lyon" })
-	c.through("turin", c.readings(3)...)
-	c.agree() // what the leader sends is still stored
+	c.Eventually("another leader", func() bool { id := c.Leader(); return id != "" && id != "lyon" })
+	through(c, "turin", c.Readings(3)...)
+	c.WaitAgreed() // what the leader sends is still stored
 
-	note := c.reading(newVIN(), 10)
-	c.refuses("lyon", request{"a record", "POST", "/v1/records", "text/plain", note, dealer, 507, "disk_full"})
-	c.eventually("its readiness saying so", func() bool {
-		_, err := c.as("lyon", "").Get(t.Context(), "/readyz")
+	note := c.Reading(nodetest.NewVIN(), 10)
+	wantDiskFull(c, "lyon", note)
+	c.Eventually("its readiness saying so", func() bool {
+		_, err := c.As("lyon", "").Get(t.Context(), "/readyz")
 		return fault.Code(err) == "disk_full"
 	})
-	if _, err := c.as("lyon", dealer).Get(t.Context(), "/checkpoint"); err != nil {
+	if _, err := c.As("lyon", nodetest.Dealer).Get(t.Context(), "/checkpoint"); err != nil {
 		t.Errorf("it serves nothing any more: %v", err)
 	}
 	for name, want := range map[string]float64{"milepost_disk_short": 1, "milepost_disk_least_bytes": mark, "milepost_disk_free_bytes": mark - 1} {
-		if got := c.metric("lyon", name); got != want {
+		if got := metric(c, "lyon", name); got != want {
 			t.Errorf("%s is %v, want %v", name, got, want)
 		}
 	}
-	if !c.said("lyon", "disk nearly full") {
+	if !c.Logged("lyon", "disk nearly full") {
 		t.Error("its log does not say so")
 	}
 
 	disks.set(mark+mark/8, "lyon") // less than a quarter more: it does not go to and fro
-	c.eventually("the new figure", func() bool { return c.Nodes["lyon"].Status().Disk.Free == mark+mark/8 })
-	c.short("lyon", true)
+	c.Eventually("the new figure", func() bool { return c.Nodes["lyon"].Status().Disk.Free == mark+mark/8 })
+	waitDiskShort(c, "lyon", true)
 	disks.set(ample, "lyon")
-	c.short("lyon", false)
-	c.through("lyon", note)
+	waitDiskShort(c, "lyon", false)
+	through(c, "lyon", note)
 }
 
 // A follower short of room takes no records itself. The others go on, and it
@@ -108,16 +111,16 @@ func TestLeaderShortOfRoom(t *testing.T) {
 func TestFollowerShortOfRoom(t *testing.T) {
 	t.Parallel()
 	c, disks := startWithRoom(t)
-	c.lead("lyon")
+	lead(c, "lyon")
 	disks.set(mark-1, "leeds")
-	c.short("leeds", true)
-	note := c.reading(newVIN(), 10)
-	c.refuses("leeds", request{"a record", "POST", "/v1/records", "text/plain", note, dealer, 507, "disk_full"})
-	c.through("turin", c.readings(3)...)
-	c.agree()
+	waitDiskShort(c, "leeds", true)
+	note := c.Reading(nodetest.NewVIN(), 10)
+	wantDiskFull(c, "leeds", note)
+	through(c, "turin", c.Readings(3)...)
+	c.WaitAgreed()
 	disks.set(ample, "leeds")
-	c.short("leeds", false)
-	c.through("leeds", note)
+	waitDiskShort(c, "leeds", false)
+	through(c, "leeds", note)
 }
 
 // Where so many are short of room that nothing could be acknowledged, the
@@ -126,26 +129,26 @@ func TestFollowerShortOfRoom(t *testing.T) {
 func TestMostShortOfRoom(t *testing.T) {
 	t.Parallel()
 	c, disks := startWithRoom(t)
-	c.lead("lyon")
-	before := c.ack("turin", c.readings(3)...)
+	lead(c, "lyon")
+	before := c.Ack("turin", c.Readings(3)...)
 	for _, ids := range [][]string{{"turin", "leeds"}, {"leeds", "mutual"}, c.IDs()} {
 		disks.set(mark-1, ids...)
-		note := c.reading(newVIN(), 10)
-		c.eventually("a refusal", func() bool {
+		note := c.Reading(nodetest.NewVIN(), 10)
+		c.Eventually("a refusal", func() bool {
 			ctx, cancel := context.WithTimeout(t.Context(), time.Second)
 			defer cancel()
-			_, err := c.as("lyon", dealer).Submit(ctx, note)
+			_, err := c.As("lyon", nodetest.Dealer).Submit(ctx, note)
 			return fault.Code(err) == "disk_full"
 		})
-		if _, err := c.as("mutual", auditor).Receipt(t.Context(), before.Records[0].LeafHash); err != nil {
+		if _, err := c.As("mutual", nodetest.Auditor).Receipt(t.Context(), before.Records[0].LeafHash); err != nil {
 			t.Errorf("no reading either: %v", err)
 		}
 		disks.set(ample, ids...)
 		for _, id := range c.IDs() {
-			c.eventually(id+" being ready", func() bool { return len(c.Nodes[id].Status().NotReady) == 0 })
+			c.Eventually(id+" being ready", func() bool { return len(c.Nodes[id].Status().NotReady) == 0 })
 		}
-		c.through("lyon", note)
-		c.agree()
+		through(c, "lyon", note)
+		c.WaitAgreed()
 	}
 	for _, id := range c.IDs() {
 		if err := c.Nodes[id].Err(); err != nil {
@@ -163,7 +166,7 @@ func TestHangingDisk(t *testing.T) {
 			t.Parallel()
 			var hang atomic.Pointer[chan struct{}] // closed to let go
 			ticks, stuckIn := make(chan time.Time), make(chan struct{}, 1)
-			c := startCluster(t, func(id string, cfg *node.Config) {
+			c := nodetest.Start(t, func(id string, cfg *node.Config) {
 				if id != "lyon" {
 					return
 				}
@@ -177,18 +180,18 @@ func TestHangingDisk(t *testing.T) {
 					}
 				})
 			})
-			c.lead("lyon")
+			lead(c, "lyon")
 			acked := map[string]uint64{}
-			for _, r := range c.ack("turin", c.readings(3)...).Records {
+			for _, r := range c.Ack("turin", c.Readings(3)...).Records {
 				acked[r.LeafHash] = *r.Index
 			}
 			let := make(chan struct{})
 			hang.Store(&let)
-			note := c.reading(newVIN(), 10)
+			note := c.Reading(nodetest.NewVIN(), 10)
 			go func() { // whichever answer: it makes the leader write
-				ctx, cancel := context.WithTimeout(context.Background(), patience)
+				ctx, cancel := context.WithTimeout(context.Background(), nodetest.Timeout)
 				defer cancel()
-				c.as("lyon", other).Submit(ctx, note)
+				c.As("lyon", nodetest.OtherDealer).Submit(ctx, note)
 			}()
 			stuck := c.Nodes["lyon"]
 			<-stuckIn
@@ -199,19 +202,28 @@ func TestHangingDisk(t *testing.T) {
 					looking = false
 				}
 			}
-			refused(t, c.ended("lyon"), "disk_hangs") // its Stop comes back
-			c.ack("turin", note)
-			c.agree()
+			nodetest.WantCode(t, c.WaitStopped("lyon"), "disk_hangs") // its Stop comes back
+			c.Ack("turin", note)
+			c.WaitAgreed()
 			for _, id := range c.IDs() {
-				c.holds(id, acked)
+				holds(c, id, acked)
 			}
 			// The disk answers again, and the node closes what it had open.
 			hang.Store(nil)
 			close(let)
-			c.eventually("its end", stuck.Released)
-			c.run("lyon")
-			c.agree()
-			c.holds("lyon", acked)
+			c.Eventually("its end", stuck.Released)
+			c.StartNode("lyon")
+			c.WaitAgreed()
+			holds(c, "lyon", acked)
 		})
 	}
+}
+
+// wantDiskFull checks that a node refuses a record for lack of disk space.
+func wantDiskFull(c *nodetest.Harness, id string, note []byte) {
+	c.T.Helper()
+	cl := c.As(id, nodetest.Dealer)
+	resp, err := cl.Http.Post("https://"+cl.Address+"/v1/records", "text/plain", bytes.NewReader(note))
+	nodetest.Must(c.T, err)
+	nodetest.WantHTTPError(c.T, id, resp, http.StatusInsufficientStorage, "disk_full")
 }

@@ -11,14 +11,15 @@ import (
 
 	"github.com/milepost-log/milepost/certs/fault"
 	"github.com/milepost-log/milepost/certs/keyfile"
+	"github.com/milepost-log/milepost/internal/nodetest"
 	"github.com/milepost-log/milepost/node"
 	"github.com/milepost-log/milepost/node/datadir"
 	"github.com/milepost-log/milepost/verify"
 )
 
 // scrubbed is a cluster whose node lyon reads everything again each 200 ms.
-func scrubbed(t *testing.T) *testCluster {
-	return startCluster(t, func(id string, cfg *node.Config) {
+func scrubbed(t *testing.T) *nodetest.Harness {
+	return nodetest.Start(t, func(id string, cfg *node.Config) {
 		cfg.Scrub = -1
 		if id == "lyon" {
 			cfg.Scrub = 200 * time.Millisecond
@@ -28,9 +29,9 @@ func scrubbed(t *testing.T) *testCluster {
 
 // scrubbedAmongLiars is scrubbed where the other nodes, while lying is set, give
 // lyon what lie makes of a ledger entry.
-func scrubbedAmongLiars(t *testing.T, lie func(stored []byte) []byte) (c *testCluster, lying *atomic.Bool) {
+func scrubbedAmongLiars(t *testing.T, lie func(stored []byte) []byte) (c *nodetest.Harness, lying *atomic.Bool) {
 	lying = new(atomic.Bool)
-	return startCluster(t, func(id string, cfg *node.Config) {
+	return nodetest.Start(t, func(id string, cfg *node.Config) {
 		cfg.Scrub = -1
 		if id == "lyon" {
 			cfg.Scrub = 200 * time.Millisecond
@@ -45,20 +46,20 @@ func scrubbedAmongLiars(t *testing.T, lie func(stored []byte) []byte) (c *testCl
 	}), lying
 }
 
-func (c *testCluster) passes(n float64) {
-	c.t.Helper()
-	before := c.metric("lyon", "milepost_scrub_passes_total")
-	c.eventually("passes of the scrub", func() bool { return c.metric("lyon", "milepost_scrub_passes_total") >= before+n })
+func passes(c *nodetest.Harness, n float64) {
+	c.T.Helper()
+	before := metric(c, "lyon", "milepost_scrub_passes_total")
+	c.Eventually("passes of the scrub", func() bool { return metric(c, "lyon", "milepost_scrub_passes_total") >= before+n })
 }
 
 // damageLedger flips a bit in what a running node's ledger holds. A write that
 // was under way puts the page down whole again, from memory.
-func (c *testCluster) damageLedger(id string, what []byte) {
-	c.t.Helper()
+func damageLedger(c *nodetest.Harness, id string, what []byte) {
+	c.T.Helper()
 	path := filepath.Join(c.Cluster.Cluster.DataPath(id), "raft.db")
-	flipAll(c.t, path, what)
-	for n := 1; n > 0; n = flipEach(c.t, path, what) {
-		must(c.t, c.Nodes[id].AwaitLedgerWrite())
+	nodetest.FlipAll(c.T, path, what)
+	for n := 1; n > 0; n = nodetest.FlipEach(c.T, path, what) {
+		nodetest.Must(c.T, c.Nodes[id].AwaitLedgerWrite())
 	}
 }
 
@@ -68,35 +69,35 @@ func (c *testCluster) damageLedger(id string, what []byte) {
 func TestScrubMendsTheLedger(t *testing.T) {
 	t.Parallel()
 	c := scrubbed(t)
-	car := newVIN()
-	note, ans := c.ackOnce("turin", car, 77_777)
-	c.ack("turin", c.readings(30)...)
-	c.agree()
-	c.passes(2)
-	if n := c.metric("lyon", "milepost_damage_found_total"); n > 0 {
-		t.Fatalf("damage is found where there is none: %s", c.logOf("lyon"))
+	car := nodetest.NewVIN()
+	note, ans := ackOnce(c, "turin", car, 77_777)
+	c.Ack("turin", c.Readings(30)...)
+	c.WaitAgreed()
+	passes(c, 2)
+	if n := metric(c, "lyon", "milepost_damage_found_total"); n > 0 {
+		t.Fatalf("damage is found where there is none: %s", logOf(c, "lyon"))
 	}
 	dir := c.Cluster.Cluster.DataPath("lyon")
-	c.damageLedger("lyon", note[60:])
-	c.eventually("the damage being mended", func() bool { return c.metric("lyon", "milepost_damage_mended_total") > 0 })
+	damageLedger(c, "lyon", note[60:])
+	c.Eventually("the damage being mended", func() bool { return metric(c, "lyon", "milepost_damage_mended_total") > 0 })
 	hash := verify.Hex(verify.LeafHash(note))
-	if !c.said("lyon", "leaf hash "+hash) || !c.said("lyon", "node lyon, raft.db: leaf ") || !c.said("lyon", "repaired corrupt ledger entry") {
-		t.Errorf("the damage was not named:\n%s", c.logOf("lyon"))
+	if !c.Logged("lyon", "leaf hash "+hash) || !c.Logged("lyon", "node lyon, raft.db: leaf ") || !c.Logged("lyon", "repaired corrupt ledger entry") {
+		t.Errorf("the damage was not named:\n%s", logOf(c, "lyon"))
 	}
 	// damageLedger may have flipped the bits once more after they were mended.
-	c.eventually("the record, whole", func() bool {
-		got, err := c.as("lyon", dealer).Get(t.Context(), "/v1/records/"+ans.Records[0].LeafHash)
+	c.Eventually("the record, whole", func() bool {
+		got, err := c.As("lyon", nodetest.Dealer).Get(t.Context(), "/v1/records/"+ans.Records[0].LeafHash)
 		if err == nil && string(got) != string(note) {
 			t.Fatalf("the record is %q", got)
 		}
 		return err == nil
 	})
-	c.ack("lyon", c.readings(3)...)
-	c.passes(2)
-	c.eventually("no damage being left", func() bool { return c.metric("lyon", "milepost_damaged_entries") == 0 })
-	c.agree()
+	c.Ack("lyon", c.Readings(3)...)
+	passes(c, 2)
+	c.Eventually("no damage being left", func() bool { return metric(c, "lyon", "milepost_damaged_entries") == 0 })
+	c.WaitAgreed()
 	c.StopNode("lyon")
-	if rep := check(t, dir); len(rep.Damage) > 0 {
+	if rep := nodetest.CheckDataDir(t, dir); len(rep.Damage) > 0 {
 		t.Errorf("after mending: %v", rep.Damage)
 	}
 }
@@ -107,43 +108,43 @@ func TestScrubMendsTheLedger(t *testing.T) {
 func TestDamagedNodeCosignsNothing(t *testing.T) {
 	t.Parallel()
 	c, lying := scrubbedAmongLiars(t, node.OtherEntry)
-	note, ans := c.ackOnce("turin", newVIN(), 66_666)
-	c.ack("turin", c.readings(10)...)
-	c.agree()
-	c.passes(1)
+	note, ans := ackOnce(c, "turin", nodetest.NewVIN(), 66_666)
+	c.Ack("turin", c.Readings(10)...)
+	c.WaitAgreed()
+	passes(c, 1)
 	lying.Store(true)
-	c.damageLedger("lyon", note[60:])
-	c.eventually("the damage being noticed", func() bool {
-		_, err := c.as("lyon", "").Get(t.Context(), "/readyz")
+	damageLedger(c, "lyon", note[60:])
+	c.Eventually("the damage being noticed", func() bool {
+		_, err := c.As("lyon", "").Get(t.Context(), "/readyz")
 		return fault.Code(err) == "damaged"
 	})
-	c.eventually("the others' lies being refused", func() bool { return c.said("lyon", "does not match the published checkpoint") })
-	if n := c.metric("lyon", "milepost_damage_mended_total"); n > 0 {
+	c.Eventually("the others' lies being refused", func() bool { return c.Logged("lyon", "does not match the published checkpoint") })
+	if n := metric(c, "lyon", "milepost_damage_mended_total"); n > 0 {
 		t.Error("a lie was written into the ledger")
 	}
-	_, err := c.as("lyon", dealer).Get(t.Context(), "/v1/records/"+ans.Records[0].LeafHash)
+	_, err := c.As("lyon", nodetest.Dealer).Get(t.Context(), "/v1/records/"+ans.Records[0].LeafHash)
 	if code := fault.Code(err); code != "ledger_corrupt" {
 		t.Errorf("the damaged record: %v (%s)", err, code)
 	}
-	head, err := c.as("turin", "").Get(t.Context(), "/checkpoint")
-	must(t, err)
-	peer, err := c.key("node/turin", keyfile.UseTLS).TLS()
-	must(t, err)
-	_, err = node.AskCosign(t.Context(), c.clientAs("lyon", peer), head, nil)
-	refused(t, err, "damaged")
-	_, err = c.backup("lyon", filepath.Join(t.TempDir(), "backup"))
-	refused(t, err, "damaged")
+	head, err := c.As("turin", "").Get(t.Context(), "/checkpoint")
+	nodetest.Must(t, err)
+	peer, err := c.Key("node/turin", keyfile.UseTLS).TLS()
+	nodetest.Must(t, err)
+	_, err = node.AskCosign(t.Context(), c.ClientAs("lyon", peer), head, nil)
+	nodetest.WantCode(t, err, "damaged")
+	_, err = c.Backup("lyon", filepath.Join(t.TempDir(), "backup"))
+	nodetest.WantCode(t, err, "damaged")
 	// The others have their quorum, three of four.
-	c.ack("turin", c.readings(3)...)
-	if n := c.metric("lyon", "milepost_damaged_entries"); n != 1 {
+	c.Ack("turin", c.Readings(3)...)
+	if n := metric(c, "lyon", "milepost_damaged_entries"); n != 1 {
 		t.Errorf("milepost_damaged_entries is %v", n)
 	}
 	lying.Store(false)
-	c.eventually("the node being ready again", func() bool {
-		_, err := c.as("lyon", "").Get(t.Context(), "/readyz")
+	c.Eventually("the node being ready again", func() bool {
+		_, err := c.As("lyon", "").Get(t.Context(), "/readyz")
 		return err == nil
 	})
-	c.agree()
+	c.WaitAgreed()
 }
 
 // The header of an entry is damaged, which no leaf hash binds, and who is asked
@@ -153,22 +154,22 @@ func TestNoOtherTermIsMendedIn(t *testing.T) {
 	c, lying := scrubbedAmongLiars(t, node.OtherTerm)
 	var entry, term uint64
 	for entry == 0 { // nodes that have just started may elect once more
-		c.ackOnce("turin", newVIN(), 66_666)
-		c.agree()
+		ackOnce(c, "turin", nodetest.NewVIN(), 66_666)
+		c.WaitAgreed()
 		entry, term = c.Nodes["lyon"].EntryWithin()
 	}
-	c.passes(1)
+	passes(c, 1)
 	lying.Store(true)
 	header := binary.BigEndian.AppendUint64(binary.BigEndian.AppendUint64([]byte{1, 0}, entry), term)
-	c.damageLedger("lyon", header)
-	c.eventually("the other term being refused", func() bool {
-		if c.metric("lyon", "milepost_damage_mended_total") > 0 {
+	damageLedger(c, "lyon", header)
+	c.Eventually("the other term being refused", func() bool {
+		if metric(c, "lyon", "milepost_damage_mended_total") > 0 {
 			t.Fatal("a lie was written into the ledger")
 		}
-		return c.said("lyon", "but the neighbouring entries have terms")
+		return c.Logged("lyon", "but the neighbouring entries have terms")
 	})
 	lying.Store(false)
-	c.eventually("the entry being mended", func() bool { return c.metric("lyon", "milepost_damage_mended_total") > 0 })
+	c.Eventually("the entry being mended", func() bool { return metric(c, "lyon", "milepost_damage_mended_total") > 0 })
 	if _, got := c.Nodes["lyon"].Entry(entry); got != term {
 		t.Errorf("the entry is of term %d, it was of term %d", got, term)
 	}
@@ -179,34 +180,34 @@ func TestNoOtherTermIsMendedIn(t *testing.T) {
 func TestScrubFindsADamagedTree(t *testing.T) {
 	t.Parallel()
 	c := scrubbed(t)
-	note := c.reading(newVIN(), 55_555)
-	c.ack("turin", note)
-	c.ack("turin", c.readings(40)...)
-	size, root := c.agree()
-	c.passes(1)
+	note := c.Reading(nodetest.NewVIN(), 55_555)
+	c.Ack("turin", note)
+	c.Ack("turin", c.Readings(40)...)
+	size, root := c.WaitAgreed()
+	passes(c, 1)
 	hash := verify.LeafHash(note)
 	dir := c.Cluster.Cluster.DataPath("lyon")
-	must(t, c.Nodes["lyon"].FlushTree()) // until then the hash is read from memory, and written from there
-	flipAll(t, filepath.Join(dir, "tree.db"), hash[:])
-	err := c.ended("lyon")
-	refused(t, err, "damaged")
+	nodetest.Must(t, c.Nodes["lyon"].FlushTree()) // until then the hash is read from memory, and written from there
+	nodetest.FlipAll(t, filepath.Join(dir, "tree.db"), hash[:])
+	err := c.WaitStopped("lyon")
+	nodetest.WantCode(t, err, "damaged")
 	// Of the leaf's hash and the one over it, whichever is read first.
 	if !strings.Contains(err.Error(), "node lyon, tree.db: ") || !strings.Contains(err.Error(), " lea") || !strings.Contains(fault.Hint(err), "node rebuild") {
 		t.Errorf("it ended with %v, hint %q", err, fault.Hint(err))
 	}
-	refused(t, c.Run("lyon"), "damaged")
-	c.ack("turin", c.readings(3)...) // the others go on
+	nodetest.WantCode(t, c.Run("lyon"), "damaged")
+	c.Ack("turin", c.Readings(3)...) // the others go on
 	rep, err := datadir.Rebuild(t.Context(), dir, nil)
-	must(t, err)
-	if rep.Size < size || len(check(t, dir).Damage) > 0 {
+	nodetest.Must(t, err)
+	if rep.Size < size || len(nodetest.CheckDataDir(t, dir).Damage) > 0 {
 		t.Errorf("the new tree: %+v", rep)
 	}
 	if cleared, err := datadir.ClearDamage(dir); err != nil || !cleared {
 		t.Errorf("the mark: %v %v", cleared, err)
 	}
-	c.run("lyon")
-	c.ready()
-	c.agree()
+	c.StartNode("lyon")
+	c.WaitReady()
+	c.WaitAgreed()
 	if got, err := c.Nodes["lyon"].RootAt(size); err != nil || got != root {
 		t.Errorf("root %x, %v", got, err)
 	}
@@ -218,32 +219,32 @@ func TestScrubFindsADamagedTree(t *testing.T) {
 // A node whose files make no sense to bbolt says so, and does not start.
 func TestGarbageIsRefusedAtTheStart(t *testing.T) {
 	t.Parallel()
-	c := startCluster(t, nil)
-	c.ack("turin", c.readings(20)...)
-	c.agree()
+	c := nodetest.Start(t, nil)
+	c.Ack("turin", c.Readings(20)...)
+	c.WaitAgreed()
 	c.StopNode("lyon")
 	dir := c.Cluster.Cluster.DataPath("lyon")
 	page := int64(os.Getpagesize())
 	for file, code := range map[string]string{"raft.db": "ledger_corrupt", "tree.db": "tree_corrupt", "heads.db": "heads_corrupt"} {
 		path := filepath.Join(dir, file)
 		kept := filepath.Join(t.TempDir(), "kept")
-		copyFile(t, path, kept)
-		for _, at := range node.DataPages(kept) {
+		nodetest.CopyFile(t, path, kept)
+		for _, at := range dataPages(kept) {
 			if at > 1 { // not the metas
-				flipAt(t, path, int64(at)*page) // the number of the page
+				nodetest.FlipAt(t, path, int64(at)*page) // the number of the page
 			}
 		}
 		if err := c.Run("lyon"); err == nil || fault.Code(err) != code {
 			t.Errorf("%s: started with %v (%s), want %s", file, err, fault.Code(err), code)
 		}
-		copyFile(t, kept, path)
+		nodetest.CopyFile(t, kept, path)
 	}
-	c.run("lyon")
-	c.ready()
-	c.agree()
+	c.StartNode("lyon")
+	c.WaitReady()
+	c.WaitAgreed()
 }
 
-func (c *testCluster) logOf(id string) string {
-	book, _ := c.logs.Load(id)
-	return book.(*logbook).String()
+func logOf(c *nodetest.Harness, id string) string {
+	book, _ := c.Logs.Load(id)
+	return book.(*nodetest.LogBuffer).String()
 }

@@ -10,6 +10,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
+	"github.com/milepost-log/milepost/internal/nodetest"
 	"github.com/milepost-log/milepost/node"
 	"github.com/milepost-log/milepost/node/datadir"
 	"github.com/milepost-log/milepost/node/wire"
@@ -40,27 +41,27 @@ func (h hangingTransfers) Close() error {
 func TestReadinessFollowsAStuckTransfer(t *testing.T) {
 	t.Parallel()
 	var hang atomic.Bool
-	c := startCluster(t, func(_ string, cfg *node.Config) {
+	c := nodetest.Start(t, func(_ string, cfg *node.Config) {
 		cfg.SightEvery(100 * time.Millisecond)
 		cfg.Lie(node.Lies{Transport: func(inner raft.Transport) raft.Transport {
 			closed, cancel := context.WithCancel(t.Context())
 			return hangingTransfers{inner.(wire.RaftTransport), &hang, closed, cancel}
 		}})
 	})
-	c.lead("lyon")
-	c.ack("lyon", c.readings(1)...)
+	lead(c, "lyon")
+	c.Ack("lyon", c.Readings(1)...)
 	hang.Store(true)
 	go c.Nodes["lyon"].LeadershipTo("turin")
-	c.eventually("the leader and a follower to be unready", func() bool {
-		return c.metric("lyon", "milepost_ready") == 0 && c.metric("leeds", "milepost_ready") == 0 &&
+	c.Eventually("the leader and a follower to be unready", func() bool {
+		return metric(c, "lyon", "milepost_ready") == 0 && metric(c, "leeds", "milepost_ready") == 0 &&
 			c.Nodes["lyon"].Leads()
 	})
-	c.ack("leeds", c.readings(1)...)
+	c.Ack("leeds", c.Readings(1)...)
 	hang.Store(false)
-	c.lead("lyon")
-	c.ack("lyon", c.readings(1)...)
+	lead(c, "lyon")
+	c.Ack("lyon", c.Readings(1)...)
 	for _, id := range c.IDs() {
-		c.eventually(id+" to be ready", func() bool { return c.metric(id, "milepost_ready") == 1 })
+		c.Eventually(id+" to be ready", func() bool { return metric(c, id, "milepost_ready") == 1 })
 	}
 }
 
@@ -70,21 +71,21 @@ func TestLeaderCrashesBeforeStoringASentEntry(t *testing.T) {
 	var block atomic.Bool
 	blocked, unblock := context.WithCancel(t.Context())
 	defer unblock()
-	c := startCluster(t, func(id string, cfg *node.Config) {
+	c := nodetest.Start(t, func(id string, cfg *node.Config) {
 		cfg.Hang(make(chan time.Time), func(file string) {
 			if id == "lyon" && file == datadir.LedgerFile && block.Load() {
 				<-blocked.Done()
 			}
 		})
 	})
-	c.lead("lyon")
-	c.ack("lyon", c.readings(3)...)
-	c.agree()
+	lead(c, "lyon")
+	c.Ack("lyon", c.Readings(3)...)
+	c.WaitAgreed()
 	before, _ := c.Nodes["lyon"].Ledger()
-	followers, note := c.followers(), c.reading(newVIN(), 50_000)
+	followers, note := c.Followers(), c.Reading(nodetest.NewVIN(), 50_000)
 	block.Store(true)
-	go c.as("lyon", dealer).Submit(blocked, note)
-	c.eventually("a follower to store the entry", func() bool {
+	go c.As("lyon", nodetest.Dealer).Submit(blocked, note)
+	c.Eventually("a follower to store the entry", func() bool {
 		return slices.ContainsFunc(followers, func(id string) bool {
 			last, _ := c.Nodes[id].Ledger()
 			return last > before
@@ -92,22 +93,22 @@ func TestLeaderCrashesBeforeStoringASentEntry(t *testing.T) {
 	})
 
 	data, markPath := c.Cluster.Cluster.DataPath("lyon"), c.Cluster.Cluster.ReachedPath("lyon")
-	must(t, os.CopyFS(data+".crash", os.DirFS(data)))
+	nodetest.Must(t, os.CopyFS(data+".crash", os.DirFS(data)))
 	mark, err := os.ReadFile(markPath)
-	must(t, err)
+	nodetest.Must(t, err)
 	for _, id := range followers {
 		c.StopNode(id)
 	}
 	unblock()
 	c.StopNode("lyon")
-	must(t, os.RemoveAll(data))
-	must(t, os.Rename(data+".crash", data))
-	must(t, os.WriteFile(markPath, mark, 0o600))
+	nodetest.Must(t, os.RemoveAll(data))
+	nodetest.Must(t, os.Rename(data+".crash", data))
+	nodetest.Must(t, os.WriteFile(markPath, mark, 0o600))
 
 	for _, id := range append([]string{"lyon"}, followers...) {
-		c.run(id)
+		c.StartNode(id)
 	}
-	c.ready()
-	c.ack("lyon", note)
-	c.agree()
+	c.WaitReady()
+	c.Ack("lyon", note)
+	c.WaitAgreed()
 }

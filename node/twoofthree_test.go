@@ -13,6 +13,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"github.com/milepost-log/milepost/certs"
+	"github.com/milepost-log/milepost/internal/nodetest"
 	"github.com/milepost-log/milepost/node"
 	"github.com/milepost-log/milepost/node/embed"
 	"github.com/milepost-log/milepost/node/wire/wiretest"
@@ -29,7 +30,7 @@ func TestTwoOfThreeForks(t *testing.T) {
 	t.Parallel()
 	lines := wiretest.New()
 	var lies atomic.Pointer[fork]
-	c := newClusterWith(t, embed.Config{Voters: true}, func(id string, cfg *node.Config) {
+	c := nodetest.NewWith(t, embed.Config{Voters: true}, func(id string, cfg *node.Config) {
 		cfg.Dial = lines.Dialer(id)
 		if id == "lyon" {
 			cfg.Lie(node.Lies{Shameless: true, Rounds: func() bool { return lies.Load() == nil }, Transport: func(tr raft.Transport) raft.Transport {
@@ -39,13 +40,13 @@ func TestTwoOfThreeForks(t *testing.T) {
 	})
 	for _, n := range c.Cluster.Cluster.Nodes {
 		lines.Name(n.Address, n.ID)
-		c.run(n.ID)
+		c.StartNode(n.ID)
 	}
-	c.ready()
-	b := newBoard(c)
-	b.quorum = 2
-	b.decide("node.changed/1", b.nodes["lyon"])
-	c.eventually("two of three in force everywhere", func() bool {
+	c.WaitReady()
+	b := nodetest.NewBoard(c)
+	b.Quorum = 2
+	b.Decide("node.changed/1", b.Registered["lyon"])
+	c.Eventually("two of three in force everywhere", func() bool {
 		for _, n := range c.Nodes {
 			if n.Status().Quorum != 2 {
 				return false
@@ -53,24 +54,24 @@ func TestTwoOfThreeForks(t *testing.T) {
 		}
 		return true
 	})
-	text, err := c.as("turin", "").Get(t.Context(), "/v1/policy")
-	must(t, err)
+	text, err := c.As("turin", "").Get(t.Context(), "/v1/policy")
+	nodetest.Must(t, err)
 	policy, err := verify.ParsePolicy(text)
-	must(t, err)
+	nodetest.Must(t, err)
 	if policy.Tolerates() != 0 {
 		t.Fatalf("two of three tolerates %d liars", policy.Tolerates())
 	}
-	c.lead("lyon")
-	before, _ := c.agree()
+	lead(c, "lyon")
+	before, _ := c.WaitAgreed()
 
 	lines.Cut("turin", "leeds")
-	car := newVIN()
-	truth, other := c.reading(car, 180_000), c.reading(car, 80_000)
+	car := nodetest.NewVIN()
+	truth, other := c.Reading(car, 180_000), c.Reading(car, 80_000)
 	now := time.Now()
 	lies.Store(&fork{marker: truth, other: node.EncodeBatch(now, other), to: map[raft.ServerID]bool{"leeds": true}})
 	_, err = c.Nodes["lyon"].Force(now, truth)
-	must(t, err)
-	c.eventually("the batch at both", func() bool {
+	nodetest.Must(t, err)
+	c.Eventually("the batch at both", func() bool {
 		a, _ := c.Nodes["turin"].TreeHead()
 		b, _ := c.Nodes["leeds"].TreeHead()
 		return a == before+2 && b == before+2
@@ -78,11 +79,11 @@ func TestTwoOfThreeForks(t *testing.T) {
 	heads := map[string][]byte{}
 	for _, id := range []string{"turin", "leeds"} {
 		size, root := c.Nodes[id].TreeHead()
-		head := c.checkpoint(size, root, "lyon", "lyon")
-		sig, err := c.askCosign("lyon", id, head, c.Nodes[id].Consistency)
-		must(t, err)
+		head := c.Checkpoint(size, root, "lyon", "lyon")
+		sig, err := askCosign(c, "lyon", id, head, c.Nodes[id].Consistency)
+		nodetest.Must(t, err)
 		heads[id] = append(head, sig...)
-		must(t, node.PushHead(t.Context(), c.nodeClient("lyon", id), heads[id]))
+		nodetest.Must(t, node.PushHead(t.Context(), c.NodeClient("lyon", id), heads[id]))
 	}
 	if bytes.Equal(heads["turin"], heads["leeds"]) {
 		t.Fatal("both sides have the same head")
@@ -90,7 +91,7 @@ func TestTwoOfThreeForks(t *testing.T) {
 	readings := map[string]int64{}
 	for id, head := range heads {
 		file, err := c.Nodes[id].ForgeProof(record.VehicleSubject(car), func(uint64, [32]byte) []byte { return head })
-		must(t, err)
+		nodetest.Must(t, err)
 		rep := verify.Verify(file, verify.Options{Policy: policy, Now: time.Now()})
 		if !rep.Verified || rep.Tolerates != 0 || rep.Records != 1 || !strings.Contains(rep.Scope(), "tolerates 0 liars") {
 			t.Fatalf("the file of %s: %s: %v", id, rep.Scope(), rep.Failure)
@@ -104,11 +105,11 @@ func TestTwoOfThreeForks(t *testing.T) {
 	lines.Heal("turin", "leeds")
 	for _, id := range []string{"turin", "leeds"} {
 		var found *node.Contradiction
-		if err := c.ended(id); !errors.As(err, &found) {
+		if err := c.WaitStopped(id); !errors.As(err, &found) {
 			t.Fatalf("%s ends with %v", id, err)
 		}
-		c.checkEvidence(found)
-		if both := b.signedBoth(found); len(both) != 1 || !both["lyon"] {
+		checkEvidence(c, found)
+		if both := signedBoth(b, found); len(both) != 1 || !both["lyon"] {
 			t.Errorf("the evidence of %s is against %v", id, both)
 		}
 	}
@@ -116,21 +117,21 @@ func TestTwoOfThreeForks(t *testing.T) {
 
 // signedBoth are the nodes with a key, the one of the log or the cosigner's,
 // that signed both heads of a contradiction.
-func (b *board) signedBoth(e *node.Contradiction) map[string]bool {
-	b.t.Helper()
+func signedBoth(b *nodetest.Board, e *node.Contradiction) map[string]bool {
+	b.T.Helper()
 	files, err := filepath.Glob(filepath.Join(e.Evidence, "size-*"))
-	must(b.t, err)
+	nodetest.Must(b.T, err)
 	signed := map[string]int{} // by key
 	both := map[string]bool{}
 	for _, f := range files {
 		data, err := os.ReadFile(f)
-		must(b.t, err)
+		nodetest.Must(b.T, err)
 		_, n, err := verify.ParseCheckpoint(data)
-		must(b.t, err)
-		for id, v := range b.nodes {
+		nodetest.Must(b.T, err)
+		for id, v := range b.Registered {
 			for _, field := range []string{"log_key", "cosigner_key"} {
 				key, err := certs.ParseVKey(v.Get(field).Str)
-				must(b.t, err)
+				nodetest.Must(b.T, err)
 				for _, s := range n.Sigs {
 					if key.Name() == s.Name && key.ID() == s.ID && key.Verify([]byte(n.Text), s.Bytes) {
 						if signed[key.VKey()]++; signed[key.VKey()] == 2 {

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/milepost-log/milepost/certs/fault"
+	"github.com/milepost-log/milepost/internal/nodetest"
 	"github.com/milepost-log/milepost/node"
 	"github.com/milepost-log/milepost/node/client"
 	"github.com/milepost-log/milepost/node/cluster"
@@ -36,14 +37,14 @@ func (p *programs) of(id string, cfg *node.Config) {
 
 // upgrade installs the newer program on a node, as an operator does: stop,
 // exchange, start.
-func (p *programs) upgrade(c *testCluster, id string) {
-	c.t.Helper()
+func (p *programs) upgrade(c *nodetest.Harness, id string) {
+	c.T.Helper()
 	p.mu.Lock()
 	p.newer[id] = true
 	p.mu.Unlock()
 	c.StopNode(id)
-	c.run(id)
-	c.ready()
+	c.StartNode(id)
+	c.WaitReady()
 }
 
 func raise(level int64) jcs.Value {
@@ -52,9 +53,9 @@ func raise(level int64) jcs.Value {
 
 // rulesToCome are the rules of the founding with a type that the program of
 // today lacks.
-func (b *board) rulesToCome() jcs.Value {
+func rulesToCome(b *nodetest.Board) jcs.Value {
 	f, err := cluster.ReadFounding(b.Cluster.Cluster.FoundingPath())
-	must(b.t, err)
+	nodetest.Must(b.T, err)
 	rules := f.Genesis.Body.Get("rules")
 	types := append(rules.Get("types").Strings(), typeToCome)
 	slices.Sort(types)
@@ -67,15 +68,15 @@ func (b *board) rulesToCome() jcs.Value {
 func TestRollingUpgrade(t *testing.T) {
 	t.Parallel()
 	p := &programs{newer: map[string]bool{}}
-	c := startCluster(t, p.of)
-	b := newBoard(c)
-	ballot := b.ballot("feature.raised/1", raise(2))
+	c := nodetest.Start(t, p.of)
+	b := nodetest.NewBoard(c)
+	ballot := b.Ballot("feature.raised/1", raise(2))
 	refusedAt := func(why string) {
 		t.Helper()
 		for _, id := range c.IDs() {
-			c.eventually(fmt.Sprintf("%s refusing because %s", id, why), func() bool {
-				_, err := c.as(id, auditor).Submit(t.Context(), ballot)
-				if !outage(err) && fault.Code(err) != "newer_needed" {
+			c.Eventually(fmt.Sprintf("%s refusing because %s", id, why), func() bool {
+				_, err := c.As(id, nodetest.Auditor).Submit(t.Context(), ballot)
+				if !nodetest.IsOutage(err) && fault.Code(err) != "newer_needed" {
 					t.Fatalf("%s answers %v (%s)", id, err, fault.Code(err))
 				}
 				return fault.Code(err) == "newer_needed" && strings.Contains(err.Error(), why)
@@ -85,10 +86,10 @@ func TestRollingUpgrade(t *testing.T) {
 	refusedAt("this version supports feature level 1, not 2")
 	for i, id := range []string{"mutual", "leeds", "turin", "lyon"} {
 		p.upgrade(c, id)
-		c.ack("turin", c.reading(newVIN(), int64(10_000+i)))
-		c.agree()
+		c.Ack("turin", c.Reading(nodetest.NewVIN(), int64(10_000+i)))
+		c.WaitAgreed()
 		for _, other := range c.IDs() {
-			c.eventually(other+" seeing which program "+id+" runs", func() bool {
+			c.Eventually(other+" seeing which program "+id+" runs", func() bool {
 				st := c.Nodes[other].Status()
 				return other == id && st.Supports == 2 || slices.ContainsFunc(st.Peers, func(p client.PeerStatus) bool {
 					return p.Node == id && p.Sighting != nil && p.Supports == 2
@@ -96,16 +97,16 @@ func TestRollingUpgrade(t *testing.T) {
 			})
 		}
 		if i == 2 { // only lyon's is old
-			c.lead("turin")
-			_, err := c.as("leeds", auditor).Submit(t.Context(), ballot)
-			refused(t, err, "newer_needed")
+			lead(c, "turin")
+			_, err := c.As("leeds", nodetest.Auditor).Submit(t.Context(), ballot)
+			nodetest.WantCode(t, err, "newer_needed")
 			if err == nil || !strings.Contains(err.Error(), "node lyon supports feature level 1, not 2") {
 				t.Errorf("it says %v", err)
 			}
 		}
 	}
-	c.ack("leeds", ballot)
-	size, root := c.agree()
+	c.Ack("leeds", ballot)
+	size, root := c.WaitAgreed()
 	for _, id := range c.IDs() {
 		if got := c.Nodes[id].Status().Level; got != 2 {
 			t.Errorf("%s is at level %d", id, got)
@@ -114,12 +115,12 @@ func TestRollingUpgrade(t *testing.T) {
 	// There is no way back to the older program, and nothing is lost by trying.
 	c.StopNode("mutual")
 	p.newer["mutual"] = false
-	refused(t, c.Run("mutual"), "newer_needed")
+	nodetest.WantCode(t, c.Run("mutual"), "newer_needed")
 	p.upgrade(c, "mutual")
-	if s, r := c.agree(); s != size || r != root {
+	if s, r := c.WaitAgreed(); s != size || r != root {
 		t.Errorf("the tree is another: %d leaves, %d before", s, size)
 	}
-	c.ack("mutual", c.reading(newVIN(), 20_000))
+	c.Ack("mutual", c.Reading(nodetest.NewVIN(), 20_000))
 }
 
 // What a program does not know it never passes over: a feature level, or rules
@@ -128,46 +129,46 @@ func TestRollingUpgrade(t *testing.T) {
 // program that knows them it goes on to the same roots.
 func TestUnknownDecisionsHalt(t *testing.T) {
 	t.Parallel()
-	for name, decision := range map[string]func(*board) (string, jcs.Value){
-		"a feature level": func(*board) (string, jcs.Value) { return "feature.raised/1", raise(2) },
-		"a type":          func(b *board) (string, jcs.Value) { return "rules.published/1", b.rulesToCome() },
+	for name, decision := range map[string]func(*nodetest.Board) (string, jcs.Value){
+		"a feature level": func(*nodetest.Board) (string, jcs.Value) { return "feature.raised/1", raise(2) },
+		"a type":          func(b *nodetest.Board) (string, jcs.Value) { return "rules.published/1", rulesToCome(b) },
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			p := &programs{newer: map[string]bool{"lyon": true, "turin": true}}
-			c := startCluster(t, p.of)
-			b := newBoard(c)
-			c.lead("lyon")
-			c.ack("turin", c.readings(3)...)
-			size, _ := c.agree()
-			note := b.ballot(decision(b))
-			_, err := c.Nodes["lyon"].Force(time.Now(), c.reading(newVIN(), 50_000), note) // past what the API would refuse
-			must(t, err)
+			c := nodetest.Start(t, p.of)
+			b := nodetest.NewBoard(c)
+			lead(c, "lyon")
+			c.Ack("turin", c.Readings(3)...)
+			size, _ := c.WaitAgreed()
+			note := b.Ballot(decision(b))
+			_, err := c.Nodes["lyon"].Force(time.Now(), c.Reading(nodetest.NewVIN(), 50_000), note) // past what the API would refuse
+			nodetest.Must(t, err)
 			for _, id := range []string{"leeds", "mutual"} {
-				refused(t, c.ended(id), "newer_needed")
+				nodetest.WantCode(t, c.WaitStopped(id), "newer_needed")
 			}
-			after := c.reading(newVIN(), 60_000)
-			_, err = c.Nodes[c.leader()].Force(time.Now(), after)
-			must(t, err)
+			after := c.Reading(nodetest.NewVIN(), 60_000)
+			_, err = c.Nodes[c.WaitLeader()].Force(time.Now(), after)
+			nodetest.Must(t, err)
 			for _, id := range []string{"leeds", "mutual"} {
 				if err := c.Run(id); err == nil {
-					err = c.ended(id)
-					refused(t, err, "newer_needed")
+					err = c.WaitStopped(id)
+					nodetest.WantCode(t, err, "newer_needed")
 				} else {
-					refused(t, err, "newer_needed")
+					nodetest.WantCode(t, err, "newer_needed")
 				}
-				if rep := check(t, c.Cluster.Cluster.DataPath(id)); rep.Size != size || len(rep.Damage) > 0 {
+				if rep := nodetest.CheckDataDir(t, c.Cluster.Cluster.DataPath(id)); rep.Size != size || len(rep.Damage) > 0 {
 					t.Errorf("the tree of %s has %d leaves, %d before: %v", id, rep.Size, size, rep.Damage)
 				}
 			}
 			for _, id := range []string{"leeds", "mutual"} {
 				p.upgrade(c, id)
 			}
-			c.ack("leeds", c.reading(newVIN(), 70_000))
-			if s, _ := c.agree(); s <= size+5 {
+			c.Ack("leeds", c.Reading(nodetest.NewVIN(), 70_000))
+			if s, _ := c.WaitAgreed(); s <= size+5 {
 				t.Errorf("the tree has %d leaves", s)
 			}
-			if ans := c.ack("mutual", after); ans.Records[0].Status != "present" {
+			if ans := c.Ack("mutual", after); ans.Records[0].Status != "present" {
 				t.Error("what came after the decision was passed over")
 			}
 		})
@@ -179,17 +180,17 @@ func TestUnknownDecisionsHalt(t *testing.T) {
 // nothing of what follows.
 func TestUnknownEntriesHalt(t *testing.T) {
 	t.Parallel()
-	c := startCluster(t, nil)
-	c.ack("turin", c.readings(3)...)
-	c.agree()
-	known := node.EncodeBatch(time.Now(), c.reading(newVIN(), 50_000))
+	c := nodetest.Start(t, nil)
+	c.Ack("turin", c.Readings(3)...)
+	c.WaitAgreed()
+	known := node.EncodeBatch(time.Now(), c.Reading(nodetest.NewVIN(), 50_000))
 	unknown := append([]byte{2}, known[1:]...)
-	leader := c.leader()
-	if _, err := c.Nodes[leader].ProposeEntry(unknown); err == nil || !c.said(leader, "code=newer_needed") {
+	leader := c.WaitLeader()
+	if _, err := c.Nodes[leader].ProposeEntry(unknown); err == nil || !c.Logged(leader, "code=newer_needed") {
 		t.Errorf("%s was to store it: %v", leader, err)
 	}
-	c.ack("turin", c.reading(newVIN(), 40_000))
-	size, root := c.agree()
+	c.Ack("turin", c.Reading(nodetest.NewVIN(), 40_000))
+	size, root := c.WaitAgreed()
 
 	voters := []string{"lyon", "turin", "leeds"}
 	kept := t.TempDir()
@@ -198,18 +199,18 @@ func TestUnknownEntriesHalt(t *testing.T) {
 	for _, id := range voters {
 		dir := c.Cluster.Cluster.DataPath(id)
 		for _, db := range []string{"raft.db", "tree.db", "heads.db"} {
-			copyFile(t, filepath.Join(dir, db), filepath.Join(kept, id+"."+db))
+			nodetest.CopyFile(t, filepath.Join(dir, db), filepath.Join(kept, id+"."+db))
 			// Who led last may have an entry of Raft's own that others lack.
-			copyFile(t, filepath.Join(kept, "lyon."+db), filepath.Join(dir, db))
+			nodetest.CopyFile(t, filepath.Join(kept, "lyon."+db), filepath.Join(dir, db))
 		}
-		must(t, node.StoreEntries(dir, unknown, known))
+		nodetest.Must(t, node.StoreEntries(dir, unknown, known))
 	}
 	for _, id := range voters {
-		c.run(id)
+		c.StartNode(id)
 	}
 	// Whoever hears that it is committed stops. The last one may not hear of it
 	// before the others are gone; alone it commits nothing.
-	c.eventually("the end of two", func() bool {
+	c.Eventually("the end of two", func() bool {
 		ended := 0
 		for _, id := range voters {
 			if c.Nodes[id].Err() != nil {
@@ -222,23 +223,23 @@ func TestUnknownEntriesHalt(t *testing.T) {
 		if c.Nodes[id].Err() == nil {
 			c.StopNode(id)
 		} else {
-			refused(t, c.ended(id), "newer_needed")
+			nodetest.WantCode(t, c.WaitStopped(id), "newer_needed")
 		}
 	}
 	for _, id := range voters {
 		dir := c.Cluster.Cluster.DataPath(id)
-		if rep := check(t, dir); rep.Size != size || rep.Root != fmt.Sprintf("%x", root) {
+		if rep := nodetest.CheckDataDir(t, dir); rep.Size != size || rep.Root != fmt.Sprintf("%x", root) {
 			t.Errorf("the tree of %s has %d leaves, %d before", id, rep.Size, size)
 		}
 		for _, db := range []string{"raft.db", "tree.db", "heads.db"} {
-			copyFile(t, filepath.Join(kept, id+"."+db), filepath.Join(dir, db))
+			nodetest.CopyFile(t, filepath.Join(kept, id+"."+db), filepath.Join(dir, db))
 		}
 	}
 	for _, id := range all {
-		c.run(id)
+		c.StartNode(id)
 	}
-	c.ready()
-	if s, r := c.agree(); s != size || r != root {
+	c.WaitReady()
+	if s, r := c.WaitAgreed(); s != size || r != root {
 		t.Errorf("the tree is another: %d leaves, %d before", s, size)
 	}
 }

@@ -12,6 +12,7 @@ import (
 
 	"github.com/milepost-log/milepost/certs"
 	"github.com/milepost-log/milepost/certs/keyfile"
+	"github.com/milepost-log/milepost/internal/nodetest"
 	"github.com/milepost-log/milepost/node"
 )
 
@@ -19,30 +20,30 @@ import (
 // another, and both come back.
 func TestWatching(t *testing.T) {
 	t.Parallel()
-	clock := newClocks()
-	clock.set("turin", 30*time.Second)
-	c := startCluster(t, func(id string, cfg *node.Config) {
-		cfg.Now = clock.of(id)
+	clock := nodetest.NewClocks()
+	clock.Set("turin", 30*time.Second)
+	c := nodetest.Start(t, func(id string, cfg *node.Config) {
+		cfg.Now = clock.Of(id)
 		cfg.SightEvery(200 * time.Millisecond)
 	})
-	c.play(t,
-		scene{"metrics follow the conventions", testMetricsLint},
-		scene{"all is well", testWell},
-		scene{"one node is down", testOneDown},
-		scene{"it is back, and nobody writes", testBackWhenIdle},
-		scene{"no quorum is left", testNoQuorum},
-		scene{"all is well again", testWellAgain},
+	c.RunSubtests(t,
+		nodetest.Subtest{Name: "metrics follow the conventions", Run: testMetricsLint},
+		nodetest.Subtest{Name: "all is well", Run: testWell},
+		nodetest.Subtest{Name: "one node is down", Run: testOneDown},
+		nodetest.Subtest{Name: "it is back, and nobody writes", Run: testBackWhenIdle},
+		nodetest.Subtest{Name: "no quorum is left", Run: testNoQuorum},
+		nodetest.Subtest{Name: "all is well again", Run: testWellAgain},
 	)
 }
 
-func testMetricsLint(t *testing.T, c *testCluster) {
+func testMetricsLint(t *testing.T, c *nodetest.Harness) {
 	// Counters appear with their first count: let there be a refusal.
-	c.as("lyon", "").Get(t.Context(), "/v1/status")
-	c.eventually("metrics of peers", func() bool { return c.metric("lyon", "milepost_peer_up") == 3 })
-	text, err := c.as("lyon", dealer).Get(t.Context(), "/metrics")
-	must(t, err)
+	c.As("lyon", "").Get(t.Context(), "/v1/status")
+	c.Eventually("metrics of peers", func() bool { return metric(c, "lyon", "milepost_peer_up") == 3 })
+	text, err := c.As("lyon", nodetest.Dealer).Get(t.Context(), "/metrics")
+	nodetest.Must(t, err)
 	problems, err := promlint.New(strings.NewReader(string(text))).Lint()
-	must(t, err)
+	nodetest.Must(t, err)
 	for _, p := range problems {
 		t.Errorf("%s: %s", p.Metric, p.Text)
 	}
@@ -51,45 +52,45 @@ func testMetricsLint(t *testing.T, c *testCluster) {
 	}
 }
 
-func testWell(t *testing.T, c *testCluster) {
-	leader := c.leader()
-	c.ack("mutual", c.readings(3)...)
-	size, _ := c.agree()
+func testWell(t *testing.T, c *nodetest.Harness) {
+	leader := c.WaitLeader()
+	c.Ack("mutual", c.Readings(3)...)
+	size, _ := c.WaitAgreed()
 	for _, id := range c.IDs() {
-		c.eventually(id+" being ready", func() bool { return c.metric(id, "milepost_ready") == 1 })
+		c.Eventually(id+" being ready", func() bool { return metric(c, id, "milepost_ready") == 1 })
 		for name, want := range map[string]float64{
 			"milepost_tree_size": float64(size), "milepost_lag_leaves": 0, "milepost_quorum_cosigners": 3, "milepost_policy_cosigners": 4,
 			"milepost_tolerated_liars": 1, "milepost_feature_level": 1, "milepost_node_key_registered": 3, "milepost_node_key_next": 0,
 			"milepost_leader": map[bool]float64{true: 1}[id == leader], "milepost_leader_known": 1,
 		} {
-			if got := c.metric(id, name); got != want {
+			if got := metric(c, id, name); got != want {
 				t.Errorf("%s: %s is %v, not %v", id, name, got, want)
 			}
 		}
 		for _, name := range []string{"milepost_disk_free_bytes", "milepost_database_bytes", "milepost_member_keys", "milepost_published_timestamp_seconds"} {
-			if c.metric(id, name) <= 0 {
+			if metric(c, id, name) <= 0 {
 				t.Errorf("%s: %s is missing", id, name)
 			}
 		}
 	}
-	if c.metric(leader, `milepost_cosignature_seconds_count`) == 0 {
+	if metric(c, leader, `milepost_cosignature_seconds_count`) == 0 {
 		t.Error("the leader does not say how long cosigning took")
 	}
-	c.eventually("the clock of turin, as leeds sees it", func() bool {
-		ahead := c.metric("leeds", `milepost_peer_clock_offset_seconds`) // turin's alone is off
+	c.Eventually("the clock of turin, as leeds sees it", func() bool {
+		ahead := metric(c, "leeds", `milepost_peer_clock_offset_seconds`) // turin's alone is off
 		return ahead > 25 && ahead < 35
 	})
 }
 
-func testOneDown(t *testing.T, c *testCluster) {
-	c.lead("lyon")
+func testOneDown(t *testing.T, c *nodetest.Harness) {
+	lead(c, "lyon")
 	c.StopNode("mutual")
-	c.ack("lyon", c.readings(2)...)
-	c.eventually("lyon missing mutual", func() bool {
+	c.Ack("lyon", c.Readings(2)...)
+	c.Eventually("lyon missing mutual", func() bool {
 		st := c.Nodes["lyon"].Status()
 		return len(st.Silent) == 1 && st.Silent[0].Node == "mutual" && st.Silent[0].Error.Code == "unreachable" && st.Silent[0].Size > 0
 	})
-	c.eventually("turin seeing that mutual is down", func() bool {
+	c.Eventually("turin seeing that mutual is down", func() bool {
 		for _, p := range c.Nodes["turin"].Status().Peers {
 			if p.Node == "mutual" && p.Sighting != nil && p.Error != nil && p.Error.Code == "unreachable" && p.Seen != "" {
 				return true
@@ -97,8 +98,8 @@ func testOneDown(t *testing.T, c *testCluster) {
 		}
 		return false
 	})
-	c.eventually("it being logged", func() bool {
-		return c.said("turin", `msg="peer is not responding" peer=mutual`) && c.said("lyon", `msg="peer did not cosign" peer=mutual`)
+	c.Eventually("it being logged", func() bool {
+		return c.Logged("turin", `msg="peer is not responding" peer=mutual`) && c.Logged("lyon", `msg="peer did not cosign" peer=mutual`)
 	})
 	if st := c.Nodes["lyon"].Status(); len(st.NotReady) > 0 {
 		t.Errorf("one node of four is no reason not to be ready: %+v", st.NotReady)
@@ -107,24 +108,24 @@ func testOneDown(t *testing.T, c *testCluster) {
 
 // What a node missed while it was away is no reproach once it is back, whether
 // or not a new record has it asked to cosign.
-func testBackWhenIdle(t *testing.T, c *testCluster) {
-	c.run("mutual")
-	c.eventually("mutual being asked again", func() bool { return len(c.Nodes["lyon"].Status().Silent) == 0 })
+func testBackWhenIdle(t *testing.T, c *nodetest.Harness) {
+	c.StartNode("mutual")
+	c.Eventually("mutual being asked again", func() bool { return len(c.Nodes["lyon"].Status().Silent) == 0 })
 	c.StopNode("mutual")
 }
 
-func testNoQuorum(t *testing.T, c *testCluster) {
+func testNoQuorum(t *testing.T, c *nodetest.Harness) {
 	c.StopNode("leeds")
 	// Lyon and turin are a majority of Raft's voters, and no quorum.
 	told := make(chan error, 1)
 	go func() {
-		_, err := c.Nodes["lyon"].Submit(t.Context(), c.readings(1)...)
+		_, err := c.Nodes["lyon"].Submit(t.Context(), c.Readings(1)...)
 		told <- err
 	}()
 	var status int
 	var body string
-	c.eventually("lyon not being ready", func() bool {
-		status, body = c.readyz("lyon", "json")
+	c.Eventually("lyon not being ready", func() bool {
+		status, body = readyz(c, "lyon", "json")
 		return strings.Contains(body, `"no_quorum"`)
 	})
 	var answer struct {
@@ -136,7 +137,7 @@ func testNoQuorum(t *testing.T, c *testCluster) {
 			Says, Code, Hint string
 		}
 	}
-	must(t, json.Unmarshal([]byte(body), &answer))
+	nodetest.Must(t, json.Unmarshal([]byte(body), &answer))
 	if status != http.StatusServiceUnavailable || answer.Ready || answer.Node != "lyon" || len(answer.Checks) != 9 {
 		t.Errorf("%d %s", status, body)
 	}
@@ -145,24 +146,24 @@ func testNoQuorum(t *testing.T, c *testCluster) {
 			t.Errorf("check %+v", check)
 		}
 	}
-	status, body = c.readyz("lyon", "text")
+	status, body = readyz(c, "lyon", "text")
 	for _, words := range []string{"[ok] leader   lyon leads\n", "[NO] quorum ", "mutual (unreachable)", "leeds (unreachable)", "what to do: start the nodes", "\nnot ready\n"} {
 		if status != http.StatusServiceUnavailable || !strings.Contains(body, words) {
 			t.Errorf("%d, %q is missing:\n%s", status, words, body)
 		}
 	}
-	if status, body = c.readyz("lyon", ""); status != http.StatusServiceUnavailable || !strings.Contains(body, `"code":"no_quorum"`) {
+	if status, body = readyz(c, "lyon", ""); status != http.StatusServiceUnavailable || !strings.Contains(body, `"code":"no_quorum"`) {
 		t.Errorf("%d %s", status, body)
 	}
-	if status, _ = c.readyz("lyon", "xml"); status != http.StatusBadRequest {
+	if status, _ = readyz(c, "lyon", "xml"); status != http.StatusBadRequest {
 		t.Errorf("a format that there isn't is answered with %d", status)
 	}
-	if c.metric("lyon", "milepost_not_ready") != 1 || c.metric("lyon", "milepost_ready") != 0 || c.metric("lyon", "milepost_quorum_wait_seconds") == 0 {
+	if metric(c, "lyon", "milepost_not_ready") != 1 || metric(c, "lyon", "milepost_ready") != 0 || metric(c, "lyon", "milepost_quorum_wait_seconds") == 0 {
 		t.Error("the metrics don't say so")
 	}
-	c.eventually("it being logged", func() bool { return c.said("lyon", "code=no_quorum") })
+	c.Eventually("it being logged", func() bool { return c.Logged("lyon", "code=no_quorum") })
 	err := <-told
-	refused(t, err, "unknown")
+	nodetest.WantCode(t, err, "unknown")
 	for _, words := range []string{"there is no quorum", "leeds (unreachable)", "mutual (unreachable)"} {
 		if !strings.Contains(err.Error(), words) {
 			t.Errorf("who sent a record is told %q, without %q", err, words)
@@ -170,20 +171,20 @@ func testNoQuorum(t *testing.T, c *testCluster) {
 	}
 }
 
-func testWellAgain(t *testing.T, c *testCluster) {
-	c.run("leeds")
-	c.run("mutual")
-	c.agree()
+func testWellAgain(t *testing.T, c *nodetest.Harness) {
+	c.StartNode("leeds")
+	c.StartNode("mutual")
+	c.WaitAgreed()
 	for _, id := range c.IDs() {
-		c.eventually(id+" being ready", func() bool {
-			status, body := c.readyz(id, "")
+		c.Eventually(id+" being ready", func() bool {
+			status, body := readyz(c, id, "")
 			return status == http.StatusOK && body == "ready\n"
 		})
-		c.eventually(id+" logging that it is", func() bool { return c.said(id, `msg="ready: records can be sent here"`) })
+		c.Eventually(id+" logging that it is", func() bool { return c.Logged(id, `msg="ready: records can be sent here"`) })
 	}
-	c.ack("leeds", c.readings(1)...)
-	c.eventually("nobody being missed", func() bool {
-		st := c.Nodes[c.leader()].Status()
+	c.Ack("leeds", c.Readings(1)...)
+	c.Eventually("nobody being missed", func() bool {
+		st := c.Nodes[c.WaitLeader()].Status()
 		up := 0
 		for _, p := range st.Peers {
 			if p.Sighting != nil && p.Error == nil && p.Ready {
@@ -192,7 +193,7 @@ func testWellAgain(t *testing.T, c *testCluster) {
 		}
 		return len(st.Silent) == 0 && up == 3
 	})
-	if !c.said("lyon", `msg="peer is cosigning again" peer=mutual`) {
+	if !c.Logged("lyon", `msg="peer is cosigning again" peer=mutual`) {
 		t.Error("it is not logged")
 	}
 }
@@ -201,24 +202,24 @@ func testWellAgain(t *testing.T, c *testCluster) {
 // anybody's key, and who asks tries again.
 func TestBeforeTheFoundingIsApplied(t *testing.T) {
 	t.Parallel()
-	c := newCluster(t, nil)
-	c.run("lyon")
-	_, err := c.as("lyon", dealer).Governance(t.Context(), false)
-	refused(t, err, "no_head")
+	c := nodetest.New(t, nil)
+	c.StartNode("lyon")
+	_, err := c.As("lyon", nodetest.Dealer).Governance(t.Context(), false)
+	nodetest.WantCode(t, err, "no_head")
 }
 
 // readyz asks a node whether it is ready, as anyone may.
-func (c *testCluster) readyz(id, format string) (status int, body string) {
-	c.t.Helper()
+func readyz(c *nodetest.Harness, id, format string) (status int, body string) {
+	c.T.Helper()
 	entry, err := c.Cluster.Cluster.Node(id)
-	must(c.t, err)
-	pin, err := c.key("node/"+id, keyfile.UseTLS).Public()
-	must(c.t, err)
+	nodetest.Must(c.T, err)
+	pin, err := c.Key("node/"+id, keyfile.UseTLS).Public()
+	nodetest.Must(c.T, err)
 	client := &http.Client{Transport: &http.Transport{TLSClientConfig: certs.ClientConfig(nil, pin, "http/1.1"), DisableKeepAlives: true}}
 	resp, err := client.Get("https://" + entry.Address + "/readyz?format=" + format)
-	must(c.t, err)
+	nodetest.Must(c.T, err)
 	defer resp.Body.Close()
 	data, err := io.ReadAll(resp.Body)
-	must(c.t, err)
+	nodetest.Must(c.T, err)
 	return resp.StatusCode, string(data)
 }

@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/milepost-log/milepost/internal/nodetest"
 	"github.com/milepost-log/milepost/node"
 	"github.com/milepost-log/milepost/record/jcs"
 	"github.com/milepost-log/milepost/verify"
@@ -18,44 +19,44 @@ import (
 // counts (C2SP tlog-witness), with the right one the root is refused.
 func TestAWitnessTellsItsSizeFirst(t *testing.T) {
 	t.Parallel()
-	c := startCluster(t, nil)
-	c.ack("lyon", c.readings(1)...)
-	size, root := c.agree()
-	c.eventually("leeds having cosigned", func() bool { return c.Nodes["leeds"].Status().Cosigned == size })
+	c := nodetest.Start(t, nil)
+	c.Ack("lyon", c.Readings(1)...)
+	size, root := c.WaitAgreed()
+	c.Eventually("leeds having cosigned", func() bool { return c.Nodes["leeds"].Status().Cosigned == size })
 	root[0] ^= 1
-	forged := c.checkpoint(size, root, "lyon")
-	cl := c.nodeClient("lyon", "leeds")
+	forged := c.Checkpoint(size, root, "lyon")
+	cl := c.NodeClient("lyon", "leeds")
 	req, err := http.NewRequestWithContext(t.Context(), http.MethodPost, "https://"+cl.Address+"/add-checkpoint", bytes.NewReader(node.CosignBody(1, nil, forged)))
-	must(t, err)
-	resp, err := node.Raw(cl, req)
-	must(t, err)
+	nodetest.Must(t, err)
+	resp, err := nodetest.RawRequest(cl, req)
+	nodetest.Must(t, err)
 	defer resp.Body.Close()
 	body, err := io.ReadAll(resp.Body)
-	must(t, err)
+	nodetest.Must(t, err)
 	if resp.StatusCode != http.StatusConflict || strings.TrimSpace(string(body)) != strconv.FormatUint(size, 10) || resp.Header.Get("Content-Type") != "text/x.tlog.size" {
 		t.Errorf("%d %s %q, want 409 and %d", resp.StatusCode, resp.Header.Get("Content-Type"), body, size)
 	}
 	_, err = node.AskCosign(t.Context(), cl, forged, func(uint64) [][32]byte { return nil })
-	refused(t, err, "root_mismatch")
+	nodetest.WantCode(t, err, "root_mismatch")
 }
 
 // RFC 7493 keeps noncharacters out of JSON. A node warns of them; a record that
 // has one is taken, and stays what it is for nodes and verifiers.
 func TestNoncharacters(t *testing.T) {
 	t.Parallel()
-	c := startCluster(t, nil)
-	d := c.draft(newVIN())
-	d.Type, d.Body = "vehicle.created/1", createdBody().With("model", jcs.Text("One\uffff"))
-	note := c.sign(d)
-	ans, err := c.as("lyon", dealer).Check(t.Context(), note)
-	must(t, err)
-	if got := codesOf(ans.Records[0]); !strings.Contains(got, "noncharacter") || ans.Records[0].Status != "acceptable" {
+	c := nodetest.Start(t, nil)
+	d := c.Draft(nodetest.NewVIN())
+	d.Type, d.Body = "vehicle.created/1", nodetest.CreatedBody().With("model", jcs.Text("One\uffff"))
+	note := c.Sign(d)
+	ans, err := c.As("lyon", nodetest.Dealer).Check(t.Context(), note)
+	nodetest.Must(t, err)
+	if got := nodetest.CodesOf(ans.Records[0]); !strings.Contains(got, "noncharacter") || ans.Records[0].Status != "acceptable" {
 		t.Errorf("%s, warned of %s", ans.Records[0].Status, got)
 	}
-	c.ack("lyon", note)
-	file, err := c.proof(c.as("lyon", dealer), d.Subjects[0])
-	must(t, err)
-	if r := verify.Verify(file, verify.Options{Policy: c.policy(), Now: time.Now(), Subject: d.Subjects[0]}); r.Failure != nil {
+	c.Ack("lyon", note)
+	file, err := c.Proof(c.As("lyon", nodetest.Dealer), d.Subjects[0])
+	nodetest.Must(t, err)
+	if r := verify.Verify(file, verify.Options{Policy: c.TrustPolicy(), Now: time.Now(), Subject: d.Subjects[0]}); r.Failure != nil {
 		t.Errorf("its file does not verify: %v", r.Failure)
 	}
 }

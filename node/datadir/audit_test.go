@@ -1,4 +1,4 @@
-package node_test
+package datadir_test
 
 import (
 	"bytes"
@@ -14,8 +14,8 @@ import (
 	"github.com/hashicorp/raft"
 	bolt "go.etcd.io/bbolt"
 
+	"github.com/milepost-log/milepost/internal/nodetest"
 	"github.com/milepost-log/milepost/log"
-	"github.com/milepost-log/milepost/node"
 	"github.com/milepost-log/milepost/node/datadir"
 	"github.com/milepost-log/milepost/node/store"
 	"github.com/milepost-log/milepost/record"
@@ -26,23 +26,23 @@ import (
 // leaf where leaves differ, else what differs beside them.
 func TestAuditNamesDamage(t *testing.T) {
 	t.Parallel()
-	c := startCluster(t, nil)
+	c := nodetest.Start(t, nil)
 	sound, note, leaf := stoppedNode(t, c)
-	policy := c.policy()
+	policy := c.TrustPolicy()
 	c.Stop()
 	tree, err := log.Open(filepath.Join(sound, "tree.db"), log.Config{ReadOnly: true})
-	must(t, err)
+	nodetest.Must(t, err)
 	v := tree.View()
 	size, root := v.Size, v.Root
 	at, _, _, err := v.Place(leaf)
-	must(t, err)
+	nodetest.Must(t, err)
 	v.Release()
-	must(t, tree.Close())
+	nodetest.Must(t, tree.Close())
 	r, err := record.Open(note)
-	must(t, err)
+	nodetest.Must(t, err)
 	vehicle, hash := r.Subject("vehicle"), verify.LeafHash(note)
 	key := verify.SubjectKey(vehicle)
-	doctored := c.reading(strings.TrimPrefix(vehicle, "vehicle/"), 3_456)
+	doctored := c.Reading(strings.TrimPrefix(vehicle, "vehicle/"), 3_456)
 	named := fmt.Sprintf("odometer.reading/1 by dealer.example/lyon, id %s, position 0 of ledger entry %d with leaf hash %s", r.ID, at, verify.Hex(hash))
 
 	for _, s := range []struct {
@@ -58,16 +58,16 @@ func TestAuditNamesDamage(t *testing.T) {
 				return v
 			})
 		}), nil, []string{fmt.Sprintf("ledger entry %d cannot be read", at)}},
-		{"a leaf hash", in("tree.db", func(p string) { flipAll(t, p, hash[:]) }), &leaf,
+		{"a leaf hash", in("tree.db", func(p string) { nodetest.FlipAll(t, p, hash[:]) }), &leaf,
 			[]string{fmt.Sprintf("leaf %d is wrong: the ledger gives %s, tree.db has ", leaf, named)}},
 		{"a record in the ledger", func(dir string) {
-			must(t, node.DoctorLedger(dir, note, doctored))
-			copyFile(t, filepath.Join(sound, "tree.db"), filepath.Join(dir, "tree.db"))
-			copyFile(t, filepath.Join(sound, "heads.db"), filepath.Join(dir, "heads.db"))
+			nodetest.Must(t, nodetest.TamperLedger(dir, note, doctored))
+			nodetest.CopyFile(t, filepath.Join(sound, "tree.db"), filepath.Join(dir, "tree.db"))
+			nodetest.CopyFile(t, filepath.Join(sound, "heads.db"), filepath.Join(dir, "heads.db"))
 		}, &leaf, []string{fmt.Sprintf("leaf %d is wrong", leaf), "with leaf hash " + verify.Hex(verify.LeafHash(doctored)), "tree.db has " + verify.Hex(hash)}},
 		{"a batch less in the ledger", func(dir string) { lastBatchOut(t, dir) }, nil,
 			[]string{"the ledger gives tree size ", fmt.Sprintf("; tree.db has %d, %s", size, verify.Hex(root)), "leaves are missing"}},
-		{"the name of a history", in("tree.db", func(p string) { flipAll(t, p, key[:]) }), nil,
+		{"the name of a history", in("tree.db", func(p string) { nodetest.FlipAll(t, p, key[:]) }), nil,
 			[]string{"the history of " + vehicle + " has 9 records, tree.db lists 0"}},
 		{"what the index commits to", in("tree.db", func(p string) {
 			alter(t, p, "histories", key[:], func(v []byte) []byte { v[31] ^= 1; return v })
@@ -75,14 +75,14 @@ func TestAuditNamesDamage(t *testing.T) {
 		{"the first place that a history lists", in("tree.db", func(p string) {
 			alter(t, p, "histories", key[:], func(v []byte) []byte { return otherFirst(v, leaf) })
 		}), nil, []string{"entry 0 of the history of " + vehicle + " is wrong in tree.db"}},
-		{"a member", in("tree.db", func(p string) { flipAll(t, p, []byte("Garage de Lyon")) }), nil,
+		{"a member", in("tree.db", func(p string) { nodetest.FlipAll(t, p, []byte("Garage de Lyon")) }), nil,
 			[]string{"the state of member/dealer.example/lyon does not match the ledger"}},
 		{"a member that nobody admitted", in("tree.db", func(p string) {
 			alter(t, p, "state", []byte("authority/member/dealer.example/oslo"), func([]byte) []byte { return []byte("{}") })
 		}), nil, []string{"the state of member/dealer.example/oslo in tree.db has no source in the ledger"}},
-		{"a case", in("tree.db", func(p string) { flipAll(t, p, []byte(`"reason":"digit_typo"`)) }), nil,
+		{"a case", in("tree.db", func(p string) { nodetest.FlipAll(t, p, []byte(`"reason":"digit_typo"`)) }), nil,
 			[]string{"the state of case/" + vehicle + "/", "does not match the ledger"}},
-		{"what a case says of a record", in("tree.db", func(p string) { flipAll(t, p, []byte(`","open":"`)) }), nil,
+		{"what a case says of a record", in("tree.db", func(p string) { nodetest.FlipAll(t, p, []byte(`","open":"`)) }), nil,
 			[]string{"the state of target/" + vehicle + "/", "does not match the ledger"}},
 		{"a head that was cosigned", in("heads.db", func(p string) {
 			alter(t, p, "cosigned", nil, func(v []byte) []byte { v[0] ^= 1; return v })
@@ -92,17 +92,17 @@ func TestAuditNamesDamage(t *testing.T) {
 				return bytes.Replace(v, []byte(fmt.Sprintf("\n%d\n", size)), []byte(fmt.Sprintf("\n%d\n", size-1)), 1)
 			})
 		}), nil, []string{fmt.Sprintf("the published checkpoint at size %d has root ", size-1)}},
-		{"all heads", in("heads.db", func(p string) { must(t, os.Remove(p)) }), nil, []string{"heads.db is missing"}},
+		{"all heads", in("heads.db", func(p string) { nodetest.Must(t, os.Remove(p)) }), nil, []string{"heads.db is missing"}},
 	} {
 		t.Run(s.name, func(t *testing.T) {
 			t.Parallel()
 			dir := t.TempDir()
 			for _, f := range []string{"raft.db", "tree.db", "heads.db"} {
-				copyFile(t, filepath.Join(sound, f), filepath.Join(dir, f))
+				nodetest.CopyFile(t, filepath.Join(sound, f), filepath.Join(dir, f))
 			}
 			s.spoil(dir)
 			rep, err := datadir.Audit(t.Context(), dir, datadir.AuditOptions{Policy: policy, Now: time.Now(), Temp: t.TempDir()})
-			must(t, err)
+			nodetest.Must(t, err)
 			all := strings.Join(rep.Wrong, "\n")
 			switch {
 			case (rep.FirstLeaf == nil) != (s.leaf == nil), s.leaf != nil && *rep.FirstLeaf != *s.leaf:
@@ -137,9 +137,9 @@ func in(file string, spoil func(path string)) func(dir string) {
 func alter(t testing.TB, path, bucket string, key []byte, change func([]byte) []byte) {
 	t.Helper()
 	db, err := bolt.Open(path, 0o600, &bolt.Options{Timeout: time.Second})
-	must(t, err)
+	nodetest.Must(t, err)
 	defer db.Close()
-	must(t, db.Update(func(tx *bolt.Tx) error {
+	nodetest.Must(t, db.Update(func(tx *bolt.Tx) error {
 		b := tx.Bucket([]byte(bucket))
 		if key == nil {
 			key, _ = b.Cursor().First()
@@ -173,30 +173,30 @@ func otherFirst(value []byte, first uint64) []byte {
 func lastBatchOut(t testing.TB, dir string) {
 	t.Helper()
 	path := filepath.Join(dir, "raft.db")
-	must(t, os.Rename(path, path+".true"))
+	nodetest.Must(t, os.Rename(path, path+".true"))
 	from, err := store.Open(path+".true", store.Config{ReadOnly: true})
-	must(t, err)
+	nodetest.Must(t, err)
 	defer from.Close()
 	to, err := store.Open(path, store.Config{})
-	must(t, err)
+	nodetest.Must(t, err)
 	defer to.Close()
 	end, err := from.LastIndex()
-	must(t, err)
+	nodetest.Must(t, err)
 	tree, err := log.Open(filepath.Join(dir, "tree.db"), log.Config{ReadOnly: true})
-	must(t, err)
+	nodetest.Must(t, err)
 	defer tree.Close()
 	view := tree.View()
 	defer view.Release()
 	newest, err := view.Batch(view.Size - 1)
-	must(t, err)
+	nodetest.Must(t, err)
 	var entries []*raft.Log
 	for i := uint64(1); i <= end; i++ {
 		e, err := from.Entry(i)
-		must(t, err)
+		nodetest.Must(t, err)
 		if e.Type == raft.LogCommand && i >= newest.Entry {
 			e.Type, e.Data = raft.LogNoop, nil
 		}
 		entries = append(entries, e)
 	}
-	must(t, to.StoreLogs(entries))
+	nodetest.Must(t, to.StoreLogs(entries))
 }

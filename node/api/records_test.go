@@ -1,4 +1,4 @@
-package node_test
+package api_test
 
 import (
 	"bufio"
@@ -13,6 +13,7 @@ import (
 
 	"github.com/milepost-log/milepost/certs"
 	"github.com/milepost-log/milepost/certs/keyfile"
+	"github.com/milepost-log/milepost/internal/nodetest"
 	"github.com/milepost-log/milepost/node"
 	"github.com/milepost-log/milepost/node/client"
 	"github.com/milepost-log/milepost/record"
@@ -22,22 +23,22 @@ import (
 
 func TestReads(t *testing.T) {
 	t.Parallel()
-	startCluster(t, nil).play(t,
-		scene{"strict reads", strictReads}, scene{"receipts and proofs", receiptsAndProofs}, scene{"proofs while writing", proofsWhileWriting})
+	nodetest.Start(t, nil).RunSubtests(t,
+		nodetest.Subtest{Name: "strict reads", Run: strictReads}, nodetest.Subtest{Name: "receipts and proofs", Run: receiptsAndProofs}, nodetest.Subtest{Name: "proofs while writing", Run: proofsWhileWriting})
 }
 
 // A strict read at any node sees what was acknowledged at any other before.
-func strictReads(t *testing.T, c *testCluster) {
+func strictReads(t *testing.T, c *nodetest.Harness) {
 	ids := []string{"lyon", "turin", "leeds", "mutual"}
 	strict := func(at, vin string) (out client.HistoryAnswer) {
-		data, err := c.as(at, dealer).Get(t.Context(), "/v1/vehicles/"+vin+"?consistency=strict")
-		must(t, err)
-		must(t, json.Unmarshal(data, &out))
+		data, err := c.As(at, nodetest.Dealer).Get(t.Context(), "/v1/vehicles/"+vin+"?consistency=strict")
+		nodetest.Must(t, err)
+		nodetest.Must(t, json.Unmarshal(data, &out))
 		return out
 	}
-	car := newVIN()
+	car := nodetest.NewVIN()
 	for i := range 12 {
-		ans := c.ack(ids[mathrand.IntN(4)], c.reading(car, int64(1000+i)))
+		ans := c.Ack(ids[mathrand.IntN(4)], c.Reading(car, int64(1000+i)))
 		at := ids[mathrand.IntN(4)]
 		h := strict(at, car)
 		if len(h.Entries) != i+1 || h.Entries[i].Index != *ans.Records[0].Index || h.Size < ans.Size {
@@ -48,9 +49,9 @@ func strictReads(t *testing.T, c *testCluster) {
 	var wg sync.WaitGroup
 	for w := range 4 {
 		wg.Go(func() {
-			mine := newVIN()
+			mine := nodetest.NewVIN()
 			for i := range 5 {
-				if _, err := c.as(ids[w], dealer).Submit(t.Context(), c.reading(mine, int64(1000+i))); err != nil {
+				if _, err := c.As(ids[w], nodetest.Dealer).Submit(t.Context(), c.Reading(mine, int64(1000+i))); err != nil {
 					t.Error(err)
 					return
 				}
@@ -66,27 +67,27 @@ func strictReads(t *testing.T, c *testCluster) {
 // Every record that was acknowledged has its receipt and stands in its
 // vehicle's proof, at every node; a vehicle that nobody knows has a proof of
 // that.
-func receiptsAndProofs(t *testing.T, c *testCluster) {
-	policy := c.policy()
+func receiptsAndProofs(t *testing.T, c *nodetest.Harness) {
+	policy := c.TrustPolicy()
 	cars := map[string]int{}
 	var notes [][]byte
 	for range 40 {
-		car := vin(mathrand.IntN(10))
+		car := nodetest.VIN(mathrand.IntN(10))
 		cars[car]++
-		notes = append(notes, c.reading(car, int64(1000*cars[car])))
+		notes = append(notes, c.Reading(car, int64(1000*cars[car])))
 	}
-	ans := c.ack("turin", notes...)
+	ans := c.Ack("turin", notes...)
 	for i, r := range ans.Records {
 		at := []string{"lyon", "turin", "leeds", "mutual"}[i%4]
-		c.eventually(at+" publishing it", func() bool { return c.Nodes[at].Status().Published >= ans.Size })
-		data, err := c.as(at, "").Receipt(t.Context(), r.LeafHash)
-		must(t, err)
-		checkReceipt(t, policy, data, verify.LeafHash(notes[i]), *r.Index)
+		c.Eventually(at+" publishing it", func() bool { return c.Nodes[at].Status().Published >= ans.Size })
+		data, err := c.As(at, "").Receipt(t.Context(), r.LeafHash)
+		nodetest.Must(t, err)
+		nodetest.CheckReceipt(t, policy, data, verify.LeafHash(notes[i]), *r.Index)
 	}
 	prove := func(at, car string, want int) {
 		t.Helper()
-		file, err := c.as(at, dealer).Proof(t.Context(), record.VehicleSubject(car))
-		must(t, err)
+		file, err := c.As(at, nodetest.Dealer).Proof(t.Context(), record.VehicleSubject(car))
+		nodetest.Must(t, err)
 		rep := verify.Verify(file, verify.Options{Policy: policy, Now: time.Now(), Subject: record.VehicleSubject(car)})
 		if !rep.Verified || rep.Records != want {
 			t.Errorf("%s proves %d records of %s, want %d: %v", at, rep.Records, car, want, rep.Failure)
@@ -98,16 +99,16 @@ func receiptsAndProofs(t *testing.T, c *testCluster) {
 		}
 	}
 	for _, at := range c.IDs() {
-		prove(at, vin(999_999), 0)
+		prove(at, nodetest.VIN(999_999), 0)
 	}
 }
 
 // Proofs that are made while the tree grows verify, each as of its own head.
-func proofsWhileWriting(t *testing.T, c *testCluster) {
-	policy := c.policy()
+func proofsWhileWriting(t *testing.T, c *nodetest.Harness) {
+	policy := c.TrustPolicy()
 	ids := []string{"lyon", "turin", "leeds", "mutual"}
-	car := newVIN()
-	c.ack("turin", c.reading(car, 1000))
+	car := nodetest.NewVIN()
+	c.Ack("turin", c.Reading(car, 1000))
 	stop := make(chan struct{})
 	var writers, provers sync.WaitGroup
 	for w := range 2 {
@@ -118,8 +119,8 @@ func proofsWhileWriting(t *testing.T, c *testCluster) {
 					return
 				default:
 				}
-				notes := append(c.readings(3), c.reading(car, int64(2000+i)))
-				if _, err := c.as(ids[w+1], dealer).Submit(t.Context(), notes...); err != nil && !outage(err) {
+				notes := append(c.Readings(3), c.Reading(car, int64(2000+i)))
+				if _, err := c.As(ids[w+1], nodetest.Dealer).Submit(t.Context(), notes...); err != nil && !nodetest.IsOutage(err) {
 					t.Error(err)
 					return
 				}
@@ -131,8 +132,8 @@ func proofsWhileWriting(t *testing.T, c *testCluster) {
 			var size uint64
 			records := 0
 			for i := range 10 {
-				file, err := c.as(ids[(p+i)%4], dealer).Get(t.Context(), client.HistoryPath("vehicle/"+car)+"/proof?consistency=strict")
-				if err != nil && outage(err) {
+				file, err := c.As(ids[(p+i)%4], nodetest.Dealer).Get(t.Context(), client.HistoryPath("vehicle/"+car)+"/proof?consistency=strict")
+				if err != nil && nodetest.IsOutage(err) {
 					continue
 				}
 				if err != nil {
@@ -160,17 +161,17 @@ func proofsWhileWriting(t *testing.T, c *testCluster) {
 // the old head must do.
 func TestProofIsFresh(t *testing.T) {
 	t.Parallel()
-	clock := newClocks()
-	c := startCluster(t, func(id string, cfg *node.Config) { cfg.Now = clock.of(id) })
-	policy := c.policy()
-	car := newVIN()
-	c.ack("turin", c.reading(car, 1000))
-	size, _ := c.agree()
+	clock := nodetest.NewClocks()
+	c := nodetest.Start(t, func(id string, cfg *node.Config) { cfg.Now = clock.Of(id) })
+	policy := c.TrustPolicy()
+	car := nodetest.NewVIN()
+	c.Ack("turin", c.Reading(car, 1000))
+	size, _ := c.WaitAgreed()
 	var ahead time.Duration
 	age := func(at string) time.Duration {
 		t.Helper()
-		file, err := c.as(at, dealer).Proof(t.Context(), record.VehicleSubject(car))
-		must(t, err)
+		file, err := c.As(at, nodetest.Dealer).Proof(t.Context(), record.VehicleSubject(car))
+		nodetest.Must(t, err)
 		now := time.Now().Add(ahead)
 		rep := verify.Verify(file, verify.Options{Policy: policy, Now: now, Subject: record.VehicleSubject(car)})
 		if !rep.Verified || rep.Size != size {
@@ -178,24 +179,24 @@ func TestProofIsFresh(t *testing.T) {
 		}
 		return now.Sub(time.Unix(rep.AsOf, 0))
 	}
-	for _, at := range append([]string{c.leader()}, c.followers()...) {
+	for _, at := range append([]string{c.WaitLeader()}, c.Followers()...) {
 		ahead += time.Minute
 		for id := range clock {
-			clock.set(id, ahead)
+			clock.Set(id, ahead)
 		}
 		if a := age(at); a > 40*time.Second {
 			t.Errorf("a proof by %s is %v old", at, a)
 		}
 	}
 	// Only the leader and one follower are left: two of four are no quorum.
-	rest := c.followers()
+	rest := c.Followers()
 	c.StopNode(rest[2])
 	for _, id := range rest[1:2] {
 		c.StopNode(id)
 	}
 	ahead += time.Minute
 	for id := range clock {
-		clock.set(id, ahead)
+		clock.Set(id, ahead)
 	}
 	if a := age(rest[0]); a < 50*time.Second {
 		t.Errorf("without a quorum a proof is %v old", a)
@@ -206,17 +207,17 @@ func TestProofIsFresh(t *testing.T) {
 // no new handshake.
 func TestRevokedKeyIsCutOff(t *testing.T) {
 	t.Parallel()
-	c := startCluster(t, nil)
-	k := c.key(other, keyfile.UseTLS)
+	c := nodetest.Start(t, nil)
+	k := c.Key(nodetest.OtherDealer, keyfile.UseTLS)
 	id, err := k.TLS()
-	must(t, err)
+	nodetest.Must(t, err)
 	dial := func(at string) (*tls.Conn, *bufio.Reader, error) {
-		pin, err := c.key("node/"+at, keyfile.UseTLS).Public()
-		must(t, err)
+		pin, err := c.Key("node/"+at, keyfile.UseTLS).Public()
+		nodetest.Must(t, err)
 		entry, err := c.Cluster.Cluster.Node(at)
-		must(t, err)
+		nodetest.Must(t, err)
 		conn, err := tls.Dial("tcp", entry.Address, certs.ClientConfig(id, pin, "http/1.1"))
-		must(t, err)
+		nodetest.Must(t, err)
 		t.Cleanup(func() { conn.Close() })
 		r := bufio.NewReader(conn)
 		if _, err := fmt.Fprintf(conn, "GET /v1/status HTTP/1.1\r\nHost: x\r\n\r\n"); err != nil {
@@ -237,12 +238,12 @@ func TestRevokedKeyIsCutOff(t *testing.T) {
 	open := map[string]*bufio.Reader{}
 	for _, at := range c.IDs() {
 		conn, r, err := dial(at)
-		must(t, err)
-		must(t, conn.SetReadDeadline(time.Now().Add(patience)))
+		nodetest.Must(t, err)
+		nodetest.Must(t, conn.SetReadDeadline(time.Now().Add(nodetest.Timeout)))
 		open[at] = r
 	}
 	pin := id.Pin()
-	c.about(other, "key.revoked/1", jcs.Make(
+	c.ChangeMember(nodetest.OtherDealer, "key.revoked/1", jcs.Make(
 		jcs.Field{Name: "key_id", Value: jcs.Text(pin[len(pin)-8:])}, jcs.Field{Name: "reason", Value: jcs.Text("lost")}), "chief")
 	for at, r := range open {
 		if _, err := r.ReadByte(); err == nil || isTimeout(err) {

@@ -1,4 +1,4 @@
-package node_test
+package datadir_test
 
 import (
 	"bytes"
@@ -19,42 +19,19 @@ import (
 
 	"github.com/milepost-log/milepost/certs/fault"
 	"github.com/milepost-log/milepost/certs/keyfile"
-	"github.com/milepost-log/milepost/node"
+	"github.com/milepost-log/milepost/internal/nodetest"
 	"github.com/milepost-log/milepost/node/client"
-	"github.com/milepost-log/milepost/node/cluster"
 	"github.com/milepost-log/milepost/node/datadir"
-	"github.com/milepost-log/milepost/node/embed"
-	"github.com/milepost-log/milepost/record/jcs"
+	"github.com/milepost-log/milepost/verify"
 )
-
-// join registers a new node, which is not started yet.
-func (b *board) join(id string) {
-	b.t.Helper()
-	address, err := embed.FreeAddress()
-	must(b.t, err)
-	n := jcs.Make(jcs.Field{Name: "id", Value: jcs.Text(id)}, jcs.Field{Name: "member", Value: jcs.Text(dealer)},
-		jcs.Field{Name: "address", Value: jcs.Text(address)})
-	b.Cluster.Cluster.Nodes = append(b.Cluster.Cluster.Nodes, cluster.NodeConfig{ID: id, Member: dealer, Address: address})
-	n, pops := b.newKeys(id, n, b.Cluster.Cluster.KeyPath)
-	b.nodes[id] = n
-	b.decide("node.added/1", n.With("pop", pops))
-}
-
-func (c *testCluster) backup(id, dir string) (*datadir.Manifest, error) {
-	return datadir.Backup(c.t.Context(), datadir.BackupOptions{Cluster: c.Cluster.Cluster, ID: id, Dir: dir})
-}
-
-func (c *testCluster) restore(id, dir string) (*datadir.AuditReport, error) {
-	return datadir.Restore(c.t.Context(), datadir.RestoreOptions{Cluster: c.Cluster.Cluster, ID: id, Backup: dir, Now: time.Now()})
-}
 
 // A running node is backed up again and again while it takes records. Each
 // backup is consistent; from one of them a new node begins, under its own
 // name, and catches up with all that was acknowledged since.
 func TestBackupUnderLoad(t *testing.T) {
 	t.Parallel()
-	c := startCluster(t, nil)
-	b := newBoard(c)
+	c := nodetest.Start(t, nil)
+	b := nodetest.NewBoard(c)
 	var stop atomic.Bool
 	var wg sync.WaitGroup
 	var mu sync.Mutex
@@ -63,7 +40,7 @@ func TestBackupUnderLoad(t *testing.T) {
 	for range 2 {
 		wg.Go(func() {
 			for !stop.Load() {
-				ans := c.ack("turin", c.readings(4)...)
+				ans := c.Ack("turin", c.Readings(4)...)
 				mu.Lock()
 				for _, r := range ans.Records {
 					acked[r.LeafHash] = *r.Index
@@ -72,25 +49,25 @@ func TestBackupUnderLoad(t *testing.T) {
 			}
 		})
 	}
-	c.eventually("some records", func() bool { return count() > 40 })
+	c.Eventually("some records", func() bool { return count() > 40 })
 	base := t.TempDir()
 	var dirs []string
 	for i, id := range []string{"lyon", "turin", "mutual"} {
 		before := c.Nodes[id].Status()
 		dir := filepath.Join(base, fmt.Sprint(i))
-		m, err := c.backup(id, dir)
-		must(t, err)
-		if m.Node != id || m.Origin != c.origin || m.TreeSize < before.TreeSize || m.Applied < before.Applied || m.LedgerLast < m.Applied {
+		m, err := c.Backup(id, dir)
+		nodetest.Must(t, err)
+		if m.Node != id || m.Origin != c.Origin || m.TreeSize < before.TreeSize || m.Applied < before.Applied || m.LedgerLast < m.Applied {
 			t.Errorf("the manifest is %+v, and %s was at %+v before", m, id, before)
 		}
 		rep, err := datadir.Audit(t.Context(), dir, datadir.AuditOptions{Checkpoint: []byte(m.Checkpoint), Now: time.Now()})
-		must(t, err)
+		nodetest.Must(t, err)
 		if len(rep.Wrong) > 0 || rep.Size != m.TreeSize || rep.Root != m.Root || !rep.Quorum {
 			t.Errorf("the audit of a backup: %+v, its manifest: %+v", rep, m)
 		}
 		dirs = append(dirs, dir)
 		now := count()
-		c.eventually("more records", func() bool { return count() > now+10 })
+		c.Eventually("more records", func() bool { return count() > now+10 })
 	}
 	stop.Store(true)
 	wg.Wait()
@@ -99,57 +76,63 @@ func TestBackupUnderLoad(t *testing.T) {
 	}
 
 	// Backups of a node that is stopped are taken from its files.
-	c.agree()
+	c.WaitAgreed()
 	c.StopNode("mutual")
 	stopped := filepath.Join(base, "stopped")
-	m, err := c.backup("mutual", stopped)
-	must(t, err)
-	if size, _ := c.agree(); m.TreeSize != size {
+	m, err := c.Backup("mutual", stopped)
+	nodetest.Must(t, err)
+	if size, _ := c.WaitAgreed(); m.TreeSize != size {
 		t.Errorf("the backup of a stopped node has %d leaves of %d", m.TreeSize, size)
 	}
-	c.run("mutual")
-	c.ready()
+	c.StartNode("mutual")
+	c.WaitReady()
 
 	// Registered after the backup was taken, so that the backup does not know it.
-	b.join("ghent")
-	if _, err := c.restore("ghent", dirs[0]); err != nil {
+	b.Join("ghent")
+	if _, err := c.Restore("ghent", dirs[0]); err != nil {
 		t.Fatal(err)
 	}
 	data := c.Cluster.Cluster.DataPath("ghent")
-	if votes, cosigned := node.OwnMemory(data); len(votes) > 0 || cosigned > 0 {
+	if votes, cosigned := ownMemory(data); len(votes) > 0 || cosigned > 0 {
 		t.Errorf("a restored node has the votes %q and %d cosigned heads of another", votes, cosigned)
 	}
-	c.run("ghent")
-	c.eventually("ghent catching up", func() bool {
-		return c.Nodes["ghent"].Status().Published >= c.Nodes["leeds"].Status().Published
+	c.StartNode("ghent")
+	c.Eventually("ghent catching up", func() bool {
+		return c.Nodes["ghent"].Status().Published >= c.Nodes["turin"].Status().Published
 	})
-	c.agree()
-	c.holds("ghent", acked)
+	c.WaitAgreed()
+	for hash, index := range acked {
+		receipt, err := c.Nodes["ghent"].Receipt(t.Context(), hash)
+		nodetest.Must(t, err)
+		if proof, err := verify.ParseTLogProof(receipt); err != nil || proof.Index != index {
+			t.Fatalf("the record acknowledged at index %d has the receipt %+v, %v", index, proof, err)
+		}
+	}
 	// And takes part: it cosigns.
 	signed := "" // a backup of another node whose head it has cosigned
-	c.eventually("a cosignature of ghent", func() bool {
-		c.ack("leeds", c.reading(newVIN(), 1000))
+	c.Eventually("a cosignature of ghent", func() bool {
+		c.Ack("leeds", c.Reading(nodetest.NewVIN(), 1000))
 		signed = filepath.Join(t.TempDir(), "leeds")
-		m, err := c.backup("leeds", signed)
-		must(t, err)
+		m, err := c.Backup("leeds", signed)
+		nodetest.Must(t, err)
 		return strings.Contains(m.Checkpoint, "/node/ghent ")
 	})
-	c.agree()
+	c.WaitAgreed()
 
 	// Its own backup must not bring a node back.
 	own := filepath.Join(base, "own")
-	_, err = c.backup("ghent", own)
-	must(t, err)
+	_, err = c.Backup("ghent", own)
+	nodetest.Must(t, err)
 	c.StopNode("ghent")
-	must(t, os.RemoveAll(data))
-	_, err = c.restore("ghent", own)
-	refused(t, err, "restore_same_node")
+	nodetest.Must(t, os.RemoveAll(data))
+	_, err = c.Restore("ghent", own)
+	nodetest.WantCode(t, err, "restore_same_node")
 	// Nor may another's, for it has cosigned.
-	_, err = c.restore("ghent", signed)
-	refused(t, err, "restore_same_node")
+	_, err = c.Restore("ghent", signed)
+	nodetest.WantCode(t, err, "restore_same_node")
 	// Nor the one that it began with: beside its keys stands that it has run.
-	_, err = c.restore("ghent", dirs[0])
-	refused(t, err, "restore_same_node")
+	_, err = c.Restore("ghent", dirs[0])
+	nodetest.WantCode(t, err, "restore_same_node")
 	if _, err := os.Stat(data); err == nil {
 		t.Error("a refused restore leaves a data directory")
 	}
@@ -158,12 +141,12 @@ func TestBackupUnderLoad(t *testing.T) {
 // A backup is for the node itself: no other key gets one.
 func TestBackupIsForTheNodeItself(t *testing.T) {
 	t.Parallel()
-	c := startCluster(t, nil)
-	c.ack("turin", c.readings(2)...)
-	other, err := c.key("node/turin", keyfile.UseTLS).TLS()
-	must(t, err)
+	c := nodetest.Start(t, nil)
+	c.Ack("turin", c.Readings(2)...)
+	other, err := c.Key("node/turin", keyfile.UseTLS).TLS()
+	nodetest.Must(t, err)
 	for who, client := range map[string]*client.Client{
-		"nobody": c.as("lyon", ""), "the member that operates the node": c.as("lyon", dealer), "another node": c.clientAs("lyon", other),
+		"nobody": c.As("lyon", ""), "the member that operates the node": c.As("lyon", nodetest.Dealer), "another node": c.ClientAs("lyon", other),
 	} {
 		_, err := client.Get(t.Context(), "/v1/backup")
 		if code := fault.Code(err); code != "forbidden" && code != "unauthenticated" {
@@ -171,11 +154,11 @@ func TestBackupIsForTheNodeItself(t *testing.T) {
 		}
 	}
 	// Ledger entries are for nodes.
-	_, err = c.as("lyon", dealer).Get(t.Context(), "/v1/ledger/2")
-	refused(t, err, "forbidden")
-	_, err = c.clientAs("lyon", other).Get(t.Context(), "/v1/ledger/999999")
-	refused(t, err, "behind")
-	if _, err = c.clientAs("lyon", other).Get(t.Context(), "/v1/ledger/2"); err != nil {
+	_, err = c.As("lyon", nodetest.Dealer).Get(t.Context(), "/v1/ledger/2")
+	nodetest.WantCode(t, err, "forbidden")
+	_, err = c.ClientAs("lyon", other).Get(t.Context(), "/v1/ledger/999999")
+	nodetest.WantCode(t, err, "behind")
+	if _, err = c.ClientAs("lyon", other).Get(t.Context(), "/v1/ledger/2"); err != nil {
 		t.Error(err)
 	}
 }
@@ -185,32 +168,32 @@ func TestBackupIsForTheNodeItself(t *testing.T) {
 // is found by the check and the replay.
 func TestDamagedBackups(t *testing.T) {
 	t.Parallel()
-	c := startCluster(t, nil)
-	b := newBoard(c)
-	car := newVIN()
-	c.ack("turin", append(c.readings(40), c.reading(car, 12_345))...)
-	c.agree()
+	c := nodetest.Start(t, nil)
+	b := nodetest.NewBoard(c)
+	car := nodetest.NewVIN()
+	c.Ack("turin", append(c.Readings(40), c.Reading(car, 12_345))...)
+	c.WaitAgreed()
 	dir := filepath.Join(t.TempDir(), "backup")
-	_, err := c.backup("lyon", dir)
-	must(t, err)
-	b.join("ghent")
+	_, err := c.Backup("lyon", dir)
+	nodetest.Must(t, err)
+	b.Join("ghent")
 	data := c.Cluster.Cluster.DataPath("ghent")
 	spoilt := filepath.Join(t.TempDir(), "spoilt")
 	files := []string{"manifest.json", "raft.db", "tree.db", "heads.db"}
 	// try restores a copy of the backup of which spoil changes one file, or any.
 	try := func(what, changed string, codes []string, spoil func()) {
 		t.Helper()
-		must(t, os.RemoveAll(spoilt))
-		must(t, os.Mkdir(spoilt, 0o700))
+		nodetest.Must(t, os.RemoveAll(spoilt))
+		nodetest.Must(t, os.Mkdir(spoilt, 0o700))
 		for _, f := range files {
 			if changed == f || changed == "any" {
-				copyFile(t, filepath.Join(dir, f), filepath.Join(spoilt, f))
+				nodetest.CopyFile(t, filepath.Join(dir, f), filepath.Join(spoilt, f))
 			} else {
-				must(t, os.Link(filepath.Join(dir, f), filepath.Join(spoilt, f)))
+				nodetest.Must(t, os.Link(filepath.Join(dir, f), filepath.Join(spoilt, f)))
 			}
 		}
 		spoil()
-		_, err := c.restore("ghent", spoilt)
+		_, err := c.Restore("ghent", spoilt)
 		ok := false
 		for _, code := range codes {
 			ok = ok || err != nil && fault.Code(err) == code
@@ -226,87 +209,87 @@ func TestDamagedBackups(t *testing.T) {
 		}
 	}
 	path := func(f string) string { return filepath.Join(spoilt, f) }
-	flip := func(f string, at int64) { flipAt(t, path(f), at) }
+	flip := func(f string, at int64) { nodetest.FlipAt(t, path(f), at) }
 
 	manifest, err := os.ReadFile(filepath.Join(dir, "manifest.json"))
-	must(t, err)
+	nodetest.Must(t, err)
 	for at := 0; at < len(manifest); at += 13 {
 		try(fmt.Sprintf("manifest.json, byte %d", at), "manifest.json", []string{"backup_damaged", "backup_version"}, func() { flip("manifest.json", int64(at)) })
 	}
 	for _, f := range files[1:] {
 		info, err := os.Stat(filepath.Join(dir, f))
-		must(t, err)
+		nodetest.Must(t, err)
 		// A meta page, the page after, one in the middle, the last byte.
 		for _, at := range []int64{20, 8192 + 3, info.Size() / 2, info.Size() - 1} {
 			try(fmt.Sprintf("%s, byte %d", f, at), f, []string{"backup_damaged"}, func() { flip(f, at) })
 		}
-		try(f+" cut short", f, []string{"backup_damaged"}, func() { must(t, os.Truncate(path(f), info.Size()-4096)) })
-		try(f+" grown", f, []string{"backup_damaged"}, func() { must(t, os.Truncate(path(f), info.Size()+1)) })
-		try(f+" missing", f, []string{"backup_damaged"}, func() { must(t, os.Remove(path(f))) })
+		try(f+" cut short", f, []string{"backup_damaged"}, func() { nodetest.Must(t, os.Truncate(path(f), info.Size()-4096)) })
+		try(f+" grown", f, []string{"backup_damaged"}, func() { nodetest.Must(t, os.Truncate(path(f), info.Size()+1)) })
+		try(f+" missing", f, []string{"backup_damaged"}, func() { nodetest.Must(t, os.Remove(path(f))) })
 	}
-	try("no manifest", "manifest.json", []string{"backup_missing"}, func() { must(t, os.Remove(path("manifest.json"))) })
+	try("no manifest", "manifest.json", []string{"backup_missing"}, func() { nodetest.Must(t, os.Remove(path("manifest.json"))) })
 
 	// Who rewrites the manifest too still has the tree head against them.
 	sums := func() {
 		m, err := datadir.ReadManifest(spoilt)
-		must(t, err)
+		nodetest.Must(t, err)
 		for i := range m.Files {
 			content, err := os.ReadFile(path(m.Files[i].Name))
-			must(t, err)
+			nodetest.Must(t, err)
 			h := sha256.Sum256(content)
 			m.Files[i].Size, m.Files[i].SHA256 = int64(len(content)), hex.EncodeToString(h[:])
 		}
-		must(t, os.WriteFile(path("manifest.json"), node.ManifestBytes(m), 0o600))
+		nodetest.Must(t, os.WriteFile(path("manifest.json"), m.Bytes(), 0o600))
 	}
-	try("a record, and the sums", "any", []string{"restore_wrong"}, func() { flipAll(t, path("raft.db"), []byte(car)); sums() })
+	try("a record, and the sums", "any", []string{"restore_wrong"}, func() { nodetest.FlipAll(t, path("raft.db"), []byte(car)); sums() })
 	try("another record, the tree and the sums", "any", []string{"restore_wrong"}, func() {
-		note := c.reading(car, 54_321)
-		old, err := c.as("leeds", dealer).Get(t.Context(), "/v1/vehicles/"+car)
-		must(t, err)
+		note := c.Reading(car, 54_321)
+		old, err := c.As("leeds", nodetest.Dealer).Get(t.Context(), "/v1/vehicles/"+car)
+		nodetest.Must(t, err)
 		var h client.HistoryAnswer
-		must(t, json.Unmarshal(old, &h))
-		must(t, node.DoctorLedger(spoilt, []byte(h.Entries[0].Note), note))
-		copyFile(t, filepath.Join(dir, "tree.db"), path("tree.db")) // says how far to go
+		nodetest.Must(t, json.Unmarshal(old, &h))
+		nodetest.Must(t, nodetest.TamperLedger(spoilt, []byte(h.Entries[0].Note), note))
+		nodetest.CopyFile(t, filepath.Join(dir, "tree.db"), path("tree.db")) // says how far to go
 		_, err = datadir.Rebuild(t.Context(), spoilt, nil)
-		must(t, err)
-		must(t, os.Remove(path("raft.db.true")))
-		must(t, os.Remove(path("tree.db.old")))
-		copyFile(t, filepath.Join(dir, "heads.db"), path("heads.db"))
+		nodetest.Must(t, err)
+		nodetest.Must(t, os.Remove(path("raft.db.true")))
+		nodetest.Must(t, os.Remove(path("tree.db.old")))
+		nodetest.CopyFile(t, filepath.Join(dir, "heads.db"), path("heads.db"))
 		m, err := datadir.ReadManifest(spoilt)
-		must(t, err)
+		nodetest.Must(t, err)
 		rep, err := datadir.Check(t.Context(), spoilt, datadir.CheckOptions{})
-		must(t, err)
+		nodetest.Must(t, err)
 		m.TreeSize, m.Root = rep.Size, rep.Root
-		must(t, os.WriteFile(path("manifest.json"), node.ManifestBytes(m), 0o600))
+		nodetest.Must(t, os.WriteFile(path("manifest.json"), m.Bytes(), 0o600))
 		sums()
 	})
-	must(t, os.RemoveAll(spoilt))
+	nodetest.Must(t, os.RemoveAll(spoilt))
 
 	// The untouched one does.
-	if _, err := c.restore("ghent", dir); err != nil {
+	if _, err := c.Restore("ghent", dir); err != nil {
 		t.Fatal(err)
 	}
-	_, err = c.restore("ghent", dir)
-	refused(t, err, "dir_not_empty")
-	_, err = c.restore("lyon", dir)
-	refused(t, err, "restore_same_node")
-	_, err = c.restore("turin", dir)
-	refused(t, err, "restore_same_node") // of the founding
-	_, err = c.restore("nowhere", dir)
-	refused(t, err, "config")
-	_, err = c.backup("lyon", dir)
-	refused(t, err, "dir_not_empty")
+	_, err = c.Restore("ghent", dir)
+	nodetest.WantCode(t, err, "dir_not_empty")
+	_, err = c.Restore("lyon", dir)
+	nodetest.WantCode(t, err, "restore_same_node")
+	_, err = c.Restore("turin", dir)
+	nodetest.WantCode(t, err, "restore_same_node") // of the founding
+	_, err = c.Restore("nowhere", dir)
+	nodetest.WantCode(t, err, "config")
+	_, err = c.Backup("lyon", dir)
+	nodetest.WantCode(t, err, "dir_not_empty")
 }
 
 // A manifest that is read is the one form of what it says.
 func FuzzManifest(f *testing.F) {
 	m := datadir.Manifest{Format: "milepost/backup@v1", Origin: "milepost.example/demo", Node: "lyon", TreeSize: 13}
 	for _, name := range []string{"heads", "tree", "raft"} {
-		f.Add(node.ManifestBytes(&m)) // files are missing
+		f.Add(m.Bytes()) // files are missing
 		format := strings.Replace(name, "raft", "ledger", 1)
 		m.Files = append(m.Files, datadir.ManifestFile{Name: name + ".db", Format: "milepost/" + format + "@v1", Size: 1})
 	}
-	whole := node.ManifestBytes(&m)
+	whole := m.Bytes()
 	if _, err := datadir.ParseManifest(whole); err != nil {
 		f.Fatal(err)
 	}
@@ -315,8 +298,8 @@ func FuzzManifest(f *testing.F) {
 	f.Fuzz(func(t *testing.T, data []byte) {
 		m, err := datadir.ParseManifest(data)
 		switch code := fault.Code(err); {
-		case err == nil && !bytes.Equal(node.ManifestBytes(m), data):
-			t.Errorf("it reads %q as %q", data, node.ManifestBytes(m))
+		case err == nil && !bytes.Equal(m.Bytes(), data):
+			t.Errorf("it reads %q as %q", data, m.Bytes())
 		case err != nil && code != "backup_damaged" && code != "backup_version":
 			t.Errorf("%v (%s)", err, code)
 		}
@@ -326,27 +309,27 @@ func FuzzManifest(f *testing.F) {
 // A disk that fills up in the middle leaves nothing, of a backup or a restore.
 func TestBackupOnAFullDisk(t *testing.T) {
 	t.Parallel()
-	c := startCluster(t, nil)
-	b := newBoard(c)
-	c.ack("turin", c.readings(20)...)
+	c := nodetest.Start(t, nil)
+	b := nodetest.NewBoard(c)
+	c.Ack("turin", c.Readings(20)...)
 	base := t.TempDir()
 	for _, room := range []int{0, 10_000, 60_000} {
 		opt := datadir.BackupOptions{Cluster: c.Cluster.Cluster, ID: "lyon", Dir: filepath.Join(base, "short")}
-		node.BackupDisk(&opt, func(w io.Writer) io.Writer { return &smallDisk{w, room} })
+		opt.Wrap = func(w io.Writer) io.Writer { return &smallDisk{w, room} }
 		_, err := datadir.Backup(t.Context(), opt)
-		refused(t, err, "disk_full")
+		nodetest.WantCode(t, err, "disk_full")
 		if left, _ := os.ReadDir(base); len(left) > 0 {
 			t.Errorf("%s is left", left[0].Name())
 		}
 	}
 	dir := filepath.Join(base, "whole")
-	_, err := c.backup("lyon", dir)
-	must(t, err)
-	b.join("ghent")
+	_, err := c.Backup("lyon", dir)
+	nodetest.Must(t, err)
+	b.Join("ghent")
 	opt := datadir.RestoreOptions{Cluster: c.Cluster.Cluster, ID: "ghent", Backup: dir, Now: time.Now()}
-	node.RestoreDisk(&opt, func(w io.Writer) io.Writer { return &smallDisk{w, 10_000} })
+	opt.Wrap = func(w io.Writer) io.Writer { return &smallDisk{w, 10_000} }
 	_, err = datadir.Restore(t.Context(), opt)
-	refused(t, err, "disk_full")
+	nodetest.WantCode(t, err, "disk_full")
 	if left, _ := filepath.Glob(filepath.Join(filepath.Dir(c.Cluster.Cluster.DataPath("ghent")), "*ghent*")); len(left) > 0 {
 		t.Errorf("%v is left", left)
 	}
@@ -372,46 +355,4 @@ func (d *smallDisk) Write(p []byte) (int, error) {
 		return 0, syscall.ENOSPC
 	}
 	return d.w.Write(p)
-}
-
-// flipAt flips a bit of a file.
-func flipAt(t testing.TB, path string, at int64) { flipBit(t, path, at, 4) }
-
-// flipBit flips bits of one byte of a file.
-func flipBit(t testing.TB, path string, at int64, bits byte) {
-	t.Helper()
-	f, err := os.OpenFile(path, os.O_RDWR, 0)
-	must(t, err)
-	defer f.Close()
-	b := make([]byte, 1)
-	_, err = f.ReadAt(b, at)
-	must(t, err)
-	b[0] ^= bits
-	_, err = f.WriteAt(b, at)
-	must(t, err)
-}
-
-// flipAll flips a bit in each place of a file where some bytes stand: bbolt
-// leaves older copies of a page behind.
-func flipAll(t testing.TB, path string, what []byte) {
-	t.Helper()
-	if flipEach(t, path, what) == 0 {
-		t.Fatalf("%s does not hold what is to be flipped", path)
-	}
-}
-
-// flipEach is flipAll where there may be no such place; it returns how many
-// there were.
-func flipEach(t testing.TB, path string, what []byte) (n int) {
-	t.Helper()
-	data, err := os.ReadFile(path)
-	must(t, err)
-	for at := 0; ; n++ {
-		i := bytes.Index(data[at:], what)
-		if i < 0 {
-			return n
-		}
-		flipAt(t, path, int64(at+i+len(what)/2))
-		at += i + 1
-	}
 }

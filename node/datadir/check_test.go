@@ -1,4 +1,4 @@
-package node_test
+package datadir_test
 
 import (
 	"encoding/binary"
@@ -9,91 +9,85 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/milepost-log/milepost/internal/nodetest"
 	"github.com/milepost-log/milepost/log"
-	"github.com/milepost-log/milepost/node"
 	"github.com/milepost-log/milepost/node/datadir"
+	"github.com/milepost-log/milepost/node/fsm"
 	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/verify"
 )
 
 // stoppedNode is the data directory of a node of some history, stopped, and
 // one record in it, about which there is a case.
-func stoppedNode(t *testing.T, c *testCluster) (dir string, note []byte, leaf uint64) {
-	car := newVIN()
-	note = c.reading(car, 23_456)
-	ans := c.ack("turin", note)
-	asked := c.asks(other, car, note, 123_456)
-	c.ack("turin", asked, c.follows(dealer, "case.evidence/1", car, asked, asked)) // in one batch
+func stoppedNode(t *testing.T, c *nodetest.Harness) (dir string, note []byte, leaf uint64) {
+	car := nodetest.NewVIN()
+	note = c.Reading(car, 23_456)
+	ans := c.Ack("turin", note)
+	asked := c.CorrectionRequest(nodetest.OtherDealer, car, note, 123_456)
+	c.Ack("turin", asked, c.CaseStep(nodetest.Dealer, "case.evidence/1", car, asked, asked)) // in one batch
 	for range 6 {
-		c.ack("turin", c.readings(30)...)
-		c.ack("turin", c.reading(car, 30_000), note) // one of them is there already
+		c.Ack("turin", c.Readings(30)...)
+		c.Ack("turin", c.Reading(car, 30_000), note) // one of them is there already
 	}
-	size, _ := c.agree()
-	c.eventually("lyon having the published checkpoint", func() bool {
-		return strings.Contains(string(c.published("lyon")), fmt.Sprintf("\n%d\n", size))
+	size, _ := c.WaitAgreed()
+	c.Eventually("lyon having the published checkpoint", func() bool {
+		return strings.Contains(string(c.Published("lyon")), fmt.Sprintf("\n%d\n", size))
 	})
 	dir = t.TempDir()
 	c.StopNode("lyon")
 	for _, f := range []string{"raft.db", "tree.db", "heads.db"} {
-		copyFile(t, filepath.Join(c.Cluster.Cluster.DataPath("lyon"), f), filepath.Join(dir, f))
+		nodetest.CopyFile(t, filepath.Join(c.Cluster.Cluster.DataPath("lyon"), f), filepath.Join(dir, f))
 	}
 	return dir, note, *ans.Records[0].Index
-}
-
-func check(t testing.TB, dir string) *datadir.CheckReport {
-	t.Helper()
-	rep, err := datadir.Check(t.Context(), dir, datadir.CheckOptions{Node: "lyon"})
-	must(t, err)
-	return rep
 }
 
 // What is damaged is named: record, leaf, place in the ledger, file and node.
 func TestCheckNamesDamage(t *testing.T) {
 	t.Parallel()
-	c := startCluster(t, nil)
+	c := nodetest.Start(t, nil)
 	dir, note, leaf := stoppedNode(t, c)
-	rep := check(t, dir)
+	rep := nodetest.CheckDataDir(t, dir)
 	if len(rep.Damage) > 0 || rep.Size == 0 || rep.Heads == 0 || rep.Histories < 180 || rep.Records < 190 {
 		t.Fatalf("a sound directory: %+v", rep)
 	}
 	hash := verify.LeafHash(note)
 	r, err := record.Open(note)
-	must(t, err)
+	nodetest.Must(t, err)
 	key := verify.SubjectKey(r.Subject("vehicle"))
 	tree, err := log.Open(filepath.Join(dir, "tree.db"), log.Config{ReadOnly: true})
-	must(t, err)
+	nodetest.Must(t, err)
 	applied, term := tree.Applied()
-	must(t, tree.Close())
+	nodetest.Must(t, tree.Close())
 	place := binary.BigEndian.AppendUint64(binary.BigEndian.AppendUint64(nil, applied), term)
 	for _, s := range []struct {
 		name, file string
 		spoil      func(path string)
 		says       []string
 	}{
-		{"a byte of a record", "raft.db", func(p string) { flipAll(t, p, []byte(r.Text[40:])) },
+		{"a byte of a record", "raft.db", func(p string) { nodetest.FlipAll(t, p, []byte(r.Text[40:])) },
 			[]string{"node lyon, raft.db", fmt.Sprintf("leaf %d,", leaf), verify.Hex(hash), "position 0 of ledger entry", "the record does not match its leaf hash in the tree"}},
-		{"a leaf hash", "tree.db", func(p string) { flipAll(t, p, hash[:]) },
+		{"a leaf hash", "tree.db", func(p string) { nodetest.FlipAll(t, p, hash[:]) },
 			[]string{"node lyon, tree.db", fmt.Sprintf("leaf %d,", leaf), "odometer.reading/1 by dealer.example/lyon", r.ID, "is not included in the tree's root"}},
-		{"an id", "tree.db", func(p string) { flipAll(t, p, r.UUID[:]) }, []string{fmt.Sprintf("leaf %d,", leaf), "ID index"}},
-		{"the name of a history", "tree.db", func(p string) { flipAll(t, p, key[:]) }, []string{"node lyon, tree.db", "histor"}},
-		{"the authority", "tree.db", func(p string) { flipAll(t, p, []byte("Garage de Lyon")) }, []string{"tree.db", "member/dealer.example/lyon does not match the ledger"}},
-		{"a case", "tree.db", func(p string) { flipAll(t, p, []byte(`"reason":"digit_typo"`)) },
+		{"an id", "tree.db", func(p string) { nodetest.FlipAll(t, p, r.UUID[:]) }, []string{fmt.Sprintf("leaf %d,", leaf), "ID index"}},
+		{"the name of a history", "tree.db", func(p string) { nodetest.FlipAll(t, p, key[:]) }, []string{"node lyon, tree.db", "histor"}},
+		{"the authority", "tree.db", func(p string) { nodetest.FlipAll(t, p, []byte("Garage de Lyon")) }, []string{"tree.db", "member/dealer.example/lyon does not match the ledger"}},
+		{"a case", "tree.db", func(p string) { nodetest.FlipAll(t, p, []byte(`"reason":"digit_typo"`)) },
 			[]string{"tree.db", "the state of case/" + r.Subject("vehicle"), "does not match the ledger"}},
-		{"what a case says of a record", "tree.db", func(p string) { flipAll(t, p, []byte(`","open":"`)) },
+		{"what a case says of a record", "tree.db", func(p string) { nodetest.FlipAll(t, p, []byte(`","open":"`)) },
 			[]string{"tree.db", "the state of target/" + r.Subject("vehicle"), "does not match the ledger"}},
-		{"the term of its place in the ledger", "tree.db", func(p string) { flipAll(t, p, place) },
+		{"the term of its place in the ledger", "tree.db", func(p string) { nodetest.FlipAll(t, p, place) },
 			[]string{"tree.db", fmt.Sprintf("the tree applied ledger entry %d of term", applied)}},
-		{"a file cut short", "tree.db", func(p string) { must(t, os.Truncate(p, 8192)) }, []string{"tree.db"}},
-		{"a missing file", "heads.db", func(p string) { must(t, os.Remove(p)) }, []string{"heads.db", "missing"}},
-		{"no database", "raft.db", func(p string) { must(t, os.WriteFile(p, []byte("raft"), 0o600)) }, []string{"raft.db"}},
+		{"a file cut short", "tree.db", func(p string) { nodetest.Must(t, os.Truncate(p, 8192)) }, []string{"tree.db"}},
+		{"a missing file", "heads.db", func(p string) { nodetest.Must(t, os.Remove(p)) }, []string{"heads.db", "missing"}},
+		{"no database", "raft.db", func(p string) { nodetest.Must(t, os.WriteFile(p, []byte("raft"), 0o600)) }, []string{"raft.db"}},
 	} {
 		t.Run(s.name, func(t *testing.T) {
 			path := filepath.Join(dir, s.file)
 			kept := filepath.Join(t.TempDir(), "kept")
-			copyFile(t, path, kept)
-			defer copyFile(t, kept, path)
+			nodetest.CopyFile(t, path, kept)
+			defer nodetest.CopyFile(t, kept, path)
 			s.spoil(path)
-			rep := check(t, dir)
+			rep := nodetest.CheckDataDir(t, dir)
 			all := ""
 			for _, d := range rep.Damage {
 				all += d.String() + "\n"
@@ -110,9 +104,9 @@ func TestCheckNamesDamage(t *testing.T) {
 	}
 	// A node that runs has its directory for itself.
 	_, err = datadir.Check(t.Context(), c.Cluster.Cluster.DataPath("turin"), datadir.CheckOptions{})
-	refused(t, err, "data_in_use")
+	nodetest.WantCode(t, err, "data_in_use")
 	_, err = datadir.Check(t.Context(), t.TempDir(), datadir.CheckOptions{})
-	refused(t, err, "data_dir")
+	nodetest.WantCode(t, err, "data_dir")
 }
 
 // Any one bit, anywhere in any of the three files, flips: either the check
@@ -120,36 +114,36 @@ func TestCheckNamesDamage(t *testing.T) {
 // refuses to run.
 func TestCheckFindsFlippedBits(t *testing.T) {
 	t.Parallel()
-	c := startCluster(t, nil)
+	c := nodetest.Start(t, nil)
 	dir, _, _ := stoppedNode(t, c)
 	c.Stop()
 	flips := 60
-	if raceEnabled || testing.Short() {
+	if nodetest.RaceEnabled || testing.Short() {
 		flips = 12
 	}
 	rnd := mathrand.New(mathrand.NewPCG(1, 2))
 	for _, file := range []string{"raft.db", "tree.db", "heads.db"} {
 		path := filepath.Join(dir, file)
-		before := node.Dump(path)
-		used := node.UsedPages(path)
+		before := dumpDatabase(path)
+		used := usedPages(path)
 		found, tries := 0, 0
 		for ; tries < flips || found < flips/10 && tries < 20*flips; tries++ { // much of some files is unused space
 			at := int64(used[rnd.IntN(len(used))])*int64(os.Getpagesize()) + rnd.Int64N(int64(os.Getpagesize()))
 			bit := byte(1) << rnd.IntN(8)
-			flipBit(t, path, at, bit)
-			if rep := check(t, dir); len(rep.Damage) > 0 {
+			nodetest.FlipBit(t, path, at, bit)
+			if rep := nodetest.CheckDataDir(t, dir); len(rep.Damage) > 0 {
 				found++
-			} else if after := node.Dump(path); after != before {
-				t.Errorf("bit %d of byte %d of %s was flipped, and nobody noticed:\n%s", bit, at, file, node.Differ(before, after))
+			} else if after := dumpDatabase(path); after != before {
+				t.Errorf("bit %d of byte %d of %s was flipped, and nobody noticed:\n%s", bit, at, file, firstDifference(before, after))
 			}
-			flipBit(t, path, at, bit)
+			nodetest.FlipBit(t, path, at, bit)
 		}
 		t.Logf("%s: %d of %d flips were found, the others hit unused space", file, found, tries)
 		if found < flips/10 {
 			t.Errorf("only %d of %d flips of %s were found", found, tries, file)
 		}
 	}
-	if rep := check(t, dir); len(rep.Damage) > 0 {
+	if rep := nodetest.CheckDataDir(t, dir); len(rep.Damage) > 0 {
 		t.Errorf("after all were flipped back: %v", rep.Damage)
 	}
 }
@@ -159,62 +153,59 @@ func TestCheckFindsFlippedBits(t *testing.T) {
 // node has cosigned.
 func TestRebuild(t *testing.T) {
 	t.Parallel()
-	c := startCluster(t, nil)
-	b := newBoard(c)
-	b.join("ghent") // Raft's configuration changes
-	c.run("ghent")
-	b.eventually("ghent catching up, hence Raft's change being before what follows", func() bool {
+	c := nodetest.Start(t, nil)
+	b := nodetest.NewBoard(c)
+	b.Join("ghent") // Raft's configuration changes
+	c.StartNode("ghent")
+	b.Eventually("ghent catching up, hence Raft's change being before what follows", func() bool {
 		return c.Nodes["ghent"].Status().Published >= c.Nodes["leeds"].Status().Published
 	})
-	car := newVIN()
-	note := c.reading(car, 40_000)
-	c.ack("turin", note)
-	c.ack("turin", c.readings(50)...)
-	size, root := c.agree()
-	authority := c.Nodes["lyon"].Authority()
+	car := nodetest.NewVIN()
+	note := c.Reading(car, 40_000)
+	c.Ack("turin", note)
+	c.Ack("turin", c.Readings(50)...)
+	size, root := c.WaitAgreed()
 	applied := c.Nodes["lyon"].Status().Applied
 	dir := c.Cluster.Cluster.DataPath("lyon")
 	_, err := datadir.Rebuild(t.Context(), dir, nil)
-	refused(t, err, "data_in_use")
+	nodetest.WantCode(t, err, "data_in_use")
 	c.StopNode("lyon")
+	authority := storedAuthority(t, dir)
 	for name, spoil := range map[string]func(){
 		"whole":                    func() {},
-		"no tree":                  func() { must(t, os.Remove(filepath.Join(dir, "tree.db"))) },
-		"garbage":                  func() { must(t, os.WriteFile(filepath.Join(dir, "tree.db"), []byte("garbage"), 0o600)) },
-		"a rebuild that broke off": func() { must(t, os.WriteFile(filepath.Join(dir, "tree.db.new"), []byte("half"), 0o600)) },
+		"no tree":                  func() { nodetest.Must(t, os.Remove(filepath.Join(dir, "tree.db"))) },
+		"garbage":                  func() { nodetest.Must(t, os.WriteFile(filepath.Join(dir, "tree.db"), []byte("garbage"), 0o600)) },
+		"a rebuild that broke off": func() { nodetest.Must(t, os.WriteFile(filepath.Join(dir, "tree.db.new"), []byte("half"), 0o600)) },
 	} {
 		spoil()
 		rep, err := datadir.Rebuild(t.Context(), dir, nil)
-		must(t, err)
+		nodetest.Must(t, err)
 		if rep.Size != size || rep.Root != verify.Hex(root) || rep.Heads == 0 || rep.Entries != applied {
 			t.Errorf("%s: %+v, want %d leaves up to entry %d", name, rep, size, applied)
 		}
-		if rep := check(t, dir); len(rep.Damage) > 0 {
+		if rep := nodetest.CheckDataDir(t, dir); len(rep.Damage) > 0 {
 			t.Errorf("%s: the new tree: %v", name, rep.Damage)
 		}
 	}
-	tree, err := log.Open(filepath.Join(dir, "tree.db"), log.Config{ReadOnly: true})
-	must(t, err)
-	must(t, tree.Close())
-	c.run("lyon")
-	c.ready()
-	if got := c.Nodes["lyon"].Authority(); got != authority {
+	if got := storedAuthority(t, dir); got != authority {
 		t.Errorf("the authority is another:\n%s\nbefore\n%s", got, authority)
 	}
-	c.ack("lyon", c.readings(3)...)
-	c.agree()
+	c.StartNode("lyon")
+	c.WaitReady()
+	c.Ack("lyon", c.Readings(3)...)
+	c.WaitAgreed()
 
 	// A ledger that gives something else.
 	c.StopNode("lyon")
 	heads := filepath.Join(t.TempDir(), "heads.db")
-	copyFile(t, filepath.Join(dir, "heads.db"), heads)
+	nodetest.CopyFile(t, filepath.Join(dir, "heads.db"), heads)
 	before, err := os.ReadFile(filepath.Join(dir, "tree.db"))
-	must(t, err)
-	must(t, node.DoctorLedger(dir, note, c.reading(car, 50_000)))
-	copyFile(t, heads, filepath.Join(dir, "heads.db"))
-	must(t, os.WriteFile(filepath.Join(dir, "tree.db"), before, 0o600))
+	nodetest.Must(t, err)
+	nodetest.Must(t, nodetest.TamperLedger(dir, note, c.Reading(car, 50_000)))
+	nodetest.CopyFile(t, heads, filepath.Join(dir, "heads.db"))
+	nodetest.Must(t, os.WriteFile(filepath.Join(dir, "tree.db"), before, 0o600))
 	_, err = datadir.Rebuild(t.Context(), dir, nil)
-	refused(t, err, "rebuild_differs")
+	nodetest.WantCode(t, err, "rebuild_differs")
 	if after, err := os.ReadFile(filepath.Join(dir, "tree.db")); err != nil || string(after) != string(before) {
 		t.Error("a rebuild that was refused has touched the tree")
 	}
@@ -222,5 +213,20 @@ func TestRebuild(t *testing.T) {
 		t.Error("a rebuild that was refused leaves its tree")
 	}
 	_, err = datadir.Rebuild(t.Context(), t.TempDir(), nil)
-	refused(t, err, "data_dir")
+	nodetest.WantCode(t, err, "data_dir")
+}
+
+// storedAuthority returns, as text, the members, keys and rules that a node would load from its tree.
+func storedAuthority(t *testing.T, dir string) string {
+	t.Helper()
+	tree, err := log.Open(filepath.Join(dir, datadir.TreeFile), log.Config{ReadOnly: true})
+	nodetest.Must(t, err)
+	defer tree.Close()
+	state, err := fsm.Open(tree, tree.Origin())
+	nodetest.Must(t, err)
+	var text strings.Builder
+	for _, subject := range state.Auth.Subjects() {
+		fmt.Fprintf(&text, "%s %s\n", subject, state.Auth.Encode(subject))
+	}
+	return text.String()
 }

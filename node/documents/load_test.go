@@ -1,4 +1,4 @@
-package node_test
+package documents_test
 
 import (
 	"context"
@@ -8,6 +8,8 @@ import (
 	"sync/atomic"
 	"testing"
 	"time"
+
+	"github.com/milepost-log/milepost/internal/nodetest"
 )
 
 // Records keep at least four fifths of their speed while MILEPOST_TEST_PHOTOS photos of
@@ -17,10 +19,10 @@ func TestPhotosBesideRecords(t *testing.T) {
 	if count == 0 {
 		t.Skip("set MILEPOST_TEST_PHOTOS=1000")
 	}
-	c := startCluster(t, nil)
-	photos := make([]*paper, 20) // the same ones again and again would be kept once
+	c := nodetest.Start(t, nil)
+	photos := make([]*nodetest.Document, 20) // the same ones again and again would be kept once
 	for i := range photos {
-		photos[i] = c.photo(3_000_000)
+		photos[i] = c.Photo(3_000_000)
 	}
 	var written atomic.Int64
 	ctx, stop := context.WithCancel(t.Context())
@@ -28,7 +30,7 @@ func TestPhotosBesideRecords(t *testing.T) {
 	for range 16 {
 		writers.Go(func() {
 			for ctx.Err() == nil {
-				if _, err := c.as("leeds", dealer).Submit(ctx, c.reading(newVIN(), 50_000)); err == nil {
+				if _, err := c.As("leeds", nodetest.Dealer).Submit(ctx, c.Reading(nodetest.NewVIN(), 50_000)); err == nil {
 					written.Add(1)
 				}
 			}
@@ -39,7 +41,7 @@ func TestPhotosBesideRecords(t *testing.T) {
 		during()
 		return float64(written.Load()-from) / time.Since(begun).Seconds()
 	}
-	alone := func() { pause(15 * time.Second) }
+	alone := func() { nodetest.Pause(15 * time.Second) }
 	alone() // warm
 	before := rate(alone)
 	begun := time.Now()
@@ -47,10 +49,10 @@ func TestPhotosBesideRecords(t *testing.T) {
 		for i := range count {
 			p := photos[i%len(photos)]
 			if i >= len(photos) {
-				must(t, os.Remove(c.stored("turin", p)))
-				must(t, os.Remove(c.stored("lyon", p)))
+				nodetest.Must(t, os.Remove(c.DocumentPath("turin", p)))
+				nodetest.Must(t, os.Remove(c.DocumentPath("lyon", p)))
 			}
-			if _, err := c.handIn("turin", dealer, p, p.content); err != nil {
+			if _, err := c.Upload("turin", nodetest.Dealer, p, p.Content); err != nil {
 				t.Error(err)
 			}
 		}

@@ -1,0 +1,40 @@
+package nodetest
+
+import (
+	"time"
+
+	"github.com/milepost-log/milepost/certs"
+	"github.com/milepost-log/milepost/certs/keyfile"
+	"github.com/milepost-log/milepost/verify"
+)
+
+// Published is the newest head with a quorum that a node shows.
+func (c *Harness) Published(id string) []byte {
+	c.T.Helper()
+	head, err := c.As(id, "").Get(c.T.Context(), "/checkpoint")
+	Must(c.T, err)
+	return head
+}
+
+// Checkpoint is a tree head signed with nodes' keys: the first as the log,
+// the rest as cosigners.
+func (c *Harness) Checkpoint(size uint64, root [32]byte, log string, cosigners ...string) []byte {
+	c.T.Helper()
+	head := verify.Checkpoint{Origin: c.Origin, Size: size, Root: root}
+	n := certs.Note{Text: head.Text()}
+	add := func(s certs.Signer, err error) {
+		Must(c.T, err)
+		sig, err := s.Sign([]byte(n.Text))
+		Must(c.T, err)
+		n.Sigs = append(n.Sigs, sig)
+	}
+	add(c.Key("node/"+log, keyfile.UseLog).Signer())
+	for _, id := range cosigners {
+		add(c.Key("node/"+id, keyfile.UseCosigner).Cosigner(time.Now))
+	}
+	return n.Bytes()
+}
+
+func (c *Harness) CheckpointText(size uint64, root [32]byte) string {
+	return (&verify.Checkpoint{Origin: c.Origin, Size: size, Root: root}).Text()
+}

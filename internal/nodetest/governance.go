@@ -1,0 +1,229 @@
+package nodetest
+
+import (
+	"context"
+	"crypto/rand"
+	"encoding/base64"
+	"encoding/hex"
+	"sort"
+	"strconv"
+	"strings"
+
+	"github.com/milepost-log/milepost/certs"
+	"github.com/milepost-log/milepost/certs/fault"
+	"github.com/milepost-log/milepost/certs/keyfile"
+	"github.com/milepost-log/milepost/node"
+	"github.com/milepost-log/milepost/node/client"
+	"github.com/milepost-log/milepost/node/cluster"
+	"github.com/milepost-log/milepost/node/embed"
+	"github.com/milepost-log/milepost/record"
+	"github.com/milepost-log/milepost/record/jcs"
+	"github.com/milepost-log/milepost/verify"
+)
+
+// Join registers a new node, which is not started yet.
+func (b *Board) Join(id string) {
+	b.T.Helper()
+	address, err := embed.FreeAddress()
+	Must(b.T, err)
+	n := jcs.Make(jcs.Field{Name: "id", Value: jcs.Text(id)}, jcs.Field{Name: "member", Value: jcs.Text(Dealer)},
+		jcs.Field{Name: "address", Value: jcs.Text(address)})
+	b.Cluster.Cluster.Nodes = append(b.Cluster.Cluster.Nodes, cluster.NodeConfig{ID: id, Member: Dealer, Address: address})
+	n, pops := b.NewKeys(id, n, b.Cluster.Cluster.KeyPath)
+	b.Registered[id] = n
+	b.Decide("node.added/1", n.With("pop", pops))
+}
+
+// ChangeMember has an auditor submit a record about a member, signed by two governors
+// or by the member's own administrator, and waits until all nodes have it.
+func (c *Harness) ChangeMember(member, typ string, body jcs.Value, admin string) {
+	c.T.Helper()
+	m, err := c.As("leeds", Auditor).Member(context.Background(), member, false)
+	Must(c.T, err)
+	d := c.Draft("VF1AAAA0000000001")
+	d.Type, d.Subjects, d.Body = typ, []string{record.MemberSubject(member)}, body.With("name", jcs.Text(member)).With("prev", jcs.Text(m.Last))
+	var signers []certs.Signer
+	if admin != "" {
+		s, err := c.Key(member+"/"+admin, keyfile.UseAdmin).Signer()
+		Must(c.T, err)
+		d.Author, d.Actor, signers = member, admin, append(signers, s)
+	} else {
+		names := append([]string(nil), c.Cluster.Cluster.Governs.Names[:2]...)
+		sort.Strings(names)
+		for _, g := range names {
+			s, err := c.Key(g, keyfile.UseGovernor).Signer()
+			Must(c.T, err)
+			signers = append(signers, s)
+		}
+		d.Author = names[0]
+	}
+	c.AckAs("leeds", Auditor, c.Sign(d, signers...))
+	c.WaitAgreed()
+}
+
+// Operator is a client of one node in the name of another, as the operator of
+// that one has it.
+func (c *Harness) Operator(at, as string) *client.Client {
+	c.T.Helper()
+	identity, err := c.Key("node/"+as, keyfile.UseTLS).TLS()
+	Must(c.T, err)
+	return c.ClientAs(at, identity)
+}
+
+// ChangeVotes has the operator of leeds ask for a change until it is made, and
+// returns the voters. On a busy machine another node may lead by now.
+func (c *Harness) ChangeVotes(change, id string) (voters []string) {
+	c.T.Helper()
+	c.Eventually(change+" "+id, func() bool {
+		a, err := c.Operator("leeds", "leeds").ChangeVotes(c.T.Context(), change, id)
+		if err == nil {
+			voters = a.Voters
+			return true
+		}
+		c.VoteLater(err, change, id)
+		return false
+	})
+	return voters
+}
+
+// VoteLater lets pass what says "not now".
+func (c *Harness) VoteLater(err error, change, id string) {
+	c.T.Helper()
+	switch code := fault.Code(err); code {
+	case "node_behind", "node_unreachable", "not_transferred":
+	case "node_leads":
+		_, _ = c.Operator("leeds", "leeds").ChangeVotes(c.T.Context(), node.VoteTransfer, "") // it is asked again
+	default:
+		if !IsOutage(err) {
+			c.T.Fatalf("%s %s: %v (%s)", change, id, err, code)
+		}
+	}
+}
+
+// Remove has the governors remove a node.
+func (b *Board) Remove(id string) {
+	b.T.Helper()
+	delete(b.Registered, id)
+	b.Decide("node.removed/1", Removal(id))
+}
+
+func Removal(id string) jcs.Value {
+	return jcs.Make(jcs.Field{Name: "id", Value: jcs.Text(id)}, jcs.Field{Name: "reason", Value: jcs.Text("left")})
+}
+
+// Board is the governors of a cluster under test, and what they registered.
+type Board struct {
+	*Harness
+	prev       string               // leaf hash of the newest governance record
+	Registered map[string]jcs.Value // as they stand in the newest record about each
+
+	Quorum int // of the policies to come; 0 for the default
+}
+
+func NewBoard(c *Harness) *Board {
+	f, err := cluster.ReadFounding(c.Cluster.Cluster.FoundingPath())
+	Must(c.T, err)
+	b := &Board{Harness: c, prev: hex.EncodeToString(f.Genesis.Hash[:]), Registered: map[string]jcs.Value{}}
+	for _, n := range f.Genesis.Body.Get("nodes").List {
+		b.Registered[n.Get("id").Str] = n
+	}
+	return b
+}
+
+// PolicyText is the policy of the nodes there are.
+func (b *Board) PolicyText() []string {
+	var logs, cosigners []string
+	for _, n := range b.Registered {
+		logs, cosigners = append(logs, n.Get("log_key").Str), append(cosigners, n.Get("cosigner_key").Str)
+	}
+	sort.Strings(logs)
+	sort.Strings(cosigners)
+	lines := strings.Split(strings.TrimSuffix(verify.NewPolicy(logs, cosigners...), "\n"), "\n")
+	for i, l := range lines {
+		if words := strings.Fields(l); b.Quorum > 0 && words[0] == "group" {
+			words[2] = strconv.Itoa(b.Quorum)
+			lines[i] = strings.Join(words, " ")
+		}
+	}
+	return lines
+}
+
+// NewKeys makes key files for a node and returns the node's fields with them
+// and the proofs of possession.
+func (b *Board) NewKeys(id string, n jcs.Value, path func(holder, use string) string) (jcs.Value, jcs.Value) {
+	b.T.Helper()
+	var pops []jcs.Value
+	own := record.NodeName(b.Origin, id)
+	for _, k := range []struct{ field, use, Name string }{
+		{"log_key", keyfile.UseLog, b.Origin}, {"cosigner_key", keyfile.UseCosigner, own}, {"tls_key", keyfile.UseTLS, own},
+	} {
+		key, err := keyfile.NewKey(k.use, k.Name, rand.Reader)
+		Must(b.T, err)
+		Must(b.T, key.WriteFile(path("node/"+id, k.use), nil))
+		public, err := key.Public()
+		Must(b.T, err)
+		pop, err := cluster.Possess(key, b.Origin)
+		Must(b.T, err)
+		n = n.With(k.field, jcs.Text(public))
+		pops = append(pops, jcs.Text(base64.StdEncoding.EncodeToString(pop)))
+	}
+	return n, jcs.Array(pops...)
+}
+
+// Ballot is a governance record, signed by two governors, that follows the
+// newest one.
+func (b *Board) Ballot(typ string, body jcs.Value) []byte {
+	b.T.Helper()
+	names := b.Cluster.Cluster.Governs.Names[:2]
+	sort.Strings(names)
+	var signers []certs.Signer
+	for _, g := range names {
+		s, err := b.Key(g, keyfile.UseGovernor).Signer()
+		Must(b.T, err)
+		signers = append(signers, s)
+	}
+	d := b.Draft("VF1AAAA0000000001")
+	d.Author, d.Type, d.Subjects = names[0], typ, []string{record.Governance}
+	d.Body = body.With("prev", jcs.Text(b.prev))
+	return b.Sign(d, signers...)
+}
+
+// Cast is a ballot that the next one follows.
+func (b *Board) Cast(typ string, body jcs.Value) []byte {
+	b.T.Helper()
+	note := b.Ballot(typ, body)
+	b.Advance(note)
+	return note
+}
+
+// Advance has a ballot be the newest record of governance.
+func (b *Board) Advance(note []byte) {
+	b.T.Helper()
+	r, err := record.Open(note)
+	Must(b.T, err)
+	b.prev = hex.EncodeToString(r.Hash[:])
+}
+
+// Pass has a record of the governors acknowledged.
+func (b *Board) Pass(typ string, body jcs.Value) *client.SubmitAnswer {
+	b.T.Helper()
+	return b.Ack("leeds", b.Cast(typ, body))
+}
+
+// Decide has the governors change nodes and with them the policy, and waits
+// until every running node has a head with the quorum of after.
+func (b *Board) Decide(typ string, body jcs.Value) {
+	b.T.Helper()
+	b.Follow(b.Pass(typ, body.With("policy", jcs.Texts(b.PolicyText()))))
+}
+
+// Follow waits until every running node has a head with the quorum of now.
+func (b *Board) Follow(answer *client.SubmitAnswer) {
+	b.T.Helper()
+	for _, id := range b.IDs() {
+		b.Eventually("the new policy at "+id, func() bool {
+			n := b.Nodes[id]
+			return n.Err() != nil || n.Status().Published >= answer.Size && n.Status().Cosigners == len(b.Registered)
+		})
+	}
+}

@@ -1,0 +1,103 @@
+package nodetest
+
+import (
+	"strings"
+	"time"
+
+	"github.com/milepost-log/milepost/certs"
+	"github.com/milepost-log/milepost/record"
+)
+
+// Request is one call of the API and the refusal that it deserves.
+type Request struct {
+	What    string
+	Method  string // GET if empty
+	Path    string
+	Content string // type of the body
+	Body    []byte
+	As      string // a member, "node" for another node, "stranger" for an unknown key, "" for nobody
+	Status  int
+	Code    string
+}
+
+// signedText signs a text that no milepost program would write.
+func (c *Harness) signedText(text string, signers ...certs.Signer) []byte {
+	c.T.Helper()
+	if len(signers) == 0 {
+		signers = []certs.Signer{c.DealerSigner}
+	}
+	n := certs.Note{Text: text}
+	for _, s := range signers {
+		sig, err := s.Sign([]byte(text))
+		Must(c.T, err)
+		n.Sigs = append(n.Sigs, sig)
+	}
+	return n.Bytes()
+}
+
+// altered is a sound reading with one thing replaced, signed again.
+func (c *Harness) altered(old, new string) []byte {
+	c.T.Helper()
+	text, err := c.Draft(VIN(1)).Text()
+	Must(c.T, err)
+	if !strings.Contains(text, old) {
+		c.T.Fatalf("the record holds no %q", old)
+	}
+	return c.signedText(strings.Replace(text, old, new, 1))
+}
+
+// BadRecords are records that no node may take, with their codes.
+func (c *Harness) BadRecords() []Request {
+	future := c.Draft(VIN(1))
+	future.EventTime = record.FormatUTC(time.Now().Add(11 * time.Minute))
+	captured := c.Draft(VIN(1))
+	captured.Captured = record.FormatUTC(time.Now().Add(25 * time.Hour))
+	origin := c.Draft(VIN(1))
+	origin.Origin = "milepost.example/demo/0123456789abcdef0123456789abcdef01234567"
+	second, err := c.Signer(OtherDealer)
+	Must(c.T, err)
+	insurer, err := c.Signer("insurer.example/mutual")
+	Must(c.T, err)
+	created := c.Draft(VIN(1))
+	created.Author, created.Type, created.Body = "insurer.example/mutual", "vehicle.created/1", CreatedBody()
+	text, err := c.Draft(VIN(1)).Text()
+	Must(c.T, err)
+	var out []Request
+	for _, b := range []struct {
+		what string
+		note []byte
+		code string
+	}{
+		{"a VIN with the letter I", c.altered("vehicle/"+VIN(1), "vehicle/VF1AAAAI000000001"), "subject"},
+		{"a VIN of 16 characters", c.altered("vehicle/"+VIN(1), "vehicle/VF1AAAA000000001"), "subject"},
+		{"a VIN in lower case", c.altered("vehicle/"+VIN(1), "vehicle/vf1aaaa0000000001"), "subject"},
+		{"no record", []byte("hello"), "note_form"},
+		{"nothing", nil, "note_form"},
+		{"a text that is no record", c.signedText("hello\n"), "record_form"},
+		{"another version", c.altered("record@v1", "record@v2"), "record_form"},
+		{"JSON that is not canonical", c.altered(`{"author"`, `{ "author"`), "json_form"},
+		{"an unknown field", c.altered(`"type":`, `"surprise":1,"type":`), "field"},
+		{"an unknown field in the body", c.altered(`"unit":"KMT"`, `"surprise":1,"unit":"KMT"`), "field"},
+		{"a number in words", c.altered("50000", `"50000"`), "field"},
+		{"a negative odometer", c.altered("50000", "-50000"), "field"},
+		{"an unknown type", c.altered("odometer.reading/1", "odometer.reading/2"), "unknown_type"},
+		{"an event in the future", c.Sign(future), "future"},
+		{"signed tomorrow", c.Sign(captured), "future"},
+		{"another log's record", c.Sign(origin), "origin"},
+		{"two signatures", c.signedText(text, c.DealerSigner, second), "signatures"},
+		{"signed by somebody else", c.signedText(text, second), "author"},
+		{"a signature that does not fit", ForgeSignature(c.Reading(VIN(1), 5)), "signature"},
+		{"an insurer who builds cars", c.Sign(created, insurer), "not_allowed"},
+		{"over 60,000 bytes", c.altered(`"source":"visual"`, `"source":"`+strings.Repeat("v", 60_000)+`"`), "too_large"},
+	} {
+		status := 422
+		switch b.code {
+		case "too_large":
+			status = 413
+		case "json_form":
+			status = 400
+		}
+		out = append(out, Request{b.what, "POST", "/v1/records", "text/plain; charset=utf-8", b.note, Dealer, status, b.code})
+	}
+	return out
+}
