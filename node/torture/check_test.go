@@ -11,17 +11,17 @@ import (
 	"github.com/transparency-dev/merkle/rfc6962"
 )
 
-// verdict is what the evidence comes to.
+// verdict is the result of checking a run's evidence.
 type verdict struct {
-	lost  int      // acknowledged records that some node doesn't have where the receipt says
-	wrong []string // empty if all is well
+	lost  int      // acknowledged records missing from their index on some node
+	wrong []string // violations; empty on success
 }
 
 func (v *verdict) add(format string, args ...any) {
 	v.wrong = append(v.wrong, fmt.Sprintf(format, args...))
 }
 
-// check judges. It reads nothing but the evidence.
+// check evaluates the evidence without contacting any node.
 func check(e *evidence) *verdict {
 	v := &verdict{wrong: slices.Clone(e.wrong)}
 	longest := v.trees(e)
@@ -31,8 +31,8 @@ func check(e *evidence) *verdict {
 	return v
 }
 
-// trees demands one tree of all nodes, of those that were removed a part of it
-// from its beginning, and returns it.
+// trees checks that all remaining nodes have the same tree and that removed nodes have a prefix of it. It returns
+// that tree.
 func (v *verdict) trees(e *evidence) []leaf {
 	var whole []leaf
 	var where string
@@ -63,8 +63,7 @@ func (v *verdict) trees(e *evidence) []leaf {
 	return whole
 }
 
-// records demands every acknowledged record exactly once on every node, at the
-// index that was told.
+// records checks that every node has each acknowledged record exactly once, at the acknowledged index.
 func (v *verdict) records(e *evidence) {
 	told := map[hash]uint64{}
 	for _, a := range e.acks {
@@ -99,9 +98,8 @@ func (v *verdict) records(e *evidence) {
 	v.lost = len(gone)
 }
 
-// heads demands that each head ever shown is the root of the first leaves of
-// the one tree: any two of them are consistent then, and no two of one size
-// differ.
+// heads checks that every observed checkpoint is a prefix of the final tree, which makes all checkpoints mutually
+// consistent.
 func (v *verdict) heads(e *evidence, whole []leaf) {
 	bySize := map[uint64][]head{}
 	for h := range e.heads {
@@ -140,9 +138,7 @@ func (v *verdict) heads(e *evidence, whole []leaf) {
 	}
 }
 
-// reads demands that the strict reads and the writes of each car can be put
-// into one order that respects who was answered before whom began, and that
-// each read saw what stands in the tree.
+// reads checks that each vehicle's writes and strict reads are linearizable, and that each read matches the tree.
 func (v *verdict) reads(e *evidence, whole []leaf) {
 	for _, o := range e.operations {
 		for _, s := range o.seen {
@@ -162,8 +158,7 @@ func (v *verdict) reads(e *evidence, whole []leaf) {
 	}
 }
 
-// history is the history of one car as a machine: its state is the leaf hashes
-// of its records, in their order.
+// history models one vehicle's history as an ordered list of leaf hashes.
 var history = porcupine.Model{
 	Init: func() any { return "" },
 	Step: func(state, input, _ any) (bool, any) {
@@ -179,8 +174,7 @@ var history = porcupine.Model{
 	},
 }
 
-// sorted returns the keys of a map in their order, so that a verdict reads the
-// same each time.
+// sorted returns a map's keys in order, to make the output deterministic.
 func sorted[K string | uint64, V any](m map[K]V) []K {
 	var keys []K
 	for k := range m {

@@ -28,9 +28,8 @@ func rootOf(leaves []leaf) (root hash) {
 	return hash(h)
 }
 
-// sound is what a good run leaves behind: three nodes with ten records, one
-// that was removed after five, heads of several sizes, and one car of two
-// records, read in between.
+// sound returns the evidence of a correct run: three nodes with ten records, a node removed after five, several
+// checkpoints, and a vehicle with two records and interleaved reads.
 func sound() *evidence {
 	e := newEvidence()
 	var tree []leaf
@@ -60,8 +59,7 @@ func sound() *evidence {
 	return e
 }
 
-// The checker finds each thing that a cluster might do wrong, and nothing in a
-// good run.
+// The checker detects each kind of violation, and reports none for a correct run.
 func TestCheckerFindsDoctoredHistories(t *testing.T) {
 	t.Parallel()
 	if v := check(sound()); len(v.wrong) > 0 || v.lost != 0 {
@@ -131,8 +129,7 @@ func TestCheckerFindsDoctoredHistories(t *testing.T) {
 	}
 }
 
-// The same seed gives the same faults, another one others; every kind comes,
-// and no node is struck twice at a time by what is its own.
+// The schedule depends only on the seed, includes every kind of fault, and never overlaps two faults on one node.
 func TestScheduleIsAFunctionOfTheSeed(t *testing.T) {
 	t.Parallel()
 	founders := []string{"lyon", "turin", "leeds", "mutual"}

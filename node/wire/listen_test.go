@@ -10,7 +10,7 @@ import (
 	"github.com/milepost-log/milepost/node/wire"
 )
 
-// A node whose address is not up yet, as at boot, has no rival on its port.
+// An address that is not yet available, as at boot, is not reported as a port conflict.
 func TestListenHint(t *testing.T) {
 	t.Parallel()
 	l, err := net.Listen("tcp", "127.0.0.1:0")
