@@ -15,31 +15,31 @@ import (
 )
 
 // openingFlag names the files that open salted attachments.
-var openingFlag = &cli.StringSliceFlag{Name: "key", Usage: "a `FILE` of openings, beside those that lie next to the attachments; may be given again"}
+var openingFlag = &cli.StringSliceFlag{Name: "key", Usage: "an additional `FILE` of openings; may be repeated"}
 
 func attachCommand() *cli.Command {
 	return &cli.Command{
-		Name: "attach", Usage: "tie photos, invoices and other files to a record",
+		Name: "attach", Usage: "attach photos, invoices and other files to a record",
 		Subcommands: []*cli.Command{
 			{
 				Name: "add", Usage: "add attachments to a draft, before it is signed", ArgsUsage: "DRAFT FILE...",
-				Description: "The record gets the SHA-256 of the file; the file itself stays with you. With --salt it gets a\n" +
-					"commitment instead, from which nobody can tell which file it is who lacks its opening: that is\n" +
-					"kept in FILE.opening. Keep it as well as the file, and hand both over together.\n" +
+				Description: "The record holds the file's SHA-256, not the file. With --salt it holds a commitment instead,\n" +
+					"which identifies the file only together with the opening stored in FILE.opening.\n" +
+					"Store and share the opening together with the file.\n" +
 					"The command warns if a file has, or may have, location metadata.",
 				Flags: []cli.Flag{
-					&cli.StringFlag{Name: "kind", Usage: "`WHAT` the files are: photo, invoice, claim, decision ..."},
-					&cli.StringFlag{Name: "media-type", Usage: "`TYPE` of the files, such as image/jpeg; told from their first bytes if not given"},
-					&cli.BoolFlag{Name: "salt", Usage: "hide the digest: nobody can tell the file from the record without its opening"},
-					&cli.StringFlag{Name: "opening", Usage: "keep the openings in `FILE` instead of beside the attachments"},
-					&cli.StringFlag{Name: "o", Usage: "write the draft to `FILE` instead of changing it in its place; - is standard output"},
+					&cli.StringFlag{Name: "kind", Usage: "`KIND` of the files: photo, invoice, claim, decision ..."},
+					&cli.StringFlag{Name: "media-type", Usage: "media `TYPE`, such as image/jpeg (default: detected)"},
+					&cli.BoolFlag{Name: "salt", Usage: "use a salted digest, which needs its opening to be checked"},
+					&cli.StringFlag{Name: "opening", Usage: "store the openings in `FILE` instead of next to the attachments"},
+					&cli.StringFlag{Name: "o", Usage: "write the draft to `FILE` instead of in place; - is standard output"},
 				},
 				Action: attachAdd,
 			},
 			{
 				Name: "check", Usage: "find out which record each file belongs to, offline", ArgsUsage: "RECORD|FILE.mileproof FILE...",
-				Description: "A record shows nothing but that its author named this file. Give --policy to have a proof file\n" +
-					"verified first. Exit status: 0 every file belongs to a record, 1 one does not, 2 the check could not be run.",
+				Description: "A match shows only that the record's author attached this file. Add --policy to verify a proof file.\n" +
+					"Exit status: 0 if every file matches, 1 if one does not, 2 if the check could not be run.",
 				Flags: []cli.Flag{openingFlag, policyFlag, jsonFlag}, Action: attachCheck,
 			},
 		},
@@ -52,16 +52,18 @@ func attachAdd(c *cli.Context) error {
 		return err
 	}
 	if c.String("kind") == "" {
-		return fault.New("usage", "--kind", "what are the files?").WithHint("add --kind photo, invoice, report, claim ...")
+		return fault.New("usage", "--kind", "the kind of attachment is required").
+			WithHint("add --kind photo, invoice, report, claim ...")
 	}
 	r, err := readDraft(args[0])
 	if err != nil {
 		return err
 	}
 	var as []record.Attachment
-	openings := map[string][]record.Opening{} // by the file that keeps them
+	openings := map[string][]record.Opening{} // by path of the openings file
 	for _, path := range args[1:] {
-		a, o, err := attachment.Of(record.Attachment{Kind: c.String("kind"), MediaType: c.String("media-type"), Salted: c.Bool("salt")}, r.ID, path)
+		a, o, err := attachment.Of(record.Attachment{Kind: c.String("kind"), MediaType: c.String("media-type"),
+			Salted: c.Bool("salt")}, r.ID, path)
 		if err != nil {
 			return err
 		}
@@ -79,7 +81,7 @@ func attachAdd(c *cli.Context) error {
 	if err != nil {
 		return fault.New(fault.Code(err), args[0], err.Error()).WithHint(fault.Hint(err))
 	}
-	// The openings first: a draft without them could never be opened.
+	// Store the openings first, because the draft is useless without them.
 	for path, more := range openings {
 		if err := attachment.AddOpenings(path, more...); err != nil {
 			return err
@@ -97,13 +99,12 @@ func attachAdd(c *cli.Context) error {
 		fmt.Fprintf(words, "%s: attached as %s, %s, %d bytes, %s\n", args[i+1], a.Kind, a.MediaType, a.Bytes, hidden)
 	}
 	for path := range openings {
-		fmt.Fprintf(words, "%s: keep it with the file, and hand both over together\n", path)
+		fmt.Fprintf(words, "%s: store and share this opening together with the file\n", path)
 	}
 	return nil
 }
 
-// writeDraft writes a changed draft, in its place or where -o says, and
-// returns where to tell about it.
+// writeDraft writes a changed draft in place or to -o. It returns the writer to use for messages.
 func writeDraft(c *cli.Context, path, text string) (io.Writer, error) {
 	if o := c.String("o"); o != "" {
 		path = o
@@ -177,10 +178,10 @@ func attachText(out io.Writer, b *bundle, found *attachment.Presented) {
 	b.caveats(out)
 }
 
-// caveats says what was not looked at.
+// caveats prints which checks were not performed.
 func (b *bundle) caveats(out io.Writer) {
 	if b.withheld > 0 {
-		fmt.Fprintf(out, "Note: the contents of %d records are withheld; what belongs to them can't be told.\n", b.withheld)
+		fmt.Fprintf(out, "Note: the contents of %d records are withheld, so their attachments cannot be matched.\n", b.withheld)
 	}
 	switch {
 	case b.checked:
@@ -188,12 +189,12 @@ func (b *bundle) caveats(out io.Writer) {
 	case b.isProof:
 		fmt.Fprintln(out, "Note: the proof file itself was not checked; add --policy, or run `milepost verify`.")
 	default:
-		fmt.Fprintln(out, "Note: the record's signature, and that it is on the log, was not checked.")
+		fmt.Fprintln(out, "Note: the record's signature and its inclusion in the log were not checked.")
 	}
 }
 
 type attachedJSON struct {
-	Record     string `json:"record"` // id
+	Record     string `json:"record"` // record ID
 	LeafHash   string `json:"leaf_hash,omitempty"`
 	Type       string `json:"type"`
 	Author     string `json:"author"`
@@ -206,7 +207,8 @@ type attachedJSON struct {
 func slotJSON(slots []attachment.Slot) []attachedJSON {
 	out := []attachedJSON{}
 	for _, s := range slots {
-		j := attachedJSON{Record: s.Record.ID, Type: s.Record.Type, Author: s.Record.Author, Attachment: s.Number, Kind: s.Kind, Bytes: s.Bytes, Salted: s.Salted}
+		j := attachedJSON{Record: s.Record.ID, Type: s.Record.Type, Author: s.Record.Author, Attachment: s.Number,
+			Kind: s.Kind, Bytes: s.Bytes, Salted: s.Salted}
 		if s.Record.Note != nil {
 			j.LeafHash = fmt.Sprintf("%x", s.Record.Hash)
 		}

@@ -22,34 +22,35 @@ import (
 )
 
 var outboxFlag = &cli.StringFlag{Name: "outbox", EnvVars: []string{"MILEPOST_OUTBOX"},
-	Usage: "the `DIR`ectory of the outbox, on a stick for instance (default: outbox/MEMBER below the cluster's directory)"}
+	Usage: "outbox `DIR`, for example on a USB drive (default: outbox/MEMBER in the cluster directory)"}
 
 func outboxCommand() *cli.Command {
 	return &cli.Command{
-		Name: "outbox", Usage: "look at and send the signed records that wait for a line",
-		Description: "`milepost record submit --queue` puts signed records there. What is pending is on this machine only: it is NOT on the\n" +
-			"log, and nobody else has it. The directory can be carried to another machine of the member: what is in it is\n" +
-			"signed, and flushing needs no record key.",
+		Name: "outbox", Usage: "list and send records queued while offline",
+		Description: "`milepost record submit --queue` adds signed records to the outbox. A pending record exists only on\n" +
+			"this machine and is NOT on the log. The directory can be flushed from another of the member's machines,\n" +
+			"because flushing needs no record key.",
 		Subcommands: []*cli.Command{
 			{
-				Name: "list", Usage: "list what is pending and what was refused", Flags: []cli.Flag{configFlag, dirFlag, asFlag, outboxFlag, jsonFlag,
-					&cli.BoolFlag{Name: "all", Usage: "list what is acknowledged too"}},
+				Name: "list", Usage: "list pending and refused records", Flags: []cli.Flag{configFlag, dirFlag, asFlag,
+					outboxFlag, jsonFlag,
+					&cli.BoolFlag{Name: "all", Usage: "also list acknowledged records"}},
 				Action: listOutbox,
 			},
 			{
-				Name: "flush", Usage: "send all that is pending, in order; what is refused is set aside with the reason",
-				Description: "Can be broken off and run again at any time: the same bytes are sent, and the log takes them once.\n" +
-					"Exit status: 0 all was acknowledged, 1 something was refused, 2 something is still pending, for the line is down.",
+				Name: "flush", Usage: "submit the pending records in order, and set aside any that are refused",
+				Description: "A flush can be interrupted and run again: no record is logged twice.\n" +
+					"Exit status: 0 if all records were acknowledged, 1 if any was refused, 2 if any is still pending.",
 				Flags: clientFlags(outboxFlag, jsonFlag,
-					&cli.BoolFlag{Name: "again", Usage: "send what was refused once more, when the reason has gone by"},
-					&cli.BoolFlag{Name: "receipts", Usage: "keep the receipt of each record, 6 kB and more, beside it in DIR/sent"}),
+					&cli.BoolFlag{Name: "again", Usage: "also resubmit refused records"},
+					&cli.BoolFlag{Name: "receipts", Usage: "store each record's receipt (6 kB or more) in DIR/sent"}),
 				Action: flushOutbox,
 			},
 		},
 	}
 }
 
-// outboxConfig says which outbox is that of --as.
+// outboxConfig returns the outbox configuration of the member given with --as.
 func outboxConfig(c *cli.Context) (outbox.Config, *cluster.Cluster, error) {
 	cl, err := loadCluster(c)
 	if err != nil {
@@ -57,7 +58,8 @@ func outboxConfig(c *cli.Context) (outbox.Config, *cluster.Cluster, error) {
 	}
 	member := c.String("as")
 	if member == "" {
-		return outbox.Config{}, nil, fault.New("usage", "--as", "whose outbox?").WithHint("add --as NAME, or set MILEPOST_AS; members are " + strings.Join(cl.MemberNames(), ", "))
+		return outbox.Config{}, nil, fault.New("usage", "--as", "the member that owns the outbox is required").
+			WithHint("add --as NAME, or set MILEPOST_AS; members are " + strings.Join(cl.MemberNames(), ", "))
 	}
 	cfg, err := outboxOf(c, cl, member)
 	return cfg, cl, err
@@ -71,12 +73,13 @@ func openOutbox(c *cli.Context) (*outbox.Queue, error) {
 	}
 	q, err := outbox.Open(cfg)
 	if errors.Is(err, fs.ErrNotExist) {
-		err = fault.New("file", cfg.Dir, "there is no outbox").WithHint("`milepost record submit --queue` begins one; --outbox DIR names another place")
+		err = fault.New("file", cfg.Dir, "there is no outbox").
+			WithHint("`milepost record submit --queue` creates one; --outbox DIR selects another directory")
 	}
 	return q, err
 }
 
-// outboxOf says which outbox is a member's.
+// outboxOf returns the outbox configuration of a member.
 func outboxOf(c *cli.Context, cl *cluster.Cluster, member string) (cfg outbox.Config, err error) {
 	cfg = outbox.Config{Dir: c.String("outbox"), Member: member, Now: clock}
 	if cfg.Dir == "" {
@@ -86,10 +89,9 @@ func outboxOf(c *cli.Context, cl *cluster.Cluster, member string) (cfg outbox.Co
 	return cfg, err
 }
 
-var queueFlag = &cli.BoolFlag{Name: "queue", Usage: "keep what is sent in the outbox until it is acknowledged, so that the line may be down"}
+var queueFlag = &cli.BoolFlag{Name: "queue", Usage: "store records in the outbox until they are acknowledged; works offline"}
 
-// queueRecords puts signed records into the outbox, sends all that is there if
-// it can, and says what became of these; names are what a person knows them by.
+// queueRecords queues signed records, tries to flush the outbox, and prints the state of each record under its name.
 func queueRecords(c *cli.Context, notes [][]byte, names []string, papers ...paper) error {
 	cfg, cl, err := outboxConfig(c)
 	if err != nil {
@@ -104,7 +106,7 @@ func queueRecords(c *cli.Context, notes [][]byte, names []string, papers ...pape
 	if err != nil {
 		return err
 	}
-	if len(papers) > 0 { // of the one record
+	if len(papers) > 0 { // documents are only given with a single record
 		along := make([]documents.Paper, len(papers))
 		for i, p := range papers {
 			along[i] = p.Paper
@@ -149,16 +151,16 @@ func queueRecords(c *cli.Context, notes [][]byte, names []string, papers ...pape
 	if down == nil {
 		return err
 	}
-	if late := errors.As(down, new(outbox.Late)); late || client.IsDown(down) && err == nil { // else a script would make the record again
-		fmt.Fprintf(c.App.ErrWriter, "milepost: it could not be sent now: %v\n  send it later: milepost outbox flush --as %s --outbox %s\n", down, c.String("as"), q.Dir())
+	if late := errors.As(down, new(outbox.Late)); late || client.IsDown(down) && err == nil { // failing would make a script create the record again
+		fmt.Fprintf(c.App.ErrWriter,
+			"milepost: the outbox could not be sent now: %v\n  send it later: milepost outbox flush --as %s --outbox %s\n", down, c.String("as"), q.Dir())
 		return err
 	}
 	return errors.Join(down, err)
 }
 
-// admissible refuses a record for what can be told without a node: that it
-// is the member's for this log, when it happened, and its signature if the
-// key file is here. The state of the log decides about the rest.
+// admissible performs the checks that need no node: author, origin, times and, if the key file is available, the
+// signature.
 func admissible(cfg outbox.Config, cl *cluster.Cluster, note []byte) error {
 	r, err := cfg.Check(note)
 	if err != nil {
@@ -169,7 +171,7 @@ func admissible(cfg outbox.Config, cl *cluster.Cluster, note []byte) error {
 	}
 	k, err := keyfile.ReadKeyFile(cl.KeyPath(r.Author, keyfile.UseRecord), nil)
 	if err != nil {
-		return nil // not here, or it has a passphrase: the node will check
+		return nil // the key is missing or encrypted; the node will check the signature
 	}
 	text, err := k.Public()
 	if err != nil {
@@ -181,13 +183,14 @@ func admissible(cfg outbox.Config, cl *cluster.Cluster, note []byte) error {
 	}
 	for _, s := range r.Sigs {
 		if s.Name == v.Name() && s.ID == v.ID() && !v.Verify([]byte(r.Text), s.Bytes) {
-			return fault.New("signature", "", "the signature does not fit the record").WithHint("the record was changed after it was signed: sign it anew")
+			return fault.New("signature", "", "the signature does not match the record").
+				WithHint("the record was changed after it was signed: sign it again")
 		}
 	}
 	return nil
 }
 
-// flush sends what is in an outbox.
+// flush connects to a node and flushes an outbox.
 func flush(c *cli.Context, q *outbox.Queue, opt outbox.FlushOptions) (outbox.Flushed, error) {
 	s, err := dial(c, true)
 	if err != nil {
@@ -208,7 +211,7 @@ func flushOutbox(c *cli.Context) error {
 	pending, err := q.Pending()
 	papers, perr := q.Documents("")
 	err = errors.Join(err, perr)
-	if errors.As(down, new(outbox.Late)) && documents.NotYet(down) { // all that can be sent is
+	if errors.As(down, new(outbox.Late)) && documents.NotYet(down) { // the log does not accept documents yet
 		fmt.Fprintf(c.App.ErrWriter, "milepost: %v\n", down)
 		down = nil
 	}
@@ -229,7 +232,8 @@ func flushOutbox(c *cli.Context) error {
 			return err
 		}
 	} else {
-		fmt.Fprintf(out, "%d acknowledged now, %d already on the log, %d refused, %d still pending\n", done.Accepted, done.Present, len(done.Refused), len(pending))
+		fmt.Fprintf(out, "%d acknowledged now, %d already on the log, %d refused, %d still pending\n", done.Accepted,
+			done.Present, len(done.Refused), len(pending))
 		if done.Documents+papers > 0 {
 			fmt.Fprintf(out, "%d documents handed in now, %d still pending\n", done.Documents, papers)
 		}
@@ -240,7 +244,7 @@ func flushOutbox(c *cli.Context) error {
 	switch {
 	case client.IsDown(down) && len(pending) > 0:
 		return fault.New(fault.Code(down), "", fmt.Sprintf("pending, NOT acknowledged: %d. %v", len(pending), down)).
-			WithHint("nothing is lost: run it again when the line is up")
+			WithHint("nothing is lost: run the command again when the connection is restored")
 	case down != nil:
 		return down
 	case len(done.Refused) > 0:
@@ -257,7 +261,7 @@ func printRefused(c *cli.Context, it outbox.Item) {
 	}
 }
 
-// outboxLine is one record as a person reads it.
+// outboxLine formats a record for a listing.
 func outboxLine(it outbox.Item, now time.Time) string {
 	what := it.Type + "  " + strings.Join(it.Subjects, ", ")
 	if it.Type == "" {
@@ -266,7 +270,7 @@ func outboxLine(it outbox.Item, now time.Time) string {
 	return fmt.Sprintf("%-12s  queued %s  happened %s  %s", it.State, age(now.Sub(it.Queued)), it.EventTime, what)
 }
 
-// age is how long ago something was, in its largest unit.
+// age formats an elapsed time in its largest unit.
 func age(d time.Duration) string {
 	switch {
 	case d < time.Minute:
@@ -287,7 +291,7 @@ func listOutbox(c *cli.Context) error {
 	if err != nil {
 		return err
 	}
-	// What can't be read is told last: it hides nothing of the rest.
+	// Report unreadable files last, so that the other records are still listed.
 	pending, perr := q.Pending()
 	refused, rerr := q.Refused()
 	sent, err := q.Acknowledged()
@@ -307,9 +311,10 @@ func listOutbox(c *cli.Context) error {
 			Records      []outbox.Item `json:"records"`
 		}{q.Dir(), len(pending), len(refused), sent, items}))
 	}
-	fmt.Fprintf(out, "Outbox of %s: %d pending, %d refused, %d acknowledged\n", c.String("as"), len(pending), len(refused), sent)
+	fmt.Fprintf(out, "Outbox of %s: %d pending, %d refused, %d acknowledged\n", c.String("as"), len(pending),
+		len(refused), sent)
 	if len(pending) > 0 {
-		fmt.Fprintln(out, "Pending is NOT acknowledged: it is on this machine only. `milepost outbox flush` sends it.")
+		fmt.Fprintln(out, "Pending records are NOT acknowledged and exist only here. Send them with `milepost outbox flush`.")
 	}
 	for _, it := range pending {
 		fmt.Fprintf(out, "%s  %s\n", outboxLine(it, clock()), it.LeafHash)

@@ -15,43 +15,46 @@ import (
 	"github.com/milepost-log/milepost/record"
 )
 
-// attachFlags say what is attached to a record, and how.
+// attachFlags returns the flags that attach files to a new record.
 func attachFlags() []cli.Flag {
 	return []cli.Flag{
-		&cli.StringSliceFlag{Name: "attach", Usage: "attach a file, as `KIND=FILE`, such as invoice=scan.pdf; with --submit nodes keep it for who has a part in the matter; may be given again. The record gets a salted digest, whose opening is kept in FILE.opening"},
-		&cli.BoolFlag{Name: "unsalted", Usage: "with --attach: the plain SHA-256, by which everybody who has the file can tell that it is this one"},
-		&cli.BoolFlag{Name: "keep-place", Usage: "with --attach: leave in a photo where it was taken. Otherwise a copy without that is attached, FILE.noplace beside the original"},
-		&cli.BoolFlag{Name: "keep-costs", Usage: "don't hand in to the nodes what --personal says of costs and amounts"},
+		&cli.StringSliceFlag{Name: "attach",
+			Usage: "attach `KIND=FILE`, such as invoice=scan.pdf, and upload it with --submit; may be repeated. The opening of its salted digest is stored in FILE.opening"},
+		&cli.BoolFlag{Name: "unsalted", Usage: "with --attach: use the plain SHA-256, which anyone with the file can match"},
+		&cli.BoolFlag{Name: "keep-place", Usage: "with --attach: keep a photo's location instead of attaching a cleaned copy"},
+		&cli.BoolFlag{Name: "keep-costs", Usage: "do not upload the amounts given with --personal to the nodes"},
 	}
 }
 
-// attached is a file that a record names.
+// attached is a file that is attached to a record.
 type attached struct {
 	record.Attachment
 	path    string
-	opening *record.Opening // nil of a plain digest
-	stays   error           // why it is not handed in
+	opening *record.Opening // nil for an unsalted digest
+	stays   error           // why the file is not uploaded; nil if it is
 }
 
 var errHasLocation = errors.New("the photo shows where it was taken")
 
-// attach reads files, each given as KIND=FILE, for the record of an id.
+// attach hashes the files, given as KIND=FILE, for the record with this ID.
 func attach(c *cli.Context, id string, given []string) (all []attached, err error) {
 	for _, g := range given {
 		kind, path, ok := strings.Cut(g, "=")
 		if !ok || kind == "" || path == "" {
-			return nil, fault.New("usage", "--attach", "an attachment is given as KIND=FILE").WithHint("for example --attach invoice=scan.pdf")
+			return nil, fault.New("usage", "--attach", "an attachment is given as KIND=FILE").
+				WithHint("for example --attach invoice=scan.pdf")
 		}
 		var stays, noRoom error
 		if attachment.IsStream(path) {
-			stays = errors.New("it can be read only once")
+			stays = errors.New("a pipe can be read only once")
 		}
 		if !c.Bool("keep-place") {
 			if without, err := attachment.WithoutPlace(path); err != nil {
-				fmt.Fprintf(c.App.ErrWriter, "%s: warning: the photo tells where it was taken, and the record names it as it is: %v\n", path, err)
+				fmt.Fprintf(c.App.ErrWriter, "%s: warning: the photo shows where it was taken and is attached unchanged: %v\n",
+					path, err)
 				stays = errHasLocation
 			} else if without != path {
-				fmt.Fprintf(c.App.ErrWriter, "%s: it tells where it was taken; %s does not, and is attached instead\n", path, without)
+				fmt.Fprintf(c.App.ErrWriter, "%s shows where it was taken; attaching %s without the location\n", path, without)
 				path = without
 			}
 		}
@@ -66,7 +69,8 @@ func attach(c *cli.Context, id string, given []string) (all []attached, err erro
 			warnOfLocation(c, path)
 		}
 		if noRoom != nil {
-			fmt.Fprintf(c.App.ErrWriter, "%s: warning: the record gets its plain SHA-256, since no opening can be kept: %v\n", path, noRoom)
+			fmt.Fprintf(c.App.ErrWriter,
+				"%s: warning: the record gets its plain SHA-256, because the opening cannot be stored: %v\n", path, noRoom)
 		}
 		all = append(all, attached{a, path, o, stays})
 	}
@@ -89,8 +93,8 @@ func attachTo(text string, files []attached) (string, error) {
 	return text, nil
 }
 
-// keepAttached writes the openings of salted files beside them, before there is a
-// record that they open. made are the files that were not there before.
+// keepAttached stores the openings of salted files next to them, and returns the paths that it created. It must be
+// called before the record is signed.
 func keepAttached(files []attached) (made []string, err error) {
 	for _, f := range files {
 		if f.opening == nil {
@@ -107,27 +111,28 @@ func keepAttached(files []attached) (made []string, err error) {
 	return made, nil
 }
 
-// paper is a document that goes along with a record.
+// paper is a document to upload with a record.
 type paper struct {
 	documents.Paper
-	name string // that a person knows it by
+	name string // name used in messages
 }
 
-// papersOf are the documents of a record that go along: what is attached, and the
-// amounts in it. What nodes never keep is told, and stays with its author.
+// papersOf returns the attachments and amounts to upload with a record. It reports the files that cannot be
+// uploaded.
 func papersOf(c *cli.Context, r *record.Record, files []attached, openings []record.Opening) (all []paper) {
 	named := documents.Of(r)
-	for i, f := range files { // the record names them first, in this order
+	for i, f := range files { // attachments come first in named, in the same order
 		key := record.CommitmentKey{}
 		if f.opening != nil {
 			key = f.opening.Key
 		}
 		if f.stays != nil {
-			fmt.Fprintf(c.App.ErrWriter, "milepost: %s stays here: %v\n  `milepost document put` hands a file in\n", f.path, f.stays)
+			fmt.Fprintf(c.App.ErrWriter, "milepost: %s was not uploaded: %v\n  upload it with `milepost document put`\n",
+				f.path, f.stays)
 			continue
 		}
 		if err := named[i].Keepable(); err != nil {
-			fmt.Fprintf(c.App.ErrWriter, "milepost: %s stays here: %v\n  %s\n", f.path, err, fault.Hint(err))
+			fmt.Fprintf(c.App.ErrWriter, "milepost: %s was not uploaded: %v\n  %s\n", f.path, err, fault.Hint(err))
 			continue
 		}
 		all = append(all, paper{documents.FilePaper(named[i], key, f.path), f.path})
@@ -143,8 +148,8 @@ func papersOf(c *cli.Context, r *record.Record, files []attached, openings []rec
 	return all
 }
 
-// handIn sends documents after their record. That one does not arrive changes nothing
-// about the record: it is told, and can be sent again.
+// handIn uploads the documents of a logged record. A failed upload does not affect the record; it is reported and
+// can be repeated.
 func (out *sending) handIn(c *cli.Context, r *record.Record, all []paper) {
 	words := c.App.Writer
 	if c.Bool("json") {
@@ -161,7 +166,7 @@ func (out *sending) handIn(c *cli.Context, r *record.Record, all []paper) {
 			if p.Field != "" {
 				file = "FILE" + attachment.Suffix
 			}
-			fmt.Fprintf(c.App.ErrWriter, "milepost: the record is on the log, but its document is not handed in yet: %s: %v [%s]\n"+
+			fmt.Fprintf(c.App.ErrWriter, "milepost: the record is on the log, but its document was not uploaded: %s: %v [%s]\n"+
 				"  send it again: milepost document put %x %s --as %s\n", p.name, err, fault.Code(err), r.Hash, file, r.Author)
 		}
 	}

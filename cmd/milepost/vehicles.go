@@ -7,11 +7,11 @@ import (
 	"github.com/milepost-log/milepost/verify/fleet"
 )
 
-// vehiclesFlag names a list of vehicles: one file serves every command that
-// takes many.
-var vehiclesFlag = &cli.StringFlag{Name: "vehicles", Usage: "a `FILE` with a vehicle on each line, LABEL=VIN or a VIN alone; # begins a comment"}
+// vehiclesFlag is shared by all commands that accept a list of vehicles.
+var vehiclesFlag = &cli.StringFlag{Name: "vehicles",
+	Usage: "`FILE` with LABEL=VIN or a VIN on each line, or a CSV or XLSX table with a VIN column"}
 
-// namedVehicles are those of the arguments and of --vehicles.
+// namedVehicles returns the vehicles given as arguments and with --vehicles.
 func namedVehicles(c *cli.Context) ([]fleet.Vehicle, error) {
 	var listed []bulk.Listed
 	for _, text := range c.Args().Slice() {
@@ -25,7 +25,7 @@ func namedVehicles(c *cli.Context) ([]fleet.Vehicle, error) {
 		listed = append(listed, more...)
 	}
 	if len(listed) == 0 {
-		return nil, usage("which vehicles? Name them, or a file of them with --vehicles")
+		return nil, usage("specify the vehicles as arguments or with --vehicles")
 	}
 	return bulk.ParseVehicles(listed)
 }

@@ -17,24 +17,22 @@ import (
 	"github.com/milepost-log/milepost/node/outbox"
 )
 
-// workshopFlags are those of node run that concern workshop systems which
-// can't sign.
+// workshopFlags returns the flags of `node run` for workshop systems that cannot sign.
 func workshopFlags() []cli.Flag {
 	return []cli.Flag{
 		&cli.StringFlag{Name: "workshop", EnvVars: []string{"MILEPOST_WORKSHOP"},
-			Usage: "sign and send for workshop systems on this machine, at an `ADDRESS` of loopback such as 127.0.0.1:7480"},
+			Usage: "serve the signing endpoint for workshop systems on a loopback `ADDRESS`, such as 127.0.0.1:7480"},
 		&cli.StringFlag{Name: "watch-folder", EnvVars: []string{"MILEPOST_WATCH_FOLDER"},
-			Usage: "sign and send the unsigned records, NAME.json, that are dropped into `DIR`"},
+			Usage: "sign and submit the unsigned records (NAME.json) that are placed in `DIR`"},
 		outboxFlag,
 		&cli.StringFlag{Name: "record-key", Usage: "the record key `FILE` to sign with, instead of the cluster directory's"},
 	}
 }
 
-// workshopTokenFile is below the cluster's directory.
+// workshopTokenFile is relative to the cluster directory.
 const workshopTokenFile = "workshop.token"
 
-// workshopConfig is what node run needs to sign for workshop systems of the
-// node's member; nil if it is not asked to.
+// workshopConfig returns the signing configuration for the node's member, or nil if signing is not enabled.
 func workshopConfig(c *cli.Context, cl *cluster.Cluster, id string, logger *slog.Logger) (*outbox.WorkshopConfig, error) {
 	address, folder := c.String("workshop"), c.String("watch-folder")
 	if address == "" && folder == "" {
@@ -48,7 +46,7 @@ func workshopConfig(c *cli.Context, cl *cluster.Cluster, id string, logger *slog
 	if key.path == "" {
 		key.path = cl.KeyPath(entry.Member, keyfile.UseRecord)
 	}
-	if _, err := key.signer(); err != nil { // before anything is opened
+	if _, err := key.signer(); err != nil { // fail before opening the port or the outbox
 		return nil, err
 	}
 	box, err := outboxOf(c, cl, entry.Member)
@@ -56,7 +54,8 @@ func workshopConfig(c *cli.Context, cl *cluster.Cluster, id string, logger *slog
 		return nil, err
 	}
 	cfg := &outbox.WorkshopConfig{
-		Signer: key.signer, Origin: box.Origin, Member: entry.Member, Zone: zoneOf(cl, entry.Member), Now: clock, Logger: logger, Folder: folder,
+		Signer: key.signer, Origin: box.Origin, Member: entry.Member, Zone: zoneOf(cl,
+			entry.Member), Now: clock, Logger: logger, Folder: folder,
 	}
 	if address != "" {
 		if cfg.Token, err = outbox.ReadToken(cl.Path(workshopTokenFile)); err != nil {
@@ -70,8 +69,8 @@ func workshopConfig(c *cli.Context, cl *cluster.Cluster, id string, logger *slog
 	return cfg, err
 }
 
-// startWorkshop runs it beside a node; cfg may be nil. ended gets why it ended
-// by itself, and wait returns when it has ended after ctx.
+// startWorkshop starts the workshop, unless cfg is nil. ended receives the error if it fails, and wait blocks until
+// it has stopped.
 func startWorkshop(ctx context.Context, c *cli.Context, cfg *outbox.WorkshopConfig, n *node.Node) (ended <-chan error, wait func(), err error) {
 	if cfg == nil {
 		return nil, func() {}, nil
@@ -97,14 +96,13 @@ func startWorkshop(ctx context.Context, c *cli.Context, cfg *outbox.WorkshopConf
 	return failed, func() { <-done }, nil
 }
 
-// keyOnDisk is a key file that is read again when it has changed: a rotation
-// puts another one in its place.
+// keyOnDisk reloads a key file when it changes, so that a key rotation takes effect immediately.
 type keyOnDisk struct {
 	path, member string
 	passphrase   func() ([]byte, error)
 
 	mu   sync.Mutex
-	read os.FileInfo // of the file when it was read
+	read os.FileInfo // state of the file when key was loaded
 	key  certs.Signer
 }
 
@@ -112,7 +110,8 @@ func (k *keyOnDisk) signer() (certs.Signer, error) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	info, err := os.Stat(k.path)
-	if err == nil && k.key != nil && os.SameFile(info, k.read) && info.ModTime().Equal(k.read.ModTime()) && info.Size() == k.read.Size() {
+	if err == nil && k.key != nil && os.SameFile(info, k.read) && info.ModTime().Equal(k.read.ModTime()) &&
+		info.Size() == k.read.Size() {
 		return k.key, nil
 	}
 	file, err := keyfile.ReadKeyFile(k.path, k.passphrase)
@@ -120,8 +119,9 @@ func (k *keyOnDisk) signer() (certs.Signer, error) {
 		return nil, err
 	}
 	if file.Use != keyfile.UseRecord || file.Name != k.member {
-		return nil, fault.New("key_use", k.path, fmt.Sprintf("it is the %s key of %s, not the record key of %s", file.Use, file.Name, k.member)).
-			WithHint("name the record key with --record-key FILE")
+		return nil, fault.New("key_use", k.path,
+			fmt.Sprintf("the file holds the %s key of %s, not the record key of %s", file.Use, file.Name, k.member)).
+			WithHint("specify the record key with --record-key FILE")
 	}
 	if k.key, err = file.Signer(); err != nil {
 		k.key = nil

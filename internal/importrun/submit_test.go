@@ -8,7 +8,7 @@ import (
 	"github.com/milepost-log/milepost/record"
 )
 
-// A request is bounded by the number of its notes and by their bytes.
+// A request is limited by the number of its notes and by their bytes.
 func TestRequestSize(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct{ notes, each, want int }{{3, 650, 3}, {4000, 650, client.MaxNotes}, {500, record.MaxBytes, 34}} {

@@ -15,11 +15,11 @@ import (
 	"github.com/milepost-log/milepost/record"
 )
 
-// Of reads a file and says what the record of an id will hold of it,
-// beside what is given, with the opening when it is salted.
+// Of completes an attachment of the record with this ID from the file at path. If the attachment is salted, Of also
+// returns its opening.
 func Of(a record.Attachment, id, path string) (record.Attachment, *record.Opening, error) {
 	var key record.CommitmentKey
-	var hidden []hash.Hash // of its commitment, if it gets one
+	var hidden []hash.Hash // computes the commitment of a salted attachment
 	if a.Salted {
 		var err error
 		if key, err = record.NewCommitmentKey(rand.Reader); err != nil {
@@ -32,7 +32,7 @@ func Of(a record.Attachment, id, path string) (record.Attachment, *record.Openin
 		return a, nil, err
 	}
 	if s.size == 0 {
-		return a, nil, fault.New("file", path, "it is empty")
+		return a, nil, fault.New("file", path, "the file is empty")
 	}
 	if a.MediaType == "" {
 		a.MediaType = s.mediaType()
@@ -45,19 +45,18 @@ func Of(a record.Attachment, id, path string) (record.Attachment, *record.Openin
 	return a, &record.Opening{Commitment: a.Digest, Field: record.AttachmentField, Key: key, Record: id}, nil
 }
 
-// streamed is what is learned of a file by reading it once from end to end:
-// it may be larger than the memory.
+// streamed holds the results of one pass over a file, which may be larger than memory.
 type streamed struct {
 	size   int64
 	sha256 [32]byte
-	head   []byte // its first 512 bytes
+	head   []byte // leading bytes, for detecting the media type
 	more   []string
 }
 
-// stream reads a file into SHA-256 and other hashes at once.
+// stream computes the SHA-256 and any further hashes of a file in one pass.
 func stream(path string, more ...hash.Hash) (*streamed, error) {
 	unreadable := func(err error) error {
-		return fault.New("file", path, "it cannot be read").Because(errors.Unwrap(err))
+		return fault.New("file", path, "the file cannot be read").Because(errors.Unwrap(err))
 	}
 	f, err := os.Open(path)
 	if err != nil {
@@ -80,7 +79,8 @@ func stream(path string, more ...hash.Hash) (*streamed, error) {
 		return nil, unreadable(err)
 	}
 	if s.size > record.MaxAttachmentBytes {
-		return nil, fault.New("too_large", path, fmt.Sprintf("an attachment has at most %d bytes", int64(record.MaxAttachmentBytes)))
+		return nil, fault.New("too_large", path,
+			fmt.Sprintf("an attachment has at most %d bytes", int64(record.MaxAttachmentBytes)))
 	}
 	sum.Sum(s.sha256[:0])
 	for _, h := range more {
@@ -89,5 +89,5 @@ func stream(path string, more ...hash.Hash) (*streamed, error) {
 	return s, nil
 }
 
-// mediaType tells from its first bytes what a file holds.
+// mediaType detects the file's media type.
 func (s *streamed) mediaType() string { return media.DetectType(s.head) }

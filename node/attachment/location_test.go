@@ -14,8 +14,7 @@ import (
 	"github.com/milepost-log/milepost/certs/fault"
 )
 
-// placed is a photo with a latitude, which stands apart from its field, and an
-// orientation; and in XMP once more.
+// placed returns a JPEG with an orientation, and a latitude in both EXIF and XMP.
 func placed() (file, latitude []byte) {
 	order := binary.BigEndian
 	latitude = []byte("\x00\x00\x00\x2d\x00\x00\x00\x01\x00\x00\x00\x2e\x00\x00\x00\x01\x00\x00\x00\x11\x00\x00\x00\x01")
@@ -36,9 +35,8 @@ func placed() (file, latitude []byte) {
 
 const gpsTag, latitudeTag = 0x8825, 2
 
-// A copy without the place lies beside the photo, which stays as it is. What else the
-// photo says stays in both.
-func TestThePlaceIsTakenOut(t *testing.T) {
+// The cleaned copy keeps all other metadata, and the original is unchanged.
+func TestCopyWithoutLocation(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
 	photo, where := placed()
@@ -48,7 +46,7 @@ func TestThePlaceIsTakenOut(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	for range 2 { // the second time it is there
+	for range 2 { // the second call finds the existing copy
 		to, err := WithoutPlace(path)
 		if err != nil || to != filepath.Join(dir, "leak.noplace.jpg") {
 			t.Fatalf("%s, %v", to, err)
@@ -75,7 +73,7 @@ func TestThePlaceIsTakenOut(t *testing.T) {
 	if _, err := WithoutPlace(path); fault.Code(err) != "file" {
 		t.Errorf("another file of that name: %v", err)
 	}
-	for n := range photo { // cut off anywhere, or with a wrong byte
+	for n := range photo { // truncated or corrupted at each byte
 		HidePlace(bytes.Clone(photo[:n]))
 		wrong := bytes.Clone(photo)
 		wrong[n] ^= 0xff
@@ -83,8 +81,8 @@ func TestThePlaceIsTakenOut(t *testing.T) {
 	}
 }
 
-// A PNG loses its place and is still one. What only holds a photo is left alone.
-func TestOnlyPhotosLoseTheirPlace(t *testing.T) {
+// A cleaned PNG is still valid. A file that only contains a photo is not modified.
+func TestOnlyPhotosAreModified(t *testing.T) {
 	t.Parallel()
 	photo, where := placed()
 	for head, want := range map[string]bool{"%PDF-1.7\n": false, "PK\x03\x04": false, "\x00\x00\x00\x18ftypisom": false, "\x00\x00\x00\x18ftypheic": true} {
@@ -101,7 +99,7 @@ func TestOnlyPhotosLoseTheirPlace(t *testing.T) {
 	exif := photo[12 : bytes.Index(photo, where)+len(where)]
 	chunk := slices.Concat(binary.BigEndian.AppendUint32(nil, uint32(len(exif))), []byte("eXIf"), exif)
 	data := slices.Insert(plain.Bytes(), afterHeader, binary.BigEndian.AppendUint32(chunk, crc32.ChecksumIEEE(chunk[4:]))...)
-	for n := range data { // cut off anywhere
+	for n := range data { // truncated at each byte
 		HidePlace(bytes.Clone(data[:n]))
 	}
 	if !HidePlace(data) || bytes.Contains(data, where) {

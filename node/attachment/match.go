@@ -12,19 +12,18 @@ import (
 	"github.com/milepost-log/milepost/verify/render/page"
 )
 
-// What became of the files that were handed in as attachments.
+// Results of matching files to attachments.
 type (
 	Presented = page.Presented
 	File      = page.File
 	Slot      = page.Slot
 )
 
-// maxShown is how large a picture may be that a report shows, in bytes.
+// maxShown is the size in bytes of the largest picture that a report displays.
 const maxShown = 16 << 20
 
-// Match finds out which attachments of records each file is. Only an
-// opening of the right record can tell for one that is salted. A photo that was
-// attached without its place is told of by that copy, if it lies beside it.
+// Match determines which attachments of the records each file corresponds to. A salted attachment matches only with
+// its opening. If a photo was attached without its location, Match uses the cleaned copy next to it.
 func Match(records []*record.Record, paths []string, openings []record.Opening) (*Presented, error) {
 	found, err := match(records, paths, openings)
 	if err != nil {
@@ -60,7 +59,7 @@ func match(records []*record.Record, paths []string, openings []record.Opening) 
 	out, slots, shown := &Presented{}, slotsOf(records), map[Slot]bool{}
 	for _, path := range paths {
 		var hashes []hash.Hash
-		var salted []Slot // that of each hash
+		var salted []Slot // the slot for each element of hashes
 		for _, p := range slots {
 			for _, o := range byCommitment[p.Record.ID+p.Digest] {
 				hashes, salted = append(hashes, o.Key.Hash(o.Record, o.Field)), append(salted, p)

@@ -11,8 +11,7 @@ import (
 	"github.com/milepost-log/milepost/record"
 )
 
-// Suffix follows the name of an attachment or a draft in that of the
-// file which holds its openings.
+// Suffix is appended to the name of an attachment or draft to give the name of its openings file.
 const Suffix = ".opening"
 
 // ReadOpenings reads one file of openings.
@@ -28,8 +27,8 @@ func ReadOpenings(path string) ([]record.Opening, error) {
 	return openings, nil
 }
 
-// AddOpenings adds to a file of openings, or makes it. Those that are in it
-// stay: without its opening a commitment never says anything again.
+// AddOpenings appends to an openings file, creating it if necessary. Existing openings are retained, because a
+// commitment is useless without its opening.
 func AddOpenings(path string, more ...record.Opening) error {
 	have, err := ReadOpenings(path)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
@@ -42,31 +41,30 @@ func AddOpenings(path string, more ...record.Opening) error {
 	return files.Write(path, data, 0o600)
 }
 
-// mostOfARecord is how often one record may name a file.
-const mostOfARecord = 32
+// maxPerRecord is the maximum number of times that one record can attach the same file.
+const maxPerRecord = 32
 
-// RoomBeside says why the openings of one more record can't be kept beside a file; nil
-// if they can.
+// RoomBeside checks that the openings of one more record can be stored next to a file.
 func RoomBeside(path string) error {
 	if IsStream(path) {
-		return fault.New("file", path, "it is no file on a disk")
+		return fault.New("file", path, "the attachment is not a regular file")
 	}
 	at := path + Suffix
 	have, err := ReadOpenings(at)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return err
 	}
-	if len(have)+mostOfARecord > record.MaxOpenings {
-		return fault.New("file", at, "it is full")
+	if len(have)+maxPerRecord > record.MaxOpenings {
+		return fault.New("file", at, "the openings file is full")
 	}
 	f, err := os.CreateTemp(filepath.Dir(at), ".opening-*")
 	if err != nil {
-		return fault.New("file", at, "it cannot be written").Because(files.Bare(err))
+		return fault.New("file", at, "the openings file cannot be written").Because(files.Bare(err))
 	}
 	return errors.Join(f.Close(), os.Remove(f.Name()))
 }
 
-// IsStream reports whether a path is a pipe or the like, which can be read only once.
+// IsStream reports whether a path is a pipe or device, which can be read only once.
 func IsStream(path string) bool {
 	info, err := os.Stat(path)
 	return err == nil && !info.Mode().IsRegular()

@@ -13,8 +13,7 @@ import (
 
 const openingRecord = "01970000-0000-7000-8000-000000000001"
 
-// Whoever holds an opening can tell the value: nobody else may read the file.
-// And none that is in it may get lost, for nothing else opens its commitment.
+// An openings file is readable only by its owner, and adding to it never drops an opening.
 func TestOpeningsAreKeptPrivateAndKept(t *testing.T) {
 	t.Parallel()
 	path := filepath.Join(t.TempDir(), "draft.opening")
@@ -23,7 +22,7 @@ func TestOpeningsAreKeptPrivateAndKept(t *testing.T) {
 	if err := AddOpenings(path, first); err != nil {
 		t.Fatal(err)
 	}
-	if err := os.Chmod(path, 0o644); err != nil { // as a careless copy leaves it
+	if err := os.Chmod(path, 0o644); err != nil { // as after a careless copy
 		t.Fatal(err)
 	}
 	if err := AddOpenings(path, second); err != nil {
@@ -48,7 +47,7 @@ func TestOpeningsAreKeptPrivateAndKept(t *testing.T) {
 	}
 }
 
-// A file is read once, in pieces, into every hash.
+// A file is hashed in one streaming pass.
 func TestAFileIsStreamed(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
@@ -78,7 +77,7 @@ func TestAFileIsStreamed(t *testing.T) {
 	}
 }
 
-// There is no room for openings in a full file, nor in a directory that is only read.
+// Openings cannot be added to a full file or in a read-only directory.
 func TestRoomForOpenings(t *testing.T) {
 	t.Parallel()
 	path := filepath.Join(t.TempDir(), "terms.pdf")

@@ -6,8 +6,7 @@ import (
 	"testing"
 )
 
-// photo is a JPEG as far as anybody looks who wants to know where it was
-// taken: its EXIF has a list of fields, and another one behind GPS's.
+// photo returns a minimal JPEG whose EXIF directory refers to a second directory.
 func photo(order binary.AppendByteOrder, mark string, tag, inGPS uint16) []byte {
 	field := func(b []byte, tag uint16, value uint32) []byte {
 		b = order.AppendUint32(order.AppendUint16(order.AppendUint16(b, tag), 4), 1)
@@ -23,9 +22,8 @@ func photo(order binary.AppendByteOrder, mark string, tag, inGPS uint16) []byte 
 	return append(segment(jpeg, 0xe1, exif), 0xff, 0xda, 0, 2)
 }
 
-// Coordinates are found in either byte order; a photo without them, or that
-// names only the datum of a map, tells no place, and neither does nonsense.
-func TestPhotosThatTellAPlace(t *testing.T) {
+// Coordinates are found in either byte order. A map datum alone or malformed data is not a location.
+func TestLocationDetection(t *testing.T) {
 	t.Parallel()
 	placed := photo(binary.BigEndian, "MM\x00*", 0x8825, 2)
 	for name, c := range map[string]struct {
@@ -46,7 +44,7 @@ func TestPhotosThatTellAPlace(t *testing.T) {
 			t.Errorf("%s: %v", name, got)
 		}
 	}
-	for n := range placed { // cut off anywhere
+	for n := range placed { // truncated at each byte
 		ShowsPlace(bytes.NewReader(placed[:n]))
 	}
 }

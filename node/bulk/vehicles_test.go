@@ -12,8 +12,7 @@ import (
 	"github.com/milepost-log/milepost/verify/fleet"
 )
 
-// One file of vehicles serves every command; what is wrong in it is named by
-// its line.
+// Errors in a vehicle list give the line number.
 func TestVehiclesAreListed(t *testing.T) {
 	t.Parallel()
 	path := filepath.Join(t.TempDir(), "cars.txt")

@@ -23,13 +23,12 @@ import (
 	"github.com/milepost-log/milepost/node/embed"
 )
 
-// A test that kills a workshop needs a process: the test binary runs itself
-// with this in its environment, and is a workshop then.
+// envWorkshop makes the test binary run as a workshop process, which a test can kill.
 const envWorkshop = "MILEPOST_TEST_WORKSHOP"
 
 func TestMain(m *testing.M) {
 	if text := os.Getenv(envWorkshop); text != "" {
-		if err := beWorkshop([]byte(text)); err != nil {
+		if err := runWorkshopProcess([]byte(text)); err != nil {
 			fmt.Fprintln(os.Stderr, "workshop:", err)
 			os.Exit(1)
 		}
@@ -38,21 +37,21 @@ func TestMain(m *testing.M) {
 	os.Exit(m.Run())
 }
 
-// place is what a workshop in a process of its own is told.
+// place configures a workshop process.
 type place struct {
-	Dir, Address, Pin string // of the cluster, and of one of its nodes
+	Dir, Address, Pin string // cluster directory, and address and TLS pin of one node
 	Queue, Folder     string
 	Origin            string
 }
 
-// beWorkshop runs until the test that started it is gone, or kills it.
-func beWorkshop(text []byte) error {
+// runWorkshopProcess runs until the parent test exits or kills it.
+func runWorkshopProcess(text []byte) error {
 	var p place
 	if err := json.Unmarshal(text, &p); err != nil {
 		return err
 	}
 	go func() {
-		io.Copy(io.Discard, os.Stdin) // open as long as the test lives
+		io.Copy(io.Discard, os.Stdin) // returns when the parent exits
 		os.Exit(3)
 	}()
 	cl := &cluster.Cluster{}
@@ -106,7 +105,7 @@ func startCluster(t *testing.T) (*embed.Cluster, string) {
 	return c, f.Origin
 }
 
-// vehicle is an unsigned record of a car of its own.
+// vehicle returns an unsigned record for the i-th test vehicle.
 func vehicle(i int) (vin string, data []byte) {
 	vin = fmt.Sprintf("VF1AAAA%010d", i)
 	return vin, []byte(strings.Replace(string(unsigned(i)), "VF1AAAA0000000001", vin, 1))
@@ -119,9 +118,9 @@ func once(t *testing.T, c *embed.Cluster, vin string) {
 	must(t, err)
 	defer cl.Close()
 	var data []byte
-	(&testDoor{t: t}).until("an answer about "+vin, func() bool {
+	(&testEndpoint{t: t}).until("an answer about "+vin, func() bool {
 		data, err = cl.Get(t.Context(), client.HistoryPath("vehicle/"+vin)+"?consistency=strict")
-		return err == nil // a machine that is busy may be without a leader for a moment
+		return err == nil // a busy machine may briefly have no leader
 	})
 	var h client.HistoryAnswer
 	must(t, json.Unmarshal(data, &h))
@@ -130,7 +129,7 @@ func once(t *testing.T, c *embed.Cluster, vin string) {
 	}
 }
 
-// dropFile puts a whole file into a folder.
+// dropFile writes a file atomically.
 func dropFile(t *testing.T, dir, name string, data []byte) {
 	t.Helper()
 	tmp := filepath.Join(dir, "."+name)
@@ -138,8 +137,7 @@ func dropFile(t *testing.T, dir, name string, data []byte) {
 	must(t, os.Rename(tmp, filepath.Join(dir, name)))
 }
 
-// Through a real node, from within its process: at the leader, at a follower
-// that sends records on, and at one that never leads.
+// A workshop works in-process with a leader, a follower and a non-voting node.
 func TestWorkshopOfANode(t *testing.T) {
 	t.Parallel()
 	c, origin := startCluster(t)
@@ -154,7 +152,7 @@ func TestWorkshopOfANode(t *testing.T) {
 			Listener: l, Token: "token", Wait: 90 * time.Second, Folder: folder, Poll: 10 * time.Millisecond,
 		})
 		must(t, err)
-		d := &testDoor{w, t, "http://" + l.Addr().String()}
+		d := &testEndpoint{w, t, "http://" + l.Addr().String()}
 		d.run()
 		vin, data := vehicle(10 + i)
 		status, ans, _ := d.ask("POST", "/v1/sign", "job-1", data, nil)
@@ -162,7 +160,7 @@ func TestWorkshopOfANode(t *testing.T) {
 			t.Fatalf("%s: %d %+v", id, status, ans)
 		}
 		once(t, c, vin)
-		// One that relies on a record which is not there: the log refuses it.
+		// The log refuses a record that refers to a missing record.
 		answer := strings.Replace(strings.Replace(string(data), "odometer.reading", "dispute.answered", 1), string(data[strings.Index(string(data), `"body"`):]),
 			fmt.Sprintf(`"body": {"case": %q, "prev": %[1]q, "position": "denies"}}`, strings.Repeat("0", 64)), 1)
 		if status, ans, code := d.ask("POST", "/v1/sign", "job-2", []byte(answer), nil); status != 422 || ans.Status != Refused || code == "" {
@@ -205,15 +203,14 @@ func startChild(t *testing.T, p place) *child {
 	return ch
 }
 
-// kill is kill -9.
+// kill sends SIGKILL.
 func (ch *child) kill() {
 	ch.cmd.Process.Kill()
 	ch.cmd.Wait()
 	ch.stdin.Close()
 }
 
-// A workshop is killed again and again while files are dropped and programs
-// ask, each until it has an answer: every record is on the log once.
+// Every record is logged exactly once, although the workshop is killed repeatedly while files and requests arrive.
 func TestKilledWorkshop(t *testing.T) {
 	t.Parallel()
 	const asked, dropped, kills = 12, 12, 6
@@ -252,7 +249,7 @@ func TestKilledWorkshop(t *testing.T) {
 					return
 				default:
 				}
-				if i > 2*signed() { // not all at once: there is to be something under way at each kill
+				if i > 2*signed() { // pace the input, so that each kill interrupts some work
 					continue
 				}
 				r, err := http.NewRequest("POST", url()+"/v1/sign", strings.NewReader(string(data)))
@@ -285,7 +282,7 @@ func TestKilledWorkshop(t *testing.T) {
 		_, data := vehicle(200 + i)
 		dropFile(t, p.Folder, fmt.Sprintf("%d.json", i), data)
 	}
-	d := &testDoor{t: t}
+	d := &testEndpoint{t: t}
 	func() {
 		defer func() {
 			if t.Failed() {

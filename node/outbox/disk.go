@@ -16,24 +16,21 @@ import (
 	"github.com/milepost-log/milepost/node/store"
 )
 
-// disk is what a queue does to its directory, step by step: a crash may come
-// between any two of them, and tests put one there.
+// disk is the set of file operations that a queue uses. Tests inject a crash between any two of them.
 type disk interface {
 	mkdir(dir string) error
-	// write makes or replaces a file whose content is synced on return; its
-	// entry in the directory is not. A crash may leave a part of it.
+	// write creates or replaces a file and syncs its content, but not its directory entry. A crash may leave it
+	// incomplete.
 	write(path string, data io.Reader) error
-	// rename moves a file, over one that is there. A queue does so within one
-	// directory only, where it is one step on every disk.
+	// rename replaces the target. A queue renames only within one directory, which is atomic on every file system.
 	rename(from, to string) error
-	remove(path string) error // one that is not there is no error
+	remove(path string) error // a missing file is not an error
 	syncDir(dir string) error
 	read(path string, max int64) ([]byte, error)
 	open(path string) (io.ReadCloser, error)
-	list(dir string) ([]string, error) // sorted; no directory is no names
+	list(dir string) ([]string, error) // sorted; empty if the directory is missing
 	stat(path string) (fileInfo, error)
-	// lock makes a file this process's own until release; nil if it is
-	// another's.
+	// lock takes an exclusive lock. release is nil if another process holds it.
 	lock(path string) (release func() error, err error)
 }
 
@@ -43,10 +40,10 @@ type fileInfo struct {
 	regular bool
 }
 
-// osDisk is the real one.
+// osDisk is the real file system.
 type osDisk struct{}
 
-// failed gives an error of the file system its code: disk_full or file.
+// failed wraps a file system error with the code disk_full or file.
 func failed(path string, err error) error {
 	var p *fs.PathError
 	var l *os.LinkError
@@ -54,16 +51,17 @@ func failed(path string, err error) error {
 	switch full := store.WriteError(err); {
 	case err == nil:
 		return nil
-	case errors.As(err, &known): // of what was to be written
+	case errors.As(err, &known): // the error came from the data source
 		return err
 	case fault.Code(full) == "disk_full":
-		return fault.New("disk_full", path, "the disk is full").WithHint("free space; what is in the outbox already is safe")
+		return fault.New("disk_full", path, "the disk is full").
+			WithHint("free some disk space; records already in the outbox are safe")
 	case errors.As(err, &p):
 		err = p.Err
 	case errors.As(err, &l):
 		err = l.Err
 	}
-	return fault.New("file", path, "the file system says no").Because(err)
+	return fault.New("file", path, "the file operation failed").Because(err)
 }
 
 func (osDisk) mkdir(dir string) error { return failed(dir, os.MkdirAll(dir, 0o700)) }
@@ -102,7 +100,7 @@ func (osDisk) read(path string, max int64) ([]byte, error) {
 	defer f.Close()
 	data, err := io.ReadAll(io.LimitReader(f, max+1))
 	if err == nil && int64(len(data)) > max {
-		return nil, fault.New("too_large", path, fmt.Sprintf("it is larger than %d bytes", max))
+		return nil, fault.New("too_large", path, fmt.Sprintf("the file is larger than %d bytes", max))
 	}
 	return data, failed(path, err)
 }
@@ -143,12 +141,11 @@ func (osDisk) lock(path string) (release func() error, err error) {
 	return f.Close, nil
 }
 
-// put makes a file appear whole or not at all, and synced; its directory is
-// to be synced after it.
+// put writes a file atomically and syncs it. The caller must sync the directory.
 func put(d disk, path string, data []byte) error { return putFrom(d, path, bytes.NewReader(data)) }
 
 func putFrom(d disk, path string, data io.Reader) error {
-	// A name of its own, for another process may be writing the same file.
+	// Use a unique name, because another process may be writing the same file.
 	dir, name := filepath.Split(path)
 	tmp := filepath.Join(dir, partial+rand.Text()[:8]+"-"+name)
 	err := d.write(tmp, data)
@@ -156,10 +153,10 @@ func putFrom(d disk, path string, data io.Reader) error {
 		err = d.rename(tmp, path)
 	}
 	if err != nil {
-		d.remove(tmp) // on a full disk it would be in the way
+		d.remove(tmp) // free the space in case the disk is full
 	}
 	return err
 }
 
-// partial begins the name of a file that is being written.
+// partial is the name prefix of temporary files.
 const partial = ".partial-"

@@ -1,23 +1,18 @@
-// Package outbox keeps the signed records of a dealer with a bad line until
-// the log has acknowledged them, and gives workshop systems that can't sign a
-// door to it: a sign-and-submit endpoint on loopback and a watched folder.
+// Package outbox queues a member's signed records until the log acknowledges them. It also signs for workshop
+// systems that cannot, through a loopback endpoint and a watched folder.
 //
-// A queue is one directory. Where a record's file is says what became of it:
+// A queue is a directory in which the location of a record shows its state:
 //
-//	outbox.json                    whose it is: log and member
-//	pending/<time>-<hash>.record   signed, NOT acknowledged: nobody else has it
+//	outbox.json                    the log and member that own the queue
+//	pending/<time>-<hash>.record   signed but not acknowledged
 //	sent/<hash>.record, .json      acknowledged, with its log index
-//	refused/<hash>.record, .json   the log has said no, and why
-//	requests/<token>.json          what a workshop system asked for, signed once
+//	refused/<hash>.record, .json   refused, with the reason
+//	requests/<token>.json          the record signed for a workshop system's request
 //
-// It promises: when Add returns, the bytes are on this disk, and they leave
-// pending only after the log's answer is on it too, beside a copy of them. So
-// no crash loses a record; one that was sent may be sent again, which the log
-// answers with "present", since the bytes are the same. What is signed here
-// is signed once for each token, whatever happens in between.
+// A record is durable when Add returns. It leaves pending only after the log's response and a copy of the record are
+// durable, so a crash never loses it. A crash may cause a resubmission, which is harmless because the bytes are
+// identical. Each idempotency token yields at most one record. A pending record may still be refused.
 //
-// It assumes a disk that keeps what was synced, and nothing more: no file is
-// moved from one directory to another, for on the file systems of memory
-// sticks that isn't one step. It does not promise that a record will be
-// accepted: pending is no acknowledgement.
+// The package assumes only that the disk retains synced data. A queue never moves a file between directories,
+// because that is not atomic on the file systems of USB drives.
 package outbox

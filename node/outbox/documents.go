@@ -15,14 +15,14 @@ import (
 	"github.com/milepost-log/milepost/record"
 )
 
-// documentsDir has the documents that go along with records, until nodes keep them:
-// <leaf hash>-<digest in hex>. A file begins with the key of its opening.
+// documentsDir holds documents until they are uploaded. Each file is named <leaf hash>-<hex digest> and starts with
+// the key of its opening.
 const documentsDir = "documents"
 
 const keySize = int64(len(record.CommitmentKey{}))
 
-// AddWith queues a signed record with its documents. These are on the disk first: there
-// is no record here without them. Codes beside those of Add: document_other, too_large, not_allowed.
+// AddWith queues a signed record with its documents. The documents are stored first, so a queued record never lacks
+// them. In addition to the codes of Add, errors can be document_other, too_large or not_allowed.
 func (q *Queue) AddWith(note []byte, papers ...documents.Paper) (hash string, err error) {
 	if _, err := q.cfg.Check(note); err != nil {
 		return "", err
@@ -37,12 +37,12 @@ func (q *Queue) AddWith(note []byte, papers ...documents.Paper) (hash string, er
 	return hashes[0], nil
 }
 
-// Keep keeps documents until their records are acknowledged and nodes have them.
+// Keep stores documents until their records are acknowledged and they have been uploaded.
 func (q *Queue) Keep(papers ...documents.Paper) error {
 	if len(papers) == 0 {
 		return nil
 	}
-	err := q.disk.mkdir(q.path(documentsDir)) // an outbox of before has no such directory
+	err := q.disk.mkdir(q.path(documentsDir)) // missing in outboxes created by older versions
 	for i := range papers {
 		if err == nil {
 			err = q.keep(&papers[i])
@@ -54,19 +54,19 @@ func (q *Queue) Keep(papers ...documents.Paper) error {
 	return errors.Join(q.disk.syncDir(q.path(documentsDir)), q.disk.syncDir(q.path()))
 }
 
-// Note returns a record as it was queued, whatever became of it. Code no_record.
+// Note returns a queued record in any state, or fails with no_record.
 func (q *Queue) Note(leafHash string) ([]byte, error) {
 	for {
 		it, err := q.Find(leafHash)
 		if err != nil {
 			return nil, err
 		}
-		dir, name := map[string]string{Acknowledged: sentDir, Refused: refusedDir}[it.State], leafHash+recordEnd
+		dir, name := map[string]string{Acknowledged: sentDir, Refused: refusedDir}[it.State], leafHash+recordSuffix
 		if it.State == Pending {
-			dir, name = pendingDir, it.Queued.UTC().Format(queuedForm)+"-"+name
+			dir, name = pendingDir, it.Queued.UTC().Format(queuedLayout)+"-"+name
 		}
 		note, err := q.disk.read(q.path(dir, name), maxRecordFile)
-		if it.State != Pending || !errors.Is(err, fs.ErrNotExist) { // answered this very moment
+		if it.State != Pending || !errors.Is(err, fs.ErrNotExist) { // retry if a flush has just moved it
 			return note, err
 		}
 	}
@@ -88,7 +88,7 @@ func (q *Queue) keep(p *documents.Paper) error {
 	return putFrom(q.disk, q.path(documentsDir, name), io.MultiReader(bytes.NewReader(p.Key[:]), p.Checked(p.Key, content)))
 }
 
-// Documents counts the documents that wait here; those of one record, or all for "".
+// Documents returns the number of pending documents of one record, or of all records if leafHash is "".
 func (q *Queue) Documents(leafHash string) (n int, err error) {
 	names, err := q.disk.list(q.path(documentsDir))
 	for _, name := range names {
@@ -104,21 +104,21 @@ func splitDocument(name string) (leaf, sum string, ok bool) {
 	return leaf, sum, ok && isHash(leaf) && isHash(sum)
 }
 
-// Late is the error of a flush after which no record waits, but documents do.
+// Late is returned by a flush that submitted all records but could not upload all documents.
 type Late struct{ error }
 
 func (l Late) Unwrap() error { return l.error }
 
-// handingIn is how far a flush has come with the documents.
-type handingIn struct {
-	tried map[string]bool // names of files
+// uploadProgress tracks the document uploads of one flush.
+type uploadProgress struct {
+	tried map[string]bool // by file name
 	sent  int
-	late  error // of the first that was not taken, a Late one
+	late  error // first failed upload, as a Late
 }
 
-// handIn sends the documents of records that are acknowledged. One that is refused
-// stays and holds up no other. Records come first: more says that there are new ones.
-func (q *Queue) handIn(ctx context.Context, log Log, h *handingIn) (more bool, err error) {
+// uploadDocuments uploads the documents of acknowledged records. A refused document stays queued and does not block
+// others. Records have priority: it returns early with more set if a new one is queued.
+func (q *Queue) uploadDocuments(ctx context.Context, log Log, h *uploadProgress) (more bool, err error) {
 	to, ok := log.(documents.Taker)
 	names, err := q.disk.list(q.path(documentsDir))
 	if !ok || err != nil {
@@ -131,8 +131,8 @@ func (q *Queue) handIn(ctx context.Context, log Log, h *handingIn) (more bool, e
 	queued := hashesOf(pending)
 	for _, name := range names {
 		leaf, sum, ok := splitDocument(name)
-		acknowledged := q.has(sentDir, leaf+recordEnd) // unless that was cleared away
-		if !ok || h.tried[name] || queued[leaf] || !acknowledged && q.has(refusedDir, leaf+recordEnd) {
+		acknowledged := q.has(sentDir, leaf+recordSuffix) // false after sent has been pruned
+		if !ok || h.tried[name] || queued[leaf] || !acknowledged && q.has(refusedDir, leaf+recordSuffix) {
 			continue
 		}
 		if pending, err = q.pendingNames(); err != nil {
@@ -145,16 +145,18 @@ func (q *Queue) handIn(ctx context.Context, log Log, h *handingIn) (more bool, e
 		}
 		h.tried[name] = true
 		path := q.path(documentsDir, name)
-		err := q.handInOne(ctx, to, leaf, sum)
+		err := q.uploadDocument(ctx, to, leaf, sum)
 		done := err == nil || fault.Code(err) == "document_erased"
 		switch {
 		case done:
 			h.sent++
-		case fault.Code(err) == "no_record" && !acknowledged: // a crash came before its record
+		case fault.Code(err) == "no_record" && !acknowledged: // a crash occurred before the record was queued
 			info, serr := q.disk.stat(path)
 			done = serr == nil && q.cfg.Now().Sub(info.mod) > staleAfter
 		case h.late == nil:
-			h.late = Late{fault.New(fault.Code(err), path, fmt.Sprintf("this document of an acknowledged record is not handed in yet: %v", err)).WithHint("nothing is lost: flush again")}
+			h.late = Late{fault.New(fault.Code(err), path,
+				fmt.Sprintf("the record is acknowledged, but this document was not uploaded: %v", err)).
+				WithHint("nothing is lost: flush again")}
 		}
 		if done {
 			if err := q.disk.remove(path); err != nil {
@@ -168,7 +170,7 @@ func (q *Queue) handIn(ctx context.Context, log Log, h *handingIn) (more bool, e
 	return false, nil
 }
 
-func (q *Queue) handInOne(ctx context.Context, to documents.Taker, leaf, sum string) error {
+func (q *Queue) uploadDocument(ctx context.Context, to documents.Taker, leaf, sum string) error {
 	path := q.path(documentsDir, leaf+"-"+sum)
 	info, err := q.disk.stat(path)
 	if err != nil {

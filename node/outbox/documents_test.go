@@ -18,7 +18,7 @@ import (
 	"github.com/milepost-log/milepost/record"
 )
 
-// PutDocument takes a document of a record that is there.
+// PutDocument accepts a document of a logged record.
 func (l *fakeLog) PutDocument(_ context.Context, leaf, digest string, key record.CommitmentKey, size int64, content io.Reader, _ uint64) (*client.HandedInAnswer, error) {
 	data, err := io.ReadAll(content)
 	if l.putting != nil {
@@ -46,7 +46,7 @@ func (l *fakeLog) PutDocument(_ context.Context, leaf, digest string, key record
 	return &client.HandedInAnswer{Nodes: []string{"lyon"}}, nil
 }
 
-// withPhotos is a signed record that names photos, one by a salted digest, and these.
+// withPhotos returns a signed record and its photos, one of which has a salted digest.
 func withPhotos(t testing.TB, km int, photos ...string) (note []byte, papers []documents.Paper) {
 	t.Helper()
 	plain, err := record.Open(reading(member, km))
@@ -74,8 +74,7 @@ func withPhotos(t testing.TB, km int, photos ...string) (note []byte, papers []d
 	return note, papers
 }
 
-// What names documents goes to the log first, then they to the nodes, once, however
-// often the power fails in between.
+// Documents are uploaded once and after their record, despite power failures.
 func TestDocumentsThroughCrashes(t *testing.T) {
 	t.Parallel()
 	photos := []string{strings.Repeat("the leak ", 500), "the pump"}
@@ -128,7 +127,7 @@ func TestDocumentsThroughCrashes(t *testing.T) {
 	}
 }
 
-// A record that is queued while documents are under way does not wait for all of them.
+// A newly queued record does not wait for all uploads to finish.
 func TestRecordsComeBeforeDocuments(t *testing.T) {
 	t.Parallel()
 	q, log := newTestQueue(t, nil), newLog()
@@ -153,8 +152,8 @@ func TestRecordsComeBeforeDocuments(t *testing.T) {
 	}
 }
 
-// Without its record a document does not go anywhere, and goes away after a day; also
-// one whose record was cleared away after it was acknowledged goes in.
+// A document without a record is removed after a day. A document whose acknowledged record was pruned is still
+// uploaded.
 func TestDocumentsWithoutTheirRecord(t *testing.T) {
 	t.Parallel()
 	d, log, now := newMemDisk(1), newLog(), time.Now()
@@ -170,7 +169,7 @@ func TestDocumentsWithoutTheirRecord(t *testing.T) {
 	if wantCode(t, err, "not_allowed"); !errors.As(err, new(Late)) || !strings.Contains(err.Error(), papers[0].Sum) {
 		t.Errorf("%v: it does not say which document waits", err)
 	}
-	must(t, d.remove(q.path(sentDir, hash+recordEnd)))
+	must(t, d.remove(q.path(sentDir, hash+recordSuffix)))
 	log.set(func() { clear(log.refuses) })
 	if out, err := q.Flush(t.Context(), log, FlushOptions{}); err != nil || out.Documents != 1 {
 		t.Errorf("%+v, %v", out, err)
@@ -186,9 +185,8 @@ func TestDocumentsWithoutTheirRecord(t *testing.T) {
 	}
 }
 
-// A file that is not the one named, or too large for nodes, is refused before its
-// record is queued.
-func TestOtherFilesDoNotGoAlong(t *testing.T) {
+// A mismatched or oversized file is rejected before its record is queued.
+func TestMismatchedFilesAreRejected(t *testing.T) {
 	t.Parallel()
 	q := newTestQueue(t, nil)
 	note, papers := withPhotos(t, 2, "the leak")
@@ -210,12 +208,11 @@ func TestOtherFilesDoNotGoAlong(t *testing.T) {
 	}
 }
 
-// A workshop system hands in the file that its record names, and asks until the nodes
-// have it.
-func TestDoorTakesDocuments(t *testing.T) {
+// A workshop system uploads an attachment and polls until the nodes have it.
+func TestEndpointAcceptsDocuments(t *testing.T) {
 	t.Parallel()
 	log := newLog()
-	d := openDoor(t, log, newTestQueue(t, nil), time.Minute)
+	d := openEndpoint(t, log, newTestQueue(t, nil), time.Minute)
 	const photo = "the leak"
 	sum := sha256.Sum256([]byte(photo))
 	named := fmt.Sprintf(`"attachments": [{"bytes":%d,"digest":%q,"kind":"photo","media_type":"image/jpeg","salted":false}], "type"`, len(photo), record.FormatDigest(sum[:]))

@@ -12,25 +12,23 @@ import (
 	"github.com/milepost-log/milepost/record/jcs"
 )
 
-// MaxUnsigned is the cap on what a workshop system asks to be signed, in bytes.
+// MaxUnsigned is the maximum size of an unsigned record, in bytes.
 const MaxUnsigned = 2 * record.MaxBytes
 
-// unsignedFields are the fields of an unsigned record, and of which kind.
+// unsignedFields gives the JSON type of each field of an unsigned record.
 var unsignedFields = map[string]jcs.Kind{
 	"type": jcs.String, "event_time": jcs.String, "vehicle": jcs.String, "actor": jcs.String, "body": jcs.Object,
 	"subjects": jcs.List, "refs": jcs.List, "attachments": jcs.List,
 }
 
-// draft makes the text of a record of what a workshop system says:
+// draft converts a workshop system's request to the text of a record:
 //
 //	{"type":"odometer.reading/1","vehicle":"VF1...","event_time":"2026-05-04T10:12:00+02:00","body":{...}}
 //
-// with actor, subjects, refs and attachments where the type takes them. It
-// makes what `milepost record new` makes of the same, but event_time must be
-// there: what waits in a folder did not happen now. Codes: json_form, field,
-// vin_form, unknown_type, time_form, future and others of a record's form.
+// The fields actor, subjects, refs and attachments are optional. Unlike in `milepost record new`, event_time is
+// required, because a request may be processed long after the event. Errors have the codes of record validation.
 func (w *Workshop) draft(data []byte) (string, error) {
-	data, err := importer.Text(data) // programs on Windows have other letters than UTF-8
+	data, err := importer.Text(data) // Windows programs often use other encodings
 	if err != nil {
 		return "", err
 	}
@@ -43,7 +41,7 @@ func (w *Workshop) draft(data []byte) (string, error) {
 	}
 	for _, f := range v.Obj {
 		if kind, ok := unsignedFields[f.Name]; !ok || f.Value.Kind != kind {
-			return "", fault.New("field", f.Name, "there is no such field here, or it is of another kind").
+			return "", fault.New("field", f.Name, "the field is unknown or has the wrong type").
 				WithHint("fields are actor, attachments, body, event_time, refs, subjects, type, vehicle: docs/outbox.md")
 		}
 	}
@@ -54,7 +52,8 @@ func (w *Workshop) draft(data []byte) (string, error) {
 	now := w.cfg.Now()
 	d := record.Draft{
 		Actor: v.Get("actor").Str, Author: w.cfg.Member, Body: v.Get("body"), Captured: record.FormatUTC(now), Origin: w.cfg.Origin, Type: def.Name,
-		More: slices.DeleteFunc([]jcs.Field{{Name: "refs", Value: v.Get("refs")}, {Name: "attachments", Value: v.Get("attachments")}},
+		More: slices.DeleteFunc([]jcs.Field{{Name: "refs", Value: v.Get("refs")},
+			{Name: "attachments", Value: v.Get("attachments")}},
 			func(f jcs.Field) bool { return f.Value.Kind == 0 }),
 	}
 	if d.Body.Kind == 0 {
@@ -62,7 +61,8 @@ func (w *Workshop) draft(data []byte) (string, error) {
 	}
 	d.Body = def.Typed(d.Body)
 	if !v.Has("event_time") {
-		return "", fault.New("field", "event_time", "this field is missing").WithHint("when it happened, such as 2026-05-04T10:12:00+02:00, or a date")
+		return "", fault.New("field", "event_time", "this field is missing").
+			WithHint("give the time or date of the event, such as 2026-05-04T10:12:00+02:00")
 	}
 	if d.EventTime, d.Precision, err = importer.When(v.Get("event_time").Str, w.cfg.Zone); err != nil {
 		return "", fault.New(fault.Code(err), "event_time", err.Error())
@@ -76,7 +76,8 @@ func (w *Workshop) draft(data []byte) (string, error) {
 			return "", fault.New(fault.Code(err), "vehicle", err.Error()).WithHint(fault.Hint(err))
 		}
 	}
-	if d.Body, err = def.EachHash(d.Body, func(at, text string) (string, error) { return w.wholeHash(vehicle, at, text) }); err != nil {
+	if d.Body, err = def.EachHash(d.Body,
+		func(at, text string) (string, error) { return w.expandHash(vehicle, at, text) }); err != nil {
 		return "", err
 	}
 	if d.Subjects = v.Get("subjects").Strings(); len(d.Subjects) == 0 {
@@ -97,9 +98,9 @@ func (w *Workshop) draft(data []byte) (string, error) {
 	return text, api.CheckTimes(r, now)
 }
 
-// wholeHash makes the first digits of a leaf hash whole: that of a record of
-// the vehicle, on the log or still in the outbox. Other texts stay as they are.
-func (w *Workshop) wholeHash(vehicle, at, text string) (string, error) {
+// expandHash expands an abbreviated leaf hash of one of the vehicle's logged or pending records. It returns other
+// text unchanged.
+func (w *Workshop) expandHash(vehicle, at, text string) (string, error) {
 	short := strings.ToLower(text)
 	if vehicle == "" || w.cfg.Hashes == nil || !record.IsShortHash(short) {
 		return text, nil

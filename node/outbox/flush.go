@@ -16,43 +16,41 @@ import (
 )
 
 const (
-	// What is sent at once: little, for the line may be thin and break off.
+	// Batches are small, because the connection may be slow or unreliable.
 	batchRecords = 64
 	batchBytes   = 256 << 10
 
-	staleAfter = 24 * time.Hour // a file that was being written so long ago is what a crash left
+	staleAfter = 24 * time.Hour // age at which a temporary file is considered abandoned
 )
 
 // Log is where records are sent: a *node.Client, or a *node.Node.
 type Log interface {
-	// SubmitEach takes records and answers about each, also about a single
-	// one. An error says nothing about any of them.
+	// SubmitEach submits records and returns a result for each, even if there is only one. After an error, the
+	// outcome of all of them is unknown.
 	SubmitEach(ctx context.Context, notes ...[]byte) (*client.SubmitAnswer, error)
-	// Receipt is the C2SP tlog-proof of a record by its leaf hash.
+	// Receipt returns the C2SP tlog-proof of a record.
 	Receipt(ctx context.Context, leafHash string) ([]byte, error)
 }
 
-// FlushOptions say how to flush.
+// FlushOptions configure a flush.
 type FlushOptions struct {
-	Again    bool         // send what was refused once more
-	Receipts bool         // keep the receipt of each record beside it
-	Settled  func([]Item) // is told of answers once they are on the disk; may be nil
+	Again    bool         // also resubmit refused records
+	Receipts bool         // store the receipt next to each record
+	Settled  func([]Item) // called when results are durable; may be nil
 }
 
-// Flushed counts what became of the records of a flush.
+// Flushed is the result of a flush.
 type Flushed struct {
-	Accepted int // acknowledged now
-	Present  int // on the log already: sent before, and the answer was lost
+	Accepted int // newly acknowledged records
+	Present  int // records that were already on the log, usually after a lost response
 	Refused  []Item
 
-	Documents int // handed in
+	Documents int // uploaded documents
 }
 
-// Flush sends what is pending, oldest first and in small batches, until all
-// is answered or an error ends it: then the rest is still pending, and Flush
-// may be called again. The bytes are those that were signed: no key is
-// needed. Code outbox_busy: another process is flushing this queue. The error is a
-// Late one if only documents wait.
+// Flush submits the pending records in batches, oldest first. After an error the rest stay pending, and Flush can be
+// called again. It needs no signing key. It fails with outbox_busy if another process is flushing, and with a Late
+// error if only documents remain.
 func (q *Queue) Flush(ctx context.Context, log Log, opt FlushOptions) (out Flushed, err error) {
 	release, err := q.hold()
 	if err != nil {
@@ -67,14 +65,14 @@ func (q *Queue) Flush(ctx context.Context, log Log, opt FlushOptions) (out Flush
 			return out, err
 		}
 	}
-	papers := handingIn{tried: map[string]bool{}}
+	papers := uploadProgress{tried: map[string]bool{}}
 	for {
 		b, err := q.nextBatch()
 		if b == nil {
 			return out, err
 		}
 		if len(b.items) == 0 {
-			more, herr := q.handIn(ctx, log, &papers)
+			more, herr := q.uploadDocuments(ctx, log, &papers)
 			out.Documents = papers.sent
 			if more && herr == nil {
 				continue
@@ -101,25 +99,24 @@ func (q *Queue) Flush(ctx context.Context, log Log, opt FlushOptions) (out Flush
 			opt.Settled(b.items)
 		}
 		if opt.Receipts {
-			if err := q.keepReceipts(ctx, log, b.items); err != nil {
+			if err := q.storeReceipts(ctx, log, b.items); err != nil {
 				return out, err
 			}
 		}
 	}
 }
 
-// hold keeps other flushes out of this queue.
+// hold locks the queue against other flushes.
 func (q *Queue) hold() (release func() error, err error) {
 	release, err = q.disk.lock(q.path(lockFile))
 	if err == nil && release == nil {
-		err = fault.New("outbox_busy", q.cfg.Dir, "another process is sending what is in this outbox").
-			WithHint("a node that runs with --workshop or --watch-folder does so by itself")
+		err = fault.New("outbox_busy", q.cfg.Dir, "another process is flushing this outbox").
+			WithHint("a node that runs with --workshop or --watch-folder flushes it automatically")
 	}
 	return release, err
 }
 
-// tidy takes away what crashes left: parts of files, and pending records of
-// which the answer is known.
+// tidy removes the remains of crashes: temporary files, and pending copies of acknowledged records.
 func (q *Queue) tidy() error {
 	for _, dir := range []string{pendingDir, sentDir, refusedDir, requestsDir, documentsDir} {
 		names, err := q.disk.list(q.path(dir))
@@ -144,10 +141,10 @@ func (q *Queue) tidy() error {
 	synced := false
 	for _, n := range names {
 		_, h, _ := splitName(n)
-		if !q.has(sentDir, h+recordEnd) {
+		if !q.has(sentDir, h+recordSuffix) {
 			continue
 		}
-		if !synced { // its entry may not be on the disk yet
+		if !synced { // the directory entry in sent may not be durable yet
 			if err := q.disk.syncDir(q.path(sentDir)); err != nil {
 				return err
 			}
@@ -160,18 +157,18 @@ func (q *Queue) tidy() error {
 	return nil
 }
 
-// again queues what was refused once more, in its old place.
+// again returns refused records to their original positions in the queue.
 func (q *Queue) again() error {
 	refused, err := q.Refused()
 	if err != nil {
 		return err
 	}
 	for _, it := range refused {
-		note, err := q.disk.read(q.path(refusedDir, it.LeafHash+recordEnd), maxRecordFile)
+		note, err := q.disk.read(q.path(refusedDir, it.LeafHash+recordSuffix), maxRecordFile)
 		if err != nil {
 			return err
 		}
-		name := it.Queued.UTC().Format(queuedForm) + "-" + it.LeafHash + recordEnd
+		name := it.Queued.UTC().Format(queuedLayout) + "-" + it.LeafHash + recordSuffix
 		if err := put(q.disk, q.path(pendingDir, name), note); err != nil {
 			return err
 		}
@@ -179,9 +176,9 @@ func (q *Queue) again() error {
 	return q.disk.syncDir(q.path(pendingDir))
 }
 
-// batch is what is sent at once.
+// batch holds the records of one submission.
 type batch struct {
-	names   []string // of the pending files
+	names   []string // names of the pending files
 	notes   [][]byte
 	items   []Item
 	present map[int]bool
@@ -196,9 +193,8 @@ func (b *batch) unanswered() (at []int, notes [][]byte) {
 	return at, notes
 }
 
-// nextBatch takes the oldest records. One whose bytes are no longer those
-// that were signed is refused here: its name says what they were. One that
-// can't be read stays, holds up no other, and is the error when none is left.
+// nextBatch returns the oldest pending records. A record whose content does not match the hash in its name is marked
+// as refused. Unreadable files are skipped, and reported when nothing else is pending.
 func (q *Queue) nextBatch() (*batch, error) {
 	names, err := q.pendingNames()
 	if err != nil {
@@ -210,7 +206,7 @@ func (q *Queue) nextBatch() (*batch, error) {
 	for _, n := range names {
 		note, err := q.disk.read(q.path(pendingDir, n), maxRecordFile)
 		if errors.Is(err, fs.ErrNotExist) {
-			continue // another flush, where there are no locks
+			continue // a concurrent flush moved it, on a system without locks
 		}
 		if err != nil {
 			unread = errors.Join(unread, err)
@@ -226,7 +222,7 @@ func (q *Queue) nextBatch() (*batch, error) {
 		case hashOf(note) != h:
 			e := damaged(q.path(pendingDir, n))
 			it.State, it.Error = Refused, &client.ErrorBody{Code: e.Code, Error: e.Error(), Hint: e.Hint}
-		case taken[h]: // queued twice at one moment by two processes
+		case taken[h]: // two processes queued it concurrently
 			if err := q.disk.remove(q.path(pendingDir, n)); err != nil {
 				return nil, err
 			}
@@ -242,7 +238,7 @@ func (q *Queue) nextBatch() (*batch, error) {
 	return b, nil
 }
 
-// send asks the log about the records of a batch.
+// send submits a batch and sets the state of its items.
 func (q *Queue) send(ctx context.Context, log Log, b *batch) error {
 	at, notes := b.unanswered()
 	if len(notes) == 0 {
@@ -253,7 +249,8 @@ func (q *Queue) send(ctx context.Context, log Log, b *batch) error {
 		return err
 	}
 	if len(ans.Records) != len(notes) {
-		return fault.New("unexpected", "", fmt.Sprintf("the answer is about %d records, not %d", len(ans.Records), len(notes)))
+		return fault.New("unexpected", "",
+			fmt.Sprintf("the response covers %d records instead of %d", len(ans.Records), len(notes)))
 	}
 	for i, a := range ans.Records {
 		it := &b.items[at[i]]
@@ -264,23 +261,21 @@ func (q *Queue) send(ctx context.Context, log Log, b *batch) error {
 		case a.Status == "refused" && a.Error != nil:
 			it.State, it.Error = Refused, a.Error
 		default:
-			return fault.New("unexpected", "", "the answer about the record "+it.LeafHash+" is none")
+			return fault.New("unexpected", "", "the response for record  "+it.LeafHash+"\x20is invalid")
 		}
 	}
 	return nil
 }
 
-// settle puts each record where its answer belongs. The order is what no
-// crash can do harm to: the answer, then a second copy of the record, which
-// says that the answer is there, each synced; and only then the pending one
-// goes. A crash before that sends the same bytes once more.
+// settle moves each record to sent or refused. It syncs the response, then a copy of the record, and only then
+// removes the pending file. A crash at any earlier point causes a harmless resubmission.
 func (q *Queue) settle(b *batch) error {
 	place := map[string]string{Acknowledged: sentDir, Refused: refusedDir}
 	answer := func(_ int, it Item) (string, []byte, error) {
 		text, err := it.answerText()
-		return it.LeafHash + answerEnd, text, err
+		return it.LeafHash + answerSuffix, text, err
 	}
-	note := func(i int, it Item) (string, []byte, error) { return it.LeafHash + recordEnd, b.notes[i], nil }
+	note := func(i int, it Item) (string, []byte, error) { return it.LeafHash + recordSuffix, b.notes[i], nil }
 	for _, what := range []func(int, Item) (string, []byte, error){answer, note} {
 		used := map[string]bool{}
 		for i, it := range b.items {
@@ -301,8 +296,8 @@ func (q *Queue) settle(b *batch) error {
 	}
 	for i, it := range b.items {
 		gone := []string{q.path(pendingDir, b.names[i])}
-		if it.State == Acknowledged { // refused once, accepted now
-			gone = append(gone, q.path(refusedDir, it.LeafHash+recordEnd), q.path(refusedDir, it.LeafHash+answerEnd))
+		if it.State == Acknowledged { // it may have been refused earlier
+			gone = append(gone, q.path(refusedDir, it.LeafHash+recordSuffix), q.path(refusedDir, it.LeafHash+answerSuffix))
 		}
 		for _, path := range gone {
 			if err := q.disk.remove(path); err != nil {
@@ -313,10 +308,9 @@ func (q *Queue) settle(b *batch) error {
 	return nil
 }
 
-// keepReceipts fetches the receipts of what was acknowledged. A log that
-// gives none is no error: `milepost record show HASH --receipt` gets one at
-// any time.
-func (q *Queue) keepReceipts(ctx context.Context, log Log, items []Item) error {
+// storeReceipts fetches and stores the receipts of acknowledged records. A failed request is ignored, because a
+// receipt can be fetched at any time.
+func (q *Queue) storeReceipts(ctx context.Context, log Log, items []Item) error {
 	var g errgroup.Group
 	g.SetLimit(8)
 	texts := make([][]byte, len(items))
@@ -331,7 +325,7 @@ func (q *Queue) keepReceipts(ctx context.Context, log Log, items []Item) error {
 	g.Wait()
 	for i, it := range items {
 		if len(texts[i]) > 0 {
-			if err := put(q.disk, q.path(sentDir, it.LeafHash+receiptEnd), texts[i]); err != nil {
+			if err := put(q.disk, q.path(sentDir, it.LeafHash+receiptSuffix), texts[i]); err != nil {
 				return err
 			}
 		}

@@ -15,53 +15,52 @@ import (
 	"github.com/milepost-log/milepost/certs/files"
 )
 
-// The watched folder. A file's place says how far its record is:
+// In the watched folder, the location of a file shows the state of its record:
 //
-//	NAME.json            dropped here by the workshop system
-//	pending/NAME.json    signed and queued: NOT acknowledged
-//	done/NAME.json       acknowledged; NAME.answer.json and NAME.receipt say so
-//	refused/NAME.json    not to be had; NAME.error.txt says why
+//	NAME.json           written by the workshop system
+//	pending/NAME.json   signed and queued, but not acknowledged
+//	done/NAME.json      acknowledged; see NAME.answer.json and NAME.receipt
+//	refused/NAME.json   refused; see NAME.error.txt
 //
-// Each step can be done again: what is signed goes by the file's content, so
-// the same content is one record, however often a crash makes it be looked at.
+// Every step is safe to repeat after a crash, because the file's content is its idempotency token.
 const (
-	doneDir   = "done"
-	errorEnd  = ".error.txt"
-	folderKey = "folder:" // begins the token of what lies in the folder
+	doneDir     = "done"
+	errorSuffix = ".error.txt"
+	folderKey   = "folder:" // prefix of the idempotency token of a file
 )
 
 // folder is owned by the goroutine that scans it.
 type folder struct {
-	seen  map[string]look
-	known map[string]string // pending file -> leaf hash
-	said  string            // the last trouble that was logged
+	seen      map[string]observation
+	known     map[string]string // leaf hash by pending file name
+	lastError string            // last error that was logged
 }
 
-// look is how often in a row a file has looked the same.
-type look struct {
+// observation counts the consecutive scans in which a file was unchanged.
+type observation struct {
 	fileInfo
 	times int
 }
 
-// A file is taken when it has looked the same twice: whoever writes it in
-// place, and doesn't rename it in, may not have come to its end. What is no
-// JSON at all gets more time, for it may be half of one.
+// A file is processed once it is unchanged for two scans, because it may still be being written. Invalid JSON gets
+// more time for the same reason.
 const (
-	looksWhole = 2
-	looksWrong = 6
+	scansUntilStable  = 2
+	scansUntilInvalid = 6
 )
 
 func (w *Workshop) openFolder() error {
 	if w.cfg.Folder == "" {
 		return nil
 	}
-	w.folder = folder{seen: map[string]look{}, known: map[string]string{}}
+	w.folder = folder{seen: map[string]observation{}, known: map[string]string{}}
 	d := w.cfg.Queue.disk
 	if _, err := d.stat(w.cfg.Folder); err != nil {
-		return fault.New("file", w.cfg.Folder, "the folder to be watched cannot be read").Because(files.Bare(err))
+		return fault.New("file", w.cfg.Folder, "the watched folder cannot be read").Because(files.Bare(err))
 	}
 	if _, err := d.stat(filepath.Join(w.cfg.Folder, headFile)); err == nil {
-		return fault.New("file", w.cfg.Folder, "it is an outbox: what lies there is signed already").WithHint("make a folder of its own for unsigned records")
+		return fault.New("file", w.cfg.Folder, "the directory is an outbox and cannot be watched").
+			WithHint("use a separate folder for unsigned records")
 	}
 	for _, dir := range []string{pendingDir, doneDir, refusedDir} {
 		if err := d.mkdir(filepath.Join(w.cfg.Folder, dir)); err != nil {
@@ -71,18 +70,17 @@ func (w *Workshop) openFolder() error {
 	return nil
 }
 
-// watch looks again and again: events of the file system are another thing
-// on each system, and on shared folders there are none.
+// watch polls the folder, because file system notifications do not work on network shares.
 func (w *Workshop) watch(ctx context.Context) {
 	for ctx.Err() == nil {
 		answers := w.answers()
-		said := ""
+		lastError := ""
 		if err := w.scan(ctx); err != nil {
-			if said = err.Error(); said != w.folder.said {
-				w.cfg.Logger.Warn("the watched folder is in trouble", "dir", w.cfg.Folder, "err", err)
+			if lastError = err.Error(); lastError != w.folder.lastError {
+				w.cfg.Logger.Warn("cannot process the watched folder", "dir", w.cfg.Folder, "err", err)
 			}
 		}
-		w.folder.said = said
+		w.folder.lastError = lastError
 		select {
 		case <-ctx.Done():
 		case <-answers:
@@ -91,8 +89,7 @@ func (w *Workshop) watch(ctx context.Context) {
 	}
 }
 
-// scan takes what was dropped, and moves what has its answer. An error of one
-// file keeps no other from its way.
+// scan signs new files and moves those whose records are settled. An error with one file does not block the others.
 func (w *Workshop) scan(ctx context.Context) error {
 	d, dir := w.cfg.Queue.disk, w.cfg.Folder
 	names, err := d.list(dir)
@@ -100,17 +97,17 @@ func (w *Workshop) scan(ctx context.Context) error {
 		return err
 	}
 	var errs []error
-	seen := map[string]look{}
+	seen := map[string]observation{}
 	for _, name := range names {
 		info, err := d.stat(filepath.Join(dir, name))
 		if err != nil || !info.regular || !isDropped(name) {
 			continue
 		}
-		l := look{info, 1}
+		l := observation{info, 1}
 		if before := w.folder.seen[name]; before.fileInfo == info {
 			l.times += before.times
 		}
-		if l.times < looksWhole || !w.takeFile(name, l, &errs) {
+		if l.times < scansUntilStable || !w.processFile(name, l, &errs) {
 			seen[name] = l
 		}
 	}
@@ -119,7 +116,7 @@ func (w *Workshop) scan(ctx context.Context) error {
 	errs = append(errs, err)
 	for _, name := range waiting {
 		if isDropped(name) {
-			errs = append(errs, w.answerFile(ctx, name))
+			errs = append(errs, w.settleFile(ctx, name))
 		}
 	}
 	return errors.Join(errs...)
@@ -129,26 +126,27 @@ func isDropped(name string) bool {
 	return strings.EqualFold(filepath.Ext(name), ".json") && !strings.HasPrefix(name, ".")
 }
 
-// takeFile signs and queues what a file asks for, and moves it to pending; or
-// to refused. It is false if the file stays where it is.
-func (w *Workshop) takeFile(name string, l look, errs *[]error) bool {
+// processFile signs and queues a file and moves it to pending, or moves it to refused. It returns false if the file
+// was not moved.
+func (w *Workshop) processFile(name string, l observation, errs *[]error) bool {
 	data, err := w.cfg.Queue.disk.read(filepath.Join(w.cfg.Folder, name), MaxUnsigned)
 	if fault.Code(err) == "too_large" {
-		err, data = unfit{err}, fmt.Append(nil, l.fileInfo) // tells it from others of its name
+		err, data = invalidRequest{err}, fmt.Append(nil, l.fileInfo) // distinguishes files with the same name
 	}
 	if err == nil {
-		_, err = w.take(folderKey+string(data), data)
+		_, err = w.signOnce(folderKey+string(data), data)
 	}
-	if fault.Code(err) == "json_form" && l.times < looksWrong {
+	if fault.Code(err) == "json_form" && l.times < scansUntilInvalid {
 		return false
 	}
 	switch {
-	case errors.As(err, new(unfit)):
-		text := fmt.Sprintf("NOT SIGNED, nothing of it is on the log.\n\n%s [%s]\n", err, fault.Code(err))
+	case errors.As(err, new(invalidRequest)):
+		text := fmt.Sprintf("NOT SIGNED: the record is not on the log.\n\n%s [%s]\n", err, fault.Code(err))
 		if hint := fault.Hint(err); hint != "" {
 			text += "Hint: " + hint + "\n"
 		}
-		err = w.move("", name, refusedDir, data, map[string][]byte{errorEnd: []byte(text + "\nPut it right and drop it again.\n")})
+		err = w.move("", name, refusedDir, data,
+			map[string][]byte{errorSuffix: []byte(text + "\nCorrect the file and put it in the folder again.\n")})
 	case err == nil:
 		err = w.move("", name, pendingDir, data, nil)
 	}
@@ -156,17 +154,17 @@ func (w *Workshop) takeFile(name string, l look, errs *[]error) bool {
 	return err == nil
 }
 
-// answerFile moves a file of pending to where its record's answer belongs.
-func (w *Workshop) answerFile(ctx context.Context, name string) error {
+// settleFile moves a pending file to done or refused once the log has responded.
+func (w *Workshop) settleFile(ctx context.Context, name string) error {
 	q := w.cfg.Queue
-	if h := w.folder.known[name]; h != "" && !q.has(sentDir, h+recordEnd) && !q.has(refusedDir, h+recordEnd) {
+	if h := w.folder.known[name]; h != "" && !q.has(sentDir, h+recordSuffix) && !q.has(refusedDir, h+recordSuffix) {
 		return nil
 	}
 	data, err := q.disk.read(filepath.Join(w.cfg.Folder, pendingDir, name), MaxUnsigned)
 	if err != nil {
 		return err
 	}
-	hash, err := w.take(folderKey+string(data), data)
+	hash, err := w.signOnce(folderKey+string(data), data)
 	if err != nil {
 		return err
 	}
@@ -177,36 +175,36 @@ func (w *Workshop) answerFile(ctx context.Context, name string) error {
 	}
 	delete(w.folder.known, name)
 	if it.State == Refused {
-		text := fmt.Sprintf("REFUSED by the log, nothing of it is there.\n\n%s [%s]\n", it.Error.Error, it.Error.Code)
+		text := fmt.Sprintf("REFUSED by the log.\n\n%s [%s]\n", it.Error.Error, it.Error.Code)
 		if it.Error.Hint != "" {
 			text += "Hint: " + it.Error.Hint + "\n"
 		}
 		return w.move(pendingDir, name, refusedDir, data, map[string][]byte{
-			errorEnd: []byte(text + "\nThe signed record has the leaf hash " + hash + ". Put this file right and drop it again; or, if the reason\nhas gone by, `milepost outbox flush --again` sends the signed record once more.\n")})
+			errorSuffix: []byte(text + "\nThe signed record has the leaf hash " + hash + ". Correct the file and put it in the folder again.\nIf the reason no longer applies, resubmit the record with `milepost outbox flush --again`.\n")})
 	}
 	text, err := json.MarshalIndent(it, "", "  ")
 	if err != nil {
 		return err
 	}
-	beside := map[string][]byte{".answer.json": append(text, '\n')}
+	sidecars := map[string][]byte{".answer.json": append(text, '\n')}
 	if receipt, err := w.cfg.Log.Receipt(ctx, hash); err == nil {
-		beside[receiptEnd] = receipt
+		sidecars[receiptSuffix] = receipt
 	}
-	return w.move(pendingDir, name, doneDir, data, beside)
+	return w.move(pendingDir, name, doneDir, data, sidecars)
 }
 
-// move moves a file of the folder to another place of it, with what is to
-// stand beside it there. A file of the same name and another content keeps
-// its name; this one gets one with a part of its hash.
-func (w *Workshop) move(from, name, to string, data []byte, beside map[string][]byte) error {
+// move moves a file to another subdirectory and writes its accompanying files there. If a different file has the
+// same name, part of the content hash is added to the name.
+func (w *Workshop) move(from, name, to string, data []byte, sidecars map[string][]byte) error {
 	d, dir := w.cfg.Queue.disk, w.cfg.Folder
 	target := name
-	if there, err := d.read(filepath.Join(dir, to, name), MaxUnsigned); !errors.Is(err, fs.ErrNotExist) && (err != nil || string(there) != string(data)) {
+	if there, err := d.read(filepath.Join(dir, to, name), MaxUnsigned); !errors.Is(err, fs.ErrNotExist) &&
+		(err != nil || string(there) != string(data)) {
 		ext := filepath.Ext(name)
 		target = fmt.Sprintf("%s-%.6x%s", strings.TrimSuffix(name, ext), sha256.Sum256(data), ext)
 	}
 	stem := strings.TrimSuffix(target, filepath.Ext(target))
-	for end, text := range beside {
+	for end, text := range sidecars {
 		if err := put(d, filepath.Join(dir, to, stem+end), text); err != nil {
 			return err
 		}
@@ -214,8 +212,7 @@ func (w *Workshop) move(from, name, to string, data []byte, beside map[string][]
 	if err := d.syncDir(filepath.Join(dir, to)); err != nil {
 		return err
 	}
-	// Should this one step be two on some disk: the file is there twice, and
-	// its content is one record.
+	// If the rename is not atomic, a crash may leave two copies, which still yield one record.
 	if err := d.rename(filepath.Join(dir, from, name), filepath.Join(dir, to, target)); err != nil {
 		return err
 	}

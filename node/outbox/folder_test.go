@@ -12,7 +12,7 @@ import (
 	"github.com/milepost-log/milepost/certs/fault"
 )
 
-// twice scans as often as it takes for what is new to count as whole.
+// twice scans often enough for new files to be processed.
 func twice(t *testing.T, w *Workshop) {
 	t.Helper()
 	for range 2 {
@@ -31,8 +31,7 @@ func exists(t *testing.T, dir string, names ...string) {
 	}
 }
 
-// A file's place says how far its record is; beside it stands the answer, or
-// in plain words why there is none.
+// A file moves between subdirectories with the state of its record, accompanied by the response or the error.
 func TestFolder(t *testing.T) {
 	t.Parallel()
 	q, log, dir := newTestQueue(t, nil), newLog(), t.TempDir()
@@ -46,15 +45,15 @@ func TestFolder(t *testing.T) {
 	must(t, os.Symlink(filepath.Join(dir, "notes.txt"), filepath.Join(dir, "link.json")))
 	must(t, os.Mkdir(filepath.Join(dir, "dir.json"), 0o755))
 	must(t, w.scan(t.Context()))
-	count(t, q, 0, 0, 0) // it may not be whole yet
+	count(t, q, 0, 0, 0) // the file may still be incomplete
 	exists(t, dir, "a.json", "wrong.json")
 	must(t, w.scan(t.Context()))
 	count(t, q, 1, 0, 0)
 	exists(t, dir, "pending/a.json", "refused/wrong.json", "refused/wrong.error.txt", "refused/large.json", "refused/large.error.txt", "notes.txt", ".b.json", "link.json", "dir.json")
-	said, err := os.ReadFile(filepath.Join(dir, "refused/wrong.error.txt"))
+	message, err := os.ReadFile(filepath.Join(dir, "refused/wrong.error.txt"))
 	must(t, err)
-	if !strings.Contains(string(said), "NOT SIGNED") || !strings.Contains(string(said), "event_time: this field is missing [field]\nHint: when it happened") {
-		t.Fatalf("%s", said)
+	if !strings.Contains(string(message), "NOT SIGNED") || !strings.Contains(string(message), "event_time: this field is missing [field]\nHint: give the time") {
+		t.Fatalf("%s", message)
 	}
 	flush := func() {
 		_, err := q.Flush(t.Context(), log, FlushOptions{})
@@ -69,8 +68,8 @@ func TestFolder(t *testing.T) {
 		t.Fatalf("%s", answer)
 	}
 
-	// The same content is the same record; another content under the same
-	// name is another one, and neither pushes the other out.
+	// Identical content yields one record. Different content under the same name yields another, and overwrites
+	// nothing.
 	drop("a.json", unsigned(1))
 	drop("c.json", unsigned(1))
 	twice(t, w)
@@ -88,9 +87,9 @@ func TestFolder(t *testing.T) {
 	}
 	exists(t, dir, "done/"+strings.TrimSuffix(filepath.Base(others[0]), ".json")+".answer.json")
 
-	// Half a file gets time to become a whole one, but not for ever.
+	// An incomplete file is refused only after a grace period.
 	drop("half.json", unsigned(9)[:40])
-	for range looksWrong - 1 {
+	for range scansUntilInvalid - 1 {
 		must(t, w.scan(t.Context()))
 	}
 	exists(t, dir, "half.json")
@@ -105,13 +104,13 @@ func TestFolder(t *testing.T) {
 	log.refuses[it[0].LeafHash] = "suspended"
 	flush()
 	exists(t, dir, "refused/d.json", "refused/d.error.txt")
-	if said, err = os.ReadFile(filepath.Join(dir, "refused/d.error.txt")); err != nil || !strings.Contains(string(said), "it may not stand [suspended]\nHint: ask") {
-		t.Fatalf("%s, %v", said, err)
+	if message, err = os.ReadFile(filepath.Join(dir, "refused/d.error.txt")); err != nil || !strings.Contains(string(message), "it may not stand [suspended]\nHint: ask") {
+		t.Fatalf("%s, %v", message, err)
 	}
 	if left, err := os.ReadDir(filepath.Join(dir, "pending")); err != nil || len(left) > 0 {
 		t.Fatalf("%v, %v", left, err)
 	}
-	// An outbox is no such folder: its head and its records would be taken for files that were dropped.
+	// An outbox cannot be watched, because its own files would be treated as requests.
 	for _, no := range []string{filepath.Join(dir, "nowhere"), q.Dir()} {
 		if _, err := NewWorkshop(WorkshopConfig{Queue: q, Log: log, Folder: no}); fault.Code(err) != "file" {
 			t.Fatal(no, err)
@@ -119,9 +118,8 @@ func TestFolder(t *testing.T) {
 	}
 }
 
-// A key that can't be read, or a full disk, is no refusal: the file stays
-// until it can be signed.
-func TestFolderWaitsForWhatIsAmiss(t *testing.T) {
+// With an unreadable key or a full disk, a file stays in place until it can be signed.
+func TestFolderRetriesAfterLocalFailure(t *testing.T) {
 	t.Parallel()
 	d, log := newMemDisk(1), newLog()
 	d.drop("f/a.json", unsigned(1))
@@ -143,9 +141,7 @@ func TestFolderWaitsForWhatIsAmiss(t *testing.T) {
 	}
 }
 
-// The power fails, or the process is killed, at every step between a file's
-// arrival and its answer: each content is one record, each file has its
-// answer in the end.
+// After a crash at any step, each file yields one record and eventually gets its response.
 func TestCrashInFolder(t *testing.T) {
 	t.Parallel()
 	for step, crashes := 1, 0; ; step++ {
@@ -200,12 +196,12 @@ func TestCrashInFolder(t *testing.T) {
 	}
 }
 
-// A workshop that runs takes what is dropped by itself.
+// A running workshop processes new files automatically.
 func TestFolderIsWatched(t *testing.T) {
 	t.Parallel()
 	dir, log := t.TempDir(), newLog()
 	w := newWorkshop(t, WorkshopConfig{Queue: newTestQueue(t, nil), Log: log, Folder: dir, Poll: time.Millisecond})
-	d := &testDoor{Workshop: w, t: t}
+	d := &testEndpoint{Workshop: w, t: t}
 	d.run()
 	for km := 1; km <= 3; km++ {
 		tmp := filepath.Join(dir, fmt.Sprintf(".%d", km))

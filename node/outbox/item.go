@@ -14,9 +14,9 @@ import (
 
 // States of a record.
 const (
-	Pending      = "pending"      // on this disk only: not acknowledged
-	Acknowledged = "acknowledged" // on the log, under a head that the quorum signed
-	Refused      = "refused"      // the log said no
+	Pending      = "pending"      // stored only on this disk
+	Acknowledged = "acknowledged" // covered by a checkpoint that the quorum has cosigned
+	Refused      = "refused"      // refused by the log
 )
 
 // Item is one record of a queue.
@@ -24,34 +24,33 @@ type Item struct {
 	State    string            `json:"status"`
 	LeafHash string            `json:"leaf_hash"`
 	Queued   time.Time         `json:"queued"`
-	Index    *uint64           `json:"index,omitempty"` // on the log, if acknowledged
-	Error    *client.ErrorBody `json:"error,omitempty"` // why, if refused
+	Index    *uint64           `json:"index,omitempty"` // log index, if acknowledged
+	Error    *client.ErrorBody `json:"error,omitempty"` // reason, if refused
 
 	EventTime string   `json:"event_time,omitempty"`
 	Type      string   `json:"type,omitempty"`
 	Subjects  []string `json:"subjects,omitempty"`
 }
 
-// answerText is what stands beside the record once there is an answer.
+// answerText returns the JSON that is stored next to a settled record.
 func (it Item) answerText() ([]byte, error) {
 	text, err := json.MarshalIndent(it, "", "  ")
 	return append(text, '\n'), err
 }
 
-// describe fills in what the record says. One that can't be opened keeps
-// these fields empty.
+// describe sets the fields that come from the record. They stay empty if the record is malformed.
 func (it *Item) describe(note []byte) {
 	if r, err := record.Open(note); err == nil {
 		it.EventTime, it.Type, it.Subjects = record.FormatTime(r.EventTime), r.Type, r.Subjects
 	}
 }
 
-// Find tells what became of a record. Code no_record: it was never here.
+// Find returns the state of a record, or fails with no_record.
 func (q *Queue) Find(leafHash string) (Item, error) {
 	if !isHash(leafHash) {
 		return Item{}, fault.New("no_record", "", "a leaf hash has 64 hex digits")
 	}
-	if q.has(sentDir, leafHash+recordEnd) {
+	if q.has(sentDir, leafHash+recordSuffix) {
 		return q.answered(sentDir, leafHash)
 	}
 	names, err := q.pendingNames()
@@ -63,9 +62,9 @@ func (q *Queue) Find(leafHash string) (Item, error) {
 			return q.waiting(n)
 		}
 	}
-	// Looked at last: what was refused may be waiting once more.
+	// Check refused last, because a refused record may have been queued again.
 	for _, dir := range []string{sentDir, refusedDir} {
-		if q.has(dir, leafHash+recordEnd) {
+		if q.has(dir, leafHash+recordSuffix) {
 			return q.answered(dir, leafHash)
 		}
 	}
@@ -78,38 +77,39 @@ func (q *Queue) waiting(name string) (Item, error) {
 	note, err := q.disk.read(q.path(pendingDir, name), maxRecordFile)
 	it.describe(note)
 	if errors.Is(err, fs.ErrNotExist) {
-		err = nil // answered this very moment
+		err = nil // a flush has just moved it
 	}
 	return it, err
 }
 
-// answered reads what stands beside a record of sent or refused.
+// answered reads the stored response for a sent or refused record.
 func (q *Queue) answered(dir, hash string) (it Item, err error) {
-	path := q.path(dir, hash+answerEnd)
+	path := q.path(dir, hash+answerSuffix)
 	text, err := q.disk.read(path, maxAnswerFile)
 	if err == nil {
 		err = json.Unmarshal(text, &it)
 	}
 	want := map[string]string{sentDir: Acknowledged, refusedDir: Refused}[dir]
-	if err != nil || it.State != want || it.LeafHash != hash || (want == Acknowledged) != (it.Index != nil) || (want == Refused) != (it.Error != nil) {
+	if err != nil || it.State != want || it.LeafHash != hash || (want == Acknowledged) != (it.Index != nil) ||
+		(want == Refused) != (it.Error != nil) {
 		return it, damaged(path).Because(err)
 	}
 	return it, nil
 }
 
 func damaged(path string) *fault.Error {
-	return fault.New("outbox_damaged", path, "this file of the outbox is not what was written").
-		WithHint("keep a copy and look at the disk; a record that is signed can be sent again: `milepost record submit FILE.record`")
+	return fault.New("outbox_damaged", path, "this outbox file is corrupt").
+		WithHint("keep a copy and check the disk; resubmit an intact record with `milepost record submit FILE.record`")
 }
 
-// Pending lists what waits, oldest first.
+// Pending lists the pending records, oldest first.
 func (q *Queue) Pending() ([]Item, error) {
 	names, err := q.pendingNames()
 	items := make([]Item, 0, len(names))
 	for _, n := range names {
 		_, h, _ := splitName(n)
-		if q.has(sentDir, h+recordEnd) {
-			continue // a crash came before it was taken out
+		if q.has(sentDir, h+recordSuffix) {
+			continue // acknowledged, but a crash prevented its removal
 		}
 		it, ierr := q.waiting(n)
 		items, err = append(items, it), errors.Join(err, ierr)
@@ -117,11 +117,11 @@ func (q *Queue) Pending() ([]Item, error) {
 	return items, err
 }
 
-// Refused lists what the log refused and nobody has queued again. The error
-// names answers that can't be read; the list has the others.
+// Refused lists the refused records that have not been queued again. If some responses are unreadable, it returns
+// the others together with an error.
 func (q *Queue) Refused() ([]Item, error) { return q.all(refusedDir) }
 
-// Sent lists what is acknowledged.
+// Sent lists the acknowledged records.
 func (q *Queue) Sent() ([]Item, error) { return q.all(sentDir) }
 
 func (q *Queue) all(dir string) (items []Item, err error) {
@@ -132,7 +132,7 @@ func (q *Queue) all(dir string) (items []Item, err error) {
 	names, err := q.pendingNames()
 	queued := hashesOf(names)
 	for _, h := range hashes {
-		if dir == refusedDir && (queued[h] || q.has(sentDir, h+recordEnd)) {
+		if dir == refusedDir && (queued[h] || q.has(sentDir, h+recordSuffix)) {
 			continue
 		}
 		if it, ierr := q.answered(dir, h); ierr == nil {
@@ -144,7 +144,7 @@ func (q *Queue) all(dir string) (items []Item, err error) {
 	return items, err
 }
 
-// Acknowledged counts what is in sent.
+// Acknowledged returns the number of acknowledged records.
 func (q *Queue) Acknowledged() (int, error) {
 	hashes, err := q.hashes(sentDir)
 	return len(hashes), err
@@ -153,7 +153,7 @@ func (q *Queue) Acknowledged() (int, error) {
 func (q *Queue) hashes(dir string) (hashes []string, err error) {
 	names, err := q.disk.list(q.path(dir))
 	for _, n := range names {
-		if h, ok := strings.CutSuffix(n, recordEnd); ok && isHash(h) {
+		if h, ok := strings.CutSuffix(n, recordSuffix); ok && isHash(h) {
 			hashes = append(hashes, h)
 		}
 	}

@@ -4,6 +4,5 @@ package outbox
 
 import "os"
 
-// lock does nothing where there is no flock: two flushes then send the same
-// bytes twice, and the log takes them once.
+// lock does nothing on systems without flock. Concurrent flushes may then submit a record twice, which is harmless.
 func lock(*os.File) bool { return true }

@@ -8,9 +8,8 @@ import (
 	"syscall"
 )
 
-// lock takes a file for this process until it is closed. It is false if
-// another has it. On a file system without locks nobody has it: two flushes
-// then send the same bytes twice, and the log takes them once.
+// lock takes an exclusive lock until the file is closed, and returns false if another process holds it. It always
+// succeeds on file systems without locks, where concurrent flushes may harmlessly submit a record twice.
 func lock(f *os.File) bool {
 	return !errors.Is(syscall.Flock(int(f.Fd()), syscall.LOCK_EX|syscall.LOCK_NB), syscall.EWOULDBLOCK)
 }

@@ -16,14 +16,13 @@ import (
 	"github.com/milepost-log/milepost/certs/fault"
 )
 
-// memDisk is a disk in memory that can lose its power, or be full, at any
-// step. What a file held when it was written is kept; what was done to a
-// directory after its last sync is kept or not, each thing by itself.
+// memDisk is an in-memory disk that can lose power or fill up at any step. File contents survive a power failure,
+// but each unsynced directory change may be lost independently.
 type memDisk struct {
 	mu      sync.Mutex
-	files   map[string]memFile // as programs see them
-	durable map[string]memFile // as the platters have them
-	undone  []change           // not synced yet, oldest first
+	files   map[string]memFile // current state
+	durable map[string]memFile // state that survives a power failure
+	undone  []change           // unsynced changes, oldest first
 
 	steps   int
 	crashAt int // the power fails at this step; 0 for never
@@ -36,15 +35,14 @@ type memFile struct {
 	mod  time.Time
 }
 
-// change is what was done to a directory: files that are there now, and names
-// that are gone.
+// change is a directory operation that adds or removes files.
 type change struct {
 	dir  string
 	file map[string]memFile
 	gone []string
 }
 
-// powerLoss is what a process dies of.
+// powerLoss is the panic value that simulates a crash.
 type powerLoss struct{}
 
 func newMemDisk(seed uint64) *memDisk {
@@ -52,7 +50,7 @@ func newMemDisk(seed uint64) *memDisk {
 	return &memDisk{files: map[string]memFile{}, durable: map[string]memFile{}, keep: func() bool { return rng.Uint64()&1 == 0 }}
 }
 
-// step counts, and fails what is to fail there.
+// step counts an operation and injects the configured failure.
 func (m *memDisk) step(writes bool) error {
 	m.steps++
 	if m.steps == m.crashAt {
@@ -64,7 +62,7 @@ func (m *memDisk) step(writes bool) error {
 	return nil
 }
 
-// restart is power coming back: what was not synced may be gone.
+// restart simulates a reboot, in which unsynced changes may be lost.
 func (m *memDisk) restart() {
 	for _, c := range m.undone {
 		if m.keep() {
@@ -156,7 +154,7 @@ func (m *memDisk) read(path string, max int64) ([]byte, error) {
 	case !ok:
 		return nil, fs.ErrNotExist
 	case int64(len(f.data)) > max:
-		return nil, fault.New("too_large", path, fmt.Sprintf("it is larger than %d bytes", max))
+		return nil, fault.New("too_large", path, fmt.Sprintf("the file is larger than %d bytes", max))
 	}
 	return slices.Clone(f.data), nil
 }
@@ -194,7 +192,7 @@ func (m *memDisk) stat(path string) (fileInfo, error) {
 
 func (m *memDisk) lock(string) (func() error, error) { return func() error { return nil }, nil }
 
-// drop puts a file there, synced, as another program would.
+// drop adds a durable file, as another program would.
 func (m *memDisk) drop(path string, data []byte) {
 	m.mu.Lock()
 	defer m.mu.Unlock()

@@ -3,9 +3,11 @@ package outbox
 import "github.com/prometheus/client_golang/prometheus"
 
 var (
-	pendingDesc = prometheus.NewDesc("milepost_outbox_pending", "Signed records that wait in the outbox: not acknowledged.", nil, nil)
-	oldestDesc  = prometheus.NewDesc("milepost_outbox_oldest_seconds", "For how many seconds the oldest record in the outbox has waited; 0 if none waits.", nil, nil)
-	refusedDesc = prometheus.NewDesc("milepost_outbox_refused", "Records of the outbox that the log has refused.", nil, nil)
+	pendingDesc = prometheus.NewDesc("milepost_outbox_pending",
+		"Signed records in the outbox that are not yet acknowledged.", nil, nil)
+	oldestDesc = prometheus.NewDesc("milepost_outbox_oldest_seconds",
+		"Age of the oldest pending record in seconds; 0 if there is none.", nil, nil)
+	refusedDesc = prometheus.NewDesc("milepost_outbox_refused", "Records in the outbox that the log has refused.", nil, nil)
 )
 
 // Describe implements prometheus.Collector.
@@ -15,8 +17,8 @@ func (q *Queue) Describe(out chan<- *prometheus.Desc) {
 	}
 }
 
-// Collect implements prometheus.Collector. It opens no record. What can't be
-// listed is left out: it is no reason to tell nothing of the node.
+// Collect implements prometheus.Collector. It only lists directories, and omits a metric on error so that the rest
+// of the scrape succeeds.
 func (q *Queue) Collect(out chan<- prometheus.Metric) {
 	put := func(d *prometheus.Desc, v float64) { out <- prometheus.MustNewConstMetric(d, prometheus.GaugeValue, v) }
 	if names, err := q.pendingNames(); err == nil {

@@ -25,15 +25,15 @@ const (
 	refusedDir  = "refused"
 	requestsDir = "requests"
 
-	headFile   = "outbox.json"
-	lockFile   = "lock"
-	headFormat = "milepost/outbox@v1"
-	queuedForm = "20060102T150405.000Z" // in the names of pending files, which so have the order of queueing
+	headFile     = "outbox.json"
+	lockFile     = "lock"
+	headFormat   = "milepost/outbox@v1"
+	queuedLayout = "20060102T150405.000Z" // makes pending file names sort in queue order
 
-	recordEnd, answerEnd, receiptEnd = ".record", ".json", ".receipt"
+	recordSuffix, answerSuffix, receiptSuffix = ".record", ".json", ".receipt"
 
 	maxAnswerFile = 64 << 10
-	maxRecordFile = 1 << 20 // more than a record has: also what was damaged is kept
+	maxRecordFile = 1 << 20 // exceeds the record limit, so that corrupt files can be preserved
 )
 
 // Queue is an outbox: the records of one member for one log. It is safe for
@@ -43,28 +43,28 @@ type Queue struct {
 	disk disk
 
 	mu   sync.Mutex
-	last string // newest time in a name; owned by Add
+	last string // latest time used in a file name; guarded by mu
 }
 
-// head is outbox.json.
+// head is the content of outbox.json.
 type head struct {
 	Format string `json:"format"`
 	Origin string `json:"origin"`
 	Member string `json:"member"`
 }
 
-// Config is which queue to open.
+// Config identifies a queue.
 type Config struct {
 	Dir    string
-	Origin string // of the log
-	Member string // whose records it holds
+	Origin string // origin of the log
+	Member string // author of the queued records
 	Now    func() time.Time
 
-	disk disk // nil is osDisk; tests put crashes into it
+	disk disk // nil for osDisk; tests inject crashes here
 }
 
-// Create opens a queue, and begins one where there is none. Code
-// outbox_other: it is another log's or member's. Codes file, disk_full.
+// Create opens a queue, creating it if necessary. It fails with outbox_other if the queue belongs to another log or
+// member, and with file or disk_full if it cannot be written.
 func Create(cfg Config) (*Queue, error) {
 	q, err := Open(cfg)
 	if !errors.Is(err, fs.ErrNotExist) {
@@ -83,12 +83,12 @@ func Create(cfg Config) (*Queue, error) {
 	if err := put(q.disk, q.path(headFile), append(text, '\n')); err != nil {
 		return nil, err
 	}
-	// The entry of the directory itself, too: it may be as new as what is in it.
+	// Sync the parent too, because the queue's directory may be new.
 	return q, errors.Join(q.disk.syncDir(q.path()), q.disk.syncDir(filepath.Dir(q.path())))
 }
 
-// Open opens a queue that is there and writes nothing: it may be on a medium
-// that can only be read. If there is none, the error is fs.ErrNotExist.
+// Open opens an existing queue without writing, so it works on read-only media. It returns fs.ErrNotExist if there
+// is no queue.
 func Open(cfg Config) (*Queue, error) {
 	q := newQueue(cfg)
 	text, err := q.disk.read(q.path(headFile), 4096)
@@ -99,11 +99,13 @@ func Open(cfg Config) (*Queue, error) {
 	d := json.NewDecoder(bytes.NewReader(text))
 	d.DisallowUnknownFields()
 	if err := d.Decode(&have); err != nil || have.Format != headFormat {
-		return nil, fault.New("outbox_other", q.path(headFile), "this is not the head of an outbox").WithHint("name another directory")
+		return nil, fault.New("outbox_other", q.path(headFile), "the file does not describe an outbox").
+			WithHint("specify another directory")
 	}
 	if have != q.head() {
-		return nil, fault.New("outbox_other", cfg.Dir, fmt.Sprintf("this outbox is of %.100q for the log %.200q", have.Member, have.Origin)).
-			WithHint("name another directory, or the member with --as")
+		return nil, fault.New("outbox_other", cfg.Dir,
+			fmt.Sprintf("this outbox belongs to %.100q and the log %.200q", have.Member, have.Origin)).
+			WithHint("specify another directory, or another member with --as")
 	}
 	return q, nil
 }
@@ -121,15 +123,15 @@ func newQueue(cfg Config) *Queue {
 
 func (q *Queue) head() head { return head{headFormat, q.cfg.Origin, q.cfg.Member} }
 
-// Dir is the queue's directory.
+// Dir returns the queue's directory.
 func (q *Queue) Dir() string { return q.cfg.Dir }
 
 func (q *Queue) path(elem ...string) string {
 	return filepath.Join(append([]string{q.cfg.Dir}, elem...)...)
 }
 
-// Check says why a record does not belong into this outbox: codes of
-// record.Open, unknown_type, origin, author.
+// Check parses a record and verifies that it belongs in this outbox. Errors have the codes of record.Open, or
+// unknown_type, origin or author.
 func (cfg Config) Check(note []byte) (*record.Record, error) {
 	r, err := record.Open(note)
 	switch {
@@ -138,19 +140,19 @@ func (cfg Config) Check(note []byte) (*record.Record, error) {
 	case r.Def == nil:
 		return nil, record.ErrUnknownType(r.Type)
 	case r.Origin != cfg.Origin:
-		return nil, fault.New("origin", "", fmt.Sprintf("the record is for the log %s, the outbox for %s", r.Origin, cfg.Origin))
+		return nil, fault.New("origin", "",
+			fmt.Sprintf("the record is for the log %s, but the outbox is for %s", r.Origin, cfg.Origin))
 	case r.Author != cfg.Member:
-		return nil, fault.New("author", "", fmt.Sprintf("the record is by %s, the outbox of %s", r.Author, cfg.Member)).
-			WithHint("each member has an outbox of its own")
+		return nil, fault.New("author", "",
+			fmt.Sprintf("the record is by %s, but the outbox belongs to %s", r.Author, cfg.Member)).
+			WithHint("each member has a separate outbox")
 	}
 	return r, nil
 }
 
-// Add queues signed records and returns their leaf hashes, once they are on
-// the disk. All of them are checked before the first is written. One that is
-// pending or sent already is not queued again; one that was refused is to be
-// sent once more. After an error some may be queued: adding the same bytes
-// again is always safe.
+// Add queues signed records durably and returns their leaf hashes. It validates all of them before writing any.
+// Pending and acknowledged records are not queued again, but refused records are. After an error some records may be
+// queued; repeating the call is safe.
 func (q *Queue) Add(notes ...[]byte) (hashes []string, err error) {
 	for _, note := range notes {
 		r, err := q.cfg.Check(note)
@@ -168,10 +170,10 @@ func (q *Queue) Add(notes ...[]byte) (hashes []string, err error) {
 	queued := hashesOf(names)
 	if len(names) > 0 {
 		at, _, _ := splitName(names[len(names)-1])
-		q.last = max(q.last, at.Format(queuedForm))
+		q.last = max(q.last, at.Format(queuedLayout))
 	}
 	for i, h := range hashes {
-		if queued[h] || q.has(sentDir, h+recordEnd) {
+		if queued[h] || q.has(sentDir, h+recordSuffix) {
 			continue
 		}
 		queued[h] = true
@@ -179,23 +181,23 @@ func (q *Queue) Add(notes ...[]byte) (hashes []string, err error) {
 			return nil, err
 		}
 	}
-	// Also when nothing is new: an earlier Add may have ended before this.
+	// Sync even if nothing was added, because an earlier call may have been interrupted before its sync.
 	return hashes, q.disk.syncDir(q.path(pendingDir))
 }
 
-// newName names a pending file, later than all before it though the clock may
-// have been set back: what refers to another record is to come after it.
+// newName returns a file name that sorts after all earlier ones, even if the clock has gone backwards. A record must
+// be submitted after the records that it refers to.
 func (q *Queue) newName(hash string) string {
-	at := q.cfg.Now().UTC().Format(queuedForm)
+	at := q.cfg.Now().UTC().Format(queuedLayout)
 	if at <= q.last {
-		last, _ := time.Parse(queuedForm, q.last)
-		at = last.Add(time.Millisecond).Format(queuedForm)
+		last, _ := time.Parse(queuedLayout, q.last)
+		at = last.Add(time.Millisecond).Format(queuedLayout)
 	}
 	q.last = at
-	return at + "-" + hash + recordEnd
+	return at + "-" + hash + recordSuffix
 }
 
-// hashesOf are the leaf hashes in names of pending files.
+// hashesOf returns the set of leaf hashes in the names of pending files.
 func hashesOf(names []string) map[string]bool {
 	hashes := map[string]bool{}
 	for _, n := range names {
@@ -205,22 +207,21 @@ func hashesOf(names []string) map[string]bool {
 	return hashes
 }
 
-// pendingNames lists the files of pending records, oldest first. Others are
-// none of ours.
+// pendingNames lists the files of pending records, oldest first. It ignores other files.
 func (q *Queue) pendingNames() ([]string, error) {
 	names, err := q.disk.list(q.path(pendingDir))
 	return slices.DeleteFunc(names, func(n string) bool { _, _, ok := splitName(n); return !ok }), err
 }
 
-// splitName takes the name of a pending file apart.
+// splitName parses the name of a pending file.
 func splitName(name string) (queued time.Time, hash string, ok bool) {
 	at, rest, _ := strings.Cut(name, "-")
-	hash, ok = strings.CutSuffix(rest, recordEnd)
-	queued, err := time.Parse(queuedForm, at)
-	return queued, hash, ok && err == nil && queued.Format(queuedForm) == at && isHash(hash)
+	hash, ok = strings.CutSuffix(rest, recordSuffix)
+	queued, err := time.Parse(queuedLayout, at)
+	return queued, hash, ok && err == nil && queued.Format(queuedLayout) == at && isHash(hash)
 }
 
-// isHash tells a leaf hash in its one form: 64 hex digits.
+// isHash reports whether s consists of 64 lower-case hex digits.
 func isHash(s string) bool { return len(s) == 64 && strings.Trim(s, "0123456789abcdef") == "" }
 
 func (q *Queue) has(dir, name string) bool {
@@ -228,5 +229,5 @@ func (q *Queue) has(dir, name string) bool {
 	return err == nil
 }
 
-// hashOf is the hash that a record's file is named by.
+// hashOf returns the leaf hash of a note in hex.
 func hashOf(note []byte) string { return fmt.Sprintf("%x", rfc6962.DefaultHasher.HashLeaf(note)) }

@@ -49,7 +49,7 @@ func signerOf(name string) certs.Signer {
 	return s
 }
 
-// reading is a signed reading of so many kilometres, the same each time.
+// reading returns a deterministic signed reading.
 func reading(author string, km int) []byte {
 	made.Lock()
 	defer made.Unlock()
@@ -60,7 +60,7 @@ func reading(author string, km int) []byte {
 	return made.notes[key]
 }
 
-// made keeps what is signed: crashes at every step ask for the same again.
+// made caches signed records, which the crash tests request many times.
 var made = struct {
 	sync.Mutex
 	notes map[string][]byte
@@ -90,8 +90,7 @@ func readingBody(km int) jcs.Value {
 		jcs.Field{Name: "unit", Value: jcs.Text("KMT")}, jcs.Field{Name: "value", Value: jcs.Number(int64(10_000 + km))})
 }
 
-// fakeLog takes each record once, as a log does. Its line can be down, and
-// lose the answer to what it took.
+// fakeLog accepts each record once. It can simulate an outage and lost responses.
 type fakeLog struct {
 	mu      sync.Mutex
 	index   map[string]uint64
@@ -99,15 +98,15 @@ type fakeLog struct {
 	refuses map[string]string // leaf hash, or digest of a document -> code
 	papers  map[string][]byte // by leaf hash, a dash and the digest: key and content
 	calls   int
-	down    error                // of each call
-	loses   bool                 // the answers, not the records
-	during  func(notes [][]byte) // of a call; may be nil
-	putting func()               // as a document comes; may be nil
+	down    error                // error returned by every call
+	loses   bool                 // accept records but lose the response
+	during  func(notes [][]byte) // called during a submission; may be nil
+	putting func()               // called during an upload; may be nil
 }
 
 func newLog() *fakeLog { return &fakeLog{index: map[string]uint64{}, refuses: map[string]string{}} }
 
-var errLine = fault.New("unreachable", "", "the line is down")
+var errOffline = fault.New("unreachable", "", "the connection is down")
 
 func (l *fakeLog) SubmitEach(ctx context.Context, notes ...[]byte) (*client.SubmitAnswer, error) {
 	l.mu.Lock()
@@ -186,8 +185,7 @@ func count(t *testing.T, q *Queue, pending, refused, sent int) {
 	}
 }
 
-// The line is down, the records wait; it is up again, and each is on the log
-// once, in the order of queueing. Flushed again, nothing is sent.
+// Records queued during an outage are later logged once, in order. A second flush sends nothing.
 func TestQueueAndFlush(t *testing.T) {
 	t.Parallel()
 	q, log := newTestQueue(t, nil), newLog()
@@ -200,7 +198,7 @@ func TestQueueAndFlush(t *testing.T) {
 		t.Fatal("other hashes than those of the records")
 	}
 	count(t, q, 3, 0, 0)
-	log.down = errLine
+	log.down = errOffline
 	_, err = q.Flush(t.Context(), log, FlushOptions{})
 	wantCode(t, err, "unreachable")
 	count(t, q, 3, 0, 0)
@@ -210,7 +208,7 @@ func TestQueueAndFlush(t *testing.T) {
 		t.Fatalf("%+v", it)
 	}
 
-	// The log takes them, but its answer is lost.
+	// The log accepts the records, but its response is lost.
 	log.down, log.loses = nil, true
 	_, err = q.Flush(t.Context(), log, FlushOptions{})
 	wantCode(t, err, "unknown")
@@ -233,7 +231,7 @@ func TestQueueAndFlush(t *testing.T) {
 	if it.State != Acknowledged || *it.Index != 102 {
 		t.Fatalf("%+v", it)
 	}
-	for end, want := range map[string]string{recordEnd: string(b), receiptEnd: "receipt of " + hashOf(b) + "\n"} {
+	for end, want := range map[string]string{recordSuffix: string(b), receiptSuffix: "receipt of " + hashOf(b) + "\n"} {
 		if text, err := os.ReadFile(q.path(sentDir, hashOf(b)+end)); err != nil || string(text) != want {
 			t.Fatalf("%s: %v", end, err)
 		}
@@ -247,8 +245,7 @@ func TestQueueAndFlush(t *testing.T) {
 	}
 }
 
-// What the log refuses is set aside with the reason and holds up nothing; it
-// can be sent once more, as the same bytes and in its old place.
+// A refused record is set aside with its reason, blocks no other, and can be resubmitted in its original position.
 func TestRefusedIsSetAside(t *testing.T) {
 	t.Parallel()
 	q, log := newTestQueue(t, nil), newLog()
@@ -271,7 +268,7 @@ func TestRefusedIsSetAside(t *testing.T) {
 		t.Fatalf("%+v", got)
 	}
 	delete(log.refuses, hashOf(a))
-	_, err = q.Add(a) // as good as Again
+	_, err = q.Add(a) // equivalent to Again
 	must(t, err)
 	count(t, q, 1, 0, 1)
 	got, err = q.Flush(t.Context(), log, FlushOptions{})
@@ -284,8 +281,8 @@ func TestRefusedIsSetAside(t *testing.T) {
 	}
 }
 
-// What does not belong into an outbox never gets there, nor anything with it.
-func TestStrangersAreNotQueued(t *testing.T) {
+// If one record does not belong in the outbox, none of the records is queued.
+func TestForeignRecordsAreNotQueued(t *testing.T) {
 	t.Parallel()
 	q := newTestQueue(t, nil)
 	_, err := q.Add(reading(member, 1), reading(other, 1))
@@ -309,8 +306,7 @@ func TestStrangersAreNotQueued(t *testing.T) {
 	wantCode(t, err, "no_record")
 }
 
-// A flipped bit on a stick: the record is not sent, its bytes are kept, and
-// the others go their way.
+// A corrupt record is preserved but not sent, and does not block the others.
 func TestDamagedRecordIsSetAside(t *testing.T) {
 	t.Parallel()
 	q, log := newTestQueue(t, nil), newLog()
@@ -328,21 +324,21 @@ func TestDamagedRecordIsSetAside(t *testing.T) {
 	if got.Accepted != 1 || len(got.Refused) != 1 || got.Refused[0].Error.Code != "outbox_damaged" {
 		t.Fatalf("%+v", got)
 	}
-	if kept, err := os.ReadFile(q.path(refusedDir, hashOf(a)+recordEnd)); err != nil || !slices.Equal(kept, bad) {
+	if kept, err := os.ReadFile(q.path(refusedDir, hashOf(a)+recordSuffix)); err != nil || !slices.Equal(kept, bad) {
 		t.Fatalf("the damaged bytes are gone: %v", err)
 	}
-	// The undamaged ones from elsewhere heal it.
+	// Adding an intact copy repairs it.
 	_, err = q.Add(a)
 	must(t, err)
 	if got, err = q.Flush(t.Context(), log, FlushOptions{}); err != nil || got.Accepted != 1 {
 		t.Fatalf("%+v, %v", got, err)
 	}
-	must(t, os.WriteFile(q.path(sentDir, hashOf(b)+answerEnd), []byte("{}"), 0o600))
+	must(t, os.WriteFile(q.path(sentDir, hashOf(b)+answerSuffix), []byte("{}"), 0o600))
 	_, err = q.Find(hashOf(b))
 	wantCode(t, err, "outbox_damaged")
 }
 
-// Nobody is believed who answers about other records, or fewer.
+// A response about different or fewer records is rejected.
 func TestOddAnswersLeaveRecordsPending(t *testing.T) {
 	t.Parallel()
 	q := newTestQueue(t, nil)
@@ -368,11 +364,10 @@ type oddLog struct{ ans *client.SubmitAnswer }
 func (l oddLog) SubmitEach(context.Context, ...[]byte) (*client.SubmitAnswer, error) {
 	return l.ans, nil
 }
-func (l oddLog) Receipt(context.Context, string) ([]byte, error) { return nil, errLine }
+func (l oddLog) Receipt(context.Context, string) ([]byte, error) { return nil, errOffline }
 
-// Two flushes at once: one is told so, or both send, and nothing is there
-// twice. Records are queued all the while.
-func TestFlushesAtOnce(t *testing.T) {
+// Concurrent flushes and additions log no record twice.
+func TestConcurrentFlushes(t *testing.T) {
 	t.Parallel()
 	q, log := newTestQueue(t, nil), newLog()
 	var all [][]byte
@@ -383,7 +378,7 @@ func TestFlushesAtOnce(t *testing.T) {
 	must(t, err)
 	busy := 0
 	log.during = func([][]byte) {
-		// While this one sends: another process.
+		// Simulate a second process during the submission.
 		again, err := Open(Config{Dir: q.Dir(), Origin: origin, Member: member})
 		must(t, err)
 		if _, err := again.Flush(t.Context(), newLog(), FlushOptions{}); fault.Code(err) == "outbox_busy" {
@@ -428,7 +423,7 @@ func TestFlushesAtOnce(t *testing.T) {
 	}
 }
 
-// A clock that is set back does not turn the order around.
+// The queue keeps its order when the clock goes backwards.
 func TestOrderOutlivesTheClock(t *testing.T) {
 	t.Parallel()
 	at := time.Date(2026, 5, 4, 10, 0, 0, 0, time.UTC)
@@ -451,8 +446,7 @@ func TestOrderOutlivesTheClock(t *testing.T) {
 	}
 }
 
-// stages of the story that TestCrashAtEveryStep tells; added is told of each
-// record whose Add has returned.
+// story runs the scenario of TestCrashAtEveryStep. It calls added after each successful Add.
 func story(t *testing.T, d disk, log *fakeLog, ctx context.Context, added func(notes ...[]byte)) error {
 	q, err := Create(Config{Dir: "q", Origin: origin, Member: member, disk: d})
 	if err != nil {
@@ -476,7 +470,7 @@ func story(t *testing.T, d disk, log *fakeLog, ctx context.Context, added func(n
 	}
 	for _, err := range []func() error{
 		func() error { return add(reading(member, 1), reading(member, 2)) },
-		func() error { return flush(FlushOptions{}, func() { log.down = errLine }) },
+		func() error { return flush(FlushOptions{}, func() { log.down = errOffline }) },
 		func() error { return flush(FlushOptions{}, func() { log.loses = true }) },
 		func() error { return add(reading(member, 3)) },
 		func() error {
@@ -492,11 +486,10 @@ func story(t *testing.T, d disk, log *fakeLog, ctx context.Context, added func(n
 	return nil
 }
 
-// The power fails at every single step, with any part of what was not synced
-// lost: what was queued is on the log once, whoever looks.
+// After a power failure at any step, every queued record is logged exactly once.
 func TestCrashAtEveryStep(t *testing.T) {
 	t.Parallel()
-	const losses = 4 // different parts lost
+	const losses = 4 // number of random sets of lost changes
 	crashes := 0
 	for step := 1; ; step++ {
 		ended := true
@@ -518,7 +511,7 @@ func TestCrashAtEveryStep(t *testing.T) {
 			crashes++
 			log.set(func() { log.down, log.loses = nil, false; clear(log.refuses) })
 			at := fmt.Sprintf("step %d, loss %d", step, seed)
-			if seed%2 == 1 { // it was killed only; the power fails while that is put right
+			if seed%2 == 1 { // a kill, followed by a power failure during recovery
 				d.crashAt = d.steps + 1 + int(seed)/2 + step%9
 				crashing(func() { checkAfter(t, at, d, log, queued) })
 			}
@@ -548,7 +541,7 @@ func crashing(fn func()) (crashed bool) {
 	return false
 }
 
-// checkAfter opens the queue anew, flushes it and looks for what was queued.
+// checkAfter reopens and flushes the queue, and checks that every queued record is logged.
 func checkAfter(t *testing.T, at string, d *memDisk, log *fakeLog, queued map[string]bool) {
 	t.Helper()
 	q, err := Create(Config{Dir: "q", Origin: origin, Member: member, disk: d})
@@ -579,8 +572,7 @@ func checkAfter(t *testing.T, at string, d *memDisk, log *fakeLog, queued map[st
 	}
 }
 
-// The disk is full at every single step, and has room again later: what was
-// queued is on the log once, and what could not be queued was said.
+// If the disk fills up at any step, queued records are logged exactly once and the others are reported as errors.
 func TestFullDiskAtEveryStep(t *testing.T) {
 	t.Parallel()
 	failed := 0
@@ -608,8 +600,7 @@ func TestFullDiskAtEveryStep(t *testing.T) {
 	}
 }
 
-// A file that a crash left half written is taken away, one that another
-// process may be writing is not.
+// Old temporary files are removed, but recent ones may belong to another process.
 func TestTidy(t *testing.T) {
 	t.Parallel()
 	q := newTestQueue(t, nil)
@@ -628,7 +619,7 @@ func TestTidy(t *testing.T) {
 	}
 }
 
-// An operator is told of what waits, and for how long, without a look at the disk.
+// Metrics report the number and age of pending records.
 func TestMetrics(t *testing.T) {
 	t.Parallel()
 	now := time.Date(2026, 5, 4, 12, 0, 0, 0, time.UTC)
@@ -636,7 +627,7 @@ func TestMetrics(t *testing.T) {
 	must(t, err)
 	r := prometheus.NewRegistry()
 	must(t, r.Register(q))
-	tell := func(oldest, pending, refused float64) { // by name
+	tell := func(oldest, pending, refused float64) { // in order of metric name
 		t.Helper()
 		families, err := r.Gather()
 		must(t, err)
@@ -655,9 +646,8 @@ func TestMetrics(t *testing.T) {
 	tell(3600, 2, 0)
 }
 
-// A file that the disk does not give back, on an old stick for one, stays where
-// it is, is told, and holds up no other.
-func TestAnUnreadableRecordHoldsUpNoOther(t *testing.T) {
+// An unreadable file is reported, stays in place and does not block the others.
+func TestUnreadableRecordDoesNotBlock(t *testing.T) {
 	t.Parallel()
 	q, log := newTestQueue(t, nil), newLog()
 	_, err := q.Add(reading(member, 1))
@@ -669,7 +659,7 @@ func TestAnUnreadableRecordHoldsUpNoOther(t *testing.T) {
 	must(t, err)
 	first := q.path(pendingDir, names[0])
 	must(t, os.Remove(first))
-	must(t, os.Mkdir(first, 0o700)) // which can't be read
+	must(t, os.Mkdir(first, 0o700)) // a directory cannot be read as a file
 	out, err := q.Flush(t.Context(), log, FlushOptions{})
 	wantCode(t, err, "file")
 	if names, err := q.pendingNames(); err != nil || len(names) != 1 || out.Accepted != 1 || out.Documents != 1 {

@@ -19,23 +19,23 @@ import (
 	"github.com/milepost-log/milepost/record"
 )
 
-// WorkshopConfig is what signs and sends for a dealer's workshop systems.
+// WorkshopConfig configures a Workshop.
 type WorkshopConfig struct {
 	Queue  *Queue
 	Log    Log
-	Signer func() (certs.Signer, error) // the member's record key, as it is now
+	Signer func() (certs.Signer, error) // returns the member's current record key
 	Origin string
 	Member string
-	Zone   *time.Location                         // of dates without a time
-	Hashes func(subject string) ([]string, error) // of a vehicle's records on the log; nil: they are given whole
+	Zone   *time.Location                         // zone of times without an offset
+	Hashes func(subject string) ([]string, error) // lists a vehicle's leaf hashes; nil disables abbreviations
 	Now    func() time.Time
 	Logger *slog.Logger
 
-	Listener net.Listener  // of the endpoint, see Listen; nil for none
-	Token    string        // that callers of the endpoint show, see ReadToken
-	Wait     time.Duration // that a POST waits for the log; 0 is DefaultWait
-	Folder   string        // to be watched; "" for none
-	Poll     time.Duration // of the folder; 0 is DefaultPoll
+	Listener net.Listener  // see Listen; nil disables the endpoint
+	Token    string        // bearer token that callers must send; see ReadToken
+	Wait     time.Duration // how long a POST waits for the log; 0 means DefaultWait
+	Folder   string        // watched folder; "" for none
+	Poll     time.Duration // interval between scans of Folder; 0 means DefaultPoll
 }
 
 // Defaults of WorkshopConfig.
@@ -45,25 +45,24 @@ const (
 )
 
 const (
-	retryFirst = time.Second // after a flush that failed, doubling
-	retryLast  = 30 * time.Second
-	lookEvery  = 5 * time.Second // for what others put into the queue
+	retryFirst    = time.Second // delay after a failed flush; doubles each time
+	retryLast     = 30 * time.Second
+	flushInterval = 5 * time.Second // picks up records that other processes have queued
 )
 
-// Workshop signs what workshop systems that can't sign ask for, queues it and
-// sends it.
+// Workshop signs, queues and submits records on behalf of workshop systems that cannot sign.
 type Workshop struct {
 	cfg    WorkshopConfig
-	wake   chan struct{} // something was queued
-	takeMu sync.Mutex    // one request at a time is looked up and signed
+	wake   chan struct{} // signals that a record was queued
+	signMu sync.Mutex    // serialises looking up and signing requests
 
 	mu      sync.Mutex
-	settled chan struct{} // closed when there are answers, and made anew
+	settled chan struct{} // closed and replaced whenever records are settled
 
 	folder folder
 }
 
-// NewWorkshop makes a workshop; Run runs it.
+// NewWorkshop returns a Workshop. Call Run to start it.
 func NewWorkshop(cfg WorkshopConfig) (*Workshop, error) {
 	if cfg.Now == nil {
 		cfg.Now = time.Now
@@ -81,7 +80,7 @@ func NewWorkshop(cfg WorkshopConfig) (*Workshop, error) {
 	return w, w.openFolder()
 }
 
-// Run serves, watches and sends until ctx ends, or the endpoint fails.
+// Run serves the endpoint, watches the folder and submits records until ctx is cancelled or the endpoint fails.
 func (w *Workshop) Run(ctx context.Context) error {
 	g, ctx := errgroup.WithContext(ctx)
 	g.Go(func() error { w.sendAll(ctx); return nil })
@@ -94,26 +93,26 @@ func (w *Workshop) Run(ctx context.Context) error {
 	return g.Wait()
 }
 
-// sendAll flushes the queue whenever there may be something in it.
+// sendAll flushes the queue periodically and whenever it is woken.
 func (w *Workshop) sendAll(ctx context.Context) {
-	retry, said := retryFirst, ""
+	retry, lastError := retryFirst, ""
 	for ctx.Err() == nil {
-		next := lookEvery
+		next := flushInterval
 		_, err := w.cfg.Queue.Flush(ctx, w.cfg.Log, FlushOptions{Settled: w.onSettled})
 		switch code := fault.Code(err); {
 		case ctx.Err() != nil:
 			return
 		case err == nil:
 			retry = retryFirst
-			if said != "" {
+			if lastError != "" {
 				w.cfg.Logger.Info("the outbox is empty again")
 			}
-			said = ""
+			lastError = ""
 		default:
-			if code != said {
-				w.cfg.Logger.Warn("records wait in the outbox", "dir", w.cfg.Queue.Dir(), "err", err)
+			if code != lastError {
+				w.cfg.Logger.Warn("cannot flush the outbox", "dir", w.cfg.Queue.Dir(), "err", err)
 			}
-			said, next, retry = code, retry, min(2*retry, retryLast)
+			lastError, next, retry = code, retry, min(2*retry, retryLast)
 		}
 		select {
 		case <-ctx.Done():
@@ -123,8 +122,8 @@ func (w *Workshop) sendAll(ctx context.Context) {
 	}
 }
 
-// Send queues signed records and returns what became of them, once the log has
-// answered or has been waited for long enough. Run sends them.
+// Send queues signed records and returns their states after the log has responded or the wait has timed out. Run
+// must be running.
 func (w *Workshop) Send(ctx context.Context, notes ...[]byte) (items []Item, err error) {
 	hashes, err := w.cfg.Queue.Add(notes...)
 	if err != nil {
@@ -141,14 +140,14 @@ func (w *Workshop) Send(ctx context.Context, notes ...[]byte) (items []Item, err
 	return items, nil
 }
 
-// Again sends what was refused once more, and all that waits.
+// Again flushes the queue, including refused records.
 func (w *Workshop) Again(ctx context.Context) error {
 	for {
 		_, err := w.cfg.Queue.Flush(ctx, w.cfg.Log, FlushOptions{Again: true, Settled: w.onSettled})
 		if fault.Code(err) != "outbox_busy" {
 			return err
 		}
-		select { // Run is sending just now
+		select { // Run is flushing
 		case <-ctx.Done():
 			return err
 		case <-time.After(100 * time.Millisecond):
@@ -156,7 +155,7 @@ func (w *Workshop) Again(ctx context.Context) error {
 	}
 }
 
-// Wake has Run look into the queue now.
+// Wake makes Run flush the queue immediately.
 func (w *Workshop) Wake() {
 	select {
 	case w.wake <- struct{}{}:
@@ -167,7 +166,7 @@ func (w *Workshop) Wake() {
 func (w *Workshop) onSettled(items []Item) {
 	for _, it := range items {
 		if it.State == Refused {
-			w.cfg.Logger.Warn("a record of the outbox is refused", "leaf_hash", it.LeafHash, "code", it.Error.Code, "reason", it.Error.Error)
+			w.cfg.Logger.Warn("queued record refused", "leaf_hash", it.LeafHash, "code", it.Error.Code, "reason", it.Error.Error)
 		}
 	}
 	w.mu.Lock()
@@ -176,36 +175,33 @@ func (w *Workshop) onSettled(items []Item) {
 	w.settled = make(chan struct{})
 }
 
-// answers is closed when there are answers to records.
+// answers returns a channel that is closed when the next records are settled.
 func (w *Workshop) answers() <-chan struct{} {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	return w.settled
 }
 
-// unfit marks an error as one of what was asked for. Any other says nothing
-// about it: the same may be asked again.
-type unfit struct{ error }
+// invalidRequest marks an error that the request caused. After any other error, the same request can be retried.
+type invalidRequest struct{ error }
 
-func (u unfit) Unwrap() error { return u.error }
+func (u invalidRequest) Unwrap() error { return u.error }
 
-// request is a file of requests: what was signed for a token. It is on the
-// disk before the record is queued, so that whoever asks again, after
-// whatever crash, gets the record that was signed then.
+// request stores the record that was signed for a token. It is durable before the record is queued, so a retry after
+// a crash gets the same record.
 type request struct {
 	Asked string `json:"asked"` // SHA-256 of the unsigned record
 	Note  string `json:"note"`
 }
 
-// take signs an unsigned record, once for each token, and returns its leaf
-// hash when it is queued. Codes beside those of a record's form:
-// idempotency_key if another record was asked for with this token.
-func (w *Workshop) take(token string, data []byte) (leafHash string, err error) {
-	w.takeMu.Lock()
-	defer w.takeMu.Unlock()
+// signOnce signs a record at most once per token, queues it and returns its leaf hash. It fails with idempotency_key
+// if the token was used for a different record.
+func (w *Workshop) signOnce(token string, data []byte) (leafHash string, err error) {
+	w.signMu.Lock()
+	defer w.signMu.Unlock()
 	q := w.cfg.Queue
 	asked := fmt.Sprintf("%x", sha256.Sum256(data))
-	path := q.path(requestsDir, fmt.Sprintf("%x", sha256.Sum256([]byte(token)))+answerEnd)
+	path := q.path(requestsDir, fmt.Sprintf("%x", sha256.Sum256([]byte(token)))+answerSuffix)
 	note, err := q.signed(path, asked)
 	if errors.Is(err, fs.ErrNotExist) {
 		note, err = w.sign(path, asked, data)
@@ -213,13 +209,13 @@ func (w *Workshop) take(token string, data []byte) (leafHash string, err error) 
 	if err != nil {
 		return "", err
 	}
-	// Its entry may not be on the disk yet, whoever wrote it.
+	// An interrupted earlier attempt may have written the file without syncing the directory.
 	if err := q.disk.syncDir(q.path(requestsDir)); err != nil {
 		return "", err
 	}
 	leafHash = hashOf(note)
-	if q.has(refusedDir, leafHash+recordEnd) {
-		return leafHash, nil // it stays so until a person has it sent again
+	if q.has(refusedDir, leafHash+recordSuffix) {
+		return leafHash, nil // it stays refused until a user resubmits it
 	}
 	if _, err := q.Add(note); err != nil {
 		return "", err
@@ -228,7 +224,7 @@ func (w *Workshop) take(token string, data []byte) (leafHash string, err error) 
 	return leafHash, nil
 }
 
-// signed reads what was signed for a token; fs.ErrNotExist if nothing was.
+// signed returns the record that was signed for a token, or fs.ErrNotExist.
 func (q *Queue) signed(path, asked string) ([]byte, error) {
 	text, err := q.disk.read(path, maxRecordFile)
 	if err != nil {
@@ -239,8 +235,8 @@ func (q *Queue) signed(path, asked string) ([]byte, error) {
 		return nil, damaged(path).Because(err)
 	}
 	if r.Asked != asked {
-		return nil, unfit{fault.New("idempotency_key", "", "another record was asked for with this key").
-			WithHint("each record gets a key of its own; the same key is for asking again for the same record")}
+		return nil, invalidRequest{fault.New("idempotency_key", "", "this key was already used for a different record").
+			WithHint("use a new key for each record, and reuse a key only to retry the same request")}
 	}
 	if _, err := q.cfg.Check([]byte(r.Note)); err != nil {
 		return nil, damaged(path).Because(err)
@@ -248,11 +244,11 @@ func (q *Queue) signed(path, asked string) ([]byte, error) {
 	return []byte(r.Note), nil
 }
 
-// sign signs an unsigned record for a token that has none yet.
+// sign signs and stores the record for a new token.
 func (w *Workshop) sign(path, asked string, data []byte) ([]byte, error) {
 	text, err := w.draft(data)
 	if err != nil {
-		return nil, unfit{err}
+		return nil, invalidRequest{err}
 	}
 	signer, err := w.cfg.Signer()
 	if err != nil {
@@ -260,7 +256,7 @@ func (w *Workshop) sign(path, asked string, data []byte) ([]byte, error) {
 	}
 	note, err := record.Sign(text, signer)
 	if err != nil {
-		return nil, unfit{err}
+		return nil, invalidRequest{err}
 	}
 	if _, err := w.cfg.Queue.cfg.Check(note); err != nil {
 		return nil, err

@@ -19,7 +19,7 @@ import (
 	"github.com/milepost-log/milepost/record"
 )
 
-// unsigned is what a workshop system asks to be signed.
+// unsigned returns a workshop system's request for a reading.
 func unsigned(km int) []byte {
 	return fmt.Appendf(nil, `{"type": "odometer.reading", "vehicle": "VF1AAAA0000000001", "event_time": "2026-05-01T08:00:00+02:00",
  "body": {"value": %d, "unit": "KMT", "precision": "exact", "purpose": "service_in", "result": "read", "source": "visual"}}`, 10_000+km)
@@ -34,12 +34,11 @@ func newWorkshop(t *testing.T, cfg WorkshopConfig) *Workshop {
 	return w
 }
 
-// What a workshop system says becomes the record that `record new` makes of
-// it; whatever is wrong with it is named, and nothing is signed.
+// A request yields the same record as `record new`. An invalid request gets a specific error.
 func TestDraft(t *testing.T) {
 	t.Parallel()
 	w := newWorkshop(t, WorkshopConfig{Queue: newTestQueue(t, newMemDisk(1)), Log: newLog()})
-	text, err := w.draft(append([]byte("\ufeff"), unsigned(5)...)) // as programs on Windows begin a file
+	text, err := w.draft(append([]byte("\ufeff"), unsigned(5)...)) // with a byte order mark
 	must(t, err)
 	r, err := record.OpenDraft(text)
 	must(t, err)
@@ -53,7 +52,7 @@ func TestDraft(t *testing.T) {
 	if !strings.Contains(text, `"event_precision":"date","event_time":"2026-05-01T00:00:00+01:00"`) {
 		t.Fatal(text)
 	}
-	// As people and programs write it, also in a code page of Windows.
+	// Informal notation and Windows-1252 are accepted.
 	text, err = w.draft([]byte(strings.NewReplacer("VF1AAAA0000000001", "vf1 aaaa0000000001", "2026-05-01T08:00:00+02:00", "1 May 2026 8:05", "10005", `"10,005"`, "KMT", "km", "service_in", "Service in").Replace(whole)))
 	must(t, err)
 	if !strings.Contains(text, `"purpose":"service_in","result":"read","source":"visual","unit":"KMT","value":10005}`) || !strings.Contains(text, `"event_precision":"minute","event_time":"2026-05-01T08:05:00+01:00"`) {
@@ -92,8 +91,7 @@ func TestDraft(t *testing.T) {
 	}
 }
 
-// FuzzDraft: whatever comes is refused with a code, or a record that can be
-// signed.
+// Any input gives either a valid record or an error with a code.
 func FuzzDraft(f *testing.F) {
 	f.Add(unsigned(1))
 	f.Add([]byte(`{"type":"service.visit","vehicle":"short/AB-12","subjects":[],"refs":[],"attachments":[],"actor":"x","body":{},"event_time":"2026-05-01"}`))
@@ -119,25 +117,25 @@ func FuzzDraft(f *testing.F) {
 	})
 }
 
-// testDoor is a workshop with an endpoint, that runs until the test ends.
-type testDoor struct {
+// testEndpoint is a workshop with an endpoint that runs until the test ends.
+type testEndpoint struct {
 	*Workshop
 	t   *testing.T
 	url string
 }
 
-func openDoor(t *testing.T, log Log, q *Queue, wait time.Duration) *testDoor {
+func openEndpoint(t *testing.T, log Log, q *Queue, wait time.Duration) *testEndpoint {
 	t.Helper()
 	l, err := Listen("127.0.0.1:0")
 	must(t, err)
 	token, err := ReadToken(filepath.Join(t.TempDir(), "workshop.token"))
 	must(t, err)
-	d := &testDoor{newWorkshop(t, WorkshopConfig{Queue: q, Log: log, Listener: l, Token: token, Wait: wait}), t, "http://" + l.Addr().String()}
+	d := &testEndpoint{newWorkshop(t, WorkshopConfig{Queue: q, Log: log, Listener: l, Token: token, Wait: wait}), t, "http://" + l.Addr().String()}
 	d.run()
 	return d
 }
 
-func (d *testDoor) run() {
+func (d *testEndpoint) run() {
 	ctx, stop := context.WithCancel(context.Background())
 	done := make(chan error, 1)
 	go func() { done <- d.Run(ctx) }()
@@ -149,8 +147,8 @@ func (d *testDoor) run() {
 	})
 }
 
-// ask makes a request as a workshop system would; change, if not nil, spoils it.
-func (d *testDoor) ask(method, path, key string, body []byte, change func(*http.Request)) (status int, ans Answer, code string) {
+// ask sends a request as a workshop system would. change, if not nil, modifies it first.
+func (d *testEndpoint) ask(method, path, key string, body []byte, change func(*http.Request)) (status int, ans Answer, code string) {
 	d.t.Helper()
 	r, err := http.NewRequest(method, d.url+path, bytes.NewReader(body))
 	must(d.t, err)
@@ -172,12 +170,11 @@ func (d *testDoor) ask(method, path, key string, body []byte, change func(*http.
 	return resp.StatusCode, ans, code
 }
 
-// A workshop system's records are signed once for each key, however often it
-// asks, also after the node came back.
-func TestDoor(t *testing.T) {
+// Each idempotency key yields one record, across retries and restarts.
+func TestEndpoint(t *testing.T) {
 	t.Parallel()
 	q, log := newTestQueue(t, nil), newLog()
-	d := openDoor(t, log, q, time.Minute)
+	d := openEndpoint(t, log, q, time.Minute)
 	status, first, _ := d.ask("POST", "/v1/sign", "job-1", unsigned(1), nil)
 	if status != 200 || first.Status != Acknowledged || *first.Index != 100 || first.Receipt != "receipt of "+first.LeafHash+"\n" {
 		t.Fatalf("%d %+v", status, first)
@@ -186,7 +183,7 @@ func TestDoor(t *testing.T) {
 	if status != 200 || again.LeafHash != first.LeafHash || len(log.kept()) != 1 {
 		t.Fatalf("%d %+v", status, again)
 	}
-	d2 := openDoor(t, log, q, time.Minute) // after a restart
+	d2 := openEndpoint(t, log, q, time.Minute) // after a restart
 	if status, again, _ = d2.ask("POST", "/v1/sign", "job-1", unsigned(1), nil); status != 200 || again.LeafHash != first.LeafHash {
 		t.Fatalf("%d %+v", status, again)
 	}
@@ -211,18 +208,17 @@ func TestDoor(t *testing.T) {
 	}
 }
 
-// While the line is down the answer is 202 and where to ask again; what is
-// acknowledged later, or refused, is told there.
-func TestDoorWithoutLine(t *testing.T) {
+// While the log is unreachable, the response is 202 with a path at which the result appears later.
+func TestEndpointOffline(t *testing.T) {
 	t.Parallel()
 	q, log := newTestQueue(t, nil), newLog()
-	log.set(func() { log.down = errLine })
-	d := openDoor(t, log, q, time.Millisecond)
+	log.set(func() { log.down = errOffline })
+	d := openEndpoint(t, log, q, time.Millisecond)
 	status, ans, _ := d.ask("POST", "/v1/sign", "job-1", unsigned(1), nil)
 	if status != 202 || ans.Status != Pending || ans.Index != nil || ans.Ask != "/v1/sign/"+ans.LeafHash {
 		t.Fatalf("%d %+v", status, ans)
 	}
-	count(t, q, 1, 0, 0) // on the disk before the answer
+	count(t, q, 1, 0, 0) // stored before the response
 	log.set(func() { log.down = nil; log.refuses[ans.LeafHash] = "suspended" })
 	d.until("refused", func() bool {
 		status, now, code := d.ask("GET", ans.Ask, "", nil, nil)
@@ -247,8 +243,8 @@ func TestDoorWithoutLine(t *testing.T) {
 	}
 }
 
-// until polls until something is so.
-func (d *testDoor) until(what string, ok func() bool) {
+// until polls until a condition holds.
+func (d *testEndpoint) until(what string, ok func() bool) {
 	d.t.Helper()
 	for end := time.Now().Add(90 * time.Second); !ok(); <-time.After(5 * time.Millisecond) {
 		if time.Now().After(end) {
@@ -257,12 +253,11 @@ func (d *testDoor) until(what string, ok func() bool) {
 	}
 }
 
-// Web pages in a browser on this machine, and programs that can't read the
-// token, have nothing signed.
-func TestDoorKeepsOthersOut(t *testing.T) {
+// Web pages and programs without the token are rejected.
+func TestEndpointAuthentication(t *testing.T) {
 	t.Parallel()
 	q, log := newTestQueue(t, nil), newLog()
-	d := openDoor(t, log, q, time.Millisecond)
+	d := openEndpoint(t, log, q, time.Millisecond)
 	_, port, _ := net.SplitHostPort(strings.TrimPrefix(d.url, "http://"))
 	for name, c := range map[string]struct {
 		change func(*http.Request)
@@ -304,7 +299,7 @@ func TestDoorKeepsOthersOut(t *testing.T) {
 	}
 }
 
-// The token is made once, and is nobody else's to read.
+// The token is generated once and is readable only by its owner.
 func TestToken(t *testing.T) {
 	t.Parallel()
 	path := filepath.Join(t.TempDir(), "sub", "workshop.token")
@@ -326,8 +321,7 @@ func TestToken(t *testing.T) {
 	wantCode(t, err, "workshop_token")
 }
 
-// The power fails at every step of signing and queueing, and the workshop
-// system asks again, as it does when it has no answer: each key is one record.
+// Each key yields one record if the power fails at any step and the caller retries.
 func TestCrashWhileSigning(t *testing.T) {
 	t.Parallel()
 	for step, crashes := 1, 0; ; step++ {
@@ -336,11 +330,11 @@ func TestCrashWhileSigning(t *testing.T) {
 			d, log := newMemDisk(seed<<32|uint64(step)), newLog()
 			q := newTestQueue(t, d)
 			d.crashAt = d.steps + step
-			answered := map[int]string{} // what a caller was told
+			answered := map[int]string{} // responses that callers received
 			ask := func(q *Queue) {
 				w := newWorkshop(t, WorkshopConfig{Queue: q, Log: log})
 				for km := 1; km <= 3; km++ {
-					h, err := w.take(fmt.Sprint("key:", km), unsigned(km))
+					h, err := w.signOnce(fmt.Sprint("key:", km), unsigned(km))
 					must(t, err)
 					if was, ok := answered[km]; ok && was != h {
 						t.Fatalf("step %d: told %s, now %s", step, was, h)
@@ -375,8 +369,7 @@ func TestCrashWhileSigning(t *testing.T) {
 	}
 }
 
-// A visit names its reading by the first digits of the hash, whether the log
-// has it or it is still on its way.
+// An abbreviated hash can refer to a logged or a pending reading.
 func TestShortHashes(t *testing.T) {
 	t.Parallel()
 	const logged = "b4c46fabe2f98daf25fb399da86860543a4e0da522bedd6276161fcf39ce0c14"
@@ -387,7 +380,7 @@ func TestShortHashes(t *testing.T) {
 		}
 		return []string{logged, strings.Repeat("c", 64), strings.Repeat("c", 63) + "d"}, nil
 	}})
-	pending, err := w.take("key:a", unsigned(5))
+	pending, err := w.signOnce("key:a", unsigned(5))
 	must(t, err)
 	for short, want := range map[string]string{
 		"B4C46FABE2F9": logged, pending[:8]: pending, logged: logged, "cccccccc": "field", "00000000": "reference", "b4c46fa": "field",

@@ -8,35 +8,33 @@ import (
 	"time"
 )
 
-// date is a day of the calendar; the zero date is none.
+// date is a calendar day. The zero value means no date.
 type date struct{ year, month, day int }
 
 func (d date) String() string {
 	return fmt.Sprintf("%d %s %d", d.day, time.Month(d.month), d.year)
 }
 
-// exists reports whether the calendar has the day, in a year that records take.
+// exists reports whether the day exists and its year is valid in a record.
 func (d date) exists() bool {
 	t := time.Date(d.year, time.Month(d.month), d.day, 0, 0, 0, 0, time.UTC)
 	return d.year >= 1900 && d.year <= 2999 && t.Month() == time.Month(d.month) && t.Day() == d.day
 }
 
-// dateOrders are the orders in which a date may have its day, month and year,
-// where it does not tell itself.
+// dateOrders are the possible orders of day, month and year in a numeric date.
 var dateOrders = [...]DateOrder{DatesDMY, DatesMDY, DatesYearFirst}
 
-// meanings is what a date means under each of dateOrders; the zero date where
-// there is no such day. A date that tells itself means the same under all.
+// meanings holds the interpretation of a date under each of dateOrders, or the zero date where it is invalid. An
+// unambiguous notation has the same value under all orders.
 type meanings [len(dateOrders)]date
 
-// certain reports whether the date tells its order itself.
+// certain reports whether the date is the same under every order.
 func (m meanings) certain() bool { return m[0] == m[1] && m[1] == m[2] }
 
-// readDate reads three numbers parted by -, . or /, eight digits that begin
-// with the year, or a date with the name of its month.
+// readDate parses three numbers separated by -, . or /, the form YYYYMMDD, or a date with a month name.
 func readDate(s string) (m meanings, err error) {
 	unclear := func(why string) (meanings, error) {
-		return meanings{}, fmt.Errorf("%.40q is not a date that is understood: %s", s, why)
+		return meanings{}, fmt.Errorf("%.40q is not a valid date: %s", s, why)
 	}
 	certain := func(d date) (meanings, error) {
 		switch {
@@ -48,7 +46,7 @@ func readDate(s string) (m meanings, err error) {
 		return unclear("there is no such day")
 	}
 	if whole, _, _ := strings.Cut(s, "."); isNumber(whole) && len(whole) < 8 && isNumber(strings.Replace(s, ".", "", 1)) {
-		return unclear("it is a number; if a spreadsheet shows a date there, give the column a date format and save it again")
+		return unclear("it is a plain number; give the column a date format and save the file again")
 	}
 	if isNumber(s) && len(s) == 8 {
 		s = s[:4] + "-" + s[4:6] + "-" + s[6:]
@@ -82,7 +80,8 @@ func readDate(s string) (m meanings, err error) {
 	case first:
 		return certain(date{n[0], n[1], n[2]})
 	}
-	for i, d := range [...]date{{year(n[2], last), n[1], n[0]}, {year(n[2], last), n[0], n[1]}, {year(n[0], false), n[1], n[2]}} {
+	for i, d := range [...]date{{year(n[2], last), n[1], n[0]}, {year(n[2], last), n[0], n[1]},
+		{year(n[0], false), n[1], n[2]}} {
 		if d.exists() && (!last || dateOrders[i] != DatesYearFirst) {
 			m[i] = d
 		}
@@ -93,7 +92,7 @@ func readDate(s string) (m meanings, err error) {
 	return m, nil
 }
 
-// year completes one of two digits as POSIX does: 69 is 1969, 68 is 2068.
+// year expands a two-digit year as POSIX does: 69 is 1969, and 68 is 2068.
 func year(n int, whole bool) int {
 	switch {
 	case whole:
@@ -104,8 +103,7 @@ func year(n int, whole bool) int {
 	return 2000 + n
 }
 
-// months are the beginnings of the names of months, in English, French,
-// German, Spanish, Italian, Portuguese and Dutch.
+// months holds prefixes of the month names in English, French, German, Spanish, Italian, Portuguese and Dutch.
 var months = [...]string{
 	"jan jän ene gen", "feb fév fev", "mar mär maa mrt", "apr avr abr", "may mai mag mei", "jun juin giu", "jul juil lug",
 	"aug aoû aou ago", "sep set", "oct okt ott out", "nov", "dec déc dez dic",
@@ -117,7 +115,7 @@ func monthOf(word string) int {
 	found, length := 0, 0
 	for i, names := range months {
 		for _, n := range strings.Fields(names) {
-			if strings.HasPrefix(word, n) && len(n) > length { // juillet is no juin
+			if strings.HasPrefix(word, n) && len(n) > length { // the longest prefix wins
 				found, length = i+1, len(n)
 			}
 		}
@@ -125,14 +123,14 @@ func monthOf(word string) int {
 	return found
 }
 
-// namedDate reads a date whose month is a word: 27 Nov 2018, Nov 27th, 2018,
-// 27-Nov-18. A year of two digits comes last.
+// namedDate parses a date with a month name, such as 27 Nov 2018 or 27-Nov-18. A two-digit year must come last.
 func namedDate(s string) (d date, ok bool) {
 	var numbers []string
 	for _, word := range strings.FieldsFunc(s, func(r rune) bool { return !isLetter(r) && (r < '0' || r > '9') }) {
 		number := strings.TrimRightFunc(word, isLetter)
 		switch month := monthOf(word); {
-		case number != "" && (number == word || strings.Contains(" st nd rd th er ", " "+strings.ToLower(word[len(number):])+" ")):
+		case number != "" && (number == word ||
+			strings.Contains(" st nd rd th er ", " "+strings.ToLower(word[len(number):])+" ")):
 			numbers = append(numbers, number)
 		case month != 0 && d.month == 0:
 			d.month = month
@@ -152,20 +150,20 @@ func namedDate(s string) (d date, ok bool) {
 	return d, isDay && isYear && len(numbers[1]) != 3
 }
 
-// dates is what the dates of a whole file tell of their order. A date such as
-// 31/01/2024 rules the other order out for all.
+// dates collects evidence of a file's date order. One date such as 31/01/2024 determines the order for all rows.
 type dates struct {
-	given   DateOrder // by a person or the known format; "" if by none
-	typed   bool      // there is no file, but one date that somebody typed
+	given   DateOrder // order set by the user or the preset; "" if none
+	typed   bool      // the input is a single typed date, not a file
 	epoch   bool      // the column name allows Unix time
 	trend   trend
 	against [len(dateOrders)]int
-	line    [len(dateOrders)]int // that rules an order out
+	line    [len(dateOrders)]int // first line that contradicts each order
 	thisYear,
-	first, last int // years of the file; 0 if none was seen
+	first, last int // current, earliest and latest year; 0 if unknown
 }
 
-// see takes a date of the file into account.
+// observe adds a date to the evidence and returns its meanings. An order is ruled out by one impossible date or by
+// two future dates.
 func (d *dates) observe(s string, line int) meanings {
 	m, err := readDate(s)
 	if err != nil {
@@ -182,7 +180,7 @@ func (d *dates) observe(s string, line int) meanings {
 		case day == (date{}):
 			d.against[i] += 2
 		case day.year > d.thisYear && soonest <= d.thisYear:
-			d.against[i]++ // one may be a slip of the pen
+			d.against[i]++ // a single future date may be a typo
 		default:
 			continue
 		}
@@ -200,8 +198,7 @@ func (d *dates) observe(s string, line int) meanings {
 	return m
 }
 
-// day returns what a date means, as far as the file as a whole leaves no
-// doubt.
+// day parses a date, and fails if the file as a whole leaves it ambiguous.
 func (d *dates) day(s string) (date, error) {
 	m, err := readDate(s)
 	if err != nil || m.certain() {
@@ -222,13 +219,15 @@ func (d *dates) day(s string) (date, error) {
 		return m[i], nil
 	}
 	if len(open) == 1 && m[open[0]] == (date{}) {
-		return date{}, fmt.Errorf("%.40q is not a date that is understood: the other dates of the file are %s", s, describeOrder(dateOrders[open[0]]))
+		return date{}, fmt.Errorf("%.40q is not a valid date: the other dates of the file are %s", s,
+			describeOrder(dateOrders[open[0]]))
 	}
 	var may []string
 	var flags []string
 	meant := date{}
 	for i, day := range m {
-		if day == (date{}) || len(open) > 0 && d.against[i] >= 2 || day == meant || len(open) != 1 && day.year > d.thisYear && d.thisYear > 0 {
+		if day == (date{}) || len(open) > 0 && d.against[i] >= 2 || day == meant || len(open) != 1 &&
+			day.year > d.thisYear && d.thisYear > 0 {
 			continue
 		}
 		meant = day
@@ -238,14 +237,16 @@ func (d *dates) day(s string) (date, error) {
 	case len(may) == 1:
 		return meant, nil
 	case len(may) == 0:
-		return date{}, fmt.Errorf("%.40q lies in the future", s)
+		return date{}, fmt.Errorf("%.40q is in the future", s)
 	case len(open) == 0:
-		return date{}, fmt.Errorf("%.40q may be %s, and the file has both orders (lines %d and %d): say %s", s, strings.Join(may, " or "), d.line[0], d.line[1], strings.Join(flags, " or "))
+		return date{}, fmt.Errorf("%.40q may be %s, and the file has both orders (lines %d and %d): use %s", s,
+			strings.Join(may, " or "), d.line[0], d.line[1], strings.Join(flags, " or "))
 	}
 	if d.typed {
 		return date{}, fmt.Errorf("%.40q may be %s: write the year first", s, strings.Join(may, " or "))
 	}
-	return date{}, fmt.Errorf("%.40q may be %s, and no other date of the file tells: say %s", s, strings.Join(may, " or "), strings.Join(flags, " or "))
+	return date{}, fmt.Errorf("%.40q may be %s, and no other date shows the order: use %s", s, strings.Join(may, " or "),
+		strings.Join(flags, " or "))
 }
 
 // candidates returns the indexes of the date orders that no date of the file rules out.

@@ -11,23 +11,22 @@ import (
 	"github.com/milepost-log/milepost/record/jcs"
 )
 
-// Draft is a reading that only lacks origin, author, time of signing and
-// signature.
+// Draft is a reading without its origin, author, signing time and signature.
 type Draft struct {
 	ID             string     // UUIDv7, the same in every run; see StableID
-	VIN            record.VIN // whose history it belongs to
-	EventTime      string     // with offset
-	FrozenTime     string     // EventTime as ids take it in, where the zone has changed its clocks for good since; else ""
+	VIN            record.VIN // the vehicle
+	EventTime      string     // RFC 3339, with offset
+	FrozenTime     string     // EventTime under the frozen zone rules that IDs use; "" if it is the same
 	EventPrecision string     // date, minute or second
 	Reading
-	Order *Order   // the work order that the reading was taken for; nil if the row is a reading alone
-	Files []string // names of photos and papers that belong to the order, or else to the reading
+	Order *Order   // the work order that the reading belongs to; may be nil
+	Files []string // file names of the attachments of the order, or else of the reading
 }
 
 // Reading is the body of an odometer.reading/1. With a Result other than
 // read, Precision and Unit are empty and Value is 0.
 type Reading struct {
-	Confirmed []string // codes of warnings that a person has seen; may be nil
+	Confirmed []string // codes of the warnings that the user has confirmed; may be nil
 	Precision string
 	Purpose   string
 	Result    string
@@ -36,7 +35,7 @@ type Reading struct {
 	Value     int64  // in Unit
 }
 
-// Body writes the reading as the body of its record.
+// Body returns the body of the reading's record.
 func (r Reading) Body() jcs.Value {
 	fields := []jcs.Field{
 		{Name: "purpose", Value: jcs.Text(r.Purpose)},
@@ -55,8 +54,7 @@ func (r Reading) Body() jcs.Value {
 	return jcs.Make(fields...)
 }
 
-// Record returns the draft of the record; Author, Origin, Captured and Actor
-// are the caller's to fill in.
+// Record returns the draft of the record. The caller sets Author, Origin, Captured and Actor.
 func (d Draft) Record() record.Draft {
 	return record.Draft{
 		Body: d.Body(), EventTime: d.EventTime, ID: d.ID, Precision: d.EventPrecision,
@@ -64,7 +62,7 @@ func (d Draft) Record() record.Draft {
 	}
 }
 
-// idValue is what the odometer showed, as the id takes it in.
+// idValue returns the odometer value in the form that StableID hashes.
 func (r Reading) idValue() string {
 	if r.Result != "read" {
 		return r.Result + "\n"
@@ -72,7 +70,7 @@ func (r Reading) idValue() string {
 	return strconv.FormatInt(r.Value, 10) + "\n" + r.Unit
 }
 
-// said is shown for a person.
+// describe formats the odometer value for a message.
 func (r Reading) describe() string {
 	if r.Result != "read" {
 		return r.Result
@@ -80,18 +78,16 @@ func (r Reading) describe() string {
 	return record.Thousands(r.Value) + map[string]string{"KMT": " km", "SMI": " mi"}[r.Unit]
 }
 
-// StableID derives a draft's id from what it says, so that a file that is
-// imported again gives the same ids and no duplicates: the timestamp is the
-// event time's (1970 for what is older), and the other bits are of
+// StableID derives a UUIDv7 from a draft's content, so that importing a file again gives the same IDs. The timestamp
+// is the event time, or 1970 for earlier events, and the other bits come from
 //
 //	SHA-256("milepost/import-id@v1\n" || author || "\n" || VIN || "\n" ||
 //	        event time || "\n" || value || "\n" || unit || "\n" || occurrence)
 //
-// where a time without offset is that of the zones of tzdata 2025c, so that no
-// newer table changes an id; each as text, value and unit replaced by the result
-// and nothing if the odometer was not read. occurrence counts identical rows of a file from 1.
-// The id can be guessed by whoever guesses the reading; the leaf hash still
-// can't, because the signature is in it.
+// All parts are text. A time without an offset is resolved with tzdata 2025c, so that newer zone rules do not
+// change an ID. If the odometer was not read, the result replaces the value and the unit is empty. occurrence
+// numbers identical rows from 1. Anyone who guesses the reading can derive its ID, but not its leaf hash, which
+// covers the signature.
 func StableID(author string, d Draft, occurrence int) string {
 	h := sha256.Sum256([]byte(d.seed(author) + strconv.Itoa(occurrence)))
 	var ms int64
@@ -103,26 +99,24 @@ func StableID(author string, d Draft, occurrence int) string {
 
 func (d Draft) idTime() string { return cmp.Or(d.FrozenTime, d.EventTime) }
 
-// seed is all of what StableID hashes but the occurrence: equal for
-// identical rows.
+// seed returns the input of StableID without the occurrence.
 func (d Draft) seed(author string) string {
 	return "milepost/import-id@v1\n" + author + "\n" + string(d.VIN) + "\n" + d.idTime() + "\n" + d.idValue() + "\n"
 }
 
-// key is the same for identical rows, and as good as never for others.
+// key returns a hash that identifies identical rows.
 func (d Draft) key(author string) [16]byte {
 	h := sha256.Sum256([]byte(d.seed(author)))
 	return [16]byte(h[:16])
 }
 
-// Sentinels are values that odometers and forms show by default. A row with
-// one is refused unless a person confirms that the odometer did show it.
+// sentinels are values that odometers and forms show by default. They are rejected unless the user confirms them.
 var sentinels = []int64{0, 1, 999_999}
 
-// confirmSentinel is the code of that confirmation.
+// confirmSentinel is the word with which the user confirms a sentinel.
 const confirmSentinel = "sentinel"
 
-// checkSentinel refuses an unconfirmed default, and notes a confirmed one.
+// checkSentinel rejects an unconfirmed sentinel, and marks a confirmed one in the reading.
 func (r *Reading) checkSentinel(confirm []string) error {
 	if !slices.Contains(sentinels, r.Value) {
 		return nil

@@ -17,10 +17,10 @@ import (
 	"github.com/milepost-log/milepost/internal/table"
 )
 
-// dvsaHeader are the columns that the JSON of DVSA's MOT history API becomes.
+// dvsaHeader lists the columns of the table into which DVSA's MOT history JSON is converted.
 var dvsaHeader = []string{"registration", "completedDate", "odometerValue", "odometerUnit", "odometerResultType"}
 
-// dvsaVehicle is a vehicle as the API answers and as its bulk files have it.
+// dvsaVehicle is a vehicle in an API response or a bulk file.
 type dvsaVehicle struct {
 	Registration string     `json:"registration"`
 	VIN          string     `json:"vin"`
@@ -58,15 +58,15 @@ func fromJSON(file *table.File) (*table.File, error) {
 // maxVehicleJSON limits the size of one vehicle, in bytes.
 const maxVehicleJSON = 8 << 20
 
-// dvsaTable makes a table of one vehicle, a list of them, or one after the
-// other, with a row for each test.
+// dvsaTable converts one vehicle, a list or a sequence of vehicles to CSV with one row per MOT test.
 func dvsaTable(in io.Reader, list bool) ([]byte, error) {
 	bad := func(err error) ([]byte, error) {
 		if errors.As(err, new(*fault.Error)) {
 			return nil, err
 		}
-		return nil, fault.New("import_header", "", "this is JSON, and not what DVSA's MOT history API answers").Because(err).
-			WithHint("of other JSON make a CSV file; records of one's own go through the watched folder: docs/outbox.md")
+		return nil, fault.New("import_header", "",
+			"the file is JSON, but not in the format of DVSA's MOT history API").Because(err).
+			WithHint("convert it to CSV, or submit JSON records through the watched folder: docs/outbox.md")
 	}
 	limited := &io.LimitedReader{R: in, N: maxVehicleJSON}
 	d := json.NewDecoder(limited)
@@ -97,7 +97,8 @@ func dvsaTable(in io.Reader, list bool) ([]byte, error) {
 			}
 			w.Write([]string{cmp.Or(v.Registration, v.VIN), t.Completed, value, t.Unit, t.Result})
 			if out.Len() > table.MaxBuffered {
-				return nil, fault.New("import_too_long", "", "the file has more tests than are read at once").WithHint("split it and import the parts")
+				return nil, fault.New("import_too_long", "", "the file has too many MOT tests").
+					WithHint("split it and import the parts")
 			}
 		}
 	}

@@ -8,32 +8,33 @@ import (
 // Preset is a mapping for files whose header is known.
 type Preset struct {
 	Mapping
-	About  string   // one line for a person
-	Header []string // columns by which it is recognised; nil: see native
-	zone   string   // of its times, where that is known
-	refuse string   // why there are no readings in such a file
+	About  string   // one-line description
+	Header []string // columns that identify the format; nil for milepost's own
+	zone   string   // time zone of the format, if known
+	refuse string   // why files of this format cannot be imported; usually ""
 	hint   string
 }
 
-// MOT tests: every row is the reading of one test, the failed ones too. A
-// fail and its retest on one day are two readings.
+// motTest maps MOT results to a purpose. Every test has a reading, including a failed test and its retest.
 var motTest = map[string]string{"passed": "inspection", "failed": "inspection", "prs": "inspection", "mot": "inspection"}
 
-// notRead are DVSA's words for an odometer that gave no value.
-var notRead = map[string]string{"ok": "read", "not_recorded": "unreadable"}
+// dvsaResults maps DVSA's older odometer result types to codes.
+var dvsaResults = map[string]string{"ok": "read", "not_recorded": "unreadable"}
 
-// fillUps is the mapping of an app's log of one vehicle.
+// fillUps returns the mapping for a fuel app's export of one vehicle.
 func fillUps(name, when, odometer string, order DateOrder, constants map[string]string) Mapping {
-	return Mapping{Name: name, Columns: map[string]string{FieldEventTime: when, FieldValue: odometer}, Constants: constants, Dates: order}
+	return Mapping{Name: name, Columns: map[string]string{FieldEventTime: when, FieldValue: odometer},
+		Constants: constants, Dates: order}
 }
 
 var inMiles, inKilometres = map[string]string{FieldUnit: "SMI"}, map[string]string{FieldUnit: "KMT"}
 
-// presets are looked through in order: of two that fit the narrower stands first.
+// presets are tried in order, so a more specific format must precede a general one.
 var presets = []Preset{
 	{
-		About:  "UK MOT histories: one row a test, several cars",
-		Header: []string{"vehicle", "make", "model", "first_used", "completed_local_no_zone", "result", "odometer", "unit", "result_type", "source"},
+		About: "UK MOT histories with one row per test",
+		Header: []string{"vehicle", "make", "model", "first_used", "completed_local_no_zone", "result", "odometer", "unit",
+			"result_type", "source"},
 		Mapping: Mapping{
 			Name: "uk_mot",
 			Columns: map[string]string{FieldVehicle: "vehicle", FieldEventTime: "completed_local_no_zone", FieldValue: "odometer",
@@ -45,7 +46,7 @@ var presets = []Preset{
 		},
 	},
 	{
-		About:  "the JSON of DVSA's MOT history API, one vehicle or many; its registrations are the labels of --vehicle",
+		About:  "JSON from DVSA's MOT history API; use registrations as the labels of --vehicle",
 		Header: dvsaHeader,
 		zone:   "Europe/London",
 		Mapping: Mapping{
@@ -53,11 +54,11 @@ var presets = []Preset{
 			Columns: map[string]string{FieldVehicle: "registration", FieldEventTime: "completedDate", FieldValue: "odometerValue",
 				FieldUnit: "odometerUnit", FieldResult: "odometerResultType"},
 			Constants: map[string]string{FieldPurpose: "inspection"},
-			Words:     map[string]map[string]string{FieldResult: notRead},
+			Words:     map[string]map[string]string{FieldResult: dvsaResults},
 		},
 	},
 	{
-		About:  "DVSA's anonymised MOT results; vehicle_id is the label of --vehicle, and the unit has to be said: --map unit=mi",
+		About:  "DVSA's anonymised MOT results; use vehicle_id as the label, and add --map unit=mi",
 		Header: []string{"test_id", "vehicle_id", "test_date", "test_result", "test_mileage"},
 		zone:   "Europe/London",
 		Mapping: Mapping{
@@ -138,7 +139,7 @@ var presets = []Preset{
 		Mapping: fillUps("drivvo", "Fecha", "Odómetro (mi)", DatesYMD, inMiles),
 	},
 	{
-		About:   "Spritmonitor's fill-ups of one vehicle, in German or English; the English ones say no unit: --map unit=km",
+		About:   "Spritmonitor's fill-ups of one vehicle; the English export needs --map unit=km or unit=mi",
 		Header:  []string{"Datum", "Km-Stand", "Spritmenge"},
 		Mapping: fillUps("spritmonitor", "Datum", "Km-Stand", DatesDMY, inKilometres),
 	},
@@ -147,7 +148,7 @@ var presets = []Preset{
 		Mapping: fillUps("spritmonitor", "Date", "Odometer", DatesDMY, nil),
 	},
 	{
-		About:   "LubeLogger's records of one vehicle, which say no unit: --map unit=km",
+		About:   "LubeLogger's records of one vehicle; add --map unit=km or unit=mi",
 		Header:  []string{"Date", "Odometer", "FuelConsumed"},
 		Mapping: fillUps("lubelogger", "Date", "Odometer", DatesYMD, nil),
 	},
@@ -161,7 +162,7 @@ var presets = []Preset{
 	},
 	{
 		Header: []string{"kenteken", "tellerstandoordeel"},
-		refuse: "RDW publishes how it judges the odometer of a car, and no reading of it",
+		refuse: "RDW open data contains odometer verdicts but no readings",
 		hint:   "readings are in the garage's own export, or on the report that the owner gets from RDW",
 	},
 	{
@@ -169,7 +170,7 @@ var presets = []Preset{
 	},
 }
 
-// Presets lists the files that are recognised by their header alone.
+// Presets lists the formats that are recognised by their header.
 func Presets() []Preset {
 	return slices.DeleteFunc(slices.Clone(presets), func(p Preset) bool { return p.About == "" })
 }
@@ -184,15 +185,15 @@ func recognise(header []string) *Preset {
 	return native(header)
 }
 
-// fits reports whether a header has all the columns that a preset is known by.
+// fits reports whether a header has all the columns that identify the preset.
 func (p *Preset) fits(header []string) bool {
 	return !slices.ContainsFunc(p.Header, func(name string) bool {
 		return !slices.ContainsFunc(header, func(h string) bool { return folded(h) == folded(name) })
 	})
 }
 
-// native recognises a header with our own names of fields. Others may stand
-// beside them, but none that may be a slip of one of these.
+// native recognises a header whose columns are named after the fields. Other columns are allowed, but no field may
+// appear twice.
 func native(header []string) *Preset {
 	m := Mapping{Name: "milepost", Columns: map[string]string{}}
 	for _, h := range header {
@@ -211,8 +212,7 @@ func native(header []string) *Preset {
 	return &Preset{Mapping: m}
 }
 
-// folded is a name without what people write one way and another: case,
-// blanks, dashes and dots.
+// folded normalises a name by removing differences in case, spaces and punctuation.
 func folded(name string) string {
 	return strings.Map(func(r rune) rune {
 		if strings.ContainsRune(" \u00a0_-.:*", r) {

@@ -8,8 +8,7 @@ import (
 	"github.com/milepost-log/milepost/record"
 )
 
-// Exports of known programs are recognised by their columns, with invented
-// rows in the form that each writes.
+// Known exports are recognised by their columns. The rows are invented.
 func TestKnownFormats(t *testing.T) {
 	t.Parallel()
 	const test = `{"completedDate":"2015-03-11 11:41:11","testResult":"PASSED","odometerValue":"133230","odometerUnit":"mi","odometerResultType":"OK"}`
@@ -35,7 +34,7 @@ func TestKnownFormats(t *testing.T) {
 			"6 VF1SAMPLE9E000001 2024-09-16T15:39:00+01:00 minute 36633 KMT periodic"}},
 		{"drivvo", "##Refuelling,,,\n\"Odometer (mi)\",\"Date\",\"Fuel\",\"Price / G\",\"Total cost\",\"Volume\",\"Price / G\",\"Total cost\"\n20510,2025-01-15 9:05,Gas,3.1,40,13,,\n##Service\n", "", []string{
 			"3 VF1SAMPLE9E000001 2025-01-15T09:05:00Z minute 20510 SMI periodic"}},
-		// Quotes within quotes as Drivvo writes them, in the header too.
+		// Drivvo does not escape quotes, even in the header.
 		{"drivvo", "##Refuelling\n\"Odometer (km)\",\"Date\",\"Total cost\",\"Filled tank completely\" 2,\"Gas station\"\n" +
 			"\"40137.0\",\"2026-06-18 17:42:08\",\"62.4\",\"No\",\"The \"old\" one\"\n##Service\n\"Odometer (km)\",\"Date\",\"Total cost\"\n\"40700.0\",\"2026-07-20 10:00:00\",\"100\"\n", "", []string{
 			"3 VF1SAMPLE9E000001 2026-06-18T17:42:08+01:00 second 40137 KMT periodic"}},

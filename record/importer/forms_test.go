@@ -17,21 +17,18 @@ import (
 	"github.com/milepost-log/milepost/record"
 )
 
-// entry is a reading as it was taken; how a file writes it is another matter.
+// entry is a reading, independent of its notation in a file.
 type entry struct {
 	car   string
 	at    time.Time
 	value int
 }
 
-// Any table written in any of these forms gives the same records: encodings,
-// line ends, delimiters, titles, notes, names of groups and other sections above
-// the header, units below it, empty rows and cells, totals, letter case,
-// thousands and decimals, dates and times in one column or two, and VINs as typed.
+// A table of readings gives the same records in every combination of encoding, delimiter, layout and notation.
 func TestFormsAreTheSameRecords(t *testing.T) {
 	t.Parallel()
 	rapid.Check(t, func(t *rapid.T) {
-		// What settles dates and thousands: a day over 12, and years between the readings.
+		// A day above 12 and a span of several years make dates and numbers unambiguous.
 		entries := []entry{{"Mégane", time.Date(2019, 1, 31, 9, 5, 0, 0, time.UTC), 1200}}
 		day := entries[0].at
 		for i := range rapid.IntRange(2, 8).Draw(t, "rows") {
@@ -100,7 +97,7 @@ func drawForm(t *rapid.T) form {
 		Quoted: rapid.Bool().Draw(t, "quoted"), Decomposed: rapid.Bool().Draw(t, "decomposed"), Reversed: rapid.Bool().Draw(t, "reversed"), Split: rapid.Bool().Draw(t, "split"),
 	}
 	if f.End == "\r" && f.Encoding == "windows-1252" {
-		f.End = "\r\n" // a Macintosh has another code page: that is refused
+		f.End = "\r\n" // this combination is rejected, because it suggests a Macintosh code page
 	}
 	return f
 }
@@ -176,15 +173,14 @@ func (f form) write(entries []entry) string {
 	return out
 }
 
-// Two digits of a year may be the first or the last ones of the date. A day
-// that has not come yet is none, unless it is a slip of the pen.
+// A two-digit year may come first or last. Interpretations that give future dates are ruled out.
 func TestDatesOfAFile(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct{ file, cell, want string }{
 		{"", "05/05/2024", "5 May 2024"},
 		{"13/01/2024", "03/04/2024", "3 April 2024"},
 		{"01/13/2024", "03/04/2024", "4 March 2024"},
-		{"01/13/2024 13/01/2024", "03/04/2024", "the file has both orders (lines 1 and 2): say --map dates=dmy or --map dates=mdy"},
+		{"01/13/2024 13/01/2024", "03/04/2024", "the file has both orders (lines 1 and 2): use --map dates=dmy or --map dates=mdy"},
 		{"01/13/2024 13/01/2024", "25/04/2024", "25 April 2024"},
 		{"01/13/2024", "25/04/2024", "the other dates of the file are month first"},
 		{"", "31/01/19", "31 January 2019"},
@@ -214,8 +210,8 @@ func TestDatesOfAFile(t *testing.T) {
 	}
 }
 
-// Columns that are not read tell what a mark means, unless those that are do.
-func TestNumbersBeside(t *testing.T) {
+// Unmapped columns determine the decimal mark unless mapped columns do.
+func TestNumbersInUnmappedColumns(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
 		beside, read string
@@ -234,7 +230,7 @@ func TestNumbersBeside(t *testing.T) {
 	}
 }
 
-// What a number means may stand in another row or column.
+// Other rows and columns can resolve an ambiguous number.
 func TestNumbersOfAFile(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
@@ -243,11 +239,11 @@ func TestNumbersOfAFile(t *testing.T) {
 		why        string
 	}{
 		{"", "84210", 84210, ""}, {"", "84,210.5", 84210, ""}, {"", "84.210,0", 84210, ""}, {"", "1.084.210", 1084210, ""}, {"", "84 210 km", 84210, ""},
-		{"", "９１３５", 0, "whole number"}, // cells are cleaned before
-		{"", "9.135", 0, "may be 9135 or 9.135: say --map decimal=comma or --map decimal=point"},
-		{"", "9,135", 0, "may be 9135 or 9.135: say --map decimal=point or --map decimal=comma"},
+		{"", "９１３５", 0, "whole number"}, // the caller normalises full-width digits
+		{"", "9.135", 0, "may be 9135 or 9.135: use --map decimal=comma or --map decimal=point"},
+		{"", "9,135", 0, "may be 9135 or 9.135: use --map decimal=point or --map decimal=comma"},
 		{"1,5", "9.135", 9135, ""}, {"1.5", "9,135", 9135, ""},
-		{"1.5", "9.135", 0, "line 1 has decimals behind a point: say --map decimal=comma or --map decimal=point"},
+		{"1.5", "9.135", 0, "line 1 has a decimal point: use --map decimal=comma or --map decimal=point"},
 		{"1.5 2,5", "9.135", 0, "may be 9135 or 9.135"},
 		{"", "84,21,0", 0, "whole number"}, {"", "8,4210", 8, ""}, {"", "1 23", 0, "whole number"}, {"", "12.34.567", 0, "whole number"},
 		{"", "1.2E+05", 0, "lost digits"}, {"", "1.2048E+05", 0, "lost digits"}, {"", "1.20481E+05", 120481, ""},

@@ -16,25 +16,19 @@ import (
 	"github.com/milepost-log/milepost/record"
 )
 
-// Journal keeps the signed notes of an import on disk, so that a run that
-// was stopped sends the very same bytes again: a record's text holds the time
-// of its signing, and a log that has a record with the same id and another
-// text refuses the new one.
+// Journal stores the signed notes of an import, so that an interrupted run can resubmit identical bytes. A record
+// includes its signing time, and the log refuses a different record with the same ID.
 //
-// The way to use it: for a batch of rows take each one's Note, or sign and
-// Add it; Sync; only then send the batch. What the log acknowledged it
-// answers with its index when it is sent again.
+// For each row of a batch, call Note, or sign the row and call Add. Call Sync before submitting the batch.
 //
-// The file is one JSON object a line: first format, origin and author, then
-// id and note of each record. It is only ever appended to. A last line
-// without its newline is what a crash leaves behind: nothing of it was sent,
-// and Open cuts it off. A journal is for one process at a time, and holds no
-// secret but what the records hold. Methods are not safe for concurrent use.
+// The file is append-only, with one JSON object per line: a header with format, origin and author, then the ID and
+// note of each record. A crash can leave an incomplete last line. That record was never submitted, and OpenJournal
+// removes it. Only one process can use a journal, and its methods are not safe for concurrent use.
 type Journal struct {
 	f      *os.File
-	index  map[[16]byte]extent // by record id
+	index  map[[16]byte]extent // position of each note, by record ID
 	size   int64
-	broken error // of a write; the end of the file is then unknown
+	broken error // first write error, after which the end of the file is unknown
 }
 
 // extent packs the offset and the length of a line into one word, because a journal can have millions of lines.
@@ -57,7 +51,7 @@ func indexKey(id string) [16]byte {
 
 const (
 	journalFormat = "milepost/import-journal@v1"
-	// maxJournalLine holds a note of 60,000 bytes, each escaped to six.
+	// maxJournalLine allows for the largest note with every byte escaped as six.
 	maxJournalLine = 6*record.MaxBytes + 1024
 )
 
@@ -72,10 +66,9 @@ type journalLine struct {
 	Note string `json:"note"`
 }
 
-// OpenJournal opens the journal of an author's imports into one log, or
-// begins it, with mode 0600. Codes of its errors: journal_busy (another
-// process has it), journal_other (it is of another log or author),
-// journal_broken (a line before the last cannot be read).
+// OpenJournal opens the journal of one author and log, or creates it with mode 0600. It fails with journal_busy if
+// another process holds it, journal_other if it belongs to another log or author, and journal_broken if a complete
+// line is unreadable.
 func OpenJournal(path, origin, author string) (*Journal, error) {
 	f, err := os.OpenFile(path, os.O_RDWR|os.O_CREATE, 0o600)
 	if err != nil {
@@ -95,7 +88,7 @@ func (j *Journal) open(path string, head journalHead) error {
 	if err := j.load(path, head); err != nil {
 		return err
 	}
-	// Cut off what a crash left, and stand at the end.
+	// Remove any incomplete last line and continue from there.
 	if err := j.f.Truncate(j.size); err != nil {
 		return fmt.Errorf("import journal %s: %w", path, err)
 	}
@@ -117,24 +110,25 @@ func (j *Journal) open(path string, head journalHead) error {
 	return nil
 }
 
-// load reads all whole lines and sets size to their end.
+// load indexes all complete lines and sets size to the end of the last one.
 func (j *Journal) load(path string, head journalHead) error {
 	in := bufio.NewReaderSize(j.f, maxJournalLine)
 	for n := 1; ; n++ {
 		text, err := in.ReadSlice('\n')
 		if err == io.EOF {
-			if n == 1 && !cutHead(head, text) {
+			if n == 1 && !isPartialHeader(head, text) {
 				return fault.New("journal_other", path, "this file is not an import journal").
 					WithHint("name another file as the journal")
 			}
 			return nil
 		}
 		broken := func(why error) error {
-			return fault.New("journal_broken", fmt.Sprintf("%s, line %d", path, n), "this line of the import journal cannot be read").
+			return fault.New("journal_broken", fmt.Sprintf("%s, line %d", path, n),
+				"this line of the import journal cannot be read").
 				Because(why).WithHint("keep a copy, then delete this line: its record is signed again, and not entered twice if the log has it")
 		}
 		if errors.Is(err, bufio.ErrBufferFull) {
-			return broken(errors.New("it is too long"))
+			return broken(errors.New("the line is too long"))
 		}
 		if err != nil {
 			return fmt.Errorf("import journal %s: %w", path, err)
@@ -146,7 +140,8 @@ func (j *Journal) load(path string, head journalHead) error {
 					WithHint("name another file as the journal").Because(err)
 			}
 			if have != head {
-				return fault.New("journal_other", path, fmt.Sprintf("this journal is of %.100q importing into %.200q", have.Author, have.Origin)).
+				return fault.New("journal_other", path,
+					fmt.Sprintf("this journal belongs to %.100q and the log %.200q", have.Author, have.Origin)).
 					WithHint("name another file as the journal")
 			}
 		} else {
@@ -158,7 +153,7 @@ func (j *Journal) load(path string, head journalHead) error {
 				return broken(err)
 			}
 			if _, twice := j.index[indexKey(l.ID)]; twice || l.Note == "" {
-				return broken(errors.New("the id is there twice, or the note is empty"))
+				return broken(errors.New("the ID is duplicated, or the note is empty"))
 			}
 			j.index[indexKey(l.ID)] = newExtent(j.size, len(text))
 		}
@@ -166,15 +161,14 @@ func (j *Journal) load(path string, head journalHead) error {
 	}
 }
 
-// cutHead reports whether text, all that is in a file, is what a crash may
-// leave of the first line: its beginning, or space that was never filled.
-// Any other file was named by mistake and must not be cut.
-func cutHead(head journalHead, text []byte) bool {
+// isPartialHeader reports whether the content of a file could be a header that a crash interrupted: a prefix of it,
+// or zeros. Any other file was specified by mistake and must not be truncated.
+func isPartialHeader(head journalHead, text []byte) bool {
 	whole, err := json.Marshal(head)
 	return err == nil && bytes.HasPrefix(whole, text) || len(bytes.Trim(text, "\x00")) == 0
 }
 
-// strictJSON decodes one object that has no unknown fields and nothing behind it.
+// strictJSON decodes exactly one object and rejects unknown fields.
 func strictJSON(text []byte, into any) error {
 	d := json.NewDecoder(bytes.NewReader(text))
 	d.DisallowUnknownFields()
@@ -182,7 +176,7 @@ func strictJSON(text []byte, into any) error {
 		return err
 	}
 	if _, err := d.Token(); err != io.EOF {
-		return errors.New("something follows the object")
+		return errors.New("unexpected data after the object")
 	}
 	return nil
 }
@@ -207,15 +201,14 @@ func (j *Journal) Note(id string) ([]byte, bool, error) {
 	return []byte(l.Note), true, nil
 }
 
-// Add appends a note for an id that has none. It is on the disk only after
-// the next Sync. After an error nothing more can be added; a journal opened
-// anew goes on from the last whole line.
+// Add appends the note for a new ID. The note is durable after the next Sync. After a write error, the journal must
+// be reopened.
 func (j *Journal) Add(id string, note []byte) error {
 	if err := record.CheckUUIDv7(id); err != nil {
 		return err
 	}
 	if _, twice := j.index[indexKey(id)]; twice || len(note) == 0 || len(note) > record.MaxBytes || !utf8.Valid(note) {
-		return fmt.Errorf("import journal: %s has a note already, or this is none of at most %d bytes of UTF-8", id, record.MaxBytes)
+		return fmt.Errorf("import journal: %s already has a note, or the note is not 1 to %d bytes of UTF-8", id, record.MaxBytes)
 	}
 	at := j.size
 	n, err := j.write(journalLine{id, string(note)})
@@ -242,13 +235,13 @@ func (j *Journal) write(v any) (int, error) {
 	return len(text), nil
 }
 
-// Sync returns when all notes are on the disk. Send none before.
+// Sync makes all added notes durable.
 func (j *Journal) Sync() error {
 	if j.broken != nil {
 		return j.broken
 	}
 	if err := j.f.Sync(); err != nil {
-		// What is on the disk is unknown now, and a second sync may not tell.
+		// The state of the file is now unknown, and a second sync could wrongly report success.
 		j.broken = fmt.Errorf("import journal: %w", err)
 	}
 	return j.broken

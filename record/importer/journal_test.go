@@ -45,14 +45,14 @@ func wantNote(t *testing.T, j *Journal, id, want string) {
 	}
 }
 
-// A run that was stopped finds its notes again, byte for byte.
+// A reopened journal returns identical notes.
 func TestJournalAgain(t *testing.T) {
 	t.Parallel()
 	path := filepath.Join(t.TempDir(), "cars.journal")
 	j := openJournal(t, path)
 	notes := map[string]string{
 		journalID(1): "milepost/record@v1\n{\"a\":\"<&>\"}\n\n\u2014 dealer.example/leeds AAAA\n",
-		journalID(2): strings.Repeat("\x01", record.MaxBytes), // the longest line there is
+		journalID(2): strings.Repeat("\x01", record.MaxBytes), // the longest possible line
 	}
 	for id, note := range notes {
 		wantNote(t, j, id, "")
@@ -94,8 +94,7 @@ func TestJournalAgain(t *testing.T) {
 	closeJournal(t, j)
 }
 
-// Wherever a crash cuts the file off, what was whole is found again, the rest
-// is cut, and the journal can be written on.
+// A journal that is truncated at any point keeps its complete lines and can be extended.
 func TestJournalCutAnywhere(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
@@ -116,12 +115,12 @@ func TestJournalCutAnywhere(t *testing.T) {
 	ends = append(ends, len(whole))
 	path = filepath.Join(dir, "cut")
 	for cut := range len(whole) + 1 {
-		for _, tail := range []string{"", "\x00\x00\x00"} { // space that was never filled
+		for _, tail := range []string{"", "\x00\x00\x00"} { // allocated but unwritten space
 			if err := os.WriteFile(path, append(bytes.Clone(whole[:cut]), tail...), 0o600); err != nil {
 				t.Fatal(err)
 			}
 			if cut > 0 && cut < ends[0] && tail != "" {
-				continue // half a header and zeros: not ours to cut
+				continue // a partial header followed by zeros is not recognised as a journal
 			}
 			j := openJournal(t, path)
 			want := 0
@@ -197,7 +196,7 @@ func TestJournalIsForOne(t *testing.T) {
 	closeJournal(t, openJournal(t, path))
 }
 
-// After a write that failed nothing is added behind what may be half a line.
+// After a failed write, nothing is appended to the possibly incomplete line.
 func TestJournalStaysBroken(t *testing.T) {
 	t.Parallel()
 	j := openJournal(t, filepath.Join(t.TempDir(), "j"))

@@ -4,6 +4,6 @@ package importer
 
 import "os"
 
-// lock does nothing where there is no flock: two imports with one journal
-// would then sign some records twice, and the log refuses the second.
+// lock does nothing on systems without flock. Concurrent imports may then sign a record twice, and the log refuses
+// the second copy.
 func lock(*os.File) error { return nil }

@@ -7,5 +7,5 @@ import (
 	"syscall"
 )
 
-// lock takes the file for this process until it is closed, or fails at once.
+// lock takes an exclusive lock until the file is closed. It does not wait.
 func lock(f *os.File) error { return syscall.Flock(int(f.Fd()), syscall.LOCK_EX|syscall.LOCK_NB) }

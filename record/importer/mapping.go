@@ -14,28 +14,28 @@ import (
 const (
 	FieldVehicle   = "vehicle"    // a label, or the VIN itself
 	FieldEventTime = "event_time" // when the odometer was read
-	FieldValue     = "value"      // what it showed, a whole number
+	FieldValue     = "value"      // the mileage
 	FieldUnit      = "unit"       // SMI (mi) or KMT (km)
 	FieldResult    = "result"     // read, unreadable, no_odometer
 	FieldPurpose   = "purpose"    // inspection, periodic, ...
 	FieldSource    = "source"     // document, visual, ...
 	FieldPrecision = "precision"  // exact, rounded_10, ...
-	FieldAttach    = "attach"     // photos and papers that belong to the row: names of files, parted by semicolons
+	FieldAttach    = "attach"     // file names of attachments, separated by semicolons
 )
 
-// Fields of a work order that a mapping can name beside. With order_no each
-// row is a service.visit, and the reading is the one on arrival.
+// Fields of a work order. If order_no is mapped, each row is a line of a service.visit, and the reading is the one
+// taken on arrival.
 const (
 	FieldOrder       = "order_no"     // number of the order
-	FieldOpened      = "opened_at"    // when it was opened; event_time is its completion
+	FieldOpened      = "opened_at"    // when the order was opened; event_time is its completion
 	FieldServiceType = "service_type" // maintenance, repair, ...
-	FieldWorkType    = "work_type"    // kind of work; of any text its letters and digits
+	FieldWorkType    = "work_type"    // description of the work, which is converted to a code
 	FieldPay         = "pay"          // customer, warranty, campaign, internal
 	FieldOpCode      = "op_code"      // code of the operation
-	FieldPart        = "part_no"      // number of a part that was used, one of it
+	FieldPart        = "part_no"      // part number; the quantity is always one
 	FieldHours       = "hours"        // hours worked, at most two decimals
-	FieldCost        = "cost"         // what it cost; columns with + between them are added up
-	FieldCurrency    = "currency"     // of the cost, ISO 4217
+	FieldCost        = "cost"         // amount; columns joined with + are added up
+	FieldCurrency    = "currency"     // ISO 4217 code
 )
 
 var orderFields = []string{
@@ -47,35 +47,34 @@ var fields = append([]string{
 	FieldResult, FieldPurpose, FieldSource, FieldPrecision, FieldAttach,
 }, orderFields...)
 
-// DateOrder is the order of day and month where the year does not come first.
+// DateOrder is the order of day, month and year in numeric dates.
 type DateOrder string
 
-// Without an order the dates of the whole file have to tell it.
+// Date orders. With DatesYMD, the zero value, the order is inferred from the file.
 const (
 	DatesYMD       DateOrder = ""
 	DatesDMY       DateOrder = "dmy"
 	DatesMDY       DateOrder = "mdy"
-	DatesYearFirst DateOrder = "ymd" // also where years have two digits
+	DatesYearFirst DateOrder = "ymd" // year first, even if it has two digits
 )
 
-// Mapping says where the fields of a reading are in a file.
+// Mapping specifies where each field is found in a file.
 type Mapping struct {
-	Name      string                       // of a preset; "" for one's own
-	Columns   map[string]string            // field to name of the column
-	Constants map[string]string            // field to a code that holds for the whole file
-	Words     map[string]map[string]string // field to word of the file, in lower case, to code
-	Refuse    map[string]map[string]string // field to word of the file, in lower case, to the reason why such a row is no reading
+	Name      string                       // name of the preset; "" for a user's mapping
+	Columns   map[string]string            // column name by field
+	Constants map[string]string            // code that applies to the whole file, by field
+	Words     map[string]map[string]string // code by field and lower-case cell text
+	Refuse    map[string]map[string]string // reason to reject a row, by field and lower-case cell text
 	Dates     DateOrder
-	Decimal   string // the mark before decimals, comma or point; "" where the numbers of the file are to tell it
+	Decimal   string // decimal mark, comma or point; "" to infer it from the file
 }
 
-// defaults hold where neither column nor constant is named. Whoever imports
-// a file has seen a document, not the odometer.
+// defaults apply to unmapped fields. The source is "document" because the importer has not seen the odometer.
 var defaults = map[string]string{
 	FieldResult: "read", FieldPurpose: "periodic", FieldSource: "document", FieldPrecision: "exact",
 }
 
-// codes are the words that records know for each field of few words.
+// codes lists the valid values of each enumerated field.
 var codes = map[string][]string{
 	FieldUnit:   {"KMT", "SMI"},
 	FieldResult: {"read", "unreadable", "no_odometer"},
@@ -88,7 +87,7 @@ var codes = map[string][]string{
 	FieldPay:         {"customer", "warranty", "campaign", "internal"},
 }
 
-// commonWords are understood in every file, whatever their case.
+// commonWords are recognised in every file, regardless of case.
 var commonWords = map[string]map[string]string{
 	FieldUnit: {
 		"mi": "SMI", "mile": "SMI", "miles": "SMI", "smi": "SMI", "mls": "SMI",
@@ -98,7 +97,7 @@ var commonWords = map[string]map[string]string{
 	},
 }
 
-// code finds what a word of the file stands for in a field of few words.
+// code converts the text of a cell to a value of an enumerated field.
 func (m *Mapping) code(field, word string) (string, bool) {
 	low := strings.ToLower(word)
 	if _, ok := m.Words[field][low]; !ok {
@@ -122,31 +121,27 @@ func (m *Mapping) code(field, word string) (string, bool) {
 	return "", false
 }
 
-// orders reports whether each row is a work order.
+// orders reports whether the rows are lines of work orders.
 func (m *Mapping) orders() bool { return m.Columns[FieldOrder] != "" }
 
 const (
-	maxSpec      = 4096 // bytes of a mapping as text
+	maxSpec      = 4096 // maximum length of a mapping, in bytes
 	columnPrefix = "column:"
 )
 
-// ParseMapping reads a mapping from text such as
+// ParseMapping parses a mapping such as
 //
 //	vehicle=car,event_time=date,value=odo,unit=mi,dates=dmy,result.ok=read
 //
-// which is one line of CSV, so that a name with a comma is quoted with its
-// field: "value=odo, km". On the right of a field stands the name of a
-// column; for unit, result, purpose, source and precision it may be a code,
-// which then holds for the whole file (column:km is a column of that name).
-// With order_no each row is a work order: service_type and pay are columns or
-// codes, currency is a code such as EUR, and cost may be several columns that
-// are added up, cost=labour+parts; a date and its time may stand in two,
-// event_time=day+time. field.word=code says what a word of the file stands for.
-// dates=dmy, mdy or ymd and decimal=comma or point decide where the file as a
-// whole leaves open what a date or a number means.
+// The text is one line of CSV, so an item that contains a comma is quoted: "value=odo, km". Each item maps a field
+// to a column. An enumerated field or the currency can instead be given one code for the whole file; write column:km
+// for a column whose name is also a code. Columns can be combined, as in cost=labour+parts and event_time=day+time.
 //
-// A mapping without event_time and value is laid over the preset that the
-// header is recognised as. The error's code is import_mapping.
+// The item field.word=code translates a word in the file. The items dates=dmy, mdy or ymd and decimal=comma or point
+// resolve ambiguous notation.
+//
+// A mapping without event_time and value modifies the preset that matches the header. Errors have the code
+// import_mapping.
 func ParseMapping(spec string) (*Mapping, error) {
 	bad := func(format string, args ...any) (*Mapping, error) {
 		return nil, fault.New("import_mapping", "", "the mapping cannot be used: "+fmt.Sprintf(format, args...)).
@@ -171,23 +166,23 @@ func ParseMapping(spec string) (*Mapping, error) {
 		switch {
 		case key == "dates":
 			if m.Dates != DatesYMD || !slices.Contains(dateOrders[:], DateOrder(value)) {
-				return bad("dates is dmy, mdy or ymd, once")
+				return bad("dates must be given once, as dmy, mdy or ymd")
 			}
 			m.Dates = DateOrder(value)
 		case key == "decimal":
 			if m.Decimal != "" || value != "comma" && value != "point" {
-				return bad("decimal is comma or point, once")
+				return bad("decimal must be given once, as comma or point")
 			}
 			m.Decimal = value
 		case !slices.Contains(fields, field):
-			return bad("%.60q is no field; fields are %s", key, strings.Join(fields, ", "))
+			return bad("%.60q is not a field; the fields are %s", key, strings.Join(fields, ", "))
 		case isWord:
 			c, known := (&Mapping{}).code(field, value)
 			if field == FieldWorkType {
 				c, known = value, codeForm.MatchString(value)
 			}
 			if !known || m.Words[field][word] != "" {
-				return bad("%.60q: a word stands for one of %s, and for one only", part, strings.Join(codes[field], ", "))
+				return bad("%.60q: a word must map to exactly one of %s", part, strings.Join(codes[field], ", "))
 			}
 			if m.Words[field] == nil {
 				m.Words[field] = map[string]string{}
@@ -211,17 +206,17 @@ func ParseMapping(spec string) (*Mapping, error) {
 		}
 	}
 	if m.complete() != (m.Columns[FieldEventTime] != "" || m.Columns[FieldValue] != "") {
-		return bad("event_time and value go together")
+		return bad("event_time and value must be mapped together")
 	}
 	return m, nil
 }
 
-// complete reports whether the mapping stands alone, without a preset.
+// complete reports whether the mapping can be used without a preset.
 func (m *Mapping) complete() bool {
 	return m.Columns[FieldEventTime] != "" && m.Columns[FieldValue] != ""
 }
 
-// over lays m over a preset: what m names wins. Neither is changed.
+// over returns a new mapping in which m overrides preset.
 func (m *Mapping) over(preset *Mapping) *Mapping {
 	sum := &Mapping{
 		Name: preset.Name, Dates: preset.Dates, Decimal: preset.Decimal, Refuse: preset.Refuse,
@@ -246,7 +241,7 @@ func (m *Mapping) over(preset *Mapping) *Mapping {
 	return sum
 }
 
-// locate finds the mapping's columns in a header: field to indexes.
+// locate returns the column indexes of each mapped field.
 func (m *Mapping) locate(header []string) (map[string][]int, error) {
 	found := map[string][]int{}
 	for _, f := range fields {
@@ -263,8 +258,7 @@ func (m *Mapping) locate(header []string) (map[string][]int, error) {
 	return found, nil
 }
 
-// columns finds one column of a name or, of a field that may have several,
-// those between whose names a + stands.
+// columns finds the named column or, if several are allowed, the columns whose names are joined with +.
 func columns(header []string, name string, several bool) (at []int, err error) {
 	i, err := column(header, name)
 	if err == nil || !several || !strings.Contains(name, "+") {
@@ -280,8 +274,7 @@ func columns(header []string, name string, several bool) (at []int, err error) {
 	return at, nil
 }
 
-// column finds a name in the header: as it is, else in another case, else with
-// other blanks and dashes.
+// column finds a name in the header. It prefers an exact match, then ignores case, then also punctuation.
 func column(header []string, name string) (int, error) {
 	alike := func(a, b string) bool { return folded(a) == folded(b) }
 	for _, same := range []func(a, b string) bool{func(a, b string) bool { return a == b }, strings.EqualFold, alike} {
@@ -291,7 +284,7 @@ func column(header []string, name string) (int, error) {
 				continue
 			}
 			if at >= 0 {
-				return 0, fault.New("import_header", "", fmt.Sprintf("the column %.60q is there twice", name))
+				return 0, fault.New("import_header", "", fmt.Sprintf("the column %.60q appears twice", name))
 			}
 			at = i
 		}

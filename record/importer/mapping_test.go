@@ -36,7 +36,7 @@ func TestParseMapping(t *testing.T) {
 	}
 }
 
-// A mapping without columns for time and value changes a recognised file.
+// A mapping without time and value modifies the preset.
 func TestMappingOverPreset(t *testing.T) {
 	t.Parallel()
 	m, err := ParseMapping("source=visual,unit=km,purpose=column:model")
@@ -54,7 +54,7 @@ func TestMappingOverPreset(t *testing.T) {
 	}
 }
 
-// The words offered for a field are those that the record type knows.
+// The codes of each field match the record type.
 func TestCodesAreTheRecordTypes(t *testing.T) {
 	t.Parallel()
 	def := record.Lookup("odometer.reading/1")
@@ -91,7 +91,7 @@ func TestStableID(t *testing.T) {
 		Reading: Reading{Precision: "exact", Purpose: "inspection", Result: "read", Source: "document", Unit: "SMI", Value: 30217}}
 	const author = "dealer.example/leeds"
 	id := StableID(author, d, 1)
-	// Golden: another id would double every reading that was imported before.
+	// Golden value: a different ID would break the recognition of earlier imports.
 	if want := "013d62f3-9760-7c96-aaa7-126f15782044"; id != want {
 		t.Errorf("%s, want %s", id, want)
 	}

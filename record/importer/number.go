@@ -11,16 +11,15 @@ import (
 	"github.com/milepost-log/milepost/record"
 )
 
-// number is a number as it stands in a cell, with its separators told apart as
-// far as it tells them itself.
+// number is a parsed cell, before the evidence from the rest of the file is applied.
 type number struct {
 	minus     bool
 	whole     string // digits before the decimals, without separators
 	decimals  string
-	mark      byte // before the decimals, or between thousands: '.' or ','; 0 for none
-	ambiguous bool // three digits follow the one mark: 9.135 is nine, or nine thousand
+	mark      byte // decimal mark, '.' or ','; 0 if unknown
+	ambiguous bool // mark could also be a thousands separator, as in 9.135
 	exponent  bool // written as 2.1757E+04
-	short     bool // and perhaps without its last digits
+	short     bool // the exponent notation may have dropped digits
 }
 
 var exponentForm = regexp.MustCompile(`^([0-9])(?:[.,]([0-9]+))?[Ee]([+-]?)([0-9]{1,2})$`)
@@ -28,10 +27,9 @@ var exponentForm = regexp.MustCompile(`^([0-9])(?:[.,]([0-9]+))?[Ee]([+-]?)([0-9
 // lakhForm matches Indian digit grouping, as in 1,23,456.
 var lakhForm = regexp.MustCompile(`^-?[0-9]{1,2}(,[0-9]{2})+,[0-9]{3}(\.[0-9]{1,2})?$`)
 
-// readNumber reads digits with any separators that people and spreadsheets
-// put between thousands and before decimals.
+// readNumber parses a number with any common thousands separator and decimal mark.
 func readNumber(s string) (n number, err error) {
-	bad := func() (number, error) { return number{}, fmt.Errorf("%.40q is no number", s) }
+	bad := func() (number, error) { return number{}, fmt.Errorf("%.40q is not a number", s) }
 	text := s
 	if strings.Count(s, ",") > 1 && lakhForm.MatchString(s) {
 		text = strings.ReplaceAll(s, ",", "")
@@ -42,7 +40,7 @@ func readNumber(s string) (n number, err error) {
 	if m := exponentForm.FindStringSubmatch(text); m != nil {
 		return n.fromExponent(m), nil
 	}
-	// A blank or an apostrophe stands between thousands, and nowhere else.
+	// Spaces and apostrophes can only be thousands separators.
 	groups := strings.FieldsFunc(text, func(r rune) bool { return strings.ContainsRune(" \u00a0\u202f\u2009'’", r) })
 	if strings.Join(groups, "") == "" || !grouped(groups, true) {
 		return bad()
@@ -61,7 +59,7 @@ func readNumber(s string) (n number, err error) {
 	other := byte('.' + ',' - n.mark)
 	parts := strings.Split(text, string(n.mark))
 	switch {
-	case point > 0 && comma > 0: // the last one is before the decimals
+	case point > 0 && comma > 0: // the last one is the decimal mark
 		whole := strings.Split(parts[0], string(other))
 		if len(parts) != 2 || !grouped(whole, false) {
 			return bad()
@@ -71,7 +69,7 @@ func readNumber(s string) (n number, err error) {
 		if !grouped(parts, false) {
 			return bad()
 		}
-		n.whole, n.decimals, n.mark = strings.Join(parts, ""), "", other // the other one would stand before decimals
+		n.whole, n.decimals, n.mark = strings.Join(parts, ""), "", other // a repeated mark separates thousands
 	default:
 		n.whole, n.decimals = parts[0], parts[1]
 		n.ambiguous = len(groups) == 1 && len(parts[1]) == 3 && len(parts[0]) <= 3 && parts[0][0] != '0'
@@ -79,8 +77,8 @@ func readNumber(s string) (n number, err error) {
 	return n, nil
 }
 
-// grouped reports whether digits are parted as thousands are: three in each
-// group but the first. The last one may have decimals behind it.
+// grouped reports whether every group after the first has three digits. If decimals is set, the last group may have
+// a fraction.
 func grouped(groups []string, decimals bool) bool {
 	for i, g := range groups {
 		if decimals && i == len(groups)-1 {
@@ -95,8 +93,8 @@ func grouped(groups []string, decimals bool) bool {
 	return true
 }
 
-// fromExponent writes 2.1757E+04 out. A cell that is too narrow loses digits
-// so, and nothing tells where only zeros are missing.
+// fromExponent expands a number such as 2.1757E+04. Spreadsheets use this form for narrow columns, and missing
+// digits cannot be assumed to be zeros.
 func (n number) fromExponent(m []string) number {
 	power, _ := strconv.Atoi(m[4])
 	all := m[1] + m[2]
@@ -111,20 +109,20 @@ func (n number) fromExponent(m []string) number {
 	return n
 }
 
-// numbers is what the numbers of a whole file tell of their marks.
+// numbers collects evidence of a file's decimal mark.
 type numbers struct {
-	given    byte   // the mark before decimals, as a person or the known format says; 0 if neither does
-	line     [2]int // that has decimals behind a point, behind a comma
-	unmapped [2]int // the same of columns that are not read
-	// Of the column of the mileage alone:
-	ambiguous, plain int          // values such as 9.135; of 1000 and more without any mark
-	mark             byte         // of the open ones; 'x' if they have several
-	places           map[int]bool // numbers of digits behind the point of exponents
+	given    byte   // decimal mark set by the user or the preset; 0 if none
+	line     [2]int // a line with a decimal point and one with a decimal comma, in mapped columns
+	unmapped [2]int // the same for unmapped columns
+	// Statistics of the mileage column.
+	ambiguous, plain int          // number of values such as 9.135, and such as 9135
+	mark             byte         // mark of the ambiguous values; 'x' if they differ
+	places           map[int]bool // lengths of the values in exponent notation
 }
 
 const marks = ".,"
 
-// observe takes a number of the file into account; mileage says of which column.
+// observe adds a cell of a mapped column to the evidence.
 func (f *numbers) observe(s string, line int, mileage bool) {
 	n, err := readNumber(s)
 	if err != nil {
@@ -155,7 +153,7 @@ func (f *numbers) observe(s string, line int, mileage bool) {
 	}
 }
 
-// observeUnmapped takes a cell of a column that is not read into account.
+// observeUnmapped adds a cell of an unmapped column to the evidence.
 func (f *numbers) observeUnmapped(s string, line int) {
 	if !strings.ContainsAny(s, marks) {
 		return
@@ -168,8 +166,7 @@ func (f *numbers) observeUnmapped(s string, line int) {
 	}
 }
 
-// told is where the file shows marks before decimals: in what is read of it,
-// or else beside.
+// evidence returns the lines that show each decimal mark. Mapped columns take precedence.
 func (f *numbers) evidence() [2]int {
 	if f.line == [2]int{} {
 		return f.unmapped
@@ -177,7 +174,7 @@ func (f *numbers) evidence() [2]int {
 	return f.line
 }
 
-// decimal is the mark before decimals as the file has it, 0 if that is open.
+// decimal returns the file's decimal mark, or 0 if it is unknown.
 func (f *numbers) decimal() byte {
 	line := f.evidence()
 	switch {
@@ -191,13 +188,14 @@ func (f *numbers) decimal() byte {
 	return 0
 }
 
-// thousandsOnly settles a column of nothing but values such as 48.210: where
-// several of them lie years apart, no car has gone less than a thousand in all.
+// thousandsOnly reports whether mileages such as 48.210 must have a thousands separator. It assumes that no vehicle
+// stays below 1,000 for several years.
 func (f *numbers) thousandsOnly(d *dates) bool {
-	return f.ambiguous >= 3 && f.plain == 0 && f.mark != 'x' && f.given == 0 && (f.line[0] > 0) == (f.line[1] > 0) && d.last-d.first >= 2
+	return f.ambiguous >= 3 && f.plain == 0 && f.mark != 'x' && f.given == 0 && (f.line[0] > 0) == (f.line[1] > 0) &&
+		d.last-d.first >= 2
 }
 
-// settle decides a number that is open by itself.
+// resolve applies the file's decimal mark to an ambiguous number.
 func (f *numbers) resolve(n number, s string) (number, error) {
 	if !n.ambiguous {
 		return n, nil
@@ -206,7 +204,8 @@ func (f *numbers) resolve(n number, s string) (number, error) {
 	case n.mark:
 		return n, nil
 	case 0:
-		return n, fmt.Errorf("%.40q may be %s%s or %s: say --map decimal=%s or --map decimal=%s", s, n.whole, n.decimals, n.whole+"."+n.decimals, markName('.'+','-n.mark), markName(n.mark))
+		return n, fmt.Errorf("%.40q may be %s%s or %s: use --map decimal=%s or --map decimal=%s", s, n.whole, n.decimals,
+			n.whole+"."+n.decimals, markName('.'+','-n.mark), markName(n.mark))
 	}
 	n.whole, n.decimals = n.whole+n.decimals, ""
 	return n, nil
@@ -256,7 +255,7 @@ func (f *numbers) hours(s string) (int64, error) {
 	return f.hundredths(s)
 }
 
-// mileage reads what an odometer showed: a whole number. unit is the row's.
+// mileage parses an odometer value in the row's unit, and discards any fraction.
 func (f *numbers) mileage(s, unit string, d *dates) (value int64, note string, err error) {
 	if s == "" {
 		return 0, "", errors.New("no mileage is given")
@@ -285,12 +284,12 @@ func (f *numbers) mileage(s, unit string, d *dates) (value int64, note string, e
 			return 0, "", err
 		}
 		if n.decimals != "" && f.given == 0 { // odometers show no thousandths
-			return 0, "", fmt.Errorf("%.40q may be %s%s or %s, and line %d has decimals behind a %s: say --map decimal=%s or --map decimal=%s", s, n.whole, n.decimals, n.whole,
+			return 0, "", fmt.Errorf("%.40q may be %s%s or %s, and line %d has a decimal %s: use --map decimal=%s or --map decimal=%s", s, n.whole, n.decimals, n.whole,
 				f.evidence()[strings.IndexByte(marks, n.mark)], markName(n.mark), markName('.'+','-n.mark), markName(n.mark))
 		}
 	}
 	if strings.Trim(n.decimals, "0") != "" {
-		note = "an odometer's tenths were left out"
+		note = "the decimals of the mileage were dropped"
 	}
 	value, err = strconv.ParseInt(n.whole, 10, 64)
 	if err != nil || value > record.MaxOdometer || len(n.whole) > 7 {

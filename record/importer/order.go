@@ -14,28 +14,27 @@ import (
 	"github.com/milepost-log/milepost/record/jcs"
 )
 
-// Order is a work order: one visit with the lines of work done on it. The
-// fields from ID and WorkType on are those of its first line.
+// Order is a work order: one visit with its lines. ID and the fields from WorkType to Cost describe the first line.
 type Order struct {
 	ID             string // UUIDv7, the same in every run
-	EventTime      string // of its completion, with offset
-	FrozenTime     string // as of a Draft
+	EventTime      string // completion time, with offset
+	FrozenTime     string // see Draft.FrozenTime
 	EventPrecision string // date, minute or second
-	OpenedAt       string // with offset; "" if the file doesn't say
+	OpenedAt       string // opening time, with offset; "" if not given
 	OrderNo        string
 	ServiceType    string // maintenance, repair, ...
-	WorkType       string // a code
+	WorkType       string // code for the kind of work
 	Pay            string // customer, warranty, campaign, internal
-	OpCode         string // "" if the file doesn't say
-	PartNo         string // "" if the file doesn't say
-	Hours100       int64  // hundredths of hours; -1 if the file doesn't say
-	Cost           string // such as "567.00 USD", or "-25.00 USD" for a credit; "" if the file doesn't say. It never goes into a record
-	More           []Line // the further lines
+	OpCode         string // "" if not given
+	PartNo         string // "" if not given
+	Hours100       int64  // hundredths of an hour; -1 if not given
+	Cost           string // such as "567.00 USD" or "-25.00 USD"; "" if not given. A record holds only a commitment
+	More           []Line // the remaining lines
 }
 
 // Line is a line of a work order: a row of the file.
 type Line struct {
-	ID       string // of the visit, if it has this line first
+	ID       string // record ID of a visit that starts with this line
 	WorkType string
 	Pay      string
 	OpCode   string
@@ -49,15 +48,14 @@ func (o *Order) Lines() []Line {
 	return append([]Line{{o.ID, o.WorkType, o.Pay, o.OpCode, o.PartNo, o.Hours100, o.Cost}}, o.More...)
 }
 
-// With returns the order with other lines, at least one: those that are not on
-// the log yet make a visit of their own.
+// With returns a copy of the order with the given lines. There must be at least one.
 func (o *Order) With(lines []Line) *Order {
 	w, l := *o, lines[0]
 	w.ID, w.WorkType, w.Pay, w.OpCode, w.PartNo, w.Hours100, w.Cost, w.More = l.ID, l.WorkType, l.Pay, l.OpCode, l.PartNo, l.Hours100, l.Cost, lines[1:]
 	return &w
 }
 
-// CostField is the field that a commitment to a cost is made for.
+// CostField is the field name used in commitments to costs.
 const CostField = "cost"
 
 var (
@@ -65,7 +63,7 @@ var (
 	currencyForm = regexp.MustCompile(`^[A-Z]{3}$`)
 )
 
-// maxHours100 is what a line of a service.visit takes.
+// maxHours100 is the limit for one line of a service.visit, in hundredths of an hour.
 const maxHours100 = 100_000_00
 
 // VisitRecord returns the draft of a visit of one line; see Visit.
@@ -73,9 +71,8 @@ func (d Draft) VisitRecord(reading, cost string) record.Draft {
 	return d.Visit(reading, []string{cost})
 }
 
-// Visit returns the draft of the visit, which the reading of this leaf hash
-// opens; costs are the commitments to what each line cost, "" for none.
-// Author, Origin, Captured and Actor are the caller's to fill in.
+// Visit returns the draft of the visit. reading is the leaf hash of the reading on arrival, and costs holds the
+// commitment for each line, or "". The caller sets Author, Origin, Captured and Actor.
 func (d Draft) Visit(reading string, costs []string) record.Draft {
 	o := d.Order
 	add := func(fields []jcs.Field, name, value string) []jcs.Field {
@@ -95,13 +92,15 @@ func (d Draft) Visit(reading string, costs []string) record.Draft {
 			line = append(line, jcs.Field{Name: "hours_100", Value: jcs.Number(l.Hours100)})
 		}
 		if l.PartNo != "" {
-			part := jcs.Make(jcs.Field{Name: "no", Value: jcs.Text(l.PartNo)}, jcs.Field{Name: "quantity_100", Value: jcs.Number(100)})
+			part := jcs.Make(jcs.Field{Name: "no", Value: jcs.Text(l.PartNo)},
+				jcs.Field{Name: "quantity_100", Value: jcs.Number(100)})
 			line = append(line, jcs.Field{Name: "parts", Value: jcs.Array(part)})
 		}
 		lines = append(lines, jcs.Make(line...))
 	}
 	body := add([]jcs.Field{
-		{Name: "lines", Value: jcs.Array(lines...)}, {Name: "odometer_work", Value: jcs.Boolean(false)}, {Name: "order_no", Value: jcs.Text(o.OrderNo)},
+		{Name: "lines", Value: jcs.Array(lines...)}, {Name: "odometer_work", Value: jcs.Boolean(false)}, {Name: "order_no",
+			Value: jcs.Text(o.OrderNo)},
 		{Name: "reading_in", Value: jcs.Text(reading)}, {Name: "service_type", Value: jcs.Text(o.ServiceType)},
 	}, "opened_at", o.OpenedAt)
 	return record.Draft{
@@ -110,17 +109,16 @@ func (d Draft) Visit(reading string, costs []string) record.Draft {
 	}
 }
 
-// stableID is StableID for a visit: of
+// stableID is StableID for a visit. It hashes
 //
 //	SHA-256("milepost/import-visit-id@v1\n" || author || "\n" || VIN || "\n" ||
-//	        event time || "\n" || which || occurrence)
+//	        event time || "\n" || lineKey || occurrence)
 //
-// which being the cells of order_no, work_type, op_code and part_no, each with
-// "\n" behind it: an order may have several lines. What was paid and how long it
-// took is not among them, so that a mapping may be completed later.
-func (o *Order) stableID(author string, vin record.VIN, which string, seen map[[16]byte]int32) string {
+// where lineKey consists of the cells order_no, work_type, op_code and part_no, each followed by "\n". Cost and
+// hours are left out, so that a mapping can be completed later.
+func (o *Order) stableID(author string, vin record.VIN, lineKey string, seen map[[16]byte]int32) string {
 	at := cmp.Or(o.FrozenTime, o.EventTime)
-	seed := "milepost/import-visit-id@v1\n" + author + "\n" + string(vin) + "\n" + at + "\n" + which
+	seed := "milepost/import-visit-id@v1\n" + author + "\n" + string(vin) + "\n" + at + "\n" + lineKey
 	sum := sha256.Sum256([]byte(seed))
 	key := [16]byte(sum[:16])
 	seen[key]++
@@ -132,18 +130,16 @@ func (o *Order) stableID(author string, vin record.VIN, which string, seen map[[
 	return record.FormatUUID(record.UUIDv7(ms, [16]byte(h[:16])))
 }
 
-// order reads the line of a work order whose reading stands in the row's
-// draft, and dates the reading to the vehicle's arrival. field is the one that
-// is wrong.
+// order adds the work order line to a row whose reading has been parsed. On error it returns the invalid field.
 func (r *Reader) order(row *Row, cell func(field string) string, cells []string) (field string, err error) {
 	d := &row.Draft
 	o := &Order{
 		EventTime: d.EventTime, FrozenTime: d.FrozenTime, EventPrecision: d.EventPrecision,
 		OrderNo: cell(FieldOrder), OpCode: cell(FieldOpCode), PartNo: cell(FieldPart), Hours100: -1,
 	}
-	// Before anything is refused: a line that is put right later has kept its place.
-	which := cell(FieldOrder) + "\n" + cell(FieldWorkType) + "\n" + cell(FieldOpCode) + "\n" + cell(FieldPart) + "\n"
-	o.ID = o.stableID(r.options.Author, d.VIN, which, r.seen)
+	// Assign the ID before validating, so that correcting this line later does not change the IDs of other lines.
+	lineKey := cell(FieldOrder) + "\n" + cell(FieldWorkType) + "\n" + cell(FieldOpCode) + "\n" + cell(FieldPart) + "\n"
+	o.ID = o.stableID(r.options.Author, d.VIN, lineKey, r.seen)
 	for _, step := range []struct {
 		field string
 		do    func() error
@@ -157,7 +153,7 @@ func (r *Reader) order(row *Row, cell func(field string) string, cells []string)
 		{FieldHours, func() (err error) {
 			if h := cell(FieldHours); h != "" {
 				if o.Hours100, err = r.numbers.hours(h); err == nil && (o.Hours100 < 0 || o.Hours100 > maxHours100) {
-					err = fmt.Errorf("%.40q are no hours that a line takes", h)
+					err = fmt.Errorf("%.40q is not a valid number of hours", h)
 				}
 			}
 			return err
@@ -183,8 +179,7 @@ func (r *Reader) order(row *Row, cell func(field string) string, cells []string)
 	return "", r.checkVisit(*d)
 }
 
-// checkVisit has the record's own definition refuse what no step looked at,
-// such as a control character or an order of too many lines.
+// checkVisit validates a visit against its record type, which catches control characters and excessive length.
 func (r *Reader) checkVisit(d Draft) error {
 	v := d.Visit(strings.Repeat("0", 64), nil)
 	v.Author, v.Captured, v.Origin = r.options.Author, "2000-01-01T00:00:00Z", "import.example/"+strings.Repeat("0", 40)
@@ -192,8 +187,7 @@ func (r *Reader) checkVisit(d Draft) error {
 	return err
 }
 
-// opened takes over when the order was opened: the vehicle came then, so its
-// odometer was read then.
+// opened sets the order's opening time. The reading gets the same time, because it was taken on arrival.
 func (r *Reader) opened(row *Row, o *Order, cell string) error {
 	if cell == "" {
 		return nil
@@ -210,14 +204,14 @@ func (r *Reader) opened(row *Row, o *Order, cell string) error {
 	return nil
 }
 
-// workType makes a code of any words, or takes the one that the mapping gives.
+// workType sets the code that the mapping gives for a description, or derives one.
 func (r *Reader) workType(cell string, to *string) error {
 	if c, ok := r.mapping.Words[FieldWorkType][strings.ToLower(cell)]; ok {
 		*to = c
 		return nil
 	}
 	if cell == "" {
-		return errors.New("no kind of work is named")
+		return errors.New("the description of the work is missing")
 	}
 	if err := checkIdentifier(cell); err != nil {
 		return err
@@ -272,11 +266,11 @@ func checkIdentifier(cell string) error {
 	return nil
 }
 
-// sum adds up what the line cost; it is "" if all cells are empty.
+// sum adds up the cost columns. It returns "" if all are empty.
 func (r *Reader) sum(cells []string) (string, error) {
 	total, found := int64(0), false
 	for _, at := range r.columns[FieldCost] {
-		if strings.Trim(cells[at], "-–— $€£") == "" { // accounting formats show nothing as a dash
+		if strings.Trim(cells[at], "-–— $€£") == "" { // accounting formats show zero as a dash
 			continue
 		}
 		n, err := r.numbers.amount(cleanText(cells[at]))
@@ -288,5 +282,5 @@ func (r *Reader) sum(cells []string) (string, error) {
 	if !found {
 		return "", nil
 	}
-	return inHundredths(total), nil
+	return formatHundredths(total), nil
 }

@@ -36,8 +36,7 @@ func orders(t *testing.T, spec, text string) (rows []Row, err error) {
 	}
 }
 
-// A work order becomes a visit and the reading on arrival; what can't be
-// certain refuses its row and no other.
+// A work order becomes a visit and a reading. An invalid order does not affect the next one.
 func TestWorkOrders(t *testing.T) {
 	t.Parallel()
 	spec := strings.Replace(orderMap, ",kind.x=y", ",service_type.pm=maintenance,work_type.???=unknown", 1)
@@ -88,10 +87,8 @@ func TestWorkOrders(t *testing.T) {
 	}
 }
 
-// An order of several rows is one visit with as many lines, also where another
-// order stands between them or a report leaves out what the first row says. It
-// waits until each of its lines is right. Each line has the id that it had as a
-// visit of its own, so that what was entered so is known again.
+// The rows of an order become one visit, even if they are not adjacent or omit repeated cells. One invalid line
+// rejects the order. Each line keeps the ID that the first release gave it as a separate visit.
 func TestRowsBecomeOneVisit(t *testing.T) {
 	t.Parallel()
 	spec := strings.Replace(orderMap, ",kind.x=y", "", 1)
@@ -135,7 +132,7 @@ func TestRowsBecomeOneVisit(t *testing.T) {
 	}
 }
 
-// The code of a work type is the word, in letters that it can have.
+// A description is transliterated to a code.
 func TestWorkTypes(t *testing.T) {
 	t.Parallel()
 	for cell, want := range map[string]string{
@@ -168,13 +165,13 @@ func TestCurrencyOfTheRow(t *testing.T) {
 		t.Errorf("%q, %q", a, b)
 	}
 	for _, row := range rows[2:] {
-		if row.Err == nil || !strings.Contains(row.Err.Error(), "known are codes such as EUR") {
+		if row.Err == nil || !strings.Contains(row.Err.Error(), "valid values are codes such as EUR") {
 			t.Errorf("%v", row.Err)
 		}
 	}
 }
 
-// What would go wrong in every row is refused at once.
+// A mapping that would reject every row rejects the file.
 func TestMappingsOfWorkOrders(t *testing.T) {
 	t.Parallel()
 	const header = "car,in,out,odo,wo,group,kind,h,labour,parts,part\n"
@@ -197,7 +194,7 @@ func TestMappingsOfWorkOrders(t *testing.T) {
 			t.Errorf("%s for %s: %v", test.new, test.old, err)
 		}
 	}
-	// A column of currencies that is named like one would stand in every commitment.
+	// A currency column named like a code must not be mistaken for that code.
 	for spec, code := range map[string]string{"currency=CCY": "import_mapping", "currency=column:CCY": "internal", "currency=EUR": "internal"} {
 		if _, err := orders(t, strings.Replace(whole, "currency=EUR", spec, 1), strings.TrimSpace(header)+",CCY,\n"); fault.Code(err) != code {
 			t.Errorf("%s: %v", spec, err)

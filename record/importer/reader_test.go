@@ -18,7 +18,7 @@ const (
 	tundra = record.VIN("5TFSAMPL9BX000005")
 )
 
-// options are those of a British file; one vehicle if it names none.
+// options returns the options for a British file.
 func options(t *testing.T, vehicles map[string]record.VIN) Options {
 	t.Helper()
 	zone, err := ParseZone("Europe/London")
@@ -94,8 +94,8 @@ func expect(t *testing.T, got []Row, want ...string) {
 	}
 }
 
-// MOT histories as they are: only the VINs and the zone are added. A fail and
-// its retest are both there, summer time is seen, an advert is left out.
+// MOT histories need only VINs and a zone. A failed test and its retest are both read, summer time applies, and an
+// advert is rejected.
 func TestMOTLayout(t *testing.T) {
 	t.Parallel()
 	f, err := os.Open("testdata/mot_layout.csv")
@@ -124,8 +124,7 @@ func TestMOTLayout(t *testing.T) {
 	}
 }
 
-// Vehicles that no VIN is given for are refused row by row, and a label that
-// no row has is told.
+// Rows without a known VIN are rejected individually, and unused labels are reported.
 func TestMOTOneCarOfSeveral(t *testing.T) {
 	t.Parallel()
 	f, err := os.Open("testdata/mot_layout.csv")
@@ -150,8 +149,7 @@ func TestMOTOneCarOfSeveral(t *testing.T) {
 	}
 }
 
-// Fill-ups as they are, newest first, with .0 behind each mileage. The same
-// reading twice on one day is two rows with two ids.
+// Fill-ups are listed newest first, with .0 after each mileage. Identical rows get different IDs.
 func TestFuelupsLayout(t *testing.T) {
 	t.Parallel()
 	f, err := os.Open("testdata/fuelups_layout.csv")
@@ -176,7 +174,7 @@ func TestFuelupsLayout(t *testing.T) {
 	}
 }
 
-// The third layout has no rows that may be quoted; these are made up.
+// These rows are invented, because the source's licence does not allow quoting.
 func TestFuelupsOfSeveralCars(t *testing.T) {
 	t.Parallel()
 	const in = "vehicle,model,date,odometer_mi,trip_mi,gallons,price_usd_per_gal\n" +
@@ -187,9 +185,8 @@ func TestFuelupsOfSeveralCars(t *testing.T) {
 		"3 5TFSAMPL9BX000005 2020-01-03T00:00:00Z date 2000 SMI periodic")
 }
 
-// What a file of one's own may look like: byte order mark, comments, a line
-// that names the delimiter, semicolons, quotes, line breaks in a quoted
-// field, empty lines and cells, carriage returns, no newline at the end.
+// A mapped file may have a byte order mark, comments, a sep= line, quoted line breaks, empty rows, CRLF and no final
+// newline.
 func TestOneOwnMapping(t *testing.T) {
 	t.Parallel()
 	const in = "\ufeffsep=;\r\n# from the workshop\r\n\r\n" +
@@ -220,8 +217,7 @@ func TestOneOwnMapping(t *testing.T) {
 	}
 }
 
-// Our own column names need no mapping; an odometer that was not read has no
-// value; the words of another may be given a meaning.
+// Native column names need no mapping. An unread odometer has no value, and other words can be mapped to codes.
 func TestOurOwnColumns(t *testing.T) {
 	t.Parallel()
 	const in = "vehicle,event_time,value,unit,result,precision,purpose,source\n" +

@@ -46,7 +46,7 @@ func TestRefusedRows(t *testing.T) {
 		"car,2024-01-02,5000,":                   "import_word",
 		"cat,2024-01-02,5000,mi":                 "import_vehicle: line 2, column \"vehicle\"",
 		",2024-01-02,5000,mi":                    "import_vehicle",
-		"VF1SAMPLE9E00000I,2024-01-02,5000,mi":   "", // the last is a 1: no VIN has an I
+		"VF1SAMPLE9E00000I,2024-01-02,5000,mi":   "", // the I is read as 1
 		"VF1SAMPLE9E00000Q,2024-01-02,5000,mi":   "import_vehicle",
 		"VF1SAMPLE9E000001,2024-01-02,5000,mi":   "",
 		"car,2024-02-30,5000,mi":                 "import_time: line 2, column \"event_time\"",
@@ -65,7 +65,7 @@ func TestRefusedRows(t *testing.T) {
 		"car,2024-01-02,5000,mi" + "\r":          "",
 		"  car  , 2024-01-02 ,\t5000,\u00a0mi ":  "",
 	} {
-		// What follows is read whatever the row is.
+		// The next row is always read.
 		rows, _ := readAll(t, strings.NewReader(head+row+"\ncar,2025-01-02,6000,mi\n"), options(t, map[string]record.VIN{"car": scenic}))
 		if len(rows) != 2 || rows[1].Err != nil || rows[1].Line != 3 {
 			t.Errorf("%.60q: %+v", row, rows)
@@ -84,7 +84,7 @@ func TestRefusedRows(t *testing.T) {
 	}
 }
 
-// A person who has seen the odometer show 1 can say so.
+// The user can confirm a mileage of 1.
 func TestConfirmedSentinel(t *testing.T) {
 	t.Parallel()
 	const in = "vehicle,event_time,value,unit\ncar,2024-01-02,1,km\ncar,2024-01-03,2,km\n"
@@ -156,8 +156,7 @@ func TestRefusedFiles(t *testing.T) {
 	}
 }
 
-// A disk that fails in the middle ends the reading; it does not look like
-// the end of the file.
+// A read error is not mistaken for the end of the file.
 func TestFailingSource(t *testing.T) {
 	t.Parallel()
 	broken := errors.New("input/output error")
@@ -170,7 +169,7 @@ func TestFailingSource(t *testing.T) {
 	}
 }
 
-// A quote that is never closed costs its own line only.
+// An unclosed quote affects only its own line.
 func TestOpenQuote(t *testing.T) {
 	t.Parallel()
 	var in strings.Builder
@@ -189,8 +188,7 @@ func TestOpenQuote(t *testing.T) {
 	}
 }
 
-// Stray quotes of two rows look like one field with line breaks. The rows
-// between them are read, and no car gets the mileage of another.
+// Stray quotes in two rows must not merge them, or one vehicle would get another's mileage.
 func TestStrayQuotes(t *testing.T) {
 	t.Parallel()
 	const in = "vehicle,trim,event_time,value,unit\n" +

@@ -34,7 +34,7 @@ func (r *Reader) parse(row *orderRow, source table.Row) {
 	}
 	cells := source.Cells
 	if field, ok := r.garbledField(cells); ok {
-		reject("import_encoding", field, errors.New("a letter in it was lost to another encoding: write it again"))
+		reject("import_encoding", field, errors.New("a character was damaged by a wrong encoding: retype it"))
 		return
 	}
 	cell := func(field string) string { return cleanText(r.cell(cells, field)) }
@@ -57,7 +57,7 @@ func (r *Reader) parse(row *orderRow, source table.Row) {
 			note(remark)
 			return r.signals.checkVIN(cells, d.VIN)
 		}},
-		// Before the time and value, for these say that the row is no reading at all.
+		// These come before the time and value, because they can show that the row is not a reading.
 		{"import_word", FieldPurpose, r.word(FieldPurpose, &d.Purpose)},
 		{"import_word", FieldResult, r.word(FieldResult, &d.Result)},
 		{"import_word", FieldSource, r.word(FieldSource, &d.Source)},
@@ -95,7 +95,7 @@ func (r *Reader) parse(row *orderRow, source table.Row) {
 			reject("import_order", field, err)
 			return
 		}
-		// Several orders of one arrival share its reading.
+		// Orders with the same arrival share one reading.
 		d.ID = StableID(r.options.Author, *d, 1)
 		return
 	}
@@ -104,7 +104,7 @@ func (r *Reader) parse(row *orderRow, source table.Row) {
 	d.ID = StableID(r.options.Author, *d, int(r.seen[key]))
 }
 
-// whenRead leaves a step out for an odometer that was not read.
+// whenRead skips a step if the odometer was not read.
 func (r *Reader) whenRead(d *Draft, step func(string) error) func(string) error {
 	return func(cell string) error {
 		if d.Result != "read" {
@@ -114,7 +114,7 @@ func (r *Reader) whenRead(d *Draft, step func(string) error) func(string) error 
 	}
 }
 
-// word sets a field of few words from its column, constant or default.
+// word returns a step that sets an enumerated field from its column, constant or default.
 func (r *Reader) word(field string, to *string) func(string) error {
 	return func(cell string) error {
 		if !r.hasColumn(field) {
@@ -135,7 +135,7 @@ func (r *Reader) word(field string, to *string) func(string) error {
 			if field == FieldCurrency {
 				known = "codes such as EUR"
 			}
-			return fmt.Errorf("%.40q is not known here; known are %s", cell, known)
+			return fmt.Errorf("%.40q is not recognised; valid values are %s", cell, known)
 		}
 		*to = c
 		return nil

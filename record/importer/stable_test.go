@@ -6,9 +6,8 @@ import (
 	"testing"
 )
 
-// British Columbia changed its clocks for good in 2026. The time of a reading is
-// that of its clocks; its id is that which a program without the news gives it,
-// so that nothing is entered twice.
+// British Columbia changed its clock rules in 2026. Event times follow the new rules, but IDs follow the old ones,
+// so that no row is imported twice.
 func TestIDsOutliveAChangeOfClocks(t *testing.T) {
 	t.Parallel()
 	zone, err := ParseZone("America/Vancouver")

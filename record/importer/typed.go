@@ -8,22 +8,22 @@ import (
 	"github.com/milepost-log/milepost/record"
 )
 
-// When reads the time of an event as people type it: as record.When does, and
-// otherwise as the cells of a file are read, in a zone. Two meanings are
-// refused. Code time_form.
+// When parses a typed event time. It accepts the forms of record.When and those allowed in imported files. An
+// invalid or ambiguous time gives the code time_form.
 func When(s string, zone *time.Location) (text, precision string, err error) {
 	if text, precision, err = record.When(s, zone); err == nil {
 		return text, precision, nil
 	}
 	m, other := parseMoment(table.Trim(cleanText(s)), &dates{typed: true, thisYear: time.Now().Year()}, zone)
 	if other != nil {
-		return "", "", fault.New("time_form", "", other.Error()).WithHint("write it as 2026-05-04T10:12:00+02:00, 2026-05-04 10:12 or 2026-05-04")
+		return "", "", fault.New("time_form", "", other.Error()).
+			WithHint("write it as 2026-05-04T10:12:00+02:00, 2026-05-04 10:12 or 2026-05-04")
 	}
 	return m.text, m.precision, nil
 }
 
-// Text returns what a program wrote in UTF-16 or a Western code page as UTF-8
-// without a mark. Code import_encoding.
+// Text converts UTF-16 or Windows-1252 text to UTF-8 without a byte order mark. It fails with import_encoding if the
+// encoding cannot be determined.
 func Text(data []byte) ([]byte, error) {
 	return table.Decode(data)
 }

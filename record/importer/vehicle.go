@@ -9,11 +9,9 @@ import (
 	"github.com/milepost-log/milepost/record"
 )
 
-// ParseVehicles reads what a person says of the vehicles in a file, each as
-// LABEL=VIN, or as one VIN alone for a file that has no vehicle column, into
-// Options.Vehicles. Two labels may mean one vehicle. An old-timer without a
-// VIN is short/NUMBER. The error's code is vin_form for a bad VIN,
-// import_vehicle otherwise.
+// ParseVehicles builds Options.Vehicles from LABEL=VIN items, or from a single VIN for a file without a vehicle
+// column. Several labels may refer to one vehicle. A classic vehicle without a VIN is written short/NUMBER. Errors
+// have the code vin_form or import_vehicle.
 func ParseVehicles(flags []string) (map[string]record.VIN, error) {
 	vehicles := map[string]record.VIN{}
 	for _, f := range flags {
@@ -21,7 +19,7 @@ func ParseVehicles(flags []string) (map[string]record.VIN, error) {
 		if i := strings.LastIndexByte(f, '='); i >= 0 {
 			label, text = strings.TrimSpace(f[:i]), f[i+1:]
 			if label == "" {
-				return nil, fault.New("import_vehicle", "", fmt.Sprintf("%.60q names no vehicle before the =", f))
+				return nil, fault.New("import_vehicle", "", fmt.Sprintf("%.60q has no label before the =", f))
 			}
 		}
 		subject, err := record.TypedVehicle(text)
@@ -35,17 +33,16 @@ func ParseVehicles(flags []string) (map[string]record.VIN, error) {
 		vehicles[label] = vin
 	}
 	if _, alone := vehicles[""]; alone && len(vehicles) > 1 {
-		return nil, fault.New("import_vehicle", "", "a VIN alone is for a file of one vehicle, and others are named beside it").
-			WithHint("say NAME=VIN for each vehicle")
+		return nil, fault.New("import_vehicle", "", "a VIN without a label cannot be combined with other vehicles").
+			WithHint("use NAME=VIN for each vehicle")
 	}
 	return vehicles, nil
 }
 
-// labels finds vehicles by what a file calls them. A person who lists them
-// need not write each name as the file does.
+// labels resolves the vehicle names in a file, ignoring differences in case and punctuation.
 type labels struct {
 	exact  map[string]record.VIN
-	folded map[string]string // to the label; "" where several are alike
+	folded map[string]string // label by normalised form; "" if the form is ambiguous
 	used   map[string]bool
 }
 
@@ -61,12 +58,12 @@ func newLabels(vehicles map[string]record.VIN) *labels {
 	return l
 }
 
-// plate is a label without what people write one way and another. A mark in a
-// short number tells vehicles apart: 1-5 is not 15, but 12-345-67 is a plate.
+// plate normalises a label. Punctuation is significant in short numbers: 1-5 differs from 15, but 12-345-67 is a
+// registration plate.
 func plate(label string) string {
 	label = cleanText(label)
 	if whole, ok := strings.CutSuffix(label, ".0"); ok && isNumber(whole) {
-		return whole // as scripts and spreadsheets write a number
+		return whole // spreadsheets and scripts append .0 to numbers
 	}
 	if key := folded(label); len(key) > 4 || !isNumber(key) {
 		return key
@@ -74,7 +71,7 @@ func plate(label string) string {
 	return label
 }
 
-// vehicle finds the VIN that a cell of the vehicle column stands for.
+// vehicle returns the VIN for a cell of the vehicle column.
 func (l *labels) vehicle(cell string) (v record.VIN, note string, err error) {
 	if v, ok := l.exact[cell]; ok {
 		l.used[cell] = true
@@ -94,10 +91,11 @@ func (l *labels) vehicle(cell string) (v record.VIN, note string, err error) {
 	if v, note, err = record.TypedVIN(cell); err == nil {
 		return v, note, nil
 	}
-	// What is nearly a VIN is told what is wrong with it; other names need one.
-	if letters := len([]rune(strings.ReplaceAll(cell, " ", ""))); letters >= 15 && letters <= 19 && strings.ContainsAny(cell, "0123456789") {
+	// If the cell resembles a VIN, report why it is invalid.
+	if letters := len([]rune(strings.ReplaceAll(cell, " ", ""))); letters >= 15 && letters <= 19 &&
+		strings.ContainsAny(cell, "0123456789") {
 		return "", "", err
 	}
-	return "", "", fault.New("import_vehicle", "", fmt.Sprintf("no VIN is given for the vehicle %.40q, and it is none itself", cell)).
+	return "", "", fault.New("import_vehicle", "", fmt.Sprintf("no VIN is given for the vehicle %.40q", cell)).
 		WithHint(fmt.Sprintf("add --vehicle %.60q", cell+"=VIN"))
 }

@@ -8,7 +8,7 @@ import (
 	"github.com/milepost-log/milepost/record"
 )
 
-// A label is found however it is written, and never as that of another car.
+// A label matches despite differences in notation, but never matches another vehicle.
 func TestLabels(t *testing.T) {
 	t.Parallel()
 	l := newLabels(map[string]record.VIN{"1": scenic, "10": tundra, "15": tundra, "AB-123": scenic, "1234567": tundra, "Mégane": scenic})

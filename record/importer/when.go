@@ -12,33 +12,32 @@ import (
 	"github.com/milepost-log/milepost/record/importer/zones"
 )
 
-// ParseZone returns the IANA time zone of a name such as Europe/London. The
-// machine's own zone ("Local", or no name) is refused: what a file says must
-// not depend on where it is imported. The error's code is import_zone.
+// ParseZone returns the IANA time zone with a name such as Europe/London. It rejects "Local" and "", because the
+// meaning of a file must not depend on the machine. Errors have the code import_zone.
 func ParseZone(name string) (*time.Location, error) {
 	bad := func(why string) (*time.Location, error) {
 		return nil, fault.New("import_zone", "", fmt.Sprintf("%.60q %s", name, why)).
 			WithHint("name the zone of the place where the odometer was read, such as Europe/London or America/Chicago")
 	}
 	if name == "" || name == "Local" {
-		return bad("names no time zone")
+		return bad("is not the name of a time zone")
 	}
 	zone, err := zones.Load(name)
 	if err != nil {
-		return bad("is no time zone of the IANA list")
+		return bad("is not an IANA time zone")
 	}
 	return zone, nil
 }
 
-// moment is when a reading was taken, as a record carries it.
+// moment is an event time in the form used by records.
 type moment struct {
 	text      string // YYYY-MM-DDThh:mm:ss and Z or ±hh:mm
-	frozen    string // text as ids take it in, by a table of zones that never changes; "" if that is the same
+	frozen    string // text under the frozen zone rules that IDs use; "" if it is the same
 	precision string // date, minute or second
-	note      string // what was decided for an unclear time; mostly ""
+	note      string // how an unclear time was interpreted; usually ""
 }
 
-// clock is a reading of calendar and clock, nowhere in particular.
+// clock is a date and time without a zone.
 type clock struct {
 	year, month, day     int
 	hour, minute, second int
@@ -48,13 +47,13 @@ func (c clock) String() string {
 	return fmt.Sprintf("%04d-%02d-%02dT%02d:%02d:%02d", c.year, c.month, c.day, c.hour, c.minute, c.second)
 }
 
-// in returns the instant at which a place with this offset shows c.
+// in returns the instant at which clocks in zone show c.
 func (c clock) in(zone *time.Location) time.Time {
 	return time.Date(c.year, time.Month(c.month), c.day, c.hour, c.minute, c.second, 0, zone)
 }
 
-// parseMoment reads a date, or a date and a time behind it. Without an offset
-// in the text the time is that of the zone; with none at all it is refused.
+// parseMoment parses a date with an optional time. A time without an offset is interpreted in zone, and is rejected
+// if zone is nil.
 func parseMoment(s string, d *dates, zone *time.Location) (moment, error) {
 	if s == "" {
 		return moment{}, errNoDate
@@ -73,7 +72,7 @@ func parseMoment(s string, d *dates, zone *time.Location) (moment, error) {
 	offset, dated := "", rest == ""
 	if !dated {
 		if offset, err = m.parseClock(rest, &c); err != nil {
-			return moment{}, fmt.Errorf("%.40q is not understood: %w", s, err)
+			return moment{}, fmt.Errorf("%.40q is not a valid time: %w", s, err)
 		}
 	}
 	if offset == "" && abbreviation != "" {
@@ -98,8 +97,8 @@ func parseMoment(s string, d *dates, zone *time.Location) (moment, error) {
 	return m, nil
 }
 
-// freeze notes what the time was before a state changed its clocks for good. A
-// time that did not exist then has the offset of before the change.
+// freeze sets the time under the frozen zone rules, if it differs. A time that those rules skip gets the earlier
+// offset.
 func (m *moment) freeze(c clock, zone *time.Location, offset string) {
 	seconds, err := new(moment).locate(c, zones.Frozen(zone), true)
 	if err != nil {
@@ -110,12 +109,11 @@ func (m *moment) freeze(c clock, zone *time.Location, offset string) {
 	}
 }
 
-// cutClock parts a date from the time of day, which begins with the digits
-// before the first colon.
+// cutClock splits a date from its time of day, which starts with the digits before the first colon.
 func cutClock(s string) (day, clock string) {
 	at := strings.IndexByte(s, ':')
 	if at < 0 {
-		if at = strings.IndexByte(s, 'T'); at >= 8 && s[at-1] <= '9' { // 2024-01-02T09: a time, if no whole one
+		if at = strings.IndexByte(s, 'T'); at >= 8 && s[at-1] <= '9' { // an incomplete time, as in 2024-01-02T09
 			return s[:at], s[at+1:] + " "
 		}
 		return s, ""
@@ -126,8 +124,8 @@ func cutClock(s string) (day, clock string) {
 	return strings.TrimRight(s[:at], "T ,\u00a0"), s[at:]
 }
 
-// parseClock reads h:mm or h:mm:ss, a fraction, which is cut off, AM or PM, and
-// an offset, which it returns as records write it; "" if there is none.
+// parseClock parses h:mm or h:mm:ss into c, with optional fraction, AM or PM, and offset. It returns the offset in
+// record form, or "".
 func (m *moment) parseClock(s string, c *clock) (offset string, err error) {
 	i := strings.IndexFunc(s, func(r rune) bool { return (r < '0' || r > '9') && r != ':' })
 	rest := ""
@@ -153,7 +151,7 @@ func (m *moment) parseClock(s string, c *clock) (offset string, err error) {
 	if strings.HasPrefix(rest, ".") && m.precision == "second" {
 		fraction := strings.TrimLeft(rest[1:], "0123456789")
 		if n := len(rest) - 1 - len(fraction); n == 0 || n > 9 {
-			return "", errors.New("the fraction of a second has not 1 to 9 digits")
+			return "", errors.New("the fraction of a second must have 1 to 9 digits")
 		} else if strings.Trim(rest[1:1+n], "0") != "" {
 			m.note = "the fraction of a second was cut off"
 		}
@@ -174,7 +172,7 @@ func (m *moment) parseClock(s string, c *clock) (offset string, err error) {
 
 var halfDay = regexp.MustCompile(`^[ \x{a0}\x{202f}]?(?i:[ap]\.?m\b\.?)`)
 
-// parseOffset reads nothing, Z, ±hh:mm, ±hhmm or ±hh.
+// parseOffset parses an empty string, Z, ±hh:mm, ±hhmm or ±hh.
 func parseOffset(s string) (string, error) {
 	if s == "" || s == "Z" {
 		return s, nil
@@ -185,7 +183,7 @@ func parseOffset(s string) (string, error) {
 	}
 	n, ok := digits(hhmm, 4, 4)
 	if !ok || s[0] != '+' && s[0] != '-' || len(s) == 6 && s[3] != ':' {
-		return "", errors.New("after the time an offset such as +02:00 or Z is expected, AM or PM, or nothing")
+		return "", errors.New("only AM or PM and an offset such as +02:00 or Z may follow the time")
 	}
 	seconds := n/100*3600 + n%100*60
 	if n%100 > 59 {
@@ -205,22 +203,19 @@ func offsetText(seconds int) (string, error) {
 	switch {
 	case seconds == 0:
 		return "Z", nil
-	case abs%60 != 0: // local mean times of before about 1930
-		return "", errors.New("the offset from UTC was no whole number of minutes")
+	case abs%60 != 0: // local mean time, used until about 1930
+		return "", errors.New("the offset from UTC was not a whole number of minutes")
 	case abs > 14*3600:
 		return "", errors.New("the offset is over 14 hours")
 	}
 	return fmt.Sprintf("%c%02d:%02d", sign, abs/3600, abs/60%60), nil
 }
 
-// locate finds the offset from UTC, in seconds, at which the zone showed c.
-// A time that the clocks skipped is refused. Of one that they showed twice
-// the first is taken. The midnight of a date is never refused: where the
-// clocks skipped it, it is the instant at which they did.
+// locate returns the zone's offset from UTC at c, in seconds. It rejects a time that the clocks skipped, and uses
+// the first occurrence of a repeated time. A date whose midnight was skipped starts at the clock change.
 func (m *moment) locate(c clock, zone *time.Location, dated bool) (int, error) {
 	shown := c.in(time.UTC).Unix()
-	// time.Date leaves open which of two offsets it uses beside a change, but
-	// it is always one of these two, so that the change bounds t's period.
+	// Near a clock change, time.Date may use either offset, so check both ends of the period that contains t.
 	t := c.in(zone)
 	for _, change := range bounds(t) {
 		_, before := change.Add(-1).In(zone).Zone()
@@ -228,13 +223,13 @@ func (m *moment) locate(c clock, zone *time.Location, dated bool) (int, error) {
 		from, to := change.Unix()+int64(before), change.Unix()+int64(after)
 		switch {
 		case from <= shown && shown < to && dated:
-			m.note = fmt.Sprintf("%s began later than 00:00 in %s, the clocks went forward", c.String()[:10], zone)
+			m.note = fmt.Sprintf("%s began later than 00:00 in %s, because the clocks went forward", c.String()[:10], zone)
 			return before, nil
 		case from <= shown && shown < to:
 			return 0, fmt.Errorf("%s did not exist in %s: the clocks went forward from %s to %s", c, zone,
 				time.Unix(from, 0).UTC().Format("15:04"), time.Unix(to, 0).UTC().Format("15:04"))
 		case to <= shown && shown < from:
-			m.note = fmt.Sprintf("%s came twice in %s, the clocks went back; the first is taken", c, zone)
+			m.note = fmt.Sprintf("%s occurred twice in %s, because the clocks went back; the first is used", c, zone)
 			return before, nil
 		}
 	}
@@ -253,7 +248,7 @@ func bounds(t time.Time) []time.Time {
 	return changes
 }
 
-// digits reads a number of min to max digits and nothing else.
+// digits parses a string that consists of min to max digits.
 func digits(s string, min, max int) (int, bool) {
 	if len(s) < min || len(s) > max || strings.Trim(s, "0123456789") != "" {
 		return 0, false

@@ -38,26 +38,26 @@ func TestMoments(t *testing.T) {
 		{"America/Chicago", "3/4/2024 10:11", DatesMDY, "2024-03-04T10:11:00-06:00", "minute", ""},
 		{"Europe/Paris", "2024-03-04", DatesDMY, "2024-03-04T00:00:00+01:00", "date", ""},
 
-		// The clocks go forward: 01:00 to 02:00 are not there.
+		// The clocks go forward, skipping 01:00 to 02:00.
 		{"Europe/London", "2024-03-31T00:59:59", "", "2024-03-31T00:59:59Z", "second", ""},
 		{"Europe/London", "2024-03-31T01:00:00", "", "", "", "did not exist in Europe/London: the clocks went forward from 01:00 to 02:00"},
 		{"Europe/London", "2024-03-31T01:59:59", "", "", "", "did not exist"},
 		{"Europe/London", "2024-03-31T02:00:00", "", "2024-03-31T02:00:00+01:00", "second", ""},
-		// With an offset in the text there is nothing to look up.
+		// An explicit offset takes precedence over the zone.
 		{"Europe/London", "2024-03-31T01:30:00Z", "", "2024-03-31T01:30:00Z", "second", ""},
-		// The clocks go back: 01:00 to 02:00 come twice.
+		// The clocks go back, repeating 01:00 to 02:00.
 		{"Europe/London", "2024-10-27T00:59:59", "", "2024-10-27T00:59:59+01:00", "second", ""},
-		{"Europe/London", "2024-10-27T01:00:00", "", "2024-10-27T01:00:00+01:00", "second", "came twice"},
-		{"Europe/London", "2024-10-27T01:59:59", "", "2024-10-27T01:59:59+01:00", "second", "came twice"},
+		{"Europe/London", "2024-10-27T01:00:00", "", "2024-10-27T01:00:00+01:00", "second", "occurred twice"},
+		{"Europe/London", "2024-10-27T01:59:59", "", "2024-10-27T01:59:59+01:00", "second", "occurred twice"},
 		{"Europe/London", "2024-10-27T02:00:00", "", "2024-10-27T02:00:00Z", "second", ""},
-		{"America/New_York", "2024-11-03 01:30", "", "2024-11-03T01:30:00-04:00", "minute", "came twice"},
+		{"America/New_York", "2024-11-03 01:30", "", "2024-11-03T01:30:00-04:00", "minute", "occurred twice"},
 		{"America/New_York", "2024-03-10 02:30", "", "", "", "did not exist"},
 		{"Australia/Lord_Howe", "2024-10-06T02:15:00", "", "", "", "from 02:00 to 02:30"}, // half an hour only
-		{"Australia/Lord_Howe", "2024-04-07T01:45:00", "", "2024-04-07T01:45:00+11:00", "second", "came twice"},
+		{"Australia/Lord_Howe", "2024-04-07T01:45:00", "", "2024-04-07T01:45:00+11:00", "second", "occurred twice"},
 		// Midnight itself was skipped in Brazil, and a whole day in Samoa.
 		{"America/Sao_Paulo", "2018-11-04", "", "2018-11-04T00:00:00-03:00", "date", "began later"},
 		{"America/Sao_Paulo", "2018-11-04T00:30:00", "", "", "", "did not exist"},
-		{"America/Sao_Paulo", "2018-02-17T23:30", "", "2018-02-17T23:30:00-02:00", "minute", "came twice"},
+		{"America/Sao_Paulo", "2018-02-17T23:30", "", "2018-02-17T23:30:00-02:00", "minute", "occurred twice"},
 		{"Pacific/Apia", "2011-12-30T12:00:00", "", "", "", "did not exist"},
 
 		// Offsets that no record can carry.
@@ -68,7 +68,7 @@ func TestMoments(t *testing.T) {
 		{"", "2024-07-02", "", "", "", "no zone"},
 		{"", "2024-07-02T09:08:07", "", "", "", "no zone"},
 		{"Europe/London", "", "", "", "", "no date"},
-		{"Europe/London", "02/07/2024", "", "", "", "may be 2 July 2024 or 7 February 2024, and no other date of the file tells: say --map dates=dmy or --map dates=mdy"},
+		{"Europe/London", "02/07/2024", "", "", "", "may be 2 July 2024 or 7 February 2024, and no other date shows the order: use --map dates=dmy or --map dates=mdy"},
 		{"Europe/London", "13/13/2024", DatesMDY, "", "", "no such day"},
 		{"Europe/London", "2024-02-30", "", "", "", "no such day"},
 		{"Europe/London", "2023-02-29", "", "", "", "no such day"},

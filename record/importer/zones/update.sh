@@ -3,8 +3,8 @@
 # git clone of the tz database with its tags (https://www.iana.org/time-zones
 # links it). It takes the newest release there, or that of RELEASE.
 #
-# Of zones that have changed since 2025c the file has that release's form too,
-# below 2025c/: the ids of imports go by it for ever.
+# Zones that have changed since 2025c are also stored in that version, under
+# 2025c/, because the IDs of imported records depend on it permanently.
 set -euo pipefail
 here=$(cd "$(dirname "$0")" && pwd)
 tz=$1
@@ -14,7 +14,7 @@ trap 'rm -rf "$work"' EXIT
 for r in 2025c "$release"; do
 	mkdir -p "$work/$r"
 	git -C "$tz" archive "$r" | tar -x -C "$work/$r"
-	# What Go's own table is made of, each time by the newest compiler.
+	# Use the same options as Go's own database, and the installed zic.
 	make -s -C "$work/$r" VERSION="$r" CFLAGS=-DSTD_INSPIRED AWK=awk TZDIR="$work/$r.out" \
 		PACKRATDATA=backzone PACKRATLIST=zone.tab ZIC="$(command -v zic)" posix_only >/dev/null
 done
@@ -29,5 +29,5 @@ echo "$release" >version
 find . -type f -exec touch -d 2000-01-01T00:00:00Z {} +
 find . -type f | sed 's|^\./||' | LC_ALL=C sort | TZ=UTC zip -q -X -9 "$work/zones.zip" -@
 mv "$work/zones.zip" "$here"
-echo "zones.zip is of $release; changed since 2025c:"
+echo "zones.zip has release $release; changed since 2025c:"
 find 2025c -type f | sort

@@ -1,10 +1,8 @@
-// Package zones knows the time zones of the world. States change their clocks
-// at short notice, so what is read or written uses the newest table there is:
-// the program's own or, where that is newer, the machine's.
+// Package zones provides IANA time zones. Governments change clock rules at short notice, so it uses the embedded
+// database or the system's, whichever is newer.
 //
-// It guarantees that two machines tell one id for one row of a file, whichever
-// tables they have: ids go by a table that never changes. What may stand in a
-// log does not hang on this package, but on verify/cases.
+// Record IDs use a frozen release instead, which guarantees that every machine derives the same ID for a row. The
+// validity of records does not depend on this package; see verify/cases.
 package zones
 
 import (
@@ -27,7 +25,7 @@ import (
 //go:embed zones.zip
 var table []byte
 
-// frozen is the release that ids go by: the one that the first programs had.
+// frozen is the release used for record IDs. The first version of milepost shipped with it.
 const frozen = "2025c"
 
 var files = sync.OnceValue(func() map[string]*zip.File {
@@ -56,19 +54,18 @@ func read(name string) ([]byte, bool) {
 	return data, err == nil
 }
 
-// Release is that of the program's own table, such as 2026c.
+// Release returns the release of the embedded database, such as 2026c.
 var Release = sync.OnceValue(func() string {
 	v, _ := read("version")
 	return strings.TrimSpace(string(v))
 })
 
-// machineDirs are where systems keep their table.
+// machineDirs are the usual locations of the system's database.
 var machineDirs = []string{"/usr/share/zoneinfo", "/usr/lib/zoneinfo", "/usr/share/lib/zoneinfo", "/etc/zoneinfo"}
 
 var releaseForm = regexp.MustCompile(`^(?:# version )?(20[0-9]{2}[a-z])\n`)
 
-// newer is the first of some directories with a newer table than the
-// program's, "" if none has one.
+// newer returns the first directory whose database is newer than the embedded one, or "".
 func newer(dirs []string) string {
 	for _, dir := range dirs {
 		for _, name := range []string{"tzdata.zi", "+VERSION"} {
@@ -89,8 +86,7 @@ func newer(dirs []string) string {
 
 var machine = sync.OnceValue(func() string { return newer(machineDirs) })
 
-// Load returns the zone of an IANA name such as Europe/London by the newest
-// table (code import_zone).
+// Load returns a zone such as Europe/London from the newest database. Errors have the code import_zone.
 func Load(name string) (*time.Location, error) { return load(name, machine()) }
 
 func load(name, dir string) (*time.Location, error) {
@@ -112,7 +108,8 @@ func load(name, dir string) (*time.Location, error) {
 }
 
 func unknown(name string) error {
-	return fault.New("import_zone", "", "there is no time zone "+quote(name)+" in the IANA list").WithHint("such as Europe/London or America/Chicago")
+	return fault.New("import_zone", "", "there is no time zone "+quote(name)+" in the IANA list").
+		WithHint("such as Europe/London or America/Chicago")
 }
 
 func quote(s string) string {
@@ -122,8 +119,7 @@ func quote(s string) string {
 	return `"` + s + `"`
 }
 
-// Frozen returns the zone as release 2025c has it, and zone itself if that has
-// none of its name. Ids are derived by it.
+// Frozen returns the zone as defined in release 2025c, or zone itself if that release lacks it.
 func Frozen(zone *time.Location) *time.Location {
 	if was, ok := frozenZones.Load(zone.String()); ok {
 		return was.(*time.Location)
@@ -133,7 +129,7 @@ func Frozen(zone *time.Location) *time.Location {
 	return was
 }
 
-var frozenZones sync.Map // by name: an import asks for each row
+var frozenZones sync.Map // cache by name; an import needs the zone for every row
 
 func freeze(zone *time.Location) *time.Location {
 	for _, name := range []string{frozen + "/" + zone.String(), zone.String()} {

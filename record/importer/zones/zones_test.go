@@ -9,8 +9,7 @@ import (
 	"github.com/milepost-log/milepost/certs/fault"
 )
 
-// What the clocks show in 2027 where states changed them for good in 2026, and
-// what ids go on going by.
+// Zones whose rules changed in 2026 have new offsets in 2027, but unchanged frozen offsets.
 func TestNewestAndFrozen(t *testing.T) {
 	t.Parallel()
 	if Release() < "2026c" {
@@ -47,7 +46,7 @@ func TestNewestAndFrozen(t *testing.T) {
 	}
 }
 
-// The machine's table is taken where it is newer than the program's.
+// The system's database is used if it is newer than the embedded one.
 func TestMachineTable(t *testing.T) {
 	t.Parallel()
 	old, next := t.TempDir(), t.TempDir()
@@ -62,7 +61,7 @@ func TestMachineTable(t *testing.T) {
 	if got := newer([]string{old, next}); got != next {
 		t.Errorf("the newer table is not taken, but %q", got)
 	}
-	// Tokyo moves to Paris, for want of better news.
+	// Give Tokyo the rules of Paris to simulate a change.
 	data, _ := read("Europe/Paris")
 	if err := os.Mkdir(filepath.Join(next, "Asia"), 0o700); err != nil {
 		t.Fatal(err)

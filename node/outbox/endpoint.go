@@ -29,21 +29,19 @@ import (
 	"github.com/milepost-log/milepost/record"
 )
 
-// What one caller may cost.
+// Limits of the signing endpoint.
 const (
 	maxCallers = 64
 	maxToken   = 128 // characters of an Idempotency-Key
 )
 
-// Listen opens the endpoint's port, on loopback and nowhere else: whoever
-// reaches it has records signed. Codes usage, listen.
+// Listen opens the signing endpoint's port, which must be on loopback. Errors have the code usage or listen.
 func Listen(address string) (net.Listener, error) {
 	return wire.ListenLocal(address, "--workshop", "only programs on this machine may have records signed")
 }
 
-// ReadToken reads the file of the secret that callers of the endpoint show,
-// 64 hex digits, and makes it where there is none, with mode 0600. Code
-// workshop_token: others can read the file, or it holds something else.
+// ReadToken returns the endpoint's bearer token of 64 hex digits, creating the file with mode 0600 if necessary. It
+// fails with workshop_token if the file is malformed or accessible to other users.
 func ReadToken(path string) (string, error) {
 	info, err := os.Stat(path)
 	if errors.Is(err, fs.ErrNotExist) {
@@ -59,8 +57,9 @@ func ReadToken(path string) (string, error) {
 		return "", failed(path, err)
 	}
 	if mode := info.Mode().Perm(); mode&0o077 != 0 && runtime.GOOS != "windows" {
-		return "", fault.New("workshop_token", path, fmt.Sprintf("others can read this secret: its mode is %04o", mode)).
-			WithHint("chmod 600 it, or delete it: a new one is made")
+		return "", fault.New("workshop_token", path,
+			fmt.Sprintf("other users can access the token file: its mode is %04o", mode)).
+			WithHint("run chmod 600 on the file, or delete it to generate a new token")
 	}
 	data, err := (osDisk{}).read(path, 256)
 	if err != nil {
@@ -68,12 +67,13 @@ func ReadToken(path string) (string, error) {
 	}
 	text := strings.TrimSpace(string(data))
 	if raw, err := hex.DecodeString(text); err != nil || len(raw) != 32 {
-		return "", fault.New("workshop_token", path, "it does not hold 64 hex digits").WithHint("delete it: a new one is made")
+		return "", fault.New("workshop_token", path, "the token file does not contain 64 hex digits").
+			WithHint("delete the file to generate a new token")
 	}
 	return text, nil
 }
 
-// serve answers at the endpoint until ctx ends.
+// serve runs the endpoint until ctx is cancelled.
 func (w *Workshop) serve(ctx context.Context) error {
 	s := &http.Server{
 		Handler: w.handler(), ReadHeaderTimeout: 10 * time.Second, ReadTimeout: 30 * time.Second, WriteTimeout: 2 * time.Minute,
@@ -81,7 +81,7 @@ func (w *Workshop) serve(ctx context.Context) error {
 		ErrorLog: slog.NewLogLogger(w.cfg.Logger.Handler(), slog.LevelDebug),
 	}
 	stop := context.AfterFunc(ctx, func() {
-		// Requests under way end with ctx: what they asked for is queued.
+		// Requests in progress end with ctx. Their records are already queued.
 		late, cancel := context.WithTimeout(context.WithoutCancel(ctx), 3*time.Second)
 		defer cancel()
 		if s.Shutdown(late) != nil {
@@ -97,13 +97,13 @@ func (w *Workshop) serve(ctx context.Context) error {
 
 func (w *Workshop) handler() http.Handler {
 	mux := http.NewServeMux()
-	room := make(chan struct{}, maxCallers)
+	slots := make(chan struct{}, maxCallers)
 	handle := func(pattern string, most int64, fn func(http.ResponseWriter, *http.Request) error) {
 		mux.HandleFunc(pattern, func(rw http.ResponseWriter, r *http.Request) {
 			var err error
 			select {
-			case room <- struct{}{}:
-				defer func() { <-room }()
+			case slots <- struct{}{}:
+				defer func() { <-slots }()
 				if err = w.admit(r); err == nil {
 					r.Body = http.MaxBytesReader(rw, r.Body, most)
 					err = fn(rw, r)
@@ -122,49 +122,50 @@ func (w *Workshop) handler() http.Handler {
 	mux.HandleFunc("/", func(rw http.ResponseWriter, r *http.Request) {
 		err := w.admit(r)
 		if err == nil {
-			err = fault.New("not_found", "", "there is nothing here of this name").WithHint("docs/api.md lists what there is")
+			err = fault.New("not_found", "", "no such route").WithHint("docs/api.md lists the routes")
 		}
 		w.refuse(rw, err)
 	})
 	return mux
 }
 
-// admit lets in programs on this machine that can read the token's file, and no
-// web page: that has another Host, or an Origin, and never the token.
+// admit accepts only local programs that have the token. It rejects web pages by their Host or Origin header.
 func (w *Workshop) admit(r *http.Request) error {
 	switch {
 	case !wire.AskedLocally(r, w.cfg.Listener):
-		return fault.New("forbidden", "Host", "this endpoint answers under its address of loopback only")
+		return fault.New("forbidden", "Host", "the request must be addressed to the endpoint's loopback address")
 	case r.Header.Get("Origin") != "" || r.Header.Get("Sec-Fetch-Site") != "":
 		return fault.New("forbidden", "Origin", "web pages may not have records signed")
 	}
 	token, ok := strings.CutPrefix(r.Header.Get("Authorization"), "Bearer ")
 	if !ok || subtle.ConstantTimeCompare([]byte(token), []byte(w.cfg.Token)) != 1 {
-		return fault.New("unauthenticated", "Authorization", "this needs the token of this node").WithHint("Authorization: Bearer and the text of the token's file: docs/outbox.md")
+		return fault.New("unauthenticated", "Authorization", "the token is missing or incorrect").
+			WithHint("send Authorization: Bearer with the content of the token file: docs/outbox.md")
 	}
 	return nil
 }
 
-// Answer is what the endpoint says of a record.
+// Answer is the endpoint's response about a record.
 type Answer struct {
 	Status   string  `json:"status"` // pending, acknowledged or refused
 	LeafHash string  `json:"leaf_hash"`
-	Index    *uint64 `json:"index,omitempty"`             // on the log
-	Receipt  string  `json:"receipt,omitempty"`           // a C2SP tlog-proof; it may be missing for a moment
-	Ask      string  `json:"ask,omitempty"`               // where to ask again, if pending
-	Papers   int     `json:"documents_pending,omitempty"` // that nodes do not have yet
+	Index    *uint64 `json:"index,omitempty"`             // log index, once acknowledged
+	Receipt  string  `json:"receipt,omitempty"`           // C2SP tlog-proof; may be briefly unavailable
+	Ask      string  `json:"ask,omitempty"`               // path to poll while the record is pending
+	Papers   int     `json:"documents_pending,omitempty"` // number of documents not yet uploaded
 	*client.ErrorBody
 }
 
-// postSign signs and queues a record, and waits for the log for a moment.
+// postSign signs and queues a record, and waits briefly for its acknowledgement.
 func (w *Workshop) postSign(rw http.ResponseWriter, r *http.Request) error {
 	if media, _, err := mime.ParseMediaType(r.Header.Get("Content-Type")); err != nil || media != "application/json" {
 		return fault.New("request_form", "Content-Type", "application/json is expected")
 	}
 	token := r.Header.Get("Idempotency-Key")
 	if token == "" || len(token) > maxToken || strings.ContainsFunc(token, func(c rune) bool { return c <= ' ' || c > '~' }) {
-		return fault.New("idempotency_key", "Idempotency-Key", fmt.Sprintf("a key of 1 to %d visible ASCII characters is expected", maxToken)).
-			WithHint("one for each record, such as the job's number: asked again with the same key, the node signs nothing twice")
+		return fault.New("idempotency_key", "Idempotency-Key",
+			fmt.Sprintf("a key of 1 to %d visible ASCII characters is expected", maxToken)).
+			WithHint("use a unique key for each record, such as the job number, and reuse it when retrying")
 	}
 	data, err := io.ReadAll(r.Body)
 	var tooLarge *http.MaxBytesError
@@ -174,7 +175,7 @@ func (w *Workshop) postSign(rw http.ResponseWriter, r *http.Request) error {
 	case err != nil:
 		return fault.New("body", "", "the body could not be read").Because(err)
 	}
-	hash, err := w.take("key:"+token, data)
+	hash, err := w.signOnce("key:"+token, data)
 	if err != nil {
 		return err
 	}
@@ -195,12 +196,11 @@ func (w *Workshop) postSign(rw http.ResponseWriter, r *http.Request) error {
 	return nil
 }
 
-// lookAgain is how often a waiting caller's record is looked up unasked: another process
-// may flush the same outbox, and tells nobody here.
-const lookAgain = 500 * time.Millisecond
+// statusPoll is the interval at which a waiting request checks its record, in case another process flushes the
+// outbox.
+const statusPoll = 500 * time.Millisecond
 
-// await waits until a record has its answer, or for as long as a caller may
-// wait.
+// await waits until a record is acknowledged or refused, or until the configured timeout.
 func (w *Workshop) await(ctx context.Context, hash string) (Item, error) {
 	late := time.After(w.cfg.Wait)
 	for {
@@ -211,7 +211,7 @@ func (w *Workshop) await(ctx context.Context, hash string) (Item, error) {
 		}
 		select {
 		case <-answers:
-		case <-time.After(lookAgain):
+		case <-time.After(statusPoll):
 		case <-late:
 			return it, nil
 		case <-ctx.Done():
@@ -220,7 +220,7 @@ func (w *Workshop) await(ctx context.Context, hash string) (Item, error) {
 	}
 }
 
-// getSign says what became of a record.
+// getSign reports the state of a record.
 func (w *Workshop) getSign(rw http.ResponseWriter, r *http.Request) error {
 	it, err := w.cfg.Queue.Find(r.PathValue("hash"))
 	if err == nil {
@@ -229,7 +229,7 @@ func (w *Workshop) getSign(rw http.ResponseWriter, r *http.Request) error {
 	return err
 }
 
-// putDocument keeps a document that a record names until nodes do.
+// putDocument queues a document of a record for upload.
 func (w *Workshop) putDocument(rw http.ResponseWriter, r *http.Request) error {
 	note, err := w.cfg.Queue.Note(r.PathValue("hash"))
 	if err != nil {
@@ -247,7 +247,8 @@ func (w *Workshop) putDocument(rw http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	if err := w.cfg.Queue.Keep(documents.Paper{Document: *d, Key: key, Size: d.Bytes, Open: func() (io.ReadCloser, error) { return r.Body, nil }}); err != nil {
+	if err := w.cfg.Queue.Keep(documents.Paper{Document: *d, Key: key, Size: d.Bytes,
+		Open: func() (io.ReadCloser, error) { return r.Body, nil }}); err != nil {
 		return err
 	}
 	w.Wake()
@@ -260,7 +261,7 @@ func (w *Workshop) putDocument(rw http.ResponseWriter, r *http.Request) error {
 
 func (w *Workshop) answer(ctx context.Context, it Item) Answer {
 	a := Answer{Status: it.State, LeafHash: it.LeafHash, Index: it.Index, ErrorBody: it.Error}
-	a.Papers, _ = w.cfg.Queue.Documents(it.LeafHash) // what can't be counted is told by the next flush
+	a.Papers, _ = w.cfg.Queue.Documents(it.LeafHash) // the next flush reports any error
 	switch it.State {
 	case Pending:
 		a.Ask = "/v1/sign/" + it.LeafHash
@@ -272,8 +273,7 @@ func (w *Workshop) answer(ctx context.Context, it Item) Answer {
 	return a
 }
 
-// refuse writes an error. One that says nothing about the record is the
-// node's trouble, and the same may be asked again.
+// refuse writes an error response. A local failure gets a 5xx status, so that the caller retries.
 func (w *Workshop) refuse(rw http.ResponseWriter, err error) {
 	var e *fault.Error
 	code := fault.Code(err)
@@ -281,9 +281,10 @@ func (w *Workshop) refuse(rw http.ResponseWriter, err error) {
 	body := client.ErrorBody{Code: code, Error: err.Error(), Hint: fault.Hint(err)}
 	switch {
 	case !errors.As(err, &e) || code == "internal":
-		w.cfg.Logger.Error("a request of a workshop system failed", "err", err)
-		status, body = http.StatusInternalServerError, client.ErrorBody{Code: "internal", Error: "an error inside the node; its log says more"}
-	case keyTrouble[code]:
+		w.cfg.Logger.Error("signing request failed", "err", err)
+		status, body = http.StatusInternalServerError, client.ErrorBody{Code: "internal",
+			Error: "internal error; see the node's diagnostic log"}
+	case localFailures[code]:
 		w.cfg.Logger.Error("the record key cannot be used", "err", err)
 		status = http.StatusServiceUnavailable
 	}
@@ -293,8 +294,8 @@ func (w *Workshop) refuse(rw http.ResponseWriter, err error) {
 	writeJSON(rw, status, body)
 }
 
-// keyTrouble are codes of this machine's own trouble, not of what was asked.
-var keyTrouble = map[string]bool{
+// localFailures are the error codes caused by this machine rather than by the request.
+var localFailures = map[string]bool{
 	"key_file": true, "key_file_open": true, "key_passphrase": true, "key_use": true, "file": true, "outbox_damaged": true,
 }
 
