@@ -49,7 +49,8 @@ type labels struct {
 func newLabels(vehicles map[string]record.VIN) *labels {
 	l := &labels{exact: vehicles, folded: map[string]string{}, used: map[string]bool{}}
 	for label := range vehicles {
-		if key := plate(label); l.folded[key] != "" && vehicles[l.folded[key]] != vehicles[label] {
+		key := plate(label)
+		if other, taken := l.folded[key]; taken && (other == "" || vehicles[other] != vehicles[label]) {
 			l.folded[key] = ""
 		} else {
 			l.folded[key] = label
