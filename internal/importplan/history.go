@@ -23,6 +23,7 @@ type history struct {
 	entries  []judge.Entry
 	readings map[string]*reading // by record ID and by leaf hash
 	byDay    map[int64][]*reading
+	byValue  map[int64]*reading   // the last logged reading with each value
 	visits   map[string][]*visit  // by normalised order number
 	visitIDs map[string]bool      // record IDs of the visits
 	claims   map[string]jcs.Value // the values that requested corrections claim, by leaf hash of their target
@@ -39,7 +40,7 @@ type reading struct {
 func newHistory(vin record.VIN) *history {
 	return &history{
 		vin: vin, readings: map[string]*reading{}, byDay: map[int64][]*reading{}, visits: map[string][]*visit{},
-		visitIDs: map[string]bool{}, claims: map[string]jcs.Value{},
+		byValue: map[int64]*reading{}, visitIDs: map[string]bool{}, claims: map[string]jcs.Value{},
 	}
 }
 
@@ -60,7 +61,7 @@ func (h *history) add(own client.OwnRecord, member string) error {
 			LoggedReading: LoggedReading{own.LeafHash, body.Get("value").Int, body.Get("unit").Str},
 			at:            at, purpose: body.Get("purpose").Str, source: body.Get("source").Str,
 		}
-		h.readings[own.ID], h.readings[own.LeafHash] = r, r
+		h.readings[own.ID], h.readings[own.LeafHash], h.byValue[r.Value] = r, r, r
 		h.byDay[at.day()] = append(h.byDay[at.day()], r)
 	case "service.visit/1":
 		number := normaliseNumber(body.Get("order_no").Str)

@@ -136,7 +136,7 @@ func (v *vehiclePlanner) compareOrder(ctx context.Context, index int, e *Entry) 
 		if len(present) > 0 || missing[0].Cost != "" && missing[0].Cost == lines[added[0]].Cost {
 			status = Changed
 		}
-		e.set(status, "import_changed", hintSameOrder, "order %.40q has the line %q on the log, but %q in this file",
+		e.setConflict(status, hintSameOrder, "order %.40q has the line %q on the log, but %q in this file",
 			o.OrderNo, missing[0].WorkType, lines[added[0]].WorkType)
 	}
 	if e.Status.Signs() && len(present) > 0 {
@@ -182,7 +182,7 @@ func (v *vehiclePlanner) compareLine(e *Entry, line importer.Line, logged *logge
 	}
 	switch difference := logged.difference(line, d.Order.ServiceType); {
 	case difference != "":
-		e.set(Changed, "import_changed", hintKeepLogged, "%q in order %.40q has %s",
+		e.setConflict(Changed, hintKeepLogged, "%q in order %.40q has %s",
 			line.WorkType, d.Order.OrderNo, difference)
 		return true
 	case line.Cost != "" && logged.commitment == "", line.Hours100 >= 0 && logged.Hours100 < 0:
@@ -234,14 +234,14 @@ func (v *vehiclePlanner) checkOrderNumber(e *Entry, completed moment) {
 	}
 	for _, visit := range v.visits[normaliseNumber(o.OrderNo)] {
 		if conflicts(visit.completed) {
-			e.set(Changed, "import_changed", hintSameOrder,
+			e.setConflict(Changed, hintSameOrder,
 				"order %.40q of %s is on the log as completed at %s, but this file says %s",
 				o.OrderNo, v.vin, record.FormatTime(visit.completed.Time), o.EventTime)
 			return
 		}
 	}
 	if slices.ContainsFunc(v.completions[o.OrderNo], conflicts) {
-		e.set(Rejected, "import_changed", hintSameOrder,
+		e.setConflict(Rejected, hintSameOrder,
 			"order %.40q of %s has different completion times in this file", o.OrderNo, v.vin)
 	}
 }

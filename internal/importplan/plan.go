@@ -69,10 +69,19 @@ type LoggedReading struct {
 }
 
 func (e *Entry) set(status Status, code, hint, format string, args ...any) {
-	e.Status, e.Reason = status, Reason{code, fmt.Sprintf(format, args...), hint}
+	e.decide(status, Reason{code, fmt.Sprintf(format, args...), hint})
+}
+
+func (e *Entry) decide(status Status, reason Reason) {
+	e.Status, e.Reason = status, reason
 	if !status.Signs() {
 		e.Logged = LoggedReading{}
 	}
+}
+
+// setConflict marks an entry that contradicts the log or another row.
+func (e *Entry) setConflict(status Status, hint, format string, args ...any) {
+	e.decide(status, ReasonOf(fault.New("import_changed", "", fmt.Sprintf(format, args...)).WithHint(hint)))
 }
 
 // suspect adds a warning to an entry that will be signed.

@@ -2,6 +2,7 @@ package importplan
 
 import (
 	"cmp"
+	"fmt"
 	"time"
 
 	"github.com/milepost-log/milepost/record/importer"
@@ -32,7 +33,7 @@ type spread struct {
 func (v *vehiclePlanner) survey(e Entry) {
 	d := e.Draft
 	if logged := v.findReading(d); logged != nil {
-		logged.inFile = true
+		logged.inFile, v.overlaps = true, true
 	}
 	const maxCompletions = 256 // bounds the work if every row has the same order number
 	if o := d.Order; o != nil && len(v.completions[o.OrderNo]) < maxCompletions {
@@ -106,7 +107,7 @@ func (v *vehiclePlanner) checkMoved(e *Entry) {
 	}
 	for _, other := range v.Predecessors[v.vin] {
 		if v.predecessors[other.VIN].findReading(e.Draft) != nil {
-			e.set(Changed, "import_changed",
+			e.setConflict(Changed,
 				"remove the rows of the previous vehicle, or add --confirm "+confirmMoved+" if they belong to this one",
 				"this reading is on the log for %s, which was called %.40q before; the label now refers to %s",
 				other.VIN, other.Label, v.vin)
@@ -126,10 +127,15 @@ func (v *vehiclePlanner) checkAgainstLog(e *Entry) {
 			return
 		}
 	}
+	// This is only a warning, because a parked vehicle also repeats its mileage.
+	if r := v.byValue[d.Value]; r != nil && v.overlaps && !r.inFile && !isTelematics(d) {
+		e.suspect(Reason{Code: "date_changed", Hint: "if the date was wrong, request a correction instead", Text: fmt.Sprintf(
+			"%s has this mileage on the log for %s, a date that is not in this file", d.VIN, r.at.Format(time.DateOnly))})
+	}
 	if swapped, ok := at.swapped(); ok && !isTelematics(d) {
 		for _, r := range v.byDay[swapped.day()] {
 			if !r.inFile && r.at.matches(swapped) && r.hasMileageOf(d) {
-				e.set(Changed, "import_changed", "check the date order; "+hintBothRight,
+				e.setConflict(Changed, "check the date order; "+hintBothRight,
 					"%s has %s on the log for %s, and this file has it with day and month swapped",
 					d.VIN, Mileage(r.Value, r.Unit), r.at.Format(time.DateOnly))
 			}
@@ -149,7 +155,7 @@ func (r *reading) allowsSecond(d importer.Draft, at moment) bool {
 
 func (e *Entry) setChangedMileage(r *reading) {
 	d := e.Draft
-	e.set(Changed, "import_changed", hintBothRight, "%s has %s on the log for %s, but this file says %s",
+	e.setConflict(Changed, hintBothRight, "%s has %s on the log for %s, but this file says %s",
 		d.VIN, Mileage(r.Value, r.Unit), d.EventTime, Mileage(d.Value, d.Unit))
 	e.Logged = r.LoggedReading
 }
@@ -177,7 +183,7 @@ func (v *vehiclePlanner) checkAgainstFile(e *Entry) {
 		tolerance = metres(maxDailyDistance, d.Unit)
 	}
 	if s := v.spreads[at.Unix()]; s.high-s.low > tolerance {
-		e.set(Rejected, "import_changed", "correct the file; "+hintBothRight,
+		e.setConflict(Rejected, "correct the file; "+hintBothRight,
 			"lines %d and %d give different mileages for %s at %s",
 			min(s.lowLine, s.highLine), max(s.lowLine, s.highLine), d.VIN, d.EventTime)
 	}

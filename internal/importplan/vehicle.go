@@ -16,6 +16,7 @@ type vehiclePlanner struct {
 	// Results of a first look at all rows of the vehicle.
 	spreads     map[int64]spread    // by Unix time; telematics rows are left out
 	completions map[string][]moment // completion times by order number
+	overlaps    bool                // the file repeats at least one logged reading
 	lowest      int64               // lowest mileage, in metres
 
 	share          share
@@ -78,6 +79,9 @@ func (v *vehiclePlanner) planEntry(ctx context.Context, index int, e *Entry) err
 	switch {
 	case logged != nil && e.Draft.Order == nil:
 		e.setPresent()
+		if logged.purpose != e.Draft.Purpose || logged.source != e.Draft.Source {
+			e.note("the reading is on the log with the purpose " + logged.purpose + " and the source " + logged.source)
+		}
 	case logged != nil:
 		e.Logged = logged.LoggedReading
 	}

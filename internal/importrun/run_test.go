@@ -151,6 +151,7 @@ var scenarios = map[string][]step{
 		{file: readings + "2024-03-04,30100,mi\n", want: "changed"},
 		{file: readings + "2024-04-03,30100,km\n", want: "changed"},
 		{file: readings + "2024-03-04,30140,km\n2024-03-04,30100,km\n", want: "new present"},
+		{file: readings + "2024-03-04,30100,km\n2024-03-14,30140,km\n", want: "present suspicious:date_changed"},
 	},
 	"dates": {{
 		file: readings + "1970-01-01 01:00,31000,km\n1900-01-01,31000,km\n2000-01-01,31000,km\n" +
