@@ -135,7 +135,8 @@ func TestWarningsAreExplained(t *testing.T) {
 		}
 	}
 	source(t, func(path string, file *ast.File, _ *token.FileSet) {
-		if path = filepath.ToSlash(path); !strings.HasSuffix(path, "/judge/warn.go") && !strings.Contains(path, "/node/api/preview") {
+		if path = filepath.ToSlash(path); !strings.HasSuffix(path, "/judge/warn.go") && !strings.Contains(path, "/node/api/preview") &&
+			!strings.HasSuffix(path, "/importplan/warnings.go") {
 			return
 		}
 		ast.Inspect(file, func(n ast.Node) bool {

@@ -86,7 +86,7 @@ func TestCasesAreFinishedAtThePrompt(t *testing.T) {
 				`"order_no":"W-2041","parts_requested":false,"reading_ref":"` + hashes[0] + `","version":1}`,
 			[]string{"application", "photo"},
 			[]string{"  1  2026-05-02 5,310 km", "  2  2026-03-04 48,210 km", "press Enter for W-2041, the order of 2026-05-03", "press Enter for 2026-05-04",
-				"cover at the failure on 2026-05-04, at 48,210 km", "powertrain in force", "photo: a photo of the failure", "nowhere.jpg: it cannot be read"},
+				"cover at the failure on 2026-05-04, at 48,210 km", "powertrain in force", "photo: a photo of the failure", "nowhere.jpg: the file cannot be read"},
 		},
 		{
 			"correction.requested/1", []string{"", "", "53100", "missing_digit", "owner", "", "invoice=" + paper},

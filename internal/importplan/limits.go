@@ -112,7 +112,7 @@ func (v *vehiclePlanner) checkAttachments(e *Entry) {
 			e.note(strconv.Quote(name) + " shows where it was taken; a copy without the location is attached")
 		case media.LocationUnchecked:
 			e.Notes = append(e.Notes, Reason{
-				Code: "location_unchecked", Text: strconv.Quote(name) + " could not be checked for location data",
+				Code: WarnLocationUnchecked, Text: strconv.Quote(name) + " could not be checked for location data",
 			})
 		}
 	}

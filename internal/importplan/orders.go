@@ -189,7 +189,7 @@ func (v *vehiclePlanner) compareLine(e *Entry, line importer.Line, logged *logge
 		e.note("the order was logged without this cost or these hours, and they cannot be added")
 	case line.Cost != "" && logged.Cost == "":
 		e.Notes = append(e.Notes, Reason{
-			Code: "cost_unchecked", Text: "the cost could not be compared with the log, because its opening is unavailable",
+			Code: WarnCostUnchecked, Text: "the cost could not be compared with the log, because its opening is unavailable",
 		})
 	}
 	return false
@@ -300,7 +300,7 @@ func checkHiddenTotal(e *Entry) {
 	}
 	if n := len(lines); n > 2 && last != 0 && last == sum {
 		e.suspect(Reason{
-			Code: "possible_total", Hint: "if it is a subtotal, remove the row",
+			Code: WarnPossibleTotal, Hint: "if it is a subtotal, remove the row",
 			Text: fmt.Sprintf("the cost of %q in line %d equals the sum of the other lines", lines[n-1].WorkType, e.Lines[n-1]),
 		})
 	}

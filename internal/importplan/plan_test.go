@@ -140,7 +140,7 @@ func TestWorseVerdictIsReported(t *testing.T) {
 			EventTime: record.FormatTime(at), Precision: "minute", Time: at.UnixMilli(), Body: r.Body().Bytes(),
 		})
 	}
-	for mileage, want := range map[string]string{"69000": "", "49100": "verdict"} {
+	for mileage, want := range map[string]string{"69000": "", "49100": WarnVerdictWorse} {
 		e := slices.Collect(build(t, log, readingMap, "Date,Odo\n2024-12-30,"+mileage+"\n").Entries(0))[0]
 		if e.Reason.Code != want {
 			t.Errorf("%s km: %+v, want the code %q", mileage, e.Reason, want)

@@ -129,7 +129,7 @@ func (v *vehiclePlanner) checkAgainstLog(e *Entry) {
 	}
 	// This is only a warning, because a parked vehicle also repeats its mileage.
 	if r := v.byValue[d.Value]; r != nil && v.overlaps && !r.inFile && !isTelematics(d) {
-		e.suspect(Reason{Code: "date_changed", Hint: "if the date was wrong, request a correction instead", Text: fmt.Sprintf(
+		e.suspect(Reason{Code: WarnDateChanged, Hint: "if the date was wrong, request a correction instead", Text: fmt.Sprintf(
 			"%s has this mileage on the log for %s, a date that is not in this file", d.VIN, r.at.Format(time.DateOnly))})
 	}
 	if swapped, ok := at.swapped(); ok && !isTelematics(d) {

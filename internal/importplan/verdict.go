@@ -64,7 +64,7 @@ func (v *vehiclePlanner) judgeLocally() {
 	}
 	if before := v.verdict(v.entries); before.State == buyer.Yes || before.State != buyer.No && after.State == buyer.No {
 		text := fmt.Sprintf("the verdict of %s would change from %q to %q: %s", v.vin, before.State, after.State, after.Sentence)
-		v.plan.update(v.planned[0].index, func(e *Entry) { e.suspect(Reason{"verdict", text, hintVerdict}) })
+		v.plan.update(v.planned[0].index, func(e *Entry) { e.suspect(Reason{WarnVerdictWorse, text, hintVerdict}) })
 	}
 }
 
