@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"runtime/debug"
 	"strings"
 	"time"
 
@@ -80,6 +81,7 @@ func importFile(c *cli.Context) error {
 		return fault.New("file", args[0], "the file cannot be read").Because(errors.Unwrap(err))
 	}
 	defer f.Close()
+	defer debug.SetMemoryLimit(debug.SetMemoryLimit(importMemoryLimit(f)))
 	opt, err := importOptions(c)
 	if err != nil {
 		return err
@@ -106,6 +108,16 @@ func importFile(c *cli.Context) error {
 		err = fault.Refuse(errShown)
 	}
 	return err
+}
+
+// importMemoryLimit returns a soft memory limit, or -1 to keep GOMEMLIMIT. Without it, the garbage collector lets the
+// heap grow to twice the size of the plan. The limit grows with the file so that it stays above the live data.
+func importMemoryLimit(f *os.File) int64 {
+	const minimum, perFileByte = 400 << 20, 4
+	if info, err := f.Stat(); err == nil && os.Getenv("GOMEMLIMIT") == "" {
+		return max(minimum, perFileByte*info.Size())
+	}
+	return -1
 }
 
 // importOptions parses the flags that describe the file.
