@@ -35,8 +35,7 @@ func (c *Harness) GrantBy(member, vin string, grantee jcs.Field, expires time.Ti
 	return answer.Records[0].LeafHash
 }
 
-// WaitPublished waits until every node shows what was acknowledged: reads are local, and
-// under the published head.
+// WaitPublished waits until every node serves an acknowledged submission.
 func (c *Harness) WaitPublished(answer *client.SubmitAnswer) {
 	c.T.Helper()
 	for _, id := range c.IDs() {
@@ -81,7 +80,7 @@ func (c *Harness) accessHistory(id, vin string) (records []*record.Record) {
 	return records
 }
 
-// Readers are who read about a car without a grant, as this node has it.
+// Readers lists the vehicle's logged reads without a grant, as sorted "member right" strings.
 func (c *Harness) Readers(id, car string) []string {
 	var all []string
 	for _, r := range c.accessHistory(id, car) {

@@ -37,7 +37,7 @@ func CheckReceipt(t testing.TB, policy *verify.Policy, data []byte, hash [32]byt
 	}
 }
 
-// Retry asks again while the answer is an outage.
+// Retry repeats a request while it fails with a temporary error.
 func Retry(ask func() error) (err error) {
 	for end := time.Now().Add(Timeout); ; Pause(10 * time.Millisecond) {
 		if err = ask(); err == nil || !IsOutage(err) || time.Now().After(end) {
@@ -46,7 +46,7 @@ func Retry(ask func() error) (err error) {
 	}
 }
 
-// IsOutage tells "try again" from a refusal.
+// IsOutage distinguishes temporary errors from refusals.
 func IsOutage(err error) bool {
 	switch fault.Code(err) {
 	case "no_leader", "overloaded", "unknown", "unreachable", "stopping", "no_head", "behind", "clock", "documents_pending":
@@ -71,7 +71,7 @@ func Eventually(t testing.TB, what string, ok func() bool) {
 	}
 }
 
-// Pause is the step of polls.
+// Pause waits between two polls.
 func Pause(d time.Duration) { <-time.After(d) }
 
 func Must(t testing.TB, err error) {

@@ -8,7 +8,7 @@ import (
 	"github.com/milepost-log/milepost/verify"
 )
 
-// Published is the newest head with a quorum that a node shows.
+// Published fetches a node's latest cosigned checkpoint.
 func (c *Harness) Published(id string) []byte {
 	c.T.Helper()
 	head, err := c.As(id, "").Get(c.T.Context(), "/checkpoint")
@@ -16,8 +16,7 @@ func (c *Harness) Published(id string) []byte {
 	return head
 }
 
-// Checkpoint is a tree head signed with nodes' keys: the first as the log,
-// the rest as cosigners.
+// Checkpoint creates a checkpoint that the first node signs as the log and the other nodes cosign.
 func (c *Harness) Checkpoint(size uint64, root [32]byte, log string, cosigners ...string) []byte {
 	c.T.Helper()
 	head := verify.Checkpoint{Origin: c.Origin, Size: size, Root: root}

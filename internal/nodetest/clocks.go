@@ -5,7 +5,7 @@ import (
 	"time"
 )
 
-// Clocks are nodes' clocks that a test can set.
+// Clocks holds an adjustable clock offset for each node.
 type Clocks map[string]*atomic.Int64
 
 func NewClocks() Clocks {

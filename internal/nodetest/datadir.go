@@ -31,8 +31,7 @@ func CheckDataDir(t testing.TB, dir string) *datadir.CheckReport {
 	return rep
 }
 
-// Successor is the same cluster file for the log that goes on, with other nodes
-// and files of its own for founding and policy.
+// Successor returns a harness for a successor log, with new nodes and its own genesis and policy files.
 func (c *Harness) Successor(t testing.TB, files string, ids ...string) *Harness {
 	own := *c.Cluster.Cluster
 	own.Founding, own.Trust = files+".json", files+".policy"
@@ -49,7 +48,7 @@ func (c *Harness) Successor(t testing.TB, files string, ids ...string) *Harness 
 	return n
 }
 
-// Survivor reads what is left on a node that is stopped.
+// Survivor reads a stopped node's data for a recovery.
 func (c *Harness) Survivor(id string) *datadir.Survivor {
 	c.T.Helper()
 	s, err := datadir.ReadSurvivor(context.Background(), c.Cluster.Cluster.DataPath(id), time.Now(), nil)
@@ -57,7 +56,7 @@ func (c *Harness) Survivor(id string) *datadir.Survivor {
 	return s
 }
 
-// DraftSuccessor drafts the genesis with which a cluster goes on from a survivor.
+// DraftSuccessor drafts the successor's genesis.
 func (c *Harness) DraftSuccessor(s *datadir.Survivor, seed string) (*record.Proposal, error) {
 	c.T.Helper()
 	own := c.Cluster.Cluster
@@ -67,7 +66,7 @@ func (c *Harness) DraftSuccessor(s *datadir.Survivor, seed string) (*record.Prop
 	for i := range own.Nodes {
 		q, err := cluster.NewRequest(cluster.AskNode, own.Nodes[i].ID, origin, own.Nodes[i].Details(), nil, func(holder, use, name string) (*keyfile.Key, error) {
 			path := own.KeyPath(holder, use)
-			os.Remove(path) // of a draft that came to nothing
+			os.Remove(path) // left by an abandoned draft
 			k, _, err := cluster.KeyAt(path, use, name, nil)
 			return k, err
 		})
@@ -77,7 +76,7 @@ func (c *Harness) DraftSuccessor(s *datadir.Survivor, seed string) (*record.Prop
 	return s.Genesis(own, founding, seed, requests, time.Now())
 }
 
-// SignSuccessor has the governors sign how a cluster goes on from a survivor.
+// SignSuccessor drafts the successor's genesis, has the governors sign it, and saves it.
 func (c *Harness) SignSuccessor(s *datadir.Survivor, seed string) {
 	c.T.Helper()
 	p, err := c.DraftSuccessor(s, seed)

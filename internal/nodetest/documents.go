@@ -44,12 +44,12 @@ func (c *Harness) MustServe(id string, all ...*Document) {
 type Document struct {
 	Leaf, Digest string
 	VIN          string
-	Size         uint64 // of the tree that has its record
+	Size         uint64 // a tree size that includes the record
 	Key          record.CommitmentKey
 	Content      []byte
 }
 
-// Photo puts a record on the log that names a document of a size by a salted digest.
+// Photo submits a record with a salted attachment of the given size. It does not upload the document.
 func (c *Harness) Photo(size int) *Document {
 	c.T.Helper()
 	p := &Document{Content: make([]byte, size)}
@@ -96,7 +96,7 @@ func (c *Harness) Download(id, member string, p *Document) (content []byte, err 
 	return content, err
 }
 
-// DocumentPath finds the file of a document in a node's data directory.
+// DocumentPath returns the path of a document's file on a node, or "" if there is none.
 func (c *Harness) DocumentPath(id string, p *Document) (path string) {
 	c.T.Helper()
 	Must(c.T, filepath.WalkDir(c.Cluster.Cluster.DataPath(id), func(at string, e fs.DirEntry, err error) error {

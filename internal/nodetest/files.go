@@ -34,8 +34,7 @@ func FlipBit(t testing.TB, path string, at int64, bits byte) {
 	Must(t, err)
 }
 
-// FlipAll flips a bit in each place of a file where some bytes stand: bbolt
-// leaves older copies of a page behind.
+// FlipAll flips a bit in every occurrence of some bytes, because bbolt files also contain obsolete copies of pages.
 func FlipAll(t testing.TB, path string, what []byte) {
 	t.Helper()
 	if FlipEach(t, path, what) == 0 {
@@ -43,8 +42,7 @@ func FlipAll(t testing.TB, path string, what []byte) {
 	}
 }
 
-// FlipEach is flipAll where there may be no such place; it returns how many
-// there were.
+// FlipEach is like FlipAll, but allows no occurrences and returns their number.
 func FlipEach(t testing.TB, path string, what []byte) (n int) {
 	t.Helper()
 	data, err := os.ReadFile(path)
@@ -59,9 +57,8 @@ func FlipEach(t testing.TB, path string, what []byte) (n int) {
 	}
 }
 
-// TamperLedger rewrites the raft.db of a node that is down: a note becomes
-// another in the entry that holds it. Everything that derives from it is
-// deleted, so that the node builds a tree of the doctored ledger.
+// TamperLedger replaces a record in a stopped node's raft.db. It deletes the derived databases, so that the node
+// rebuilds its tree from the altered ledger.
 func TamperLedger(dir string, old, doctored []byte) error {
 	return TamperBatch(dir, old, func(notes [][]byte) [][]byte {
 		for i := range notes {
@@ -73,8 +70,7 @@ func TamperLedger(dir string, old, doctored []byte) error {
 	})
 }
 
-// TamperBatch is doctorLedger with a change of any kind to the notes of the
-// entry that holds one.
+// TamperBatch is like TamperLedger, but applies any change to the batch that contains the record held.
 func TamperBatch(dir string, held []byte, change func(notes [][]byte) [][]byte) error {
 	path := filepath.Join(dir, "raft.db")
 	if err := os.Rename(path, path+".true"); err != nil {

@@ -34,8 +34,8 @@ func (b *Board) Join(id string) {
 	b.Decide("node.added/1", n.With("pop", pops))
 }
 
-// ChangeMember has an auditor submit a record about a member, signed by two governors
-// or by the member's own administrator, and waits until all nodes have it.
+// ChangeMember submits a record about a member and waits until all nodes have applied it. The member's administrator
+// admin signs it, or two governors if admin is empty.
 func (c *Harness) ChangeMember(member, typ string, body jcs.Value, admin string) {
 	c.T.Helper()
 	m, err := c.As("leeds", Auditor).Member(context.Background(), member, false)
@@ -61,8 +61,7 @@ func (c *Harness) ChangeMember(member, typ string, body jcs.Value, admin string)
 	c.WaitAgreed()
 }
 
-// Operator is a client of one node in the name of another, as the operator of
-// that one has it.
+// Operator returns a client for the node at that authenticates as the node as.
 func (c *Harness) Operator(at, as string) *client.Client {
 	c.T.Helper()
 	identity, err := c.Key("node/"+as, keyfile.UseTLS).TLS()
@@ -70,8 +69,7 @@ func (c *Harness) Operator(at, as string) *client.Client {
 	return c.ClientAs(at, identity)
 }
 
-// ChangeVotes has the operator of leeds ask for a change until it is made, and
-// returns the voters. On a busy machine another node may lead by now.
+// ChangeVotes repeats a request to change the voters or the leader until it succeeds, and returns the voters.
 func (c *Harness) ChangeVotes(change, id string) (voters []string) {
 	c.T.Helper()
 	c.Eventually(change+" "+id, func() bool {
@@ -86,13 +84,13 @@ func (c *Harness) ChangeVotes(change, id string) (voters []string) {
 	return voters
 }
 
-// VoteLater lets pass what says "not now".
+// VoteLater fails the test unless an error from ChangeVotes is temporary.
 func (c *Harness) VoteLater(err error, change, id string) {
 	c.T.Helper()
 	switch code := fault.Code(err); code {
 	case "node_behind", "node_unreachable", "not_transferred":
 	case "node_leads":
-		_, _ = c.Operator("leeds", "leeds").ChangeVotes(c.T.Context(), node.VoteTransfer, "") // it is asked again
+		_, _ = c.Operator("leeds", "leeds").ChangeVotes(c.T.Context(), node.VoteTransfer, "") // the caller retries
 	default:
 		if !IsOutage(err) {
 			c.T.Fatalf("%s %s: %v (%s)", change, id, err, code)
@@ -111,13 +109,13 @@ func Removal(id string) jcs.Value {
 	return jcs.Make(jcs.Field{Name: "id", Value: jcs.Text(id)}, jcs.Field{Name: "reason", Value: jcs.Text("left")})
 }
 
-// Board is the governors of a cluster under test, and what they registered.
+// Board acts as the cluster's governors.
 type Board struct {
 	*Harness
 	prev       string               // leaf hash of the newest governance record
-	Registered map[string]jcs.Value // as they stand in the newest record about each
+	Registered map[string]jcs.Value // each node's latest registration
 
-	Quorum int // of the policies to come; 0 for the default
+	Quorum int // quorum for new policies; 0 for the default
 }
 
 func NewBoard(c *Harness) *Board {
@@ -130,7 +128,7 @@ func NewBoard(c *Harness) *Board {
 	return b
 }
 
-// PolicyText is the policy of the nodes there are.
+// PolicyText returns the lines of a policy for the registered nodes.
 func (b *Board) PolicyText() []string {
 	var logs, cosigners []string
 	for _, n := range b.Registered {
@@ -148,8 +146,7 @@ func (b *Board) PolicyText() []string {
 	return lines
 }
 
-// NewKeys makes key files for a node and returns the node's fields with them
-// and the proofs of possession.
+// NewKeys creates a node's key files. It returns the registration with the new keys, and the proofs of possession.
 func (b *Board) NewKeys(id string, n jcs.Value, path func(holder, use string) string) (jcs.Value, jcs.Value) {
 	b.T.Helper()
 	var pops []jcs.Value
@@ -170,8 +167,7 @@ func (b *Board) NewKeys(id string, n jcs.Value, path func(holder, use string) st
 	return n, jcs.Array(pops...)
 }
 
-// Ballot is a governance record, signed by two governors, that follows the
-// newest one.
+// Ballot returns the next governance record, signed by two governors.
 func (b *Board) Ballot(typ string, body jcs.Value) []byte {
 	b.T.Helper()
 	names := b.Cluster.Cluster.Governs.Names[:2]
@@ -188,7 +184,7 @@ func (b *Board) Ballot(typ string, body jcs.Value) []byte {
 	return b.Sign(d, signers...)
 }
 
-// Cast is a ballot that the next one follows.
+// Cast is Ballot followed by Advance.
 func (b *Board) Cast(typ string, body jcs.Value) []byte {
 	b.T.Helper()
 	note := b.Ballot(typ, body)
@@ -196,7 +192,7 @@ func (b *Board) Cast(typ string, body jcs.Value) []byte {
 	return note
 }
 
-// Advance has a ballot be the newest record of governance.
+// Advance makes a record the predecessor of the next ballot.
 func (b *Board) Advance(note []byte) {
 	b.T.Helper()
 	r, err := record.Open(note)
@@ -204,20 +200,19 @@ func (b *Board) Advance(note []byte) {
 	b.prev = hex.EncodeToString(r.Hash[:])
 }
 
-// Pass has a record of the governors acknowledged.
+// Pass casts a ballot and waits for its acknowledgement.
 func (b *Board) Pass(typ string, body jcs.Value) *client.SubmitAnswer {
 	b.T.Helper()
 	return b.Ack("leeds", b.Cast(typ, body))
 }
 
-// Decide has the governors change nodes and with them the policy, and waits
-// until every running node has a head with the quorum of after.
+// Decide passes a change of nodes together with the matching policy, then calls Follow.
 func (b *Board) Decide(typ string, body jcs.Value) {
 	b.T.Helper()
 	b.Follow(b.Pass(typ, body.With("policy", jcs.Texts(b.PolicyText()))))
 }
 
-// Follow waits until every running node has a head with the quorum of now.
+// Follow waits until every running node has a checkpoint under the new policy.
 func (b *Board) Follow(answer *client.SubmitAnswer) {
 	b.T.Helper()
 	for _, id := range b.IDs() {

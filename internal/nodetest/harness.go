@@ -29,14 +29,13 @@ func (c *Harness) Warns(id, code string) bool {
 	return slices.ContainsFunc(c.Nodes[id].Status().Warnings, func(w client.ErrorBody) bool { return w.Code == code })
 }
 
-// RawRequest makes any request and returns the whole answer.
+// RawRequest sends an arbitrary request and returns the unprocessed response.
 func RawRequest(c *client.Client, req *http.Request) (*http.Response, error) {
 	req.URL.Scheme, req.URL.Host = "https", c.Address
 	return c.Http.Do(req)
 }
 
-// Timeout is how long a test waits for a condition that must come true; it
-// is never waited out in a run that passes.
+// Timeout limits the wait for a condition. It expires only in a failing test.
 const Timeout = 90 * time.Second
 
 const (
@@ -51,15 +50,14 @@ type Harness struct {
 	*embed.Cluster
 	T            testing.TB
 	Origin       string
-	DealerSigner certs.Signer // the dealer's
-	Logs         sync.Map     // node id -> *logbook
+	DealerSigner certs.Signer // the record key of Dealer
+	Logs         sync.Map     // node ID to *LogBuffer
 
 	Mu      sync.Mutex
 	Clients map[string]*client.Client
 }
 
-// Start founds a cluster and runs all its nodes. change, if not nil,
-// has the last word on each node's configuration.
+// Start bootstraps a cluster and starts all its nodes. change, if not nil, adjusts each node's configuration.
 func Start(t testing.TB, change func(id string, c *node.Config)) *Harness {
 	t.Helper()
 	c := New(t, change)
@@ -83,7 +81,7 @@ func NewWith(t testing.TB, cfg embed.Config, change func(id string, c *node.Conf
 	cfg.Each = func(id string, cfg *node.Config) {
 		book, _ := c.Logs.LoadOrStore(id, &LogBuffer{})
 		cfg.Log = slog.New(slog.NewTextHandler(book.(*LogBuffer), nil))
-		cfg.ReadLogInterval = time.Hour // no test but those of reads.go waits for what reading adds to the log
+		cfg.ReadLogInterval = time.Hour // most tests do not expect reads to grow the log
 		if change != nil {
 			change(id, cfg)
 		}
@@ -109,7 +107,7 @@ func (c *Harness) StartNode(id string) {
 	Must(c.T, c.Run(id))
 }
 
-// Subtest is one of several tests that share a cluster, one after the other.
+// Subtest is one of several tests that run in sequence on a shared cluster.
 type Subtest struct {
 	Name string
 	Run  func(*testing.T, *Harness)
@@ -125,8 +123,7 @@ func (c *Harness) RunSubtests(t *testing.T, scenes ...Subtest) {
 	}
 }
 
-// WaitReady waits until every running node knows a head with a quorum, and all
-// founding members are admitted everywhere.
+// WaitReady waits until every running node has a cosigned checkpoint and knows all initial members.
 func (c *Harness) WaitReady() {
 	c.T.Helper()
 	ctx, cancel := context.WithTimeout(context.Background(), Timeout)
@@ -137,7 +134,7 @@ func (c *Harness) WaitReady() {
 	}
 }
 
-// WaitLeader waits until the nodes that run agree on one.
+// WaitLeader waits until the running nodes agree on a leader.
 func (c *Harness) WaitLeader() (id string) {
 	c.T.Helper()
 	c.Eventually("a leader that all know", func() bool {
@@ -152,7 +149,7 @@ func (c *Harness) WaitLeader() (id string) {
 	return id
 }
 
-// Followers lists the other voters that run, and the cosigning node last.
+// Followers lists the running nodes other than the leader, with the non-voter last.
 func (c *Harness) Followers() []string {
 	c.T.Helper()
 	leader, ids := c.WaitLeader(), []string{}
@@ -164,7 +161,7 @@ func (c *Harness) Followers() []string {
 	return ids
 }
 
-// As returns a client of a node in the name of a member; "" is nobody.
+// As returns a client for a node that authenticates as a member, or is anonymous if member is empty.
 func (c *Harness) As(id, member string) *client.Client {
 	c.T.Helper()
 	c.Mu.Lock()
@@ -182,7 +179,7 @@ func (c *Harness) As(id, member string) *client.Client {
 	return c.Clients[key]
 }
 
-// ClientAs returns a client of a node that shows a key; nil shows none.
+// ClientAs returns a client for a node with the given identity, which may be nil.
 func (c *Harness) ClientAs(id string, identity *certs.TLSIdentity) *client.Client {
 	c.T.Helper()
 	entry, err := c.Cluster.Cluster.Node(id)
@@ -194,13 +191,13 @@ func (c *Harness) ClientAs(id string, identity *certs.TLSIdentity) *client.Clien
 	return cl
 }
 
-// Ack submits at a node, trying again on outages, until all are on the log.
+// Ack submits records as Dealer, retrying until all are acknowledged.
 func (c *Harness) Ack(id string, notes ...[]byte) *client.SubmitAnswer {
 	c.T.Helper()
 	return c.AckAs(id, Dealer, notes...)
 }
 
-// AckAs is ack in the name of any member.
+// AckAs is like Ack for any member.
 func (c *Harness) AckAs(id, member string, notes ...[]byte) *client.SubmitAnswer {
 	c.T.Helper()
 	var ans *client.SubmitAnswer
@@ -219,7 +216,7 @@ func (c *Harness) AckAs(id, member string, notes ...[]byte) *client.SubmitAnswer
 	return ans
 }
 
-// Proof asks for a proof file, whose use may have to be written first.
+// Proof fetches a proof file. It retries, because logging the use of a grant needs a leader.
 func (c *Harness) Proof(client *client.Client, subject string, with ...string) (data []byte, err error) {
 	err = Retry(func() (err error) {
 		data, err = client.Proof(context.Background(), subject, with...)
@@ -228,7 +225,7 @@ func (c *Harness) Proof(client *client.Client, subject string, with ...string) (
 	return data, err
 }
 
-// WaitAgreed waits until the given nodes, or all that run, have the same tree.
+// WaitAgreed waits until the given nodes, or all running nodes, have the same tree.
 func (c *Harness) WaitAgreed(ids ...string) (size uint64, root [32]byte) {
 	c.T.Helper()
 	if len(ids) == 0 {
@@ -246,7 +243,7 @@ func (c *Harness) WaitAgreed(ids ...string) (size uint64, root [32]byte) {
 	return size, root
 }
 
-// WaitStopped waits until a node has stopped by itself and says why.
+// WaitStopped waits until a node stops of its own accord, and returns the reason.
 func (c *Harness) WaitStopped(id string) error {
 	c.T.Helper()
 	n := c.Nodes[id]
@@ -256,7 +253,7 @@ func (c *Harness) WaitStopped(id string) error {
 		c.T.Fatalf("%s goes on", id)
 	}
 	err := n.Err()
-	n.Stop(context.Background()) // waits for its end
+	n.Stop(context.Background()) // waits for the shutdown to finish
 	delete(c.Nodes, id)
 	return err
 }
@@ -281,7 +278,7 @@ func (c *Harness) Logged(id, words string) bool {
 	return ok && strings.Contains(book.(*LogBuffer).String(), words)
 }
 
-// LogBuffer keeps what a node logs.
+// LogBuffer collects a node's diagnostic log.
 type LogBuffer struct {
 	mu sync.Mutex
 	b  bytes.Buffer
@@ -307,8 +304,7 @@ func (c *Harness) treeHead(id string) (size uint64, root [32]byte) {
 	return status.TreeSize, root
 }
 
-// NodeClient speaks to a node in the name of another node, as a node that
-// lies would: with its TLS key.
+// NodeClient returns a client that uses one node's TLS key to call another, as a dishonest node could.
 func (c *Harness) NodeClient(from, to string) *client.Client {
 	c.T.Helper()
 	return c.As(to, "node/"+from)

@@ -8,19 +8,19 @@ import (
 	"github.com/milepost-log/milepost/record"
 )
 
-// Request is one call of the API and the refusal that it deserves.
+// Request is an invalid API request and its expected refusal.
 type Request struct {
 	What    string
 	Method  string // GET if empty
 	Path    string
-	Content string // type of the body
+	Content string // content type
 	Body    []byte
-	As      string // a member, "node" for another node, "stranger" for an unknown key, "" for nobody
+	As      string // a member, "node" for a peer, "stranger" for an unknown key, or "" for no key
 	Status  int
 	Code    string
 }
 
-// signedText signs a text that no milepost program would write.
+// signedText signs arbitrary text without validating it.
 func (c *Harness) signedText(text string, signers ...certs.Signer) []byte {
 	c.T.Helper()
 	if len(signers) == 0 {
@@ -35,7 +35,7 @@ func (c *Harness) signedText(text string, signers ...certs.Signer) []byte {
 	return n.Bytes()
 }
 
-// altered is a sound reading with one thing replaced, signed again.
+// altered returns a correctly signed reading in which a substring has been replaced.
 func (c *Harness) altered(old, new string) []byte {
 	c.T.Helper()
 	text, err := c.Draft(VIN(1)).Text()
@@ -46,7 +46,7 @@ func (c *Harness) altered(old, new string) []byte {
 	return c.signedText(strings.Replace(text, old, new, 1))
 }
 
-// BadRecords are records that no node may take, with their codes.
+// BadRecords returns submissions that every node must refuse.
 func (c *Harness) BadRecords() []Request {
 	future := c.Draft(VIN(1))
 	future.EventTime = record.FormatUTC(time.Now().Add(11 * time.Minute))

@@ -14,7 +14,7 @@ import (
 	"github.com/milepost-log/milepost/record/jcs"
 )
 
-// PhotoAttachment is the field attachments with one of them.
+// PhotoAttachment returns an attachments field with one photo.
 func PhotoAttachment() []jcs.Field {
 	return []jcs.Field{{Name: "attachments", Value: jcs.Array(jcs.Make(
 		jcs.Field{Name: "bytes", Value: jcs.Number(9)}, jcs.Field{Name: "digest", Value: jcs.Text("47DEQpj8HBSa+/TImW+5JCeuQeRkm5NMpJWZG3hSuFU=")},
@@ -22,7 +22,7 @@ func PhotoAttachment() []jcs.Field {
 		jcs.Field{Name: "salted", Value: jcs.Boolean(false)}))}}
 }
 
-// CaseRecord makes a record of a case about a vehicle, with an attachment.
+// CaseRecord returns a signed case record with an attachment.
 func (c *Harness) CaseRecord(member, typ, vin string, fields ...jcs.Field) []byte {
 	c.T.Helper()
 	d := c.Draft(vin)
@@ -33,7 +33,7 @@ func (c *Harness) CaseRecord(member, typ, vin string, fields ...jcs.Field) []byt
 	return c.Sign(d, signer)
 }
 
-// CorrectionRequest is a request for the correction of a reading.
+// CorrectionRequest returns a signed request to correct a reading.
 func (c *Harness) CorrectionRequest(member, vin string, reading []byte, value int64) []byte {
 	c.T.Helper()
 	return c.CaseRecord(member, "correction.requested/1", vin,
@@ -74,12 +74,12 @@ func (c *Harness) Enter(member, typ, subject string, body jcs.Value) string {
 	return answer.Records[0].LeafHash
 }
 
-// VIN makes a VIN without check digit, from outside North America.
+// VIN returns a European VIN, which needs no check digit.
 func VIN(i int) string { return fmt.Sprintf("VF1AAAA%010d", i) }
 
 func NewVIN() string { return VIN(mathrand.IntN(1_000_000_000)) }
 
-// Draft is a reading of 50,000 km an hour ago, for a test to change.
+// Draft returns an unsigned reading of 50,000 km, dated an hour ago.
 func (c *Harness) Draft(vin string) record.Draft {
 	id, err := record.NewUUIDv7(time.Now(), rand.Reader)
 	Must(c.T, err)
@@ -113,7 +113,7 @@ func (c *Harness) Sign(d record.Draft, signers ...certs.Signer) []byte {
 	return note
 }
 
-// Reading is a signed reading of a vehicle.
+// Reading returns a signed odometer reading.
 func (c *Harness) Reading(vin string, km int64) []byte {
 	c.T.Helper()
 	d := c.Draft(vin)
@@ -121,7 +121,7 @@ func (c *Harness) Reading(vin string, km int64) []byte {
 	return c.Sign(d)
 }
 
-// Readings are n signed readings of as many vehicles.
+// Readings returns signed readings for n different vehicles.
 func (c *Harness) Readings(n int) [][]byte {
 	c.T.Helper()
 	notes := make([][]byte, n)
@@ -131,7 +131,7 @@ func (c *Harness) Readings(n int) [][]byte {
 	return notes
 }
 
-// seal mends a signed note's signature to be that of another text.
+// ForgeSignature flips a bit in a note's first signature.
 func ForgeSignature(note []byte) []byte {
 	n, err := certs.ParseNote(note, record.MaxBytes, 64)
 	if err != nil {
@@ -141,8 +141,7 @@ func ForgeSignature(note []byte) []byte {
 	return n.Bytes()
 }
 
-// Visits are n service visits of nearly 60,000 bytes each, that name a reading
-// of the vehicle on the log.
+// Visits returns n service visits of nearly 60,000 bytes each, which refer to an existing reading.
 func (c *Harness) Visits(vin, reading string, n int) [][]byte {
 	c.T.Helper()
 	long := strings.Repeat("x", 110)

@@ -24,8 +24,7 @@ import (
 	"github.com/milepost-log/milepost/verify/buyer"
 )
 
-// Who may read: the vehicle's chain, auditors, and whoever has a grant, for
-// what it covers and as long as it lasts; each use is on the log once an hour.
+// A grant gives access within its scope until it ends, and its use is logged once per hour.
 func TestReadingByGrant(t *testing.T) {
 	t.Parallel()
 	c := nodetest.Start(t, nil)
@@ -44,10 +43,10 @@ func TestReadingByGrant(t *testing.T) {
 	nodetest.WantCode(t, err, "no_access")
 	_, err = c.As("leeds", nodetest.OtherDealer).Get(ctx, "/v1/records/"+hash)
 	nodetest.WantCode(t, err, "no_access")
-	_, err = c.Proof(c.As("leeds", nodetest.OtherDealer), record.VehicleSubject(nodetest.NewVIN())) // that there is none, any member may know
+	_, err = c.Proof(c.As("leeds", nodetest.OtherDealer), record.VehicleSubject(nodetest.NewVIN())) // any member may learn that there is no history
 	nodetest.Must(t, err)
 
-	// A member with a grant for readings only gets the rest as leaf hashes.
+	// With a grant limited to readings, other records appear only as leaf hashes.
 	granted := c.Grant(car, jcs.Field{Name: "member", Value: jcs.Text(nodetest.OtherDealer)}, time.Now().Add(time.Hour), jcs.Texts([]string{"odometer.reading/1"}))
 	for range 2 {
 		data, err := c.Proof(c.As("turin", nodetest.OtherDealer), subject)
@@ -63,7 +62,7 @@ func TestReadingByGrant(t *testing.T) {
 		t.Errorf("%d uses are on the log, one an hour is wanted", n)
 	}
 
-	// A person without an account comes with the link's secret.
+	// A person without an account uses the link's secret.
 	secret := make([]byte, 32)
 	copy(secret, "a secret that only the test knows")
 	digest := sha256.Sum256(secret)
@@ -107,7 +106,7 @@ func TestReadingByGrant(t *testing.T) {
 	grantsOf(nodetest.OtherDealer, car+" "+granted)
 	grantsOf(nodetest.Dealer)
 
-	// Revoked, and expired.
+	// Revoked and expired grants open nothing.
 	d := c.Draft(car)
 	d.Type, d.Subjects = "access.revoked/1", []string{"access/" + car}
 	d.Body = jcs.Make(jcs.Field{Name: "grant", Value: jcs.Text(granted)})
@@ -125,14 +124,14 @@ func TestReadingByGrant(t *testing.T) {
 	let := c.GrantBy(nodetest.OtherDealer, strange, jcs.Field{Name: "member", Value: jcs.Text(nodetest.Auditor)}, time.Now().Add(time.Hour), jcs.Text("all"))
 	_, err = c.Proof(c.As("leeds", nodetest.OtherDealer), record.VehicleSubject(strange))
 	nodetest.WantCode(t, err, "no_access")
-	_, err = c.As("leeds", nodetest.OtherDealer).Get(ctx, "/v1/records/"+let) // its own grant it sees
+	_, err = c.As("leeds", nodetest.OtherDealer).Get(ctx, "/v1/records/"+let) // a member sees its own grant record
 	nodetest.Must(t, err)
 	c.GrantBy(nodetest.OtherDealer, strange, jcs.Field{Name: "member", Value: jcs.Text(nodetest.OtherDealer)}, time.Now().Add(time.Hour), jcs.Text("all"))
 	_, err = c.Proof(c.As("leeds", nodetest.OtherDealer), record.VehicleSubject(strange), "workshop")
 	nodetest.WantCode(t, err, "no_access")
 	grantsOf(nodetest.OtherDealer)
 
-	// The history says how much is withheld in the same way.
+	// The history endpoint withholds the same records as the proof file.
 	c.Grant(car, jcs.Field{Name: "member", Value: jcs.Text(nodetest.OtherDealer)}, time.Now().Add(time.Hour), jcs.Texts([]string{"service.visit/1"}))
 	data, err = c.As("leeds", nodetest.OtherDealer).Get(ctx, client.HistoryPath(subject)+"?with=meaning")
 	nodetest.Must(t, err)
@@ -141,7 +140,7 @@ func TestReadingByGrant(t *testing.T) {
 	if len(h.Entries) != 2 || h.Entries[0].Note != "" || h.Entries[1].Note == "" {
 		t.Errorf("history by a grant for visits: %+v", h)
 	}
-	// And whether its mileage can be trusted, as the file of the same reader.
+	// It also gives the same verdict.
 	data, err = c.Proof(c.As("leeds", nodetest.OtherDealer), subject)
 	nodetest.Must(t, err)
 	asked := buyer.Question{VIN: subject, Now: time.Now()}
@@ -152,8 +151,7 @@ func TestReadingByGrant(t *testing.T) {
 	soldWithGrants(c)
 }
 
-// A sale ends the grants of owners and buyers at every node, whoever granted
-// them, and who records it is told which. New ones are for the new owner.
+// A sale ends owners' and buyers' grants on every node, and the response lists them. Later grants work.
 func soldWithGrants(c *nodetest.Harness) {
 	c.T.Helper()
 	car, day := nodetest.NewVIN(), time.Now().Add(24*time.Hour)
@@ -180,8 +178,7 @@ func soldWithGrants(c *nodetest.Harness) {
 	nodetest.Must(c.T, err)
 }
 
-// Reading by the clock and by role, on nodes whose clocks stand at five past
-// the hour.
+// The clocks start at five past the hour, so that the hour cannot change unexpectedly.
 func TestReadingByHourAndRole(t *testing.T) {
 	t.Parallel()
 	clock, now := nodetest.NewClocks(), time.Now()
@@ -194,7 +191,7 @@ func TestReadingByHourAndRole(t *testing.T) {
 		nodetest.Subtest{Name: "once an hour", Run: func(t *testing.T, c *nodetest.Harness) { usedOnceAnHour(t, c, clock, ahead) }})
 }
 
-// Each use of a grant is on the log once a grant, reader and hour.
+// Uses are logged once per grant, reader and hour.
 func usedOnceAnHour(t *testing.T, c *nodetest.Harness, clock nodetest.Clocks, ahead time.Duration) {
 	car := nodetest.NewVIN()
 	subject := record.VehicleSubject(car)
@@ -222,8 +219,7 @@ func usedOnceAnHour(t *testing.T, c *nodetest.Harness, clock nodetest.Clocks, ah
 	step("the other reader, 61 minutes later", pti, 4)
 }
 
-// A TLS key may be bound to an actor: then its roles decide what it reads. A
-// customer of the firm sees the vehicle's history, and not the workshop's.
+// A personal TLS key has the rights of the person's roles. A customer reads only vehicles for which it has a link.
 func customerReads(t *testing.T, c *nodetest.Harness) {
 	ctx, car := t.Context(), nodetest.NewVIN()
 	subject := record.VehicleSubject(car)

@@ -13,9 +13,9 @@ import (
 	"github.com/milepost-log/milepost/verify"
 )
 
-// What a node says of governance and members is told to members, is what a
-// replay of the histories in the same answer gives, and names no secret.
-func TestMembersAndGovernanceAreTold(t *testing.T) {
+// The governance and member endpoints are restricted to members, match a replay of their histories, and reveal no
+// secrets.
+func TestMemberAndGovernanceEndpoints(t *testing.T) {
 	t.Parallel()
 	c := nodetest.Start(t, nil)
 	ctx := context.Background()
@@ -70,7 +70,7 @@ func TestMembersAndGovernanceAreTold(t *testing.T) {
 	}
 }
 
-// The bridge of an old file's seal leads under the head of today.
+// A bridge links an old proof file's seal to the current checkpoint.
 func TestASealsBridgeVerifies(t *testing.T) {
 	t.Parallel()
 	c := nodetest.Start(t, nil)

@@ -12,8 +12,7 @@ import (
 
 var updateOpenAPI = flag.Bool("update", false, "rewrite docs/openapi.json")
 
-// docs/openapi.json is what a node serves. That it answers as it says there is
-// for the test in thirdparty, which knows OpenAPI.
+// docs/openapi.json must match the served description. node/thirdparty checks that responses conform to it.
 func TestOpenAPIIsPublished(t *testing.T) {
 	t.Parallel()
 	const page = "../../docs/openapi.json"

@@ -15,11 +15,14 @@ import (
 
 func TestChecking(t *testing.T) {
 	t.Parallel()
-	nodetest.Start(t, nil).RunSubtests(t, nodetest.Subtest{Name: "warnings", Run: warnings}, nodetest.Subtest{Name: "refusals", Run: wouldBeRefused}, nodetest.Subtest{Name: "nothing is written", Run: checkingWritesNothing},
+	nodetest.Start(t, nil).RunSubtests(t,
+		nodetest.Subtest{Name: "warnings", Run: warnings},
+		nodetest.Subtest{Name: "refusals", Run: wouldBeRefused},
+		nodetest.Subtest{Name: "nothing is written", Run: checkingWritesNothing},
 		nodetest.Subtest{Name: "a proof with the other histories", Run: proofWithOthers})
 }
 
-// dated is a reading of a car on a day, at noon, by the dealer.
+// dated returns the dealer's reading at noon on a given day.
 func dated(c *nodetest.Harness, vin, day string, value int64, confirmed ...string) record.Draft {
 	d := c.Draft(vin)
 	d.EventTime, d.Precision = day+"T12:00:00Z", "minute"
@@ -30,7 +33,7 @@ func dated(c *nodetest.Harness, vin, day string, value int64, confirmed ...strin
 	return d
 }
 
-// knownEverywhere submits and waits until every node shows it: reads are local.
+// knownEverywhere submits records and waits until every node serves them.
 func knownEverywhere(c *nodetest.Harness, notes ...[]byte) {
 	c.T.Helper()
 	answer := c.Ack("leeds", notes...)
@@ -39,8 +42,7 @@ func knownEverywhere(c *nodetest.Harness, notes ...[]byte) {
 	}
 }
 
-// What is odd about a record is said before it goes in, with what may have
-// been meant, to its author alone, and again and again until it is confirmed.
+// The author of an implausible record receives a warning and a suggestion until it confirms the record.
 func warnings(t *testing.T, c *nodetest.Harness) {
 	ctx, yesterday := t.Context(), time.Now().UTC().AddDate(0, 0, -1).Format(time.DateOnly)
 	car := nodetest.NewVIN()
@@ -59,14 +61,14 @@ func warnings(t *testing.T, c *nodetest.Harness) {
 	if len(w) == 0 || w[0].Code != "drop" || !strings.Contains(w[0].Suggestion, "101,45") || !strings.Contains(w[0].Text, "81,200 km") {
 		t.Errorf("of a slip: %+v", w)
 	}
-	// It blocks nothing, and what was confirmed is not said again.
+	// A warning does not block submission, and a confirmed warning is not repeated.
 	kept := c.Sign(dated(c, car, "2022-01-10", 10_145, "drop"), c.DealerSigner)
 	ans, err = c.As("turin", nodetest.Dealer).Check(ctx, kept)
 	nodetest.Must(t, err)
 	if strings.Contains(nodetest.CodesOf(ans.Records[0]), "drop") {
 		t.Errorf("confirmed, and said again: %q", nodetest.CodesOf(ans.Records[0]))
 	}
-	// What goes before it in the same request counts.
+	// Earlier records in the same request are taken into account.
 	two := nodetest.NewVIN()
 	ans, err = c.As("leeds", nodetest.Dealer).Check(ctx, c.Sign(dated(c, two, "2025-01-10", 90_000), c.DealerSigner), c.Sign(dated(c, two, "2026-01-10", 9_000), c.DealerSigner))
 	nodetest.Must(t, err)
@@ -74,7 +76,7 @@ func warnings(t *testing.T, c *nodetest.Harness) {
 		t.Errorf("of the second of two: %q", got)
 	}
 
-	// An author who never saw the car learns that something is odd, and no figure.
+	// An author without read access receives the code but no figures.
 	stranger, err := c.Signer(nodetest.OtherDealer)
 	nodetest.Must(t, err)
 	d := dated(c, car, yesterday, 9_000)
@@ -93,7 +95,7 @@ func warnings(t *testing.T, c *nodetest.Harness) {
 	if said == "" {
 		t.Errorf("a stranger is not warned: %+v", ans.Records[0])
 	}
-	// Whoever is not the author gets no warnings at all.
+	// Other members receive no warnings.
 	ans, err = c.As("turin", nodetest.OtherDealer).Check(ctx, slip)
 	nodetest.Must(t, err)
 	if len(ans.Records[0].Warnings) > 0 {
@@ -103,8 +105,7 @@ func warnings(t *testing.T, c *nodetest.Harness) {
 	nodetest.WantCode(t, err, "unauthenticated")
 }
 
-// A refusal is told as it would come, and one record's does not hide
-// another's answer.
+// The check predicts each refusal separately.
 func wouldBeRefused(t *testing.T, c *nodetest.Harness) {
 	ctx, car := t.Context(), nodetest.NewVIN()
 	good := c.Sign(dated(c, car, "2024-01-10", 10_000), c.DealerSigner)
@@ -155,8 +156,7 @@ func wouldBeRefused(t *testing.T, c *nodetest.Harness) {
 	nodetest.WantCode(t, err, "request_form")
 }
 
-// Checking leaves the log and the cases as they are, and is answered without
-// the leader.
+// Checking changes neither the log nor the cases, and needs no leader.
 func checkingWritesNothing(t *testing.T, c *nodetest.Harness) {
 	size, root := c.WaitAgreed()
 	car := nodetest.NewVIN()
@@ -174,8 +174,7 @@ func checkingWritesNothing(t *testing.T, c *nodetest.Harness) {
 	}
 }
 
-// A vehicle's file carries its workshop and access histories for those who
-// may have them, each by its own class.
+// A proof file includes the workshop and access histories only for readers entitled to each.
 func proofWithOthers(t *testing.T, c *nodetest.Harness) {
 	ctx, car := t.Context(), nodetest.NewVIN()
 	subject := record.VehicleSubject(car)
@@ -191,7 +190,7 @@ func proofWithOthers(t *testing.T, c *nodetest.Harness) {
 	if rep := verify.Verify(data, verify.Options{Policy: c.TrustPolicy(), Now: time.Now(), Subject: subject}); !rep.Verified || len(rep.Results) != 2 {
 		t.Errorf("%d results: %v", len(rep.Results), rep.Failure)
 	}
-	// A grant for readings opens neither; an auditor may see access, and not the workshop.
+	// A grant for readings opens neither. An auditor may read the access history but not the workshop history.
 	_, err = c.As("leeds", nodetest.OtherDealer).Proof(ctx, subject, "access")
 	nodetest.WantCode(t, err, "grant_scope")
 	_, err = c.As("leeds", nodetest.Auditor).Proof(ctx, subject, "access")

@@ -12,9 +12,8 @@ import (
 	"github.com/milepost-log/milepost/verify"
 )
 
-// A dealer that would make a car unprovable, to hide what it entered, is
-// stopped long before a file is full. Others still write about the car, and
-// its file verifies.
+// A dealer cannot hide its records by growing a history beyond the size of a proof file. Other members can still
+// write, and the file verifies.
 func TestNobodyFillsAHistory(t *testing.T) {
 	t.Parallel()
 	c := nodetest.Start(t, nil)
@@ -41,8 +40,7 @@ func TestNobodyFillsAHistory(t *testing.T) {
 	}
 	signer, err := c.Signer(nodetest.OtherDealer)
 	nodetest.Must(t, err)
-	// Nor does any member make reading a car slow by grants, which every read looks at, or by notices, which are
-	// read beside each car that their author wrote about.
+	// Quotas also cover grants and notices, which could otherwise slow down every read.
 	text, field := jcs.Text, func(name string, v jcs.Value) jcs.Field { return jcs.Field{Name: name, Value: v} }
 	photo := jcs.Make(field("bytes", jcs.Number(1)), field("digest", text(record.FormatDigest(make([]byte, 32)))), field("kind", text("photo")),
 		field("media_type", text(strings.Repeat("a", 64))), field("salted", jcs.Boolean(true)))

@@ -9,8 +9,8 @@ import (
 	"github.com/milepost-log/milepost/verify"
 )
 
-// A node that lies sends junk in the names of all members. It is cut short
-// itself before more than a few of them are.
+// A dishonest node that forwards junk in every member's name is throttled before it exhausts more than a few
+// members' limits.
 func TestANodeCannotSpendForEverybody(t *testing.T) {
 	t.Parallel()
 	begun := time.Now()

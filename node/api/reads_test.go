@@ -15,9 +15,8 @@ import (
 	"github.com/milepost-log/milepost/record/jcs"
 )
 
-// Who reads by right is on the log once a member, car and day, whichever nodes
-// are asked and whether they start again in between.
-func TestReadsAreWrittenDown(t *testing.T) {
+// A read without a grant is logged once per member, vehicle and day, across nodes and restarts.
+func TestReadsAreLogged(t *testing.T) {
 	t.Parallel()
 	clock := nodetest.NewClocks()
 	c := nodetest.Start(t, func(id string, cfg *node.Config) {
@@ -28,9 +27,9 @@ func TestReadsAreWrittenDown(t *testing.T) {
 	subject := record.VehicleSubject(car)
 	own := c.Ack("leeds", c.Reading(car, 50_000)).Records[0].LeafHash
 	c.Ack("leeds", c.Reading(strange, 50_000))
-	_, err := c.As("leeds", nodetest.Dealer).Get(t.Context(), "/v1/records/"+own) // what one wrote oneself
+	_, err := c.As("leeds", nodetest.Dealer).Get(t.Context(), "/v1/records/"+own) // fetching one's own record is not logged
 	nodetest.Must(t, err)
-	_, err = c.Proof(c.As("leeds", nodetest.OtherDealer), subject) // what one may not read
+	_, err = c.Proof(c.As("leeds", nodetest.OtherDealer), subject) // nor is a refused read
 	nodetest.WantCode(t, err, "no_access")
 	want := func(when string, want ...string) {
 		t.Helper()
@@ -76,7 +75,7 @@ func TestReadsAreWrittenDown(t *testing.T) {
 	c.Eventually("the auditor twice", func() bool { return len(c.Readers("leeds", car)) == 3 })
 	c.WaitAgreed()
 
-	// The log itself takes no second one, whoever runs the node that sends it.
+	// The log refuses a duplicate, whichever node's member submits it.
 	d := c.Draft(car)
 	d.Type, d.Subjects = "access.read/1", []string{"access/" + car}
 	body := func(member string) jcs.Value {
@@ -90,8 +89,7 @@ func TestReadsAreWrittenDown(t *testing.T) {
 	}
 }
 
-// Without a majority a car is read as before. What waits is on disk when the node
-// stops, and on the log once it can be.
+// Reads work without a majority. They are on disk before the response, and reach the log once the majority returns.
 func TestReadsWaitForTheLog(t *testing.T) {
 	t.Parallel()
 	c := nodetest.Start(t, func(id string, cfg *node.Config) { cfg.ReadLogInterval = 20 * time.Millisecond })
@@ -115,4 +113,10 @@ func TestReadsWaitForTheLog(t *testing.T) {
 	c.WaitReady()
 	c.Eventually("the read on the log", func() bool { return slices.Equal(c.Readers("leeds", car), []string{nodetest.Auditor + " audit"}) })
 	c.Eventually("the file gone", func() bool { _, err := os.Stat(path); return os.IsNotExist(err) })
+}
+
+// hasPendingReads reports whether a node has reads that are not on the log yet.
+func hasPendingReads(c *nodetest.Harness, id string) bool {
+	_, err := os.Stat(filepath.Join(c.Cluster.Cluster.DataPath(id), "reads.json"))
+	return err == nil
 }

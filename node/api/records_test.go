@@ -24,10 +24,12 @@ import (
 func TestReads(t *testing.T) {
 	t.Parallel()
 	nodetest.Start(t, nil).RunSubtests(t,
-		nodetest.Subtest{Name: "strict reads", Run: strictReads}, nodetest.Subtest{Name: "receipts and proofs", Run: receiptsAndProofs}, nodetest.Subtest{Name: "proofs while writing", Run: proofsWhileWriting})
+		nodetest.Subtest{Name: "strict reads", Run: strictReads},
+		nodetest.Subtest{Name: "receipts and proofs", Run: receiptsAndProofs},
+		nodetest.Subtest{Name: "proofs while writing", Run: proofsWhileWriting})
 }
 
-// A strict read at any node sees what was acknowledged at any other before.
+// A strict read on any node includes all previously acknowledged records.
 func strictReads(t *testing.T, c *nodetest.Harness) {
 	ids := []string{"lyon", "turin", "leeds", "mutual"}
 	strict := func(at, vin string) (out client.HistoryAnswer) {
@@ -45,7 +47,7 @@ func strictReads(t *testing.T, c *nodetest.Harness) {
 			t.Fatalf("%s shows %d of %d readings up to size %d", at, len(h.Entries), i+1, h.Size)
 		}
 	}
-	// While others write, too.
+	// This also holds during concurrent writes.
 	var wg sync.WaitGroup
 	for w := range 4 {
 		wg.Go(func() {
@@ -64,9 +66,8 @@ func strictReads(t *testing.T, c *nodetest.Harness) {
 	wg.Wait()
 }
 
-// Every record that was acknowledged has its receipt and stands in its
-// vehicle's proof, at every node; a vehicle that nobody knows has a proof of
-// that.
+// Every node serves a receipt and a proof file for each acknowledged record, and a proof of absence for an unknown
+// vehicle.
 func receiptsAndProofs(t *testing.T, c *nodetest.Harness) {
 	policy := c.TrustPolicy()
 	cars := map[string]int{}
@@ -103,7 +104,7 @@ func receiptsAndProofs(t *testing.T, c *nodetest.Harness) {
 	}
 }
 
-// Proofs that are made while the tree grows verify, each as of its own head.
+// Proof files created during writes verify against their own checkpoints.
 func proofsWhileWriting(t *testing.T, c *nodetest.Harness) {
 	policy := c.TrustPolicy()
 	ids := []string{"lyon", "turin", "leeds", "mutual"}
@@ -156,9 +157,8 @@ func proofsWhileWriting(t *testing.T, c *nodetest.Harness) {
 	writers.Wait()
 }
 
-// A proof is complete as of now though nothing was written for a while: the
-// head is cosigned anew for it, wherever it is asked for. Without a quorum
-// the old head must do.
+// Requesting a proof from an idle log renews the cosignatures. Without a quorum, the node uses the existing
+// checkpoint.
 func TestProofIsFresh(t *testing.T) {
 	t.Parallel()
 	clock := nodetest.NewClocks()
@@ -188,7 +188,7 @@ func TestProofIsFresh(t *testing.T) {
 			t.Errorf("a proof by %s is %v old", at, a)
 		}
 	}
-	// Only the leader and one follower are left: two of four are no quorum.
+	// Two of four nodes are not a quorum.
 	rest := c.Followers()
 	c.StopNode(rest[2])
 	for _, id := range rest[1:2] {
@@ -203,8 +203,7 @@ func TestProofIsFresh(t *testing.T) {
 	}
 }
 
-// A TLS key that is revoked has its idle connections cut on every node, and
-// no new handshake.
+// Revoking a TLS key closes its idle connections on every node and prevents new ones.
 func TestRevokedKeyIsCutOff(t *testing.T) {
 	t.Parallel()
 	c := nodetest.Start(t, nil)

@@ -15,8 +15,7 @@ import (
 	"github.com/milepost-log/milepost/internal/nodetest"
 )
 
-// wantRefusal makes the request at a node and holds the answer against what is
-// documented: status, code, one JSON shape.
+// wantRefusal sends a request to a node and checks the error response.
 func wantRefusal(c *nodetest.Harness, at string, r nodetest.Request) {
 	c.T.Helper()
 	cl := c.ClientFor(at, r.As)
@@ -41,18 +40,20 @@ func wantRefusal(c *nodetest.Harness, at string, r nodetest.Request) {
 
 func TestRefusals(t *testing.T) {
 	t.Parallel()
-	nodetest.Start(t, nil).RunSubtests(t, nodetest.Subtest{Name: "bad requests", Run: badRequests}, nodetest.Subtest{Name: "half-open requests", Run: halfOpenRequests})
+	nodetest.Start(t, nil).RunSubtests(t,
+		nodetest.Subtest{Name: "bad requests", Run: badRequests},
+		nodetest.Subtest{Name: "half-open requests", Run: halfOpenRequests})
 }
 
-// Bad input at the API is refused with the documented code and status, in
-// one shape, at the leader and at a follower, and changes nothing.
+// Leader and follower refuse invalid requests with the documented status and code, and change nothing.
 func badRequests(t *testing.T, c *nodetest.Harness) {
 	good := c.Reading(nodetest.VIN(2), 10_000)
 	c.Ack("lyon", good)
 	size, root := c.WaitAgreed()
 	const text, jsonType = "text/plain; charset=utf-8", "application/json"
 	post := func(what, as, content string, body []byte, status int, code string) nodetest.Request {
-		return nodetest.Request{What: what, Method: "POST", Path: "/v1/records", Content: content, Body: body, As: as, Status: status, Code: code}
+		return nodetest.Request{What: what, Method: "POST",
+			Path: "/v1/records", Content: content, Body: body, As: as, Status: status, Code: code}
 	}
 	many := func(n int) []byte {
 		notes := make([]string, n)
@@ -82,38 +83,56 @@ func badRequests(t *testing.T, c *nodetest.Harness) {
 		post("a record by nobody", "", text, good, 401, "unauthenticated"),
 		post("a record by an unknown key", "stranger", text, good, 403, "forbidden"),
 
-		nodetest.Request{What: "history, nobody", Method: "", Path: "/v1/vehicles/" + nodetest.VIN(1), Content: "", Body: nil, As: "", Status: 401, Code: "unauthenticated"},
-		nodetest.Request{What: "proof, an unknown key", Method: "", Path: "/v1/vehicles/" + nodetest.VIN(1) + "/proof", Content: "", Body: nil, As: "stranger", Status: 403, Code: "forbidden"},
-		nodetest.Request{What: "status, nobody", Method: "", Path: "/v1/status", Content: "", Body: nil, As: "", Status: 401, Code: "unauthenticated"},
-		nodetest.Request{What: "metrics, nobody", Method: "", Path: "/metrics", Content: "", Body: nil, As: "", Status: 401, Code: "unauthenticated"},
-		nodetest.Request{What: "bundle, nobody", Method: "", Path: "/tile/entries/000.p/1", Content: "", Body: nil, As: "", Status: 401, Code: "unauthenticated"},
-		nodetest.Request{What: "a VIN that is none", Method: "", Path: "/v1/vehicles/VF1", Content: "", Body: nil, As: nodetest.Dealer, Status: 422, Code: "vin_form"},
-		nodetest.Request{What: "a short number that is none", Method: "", Path: "/v1/vehicles/short%2Fa", Content: "", Body: nil, As: nodetest.Dealer, Status: 422, Code: "subject"},
-		nodetest.Request{What: "a leaf hash that is none", Method: "", Path: "/v1/records/xyz", Content: "", Body: nil, As: nodetest.Dealer, Status: 400, Code: "request_form"},
-		nodetest.Request{What: "a leaf hash in capitals", Method: "", Path: "/v1/records/" + strings.Repeat("AB", 32), Content: "", Body: nil, As: nodetest.Dealer, Status: 400, Code: "request_form"},
-		nodetest.Request{What: "an unknown leaf hash", Method: "", Path: "/v1/records/" + hash, Content: "", Body: nil, As: nodetest.Dealer, Status: 404, Code: "no_record"},
-		nodetest.Request{What: "the receipt of an unknown one", Method: "", Path: "/v1/records/" + hash + "/receipt", Content: "", Body: nil, As: "", Status: 404, Code: "no_record"},
-		nodetest.Request{What: "an unknown consistency", Method: "", Path: "/v1/vehicles/" + nodetest.VIN(1) + "?consistency=loose", Content: "", Body: nil, As: nodetest.Dealer, Status: 400, Code: "request_form"},
+		nodetest.Request{What: "history, nobody", Path: "/v1/vehicles/" + nodetest.VIN(1), Status: 401, Code: "unauthenticated"},
+		nodetest.Request{What: "proof, an unknown key",
+			Path: "/v1/vehicles/" + nodetest.VIN(1) + "/proof", As: "stranger", Status: 403, Code: "forbidden"},
+		nodetest.Request{What: "status, nobody", Path: "/v1/status", Status: 401, Code: "unauthenticated"},
+		nodetest.Request{What: "metrics, nobody", Path: "/metrics", Status: 401, Code: "unauthenticated"},
+		nodetest.Request{What: "bundle, nobody", Path: "/tile/entries/000.p/1", Status: 401, Code: "unauthenticated"},
+		nodetest.Request{What: "a VIN that is none", Path: "/v1/vehicles/VF1", As: nodetest.Dealer, Status: 422, Code: "vin_form"},
+		nodetest.Request{What: "a short number that is none",
+			Path: "/v1/vehicles/short%2Fa", As: nodetest.Dealer, Status: 422, Code: "subject"},
+		nodetest.Request{What: "a leaf hash that is none",
+			Path: "/v1/records/xyz", As: nodetest.Dealer, Status: 400, Code: "request_form"},
+		nodetest.Request{What: "a leaf hash in capitals",
+			Path: "/v1/records/" + strings.Repeat("AB", 32), As: nodetest.Dealer, Status: 400, Code: "request_form"},
+		nodetest.Request{What: "an unknown leaf hash",
+			Path: "/v1/records/" + hash, As: nodetest.Dealer, Status: 404, Code: "no_record"},
+		nodetest.Request{What: "the receipt of an unknown one",
+			Path: "/v1/records/" + hash + "/receipt", Status: 404, Code: "no_record"},
+		nodetest.Request{What: "an unknown consistency",
+			Path: "/v1/vehicles/" + nodetest.VIN(1) + "?consistency=loose", As: nodetest.Dealer, Status: 400, Code: "request_form"},
 
-		nodetest.Request{What: "a wrong method", Method: "DELETE", Path: "/v1/records", Content: "", Body: nil, As: nodetest.Dealer, Status: 405, Code: "method"},
-		nodetest.Request{What: "GET for POST", Method: "GET", Path: "/v1/records", Content: "", Body: nil, As: nodetest.Dealer, Status: 405, Code: "method"},
-		nodetest.Request{What: "POST for GET", Method: "POST", Path: "/checkpoint", Content: "", Body: nil, As: nodetest.Dealer, Status: 405, Code: "method"},
-		nodetest.Request{What: "PUT of a tile", Method: "PUT", Path: "/tile/0/000", Content: "", Body: nil, As: nodetest.Dealer, Status: 405, Code: "method"},
-		nodetest.Request{What: "bundle, no auditor", Method: "", Path: "/tile/entries/000.p/1", Content: "", Body: nil, As: nodetest.Dealer, Status: 403, Code: "no_access"},
-		nodetest.Request{What: "an unknown path", Method: "", Path: "/v1/nothing", Content: "", Body: nil, As: nodetest.Dealer, Status: 404, Code: "not_found"},
-		nodetest.Request{What: "the root", Method: "", Path: "/", Content: "", Body: nil, As: nodetest.Dealer, Status: 404, Code: "not_found"},
-		nodetest.Request{What: "a path that is not clean", Method: "", Path: "/v1//status", Content: "", Body: nil, As: nodetest.Dealer, Status: 404, Code: "not_found"},
-		nodetest.Request{What: "a way up", Method: "", Path: "/v1/../v1/status", Content: "", Body: nil, As: nodetest.Dealer, Status: 404, Code: "not_found"},
-		nodetest.Request{What: "a slash at the end", Method: "", Path: "/v1/status/", Content: "", Body: nil, As: nodetest.Dealer, Status: 404, Code: "not_found"},
+		nodetest.Request{What: "a wrong method", Method: "DELETE",
+			Path: "/v1/records", As: nodetest.Dealer, Status: 405, Code: "method"},
+		nodetest.Request{What: "GET for POST", Method: "GET",
+			Path: "/v1/records", As: nodetest.Dealer, Status: 405, Code: "method"},
+		nodetest.Request{What: "POST for GET", Method: "POST",
+			Path: "/checkpoint", As: nodetest.Dealer, Status: 405, Code: "method"},
+		nodetest.Request{What: "PUT of a tile", Method: "PUT",
+			Path: "/tile/0/000", As: nodetest.Dealer, Status: 405, Code: "method"},
+		nodetest.Request{What: "bundle, no auditor",
+			Path: "/tile/entries/000.p/1", As: nodetest.Dealer, Status: 403, Code: "no_access"},
+		nodetest.Request{What: "an unknown path", Path: "/v1/nothing", As: nodetest.Dealer, Status: 404, Code: "not_found"},
+		nodetest.Request{What: "the root", Path: "/", As: nodetest.Dealer, Status: 404, Code: "not_found"},
+		nodetest.Request{What: "a path that is not clean",
+			Path: "/v1//status", As: nodetest.Dealer, Status: 404, Code: "not_found"},
+		nodetest.Request{What: "a way up", Path: "/v1/../v1/status", As: nodetest.Dealer, Status: 404, Code: "not_found"},
+		nodetest.Request{What: "a slash at the end", Path: "/v1/status/", As: nodetest.Dealer, Status: 404, Code: "not_found"},
 
-		nodetest.Request{What: "a cosignature for a member", Method: "POST", Path: "/add-checkpoint", Content: "", Body: append([]byte("old 0\n\n"), head...), As: nodetest.Dealer, Status: 403, Code: "forbidden"},
-		nodetest.Request{What: "a cosignature for nobody", Method: "POST", Path: "/add-checkpoint", Content: "", Body: append([]byte("old 0\n\n"), head...), As: "", Status: 401, Code: "unauthenticated"},
-		nodetest.Request{What: "a head by a member", Method: "POST", Path: "/v1/heads", Content: "", Body: head, As: nodetest.Dealer, Status: 403, Code: "forbidden"},
-		nodetest.Request{What: "a head that is none", Method: "POST", Path: "/v1/heads", Content: "", Body: []byte("hello\n"), As: "node", Status: 422, Code: "checkpoint_form"},
+		nodetest.Request{What: "a cosignature for a member", Method: "POST",
+			Path: "/add-checkpoint", Body: append([]byte("old 0\n\n"), head...), As: nodetest.Dealer, Status: 403, Code: "forbidden"},
+		nodetest.Request{What: "a cosignature for nobody", Method: "POST",
+			Path: "/add-checkpoint", Body: append([]byte("old 0\n\n"), head...), Status: 401, Code: "unauthenticated"},
+		nodetest.Request{What: "a head by a member", Method: "POST",
+			Path: "/v1/heads", Body: head, As: nodetest.Dealer, Status: 403, Code: "forbidden"},
+		nodetest.Request{What: "a head that is none", Method: "POST",
+			Path: "/v1/heads", Body: []byte("hello\n"), As: "node", Status: 422, Code: "checkpoint_form"},
 	)
 	for _, p := range []string{"8/000", "-1/000", "00/000", "x/000", "0/0", "0/0000", "0/x000/000", "0/001/000", "0/000.p/0",
 		"0/000.p/256", "0/000.p/01", "0/000.p/1/2", "0/999", "0/x001/x001/x001/x001/x001/x001/001", "0/x072/x057/x594/x037/x927/936", "0/x999/x999/x999/x999/x999/999", "entries/1", "entries/999"} {
-		requests = append(requests, nodetest.Request{What: "tile " + p, Method: "", Path: "/tile/" + p, Content: "", Body: nil, As: nodetest.Auditor, Status: 404, Code: "no_tile"})
+		requests = append(requests, nodetest.Request{What: "tile " + p,
+			Path: "/tile/" + p, As: nodetest.Auditor, Status: 404, Code: "no_tile"})
 	}
 	for _, b := range []string{"", "old 0\n", "old 0\n\n", "old\n\n" + string(head), "old -1\n\n" + string(head), "old 01\n\n" + string(head),
 		"old +0\n\n" + string(head), "old 0 \n\n" + string(head), "old 99999999999999999999\n\n" + string(head), "new 0\n\n" + string(head),
@@ -123,7 +142,8 @@ func badRequests(t *testing.T, c *nodetest.Harness) {
 		if b == "old 0\n\n" {
 			status, code = 422, "checkpoint_form"
 		}
-		requests = append(requests, nodetest.Request{What: fmt.Sprintf("add-checkpoint %.30q", b), Method: "POST", Path: "/add-checkpoint", Content: "", Body: []byte(b), As: "node", Status: status, Code: code})
+		requests = append(requests, nodetest.Request{What: fmt.Sprintf("add-checkpoint %.30q", b), Method: "POST",
+			Path: "/add-checkpoint", Body: []byte(b), As: "node", Status: status, Code: code})
 	}
 	for _, at := range []string{c.WaitLeader(), c.Followers()[0]} {
 		for _, r := range requests {
@@ -135,8 +155,7 @@ func badRequests(t *testing.T, c *nodetest.Harness) {
 	}
 }
 
-// A client that goes away in the middle of a request changes nothing and
-// holds nobody up.
+// A client that abandons a request changes nothing and delays nobody.
 func halfOpenRequests(t *testing.T, c *nodetest.Harness) {
 	size, _ := c.WaitAgreed()
 	id, err := c.Key(nodetest.Dealer, keyfile.UseTLS).TLS()
@@ -164,7 +183,7 @@ func halfOpenRequests(t *testing.T, c *nodetest.Harness) {
 			open = append(open, conn)
 		}
 	}
-	// They hang; others are served.
+	// Other clients are served while these requests hang.
 	if _, err := c.As("turin", nodetest.Dealer).Status(t.Context()); err != nil {
 		t.Error(err)
 	}

@@ -9,14 +9,16 @@ import (
 	"github.com/milepost-log/milepost/verify"
 )
 
-func TestAnsweredBeforehand(t *testing.T) {
+func TestScreening(t *testing.T) {
 	t.Parallel()
-	nodetest.Start(t, nil).RunSubtests(t, nodetest.Subtest{Name: "nothing new costs no ledger entry", Run: nothingNew}, nodetest.Subtest{Name: "telematics leave room", Run: telematicsLeaveRoom},
-		nodetest.Subtest{Name: "one's own records", Run: ownRecords}, nodetest.Subtest{Name: "entered twice", Run: enteredTwice})
+	nodetest.Start(t, nil).RunSubtests(t,
+		nodetest.Subtest{Name: "nothing new costs no ledger entry", Run: nothingNew},
+		nodetest.Subtest{Name: "telematics leave room", Run: telematicsLeaveRoom},
+		nodetest.Subtest{Name: "one's own records", Run: ownRecords},
+		nodetest.Subtest{Name: "entered twice", Run: enteredTwice})
 }
 
-// What is on the log, and what is sure to be refused, is answered and not
-// proposed: an entry of the ledger stays on every node's disk for ever.
+// Duplicates and certain refusals add no ledger entry.
 func nothingNew(t *testing.T, c *nodetest.Harness) {
 	car := nodetest.NewVIN()
 	d := c.Draft(car)
@@ -46,8 +48,7 @@ func nothingNew(t *testing.T, c *nodetest.Harness) {
 	}
 }
 
-// A box that sends every minute fills its part of a car's history, and never
-// the room that the same dealer's workshop needs.
+// A telematics unit that reports every minute cannot use up the quota of the same dealer's workshop.
 func telematicsLeaveRoom(t *testing.T, c *nodetest.Harness) {
 	car := nodetest.NewVIN()
 	code := ""
@@ -72,7 +73,7 @@ func telematicsLeaveRoom(t *testing.T, c *nodetest.Harness) {
 	c.Ack("turin", c.Visits(car, hash, 4)...)
 }
 
-// A member gets what it has entered itself, and nothing of others.
+// A member receives only its own records.
 func ownRecords(t *testing.T, c *nodetest.Harness) {
 	car, none := nodetest.NewVIN(), nodetest.NewVIN()
 	hash := c.Ack("leeds", c.Reading(car, 50_000)).Records[0].LeafHash
@@ -96,8 +97,7 @@ func ownRecords(t *testing.T, c *nodetest.Harness) {
 	nodetest.WantCode(t, err, "request_form")
 }
 
-// The same order a second time, and a VIN that its check digit disproves, are
-// told before they stand for ever.
+// A repeated order number and a wrong check digit each produce a warning.
 func enteredTwice(t *testing.T, c *nodetest.Harness) {
 	car := nodetest.NewVIN()
 	hash := c.Ack("leeds", c.Reading(car, 50_000)).Records[0].LeafHash

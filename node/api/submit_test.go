@@ -18,12 +18,12 @@ import (
 func TestSubmissions(t *testing.T) {
 	t.Parallel()
 	nodetest.Start(t, nil).RunSubtests(t,
-		nodetest.Subtest{Name: "the same bytes again", Run: sameBytesAgain}, nodetest.Subtest{Name: "the same bytes at once", Run: sameBytesAtOnce},
+		nodetest.Subtest{Name: "the same bytes again", Run: sameBytesAgain},
+		nodetest.Subtest{Name: "the same bytes at once", Run: sameBytesAtOnce},
 		nodetest.Subtest{Name: "good and bad in one bulk", Run: goodAndBadInOneBulk})
 }
 
-// The same bytes again, at any node, give the index that the record has; the
-// same id with another text is refused.
+// Resubmitting a record to any node returns its existing index. Reusing its ID for different text is refused.
 func sameBytesAgain(t *testing.T, c *nodetest.Harness) {
 	d := c.Draft(nodetest.NewVIN())
 	note := c.Sign(d)
@@ -47,8 +47,7 @@ func sameBytesAgain(t *testing.T, c *nodetest.Harness) {
 	}
 }
 
-// Many clients send the same record at once, to all nodes: one of them is
-// first, and all are told the same place.
+// When many clients submit one record concurrently, it is accepted once and all receive the same index.
 func sameBytesAtOnce(t *testing.T, c *nodetest.Harness) {
 	for range 5 {
 		size, _ := c.WaitAgreed()
@@ -83,8 +82,7 @@ func sameBytesAtOnce(t *testing.T, c *nodetest.Harness) {
 	}
 }
 
-// postJSON submits in bulk form whatever the number, and wants the answer to
-// be a success.
+// postJSON submits notes in the bulk format and expects status 200.
 func postJSON(c *nodetest.Harness, at string, notes ...[]byte) *client.SubmitAnswer {
 	c.T.Helper()
 	in := struct {
@@ -111,8 +109,8 @@ func postJSON(c *nodetest.Harness, at string, notes ...[]byte) *client.SubmitAns
 	return out
 }
 
-// Of a bulk the good records go in and the bad ones are listed, each with its
-// own reason, wherever it is sent; one checkpoint covers all.
+// A bulk submission to any node accepts the valid records under one checkpoint, and gives a reason for each invalid
+// one.
 func goodAndBadInOneBulk(t *testing.T, c *nodetest.Harness) {
 	bad := c.BadRecords()
 	policy := c.TrustPolicy()
@@ -144,7 +142,7 @@ func goodAndBadInOneBulk(t *testing.T, c *nodetest.Harness) {
 		if h, err := policy.Check(head, time.Now()); err != nil || h.Size < ans.Size {
 			t.Errorf("at %s: the head is %+v (%v)", at, h, err)
 		}
-		// A bulk of one, and one of bad records only, are bulks all the same.
+		// The response format is the same for a single record, or if all records are invalid.
 		if r := postJSON(c, at, bad[0].Body); r.Records[0].Status != "refused" || r.Records[0].Error.Code != bad[0].Code {
 			t.Errorf("at %s: %+v", at, r.Records[0])
 		}

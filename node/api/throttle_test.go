@@ -5,12 +5,11 @@ import (
 	"time"
 )
 
-// A few photos are not held up, a thousand come in at a steady pace, however many at a
-// time, and where no records are written there is none.
-func TestPaceOfDocuments(t *testing.T) {
+// The throttle allows a burst, then a steady rate regardless of concurrency. It is off while the log is idle.
+func TestUploadThrottle(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
-		records uint64 // a second
+		records uint64 // per second
 		least   time.Duration
 		most    time.Duration
 	}{{100, 680 * time.Second, 710 * time.Second}, {0, 28 * time.Second, 29 * time.Second}} {
@@ -21,7 +20,7 @@ func TestPaceOfDocuments(t *testing.T) {
 			if sent == 24<<20 && now.Sub(start) > time.Second {
 				t.Errorf("the first photos take %v", now.Sub(start))
 			}
-			now = now.Add(10 * time.Millisecond) // what the line takes
+			now = now.Add(10 * time.Millisecond) // network transfer time
 		}
 		if took := now.Sub(start).Truncate(time.Second); took < c.least || took > c.most {
 			t.Errorf("with %d records a second 3 GB take %v", c.records, took)

@@ -5,7 +5,7 @@ import (
 	"testing"
 )
 
-// A tile has one path (C2SP tlog-tiles).
+// Each tile has exactly one valid path (C2SP tlog-tiles).
 func FuzzTilePath(f *testing.F) {
 	for _, s := range []string{"000", "067", "x001/x234/067", "x001/000.p/255", "000.p/1", "x000/001", "1234", "x999/x999/x999/x999/x999/999", "-01", "000.p/0", "000.p/1/2", ""} {
 		f.Add(s)

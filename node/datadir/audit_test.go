@@ -22,8 +22,7 @@ import (
 	"github.com/milepost-log/milepost/verify"
 )
 
-// What was altered in a data directory is named by its audit: the first wrong
-// leaf where leaves differ, else what differs beside them.
+// An audit identifies the first altered leaf or, if the leaves match, the other altered data.
 func TestAuditNamesDamage(t *testing.T) {
 	t.Parallel()
 	c := nodetest.Start(t, nil)
@@ -49,7 +48,7 @@ func TestAuditNamesDamage(t *testing.T) {
 		name  string
 		spoil func(dir string)
 		leaf  *uint64
-		says  []string // nothing: all is well
+		says  []string // expected findings; empty for intact data
 	}{
 		{"nothing", func(string) {}, nil, nil},
 		{"a byte of a record", in("raft.db", func(p string) {
@@ -132,8 +131,8 @@ func in(file string, spoil func(path string)) func(dir string) {
 	return func(dir string) { spoil(filepath.Join(dir, file)) }
 }
 
-// alter rewrites one value of a bbolt file, under checksums that fit: that of
-// a key, or the first of the bucket.
+// alter rewrites a value in a bbolt file, leaving valid checksums. Without a key, it alters the bucket's first
+// value.
 func alter(t testing.TB, path, bucket string, key []byte, change func([]byte) []byte) {
 	t.Helper()
 	db, err := bolt.Open(path, 0o600, &bolt.Options{Timeout: time.Second})
@@ -153,8 +152,7 @@ func alter(t testing.TB, path, bucket string, key []byte, change func([]byte) []
 	}))
 }
 
-// otherFirst has a stored history begin with the genesis instead of the leaf
-// at first; what the index commits to stays, and the later places do.
+// otherFirst points a stored history's first entry at the genesis, without changing its commitment or later entries.
 func otherFirst(value []byte, first uint64) []byte {
 	head := 32 + 1 + 32*bits.OnesCount8(value[32]) // leaf, count, frontier
 	i, n := binary.Uvarint(value[head:])
@@ -167,9 +165,8 @@ func otherFirst(value []byte, first uint64) []byte {
 	return append(out, value[head+n+m:]...)
 }
 
-// lastBatchOut makes an entry without records of the ledger entry that the
-// tree's newest batch was made of, and of those after it: a record that was
-// sent again, for its answer was lost, makes entries that give no leaf.
+// lastBatchOut empties the ledger entry of the tree's latest batch. It also empties later entries, which may hold
+// resubmitted copies of its records.
 func lastBatchOut(t testing.TB, dir string) {
 	t.Helper()
 	path := filepath.Join(dir, "raft.db")

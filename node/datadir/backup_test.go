@@ -25,9 +25,8 @@ import (
 	"github.com/milepost-log/milepost/verify"
 )
 
-// A running node is backed up again and again while it takes records. Each
-// backup is consistent; from one of them a new node begins, under its own
-// name, and catches up with all that was acknowledged since.
+// Backups taken during writes are consistent. A new node restored from one catches up with every acknowledged
+// record.
 func TestBackupUnderLoad(t *testing.T) {
 	t.Parallel()
 	c := nodetest.Start(t, nil)
@@ -75,7 +74,7 @@ func TestBackupUnderLoad(t *testing.T) {
 		t.Errorf("backups leave %v", left)
 	}
 
-	// Backups of a node that is stopped are taken from its files.
+	// A stopped node is backed up from its files.
 	c.WaitAgreed()
 	c.StopNode("mutual")
 	stopped := filepath.Join(base, "stopped")
@@ -87,7 +86,7 @@ func TestBackupUnderLoad(t *testing.T) {
 	c.StartNode("mutual")
 	c.WaitReady()
 
-	// Registered after the backup was taken, so that the backup does not know it.
+	// The new node is registered after the backup, so the backup does not contain it.
 	b.Join("ghent")
 	if _, err := c.Restore("ghent", dirs[0]); err != nil {
 		t.Fatal(err)
@@ -108,8 +107,8 @@ func TestBackupUnderLoad(t *testing.T) {
 			t.Fatalf("the record acknowledged at index %d has the receipt %+v, %v", index, proof, err)
 		}
 	}
-	// And takes part: it cosigns.
-	signed := "" // a backup of another node whose head it has cosigned
+	// The restored node cosigns.
+	signed := "" // a peer's backup whose checkpoint the new node cosigned
 	c.Eventually("a cosignature of ghent", func() bool {
 		c.Ack("leeds", c.Reading(nodetest.NewVIN(), 1000))
 		signed = filepath.Join(t.TempDir(), "leeds")
@@ -119,7 +118,7 @@ func TestBackupUnderLoad(t *testing.T) {
 	})
 	c.WaitAgreed()
 
-	// Its own backup must not bring a node back.
+	// A node cannot be restored from its own backup.
 	own := filepath.Join(base, "own")
 	_, err = c.Backup("ghent", own)
 	nodetest.Must(t, err)
@@ -127,10 +126,11 @@ func TestBackupUnderLoad(t *testing.T) {
 	nodetest.Must(t, os.RemoveAll(data))
 	_, err = c.Restore("ghent", own)
 	nodetest.WantCode(t, err, "restore_same_node")
-	// Nor may another's, for it has cosigned.
+	// It cannot be restored from a backup that contains its cosignature.
 	_, err = c.Restore("ghent", signed)
 	nodetest.WantCode(t, err, "restore_same_node")
-	// Nor the one that it began with: beside its keys stands that it has run.
+	// It cannot be restored from the original backup either, because a marker next to its keys shows that it has
+	// run.
 	_, err = c.Restore("ghent", dirs[0])
 	nodetest.WantCode(t, err, "restore_same_node")
 	if _, err := os.Stat(data); err == nil {
@@ -138,7 +138,7 @@ func TestBackupUnderLoad(t *testing.T) {
 	}
 }
 
-// A backup is for the node itself: no other key gets one.
+// Only the node's own key can request a backup.
 func TestBackupIsForTheNodeItself(t *testing.T) {
 	t.Parallel()
 	c := nodetest.Start(t, nil)
@@ -153,7 +153,7 @@ func TestBackupIsForTheNodeItself(t *testing.T) {
 			t.Errorf("%s asking for a backup: %v", who, err)
 		}
 	}
-	// Ledger entries are for nodes.
+	// Only nodes can request ledger entries.
 	_, err = c.As("lyon", nodetest.Dealer).Get(t.Context(), "/v1/ledger/2")
 	nodetest.WantCode(t, err, "forbidden")
 	_, err = c.ClientAs("lyon", other).Get(t.Context(), "/v1/ledger/999999")
@@ -163,9 +163,7 @@ func TestBackupIsForTheNodeItself(t *testing.T) {
 	}
 }
 
-// A backup that is not what was written is refused, whatever has changed, and
-// nothing is left of the attempt. One that was changed along with its manifest
-// is found by the check and the replay.
+// Restore refuses any altered backup and leaves nothing behind, even if the manifest was altered to match.
 func TestDamagedBackups(t *testing.T) {
 	t.Parallel()
 	c := nodetest.Start(t, nil)
@@ -180,7 +178,7 @@ func TestDamagedBackups(t *testing.T) {
 	data := c.Cluster.Cluster.DataPath("ghent")
 	spoilt := filepath.Join(t.TempDir(), "spoilt")
 	files := []string{"manifest.json", "raft.db", "tree.db", "heads.db"}
-	// try restores a copy of the backup of which spoil changes one file, or any.
+	// try copies the backup, applies spoil, and restores the result.
 	try := func(what, changed string, codes []string, spoil func()) {
 		t.Helper()
 		nodetest.Must(t, os.RemoveAll(spoilt))
@@ -219,7 +217,7 @@ func TestDamagedBackups(t *testing.T) {
 	for _, f := range files[1:] {
 		info, err := os.Stat(filepath.Join(dir, f))
 		nodetest.Must(t, err)
-		// A meta page, the page after, one in the middle, the last byte.
+		// Corrupt a meta page, the next page, the middle and the last byte.
 		for _, at := range []int64{20, 8192 + 3, info.Size() / 2, info.Size() - 1} {
 			try(fmt.Sprintf("%s, byte %d", f, at), f, []string{"backup_damaged"}, func() { flip(f, at) })
 		}
@@ -229,7 +227,7 @@ func TestDamagedBackups(t *testing.T) {
 	}
 	try("no manifest", "manifest.json", []string{"backup_missing"}, func() { nodetest.Must(t, os.Remove(path("manifest.json"))) })
 
-	// Who rewrites the manifest too still has the tree head against them.
+	// The signed checkpoint exposes a backup whose manifest was rewritten too.
 	sums := func() {
 		m, err := datadir.ReadManifest(spoilt)
 		nodetest.Must(t, err)
@@ -249,7 +247,7 @@ func TestDamagedBackups(t *testing.T) {
 		var h client.HistoryAnswer
 		nodetest.Must(t, json.Unmarshal(old, &h))
 		nodetest.Must(t, nodetest.TamperLedger(spoilt, []byte(h.Entries[0].Note), note))
-		nodetest.CopyFile(t, filepath.Join(dir, "tree.db"), path("tree.db")) // says how far to go
+		nodetest.CopyFile(t, filepath.Join(dir, "tree.db"), path("tree.db")) // determines how far the ledger is replayed
 		_, err = datadir.Rebuild(t.Context(), spoilt, nil)
 		nodetest.Must(t, err)
 		nodetest.Must(t, os.Remove(path("raft.db.true")))
@@ -265,7 +263,7 @@ func TestDamagedBackups(t *testing.T) {
 	})
 	nodetest.Must(t, os.RemoveAll(spoilt))
 
-	// The untouched one does.
+	// The unaltered backup can be restored.
 	if _, err := c.Restore("ghent", dir); err != nil {
 		t.Fatal(err)
 	}
@@ -274,14 +272,14 @@ func TestDamagedBackups(t *testing.T) {
 	_, err = c.Restore("lyon", dir)
 	nodetest.WantCode(t, err, "restore_same_node")
 	_, err = c.Restore("turin", dir)
-	nodetest.WantCode(t, err, "restore_same_node") // of the founding
+	nodetest.WantCode(t, err, "restore_same_node") // the node is listed in the genesis
 	_, err = c.Restore("nowhere", dir)
 	nodetest.WantCode(t, err, "config")
 	_, err = c.Backup("lyon", dir)
 	nodetest.WantCode(t, err, "dir_not_empty")
 }
 
-// A manifest that is read is the one form of what it says.
+// Every accepted manifest is in canonical form.
 func FuzzManifest(f *testing.F) {
 	m := datadir.Manifest{Format: "milepost/backup@v1", Origin: "milepost.example/demo", Node: "lyon", TreeSize: 13}
 	for _, name := range []string{"heads", "tree", "raft"} {
@@ -306,7 +304,7 @@ func FuzzManifest(f *testing.F) {
 	})
 }
 
-// A disk that fills up in the middle leaves nothing, of a backup or a restore.
+// A backup or restore that runs out of disk space leaves nothing behind.
 func TestBackupOnAFullDisk(t *testing.T) {
 	t.Parallel()
 	c := nodetest.Start(t, nil)
@@ -333,7 +331,7 @@ func TestBackupOnAFullDisk(t *testing.T) {
 	if left, _ := filepath.Glob(filepath.Join(filepath.Dir(c.Cluster.Cluster.DataPath("ghent")), "*ghent*")); len(left) > 0 {
 		t.Errorf("%v is left", left)
 	}
-	// Who breaks it off has nothing either.
+	// Cancellation leaves nothing behind either.
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
 	if _, err := datadir.Restore(ctx, datadir.RestoreOptions{Cluster: c.Cluster.Cluster, ID: "ghent", Backup: dir, Now: time.Now()}); err == nil {
@@ -344,7 +342,7 @@ func TestBackupOnAFullDisk(t *testing.T) {
 	}
 }
 
-// smallDisk has room for so many bytes.
+// smallDisk fails after a given number of bytes.
 type smallDisk struct {
 	w    io.Writer
 	room int

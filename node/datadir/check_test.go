@@ -17,8 +17,7 @@ import (
 	"github.com/milepost-log/milepost/verify"
 )
 
-// stoppedNode is the data directory of a node of some history, stopped, and
-// one record in it, about which there is a case.
+// stoppedNode returns the data directory of a stopped node, and one of its records that has a case.
 func stoppedNode(t *testing.T, c *nodetest.Harness) (dir string, note []byte, leaf uint64) {
 	car := nodetest.NewVIN()
 	note = c.Reading(car, 23_456)
@@ -27,7 +26,7 @@ func stoppedNode(t *testing.T, c *nodetest.Harness) (dir string, note []byte, le
 	c.Ack("turin", asked, c.CaseStep(nodetest.Dealer, "case.evidence/1", car, asked, asked)) // in one batch
 	for range 6 {
 		c.Ack("turin", c.Readings(30)...)
-		c.Ack("turin", c.Reading(car, 30_000), note) // one of them is there already
+		c.Ack("turin", c.Reading(car, 30_000), note) // one record is a duplicate
 	}
 	size, _ := c.WaitAgreed()
 	c.Eventually("lyon having the published checkpoint", func() bool {
@@ -41,7 +40,7 @@ func stoppedNode(t *testing.T, c *nodetest.Harness) (dir string, note []byte, le
 	return dir, note, *ans.Records[0].Index
 }
 
-// What is damaged is named: record, leaf, place in the ledger, file and node.
+// A finding identifies the record, leaf, ledger position, file and node.
 func TestCheckNamesDamage(t *testing.T) {
 	t.Parallel()
 	c := nodetest.Start(t, nil)
@@ -102,16 +101,15 @@ func TestCheckNamesDamage(t *testing.T) {
 			}
 		})
 	}
-	// A node that runs has its directory for itself.
+	// A running node locks its directory.
 	_, err = datadir.Check(t.Context(), c.Cluster.Cluster.DataPath("turin"), datadir.CheckOptions{})
 	nodetest.WantCode(t, err, "data_in_use")
 	_, err = datadir.Check(t.Context(), t.TempDir(), datadir.CheckOptions{})
 	nodetest.WantCode(t, err, "data_dir")
 }
 
-// Any one bit, anywhere in any of the three files, flips: either the check
-// finds it, or it changed nothing that anyone reads. It never panics, hangs or
-// refuses to run.
+// Check detects any flipped bit in the three databases unless the bit is unused. It never panics, hangs or fails to
+// run.
 func TestCheckFindsFlippedBits(t *testing.T) {
 	t.Parallel()
 	c := nodetest.Start(t, nil)
@@ -148,9 +146,8 @@ func TestCheckFindsFlippedBits(t *testing.T) {
 	}
 }
 
-// A tree made anew is the same: root, authority, place in the ledger. Nothing
-// is touched while the node runs, or where the ledger does not give what the
-// node has cosigned.
+// A rebuilt tree has the same root, authority and ledger position. Rebuild changes nothing while the node runs, or
+// if the ledger contradicts a cosigned checkpoint.
 func TestRebuild(t *testing.T) {
 	t.Parallel()
 	c := nodetest.Start(t, nil)
@@ -195,7 +192,7 @@ func TestRebuild(t *testing.T) {
 	c.Ack("lyon", c.Readings(3)...)
 	c.WaitAgreed()
 
-	// A ledger that gives something else.
+	// An altered ledger produces a different root.
 	c.StopNode("lyon")
 	heads := filepath.Join(t.TempDir(), "heads.db")
 	nodetest.CopyFile(t, filepath.Join(dir, "heads.db"), heads)

@@ -76,3 +76,18 @@ func TestRecoveryCarriesOverDocumentsAndPendingReads(t *testing.T) {
 	c.MustServe("turin2", onSurvivor, elsewhere)
 	c.Eventually("the read record", func() bool { return slices.Contains(c.Readers("turin2", onSurvivor.VIN), nodetest.Auditor+" audit") })
 }
+
+func TestAutomaticBackupsIncludeDocuments(t *testing.T) {
+	t.Parallel()
+	var plan node.BackupPlan
+	dir := t.TempDir()
+	c := nodetest.Start(t, func(_ string, cfg *node.Config) { cfg.Backups = plan })
+	document := c.Uploaded("mutual")
+	c.StopNode("mutual")
+	plan = node.BackupPlan{Dir: dir, Every: time.Hour, Keep: 1, Documents: true}
+	c.StartNode("mutual")
+	c.Eventually("a backup with the document", func() bool {
+		paths, _ := filepath.Glob(filepath.Join(dir, "mutual-*", "documents", "*", document.Leaf+"-*"))
+		return len(paths) == 1
+	})
+}

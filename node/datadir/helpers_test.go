@@ -15,8 +15,7 @@ import (
 	"github.com/milepost-log/milepost/node/store"
 )
 
-// ownMemory is what a node that is down knows of its own doings: Raft's votes,
-// and how many heads it cosigned.
+// ownMemory returns a stopped node's Raft vote and the number of checkpoints that it cosigned.
 func ownMemory(dir string) (votes []string, cosigned int) {
 	l, err := store.Open(filepath.Join(dir, datadir.LedgerFile), store.Config{ReadOnly: true})
 	if err != nil {
@@ -40,9 +39,8 @@ func ownMemory(dir string) (votes []string, cosigned int) {
 	return votes, cosigned
 }
 
-// dumpDatabase is all that a bbolt file says to whoever reads it with bbolt, but for
-// what stands under no checksum and no root: Raft's term and vote, the mark of
-// what was applied, and when heads were cosigned.
+// dumpDatabase returns a bbolt file's content as text. It omits values that no checksum or root covers: Raft's term
+// and vote, the applied marker and cosigning times.
 func dumpDatabase(path string) string {
 	var b strings.Builder
 	err := log.Guard(func() error {
@@ -83,8 +81,5 @@ func firstDifference(before, after string) string {
 	return fmt.Sprintf("%d and %d lines", len(a), len(b))
 }
 
-// usedPages lists the pages of a bbolt file that hold something.
-//
-// dataPages leaves out the list of free pages: bbolt reads it first of all,
-// and panics there with the file locked, until the process ends.
+// usedPages lists the pages of a bbolt file that are in use.
 func usedPages(path string) []int { return nodetest.PagesOf(path, "free") }

@@ -15,9 +15,8 @@ import (
 	"github.com/milepost-log/milepost/verify"
 )
 
-// Three of four nodes are gone. The fourth, which was behind, is what is left:
-// its log goes on as another one on two fresh nodes and itself under another
-// name, with all that it had, and every file says what may be missing.
+// Three of four nodes are lost, and the survivor is behind. The successor log has all of the survivor's records, and
+// its proof files report that later ones may be missing.
 func TestRecoveryOfALostMajority(t *testing.T) {
 	t.Parallel()
 	old := nodetest.Start(t, nil)
@@ -41,7 +40,7 @@ func TestRecoveryOfALostMajority(t *testing.T) {
 	if s.Origin != old.Origin || s.Published > s.Size || s.Published == 0 {
 		t.Errorf("%+v", s)
 	}
-	// Neither the old ids nor strangers as governors.
+	// Old node IDs and unknown governors are refused.
 	_, err = old.Successor(t, "same", "lyon", "paris").DraftSuccessor(s, "lyon")
 	nodetest.WantCode(t, err, "node_exists")
 	_, err = old.Successor(t, "same", "lyon2").DraftSuccessor(s, "paris")
@@ -53,7 +52,7 @@ func TestRecoveryOfALostMajority(t *testing.T) {
 
 	c := old.Successor(t, "second", "lyon2", "paris", "rome")
 	c.SignSuccessor(s, "lyon2")
-	// The seed has nothing to begin with yet; no other node may begin.
+	// The seed cannot start without data, and no other node can act as the seed.
 	nodetest.WantCode(t, c.Run("lyon2"), "seed_empty")
 	nodetest.WantCode(t, c.Recover("paris", from), "not_seed")
 	nodetest.WantCode(t, c.Recover("lyon2", old.Cluster.Cluster.DataPath("turin")), "predecessor")
@@ -66,7 +65,7 @@ func TestRecoveryOfALostMajority(t *testing.T) {
 	for _, id := range []string{"paris", "lyon2", "rome"} {
 		c.StartNode(id)
 	}
-	// One stops wherever it is, among the leaves of before perhaps.
+	// One node stops while catching up, possibly within the predecessor's leaves.
 	c.Eventually("paris beginning", func() bool { return c.Nodes["paris"].Status().TreeSize > 0 })
 	c.StopNode("paris")
 	paris := c.Cluster.Cluster.DataPath("paris")
@@ -103,8 +102,7 @@ func TestRecoveryOfALostMajority(t *testing.T) {
 	backUpASuccessor(c, t, s)
 }
 
-// backUpASuccessor does with a log that begins with another's leaves whatever
-// is done with data directories.
+// backUpASuccessor checks that the data directory operations work on a successor log.
 func backUpASuccessor(c *nodetest.Harness, t *testing.T, s *datadir.Survivor) {
 	ctx := context.Background()
 	dir := filepath.Join(t.TempDir(), "backup")

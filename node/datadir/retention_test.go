@@ -5,13 +5,12 @@ import (
 	"time"
 )
 
-// A backup is due one turn after the newest, whenever the node was started; a
-// clock that was set back does not put it off for ever.
+// The next backup is due one interval after the newest, even after a restart or a backward clock jump.
 func TestNextKept(t *testing.T) {
 	t.Parallel()
 	now := time.Date(2026, 5, 4, 12, 0, 0, 0, time.UTC)
 	for name, c := range map[string]struct {
-		newest, want time.Duration // before now
+		newest, want time.Duration // age of the newest backup, and the expected delay
 	}{
 		"just made":            {0, 24 * time.Hour},
 		"an hour ago":          {time.Hour, 23 * time.Hour},

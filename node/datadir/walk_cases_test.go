@@ -9,8 +9,7 @@ import (
 	"github.com/milepost-log/milepost/verify/cases"
 )
 
-// States of cases that don't fit into memory are found again, changed and listed
-// like those that do.
+// Case states that were spilled to disk can still be read, updated and listed.
 func TestCaseStatesOutsideMemory(t *testing.T) {
 	t.Parallel()
 	few, all := &caseStates{Dir: t.TempDir(), held: map[string][]byte{}, most: 3}, &caseStates{held: map[string][]byte{}}

@@ -19,8 +19,7 @@ import (
 	"github.com/milepost-log/milepost/record/jcs"
 )
 
-// holders lists the nodes that have a document, as a node says; none before it knows
-// the record.
+// holders returns the nodes that store a document according to node id, or nil if that node lacks the record.
 func holders(c *nodetest.Harness, id string, p *nodetest.Document) []string {
 	c.T.Helper()
 	a, err := c.As(id, nodetest.Dealer).Documents(c.T.Context(), p.Leaf)
@@ -30,17 +29,20 @@ func holders(c *nodetest.Harness, id string, p *nodetest.Document) []string {
 	return a.Documents[0].Nodes
 }
 
-// Documents are kept by nodes of two members, whatever becomes of one of them, and
-// are for their author.
+// Documents are stored by two members, survive the loss of one node, and are private to their author.
 func TestDocuments(t *testing.T) {
 	t.Parallel()
 	c := nodetest.Start(t, func(_ string, cfg *node.Config) { cfg.DocumentRepairDelay = 50 * time.Millisecond })
 	c.RunSubtests(t,
-		nodetest.Subtest{Name: "handed in", Run: handedIn}, nodetest.Subtest{Name: "doctored", Run: doctoredDocuments},
-		nodetest.Subtest{Name: "a flipped bit", Run: documentMended}, nodetest.Subtest{Name: "erased", Run: documentErased}, nodetest.Subtest{Name: "a node is removed", Run: documentsOfARemovedNode}, nodetest.Subtest{Name: "a node is lost", Run: documentAfterALoss})
+		nodetest.Subtest{Name: "handed in", Run: uploadAndDownload},
+		nodetest.Subtest{Name: "doctored", Run: invalidUploads},
+		nodetest.Subtest{Name: "a flipped bit", Run: corruptCopyRepaired},
+		nodetest.Subtest{Name: "erased", Run: documentErased},
+		nodetest.Subtest{Name: "a node is removed", Run: documentsOfARemovedNode},
+		nodetest.Subtest{Name: "a node is lost", Run: documentAfterALoss})
 }
 
-func handedIn(t *testing.T, c *nodetest.Harness) {
+func uploadAndDownload(t *testing.T, c *nodetest.Harness) {
 	p := c.Photo(300_000)
 	if a, err := c.As("turin", nodetest.Dealer).Documents(t.Context(), p.Leaf); err != nil || len(a.Documents) != 1 || a.Documents[0].State != client.DocumentMissing || !a.Documents[0].MayOpen {
 		t.Errorf("before it is handed in: %+v, %v", a, err)
@@ -68,7 +70,7 @@ func handedIn(t *testing.T, c *nodetest.Harness) {
 			t.Errorf("%s has a copy that it is not to keep", id)
 		}
 	}
-	for _, member := range []string{nodetest.OtherDealer, nodetest.Auditor} { // who runs a node has no right by that
+	for _, member := range []string{nodetest.OtherDealer, nodetest.Auditor} { // running a node gives no right to documents
 		_, err := c.Download("leeds", member, p)
 		nodetest.WantCode(t, err, "no_access")
 	}
@@ -79,7 +81,7 @@ func handedIn(t *testing.T, c *nodetest.Harness) {
 	_, err = c.Upload("leeds", nodetest.OtherDealer, p, p.Content)
 	nodetest.WantCode(t, err, "forbidden")
 
-	// The node of the author takes one from within its process, as its outbox sends it.
+	// The author's node accepts in-process uploads, which its outbox uses.
 	p = c.Photo(100_000)
 	put := func(id string) error {
 		return nodetest.Retry(func() error {
@@ -94,8 +96,8 @@ func handedIn(t *testing.T, c *nodetest.Harness) {
 	}
 }
 
-// What is not the document, or its name, is refused, and a browser runs nothing.
-func doctoredDocuments(t *testing.T, c *nodetest.Harness) {
+// Wrong content and invalid digests are refused, and downloads are never served as active content.
+func invalidUploads(t *testing.T, c *nodetest.Harness) {
 	p, second := c.Photo(1000), c.Photo(1000)
 	_, err := c.Upload("turin", nodetest.Dealer, p, second.Content)
 	nodetest.WantCode(t, err, "document_other")
@@ -121,8 +123,8 @@ func doctoredDocuments(t *testing.T, c *nodetest.Harness) {
 	}
 }
 
-// A damaged copy is found when it is read, named in the log, and made again.
-func documentMended(t *testing.T, c *nodetest.Harness) {
+// A corrupt copy is detected on download, logged and replaced.
+func corruptCopyRepaired(t *testing.T, c *nodetest.Harness) {
 	p := c.Photo(100_000)
 	_, err := c.Upload("leeds", nodetest.Dealer, p, p.Content)
 	nodetest.Must(t, err)
@@ -144,8 +146,7 @@ func documentMended(t *testing.T, c *nodetest.Harness) {
 	}
 }
 
-// What is erased is served by no node and is on no disk, also of a node that was down
-// meanwhile, and each node's member says so on the log.
+// Every node refuses, deletes and confirms an erased document, including a node that was down at the time.
 func documentErased(t *testing.T, c *nodetest.Harness) {
 	p := c.Photo(50_000)
 	nodes, err := c.Upload("mutual", nodetest.Dealer, p, p.Content)
@@ -173,9 +174,9 @@ func documentErased(t *testing.T, c *nodetest.Harness) {
 		t.Error("a node that is back answers before it has deleted its copy")
 	}
 	c.Eventually("no copy on any disk", func() bool { return c.DocumentPath("lyon", p) == "" })
-	_, err = c.Backup("lyon", filepath.Join(c.Cluster.Cluster.Path(), "after.backup")) // looked through with the rest
+	_, err = c.Backup("lyon", filepath.Join(c.Cluster.Cluster.Path(), "after.backup")) // the search below includes this backup
 	nodetest.Must(t, err)
-	traces := [][]byte{sealed[30:100], sealed[150:200], p.Content[:50], p.Key[:]} // its wrapped keys, its bytes sealed and plain, its opening
+	traces := [][]byte{sealed[30:100], sealed[150:200], p.Content[:50], p.Key[:]} // wrapped keys, ciphertext, plaintext and opening
 	nodetest.Must(t, filepath.WalkDir(c.Cluster.Cluster.Path(), func(path string, e fs.DirEntry, err error) error {
 		if err != nil || e.IsDir() {
 			return err
@@ -190,8 +191,8 @@ func documentErased(t *testing.T, c *nodetest.Harness) {
 		return err == nil && strings.Count(string(data), `document.erased/1`) == 5
 	})
 
-	// A node that has confirmed is set back to older files, and can't read its key for
-	// documents: it deletes what is erased, and leaves the rest alone.
+	// A node restored from older files deletes the erased document again, even without its documents key, and
+	// retains the others.
 	good := c.Photo(1000)
 	_, err = c.Upload("mutual", nodetest.Dealer, good, good.Content)
 	nodetest.Must(t, err)
@@ -214,7 +215,7 @@ func documentErased(t *testing.T, c *nodetest.Harness) {
 	nodetest.Must(t, err)
 }
 
-// A node that is removed from the log keeps no document.
+// A removed node deletes its documents after transferring them.
 func documentsOfARemovedNode(t *testing.T, c *nodetest.Harness) {
 	p := c.Photo(1000)
 	_, err := c.Upload("mutual", nodetest.Dealer, p, p.Content)
@@ -230,7 +231,7 @@ func documentsOfARemovedNode(t *testing.T, c *nodetest.Harness) {
 	c.Eventually("a second copy at another node", func() bool { return len(holders(c, "lyon", p)) == 2 })
 }
 
-// With one of its nodes gone a document is served, and soon has two copies again.
+// After one holder is lost, the document remains available and regains a second copy.
 func documentAfterALoss(t *testing.T, c *nodetest.Harness) {
 	var all []*nodetest.Document
 	for i := range 5 {

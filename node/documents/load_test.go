@@ -12,15 +12,14 @@ import (
 	"github.com/milepost-log/milepost/internal/nodetest"
 )
 
-// Records keep at least four fifths of their speed while MILEPOST_TEST_PHOTOS photos of
-// 3 MB are handed in through one node: docs/documents.md has the figures.
+// Record throughput stays above 80% while one node receives MILEPOST_TEST_PHOTOS photos of 3 MB each.
 func TestPhotosBesideRecords(t *testing.T) {
 	count, _ := strconv.Atoi(os.Getenv("MILEPOST_TEST_PHOTOS"))
 	if count == 0 {
 		t.Skip("set MILEPOST_TEST_PHOTOS=1000")
 	}
 	c := nodetest.Start(t, nil)
-	photos := make([]*nodetest.Document, 20) // the same ones again and again would be kept once
+	photos := make([]*nodetest.Document, 20) // identical uploads would be stored only once
 	for i := range photos {
 		photos[i] = c.Photo(3_000_000)
 	}
@@ -42,7 +41,7 @@ func TestPhotosBesideRecords(t *testing.T) {
 		return float64(written.Load()-from) / time.Since(begun).Seconds()
 	}
 	alone := func() { nodetest.Pause(15 * time.Second) }
-	alone() // warm
+	alone() // warm up
 	before := rate(alone)
 	begun := time.Now()
 	beside := rate(func() {
