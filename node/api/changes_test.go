@@ -25,6 +25,8 @@ type subscriber struct {
 }
 
 func subscribe(c *nodetest.Harness, member string) *subscriber {
+	size, _ := c.WaitAgreed()
+	c.WaitPublished(&client.SubmitAnswer{Size: size}) // "now" must include everything so far
 	s := &subscriber{c: c, member: member, cursor: client.CursorNow}
 	s.drain()
 	return s

@@ -75,7 +75,7 @@ func TestAuditNamesDamage(t *testing.T) {
 			alter(t, p, "histories", key[:], func(v []byte) []byte { return otherFirst(v, leaf) })
 		}), nil, []string{"entry 0 of the history of " + vehicle + " is wrong in tree.db"}},
 		{"a member", in("tree.db", func(p string) { nodetest.FlipAll(t, p, []byte("Garage de Lyon")) }), nil,
-			[]string{"the state of member/dealer.example/lyon does not match the ledger"}},
+			[]string{"the state of member/dealer.example/lyon in tree.db does not match the ledger"}},
 		{"a member that nobody admitted", in("tree.db", func(p string) {
 			alter(t, p, "state", []byte("authority/member/dealer.example/oslo"), func([]byte) []byte { return []byte("{}") })
 		}), nil, []string{"the state of member/dealer.example/oslo in tree.db has no source in the ledger"}},

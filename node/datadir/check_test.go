@@ -75,7 +75,7 @@ func TestCheckNamesDamage(t *testing.T) {
 		{"what a case says of a record", "tree.db", func(p string) { nodetest.FlipAll(t, p, []byte(`","open":"`)) },
 			[]string{"tree.db", "the state of target/" + r.Subject("vehicle"), "does not match the ledger"}},
 		{"the term of its place in the ledger", "tree.db", func(p string) { nodetest.FlipAll(t, p, place) },
-			[]string{"tree.db", fmt.Sprintf("the tree applied ledger entry %d of term", applied)}},
+			[]string{"tree.db", fmt.Sprintf("the tree applied ledger entry %d in term", applied)}},
 		{"a file cut short", "tree.db", func(p string) { nodetest.Must(t, os.Truncate(p, 8192)) }, []string{"tree.db"}},
 		{"a missing file", "heads.db", func(p string) { nodetest.Must(t, os.Remove(p)) }, []string{"heads.db", "missing"}},
 		{"no database", "raft.db", func(p string) { nodetest.Must(t, os.WriteFile(p, []byte("raft"), 0o600)) }, []string{"raft.db"}},
