@@ -44,7 +44,7 @@ func (d *Desk) Handler() http.Handler {
 		Routes:       d.routes,
 		Templates:    []fs.FS{account.Templates, staff.Templates},
 		Menu:         staff.Menu,
-		Static:       d.checkerFiles(),
+		Static:       d.mountChecker,
 		Authenticate: d.Auth.Authenticate,
 		Host: func(ctx context.Context) (string, *time.Location) {
 			return d.Log.Host(ctx).LegalName, d.Log.Zone(ctx)
@@ -75,19 +75,18 @@ func (d *Desk) openChecker() error {
 	return err
 }
 
-// checkerFiles returns handlers for the checker's public files. The proof file itself requires a session.
-func (d *Desk) checkerFiles() map[string]http.Handler {
+// mountChecker serves the checker's public files. The proof file itself requires a session.
+func (d *Desk) mountChecker(mux *http.ServeMux) {
 	if d.checker == nil {
-		return nil
+		return
 	}
 	site := d.checker.Handler()
-	files := map[string]http.Handler{"GET /check": http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+	mux.HandleFunc("GET /check", func(w http.ResponseWriter, r *http.Request) {
 		r = r.Clone(r.Context())
 		r.URL.Path = "/"
 		site.ServeHTTP(w, r)
-	})}
+	})
 	for _, path := range d.checker.Files() {
-		files["GET "+path] = site
+		mux.Handle("GET "+path, site)
 	}
-	return files
 }

@@ -21,8 +21,8 @@ type Config struct {
 	Templates []fs.FS // each holds templates/PAGE.html and, optionally, templates/partials/*.html
 	Menu      []MenuItem
 
-	// Static maps patterns to handlers that serve the same content to everyone, such as the checker page.
-	Static map[string]http.Handler
+	// Static, if set, registers handlers that serve the same content to everyone, such as the checker page.
+	Static func(*http.ServeMux)
 
 	// Authenticate returns the session for a cookie value, or nil. If active is true, the request counts as activity.
 	Authenticate func(ctx context.Context, token string, active bool) (*authz.Session, error)
@@ -58,8 +58,8 @@ func NewHandler(cfg Config) http.Handler {
 	for _, route := range cfg.Routes {
 		pages.Handle(route.Pattern, s.handler(route))
 	}
-	for pattern, handler := range cfg.Static {
-		pages.Handle(pattern, handler)
+	if cfg.Static != nil {
+		cfg.Static(pages)
 	}
 	pages.Handle("GET /desk.css", staticBundle(".css", "text/css; charset=utf-8"))
 	pages.Handle("GET /desk.js", staticBundle(".js", "text/javascript; charset=utf-8"))
