@@ -13,7 +13,7 @@ type Standing string
 
 // The standings.
 const (
-	StandingInspector   Standing = "inspector"   // the author is an inspection body that does not trade in vehicles
+	StandingInspector   Standing = "inspector"   // the author acted as an inspection body
 	StandingFraud       Standing = "fraud"       // the author is currently suspended for dishonesty
 	StandingCompromised Standing = "compromised" // the record was logged after its key had been compromised
 )
@@ -38,7 +38,9 @@ func (a *Authority) standing(r *record.Record, logTime int64) Standing {
 	if m.Suspended != nil && slices.ContainsFunc(fraudStems, inReason) {
 		return StandingFraud
 	}
-	if slices.Contains(m.Kinds, "PTI") && !slices.Contains(m.Kinds, "DLR") && !slices.Contains(m.Kinds, "FIN") {
+	// Many test stations are also garages. Only their inspections count as such.
+	trades := slices.Contains(m.Kinds, "DLR") || slices.Contains(m.Kinds, "FIN")
+	if slices.Contains(m.Kinds, "PTI") && (!trades || r.Body.Get("purpose").Str == "inspection") {
 		return StandingInspector
 	}
 	return ""

@@ -112,8 +112,9 @@ func (a *Analysis) With(causes ...Cause) []Anomaly {
 
 // Mistyped reports whether the reading with a leaf hash is a probable entry error.
 func (a *Analysis) Mistyped(hash string) bool {
-	return slices.ContainsFunc(a.Anomalies, func(x Anomaly) bool {
-		return x.Cause == EntryError && a.suspect[hash] && abs(a.points[hash].X-x.Suspect.X) <= smallDifference
+	p := a.points[hash]
+	return a.suspect[hash] && slices.ContainsFunc(a.Anomalies, func(x Anomaly) bool {
+		return x.Cause == EntryError && abs(p.X-x.Suspect.X) <= smallDifference
 	})
 }
 

@@ -38,15 +38,17 @@ func (a *Analysis) Discredited() *Point {
 }
 
 // SingleSource returns a reading by the one member on whose word the history rests, if that member could have invented
-// it afterwards. An inspection body has no interest in the sale, and readings logged at the time cannot be invented
-// later.
+// it afterwards. An inspection body is trusted unless it also traded the vehicle, and readings logged at the time
+// cannot be invented later.
 func (a *Analysis) SingleSource() *Point {
 	if len(a.credible) == 0 {
 		return nil
 	}
-	for _, author := range append(a.sellers(), a.soleAuthor()) {
+	sellers := a.sellers()
+	for _, author := range append(sellers, a.soleAuthor()) {
+		interested := slices.Contains(sellers, author)
 		unattested := func(p Point) bool {
-			return p.Author == author && !p.prompt() && p.Standing != verify.StandingInspector
+			return p.Author == author && !p.prompt() && (interested || p.Standing != verify.StandingInspector)
 		}
 		i, rest := slices.IndexFunc(a.credible, unattested), a.credible.without(unattested)
 		// An earlier reading by somebody else limits what the author could invent.
