@@ -20,6 +20,7 @@ import (
 	"github.com/milepost-log/milepost/internal/desk/customers"
 	"github.com/milepost-log/milepost/internal/desk/desktest"
 	"github.com/milepost-log/milepost/internal/desk/drafts"
+	"github.com/milepost-log/milepost/internal/desk/search"
 	"github.com/milepost-log/milepost/internal/desk/store"
 	"github.com/milepost-log/milepost/internal/desk/store/storetest"
 	"github.com/milepost-log/milepost/internal/desk/submit"
@@ -84,7 +85,12 @@ func addGeneratedVehicle(tx *store.Tx, admin *desktest.User, n int) error {
 		if n%vehiclesPerOpen == 0 && i == visitsPerVehicle-1 {
 			visit.State = visits.Open
 		}
-		err = errors.Join(err, visits.Put(tx, visit), visits.Index(tx, visit, &submit.Record{SignedAt: at}))
+		err = errors.Join(err, visits.Put(tx, visit))
+		if i < visitsPerVehicle-1 { // an earlier visit leaves only its order number in the read model
+			err = errors.Join(err, search.Vehicles.Add(tx, int64(n+1), search.Order, visit.Order))
+		} else {
+			err = errors.Join(err, visits.Index(tx, visit, &submit.Record{SignedAt: at}))
+		}
 	}
 	if err != nil || n%vehiclesPerAccount != 0 {
 		return err

@@ -65,7 +65,7 @@ func (s *Service) items(
 ) store.Page[Item] {
 	items := store.Page[Item]{Next: listed.Next}
 	for _, c := range listed.Items {
-		p := position{status: &c.Status, makers: c.Makers, now: s.cfg.DB.Now()}
+		p := position{status: &c.Status, makers: c.Makers, parties: c.Parties, now: s.cfg.DB.Now()}
 		item := Item{
 			NextStep: s.nextStep(ctx, p, p.turn(by, actor)),
 			URL:      CasePath(c.VIN, c.Status.Case), Kind: c.Status.Kind, Vehicle: c.VehicleName, VIN: c.VIN,

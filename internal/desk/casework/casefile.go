@@ -62,6 +62,7 @@ func (s *Service) loadCase(ctx context.Context, r Request, draft url.Values) (*w
 	}
 	known := history.Response.Known
 	position := position{status: c.Status, makers: known.Makers, calendars: known.Calendars, now: s.cfg.DB.Now()}
+	position.parties = s.cfg.Model.Parties(ctx, c.Status, known.Makers, position.now.UnixMilli())
 	turn := position.turn(r.By, s.actor(ctx, r.By))
 	w.main, w.others = c.offer(turn)
 	w.detail.Next = s.nextStep(ctx, position, turn)

@@ -101,7 +101,7 @@ func (c *caseFile) describe() *Detail {
 		}
 	}
 	if c.Kind == "dispute" || c.Kind == "correction" {
-		d.Plot, d.Readings = vehicles.Plot(c.history, c.printer.Language), c.readings()
+		d.Plot, d.Readings = c.history.In(c.printer.Language).Plot, c.readings()
 	}
 	return d
 }

@@ -47,6 +47,7 @@ type Deadline struct {
 type position struct {
 	status    *cases.Status
 	makers    []string
+	parties   []readmodel.Party
 	calendars []cases.Calendar // nil in lists, which do not explain deadlines
 	now       time.Time
 }
@@ -70,7 +71,7 @@ func (s *Service) nextStep(ctx context.Context, p position, turn cases.Turn) *Ne
 		if awaited = append(readmodel.Awaited(turn, asOf), turn.Later...); len(awaited) == 0 {
 			return nil
 		}
-		next.Who = s.parties(ctx, p, awaited[0])
+		next.Who = s.describeParties(ctx, p.parties)
 	}
 	next.Task = task(p.status, awaited[0])
 	if len(turn.Next) == 0 {
@@ -98,46 +99,22 @@ func task(status *cases.Status, step cases.Possible) i18n.Message {
 	return vehicles.CodeLabel("case.task", typeName(step.Type))
 }
 
-// parties names the members that may take a step, by testing each member of the case against the log's rules.
-func (s *Service) parties(ctx context.Context, p position, step cases.Possible) i18n.Message {
-	var names []i18n.Message
-	anyArbitrator := p.allows(step, readmodel.AnyActor, []string{"ARB"}, "arbitrator")
-	candidates := slices.Concat([]string{p.status.By.Member}, p.status.Authors, p.makers)
-	if !anyArbitrator && p.status.Arbitrator != "" {
-		candidates = append(candidates, p.status.Arbitrator)
-	}
-	slices.Sort(candidates)
-	for _, name := range slices.Compact(candidates) {
-		member := s.cfg.Log.Member(ctx, name)
-		i := slices.IndexFunc(readmodel.CaseRoles, func(role string) bool {
-			return p.allows(step, name, member.Kinds, role)
-		})
-		if i < 0 {
-			continue
-		}
-		label := i18n.Raw(member.LegalName)
-		if role := readmodel.CaseRoles[i]; role != "" {
-			label = i18n.M("case.party.role", "member", label, "role", authz.Role(role).Label())
-		}
-		names = append(names, label)
-	}
-	if anyArbitrator {
-		names = append(names, i18n.M("case.party.any_arbitrator"))
-	}
-	if len(names) == 0 {
+func (s *Service) describeParties(ctx context.Context, parties []readmodel.Party) i18n.Message {
+	if len(parties) == 0 {
 		return i18n.M("case.party.unknown")
 	}
-	return i18n.Or(names...)
-}
-
-func (p position) allows(step cases.Possible, member string, kinds []string, role string) bool {
-	actor := &cases.Actor{
-		Party: cases.Party{Member: member, Actor: readmodel.AnyActor}, Kinds: kinds, Roles: []string{role},
+	var names []i18n.Message
+	for _, party := range parties {
+		switch name := s.cfg.Log.Member(ctx, party.Member).LegalName; {
+		case party.Member == "":
+			names = append(names, i18n.M("case.party.any_arbitrator"))
+		case party.Role == "":
+			names = append(names, i18n.Raw(name))
+		default:
+			names = append(names, i18n.M("case.party.role", "member", name, "role", authz.Role(party.Role).Label()))
+		}
 	}
-	turn := p.status.Turn(actor, p.makers, p.now.UnixMilli())
-	return slices.ContainsFunc(slices.Concat(turn.Next, turn.Also, turn.Later), func(allowed cases.Possible) bool {
-		return allowed.Type == step.Type && allowed.Outcome == step.Outcome
-	})
+	return i18n.Or(names...)
 }
 
 // deadline describes the time limit that ends at the given Unix millisecond. It returns nil for 0.

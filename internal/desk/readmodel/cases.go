@@ -12,14 +12,15 @@ import (
 	"github.com/milepost-log/milepost/verify/cases"
 )
 
-// CaseRoles lists the roles on the log that matter in cases. The empty role stands for an actor without one.
-var CaseRoles = []string{"", "support", "arbitrator", "financier"}
+// caseRoles lists the roles on the log that matter in cases. The empty role stands for an actor without one.
+var caseRoles = []string{"", "support", "arbitrator", "financier"}
 
 // Case is an open case in which the member takes part.
 type Case struct {
 	VIN        string       `json:"vin"`
 	Status     cases.Status `json:"status"`
 	Makers     []string     `json:"makers"` // members that represent the vehicle's manufacturer
+	Parties    []Party      `json:"parties"`
 	Assessment Assessment   `json:"assessment"`
 
 	VehicleName string `json:"-"` // filled in by ListCases
@@ -64,7 +65,7 @@ func indexCases(response *client.CasesAnswer, host *client.MemberAnswer) (indexe
 		for _, appeal := range awaited[len(turn.Next):] {
 			c.due = min(c.due, appeal.Until)
 		}
-		for _, role := range CaseRoles {
+		for _, role := range caseRoles {
 			c.steps = append(c.steps, c.stepsFor(host, role, response.AsOf)...)
 		}
 		indexed = append(indexed, c)
@@ -83,7 +84,7 @@ func (c *Case) stepsFor(host *client.MemberAnswer, role string, asOf int64) (ste
 		slices.Sort(types)
 		return slices.Compact(types)
 	}
-	for _, recordType := range awaitedFrom(AnyActor) {
+	for _, recordType := range awaitedFrom(newcomer) {
 		s := step{recordType: recordType, role: role, barred: []string{}}
 		for _, decision := range c.Status.Decisions {
 			if decision.By.Member == host.Name && !slices.Contains(awaitedFrom(decision.By.Actor), recordType) {
@@ -95,8 +96,8 @@ func (c *Case) stepsFor(host *client.MemberAnswer, role string, asOf int64) (ste
 	return steps
 }
 
-// AnyActor stands for an actor who has not yet taken part in a case.
-const AnyActor = "*"
+// newcomer stands for a member or actor that has not yet taken part in a case.
+const newcomer = "*"
 
 // fingerprint changes whenever a new record or a passed deadline affects how the case is listed.
 func (c *indexedCase) fingerprint() string {

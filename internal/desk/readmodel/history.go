@@ -5,6 +5,7 @@ import (
 	"context"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/milepost-log/milepost/node/client"
@@ -30,6 +31,8 @@ type History struct {
 	Response *client.HistoryAnswer
 	Results  []verify.Result
 	Meaning  *verify.Meaning
+
+	narratives sync.Map // i18n.Language to func() Narrative
 }
 
 // Reading is an odometer reading.
@@ -98,11 +101,6 @@ func (h *History) Title() string { return cmp.Or(h.Name, h.VIN) }
 
 // Complete reports whether the member sees every record.
 func (h *History) Complete() bool { return h.Response.Known != nil && !h.Partial }
-
-// Report presents the history to code that expects a verified file. Nothing in it has been proved.
-func (h *History) Report() *verify.Report {
-	return &verify.Report{Genuine: true, Subject: h.Subject(), Found: h.Meaning, Results: h.Results}
-}
 
 // Find returns the record with the given leaf hash, or nil if it is absent or withheld.
 func (h *History) Find(leaf string) *verify.Result {

@@ -124,6 +124,9 @@ func (m *Model) addCases(ctx context.Context, node *client.Client, s *snapshot) 
 	s.cases = slices.DeleteFunc(indexCases(response, m.cfg.Log.Host(ctx)), func(c indexedCase) bool {
 		return c.VIN != s.rights.VIN
 	})
+	for i, c := range s.cases {
+		s.cases[i].Parties = m.Parties(ctx, &c.Status, c.Makers, response.AsOf)
+	}
 	return nil
 }
 

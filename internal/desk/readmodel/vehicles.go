@@ -24,7 +24,7 @@ func NoteVisit(tx *store.Tx, visit Visit) error {
 	if err != nil {
 		return err
 	}
-	if err := tx.Exec(`UPDATE vehicles SET local = 1 WHERE id = ?`, id); err != nil {
+	if err := tx.Exec(`UPDATE vehicles SET local = 1 WHERE id = ? AND NOT local`, id); err != nil {
 		return err
 	}
 	reading := Reading{Value: visit.Value, Unit: visit.Unit, At: visit.At}

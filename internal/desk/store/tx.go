@@ -27,7 +27,8 @@ type Tx struct {
 	sql         *sql.Tx
 	now         time.Time
 	afterCommit []func()
-	aborted     error // set once SQLite may have rolled the transaction back
+	statements  map[string]*sql.Stmt // by query; package sql closes them with the transaction
+	aborted     error                // set once SQLite may have rolled the transaction back
 }
 
 // View runs read in a read-only transaction.
@@ -64,7 +65,7 @@ func (db *DB) transact(ctx context.Context, pool *sql.DB, options *sql.TxOptions
 		return err
 	}
 	defer inner.Rollback()
-	tx := &Tx{ctx: ctx, db: db, sql: inner, now: db.Now()}
+	tx := &Tx{ctx: ctx, db: db, sql: inner, now: db.Now(), statements: map[string]*sql.Stmt{}}
 	if err := run(tx); err != nil || tx.aborted != nil {
 		return cmp.Or(tx.aborted, err)
 	}
@@ -97,6 +98,17 @@ func (tx *Tx) AfterCommit(callback func()) { tx.afterCommit = append(tx.afterCom
 // Purge marks the transaction as an erasure: after the commit, earlier row versions are removed from disk.
 func (tx *Tx) Purge() { tx.AfterCommit(func() { tx.db.purgeDue.Store(true) }) }
 
+// prepare compiles a statement once per transaction, which matters when migrating or following a long feed.
+func (tx *Tx) prepare(query string) (statement *sql.Stmt, err error) {
+	if tx.aborted != nil {
+		return nil, tx.aborted
+	}
+	if tx.statements[query] == nil {
+		tx.statements[query], err = tx.sql.PrepareContext(tx.ctx, query)
+	}
+	return tx.statements[query], tx.observe(err)
+}
+
 // Exec runs a statement.
 func (tx *Tx) Exec(query string, args ...any) error {
 	_, err := tx.ExecCount(query, args...)
@@ -105,10 +117,11 @@ func (tx *Tx) Exec(query string, args ...any) error {
 
 // ExecCount runs a statement and returns the number of rows that it changed.
 func (tx *Tx) ExecCount(query string, args ...any) (int64, error) {
-	if tx.aborted != nil {
-		return 0, tx.aborted
+	statement, err := tx.prepare(query)
+	if err != nil {
+		return 0, err
 	}
-	result, err := tx.sql.ExecContext(tx.ctx, query, bind(args)...)
+	result, err := statement.ExecContext(tx.ctx, bind(args)...)
 	if err != nil {
 		return 0, tx.observe(err)
 	}
@@ -118,10 +131,11 @@ func (tx *Tx) ExecCount(query string, args ...any) (int64, error) {
 // Get runs a query for one row. If there is none, Row.Scan returns ErrNotFound.
 func (tx *Tx) Get(query string, args ...any) Row {
 	return Row{scan: func(targets ...any) error {
-		if tx.aborted != nil {
-			return tx.aborted
+		statement, err := tx.prepare(query)
+		if err != nil {
+			return err
 		}
-		err := tx.observe(tx.sql.QueryRowContext(tx.ctx, query, bind(args)...).Scan(targets...))
+		err = tx.observe(statement.QueryRowContext(tx.ctx, bind(args)...).Scan(targets...))
 		if errors.Is(err, sql.ErrNoRows) {
 			return ErrNotFound
 		}

@@ -20,7 +20,9 @@ type Card struct {
 	VIN      string
 	Name     string
 	Verdict  form.Fact
-	Advice   []string // what to do about a doubtful mileage, in the user's language
+	Evidence string      // extent of the evidence for the verdict, in the user's language
+	Alerts   []form.Fact // serious facts other than the mileage, such as a theft
+	Advice   []string    // what to do about a doubtful mileage, in the user's language
 	Plot     *sketch.Plot
 	Tiles    []Tile
 	Cases    []CaseLink
@@ -54,12 +56,12 @@ func (s *Service) Card(
 		return nil, err
 	}
 	card := &Card{
-		VIN: vin, Name: history.Name, Verdict: Verdict(history, lang), Plot: Plot(history, lang),
+		VIN: vin, Name: history.Name, Verdict: Verdict(history, lang), Plot: history.In(lang).Plot,
 		Tiles: tiles(history), Readers: s.readers(ctx, by, history),
 		CanShare: by.Can(authz.ShareVehicles) && s.shareable(vin),
 	}
-	if history.Verdict != nil && history.Verdict.State != buyer.Yes {
-		card.Advice = history.Verdict.In(string(lang)).Do
+	if verdict := history.In(lang).Verdict; verdict != nil {
+		card.addFindings(verdict)
 	}
 	for _, status := range slices.Backward(history.Meaning.Cases) {
 		if by.Can(authz.ViewCases) && status.Kind != "recall" {
@@ -71,6 +73,20 @@ func (s *Service) Card(
 	}
 	card.Timeline, err = s.timeline(ctx, by, history, lang, filter)
 	return card, err
+}
+
+func (c *Card) addFindings(verdict *buyer.Answer) {
+	if verdict.State != buyer.Yes {
+		c.Advice = verdict.Do
+	}
+	if verdict.Evidence != nil {
+		c.Evidence = verdict.Evidence.Sentence
+	}
+	for _, fact := range verdict.Beside {
+		if fact.Sign == buyer.Bad {
+			c.Alerts = append(c.Alerts, form.Fact{Tone: "bad", Text: i18n.Raw(fact.Sentence)})
+		}
+	}
 }
 
 // ShortVerdict states the verdict on a vehicle's mileage in a few words.
@@ -95,18 +111,10 @@ func Verdict(history *readmodel.History, lang i18n.Language) form.Fact {
 	}
 	fact := ShortVerdict(history.Verdict.State)
 	if history.Verdict.State != buyer.Yes {
-		verdict := history.Verdict.In(string(lang))
+		verdict := history.In(lang).Verdict
 		fact.Text, fact.Detail = i18n.Raw(verdict.Lead()), i18n.Raw(verdict.Rest())
 	}
 	return fact
-}
-
-// Plot returns the mileage chart, or nil if there is too little to draw.
-func Plot(history *readmodel.History, lang i18n.Language) *sketch.Plot {
-	if history.Verdict == nil {
-		return nil
-	}
-	return sketch.Of(history.Report(), history.Verdict.In(string(lang)))
 }
 
 func tiles(history *readmodel.History) (all []Tile) {

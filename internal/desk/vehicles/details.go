@@ -38,8 +38,7 @@ func labelled(object jcs.Value, fields ...string) (items []i18n.Message) {
 	return items
 }
 
-func visitDetails(body jcs.Value) []i18n.Message {
-	lines := labelled(body, "order_no")
+func visitDetails(body jcs.Value) (lines []i18n.Message) {
 	if body.Get("odometer_work").Int == 1 {
 		lines = append(lines, i18n.M("history.odometer_work"))
 	}

@@ -74,13 +74,18 @@ func (s *Service) timeline(
 	events = slices.DeleteFunc(events, func(e Event) bool { return !filter.matches(e) })
 	timeline.Matching = len(events)
 
-	events = events[slices.IndexFunc(events, func(e Event) bool { return e.cursor() == filter.After })+1:]
+	if filter.After != "" { // an unknown cursor yields the first page
+		events = events[slices.IndexFunc(events, func(e Event) bool { return e.cursor() == filter.After })+1:]
+	}
 	if len(events) > store.PageSize {
 		events = events[:store.PageSize]
 		timeline.Next = events[len(events)-1].cursor()
 	}
 	for _, event := range events {
 		for _, r := range event.disclosed() {
+			if lang != i18n.English { // only the English headline includes the order number
+				event.Details = append(event.Details, labelled(r.Body, "order_no")...)
+			}
 			event.Details = append(event.Details, details(r)...)
 			event.Documents = append(event.Documents, Documents(by, history, r)...)
 		}
@@ -90,11 +95,7 @@ func (s *Service) timeline(
 }
 
 func eventsOf(history *readmodel.History, lang i18n.Language) (events []Event) {
-	verdict := history.Verdict
-	if verdict == nil { // used for its list of events only
-		verdict = buyer.Of(history.Report(), buyer.Question{VIN: history.Subject()})
-	}
-	for _, described := range verdict.In(string(lang)).History() {
+	for _, described := range history.In(lang).Events {
 		event := Event{Event: described}
 		at := time.UnixMilli(event.Records[0].Time).UTC()
 		if records := event.disclosed(); len(records) > 0 {
