@@ -109,8 +109,12 @@ func (tx *Tx) prepare(query string) (statement *sql.Stmt, err error) {
 	return tx.statements[query], tx.observe(err)
 }
 
-// Exec runs a statement.
+// Exec runs a statement or, without arguments, a script.
 func (tx *Tx) Exec(query string, args ...any) error {
+	if len(args) == 0 && tx.aborted == nil { // a script cannot be prepared
+		_, err := tx.sql.ExecContext(tx.ctx, query)
+		return tx.observe(err)
+	}
 	_, err := tx.ExecCount(query, args...)
 	return err
 }
