@@ -102,7 +102,7 @@ func (e *Engine) Start() error {
 		return err
 	}
 	e.cfg.Life.Go(e.supervise)
-	e.cfg.Life.Run(e.watchCommits, e.watchTransfers, e.cfg.Election.Run)
+	e.cfg.Life.Run(e.watchCommits, e.watchTransfers, e.renewLease, e.cfg.Election.Run)
 	return nil
 }
 

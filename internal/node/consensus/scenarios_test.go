@@ -67,19 +67,21 @@ func TestDeposedLeaderWritesNothingInTheNewTerm(t *testing.T) {
 }
 
 func TestSlowFollowerDisksDoNotDeposeTheLeader(t *testing.T) {
-	simulate(t, 3, time.Second, func(c *simCluster) {
-		c.makeLeader("a")
-		c.requireProgress()
-		term := c.engine("a").Term()
-		for _, id := range []string{"b", "c"} {
-			c.nodes[id].ledger.latency.Store(int64(4 * raftLease))
-		}
-		for range 5 {
-			if !c.write("a") || c.engine("a").Term() != term {
-				c.t.Fatal("the leader lost its lease")
+	for _, timeout := range []time.Duration{time.Second, 3 * time.Second, 20 * time.Second} {
+		simulate(t, 3, timeout, func(c *simCluster) {
+			c.makeLeader("a")
+			c.requireProgress()
+			term := c.engine("a").Term()
+			for _, id := range []string{"b", "c"} {
+				c.nodes[id].ledger.latency.Store(int64(4 * raftLease))
 			}
-		}
-	})
+			for range 5 {
+				if !c.write("a") || c.engine("a").Term() != term {
+					c.t.Fatalf("the leader lost its lease with an election timeout of %s", timeout)
+				}
+			}
+		})
+	}
 }
 
 // Two transfers fail while replication hangs, and the leader is then deposed (hashicorp/raft#696).

@@ -8,6 +8,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"github.com/milepost-log/milepost/certs/fault"
+	"github.com/milepost-log/milepost/internal/node/lifecycle"
 )
 
 // EntryRejected notifies the engine that the ledger did not store an entry. It never blocks.
@@ -126,6 +127,19 @@ func (e *Engine) watchCommits(ctx context.Context) {
 					e.cfg.StuckAfter)).
 				WithHint("check this node's clock, and the peers' diagnostic logs for rejected entries"))
 			return
+		}
+	}
+}
+
+// renewLease triggers extra heartbeats if the configured timeout is long. Raft sends one every tenth to fifth of that
+// timeout, which can exceed the lease. The lease would then depend on replication, and so on the followers' disks.
+func (e *Engine) renewLease(ctx context.Context) {
+	if e.cfg.Timeout <= 4*raftLease {
+		return
+	}
+	for lifecycle.Sleep(ctx, raftLease/3) {
+		if run := e.current.Load(); run != nil && run.raft.State() == raft.Leader {
+			_ = run.wait(ctx, run.raft.VerifyLeader()) // only called for the heartbeats that it sends
 		}
 	}
 }
