@@ -14,9 +14,8 @@ import (
 	"github.com/milepost-log/milepost/node/datadir"
 )
 
-// A node makes backups by itself: each is whole, the oldest goes once a newer one is
-// there, and nothing else in that directory is touched. Where there is no room it
-// makes none, keeps those that it has, and says so.
+// Automatic backups are complete, replace the oldest backup and leave other files alone. Without enough disk space
+// the node retains the existing backups and reports the failure.
 func TestBackupsByThemselves(t *testing.T) {
 	t.Parallel()
 	dir := filepath.Join(t.TempDir(), "backups")
@@ -76,8 +75,7 @@ func TestBackupsByThemselves(t *testing.T) {
 	}
 }
 
-// A disk for backups that hangs holds nothing up: the node goes on, and ends when it
-// is told to.
+// A hung backup disk blocks neither writes nor shutdown.
 func TestBackupDiskHangs(t *testing.T) {
 	t.Parallel()
 	c := nodetest.Start(t, nil)

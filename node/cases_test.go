@@ -19,8 +19,7 @@ func TestCases(t *testing.T) {
 	nodetest.Start(t, nil).RunSubtests(t, nodetest.Subtest{Name: "cases are enforced", Run: casesAreEnforced})
 }
 
-// The state machine takes a case step by step, also when its records come in
-// one submission, and refuses what the case does not allow.
+// The state machine applies a case's records in order, even within one submission, and rejects invalid transitions.
 func casesAreEnforced(t *testing.T, c *nodetest.Harness) {
 	car := nodetest.NewVIN()
 	reading := c.Reading(car, 48_210)
@@ -32,17 +31,17 @@ func casesAreEnforced(t *testing.T, c *nodetest.Harness) {
 		"case_moved":   c.CaseStep(nodetest.OtherDealer, "case.withdrawn/1", car, asked, asked),
 		"case_open":    c.CorrectionRequest(nodetest.OtherDealer, car, reading, 150_000),
 		"case_unknown": c.CaseStep(nodetest.OtherDealer, "case.withdrawn/1", car, reading, reading),
-		"reference":    c.CorrectionRequest(nodetest.OtherDealer, car, c.Reading(car, 60_000), 61_000), // a reading that nobody has sent
+		"reference":    c.CorrectionRequest(nodetest.OtherDealer, car, c.Reading(car, 60_000), 61_000), // refers to an unknown reading
 	} {
 		_, err := c.As("turin", nodetest.Dealer).Submit(t.Context(), note)
 		nodetest.WantCode(t, err, code)
 	}
 	withdrawn := c.CaseStep(nodetest.OtherDealer, "case.withdrawn/1", car, asked, evidence)
 	c.Ack("leeds", withdrawn)
-	c.Ack("leeds", withdrawn) // again: it is there
+	c.Ack("leeds", withdrawn) // resubmission is harmless
 	_, err := c.As("leeds", nodetest.Dealer).Submit(t.Context(), c.CaseStep(nodetest.OtherDealer, "case.evidence/1", car, asked, withdrawn))
 	nodetest.WantCode(t, err, "case_state")
-	// The author puts its own reading right, in the submission that brings it.
+	// The author corrects its reading within the same submission.
 	own := c.Reading(nodetest.NewVIN(), 1_210)
 	r, err := record.Open(own)
 	nodetest.Must(t, err)
@@ -50,9 +49,8 @@ func casesAreEnforced(t *testing.T, c *nodetest.Harness) {
 	c.WaitAgreed()
 }
 
-// A node whose state machine lets in a step that the case forbids has a tree
-// of its own: the others skip the record, nobody cosigns, and an audit of its
-// data names what may not stand.
+// A node that accepts a forbidden case transition diverges. The others skip the record and do not cosign its tree,
+// and an audit of its data identifies the record.
 func TestForgedTransition(t *testing.T) {
 	t.Parallel()
 	c := nodetest.Start(t, func(id string, cfg *node.Config) { cfg.Lie(node.Lies{Lawless: id == "lyon"}) })
@@ -62,7 +60,7 @@ func TestForgedTransition(t *testing.T) {
 	c.Ack("turin", reading, asked)
 	size, _ := c.WaitAgreed()
 	lead(c, "lyon")
-	forged := c.CaseStep(nodetest.Dealer, "case.withdrawn/1", car, asked, asked) // by whom the correction is about
+	forged := c.CaseStep(nodetest.Dealer, "case.withdrawn/1", car, asked, asked) // signed by the author of the corrected record
 	reasons, err := c.Nodes["lyon"].Force(time.Now(), forged)
 	nodetest.Must(t, err)
 	if reasons[0] != nil {
@@ -74,13 +72,13 @@ func TestForgedTransition(t *testing.T) {
 			t.Errorf("the tree of %s has grown from %d to %d", id, size, now)
 		}
 	}
-	// With the next record the others reach the size at which theirs differs.
+	// The next record brings the honest nodes to the size at which the roots differ.
 	_, err = c.Nodes["lyon"].Force(time.Now(), c.Reading(nodetest.NewVIN(), 50_000))
 	nodetest.Must(t, err)
 	if err := c.WaitStopped("lyon"); fault.Code(err) != "root_mismatch" {
 		t.Errorf("it ends with %v", err)
 	}
-	c.Ack("turin", c.CaseStep(nodetest.OtherDealer, "case.withdrawn/1", car, asked, asked)) // who asked may
+	c.Ack("turin", c.CaseStep(nodetest.OtherDealer, "case.withdrawn/1", car, asked, asked)) // the requester is allowed to do this
 	c.WaitAgreed()
 
 	rep, err := datadir.Audit(t.Context(), c.Cluster.Cluster.DataPath("lyon"), datadir.AuditOptions{Policy: c.TrustPolicy(), Now: time.Now()})
@@ -97,7 +95,7 @@ func TestForgedTransition(t *testing.T) {
 	}
 }
 
-// What waits for a member is told as of the tree head that the answer names.
+// A member's pending cases are listed as of the checkpoint named in the response.
 func TestCasesOfTheNamedHead(t *testing.T) {
 	t.Parallel()
 	var mute atomic.Bool

@@ -12,9 +12,8 @@ import (
 	"github.com/milepost-log/milepost/verify"
 )
 
-// A leader whose clock is a year ahead, and which does not compare clocks,
-// gets nothing stored: its own entry finds no majority and it ends. The rest
-// go on, and it comes back in good order once its clock is right.
+// A leader whose clock is a year ahead, and which skips the clock check, cannot commit and stops. The others
+// continue, and it rejoins once its clock is correct.
 func TestLeaderAYearAhead(t *testing.T) {
 	t.Parallel()
 	clock := nodetest.NewClocks()
@@ -45,15 +44,15 @@ func TestLeaderAYearAhead(t *testing.T) {
 			t.Errorf("%s does not count it", id)
 		}
 	}
-	// The same bytes at another node are safe.
+	// Resubmitting the record to another node is safe.
 	if ans := c.Ack("leeds", note); ans.Records[0].Status != "accepted" {
 		t.Errorf("the record was there: %+v", ans)
 	}
 	if _, now := c.Nodes["turin"].Ledger(); now <= committed {
 		t.Error("the cluster does not go on")
 	}
-	// What it alone has stored makes its log the longest: it lets the others
-	// lead, or it would win and end like that again and again.
+	// Its uncommitted entry gives it the longest log, so it must defer elections or it would win and fail
+	// repeatedly.
 	clock.Set("lyon", 0)
 	c.StartNode("lyon")
 	if !c.Logged("lyon", "deferring election") {
@@ -80,14 +79,13 @@ func TestClocksThatAreOff(t *testing.T) {
 		nodetest.Subtest{Name: "a leader three minutes off", Run: func(t *testing.T, c *nodetest.Harness) { leaderThreeMinutesOff(t, c, clock) }})
 }
 
-// A leader whose clock lags within bounds dates its batches so. Nothing
-// honest is refused for it, and every proof file shows the lag: the times of
-// the others' cosignatures stand beside the log time.
+// A leader whose clock is slightly slow dates its batches accordingly. No valid record is rejected, and proof files
+// reveal the lag through the cosignature times.
 func TestLeaderAMinuteBehind(t *testing.T) {
 	t.Parallel()
 	clock := nodetest.NewClocks()
 	for id := range clock {
-		clock.Set(id, -time.Minute) // or the lag would hide behind the founding's log time
+		clock.Set(id, -time.Minute) // otherwise the genesis time would mask the lag
 	}
 	c := nodetest.Start(t, func(id string, cfg *node.Config) { cfg.Now = clock.Of(id) })
 	lead(c, "lyon")
@@ -113,8 +111,7 @@ func TestLeaderAMinuteBehind(t *testing.T) {
 	}
 }
 
-// A follower whose clock is a year behind stores nothing, says so, and keeps
-// nobody from going on.
+// A follower whose clock is a year behind rejects entries and logs this, without blocking the cluster.
 func followerAYearBehind(t *testing.T, c *nodetest.Harness, clock nodetest.Clocks) {
 	lead(c, "lyon")
 	before, _ := c.WaitAgreed()
@@ -128,8 +125,7 @@ func followerAYearBehind(t *testing.T, c *nodetest.Harness, clock nodetest.Clock
 	c.WaitAgreed()
 }
 
-// A leader whose clock is three minutes off proposes nothing, says why, and
-// lets another lead: also if the clock jumps while it leads.
+// A leader whose clock is three minutes off reports this and transfers leadership, even if the clock jumps mid-term.
 func leaderThreeMinutesOff(t *testing.T, c *nodetest.Harness, clock nodetest.Clocks) {
 	for _, off := range []time.Duration{3 * time.Minute, -3 * time.Minute} {
 		lead(c, "turin")

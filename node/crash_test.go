@@ -21,15 +21,14 @@ import (
 
 var voters = []string{"lyon", "turin", "leeds"}
 
-// load is clients that submit readings in bulks to any node and try again
-// with the same bytes until they are acknowledged.
+// load runs clients that submit groups of readings to any node and retry until they are acknowledged.
 type load struct {
 	c     *nodetest.Harness
 	acked atomic.Int64
 
 	mu    sync.Mutex
 	index map[[32]byte]uint64 // leaf hash of an acknowledged record -> log index
-	again int                 // bulks sent more than once
+	again int                 // number of resubmissions
 }
 
 // client sends n records of its own vehicles.
@@ -64,7 +63,7 @@ func (l *load) deliver(ctx context.Context, r *mathrand.Rand, ids []string, bulk
 	}
 }
 
-// note keeps what was acknowledged.
+// note records an acknowledgement.
 func (l *load) note(try int, bulk [][]byte, ans *client.SubmitAnswer) error {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -85,9 +84,8 @@ func (l *load) note(try int, bulk [][]byte, ans *client.SubmitAnswer) error {
 	return nil
 }
 
-// Nodes are killed in the middle of a load, first the leader, then a
-// follower, and come back. What was acknowledged is on every node exactly
-// once, all have one tree, and the cluster goes on.
+// The leader and then a follower are killed under load and restarted. Every node ends with the same tree, which
+// holds each acknowledged record exactly once.
 func TestKillLeaderThenFollower(t *testing.T) {
 	t.Parallel()
 	started := time.Now()
@@ -159,7 +157,7 @@ func TestKillLeaderThenFollower(t *testing.T) {
 	}
 	t.Logf("%d records were acknowledged in %v, %d bulks were sent again", l.acked.Load(), time.Since(begun).Round(time.Millisecond), l.again)
 
-	// The cluster goes on, at every node.
+	// Every node still accepts records.
 	for _, n := range c.Cluster.Cluster.Nodes {
 		ans := c.Ack(n.ID, c.Reading(nodetest.NewVIN(), 5000))
 		if ans.Records[0].Status != "accepted" {
@@ -168,7 +166,7 @@ func TestKillLeaderThenFollower(t *testing.T) {
 	}
 	w.oneSize()
 	l.receipts()
-	// Graceful ends, then look at what is on the disks.
+	// Stop the nodes gracefully and inspect their disks.
 	for _, id := range p.ids() {
 		nodetest.Must(t, p.stop(id))
 	}
@@ -209,8 +207,8 @@ func (l *load) receipts() {
 	}
 }
 
-// check opens a node's tree: every acknowledged record is at its index and
-// nowhere else, and besides the founding there is nothing.
+// check verifies that a node's tree holds each acknowledged record at its index, and otherwise only bootstrap
+// records.
 func (l *load) check(id string, records int) (root [32]byte) {
 	t := l.c.T
 	t.Helper()
@@ -249,7 +247,7 @@ func (l *load) check(id string, records int) (root [32]byte) {
 	return v.Root
 }
 
-// remote looks at nodes that run elsewhere.
+// remote inspects nodes in other processes.
 type remote struct{ *nodetest.Harness }
 
 func (r *remote) status(id string) *client.Status {
@@ -276,7 +274,7 @@ func (r *remote) leader() (leader string) {
 	return leader
 }
 
-// caughtUp waits until a node has what the leader had a moment ago.
+// caughtUp waits until a node reaches the leader's current position.
 func (r *remote) caughtUp(ctx context.Context, id string) {
 	r.T.Helper()
 	want := uint64(0)

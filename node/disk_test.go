@@ -16,7 +16,7 @@ import (
 	"github.com/milepost-log/milepost/node"
 )
 
-// disks says how large the databases of nodes may become.
+// disks sets the database size limit of each node.
 type disks struct {
 	sync.Mutex
 	max, tree map[string]int
@@ -38,16 +38,14 @@ func startOnDisks(t *testing.T, max map[string]int) (*nodetest.Harness, *disks) 
 	}), d
 }
 
-// BoltDB doubles the file of a ledger that has a bound, so that these are
-// reached one after the other; a tree.db begins at 16 MiB.
+// bbolt doubles a size-limited ledger file, so these limits are reached in turn. tree.db starts at 16 MiB.
 const (
 	roomForTree = 32 << 20
 	plenty      = 64 << 20
 )
 
-// A node whose disk is full ends by itself and says so, whatever its part.
-// The rest go on, what was acknowledged stays, and with more room the node
-// comes back.
+// A node with a full disk stops with a clear error, whatever its role. The others continue, no acknowledged record
+// is lost, and the node rejoins once it has space.
 func TestFullDisk(t *testing.T) {
 	t.Parallel()
 	c, disks := startOnDisks(t, map[string]int{"lyon": 2 << 20, "turin": plenty, "leeds": plenty, "mutual": 1 << 20})
@@ -71,7 +69,7 @@ func TestFullDisk(t *testing.T) {
 	}
 }
 
-// fill loads until a node has ended for want of room.
+// fill writes until a node stops with a full disk.
 func fill(c *nodetest.Harness, id string, load func()) {
 	c.T.Helper()
 	for end := time.Now().Add(2 * nodetest.Timeout); time.Now().Before(end); {
@@ -82,7 +80,7 @@ func fill(c *nodetest.Harness, id string, load func()) {
 		default:
 			load()
 			ballast(c)
-			last, _ := c.Nodes["turin"].Ledger() // one that has room
+			last, _ := c.Nodes["turin"].Ledger() // this node has space
 			c.Eventually(id+" keeping up, or full", func() bool {
 				own, _ := c.Nodes[id].Ledger()
 				return own >= last || c.Nodes[id].Err() != nil
@@ -92,8 +90,7 @@ func fill(c *nodetest.Harness, id string, load func()) {
 	c.T.Fatalf("%s is never full: %+v", id, c.Nodes[id].Status())
 }
 
-// ballast makes the ledger larger by a quarter of a megabyte: by what every
-// node stores and none takes for a record. It reports whether that was stored.
+// ballast grows every ledger by about 250 kB of invalid records, and reports whether they were stored.
 func ballast(c *nodetest.Harness) bool {
 	junk := bytes.Repeat([]byte("junk "), 12_000)
 	leader := c.Nodes[c.Leader()]
@@ -117,8 +114,7 @@ func holds(c *nodetest.Harness, id string, acked map[string]uint64) {
 	}
 }
 
-// All disks are full at once. Nothing acknowledged is lost, what was not may
-// be sent again, and with more room all go on.
+// All disks fill up together. No acknowledged record is lost, and the rest can be resubmitted once there is space.
 func TestAllDisksFull(t *testing.T) {
 	t.Parallel()
 	c, disks := startOnDisks(t, map[string]int{"lyon": 1 << 20, "turin": 1 << 20, "leeds": 1 << 20, "mutual": 1 << 20})
@@ -171,20 +167,19 @@ func TestAllDisksFull(t *testing.T) {
 	}
 }
 
-// The tree's file can't grow though the ledger's can: Raft never hears of an
-// entry as applied that is not, the node ends or does not start, and with more
-// room it applies it.
+// If only tree.db cannot grow, the node stops without reporting the entry as applied, and applies it once there is
+// space.
 func TestFullDiskUnderTheTree(t *testing.T) {
 	t.Parallel()
 	c, disks := startOnDisks(t, map[string]int{})
 	c.Ack("turin", c.Readings(50)...)
 	lead(c, "lyon")
-	for id, room := range map[string]int{"mutual": 64 << 10, "leeds": 1} { // leeds can't even make the file
+	for id, room := range map[string]int{"mutual": 64 << 10, "leeds": 1} { // leeds cannot even create the file
 		c.StopNode(id)
 		nodetest.Must(t, os.Remove(filepath.Join(c.Cluster.Cluster.DataPath(id), "tree.db")))
 		disks.limit(id, 0, room)
 		begun := time.Now()
-		// What is known to be final is applied before the node is up.
+		// Committed entries are applied during startup.
 		err := c.Run(id)
 		if err == nil {
 			err = c.WaitStopped(id)

@@ -16,10 +16,9 @@ import (
 	"github.com/milepost-log/milepost/node/store"
 )
 
-// What tests of backups, repairs and checks need from the inside.
+// Internal access for the backup, repair and integrity tests.
 
-// OtherEntry is a stored ledger entry of the same length whose first record is
-// another one, under a checksum that fits.
+// OtherEntry alters the first record of a stored entry and recomputes the checksum.
 func OtherEntry(stored []byte) []byte {
 	out := bytes.Clone(stored)
 	body := out[:len(out)-store.SumSize]
@@ -33,10 +32,10 @@ func OtherEntry(stored []byte) []byte {
 	return out
 }
 
-// OtherTerm is a stored ledger entry with a later term and the same checksum:
-// its time, which nobody holds against anything, makes up for the difference.
+// OtherTerm raises the term of a stored entry and adjusts its unverified timestamp so that the checksum stays the
+// same.
 func OtherTerm(stored []byte) []byte {
-	type flip struct{ sum, bits uint32 } // what flipping some bits of the time does to the checksum
+	type flip struct{ sum, bits uint32 } // effect of flipped timestamp bits on the checksum
 	var basis []flip
 	reduce := func(f flip) flip {
 		for _, b := range basis {
@@ -63,12 +62,12 @@ func OtherTerm(stored []byte) []byte {
 	return out
 }
 
-// Stores are the three that a node keeps, by the names of their files.
+// Stores returns the node's three databases by file name.
 func (n *Node) Stores() map[string]any {
 	return map[string]any{datadir.LedgerFile: n.ledger, datadir.TreeFile: n.tree, heads.File: n.heads}
 }
 
-// CosignedRoots are the roots that a node that is down has cosigned, by size.
+// CosignedRoots returns the roots that a stopped node has cosigned, by size.
 func CosignedRoots(dir string) (map[uint64][32]byte, error) {
 	roots := map[uint64][32]byte{}
 	err := log.Guard(func() error {
@@ -87,7 +86,7 @@ func CosignedRoots(dir string) (map[uint64][32]byte, error) {
 	return roots, err
 }
 
-// NewerMeta is which of the two meta pages of a bbolt file is the newer one.
+// NewerMeta returns the number of the newer meta page in a bbolt file.
 func NewerMeta(path string) int {
 	var ids [2]uint64
 	f, err := os.Open(path)
@@ -111,8 +110,7 @@ func NewerMeta(path string) int {
 // LastCosigned is the size of the newest head that the node cosigned.
 func (n *Node) LastCosigned() uint64 { return n.heads.LastCosigned() }
 
-// TellsOthers is the size of the newest head that the node tells others that it
-// has cosigned.
+// TellsOthers returns the size of the latest cosigned checkpoint that the node shares with peers.
 func (n *Node) TellsOthers() uint64 { return n.witness.Announced() }
 
 // FlushTree empties the journal of tree.db.

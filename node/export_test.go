@@ -22,60 +22,56 @@ import (
 	"github.com/milepost-log/milepost/verify"
 )
 
-// What the tests of package node_test, which may use node/embed, need from
-// the inside: lies, short cuts, and a look at what is on disk.
+// Internal access for package node_test: fault injection, shorter intervals and inspection of stored data.
 
-// Lies is what a test may have a node do.
+// Lies lists the faults that a test can inject into a node.
 type Lies struct {
 	ClockUnchecked bool
-	Rounds         func() bool                               // whether it has heads cosigned; nil for always
-	Propose        func() error                              // becomes of a batch instead of being proposed, if not nil
-	Status         func(*client.Status)                      // becomes of what it says of itself
-	Submit         func(notes [][]byte) *client.SubmitAnswer // what it says of records that it does nothing with; nil for the truth
-	MaxTree        int                                       // bytes of tree.db
-	Lawless        bool                                      // lets into the log what no case allows
+	Rounds         func() bool                               // enables cosigning rounds; nil means always
+	Propose        func() error                              // runs before each proposal; an error fails the batch
+	Status         func(*client.Status)                      // alters the status response
+	Submit         func(notes [][]byte) *client.SubmitAnswer // fakes the leader's response, unless it returns nil
+	MaxTree        int                                       // size limit of tree.db in bytes
+	Lawless        bool                                      // accepts records that violate the case rules
 	Transport      func(raft.Transport) raft.Transport
-	LedgerEntry    func([]byte) []byte // becomes of an entry that another node asks for
-	Shameless      bool                // goes on though its tree is contradicted
+	LedgerEntry    func([]byte) []byte // alters ledger entries returned to peers
+	Shameless      bool                // keeps running after a fork is detected
 	Cosign         func([]certs.Sig) []certs.Sig
-	Level          int64    // newest feature level that it knows
-	Types          []string // record types that it knows beside the program's
+	Level          int64    // highest supported feature level
+	Types          []string // additional supported record types
 	Reach          func(*setback.Reach) error
 }
 
-// Lie makes a node lie.
+// Lie injects faults into a node.
 func (c *Config) Lie(l Lies) {
 	c.hooks = &testHooks{program: fsm.Program{Level: l.Level, Types: l.Types, Lawless: l.Lawless}, clockUnchecked: l.ClockUnchecked, rounds: l.Rounds, maxTree: l.MaxTree, propose: l.Propose, submit: l.Submit, status: l.Status, transport: l.Transport, ledgerEntry: l.LedgerEntry,
 		shameless: l.Shameless, cosign: l.Cosign, reach: l.Reach}
 }
 
-// Views is how many views of the tree are held.
+// Views counts the open views of the tree.
 func (n *Node) Views() int { return n.tree.Views() }
 
-// Unapplied returns the bytes of ledger entries that the node takes to be
-// stored and not yet applied.
+// Unapplied returns the node's count of ledger bytes that are stored but not applied.
 func (n *Node) Unapplied() int { return n.ledger.Unapplied() }
 
-// ErrNoLeader is what a proposal meets when leadership was just lost.
+// ErrNoLeader is the error of a proposal after leadership was lost.
 var ErrNoLeader error = api.ErrNoLeader
 
-// SightEvery shortens the time between two looks at the other nodes.
+// SightEvery sets the interval between polls of peers.
 func (c *Config) SightEvery(d time.Duration) { c.lookEvery = d }
 
-// StuckAfter shortens the time after which a leader without majority ends.
+// StuckAfter sets how long a leader may fail to commit before it stops.
 func (c *Config) StuckAfter(d time.Duration) { c.stuckAfter = d }
 
-// Disk has the node take a disk for as full as measure says, and look at it
-// every so often.
+// Disk replaces the measurement of free space and sets its interval.
 func (c *Config) Disk(every time.Duration, measure func(path string) (free, size uint64, err error)) {
 	c.roomEvery, c.measure = every, measure
 }
 
-// Hang has the node look for calls of databases that hang at the given ticks
-// only, and fn called at the start of each call.
+// Hang drives the disk watchdog with ticks, and calls fn at the start of each database call.
 func (c *Config) Hang(ticks <-chan time.Time, fn func(file string)) { c.hangTicks, c.hang = ticks, fn }
 
-// Wall is the machine's clock as it stands on the wall.
+// Wall replaces the wall clock.
 func (c *Config) Wall(now func() time.Time) { c.wall = now }
 
 // AnswerForRaft returns the election guard's response to a Raft message, if the guard intercepts it.
@@ -83,20 +79,19 @@ func (n *Node) AnswerForRaft(message any) (resp any, err error, ok bool) {
 	return n.election.Intercept(message)
 }
 
-// Decided reports whether n has heard enough to take part in elections.
+// Decided reports whether enough peers have responded for n to vote.
 func (n *Node) Decided() bool { return n.election.Progress().Decided }
 
-// Heard counts the other nodes that have said how far they are since this one
-// started.
+// Heard counts the peers that have reported their progress since n started.
 func (n *Node) Heard() int { return n.election.Progress().Responses }
 
 // MayStand reports whether n would stand for election.
 func (n *Node) MayStand() bool { return n.election.MayCampaign() }
 
-// AskedReaches is how often n has begun to ask the others how far they are.
+// AskedReaches counts the progress surveys that n has started.
 func (n *Node) AskedReaches() uint64 { return n.election.Progress().Surveys }
 
-// RateClock is what the rates of requests go by.
+// RateClock replaces the clock used for rate limits.
 func (c *Config) RateClock(now func() time.Time) { c.rateClock = now }
 
 // Released reports whether everything that the node had opened is closed.
@@ -109,18 +104,16 @@ func (n *Node) Released() bool {
 	}
 }
 
-// Occupy takes places for records under way in a caller's name, if it may
-// have so many; Vacate gives them back.
+// Occupy reserves part of a caller's quota of records in flight, if available. Vacate releases it.
 func (n *Node) Occupy(who string, records int) bool { return n.api.Places.Take(who, records) }
 func (n *Node) Vacate(who string, records int)      { n.api.Places.Give(who, records) }
 
-// Force has the ledger take records that nobody has checked, as a lying
-// leader would, and returns what the state machine made of each.
+// Force proposes records without validation, as a dishonest leader would, and returns the outcome of each.
 func (n *Node) Force(at time.Time, notes ...[]byte) ([]error, error) {
 	return n.ProposeEntry(EncodeBatch(at, notes...))
 }
 
-// ProposeEntry is Force with bytes of any kind.
+// ProposeEntry is like Force for arbitrary bytes.
 func (n *Node) ProposeEntry(data []byte) ([]error, error) {
 	r := n.raft.Raft()
 	if r == nil {
@@ -141,12 +134,12 @@ func (n *Node) ProposeEntry(data []byte) ([]error, error) {
 	return errs, nil
 }
 
-// EncodeBatch writes a ledger entry.
+// EncodeBatch encodes a ledger entry.
 func EncodeBatch(at time.Time, notes ...[]byte) []byte {
 	return (&fsm.Batch{Time: at.UnixMilli(), Notes: notes}).Encode()
 }
 
-// TreeHead is the newest seal's.
+// TreeHead returns the size and root at the latest seal.
 func (n *Node) TreeHead() (size uint64, root [32]byte) {
 	if v := n.heads.Newest(); v != nil {
 		defer v.Release()
@@ -155,17 +148,16 @@ func (n *Node) TreeHead() (size uint64, root [32]byte) {
 	return 0, root
 }
 
-// Ledger returns the last index of the ledger and of what is committed.
+// Ledger returns the ledger's last index and commit index.
 func (n *Node) Ledger() (last, committed uint64) {
 	last, _ = n.ledger.LastIndex()
 	return last, n.raft.CommitIndex()
 }
 
-// EntryWithin is the index and term of an entry with records between two others
-// of the same term, or 0.
+// EntryWithin finds an entry with records whose neighbours have the same term. It returns 0 if there is none.
 func (n *Node) EntryWithin() (index, term uint64) {
 	last, _ := n.ledger.LastIndex()
-	var above uint64 // the term of the entry after
+	var above uint64 // term of the following entry
 	for i := last; i > 0; i-- {
 		e, err := n.ledger.Entry(i)
 		if err != nil {
@@ -182,11 +174,10 @@ func (n *Node) EntryWithin() (index, term uint64) {
 	return 0, 0
 }
 
-// AwaitLedgerWrite returns once any write of the ledger that was under way has
-// ended: there is one at a time, and this is the next.
+// AwaitLedgerWrite waits for any ledger write in progress, by queuing another write behind it.
 func (n *Node) AwaitLedgerWrite() error { return n.ledger.Set([]byte("test"), nil) }
 
-// Entry is the index and term of an entry of the ledger; 0 is the last one.
+// Entry returns the index and term of a ledger entry; index 0 selects the last.
 func (n *Node) Entry(index uint64) (at, term uint64) {
 	if index == 0 {
 		index, _ = n.ledger.LastIndex()
@@ -198,8 +189,7 @@ func (n *Node) Entry(index uint64) (at, term uint64) {
 	return e.Index, e.Term
 }
 
-// Authority is all that the node holds of who may write what: members, their
-// keys and roles, nodes, governors, rules, in one text.
+// Authority encodes the node's members, keys, roles, nodes, governors and rules as text.
 func (n *Node) Authority() string {
 	var b strings.Builder
 	n.state.WithAuthority(func(a *verify.Authority) {
@@ -210,7 +200,7 @@ func (n *Node) Authority() string {
 	return b.String()
 }
 
-// LeadershipTo asks the leader that n is to hand over to another node.
+// LeadershipTo transfers leadership from n to another node.
 func (n *Node) LeadershipTo(id string) error {
 	r := n.raft.Raft()
 	if r == nil {
@@ -275,8 +265,7 @@ func (n *Node) SealTime() (time.Time, error) {
 	return time.UnixMilli(v.Seal.Time), nil
 }
 
-// AskCosign makes the add-checkpoint call; proof is asked for the consistency
-// proof from the size that the node says it cosigned last.
+// AskCosign calls add-checkpoint. proof supplies the consistency proof from the node's last cosigned size.
 func AskCosign(ctx context.Context, c *client.Client, checkpoint []byte, proof func(old uint64) [][32]byte) ([]byte, error) {
 	req := &peers.CosignRequest{Checkpoint: checkpoint}
 	data, err := c.Do(ctx, "POST", "/add-checkpoint", nil, peers.FormatCosignRequest(req))
@@ -288,16 +277,16 @@ func AskCosign(ctx context.Context, c *client.Client, checkpoint []byte, proof f
 	return data, err
 }
 
-// PushHead tells a node of a tree head.
+// PushHead sends a checkpoint to a node.
 func PushHead(ctx context.Context, c *client.Client, head []byte) error {
 	_, err := c.Do(ctx, "POST", "/v1/heads", nil, head)
 	return err
 }
 
-// ReadsWaiting counts the reads without a grant that are not written down yet.
+// ReadsWaiting counts the reads without a grant that are not on the log yet.
 func (n *Node) ReadsWaiting() int { return n.api.ReadsWaiting() }
 
-// AccessHistory is what this node holds of who may read about a vehicle.
+// AccessHistory returns the access records of a vehicle.
 func (n *Node) AccessHistory(vin string) (records []*record.Record) {
 	view := n.heads.Newest()
 	defer view.Release()
@@ -311,7 +300,7 @@ func (n *Node) AccessHistory(vin string) (records []*record.Record) {
 	return records
 }
 
-// ForgeProof is a proof file of this node's own tree, whoever signed that.
+// ForgeProof builds a proof file from the local tree, with a checkpoint supplied by sign.
 func (n *Node) ForgeProof(subject string, sign func(size uint64, root [32]byte) []byte) ([]byte, error) {
 	v := n.heads.Newest()
 	if v == nil {
@@ -325,16 +314,13 @@ func (n *Node) ForgeProof(subject string, sign func(size uint64, root [32]byte) 
 	return f.Bytes(), nil
 }
 
-// Kept counts what a node keeps in memory of heads that are not its own, and
-// the lines of what it refused of others.
+// Kept counts the peers' checkpoints and the rejection summaries that the node holds in memory.
 func (n *Node) Kept() (pending, foreign, refused int) {
 	pending, foreign = n.exchange.Retained()
 	return pending, foreign, len(n.peers.Rejections())
 }
 
-// StoreEntries puts entries into the raft.db of a node that is down, after its
-// last one and of that one's term, as a program that knows more than this one
-// would have.
+// StoreEntries appends entries to a stopped node's ledger in its last term, as a newer version might have done.
 func StoreEntries(dir string, data ...[]byte) error {
 	s, err := store.Open(filepath.Join(dir, "raft.db"), store.Config{})
 	if err != nil {
@@ -357,5 +343,5 @@ func StoreEntries(dir string, data ...[]byte) error {
 	return nil
 }
 
-// StreamBackup is what the node's own backups are made from.
+// StreamBackup exposes the stream used for automatic backups.
 func (n *Node) StreamBackup(take func(io.Reader) error) error { return n.streamBackup(take) }

@@ -17,19 +17,18 @@ import (
 	"github.com/milepost-log/milepost/verify"
 )
 
-// forkTransport sends some followers another batch than the rest, with the
-// same Raft index and term.
+// forkTransport sends some followers a different batch with the same Raft index and term.
 type forkTransport struct {
 	*raft.NetworkTransport
 	fork *atomic.Pointer[fork]
 }
 
-// fork is the lie: where the true batch stands, those in to get the other.
+// fork defines which followers receive the forged batch instead of the real one.
 type fork struct {
 	marker      []byte // bytes of the true batch
 	other       []byte
 	to          map[raft.ServerID]bool
-	told, spoke atomic.Int32 // times that the lie and the truth were sent
+	told, spoke atomic.Int32 // times that the forged and the real batch were sent
 }
 
 func (f *forkTransport) AppendEntries(id raft.ServerID, target raft.ServerAddress, args *raft.AppendEntriesRequest, resp *raft.AppendEntriesResponse) error {
@@ -56,9 +55,8 @@ func (f *forkTransport) AppendEntriesPipeline(raft.ServerID, raft.ServerAddress)
 	return nil, raft.ErrPipelineReplicationNotSupported
 }
 
-// A leader that sends two sides different batches, and asks each side to
-// cosign its own tree, never gets two heads of one size past three of four
-// nodes; and when the honest nodes compare, they all stop, with evidence.
+// A leader that sends different batches to different followers cannot get a three-of-four quorum for both trees. The
+// honest nodes stop with evidence once they compare checkpoints.
 func TestForkedLeader(t *testing.T) {
 	t.Parallel()
 	var lies atomic.Pointer[fork]
@@ -98,8 +96,7 @@ func TestForkedLeader(t *testing.T) {
 		t.Fatal("both sides have the same tree")
 	}
 
-	// The liar signs both heads, as log and as cosigner, and asks each node
-	// for the one that it has. Then it tries the other way round.
+	// The dishonest leader signs both checkpoints. It asks each node to cosign the matching one, and then the other.
 	side := map[string][32]byte{"turin": rootA, "leeds": rootB, "mutual": rootB}
 	crossed := map[string][32]byte{"turin": rootB, "leeds": rootA, "mutual": rootA}
 	signed := map[[32]byte]int{rootA: 1, rootB: 1}
@@ -109,7 +106,7 @@ func TestForkedLeader(t *testing.T) {
 		for to, root := range roots {
 			asking.Go(func() {
 				_, err := askCosign(c, "lyon", to, c.Checkpoint(size, root, "lyon"), c.Nodes[to].Consistency)
-				// A node may have heard of the other side already, and stopped.
+				// A node may already have detected the fork and stopped.
 				if i == 0 && err != nil && !nodetest.IsOutage(err) || i == 1 && err == nil {
 					t.Errorf("%s is asked about root %s: %v", to, verify.Hex(root)[:8], err)
 				}

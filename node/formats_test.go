@@ -34,19 +34,19 @@ import (
 	"github.com/milepost-log/milepost/verify"
 )
 
-// testdata/formats/<version> is what a program of that version wrote: once it
-// has landed no byte of it changes, and every later program reads it.
+// testdata/formats/<version> holds files written by that version. They never change, and every later version must
+// read them.
 //
-//	cluster.zip      a stopped cluster: cluster.toml, founding, policy, keys, the data of keptNodes, a backup
-//	car.mileproof    a proof file         receipt.tlog-proof  a receipt of reading.record
-//	trust.policy     that both are under  *.key               a key, plain and under the passphrase "demo"
-//	expected.json    what is in them, and the SHA-256 of each
+//	cluster.zip         a stopped cluster: configuration, genesis, policy, keys, data of keptNodes, a backup
+//	car.mileproof       a proof file
+//	receipt.tlog-proof  the receipt of reading.record
+//	trust.policy        the policy for both
+//	*.key               a key, unencrypted and with the passphrase "demo"
+//	expected.json       the expected contents and SHA-256 of each file
 //
-// The next version is written by
+// To create the directory for a new formatsVersion, run:
 //
 //	go test ./node -run TestFormats -update
-//
-// into the directory of formatsVersion, if that is not there yet.
 const formatsVersion = "v1"
 
 var update = flag.Bool("update", false, "write the fixture directory for a new version")
@@ -126,8 +126,7 @@ func readFormats(t *testing.T, dir string) {
 	readStoppedCluster(t, files["cluster.zip"], &want, policy)
 }
 
-// readStoppedCluster checks and audits the data of each node, starts all of
-// them, and has them go on.
+// readStoppedCluster checks and audits each node's data, then starts the cluster and writes to it.
 func readStoppedCluster(t *testing.T, archive []byte, want *formatsExpected, policy *verify.Policy) {
 	dir := t.TempDir()
 	unzip(t, archive, dir)
@@ -156,7 +155,7 @@ func readStoppedCluster(t *testing.T, archive []byte, want *formatsExpected, pol
 		}
 	}
 
-	// The addresses of then stand in the ledger; other ports take their place.
+	// The ledger holds the original addresses, so redirect them to free ports.
 	ports := map[string]string{}
 	for i := range c.Nodes {
 		c.Nodes[i].Listen, err = embed.FreeAddress()
@@ -199,8 +198,8 @@ func readStoppedCluster(t *testing.T, archive []byte, want *formatsExpected, pol
 	if rep := verify.Verify(file, verify.Options{Policy: policy, Now: time.Now(), Subject: want.Subject}); !rep.Verified || rep.Records != want.Records+1 {
 		t.Errorf("the file of now: %s: %v", rep.Scope(), rep.Failure)
 	}
-	// The rules of then don't list access.read: nothing waits to be written down,
-	// and who asks is told that it is not. Rules that do change that.
+	// The stored rules do not list access.read, so reads are not logged and the API reports that. New rules enable
+	// it.
 	access := func() (h client.HistoryAnswer) {
 		data, err := cl.Get(t.Context(), client.HistoryPath(want.Subject)+"?with=access")
 		nodetest.Must(t, err)
@@ -213,7 +212,7 @@ func readStoppedCluster(t *testing.T, archive []byte, want *formatsExpected, pol
 	rules := withReads(h, c)
 	nodetest.Eventually(t, "rules with a type of now", func() bool {
 		_, err := cl.Submit(t.Context(), rules)
-		if err != nil && !nodetest.IsOutage(err) && fault.Code(err) != "newer_needed" { // it has not seen all nodes yet
+		if err != nil && !nodetest.IsOutage(err) && fault.Code(err) != "newer_needed" { // the node has not polled all its peers yet
 			t.Fatal(err)
 		}
 		return err == nil
@@ -224,8 +223,7 @@ func readStoppedCluster(t *testing.T, archive []byte, want *formatsExpected, pol
 	})
 }
 
-// withReads are the rules of a founding, as the governors publish them anew with
-// access.read among the types.
+// withReads returns the genesis rules with access.read added.
 func withReads(c *nodetest.Harness, of *cluster.Cluster) []byte {
 	f, err := cluster.ReadFounding(of.FoundingPath())
 	nodetest.Must(c.T, err)
@@ -254,7 +252,7 @@ func keyOf(t testing.TB, c *cluster.Cluster, holder, use string) *keyfile.Key {
 	return k
 }
 
-// writeFormats writes the directory of a version that has not landed yet.
+// writeFormats creates the fixture directory of a new version.
 func writeFormats(t *testing.T, to string) {
 	if _, err := os.Stat(to); err == nil {
 		t.Fatalf("%s is there: what has landed never changes; a new format is a new version", to)

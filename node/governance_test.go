@@ -14,9 +14,8 @@ import (
 	"github.com/milepost-log/milepost/verify"
 )
 
-// A suspended member neither writes nor reads, through any node, from the
-// moment of application; its open connections are closed; reinstated, it
-// goes on with the same keys.
+// A suspended member immediately loses its connections and its read and write access at every node. After
+// reinstatement its keys work again.
 func TestSuspendedMember(t *testing.T) {
 	t.Parallel()
 	c := nodetest.Start(t, nil)
@@ -30,16 +29,15 @@ func TestSuspendedMember(t *testing.T) {
 		_, err := c.As(id, nodetest.Dealer).Status(ctx)
 		nodetest.WantCode(t, err, "forbidden")
 	}
-	// Somebody else brings the suspended member's record.
+	// Another member submits the suspended member's record.
 	_, err = c.As(follower, nodetest.OtherDealer).Submit(ctx, mine)
 	nodetest.WantCode(t, err, "suspended")
 	c.ChangeMember(nodetest.Dealer, "member.reinstated/1", jcs.Make(), "")
 	c.Ack(follower, mine)
 }
 
-// A member's administrator revokes its TLS key: the connection that is open
-// is cut, on every node, and the key never comes back; so is a record key's
-// writing, in the very next record.
+// Revoking a TLS key closes its connections at every node and blocks new ones. Revoking a record key takes effect
+// from the next record.
 func TestRevokedKeyOnOpenConnection(t *testing.T) {
 	t.Parallel()
 	c := nodetest.Start(t, nil)
@@ -65,7 +63,7 @@ func TestRevokedKeyOnOpenConnection(t *testing.T) {
 			return err != nil
 		})
 	}
-	// Another key under the same certificate name is no better.
+	// A different key with the same certificate name is rejected too.
 	seed := make([]byte, 32)
 	stranger, err := certs.NewTLSIdentity(seed)
 	nodetest.Must(t, err)
@@ -73,8 +71,7 @@ func TestRevokedKeyOnOpenConnection(t *testing.T) {
 	nodetest.WantCode(t, err, "forbidden")
 }
 
-// No date stops anything: ten years on, with the same keys and certificates,
-// the cluster starts, writes and proves.
+// Nothing expires: ten years later the same keys and certificates still work.
 func TestTenYearsAhead(t *testing.T) {
 	t.Parallel()
 	later := func() time.Time { return time.Now().AddDate(10, 0, 0) }

@@ -20,8 +20,7 @@ func lead(c *nodetest.Harness, id string) {
 	})
 }
 
-// ackOnce has a reading acknowledged that stands in one ledger entry: after a
-// lost answer it sends another one.
+// ackOnce submits a reading that appears in exactly one ledger entry. After a lost response it signs a new one.
 func ackOnce(c *nodetest.Harness, id, vin string, km int64) (note []byte, answer *client.SubmitAnswer) {
 	c.T.Helper()
 	err := nodetest.Retry(func() (err error) {
@@ -48,8 +47,7 @@ func metric(c *nodetest.Harness, id, name string) (sum float64) {
 	return sum
 }
 
-// metricOf reads one counter or gauge of a node, with labels as they are
-// written.
+// metricOf reads the counter or gauge with exactly the given label text.
 func metricOf(c *nodetest.Harness, id, name, labels string) (v float64) {
 	c.T.Helper()
 	data, err := c.As(id, nodetest.Dealer).Get(c.T.Context(), "/metrics")

@@ -27,25 +27,24 @@ import (
 	"github.com/milepost-log/milepost/node/client"
 )
 
-// siege is what one hostile client after the other does to a node.
+// siege sends hostile traffic to one node.
 type siege struct {
 	c        *nodetest.Harness
 	address  string
 	pin      string
-	dial     client.DialFunc // from an address of its own, where there is one
+	dial     client.DialFunc // uses a separate source address where available
 	bad      []nodetest.Request
 	hello    []byte
-	keys     map[string]*certs.TLSIdentity // member, node, stranger; nil for nobody
+	keys     map[string]*certs.TLSIdentity // member, node and unregistered keys; nil is anonymous
 	outcomes sync.Map                      // kind and outcome -> *atomic.Int64
 
 	mu   sync.Mutex
-	held []net.Conn // connections that are kept open, and say no more
+	held []net.Conn // idle connections held open
 }
 
 const maxHeld = 400
 
-// attack is a kind of bad request. The outcome is a word or two: a status,
-// how a connection ended.
+// attack is a kind of bad request. Its outcome is a short label, such as an HTTP status.
 type attack struct {
 	kind   string
 	weight int
@@ -93,8 +92,7 @@ var attacks = []attack{
 		return s.over(a, []string{"", "stranger", "member"}[a.rand.IntN(3)], "milepost-raft/1", a.noise(50, 0, 255), false)
 	}},
 	{"garbage on Raft, by a node's key", 4, func(s *siege, a *attacker) string {
-		// No command that there is, and sound ones cut off or with a length
-		// of gigabytes.
+		// Unknown commands, and valid ones that are truncated or claim a length of gigabytes.
 		starts := [][]byte{{byte(6 + a.rand.IntN(250))}, {0, 0x8c, 0xa4, 'T', 'e', 'r', 'm'}, {0, 0xdd, 0xff, 0xff, 0xff, 0xff}, {1, 0xc6, 0x7f, 0xff, 0xff, 0xff}, {0, 0xc1}}
 		return s.over(a, "node", "milepost-raft/1", append(starts[a.rand.IntN(len(starts))], 0xc1), false)
 	}},
@@ -115,7 +113,7 @@ func (a *attacker) noise(n int, lo, hi byte) []byte {
 	return out
 }
 
-// mutated changes, cuts or doubles some bytes.
+// mutated alters, truncates or duplicates some bytes.
 func (a *attacker) mutated(b []byte) []byte {
 	b = slices.Clone(b)
 	for range 1 + a.rand.IntN(8) {
@@ -136,7 +134,7 @@ func (a *attacker) mutated(b []byte) []byte {
 
 const attackTimeout = 10 * time.Second
 
-// call makes a request over a connection that is kept for the next one.
+// call sends a request over a reused connection.
 func (s *siege) call(a *attacker, who, method, path, content string, body []byte) string {
 	cl := a.clients[who]
 	if cl == nil {
@@ -193,7 +191,7 @@ func (s *siege) send(conn net.Conn, data []byte, keep bool) string {
 	conn.SetDeadline(time.Now().Add(attackTimeout))
 	conn.Write(data)
 	if !keep {
-		// It is not waited for: what the node makes of it is its business.
+		// The response is irrelevant, so do not wait for it.
 		conn.Close()
 		return "sent"
 	}
@@ -210,9 +208,8 @@ func (s *siege) send(conn net.Conn, data []byte, keep bool) string {
 	return "kept open"
 }
 
-// run makes so many bad requests, at most so many at a time and a second: the
-// attackers compute on the cores of those whom they attack, and more of them
-// would measure how fast they are themselves.
+// run sends bad requests at limited concurrency and rate. The attackers share cores with the node, so without limits
+// the test would mostly measure their own CPU use.
 func (s *siege) run(seed uint64, count, workers, perSecond int) {
 	begun := time.Now()
 	weights := 0
@@ -243,7 +240,7 @@ func (s *siege) run(seed uint64, count, workers, perSecond int) {
 	all.Wait()
 }
 
-// honest is a load of readings by a member, one at a time by each client.
+// honest is a legitimate load in which each client submits one reading at a time.
 type honest struct {
 	acked atomic.Int64
 	stop  chan struct{}
@@ -284,8 +281,7 @@ func (h *honest) rate(fn func()) float64 {
 	return float64(h.acked.Load()-before) / time.Since(begun).Seconds()
 }
 
-// memory is how much a process holds that is no mapped file, in MiB; 0 where
-// that can't be told.
+// memory returns a process's memory use in MiB, excluding mapped files, or 0 if unknown.
 func memory(pid int) int {
 	status, _ := os.ReadFile(fmt.Sprintf("/proc/%d/status", pid))
 	for line := range strings.Lines(string(status)) {
@@ -297,10 +293,8 @@ func memory(pid int) int {
 	return 0
 }
 
-// A running node is sent bad requests of all kinds, on the API and on Raft,
-// with and without sound TLS, half-open and slow. It goes on, its memory stays
-// bounded, and honest clients are served meanwhile. `make hostile` sends
-// 100,000 and holds the honest clients' speed to at least half.
+// A node receives malformed, slow and half-open API and Raft requests, with and without valid TLS. It keeps serving
+// honest clients with bounded memory. `make hostile` sends 100,000 and requires at least half the normal throughput.
 func TestHostile(t *testing.T) {
 	t.Parallel()
 	const perSecond = 1000
@@ -340,7 +334,7 @@ func TestHostile(t *testing.T) {
 	}
 	entry, err := c.Cluster.Cluster.Node(target)
 	nodetest.Must(t, err)
-	// An event in the future is one no more when the siege has lasted a minute.
+	// After a minute, the future-dated event would become valid.
 	bad := slices.DeleteFunc(c.BadRecords(), func(r nodetest.Request) bool { return r.Code == "future" })
 	s := &siege{c: c, address: entry.Address, bad: bad, keys: map[string]*certs.TLSIdentity{}}
 	s.pin, err = c.Key("node/"+target, keyfile.UseTLS).Public()
@@ -367,7 +361,7 @@ func TestHostile(t *testing.T) {
 	pid := p.byID[target].cmd.Process.Pid
 	h := honestNodes(c, target, 16)
 	quiet := func() { nodetest.Pause(window) }
-	h.rate(quiet) // warm
+	h.rate(quiet) // warm-up
 	before := h.rate(quiet)
 	memoryBefore, most := memory(pid), 0
 	begun := time.Now()

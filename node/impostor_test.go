@@ -16,8 +16,7 @@ import (
 	"github.com/milepost-log/milepost/node/wire"
 )
 
-// impostor speaks Raft with a node's key and address while that node is
-// down: a leader that sends what it likes.
+// impostor sends arbitrary Raft messages with the key and address of a stopped node.
 type impostor struct {
 	c         *nodetest.Harness
 	id        string
@@ -67,9 +66,9 @@ func (i *impostor) send(to string, term, prev, prevTerm uint64, entries ...*raft
 		}
 	}
 	var resp raft.AppendEntriesResponse
-	i.c.Eventually("an answer of "+to, func() bool { // its Raft may just be starting again
+	i.c.Eventually("an answer of "+to, func() bool { // Raft may be restarting
 		if i.c.Nodes[to].Err() != nil {
-			return true // it has ended over it
+			return true // the message stopped the node
 		}
 		resp = raft.AppendEntriesResponse{}
 		return i.transport.AppendEntries(raft.ServerID(to), raft.ServerAddress(target.Address), &raft.AppendEntriesRequest{
@@ -80,13 +79,11 @@ func (i *impostor) send(to string, term, prev, prevTerm uint64, entries ...*raft
 	return resp.Success
 }
 
-// A leader that holds a voter's key sends what no honest one would. Nothing
-// of it is stored; a refusal in the middle of a truncation leaves Raft with a
-// wrong idea of its ledger, so it is started again; and history is never
-// rewritten.
+// A dishonest leader sends invalid entries. None is stored, Raft restarts if a rejection follows a truncation, and
+// committed entries are never rewritten.
 func TestImpostorLeader(t *testing.T) {
 	t.Parallel()
-	var still atomic.Pointer[time.Time] // what turin's clock stands at, if not nil
+	var still atomic.Pointer[time.Time] // freezes turin's clock if set
 	c := nodetest.Start(t, func(id string, cfg *node.Config) {
 		if id == "turin" {
 			cfg.Now = func() time.Time {
@@ -113,7 +110,7 @@ func TestImpostorLeader(t *testing.T) {
 	}
 	sound := node.EncodeBatch(time.Now(), c.Reading(nodetest.NewVIN(), 50_000))
 	poisoned := node.EncodeBatch(time.Now().AddDate(1, 0, 0), c.Reading(nodetest.NewVIN(), 60_000))
-	// How far ahead a batch is would change between its making and its judging.
+	// Freeze the clock, so that a batch's lead does not shrink before it is checked.
 	stopped := time.Now()
 	still.Store(&stopped)
 	ahead := func(d time.Duration) []byte {
@@ -146,7 +143,7 @@ func TestImpostorLeader(t *testing.T) {
 	}
 	still.Store(nil)
 
-	// A sound entry that is never committed, in whose place comes a bad one.
+	// A valid uncommitted entry is replaced with an invalid one.
 	term++
 	if !liar.send("turin", term, last, lastTerm, entry(last+1, sound)) {
 		t.Fatal("a sound entry was not stored")
@@ -160,7 +157,7 @@ func TestImpostorLeader(t *testing.T) {
 		t.Fatalf("the ledger ends at %d, it did at %d", now, last)
 	}
 
-	// What is final is to be replaced.
+	// Try to replace a committed entry.
 	before, beforeTerm := turin.Entry(last - 1)
 	term++
 	if liar.send("turin", term, before, beforeTerm, entry(last, sound)) {
@@ -185,9 +182,8 @@ func TestImpostorLeader(t *testing.T) {
 	c.WaitAgreed()
 }
 
-// A node without a vote sends what Raft has no answer to but a panic, an
-// endless wait, or a term after which there is none. The others go on, and can
-// still elect a leader.
+// A non-voter sends messages that would make the library panic, hang or exhaust its terms. The others can still
+// write and elect a leader.
 func TestWhatRaftCantTake(t *testing.T) {
 	t.Parallel()
 	c := nodetest.Start(t, nil)
@@ -243,8 +239,7 @@ func TestWhatRaftCantTake(t *testing.T) {
 	c.Ack("turin", c.Reading(nodetest.NewVIN(), 50_000))
 }
 
-// A node without a vote can't have itself elected, or say what it likes, in
-// the name of one that has.
+// A non-voter cannot send Raft messages in a voter's name.
 func TestANodeSpeaksForItself(t *testing.T) {
 	t.Parallel()
 	c := nodetest.Start(t, nil)

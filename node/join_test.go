@@ -9,9 +9,8 @@ import (
 	"github.com/milepost-log/milepost/record/jcs"
 )
 
-// Two nodes are added at once to three that all must cosign. The head that
-// covers it needs the cosignature of one of the two, which therefore get their
-// copies before there is such a head.
+// Two nodes join a three-of-three cluster together. The checkpoint that covers this needs one of their cosignatures,
+// so they must replicate before it is published.
 func TestTwoNodesJoinAtOnce(t *testing.T) {
 	t.Parallel()
 	c := nodetest.Start(t, nil)

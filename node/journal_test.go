@@ -15,8 +15,7 @@ import (
 	"github.com/milepost-log/milepost/node/store/powertest"
 )
 
-// Older programs know no journal in tree.db. What they may be handed has none: the
-// files of a node that was stopped, and backups.
+// Previous versions cannot read the journal in tree.db, so stopped nodes and backups must not contain one.
 func TestNoJournalForOlderPrograms(t *testing.T) {
 	t.Parallel()
 	c := nodetest.Start(t, nil)

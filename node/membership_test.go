@@ -27,13 +27,12 @@ import (
 	"github.com/milepost-log/milepost/verify"
 )
 
-// votesNot has the operator of lyon ask at every node of the founding for a
-// change that is refused.
+// votesNot checks that every initial node rejects a voter change requested by lyon's operator.
 func votesNot(c *nodetest.Harness, change, id, want string) {
 	c.T.Helper()
 	for _, at := range c.IDs() {
 		if at == "ghent" {
-			continue // it may know of no leader yet
+			continue // the node may not know the leader yet
 		}
 		c.Eventually(at+" refusing "+change+" "+id, func() bool {
 			_, err := c.Operator(at, "lyon").ChangeVotes(c.T.Context(), change, id)
@@ -48,8 +47,7 @@ func votesNot(c *nodetest.Harness, change, id, want string) {
 	}
 }
 
-// newNode makes the keys of a node at a free address, and knows it from then
-// on. It is not registered yet.
+// newNode creates keys and a cluster entry for a node, without registering it.
 func newNode(b *nodetest.Board, id string) (registration jcs.Value) {
 	b.T.Helper()
 	address, err := embed.FreeAddress()
@@ -61,8 +59,7 @@ func newNode(b *nodetest.Board, id string) (registration jcs.Value) {
 	return n.With("pop", pops)
 }
 
-// exchange has the governors register new keys for a node. One that is down
-// has them in its .next.key files then.
+// exchange rotates a node's keys through governance. The new keys are in its .next.key files.
 func exchange(b *nodetest.Board, id string) {
 	b.T.Helper()
 	n, pops := b.NewKeys(id, b.Registered[id], b.Cluster.Cluster.NextKeyPath)
@@ -76,7 +73,7 @@ func exchange(b *nodetest.Board, id string) {
 		nodetest.Must(b.T, err)
 	}
 	b.Mu.Lock()
-	clear(b.Clients) // they expect the former key
+	clear(b.Clients) // cached clients pin the previous key
 	b.Mu.Unlock()
 }
 
@@ -88,8 +85,8 @@ func catchesUp(c *nodetest.Harness, id string) {
 	nodetest.Must(c.T, c.Nodes[id].Err())
 }
 
-// Votes are given, taken and kept over a restart of everyone; whoever may not
-// ask is refused, and so is what would leave too few voters.
+// Promotions and demotions survive a full restart. Unauthorised requests, and changes that leave too few voters, are
+// rejected.
 func TestVotes(t *testing.T) {
 	t.Parallel()
 	c := nodetest.Start(t, nil)
@@ -129,7 +126,7 @@ func TestVotes(t *testing.T) {
 		id := c.WaitLeader()
 		_, err := c.Operator("leeds", "lyon").ChangeVotes(ctx, node.VoteDemote, id)
 		if err == nil {
-			c.ChangeVotes(node.VotePromote, id) // it led no more
+			c.ChangeVotes(node.VotePromote, id) // the node was no longer the leader
 		}
 		return fault.Code(err) == "node_leads"
 	})
@@ -138,7 +135,7 @@ func TestVotes(t *testing.T) {
 	}
 	c.Eventually("mutual being without a vote", func() bool { return c.Nodes["mutual"].Status().Role == "observer" })
 
-	// One voter down: no other can be done without.
+	// With one voter down, no running voter may be demoted.
 	c.StopNode("lyon")
 	votesNot(c, node.VoteDemote, "turin", "few_voters")
 	votesNot(c, node.VoteTransfer, "lyon", "node_unreachable")
@@ -154,9 +151,8 @@ func TestVotes(t *testing.T) {
 	c.ChangeVotes(node.VoteDemote, "turin")
 }
 
-// A voter's disk is lost. A node with another id takes its place: registered
-// while it runs already, caught up, promoted, and the dead one removed. A
-// writer writes on all the while, and nothing that it sent is lost.
+// A voter loses its disk and is replaced: the new node is registered, catches up and is promoted, and the old one is
+// removed. A concurrent writer loses no record.
 func TestADeadNodeIsReplaced(t *testing.T) {
 	t.Parallel()
 	c := nodetest.Start(t, nil)
@@ -178,8 +174,8 @@ func TestADeadNodeIsReplaced(t *testing.T) {
 	w.goesOn("with ghent, whose cosignature is needed: 4 of 5, and turin is down")
 	catchesUp(c, "ghent")
 
-	// Without a vote it serves reads and proofs. It writes down that a grant
-	// was used, though its member was told to it only while it ran.
+	// As a non-voter the node serves reads and proofs. It logs the use of a grant, although it only learned of its
+	// member after starting.
 	car := nodetest.NewVIN()
 	c.Ack("leeds", c.Reading(car, 10_000))
 	catchesUp(c, "ghent")
@@ -208,7 +204,7 @@ func TestADeadNodeIsReplaced(t *testing.T) {
 	w.goesOn("with ghent leading")
 	w.end()
 	nodetest.Must(t, os.Remove(c.Cluster.Cluster.BegunPath("turin")))
-	if err := c.Run("turin"); err == nil { // with an empty disk: what it was it can't know
+	if err := c.Run("turin"); err == nil { // with an empty disk it cannot know its past
 		c.Eventually("turin hearing of its removal", func() bool { return c.Nodes["turin"].Err() != nil })
 		if err := c.WaitStopped("turin"); fault.Code(err) != "node_removed" {
 			t.Errorf("the removed node ended with %v", err)
@@ -216,7 +212,7 @@ func TestADeadNodeIsReplaced(t *testing.T) {
 	}
 }
 
-// A node moves: the others reach it where it is now, none of them restarted.
+// Peers reach a moved node at its new address without restarting.
 func TestANodeMoves(t *testing.T) {
 	t.Parallel()
 	c := nodetest.Start(t, nil)
@@ -251,8 +247,7 @@ func TestANodeMoves(t *testing.T) {
 	w.end()
 }
 
-// A node tells of keys that wait to be registered. After that they wait no more, though their
-// files do, and the node doesn't pass for silent, though nobody writes anything.
+// A node reports pending keys until they are registered. Afterwards it is not listed as silent, even on an idle log.
 func TestKeysAreExchangedWhileNobodyWrites(t *testing.T) {
 	t.Parallel()
 	c := nodetest.Start(t, nil)
@@ -272,8 +267,8 @@ func TestKeysAreExchangedWhileNobodyWrites(t *testing.T) {
 	c.Eventually("all cosigning", func() bool { return len(leader.Status().Silent) == 0 })
 }
 
-// While a node was down all others have exchanged their keys, and its own are
-// others too: it knows nobody, and nobody knows it. It is shown a proof.
+// All keys are rotated while a node is down, so it and its peers no longer recognise each other. A governance proof
+// reconnects them.
 func TestStrangersAreIntroduced(t *testing.T) {
 	t.Parallel()
 	c := nodetest.Start(t, nil)
@@ -291,13 +286,13 @@ func TestStrangersAreIntroduced(t *testing.T) {
 		c.Ack("turin", c.Reading(nodetest.NewVIN(), 30_000))
 		return c.Nodes["mutual"].Status().Cosigned > before
 	})
-	// A node that begins knows the keys of the founding alone.
+	// A new node only knows the genesis keys.
 	registration := newNode(b, "ghent")
 	b.Decide("node.added/1", registration)
 	c.StartNode("ghent")
 	catchesUp(c, "ghent")
 	c.WaitAgreed()
-	// What is not proven, or known already, is not believed.
+	// Invalid and outdated proofs are rejected.
 	data, err := c.As("leeds", nodetest.Dealer).GovernanceProof(t.Context())
 	nodetest.Must(t, err)
 	nodetest.WantCode(t, c.Nodes["mutual"].TakeGovernance(data), "behind")
@@ -307,8 +302,8 @@ func TestStrangersAreIntroduced(t *testing.T) {
 	}
 }
 
-// A node's keys are exchanged while it is out of reach, and no head can be
-// published without it. It hears of the new ones by the former.
+// A node that the quorum needs is unreachable during its key rotation. It learns of the rotation using its previous
+// key.
 func TestANeededNodeHearsOfItsNewKeys(t *testing.T) {
 	t.Parallel()
 	c := nodetest.Start(t, nil)
@@ -327,8 +322,7 @@ func TestANeededNodeHearsOfItsNewKeys(t *testing.T) {
 	catchesUp(c, "turin")
 }
 
-// A node that was removed while it was down says so, and does not stay up. The
-// others hear no more of who holds its key, on open connections either.
+// A node that was removed while down reports this and stops. Peers reject its key, even on open connections.
 func TestRemovedWhileDown(t *testing.T) {
 	t.Parallel()
 	c := nodetest.Start(t, nil)
@@ -344,7 +338,7 @@ func TestRemovedWhileDown(t *testing.T) {
 	c.Eventually("leeds hearing the thief", heard)
 	b.Remove("mutual")
 	c.Eventually("leeds hearing no more of it", func() bool {
-		heard() // which may find the connection closed
+		heard() // the connection may already be closed
 		return !heard()
 	})
 	thief.end()
@@ -362,8 +356,7 @@ func TestRemovedWhileDown(t *testing.T) {
 	nodetest.WantCode(t, err, "unauthenticated")
 }
 
-// The member that runs a node exchanges its record key. The node goes on
-// writing down reads by grant, with the new one, and is not restarted.
+// After its member rotates the record key, a node logs grant use with the new key, without a restart.
 func TestUsesAreWrittenWithTheKeyOfNow(t *testing.T) {
 	t.Parallel()
 	c := nodetest.Start(t, nil)
@@ -394,8 +387,7 @@ func TestUsesAreWrittenWithTheKeyOfNow(t *testing.T) {
 	read()
 }
 
-// A node leads before it has applied what the one before had agreed on. It
-// changes Raft's servers by what the log says, not by as much as it has read.
+// A new leader that has not applied all committed entries must not remove nodes based on its outdated state.
 func TestALeaderThatIsBehindRemovesNobody(t *testing.T) {
 	t.Parallel()
 	var hold atomic.Pointer[chan struct{}] // closed to let turin apply again
@@ -425,7 +417,7 @@ func TestALeaderThatIsBehindRemovesNobody(t *testing.T) {
 	lead(c, "turin")
 	c.Eventually("turin looking at Raft's servers", func() bool {
 		last, _ := c.Nodes["turin"].Ledger()
-		return last >= before+2 // the first entry of its term, and what it made of them
+		return last >= before+2 // the term's no-op entry and one further entry
 	})
 	letGo()
 	c.WaitAgreed()

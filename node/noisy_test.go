@@ -13,8 +13,7 @@ import (
 	"github.com/milepost-log/milepost/node"
 )
 
-// limited makes a submission at a node and returns the code of its refusal
-// and when to come again.
+// limited submits records and returns the error code and the retry delay.
 func limited(c *nodetest.Harness, at, member string, notes ...[]byte) (code, again string) {
 	c.T.Helper()
 	ctx, cancel := context.WithTimeout(c.T.Context(), nodetest.Timeout)
@@ -30,15 +29,14 @@ func limited(c *nodetest.Harness, at, member string, notes ...[]byte) (code, aga
 	return resp.Status, resp.Header.Get("Retry-After")
 }
 
-// Who sends what is refused is cut short, wherever it sends it: at the leader,
-// and through another node, which sends it on in that member's name. Others
-// are served meanwhile, by the same nodes.
+// A member that keeps sending invalid records is throttled, both at the leader and through a follower. Other members
+// are still served.
 func TestRefusedMemberIsLimited(t *testing.T) {
 	t.Parallel()
 	begun := time.Now()
 	c := nodetest.Start(t, func(id string, cfg *node.Config) {
 		cfg.MaxRequests = 4000
-		cfg.RateClock(func() time.Time { return begun }) // what was spent does not come back
+		cfg.RateClock(func() time.Time { return begun }) // a frozen clock never refills the limit
 	})
 	leader, followers := c.WaitLeader(), c.Followers()
 	junk := make([][]byte, 2000)
@@ -48,7 +46,7 @@ func TestRefusedMemberIsLimited(t *testing.T) {
 	c.Eventually("an answer", func() bool {
 		ans, err := c.As(followers[0], nodetest.OtherDealer).Submit(t.Context(), junk...)
 		if err != nil {
-			return fault.Code(err) == "rate_limited" // an answer was lost
+			return fault.Code(err) == "rate_limited" // a response was lost
 		}
 		for _, r := range ans.Records {
 			if r.Status != "refused" {
@@ -71,7 +69,7 @@ func TestRefusedMemberIsLimited(t *testing.T) {
 	if !c.Logged(followers[0], "caller throttled") {
 		t.Error("its log does not say so")
 	}
-	// A member can't say that it sends for another one.
+	// A member cannot claim to forward for another member.
 	req, err := http.NewRequestWithContext(t.Context(), http.MethodPost, "https://"+followers[0]+"/v1/records", bytes.NewReader(c.Reading(nodetest.NewVIN(), 10)))
 	nodetest.Must(t, err)
 	req.Header.Set("Milepost-Member", nodetest.Dealer)
@@ -83,13 +81,12 @@ func TestRefusedMemberIsLimited(t *testing.T) {
 	}
 }
 
-// A member that has as many records under way as it may is told to come
-// again, while there is still a place for another member.
+// A member at its limit of records in flight is asked to retry, while other members are still served.
 func TestNoisyMemberLeavesRoom(t *testing.T) {
 	t.Parallel()
 	c := nodetest.Start(t, nil)
 	room := 0
-	for _, id := range c.IDs() { // whichever leads
+	for _, id := range c.IDs() { // any of them may be the leader
 		for room = 0; c.Nodes[id].Occupy(nodetest.Dealer, 1); room++ {
 		}
 	}
@@ -103,7 +100,7 @@ func TestNoisyMemberLeavesRoom(t *testing.T) {
 		return fault.Code(err) == "overloaded"
 	})
 	c.Eventually("another member's record", func() bool {
-		_, err := c.As(at, nodetest.OtherDealer).Submit(t.Context(), note) // who sends it in need not be its author
+		_, err := c.As(at, nodetest.OtherDealer).Submit(t.Context(), note) // the submitter need not be the author
 		return err == nil
 	})
 	for _, id := range c.IDs() {
@@ -112,8 +109,7 @@ func TestNoisyMemberLeavesRoom(t *testing.T) {
 	c.Ack(at, note)
 }
 
-// A strict read takes an entry of the ledger, which stays there for good: who
-// has no member's key gets few.
+// Each strict read adds a permanent ledger entry, so non-members get only a few.
 func TestStrangersCantFillTheLedger(t *testing.T) {
 	t.Parallel()
 	begun := time.Now()

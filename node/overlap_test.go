@@ -17,9 +17,9 @@ import (
 	"github.com/milepost-log/milepost/node/store/powertest"
 )
 
-// What goes on at the same time must not be told before all of it is on disk.
+// These tests check that overlapping steps reveal no result until all of them are durable.
 
-// submitting sends a record and gives the answer when it comes.
+// submitting sends a record in the background and delivers the result.
 func submitting(c *nodetest.Harness, id string, note []byte) <-chan *client.SubmitAnswer {
 	answered := make(chan *client.SubmitAnswer, 1)
 	as := c.As(id, nodetest.Dealer)
@@ -35,9 +35,8 @@ func submitting(c *nodetest.Harness, id string, note []byte) <-chan *client.Subm
 	return answered
 }
 
-// A head is cosigned while the tree is written, and the cosignature does not
-// leave before the tree is on disk. Where power fails between the two, the node
-// has cosigned a head that its tree lacks; it comes to the same tree again.
+// A cosignature is computed while the tree is written, but released only afterwards. After a power failure in
+// between, the node rebuilds the same tree.
 func TestCosignatureWaitsForTheTree(t *testing.T) {
 	t.Parallel()
 	c := nodetest.NewWith(t, embed.Config{LastWord: func(c *cluster.Cluster) { c.Nodes = c.Nodes[:1] }}, nil)
@@ -61,7 +60,7 @@ func TestCosignatureWaitsForTheTree(t *testing.T) {
 		t.Errorf("the others are told of a cosignature at size %d", head)
 	}
 	data := c.Cluster.Cluster.DataPath(id)
-	nodetest.Must(t, os.CopyFS(data+".cut", os.DirFS(data))) // as a loss of power leaves it
+	nodetest.Must(t, os.CopyFS(data+".cut", os.DirFS(data))) // the state after a power failure
 	select {
 	case ans := <-answered:
 		t.Fatalf("acknowledged before the tree is on disk: %+v", ans)
@@ -101,8 +100,7 @@ func TestCosignatureWaitsForTheTree(t *testing.T) {
 	}
 }
 
-// The others store an entry while the leader's disk still writes it. Until it
-// is there, nobody takes it for final.
+// Followers store an entry while the leader is still writing it, but it is not committed until that write ends.
 func TestNothingIsFinalBeforeTheLeaderHasStoredIt(t *testing.T) {
 	t.Parallel()
 	var held atomic.Pointer[chan struct{}]
@@ -130,7 +128,7 @@ func TestNothingIsFinalBeforeTheLeaderHasStoredIt(t *testing.T) {
 			return last == before+1
 		})
 	}
-	for range 10 { // heartbeats and Raft's other messages would tell of a commit
+	for range 10 { // gives Raft the chance to announce a commit
 		time.Sleep(20 * time.Millisecond)
 		for _, id := range c.IDs() {
 			last, committed := c.Nodes[id].Ledger()

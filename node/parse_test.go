@@ -10,8 +10,7 @@ import (
 	"github.com/milepost-log/milepost/node/heads"
 )
 
-// A node that ends in the middle of a file of its backup is no disk that can't be
-// written to.
+// A truncated backup stream is not reported as a local disk error.
 func TestABackupThatBreaksOff(t *testing.T) {
 	t.Parallel()
 	var b bytes.Buffer

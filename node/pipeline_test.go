@@ -11,10 +11,10 @@ import (
 	"github.com/milepost-log/milepost/node"
 )
 
-// heldAnswers keeps back what comes from one address, until it is let go.
+// heldAnswers delays the responses from one address until they are released.
 type heldAnswers struct {
 	from string
-	gate atomic.Pointer[chan struct{}] // closed when they are let go; nil while none are held
+	gate atomic.Pointer[chan struct{}] // closed to release them; nil while none are held
 }
 
 func (h *heldAnswers) hold() (letGo func()) {
@@ -44,14 +44,12 @@ func (c heldConn) Read(b []byte) (int, error) {
 	return n, err
 }
 
-// A follower refuses an entry while the leader is sending it the next ones,
-// and gets them all once it takes them, from the same leader. With more than
-// one of Raft's requests in flight it would get nothing any more: each round
-// is lost by every other toss of a coin there.
+// A follower rejects an entry while more are being sent, and later receives them all from the same leader. With
+// pipelining enabled, each round has a 50% chance of stalling replication permanently.
 func TestAFollowerThatRefusesGetsTheRest(t *testing.T) {
 	t.Parallel()
 	answers := &heldAnswers{}
-	var behind atomic.Bool // turin's clock is, so that it refuses what is dated now
+	var behind atomic.Bool // sets turin's clock back, so that it rejects new entries
 	c := nodetest.New(t, func(id string, cfg *node.Config) {
 		if id != "turin" {
 			cfg.Dial = answers.dial

@@ -32,22 +32,21 @@ func proofFile(b *nodetest.Board, vin string) []byte {
 	return data
 }
 
-// writer sends readings of one car, one after the other, for as long as a
-// test lets it.
+// writer submits readings of one vehicle in sequence until it is stopped.
 type writer struct {
 	*nodetest.Harness
 	vin  string
 	stop context.CancelFunc
 	done chan struct{}
 	n    atomic.Int64      // acknowledged
-	sent map[string]uint64 // leaf hash -> log index; read it after the end
-	err  error             // what no writer may meet
+	sent map[string]uint64 // log index by leaf hash; read only after end
+	err  error             // first unexpected error
 }
 
 func startWriter(c *nodetest.Harness, id string) *writer {
 	ctx, stop := context.WithCancel(context.Background())
 	w := &writer{Harness: c, vin: nodetest.NewVIN(), stop: stop, done: make(chan struct{}), sent: map[string]uint64{}}
-	client := c.As(id, nodetest.Dealer) // here: the writer asks nothing of the test
+	client := c.As(id, nodetest.Dealer) // created here, because the goroutine must not call t.Fatal
 	go func() {
 		defer close(w.done)
 		for ctx.Err() == nil && w.err == nil {
@@ -58,8 +57,7 @@ func startWriter(c *nodetest.Harness, id string) *writer {
 	return w
 }
 
-// one has one record acknowledged, sending the same bytes again on outages.
-// An end in the middle waits for it: whatever was begun is on the log then.
+// one submits a record and retries until it is acknowledged, even if the writer is stopped in the meantime.
 func (w *writer) one(ctx context.Context, client *client.Client) error {
 	id, err := record.NewUUIDv7(time.Now(), rand.Reader)
 	if err != nil {
@@ -92,7 +90,7 @@ func (w *writer) one(ctx context.Context, client *client.Client) error {
 	}
 }
 
-// goesOn waits until one more record is acknowledged than when it was asked.
+// goesOn waits for one more acknowledgement.
 func (w *writer) goesOn(when string) {
 	w.T.Helper()
 	before := w.n.Load()
@@ -106,7 +104,7 @@ func (w *writer) goesOn(when string) {
 	})
 }
 
-// end stops the writer. All that it sent must be on the log, once each.
+// end stops the writer and checks that each of its records is on the log exactly once.
 func (w *writer) end() {
 	w.T.Helper()
 	w.stop()
@@ -132,9 +130,8 @@ func (w *writer) end() {
 	}
 }
 
-// A node joins, another exchanges all its keys, and the first is removed
-// again, nobody restarting, and a writer writing on all the while. Each step is cosigned by the quorum of before and
-// of after, and a court that pinned the first policy follows it to the last.
+// Under load and without restarts, a node joins, another rotates its keys, and the first is removed. Each step
+// satisfies both the previous and the new policy, so a verifier with the first policy can follow them all.
 func TestPolicyIsFollowed(t *testing.T) {
 	t.Parallel()
 	c := nodetest.Start(t, nil)
@@ -191,8 +188,8 @@ func TestPolicyIsFollowed(t *testing.T) {
 	w.goesOn("after the removal")
 	w.end()
 
-	// A restart of everyone: what was learnt is on disk. What one lost of it, it
-	// has again from the ledger: members, keys, roles, rules, and the tree.
+	// After a full restart the state is intact. A node that lost its tree rebuilds it, with all governance state,
+	// from the ledger.
 	size, root := c.WaitAgreed("lyon", "turin", "leeds", "mutual")
 	authority := c.Nodes["leeds"].Authority()
 	c.Stop()
@@ -221,7 +218,7 @@ func TestPolicyIsFollowed(t *testing.T) {
 	if len(steps) != 3 || last.Of() != 4 || strings.Contains(last.Text(), ghent.Get("cosigner_key").Str) {
 		t.Errorf("the first policy leads in %d steps to:\n%s", len(steps), last.Text())
 	}
-	// A step that lacks its signatures leads nowhere.
+	// A policy change without its signatures is not followed.
 	f, err := verify.ParseFile(late)
 	nodetest.Must(t, err)
 	lines := strings.SplitAfter(string(f.Bridges[0]), "\n")
@@ -231,8 +228,7 @@ func TestPolicyIsFollowed(t *testing.T) {
 	}
 }
 
-// The leader itself is removed. It gathers the head of before and after as
-// its last act, and another one takes over.
+// The leader is removed. The policy change is still published, and another node takes over.
 func TestTheLeaderIsRemoved(t *testing.T) {
 	t.Parallel()
 	c := nodetest.Start(t, nil)
@@ -261,8 +257,7 @@ func TestTheLeaderIsRemoved(t *testing.T) {
 	}
 }
 
-// A node that was down when it was removed is missed until then, and no
-// longer.
+// A stopped node is reported as missing only until it is removed.
 func TestARemovedNodeIsNotMissed(t *testing.T) {
 	t.Parallel()
 	c := nodetest.Start(t, nil)
@@ -278,8 +273,7 @@ func TestARemovedNodeIsNotMissed(t *testing.T) {
 	b.Eventually("nobody being missed", func() bool { return missed() == 0 })
 }
 
-// Who unlocked the keys when the node started need not sit by it: what governs
-// others has no use for them.
+// Governance changes that concern other nodes do not prompt for the passphrase.
 func TestPassphraseIsAskedForAtTheStartOnly(t *testing.T) {
 	t.Parallel()
 	var alone atomic.Bool
@@ -303,8 +297,7 @@ func TestPassphraseIsAskedForAtTheStartOnly(t *testing.T) {
 	nodetest.Must(t, c.Nodes["turin"].Err())
 }
 
-// The leader's own keys are exchanged, and whoever is to unlock the new one
-// takes his time. The others go on meanwhile.
+// The cluster continues while the leader waits for the passphrase of its new key.
 func TestAPassphraseMayTakeLong(t *testing.T) {
 	t.Parallel()
 	asked, typed := make(chan struct{}), make(chan struct{})

@@ -21,11 +21,9 @@ import (
 	"github.com/milepost-log/milepost/verify"
 )
 
-// Power fails at any moment while a node takes records in, in the middle of
-// what its three databases write. Each of them opens with what was synced and
-// any part of what was not, they fit each other, and whatever the node has
-// told anybody by then is there: records at their indices, and the heads that
-// it has cosigned. It starts and goes on.
+// Power fails at arbitrary points during writes to the three databases, leaving any subset of the unsynced data. The
+// databases still open and agree, every acknowledged record and released cosignature survives, and the node
+// restarts.
 func TestPowerLoss(t *testing.T) {
 	t.Parallel()
 	c := nodetest.NewWith(t, embed.Config{LastWord: func(c *cluster.Cluster) { c.Nodes = c.Nodes[:1] }}, nil)
@@ -109,7 +107,7 @@ func TestPowerLoss(t *testing.T) {
 		v.Release()
 		nodetest.Must(t, tree.Close())
 		if i < 2 {
-			nodetest.Must(t, os.Remove(c.Cluster.Cluster.ReachedPath(id))) // it says how far the node came after this moment
+			nodetest.Must(t, os.Remove(c.Cluster.Cluster.ReachedPath(id))) // the marker reflects progress after the simulated failure
 			c.StartNode(id)
 			c.WaitReady()
 			c.Ack(id, c.Reading(nodetest.NewVIN(), 50_000))

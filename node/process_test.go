@@ -24,8 +24,7 @@ import (
 	"github.com/milepost-log/milepost/node/cluster"
 )
 
-// A test that kills nodes needs processes: the test binary runs itself with
-// these in its environment, and is a node then.
+// With these environment variables set, the test binary runs as a node, so that tests can kill it.
 const (
 	envNode   = "MILEPOST_TEST_NODE"
 	envConfig = "MILEPOST_TEST_CONFIG"
@@ -39,8 +38,7 @@ func TestMain(m *testing.M) {
 		}
 		os.Exit(0)
 	}
-	// The tests wait for elections and disks more than they compute: run
-	// more at a time than there are cores, unless the caller says otherwise.
+	// The tests mostly wait for elections and disks, so by default run more in parallel than there are cores.
 	flag.Parse()
 	if f := flag.Lookup("test.parallel"); f.Value.String() == strconv.Itoa(runtime.GOMAXPROCS(0)) {
 		f.Value.Set(strconv.Itoa(2 * runtime.GOMAXPROCS(0)))
@@ -48,7 +46,7 @@ func TestMain(m *testing.M) {
 	os.Exit(m.Run())
 }
 
-// beNode runs until a signal, or until the test that started it is gone.
+// beNode runs a node until it receives a signal or the parent test exits.
 func beNode(id, config string) error {
 	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGTERM)
 	defer stop()
@@ -81,7 +79,7 @@ type process struct {
 	err   error
 }
 
-// processes runs the nodes of a cluster that was founded and not started.
+// processes runs the nodes of a bootstrapped cluster as separate processes.
 type processes struct {
 	t      testing.TB
 	config string
@@ -140,7 +138,7 @@ func (p *processes) start(id string) error {
 	return nil
 }
 
-// take forgets a process and returns it.
+// take removes a process from the set and returns it.
 func (p *processes) take(id string) *process {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -149,7 +147,7 @@ func (p *processes) take(id string) *process {
 	return run
 }
 
-// kill is kill -9.
+// kill sends SIGKILL.
 func (p *processes) kill(id string) {
 	if run := p.take(id); run != nil {
 		run.cmd.Process.Kill()
@@ -158,7 +156,7 @@ func (p *processes) kill(id string) {
 	}
 }
 
-// stop asks a node to end, and is an error if it doesn't do so gracefully.
+// stop requests a shutdown and fails unless it is graceful.
 func (p *processes) stop(id string) error {
 	run := p.take(id)
 	if err := run.cmd.Process.Signal(syscall.SIGTERM); err != nil {

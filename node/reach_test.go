@@ -16,7 +16,7 @@ import (
 	"github.com/milepost-log/milepost/verify"
 )
 
-// An address to listen on is nowhere that others could reach a node.
+// A wildcard listening address cannot be registered as a node's address.
 func TestAddressesThatNobodyReaches(t *testing.T) {
 	t.Parallel()
 	for _, bad := range []string{"0.0.0.0:7401", "[::]:7401", "[::ffff:0.0.0.0]:7401"} {
@@ -34,7 +34,7 @@ func TestAddressesThatNobodyReaches(t *testing.T) {
 
 		r := &record.Record{Type: "node.changed/1", Body: jcs.Make(jcs.Field{Name: "address", Value: jcs.Text(bad)}, jcs.Field{Name: "id", Value: jcs.Text("lyon")})}
 		nodetest.WantCode(t, cluster.CheckRegistered(r, map[string]*verify.Node{"lyon": {ID: "lyon", Address: "lyon.example:7401"}}), "field")
-		// A log that was founded so before exchanges its keys all the same.
+		// A node that already has such an address can still rotate its keys.
 		nodetest.Must(t, cluster.CheckRegistered(r, map[string]*verify.Node{"lyon": {ID: "lyon", Address: bad}}))
 	}
 	for _, good := range []string{"127.0.0.1:7401", "node.example:7401", "[2001:db8::1]:7401"} {

@@ -16,7 +16,7 @@ import (
 
 const someOrigin = "milepost.example/demo/0123456789012345678901234567890123456789"
 
-// seeded makes keys whose seeds follow from what they are for.
+// seeded derives deterministic keys from their purpose.
 func seeded(holder, use, name string) (*keyfile.Key, error) {
 	return keyfile.NewKey(use, name, strings.NewReader((holder + use + name + strings.Repeat(".", 32))))
 }
@@ -156,7 +156,7 @@ func TestANextKeyTakesThePlaceOfTheOneBefore(t *testing.T) {
 	if filepath.Base(former) != "dealer.example_lyon.record.00000001.key" {
 		t.Errorf("the former key is in %s", former)
 	}
-	// A run that broke off between the two renames leaves the next key alone.
+	// An interruption between the two renames leaves only the next key.
 	nodetest.Must(t, os.Rename(c.KeyPath(holder, use), c.NextKeyPath(holder, use)))
 	if _, err := c.PromoteKey(holder, use, "00000002"); err != nil || read(c.KeyPath(holder, use)).Seed != next.Seed {
 		t.Fatalf("after a run that broke off: %v", err)

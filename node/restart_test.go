@@ -21,8 +21,7 @@ import (
 	"github.com/milepost-log/milepost/node/embed"
 )
 
-// Every node restarts, then all do, and nothing is different: the tree, what
-// is published, and what was acknowledged.
+// Rolling and full restarts preserve the tree, the published checkpoint and all acknowledged records.
 func TestRestarts(t *testing.T) {
 	t.Parallel()
 	c := nodetest.Start(t, nil)
@@ -66,9 +65,7 @@ func TestRestarts(t *testing.T) {
 	load("mutual")
 }
 
-// The founding is proposed until all of it is on the log, in order, though
-// proposals fail: a batch of admissions that went through after the one with
-// the genesis had failed was refused, and a cluster once never opened for it.
+// Bootstrap records are retried in order until all are on the log. Admissions must not overtake a failed genesis.
 func TestFoundingIsPersistent(t *testing.T) {
 	t.Parallel()
 	var proposals atomic.Int32
@@ -84,7 +81,7 @@ func TestFoundingIsPersistent(t *testing.T) {
 	c.WaitAgreed()
 }
 
-// The disk was full while a node's files were made. Once there is room it begins.
+// A node whose disk filled up while its files were being created starts once there is space.
 func TestFilesWhoseMakingBrokeOff(t *testing.T) {
 	t.Parallel()
 	c := nodetest.NewWith(t, embed.Config{}, nil)
@@ -104,8 +101,8 @@ func TestFilesWhoseMakingBrokeOff(t *testing.T) {
 	c.WaitAgreed()
 }
 
-// A leader that is stopped hands over: though elections wait for 20 seconds
-// in this cluster, the next one leads at once, and no client loses anything.
+// A stopping leader transfers leadership, so clients lose nothing and do not wait for the 20-second election
+// timeout.
 func TestStopHandsOver(t *testing.T) {
 	t.Parallel()
 	c := nodetest.NewWith(t, embed.Config{Timeout: "20s"}, nil)
@@ -159,8 +156,7 @@ func TestStopHandsOver(t *testing.T) {
 	}
 }
 
-// The tree is derived: a node that lost it builds the same one from its
-// ledger. A second process finds the directory in use.
+// A node that lost its tree rebuilds the same one from the ledger.
 func TestLostTree(t *testing.T) {
 	t.Parallel()
 	c := nodetest.Start(t, nil)
@@ -175,16 +171,14 @@ func TestLostTree(t *testing.T) {
 			t.Errorf("%s has built a tree of %d leaves, want %d", id, s, size)
 		}
 	}
-	// A data directory has one process; the second is told so, and the first
-	// goes on.
+	// A second process cannot open the data directory, and does not disturb the first.
 	_, err := node.Start(node.Config{Cluster: c.Cluster.Cluster, ID: "lyon"})
 	nodetest.WantCode(t, err, "data_in_use")
 	c.Ack("mutual", c.Reading(nodetest.NewVIN(), 50_000))
 	c.WaitAgreed()
 }
 
-// A raft.db that tree.db was not made from is refused: an older one, and
-// another log's.
+// A node rejects a raft.db that is older than its tree.db or belongs to another log.
 func TestForeignLedger(t *testing.T) {
 	t.Parallel()
 	c := nodetest.Start(t, nil)
@@ -209,7 +203,7 @@ func TestForeignLedger(t *testing.T) {
 	nodetest.Must(t, os.Remove(c.Cluster.Cluster.BegunPath("leeds")))
 	nodetest.WantCode(t, c.Run("leeds"), "ledger_short")
 
-	// As long as it should be, of the right terms, with another last record.
+	// The length and terms match, but the last record differs.
 	last := c.Reading(nodetest.NewVIN(), 70_000)
 	nodetest.CopyFile(t, newest, ledger)
 	c.StartNode("leeds")
@@ -232,8 +226,8 @@ func TestForeignLedger(t *testing.T) {
 	c.WaitAgreed()
 }
 
-// A voter whose disk is not mounted does not begin anew: it would forget how it
-// voted. One that has yet to be let in has nothing to forget.
+// A voter whose data disk is not mounted refuses to start, because it would forget its vote. A node that has not
+// joined yet may start empty.
 func TestDataThatIsNotMounted(t *testing.T) {
 	t.Parallel()
 	c := nodetest.Start(t, nil)
@@ -263,8 +257,7 @@ func TestDataThatIsNotMounted(t *testing.T) {
 	}
 }
 
-// Keys of another founding, of another node, or that the log does not know
-// are refused at the start, before anybody else is bothered.
+// Keys of another log or node, and unregistered keys, are rejected at startup.
 func TestForeignKeys(t *testing.T) {
 	t.Parallel()
 	c, foreign := nodetest.New(t, nil), nodetest.New(t, nil)
@@ -278,7 +271,7 @@ func TestForeignKeys(t *testing.T) {
 		}
 		nodetest.CopyFile(t, kept, own)
 	}
-	// The data of another founding.
+	// The data directory of another log.
 	foreign.StartNode("lyon")
 	foreign.StartNode("turin")
 	foreign.StartNode("leeds")
@@ -296,8 +289,8 @@ func TestForeignKeys(t *testing.T) {
 	c.WaitReady()
 }
 
-// A founder's machine went down between the trust policy and the founding file:
-// what was signed is written once more. What is of another founding stays.
+// Bootstrap can be repeated after a crash between writing the policy and the genesis file. It never overwrites
+// another log's files.
 func TestFoundingBrokenOff(t *testing.T) {
 	t.Parallel()
 	own := nodetest.New(t, nil).Cluster.Cluster

@@ -22,10 +22,9 @@ import (
 	"github.com/milepost-log/milepost/record/jcs"
 )
 
-// memberKinds are all kinds of member, with the read classes of a vehicle's
-// histories that one sees without a grant: if it read the odometer, as far as it
-// may, and opened a dispute; and if it did neither. Its own records each sees.
-// Typed by hand from the specification.
+// memberKinds lists the read classes that each kind of member sees without a grant, in two cases: after recording a
+// reading (if permitted) and opening a dispute, and after doing neither. Members always see their own records. The
+// table is transcribed from the specification.
 var memberKinds = []struct{ kind, wrote, not string }{
 	{"DLR", "VWA", ""}, {"MFR", "", ""}, {"PTI", "V", ""}, {"INS", "", ""}, {"FIN", "", ""}, {"ARB", "", ""}, {"FLT", "", ""}, {"AUD", "VA", "VA"},
 }
@@ -37,10 +36,8 @@ func ofKind(kind string, wrote bool) string {
 	return strings.ToLower(kind) + ".stranger.example"
 }
 
-// Every type of record about a vehicle stands in its histories, and each kind
-// of member, and who comes with a grant, is shown by the API what its classes
-// say, one record at a time and in the whole history alike. What case a record
-// belongs to is of no account here: the nodes take them all.
+// For every vehicle record type, the API shows each kind of member and each grantee exactly its read classes, both
+// for single records and for whole histories. Case rules are disabled.
 func TestEveryTypeForEveryKindOfMember(t *testing.T) {
 	t.Parallel()
 	var more strings.Builder
@@ -54,7 +51,7 @@ func TestEveryTypeForEveryKindOfMember(t *testing.T) {
 		c.StartNode(n.ID)
 	}
 	c.WaitReady()
-	const car = "1N4AZ0CP1DC900001" // that of the examples
+	const car = "1N4AZ0CP1DC900001" // the VIN used in the examples
 	classes, hashes, authors := oneOfEachType(c, car)
 
 	secret := sha256.Sum256([]byte("the secret of the buyer's link"))
@@ -121,9 +118,8 @@ func TestEveryTypeForEveryKindOfMember(t *testing.T) {
 	}
 }
 
-// oneOfEachType puts a record of every type that is about a vehicle on the
-// log, made of the example in its definition, and returns their read classes,
-// as testdata/rights.txt of the records has them, leaf hashes and authors.
+// oneOfEachType submits the example of every vehicle record type. It returns their read classes (from the record
+// package's testdata/rights.txt), leaf hashes and authors.
 func oneOfEachType(c *nodetest.Harness, car string) (classes, hashes, authors map[string]string) {
 	c.T.Helper()
 	text, err := os.ReadFile("../record/testdata/rights.txt")
@@ -151,7 +147,7 @@ func oneOfEachType(c *nodetest.Harness, car string) (classes, hashes, authors ma
 			c.T.Fatalf("these refer to records that there are none of: %v", waiting)
 		}
 	}
-	for _, m := range memberKinds { // each has written something
+	for _, m := range memberKinds { // every member writes at least one record
 		author := ofKind(m.kind, true)
 		for _, typ := range []string{"odometer.reading/1", "dispute.opened/1"} {
 			if def := record.Lookup(typ); slices.Contains(def.Writers, m.kind) || slices.Contains(def.Writers, "any") {
@@ -176,8 +172,8 @@ func writerOf(def *record.Type) string {
 	return "dlr.writer.example"
 }
 
-// exampleOf signs the example of a type. It refers to the records that are there; nil if one is missing yet.
-// The two readings around a replaced odometer are not the same one.
+// exampleOf signs a type's example with references to existing records, or returns nil if one is still missing. An
+// odometer replacement refers to two different readings.
 func exampleOf(c *nodetest.Harness, def *record.Type, author, car string, there func(typ string) string, second string) []byte {
 	c.T.Helper()
 	body, err := jcs.Read([]byte(def.Example))
@@ -185,7 +181,7 @@ func exampleOf(c *nodetest.Harness, def *record.Type, author, car string, there 
 	if def.Field("note") != nil { // a reading of this log
 		body = body.With("note", jcs.Text(base64.StdEncoding.EncodeToString(c.Reading(car, 50_000))))
 	}
-	ofItsOwn := def.Name == fsm.DocumentErased // it takes a record of the same author that no case concerns
+	ofItsOwn := def.Name == fsm.DocumentErased // needs a record by the same author that is not part of a case
 	if ofItsOwn {
 		reading := c.AckAs("leeds", author, exampleOf(c, record.Lookup("odometer.reading/1"), author, car, nil, "")).Records[0].LeafHash
 		body = jcs.Make(jcs.Field{Name: "basis", Value: jcs.Text("request")}, jcs.Field{Name: "digest", Value: jcs.Text(fmt.Sprintf("%x", sha256.Sum256(nil)))},
@@ -204,7 +200,7 @@ func exampleOf(c *nodetest.Harness, def *record.Type, author, car string, there 
 	nodetest.Must(c.T, err)
 	used := map[string]bool{}
 	for _, ref := range r.References() {
-		if ref.Type == def.Name { // of another one of the same kind: it may be absent
+		if ref.Type == def.Name { // a reference to the same type is optional
 			d.Body.Obj = slices.DeleteFunc(slices.Clone(d.Body.Obj), func(f jcs.Field) bool { return "body."+f.Name == ref.At })
 			continue
 		}

@@ -9,10 +9,8 @@ import (
 	"github.com/milepost-log/milepost/node"
 )
 
-// A node's disk goes back to an earlier day under it: its heads alone, all of
-// it, or by a meta page that is not whole, of which it warns. It has forgotten
-// what it cosigned since. It goes on, and at the sizes that it has forgotten it
-// signs again what its tree gives, and nothing else.
+// A node forgets recent cosignatures because heads.db or the whole disk is rolled back, or a meta page is corrupt.
+// It continues, and signs only the same roots again at those sizes.
 func TestADiskThatGoesBack(t *testing.T) {
 	t.Parallel()
 	c := nodetest.Start(t, nil)
@@ -46,7 +44,7 @@ func TestADiskThatGoesBack(t *testing.T) {
 			c.StartNode("lyon")
 			c.WaitReady()
 			before := c.Nodes["lyon"].LastCosigned()
-			c.Eventually("lyon cosigning", func() bool { // which is late where the others were enough
+			c.Eventually("lyon cosigning", func() bool { // may come after the quorum was reached
 				c.Ack("turin", c.Reading(nodetest.NewVIN(), 50_000))
 				return c.Nodes["lyon"].LastCosigned() > before
 			})

@@ -17,7 +17,7 @@ import (
 	"github.com/milepost-log/milepost/verify"
 )
 
-// scrubbed is a cluster whose node lyon reads everything again each 200 ms.
+// scrubbed starts a cluster in which lyon scrubs its data every 200 ms.
 func scrubbed(t *testing.T) *nodetest.Harness {
 	return nodetest.Start(t, func(id string, cfg *node.Config) {
 		cfg.Scrub = -1
@@ -27,8 +27,7 @@ func scrubbed(t *testing.T) *nodetest.Harness {
 	})
 }
 
-// scrubbedAmongLiars is scrubbed where the other nodes, while lying is set, give
-// lyon what lie makes of a ledger entry.
+// scrubbedAmongLiars is like scrubbed, but while lying is set, the peers pass their repair responses through lie.
 func scrubbedAmongLiars(t *testing.T, lie func(stored []byte) []byte) (c *nodetest.Harness, lying *atomic.Bool) {
 	lying = new(atomic.Bool)
 	return nodetest.Start(t, func(id string, cfg *node.Config) {
@@ -52,8 +51,7 @@ func passes(c *nodetest.Harness, n float64) {
 	c.Eventually("passes of the scrub", func() bool { return metric(c, "lyon", "milepost_scrub_passes_total") >= before+n })
 }
 
-// damageLedger flips a bit in what a running node's ledger holds. A write that
-// was under way puts the page down whole again, from memory.
+// damageLedger flips a bit in a running node's ledger. A concurrent write can restore the page from memory.
 func damageLedger(c *nodetest.Harness, id string, what []byte) {
 	c.T.Helper()
 	path := filepath.Join(c.Cluster.Cluster.DataPath(id), "raft.db")
@@ -63,9 +61,7 @@ func damageLedger(c *nodetest.Harness, id string, what []byte) {
 	}
 }
 
-// A bit flips on the disk of a running node, in a record. The scrub finds it,
-// names it, and mends it from another node; the node goes on, and so does the
-// log.
+// The scrubber finds a flipped bit in a record, reports it and repairs it from a peer while the node keeps running.
 func TestScrubMendsTheLedger(t *testing.T) {
 	t.Parallel()
 	c := scrubbed(t)
@@ -84,7 +80,7 @@ func TestScrubMendsTheLedger(t *testing.T) {
 	if !c.Logged("lyon", "leaf hash "+hash) || !c.Logged("lyon", "node lyon, raft.db: leaf ") || !c.Logged("lyon", "repaired corrupt ledger entry") {
 		t.Errorf("the damage was not named:\n%s", logOf(c, "lyon"))
 	}
-	// damageLedger may have flipped the bits once more after they were mended.
+	// damageLedger may have flipped the bits again after the repair.
 	c.Eventually("the record, whole", func() bool {
 		got, err := c.As("lyon", nodetest.Dealer).Get(t.Context(), "/v1/records/"+ans.Records[0].LeafHash)
 		if err == nil && string(got) != string(note) {
@@ -102,9 +98,8 @@ func TestScrubMendsTheLedger(t *testing.T) {
 	}
 }
 
-// What can't be proven is not mended. While its ledger is damaged a node
-// cosigns nothing and says that it isn't ready; nobody is given the damaged
-// bytes. Once another node gives the right ones again it goes on.
+// An unverifiable replacement is rejected. Until a peer supplies a valid one, the node is not ready, does not cosign
+// and never serves the corrupt bytes.
 func TestDamagedNodeCosignsNothing(t *testing.T) {
 	t.Parallel()
 	c, lying := scrubbedAmongLiars(t, node.OtherEntry)
@@ -147,8 +142,7 @@ func TestDamagedNodeCosignsNothing(t *testing.T) {
 	c.WaitAgreed()
 }
 
-// The header of an entry is damaged, which no leaf hash binds, and who is asked
-// for it gives another term under the same checksum.
+// An entry's header, which no leaf hash covers, is corrupt. A peer offers a different term with the same checksum.
 func TestNoOtherTermIsMendedIn(t *testing.T) {
 	t.Parallel()
 	c, lying := scrubbedAmongLiars(t, node.OtherTerm)
@@ -175,8 +169,7 @@ func TestNoOtherTermIsMendedIn(t *testing.T) {
 	}
 }
 
-// Damage of what derives from the ledger ends the node, and keeps it from
-// being started again, until tree.db has been made anew.
+// A corrupt tree stops the node and prevents a restart until tree.db is rebuilt.
 func TestScrubFindsADamagedTree(t *testing.T) {
 	t.Parallel()
 	c := scrubbed(t)
@@ -187,16 +180,16 @@ func TestScrubFindsADamagedTree(t *testing.T) {
 	passes(c, 1)
 	hash := verify.LeafHash(note)
 	dir := c.Cluster.Cluster.DataPath("lyon")
-	nodetest.Must(t, c.Nodes["lyon"].FlushTree()) // until then the hash is read from memory, and written from there
+	nodetest.Must(t, c.Nodes["lyon"].FlushTree()) // otherwise the hash is still served from memory
 	nodetest.FlipAll(t, filepath.Join(dir, "tree.db"), hash[:])
 	err := c.WaitStopped("lyon")
 	nodetest.WantCode(t, err, "damaged")
-	// Of the leaf's hash and the one over it, whichever is read first.
+	// Either the leaf hash or its parent may be reported first.
 	if !strings.Contains(err.Error(), "node lyon, tree.db: ") || !strings.Contains(err.Error(), " lea") || !strings.Contains(fault.Hint(err), "node rebuild") {
 		t.Errorf("it ended with %v, hint %q", err, fault.Hint(err))
 	}
 	nodetest.WantCode(t, c.Run("lyon"), "damaged")
-	c.Ack("turin", c.Readings(3)...) // the others go on
+	c.Ack("turin", c.Readings(3)...) // the others continue
 	rep, err := datadir.Rebuild(t.Context(), dir, nil)
 	nodetest.Must(t, err)
 	if rep.Size < size || len(nodetest.CheckDataDir(t, dir).Damage) > 0 {
@@ -216,7 +209,7 @@ func TestScrubFindsADamagedTree(t *testing.T) {
 	}
 }
 
-// A node whose files make no sense to bbolt says so, and does not start.
+// A node refuses to start, with a clear error, if bbolt cannot parse its files.
 func TestGarbageIsRefusedAtTheStart(t *testing.T) {
 	t.Parallel()
 	c := nodetest.Start(t, nil)
@@ -230,7 +223,7 @@ func TestGarbageIsRefusedAtTheStart(t *testing.T) {
 		kept := filepath.Join(t.TempDir(), "kept")
 		nodetest.CopyFile(t, path, kept)
 		for _, at := range dataPages(kept) {
-			if at > 1 { // not the metas
+			if at > 1 { // skip the meta pages
 				nodetest.FlipAt(t, path, int64(at)*page) // the number of the page
 			}
 		}

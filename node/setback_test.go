@@ -22,13 +22,13 @@ import (
 	"github.com/milepost-log/milepost/node/setback"
 )
 
-// What a copy of a node holds.
+// Scope of a restore.
 const (
-	files   = iota // its data
-	machine        // what lies beside its keys too
+	files   = iota // the data directory
+	machine        // also the markers in the key directory
 )
 
-// copyOf copies what a node that is stopped has on disk; putBack puts it back.
+// copyOf copies a stopped node's files; putBack restores them.
 func copyOf(c *nodetest.Harness, id string) (putBack func(what int)) {
 	c.T.Helper()
 	kept, data, mark := c.T.TempDir(), c.Cluster.Cluster.DataPath(id), c.Cluster.Cluster.ReachedPath(id)
@@ -44,8 +44,7 @@ func copyOf(c *nodetest.Harness, id string) (putBack func(what int)) {
 	}
 }
 
-// waitCaughtUp waits until every node is up, ready and has all that it ever had, and
-// the records are there.
+// waitCaughtUp waits until every node is ready, is no longer stale and holds the records.
 func waitCaughtUp(c *nodetest.Harness, acked ...*client.SubmitAnswer) {
 	c.T.Helper()
 	for id := range c.Nodes {
@@ -65,7 +64,7 @@ func waitCaughtUp(c *nodetest.Harness, acked ...*client.SubmitAnswer) {
 	}
 }
 
-// trouble waits until a node says what is the matter with its past.
+// trouble waits until a node reports stale data with the given phrases.
 func trouble(c *nodetest.Harness, id string, words ...string) {
 	c.T.Helper()
 	said := ""
@@ -81,8 +80,7 @@ func trouble(c *nodetest.Harness, id string, words ...string) {
 	c.T.Logf("%s: %s", id, said)
 }
 
-// standBack checks that a node has heard from enough others, and that it would not
-// lead without what was acknowledged.
+// standBack checks that a node has finished its survey and will not campaign while it lacks acknowledged records.
 func standBack(c *nodetest.Harness, id string) {
 	c.T.Helper()
 	c.Eventually(id+" having heard from the others", c.Nodes[id].Decided)
@@ -91,10 +89,8 @@ func standBack(c *nodetest.Harness, id string) {
 	}
 }
 
-// Last night's files are copied over a node's, and the only other voter who has
-// the newest record is away. The two who are up would elect a leader without it.
-// Nobody does until the third is back, whether the node knows what happened to it
-// or its mark was set back as well.
+// A voter is restored from stale data while the only other holder of the latest record is down. No leader is elected
+// until that holder returns, even if the progress marker was restored too.
 func TestSetBackWhileAnotherIsAway(t *testing.T) {
 	t.Parallel()
 	for name, what := range map[string]int{"files": files, "machine": machine} {
@@ -115,7 +111,7 @@ func TestSetBackWhileAnotherIsAway(t *testing.T) {
 			for _, id := range []string{"lyon", "turin", "mutual"} {
 				c.StartNode(id)
 			}
-			if what == files { // turin has nobody but mutual to vouch for what there was
+			if what == files { // only mutual can confirm the log's progress to turin
 				trouble(c, "lyon", "this node was restored from stale data: its ledger ends at entry", "but had reached", "votes again once it has heard from leeds", "start leeds")
 				if c.Nodes["lyon"].MayStand() || c.Nodes["turin"].MayStand() {
 					t.Error("they elect somebody before leeds is heard")
@@ -130,14 +126,12 @@ func TestSetBackWhileAnotherIsAway(t *testing.T) {
 	}
 }
 
-// An entry is final on two of three voters and not acknowledged, for too few nodes
-// cosign. One of the two is set back with its mark. It remembers nothing, and with
-// the third voter it could elect a leader without the entry: the node that still
-// has it would be out of the log for good.
+// An entry is committed on two of three voters but not acknowledged. One of them is restored with its marker. It
+// must not help to elect a leader without the entry, which would stop the other holder permanently.
 func TestFinalWithoutAQuorum(t *testing.T) {
 	t.Parallel()
-	var slow atomic.Pointer[setback.Place] // how far the others are when turin asks them
-	var silent atomic.Bool                 // leeds answers last: who has heard all voters asks no further
+	var slow atomic.Pointer[setback.Place] // progress that the peers report to turin
+	var silent atomic.Bool                 // delays leeds, because the survey ends once all voters respond
 	c := nodetest.Start(t, func(id string, cfg *node.Config) {
 		if id == "leeds" || id == "mutual" {
 			cfg.Lie(node.Lies{Reach: func(r *setback.Reach) error {
@@ -183,8 +177,8 @@ func TestFinalWithoutAQuorum(t *testing.T) {
 	waitCaughtUp(c)
 }
 
-// Two voters elect a leader, and the empty entry of its term is final on both. No tree
-// has it, and so no mark. One of the two is set back to before that election.
+// A new term's no-op entry is committed on two voters but appears in no tree or marker. One of them is restored to
+// before that election.
 func TestSetBackBehindAnElection(t *testing.T) {
 	t.Parallel()
 	var silent atomic.Bool
@@ -225,8 +219,8 @@ func TestSetBackBehindAnElection(t *testing.T) {
 	waitCaughtUp(c)
 }
 
-// Two of three voters are set back. If the third has all they lacked they go on
-// by themselves; if only a node without a vote has it they say so.
+// Two of three voters are restored from stale data. They catch up if the third has the entries, and report the
+// problem if only a non-voter has them.
 func TestTwoSetBack(t *testing.T) {
 	t.Parallel()
 	for name, third := range map[string]bool{"the third voter has everything": true, "only the cosigner has": false} {
@@ -266,8 +260,8 @@ func TestTwoSetBack(t *testing.T) {
 	}
 }
 
-// Three of four nodes forgot: nobody can tell what was acknowledged, and each says
-// who has what. A log of one node does not even start.
+// With three of four nodes restored, the acknowledged records are unknown, and each node reports all positions. A
+// restored single-node log refuses to start.
 func TestNobodyCanTell(t *testing.T) {
 	t.Parallel()
 	c := nodetest.Start(t, nil)
@@ -305,8 +299,8 @@ func TestNobodyCanTell(t *testing.T) {
 	nodetest.WantCode(t, alone.Run("lyon"), "set_back")
 }
 
-// Power fails everywhere, and one node stays away, each in its turn. The others go
-// on: clusters of two to five voters, also where a quorum is a bare majority.
+// After a power cut, each node in turn stays down and the rest continue. This covers two to five voters, including
+// bare-majority quorums.
 func TestPowerCutWithEachNodeAway(t *testing.T) {
 	t.Parallel()
 	for name, voters := range map[string]int{"three voters and a cosigner": 3, "five voters": 5} {
@@ -368,8 +362,8 @@ func TestPowerCutWithEachNodeAway(t *testing.T) {
 	})
 }
 
-// Power fails while a node's keys are being exchanged, and another one is away:
-// who has not heard of the new key can't ask that node, and hears of it by Raft.
+// Power fails during a key rotation while another node is down. A node that missed the new key cannot survey its
+// owner, and learns the key through Raft.
 func TestPowerCutWhileKeysAreExchanged(t *testing.T) {
 	t.Parallel()
 	c := nodetest.Start(t, nil)
@@ -385,8 +379,8 @@ func TestPowerCutWhileKeysAreExchanged(t *testing.T) {
 	c.WaitReady()
 }
 
-// One node claims to have what nobody can have. The others elect all the same, as
-// soon as so many answer that one may lie.
+// One node reports an impossible position. The others still elect a leader once enough peers have responded to
+// outvote it.
 func TestALiarClaimsAHugeEntry(t *testing.T) {
 	t.Parallel()
 	huge := setback.Place{Term: 1 << 40, Index: 1 << 40}
@@ -407,8 +401,8 @@ func TestALiarClaimsAHugeEntry(t *testing.T) {
 	waitCaughtUp(c)
 }
 
-// Nodes of a program that can't tell how far it is keep nobody from elections, but
-// for one that was set back: it waits until all voters can.
+// Previous versions that cannot report progress do not block elections. A restored node, however, waits until all
+// voters can.
 func TestOlderProgramsBesideNewOnes(t *testing.T) {
 	t.Parallel()
 	var older atomic.Bool
@@ -435,7 +429,7 @@ func TestOlderProgramsBesideNewOnes(t *testing.T) {
 	waitCaughtUp(c)
 }
 
-// The mark rises, and never falls. Where it can't be written or read the node runs.
+// The progress marker never decreases. The node still runs if the marker cannot be read or written.
 func TestMarkOfHowFarANodeHasCome(t *testing.T) {
 	t.Parallel()
 	c := nodetest.Start(t, nil)
@@ -474,8 +468,7 @@ func TestMarkOfHowFarANodeHasCome(t *testing.T) {
 	}
 }
 
-// A machine that was asleep, or that was put back to a picture of its memory, asks
-// the others as after a start.
+// A machine that was suspended or restored from a memory snapshot surveys its peers again.
 func TestAMachineThatWasAsleep(t *testing.T) {
 	t.Parallel()
 	var slept atomic.Int64

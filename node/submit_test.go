@@ -6,7 +6,7 @@ import (
 	"github.com/milepost-log/milepost/internal/nodetest"
 )
 
-// The largest record, and the most of them that a request may carry, go in.
+// The largest record and the largest submission are accepted.
 func TestLargeSubmissions(t *testing.T) {
 	t.Parallel()
 	c := nodetest.Start(t, nil)

@@ -21,11 +21,9 @@ import (
 	"github.com/milepost-log/milepost/verify"
 )
 
-// Under a policy of two of three nodes one liar who leads can show two
-// histories, as long as the two honest nodes can't reach each other: both files
-// verify, and the report says that the policy tolerates nobody's lie. As soon
-// as the two talk both stop, and what they keep names the liar: the only one
-// who signed both heads. The default policy of three nodes is three of three.
+// Under a two-of-three policy, a dishonest leader can fork the log while the honest nodes are partitioned. Both
+// files verify, and the report states that no dishonest node is tolerated. Once reconnected, the honest nodes stop
+// with evidence that only the leader signed both checkpoints. The default policy for three nodes is three of three.
 func TestTwoOfThreeForks(t *testing.T) {
 	t.Parallel()
 	lines := wiretest.New()
@@ -115,8 +113,7 @@ func TestTwoOfThreeForks(t *testing.T) {
 	}
 }
 
-// signedBoth are the nodes with a key, the one of the log or the cosigner's,
-// that signed both heads of a contradiction.
+// signedBoth returns the nodes whose log or cosigner key signed both conflicting checkpoints.
 func signedBoth(b *nodetest.Board, e *node.Contradiction) map[string]bool {
 	b.T.Helper()
 	files, err := filepath.Glob(filepath.Join(e.Evidence, "size-*"))

@@ -17,8 +17,7 @@ import (
 	"github.com/milepost-log/milepost/record/jcs"
 )
 
-// programs are nodes of two programs: an older one, and the one after it, that
-// knows another feature level and another type of records.
+// programs simulates two versions. The newer one supports an additional feature level and record type.
 type programs struct {
 	mu    sync.Mutex
 	newer map[string]bool
@@ -35,8 +34,7 @@ func (p *programs) of(id string, cfg *node.Config) {
 	}
 }
 
-// upgrade installs the newer program on a node, as an operator does: stop,
-// exchange, start.
+// upgrade restarts a node with the newer version.
 func (p *programs) upgrade(c *nodetest.Harness, id string) {
 	c.T.Helper()
 	p.mu.Lock()
@@ -51,8 +49,7 @@ func raise(level int64) jcs.Value {
 	return jcs.Make(jcs.Field{Name: "level", Value: jcs.Number(level)})
 }
 
-// rulesToCome are the rules of the founding with a type that the program of
-// today lacks.
+// rulesToCome returns the genesis rules with a type that this version lacks.
 func rulesToCome(b *nodetest.Board) jcs.Value {
 	f, err := cluster.ReadFounding(b.Cluster.Cluster.FoundingPath())
 	nodetest.Must(b.T, err)
@@ -62,9 +59,8 @@ func rulesToCome(b *nodetest.Board) jcs.Value {
 	return rules.With("types", jcs.Texts(types)).With("version", jcs.Number(rules.Get("version").Int+1))
 }
 
-// Nodes get the newer program one after the other, and all the while the
-// cluster takes records. The level is raised by nobody while a node can't
-// follow, whichever node is asked; then all of them raise it.
+// The cluster accepts records throughout a rolling upgrade. Every node refuses to raise the feature level until all
+// support it.
 func TestRollingUpgrade(t *testing.T) {
 	t.Parallel()
 	p := &programs{newer: map[string]bool{}}
@@ -96,7 +92,7 @@ func TestRollingUpgrade(t *testing.T) {
 				})
 			})
 		}
-		if i == 2 { // only lyon's is old
+		if i == 2 { // only lyon still runs the old version
 			lead(c, "turin")
 			_, err := c.As("leeds", nodetest.Auditor).Submit(t.Context(), ballot)
 			nodetest.WantCode(t, err, "newer_needed")
@@ -112,7 +108,7 @@ func TestRollingUpgrade(t *testing.T) {
 			t.Errorf("%s is at level %d", id, got)
 		}
 	}
-	// There is no way back to the older program, and nothing is lost by trying.
+	// A downgrade is refused without losing data.
 	c.StopNode("mutual")
 	p.newer["mutual"] = false
 	nodetest.WantCode(t, c.Run("mutual"), "newer_needed")
@@ -123,10 +119,8 @@ func TestRollingUpgrade(t *testing.T) {
 	c.Ack("mutual", c.Reading(nodetest.NewVIN(), 20_000))
 }
 
-// What a program does not know it never passes over: a feature level, or rules
-// with a type, that were decided past its node stop it, before anything of
-// that entry or after it is in its tree, and again at each start. With the
-// program that knows them it goes on to the same roots.
+// A node stops at an unsupported feature level or record type without applying that entry, and again at each start.
+// After an upgrade it reaches the same roots as its peers.
 func TestUnknownDecisionsHalt(t *testing.T) {
 	t.Parallel()
 	for name, decision := range map[string]func(*nodetest.Board) (string, jcs.Value){
@@ -142,7 +136,7 @@ func TestUnknownDecisionsHalt(t *testing.T) {
 			c.Ack("turin", c.Readings(3)...)
 			size, _ := c.WaitAgreed()
 			note := b.Ballot(decision(b))
-			_, err := c.Nodes["lyon"].Force(time.Now(), c.Reading(nodetest.NewVIN(), 50_000), note) // past what the API would refuse
+			_, err := c.Nodes["lyon"].Force(time.Now(), c.Reading(nodetest.NewVIN(), 50_000), note) // bypasses the API check
 			nodetest.Must(t, err)
 			for _, id := range []string{"leeds", "mutual"} {
 				nodetest.WantCode(t, c.WaitStopped(id), "newer_needed")
@@ -175,9 +169,8 @@ func TestUnknownDecisionsHalt(t *testing.T) {
 	}
 }
 
-// A ledger entry of a form that this program does not know is stored by
-// nobody; where a newer program has stored it the node stops at it, and takes
-// nothing of what follows.
+// No node stores an entry in an unknown format. If a newer version stored one, the node stops there and applies
+// nothing further.
 func TestUnknownEntriesHalt(t *testing.T) {
 	t.Parallel()
 	c := nodetest.Start(t, nil)
@@ -200,7 +193,7 @@ func TestUnknownEntriesHalt(t *testing.T) {
 		dir := c.Cluster.Cluster.DataPath(id)
 		for _, db := range []string{"raft.db", "tree.db", "heads.db"} {
 			nodetest.CopyFile(t, filepath.Join(dir, db), filepath.Join(kept, id+"."+db))
-			// Who led last may have an entry of Raft's own that others lack.
+			// The last leader may have a Raft-internal entry that the others lack.
 			nodetest.CopyFile(t, filepath.Join(kept, "lyon."+db), filepath.Join(dir, db))
 		}
 		nodetest.Must(t, node.StoreEntries(dir, unknown, known))
@@ -208,8 +201,7 @@ func TestUnknownEntriesHalt(t *testing.T) {
 	for _, id := range voters {
 		c.StartNode(id)
 	}
-	// Whoever hears that it is committed stops. The last one may not hear of it
-	// before the others are gone; alone it commits nothing.
+	// Each node stops when it learns of the commit. The last one may never learn of it, and cannot commit alone.
 	c.Eventually("the end of two", func() bool {
 		ended := 0
 		for _, id := range voters {

@@ -16,8 +16,7 @@ import (
 	"github.com/milepost-log/milepost/node"
 )
 
-// What a person sees of a cluster in which a clock is off, a node dies, then
-// another, and both come back.
+// Status, metrics and logs reflect a wrong clock, two node failures and their recovery.
 func TestWatching(t *testing.T) {
 	t.Parallel()
 	clock := nodetest.NewClocks()
@@ -37,7 +36,7 @@ func TestWatching(t *testing.T) {
 }
 
 func testMetricsLint(t *testing.T, c *nodetest.Harness) {
-	// Counters appear with their first count: let there be a refusal.
+	// A labelled counter only appears after its first increment, so cause a rejection.
 	c.As("lyon", "").Get(t.Context(), "/v1/status")
 	c.Eventually("metrics of peers", func() bool { return metric(c, "lyon", "milepost_peer_up") == 3 })
 	text, err := c.As("lyon", nodetest.Dealer).Get(t.Context(), "/metrics")
@@ -77,7 +76,7 @@ func testWell(t *testing.T, c *nodetest.Harness) {
 		t.Error("the leader does not say how long cosigning took")
 	}
 	c.Eventually("the clock of turin, as leeds sees it", func() bool {
-		ahead := metric(c, "leeds", `milepost_peer_clock_offset_seconds`) // turin's alone is off
+		ahead := metric(c, "leeds", `milepost_peer_clock_offset_seconds`) // only turin's clock is wrong
 		return ahead > 25 && ahead < 35
 	})
 }
@@ -106,8 +105,7 @@ func testOneDown(t *testing.T, c *nodetest.Harness) {
 	}
 }
 
-// What a node missed while it was away is no reproach once it is back, whether
-// or not a new record has it asked to cosign.
+// A returning node is no longer listed as silent, even without a new record.
 func testBackWhenIdle(t *testing.T, c *nodetest.Harness) {
 	c.StartNode("mutual")
 	c.Eventually("mutual being asked again", func() bool { return len(c.Nodes["lyon"].Status().Silent) == 0 })
@@ -116,7 +114,7 @@ func testBackWhenIdle(t *testing.T, c *nodetest.Harness) {
 
 func testNoQuorum(t *testing.T, c *nodetest.Harness) {
 	c.StopNode("leeds")
-	// Lyon and turin are a majority of Raft's voters, and no quorum.
+	// Lyon and turin form a Raft majority but not a quorum.
 	told := make(chan error, 1)
 	go func() {
 		_, err := c.Nodes["lyon"].Submit(t.Context(), c.Readings(1)...)
@@ -198,8 +196,7 @@ func testWellAgain(t *testing.T, c *nodetest.Harness) {
 	}
 }
 
-// A node that has just begun knows no member yet. That is no word against
-// anybody's key, and who asks tries again.
+// A new node knows no members yet. It must return a temporary error rather than reject their keys.
 func TestBeforeTheFoundingIsApplied(t *testing.T) {
 	t.Parallel()
 	c := nodetest.New(t, nil)
@@ -208,7 +205,7 @@ func TestBeforeTheFoundingIsApplied(t *testing.T) {
 	nodetest.WantCode(t, err, "no_head")
 }
 
-// readyz asks a node whether it is ready, as anyone may.
+// readyz requests /readyz anonymously.
 func readyz(c *nodetest.Harness, id, format string) (status int, body string) {
 	c.T.Helper()
 	entry, err := c.Cluster.Cluster.Node(id)

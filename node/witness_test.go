@@ -15,8 +15,8 @@ import (
 	"github.com/milepost-log/milepost/verify"
 )
 
-// A wrong old size together with a wrong root is answered 409 with the size that
-// counts (C2SP tlog-witness), with the right one the root is refused.
+// A wrong old size yields 409 with the correct size, even if the root is wrong too (C2SP tlog-witness). With the
+// correct size, the root is rejected.
 func TestAWitnessTellsItsSizeFirst(t *testing.T) {
 	t.Parallel()
 	c := nodetest.Start(t, nil)
@@ -40,8 +40,7 @@ func TestAWitnessTellsItsSizeFirst(t *testing.T) {
 	nodetest.WantCode(t, err, "root_mismatch")
 }
 
-// RFC 7493 keeps noncharacters out of JSON. A node warns of them; a record that
-// has one is taken, and stays what it is for nodes and verifiers.
+// RFC 7493 excludes noncharacters from JSON. A node warns about them but accepts the record unchanged.
 func TestNoncharacters(t *testing.T) {
 	t.Parallel()
 	c := nodetest.Start(t, nil)

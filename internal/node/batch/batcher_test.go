@@ -10,15 +10,14 @@ import (
 	"github.com/milepost-log/milepost/record"
 )
 
-// Batches come to Raft in the order of their records, however slow the check
-// before one of them is: a visit in the second may name a reading in the first.
+// Batches reach Raft in order even if the first is delayed, because a later record may refer to an earlier one.
 func TestBatchesKeepTheirOrder(t *testing.T) {
 	t.Parallel()
 	second := make(chan struct{})
-	var order []string // guarded by the order itself: -race tells if there is none
+	var order []string // unguarded, so that -race detects a missing ordering
 	p := New(func(p *fsm.Proposal) (*fsm.BatchResult, error) {
 		if p.Records[0].ID == "1" {
-			<-second // the first is checked for longer than the second
+			<-second // delay the first batch
 		} else {
 			close(second)
 		}
@@ -30,7 +29,7 @@ func TestBatchesKeepTheirOrder(t *testing.T) {
 		return &fsm.BatchResult{Records: make([]fsm.Outcome, len(p.Records))}, nil
 	}, time.Now)
 	ctx, cancel := context.WithCancel(t.Context())
-	// Both are in before the pool looks: the second doesn't fit beside the first.
+	// The two records are queued together and do not fit in one batch.
 	big := make([]byte, fsm.MaxBatchBytes)
 	done := make(chan error, 1)
 	go func() {

@@ -8,8 +8,7 @@ import (
 	"time"
 )
 
-// Raft has a line for each message that it refuses: a peer that sends
-// thousands does not fill the log with them, and what is left out is counted.
+// A flood of Raft warnings is suppressed and counted.
 func TestRaftsLinesAreBounded(t *testing.T) {
 	t.Parallel()
 	var out bytes.Buffer

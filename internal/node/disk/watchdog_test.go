@@ -8,8 +8,7 @@ import (
 	"github.com/milepost-log/milepost/node/heads"
 )
 
-// A call that does not come back is found after so many looks, whatever the
-// time; others may begin and end meanwhile.
+// A hung call is detected after a fixed number of ticks, while other calls come and go.
 func TestWatchdog(t *testing.T) {
 	t.Parallel()
 	w := NewWatchdog(metrics.New().StoreSeconds, nil)

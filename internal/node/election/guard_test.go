@@ -72,7 +72,7 @@ func TestStaleNodeCampaignsOnlyAfterCatchingUp(t *testing.T) {
 	})
 }
 
-// What a node answers in Raft's place since it started.
+// The guard intercepts exactly the requests that violate its bounds.
 func TestVotesAreHeldBack(t *testing.T) {
 	t.Parallel()
 	g := newGuard(t)

@@ -7,8 +7,8 @@ import (
 	"time"
 )
 
-// Heads are left out only in a busy log, never the last one, and none for a
-// follower at which somebody waits. The clock is the test's own.
+// Checkpoints are coalesced only on a busy log, and never for a follower with waiting clients. The last is always
+// sent.
 func TestHeadsAreAnnounced(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {

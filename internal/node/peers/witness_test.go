@@ -8,7 +8,7 @@ import (
 	"github.com/milepost-log/milepost/certs/fault"
 )
 
-// The body of add-checkpoint is read in one form only.
+// Only the canonical encoding of an add-checkpoint request is accepted.
 func FuzzCosignRequest(f *testing.F) {
 	head := "milepost.example/demo/0123456789abcdef0123456789abcdef01234567\n3\nAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA=\n\n— x AAAA\n"
 	hash := strings.Repeat("A", 43) + "=\n"

@@ -5,8 +5,7 @@ import (
 	"time"
 )
 
-// A node joins with empty files and has a gigabyte a minute later: its scrub
-// still reads all of it in one day, and not in months.
+// Pauses shrink as the data grows, so that a joining node still finishes a pass in one period.
 func TestScrubKeepsPaceWithTheLog(t *testing.T) {
 	for used, want := range map[uint64]time.Duration{0: 24 * time.Hour, 1 << 20: 6 * time.Hour, 1 << 30: 24 * time.Hour / 4096} {
 		s := New(Config{Period: 24 * time.Hour, UsedBytes: func() uint64 { return used }})

@@ -14,7 +14,7 @@ import (
 	"github.com/milepost-log/milepost/node"
 )
 
-// free says how many bytes each node's disk has free.
+// free holds the simulated free bytes of each node's disk.
 type free struct {
 	mu    sync.Mutex
 	bytes map[string]uint64
@@ -39,8 +39,7 @@ func (f *free) of(id string) uint64 {
 	return f.bytes[id]
 }
 
-// startWithRoom runs a cluster whose nodes believe what the test says of
-// their disks.
+// startWithRoom starts a cluster with simulated free disk space.
 func startWithRoom(t *testing.T) (*nodetest.Harness, *free) {
 	f := &free{bytes: map[string]uint64{"lyon": ample, "turin": ample, "leeds": ample, "mutual": ample}}
 	return nodetest.Start(t, func(id string, cfg *node.Config) {
@@ -50,14 +49,13 @@ func startWithRoom(t *testing.T) (*nodetest.Harness, *free) {
 	}), f
 }
 
-// waitDiskShort waits until a node says that it takes no records, or that it does.
+// waitDiskShort waits until a node reports the expected disk state.
 func waitDiskShort(c *nodetest.Harness, id string, want bool) {
 	c.T.Helper()
 	c.Eventually(id+" seeing its disk", func() bool { return c.Nodes[id].Status().Disk.Short == want })
 }
 
-// through submits until all are acknowledged, also while whoever leads is
-// short of room and has yet to hand over.
+// through retries until all records are acknowledged, including while a leader with a full disk has not handed over.
 func through(c *nodetest.Harness, id string, notes ...[]byte) {
 	c.T.Helper()
 	c.Eventually("an acknowledgement by "+id, func() bool {
@@ -69,8 +67,7 @@ func through(c *nodetest.Harness, id string, notes ...[]byte) {
 	})
 }
 
-// A leader whose disk is nearly full hands over, takes no records and says
-// so; the others go on, and it takes records again once there is room.
+// A leader with a nearly full disk transfers leadership and rejects records until it has space again.
 func TestLeaderShortOfRoom(t *testing.T) {
 	t.Parallel()
 	c, disks := startWithRoom(t)
@@ -78,7 +75,7 @@ func TestLeaderShortOfRoom(t *testing.T) {
 	disks.set(mark-1, "lyon")
 	c.Eventually("another leader", func() bool { id := c.Leader(); return id != "" && id != "lyon" })
 	through(c, "turin", c.Readings(3)...)
-	c.WaitAgreed() // what the leader sends is still stored
+	c.WaitAgreed() // replicated entries are still stored
 
 	note := c.Reading(nodetest.NewVIN(), 10)
 	wantDiskFull(c, "lyon", note)
@@ -98,7 +95,7 @@ func TestLeaderShortOfRoom(t *testing.T) {
 		t.Error("its log does not say so")
 	}
 
-	disks.set(mark+mark/8, "lyon") // less than a quarter more: it does not go to and fro
+	disks.set(mark+mark/8, "lyon") // less than 25% above the minimum, so the state must not change
 	c.Eventually("the new figure", func() bool { return c.Nodes["lyon"].Status().Disk.Free == mark+mark/8 })
 	waitDiskShort(c, "lyon", true)
 	disks.set(ample, "lyon")
@@ -106,8 +103,7 @@ func TestLeaderShortOfRoom(t *testing.T) {
 	through(c, "lyon", note)
 }
 
-// A follower short of room takes no records itself. The others go on, and it
-// stores what they took: the cluster needs its copy.
+// A follower with a nearly full disk rejects submissions but still replicates.
 func TestFollowerShortOfRoom(t *testing.T) {
 	t.Parallel()
 	c, disks := startWithRoom(t)
@@ -123,9 +119,8 @@ func TestFollowerShortOfRoom(t *testing.T) {
 	through(c, "leeds", note)
 }
 
-// Where so many are short of room that nothing could be acknowledged, the
-// leader takes nothing, though it has room itself; no node ends, and all go on
-// once there is room.
+// If too few nodes have space for a quorum, the leader rejects records. No node stops, and writes resume once there
+// is space.
 func TestMostShortOfRoom(t *testing.T) {
 	t.Parallel()
 	c, disks := startWithRoom(t)
@@ -157,14 +152,13 @@ func TestMostShortOfRoom(t *testing.T) {
 	}
 }
 
-// A leader with a call of a database that does not come back ends, though
-// that call never does; the others lead and go on.
+// A leader stops when a database call hangs, and the others elect a new one.
 func TestHangingDisk(t *testing.T) {
 	t.Parallel()
 	for _, file := range []string{"raft.db", "tree.db", "heads.db"} {
 		t.Run(file, func(t *testing.T) {
 			t.Parallel()
-			var hang atomic.Pointer[chan struct{}] // closed to let go
+			var hang atomic.Pointer[chan struct{}] // closed to release the call
 			ticks, stuckIn := make(chan time.Time), make(chan struct{}, 1)
 			c := nodetest.Start(t, func(id string, cfg *node.Config) {
 				if id != "lyon" {
@@ -188,7 +182,7 @@ func TestHangingDisk(t *testing.T) {
 			let := make(chan struct{})
 			hang.Store(&let)
 			note := c.Reading(nodetest.NewVIN(), 10)
-			go func() { // whichever answer: it makes the leader write
+			go func() { // triggers a write; the response is irrelevant
 				ctx, cancel := context.WithTimeout(context.Background(), nodetest.Timeout)
 				defer cancel()
 				c.As("lyon", nodetest.OtherDealer).Submit(ctx, note)
@@ -202,13 +196,13 @@ func TestHangingDisk(t *testing.T) {
 					looking = false
 				}
 			}
-			nodetest.WantCode(t, c.WaitStopped("lyon"), "disk_hangs") // its Stop comes back
+			nodetest.WantCode(t, c.WaitStopped("lyon"), "disk_hangs") // Stop returns despite the hung call
 			c.Ack("turin", note)
 			c.WaitAgreed()
 			for _, id := range c.IDs() {
 				holds(c, id, acked)
 			}
-			// The disk answers again, and the node closes what it had open.
+			// Once the disk responds, the node closes its files.
 			hang.Store(nil)
 			close(let)
 			c.Eventually("its end", stuck.Released)

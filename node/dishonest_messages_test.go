@@ -20,9 +20,8 @@ import (
 	"github.com/milepost-log/milepost/verify"
 )
 
-// One node of four says what is not so: it replays old heads, cosigns
-// garbage, floods the others with either. Whatever it is in the cluster, the
-// others go on, refuse and name it, and no file with its words verifies.
+// One of four nodes replays old checkpoints, returns invalid cosignatures or floods its peers. In every role, the
+// others continue and report it, and no file with its forgeries verifies.
 func TestALyingNodesWords(t *testing.T) {
 	t.Parallel()
 	for _, r := range roles {
@@ -53,7 +52,7 @@ func TestALyingNodesWords(t *testing.T) {
 	}
 }
 
-// spoiled are signatures with a bit that is not theirs.
+// spoiled returns signatures with one bit flipped.
 func spoiled(sigs []certs.Sig) []certs.Sig {
 	sigs = slices.Clone(sigs)
 	for i := range sigs {
@@ -74,7 +73,7 @@ func replays(c *nodetest.Harness, r role) {
 	size, _ := c.WaitAgreed()
 	for _, id := range r.honest() {
 		c.Eventually("the newest head at "+id, func() bool { return c.Nodes[id].Status().Published == size })
-		// To show a true head again is no lie, and changes nothing.
+		// Replaying a valid checkpoint is harmless.
 		nodetest.Must(c.T, node.PushHead(c.T.Context(), c.NodeClient(r.liar, id), old))
 		if now := c.Nodes[id].Status().Published; now != size {
 			c.T.Errorf("%s went back from a head of %d leaves to %d", id, size, now)
@@ -83,8 +82,7 @@ func replays(c *nodetest.Harness, r role) {
 		nodetest.WantCode(c.T, err, "old_size")
 	}
 	waitBlamed(c, r, "old_size", r.honest()...)
-	// The new history under the old head is no file; the old file is true, and
-	// says as of when.
+	// The new history does not verify under the old checkpoint. The old file stays valid and shows its date.
 	file, err := c.As("leeds", nodetest.Dealer).Proof(c.T.Context(), record.VehicleSubject(car))
 	nodetest.Must(c.T, err)
 	f, err := verify.ParseFile(file)
@@ -110,7 +108,7 @@ func cosignsGarbage(c *nodetest.Harness, r role, garble *atomic.Bool) {
 	nodetest.Must(c.T, err)
 	p, err := verify.ParseTLogProof(f.TLogProof)
 	nodetest.Must(c.T, err)
-	// The head of the file with a cosignature by the liar that is none.
+	// The file's checkpoint, with an invalid cosignature from the dishonest node.
 	head, n, err := verify.ParseCheckpoint(p.Checkpoint)
 	nodetest.Must(c.T, err)
 	cosigner, err := c.Key("node/"+r.liar, "cosigner").Cosigner(time.Now)
@@ -124,7 +122,7 @@ func cosignsGarbage(c *nodetest.Harness, r role, garble *atomic.Bool) {
 	fails(c, f.Bytes(), "cosigner_bad")
 
 	if r.leader == r.liar {
-		// As the leader it hands such heads round as the newest.
+		// As the leader, the node announces such checkpoints to its peers.
 		for _, id := range r.honest() {
 			nodetest.WantCode(c.T, node.PushHead(c.T.Context(), c.NodeClient(r.liar, id), p.Checkpoint), "cosigner_bad")
 		}
@@ -147,8 +145,8 @@ func cosignsGarbage(c *nodetest.Harness, r role, garble *atomic.Bool) {
 	}
 }
 
-// floods sends thousands of add-checkpoint requests and heads from one node
-// to all others, of all kinds, more at a time than they take.
+// floods sends thousands of checkpoints and add-checkpoint requests to all peers, exceeding their concurrency
+// limits.
 func floods(c *nodetest.Harness, r role) {
 	c.Ack("leeds", c.Readings(2)...)
 	size, root := c.WaitAgreed()
@@ -160,7 +158,7 @@ func floods(c *nodetest.Harness, r role) {
 		wrong = append(wrong, c.Checkpoint(size-uint64(i%2), other, r.liar, r.liar))
 	}
 	bodies := append([][]byte{old, []byte("garbage"), bytes.Repeat([]byte("x"), 1<<20)}, wrong...)
-	ahead := c.Checkpoint(size+1_000_000, root, r.liar) // which a node waits for, for a while
+	ahead := c.Checkpoint(size+1_000_000, root, r.liar) // makes the receiver wait for its tree
 	none := func(uint64) [][32]byte { return nil }
 	ctx := c.T.Context()
 	var sent atomic.Int64
@@ -190,8 +188,8 @@ func floods(c *nodetest.Harness, r role) {
 	}
 	acked := 0
 	if r.leader == r.liar {
-		// It takes the places of its own requests for cosignatures: whether
-		// anything is acknowledged is its choice, as ever.
+		// The flood crowds out the leader's own cosigning requests. A leader can always withhold acknowledgements
+		// anyway.
 		nodetest.Eventually(c.T, "the flood", func() bool { return sent.Load() >= 1500 })
 	} else {
 		for acked < 3 || sent.Load() < 1500 {
@@ -219,8 +217,8 @@ func floods(c *nodetest.Harness, r role) {
 	c.WaitAgreed()
 }
 
-// A leader says of a record that it is on the log, and throws it away. Who sent
-// it in at another node is not told so.
+// A leader claims to have stored a record but discards it. A follower does not pass that acknowledgement to its
+// client.
 func TestALeaderThatStoresNothing(t *testing.T) {
 	t.Parallel()
 	var lies atomic.Bool
@@ -246,8 +244,7 @@ func TestALeaderThatStoresNothing(t *testing.T) {
 	c.Ack(at, note)
 }
 
-// One node claims to have far more than there is. The others don't take
-// themselves to be behind for that, and stay ready.
+// A node claims a much larger tree. Its peers do not consider themselves behind, and stay ready.
 func TestANodeThatBoasts(t *testing.T) {
 	t.Parallel()
 	c := nodetest.Start(t, func(id string, cfg *node.Config) {
@@ -267,9 +264,8 @@ func TestANodeThatBoasts(t *testing.T) {
 	}
 }
 
-// A member's node floods Raft's port with votes and entries of terms that are
-// over: those who lead and follow go on. Its own node is down for it, as it
-// has one address.
+// A node floods Raft with requests from past terms, without disrupting the others. The real node is stopped so that
+// the test can use its address.
 func TestAFloodOfRaft(t *testing.T) {
 	t.Parallel()
 	for _, id := range []string{"leeds", "mutual"} {
@@ -297,8 +293,7 @@ func TestAFloodOfRaft(t *testing.T) {
 							if liar.transport.AppendEntries(at, addr, &raft.AppendEntriesRequest{RPCHeader: header, Term: term - 1, Entries: []*raft.Log{{Index: 1, Term: 1, Type: raft.LogCommand, Data: bytes.Repeat([]byte("x"), 4096)}}}, &appended) == nil && appended.Success {
 								taken.Add(1)
 							}
-							// A vote it may well get, if there happens to be no leader; no more
-							// than one of each node and term.
+							// Without a leader it may win votes, but at most one per node and term.
 							var pre raft.RequestPreVoteResponse
 							_ = liar.transport.RequestPreVote(at, addr, &raft.RequestPreVoteRequest{RPCHeader: header, Term: term + 1, LastLogIndex: 1 << 40, LastLogTerm: term}, &pre)
 							var vote raft.RequestVoteResponse

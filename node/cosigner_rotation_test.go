@@ -9,9 +9,8 @@ import (
 	"github.com/milepost-log/milepost/node"
 )
 
-// A node that exchanges its cosigner key signs with the old and the new one for
-// a while, and the leader may know one of them only. The other is ignored, as
-// C2SP tlog-witness has it, and nobody is accused.
+// During a key rotation a node cosigns with two keys. The leader ignores the one it does not know, as C2SP
+// tlog-witness requires, and does not blame the node.
 func TestAnUnknownKeyBesideAGoodSignature(t *testing.T) {
 	t.Parallel()
 	c := nodetest.Start(t, func(id string, cfg *node.Config) {
@@ -25,7 +24,7 @@ func TestAnUnknownKeyBesideAGoodSignature(t *testing.T) {
 	})
 	lead(c, "lyon")
 	c.StopNode("turin")
-	c.Ack("leeds", c.Readings(1)...) // which needs mutual's signature
+	c.Ack("leeds", c.Readings(1)...) // needs mutual's cosignature
 	if refused := c.Nodes["lyon"].Status().Refused; len(refused) > 0 {
 		t.Errorf("lyon accuses: %+v", refused)
 	}

@@ -19,8 +19,7 @@ import (
 	"github.com/milepost-log/milepost/verify"
 )
 
-// role is what the liar is in the cluster. Whoever leads is honest unless it
-// is the liar.
+// role is the dishonest node's role in the cluster. All other nodes are honest.
 type role struct {
 	name, liar, leader string
 }
@@ -31,14 +30,13 @@ var roles = []role{
 	{"the node that does not vote", "mutual", "turin"},
 }
 
-// honest lists all nodes but the liar, the leader first if it is one of them.
+// honest lists the honest nodes, starting with the leader if it is one of them.
 func (r role) honest() []string {
 	ids := []string{"turin", "leeds", "lyon", "mutual"}
 	return slices.DeleteFunc(ids, func(id string) bool { return id == r.liar })
 }
 
-// waitBlamed checks that each honest node names the liar with a code: in its
-// status, among its metrics and in its log.
+// waitBlamed checks that each honest node reports the dishonest one in its status, metrics and diagnostic log.
 func waitBlamed(c *nodetest.Harness, r role, code string, honest ...string) {
 	c.T.Helper()
 	for _, id := range honest {
@@ -71,31 +69,28 @@ func fails(c *nodetest.Harness, file []byte, code string) {
 	nodetest.WantCode(c.T, rep.Failure, code)
 }
 
-// noQuorum checks that nothing is acknowledged while the liar leads: the
-// honest nodes stop safely, with the record in the ledger and no head over it.
+// noQuorum checks that while the dishonest node leads, a record is committed but never acknowledged.
 func noQuorum(c *nodetest.Harness, liar, at string, note []byte) {
 	c.T.Helper()
 	before := c.Nodes[liar].Status()
 	ctx, cancel := context.WithTimeout(c.T.Context(), 300*time.Millisecond)
 	defer cancel()
 	_, err := c.As(at, nodetest.Dealer).Submit(ctx, note)
-	// Nobody is to blame if a busy machine had another one elected meanwhile.
+	// On a busy machine another leader may have been elected in the meantime.
 	if now := c.Nodes[liar].Status(); err == nil && now.Role == "leader" && now.Term == before.Term {
 		c.T.Error("a record is acknowledged that only the liar's tree has under a head")
 	}
 }
 
-// One node of four has another tree than the others, keeps to it and signs it:
-// it forks, hides a record, re-orders, or rewrites its ledger. As a follower,
-// or without a vote, it changes nothing; as the leader it stops all, and
-// nothing is acknowledged until another one leads. The others refuse its tree,
-// keep its head and name it, and no file of its tree verifies.
+// One of four nodes signs a different tree: it forks, hides a record, reorders or rewrites its ledger. As a follower
+// it has no effect; as the leader it blocks acknowledgements until it is replaced. The others reject its checkpoint,
+// save it and report the node, and its proof files do not verify.
 func TestALyingNodesTree(t *testing.T) {
 	t.Parallel()
 	for _, r := range roles {
 		t.Run(r.name, func(t *testing.T) {
 			t.Parallel()
-			var muted atomic.Bool // one that is to follow asks for no votes
+			var muted atomic.Bool // prevents a designated follower from campaigning
 			muted.Store(r.leader != r.liar)
 			c := nodetest.Start(t, func(id string, cfg *node.Config) {
 				if id == r.liar {
@@ -140,7 +135,7 @@ func liesByTree(c *nodetest.Harness, r role, tell func(car string, notes [][]byt
 	c.Ack("turin", c.Readings(2)...)
 	c.WaitAgreed()
 	subject := record.VehicleSubject(car)
-	file, err := c.As("turin", nodetest.Dealer).Proof(c.T.Context(), subject) // where its head covers them
+	file, err := c.As("turin", nodetest.Dealer).Proof(c.T.Context(), subject) // turin's checkpoint covers the records
 	nodetest.Must(c.T, err)
 
 	dir := c.Cluster.Cluster.DataPath(r.liar)
@@ -163,7 +158,7 @@ func liesByTree(c *nodetest.Harness, r role, tell func(car string, notes [][]byt
 			c.T.Fatalf("%s has the tree of the lie", id)
 		}
 		_, err := askCosign(c, r.liar, id, own, func(uint64) [][32]byte { return nil })
-		if fault.Code(err) != "old_size" { // a node that cosigned a larger tree has said so
+		if fault.Code(err) != "old_size" { // returned by a node that cosigned a larger tree
 			nodetest.WantCode(c.T, err, "root_mismatch")
 		}
 		nodetest.WantCode(c.T, node.PushHead(c.T.Context(), c.NodeClient(r.liar, id), own), "root_mismatch")
@@ -174,7 +169,7 @@ func liesByTree(c *nodetest.Harness, r role, tell func(car string, notes [][]byt
 	}
 	waitBlamed(c, r, "root_mismatch", honest...)
 
-	// What a buyer gets from the liar.
+	// The proof file that a buyer would get from the dishonest node.
 	forged, err := liar.ForgeProof(subject, func(size uint64, root [32]byte) []byte { return c.Checkpoint(size, root, r.liar, r.liar) })
 	nodetest.Must(c.T, err)
 	fails(c, forged, "quorum_missing")
@@ -193,14 +188,14 @@ func liesByTree(c *nodetest.Harness, r role, tell func(car string, notes [][]byt
 		noQuorum(c, r.liar, "leeds", next)
 	} else {
 		c.Ack("leeds", next)
-		c.Eventually("the leader naming who does not cosign", func() bool { // in a round that waits for its answer
+		c.Eventually("the leader naming who does not cosign", func() bool { // needs a round that waits for its response
 			c.Ack("leeds", c.Reading(nodetest.NewVIN(), 60_000))
 			silent := c.Nodes[c.WaitLeader()].Status().Silent
 			// A tree with fewer leaves than the head's can't be compared.
 			return len(silent) > 0 && silent[0].Node == r.liar && slices.Contains([]string{"root_mismatch", "behind"}, silent[0].Error.Code)
 		})
 	}
-	c.StopNode(r.liar) // as its operator, or the governors, would
+	c.StopNode(r.liar) // as its operator or the governors would
 	c.Ack("leeds", next)
 	c.WaitAgreed()
 	for _, id := range honest {

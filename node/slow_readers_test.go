@@ -11,18 +11,17 @@ import (
 	"github.com/milepost-log/milepost/internal/nodetest"
 )
 
-// Who asks for much and doesn't read it pins no page of the tree, on which the
-// file would grow: its answer is ready before the first byte goes out.
+// A response is built before it is sent, so a slow reader holds no view open and cannot make tree.db grow.
 func TestSlowReadersHoldNoView(t *testing.T) {
 	t.Parallel()
 	c := nodetest.Start(t, nil)
 	car := nodetest.NewVIN()
 	first := c.Ack("leeds", c.Reading(car, 50_000)).Records[0].LeafHash
 	for range 8 {
-		c.Ack("leeds", c.Visits(car, first, 12)...) // six megabytes: more than sockets take
+		c.Ack("leeds", c.Visits(car, first, 12)...) // 6 MB, more than the socket buffers hold
 	}
 	c.WaitAgreed()
-	few := func() bool { return c.Nodes["leeds"].Views() == 1 } // the newest is the published one
+	few := func() bool { return c.Nodes["leeds"].Views() == 1 } // the latest view is also the published one
 	c.Eventually("a node at rest", few)
 	entry, err := c.Cluster.Cluster.Node("leeds")
 	nodetest.Must(t, err)
@@ -37,10 +36,10 @@ func TestSlowReadersHoldNoView(t *testing.T) {
 		nodetest.Must(t, tcp.(*net.TCPConn).SetReadBuffer(4<<10))
 		conn := tls.Client(tcp, certs.ClientConfig(identity, pin, "http/1.1"))
 		fmt.Fprintf(conn, "GET /v1/vehicles/%s HTTP/1.1\r\nHost: x\r\n\r\n", car)
-		_, err = io.ReadFull(conn, make([]byte, 1000)) // and then no more
+		_, err = io.ReadFull(conn, make([]byte, 1000)) // read nothing further
 		nodetest.Must(t, err)
 	}
-	// They stay as they are, and the views of newer heads come and go.
+	// Views of newer checkpoints are released while the readers stay stalled.
 	c.Ack("leeds", c.Reading(nodetest.NewVIN(), 50_000))
 	c.Eventually("no view held for who doesn't read", few)
 }

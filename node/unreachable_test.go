@@ -13,9 +13,7 @@ import (
 	"github.com/milepost-log/milepost/node"
 )
 
-// A firm's network got other addresses while all nodes were down: no log entry
-// says so, and without a leader there can be none. Each node is now where
-// another one was.
+// All nodes swap addresses while they are down. They must elect a leader without any log entry about the change.
 func TestAllAddressesChanged(t *testing.T) {
 	t.Parallel()
 	c := nodetest.Start(t, nil)
@@ -40,8 +38,7 @@ func TestAllAddressesChanged(t *testing.T) {
 	c.WaitAgreed()
 }
 
-// A leader hears the others by connections that it made itself. If nobody
-// reaches it at its own address, another node comes to lead.
+// A leader that can connect to its peers but is unreachable itself transfers leadership.
 func TestALeaderThatNobodyReaches(t *testing.T) {
 	t.Parallel()
 	var port closablePort
@@ -63,8 +60,7 @@ func TestALeaderThatNobodyReaches(t *testing.T) {
 	}
 }
 
-// closablePort dials, but for an address that was closed, with the connections
-// that there were.
+// closablePort is a dialer that can block an address and close its existing connections.
 type closablePort struct {
 	mu     sync.Mutex
 	closed string

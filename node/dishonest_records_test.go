@@ -22,8 +22,7 @@ import (
 	"github.com/milepost-log/milepost/verify"
 )
 
-// askCosign asks a node for its cosignature in the name of another, with the
-// newest size that it names itself.
+// askCosign requests a cosignature as another node, using the old size that the witness reports.
 func askCosign(c *nodetest.Harness, from, to string, checkpoint []byte, proof func(old uint64) [][32]byte) ([]byte, error) {
 	return node.AskCosign(c.T.Context(), c.NodeClient(from, to), checkpoint, proof)
 }
@@ -35,8 +34,8 @@ func TestLiesAreRefused(t *testing.T) {
 		nodetest.Subtest{Name: "unsound records", Run: unsoundRecordsAreSkippedByAll}, nodetest.Subtest{Name: "an undecodable entry", Run: undecodableEntryIsNotStored})
 }
 
-// What a lying leader gets into the ledger is skipped by every node, each
-// with its reason, and what is sound beside it goes in.
+// Every node skips the invalid records of a dishonest leader, with a reason, and applies the valid ones in the same
+// batch.
 func unsoundRecordsAreSkippedByAll(t *testing.T, c *nodetest.Harness) {
 	leader := c.WaitLeader()
 	before, _ := c.WaitAgreed()
@@ -64,7 +63,7 @@ func unsoundRecordsAreSkippedByAll(t *testing.T, c *nodetest.Harness) {
 
 	batch := []struct {
 		note []byte
-		code string // "" when it goes in
+		code string // "" if the record is accepted
 	}{
 		{nodetest.ForgeSignature(c.Reading(nodetest.NewVIN(), 1000)), "signature"},
 		{c.Sign(unknown, nobodySigner), "author_unknown"},
@@ -74,9 +73,9 @@ func unsoundRecordsAreSkippedByAll(t *testing.T, c *nodetest.Harness) {
 		{c.Sign(visit, insurer), "not_allowed"},
 		{[]byte("not a record"), "note_form"},
 		{c.Sign(late), "id_reused"},
-		{good, ""}, // the same again is no refusal
+		{good, ""}, // a duplicate is not an error
 		{bytes.Replace(c.Reading(nodetest.NewVIN(), 70_000), []byte("70000"), []byte("10000"), 1), "signature"},
-		{genesis.Notes[1], ""}, // there already
+		{genesis.Notes[1], ""}, // already on the log
 	}
 	var notes [][]byte
 	refusals := 0
@@ -107,11 +106,11 @@ func unsoundRecordsAreSkippedByAll(t *testing.T, c *nodetest.Harness) {
 			}
 		}
 	}
-	// The whole ledger replays to the same end, on the record's own.
+	// Replaying the ledger gives the same result.
 	c.Ack(c.Followers()[0], c.Reading(nodetest.NewVIN(), 60_000))
 }
 
-// An entry that cannot be decoded, or is of another kind, is stored nowhere.
+// No node stores a malformed entry or one of an unknown kind.
 func undecodableEntryIsNotStored(t *testing.T, c *nodetest.Harness) {
 	good := node.EncodeBatch(time.Now(), c.Reading(nodetest.NewVIN(), 50_000))
 	for _, data := range [][]byte{{}, []byte("garbage"), append([]byte{2}, good[1:]...), append(good, 0)} {
@@ -128,8 +127,8 @@ func undecodableEntryIsNotStored(t *testing.T, c *nodetest.Harness) {
 	c.WaitAgreed()
 }
 
-// A node asked to cosign what is not its own tree refuses, says so, counts it
-// and keeps the head; and its doors are shut to everyone but nodes.
+// A node rejects, logs, counts and saves a checkpoint that differs from its tree. Only nodes may request
+// cosignatures.
 func followerRefusesForeignRoot(t *testing.T, c *nodetest.Harness) {
 	leader := c.WaitLeader()
 	follower := c.Followers()[0]
@@ -162,49 +161,48 @@ func followerRefusesForeignRoot(t *testing.T, c *nodetest.Harness) {
 		t.Errorf("its status tells of %v, and not of what it keeps", w)
 	}
 
-	// Smaller than what it has cosigned: that is its answer, and it has seen the lie all the same.
+	// For a size below its last cosigned one, the node reports that size but still detects the conflict.
 	_, err = askCosign(c, leader, follower, c.Checkpoint(size-1, wrong, leader), none)
 	nodetest.WantCode(t, err, "old_size")
 	if metric(c, follower, "milepost_refused_heads_total") <= seen {
 		t.Error("it does not count a false head of a smaller tree")
 	}
-	// Beyond its tree: it waits a little, then says that it is behind.
+	// For a size beyond its tree, the node waits briefly and then reports that it is behind.
 	_, err = askCosign(c, leader, follower, c.Checkpoint(size+5, root, leader), none)
 	nodetest.WantCode(t, err, "behind")
-	// Of another log, or signed by no log key.
+	// A checkpoint of another log, or without a log signature.
 	foreign := bytes.Replace(c.Checkpoint(size, root, leader), []byte("milepost.example/demo"), []byte("milepost.example/dema"), 1)
 	_, err = askCosign(c, leader, follower, foreign, none)
 	nodetest.WantCode(t, err, "log_unknown")
 	unsigned := append([]byte(c.CheckpointText(size, root)+"\n"), "— nobody.example AAAAAAAA\n"...)
 	_, err = askCosign(c, leader, follower, unsigned, none)
 	nodetest.WantCode(t, err, "log_key_missing")
-	// A consistency proof that does not fit.
+	// An invalid consistency proof.
 	c.Ack(leader, c.Reading(nodetest.NewVIN(), 70_000))
 	size, root = c.WaitAgreed()
 	_, err = askCosign(c, leader, follower, c.Checkpoint(size, root, leader), func(old uint64) [][32]byte {
-		if old == size { // it has cosigned this head in a round: nothing to prove
+		if old == size { // already cosigned in a round, so no proof is needed
 			return [][32]byte{root}
 		}
 		return nil
 	})
 	nodetest.WantCode(t, err, "consistency")
-	// It is for nodes only.
+	// The endpoint is restricted to nodes.
 	for _, member := range []string{"", nodetest.Dealer} {
 		if _, err := node.AskCosign(t.Context(), c.As(follower, member), c.Checkpoint(size, root, leader), none); fault.Code(err) != "forbidden" && fault.Code(err) != "unauthenticated" {
 			t.Errorf("as %q: %v", member, err)
 		}
 	}
-	// None of this has shaken it.
+	// The node still works.
 	c.Ack(follower, c.Reading(nodetest.NewVIN(), 80_000))
 	c.WaitAgreed()
 }
 
-// A dealer rewrites a reading in its own node's database, signature and all,
-// and has its tree built of that. Nobody cosigns it, whether the node follows
-// or leads, and it finds itself contradicted.
+// A dealer replaces a reading in its own ledger and rebuilds its tree. No peer cosigns that tree, whether the node
+// leads or follows, and the node detects the conflict.
 func TestDoctoredNodeGetsNoQuorum(t *testing.T) {
 	t.Parallel()
-	var muted atomic.Bool // the honest voters ask for no votes, so that the liar leads
+	var muted atomic.Bool // stops the honest voters from campaigning
 	c := nodetest.Start(t, func(id string, cfg *node.Config) {
 		if id == "lyon" {
 			return
@@ -229,7 +227,7 @@ func TestDoctoredNodeGetsNoQuorum(t *testing.T) {
 	}
 	nodetest.Must(t, nodetest.TamperLedger(dir, truth, lie))
 
-	// First it leads: it is the only one that asks for votes.
+	// First the altered node leads, as the only candidate.
 	muted.Store(true)
 	for _, id := range []string{"turin", "leeds", "mutual", "lyon"} {
 		c.StartNode(id)
@@ -246,7 +244,7 @@ func TestDoctoredNodeGetsNoQuorum(t *testing.T) {
 		t.Fatalf("the doctored node ends with %v", err)
 	}
 	checkEvidence(c, found)
-	c.Ack("turin", c.Reading(nodetest.NewVIN(), 10_000)) // the others do without it
+	c.Ack("turin", c.Reading(nodetest.NewVIN(), 10_000)) // the others form a quorum
 	c.WaitAgreed()
 	policy := c.TrustPolicy()
 	for _, id := range c.IDs() {
@@ -282,9 +280,8 @@ func (m *mutedTransport) RequestPreVote(id raft.ServerID, target raft.ServerAddr
 	return m.NetworkTransport.RequestPreVote(id, target, args, resp)
 }
 
-// checkEvidence: what a node keeps when it stops proves the lie to anyone
-// with the policy: two heads of one size with different roots, each signed by
-// a log key and cosigned.
+// checkEvidence verifies that the saved evidence proves a fork to anyone with the policy: two signed and cosigned
+// checkpoints of one size with different roots.
 func checkEvidence(c *nodetest.Harness, e *node.Contradiction) {
 	c.T.Helper()
 	files, err := filepath.Glob(filepath.Join(e.Evidence, "size-*"))
@@ -325,7 +322,7 @@ func checkEvidence(c *nodetest.Harness, e *node.Contradiction) {
 	}
 }
 
-// A node alone, with all its keys, can't stop the others by signing nonsense.
+// A single node cannot stop the others by signing a false checkpoint.
 func oneLiarStopsNobody(t *testing.T, c *nodetest.Harness) {
 	c.Ack("turin", c.Readings(2)...)
 	size, root := c.WaitAgreed()
