@@ -192,3 +192,25 @@ func TestAmounts(t *testing.T) {
 		}
 	}
 }
+
+func TestVehicleInWorkshopAccruesDowntime(t *testing.T) {
+	t.Parallel()
+	v := vehicle("1") // judged at 2027-01-15T08:00:00Z
+	v.Workshop = []judge.Entry{
+		entry(t, "service.progress/1", "p", "2027-01-12T08:00:00Z", `{"order":"a","state":"awaiting_parts"}`),
+	}
+	if got := Of([]Vehicle{v}, nil, Options{AsOf: "2027-01-15"}).Down; got != 3*24*3600 {
+		t.Errorf("downtime = %d seconds, want three days", got)
+	}
+}
+
+func TestLineCountsInOnePartGroup(t *testing.T) {
+	t.Parallel()
+	cost := record.NewOpening(record.CommitmentKey{1}, "v", "cost", "300.00 EUR")
+	v := vehicle("1", entry(t, "service.visit/1", "v", "2024-03-02T08:00:00Z", `{"service_type":"repair","lines":[`+
+		`{"cost":"`+cost.Commitment+`","parts":[{"no":"41060-A"},{"no":"40206-B"}],"work_type":"brakes"}]}`))
+	r := Of([]Vehicle{v}, OpenCosts("cost", []record.Opening{cost}), Options{AsOf: "2025-01-01"})
+	if len(r.Parts) != 1 || r.Parts[0].Group != "41060" || r.Parts[0].Cost.Text() != r.Total.Cost.Text() {
+		t.Errorf("part groups = %+v, want the whole cost once, under 41060", r.Parts)
+	}
+}

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/milepost-log/milepost/internal/downtime"
 	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/record/jcs"
 	"github.com/milepost-log/milepost/verify/judge"
@@ -56,7 +57,6 @@ func (s *sums) vehicle(v *Vehicle) VehicleRow {
 	if v.Refused != "" {
 		return row
 	}
-	var down []span
 	for _, e := range v.Entries {
 		if e.Record != nil && e.Record.Type == "vehicle.created/1" {
 			row.Make, row.Model = e.Record.Body.Get("make").Str, e.Record.Body.Get("model").Str
@@ -67,12 +67,9 @@ func (s *sums) vehicle(v *Vehicle) VehicleRow {
 			continue
 		}
 		s.visit(&row, e.Record)
-		if opened, err := record.ParseTime(e.Record.Body.Get("opened_at").Str); err == nil && opened.Before(e.Record.EventTime) {
-			down = append(down, span{opened, e.Record.EventTime})
-		}
 	}
 	s.scans(v)
-	row.DownSeconds = int64(union(down) / time.Second)
+	row.DownSeconds = int64(s.downtime(v) / time.Second)
 	row.KM, row.Read = newest(v.Judged)
 	row.next(v)
 	row.Marks = len(v.Answers.Marks)
@@ -102,10 +99,9 @@ func (s *sums) visit(row *VehicleRow, r *record.Record) {
 	}
 	for _, line := range r.Body.Get("lines").List {
 		in := []*group{s.group("year", dayOf(r.EventTime)[:4]), s.group("model", model), s.group("work", line.Get("work_type").Str), s.group("shop", r.Author)}
-		parts, numbers := map[string]bool{}, []string{}
+		var numbers []string
 		for _, p := range line.Get("parts").List {
-			no, _, _ := strings.Cut(p.Get("no").Str, "-")
-			parts[no], numbers = true, append(numbers, p.Get("no").Str)
+			numbers = append(numbers, p.Get("no").Str)
 		}
 		if s.Lines {
 			s.lines = append(s.lines, LineRow{
@@ -114,8 +110,9 @@ func (s *sums) visit(row *VehicleRow, r *record.Record) {
 				Pay: line.Get("pay").Str, Cost: s.cost(r, line),
 			})
 		}
-		for no := range parts {
-			in = append(in, s.group("part", no))
+		if len(numbers) > 0 { // a line has one cost, so it counts only towards the group of its first part
+			prefix, _, _ := strings.Cut(numbers[0], "-")
+			in = append(in, s.group("part", prefix))
 		}
 		s.line(&row.Work, r, line)
 		for _, g := range in {
@@ -188,22 +185,21 @@ func (s *sums) codeRows() []CodeRow {
 	return rows
 }
 
-type span struct{ from, to time.Time }
-
-// union returns the total time covered by spans that may overlap.
-func union(spans []span) (sum time.Duration) {
-	slices.SortFunc(spans, func(a, b span) int { return a.from.Compare(b.from) })
-	var end time.Time
-	for _, s := range spans {
-		if s.from.Before(end) {
-			s.from = end
+// downtime totals the stays that ended in the report's period. A stay in progress counts as ending now.
+func (s *sums) downtime(v *Vehicle) time.Duration {
+	now := time.UnixMilli(v.Judged.AsOf).UTC()
+	var stays []downtime.Stay
+	var last time.Time
+	for _, stay := range downtime.Stays(v.Entries, v.Workshop, v.Judged.Readings) {
+		end := stay.End(now)
+		if s.holds(dayOf(end)) {
+			stays = append(stays, stay)
 		}
-		if s.to.After(s.from) {
-			sum += s.to.Sub(s.from)
-			end = s.to
+		if end.After(last) {
+			last = end
 		}
 	}
-	return sum
+	return downtime.Total(stays, time.Time{}, last, now)
 }
 
 // newest returns the total kilometres and the date of the latest judged reading that is not suspect.
