@@ -40,6 +40,7 @@ var settings = []struct{ env, flag, fallback string }{
 	{"MILEPOST_BACKUP", "backup", ""},
 	{"MILEPOST_BACKUP_EVERY", "backup-every", "24h0m0s"},
 	{"MILEPOST_BACKUP_KEEP", "backup-keep", "14"},
+	{"MILEPOST_BACKUP_DOCUMENTS", "backup-documents", "false"},
 	{"MILEPOST_OUTBOX", "outbox", ""},
 	{"MILEPOST_WORKSHOP", "workshop", ""},
 	{"MILEPOST_WATCH_FOLDER", "watch-folder", ""},
