@@ -136,7 +136,7 @@ var troubles = []trouble{
 	{"the policy is of another log", func(s *site) {
 		s.away("trust.policy")
 		s.runs("sh", "-c", "milepost cluster genesis --dir other && cp other/trust.policy trust.policy")
-	}, "", `wrong +policy +it is of milepost.example/demo/`, "get the policy of this log: `(milepost cluster policy)`", func(s *site) {
+	}, "", `wrong +policy +the policy is for milepost.example/demo/`, "get the policy of this log: `(milepost cluster policy)`", func(s *site) {
 		s.runs("milepost", "cluster", "policy", "-o", filepath.Join(s.dir, "trust.policy"))
 	}},
 	{"others can read a key", func(s *site) { s.runs("chmod", "644", "keys/node_lyon.log.key") }, "",
@@ -156,7 +156,7 @@ var troubles = []trouble{
 	{"the node is down", func(s *site) { s.c.StopNode("lyon") }, "",
 		`warning +port +.* is free: the node is not running`, "`milepost node run --node lyon` starts it", func(s *site) { s.start("lyon") }},
 	{"its data is gone", func(s *site) { s.c.StopNode("lyon"); s.away("data/lyon") }, "",
-		`wrong +data +.*node lyon has run before, but its ledger is missing \[data_missing\]`, `is the disk with its data mounted\?`, func(s *site) {
+		`wrong +data +.*node lyon has run before, but its ledger is missing \[data_missing\]`, `check that the data disk is mounted`, func(s *site) {
 			s.back("data/lyon")
 			s.start("lyon")
 		}},
@@ -181,7 +181,7 @@ var troubles = []trouble{
 		s.runs("mkdir", "-p", "data/lyon/evidence")
 		s.write("data/lyon/evidence/size-9-1-00", "one")
 		s.write("data/lyon/evidence/size-9-2-ff", "another")
-	}, "", `wrong +data +.*2 checkpoints contradict each other \[contradiction\]`, `whose tree is wrong before any node is started: .* move the heads to a safe place`, func(s *site) {
+	}, "", `wrong +data +.*2 checkpoints contradict each other \[contradiction\]`, `which tree is wrong before starting any node .* move the checkpoints to a safe place`, func(s *site) {
 		s.runs("sh", "-c", "mkdir safe && mv data/lyon/evidence/size-* safe")
 		s.start("lyon")
 	}},

@@ -77,7 +77,7 @@ func TestLogTables(t *testing.T) {
 	}
 	holdTable(t, "watching.md", "lines", b.String()+"\n")
 	for _, m := range logMessages {
-		if lines[m.text] == "" && lines[m.former] == "" {
+		if lines[m.text] == "" {
 			t.Errorf("logMessages has %q, which no node logs", m.text)
 		}
 	}
