@@ -1,12 +1,10 @@
 package casework
 
 import (
-	"slices"
-	"time"
-
 	"github.com/milepost-log/milepost/internal/desk/attachments"
 	"github.com/milepost-log/milepost/internal/desk/form"
 	"github.com/milepost-log/milepost/internal/desk/i18n"
+	"github.com/milepost-log/milepost/internal/desk/intake"
 	"github.com/milepost-log/milepost/internal/desk/submit"
 	"github.com/milepost-log/milepost/internal/desk/vehicles"
 	"github.com/milepost-log/milepost/record/jcs"
@@ -23,46 +21,15 @@ type action struct {
 
 // entries validates the input and converts it into records.
 func (a *action) entries(in input) ([]submit.Entry, form.Errors) {
-	errs := a.Validate(in.values, in.uploadedFields())
-	for _, field := range a.Fields {
-		if !validChoices(field, in.values[field.Name]) {
-			errs[field.Name] = i18n.M("case.invalid_choice")
-		}
-		if day := in.text(field.Name); field.Kind == form.Date && day != "" {
-			if _, err := time.Parse(time.DateOnly, day); err != nil {
-				errs[field.Name] = i18n.M("case.invalid_date")
-			}
-		}
-	}
-	for _, uploaded := range in.uploadedFields() {
-		if !slices.ContainsFunc(a.Fields, func(field form.Field) bool { return field.Name == uploaded }) {
-			errs[""] = i18n.M("error.malformed")
-		}
-	}
-	if len(errs) > 0 {
+	if errs := in.Validate(a.Spec); len(errs) > 0 {
 		return nil, errs
 	}
 	return a.build(in)
 }
 
-func validChoices(field form.Field, values []string) bool {
-	if field.Kind != form.Radio && field.Kind != form.Select && field.Kind != form.Checkboxes {
-		return true
-	}
-	for _, value := range values {
-		if value != "" && !slices.ContainsFunc(field.Options, func(o form.Option) bool { return o.Value == value }) {
-			return false
-		}
-	}
-	return true
-}
-
-// filePrefix begins the name of every file field. The rest of the name is the kind of attachment.
-const filePrefix = "file:"
-
 func fileField(kind string, help i18n.Message) form.Field {
 	return form.Field{
-		Name: filePrefix + kind, Kind: form.File, Label: vehicles.CodeLabel("document.kind", kind), Help: help,
+		Name: intake.FilePrefix + kind, Kind: form.File, Label: vehicles.CodeLabel("document.kind", kind), Help: help,
 	}
 }
 

@@ -10,6 +10,7 @@ import (
 
 	"github.com/milepost-log/milepost/internal/desk/authz"
 	"github.com/milepost-log/milepost/internal/desk/i18n"
+	"github.com/milepost-log/milepost/internal/desk/intake"
 	"github.com/milepost-log/milepost/internal/desk/logclient"
 	"github.com/milepost-log/milepost/internal/desk/money"
 	"github.com/milepost-log/milepost/internal/desk/readmodel"
@@ -49,7 +50,7 @@ func (s *Service) loadCase(ctx context.Context, r Request, draft url.Values) (*w
 	}
 	c := &caseFile{
 		Status: &history.Meaning.Cases[i], history: history, records: recordsOf(history, r.Case),
-		user: r.By, printer: r.Printer, draft: input{values: draft}, host: s.cfg.Log.Name(), currency: s.currency(ctx),
+		user: r.By, printer: r.Printer, draft: input{intake.Form{Values: draft}}, host: s.cfg.Log.Name(), currency: s.currency(ctx),
 	}
 	if r.By.Can(authz.ViewPrices) {
 		if c.amounts, err = s.fetchAmounts(ctx, c.records); err != nil {

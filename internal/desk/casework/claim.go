@@ -8,6 +8,7 @@ import (
 
 	"github.com/milepost-log/milepost/internal/desk/form"
 	"github.com/milepost-log/milepost/internal/desk/i18n"
+	"github.com/milepost-log/milepost/internal/desk/intake"
 	"github.com/milepost-log/milepost/internal/desk/submit"
 	"github.com/milepost-log/milepost/internal/desk/vehicles"
 	"github.com/milepost-log/milepost/internal/desk/visits"
@@ -135,9 +136,9 @@ func (o *opening) buildClaim(in input, rows int) ([]submit.Entry, form.Errors) {
 	case reading == "":
 		return invalid("", i18n.M("claim.no_reading"))
 	case !in.hasFile("photo"):
-		return invalid(filePrefix+"photo", i18n.M("form.required"))
+		return invalid(intake.FilePrefix+"photo", i18n.M("form.required"))
 	case in.has("parts") && !in.hasFile("specialist_report"):
-		return invalid(filePrefix+"specialist_report", i18n.M("form.required"))
+		return invalid(intake.FilePrefix+"specialist_report", i18n.M("form.required"))
 	case in.text("failed") > o.now.Format(time.DateOnly):
 		return invalid("failed", i18n.M("claim.failed_in_future"))
 	}

@@ -179,7 +179,7 @@ func (c *caseFile) requestDocuments() *action {
 			}, messageField},
 		},
 		build: func(in input) ([]submit.Entry, form.Errors) {
-			missing := jcs.Field{Name: "missing", Value: jcs.Texts(in.values["missing"])}
+			missing := jcs.Field{Name: "missing", Value: jcs.Texts(in.Values["missing"])}
 			return c.withMessage(claimStatus, text("status", "more_info"), missing)(in)
 		},
 	}

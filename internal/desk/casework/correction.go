@@ -8,6 +8,7 @@ import (
 
 	"github.com/milepost-log/milepost/internal/desk/form"
 	"github.com/milepost-log/milepost/internal/desk/i18n"
+	"github.com/milepost-log/milepost/internal/desk/intake"
 	"github.com/milepost-log/milepost/internal/desk/submit"
 	"github.com/milepost-log/milepost/internal/desk/vehicles"
 	"github.com/milepost-log/milepost/internal/desk/visits"
@@ -58,7 +59,7 @@ func (o *opening) buildCorrection(in input) ([]submit.Entry, form.Errors) {
 	logged := o.history.Find(target.Hash) // nil for a reading that was moved here from another vehicle
 	recent := logged != nil && o.now.Sub(time.UnixMilli(logged.Time)) <= selfCorrectionWindow
 	if !in.hasFile("proof") && (target.Author != o.host || !recent) {
-		return invalid(filePrefix+"proof", i18n.M("correction.proof.required"))
+		return invalid(intake.FilePrefix+"proof", i18n.M("correction.proof.required"))
 	}
 	body := jcs.Make(
 		text("field", field), text("for", "self"), text("noticed_by", noticedBy),

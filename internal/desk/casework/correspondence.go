@@ -14,6 +14,7 @@ import (
 	"github.com/milepost-log/milepost/internal/desk/attachments"
 	"github.com/milepost-log/milepost/internal/desk/form"
 	"github.com/milepost-log/milepost/internal/desk/i18n"
+	"github.com/milepost-log/milepost/internal/desk/intake"
 	"github.com/milepost-log/milepost/internal/desk/vehicles"
 	"github.com/milepost-log/milepost/record"
 )
@@ -69,7 +70,7 @@ func (s *Service) loadEntry(ctx context.Context, c *caseFile, r *record.Record) 
 		} else if err != nil {
 			return entry, err
 		}
-		entry.addLetter(printable(string(content)))
+		entry.addLetter(intake.Printable(string(content)))
 	}
 	return entry, nil
 }

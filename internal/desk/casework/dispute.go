@@ -42,7 +42,7 @@ func (o *opening) dispute() *action {
 			body := jcs.Make(
 				text("arbitrator", in.text("arbitrator")), text("claim", in.text("claim")),
 				text("for", in.text("for")), text("remedy", standardRemedy),
-			).With("targets", jcs.Texts(in.values["targets"]))
+			).With("targets", jcs.Texts(in.Values["targets"]))
 			return single(submit.Entry{Type: "dispute.opened/1", Body: body, Letters: letter("claim", in.text("say"))})
 		},
 	}

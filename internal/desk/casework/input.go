@@ -5,9 +5,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/milepost-log/milepost/internal/desk/attachments"
 	"github.com/milepost-log/milepost/internal/desk/form"
 	"github.com/milepost-log/milepost/internal/desk/i18n"
+	"github.com/milepost-log/milepost/internal/desk/intake"
 	"github.com/milepost-log/milepost/internal/desk/money"
 	"github.com/milepost-log/milepost/internal/desk/visits"
 	"github.com/milepost-log/milepost/record/jcs"
@@ -21,45 +21,24 @@ const (
 )
 
 // input is the content of a form.
-type input struct {
-	formID string
-	values url.Values
-	files  []attachments.Attachment
-}
+type input struct{ intake.Form }
 
 // newInput cleans the posted text. It adds the request's visit, so that a resumed draft refers to the same one.
 func newInput(r Request, posted url.Values) input {
-	in := input{formID: posted.Get("id"), values: url.Values{}}
-	for name, values := range posted {
-		for _, value := range values {
-			in.values.Add(name, printable(value))
-		}
-	}
-	in.values.Del("id")
+	in := input{r.page().Read(posted)}
 	if r.Visit != "" {
-		in.values.Set("visit", r.Visit)
+		in.Values.Set("visit", r.Visit)
 	}
 	return in
 }
 
-// printable removes the characters that records forbid, such as those that reverse the direction of text.
-// It retains line breaks and tabs.
-func printable(text string) string {
-	return strings.Map(func(r rune) rune {
-		if jcs.Forbidden(r) && r != '\n' && r != '\t' {
-			return -1
-		}
-		return r
-	}, text)
-}
-
-func (in input) text(name string) string { return strings.TrimSpace(in.values.Get(name)) }
+func (in input) text(name string) string { return strings.TrimSpace(in.Values.Get(name)) }
 
 func (in input) has(name string) bool { return in.text(name) != "" }
 
 // line returns a field as a single line, for a record field with the given limit in bytes.
 func (in input) line(name string, limit int) (string, form.Errors) {
-	line := strings.Join(strings.Fields(in.values.Get(name)), " ")
+	line := strings.Join(strings.Fields(in.Values.Get(name)), " ")
 	if len(line) > limit {
 		return "", form.Errors{name: i18n.M("case.too_long", "limit", limit)}
 	}
@@ -94,14 +73,7 @@ func (in input) mileage(name, readingUnit string) (jcs.Value, form.Errors) {
 }
 
 func (in input) hasFile(kind string) bool {
-	return slices.Contains(in.uploadedFields(), filePrefix+kind)
-}
-
-func (in input) uploadedFields() (fields []string) {
-	for _, file := range in.files {
-		fields = append(fields, filePrefix+file.Kind)
-	}
-	return fields
+	return slices.Contains(in.UploadedFields(), intake.FilePrefix+kind)
 }
 
 // freeText returns the content of the fields in which users write at length.

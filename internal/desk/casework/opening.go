@@ -86,7 +86,7 @@ const visitPhotosField = "along"
 // copyVisitPhotos adds copies of a visit's photos to the draft, or leaves them out if the user has unticked the box.
 func (s *Service) copyVisitPhotos(ctx context.Context, sub *submission, photos []attachments.Attachment) error {
 	if !sub.in.has(visitPhotosField) {
-		sub.in.files = slices.DeleteFunc(sub.in.files, func(file attachments.Attachment) bool {
+		sub.in.Files = slices.DeleteFunc(sub.in.Files, func(file attachments.Attachment) bool {
 			return file.SourceID != ""
 		})
 		return nil
@@ -94,7 +94,7 @@ func (s *Service) copyVisitPhotos(ctx context.Context, sub *submission, photos [
 	for _, photo := range photos {
 		content, err := s.cfg.Attachments.Content(ctx, photo)
 		if errors.Is(err, attachments.ErrMissing) || errors.Is(err, attachments.ErrErased) {
-			sub.errs[visitPhotosField] = i18n.M("claim.photos.missing")
+			sub.in.Errors[visitPhotosField] = i18n.M("claim.photos.missing")
 			return nil
 		}
 		if err != nil {
@@ -102,10 +102,10 @@ func (s *Service) copyVisitPhotos(ctx context.Context, sub *submission, photos [
 		}
 		err = s.cfg.DB.Update(ctx, func(tx *store.Tx) (err error) {
 			duplicate := attachments.Attachment{Kind: "photo", SourceID: photo.ID}
-			if err := sub.attach(tx, visitPhotosField, duplicate, content); err != nil {
+			if err := sub.in.Attach(tx, visitPhotosField, duplicate, content); err != nil {
 				return err
 			}
-			sub.in.files, err = attachments.List(tx, sub.in.formID)
+			sub.in.Files, err = attachments.List(tx, sub.in.ID)
 			return err
 		})
 		if err != nil {

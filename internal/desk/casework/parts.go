@@ -6,6 +6,7 @@ import (
 
 	"github.com/milepost-log/milepost/internal/desk/form"
 	"github.com/milepost-log/milepost/internal/desk/i18n"
+	"github.com/milepost-log/milepost/internal/desk/intake"
 	"github.com/milepost-log/milepost/internal/desk/submit"
 	"github.com/milepost-log/milepost/record/jcs"
 	"github.com/milepost-log/milepost/verify/cases"
@@ -42,7 +43,7 @@ func (c *caseFile) orderPart() *action {
 				return invalid("pieces", i18n.M("part.invalid_quantity", "limit", maxQuantity))
 			}
 			if in.has("unique") && !in.hasFile("technical_description") {
-				return invalid(filePrefix+"technical_description", i18n.M("form.required"))
+				return invalid(intake.FilePrefix+"technical_description", i18n.M("form.required"))
 			}
 			part, errs := in.line("part", maxNumber)
 			body := jcs.Make(text("status", "requested"), text("claim_case", c.Case), text("part_no", part),

@@ -7,9 +7,9 @@ import (
 
 	"github.com/milepost-log/milepost/internal/desk/attachments"
 	"github.com/milepost-log/milepost/internal/desk/authz"
-	"github.com/milepost-log/milepost/internal/desk/drafts"
 	"github.com/milepost-log/milepost/internal/desk/form"
 	"github.com/milepost-log/milepost/internal/desk/i18n"
+	"github.com/milepost-log/milepost/internal/desk/intake"
 	"github.com/milepost-log/milepost/internal/desk/logclient"
 	"github.com/milepost-log/milepost/internal/desk/money"
 	"github.com/milepost-log/milepost/internal/desk/readmodel"
@@ -142,12 +142,12 @@ func (w *workspace) action(name string) *action {
 
 // present combines the workspace with the user's input, which may be empty.
 func (s *Service) present(r Request, w *workspace, in input, errs form.Errors) Result {
+	in.Errors = errs
 	view := func(a *action) form.View {
-		v := form.View{Spec: a.Spec, ID: drafts.NewID(s.cfg.DB.Now()), Autosave: true}
 		if a.Name == in.text("do") {
-			v.ID, v.Values, v.Errors, v.Uploaded = in.formID, in.values, errs, in.uploadedFields()
+			return in.View(a.Spec, s.cfg.DB.Now())
 		}
-		return v
+		return new(intake.Form).View(a.Spec, s.cfg.DB.Now())
 	}
 	p := &Page{VIN: r.VIN, Vehicle: w.history.Title(), Case: w.detail, Errors: errs}
 	if w.main != nil {
@@ -156,13 +156,13 @@ func (s *Service) present(r Request, w *workspace, in input, errs form.Errors) R
 	for _, a := range w.others {
 		p.Others = append(p.Others, view(a))
 	}
-	if in.formID == "" {
+	if in.ID == "" {
 		return Result{Page: p}
 	}
 	if w.action(in.text("do")) == nil {
 		p.Obsolete, p.Typed = true, in.freeText()
 	}
-	return Result{Page: p, URL: r.draft(in).Link()}
+	return Result{Page: p, URL: in.Link(in.ID)}
 }
 
 // actor describes a user as the log's rules see them.

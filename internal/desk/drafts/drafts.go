@@ -43,19 +43,22 @@ type Draft struct {
 	Vehicle   string // ID of the vehicle concerned; may be empty
 	Values    url.Values
 	UpdatedAt time.Time // set by Save
+	Revision  int64     // incremented by Save
+	Editor    Editor    // the page that wrote this revision
 }
 
 // Link returns the URL at which the owner resumes the draft.
 func (d Draft) Link() string { return d.Path + "?typed=" + d.FormID }
 
-const columns = "form_id, account, path, vehicle, fields, updated_at"
+const columns = "form_id, account, path, vehicle, fields, updated_at, revision, editor"
 
 func scan(row store.Row) (d Draft, err error) {
-	err = row.Scan(&d.FormID, &d.Account, &d.Path, &d.Vehicle, store.JSON(&d.Values), &d.UpdatedAt)
+	err = row.Scan(&d.FormID, &d.Account, &d.Path, &d.Vehicle, store.JSON(&d.Values), &d.UpdatedAt, &d.Revision, &d.Editor)
 	return d, err
 }
 
 // Save creates or replaces a draft. It returns ErrInvalidForm or ErrSubmitted without changing anything.
+// Input from a page goes through Revise, which detects concurrent edits.
 func Save(tx *store.Tx, d Draft) error {
 	if !ValidID(d.FormID) {
 		return ErrInvalidForm
@@ -77,10 +80,11 @@ func Save(tx *store.Tx, d Draft) error {
 	if taken {
 		return ErrInvalidForm
 	}
-	saved, err := tx.ExecCount(`INSERT INTO drafts (`+columns+`) VALUES (?, ?, ?, ?, ?, ?)
-		ON CONFLICT (form_id) DO UPDATE SET fields = excluded.fields, updated_at = excluded.updated_at
+	saved, err := tx.ExecCount(`INSERT INTO drafts (`+columns+`) VALUES (?, ?, ?, ?, ?, ?, 1, ?)
+		ON CONFLICT (form_id) DO UPDATE SET fields = excluded.fields, updated_at = excluded.updated_at,
+			revision = revision + 1, editor = excluded.editor
 		WHERE drafts.account = excluded.account AND drafts.path = excluded.path`,
-		d.FormID, d.Account, d.Path, d.Vehicle, store.JSON(&d.Values), tx.Now())
+		d.FormID, d.Account, d.Path, d.Vehicle, store.JSON(&d.Values), tx.Now(), d.Editor)
 	if err == nil && saved == 0 {
 		return ErrInvalidForm
 	}

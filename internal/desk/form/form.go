@@ -1,6 +1,7 @@
 package form
 
 import (
+	"cmp"
 	"maps"
 	"net/url"
 	"slices"
@@ -65,6 +66,9 @@ type Field struct {
 	Value    string   // initial value
 	Required bool
 	Inline   bool // consecutive inline fields are laid out in rows of three
+
+	MaxLength int    // replaces MaxTextArea; optional
+	Accept    string // file name extensions for a File field that takes data instead of photos and PDFs
 }
 
 // Option is one choice of a field.
@@ -100,11 +104,11 @@ func (s Spec) Validate(values url.Values, uploaded []string) Errors {
 		if field.Kind == File {
 			present = slices.Contains(uploaded, field.Name)
 		}
-		switch {
+		switch limit := cmp.Or(field.MaxLength, MaxTextArea); {
 		case field.Required && !present:
 			errs[field.Name] = i18n.M("form.required")
-		case field.Kind == TextArea && utf8.RuneCountInString(value) > MaxTextArea:
-			errs[field.Name] = i18n.M("form.too_long", "limit", MaxTextArea)
+		case field.Kind == TextArea && utf8.RuneCountInString(value) > limit:
+			errs[field.Name] = i18n.M("form.too_long", "limit", limit)
 		}
 	}
 	return errs

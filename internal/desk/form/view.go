@@ -11,6 +11,7 @@ import (
 type View struct {
 	Spec
 	ID       string     // idempotency key; submitted as the field "id"
+	Editor   string     // a drafts.Editor; submitted as the field "draft"
 	Action   string     // URL to post to; empty for the current page
 	Values   url.Values // values that the user entered; nil for a fresh form
 	Errors   Errors

@@ -35,6 +35,8 @@ CREATE TABLE drafts (
     path       TEXT NOT NULL,
     vehicle    TEXT NOT NULL,
     fields     TEXT NOT NULL,
+    revision   INTEGER NOT NULL DEFAULT 1,
+    editor     TEXT NOT NULL DEFAULT '', -- identifies the page that wrote this revision
     updated_at INTEGER NOT NULL
 ) STRICT;
 CREATE INDEX drafts_by_account ON drafts (account, form_id);

@@ -63,8 +63,11 @@ func (p CasePages) submit(r *ui.Request, vin string) error {
 		return err
 	}
 	if r.URL.Query().Has("keep") { // the browser saves a draft while the user types
-		_, err := p.Cases.SaveDraft(r.Context(), caseRequest(r, vin), posted.Values)
-		return err
+		draft, err := p.Cases.SaveDraft(r.Context(), caseRequest(r, vin), posted.Values)
+		if err != nil {
+			return err
+		}
+		return r.JSON(draft.ID)
 	}
 	result, err := p.Cases.Submit(r.Context(), caseRequest(r, vin), posted)
 	if err != nil {
@@ -80,10 +83,11 @@ func (p CasePages) rescueDraft(r *ui.Request) (resumeURL string) {
 	if vinErr != nil || err != nil {
 		return ""
 	}
-	if resumeURL, err = p.Cases.SaveDraft(r.Context(), caseRequest(r, vin), posted.Values); err != nil {
+	draft, err := p.Cases.SaveDraft(r.Context(), caseRequest(r, vin), posted.Values)
+	if err != nil {
 		return ""
 	}
-	return resumeURL
+	return draft.Link(draft.ID)
 }
 
 func renderCaseResult(r *ui.Request, result casework.Result) error {

@@ -12,6 +12,15 @@ function currentURLWith(name, value) {
   return url;
 }
 
+// followDraft switches to the copy that the desk has made if another tab changed the same draft.
+function followDraft(form, id) {
+  if (id === form.elements.id.value) return;
+  form.elements.id.value = id;
+  history.replaceState(null, '', currentURLWith('typed', id));
+  const notice = form.querySelector('[data-conflict]');
+  notice.textContent = notice.dataset.conflict;
+}
+
 // Save drafts while the user types. The address names the draft, so that a reload restores it.
 for (const form of document.querySelectorAll('form[data-autosave]')) {
   let timer = 0;
@@ -24,6 +33,7 @@ for (const form of document.querySelectorAll('form[data-autosave]')) {
     try {
       const response = await fetch(currentURLWith('keep', 'on'), { method: 'POST', body: textFields(form) });
       if (response.redirected) location = response.url;
+      else if (response.ok) followDraft(form, await response.json());
     } catch {
       // The next keystroke tries again.
     }
