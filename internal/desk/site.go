@@ -46,6 +46,7 @@ func (d *Desk) Handler() http.Handler {
 		Menu:         staff.Menu,
 		Static:       d.mountChecker,
 		Authenticate: d.Auth.Authenticate,
+		HostKinds:    func(ctx context.Context) []string { return d.Log.Host(ctx).Kinds },
 		Host: func(ctx context.Context) (string, *time.Location) {
 			return d.Log.Host(ctx).LegalName, d.Log.Zone(ctx)
 		},

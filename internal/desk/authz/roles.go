@@ -27,6 +27,15 @@ const (
 	ManageAccounts Permission = "accounts.manage" // invite, change, reset and close accounts
 	ViewAudit      Permission = "audit.view"      // read the desk's audit trail
 	ViewStatus     Permission = "status.view"     // see the health of the log and the desk
+
+	ViewReports      Permission = "reports.view"       // see the progress of recalls, and an auditor's table of members
+	RecordReadings   Permission = "records.readings"   // open the record forms, and enter readings and outages
+	RecordTechnical  Permission = "records.technical"  // enter inspections, scans, parts, software and modifications
+	RecordCommercial Permission = "records.commercial" // enter sales, leases, insurance events and documents
+	ManageProducts   Permission = "products.manage"    // publish cover, service plans, required software and recalls
+	PlaceHolds       Permission = "holds.place"        // place and release legal holds
+	EraseDocuments   Permission = "documents.erase"    // erase documents and values on the nodes
+	ImportRecords    Permission = "records.import"     // import readings and work orders from a file
 )
 
 // Role is a named set of permissions with a scope.
@@ -56,13 +65,21 @@ type policy struct {
 }
 
 var (
-	staff    = []Permission{OwnAccount, ViewVehicles, ViewVisits, ViewCases}
-	handlers = slices.Concat(staff, []Permission{HandleCases, SignRecords})
+	staff    = []Permission{OwnAccount, ViewVehicles, ViewVisits, ViewCases, ViewReports}
+	handlers = slices.Concat(staff, []Permission{HandleCases, SignRecords, RecordReadings})
 	deciders = slices.Concat(handlers, []Permission{ViewPrices})
-	workshop = slices.Concat(handlers, []Permission{EnterVisits, ViewCustomers})
+	workshop = slices.Concat(handlers, []Permission{EnterVisits, ViewCustomers, RecordTechnical})
 
-	reception      = slices.Concat(workshop, []Permission{ViewPrices, EditCustomers, OpenCases, ShareVehicles})
-	administration = slices.Concat(reception, []Permission{EraseCustomers, ManageAccounts, ViewAudit, ViewStatus})
+	support     = slices.Concat(deciders, []Permission{RecordTechnical, RecordCommercial, ManageProducts, PlaceHolds})
+	arbitration = slices.Concat(deciders, []Permission{PlaceHolds, EraseDocuments})
+	finance     = slices.Concat(deciders, []Permission{RecordCommercial})
+
+	reception = slices.Concat(workshop, []Permission{
+		ViewPrices, EditCustomers, OpenCases, ShareVehicles, RecordCommercial, ImportRecords,
+	})
+	administration = slices.Concat(reception, []Permission{
+		EraseCustomers, ManageAccounts, ViewAudit, ViewStatus, ManageProducts, PlaceHolds, EraseDocuments,
+	})
 )
 
 var (
@@ -91,9 +108,9 @@ var policies = map[Role]policy{
 	Administrator: {permissions: administration, allVehicles: true, caseRecords: allRecords},
 	Reception:     {permissions: reception, allVehicles: true, caseRecords: receptionRecords},
 	Workshop:      {permissions: workshop, allVehicles: true, caseRecords: workshopRecords},
-	Support:       {permissions: deciders, allVehicles: true, caseRecords: supportRecords, logRole: "support"},
-	Arbitrator:    {permissions: deciders, allVehicles: true, caseRecords: arbitratorRecords, logRole: "arbitrator"},
-	Financier:     {permissions: deciders, allVehicles: true, caseRecords: financierRecords, logRole: "financier"},
+	Support:       {permissions: support, allVehicles: true, caseRecords: supportRecords, logRole: "support"},
+	Arbitrator:    {permissions: arbitration, allVehicles: true, caseRecords: arbitratorRecords, logRole: "arbitrator"},
+	Financier:     {permissions: finance, allVehicles: true, caseRecords: financierRecords, logRole: "financier"},
 	Reader:        {permissions: slices.Concat(staff, []Permission{ViewPrices}), allVehicles: true},
 	Customer:      {permissions: []Permission{OwnAccount, ViewVehicles}},
 }

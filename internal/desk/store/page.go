@@ -34,6 +34,8 @@ type Query struct {
 
 	After string // Page.Next of the previous page; empty for the first page
 	Limit int    // defaults to PageSize
+
+	sortBy string // expression that orders the list before Key; see Sorted
 }
 
 // Page is one page of a list.
@@ -48,10 +50,11 @@ func List[T any](tx *Tx, scan func(Row) (T, error), q Query) (Page[T], error) {
 	if q.Limit <= 0 {
 		q.Limit = PageSize
 	}
-	statement, args, err := q.build()
+	after, err := q.position(tx)
 	if err != nil {
 		return Page[T]{}, err
 	}
+	statement, args := q.build(after)
 	var keys []string
 	items, err := All(tx, func(row Row) (T, error) {
 		return scan(Row{scan: func(targets ...any) error {
@@ -66,22 +69,23 @@ func List[T any](tx *Tx, scan func(Row) (T, error), q Query) (Page[T], error) {
 }
 
 // build returns a statement that selects each row's key as an extra column, and one row more than the limit.
-func (q Query) build() (statement string, args []any, err error) {
+func (q Query) build(after []any) (statement string, args []any) {
 	comparison, direction := ">", " ASC"
 	if q.Descending {
 		comparison, direction = "<", " DESC"
 	}
-	key, where := strings.Join(q.Key, ", "), "("+q.Where+")"
-	var after []any
-	if q.After != "" {
-		if after, err = parseCursor(q.After, len(q.Key)); err != nil {
-			return "", nil, err
-		}
-		where += fmt.Sprintf(" AND (%s) %s (?%s)", key, comparison, strings.Repeat(", ?", len(after)-1))
+	order, where, args := q.Key, "("+q.Where+")", slices.Concat(q.Args, after)
+	if q.sortBy != "" {
+		order = append([]string{q.sortBy}, q.Key...)
 	}
-	statement = fmt.Sprintf("SELECT %s, json_array(%s) FROM %s WHERE %s ORDER BY %s LIMIT %d",
-		q.Select, key, q.From, where, strings.Join(q.Key, direction+", ")+direction, q.Limit+1)
-	return statement, slices.Concat(q.Args, after), nil
+	if after != nil {
+		where += fmt.Sprintf(" AND (%s) %s (?%s)", strings.Join(order, ", "), comparison, strings.Repeat(", ?", len(after)-1))
+	}
+	if after != nil && q.sortBy != "" { // lets SQLite seek even if the key belongs to another table
+		where, args = where+" AND "+q.sortBy+" "+comparison+"= ?", append(args, after[0])
+	}
+	return fmt.Sprintf("SELECT %s, json_array(%s) FROM %s WHERE %s ORDER BY %s LIMIT %d",
+		q.Select, strings.Join(q.Key, ", "), q.From, where, strings.Join(order, direction+", ")+direction, q.Limit+1), args
 }
 
 func parseCursor(cursor string, columns int) ([]any, error) {

@@ -91,8 +91,10 @@ func (s *Service) accept(tx *store.Tx, r Record, index uint64) error {
 	if err := s.cfg.Attachments.ScheduleUpload(tx, r.Leaf); err != nil {
 		return err
 	}
-	outcome, err := OutcomeOf(tx, r.FormID)
-	if err != nil || outcome.Has(Pending) || outcome.Has(Refused) {
+	// The partial index keeps this check cheap for a form with thousands of accepted records.
+	unfinished, err := store.Value[bool](tx, `SELECT EXISTS (SELECT 1 FROM records INDEXED BY records_outstanding
+		WHERE state <> 'accepted' AND form_id >= ? AND form_id < ?)`, r.FormID, r.FormID+"0")
+	if err != nil || unfinished {
 		return err
 	}
 	// The draft repeats letters and amounts, and must not outlive their erasure.

@@ -76,9 +76,8 @@ func Outstanding(tx *store.Tx, scope authz.Scope, state State, after string) (st
 	inScope, args := scope.SQL("r.vehicle")
 	return store.List(tx, scan, store.Query{
 		Select: columns, From: tables, Args: append(args, state), Key: []string{"r.id"}, After: after,
-		Where: inScope + " AND " + inState + ` AND NOT EXISTS (SELECT 1 FROM records earlier
-			WHERE earlier.form_id BETWEEN substr(r.form_id, 1, 36) AND substr(r.form_id, 1, 36) || '0'
-			AND earlier.state = r.state AND +earlier.id < r.id)`,
+		Where: inScope + ` AND r.id IN (
+			SELECT min(r.id) FROM records r WHERE ` + inState + ` GROUP BY substr(r.form_id, 1, 36))`,
 	})
 }
 

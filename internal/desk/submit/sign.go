@@ -2,15 +2,15 @@ package submit
 
 import (
 	"crypto/rand"
-	"crypto/sha256"
-	"fmt"
 	"maps"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
 	"github.com/milepost-log/milepost/internal/desk/attachments"
 	"github.com/milepost-log/milepost/internal/desk/authz"
+	"github.com/milepost-log/milepost/internal/desk/drafts"
 	"github.com/milepost-log/milepost/internal/desk/store"
 	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/record/jcs"
@@ -23,6 +23,9 @@ type Entry struct {
 	Subject string // replaces the type's usual subject if the type allows that, such as "workshop/VIN"; optional
 	Body    jcs.Value
 	Refs    []string // leaf hashes of related records
+
+	Campaign string // number of the recall, for the recall types
+	Day      string // date of an earlier event, such as 2026-05-04; empty for now
 
 	Attachments []attachments.Attachment // unsigned files
 	Letters     map[string]string        // texts to attach, by attachment kind
@@ -72,8 +75,15 @@ func (w *Writer) Sign(entry Entry) (Record, error) {
 	if err != nil {
 		return Record{}, err
 	}
+	return w.Queue(entry.Vehicle, note, openings, files...)
+}
+
+// Queue stores a record that is already signed with the user's key, with the amounts and files that it commits to.
+func (w *Writer) Queue(
+	vehicle string, note []byte, openings []record.Opening, files ...attachments.Attachment,
+) (Record, error) {
 	stored, err := Insert(w.Tx, Record{
-		FormID: w.change.FormID, Account: w.change.By.Account, Vehicle: entry.Vehicle, State: Pending, Note: note,
+		FormID: w.change.FormID, Account: w.change.By.Account, Vehicle: vehicle, State: Pending, Note: note,
 	})
 	if err != nil {
 		return Record{}, err
@@ -143,7 +153,8 @@ func (s *Service) recordText(by authz.Principal, entry Entry, id string, now tim
 	if definition == nil {
 		return "", record.ErrUnknownType(entry.Type)
 	}
-	subjects, err := definition.SubjectsOf(entry.Body, author, record.VehicleSubject(entry.Vehicle), "")
+	subjects, err := definition.SubjectsOf(entry.Body, author,
+		record.VehicleSubject(entry.Vehicle), record.CampaignSubject(entry.Campaign))
 	if err != nil {
 		return "", err
 	}
@@ -156,6 +167,11 @@ func (s *Service) recordText(by authz.Principal, entry Entry, id string, now tim
 	draft := record.Draft{
 		Actor: by.Actor(), Author: author, Origin: s.cfg.Origin, ID: id, Type: entry.Type, Subjects: subjects,
 		Body: entry.Body, Captured: record.FormatUTC(now), EventTime: record.FormatTime(now), Precision: "second",
+	}
+	if entry.Day != "" {
+		if draft.EventTime, draft.Precision, err = record.When(entry.Day, now.Location()); err != nil {
+			return "", err
+		}
 	}
 	if len(entry.Refs) > 0 {
 		draft.More = []jcs.Field{{Name: "refs", Value: jcs.Texts(entry.Refs)}}
@@ -177,9 +193,5 @@ func baseID(formID string) string {
 	return base
 }
 
-// recordID derives the UUIDv7 of a form's nth record. It has the form's timestamp and 72 bits of a hash.
-func recordID(formID string, n int) string {
-	timestamp := formID[:len("01234567-89ab")]
-	hash := fmt.Sprintf("%x", sha256.Sum256(fmt.Appendf(nil, "%s#%d", formID, n)))
-	return fmt.Sprintf("%s-7%s-8%s-%s", timestamp, hash[:3], hash[3:6], hash[6:18])
-}
+// recordID derives the UUIDv7 of a form's nth record.
+func recordID(formID string, n int) string { return drafts.DeriveID(formID, strconv.Itoa(n)) }

@@ -59,7 +59,7 @@ func (r *Request) Render(status int, page Page, data any) error {
 		Session: r.Session, Remaining: r.Remaining(),
 	}
 	for _, item := range r.server.Menu {
-		if r.Principal.Can(item.Permission) {
+		if r.Principal.Can(item.Permission) && (item.Kinds == nil || r.HostIs(item.Kinds...)) {
 			view.Menu = append(view.Menu, item)
 		}
 	}

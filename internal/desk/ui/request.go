@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"mime"
 	"net/http"
+	"slices"
 
 	"github.com/milepost-log/milepost/internal/desk/authz"
 	"github.com/milepost-log/milepost/internal/desk/i18n"
@@ -21,6 +22,12 @@ type Request struct {
 
 	server *server
 	route  Route
+}
+
+// HostIs reports whether the member that hosts the site is of any of the given kinds.
+func (r *Request) HostIs(kinds ...string) bool {
+	return r.server.HostKinds != nil &&
+		slices.ContainsFunc(r.server.HostKinds(r.Context()), func(kind string) bool { return slices.Contains(kinds, kind) })
 }
 
 // Redirect responds with 303 See Other.

@@ -29,6 +29,8 @@ type Config struct {
 
 	// Host returns the legal name and time zone of the member that hosts the site.
 	Host func(context.Context) (name string, zone *time.Location)
+	// HostKinds returns that member's kinds, such as DLR. Optional.
+	HostKinds func(context.Context) []string
 
 	Now func() time.Time
 	Log *slog.Logger
@@ -40,6 +42,7 @@ type MenuItem struct {
 	Label      i18n.Message
 	URL        string
 	Permission authz.Permission
+	Kinds      []string // limits the item to these kinds of member; optional
 }
 
 const contentSecurityPolicy = "default-src 'none'; style-src 'self'; script-src 'self'; img-src 'self'; " +

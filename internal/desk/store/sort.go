@@ -1,0 +1,45 @@
+package store
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+)
+
+// Sort is the order in which a user asks for a list. The zero value is the list's default order.
+type Sort struct {
+	Column     string
+	Descending bool
+}
+
+// Sorted returns the query in the requested order. The map gives the SQL expression, which must never be NULL, for each
+// sortable column; any other column leaves the query unchanged. The key breaks ties.
+//
+// The cursor still contains only the key, so a column may hold personal data. A list that grows without limit needs an
+// index on each expression.
+func (q Query) Sorted(sort Sort, expressions map[string]string) Query {
+	if expression, ok := expressions[sort.Column]; ok {
+		q.sortBy, q.Descending = expression, sort.Descending
+	}
+	return q
+}
+
+// position returns the values after which the page starts, or nil for the first page. If the last row of the previous
+// page has left a sorted list, the list starts again, so that nothing is skipped.
+func (q Query) position(tx *Tx) ([]any, error) {
+	if q.After == "" {
+		return nil, nil
+	}
+	key, err := parseCursor(q.After, len(q.Key))
+	if err != nil || q.sortBy == "" {
+		return key, err
+	}
+	lookup := fmt.Sprintf("SELECT %s FROM %s WHERE (%s) AND %s = ?",
+		q.sortBy, q.From, q.Where, strings.Join(q.Key, " = ? AND "))
+	value, err := Value[any](tx, lookup, slices.Concat(q.Args, key)...)
+	if errors.Is(err, ErrNotFound) {
+		return nil, nil
+	}
+	return slices.Insert(key, 0, value), err
+}

@@ -1,0 +1,49 @@
+package submit
+
+import (
+	"cmp"
+	"context"
+	"errors"
+
+	"github.com/milepost-log/milepost/internal/desk/logclient"
+	"github.com/milepost-log/milepost/internal/desk/store"
+	"github.com/milepost-log/milepost/node/client"
+)
+
+// MaxRehearsed is the number of records that Rehearse has checked by a node.
+const MaxRehearsed = 100
+
+var errRollBack = errors.New("roll back the rehearsal")
+
+// Rehearse runs write in a transaction that it rolls back, and asks a node whether the log would accept the records.
+// A form whose later record would be refused can thus be stopped before its first record is on the log. During an
+// outage the result is empty.
+func (s *Service) Rehearse(ctx context.Context, change Change, write func(*Writer) error) ([]client.CheckedRecord, error) {
+	var notes [][]byte
+	err := s.Transact(ctx, func(tx *Tx) (err error) {
+		if err := tx.Apply(change, write); err != nil {
+			return err
+		}
+		notes, err = store.All(tx.Tx, store.Column[[]byte],
+			`SELECT note FROM records WHERE form_id = ? ORDER BY id LIMIT ?`, change.FormID, MaxRehearsed)
+		return cmp.Or(err, errRollBack)
+	})
+	if !errors.Is(err, errRollBack) {
+		return nil, err
+	}
+	if s.cfg.Log.Offline() {
+		return nil, nil
+	}
+	var checked []client.CheckedRecord
+	err = s.cfg.Log.Do(ctx, func(ctx context.Context, node *client.Client) error {
+		response, err := node.Check(ctx, notes...)
+		if err == nil {
+			checked = response.Records
+		}
+		return err
+	})
+	if logclient.IsUnavailable(err) {
+		return nil, nil
+	}
+	return checked, err
+}

@@ -1,0 +1,73 @@
+package ui
+
+import (
+	"strings"
+	"time"
+
+	"github.com/milepost-log/milepost/internal/desk/i18n"
+	"github.com/milepost-log/milepost/internal/desk/store"
+)
+
+// Table is the data of the "table" template. On a phone, each row becomes a card.
+type Table struct {
+	Columns []Column
+	Rows    [][]Cell
+	Pager   Pager
+}
+
+// Column is a table heading.
+type Column struct {
+	Label i18n.Message
+	URL   string // sorts by this column; empty if it is not sortable
+	Order string // "ascending" or "descending" if the table is sorted by this column
+}
+
+// Cell is one value of a table. All fields are optional.
+type Cell struct {
+	Text, Detail i18n.Message
+	URL          string
+	Tone         string // status icon
+}
+
+// TextCell returns a cell with text that needs no translation.
+func TextCell(text string) Cell { return Cell{Text: i18n.Raw(text)} }
+
+// DateCell returns a cell with a date, or an empty cell for the zero time.
+func DateCell(t time.Time) Cell {
+	if t.IsZero() {
+		return Cell{}
+	}
+	return Cell{Text: i18n.Value(i18n.Date(t))}
+}
+
+// Sort returns the requested order of the list whose cursor is in the query parameter param.
+func (r *Request) Sort(param string) store.Sort {
+	column, descending := strings.CutPrefix(r.URL.Query().Get("sort_"+param), "-")
+	return store.Sort{Column: column, Descending: descending}
+}
+
+// Columns returns headings that do not sort. The label of each is the message "column." + name.
+func Columns(names ...string) (columns []Column) {
+	for _, name := range names {
+		columns = append(columns, Column{Label: i18n.M("column." + name)})
+	}
+	return columns
+}
+
+// SortableColumns is like Columns, with links that sort the list whose cursor is in the query parameter param.
+func (r *Request) SortableColumns(param string, names ...string) []Column {
+	columns, current, query := Columns(names...), r.Sort(param), r.URL.Query()
+	query.Del(param)
+	for i, name := range names {
+		switch {
+		case current.Column != name:
+		case current.Descending:
+			columns[i].Order = "descending"
+		default:
+			columns[i].Order, name = "ascending", "-"+name
+		}
+		query.Set("sort_"+param, name)
+		columns[i].URL = "?" + query.Encode()
+	}
+	return columns
+}
