@@ -27,14 +27,40 @@ func (n *Node) AllFollow(r *record.Record) error {
 			if !n.state.KnowsType(t) {
 				return newerNeeded("this version does not support " + t)
 			}
-			if def := record.Lookup(t); def != nil && def.Level > 1 && !n.state.Lists(t) {
-				if err := n.requireFeatureLevel(def.Level); err != nil {
+			if def := record.Lookup(t); def != nil && !n.state.Lists(t) {
+				if err := n.requireType(def); err != nil {
 					return err
 				}
 			}
 		}
 	case "feature.raised/1":
 		return n.requireFeatureLevel(r.Body.Get("level").Int)
+	}
+	return nil
+}
+
+// extensionTypes lists the record types that the node announces in its status.
+func extensionTypes() (names []string) {
+	for _, def := range record.Types() {
+		if def.Extension {
+			names = append(names, def.Name)
+		}
+	}
+	return names
+}
+
+// requireType fails unless every node supports a record type.
+func (n *Node) requireType(def *record.Type) error {
+	if def.Extension {
+		for _, id := range slices.Sorted(maps.Keys(n.NodesNow())) {
+			s, _ := n.peers.Status(id)
+			if id != n.id && (s.Report == nil || !slices.Contains(s.Report.Extensions, def.Name)) {
+				return newerNeeded(fmt.Sprintf("node %s has not announced support for %s, and might stop", id, def.Name))
+			}
+		}
+	}
+	if def.Level > 1 {
+		return n.requireFeatureLevel(def.Level)
 	}
 	return nil
 }

@@ -38,7 +38,7 @@ func (n *Node) Status() *client.Status {
 		Published: published, Quorum: p.Quorum(), Cosigners: p.Of(), Tolerates: p.Tolerates(),
 		Time: record.FormatUTC(n.now()), Version: client.Build(), Role: "stopped", Supports: n.state.Program.Knows(),
 		NotReady: []client.ErrorBody{}, Silent: n.peers.Silent(), Refused: n.peers.Rejections(), Peers: []client.PeerStatus{},
-		Warnings: n.warnings(),
+		Warnings: n.warnings(), Extensions: extensionTypes(),
 	}
 	if v := n.heads.Newest(); v != nil {
 		s.TreeSize, s.Root = v.Size, verify.Hex(v.Root)

@@ -36,6 +36,9 @@ type Type struct {
 	// Level is the highest feature level supported by the first version that knew this type; 0 means 1. A node with
 	// a lower level would stop at rules that list the type.
 	Level int64
+	// Extension marks a type that was added without a new feature level, so that older verifiers continue to accept
+	// the log. Nodes announce these types by name.
+	Extension bool
 	// Example is a sample body in canonical JSON. It has every field, unless fields are mutually exclusive.
 	Example string
 	// Owner is the body field that names the member whose history holds the record, or empty.

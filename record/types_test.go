@@ -138,6 +138,7 @@ func TestWhatRecordsSay(t *testing.T) {
 		"role.revoked/1":        {"fitter of dealer.example/lyon is no longer technician"},
 		"rules.published/1":     {"rules version 1: 1 types of record"},
 		"service.plan/1":        {"service plan leaf-2013 for VINs that begin with 1N4AZ0CP?, intervals: 1"},
+		"service.progress/1":    {"repair order A-1001: awaiting parts, expected 2026-05-06"},
 		"service.visit/1": {
 			"maintenance, order A-1001, work lines: 1",
 			"other, order A, work lines: 1",

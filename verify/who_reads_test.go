@@ -22,7 +22,7 @@ const (
 		dispute.opened/1 dispute.answered/1 dispute.decided/1 dispute.appealed/1 dispute.appeal_decided/1 case.evidence/1 case.message/1 case.withdrawn/1
 		personal.erased/1 document.erased/1 documents.shared/1 hold.placed/1 hold.released/1
 		warranty.cover/1 warranty.claim/1 warranty.status/1 warranty.assessed/1 warranty.payment_requested/1 warranty.paid/1 warranty.appealed/1 warranty.appeal_decided/1
-		part.order/1 part.return/1 recall.affects/1 recall.notified/1 recall.lifted/1`
+		part.order/1 part.return/1 recall.affects/1 recall.notified/1 recall.lifted/1 service.progress/1`
 	byTheirSource = `odometer.reading/1 diagnostic.scan/1 software.updated/1`
 )
 

@@ -71,6 +71,8 @@ type Status struct {
 	Refused   []Refusal    `json:"refused" doc:"invalid messages from peers since startup, by peer and error code"`
 	Peers     []PeerStatus `json:"peers" doc:"the other nodes"`
 	Warnings  []ErrorBody  `json:"warnings,omitempty" doc:"problems that need attention but do not block records"`
+
+	Extensions []string `json:"extensions,omitempty" doc:"supported record types that no feature level implies"`
 }
 
 // PeerStatus is a node's view of one peer.

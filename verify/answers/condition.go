@@ -1,8 +1,13 @@
 package answers
 
-import "github.com/milepost-log/milepost/verify/judge"
+import (
+	"slices"
 
-// Condition holds the findings of the latest diagnostic scan.
+	"github.com/milepost-log/milepost/record/jcs"
+	"github.com/milepost-log/milepost/verify/judge"
+)
+
+// Condition holds the findings of the latest diagnostic scan, and the latest value of each item that it omitted.
 type Condition struct {
 	Day      string   `json:"day"`
 	KM       *int64   `json:"km,omitempty"`
@@ -13,22 +18,24 @@ type Condition struct {
 }
 
 func (h *history) condition() *Condition {
-	var last *judge.Entry
-	for i := range h.in.Workshop {
-		e := &h.in.Workshop[i]
-		if e.Record != nil && e.Record.Type == "diagnostic.scan/1" && (last == nil || !e.Record.EventTime.Before(last.Record.EventTime)) {
-			last = e
+	var scans []judge.Entry // latest first
+	for _, e := range slices.Backward(h.in.Workshop) {
+		if e.Record != nil && e.Record.Type == "diagnostic.scan/1" {
+			scans = append(scans, e)
 		}
 	}
-	if last == nil {
+	if len(scans) == 0 {
 		return nil
 	}
+	slices.SortStableFunc(scans, func(a, b judge.Entry) int { return b.Record.EventTime.Compare(a.Record.EventTime) })
+	last := scans[0]
 	r := last.Record
 	c := &Condition{Day: dayOf(r.EventTime), KM: h.at(r.Body.Get("reading_ref").Str).km(), Author: r.Author, Record: last.Hash}
 	if !r.Body.Has("dtcs") {
 		c.Found = append(c.Found, "no trouble codes")
 	}
 	c.Found = append(c.Found, r.Def.Details(r.Body)...)
+	c.Found = append(c.Found, earlierMeasurements(scans)...)
 	if r.Body.Has("dtcs") || r.Body.Get("mil_on").Int == 1 {
 		for _, e := range h.of("modification.declared/1") {
 			if !e.EventTime.After(r.EventTime) {
@@ -37,4 +44,31 @@ func (h *history) condition() *Condition {
 		}
 	}
 	return c
+}
+
+// earlierMeasurements describes, with their dates, the measurements that no later scan has repeated. Trouble codes do
+// not carry over, because a scan without any reports that there are none.
+func earlierMeasurements(latestFirst []judge.Entry) (found []string) {
+	seen := map[string]bool{}
+	unseen := func(object jcs.Value, items ...string) jcs.Value {
+		values := jcs.Make()
+		for _, item := range items {
+			if object.Has(item) && !seen[item] {
+				seen[item], values = true, values.With(item, object.Get(item))
+			}
+		}
+		return values
+	}
+	for i, scan := range latestFirst {
+		r := scan.Record
+		pads := unseen(r.Body.Get("brake_pad_wear"), "fl", "fr", "rl", "rr")
+		measured := unseen(r.Body, "battery_12v_mv", "soh_100").With("brake_pad_wear", pads)
+		if i == 0 {
+			continue
+		}
+		for _, line := range r.Def.Details(measured) {
+			found = append(found, line+" (measured "+dayOf(r.EventTime)+")")
+		}
+	}
+	return found
 }

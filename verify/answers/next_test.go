@@ -112,7 +112,10 @@ func TestConditionAtTheLastScan(t *testing.T) {
 	const found, clean = `{"dtcs":[{"code":"P0A80","status":"stored"}],"source":"workshop","tool":"x"}`, `{"battery_12v_mv":12480,"source":"workshop","tool":"x"}`
 	for _, test := range []struct{ first, second, want string }{
 		{found, clean, "2021-01-03 no trouble codes, starter battery: 12.48 V "},
-		{clean, found, "2021-01-03 stored codes: P0A80 2021-01-02"},
+		{clean, found, "2021-01-03 stored codes: P0A80, starter battery: 12.48 V (measured 2021-01-01) 2021-01-02"},
+		{`{"brake_pad_wear":{"fl":80,"rl":30},"source":"workshop","tool":"x"}`,
+			`{"brake_pad_wear":{"fl":5},"source":"workshop","tool":"x"}`,
+			"2021-01-03 no trouble codes, brake pads worn: front left 5%, brake pads worn: rear left 30% (measured 2021-01-01) "},
 	} {
 		c := newCar(t)
 		if a := c.ask("2022-01-01"); a.Condition != nil {

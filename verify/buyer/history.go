@@ -106,7 +106,8 @@ func (f formatter) describe(r *record.Record) string {
 	if r.Def == nil {
 		return f.lang.Text("event.unknown", args)
 	}
-	if f.lang == locale.English && r.Def.Say != nil && r.Type != readingType && r.Def.Case != "dispute" {
+	citesHashes := r.Def.Case == "dispute" || r.Def.Case == "correction"
+	if f.lang == locale.English && r.Def.Say != nil && r.Type != readingType && !citesHashes {
 		what, _ := r.Def.Say(r.Body)
 		first, size := utf8.DecodeRuneInString(what)
 		return strings.ToUpper(string(first)) + what[size:]
