@@ -18,11 +18,12 @@ var classes = []struct{ class, subject, history, readers string }{
 	{"A", "access", "the access history", "the vehicle's dealers, its manufacturer and auditors; others need a grant"},
 	{"N", "notice", "members' notices", "all members"},
 	{"C", "campaign", "recalls", "all members"},
+	{"R", "anchor", "anchors for receipts", "all members"},
 	{"O", "member", "the members", "all members"},
 	{"G", Governance, "the log itself", "all members"},
 }
 
-// ReadClasses returns the read classes of the type's subjects: V, W, A, O, C, N or G.
+// ReadClasses returns the read classes of the type's subjects: V, W, A, O, C, N, R or G.
 func (t *Type) ReadClasses() (all []string) {
 	for _, s := range t.Subjects {
 		if c := ClassOf(s); !slices.Contains(all, c) {
@@ -135,7 +136,7 @@ func Docs() []byte {
 	b.WriteString("| class | subject | history | read by |\n|---|---|---|---|\n")
 	for _, c := range classes {
 		subject := map[string]string{"vehicle": "vehicle/VIN`, `vehicle/short/NUMBER", "workshop": "workshop/VIN", "access": "access/VIN", "notice": "notice/NAME",
-			"campaign": "campaign/ID", "member": "member/NAME", Governance: Governance}[c.subject]
+			"campaign": "campaign/ID", "anchor": "anchor/NAME/SEQUENCE", "member": "member/NAME", Governance: Governance}[c.subject]
 		fmt.Fprintf(&b, "| %s | `%s` | %s | %s |\n", c.class, subject, c.history, c.readers)
 	}
 	b.WriteString("\n" + docsFields)

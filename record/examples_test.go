@@ -126,7 +126,8 @@ func parsed(text string) jcs.Value {
 
 func defaultSubjects(d *Type) string {
 	of := map[string]string{Governance: Governance, "member": "member/" + testAuthor, "notice": "notice/" + testAuthor, "campaign": "campaign/26V-014",
-		"vehicle": "vehicle/" + testVIN, "workshop": "workshop/" + testVIN, "access": "access/" + testVIN}
+		"vehicle": "vehicle/" + testVIN, "workshop": "workshop/" + testVIN, "access": "access/" + testVIN,
+		"anchor": "anchor/" + testAuthor + "/2"}
 	switch {
 	case len(d.Subjects) == 2 && d.Subjects[0] == "campaign":
 		return of["campaign"] + " " + of["vehicle"]
@@ -178,6 +179,7 @@ var alsoPass = map[string][]jcs.Value{
 	},
 	"evidence.external/1": {obj("issued", "2026-05-04", "issuer", "x", "kind", "service_book", "trust", "claimed")},
 	"document.issued/1":   {obj("as_of", 0, "digest", testHash)},
+	"audit.anchor/1":      {obj("commitment", testHash, "sequence", 2)},
 	"outage.declared/1":   {obj("from", "2026-05-04T08:00:00Z", "reason", "power_cut")},
 	"personal.erased/1":   {obj("basis", "request", "fields", []string{"owner", "plate"}, "record", testHash)},
 	"correction.requested/1": {

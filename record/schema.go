@@ -37,6 +37,7 @@ var subjectPatterns = map[string]string{
 	Governance: "^governance$",
 	"member":   "^member/[a-z0-9.-]+(/[a-z0-9._-]+)*$",
 	"notice":   "^notice/[a-z0-9.-]+(/[a-z0-9._-]+)*$",
+	"anchor":   "^anchor/[a-z0-9.-]+(/[a-z0-9._-]+)*/[1-9][0-9]{0,9}$",
 	"vehicle":  "^vehicle/(" + vinPattern + "|short/[A-Z0-9-]{3,16})$",
 	"workshop": "^workshop/" + vinPattern + "$",
 	"access":   "^access/" + vinPattern + "$",

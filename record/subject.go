@@ -26,7 +26,7 @@ var (
 )
 
 // SubjectClass validates a subject and returns its first segment: governance, member, vehicle, workshop, access,
-// campaign or notice.
+// campaign, notice or anchor.
 func SubjectClass(s string) (string, error) {
 	class, rest, _ := strings.Cut(s, "/")
 	ok := false
@@ -46,6 +46,8 @@ func SubjectClass(s string) (string, error) {
 			return "", fault.New("subject", "", err.Error()).WithHint(fault.Hint(err))
 		}
 		ok = true
+	case "anchor":
+		ok = isAnchorName(rest)
 	case "campaign":
 		ok = campaignForm.MatchString(rest)
 	}
@@ -78,6 +80,8 @@ func (t *Type) SubjectsOf(body jcs.Value, author, vehicle, campaign string) (sub
 			subjects = append(subjects, class)
 		case "member":
 			subjects = append(subjects, MemberSubject(body.Get(t.Owner).Str))
+		case "anchor":
+			subjects = append(subjects, anchorSubject(author, body))
 		case "notice":
 			subjects = append(subjects, NoticeSubject(author))
 		case "campaign":

@@ -22,6 +22,7 @@ func TestWhatRecordsSay(t *testing.T) {
 			"grant 0123456789ab used (tls), tree size 1",
 		},
 		"advice.issued/1": {"advice issued, made by market-3"},
+		"audit.anchor/1":  {"anchor 2 of off-log events", "anchor 2 of off-log events"},
 		"case.evidence/1": {"evidence submitted for case 0123456789ab"},
 		"case.message/1":  {"message for case 0123456789ab"},
 		"case.withdrawn/1": {
@@ -143,6 +144,7 @@ func TestWhatRecordsSay(t *testing.T) {
 			"maintenance, order A-1001, work lines: 1",
 			"other, order A, work lines: 1",
 		},
+		"software.required/1": {"software 5SH0B of VCM required for VINs that begin with 1N4AZ0CP?"},
 		"software.updated/1": {
 			"software of VCM is now 5SH0B, was 5SH0A",
 			"software of VCM is now 2, over the air",

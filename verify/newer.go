@@ -58,7 +58,7 @@ func unknownHistory(h *FileHistory) string {
 func unknownClass(subject string) string {
 	class, _, _ := strings.Cut(subject, "/")
 	const vin = "11111111111111111" // also well formed as a campaign ID
-	for _, example := range []string{subject, class, class + "/" + vin, class + "/member.example"} {
+	for _, example := range []string{subject, class, class + "/" + vin, class + "/member.example/1"} {
 		if _, err := record.SubjectClass(example); err == nil {
 			return ""
 		}

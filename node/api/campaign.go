@@ -66,6 +66,11 @@ func (srv *Server) getCampaignProof(w http.ResponseWriter, r *http.Request, c Ca
 	if err != nil {
 		return err
 	}
+	return srv.serveWholeProof(w, r, subject)
+}
+
+// serveWholeProof responds with the proof file of a history from which nothing is withheld.
+func (srv *Server) serveWholeProof(w http.ResponseWriter, r *http.Request, subject string) error {
 	if err := srv.Strict(r); err != nil {
 		return err
 	}

@@ -173,6 +173,11 @@ func (srv *Server) Endpoints() []Endpoint {
 			Says: "The proof file of a recall's complete history, including every affected vehicle.",
 		},
 		{
+			Pattern: "GET /v1/anchors/{id}/proof", Who: Members, Serve: srv.getAnchorProof,
+			Query: []Parameter{Strictly}, Gives: []any{InJSON},
+			Says: "The proof file of one anchor of off-log events. The id is MEMBER/SEQUENCE, percent-encoded.",
+		},
+		{
 			Pattern: "GET /v1/members", Who: Members, Serve: srv.getMembers,
 			Query: []Parameter{Strictly, afterParam, limitParam}, Gives: []any{[]client.MemberAnswer{}},
 			Says: "All members, with their keys and roles.",
