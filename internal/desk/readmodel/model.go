@@ -9,6 +9,7 @@ import (
 	"github.com/milepost-log/milepost/certs/fault"
 	"github.com/milepost-log/milepost/internal/desk/logclient"
 	"github.com/milepost-log/milepost/internal/desk/store"
+	"github.com/milepost-log/milepost/node/client"
 )
 
 const (
@@ -41,6 +42,8 @@ type Model struct {
 	cache cache
 	wake  chan struct{}
 
+	observers []Observer // fixed before Run
+
 	syncing      sync.Mutex // held throughout Sync; guards casesChecked
 	casesChecked time.Time
 
@@ -56,6 +59,13 @@ func New(cfg Config) *Model {
 	}
 	return &Model{cfg: cfg, wake: make(chan struct{}, 1)}
 }
+
+// Observer derives a feature's own data from a history that the model has just read from node in the background. The
+// function that it returns stores that data, in the transaction that advances the cursor. It must be safe to repeat.
+type Observer func(ctx context.Context, node *client.Client, history *History) (save func(*store.Tx) error)
+
+// Observe adds an observer. It must be called before Run.
+func (m *Model) Observe(observer Observer) { m.observers = append(m.observers, observer) }
 
 // Run follows the log until ctx ends. It retries after every failure, and logs each new kind of failure once.
 func (m *Model) Run(ctx context.Context) {

@@ -21,6 +21,7 @@ type snapshot struct {
 	hasCustomer bool     // at the time of the fetch
 	summary     *summary // nil if the history was not read
 	cases       []indexedCase
+	derived     []func(*store.Tx) error // from the observers
 }
 
 // fetchSnapshots fetches the state of some vehicles. It holds only one history in memory at a time.
@@ -142,6 +143,9 @@ func (m *Model) addHistory(ctx context.Context, node *client.Client, s *snapshot
 		for i := range s.cases {
 			s.cases[i].Assessment = history.Assess(s.cases[i].Status.Case)
 		}
+		for _, observe := range m.observers {
+			s.derived = append(s.derived, observe(ctx, node, history))
+		}
 	}
 	return nil
 }
@@ -178,6 +182,11 @@ func (s *snapshot) save(tx *store.Tx) error {
 	}
 	for _, c := range s.cases {
 		if err := c.insert(tx); err != nil {
+			return err
+		}
+	}
+	for _, save := range s.derived {
+		if err := save(tx); err != nil {
 			return err
 		}
 	}
