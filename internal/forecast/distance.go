@@ -1,0 +1,73 @@
+package forecast
+
+import "time"
+
+const (
+	day  = 24 * time.Hour
+	year = 365 * day
+
+	minPaceSpan   = 90 * day // between the two readings that determine a pace
+	maxReadingAge = 2 * year
+	maxProjection = 5 * year
+
+	// The range of a pace, as multiples of the measured one. The backtest reports how often it holds.
+	slowPace, fastPace = 0.55, 1.45
+)
+
+// Reading is the total distance that a vehicle had covered at a point in time.
+type Reading struct {
+	At time.Time `json:"at"`
+	KM float64   `json:"km"`
+}
+
+// Range is an estimate with its plausible limits.
+type Range[T any] struct {
+	Low, Likely, High T
+}
+
+// Pace is a vehicle's average use between two readings.
+type Pace struct {
+	From, To Reading
+}
+
+// MeasurePace measures the pace from the latest reading back to the one nearest to a year earlier. The readings must
+// be in chronological order. It needs an increase over at least 90 days that ended within the last two years.
+func MeasurePace(readings []Reading, asOf time.Time) (pace Pace, ok bool) {
+	for len(readings) > 0 && readings[len(readings)-1].At.After(asOf) {
+		readings = readings[:len(readings)-1]
+	}
+	if len(readings) == 0 {
+		return Pace{}, false
+	}
+	pace.To = readings[len(readings)-1]
+	target := pace.To.At.Add(-year)
+	for _, r := range readings {
+		nearer := !ok || r.At.Sub(target).Abs() < pace.From.At.Sub(target).Abs()
+		if nearer && pace.To.At.Sub(r.At) >= minPaceSpan {
+			pace.From, ok = r, true
+		}
+	}
+	return pace, ok && pace.To.KM > pace.From.KM && asOf.Sub(pace.To.At) <= maxReadingAge
+}
+
+// PerYear returns the distance covered in 365 days.
+func (p Pace) PerYear() float64 { return (p.To.KM - p.From.KM) / years(p.To.At.Sub(p.From.At)) }
+
+// DistanceAt estimates the total distance at a time after the latest reading.
+func (p Pace) DistanceAt(at time.Time) Range[float64] {
+	driven := p.PerYear() * max(0, years(at.Sub(p.To.At)))
+	return Range[float64]{Low: p.To.KM + slowPace*driven, Likely: p.To.KM + driven, High: p.To.KM + fastPace*driven}
+}
+
+// Reaches estimates when the vehicle reaches a total distance. It withholds the estimate if the distance has already
+// been recorded, or is more than five years away.
+func (p Pace) Reaches(km float64) (dates Range[time.Time], ok bool) {
+	remaining := (km - p.To.KM) / p.PerYear()
+	if remaining <= 0 || remaining > years(maxProjection) {
+		return dates, false
+	}
+	at := func(factor float64) time.Time { return p.To.At.Add(time.Duration(remaining / factor * float64(year))) }
+	return Range[time.Time]{Low: at(fastPace), Likely: at(1), High: at(slowPace)}, true
+}
+
+func years(d time.Duration) float64 { return float64(d) / float64(year) }
