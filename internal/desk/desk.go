@@ -16,6 +16,7 @@ import (
 	"github.com/milepost-log/milepost/internal/desk/auth"
 	"github.com/milepost-log/milepost/internal/desk/legacy"
 	"github.com/milepost-log/milepost/internal/desk/logclient"
+	"github.com/milepost-log/milepost/internal/desk/notify"
 	"github.com/milepost-log/milepost/internal/desk/store"
 	"github.com/milepost-log/milepost/internal/desk/ui"
 	"github.com/milepost-log/milepost/node/cluster"
@@ -32,6 +33,8 @@ type Config struct {
 	// The remaining fields are optional.
 	Page       []byte                 // the checker page built by `make wasm`
 	SSO        auth.SSOConfig         // OpenID Connect provider for staff
+	PortalURL  string                 // public address of the portal; empty if it is not served
+	SMTP       *notify.SMTP           // mail server for the portal
 	Passphrase func() ([]byte, error) // unlocks the member's key files
 	Now        func() time.Time
 	Log        *slog.Logger
@@ -40,6 +43,7 @@ type Config struct {
 // Desk is an open desk. Handler serves its pages, and Run does its background work.
 type Desk struct {
 	Services
+	Portal
 	URL *url.URL // Config.URL, normalised
 
 	cfg     Config
@@ -56,6 +60,9 @@ func Open(ctx context.Context, cfg Config) (_ *Desk, err error) {
 	cfg.Log = cmp.Or(cfg.Log, slog.New(slog.DiscardHandler))
 	d := &Desk{cfg: cfg}
 	if d.URL, err = ui.ParseOrigin(cfg.URL); err != nil {
+		return nil, err
+	}
+	if err := d.parsePortalURL(); err != nil {
 		return nil, err
 	}
 	if err := cfg.SSO.Validate(); err != nil {

@@ -35,6 +35,7 @@ type Services struct {
 // buildServices creates every component other than DB and Log.
 func (d *Desk) buildServices(logOrigin string) {
 	d.Jobs = jobs.New(d.DB, d.cfg.Log)
+	d.buildPortalInfrastructure(logOrigin)
 	d.Attachments = attachments.New(d.DB, d.Log, d.Jobs)
 	d.Auth = auth.New(auth.Config{DB: d.DB, Directory: d.Log, Member: d.cfg.Member, LogOrigin: logOrigin, URL: d.URL})
 	d.Model = readmodel.New(readmodel.Config{

@@ -36,14 +36,14 @@ type User struct {
 func (u User) HasCredentials() bool { return u.HasPassword || u.HasSSO || u.Passkeys > 0 }
 
 const userColumns = `id, name, coalesce(email, ''), role, approval_limit, vehicles, language, revision, key_revoked,
-	coalesce(public_key, ''), user_handle,
+	coalesce(public_key, ''), user_handle, client,
 	EXISTS (SELECT 1 FROM passwords WHERE account = accounts.id),
 	EXISTS (SELECT 1 FROM sso_identities WHERE account = accounts.id),
 	(SELECT count(*) FROM passkeys WHERE account = accounts.id)`
 
 func scanUser(row store.Row) (u User, err error) {
 	err = row.Scan(&u.Account, &u.Name, &u.Email, &u.Role, store.JSON(&u.Limit), store.JSON(&u.Vehicles), &u.Language,
-		&u.Revision, &u.KeyRevoked, &u.publicKey, &u.handle, &u.HasPassword, &u.HasSSO, &u.Passkeys)
+		&u.Revision, &u.KeyRevoked, &u.publicKey, &u.handle, &u.Client, &u.HasPassword, &u.HasSSO, &u.Passkeys)
 	return u, err
 }
 
@@ -68,10 +68,11 @@ func nameOf(tx *store.Tx, account int64) (string, error) {
 	return store.Value[string](tx, `SELECT coalesce((SELECT name FROM accounts WHERE id = ?), '')`, account)
 }
 
-// Empty reports whether the desk has no open account.
+// Empty reports whether the staff site has no open account.
 func (s *Service) Empty(ctx context.Context) (bool, error) {
 	return store.Read(ctx, s.db, func(tx *store.Tx) (bool, error) {
-		return store.Value[bool](tx, `SELECT NOT EXISTS (SELECT 1 FROM accounts WHERE closed = 0)`)
+		return store.Value[bool](tx, `SELECT NOT EXISTS (SELECT 1 FROM accounts
+			WHERE closed = 0 AND client = 0 AND role <> ?)`, authz.PortalKey)
 	})
 }
 
@@ -125,8 +126,8 @@ func validEmail(email string) bool {
 		isPlainText(email) && !strings.ContainsAny(email, " <>,;")
 }
 
-// validate checks a normalised identity for an account, which is 0 if it is new. It returns form.Errors.
-func (id Identity) validate(tx *store.Tx, account int64) error {
+// validateIdentity checks a normalised identity for an account, which is 0 if it is new. It returns form.Errors.
+func (s *Service) validateIdentity(tx *store.Tx, id Identity, account int64) error {
 	errs := form.Errors{}
 	if !validName(id.Name) {
 		errs["name"] = i18n.M("auth.name.invalid", "limit", maxNameLength)
@@ -134,7 +135,8 @@ func (id Identity) validate(tx *store.Tx, account int64) error {
 	if !validEmail(id.Email) {
 		errs["email"] = i18n.M("auth.email.invalid")
 	}
-	_, err := store.Value[int64](tx, `SELECT id FROM accounts WHERE email = ? AND id <> ?`, id.Email, account)
+	_, err := store.Value[int64](tx, `SELECT id FROM accounts WHERE email = ? AND id <> ? AND (client <> 0) = ?`,
+		id.Email, account, s.cfg.Portal)
 	if err == nil {
 		errs["email"] = i18n.M("auth.email.taken")
 	} else if !errors.Is(err, store.ErrNotFound) {
@@ -143,15 +145,17 @@ func (id Identity) validate(tx *store.Tx, account int64) error {
 	return errs.Err()
 }
 
-// deleteCredentials removes every way into an account: credentials, sessions and invitations.
+// deleteCredentials removes every way into an account: credentials, sessions, links and unsent mail.
 func deleteCredentials(tx *store.Tx, user User) error {
 	tx.Purge()
-	for _, table := range []string{"passwords", "passkeys", "sso_identities", "invitations"} {
+	for _, table := range []string{
+		"passwords", "passkeys", "sso_identities", "invitations", "password_resets", "calendar_feeds", "mails",
+	} {
 		if err := tx.Exec(`DELETE FROM `+table+` WHERE account = ?`, user.Account); err != nil {
 			return err
 		}
 	}
-	return errors.Join(clearFailures(tx, user.Email), endSessions(tx, user.Account))
+	return errors.Join(clearFailures(tx, user.throttleKey()), endSessions(tx, user.Account))
 }
 
 // recordEvent audits an action by one account on another. Either may be 0.

@@ -3,6 +3,7 @@ package auth
 import (
 	"context"
 	"errors"
+	"slices"
 	"strings"
 	"time"
 
@@ -23,6 +24,7 @@ var errLastAdministrators = i18n.NewError("administrators", i18n.M("auth.adminis
 type Admin struct {
 	service   *Service
 	principal authz.Principal
+	client    int64 // the client whose accounts are managed; 0 for the staff site
 }
 
 // As returns the administrative operations for a principal.
@@ -32,15 +34,22 @@ func (s *Service) As(p authz.Principal) Admin { return Admin{service: s, princip
 // demoted since the request began.
 func (a Admin) update(ctx context.Context, change func(*store.Tx) error) error {
 	return a.service.db.Update(ctx, func(tx *store.Tx) error {
-		self, err := loadUser(tx, a.principal.Account)
-		if err != nil && !errors.Is(err, store.ErrNotFound) {
+		if err := a.authorise(tx); err != nil {
 			return err
-		}
-		if !self.Can(authz.ManageAccounts) || !self.HasCredentials() || self.KeyRevoked {
-			return authz.ErrForbidden
 		}
 		return change(tx)
 	})
+}
+
+func (a Admin) authorise(tx *store.Tx) error {
+	self, err := loadUser(tx, a.principal.Account)
+	if err != nil && !errors.Is(err, store.ErrNotFound) {
+		return err
+	}
+	if !a.permits(self.Principal) || !self.HasCredentials() || self.KeyRevoked {
+		return authz.ErrForbidden
+	}
+	return nil
 }
 
 // Access is a role and scope, as typed into a form.
@@ -52,11 +61,13 @@ type Access struct {
 
 // applyTo returns p with the new role and scope. Vehicles that p already has keep their time of assignment, so that
 // saving the form does not restore access that a sale has ended.
-func (in Access) applyTo(p authz.Principal, currency string, now time.Time) (authz.Principal, form.Errors) {
+func (in Access) applyTo(
+	p authz.Principal, roles []authz.Role, currency string, now time.Time,
+) (authz.Principal, form.Errors) {
 	errs := form.Errors{}
 	previous := p.Vehicles
 	p.Role, p.Limit, p.Vehicles = in.Role, nil, map[string]time.Time{}
-	if !in.Role.Valid() {
+	if !slices.Contains(roles, in.Role) {
 		errs["role"] = i18n.M("auth.role.invalid")
 	}
 	if strings.TrimSpace(in.Limit) != "" {
@@ -79,7 +90,7 @@ func (in Access) applyTo(p authz.Principal, currency string, now time.Time) (aut
 			p.Vehicles[vehicle] = assigned
 		}
 	}
-	if in.Role.IsStaff() {
+	if in.Role.IsStaff() || in.Role.IsPortal() {
 		p.Vehicles = nil
 	}
 	return p, errs
@@ -93,28 +104,47 @@ func (a Admin) currency(ctx context.Context) string {
 func (a Admin) Invite(ctx context.Context, name string, access Access) (link string, err error) {
 	currency := a.currency(ctx)
 	err = a.update(ctx, func(tx *store.Tx) error {
-		invited, errs := access.applyTo(authz.Principal{Name: strings.TrimSpace(name)}, currency, tx.Now())
-		if !validName(invited.Name) {
-			errs["name"] = i18n.M("auth.name.invalid", "limit", maxNameLength)
-		}
-		if invited.Role == authz.Customer && len(invited.Vehicles) == 0 {
-			errs["cars"] = i18n.M("auth.vehicles.required")
-		}
-		if len(errs) > 0 {
-			return errs
-		}
-		if link, err = a.service.issue(tx, Invitation{Principal: invited, IssuedBy: a.principal.Account}); err != nil {
-			return err
-		}
-		return recordEvent(tx, a.principal.Account, "account.invited", 0, invited.Role)
+		link, err = a.InviteIn(tx, Identity{Name: name}, access, currency)
+		return err
 	})
 	return link, err
+}
+
+// InviteIn is like Invite within the caller's transaction. The address is optional, and currency is the default for
+// the approval limit.
+func (a Admin) InviteIn(tx *store.Tx, id Identity, access Access, currency string) (link string, err error) {
+	if err := a.authorise(tx); err != nil {
+		return "", err
+	}
+	roles, err := rolesOf(tx, a.client)
+	if err != nil {
+		return "", err
+	}
+	id = id.normalised()
+	invited, errs := access.applyTo(authz.Principal{Name: id.Name, Client: a.client}, roles, currency, tx.Now())
+	if !validName(id.Name) {
+		errs["name"] = i18n.M("auth.name.invalid", "limit", maxNameLength)
+	}
+	if id.Email != "" && !validEmail(id.Email) {
+		errs["email"] = i18n.M("auth.email.invalid")
+	}
+	if invited.Role == authz.Customer && len(invited.Vehicles) == 0 {
+		errs["cars"] = i18n.M("auth.vehicles.required")
+	}
+	if len(errs) > 0 {
+		return "", errs
+	}
+	link, err = a.service.issue(tx, Invitation{Principal: invited, Email: id.Email, IssuedBy: a.principal.Account})
+	if err != nil {
+		return "", err
+	}
+	return link, recordEvent(tx, a.principal.Account, "account.invited", 0, invited.Role)
 }
 
 // RevokeInvitation deletes an invitation. It fails if the invitation has been used in the meantime.
 func (a Admin) RevokeInvitation(ctx context.Context, id int64) error {
 	return a.update(ctx, func(tx *store.Tx) error {
-		deleted, err := tx.ExecCount(`DELETE FROM invitations WHERE id = ?`, id)
+		deleted, err := tx.ExecCount(`DELETE FROM invitations WHERE id = ? AND client = ?`, id, a.client)
 		if err != nil {
 			return err
 		}
@@ -131,11 +161,15 @@ func (a Admin) RevokeInvitation(ctx context.Context, id int64) error {
 func (a Admin) SetAccess(ctx context.Context, account, revision int64, access Access) error {
 	currency := a.currency(ctx)
 	return a.update(ctx, func(tx *store.Tx) error {
-		user, err := loadUser(tx, account)
+		user, err := a.load(tx, account)
 		if err != nil {
 			return err
 		}
-		changed, errs := access.applyTo(user.Principal, currency, tx.Now())
+		roles, err := rolesOf(tx, a.client)
+		if err != nil {
+			return err
+		}
+		changed, errs := access.applyTo(user.Principal, roles, currency, tx.Now())
 		if revision != 0 && revision != user.Revision {
 			errs[""] = i18n.M("auth.conflict")
 		}
@@ -166,7 +200,7 @@ func (a Admin) SetAccess(ctx context.Context, account, revision int64, access Ac
 // Reset ends an account's sessions, credentials and invitations, and returns the URL at which its user sets new ones.
 func (a Admin) Reset(ctx context.Context, account int64) (link string, err error) {
 	err = a.update(ctx, func(tx *store.Tx) error {
-		user, err := loadUser(tx, account)
+		user, err := a.load(tx, account)
 		if err != nil {
 			return err
 		}
@@ -185,35 +219,42 @@ func (a Admin) Reset(ctx context.Context, account int64) (link string, err error
 // Close ends an account permanently and erases its name, address, credentials and record key.
 func (a Admin) Close(ctx context.Context, account int64) error {
 	return a.update(ctx, func(tx *store.Tx) error {
-		user, err := loadUser(tx, account)
+		user, err := a.load(tx, account)
 		if err != nil {
 			return err
 		}
 		if err := checkAdministratorsRemain(tx, user); err != nil {
 			return err
 		}
-		return errors.Join(
-			deleteCredentials(tx, user),
-			revokeIssued(tx, user),
-			tx.Exec(`UPDATE accounts SET closed = 1, name = '', email = NULL, role = '', approval_limit = NULL,
-				vehicles = NULL, language = '', key_seed = NULL, public_key = NULL, user_handle = NULL
-				WHERE id = ?`, account),
-			recordEvent(tx, a.principal.Account, "account.closed", account, ""),
-		)
+		return closeAccount(tx, a.principal.Account, user)
 	})
 }
 
+func closeAccount(tx *store.Tx, actor int64, user User) error {
+	return errors.Join(
+		deleteCredentials(tx, user),
+		revokeIssued(tx, user),
+		tx.Exec(`DELETE FROM notification_settings WHERE account = ?`, user.Account),
+		tx.Exec(`UPDATE accounts SET closed = 1, name = '', email = NULL, role = '', approval_limit = NULL,
+			vehicles = NULL, language = '', key_seed = NULL, public_key = NULL, user_handle = NULL
+			WHERE id = ?`, user.Account),
+		recordEvent(tx, actor, "account.closed", user.Account, ""),
+	)
+}
+
 func checkAdministratorsRemain(tx *store.Tx, leaving User) error {
-	if leaving.Role != authz.Administrator || leaving.KeyRevoked {
+	if leaving.Role != authz.Administrator && leaving.Role != authz.ClientAdministrator || leaving.KeyRevoked {
 		return nil
 	}
-	count, err := countAdministrators(tx)
+	count, err := countAdministrators(tx, leaving.Client)
 	if err == nil && count <= minAdministrators {
 		return errLastAdministrators
 	}
 	return err
 }
 
-func countAdministrators(tx *store.Tx) (int, error) {
-	return store.Value[int](tx, `SELECT count(*) FROM accounts WHERE role = ? AND key_revoked = 0`, authz.Administrator)
+func countAdministrators(tx *store.Tx, client int64) (int, error) {
+	return store.Value[int](tx, `SELECT count(*) FROM accounts
+		WHERE closed = 0 AND client = ? AND role IN (?, ?) AND key_revoked = 0`,
+		client, authz.Administrator, authz.ClientAdministrator)
 }

@@ -30,9 +30,9 @@ func ImportAccount(tx *store.Tx, member string, a FullAccount) error {
 	}
 	// Earlier versions allowed Enrol to reuse an address. As there, it belongs to the first account that has it.
 	email := normaliseEmail(a.Email)
-	err := tx.Exec(`INSERT INTO accounts (id, name, email, role, approval_limit, vehicles, user_handle)
-		VALUES (?, ?, nullif(?, (SELECT email FROM accounts WHERE email = ?)), ?, ?, ?, ?)`,
-		a.Account, a.Name, email, email, a.Role, store.JSON(&a.Limit), store.JSON(&a.Vehicles), a.Handle)
+	err := tx.Exec(`INSERT INTO accounts (id, name, email, role, approval_limit, vehicles, user_handle, client)
+		VALUES (?, ?, nullif(?, (SELECT email FROM accounts WHERE email = ? AND client = ?)), ?, ?, ?, ?, ?)`,
+		a.Account, a.Name, email, email, a.Client, a.Role, store.JSON(&a.Limit), store.JSON(&a.Vehicles), a.Handle, a.Client)
 	if err != nil {
 		return err
 	}
@@ -46,19 +46,22 @@ func ImportAccount(tx *store.Tx, member string, a FullAccount) error {
 			return err
 		}
 	}
+	if a.Client != 0 {
+		return nil // The portal key signs for this account.
+	}
 	return storeKey(tx, member, a.Account, a.Seed)
 }
 
 // ImportInvitation stores an invitation under the hexadecimal SHA-256 hash of its code.
 func ImportInvitation(tx *store.Tx, codeHash string, in Invitation) error {
 	if in.Account != 0 {
-		in.Principal = authz.Principal{Account: in.Account} // The account holds the name, role and scope.
+		in.Principal = authz.Principal{Account: in.Account, Client: in.Client} // The account holds the name, role and scope.
 	}
 	return tx.Exec(`INSERT INTO invitations
-		(code_hash, issued_by, account, name, role, approval_limit, vehicles, totp_secret, expires_at)
-		VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?)`,
+		(code_hash, issued_by, account, name, role, approval_limit, vehicles, totp_secret, expires_at, client, email)
+		VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)`,
 		codeHash, in.IssuedBy, in.Account, in.Name, in.Role, store.JSON(&in.Limit), store.JSON(&in.Vehicles),
-		tx.Seal(invitationLabel(codeHash), []byte(in.TOTPSecret)), in.Expires)
+		tx.Seal(invitationLabel(codeHash), []byte(in.TOTPSecret)), in.Expires, in.Client, in.Email)
 }
 
 // ImportSession stores a session under the hexadecimal SHA-256 hash of its token, if the account is open.

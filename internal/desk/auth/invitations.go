@@ -24,7 +24,7 @@ var errInvitation = i18n.NewError("not_found", i18n.M("auth.invitation.invalid")
 type Invitation struct {
 	authz.Principal // Account is 0 for a new account
 	ID              int64
-	Email           string // current address of an account that was reset
+	Email           string // current address of an account that was reset, or a suggestion for a new one
 	IssuedBy        int64  // 0 for the operator, or if unknown
 	Expires         time.Time
 	TOTPSecret      string // becomes the account's secret if the user chooses a password
@@ -52,22 +52,22 @@ func (s *Service) InviteAdministrator(ctx context.Context) (link string, err err
 
 // Invitation returns the valid invitation that has the given code.
 func (s *Service) Invitation(ctx context.Context, code string) (Invitation, error) {
-	return store.Read(ctx, s.db, func(tx *store.Tx) (Invitation, error) { return loadInvitation(tx, code) })
+	return store.Read(ctx, s.db, func(tx *store.Tx) (Invitation, error) { return s.loadInvitation(tx, code) })
 }
 
-func loadInvitation(tx *store.Tx, code string) (Invitation, error) {
+func (s *Service) loadInvitation(tx *store.Tx, code string) (Invitation, error) {
 	var in Invitation
 	var sealed []byte
-	err := tx.Get(`SELECT id, issued_by, account, name, role, approval_limit, vehicles, expires_at, totp_secret
-		FROM invitations WHERE code_hash = ? AND expires_at > ?`, digest(code), tx.Now()).
+	err := tx.Get(`SELECT id, issued_by, account, name, role, approval_limit, vehicles, expires_at, totp_secret,
+		client, email FROM invitations WHERE code_hash = ? AND expires_at > ?`, digest(code), tx.Now()).
 		Scan(&in.ID, &in.IssuedBy, &in.Account, &in.Name, &in.Role, store.JSON(&in.Limit), store.JSON(&in.Vehicles),
-			&in.Expires, &sealed)
+			&in.Expires, &sealed, &in.Client, &in.Email)
 	if err == nil && in.Account != 0 {
 		var user User
 		user, err = loadUser(tx, in.Account)
 		in.Principal, in.Email = user.Principal, user.Email
 	}
-	if errors.Is(err, store.ErrNotFound) {
+	if errors.Is(err, store.ErrNotFound) || err == nil && !s.serves(in.Principal) {
 		return Invitation{}, errInvitation
 	}
 	if err != nil {
@@ -81,7 +81,7 @@ func loadInvitation(tx *store.Tx, code string) (Invitation, error) {
 // revokeIssued deletes the invitations whose links a user may have retained. For an administrator these include the
 // ones without a known issuer.
 func revokeIssued(tx *store.Tx, user User) error {
-	return tx.Exec(`DELETE FROM invitations WHERE issued_by = ? OR (issued_by = 0 AND ?)`,
+	return tx.Exec(`DELETE FROM invitations WHERE issued_by = ? OR (issued_by = 0 AND client = 0 AND ?)`,
 		user.Account, user.Can(authz.ManageAccounts))
 }
 
@@ -98,7 +98,7 @@ func (s *Service) Join(ctx context.Context, code string, id Identity, password, 
 	if !ok {
 		errs["once"] = i18n.M("auth.code.wrong")
 	}
-	err = s.db.View(ctx, func(tx *store.Tx) error { return id.validate(tx, invitation.Account) })
+	err = s.db.View(ctx, func(tx *store.Tx) error { return s.validateIdentity(tx, id, invitation.Account) })
 	if invalid, ok := errors.AsType[form.Errors](err); ok {
 		maps.Copy(errs, invalid)
 	} else if err != nil {
@@ -118,7 +118,7 @@ type credentialWriter func(tx *store.Tx, account int64) error
 func (s *Service) accept(ctx context.Context, code string, id Identity, addCredential credentialWriter) (string, error) {
 	host := s.currentHost(ctx)
 	return s.signIn(ctx, func(tx *store.Tx) (int64, error) {
-		invitation, err := loadInvitation(tx, code)
+		invitation, err := s.loadInvitation(tx, code)
 		if err != nil {
 			return 0, err
 		}
@@ -143,9 +143,9 @@ func useUp(tx *store.Tx, invitation Invitation) error {
 	return tx.Exec(`DELETE FROM invitations WHERE id = ?`, invitation.ID)
 }
 
-// create adds an account with a new record key and no credentials.
+// create adds an account without credentials. On the staff site it has a new record key.
 func (s *Service) create(tx *store.Tx, host *client.MemberAnswer, p authz.Principal, id Identity) (int64, error) {
-	if err := id.validate(tx, 0); err != nil {
+	if err := s.validateIdentity(tx, id, 0); err != nil {
 		return 0, err
 	}
 	number, err := nextAccountNumber(tx, host)
@@ -162,7 +162,7 @@ func (s *Service) create(tx *store.Tx, host *client.MemberAnswer, p authz.Princi
 
 // reactivate prepares an account that was reset for its new credential. A revoked record key is replaced.
 func (s *Service) reactivate(tx *store.Tx, account int64, id Identity) error {
-	if err := id.validate(tx, account); err != nil {
+	if err := s.validateIdentity(tx, id, account); err != nil {
 		return err
 	}
 	user, err := loadUser(tx, account)

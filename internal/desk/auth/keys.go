@@ -36,7 +36,8 @@ func storeKey(tx *store.Tx, member string, account int64, seed Seed) error {
 }
 
 func loadSeed(tx *store.Tx, account int64) (Seed, error) {
-	sealed, err := store.Value[[]byte](tx, `SELECT key_seed FROM accounts WHERE id = ? AND closed = 0`, account)
+	sealed, err := store.Value[[]byte](tx, `SELECT key_seed FROM accounts WHERE id = ? AND closed = 0 AND client = 0`,
+		account)
 	if err != nil {
 		return Seed{}, err
 	}
@@ -110,7 +111,7 @@ func setupOf(user User, host *client.MemberAnswer) Setup {
 			setup.KeyID = key.ID
 		}
 	}
-	if !user.Can(authz.SignRecords) || !isFromLog(host) {
+	if !user.Can(authz.SignRecords) || user.Client != 0 || !isFromLog(host) {
 		return setup
 	}
 	setup.KeyMissing = setup.KeyID == ""

@@ -27,8 +27,8 @@ type Overview struct {
 
 // view runs a read transaction with up-to-date knowledge of the keys on the log.
 func (a Admin) view(ctx context.Context, read func(*store.Tx, *client.MemberAnswer) error) error {
-	if err := a.principal.Require(authz.ManageAccounts); err != nil {
-		return err
+	if !a.permits(a.principal) {
+		return authz.ErrForbidden
 	}
 	host := a.service.currentHost(ctx)
 	if err := a.service.applyRevocations(ctx, host); err != nil {
@@ -38,14 +38,14 @@ func (a Admin) view(ctx context.Context, read func(*store.Tx, *client.MemberAnsw
 }
 
 func describeUser(tx *store.Tx, user User, host *client.MemberAnswer) (ManagedUser, error) {
-	failures, _, err := loadFailures(tx, user.Email)
+	failures, _, err := loadFailures(tx, user.throttleKey())
 	return ManagedUser{User: user, Setup: setupOf(user, host), Locked: failures >= maxFailures}, err
 }
 
 // User returns an open account, or store.ErrNotFound.
 func (a Admin) User(ctx context.Context, account int64) (managed ManagedUser, err error) {
 	err = a.view(ctx, func(tx *store.Tx, host *client.MemberAnswer) error {
-		user, err := loadUser(tx, account)
+		user, err := a.load(tx, account)
 		if err != nil {
 			return err
 		}
@@ -59,7 +59,8 @@ func (a Admin) User(ctx context.Context, account int64) (managed ManagedUser, er
 func (a Admin) Overview(ctx context.Context, afterUser, afterInvitation string) (overview Overview, err error) {
 	err = a.view(ctx, func(tx *store.Tx, host *client.MemberAnswer) error {
 		users, err := store.List(tx, scanUser, store.Query{
-			Select: userColumns, From: "accounts", Where: "closed = 0", Key: []string{"id"}, After: afterUser,
+			Select: userColumns, From: "accounts", Key: []string{"id"}, After: afterUser,
+			Where: "closed = 0 AND client = ? AND role <> ?", Args: []any{a.client, authz.PortalKey},
 		})
 		if err != nil {
 			return err
@@ -72,17 +73,17 @@ func (a Admin) Overview(ctx context.Context, afterUser, afterInvitation string) 
 			}
 			overview.Users.Items = append(overview.Users.Items, managed)
 		}
-		if overview.Invitations, err = listInvitations(tx, afterInvitation); err != nil {
+		if overview.Invitations, err = a.listInvitations(tx, afterInvitation); err != nil {
 			return err
 		}
-		administrators, err := countAdministrators(tx)
+		administrators, err := countAdministrators(tx, a.client)
 		overview.SoleAdministrator = administrators < minAdministrators
 		return err
 	})
 	return overview, err
 }
 
-func listInvitations(tx *store.Tx, after string) (store.Page[Invitation], error) {
+func (a Admin) listInvitations(tx *store.Tx, after string) (store.Page[Invitation], error) {
 	scan := func(row store.Row) (in Invitation, err error) {
 		err = row.Scan(&in.ID, &in.Account, &in.Name, &in.Role, &in.Expires)
 		return in, err
@@ -90,7 +91,7 @@ func listInvitations(tx *store.Tx, after string) (store.Page[Invitation], error)
 	return store.List(tx, scan, store.Query{
 		Select: "i.id, i.account, coalesce(a.name, i.name), coalesce(a.role, i.role), i.expires_at",
 		From:   "invitations i LEFT JOIN accounts a ON a.id = i.account",
-		Where:  "i.expires_at > ? AND coalesce(a.closed, 0) = 0", Args: []any{tx.Now()},
+		Where:  "i.expires_at > ? AND coalesce(a.closed, 0) = 0 AND i.client = ?", Args: []any{tx.Now(), a.client},
 		Key: []string{"i.id"}, After: after,
 	})
 }

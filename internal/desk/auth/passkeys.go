@@ -103,11 +103,11 @@ func storePasskey(tx *store.Tx, account int64, credential *webauthn.Credential, 
 func (p *Passkeys) BeginJoin(ctx context.Context, code string, id Identity) (*protocol.CredentialCreation, error) {
 	id = id.normalised()
 	err := p.db.View(ctx, func(tx *store.Tx) error {
-		invitation, err := loadInvitation(tx, code)
+		invitation, err := p.service.loadInvitation(tx, code)
 		if err != nil {
 			return err
 		}
-		return id.validate(tx, invitation.Account)
+		return p.service.validateIdentity(tx, id, invitation.Account)
 	})
 	if err != nil {
 		return nil, err

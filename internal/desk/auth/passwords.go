@@ -29,10 +29,10 @@ func (p Password) store(tx *store.Tx, account int64) error {
 }
 
 // loadPassword returns zero values if the address has no account with a password.
-func loadPassword(tx *store.Tx, email string) (account int64, p Password, err error) {
+func (s *Service) loadPassword(tx *store.Tx, email string) (account int64, p Password, err error) {
 	var sealed []byte
-	err = tx.Get(`SELECT id, hash, totp_secret, totp_step FROM accounts JOIN passwords ON account = id WHERE email = ?`,
-		email).Scan(&account, &p.Hash, &sealed, &p.TOTPStep)
+	err = tx.Get(`SELECT id, hash, totp_secret, totp_step FROM accounts JOIN passwords ON account = id
+		WHERE email = ? AND (client <> 0) = ?`, email, s.cfg.Portal).Scan(&account, &p.Hash, &sealed, &p.TOTPStep)
 	if errors.Is(err, store.ErrNotFound) {
 		return 0, Password{}, nil
 	}
@@ -73,10 +73,10 @@ func (s *Service) verifyPassword(ctx context.Context, email, password string) (a
 	s.hashSlots <- struct{}{}
 	defer func() { <-s.hashSlots }()
 	err = s.db.Update(ctx, func(tx *store.Tx) error {
-		if err := countAttempt(tx, email); err != nil {
+		if err := countAttempt(tx, throttleKey(s.cfg.Portal, email)); err != nil {
 			return err
 		}
-		account, p, err = loadPassword(tx, email)
+		account, p, err = s.loadPassword(tx, email)
 		return err
 	})
 	if err == nil && !passwordMatches(p.Hash, password) {
@@ -122,7 +122,8 @@ func (s *Service) ChangePassword(ctx context.Context, token, current, replacemen
 		}
 		return errors.Join(
 			tx.Exec(`UPDATE passwords SET hash = ? WHERE account = ?`, hash, user.Account),
-			clearFailures(tx, user.Email),
+			clearFailures(tx, user.throttleKey()),
+			tx.Exec(`DELETE FROM password_resets WHERE account = ?`, user.Account),
 			endOtherSessions(tx, user.Account, token),
 			recordEvent(tx, user.Account, "account.password_changed", 0, ""),
 		)

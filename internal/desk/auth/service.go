@@ -28,6 +28,7 @@ type Config struct {
 	Member    string   // name of the member that hosts the desk
 	LogOrigin string   // origin of the log, for key requests
 	URL       *url.URL // public address of the desk, from ui.ParseOrigin
+	Portal    bool     // serve the accounts of the portal instead of those of the staff site
 }
 
 // Service manages accounts, invitations, passwords and sessions. It is safe for concurrent use.

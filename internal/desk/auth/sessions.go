@@ -35,16 +35,19 @@ func (s *Service) signIn(ctx context.Context, identify func(*store.Tx) (int64, e
 		if err != nil {
 			return err
 		}
-		token, err = startSession(tx, account)
+		token, err = s.startSession(tx, account)
 		return err
 	})
 	return token, err
 }
 
-func startSession(tx *store.Tx, account int64) (token string, err error) {
+func (s *Service) startSession(tx *store.Tx, account int64) (token string, err error) {
 	user, err := loadUser(tx, account)
 	if err != nil {
 		return "", err
+	}
+	if !s.serves(user.Principal) {
+		return "", errBadCredentials
 	}
 	if user.KeyRevoked {
 		return "", errKeyRevoked
@@ -54,7 +57,7 @@ func startSession(tx *store.Tx, account int64) (token string, err error) {
 		tx.Exec(`DELETE FROM sessions WHERE active_at < ?`, tx.Now().Add(-draftGrace)),
 		tx.Exec(`DELETE FROM invitations WHERE expires_at < ?`, tx.Now()),
 		ImportSession(tx, digest(token), account, tx.Now(), tx.Now()),
-		clearFailures(tx, user.Email),
+		clearFailures(tx, user.throttleKey()),
 		recordEvent(tx, account, "account.signed_in", 0, ""),
 	)
 }
@@ -66,7 +69,7 @@ func (s *Service) Authenticate(ctx context.Context, token string, active bool) (
 		return nil, err
 	}
 	session, err := store.Read(ctx, s.db, func(tx *store.Tx) (*authz.Session, error) { return loadSession(tx, token) })
-	if err != nil || session == nil {
+	if err != nil || session == nil || !s.serves(session.Principal) {
 		return nil, err
 	}
 	now := s.db.Now()
@@ -93,6 +96,9 @@ func loadSession(tx *store.Tx, token string) (*authz.Session, error) {
 		return nil, err
 	}
 	user, err := loadUser(tx, account)
+	if err == nil && user.Client != 0 {
+		user, err = PortalUser(tx, account)
+	}
 	if err != nil {
 		return nil, err
 	}
@@ -142,7 +148,9 @@ func endOtherSessions(tx *store.Tx, account int64, token string) error {
 	return tx.Exec(`DELETE FROM sessions WHERE account = ? AND token_hash <> ?`, account, digest(token))
 }
 
-// RevokeTokens ends all sessions and invitations. A restored backup may contain some that have since been revoked.
+// RevokeTokens ends all sessions and secret links, and cancels unsent mail. A restored backup may contain some that
+// have since been revoked or sent.
 func RevokeTokens(tx *store.Tx) error {
-	return errors.Join(tx.Exec(`DELETE FROM sessions`), tx.Exec(`DELETE FROM invitations`))
+	return tx.Exec(`DELETE FROM sessions; DELETE FROM invitations; DELETE FROM password_resets;
+		DELETE FROM calendar_feeds; DELETE FROM mails`)
 }

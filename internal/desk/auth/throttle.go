@@ -3,6 +3,7 @@ package auth
 import (
 	"errors"
 	"math"
+	"strings"
 	"time"
 
 	"github.com/milepost-log/milepost/internal/desk/i18n"
@@ -21,12 +22,12 @@ var errLocked = i18n.NewError("forbidden", i18n.M("auth.locked"))
 
 // countAttempt refuses an attempt or records it as a failure in advance, so that neither concurrent requests nor a
 // crash yield extra guesses. A successful sign-in clears the count.
-func countAttempt(tx *store.Tx, email string) error {
+func countAttempt(tx *store.Tx, key string) error {
 	err := tx.Exec(`DELETE FROM sign_in_failures WHERE has_account = 0 AND failed_at < ?`, tx.Now().Add(-unknownRetention))
 	if err != nil {
 		return err
 	}
-	failures, last, err := loadFailures(tx, email)
+	failures, last, err := loadFailures(tx, key)
 	if err != nil {
 		return err
 	}
@@ -39,11 +40,11 @@ func countAttempt(tx *store.Tx, email string) error {
 	return tx.Exec(`INSERT INTO sign_in_failures (email_hash, has_account, failures, failed_at)
 		VALUES (?, EXISTS (SELECT 1 FROM accounts WHERE email = ?), 1, ?)
 		ON CONFLICT (email_hash) DO UPDATE SET failures = failures + 1, failed_at = excluded.failed_at`,
-		digest(email), email, tx.Now())
+		digest(key), strings.TrimPrefix(key, portalThrottlePrefix), tx.Now())
 }
 
-func loadFailures(tx *store.Tx, email string) (failures int, last time.Time, err error) {
-	err = tx.Get(`SELECT failures, failed_at FROM sign_in_failures WHERE email_hash = ?`, digest(email)).
+func loadFailures(tx *store.Tx, key string) (failures int, last time.Time, err error) {
+	err = tx.Get(`SELECT failures, failed_at FROM sign_in_failures WHERE email_hash = ?`, digest(key)).
 		Scan(&failures, &last)
 	if errors.Is(err, store.ErrNotFound) {
 		err = nil
@@ -51,6 +52,6 @@ func loadFailures(tx *store.Tx, email string) (failures int, last time.Time, err
 	return failures, last, err
 }
 
-func clearFailures(tx *store.Tx, email string) error {
-	return tx.Exec(`DELETE FROM sign_in_failures WHERE email_hash = ?`, digest(email))
+func clearFailures(tx *store.Tx, key string) error {
+	return tx.Exec(`DELETE FROM sign_in_failures WHERE email_hash = ?`, digest(key))
 }

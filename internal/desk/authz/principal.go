@@ -1,6 +1,7 @@
 package authz
 
 import (
+	"cmp"
 	"slices"
 	"strconv"
 	"time"
@@ -19,10 +20,16 @@ type Principal struct {
 	Role     Role
 	Limit    *money.Amount        // largest amount that the user may approve; nil for no limit
 	Vehicles map[string]time.Time // a customer's vehicle IDs, and when each was assigned
+
+	Client int64 // the customer to which a portal account belongs; 0 on the staff site
+	Signer int64 // the account whose key signs for a portal account
 }
 
+// SigningAccount returns the account whose key signs the user's records.
+func (p Principal) SigningAccount() int64 { return cmp.Or(p.Signer, p.Account) }
+
 // Actor returns the account's name on the log.
-func (p Principal) Actor() string { return strconv.FormatInt(p.Account, 10) }
+func (p Principal) Actor() string { return strconv.FormatInt(p.SigningAccount(), 10) }
 
 // Can reports whether the user has a permission.
 func (p Principal) Can(permission Permission) bool { return p.Role.Can(permission) }

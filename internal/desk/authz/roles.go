@@ -75,7 +75,7 @@ var (
 	finance     = slices.Concat(deciders, []Permission{RecordCommercial})
 
 	reception = slices.Concat(workshop, []Permission{
-		ViewPrices, EditCustomers, OpenCases, ShareVehicles, RecordCommercial, ImportRecords,
+		ViewPrices, EditCustomers, OpenCases, ShareVehicles, ManagePortal, RecordCommercial, ImportRecords,
 	})
 	administration = slices.Concat(reception, []Permission{
 		EraseCustomers, ManageAccounts, ViewAudit, ViewStatus, ManageProducts, PlaceHolds, EraseDocuments,
@@ -113,6 +113,12 @@ var policies = map[Role]policy{
 	Financier:     {permissions: finance, allVehicles: true, caseRecords: financierRecords, logRole: "financier"},
 	Reader:        {permissions: slices.Concat(staff, []Permission{ViewPrices}), allVehicles: true},
 	Customer:      {permissions: []Permission{OwnAccount, ViewVehicles}},
+
+	Owner:               {permissions: owner},
+	ClientAdministrator: {permissions: clientAdministrator},
+	ClientCustomer:      {permissions: clientCustomer},
+	ClientFinancier:     {permissions: clientFinancier},
+	PortalKey:           {permissions: []Permission{SignRecords}},
 }
 
 // Valid reports whether r is one of Roles.
@@ -131,7 +137,7 @@ func (r Role) LogRole() string { return policies[r].logRole }
 
 // Label returns the role's name for display.
 func (r Role) Label() i18n.Message {
-	if !r.Valid() {
+	if !r.Valid() && !r.IsPortal() {
 		return i18n.Raw(string(r))
 	}
 	return i18n.M("role." + string(r))
@@ -139,7 +145,7 @@ func (r Role) Label() i18n.Message {
 
 // Description explains what the role is for. It is empty for an unknown role.
 func (r Role) Description() i18n.Message {
-	if !r.Valid() {
+	if !r.Valid() && !r.IsPortal() {
 		return i18n.Message{}
 	}
 	return i18n.M("role." + string(r) + ".description")

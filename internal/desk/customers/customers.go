@@ -6,6 +6,7 @@ import (
 	"fmt"
 
 	"github.com/milepost-log/milepost/internal/desk/audit"
+	"github.com/milepost-log/milepost/internal/desk/auth"
 	"github.com/milepost-log/milepost/internal/desk/authz"
 	"github.com/milepost-log/milepost/internal/desk/drafts"
 	"github.com/milepost-log/milepost/internal/desk/search"
@@ -171,11 +172,15 @@ func update(tx *store.Tx, by authz.Principal, edited Customer) error {
 	)
 }
 
-// Erase permanently deletes a customer's contact details and the plates of the customer's vehicles.
+// Erase permanently deletes a customer's contact details, portal accounts and the plates of the customer's vehicles.
 func (s *Service) Erase(ctx context.Context, by authz.Principal, id int64) error {
 	if err := requireAll(by, authz.EraseCustomers); err != nil {
 		return err
 	}
+	return s.erase(ctx, by, id)
+}
+
+func (s *Service) erase(ctx context.Context, by authz.Principal, id int64) error {
 	return s.cfg.DB.Update(ctx, func(tx *store.Tx) error {
 		customer, err := get(tx, id)
 		if err != nil {
@@ -195,6 +200,9 @@ func (s *Service) Erase(ctx context.Context, by authz.Principal, id int64) error
 			if err := s.cfg.OnErase(tx, customer.Contact, vins); err != nil {
 				return err
 			}
+		}
+		if err := auth.CloseClient(tx, id); err != nil {
+			return err
 		}
 		tx.Purge()
 		return errors.Join(tx.Exec(`DELETE FROM customers WHERE id = ?`, id), recordEvent(tx, by, "customer.erased", id))

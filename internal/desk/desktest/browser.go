@@ -83,8 +83,8 @@ func NewBrowser(t testing.TB) *Browser {
 // As selects a user's desk and copies the user's session, if there is one, into the window.
 func (b *Browser) As(u *User) {
 	b.t.Helper()
-	b.origin = u.Desk.URL.String()
-	for _, cookie := range u.Client.Jar.Cookies(u.Desk.URL) {
+	b.origin = u.Site().String()
+	for _, cookie := range u.Client.Jar.Cookies(u.Site()) {
 		b.Open("/healthz")
 		b.Eval(fmt.Sprintf("document.cookie = %q", cookie))
 	}

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"log/slog"
 	"net"
+	"net/http"
 	"strings"
 	"sync"
 	"testing"
@@ -40,10 +41,13 @@ func (l *Log) Desk(member string, options ...func(*desk.Config)) *Desk {
 	l.t.Helper()
 	address, err := embed.FreeAddress()
 	Must(l.t, err)
+	portalAddress, err := embed.FreeAddress()
+	Must(l.t, err)
 	d := &Desk{t: l.t, Cluster: l, Address: address, Config: desk.Config{
 		Cluster: l.Config(), Member: member, Dir: l.t.TempDir(), Now: l.Now,
-		URL: "http://" + strings.Replace(address, "127.0.0.1", "localhost", 1),
-		Log: slog.New(slog.NewTextHandler(l.t.Output(), nil)),
+		URL:       "http://" + strings.Replace(address, "127.0.0.1", "localhost", 1),
+		PortalURL: "http://" + strings.Replace(portalAddress, "127.0.0.1", "localhost", 1),
+		Log:       slog.New(slog.NewTextHandler(l.t.Output(), nil)),
 	}}
 	for _, option := range options {
 		option(&d.Config)
@@ -59,16 +63,22 @@ func (d *Desk) Start() {
 	d.t.Helper()
 	opened, err := desk.Open(d.t.Context(), d.Config)
 	Must(d.t, err)
-	listener, err := net.Listen("tcp", d.Address)
-	Must(d.t, err)
+	sites := map[string]http.Handler{d.Address: opened.Handler()}
+	if opened.PortalURL != nil {
+		sites["127.0.0.1:"+opened.PortalURL.Port()] = opened.PortalHandler()
+	}
 	ctx, cancel := context.WithCancel(context.Background())
 	var running sync.WaitGroup
 	running.Go(func() { opened.Run(ctx) })
-	running.Go(func() {
-		if err := web.Serve(ctx, listener, nil, opened.Handler()); err != nil {
-			d.t.Error(err)
-		}
-	})
+	for address, site := range sites {
+		listener, err := net.Listen("tcp", address)
+		Must(d.t, err)
+		running.Go(func() {
+			if err := web.Serve(ctx, listener, nil, site); err != nil {
+				d.t.Error(err)
+			}
+		})
+	}
 	d.Desk, d.stop = opened, sync.OnceFunc(func() {
 		cancel()
 		running.Wait()
@@ -120,7 +130,14 @@ func (d *Desk) AddUser(p authz.Principal) *User {
 		return auth.ImportAccount(tx, d.Config.Member, account)
 	}))
 	u := d.Visitor()
-	u.Principal = p
+	u.Principal, u.portal = p, p.Client != 0
+	if u.portal {
+		user, err := store.Read(d.t.Context(), d.DB, func(tx *store.Tx) (auth.User, error) {
+			return auth.PortalUser(tx, p.Account)
+		})
+		Must(d.t, err)
+		u.Principal = user.Principal
+	}
 	u.SignIn()
 	return u
 }

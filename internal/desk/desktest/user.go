@@ -27,7 +27,8 @@ type User struct {
 	Client *http.Client
 	Header http.Header // sent with every request
 
-	t testing.TB
+	t      testing.TB
+	portal bool // the user visits the portal instead of the staff site
 }
 
 // Visitor returns a user who is not signed in.
@@ -45,7 +46,7 @@ func (u *User) SignIn() {
 	Must(u.t, u.Desk.DB.Update(u.t.Context(), func(tx *store.Tx) error {
 		return auth.ImportSession(tx, fmt.Sprintf("%x", sha256.Sum256([]byte(token))), u.Account, tx.Now(), tx.Now())
 	}))
-	u.Client.Jar.SetCookies(u.Desk.URL, []*http.Cookie{{Name: "desk" + u.Desk.URL.Port(), Value: token}})
+	u.Client.Jar.SetCookies(u.Site(), []*http.Cookie{{Name: u.cookieName(), Value: token}})
 }
 
 // Register registers the user's key and role on the log, as the member's administrator would.
@@ -61,7 +62,7 @@ func (u *User) Register() {
 // Do sends a request, follows redirects and returns the response, whatever its status.
 func (u *User) Do(method, path, contentType string, body io.Reader) *Page {
 	u.t.Helper()
-	request, err := http.NewRequestWithContext(u.t.Context(), method, u.Desk.URL.String()+path, body)
+	request, err := http.NewRequestWithContext(u.t.Context(), method, u.Site().String()+path, body)
 	Must(u.t, err)
 	request.Header = u.Header.Clone()
 	request.Header.Set("Content-Type", contentType)

@@ -71,7 +71,7 @@ func (w *Writer) Sign(entry Entry) (Record, error) {
 	if err != nil {
 		return Record{}, err
 	}
-	note, err := w.service.sign(w.Tx, w.change.By.Account, text)
+	note, err := w.service.sign(w.Tx, w.change.By.SigningAccount(), text)
 	if err != nil {
 		return Record{}, err
 	}
@@ -83,7 +83,7 @@ func (w *Writer) Queue(
 	vehicle string, note []byte, openings []record.Opening, files ...attachments.Attachment,
 ) (Record, error) {
 	stored, err := Insert(w.Tx, Record{
-		FormID: w.change.FormID, Account: w.change.By.Account, Vehicle: vehicle, State: Pending, Note: note,
+		FormID: w.change.FormID, Account: w.change.By.SigningAccount(), Vehicle: vehicle, State: Pending, Note: note,
 	})
 	if err != nil {
 		return Record{}, err

@@ -133,7 +133,9 @@ func (s *Service) Check(ctx context.Context, by authz.Principal, entry Entry) (*
 	if err != nil {
 		return nil, err
 	}
-	note, err := store.Read(ctx, s.cfg.DB, func(tx *store.Tx) ([]byte, error) { return s.sign(tx, by.Account, text) })
+	note, err := store.Read(ctx, s.cfg.DB, func(tx *store.Tx) ([]byte, error) {
+		return s.sign(tx, by.SigningAccount(), text)
+	})
 	if err != nil {
 		return nil, err
 	}

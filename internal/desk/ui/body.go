@@ -92,7 +92,7 @@ func (r *Request) ReadForm() (form.Submission, error) {
 	submission := form.Submission{Values: url.Values{}, Errors: form.Errors{}}
 	mediaType, params, _ := mime.ParseMediaType(r.Header.Get("Content-Type"))
 	if mediaType == "multipart/form-data" && r.PostForm == nil {
-		acceptFiles := r.Session != nil && r.route.maxUpload > 0
+		acceptFiles := (r.Session != nil || r.route.Public) && r.route.maxUpload > 0
 		if err := readParts(multipart.NewReader(r.Body, params["boundary"]), acceptFiles, &submission); err != nil {
 			return form.Submission{}, bodyError(err)
 		}

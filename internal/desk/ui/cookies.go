@@ -1,6 +1,7 @@
 package ui
 
 import (
+	"cmp"
 	"net/http"
 	"time"
 
@@ -23,7 +24,9 @@ var (
 )
 
 // name includes the port, because browsers share cookies between all ports of a host.
-func (c Cookie) name(r *Request) string { return "desk" + r.server.Origin.Port() + c.Suffix }
+func (c Cookie) name(r *Request) string {
+	return cmp.Or(r.server.CookieName, "desk") + r.server.Origin.Port() + c.Suffix
+}
 
 // Get returns the cookie's value, or "".
 func (c Cookie) Get(r *Request) string {

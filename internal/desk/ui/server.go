@@ -21,6 +21,9 @@ type Config struct {
 	Templates []fs.FS // each holds templates/PAGE.html and, optionally, templates/partials/*.html
 	Menu      []MenuItem
 
+	// CookieName starts the names of the site's cookies. It defaults to "desk".
+	CookieName string
+
 	// Static, if set, registers handlers that serve the same content to everyone, such as the checker page.
 	Static func(*http.ServeMux)
 

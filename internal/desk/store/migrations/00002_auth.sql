@@ -4,7 +4,8 @@
 CREATE TABLE accounts (
     id             INTEGER PRIMARY KEY,
     name           TEXT NOT NULL DEFAULT '',
-    email          TEXT UNIQUE,
+    email          TEXT,
+    client         INTEGER NOT NULL DEFAULT 0, -- the customer to which a portal account belongs
     role           TEXT NOT NULL DEFAULT '',
     approval_limit TEXT, -- money.Amount as JSON
     vehicles       TEXT, -- JSON object: vehicle ID to the time of its assignment
@@ -16,8 +17,9 @@ CREATE TABLE accounts (
     key_revoked    INTEGER NOT NULL DEFAULT 0, -- as last reported by the log
     user_handle    BLOB UNIQUE -- identifies the account to WebAuthn authenticators
 ) STRICT;
+CREATE UNIQUE INDEX accounts_by_email ON accounts (email, (client <> 0));
 CREATE INDEX accounts_closed ON accounts (id) WHERE closed = 1;
-CREATE INDEX accounts_open ON accounts (id) WHERE closed = 0;
+CREATE INDEX accounts_open ON accounts (client, id) WHERE closed = 0;
 CREATE INDEX accounts_by_role ON accounts (role);
 
 CREATE TABLE passwords (
@@ -59,6 +61,8 @@ CREATE TABLE invitations (
     code_hash      TEXT NOT NULL UNIQUE,
     issued_by      INTEGER NOT NULL, -- 0 for the operator, or if unknown
     account        INTEGER NOT NULL, -- the account being reset; 0 for a new account
+    client         INTEGER NOT NULL DEFAULT 0,
+    email          TEXT NOT NULL DEFAULT '', -- suggested for a new account
     name           TEXT NOT NULL,
     role           TEXT NOT NULL,
     approval_limit TEXT,

@@ -23,8 +23,8 @@ type Pages struct {
 	Status   *status.Service
 }
 
-// Routes returns the package's routes.
-func (p *Pages) Routes() []ui.Route {
+// OwnRoutes returns the routes by which users sign in and manage their own credentials. The portal serves them too.
+func (p *Pages) OwnRoutes() []ui.Route {
 	return []ui.Route{
 		ui.HandlePublic("GET /signin", p.showSignIn),
 		ui.HandlePublic("POST /signin", p.signIn),
@@ -35,8 +35,6 @@ func (p *Pages) Routes() []ui.Route {
 		ui.HandlePublic("POST /passkey/used", p.finishPasskeySignIn).ForScript(),
 		ui.HandlePublic("POST /passkey/new", p.beginPasskeyRegistration).ForScript(),
 		ui.HandlePublic("POST /passkey/made", p.finishPasskeyRegistration).ForScript(),
-		ui.HandlePublic("GET /sso", p.beginSSO),
-		ui.HandlePublic("GET /sso/callback", p.finishSSO),
 		ui.HandlePublic("POST /language", p.setLanguage),
 		ui.HandlePublic("GET /session", func(r *ui.Request) error { return r.JSON(r.Remaining()) }).ForScript(),
 
@@ -44,6 +42,14 @@ func (p *Pages) Routes() []ui.Route {
 		ui.Handle("GET /account", authz.OwnAccount, p.showProfile),
 		ui.Handle("POST /account/password", authz.OwnAccount, p.changePassword),
 		ui.Handle("POST /account/passkeys/{passkey}/remove", authz.OwnAccount, p.removePasskey),
+	}
+}
+
+// Routes returns the routes of the staff site.
+func (p *Pages) Routes() []ui.Route {
+	return append(p.OwnRoutes(),
+		ui.HandlePublic("GET /sso", p.beginSSO),
+		ui.HandlePublic("GET /sso/callback", p.finishSSO),
 		ui.Handle("GET /key", authz.SignRecords, p.downloadKeyRequest),
 
 		ui.Handle("GET /people", authz.ManageAccounts, p.showPeople),
@@ -54,7 +60,7 @@ func (p *Pages) Routes() []ui.Route {
 		ui.Handle("GET /people/{no}/key", authz.ManageAccounts, p.downloadKeyRequest),
 		ui.Handle("GET /activity", authz.ViewAudit, p.showActivity),
 		ui.Handle("GET /status", authz.ViewStatus, p.showStatus),
-	}
+	)
 }
 
 // parseID returns 0, which no row has, for anything but a number.

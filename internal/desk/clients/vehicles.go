@@ -1,0 +1,48 @@
+package clients
+
+import (
+	"errors"
+
+	"github.com/milepost-log/milepost/internal/desk/audit"
+	"github.com/milepost-log/milepost/internal/desk/authz"
+	"github.com/milepost-log/milepost/internal/desk/customers"
+	"github.com/milepost-log/milepost/internal/desk/store"
+	"github.com/milepost-log/milepost/record"
+)
+
+// Kind distinguishes private owners from corporate clients. Its values are stored.
+type Kind string
+
+// The kinds of client.
+const (
+	Owner   Kind = "owner"
+	Company Kind = "company"
+)
+
+// Of returns the client to which a vehicle is assigned, or 0.
+func Of(tx *store.Tx, vin string) (int64, error) {
+	return store.Value[int64](tx, `SELECT coalesce((SELECT customer FROM client_vehicles WHERE vin = ?), 0)`, vin)
+}
+
+// Assign gives a client access to a vehicle, and ends that of any other client. The caller checks the permission.
+func Assign(tx *store.Tx, by authz.Principal, client int64, vin string) error {
+	if current, err := Of(tx, vin); err != nil || current == client {
+		return err
+	}
+	return errors.Join(
+		Release(tx, by.Account, vin),
+		tx.Exec(`INSERT INTO client_vehicles (vin, customer, since) VALUES (?, ?, ?)`, vin, client, tx.Now()),
+		customers.SetCustomer(tx, vin, client),
+		audit.Record(tx, audit.Event{Account: by.Account, Action: "client.assigned", Subject: record.VehicleSubject(vin)}),
+	)
+}
+
+// Release ends a client's access to a vehicle, and deletes the notifications and calendar entries about it. The actor
+// is an account, or 0 for the desk itself.
+func Release(tx *store.Tx, actor int64, vin string) error {
+	deleted, err := tx.ExecCount(`DELETE FROM client_vehicles WHERE vin = ?`, vin)
+	if err != nil || deleted == 0 {
+		return err
+	}
+	return audit.Record(tx, audit.Event{Account: actor, Action: "client.released", Subject: record.VehicleSubject(vin)})
+}

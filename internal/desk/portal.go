@@ -1,0 +1,73 @@
+package desk
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"io/fs"
+	"net/http"
+	"net/url"
+	"slices"
+	"time"
+
+	"github.com/milepost-log/milepost/certs/fault"
+	"github.com/milepost-log/milepost/internal/desk/auth"
+	"github.com/milepost-log/milepost/internal/desk/notify"
+	"github.com/milepost-log/milepost/internal/desk/ui"
+	"github.com/milepost-log/milepost/internal/desk/ui/account"
+	"github.com/milepost-log/milepost/internal/desk/ui/portal"
+	"github.com/milepost-log/milepost/internal/desk/ui/staff"
+)
+
+// Portal holds the components of the site for owners and corporate clients. They exist even if the site is not served.
+type Portal struct {
+	PortalURL  *url.URL // Config.PortalURL, normalised; nil if the portal is not served
+	PortalAuth *auth.Service
+	Notify     *notify.Service
+}
+
+func (d *Desk) parsePortalURL() (err error) {
+	if d.cfg.PortalURL == "" {
+		d.cfg.SMTP = nil // every mail links to the portal
+		return nil
+	}
+	if d.PortalURL, err = ui.ParseOrigin(d.cfg.PortalURL); err != nil || *d.PortalURL == *d.URL {
+		return fault.New("usage", "--portal-url", fmt.Sprintf("%.80q is not a valid address for the portal", d.cfg.PortalURL)).
+			WithHint("give a scheme and host that differ from the desk's, such as https://portal.garage.example")
+	}
+	return nil
+}
+
+// buildPortalInfrastructure creates the components on which the desk's own services may depend.
+func (d *Desk) buildPortalInfrastructure(logOrigin string) {
+	address := cmp.Or(d.PortalURL, d.URL)
+	d.PortalAuth = auth.New(auth.Config{
+		DB: d.DB, Directory: d.Log, Member: d.cfg.Member, LogOrigin: logOrigin, URL: address, Portal: true,
+	})
+	d.Notify = notify.New(notify.Config{DB: d.DB, Jobs: d.Jobs, URL: address, SMTP: d.cfg.SMTP, Log: d.cfg.Log})
+}
+
+// PortalRoutes returns every route of the portal with its access rule.
+func (d *Desk) PortalRoutes() []ui.Route {
+	return slices.Concat(
+		(&account.Pages{Auth: d.PortalAuth, Passkeys: auth.NewPasskeys(d.PortalAuth)}).OwnRoutes(),
+		portal.HomePages{Vehicles: d.Vehicles, Notify: d.Notify}.Routes(),
+	)
+}
+
+// PortalHandler returns the portal. Config.PortalURL must be set.
+func (d *Desk) PortalHandler() http.Handler {
+	return ui.NewHandler(ui.Config{
+		Origin:       d.PortalURL,
+		CookieName:   "portal",
+		Routes:       d.PortalRoutes(),
+		Templates:    []fs.FS{account.Templates, staff.Templates, portal.Templates},
+		Menu:         portal.Menu,
+		Authenticate: d.PortalAuth.Authenticate,
+		Host: func(ctx context.Context) (string, *time.Location) {
+			return d.Log.Host(ctx).LegalName, d.Log.Zone(ctx)
+		},
+		Now: d.cfg.Now,
+		Log: d.cfg.Log,
+	})
+}

@@ -1,0 +1,30 @@
+package portal
+
+import (
+	"embed"
+
+	"github.com/milepost-log/milepost/internal/desk/authz"
+	"github.com/milepost-log/milepost/internal/desk/i18n"
+	"github.com/milepost-log/milepost/internal/desk/ui"
+)
+
+// Templates holds the package's pages, for ui.Config. They may use the partials of the staff site.
+//
+//go:embed templates
+var Templates embed.FS
+
+// Menu is the main menu of the portal.
+var Menu = []ui.MenuItem{
+	{Section: "home", Label: i18n.M("menu.home"), URL: "/", Permission: authz.UsePortal},
+}
+
+// withVIN passes the normalised {vin} of the path to a handler.
+func withVIN(handler func(r *ui.Request, vin string) error) ui.Handler {
+	return func(r *ui.Request) error {
+		vin, err := authz.VehicleID(r.PathValue("vin"))
+		if err != nil {
+			return ui.ErrNotFound
+		}
+		return handler(r, vin)
+	}
+}
