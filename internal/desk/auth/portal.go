@@ -32,13 +32,13 @@ func PortalUser(tx *store.Tx, account int64) (User, error) {
 	if err != nil {
 		return User{}, err
 	}
-	user.Vehicles = map[string]time.Time{}
+	user.Vehicles, user.OwnedFrom = map[string]time.Time{}, map[string]time.Time{}
 	_, err = store.All(tx, func(row store.Row) (vin string, err error) {
-		var since time.Time
-		err = row.Scan(&vin, &since)
-		user.Vehicles[vin] = since
+		var since, ownedFrom time.Time
+		err = row.Scan(&vin, &since, &ownedFrom)
+		user.Vehicles[vin], user.OwnedFrom[vin] = since, ownedFrom
 		return vin, err
-	}, `SELECT vin, since FROM client_vehicles WHERE customer = ?`, user.Client)
+	}, `SELECT vin, since, owned_from FROM client_vehicles WHERE customer = ?`, user.Client)
 	if err != nil {
 		return User{}, err
 	}

@@ -23,6 +23,9 @@ type Principal struct {
 
 	Client int64 // the customer to which a portal account belongs; 0 on the staff site
 	Signer int64 // the account whose key signs for a portal account
+
+	// OwnedFrom holds, for a portal account's vehicles, the time before which personal data is a previous owner's.
+	OwnedFrom map[string]time.Time
 }
 
 // SigningAccount returns the account whose key signs the user's records.

@@ -31,7 +31,8 @@ func Assign(tx *store.Tx, by authz.Principal, client int64, vin string) error {
 	}
 	return errors.Join(
 		Release(tx, by.Account, vin),
-		tx.Exec(`INSERT INTO client_vehicles (vin, customer, since) VALUES (?, ?, ?)`, vin, client, tx.Now()),
+		tx.Exec(`INSERT INTO client_vehicles (vin, customer, since, owned_from) VALUES (?1, ?2, ?3, ?3)`,
+			vin, client, tx.Now()),
 		customers.SetCustomer(tx, vin, client),
 		audit.Record(tx, audit.Event{Account: by.Account, Action: "client.assigned", Subject: record.VehicleSubject(vin)}),
 	)

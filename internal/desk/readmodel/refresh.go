@@ -39,7 +39,8 @@ func (m *Model) fetchSnapshots(ctx context.Context, node *client.Client, vins []
 	}
 	withCustomer, err := store.Read(ctx, m.cfg.DB, func(tx *store.Tx) ([]string, error) {
 		return store.All(tx, store.Column[string],
-			`SELECT vin FROM vehicles WHERE has_customer AND vin IN (SELECT value FROM json_each(?))`, store.JSON(&vins))
+			`SELECT vin FROM vehicles WHERE vin IN (SELECT value FROM json_each(?))
+			AND (has_customer OR vin IN (SELECT vin FROM client_vehicles))`, store.JSON(&vins))
 	})
 	if err != nil {
 		return nil, err

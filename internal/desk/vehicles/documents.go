@@ -46,7 +46,9 @@ func mayOpen(by authz.Principal, history *readmodel.History, r *record.Record, f
 	case inCase && !by.Can(authz.ViewCases):
 		return false
 	case !by.Role.IsStaff():
-		return slices.Contains(r.Subjects, history.Subject()) && file.Kind != "invoice" && ofCurrentOwner(history, r)
+		priced := file.Kind == "invoice" || by.Role.IsPortal() && file.Kind != "photo"
+		return slices.Contains(r.Subjects, history.Subject()) && ofCurrentOwner(by, history, r) &&
+			(!priced || by.Can(authz.ViewInvoices))
 	case by.Can(authz.ViewPrices), slices.Contains(technicalKinds, file.Kind):
 		return true
 	case file.MediaType == attachments.LetterType:
@@ -57,10 +59,11 @@ func mayOpen(by authz.Principal, history *readmodel.History, r *record.Record, f
 
 // ofCurrentOwner reports whether a record both happened and was logged after the latest change of owner. Requiring both
 // excludes the seller's visits that were sent late, and those that a backdated sale would otherwise expose.
-func ofCurrentOwner(history *readmodel.History, r *record.Record) bool {
+func ofCurrentOwner(by authz.Principal, history *readmodel.History, r *record.Record) bool {
 	ownership := history.Ownership()
 	loggedAt := time.UnixMilli(history.Find(verify.Hex(r.Hash)).Time)
-	return !r.EventTime.Before(ownership.Since) && loggedAt.After(ownership.LoggedAt)
+	return !r.EventTime.Before(ownership.Since) && loggedAt.After(ownership.LoggedAt) &&
+		!r.EventTime.Before(by.OwnedFrom[history.VIN].Truncate(time.Second))
 }
 
 // Documents lists the attachments of one of the history's records that the user may open.

@@ -38,7 +38,8 @@ var OwnershipProofs = []form.Option{
 // Readers lists the grants in force on a vehicle, and the members that have read it without one.
 type Readers struct {
 	Grants []Grant
-	Reads  []Read // the latest read by each member, newest first
+	Ended  []Grant // grants that were used during the current ownership
+	Reads  []Read  // the latest read by each member, newest first
 
 	// Warnings reports grants, links and sales by dealers that never had the vehicle.
 	Warnings []form.Fact
@@ -62,20 +63,22 @@ type Read struct {
 func (s *Service) readers(ctx context.Context, by authz.Principal, history *readmodel.History) (readers Readers) {
 	response := history.Response
 	list := access.Of(response.Subject, response.Size, response.ReadsSince, history.Results, s.cfg.DB.Now())
+	soldAt := OwnedFrom(by, history)
 	for _, g := range list.Grants {
-		if g.State != "in_force" {
-			continue
-		}
 		grant := Grant{
 			Leaf: g.Grant, Grantee: s.cfg.Log.Member(ctx, g.Member).LegalName, Expires: parseTime(g.Expires),
-			Revocable: g.By == s.cfg.Log.Name() && by.Can(authz.ShareVehicles),
+			Revocable: g.By == s.cfg.Log.Name() && by.Can(authz.ShareVehicles) && (by.Role.IsStaff() || g.Member == ""),
 		}
 		if len(g.Used) > 0 {
 			grant.LastUsed = parseTime(g.Used[len(g.Used)-1].Time)
 		}
-		readers.Grants = append(readers.Grants, grant)
+		if g.State == "in_force" {
+			readers.Grants = append(readers.Grants, grant)
+		} else if grant.LastUsed.After(soldAt) {
+			readers.Ended = append(readers.Ended, grant)
+		}
 	}
-	listed, soldAt := map[string]bool{}, history.Ownership().LoggedAt
+	listed := map[string]bool{}
 	for _, read := range slices.Backward(list.Reads) {
 		if at := parseTime(read.Time); !listed[read.Member] && (by.Role.IsStaff() || at.After(soldAt)) {
 			listed[read.Member] = true
@@ -131,6 +134,9 @@ func (s *Service) Share(ctx context.Context, by authz.Principal, vin string, che
 	if err != nil {
 		return nil, err
 	}
+	if err := CheckSigning(by, history, s.cfg.DB.Now()); err != nil {
+		return nil, err
+	}
 	rules, err := s.currentRules(ctx)
 	if err != nil {
 		return nil, err
@@ -156,6 +162,9 @@ func (s *Service) Share(ctx context.Context, by authz.Principal, vin string, che
 // Revoke ends a grant that the member has given. It reports whether the revocation is still queued.
 func (s *Service) Revoke(ctx context.Context, by authz.Principal, vin, grant string) (pending bool, err error) {
 	if err := by.RequireVehicle(authz.ShareVehicles, vin); err != nil {
+		return false, err
+	}
+	if err := s.checkRevocable(ctx, by, vin, grant); err != nil {
 		return false, err
 	}
 	body := jcs.Make().With("grant", jcs.Text(grant))

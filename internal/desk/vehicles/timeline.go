@@ -24,6 +24,8 @@ type Filter struct {
 	Kind     string // one of eventKinds
 	Author   string // legal name
 	Year     string
+	Work     string // work type of a line
+	From, To string // first and last day, in the form 2026-01-02
 	CostOver int64  // in whole units of currency
 	After    string // Timeline.Next of the previous page
 }
@@ -32,7 +34,8 @@ type Filter struct {
 type Timeline struct {
 	store.Page[Event]
 	Total, Matching int
-	Filters         []form.Field // the filters that apply to this history, with their current values
+	Filters         []form.Field  // the filters that apply to this history, with their current values
+	WorkTypes       []form.Option // the values of Filter.Work that occur
 }
 
 // Event is a visit, a reading or another entry in a vehicle's history.
@@ -43,7 +46,7 @@ type Event struct {
 	Cost       money.Amount // zero if unknown, hidden from the user, or in several currencies
 	CostErased bool
 
-	kind, year string
+	kind, year, day string
 }
 
 // eventKind is a category of the filter. Its value is a prefix of record types.
@@ -65,12 +68,13 @@ func (s *Service) timeline(
 	ctx context.Context, by authz.Principal, history *readmodel.History, lang i18n.Language, filter Filter,
 ) (Timeline, error) {
 	events := eventsOf(history, lang)
-	if by.Can(authz.ViewPrices) {
+	if by.Can(authz.ViewPrices) || by.Can(authz.ViewInvoices) {
 		if err := s.cfg.DB.View(ctx, func(tx *store.Tx) error { return addCosts(tx, events) }); err != nil {
 			return Timeline{}, err
 		}
 	}
-	timeline := Timeline{Total: len(events), Filters: filter.fields(events)}
+	hideOthersCosts(by, history, events)
+	timeline := Timeline{Total: len(events), Filters: filter.fields(events), WorkTypes: workTypes(events)}
 	events = slices.DeleteFunc(events, func(e Event) bool { return !filter.matches(e) })
 	timeline.Matching = len(events)
 
@@ -102,6 +106,7 @@ func eventsOf(history *readmodel.History, lang i18n.Language) (events []Event) {
 			at = records[0].EventTime
 		}
 		event.kind, event.year = kindOf(event.disclosed()), strconv.Itoa(at.Year())
+		event.day = at.Format(time.DateOnly)
 		events = append(events, event)
 	}
 	return events
@@ -167,6 +172,8 @@ func (f Filter) matches(e Event) bool {
 	return (f.Kind == "" || f.Kind == e.kind) &&
 		(f.Author == "" || f.Author == e.Who) &&
 		(f.Year == "" || f.Year == e.year) &&
+		(f.Work == "" || slices.Contains(e.workTypes(), f.Work)) &&
+		f.From <= e.day && (f.To == "" || e.day <= f.To) &&
 		(f.CostOver <= 0 || e.Cost.Hundredths > f.CostOver*100)
 }
 

@@ -10,14 +10,15 @@ CREATE TABLE clients (
 
 -- The vehicles for which staff have seen a client's documents. A sale deletes the row, and all that refers to it.
 CREATE TABLE client_vehicles (
-    vin      TEXT PRIMARY KEY,
-    customer INTEGER NOT NULL REFERENCES clients ON DELETE CASCADE,
-    since    INTEGER NOT NULL,
-    check_at INTEGER NOT NULL DEFAULT 0, -- when to read the history again for reminders
-    observed INTEGER NOT NULL DEFAULT 0, -- size of the log at the latest such read
-    dates    TEXT NOT NULL DEFAULT '[]'  -- JSON: the entries of the calendar feed
+    vin        TEXT PRIMARY KEY,
+    customer   INTEGER NOT NULL REFERENCES clients ON DELETE CASCADE,
+    since      INTEGER NOT NULL,           -- when the vehicle was assigned
+    owned_from INTEGER NOT NULL DEFAULT 0, -- earlier costs, documents and repair orders are a previous owner's
+    check_at   INTEGER NOT NULL DEFAULT 0, -- when to read the history again for reminders
+    observed   INTEGER NOT NULL DEFAULT 0, -- size of the log at the latest such read
+    dates      TEXT NOT NULL DEFAULT '[]'  -- JSON: the entries of the calendar feed
 ) STRICT;
-CREATE INDEX client_vehicles_by_client ON client_vehicles (customer, vin, since);
+CREATE INDEX client_vehicles_by_client ON client_vehicles (customer, vin, since, owned_from);
 CREATE INDEX client_vehicles_by_check ON client_vehicles (check_at);
 
 -- Undecided applications. Their documents are attachments of the form 'application/' || form_id.

@@ -1,0 +1,113 @@
+package vehicles
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"github.com/milepost-log/milepost/internal/desk/authz"
+	"github.com/milepost-log/milepost/internal/desk/form"
+	"github.com/milepost-log/milepost/internal/desk/i18n"
+	"github.com/milepost-log/milepost/internal/desk/money"
+	"github.com/milepost-log/milepost/internal/desk/readmodel"
+	"github.com/milepost-log/milepost/internal/desk/store"
+	"github.com/milepost-log/milepost/record/jcs"
+)
+
+// dailyRecords limits the records that portal users add to one vehicle, because none can be removed from the log.
+const dailyRecords = 20
+
+var (
+	errNoPortalKey = i18n.NewError("unreachable", i18n.M("portal.no_key"))
+	errDailyLimit  = i18n.NewError("overloaded", i18n.M("portal.daily_limit"))
+)
+
+// OwnedHistory returns the current history of one of a portal user's vehicles, or ErrSold or ErrUnknown.
+func (s *Service) OwnedHistory(ctx context.Context, by authz.Principal, vin string) (*readmodel.History, error) {
+	return s.open(ctx, by, vin, s.cfg.Model.History)
+}
+
+// OwnedFrom returns the time before which a vehicle's personal data is a previous owner's.
+func OwnedFrom(by authz.Principal, history *readmodel.History) time.Time {
+	from, sold := by.OwnedFrom[history.VIN], history.Ownership().LoggedAt
+	if sold.After(from) {
+		return sold
+	}
+	return from
+}
+
+// CheckSigning returns an error if the desk will not sign another record about a vehicle for a portal user.
+func CheckSigning(by authz.Principal, history *readmodel.History, now time.Time) error {
+	if !by.Role.IsPortal() {
+		return nil
+	}
+	if by.Signer == 0 {
+		return errNoPortalKey
+	}
+	recent := 0
+	for _, result := range history.Results {
+		if r := result.Record; r != nil && r.Actor == by.Actor() && now.Sub(r.EventTime) < 24*time.Hour {
+			recent++
+		}
+	}
+	if recent >= dailyRecords {
+		return errDailyLimit
+	}
+	return nil
+}
+
+// checkRevocable limits portal users to the buyers' links of a vehicle that they still own.
+func (s *Service) checkRevocable(ctx context.Context, by authz.Principal, vin, leaf string) error {
+	if by.Role.IsStaff() {
+		return nil
+	}
+	history, err := s.OwnedHistory(ctx, by, vin)
+	if err != nil {
+		return err
+	}
+	for _, grant := range s.readers(ctx, by, history).Grants {
+		if grant.Leaf == leaf && grant.Revocable {
+			return nil
+		}
+	}
+	return store.ErrNotFound
+}
+
+// hideOthersCosts clears the costs that a customer did not pay in full: those of previous owners, and of visits with
+// lines paid by a warranty, a campaign or the garage. It must precede filtering, which would otherwise reveal them.
+func hideOthersCosts(by authz.Principal, history *readmodel.History, events []Event) {
+	if by.Role.IsStaff() {
+		return
+	}
+	paidByOthers := func(line jcs.Value) bool { return line.Has("cost") && line.Get("pay").Str != "customer" }
+	for i, event := range events {
+		for _, r := range event.disclosed() {
+			if !ofCurrentOwner(by, history, r) || slices.ContainsFunc(r.Body.Get("lines").List, paidByOthers) {
+				events[i].Cost, events[i].CostErased = money.Amount{}, false
+			}
+		}
+	}
+}
+
+func (e Event) workTypes() (types []string) {
+	for _, r := range e.disclosed() {
+		for _, line := range r.Body.Get("lines").List {
+			if line.Has("work_type") {
+				types = append(types, line.Get("work_type").Str)
+			}
+		}
+	}
+	return types
+}
+
+func workTypes(events []Event) (options []form.Option) {
+	var types []string
+	for _, event := range events {
+		types = append(types, event.workTypes()...)
+	}
+	slices.Sort(types)
+	for _, code := range slices.Compact(types) {
+		options = append(options, form.Option{Value: code, Label: CodeLabel("component", code)})
+	}
+	return options
+}
