@@ -336,7 +336,9 @@ func TestRemovedWhileDown(t *testing.T) {
 		return thief.transport.RequestPreVote("leeds", raft.ServerAddress(leeds.Address), ask, new(raft.RequestPreVoteResponse)) == nil
 	}
 	c.Eventually("leeds hearing the thief", heard)
-	b.Remove("mutual")
+	// The thief accepts connections but never transfers documents, which delays a removal for any other reason.
+	delete(b.Registered, "mutual")
+	b.Decide("node.removed/1", nodetest.Removal("mutual").With("reason", jcs.Text("compromised")))
 	c.Eventually("leeds hearing no more of it", func() bool {
 		heard() // the connection may already be closed
 		return !heard()
