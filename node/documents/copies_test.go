@@ -34,7 +34,7 @@ func TestDocuments(t *testing.T) {
 	t.Parallel()
 	c := nodetest.Start(t, func(_ string, cfg *node.Config) { cfg.DocumentRepairDelay = 50 * time.Millisecond })
 	c.RunSubtests(t,
-		nodetest.Subtest{Name: "handed in", Run: uploadAndDownload},
+		nodetest.Subtest{Name: "uploaded", Run: uploadAndDownload},
 		nodetest.Subtest{Name: "doctored", Run: invalidUploads},
 		nodetest.Subtest{Name: "a flipped bit", Run: corruptCopyRepaired},
 		nodetest.Subtest{Name: "erased", Run: documentErased},
@@ -44,8 +44,9 @@ func TestDocuments(t *testing.T) {
 
 func uploadAndDownload(t *testing.T, c *nodetest.Harness) {
 	p := c.Photo(300_000)
+	c.WaitPublished(&client.SubmitAnswer{Size: p.Size})
 	if a, err := c.As("turin", nodetest.Dealer).Documents(t.Context(), p.Leaf); err != nil || len(a.Documents) != 1 || a.Documents[0].State != client.DocumentMissing || !a.Documents[0].MayOpen {
-		t.Errorf("before it is handed in: %+v, %v", a, err)
+		t.Errorf("before the upload: %+v, %v", a, err)
 	}
 	_, err := c.Download("turin", nodetest.Dealer, p)
 	nodetest.WantCode(t, err, "no_document")
