@@ -6,6 +6,7 @@ import (
 	"strings"
 	"text/tabwriter"
 
+	"github.com/milepost-log/milepost/internal/export"
 	"github.com/milepost-log/milepost/internal/scorecard"
 	"github.com/milepost-log/milepost/verify/fleet"
 )
@@ -20,7 +21,7 @@ func OfMembers(members []fleet.MemberRow) Table {
 	for _, m := range members {
 		row := []any{m.Member, m.Vehicles, m.Readings}
 		for _, rate := range []scorecard.Rate{m.Late, m.Contradicted, m.Corrected, m.SelfCorrected} {
-			row = append(row, rate.Count, hundredths(rate.Percent100))
+			row = append(row, rate.Count, export.Hundredths(int64(rate.Percent100)))
 		}
 		t.rows = append(t.rows, append(row, m.UnattendedGrants, m.UnattendedLinks, m.UnattendedSales))
 	}

@@ -1,9 +1,7 @@
 package sheet
 
 import (
-	"bytes"
 	"cmp"
-	"encoding/csv"
 	"fmt"
 	"io"
 	"maps"
@@ -11,8 +9,7 @@ import (
 	"strings"
 	"text/tabwriter"
 
-	"github.com/xuri/excelize/v2"
-
+	"github.com/milepost-log/milepost/internal/export"
 	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/verify/buyer"
 	"github.com/milepost-log/milepost/verify/fleet"
@@ -22,21 +19,11 @@ import (
 type Table struct {
 	Name    string
 	columns []string
-	rows    [][]any // text, int, int64, *int64, bool or hundredths
-}
-
-// hundredths is an exact decimal number with two decimals.
-type hundredths int64
-
-func (h hundredths) String() string {
-	if h < 0 {
-		return "-" + (-h).String()
-	}
-	return fmt.Sprintf("%d.%02d", int64(h)/100, int64(h)%100)
+	rows    [][]any // text, int, int64, *int64, bool or export.Cell
 }
 
 // hours converts seconds to hours with two decimals.
-func hours(seconds int64) hundredths { return hundredths((seconds + 18) / 36) }
+func hours(seconds int64) export.Cell { return export.Hundredths((seconds + 18) / 36) }
 
 // Of lays a report out in tables, with a column of costs for each currency in
 // it.
@@ -48,9 +35,9 @@ func Of(r *fleet.Report) []Table {
 	}
 	work = append(work, "costs not opened")
 	of := func(w *fleet.Work) []any {
-		cells := []any{w.Visits, w.Lines, hundredths(w.Hours100)}
+		cells := []any{w.Visits, w.Lines, export.Hundredths(w.Hours100)}
 		for _, c := range currencies {
-			cells = append(cells, hundredths(w.Cost[c]))
+			cells = append(cells, export.Hundredths(w.Cost[c]))
 		}
 		return append(cells, w.Unopened)
 	}
@@ -58,8 +45,8 @@ func Of(r *fleet.Report) []Table {
 		[]string{"down hours", "next service", "at km", "overdue", "marks", "verdict", "reasons"})}
 	for i := range r.Vehicles {
 		v := &r.Vehicles[i]
-		row := append([]any{v.Label, v.VIN, v.Refused, v.Make, v.Model, v.Records, v.KM, v.Read}, of(&v.Work)...)
-		vehicles.rows = append(vehicles.rows, append(row, hours(v.DownSeconds), v.NextDay, v.NextKM, v.Overdue, v.Marks,
+		row := append([]any{v.Label, v.VIN, v.Refused, v.Make, v.Model, v.Records, v.KM, export.Day(v.Read)}, of(&v.Work)...)
+		vehicles.rows = append(vehicles.rows, append(row, hours(v.DownSeconds), export.Day(v.NextDay), v.NextKM, v.Overdue, v.Marks,
 			string(v.Verdict), strings.Join(v.Reasons, " ")))
 	}
 	tables := []Table{vehicles}
@@ -76,11 +63,11 @@ func Of(r *fleet.Report) []Table {
 	}
 	codes := Table{Name: "trouble_codes", columns: []string{"code", "vehicles", "scans", "newest"}}
 	for _, c := range r.Codes {
-		codes.rows = append(codes.rows, []any{c.Code, c.Vehicles, c.Scans, c.Newest})
+		codes.rows = append(codes.rows, []any{c.Code, c.Vehicles, c.Scans, export.Day(c.Newest)})
 	}
 	due := Table{Name: "services_due", columns: []string{"label", "vin", "what", "overdue", "day", "km", "expected"}}
 	for _, d := range r.Due {
-		due.rows = append(due.rows, []any{d.Label, d.VIN, d.What, d.Overdue, d.Day, d.KM, d.Expected})
+		due.rows = append(due.rows, []any{d.Label, d.VIN, d.What, d.Overdue, export.Day(d.Day), d.KM, export.Day(d.Expected)})
 	}
 	tables = append(tables, codes, due)
 	for _, open := range []struct {
@@ -89,7 +76,7 @@ func Of(r *fleet.Report) []Table {
 	}{{"open_recalls", r.Recalls}, {"open_claims", r.Claims}} {
 		t := Table{Name: open.name, columns: []string{"label", "vin", "campaign", "since", "state", "overdue"}}
 		for _, c := range open.rows {
-			t.rows = append(t.rows, []any{c.Label, c.VIN, c.Campaign, c.Since, c.State, c.Overdue})
+			t.rows = append(t.rows, []any{c.Label, c.VIN, c.Campaign, export.Day(c.Since), c.State, c.Overdue})
 		}
 		tables = append(tables, t)
 	}
@@ -117,135 +104,60 @@ func lineTable(lines []fleet.LineRow) Table {
 	for _, l := range lines {
 		cost, currency := any(""), ""
 		if l.Cost != nil {
-			cost, currency = hundredths(l.Cost.Hundredths), l.Cost.Currency
+			cost, currency = export.Hundredths(l.Cost.Hundredths), l.Cost.Currency
 		}
-		t.rows = append(t.rows, []any{l.Label, l.VIN, l.Day, l.Shop, l.Order, l.Kind, l.Work, l.Done, l.Parts, hundredths(l.Hours), l.Pay, cost, currency})
+		t.rows = append(t.rows, []any{l.Label, l.VIN, export.Day(l.Day), l.Shop, l.Order, l.Kind, l.Work, l.Done, l.Parts, export.Hundredths(l.Hours), l.Pay, cost, currency})
 	}
 	return t
 }
 
-// cellText writes a cell as text.
-func cellText(v any) string {
-	switch v := v.(type) {
+func cellOf(value any) export.Cell {
+	switch v := value.(type) {
+	case export.Cell:
+		return v
+	case string:
+		return export.Text(v)
+	case int:
+		return export.Int(v)
+	case int64:
+		return export.Int(v)
 	case *int64:
-		if v == nil {
-			return ""
+		if v != nil {
+			return export.Int(*v)
 		}
-		return fmt.Sprint(*v)
 	case bool:
-		return map[bool]string{true: "yes"}[v]
+		if v {
+			return export.Text("yes")
+		}
+	default:
+		return export.Text(fmt.Sprint(v))
 	}
-	return fmt.Sprint(v)
+	return export.Cell{}
 }
 
-// guarded escapes text that a spreadsheet would run as a formula. Order numbers and labels are untrusted.
-func escapeFormula(v any) string {
-	s := cellText(v)
-	if _, text := v.(string); text && s != "" && strings.ContainsRune("=+-@\t\r", rune(s[0])) {
-		return "'" + s
+func cellText(value any) string { return cellOf(value).String() }
+
+func (t *Table) typed() export.Table {
+	typed := export.Table{Name: t.Name, Columns: t.columns, Rows: make([][]export.Cell, len(t.rows))}
+	for i, row := range t.rows {
+		for _, value := range row {
+			typed.Rows[i] = append(typed.Rows[i], cellOf(value))
+		}
 	}
-	return s
+	return typed
 }
 
 // CSV writes a table as a CSV file.
-func (t *Table) CSV() []byte {
-	var b bytes.Buffer
-	w := csv.NewWriter(&b)
-	w.Write(t.columns)
-	for _, row := range t.rows {
-		cells := make([]string, len(row))
-		for i, v := range row {
-			cells[i] = escapeFormula(v)
-		}
-		w.Write(cells)
-	}
-	w.Flush() // writing to memory cannot fail
-	return b.Bytes()
-}
+func (t *Table) CSV() []byte { return t.typed().CSV() }
 
-// sheetRows is Excel's row limit, including the header.
-const sheetRows = excelize.TotalRows
-
-// sheets divides tables that are longer than a sheet: visits, visits_2, ...
-func sheets(tables []Table) (out []Table) {
-	for _, t := range tables {
-		part := t
-		for n := 2; len(part.rows) > sheetRows-1; n++ {
-			rest := part.rows[sheetRows-1:]
-			part.rows = part.rows[:sheetRows-1]
-			out = append(out, part)
-			part = Table{Name: fmt.Sprintf("%s_%d", t.Name, n), columns: t.columns, rows: rest}
-		}
-		out = append(out, part)
-	}
-	return out
-}
-
-// Workbook writes tables as the sheets of an Excel file. Numbers are stored as numbers, and text is never treated as
-// a formula.
+// Workbook writes tables as the sheets of an Excel file. Numbers and dates are stored as such, and text is never
+// treated as a formula.
 func Workbook(tables []Table) ([]byte, error) {
-	f := excelize.NewFile()
-	defer f.Close()
-	bold, err := f.NewStyle(&excelize.Style{Font: &excelize.Font{Bold: true}})
-	if err != nil {
-		return nil, err
+	typed := make([]export.Table, len(tables))
+	for i := range tables {
+		typed[i] = tables[i].typed()
 	}
-	for i, t := range sheets(tables) {
-		if i == 0 {
-			err = f.SetSheetName("Sheet1", t.Name)
-		} else {
-			_, err = f.NewSheet(t.Name)
-		}
-		if err == nil {
-			err = fill(f, &t, bold)
-		}
-		if err != nil {
-			return nil, fmt.Errorf("write the sheet %s: %w", t.Name, err)
-		}
-	}
-	b, err := f.WriteToBuffer()
-	if err != nil {
-		return nil, fmt.Errorf("write the workbook: %w", err)
-	}
-	return b.Bytes(), nil
-}
-
-func fill(f *excelize.File, t *Table, header int) error {
-	w, err := f.NewStreamWriter(t.Name)
-	if err != nil {
-		return err
-	}
-	if err := w.SetPanes(&excelize.Panes{Freeze: true, YSplit: 1, TopLeftCell: "A2", ActivePane: "bottomLeft"}); err != nil {
-		return err
-	}
-	var names []any
-	for _, c := range t.columns {
-		names = append(names, excelize.Cell{StyleID: header, Value: c})
-	}
-	if err := w.SetRow("A1", names); err != nil {
-		return err
-	}
-	for i, row := range t.rows {
-		cells := make([]any, len(row))
-		for j, v := range row {
-			switch v := v.(type) {
-			case *int64:
-				if v != nil {
-					cells[j] = *v
-				}
-			case hundredths:
-				cells[j] = float64(v) / 100
-			case bool:
-				cells[j] = cellText(v)
-			default:
-				cells[j] = v
-			}
-		}
-		if err := w.SetRow(fmt.Sprintf("A%d", i+2), cells); err != nil {
-			return err
-		}
-	}
-	return w.Flush()
+	return export.XLSX(typed)
 }
 
 // shown is the number of rows of each table that Show prints.
@@ -262,7 +174,7 @@ func Show(out io.Writer, r *fleet.Report, tables []Table) error {
 		visits = "1 visit"
 	}
 	fmt.Fprintf(out, "%s as of %s%s: %s, %s hours of work, %s hours in workshops\n",
-		countVehicles(len(r.Vehicles)), r.AsOf, period, visits, hundredths(r.Total.Hours100), hours(r.Down))
+		countVehicles(len(r.Vehicles)), r.AsOf, period, visits, export.Hundredths(r.Total.Hours100), hours(r.Down))
 	if text := r.Total.Cost.Text(); text != "" {
 		fmt.Fprintf(out, "cost: %s\n", text)
 	}

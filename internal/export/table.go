@@ -1,0 +1,101 @@
+package export
+
+import (
+	"bytes"
+	"encoding/csv"
+	"fmt"
+	"strconv"
+	"strings"
+	"time"
+)
+
+// Media types of the three formats.
+const (
+	CSVType  = "text/csv; charset=utf-8"
+	XLSXType = "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet"
+	PDFType  = "application/pdf"
+)
+
+// Table is a CSV file, a worksheet or a section of a PDF file. No row may be longer than Columns.
+type Table struct {
+	Name    string
+	Columns []string
+	Rows    [][]Cell
+}
+
+type kind uint8
+
+const (
+	text kind = iota
+	integer
+	decimal
+	date
+)
+
+// Cell is a typed value. The zero value is an empty cell.
+type Cell struct {
+	kind  kind
+	value string // in the form that CSV files use
+}
+
+// Text returns a cell that is never interpreted.
+func Text(value string) Cell { return Cell{text, value} }
+
+// Int returns a whole number.
+func Int[T ~int | ~int64](n T) Cell { return Cell{integer, strconv.FormatInt(int64(n), 10)} }
+
+// Hundredths returns a number with two decimal places, such as an amount of money.
+func Hundredths(n int64) Cell {
+	sign := ""
+	if n < 0 {
+		sign, n = "-", -n
+	}
+	return Cell{decimal, fmt.Sprintf("%s%d.%02d", sign, n/100, n%100)}
+}
+
+// Date returns the day on which t falls in its own time zone, or an empty cell for the zero time.
+func Date(t time.Time) Cell {
+	if t.IsZero() {
+		return Cell{}
+	}
+	return Day(t.Format(time.DateOnly))
+}
+
+// Day returns a date given as YYYY-MM-DD. Anything else, and any date too early for spreadsheets, remains text.
+func Day(day string) Cell {
+	if t, err := time.Parse(time.DateOnly, day); err != nil || t.Year() <= 1900 {
+		return Text(day)
+	}
+	return Cell{date, day}
+}
+
+// String returns the value independently of any locale: 1312.40 or 2026-05-04.
+func (c Cell) String() string { return c.value }
+
+func (c Cell) isNumber() bool { return c.kind == integer || c.kind == decimal }
+
+// CSV returns the table as comma-separated UTF-8. Text that looks like a formula is prefixed with an apostrophe.
+func (t Table) CSV() []byte {
+	var out bytes.Buffer
+	w := csv.NewWriter(&out)
+	for _, row := range append([][]Cell{t.header()}, t.Rows...) {
+		fields := make([]string, len(t.Columns))
+		for i, cell := range row {
+			fields[i] = cell.value
+			if cell.kind == text && strings.IndexAny(cell.value, "=+-@\t\r") == 0 {
+				fields[i] = "'" + cell.value
+			}
+		}
+		w.Write(fields)
+	}
+	w.Flush() // writing to memory cannot fail
+	return out.Bytes()
+}
+
+func (t Table) header() []Cell {
+	cells := make([]Cell, len(t.Columns))
+	for i, name := range t.Columns {
+		cells[i] = Text(name)
+	}
+	return cells
+}
