@@ -28,7 +28,7 @@ var expectedAccess = map[string][]string{
 	"administrator reception workshop support arbitrator financier reader customer": {
 		"GET /{$}", "POST /stay", "GET /account", "POST /account/password", "POST /account/passkeys/{passkey}/remove",
 		"GET /cars", "GET /cars/{vin}", "GET /cars/{vin}/proof", "GET /cars/{vin}/report",
-		"GET /cars/{vin}/documents/{leaf}/{number}",
+		"GET /cars/{vin}/documents/{leaf}/{number}", "GET /cars/{vin}/sheet",
 	},
 	"administrator reception workshop support arbitrator financier reader": {
 		"GET /cases", "GET /cases/{vin}/{case}", "GET /cases/{vin}/{case}/report",
@@ -39,7 +39,8 @@ var expectedAccess = map[string][]string{
 	"administrator reception workshop": {
 		"GET /visit", "POST /visit", "POST /visit/check", "GET /visit/{id}", "POST /visit/{id}/slip",
 		"POST /visit/{id}/close", "POST /visit/{id}/discard", "POST /visit/{id}/papers",
-		"GET /visit/{id}/papers/{paper}", "GET /customers", "GET /customers/{customer}",
+		"GET /visit/{id}/review", "GET /visit/{id}/sheet", "POST /visit/{id}/finish", "POST /visit/{id}/progress",
+		"POST /visit/{id}/dismiss", "GET /visit/{id}/papers/{paper}", "GET /customers", "GET /customers/{customer}",
 	},
 	"administrator reception": {
 		"POST /cars/{vin}/share", "POST /cars/{vin}/stop", "GET /cars/{vin}/open/{what}", "POST /cars/{vin}/open/{what}",

@@ -1,8 +1,11 @@
 package desk
 
 import (
+	"context"
+
 	"github.com/milepost-log/milepost/internal/desk/attachments"
 	"github.com/milepost-log/milepost/internal/desk/auth"
+	"github.com/milepost-log/milepost/internal/desk/authz"
 	"github.com/milepost-log/milepost/internal/desk/casework"
 	"github.com/milepost-log/milepost/internal/desk/customers"
 	"github.com/milepost-log/milepost/internal/desk/jobs"
@@ -58,10 +61,21 @@ func (d *Desk) buildServices(logOrigin string) {
 	})
 	d.Visits = &visits.Service{
 		DB: d.DB, Log: d.Log, Model: d.Model, Submit: d.Submit, Attachments: d.Attachments, Customers: d.Customers,
+		ClientSigner: d.clientSigner,
 	}
+	d.Visits.HandleJobs(d.Jobs)
 	d.Cases = casework.New(casework.Config{
 		DB: d.DB, Log: d.Log, Model: d.Model, Submit: d.Submit, Attachments: d.Attachments, Visits: d.Visits,
 		AccountName: d.Auth.Name,
 	})
 	d.Status = status.New(status.Config{DB: d.DB, Jobs: d.Jobs, Log: d.Log, Cluster: d.cfg.Cluster})
+}
+
+// clientSigner returns the account of the portal's key, or the zero principal while that key is not registered.
+func (d *Desk) clientSigner(ctx context.Context) (authz.Principal, error) {
+	setup, err := d.PortalAuth.PortalKey(ctx)
+	if err != nil || setup.KeyMissing {
+		return authz.Principal{}, err
+	}
+	return authz.Principal{Account: setup.Account, Role: authz.PortalKey}, nil
 }

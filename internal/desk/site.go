@@ -22,7 +22,7 @@ func (d *Desk) buildRoutes() (routes []ui.Route) {
 			Status: d.Status,
 		},
 		&staff.TodayPages{
-			Auth: d.Auth, Visits: d.Visits, Customers: d.Customers, Cases: d.Cases, Submit: d.Submit, Now: d.cfg.Now,
+			Auth: d.Auth, Visits: d.Visits, Cases: d.Cases, Submit: d.Submit, Now: d.cfg.Now,
 		},
 		&staff.VisitPages{Visits: d.Visits, Customers: d.Customers},
 		&staff.VehiclePages{Vehicles: d.Vehicles, Customers: d.Customers, Checker: d.checker != nil},

@@ -87,7 +87,7 @@ func TestCheckIn(t *testing.T) {
 	d.Drain()
 	ada.Get(path).Shows("It is on the log.", "Front brakes 89.50 EUR", "Total 401.90 EUR", "Odile Exemple", "by Ada")
 
-	records := wantRecords(t, d.Cluster, vin, "odometer.reading", "service.visit")
+	records := wantRecords(t, d.Cluster, vin, "odometer.reading", "service.visit", "part.fitted", "part.fitted")
 	work := records[1]
 	lines := work.Body.Get("lines").List
 	if work.Actor != ada.Actor() || work.Body.Get("order_no").Str != "OR-7741" || len(lines) != 2 ||

@@ -51,7 +51,7 @@ func (o *opening) claim() *action {
 
 // claimLineFields returns the rows of the claim, filled in with the visit's work that nobody else pays for.
 func (o *opening) claimLineFields() (fields []form.Field, rows int) {
-	lines := slices.DeleteFunc(o.visit.FilledLines(), func(line visits.Line) bool {
+	lines := slices.DeleteFunc(o.visit.PricedLines(), func(line visits.Line) bool {
 		return line.Pay == "customer" || line.Pay == "campaign"
 	})
 	rows = max(initialClaimRows, len(lines))

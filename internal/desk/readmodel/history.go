@@ -126,7 +126,7 @@ func (h *History) Readings() []judge.Reading {
 		return r.Entered.Unit == "" || r.Status == judge.Unreadable || r.Status == judge.NoOdometer
 	})
 	slices.SortStableFunc(readings, func(a, b judge.Reading) int {
-		return cmp.Or(cmp.Compare(a.Seconds, b.Seconds), cmp.Compare(a.X, b.X))
+		return cmp.Or(cmp.Compare(a.Seconds, b.Seconds), cmp.Compare(a.Segment, b.Segment), cmp.Compare(a.X, b.X))
 	})
 	return readings
 }

@@ -23,6 +23,8 @@ const (
 type cache struct {
 	mu      sync.Mutex
 	entries map[string]*cacheEntry // by VIN
+
+	recalls sync.Map // leaf hash of a recall.published to its body, which never changes
 }
 
 type cacheEntry struct {

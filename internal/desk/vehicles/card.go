@@ -21,8 +21,9 @@ type Card struct {
 	Name     string
 	Verdict  form.Fact
 	Evidence string      // extent of the evidence for the verdict, in the user's language
-	Alerts   []form.Fact // serious facts other than the mileage, such as a theft
-	Advice   []string    // what to do about a doubtful mileage, in the user's language
+	Alerts   []form.Fact // theft, write-offs, doubts about the latest reading, and due services
+	Recalls  []readmodel.Recall
+	Advice   []string // what to do about a doubtful mileage, in the user's language
 	Plot     *sketch.Plot
 	Tiles    []Tile
 	Cases    []CaseLink
@@ -59,6 +60,8 @@ func (s *Service) Card(
 		VIN: vin, Name: history.Name, Verdict: Verdict(history, lang), Plot: history.In(lang).Plot,
 		Tiles: tiles(history), Readers: s.readers(ctx, by, history),
 		CanShare: by.Can(authz.ShareVehicles) && s.shareable(vin),
+		Alerts:   append(Alerts(history, lang), DueServices(history, 0)...),
+		Recalls:  s.cfg.Model.DescribeRecalls(ctx, history),
 	}
 	if verdict := history.In(lang).Verdict; verdict != nil {
 		card.addFindings(verdict)
@@ -81,11 +84,6 @@ func (c *Card) addFindings(verdict *buyer.Answer) {
 	}
 	if verdict.Evidence != nil {
 		c.Evidence = verdict.Evidence.Sentence
-	}
-	for _, fact := range verdict.Beside {
-		if fact.Sign == buyer.Bad {
-			c.Alerts = append(c.Alerts, form.Fact{Tone: "bad", Text: i18n.Raw(fact.Sentence)})
-		}
 	}
 }
 
@@ -113,6 +111,9 @@ func Verdict(history *readmodel.History, lang i18n.Language) form.Fact {
 	if history.Verdict.State != buyer.Yes {
 		verdict := history.In(lang).Verdict
 		fact.Text, fact.Detail = i18n.Raw(verdict.Lead()), i18n.Raw(verdict.Rest())
+	}
+	if history.Stolen() {
+		fact.Tone = "bad"
 	}
 	return fact
 }

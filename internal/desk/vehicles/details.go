@@ -14,6 +14,9 @@ func details(r *record.Record) []i18n.Message {
 	switch body := r.Body; r.Type {
 	case "service.visit/1":
 		return visitDetails(body)
+	case "part.fitted/1":
+		quantity := i18n.Hundredths(body.Get("quantity_100").Int)
+		return []i18n.Message{i18n.M("history.part", "quantity", quantity, "part", body.Get("no").Str)}
 	case "inspection.result/1":
 		return inspectionDetails(body)
 	case "vehicle.created/1":

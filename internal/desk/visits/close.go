@@ -16,8 +16,8 @@ var errChanged = i18n.NewError("desk_conflict", i18n.M("visit.changed"))
 
 // Close removes a visit without work from the list of vehicles in the workshop.
 func (s *Service) Close(ctx context.Context, by authz.Principal, id string) error {
-	return s.DB.Update(ctx, func(tx *store.Tx) error {
-		v, err := load(tx, by, id)
+	return s.commit(ctx, id, func(tx *submit.Tx) error {
+		v, err := load(tx.Tx, by, id)
 		if err != nil || v.State == Closed {
 			return err
 		}
@@ -25,7 +25,7 @@ func (s *Service) Close(ctx context.Context, by authz.Principal, id string) erro
 			return errChanged
 		}
 		v.State = Closed
-		return errors.Join(Put(tx, v), v.audit(tx, by, "visit.closed"))
+		return errors.Join(v.audit(tx.Tx, by, "visit.closed"), s.advance(tx, by, v, Progress{Stage: Collected}))
 	})
 }
 
@@ -49,14 +49,28 @@ func (s *Service) Discard(ctx context.Context, by authz.Principal, id string, re
 		if err := v.audit(tx, by, "visit.discarded"); err != nil {
 			return err
 		}
-		if v.ReadingID == 0 {
+		if v.Stage == "" {
 			return tx.Exec(`DELETE FROM visits WHERE id = ?`, id)
 		}
 		if v.WorkID == 0 {
-			v.Lines = nil
+			v.Lines, v.Operations, v.Details = nil, nil, Details{Day: v.Day, Rate: v.Rate, VAT: v.VAT}
 		}
 		v.Revision++
 		return Put(tx, v)
+	})
+}
+
+// DismissRefusal deletes a visit's refused records. Refused mileage and work become editable again.
+func (s *Service) DismissRefusal(ctx context.Context, by authz.Principal, id string) error {
+	return s.DB.Update(ctx, func(tx *store.Tx) error {
+		v, err := load(tx, by, id)
+		if err != nil || !v.Outcome.Has(submit.Refused) {
+			return err
+		}
+		if err := retractRefused(tx, v); err != nil {
+			return err
+		}
+		return errors.Join(Put(tx, v), v.audit(tx, by, "visit.discarded"))
 	})
 }
 

@@ -56,7 +56,7 @@ func (s *Service) CorrectMileage(ctx context.Context, by authz.Principal, id, ty
 		if _, err := v.signStep(tx, by, correctionStep, "visit.mileage_corrected", entry); err != nil {
 			return err
 		}
-		v.Corrected = &value
+		v.Corrected, v.Flagged = &value, false
 		if err := Index(tx.Tx, v, v.Reading()); err != nil {
 			return err
 		}

@@ -1,7 +1,9 @@
-// Package visits checks vehicles in and records the work done on them.
+// Package visits manages repair orders, from booking and check-in to collection.
 //
-// A visit starts as a draft. Saving it signs the odometer reading, and the visit stays open until the work is signed
-// too or a user closes it. Signed parts never change. Saving the same input twice signs nothing new.
+// A visit starts as a draft. Checking the vehicle in signs the odometer reading. The order then stays editable until a
+// user closes a reviewed revision, which signs the work and everything that follows from it. Signed parts never
+// change, and saving the same input twice signs nothing new. State tracks what is signed; Stage tracks the repair, and
+// is published if the log's rules allow it.
 //
 // No edit silently overwrites another. An edit that is based on an outdated revision, or that contradicts a signed
 // part, is stored as a separate draft and reported with a ConflictError.

@@ -13,9 +13,22 @@ import (
 	"github.com/milepost-log/milepost/internal/desk/submit"
 )
 
+// Intent selects what Service.Save does with an edit. An unknown value acts like CheckIn.
+type Intent string
+
+// The intents.
+const (
+	Book    Intent = "book" // make an appointment; needs no mileage
+	CheckIn Intent = "save" // sign the reading, and leave the order open
+
+	// Complete also signs any work, without a review. It serves programs that post finished visits; no page offers it.
+	Complete Intent = ""
+)
+
 // Edit is one submission of the check-in form.
 type Edit struct {
 	Input
+	Intent   Intent
 	ID       string
 	Revision int64 // revision of the visit when the page was loaded
 
@@ -26,6 +39,8 @@ type Edit struct {
 	RemoveFile   string   // ID of an unsent file to delete; optional
 	Acknowledged []string // Warning.Token of each warning that the user has seen
 	Expired      bool     // the session has timed out, so the edit may only change the user's own draft
+
+	basicForm bool // the request had none of the fields of Details, so they stay as they are
 }
 
 // ConflictError reports that an edit was not applied, and was stored as a separate draft instead.
@@ -38,6 +53,9 @@ func (e *ConflictError) Unwrap() error { return store.ErrConflict }
 
 // SaveDraft stores an edit without signing anything, and returns the resulting visit or a *ConflictError.
 func (s *Service) SaveDraft(ctx context.Context, by authz.Principal, edit Edit) (v *Visit, err error) {
+	if !s.Available(ctx) {
+		return nil, errNoWorkshop
+	}
 	currency := s.currency(ctx)
 	err = s.DB.Update(ctx, func(tx *store.Tx) (err error) {
 		v, err = applyEdit(tx, by, edit, currency)
@@ -58,6 +76,12 @@ func applyEdit(tx *store.Tx, by authz.Principal, edit Edit, currency string) (*V
 	if err != nil {
 		return nil, err
 	}
+	if v.Revision == 0 && !by.Can(authz.ViewPrices) {
+		if err := v.loadDefaultRates(tx); err != nil {
+			return nil, err
+		}
+	}
+	edit.Currency = currency
 	edit.complete(by, v)
 	if edit.conflicts(by, v, currency) {
 		return split(tx, by, edit, v, currency)
@@ -92,8 +116,17 @@ func (e *Edit) complete(by authz.Principal, v *Visit) {
 	if v.ReadingID != 0 && e.VIN+e.Mileage == "" {
 		e.VIN, e.Mileage, e.Unit = v.VIN, v.Mileage, v.Unit
 	}
-	if v.ReadingID != 0 {
+	if v.Work() != nil || v.ReadingID != 0 && e.basicForm {
 		e.Order = cmp.Or(e.Order, v.Order)
+	}
+	if e.basicForm {
+		e.Details, e.Operations = v.Details, v.Operations
+	}
+	if v.Stage != "" {
+		e.Day = v.Day // from now on, SetProgress changes the date
+	}
+	if !by.Can(authz.ViewPrices) {
+		e.Rate, e.VAT = v.Rate, v.VAT
 	}
 	if e.Unit != "SMI" {
 		e.Unit = "KMT"
@@ -103,12 +136,15 @@ func (e *Edit) complete(by authz.Principal, v *Visit) {
 	}
 	e.Lines = slices.Clone(e.Lines)
 	if v.Work() != nil {
-		e.Lines = e.FilledLines() // as the signed lines are stored
+		e.Lines, e.Rate = e.PricedLines(), "" // as the signed lines are stored
 	}
 	for i := range e.Lines {
 		line := &e.Lines[i]
 		if !slices.Contains(Payers, line.Pay) {
 			line.Pay = Payers[0]
+		}
+		if !slices.Contains(PartOrigins, line.Origin) {
+			line.Origin = ""
 		}
 		if by.Can(authz.ViewPrices) {
 			continue
@@ -129,10 +165,13 @@ func (e *Edit) conflicts(by authz.Principal, v *Visit, currency string) bool {
 		return sameLine(a, b, currency)
 	})
 	sameArrival := sameArrival(e.Input, v.Input)
-	unchanged := sameArrival && sameLines && e.Order == v.Order
+	unchanged := sameArrival && sameLines && e.sameDetails(v.Input)
+	vehicle, _ := authz.VehicleID(e.VIN)
 	switch {
+	case v.Stage == Cancelled, v.Stage == Booked && vehicle != v.Vehicle:
+		return true
 	case v.Work() != nil:
-		return !sameArrival || e.Order != v.Order || e.HasWork() && !sameLines
+		return !sameArrival || !e.sameDetails(v.Input) || e.HasWork() && !sameLines
 	case v.Reading() != nil && !sameArrival:
 		return true
 	case e.Expired && v.Outcome.Has(submit.Refused):
@@ -179,13 +218,14 @@ func sameLine(a, b Line, currency string) bool {
 // setInput makes an edit the visit's next revision.
 func (v *Visit) setInput(by authz.Principal, edit Edit) error {
 	// An edit that changes nothing, such as the autosave after an upload, must not make other pages outdated.
-	unchanged := sameArrival(v.Input, edit.Input) && v.Order == edit.Order && v.Contact == edit.Contact &&
+	unchanged := sameArrival(v.Input, edit.Input) && v.sameDetails(edit.Input) && v.Contact == edit.Contact &&
 		slices.Equal(v.FilledLines(), edit.FilledLines())
 	if !unchanged || v.Revision == 0 {
 		v.Revision, v.editor = v.Revision+1, edit.editorID(by)
 	}
 	if v.ReadingID != 0 {
 		v.State, v.Order, v.Contact, v.Lines = Open, edit.Order, edit.Contact, edit.Lines
+		v.Details, v.Operations, v.Currency = edit.Details, edit.Operations, edit.Currency
 		return nil
 	}
 	v.Input, v.Account, v.VehicleName = edit.Input, by.Account, ""
@@ -200,7 +240,7 @@ func split(tx *store.Tx, by authz.Principal, edit Edit, original *Visit, currenc
 	if err != nil {
 		return nil, err
 	}
-	reusable := draft.State == Draft && draft.SplitFrom == original.ID && draft.editor == edit.editorID(by)
+	reusable := draft.Stage == "" && draft.SplitFrom == original.ID && draft.editor == edit.editorID(by)
 	if draft.ID == original.ID || draft.Revision > 0 && !reusable {
 		draft = &Visit{ID: drafts.NewID(tx.Now()), State: Draft, CreatedAt: tx.Now()}
 	}
@@ -223,8 +263,14 @@ func retractRefused(tx *store.Tx, v *Visit) error {
 	if v.Work() == nil && v.WorkID != 0 {
 		v.State, v.WorkID = Open, 0
 	}
-	if v.Reading() == nil {
-		v.State, v.ReadingID = Draft, 0
+	v.Outcome.Records = slices.DeleteFunc(v.Outcome.Records, func(r submit.Record) bool {
+		return r.State == submit.Refused
+	})
+	if v.Reading() == nil && v.ReadingID != 0 {
+		v.State, v.ReadingID, v.Progress = Draft, 0, Progress{}
+		if len(v.Outcome.Records) > 0 { // the log still has the booking
+			v.Progress = Progress{Stage: Booked, Expected: v.Day}
+		}
 	}
 	return submit.Retract(tx, v.ID)
 }

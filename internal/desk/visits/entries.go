@@ -9,23 +9,31 @@ import (
 	"time"
 	"unicode"
 
-	"github.com/milepost-log/milepost/internal/desk/form"
 	"github.com/milepost-log/milepost/internal/desk/i18n"
-	"github.com/milepost-log/milepost/internal/desk/money"
 	"github.com/milepost-log/milepost/internal/desk/submit"
 	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/record/importer"
 	"github.com/milepost-log/milepost/record/jcs"
 )
 
-// Limits of the record type service.visit/1.
+// Limits of the record types.
 const (
 	maxWorkBytes    = 120
 	maxNumberBytes  = 32 // of an order or part number
 	maxPartsPerLine = 20
+	maxVersionBytes = 64
+	maxOperations   = 200 - MaxLines // each becomes a line of the record
 )
 
 func text(name, value string) jcs.Field { return jcs.Field{Name: name, Value: jcs.Text(value)} }
+
+// withText adds an optional field to an object.
+func withText(object jcs.Value, name, value string) jcs.Value {
+	if value == "" {
+		return object
+	}
+	return object.With(name, jcs.Text(value))
+}
 
 func number(name string, value int64) jcs.Field {
 	return jcs.Field{Name: name, Value: jcs.Number(value)}
@@ -66,15 +74,24 @@ func SuggestedWork() (descriptions []i18n.Message) {
 	return descriptions
 }
 
-// classifyWork derives the log's codes from a description, using the catalogue's keywords in every language.
-func classifyWork(description string) (code, serviceType string) {
+// hasKeyword reports whether a description contains one of the catalogue's keywords for a topic, in any language.
+func hasKeyword(description, topic string) bool {
 	words := strings.FieldsFunc(strings.ToLower(description), func(r rune) bool { return !unicode.IsLetter(r) })
+	return slices.ContainsFunc(i18n.Languages, func(language i18n.Language) bool {
+		keywords := strings.Fields(i18n.NewPrinter(language, nil).T("visit.keywords." + topic))
+		return slices.ContainsFunc(words, func(word string) bool { return slices.Contains(keywords, word) })
+	})
+}
+
+func (in Input) mentions(topic string) bool {
+	return slices.ContainsFunc(in.Lines, func(line Line) bool { return hasKeyword(line.Work, topic) })
+}
+
+// classifyWork derives the log's codes from a description.
+func classifyWork(description string) (code, serviceType string) {
 	for _, t := range workTypes {
-		for _, language := range i18n.Languages {
-			keywords := strings.Fields(i18n.NewPrinter(language, nil).T("visit.keywords." + t.code))
-			if slices.ContainsFunc(words, func(word string) bool { return slices.Contains(keywords, word) }) {
-				return t.code, t.serviceType
-			}
+		if hasKeyword(description, t.code) {
+			return t.code, t.serviceType
 		}
 	}
 	// A single word makes a useful code. A code for each phrase would group nothing.
@@ -84,56 +101,81 @@ func classifyWork(description string) (code, serviceType string) {
 	return "other", "repair"
 }
 
-// work is a visit's lines in the log's format.
-type work struct {
-	lines       []jcs.Value
-	prices      []submit.Amount
-	serviceType string // determined by the first line
-}
-
-// parseWork converts the filled lines. Errors are keyed by form field, such as "price2".
-func parseWork(lines []Line, currency string) (w work, problems form.Errors) {
-	problems = form.Errors{}
-	for i, line := range lines {
-		if line.Empty() {
-			continue
-		}
-		row := strconv.Itoa(i)
-		if line.Work == "" {
-			problems["work"+row] = i18n.M("visit.error.work_missing")
-		} else if len(line.Work) > maxWorkBytes {
-			problems["work"+row] = i18n.M("visit.error.too_long", "limit", maxWorkBytes)
-		}
-		code, serviceType := classifyWork(line.Work)
-		value := jcs.Make(text("correction", line.Work), text("pay", line.Pay), text("work_type", code))
-		if line.Campaign != "" {
-			value, serviceType = value.With("campaign", jcs.Text(line.Campaign)), "recall"
-		}
-		if parts, problem := ParseParts(line.Part); !problem.IsZero() {
-			problems["part"+row] = problem
-		} else if len(parts) > 0 {
-			value = value.With("parts", jcs.Array(parts...))
-		}
-		if price, ok := money.ParseTyped(line.Price, currency); ok {
-			amount := submit.Amount{Field: importer.CostField, Value: price.String(), Line: len(w.lines)}
-			w.prices = append(w.prices, amount)
-		} else if line.Price != "" {
-			problems["price"+row] = i18n.M("form.invalid_amount")
-		}
-		w.lines, w.serviceType = append(w.lines, value), cmp.Or(w.serviceType, serviceType)
+// value converts a valid line to the log's format, without its price.
+func (l Line) value() jcs.Value {
+	code, _ := classifyWork(l.Work)
+	value := jcs.Make(text("correction", l.Work), text("pay", l.Pay), text("work_type", code))
+	value = withText(withText(value, "campaign", l.Campaign), "op_code", l.Operation)
+	if hours := l.Labour(); hours > 0 {
+		value = value.With("hours_100", jcs.Number(int64(hours)))
 	}
-	return w, problems
+	if parts, _ := ParseParts(l.Part); len(parts) > 0 {
+		value = value.With("parts", jcs.Array(parts...))
+	}
+	return value
 }
 
-func (w work) entry(v *Visit, zone *time.Location) submit.Entry {
+// workLines converts valid input. A line has one operation code, so the plan's operations follow as further lines.
+func (in Input) workLines() (lines []jcs.Value, prices []submit.Amount) {
+	for i, line := range in.PricedLines() {
+		if lines = append(lines, line.value()); line.Price != "" {
+			prices = append(prices, submit.Amount{Field: importer.CostField, Value: line.Price, Line: i})
+		}
+	}
+	for _, operation := range in.Operations {
+		lines = append(lines, jcs.Make(text("op_code", operation), text("pay", Payers[0]), text("work_type", "service")))
+	}
+	return lines, prices
+}
+
+// serviceType classifies the whole visit, mainly by its first line.
+func (in Input) serviceType() string {
+	first := in.FilledLines()[0]
+	switch {
+	case len(in.Operations) > 0:
+		return "maintenance"
+	case first.Campaign != "":
+		return "recall"
+	}
+	_, serviceType := classifyWork(first.Work)
+	return serviceType
+}
+
+func (v *Visit) workEntry(zone *time.Location, readingOut string) submit.Entry {
 	reading := v.Reading()
+	lines, prices := v.workLines()
 	body := jcs.Make(
-		jcs.Field{Name: "lines", Value: jcs.Array(w.lines...)},
-		jcs.Field{Name: "odometer_work", Value: jcs.Boolean(false)},
+		jcs.Field{Name: "lines", Value: jcs.Array(lines...)},
+		jcs.Field{Name: "odometer_work", Value: jcs.Boolean(v.OdometerWork != "")},
 		text("opened_at", record.FormatTime(reading.SignedAt.In(zone))), text("order_no", v.Order),
-		text("reading_in", reading.Leaf), text("service_type", w.serviceType),
+		text("reading_in", reading.Leaf), text("service_type", v.serviceType()),
 	)
-	return submit.Entry{Type: "service.visit/1", Vehicle: v.Vehicle, Body: body, Amounts: w.prices}
+	body = withText(body, "reading_out", readingOut)
+	if v.NextDay+v.NextMileage != "" {
+		next := withText(jcs.Make(), "date", v.NextDay)
+		if km, ok := v.nextServiceKM(); ok {
+			next = next.With("km", jcs.Number(km))
+		}
+		body = body.With("next_service", next)
+	}
+	return submit.Entry{Type: "service.visit/1", Vehicle: v.Vehicle, Body: body, Amounts: prices}
+}
+
+// componentEntries returns a record for each fitted part and each software update.
+func (v *Visit) componentEntries() (entries []submit.Entry) {
+	for _, line := range v.Lines {
+		parts, _ := ParseParts(line.Part)
+		for _, part := range parts {
+			body := withText(withText(part, "origin", cmp.Or(line.Origin, "unknown")), "reading_ref", v.ReadingLeaf())
+			entries = append(entries, submit.Entry{Type: "part.fitted/1", Vehicle: v.Vehicle, Body: body})
+		}
+		if line.ControlUnit != "" {
+			body := jcs.Make(text("after", line.Version), text("ecu", line.ControlUnit), text("method", "shop"))
+			body = withText(body, "campaign", line.Campaign)
+			entries = append(entries, submit.Entry{Type: "software.updated/1", Vehicle: v.Vehicle, Body: body})
+		}
+	}
+	return entries
 }
 
 // quantityPrefix matches "4.5 l oil" and "2 x 41060-3NA0A". It requires a unit because part numbers contain spaces too.

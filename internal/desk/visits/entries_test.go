@@ -46,15 +46,21 @@ func TestEntryErrorReason(t *testing.T) {
 
 func FuzzCheckInForm(f *testing.F) {
 	f.Add("km=84,210&work0=Oil&part0=4.5+l+oil,+0+x+filter&price0=89%E2%82%AC50&work1=&price1=x")
+	f.Add("work0=Oil&hours0=1,5&rate=80&vat=5,5&op=A&odometer=reset&km_after=0")
 	f.Fuzz(func(t *testing.T, query string) {
 		values, _ := url.ParseQuery(query)
 		edit := ParseEdit(values)
 		if value, _, _ := ParseMileage(edit.Mileage, "KMT"); value < 0 || value > record.MaxOdometer {
 			t.Errorf("mileage %d is out of range", value)
 		}
-		work, _ := parseWork(edit.Lines, "EUR")
-		for _, price := range work.prices {
-			if edit.FilledLines()[price.Line].Price == "" {
+		edit.Currency = "EUR"
+		edit.validate(nil)
+		if bill := edit.Bill(); bill.Net.Hundredths > 0 && bill.Gross.Hundredths < bill.Net.Hundredths {
+			t.Errorf("the bill overflows: %+v", bill)
+		}
+		_, prices := edit.workLines()
+		for _, price := range prices {
+			if line := edit.FilledLines()[price.Line]; line.Price+line.Hours == "" {
 				t.Errorf("line %d has another line's price", price.Line)
 			}
 		}

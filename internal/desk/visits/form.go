@@ -2,6 +2,7 @@ package visits
 
 import (
 	"net/url"
+	"slices"
 	"strconv"
 	"strings"
 	"unicode"
@@ -21,7 +22,21 @@ func ParseEdit(values url.Values) Edit {
 	edit.Input = Input{
 		VIN: field("vin"), Mileage: field("km"), Unit: field("unit"), Order: field("order"),
 		Contact: Contact{Plate: field("plate"), Name: field("customer"), Phone: field("phone")},
+		Details: Details{
+			Day: field("expected"), Notes: multiLine(values.Get("notes")), Rate: field("rate"), VAT: field("vat"),
+			OdometerWork: field("odometer"), OdometerAfter: field("km_after"),
+			NextDay: field("next_day"), NextMileage: field("next_km"),
+		},
 	}
+	edit.Intent = Intent(field("do"))
+	edit.basicForm = !values.Has("notes") && !values.Has("op") && edit.Details == Details{}
+	for _, operation := range values["op"] {
+		if operation = singleLine(operation); operation != "" {
+			edit.Operations = append(edit.Operations, operation)
+		}
+	}
+	slices.Sort(edit.Operations)
+	edit.Operations = slices.Compact(edit.Operations)
 	for i := range MaxLines {
 		row := strconv.Itoa(i)
 		if !values.Has("work" + row) {
@@ -29,7 +44,9 @@ func ParseEdit(values url.Values) Edit {
 		}
 		edit.Lines = append(edit.Lines, Line{
 			Work: field("work" + row), Part: field("part" + row), Price: field("price" + row),
-			Pay: field("pay" + row), Campaign: field("campaign" + row),
+			Pay: field("pay" + row), Campaign: field("campaign" + row), Hours: field("hours" + row),
+			Operation: field("operation" + row), Origin: field("origin" + row),
+			ControlUnit: field("ecu" + row), Version: field("version" + row),
 		})
 	}
 	return edit
@@ -43,4 +60,13 @@ func singleLine(text string) string {
 		}
 		return r
 	}, text))
+}
+
+// multiLine is like singleLine, but retains line breaks.
+func multiLine(text string) string {
+	lines := strings.Split(text, "\n")
+	for i, line := range lines {
+		lines[i] = singleLine(line)
+	}
+	return strings.TrimSpace(strings.Join(lines, "\n"))
 }

@@ -8,21 +8,51 @@ import (
 	"github.com/milepost-log/milepost/internal/desk/store"
 )
 
-// InWorkshop returns a page of the open visits, newest first. A visit stays open however old it is.
-func (s *Service) InWorkshop(ctx context.Context, by authz.Principal, after string) (store.Page[*Visit], error) {
-	return s.list(ctx, by, after, `state = 'open'
-		AND NOT EXISTS (SELECT 1 FROM records r WHERE r.id = reading_id AND r.state = 'refused')`)
+// Row is a repair order in the workshop's list. Plate and Customer are empty if the user may not see them.
+type Row struct {
+	Progress
+	ID, Order, Vehicle, VehicleName, Plate, Customer string
+	Flagged                                          bool
+}
+
+// InWorkshop returns a page of the orders that are booked, open or ready for collection, by default newest first.
+// An order stays listed however old it is.
+func (s *Service) InWorkshop(
+	ctx context.Context, by authz.Principal, sort store.Sort, after string,
+) (store.Page[Row], error) {
+	scope, err := by.Scope(authz.ViewVisits)
+	if err != nil {
+		return store.Page[Row]{}, err
+	}
+	inScope, args := scope.SQL("o.vehicle")
+	name, plate, customer := "coalesce(nullif(v.name, ''), o.vehicle_name)", "''", "''"
+	if by.Can(authz.ViewCustomers) {
+		plate, customer = "coalesce(r.plate, '')", "coalesce(c.name, '')"
+	}
+	query := store.Query{
+		Select: "o.id, stage, expected, flagged, coalesce(input ->> 'order', ''), o.vehicle, " +
+			name + ", " + plate + ", " + customer,
+		From: `visits o INDEXED BY visits_open LEFT JOIN vehicles v ON v.vin = o.vehicle
+			LEFT JOIN registrations r ON r.vehicle = v.id LEFT JOIN customers c ON c.id = r.customer AND v.has_customer`,
+		Where: inScope + ` AND (state = 'open' OR stage IN ('booked', 'ready'))
+			AND NOT EXISTS (SELECT 1 FROM records WHERE records.id = reading_id AND records.state = 'refused')`,
+		Args: args, Key: []string{"o.id"}, Descending: true, After: after,
+	}.Sorted(sort, map[string]string{
+		"vehicle": name + " || o.vehicle", "plate": plate, "customer": "lower(" + customer + ")",
+		"state": "instr('booked diagnosing awaiting_approval awaiting_parts in_progress ready collected', stage)",
+		"due":   "coalesce(nullif(expected, ''), 'never')",
+	})
+	scanRow := func(row store.Row) (r Row, err error) {
+		err = row.Scan(&r.ID, &r.Stage, &r.Expected, &r.Flagged, &r.Order, &r.Vehicle, &r.VehicleName, &r.Plate, &r.Customer)
+		return r, err
+	}
+	return store.Read(ctx, s.DB, func(tx *store.Tx) (store.Page[Row], error) { return store.List(tx, scanRow, query) })
 }
 
 // Drafts returns a page of the unsaved visits in the user's care, newest first.
 func (s *Service) Drafts(ctx context.Context, by authz.Principal, after string) (store.Page[*Visit], error) {
 	inCare, args := drafts.InCareOf(by)
-	return s.list(ctx, by, after, `state = 'draft' AND `+inCare, args...)
-}
-
-func (s *Service) list(
-	ctx context.Context, by authz.Principal, after, condition string, args ...any,
-) (store.Page[*Visit], error) {
+	condition := `state = 'draft' AND stage = '' AND ` + inCare
 	scope, err := by.Scope(authz.ViewVisits)
 	if err != nil {
 		return store.Page[*Visit]{}, err

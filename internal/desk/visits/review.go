@@ -1,11 +1,13 @@
 package visits
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"maps"
 	"slices"
 	"strings"
+	"time"
 	"unicode/utf8"
 
 	"github.com/milepost-log/milepost/internal/desk/authz"
@@ -13,6 +15,7 @@ import (
 	"github.com/milepost-log/milepost/internal/desk/i18n"
 	"github.com/milepost-log/milepost/internal/desk/logclient"
 	"github.com/milepost-log/milepost/internal/desk/readmodel"
+	"github.com/milepost-log/milepost/internal/desk/store"
 	"github.com/milepost-log/milepost/internal/desk/submit"
 	"github.com/milepost-log/milepost/node/client"
 	"github.com/milepost-log/milepost/verify/judge"
@@ -21,14 +24,19 @@ import (
 // Review is the result of validating a visit's input and comparing it with the log.
 type Review struct {
 	*Visit
-	Errors   form.Errors
-	Warnings []Warning
-	Currency string // applies to prices that name none
+	Errors    form.Errors
+	Warnings  []Warning
+	Reminders []i18n.Message // set by ReviewClosing
 
 	History    *readmodel.History // nil if the vehicle's history is empty, unavailable or not readable
+	Recalls    []readmodel.Recall
+	Last       *readmodel.Reading // from History or, during an outage, from the desk; may be nil
 	FirstVisit bool               // the member cannot read any history of the vehicle yet
 	Offline    bool
 	KeyUnknown bool // the log would refuse the user's signature
+
+	known []string // the customer's contact details
+	now   time.Time
 }
 
 // Warning is a doubt that the user must see once before a reading is signed.
@@ -47,20 +55,59 @@ func (r *Review) blocks(acknowledged []string) bool {
 		slices.ContainsFunc(r.Warnings, func(w Warning) bool { return !slices.Contains(acknowledged, w.Token) })
 }
 
-// Review validates a visit's input. During an outage it omits the checks that need the log.
+// forBooking requires the day of the appointment instead of a mileage.
+func (r *Review) forBooking() {
+	delete(r.Errors, "km")
+	r.Warnings = nil
+	if problem := checkAppointment(r.Day, r.now); r.Stage == "" && !problem.IsZero() {
+		r.Errors["expected"] = problem
+	}
+}
+
+// PlanOperations returns the operations of the vehicle's service plans and any already selected, sorted.
+func (r *Review) PlanOperations() []string {
+	operations := slices.Clone(r.Operations)
+	if r.History != nil {
+		for _, plan := range r.History.Meaning.Answers.Plans {
+			for _, interval := range plan.Intervals {
+				operations = append(operations, interval.Operations...)
+			}
+		}
+	}
+	slices.Sort(operations)
+	return slices.Compact(operations)
+}
+
+// Review validates a visit's input. During an outage it compares the mileage with the desk's own data.
 func (s *Service) Review(ctx context.Context, by authz.Principal, v *Visit) (*Review, error) {
-	vehicle, _ := authz.VehicleID(v.VIN) // validate reports an invalid VIN
-	if err := by.RequireVehicle(authz.EnterVisits, vehicle); err != nil {
+	if !s.Available(ctx) {
+		return nil, errNoWorkshop
+	}
+	r, err := s.LookUp(ctx, by, v)
+	if err != nil {
 		return nil, err
 	}
-	r := &Review{Visit: v, Currency: s.currency(ctx), Offline: s.Log.Offline()}
 	r.validate(by)
-	if vehicle == "" {
+	if v.Vehicle == "" || v.Reading() != nil {
+		return r, nil
+	}
+	return r, s.checkReading(ctx, by, v.Vehicle, r)
+}
+
+// LookUp gathers what the log and the desk know about a visit's vehicle, without validating the input.
+func (s *Service) LookUp(ctx context.Context, by authz.Principal, v *Visit) (*Review, error) {
+	v.Vehicle, _ = authz.VehicleID(v.VIN) // validate reports an invalid VIN
+	if err := by.RequireVehicle(authz.EnterVisits, v.Vehicle); err != nil {
+		return nil, err
+	}
+	v.Currency, v.Unit = s.currency(ctx), cmp.Or(v.Unit, s.defaultUnit(ctx))
+	r := &Review{Visit: v, Offline: s.Log.Offline(), now: s.DB.Now()}
+	if v.Vehicle == "" {
 		return r, nil
 	}
 	// A known outage skips the nodes' timeouts. The read model keeps polling and notices when it ends.
 	if !r.Offline {
-		switch history, err := s.Model.History(ctx, vehicle); {
+		switch history, err := s.Model.History(ctx, v.Vehicle); {
 		case logclient.IsUnavailable(err):
 			r.Offline = true
 		case logclient.IsForbidden(err), err == nil && len(history.Results) == 0:
@@ -68,18 +115,20 @@ func (s *Service) Review(ctx context.Context, by authz.Principal, v *Visit) (*Re
 		case err != nil:
 			return nil, err
 		default:
-			r.History = history
+			r.History, r.Last, r.Recalls = history, history.Last, s.Model.DescribeRecalls(ctx, history)
 		}
 	}
-	if v.Reading() != nil {
-		return r, nil
-	}
-	return r, s.checkReading(ctx, by, vehicle, r)
+	return r, s.DB.View(ctx, func(tx *store.Tx) (err error) {
+		if r.known, err = knownDetails(tx, v); err == nil && r.Offline {
+			r.Last, err = readmodel.StoredReading(tx, v.Vehicle)
+		}
+		return err
+	})
 }
 
 func (r *Review) validate(by authz.Principal) {
 	const vinLength = 17
-	_, r.Errors = parseWork(r.Lines, r.Currency)
+	r.Errors = r.Input.validate(r.known)
 	if _, err := authz.VehicleID(r.VIN); err != nil {
 		r.Errors["vin"] = i18n.M("visit.error.vin_characters")
 		if length := utf8.RuneCountInString(strings.Join(strings.Fields(r.VIN), "")); length != vinLength {
@@ -88,9 +137,6 @@ func (r *Review) validate(by authz.Principal) {
 	}
 	if _, _, ok := ParseMileage(r.Mileage, r.Unit); !ok {
 		r.Errors["km"] = i18n.M("visit.error.mileage")
-	}
-	if len(r.Order) > maxNumberBytes {
-		r.Errors["order"] = i18n.M("visit.error.too_long", "limit", maxNumberBytes)
 	}
 	if by.Can(authz.EditCustomers) {
 		maps.Copy(r.Errors, r.checkIn().Validate())
@@ -103,18 +149,19 @@ func (s *Service) checkReading(ctx context.Context, by authz.Principal, vehicle 
 	if !ok {
 		return nil
 	}
-	var confirmed []string
-	if value <= 1 || value == 999_999 {
-		confirmed = []string{judge.WarnSentinel} // the record type requires it for these values
-		r.addWarning(client.Warning{Code: judge.WarnSentinel}, vehicle, value, unit)
+	confirmed := requiredConfirmations(value)
+	for _, code := range confirmed {
+		r.addWarning(client.Warning{Code: code}, vehicle, value, unit)
 	}
 	if r.Offline {
+		r.checkLocally(vehicle, value, unit)
 		return nil
 	}
 	checked, err := s.Submit.Check(ctx, by, readingEntry(vehicle, value, unit, confirmed))
 	switch {
 	case logclient.IsUnavailable(err):
 		r.Offline = true
+		r.checkLocally(vehicle, value, unit)
 	case err != nil:
 		return err
 	case checked.Error == nil:
@@ -127,6 +174,15 @@ func (s *Service) checkReading(ctx context.Context, by authz.Principal, vehicle 
 		r.Errors["vin"] = submit.Explain(checked.Error)
 	}
 	return nil
+}
+
+func (r *Review) checkLocally(vehicle string, value int64, unit string) {
+	if r.Last == nil {
+		return
+	}
+	if code := compareWithLast(*r.Last, value, unit, r.now); code != "" {
+		r.addWarning(client.Warning{Code: code}, vehicle, value, unit)
+	}
 }
 
 func (r *Review) addWarning(from client.Warning, vehicle string, value int64, unit string) {
@@ -146,10 +202,17 @@ func (r *Review) addWarning(from client.Warning, vehicle string, value int64, un
 		w.Field, r.FirstVisit = "vin", false // the warning is more specific
 	case "check_digit":
 		w.Field = "vin"
-	case judge.WarnDrop, judge.WarnRateImpossible:
-		if h := r.History; h != nil && h.Last != nil && h.Last.Unit == unit && value < h.Last.Value {
+	case judge.WarnDrop, judge.WarnRate, judge.WarnRateImpossible, "jump":
+		if r.Last == nil || r.Last.Unit != unit {
+			break
+		}
+		if value < r.Last.Value {
 			w.Message = i18n.M("visit.warning.below_last",
-				"mileage", i18n.Distance(h.Last.Value, unit), "date", i18n.Date(h.Last.At))
+				"mileage", i18n.Distance(r.Last.Value, unit), "date", i18n.Date(r.Last.At))
+		}
+		likely := likelyMileage(*r.Last, value, unit, r.now)
+		if likely != 0 && (likely < value || value < r.Last.Value) {
+			w.SuggestedValue, w.SuggestedUnit = likely, unit
 		}
 	}
 	r.Warnings = append(r.Warnings, w)

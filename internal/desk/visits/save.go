@@ -5,7 +5,6 @@ import (
 	"context"
 	"slices"
 
-	"github.com/milepost-log/milepost/internal/desk/attachments"
 	"github.com/milepost-log/milepost/internal/desk/authz"
 	"github.com/milepost-log/milepost/internal/desk/customers"
 	"github.com/milepost-log/milepost/internal/desk/readmodel"
@@ -14,7 +13,7 @@ import (
 	"github.com/milepost-log/milepost/record"
 )
 
-// Save signs the reading and, if any is entered, the work, then waits briefly for the log.
+// Save applies an edit, signs what its Intent calls for, then waits briefly for the log.
 //
 // If the input has errors or unacknowledged warnings, Save stores it as a draft, signs nothing and returns the review
 // to show. It returns a *ConflictError like SaveDraft.
@@ -27,16 +26,19 @@ func (s *Service) Save(ctx context.Context, by authz.Principal, edit Edit) (bloc
 	if err != nil {
 		return nil, err
 	}
+	if edit.Intent == Book && v.Reading() == nil {
+		review.forBooking()
+	}
 	if review.blocks(edit.Acknowledged) {
 		return review, nil
 	}
 	// The review used the network, so another edit may have arrived since. Apply this one again before signing.
 	edit.Revision = v.Revision
-	err = s.Submit.Transact(ctx, func(tx *submit.Tx) (err error) {
+	err = s.commit(ctx, edit.ID, func(tx *submit.Tx) (err error) {
 		if v, err = applyEdit(tx.Tx, by, edit, review.Currency); err != nil || v.ID != edit.ID {
 			return err
 		}
-		return s.sign(tx, by, v, review)
+		return s.sign(tx, by, v, review, edit.Intent)
 	})
 	if err != nil {
 		return nil, err
@@ -44,41 +46,68 @@ func (s *Service) Save(ctx context.Context, by authz.Principal, edit Edit) (bloc
 	if v.ID != edit.ID {
 		return nil, &ConflictError{Draft: v.redact(by)}
 	}
-	_, err = s.Submit.Await(ctx, v.ID)
-	return nil, err
+	return nil, nil
 }
 
 // sign signs the parts of a visit that are not signed yet, and stores everything that follows from them.
-func (s *Service) sign(tx *submit.Tx, by authz.Principal, v *Visit, review *Review) error {
+func (s *Service) sign(tx *submit.Tx, by authz.Principal, v *Visit, review *Review, intent Intent) error {
 	if review.History != nil {
 		v.VehicleName = cmp.Or(review.History.Name, v.VehicleName)
 	}
-	if v.ReadingID == 0 {
-		if err := signReading(tx, by, v, review.Warnings); err != nil {
+	if err := v.saveDefaultRates(tx.Tx); err != nil {
+		return err
+	}
+	next, closing := v.Progress, intent == Complete && v.WorkID == 0 && v.HasWork()
+	switch {
+	case v.ReadingID != 0:
+	case intent == Book:
+		next = Progress{Stage: Booked, Expected: cmp.Or(v.Expected, v.Day)}
+	default:
+		if next = (Progress{Stage: Diagnosing}); v.Stage != Booked {
+			next.Expected = v.Day
+		}
+		if err := signReading(tx, by, v, review.Warnings, !closing); err != nil {
+			return err
+		}
+		if review.Offline {
+			if err := s.jobs.Enqueue(tx.Tx, recheckJob, v.ID); err != nil {
+				return err
+			}
+		}
+	}
+	if closing {
+		next = Progress{Stage: Collected}
+		if err := s.signWork(tx, by, v, review); err != nil {
 			return err
 		}
 	}
-	if v.WorkID == 0 && v.HasWork() {
-		if err := signWork(tx, by, v, review.Currency); err != nil {
-			return err
-		}
-		if err := closeEarlierVisits(tx.Tx, by, v); err != nil {
-			return err
-		}
+	if err := s.register(tx.Tx, by, v); err != nil {
+		return err
 	}
-	if err := Index(tx.Tx, v, v.record(v.ReadingID)); err != nil {
+	return s.advance(tx, by, v, next)
+}
+
+// register makes a visit searchable, and moves its contact details to the customer directory.
+func (s *Service) register(tx *store.Tx, by authz.Principal, v *Visit) (err error) {
+	if reading := v.record(v.ReadingID); reading != nil {
+		err = Index(tx, v, reading)
+	} else {
+		err = readmodel.NoteVisit(tx, readmodel.Visit{VIN: v.Vehicle, Order: v.Order, At: tx.Now()})
+	}
+	if err != nil {
 		return err
 	}
 	// Only users who may edit customers can enter contact details (see Edit.complete). When a mechanic saves the
 	// reception's draft, the details are therefore stored on the reception's authority.
 	if len(v.checkIn().Validate()) == 0 {
 		reception := authz.Principal{Account: by.Account, Role: authz.Reception}
-		if _, err := s.Customers.CheckIn(tx.Tx, reception, v.checkIn()); err != nil {
+		if _, err := s.Customers.CheckIn(tx, reception, v.checkIn()); err != nil {
 			return err
 		}
 		v.Contact = Contact{}
 	}
-	return Put(tx.Tx, v)
+	v.Customer, _, err = registration(tx, v.Vehicle)
+	return err
 }
 
 // Index makes a signed visit's vehicle and order number searchable.
@@ -114,7 +143,7 @@ func (v *Visit) signStep(tx *submit.Tx, by authz.Principal, step, action string,
 	return signed.ID, err
 }
 
-func signReading(tx *submit.Tx, by authz.Principal, v *Visit, warnings []Warning) (err error) {
+func signReading(tx *submit.Tx, by authz.Principal, v *Visit, warnings []Warning, withFiles bool) (err error) {
 	var confirmed []string
 	for _, warning := range warnings {
 		if !slices.Contains(confirmed, warning.Code) {
@@ -123,48 +152,10 @@ func signReading(tx *submit.Tx, by authz.Principal, v *Visit, warnings []Warning
 	}
 	v.Odometer, v.Unit, _ = ParseMileage(v.Mileage, v.Unit)
 	entry := readingEntry(v.Vehicle, v.Odometer, v.Unit, confirmed)
-	if !v.HasWork() { // otherwise the files belong to the work
+	if withFiles { // otherwise the files belong to the work
 		entry.Attachments = v.UnsentFiles()
 	}
 	v.State, v.Account = Open, by.Account
 	v.ReadingID, err = v.signStep(tx, by, ReadingStep, "visit.checked_in", entry)
 	return err
-}
-
-func signWork(tx *submit.Tx, by authz.Principal, v *Visit, currency string) (err error) {
-	work, problems := parseWork(v.Lines, currency)
-	if len(problems) > 0 {
-		return problems // a price that this user cannot see is invalid
-	}
-	v.Order = cmp.Or(v.Order, v.CreatedAt.In(tx.Zone).Format("060102")+"-"+v.ID[len(v.ID)-5:])
-	entry := work.entry(v, tx.Zone)
-	if entry.Attachments, err = attachments.Unsigned(tx.Tx, v.ID); err != nil {
-		return err
-	}
-	v.State, v.Account = Closed, by.Account
-	v.WorkID, err = v.signStep(tx, by, WorkStep, "visit.work_recorded", entry)
-	return err
-}
-
-// closeEarlierVisits closes the vehicle's older visits that have nothing left to send.
-func closeEarlierVisits(tx *store.Tx, by authz.Principal, v *Visit) error {
-	ids, err := store.All(tx, store.Column[string],
-		`SELECT id FROM visits WHERE vehicle = ? AND id < ? AND state = ?`, v.Vehicle, v.ID, Open)
-	if err != nil {
-		return err
-	}
-	for _, id := range ids {
-		earlier, err := load(tx, by, id)
-		if err != nil {
-			return err
-		}
-		if !earlier.Closable() {
-			continue
-		}
-		earlier.State = Closed
-		if err := Put(tx, earlier); err != nil {
-			return err
-		}
-	}
-	return nil
 }

@@ -3,12 +3,14 @@ package visits
 import (
 	"context"
 	"errors"
+	"slices"
 
 	"github.com/milepost-log/milepost/internal/desk/attachments"
 	"github.com/milepost-log/milepost/internal/desk/authz"
 	"github.com/milepost-log/milepost/internal/desk/customers"
 	"github.com/milepost-log/milepost/internal/desk/drafts"
 	"github.com/milepost-log/milepost/internal/desk/i18n"
+	"github.com/milepost-log/milepost/internal/desk/jobs"
 	"github.com/milepost-log/milepost/internal/desk/logclient"
 	"github.com/milepost-log/milepost/internal/desk/money"
 	"github.com/milepost-log/milepost/internal/desk/readmodel"
@@ -16,7 +18,7 @@ import (
 	"github.com/milepost-log/milepost/internal/desk/submit"
 )
 
-// Service manages visits. All fields are required.
+// Service manages visits. All fields but OnProgress are required.
 type Service struct {
 	DB          *store.DB
 	Log         *logclient.Client
@@ -24,17 +26,44 @@ type Service struct {
 	Submit      *submit.Service
 	Attachments *attachments.Service
 	Customers   *customers.Service
+
+	// ClientSigner returns the account that signs for portal users, or the zero principal if it has no registered key.
+	ClientSigner func(context.Context) (authz.Principal, error)
+
+	// OnProgress is called in the transaction that changes an order's stage or expected date.
+	OnProgress []func(*store.Tx, *Visit) error
+
+	jobs *jobs.Queue
 }
 
 var errFinished = i18n.NewError("desk_conflict", i18n.M("visit.finished"))
 
+var errNoWorkshop = i18n.NewError("forbidden", i18n.M("repair.no_workshop"))
+
+// Available reports whether the host may record workshop visits. If its kind is unknown, the log decides later.
+func (s *Service) Available(ctx context.Context) bool {
+	kinds := s.Log.Host(ctx).Kinds
+	return len(kinds) == 0 || slices.Contains(kinds, "DLR")
+}
+
+// DefaultDetails returns the initial details of a new order: the rates that were used last.
+func (s *Service) DefaultDetails(ctx context.Context, by authz.Principal) (details Details, err error) {
+	if by.Can(authz.ViewPrices) {
+		err = s.DB.View(ctx, details.loadDefaultRates)
+	}
+	return details, err
+}
+
 // Begin returns a draft with a new ID. It is stored once the user enters something.
 func (s *Service) Begin(ctx context.Context, vin string) *Visit {
-	unit := "KMT"
+	return &Visit{ID: s.NewEditor(), State: Draft, Input: Input{VIN: vin, Unit: s.defaultUnit(ctx)}}
+}
+
+func (s *Service) defaultUnit(ctx context.Context) string {
 	if country := s.Log.Host(ctx).Country; country == "GB" || country == "US" {
-		unit = "SMI"
+		return "SMI"
 	}
-	return &Visit{ID: s.NewEditor(), State: Draft, Input: Input{VIN: vin, Unit: unit}}
+	return "KMT"
 }
 
 func (s *Service) currency(ctx context.Context) string {
@@ -65,6 +94,7 @@ func (v *Visit) redact(by authz.Principal) *Visit {
 		v.Contact = Contact{}
 	}
 	if !by.Can(authz.ViewPrices) {
+		v.Rate, v.Decision.Gross = "", money.Amount{}
 		for i := range v.Lines {
 			v.Lines[i].Price, v.Lines[i].PriceErased = "", false
 		}
@@ -81,7 +111,7 @@ func (s *Service) Attach(
 		if err != nil {
 			return err
 		}
-		if v.Work() != nil {
+		if !v.Editable() {
 			return errFinished
 		}
 		if file, err = attachments.Add(tx, attachments.Attachment{FormID: id, Account: by.Account}, content); err != nil {

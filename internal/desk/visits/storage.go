@@ -1,6 +1,7 @@
 package visits
 
 import (
+	"cmp"
 	"errors"
 	"slices"
 
@@ -16,16 +17,22 @@ import (
 )
 
 const columns = "id, revision, editor, state, account, created_at, split_from, vehicle, vehicle_name, mileage, " +
-	"corrected, input, coalesce(reading_id, 0), coalesce(work_id, 0)"
+	"corrected, input, coalesce(reading_id, 0), coalesce(work_id, 0), stage, expected, decision, flagged, " +
+	"coalesce(customer, 0)"
 
 func scan(row store.Row) (*Visit, error) {
 	v := new(Visit)
 	return v, row.Scan(&v.ID, &v.Revision, &v.editor, &v.State, &v.Account, &v.CreatedAt, &v.SplitFrom, &v.Vehicle,
-		&v.VehicleName, &v.Odometer, &v.Corrected, store.JSON(&v.Input), &v.ReadingID, &v.WorkID)
+		&v.VehicleName, &v.Odometer, &v.Corrected, store.JSON(&v.Input), &v.ReadingID, &v.WorkID,
+		&v.Stage, &v.Expected, store.JSON(&v.Decision), &v.Flagged, &v.Customer)
 }
+
+// defaultStages applies to migrated visits, which have no stage.
+var defaultStages = map[State]Stage{Open: Diagnosing, Closed: Collected}
 
 // Put inserts or replaces a visit's row without any checks. Outside this package it serves migrations.
 func Put(tx *store.Tx, v *Visit) error {
+	v.Stage = cmp.Or(v.Stage, defaultStages[v.State])
 	input := v.Input
 	if v.WorkID != 0 {
 		// The stored lines now match the record's by position, and their prices are in the amounts table.
@@ -35,13 +42,16 @@ func Put(tx *store.Tx, v *Visit) error {
 		}
 	}
 	return tx.Exec(`INSERT INTO visits (id, revision, editor, state, account, created_at, split_from, vehicle,
-			vehicle_name, mileage, corrected, input, reading_id, work_id)
-		VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9, ?10, ?11, ?12, nullif(?13, 0), nullif(?14, 0))
+			vehicle_name, mileage, corrected, input, reading_id, work_id, stage, expected, decision, flagged, customer)
+		VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9, ?10, ?11, ?12, nullif(?13, 0), nullif(?14, 0),
+			?15, ?16, ?17, ?18, nullif(?19, 0))
 		ON CONFLICT (id) DO UPDATE SET revision = ?2, editor = ?3, state = ?4, account = ?5, vehicle = ?8,
 			vehicle_name = ?9, mileage = ?10, corrected = ?11, input = ?12,
-			reading_id = excluded.reading_id, work_id = excluded.work_id`,
+			reading_id = excluded.reading_id, work_id = excluded.work_id,
+			stage = ?15, expected = ?16, decision = ?17, flagged = ?18, customer = excluded.customer`,
 		v.ID, v.Revision, v.editor, v.State, v.Account, v.CreatedAt, v.SplitFrom, v.Vehicle,
-		v.VehicleName, v.Odometer, v.Corrected, store.JSON(&input), v.ReadingID, v.WorkID)
+		v.VehicleName, v.Odometer, v.Corrected, store.JSON(&input), v.ReadingID, v.WorkID,
+		v.Stage, v.Expected, store.JSON(&v.Decision), v.Flagged, v.Customer)
 }
 
 // load returns a visit that the user may edit, with its records, files and prices.
@@ -49,11 +59,16 @@ func load(tx *store.Tx, by authz.Principal, id string) (*Visit, error) {
 	if err := by.Require(authz.EnterVisits); err != nil {
 		return nil, err
 	}
-	v, err := store.One(tx, scan, `SELECT `+columns+` FROM visits WHERE id = ?`, id)
+	v, err := loadUnchecked(tx, id)
 	if err != nil {
 		return nil, err
 	}
-	if err := by.RequireVehicle(authz.EnterVisits, v.Vehicle); err != nil {
+	return v, by.RequireVehicle(authz.EnterVisits, v.Vehicle)
+}
+
+func loadUnchecked(tx *store.Tx, id string) (*Visit, error) {
+	v, err := store.One(tx, scan, `SELECT `+columns+` FROM visits WHERE id = ?`, id)
+	if err != nil {
 		return nil, err
 	}
 	if v.Outcome, err = submit.OutcomeOf(tx, id); err != nil {
@@ -98,6 +113,10 @@ func loadOrBegin(tx *store.Tx, by authz.Principal, id string) (*Visit, error) {
 	if v, err := load(tx, by, id); !errors.Is(err, store.ErrNotFound) {
 		return v, err
 	}
+	return begin(tx, id, by.Account)
+}
+
+func begin(tx *store.Tx, id string, account int64) (*Visit, error) {
 	// Attachments are filed under the form ID, so claiming the ID of another form would expose that form's files.
 	taken, err := store.Value[bool](tx, `SELECT EXISTS (SELECT 1 FROM drafts WHERE form_id = ?1)
 		OR EXISTS (SELECT 1 FROM submissions WHERE form_id = ?1)`, id)
@@ -107,11 +126,16 @@ func loadOrBegin(tx *store.Tx, by authz.Principal, id string) (*Visit, error) {
 	if taken || !drafts.ValidID(id) {
 		return nil, drafts.ErrInvalidForm
 	}
-	return &Visit{ID: id, State: Draft, Account: by.Account, CreatedAt: tx.Now()}, nil
+	return &Visit{ID: id, State: Draft, Account: account, CreatedAt: tx.Now()}, nil
 }
 
-// EraseContactDetails clears the unsaved contact details that match a customer's name, phone number or vehicles.
+// EraseContactDetails clears the notes and unsaved contact details that match a customer's name, phone number or vehicles.
 func EraseContactDetails(tx *store.Tx, customer customers.Contact, vehicles []string) error {
+	err := tx.Exec(`UPDATE visits SET input = json_remove(input, '$.notes')
+		WHERE +customer IS NULL AND vehicle IN (SELECT value FROM json_each(?))`, store.JSON(&vehicles))
+	if err != nil {
+		return err
+	}
 	unsaved, err := store.All(tx, scan, `SELECT `+columns+` FROM visits WHERE input -> 'contact' IS NOT NULL`)
 	if err != nil {
 		return err
@@ -120,7 +144,7 @@ func EraseContactDetails(tx *store.Tx, customer customers.Contact, vehicles []st
 	for _, v := range unsaved {
 		samePhone := phone != "" && search.PhoneKey(v.Contact.Phone) == phone
 		if samePhone || search.Normalise(v.Contact.Name) == name || slices.Contains(vehicles, v.Vehicle) {
-			v.Contact = Contact{}
+			v.Contact, v.Notes = Contact{}, ""
 			if err := Put(tx, v); err != nil {
 				return err
 			}

@@ -6,17 +6,18 @@ import (
 	"time"
 
 	"github.com/milepost-log/milepost/internal/desk/attachments"
+	"github.com/milepost-log/milepost/internal/desk/i18n"
 	"github.com/milepost-log/milepost/internal/desk/money"
 	"github.com/milepost-log/milepost/internal/desk/submit"
 )
 
-// State is a stage of a visit. Its values are stored.
+// State specifies how much of a visit is signed. Its values are stored.
 type State string
 
 // The states of a visit.
 const (
-	Draft  State = "draft"  // nothing is signed
-	Open   State = "open"   // the reading is signed and the vehicle is in the workshop
+	Draft  State = "draft"  // the vehicle is not checked in
+	Open   State = "open"   // the reading is signed and the order is editable
 	Closed State = "closed" // the work is signed, or the vehicle left without any
 )
 
@@ -26,6 +27,12 @@ const MaxLines = 50
 // Payers lists the log's codes for the party that pays for a line. The first is the default.
 var Payers = []string{"customer", "warranty", "campaign", "internal"}
 
+// PartOrigins lists the log's codes for the origin of a part, other than "unknown".
+var PartOrigins = []string{"oem", "aftermarket", "used"}
+
+// OdometerWork lists the log's codes for work that changes what the odometer shows.
+var OdometerWork = []string{"cluster_swapped", "replaced", "repaired", "reset", "unit_changed"}
+
 // Input is the content of the check-in form, as typed.
 type Input struct {
 	VIN     string  `json:"vin,omitempty"`
@@ -34,6 +41,23 @@ type Input struct {
 	Order   string  `json:"order,omitempty"` // the garage's own order number
 	Contact Contact `json:"contact,omitzero"`
 	Lines   []Line  `json:"lines,omitempty"`
+
+	Details
+	Operations []string `json:"operations,omitempty"` // completed operations of the service plan, sorted
+	Currency   string   `json:"currency,omitempty"`   // applies to prices that name none; set by the service
+}
+
+// Details holds the optional fields of a repair order, as typed.
+type Details struct {
+	Day   string `json:"day,omitempty"`   // the first expected date
+	Notes string `json:"notes,omitempty"` // never reach the log
+	Rate  string `json:"rate,omitempty"`  // price of an hour; empty once the work is signed
+	VAT   string `json:"vat,omitempty"`   // percent
+
+	OdometerWork  string `json:"odometer_work,omitempty"`  // one of OdometerWork
+	OdometerAfter string `json:"odometer_after,omitempty"` // the reading after that work
+	NextDay       string `json:"next_day,omitempty"`       // when the next service is due
+	NextMileage   string `json:"next_mileage,omitempty"`
 }
 
 // Contact is the personal data on the check-in form. It never reaches the log.
@@ -52,17 +76,29 @@ func (c Contact) Values() []string {
 type Line struct {
 	Work     string `json:"work,omitempty"`
 	Part     string `json:"part,omitempty"`
-	Price    string `json:"price,omitempty"` // as typed or, once signed, in the form "312.40 EUR"
+	Price    string `json:"price,omitempty"` // as typed or, once signed, with labour and in the form "312.40 EUR"
 	Pay      string `json:"pay,omitempty"`   // one of Payers
 	Campaign string `json:"campaign,omitempty"`
+
+	Hours       string `json:"hours,omitempty"`
+	Operation   string `json:"operation,omitempty"` // the manufacturer's code
+	Origin      string `json:"origin,omitempty"`    // of the parts; one of PartOrigins, or empty
+	ControlUnit string `json:"control_unit,omitempty"`
+	Version     string `json:"version,omitempty"` // of the software installed on ControlUnit
 
 	PriceErased bool `json:"-"`
 }
 
 // Empty reports whether nothing was entered in the line.
-func (l Line) Empty() bool { return l.Work+l.Part+l.Price+l.Campaign == "" }
+func (l Line) Empty() bool { return l == Line{Pay: l.Pay, Origin: l.Origin} }
 
-// Amount returns the price of a signed line, or the zero amount.
+// Labour returns the hours worked.
+func (l Line) Labour() i18n.Hundredths {
+	hours, _ := parseHundredths(l.Hours, maxHours)
+	return i18n.Hundredths(hours)
+}
+
+// Amount returns the price of a line from Input.PricedLines, or the zero amount.
 func (l Line) Amount() money.Amount {
 	amount, _ := money.Parse(l.Price)
 	return amount
@@ -74,11 +110,39 @@ func (in Input) FilledLines() []Line { return slices.DeleteFunc(slices.Clone(in.
 // HasWork reports whether any line is filled in.
 func (in Input) HasWork() bool { return len(in.FilledLines()) > 0 }
 
-func (in Input) empty() bool {
-	return in.VIN+in.Mileage+in.Order == "" && in.Contact == Contact{} && !in.HasWork()
+// Distance formats a typed mileage.
+func (in Input) Distance(typed string) i18n.Message {
+	if value, unit, ok := ParseMileage(typed, in.Unit); ok {
+		return i18n.Distance(value, unit)
+	}
+	return i18n.Raw(typed)
 }
 
-// Visit is a vehicle's stay at the workshop.
+// HasRecall reports whether a line carries out a recall campaign.
+func (in Input) HasRecall(campaign string) bool {
+	return slices.ContainsFunc(in.Lines, func(line Line) bool { return line.Campaign == campaign })
+}
+
+// HasOperation reports whether the order includes an operation of the service plan.
+func (in Input) HasOperation(code string) bool {
+	return slices.Contains(in.Operations, code) ||
+		slices.ContainsFunc(in.Lines, func(line Line) bool { return line.Operation == code })
+}
+
+// needsWork reports whether the input has entries that reach the log only together with a line of work.
+func (in Input) needsWork() bool {
+	return len(in.Operations) > 0 || in.OdometerWork+in.OdometerAfter+in.NextDay+in.NextMileage != ""
+}
+
+func (in Input) sameDetails(other Input) bool {
+	return in.Order == other.Order && in.Details == other.Details && slices.Equal(in.Operations, other.Operations)
+}
+
+func (in Input) empty() bool {
+	return in.VIN+in.Mileage+in.Order+in.Notes == "" && in.Contact == Contact{} && !in.HasWork() && !in.needsWork()
+}
+
+// Visit is a vehicle's stay at the workshop, and its repair order.
 type Visit struct {
 	Input
 	ID        string
@@ -92,6 +156,11 @@ type Visit struct {
 	VehicleName string // make and model, if known
 	Odometer    int64  // the signed reading, in Input.Unit
 	Corrected   *int64 // replaces Odometer after a correction
+
+	Progress
+	Decision Decision
+	Customer int64 // ID of the vehicle's customer when the order was last saved; 0 if unknown or erased
+	Flagged  bool  // the log revealed a theft or a conflicting mileage after an offline check-in
 
 	ReadingID, WorkID int64 // IDs of the signed records; 0 until signed
 
@@ -131,6 +200,19 @@ func (v *Visit) record(id int64) *submit.Record {
 	return nil
 }
 
+// stepRecord returns the record that a step signed, or nil.
+func (v *Visit) stepRecord(step string) *submit.Record {
+	for i, r := range v.Outcome.Records {
+		if r.FormID == v.ID+step {
+			return &v.Outcome.Records[i]
+		}
+	}
+	return nil
+}
+
+// Editable reports whether the order's content can still change.
+func (v *Visit) Editable() bool { return v.Work() == nil && v.Stage != Cancelled }
+
 // ReadingLeaf returns the leaf hash of Reading, or "".
 func (v *Visit) ReadingLeaf() string {
 	if r := v.Reading(); r != nil {
@@ -166,16 +248,6 @@ func (v *Visit) UnsentFiles() (files []attachments.Attachment) {
 }
 
 // Closable reports whether the visit can be closed without abandoning work or files.
-func (v *Visit) Closable() bool { return v.State == Open && !v.HasWork() && len(v.UnsentFiles()) == 0 }
-
-// Total adds up the signed prices. It is the zero amount if a price is erased or the currencies differ.
-func (v *Visit) Total() (total money.Amount) {
-	for _, line := range v.Lines {
-		sum, ok := total.Add(line.Amount())
-		if !ok || line.PriceErased {
-			return money.Amount{}
-		}
-		total = sum
-	}
-	return total
+func (v *Visit) Closable() bool {
+	return v.State == Open && !v.HasWork() && !v.needsWork() && len(v.UnsentFiles()) == 0
 }

@@ -8,7 +8,6 @@ import (
 	"github.com/milepost-log/milepost/internal/desk/auth"
 	"github.com/milepost-log/milepost/internal/desk/authz"
 	"github.com/milepost-log/milepost/internal/desk/casework"
-	"github.com/milepost-log/milepost/internal/desk/customers"
 	"github.com/milepost-log/milepost/internal/desk/i18n"
 	"github.com/milepost-log/milepost/internal/desk/submit"
 	"github.com/milepost-log/milepost/internal/desk/ui"
@@ -17,12 +16,11 @@ import (
 
 // TodayPages serves the home page, which lists all unfinished work.
 type TodayPages struct {
-	Auth      *auth.Service
-	Visits    *visits.Service
-	Customers *customers.Service
-	Cases     *casework.Service
-	Submit    *submit.Service
-	Now       func() time.Time
+	Auth   *auth.Service
+	Visits *visits.Service
+	Cases  *casework.Service
+	Submit *submit.Service
+	Now    func() time.Time
 }
 
 // Routes returns the routes of the pages.
@@ -40,7 +38,9 @@ type todayView struct {
 	Setup  auth.Setup
 	Agenda agendaView
 
-	InWorkshop, VisitDrafts, FormDrafts, Pending, Refused workList
+	InWorkshop ui.Table
+
+	VisitDrafts, FormDrafts, Pending, Refused workList
 
 	Uploads, FailedJobs  int
 	CanCheckIn, CanRetry bool
@@ -63,7 +63,9 @@ type workItem struct {
 	At      time.Time
 	Refused bool
 	URL     string // empty if the user cannot open the item
-	Discard string // ID of the form, if the user can discard it from the list
+
+	Discard  string // URL that discards the item, if the user may do that
+	Revision int64  // of a visit
 }
 
 func (p *TodayPages) show(r *ui.Request) (err error) {
@@ -71,7 +73,8 @@ func (p *TodayPages) show(r *ui.Request) (err error) {
 		return r.Redirect("/cars")
 	}
 	view := todayView{
-		Now: p.Now(), CanCheckIn: r.Principal.Can(authz.EnterVisits), CanRetry: r.Principal.Can(authz.SignRecords),
+		Now: p.Now(), CanRetry: r.Principal.Can(authz.SignRecords),
+		CanCheckIn: r.Principal.Can(authz.EnterVisits) && p.Visits.Available(r.Context()),
 	}
 	if view.Setup, err = p.Auth.Setup(r.Context(), r.Principal); err != nil {
 		return err
@@ -84,7 +87,7 @@ func (p *TodayPages) show(r *ui.Request) (err error) {
 			return err
 		}
 	}
-	if view.CanCheckIn {
+	if r.Principal.Can(authz.EnterVisits) {
 		if err := p.addVisits(r, &view); err != nil {
 			return err
 		}
@@ -93,7 +96,7 @@ func (p *TodayPages) show(r *ui.Request) (err error) {
 }
 
 func (p *TodayPages) addVisits(r *ui.Request, view *todayView) error {
-	open, err := p.Visits.InWorkshop(r.Context(), r.Principal, r.FormValue("open"))
+	open, err := p.Visits.InWorkshop(r.Context(), r.Principal, r.Sort("open"), r.FormValue("open"))
 	if err != nil {
 		return err
 	}
@@ -101,24 +104,18 @@ func (p *TodayPages) addVisits(r *ui.Request, view *todayView) error {
 	if err != nil {
 		return err
 	}
-	view.InWorkshop = workList{visitItems(r.Principal, open.Items), r.Pager("open", open.Next)}
+	view.InWorkshop = workshopTable(r, open, view.Now)
 	view.VisitDrafts = workList{visitItems(r.Principal, drafts.Items), r.Pager("drafts", drafts.Next)}
-	for i, item := range view.InWorkshop.Items {
-		contact, err := contactOnFile(r, p.Customers, item.Vehicle)
-		if err != nil {
-			return err
-		}
-		view.InWorkshop.Items[i].Contact = i18n.Value(contact.Values())
-	}
 	return nil
 }
 
 func visitItems(user authz.Principal, list []*visits.Visit) (items []workItem) {
 	for _, v := range list {
-		item := workItem{Title: v.Title(), Vehicle: v.Vehicle, At: v.CreatedAt, URL: editURL(v)}
-		if v.State != visits.Draft {
-			item.Detail = i18n.Distance(v.CurrentMileage(), v.Unit)
-		} else if v.Account != user.Account {
+		item := workItem{
+			Title: v.Title(), Vehicle: v.Vehicle, Contact: i18n.Value(v.Contact.Values()), At: v.CreatedAt,
+			URL: editURL(v), Discard: v.Path() + "/discard", Revision: v.Revision,
+		}
+		if v.Account != user.Account {
 			item.Detail = i18n.M("today.closed_account")
 		}
 		items = append(items, item)
@@ -138,7 +135,7 @@ func (p *TodayPages) addBacklog(r *ui.Request, view *todayView) error {
 	view.Refused = workList{recordItems(r.Principal, backlog.Refused.Items), r.Pager("refused", backlog.Refused.Next)}
 	view.FormDrafts.Pager = r.Pager("forms", backlog.Drafts.Next)
 	for _, draft := range backlog.Drafts.Items {
-		item := workItem{Title: draft.Vehicle, At: draft.UpdatedAt, URL: draft.Link(), Discard: draft.FormID}
+		item := workItem{Title: draft.Vehicle, At: draft.UpdatedAt, URL: draft.Link(), Discard: discardURL(draft.FormID)}
 		if draft.Account != r.Principal.Account {
 			item.URL, item.Detail = "", i18n.M("today.closed_account")
 		}
@@ -146,6 +143,8 @@ func (p *TodayPages) addBacklog(r *ui.Request, view *todayView) error {
 	}
 	return nil
 }
+
+func discardURL(formID string) string { return "/drafts/" + formID + "/discard" }
 
 func recordItems(user authz.Principal, records []submit.Record) (items []workItem) {
 	for _, record := range records {
@@ -157,8 +156,11 @@ func recordItems(user authz.Principal, records []submit.Record) (items []workIte
 		if item.Refused {
 			item.Detail = submit.Explain(record.Refusal)
 		}
+		if item.Refused && isVisit && user.Can(authz.EnterVisits) {
+			item.Discard = record.Path + "/dismiss"
+		}
 		if item.Refused && !isVisit && (isOwn || user.Can(authz.ManageAccounts)) {
-			item.Discard = record.FormID
+			item.Discard = discardURL(record.FormID)
 		}
 		items = append(items, item)
 	}

@@ -33,6 +33,7 @@ func (p VehiclePages) Routes() []ui.Route {
 	return []ui.Route{
 		ui.Handle("GET /cars", authz.ViewVehicles, p.search),
 		ui.Handle("GET /cars/{vin}", authz.ViewVehicles, withVIN(p.card)),
+		ui.Handle("GET /cars/{vin}/sheet", authz.ViewVehicles, withVIN(p.sheet)),
 		ui.Handle("GET /cars/{vin}/proof", authz.ViewVehicles, withVIN(p.proof)),
 		ui.Handle("GET /cars/{vin}/report", authz.ViewVehicles, withVIN(p.report)),
 		ui.Handle("GET /cases/{vin}/{case}/report", authz.ViewCases, withVIN(p.report)),
@@ -100,7 +101,7 @@ func (p VehiclePages) search(r *ui.Request) error {
 	return r.Render(http.StatusOK, ui.Page{Template: "vehicles", Title: i18n.M("menu.cars"), Section: "cars"}, searchView{
 		Query: query, Vehicles: newPagedList(r, "after", found), Customers: newPagedList(r, "customers", people),
 		InvalidVIN: len(query) >= vinLength && !strings.ContainsAny(query, " @"),
-		Behind:     p.Vehicles.Behind(), CanCheckIn: r.Principal.Can(authz.EnterVisits),
+		Behind:     p.Vehicles.Behind(), CanCheckIn: r.Principal.Can(authz.EnterVisits) && r.HostIs("DLR"),
 	})
 }
 
@@ -122,7 +123,7 @@ func (p VehiclePages) card(r *ui.Request, vin string) error { return p.renderCar
 func (p VehiclePages) renderCard(r *ui.Request, vin string, shareErrors form.Errors) (err error) {
 	view := cardView{
 		Path: vehicles.Path(vin), ShareForm: shareForm(vin, shareErrors), Checker: p.Checker,
-		CanCheckIn:   r.Principal.Can(authz.EnterVisits),
+		CanCheckIn:   r.Principal.Can(authz.EnterVisits) && r.HostIs("DLR"),
 		CanOpenCases: r.Principal.Can(authz.OpenCases),
 		CanRegister:  r.Principal.Can(authz.EditCustomers),
 	}
@@ -187,6 +188,14 @@ func (p VehiclePages) revoke(r *ui.Request, vin string) error {
 func renderQueued(r *ui.Request, section, statusURL string) error {
 	page := ui.Page{Template: "queued", Title: i18n.M("queued.title"), Section: section, URL: statusURL}
 	return r.Render(http.StatusAccepted, page, statusURL)
+}
+
+func (p VehiclePages) sheet(r *ui.Request, vin string) error {
+	sheet, err := p.Vehicles.Sheet(r.Context(), r.Principal, vin, r.Printer.Language)
+	if err != nil {
+		return err
+	}
+	return r.Render(http.StatusOK, ui.Page{Template: "history-sheet", Title: i18n.M("sheet.history"), Section: "cars"}, sheet)
 }
 
 func (p VehiclePages) proof(r *ui.Request, vin string) error {

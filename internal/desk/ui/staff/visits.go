@@ -15,7 +15,7 @@ import (
 	"github.com/milepost-log/milepost/internal/media"
 )
 
-// VisitPages serves the check-in form and saved visits.
+// VisitPages serves the check-in form and repair orders.
 type VisitPages struct {
 	Visits    *visits.Service
 	Customers *customers.Service
@@ -28,9 +28,14 @@ func (p *VisitPages) Routes() []ui.Route {
 		ui.Handle("GET /visit/{id}", authz.EnterVisits, p.show),
 		ui.Handle("POST /visit/check", authz.EnterVisits, p.check).OnExpired(p.saveExpired),
 		ui.Handle("POST /visit", authz.EnterVisits, p.save).OnExpired(p.saveExpired),
+		ui.Handle("GET /visit/{id}/review", authz.EnterVisits, p.review),
+		ui.Handle("GET /visit/{id}/sheet", authz.EnterVisits, p.jobSheet),
+		ui.Handle("POST /visit/{id}/finish", authz.EnterVisits, p.finish),
+		ui.Handle("POST /visit/{id}/progress", authz.EnterVisits, p.setProgress),
 		ui.Handle("POST /visit/{id}/slip", authz.EnterVisits, p.correct),
 		ui.Handle("POST /visit/{id}/close", authz.EnterVisits, p.close),
 		ui.Handle("POST /visit/{id}/discard", authz.EnterVisits, p.discard),
+		ui.Handle("POST /visit/{id}/dismiss", authz.EnterVisits, p.dismiss),
 		ui.Handle("POST /visit/{id}/papers", authz.EnterVisits, p.upload).
 			WithUploads(attachments.MaxBytes).ForScript(),
 		ui.Handle("GET /visit/{id}/papers/{paper}", authz.EnterVisits, p.download),
@@ -39,7 +44,7 @@ func (p *VisitPages) Routes() []ui.Route {
 
 func editURL(v *visits.Visit) string { return v.Path() + "?go=on" }
 
-func (p *VisitPages) begin(r *ui.Request) error {
+func (p *VisitPages) begin(r *ui.Request) (err error) {
 	if id := r.FormValue("like"); id != "" { // the released address for correcting a refused visit
 		v, err := p.Visits.Get(r.Context(), r.Principal, id)
 		if err != nil {
@@ -47,7 +52,11 @@ func (p *VisitPages) begin(r *ui.Request) error {
 		}
 		return r.Redirect(editURL(v))
 	}
-	return p.showForm(r, p.Visits.Begin(r.Context(), r.FormValue("vin")))
+	v := p.Visits.Begin(r.Context(), r.FormValue("vin"))
+	if v.Details, err = p.Visits.DefaultDetails(r.Context(), r.Principal); err != nil {
+		return err
+	}
+	return p.showForm(r, v)
 }
 
 func (p *VisitPages) show(r *ui.Request) error {
@@ -55,7 +64,7 @@ func (p *VisitPages) show(r *ui.Request) error {
 	if err != nil {
 		return err
 	}
-	if v.State == visits.Draft || v.Work() == nil && r.FormValue("go") != "" {
+	if v.Stage == "" || v.Editable() && r.FormValue("go") != "" {
 		return p.showForm(r, v)
 	}
 	return p.renderSaved(r, v, nil)
@@ -99,6 +108,9 @@ func (p *VisitPages) save(r *ui.Request) error {
 	if blocked != nil {
 		return p.renderForm(r, http.StatusUnprocessableEntity, blocked)
 	}
+	if edit.Intent == "review" {
+		return r.Redirect("/visit/" + edit.ID + "/review")
+	}
 	return r.Redirect("/visit/" + edit.ID)
 }
 
@@ -124,7 +136,11 @@ func (p *VisitPages) saveExpired(r *ui.Request) (resumeURL string) {
 }
 
 func (p *VisitPages) correct(r *ui.Request) error {
-	failure := p.Visits.CorrectMileage(r.Context(), r.Principal, r.PathValue("id"), r.PostFormValue("km"))
+	return p.showResult(r, p.Visits.CorrectMileage(r.Context(), r.Principal, r.PathValue("id"), r.PostFormValue("km")))
+}
+
+// showResult returns to the order's page after one of its forms, with any errors in the input.
+func (p *VisitPages) showResult(r *ui.Request, failure error) error {
 	problems, invalid := errors.AsType[form.Errors](failure)
 	if failure != nil && !invalid {
 		return failure
@@ -148,6 +164,13 @@ func (p *VisitPages) close(r *ui.Request) error {
 
 func (p *VisitPages) discard(r *ui.Request) error {
 	if err := p.Visits.Discard(r.Context(), r.Principal, r.PathValue("id"), readEdit(r).Revision); err != nil {
+		return err
+	}
+	return r.Redirect("/")
+}
+
+func (p *VisitPages) dismiss(r *ui.Request) error {
+	if err := p.Visits.DismissRefusal(r.Context(), r.Principal, r.PathValue("id")); err != nil {
 		return err
 	}
 	return r.Redirect("/")

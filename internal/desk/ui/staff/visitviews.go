@@ -13,11 +13,11 @@ import (
 	"github.com/milepost-log/milepost/internal/desk/customers"
 	"github.com/milepost-log/milepost/internal/desk/form"
 	"github.com/milepost-log/milepost/internal/desk/i18n"
-	"github.com/milepost-log/milepost/internal/desk/readmodel"
 	"github.com/milepost-log/milepost/internal/desk/submit"
 	"github.com/milepost-log/milepost/internal/desk/ui"
 	"github.com/milepost-log/milepost/internal/desk/vehicles"
 	"github.com/milepost-log/milepost/internal/desk/visits"
+	"github.com/milepost-log/milepost/verify/buyer"
 	"github.com/milepost-log/milepost/verify/render"
 )
 
@@ -30,17 +30,17 @@ type visitFormView struct {
 	Heading       i18n.Message
 	Editor        string
 	OnFile        visits.Contact // the plate and customer stored for the vehicle
-	Facts         []form.Fact    // warranty cover and work that is due
+	Facts         []form.Fact    // see checkInFacts
 	Payers        []string
+	PartOrigins   []string
+	OdometerKinds []string
 	SuggestedWork []i18n.Message
 	ShowPrices    bool
 	EditContact   bool
 }
 
-// HasRecall reports whether a line already covers a recall campaign.
-func (v visitFormView) HasRecall(campaign string) bool {
-	return slices.ContainsFunc(v.Lines, func(line visits.Line) bool { return line.Campaign == campaign })
-}
+// Ticked reports whether an operation of the service plan is selected.
+func (v visitFormView) Ticked(operation string) bool { return slices.Contains(v.Operations, operation) }
 
 // Suggestion returns the text for the mileage field that applies a warning's suggestion.
 func (v visitFormView) Suggestion(warning visits.Warning) string {
@@ -74,22 +74,21 @@ func (p *VisitPages) renderForm(r *ui.Request, status int, review *visits.Review
 	view := visitFormView{
 		Review: review, Heading: i18n.M("visit.title"), Editor: cmp.Or(r.PostForm.Get("editor"), p.Visits.NewEditor()),
 		Payers: visits.Payers, SuggestedWork: visits.SuggestedWork(),
+		PartOrigins: visits.PartOrigins, OdometerKinds: visits.OdometerWork,
+		Facts:      checkInFacts(review, r.Printer.Language),
 		ShowPrices: r.Principal.Can(authz.ViewPrices), EditContact: r.Principal.Can(authz.EditCustomers),
 	}
 	if view.OnFile, err = contactOnFile(r, p.Customers, view.VIN); err != nil {
 		return err
 	}
-	if view.Reading() != nil {
-		view.Heading = i18n.M("visit.title.work")
+	if view.Stage != "" {
+		view.Heading = i18n.M("repair.title")
 	}
 	for len(view.Lines) < minVisitLines {
 		view.Lines = append(view.Lines, visits.Line{})
 	}
-	if history := view.History; history != nil {
-		view.Facts = checkInFacts(history)
-		if history.Last != nil && view.Mileage == "" {
-			view.Unit = history.Last.Unit
-		}
+	if view.Last != nil && view.Mileage == "" {
+		view.Unit = view.Last.Unit
 	}
 	page := ui.Page{Template: "visit", Title: view.Heading, Section: "visit"}
 	if view.Revision > 0 {
@@ -108,16 +107,26 @@ func contactOnFile(r *ui.Request, directory *customers.Service, typedVIN string)
 	return visits.Contact{Plate: stored.Plate, Name: stored.Customer.Name, Phone: stored.Customer.Phone}, err
 }
 
-func checkInFacts(history *readmodel.History) (facts []form.Fact) {
-	for _, cover := range history.Covers() {
-		text := i18n.M("visit.cover", "date", i18n.Day(cover.Ends))
-		if cover.LimitKM > 0 {
-			limit := i18n.Distance(cover.LimitKM, "KMT")
-			text = i18n.M("visit.cover.limited", "date", i18n.Day(cover.Ends), "mileage", limit)
+// checkInFacts lists theft, doubts about the mileage, due work and the warranties, as of the entered mileage.
+func checkInFacts(review *visits.Review, lang i18n.Language) []form.Fact {
+	history := review.History
+	if history == nil {
+		if review.Offline && review.Vehicle != "" {
+			return []form.Fact{{Tone: "none", Text: i18n.M("alert.offline")}}
 		}
-		groups := vehicles.CodeLabels("component", cover.Groups)
-		facts = append(facts, form.Fact{Tone: "good", Text: text, Detail: i18n.Value(groups)})
+		return nil
 	}
+	var km int64
+	if value, unit, ok := visits.ParseMileage(review.Mileage, review.Unit); ok && review.Reading() == nil {
+		km = history.TotalKM(value, unit)
+	} else if review.State == visits.Open {
+		km = history.TotalKM(review.CurrentMileage(), review.Unit)
+	}
+	facts := vehicles.Alerts(history, lang)
+	if history.Verdict != nil && history.Verdict.State == buyer.No {
+		facts = append(facts, vehicles.Verdict(history, lang))
+	}
+	facts = slices.Concat(facts, vehicles.DueServices(history, km), vehicles.Warranties(history, km))
 	for _, due := range vehicles.Due(history) {
 		text := i18n.M("visit.due", "item", due.Label, "status", due.Value)
 		facts = append(facts, form.Fact{Tone: cmp.Or(due.Tone, "wait none"), Text: text, Detail: due.Detail})
@@ -127,12 +136,12 @@ func checkInFacts(history *readmodel.History) (facts []form.Fact) {
 
 // savedVisitView is the data of visit-saved.html.
 type savedVisitView struct {
-	*visits.Visit
-	Heading   i18n.Message
-	OnFile    visits.Contact
-	Pending   bool
-	Refusal   *i18n.Error // nil unless the log refused a record
-	SentFiles int         // files that a pending or accepted record refers to, unless erased
+	orderView
+	Heading      i18n.Message
+	ProgressForm form.View
+	Pending      bool
+	Refusal      *i18n.Error // nil unless the log refused a record
+	SentFiles    int         // files that a pending or accepted record refers to, unless erased
 
 	CanOpenCases bool
 	CanCorrect   bool
@@ -142,12 +151,16 @@ type savedVisitView struct {
 
 func (p *VisitPages) renderSaved(r *ui.Request, v *visits.Visit, problems form.Errors) (err error) {
 	view := savedVisitView{
-		Visit: v, Heading: i18n.M("visit.saved"), Pending: v.Outcome.Has(submit.Pending),
+		Heading: i18n.M("repair.title"), Pending: v.Outcome.Has(submit.Pending),
+		ProgressForm: progressForm(r, v, problems),
 		CanOpenCases: r.Principal.Can(authz.OpenCases),
 		CanCorrect:   p.Visits.Correctable(v), Correction: r.PostForm.Get("km"), Errors: problems,
 	}
-	if view.OnFile, err = contactOnFile(r, p.Customers, v.Vehicle); err != nil {
+	if view.orderView, err = p.lookUpOrder(r, v); err != nil {
 		return err
+	}
+	if v.WorkID != 0 {
+		view.Heading = i18n.M("visit.saved")
 	}
 	if view.Pending {
 		view.Heading = i18n.M("visit.saved.pending")

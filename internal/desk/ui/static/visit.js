@@ -4,7 +4,9 @@ if (document.getElementById('visit')) {
   const photos = document.getElementById('photos');
   const uploadError = photos.querySelector('.error');
   const uploading = document.getElementById('uploading');
-  const liveRegions = ['connection', 'car', 'last', 'warnings', 'notes', 'unit', 'on-file', 'other-actions'];
+  const liveRegions = [
+    'connection', 'car', 'last', 'warnings', 'notes', 'unit', 'on-file', 'plan', 'totals', 'other-actions',
+  ];
   let edits = 0;
   let timer = 0;
 
@@ -22,11 +24,17 @@ if (document.getElementById('visit')) {
     form.requestSubmit(button);
   };
 
+  // A region with controls has a key, so that the user's own input never causes its replacement.
+  const version = (region) => region.dataset.key ?? region.innerHTML;
+
   const replaceRegions = (page, ids) => {
     for (const id of ids) {
       const current = document.getElementById(id);
       const updated = page.getElementById(id);
-      if (current && updated && current.innerHTML !== updated.innerHTML) current.replaceWith(updated);
+      if (!current || !updated || version(current) === version(updated)) continue;
+      const focused = current === document.activeElement;
+      current.replaceWith(updated);
+      if (focused) updated.focus();
     }
   };
 
@@ -38,7 +46,7 @@ if (document.getElementById('visit')) {
     } else if (button.name === 'more' || button.name === 'recall') {
       const current = form.querySelectorAll('#lines .line');
       page.querySelectorAll('#lines .line').forEach((line, i) => {
-        const campaign = (row) => row.querySelector('[type=hidden]').value;
+        const campaign = (row) => row.querySelector('[name^=campaign]').value;
         if (!current[i]) document.getElementById('lines').append(line);
         else if (campaign(line) !== campaign(current[i])) current[i].replaceWith(line);
         else return;
@@ -116,6 +124,8 @@ if (document.getElementById('visit')) {
       return photos.dataset.interrupted;
     }
   };
+
+  form.querySelector('label > .error')?.parentElement.control.focus();
 
   photos.hidden = false;
   photos.querySelector('[type=file]').addEventListener('change', async (event) => {

@@ -1,0 +1,161 @@
+package visits
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/milepost-log/milepost/internal/desk/drafts"
+	"github.com/milepost-log/milepost/internal/desk/form"
+	"github.com/milepost-log/milepost/internal/desk/i18n"
+	"github.com/milepost-log/milepost/internal/desk/money"
+	"github.com/milepost-log/milepost/internal/desk/store"
+)
+
+// The functions in this file serve other services. They run in the caller's transaction, and the caller authorises
+// and audits the action. They never disclose the workshop's notes.
+
+// Find returns a repair order with its prices, or store.ErrNotFound.
+func Find(tx *store.Tx, id string) (*Visit, error) {
+	v, err := loadUnchecked(tx, id)
+	if err != nil {
+		return nil, err
+	}
+	if v.Stage == "" {
+		return nil, store.ErrNotFound
+	}
+	v.Notes, v.Contact = "", Contact{}
+	return v, nil
+}
+
+// Orders returns a page of the repair orders that were begun for a vehicle since a time, newest first.
+func Orders(tx *store.Tx, vehicle string, since time.Time, after string) (store.Page[*Visit], error) {
+	page, err := store.List(tx, scan, store.Query{
+		Select: columns, From: "visits", Where: "vehicle = ? AND created_at >= ? AND stage <> ''",
+		Args: []any{vehicle, since}, Key: []string{"id"}, Descending: true, After: after,
+	})
+	for i := 0; err == nil && i < len(page.Items); i++ {
+		page.Items[i], err = Find(tx, page.Items[i].ID)
+	}
+	return page, err
+}
+
+// Booking is a customer's request for an appointment.
+type Booking struct {
+	ID      string // form ID, which becomes the order's ID
+	Vehicle string
+	Day     string // YYYY-MM-DD
+	Request string // becomes the order's notes
+}
+
+// Book creates a booked order. Repeating it has no effect. Errors for the fields "day" and "request" are form.Errors.
+func (s *Service) Book(tx *store.Tx, booking Booking) error {
+	switch existing, err := loadUnchecked(tx, booking.ID); {
+	case err == nil && (existing.Vehicle != booking.Vehicle || existing.Stage == ""):
+		return drafts.ErrInvalidForm
+	case err == nil && existing.Day != booking.Day:
+		return drafts.ErrSubmitted
+	case !errors.Is(err, store.ErrNotFound):
+		return err
+	}
+	if problem := checkAppointment(booking.Day, tx.Now()); !problem.IsZero() {
+		return form.Errors{"day": problem}
+	}
+	if problem := checkNotes(booking.Request); !problem.IsZero() {
+		return form.Errors{"request": problem}
+	}
+	v, err := begin(tx, booking.ID, 0)
+	if err != nil {
+		return err
+	}
+	v.Revision, v.Vehicle, v.VIN = 1, booking.Vehicle, booking.Vehicle
+	v.Day, v.Notes = booking.Day, multiLine(booking.Request)
+	if v.Customer, _, err = registration(tx, v.Vehicle); err != nil {
+		return err
+	}
+	if err := v.loadDefaultRates(tx); err != nil {
+		return err
+	}
+	return s.advanceForClient(tx, v, Progress{Stage: Booked, Expected: booking.Day})
+}
+
+// checkAppointment rejects a day that has ended in every time zone.
+func checkAppointment(day string, now time.Time) i18n.Message {
+	if day < now.UTC().Add(-12*time.Hour).Format(time.DateOnly) {
+		return i18n.M("repair.error.appointment")
+	}
+	return checkDay(day)
+}
+
+// Decision is the customer's response to an estimate. It is deleted when the order is closed.
+type Decision struct {
+	Approved bool         `json:"approved,omitempty"`
+	Gross    money.Amount `json:"gross,omitzero"` // zero if there is no response
+	Revision int64        `json:"revision,omitempty"`
+}
+
+// DecideEstimate approves or declines the estimate of the given revision. It fails with desk_conflict if the order has
+// changed since. A declined order returns to Diagnosing.
+func (s *Service) DecideEstimate(tx *store.Tx, id string, revision int64, approve bool) error {
+	v, err := loadUnchecked(tx, id)
+	if err != nil {
+		return err
+	}
+	decision := Decision{Approved: approve, Gross: v.Bill().Gross, Revision: revision}
+	switch {
+	case v.Revision != revision, decision.Gross.IsZero():
+		return errChanged
+	case v.Decision == decision:
+		return nil // a repeated request
+	case v.Stage != AwaitingApproval:
+		return errChanged
+	}
+	next := Progress{Stage: Diagnosing, Expected: v.Expected}
+	if v.Decision = decision; approve {
+		next.Stage = InProgress
+	}
+	return s.advanceForClient(tx, v, next)
+}
+
+// advanceForClient is like advance for a user without a signing key. A job signs the progress.
+func (s *Service) advanceForClient(tx *store.Tx, v *Visit, next Progress) error {
+	v.Progress = next
+	if err := errors.Join(Put(tx, v), s.jobs.Enqueue(tx, progressJob, v.ID)); err != nil {
+		return err
+	}
+	return s.notify(tx, v)
+}
+
+// DeliveredPart is a delivery for a repair order.
+type DeliveredPart struct {
+	Number, Description string
+	Quantity100         int64        // hundredths of pieces
+	Price               money.Amount // for the whole quantity, before VAT; zero if it is charged elsewhere
+}
+
+// ErrNotEditable reports that a repair order is closed or has no room for another line.
+var ErrNotEditable error = i18n.NewError("desk_conflict", i18n.M("repair.not_editable"))
+
+// AddPart adds a line to an order, or returns ErrNotEditable. Staff review the line like any other before closing.
+func (s *Service) AddPart(tx *store.Tx, id string, part DeliveredPart) error {
+	v, err := loadUnchecked(tx, id)
+	if err != nil {
+		return err
+	}
+	if v.State == Closed || len(v.FilledLines()) >= MaxLines {
+		return ErrNotEditable
+	}
+	quantity := strings.TrimSuffix(fmt.Sprintf("%d.%02d", part.Quantity100/100, part.Quantity100%100), ".00")
+	line := Line{
+		Work: singleLine(cmp.Or(part.Description, part.Number)), Part: quantity + " x " + singleLine(part.Number),
+		Pay: Payers[0],
+	}
+	if !part.Price.IsZero() {
+		line.Price = part.Price.String()
+	}
+	v.Lines = append(v.FilledLines(), line)
+	v.Revision, v.editor = v.Revision+1, "" // open forms lack the line, and must not overwrite it
+	return Put(tx, v)
+}
