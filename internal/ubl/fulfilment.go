@@ -1,0 +1,104 @@
+package ubl
+
+import (
+	"cmp"
+	"strconv"
+)
+
+// Line is a line of a document. Each kind of document uses the fields that apply to it.
+type Line struct {
+	ID          string // the buyer's ID of the order line; defaults to the position
+	Item        string // the seller's part number
+	Name        string
+	Quantity    int64
+	UnitPrice   int64  // without VAT
+	Promised    string // day of delivery, in an order response
+	Outstanding int64  // quantity that follows later, in a despatch advice
+}
+
+func (l Line) id(index int) string { return cmp.Or(l.ID, strconv.Itoa(index+1)) }
+
+func (l Line) item(taxCategory element) element {
+	return aggregate("Item", basic("Name", l.Name), reference("SellersItemIdentification", l.Item), taxCategory)
+}
+
+// ResponseCode is the seller's decision on an order, from code list UNCL 4343.
+type ResponseCode string
+
+// The decisions.
+const (
+	Received ResponseCode = "AB" // not decided yet
+	Accepted ResponseCode = "AP"
+	Rejected ResponseCode = "RE"
+)
+
+// OrderResponse confirms the prices and dates of an order.
+type OrderResponse struct {
+	ID, Date      string
+	OrderID       string // the buyer's order number; defaults to ID
+	Code          ResponseCode
+	Currency      string
+	Seller, Buyer Party
+	Lines         []Line
+}
+
+// XML returns the document.
+func (r OrderResponse) XML() []byte {
+	content := []element{
+		basic("UBLVersionID", "2.1"),
+		basic("ID", r.ID),
+		basic("IssueDate", r.Date),
+		basic("OrderResponseCode", string(r.Code)),
+		basic("DocumentCurrencyCode", r.Currency),
+		reference("OrderReference", cmp.Or(r.OrderID, r.ID)),
+		r.Seller.element("SellerSupplierParty"),
+		r.Buyer.element("BuyerCustomerParty"),
+	}
+	for i, line := range r.Lines {
+		content = append(content, aggregate("OrderLine", aggregate("LineItem",
+			basic("ID", line.id(i)),
+			quantity("Quantity", line.Quantity),
+			amount("LineExtensionAmount", line.Quantity*line.UnitPrice, r.Currency),
+			aggregate("Delivery", aggregate("PromisedDeliveryPeriod", basic("EndDate", line.Promised))),
+			aggregate("Price", amount("PriceAmount", line.UnitPrice, r.Currency)),
+			line.item(element{}),
+		)))
+	}
+	return document("OrderResponse", content)
+}
+
+// DespatchAdvice announces one shipment.
+type DespatchAdvice struct {
+	ID, Date      string
+	OrderID       string // the buyer's order number
+	Seller, Buyer Party
+	Address       string // delivery address; optional
+	Tracking      string // the carrier's tracking number; optional
+	Lines         []Line
+}
+
+// XML returns the document.
+func (d DespatchAdvice) XML() []byte {
+	content := []element{
+		basic("UBLVersionID", "2.1"),
+		basic("ID", d.ID),
+		basic("IssueDate", d.Date),
+		reference("OrderReference", d.OrderID),
+		d.Seller.element("DespatchSupplierParty"),
+		d.Buyer.element("DeliveryCustomerParty"),
+		aggregate("Shipment", basic("ID", d.ID), aggregate("Delivery",
+			basic("TrackingID", d.Tracking),
+			aggregate("DeliveryAddress", aggregate("AddressLine", basic("Line", d.Address))),
+		)),
+	}
+	for i, line := range d.Lines {
+		content = append(content, aggregate("DespatchLine",
+			basic("ID", strconv.Itoa(i+1)),
+			quantity("DeliveredQuantity", line.Quantity),
+			quantity("OutstandingQuantity", line.Outstanding).onlyIf(line.Outstanding > 0),
+			aggregate("OrderLineReference", basic("LineID", line.id(i))),
+			line.item(element{}),
+		))
+	}
+	return document("DespatchAdvice", content)
+}

@@ -1,0 +1,98 @@
+package ubl
+
+// VATCategory is a VAT treatment from code list UNCL 5305.
+type VATCategory string
+
+// The supported treatments. All but StandardRate have a rate of zero.
+const (
+	StandardRate   VATCategory = "S"
+	IntraCommunity VATCategory = "K"  // requires the buyer's VAT number
+	ReverseCharge  VATCategory = "AE" // requires the buyer's VAT number
+	Export         VATCategory = "G"
+)
+
+var exemptionCodes = map[VATCategory]string{
+	IntraCommunity: "VATEX-EU-IC", ReverseCharge: "VATEX-EU-AE", Export: "VATEX-EU-G",
+}
+
+// Invoice is an invoice or credit note with a single VAT rate.
+type Invoice struct {
+	ID, Date      string
+	Credits       string // number of the invoice that this credit note corrects; empty in an invoice
+	Due           string
+	Delivered     string // day of the supply
+	Reference     string // the buyer's order number; optional
+	Note, Terms   string // optional
+	IBAN          string // optional
+	Currency      string
+	Seller, Buyer Party
+	Lines         []Line // a negative price is a discount
+
+	Category           VATCategory
+	Rate               int64 // hundredths of a per cent
+	Net, VAT, Rounding int64 // their sum is payable
+}
+
+// XML returns the document.
+func (v Invoice) XML() []byte {
+	const creditTransfer = "30" // UNCL 4461
+	isInvoice := v.Credits == ""
+	root, typeCode, quantityName := "Invoice", "380", "InvoicedQuantity"
+	if !isInvoice {
+		root, typeCode, quantityName = "CreditNote", "381", "CreditedQuantity"
+	}
+	content := []element{
+		basic("CustomizationID", "urn:cen.eu:en16931:2017"),
+		basic("ID", v.ID),
+		basic("IssueDate", v.Date),
+		basic("DueDate", v.Due).onlyIf(isInvoice),
+		basic(root+"TypeCode", typeCode),
+		basic("Note", "#AAI#"+v.Note).onlyIf(v.Note != ""), // without a subject code, # in the text would start one
+		basic("DocumentCurrencyCode", v.Currency),
+		reference("OrderReference", v.Reference),
+		aggregate("BillingReference", reference("InvoiceDocumentReference", v.Credits)),
+		v.Seller.element("AccountingSupplierParty"),
+		v.Buyer.element("AccountingCustomerParty"),
+		aggregate("Delivery",
+			basic("ActualDeliveryDate", v.Delivered),
+			aggregate("DeliveryLocation", Address{Country: v.Buyer.Country}.element("Address")).
+				onlyIf(v.Category == IntraCommunity),
+		),
+		aggregate("PaymentMeans",
+			basic("PaymentMeansCode", creditTransfer),
+			basic("PaymentID", v.ID),
+			reference("PayeeFinancialAccount", v.IBAN),
+		).onlyIf(isInvoice && v.IBAN != ""),
+		aggregate("PaymentTerms", basic("Note", v.Terms)),
+		aggregate("TaxTotal", amount("TaxAmount", v.VAT, v.Currency), aggregate("TaxSubtotal",
+			amount("TaxableAmount", v.Net, v.Currency),
+			amount("TaxAmount", v.VAT, v.Currency),
+			v.taxCategory("TaxCategory", exemptionCodes[v.Category]),
+		)),
+		aggregate("LegalMonetaryTotal",
+			amount("LineExtensionAmount", v.Net, v.Currency),
+			amount("TaxExclusiveAmount", v.Net, v.Currency),
+			amount("TaxInclusiveAmount", v.Net+v.VAT, v.Currency),
+			amount("PayableRoundingAmount", v.Rounding, v.Currency).onlyIf(v.Rounding != 0),
+			amount("PayableAmount", v.Net+v.VAT+v.Rounding, v.Currency),
+		),
+	}
+	for i, line := range v.Lines {
+		if line.UnitPrice < 0 { // EN 16931 allows a negative quantity, but no negative price
+			line.Quantity, line.UnitPrice = -line.Quantity, -line.UnitPrice
+		}
+		content = append(content, aggregate(root+"Line",
+			basic("ID", line.id(i)),
+			quantity(quantityName, line.Quantity),
+			amount("LineExtensionAmount", line.Quantity*line.UnitPrice, v.Currency),
+			line.item(v.taxCategory("ClassifiedTaxCategory", "")),
+			aggregate("Price", amount("PriceAmount", line.UnitPrice, v.Currency)),
+		))
+	}
+	return document(root, content)
+}
+
+func (v Invoice) taxCategory(name, exemptionCode string) element {
+	return aggregate(name, basic("ID", string(v.Category)), basic("Percent", decimal(v.Rate)),
+		basic("TaxExemptionReasonCode", exemptionCode), vatScheme)
+}
