@@ -43,6 +43,7 @@ type Config struct {
 // Desk is an open desk. Handler serves its pages, and Run does its background work.
 type Desk struct {
 	Services
+	Business
 	Portal
 	URL *url.URL // Config.URL, normalised
 
@@ -82,6 +83,7 @@ func Open(ctx context.Context, cfg Config) (_ *Desk, err error) {
 		return nil, err
 	}
 	d.buildServices(founding.Origin)
+	d.buildBusiness(founding.Origin)
 	if err = d.Submit.Start(ctx, founding.Genesis); err == nil {
 		err = d.openChecker()
 	}
@@ -118,6 +120,7 @@ func (d *Desk) Run(ctx context.Context) {
 	var running sync.WaitGroup
 	running.Go(func() { d.Jobs.Run(ctx) })
 	running.Go(func() { d.Model.Run(ctx) })
+	running.Go(func() { d.Receipts.Run(ctx) })
 	if d.checker != nil {
 		running.Go(func() { d.checker.Follow(ctx) })
 	}

@@ -70,15 +70,19 @@ var (
 	deciders = slices.Concat(handlers, []Permission{ViewPrices})
 	workshop = slices.Concat(handlers, []Permission{EnterVisits, ViewCustomers, RecordTechnical})
 
-	support     = slices.Concat(deciders, []Permission{RecordTechnical, RecordCommercial, ManageProducts, PlaceHolds})
+	support = slices.Concat(deciders, []Permission{
+		RecordTechnical, RecordCommercial, ManageProducts, PlaceHolds, AnswerTickets,
+	})
 	arbitration = slices.Concat(deciders, []Permission{PlaceHolds, EraseDocuments})
-	finance     = slices.Concat(deciders, []Permission{RecordCommercial})
+	finance     = slices.Concat(deciders, []Permission{RecordCommercial, ManageBilling, ConfigureBilling})
 
 	reception = slices.Concat(workshop, []Permission{
 		ViewPrices, EditCustomers, OpenCases, ShareVehicles, ManagePortal, RecordCommercial, ImportRecords,
+		ManageBilling, AnswerTickets,
 	})
 	administration = slices.Concat(reception, []Permission{
 		EraseCustomers, ManageAccounts, ViewAudit, ViewStatus, ManageProducts, PlaceHolds, EraseDocuments,
+		ConfigureBilling,
 	})
 )
 

@@ -32,6 +32,7 @@ type Client struct {
 	preferred atomic.Int32 // index of the node that responded last
 	offline   atomic.Bool  // no node responded to the last request
 	members   directory
+	calendar  atomic.Pointer[cachedCalendar]
 }
 
 // Request is one call to one node.

@@ -1,0 +1,17 @@
+package authz
+
+// The staff permissions for customers' accounts and the help desk.
+const (
+	ManageBilling    Permission = "billing.manage"    // see accounts and receipts, issue invoices, record payments
+	ConfigureBilling Permission = "billing.configure" // change the seller's details and spending limits
+	AnswerTickets    Permission = "tickets.answer"    // answer clients' tickets and edit help articles
+)
+
+// CanForClient reports whether the user may access a client's data: as staff with the first permission, or as one of
+// that client's users with the second.
+func (p Principal) CanForClient(client int64, asStaff, asClient Permission) bool {
+	if p.Client == 0 {
+		return p.Can(asStaff)
+	}
+	return p.Client == client && p.Can(asClient)
+}

@@ -1,0 +1,24 @@
+package desk
+
+import (
+	"github.com/milepost-log/milepost/internal/desk/billing"
+	"github.com/milepost-log/milepost/internal/desk/helpdesk"
+	"github.com/milepost-log/milepost/internal/desk/receipts"
+)
+
+// Business holds the services for customers' accounts, receipts and support.
+type Business struct {
+	Receipts *receipts.Service
+	Billing  *billing.Service
+	Help     *helpdesk.Service
+}
+
+func (d *Desk) buildBusiness(logOrigin string) {
+	d.Receipts = receipts.New(receipts.Config{
+		DB: d.DB, Log: d.Log, Origin: logOrigin, Signer: d.Auth.Signer, Logger: d.cfg.Log,
+	})
+	d.Billing = &billing.Service{DB: d.DB, Notify: d.Notify.Post}
+	d.Help = &helpdesk.Service{
+		DB: d.DB, Attachments: d.Attachments, Notify: d.Notify.Post, WorkingDays: d.Log.WorkingDays,
+	}
+}
