@@ -40,8 +40,8 @@ func (s Sig) lineLen() int {
 }
 
 func (s Sig) appendLine(b []byte) []byte {
-	var room [4 + 8 + 2420]byte // large enough for the longest signature
-	raw := append(binary.BigEndian.AppendUint32(room[:0], s.ID), s.Bytes...)
+	var scratch [4 + 8 + 2420]byte // large enough for the longest signature
+	raw := append(binary.BigEndian.AppendUint32(scratch[:0], s.ID), s.Bytes...)
 	b = append(append(append(b, sigPrefix...), s.Name...), ' ')
 	return append(b64.AppendEncode(b, raw), '\n')
 }

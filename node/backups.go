@@ -113,7 +113,7 @@ func (n *Node) checkBackupSpace(plan BackupPlan) error {
 	free, size, err := n.disk.SpaceAt(dir)
 	need := n.disk.Usage().Used + n.disk.Reserve()
 	if plan.Documents {
-		need += uint64(n.papers.Size())
+		need += uint64(n.documents.Size())
 	}
 	if err != nil || size == 0 || free >= need {
 		return nil // if the free space is unknown, attempt the backup

@@ -10,8 +10,8 @@ import (
 // DefaultMinFree is the default for Config.MinFree, in bytes.
 const DefaultMinFree = 256 << 20
 
-// roomEvery is the default interval between checks of free disk space.
-const roomEvery = time.Second
+// diskCheckEvery is the default interval between checks of free disk space.
+const diskCheckEvery = time.Second
 
 // watchDisk checks free space until ctx ends, and gives up leadership while the disk is nearly full.
 func (n *Node) watchDisk(ctx context.Context, interval time.Duration) {

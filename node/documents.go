@@ -39,7 +39,7 @@ func (n *Node) openDocuments(cfg Config) error {
 	if err != nil {
 		return err
 	}
-	n.papers = documents.NewCopies(documents.Copies{
+	n.documents = documents.NewCopies(documents.Copies{
 		Store: s, ID: n.id, Nodes: n.documentPeers, Find: n.findDocument, Log: n.log,
 		Settle: cfg.DocumentRepairDelay,
 	})
@@ -49,8 +49,8 @@ func (n *Node) openDocuments(cfg Config) error {
 // forgetDocuments deletes the documents that this node transferred before it was removed. It retains any others,
 // because they may be the last copies.
 func (n *Node) forgetDocuments() {
-	if n.papers != nil {
-		if err := n.papers.EraseTransferred(); err != nil {
+	if n.documents != nil {
+		if err := n.documents.EraseTransferred(); err != nil {
 			n.log.Error("cannot delete the documents of the removed node", "err", err)
 		}
 	}
@@ -62,7 +62,7 @@ func (n *Node) forgetDocuments() {
 
 // documentWarnings reports missing copies, and rules that disable erasure or read logging.
 func (n *Node) documentWarnings() (warnings []client.ErrorBody) {
-	for _, err := range n.papers.Warnings() {
+	for _, err := range n.documents.Warnings() {
 		warnings = append(warnings, api.ErrorBody(err))
 	}
 	n.state.WithAuthority(func(a *verify.Authority) {

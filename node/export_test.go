@@ -65,7 +65,7 @@ func (c *Config) StuckAfter(d time.Duration) { c.stuckAfter = d }
 
 // Disk replaces the measurement of free space and sets its interval.
 func (c *Config) Disk(every time.Duration, measure func(path string) (free, size uint64, err error)) {
-	c.roomEvery, c.measure = every, measure
+	c.diskCheckEvery, c.measure = every, measure
 }
 
 // Hang drives the disk watchdog with ticks, and calls fn at the start of each database call.

@@ -61,15 +61,15 @@ type Config struct {
 	MaxRequests int // requests per second and member; 0 selects api.DefaultMaxRequests, negative disables the limit
 
 	// The remaining fields are set only by tests. Zero values select the defaults.
-	rateClock  func() time.Time                                 // clock for rate limits
-	wall       func() time.Time                                 // clock for detecting a suspended machine
-	lookEvery  time.Duration                                    // interval between polls of peers
-	stuckAfter time.Duration                                    // see consensus.Config.StuckAfter
-	hangTicks  <-chan time.Time                                 // drives the disk watchdog
-	roomEvery  time.Duration                                    // interval between disk space checks
-	measure    func(path string) (free, size uint64, err error) // replaces Room
-	hang       func(file string)                                // may block a database call
-	hooks      *testHooks                                       // simulated faults
+	rateClock      func() time.Time                                 // clock for rate limits
+	wall           func() time.Time                                 // clock for detecting a suspended machine
+	lookEvery      time.Duration                                    // interval between polls of peers
+	stuckAfter     time.Duration                                    // see consensus.Config.StuckAfter
+	hangTicks      <-chan time.Time                                 // drives the disk watchdog
+	diskCheckEvery time.Duration                                    // interval between disk space checks
+	measure        func(path string) (free, size uint64, err error) // replaces Room
+	hang           func(file string)                                // may block a database call
+	hooks          *testHooks                                       // simulated faults
 }
 
 // Node is a running node. It connects the components under internal/node and serves them through the API. It runs
@@ -85,13 +85,13 @@ type Node struct {
 	hooks           *testHooks
 	life            *lifecycle.Group
 
-	ledger   *store.Store
-	tree     *log.Log
-	state    *fsm.Machine
-	heads    *heads.Store
-	papers   *documents.Copies // photos, reports and other files that records refer to by digest
-	disk     *disk.Monitor
-	scrubber *scrub.Scrubber
+	ledger    *store.Store
+	tree      *log.Log
+	state     *fsm.Machine
+	heads     *heads.Store
+	documents *documents.Copies // photos, reports and other files that records refer to by digest
+	disk      *disk.Monitor
+	scrubber  *scrub.Scrubber
 
 	registry   *registry.Registry
 	keys       *keyring.Ring

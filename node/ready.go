@@ -30,11 +30,11 @@ type condition struct {
 // conditions runs the readiness checks, in the order in which an operator would troubleshoot.
 func (n *Node) conditions() []condition {
 	newest, published, _ := n.heads.State()
-	c := func(name, says string, err error) condition {
+	c := func(name, message string, err error) condition {
 		if err != nil {
-			says = err.Error()
+			message = err.Error()
 		}
-		return condition{name, says, err}
+		return condition{name, message, err}
 	}
 	var running, leader, head, copied, clock, noQuorum error
 	if n.life.Stopping() {
@@ -49,12 +49,12 @@ func (n *Node) conditions() []condition {
 	if published == 0 {
 		head = heads.ErrNone
 	}
-	copySays := "this node's tree is up to date"
+	treeMessage := "this node's tree is up to date"
 	most, of := n.peers.Furthest()
 	if most > newest {
-		copySays = fmt.Sprintf("this node's tree lacks %d leaves that %s has", most-newest, of)
+		treeMessage = fmt.Sprintf("this node's tree lacks %d leaves that %s has", most-newest, of)
 		if most-newest > maxBehindBy {
-			copied = fault.New("behind", "", copySays).
+			copied = fault.New("behind", "", treeMessage).
 				WithHint("the node catches up automatically; submit to another node in the meantime")
 		}
 	}
@@ -73,7 +73,7 @@ func (n *Node) conditions() []condition {
 		c("past", "this node's data is not stale", n.election.StaleDataError()),
 		c("leader", leads+" leads", leader),
 		c("head", fmt.Sprintf("a checkpoint of %d leaves is published", published), head),
-		c("copy", copySays, copied),
+		c("copy", treeMessage, copied),
 		c("clock", "no clock skew has been detected", clock),
 		c("disk", "there is enough disk space", n.disk.Err()),
 		c("quorum", fmt.Sprintf("%d of %d cosignatures arrive in time", p.Quorum(), p.Of()),

@@ -32,7 +32,7 @@ func (c Config) withDefaults() Config {
 	c.Scrub = cmp.Or(c.Scrub, DefaultScrub)
 	c.MinFree = cmp.Or(c.MinFree, DefaultMinFree)
 	c.MaxRequests = cmp.Or(c.MaxRequests, api.DefaultMaxRequests)
-	c.roomEvery = cmp.Or(c.roomEvery, roomEvery)
+	c.diskCheckEvery = cmp.Or(c.diskCheckEvery, diskCheckEvery)
 	c.lookEvery = cmp.Or(c.lookEvery, peers.DefaultPollEvery)
 	c.hooks = cmp.Or(c.hooks, &testHooks{})
 	return c
@@ -89,8 +89,8 @@ func (n *Node) start(cfg Config, entry *cluster.NodeConfig) error {
 		n.batcher.Run, n.rounds.Run, n.exchange.Run, n.peers.Run,
 		n.membership.Reconcile, n.membership.Discover, n.scrubber.Run, n.scrubber.RunRepairs,
 		n.bootstrapLog, n.logChanges,
-		func(ctx context.Context) { n.watchDisk(ctx, cfg.roomEvery) },
-		func(ctx context.Context) { n.papers.Run(ctx, max(cfg.Scrub, 0)) },
+		func(ctx context.Context) { n.watchDisk(ctx, cfg.diskCheckEvery) },
+		func(ctx context.Context) { n.documents.Run(ctx, max(cfg.Scrub, 0)) },
 	)
 	if cfg.Metrics != "" {
 		n.life.Go(func() { n.serveMetrics(cfg.Metrics) })
@@ -121,7 +121,7 @@ func (n *Node) listen(cfg Config, entry *cluster.NodeConfig) (err error) {
 	}
 	n.api = api.New(api.Config{
 		Ctx: n.life.Context(), Node: n, ID: n.id, Dir: n.dir, Origin: n.origin, Cluster: n.cluster,
-		Passphrase: cfg.Passphrase, Log: n.log, Now: n.now, State: n.state, Heads: n.heads, Documents: n.papers,
+		Passphrase: cfg.Passphrase, Log: n.log, Now: n.now, State: n.state, Heads: n.heads, Documents: n.documents,
 		PerSecond: float64(cfg.MaxRequests), RateClock: cfg.rateClock, ReadsEvery: cfg.ReadLogInterval,
 		Others: n.endpoints(), Says: n.hooks.submit,
 		Refusals: func(code string) { n.metrics.Refusals.WithLabelValues(code).Inc() },

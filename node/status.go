@@ -78,15 +78,15 @@ func (n *Node) Status() *client.Status {
 
 // warnings lists problems that need an operator's attention but do not block records.
 func (n *Node) warnings() (all []client.ErrorBody) {
-	say := func(code, hint, says string) {
-		all = append(all, client.ErrorBody{Code: code, Error: says, Hint: hint})
+	addProblem := func(code, hint, message string) {
+		all = append(all, client.ErrorBody{Code: code, Error: message, Hint: hint})
 	}
 	if uses := n.keys.Pending(); len(uses) > 0 {
-		say("next_key", "the key takes effect once the governors have registered it",
+		addProblem("next_key", "the key takes effect once the governors have registered it",
 			"a new key is awaiting registration: "+strings.Join(uses, ", "))
 	}
 	if kept := len(n.witness.RejectedFiles()); kept > 0 {
-		say("evidence", "a node is dishonest or has lost data: see docs/threat-model.md, Using evidence. Move the files elsewhere once this is resolved",
+		addProblem("evidence", "a node is dishonest or has lost data: see docs/threat-model.md, Using evidence. Move the files elsewhere once this is resolved",
 			fmt.Sprintf("conflicting checkpoints saved in %s: %d", filepath.Join(n.dir, "evidence"), kept))
 	}
 	if err := n.noMetrics.Load(); err != nil {

@@ -48,8 +48,8 @@ func (t *Type) Readers() string {
 	var parts []string
 	for _, set := range append([][]string{t.Subjects}, t.Or...) {
 		for _, c := range classes {
-			if said := c.readers + " (class " + c.class + ")"; slices.Contains(set, c.subject) && !slices.Contains(parts, said) {
-				parts = append(parts, said)
+			if readership := c.readers + " (class " + c.class + ")"; slices.Contains(set, c.subject) && !slices.Contains(parts, readership) {
+				parts = append(parts, readership)
 			}
 		}
 	}

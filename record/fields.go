@@ -21,13 +21,13 @@ var (
 
 // Fields that several types share.
 var (
-	readingRef    = need("reading_ref", reading, "leaf hash of the accompanying odometer.reading")
-	mayReadingRef = may("reading_ref", reading, "leaf hash of the accompanying odometer.reading")
-	asOf          = need("as_of", Whole{0, jcs.MaxInt}, "log index of the last seal that the document covers")
-	paperDigest   = need("digest", hexHash, "SHA-256 of the document")
-	caseID        = need("case", hexHash, "leaf hash of the record that opened the case")
-	casePrev      = need("prev", hexHash, "leaf hash of the newest record of the case")
-	reasons       = need("reasons", Text{1000}, "reasons for the decision")
+	readingRef     = need("reading_ref", reading, "leaf hash of the accompanying odometer.reading")
+	mayReadingRef  = may("reading_ref", reading, "leaf hash of the accompanying odometer.reading")
+	asOf           = need("as_of", Whole{0, jcs.MaxInt}, "log index of the last seal that the document covers")
+	documentDigest = need("digest", hexHash, "SHA-256 of the document")
+	caseID         = need("case", hexHash, "leaf hash of the record that opened the case")
+	casePrev       = need("prev", hexHash, "leaf hash of the newest record of the case")
+	reasons        = need("reasons", Text{1000}, "reasons for the decision")
 )
 
 // word formats a code for display.

@@ -65,8 +65,8 @@ func (t *Type) Governed() bool {
 }
 
 func (t *Type) check(r *Record) error {
-	var room [MaxSubjects]string
-	classes := room[:0]
+	var scratch [MaxSubjects]string
+	classes := scratch[:0]
 	for _, s := range r.Subjects {
 		c, err := SubjectClass(s)
 		if err != nil {

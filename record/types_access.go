@@ -31,7 +31,7 @@ func init() {
 				`"grantee":{"secret_sha256":"` + exampleHash + `"},"purpose":"purchase","reading_ref":"` + exampleHash + `",` +
 				`"to":"2026-12-31","types":["odometer.reading/1"]}`,
 			Demands: "reading_ref is needed with the basis presence; to is not before from.",
-			Say:     sayGranted,
+			Say:     describeGrant,
 			Rule: func(r *Record) error {
 				if r.Body.Get("basis").Str == "presence" && !r.Body.Has("reading_ref") {
 					return badField("body.reading_ref", "the basis presence requires a reading of the vehicle")
@@ -105,7 +105,7 @@ func RightWords(right string) string {
 	}[right]
 }
 
-func sayGranted(b jcs.Value) (string, string) {
+func describeGrant(b jcs.Value) (string, string) {
 	whom := "whoever has the link"
 	if m := b.Get("grantee").Get("member"); m.Kind != 0 {
 		whom = m.Str

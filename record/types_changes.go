@@ -40,7 +40,7 @@ func init() {
 			Subjects: []string{Governance}, Writers: []string{WriterGovernors}, Fresh: "when decided",
 			Body:    changed,
 			Example: `{` + exampleNode + `"policy":["# the lines of a trust policy"],"pop":["` + examplePop + `"],"prev":"` + exampleHash + `",` + exampleTLS + `}`,
-			Say:     func(b jcs.Value) (string, string) { return sayNode("change", b), "" },
+			Say:     func(b jcs.Value) (string, string) { return describeNode("change", b), "" },
 			Rule:    func(r *Record) error { return checkNode(r, r.Body, "body") },
 			Demands: nodeDemand,
 		},
@@ -90,6 +90,6 @@ func namesOf(list jcs.Value, field string) []string {
 	return names
 }
 
-func sayNode(verb string, b jcs.Value) string {
+func describeNode(verb string, b jcs.Value) string {
 	return fmt.Sprintf("%s node %s at %s, run by %s", verb, b.Get("id").Str, b.Get("address").Str, b.Get("member").Str)
 }

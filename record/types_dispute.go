@@ -65,7 +65,7 @@ func init() {
 			Body:    Object{caseID, costs, findings, casePrev, reasons},
 			Example: `{"case":"` + exampleHash + `","costs":"` + exampleB64 + `",` + found + `,"prev":"` + exampleHash + `","reasons":"the inspection of the year before shows more"}`,
 			Demands: findingsDemand,
-			Say:     func(b jcs.Value) (string, string) { return "dispute decided: " + sayFindings(b), "" },
+			Say:     func(b jcs.Value) (string, string) { return "dispute decided: " + describeFindings(b), "" },
 			Rule:    checkFindings,
 		},
 		Type{
@@ -84,15 +84,15 @@ func init() {
 			Demands: findingsDemand,
 			Say: func(b jcs.Value) (string, string) {
 				outcome := map[string]string{"upheld": "the decision stands", "granted": "the appeal succeeds", "partly": "the appeal succeeds in part"}
-				return "appeal decided, " + outcome[b.Get("outcome").Str] + ": " + sayFindings(b), ""
+				return "appeal decided, " + outcome[b.Get("outcome").Str] + ": " + describeFindings(b), ""
 			},
 			Rule: checkFindings,
 		},
 	)
 }
 
-// sayFindings summarises the findings and any corrected values.
-func sayFindings(b jcs.Value) string {
+// describeFindings summarises the findings and any corrected values.
+func describeFindings(b jcs.Value) string {
 	count := map[string]int{}
 	for _, f := range b.Get("findings").List {
 		count[f.Get("finding").Str]++

@@ -5,9 +5,9 @@ import "github.com/milepost-log/milepost/record/jcs"
 // Documents received from outside the log, and documents issued by members.
 func init() {
 	issuers := []string{"DLR", "MFR", "INS"}
-	issued := Object{asOf, paperDigest, may("method", Text{32}, "method and version used to produce the document")}
+	issued := Object{asOf, documentDigest, may("method", Text{32}, "method and version used to produce the document")}
 	const example = `{"as_of":4711,"digest":"` + exampleHash + `","method":"market-3"}`
-	say := func(what string) func(jcs.Value) (string, string) {
+	describeAs := func(what string) func(jcs.Value) (string, string) {
 		return func(b jcs.Value) (string, string) {
 			if b.Has("method") {
 				return what + " issued, made by " + b.Get("method").Str, ""
@@ -44,24 +44,24 @@ func init() {
 		Type{
 			Name: "report.issued/1", Sentence: "a report of the vehicle's history is issued",
 			Subjects: []string{"access"}, Writers: issuers, Fresh: "real time",
-			Body:    Object{asOf, paperDigest, need("requester", Enum{"owner", "buyer", "insurer", "court", "dealer"}, "recipient of the report")},
+			Body:    Object{asOf, documentDigest, need("requester", Enum{"owner", "buyer", "insurer", "court", "dealer"}, "recipient of the report")},
 			Example: `{"as_of":4711,"digest":"` + exampleHash + `","requester":"buyer"}`,
 			Say:     func(b jcs.Value) (string, string) { return "report issued for the " + b.Get("requester").Str, "" },
 		},
 		Type{
 			Name: "document.issued/1", Sentence: "a document about the vehicle is issued",
 			Subjects: []string{"access"}, Writers: issuers, Fresh: "real time",
-			Body: issued, Example: example, Say: say("document"),
+			Body: issued, Example: example, Say: describeAs("document"),
 		},
 		Type{
 			Name: "advice.issued/1", Sentence: "maintenance advice is issued",
 			Subjects: []string{"workshop"}, Writers: issuers, Fresh: "real time",
-			Body: issued, Example: example, Say: say("advice"),
+			Body: issued, Example: example, Say: describeAs("advice"),
 		},
 		Type{
 			Name: "valuation.issued/1", Sentence: "a valuation of the vehicle is issued",
 			Subjects: []string{"access"}, Writers: issuers, Fresh: "monthly",
-			Body: issued, Example: example, Say: say("valuation"),
+			Body: issued, Example: example, Say: describeAs("valuation"),
 		},
 	)
 }

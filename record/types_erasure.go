@@ -14,7 +14,7 @@ func init() {
 	}
 	const example = `{"reason":"litigation","records":["` + exampleHash + `"]}`
 	check := func(r *Record) error { return once(r.Body.Get("records"), "", "body.records") }
-	say := func(what string) func(jcs.Value) (string, string) {
+	describeAs := func(what string) func(jcs.Value) (string, string) {
 		return func(b jcs.Value) (string, string) {
 			return what + ", reason: " + word(b, "reason") + "; records: " + strconv.Itoa(len(b.Get("records").List)), ""
 		}
@@ -53,12 +53,12 @@ func init() {
 		Type{
 			Name: "hold.placed/1", Sentence: "a legal hold requires the documents of some records to be retained",
 			Subjects: []string{"workshop"}, Writers: []string{"ARB", "MFR"}, Fresh: "real time",
-			Body: hold, Example: example, Say: say("documents must be kept"), Rule: check, Demands: "Each record may appear once.",
+			Body: hold, Example: example, Say: describeAs("documents must be kept"), Rule: check, Demands: "Each record may appear once.",
 		},
 		Type{
 			Name: "hold.released/1", Sentence: "a legal hold is released",
 			Subjects: []string{"workshop"}, Writers: []string{"ARB", "MFR"}, Fresh: "real time",
-			Body: hold, Example: example, Say: say("documents need no longer be kept"), Rule: check, Demands: "Each record may appear once.",
+			Body: hold, Example: example, Say: describeAs("documents need no longer be kept"), Rule: check, Demands: "Each record may appear once.",
 		},
 	)
 }

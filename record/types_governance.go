@@ -93,7 +93,7 @@ func init() {
 			Subjects: []string{Governance}, Writers: []string{WriterGovernors}, Fresh: "when decided",
 			Body:    append(append(Object{}, nodeFields...), need("policy", policyLines, "the lines of the new trust policy"), proofs(3), prev),
 			Example: `{` + exampleNode + `"policy":["# the lines of a trust policy"],"pop":["` + examplePop + `"],"prev":"` + exampleHash + `",` + exampleTLS + `}`,
-			Say:     func(b jcs.Value) (string, string) { return sayNode("add", b), "" },
+			Say:     func(b jcs.Value) (string, string) { return describeNode("add", b), "" },
 			Rule:    func(r *Record) error { return checkNode(r, r.Body, "body") },
 			Demands: nodeDemand,
 		},
@@ -140,7 +140,7 @@ func init() {
 				`"key":"dealer.example/lyon+99eed23c+AccnlI+q8LyqQhuVtxw5TivmM8yzE0G+ll0CzrsvgXhR","name":"dealer.example/lyon",` +
 				`"pop":["` + examplePop + `"],"prev":"` + exampleHash + `","use":"record"}`,
 			Demands: "An admin key requires actor. Only a record key may have device. A TLS key is a pin; other keys must have the member's name.",
-			Say:     sayKeyAdded,
+			Say:     describeKeyAdded,
 			Rule:    checkKeyAdded,
 		},
 		Type{
@@ -153,7 +153,7 @@ func init() {
 			},
 			Example: `{"key_id":"0123abcd","name":"dealer.example/lyon","prev":"` + exampleHash + `","reason":"compromised","since":"2026-05-04T08:00:00Z"}`,
 			Demands: "since is required with the reason compromised and forbidden otherwise.",
-			Say:     sayKeyRevoked,
+			Say:     describeKeyRevoked,
 			Rule: func(r *Record) error {
 				if r.Body.Has("since") != (r.Body.Get("reason").Str == "compromised") {
 					return badField("body.since", "this field is required with the reason compromised and forbidden otherwise")

@@ -44,7 +44,7 @@ func init() {
 				`"name":"dealer.example/lyon","prev":"` + exampleHash + `","tax_id":"` + exampleB64 + `","valid_from":"2026-01-01","valid_to":"2027-01-01",` +
 				`"wmi":["1N4"],"zone":"Europe/Paris"}`,
 			Demands: "At least one field must be given; it replaces the previous value. valid_to must not precede valid_from.",
-			Say:     sayMemberChanged,
+			Say:     describeMemberChanged,
 			Rule: func(r *Record) error {
 				if len(changedFields(r.Body)) == 0 {
 					return badField("body", "the record changes nothing: give at least one field")
@@ -100,23 +100,23 @@ func changedFields(b jcs.Value) []string {
 	return fields
 }
 
-func sayMemberChanged(b jcs.Value) (string, string) {
-	var says []string
+func describeMemberChanged(b jcs.Value) (string, string) {
+	var changes []string
 	for _, f := range changedFields(b) {
 		v := b.Get(f)
 		switch what := strings.ReplaceAll(f, "_", " "); {
 		case f == "tax_id":
-			says = append(says, "another tax id")
+			changes = append(changes, "another tax id")
 		case v.Kind == jcs.List:
-			says = append(says, what+" "+strings.Join(v.Strings(), ", "))
+			changes = append(changes, what+" "+strings.Join(v.Strings(), ", "))
 		default:
-			says = append(says, what+" "+v.Str)
+			changes = append(changes, what+" "+v.Str)
 		}
 	}
-	return "change " + b.Get("name").Str + ": " + strings.Join(says, "; "), ""
+	return "change " + b.Get("name").Str + ": " + strings.Join(changes, "; "), ""
 }
 
-func sayKeyAdded(b jcs.Value) (string, string) {
+func describeKeyAdded(b jcs.Value) (string, string) {
 	s := fmt.Sprintf("add a key of use %s for %s", b.Get("use").Str, b.Get("name").Str)
 	if b.Has("actor") {
 		s += ", bound to actor " + b.Get("actor").Str
@@ -130,7 +130,7 @@ func sayKeyAdded(b jcs.Value) (string, string) {
 	return s, ""
 }
 
-func sayKeyRevoked(b jcs.Value) (string, string) {
+func describeKeyRevoked(b jcs.Value) (string, string) {
 	s := fmt.Sprintf("revoke key %s of %s: %s", b.Get("key_id").Str, b.Get("name").Str, b.Get("reason").Str)
 	if b.Has("since") {
 		s += " since " + b.Get("since").Str

@@ -25,7 +25,7 @@ func init() {
 			},
 			Example: `{"ecu_km":31449,"precision":"exact","purpose":"service_in","result":"read","source":"visual","unit":"KMT","value":31450}`,
 			Demands: "precision, unit and value are required with the result read and forbidden otherwise. A value of 0, 1 or 999999 requires sentinel in confirmed.",
-			Say:     sayReading,
+			Say:     describeReading,
 			Details: readingDetails,
 			Rule:    checkReading,
 		},
@@ -97,7 +97,7 @@ func checkBeforeAfter(r *Record) error {
 	return nil
 }
 
-func sayReading(b jcs.Value) (what, mileage string) {
+func describeReading(b jcs.Value) (what, mileage string) {
 	what = word(b, "purpose")
 	switch b.Get("result").Str {
 	case "unreadable":

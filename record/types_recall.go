@@ -16,7 +16,7 @@ func init() {
 	id := need("case", hexHash, "leaf hash of the recall.published")
 	prev := need("prev", hexHash, "leaf hash of this vehicle's newest record of the campaign")
 	why := need("reason", code, "why")
-	say := func(what string) func(jcs.Value) (string, string) {
+	describeAs := func(what string) func(jcs.Value) (string, string) {
 		return func(b jcs.Value) (string, string) {
 			if b.Has("reason") {
 				return what + ", reason: " + word(b, "reason"), ""
@@ -56,7 +56,7 @@ func init() {
 			Subjects: campaign, Writers: maker, Fresh: "on publishing", Case: "campaign",
 			Body:    Object{id, casePrev, why},
 			Example: `{"case":"` + exampleHash + `","prev":"` + exampleHash + `","reason":"all_found"}`,
-			Say:     say("recall closed"),
+			Say:     describeAs("recall closed"),
 		},
 		Type{
 			Name: "recall.affects/1", Sentence: "a recall concerns this vehicle",
@@ -108,7 +108,7 @@ func init() {
 			Subjects: both, Writers: maker, Fresh: "on publishing", Case: "recall",
 			Body:    Object{id, prev, why},
 			Example: `{"case":"` + exampleHash + `","prev":"` + exampleHashB + `","reason":"vin_by_mistake"}`,
-			Say:     say("recall lifted"),
+			Say:     describeAs("recall lifted"),
 		},
 	)
 }

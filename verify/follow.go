@@ -31,20 +31,20 @@ func Follow(old *Policy, file []byte, now time.Time) (*Policy, []string, error) 
 
 // policyStep describes a policy change and the signatures that authorise it.
 func policyStep(s *shown, old, next *Policy, under *Head) string {
-	says := fmt.Sprintf("%s at log index %d (%s)", s.rec.Type, s.entry.Index, FormatLogTime(s.entry.Time))
+	description := fmt.Sprintf("%s at log index %d (%s)", s.rec.Type, s.entry.Index, FormatLogTime(s.entry.Time))
 	if id := s.rec.Body.Get("id").Str; id != "" {
-		says += ", node " + id
+		description += ", node " + id
 	}
-	says += fmt.Sprintf(": quorum %d of %d, was %d of %d", next.Quorum(), next.Of(), old.Quorum(), old.Of())
+	description += fmt.Sprintf(": quorum %d of %d, was %d of %d", next.Quorum(), next.Of(), old.Quorum(), old.Of())
 	for _, d := range []struct {
 		word   string
 		of, in *Policy
 	}{{"added", next, old}, {"dropped", old, next}} {
 		if keys := missing(d.of, d.in); len(keys) > 0 {
-			says += "; " + d.word + " " + strings.Join(keys, ", ")
+			description += "; " + d.word + " " + strings.Join(keys, ", ")
 		}
 	}
-	return says + fmt.Sprintf("; under tree size %d, signed by %d of %d previous cosigners", under.Size, under.Signed, under.Of)
+	return description + fmt.Sprintf("; under tree size %d, signed by %d of %d previous cosigners", under.Size, under.Signed, under.Of)
 }
 
 // missing names the keys of a policy that another one lacks.

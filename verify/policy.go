@@ -70,7 +70,7 @@ func ParsePolicy(text []byte) (*Policy, error) {
 		keys:   map[string]bool{},
 		ids:    map[keyID]bool{},
 	}
-	said := 0
+	directives := 0
 	for i, line := range strings.Split(string(text[:len(text)-1]), "\n") {
 		where := "line " + strconv.Itoa(i+1)
 		if j := strings.IndexFunc(line, isPolicyControl); j >= 0 {
@@ -81,7 +81,7 @@ func ParsePolicy(text []byte) (*Policy, error) {
 		if len(items) == 0 || items[0][0] == '#' {
 			continue
 		}
-		if said++; said > MaxPolicyLines {
+		if directives++; directives > MaxPolicyLines {
 			return nil, badPolicy(where, "more than %d lines", MaxPolicyLines)
 		}
 		if err := r.line(where, items[0], items[1:]); err != nil {

@@ -130,11 +130,11 @@ func program(tag string) (string, error) {
 func run(args ...string) ([]byte, error) {
 	cmd := exec.Command(cmp.Or(os.Getenv("GO"), "go"), args...)
 	cmd.Env = append(os.Environ(), "GOOS=js", "GOARCH=wasm", "GOWASM=", "GOFLAGS=-mod=readonly", "GOTOOLCHAIN=local")
-	var said bytes.Buffer
-	cmd.Stderr = &said
+	var output bytes.Buffer
+	cmd.Stderr = &output
 	out, err := cmd.Output()
 	if err != nil {
-		return nil, fmt.Errorf("%s: %w\n%s", cmd, err, said.Bytes())
+		return nil, fmt.Errorf("%s: %w\n%s", cmd, err, output.Bytes())
 	}
 	return out, nil
 }

@@ -68,9 +68,9 @@ func (a *administration) send() error {
 		return err
 	}
 	a.Notes = nil
-	said := a.Said
+	description := a.Said
 	a.Said = nil
-	return printAnswers(a.c, ans, said)
+	return printAnswers(a.c, ans, description)
 }
 
 func roleCommand() *cli.Command {

@@ -30,10 +30,10 @@ func auditCommand() *cli.Command {
 					return err
 				}
 			}
-			if opt.Checkpoint, err = handedIn(c); err != nil {
+			if opt.Checkpoint, err = suppliedCheckpoint(c); err != nil {
 				return err
 			}
-			if opt.Elsewhere, err = elsewhere(c, id); err != nil {
+			if opt.Elsewhere, err = peerCheckpoints(c, id); err != nil {
 				return err
 			}
 			progress, end := bar(c)
@@ -43,7 +43,7 @@ func auditCommand() *cli.Command {
 			if err != nil {
 				return err
 			}
-			rep.SetBack = setBack(c, id)
+			rep.SetBack = staleDataWarning(c, id)
 			return printAudit(c, dir, rep)
 		},
 	}
@@ -57,7 +57,7 @@ func printAudit(c *cli.Context, dir string, rep *datadir.AuditReport) error {
 		}
 	} else {
 		if len(rep.Wrong) == 0 {
-			allIsWell(out, dir, rep.Size, rep.SetBack, rep.Held)
+			printCheckPassed(out, dir, rep.Size, rep.SetBack, rep.Held)
 		} else {
 			fmt.Fprintf(out, "WRONG in %s\n", dir)
 			for _, w := range rep.Wrong {

@@ -234,7 +234,7 @@ func nodeCheck(c *cli.Context) error {
 		return err
 	}
 	opt := datadir.CheckOptions{Node: id, Now: clock()}
-	if opt.Elsewhere, err = elsewhere(c, id); err != nil {
+	if opt.Elsewhere, err = peerCheckpoints(c, id); err != nil {
 		return err
 	}
 	progress, end := bar(c)
@@ -245,7 +245,7 @@ func nodeCheck(c *cli.Context) error {
 		return err
 	}
 	end()
-	rep.SetBack = setBack(c, id)
+	rep.SetBack = staleDataWarning(c, id)
 	out := c.App.Writer
 	if c.Bool("json") {
 		if err := json.NewEncoder(out).Encode(rep); err != nil {
@@ -253,7 +253,7 @@ func nodeCheck(c *cli.Context) error {
 		}
 	} else {
 		if len(rep.Damage) == 0 {
-			allIsWell(out, dir, rep.Size, rep.SetBack, rep.Held)
+			printCheckPassed(out, dir, rep.Size, rep.SetBack, rep.Held)
 		} else {
 			fmt.Fprintf(out, "DAMAGED: %s\n", dir)
 			for _, d := range rep.Damage {

@@ -164,9 +164,9 @@ func putDocuments(c *cli.Context) error {
 	for _, path := range args[1:] {
 		values, err := attachment.ReadOpenings(path)
 		if err == nil {
-			err = s.handInValues(c, r, path, values)
+			err = s.uploadValues(c, r, path, values)
 		} else {
-			err = s.handIn(c, r, path, openings)
+			err = s.upload(c, r, path, openings)
 		}
 		if err != nil {
 			return err
@@ -175,8 +175,8 @@ func putDocuments(c *cli.Context) error {
 	return nil
 }
 
-// handIn uploads one of a record's files and prints where it is stored.
-func (s *session) handIn(c *cli.Context, r *record.Record, path string, openings []record.Opening) error {
+// upload uploads one of a record's files and prints where it is stored.
+func (s *session) upload(c *cli.Context, r *record.Record, path string, openings []record.Opening) error {
 	p, err := documents.Match(r, path, openings)
 	if err != nil {
 		return err
@@ -184,8 +184,8 @@ func (s *session) handIn(c *cli.Context, r *record.Record, path string, openings
 	return s.put(c, path, p)
 }
 
-// handInValues uploads the values from an openings file to which the record commits.
-func (s *session) handInValues(c *cli.Context, r *record.Record, path string, openings []record.Opening) error {
+// uploadValues uploads the values from an openings file to which the record commits.
+func (s *session) uploadValues(c *cli.Context, r *record.Record, path string, openings []record.Opening) error {
 	values := documents.Opened(r, openings)
 	if len(values) == 0 {
 		return fault.New("document_other", path, "the file has no opening for this record")
@@ -203,12 +203,12 @@ func (s *session) put(c *cli.Context, name string, p *documents.Paper) error {
 	if err != nil {
 		return fault.New(fault.Code(err), name, err.Error()).WithHint(fault.Hint(err))
 	}
-	fmt.Fprintln(c.App.Writer, keptAt(name, p, a))
+	fmt.Fprintln(c.App.Writer, formatUpload(name, p, a))
 	return nil
 }
 
-// keptAt formats the result of an upload. Scripts parse this line.
-func keptAt(name string, p *documents.Paper, a *client.HandedInAnswer) string {
+// formatUpload formats the result of an upload. Scripts parse this line.
+func formatUpload(name string, p *documents.Paper, a *client.HandedInAnswer) string {
 	where := strings.Join(a.Nodes, " and ")
 	if len(a.Nodes) == 1 {
 		where += ", the only copy: this log has nodes of one member"
@@ -238,8 +238,8 @@ func getDocuments(c *cli.Context) error {
 		return fault.New("unexpected", s.client.Address, fmt.Sprintf("the record names %d documents, and the node lists %d", len(all), len(listed.Documents))).WithHint("use another node, and notify this node's operator")
 	}
 	for i := range all {
-		handedIn := all[i].Field == "" || listed.Documents[i].State != client.DocumentMissing // most values are never uploaded
-		if len(args) == 1 && handedIn {
+		uploaded := all[i].Field == "" || listed.Documents[i].State != client.DocumentMissing // most values are never uploaded
+		if len(args) == 1 && uploaded {
 			numbers = append(numbers, strconv.Itoa(i+1))
 		}
 	}

@@ -68,7 +68,7 @@ func historyCommand() *cli.Command {
 			if c.Bool("json") {
 				return write(c, "-", data)
 			}
-			out, err := s.tell(c, h, unit, lease)
+			out, err := s.formatHistory(c, h, unit, lease)
 			if err != nil {
 				return err
 			}
@@ -78,8 +78,8 @@ func historyCommand() *cli.Command {
 	}
 }
 
-// tell formats a node's response about a vehicle or a recall as text.
-func (s *session) tell(c *cli.Context, h *client.HistoryAnswer, unit render.Unit, lease int64) (string, error) {
+// formatHistory formats a node's response about a vehicle or a recall as text.
+func (s *session) formatHistory(c *cli.Context, h *client.HistoryAnswer, unit render.Unit, lease int64) (string, error) {
 	m, results, err := h.Mean(lease)
 	if err != nil {
 		return "", err

@@ -136,7 +136,7 @@ func (s *setup) askFounding() error {
 
 func (s *setup) askMember() error {
 	names := s.cl.MemberNames()
-	s.p.say("Members in the cluster file: %s", strings.Join(names, ", "))
+	s.p.printLine("Members in the cluster file: %s", strings.Join(names, ", "))
 	member, err := s.p.ask("member", "The member that runs this node", "", func(v string) error {
 		if !certs.ValidName(v) {
 			return fault.New("usage", "", fmt.Sprintf("%q is not a valid member name, such as dealer.example/lyon", v))

@@ -92,7 +92,7 @@ func outboxOf(c *cli.Context, cl *cluster.Cluster, member string) (cfg outbox.Co
 var queueFlag = &cli.BoolFlag{Name: "queue", Usage: "store records in the outbox until they are acknowledged; works offline"}
 
 // queueRecords queues signed records, tries to flush the outbox, and prints the state of each record under its name.
-func queueRecords(c *cli.Context, notes [][]byte, names []string, papers ...paper) error {
+func queueRecords(c *cli.Context, notes [][]byte, names []string, uploads ...namedDocument) error {
 	cfg, cl, err := outboxConfig(c)
 	if err != nil {
 		return err
@@ -106,9 +106,9 @@ func queueRecords(c *cli.Context, notes [][]byte, names []string, papers ...pape
 	if err != nil {
 		return err
 	}
-	if len(papers) > 0 { // documents are only given with a single record
-		along := make([]documents.Paper, len(papers))
-		for i, p := range papers {
+	if len(uploads) > 0 { // documents are only given with a single record
+		along := make([]documents.Paper, len(uploads))
+		for i, p := range uploads {
 			along[i] = p.Paper
 		}
 		if _, err := q.AddWith(notes[0], along...); err != nil {
@@ -141,9 +141,9 @@ func queueRecords(c *cli.Context, notes [][]byte, names []string, papers ...pape
 			fmt.Fprintf(c.App.Writer, "%s: pending, NOT acknowledged: on this machine only, leaf hash %s\n", name, it.LeafHash)
 		}
 	})
-	if n, nerr := q.Documents(hashes[0]); nerr == nil && len(papers) > 0 && !c.Bool("json") {
+	if n, nerr := q.Documents(hashes[0]); nerr == nil && len(uploads) > 0 && !c.Bool("json") {
 		if n == 0 {
-			fmt.Fprintf(c.App.Writer, "documents handed in: %d\n", len(papers))
+			fmt.Fprintf(c.App.Writer, "documents handed in: %d\n", len(uploads))
 		} else {
 			fmt.Fprintf(c.App.Writer, "documents that wait with it: %d\n", n)
 		}
@@ -209,7 +209,7 @@ func flushOutbox(c *cli.Context) error {
 	}
 	done, down := flush(c, q, outbox.FlushOptions{Again: c.Bool("again"), Receipts: c.Bool("receipts")})
 	pending, err := q.Pending()
-	papers, perr := q.Documents("")
+	uploads, perr := q.Documents("")
 	err = errors.Join(err, perr)
 	if errors.As(down, new(outbox.Late)) && documents.NotYet(down) { // the log does not accept documents yet
 		fmt.Fprintf(c.App.ErrWriter, "milepost: %v\n", down)
@@ -227,15 +227,15 @@ func flushOutbox(c *cli.Context) error {
 			Pending      []outbox.Item `json:"pending"`
 			HandedIn     int           `json:"documents_handed_in"`
 			Papers       int           `json:"documents_pending"`
-		}{done.Accepted, done.Present, append([]outbox.Item{}, done.Refused...), pending, done.Documents, papers})
+		}{done.Accepted, done.Present, append([]outbox.Item{}, done.Refused...), pending, done.Documents, uploads})
 		if err != nil {
 			return err
 		}
 	} else {
 		fmt.Fprintf(out, "%d acknowledged now, %d already on the log, %d refused, %d still pending\n", done.Accepted,
 			done.Present, len(done.Refused), len(pending))
-		if done.Documents+papers > 0 {
-			fmt.Fprintf(out, "%d documents handed in now, %d still pending\n", done.Documents, papers)
+		if done.Documents+uploads > 0 {
+			fmt.Fprintf(out, "%d documents handed in now, %d still pending\n", done.Documents, uploads)
 		}
 		for _, it := range done.Refused {
 			printRefused(c, it)

@@ -14,16 +14,16 @@ var browserFlag = &cli.StringFlag{Name: "browser", EnvVars: []string{"MILEPOST_B
 
 func isPDF(path string) bool { return strings.EqualFold(filepath.Ext(path), ".pdf") }
 
-// papers maps --paper values to CSS page sizes.
-var papers = map[string]string{"a4": "A4", "letter": "letter"}
+// paperSizes maps --paper values to CSS page sizes.
+var paperSizes = map[string]string{"a4": "A4", "letter": "letter"}
 
-func paperOf(c *cli.Context, out string) (string, error) {
+func paperSize(c *cli.Context, out string) (string, error) {
 	name := strings.ToLower(c.String("paper"))
 	switch {
-	case papers[name] == "":
+	case paperSizes[name] == "":
 		return "", fault.New("usage", "--paper", "the paper size must be a4 or letter")
 	case isPDF(out):
-		return papers[name], nil
+		return paperSizes[name], nil
 	case c.IsSet("paper"):
 		return "", fault.New("usage", "--paper", "the paper size applies only to a PDF").WithHint("name a PDF with -o, or choose the paper in the browser")
 	}

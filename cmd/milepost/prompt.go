@@ -61,8 +61,8 @@ func newPrompter(c *cli.Context) *prompter {
 		isTerminal(c.App.Reader)}
 }
 
-// say prints a message in interactive mode only.
-func (p *prompter) say(format string, args ...any) {
+// printLine prints a message in interactive mode only.
+func (p *prompter) printLine(format string, args ...any) {
 	if p.interactive {
 		fmt.Fprintf(p.out, format+"\n", args...)
 	}

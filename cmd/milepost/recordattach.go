@@ -111,15 +111,15 @@ func keepAttached(files []attached) (made []string, err error) {
 	return made, nil
 }
 
-// paper is a document to upload with a record.
-type paper struct {
+// namedDocument is a document to upload with a record.
+type namedDocument struct {
 	documents.Paper
 	name string // name used in messages
 }
 
-// papersOf returns the attachments and amounts to upload with a record. It reports the files that cannot be
+// documentsToUpload returns the attachments and amounts to upload with a record. It reports the files that cannot be
 // uploaded.
-func papersOf(c *cli.Context, r *record.Record, files []attached, openings []record.Opening) (all []paper) {
+func documentsToUpload(c *cli.Context, r *record.Record, files []attached, openings []record.Opening) (all []namedDocument) {
 	named := documents.Of(r)
 	for i, f := range files { // attachments come first in named, in the same order
 		key := record.CommitmentKey{}
@@ -135,22 +135,22 @@ func papersOf(c *cli.Context, r *record.Record, files []attached, openings []rec
 			fmt.Fprintf(c.App.ErrWriter, "milepost: %s was not uploaded: %v\n  %s\n", f.path, err, fault.Hint(err))
 			continue
 		}
-		all = append(all, paper{documents.FilePaper(named[i], key, f.path), f.path})
+		all = append(all, namedDocument{documents.FilePaper(named[i], key, f.path), f.path})
 	}
 	if c.Bool("keep-costs") {
 		return all
 	}
 	for _, v := range documents.Opened(r, openings) {
 		if record.IsAmount(v.Field) && v.Keepable() == nil {
-			all = append(all, paper{v, v.Field})
+			all = append(all, namedDocument{v, v.Field})
 		}
 	}
 	return all
 }
 
-// handIn uploads the documents of a logged record. A failed upload does not affect the record; it is reported and
+// upload uploads the documents of a logged record. A failed upload does not affect the record; it is reported and
 // can be repeated.
-func (out *sending) handIn(c *cli.Context, r *record.Record, all []paper) {
+func (out *sending) upload(c *cli.Context, r *record.Record, all []namedDocument) {
 	words := c.App.Writer
 	if c.Bool("json") {
 		words = c.App.ErrWriter
@@ -159,7 +159,7 @@ func (out *sending) handIn(c *cli.Context, r *record.Record, all []paper) {
 		a, err := p.Send(c.Context, out.session.client)
 		switch {
 		case err == nil:
-			fmt.Fprintln(words, keptAt(p.name, &p.Paper, a))
+			fmt.Fprintln(words, formatUpload(p.name, &p.Paper, a))
 		case p.Field != "" && documents.NotYet(err):
 		default:
 			file := p.name

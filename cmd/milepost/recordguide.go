@@ -38,8 +38,8 @@ func (n *newDraft) begin(a *asker) error {
 		}
 		if name == "claim" && n.def.Name == "correction.requested/1" { // prompt for the correct value
 			n.draft.Body = n.draft.Body.With(name, jcs.Make())
-			if wrong := n.draft.Body.Get("field").Str; wrong != "vehicle" {
-				name += "." + wrong
+			if correctedField := n.draft.Body.Get("field").Str; correctedField != "vehicle" {
+				name += "." + correctedField
 			} else {
 				continue
 			}

@@ -107,7 +107,7 @@ func (out *sending) send(c *cli.Context, n *newDraft, text string, openings []re
 	if err != nil {
 		return err
 	}
-	all := papersOf(c, r, n.files, openings)
+	all := documentsToUpload(c, r, n.files, openings)
 	if path != "" {
 		name = path
 		if err := write(c, path, note); err != nil {
@@ -151,7 +151,7 @@ func (out *sending) send(c *cli.Context, n *newDraft, text string, openings []re
 	if err := printAnswers(c, ans, names); err != nil {
 		return err
 	}
-	out.handIn(c, r, all)
+	out.upload(c, r, all)
 	return nil
 }
 

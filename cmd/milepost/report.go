@@ -71,7 +71,7 @@ func report(c *cli.Context) error {
 	if out == "-" && c.String("issue") != "" {
 		return fault.New("usage", "-o", "--issue uses standard output for its own result").WithHint("name a file for the report")
 	}
-	if in.Paper, err = paperOf(c, out); err != nil {
+	if in.Paper, err = paperSize(c, out); err != nil {
 		return err
 	}
 	browser := ""

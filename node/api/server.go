@@ -36,11 +36,11 @@ type Node interface {
 	Propose(ctx context.Context, who string, records []*record.Record) ([]Answer, error)
 	Acknowledged(ctx context.Context, size uint64) error // waits for the quorum
 
-	Settled(ctx context.Context, forwarded bool) error                     // waits for all previously acknowledged records
-	WaitPublished(ctx context.Context, size uint64, late error) error      // waits for a checkpoint of at least size
-	Refresh(ctx context.Context)                                           // renews stale cosignatures
-	Blame(peer string, size uint64, err error)                             // records a peer's invalid message
-	RefusedOf(peer string, size uint64, err error, line string) (say bool) // like Blame, and reports whether to log it
+	Settled(ctx context.Context, forwarded bool) error                           // waits for all previously acknowledged records
+	WaitPublished(ctx context.Context, size uint64, late error) error            // waits for a checkpoint of at least size
+	Refresh(ctx context.Context)                                                 // renews stale cosignatures
+	Blame(peer string, size uint64, err error)                                   // records a peer's invalid message
+	RefusedOf(peer string, size uint64, err error, line string) (shouldLog bool) // like Blame, and reports whether to log it
 }
 
 // Answer is the outcome of one record in a proposal.

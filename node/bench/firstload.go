@@ -82,15 +82,15 @@ func (b *load) importFile(ctx context.Context, path string, out *FirstLoad) erro
 	}
 	over, lag := make(chan struct{}), make(chan time.Duration)
 	go func() { lag <- b.longestLag(over) }()
-	var told strings.Builder
-	refused, err := bulk.Import(ctx, how, &told, &told)
+	var output strings.Builder
+	refused, err := bulk.Import(ctx, how, &output, &output)
 	close(over)
 	out.Import, out.Lag = round(float64(out.Records)/time.Since(start).Seconds()), round((<-lag).Seconds())
 	if err != nil {
 		return err
 	}
 	if refused > 0 {
-		return fmt.Errorf("rows were refused: %s", &told)
+		return fmt.Errorf("rows were refused: %s", &output)
 	}
 	b.acked += out.Records
 	return b.agree(ctx)

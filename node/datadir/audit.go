@@ -82,15 +82,15 @@ func Audit(ctx context.Context, dir string, opt AuditOptions) (*AuditReport, err
 		if fault.Code(err) == "data_in_use" {
 			return nil, err
 		}
-		a.wrong("raft.db: %v", err)
+		a.addProblem("raft.db: %v", err)
 		return a.rep, nil
 	}
 	if a.kept, err = log.Open(filepath.Join(dir, TreeFile), log.Config{ReadOnly: true, Ledger: fsm.LedgerNotes{Store: a.ledger}}); err != nil {
 		a.kept = nil
-		a.wrong("tree.db: %v", err)
+		a.addProblem("tree.db: %v", err)
 	}
 	if err := a.findOrigin(); err != nil {
-		a.wrong("%v", err)
+		a.addProblem("%v", err)
 		return a.rep, nil
 	}
 	tmp, err := os.MkdirTemp(a.opt.Temp, ".milepost-audit-")
@@ -113,7 +113,7 @@ func Audit(ctx context.Context, dir string, opt AuditOptions) (*AuditReport, err
 	return a.rep, nil
 }
 
-func (a *audit) wrong(format string, args ...any) {
+func (a *audit) addProblem(format string, args ...any) {
 	a.rep.Wrong = append(a.rep.Wrong, fmt.Sprintf(format, args...))
 }
 
@@ -171,7 +171,7 @@ func (a *audit) run(ctx context.Context) error {
 	if a.kept != nil {
 		applied, _ := a.kept.Applied()
 		if applied > end {
-			a.wrong("tree.db has applied ledger entry %d, but raft.db ends with %d", applied, end)
+			a.addProblem("tree.db has applied ledger entry %d, but raft.db ends with %d", applied, end)
 		} else {
 			end = applied // later entries may not be committed
 		}
@@ -197,14 +197,14 @@ func (a *audit) run(ctx context.Context) error {
 	for i := uint64(1); i <= end && a.rep.FirstLeaf == nil; i++ {
 		e, err := a.ledger.Entry(i)
 		if err != nil {
-			a.wrong("ledger entry %d cannot be read: %v", i, err)
+			a.addProblem("ledger entry %d cannot be read: %v", i, err)
 			break
 		}
 		if e.Type != raft.LogCommand {
 			continue
 		}
 		if _, err := fsm.DecodeBatch(e.Data); err != nil {
-			a.wrong("ledger entry %d: %v", i, err)
+			a.addProblem("ledger entry %d: %v", i, err)
 			break
 		}
 		if chunk = append(chunk, e); len(chunk) == auditChunk {
@@ -279,9 +279,9 @@ func (a *audit) leaves(chunk []*raft.Log, results []any) {
 		if perr == nil {
 			what += fmt.Sprintf(", position %d of ledger entry %d", pos, at)
 		}
-		a.wrong("leaf %d is wrong: the ledger gives %s with leaf hash %s, tree.db has %s", i, what, verify.Hex(want), verify.Hex(have))
+		a.addProblem("leaf %d is wrong: the ledger gives %s with leaf hash %s, tree.db has %s", i, what, verify.Hex(want), verify.Hex(have))
 		if why := cmp.Or(barred[have], refused[at]); why != "" {
-			a.wrong("%s", why)
+			a.addProblem("%s", why)
 		}
 		return
 	}
@@ -292,14 +292,14 @@ func (a *audit) leaves(chunk []*raft.Log, results []any) {
 func (a *audit) compare() error {
 	made := a.replay.View()
 	if made == nil {
-		a.wrong("the ledger gives an empty tree")
+		a.addProblem("the ledger gives an empty tree")
 		return nil
 	}
 	defer made.Release()
 	a.rep.Size, a.rep.Root, a.rep.Histories = made.Size, verify.Hex(made.Root), len(a.subjects)
 	if v := a.storedView; v != nil {
 		if v.Size != made.Size || v.Root != made.Root {
-			a.wrong("the ledger gives tree size %d, root %s; tree.db has %d, %s", made.Size, verify.Hex(made.Root), v.Size, verify.Hex(v.Root))
+			a.addProblem("the ledger gives tree size %d, root %s; tree.db has %d, %s", made.Size, verify.Hex(made.Root), v.Size, verify.Hex(v.Root))
 		}
 		if err := a.histories(made, v); err != nil {
 			return err
@@ -322,7 +322,7 @@ func (a *audit) compare() error {
 		}
 	}
 	var err error
-	a.rep.Held, err = compareWithPeers(made, a.rep.Origin, heads, a.opt.Policy, a.opt.Now, func(err error) { a.wrong("%v", err) })
+	a.rep.Held, err = compareWithPeers(made, a.rep.Origin, heads, a.opt.Policy, a.opt.Now, func(err error) { a.addProblem("%v", err) })
 	return err
 }
 
@@ -339,16 +339,16 @@ func (a *audit) histories(made, kept *log.View) error {
 		}
 		have, err := kept.History(s)
 		if err != nil {
-			a.wrong("the history of %s in tree.db cannot be read: %v", s, err)
+			a.addProblem("the history of %s in tree.db cannot be read: %v", s, err)
 			continue
 		}
 		if len(want) != len(have) {
-			a.wrong("the history of %s has %d records, tree.db lists %d", s, len(want), len(have))
+			a.addProblem("the history of %s has %d records, tree.db lists %d", s, len(want), len(have))
 			continue
 		}
 		for i := range want {
 			if want[i] != have[i] {
-				a.wrong("entry %d of the history of %s is wrong in tree.db", i, s)
+				a.addProblem("entry %d of the history of %s is wrong in tree.db", i, s)
 				break
 			}
 		}
@@ -368,13 +368,13 @@ func (a *audit) states(prefix string) error {
 	}
 	err = a.replay.States(prefix, func(key string, value []byte) error {
 		if kept[key] != string(value) {
-			a.wrong("the state of %s in tree.db does not match the ledger", strings.TrimPrefix(key, fsm.AuthorityState))
+			a.addProblem("the state of %s in tree.db does not match the ledger", strings.TrimPrefix(key, fsm.AuthorityState))
 		}
 		delete(kept, key)
 		return nil
 	})
 	for _, key := range slices.Sorted(maps.Keys(kept)) {
-		a.wrong("the state of %s in tree.db has no source in the ledger", strings.TrimPrefix(key, fsm.AuthorityState))
+		a.addProblem("the state of %s in tree.db has no source in the ledger", strings.TrimPrefix(key, fsm.AuthorityState))
 	}
 	return err
 }

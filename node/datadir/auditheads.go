@@ -18,25 +18,25 @@ import (
 func (a *audit) heads(made *log.View) error {
 	path := filepath.Join(a.dir, heads.File)
 	if _, err := os.Stat(path); err != nil {
-		a.wrong("heads.db is missing, so this node's cosignatures cannot be checked")
+		a.addProblem("heads.db is missing, so this node's cosignatures cannot be checked")
 		return nil
 	}
 	db, err := bolt.Open(path, 0o400, &bolt.Options{ReadOnly: true, Timeout: time.Second})
 	if err != nil {
-		a.wrong("heads.db: %v", err)
+		a.addProblem("heads.db: %v", err)
 		return nil
 	}
 	defer db.Close()
 	return db.View(func(tx *bolt.Tx) error {
 		b := tx.Bucket(heads.CosignedBucket)
 		if b == nil {
-			a.wrong("heads.db contains no checkpoints")
+			a.addProblem("heads.db contains no checkpoints")
 			return nil
 		}
 		newest, _ := b.Cursor().Last()
 		err := b.ForEach(func(k, v []byte) error {
 			if len(k) != 8 || len(v) < 40 {
-				a.wrong("heads.db: an entry cannot be read")
+				a.addProblem("heads.db: an entry cannot be read")
 				return nil
 			}
 			size, tree := binary.BigEndian.Uint64(k), made
@@ -75,11 +75,11 @@ func (a *audit) replayTo(size uint64) *log.View {
 func (a *audit) root(made *log.View, what string, size uint64, root [32]byte) {
 	a.rep.Heads++
 	if size > made.Size {
-		a.wrong("%s covers %d leaves, the ledger gives %d: leaves are missing", what, size, made.Size)
+		a.addProblem("%s covers %d leaves, the ledger gives %d: leaves are missing", what, size, made.Size)
 		return
 	}
 	if have, err := made.RootAt(size); err != nil || have != root {
-		a.wrong("%s at size %d has root %s, the ledger gives %s", what, size, verify.Hex(root), verify.Hex(have))
+		a.addProblem("%s at size %d has root %s, the ledger gives %s", what, size, verify.Hex(root), verify.Hex(have))
 	}
 }
 
@@ -87,7 +87,7 @@ func (a *audit) root(made *log.View, what string, size uint64, root [32]byte) {
 func (a *audit) head(made *log.View, what string, note []byte) {
 	c, _, err := verify.ParseCheckpoint(note)
 	if err != nil {
-		a.wrong("%s: %v", what, err)
+		a.addProblem("%s: %v", what, err)
 		return
 	}
 	a.root(made, what, c.Size, c.Root)
@@ -95,12 +95,12 @@ func (a *audit) head(made *log.View, what string, note []byte) {
 	if policy == nil {
 		all, err := PoliciesIn(made, a.rep.Origin)
 		if policy = policyAtSize(all, c.Size); err != nil || policy == nil {
-			a.wrong("the policy in the log: %v", err)
+			a.addProblem("the policy in the log: %v", err)
 			return
 		}
 	}
 	if _, err := policy.Check(note, a.opt.Now); err != nil {
-		a.wrong("%s: %v", what, err)
+		a.addProblem("%s: %v", what, err)
 		return
 	}
 	a.rep.Quorum = true

@@ -54,7 +54,7 @@ func AskHeads(ctx context.Context, c *cluster.Cluster, but string) (heads []Else
 
 // compareWithPeers compares a tree with peers' checkpoints. If policy is nil, it uses the log's own policy at each
 // checkpoint's size.
-func compareWithPeers(v *log.View, origin string, shown []Elsewhere, policy *verify.Policy, now time.Time, wrong func(error)) ([]Held, error) {
+func compareWithPeers(v *log.View, origin string, shown []Elsewhere, policy *verify.Policy, now time.Time, onMismatch func(error)) ([]Held, error) {
 	held := []Held{}
 	if len(shown) == 0 {
 		return held, nil
@@ -66,7 +66,7 @@ func compareWithPeers(v *log.View, origin string, shown []Elsewhere, policy *ver
 	for _, e := range shown {
 		c, _, err := verify.ParseCheckpoint(e.Note)
 		if err != nil {
-			wrong(fmt.Errorf("the checkpoint from %s: %w", e.From, err))
+			onMismatch(fmt.Errorf("the checkpoint from %s: %w", e.From, err))
 			continue
 		}
 		p := policy
@@ -77,7 +77,7 @@ func compareWithPeers(v *log.View, origin string, shown []Elsewhere, policy *ver
 			continue
 		}
 		if _, err := p.Check(e.Note, now); err != nil && c.Size <= v.Size {
-			wrong(fmt.Errorf("the checkpoint from %s: %w", e.From, err))
+			onMismatch(fmt.Errorf("the checkpoint from %s: %w", e.From, err))
 			continue
 		} else if err != nil {
 			continue // the policy may have changed beyond the end of this tree
@@ -89,7 +89,7 @@ func compareWithPeers(v *log.View, origin string, shown []Elsewhere, policy *ver
 				return held, err
 			}
 			if root != c.Root {
-				wrong(fault.New("root_mismatch", "", fmt.Sprintf("the quorum signed another root for size %d: %s has %s, but this tree has %s",
+				onMismatch(fault.New("root_mismatch", "", fmt.Sprintf("the quorum signed another root for size %d: %s has %s, but this tree has %s",
 					c.Size, e.From, verify.Hex(c.Root), verify.Hex(root))))
 				continue
 			}

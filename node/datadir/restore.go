@@ -122,7 +122,7 @@ func requireUnusedID(id string, m *Manifest, head *certs.Note, founding *cluster
 	return nil
 }
 
-func (opt *RestoreOptions) say(doing string, done, total uint64) {
+func (opt *RestoreOptions) reportProgress(doing string, done, total uint64) {
 	if opt.Progress != nil {
 		opt.Progress(doing, done, total)
 	}
@@ -130,7 +130,7 @@ func (opt *RestoreOptions) say(doing string, done, total uint64) {
 
 // copy copies one file and compares the result with the manifest.
 func (opt *RestoreOptions) copy(f ManifestFile, to string) error {
-	opt.say("copying "+f.Name, 0, 1)
+	opt.reportProgress("copying "+f.Name, 0, 1)
 	path := filepath.Join(opt.Backup, f.Name)
 	in, err := os.Open(path)
 	if err != nil {
@@ -150,31 +150,31 @@ func (opt *RestoreOptions) copy(f ManifestFile, to string) error {
 
 // verify checks and replays the copy.
 func (opt *RestoreOptions) verify(ctx context.Context, dir string, m *Manifest) (*AuditReport, error) {
-	wrong := func(what string) error {
+	mismatch := func(what string) error {
 		return fault.New("restore_wrong", opt.Backup, what).
 			WithHint("the backup is intact, but its data is invalid: use another node's backup, and investigate the node that made this one")
 	}
-	check, err := Check(ctx, dir, CheckOptions{Node: m.Node, Progress: func(done, total uint64) { opt.say("checking", done, total) }})
+	check, err := Check(ctx, dir, CheckOptions{Node: m.Node, Progress: func(done, total uint64) { opt.reportProgress("checking", done, total) }})
 	if err != nil {
 		return nil, err
 	}
 	if len(check.Damage) > 0 {
-		return nil, wrong(check.Damage[0].String())
+		return nil, mismatch(check.Damage[0].String())
 	}
 	rep, err := Audit(ctx, dir, AuditOptions{
 		Policy: opt.Policy, Checkpoint: []byte(m.Checkpoint), Now: opt.Now, Temp: filepath.Dir(dir),
-		Progress: func(done, total uint64) { opt.say("replaying", done, total) },
+		Progress: func(done, total uint64) { opt.reportProgress("replaying", done, total) },
 	})
 	if err != nil {
 		return nil, err
 	}
 	switch {
 	case len(rep.Wrong) > 0:
-		return nil, wrong(strings.Join(rep.Wrong, "; "))
+		return nil, mismatch(strings.Join(rep.Wrong, "; "))
 	case !rep.Quorum:
-		return nil, wrong("the backup's checkpoint is not cosigned by a quorum")
+		return nil, mismatch("the backup's checkpoint is not cosigned by a quorum")
 	case rep.Origin != m.Origin || rep.Size != m.TreeSize || rep.Root != m.Root:
-		return nil, wrong(fmt.Sprintf("the ledger gives size %d and root %s, but the manifest specifies %d and %s", rep.Size, rep.Root, m.TreeSize, m.Root))
+		return nil, mismatch(fmt.Sprintf("the ledger gives size %d and root %s, but the manifest specifies %d and %s", rep.Size, rep.Root, m.TreeSize, m.Root))
 	}
 	return rep, nil
 }

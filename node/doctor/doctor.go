@@ -90,15 +90,15 @@ func (r *Report) Print(w io.Writer) {
 	}
 }
 
-func (d *doctor) say(state, about, do, format string, args ...any) {
+func (d *doctor) addFinding(state, about, do, format string, args ...any) {
 	d.lines = append(d.lines, Line{state, about, fmt.Sprintf(format, args...), do})
 }
 
-func (d *doctor) ok(about, format string, args ...any) { d.say(OK, about, "", format, args...) }
+func (d *doctor) ok(about, format string, args ...any) { d.addFinding(OK, about, "", format, args...) }
 
 // fails records a failed check, using the error's hint as the remedy.
 func (d *doctor) fails(about string, err error) {
-	d.say(Wrong, about, files.Advice(err), "%s [%s]", err, fault.Code(err))
+	d.addFinding(Wrong, about, files.Advice(err), "%s [%s]", err, fault.Code(err))
 }
 
 func (d *doctor) examine() {
@@ -109,7 +109,7 @@ func (d *doctor) examine() {
 	}
 	d.ok("config", "%s: %s, %d members, %d nodes", d.Config, d.cl.Name, len(d.cl.Members), len(d.cl.Nodes))
 	for _, name := range d.Strangers {
-		d.say(Warning, "config", "correct the name, or unset it", "unknown environment variable %s", name)
+		d.addFinding(Warning, "config", "correct the name, or unset it", "unknown environment variable %s", name)
 	}
 	d.examineFounding()
 	d.findNode()
@@ -136,7 +136,7 @@ func (d *doctor) examineFounding() {
 	} else {
 		d.ok("founding", "%s", record.LogName(d.founding.Origin))
 		if path.Dir(d.founding.Origin) != d.cl.Name {
-			d.say(Wrong, "founding", "use a cluster file and a genesis file from the same log",
+			d.addFinding(Wrong, "founding", "use a cluster file and a genesis file from the same log",
 				"the genesis file is for %s, but the cluster file is for %s", d.founding.Origin, d.cl.Name)
 		}
 	}
@@ -149,10 +149,10 @@ func (d *doctor) examineFounding() {
 		}
 		return
 	case d.founding != nil && p.Logs()[0].Name() != d.founding.Origin:
-		d.say(Wrong, "policy",
+		d.addFinding(Wrong, "policy",
 			"get the policy of this log: `milepost cluster policy`", "the policy is for %s", p.Logs()[0].Name())
 	case p.Tolerates() == 0:
-		d.say(Warning, "policy", "see docs/threat-model.md, Quorums",
+		d.addFinding(Warning, "policy", "see docs/threat-model.md, Quorums",
 			"%d of %d nodes: the policy tolerates no dishonest node", p.Quorum(), p.Of())
 	default:
 		d.ok("policy", "%d of %d nodes, tolerates %d dishonest", p.Quorum(), p.Of(), p.Tolerates())
@@ -170,12 +170,12 @@ func (d *doctor) findNode() {
 	}
 	switch here := d.cl.NodesHere(); len(here) {
 	case 0:
-		d.say(Warning, "keys", "set up a node with `milepost node init`, or pass --node ID to list its missing keys",
+		d.addFinding(Warning, "keys", "set up a node with `milepost node init`, or pass --node ID to list its missing keys",
 			"no node keys found in %s: checking only the other nodes", d.cl.Path("keys"))
 	case 1:
 		d.id = here[0]
 	default:
-		d.say(Warning, "keys",
+		d.addFinding(Warning, "keys",
 			"select a node with --node; in production, each machine should hold only its own node's keys",
 			"found the keys of %s: checking %s", strings.Join(here, ", "), here[0])
 		d.id = here[0]
@@ -197,7 +197,7 @@ func (d *doctor) registered(use string) string {
 
 func (d *doctor) examineKeys() {
 	if info, err := os.Stat(d.cl.Path("keys")); err == nil && info.Mode().Perm()&0o022 != 0 {
-		d.say(Wrong, "keys", "chmod 700 "+d.cl.Path("keys"), "other users can write to %s", d.cl.Path("keys"))
+		d.addFinding(Wrong, "keys", "chmod 700 "+d.cl.Path("keys"), "other users can write to %s", d.cl.Path("keys"))
 	}
 	entry, _ := d.cl.Node(d.id)
 	now := d.currentKeys()
@@ -226,22 +226,22 @@ func (d *doctor) examineKeys() {
 					continue
 				}
 			}
-			d.say(Wrong, "keys",
+			d.addFinding(Wrong, "keys",
 				"find the file of that key, or ask the governors to register this one (docs/governance.md)",
 				"%s of %s is %s, the log has %s in force", use, d.id, governance.KeyID(public), governance.KeyID(want))
 		case !known && d.registered(use) != "" && d.registered(use) != public:
-			d.say(Warning, "keys", "run the check again when a node is reachable",
+			d.addFinding(Warning, "keys", "run the check again when a node is reachable",
 				"%s of %s is %s, but the genesis has %s: the key may have been rotated", use, d.id,
 				governance.KeyID(public), governance.KeyID(d.registered(use)))
 		case nextErr == nil:
-			d.say(Warning, "keys", "the key takes effect once the governors have registered it",
+			d.addFinding(Warning, "keys", "the key takes effect once the governors have registered it",
 				"the next %s key of %s is awaiting registration", use, d.id)
 		default:
 			d.ok("keys", "%s of %s: %s", use, d.id, governance.KeyID(public))
 		}
 	}
 	if _, err := keyfile.ReadKeyFile(d.cl.KeyPath(entry.Member, keyfile.UseRecord), d.Passphrase); errors.Is(err, os.ErrNotExist) {
-		d.say(Warning, "keys", "to serve reads with a grant, store the member's record key with the node's keys",
+		d.addFinding(Warning, "keys", "to serve reads with a grant, store the member's record key with the node's keys",
 			"the record key of %s is not here: reads by grant are refused", entry.Member)
 	} else if err != nil {
 		d.fails("keys", err)
@@ -252,7 +252,7 @@ func (d *doctor) examineKeys() {
 func (d *doctor) examineAddress() {
 	for _, n := range d.now {
 		if entry, err := d.cl.Node(d.id); err == nil && n.ID == d.id && n.Address != entry.Address {
-			d.say(Warning, "config",
+			d.addFinding(Warning, "config",
 				"correct the address in the [[node]] table and restart the node, "+
 					"or ask the governors to register it (see docs/operations.md)",
 				"%s is registered at %s, but the cluster file has %s", d.id, n.Address, entry.Address)
@@ -302,10 +302,10 @@ func nearestExistingDir(dir string) string {
 func (d *doctor) examineVersion(st *client.Status, id string) {
 	switch {
 	case st.Level > verify.FeatureLevel:
-		d.say(Wrong, "version", "install a newer milepost",
+		d.addFinding(Wrong, "version", "install a newer milepost",
 			"the log is at feature level %d, but this version supports only %d", st.Level, verify.FeatureLevel)
 	case st.Version != client.Build():
-		d.say(Warning, "version", "upgrade all nodes to the newer version, one at a time",
+		d.addFinding(Warning, "version", "upgrade all nodes to the newer version, one at a time",
 			"%s runs %s, but this binary is %s", id, st.Version, client.Build())
 	default:
 		d.ok("version", "%s, same as %s; feature level %d of %d supported", client.Build(), id, st.Level, verify.FeatureLevel)

@@ -35,16 +35,16 @@ func (d *doctor) examineDisk() {
 	data := d.cl.DataPath(d.id)
 	dir := nearestExistingDir(data)
 	if info, err := os.Stat(data); err == nil && info.Mode().Perm()&0o077 != 0 {
-		d.say(Warning, "disk", "chmod 700 "+data, "others can read %s", data)
+		d.addFinding(Warning, "disk", "chmod 700 "+data, "others can read %s", data)
 	}
 	switch free, size, err := node.Room(dir); {
 	case err != nil:
-		d.say(Warning, "disk", "", "cannot determine the free space in %s: %v", dir, err)
+		d.addFinding(Warning, "disk", "", "cannot determine the free space in %s: %v", dir, err)
 	case free < health.LeastFree:
-		d.say(Wrong, "disk",
+		d.addFinding(Wrong, "disk",
 			"free some disk space; a node stops when its disk is full", "%s are free in %s", health.Bytes(free), dir)
 	case free*100 < size*health.LeastPercent:
-		d.say(Warning, "disk", "free some disk space, or use a larger disk",
+		d.addFinding(Warning, "disk", "free some disk space, or use a larger disk",
 			"%s of %s are free in %s", health.Bytes(free), health.Bytes(size), dir)
 	default:
 		d.ok("disk", "%s of %s are free in %s", health.Bytes(free), health.Bytes(size), dir)
@@ -53,11 +53,11 @@ func (d *doctor) examineDisk() {
 	do := "put the data directory on a local SSD without other write-heavy workloads"
 	switch {
 	case err != nil:
-		d.say(Wrong, "disk", "the node's user must be able to write there", "cannot write to %s: %v", dir, err)
+		d.addFinding(Wrong, "disk", "the node's user must be able to write there", "cannot write to %s: %v", dir, err)
 	case each > syncBad:
-		d.say(Wrong, "disk", do, "a synced write takes %s: too slow to lead", each.Round(time.Millisecond))
+		d.addFinding(Wrong, "disk", do, "a synced write takes %s: too slow to lead", each.Round(time.Millisecond))
 	case each > syncSlow:
-		d.say(Warning, "disk", do, "a synced write takes %s", each.Round(time.Millisecond))
+		d.addFinding(Warning, "disk", do, "a synced write takes %s", each.Round(time.Millisecond))
 	default:
 		d.ok("disk", "a synced write takes %.1f ms", float64(each.Microseconds())/1000)
 	}
@@ -106,33 +106,33 @@ func (d *doctor) examinePort() {
 			}
 		}
 		if err := node.SetBack(d.cl, d.id); fault.Code(err) == "set_back" {
-			d.say(Warning, "data", fault.Hint(err), "%s [%s]", err, fault.Code(err))
+			d.addFinding(Warning, "data", fault.Hint(err), "%s [%s]", err, fault.Code(err))
 		}
 		if d.hasFailure("founding", "files", "keys", "data") {
-			d.say(Warning, "port", "fix the errors above, then start the node", "%s is free: the node is not running", listen)
+			d.addFinding(Warning, "port", "fix the errors above, then start the node", "%s is free: the node is not running", listen)
 			return
 		}
-		d.say(Warning, "port", "`milepost node run --node "+d.id+"` starts it", "%s is free: the node is not running", listen)
+		d.addFinding(Warning, "port", "`milepost node run --node "+d.id+"` starts it", "%s is free: the node is not running", listen)
 		return
 	}
 	if !errors.Is(err, syscall.EADDRINUSE) {
-		d.say(Wrong, "port", wire.ListenHint(err), "cannot listen on %s: %v", listen, errors.Unwrap(err))
+		d.addFinding(Wrong, "port", wire.ListenHint(err), "cannot listen on %s: %v", listen, errors.Unwrap(err))
 		return
 	}
 	client, err := d.ownNode(listen)
 	switch fault.Code(err) {
 	case "wrong_server_key":
-		d.say(Wrong, "port", "stop that server, or choose another port",
+		d.addFinding(Wrong, "port", "stop that server, or choose another port",
 			"the server at %s does not present this node's key", listen)
 	default:
 		if err != nil {
-			d.say(Wrong, "port", "stop the program that listens there, or choose another port",
+			d.addFinding(Wrong, "port", "stop the program that listens there, or choose another port",
 				"%s is in use by another program: %v", listen, err)
 			return
 		}
 		d.ok("port", "the node listens on %s", listen)
 		if err := d.ready(client); err != nil {
-			d.say(Warning, "port", fault.Hint(err), "the node is not accepting records: %v [%s]", err, fault.Code(err))
+			d.addFinding(Warning, "port", fault.Hint(err), "the node is not accepting records: %v [%s]", err, fault.Code(err))
 		}
 	}
 }
@@ -198,7 +198,7 @@ func (d *doctor) examinePeers() {
 		off, err := n.Client.Ahead(ctx, d.Now)
 		cancel()
 		if err != nil {
-			d.say(Wrong, "peer", fault.Hint(err), "%s can't be reached: %s [%s]", n.ID, health.Shortly(err), fault.Code(err))
+			d.addFinding(Wrong, "peer", fault.Hint(err), "%s can't be reached: %s [%s]", n.ID, health.Shortly(err), fault.Code(err))
 			continue
 		}
 		ahead = append(ahead, off)
@@ -210,9 +210,9 @@ func (d *doctor) examinePeers() {
 		h, err := health.FetchHead(d.ctx, n.Client)
 		switch {
 		case err != nil:
-			d.say(Warning, "peer", fault.Hint(err), "%s responds, but has no checkpoint: %v", n.ID, err)
+			d.addFinding(Warning, "peer", fault.Hint(err), "%s responds, but has no checkpoint: %v", n.ID, err)
 		case h.Origin != d.founding.Origin:
-			d.say(Wrong, "peer", "compare the genesis files", "%s is a node of another log: %s", n.ID, h.Origin)
+			d.addFinding(Wrong, "peer", "compare the genesis files", "%s is a node of another log: %s", n.ID, h.Origin)
 		default:
 			d.ok("peer", "%s responds with the right key; its checkpoint has %d leaves", n.ID, h.Size)
 			heads, names = append(heads, h), append(names, n.ID)
@@ -233,20 +233,20 @@ func (d *doctor) others() []health.Node {
 
 func (d *doctor) examineClock(ahead []time.Duration) {
 	if len(ahead) == 0 {
-		d.say(Warning, "clock", "run the check again when other nodes are reachable",
+		d.addFinding(Warning, "clock", "run the check again when other nodes are reachable",
 			"there is no node to compare the clock with")
 		return
 	}
 	slices.Sort(ahead)
 	off := -(ahead[len(ahead)/2] + ahead[(len(ahead)-1)/2]) / 2 // local offset from the peers' median
-	says := fmt.Sprintf("%+.1f s off the median of %d other nodes", off.Seconds(), len(ahead))
+	message := fmt.Sprintf("%+.1f s off the median of %d other nodes", off.Seconds(), len(ahead))
 	switch do := "synchronise the clock with a time service (chrony, systemd-timesyncd or ntpd)"; {
 	case off.Abs() > skewBad:
-		d.say(Wrong, "clock", do, "%s: a node with this clock can't lead", says)
+		d.addFinding(Wrong, "clock", do, "%s: a node with this clock can't lead", message)
 	case off.Abs() > skewSlow:
-		d.say(Warning, "clock", do, "%s", says)
+		d.addFinding(Warning, "clock", do, "%s", message)
 	default:
-		d.ok("clock", "%s", says)
+		d.ok("clock", "%s", message)
 	}
 }
 
@@ -263,13 +263,13 @@ func (d *doctor) examineTree(heads []*health.Head, names []string) {
 	for i, h := range heads {
 		root, err := h.RootAt(d.ctx, size)
 		if err != nil {
-			d.say(Warning, "tree", fault.Hint(err), "the tree of %s can't be compared: %v", names[i], err)
+			d.addFinding(Warning, "tree", fault.Hint(err), "the tree of %s can't be compared: %v", names[i], err)
 			continue
 		}
 		roots[root] = append(roots[root], names[i])
 	}
 	if len(roots) > 1 {
-		d.say(Wrong, "tree", "save the checkpoints as evidence, and read docs/threat-model.md before continuing",
+		d.addFinding(Wrong, "tree", "save the checkpoints as evidence, and read docs/threat-model.md before continuing",
 			"the nodes have different trees at size %d: %v", size, roots)
 		return
 	}

@@ -44,7 +44,7 @@ func (d *doctor) examineOwners() {
 	if len(closed) == 0 {
 		return
 	}
-	d.say(Wrong, "files", "sudo chown -R "+files.UserName(me)+": "+strings.Join(closed, " "),
+	d.addFinding(Wrong, "files", "sudo chown -R "+files.UserName(me)+": "+strings.Join(closed, " "),
 		"the node's user %s cannot access %s; these may have been created by root", files.UserName(me),
 		strings.Join(closed, ", "))
 }

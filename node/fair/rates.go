@@ -85,11 +85,11 @@ func (r *Rates) Take(caller string, anonymous bool) error {
 	b := r.of(caller, anonymous)
 	wait := max((1-b.requests)/b.perSecond, -b.refused/(b.perSecond/refusedDivisor))
 	if wait > 0 {
-		tell := b.at.Sub(b.lastLogged) >= logInterval
-		if tell {
+		shouldLog := b.at.Sub(b.lastLogged) >= logInterval
+		if shouldLog {
 			b.lastLogged = b.at
 		}
-		return &TooFast{math.Ceil(wait), tell}
+		return &TooFast{math.Ceil(wait), shouldLog}
 	}
 	b.requests--
 	return nil

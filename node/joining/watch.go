@@ -54,9 +54,9 @@ func (w *Watch) follow(ctx context.Context, poll func(context.Context) (done boo
 		case done || err != nil && !isTemporary(err):
 			return err
 		case fault.Code(err) == "documents_pending":
-			w.say("Waiting: %v.", err)
+			w.printLine("Waiting: %v.", err)
 		case err != nil:
-			w.say("No response yet: %v.", err)
+			w.printLine("No response yet: %v.", err)
 		}
 		select {
 		case <-time.After(250 * time.Millisecond):
@@ -108,7 +108,7 @@ func (w *Watch) send(ctx context.Context) error {
 		return fault.Refuse(err)
 	}
 	w.covered = ans.Size
-	w.say("%s on the log, at log index %d.",
+	w.printLine("%s on the log, at log index %d.",
 		map[bool]string{true: "The record is", false: "The records are"}[last == 0], *ans.Records[last].Index)
 	return nil
 }
@@ -123,8 +123,8 @@ func isTemporary(err error) bool {
 	return false
 }
 
-// say prints a progress message unless it repeats the previous message.
-func (w *Watch) say(format string, args ...any) {
+// printLine prints a progress message unless it repeats the previous message.
+func (w *Watch) printLine(format string, args ...any) {
 	if line := fmt.Sprintf(format, args...); line != w.lastMessage {
 		w.lastMessage = line
 		w.Say(line)
@@ -195,18 +195,18 @@ func (w *Watch) joining(ctx context.Context) (done bool, err error) {
 	at := slices.IndexFunc(refStatus.Peers, func(p client.PeerStatus) bool { return p.Node == w.ID })
 	switch {
 	case err != nil && fault.Code(err) != "forbidden": // forbidden: the node has not replicated our key yet
-		w.say("%s is registered but is not responding at %s yet (%s). Start it there: milepost node run --node %s",
+		w.printLine("%s is registered but is not responding at %s yet (%s). Start it there: milepost node run --node %s",
 			w.ID, v.Address, health.Shortly(err), w.ID)
 		return false, nil
 	case err != nil || at < 0:
-		w.say("%s is responding and is about to join.", w.ID)
+		w.printLine("%s is responding and is about to join.", w.ID)
 		return false, nil
 	}
 	if w.target == 0 {
 		w.target = r.Size
 	}
 	if st.Published < w.target {
-		w.say("%s has joined Raft and is catching up.", w.ID)
+		w.printLine("%s has joined Raft and is catching up.", w.ID)
 		if w.Draw != nil {
 			w.Draw(w.ID+" is catching up", st.TreeSize, w.target)
 		}
@@ -217,7 +217,7 @@ func (w *Watch) joining(ctx context.Context) (done bool, err error) {
 		w.EndDraw()
 	}
 	if r.Size < w.size {
-		w.say("%s has caught up; waiting for the next checkpoint to verify its tree.", w.ID)
+		w.printLine("%s has caught up; waiting for the next checkpoint to verify its tree.", w.ID)
 		return false, nil
 	}
 	root, err := (&health.Head{Client: ref, Checkpoint: &r.Head.Checkpoint}).RootAt(ctx, w.size)
@@ -230,17 +230,17 @@ func (w *Watch) joining(ctx context.Context) (done bool, err error) {
 			WithHint("do not promote the node; run `milepost audit` on its machine to find the cause"))
 
 	}
-	w.say("%s has joined: its tree of %d leaves matches the checkpoint that %d of %d nodes signed.", w.ID, w.size,
+	w.printLine("%s has joined: its tree of %d leaves matches the checkpoint that %d of %d nodes signed.", w.ID, w.size,
 		r.Head.Signed, r.Head.Of)
 	if st.Cosigned > 0 {
-		w.say("It last cosigned at size %d.", st.Cosigned)
+		w.printLine("It last cosigned at size %d.", st.Cosigned)
 	} else {
-		w.say("It will cosign from the next checkpoint.")
+		w.printLine("It will cosign from the next checkpoint.")
 	}
 	if refStatus.Peers[at].Votes {
-		w.say("It has a vote.")
+		w.printLine("It has a vote.")
 	} else {
-		w.say("It has no vote, and serves reads and proofs. To give it one: milepost cluster promote %s", w.ID)
+		w.printLine("It has no vote, and serves reads and proofs. To give it one: milepost cluster promote %s", w.ID)
 	}
 	return true, nil
 }
@@ -261,7 +261,7 @@ func (w *Watch) leaving(ctx context.Context) (done bool, err error) {
 
 	}
 	if slices.ContainsFunc(refStatus.Peers, func(p client.PeerStatus) bool { return p.Node == w.ID }) {
-		w.say("%s is registered as removed; waiting for the leader to remove it from Raft.", w.ID)
+		w.printLine("%s is registered as removed; waiting for the leader to remove it from Raft.", w.ID)
 		return false, nil
 	}
 	voters := 0
@@ -273,9 +273,9 @@ func (w *Watch) leaving(ctx context.Context) (done bool, err error) {
 			voters++
 		}
 	}
-	w.say("%s has been removed: %d nodes remain, %d of them vote, and %d must sign a checkpoint.", w.ID,
+	w.printLine("%s has been removed: %d nodes remain, %d of them vote, and %d must sign a checkpoint.", w.ID,
 		len(refStatus.Peers)+1, voters, refStatus.Quorum)
-	w.say("The node stops automatically and cannot be restarted. Delete it from every cluster.toml, and\n" +
+	w.printLine("The node stops automatically and cannot be restarted. Delete it from every cluster.toml, and\n" +
 		"publish the new trust policy from `milepost cluster policy`.")
 	return true, nil
 }

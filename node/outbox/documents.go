@@ -23,11 +23,11 @@ const keySize = int64(len(record.CommitmentKey{}))
 
 // AddWith queues a signed record with its documents. The documents are stored first, so a queued record never lacks
 // them. In addition to the codes of Add, errors can be document_other, too_large or not_allowed.
-func (q *Queue) AddWith(note []byte, papers ...documents.Paper) (hash string, err error) {
+func (q *Queue) AddWith(note []byte, uploads ...documents.Paper) (hash string, err error) {
 	if _, err := q.cfg.Check(note); err != nil {
 		return "", err
 	}
-	if err := q.Keep(papers...); err != nil {
+	if err := q.Keep(uploads...); err != nil {
 		return "", err
 	}
 	hashes, err := q.Add(note)
@@ -38,14 +38,14 @@ func (q *Queue) AddWith(note []byte, papers ...documents.Paper) (hash string, er
 }
 
 // Keep stores documents until their records are acknowledged and they have been uploaded.
-func (q *Queue) Keep(papers ...documents.Paper) error {
-	if len(papers) == 0 {
+func (q *Queue) Keep(uploads ...documents.Paper) error {
+	if len(uploads) == 0 {
 		return nil
 	}
 	err := q.disk.mkdir(q.path(documentsDir)) // missing in outboxes created by older versions
-	for i := range papers {
+	for i := range uploads {
 		if err == nil {
-			err = q.keep(&papers[i])
+			err = q.keep(&uploads[i])
 		}
 	}
 	if err != nil {

@@ -65,19 +65,19 @@ func (q *Queue) Flush(ctx context.Context, log Log, opt FlushOptions) (out Flush
 			return out, err
 		}
 	}
-	papers := uploadProgress{tried: map[string]bool{}}
+	uploads := uploadProgress{tried: map[string]bool{}}
 	for {
 		b, err := q.nextBatch()
 		if b == nil {
 			return out, err
 		}
 		if len(b.items) == 0 {
-			more, herr := q.uploadDocuments(ctx, log, &papers)
-			out.Documents = papers.sent
+			more, herr := q.uploadDocuments(ctx, log, &uploads)
+			out.Documents = uploads.sent
 			if more && herr == nil {
 				continue
 			}
-			return out, cmp.Or(err, herr, papers.late)
+			return out, cmp.Or(err, herr, uploads.late)
 		}
 		if err := q.send(ctx, log, b); err != nil {
 			return out, err

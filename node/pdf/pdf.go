@@ -68,8 +68,8 @@ func Print(ctx context.Context, browser string, html []byte) ([]byte, error) {
 			cmd.Env = append(cmd.Env, name+"="+v)
 		}
 	}
-	var said bytes.Buffer
-	cmd.Stderr, cmd.WaitDelay = &said, 5*time.Second
+	var output bytes.Buffer
+	cmd.Stderr, cmd.WaitDelay = &output, 5*time.Second
 	if err := contain(cmd, page); err != nil {
 		return nil, failed(err)
 	}
@@ -84,7 +84,7 @@ func Print(ctx context.Context, browser string, html []byte) ([]byte, error) {
 		}
 		err = errors.New("it exited without an error")
 	}
-	if lines := strings.Split(strings.TrimSpace(said.String()), "\n"); lines[len(lines)-1] != "" {
+	if lines := strings.Split(strings.TrimSpace(output.String()), "\n"); lines[len(lines)-1] != "" {
 		err = fmt.Errorf("%w, with the message: %s", err, lines[len(lines)-1])
 	}
 	return nil, failed(err)

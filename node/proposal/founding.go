@@ -92,10 +92,10 @@ func (g *Gathering) Next() error {
 		}
 	}
 	if len(missing) > 0 {
-		g.say("The genesis is in %s. Not signed yet by: %s", g.path(proposalFile),
+		g.printLine("The genesis is in %s. Not signed yet by: %s", g.path(proposalFile),
 			strings.Join(slices.Sorted(maps.Keys(missing)), ", "))
-		g.say("Each signer runs milepost member sign %s --key KEYFILE and returns the file to %s.", proposalFile, g.Dir)
-		g.say("Without a key, `milepost member sign %s` only displays it. "+
+		g.printLine("Each signer runs milepost member sign %s --key KEYFILE and returns the file to %s.", proposalFile, g.Dir)
+		g.printLine("Without a key, `milepost member sign %s` only displays it. "+
 			"Signers may use separate copies named *.proposal.", proposalFile)
 		return nil
 	}
@@ -106,14 +106,14 @@ func (g *Gathering) Next() error {
 	if err := f.Write(g.Cluster); err != nil {
 		return err
 	}
-	g.say("Founded %s", f.Origin)
+	g.printLine("Founded %s", f.Origin)
 	if g.After != nil {
 		return nil
 	}
 	return Founded(g.Out, g.Cluster, f, g.Config)
 }
 
-func (g *Gathering) say(format string, args ...any) {
+func (g *Gathering) printLine(format string, args ...any) {
 	fmt.Fprintf(g.Out, format+"\n", args...)
 }
 
@@ -202,8 +202,8 @@ func (g *Gathering) founding() (founding jcs.Value, origin string, err error) {
 		}
 	}
 	if len(missing) > 0 {
-		g.say("Step 1: the governors' keys. Missing in %s: %s", g.Dir, strings.Join(missing, ", "))
-		g.say("Each governor runs: milepost member request governor NAME -o FILE.request")
+		g.printLine("Step 1: the governors' keys. Missing in %s: %s", g.Dir, strings.Join(missing, ", "))
+		g.printLine("Each governor runs: milepost member request governor NAME -o FILE.request")
 		return founding, "", nil
 	}
 	if g.After != nil {
@@ -217,13 +217,13 @@ func (g *Gathering) founding() (founding jcs.Value, origin string, err error) {
 	if err := files.Write(g.path(originFile), g.foundingFile(founding, origin), 0o644); err != nil {
 		return founding, "", err
 	}
-	g.say("The governors are fixed, and so is the origin of the log: %s", origin)
+	g.printLine("The governors are fixed, and so is the origin of the log: %s", origin)
 	for _, v := range founding.Get("governors").List {
-		g.say("  %s, key %s", v.Get("name").Str, governance.KeyID(v.Get("key").Str))
+		g.printLine("  %s, key %s", v.Get("name").Str, governance.KeyID(v.Get("key").Str))
 	}
-	g.say("  %d of %d must sign each later change", founding.Get("threshold").Int, len(g.Cluster.Governs.Names))
+	g.printLine("  %d of %d must sign each later change", founding.Get("threshold").Int, len(g.Cluster.Governs.Names))
 	for _, w := range governance.ThresholdWarnings(g.Cluster.Governs.Threshold, len(g.Cluster.Governs.Names)) {
-		g.say("  %s", w)
+		g.printLine("  %s", w)
 	}
 	return founding, origin, nil
 }
@@ -304,11 +304,11 @@ func (g *Gathering) proposal(founding jcs.Value, origin string) (*record.Proposa
 		}
 	}
 	if len(g.missing) > 0 {
-		g.say("Step 2: requests. Missing in %s: %s", g.Dir, strings.Join(g.missing, ", "))
+		g.printLine("Step 2: requests. Missing in %s: %s", g.Dir, strings.Join(g.missing, ", "))
 		if g.After == nil {
-			g.say("Each member: milepost member request member NAME --origin %s -o FILE.request", origin)
+			g.printLine("Each member: milepost member request member NAME --origin %s -o FILE.request", origin)
 		}
-		g.say("Each node:   milepost member request node ID --origin %s -o FILE.request", origin)
+		g.printLine("Each node:   milepost member request node ID --origin %s -o FILE.request", origin)
 		return nil, nil
 	}
 	var p *record.Proposal
@@ -323,26 +323,26 @@ func (g *Gathering) proposal(founding jcs.Value, origin string) (*record.Proposa
 	if err := files.Write(g.path(proposalFile), p.Bytes(), 0o644); err != nil {
 		return nil, err
 	}
-	g.say("Step 3: the governors sign this proposal.")
+	g.printLine("Step 3: the governors sign this proposal.")
 	Show(g.Out, p, nil, g.Now)
-	g.say("")
+	g.printLine("")
 	return p, nil
 }
 
 // Survey prints a summary of a log's surviving data and possible losses.
 func (g *Gathering) Survey(from string) {
 	s := g.After
-	g.say("Surviving data in %s, replayed and verified:", from)
-	g.say("  log          %s", s.Origin)
-	g.say("  size         %d leaves, root %s", s.Size, verify.Hex(s.Root))
-	g.say("  last record  %s", verify.FormatLogTime(s.SealTime))
-	g.say("  newest head  size %d is the largest that this node has cosigned or seen cosigned", s.Published)
-	g.say("Possible losses: any later records that the lost nodes acknowledged.")
-	g.say("This node cannot detect them. Any receipt, proof file or checkpoint of a size above %d proves a loss:", s.Size)
-	g.say("ask members and witnesses, and check whether another surviving node has a larger tree.")
+	g.printLine("Surviving data in %s, replayed and verified:", from)
+	g.printLine("  log          %s", s.Origin)
+	g.printLine("  size         %d leaves, root %s", s.Size, verify.Hex(s.Root))
+	g.printLine("  last record  %s", verify.FormatLogTime(s.SealTime))
+	g.printLine("  newest head  size %d is the largest that this node has cosigned or seen cosigned", s.Published)
+	g.printLine("Possible losses: any later records that the lost nodes acknowledged.")
+	g.printLine("This node cannot detect them. Any receipt, proof file or checkpoint of a size above %d proves a loss:", s.Size)
+	g.printLine("ask members and witnesses, and check whether another surviving node has a larger tree.")
 	if s.Beyond > 0 {
-		g.say("%d records in the ledger are not known to be final and will not be carried over. "+
+		g.printLine("%d records in the ledger are not known to be final and will not be carried over. "+
 			"Their authors must sign them again.", s.Beyond)
 	}
-	g.say("")
+	g.printLine("")
 }

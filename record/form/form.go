@@ -155,14 +155,14 @@ func IsWork(f record.Field) bool {
 
 // Work parses a work line entered as WORK or WORK: COMPLAINT. It omits the payer if pay is empty.
 func Work(text, pay string) (jcs.Value, error) {
-	work, wrong, _ := strings.Cut(text, ":")
+	work, complaint, _ := strings.Cut(text, ":")
 	code, ok := record.TypedCode(work)
 	if !ok {
 		return jcs.Value{}, fault.New("field", "work_type", fmt.Sprintf("%q is not a valid work type", work)).WithHint("enter a word such as cooling, then a colon and the complaint")
 	}
 	line := jcs.Make(jcs.Field{Name: "work_type", Value: jcs.Text(code)})
-	if wrong = strings.TrimSpace(wrong); wrong != "" {
-		line = line.With("complaint", jcs.Text(wrong))
+	if complaint = strings.TrimSpace(complaint); complaint != "" {
+		line = line.With("complaint", jcs.Text(complaint))
 	}
 	if pay != "" {
 		line = line.With("pay", jcs.Text(pay))

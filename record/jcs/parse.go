@@ -42,9 +42,9 @@ func ParseString(data string, lim Limits) (Value, error) {
 		return Value{}, err
 	}
 	// Every node parses every record, so avoid an allocation for records of typical size.
-	var room [1024]byte
-	out := room[:0]
-	if len(data) > len(room) {
+	var scratch [1024]byte
+	out := scratch[:0]
+	if len(data) > len(scratch) {
 		out = make([]byte, 0, len(data))
 	}
 	if string(v.Append(out)) != data {

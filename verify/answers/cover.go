@@ -102,13 +102,13 @@ func (h *history) covers(day string, now mileage) (out []Cover) {
 			begun = len(list)
 		}
 		c := list[begun-1]
-		c.stands(day, now, h.transfers)
+		c.setState(day, now, h.transfers)
 		out = append(out, c)
 	}
 	return out
 }
 
-func (c *Cover) stands(day string, now mileage, transfers []Transfer) {
+func (c *Cover) setState(day string, now mileage, transfers []Transfer) {
 	next := sort.Search(len(transfers), func(i int) bool { return transfers[i].Day > c.Starts })
 	if !c.Transferable && next < len(transfers) && transfers[next].Day <= min(day, c.Ends) {
 		c.State, c.Sale = CoverSold, &transfers[next]

@@ -191,6 +191,6 @@ func (c *car) exceedsLimits() *finding {
 		return nil
 	}
 	f := newFinding(Careful, answers.ExceedsLimits, on(m.Day)).advise("not_actual.advice")
-	f.beside = true
+	f.inOtherFacts = true
 	return f
 }

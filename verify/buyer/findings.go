@@ -10,13 +10,13 @@ import (
 
 // finding is the result of one rule. All of its messages share one set of arguments.
 type finding struct {
-	state   State
-	code    string
-	summary string   // message ID
-	details []string // message IDs, shown if this is the most serious finding
-	advice  []string // message IDs
-	args    locale.Args
-	beside  bool // Answer.Beside reports the same fact
+	state        State
+	code         string
+	summary      string   // message ID
+	details      []string // message IDs, shown if this is the most serious finding
+	advice       []string // message IDs
+	args         locale.Args
+	inOtherFacts bool // Answer.Beside reports the same fact
 }
 
 // newFinding returns a finding with the catalogue's messages for a code: CODE, and CODE.detail and CODE.advice if they
@@ -71,7 +71,7 @@ func (c *car) findings() (all []finding) {
 
 // answer fills in the verdict on a genuine history.
 func (c *car) answer(a *Answer) {
-	a.Beside, a.LastRead, a.Evidence, a.Compared = c.beside(), c.figure(c.lastEntered()), c.evidence(), c.compared()
+	a.Beside, a.LastRead, a.Evidence, a.Compared = c.inOtherFacts(), c.figure(c.lastEntered()), c.evidence(), c.compared()
 	a.explain(c.findings())
 	switch {
 	case a.State == No && c.total != nil:
@@ -101,7 +101,7 @@ func (a *Answer) explain(findings []finding) {
 		if i > 0 && a.State == No && f.code != "stolen" {
 			continue // lesser findings would distract from a No
 		}
-		if i > 0 && !f.beside {
+		if i > 0 && !f.inOtherFacts {
 			a.More = append(a.More, sentence)
 		}
 		for _, id := range f.advice {

@@ -20,8 +20,8 @@ func Changes(r *record.Record, state *State) []string {
 		w.state, w.gov = state, state.Authority.Governance
 		w.member = state.Authority.Members[r.Body.Get("name").Str]
 	}
-	if say := sayings[r.Type]; say != nil {
-		say(w)
+	if describe := describers[r.Type]; describe != nil {
+		describe(w)
 	} else {
 		w.line("%s", r.Def.Sentence)
 		w.line("%s", r.Body.Bytes())
@@ -52,7 +52,7 @@ func (w *wording) whom() string {
 	return w.text("name")
 }
 
-var sayings = map[string]func(*wording){
+var describers = map[string]func(*wording){
 	"log.genesis/1":       (*wording).genesis,
 	"log.closed/1":        (*wording).closed,
 	"governors.changed/1": (*wording).governors,

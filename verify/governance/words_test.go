@@ -14,10 +14,10 @@ import (
 func TestEveryGovernedTypeHasWords(t *testing.T) {
 	t.Parallel()
 	for _, d := range record.Types() {
-		if d.Governed() && sayings[d.Name] == nil {
+		if d.Governed() && describers[d.Name] == nil {
 			t.Errorf("%s has no words", d.Name)
 		}
-		if !d.Governed() && sayings[d.Name] != nil {
+		if !d.Governed() && describers[d.Name] != nil {
 			t.Errorf("%s has words and is signed by no governor", d.Name)
 		}
 	}

@@ -38,7 +38,7 @@ func (q *inquiry) findBreaks() {
 			runs++
 		}
 	}
-	q.room = max(minListed, maxListed/runs)
+	q.maxAgainst = max(minListed, maxListed/runs)
 	for _, part := range q.parts {
 		for i := 0; i < len(part); i++ {
 			j := i
@@ -67,7 +67,7 @@ func (q *inquiry) findSpeedBreaks(part []*point) {
 		}
 		least = min(least, r.X+r.half)
 		b := Break{Kind: BothSides, Readings: []string{r.Hash}, To: r.Hash}
-		for m := k - 1; m >= 0 && len(b.Against) < q.room; m-- {
+		for m := k - 1; m >= 0 && len(b.Against) < q.maxAgainst; m-- {
 			a := part[m]
 			if q.p.never(least, a.Day, r) {
 				break
@@ -214,7 +214,7 @@ func (q *inquiry) against(part []*point, i, j int, kept bool) (rs []*point) {
 			}
 		}
 	}
-	for before, after := i-1, j; (before >= 0 || after < len(part)) && len(rs) < q.room; before, after = before-1, after+1 {
+	for before, after := i-1, j; (before >= 0 || after < len(part)) && len(rs) < q.maxAgainst; before, after = before-1, after+1 {
 		if before >= 0 {
 			look(before)
 		}

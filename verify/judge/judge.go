@@ -107,9 +107,9 @@ type inquiry struct {
 	ignored    []*event
 	coarse     int // readings left out by maxJudged
 
-	breaks []Break
-	room   int // maximum length of each break's Against list
-	out    *Judgement
+	breaks     []Break
+	maxAgainst int // maximum length of each break's Against list
+	out        *Judgement
 }
 
 // Judge evaluates a history as of asOf, the time of its closing seal in Unix milliseconds. It never fails: unusable

@@ -64,8 +64,8 @@ func Warn(h *History, r *record.Record, p Params) []Warning {
 		}
 	}
 	for _, c := range []struct{ typ, reason, code string }{{replacedType, "02", WarnReplacement}, {rolloverType, "01", WarnRollover}} {
-		told := before.gives(c.reason) && before.unrecorded <= after.unrecorded // unless this record documents the implied replacement
-		if r.Type == c.typ && after.gives(c.reason) && !told {
+		alreadyReported := before.gives(c.reason) && before.unrecorded <= after.unrecorded // unless this record documents the implied replacement
+		if r.Type == c.typ && after.gives(c.reason) && !alreadyReported {
 			ws = append(ws, Warning{Code: c.code, Text: "no other member has logged a reading of the odometer shortly before"})
 		}
 	}

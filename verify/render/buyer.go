@@ -25,14 +25,14 @@ func Buyer(a *buyer.Answer) string {
 	for _, s := range a.Do {
 		b.WriteString(hang("- "+s, 2, 4))
 	}
-	var beside strings.Builder
+	var otherFacts strings.Builder
 	for _, s := range a.Beside {
 		if s.Sign != buyer.Good {
-			beside.WriteString(hang("- "+s.Sentence, 2, 4))
+			otherFacts.WriteString(hang("- "+s.Sentence, 2, 4))
 		}
 	}
-	if beside.Len() > 0 {
-		b.WriteString("What else matters:\n" + beside.String())
+	if otherFacts.Len() > 0 {
+		b.WriteString("What else matters:\n" + otherFacts.String())
 	}
 	return b.String() + "\n"
 }

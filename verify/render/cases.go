@@ -54,34 +54,34 @@ var caseTitles = map[string]string{
 func CaseTitle(kind string) string { return caseTitles[kind] }
 
 func (in *inference) oneCase(c *cases.Status) {
-	in.say(2, "%s by %s%s on %s (log index %d, case %s): %s.", CaseTitle(c.Kind), c.By.Member, behalf(c), logDay(c.Opened), c.Index, short(c.Case), c.Words)
+	in.paragraph(2, "%s by %s%s on %s (log index %d, case %s): %s.", CaseTitle(c.Kind), c.By.Member, behalf(c), logDay(c.Opened), c.Index, short(c.Case), c.Words)
 	if c.Unclear {
-		in.say(4, "Withheld records may belong to this case, so its state may differ.")
+		in.paragraph(4, "Withheld records may belong to this case, so its state may differ.")
 	}
 	for _, h := range c.Targets {
 		if e := in.results[h]; e != nil && e.Record != nil {
-			in.say(4, "About: %s.", in.record(e.Record))
+			in.paragraph(4, "About: %s.", in.record(e.Record))
 		} else {
-			in.say(4, "About: a record that is not shown, %s.", short(h))
+			in.paragraph(4, "About: a record that is not shown, %s.", short(h))
 		}
 	}
 	if c.Claim != nil {
-		in.say(4, "Claim: %s. Reason given: %s.", in.claim(c), plainWords(c.Claim.Reason))
+		in.paragraph(4, "Claim: %s. Reason given: %s.", in.claim(c), plainWords(c.Claim.Reason))
 	}
 	if c.Says != "" {
-		in.say(4, "Claim: %s.", plainWords(c.Says))
+		in.paragraph(4, "Claim: %s.", plainWords(c.Says))
 	}
 	for _, s := range Particulars(c) {
-		in.say(4, "%s.", s)
+		in.paragraph(4, "%s.", s)
 	}
 	for _, d := range c.Decisions {
-		in.say(4, "Decided by %s on %s (log index %d)%s.", d.By.Member, logDay(d.Time), d.Index, in.decision(&d))
+		in.paragraph(4, "Decided by %s on %s (log index %d)%s.", d.By.Member, logDay(d.Time), d.Index, in.decision(&d))
 	}
 	for i := range c.Clocks {
 		in.clock(c, &c.Clocks[i])
 	}
 	if c.Lost > 1 {
-		in.say(4, "%s has withdrawn or lost %d disputes about this vehicle.", c.By.Member, c.Lost)
+		in.paragraph(4, "%s has withdrawn or lost %d disputes about this vehicle.", c.By.Member, c.Lost)
 	}
 }
 
@@ -201,19 +201,19 @@ func (in *inference) clock(c *cases.Status, t *cases.ClockStatus) {
 		breach = fmt.Sprintf("; the final deadline, %s, has also passed", moment(t.Breach))
 	}
 	if t.Paused != 0 {
-		in.say(4, "Paused since %s: %s by %s.", moment(t.Paused), step.what, who)
+		in.paragraph(4, "Paused since %s: %s by %s.", moment(t.Paused), step.what, who)
 		return
 	}
 	awaited := strings.TrimPrefix(step.what, "no ")
 	switch {
 	case t.Overdue != 0 && t.Met == 0 && t.Ended == 0 && c.Open:
-		in.say(4, "OVERDUE: %s by %s; due by %s%s, overdue since then%s.", step.what, who, moment(t.Target), limit, breach)
+		in.paragraph(4, "OVERDUE: %s by %s; due by %s%s, overdue since then%s.", step.what, who, moment(t.Target), limit, breach)
 	case t.Overdue != 0 && t.Ended != 0:
-		in.say(4, "Never came: the %s by %s, due by %s%s; the case %s on %s%s.", awaited, who, moment(t.Target), limit, c.Without(), moment(t.Ended), breach)
+		in.paragraph(4, "Never came: the %s by %s, due by %s%s; the case %s on %s%s.", awaited, who, moment(t.Target), limit, c.Without(), moment(t.Ended), breach)
 	case t.Overdue != 0 && t.Met != 0:
-		in.say(4, "Late: the %s by %s, due by %s%s; it came late on %s%s.", awaited, who, moment(t.Target), limit, moment(t.Met), breach)
+		in.paragraph(4, "Late: the %s by %s, due by %s%s; it came late on %s%s.", awaited, who, moment(t.Target), limit, moment(t.Met), breach)
 	case t.Met == 0 && t.Ended == 0 && c.Open:
-		in.say(4, "Waiting: %s yet by %s; due by %s%s.", step.what, who, moment(t.Target), limit)
+		in.paragraph(4, "Waiting: %s yet by %s; due by %s%s.", step.what, who, moment(t.Target), limit)
 	}
 }
 

@@ -46,7 +46,7 @@ type inference struct {
 	brought  map[string]*judge.Reading // all readings by leaf hash, including those that a decision added
 }
 
-func (in *inference) say(indent int, format string, args ...any) {
+func (in *inference) paragraph(indent int, format string, args ...any) {
 	in.b.WriteString(hang(fmt.Sprintf(format, args...), indent, indent+2))
 }
 
@@ -60,16 +60,16 @@ func (in *inference) judgement(j *judge.Judgement) {
 		in.contradiction(i+1, &j.Breaks[i], far)
 	}
 	if total := in.analysis.Total(); total != nil {
-		in.say(4, "It has covered at least %s, if nobody entered too high a mileage.", judge.Mileage(far, total.Distance()))
+		in.paragraph(4, "It has covered at least %s, if nobody entered too high a mileage.", judge.Mileage(far, total.Distance()))
 	}
 	in.flags(j, far)
 }
 
 // outcome writes a result with its reasons, followed by the result without any open dispute.
 func (in *inference) outcome(indent int, o *judge.Outcome, why string) {
-	in.say(indent, "%s. %s", strings.ToUpper(plainWords(o.Result)), why)
+	in.paragraph(indent, "%s. %s", strings.ToUpper(plainWords(o.Result)), why)
 	for _, r := range o.Reasons {
-		in.say(indent+2, "Reason %s: %s", r, judge.ReasonText(r))
+		in.paragraph(indent+2, "Reason %s: %s", r, judge.ReasonText(r))
 	}
 	if o.WithoutDispute != nil {
 		in.outcome(indent+2, o.WithoutDispute, "This ignores the dispute.")
@@ -89,31 +89,31 @@ func (in *inference) basis(j *judge.Judgement) string {
 
 // contradiction describes one break, its readings and its possible causes.
 func (in *inference) contradiction(no int, b *judge.Break, far string) {
-	in.say(4, "Contradiction %d: %s.", no, b.Title())
+	in.paragraph(4, "Contradiction %d: %s.", no, b.Title())
 	how := b.Move("by " + judge.Mileage(far, b.Amount))
 	if b.From != "" && b.To != "" {
 		how = fmt.Sprintf("between %s and %s %s", in.when(b.From), in.when(b.To), how)
 	}
-	in.say(6, "%s. %s", upper(how), b.Text())
+	in.paragraph(6, "%s. %s", upper(how), b.Text())
 	if b.Kind == judge.Isolated {
-		in.say(6, "Out of line: %s", in.readings(b.Readings))
+		in.paragraph(6, "Out of line: %s", in.readings(b.Readings))
 		if len(b.Against) > 0 {
-			in.say(6, "Contradicted by: %s", in.readings(b.Against))
+			in.paragraph(6, "Contradicted by: %s", in.readings(b.Against))
 		}
 	} else {
 		one, other := b.Sides()
-		in.say(6, "One side: %s", in.readings(one))
-		in.say(6, "Other side: %s", in.readings(other))
+		in.paragraph(6, "One side: %s", in.readings(one))
+		in.paragraph(6, "Other side: %s", in.readings(other))
 	}
 	for i, s := range in.analysis.Suggestions(b) {
 		if i == 0 {
-			in.say(6, "Perhaps (suggestions, nothing was changed):")
+			in.paragraph(6, "Perhaps (suggestions, nothing was changed):")
 		}
 		of := ""
 		if len(b.Readings) > 1 {
 			of = " for the reading of " + in.when(s.Record)
 		}
-		in.say(8, "%s%s: %s", in.unit.Mileage(s.Value, s.Unit), of, s.Slip())
+		in.paragraph(8, "%s%s: %s", in.unit.Mileage(s.Value, s.Unit), of, s.Slip())
 	}
 }
 
@@ -186,6 +186,6 @@ func (in *inference) flags(j *judge.Judgement, far string) {
 		parts = append(parts, s)
 	}
 	if len(parts) > 0 {
-		in.say(4, "Other observations: %s.", strings.Join(parts, "; "))
+		in.paragraph(4, "Other observations: %s.", strings.Join(parts, "; "))
 	}
 }

@@ -117,15 +117,15 @@ func honest(cars []series) (rows []honestRow) {
 // typos injects one error of each kind into each reading of each series.
 func typos(all []series) (rows []tally) {
 	rng := rand.New(rand.NewPCG(1, 4))
-	for _, slip := range slips {
-		t := tally{name: slip.name}
+	for _, entryError := range entryErrors {
+		t := tally{name: entryError.name}
 		for _, s := range all {
 			rs := s.entered()
 			h := history(rs)
 			for i, truth := range rs {
 				ok := false
 				for range 8 { // a random error may change nothing
-					if rs[i], ok = slip.make(rng, truth); ok {
+					if rs[i], ok = entryError.make(rng, truth); ok {
 						break
 					}
 				}

@@ -76,8 +76,8 @@ func contradicted(rs []entered, i int) bool {
 	return false
 }
 
-// slip is a kind of entry error. make returns false if it cannot be applied to the reading.
-type slip struct {
+// entryError is a kind of entry error. make returns false if it cannot be applied to the reading.
+type entryError struct {
 	name string
 	make func(rng *rand.Rand, r entered) (entered, bool)
 }
@@ -95,7 +95,7 @@ func digits(change func(rng *rand.Rand, s string) string) func(*rand.Rand, enter
 	}
 }
 
-var slips = []slip{
+var entryErrors = []entryError{
 	{"one digit wrong", digits(func(rng *rand.Rand, s string) string {
 		i := rng.IntN(len(s))
 		return s[:i] + string(rune('0'+rng.IntN(10))) + s[i+1:]

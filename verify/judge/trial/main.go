@@ -60,8 +60,8 @@ func table(out io.Writer, cars []series, source string) error {
 
 	line("\nOdometer wound back by 40,000 miles, at every position")
 	line("readings to leave out for the sides to agree\tplaces\tunseen\tlevel shifted\tboth sides\tlow one named\thonest named\t")
-	cuts := turned{name: "all places"}
-	place := func(t *turned) {
+	cuts := rollbackTally{name: "all places"}
+	place := func(t *rollbackTally) {
 		line("%s\t%d\t%d\t%d\t%d\t%d\t%d\t", t.name, t.cuts, t.silent, t.sustained, t.bothSides, t.namedLow, t.namedHonest)
 	}
 	for _, t := range rollbacks(all).rows() {

@@ -24,7 +24,7 @@ type pattern struct {
 }
 
 func patterns() (all []pattern) {
-	for _, s := range slips {
+	for _, s := range entryErrors {
 		all = append(all, pattern{innocent, s.name, inMiddle(mistype(s))})
 	}
 	return append(all,
@@ -53,7 +53,7 @@ func inMiddle(inject injector) injector {
 	}
 }
 
-func mistype(s slip) injector {
+func mistype(s entryError) injector {
 	return func(rng *rand.Rand, visits []visit, at int) []visit {
 		var ok bool
 		if visits[at].entered, ok = s.make(rng, visits[at].entered); !ok {
@@ -67,7 +67,7 @@ func mistypedAtEnd(rng *rand.Rand, visits []visit, at int) []visit {
 	if at != 0 && at != len(visits)-1 {
 		return nil
 	}
-	return mistype(slips[rng.IntN(len(slips))])(rng, visits, at)
+	return mistype(entryErrors[rng.IntN(len(entryErrors))])(rng, visits, at)
 }
 
 // repeatNextDay inserts a copy of a visit on the following day.
@@ -78,7 +78,7 @@ func repeatNextDay(visits []visit, at int) []visit {
 }
 
 func copiedAtRetest(rng *rand.Rand, visits []visit, at int) []visit {
-	if mistype(slips[rng.IntN(len(slips))])(rng, visits, at) == nil {
+	if mistype(entryErrors[rng.IntN(len(entryErrors))])(rng, visits, at) == nil {
 		return nil
 	}
 	return repeatNextDay(visits, at)

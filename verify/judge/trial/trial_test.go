@@ -83,7 +83,7 @@ func TestRollbacks(t *testing.T) {
 	t.Parallel()
 	p := rollbacks(variants(cars(t)))
 	for _, c := range []struct {
-		places *turned
+		places *rollbackTally
 		want   int
 	}{
 		{&p.two, p.two.sustained},

@@ -15,10 +15,10 @@ type answer struct {
 	Rest     phrase
 	More     []phrase
 	Do       []string
-	Beside   []beside
+	Beside   []otherFact
 }
 
-type beside struct{ Tone, Text string }
+type otherFact struct{ Tone, Text string }
 
 // phrase is a sentence in which one mileage may be drawn as an odometer.
 type phrase struct {
@@ -64,7 +64,7 @@ func answerOf(in *Input) *answer {
 		out.Do = append(out.Do, unbroken(clean(s)))
 	}
 	for _, b := range a.Beside {
-		out.Beside = append(out.Beside, beside{string(b.Sign), unbroken(clean(b.Sentence))})
+		out.Beside = append(out.Beside, otherFact{string(b.Sign), unbroken(clean(b.Sentence))})
 	}
 	return out
 }

@@ -20,7 +20,7 @@ type casePage struct {
 	Facts     []pair
 	Lines     []lineView
 	Deadlines []deadline
-	Said      []said
+	Said      []statementView
 }
 
 // lineView is a line of a claim, and what was decided about it.
@@ -31,8 +31,8 @@ type deadline struct {
 	Late          bool
 }
 
-// said is one submission or decision in a case.
-type said struct {
+// statementView is one submission or decision in a case.
+type statementView struct {
 	No               int
 	When, Who, What  string
 	Details, Reasons []string
@@ -131,7 +131,7 @@ func newCasePage(v *view, in *Input, c *cases.Status) *casePage {
 		if e.rec == nil || e.hash != c.Case && e.rec.Body.Get("case").Str != c.Case {
 			continue
 		}
-		s := said{No: e.No, When: moment(e.res.Time), Who: e.Author, What: e.What, Details: e.Details}
+		s := statementView{No: e.No, When: moment(e.res.Time), Who: e.Author, What: e.What, Details: e.Details}
 		if e.rec.Actor != "" {
 			s.Who += ", " + clean(e.rec.Actor)
 		}

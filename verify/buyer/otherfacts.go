@@ -20,7 +20,7 @@ func (c *car) writtenOff() *finding {
 		return nil
 	}
 	f := newFinding(Careful, m.Kind, on(m.Day)).advise("advice.write_off")
-	f.beside = true
+	f.inOtherFacts = true
 	if c.mark("flood") != nil {
 		f.advise("advice.flood")
 	}
@@ -47,7 +47,7 @@ func (c *car) stolen() *finding {
 		return nil
 	}
 	f := newFinding(Careful, "stolen", on(open[len(open)-1].Day))
-	f.beside = true
+	f.inOtherFacts = true
 	if claimed {
 		return f.variant("unconfirmed")
 	}

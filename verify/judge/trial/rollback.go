@@ -7,8 +7,8 @@ import (
 	"github.com/milepost-log/milepost/verify/judge"
 )
 
-// turned counts the outcomes of a 40,000-mile rollback.
-type turned struct {
+// rollbackTally counts the outcomes of a 40,000-mile rollback.
+type rollbackTally struct {
 	name        string
 	cuts        int
 	silent      int // not detected
@@ -18,7 +18,7 @@ type turned struct {
 	namedHonest int // a true reading before the rollback is named
 }
 
-func (t *turned) add(o turned) {
+func (t *rollbackTally) add(o rollbackTally) {
 	t.cuts += o.cuts
 	t.silent += o.silent
 	t.sustained += o.sustained
@@ -28,7 +28,7 @@ func (t *turned) add(o turned) {
 }
 
 // count judges a history whose readings are wound back from position cut onwards.
-func (t *turned) count(rs []entered, cut int) {
+func (t *rollbackTally) count(rs []entered, cut int) {
 	t.cuts++
 	j := judge.Judge(history(rs), judge.ParamsOf(nil), 0)
 	low, honest := false, false
@@ -58,22 +58,22 @@ func (t *turned) count(rs []entered, cut int) {
 // places groups rollbacks by the readings that must be removed to make the history consistent. Readings on the same
 // day count as one.
 type places struct {
-	two     turned // two or more readings of one side
-	oneEach turned // one reading of each side
-	oneHigh turned // one reading before the rollback
-	oneLow  turned // one reading after the rollback
-	none    turned // none, because the distance was driven again before the next reading
+	two     rollbackTally // two or more readings of one side
+	oneEach rollbackTally // one reading of each side
+	oneHigh rollbackTally // one reading before the rollback
+	oneLow  rollbackTally // one reading after the rollback
+	none    rollbackTally // none, because the distance was driven again before the next reading
 }
 
-func (p *places) rows() []*turned {
-	return []*turned{&p.two, &p.oneEach, &p.oneHigh, &p.oneLow, &p.none}
+func (p *places) rows() []*rollbackTally {
+	return []*rollbackTally{&p.two, &p.oneEach, &p.oneHigh, &p.oneLow, &p.none}
 }
 
 // pair holds the days of two contradicting readings, before and after the rollback.
 type pair [2]time.Time
 
 // of classifies a rollback without using package judge.
-func (p *places) of(high, low []entered) *turned {
+func (p *places) of(high, low []entered) *rollbackTally {
 	var pairs []pair
 	for _, a := range high {
 		for _, b := range low {
@@ -108,7 +108,7 @@ func oneDay(pairs []pair, side int) bool {
 // rollbacks injects a rollback at every position of each series.
 func rollbacks(all []series) *places {
 	const back = 40_000
-	p := &places{turned{name: "two or more of one side"}, turned{name: "one of each"}, turned{name: "one before"}, turned{name: "one after"}, turned{name: "none"}}
+	p := &places{rollbackTally{name: "two or more of one side"}, rollbackTally{name: "one of each"}, rollbackTally{name: "one before"}, rollbackTally{name: "one after"}, rollbackTally{name: "none"}}
 	for _, s := range all {
 		for cut := 1; cut < len(s.readings); cut++ {
 			rs := s.entered()

@@ -22,8 +22,8 @@ var (
 	checkpointFlag = &cli.StringFlag{Name: "checkpoint", Usage: "verify the data against another node's checkpoint in `FILE`"}
 )
 
-// elsewhere fetches the peer checkpoints to compare with node id's data. id is empty if the node is unknown.
-func elsewhere(c *cli.Context, id string) ([]datadir.Elsewhere, error) {
+// peerCheckpoints fetches the peer checkpoints to compare with node id's data. id is empty if the node is unknown.
+func peerCheckpoints(c *cli.Context, id string) ([]datadir.Elsewhere, error) {
 	if c.Args().Present() && !c.Bool("ask") {
 		return nil, nil
 	}
@@ -34,17 +34,17 @@ func elsewhere(c *cli.Context, id string) ([]datadir.Elsewhere, error) {
 	return datadir.AskHeads(c.Context, cl, id), nil
 }
 
-// handedIn reads the file given by --checkpoint. It returns nil if the flag is not set.
-func handedIn(c *cli.Context) ([]byte, error) {
+// suppliedCheckpoint reads the file given by --checkpoint. It returns nil if the flag is not set.
+func suppliedCheckpoint(c *cli.Context) ([]byte, error) {
 	if path := c.String("checkpoint"); path != "" {
 		return files.Read(path, verify.MaxCheckpoint)
 	}
 	return nil, nil
 }
 
-// setBack returns a message if the node was restored from stale data. It returns "" otherwise, and for an explicit
+// staleDataWarning returns a message if the node was restored from stale data. It returns "" otherwise, and for an explicit
 // data directory, which may be a copy.
-func setBack(c *cli.Context, id string) string {
+func staleDataWarning(c *cli.Context, id string) string {
 	if c.Args().Present() || id == "" {
 		return ""
 	}
@@ -58,8 +58,8 @@ func setBack(c *cli.Context, id string) string {
 	return err.Error()
 }
 
-// allIsWell reports that the data is intact, and how complete it is known to be.
-func allIsWell(out io.Writer, dir string, size uint64, back string, held []datadir.Held) {
+// printCheckPassed reports that the data is intact, and how complete it is known to be.
+func printCheckPassed(out io.Writer, dir string, size uint64, back string, held []datadir.Held) {
 	var fit []string
 	ahead := datadir.Held{}
 	for _, h := range held {
