@@ -66,7 +66,7 @@ func (e *edge) flush(since uint64, put func(level int, chunk uint64, hashes [][3
 
 // root returns the RFC 6962 tree hash.
 func (e *edge) root() [32]byte {
-	// From the right: the smallest perfect subtree first.
+	// Work from the right, starting with the smallest perfect subtree.
 	var root [32]byte
 	have := false
 	for _, hashes := range e.level {

@@ -25,13 +25,13 @@ const (
 	fanBits    = 4 // 2^4 runs are merged into one
 	prefixLen  = 6
 	runLevels  = 8 // top-level runs have 2^36 leaves and are never merged
-	mergeEvery = 8 // a step of each merge for every 2^8 leaves
+	mergeEvery = 8 // each merge advances one step per 2^8 leaves
 )
 
-// runShift is the binary logarithm of the number of leaves of a run.
+// runShift is the base-2 logarithm of the number of leaves in a run.
 func runShift(level int) int { return runBits + fanBits*level }
 
-// cellShift is the binary logarithm of the number of cells of a run.
+// cellShift is the base-2 logarithm of the number of cells in a run.
 func cellShift(level int) int { return runShift(level) - cellBits }
 
 // offsetLen is the number of bytes of a leaf's offset in a run.

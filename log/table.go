@@ -110,7 +110,7 @@ type cursor struct {
 	bucket  *bbolt.Cursor
 	stored  change // the bucket cursor's current entry; the key is nil at the end
 	newer   btree.IterG[*change]
-	changes bool // newer is not at the end
+	changes bool // whether the iterator named newer has entries left
 }
 
 func (t *table) Cursor() *cursor {

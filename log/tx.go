@@ -73,8 +73,8 @@ func (l *Log) Flushed() bool {
 	return l.state.journal.size == 0
 }
 
-// begin starts a transaction that writes to the journal, or one that flushes it
-// and writes to the buckets. Readers do not wait for a flush.
+// begin starts a transaction that either writes to the journal, or flushes the journal
+// and writes directly to the buckets. Readers do not wait for a flush.
 func (l *Log) begin(flush bool) (*Tx, error) {
 	tx, err := l.newTx()
 	if err != nil {

@@ -1,6 +1,6 @@
-# milepost as one static program, run by nobody in an image that holds nothing else.
+# A minimal image that runs the static milepost binary as an unprivileged user.
 #   docker build -f packaging/Dockerfile --build-arg COMMIT=$(git rev-parse --short=12 HEAD) -t milepost .
-# It runs as user 65532, who has no name and owns /var/lib/milepost. A directory of the host that is mounted there must be that user's:
+# User 65532 owns /var/lib/milepost, and must also own any host directory mounted there:
 #   chown -R 65532:65532 DIR
 FROM golang:1.26 AS build
 ARG COMMIT=
@@ -20,7 +20,7 @@ ENV MILEPOST_CONFIG=/var/lib/milepost/cluster.toml
 VOLUME /var/lib/milepost
 EXPOSE 7401
 STOPSIGNAL SIGTERM
-# Whether the process answers, and not whether it has a quorum: a restart brings none.
+# Check liveness only, because restarting the container cannot restore a lost quorum.
 HEALTHCHECK --start-period=60s --interval=30s --timeout=10s CMD ["/milepost", "node", "health"]
 ENTRYPOINT ["/milepost"]
 CMD ["node", "run", "--log-json"]

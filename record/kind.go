@@ -145,7 +145,7 @@ func (o OneOf) check(v jcs.Value, at string) error {
 // All is the wildcard value of an OrAll field.
 const All = "all"
 
-// OrAll is the word all, or a value of another kind.
+// OrAll accepts the string "all" or a value of another kind.
 type OrAll struct{ Of Kind }
 
 func (o OrAll) check(v jcs.Value, at string) error {

@@ -18,7 +18,7 @@ const (
 	MaxBytes      = 60_000 // a whole record note
 	MaxDepth      = 8      // nesting of its JSON
 	MaxSubjects   = 8      // histories that one record belongs to
-	MaxSignatures = 64     // signature lines; all but governance records have one
+	MaxSignatures = 64     // signature lines; only governance records may have more than one
 )
 
 // Header is the first line of every record.

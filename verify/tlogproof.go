@@ -19,12 +19,12 @@ const (
 	MaxTLogProof   = MaxCheckpoint + 4<<10 // bytes
 )
 
-// TLogProof is a C2SP tlog-proof: that one leaf is in the log under one
+// TLogProof is a C2SP tlog-proof. It proves that one leaf is in the log under one
 // checkpoint.
 //
 //	c2sp.org/tlog-proof@v1
 //	index <log index>
-//	<base64 hash>, none or more, from the leaf's sibling up
+//	<base64 hash>, zero or more, from the leaf's sibling up
 //	<empty line>
 //	<checkpoint with its signatures>
 type TLogProof struct {

@@ -90,7 +90,7 @@ type shown struct {
 }
 
 // Verify checks a proof file by the steps of docs/format.md, section 9. The
-// report holds whatever could be established, also when Verified is false.
+// report holds whatever could be established, even when Verified is false.
 // It never panics, whatever the data.
 func Verify(data []byte, opt Options) *Report {
 	c := &check{opt: opt, rep: &Report{}, all: map[uint64]*shown{}}

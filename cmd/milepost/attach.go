@@ -14,7 +14,7 @@ import (
 	"github.com/milepost-log/milepost/record"
 )
 
-// openingFlag names the files that open salted attachments.
+// openingFlag names the files that contain the openings of salted attachments.
 var openingFlag = &cli.StringSliceFlag{Name: "key", Usage: "an additional `FILE` of openings; may be repeated"}
 
 func attachCommand() *cli.Command {

@@ -129,7 +129,7 @@ func vehicleOf(c *cli.Context) (*session, string, error) {
 	return sessionAbout(c, args[0], record.TypedVehicle)
 }
 
-// historyOf is vehicleOf for commands that take campaign/NUMBER too.
+// historyOf is like vehicleOf, but also accepts campaign/NUMBER.
 func historyOf(c *cli.Context) (*session, string, error) {
 	args, err := operands(c, 1, 1, "one VIN, or campaign/ and the number of a recall")
 	if err != nil {

@@ -18,8 +18,8 @@ import (
 // Limits of a workbook.
 const (
 	maxWorkbookBytes = 256 << 20 // compressed
-	maxSheetBytes    = 192 << 20 // of one sheet as text, and of the shared strings
-	maxTokenBytes    = 1 << 20   // of one XML token
+	maxSheetBytes    = 192 << 20 // limit for one sheet's text, and for the shared strings
+	maxTokenBytes    = 1 << 20   // limit for one XML token
 	maxSheets        = 256
 )
 
@@ -27,7 +27,7 @@ const (
 // style, and only the style distinguishes a date from a number.
 type workbook struct {
 	archive  *zip.Reader
-	size     uint64  // of the archive, in bytes
+	size     uint64  // archive size in bytes
 	expanded uint64  // bytes decompressed so far
 	sheets   []sheet // the sheets that may be read; at least one
 	date1904 bool

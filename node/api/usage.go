@@ -160,7 +160,7 @@ func (u *usage) write(ctx context.Context, due []use, now time.Time) (refused *c
 	return nil, nil
 }
 
-// note signs the record of one use.
+// note signs the record that logs one access.
 func (u *usage) note(one use, now time.Time) ([]byte, error) {
 	types := jcs.Text("all")
 	if len(one.types) > 0 {

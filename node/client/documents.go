@@ -209,7 +209,7 @@ func OpeningOf(h http.Header) (key record.CommitmentKey, err error) {
 	return record.CommitmentKey(raw), nil
 }
 
-// Held asks a node which documents it has.
+// Held asks a node which documents it stores.
 func (c *Client) Held(ctx context.Context, q *HeldRequest) (*HeldAnswer, error) {
 	body, err := json.Marshal(q)
 	if err != nil {

@@ -31,7 +31,7 @@ type HistoryAnswer struct {
 	// ?with=notices adds the notices from the vehicle's manufacturers and record authors.
 	Makers  []string        `json:"makers,omitempty" doc:"with=notices: members whose service plans apply to the vehicle"`
 	Notices []NoticeHistory `json:"notices,omitempty" doc:"with=notices"`
-	Meaning *MeaningAnswer  `json:"meaning,omitempty" doc:"with=meaning: conclusions drawn from the records; absent if known is absent"`
+	Meaning *MeaningAnswer  `json:"meaning,omitempty" doc:"with=meaning: conclusions drawn from the records; present only together with the field 'known'"`
 	Answer  *buyer.Answer   `json:"answer,omitempty" doc:"with=meaning: the verdict on whether the mileage can be trusted"`
 }
 

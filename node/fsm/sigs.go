@@ -20,7 +20,7 @@ import (
 // FuzzSignatures compares the three and must pass before a release. Never use the library's batch verifier, which
 // applies different rules.
 type sigCache struct {
-	busyAt uint32 // checks after which a key gets a table
+	busyAt uint32 // verifications after which a key gets a precomputed table
 
 	mu    sync.Mutex
 	keys  map[[32]byte]*list.Element
@@ -38,7 +38,7 @@ type expanded struct {
 const (
 	maxExpanded = 4096 // cached keys, about 1.3 kB each
 	maxTables   = 256  // cached tables, about 40 kB each
-	busyAt      = 64   // a table costs as much as a few checks
+	busyAt      = 64   // building a table costs as much as a few verifications
 )
 
 var voiOptions = &voi.Options{Verify: &voi.VerifyOptions{

@@ -23,7 +23,7 @@ const (
 	staleAfter = 24 * time.Hour // age at which a temporary file is considered abandoned
 )
 
-// Log is where records are sent: a *node.Client, or a *node.Node.
+// Log is the destination for records, such as a *client.Client or a *node.Node.
 type Log interface {
 	// SubmitEach submits records and returns a result for each, even if there is only one. After an error, the
 	// outcome of all of them is unknown.

@@ -78,7 +78,7 @@ func refuses(err error) bool {
 	}
 }
 
-// proof fetches a vehicle's proof file by a grant.
+// proof fetches a vehicle's proof file using a grant.
 func (n *nodes) proof(ctx context.Context, subject, grant string) ([]byte, error) {
 	return n.ask(ctx, func(c *client.Client) ([]byte, error) {
 		by := *c // the connections are shared

@@ -85,7 +85,7 @@ func New(cfg Config) (*Site, error) {
 // cached on disk.
 func (s *Site) Pack(ctx context.Context) { s.page.squeeze(ctx, s.cfg.Dir, s.cfg.Log) }
 
-// Run packs the programs and follows the policy until ctx ends.
+// Run compresses the WebAssembly programs and tracks policy changes until ctx ends.
 func (s *Site) Run(ctx context.Context) {
 	go s.Pack(ctx)
 	s.Follow(ctx)

@@ -106,7 +106,7 @@ func (p *Port) know(l *link, k kind, pin string, layer *RaftLayer) error {
 	return nil
 }
 
-// forget undoes open and know.
+// forget removes a connection that Port.open and Port.know registered.
 func (p *Port) forget(l *link) {
 	p.mu.Lock()
 	defer p.mu.Unlock()

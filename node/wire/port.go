@@ -71,7 +71,7 @@ type Counters struct {
 	Accepted       atomic.Uint64 // incoming connections
 	Handshakes     atomic.Uint64 // incoming connections that were admitted
 	Dialled        atomic.Uint64 // outgoing connections, handshake done
-	RefusedFull    atomic.Uint64 // over a limit of connections
+	RefusedFull    atomic.Uint64 // connection limit exceeded
 	RefusedTimeout atomic.Uint64 // too slow in the handshake
 	RefusedTLS     atomic.Uint64 // no TLS 1.3, no common protocol, unusable certificate
 	RefusedPeer    atomic.Uint64 // a key that a hook refused
@@ -94,7 +94,7 @@ type Port struct {
 	closed    chan struct{}
 	running   sync.WaitGroup // the accept loop and the handshakes
 
-	mu     sync.Mutex // guards what follows and the marked fields of links
+	mu     sync.Mutex // guards the fields below and the marked fields of each link
 	done   bool
 	links  map[*link]struct{}
 	pins   map[string]map[*link]struct{}
@@ -232,7 +232,7 @@ func (p *Port) CloseStrangers() {
 }
 
 // Close closes the port and every connection, and waits for the handshakes
-// to end. For a graceful end shut down Raft and HTTP first.
+// to end. For a graceful shutdown, stop Raft and HTTP first.
 func (p *Port) Close() error {
 	p.mu.Lock()
 	if p.done {

@@ -1,10 +1,10 @@
-# The example cluster in containers: three firms whose nodes vote, and an insurer whose node cosigns.
+# The example cluster in containers: three members whose nodes vote, and an insurer whose node cosigns.
 #
-#   docker compose -f packaging/compose/compose.yaml run --rm found     once: keys, founding and policy
+#   docker compose -f packaging/compose/compose.yaml run --rm found     once: create keys, genesis and policy
 #   docker compose -f packaging/compose/compose.yaml up -d
 #   docker compose -f packaging/compose/compose.yaml run --rm tool cluster status --as dealer.example/lyon
 #
-# All keys are in one volume here, for this is an example: in earnest each firm has its own keys on its own machine.
+# This example stores all keys in one volume. In production, each member stores its keys on its own machine.
 name: milepost
 
 x-milepost: &milepost

@@ -210,7 +210,7 @@ func (r *Reader) Skipped() iter.Seq2[int, string] {
 	}
 }
 
-// Unused returns the labels of Options.Vehicles that no row had so far.
+// Unused returns the labels of Options.Vehicles that no row has used yet.
 func (r *Reader) Unused() []string {
 	var labels []string
 	for l := range r.options.Vehicles {

@@ -30,7 +30,7 @@ type Input struct {
 // Answers holds the facts derived from a vehicle's history. Dates are YYYY-MM-DD in the event's time zone. Distances
 // are total kilometres covered, which differ from the odometer after a replacement.
 type Answers struct {
-	AsOf    string `json:"as_of" doc:"day (UTC) as of which something is due, overdue or open"`
+	AsOf    string `json:"as_of" doc:"reference day (UTC) for due, overdue and open items"`
 	Partial bool   `json:"partial,omitempty" doc:"withheld records are not taken into account"`
 
 	// A member that is not listed may have published a plan or declared an outage.
@@ -48,7 +48,7 @@ type Answers struct {
 	Outages    []Outage    `json:"outages,omitempty" doc:"periods in which one of the vehicle's authors could not enter records"`
 
 	// These fields require the workshop history.
-	Condition  *Condition `json:"condition,omitempty" doc:"what the last scan of the control units found"`
+	Condition  *Condition `json:"condition,omitempty" doc:"findings of the latest diagnostic scan"`
 	Covers     []Cover    `json:"covers,omitempty" doc:"warranty cover"`
 	MoreCovers int        `json:"more_covers,omitempty" doc:"number of coverages omitted beyond the limit of 32"`
 	Claims     []Claim    `json:"claims,omitempty" doc:"warranty claims with the cover at the time of failure; their states are under cases"`
@@ -146,7 +146,7 @@ type mileage struct {
 	hash  string
 }
 
-// at is the mileage at a reading, by its leaf hash.
+// at returns the mileage of the reading with the given leaf hash.
 func (h *history) at(hash string) mileage {
 	r := h.readings[hash]
 	if r == nil || r.Status != judge.Judged && r.Status != judge.Thinned && r.Status != judge.Excluded {

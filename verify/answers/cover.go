@@ -27,7 +27,7 @@ type Cover struct {
 	LimitKM      int64    `json:"limit_km,omitempty"`
 	Groups       []string `json:"parts_groups"`
 	Exclusions   []string `json:"exclusions,omitempty"`
-	Transferable bool     `json:"transferable,omitempty" doc:"whether it stays with the vehicle when that is sold"`
+	Transferable bool     `json:"transferable,omitempty" doc:"whether the cover transfers to a new owner"`
 	Author       string   `json:"author"`
 	Record       string   `json:"record" doc:"leaf hash of the warranty.cover"`
 
@@ -45,7 +45,7 @@ type Transfer struct {
 type Claim struct {
 	Record string  `json:"record" doc:"leaf hash of the warranty.claim"`
 	Day    string  `json:"failure_day" doc:"as stated in the claim"`
-	KM     *int64  `json:"km,omitempty" doc:"at the reading that the claim names"`
+	KM     *int64  `json:"km,omitempty" doc:"mileage of the reading that the claim refers to"`
 	Doubt  bool    `json:"doubt,omitempty" doc:"that reading contradicts others, or was set aside"`
 	Covers []Cover `json:"covers,omitempty" doc:"state of each coverage at that date and reading"`
 }

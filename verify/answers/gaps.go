@@ -8,10 +8,10 @@ const GapDays = 400
 
 // Gap is a period without records.
 type Gap struct {
-	From string `json:"from" doc:"day of the record before it"`
-	To   string `json:"to" doc:"day of the record after it, or as_of"`
+	From string `json:"from" doc:"day of the last record before the gap"`
+	To   string `json:"to" doc:"day of the first record after the gap, or as_of"`
 	Days int64  `json:"days"`
-	Open bool   `json:"open,omitempty" doc:"no record has come since"`
+	Open bool   `json:"open,omitempty" doc:"no record has ended the gap yet"`
 }
 
 // Outage is a period in which a member declared that it could not enter records.

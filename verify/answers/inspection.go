@@ -2,10 +2,10 @@ package answers
 
 // Inspection is the status of the vehicle's periodic inspection.
 type Inspection struct {
-	Passed string `json:"passed,omitempty" doc:"day of the newest inspection that it passed"`
-	Until  string `json:"valid_until,omitempty" doc:"last day on which that is valid, as its record says"`
+	Passed string `json:"passed,omitempty" doc:"day of the latest passed inspection"`
+	Until  string `json:"valid_until,omitempty" doc:"last day of validity of the latest passed inspection"`
 	Over   bool   `json:"over,omitempty" doc:"that day is past"`
-	Failed string `json:"failed,omitempty" doc:"day of the newest inspection, if it failed that one"`
+	Failed string `json:"failed,omitempty" doc:"day of the latest inspection, if the vehicle failed it"`
 	Author string `json:"author" doc:"author of the latest passed inspection, or else of the latest inspection"`
 	Record string `json:"record" doc:"leaf hash of that inspection"`
 }

@@ -5,7 +5,7 @@ import "cmp"
 // Lease is one lease of the vehicle.
 type Lease struct {
 	Begins      string `json:"begins"`
-	Ends        string `json:"ends,omitempty" doc:"absent while it lasts, as far as the history shows"`
+	Ends        string `json:"ends,omitempty" doc:"day on which the lease ended; absent if the history shows no end"`
 	BeginRecord string `json:"begin_record" doc:"leaf hash of the vehicle.sold"`
 	EndRecord   string `json:"end_record,omitempty" doc:"leaf hash of the ownership.changed"`
 	From        *int64 `json:"from_km,omitempty"`
@@ -13,7 +13,7 @@ type Lease struct {
 	KM          *int64 `json:"km,omitempty" doc:"distance driven on the lease; absent if unknown"`
 	Allowed     int64  `json:"allowed_km,omitempty" doc:"the allowance supplied by the caller; contracts are not on the log"`
 	Excess      int64  `json:"excess_km,omitempty" doc:"distance beyond the allowance"`
-	Doubt       bool   `json:"doubt,omitempty" doc:"a reading that it rests on contradicts others, or was set aside"`
+	Doubt       bool   `json:"doubt,omitempty" doc:"a reading used for the lease contradicts others, or was set aside"`
 }
 
 // leases pairs the start and end records of each lease with their readings. If the end record references no reading,

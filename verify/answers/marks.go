@@ -8,7 +8,7 @@ import (
 
 // Mark is a serious event that stays on the vehicle's record.
 type Mark struct {
-	Kind     string `json:"kind" enum:"total_loss|salvage|flood|theft|recovered|stolen|scrapped|not_actual|exceeds_mechanical_limits" doc:"the last two are what a seller certified of the mileage (49 CFR 580.5)"`
+	Kind     string `json:"kind" enum:"total_loss|salvage|flood|theft|recovered|stolen|scrapped|not_actual|exceeds_mechanical_limits" doc:"the last two values come from a seller's odometer disclosure (49 CFR 580.5)"`
 	Day      string `json:"day"`
 	Severity string `json:"severity,omitempty" enum:"minor|moderate|severe"`
 	Author   string `json:"author"`

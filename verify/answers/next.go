@@ -14,7 +14,7 @@ type Next struct {
 	Record   string `json:"record" doc:"leaf hash of the visit"`
 	Outcome  string `json:"outcome" enum:"ahead|due|overdue|unclear" doc:"by the evaluation date and the latest reading, without tolerance"`
 	Since    string `json:"since,omitempty" doc:"date of later maintenance that may have been this service"`
-	Expected string `json:"expected_day,omitempty" doc:"estimate: when the vehicle gets to km at its own pace; absent if day comes first"`
+	Expected string `json:"expected_day,omitempty" doc:"estimated day of reaching the due mileage; absent if the due date comes first"`
 }
 
 // next evaluates the next service from the latest visit that specifies one.

@@ -29,14 +29,14 @@ type Plan struct {
 
 // Interval is one interval of a plan. It restarts whenever all its operations have been completed.
 type Interval struct {
-	No            int       `json:"no" doc:"its place in the plan; the first is 0, as in warranty.status"`
+	No            int       `json:"no" doc:"zero-based position in the plan, as in warranty.status"`
 	KM            int64     `json:"km,omitempty"`
 	Months        int64     `json:"months,omitempty"`
 	ToleranceKM   int64     `json:"tolerance_km,omitempty"`
 	ToleranceDays int64     `json:"tolerance_days,omitempty"`
 	Operations    []string  `json:"op_codes"`
 	Services      []Service `json:"services" doc:"completed services in order, followed by the outstanding one"`
-	Earlier       int       `json:"earlier,omitempty" doc:"services done before those listed, of which there are 200 at most"`
+	Earlier       int       `json:"earlier,omitempty" doc:"number of earlier services omitted from the list, which is limited to 200"`
 }
 
 // Service is one scheduled service, due at a date or a distance, whichever comes first.

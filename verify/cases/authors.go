@@ -67,7 +67,7 @@ func (m *move) is(list string) bool {
 	return false
 }
 
-// who checks the author of a record against its step.
+// who checks that the record's author may take this step.
 func (m *move) who(st *Step) error {
 	if m.kind(record.WriterDevice) && !slices.Contains(m.r.Def.Writers, record.WriterDevice) {
 		return m.refuseAuthor(st, "a device cannot act for its member in a case: sign with one of the member's own keys")

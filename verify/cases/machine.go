@@ -61,7 +61,7 @@ func Lookup(name string) *Case {
 	return nil
 }
 
-// Any is the record.Type.Case of types that serve every kind of case.
+// Any is the record.Type.Case value for record types that any kind of case accepts.
 const Any = "any"
 
 // Default deadlines, in days unless the name specifies hours.

@@ -182,7 +182,7 @@ func decode(b []byte, v any) error {
 	return nil
 }
 
-// Memory is a Store in maps. It is not safe for concurrent use.
+// Memory is an in-memory Store. It is not safe for concurrent use.
 type Memory struct {
 	cases   map[string]map[string]*State // by subject and id
 	targets map[string]map[string]*Standing

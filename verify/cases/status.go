@@ -57,7 +57,7 @@ type ClockStatus struct {
 	Target int64  `json:"target"`           // last millisecond before expiry
 	Breach int64  `json:"breach,omitempty"` // deadlines only: last millisecond before the breach
 	Met    int64  `json:"met,omitempty"`    // arrival of the awaited record
-	Ended  int64  `json:"ended,omitempty"`  // time the case continued or was withdrawn without the awaited record
+	Ended  int64  `json:"ended,omitempty"`  // when the case stopped waiting for a record that never arrived
 	Paused int64  `json:"paused,omitempty"` // time of the pause
 	// Overdue is the time from which the awaited record was late.
 	Overdue  int64 `json:"overdue,omitempty"`

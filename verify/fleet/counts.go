@@ -23,7 +23,7 @@ type Counts struct {
 type CountRow struct {
 	What     string `json:"what" enum:"sold|service_due|recall_open|repaired|trouble_code"`
 	Of       string `json:"of" doc:"kind of sale, campaign, type of work, or trouble code; other for several"`
-	Month    string `json:"month,omitempty" doc:"YYYY-MM, of sales and of services to come"`
+	Month    string `json:"month,omitempty" doc:"month (YYYY-MM) of the sales or upcoming services"`
 	Model    string `json:"model,omitempty" doc:"the model, or other for a merged group"`
 	Count    int    `json:"count"`
 	Vehicles int    `json:"vehicles"`

@@ -15,7 +15,7 @@ type DueRow struct {
 	Overdue  bool   `json:"overdue"`
 	Day      string `json:"day,omitempty"`
 	KM       *int64 `json:"km,omitempty"`
-	Expected string `json:"expected_day,omitempty" doc:"estimate: when the vehicle gets to km at its own pace"`
+	Expected string `json:"expected_day,omitempty" doc:"estimated day of reaching the due mileage"`
 }
 
 // due lists a vehicle's services and inspections that are due within the report's look-ahead period.

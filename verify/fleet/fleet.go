@@ -129,8 +129,8 @@ type Work struct {
 	Visits   int   `json:"visits"`
 	Lines    int   `json:"lines"`
 	Hours100 int64 `json:"hours_100" doc:"hundredths of hours worked"`
-	Cost     Money `json:"cost_100,omitempty" doc:"hundredths, by currency, of lines whose cost is opened"`
-	Unopened int   `json:"costs_unopened,omitempty" doc:"lines that commit to a cost which the caller can't open"`
+	Cost     Money `json:"cost_100,omitempty" doc:"total of the disclosed line costs, in hundredths of each currency"`
+	Unopened int   `json:"costs_unopened,omitempty" doc:"number of lines whose cost is not disclosed to the caller"`
 }
 
 // VehicleRow summarises one vehicle.
@@ -141,14 +141,14 @@ type VehicleRow struct {
 	Make    string `json:"make,omitempty"`
 	Model   string `json:"model,omitempty"`
 	Records int    `json:"records"`
-	KM      *int64 `json:"km,omitempty" doc:"at the newest reading that counts"`
+	KM      *int64 `json:"km,omitempty" doc:"mileage of the latest accepted reading"`
 	Read    string `json:"read,omitempty" doc:"day of that reading"`
 	Work
 	DownSeconds int64  `json:"down_seconds" doc:"time during which at least one order was open"`
 	NextDay     string `json:"next_service_day,omitempty"`
 	NextKM      *int64 `json:"next_service_km,omitempty"`
 	Overdue     bool   `json:"overdue,omitempty"`
-	Marks       int    `json:"marks,omitempty" doc:"total loss, theft and the like"`
+	Marks       int    `json:"marks,omitempty" doc:"number of markers such as total loss or theft"`
 
 	Verdict buyer.State `json:"verdict,omitempty" enum:"yes|careful|no" doc:"the mileage verdict"`
 	Reasons []string    `json:"reasons,omitempty" doc:"reason codes of the verdict, most serious first"`
@@ -174,11 +174,11 @@ type Report struct {
 	Years    []GroupRow   `json:"years" doc:"by year of completion"`
 	Models   []GroupRow   `json:"models"`
 	Work     []GroupRow   `json:"work_types" doc:"most repairs first"`
-	Parts    []GroupRow   `json:"part_groups" doc:"by part number up to its first -, most repairs first"`
+	Parts    []GroupRow   `json:"part_groups" doc:"grouped by the part number's prefix before the first hyphen; most repairs first"`
 	Shops    []GroupRow   `json:"workshops" doc:"by workshop"`
 	Codes    []CodeRow    `json:"trouble_codes" doc:"from readable workshop histories, most widespread first"`
 	Due      []DueRow     `json:"services_due" doc:"services and inspections that are due or overdue, or will be within the days ahead; the longest overdue first"`
-	Lines    []LineRow    `json:"lines,omitempty" doc:"each line of each visit, where asked for"`
+	Lines    []LineRow    `json:"lines,omitempty" doc:"every line of every visit, if requested"`
 
 	Recalls []CaseRow `json:"open_recalls"`
 	Claims  []CaseRow `json:"open_claims" doc:"warranty claims, of vehicles whose workshop histories the caller may read"`
@@ -204,7 +204,7 @@ type CaseRow struct {
 type LineRow struct {
 	Label string  `json:"label,omitempty"`
 	VIN   string  `json:"vin"`
-	Day   string  `json:"day" doc:"on which the visit was completed"`
+	Day   string  `json:"day" doc:"day on which the visit was completed"`
 	Shop  string  `json:"workshop"`
 	Order string  `json:"order_no"`
 	Kind  string  `json:"service_type"`
@@ -213,7 +213,7 @@ type LineRow struct {
 	Parts string  `json:"parts,omitempty" doc:"part numbers, separated by spaces"`
 	Hours int64   `json:"hours_100"`
 	Pay   string  `json:"pay"`
-	Cost  *Amount `json:"cost,omitempty" doc:"absent if no opening shows it"`
+	Cost  *Amount `json:"cost,omitempty" doc:"absent if the cost is not disclosed to the caller"`
 }
 
 // CodeRow is one trouble code.

@@ -50,7 +50,7 @@ type Reading struct {
 	Confirmed bool // an arbitrator found it actual
 
 	Kept      bool // in every heaviest series
-	Named     bool // suspect of an isolated break
+	Named     bool // identified as the suspect reading in an isolated break
 	BothSides bool // on one side of a break that names no suspect
 }
 

@@ -249,7 +249,7 @@ func (q *inquiry) layOut() {
 // differ by up to 28 hours.
 const near = 2
 
-// segments counts for each reading the events that it follows.
+// segments counts the odometer events that precede each reading.
 func (q *inquiry) segments(es []*event) {
 	for _, e := range es { // referenced readings stay on their side of the event, whatever their dates
 		if e.before != nil && e.before.Day > e.day+near {

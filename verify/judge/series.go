@@ -49,7 +49,7 @@ func (q *inquiry) series(part []*point) {
 			}
 		}
 	}
-	first := 0 // the latest reading that a heaviest set begins with
+	first := 0 // the latest reading that starts a set of maximum weight
 	for i, r := range part {
 		if unitOfWeight*r.Weight+behind[i] == total {
 			first = i

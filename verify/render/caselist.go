@@ -13,7 +13,7 @@ import (
 type ListedCase struct {
 	Case
 	OrderNo string     `json:"order_no,omitempty" doc:"the opener's own number"`
-	Matter  string     `json:"matter,omitempty" doc:"what it is about, in the opener's words"`
+	Matter  string     `json:"matter,omitempty" doc:"the opener's description of the case"`
 	Prev    string     `json:"prev" doc:"leaf hash of the latest record, which the next record must give as prev"`
 	Next    []NextStep `json:"next" doc:"possible next steps; empty for a closed case"`
 }
@@ -27,7 +27,7 @@ type NextStep struct {
 	Needs     []string `json:"needs,omitempty" doc:"requirements in addition to the type's fields"`
 	Then      string   `json:"then,omitempty" doc:"the resulting state, if it changes"`
 	NotBefore string   `json:"not_before,omitempty"`
-	Until     string   `json:"until,omitempty" doc:"the end of its window"`
+	Until     string   `json:"until,omitempty" doc:"latest time at which the step is allowed"`
 }
 
 // CasesJSON encodes cases as of a time (Unix ms) and tree size. An empty subject indicates a list covering several

@@ -20,10 +20,10 @@ type Report struct {
 	Answer      *buyer.Answer `json:"answer,omitempty" doc:"inference: the mileage verdict; absent if the file is not about a vehicle"`
 	Verified    bool          `json:"verified"`
 	Code        string        `json:"code,omitempty" doc:"why the file is not verified: docs/format.md, section 9"`
-	Reason      string        `json:"reason,omitempty" doc:"the same as a sentence"`
+	Reason      string        `json:"reason,omitempty" doc:"why the file is not verified, as a sentence"`
 	Hint        string        `json:"hint,omitempty" doc:"what to do"`
 	Scope       string        `json:"scope" doc:"what is shown, as a sentence (docs/format.md, 9.9), or: nothing is established"`
-	Subject     string        `json:"subject" doc:"the history; empty if it could not be read"`
+	Subject     string        `json:"subject" doc:"name of the history; empty if it could not be read"`
 	Origin      string        `json:"origin" doc:"according to the trust policy"`
 	Fingerprint string        `json:"fingerprint" doc:"fingerprint of the trust policy's log, in groups of four"`
 	TreeSize    uint64        `json:"tree_size" doc:"size of the checkpoint that satisfies the policy: the file's own or a later bridge's; 0 if there is none"`
@@ -84,7 +84,7 @@ type Value struct {
 // Mark is an annotation on a record.
 type Mark struct {
 	Code      string `json:"code" doc:"late, very_late: logged later than the rules expect. future_dated: the event time is after the log time. corrected, excluded: a decision changed or removed the reading. reattributed, admitted: the record adds a reading from another vehicle or from off-log evidence. confirmed: an arbitrator found the reading actual. disputed: a dispute is open. contradicts: the judgement names the reading as suspect. one_side: it is on one side of a contradiction. No mark means that a record is false" enum:"late|very_late|future_dated|corrected|excluded|reattributed|admitted|confirmed|disputed|contradicts|one_side"`
-	Seconds   int64  `json:"seconds,omitempty" doc:"between event time and log time"`
+	Seconds   int64  `json:"seconds,omitempty" doc:"seconds between event time and log time"`
 	By        string `json:"by,omitempty" doc:"leaf hash of the record that decided"`
 	Index     uint64 `json:"index,omitempty" doc:"its log index"`
 	Author    string `json:"author,omitempty" doc:"its author"`

@@ -11,7 +11,7 @@ import (
 type Case struct {
 	Case       string     `json:"case" doc:"leaf hash of the record that opened it"`
 	Kind       string     `json:"kind" enum:"campaign|correction|dispute|order|recall|return|warranty"`
-	State      string     `json:"state" doc:"docs/cases.md lists the states of each kind; if unclear, as the newest record shown left it"`
+	State      string     `json:"state" doc:"docs/cases.md lists the states of each kind; if the case is unclear, the state after the latest visible record"`
 	Words      string     `json:"words" doc:"description of the state"`
 	Open       bool       `json:"open" doc:"further steps are possible"`
 	Unclear    bool       `json:"unclear,omitempty" doc:"withheld records may belong to the case, so its state and deadlines may differ"`
@@ -26,7 +26,7 @@ type Case struct {
 	Targets    []string   `json:"targets" doc:"leaf hashes of the records that a correction or dispute concerns"`
 	Campaign   string     `json:"campaign,omitempty" doc:"campaign number of a recall"`
 	Vehicle    string     `json:"vehicle,omitempty" doc:"VIN, in a list of cases about many vehicles"`
-	About      string     `json:"about,omitempty" doc:"id of the claim that an order is for, or of the order whose part goes back"`
+	About      string     `json:"about,omitempty" doc:"id of the claim that an order is for, or of the order whose part is returned"`
 	Replaced   string     `json:"replaced,omitempty" doc:"ID of the amended claim that replaces this one; decisions on this one still apply"`
 	Missing    []string   `json:"missing,omitempty" doc:"kinds of attachment that a warranty claim lacks"`
 	Done       []string   `json:"done,omitempty" doc:"progress reports of an order, oldest first"`

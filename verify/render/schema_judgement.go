@@ -34,14 +34,14 @@ type shownForm struct {
 }
 
 type breakForm struct {
-	Kind        string           `json:"kind" enum:"isolated|sustained|tied|both_sides" doc:"isolated names its readings; the others name nobody and list both sides"`
+	Kind        string           `json:"kind" enum:"isolated|sustained|tied|both_sides" doc:"an isolated break identifies the suspect readings; other kinds list both sides without blaming either"`
 	Why         string           `json:"why" enum:"drop|too_fast|impossible_speed"`
 	Readings    []string         `json:"readings" doc:"leaf hashes"`
 	Against     []string         `json:"against" doc:"leaf hashes of the readings that contradict them"`
 	From        string           `json:"from" doc:"leaf hash of the reading before the mileage changed"`
 	To          string           `json:"to" doc:"leaf hash of the reading after the change"`
 	Amount      int64            `json:"amount_km"`
-	Suggestions []suggestionForm `json:"suggestions" doc:"at most three a reading, the best first; nothing was changed"`
+	Suggestions []suggestionForm `json:"suggestions" doc:"up to three suggested values per reading, best first; none is applied"`
 }
 
 type suggestionForm struct {

@@ -138,7 +138,7 @@ func (w *Witness) Cosign(ctx context.Context, from string, req *peers.CosignRequ
 	if sigs, err = w.storeAndSign(c, logSig, keys); err != nil {
 		return nil, err
 	}
-	if !written { // the tree has to be on disk as well
+	if !written { // the tree must also be on disk
 		now, err := w.waitForSize(ctx, c.Size)
 		if err != nil {
 			return nil, err

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
-# Makes zones.zip from the IANA time zone data: `update.sh DIR`, DIR being a
-# git clone of the tz database with its tags (https://www.iana.org/time-zones
-# links it). It takes the newest release there, or that of RELEASE.
+# Builds zones.zip from the IANA time zone data. Run `update.sh DIR`, where DIR is a
+# git clone of the tz database with its tags (see https://www.iana.org/time-zones).
+# The script uses the latest release unless RELEASE names another.
 #
 # Zones that have changed since 2025c are also stored in that version, under
 # 2025c/, because the IDs of imported records depend on it permanently.

@@ -124,8 +124,8 @@ func woundBackAfterPhoto(rng *rand.Rand, visits []visit, at int) []visit {
 	return visits
 }
 
-// woundBackTwice lets a garage see the mileage in two consecutive years, and removes most of that year's distance
-// before the inspection on the next day.
+// woundBackTwice simulates a rollback in each of two consecutive years. Each time, a garage records the mileage, and
+// most of the year's distance is removed before the next day's inspection.
 func woundBackTwice(_ *rand.Rand, visits []visit, at int) []visit {
 	for _, i := range []int{at + 1, at} {
 		visits = repeatNextDay(visits, i)

@@ -58,8 +58,8 @@ func (t *rollbackTally) count(rs []entered, cut int) {
 // places groups rollbacks by the readings that must be removed to make the history consistent. Readings on the same
 // day count as one.
 type places struct {
-	two     rollbackTally // two or more readings of one side
-	oneEach rollbackTally // one reading of each side
+	two     rollbackTally // at least two readings on one side of the rollback
+	oneEach rollbackTally // one reading on each side
 	oneHigh rollbackTally // one reading before the rollback
 	oneLow  rollbackTally // one reading after the rollback
 	none    rollbackTally // none, because the distance was driven again before the next reading

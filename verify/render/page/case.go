@@ -23,7 +23,7 @@ type casePage struct {
 	Said      []statementView
 }
 
-// lineView is a line of a claim, and what was decided about it.
+// lineView is a claim line and the decision on it.
 type lineView struct{ No, What, Assessed, Decided string }
 
 type deadline struct {
