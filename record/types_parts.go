@@ -82,7 +82,7 @@ func checkCaseLinks(r *Record, follows bool) error {
 		case follows && !r.Body.Has(f):
 			return badField("body."+f, Missing)
 		case !follows && r.Body.Has(f):
-			return badField("body."+f, "a record that opens a case has no %s", f)
+			return badField("body."+f, "a record that opens a case must not have %s", f)
 		}
 	}
 	return nil

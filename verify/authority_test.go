@@ -248,7 +248,7 @@ func TestTwoAdministratorsRemain(t *testing.T) {
 	t.Parallel()
 	a := ask(t)
 	foreman := ed25519Key(t, dealer, a.name+" admin foreman")
-	wants(t, a.check(a.revokeKey(dealer, foreman, "lost", ""), a.now()), "administrators", "at least two administrators always remain")
+	wants(t, a.check(a.revokeKey(dealer, foreman, "lost", ""), a.now()), "administrators", "at least two administrators must remain")
 	a.leaves, a.times, a.subjects = a.leaves[:18], a.times[:18], a.subjects[:18]
 
 	// A second key does not make a second administrator.

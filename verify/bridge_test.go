@@ -218,9 +218,9 @@ func TestAnOldFileUnderANewPolicy(t *testing.T) {
 
 	f = old()
 	f.Bridges = [][]byte{g.receipt(17, len(g.leaves), today[:4]...)}
-	refused(t, f.Bytes(), g.holding(2), "bridge < quorum_missing", "neither its tree head nor the file's own")
+	refused(t, f.Bytes(), g.holding(2), "bridge < quorum_missing", "neither the bridge's checkpoint nor the file's")
 	f.Bridges = [][]byte{flip(g.world, later, h[5].cosigner)}
-	refused(t, f.Bytes(), g.holding(2), "bridge < cosigner_bad", "neither its tree head nor the file's own")
+	refused(t, f.Bytes(), g.holding(2), "bridge < cosigner_bad", "neither the bridge's checkpoint nor the file's")
 	f.Bridges = [][]byte{tlogProof(17, auditPath(16, g.leafHashes(len(g.leaves))), g.note(g.headText(len(g.leaves)), today...))}
 	refused(t, f.Bytes(), g.holding(2), "inclusion < inclusion", "bridges[0]: the seal is not in the tree")
 	// A later head makes up for missing signatures only.

@@ -58,7 +58,7 @@ func (c *check) head() error {
 			return err
 		}
 		if h, err = held.Check(later.Checkpoint, c.opt.Now); err != nil {
-			return fault.New("bridge", later.where, "neither its tree head nor the file's own satisfies the policy").Because(err)
+			return fault.New("bridge", later.where, "neither the bridge's checkpoint nor the file's satisfies the policy").Because(err)
 		}
 		if err := c.include(later.TLogProof, later.where); err != nil {
 			return err

@@ -101,9 +101,9 @@ func inCarried(n *carried, k *Key) string {
 	if n.entry != nil {
 		checked = append(checked, fmt.Sprintf("its place, log index %d", n.entry.Index))
 	} else {
-		not = append(not, "that it was on the log, which the file of "+n.rec.Vehicle()+" shows")
+		not = append(not, "that it was on the log (see the file of "+n.rec.Vehicle()+")")
 	}
-	switch then := "that " + n.rec.Author + " might write it then"; {
+	switch then := "that " + n.rec.Author + " was authorised at the time"; {
 	case n.right == nil:
 		checked = append(checked, "that "+n.rec.Author+" may write it as of this record")
 	case fault.Code(n.right) == "key_revoked": // the revocation is described below

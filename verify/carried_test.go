@@ -50,7 +50,7 @@ func (w *wrongCar) of() verify.Options {
 	return forSubject(w.world, "vehicle/"+vinB)
 }
 
-const elsewhere = "that it was on the log, which the file of vehicle/" + vinA + " shows"
+const elsewhere = "that it was on the log (see the file of vehicle/" + vinA + ")"
 
 // The receiving car's file verifies the reading's signature and reports the skipped checks. Later changes to the
 // author or key do not invalidate it.
@@ -64,11 +64,11 @@ func TestAReadingGivenToAnotherCar(t *testing.T) {
 	}{
 		{"all is as it was", nil, nil, []string{head, "that " + garage + " may write it as of this record; not checked: " + elsewhere}},
 		{"the key was retired", func(w *wrongCar) { w.revokeKey(garage, w.workshop(garage), "retired", "") }, nil,
-			[]string{head, elsewhere + ", that " + garage + " might write it then; key ", " revoked after log index "}},
+			[]string{head, elsewhere + ", that " + garage + " was authorised at the time; key ", " revoked after log index "}},
 		{"the key was compromised later", nil, func(w *wrongCar) { w.revokeKey(garage, w.workshop(garage), "compromised", "2026-05-04T09:00:00Z") },
 			[]string{head, "; compromised since 2026-05-04T09:00:00Z"}},
 		{"the author was suspended", func(w *wrongCar) { w.suspend(garage) }, nil,
-			[]string{head, "that " + garage + " might write it then (as of this record: author: " + garage + " is suspended"}},
+			[]string{head, "that " + garage + " was authorised at the time (as of this record: author: " + garage + " is suspended"}},
 	} {
 		w := newWrongCar(t)
 		if c.before != nil {

@@ -58,7 +58,7 @@ func (a *Authority) checkChange(r *record.Record) error {
 		}
 		if r.Type == "node.removed/1" {
 			if len(g.Nodes) == 1 {
-				return fault.New("node_last", "body.id", "a log has at least one node")
+				return fault.New("node_last", "body.id", "the last node of a log cannot be removed")
 			}
 			return nil
 		}

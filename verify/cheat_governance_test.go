@@ -122,7 +122,7 @@ var governanceCheats = []cheat{
 	}, code: "authority", says: "the file holds no genesis record"},
 	{name: "a second genesis", do: lie(func(w *world) {
 		w.add(envelope{"log.genesis/1", w.govs[0].Name(), []string{"governance"}, w.genesis(), nil}, w.govs...)
-	}), code: "authority < genesis_place", says: "the log has its genesis already"},
+	}), code: "authority < genesis_place", says: "the log already has a genesis"},
 	{name: "a genesis with a predecessor of its history", do: begun(func(b jcs.Value) jcs.Value {
 		return b.With("prev", jcs.Text(strings.Repeat("0", 64)))
 	}), code: "authority < prev", says: "the first record of a history has no predecessor"},
@@ -251,7 +251,7 @@ var governanceCheats = []cheat{
 		key := ed25519Key(w.t, dealer, "new")
 		w.add(envelope{"key.added/1", dealer, []string{"member/" + dealer},
 			obj("key", key.VKey(), "name", dealer, "pop", []string{w.pop(key, "record")}, "prev", w.prev("member/"+dealer), "use", "record"), as("office")}, w.office(dealer), w.office(maker))
-	}), code: "authority < signatures", says: "a record of a member's administrator carries one signature"},
+	}), code: "authority < signatures", says: "a record of a member's administrator must have exactly one signature"},
 	{name: "a revoked key added anew", do: lie(func(w *world) { w.addKey(dealer, w.workshop(dealer), "record") }),
 		code: "authority < key_reused", says: "a key is registered once, for one use"},
 	{name: "a key added with the proof of possession for another use", do: lie(func(w *world) {
@@ -268,7 +268,7 @@ var governanceCheats = []cheat{
 	}, code: "authority < since", says: "backdate a compromise by 30 days"},
 	{name: "one of two administrators revoked by the other", do: func(w *world) []byte {
 		return w.revocation(ed25519Key(w.t, dealer, w.name+" admin foreman"), "retired", "")(w)
-	}, code: "authority < administrators", says: "at least two administrators always remain"},
+	}, code: "authority < administrators", says: "at least two administrators must remain"},
 	{name: "a key revoked twice", do: func(w *world) []byte {
 		return w.revocation(w.workshop(dealer), "lost", "")(w)
 	}, code: "authority < key_unknown", says: dealer + " has no such key in force"},

@@ -139,18 +139,18 @@ var memberCheats = []cheat{
 	}), code: "authority < field", says: "the membership would end on 2025-12-31, before it begins on 2026-01-01"},
 
 	{name: "a role taken that leaves one administrator", do: lie(func(w *world) { w.revokeRole(dealer, "foreman", "administrator") }),
-		code: "authority < administrators", says: "at least two administrators always remain"},
+		code: "authority < administrators", says: "at least two administrators must remain"},
 	{name: "an administrator who resigns and leaves one", do: lie(func(w *world) { w.revokeRole(dealer, "office", "administrator") }),
-		code: "authority < administrators", says: "at least two administrators always remain"},
+		code: "authority < administrators", says: "at least two administrators must remain"},
 	{name: "a key revoked that leaves one administrator, the other having no key", do: lie(func(w *world) {
 		w.grantRole(dealer, "owner", "administrator") // who has no admin key
 		w.revokeKey(dealer, ed25519Key(w.t, dealer, w.name+" admin foreman"), "lost", "")
-	}), code: "authority < administrators", says: "at least two administrators always remain"},
+	}), code: "authority < administrators", says: "at least two administrators must remain"},
 	{name: "a key revoked that leaves one administrator, the other having no role", do: lie(func(w *world) {
 		w.third()
 		w.revokeRole(dealer, "owner", "administrator")
 		w.revokeKey(dealer, ed25519Key(w.t, dealer, w.name+" admin foreman"), "lost", "")
-	}), code: "authority < administrators", says: "at least two administrators always remain"},
+	}), code: "authority < administrators", says: "at least two administrators must remain"},
 	{name: "a record key that gives roles", do: lie(func(w *world) {
 		w.add(envelope{"role.granted/1", dealer, []string{"member/" + dealer},
 			w.following("member/"+dealer, obj("actor", "thief", "name", dealer, "role", "administrator")), nil}, w.spare(dealer))

@@ -93,7 +93,7 @@ var nodeCheats = []cheat{
 			w.removeHost(w.hosts[n].id, numbered(n, w.policyOf(w.hosts[:n])))
 		}
 		w.removeHost(w.hosts[0].id, numbered(9, w.policyOf([]host{w.newHost("outside")})))
-	}), code: "authority < node_last", says: "a log has at least one node"},
+	}), code: "authority < node_last", says: "the last node of a log cannot be removed"},
 	{name: "the id of a node that was removed", do: lie(func(w *world) {
 		w.removeHost("ulm", w.policyNow(w.hosts[:3]))
 		h := w.replaced(w.newHost("ulm"), " 2", "log", "cosigner", "tls")

@@ -178,7 +178,7 @@ var historyCheats = []cheat{
 	{name: "two entries change places", do: doctored(func(w *world, f *verify.File) {
 		e := car(f).Entries
 		e[1], e[2] = e[2], e[1]
-	}), code: "history_order", says: "log indices do not rise"},
+	}), code: "history_order", says: "log indices are not in ascending order"},
 	{name: "two notes change places", do: doctored(func(w *world, f *verify.File) {
 		e := car(f).Entries
 		e[1].Note, e[2].Note = e[2].Note, e[1].Note
@@ -186,7 +186,7 @@ var historyCheats = []cheat{
 	{name: "an entry twice", do: doctored(func(w *world, f *verify.File) {
 		h := car(f)
 		h.Entries = append(h.Entries, h.Entries[5])
-	}), code: "history_order", says: "log indices do not rise"},
+	}), code: "history_order", says: "log indices are not in ascending order"},
 	{name: "two records at one place", do: doctored(func(w *world, f *verify.File) {
 		e := car(f).Entries
 		e[4].Index = e[5].Index

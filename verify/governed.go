@@ -97,7 +97,7 @@ func (a *Authority) admin(r *record.Record) *Member {
 // checkGoverned validates a record signed by the governors or by an admin key.
 func (a *Authority) checkGoverned(r *record.Record, at Place, sigOK SigCheck) error {
 	if r.Type == "log.genesis/1" {
-		return fault.New("genesis_place", "", "the log has its genesis already")
+		return fault.New("genesis_place", "", "the log already has a genesis")
 	}
 	m := a.Members[r.Body.Get("name").Str]
 	last := a.Governance.Last
@@ -114,7 +114,7 @@ func (a *Authority) checkGoverned(r *record.Record, at Place, sigOK SigCheck) er
 	switch {
 	case byAdmin:
 		if len(r.Sigs) != 1 {
-			return fault.New("signatures", "", "a record of a member's administrator carries one signature")
+			return fault.New("signatures", "", "a record of a member's administrator must have exactly one signature")
 		}
 		if _, err := a.signer(m, r, UseAdmin, at, sigOK); err != nil {
 			return err

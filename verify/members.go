@@ -54,7 +54,7 @@ func enoughAdministrators(m *Member, where string, left []string) error {
 	if len(left) >= 2 || len(left) >= len(m.Administrators()) {
 		return nil
 	}
-	return fault.New("administrators", where, "at least two administrators always remain").
+	return fault.New("administrators", where, "at least two administrators must remain").
 		WithHint("add another administrator first, or ask the governors")
 }
 

@@ -74,7 +74,7 @@ func ParsePolicy(text []byte) (*Policy, error) {
 	for i, line := range strings.Split(string(text[:len(text)-1]), "\n") {
 		where := "line " + strconv.Itoa(i+1)
 		if j := strings.IndexFunc(line, isPolicyControl); j >= 0 {
-			return nil, badPolicy(where, "control character 0x%02x; lines end in a newline alone", line[j])
+			return nil, badPolicy(where, "control character 0x%02x; lines must end in LF only", line[j])
 		}
 		// Spaces and tabs only: other white space of Unicode is part of a name.
 		items := strings.FieldsFunc(line, func(c rune) bool { return c == ' ' || c == '\t' })
@@ -146,7 +146,7 @@ func (r *policyReader) log(where string, args []string) error {
 		return err
 	}
 	if v.Type() != certs.Ed25519 {
-		return badPolicy(where, "a log key is of type 0x01, this one is of type 0x%02x", v.Type())
+		return badPolicy(where, "a log key must have type 0x01, not 0x%02x", v.Type())
 	}
 	if r.origin == "" {
 		if err := CheckOrigin(v.Name()); err != nil {
@@ -155,7 +155,7 @@ func (r *policyReader) log(where string, args []string) error {
 		r.origin = v.Name()
 	}
 	if v.Name() != r.origin {
-		return badPolicy(where, "a second log, %q; a policy is about one log, %q", v.Name(), r.origin)
+		return badPolicy(where, "a second log, %q; the policy may name only the log %q", v.Name(), r.origin)
 	}
 	r.logs = append(r.logs, v)
 	return nil
@@ -170,7 +170,7 @@ func (r *policyReader) witness(where string, args []string) error {
 		return err
 	}
 	if v.Type() != certs.Ed25519Cosig && v.Type() != certs.MLDSA44Cosig {
-		return badPolicy(where, "a witness key is of type 0x04 or 0x06, this one is of type 0x%02x", v.Type())
+		return badPolicy(where, "a witness key must have type 0x04 or 0x06, not 0x%02x", v.Type())
 	}
 	w := Witness{Name: args[0], Key: v}
 	if len(args) == 3 {

@@ -101,7 +101,7 @@ func (a *Authority) checkSuccession(r *record.Record, at Place, founders []Gover
 	g, p := a.Governance, PredecessorOf(r)
 	switch {
 	case p == nil:
-		return fault.New("genesis_place", "", "the log has its genesis already")
+		return fault.New("genesis_place", "", "the log already has a genesis")
 	case !r.Body.Has("seed"):
 		return fault.New("predecessor", "body.seed", "the genesis names no seed node")
 	case p.Origin != a.Origin:

@@ -61,7 +61,7 @@ func ParseTLogProof(data []byte) (*TLogProof, error) {
 	for {
 		line, rest, ok = strings.Cut(rest, "\n")
 		if !ok {
-			return bad("no empty line ends its hashes")
+			return bad("there is no empty line after its hashes")
 		}
 		if line == "" {
 			break

@@ -224,7 +224,7 @@ func (c *check) belonging() error {
 	}
 	for _, h := range c.file.Histories {
 		if !needed[h.Subject] && !c.file.ownVehicle(h.Subject) && !(isNotice(h.Subject) && c.file.ownVehicle(c.file.Subject)) {
-			return fault.New("history_extra", "histories", "the history of "+h.Subject+" does not belong into this file")
+			return fault.New("history_extra", "histories", "the history of "+h.Subject+" does not belong in this file")
 		}
 		delete(needed, h.Subject)
 	}
@@ -288,7 +288,7 @@ func (c *check) order() error {
 			at := fmt.Sprintf("%s, entry %d", h.Subject, i)
 			switch {
 			case i > 0 && h.Entries[i-1].Index >= e.Index:
-				return fault.New("history_order", at, "log indices do not rise")
+				return fault.New("history_order", at, "log indices are not in ascending order")
 			case e.Index >= c.seal.Index:
 				return fault.New("history_future", at, fmt.Sprintf("log index %d is not below the seal's, %d", e.Index, c.seal.Index))
 			case e.Time > c.seal.Time:

@@ -71,7 +71,7 @@ func nodeRecover(c *cli.Context) error {
 	fmt.Fprintf(out, "               %s\n", record.Fingerprint(rep.Predecessor))
 	fmt.Fprintf(out, "  kept         all %d leaves, replayed and verified; root with the genesis %s\n", rep.Size, rep.Root)
 	fmt.Fprintf(out, "  founding     %s   every node needs it, with this cluster file\n", cl.FoundingPath())
-	fmt.Fprintf(out, "  policy       %s   everyone who checks a proof needs it; older files keep the old one\n", cl.PolicyPath())
+	fmt.Fprintf(out, "  policy       %s   everyone who checks a proof needs it; older files need the previous policy\n", cl.PolicyPath())
 	printDocuments(c, rep.Documents)
 	fmt.Fprintln(out, "Each node stores only some documents. Add those of other surviving nodes with `milepost node import-documents`.")
 	fmt.Fprintf(out, "Next: milepost node run --config %s --node %s, then the other nodes; then give them their votes\n", c.String("config"), id)

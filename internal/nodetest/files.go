@@ -38,7 +38,7 @@ func FlipBit(t testing.TB, path string, at int64, bits byte) {
 func FlipAll(t testing.TB, path string, what []byte) {
 	t.Helper()
 	if FlipEach(t, path, what) == 0 {
-		t.Fatalf("%s does not hold what is to be flipped", path)
+		t.Fatalf("%s does not contain the bytes to corrupt", path)
 	}
 }
 

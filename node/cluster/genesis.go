@@ -197,7 +197,7 @@ func (g *genesis) genesis(founding jcs.Value) (*record.Proposed, error) {
 			return nil, err
 		}
 		if len(q.Keys) != len(requestUses[AskNode]) {
-			return nil, g.differs(q, "keys", ": a new node has a log, a cosigner and a TLS key")
+			return nil, g.differs(q, "keys", ": a new node needs a log key, a cosigner key and a TLS key")
 		}
 		v := jcs.Make(append(q.Details.Obj, jcs.Field{Name: "id", Value: jcs.Text(n.ID)})...)
 		for _, k := range q.Keys {

@@ -37,7 +37,7 @@ const (
 
 // Listen opens the signing endpoint's port, which must be on loopback. Errors have the code usage or listen.
 func Listen(address string) (net.Listener, error) {
-	return wire.ListenLocal(address, "--workshop", "only programs on this machine may have records signed")
+	return wire.ListenLocal(address, "--workshop", "only programs on this machine may request signatures")
 }
 
 // ReadToken returns the endpoint's bearer token of 64 hex digits, creating the file with mode 0600 if necessary. It
@@ -135,7 +135,7 @@ func (w *Workshop) admit(r *http.Request) error {
 	case !wire.AskedLocally(r, w.cfg.Listener):
 		return fault.New("forbidden", "Host", "the request must be addressed to the endpoint's loopback address")
 	case r.Header.Get("Origin") != "" || r.Header.Get("Sec-Fetch-Site") != "":
-		return fault.New("forbidden", "Origin", "web pages may not have records signed")
+		return fault.New("forbidden", "Origin", "web pages may not request signatures")
 	}
 	token, ok := strings.CutPrefix(r.Header.Get("Authorization"), "Bearer ")
 	if !ok || subtle.ConstantTimeCompare([]byte(token), []byte(w.cfg.Token)) != 1 {

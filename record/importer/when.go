@@ -141,7 +141,7 @@ func (m *moment) parseClock(s string, c *clock) (offset string, err error) {
 	for i, p := range parts {
 		n, ok := digits(p, min(i+1, 2), 2)
 		if !ok {
-			return "", errors.New("minutes and seconds have two digits, as in 9:05")
+			return "", errors.New("minutes and seconds must have two digits, as in 9:05")
 		}
 		if n > []int{23, 59, 59}[i] {
 			return "", errors.New("there is no such time of day")

@@ -198,7 +198,7 @@ var needWords = map[string]string{
 	"reports":       "attachments of kind defect_report and specialist_report, if parts are requested",
 	"prior":         "a replacement must name an unreplaced claim by the same dealer for this vehicle, and have the next version",
 	"cover":         "cover_ref, or the reason no_cover",
-	"lines":         "each line of the claim once; approved: all, partly: some",
+	"lines":         "one decision per claim line (all accepted for approved, some for partly)",
 	"relied":        "a supporting record of this vehicle in refs",
 	"plan":          "with the reason maintenance_missed: plan_ref, the manufacturer's plan for this vehicle, and the missed interval",
 	"request":       "the request in refs",

@@ -255,5 +255,5 @@ func needRequest(m *move, _ string) error {
 			return nil
 		}
 	}
-	return missing("refs", "refs", "the warranty.payment_requested that it pays is missing").WithHint("name it in refs: milepost record new --ref HASH")
+	return missing("refs", "refs", "the payment does not refer to a warranty.payment_requested").WithHint("name it in refs: milepost record new --ref HASH")
 }
