@@ -71,7 +71,7 @@ func (c *car) findings() (all []finding) {
 
 // answer fills in the verdict on a genuine history.
 func (c *car) answer(a *Answer) {
-	a.Beside, a.LastRead, a.Evidence, a.Compared = c.inOtherFacts(), c.figure(c.lastEntered()), c.evidence(), c.compared()
+	a.Beside, a.LastRead, a.Evidence, a.Compared = c.otherFacts(), c.figure(c.lastEntered()), c.evidence(), c.compared()
 	a.explain(c.findings())
 	switch {
 	case a.State == No && c.total != nil:

@@ -54,8 +54,8 @@ func (c *car) stolen() *finding {
 	return f
 }
 
-// beside lists the facts other than the mileage, most serious first.
-func (c *car) beside() []Beside {
+// otherFacts lists the facts other than the mileage, most serious first.
+func (c *car) otherFacts() []Beside {
 	all := []Beside{}
 	add := func(sign Sign, code string, args locale.Args) {
 		all = append(all, Beside{code, sign, c.lang.Text(code, args)})

@@ -200,7 +200,7 @@ func (q *inquiry) compare(part []*point, a, b int) string {
 	return q.p.contradict(part[a], part[b])
 }
 
-// against returns the readings outside the run that contradict it, in order. If there are more than q.room, it
+// against returns the readings outside the run that contradict it, in order. If there are more than q.maxAgainst, it
 // returns the nearest.
 func (q *inquiry) against(part []*point, i, j int, kept bool) (rs []*point) {
 	look := func(m int) {
