@@ -8,7 +8,8 @@ import (
 	"github.com/milepost-log/milepost/verify/judge"
 )
 
-// outlier is the hypothesis that one side of a decrease is a single wrong entry, possibly copied at a retest.
+// outlier is the hypothesis that a single wrong reading, just before or after a decrease, explains the decrease.
+// A retest may have repeated the wrong value.
 type outlier struct {
 	before, wrong, after series
 	pace                 int64 // usual pace without the wrong readings

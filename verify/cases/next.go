@@ -204,7 +204,7 @@ var needWords = map[string]string{
 	"request":       "the request in refs",
 	"claim":         "claim_case, a warranty claim about this vehicle",
 	"drawing":       "attachment of kind technical_description for a unique part",
-	"order":         "order_case, an order of this dealer that was received",
+	"order":         "order_case naming an order that this dealer has received",
 	"campaign":      "a recall that the same member has published and not closed",
 }
 

@@ -82,8 +82,9 @@ func (p present) change(c Counts) int64 { return p.with(c).mm() - p.mm() }
 // hidden reports whether the first target is withheld.
 func (m *move) hidden() bool { return m.f.Find("", m.c.Targets[0].Hash).Hidden }
 
-// selfCorrection reports whether an author may correct its own reading without a decision. It must be the first
-// correction and within the window, and after the first hours it must not lower the mileage.
+// selfCorrection reports whether an author may correct its own reading without a decision. Only a reading's
+// first correction qualifies, and only within correction_self_window. Once correction_self_hours have passed, the
+// correction must not lower the mileage.
 func selfCorrection(m *move, _ string) bool {
 	t := m.c.Targets[0]
 	if !m.wroteTarget(m.f.Author.Member) || m.r.Body.Has("after") || m.standing(t.Hash).Last != "" || m.aboutVehicle() || m.f.Time > m.selfEnd() {

@@ -83,8 +83,9 @@ type Exclusion struct {
 
 // Admission is a reading that a decision added to the judged set.
 type Admission struct {
-	Record, By string // leaf hashes of the reading and the decision; both are the decision's for external evidence
-	Kind       string // cases.Admitted or cases.Reattributed
+	Record string // leaf hash of the reading; equal to By if the reading comes from external evidence
+	By     string // leaf hash of the decision
+	Kind   string // cases.Admitted or cases.Reattributed
 }
 
 // maxJudged limits the number of judged readings, because the work is quadratic. At the limit, the worst case takes
