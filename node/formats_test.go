@@ -155,36 +155,11 @@ func readStoppedCluster(t *testing.T, archive []byte, want *formatsExpected, pol
 		}
 	}
 
-	// The ledger holds the original addresses, so redirect them to free ports.
-	ports := map[string]string{}
-	for i := range c.Nodes {
-		c.Nodes[i].Listen, err = embed.FreeAddress()
-		nodetest.Must(t, err)
-		ports[c.Nodes[i].Address] = c.Nodes[i].Listen
-	}
-	dial := func(ctx context.Context, network, address string) (net.Conn, error) {
-		return new(net.Dialer).DialContext(ctx, network, ports[address])
-	}
-	nodes := map[string]*node.Node{}
-	for _, n := range c.Nodes {
-		own := *c
-		own.Nodes = slices.Clone(c.Nodes)
-		nodes[n.ID], err = node.Start(node.Config{Cluster: &own, ID: n.ID, Dial: dial})
-		nodetest.Must(t, err)
-		t.Cleanup(func() { nodes[n.ID].Stop(context.Background()) })
-		if size, root := nodes[n.ID].TreeHead(); slices.Contains(keptNodes, n.ID) && (size != want.Size || verify.Hex(root) != want.Root) {
-			t.Errorf("%s starts with a tree of %d leaves, root %x", n.ID, size, root)
+	nodes, cl, h := startStoredCluster(t, c, func(*node.Config) {}, func(id string, n *node.Node) {
+		if size, root := n.TreeHead(); slices.Contains(keptNodes, id) && (size != want.Size || verify.Hex(root) != want.Root) {
+			t.Errorf("%s starts with a tree of %d leaves, root %x", id, size, root)
 		}
-	}
-	signer, err := keyOf(t, c, nodetest.Dealer, keyfile.UseRecord).Signer()
-	nodetest.Must(t, err)
-	identity, err := keyOf(t, c, nodetest.Dealer, keyfile.UseTLS).TLS()
-	nodetest.Must(t, err)
-	pin, err := keyOf(t, c, "node/turin", keyfile.UseTLS).Public()
-	nodetest.Must(t, err)
-	cl := client.NewClient(c.Nodes[1].Address, pin, identity, dial)
-	t.Cleanup(cl.Close)
-	h := &nodetest.Harness{T: t, Origin: want.Origin, DealerSigner: signer}
+	})
 	note := h.Reading(want.Subject[len("vehicle/"):], 200_000)
 	nodetest.Eventually(t, "a record taken by the nodes of then", func() bool {
 		_, err := cl.Submit(t.Context(), note)
@@ -209,7 +184,7 @@ func readStoppedCluster(t *testing.T, archive []byte, want *formatsExpected, pol
 	if h := access(); h.ReadsSince != 0 || nodes["turin"].ReadsWaiting() != 0 {
 		t.Errorf("reads are written down since %d, %d wait", h.ReadsSince, nodes["turin"].ReadsWaiting())
 	}
-	rules := withReads(h, c)
+	rules := rulesWith(h, c, "NODE", record.Lookup("access.read/1"))
 	nodetest.Eventually(t, "rules with a type of now", func() bool {
 		_, err := cl.Submit(t.Context(), rules)
 		if err != nil && !nodetest.IsOutage(err) && fault.Code(err) != "newer_needed" { // the node has not polled all its peers yet
@@ -223,14 +198,57 @@ func readStoppedCluster(t *testing.T, archive []byte, want *formatsExpected, pol
 	})
 }
 
-// withReads returns the genesis rules with access.read added.
-func withReads(c *nodetest.Harness, of *cluster.Cluster) []byte {
+// startStoredCluster starts the nodes of an unpacked fixture. It also returns the dealer's client of the node turin,
+// and a harness that can only sign records.
+func startStoredCluster(
+	t *testing.T, c *cluster.Cluster, configure func(*node.Config), started func(id string, n *node.Node),
+) (map[string]*node.Node, *client.Client, *nodetest.Harness) {
+	var err error
+	// The ledger holds the original addresses, so redirect them to free ports.
+	ports := map[string]string{}
+	for i := range c.Nodes {
+		c.Nodes[i].Listen, err = embed.FreeAddress()
+		nodetest.Must(t, err)
+		ports[c.Nodes[i].Address] = c.Nodes[i].Listen
+	}
+	dial := func(ctx context.Context, network, address string) (net.Conn, error) {
+		return new(net.Dialer).DialContext(ctx, network, ports[address])
+	}
+	nodes := map[string]*node.Node{}
+	for _, n := range c.Nodes {
+		own := *c
+		own.Nodes = slices.Clone(c.Nodes)
+		cfg := node.Config{Cluster: &own, ID: n.ID, Dial: dial}
+		configure(&cfg)
+		nodes[n.ID], err = node.Start(cfg)
+		nodetest.Must(t, err)
+		t.Cleanup(func() { nodes[n.ID].Stop(context.Background()) })
+		started(n.ID, nodes[n.ID])
+	}
+	signer, err := keyOf(t, c, nodetest.Dealer, keyfile.UseRecord).Signer()
+	nodetest.Must(t, err)
+	identity, err := keyOf(t, c, nodetest.Dealer, keyfile.UseTLS).TLS()
+	nodetest.Must(t, err)
+	pin, err := keyOf(t, c, "node/turin", keyfile.UseTLS).Public()
+	nodetest.Must(t, err)
+	cl := client.NewClient(c.Nodes[1].Address, pin, identity, dial)
+	t.Cleanup(cl.Close)
+	return nodes, cl, &nodetest.Harness{T: t, Origin: nodes["turin"].Status().Origin, DealerSigner: signer}
+}
+
+// rulesWith returns the genesis rules with further types, all of which have the given writer.
+func rulesWith(c *nodetest.Harness, of *cluster.Cluster, writer string, added ...*record.Type) []byte {
 	f, err := cluster.ReadFounding(of.FoundingPath())
 	nodetest.Must(c.T, err)
-	rules, read := f.Genesis.Body.Get("rules"), jcs.Text("access.read/1")
-	types := append(rules.Get("types").Strings(), read.Str)
+	rules := f.Genesis.Body.Get("rules")
+	types, rights := rules.Get("types").Strings(), rules.Get("rights").List
+	for _, def := range added {
+		types = append(types, def.Name)
+		rights = append(rights, jcs.Make(
+			jcs.Field{Name: "read", Value: jcs.Texts(def.ReadClasses())}, jcs.Field{Name: "type", Value: jcs.Text(def.Name)},
+			jcs.Field{Name: "write", Value: jcs.Texts([]string{writer})}))
+	}
 	slices.Sort(types)
-	right := jcs.Make(jcs.Field{Name: "read", Value: jcs.Texts([]string{"A"})}, jcs.Field{Name: "type", Value: read}, jcs.Field{Name: "write", Value: jcs.Texts([]string{"NODE"})})
 	names := slices.Sorted(slices.Values(of.Governs.Names[:of.Governs.Threshold]))
 	var signers []certs.Signer
 	for _, name := range names {
@@ -240,7 +258,7 @@ func withReads(c *nodetest.Harness, of *cluster.Cluster) []byte {
 	}
 	d := c.Draft("VF1AAAA0000000001")
 	d.Author, d.Type, d.Subjects = names[0], "rules.published/1", []string{record.Governance}
-	d.Body = rules.With("types", jcs.Texts(types)).With("rights", jcs.Array(append(rules.Get("rights").List, right)...)).
+	d.Body = rules.With("types", jcs.Texts(types)).With("rights", jcs.Array(rights...)).
 		With("version", jcs.Number(rules.Get("version").Int+1)).With("prev", jcs.Text(verify.Hex(f.Genesis.Hash)))
 	return c.Sign(d, signers...)
 }

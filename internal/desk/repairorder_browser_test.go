@@ -38,7 +38,7 @@ func wantOnePrintedPage(t *testing.T, b *desktest.Browser, name string) {
 
 func TestWorkReachesTheOtherParties(t *testing.T) {
 	t.Parallel()
-	b := caseBrowser{Browser: desktest.NewBrowser(t)}
+	b := caseBrowser{Browser: desktest.NewBrowser(t), t: t}
 	p := startParties(t)
 	addRecalledVehicle(p.log, p.vin)
 	for i := range 30 {
@@ -106,7 +106,8 @@ func TestWorkReachesTheOtherParties(t *testing.T) {
 	}
 
 	// The insurer reports a theft.
-	p.log.Enter("insurer.example/mutual", "insurance.event/1", p.vin, `{"kind":"theft","severity":"severe"}`)
+	claim := record.FormatDigest(make([]byte, 32))
+	p.log.Enter("insurer.example/mutual", "insurance.event/1", p.vin, `{"claim":"`+claim+`","kind":"theft","severity":"severe"}`)
 	b.visit(p.clerk, "/visit", "Check in")
 	b.Fill("#vin", p.vin)
 	b.Wait(`document.querySelector("#notes .bad")?.parentElement.innerText.includes("stolen")`)

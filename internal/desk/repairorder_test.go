@@ -221,6 +221,13 @@ func TestCheckInAlertsAndOutage(t *testing.T) {
 	ada.WaitFor("/visit?vin="+vin, "entered as 12 km. A correction or decision changed it to 44,012 km")
 	ada.Get("/cars/" + vin).Shows("Correction requested").Lacks("Correction of reading")
 
+	// The second of two readings on one day is not hidden behind the first.
+	other := desktest.VIN(2)
+	log.Reading(desktest.Lyon, other, 41_000, 300)
+	log.Reading(desktest.Lyon, other, 60_000, 0)
+	log.Reading(desktest.Lyon, other, 12, 0)
+	ada.Get("/cars/" + other).Shows("The latest reading, 12 km, contradicts")
+
 	insurer := log.Desk("insurer.example/mutual").Hire("Ian", authz.Reception)
 	insurer.Post("/visit", draft).WantStatus(http.StatusForbidden).Shows("Only dealers")
 	wantRows(t, insurer.Desk, 0, "records")

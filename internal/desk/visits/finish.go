@@ -3,6 +3,7 @@ package visits
 import (
 	"cmp"
 	"context"
+	"crypto/sha256"
 	"fmt"
 	"slices"
 	"strconv"
@@ -130,8 +131,13 @@ func (s *Service) signWork(tx *submit.Tx, by authz.Principal, v *Visit, review *
 	if v.WorkID, err = v.signStep(tx, by, WorkStep, "visit.work_recorded", entry); err != nil {
 		return err
 	}
-	for i, entry := range v.componentEntries() {
-		if _, err := v.signOnce(tx, by, fmt.Sprintf("/component-%d", i), "visit.component_recorded", entry); err != nil {
+	// Steps are named by content, because the lines may have changed since a refused attempt.
+	occurrences := map[[sha256.Size]byte]int{}
+	for _, entry := range v.componentEntries() {
+		digest := sha256.Sum256(entry.Body.Bytes())
+		occurrences[digest]++
+		step := fmt.Sprintf("/component-%d-%x", occurrences[digest], digest[:8])
+		if _, err := v.signOnce(tx, by, step, "visit.component_recorded", entry); err != nil {
 			return err
 		}
 	}

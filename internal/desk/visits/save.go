@@ -62,6 +62,9 @@ func (s *Service) sign(tx *submit.Tx, by authz.Principal, v *Visit, review *Revi
 	case v.ReadingID != 0:
 	case intent == Book:
 		next = Progress{Stage: Booked, Expected: cmp.Or(v.Expected, v.Day)}
+		if err := v.audit(tx.Tx, by, "visit.booked"); err != nil {
+			return err
+		}
 	default:
 		if next = (Progress{Stage: Diagnosing}); v.Stage != Booked {
 			next.Expected = v.Day
