@@ -7,7 +7,7 @@ SEED   ?= $(shell date +%s)
 NODES  ?= 4
 
 .DEFAULT_GOAL := help
-.PHONY: help build demo test test-own test-thirdparty race lint fuzz simulation torture hostile fleet bench judgement screenshots release debian man wasm clean
+.PHONY: help build demo test test-own test-thirdparty race lint fuzz simulation verifiers torture hostile fleet bench judgement screenshots release debian man wasm clean
 
 help: ## list the targets
 	@awk -F ':.*## ' '/^[a-z]+:.*## /{printf "  make %-9s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -60,6 +60,14 @@ fuzz: ## run every fuzz target for FUZZTIME each
 simulation: ## simulate Raft under network faults for SEEDS (1000) seeds, then with each workaround reverted
 	@GOGC=400 TMPDIR="$(or $(TMPDIR),$(IN_MEMORY),/tmp)" $(GO) test ./internal/node/consensus -count 1 -timeout 0 \
 	  -args -simulation.seeds $(or $(SEEDS),1000) -simulation.reverts
+
+RELEASES := 3c9b056 d7973f3
+verifiers: $(RELEASES:%=bin/milepost-%) ## check that the released verifiers accept the newer record types
+	@MILEPOST_TEST_VERIFIERS="$(abspath $^)" $(GO) test -vet=off ./node -run '^TestExtensionTypes$$' -count 1 -v
+
+$(RELEASES:%=bin/milepost-%): bin/milepost-%:
+	@source=$$(mktemp -d); trap 'rm -rf "$$source"' EXIT; git archive $* | tar -x -C "$$source" && \
+	  $(GO) build -C "$$source" -trimpath -o "$(abspath $@)" ./cmd/milepost
 
 torture: ## inject faults into NODES processes for DURATION (with SEED), and check that no record is lost
 	@$(GO) test ./node/torture -run '^TestTorture$$' -v -count 1 -timeout 0 -args -torture.duration $(DURATION) -torture.seed $(SEED) -torture.nodes $(NODES)
