@@ -11,7 +11,6 @@ import (
 	"github.com/urfave/cli/v2"
 
 	"github.com/milepost-log/milepost/certs/fault"
-	"github.com/milepost-log/milepost/certs/files"
 	"github.com/milepost-log/milepost/certs/keyfile"
 	"github.com/milepost-log/milepost/internal/desk"
 	"github.com/milepost-log/milepost/internal/desk/auth"
@@ -19,6 +18,7 @@ import (
 	"github.com/milepost-log/milepost/internal/desk/ui"
 	"github.com/milepost-log/milepost/internal/monitor"
 	publicdesk "github.com/milepost-log/milepost/node/desk"
+	"github.com/milepost-log/milepost/node/web"
 )
 
 func deskCommand() *cli.Command {
@@ -29,15 +29,15 @@ func deskCommand() *cli.Command {
 		Name: "desk", Usage: "serve the web application in which a member's staff record visits and handle cases",
 		Description: "A new desk prints a link at which the first administrator creates an account and invites the others.\n" +
 			"Without --tls-cert it listens on loopback only. Behind an HTTPS proxy, set --url to the address that\n" +
-			"browsers use. See docs/desk.md and docs/desk-operations.md.",
-		Flags: httpServerFlags(configFlag, dirFlag, asFlag, dataFlag,
+			"browsers use. See docs/desk.md, docs/portal.md and docs/desk-operations.md.",
+		Flags: append(httpServerFlags(configFlag, dirFlag, asFlag, dataFlag,
 			&cli.StringFlag{Name: "listen", Usage: "`HOST:PORT` to listen on (default: 127.0.0.1:7490)"},
 			&cli.StringFlag{Name: "url", Usage: "the public `URL` of the desk (default: http://localhost:7490)"},
 			&cli.BoolFlag{Name: "invite", Usage: "print an invitation for a new administrator, if none can sign in"},
 			&cli.StringFlag{Name: "oidc-issuer", Usage: "let staff sign in through the OpenID Connect provider at `URL`"},
 			&cli.StringFlag{Name: "oidc-client-id", Usage: "the desk's client `ID` at that provider"},
 			&cli.StringFlag{Name: "oidc-client-secret-file", Usage: "read the client secret from `FILE`"},
-		),
+		), portalFlags()...),
 		Action: serveDesk,
 		Subcommands: []*cli.Command{
 			{
@@ -105,6 +105,13 @@ func serveDesk(c *cli.Context) error {
 		return err
 	}
 	cfg.URL, cfg.Log = origin.String(), server.logger
+	portal, err := openPortal(c, &cfg, server.tls != nil)
+	if err != nil {
+		return err
+	}
+	if portal != nil {
+		defer portal.Close()
+	}
 
 	d, err := desk.Open(c.Context, cfg)
 	if err != nil {
@@ -115,7 +122,14 @@ func serveDesk(c *cli.Context) error {
 	if err := printInvitation(c, d.Auth); err != nil {
 		return err
 	}
-	return server.run(c.Context, d.Handler(), monitor.New("desk", d.Status.Ready, d.Status), untilCancelled(d.Run))
+	tasks := []backgroundTask{untilCancelled(d.Run)}
+	if portal != nil {
+		fmt.Fprintf(c.App.Writer, "the portal is up: %s\n", d.PortalURL)
+		tasks = append(tasks, func(ctx context.Context) error {
+			return web.Serve(ctx, portal, server.tls, d.PortalHandler())
+		})
+	}
+	return server.run(c.Context, d.Handler(), monitor.New("desk", d.Status.Ready, d.Status), tasks...)
 }
 
 func deskOrigin(publicURL string, server *httpServer) (*url.URL, error) {
@@ -141,15 +155,11 @@ func printInvitation(c *cli.Context, accounts *auth.Service) error {
 }
 
 func ssoConfig(c *cli.Context) (auth.SSOConfig, error) {
-	const maxSecretBytes = 4096
-	cfg := auth.SSOConfig{Issuer: c.String("oidc-issuer"), ClientID: c.String("oidc-client-id")}
-	if path := c.String("oidc-client-secret-file"); path != "" {
-		secret, err := files.Read(path, maxSecretBytes)
-		if err != nil {
-			return cfg, err
-		}
-		cfg.ClientSecret = strings.TrimSpace(string(secret))
+	secret, err := readSecretFile(c.String("oidc-client-secret-file"))
+	if err != nil {
+		return auth.SSOConfig{}, err
 	}
+	cfg := auth.SSOConfig{Issuer: c.String("oidc-issuer"), ClientID: c.String("oidc-client-id"), ClientSecret: secret}
 	return cfg, cfg.Validate()
 }
 

@@ -84,6 +84,7 @@ func Open(ctx context.Context, cfg Config) (_ *Desk, err error) {
 	}
 	d.buildServices(founding.Origin)
 	d.buildBusiness(founding.Origin)
+	d.buildPortalServices()
 	if err = d.Submit.Start(ctx, founding.Genesis); err == nil {
 		err = d.openChecker()
 	}
@@ -121,6 +122,7 @@ func (d *Desk) Run(ctx context.Context) {
 	running.Go(func() { d.Jobs.Run(ctx) })
 	running.Go(func() { d.Model.Run(ctx) })
 	running.Go(func() { d.Receipts.Run(ctx) })
+	running.Go(func() { d.runPortal(ctx) })
 	if d.checker != nil {
 		running.Go(func() { d.checker.Follow(ctx) })
 	}

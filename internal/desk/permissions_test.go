@@ -43,6 +43,10 @@ var expectedAccess = map[string][]string{
 		"POST /visit/{id}/dismiss", "GET /visit/{id}/papers/{paper}", "GET /customers", "GET /customers/{customer}",
 	},
 	"administrator reception": {
+		"GET /clients", "GET /clients/{customer}", "POST /clients/{customer}", "POST /clients/{customer}/withdraw",
+		"GET /clients/{customer}/team", "POST /clients/{customer}/team",
+		"GET /applications/{application}", "POST /applications/{application}",
+		"POST /applications/{application}/decline", "GET /applications/{application}/documents/{number}",
 		"POST /cars/{vin}/share", "POST /cars/{vin}/stop", "GET /cars/{vin}/open/{what}", "POST /cars/{vin}/open/{what}",
 		"GET /cars/{vin}/customer", "POST /cars/{vin}/customer",
 		"POST /customers", "POST /customers/{customer}", "POST /customers/{customer}/vehicles",
@@ -92,14 +96,19 @@ func recordCustomerData(t *testing.T, admin *desktest.User, vin string) routeIDs
 	d.Drain()
 	d.Sync()
 
+	applicant, scan := d.PortalVisitor(), desktest.PDF("Odile")
+	applicant.PostFiles("/apply/owner",
+		applicant.Get("/apply/owner").Form("vins", "customer", "Odile", "email", "odile@owner.example", "vins", vin),
+		map[string][]byte{"file:registration": scan, "file:identity": scan})
 	admin.Post("/people/invite", desktest.Set(nil, "name", "Odile", "role", "customer", "cars", vin))
 	return routeIDs{
 		"vin": vin, "id": visit.Get("id"), "paper": attachment.HTML, "what": "dispute",
 		"leaf": path.Dir(document), "number": path.Base(document), "case": path.Base(dispute.Path),
-		"customer":   admin.Get("/customers").Find(`href="/customers/(\w+)"`),
-		"invitation": admin.Get("/people").Find(`/invitations/(\d+)`),
-		"no":         addCustomerAccount(d, "Odile", vin).Actor(),
-		"passkey":    "1", // auth.TestRemovePasskey covers another user's passkey
+		"customer":    admin.Get("/customers").Find(`href="/customers/(\w+)"`),
+		"application": admin.Get("/clients").Find(`/applications/(\d+)`),
+		"invitation":  admin.Get("/people").Find(`/invitations/(\d+)`),
+		"no":          addCustomerAccount(d, "Odile", vin).Actor(),
+		"passkey":     "1", // auth.TestRemovePasskey covers another user's passkey
 	}
 }
 
@@ -140,7 +149,7 @@ func TestEveryRouteWithEveryRole(t *testing.T) {
 
 	// Permitted POST requests get unknown IDs, so that they destroy nothing.
 	unknown := maps.Clone(ids)
-	for _, name := range []string{"id", "customer", "invitation", "no"} {
+	for _, name := range []string{"id", "customer", "application", "invitation", "no"} {
 		unknown[name] = "999"
 	}
 	for _, role := range append([]authz.Role{"", "role without permissions"}, authz.Roles...) {

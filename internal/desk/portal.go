@@ -3,6 +3,7 @@ package desk
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"io/fs"
 	"net/http"
@@ -12,7 +13,10 @@ import (
 
 	"github.com/milepost-log/milepost/certs/fault"
 	"github.com/milepost-log/milepost/internal/desk/auth"
+	"github.com/milepost-log/milepost/internal/desk/clients"
 	"github.com/milepost-log/milepost/internal/desk/notify"
+	"github.com/milepost-log/milepost/internal/desk/reminders"
+	"github.com/milepost-log/milepost/internal/desk/selfservice"
 	"github.com/milepost-log/milepost/internal/desk/ui"
 	"github.com/milepost-log/milepost/internal/desk/ui/account"
 	"github.com/milepost-log/milepost/internal/desk/ui/portal"
@@ -21,9 +25,13 @@ import (
 
 // Portal holds the components of the site for owners and corporate clients. They exist even if the site is not served.
 type Portal struct {
-	PortalURL  *url.URL // Config.PortalURL, normalised; nil if the portal is not served
-	PortalAuth *auth.Service
-	Notify     *notify.Service
+	PortalURL   *url.URL // Config.PortalURL, normalised; nil if the portal is not served
+	PortalAuth  *auth.Service
+	Notify      *notify.Service
+	Clients     *clients.Service
+	SelfService *selfservice.Service
+	Reminders   *reminders.Watcher
+	Calendar    *reminders.Calendar
 }
 
 func (d *Desk) parsePortalURL() (err error) {
@@ -47,10 +55,51 @@ func (d *Desk) buildPortalInfrastructure(logOrigin string) {
 	d.Notify = notify.New(notify.Config{DB: d.DB, Jobs: d.Jobs, URL: address, SMTP: d.cfg.SMTP, Log: d.cfg.Log})
 }
 
+// buildPortalServices creates the components that depend on the desk's own services.
+func (d *Desk) buildPortalServices() {
+	d.Clients = &clients.Service{DB: d.DB, Auth: d.PortalAuth, Notify: d.Notify, Host: d.Log}
+	d.SelfService = &selfservice.Service{
+		DB: d.DB, Log: d.Log, Submit: d.Submit, Notify: d.Notify, Vehicles: d.Vehicles, Visits: d.Visits, Help: d.Help,
+	}
+	// This hook comes last, so that nobody is asked to approve an estimate that was approved automatically.
+	d.Visits.OnProgress = append(d.Visits.OnProgress, d.SelfService.NotifyProgress)
+	d.Reminders = &reminders.Watcher{DB: d.DB, Log: d.Log, Model: d.Model, Notify: d.Notify}
+	d.Model.Observe(d.Reminders.Observe)
+	d.Calendar = &reminders.Calendar{DB: d.DB, Model: d.Model, URL: d.PortalURL, Appointments: selfservice.Appointments}
+}
+
+// runPortal does the portal's periodic work until ctx is cancelled.
+func (d *Desk) runPortal(ctx context.Context) {
+	const interval, afterFailure = 2 * time.Second, time.Minute
+	for pause := interval; ; {
+		select {
+		case <-ctx.Done():
+			return
+		case <-time.After(pause):
+		}
+		pause = interval
+		err := errors.Join(d.Reminders.CheckDue(ctx), d.Clients.ExpireApplications(ctx))
+		if err != nil && ctx.Err() == nil {
+			pause = afterFailure
+			d.cfg.Log.Warn("the portal's periodic work failed", "err", err)
+		}
+	}
+}
+
 // PortalRoutes returns every route of the portal with its access rule.
 func (d *Desk) PortalRoutes() []ui.Route {
 	return slices.Concat(
 		(&account.Pages{Auth: d.PortalAuth, Passkeys: auth.NewPasskeys(d.PortalAuth)}).OwnRoutes(),
+		account.TeamPages{Auth: d.PortalAuth, Clients: d.Clients}.PortalRoutes(),
+		staff.VehiclePages{Vehicles: d.Vehicles}.OwnerRoutes(),
+		portal.VehiclePages{Vehicles: d.Vehicles, SelfService: d.SelfService, Now: d.cfg.Now}.Routes(),
+		portal.PublicPages{
+			Auth: d.PortalAuth, Clients: d.Clients, Notify: d.Notify, Calendar: d.Calendar, Now: d.cfg.Now,
+		}.Routes(),
+		portal.SettingsPages{
+			Auth: d.PortalAuth, Clients: d.Clients, Customers: d.Customers, Notify: d.Notify, Calendar: d.Calendar,
+			SelfService: d.SelfService,
+		}.Routes(),
 		portal.HomePages{Vehicles: d.Vehicles, Notify: d.Notify}.Routes(),
 	)
 }
@@ -64,6 +113,7 @@ func (d *Desk) PortalHandler() http.Handler {
 		Templates:    []fs.FS{account.Templates, staff.Templates, portal.Templates},
 		Menu:         portal.Menu,
 		Authenticate: d.PortalAuth.Authenticate,
+		HostKinds:    func(ctx context.Context) []string { return d.Log.Host(ctx).Kinds },
 		Host: func(ctx context.Context) (string, *time.Location) {
 			return d.Log.Host(ctx).LegalName, d.Log.Zone(ctx)
 		},

@@ -21,6 +21,11 @@ func (d *Desk) buildRoutes() (routes []ui.Route) {
 			Auth: d.Auth, Passkeys: auth.NewPasskeys(d.Auth), SSO: auth.NewSSO(d.Auth, d.cfg.SSO, d.cfg.Log),
 			Status: d.Status,
 		},
+		account.TeamPages{Auth: d.PortalAuth, Clients: d.Clients},
+		account.ClientPages{
+			Auth: d.PortalAuth, Clients: d.Clients, Vehicles: d.Vehicles, Attachments: d.Attachments,
+			PortalURL: d.PortalURL,
+		},
 		&staff.TodayPages{
 			Auth: d.Auth, Visits: d.Visits, Cases: d.Cases, Submit: d.Submit, Now: d.cfg.Now,
 		},

@@ -65,23 +65,10 @@ func (o *opening) buildCorrection(in input) ([]submit.Entry, form.Errors) {
 		text("field", field), text("for", "self"), text("noticed_by", noticedBy),
 		text("reason", reason), text("target", target.Hash),
 	).With("claim", claim)
-	if decision := o.latestDecision(target.Hash); decision != "" {
+	if decision := o.history.LatestDecision(target.Hash); decision != "" {
 		body = body.With("after", jcs.Text(decision))
 	}
 	return single(submit.Entry{Type: "correction.requested/1", Body: body, Letters: letter("message", in.text("say"))})
-}
-
-// latestDecision returns the leaf hash of the latest decision about a reading, or "".
-func (o *opening) latestDecision(reading string) string {
-	var latest cases.Decision
-	for _, status := range o.history.Meaning.Cases {
-		for _, decision := range status.Decisions {
-			if slices.Contains(status.Targets, reading) && decision.Index >= latest.Index {
-				latest = decision
-			}
-		}
-	}
-	return latest.Hash
 }
 
 func (c *caseFile) decideCorrection(steps []cases.Possible) *action {

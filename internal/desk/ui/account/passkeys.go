@@ -48,7 +48,9 @@ func (p *Pages) finishPasskeyRegistration(r *ui.Request) error {
 	if token == "" {
 		return r.Text(http.StatusOK, i18n.Raw("/account"))
 	}
-	ui.SessionCookie.Set(r, token)
+	if err := p.welcome(r, token); err != nil {
+		return err
+	}
 	return r.Text(http.StatusOK, i18n.Raw("/"))
 }
 

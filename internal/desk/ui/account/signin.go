@@ -120,6 +120,18 @@ func (p *Pages) join(r *ui.Request) error {
 	if err != nil {
 		return err
 	}
-	ui.SessionCookie.Set(r, token)
+	if err := p.welcome(r, token); err != nil {
+		return err
+	}
 	return r.Redirect("/")
+}
+
+// welcome starts the first session after an invitation. A portal account adopts the browser's language for its mail.
+func (p *Pages) welcome(r *ui.Request, token string) error {
+	ui.SessionCookie.Set(r, token)
+	session, err := p.Auth.Authenticate(r.Context(), token, false)
+	if err != nil || session == nil || !session.Principal.Role.IsPortal() {
+		return err
+	}
+	return p.Auth.SetLanguage(r.Context(), session.Principal, r.Printer.Language)
 }

@@ -16,6 +16,7 @@ var Templates embed.FS
 // Menu is the main menu of the portal.
 var Menu = []ui.MenuItem{
 	{Section: "home", Label: i18n.M("menu.home"), URL: "/", Permission: authz.UsePortal},
+	{Section: "settings", Label: i18n.M("portal.settings"), URL: "/settings", Permission: authz.UsePortal},
 }
 
 // withVIN passes the normalised {vin} of the path to a handler.

@@ -30,15 +30,21 @@ type VehiclePages struct {
 
 // Routes returns the pages' routes.
 func (p VehiclePages) Routes() []ui.Route {
-	return []ui.Route{
+	return append(p.OwnerRoutes(),
 		ui.Handle("GET /cars", authz.ViewVehicles, p.search),
 		ui.Handle("GET /cars/{vin}", authz.ViewVehicles, withVIN(p.card)),
 		ui.Handle("GET /cars/{vin}/sheet", authz.ViewVehicles, withVIN(p.sheet)),
+		ui.Handle("GET /cases/{vin}/{case}/report", authz.ViewCases, withVIN(p.report)),
+		ui.Handle("POST /cars/{vin}/share", authz.ShareVehicles, withVIN(p.share)),
+	)
+}
+
+// OwnerRoutes returns the routes that the portal serves too.
+func (p VehiclePages) OwnerRoutes() []ui.Route {
+	return []ui.Route{
 		ui.Handle("GET /cars/{vin}/proof", authz.ViewVehicles, withVIN(p.proof)),
 		ui.Handle("GET /cars/{vin}/report", authz.ViewVehicles, withVIN(p.report)),
-		ui.Handle("GET /cases/{vin}/{case}/report", authz.ViewCases, withVIN(p.report)),
 		ui.Handle("GET /cars/{vin}/documents/{leaf}/{number}", authz.ViewVehicles, withVIN(p.document)),
-		ui.Handle("POST /cars/{vin}/share", authz.ShareVehicles, withVIN(p.share)),
 		ui.Handle("POST /cars/{vin}/stop", authz.ShareVehicles, withVIN(p.revoke)),
 	}
 }

@@ -1,0 +1,162 @@
+package reminders
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/milepost-log/milepost/internal/desk/clients"
+	"github.com/milepost-log/milepost/internal/desk/i18n"
+	"github.com/milepost-log/milepost/internal/desk/logclient"
+	"github.com/milepost-log/milepost/internal/desk/notify"
+	"github.com/milepost-log/milepost/internal/desk/readmodel"
+	"github.com/milepost-log/milepost/internal/desk/store"
+	"github.com/milepost-log/milepost/internal/desk/vehicles"
+	"github.com/milepost-log/milepost/node/client"
+	"github.com/milepost-log/milepost/verify/access"
+)
+
+// Intervals between reads of an unchanged history. The log records one read per vehicle and day, so fleets are read
+// less often.
+const (
+	linkInterval  = 15 * time.Minute // while a buyer's link has not been opened
+	ownerInterval = 24 * time.Hour
+	fleetInterval = 7 * 24 * time.Hour
+
+	batchSize = 100 // vehicles per call of CheckDue
+)
+
+// Watcher evaluates the histories of clients' vehicles.
+type Watcher struct {
+	DB     *store.DB
+	Log    *logclient.Client
+	Model  *readmodel.Model
+	Notify *notify.Service
+}
+
+// Observe evaluates a history. It is an observer for the read model.
+func (w *Watcher) Observe(ctx context.Context, _ *client.Client, history *readmodel.History) func(*store.Tx) error {
+	o := observation{
+		vin: history.VIN, logSize: int64(history.Response.Size), soldAt: history.Ownership().LoggedAt,
+		findings: evaluate(history, w.DB.Now()),
+	}
+	o.reads, o.unusedLink = w.readsOf(ctx, history)
+	return func(tx *store.Tx) error { return w.save(tx, o) }
+}
+
+// observation holds everything that the watcher derives from one history.
+type observation struct {
+	*findings
+	vin        string
+	logSize    int64
+	soldAt     time.Time
+	reads      map[string]read // the latest by each member or link
+	unusedLink bool
+}
+
+type read struct {
+	at      time.Time
+	message i18n.Message
+}
+
+func (w *Watcher) readsOf(ctx context.Context, history *readmodel.History) (reads map[string]read, unusedLink bool) {
+	reads = map[string]read{}
+	note := func(member, link, loggedAt string) {
+		at, _ := time.Parse(time.RFC3339Nano, loggedAt) // formatted by package access
+		switch {
+		case member == "":
+			reads[link] = read{at, i18n.M("reminder.reader.link")}
+		case member != w.Log.Name() && at.After(reads[member].at):
+			reads[member] = read{at, i18n.M("reminder.reader", "member", w.Log.Member(ctx, member).LegalName)}
+		}
+	}
+	response := history.Response
+	list := access.Of(response.Subject, response.Size, response.ReadsSince, history.Results, w.DB.Now())
+	for _, r := range list.Reads {
+		note(r.Member, "", r.Time)
+	}
+	for _, grant := range list.Grants {
+		if uses := len(grant.Used); uses > 0 {
+			note(grant.Member, grant.Grant, grant.Used[uses-1].Time)
+		} else if grant.Member == "" && grant.State == "in_force" {
+			unusedLink = true
+		}
+	}
+	return reads, unusedLink
+}
+
+func (w *Watcher) save(tx *store.Tx, o observation) error {
+	var customer, observed int64
+	var assigned time.Time
+	var kind clients.Kind
+	err := tx.Get(`SELECT customer, since, observed, kind FROM client_vehicles JOIN clients USING (customer) WHERE vin = ?`,
+		o.vin).Scan(&customer, &assigned, &observed, &kind)
+	switch {
+	case errors.Is(err, store.ErrNotFound):
+		return nil
+	case err != nil:
+		return err
+	case o.soldAt.After(assigned):
+		return clients.Release(tx, 0, o.vin)
+	case o.logSize < observed:
+		// Either the node lags, or the log was recovered and is shorter. The next history is trusted.
+		return tx.Exec(`UPDATE client_vehicles SET observed = ?, check_at = ? WHERE vin = ?`,
+			o.logSize, tx.Now().Add(time.Minute), o.vin)
+	}
+
+	for _, reader := range slices.Sorted(maps.Keys(o.reads)) {
+		if o.reads[reader].at.After(assigned) {
+			o.add(notify.Reader, reader, "read", o.reads[reader].message)
+		}
+	}
+	for _, event := range o.events {
+		event.Client, event.Vehicle, event.Path = customer, o.vin, vehicles.Path(o.vin)
+		event.NoMail = kind == clients.Company && observed == 0 // admitting a fleet must not flood its mailboxes
+		if err := w.Notify.Post(tx, event); err != nil {
+			return err
+		}
+	}
+
+	interval := ownerInterval
+	if o.unusedLink {
+		interval = linkInterval
+	} else if kind == clients.Company {
+		interval = fleetInterval
+	}
+	return tx.Exec(`UPDATE client_vehicles SET observed = ?, check_at = ?, dates = ?, owned_from = max(owned_from, ?)
+		WHERE vin = ?`, o.logSize, o.nextCheck(interval), store.JSON(&o.dates), o.soldAt, o.vin)
+}
+
+// CheckDue evaluates one batch of the vehicles whose check is due. During an outage they stay due.
+func (w *Watcher) CheckDue(ctx context.Context) error {
+	due, err := store.Read(ctx, w.DB, func(tx *store.Tx) ([]string, error) {
+		return store.All(tx, store.Column[string],
+			`SELECT vin FROM client_vehicles WHERE check_at <= ? ORDER BY check_at LIMIT ?`, tx.Now(), batchSize)
+	})
+	if err != nil {
+		return err
+	}
+	for _, vin := range due {
+		w.Model.Invalidate(vin)
+		history, readErr := w.Model.History(ctx, vin)
+		save := func(tx *store.Tx) error { // the history is unreadable, so its dates may no longer hold
+			return tx.Exec(`UPDATE client_vehicles SET dates = '[]', check_at = ? WHERE vin = ?`,
+				tx.Now().Add(ownerInterval), vin)
+		}
+		switch {
+		case logclient.IsUnavailable(readErr):
+			return nil // the read model reports the outage
+		case logclient.IsForbidden(readErr):
+			readErr = nil
+		case readErr == nil:
+			save = w.Observe(ctx, nil, history)
+		}
+		if err := errors.Join(readErr, w.DB.Update(ctx, save)); err != nil {
+			return fmt.Errorf("check the reminders of %s: %w", vin, err)
+		}
+	}
+	return nil
+}

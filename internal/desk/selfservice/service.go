@@ -1,0 +1,77 @@
+package selfservice
+
+import (
+	"context"
+	"errors"
+	"time"
+
+	"github.com/milepost-log/milepost/internal/desk/authz"
+	"github.com/milepost-log/milepost/internal/desk/form"
+	"github.com/milepost-log/milepost/internal/desk/helpdesk"
+	"github.com/milepost-log/milepost/internal/desk/logclient"
+	"github.com/milepost-log/milepost/internal/desk/notify"
+	"github.com/milepost-log/milepost/internal/desk/readmodel"
+	"github.com/milepost-log/milepost/internal/desk/store"
+	"github.com/milepost-log/milepost/internal/desk/submit"
+	"github.com/milepost-log/milepost/internal/desk/vehicles"
+	"github.com/milepost-log/milepost/internal/desk/visits"
+	"github.com/milepost-log/milepost/verify"
+)
+
+// Service acts for portal users.
+type Service struct {
+	DB       *store.DB
+	Log      *logclient.Client
+	Submit   *submit.Service
+	Notify   *notify.Service
+	Vehicles *vehicles.Service
+	Help     *helpdesk.Service
+	Visits   *visits.Service
+}
+
+// history checks a permission for a vehicle that the user still owns. The result has no records if the host cannot
+// read any yet, as before the first visit.
+func (s *Service) history(
+	ctx context.Context, by authz.Principal, permission authz.Permission, vin string,
+) (*readmodel.History, error) {
+	if err := by.RequireVehicle(permission, vin); err != nil {
+		return nil, err
+	}
+	history, err := s.Vehicles.OwnedHistory(ctx, by, vin)
+	if errors.Is(err, vehicles.ErrUnknown) {
+		return &readmodel.History{VIN: vin, Meaning: &verify.Meaning{}}, nil
+	}
+	return history, err
+}
+
+// today returns the host's calendar day, in the form 2026-01-02.
+func (s *Service) today(ctx context.Context) string {
+	return s.DB.Now().In(s.Log.Zone(ctx)).Format(time.DateOnly)
+}
+
+// Request is a form about one vehicle, which the user is allowed to send.
+type Request struct {
+	form.Spec
+
+	// Send processes the posted form. Invalid input is reported as form.Errors, and nothing is stored.
+	// The field "language" selects the language of any text that is generated.
+	Send func(context.Context, form.Submission) (Result, error)
+}
+
+// Result is the outcome of an accepted Request.
+type Result struct {
+	Path    string // the page that shows it
+	Pending bool   // a record is stored, but the log has not acknowledged it yet
+}
+
+// Plates returns the number plates that the desk stores for a private owner, by VIN.
+func (s *Service) Plates(ctx context.Context, by authz.Principal) (map[string]string, error) {
+	if by.Role != authz.Owner {
+		return nil, nil
+	}
+	return store.Read(ctx, s.DB, func(tx *store.Tx) (plates map[string]string, err error) {
+		err = tx.Get(`SELECT json_group_object(vin, plate) FROM registrations JOIN vehicles ON id = vehicle
+			WHERE customer = ? AND plate <> ''`, by.Client).Scan(store.JSON(&plates))
+		return plates, err
+	})
+}
