@@ -12,6 +12,7 @@ import (
 	"github.com/milepost-log/milepost/certs/files"
 	"github.com/milepost-log/milepost/internal/locale"
 	"github.com/milepost-log/milepost/internal/proofbatch"
+	"github.com/milepost-log/milepost/internal/receipt"
 	"github.com/milepost-log/milepost/node/cluster"
 	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/verify"
@@ -31,10 +32,11 @@ func verifyCommand() *cli.Command {
 		Name: "verify", Usage: "check a proof file, or a folder of them, offline", ArgsUsage: "FILE|DIR",
 		Description: "Needs only the file and a trust policy: no network, account or node.\n" +
 			"Given a folder, it checks every *.mileproof below it in parallel and prints one row per file.\n" +
+			"Given a receipt from a desk (*.milereceipt), it checks and prints the event that the desk recorded.\n" +
 			"Exit status: 0 verified, 1 not verified, 2 the check could not be run. The verdict does not affect it.",
 		Flags: []cli.Flag{
 			policyFlag, jsonFlag, unitFlag, dashboardFlag, leaseFlag, membersFlag,
-			&cli.BoolFlag{Name: "schema", Usage: "print the JSON Schema of the --json output for one file"},
+			&cli.BoolFlag{Name: "schema", Usage: "print the JSON Schema of the --json output for one proof file"},
 			&cli.StringFlag{Name: "vin", Usage: "the `VIN` as it appears on the car, or campaign/NUMBER for a recall"},
 			&cli.DurationFlag{Name: "max-age", Usage: "refuse a file that is older than this, such as 720h"},
 			&cli.BoolFlag{Name: "allow-withheld", Usage: "accept a file in which some records are withheld"},
@@ -70,6 +72,9 @@ func runVerify(c *cli.Context) error {
 	}
 	if q.File, err = files.Read(args[0], verify.MaxFile); err != nil {
 		return err
+	}
+	if receipt.Detect(q.File) {
+		return verifyReceipt(c, q.File, opt)
 	}
 	rep := verify.Verify(q.File, opt)
 	answer := buyer.Of(rep, q)

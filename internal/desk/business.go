@@ -4,6 +4,7 @@ import (
 	"github.com/milepost-log/milepost/internal/desk/billing"
 	"github.com/milepost-log/milepost/internal/desk/helpdesk"
 	"github.com/milepost-log/milepost/internal/desk/receipts"
+	"github.com/milepost-log/milepost/internal/desk/ui/business"
 )
 
 // Business holds the services for customers' accounts, receipts and support.
@@ -21,4 +22,8 @@ func (d *Desk) buildBusiness(logOrigin string) {
 	d.Help = &helpdesk.Service{
 		DB: d.DB, Attachments: d.Attachments, Notify: d.Notify.Post, WorkingDays: d.Log.WorkingDays,
 	}
+}
+
+func (d *Desk) businessPages() business.Pages {
+	return business.Pages{Billing: d.Billing, Receipts: d.Receipts, Help: d.Help, Visits: d.Visits, Now: d.cfg.Now}
 }

@@ -42,16 +42,27 @@ var expectedAccess = map[string][]string{
 		"GET /visit/{id}/review", "GET /visit/{id}/sheet", "POST /visit/{id}/finish", "POST /visit/{id}/progress",
 		"POST /visit/{id}/dismiss", "GET /visit/{id}/papers/{paper}", "GET /customers", "GET /customers/{customer}",
 	},
+	"administrator financier reception": {
+		"GET /billing", "POST /billing", "GET /billing/{customer}", "POST /billing/{customer}",
+		"GET /invoices/{invoice}", "POST /invoices/{invoice}", "GET /invoices/{invoice}/pdf",
+		"GET /invoices/{invoice}/ubl", "GET /receipts/{receipt}", "GET /receipts/{receipt}/file",
+	},
+	"administrator support reception": {
+		"GET /help", "GET /help/{id}", "POST /help/{id}", "GET /tickets", "GET /tickets/{ticket}",
+		"POST /tickets/{ticket}", "GET /tickets/{ticket}/files/{ticketfile}",
+	},
 	"administrator reception": {
 		"GET /clients", "GET /clients/{customer}", "POST /clients/{customer}", "POST /clients/{customer}/withdraw",
 		"GET /clients/{customer}/team", "POST /clients/{customer}/team",
 		"GET /applications/{application}", "POST /applications/{application}",
 		"POST /applications/{application}/decline", "GET /applications/{application}/documents/{number}",
+		"GET /visit/{id}/invoice", "POST /visit/{id}/invoice",
 		"POST /cars/{vin}/share", "POST /cars/{vin}/stop", "GET /cars/{vin}/open/{what}", "POST /cars/{vin}/open/{what}",
 		"GET /cars/{vin}/customer", "POST /cars/{vin}/customer",
 		"POST /customers", "POST /customers/{customer}", "POST /customers/{customer}/vehicles",
 	},
 	"administrator": {
+		"GET /receipts",
 		"GET /people", "POST /people/invite", "POST /people/invitations/{invitation}/revoke", "GET /people/{no}",
 		"POST /people/{no}", "GET /people/{no}/key", "GET /activity", "GET /status", "POST /customers/{customer}/erase",
 	},
@@ -122,6 +133,7 @@ func TestEveryRouteWithEveryRole(t *testing.T) {
 	d := desktest.Start(t)
 	admin := d.Hire("Ada", authz.Administrator)
 	ids := recordCustomerData(t, admin, desktest.VIN(1))
+	maps.Copy(ids, addBillingObjects(t, d, storetest.Value[int64](t, d.DB, `SELECT min(id) FROM customers`)))
 
 	allowed := map[string][]string{}
 	for roles, patterns := range expectedAccess {

@@ -19,6 +19,7 @@ import (
 	"github.com/milepost-log/milepost/internal/desk/selfservice"
 	"github.com/milepost-log/milepost/internal/desk/ui"
 	"github.com/milepost-log/milepost/internal/desk/ui/account"
+	"github.com/milepost-log/milepost/internal/desk/ui/business"
 	"github.com/milepost-log/milepost/internal/desk/ui/portal"
 	"github.com/milepost-log/milepost/internal/desk/ui/staff"
 )
@@ -89,6 +90,7 @@ func (d *Desk) runPortal(ctx context.Context) {
 // PortalRoutes returns every route of the portal with its access rule.
 func (d *Desk) PortalRoutes() []ui.Route {
 	return slices.Concat(
+		d.businessPages().PortalRoutes(),
 		(&account.Pages{Auth: d.PortalAuth, Passkeys: auth.NewPasskeys(d.PortalAuth)}).OwnRoutes(),
 		account.TeamPages{Auth: d.PortalAuth, Clients: d.Clients}.PortalRoutes(),
 		staff.VehiclePages{Vehicles: d.Vehicles}.OwnerRoutes(),
@@ -110,7 +112,7 @@ func (d *Desk) PortalHandler() http.Handler {
 		Origin:       d.PortalURL,
 		CookieName:   "portal",
 		Routes:       d.PortalRoutes(),
-		Templates:    []fs.FS{account.Templates, staff.Templates, portal.Templates},
+		Templates:    []fs.FS{account.Templates, staff.Templates, business.Templates, portal.Templates},
 		Menu:         portal.Menu,
 		Authenticate: d.PortalAuth.Authenticate,
 		HostKinds:    func(ctx context.Context) []string { return d.Log.Host(ctx).Kinds },

@@ -11,6 +11,7 @@ import (
 	"github.com/milepost-log/milepost/internal/desk/auth"
 	"github.com/milepost-log/milepost/internal/desk/ui"
 	"github.com/milepost-log/milepost/internal/desk/ui/account"
+	"github.com/milepost-log/milepost/internal/desk/ui/business"
 	"github.com/milepost-log/milepost/internal/desk/ui/staff"
 	"github.com/milepost-log/milepost/node/web"
 )
@@ -31,6 +32,7 @@ func (d *Desk) buildRoutes() (routes []ui.Route) {
 		},
 		&staff.VisitPages{Visits: d.Visits, Customers: d.Customers},
 		&staff.VehiclePages{Vehicles: d.Vehicles, Customers: d.Customers, Checker: d.checker != nil},
+		d.businessPages(),
 		&staff.CasePages{Cases: d.Cases},
 		&staff.CustomerPages{Customers: d.Customers, Vehicles: d.Vehicles},
 	} {
@@ -47,7 +49,7 @@ func (d *Desk) Handler() http.Handler {
 	return ui.NewHandler(ui.Config{
 		Origin:       d.URL,
 		Routes:       d.routes,
-		Templates:    []fs.FS{account.Templates, staff.Templates},
+		Templates:    []fs.FS{account.Templates, staff.Templates, business.Templates},
 		Menu:         staff.Menu,
 		Static:       d.mountChecker,
 		Authenticate: d.Auth.Authenticate,

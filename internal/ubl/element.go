@@ -2,6 +2,7 @@ package ubl
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/xml"
 	"fmt"
 	"slices"
@@ -34,8 +35,8 @@ func amount(name string, hundredths int64, currency string) element {
 	return basic(name, decimal(hundredths), "currencyID", currency)
 }
 
-func quantity(name string, pieces int64) element {
-	return basic(name, strconv.FormatInt(pieces, 10), "unitCode", "C62")
+func quantity(name string, count int64, unit string) element {
+	return basic(name, strconv.FormatInt(count, 10), "unitCode", cmp.Or(unit, "C62"))
 }
 
 func decimal(hundredths int64) string {

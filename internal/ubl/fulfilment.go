@@ -11,6 +11,7 @@ type Line struct {
 	Item        string // the seller's part number
 	Name        string
 	Quantity    int64
+	Unit        string // UN/ECE code of the quantity's unit; defaults to C62, which means pieces
 	UnitPrice   int64  // without VAT
 	Promised    string // day of delivery, in an order response
 	Outstanding int64  // quantity that follows later, in a despatch advice
@@ -57,7 +58,7 @@ func (r OrderResponse) XML() []byte {
 	for i, line := range r.Lines {
 		content = append(content, aggregate("OrderLine", aggregate("LineItem",
 			basic("ID", line.id(i)),
-			quantity("Quantity", line.Quantity),
+			quantity("Quantity", line.Quantity, line.Unit),
 			amount("LineExtensionAmount", line.Quantity*line.UnitPrice, r.Currency),
 			aggregate("Delivery", aggregate("PromisedDeliveryPeriod", basic("EndDate", line.Promised))),
 			aggregate("Price", amount("PriceAmount", line.UnitPrice, r.Currency)),
@@ -94,8 +95,8 @@ func (d DespatchAdvice) XML() []byte {
 	for i, line := range d.Lines {
 		content = append(content, aggregate("DespatchLine",
 			basic("ID", strconv.Itoa(i+1)),
-			quantity("DeliveredQuantity", line.Quantity),
-			quantity("OutstandingQuantity", line.Outstanding).onlyIf(line.Outstanding > 0),
+			quantity("DeliveredQuantity", line.Quantity, line.Unit),
+			quantity("OutstandingQuantity", line.Outstanding, line.Unit).onlyIf(line.Outstanding > 0),
 			aggregate("OrderLineReference", basic("LineID", line.id(i))),
 			line.item(element{}),
 		))

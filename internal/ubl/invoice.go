@@ -83,7 +83,7 @@ func (v Invoice) XML() []byte {
 		}
 		content = append(content, aggregate(root+"Line",
 			basic("ID", line.id(i)),
-			quantity(quantityName, line.Quantity),
+			quantity(quantityName, line.Quantity, line.Unit),
 			amount("LineExtensionAmount", line.Quantity*line.UnitPrice, v.Currency),
 			line.item(v.taxCategory("ClassifiedTaxCategory", "")),
 			aggregate("Price", amount("PriceAmount", line.UnitPrice, v.Currency)),

@@ -34,8 +34,7 @@ type Order struct {
 // OrderLine is a line of an incoming order.
 type OrderLine struct {
 	Line
-	Unit     string // UN/ECE code of the quantity's unit, such as C62 for pieces; may be empty
-	HasPrice bool   // the buyer stated UnitPrice
+	HasPrice bool // the buyer stated UnitPrice
 }
 
 type orderXML struct {
@@ -143,8 +142,9 @@ func (o *Order) addLine(in lineXML) error {
 	invalid := func(path, reason string) error {
 		return fault.New("field", fmt.Sprintf("OrderLine[%d]/LineItem/%s", len(o.Lines)+1, path), reason)
 	}
-	line := OrderLine{Unit: in.Quantity.Unit, HasPrice: in.Price != nil, Line: Line{
+	line := OrderLine{HasPrice: in.Price != nil, Line: Line{
 		ID: tidy(in.ID), Item: cmp.Or(tidy(in.SellersItem), tidy(in.ManufacturersItem)), Name: tidy(in.Name),
+		Unit: in.Quantity.Unit,
 	}}
 	if line.Item == "" {
 		return invalid("Item/SellersItemIdentification/ID", "the part number is missing")

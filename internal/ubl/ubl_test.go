@@ -21,8 +21,8 @@ func TestOfficialOrderIsRead(t *testing.T) {
 	}
 	want := &Order{ID: "34", Currency: "SEK", Address: "Rådhusgatan 5, 2nd floor, 11000 Stockholm, SE"}
 	want.Lines = []OrderLine{
-		{Line{ID: "1", Item: "SItemNo001", Name: "Falu Rödfärg", Quantity: 120, UnitPrice: 50_00}, "LTR", true},
-		{Line{ID: "2", Item: "SItemNo011", Name: "Pensel 20 mm", Quantity: 15, UnitPrice: 15_00}, "C62", true},
+		{Line{ID: "1", Item: "SItemNo001", Name: "Falu Rödfärg", Quantity: 120, UnitPrice: 50_00, Unit: "LTR"}, true},
+		{Line{ID: "2", Item: "SItemNo011", Name: "Pensel 20 mm", Quantity: 15, UnitPrice: 15_00, Unit: "C62"}, true},
 	}
 	if got, err := ParseOrder(data); !reflect.DeepEqual(got, want) {
 		t.Errorf("got %+v, %v", got, err)

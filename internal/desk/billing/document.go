@@ -19,7 +19,8 @@ type Line struct {
 	Item        string `json:"item,omitempty"` // part number
 	Description string `json:"description"`
 	Quantity    int64  `json:"quantity"`
-	UnitPrice   int64  `json:"unit_price"` // hundredths, without VAT; negative for a discount
+	Unit        string `json:"unit,omitempty"` // UN/ECE code; empty for pieces
+	UnitPrice   int64  `json:"unit_price"`     // hundredths, without VAT; negative for a discount
 }
 
 // Total returns the line's value without VAT.
@@ -176,7 +177,7 @@ func (d Document) UBL() []byte {
 	}
 	for _, line := range d.Lines {
 		out.Lines = append(out.Lines, ubl.Line{
-			Item: line.Item, Name: line.Description, Quantity: line.Quantity, UnitPrice: line.UnitPrice,
+			Item: line.Item, Name: line.Description, Quantity: line.Quantity, Unit: line.Unit, UnitPrice: line.UnitPrice,
 		})
 	}
 	return out.XML()

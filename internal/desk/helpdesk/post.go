@@ -64,6 +64,12 @@ func (s *Service) Post(ctx context.Context, by authz.Principal, post Post) (tick
 	if !mayAccess(by, by.Client) || post.Ticket == 0 && by.Client == 0 {
 		return Ticket{}, authz.ErrForbidden
 	}
+	if post.Ticket != 0 {
+		_, err := store.Read(ctx, s.DB, func(tx *store.Tx) (Ticket, error) { return loadTicket(tx, by, post.Ticket) })
+		if err != nil {
+			return Ticket{}, err
+		}
+	}
 	if err := post.validate(); err != nil {
 		return Ticket{}, err
 	}

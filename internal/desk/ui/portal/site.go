@@ -17,6 +17,8 @@ var Templates embed.FS
 var Menu = []ui.MenuItem{
 	{Section: "home", Label: i18n.M("menu.home"), URL: "/", Permission: authz.UsePortal},
 	{Section: "settings", Label: i18n.M("portal.settings"), URL: "/settings", Permission: authz.UsePortal},
+	{Section: "billing", Label: i18n.M("menu.billing"), URL: "/billing", Permission: authz.ViewInvoices},
+	{Section: "help", Label: i18n.M("menu.help"), URL: "/help", Permission: authz.UsePortal},
 }
 
 // withVIN passes the normalised {vin} of the path to a handler.

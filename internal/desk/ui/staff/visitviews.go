@@ -143,6 +143,7 @@ type savedVisitView struct {
 	Refusal      *i18n.Error // nil unless the log refused a record
 	SentFiles    int         // files that a pending or accepted record refers to, unless erased
 
+	CanInvoice   bool
 	CanOpenCases bool
 	CanCorrect   bool
 	Correction   string // the corrected mileage as typed
@@ -153,6 +154,7 @@ func (p *VisitPages) renderSaved(r *ui.Request, v *visits.Visit, problems form.E
 	view := savedVisitView{
 		Heading: i18n.M("repair.title"), Pending: v.Outcome.Has(submit.Pending),
 		ProgressForm: progressForm(r, v, problems),
+		CanInvoice:   r.Principal.Can(authz.ManageBilling),
 		CanOpenCases: r.Principal.Can(authz.OpenCases),
 		CanCorrect:   p.Visits.Correctable(v), Correction: r.PostForm.Get("km"), Errors: problems,
 	}

@@ -1,0 +1,93 @@
+package business
+
+import (
+	"errors"
+	"strconv"
+	"strings"
+
+	"github.com/milepost-log/milepost/internal/desk/drafts"
+	"github.com/milepost-log/milepost/internal/desk/form"
+	"github.com/milepost-log/milepost/internal/desk/i18n"
+	"github.com/milepost-log/milepost/internal/desk/money"
+	"github.com/milepost-log/milepost/internal/desk/store"
+	"github.com/milepost-log/milepost/internal/desk/ui"
+)
+
+// formPage is a page whose forms post back to it.
+type formPage interface {
+	render(r *ui.Request, errs form.Errors) error
+	submit(r *ui.Request, files []form.Upload) (redirectTo string, err error)
+}
+
+func show(page formPage) ui.Handler {
+	return func(r *ui.Request) error { return page.render(r, nil) }
+}
+
+// post submits a form, and shows the page again with the user's input if the user can correct it.
+func post(page formPage) ui.Handler {
+	return func(r *ui.Request) error {
+		submission, err := r.ReadForm()
+		if err != nil {
+			return err
+		}
+		if len(submission.Errors) > 0 {
+			return page.render(r, submission.Errors)
+		}
+		target, err := page.submit(r, submission.Files)
+		if errs, ok := errors.AsType[form.Errors](err); ok {
+			return page.render(r, errs)
+		}
+		if refused, ok := errors.AsType[*i18n.Error](err); ok && refused.Code == "field" {
+			return page.render(r, form.Errors{"": refused.Message})
+		}
+		if errors.Is(err, store.ErrConflict) {
+			r.PostForm.Del("revision")
+			return page.render(r, form.Errors{"": i18n.M("billing.conflict")})
+		}
+		if err != nil {
+			return err
+		}
+		return r.Redirect(target)
+	}
+}
+
+// present prepares a form, with the user's input if it is the form that was refused.
+func (p Pages) present(r *ui.Request, spec form.Spec, errs form.Errors) form.View {
+	view := form.View{Spec: spec, ID: drafts.NewID(p.Now()), Action: r.URL.EscapedPath()}
+	if r.PostFormValue("do") == spec.Name {
+		view.Values, view.Errors = r.PostForm, errs
+	}
+	return view
+}
+
+// refused reports whether a form must be shown again, even if a colleague has made it unnecessary in the meantime.
+func refused(r *ui.Request, name string) bool { return r.PostFormValue("do") == name }
+
+func pageAt(r *ui.Request, template, section string, title i18n.Message) ui.Page {
+	return ui.Page{Template: template, Section: section, Title: title, URL: r.URL.RequestURI()}
+}
+
+// wholeNumber parses an ID, revision or quantity. It returns -1, which every service rejects, for invalid text.
+func wholeNumber(text string) int64 {
+	n, err := strconv.ParseInt(strings.TrimSpace(text), 10, 64)
+	if err != nil {
+		return -1
+	}
+	return n
+}
+
+func revisionField(revision int64) form.Field {
+	return form.Field{Name: "revision", Kind: form.Hidden, Value: strconv.FormatInt(revision, 10)}
+}
+
+func newTable(pager ui.Pager, labels ...i18n.Message) ui.Table {
+	list := ui.Table{Pager: pager}
+	for _, label := range labels {
+		list.Columns = append(list.Columns, ui.Column{Label: label})
+	}
+	return list
+}
+
+func moneyCell(amount money.Amount) ui.Cell { return ui.Cell{Text: i18n.Value(amount)} }
+
+func dayCell(day string) ui.Cell { return ui.Cell{Text: i18n.Value(i18n.Day(day))} }
