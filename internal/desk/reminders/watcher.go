@@ -15,6 +15,7 @@ import (
 	"github.com/milepost-log/milepost/internal/desk/readmodel"
 	"github.com/milepost-log/milepost/internal/desk/store"
 	"github.com/milepost-log/milepost/internal/desk/vehicles"
+	"github.com/milepost-log/milepost/internal/desk/visits"
 	"github.com/milepost-log/milepost/node/client"
 	"github.com/milepost-log/milepost/verify/access"
 )
@@ -41,9 +42,10 @@ type Watcher struct {
 func (w *Watcher) Observe(ctx context.Context, _ *client.Client, history *readmodel.History) func(*store.Tx) error {
 	o := observation{
 		vin: history.VIN, logSize: int64(history.Response.Size), soldAt: history.Ownership().LoggedAt,
-		findings: evaluate(history, w.DB.Now()),
+		findings: evaluate(history, w.DB.Now()), latest: map[string]occurrence{},
 	}
-	o.reads, o.unusedLink = w.readsOf(ctx, history)
+	w.noteReads(ctx, history, &o)
+	w.noteRepairs(ctx, history, &o)
 	return func(tx *store.Tx) error { return w.save(tx, o) }
 }
 
@@ -53,24 +55,26 @@ type observation struct {
 	vin        string
 	logSize    int64
 	soldAt     time.Time
-	reads      map[string]read // the latest by each member or link
+	latest     map[string]occurrence // by topic
 	unusedLink bool
 }
 
-type read struct {
-	at      time.Time
-	message i18n.Message
+// occurrence is news only to a client who had the vehicle at the time.
+type occurrence struct {
+	notify.Event
+	at time.Time
 }
 
-func (w *Watcher) readsOf(ctx context.Context, history *readmodel.History) (reads map[string]read, unusedLink bool) {
-	reads = map[string]read{}
+// noteReads adds the latest read by each other member and each link.
+func (w *Watcher) noteReads(ctx context.Context, history *readmodel.History, o *observation) {
 	note := func(member, link, loggedAt string) {
+		event := notify.Event{Kind: notify.Reader, Topic: link, State: "read", Message: i18n.M("reminder.reader.link")}
+		if member != "" {
+			event.Topic, event.Message = member, i18n.M("reminder.reader", "member", w.Log.Member(ctx, member).LegalName)
+		}
 		at, _ := time.Parse(time.RFC3339Nano, loggedAt) // formatted by package access
-		switch {
-		case member == "":
-			reads[link] = read{at, i18n.M("reminder.reader.link")}
-		case member != w.Log.Name() && at.After(reads[member].at):
-			reads[member] = read{at, i18n.M("reminder.reader", "member", w.Log.Member(ctx, member).LegalName)}
+		if member != w.Log.Name() && at.After(o.latest[event.Topic].at) {
+			o.latest[event.Topic] = occurrence{event, at}
 		}
 	}
 	response := history.Response
@@ -82,10 +86,23 @@ func (w *Watcher) readsOf(ctx context.Context, history *readmodel.History) (read
 		if uses := len(grant.Used); uses > 0 {
 			note(grant.Member, grant.Grant, grant.Used[uses-1].Time)
 		} else if grant.Member == "" && grant.State == "in_force" {
-			unusedLink = true
+			o.unusedLink = true
 		}
 	}
-	return reads, unusedLink
+}
+
+// noteRepairs adds the stage of each repair order at another member. The host's own orders notify clients directly.
+func (w *Watcher) noteRepairs(ctx context.Context, history *readmodel.History, o *observation) {
+	for _, r := range recordsOf(history, "service.progress/1") {
+		if r.Author == w.Log.Name() {
+			continue
+		}
+		topic, stage := r.Author+" "+r.Body.Get("order").Str, r.Body.Get("state").Str
+		message := i18n.M("reminder.repair",
+			"member", w.Log.Member(ctx, r.Author).LegalName, "stage", visits.Stage(stage).Label())
+		event := notify.Event{Kind: notify.Repair, Topic: topic, State: stage, Message: message}
+		o.latest[topic] = occurrence{event, r.EventTime.Add(time.Second)} // event times are rounded down
+	}
 }
 
 func (w *Watcher) save(tx *store.Tx, o observation) error {
@@ -107,9 +124,9 @@ func (w *Watcher) save(tx *store.Tx, o observation) error {
 			o.logSize, tx.Now().Add(time.Minute), o.vin)
 	}
 
-	for _, reader := range slices.Sorted(maps.Keys(o.reads)) {
-		if o.reads[reader].at.After(assigned) {
-			o.add(notify.Reader, reader, "read", o.reads[reader].message)
+	for _, topic := range slices.Sorted(maps.Keys(o.latest)) {
+		if o.latest[topic].at.After(assigned) {
+			o.events = append(o.events, o.latest[topic].Event)
 		}
 	}
 	for _, event := range o.events {

@@ -24,14 +24,14 @@ const maxBookings = 3
 // RepairPath returns the URL path of a repair order on the portal.
 func RepairPath(id string) string { return "/repairs/" + id }
 
-// Activity is a vehicle's condition, with the repair orders and corrections of the user's ownership, newest first.
+// Activity is a vehicle's condition, with the repair orders and cases of the user's ownership, newest first.
 type Activity struct {
-	Condition   []form.Fact
-	Repairs     store.Page[*visits.Visit]
-	Corrections []vehicles.CaseLink
+	Condition []form.Fact
+	Repairs   store.Page[*visits.Visit]
+	Cases     []vehicles.CaseLink
 }
 
-// Activity returns a vehicle's condition, corrections and a page of its repair orders.
+// Activity returns a vehicle's condition, cases and a page of its repair orders.
 func (s *Service) Activity(ctx context.Context, by authz.Principal, vin, after string) (activity Activity, err error) {
 	history, err := s.history(ctx, by, authz.UsePortal, vin)
 	if err != nil {
@@ -40,8 +40,8 @@ func (s *Service) Activity(ctx context.Context, by authz.Principal, vin, after s
 	activity.Condition = reminders.Condition(history)
 	from := vehicles.OwnedFrom(by, history)
 	for _, status := range slices.Backward(history.Meaning.Cases) {
-		if opened := time.UnixMilli(status.Opened); status.Kind == "correction" && opened.After(from) {
-			activity.Corrections = append(activity.Corrections, vehicles.CaseLink{
+		if opened := time.UnixMilli(status.Opened); status.Kind != "recall" && opened.After(from) {
+			activity.Cases = append(activity.Cases, vehicles.CaseLink{
 				Kind: vehicles.CodeLabel("case.kind", status.Kind), State: vehicles.CodeLabel("case.state", status.State),
 				Opened: opened,
 			})

@@ -9,6 +9,7 @@ import (
 
 	"github.com/milepost-log/milepost/internal/desk/authz"
 	"github.com/milepost-log/milepost/internal/desk/desktest"
+	"github.com/milepost-log/milepost/internal/desk/drafts"
 	"github.com/milepost-log/milepost/internal/desk/store"
 	"github.com/milepost-log/milepost/internal/desk/store/storetest"
 	"github.com/milepost-log/milepost/record"
@@ -47,6 +48,13 @@ func TestRemindersAreSentOnce(t *testing.T) {
 	scan(`"mil_on":false`)
 	scan(misfire)
 	g.wantMails(2, "P0301")
+	log.Enter(desktest.Turin, "service.progress/1", vin,
+		fmt.Sprintf(`{"order":%q,"state":"awaiting_parts"}`, drafts.NewID(log.Now())))
+	log.Enter(desktest.Manufacturer, "warranty.cover/1", vin, `{"coverage":"powertrain","starts":"2020-01-02",
+		"ends":"2099-01-01","parts_groups":["engine"],"transferable":true}`)
+	g.settle()
+	g.wantMails(1, "Repair at")
+	owner.Get("/cars/" + vin).Shows("1 January 2099")
 
 	mailer := g.PortalVisitor()
 	calendar := g.path(owner.Post("/settings/calendar", desktest.Set(nil, "do", "enable")).Find(`id="address">([^<]+)`))
