@@ -113,6 +113,8 @@ func TestWorkReachesTheOtherParties(t *testing.T) {
 	b.Wait(`document.querySelector("#notes .bad")?.parentElement.innerText.includes("stolen")`)
 	b.Open(p.card)
 	b.Wait(`document.querySelector(".answer.bad")`)
+	b.Wait(`document.querySelector(".plot .dim").getBoundingClientRect().right <
+		document.querySelector(".plot .way").getBoundingClientRect().left`)
 	b.Inspect("card-stolen")
 	b.Click(`a[href$="/sheet"]`)
 	b.See("older entries are not shown")

@@ -41,6 +41,12 @@ func Alerts(history *readmodel.History, lang i18n.Language) (facts []form.Fact) 
 	return facts
 }
 
+// alertsBelowVerdict omits the alert that the verdict already states.
+func alertsBelowVerdict(history *readmodel.History, lang i18n.Language) []form.Fact {
+	stated := Verdict(history, lang).Detail.String()
+	return slices.DeleteFunc(Alerts(history, lang), func(alert form.Fact) bool { return alert.Text.String() == stated })
+}
+
 // DueServices lists the services of the manufacturer's plans that are due. If km is not 0, it is the total distance
 // that the vehicle has covered by now, which the history may not show yet.
 func DueServices(history *readmodel.History, km int64) (facts []form.Fact) {

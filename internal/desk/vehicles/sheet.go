@@ -35,7 +35,7 @@ func (s *Service) Sheet(ctx context.Context, by authz.Principal, vin string, lan
 	}
 	sheet := &Sheet{
 		VIN: vin, Title: history.Title(), PrintedAt: s.cfg.DB.Now(),
-		Verdict: Verdict(history, lang), Alerts: Alerts(history, lang),
+		Verdict: Verdict(history, lang), Alerts: alertsBelowVerdict(history, lang),
 	}
 	if len(history.Recalls) > 0 {
 		sheet.Alerts = append(sheet.Alerts, form.Fact{Tone: "warn", Text: i18n.M("visit.recall", "number", history.Recalls)})
