@@ -43,6 +43,7 @@ type Config struct {
 // Desk is an open desk. Handler serves its pages, and Run does its background work.
 type Desk struct {
 	Services
+	FleetServices
 	Business
 	Portal
 	URL *url.URL // Config.URL, normalised
@@ -83,6 +84,7 @@ func Open(ctx context.Context, cfg Config) (_ *Desk, err error) {
 		return nil, err
 	}
 	d.buildServices(founding.Origin)
+	d.buildFleetServices()
 	d.buildBusiness(founding.Origin)
 	d.buildPortalServices()
 	if err = d.Submit.Start(ctx, founding.Genesis); err == nil {
@@ -121,6 +123,7 @@ func (d *Desk) Run(ctx context.Context) {
 	var running sync.WaitGroup
 	running.Go(func() { d.Jobs.Run(ctx) })
 	running.Go(func() { d.Model.Run(ctx) })
+	running.Go(func() { d.Facts.Run(ctx) })
 	running.Go(func() { d.Receipts.Run(ctx) })
 	running.Go(func() { d.runPortal(ctx) })
 	if d.checker != nil {

@@ -28,7 +28,7 @@ var expectedAccess = map[string][]string{
 	"administrator reception workshop support arbitrator financier reader customer": {
 		"GET /{$}", "POST /stay", "GET /account", "POST /account/password", "POST /account/passkeys/{passkey}/remove",
 		"GET /cars", "GET /cars/{vin}", "GET /cars/{vin}/proof", "GET /cars/{vin}/report",
-		"GET /cars/{vin}/documents/{leaf}/{number}", "GET /cars/{vin}/sheet",
+		"GET /cars/{vin}/documents/{leaf}/{number}", "GET /cars/{vin}/forecast", "GET /cars/{vin}/sheet",
 	},
 	"administrator reception workshop support arbitrator financier reader": {
 		"GET /cases", "GET /cases/{vin}/{case}", "GET /cases/{vin}/{case}/report",
@@ -52,6 +52,8 @@ var expectedAccess = map[string][]string{
 		"POST /tickets/{ticket}", "GET /tickets/{ticket}/files/{ticketfile}",
 	},
 	"administrator reception": {
+		"GET /damage", "GET /damage/{report}", "POST /damage/{report}", "POST /damage/{report}/claim",
+		"GET /damage/{report}/photos/{photo}", "GET /contacts", "POST /contacts/{vin}", "GET /market", "POST /market",
 		"GET /clients", "GET /clients/{customer}", "POST /clients/{customer}", "POST /clients/{customer}/withdraw",
 		"GET /clients/{customer}/team", "POST /clients/{customer}/team",
 		"GET /applications/{application}", "POST /applications/{application}",
@@ -134,6 +136,7 @@ func TestEveryRouteWithEveryRole(t *testing.T) {
 	admin := d.Hire("Ada", authz.Administrator)
 	ids := recordCustomerData(t, admin, desktest.VIN(1))
 	maps.Copy(ids, addBillingObjects(t, d, storetest.Value[int64](t, d.DB, `SELECT min(id) FROM customers`)))
+	ids["report"], ids["photo"] = damageIDs(t, d)
 
 	allowed := map[string][]string{}
 	for roles, patterns := range expectedAccess {

@@ -20,6 +20,7 @@ import (
 	"github.com/milepost-log/milepost/internal/desk/ui"
 	"github.com/milepost-log/milepost/internal/desk/ui/account"
 	"github.com/milepost-log/milepost/internal/desk/ui/business"
+	"github.com/milepost-log/milepost/internal/desk/ui/fleet"
 	"github.com/milepost-log/milepost/internal/desk/ui/portal"
 	"github.com/milepost-log/milepost/internal/desk/ui/staff"
 )
@@ -92,6 +93,7 @@ func (d *Desk) PortalRoutes() []ui.Route {
 	return slices.Concat(
 		d.businessPages().PortalRoutes(),
 		(&account.Pages{Auth: d.PortalAuth, Passkeys: auth.NewPasskeys(d.PortalAuth)}).OwnRoutes(),
+		d.fleetPages().PortalRoutes(),
 		account.TeamPages{Auth: d.PortalAuth, Clients: d.Clients}.PortalRoutes(),
 		staff.VehiclePages{Vehicles: d.Vehicles}.OwnerRoutes(),
 		portal.VehiclePages{Vehicles: d.Vehicles, SelfService: d.SelfService, Now: d.cfg.Now}.Routes(),
@@ -112,7 +114,7 @@ func (d *Desk) PortalHandler() http.Handler {
 		Origin:       d.PortalURL,
 		CookieName:   "portal",
 		Routes:       d.PortalRoutes(),
-		Templates:    []fs.FS{account.Templates, staff.Templates, business.Templates, portal.Templates},
+		Templates:    []fs.FS{account.Templates, staff.Templates, business.Templates, fleet.Templates, portal.Templates},
 		Menu:         portal.Menu,
 		Authenticate: d.PortalAuth.Authenticate,
 		HostKinds:    func(ctx context.Context) []string { return d.Log.Host(ctx).Kinds },

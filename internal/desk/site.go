@@ -12,6 +12,7 @@ import (
 	"github.com/milepost-log/milepost/internal/desk/ui"
 	"github.com/milepost-log/milepost/internal/desk/ui/account"
 	"github.com/milepost-log/milepost/internal/desk/ui/business"
+	"github.com/milepost-log/milepost/internal/desk/ui/fleet"
 	"github.com/milepost-log/milepost/internal/desk/ui/staff"
 	"github.com/milepost-log/milepost/node/web"
 )
@@ -29,12 +30,14 @@ func (d *Desk) buildRoutes() (routes []ui.Route) {
 		},
 		&staff.TodayPages{
 			Auth: d.Auth, Visits: d.Visits, Cases: d.Cases, Submit: d.Submit, Now: d.cfg.Now,
+			Damage: d.Damage,
 		},
 		&staff.VisitPages{Visits: d.Visits, Customers: d.Customers},
 		&staff.VehiclePages{Vehicles: d.Vehicles, Customers: d.Customers, Checker: d.checker != nil},
 		d.businessPages(),
 		&staff.CasePages{Cases: d.Cases},
 		&staff.CustomerPages{Customers: d.Customers, Vehicles: d.Vehicles},
+		d.fleetPages(),
 	} {
 		routes = append(routes, pages.Routes()...)
 	}
@@ -49,7 +52,7 @@ func (d *Desk) Handler() http.Handler {
 	return ui.NewHandler(ui.Config{
 		Origin:       d.URL,
 		Routes:       d.routes,
-		Templates:    []fs.FS{account.Templates, staff.Templates, business.Templates},
+		Templates:    []fs.FS{account.Templates, staff.Templates, business.Templates, fleet.Templates},
 		Menu:         staff.Menu,
 		Static:       d.mountChecker,
 		Authenticate: d.Auth.Authenticate,

@@ -2,6 +2,7 @@ package forecast
 
 import (
 	"math"
+	"slices"
 	"time"
 )
 
@@ -29,13 +30,12 @@ type Event struct {
 
 // Experience summarises one vehicle's repairs up to a date, giving more weight to recent ones.
 type Experience struct {
-	Since time.Time // first record
-
 	exposure float64 // weighted years of observation
-	kinds    map[string]tally
+	tallies  []tally // one per kind; a vehicle has so few that a slice is faster than a map
 }
 
 type tally struct {
+	kind     string
 	count    int
 	weighted float64
 	last     time.Time
@@ -51,17 +51,37 @@ func Observe(events []Event, asOf time.Time) (e Experience, ok bool) {
 		return Experience{}, false
 	}
 	weight := func(at time.Time) float64 { return math.Exp(-years(asOf.Sub(at)) / memoryYears) }
-	e = Experience{Since: events[0].At, exposure: memoryYears * (1 - weight(events[0].At)), kinds: map[string]tally{}}
+	e.exposure = memoryYears * (1 - weight(events[0].At))
+	tallies := make([]tally, 0, 16)
 	for _, event := range events {
-		if t := e.kinds[event.Kind]; event.Kind != "" && event.At.Sub(t.last) >= episode {
-			e.kinds[event.Kind] = tally{count: t.count + 1, weighted: t.weighted + weight(event.At), last: event.At}
+		if event.Kind == "" {
+			continue
+		}
+		i := indexOf(tallies, event.Kind)
+		if i < 0 {
+			i, tallies = len(tallies), append(tallies, tally{kind: event.Kind})
+		}
+		if t := &tallies[i]; t.count == 0 || event.At.Sub(t.last) >= episode {
+			t.count, t.weighted, t.last = t.count+1, t.weighted+weight(event.At), event.At
 		}
 	}
+	e.tallies = append(e.tallies, tallies...)
 	return e, true
 }
 
+func indexOf(tallies []tally, kind string) int {
+	return slices.IndexFunc(tallies, func(t tally) bool { return t.kind == kind })
+}
+
+func (e Experience) tally(kind string) tally {
+	if i := indexOf(e.tallies, kind); i >= 0 {
+		return e.tallies[i]
+	}
+	return tally{}
+}
+
 // Repairs returns the number of repairs of one kind.
-func (e Experience) Repairs(kind string) int { return e.kinds[kind].count }
+func (e Experience) Repairs(kind string) int { return e.tally(kind).count }
 
 // RepairRate is the gamma distribution of the yearly rate of one kind of repair across a fleet.
 type RepairRate struct {
@@ -78,47 +98,55 @@ func FitRepairRates(fleet []Experience) map[string]RepairRate {
 	if len(fleet) < minVehicles {
 		return nil
 	}
-	rates, exposure := map[string]RepairRate{}, 0.0
+	var exposure, squaredExposure float64
+	byKind := map[string]*moments{}
 	for _, e := range fleet {
 		exposure += e.exposure
-	}
-	for _, e := range fleet {
-		for kind, t := range e.kinds {
-			rate := rates[kind]
-			rate.Repairs += t.count
-			rate.mean += t.weighted / exposure
-			rates[kind] = rate
+		squaredExposure += e.exposure * e.exposure
+		for _, t := range e.tallies {
+			if byKind[t.kind] == nil {
+				byKind[t.kind] = new(moments)
+			}
+			byKind[t.kind].add(t, e.exposure)
 		}
 	}
-	for kind, rate := range rates {
-		if rate.Repairs < minRepairs {
-			delete(rates, kind)
-			continue
+	rates := map[string]RepairRate{}
+	for kind, m := range byKind {
+		if m.repairs >= minRepairs {
+			mean, shape := m.fit(exposure, squaredExposure)
+			rates[kind] = RepairRate{Kind: kind, Vehicles: len(fleet), Repairs: m.repairs, mean: mean, shape: shape}
 		}
-		rate.Kind, rate.Vehicles, rate.shape = kind, len(fleet), fitShape(fleet, kind, rate.mean)
-		rates[kind] = rate
 	}
 	return rates
 }
 
-// fitShape attributes to differences between vehicles the variance that chance does not explain.
-func fitShape(fleet []Experience, kind string, mean float64) float64 {
-	var excess, scale float64
-	for _, e := range fleet {
-		expected := mean * e.exposure
-		deviation := e.kinds[kind].weighted - expected
-		chance := expected * (1 - e.exposure/(2*memoryYears)) // variance of an exponentially weighted Poisson count
-		excess += deviation*deviation - chance
-		scale += expected * expected
+// moments sums up the vehicles' weighted counts of one kind of repair.
+type moments struct {
+	repairs                     int
+	sum, squares, timesExposure float64
+}
+
+func (m *moments) add(t tally, exposure float64) {
+	m.repairs += t.count
+	m.sum += t.weighted
+	m.squares += t.weighted * t.weighted
+	m.timesExposure += t.weighted * exposure
+}
+
+// fit attributes to differences between vehicles the variance that chance does not explain.
+func (m *moments) fit(exposure, squaredExposure float64) (mean, shape float64) {
+	mean = m.sum / exposure
+	scale := mean * mean * squaredExposure
+	observed := m.squares - 2*mean*m.timesExposure + scale
+	chance := mean * (exposure - squaredExposure/(2*memoryYears)) // variance of exponentially weighted Poisson counts
+	if observed <= chance {
+		return mean, maxShape
 	}
-	if excess <= 0 {
-		return maxShape
-	}
-	return min(maxShape, max(minShape, scale/excess))
+	return mean, min(maxShape, max(minShape, scale/(observed-chance)))
 }
 
 // Chance returns the probability that a vehicle needs at least one such repair within the Horizon.
 func (r RepairRate) Chance(e Experience) float64 {
-	shape, rate := r.shape+e.kinds[r.Kind].weighted, r.shape/r.mean+e.exposure
-	return 1 - math.Pow(rate/(rate+years(Horizon)), shape)
+	shape, rate := r.shape+e.tally(r.Kind).weighted, r.shape/r.mean+e.exposure
+	return 1 - math.Exp(-shape*math.Log1p(years(Horizon)/rate))
 }

@@ -41,6 +41,12 @@ func Retain(tx *store.Tx, vin string, customerSince time.Time) (id int64, err er
 		check_at = CASE WHEN ?1 > 0 AND NOT has_customer THEN 0 ELSE check_at END WHERE id = ?2`, customerSince, id)
 }
 
+// RequestRead makes the model read the histories of those vehicles again that still have a customer.
+func RequestRead(tx *store.Tx, vins []string) error {
+	return tx.Exec(`UPDATE vehicles SET check_at = 0 WHERE has_customer AND vin IN (SELECT value FROM json_each(?))`,
+		store.JSON(&vins))
+}
+
 func ensureVehicle(tx *store.Tx, vin string) (int64, error) {
 	id, err := store.Value[int64](tx, `SELECT id FROM vehicles WHERE vin = ?`, vin)
 	if !errors.Is(err, store.ErrNotFound) {
@@ -130,6 +136,7 @@ func dropVehicles(tx *store.Tx, condition string, args ...any) error {
 	for _, statement := range []string{
 		`DELETE FROM vehicles WHERE NOT local AND ` + condition,
 		`DELETE FROM cases WHERE ` + condition,
+		`DELETE FROM vehicle_facts WHERE ` + condition,
 		`DELETE FROM vehicle_terms WHERE field = '` + string(search.Name) + `'
 			AND item IN (SELECT id FROM vehicles WHERE ` + condition + `)`,
 		`UPDATE vehicles SET name = '', reading_value = 0, reading_unit = '', reading_at = 0 WHERE ` + condition,

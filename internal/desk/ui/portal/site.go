@@ -16,6 +16,8 @@ var Templates embed.FS
 // Menu is the main menu of the portal.
 var Menu = []ui.MenuItem{
 	{Section: "home", Label: i18n.M("menu.home"), URL: "/", Permission: authz.UsePortal},
+	{Section: "fleet", Label: i18n.M("menu.fleet"), URL: "/fleet", Permission: authz.ViewFleet},
+	{Section: "damage", Label: i18n.M("menu.damage"), URL: "/damage", Permission: authz.RequestService},
 	{Section: "settings", Label: i18n.M("portal.settings"), URL: "/settings", Permission: authz.UsePortal},
 	{Section: "billing", Label: i18n.M("menu.billing"), URL: "/billing", Permission: authz.ViewInvoices},
 	{Section: "help", Label: i18n.M("menu.help"), URL: "/help", Permission: authz.UsePortal},

@@ -8,6 +8,7 @@ import (
 	"github.com/milepost-log/milepost/internal/desk/auth"
 	"github.com/milepost-log/milepost/internal/desk/authz"
 	"github.com/milepost-log/milepost/internal/desk/casework"
+	"github.com/milepost-log/milepost/internal/desk/damage"
 	"github.com/milepost-log/milepost/internal/desk/i18n"
 	"github.com/milepost-log/milepost/internal/desk/submit"
 	"github.com/milepost-log/milepost/internal/desk/ui"
@@ -19,6 +20,7 @@ type TodayPages struct {
 	Auth   *auth.Service
 	Visits *visits.Service
 	Cases  *casework.Service
+	Damage *damage.Service
 	Submit *submit.Service
 	Now    func() time.Time
 }
@@ -42,6 +44,7 @@ type todayView struct {
 
 	VisitDrafts, FormDrafts, Pending, Refused workList
 
+	DamageReports        int // awaiting a response
 	Uploads, FailedJobs  int
 	CanCheckIn, CanRetry bool
 }
@@ -77,6 +80,9 @@ func (p *TodayPages) show(r *ui.Request) (err error) {
 		CanCheckIn: r.Principal.Can(authz.EnterVisits) && p.Visits.Available(r.Context()),
 	}
 	if view.Setup, err = p.Auth.Setup(r.Context(), r.Principal); err != nil {
+		return err
+	}
+	if view.DamageReports, err = p.Damage.Waiting(r.Context(), r.Principal); err != nil {
 		return err
 	}
 	if err := p.addBacklog(r, &view); err != nil {

@@ -1,0 +1,98 @@
+package fleets
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/milepost-log/milepost/internal/desk/money"
+)
+
+// Costs holds one sum per currency.
+type Costs []money.Amount
+
+func (c *Costs) add(amount money.Amount) {
+	for i := range *c {
+		if (*c)[i].Currency == amount.Currency {
+			(*c)[i].Hundredths += amount.Hundredths
+			return
+		}
+	}
+	if !amount.IsZero() {
+		*c = append(*c, amount)
+	}
+}
+
+// In returns the sum in one currency, or the zero value if there is none.
+func (c Costs) In(currency string) money.Amount {
+	for _, sum := range c {
+		if sum.Currency == currency {
+			return sum
+		}
+	}
+	return money.Amount{}
+}
+
+// Totals sums up a vehicle, a group or the whole fleet.
+type Totals struct {
+	Vehicles     int
+	Lines        int
+	Repairs      int // lines that were neither maintenance, inspection nor recall
+	Unpriced     int // lines that the customer paid, at an unknown price
+	Cost         Costs
+	DowntimeDays float64
+	KM           float64
+
+	measuredCost Costs    // of the vehicles that contribute to KM
+	latest       *Vehicle // the last one that was counted
+}
+
+// PerKM returns the cost per kilometre in currency units. Vehicles without a measured distance are left out.
+func (t *Totals) PerKM(currency string) (cost float64, ok bool) {
+	if t.KM < 1 || t.measuredCost.In(currency).IsZero() {
+		return 0, false
+	}
+	return float64(t.measuredCost.In(currency).Hundredths) / 100 / t.KM, true
+}
+
+// count relies on vehicles being added one after another.
+func (t *Totals) count(v *Vehicle) {
+	if t.latest != v {
+		t.Vehicles, t.latest = t.Vehicles+1, v
+	}
+}
+
+func (t *Totals) addLine(work Work) {
+	t.count(work.Vehicle)
+	t.Lines++
+	t.Cost.add(work.Cost)
+	if work.Vehicle.Totals.KM > 0 {
+		t.measuredCost.add(work.Cost)
+	}
+	if work.Visit.Repair {
+		t.Repairs++
+	}
+	if work.Unpriced {
+		t.Unpriced++
+	}
+}
+
+// Groups holds totals by model, component or workshop.
+type Groups map[string]*Totals
+
+func (g Groups) of(name string) *Totals {
+	totals := g[name]
+	if totals == nil {
+		totals = new(Totals)
+		g[name] = totals
+	}
+	return totals
+}
+
+// Ranked returns the names of the groups, those with the most repairs first.
+func (g Groups) Ranked() []string {
+	return slices.SortedFunc(maps.Keys(g), func(a, b string) int {
+		return cmp.Or(g[b].Repairs-g[a].Repairs, g[b].Lines-g[a].Lines, strings.Compare(a, b))
+	})
+}
