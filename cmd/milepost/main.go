@@ -106,7 +106,8 @@ func commands() []*cli.Command {
 	return slices.Concat(
 		category("Applications", demoCommand(), deskCommand(), webCommand()),
 		category("Checking and sharing histories",
-			historyCommand(), proveCommand(), verifyCommand(), reportCommand(), fleetCommand(), accessCommand()),
+			historyCommand(), proveCommand(), verifyCommand(), reportCommand(), fleetCommand(), accessCommand(),
+			backtestCommand()),
 		category("Entering records",
 			recordCommand(), outboxCommand(), caseCommand(), attachCommand(), documentCommand(), personalCommand()),
 		category("Managing members and keys", memberCommand(), keyCommand(), policyCommand()),
