@@ -46,6 +46,7 @@ type Desk struct {
 	FleetServices
 	Business
 	Portal
+	Trade
 	URL *url.URL // Config.URL, normalised
 
 	cfg     Config
@@ -87,6 +88,7 @@ func Open(ctx context.Context, cfg Config) (_ *Desk, err error) {
 	d.buildFleetServices()
 	d.buildBusiness(founding.Origin)
 	d.buildPortalServices()
+	d.buildTrade()
 	if err = d.Submit.Start(ctx, founding.Genesis); err == nil {
 		err = d.openChecker()
 	}

@@ -24,6 +24,11 @@ var expectedAccess = map[string][]string{
 		"GET /signin", "POST /signin", "POST /signout", "GET /join", "POST /join", "GET /session", "POST /language",
 		"POST /passkey", "POST /passkey/used", "POST /passkey/new", "POST /passkey/made",
 		"GET /sso", "GET /sso/callback",
+		// TestPartsAPI checks the tokens that these routes need.
+		"GET /api/v1/openapi.json", "GET /api/v1/parts", "PUT /api/v1/catalogue", "PATCH /api/v1/catalogue",
+		"POST /api/v1/stock", "GET /api/v1/orders", "POST /api/v1/orders", "POST /api/v1/orders/ubl",
+		"GET /api/v1/orders/{order}", "POST /api/v1/orders/{order}", "GET /api/v1/orders/{order}/response",
+		"GET /api/v1/orders/{order}/shipments/{shipment}", "GET /api/v1/invoices/{invoice}",
 	},
 	"administrator reception workshop support arbitrator financier reader customer": {
 		"GET /{$}", "POST /stay", "GET /account", "POST /account/password", "POST /account/passkeys/{passkey}/remove",
@@ -62,6 +67,19 @@ var expectedAccess = map[string][]string{
 		"POST /cars/{vin}/share", "POST /cars/{vin}/stop", "GET /cars/{vin}/open/{what}", "POST /cars/{vin}/open/{what}",
 		"GET /cars/{vin}/customer", "POST /cars/{vin}/customer",
 		"POST /customers", "POST /customers/{customer}", "POST /customers/{customer}/vehicles",
+	},
+	"administrator reception support financier": {
+		"GET /parts", "GET /parts/items/{part}", "GET /parts/proposals", "GET /parts/orders", "GET /parts/warranty",
+		"GET /parts/orders/{order}", "POST /parts/orders/{order}", "GET /parts/orders/{order}/ubl",
+		"GET /parts/requests", "GET /parts/requests/{request}", "GET /parts/requests/{request}/file",
+		"GET /parts/settings", "POST /parts/settings",
+	},
+	"administrator reception support": {
+		"POST /parts/items/{part}", "GET /parts/cart", "POST /parts/cart", "POST /parts/requests",
+		"POST /parts/requests/{request}", "GET /parts/stock", "POST /parts/stock",
+	},
+	"administrator support": {
+		"GET /parts/pricing", "POST /parts/pricing",
 	},
 	"administrator": {
 		"GET /receipts",
@@ -135,6 +153,7 @@ func TestEveryRouteWithEveryRole(t *testing.T) {
 	d := desktest.Start(t)
 	admin := d.Hire("Ada", authz.Administrator)
 	ids := recordCustomerData(t, admin, desktest.VIN(1))
+	recordPartsData(t, admin, ids)
 	maps.Copy(ids, addBillingObjects(t, d, storetest.Value[int64](t, d.DB, `SELECT min(id) FROM customers`)))
 	ids["report"], ids["photo"] = damageIDs(t, d)
 

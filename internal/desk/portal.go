@@ -22,6 +22,7 @@ import (
 	"github.com/milepost-log/milepost/internal/desk/ui/business"
 	"github.com/milepost-log/milepost/internal/desk/ui/fleet"
 	"github.com/milepost-log/milepost/internal/desk/ui/portal"
+	"github.com/milepost-log/milepost/internal/desk/ui/shop"
 	"github.com/milepost-log/milepost/internal/desk/ui/staff"
 )
 
@@ -104,17 +105,20 @@ func (d *Desk) PortalRoutes() []ui.Route {
 			Auth: d.PortalAuth, Clients: d.Clients, Customers: d.Customers, Notify: d.Notify, Calendar: d.Calendar,
 			SelfService: d.SelfService,
 		}.Routes(),
-		portal.HomePages{Vehicles: d.Vehicles, Notify: d.Notify}.Routes(),
+		portal.HomePages{Vehicles: d.Vehicles, Notify: d.Notify, Shop: d.shop(d.PortalAuth)}.Routes(),
+		d.tradeRoutes(d.PortalAuth),
 	)
 }
 
 // PortalHandler returns the portal. Config.PortalURL must be set.
 func (d *Desk) PortalHandler() http.Handler {
 	return ui.NewHandler(ui.Config{
-		Origin:       d.PortalURL,
-		CookieName:   "portal",
-		Routes:       d.PortalRoutes(),
-		Templates:    []fs.FS{account.Templates, staff.Templates, business.Templates, fleet.Templates, portal.Templates},
+		Origin:     d.PortalURL,
+		CookieName: "portal",
+		Routes:     d.PortalRoutes(),
+		Templates: []fs.FS{
+			account.Templates, staff.Templates, business.Templates, fleet.Templates, shop.Templates, portal.Templates,
+		},
 		Menu:         portal.Menu,
 		Authenticate: d.PortalAuth.Authenticate,
 		HostKinds:    func(ctx context.Context) []string { return d.Log.Host(ctx).Kinds },

@@ -54,7 +54,10 @@ func (d *Desk) buildServices(logOrigin string) {
 			d.Model.Wake()
 		},
 	})
-	d.Customers = customers.New(customers.Config{DB: d.DB, OnErase: visits.EraseContactDetails})
+	d.Customers = customers.New(customers.Config{
+		DB: d.DB, OnErase: visits.EraseContactDetails,
+		OnDelete: func(tx *store.Tx, id int64) error { return d.Orders.Erase(tx, id) },
+	})
 	d.Vehicles = vehicles.New(vehicles.Config{
 		DB: d.DB, Log: d.Log, Model: d.Model, Submit: d.Submit, Attachments: d.Attachments,
 		Website: d.cfg.Cluster.Website,

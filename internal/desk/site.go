@@ -13,11 +13,13 @@ import (
 	"github.com/milepost-log/milepost/internal/desk/ui/account"
 	"github.com/milepost-log/milepost/internal/desk/ui/business"
 	"github.com/milepost-log/milepost/internal/desk/ui/fleet"
+	"github.com/milepost-log/milepost/internal/desk/ui/shop"
 	"github.com/milepost-log/milepost/internal/desk/ui/staff"
 	"github.com/milepost-log/milepost/node/web"
 )
 
 func (d *Desk) buildRoutes() (routes []ui.Route) {
+	routes = append(d.tradeRoutes(d.Auth), d.shop(d.Auth).StaffRoutes()...)
 	for _, pages := range []interface{ Routes() []ui.Route }{
 		&account.Pages{
 			Auth: d.Auth, Passkeys: auth.NewPasskeys(d.Auth), SSO: auth.NewSSO(d.Auth, d.cfg.SSO, d.cfg.Log),
@@ -52,7 +54,7 @@ func (d *Desk) Handler() http.Handler {
 	return ui.NewHandler(ui.Config{
 		Origin:       d.URL,
 		Routes:       d.routes,
-		Templates:    []fs.FS{account.Templates, staff.Templates, business.Templates, fleet.Templates},
+		Templates:    []fs.FS{account.Templates, staff.Templates, business.Templates, fleet.Templates, shop.Templates},
 		Menu:         staff.Menu,
 		Static:       d.mountChecker,
 		Authenticate: d.Auth.Authenticate,

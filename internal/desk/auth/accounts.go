@@ -150,6 +150,7 @@ func deleteCredentials(tx *store.Tx, user User) error {
 	tx.Purge()
 	for _, table := range []string{
 		"passwords", "passkeys", "sso_identities", "invitations", "password_resets", "calendar_feeds", "mails",
+		"api_tokens",
 	} {
 		if err := tx.Exec(`DELETE FROM `+table+` WHERE account = ?`, user.Account); err != nil {
 			return err

@@ -36,9 +36,9 @@ var (
 	portalUser = []Permission{OwnAccount, UsePortal, ViewVehicles}
 	owner      = slices.Concat(portalUser, []Permission{RequestService, SignRecords, ViewInvoices, ShareVehicles})
 
-	clientCustomer = slices.Concat(portalUser, []Permission{ViewFleet, RequestService, SignRecords})
+	clientCustomer = slices.Concat(portalUser, []Permission{ViewFleet, RequestService, SignRecords, ViewParts, OrderParts})
 
-	clientFinancier = slices.Concat(portalUser, []Permission{ViewFleet, ViewInvoices})
+	clientFinancier = slices.Concat(portalUser, []Permission{ViewFleet, ViewInvoices, ViewParts, ApproveOrders})
 
 	clientAdministrator = slices.Concat(clientCustomer, clientFinancier, []Permission{ManageClient, ShareVehicles})
 )

@@ -70,19 +70,23 @@ var (
 	deciders = slices.Concat(handlers, []Permission{ViewPrices})
 	workshop = slices.Concat(handlers, []Permission{EnterVisits, ViewCustomers, RecordTechnical})
 
-	support = slices.Concat(deciders, []Permission{
-		RecordTechnical, RecordCommercial, ManageProducts, PlaceHolds, AnswerTickets,
+	partsDepartment = []Permission{ViewParts, OrderParts, SupplyParts}
+
+	support = slices.Concat(deciders, partsDepartment, []Permission{
+		RecordTechnical, RecordCommercial, ManageProducts, PlaceHolds, AnswerTickets, PriceParts,
 	})
 	arbitration = slices.Concat(deciders, []Permission{PlaceHolds, EraseDocuments})
-	finance     = slices.Concat(deciders, []Permission{RecordCommercial, ManageBilling, ConfigureBilling})
+	finance     = slices.Concat(deciders, []Permission{
+		RecordCommercial, ManageBilling, ConfigureBilling, ViewParts, ApproveOrders,
+	})
 
-	reception = slices.Concat(workshop, []Permission{
+	reception = slices.Concat(workshop, partsDepartment, []Permission{
 		ViewPrices, EditCustomers, OpenCases, ShareVehicles, ManagePortal, RecordCommercial, ImportRecords,
 		ManageBilling, AnswerTickets,
 	})
 	administration = slices.Concat(reception, []Permission{
 		EraseCustomers, ManageAccounts, ViewAudit, ViewStatus, ManageProducts, PlaceHolds, EraseDocuments,
-		ConfigureBilling,
+		ConfigureBilling, PriceParts, ApproveOrders,
 	})
 )
 

@@ -19,6 +19,8 @@ type Config struct {
 
 	// OnErase removes an erased customer's details from unsaved forms. Optional.
 	OnErase func(tx *store.Tx, customer Contact, vins []string) error
+	// OnDelete removes the data that refers to an erased customer by ID and that no foreign key covers. Optional.
+	OnDelete func(tx *store.Tx, id int64) error
 }
 
 // Service manages customers and number plates.
@@ -193,6 +195,11 @@ func (s *Service) erase(ctx context.Context, by authz.Principal, id int64) error
 		}
 		for _, vin := range vins {
 			if err := register(tx, vin, "", 0); err != nil {
+				return err
+			}
+		}
+		if s.cfg.OnDelete != nil {
+			if err := s.cfg.OnDelete(tx, id); err != nil {
 				return err
 			}
 		}

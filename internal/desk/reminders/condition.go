@@ -120,3 +120,15 @@ func Condition(history *readmodel.History) (facts []form.Fact) {
 	}
 	return facts
 }
+
+// Worn names the parts that the latest measurements show to be worn: front pads, rear pads, starter or traction.
+func Worn(history *readmodel.History) (topics []string) {
+	scans := recordsOf(history, "diagnostic.scan/1")
+	for _, g := range gauges {
+		value, at := g.read(scans)
+		if worn, _ := g.assess(value); worn && !at.IsZero() {
+			topics = append(topics, g.topic)
+		}
+	}
+	return topics
+}

@@ -32,6 +32,12 @@ type errorView struct {
 	Cause         *fault.Error // untranslated error from a node, shown as a technical detail; optional
 }
 
+// Explain returns the status and the message with which an error is shown to a user.
+func Explain(err error) (status int, message i18n.Message) {
+	status, view := describeError(err)
+	return status, view.Message
+}
+
 func describeError(err error) (status int, view errorView) {
 	code := fault.Code(err)
 	status = cmp.Or(statusByCode[code], http.StatusUnprocessableEntity)

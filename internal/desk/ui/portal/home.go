@@ -9,6 +9,7 @@ import (
 	"github.com/milepost-log/milepost/internal/desk/i18n"
 	"github.com/milepost-log/milepost/internal/desk/notify"
 	"github.com/milepost-log/milepost/internal/desk/ui"
+	"github.com/milepost-log/milepost/internal/desk/ui/shop"
 	"github.com/milepost-log/milepost/internal/desk/vehicles"
 )
 
@@ -16,6 +17,7 @@ import (
 type HomePages struct {
 	Vehicles *vehicles.Service
 	Notify   *notify.Service
+	Shop     shop.Pages
 }
 
 // Routes returns the pages' routes.
@@ -33,6 +35,7 @@ type listView[T any] struct {
 }
 
 type homeView struct {
+	Dashboard     shop.Dashboard
 	Query         string
 	Searchable    bool
 	Vehicles      listView[vehicles.Summary]
@@ -49,9 +52,13 @@ func (p HomePages) home(r *ui.Request) error {
 	if err != nil {
 		return err
 	}
+	dashboard, err := p.Shop.Dashboard(r)
+	if err != nil {
+		return err
+	}
 	page := ui.Page{Template: "portal-home", Title: i18n.M("menu.home"), Section: "home"}
 	return r.Render(http.StatusOK, page, homeView{
-		Query: query, Searchable: r.Principal.Can(authz.ViewFleet),
+		Dashboard: dashboard, Query: query, Searchable: r.Principal.Can(authz.ViewFleet),
 		Vehicles:      listView[vehicles.Summary]{owned.Items, r.Pager("after", owned.Next)},
 		Notifications: listView[notify.Notification]{news.Items, r.Pager("older", news.Next)},
 	})

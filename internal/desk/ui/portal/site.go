@@ -18,6 +18,7 @@ var Menu = []ui.MenuItem{
 	{Section: "home", Label: i18n.M("menu.home"), URL: "/", Permission: authz.UsePortal},
 	{Section: "fleet", Label: i18n.M("menu.fleet"), URL: "/fleet", Permission: authz.ViewFleet},
 	{Section: "damage", Label: i18n.M("menu.damage"), URL: "/damage", Permission: authz.RequestService},
+	{Section: "parts", Label: i18n.M("parts.menu"), URL: "/parts", Permission: authz.ViewParts},
 	{Section: "settings", Label: i18n.M("portal.settings"), URL: "/settings", Permission: authz.UsePortal},
 	{Section: "billing", Label: i18n.M("menu.billing"), URL: "/billing", Permission: authz.ViewInvoices},
 	{Section: "help", Label: i18n.M("menu.help"), URL: "/help", Permission: authz.UsePortal},

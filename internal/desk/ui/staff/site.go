@@ -25,6 +25,10 @@ var Menu = []ui.MenuItem{
 	{Section: "customers", Label: i18n.M("menu.customers"), URL: "/customers", Permission: authz.ViewCustomers},
 	{Section: "billing", Label: i18n.M("menu.billing"), URL: "/billing", Permission: authz.ManageBilling, Kinds: sellers},
 	{Section: "help", Label: i18n.M("menu.tickets"), URL: "/tickets", Permission: authz.AnswerTickets, Kinds: sellers},
+	{
+		Section: "parts", Label: i18n.M("parts.menu"), URL: "/parts", Permission: authz.ViewParts,
+		Kinds: []string{"DLR", "MFR"},
+	},
 	{Section: "people", Label: i18n.M("menu.people"), URL: "/people", Permission: authz.ManageAccounts},
 	{Section: "status", Label: i18n.M("menu.status"), URL: "/status", Permission: authz.ViewStatus},
 }

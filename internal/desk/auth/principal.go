@@ -1,0 +1,27 @@
+package auth
+
+import (
+	"cmp"
+	"context"
+
+	"github.com/milepost-log/milepost/internal/desk/authz"
+	"github.com/milepost-log/milepost/internal/desk/store"
+)
+
+// Principal returns the current rights of an account that may sign in to this site, or store.ErrNotFound. The caller
+// has authenticated the account by other means.
+func (s *Service) Principal(ctx context.Context, account int64) (authz.Principal, error) {
+	if err := s.applyRevocations(ctx, s.cfg.Directory.Host(ctx)); err != nil {
+		return authz.Principal{}, err
+	}
+	return store.Read(ctx, s.db, func(tx *store.Tx) (authz.Principal, error) {
+		user, err := loadUser(tx, account)
+		if err == nil && user.Client != 0 {
+			user, err = PortalUser(tx, account)
+		}
+		if err != nil || user.KeyRevoked || !s.serves(user.Principal) {
+			return authz.Principal{}, cmp.Or(err, store.ErrNotFound)
+		}
+		return user.Principal, nil
+	})
+}

@@ -1,0 +1,50 @@
+package desk
+
+import (
+	"cmp"
+	"context"
+
+	"github.com/milepost-log/milepost/internal/desk/auth"
+	"github.com/milepost-log/milepost/internal/desk/authz"
+	"github.com/milepost-log/milepost/internal/desk/money"
+	"github.com/milepost-log/milepost/internal/desk/orders"
+	"github.com/milepost-log/milepost/internal/desk/parts"
+	"github.com/milepost-log/milepost/internal/desk/shortcuts"
+	"github.com/milepost-log/milepost/internal/desk/tokens"
+	"github.com/milepost-log/milepost/internal/desk/ui"
+	"github.com/milepost-log/milepost/internal/desk/ui/api"
+	"github.com/milepost-log/milepost/internal/desk/ui/shop"
+)
+
+// Trade holds the components that sell parts.
+type Trade struct {
+	Parts  *parts.Service
+	Orders *orders.Service
+}
+
+func (d *Desk) buildTrade() {
+	d.Parts = parts.New(parts.Config{DB: d.DB, Currency: func(ctx context.Context) (string, error) {
+		seller, err := d.Billing.Seller(ctx, authz.Principal{Role: authz.Administrator})
+		return cmp.Or(seller.Currency, money.CurrencyOf(d.Log.Host(ctx).Country)), err
+	}})
+	d.Orders = &orders.Service{
+		DB: d.DB, Billing: d.Billing, Vehicles: orders.Histories{Source: d.Model, Log: d.Log},
+		Notify: d.Notify.Post, WorkingDays: d.Log.WorkingDays, Fit: orders.FitInto(d.Visits),
+	}
+	d.Model.Observe(orders.ObserveWear)
+}
+
+// shop returns the parts pages for the site to which accounts signs users in.
+func (d *Desk) shop(accounts *auth.Service) shop.Pages {
+	return shop.Pages{
+		Parts: d.Parts, Orders: d.Orders, Attachments: d.Attachments,
+		Tokens: tokens.Service{DB: d.DB, User: accounts.Principal}, Shortcuts: shortcuts.Service{DB: d.DB},
+	}
+}
+
+// tradeRoutes returns the pages and the API that both sites serve.
+func (d *Desk) tradeRoutes(accounts *auth.Service) []ui.Route {
+	pages := d.shop(accounts)
+	endpoints := api.API{Tokens: pages.Tokens, Parts: d.Parts, Orders: d.Orders, Billing: d.Billing, Log: d.cfg.Log}
+	return append(pages.Routes(), endpoints.Routes()...)
+}
