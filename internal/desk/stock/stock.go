@@ -98,12 +98,12 @@ type Level struct {
 func (l Level) Available() int64 { return l.OnHand - l.Reserved }
 
 // Levels returns a part's stock in the warehouses that hold any, fastest first.
-func Levels(tx *store.Tx, part int64) ([]Level, error) {
-	return store.All(tx, func(row store.Row) (l Level, err error) {
-		err = row.Scan(&l.ID, &l.Name, &l.Days, &l.OnHand, &l.Reserved)
-		return l, err
-	}, `SELECT id, name, days, on_hand, reserved FROM stock_levels JOIN warehouses ON id = warehouse
-		WHERE part = ? AND on_hand > 0 ORDER BY days, id`, part)
+func Levels(tx *store.Tx, part int64) (levels []Level, err error) {
+	// A search calls this for every result. Unlike store.All, Get compiles its statement once per transaction.
+	err = tx.Get(`SELECT json_group_array(
+			json_object('ID', id, 'Name', name, 'Days', days, 'OnHand', on_hand, 'Reserved', reserved) ORDER BY days, id)
+		FROM stock_levels JOIN warehouses ON id = warehouse WHERE part = ? AND on_hand > 0`, part).Scan(store.JSON(&levels))
+	return levels, err
 }
 
 // Bitmap returns a bit for each part ID below blocks * 64, which is set if the part is available in any warehouse.

@@ -52,7 +52,7 @@ func (p Pages) cart(r *ui.Request, v *view) error {
 	}
 	v.add(contents)
 	if len(cart.Items) > 0 {
-		v.add(section{Title: label("method"), Forms: []*form.View{checkoutForm(cart, settings)}})
+		v.add(section{Title: label("order"), Forms: []*form.View{checkoutForm(cart, settings)}})
 	}
 	return nil
 }
