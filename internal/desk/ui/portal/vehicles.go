@@ -54,7 +54,7 @@ type ownedVehicleView struct {
 	NoHistory bool // the host cannot read the vehicle's history yet
 	Sent      bool // the user has just added a record
 
-	CanRequest, CanSeeCosts, InFleet bool
+	CanRequest, CanSeeCosts bool
 }
 
 func (p VehiclePages) card(r *ui.Request, vin string) (err error) {
@@ -62,7 +62,7 @@ func (p VehiclePages) card(r *ui.Request, vin string) (err error) {
 	view := ownedVehicleView{
 		Path: vehicles.Path(vin), Sent: r.FormValue("sent") != "",
 		CanRequest:  r.Principal.Can(authz.RequestService) && r.HostIs("DLR"),
-		CanSeeCosts: r.Principal.Can(authz.ViewInvoices), InFleet: r.Principal.Can(authz.ViewFleet),
+		CanSeeCosts: r.Principal.Can(authz.ViewInvoices),
 		Filter: vehicles.Filter{
 			Work: r.FormValue("work"), From: r.FormValue("from"), To: r.FormValue("to"), CostOver: costOver,
 			After: r.FormValue("after"),
