@@ -10,7 +10,7 @@ func demoCommand() *cli.Command {
 	return &cli.Command{
 		Name: "demo", Usage: "run a four-node log with real readings, then check an honest car, a clocked car and three forgeries",
 		Flags: []cli.Flag{&cli.StringFlag{Name: "dir", Value: "demo", Usage: "the output `DIR`ectory; an earlier demo there is replaced"},
-			&cli.BoolFlag{Name: "desk", Usage: "run a garage's desk with sample cars and cases instead, until Ctrl-C"}},
+			&cli.BoolFlag{Name: "desk", Usage: "run the web application instead, with a choice of roles and sample work, until Ctrl-C"}},
 		Action: func(c *cli.Context) error {
 			if _, err := operands(c, 0, 0, "no arguments"); err != nil {
 				return err

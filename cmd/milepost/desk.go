@@ -40,6 +40,7 @@ func deskCommand() *cli.Command {
 		), portalFlags()...),
 		Action: serveDesk,
 		Subcommands: []*cli.Command{
+			deskRegisterCommand(),
 			{
 				Name: "backup", Usage: "copy the desk's database, even while the desk runs", ArgsUsage: "DIR",
 				Description: "DIR must be new or empty. The backup is encrypted with the member's desk key, which it does\n" +

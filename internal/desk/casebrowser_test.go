@@ -90,11 +90,11 @@ func TestClaimInABrowser(t *testing.T) {
 	b.send("decide", "We refuse the claim. Reason: Missed service",
 		"line0", "no", "line1", "no", "reason", "maintenance_missed", "why", "The service at 30,000 km is missing.")
 
-	p.clerk.WaitFor("/", "Waiting for you (1) Accept the decision or appeal")
+	waitForTask(p.clerk, "/", "Accept the decision or appeal")
 	b.visit(p.clerk, claim, "working days after")
 	b.send("appeal", "We appeal against this decision.", "why", "It was done in Turin.", "file:examination", evidencePDF)
 	p.support.WaitFor("/cases", "Waiting for others (1) Decide the warranty appeal") // nobody decides twice
-	second.WaitFor("/", "Waiting for you (1) Decide the warranty appeal")
+	waitForTask(second, "/", "Decide the warranty appeal")
 	b.visit(second, claim, "Your next step")
 	b.send("decide", "Next step: Report the finished repair", "outcome", "granted", "reasons", "The invoice proves it.")
 	b.visit(p.clerk, claim, "Approved: 398.90 EUR")

@@ -113,3 +113,12 @@ func buyersClient(t *testing.T, u *desktest.User, vin string) *client.Client {
 	anonymous.Grant = base64.StdEncoding.EncodeToString(secret)
 	return anonymous
 }
+
+// waitForTask waits until a list has exactly one case for the user, with the given next step.
+func waitForTask(u *desktest.User, path, task string) {
+	columns := "Vehicle"
+	if u.Can(authz.ViewCustomers) {
+		columns += " Plate Customer"
+	}
+	u.WaitFor(path, "Waiting for you (1) Next step "+columns+" State Due "+task)
+}

@@ -75,9 +75,9 @@ func TestDisputeIsAppealed(t *testing.T) {
 	takeStep(arbitrator, dispute, "decide", findings...).
 		Shows("Waiting for Garage de Lyon (example), Officina di Torino (example) or Example Motors (example).").
 		Find(`148,900.km on [^<]*: False`)
-	author.WaitFor("/cases", "Waiting for you (1) Accept the decision or appeal")
+	waitForTask(author, "/cases", "Accept the decision or appeal")
 	takeStep(author, dispute, "appeal", "why", "The photo was ignored.", "file:examination", evidencePDF)
-	appeals.WaitFor("/", "Waiting for you (1) Decide the appeal")
+	waitForTask(appeals, "/", "Decide the appeal")
 	takeStep(appeals, dispute, "decide", "found0", "actual", "found1", "actual", "outcome", "granted",
 		"reasons", "See the photo.").
 		Lacks("Next step").Find(`148,900.km on [^<]*: True`)
@@ -102,7 +102,7 @@ func TestCaseAndVehicleListsArePaginated(t *testing.T) {
 	want := slices.Sorted(slices.Values(openCorrections(p.log, p.clerk, store.PageSize+1)))
 	for _, u := range []*desktest.User{p.clerk, p.support} {
 		u.Desk.Sync()
-		got := followPages(u, "/cases", `class="row case" href="([^"]+)"`)
+		got := followPages(u, "/cases", `class="case" href="([^"]+)"`)
 		if !slices.Equal(slices.Sorted(slices.Values(got)), want) {
 			t.Errorf("%s sees the cases %v, want %v", u.Role, got, want)
 		}

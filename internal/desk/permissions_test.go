@@ -15,6 +15,7 @@ import (
 	"github.com/milepost-log/milepost/internal/desk/desktest"
 	"github.com/milepost-log/milepost/internal/desk/i18n"
 	"github.com/milepost-log/milepost/internal/desk/store/storetest"
+	"github.com/milepost-log/milepost/record"
 )
 
 // expectedAccess maps lists of roles to their routes. It is written by hand, independently of package authz, and must
@@ -37,9 +38,12 @@ var expectedAccess = map[string][]string{
 	},
 	"administrator reception workshop support arbitrator financier reader": {
 		"GET /cases", "GET /cases/{vin}/{case}", "GET /cases/{vin}/{case}/report",
+		"GET /recalls", "GET /recalls/{campaign}", "GET /members", "POST /members",
 	},
 	"administrator reception workshop support arbitrator financier": {
 		"GET /key", "POST /send", "POST /cases/{vin}/{case}", "POST /drafts/{id}/discard",
+		"GET /record", "GET /record/{form}", "POST /record/{form}",
+		"GET /cars/{vin}/record/{form}", "POST /cars/{vin}/record/{form}",
 	},
 	"administrator reception workshop": {
 		"GET /visit", "POST /visit", "POST /visit/check", "GET /visit/{id}", "POST /visit/{id}/slip",
@@ -64,6 +68,7 @@ var expectedAccess = map[string][]string{
 		"GET /applications/{application}", "POST /applications/{application}",
 		"POST /applications/{application}/decline", "GET /applications/{application}/documents/{number}",
 		"GET /visit/{id}/invoice", "POST /visit/{id}/invoice",
+		"GET /import", "POST /import", "POST /import/confirm",
 		"POST /cars/{vin}/share", "POST /cars/{vin}/stop", "GET /cars/{vin}/open/{what}", "POST /cars/{vin}/open/{what}",
 		"GET /cars/{vin}/customer", "POST /cars/{vin}/customer",
 		"POST /customers", "POST /customers/{customer}", "POST /customers/{customer}/vehicles",
@@ -79,10 +84,12 @@ var expectedAccess = map[string][]string{
 		"POST /parts/requests/{request}", "GET /parts/stock", "POST /parts/stock",
 	},
 	"administrator support": {
+		"POST /recalls",
 		"GET /parts/pricing", "POST /parts/pricing",
 	},
 	"administrator": {
 		"GET /receipts",
+		"GET /people/requests",
 		"GET /people", "POST /people/invite", "POST /people/invitations/{invitation}/revoke", "GET /people/{no}",
 		"POST /people/{no}", "GET /people/{no}/key", "GET /activity", "GET /status", "POST /customers/{customer}/erase",
 	},
@@ -132,7 +139,9 @@ func recordCustomerData(t *testing.T, admin *desktest.User, vin string) routeIDs
 		applicant.Get("/apply/owner").Form("vins", "customer", "Odile", "email", "odile@owner.example", "vins", vin),
 		map[string][]byte{"file:registration": scan, "file:identity": scan})
 	admin.Post("/people/invite", desktest.Set(nil, "name", "Odile", "role", "customer", "cars", vin))
+	d.Cluster.Enter(desktest.Manufacturer, "recall.published/1", "", record.Lookup("recall.published/1").Example)
 	return routeIDs{
+		"form": "reading", "campaign": desktest.Campaign,
 		"vin": vin, "id": visit.Get("id"), "paper": attachment.HTML, "what": "dispute",
 		"leaf": path.Dir(document), "number": path.Base(document), "case": path.Base(dispute.Path),
 		"customer":    admin.Get("/customers").Find(`href="/customers/(\w+)"`),

@@ -27,6 +27,8 @@ type Services struct {
 	Attachments *attachments.Service
 	Submit      *submit.Service
 
+	MemberServices
+
 	Auth      *auth.Service
 	Customers *customers.Service
 	Vehicles  *vehicles.Service
@@ -43,6 +45,7 @@ func (d *Desk) buildServices(logOrigin string) {
 	d.Auth = auth.New(auth.Config{DB: d.DB, Directory: d.Log, Member: d.cfg.Member, LogOrigin: logOrigin, URL: d.URL})
 	d.Model = readmodel.New(readmodel.Config{
 		DB: d.DB, Log: d.Log, Logger: d.cfg.Log,
+		OnCampaign: func(tx *store.Tx, number string) error { return d.Recalls.NoteChange(tx, number) },
 		OnErasure: func(tx *store.Tx, erasure readmodel.Erasure) error {
 			return attachments.Erase(tx, erasure.Record, erasure.Digest)
 		},
@@ -55,7 +58,7 @@ func (d *Desk) buildServices(logOrigin string) {
 		},
 	})
 	d.Customers = customers.New(customers.Config{
-		DB: d.DB, OnErase: visits.EraseContactDetails,
+		DB: d.DB, OnErase: eraseFromDrafts,
 		OnDelete: func(tx *store.Tx, id int64) error { return d.Orders.Erase(tx, id) },
 	})
 	d.Vehicles = vehicles.New(vehicles.Config{
@@ -67,6 +70,7 @@ func (d *Desk) buildServices(logOrigin string) {
 		ClientSigner: d.clientSigner,
 	}
 	d.Visits.HandleJobs(d.Jobs)
+	d.buildMemberServices(logOrigin)
 	d.Cases = casework.New(casework.Config{
 		DB: d.DB, Log: d.Log, Model: d.Model, Submit: d.Submit, Attachments: d.Attachments, Visits: d.Visits,
 		AccountName: d.Auth.Name,

@@ -1,7 +1,6 @@
 package demo
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -24,7 +23,7 @@ import (
 
 // Run runs the demo, writing its files to dir and its commentary to out. It replaces an earlier demo in dir.
 func Run(ctx context.Context, dir string, out io.Writer) error {
-	return (&demo{out: out, dir: filepath.Clean(dir), started: time.Now(), text: embed.Example}).run(ctx)
+	return (&demo{out: out, dir: filepath.Clean(dir), started: time.Now()}).run(ctx)
 }
 
 // demo is the state of one run.
@@ -32,9 +31,6 @@ type demo struct {
 	out     io.Writer
 	dir     string
 	started time.Time
-	garage  string                // member that signs all readings; "" to choose one per series
-	text    string                // content of cluster.toml
-	newest  map[record.VIN]string // leaf hash of each car's newest reading
 	cluster *embed.Cluster
 	car     sample.Series
 	old     []byte // the car's proof file before its last reading
@@ -94,7 +90,9 @@ func (d *demo) start(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, 30*time.Second)
 	defer cancel()
 	var err error
-	d.cluster, err = embed.Start(ctx, embed.Config{Dir: d.dir, Text: d.text, LastWord: embed.WriteFile(d.dir, d.text)})
+	d.cluster, err = embed.Start(ctx, embed.Config{
+		Dir: d.dir, Text: embed.Example, LastWord: embed.WriteFile(d.dir, embed.Example),
+	})
 	if err != nil {
 		return err
 	}
@@ -113,13 +111,11 @@ func (d *demo) load(ctx context.Context) error {
 		return err
 	}
 	total := 0
-	d.newest = map[record.VIN]string{}
 	for i, s := range series {
 		author, through := "inspection.example/leeds", "turin"
 		if strings.HasPrefix(s.Zone, "America/") {
 			author, through = "dealer.example/lyon", "mutual"
 		}
-		author = cmp.Or(d.garage, author)
 		notes, err := d.sign(s, author)
 		if err != nil {
 			return err
@@ -133,14 +129,14 @@ func (d *demo) load(ctx context.Context) error {
 		if i == 0 {
 			d.car, last = s, last-1
 		}
-		if d.newest[s.VIN], err = send(ctx, client, notes[:last]); err != nil {
+		if err := send(ctx, client, notes[:last]); err != nil {
 			return err
 		}
 		if i == 0 { // an older state of the first car, for the third forgery
 			if d.old, err = client.Proof(ctx, record.VehicleSubject(string(s.VIN))); err != nil {
 				return err
 			}
-			if d.newest[s.VIN], err = send(ctx, client, notes[last:]); err != nil {
+			if err := send(ctx, client, notes[last:]); err != nil {
 				return err
 			}
 		}
@@ -151,19 +147,18 @@ func (d *demo) load(ctx context.Context) error {
 	return nil
 }
 
-// send submits records and returns the leaf hash of the last.
-func send(ctx context.Context, client *client.Client, notes [][]byte) (last string, err error) {
+// send submits records, and fails if the log refuses any.
+func send(ctx context.Context, client *client.Client, notes [][]byte) error {
 	ans, err := client.Submit(ctx, notes...)
 	if err != nil {
-		return "", err
+		return err
 	}
 	for _, r := range ans.Records {
 		if r.Error != nil {
-			return "", fault.New(r.Error.Code, "", r.Error.Error)
+			return fault.New(r.Error.Code, "", r.Error.Error)
 		}
-		last = r.LeafHash
 	}
-	return last, nil
+	return nil
 }
 
 func (d *demo) sign(s sample.Series, author string) ([][]byte, error) {

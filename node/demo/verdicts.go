@@ -45,7 +45,7 @@ func (d *demo) loadFraud(ctx context.Context) error {
 		return err
 	}
 	defer client.Close()
-	if _, err := send(ctx, client, notes); err != nil {
+	if err := send(ctx, client, notes); err != nil {
 		return err
 	}
 	if d.clockedFile, err = client.Proof(ctx, record.VehicleSubject(clockedVIN)); err != nil {

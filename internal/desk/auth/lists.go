@@ -23,6 +23,7 @@ type Overview struct {
 	Users             store.Page[ManagedUser]
 	Invitations       store.Page[Invitation] // without secrets
 	SoleAdministrator bool
+	Member            string
 }
 
 // view runs a read transaction with up-to-date knowledge of the keys on the log.
@@ -65,7 +66,7 @@ func (a Admin) Overview(ctx context.Context, afterUser, afterInvitation string) 
 		if err != nil {
 			return err
 		}
-		overview.Users.Next = users.Next
+		overview.Member, overview.Users.Next = host.Name, users.Next
 		for _, user := range users.Items {
 			managed, err := describeUser(tx, user, host)
 			if err != nil {

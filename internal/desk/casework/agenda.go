@@ -5,6 +5,7 @@ import (
 
 	"github.com/milepost-log/milepost/internal/desk/authz"
 	"github.com/milepost-log/milepost/internal/desk/form"
+	"github.com/milepost-log/milepost/internal/desk/i18n"
 	"github.com/milepost-log/milepost/internal/desk/readmodel"
 	"github.com/milepost-log/milepost/internal/desk/store"
 	"github.com/milepost-log/milepost/internal/desk/vehicles"
@@ -26,17 +27,26 @@ type Item struct {
 	VIN     string
 	Opener  string      // legal name
 	Facts   []form.Fact // only for cases that await the user
+
+	State           i18n.Message
+	Plate, Customer string // empty unless the user may see customers
+}
+
+// Cursor selects the order and the page of a list.
+type Cursor struct {
+	Sort  store.Sort
+	After string
 }
 
 // Agenda lists the open cases from the read model, so it works while the log is unavailable.
-func (s *Service) Agenda(ctx context.Context, by authz.Principal, mineAfter, othersAfter string) (Agenda, error) {
+func (s *Service) Agenda(ctx context.Context, by authz.Principal, mineAt, othersAt Cursor) (Agenda, error) {
 	scope, err := by.Scope(authz.ViewCases)
 	if err != nil {
 		return Agenda{}, err
 	}
 	s.cfg.Model.CatchUp(ctx)
 	actor := s.actor(ctx, by)
-	query := readmodel.CaseQuery{Scope: scope, Actor: actor.Actor, Roles: actor.Roles}
+	query := readmodel.CaseQuery{Scope: scope, Actor: actor.Actor, Roles: actor.Roles, Viewer: by}
 	for recordType := range actionBuilders {
 		if by.CanSubmit(recordType) {
 			query.Types = append(query.Types, recordType)
@@ -44,11 +54,11 @@ func (s *Service) Agenda(ctx context.Context, by authz.Principal, mineAfter, oth
 	}
 	var mine, others store.Page[readmodel.Case]
 	err = s.cfg.DB.View(ctx, func(tx *store.Tx) (err error) {
-		query.Mine, query.After = true, mineAfter
+		query.Mine, query.Sort, query.After = true, mineAt.Sort, mineAt.After
 		if mine, err = readmodel.ListCases(tx, query); err != nil {
 			return err
 		}
-		query.Mine, query.After = false, othersAfter
+		query.Mine, query.Sort, query.After = false, othersAt.Sort, othersAt.After
 		others, err = readmodel.ListCases(tx, query)
 		return err
 	})
@@ -70,6 +80,7 @@ func (s *Service) items(
 			NextStep: s.nextStep(ctx, p, p.turn(by, actor)),
 			URL:      CasePath(c.VIN, c.Status.Case), Kind: c.Status.Kind, Vehicle: c.VehicleName, VIN: c.VIN,
 			Opener: s.cfg.Log.Member(ctx, c.Status.By.Member).LegalName,
+			State:  vehicles.CodeLabel("case.state", c.Status.State), Plate: c.Plate, Customer: c.Customer,
 		}
 		if item.NextStep == nil { // the time for an appeal has just run out
 			continue
@@ -83,4 +94,11 @@ func (s *Service) items(
 		items.Items = append(items.Items, item)
 	}
 	return items
+}
+
+// Closed returns a page of the cases that have ended, most recently opened first.
+func (s *Service) Closed(ctx context.Context, by authz.Principal, after string) (store.Page[readmodel.ClosedCase], error) {
+	return store.Read(ctx, s.cfg.DB, func(tx *store.Tx) (store.Page[readmodel.ClosedCase], error) {
+		return readmodel.ListClosedCases(tx, by, after)
+	})
 }

@@ -143,6 +143,7 @@ func (c *caseFile) entry(recordType string, fields ...jcs.Field) submit.Entry {
 // type. A builder returns nil if its action does not apply.
 var actionBuilders = map[string]func(*caseFile, []cases.Possible) *action{
 	"warranty.status/1":            (*caseFile).decideClaim,
+	"warranty.assessed/1":          (*caseFile).assessClaim,
 	"warranty.appealed/1":          (*caseFile).appeal,
 	"warranty.appeal_decided/1":    (*caseFile).decideClaimAppeal,
 	"warranty.job_report/1":        (*caseFile).reportRepair,

@@ -143,7 +143,8 @@ func (c *caseFile) refusal(reason string) (submit.Entry, form.Errors) {
 // registration acknowledges the claim, naming the warranty that was in force on the day of the failure.
 func (c *caseFile) registration() submit.Entry {
 	cover := text("reason", "no_cover")
-	if covers := c.history.Assess(c.Case).Covers; len(covers) > 0 {
+	assessment := c.history.Assess(c.Case)
+	if covers := slices.Concat(assessment.Unclear, assessment.Covers); len(covers) > 0 {
 		cover = text("cover_ref", covers[len(covers)-1].Record)
 	}
 	return c.entry(claimStatus, text("status", "registered"), cover)

@@ -1,6 +1,8 @@
 package casework
 
 import (
+	"slices"
+
 	"github.com/milepost-log/milepost/internal/desk/form"
 	"github.com/milepost-log/milepost/internal/desk/i18n"
 	"github.com/milepost-log/milepost/internal/desk/readmodel"
@@ -10,7 +12,8 @@ import (
 
 // claimFacts lists the evidence to consider before making or deciding a claim.
 func claimFacts(history *readmodel.History, caseID string, printer *i18n.Printer) []form.Fact {
-	return append([]form.Fact{vehicles.Verdict(history, printer.Language)}, warrantyFacts(history.Assess(caseID))...)
+	verdict := []form.Fact{vehicles.Verdict(history, printer.Language)}
+	return slices.Concat(verdict, warrantyFacts(history.Assess(caseID)), vehicles.Software(history))
 }
 
 // warrantyFacts describes the warranties and services. It is empty unless the member sees the whole history.
@@ -22,7 +25,12 @@ func warrantyFacts(a readmodel.Assessment) (facts []form.Fact) {
 		covered := i18n.M("vehicle.covered", "groups", vehicles.CodeLabels("component", cover.Groups))
 		facts = append(facts, form.Fact{Tone: "good", Text: covered, Detail: vehicles.CoverLimit(cover)})
 	}
-	if len(a.Covers) == 0 {
+	for _, cover := range a.Unclear {
+		facts = append(facts, form.Fact{
+			Tone: "warn", Text: i18n.M("claim.fact.cover_unclear"), Detail: vehicles.CoverLimit(cover),
+		})
+	}
+	if len(a.Covers)+len(a.Unclear) == 0 {
 		facts = append(facts, form.Fact{Tone: "warn", Text: i18n.M("claim.fact.no_cover")})
 	}
 	if a.ClaimKM != nil {

@@ -34,6 +34,8 @@ func (c *caseFile) mainStatements(r *record.Record) []i18n.Message {
 	switch r.Type {
 	case "case.message/1", "case.evidence/1":
 		return nil
+	case "warranty.assessed/1":
+		return c.assessmentStatements(body)
 	case claimStatus:
 		return c.claimStatusStatements(body)
 	case "dispute.opened/1", "dispute.decided/1", "dispute.appeal_decided/1":

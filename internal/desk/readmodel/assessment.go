@@ -1,6 +1,8 @@
 package readmodel
 
 import (
+	"slices"
+
 	"github.com/milepost-log/milepost/verify/answers"
 	"github.com/milepost-log/milepost/verify/buyer"
 )
@@ -10,6 +12,7 @@ type Assessment struct {
 	Verdict  buyer.State     `json:"verdict,omitempty"`
 	Complete bool            `json:"complete"`           // the fields below are known
 	Covers   []answers.Cover `json:"covers,omitempty"`   // in force on the day of the failure, or else today
+	Unclear  []answers.Cover `json:"unclear,omitempty"`  // within their dates, but the mileage is in doubt
 	ClaimKM  *int64          `json:"claim_km,omitempty"` // mileage at the failure
 	HasPlan  bool            `json:"has_plan"`           // the manufacturer has published a service plan
 	Missed   []MissedService `json:"missed,omitempty"`
@@ -30,10 +33,12 @@ func (h *History) Assess(caseID string) (a Assessment) {
 	if a.Complete = h.Complete() && h.Meaning.Answers != nil; !a.Complete {
 		return a
 	}
-	a.Covers = h.Covers()
+	covers := h.Meaning.Answers.Covers
 	if claim := h.Meaning.Answers.Claim(caseID); claim != nil {
-		a.Covers, a.ClaimKM = inForce(claim.Covers), claim.KM
+		covers, a.ClaimKM = claim.Covers, claim.KM
 	}
+	a.Covers = inForce(covers)
+	a.Unclear = slices.DeleteFunc(slices.Clone(covers), func(c answers.Cover) bool { return c.State != answers.CoverUnclear })
 	for _, plan := range h.Meaning.Answers.Plans {
 		a.HasPlan = true
 		for _, interval := range plan.Intervals {

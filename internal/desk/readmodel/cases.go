@@ -23,7 +23,7 @@ type Case struct {
 	Parties    []Party      `json:"parties"`
 	Assessment Assessment   `json:"assessment"`
 
-	VehicleName string `json:"-"` // filled in by ListCases
+	VehicleName, Plate, Customer string `json:"-"` // filled in by ListCases
 }
 
 // indexedCase is a case with the values by which lists select and order it.
@@ -128,14 +128,19 @@ type CaseQuery struct {
 	Types []string // record types that the user may submit
 	Mine  bool
 	After string
+
+	Viewer authz.Principal // determines whether plates and customers are included
+	Sort   store.Sort
 }
 
 // ListCases returns a page of open cases, earliest deadline first.
 func ListCases(tx *store.Tx, q CaseQuery) (store.Page[Case], error) {
 	inScope, args := q.Scope.SQL("cases.vin")
+	columns := VehicleColumns(q.Viewer)
+	columns["state"], columns["due"] = "(detail ->> '$.status.state')", "due"
 	return store.List(tx, scanCase, store.Query{
-		Select: "detail, (SELECT name FROM vehicles WHERE vehicles.vin = cases.vin)",
-		From:   "cases",
+		Select: "detail, " + columns.Select(),
+		From:   "cases" + JoinVehicle("cases.vin"),
 		Where: inScope + ` AND ? = EXISTS (
 			SELECT 1 FROM case_steps
 			WHERE case_id = cases.id
@@ -143,13 +148,13 @@ func ListCases(tx *store.Tx, q CaseQuery) (store.Page[Case], error) {
 				AND (role = '' OR role IN (SELECT value FROM json_each(?)))
 				AND ? NOT IN (SELECT value FROM json_each(barred)))`,
 		Args:  append(args, q.Mine, store.JSON(&q.Types), store.JSON(&q.Roles), q.Actor),
-		Key:   []string{"due", "id"},
+		Key:   []string{"due", "cases.id"},
 		After: q.After,
-	})
+	}.Sorted(q.Sort, columns))
 }
 
 func scanCase(row store.Row) (c Case, err error) {
-	err = row.Scan(store.JSON(&c), &c.VehicleName)
+	err = row.Scan(store.JSON(&c), &c.VehicleName, &c.Plate, &c.Customer)
 	return c, err
 }
 

@@ -28,6 +28,8 @@ type Config struct {
 	// OnErasure deletes the desk's copy of an erased document or amount. It runs in the transaction that advances the
 	// cursor, and again when the model is rebuilt. Optional.
 	OnErasure func(*store.Tx, Erasure) error
+	// OnCampaign is called in the same way for each recall campaign that has a new record. Optional.
+	OnCampaign func(tx *store.Tx, number string) error
 }
 
 // Erasure identifies a document or committed value that was erased on the log.

@@ -12,6 +12,7 @@ import (
 	"github.com/milepost-log/milepost/node/client"
 	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/record/jcs"
+	"github.com/milepost-log/milepost/verify/cases"
 )
 
 // snapshot is the current state of one vehicle, fetched from a node and ready to be stored.
@@ -21,6 +22,7 @@ type snapshot struct {
 	hasCustomer bool     // at the time of the fetch
 	summary     *summary // nil if the history was not read
 	cases       []indexedCase
+	allCases    []cases.Status          // including those that ended recently
 	derived     []func(*store.Tx) error // from the observers
 }
 
@@ -106,7 +108,7 @@ func (a *activity) add(r client.OwnRecord) error {
 	}
 	switch {
 	case r.Type == vehicleCreated:
-		a.name = modelName(body)
+		a.name, a.modelYear = modelName(body), body.Get("model_year").Int
 	case r.Type == "odometer.reading/1" && body.Has("value") && !at.Before(a.reading.At):
 		a.reading = Reading{Value: body.Get("value").Int, Unit: body.Get("unit").Str, At: at}
 	}
@@ -119,6 +121,7 @@ func (m *Model) addCases(ctx context.Context, node *client.Client, s *snapshot) 
 	if err != nil {
 		return err
 	}
+	s.allCases = response.Cases
 	for _, status := range response.Cases {
 		s.activity.orders = append(s.activity.orders, status.Order)
 	}
@@ -177,6 +180,9 @@ func (s *snapshot) save(tx *store.Tx) error {
 		if err := s.summary.save(tx, id); err != nil {
 			return err
 		}
+	}
+	if err := noteCases(tx, s.rights.VIN, s.allCases); err != nil {
+		return err
 	}
 	if err := tx.Exec(`DELETE FROM cases WHERE vin = ?`, s.rights.VIN); err != nil {
 		return err

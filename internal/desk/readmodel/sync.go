@@ -2,8 +2,10 @@ package readmodel
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/milepost-log/milepost/certs/fault"
@@ -47,7 +49,7 @@ func Reset(tx *store.Tx) error {
 	if err := dropVehicles(tx, "true"); err != nil {
 		return err
 	}
-	return tx.SetSetting(cursorSetting, "")
+	return errors.Join(tx.Exec(`DELETE FROM campaigns`), tx.SetSetting(cursorSetting, ""))
 }
 
 func (m *Model) setting(ctx context.Context, name string) (string, error) {
@@ -95,10 +97,7 @@ func (m *Model) applyPage(ctx context.Context, node *client.Client, page *client
 	}
 	return m.cfg.DB.Update(ctx, func(tx *store.Tx) error {
 		for _, change := range page.Changes {
-			if change.Kind != client.ChangeErased || m.cfg.OnErasure == nil {
-				continue
-			}
-			if err := m.cfg.OnErasure(tx, Erasure{Record: change.Record, Digest: change.Digest}); err != nil {
+			if err := m.announce(tx, change); err != nil {
 				return err
 			}
 		}
@@ -107,6 +106,17 @@ func (m *Model) applyPage(ctx context.Context, node *client.Client, page *client
 		}
 		return tx.SetSetting(cursorSetting, page.Next)
 	})
+}
+
+// announce passes erasures and changes of campaigns to the configured callbacks.
+func (m *Model) announce(tx *store.Tx, change client.Change) error {
+	switch number, isCampaign := strings.CutPrefix(change.Subject, record.CampaignSubject("")); {
+	case change.Kind == client.ChangeErased && m.cfg.OnErasure != nil:
+		return m.cfg.OnErasure(tx, Erasure{Record: change.Record, Digest: change.Digest})
+	case isCampaign && m.cfg.OnCampaign != nil:
+		return m.cfg.OnCampaign(tx, number)
+	}
+	return nil
 }
 
 func (m *Model) concernsMembership(change client.Change) bool {

@@ -62,10 +62,11 @@ func ensureVehicle(tx *store.Tx, vin string) (int64, error) {
 
 // activity is what the member itself has recorded about a vehicle.
 type activity struct {
-	name    string
-	orders  []string
-	reading Reading   // the latest; its unit is empty if there is none
-	at      time.Time // time of the latest event
+	name      string
+	modelYear int64 // 0 if unknown
+	orders    []string
+	reading   Reading   // the latest; its unit is empty if there is none
+	at        time.Time // time of the latest event
 }
 
 func (a activity) save(tx *store.Tx, id int64) error {
@@ -77,6 +78,11 @@ func (a activity) save(tx *store.Tx, id int64) error {
 		err := tx.Exec(`UPDATE vehicles SET reading_value = ?1, reading_unit = ?2, reading_at = ?3
 			WHERE id = ?4 AND reading_at < ?3`, a.reading.Value, a.reading.Unit, a.reading.At.Truncate(time.Second), id)
 		if err != nil {
+			return err
+		}
+	}
+	if a.modelYear != 0 {
+		if err := tx.Exec(`UPDATE vehicles SET model_year = ? WHERE id = ?`, a.modelYear, id); err != nil {
 			return err
 		}
 	}
@@ -135,6 +141,7 @@ func (s summary) save(tx *store.Tx, id int64) error {
 func dropVehicles(tx *store.Tx, condition string, args ...any) error {
 	for _, statement := range []string{
 		`DELETE FROM vehicles WHERE NOT local AND ` + condition,
+		`DELETE FROM known_cases WHERE ` + condition,
 		`DELETE FROM cases WHERE ` + condition,
 		`DELETE FROM vehicle_facts WHERE ` + condition,
 		`DELETE FROM vehicle_terms WHERE field = '` + string(search.Name) + `'

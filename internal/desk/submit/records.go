@@ -81,6 +81,12 @@ func Outstanding(tx *store.Tx, scope authz.Scope, state State, after string) (st
 	})
 }
 
+// AcceptedFor returns the records about a vehicle that this desk has signed and whose log index is known.
+func AcceptedFor(tx *store.Tx, vehicle string) ([]Record, error) {
+	return store.All(tx, scan,
+		selectRecords+` WHERE r.vehicle = ? AND r.state = 'accepted' AND r.log_index IS NOT NULL ORDER BY r.id`, vehicle)
+}
+
 // Count returns the number of pending or refused records.
 func Count(tx *store.Tx, state State) (int, error) {
 	return store.Value[int](tx, `SELECT count(*) FROM records r WHERE `+inState, state)

@@ -26,6 +26,7 @@ type Card struct {
 	Advice   []string // what to do about a doubtful mileage, in the user's language
 	Plot     *sketch.Plot
 	Tiles    []Tile
+	Scan     []Tile // the latest diagnostic values
 	Cases    []CaseLink
 	Readers  Readers
 	CanShare bool
@@ -60,7 +61,8 @@ func (s *Service) Card(
 		VIN: vin, Name: history.Name, Verdict: Verdict(history, lang), Plot: history.In(lang).Plot,
 		Tiles: tiles(history), Readers: s.readers(ctx, by, history),
 		CanShare: by.Can(authz.ShareVehicles) && s.shareable(vin),
-		Alerts:   append(Alerts(history, lang), DueServices(history, 0)...),
+		Alerts:   slices.Concat(Alerts(history, lang), DueServices(history, 0), Software(history)),
+		Scan:     diagnostics(history),
 		Recalls:  s.cfg.Model.DescribeRecalls(ctx, history),
 	}
 	if verdict := history.In(lang).Verdict; verdict != nil {

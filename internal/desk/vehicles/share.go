@@ -111,6 +111,14 @@ type Link struct {
 	Pending bool // the log has not acknowledged the grant yet
 }
 
+// NewLink creates a secret. It returns the address that contains it, and the grantee field for its grant.
+func NewLink(website, vin string) (address string, grantee jcs.Value) {
+	secret := make([]byte, 32)
+	rand.Read(secret)
+	address = strings.TrimSuffix(website, "/") + "/#" + vin + "." + base64.RawURLEncoding.EncodeToString(secret)
+	return address, jcs.Make().With("secret_sha256", jcs.Text(verify.Hex(sha256.Sum256(secret))))
+}
+
 // shareable excludes classic vehicles, which have no access history.
 func (s *Service) shareable(vin string) bool {
 	return s.cfg.Website != "" && !strings.HasPrefix(vin, "short/")
@@ -137,22 +145,18 @@ func (s *Service) Share(ctx context.Context, by authz.Principal, vin string, che
 	if err := CheckSigning(by, history, s.cfg.DB.Now()); err != nil {
 		return nil, err
 	}
-	rules, err := s.currentRules(ctx)
+	rules, err := s.CurrentRules(ctx)
 	if err != nil {
 		return nil, err
 	}
-	secret := make([]byte, 32)
-	rand.Read(secret)
-	link := &Link{
-		VIN: vin, Title: history.Title(), Expires: s.cfg.DB.Now().Add(linkLifetime),
-		URL: strings.TrimSuffix(s.cfg.Website, "/") + "/#" + vin + "." + base64.RawURLEncoding.EncodeToString(secret),
-	}
+	address, grantee := NewLink(s.cfg.Website, vin)
+	link := &Link{VIN: vin, Title: history.Title(), Expires: s.cfg.DB.Now().Add(linkLifetime), URL: address}
 	forBuyer := access.Readers[0]
 	body := jcs.Make().
 		With("basis", jcs.Text(forBuyer.Basis)).
 		With("documents_checked", jcs.Texts(proofs)).
 		With("expires", jcs.Text(record.FormatUTC(link.Expires))).
-		With("grantee", jcs.Make().With("secret_sha256", jcs.Text(verify.Hex(sha256.Sum256(secret))))).
+		With("grantee", grantee).
 		With("purpose", jcs.Text(forBuyer.Purpose)).
 		With("types", forBuyer.Scope(rules))
 	link.Pending, err = s.send(ctx, by, "vehicle.shared", submit.Entry{Type: "access.granted/1", Vehicle: vin, Body: body})
@@ -171,8 +175,8 @@ func (s *Service) Revoke(ctx context.Context, by authz.Principal, vin, grant str
 	return s.send(ctx, by, "vehicle.grant_revoked", submit.Entry{Type: "access.revoked/1", Vehicle: vin, Body: body})
 }
 
-// currentRules returns the verified rules of the log, which determine the record types that a buyer may read.
-func (s *Service) currentRules(ctx context.Context) (*verify.Rules, error) {
+// CurrentRules returns the verified rules of the log, which determine the record types that a buyer may read.
+func (s *Service) CurrentRules(ctx context.Context) (*verify.Rules, error) {
 	proof, err := logclient.Call(ctx, s.cfg.Log, func(ctx context.Context, node *client.Client) ([]byte, error) {
 		return node.GovernanceProof(ctx)
 	})

@@ -1,6 +1,7 @@
 package account
 
 import (
+	"encoding/json"
 	"errors"
 	"maps"
 	"net/http"
@@ -154,4 +155,16 @@ func (p *Pages) resetPerson(r *ui.Request, account int64) error {
 		return err
 	}
 	return renderInvited(r, invitedView{Name: user.Name, Link: link, Reset: true})
+}
+
+func (p *Pages) downloadRequests(r *ui.Request) error {
+	requests, err := p.Auth.As(r.Principal).Requests(r.Context())
+	if err != nil {
+		return err
+	}
+	data, err := json.MarshalIndent(requests, "", "  ")
+	if err != nil {
+		return err
+	}
+	return r.Download("desk.requests", "application/octet-stream", data)
 }

@@ -53,6 +53,7 @@ func (p *Pages) Routes() []ui.Route {
 		ui.Handle("GET /key", authz.SignRecords, p.downloadKeyRequest),
 
 		ui.Handle("GET /people", authz.ManageAccounts, p.showPeople),
+		ui.Handle("GET /people/requests", authz.ManageAccounts, p.downloadRequests),
 		ui.Handle("POST /people/invite", authz.ManageAccounts, p.invite),
 		ui.Handle("POST /people/invitations/{invitation}/revoke", authz.ManageAccounts, p.revokeInvitation),
 		ui.Handle("GET /people/{no}", authz.ManageAccounts, p.showPerson),

@@ -39,6 +39,9 @@ func (p CasePages) list(r *ui.Request) error {
 	if err != nil {
 		return err
 	}
+	if agenda.Closed, err = closedCases(r, p.Cases); err != nil {
+		return err
+	}
 	return r.Render(http.StatusOK, ui.Page{Template: "cases", Title: i18n.M("menu.cases"), Section: "cases"}, agenda)
 }
 

@@ -13,16 +13,28 @@ import (
 //go:embed templates
 var Templates embed.FS
 
-// sellers lists the kinds of member that sell parts or repairs.
-var sellers = []string{"DLR", "MFR"}
+// Kinds of member to which menu items are limited.
+var (
+	dealers       = []string{"DLR"}
+	makers        = []string{"MFR"}
+	sellers       = []string{"DLR", "MFR"} // those that sell parts or repairs
+	auditors      = []string{"AUD"}
+	customerKinds = []string{"DLR", "PTI", "INS", "FIN", "FLT"} // those that deal with vehicle owners
+)
 
 // Menu is the main menu of the staff site.
 var Menu = []ui.MenuItem{
 	{Section: "today", Label: i18n.M("menu.today"), URL: "/", Permission: authz.ViewVisits},
-	{Section: "visit", Label: i18n.M("menu.visit"), URL: "/visit", Permission: authz.EnterVisits},
+	{Section: "visit", Label: i18n.M("menu.visit"), URL: "/visit", Permission: authz.EnterVisits, Kinds: dealers},
+	{Section: "record", Label: i18n.M("menu.record"), URL: "/record", Permission: authz.RecordReadings},
+	{Section: "recalls", Label: i18n.M("menu.recalls"), URL: "/recalls", Permission: authz.ViewReports, Kinds: makers},
+	{Section: "members", Label: i18n.M("menu.members"), URL: "/members", Permission: authz.ViewReports, Kinds: auditors},
 	{Section: "cases", Label: i18n.M("menu.cases"), URL: "/cases", Permission: authz.ViewCases},
 	{Section: "cars", Label: i18n.M("menu.cars"), URL: "/cars", Permission: authz.ViewVehicles},
-	{Section: "customers", Label: i18n.M("menu.customers"), URL: "/customers", Permission: authz.ViewCustomers},
+	{
+		Section: "customers", Label: i18n.M("menu.customers"), URL: "/customers", Permission: authz.ViewCustomers,
+		Kinds: customerKinds,
+	},
 	{Section: "billing", Label: i18n.M("menu.billing"), URL: "/billing", Permission: authz.ManageBilling, Kinds: sellers},
 	{Section: "help", Label: i18n.M("menu.tickets"), URL: "/tickets", Permission: authz.AnswerTickets, Kinds: sellers},
 	{

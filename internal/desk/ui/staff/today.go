@@ -10,6 +10,7 @@ import (
 	"github.com/milepost-log/milepost/internal/desk/casework"
 	"github.com/milepost-log/milepost/internal/desk/damage"
 	"github.com/milepost-log/milepost/internal/desk/i18n"
+	"github.com/milepost-log/milepost/internal/desk/recording"
 	"github.com/milepost-log/milepost/internal/desk/submit"
 	"github.com/milepost-log/milepost/internal/desk/ui"
 	"github.com/milepost-log/milepost/internal/desk/visits"
@@ -22,6 +23,7 @@ type TodayPages struct {
 	Cases  *casework.Service
 	Damage *damage.Service
 	Submit *submit.Service
+	Home   Home
 	Now    func() time.Time
 }
 
@@ -39,6 +41,7 @@ type todayView struct {
 	Now    time.Time
 	Setup  auth.Setup
 	Agenda agendaView
+	Home   homeView
 
 	InWorkshop ui.Table
 
@@ -71,6 +74,9 @@ type workItem struct {
 	Revision int64  // of a visit
 }
 
+// Form names the item's form, unless it is a visit or a case.
+func (w workItem) Form() i18n.Message { return recording.TitleAt(w.URL) }
+
 func (p *TodayPages) show(r *ui.Request) (err error) {
 	if !r.Principal.Can(authz.ViewVisits) {
 		return r.Redirect("/cars")
@@ -83,6 +89,9 @@ func (p *TodayPages) show(r *ui.Request) (err error) {
 		return err
 	}
 	if view.DamageReports, err = p.Damage.Waiting(r.Context(), r.Principal); err != nil {
+		return err
+	}
+	if view.Home, err = p.Home.load(r); err != nil {
 		return err
 	}
 	if err := p.addBacklog(r, &view); err != nil {

@@ -72,16 +72,24 @@ func newPagedList[T any](r *ui.Request, param string, page store.Page[T]) pagedL
 
 type searchView struct {
 	Query      string
-	Vehicles   pagedList[vehicles.Summary]
+	Vehicles   ui.Table
+	OnlyFilled bool // the order omits vehicles without a plate or customer
 	Customers  pagedList[customers.Customer]
 	InvalidVIN bool // the query has the length of a VIN
 	Behind     bool
 	CanCheckIn bool
 }
 
+func (p VehiclePages) find(r *ui.Request, query string) (store.Page[vehicles.Summary], error) {
+	if query == "" {
+		return p.Vehicles.Sorted(r.Context(), r.Principal, r.Sort("after"), r.FormValue("after"))
+	}
+	return p.Vehicles.Search(r.Context(), r.Principal, query, r.FormValue("after"))
+}
+
 func (p VehiclePages) search(r *ui.Request) error {
 	query := strings.TrimSpace(r.FormValue("q"))
-	found, err := p.Vehicles.Search(r.Context(), r.Principal, query, r.FormValue("after"))
+	found, err := p.find(r, query)
 	if err != nil {
 		return err
 	}
@@ -105,7 +113,9 @@ func (p VehiclePages) search(r *ui.Request) error {
 	}
 	const vinLength = 17
 	return r.Render(http.StatusOK, ui.Page{Template: "vehicles", Title: i18n.M("menu.cars"), Section: "cars"}, searchView{
-		Query: query, Vehicles: newPagedList(r, "after", found), Customers: newPagedList(r, "customers", people),
+		Query: query, Vehicles: vehicleTable(r, found, query == "" && r.Principal.Role.IsStaff()),
+		OnlyFilled: r.Sort("after").Column == "plate" || r.Sort("after").Column == "customer",
+		Customers:  newPagedList(r, "customers", people),
 		InvalidVIN: len(query) >= vinLength && !strings.ContainsAny(query, " @"),
 		Behind:     p.Vehicles.Behind(), CanCheckIn: r.Principal.Can(authz.EnterVisits) && r.HostIs("DLR"),
 	})
@@ -121,7 +131,7 @@ type cardView struct {
 	ShareForm    form.View
 	Pager        ui.Pager
 
-	Checker, CanCheckIn, CanOpenCases, CanRegister bool
+	Checker, CanCheckIn, CanOpenCases, CanRegister, CanRecord bool
 }
 
 func (p VehiclePages) card(r *ui.Request, vin string) error { return p.renderCard(r, vin, nil) }
@@ -131,6 +141,7 @@ func (p VehiclePages) renderCard(r *ui.Request, vin string, shareErrors form.Err
 		Path: vehicles.Path(vin), ShareForm: shareForm(vin, shareErrors), Checker: p.Checker,
 		CanCheckIn:   r.Principal.Can(authz.EnterVisits) && r.HostIs("DLR"),
 		CanOpenCases: r.Principal.Can(authz.OpenCases),
+		CanRecord:    r.Principal.Can(authz.RecordReadings),
 		CanRegister:  r.Principal.Can(authz.EditCustomers),
 	}
 	costOver, _ := strconv.ParseInt(r.FormValue("cost"), 10, 32) // anything else means no filter

@@ -126,7 +126,8 @@ func checkInFacts(review *visits.Review, lang i18n.Language) []form.Fact {
 	if history.Verdict != nil && history.Verdict.State == buyer.No {
 		facts = append(facts, vehicles.Verdict(history, lang))
 	}
-	facts = slices.Concat(facts, vehicles.DueServices(history, km), vehicles.Warranties(history, km))
+	facts = slices.Concat(facts, vehicles.DueServices(history, km), vehicles.Warranties(history, km),
+		vehicles.Software(history))
 	for _, due := range vehicles.Due(history) {
 		text := i18n.M("visit.due", "item", due.Label, "status", due.Value)
 		facts = append(facts, form.Fact{Tone: cmp.Or(due.Tone, "wait none"), Text: text, Detail: due.Detail})

@@ -1,0 +1,66 @@
+package main
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/urfave/cli/v2"
+
+	"github.com/milepost-log/milepost/certs/files"
+	"github.com/milepost-log/milepost/internal/desk/enrolment"
+)
+
+func deskRegisterCommand() *cli.Command {
+	return &cli.Command{
+		Name: "register", Usage: "register all of a desk's pending keys and roles on the log", ArgsUsage: "FILE",
+		Description: "Download FILE from the desk's People page, and run this command where the admin key is stored.\n" +
+			"It also revokes the keys and roles of closed accounts. It skips changes that are already on the log.",
+		Flags:  adminFlags(&cli.BoolFlag{Name: "dry-run", Usage: "list the changes without submitting them"}),
+		Action: registerDeskAccounts,
+	}
+}
+
+func registerDeskAccounts(c *cli.Context) error {
+	args, err := operands(c, 1, 1, "one file of requests")
+	if err != nil {
+		return err
+	}
+	data, err := files.Read(args[0], enrolment.MaxBytes)
+	if err != nil {
+		return err
+	}
+	requests, err := enrolment.Parse(data)
+	if err != nil {
+		return err
+	}
+	a, err := administer(c)
+	if err != nil {
+		return err
+	}
+	if err := requests.Apply(a.Administration); err != nil {
+		return err
+	}
+	switch {
+	case len(a.Notes) == 0:
+		fmt.Fprintln(c.App.Writer, "all keys and roles are up to date")
+	case c.Bool("dry-run"):
+		fmt.Fprintf(c.App.Writer, "%s\nnothing was sent\n", strings.Join(a.Said, "\n"))
+	default:
+		return a.sendInBatches()
+	}
+	return nil
+}
+
+// sendInBatches is like send for more records than one request may contain.
+func (a *administration) sendInBatches() error {
+	const batchSize = 100
+	notes, descriptions := a.Notes, a.Said
+	for batch := range slices.Chunk(notes, batchSize) {
+		a.Notes, a.Said, descriptions = batch, descriptions[:len(batch)], descriptions[len(batch):]
+		if err := a.send(); err != nil {
+			return err
+		}
+	}
+	return nil
+}

@@ -1,0 +1,68 @@
+package demo
+
+import (
+	"context"
+	"crypto/rand"
+	"crypto/sha256"
+	"embed"
+	"fmt"
+	"io/fs"
+	"log/slog"
+	"net/http"
+	"net/url"
+	"slices"
+	"time"
+
+	"github.com/milepost-log/milepost/internal/desk/auth"
+	"github.com/milepost-log/milepost/internal/desk/authz"
+	"github.com/milepost-log/milepost/internal/desk/i18n"
+	"github.com/milepost-log/milepost/internal/desk/store"
+	"github.com/milepost-log/milepost/internal/desk/ui"
+)
+
+//go:embed templates
+var templates embed.FS
+
+// chooser returns the site on which a visitor picks a role.
+func (w *world) chooser(address *url.URL) http.Handler {
+	return ui.NewHandler(ui.Config{
+		Origin: address, Templates: []fs.FS{templates}, Now: time.Now, Log: slog.Default(),
+		Routes: []ui.Route{
+			ui.HandlePublic("GET /{$}", func(r *ui.Request) error {
+				return r.Render(http.StatusOK, ui.Page{Template: "roles", Title: i18n.M("demo.title")}, roles)
+			}),
+			ui.HandlePublic("POST /language", func(r *ui.Request) error {
+				ui.LanguageCookie.Set(r, r.PostFormValue("language"))
+				return r.Redirect("/")
+			}),
+			ui.HandlePublic("GET /as/{role}", w.signIn),
+		},
+		Authenticate: func(context.Context, string, bool) (*authz.Session, error) { return nil, nil },
+		Host:         func(context.Context) (string, *time.Location) { return "", time.UTC },
+	})
+}
+
+// signIn starts a session at a role's desk. Browsers share cookies between the ports of a host.
+func (w *world) signIn(r *ui.Request) error {
+	i := slices.IndexFunc(roles, func(candidate role) bool { return candidate.ID == r.PathValue("role") })
+	if i < 0 {
+		return ui.ErrNotFound
+	}
+	u, token := w.users[roles[i].ID], rand.Text()
+	err := u.desk.DB.Update(r.Context(), func(tx *store.Tx) error {
+		return auth.ImportSession(tx, fmt.Sprintf("%x", sha256.Sum256([]byte(token))), u.Account, tx.Now(), tx.Now())
+	})
+	if err != nil {
+		return err
+	}
+	site, cookie := u.desk.URL, "desk"
+	if u.Client != 0 {
+		site, cookie = u.desk.PortalURL, "portal"
+	}
+	for kind, value := range map[ui.Cookie]string{ui.SessionCookie: token, ui.LanguageCookie: string(r.Printer.Language)} {
+		http.SetCookie(r.Writer, &http.Cookie{
+			Name: cookie + site.Port() + kind.Suffix, Value: value, Path: "/", HttpOnly: true, SameSite: kind.SameSite,
+		})
+	}
+	return r.Redirect(site.String() + roles[i].home)
+}

@@ -1,0 +1,69 @@
+package demo
+
+import (
+	"fmt"
+	"io"
+	"net/http"
+	"net/http/cookiejar"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/milepost-log/milepost/internal/desk/desktest"
+)
+
+// waitingWork is text that each role's first page must show.
+var waitingWork = map[string][]string{
+	"reception":     {"AA-101-AA", "Camille Exemple", "Awaiting parts", "Booked"},
+	"mechanic":      {"Renault Scenic", "In progress"},
+	"manufacturer":  {"Waiting for you (1)", "Remedied: 0 of 3"},
+	"inspector":     {vin(3), "awaiting a retest"},
+	"insurer":       {vin(7), "Stolen"},
+	"lessor":        {vin(4), "On lease"},
+	"arbitrator":    {"Waiting for you (1)", vin(clocked)},
+	"auditor":       {"Officina di Torino"},
+	"administrator": {"Apprentice", "milepost desk register"},
+}
+
+func TestEveryRoleHasWorkWaiting(t *testing.T) {
+	if testing.Short() {
+		t.Skip("runs four nodes and six desks")
+	}
+	address := startDemo(t)
+	jar, err := cookiejar.New(nil)
+	desktest.Must(t, err)
+	browser := &http.Client{Jar: jar, Timeout: time.Minute}
+	shows := func(path string, texts ...string) error {
+		response, err := browser.Get(address + path)
+		desktest.Must(t, err)
+		defer response.Body.Close()
+		body, err := io.ReadAll(response.Body)
+		page := &desktest.Page{HTML: string(body)}
+		for _, text := range texts {
+			if !strings.Contains(page.HTML, text) || strings.Contains(page.HTML, "⟦") {
+				return fmt.Errorf("%s lacks %q or a translation: %s", path, text, page.Text())
+			}
+		}
+		return err
+	}
+	for _, r := range roles {
+		if len(waitingWork[r.ID]) == 0 {
+			t.Errorf("add the role %s to waitingWork", r.ID)
+		}
+		desktest.Must(t, shows("/", `href="/as/`+r.ID+`"`))
+		desktest.Eventually(t, func() error { return shows("/as/"+r.ID, waitingWork[r.ID]...) })
+	}
+}
+
+func startDemo(t *testing.T) (address string) {
+	dir, ready, stopped := t.TempDir(), make(chan string, 1), make(chan error, 1)
+	go func() {
+		stopped <- Run(t.Context(), Config{Dir: dir, Ready: func(url string) { ready <- url }})
+		close(ready)
+	}()
+	t.Cleanup(func() { desktest.Must(t, <-stopped) })
+	if address = <-ready; address == "" {
+		t.FailNow()
+	}
+	return address
+}

@@ -1,0 +1,68 @@
+package demo
+
+import (
+	"fmt"
+
+	"github.com/milepost-log/milepost/internal/desk/authz"
+	"github.com/milepost-log/milepost/node/embed"
+)
+
+// The members of the demo's log.
+const (
+	garage      = "dealer.example/lyon"
+	otherGarage = "dealer.example/turin"
+	insurer     = "insurer.example/mutual" // also an auditor
+	station     = "station.example"
+	maker       = "maker.example"
+	lessor      = "lessor.example"
+	arbitration = "arbitration.example"
+)
+
+func member(name, legalName, kind string) string {
+	return fmt.Sprintf(`
+[[member]]
+name = %q
+legal_name = "%s (example)"
+kind = [%q]
+country = "FR"
+zone = "Europe/Paris"
+admins = ["chief", "deputy"]
+`, name, legalName, kind)
+}
+
+var clusterFile = embed.Example +
+	member(station, "Contrôle Technique du Rhône", "PTI") +
+	member(lessor, "Alpine Leasing", "FIN") +
+	member(arbitration, "Motor Arbitration", "ARB") +
+	member(maker, "Example Motors", "MFR") + "wmi = [\"VF1\"]\n"
+
+// role is a choice on the demo's first page. Its messages are "demo.ID" and "demo.ID.work".
+type role struct {
+	ID     string
+	member string
+	role   authz.Role // a staff account is created automatically; a scene calls world.join for a portal account
+	home   string     // path of the first page
+}
+
+var roles = []role{
+	{"reception", garage, authz.Reception, "/"},
+	{"mechanic", garage, authz.Workshop, "/"},
+	{"manufacturer", maker, authz.Support, "/"},
+	{"inspector", station, authz.Workshop, "/"},
+	{"insurer", insurer, authz.Reception, "/"},
+	{"lessor", lessor, authz.Financier, "/"},
+	{"arbitrator", arbitration, authz.Arbitrator, "/"},
+	{"auditor", insurer, authz.Reader, "/members"},
+	{"administrator", garage, authz.Administrator, "/people"},
+}
+
+// scenes create the work that is waiting, in order.
+var scenes = []func(*world){
+	buildVehicles,
+	leaseInsureAndInspect,
+	recallVehicles,
+	fillWorkshop,
+	openCases,
+	countReadings,
+	hireStaff,
+}

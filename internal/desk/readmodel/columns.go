@@ -1,0 +1,25 @@
+package readmodel
+
+import "github.com/milepost-log/milepost/internal/desk/authz"
+
+// JoinVehicle returns the joins that VehicleColumns needs, given a constant column of vehicle IDs.
+func JoinVehicle(column string) string {
+	return ` LEFT JOIN vehicles v ON v.vin = ` + column + ` LEFT JOIN registrations r ON r.vehicle = v.id
+		LEFT JOIN customers c ON c.id = r.customer AND v.has_customer`
+}
+
+// Columns maps the columns of a list to SQL expressions, as store.Query.Sorted expects.
+type Columns map[string]string
+
+// VehicleColumns returns the columns vehicle, plate and customer. The last two are empty for a user who may not see
+// customers, so that the order of a list reveals nothing either.
+func VehicleColumns(by authz.Principal) Columns {
+	columns := Columns{"vehicle": "coalesce(v.name, '') COLLATE NOCASE", "plate": "''", "customer": "''"}
+	if by.Can(authz.ViewCustomers) {
+		columns["plate"], columns["customer"] = "coalesce(r.plate, '')", "coalesce(c.name, '') COLLATE NOCASE"
+	}
+	return columns
+}
+
+// Select lists the expressions for vehicle, plate and customer.
+func (c Columns) Select() string { return c["vehicle"] + ", " + c["plate"] + ", " + c["customer"] }

@@ -1,0 +1,237 @@
+package recording
+
+import (
+	"cmp"
+	"maps"
+	"math"
+	"net/url"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/milepost-log/milepost/internal/desk/form"
+	"github.com/milepost-log/milepost/internal/desk/i18n"
+	"github.com/milepost-log/milepost/internal/desk/privacy"
+	"github.com/milepost-log/milepost/internal/desk/visits"
+	"github.com/milepost-log/milepost/record"
+	"github.com/milepost-log/milepost/record/jcs"
+)
+
+// fields declares the fields of a form and converts their input into the values of records. Controls, limits and
+// choices come from the definitions of the record types.
+type fields struct {
+	spec    form.Spec
+	values  url.Values
+	errs    form.Errors
+	initial map[string]string       // values of an empty form, by field name
+	shown   map[string]i18n.Message // how the review presents a field, if not as it was typed; zero to omit it
+
+	contact []string // the customer's details, which must not reach the log
+	public  bool     // the text is an official notice, which may name a helpline
+}
+
+// message returns the first of the form's own and the common message for a field that the catalogue has.
+func (f *fields) message(name string) i18n.Message {
+	if id := "field." + f.spec.Name + "." + name; i18n.Has(id) {
+		return i18n.M(id)
+	}
+	return i18n.M("field." + name)
+}
+
+// input declares a field and returns its text as a single line.
+func (f *fields) input(field form.Field) string {
+	if field.Label.IsZero() {
+		field.Label = f.message(field.Name)
+	}
+	if help := f.message(field.Name + ".help"); i18n.Has(help.ID) {
+		field.Help = help
+	}
+	if !field.Required && !field.Inline {
+		field.Label = i18n.M("record.optional", "label", field.Label)
+	}
+	field.Value = cmp.Or(f.initial[field.Name], field.Value)
+	f.spec.Fields = append(f.spec.Fields, field)
+	return strings.Join(strings.Fields(f.values.Get(field.Name)), " ")
+}
+
+// codes offers codes with their translated labels.
+func codes(values ...string) (options []form.Option) {
+	for _, value := range values {
+		label := i18n.M("code." + value)
+		for _, prefix := range []string{"component.", "history.fuel.", "document.kind."} {
+			if !i18n.Has(label.ID) && i18n.Has(prefix+value) {
+				label = i18n.M(prefix + value)
+			}
+		}
+		options = append(options, form.Option{Value: value, Label: label})
+	}
+	return options
+}
+
+var noChoice = form.Option{Label: i18n.M("case.choose")}
+
+// choose asks for one of some options.
+func (f *fields) choose(name string, required bool, options []form.Option) string {
+	return f.input(form.Field{
+		Name: name, Kind: form.Select, Required: required, Options: append([]form.Option{noChoice}, options...),
+	})
+}
+
+// code asks for one of some codes.
+func (f *fields) code(name string, values ...string) jcs.Value {
+	return jcs.Text(f.choose(name, true, codes(values...)))
+}
+
+// tick asks for any number of options, and returns the chosen values in the order of the options.
+func (f *fields) tick(name string, required bool, options []form.Option) (chosen []string) {
+	f.input(form.Field{Name: name, Kind: form.Checkboxes, Required: required, Options: options})
+	if len(options) == 0 {
+		f.note("none", i18n.M("record.nothing_to_choose"))
+	}
+	for _, option := range options {
+		if slices.Contains(f.values[name], option.Value) {
+			chosen = append(chosen, option.Value)
+		}
+	}
+	return chosen
+}
+
+// note shows a statement above the fields.
+func (f *fields) note(tone string, text i18n.Message) {
+	f.spec.Facts = append(f.spec.Facts, form.Fact{Tone: tone, Text: text})
+}
+
+func fieldOf(schema record.Object, name string) record.Field {
+	return schema[slices.IndexFunc(schema, func(field record.Field) bool { return field.Name == name })]
+}
+
+// object asks for the named fields of a schema. Fields that were left empty are absent from the result.
+func (f *fields) object(schema record.Object, names ...string) jcs.Value {
+	object := jcs.Make()
+	for _, name := range names {
+		object = object.With(name, f.value(fieldOf(schema, name)))
+	}
+	return object
+}
+
+// value asks for one field.
+func (f *fields) value(definition record.Field) jcs.Value {
+	return f.parse(definition.Name, definition, f.input(controlFor(definition)))
+}
+
+// rows asks for a list of objects with three fields each, and omits the empty rows.
+func (f *fields) rows(schema record.Object, names ...string) (rows []jcs.Value) {
+	const maxRows = 64
+	count := 1
+	for count < maxRows && f.values.Has(names[0]+strconv.Itoa(count)) {
+		count++
+	}
+	if f.values.Has("more") && count < maxRows {
+		count++
+	}
+	f.spec.AddRow = i18n.M("record.add_row")
+	for i := range count {
+		row, missing := jcs.Make(), form.Errors{}
+		for _, name := range names {
+			definition := fieldOf(schema, name)
+			control := controlFor(definition)
+			control.Name, control.Label, control.Inline, control.Required = name+strconv.Itoa(i), f.message(name), true, false
+			control.Help = i18n.Message{}
+			if control.Kind == form.TextArea {
+				control.Kind = form.Text
+			}
+			typed := f.input(control)
+			if typed == "" && !definition.Optional {
+				missing[control.Name] = i18n.M("form.required")
+			}
+			row = row.With(name, f.parse(control.Name, definition, typed))
+		}
+		if len(row.Obj) > 0 {
+			maps.Copy(f.errs, missing)
+			rows = append(rows, row)
+		}
+	}
+	return rows
+}
+
+// maxLine is the length above which a text gets several lines.
+const maxLine = 120
+
+func controlFor(definition record.Field) form.Field {
+	control := form.Field{Name: definition.Name, Kind: form.Text, Required: !definition.Optional}
+	switch kind := definition.Kind.(type) {
+	case record.Enum:
+		control.Kind, control.Options = form.Select, append([]form.Option{noChoice}, codes(kind...)...)
+	case record.YesNo:
+		control.Kind, control.Options = form.Select, append([]form.Option{noChoice}, codes("yes", "no")...)
+	case record.Form:
+		if kind.Format == "date" {
+			control.Kind = form.Date
+		}
+	case record.Text:
+		if kind.Max > maxLine {
+			control.Kind, control.Help = form.TextArea, i18n.M("case.permanent")
+		}
+	}
+	return control
+}
+
+// parse converts the input of the named control. It returns the zero Value for empty input.
+func (f *fields) parse(name string, definition record.Field, typed string) jcs.Value {
+	if typed == "" {
+		return jcs.Value{}
+	}
+	value, err := definition.Value(typed)
+	problem := i18n.M("record.error.invalid")
+	switch kind := definition.Kind.(type) {
+	case record.Whole:
+		value, problem = parseNumber(definition.Name, kind, typed)
+		err = nil
+	case record.Text:
+		problem = i18n.M("case.too_long", "limit", kind.Max)
+		check := privacy.CheckIdentifier
+		if kind.Max >= maxLine {
+			check = privacy.Check
+		}
+		if personal := check(typed, f.contact...); !personal.IsZero() && !f.public {
+			f.errs[name] = personal
+		}
+	case record.List:
+		value, err = jcs.Texts(strings.FieldsFunc(typed, func(r rune) bool { return strings.ContainsRune(" ,;", r) })), nil
+	}
+	if err != nil || definition.Check(value) != nil {
+		f.errs[name] = problem
+	}
+	return value
+}
+
+// decimalPlaces lists the fields that records store in fractions of the unit in which users enter them.
+var decimalPlaces = map[string]int{"battery_12v_mv": 3, "soh_100": 2, "quantity_100": 2, "odometer_effect_permille": 1}
+
+// parseNumber returns a number, which is the zero Value if it is malformed, and the message that explains its range.
+func parseNumber(name string, kind record.Whole, typed string) (jcs.Value, i18n.Message) {
+	places := decimalPlaces[name]
+	scale := int64(math.Pow10(places))
+	problem := i18n.M("record.error.number",
+		"min", strconv.FormatInt(kind.Min/scale, 10), "max", strconv.FormatInt(kind.Max/scale, 10))
+	if km, unit, ok := visits.ParseMileage(typed, "KMT"); kind.Max == record.MaxOdometer && ok && unit == "KMT" {
+		return jcs.Number(km), problem
+	}
+	whole, fraction, _ := strings.Cut(strings.Replace(typed, ",", ".", 1), ".")
+	if len(fraction) > places || !strings.ContainsAny(whole, "0123456789") {
+		return jcs.Value{}, problem
+	}
+	number, err := strconv.ParseInt(whole+fraction+strings.Repeat("0", places-len(fraction)), 10, 64)
+	if err != nil {
+		return jcs.Value{}, problem
+	}
+	return jcs.Number(number), problem
+}
+
+// unlessEmpty returns the zero Value, which omits a field, for an empty text, list or object.
+func unlessEmpty(v jcs.Value) jcs.Value {
+	if len(v.Str)+len(v.List)+len(v.Obj) == 0 {
+		return jcs.Value{}
+	}
+	return v
+}

@@ -1,0 +1,52 @@
+package staff
+
+import (
+	"github.com/milepost-log/milepost/internal/desk/authz"
+	"github.com/milepost-log/milepost/internal/desk/i18n"
+	"github.com/milepost-log/milepost/internal/desk/store"
+	"github.com/milepost-log/milepost/internal/desk/ui"
+	"github.com/milepost-log/milepost/internal/desk/vehicles"
+)
+
+func showsCustomers(r *ui.Request) bool { return r.Principal.Can(authz.ViewCustomers) }
+
+// vehicleColumns names the columns of vehicleCells, followed by others.
+func vehicleColumns(r *ui.Request, more ...string) []string {
+	if !showsCustomers(r) {
+		return append([]string{"vehicle"}, more...)
+	}
+	return append([]string{"vehicle", "plate", "customer"}, more...)
+}
+
+// vehicleCells returns the cells with which a row about a vehicle begins.
+func vehicleCells(r *ui.Request, v vehicles.Summary) []ui.Cell {
+	cells := []ui.Cell{{Text: i18n.Raw(v.Title()), URL: vehicles.Path(v.VIN)}}
+	if v.Name != "" {
+		cells[0].Detail = i18n.Raw(v.VIN)
+	}
+	customer := ui.TextCell(v.Customer)
+	if v.Sold {
+		customer.Text = i18n.M("vehicle.sold")
+	}
+	if showsCustomers(r) {
+		cells = append(cells, ui.TextCell(v.Plate), customer)
+	}
+	return cells
+}
+
+// vehicleTable lists vehicles, with their cursor in the parameter "after".
+func vehicleTable(r *ui.Request, page store.Page[vehicles.Summary], sortable bool) ui.Table {
+	names := vehicleColumns(r, "reading")
+	table := ui.Table{Columns: ui.Columns(names...), Pager: r.Pager("after", page.Next)}
+	if sortable {
+		table.Columns = r.SortableColumns("after", names...)
+	}
+	for _, v := range page.Items {
+		reading := ui.DateCell(v.Reading.At)
+		if v.Reading.Unit != "" {
+			reading.Detail = i18n.Distance(v.Reading.Value, v.Reading.Unit)
+		}
+		table.Rows = append(table.Rows, append(vehicleCells(r, v), reading))
+	}
+	return table
+}

@@ -1,0 +1,31 @@
+package vehicles
+
+import (
+	"context"
+
+	"github.com/milepost-log/milepost/internal/desk/authz"
+	"github.com/milepost-log/milepost/internal/desk/store"
+)
+
+// Sorted lists the vehicles by the column vehicle, reading, plate or customer. The last two orders contain only the
+// vehicles that have such a value, which lets every order use an index. Any other order is that of Search.
+func (s *Service) Sorted(
+	ctx context.Context, by authz.Principal, sort store.Sort, after string,
+) (store.Page[Summary], error) {
+	columns := map[string]string{"vehicle": "v.name COLLATE NOCASE", "reading": "v.reading_at"}
+	if by.Can(authz.ViewCustomers) {
+		columns["plate"], columns["customer"] = "r.plate", "c.name COLLATE NOCASE"
+	}
+	if scope, _ := by.Scope(authz.ViewVehicles); !scope.All() || columns[sort.Column] == "" {
+		return s.Search(ctx, by, "", after)
+	}
+	query := store.Query{
+		Select: summaryColumns, From: "vehicles AS v" + summaryJoins, Where: "true", Key: []string{"v.id"}, After: after,
+	}
+	if sort.Column == "plate" || sort.Column == "customer" {
+		query.Where, query.Key = columns[sort.Column]+" <> ''", []string{"r.vehicle"}
+	}
+	return store.Read(ctx, s.cfg.DB, func(tx *store.Tx) (store.Page[Summary], error) {
+		return store.List(tx, summaryScanner(by), query.Sorted(sort, columns))
+	})
+}
