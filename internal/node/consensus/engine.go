@@ -199,15 +199,14 @@ func (e *Engine) newRaft(cfg *raft.Config, transport raft.Transport, fence *term
 		e.cfg.Election.BeginTerm(term)
 	}}
 	var r *raft.Raft
-	err = errors.New("the ledger cannot be written")
 	made := make(chan struct{})
 	go func() { // exitOnError ends this goroutine if the term cannot be written
 		defer close(made)
 		r, err = raft.NewRaft(cfg, e.cfg.State, cache, stable, snapshots, transport)
 	}()
 	<-made
-	if err != nil {
-		return nil, fmt.Errorf("start Raft: %w", err)
+	if r == nil {
+		return nil, fmt.Errorf("start Raft: %w", errors.Join(err, stable.failure))
 	}
 	return r, nil
 }

@@ -21,12 +21,13 @@ type stableStore struct {
 	raft.StableStore
 	onTerm   func(term uint64) // called once a term is on disk, before Raft votes in it
 	voteTerm uint64            // term of the vote being written
+	failure  error             // the write error that ended the calling goroutine
 }
 
 func (s *stableStore) Set(key, val []byte) error {
-	exitOnError(s.StableStore.Set(key, val))
+	s.exitOnError(s.StableStore.Set(key, val))
 	if string(key) == voteCandidateKey {
-		exitOnError(s.StableStore.SetUint64([]byte(voteTermKey), s.voteTerm))
+		s.exitOnError(s.StableStore.SetUint64([]byte(voteTermKey), s.voteTerm))
 	}
 	return nil
 }
@@ -36,7 +37,7 @@ func (s *stableStore) SetUint64(key []byte, term uint64) error {
 		s.voteTerm = term
 		return nil
 	}
-	exitOnError(s.StableStore.SetUint64(key, term))
+	s.exitOnError(s.StableStore.SetUint64(key, term))
 	if term > 0 { // a joining node starts with term 0
 		s.onTerm(term)
 	}
@@ -45,8 +46,9 @@ func (s *stableStore) SetUint64(key []byte, term uint64) error {
 
 // exitOnError ends Raft's main loop after a failed write, where the library would panic. The ledger has already
 // reported the failure, so the node shuts down cleanly.
-func exitOnError(err error) {
+func (s *stableStore) exitOnError(err error) {
 	if err != nil {
+		s.failure = err
 		runtime.Goexit() // runs the deferred call with which Raft counts its goroutines
 	}
 }

@@ -2,6 +2,7 @@ package consensus
 
 import (
 	"fmt"
+	"syscall"
 	"testing"
 	"time"
 
@@ -56,4 +57,23 @@ func TestVotesReachTheLedger(t *testing.T) {
 			}
 		}
 	})
+}
+
+// fullStore fails every write of a term.
+type fullStore struct{ raft.StableStore }
+
+func (fullStore) SetUint64([]byte, uint64) error { return syscall.ENOSPC }
+
+// The cause must survive the end of Raft's goroutine, so that a node that starts on a full disk reports disk_full.
+func TestFailedWriteRetainsItsCause(t *testing.T) {
+	s, ended := &stableStore{StableStore: fullStore{}}, make(chan struct{})
+	go func() {
+		defer close(ended)
+		s.SetUint64([]byte("CurrentTerm"), 0)
+		t.Error("Raft's goroutine continued after a failed write")
+	}()
+	<-ended
+	if s.failure != syscall.ENOSPC {
+		t.Errorf("failure = %v, want %v", s.failure, syscall.ENOSPC)
+	}
 }
