@@ -11,6 +11,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"time"
 
 	"github.com/milepost-log/milepost/certs"
@@ -25,13 +26,14 @@ import (
 
 // governors add and remove nodes, one after the other.
 type governors struct {
-	c     *clients
-	prev  string // leaf hash of the latest governance record
-	names []string
-	keys  []certs.Signer
-	nodes map[string]jcs.Value
-	asked chan event
-	done  chan struct{}
+	stopped atomic.Bool
+	c       *clients
+	prev    string // leaf hash of the latest governance record
+	names   []string
+	keys    []certs.Signer
+	nodes   map[string]jcs.Value
+	asked   chan event
+	done    chan struct{}
 
 	changes int
 }
@@ -54,6 +56,9 @@ func (c *clients) governors() *governors {
 	go func() {
 		defer close(g.done)
 		for e := range g.asked {
+			if g.stopped.Load() {
+				return
+			}
 			if err := g.change(e); err != nil {
 				c.w.seen.bad("governance: " + err.Error() + " (" + fault.Code(err) + ")")
 				return
@@ -62,6 +67,15 @@ func (c *clients) governors() *governors {
 		}
 	}()
 	return g
+}
+
+// stop cancels the changes that have not started and returns their number. Each new node replays the whole ledger, so
+// a long run schedules changes faster than they can complete. The change in progress must still finish.
+func (g *governors) stop() int {
+	waiting := len(g.asked)
+	g.stopped.Store(true)
+	close(g.asked)
+	return waiting
 }
 
 func (g *governors) change(e event) error {

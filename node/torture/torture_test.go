@@ -76,8 +76,7 @@ func TestTorture(t *testing.T) {
 	g := c.governors()
 	quiet.begin()
 	w.play(patient, plan, g)
-	close(g.asked)
-	say("the faults are over")
+	say("the faults are over; %d membership changes were not started", g.stop())
 	w.relay.HealAll()
 	<-g.done
 	stopClients()
