@@ -300,7 +300,7 @@ func TestTLSKeysAreAdded(t *testing.T) {
 		body := obj("key", id.Pin(), "name", dealer, "pop", []string{b64(proof)}, "prev", a.prev("member/"+dealer), "use", "tls")
 		return a.add(envelope{"key.added/1", dealer, []string{"member/" + dealer}, body, as("office")}, a.office(dealer))
 	}
-	wants(t, a.check(add(id.Possess(a.origin, maker)), a.now()), "pop", "(tls of "+dealer+") does not fit")
+	wants(t, a.check(add(id.Possess(a.origin, maker)), a.now()), "pop", "(tls of "+dealer+") is invalid")
 	a.leaves, a.times, a.subjects = a.leaves[:18], a.times[:18], a.subjects[:18]
 	i := add(id.Possess(a.origin, dealer))
 	wants(t, a.check(i, a.now()), "", "")

@@ -163,7 +163,7 @@ var memberCheats = []cheat{
 		owner := w.third()
 		w.revokeRole(dealer, "owner", "administrator")
 		w.addKeyBy(owner, "owner")
-	}), code: "authority < not_administrator", says: "owner of " + dealer + " is no administrator"},
+	}), code: "authority < not_administrator", says: "owner of " + dealer + " is not an administrator"},
 	{name: "an administrator's key under another actor's name", do: lie(func(w *world) { w.addKeyBy(w.office(dealer), "foreman") }),
 		code: "authority < actor", says: `bound to actor "office", the record names "foreman"`},
 	{name: "an administrator of one member who gives roles in another", do: lie(func(w *world) {
