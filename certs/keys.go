@@ -37,8 +37,8 @@ type Verifier interface {
 	// signature of text. Types 0x04 and 0x06 carry a timestamp in their
 	// first eight bytes, and text must be a checkpoint.
 	Verify(text, sig []byte) bool
-	// Possessed reports whether proof is a proof of possession of this key:
-	// its plain signature of PossessionText.
+	// Possessed reports whether proof is a valid proof of possession, which is a plain signature of PossessionText made
+	// with this key.
 	Possessed(origin, use string, proof []byte) bool
 }
 
@@ -128,8 +128,8 @@ func ParseVKey(s string) (Verifier, error) {
 	return bad(fmt.Sprintf("type 0x%02x is unknown", k.typ))
 }
 
-// smallOrder lists the canonical encodings, sign bit cleared, of the y
-// coordinates of the eight points of small order on edwards25519.
+// smallOrder lists the y coordinates of the eight points of small order on edwards25519. Each is in its canonical
+// encoding, with the sign bit cleared.
 var smallOrder = []string{
 	"0000000000000000000000000000000000000000000000000000000000000000",
 	"0100000000000000000000000000000000000000000000000000000000000000",
@@ -298,7 +298,7 @@ type cosigner struct {
 }
 
 // NewCosigner returns an ML-DSA-44 cosigner (type 0x06) from a 32-byte seed.
-// It signs checkpoints of three lines and stamps them with now.
+// The cosigner signs three-line checkpoints, and gets its timestamps from the given clock.
 func NewCosigner(name string, seed []byte, now func() time.Time) (Signer, error) {
 	if len(seed) != SeedSize || !validKeyName(name) {
 		return nil, fault.New("key_form", "", "a key needs a name and a seed of 32 bytes")

@@ -93,10 +93,10 @@ func (v *View) CheckRoot() error {
 	})
 }
 
-// CheckHistories recomputes up to n histories following the key after (nil to start), and compares each with its
-// stored value and the latest seal's index root. It calls bad for each mismatch, with the log index of the history's
-// first record if known. It returns the last key visited (nil at the end) and the number of histories checked. An
-// error means that the scan itself cannot continue.
+// CheckHistories recomputes up to n histories whose keys follow the argument "after", which is nil for the first call.
+// It compares each history with its stored value and the latest seal's index root. It calls bad for each mismatch, with
+// the log index of the history's first record if known. It returns the last key visited (nil at the end) and the number
+// of histories checked. An error means that the scan itself cannot continue.
 func (v *View) CheckHistories(after []byte, n int, bad func(first uint64, known bool, err error)) (last []byte, seen int, err error) {
 	if err := v.check(); err != nil {
 		return nil, 0, err

@@ -48,8 +48,9 @@ func cellOf(level int, prefix []byte) uint64 {
 }
 
 // merged returns the number of merge steps completed into the given level at a tree size. Each run takes
-// 2^cellShift(level-1) steps. A merge starts after a further sixteenth of a run has been appended, so that its last
-// input is complete, and then lasts at most a quarter of a run.
+// 2^cellShift(level-1) steps. Once a run's leaves all exist, its merge waits until the log has grown by another
+// sixteenth of a run, so that the last input run is complete. The merge then finishes by the time the log has grown by
+// a further quarter of a run.
 func merged(level int, size uint64) uint64 {
 	if level == 0 || level >= runLevels {
 		return 0

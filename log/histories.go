@@ -52,8 +52,8 @@ func (h *history) bytes() []byte {
 	return appendIndices(out, h.recent)
 }
 
-// append adds an entry. It returns the 64 indices that must be spilled, or
-// nil; they are chunk count/64-1.
+// append adds an entry. It returns the 64 indices that must now move to the spill bucket, or nil if there are none.
+// Their chunk number is count/64-1.
 func (h *history) append(e verify.Entry) (spill []uint64) {
 	leaf := verify.HistoryLeaf(e)
 	for n := h.count; n&1 == 1; n >>= 1 {

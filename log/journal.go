@@ -15,7 +15,8 @@ import (
 // buckets and deletes the journal in one transaction.
 //
 // The other buckets therefore always hold a complete format 1 tree as of the last flush. A version without journal
-// support replays the remainder from the ledger. The journal then no longer matches the tree, and is discarded.
+// support replays the entries after that flush from the ledger. The journal then no longer matches the tree, and is
+// discarded.
 //
 // The bucket holds a stream of frames, split into pieces keyed by uint64 offset:
 //
@@ -23,7 +24,7 @@ import (
 //	change  byte table || uvarint length || key || uvarint length+1 || value
 //
 // The first frame identifies the base tree by the meta bucket's "head" and "applied" values. Each later frame holds
-// one commit's changes. A length+1 of 0 marks a deletion.
+// one commit's changes. In a change, the value 0 in the field "length+1" marks a deletion.
 var journalBucket = []byte("journal")
 
 const (

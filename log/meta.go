@@ -43,7 +43,7 @@ type span struct {
 	origin string
 }
 
-// originAt returns the origin of the seal that covers a leaf, or own if no span applies.
+// originAt returns the origin of the seal that covers a leaf. If no span applies, it returns the argument "own".
 func originAt(spans []span, index uint64, own string) string {
 	for i := len(spans) - 1; i >= 0; i-- {
 		if spans[i].first <= index {

@@ -22,8 +22,8 @@ import (
 // trie. Nodes are immutable: a new root shares all unchanged paths with the old root, and each View has its own
 // root.
 
-// slotKeys trades memory (about 100 bytes for each slot, two thirds full)
-// against hashing (up to slotKeys inner nodes for each changed key).
+// slotKeys is a trade-off between memory and hashing. Each slot takes about 100 bytes and is typically two thirds full.
+// Each changed key requires hashing up to slotKeys inner nodes.
 const slotKeys = 32
 
 // node is a non-empty subtree; nil represents an empty subtree. A slot is a node without children.

@@ -43,8 +43,8 @@ func (n *Node) onView(v *log.View, governanceChanged bool) {
 			n.life.Fail(err)
 			return
 		}
-		// Loading a key may prompt for a passphrase. Until that is entered, the node signs with the keys it has, and
-		// gives up leadership if they are not enough.
+		// Loading a key may prompt for a passphrase. Until the passphrase is entered, the node signs with the keys that
+		// are already loaded. It gives up leadership if those keys do not satisfy the policy.
 		exchanged := make(chan struct{})
 		go func() { defer close(exchanged); n.rotateKeys() }()
 		select {

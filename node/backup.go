@@ -6,8 +6,8 @@ import (
 )
 
 // liveBackup snapshots the running node. It captures the checkpoint, heads.db, the tree and the ledger, in that
-// order. Each of these only ever refers to data already in the next, so the backup is consistent without stopping
-// the node.
+// order. Each item refers only to data that the next item already contains, so the backup is consistent without
+// stopping the node.
 func (n *Node) liveBackup() (*datadir.Source, error) {
 	if err := n.scrubber.Err(); err != nil {
 		return nil, err

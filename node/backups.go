@@ -106,8 +106,8 @@ func (n *Node) backUp(ctx context.Context, plan BackupPlan) error {
 	return nil
 }
 
-// checkBackupSpace refuses a backup that could leave the node short of space, since they may share a disk. It never
-// deletes older backups to make space.
+// checkBackupSpace refuses a backup that could leave the node short of space, since the backups and the node's data may
+// share a disk. It never deletes older backups to make space.
 func (n *Node) checkBackupSpace(plan BackupPlan) error {
 	dir := plan.Dir
 	free, size, err := n.disk.SpaceAt(dir)
@@ -122,7 +122,7 @@ func (n *Node) checkBackupSpace(plan BackupPlan) error {
 		WithHint("free some space, keep fewer backups (--backup-keep), or use another disk")
 }
 
-// streamBackup passes the same stream as GET /v1/backup to take.
+// streamBackup calls take with the same stream that GET /v1/backup serves.
 func (n *Node) streamBackup(take func(io.Reader) error) error {
 	if !n.backingUp.CompareAndSwap(false, true) {
 		return fault.New("backup_busy", "", "another backup of this node is in progress").WithHint("wait until it is done")

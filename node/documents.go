@@ -23,7 +23,8 @@ import (
 // documentsDir is where a node stores documents, within its data directory.
 const documentsDir = "documents"
 
-// documentSpaceFactor multiplies the free space required for records, so that a filling disk stops documents first.
+// documentSpaceFactor is how many times more free space an upload requires than a record. As the disk fills, the node
+// therefore rejects documents before it rejects records.
 const documentSpaceFactor = 4
 
 func (n *Node) openDocuments(cfg Config) error {

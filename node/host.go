@@ -86,8 +86,8 @@ func (n *Node) Acknowledged(ctx context.Context, size uint64) error {
 	return n.rounds.Acknowledged(ctx, size)
 }
 
-// WaitPublished waits until the published checkpoint has at least the given size. It returns late if ctx ends or the
-// node stops first.
+// WaitPublished waits until the published checkpoint has at least the given size. It returns the error passed as "late"
+// if ctx ends or the node stops first.
 func (n *Node) WaitPublished(ctx context.Context, size uint64, late error) error {
 	return n.exchange.WaitPublished(ctx, size, late)
 }

@@ -1,6 +1,6 @@
 package node
 
-// These aliases keep programs compiling that were written before the names moved to subpackages.
+// These names have moved to subpackages. The aliases let existing programs continue to compile.
 
 import (
 	"github.com/milepost-log/milepost/node/api"

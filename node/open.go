@@ -25,8 +25,8 @@ import (
 // database as of the previous transaction.
 //
 // There are two possible causes. If power failed during the write, the transaction was never acknowledged and
-// rolling back is correct. Refusing to start would then let a power failure at all nodes end the cluster, so this is
-// only a warning.
+// rolling back is correct. This check only warns, because otherwise a power failure at all nodes could leave the whole
+// cluster unable to start.
 //
 // If the disk lost a synced write instead, raft.db may lack its latest entries or vote, and the node should be
 // replaced. tree.db simply applies the entries again. heads.db forgets one cosignature, which is harmless: the node

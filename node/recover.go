@@ -10,8 +10,8 @@ import (
 	"github.com/milepost-log/milepost/node/datadir"
 )
 
-// mayRun refuses to start on a data directory that has been recovered into a successor log, or as a successor's seed
-// node without data.
+// mayRun refuses to start on a data directory that has been recovered into a successor log. It also refuses to start
+// the seed node of a successor log if that node has no data.
 func (n *Node) mayRun() error {
 	if err := datadir.RefuseRecovered(n.dir, ""); err != nil || n.predecessor == nil || n.id != n.founding.Genesis.Body.Get("seed").Str {
 		return err

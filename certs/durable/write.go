@@ -18,7 +18,7 @@ func Create(path string, data []byte, perm fs.FileMode) error {
 	return put(path, data, perm, os.Link)
 }
 
-// put writes a temporary file in the same directory, then calls name to move it into place.
+// put writes a temporary file in the same directory, then calls the callback "name" to move the file into place.
 func put(path string, data []byte, perm fs.FileMode, name func(from, to string) error) error {
 	dir := filepath.Dir(path)
 	tmp, err := os.CreateTemp(dir, ".new-*")

@@ -41,7 +41,7 @@ func Advice(err error) string {
 	return fault.Hint(err)
 }
 
-// accessCommand returns a shell command that gives user to access to path.
+// accessCommand returns a shell command that makes path accessible to the user whose ID is the argument "to".
 func accessCommand(path string, owner, to int) string {
 	if owner == to {
 		return "chmod -R u+rwX " + path

@@ -1,9 +1,9 @@
 // Command checker builds the page on which a buyer verifies a proof file: a single HTML file that contains the
 // verifier as WebAssembly.
 //
-// The package compiles to three programs. Two target js/wasm and run in the page: a small one that gives the verdict,
-// and, with the build tag "report", a larger one that is loaded on request and writes the evidence report. Each exports
-// one function, reads no files and opens no connections. On any other platform the command writes the page:
+// The package compiles to three programs. Two of them target js/wasm and run in the page. The smaller one gives the
+// verdict. The larger one, built with the tag "report", is loaded on request and writes the evidence report. Each
+// exports one function, reads no files and opens no connections. On any other platform the command writes the page:
 //
 //	go run ./cmd/checker checker.html
 //
@@ -41,7 +41,7 @@ type request struct {
 
 // answer is the content of the result screen, in the buyer's language.
 type answer struct {
-	Error string // why the check could not be run; nothing else is set with it
+	Error string // why the check could not be run; if set, all other fields are empty
 
 	Car                         string
 	Question, State, Lead, Rest string   // State is "" if the file is not about a car
@@ -61,7 +61,7 @@ type answer struct {
 	Fingerprint string   // fingerprint of the log that the policy describes
 }
 
-// odometer is a distance that is drawn as an odometer where its Text appears in a sentence.
+// odometer is a distance mentioned in a sentence. The page draws an odometer in place of its Text.
 type odometer struct {
 	buyer.Figure
 	False bool // an arbitrator found it to be false
@@ -172,8 +172,8 @@ func technicalDetails(r *verify.Report) []string {
 	return slices.Concat([]string{strings.ToUpper(scope[:1]) + scope[1:] + "."}, r.PolicySteps, r.Warnings)
 }
 
-// normaliseVIN removes the spaces, dashes and lower case that people type. It also accepts short/NUMBER, the chassis
-// number of a classic vehicle.
+// normaliseVIN removes spaces and dashes from a typed VIN and converts it to upper case. It also accepts short/NUMBER,
+// the chassis number of a classic vehicle.
 func normaliseVIN(vin string) string {
 	vin = strings.ToUpper(strings.Join(strings.Fields(vin), ""))
 	if number, ok := strings.CutPrefix(vin, "SHORT/"); ok {

@@ -7,7 +7,8 @@ import (
 	"encoding/binary"
 )
 
-// tableOf is the Go release whose function table dropLines understands. Other releases' tables are left unchanged.
+// supportedRelease is the Go release whose function table dropLines understands. Other releases' tables are left
+// unchanged.
 const supportedRelease = "go1.26"
 
 // tableMark is the start of the function table (runtime.pcHeader): its version, minimum instruction size and pointer
@@ -63,7 +64,7 @@ func dropLines(program []byte) {
 	clear(t[units:places]) // file names
 }
 
-// ownName is the prefix by which the runtime recognises its own functions.
+// runtimePrefix is the prefix by which the runtime recognises its own functions.
 var runtimePrefix = []byte("runtime.")
 
 // functionSize is the size of runtime._func, excluding the offsets that follow it.

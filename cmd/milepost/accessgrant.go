@@ -166,8 +166,8 @@ func (n *newDraft) grant(c *cli.Context, out *sending, vin string, body jcs.Valu
 	return record.Sign(text, out.signer)
 }
 
-// needHistory checks that the vehicle has records, to catch a mistyped VIN. For the basis presence, it also adds a
-// reference to the author's reading from today.
+// needHistory checks that the vehicle has records, to catch a mistyped VIN. If the grant's basis is "presence", it also
+// adds a reference to the odometer reading that the author took today.
 func (n *newDraft) needHistory(c *cli.Context, s *session) error {
 	var h *client.HistoryAnswer
 	err := client.Again(c.Context, func() (err error) {

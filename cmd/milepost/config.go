@@ -121,8 +121,8 @@ func configCheck(c *cli.Context) error {
 	return nil
 }
 
-// sourceOf returns the source of a flag's value. A value equal to the environment's is attributed to the
-// environment.
+// sourceOf returns the source of a flag's value. If the environment variable has the same value, the environment is
+// reported as the source.
 func sourceOf(c *cli.Context, env, flag string) string {
 	fromEnv := os.Getenv(env)
 	switch {

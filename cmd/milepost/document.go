@@ -184,7 +184,7 @@ func (s *session) upload(c *cli.Context, r *record.Record, path string, openings
 	return s.put(c, path, p)
 }
 
-// uploadValues uploads the values from an openings file to which the record commits.
+// uploadValues reads an openings file and uploads each value that matches a commitment in the record.
 func (s *session) uploadValues(c *cli.Context, r *record.Record, path string, openings []record.Opening) error {
 	values := documents.Opened(r, openings)
 	if len(values) == 0 {

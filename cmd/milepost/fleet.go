@@ -25,7 +25,8 @@ import (
 	"github.com/milepost-log/milepost/verify/fleet/sheet"
 )
 
-// fleetAtOnce is the number of concurrent history requests. Each waits for the node to log its use of a grant.
+// fleetConcurrency is the number of concurrent history requests. Each request has to wait while the node logs the use
+// of a grant.
 const fleetConcurrency = 8
 
 func fleetCommand() *cli.Command {
@@ -221,8 +222,8 @@ func (s *session) fill(c *cli.Context, v *fleet.Vehicle, without *atomic.Bool) (
 	return s.amounts(c, v.VIN, importer.CostField, without)
 }
 
-// amounts fetches a vehicle's cost openings. A node without a quorum cannot supply them; amounts then warns once and
-// sets without to skip further requests.
+// amounts fetches a vehicle's cost openings. A node without a quorum cannot supply them. In that case the function
+// warns once and sets the flag "without", so that later calls skip the request.
 func (s *session) amounts(c *cli.Context, vin, field string, without *atomic.Bool) ([]record.Opening, error) {
 	if without.Load() {
 		return nil, nil

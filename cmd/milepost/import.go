@@ -110,8 +110,9 @@ func importFile(c *cli.Context) error {
 	return err
 }
 
-// importMemoryLimit returns a soft memory limit, or -1 to keep GOMEMLIMIT. Without it, the garbage collector lets the
-// heap grow to twice the size of the plan. The limit grows with the file so that it stays above the live data.
+// importMemoryLimit returns a soft memory limit, or -1 to keep GOMEMLIMIT. Without a limit, the garbage collector lets
+// the heap grow to twice the size of the import plan. The limit grows with the file so that it stays above the live
+// data.
 func importMemoryLimit(f *os.File) int64 {
 	const minimum, perFileByte = 400 << 20, 4
 	if info, err := f.Stat(); err == nil && os.Getenv("GOMEMLIMIT") == "" {

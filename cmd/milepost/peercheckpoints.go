@@ -42,8 +42,8 @@ func suppliedCheckpoint(c *cli.Context) ([]byte, error) {
 	return nil, nil
 }
 
-// staleDataWarning returns a message if the node was restored from stale data. It returns "" otherwise, and for an explicit
-// data directory, which may be a copy.
+// staleDataWarning returns a message if the node was restored from stale data. Otherwise it returns "". It also returns
+// "" if the user named a data directory, because that directory may be a copy.
 func staleDataWarning(c *cli.Context, id string) string {
 	if c.Args().Present() || id == "" {
 		return ""

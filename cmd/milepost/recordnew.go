@@ -255,8 +255,8 @@ func bodyOf(c *cli.Context, def *record.Type) (jcs.Value, error) {
 	return def.Typed(body), nil
 }
 
-// commit creates commitments to personal data given as FIELD=VALUE. It sets those that are body fields; the caller
-// adds the rest to the record's text.
+// commit creates commitments to personal data given as FIELD=VALUE. Commitments for body fields are stored in the body.
+// The caller adds the other commitments to the record's text.
 func (n *newDraft) commit(given []string) (openings []record.Opening, err error) {
 	for _, g := range given {
 		name, value, ok := strings.Cut(g, "=")
@@ -285,8 +285,8 @@ func (n *newDraft) commit(given []string) (openings []record.Opening, err error)
 	return openings, nil
 }
 
-// lineOfCost returns the index of the visit's first line without a cost, or -1 if there is none or name is not the
-// cost field. Costs belong on lines because an order's total is the sum of its lines.
+// lineOfCost returns the index of the visit's first line that has no cost yet. It returns -1 if there is no such line,
+// or if name is not the cost field. Costs belong on lines because an order's total is the sum of its lines.
 func (n *newDraft) lineOfCost(name string) int {
 	if n.def.Name != "service.visit/1" || name != importer.CostField {
 		return -1

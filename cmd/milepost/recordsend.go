@@ -83,8 +83,9 @@ func signerOf(c *cli.Context, cl *cluster.Cluster, author, actor string) (certs.
 	return s, nil
 }
 
-// send signs and submits a record and prints the result. So that identical bytes can be resent, the record is saved
-// to the -o file before submission, or to ID.record if the outcome is unknown. A rejected record leaves no files.
+// send signs and submits a record and prints the result. It saves the record so that identical bytes can be resent.
+// With -o, the record is saved to that file before submission. Otherwise it is saved to ID.record if the outcome is
+// unknown. A rejected record leaves no files.
 func (out *sending) send(c *cli.Context, n *newDraft, text string, openings []record.Opening) error {
 	note, err := record.Sign(text, out.signer)
 	if err != nil {

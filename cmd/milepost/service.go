@@ -47,7 +47,8 @@ func adoptService(args []string) error {
 		defer f.Close()
 		for lines := bufio.NewScanner(f); lines.Scan(); {
 			name, value, ok := strings.Cut(strings.TrimSpace(lines.Text()), "=")
-			// Skip MILEPOST_NODE: the keys identify the node, and the variable would limit `cluster status` to it.
+			// Skip MILEPOST_NODE: the key files already identify the local node, and setting the variable would make
+			// `cluster status` show only that node.
 			if ok && strings.HasPrefix(name, "MILEPOST_") && name != "MILEPOST_NODE" && os.Getenv(name) == "" {
 				os.Setenv(name, strings.Trim(value, `"'`))
 			}

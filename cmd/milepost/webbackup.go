@@ -32,7 +32,8 @@ func webBackupCommands(dataFlag cli.Flag) []*cli.Command {
 
 // backupOperand returns the argument of a backup or restore subcommand of desk or web.
 func backupOperand(c *cli.Context) (string, error) {
-	// The subcommand's own flag would silently override one given before its name, and select another directory.
+	// A flag given before the subcommand's name would be silently overridden by the subcommand's flag of the same name,
+	// so the wrong directory would be used.
 	parent := c.Lineage()[1]
 	for _, name := range []string{"config", "dir", "as", "data"} {
 		if parent.IsSet(name) && !c.IsSet(name) {

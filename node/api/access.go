@@ -92,8 +92,8 @@ func (srv *Server) newReading(reader verify.Reader, h *heads.Head, subject strin
 func (srv *Server) openVehicle(reader verify.Reader, c Caller, h *heads.Head, subject string) (*reading, error) {
 	var by *verify.Grant
 	if reader.Node == nil && reader.Member == nil {
-		// An anonymous reader needs a grant. VINs are public, so check the grants first: a refusal must not cost
-		// loading a whole history.
+		// An anonymous reader needs a grant. VINs are public, so check the grants first: otherwise anyone could make
+		// the node load a whole history just to be refused.
 		on := verify.Vehicle{VIN: strings.TrimPrefix(subject, "vehicle/")}
 		var err error
 		if on.Grants, err = fsm.GrantsOn(h.View, on.VIN); err != nil {

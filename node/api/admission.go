@@ -12,7 +12,8 @@ import (
 )
 
 // checkAdmission applies the rules that only the API enforces. The state machine cannot enforce them, because existing
-// ledgers may contain records that break them. refusal concerns the record; err is a failure of this node.
+// ledgers may contain records that break them. refusal is the reason for rejecting the record, whereas err reports a
+// failure of this node.
 func (srv *Server) checkAdmission(view *log.View, r *record.Record) (refusal, err error) {
 	switch {
 	case r.Type == "rules.published/1":

@@ -15,7 +15,7 @@ import (
 	"github.com/milepost-log/milepost/verify"
 )
 
-// Limits on the work for one page of the feed, however few changes the caller may see.
+// These limits cap the work done for one page of the feed, even if the caller may see few of the changes scanned.
 const (
 	maxFeedLeaves  = 2000   // leaves scanned
 	maxFeedRecords = 10_000 // records of vehicle histories loaded for read checks
@@ -153,7 +153,8 @@ func (f *feed) readingOf(vehicle string) (*reading, error) {
 }
 
 // addErasures adds a change for each document that rec erased, provided that the reader may see the record that names
-// the document. The state decides what was erased: a personal.erased record has no effect during a hold.
+// the document. The erased documents are looked up in the stored state, because a personal.erased record has no effect
+// during a hold.
 func (f *feed) addErasures(rd *reading, change client.Change, rec *record.Record) error {
 	if rec.Type != fsm.DocumentErased && rec.Type != "personal.erased/1" {
 		return nil

@@ -19,7 +19,7 @@ import (
 	"github.com/milepost-log/milepost/verify/answers"
 )
 
-// addEndedGrants adds the grants that each submitted sale ended to the response. The records are already
+// addEndedGrants extends the response with the grants that were ended by each submitted sale. The records are already
 // acknowledged, so a failure is only logged; `milepost access list` shows the same information.
 func (srv *Server) addEndedGrants(out *client.SubmitAnswer, notes [][]byte) {
 	for i := range out.Records {
@@ -83,7 +83,8 @@ func inForce(g verify.Grant, now time.Time) bool {
 	return !g.Revoked && g.Sold == "" && now.UnixMilli() < g.Expires
 }
 
-// grantsTo lists a member's grants in force from the page's cursor on. It stops once it has more than a page.
+// grantsTo lists a member's grants that are in force, starting at the page's cursor. It stops once it has found more
+// grants than fit on a page.
 func (srv *Server) grantsTo(h *heads.Head, member string, p page) ([]client.VehicleGrant, error) {
 	all := []client.VehicleGrant{}
 	usable := func(g verify.Grant) bool { return g.Member == member && g.Author != member && inForce(g, srv.Now()) }
@@ -98,7 +99,7 @@ func (srv *Server) grantsTo(h *heads.Head, member string, p page) ([]client.Vehi
 		if err != nil {
 			return err
 		}
-		// Only the history shows a sale, so load it if a sale would end one of the grants.
+		// Sales are recorded only in the vehicle's history, so load the history if a sale would end one of the grants.
 		if slices.ContainsFunc(grants, func(g verify.Grant) bool { return usable(g) && g.OfOwner() }) {
 			v, _, err := srv.vehicleAt(h.View, record.VehicleSubject(vin), nil)
 			if err != nil {
@@ -123,7 +124,7 @@ func (srv *Server) grantsTo(h *heads.Head, member string, p page) ([]client.Vehi
 }
 
 // unattended lists the grants, links and sales from dealers that never had the vehicle. It returns only records that
-// the reader may see, and nothing unless the reader may open the access history.
+// the reader may see. It returns nothing if the reader may not open the access history.
 func (rd *reading) unattended(view *log.View) (found []verify.Unattended, err error) {
 	if len(rd.on.Grants) == 0 && rd.on.Owned.IsZero() || !rd.mayOpen(verify.ClassAccess) {
 		return nil, nil

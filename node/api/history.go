@@ -6,7 +6,8 @@ import (
 	"github.com/milepost-log/milepost/verify"
 )
 
-// historyEntries loads a history and sets each entry's Subject to as. withhold may be nil.
+// historyEntries loads a history and copies the argument "as" into the Subject field of each entry. withhold may be
+// nil.
 func historyEntries(view *log.View, subject, as string, withhold func(*verify.FileHistory) error) ([]client.HistoryEntry, error) {
 	f, err := FileHistory(view, subject, withhold)
 	entries := make([]client.HistoryEntry, len(f.Entries))

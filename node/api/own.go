@@ -18,7 +18,7 @@ import (
 )
 
 const (
-	maxOwnEntries = 20_000 // the response ends with the vehicle that exceeds this many history entries
+	maxOwnEntries = 20_000 // history entries after which no further vehicle is added to the response
 	ownBatch      = 1000   // entries read per scheduling turn
 )
 
@@ -86,7 +86,7 @@ func (srv *Server) postOwn(w http.ResponseWriter, r *http.Request, c Caller) err
 	return nil
 }
 
-// readOwn adds the author's records among the given leaves to the response.
+// readOwn reads the given leaves and adds the records written by author to the response.
 func readOwn(a *client.OwnAnswer, view *log.View, indices []uint64, of map[uint64]vehicleEntry, author string) error {
 	return view.Leaves(indices, func(index uint64, leaf []byte) error {
 		r, err := record.Open(leaf)
@@ -112,7 +112,7 @@ type vehicleEntry struct {
 	time    int64
 }
 
-// shareUsed returns the number of bytes that an author currently uses of its share of a history.
+// shareUsed returns how many bytes of its quota for a history an author is currently using.
 func (srv *Server) shareUsed(view *log.View, subject, author string) (int64, error) {
 	state, err := view.State(fsm.ShareState + subject + " " + author)
 	if err != nil || len(state) != 16 {

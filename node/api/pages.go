@@ -21,7 +21,8 @@ const (
 
 	maxCursorBytes = 1024
 
-	// nextHeader carries the cursor of the next page. It is the only place for it where the body is a JSON array.
+	// nextHeader carries the cursor of the next page. If the response body is a JSON array, the cursor appears only in
+	// this header.
 	nextHeader = "Milepost-Next"
 )
 
@@ -77,8 +78,8 @@ func (p page) cursor(key string) string {
 	return base64.RawURLEncoding.EncodeToString([]byte(p.list + " " + p.logID + " " + key))
 }
 
-// paginate returns the requested page of items, which must be sorted by key, and the number of items after it.
-// If there are any, it also returns the next cursor and sets it as a response header.
+// paginate returns the requested page of items, which must be sorted by key, and the number of items that follow the
+// page. If any items follow, paginate also returns the next cursor and sets it as a response header.
 func paginate[T any](w http.ResponseWriter, p page, items []T, key func(T) string) (_ []T, next string, remaining int) {
 	items = items[sort.Search(len(items), func(i int) bool { return key(items[i]) > p.after }):]
 	if len(items) <= p.limit {

@@ -12,8 +12,9 @@ import (
 // gets a tenth of that. Refused requests are limited to a tenth of the caller's rate.
 const DefaultMaxRequests = 10_000
 
-// checkRate counts a request against the rate limits. A forwarded request counts for the member and also for the
-// forwarding node, which could otherwise exhaust every member's limit. An honest node stays within its limit.
+// checkRate counts a request against the rate limits. A forwarded request counts against both the member and the
+// forwarding node. Without a limit of its own, a dishonest node could exhaust every member's limit. An honest node
+// stays within its limit.
 func (srv *Server) checkRate(c Caller, who string, stranger bool) error {
 	if c.Node != nil && who != c.String() {
 		if err := srv.relays.Take(c.String(), false); err != nil {
@@ -67,8 +68,8 @@ func (srv *Server) limitConcurrency(kind string, fn func(http.ResponseWriter, *h
 	}
 }
 
-// maxPeerRequests limits a peer's concurrent requests of one kind. An honest peer has one, plus any that it has just
-// abandoned.
+// maxPeerRequests limits a peer's concurrent requests of one kind. An honest peer has one request in progress, plus any
+// requests that it has just abandoned.
 const maxPeerRequests = 4
 
 // maxHeadBody limits the size, in bytes, of a request that carries a checkpoint.

@@ -126,7 +126,8 @@ func (l *readLogger) submitAll(ctx context.Context) error {
 	return nil
 }
 
-// retryableRefusals can be resolved by a new key, new rules or time, so the read stays queued.
+// retryableRefusals lists the error codes after which a read stays queued. These errors may clear with a new key, with
+// new rules or over time.
 var retryableRefusals = []string{
 	"suspended", "key_unknown", "key_early", "key_revoked", "signature", "future", "not_allowed",
 }

@@ -25,7 +25,7 @@ func (srv *Server) Strict(r *http.Request) error {
 	default:
 		return fault.New("request_form", "consistency", fmt.Sprintf("unknown value %q; the only option is strict", c))
 	}
-	// A strict read adds a permanent ledger entry, so anonymous callers pay extra for it.
+	// A strict read adds a permanent ledger entry, so it counts more heavily against an anonymous caller's rate limit.
 	if who, stranger := srv.callerName(srv.callerOf(r), r); stranger {
 		srv.rates.Refuse(who, stranger, fair.StrictCosts)
 	}

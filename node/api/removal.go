@@ -22,7 +22,8 @@ const (
 )
 
 // prepareRemoval runs on the leader before it proposes a node.removed record. It checks that Raft can do without the
-// node, and asks the node to transfer its documents. refusal concerns the record; pending means "submit it again".
+// node, and asks the node to transfer its documents. refusal is the reason for rejecting the record. pending is a
+// temporary error, after which the client should submit the record again.
 //
 // A node that cannot be reached does not delay its removal, and retains its documents. A node that is removed as
 // compromised is not asked, because it could otherwise block its own removal.

@@ -140,8 +140,8 @@ func (srv *Server) precheck(note []byte) (*record.Record, error) {
 	return r, nil
 }
 
-// CheckTimes returns an error with the code future if a record's event time is more than 10 minutes ahead of now, or
-// its signing time more than a day.
+// CheckTimes returns an error with the code future if a record's event time is more than 10 minutes ahead of now, or if
+// its signing time is more than a day ahead.
 func CheckTimes(r *record.Record, now time.Time) error {
 	if r.EventTime.After(now.Add(MaxAhead)) {
 		return fault.New("future", "event_time", "the event is in the future: "+record.FormatTime(r.EventTime)).
@@ -309,7 +309,8 @@ func IsOutage(err error) bool {
 	return HTTPStatus(fault.Code(err)) >= http.StatusInternalServerError
 }
 
-// forward sends a submission to the leader. A single record is prechecked first, to spare the leader invalid ones.
+// forward sends a submission to the leader. A single record is prechecked first, so that the leader does not receive it
+// if it is invalid.
 func (srv *Server) forward(ctx context.Context, who string, notes [][]byte) (*client.SubmitAnswer, error) {
 	if len(notes) == 1 {
 		_, errs, err := srv.precheckAll(ctx, who, notes)
@@ -368,8 +369,8 @@ func (srv *Server) checkAnswer(out *client.SubmitAnswer, notes [][]byte) error {
 	})
 }
 
-// sameText reports whether a note equals the record at a log index apart from its signatures, as it does when a
-// client signs it again.
+// sameText reports whether a note equals the record at a log index apart from its signatures. This happens when a
+// client signs the same record again.
 func sameText(view *log.View, index uint64, note []byte) bool {
 	leaf, err := view.Leaf(index)
 	if err != nil {

@@ -11,7 +11,7 @@ import (
 // limits them to throttledRate bytes per second.
 type uploadThrottle struct {
 	mu      sync.Mutex
-	paid    time.Time // when the bytes received so far will have been earned at the throttled rate
+	paid    time.Time // when the bytes received so far would have finished arriving at the throttled rate
 	sampled time.Time
 	size    uint64 // tree size at the last sample
 	busy    bool   // the tree grew by more than ten leaves per second

@@ -38,8 +38,8 @@ type Growth struct {
 	FirstLoad FirstLoad `json:"first_load"`
 }
 
-// Append is the cost per record at one log size, averaged over the last half of the log or measuredRecords,
-// whichever is fewer. Measurements of the first and last sizes are interleaved.
+// Append is the cost per record at one log size, averaged over the most recent half of the records, up to a maximum of
+// measuredRecords. Measurements of the first and last sizes are interleaved.
 type Append struct {
 	Records int     `json:"records"` // log size
 	Wall    float64 `json:"us"`      // wall time per record, in microseconds

@@ -25,8 +25,8 @@ type shape struct {
 	begins func() error // optional hook called after signing, just before the first request
 }
 
-// fastest returns the rate for which records are signed in advance. A faster machine runs out of records and ends
-// the phase early.
+// fastest returns the highest expected throughput, which determines how many records are signed in advance. A faster
+// machine runs out of records and ends the phase early.
 func (s shape) fastest() float64 { return math.Min(600*float64(s.clients*s.records), 16_000) }
 
 // ack is the response to one request.

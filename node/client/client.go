@@ -117,7 +117,7 @@ func (c *Client) SubmitEach(ctx context.Context, notes ...[]byte) (*SubmitAnswer
 	return c.submit(ctx, http.Header{"Content-Type": {"application/json"}}, bulkBody(notes), len(notes))
 }
 
-// Forward sends notes to the leader on behalf of the caller who.
+// Forward sends notes to the leader on behalf of the named caller.
 func (c *Client) Forward(ctx context.Context, who string, notes [][]byte) (*SubmitAnswer, error) {
 	header := http.Header{"Content-Type": {"application/json"}}
 	header.Set(ForwardedHeader, "1")
@@ -172,8 +172,8 @@ func (c *Client) Get(ctx context.Context, path string) ([]byte, error) {
 	return c.Do(ctx, http.MethodGet, path, nil, nil)
 }
 
-// Proof fetches the proof file of vehicle/<VIN> or campaign/<id>. with selects additional histories, such as
-// workshop and access.
+// Proof fetches the proof file of vehicle/<VIN> or campaign/<id>. The argument "with" selects additional histories,
+// such as workshop and access.
 func (c *Client) Proof(ctx context.Context, subject string, with ...string) ([]byte, error) {
 	path := HistoryPath(subject) + "/proof"
 	if len(with) > 0 {
@@ -298,7 +298,8 @@ func sanitiseJSON(data []byte) {
 	}
 }
 
-// Stream fetches a response of any length and passes its body to take. It fails like Do, or with take's error.
+// Stream fetches a response of any length and calls take with the body. It returns the same errors as Do, or the error
+// that take returns.
 func (c *Client) Stream(ctx context.Context, path string, take func(io.Reader) error) error {
 	return c.stream(ctx, path, func(resp *http.Response) error { return take(resp.Body) })
 }

@@ -73,12 +73,12 @@ type OwnRequest struct {
 	Vehicles []string `json:"vehicles" doc:"VINs, at most 1,000"`
 }
 
-// OwnAnswer holds the caller's own records for the first of the requested vehicles.
+// OwnAnswer holds the caller's own records for the requested vehicles. It may cover only the start of the list.
 type OwnAnswer struct {
 	Vehicles int         `json:"vehicles" doc:"number of vehicles covered, from the start of the list; request the rest again"`
 	Records  []OwnRecord `json:"records" doc:"records from the vehicle histories, in log order"`
 
-	// Shared is nil in the response of a previous version, and otherwise at least empty.
+	// Shared is nil only if the node runs a previous version. Current nodes always send a list, even if it is empty.
 	Shared    []string         `json:"shared" doc:"the vehicles whose histories also have records of other members"`
 	ShareUsed map[string]int64 `json:"share_used,omitempty" doc:"by vehicle: bytes used of the caller's share of a long history"`
 }

@@ -29,8 +29,8 @@ func Again(ctx context.Context, try func() error) error {
 }
 
 // SubmitAgain is like Submit, but resends the same bytes after temporary errors, which is always safe. The refusal
-// of a single record is returned in the response, not as an error. If any attempt had an unknown outcome, a final
-// no_leader or unreachable is reported as unknown.
+// of a single record is returned in the response, not as an error. If any attempt had an unknown outcome, and the last
+// attempt fails with no_leader or unreachable, the returned error has the code unknown.
 func (c *Client) SubmitAgain(ctx context.Context, notes ...[]byte) (ans *SubmitAnswer, err error) {
 	var open error
 	err = Again(ctx, func() error {

@@ -134,8 +134,8 @@ func (h *Vehicle) listHint() string {
 	return "`milepost case list VIN` shows them: " + strings.Join(ids, ", ")
 }
 
-// Whole expands a prefix of one of the vehicle's leaf hashes, or the keyword for the newest reading. It returns
-// other values unchanged.
+// Whole returns the full leaf hash of one of the vehicle's records, given a prefix of the hash or the keyword for the
+// newest reading. It returns other values unchanged.
 func (h *Vehicle) Whole(at, hash string) (string, error) {
 	if hash == form.Newest {
 		if r := h.Newest(); r != nil {

@@ -65,7 +65,8 @@ func ImportDocuments(ctx context.Context, c *cluster.Cluster, id, from string, k
 	return importDocuments(ctx, c, id, from, c.DataPath(id), keys)
 }
 
-// importDocuments re-encrypts the documents in the directory from for node id, whose data is in the directory to.
+// importDocuments copies the documents from one directory to the data directory of node id, and re-encrypts them for
+// that node.
 func importDocuments(ctx context.Context, c *cluster.Cluster, id, from, to string, keys DocumentKeys) (*DocumentReport, error) {
 	expected, err := readInventory(from)
 	if err != nil {
@@ -136,8 +137,9 @@ func openDocuments(dir string, key *keyfile.Key) (*documents.Store, error) {
 	return documents.Open(documents.Config{Dir: filepath.Join(dir, documentsDir), Key: key.Seed, Share: math.MaxInt64, Shared: true})
 }
 
-// openSourceDocuments opens a store with the key that decrypts its documents. It is an error if keys.Source does not
-// match. If the search finds no key, the documents are merely unreadable: that must not prevent restoring the log.
+// openSourceDocuments opens a store with the key that decrypts its documents. It fails if keys.Source names the wrong
+// key. If keys.Source is empty and the key directory has no matching key, the documents are treated as unreadable. That
+// is not an error, because the log must still be restored.
 func openSourceDocuments(c *cluster.Cluster, dir string, keys DocumentKeys) (*documents.Store, []documents.Name, error) {
 	locked, err := openDocuments(dir, new(keyfile.Key))
 	if err != nil {
@@ -201,8 +203,8 @@ func destinationKey(c *cluster.Cluster, id string, passphrase func() ([]byte, er
 	return key, key.WriteFile(path, secret)
 }
 
-// copyDocuments copies documents into the directory to, whose log determines which of them are known and not erased.
-// progress may be nil.
+// copyDocuments copies documents into the destination directory. It skips documents that the log in that directory does
+// not know or has erased. progress may be nil.
 func copyDocuments(ctx context.Context, source *documents.Store, names []documents.Name, to string, key *keyfile.Key,
 	progress func(done, total uint64)) (*DocumentReport, error) {
 	report := new(DocumentReport)

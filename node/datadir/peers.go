@@ -12,8 +12,8 @@ import (
 	"github.com/milepost-log/milepost/verify"
 )
 
-// Elsewhere is a checkpoint published by a peer. Stale data is internally consistent, so only a peer's checkpoint
-// reveals it.
+// Elsewhere is a checkpoint published by a peer. Stale data is internally consistent, so it can be detected only by
+// comparison with a peer's checkpoint.
 type Elsewhere struct {
 	From string // the peer's ID
 	Note []byte
@@ -26,7 +26,7 @@ type Held struct {
 	Missing uint64 `json:"missing"` // leaves in the checkpoint that the tree lacks
 }
 
-// AskHeads fetches the latest checkpoint from every reachable node except the one named by but.
+// AskHeads fetches the latest checkpoint from every reachable node except the node whose ID is passed as "but".
 func AskHeads(ctx context.Context, c *cluster.Cluster, but string) (heads []Elsewhere) {
 	ctx, cancel := context.WithTimeout(ctx, 3*time.Second)
 	defer cancel()

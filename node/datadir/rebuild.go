@@ -109,8 +109,8 @@ func Rebuild(ctx context.Context, dir string, progress func(done, total uint64))
 	return rep, rep.place(dir)
 }
 
-// originsOf returns the origins in a ledger: first the one that its initial genesis hashes to, then one for each
-// successor's genesis.
+// originsOf returns the origins in a ledger. The first is derived from the hash of the initial genesis. Each successor
+// log's genesis adds another.
 func originsOf(ledger *store.Store) (origins []string, err error) {
 	last, err := ledger.LastIndex()
 	if err != nil {
@@ -225,7 +225,7 @@ func appliedOf(dir string, ledger *store.Store) uint64 {
 	return index
 }
 
-// rebuild replays the ledger up to the entry end, then continues until the tree has the size newest.
+// rebuild replays the ledger up to the index "end", then continues until the tree size reaches "newest".
 func rebuild(ctx context.Context, tree *log.Log, ledger *store.Store, end, newest uint64, progress func(done, total uint64)) (*RebuildReport, error) {
 	st, err := fsm.Open(tree, tree.Origin())
 	if err != nil {
@@ -266,7 +266,8 @@ func rebuild(ctx context.Context, tree *log.Log, ledger *store.Store, end, newes
 	return rep, ctx.Err()
 }
 
-// Replay passes a range of ledger entries to take in chunks, skipping those that the state machine ignores.
+// Replay reads a range of ledger entries and calls take with each chunk of them. It skips entries that the state
+// machine ignores.
 func Replay(ledger *store.Store, from, to uint64, take func(chunk []*raft.Log) error) error {
 	var chunk []*raft.Log
 	for i := from; i <= to; i++ {
@@ -316,8 +317,8 @@ func (rep *RebuildReport) matchCheckpoints(tree *log.Log, dir string, newest uin
 	return err
 }
 
-// place renames the previous tree and then the new one. A crash in between leaves no tree.db, which the node or
-// another rebuild recreates.
+// place moves the previous tree aside and renames the new tree to tree.db. A crash between the two steps leaves no
+// tree.db. Starting the node or running another rebuild then recreates the file.
 func (rep *RebuildReport) place(dir string) error {
 	path := filepath.Join(dir, TreeFile)
 	aside := filepath.Join(dir, asideFile)

@@ -201,8 +201,8 @@ func (w *walk) leaves(v *log.View, b *log.Batch, batch *fsm.Batch) {
 	}
 }
 
-// record checks one leaf. It returns corruption in tree.db as an error, and reports corruption in the ledger
-// directly.
+// record checks one leaf. Corruption in tree.db is returned as an error, whereas corruption in the ledger is reported
+// directly as a finding.
 func (w *walk) record(v *log.View, b *log.Batch, leaf uint64, pos int, batch *fsm.Batch) error {
 	stored, err := v.LeafHash(leaf)
 	if err != nil {

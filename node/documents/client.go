@@ -45,7 +45,7 @@ func FilePaper(d Document, key record.CommitmentKey, path string) Paper {
 	}}
 }
 
-// Opened prepares for upload each of a record's committed values that has a matching opening.
+// Opened prepares a record's committed values for upload. It skips values that have no matching opening.
 func Opened(r *record.Record, openings []record.Opening) (values []Paper) {
 	for _, d := range Of(r) {
 		i := slices.IndexFunc(openings, func(o record.Opening) bool {
@@ -83,8 +83,8 @@ func (p *Paper) Send(ctx context.Context, to Taker) (out *client.HandedInAnswer,
 	})
 }
 
-// Missing counts, by leaf hash, each record's files that no node stores. It starts with the newest record and gives
-// up after two seconds.
+// Missing counts the files that no node stores, and returns the count for each record by leaf hash. It starts with the
+// newest record and gives up after two seconds.
 func Missing(ctx context.Context, c *client.Client, results []verify.Result) map[[32]byte]int {
 	ctx, cancel := context.WithTimeout(ctx, 2*time.Second)
 	defer cancel()

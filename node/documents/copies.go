@@ -87,8 +87,8 @@ func (c *Copies) ensure(ctx context.Context, d *Document) (nodes []string, err e
 	return c.replicate(ctx, d, append([]string{c.ID}, holders...))
 }
 
-// coverage returns the members that run the given nodes, and whether they are enough: two members, or the only one.
-// This node counts only if it is among the holders.
+// coverage returns the members that run the given nodes, and whether there are enough of them. Two members are
+// required, unless a single member runs all nodes. This node counts only if it is among the holders.
 func (c *Copies) coverage(holders []string) (members map[string]bool, enough bool) {
 	own, peers := c.Nodes()
 	members, available := map[string]bool{}, map[string]bool{}

@@ -71,8 +71,9 @@ func (s *drainState) isTransferred(n Name) bool {
 }
 
 // Drain prepares the node for removal. The node stops accepting documents, and copies each readable document to the
-// nodes of two remaining members, or of the only one. Drain returns nil once that is complete. If ctx ends first, Run
-// continues the transfer and a later call reports the result. All errors have the code documents_pending.
+// nodes of two remaining members. If only one member remains, one copy is enough. Drain returns nil once the transfer
+// is complete. If ctx ends first, Run continues the transfer and a later call reports the result. All errors have the
+// code documents_pending.
 func (c *Copies) Drain(ctx context.Context) error {
 	pass := c.drain.renew()
 	finished := false

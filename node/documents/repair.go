@@ -15,7 +15,7 @@ import (
 )
 
 // Run maintains the copies until ctx ends. It runs a repair pass hourly and after a peer goes down or up. It also
-// verifies every local document once per pace, unless pace is 0.
+// verifies every local document once in each interval of length pace, unless pace is 0.
 func (c *Copies) Run(ctx context.Context, pace time.Duration) {
 	var background sync.WaitGroup
 	defer background.Wait()
@@ -28,7 +28,7 @@ func (c *Copies) Run(ctx context.Context, pace time.Duration) {
 	var up []string
 	delay := cmp.Or(c.Settle, settle)
 	due := time.Now().Add(delay)
-	// A repair is never postponed, or a peer that keeps restarting would prevent all repairs.
+	// A repair is never postponed. Otherwise a peer that keeps restarting would prevent all repairs.
 	repairWithin := func(d time.Duration) {
 		if time.Until(due) > d {
 			due = time.Now().Add(d)

@@ -233,7 +233,7 @@ func (s *Store) Put(d *Document, key record.CommitmentKey, content io.Reader) (e
 	return nil
 }
 
-// hookedWriter calls before ahead of each write.
+// hookedWriter calls a test hook before each write.
 type hookedWriter struct {
 	io.Writer
 	before func()

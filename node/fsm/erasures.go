@@ -39,9 +39,9 @@ func (s *Machine) erased(tx *log.Tx, r *record.Record, t int64) (states []string
 	return states, nil, err
 }
 
-// personal returns the state keys of the values that a personal.erased record erases. That type predates documents,
-// so the record is never rejected; values that must be retained are skipped instead. No state is set until the rules
-// list document.erased, which keeps previous versions in agreement.
+// personal returns the state keys of the values that a personal.erased record erases. That record type is older than
+// document storage, so the record is never rejected here. Values that must be retained are skipped instead. No state is
+// set until the rules list document.erased, so that nodes running previous versions compute the same state.
 func (s *Machine) personal(tx *log.Tx, r *record.Record, t int64) (states []string, err error) {
 	if !slices.Contains(s.Auth.Governance.Rules.Types, DocumentErased) {
 		return nil, nil

@@ -19,8 +19,9 @@ const GrantedState = "granted/"
 // The index spares each read a scan of the whole access history.
 const GrantsState = "grants/"
 
-// SharedState + "<author> <leaf hash>" is 1 if the author shares its documents and 0 if not. A grant's hash shares
-// them with the grantee; a record's hash shares them with anyone who may read that record.
+// SharedState + "<author> <leaf hash>" is 1 if the author shares its documents and 0 if not. If the hash identifies a
+// grant, the documents are shared with the grantee. If it identifies another record, they are shared with anyone who
+// may read that record.
 const SharedState = "shared/"
 
 const (

@@ -113,7 +113,8 @@ func OpenOf(tree *log.Log, origin string, p Program) (*Machine, error) {
 	return s, nil
 }
 
-// knowsRules fails if the log uses a record type or feature level that this version lacks, since it would diverge.
+// knowsRules fails if the log uses a record type or feature level that this version does not support. If the node
+// continued, its tree would diverge from the other nodes' trees.
 func (s *Machine) knowsRules() error {
 	g := s.Auth.Governance
 	if g == nil {
@@ -203,8 +204,8 @@ func (s *Machine) Take(entries []*raft.Log) ([]any, error) {
 	if err != nil {
 		return nil, store.WriteError(err)
 	}
-	// The entries are now durable. After an earlier crash they would be replayed from the ledger with the same
-	// result.
+	// The entries are now durable. If the node crashes before this point, they are replayed from the ledger with the
+	// same result.
 	s.Bound.Store(entries[len(entries)-1].Index)
 	s.Settled(entries[len(entries)-1].Index)
 	if len(changed) > 0 {

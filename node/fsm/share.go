@@ -11,8 +11,8 @@ import (
 )
 
 // Quotas on long histories. A proof file contains complete histories and is limited to 64 MiB, so an author could
-// hide a record by flooding a history until the vehicle is unprovable. Long grant and notice histories also slow
-// down reads. Each author therefore has a quota per long history, which refills over time.
+// hide a record by flooding a history until it no longer fits in a proof file. Long grant and notice histories also
+// slow down reads. Each author therefore has a quota per long history, which refills over time.
 const (
 	ShareFrom  = 256     // history length at which quotas start to apply
 	ShareBurst = 1 << 20 // bytes that an author may add in one burst

@@ -248,8 +248,8 @@ func (h *Store) Newest() *log.View {
 	return nil
 }
 
-// Publish replaces the published checkpoint with a verified one and returns true, unless it is not newer. view must
-// have the checkpoint's size.
+// Publish replaces the published checkpoint with a verified checkpoint, provided that the verified checkpoint is newer.
+// It reports whether it did so. view must have the checkpoint's size.
 func (h *Store) Publish(view *log.View, note []byte, asOf time.Time) bool {
 	h.mu.Lock()
 	defer h.mu.Unlock()

@@ -18,8 +18,8 @@ import (
 // Timeout limits a status request to one node.
 const Timeout = 3 * time.Second
 
-// Ask queries all nodes, or just the node named by only, and combines their responses. Node failures appear in the
-// overview; an error means that the caller was not authorised.
+// Ask queries all nodes and combines their responses. If the argument "only" is not empty, it queries just that node.
+// Node failures appear in the overview; an error means that the caller was not authorised.
 func Ask(ctx context.Context, nodes []Node, only string, now func() time.Time) (*Overview, error) {
 	var views []NodeView
 	for _, n := range nodes {
@@ -84,8 +84,9 @@ func NodesNow(ctx context.Context, cl *client.Client) ([]client.NodeAnswer, erro
 	return g.Nodes, nil
 }
 
-// Nodes lists the nodes in the cluster file and those registered later. now holds their current addresses and TLS
-// keys, as fetched from peer. If now is empty, founded creates clients from the cluster and genesis files.
+// Nodes lists the nodes in the cluster file and those registered later. The slice "now" holds their current addresses
+// and TLS keys, as fetched from peer. If the slice is empty, Nodes calls founded to create clients from the cluster and
+// genesis files.
 func Nodes(cl *cluster.Cluster, peer *client.Client, now []client.NodeAnswer, founded func(id string) (*client.Client, error)) (nodes []Node) {
 	known := map[string]client.NodeAnswer{}
 	for _, n := range now {

@@ -69,8 +69,8 @@ func (w *Watch) follow(ctx context.Context, poll func(context.Context) (done boo
 }
 
 // send submits the records unless they have already been acknowledged. The quorum may need the new node's own
-// cosignature, so the outcome can remain unknown, and send is retried, until that node runs. If there are no
-// records, send notes the current published size instead.
+// cosignature, so the outcome can remain unknown until that node runs. The caller retries send in the meantime. If
+// there are no records, send notes the current published size instead.
 func (w *Watch) send(ctx context.Context) error {
 	switch {
 	case w.covered > 0:

@@ -1,5 +1,5 @@
-// Package outbox queues a member's signed records until the log acknowledges them. It also signs for workshop
-// systems that cannot, through a loopback endpoint and a watched folder.
+// Package outbox queues a member's signed records until the log acknowledges them. It also signs records for workshop
+// systems that cannot sign. Those systems supply the records through a loopback endpoint or a watched folder.
 //
 // A queue is a directory in which the location of a record shows its state:
 //
@@ -9,9 +9,10 @@
 //	refused/<hash>.record, .json   refused, with the reason
 //	requests/<token>.json          the record signed for a workshop system's request
 //
-// A record is durable when Add returns. It leaves pending only after the log's response and a copy of the record are
-// durable, so a crash never loses it. A crash may cause a resubmission, which is harmless because the bytes are
-// identical. Each idempotency token yields at most one record. A pending record may still be refused.
+// A record is durable when Add returns. It is removed from the pending directory only after the log's response and a
+// copy of the record are durable, so a crash never loses it. A crash may cause a resubmission, which is harmless
+// because the bytes are identical. Each idempotency token yields at most one record. A pending record may still be
+// refused.
 //
 // The package assumes only that the disk retains synced data. A queue never moves a file between directories,
 // because that is not atomic on the file systems of USB drives.

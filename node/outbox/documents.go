@@ -117,7 +117,8 @@ type uploadProgress struct {
 }
 
 // uploadDocuments uploads the documents of acknowledged records. A refused document stays queued and does not block
-// others. Records have priority: it returns early with more set if a new one is queued.
+// others. Records have priority over documents: if a new record is queued, the function returns early and its result
+// "more" is true.
 func (q *Queue) uploadDocuments(ctx context.Context, log Log, h *uploadProgress) (more bool, err error) {
 	to, ok := log.(documents.Taker)
 	names, err := q.disk.list(q.path(documentsDir))

@@ -12,7 +12,7 @@ import (
 // nobody is the ID of the conventional unprivileged user.
 const nobody = 65534
 
-// roomForBrowser returns the parent of the browser's working directory, or "" for the default. Root's temporary
+// browserTempDir returns the parent of the browser's working directory, or "" for the default. Root's temporary
 // directory may be inaccessible to the user nobody.
 func browserTempDir() string {
 	if os.Geteuid() == 0 {

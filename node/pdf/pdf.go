@@ -23,8 +23,8 @@ const within = 3 * time.Minute
 
 const printYourself = "or write HTML with -o report.html, open it in any browser and print it to PDF"
 
-// Browser returns the path of the browser named by own or, if own is empty, of the first Chromium on the PATH. out
-// names the PDF in errors.
+// Browser returns the path of the browser that the argument "own" names. If that is empty, it returns the first
+// Chromium on the PATH. out is the name of the PDF, for use in error messages.
 func Browser(own, out string) (string, error) {
 	names := Browsers
 	if own != "" {

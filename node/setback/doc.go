@@ -10,17 +10,19 @@
 // its peers (Inquiry). It still follows a leader.
 //
 // At least k of n cosigners signed every acknowledged entry. Among g peers with intact data, at least w = g-(n-k)
-// therefore hold it. The w-th highest applied position is the floor: the node neither campaigns with nor votes for a
-// log that ends before it. The w-th highest term is the bar: the node may have voted up to that term, so it only
-// votes in later ones. Fewer than w dishonest peers cannot raise either value.
+// therefore hold it. The w-th highest applied position that these peers report is called the floor. The node does not
+// campaign while its own log ends before the floor, and does not vote for a candidate whose log does. The w-th highest
+// reported term is called the bar. The node may already have voted in any term up to the bar, so it votes only in later
+// terms. Fewer than w dishonest peers cannot raise either value.
 //
 // A node that knows it was restored also waits for every other voter, and uses the highest position that any of them
 // has stored. This preserves all committed entries.
 //
-// An entry can be committed without having been acknowledged, and a leader without it would force its holder to stop
-// permanently. For a short time after a start, one peer's report therefore raises the floor, provided that a voter
-// holds the entry. The time is limited because that peer may be dishonest. A node whose ledger has an older term
-// than its marker waits up to that long for every voter.
+// An entry can be committed without having been acknowledged. If a leader without that entry were elected, any node
+// that has committed the entry would have to stop permanently. For a short time after a start, one peer's report
+// therefore raises the floor, provided that a voter holds the entry. The time is limited because that peer may be
+// dishonest. If the term in a node's ledger is older than the term in its marker, the node waits until every voter has
+// responded or that time has passed.
 //
 // The floor excludes no legitimate candidate, since an election winner holds all applied entries. If too few peers
 // respond, too few are running to acknowledge records anyway.

@@ -119,8 +119,9 @@ func (q *Inquiry) Judge() (b Bounds, ok bool) {
 	return b, true
 }
 
-// countsItself reports whether the node must rely on its own progress. That is so if all cosigners have responded,
-// or if acknowledging a record takes fewer nodes than the survey would. A restored node never counts itself.
+// countsItself reports whether the node includes its own progress in the survey. It does so once all other cosigners
+// have responded. If the survey would need more running nodes than the quorum does, it is enough that the node has
+// tried to reach them all. A restored node never counts itself.
 func (q *Inquiry) countsItself() bool {
 	if !q.Own.vouches() {
 		return false

@@ -89,8 +89,8 @@ func (q *Inquiry) setBackToo() string {
 	return b.String()
 }
 
-// onlyHolder returns a non-voter whose ledger reaches the floor, if all voters have responded and none of theirs
-// does. It returns nil on a joining node, which does not know the voters yet.
+// onlyHolder returns a non-voter whose ledger reaches the floor, if all voters have responded and no voter's ledger
+// reaches it. It returns nil on a joining node, which does not know the voters yet.
 func (q *Inquiry) onlyHolder(floor Place) (holder *Node) {
 	known := q.Own.Votes || slices.ContainsFunc(q.Others, func(o Node) bool { return o.Votes })
 	if !known || len(q.VotersToHear()) > 0 || !q.newestOfVoters().Less(floor) {

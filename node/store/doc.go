@@ -25,14 +25,14 @@
 // catching up stores entries faster than it verifies their signatures, so StoreLogs blocks while more than
 // Config.MaxUnapplied bytes are committed but not applied.
 //
-// Uncommitted entries are not counted. They are on disk rather than in memory, and committing them requires Raft's
-// main loop, which is also the caller of StoreLogs, so waiting for them would deadlock. Committed entries are
+// Uncommitted entries are not counted. They are on disk rather than in memory. Waiting for them would also deadlock,
+// because only Raft's main loop can commit them, and that loop is the caller of StoreLogs. Committed entries are
 // already queued, and the state machine drains them independently as long as it never waits for Raft.
 //
 // If the state machine stalls, StoreLogs proceeds after Config.MaxWait, and Raft's own queue limit applies.
 // Store.Throttle(false) and Close release all waiters. Call Throttle(false) before raft.Shutdown, which stops the
 // state machine and then waits for the main loop.
 //
-// Heartbeats bypass the main loop, so a blocked follower does not cost the leader its lease. On the leader, blocking
-// slows proposals.
+// wire.Guard acknowledges heartbeats while the main loop is busy, so a blocked follower does not cost the leader its
+// lease. On the leader, blocking slows proposals.
 package store

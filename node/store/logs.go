@@ -57,9 +57,9 @@ func (s *Store) Last() (index, term uint64) {
 	return s.last, s.lastTerm
 }
 
-// Floor returns a lower limit on the applied index that is persisted in this file. It lags the state machine by
-// about one StoreLogs call. It protects applied entries from deletion while a lost tree is being rebuilt from index
-// 0.
+// Floor returns an index, persisted in this file, up to which all entries are known to have been applied. The floor
+// lags the state machine by about one StoreLogs call. It protects applied entries from deletion while a lost tree is
+// being rebuilt from index 0.
 func (s *Store) Floor() uint64 {
 	s.mu.RLock()
 	defer s.mu.RUnlock()

@@ -11,8 +11,8 @@ import (
 	"github.com/milepost-log/milepost/certs/fault"
 )
 
-// ListenLocal opens a loopback port for unauthenticated local clients. In errors, flag names the option that
-// supplied the address, and why explains the restriction to loopback. Codes: usage, listen.
+// ListenLocal opens a loopback port for unauthenticated local clients. Two arguments are used in error messages: "flag"
+// names the option that supplied the address, and "why" explains the restriction to loopback. Codes: usage, listen.
 func ListenLocal(address, flag, why string) (net.Listener, error) {
 	if err := Local(address, flag, why); err != nil {
 		return nil, err

@@ -214,7 +214,8 @@ func (p *Port) CloseKey(pin string) int {
 }
 
 // CloseStrangers closes incoming Raft connections whose key Config.RaftPeer no longer accepts. Outgoing connections
-// stay open: the peer can only respond on them, and needs them to learn of its key rotation.
+// stay open. The peer cannot send requests on those connections, and it needs them to learn that its key has been
+// rotated.
 func (p *Port) CloseStrangers() {
 	p.mu.Lock()
 	var links []*link

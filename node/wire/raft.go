@@ -23,8 +23,8 @@ import (
 // finishes its handshake first, so a rejection would otherwise only appear on a later request.
 const welcomed = 0x01
 
-// stall is how long data on a Raft connection may stay unacknowledged. It is
-// longer than store.DefaultMaxWait, during which a follower may not read.
+// stall is how long data on a Raft connection may stay unacknowledged. It is longer than store.DefaultMaxWait, because
+// a follower can stop reading for that long.
 const stall = 15 * time.Second
 
 // maxMessage limits the bytes read between two writes, and so the size of a request or response. A legitimate

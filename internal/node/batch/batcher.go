@@ -26,8 +26,8 @@ type item struct {
 }
 
 // Batcher fills batches with one record from each caller in turn. It proposes a batch immediately if none is in
-// flight. Otherwise it waits until the batch is full or maxWait has passed, and fewer than maxInFlight are in
-// flight.
+// flight. Otherwise it waits until the batch is full or maxWait has passed. At most maxInFlight batches are in flight
+// at a time.
 type Batcher struct {
 	waiting *fair.Queue[item]
 	propose func(*fsm.Proposal) (*fsm.BatchResult, error) // blocks until applied
@@ -140,8 +140,9 @@ func (p *Batcher) Run(ctx context.Context) {
 	}
 }
 
-// commit proposes a batch and delivers the outcomes. Records may refer to earlier ones, so batches must stay in
-// order: this batch is enqueued once after is closed, and then closes handed.
+// commit proposes a batch and delivers the outcomes. Records may refer to earlier ones, so batches must stay in order.
+// commit therefore waits for the channel "after" to close, enqueues the batch in Raft, and then closes the channel
+// "handed".
 func (p *Batcher) commit(items []item, after <-chan struct{}, handed chan struct{}) {
 	done := sync.OnceFunc(func() { close(handed) })
 	defer done()

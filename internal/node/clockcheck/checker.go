@@ -34,8 +34,8 @@ type Checker struct {
 	err        error         // result of the latest check
 }
 
-// New returns a checker for the clock now. offsets queries the peers, onSkew is called after each failed check, and
-// spawn starts a goroutine.
+// New returns a checker for the given clock. offsets queries the peers, onSkew is called after
+// each failed check, and spawn starts a goroutine.
 func New(now func() time.Time, offsets func(context.Context) []time.Duration, onSkew func(error), spawn func(func()) bool) *Checker {
 	return &Checker{now: now, offsets: offsets, onSkew: onSkew, spawn: spawn}
 }
@@ -45,9 +45,9 @@ func (c *Checker) jumped() bool {
 	return (c.now().Round(0).Sub(c.wall) - time.Since(c.checked)).Abs() > maxLeaderSkew
 }
 
-// Check returns nil if the leader's clock is close enough to the median to propose. It waits for the peers before
-// the first batch of a term and after a clock jump. Otherwise it repeats the check in the background every minute,
-// so that an unreachable peer does not delay writes.
+// Check returns nil if the leader's clock is close enough to the median of the nodes' clocks for the leader to propose
+// batches. It waits for the peers before the first batch of a term and after a clock jump. Otherwise it repeats the
+// check in the background every minute, so that an unreachable peer does not delay writes.
 func (c *Checker) Check(ctx context.Context, term uint64) error {
 	c.mu.Lock()
 	defer c.mu.Unlock()

@@ -85,7 +85,8 @@ type instance struct {
 	early     *wire.Early
 	ending    chan struct{} // closed when shutdown begins
 
-	// Each of these holds the term in which the leader is unable to write for that reason, or 0.
+	// Each field below represents one reason why a leader cannot write. It holds the affected term, or 0 if the reason
+	// does not apply.
 	transferring  atomic.Uint64
 	notCommitting atomic.Uint64
 }
@@ -119,7 +120,7 @@ func ConnectPort(guard *wire.Guard, port *wire.Port) {
 	})
 }
 
-// startWithSurvey starts Raft with a reset election guard. The node follows a leader immediately, but votes only
+// startWithSurvey resets the election guard and starts Raft. The node follows a leader immediately, but votes only
 // after its peers have reported their progress.
 func (e *Engine) startWithSurvey() error {
 	if err := e.cfg.Election.Reset(); err != nil {
@@ -241,8 +242,8 @@ func (e *Engine) Stop() bool {
 	return ended
 }
 
-// adjustTimeouts leaves elections disabled until this node may campaign. It then applies the first timeout, and the
-// configured timeout once there is a leader.
+// adjustTimeouts leaves elections disabled until this node may campaign. It then sets Raft's timeouts to the argument
+// "first". Once there is a leader, it switches to the configured timeout.
 func (e *Engine) adjustTimeouts(run *instance, first time.Duration) {
 	begins := time.Now().Add(first + rand.N(first)) // the same random wait that Raft uses
 	tick := time.NewTicker(20 * time.Millisecond)

@@ -28,8 +28,8 @@ func (e *Engine) FailApply(err error) {
 	}
 }
 
-// supervise restarts Raft after a suspected suspend, after a stuck transfer, or when Raft's cached last index is
-// wrong. The last case arises when the ledger rejects an entry just after a truncation.
+// supervise restarts Raft when the machine appears to have been suspended, when a leadership transfer is stuck, or when
+// Raft's cached last index is wrong. The last case arises when the ledger rejects an entry just after a truncation.
 func (e *Engine) supervise() {
 	for {
 		woken := false
@@ -131,8 +131,9 @@ func (e *Engine) watchCommits(ctx context.Context) {
 	}
 }
 
-// renewLease triggers extra heartbeats if the configured timeout is long. Raft sends one every tenth to fifth of that
-// timeout, which can exceed the lease. The lease would then depend on replication, and so on the followers' disks.
+// renewLease triggers extra heartbeats if the configured timeout is long. Raft's own heartbeat interval is between a
+// tenth and a fifth of that timeout, which can be longer than the leader's lease. Only replication would then renew the
+// lease, so slow follower disks could depose the leader.
 func (e *Engine) renewLease(ctx context.Context) {
 	if e.cfg.Timeout <= 4*raftLease {
 		return

@@ -62,8 +62,8 @@ type headWait struct {
 	since     time.Time // zero while the whole tree is published
 }
 
-// QuorumWait returns how long the published checkpoint has been stuck behind the tree. It measures from the first
-// call that observed this, so it must be called regularly.
+// QuorumWait returns how long the published checkpoint has been stuck behind the tree. The time is measured from the
+// first call that saw the checkpoint lagging, so QuorumWait must be called regularly.
 func (r *Rounds) QuorumWait() time.Duration {
 	newest, published, _ := r.cfg.Heads.State()
 	s := &r.headWait

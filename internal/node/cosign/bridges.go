@@ -13,8 +13,8 @@ import (
 	"github.com/milepost-log/milepost/verify"
 )
 
-// storeBridges stores a bridge for each policy record: its inclusion proof under a checkpoint that satisfies both
-// the previous and the new policy. This must happen before that checkpoint is published.
+// storeBridges stores a bridge for each policy record. A bridge is the record's inclusion proof under a checkpoint that
+// satisfies both the previous and the new policy. The bridge must be stored before that checkpoint is published.
 func (x *Exchange) storeBridges(view *log.View, note []byte, records []heads.PolicyAt) error {
 	for _, r := range records {
 		proof, err := api.Receipt(view, r.Index, note)
@@ -29,7 +29,7 @@ func (x *Exchange) storeBridges(view *log.View, note []byte, records []heads.Pol
 	return nil
 }
 
-// FetchBridge requests bridges from each peer in turn, and reports whether the policy record at index now has one.
+// FetchBridge requests bridges from each peer in turn, and reports whether the policy record at index now has a bridge.
 func (x *Exchange) FetchBridge(ctx context.Context, index uint64) bool {
 	ctx, cancel := context.WithTimeout(ctx, 2*time.Second)
 	defer cancel()

@@ -9,9 +9,10 @@ import (
 	"github.com/milepost-log/milepost/verify"
 )
 
-// ownCheckpoint returns this node's signed checkpoint of a size, for use as evidence. It prefers the published
-// checkpoint, then reproduces the one it cosigned. For any other size it signs now with timestamp 0, which makes no
-// claim that the size is the latest (C2SP tlog-cosignature).
+// ownCheckpoint returns this node's signed checkpoint for the given tree size, for use as evidence. It returns the
+// published checkpoint if that has the right size. Failing that, it reproduces the checkpoint that this node cosigned
+// at that size. If there is neither, it signs a new checkpoint with timestamp 0, which makes no claim that the size is
+// the latest (C2SP tlog-cosignature).
 func (w *Witness) ownCheckpoint(size uint64) ([]byte, error) {
 	if h := w.cfg.Heads.Current(); h != nil {
 		defer h.View.Release()

@@ -51,7 +51,8 @@ func (x *Exchange) handleConflict(from string, c *verify.Checkpoint, note *certs
 	return fault.New("contradiction", "", "two checkpoints of the same size conflict; this node has stopped")
 }
 
-// broadcast sends this node's side of a fork to all peers, which may not have detected it yet.
+// broadcast sends this node's own checkpoint to all peers after a fork, because they may not have detected the fork
+// yet.
 func (x *Exchange) broadcast(head []byte) {
 	ctx, cancel := context.WithTimeout(x.cfg.Life.Context(), 2*time.Second)
 	defer cancel()

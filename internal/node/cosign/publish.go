@@ -21,7 +21,8 @@ func (x *Exchange) Restore() {
 	}
 }
 
-// satisfies verifies a checkpoint against every required policy and returns the result under the latest.
+// satisfies verifies a checkpoint against every required policy and returns the result for the latest of those
+// policies.
 func (x *Exchange) satisfies(c *verify.Checkpoint, note *certs.Note) (h *verify.Head, unbridged []heads.PolicyAt, err error) {
 	policies, unbridged := x.cfg.Registry.RequiredPolicies(c.Size)
 	for _, p := range policies {
@@ -71,8 +72,8 @@ func (x *Exchange) publishChecked(view *log.View, note []byte, h *verify.Head, u
 	}
 }
 
-// WaitPublished waits until a checkpoint of at least the given size is published. It returns late if ctx ends or the
-// node stops first.
+// WaitPublished waits until a checkpoint of at least the given size is published. It returns the error passed as "late"
+// if ctx ends or the node stops first.
 func (x *Exchange) WaitPublished(ctx context.Context, size uint64, late error) error {
 	covered := x.cfg.Heads.Covered(size)
 	select {

@@ -76,7 +76,8 @@ type response struct {
 }
 
 // round collects cosignatures for the latest tree head, and reports whether it reached a quorum. Requests to slower
-// peers are allowed to finish, which preserves their connections and last cosigned sizes.
+// peers are allowed to finish, so that their connections stay open and the leader knows which size each peer last
+// cosigned.
 func (r *Rounds) round(ctx context.Context) bool {
 	c := r.tip()
 	if c == nil {

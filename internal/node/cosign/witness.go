@@ -41,8 +41,8 @@ func (w *Witness) Announced() uint64 {
 	return 0
 }
 
-// Cosign signs a checkpoint if the local tree has the same root at that size and ends there with a seal. The
-// signature therefore also covers an index root that this node computed. from is the requesting node, possibly this
+// Cosign signs a checkpoint if the local tree has the same root at that size, and the last leaf at that size is a seal.
+// The signature therefore also covers an index root that this node computed. from is the requesting node, possibly this
 // one.
 func (w *Witness) Cosign(ctx context.Context, from string, req *peers.CosignRequest) (sigs []certs.Sig, err error) {
 	c, note, err := verify.ParseCheckpoint(req.Checkpoint)
@@ -199,7 +199,8 @@ func (w *Witness) ahead(size uint64) bool {
 }
 
 // treeFor waits until the tree has reached the checkpoint's size, or until exactly that checkpoint is being written.
-// In the second case written is false and the view only covers old. The caller must release the view.
+// In the second case written is false and the view is only guaranteed to reach the tree size "old". The caller must
+// release the view.
 func (w *Witness) treeFor(ctx context.Context, c *verify.Checkpoint, old uint64) (view *log.View, written bool, err error) {
 	ctx, cancel := context.WithTimeout(ctx, waitForTree)
 	defer cancel()

@@ -44,7 +44,8 @@ type Config struct {
 	Peers       func() []string // IDs of the other nodes
 	OnTerm      func()          // called whenever Raft has stored a term
 
-	// Query requests a peer's progress; reach is nil on failure. older means that the peer's version cannot report it.
+	// Query requests a peer's progress; reach is nil on failure. older is true if the peer runs a version that cannot
+	// report its progress.
 	Query func(ctx context.Context, id string) (reach *setback.Reach, older bool)
 }
 
@@ -164,7 +165,8 @@ func (g *Guard) Intercept(message any) (resp any, err error, ok bool) {
 			return resp, nil, true
 		}
 	case *raft.RequestPreVoteRequest:
-		// Pre-votes ignore the term bar, or the term could never rise above it.
+		// Pre-votes are not checked against Bounds.Bar. If they were, no candidate could ever reach a term above the
+		// bar.
 		if b == nil || (setback.Place{Term: m.LastLogTerm, Index: m.LastLogIndex}).Less(b.Floor) {
 			return &raft.RequestPreVoteResponse{RPCHeader: m.RPCHeader, Term: m.Term}, nil, true
 		}

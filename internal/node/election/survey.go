@@ -105,7 +105,7 @@ func (g *Guard) votersResponded() bool {
 	return late || len(g.currentInquiry().VotersToHear()) == 0
 }
 
-// query polls one peer until it reports its progress and is not itself stale.
+// query polls one peer until the peer reports its progress and no longer reports that its own data is stale.
 func (g *Guard) query(ctx context.Context, id string, round uint64, updated chan<- struct{}) {
 	for pause := 50 * time.Millisecond; ; pause = min(2*pause, time.Second) {
 		o := setback.Node{Tried: true}
@@ -136,7 +136,7 @@ func (g *Guard) query(ctx context.Context, id string, round uint64, updated chan
 }
 
 // updateBounds recomputes the bounds and reports whether enough peers have responded. During a policy change it
-// combines both policies, since either may have acknowledged a record.
+// combines both policies, since a record may have been acknowledged under either of them.
 func (g *Guard) updateBounds() bool {
 	g.mu.Lock()
 	unsure := g.unsure

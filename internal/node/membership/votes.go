@@ -24,7 +24,7 @@ const maxVoteLag = 64
 // statusTimeout limits the leader's status request to a peer.
 const statusTimeout = 3 * time.Second
 
-// Promote gives a node a vote, and reports whether it had none. It must be called on the leader.
+// Promote makes a node a voter, and reports whether anything changed. It must be called on the leader.
 func (m *Manager) Promote(ctx context.Context, id string) (bool, error) {
 	return m.exclusively(ctx, id, m.promote)
 }
@@ -168,8 +168,8 @@ func (m *Manager) CheckRemoval(ctx context.Context, id string) error {
 	if !ok || s.Suffrage != raft.Voter {
 		return nil
 	}
-	// The removed node may stop before Raft's configuration changes, so the rest must form a majority of the current
-	// one.
+	// The removed node may stop before Raft's configuration changes, so the remaining running voters must form a
+	// majority of the current configuration.
 	if live, voters := m.liveVoters(ctx, id); live < voters/2+1 {
 		return fewVoters(id, "once it is gone,", live, voters).
 			WithHint("start the voters that are down, promote another node (`milepost cluster promote ID`), or demote this node first (`milepost cluster demote " + id + "`)")
@@ -238,7 +238,8 @@ func (m *Manager) caughtUp(ctx context.Context, id string) (*client.Status, erro
 	return st, nil
 }
 
-// liveVoters counts all voters, and the live ones: this leader and its reachable followers, excluding without.
+// liveVoters returns the number of live voters and the total number of voters. The live voters are this leader and its
+// reachable followers, except for the node whose ID is passed as "without".
 func (m *Manager) liveVoters(ctx context.Context, without string) (live, voters int) {
 	var mu sync.Mutex
 	var wg sync.WaitGroup

@@ -5,8 +5,9 @@ import (
 	"time"
 )
 
-// announcer coalesces the published checkpoints sent to one follower, which must verify every cosignature on each.
-// On a busy log the follower gets only the latest after a short pause, unless its clients are waiting.
+// announcer coalesces the published checkpoints sent to one follower, because the follower must verify every
+// cosignature on each checkpoint. On a busy log the announcer pauses briefly and then sends only the latest checkpoint.
+// It does not pause while the follower's clients are waiting.
 type announcer struct {
 	mu      sync.Mutex
 	last    time.Time // time of the latest publication

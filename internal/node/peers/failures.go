@@ -24,7 +24,7 @@ type refusal struct {
 }
 
 // RecordRejection counts a rejected message from a peer for status and metrics. It reports whether the caller should
-// log the message identified by line, which is allowed once a minute for each peer and code.
+// log the message identified by line. Each message is logged at most once a minute for each peer and code.
 func (t *Tracker) RecordRejection(peer string, size uint64, err error, line string) bool {
 	if peer == "" || peer == t.cfg.ID {
 		return true // there is no peer to attribute it to
@@ -67,8 +67,8 @@ func (t *Tracker) Rejections() []client.Refusal {
 	return out
 }
 
-// Blame records and logs a peer's rejected request. It skips temporary failures, and root conflicts, which are
-// recorded where they are detected.
+// Blame records and logs a peer's rejected request. It ignores temporary failures. It also ignores root conflicts,
+// because those are recorded where they are detected.
 func (t *Tracker) Blame(peer string, size uint64, err error) {
 	switch fault.Code(err) {
 	case "root_mismatch", "contradiction", "internal":
@@ -117,7 +117,8 @@ func (t *Tracker) RecordCosign(id string, size uint64, err error) {
 }
 
 // wasUnavailable reports whether a peer failed to cosign only because it was down, lagging or rotating its TLS key.
-// Such a peer gets a new round when it returns; on an idle log it would otherwise appear silent for an hour.
+// When such a peer returns, the leader starts a new cosigning round. Otherwise, on an idle log, the peer would be
+// reported as not cosigning for an hour.
 func (t *Tracker) wasUnavailable(id string) bool {
 	t.mu.Lock()
 	defer t.mu.Unlock()

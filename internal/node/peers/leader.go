@@ -23,7 +23,7 @@ func (t *Tracker) LeaderError() error {
 	for _, reason := range s.Report.NotReady {
 		switch reason.Code {
 		case "no_leader", "clock", "disk_full":
-			// The reason's text comes from a peer and readiness is public, so only the code is repeated.
+			// Report only the error code. The error text comes from a peer, and the readiness endpoint is public.
 			return fault.New("no_leader", "", fmt.Sprintf("the leader, %s, is not accepting records (%s)", leader, reason.Code)).
 				WithHint("run `milepost cluster status` for the leader's reason")
 		}

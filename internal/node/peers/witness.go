@@ -25,7 +25,8 @@ type CosignRequest struct {
 type ProofFunc func(ctx context.Context, from uint64) [][32]byte
 
 // Cosign requests the peer's cosignature (C2SP tlog-witness add-checkpoint), and retries once if the peer reports a
-// different old size. decided only limits the wait for an earlier request to finish; ctx limits the request itself.
+// different old size. The context "decided" can cancel only the wait for an earlier request to finish. The request
+// itself uses ctx.
 func (p *Link) Cosign(ctx, decided context.Context, size uint64, checkpoint []byte, prove ProofFunc) ([]certs.Sig, error) {
 	select {
 	case p.busy <- struct{}{}:

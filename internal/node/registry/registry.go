@@ -37,8 +37,8 @@ type Registry struct {
 // New returns a registry. Call LoadPolicies before using it.
 func New(cfg Config) *Registry { return &Registry{cfg: cfg} }
 
-// Nodes returns a new map of the registered nodes by ID. It uses an accepted proof if that is ahead of the local
-// tree, and the genesis record if the tree is empty.
+// Nodes returns a new map of the registered nodes by ID. The nodes come from the local tree, unless AcceptProof has
+// accepted a newer proof. If the tree is empty, they come from the genesis record.
 func (reg *Registry) Nodes() map[string]*verify.Node {
 	if l := reg.provenAhead(); l != nil {
 		return maps.Clone(l.Nodes)
@@ -49,8 +49,8 @@ func (reg *Registry) Nodes() map[string]*verify.Node {
 			return // the predecessor's nodes do not belong to this log
 		}
 		maps.Copy(nodes, a.Governance.Nodes)
-		// A removed node counts until its removal is published. The previous policy may need its cosignature, and it
-		// may be the leader that collects them.
+		// A removed node stays in the list until its removal is published. The previous policy may need that node's
+		// cosignature, and the node may even be the leader that collects the cosignatures.
 		for _, v := range a.Governance.Removed {
 			if v.Index > a.Governance.Begins() && !reg.cfg.Heads.Bridged(v.Index) {
 				nodes[v.ID] = v.Node

@@ -178,9 +178,10 @@ func batchOfEntry(v *log.View, entry uint64) (b *log.Batch, err error) {
 // verifyReplacement checks a peer's copy of an entry against the published tree. The records must match the leaf
 // hashes, and the time must match the seal.
 //
-// The tree does not cover the header, the lengths, or rejected and duplicate records. Those bytes must equal the
-// local ones. If they differ, the local checksum must match and the term must be within the given range. Because a
-// checksum can be forged, the entry must then also contain no rejected or duplicate record.
+// The tree does not cover the header, the lengths, or rejected and duplicate records. Those bytes are accepted if they
+// are the same in both copies. If they differ, the peer's copy must match the locally stored checksum, and its term
+// must be between minTerm and maxTerm. Because a checksum can be forged, such a copy must also contain no rejected or
+// duplicate record.
 func verifyReplacement(v *log.View, entry uint64, damaged, stored []byte, minTerm, maxTerm uint64) error {
 	refuse := func(format string, args ...any) error {
 		return fault.New("ledger_repair", "",

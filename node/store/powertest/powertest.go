@@ -187,8 +187,8 @@ func (t *Trace) add(e event) {
 }
 
 // returned reports how many traced writes belong to completed commits. It uses bbolt's statistics if they are
-// enabled. Otherwise it counts all writes when no writer is active and none when one is, so a continuously written
-// database is underestimated.
+// enabled. Otherwise it counts all writes if no writer is active, and no writes if a writer is active. The result is
+// then too low for a database that is written continuously.
 func (f *file) returned() int {
 	if stats := f.db.Stats(); f.counts {
 		return int(stats.TxStats.GetWrite() - f.before)
