@@ -16,8 +16,8 @@ func IsShortHash(s string) bool {
 	return len(s) >= MinShortHash && len(s) < 64 && strings.Trim(s, "0123456789abcdef") == ""
 }
 
-// WholeHash expands a prefix to one of a vehicle's leaf hashes. Errors name the field at, and have the code
-// reference (no match) or field (ambiguous).
+// WholeHash expands a prefix to one of a vehicle's leaf hashes. The argument at is the field path to use in errors.
+// The error code is "reference" if no hash matches, and "field" if several do.
 func WholeHash(at, short string, among []string) (string, error) {
 	switch found := BeginWith(short, among); len(found) {
 	case 0:

@@ -12,8 +12,8 @@ import (
 	"github.com/milepost-log/milepost/record/jcs"
 )
 
-// Kind is the type of a field. It validates a value, naming the field by its path at, and describes itself in words
-// and as a JSON Schema.
+// Kind is the type of a field. It validates values, and describes itself in words and as a JSON Schema. Validation
+// errors name the field by the path given in the argument at.
 type Kind interface {
 	check(v jcs.Value, at string) error
 	words() string

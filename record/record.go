@@ -203,8 +203,8 @@ func (r *Record) Signed() []byte {
 	return []byte(r.Text)
 }
 
-// Subject returns the record's first subject of a class, or "". Only
-// record.reattributed may have two.
+// Subject returns the record's first subject of a class, or "". Only record.reattributed may have two subjects of
+// the same class.
 func (r *Record) Subject(class string) string {
 	for _, s := range r.Subjects {
 		if c, _, _ := strings.Cut(s, "/"); c == class {

@@ -33,8 +33,8 @@ type Type struct {
 	// Papers requires at least one attachment on signed records. Drafts are exempt because attachments are added
 	// later.
 	Papers bool
-	// Level is the highest feature level supported by the first version that knew this type; 0 means 1. A node with
-	// a lower level would stop at rules that list the type.
+	// Level is the feature level of the milepost version that introduced this type; 0 means 1. A node that supports
+	// only a lower level would stop when it applied rules that list the type.
 	Level int64
 	// Extension marks a type that was added without a new feature level, so that older verifiers continue to accept
 	// the log. Nodes announce these types by name.

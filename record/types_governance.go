@@ -185,8 +185,8 @@ func checkGenesis(r *Record) error {
 	return checkRules(r.Body.Get("rules"), "body.rules")
 }
 
-// checkGovernors requires governors sorted by name, each with a distinct key of the same name, and a threshold that
-// they can reach.
+// checkGovernors requires the governors to be sorted by name. Each must have a distinct key that is named after the
+// governor, and the threshold must not exceed the number of governors.
 func checkGovernors(v jcs.Value, at string) error {
 	governors := v.Get("governors").List
 	keys := map[string]bool{}

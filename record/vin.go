@@ -79,8 +79,8 @@ func quoteShort(s string) string {
 	return strconv.QuoteToASCII(s)
 }
 
-// checked reports whether the check digit is compulsory for the VIN's prefix: 1 to 5 and prefixes of 7 after 7E (49
-// CFR 565.15), or L (China, GB 16735).
+// checked reports whether the check digit is compulsory for the VIN. That applies if the VIN starts with 1 to 5,
+// with 7 followed by a character after E (both 49 CFR 565.15), or with L (China, GB 16735).
 func (v VIN) checked() bool {
 	switch c, d := v[0], v[1]; {
 	case c >= '1' && c <= '5', c == 'L':

@@ -43,9 +43,9 @@ func (a *Authority) ReaderByPin(pin string) Reader {
 	return r
 }
 
-// MayRead decides whether a reader may see the content of a vehicle's record, given its type, its histories and its
-// event day (YYYY-MM-DD, in the event's own offset). now is the node's clock. by is the grant that gives access, or
-// nil if the reader needs none.
+// MayRead decides whether a reader may see the content of a vehicle's record. The record is described by its type,
+// its histories and its local event date (YYYY-MM-DD). The argument now is the node's current time. MayRead returns
+// the grant that gives access, or nil if the reader needs none.
 func (a *Authority) MayRead(r Reader, v *Vehicle, typ string, histories []string, day string, now time.Time) (by *Grant, err error) {
 	r = r.At(now)
 	classes, moved := a.classesIn(typ, histories)
@@ -196,8 +196,8 @@ func MayReadMembers(r Reader) error {
 	return fault.New("no_access", "", "only current members may read this history")
 }
 
-// classesIn returns a record's read classes. A type that can appear in several histories takes the class of the
-// history that contains the record. moved reports that this is not the type's default history.
+// classesIn returns a record's read classes. If its type can appear in several histories, the record has the class
+// of the history that contains it. The result moved is true if that history is not the type's default.
 func (a *Authority) classesIn(typ string, histories []string) (classes []string, moved bool) {
 	def := record.Lookup(typ)
 	if def == nil || len(def.Or) == 0 || len(histories) == 0 {
@@ -249,19 +249,19 @@ func (r Reader) handlesCases() bool {
 	return r.acts(func(role string) bool { return role != "customer" })
 }
 
-// acts reports whether the reader is one of the member's own systems, or has a role that satisfies does.
+// acts reports whether the reader is one of the member's own systems, or has a role that satisfies the predicate.
 func (r Reader) acts(does func(role string) bool) bool {
 	return r.Actor == "" || slices.ContainsFunc(r.Member.Roles[r.Actor], does)
 }
 
-// mayUse reports whether the reader may use a grant for the read classes. A grant to the member gives its financiers
-// only the vehicle history.
+// mayUse reports whether the reader may use a grant for the read classes. A member's financiers may use a grant to
+// that member only for the vehicle history.
 func (r Reader) mayUse(g *Grant, classes ...string) bool {
 	return g.Member == "" || r.insider() || contains(classes, ClassVehicle)
 }
 
-// ownRight reports whether a reader may read a class without a grant. Opening a case, approving, announcing or
-// granting gives no such right, because a member could otherwise admit itself.
+// ownRight reports whether a reader may read a class without a grant. A member does not gain this right by opening a
+// case or by recording an approval, an announcement or a grant. Otherwise it could give itself access.
 func (a *Authority) ownRight(r Reader, v *Vehicle, class string, now time.Time) bool {
 	if r.Node != nil {
 		return true // a node stores the whole log anyway

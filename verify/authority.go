@@ -46,7 +46,7 @@ type Governance struct {
 	Former    []Former `json:"former,omitempty"`  // retired governor and node keys
 	Closed    string   `json:"closed,omitempty"`  // origin of the successor of a log that was closed
 
-	Predecessors []Predecessor `json:"predecessors,omitempty"` // logs whose leaves this one begins with, oldest first
+	Predecessors []Predecessor `json:"predecessors,omitempty"` // logs that this log continues, oldest first
 	// Origin is the origin of the predecessor being replayed. It is empty once the log's own genesis is applied.
 	Origin string `json:"origin,omitempty"`
 }

@@ -11,8 +11,9 @@ import (
 	"github.com/milepost-log/milepost/record"
 )
 
-// AuthorityHistories returns the sorted histories needed to authorise the shown records: governance, each author's
-// history, and the history of each embedded reading's author. Nodes, Withhold and verifiers share this definition.
+// AuthorityHistories returns the sorted histories needed to authorise the shown records. These are the governance
+// history and the member history of each author, including the authors of embedded readings. Nodes, Withhold and
+// verifiers share this definition.
 func AuthorityHistories(shown []*record.Record) []string {
 	needed := map[string]bool{record.Governance: true}
 	for _, r := range shown {
@@ -43,8 +44,8 @@ type carried struct {
 	right error      // why the author could not write the reading at the embedding record's position, or nil
 }
 
-// carries checks an embedded reading during replay. If the file also shows the original, that is checked instead;
-// the case ensures that they are equal.
+// carries checks an embedded reading during replay. If the file also shows the original reading, the original is
+// checked instead. The case rules ensure that the two are identical.
 //
 // The reading's authority cannot be fully rechecked. Its position may be unknown, and its key or author may have
 // been revoked, suspended or changed since. Only permanent facts are checked: the member, the key, the key's binding

@@ -45,8 +45,8 @@ func (a *Authority) Makers(vehicle string) []string {
 	return names
 }
 
-// NoticeHistories returns the notice subjects relevant to a vehicle: its manufacturers' for service plans, and its
-// authors' for declared outages.
+// NoticeHistories returns the notice subjects relevant to a vehicle. Notices from its manufacturers contain service
+// plans, and notices from the authors of its records declare outages.
 func (a *Authority) NoticeHistories(vehicle string, authors []string) (subjects, makers []string) {
 	makers = a.Makers(vehicle)
 	for _, name := range slices.Concat(makers, authors) {

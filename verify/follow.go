@@ -47,7 +47,7 @@ func policyStep(s *shown, old, next *Policy, under *Head) string {
 	return description + fmt.Sprintf("; under tree size %d, signed by %d of %d previous cosigners", under.Size, under.Signed, under.Of)
 }
 
-// missing names the keys of a policy that another one lacks.
+// missing names the keys that are in the first policy but not in the second.
 func missing(of, in *Policy) (names []string) {
 	have := map[string]bool{}
 	for _, l := range in.logs {

@@ -81,8 +81,8 @@ func governorOf(governors []Governor, s certs.Sig) *Governor {
 	return nil
 }
 
-// admin returns the member whose administrator claims to have signed r, or nil if r needs the governors. The key
-// decides, because a governor and a member may share a name.
+// admin returns the member whose administrator claims to have signed r, or nil if r needs the governors' signatures.
+// It distinguishes the two by the signing key, because a governor and a member may share a name.
 func (a *Authority) admin(r *record.Record) *Member {
 	if r.Def == nil || !contains(r.Def.Writers, record.WriterAdmin) {
 		return nil

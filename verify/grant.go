@@ -56,8 +56,8 @@ func PurposeFits(purpose string, kinds []string) bool {
 	return kind == "" || contains(kinds, kind)
 }
 
-// granted finds a grant to the reader that is in force and satisfies covers. Otherwise it explains why the reader's
-// latest grant does not apply.
+// granted finds a grant to the reader that is in force and satisfies the given predicate. If there is none, the
+// error explains why the reader's latest grant does not apply.
 func (v *Vehicle) granted(r Reader, now time.Time, covers func(*Grant) bool) (*Grant, error) {
 	err := fault.New("no_access", "", "this reader has neither a grant nor a right of its own to this vehicle").
 		WithHint("a dealer or the manufacturer can grant access with `milepost access grant`")

@@ -49,7 +49,7 @@ func (p *Policy) Check(checkpoint []byte, now time.Time) (*Head, error) {
 	return p.CheckParsed(c, n, now, certs.Verifier.Verify)
 }
 
-// CheckParsed is like Check for a parsed checkpoint. verifies must behave like Verifier.Verify and may cache
+// CheckParsed is like Check for a parsed checkpoint. The callback must behave like Verifier.Verify and may cache
 // results.
 func (p *Policy) CheckParsed(c *Checkpoint, n *certs.Note, now time.Time, verifies func(v certs.Verifier, text, sig []byte) bool) (*Head, error) {
 	if c.Origin != p.origin {

@@ -37,7 +37,7 @@ func (m *Member) Administrators() []string {
 	return m.administrators(func(*Key) bool { return true })
 }
 
-// administrators is like Administrators, considering only keys for which stays returns true.
+// administrators is like Administrators, but considers only the keys that satisfy the predicate.
 func (m *Member) administrators(stays func(*Key) bool) []string {
 	var actors []string
 	for _, k := range m.Keys {
@@ -49,7 +49,7 @@ func (m *Member) administrators(stays func(*Key) bool) []string {
 	return actors
 }
 
-// enoughAdministrators prevents a member's own record from reducing its administrators below two.
+// enoughAdministrators rejects a record with which a member would reduce its own administrators to fewer than two.
 func enoughAdministrators(m *Member, where string, left []string) error {
 	if len(left) >= 2 || len(left) >= len(m.Administrators()) {
 		return nil

@@ -14,11 +14,11 @@ import (
 // the work of a newer version; only the log's signatures can distinguish the two.
 type unknownTerm struct {
 	where, term string
-	refusal     error // reported if the log did not seal the term
+	refusal     error // reported if the file's proofs do not show that the term is on the log
 }
 
-// deferIfUnknown postpones a refusal until the vocabulary step if an unknown term caused it. If term is empty, it
-// returns the refusal.
+// deferIfUnknown saves an error caused by an unknown term, so that the vocabulary method can report it later. If
+// term is empty, it returns the error immediately.
 func (c *check) deferIfUnknown(where, term string, refusal error) error {
 	if term == "" {
 		return refusal

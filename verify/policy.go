@@ -243,8 +243,8 @@ func (r *policyReader) define(where string, m *member) error {
 	return nil
 }
 
-// key parses a verifier key. It rejects a repeated public key, which would count twice, and a repeated name and key
-// ID, which would make signature lines ambiguous.
+// key parses a verifier key. It rejects a repeated public key, which would count twice. It also rejects a repeated
+// combination of name and key ID, which would make signature lines ambiguous.
 func (r *policyReader) key(where, vkey string) (certs.Verifier, error) {
 	v, err := certs.ParseVKey(vkey)
 	if err != nil {

@@ -27,9 +27,9 @@ func policyHash(text string) string {
 	return hex.EncodeToString(h[:])
 }
 
-// checkPolicyText validates a record's new policy, if any. It must belong to this log and contain all current and no
-// former node keys. Its text must be new, so that a verifier can locate it in the log's sequence of policies. keys
-// are the keys that the record registers.
+// checkPolicyText validates a record's new policy, if any. The policy must belong to this log, contain all current
+// node keys and contain no former ones. Its text must be new, so that a verifier can locate it in the log's sequence
+// of policies. The argument keys holds the keys that the record registers.
 func (a *Authority) checkPolicyText(r *record.Record, keys []registered) error {
 	text := PolicyText(r)
 	if text == "" {

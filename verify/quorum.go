@@ -44,9 +44,9 @@ func (m *member) least() int {
 	return m.sumOfSmallest(m.k, (*member).least)
 }
 
-// overlap returns the minimum number of cosigners shared by two sets that satisfy m. For a k-of-n group, both sets
-// satisfy at least 2k-n common members, at worst those with the smallest overlap. The result is exact because
-// members share no witnesses.
+// overlap returns the minimum number of cosigners shared by two sets that satisfy m. In a k-of-n group, at least
+// 2k-n members are satisfied by both sets. In the worst case these are the members with the smallest overlap. The
+// result is exact because members share no witnesses.
 func (m *member) overlap() int {
 	return m.sumOfSmallest(2*m.k-len(m.members), (*member).overlap)
 }

@@ -10,15 +10,16 @@ import (
 	"github.com/milepost-log/milepost/record"
 )
 
-// CheckReference validates a reference from r, which has passed Check, to other, which is nil if no such record
-// exists. The caller ensures that other precedes r.
+// CheckReference validates a reference in r, which must have passed Check. The argument other is the referenced
+// record, or nil if it does not exist. The caller ensures that the referenced record precedes r.
 func (a *Authority) CheckReference(r *record.Record, ref record.Reference, other *record.Record) error {
 	if other == nil || ref.Type != "" && other.Type != ref.Type || r.Vehicle() == "" || !concerns(other, r.Vehicle()) {
 		return noReference(r, ref)
 	}
 	switch r.Type {
 	case "access.granted/1":
-		// Presence is shown by the grantor's own reading on the day of the grant.
+		// The granting member shows that the vehicle was present by citing its own reading from the day of the
+		// grant.
 		day := func(r *record.Record) string { return r.EventTime.Format(time.DateOnly) }
 		if r.Body.Get("basis").Str == "presence" && (other.Author != r.Author || day(other) != day(r)) {
 			return fault.New("presence", ref.At, "the basis presence requires a reading by the same member on the same day")

@@ -38,7 +38,7 @@ func (a *Authority) standing(r *record.Record, logTime int64) Standing {
 	if m.Suspended != nil && slices.ContainsFunc(fraudStems, inReason) {
 		return StandingFraud
 	}
-	// Many test stations are also garages. Only their inspections count as such.
+	// Many test stations are also garages. They count as inspection bodies only for readings taken at an inspection.
 	trades := slices.Contains(m.Kinds, "DLR") || slices.Contains(m.Kinds, "FIN")
 	if slices.Contains(m.Kinds, "PTI") && (!trades || r.Body.Get("purpose").Str == "inspection") {
 		return StandingInspector

@@ -12,8 +12,8 @@ import (
 	"github.com/milepost-log/milepost/record"
 )
 
-// Predecessor is a log that a successor continues. The successor begins with its first Size leaves, followed by a
-// new genesis.
+// Predecessor is a log that a successor continues. The successor begins with the predecessor's first Size leaves,
+// followed by a new genesis.
 type Predecessor struct {
 	Origin string `json:"origin"`
 	Size   uint64 `json:"size"`
@@ -23,8 +23,9 @@ type Predecessor struct {
 	Closed bool `json:"closed,omitempty"`
 }
 
-// NewSuccessor returns an empty Authority that accepts a chain of predecessor logs ending in the genesis of origin.
-// Until then, Authority.Origin is the origin of the most recent genesis.
+// NewSuccessor returns an empty Authority for a log that continues other logs. It accepts the records of each
+// predecessor, followed by the genesis with the given origin. Until that genesis is applied, Authority.Origin is the
+// origin of the most recent genesis.
 func NewSuccessor(origin string) *Authority {
 	a := NewAuthority("")
 	a.heir = origin
@@ -52,8 +53,9 @@ func PredecessorOf(r *record.Record) *Predecessor {
 	return &Predecessor{Origin: p.Get("origin").Str, Size: uint64(p.Get("size").Int), Root: p.Get("root").Str}
 }
 
-// CheckRoot compares the predecessor's root with the root of all leaves before the genesis, or fails with
-// predecessor. Nodes and audits call it in addition to Check; a proof file lacks the data.
+// CheckRoot compares the predecessor's root with the root of all leaves before the genesis. A mismatch has the error
+// code "predecessor". Nodes and audits call it in addition to Check. Verifiers cannot, because a proof file lacks
+// those leaves.
 func (p *Predecessor) CheckRoot(root [32]byte) error {
 	if have := Hex(root); have != p.Root {
 		return fault.New("predecessor", "body.predecessor.root", fmt.Sprintf("the leaves before it have the root %s, not %s", have, p.Root))

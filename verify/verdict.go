@@ -169,7 +169,8 @@ func (c *check) judge(res *Result, s *shown) {
 	}
 }
 
-// revokedKey returns the verdict and reason for a record logged at time at (ms), before its key was revoked.
+// revokedKey returns the verdict and reason for a record that was logged before its key was revoked. The argument at
+// is the record's log time in ms.
 func revokedKey(k *Key, rev *Revocation, at int64) (Verdict, string) {
 	reason := k.ended()
 	switch rev.Reason {

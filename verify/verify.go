@@ -156,7 +156,8 @@ func (c *check) subject() error {
 	return nil
 }
 
-// ownVehicle reports whether subject is one of the file's vehicle's histories. Only these may have withheld entries.
+// ownVehicle reports whether subject is a history of the vehicle that the file is about. Only these histories may
+// have withheld entries.
 func (f *File) ownVehicle(subject string) bool {
 	return strings.HasPrefix(f.Subject, "vehicle/") && contains(historiesAbout(f.Subject), subject)
 }

@@ -9,13 +9,13 @@ import (
 	"github.com/milepost-log/milepost/record"
 )
 
-// Withhold removes the contents of the vehicle's records that match the selectors, and returns their number. A
-// selector is a record type, with or without version, or a hexadecimal leaf hash. The leaf hashes remain, so the
-// file still verifies. Member histories that are no longer needed are removed, because they would reveal the
+// Withhold removes the contents of the vehicle's records that match the selectors, and returns the number of such
+// records. A selector is a record type, with or without version, or a hexadecimal leaf hash. The leaf hashes remain,
+// so the file still verifies. Member histories that are no longer needed are removed, because they would reveal the
 // authors.
 //
-// It fails with withhold_none if a selector matches nothing, unknown_type for an invalid selector, and record for a
-// malformed file.
+// The error code is "withhold_none" if a selector matches nothing, "unknown_type" for an invalid selector, and
+// "record" for a malformed file.
 func (f *File) Withhold(selectors ...string) (int, error) {
 	notes, err := f.ownNotes()
 	if err != nil {
@@ -49,8 +49,8 @@ func (f *File) Withhold(selectors ...string) (int, error) {
 	return len(gone), nil
 }
 
-// dropNotices removes the notices of members whose records are all withheld, since these would identify them. It
-// returns the authority histories that the file still needs.
+// dropNotices removes the notices of members whose records are all withheld, because the notices would identify
+// those members. It returns the governance and member histories that the file still needs.
 func (f *File) dropNotices(before []ownNote, shown []*record.Record) (needed []string) {
 	named := func(rs []*record.Record, notice string) bool {
 		return slices.Contains(AuthorityHistories(rs), "member"+strings.TrimPrefix(notice, "notice"))

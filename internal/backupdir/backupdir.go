@@ -46,7 +46,7 @@ func parseManifest(data []byte, format string) (manifest, error) {
 	return m, nil
 }
 
-// Create makes a backup at target from the files that fill writes into the directory that it is given.
+// Create makes a backup at target. It calls fill with a directory, into which fill writes the files to back up.
 func Create(target, format string, fill func(dir string) error) error {
 	return build(target, func(dir string) error {
 		if err := fill(dir); err != nil {
@@ -70,8 +70,8 @@ func Create(target, format string, fill func(dir string) error) error {
 	})
 }
 
-// Restore copies a backup to target and verifies the copy. If prepare is not nil, it may check and change the copy
-// before that gets its final name.
+// Restore copies a backup to target and verifies the copy. If prepare is not nil, it is called to check or change
+// the copy before the copy is renamed to target.
 func Restore(backup, target, format string, prepare func(dir string) error) error {
 	data, err := files.Read(filepath.Join(backup, manifestName), maxManifestBytes)
 	if err != nil {

@@ -12,7 +12,8 @@ import (
 const CheckedIn = "checked_in"
 
 const (
-	// checkInLifetime limits such a stay, because some workshops record readings but never their work.
+	// checkInLifetime limits the length of a CheckedIn stay, because some workshops record readings but never their
+	// work.
 	checkInLifetime = 30 * 24 * time.Hour
 
 	maxTestDriveMM = 200_000_000 // 200 km
@@ -25,7 +26,7 @@ type Stay struct {
 	To       time.Time `json:"to,omitzero"` // zero if no record ends the stay
 
 	// The remaining fields describe a stay that has not ended.
-	State    string   `json:"state,omitempty"`    // of service.progress/1, or CheckedIn
+	State    string   `json:"state,omitempty"`    // a service.progress/1 state, or CheckedIn
 	Work     []string `json:"work,omitempty"`     // work types
 	Expected string   `json:"expected,omitempty"` // completion date, YYYY-MM-DD
 }

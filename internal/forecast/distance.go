@@ -6,11 +6,12 @@ const (
 	day  = 24 * time.Hour
 	year = 365 * day
 
-	minPaceSpan   = 90 * day // between the two readings that determine a pace
+	minPaceSpan   = 90 * day // shortest period over which a pace is measured
 	maxReadingAge = 2 * year
 	maxProjection = 5 * year
 
-	// The range of a pace, as multiples of the measured one. The backtest reports how often it holds.
+	// The limits of a forecast's range, as multiples of the measured pace. The backtest reports how often the actual
+	// distance is within them.
 	slowPace, fastPace = 0.55, 1.45
 )
 

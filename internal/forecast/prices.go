@@ -118,7 +118,8 @@ func fitModel(listings []Listing) *PriceModel {
 	return m
 }
 
-// features starts with the intercept. The others are scaled so that one penalty suits them all.
+// features returns the inputs of the regression, starting with the intercept. The other inputs are scaled so that
+// one penalty suits them all.
 func (m *PriceModel) features(s Specification, level int) []float64 {
 	row := []float64{1, (m.MaxYear - s.Year) / 2, s.KM / 50_000}
 	if level >= byFuel {

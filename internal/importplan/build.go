@@ -31,8 +31,8 @@ type Author struct {
 
 // Config configures Build. Only Now is required.
 type Config struct {
-	// Log is the node to compare with. If it is nil, the file is checked only against itself. Without Author.Key,
-	// it is compared only with the member's own records.
+	// Log is the node against which the file is checked. If Log is nil, the file is checked only against itself. If
+	// Author.Key is nil, the comparison with the log covers only the member's own records.
 	Log     Log
 	Author  Author
 	Now     func() time.Time
@@ -96,7 +96,7 @@ func Build(ctx context.Context, rows *importer.Reader, c Config) (*Plan, error) 
 			return nil, err
 		}
 	}
-	p.sortByLine() // partly logged orders were split
+	p.sortByLine() // splitting partly logged orders has appended entries
 	for e := range p.Entries(0) {
 		p.Counts[e.Status] += len(e.Lines)
 	}

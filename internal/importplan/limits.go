@@ -17,8 +17,8 @@ import (
 
 // Limits that nodes enforce. They are repeated here so that clients do not link the server; a test compares them.
 const (
-	maxAhead   = 10 * time.Minute // by which an event time may be ahead of the clock
-	shareFrom  = 256              // records in a history before an author's share applies
+	maxAhead   = 10 * time.Minute // how far an event time may be ahead of the clock
+	shareFrom  = 256              // history length from which each author has a quota, its share
 	shareBurst = 1 << 20          // size of that share in bytes; telematics may use half
 	shareEach  = 200              // bytes counted for each record in addition to its size
 )

@@ -8,7 +8,7 @@ import (
 
 const secondsPerDay = 24 * 60 * 60
 
-// moment is an event time in its own offset.
+// moment is an event time that retains its original UTC offset.
 type moment struct{ time.Time }
 
 // momentOf parses a time that the importer has validated.
@@ -52,7 +52,8 @@ func (m moment) swapped() (moment, bool) {
 func distance(a, b int64) int64 { return max(a-b, b-a) }
 
 // isPlaceholder reports whether a time is the zero value of a spreadsheet, database or device clock, in any time
-// zone. The most recent of these dates can also be real, so they count only if the mileage is implausible.
+// zone. Such dates from 1990 onwards can also be real, so they count as placeholders only if the mileage is
+// implausible.
 func isPlaceholder(eventTime string, implausible bool) bool {
 	switch date := eventTime[:len(time.DateOnly)]; date {
 	case "1969-12-31", "1970-01-01", "1970-01-02", "1979-12-31", "1980-01-01", "1980-01-05", "1980-01-06":

@@ -79,7 +79,8 @@ func (b *builder) applyCheck(e *Entry, result client.CheckedRecord, decisive boo
 	}
 }
 
-// refusal returns the reason why the node would refuse a record. A reused ID only means that it is already logged.
+// refusal returns the reason why the node would refuse a record. A reused ID is not treated as a refusal, because it
+// means that the record is already logged.
 func refusal(result client.CheckedRecord) (reason Reason, refused bool) {
 	if e := result.Error; e != nil && e.Code != "id_reused" {
 		return Reason{e.Code, e.Error, e.Hint}, true
@@ -98,8 +99,8 @@ func (b *builder) check(ctx context.Context, notes [][]byte) (results []client.C
 	return results, err
 }
 
-// checkAuthority has the node check the first new entry, and rejects every entry if the author may not write it.
-// A device's key may be bound to one vehicle, so it continues until two vehicles have been accepted.
+// checkAuthority has the node check the first new entry, and rejects every entry if the author may not write it. A
+// device's key may be bound to one vehicle, so the checks continue until the node has accepted two vehicles.
 func (b *builder) checkAuthority(ctx context.Context) error {
 	if !b.canCheck() {
 		return nil

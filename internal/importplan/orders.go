@@ -131,7 +131,7 @@ func (v *vehiclePlanner) compareOrder(ctx context.Context, index int, e *Entry) 
 		return nil
 	}
 	if len(missing) > 0 && !v.confirmed(confirmSameOrder) {
-		// The line may have been renamed, unless the file is an export of nothing but later lines.
+		// A logged line is missing from the file. Either it was renamed, or the export contains only later lines.
 		status := Suspicious
 		if len(present) > 0 || missing[0].Cost != "" && missing[0].Cost == lines[added[0]].Cost {
 			status = Changed
@@ -213,7 +213,7 @@ func (v *vehiclePlanner) splitOrder(index int, e *Entry, present, added []int) {
 	logged.setPresent()
 	v.plan.add(logged, v.plan.entries[index].vehicle)
 	*e = part(added)
-	// A line that was inserted above a similar one has taken over its ID.
+	// A new line that was inserted above a similar logged line gets the logged line's ID, so find an unused ID.
 	for _, line := range lines {
 		if v.visitIDs[e.Draft.Order.ID] {
 			e.Draft.Order.ID = line.ID

@@ -29,7 +29,7 @@ type spread struct {
 	lowLine, highLine int32
 }
 
-// survey collects what the decision about one row needs to know of the others.
+// survey collects the facts about an entry that are needed to plan the vehicle's other rows.
 func (v *vehiclePlanner) survey(e Entry) {
 	d := e.Draft
 	if logged := v.findReading(d); logged != nil {

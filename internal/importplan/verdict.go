@@ -83,8 +83,8 @@ func suspects(b judge.Break, planned map[string]int) []string {
 	return onlyNew(b.From, b.To)
 }
 
-// withPlanned returns the history as it would be after the import. The new readings get stand-in leaf hashes, which
-// indexes maps to their positions in the plan.
+// withPlanned returns the history as it would be after the import. The new readings get placeholder leaf hashes. The
+// returned map gives the position in the plan for each placeholder.
 func (v *vehiclePlanner) withPlanned() (entries []judge.Entry, indexes map[string]int) {
 	entries, indexes = slices.Clone(v.entries), map[string]int{}
 	var logIndex uint64

@@ -87,7 +87,8 @@ func (c *cleaner) exif(data []byte) {
 				block = block[:max(0, min(size, len(block)))]
 			}
 			order := tiffOrder(block)
-			// The signature also occurs by chance in compressed pixels, so only a labelled block can be damaged.
+			// The TIFF signature also occurs by chance in compressed pixels, so an unreadable block counts as
+			// damaged only if it has an EXIF label or starts the data.
 			if (order == nil || !c.directories(tiff{block, order})) && (labelled || at == 0) {
 				c.report(LocationUnchecked)
 			}

@@ -11,7 +11,7 @@ import (
 	"github.com/milepost-log/milepost/verify/judge"
 )
 
-// Analysis is a vehicle's history with its contradictions classified. Its methods are the remaining rules.
+// Analysis is a vehicle's history with its contradictions classified. Its methods implement the other verdict rules.
 type Analysis struct {
 	Anomalies []Anomaly
 
@@ -118,8 +118,8 @@ func (a *Analysis) Mistyped(hash string) bool {
 	})
 }
 
-// Suggestions returns the judge's suggested repairs for a break, without those that the evidence rules out: repairs of
-// a corroborated reading, or of one side of a decrease that repeats before inspections.
+// Suggestions returns the corrections that package judge suggests for a break. It omits those that the evidence
+// rules out, because the reading is corroborated or because the mileage has repeatedly decreased before inspections.
 func (a *Analysis) Suggestions(b *judge.Break) []judge.Suggestion {
 	return slices.DeleteFunc(slices.Clone(b.Suggestions), func(s judge.Suggestion) bool {
 		repeated := func(x Anomaly) bool {
@@ -154,8 +154,9 @@ type Total struct {
 // Distance returns the lower bound.
 func (t Total) Distance() int64 { return t.Base.Displayed() + t.Added }
 
-// Total returns the judge's lower bound, split into its terms, or nil if there is no reading. The bound is raised to
-// any high reading that the judge set aside as an outlier but that has no innocent explanation.
+// Total returns the least distance covered, split into its terms, or nil if there is no reading. It starts with the
+// bound from package judge. If a higher reading was set aside as an outlier but has no innocent explanation, Total
+// raises the bound to that reading.
 func (a *Analysis) Total() *Total {
 	distance := a.meaning.Judgement.AtLeast
 	for _, x := range a.With(Rollback, Repeated) {

@@ -45,7 +45,8 @@ func (a *Analysis) Document() (worst *Conflict) {
 	return worst
 }
 
-// worse returns the conflict caused by a value on a day if it is higher than worst, and otherwise worst.
+// worse checks whether the value v, dated day, conflicts with the readings. It returns that conflict if v is higher
+// than the value in worst. Otherwise it returns worst.
 func (a *Analysis) worse(worst *Conflict, v judge.Value, day int64) *Conflict {
 	if len(a.accepted) == 0 || worst != nil && Length(worst.Value) >= Length(v) {
 		return worst

@@ -36,8 +36,8 @@ type Anomaly struct {
 // Corroborated reports whether a photo, a control unit or an arbitrator supports the higher reading of a decrease.
 func (x *Anomaly) Corroborated() bool { return corroborated(x.From) }
 
-// walk is a position in a series. Distances in past never decrease. An explanation that applies adjusts or removes
-// readings so that the first reading of rest continues from past.
+// walk divides a series into the readings already processed (past) and the remaining ones (rest). Distances in past
+// never decrease. When a decrease is explained, readings are adjusted or removed so that rest continues from past.
 type walk struct {
 	*Analysis
 	past, rest series
@@ -148,8 +148,8 @@ func (w *walk) rollover(x *Anomaly) bool {
 	return true
 }
 
-// rolloverRange returns the range of a five- or six-digit odometer that would show the decrease s after passing zero
-// at a normal pace, or 0 if that is implausible.
+// rolloverRange checks whether a five- or six-digit odometer passing zero at a normal pace explains the decrease s.
+// It returns that odometer's range, or 0 if a rollover is implausible.
 func (a *Analysis) rolloverRange(s Step, pace int64) int64 {
 	digits, capacity := int64(5), 100_000*judge.Length(s.From.Unit)
 	if s.From.Displayed() >= capacity {
@@ -184,8 +184,8 @@ func (a *Analysis) unknownEventIn(s Step) bool {
 	})
 }
 
-// rejectRepeatedExcuses withdraws the benefit of the doubt if the mileage dropped before more than one inspection.
-// Unmistakable typing errors between two inspections do not count, since many histories have no other readings.
+// rejectRepeatedExcuses reclassifies decreases as Repeated if the mileage dropped before more than one inspection.
+// Unmistakable typing errors between two inspections do not count, because many histories contain only inspections.
 func (a *Analysis) rejectRepeatedExcuses() {
 	var pattern []*Anomaly
 	for i := range a.Anomalies {

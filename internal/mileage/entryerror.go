@@ -16,7 +16,8 @@ type outlier struct {
 	paceKnown            bool
 }
 
-// entryError applies when the history continues normally without one side of the decrease, and removes that side.
+// entryError reports whether the history continues normally without the readings on one side of the decrease. If so,
+// it removes those readings.
 func (w *walk) entryError(x *Anomaly) bool {
 	start, end := len(w.past)-1, 1
 	for start > 0 && len(w.past)-start <= retestReadings && w.past[start-1].Distance > x.To.Distance+tolerance {
@@ -58,8 +59,8 @@ func (w *walk) entryError(x *Anomaly) bool {
 // enclosed reports whether there are readings on both sides of the wrong ones.
 func (o *outlier) enclosed() bool { return len(o.before) > 0 && len(o.after) > 0 }
 
-// singleEntry reports whether the wrong readings can all stem from one mistake. A second author who saw a similar
-// value confirms it instead, unless it is an exact copy of a value that later readings refute.
+// singleEntry reports whether the wrong readings can all stem from one mistake. A similar value from a second author
+// normally counts as confirmation. The exception is an exact copy of a low value that later readings refute.
 func (o *outlier) singleEntry() bool {
 	first := o.wrong[0]
 	refuted := o.enclosed() && first.Distance < o.before.last().Distance
@@ -111,7 +112,8 @@ func (o *outlier) intended() *typo.Candidate {
 }
 
 // distinctive reports whether an error is unlikely to match a rollback by chance: swapped digits, or a value that is
-// wrong by an order of magnitude. One changed digit is not, because every rollback by a round amount looks like it.
+// wrong by an order of magnitude. A single changed digit is not distinctive, because a rollback by a round amount
+// has the same effect.
 func distinctive(p Point, c typo.Candidate) bool {
 	const magnitude = 8
 	return c.Kind == typo.Transposed || c.Value >= magnitude*p.Effective.Value || p.Effective.Value >= magnitude*c.Value

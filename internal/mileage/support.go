@@ -14,7 +14,8 @@ type Coverage struct {
 	LastDay           int64
 }
 
-// Coverage leaves out probable entry errors, postdated readings and readings by discredited authors.
+// Coverage summarises the readings, excluding probable entry errors, postdated readings and readings by discredited
+// authors.
 func (a *Analysis) Coverage() Coverage {
 	c := Coverage{Sources: a.credible.authors(), Readings: len(a.credible), Days: a.credible.days()}
 	for i, p := range a.credible {
@@ -37,9 +38,9 @@ func (a *Analysis) Discredited() *Point {
 	return nil
 }
 
-// SingleSource returns a reading by the one member on whose word the history rests, if that member could have invented
-// it afterwards. An inspection body is trusted unless it also traded the vehicle, and readings logged at the time
-// cannot be invented later.
+// SingleSource detects a history that depends on one member who could have invented it afterwards, and returns one
+// of that member's readings. An inspection body is trusted unless it also traded the vehicle. Promptly logged
+// readings are trusted because they cannot have been invented later.
 func (a *Analysis) SingleSource() *Point {
 	if len(a.credible) == 0 {
 		return nil

@@ -11,14 +11,14 @@ const (
 	tolerance       = 100 * km   // a smaller decrease is ignored
 	smallDifference = 2_000 * km // a decrease up to this is rounding or a wrong date, too little to be worth a fraud
 	roundFigure     = 5_000      // people round to multiples of this many units
-	roundingPercent = 5          // but by less than this share of the mileage
+	roundingPercent = 5          // rounding changes a mileage by less than this percentage
 
 	retestDays     = 60 // a wrong value may be copied for this long
-	retestReadings = 4  // and into at most this many readings
+	retestReadings = 4  // a wrong value may appear in at most this many readings
 
 	onPacePercent   = 60  // without the suspect reading, the history must continue at least at this pace
 	offPacePercent  = 150 // a step at this pace or more is out of character
-	recoveryPercent = 200 // a climb back from a low reading at this pace or more was not driven
+	recoveryPercent = 200 // a low reading is an error if the next step is at least this fast
 
 	impossiblePace = 1_000 * km
 	defaultPace    = 15_000 * km / year // assumed when the history is too short to have a pace
@@ -32,7 +32,7 @@ const (
 	promptDays = 5 // a record logged within this many days of its event was made at the time
 
 	minObservedDays    = 180        // shortest period that the readings of a used vehicle must span
-	minObservedPercent = 25         // least share of its life that they must span
+	minObservedPercent = 25         // least share of the vehicle's life that the readings must span
 	firstInspection    = 4 * year   // a vehicle may go unseen for this long after it was built
 	newVehicle         = 5_000 * km // a vehicle first read below this has been observed from new
 

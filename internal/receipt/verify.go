@@ -22,7 +22,7 @@ type Report struct {
 	Origin     string         `json:"origin"`
 	LogIndex   uint64         `json:"log_index"`
 	RecordedBy time.Time      `json:"recorded_by"` // log time of the anchor
-	Verdict    verify.Verdict `json:"verdict"`     // on the anchor; reports a key that was later revoked
+	Verdict    verify.Verdict `json:"verdict"`     // the anchor's verdict, which shows if its key was later revoked
 }
 
 // Verify checks a receipt. It fails with the codes of Parse and verify.Verify, or with inclusion if the event is not
@@ -49,7 +49,7 @@ func Verify(data []byte, opt verify.Options) (*Report, error) {
 	}, nil
 }
 
-// FindAnchor returns the first anchor with a commitment, or nil.
+// FindAnchor returns the first anchor with the given commitment, or nil.
 func FindAnchor(history []verify.Result, commitment string) *verify.Result {
 	for i, entry := range history {
 		if r := entry.Record; r != nil && r.Type == AnchorType && r.Body.Get("commitment").Str == commitment {

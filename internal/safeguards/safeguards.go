@@ -15,7 +15,7 @@ import (
 type safeguard struct {
 	typ         string
 	writer      string // required writer, unless undoes is set
-	undoes      string // every writer of this type is required
+	undoes      string // type that typ reverses; all its writers must be able to write typ
 	consequence string
 }
 

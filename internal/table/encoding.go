@@ -141,7 +141,7 @@ func (n newlines) Read(p []byte) (int, error) {
 type statistics struct {
 	newlines, returns int
 	unbroken          int  // approximate number of bytes since the last line break
-	valid, invalid    int  // non-ASCII characters that are valid UTF-8; bytes that are not
+	valid, invalid    int  // counts of valid non-ASCII UTF-8 characters and of invalid bytes
 	western           bool // read as Windows-1252, every word looks Western European
 }
 

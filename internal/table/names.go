@@ -41,7 +41,7 @@ func (v Vocabulary) Mentions(name string) bool {
 	return slices.ContainsFunc(Words(name), func(word string) bool { return slices.Contains(v.keywords, word) })
 }
 
-// Matches reports whether name contains a keyword, and otherwise only qualifiers.
+// Matches reports whether name contains a keyword and consists only of keywords and qualifiers.
 func (v Vocabulary) Matches(name string) (found bool) {
 	for _, word := range Words(name) {
 		if slices.Contains(v.keywords, word) {

@@ -111,7 +111,8 @@ func (content *text) find(match Matcher) (*Table, error) {
 			next.section = name
 		case trimmed == "" || strings.HasPrefix(trimmed, "sep=") || strings.HasPrefix(trimmed, codeFence):
 		case trimmed[0] == '#':
-			// A later match replaces this one only if no data lies between them: it may be a page header.
+			// A later commented line may be a page header, so it replaces an earlier match only if it directly
+			// follows that match.
 			if commented != nil && commented.Line != l.number-1 {
 				continue
 			}

@@ -20,7 +20,7 @@ type Draft struct {
 	EventPrecision string     // date, minute or second
 	Reading
 	Order *Order   // the work order that the reading belongs to; may be nil
-	Files []string // file names of the attachments of the order, or else of the reading
+	Files []string // names of the files to attach to Order, or to the reading if Order is nil
 }
 
 // Reading is the body of an odometer.reading/1. With a Result other than

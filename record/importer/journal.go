@@ -51,7 +51,7 @@ func indexKey(id string) [16]byte {
 
 const (
 	journalFormat = "milepost/import-journal@v1"
-	// maxJournalLine allows for the largest note with every byte escaped as six.
+	// maxJournalLine allows for the largest note, even if JSON escaping expands every byte to six bytes.
 	maxJournalLine = 6*record.MaxBytes + 1024
 )
 

@@ -112,10 +112,10 @@ func (n number) fromExponent(m []string) number {
 // numbers collects evidence of a file's decimal mark.
 type numbers struct {
 	given    byte   // decimal mark set by the user or the preset; 0 if none
-	line     [2]int // a line with a decimal point and one with a decimal comma, in mapped columns
+	line     [2]int // numbers of a line with a decimal point and of a line with a decimal comma, in mapped columns
 	unmapped [2]int // the same for unmapped columns
 	// Statistics of the mileage column.
-	ambiguous, plain int          // number of values such as 9.135, and such as 9135
+	ambiguous, plain int          // counts of values written like 9.135 and like 9135, respectively
 	mark             byte         // mark of the ambiguous values; 'x' if they differ
 	places           map[int]bool // lengths of the values in exponent notation
 }

@@ -251,7 +251,7 @@ func (r *Reader) Next() (Row, error) {
 	return row, nil
 }
 
-// All ranges over the rows; the error, if any, comes last and alone.
+// All iterates over the rows. If reading fails, it yields the error without a row and stops.
 func (r *Reader) All() iter.Seq2[Row, error] {
 	return func(yield func(Row, error) bool) {
 		for {

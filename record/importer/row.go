@@ -57,7 +57,7 @@ func (r *Reader) parse(row *orderRow, source table.Row) {
 			note(remark)
 			return r.signals.checkVIN(cells, d.VIN)
 		}},
-		// These come before the time and value, because they can show that the row is not a reading.
+		// These fields are parsed before the time and value, because they can show that the row is not a reading.
 		{"import_word", FieldPurpose, r.word(FieldPurpose, &d.Purpose)},
 		{"import_word", FieldResult, r.word(FieldResult, &d.Result)},
 		{"import_word", FieldSource, r.word(FieldSource, &d.Source)},

@@ -54,8 +54,8 @@ func (s *shifts) observe(row table.Row) {
 	}
 }
 
-// mayBeSplit reports whether cell i and the next could be the halves of one number. Tenths that were split from
-// the last numeric column do not count if that is the mileage, because they are discarded anyway.
+// mayBeSplit reports whether cell i and the next could be the halves of one number. In a file without work orders,
+// it ignores decimals that were split from the mileage, because they would be discarded anyway.
 func (s *shifts) mayBeSplit(cells []string, i int) bool {
 	if s.table.Delimiter != ',' || i+1 >= len(cells) {
 		return false

@@ -34,7 +34,7 @@ var (
 	otherUnits = table.NewVocabulary("m meters metres h hr hrs hours stunden betriebsstunden heures thousands tkm", "")
 )
 
-// signals compares the mapping with the evidence that it ignores: column names and unmapped columns.
+// signals checks the mapping against the parts of a file that are not imported: column names and unmapped columns.
 type signals struct {
 	*layout
 	confirmed []string
@@ -88,7 +88,7 @@ func (s *signals) observe(row table.Row) error {
 	}
 	for _, i := range slices.Concat(s.vehicles, s.units) {
 		label := row.Cells[i]
-		// Fleets call a vehicle a unit, and number it.
+		// In fleet exports, a column named "unit" may hold a vehicle number.
 		if label == "" || slices.Contains(s.units, i) && (!hasDigit(label) || s.mapping.orders()) {
 			continue
 		}

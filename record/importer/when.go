@@ -97,8 +97,8 @@ func parseMoment(s string, d *dates, zone *time.Location) (moment, error) {
 	return m, nil
 }
 
-// freeze sets the time under the frozen zone rules, if it differs. A time that those rules skip gets the earlier
-// offset.
+// freeze sets m.frozen if the frozen time zone rules give a different time. If those rules skip the time at a clock
+// change, the offset from before the change is used.
 func (m *moment) freeze(c clock, zone *time.Location, offset string) {
 	seconds, err := new(moment).locate(c, zones.Frozen(zone), true)
 	if err != nil {

@@ -19,7 +19,7 @@ type List struct {
 	Size    uint64   `json:"size"`
 	Grants  []*Grant `json:"grants"` // oldest first
 	Reads   []Read   `json:"reads"`  // reads without a grant, oldest first
-	// ReadsSince is when logging of such reads began; empty if they are not logged.
+	// ReadsSince is the time from which reads without a grant were logged. It is empty if they are not logged.
 	ReadsSince string `json:"reads_since,omitempty"`
 	// Shared lists the leaf hashes of records whose documents are shared with all their readers.
 	Shared   []string `json:"shared,omitempty"`
@@ -56,14 +56,15 @@ type Read struct {
 	By     string `json:"by"`    // member whose node served the read
 }
 
-// Moment is the time and author of a record. The author of a use is the member whose node served it.
+// Moment is the time and author of a record. When a grant is used, the author is the member whose node served the
+// read.
 type Moment struct {
 	Time string `json:"time"`
 	By   string `json:"by"`
 }
 
-// Of builds the list from the vehicle and access histories up to a tree size. since is when logging of reads without
-// a grant began, in ms, or 0 if they are not logged.
+// Of builds the list from the vehicle and access histories up to a tree size. The argument since is the time in ms
+// from which reads without a grant were logged, or 0 if they are not logged.
 func Of(subject string, size uint64, since int64, results []verify.Result, now time.Time) *List {
 	out, byHash := &List{Subject: subject, Size: size, Grants: []*Grant{}, Reads: []Read{}}, map[string]*Grant{}
 	if since > 0 {

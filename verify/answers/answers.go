@@ -18,8 +18,8 @@ type Input struct {
 	Workshop  []judge.Entry    // the workshop history in log order; nil if unavailable
 	LeaseKM   int64            // total allowance of a lease in kilometres; 0 if unknown
 
-	// Makers lists the members whose service plans apply. Central names the one that is included only as central
-	// support because the file shows no manufacturer; it is otherwise empty. NoticesOf lists the members whose
+	// Makers lists the members whose service plans apply. If the file shows no manufacturer, Central names the
+	// central support member that substitutes for it; otherwise Central is empty. NoticesOf lists the members whose
 	// notices are complete, and Notices holds those notices in log order.
 	Makers    []string
 	Central   string
@@ -137,7 +137,7 @@ func (h *history) of(types ...string) (out []event) {
 	return out
 }
 
-// mileage is the total distance at a reading, on the scale of the reading's part.
+// mileage is the total distance at a reading. Mileages are comparable only within one part; see judge.Reading.Part.
 type mileage struct {
 	mm    int64
 	part  int

@@ -7,7 +7,8 @@ import (
 	"github.com/milepost-log/milepost/verify/judge"
 )
 
-// Condition holds the findings of the latest diagnostic scan, and the latest value of each item that it omitted.
+// Condition holds the findings of the latest diagnostic scan. Items that this scan omitted have their latest earlier
+// value.
 type Condition struct {
 	Day      string   `json:"day"`
 	KM       *int64   `json:"km,omitempty"`
@@ -46,8 +47,8 @@ func (h *history) condition() *Condition {
 	return c
 }
 
-// earlierMeasurements describes, with their dates, the measurements that no later scan has repeated. Trouble codes do
-// not carry over, because a scan without any reports that there are none.
+// earlierMeasurements describes, with their dates, the measurements that no later scan has repeated. Trouble codes
+// do not carry over, because a scan that lists no codes means that the vehicle has none.
 func earlierMeasurements(latestFirst []judge.Entry) (found []string) {
 	seen := map[string]bool{}
 	unseen := func(object jcs.Value, items ...string) jcs.Value {

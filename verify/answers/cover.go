@@ -61,8 +61,9 @@ func (h *history) claims() (out []Claim) {
 	return out
 }
 
-// coverages indexes the cover records by coverage and start date. A later record supersedes those that start on or
-// after its own start date. It returns the number of coverages beyond maxCovers.
+// coverages indexes the cover records by coverage and start date. A record supersedes earlier records of the same
+// coverage that start on or after its start date. The result is the number of coverages omitted because of
+// maxCovers.
 func (h *history) coverages() (more int) {
 	at := map[string]int{}
 	for _, e := range h.in.Workshop {

@@ -42,8 +42,8 @@ func (h *history) gaps() (out []Gap) {
 	return out
 }
 
-// outages lists the outages of the vehicle's authors since its first record. Work from those periods may be late or
-// missing.
+// outages lists the outages declared by members that wrote the vehicle's records, from the date of the first record.
+// Work done during an outage may have been logged late or not at all.
 func (h *history) outages() (out []Outage) {
 	if len(h.events) == 0 {
 		return nil

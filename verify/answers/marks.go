@@ -21,7 +21,7 @@ const (
 	ExceedsLimits = "exceeds_mechanical_limits"
 )
 
-// grave lists the kinds that are marks, by record type.
+// markKinds lists, by record type, the kinds of event that leave a permanent mark.
 var markKinds = map[string][]string{
 	"insurance.event/1":     {"total_loss", "salvage", "flood", "theft", "recovered"},
 	"ownership.changed/1":   {"stolen", "recovered", "scrapped"},

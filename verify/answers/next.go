@@ -67,16 +67,16 @@ func (h *history) onOdometer(visit event, km int64) mileage {
 	return at
 }
 
-// The pace is measured from the reading nearest to paceDays before the latest, over at least paceAtLeast days. It is
-// extrapolated by at most paceAhead days.
+// The pace is measured between the latest reading and the reading closest to paceDays earlier. The two must be at
+// least paceAtLeast days apart. The pace is extrapolated by at most paceAhead days.
 const (
 	paceDays    = 365
 	paceAtLeast = 60
 	paceAhead   = 3650
 )
 
-// expected estimates the date on which the vehicle reaches a mileage. It returns "" if there is no estimate or if
-// the date other comes first.
+// expected estimates the date on which the vehicle reaches a mileage. It returns "" if there is no estimate, or if
+// the date in the argument other comes first.
 func (h *history) expected(to mileage, other string) string {
 	now := h.newest()
 	rest, known := to.since(now)

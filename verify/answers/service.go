@@ -115,7 +115,8 @@ func (h *history) operations() *work {
 	return w
 }
 
-// all returns the visits at which the whole set of operations was completed. Counting restarts after each.
+// all returns each visit that completed the set of operations, which may be spread over several visits. After such a
+// visit, every operation must be done again to complete the next set.
 func (w *work) all(operations []string) (done []event) {
 	operations = distinct(operations)
 	at := make([][]int, len(operations)) // remaining visits for each operation
@@ -188,8 +189,8 @@ func (iv *Interval) asked(lastDay string, last mileage) (s Service) {
 	return s
 }
 
-// over returns how far a date and mileage exceed the tolerance, or zeros. unknown reports that one of them could not
-// be compared.
+// over returns how far a date and mileage exceed the tolerance, or zeros. The result unknown is true if the date or
+// the mileage could not be compared.
 func (s *Service) over(iv *Interval, day string, at, last mileage) (lateDays, lateKM int64, unknown bool) {
 	if iv.Months > 0 {
 		if s.DueDay == "" {

@@ -99,7 +99,8 @@ func (c *car) unitMixed() *finding {
 	if f == nil {
 		return nil
 	}
-	// These two are not converted to the reader's unit, because the point is that their digits are equal.
+	// These two values are not converted to the reader's unit, because the message must show that their digits are
+	// equal.
 	f.args["reading"] = locale.Distance{Value: x.Intended.Value, Unit: x.Suspect.Unit}
 	f.args["intended"] = locale.Distance{Value: x.Intended.Value, Unit: x.Intended.Unit}
 	f.args["date"] = date(x.Suspect.Day)
@@ -184,7 +185,8 @@ func (c *car) certifiedFalse() *finding {
 	return nil
 }
 
-// exceedsLimits applies unless the history itself shows the rollover, in which case the total distance is known.
+// exceedsLimits reports a seller's certification that the odometer has rolled over. It returns nil if the history
+// itself shows the rollover, because the total distance is then known.
 func (c *car) exceedsLimits() *finding {
 	m := c.mark(answers.ExceedsLimits)
 	if m == nil || c.reference != nil && c.reference.Offset() >= 100_000*judge.Length("KMT") {

@@ -137,7 +137,8 @@ func (a *Answer) Lead() string {
 	return a.question.language().Text("lead."+string(a.State), nil)
 }
 
-// Rest returns the heading after Lead. Only the sentence of a Yes includes its lead.
+// Rest returns the part of the heading that follows Lead. It differs from Sentence only for a Yes, whose Sentence
+// begins with the lead word.
 func (a *Answer) Rest() string { return strings.TrimPrefix(a.Sentence, a.Lead()+" ") }
 
 func (q *Question) language() locale.Language {

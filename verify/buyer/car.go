@@ -94,7 +94,7 @@ func (f formatter) distance(mm int64) locale.Distance {
 	return locale.Distance{Value: judge.In(f.unit, mm), Unit: f.unit}
 }
 
-// estimate is distance rounded to thousands.
+// estimate is like the distance method, but rounds to thousands.
 func (f formatter) estimate(mm int64) locale.Distance {
 	d := f.distance(mm)
 	d.Value = (d.Value + 500) / 1000 * 1000
@@ -117,12 +117,12 @@ func (f formatter) figure(d locale.Distance) Figure {
 	return Figure{d.Value, d.Unit, d.Format(f.lang)}
 }
 
-// readingArgs provides {reading}, {date} and {author}.
+// readingArgs returns the message arguments {reading}, {date} and {author}.
 func (f formatter) readingArgs(p *mileage.Point) locale.Args {
 	return locale.Args{"reading": f.displayed(p), "date": date(p.Day), "author": f.legalName(p.Author)}
 }
 
-// stepArgs provides {from}, {to}, {start}, {end}, {distance} and {period}.
+// stepArgs returns the message arguments {from}, {to}, {start}, {end}, {distance} and {period}.
 func (f formatter) stepArgs(s mileage.Step) locale.Args {
 	return locale.Args{
 		"from": f.displayed(&s.From), "to": f.displayed(&s.To), "start": date(s.From.Day), "end": date(s.To.Day),
@@ -156,7 +156,7 @@ func date(day int64) locale.Date { return locale.Date(mileage.Date(day)) }
 
 func logDate(ms int64) locale.Date { return locale.Date(time.UnixMilli(ms).UTC()) }
 
-// on provides {date} from a YYYY-MM-DD date in a record.
+// on returns the message argument {date} for a YYYY-MM-DD date in a record.
 func on(day string) locale.Args {
 	if t, err := time.Parse(time.DateOnly, day); err == nil {
 		return locale.Args{"date": locale.Date(t)}

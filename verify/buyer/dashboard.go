@@ -50,7 +50,7 @@ func (c *car) dashboardDoubtful() *finding {
 	return newFinding(Careful, "dashboard_"+string(result), args).advise("advice.retype").advise("advice.new_reading")
 }
 
-// compared is the direct answer about the entered value, which is given whatever the verdict.
+// compared describes how the dashboard value compares with the history. This is shown regardless of the verdict.
 func (c *car) compared() *Reason {
 	if c.question.Dashboard == nil {
 		return nil

@@ -53,7 +53,8 @@ func inForce(s *cases.Status) *cases.Decision {
 	return nil
 }
 
-// reversedDecisions returns the leaf hashes that a later decision, itself not reversed, found to be false.
+// reversedDecisions returns the leaf hashes of the records that a later decision found to be false. It ignores
+// decisions that have themselves been reversed.
 func reversedDecisions(statuses []cases.Status) map[string]bool {
 	var all []*cases.Decision
 	for i := range statuses {

@@ -132,7 +132,7 @@ func (m *move) moved(c *State) error {
 		WithHint("review the newer records, then sign again with that hash as prev")
 }
 
-// gap reports whether the case's history has withheld records between index from and this record.
+// gap reports whether the case's history has withheld records between the given log index and this record.
 func (m *move) gap(from uint64) bool { return m.f.Gap != nil && m.f.Gap(m.subject, from, m.f.Index) }
 
 // step finds the transition, checks its author and requirements, and applies it.
@@ -178,8 +178,8 @@ func (m *move) step() error {
 	return nil
 }
 
-// unseen applies a record whose case is not in the file. A reattribution to this vehicle still takes effect, with
-// its author checked against the original vehicle.
+// unseen applies a record whose case is not in the file. A record that reattributes a reading to this vehicle still
+// takes effect. Its author must be entitled to decide for the reading's original vehicle.
 func (m *move) unseen() error {
 	m.f.doubt("the record that opened its case is not shown")
 	if m.r.Type != reattributed {

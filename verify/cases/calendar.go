@@ -32,8 +32,8 @@ func calendar(all []Calendar, id, zone string, level int64) *Calendar {
 	return &c
 }
 
-// Due returns the last millisecond of the nth working or calendar day after the log time from. Day 0 is the date of
-// from.
+// Due returns the last millisecond of the nth working or calendar day after the given log time. The day that
+// contains that time is day 0.
 func (c *Calendar) Due(from int64, n int64, working bool) int64 {
 	zone := ZoneAt(c.Zone, c.level)
 	// Represent dates as UTC midnight, so that daylight saving cannot affect date arithmetic.

@@ -20,7 +20,7 @@ type Case struct {
 	// Lapses maps a state to the state it becomes automatically when its window expires.
 	Lapses map[string]string
 	In     string // subject class of the history that holds the case
-	Under  string // kind of the parent case whose ID it shares; empty if the opening record is the ID
+	Under  string // kind of the parent case whose ID is reused; empty if the ID is the opening record's hash
 	// settle applies the consequences of a step. It may be nil.
 	settle func(*move) error
 }
@@ -37,8 +37,9 @@ type Step struct {
 	To    string // next state; empty for no change
 }
 
-// Clock is a deadline or window. It starts at the log time at which the case enters one of its states. The rules
-// define its length as <case>_<name>_target and _breach, or _window.
+// Clock is a deadline or window. It starts at the log time at which the case enters one of the states listed in In.
+// The rules set a deadline's length with <case>_<name>_target and <case>_<name>_breach, and a window's length with
+// <case>_<name>_window.
 type Clock struct {
 	Name    string
 	In      string // states in which the clock runs, separated by |

@@ -181,8 +181,8 @@ func needAfter(m *move, _ string) error {
 	return missing("after", "body.after", "the latest decision on this reading is "+last).WithHint("name that record in after")
 }
 
-// needChain rejects a decision if another decision on the reading was made after the request, since it would be
-// overridden unseen.
+// needChain rejects a decision if another decision on the reading was made after the request. Otherwise the decider
+// could override that other decision without having seen it.
 func needChain(m *move, _ string) error {
 	asked, last := m.f.Find(m.c.Subject, m.c.ID), m.standing(m.c.Targets[0].Hash).Last
 	if asked.Record == nil || asked.Record.Body.Get("after").Str == last || m.hidden() || m.gap(m.c.Targets[0].Index) {

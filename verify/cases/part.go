@@ -10,8 +10,8 @@ func (s *Status) TakesPart(member string, kinds, makers []string) bool {
 	return s.Party(member) || slices.Contains(makers, member) || slices.Contains(kinds, "ARB") && s.anyArbitrator(makers)
 }
 
-// anyArbitrator reports whether any arbitration body may act now, either in its own right or for a manufacturer that
-// is late, a party, or not a member.
+// anyArbitrator reports whether the case is now open to every arbitration body. That is so if a step allows any
+// arbitrator, or if an arbitrator may replace a manufacturer that is late, is a party or is not a member.
 func (s *Status) anyArbitrator(makers []string) bool {
 	return slices.ContainsFunc(Lookup(s.Kind).Steps, func(st Step) bool {
 		switch {
@@ -48,7 +48,8 @@ type Part struct {
 	Records []string // hexadecimal leaf hashes of the records it concerns
 }
 
-// Part evaluates the case at asOf, which must not precede last, the log time of its newest record. Both are in ms.
+// Part evaluates the case at the time asOf. The argument last is the log time of the case's newest record, and must
+// not be after asOf. Both are in ms.
 func (c *State) Part(asOf, last int64) Part {
 	p := Part{Status: c.Status(asOf), Records: c.readings()}
 	p.Records = append(p.Records, p.Targets...)

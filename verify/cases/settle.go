@@ -246,7 +246,8 @@ func (m *move) caseID() string {
 	return m.hash
 }
 
-// add appends an effect. At the limit it discards superseded effects, which an appeal can then no longer restore.
+// add appends an effect. When maxDecisions is reached, it discards superseded effects. An appeal cannot restore a
+// discarded effect.
 func (t *Standing) add(e Effect) error {
 	if len(t.Effects) >= maxDecisions {
 		all := t.net()

@@ -39,8 +39,8 @@ type Status struct {
 	Answered   []Party       `json:"answered,omitempty"`
 	Decisions  []Decision    `json:"decisions,omitempty"`
 	Clocks     []ClockStatus `json:"clocks,omitempty"`
-	// Lost counts the opener's disputes on this vehicle, including this one, that were withdrawn or found no record
-	// to be false.
+	// Lost counts the opener's unsuccessful disputes on this vehicle, which may include this case. A dispute is
+	// unsuccessful if it was withdrawn or if no record was found to be false.
 	Lost int `json:"lost,omitempty"`
 	// Nodes fill in these fields from the opening record; see Tell.
 	Order  string `json:"order_no,omitempty"` // the opener's order number
@@ -177,8 +177,8 @@ func (s *Status) Without() string {
 	return "continued without it"
 }
 
-// stateAt returns the state at asOf (ms). A decision becomes final when its appeal window expires, unless an appeal
-// may be withheld.
+// stateAt returns the state at asOf (ms). A decision becomes final when its appeal window expires, unless a withheld
+// record could be an appeal.
 func (c *State) stateAt(asOf int64) string {
 	def := Lookup(c.Kind)
 	to := def.Lapses[c.State]

@@ -10,8 +10,9 @@ const (
 	BothSides = "both_sides" // either side may be right
 )
 
-// Break is a run of readings that the heaviest consistent series omits. Only an isolated break names its readings as
-// suspect; the other kinds list two sides.
+// Break is a run of readings that are omitted from the heaviest series, which is the consistent set of readings with
+// the greatest total weight. Only an isolated break names its readings as suspect. The other kinds list two
+// conflicting sides without choosing between them.
 type Break struct {
 	Kind        string
 	Why         string   // drop, too_fast or impossible_speed
@@ -23,8 +24,8 @@ type Break struct {
 	Suggestions []Suggestion
 }
 
-// maxListed limits the total length of all Against lists, but each may always have minListed entries. Only a history
-// full of contradictions reaches these limits.
+// maxListed limits the total length of all Against lists, but each list may always have minListed entries. Only a
+// history full of contradictions reaches these limits.
 const (
 	maxListed = 100_000
 	minListed = 16
@@ -54,8 +55,9 @@ func (q *inquiry) findBreaks() {
 	}
 }
 
-// strained adds a break for kept readings that are too far apart for the time between them. The series search misses
-// such a pair when one reading is within the slack of a third. Neither reading is named.
+// findSpeedBreaks adds a break for kept readings whose mileages are too far apart for the time between them. The
+// search for the heaviest series misses such a pair when one reading is within the error margin (slack) of a third.
+// Neither reading is named as suspect.
 func (q *inquiry) findSpeedBreaks(part []*point) {
 	if len(part) == 0 {
 		return
@@ -192,7 +194,7 @@ func keptBefore(part []*point, k int) bool {
 	return false
 }
 
-// compare is contradict for two positions in a part, in either order.
+// compare calls contradict for the readings at two positions in a part, which may be given in either order.
 func (q *inquiry) compare(part []*point, a, b int) string {
 	if a > b {
 		a, b = b, a
@@ -242,8 +244,8 @@ func (q *inquiry) mutuallyConsistent(run []*point) bool {
 	return true
 }
 
-// gapOf finds the pair between which the mileage fell or, failing that, jumped. It prefers adjacent readings, then a
-// reading in the run and the nearest one that contradicts it.
+// gapOf finds the two readings between which the mileage fell or, failing that, jumped. It prefers adjacent
+// readings. Otherwise it pairs a reading in the run with the nearest reading that contradicts it.
 func (q *inquiry) gapOf(part []*point, i, j int, against []*point) (from, to *point, why string) {
 	for m := max(i, 1); m <= j && m < len(part); m++ {
 		if c := q.p.contradict(part[m-1], part[m]); c == Drop || c != "" && why == "" {

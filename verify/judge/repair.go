@@ -35,8 +35,8 @@ type candidate struct {
 	off     int64 // mm from the straight line between the neighbours
 }
 
-// repairs lists the values one entry error away from part[k] that no neighbour contradicts, best first. A missing
-// final digit is assumed to be 0, because people round and the true digit cannot be known.
+// repairs lists the values that differ from part[k] by one entry error and contradict no neighbour, best first. A
+// missing final digit is assumed to be 0, because people round and the true digit cannot be known.
 func (q *inquiry) repairs(part []*point, k int) []Suggestion {
 	n := q.neighboursOf(part, k)
 	var fits []candidate
@@ -77,15 +77,17 @@ func last(a, b bool) int {
 	return -1
 }
 
-// neighbours holds the readings that a repair must agree with: all on the same day, and the nearest earlier and
-// later ones, both among the kept readings and on the other side of the break.
+// neighbours holds the readings that a suggested value must agree with. These are all readings on the same day, and
+// the nearest earlier and later ones. They are chosen both from the kept readings and from the other side of the
+// break.
 type neighbours struct {
 	earlier, later []*point // nearest first
 	day            []*point
 }
 
-// neighboursOf includes the other side of the break if no kept reading outweighs part[k]. Otherwise a repair could
-// agree with the kept readings and still leave the break in place.
+// neighboursOf returns the neighbours of part[k]. It includes the other side of the break if no kept reading
+// outweighs part[k]. Without that side, a suggested value could agree with the kept readings and still leave the
+// break in place.
 func (q *inquiry) neighboursOf(part []*point, k int) (n neighbours) {
 	outdone := !part[k].some && slices.ContainsFunc(part, func(r *point) bool { return r.Kept && q.contradicting(part[k], r) })
 	side := func(m, step int) (rs []*point) {
@@ -145,7 +147,7 @@ func (q *inquiry) fit(r *point, n neighbours, c *candidate) bool {
 	return true
 }
 
-// scale is d * part / whole, toward zero; 0 <= part <= whole, whole > 0.
+// scale returns d * part / whole, rounded towards zero. It requires 0 <= part <= whole and whole > 0.
 func scale(d, part, whole int64) int64 {
 	if d < 0 {
 		return -scale(-d, part, whole)

@@ -18,8 +18,8 @@ func (q *inquiry) conclude() {
 	o.Outcome = outcome
 }
 
-// outcome evaluates the readings alone. The first matching row determines the result, and every matching row adds
-// its reason.
+// outcome evaluates the readings, ignoring open disputes and withheld records. It follows the result table in
+// docs/judgement.md: the first matching row determines the result, and every matching row adds its reason.
 func (q *inquiry) outcome() Outcome {
 	decided := len(q.out.Corrected)+len(q.out.Excluded)+len(q.out.Admitted) > 0
 	o := Outcome{Result: Logical}

@@ -14,8 +14,8 @@ type level struct {
 	missing int64 // mm
 }
 
-// raise adds the shortfall of a wound-back odometer to the readings that are too low without it. Readings taken
-// after the odometer was restored are unchanged.
+// raise adds the distance that a decided rollback removed (the shortfall) to the readings that are still too low.
+// Readings taken after the odometer was restored are unchanged.
 func (q *inquiry) raise() {
 	if len(q.h.RolledBack) == 0 {
 		return
@@ -62,7 +62,8 @@ func (q *inquiry) raise() {
 	}
 }
 
-// below reports whether r is lower than an earlier reading, and would be reachable from it with the shortfall added.
+// below reports whether r is lower than an earlier reading, and adding the shortfall to r would not make the step
+// between them too fast.
 func (p *Params) below(before, r *point, missing int64) bool {
 	return r.up < before.low && !p.tooFast(before, r.higher(missing))
 }
@@ -96,8 +97,8 @@ func (q *inquiry) levels(part []*point) (levels []level) {
 	return levels
 }
 
-// follow inherits the previous shortfall if this one was only estimated from a decrease and the odometer was not
-// restored in between.
+// follow raises the shortfall of l to match the previous rollback. It does so only if the shortfall was estimated
+// from a decrease, and the odometer was not restored between the two decided readings.
 func (l *level) follow(before *level, part []*point) {
 	more := before.missing - l.missing
 	between := part[firstOf(part, before.anchor.Day):firstOf(part, l.anchor.Day)]

@@ -62,10 +62,10 @@ func (q *inquiry) events() []*event {
 	})
 }
 
-// maxOfDay limits the events considered per day, in log order. Further events are treated as unattested.
+// maxEventsPerDay limits the events considered per day, in log order. Further events are treated as unattested.
 const maxEventsPerDay = 16
 
-// happenedOnce removes duplicate records of the same event, retaining the one with the lowest leaf hash.
+// deduplicate removes duplicate records of the same event, retaining the one with the lowest leaf hash.
 func deduplicate(es []*event) []*event {
 	type what struct {
 		replaced           bool
@@ -160,9 +160,9 @@ func (e *event) span() int64 {
 	return n * unitMM(e.before.Effective.Unit)
 }
 
-// follows reports whether a reading was taken after the event. If the times do not settle it, the reading is
-// assigned to the odometer with the nearer value. Values also take precedence on the event's day if the two
-// odometers differ greatly, because times of day are often entered from memory.
+// follows reports whether a reading was taken after the event. If the times are inconclusive, the reading is
+// assigned to the old or new odometer, whichever has the nearer value. The same applies on the day of the event if
+// the two odometers differ greatly, because times of day are often entered from memory.
 func (e *event) follows(r *point, p *Params) bool {
 	switch {
 	case r == e.before:
@@ -216,7 +216,7 @@ func (q *inquiry) layOut() {
 		}
 	}
 	q.segments(es)
-	inSegment := make([][]*point, len(es)+1) // judged
+	inSegment := make([][]*point, len(es)+1) // the judged readings of each segment
 	for _, r := range q.all {
 		r.Part = parts[r.Segment]
 		r.shift(offs[r.Segment])

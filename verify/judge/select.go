@@ -192,7 +192,7 @@ func (q *inquiry) thin() {
 	if count() > maxJudged {
 		q.coarsen(func(r *point) (group, bool) { return month(r, ""), true }, nil)
 	}
-	// 1,100 years have 13,200 months, each with two readings at most.
+	// Monthly groups can still exceed the limit: records may span 13,200 months, each with up to two readings.
 	if count() > maxJudged {
 		q.coarsen(func(r *point) (group, bool) { return group{"", int64(r.zone.Year())}, true }, nil)
 	}
@@ -208,8 +208,8 @@ func month(r *point, author string) group {
 	return group{author, int64(r.zone.Year())*12 + int64(r.zone.Month())}
 }
 
-// coarsen retains the lowest and highest judged reading of each group. If they differ, it calls the function both on
-// each.
+// coarsen retains the lowest and highest judged reading of each group. If the two differ, it passes each of them to
+// the second callback.
 func (q *inquiry) coarsen(of func(*point) (group, bool), both func(*point)) {
 	type ends struct{ low, high *point }
 	at := map[group]int{}

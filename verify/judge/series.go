@@ -3,12 +3,14 @@ package judge
 // unitOfWeight scales weights so that one unit outweighs any number of jump penalties.
 const unitOfWeight = 1 << 20
 
-// series finds the heaviest consistent sets of a part's readings, and marks the readings that are in some or all of
-// them.
+// series finds the consistent sets of a part's readings that have the greatest total weight. It marks the readings
+// that are in some or all of these sets.
 //
-// A set is consistent if a non-decreasing mileage passes within the slack of every reading. Formally, let a be the
-// reading before b with the greatest low; then up(b) >= low(a), and the step from a to b is not too fast. Such a set
-// is a path through readings of increasing low, plus the readings within the slack of each step's start.
+// Each reading stands for the interval from low to up. A set is consistent if a non-decreasing mileage passes
+// through every interval. Formally, for each reading b, let a be the earlier reading with the greatest low. Then
+// up(b) >= low(a) must hold, and the step from a to b must not be too fast. Such a set consists of a path through
+// readings with increasing low, plus the readings that each step skips but that are within the slack of its first
+// reading.
 func (q *inquiry) series(part []*point) {
 	if q.consistent(part) {
 		for _, r := range part {
@@ -104,15 +106,17 @@ func (q *inquiry) settle(part []*point) {
 	}
 }
 
-// never reports whether the step to r is slow enough from every reading of at least x on or before day.
+// never reports whether the step to r is certain not to be too fast. The result applies to a step from any reading
+// that has a mileage of at least x and was taken on or before day.
 func (p *Params) never(x, day int64, r *point) bool {
 	return r.X-r.half-x <= min(p.Rate, p.RateImpossible)*kmMM*max(1, r.Day-day-3)
 }
 
-// inBand reports whether e, later than a in the order, lies within a's slack.
+// inBand reports whether the later reading e is below the reading a, but close enough for their intervals to
+// overlap.
 func inBand(a, e *point) bool { return e.low < a.low && a.low <= e.up }
 
-// lane holds the fields that edges reads for every pair, packed for cache locality.
+// lane holds the fields that the edges method reads for every pair of readings, packed for cache locality.
 type lane struct {
 	low, up, x, near, far, day, weight int64
 	settled                            bool

@@ -70,8 +70,8 @@ func (b *Break) Title() string {
 	return "either side may be right"
 }
 
-// Move describes the change across a break; how gives the amount or the two values. Readings on the same day have no
-// known order, so no direction is stated for them.
+// Move describes the change across a break. Its argument is the formatted amount or pair of values. Readings on the
+// same day have no known order, so no direction is stated for them.
 func (b *Break) Move(how string) string {
 	switch {
 	case b.Why == Drop:
@@ -109,8 +109,7 @@ func (b *Break) Text() string {
 	return undecided
 }
 
-// Sides returns the leaf hashes of the readings on the two sides of a break
-// that names nobody.
+// Sides returns the leaf hashes of the readings on the two sides of a break that names no reading as suspect.
 func (b *Break) Sides() (one, other []string) {
 	if len(b.Against) > 0 {
 		return b.Readings, b.Against

@@ -65,7 +65,8 @@ func (in *inference) judgement(j *judge.Judgement) {
 	in.flags(j, far)
 }
 
-// outcome writes a result with its reasons, followed by the result without any open dispute.
+// outcome writes a result with its reasons. If a dispute is open, it also writes the result that ignores the
+// dispute.
 func (in *inference) outcome(indent int, o *judge.Outcome, why string) {
 	in.paragraph(indent, "%s. %s", strings.ToUpper(plainWords(o.Result)), why)
 	for _, r := range o.Reasons {

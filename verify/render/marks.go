@@ -10,7 +10,7 @@ import (
 	"github.com/milepost-log/milepost/verify/judge"
 )
 
-// sayMark describes a mark.
+// describeMark describes a mark.
 func (t *timeline) describeMark(m verify.Mark) string {
 	switch m.Code {
 	case verify.MarkCorrected:
@@ -45,7 +45,7 @@ func decided(m verify.Mark) string {
 	return fmt.Sprintf("decided by %s, log index %d", m.Author, m.Index)
 }
 
-// figure formats a mileage, adding its date if that differs from other's.
+// figure formats the mileage f, and adds its date if the two values have different dates.
 func (t *timeline) figure(f, other *judge.Value) string {
 	if f == nil {
 		return "a mileage that is withheld"

@@ -35,8 +35,8 @@ func TimelineWithHashes(results []verify.Result, m *verify.Meaning, unit Unit) s
 	return timelines(results, timeline{unit: unit, meaning: m, hashes: true})
 }
 
-// TimelineAtNode is Timeline with the number of attachments that have not been uploaded, given by leaf hash in
-// missing.
+// TimelineAtNode is like Timeline, but also shows how many of each record's attachments have not been uploaded. The
+// argument missing holds these counts by leaf hash.
 func TimelineAtNode(results []verify.Result, m *verify.Meaning, unit Unit, hashes bool, missing map[[32]byte]int) string {
 	return timelines(results, timeline{unit: unit, meaning: m, hashes: hashes, missing: missing})
 }
@@ -280,8 +280,8 @@ func logDay(ms int64) string { return day(time.UnixMilli(ms).UTC()) }
 
 func day(t time.Time) string { return t.Format(time.DateOnly) }
 
-// hang breaks text into lines of at most the page's width: the first is
-// indented by first columns, the others by rest.
+// hang wraps text to the page width. The arguments first and rest give the indentation of the first line and of the
+// remaining lines.
 func hang(s string, first, rest int) string {
 	var b strings.Builder
 	indent := first
@@ -292,9 +292,8 @@ func hang(s string, first, rest int) string {
 	return b.String()
 }
 
-// wrap breaks text between words into lines, at least one: the first of at
-// most first columns, the others of at most rest. A word longer than its line
-// is broken.
+// wrap breaks text between words and returns at least one line. The arguments first and rest limit the width of the
+// first line and of the remaining lines. A word that is longer than its line is split.
 func wrap(s string, first, rest int) (lines []string) {
 	var line []rune
 	width := first

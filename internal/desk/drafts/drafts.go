@@ -105,7 +105,7 @@ func InCareOf(user authz.Principal) (condition string, args []any) {
 	return "account = ?", []any{user.Account}
 }
 
-// List returns a page of the unsubmitted drafts in a user's care, newest first.
+// List returns a page of the unsubmitted drafts that InCareOf selects for a user, newest first.
 func List(tx *store.Tx, user authz.Principal, after string) (store.Page[Draft], error) {
 	inCare, args := InCareOf(user)
 	return store.List(tx, scan, store.Query{

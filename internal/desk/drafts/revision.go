@@ -46,7 +46,8 @@ func Revise(tx *store.Tx, d Draft) (Draft, error) {
 	return Get(tx, d.Account, d.FormID)
 }
 
-// DeriveID returns a UUIDv7 with the timestamp of a valid form ID, and 72 bits of a hash of that ID and a label.
+// DeriveID derives a UUIDv7 from a valid form ID and a label. The result has the form ID's timestamp, and 72 bits
+// from a hash of both arguments.
 func DeriveID(formID, label string) string {
 	timestamp := formID[:len("01234567-89ab")]
 	hash := fmt.Sprintf("%x", sha256.Sum256([]byte(formID+"#"+label)))

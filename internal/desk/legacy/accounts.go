@@ -25,7 +25,8 @@ func (a access) principal(account int64, assigned time.Time) authz.Principal {
 	return p
 }
 
-// account treats a customer's vehicles as assigned at the customer's first action, so any later sale ends access.
+// account converts an account. A customer's vehicles count as assigned at the time of the customer's first action,
+// so that any later sale ends the customer's access.
 func (c *converter) account(_ string, a account) error {
 	return auth.ImportAccount(c.tx, c.member, auth.FullAccount{
 		Principal: a.principal(a.No, c.firstSeen[a.No]),

@@ -55,7 +55,7 @@ func (c *converter) visit(id string, old visit) error {
 
 func (c *converter) form(id string, old form) error {
 	if original, ok := strings.CutPrefix(old.Path, "/visit/"); ok {
-		// Input for a colleague's visit that was posted after the session had expired.
+		// This draft holds input for a colleague's visit. It was posted after the user's session had expired.
 		v := &visits.Visit{
 			ID: id, Revision: 1, State: visits.Draft, Account: old.Account, CreatedAt: c.tx.Now(),
 			SplitFrom: original, Input: visits.ParseEdit(old.Values).Input,

@@ -21,7 +21,8 @@ import (
 	"github.com/milepost-log/milepost/verify"
 )
 
-// openOutbox opens the outbox under the origin that it names, which differs from the current one after a recovery.
+// openOutbox opens the outbox with the log origin that is stored in it. After a recovery, that origin differs from
+// the current log's origin.
 func (c *converter) openOutbox() error {
 	dir := filepath.Join(c.dir, outboxDir)
 	text, err := os.ReadFile(filepath.Join(dir, "outbox.json"))
@@ -44,8 +45,8 @@ func (c *converter) openOutbox() error {
 	)
 }
 
-// record stores a signed record. The outbox's knowledge of it overrides the given state. Pending is always a safe
-// state, because the log recognises a record that it already has.
+// record stores a signed record. If the outbox has a state for the record, that state overrides the given one.
+// Pending is always a safe state, because the log recognises a record that it already has.
 func (c *converter) record(formID, path string, note []byte, state submit.State) (submit.Record, error) {
 	parsed, err := record.Open(note)
 	if err != nil {
@@ -117,7 +118,7 @@ func (c *converter) prices(leaf string, openings []record.Opening) error {
 func (c *converter) attachment(key string, old attachment) error {
 	formID, _, _ := strings.Cut(key, "/")
 	if !c.source.has("visits", formID) && !c.source.has("forms", formID) {
-		return nil // uploaded to a form that was abandoned while empty, so no page could ever show or delete it
+		return nil // the file's form was abandoned while empty, so no page could ever show or delete the file
 	}
 	file := attachments.Attachment{
 		ID: old.ID, FormID: formID, MediaType: old.MediaType, Size: old.Bytes, SourceID: old.From,

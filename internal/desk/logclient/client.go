@@ -96,7 +96,7 @@ func (c *Client) Do(ctx context.Context, request Request) error {
 	return c.DoWithin(ctx, nodeTimeout, request)
 }
 
-// DoWithin is like Do with a different timeout for each node.
+// DoWithin is like Do, but the caller sets the per-node timeout.
 func (c *Client) DoWithin(ctx context.Context, timeout time.Duration, request Request) error {
 	var err error = fault.New("unreachable", "", "no node is configured")
 	first, responded := int(c.preferred.Load()), false

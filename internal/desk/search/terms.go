@@ -82,7 +82,8 @@ func (f Field) terms(value string) []string {
 	return slices.DeleteFunc(slices.Compact(terms), func(term string) bool { return term == "" })
 }
 
-// pairs joins the words that are not adjacent and in order, so that "Martin Jean" finds "Jean Pierre Martin".
+// pairs concatenates pairs of words, so that "Martin Jean" finds "Jean Pierre Martin". It skips pairs that already
+// appear next to each other in that order.
 func pairs(parts []string) (joined []string) {
 	for i, first := range parts {
 		for j, second := range parts {

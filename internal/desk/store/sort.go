@@ -25,8 +25,8 @@ func (q Query) Sorted(sort Sort, expressions map[string]string) Query {
 	return q
 }
 
-// position returns the values after which the page starts, or nil for the first page. If the last row of the previous
-// page has left a sorted list, the list starts again, so that nothing is skipped.
+// position returns the values after which the page starts, or nil for the first page. A sorted list restarts at its
+// first page if it no longer contains the row that the cursor identifies, so that no row is skipped.
 func (q Query) position(tx *Tx) ([]any, error) {
 	if q.After == "" {
 		return nil, nil

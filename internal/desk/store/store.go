@@ -122,8 +122,8 @@ func (db *DB) deriveKeys() error {
 	return err
 }
 
-// checkKey decrypts the file header without involving SQLite. Given a wrong key, SQLite would discard the write-ahead
-// log as corrupt, and with it the last transactions before a crash.
+// checkKey decrypts the file header without involving SQLite. Given a wrong key, SQLite would discard the
+// write-ahead log as corrupt, which would lose the last transactions committed before a crash.
 func (db *DB) checkKey() error {
 	const signature = "SQLite format 3\x00"
 	f, err := os.Open(db.cfg.Path)

@@ -22,7 +22,7 @@ type rangeTally struct {
 	covered, withheld int
 }
 
-// add scores an estimate. The error is relative to the actual value's increase over base, which counts as at least 1.
+// add scores an estimate. The error is divided by actual minus base, or by 1 if that difference is smaller.
 func (t *rangeTally) add(estimate forecast.Range[float64], actual, base float64) {
 	t.errors = append(t.errors, math.Abs(estimate.Likely-actual)/max(1, actual-base))
 	if estimate.Low <= actual && actual <= estimate.High {
@@ -40,7 +40,8 @@ func (t *rangeTally) score() (RangeScore, error) {
 	}, nil
 }
 
-// Distance scores forecasts of the distance driven until the first reading that is at least some months ahead.
+// Distance scores forecasts of the distance driven. Each forecast is compared with the first reading taken at least
+// the given number of months later.
 func Distance(vehicles map[string][]forecast.Reading, months int) (RangeScore, error) {
 	var tally rangeTally
 	byTime := func(r forecast.Reading, at time.Time) int { return r.At.Compare(at) }

@@ -8,7 +8,7 @@ import (
 	"github.com/milepost-log/milepost/record/jcs"
 )
 
-// The truth about a pattern.
+// Labels for the true nature of an injected pattern.
 const (
 	innocent = "error"
 	fraud    = "fraud"

@@ -49,7 +49,7 @@ func buses(dir string) (all []series, err error) {
 
 // attribution supplies the authors and log times that the real series lack.
 type attribution struct {
-	authors []string // take turns
+	authors []string // assigned to the readings in rotation
 	prompt  bool     // each reading is logged on its day; otherwise all are imported on the day of the last
 }
 

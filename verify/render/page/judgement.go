@@ -11,7 +11,7 @@ import (
 	"github.com/milepost-log/milepost/verify/render"
 )
 
-// judgement is the verifier's inference, with its reasons and both sides.
+// judgement is the view of the mileage judgement, with its reasons and both sides of each contradiction.
 type judgement struct {
 	Result     string
 	Reasons    []string
@@ -78,7 +78,8 @@ func reasonsOf(o *judge.Outcome) (out []string) {
 	return out
 }
 
-// breakOf describes a contradiction, with distances in the unit far. Only an isolated break blames a reading.
+// breakOf describes a contradiction. The argument far is the unit for computed distances. Only an isolated break
+// blames a reading.
 func breakOf(unit render.Unit, far string, x index, no int, b *judge.Break) breakView {
 	how := b.Move("by " + judge.Mileage(far, b.Amount))
 	if b.From != "" && b.To != "" {

@@ -11,8 +11,8 @@ type pace struct {
 	Fell   bool
 }
 
-// paces sets each reading's pace, allowing for corrections and replaced odometers. A suspect reading gets a pace but
-// is not used as the start of the next.
+// paces sets each reading's pace, allowing for corrections and replaced odometers. A suspect reading gets a pace,
+// but the next reading's pace is not measured from it.
 func paces(in *Input, es []*entry) {
 	m := in.Report.Meaning
 	if m == nil || m.Judgement == nil {
