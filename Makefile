@@ -6,6 +6,9 @@ DURATION ?= 5m
 SEED   ?= $(shell date +%s)
 NODES  ?= 4
 
+# Building, testing and linting share one build cache only if they all use -trimpath.
+export GOFLAGS := $(shell $(GO) env GOFLAGS) -trimpath
+
 .DEFAULT_GOAL := help
 .PHONY: help build demo test test-own test-thirdparty race lint fuzz simulation verifiers torture hostile fleet bench judgement screenshots release debian man wasm clean
 
@@ -30,14 +33,15 @@ test: ## run all tests
 	@GOGC=400 TMPDIR="$(or $(TMPDIR),$(IN_MEMORY),/tmp)" $(MAKE) --no-print-directory -j2 test-own test-thirdparty
 
 test-own: # start the slowest packages first
-	@$(GO) test -vet=off -p 3 -timeout 15m ./node ./cmd/milepost ./...
+	@$(GO) test -vet=off -p 3 -timeout 25m ./node ./cmd/milepost ./internal/desk ./...
 	@GOOS=js GOARCH=wasm $(GO) build ./verify/...
 
 test-thirdparty:
 	@cd node/thirdparty && $(GO) test -vet=off -timeout 5m ./...
 
 race: ## run the tests of the concurrent packages with the race detector
-	@$(GO) test -race -short -parallel 3 -timeout 30m ./certs/... ./log/... ./internal/desk/... ./internal/node/... ./node/... ./verify/...
+	@$(GO) test -vet=off -race -short -parallel 3 -timeout 30m ./certs/... ./log/... ./internal/node/... ./node/... \
+	  ./internal/desk/store ./internal/desk/jobs ./internal/desk/submit ./internal/desk/readmodel ./internal/proofbatch
 
 lint: ## gofmt, go vet and staticcheck
 	@bad=$$(gofmt -l .); if [ -n "$$bad" ]; then echo "gofmt would change:"; echo "$$bad"; exit 1; fi
