@@ -160,7 +160,7 @@ func (o *Order) addLine(in lineXML) error {
 		}
 		price, ok := parseHundredths(in.Price.Value)
 		if !ok || price%base != 0 {
-			return invalid("Price/PriceAmount", "expected a price with at most two decimal places per unit")
+			return invalid("Price/PriceAmount", "expected a unit price with at most two decimal places")
 		}
 		if o.Currency = cmp.Or(o.Currency, in.Price.Currency); in.Price.Currency != o.Currency {
 			return invalid("Price/PriceAmount", "the currency differs from the order's currency")

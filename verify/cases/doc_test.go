@@ -13,8 +13,8 @@ import (
 var update = flag.Bool("update", false, "write the tables of docs/cases.md anew")
 
 var conditionWords = map[string]string{
-	"was:refused": "if it was refused", "was:partly": "if it was approved in part", "unique:yes": "if the part is unique", "unique:no": "if it is not unique",
-	"self": "within 28 days (window self), nothing decided yet, and within 24 hours or not lowering the mileage by more than the tolerance",
+	"was:refused": "the claim was refused", "was:partly": "the claim was partly approved", "unique:yes": "if the part is unique", "unique:no": "if the part is not unique",
+	"self": "the request qualifies as a [self-correction](#choosing-a-case)",
 }
 
 func tables() string {
@@ -35,26 +35,21 @@ func tables() string {
 				asks = append(asks, needPhrase(name, arg))
 			}
 			if next == "" {
-				next = "the same"
+				next = "unchanged"
 			}
 			fmt.Fprintf(&b, "| %s | `%s` | %s | %s | %s | %s |\n", or(list(s.From)), s.On, who, or(list(s.Not)), or(strings.Join(asks, "; ")), next)
 		}
-		b.WriteString("\nStates: ")
-		var states []string
+		b.WriteString("\n| state | description |\n|---|---|\n")
 		for _, name := range slices.Sorted(maps.Keys(c.States)) {
-			words := name
-			if c.States[name] != strings.ReplaceAll(name, "_", " ") {
-				words += " (" + c.States[name] + ")"
-			}
+			description := strings.ToUpper(c.States[name][:1]) + c.States[name][1:] + "."
 			if to := c.Lapses[name]; to != "" {
-				words += ", after the window " + to
+				description += " The state becomes `" + to + "` when the appeal window expires."
 			}
 			if c.closed(name) {
-				words += ", closed"
+				description += " The case accepts no further records."
 			}
-			states = append(states, words)
+			fmt.Fprintf(&b, "| `%s` | %s |\n", name, description)
 		}
-		b.WriteString(strings.Join(states, " · ") + "\n")
 	}
 	return b.String() + "\n"
 }
@@ -66,7 +61,7 @@ func bounds() string {
 		for _, k := range c.Clocks {
 			days, runs := "the calendar", list(k.In)
 			if k.Stands != "" {
-				runs += "; stands while " + list(k.Stands)
+				runs += "; paused while " + list(k.Stands)
 			}
 			if k.If != "" {
 				runs += "; " + conditionWords[k.If]
