@@ -27,7 +27,12 @@ func (w *world) addAccount(member string, p authz.Principal) user {
 		account := auth.FullAccount{Principal: p, Email: "user" + p.Actor() + "@demo.example"}
 		account.Password.Hash = "unusable"
 		rand.Read(account.Seed[:])
-		return auth.ImportAccount(tx, member, account)
+		if err := auth.ImportAccount(tx, member, account); err != nil || p.Client == 0 {
+			return err
+		}
+		withVehicles, err := auth.PortalUser(tx, p.Account)
+		p = withVehicles.Principal
+		return err
 	}))
 	return user{Principal: p, desk: d}
 }

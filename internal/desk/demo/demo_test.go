@@ -14,8 +14,11 @@ import (
 
 // waitingWork is text that each role's first page must show.
 var waitingWork = map[string][]string{
-	"reception":     {"AA-101-AA", "Camille Exemple", "Awaiting parts", "Booked"},
+	"reception":     {"AA-101-AA", "Camille Exemple", "Awaiting parts", "Booked", "1 damage report"},
 	"mechanic":      {"Renault Scenic", "In progress"},
+	"owner":         {vin(3), "An estimate is waiting"},
+	"fleet_client":  {"Fleet: 4 vehicles", "Van 1", "Awaiting approval", "per km"},
+	"parts_buyer":   {"P-2", "Awaiting approval"},
 	"manufacturer":  {"Waiting for you (1)", "Remedied: 0 of 3"},
 	"inspector":     {vin(3), "awaiting a retest"},
 	"insurer":       {vin(7), "Stolen"},

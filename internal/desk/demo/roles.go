@@ -47,6 +47,9 @@ type role struct {
 var roles = []role{
 	{"reception", garage, authz.Reception, "/"},
 	{"mechanic", garage, authz.Workshop, "/"},
+	{"owner", garage, authz.Owner, "/"},
+	{"fleet_client", garage, authz.ClientAdministrator, "/fleet"},
+	{"parts_buyer", maker, authz.ClientAdministrator, "/parts/orders"},
 	{"manufacturer", maker, authz.Support, "/"},
 	{"inspector", station, authz.Workshop, "/"},
 	{"insurer", insurer, authz.Reception, "/"},
@@ -63,6 +66,11 @@ var scenes = []func(*world){
 	recallVehicles,
 	fillWorkshop,
 	openCases,
+	openPortals,
+	admitOwner,
+	admitFleet,
+	billFleet,
+	sellParts,
 	countReadings,
 	hireStaff,
 }

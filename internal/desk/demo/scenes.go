@@ -13,9 +13,11 @@ const (
 	clocked    = 6    // number of the vehicle whose odometer has been wound back
 )
 
-// buildVehicles gives vehicles 1 to 8 a warranty, a service plan and two annual services at different garages.
+// buildVehicles gives vehicles 1 to 12 a warranty, a service plan and two annual services at different garages.
 func buildVehicles(w *world) {
-	models := []string{"Clio", "Scenic", "Captur", "Megane", "Clio", "Kangoo", "Captur", "Clio"}
+	models := []string{
+		"Clio", "Scenic", "Captur", "Megane", "Clio", "Kangoo", "Captur", "Clio", "Trafic", "Trafic", "Kangoo", "Master",
+	}
 	for i, model := range models {
 		vin, annual := vin(i+1), 13_870+i*612
 		w.enter(maker, vehicleAge+20, "vehicle.created/1", vin, fmt.Sprintf(

@@ -106,8 +106,11 @@ func placeholderPhoto() []byte {
 // It returns the order's ID.
 func (w *world) repairOrder(vin string, stage visits.Stage, pairs ...string) string {
 	u, intent := w.users["reception"], visits.CheckIn
-	if stage == visits.Booked {
+	switch stage {
+	case visits.Booked:
 		intent = visits.Book
+	case visits.Collected:
+		intent = visits.Complete
 	}
 	view := form.View{ID: drafts.NewID(time.Now()), Spec: form.Spec{Name: string(intent)}}
 	edit := visits.ParseEdit(fill(view, append(pairs, "vin", vin, "unit", "KMT", "rate", "78", "vat", "20")...).Values)

@@ -1,0 +1,90 @@
+package demo
+
+import (
+	"errors"
+	"fmt"
+	"net/url"
+	"time"
+
+	"github.com/milepost-log/milepost/internal/desk/authz"
+	"github.com/milepost-log/milepost/internal/desk/billing"
+	"github.com/milepost-log/milepost/internal/desk/clients"
+	"github.com/milepost-log/milepost/internal/desk/customers"
+	"github.com/milepost-log/milepost/internal/desk/i18n"
+	"github.com/milepost-log/milepost/internal/desk/store"
+	"github.com/milepost-log/milepost/internal/desk/visits"
+	"github.com/milepost-log/milepost/internal/ubl"
+)
+
+// administrator authorises the setup of a portal, since not every desk of the demo has an administrator's account.
+var administrator = authz.Principal{Role: authz.Administrator}
+
+// openPortals registers each portal's signing key, and enters the details that its host needs to issue invoices.
+func openPortals(w *world) {
+	for i, member := range []string{garage, maker} {
+		d := w.desks[member]
+		key, err := d.PortalAuth.PortalKey(w.ctx)
+		if !w.check(err) {
+			return
+		}
+		if request, err := d.Auth.KeyRequest(w.ctx, administrator, key.Account); w.check(err) {
+			w.check(w.log.AddKey(w.ctx, request))
+		}
+		seller := billing.Seller{Currency: "EUR", Rate: 20_00, Zone: "Europe/Paris", Party: ubl.Party{
+			Name: d.Log.Host(w.ctx).LegalName, VATID: fmt.Sprint("FR0012345678", i),
+			Address: inLyon(fmt.Sprint(i+1, " rue Exemple")),
+		}}
+		w.check(d.Billing.SaveSeller(w.ctx, administrator, seller))
+	}
+}
+
+func inLyon(street string) ubl.Address {
+	return ubl.Address{Street: street, Postcode: "69001", City: "Lyon", Country: "FR"}
+}
+
+// addCompany admits a company to a member's portal, with vehicles that it has owned from new. It returns the client's ID.
+func (w *world) addCompany(member, name, street string, vins ...string) (id int64) {
+	d := w.desks[member]
+	w.check(d.DB.Update(w.ctx, func(tx *store.Tx) (err error) {
+		if id, err = customers.Create(tx, administrator, customers.Contact{Name: name}); err != nil {
+			return err
+		}
+		err = tx.Exec(`INSERT INTO clients (customer, kind) VALUES (?, ?)`, id, clients.Company)
+		for _, vin := range vins {
+			err = errors.Join(err, clients.Assign(tx, administrator, id, vin))
+		}
+		return errors.Join(err, tx.Exec(`UPDATE client_vehicles SET owned_from = 0 WHERE customer = ?`, id))
+	}))
+	w.check(d.Billing.SaveTerms(w.ctx, administrator, id, billing.Terms{
+		Party: ubl.Party{Name: name, Address: inLyon(street)}, Category: ubl.StandardRate, PaymentDays: 30,
+	}))
+	return id
+}
+
+// admitOwner gives the customer whose estimate awaits approval an account on the garage's portal.
+func admitOwner(w *world) {
+	reception, car := w.users["reception"], vin(3)
+	d := reception.desk
+	registration, err := d.Customers.OfVehicle(w.ctx, reception.Principal, car)
+	if !w.check(err) {
+		return
+	}
+	admission := url.Values{"do": {"owner"}, "vins": {car}, "since": {day(-vehicleAge)}, "seen": {"registration", "identity"}}
+	_, err = d.Clients.Admit(w.ctx, reception.Principal, registration.Customer.ID, admission, i18n.English)
+	w.check(err)
+	w.join("owner", registration.Customer.ID)
+	w.notifyProgress(car)
+}
+
+// notifyProgress tells a newly admitted client about a vehicle's existing repair orders.
+func (w *world) notifyProgress(vin string) {
+	d := w.desks[garage]
+	w.check(d.Reminders.CheckDue(w.ctx)) // first, so that the repair is the newest notification
+	w.check(d.DB.Update(w.ctx, func(tx *store.Tx) error {
+		page, err := visits.Orders(tx, vin, time.Time{}, "")
+		for _, order := range page.Items {
+			err = errors.Join(err, d.SelfService.NotifyProgress(tx, order))
+		}
+		return err
+	}))
+}
