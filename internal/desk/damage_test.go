@@ -86,6 +86,8 @@ func TestDamageReportsArePrivateAndErasable(t *testing.T) {
 	admin.Post(page.Path+"/claim", admin.Get(page.Path).Form("do=claim")).Shows("A dent.")
 	takeStep(admin, page.Path, "close", "text", "Please ask your insurer.")
 	owner.Get(page.Path).Shows("Closed without a warranty claim", "Please ask your insurer.")
+	owner.Get("/settings/export").Shows("A dent.", "Please ask your insurer.", photo)
+	stranger.Get("/settings/export").Lacks("damage_reports", vin)
 
 	desktest.Must(t, d.Customers.Erase(t.Context(), admin.Principal, owner.Principal.Client))
 	for _, table := range []string{"damage_reports", "damage_messages", "attachment_chunks", "drafts"} {

@@ -10,6 +10,7 @@ import (
 	"github.com/milepost-log/milepost/internal/desk/authz"
 	"github.com/milepost-log/milepost/internal/desk/clients"
 	"github.com/milepost-log/milepost/internal/desk/customers"
+	"github.com/milepost-log/milepost/internal/desk/damage"
 	"github.com/milepost-log/milepost/internal/desk/form"
 	"github.com/milepost-log/milepost/internal/desk/i18n"
 	"github.com/milepost-log/milepost/internal/desk/notify"
@@ -23,6 +24,7 @@ type SettingsPages struct {
 	Auth        *auth.Service
 	Clients     *clients.Service
 	Customers   *customers.Service
+	Damage      *damage.Service
 	Notify      *notify.Service
 	Calendar    *reminders.Calendar
 	SelfService *selfservice.Service
@@ -123,6 +125,8 @@ type personalData struct {
 	Vehicles      []string          `json:"vehicles,omitempty"`
 	Plates        map[string]string `json:"plates,omitempty"`
 	Subscriptions []notify.Kind     `json:"mail_subscriptions"`
+
+	DamageReports []damage.ExportedReport `json:"damage_reports,omitempty"`
 }
 
 type exportedContact struct {
@@ -151,11 +155,16 @@ func (p SettingsPages) export(r *ui.Request) error {
 	if data.Subscriptions, err = p.Notify.Subscriptions(ctx, by); err != nil {
 		return err
 	}
+	if by.Role == authz.Owner { // a company's reports are not the personal data of one user
+		if data.DamageReports, err = p.Damage.Export(ctx, by); err != nil {
+			return err
+		}
+	}
 	file, err := json.MarshalIndent(data, "", "  ")
 	if err != nil {
 		return err
 	}
-	return r.Download("contact-data.json", "application/json", file)
+	return r.Download("personal-data.json", "application/json", file)
 }
 
 func (p SettingsPages) erase(r *ui.Request) error {
