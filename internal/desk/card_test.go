@@ -108,7 +108,10 @@ func TestAccessEndsWithASale(t *testing.T) {
 	}
 	seller, sellersInvoice := addOwner(d, vin), visit("Odile Exemple", "84,210")
 	d.Cluster.Enter(desktest.Lyon, "ownership.changed/1", vin, `{"kind":"stolen"}`) // not a change of owner
-	clerk.Get(card).Find(`(?s)class="answer warn".*class="facts".*stolen.*class="tiles"`)
+	summary := clerk.Get(card).Find(`(?s)class="answer bad"(.*)class="tiles"`)
+	if count := strings.Count(summary, "stolen"); count != 1 {
+		t.Errorf("the card states the theft %d times, want once: %s", count, summary)
+	}
 	seller.Get(sellersInvoice).Shows("Odile")
 	seller.Get("/cars").Shows(vin)
 	seller.Get("/cars?q=aaa00").Shows("84,210")

@@ -61,7 +61,7 @@ func (s *Service) Card(
 		VIN: vin, Name: history.Name, Verdict: Verdict(history, lang), Plot: history.In(lang).Plot,
 		Tiles: tiles(history), Readers: s.readers(ctx, by, history),
 		CanShare: by.Can(authz.ShareVehicles) && s.shareable(vin),
-		Alerts:   slices.Concat(Alerts(history, lang), DueServices(history, 0), Software(history)),
+		Alerts:   slices.Concat(alertsBelowVerdict(history, lang), DueServices(history, 0), Software(history)),
 		Scan:     diagnostics(history),
 		Recalls:  s.cfg.Model.DescribeRecalls(ctx, history),
 	}
