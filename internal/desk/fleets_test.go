@@ -7,6 +7,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/chromedp/chromedp"
+
 	"github.com/milepost-log/milepost/internal/desk/authz"
 	"github.com/milepost-log/milepost/internal/desk/desktest"
 	"github.com/milepost-log/milepost/internal/desk/money"
@@ -207,6 +209,19 @@ func TestForecastsAndContactList(t *testing.T) {
 	s.clerk.Get("/contacts").Lacks(s.vin)
 }
 
+// checkPhoneLayout checks that tiles leave no empty cell, and that a long menu is easy to tap and hides no content.
+func checkPhoneLayout(b *desktest.Browser) {
+	b.Do(chromedp.EmulateViewport(320, 640))
+	b.Wait(`innerWidth === 320 && document.querySelectorAll(".menu a").length >= 7`)
+	b.Wait(`[...document.querySelectorAll(".menu a")].map((link) => link.getBoundingClientRect()).every((box) =>
+		box.width >= 44 && box.height >= 44 && box.right <= innerWidth && box.bottom <= innerHeight)`)
+	b.Wait(`document.querySelector(".menu").offsetHeight <=
+		parseFloat(getComputedStyle(document.querySelector("footer")).paddingBottom)`)
+	b.Eval(`String(document.querySelector(".tiles > :last-child:nth-child(even)")?.remove())`)
+	b.Wait(`document.querySelector(".tiles > :last-child").offsetWidth === document.querySelector(".tiles").clientWidth`)
+	b.Do(chromedp.EmulateViewport(1280, 800))
+}
+
 func TestFleetPagesInBrowser(t *testing.T) {
 	t.Parallel()
 	b, s := desktest.NewBrowser(t), startFleet(t)
@@ -219,6 +234,7 @@ func TestFleetPagesInBrowser(t *testing.T) {
 	b.Open("/fleet")
 	b.See("at your daily rate")
 	b.Inspect("fleet")
+	checkPhoneLayout(b)
 	b.Eval(fmt.Sprintf(`document.querySelector("#filter-workshop").value = %q`, desktest.Turin))
 	b.Click(".fleet-filters button")
 	b.See("Limited to: Officina di Torino")
