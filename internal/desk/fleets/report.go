@@ -76,7 +76,9 @@ func (r *Report) build(fleet []*Vehicle) {
 		r.Choices.Models[model], r.Choices.Depots[v.Depot] = true, true
 		if selects(r.Model, model) && selects(r.Depot, v.Depot) {
 			r.Vehicles = append(r.Vehicles, v)
-			r.addTotals(v, r.Models.of(model))
+			r.addTotals(v)
+			r.Models.of(model).add(&v.Totals)
+			r.Total.add(&v.Totals)
 			r.addAlerts(v)
 		}
 	}
@@ -106,18 +108,14 @@ func byUrgency(a, b Alert) int {
 	return 1
 }
 
-func (r *Report) addTotals(v *Vehicle, model *Totals) {
+// addTotals computes a vehicle's totals, and adds its work to those of the workshops and components.
+func (r *Report) addTotals(v *Vehicle) {
 	from := slices.MaxFunc([]time.Time{r.From, v.OwnedSince, v.ownedFrom}, time.Time.Compare)
-	var km float64
+	v.Totals.count(v)
 	if v.Verdict != buyer.No {
-		km = max(0, v.DistanceAt(r.To)-v.DistanceAt(from))
+		v.Totals.KM = max(0, v.DistanceAt(r.To)-v.DistanceAt(from))
 	}
-	down := r.addStays(v, from)
-	for _, totals := range []*Totals{&v.Totals, model, &r.Total} {
-		totals.count(v)
-		totals.KM += km
-		totals.DowntimeDays += down
-	}
+	v.Totals.DowntimeDays = r.addStays(v, from)
 	for i := range v.Visits {
 		visit := &v.Visits[i]
 		if visit.FormerOwner || visit.At.Before(from) || !visit.At.Before(r.To) {
@@ -136,9 +134,9 @@ func (r *Report) addTotals(v *Vehicle, model *Totals) {
 			if r.ListWork {
 				r.Work = append(r.Work, work)
 			}
-			for _, totals := range []*Totals{&v.Totals, model, &r.Total, workshop, r.Components.of(line.Work)} {
-				totals.addLine(work)
-			}
+			v.Totals.addLine(&work)
+			workshop.addLine(&work)
+			r.Components.of(line.Work).addLine(&work)
 		}
 	}
 }
@@ -200,7 +198,7 @@ type ExpectedRepair struct {
 
 // ExpectedRepairs returns the estimates for which the report's vehicles have enough history, largest first.
 func (r *Report) ExpectedRepairs() (expected []ExpectedRepair) {
-	var observed []forecast.Experience
+	observed := make([]forecast.Experience, 0, len(r.Vehicles))
 	for _, v := range r.Vehicles {
 		if today := v.Today(r.Now); today.Observed {
 			observed = append(observed, today.Experience)

@@ -63,7 +63,23 @@ func (t *Totals) count(v *Vehicle) {
 	}
 }
 
-func (t *Totals) addLine(work Work) {
+// add includes the totals of other vehicles.
+func (t *Totals) add(other *Totals) {
+	t.Vehicles += other.Vehicles
+	t.Lines += other.Lines
+	t.Repairs += other.Repairs
+	t.Unpriced += other.Unpriced
+	t.DowntimeDays += other.DowntimeDays
+	t.KM += other.KM
+	for _, amount := range other.Cost {
+		t.Cost.add(amount)
+	}
+	for _, amount := range other.measuredCost {
+		t.measuredCost.add(amount)
+	}
+}
+
+func (t *Totals) addLine(work *Work) {
 	t.count(work.Vehicle)
 	t.Lines++
 	t.Cost.add(work.Cost)

@@ -165,7 +165,8 @@ func uri(path string) string {
 func (db *DB) connect(connections int, readOnly bool) (*sql.DB, error) {
 	settings := fmt.Sprintf(`PRAGMA hexkey = '%x'; PRAGMA busy_timeout = 5000; PRAGMA temp_store = memory;`, db.fileKey)
 	if readOnly {
-		settings += `PRAGMA query_only = on;`
+		// Every page that misses the cache must be decrypted again. The default cache is only 2 MB.
+		settings += `PRAGMA query_only = on; PRAGMA cache_size = -8192;`
 	} else {
 		settings += `PRAGMA journal_mode = wal; PRAGMA synchronous = full; PRAGMA foreign_keys = on;
 			PRAGMA secure_delete = on; PRAGMA journal_size_limit = 16777216; PRAGMA cache_size = -16384;`
