@@ -148,9 +148,9 @@ func endOtherSessions(tx *store.Tx, account int64, token string) error {
 	return tx.Exec(`DELETE FROM sessions WHERE account = ? AND token_hash <> ?`, account, digest(token))
 }
 
-// RevokeTokens ends all sessions and secret links, and cancels unsent mail. A restored backup may contain some that
-// have since been revoked or sent.
+// RevokeTokens ends all sessions, API tokens and secret links, and cancels unsent mail. A restored backup may contain
+// some that have since been revoked or sent.
 func RevokeTokens(tx *store.Tx) error {
 	return tx.Exec(`DELETE FROM sessions; DELETE FROM invitations; DELETE FROM password_resets;
-		DELETE FROM calendar_feeds; DELETE FROM mails`)
+		DELETE FROM api_tokens; DELETE FROM calendar_feeds; DELETE FROM mails`)
 }

@@ -36,6 +36,7 @@ func TestBackupOfABusyDesk(t *testing.T) {
 			auth.ImportAccount(tx, "dealer.example", auth.FullAccount{Principal: authz.Principal{Account: 1}}),
 			auth.ImportSession(tx, "token", 1, tx.Now(), tx.Now()),
 			auth.ImportInvitation(tx, "code", auth.Invitation{}),
+			tx.Exec(`INSERT INTO api_tokens (account, name, hash, scopes, expires_at) VALUES (1, 'ERP', x'01', '[]', 0)`),
 		)
 	})
 
@@ -73,7 +74,7 @@ func TestBackupOfABusyDesk(t *testing.T) {
 	db = open(t, restored)
 	count := func(rows string) int { return storetest.Value[int](t, db, `SELECT count(*) FROM `+rows) }
 	for table, want := range map[string]int{
-		"accounts": 1, "sessions": 0, "invitations": 0, "jobs": count(`settings WHERE value = 'test'`),
+		"accounts": 1, "sessions": 0, "invitations": 0, "api_tokens": 0, "jobs": count(`settings WHERE value = 'test'`),
 	} {
 		if got := count(table); got != want {
 			t.Errorf("%s has %d rows, want %d", table, got, want)
