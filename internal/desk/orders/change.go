@@ -214,14 +214,16 @@ func (op operation) deliver(o *Order, position int64) error {
 		return errWrongState
 	}
 	shipment.Delivered = true
-	for _, shipped := range shipment.Lines {
+	for i := range shipment.Lines {
+		shipped := &shipment.Lines[i]
 		l := &o.Lines[shipped.Line]
 		own, err := op.ownVehicle(o, l.VIN)
 		if err != nil {
 			return err
 		}
 		if own {
-			l.ToFit += shipped.Quantity - shipped.Returned
+			l.ToFit += shipped.Quantity
+			shipped.withhold(l, shipped.Returned)
 		}
 	}
 	if _, err := op.fit(o); err != nil {
@@ -244,6 +246,13 @@ func (op operation) fit(o *Order) (moved bool, err error) {
 	for i := range o.Lines {
 		l := &o.Lines[i]
 		if l.ToFit == 0 {
+			continue
+		}
+		own, err := op.ownVehicle(o, l.VIN)
+		if err != nil {
+			return false, err
+		}
+		if !own { // sold since the delivery
 			continue
 		}
 		part := visits.DeliveredPart{Number: l.Number, Description: l.Name, Quantity100: l.ToFit * 100}

@@ -74,7 +74,7 @@ type Line struct {
 	Reservations []Reservation `json:"reservations,omitempty"`
 	Shipped      int64         `json:"shipped"`
 	Cancelled    int64         `json:"cancelled"`
-	ToFit        int64         `json:"to_fit"` // delivered, but not yet in a repair order
+	ToFit        int64         `json:"to_fit"` // delivered, and neither in a repair order nor being returned
 }
 
 // Reservation is stock that is set aside for a line.
@@ -101,6 +101,7 @@ type ShippedLine struct {
 	Quantity    int64 `json:"quantity"`
 	Outstanding int64 `json:"outstanding"` // after this shipment
 	Returned    int64 `json:"returned"`    // includes undecided returns
+	Withheld    int64 `json:"withheld"`    // the share of Returned that was deducted from Line.ToFit
 	Warehouse   int64 `json:"warehouse"`   // receives returns
 }
 

@@ -15,6 +15,9 @@ import (
 	"github.com/milepost-log/milepost/internal/desk/money"
 	"github.com/milepost-log/milepost/internal/desk/parts"
 	"github.com/milepost-log/milepost/internal/desk/stock"
+	"github.com/milepost-log/milepost/internal/desk/store"
+	"github.com/milepost-log/milepost/internal/desk/store/storetest"
+	"github.com/milepost-log/milepost/internal/desk/visits"
 	"github.com/milepost-log/milepost/internal/ubl/ubltest"
 	"github.com/milepost-log/milepost/verify/cases"
 )
@@ -203,6 +206,7 @@ func TestReturnsAndSpecialParts(t *testing.T) {
 	f.equal("2027-03-15", due(1))
 	f.refused(open(buyer, o.ID, 1, defective), "at most 0")
 	f.refused(advance(buyer, 1, Credited), "not possible")
+	f.refused(advance(buyer, 1, Withdrawn), "permission") // only the supplier may reply
 	f.must(advance(supplier, 1, Refused))
 	f.must(errors.Join(open(buyer, o.ID, 1, defective), open(buyer, o.ID, 1, "not_needed")))
 	f.must(errors.Join(advance(supplier, 2, Accepted), advance(supplier, 2, Credited), advance(supplier, 3, Credited)))
@@ -214,6 +218,42 @@ func TestReturnsAndSpecialParts(t *testing.T) {
 	f.must(advance(supplier, 4, Customs))
 	f.refused(advance(buyer, 4, Withdrawn), "not possible")
 	f.must(advance(supplier, 4, Available))
+}
+
+func TestReturnsAndSalesLimitThePartsToFit(t *testing.T) {
+	f := newFixture(t)
+	assign := func(client int64) {
+		storetest.Update(t, f.DB, func(tx *store.Tx) error {
+			return tx.Exec(`REPLACE INTO client_vehicles (vin, customer, since) VALUES (?, ?, 0)`, clio, client)
+		})
+	}
+	assign(buyer.Client)
+	f.receive("Local", "pad1", 5)
+	d := draftOf("pad1", 5)
+	d.Items[0].VIN = clio
+	o := f.order(buyer, d)
+	returnOne := func() int64 {
+		draft := RequestDraft{Order: o.ID, Quantity: 1, Reason: defective, Description: "Cracked"}
+		id, err := f.Requests().Open(f.ctx, buyer, rand.Text(), draft, nil)
+		f.must(err)
+		return id
+	}
+	toFitAfter := func(id int64, stage Stage) int64 {
+		f.must(f.Requests().Advance(f.ctx, supplier, rand.Text(), id, Step{Stage: stage, Reply: "Noted"}))
+		return f.reload(o).Lines[0].ToFit
+	}
+	f.must(f.apply(supplier, o, Ship, 5))
+	first, second := returnOne(), returnOne()
+	f.must(f.apply(buyer, o, Deliver))
+	f.equal("3 4", toFitAfter(first, Credited), toFitAfter(second, Refused))
+	f.equal("3 3", toFitAfter(returnOne(), Credited), toFitAfter(returnOne(), Refused))
+
+	f.Fit = func(*store.Tx, string, visits.DeliveredPart) (bool, error) { return true, nil }
+	assign(rival.Client)
+	f.refused(f.apply(supplier, o, Fit), "repair order")
+	assign(buyer.Client)
+	f.must(f.apply(supplier, o, Fit))
+	f.equal("0", toFitAfter(returnOne(), Refused))
 }
 
 func TestTheOfficialUBLOrder(t *testing.T) {

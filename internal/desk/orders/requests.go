@@ -211,14 +211,28 @@ func (op operation) countReturn(r *Request, change int64) error {
 		return form.Errors{"quantity": i18n.M("parts.error.returnable", "quantity", left)}
 	}
 	shipped.Returned += change
+	if o.Shipments[r.Shipment].Delivered {
+		shipped.withhold(&o.Lines[shipped.Line], change)
+	}
 	r.Client, r.Part, r.VIN = o.Client, o.Lines[shipped.Line].Number, o.Lines[shipped.Line].VIN
 	return save(op.tx, o)
+}
+
+// withhold updates a line's ToFit after the returned quantity of a delivery has changed. Parts that are already in a
+// repair order cannot be withheld, so refusing their return releases nothing.
+func (s *ShippedLine) withhold(l *Line, change int64) {
+	moved := min(change, l.ToFit)
+	if change < 0 {
+		moved = min(0, s.Returned-s.Withheld)
+	}
+	s.Withheld += moved
+	l.ToFit -= moved
 }
 
 // Step moves a request to another stage.
 type Step struct {
 	Stage Stage
-	Reply string // required for Refused
+	Reply string // only from the supplier; required for Refused
 	Part  string // for Available: the number under which the part can now be ordered
 }
 
@@ -237,6 +251,9 @@ func (q Requests) Advance(ctx context.Context, by authz.Principal, key string, i
 func (op operation) advanceRequest(r *Request, step Step) error {
 	if !slices.Contains(r.Next(op.by), step.Stage) {
 		return errWrongState
+	}
+	if step.Reply != "" && !op.by.Can(authz.SupplyParts) {
+		return authz.ErrForbidden
 	}
 	err := checkText("reply", step.Reply, maxText)
 	switch {
@@ -286,9 +303,8 @@ func (op operation) credit(r *Request) error {
 			return err
 		}
 	}
-	l.ToFit = max(0, l.ToFit-r.Quantity)
-	if err := save(op.tx, o); err != nil || r.Reason == defective {
-		return err
+	if r.Reason == defective {
+		return nil
 	}
 	err = stock.Move(op.tx, stock.Movement{
 		Part: l.Part, Warehouse: stock.Warehouse{ID: shipped.Warehouse}, Kind: stock.Returned, OnHand: r.Quantity, Order: o.ID,
