@@ -19,6 +19,7 @@ import (
 	"github.com/milepost-log/milepost/internal/desk/notify"
 	"github.com/milepost-log/milepost/internal/desk/store"
 	"github.com/milepost-log/milepost/internal/desk/store/storetest"
+	"github.com/milepost-log/milepost/internal/desk/visits"
 	"github.com/milepost-log/milepost/internal/ubl"
 	"github.com/milepost-log/milepost/internal/ubl/ubltest"
 )
@@ -290,4 +291,19 @@ func TestInvoicesPassTheOfficialChecks(t *testing.T) {
 			t.Errorf("broken rules: %v", broken)
 		}
 	})
+}
+
+func TestTheNextOwnerDoesNotPayForAnEarlierRepair(t *testing.T) {
+	f := newFixture(t)
+	storetest.Update(t, f.DB, func(tx *store.Tx) error {
+		return errors.Join(
+			tx.Exec(`INSERT INTO vehicles (id, vin, owner_changed_at, customer_since) VALUES (1, 'V', ?1, ?1 + 1)`, f.now),
+			tx.Exec(`INSERT INTO registrations (vehicle, plate, customer) VALUES (1, '', 2)`),
+		)
+	})
+	for sinceSale, payer := range map[time.Duration]int64{-time.Hour: 0, time.Hour: 2} {
+		repair, err := f.PreviewRepair(t.Context(), admin, &visits.Visit{Vehicle: "V", CreatedAt: f.now.Add(sinceSale)})
+		f.must(err)
+		want(t, "the payer", repair.Customer, payer)
+	}
 }

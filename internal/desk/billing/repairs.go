@@ -23,12 +23,13 @@ type Repair struct {
 }
 
 // payerOf prefers the client that had the vehicle at the time to the name at check-in, which may be a driver's. An
-// order without either belongs to the vehicle's present customer.
+// order without either belongs to the vehicle's present customer, unless the vehicle has been sold since.
 func payerOf(tx *store.Tx, v *visits.Visit) (int64, error) {
 	return store.Value[int64](tx, `SELECT coalesce(
 		(SELECT customer FROM client_vehicles WHERE vin = ?1 AND since <= ?2),
 		nullif(?3, 0),
-		(SELECT customer FROM registrations JOIN vehicles ON vehicles.id = vehicle WHERE vin = ?1 AND has_customer),
+		(SELECT customer FROM registrations JOIN vehicles ON vehicles.id = vehicle
+			WHERE vin = ?1 AND has_customer AND owner_changed_at <= ?2),
 		0)`, v.Vehicle, v.CreatedAt, v.Customer)
 }
 

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/milepost-log/milepost/internal/desk/audit"
+	"github.com/milepost-log/milepost/internal/desk/authz"
 	"github.com/milepost-log/milepost/internal/desk/store"
 	"github.com/milepost-log/milepost/internal/desk/store/storetest"
 	"github.com/milepost-log/milepost/internal/receipt"
@@ -24,5 +25,14 @@ func TestEveryEventJoinsOneBatchAndSurvivesErasureAsAHash(t *testing.T) {
 		json_array(anchor, length(hash), length(salt), content <> '') ORDER BY event) FROM event_leaves`)
 	if want := "[[1,32,32,1],[1,32,null,0],[2,32,32,1]]"; got != want {
 		t.Errorf("the leaves are %s, want %s", got, want)
+	}
+}
+
+func TestFleetReceiptsNeedAccessToInvoices(t *testing.T) {
+	event := Event{Action: "fleet.approved", customer: 7}
+	for role, want := range map[authz.Role]bool{authz.ClientCustomer: false, authz.ClientFinancier: true} {
+		if got := event.visibleTo(authz.Principal{Account: 1, Role: role, Client: 7}); got != want {
+			t.Errorf("visible to %s: %t, want %t", role, got, want)
+		}
 	}
 }

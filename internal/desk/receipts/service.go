@@ -64,7 +64,7 @@ func (e Event) visibleTo(by authz.Principal) bool {
 	switch kind, _, _ := strings.Cut(e.Action, "."); {
 	case e.customer == 0:
 		return by.Can(authz.ViewAudit)
-	case kind == "invoice" || kind == "payment":
+	case kind == "invoice" || kind == "payment" || kind == "fleet":
 		return by.CanForClient(e.customer, authz.ManageBilling, authz.ViewInvoices)
 	}
 	return by.CanForClient(e.customer, authz.ManageBilling, authz.UsePortal)
