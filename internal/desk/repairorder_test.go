@@ -170,7 +170,7 @@ func TestClientBooksAndApproves(t *testing.T) {
 	setStage(ada, path, visits.AwaitingApproval)
 	part := visits.DeliveredPart{Number: "41060", Quantity100: 200, Price: money.Amount{Hundredths: 30_00, Currency: "EUR"}}
 	storetest.Update(t, d.DB, func(tx *store.Tx) error {
-		orders, err := visits.Orders(tx, vin, time.Time{}, "")
+		orders, err := visits.Orders(tx, vin, time.Time{}, 0, "")
 		if err != nil || len(orders.Items) != 1 || orders.Items[0].Notes != "" {
 			t.Fatalf("the client sees %+v (%v)", orders, err)
 		}

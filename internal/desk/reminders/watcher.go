@@ -159,8 +159,8 @@ func (w *Watcher) CheckDue(ctx context.Context) error {
 	for _, vin := range due {
 		w.Model.Invalidate(vin)
 		history, readErr := w.Model.History(ctx, vin)
-		save := func(tx *store.Tx) error { // the history is unreadable, so its dates may no longer hold
-			return tx.Exec(`UPDATE client_vehicles SET dates = '[]', check_at = ? WHERE vin = ?`,
+		save := func(tx *store.Tx) error { // the history is unreadable, so its dates and owner may no longer hold
+			return tx.Exec(`UPDATE client_vehicles SET dates = '[]', observed = 0, check_at = ? WHERE vin = ?`,
 				tx.Now().Add(ownerInterval), vin)
 		}
 		switch {

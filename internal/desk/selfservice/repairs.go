@@ -48,7 +48,7 @@ func (s *Service) Activity(ctx context.Context, by authz.Principal, vin, after s
 		}
 	}
 	err = s.DB.View(ctx, func(tx *store.Tx) error {
-		activity.Repairs, err = visits.Orders(tx, vin, from, after)
+		activity.Repairs, err = visits.Orders(tx, vin, from, requiredCustomer(by, history), after)
 		return err
 	})
 	return activity, err
@@ -69,7 +69,9 @@ func (s *Service) Booking(ctx context.Context, by authz.Principal, vin string) (
 	}
 	send := func(ctx context.Context, posted form.Submission) (Result, error) {
 		field := posted.Values.Get
-		booking := visits.Booking{ID: field("id"), Vehicle: vin, Day: field("day"), Request: field("request")}
+		booking := visits.Booking{
+			ID: field("id"), Client: by.Client, Vehicle: vin, Day: field("day"), Request: field("request"),
+		}
 		return Result{Path: RepairPath(booking.ID)}, s.DB.Update(ctx, func(tx *store.Tx) error {
 			return s.book(tx, by, booking, vehicles.OwnedFrom(by, history))
 		})
@@ -112,6 +114,10 @@ func (s *Service) Repair(ctx context.Context, by authz.Principal, id string) (*v
 	case err != nil:
 		return nil, err
 	}
+	required := requiredCustomer(by, history)
+	if required != 0 && required != order.Customer && required != order.BookedBy {
+		return nil, store.ErrNotFound
+	}
 	return order, nil
 }
 
@@ -144,8 +150,9 @@ func (s *Service) Decide(ctx context.Context, by authz.Principal, id string, rev
 // NotifyProgress tells a vehicle's client about a repair order's stage and date. It is a hook for visits.Service.
 func (s *Service) NotifyProgress(tx *store.Tx, order *visits.Visit) error {
 	customer, err := store.Value[int64](tx,
-		`SELECT coalesce((SELECT customer FROM client_vehicles WHERE vin = ? AND owned_from <= ?), 0)`,
-		order.Vehicle, order.CreatedAt)
+		`SELECT coalesce((SELECT customer FROM client_vehicles WHERE vin = ? AND owned_from <= ?
+			AND (observed > 0 OR customer IN (?, ?))), 0)`, // see requiredCustomer
+		order.Vehicle, order.CreatedAt, order.Customer, order.BookedBy)
 	if err != nil {
 		return err
 	}
@@ -180,6 +187,7 @@ func Appointments(tx *store.Tx, customer int64) ([]reminders.Entry, error) {
 		return entry, err
 	}
 	return store.All(tx, scan, `SELECT vin, id, expected, stage FROM client_vehicles AS owned JOIN visits ON vehicle = vin
-		WHERE owned.customer = ? AND created_at >= owned_from AND expected <> '' AND stage NOT IN ('', ?, ?)`,
+		WHERE owned.customer = ? AND created_at >= owned_from AND expected <> '' AND stage NOT IN ('', ?, ?)
+			AND (observed > 0 OR owned.customer IN (visits.customer, booked_by))`, // see requiredCustomer
 		customer, visits.Collected, visits.Cancelled)
 }

@@ -44,6 +44,15 @@ func (s *Service) history(
 	return history, err
 }
 
+// requiredCustomer returns the customer whom a repair order must name for the user to see it, or 0 if any name will do.
+// An unreadable history may contain a sale, so an order in another name may be the next owner's.
+func requiredCustomer(by authz.Principal, history *readmodel.History) int64 {
+	if len(history.Results) == 0 {
+		return by.Client
+	}
+	return 0
+}
+
 // today returns the host's calendar day, in the form 2026-01-02.
 func (s *Service) today(ctx context.Context) string {
 	return s.DB.Now().In(s.Log.Zone(ctx)).Format(time.DateOnly)

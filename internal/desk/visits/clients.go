@@ -30,11 +30,13 @@ func Find(tx *store.Tx, id string) (*Visit, error) {
 	return v, nil
 }
 
-// Orders returns a page of the repair orders that were begun for a vehicle since a time, newest first.
-func Orders(tx *store.Tx, vehicle string, since time.Time, after string) (store.Page[*Visit], error) {
+// Orders returns a page of the repair orders that were begun for a vehicle since a time, newest first. Unless
+// customer is 0, it returns only the orders that were booked by that customer or are in that customer's name.
+func Orders(tx *store.Tx, vehicle string, since time.Time, customer int64, after string) (store.Page[*Visit], error) {
 	page, err := store.List(tx, scan, store.Query{
-		Select: columns, From: "visits", Where: "vehicle = ? AND created_at >= ? AND stage <> ''",
-		Args: []any{vehicle, since}, Key: []string{"id"}, Descending: true, After: after,
+		Select: columns, From: "visits",
+		Where: "vehicle = ? AND created_at >= ? AND stage <> '' AND ? IN (0, customer, booked_by)",
+		Args:  []any{vehicle, since, customer}, Key: []string{"id"}, Descending: true, After: after,
 	})
 	for i := 0; err == nil && i < len(page.Items); i++ {
 		page.Items[i], err = Find(tx, page.Items[i].ID)
@@ -45,6 +47,7 @@ func Orders(tx *store.Tx, vehicle string, since time.Time, after string) (store.
 // Booking is a customer's request for an appointment.
 type Booking struct {
 	ID      string // form ID, which becomes the order's ID
+	Client  int64  // erasing this customer erases the notes
 	Vehicle string
 	Day     string // YYYY-MM-DD
 	Request string // becomes the order's notes
@@ -71,7 +74,7 @@ func (s *Service) Book(tx *store.Tx, booking Booking) error {
 		return err
 	}
 	v.Revision, v.Vehicle, v.VIN = 1, booking.Vehicle, booking.Vehicle
-	v.Day, v.Notes = booking.Day, multiLine(booking.Request)
+	v.Day, v.Notes, v.BookedBy = booking.Day, multiLine(booking.Request), booking.Client
 	if v.Customer, _, err = registration(tx, v.Vehicle); err != nil {
 		return err
 	}

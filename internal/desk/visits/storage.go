@@ -18,13 +18,13 @@ import (
 
 const columns = "id, revision, editor, state, account, created_at, split_from, vehicle, vehicle_name, mileage, " +
 	"corrected, input, coalesce(reading_id, 0), coalesce(work_id, 0), stage, expected, decision, flagged, " +
-	"coalesce(customer, 0)"
+	"coalesce(customer, 0), coalesce(booked_by, 0)"
 
 func scan(row store.Row) (*Visit, error) {
 	v := new(Visit)
 	return v, row.Scan(&v.ID, &v.Revision, &v.editor, &v.State, &v.Account, &v.CreatedAt, &v.SplitFrom, &v.Vehicle,
 		&v.VehicleName, &v.Odometer, &v.Corrected, store.JSON(&v.Input), &v.ReadingID, &v.WorkID,
-		&v.Stage, &v.Expected, store.JSON(&v.Decision), &v.Flagged, &v.Customer)
+		&v.Stage, &v.Expected, store.JSON(&v.Decision), &v.Flagged, &v.Customer, &v.BookedBy)
 }
 
 // defaultStages applies to migrated visits, which have no stage.
@@ -42,16 +42,17 @@ func Put(tx *store.Tx, v *Visit) error {
 		}
 	}
 	return tx.Exec(`INSERT INTO visits (id, revision, editor, state, account, created_at, split_from, vehicle,
-			vehicle_name, mileage, corrected, input, reading_id, work_id, stage, expected, decision, flagged, customer)
+			vehicle_name, mileage, corrected, input, reading_id, work_id, stage, expected, decision, flagged, customer,
+			booked_by)
 		VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9, ?10, ?11, ?12, nullif(?13, 0), nullif(?14, 0),
-			?15, ?16, ?17, ?18, nullif(?19, 0))
+			?15, ?16, ?17, ?18, nullif(?19, 0), nullif(?20, 0))
 		ON CONFLICT (id) DO UPDATE SET revision = ?2, editor = ?3, state = ?4, account = ?5, vehicle = ?8,
 			vehicle_name = ?9, mileage = ?10, corrected = ?11, input = ?12,
 			reading_id = excluded.reading_id, work_id = excluded.work_id,
 			stage = ?15, expected = ?16, decision = ?17, flagged = ?18, customer = excluded.customer`,
 		v.ID, v.Revision, v.editor, v.State, v.Account, v.CreatedAt, v.SplitFrom, v.Vehicle,
 		v.VehicleName, v.Odometer, v.Corrected, store.JSON(&input), v.ReadingID, v.WorkID,
-		v.Stage, v.Expected, store.JSON(&v.Decision), v.Flagged, v.Customer)
+		v.Stage, v.Expected, store.JSON(&v.Decision), v.Flagged, v.Customer, v.BookedBy)
 }
 
 // load returns a visit that the user may edit, with its records, files and prices.

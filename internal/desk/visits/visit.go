@@ -160,6 +160,7 @@ type Visit struct {
 	Progress
 	Decision Decision
 	Customer int64 // ID of the vehicle's customer when the order was last saved; 0 if unknown or erased
+	BookedBy int64 // ID of the client that booked on the portal; 0 if there is none, or after erasure
 	Flagged  bool  // the log revealed a theft or a conflicting mileage after an offline check-in
 
 	ReadingID, WorkID int64 // IDs of the signed records; 0 until signed

@@ -15,7 +15,7 @@ CREATE TABLE client_vehicles (
     since      INTEGER NOT NULL,           -- when the vehicle was assigned
     owned_from INTEGER NOT NULL DEFAULT 0, -- earlier costs, documents and repair orders are a previous owner's
     check_at   INTEGER NOT NULL DEFAULT 0, -- when to read the history again for reminders
-    observed   INTEGER NOT NULL DEFAULT 0, -- size of the log at the latest such read
+    observed   INTEGER NOT NULL DEFAULT 0, -- size of the log at the latest such read; 0 while it is unreadable
     dates      TEXT NOT NULL DEFAULT '[]'  -- JSON: the entries of the calendar feed
 ) STRICT;
 CREATE INDEX client_vehicles_by_client ON client_vehicles (customer, vin, since, owned_from);

@@ -12,8 +12,13 @@ import (
 
 	"github.com/milepost-log/milepost/internal/desk/auth"
 	"github.com/milepost-log/milepost/internal/desk/authz"
+	"github.com/milepost-log/milepost/internal/desk/customers"
 	"github.com/milepost-log/milepost/internal/desk/desktest"
+	"github.com/milepost-log/milepost/internal/desk/drafts"
+	"github.com/milepost-log/milepost/internal/desk/selfservice"
+	"github.com/milepost-log/milepost/internal/desk/store"
 	"github.com/milepost-log/milepost/internal/desk/store/storetest"
+	"github.com/milepost-log/milepost/internal/desk/visits"
 )
 
 func (g *garage) applyAsCompany(vin string) (application string) {
@@ -175,5 +180,42 @@ func TestEveryPortalRouteIsScoped(t *testing.T) {
 				request(users[role]).WantStatus(http.StatusForbidden)
 			}
 		}
+	}
+}
+
+func TestBookingsStayPrivateAfterAnUnreadableSale(t *testing.T) {
+	g, vin := openGarage(t), desktest.VIN(1)
+	seller, book := g.AddOwner("Odile", vin), "/cars/"+vin+"/book"
+	g.Cluster.Enter(desktest.Turin, "ownership.changed/1", vin, `{"kind":"sale"}`)
+	own := seller.Post(book, seller.Get(book).Form("day", "day", g.day(1), "request", "Squeaks")).Path
+	g.settle()
+
+	booking := visits.Booking{ID: drafts.NewID(g.DB.Now()), Vehicle: vin, Day: g.day(2)}
+	storetest.Update(t, g.DB, func(tx *store.Tx) error {
+		if _, err := g.Customers.CheckIn(tx, g.ada.Principal, customers.CheckIn{VIN: vin, Name: "Marc"}); err != nil {
+			return err
+		}
+		return g.Visits.Book(tx, booking)
+	})
+	seller.Get(own)
+	seller.Try("/repairs/" + booking.ID).WantStatus(http.StatusNotFound)
+	for _, path := range []string{"/", "/cars/" + vin} {
+		seller.Try(path).Lacks(booking.ID).Find(own)
+	}
+	desktest.Must(t, g.DB.View(t.Context(), func(tx *store.Tx) error {
+		entries, err := selfservice.Appointments(tx, seller.Principal.Client)
+		if len(entries) != 1 || entries[0].Day != g.day(1) {
+			t.Errorf("the seller's calendar has %+v", entries)
+		}
+		return err
+	}))
+
+	// The seller's notes are erased even though the order is then checked in under the buyer's name.
+	g.estimate(strings.TrimPrefix(own, "/repairs/"))
+	const countNotes = `SELECT count(*) FROM visits WHERE input LIKE '%Squeaks%' AND customer <> ?`
+	before := storetest.Value[int](t, g.DB, countNotes, seller.Principal.Client)
+	desktest.Must(t, g.Customers.EraseSelf(t.Context(), seller.Principal))
+	if after := storetest.Value[int](t, g.DB, countNotes, seller.Principal.Client); before != 1 || after != 0 {
+		t.Errorf("%d orders had the notes before erasure and %d after, want 1 and 0", before, after)
 	}
 }
