@@ -129,7 +129,7 @@ func describeCoverage(covers []answers.Cover, group string) i18n.Message {
 
 func (o *opening) buildClaim(in input, rows int) ([]submit.Entry, form.Errors) {
 	reading := cmp.Or(o.visit.ReadingLeaf(), o.latestReading())
-	order, errs := in.line("order", maxNumber)
+	order, errs := in.identifier("order")
 	switch {
 	case errs != nil:
 		return nil, errs

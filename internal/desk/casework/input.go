@@ -9,6 +9,7 @@ import (
 	"github.com/milepost-log/milepost/internal/desk/i18n"
 	"github.com/milepost-log/milepost/internal/desk/intake"
 	"github.com/milepost-log/milepost/internal/desk/money"
+	"github.com/milepost-log/milepost/internal/desk/privacy"
 	"github.com/milepost-log/milepost/internal/desk/visits"
 	"github.com/milepost-log/milepost/record/jcs"
 )
@@ -36,11 +37,26 @@ func (in input) text(name string) string { return strings.TrimSpace(in.Values.Ge
 
 func (in input) has(name string) bool { return in.text(name) != "" }
 
-// line returns a field as a single line, for a record field with the given limit in bytes.
+// line returns a description for a record field with the given limit in bytes.
 func (in input) line(name string, limit int) (string, form.Errors) {
+	return in.permanentText(name, limit, privacy.Check)
+}
+
+// identifier returns an order or part number, which may resemble a phone number.
+func (in input) identifier(name string) (string, form.Errors) {
+	return in.permanentText(name, maxNumber, privacy.CheckIdentifier)
+}
+
+// permanentText returns a field as a single line. It refuses contact details, which the log could never erase.
+func (in input) permanentText(
+	name string, limit int, check func(string, ...string) i18n.Message,
+) (string, form.Errors) {
 	line := strings.Join(strings.Fields(in.Values.Get(name)), " ")
 	if len(line) > limit {
 		return "", form.Errors{name: i18n.M("case.too_long", "limit", limit)}
+	}
+	if problem := check(line); !problem.IsZero() {
+		return "", form.Errors{name: problem}
 	}
 	return line, nil
 }

@@ -45,7 +45,7 @@ func (c *caseFile) orderPart() *action {
 			if in.has("unique") && !in.hasFile("technical_description") {
 				return invalid(intake.FilePrefix+"technical_description", i18n.M("form.required"))
 			}
-			part, errs := in.line("part", maxNumber)
+			part, errs := in.identifier("part")
 			body := jcs.Make(text("status", "requested"), text("claim_case", c.Case), text("part_no", part),
 				number("quantity", quantity), boolean("unique", in.has("unique")))
 			return []submit.Entry{{Type: "part.order/1", Body: body}}, errs
