@@ -26,7 +26,7 @@ type Review struct {
 	Items   []Item
 	Confirm form.View // has the warnings, and repeats the input in hidden fields
 
-	token string // changes with the input, the files, the vehicles and the warnings
+	token string // changes with the form ID, the input, the files, the vehicles and the warnings
 }
 
 // Item is one field of a review.
@@ -76,7 +76,7 @@ func (c *composer) review(change submit.Change) (*Review, error) {
 
 func (c *composer) token(input url.Values, warnings []string) string {
 	hash := sha256.New()
-	fmt.Fprintln(hash, input.Encode(), warnings)
+	fmt.Fprintln(hash, c.in.ID, input.Encode(), warnings)
 	for _, file := range c.in.Files {
 		fmt.Fprintln(hash, file.ID)
 	}

@@ -105,11 +105,30 @@ func (s *Service) Show(ctx context.Context, r Request, formID string) (Result, e
 		signed, err := summarise(outcome)
 		return Result{Definition: d, VIN: r.VIN, URL: page.Link(formID), Signed: signed}, err
 	}
+	omitAcceptedVINs(in.Values, outcome)
 	c, err := s.compose(ctx, r, d, &in)
 	if err != nil {
 		return Result{}, err
 	}
 	return c.edit(d, refusalOf(outcome)), nil
+}
+
+// omitAcceptedVINs removes the vehicles whose records are all on the log from a partly refused form, so that
+// correcting the form does not sign those records again.
+func omitAcceptedVINs(values url.Values, outcome submit.Outcome) {
+	vins, _ := parseVINs(values.Get("vins")) // an invalid list stays as typed
+	if len(vins) == 0 || !outcome.Has(submit.Accepted) {
+		return
+	}
+	signed, refused := map[string]bool{}, map[string]bool{}
+	for _, r := range outcome.Records {
+		signed[r.Vehicle] = true
+		if r.State == submit.Refused {
+			refused[r.Vehicle] = true
+		}
+	}
+	vins = slices.DeleteFunc(vins, func(vin string) bool { return signed[vin] && !refused[vin] })
+	values.Set("vins", strings.Join(vins, "\n"))
 }
 
 func summarise(outcome submit.Outcome) (*Signed, error) {
