@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"slices"
+	"strconv"
 
 	"github.com/milepost-log/milepost/internal/desk/attachments"
 	"github.com/milepost-log/milepost/internal/desk/authz"
@@ -41,6 +42,7 @@ type Edit struct {
 	Expired      bool     // the session has timed out, so the edit may only change the user's own draft
 
 	basicForm bool // the request had none of the fields of Details, so they stay as they are
+	explicit  bool // the edit came through Service.Save, not from an autosave
 }
 
 // ConflictError reports that an edit was not applied, and was stored as a separate draft instead.
@@ -149,12 +151,25 @@ func (e *Edit) complete(by authz.Principal, v *Visit) {
 		if by.Can(authz.ViewPrices) {
 			continue
 		}
-		// A hidden price stays with its line when the line is reworded, but not when it is cleared or already signed.
 		line.Price = ""
-		if i < len(v.Lines) && !line.Empty() && (v.Work() == nil || line.Work == v.Lines[i].Work) {
+		if i < len(v.Lines) && e.retainsPrice(v, i) {
 			line.Price = v.Lines[i].Price
 		}
 	}
+}
+
+// retainsPrice reports whether the stored price of a row, which the user cannot see, still applies to the edited line.
+func (e *Edit) retainsPrice(v *Visit, row int) bool {
+	line, stored := e.Lines[row], v.Lines[row]
+	switch {
+	case v.Work() != nil:
+		return line.Work == stored.Work
+	case line.Empty():
+		return !e.explicit // an autosave may arrive between clearing and retyping
+	case stored.Work == "" && stored.Campaign == "":
+		return line.Campaign == "" // adding a recall reuses a cleared row
+	}
+	return true
 }
 
 func (e *Edit) editorID(by authz.Principal) string { return by.Actor() + "/" + e.Editor }
@@ -233,7 +248,7 @@ func (v *Visit) setInput(by authz.Principal, edit Edit) error {
 	return by.RequireVehicle(authz.EnterVisits, v.Vehicle)
 }
 
-// split stores a conflicting edit as a draft of its own, without the lines that the original has already signed.
+// split stores a conflicting edit as a draft of its own, without the work that the original has already signed.
 // The draft takes the page's editor ID, so that further edits from that page update it.
 func split(tx *store.Tx, by authz.Principal, edit Edit, original *Visit, currency string) (*Visit, error) {
 	draft, err := loadOrBegin(tx, by, cmp.Or(edit.Editor, drafts.NewID(tx.Now())))
@@ -244,18 +259,37 @@ func split(tx *store.Tx, by authz.Principal, edit Edit, original *Visit, currenc
 	if draft.ID == original.ID || draft.Revision > 0 && !reusable {
 		draft = &Visit{ID: drafts.NewID(tx.Now()), State: Draft, CreatedAt: tx.Now()}
 	}
-	if original.Work() != nil && sameArrival(edit.Input, original.Input) {
-		for _, signed := range original.Lines {
-			if i := slices.IndexFunc(edit.Lines, func(l Line) bool { return sameLine(l, signed, currency) }); i >= 0 {
-				edit.Lines = slices.Delete(edit.Lines, i, i+1)
-			}
-		}
-	}
+	edit.reconcile(original, currency)
 	draft.SplitFrom = original.ID
 	if err := draft.setInput(by, edit); err != nil {
 		return nil, err
 	}
 	return draft, Put(tx, draft)
+}
+
+// reconcile applies the original's mileage correction to an edit of the same arrival, and removes the signed work.
+func (e *Edit) reconcile(original *Visit, currency string) {
+	arrival := original.Input
+	if original.Corrected != nil {
+		arrival.Mileage = strconv.FormatInt(*original.Corrected, 10)
+		if sameArrival(e.Input, original.Input) {
+			e.Mileage, e.Unit = arrival.Mileage, arrival.Unit
+		}
+	}
+	if original.Work() == nil || !sameArrival(e.Input, arrival) {
+		return
+	}
+	for _, signed := range original.Lines {
+		if i := slices.IndexFunc(e.Lines, func(l Line) bool { return sameLine(l, signed, currency) }); i >= 0 {
+			e.Lines = slices.Delete(e.Lines, i, i+1)
+		}
+	}
+	e.Operations = slices.DeleteFunc(slices.Clone(e.Operations), original.HasOperation)
+	value, unit, _ := ParseMileage(e.OdometerAfter, original.Unit)
+	signedValue, signedUnit, _ := ParseMileage(original.OdometerAfter, original.Unit)
+	if e.OdometerWork != "" && e.OdometerWork == original.OdometerWork && value == signedValue && unit == signedUnit {
+		e.OdometerWork, e.OdometerAfter = "", ""
+	}
 }
 
 // retractRefused deletes the visit's refused records, so that their content can be edited and signed again.

@@ -113,7 +113,9 @@ func (s *Service) Finish(ctx context.Context, by authz.Principal, id string, rev
 // signWork signs the visit's work, parts, software updates and odometer replacement, and schedules its recall remedies.
 func (s *Service) signWork(tx *submit.Tx, by authz.Principal, v *Visit, review *Review) (err error) {
 	v.Currency = review.Currency
-	if problems := v.validatePrices(); len(problems) > 0 {
+	// A mechanic's review cannot see prices, including one that an autosave retained on a cleared line.
+	priceOnly := slices.ContainsFunc(v.Lines, func(line Line) bool { return line.Work == "" && line.Price != "" })
+	if priceOnly || len(v.validatePrices()) > 0 {
 		return form.Errors{"": i18n.M("repair.error.hidden_price")}
 	}
 	// Labour moves into the line prices, so that erasing those leaves nothing from which to compute them.

@@ -18,6 +18,7 @@ import (
 // If the input has errors or unacknowledged warnings, Save stores it as a draft, signs nothing and returns the review
 // to show. It returns a *ConflictError like SaveDraft.
 func (s *Service) Save(ctx context.Context, by authz.Principal, edit Edit) (blocked *Review, err error) {
+	edit.explicit = true
 	v, err := s.SaveDraft(ctx, by, edit)
 	if err != nil {
 		return nil, err

@@ -49,8 +49,11 @@ func (in Input) validate(known []string) form.Errors {
 		if !slices.Contains(OdometerWork, in.OdometerWork) {
 			report("odometer", i18n.M("form.required"))
 		}
-		if _, _, ok := ParseMileage(in.OdometerAfter, in.Unit); !ok {
+		_, unitBefore, _ := ParseMileage(in.Mileage, in.Unit)
+		if _, unitAfter, ok := ParseMileage(in.OdometerAfter, unitBefore); !ok {
 			report("km_after", i18n.M("visit.error.mileage"))
+		} else if in.OdometerWork == "unit_changed" && unitAfter == unitBefore {
+			report("km_after", i18n.M("repair.error.unit"))
 		}
 	}
 	return problems
