@@ -10,7 +10,7 @@ import (
 	"github.com/milepost-log/milepost/verify/cases"
 )
 
-// Read classes, which the rules assign to record types.
+// A read class is a group of record types with the same read permissions. The rules assign types to classes.
 const (
 	ClassVehicle  = "V" // the vehicle's history
 	ClassWorkshop = "W" // trouble codes, warranty, part orders
@@ -22,12 +22,12 @@ type Reader struct {
 	Node   *Node   // a node of the cluster
 	Member *Member // owner of the TLS key
 	Actor  string  // person to whom the key is bound; empty for the member's own systems
-	Secret []byte  // secret of a grant's link
+	Secret []byte  // secret from an access link, if the request includes one
 	Over   bool    // the membership is not valid today; set by At
 }
 
-// At evaluates the reader's membership at a time. Outside its membership period, a member may read only its own
-// records.
+// At returns a copy of the reader with Over set for the given time. Outside its membership period, a member may read
+// only its own records.
 func (r Reader) At(now time.Time) Reader {
 	r.Over = r.Member != nil && !r.Member.on(now)
 	return r
@@ -57,7 +57,8 @@ func (a *Authority) MayRead(r Reader, v *Vehicle, typ string, histories []string
 	return v.granted(r, now, func(g *Grant) bool { return a.covers(r, g, typ, classes, moved, day) })
 }
 
-// covers reports whether a grant's scope includes a record type and day. classes and moved come from classesIn.
+// covers reports whether a grant's scope includes a record type and day. The arguments classes and moved are the
+// results of classesIn.
 func (a *Authority) covers(r Reader, g *Grant, typ string, classes []string, moved bool, day string) bool {
 	named := g.Types == nil || contains(g.Types, typ) && (!moved || a.opens(g, classes[0]))
 	return named && r.mayUse(g, classes...) && (g.From == "" || day >= g.From) && (g.To == "" || day <= g.To)
@@ -103,8 +104,9 @@ func empowers(c *cases.Part, decider string, now time.Time) bool {
 	return c.Lives(now) && c.State != "withdrawn" && c.By.Member != decider
 }
 
-// AssignedTo reports whether a record is filed in, or is the subject of, a case that names the arbitrator or that the
-// arbitrator has decided. The assignment lasts until the case is withdrawn, or until a month after it ends.
+// AssignedTo reports whether a record is filed in, or is the subject of, a case assigned to the arbitrator. A case
+// is assigned if it names the arbitrator or the arbitrator has decided it. The assignment lasts until the case is
+// withdrawn, or until a month after the case ends.
 func (v *Vehicle) AssignedTo(arbitrator string, rec *record.Record, now time.Time) bool {
 	return slices.ContainsFunc(v.Cases, func(c cases.Part) bool {
 		decided := slices.ContainsFunc(c.Decisions, func(d cases.Decision) bool { return d.By.Member == arbitrator })
@@ -113,17 +115,17 @@ func (v *Vehicle) AssignedTo(arbitrator string, rec *record.Record, now time.Tim
 	})
 }
 
-// MayHaveDocuments decides whether a reader may open a record's documents, such as photos, reports and invoices.
-// The right to read the record is not enough. The documents are open to:
+// MayHaveDocuments decides whether a reader may open a record's documents, such as photos, reports and invoices. The
+// right to read the record is not enough. The documents are open to:
 //
 //   - the record's author;
 //   - the parties and the decider of the case in which the record was filed, until a month after the case ends;
 //   - the decider of a case about the record, until the case is withdrawn or a month after it ends;
 //   - readers with whom the author has shared them.
 //
-// shared reports whether the author has published documents.shared for a leaf hash, which is either the record's or
-// a grant's. An owner's grant covers only records since the ownership began. by is the grant that gives access, or
-// nil if the reader needs none.
+// The callback shared receives the leaf hash of the record or of a grant, and reports whether the author has
+// published documents.shared for that hash. An owner's grant covers only records since the ownership began. The
+// function returns the grant that gives access, or nil if the reader needs no grant.
 func (a *Authority) MayHaveDocuments(r Reader, v *Vehicle, rec *record.Record, shared func(hash string) bool, now time.Time) (by *Grant, err error) {
 	if a.hasDocumentRight(r, v, rec, now) {
 		return nil, nil
@@ -146,8 +148,8 @@ func (a *Authority) MayHaveDocuments(r Reader, v *Vehicle, rec *record.Record, s
 	return by, nil
 }
 
-// MayOpen decides whether a reader may open a vehicle's history of a read class. Individual records may still be
-// withheld.
+// MayOpen decides whether a reader may open the vehicle, workshop or access history, as selected by class.
+// Individual records may still be withheld.
 func (a *Authority) MayOpen(r Reader, v *Vehicle, class string, now time.Time) (by *Grant, err error) {
 	r = r.At(now)
 	if a.ownRight(r, v, class, now) || class != ClassAccess && v.allBy(r.member()) && r.insider() {
@@ -156,8 +158,8 @@ func (a *Authority) MayOpen(r Reader, v *Vehicle, class string, now time.Time) (
 	return v.granted(r, now, func(g *Grant) bool { return a.opens(g, class) && r.mayUse(g, class) })
 }
 
-// Right returns the reader's own right to a vehicle history, as logged in access.read: work, maker, decision, audit
-// or node. It is empty if the reader needs a grant.
+// Right returns the reason why the reader may read a vehicle's history without a grant. The values are those logged
+// in access.read: "work", "maker", "decision", "audit" and "node". The result is empty if the reader needs a grant.
 func (a *Authority) Right(r Reader, v *Vehicle, now time.Time) string {
 	if r.Node != nil {
 		return "node"
@@ -254,8 +256,8 @@ func (r Reader) acts(does func(role string) bool) bool {
 	return r.Actor == "" || slices.ContainsFunc(r.Member.Roles[r.Actor], does)
 }
 
-// mayUse reports whether the reader may use a grant for the read classes. A member's financiers may use a grant to
-// that member only for the vehicle history.
+// mayUse reports whether the reader may use a grant for the read classes. When a grant is made to a member, people
+// with the financier role may use it only to read the vehicle history.
 func (r Reader) mayUse(g *Grant, classes ...string) bool {
 	return g.Member == "" || r.insider() || contains(classes, ClassVehicle)
 }

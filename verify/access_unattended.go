@@ -7,8 +7,8 @@ import (
 	"github.com/milepost-log/milepost/verify/answers"
 )
 
-// Unattended identifies a grant, link or sale that a dealer recorded without having had the vehicle. Such a record is
-// valid, because an owner may use any dealer, but owners and auditors should know about it.
+// Unattended identifies a grant, link or sale that a dealer recorded with no sign that it ever saw the vehicle. Such
+// a record is valid, because an owner may use any dealer, but owners and auditors should know about it.
 type Unattended struct {
 	Record string `json:"record" doc:"leaf hash, in hex"`
 	Member string `json:"member" doc:"the dealer"`
@@ -18,11 +18,11 @@ type Unattended struct {
 // attendanceGrace is how long after a grant or sale the dealer may log the reading from the same visit.
 const attendanceGrace = 24 * time.Hour
 
-// FindUnattended lists the unattended records among one vehicle's records. A dealer has had the vehicle if it logged
-// its own reading or work, before the record or within a day of it. The vehicle's manufacturer is exempt.
-// Each result needs its Record, Time and Key.
+// FindUnattended lists the unattended records among one vehicle's records. A record counts as attended if the same
+// dealer logged a reading or work on the vehicle earlier, or up to a day later. The vehicle's manufacturer is
+// exempt. The fields Record, Time and Key must be set in every element of results.
 func FindUnattended(results []Result, members map[string]*Member) (found []Unattended) {
-	firstWork := map[string]int64{} // log time, by member
+	firstWork := map[string]int64{} // maps each member to the log time of its first work on the vehicle
 	for _, res := range results {
 		if r := res.Record; r != nil && res.Key != nil && res.Key.Device == nil && atVehicle(r) {
 			if first, ok := firstWork[r.Author]; !ok || res.Time < first {

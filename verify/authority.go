@@ -21,9 +21,9 @@ type Authority struct {
 	Origin     string      // origin of the log, or of the predecessor being replayed
 	Governance *Governance // nil before genesis
 	Members    map[string]*Member
-	heir       string            // origin of the log whose predecessors are being replayed; "" otherwise
-	used       map[string]bool   // public keys, and name+key ID pairs, ever registered
-	pins       map[string]string // TLS pin to the name that registered it
+	heir       string            // origin of the successor log, set only while its predecessors are being replayed
+	used       map[string]bool   // set of every public key and every name+key ID pair ever registered
+	pins       map[string]string // maps each TLS pin to the name under which it was registered
 }
 
 // SigCheck reports whether sig is the Ed25519 signature of text by public. An implementation must accept exactly the
@@ -36,7 +36,7 @@ type Governance struct {
 	Threshold int              `json:"threshold"`
 	Level     int64            `json:"level"` // feature level
 	Rules     Rules            `json:"rules"`
-	Nodes     map[string]*Node `json:"nodes"` // by id
+	Nodes     map[string]*Node `json:"nodes"` // keyed by node ID
 	Policy    string           `json:"policy"`
 	Policies  []string         `json:"policies"` // hex SHA-256 of every policy ever in force, oldest first
 	Last      string           `json:"last"`     // leaf hash of the newest record, hex
@@ -44,7 +44,7 @@ type Governance struct {
 	Appointed string   `json:"appointed,omitempty"`
 	Removed   []Gone   `json:"removed,omitempty"` // removed nodes, oldest first
 	Former    []Former `json:"former,omitempty"`  // retired governor and node keys
-	Closed    string   `json:"closed,omitempty"`  // origin of the successor of a log that was closed
+	Closed    string   `json:"closed,omitempty"`  // origin of the successor, if this log is closed
 
 	Predecessors []Predecessor `json:"predecessors,omitempty"` // logs that this log continues, oldest first
 	// Origin is the origin of the predecessor being replayed. It is empty once the log's own genesis is applied.
@@ -63,7 +63,7 @@ type Governor struct {
 	Key  Key    `json:"key"`
 }
 
-// Node is a node of the cluster as governance registered it.
+// Node is a cluster node, as registered in the governance history.
 type Node struct {
 	ID       string `json:"id"`
 	Member   string `json:"member"`
@@ -79,7 +79,7 @@ type Gone struct {
 	Index uint64 `json:"index"` // log index of the removal
 }
 
-// Gone reports whether a node of this id was removed.
+// Gone reports whether a node with this ID was removed.
 func (g *Governance) Gone(id string) bool {
 	return slices.ContainsFunc(g.Removed, func(v Gone) bool { return v.ID == id })
 }
@@ -88,17 +88,17 @@ func (g *Governance) Gone(id string) bool {
 type Rules struct {
 	Version int64               `json:"version"`
 	Types   []string            `json:"types"`
-	Write   map[string][]string `json:"write"` // writers by record type
-	Read    map[string][]string `json:"read"`  // read classes by record type
+	Write   map[string][]string `json:"write"` // maps each record type to its permitted writers
+	Read    map[string][]string `json:"read"`  // maps each record type to its read classes
 
 	Calendars []cases.Calendar `json:"calendars"`
 	Cases     map[string]int64 `json:"cases"`     // case deadlines, by name
-	Judgement map[string]int64 `json:"judgement"` // parameters of the judgement, by name
-	// CentralSupport is the member that acts for manufacturers that are not members. It may be empty.
+	Judgement map[string]int64 `json:"judgement"` // mileage judgement parameters, keyed by name
+	// CentralSupport names the member that substitutes for any manufacturer outside the consortium. It may be empty.
 	CentralSupport string `json:"central_support,omitempty"`
 }
 
-// Member is an organisation that may write.
+// Member is an organisation that may write records to the log.
 type Member struct {
 	Name      string   `json:"name"`
 	LegalName string   `json:"legal_name"`
@@ -110,9 +110,9 @@ type Member struct {
 	WMI       []string `json:"wmi,omitempty"`
 	Calendar  string   `json:"calendar"`
 	Documents []string `json:"documents"`        // kinds of document that were checked
-	TaxID     string   `json:"tax_id,omitempty"` // commitment
+	TaxID     string   `json:"tax_id,omitempty"` // commitment to the tax ID
 	Keys      []*Key   `json:"keys"`
-	Last      string   `json:"last"` // leaf hash of the newest record of its history, hex
+	Last      string   `json:"last"` // hex leaf hash of the newest record in the member's history
 	// Roles maps each actor to its sorted roles.
 	Roles     map[string][]string `json:"roles,omitempty"`
 	Suspended *Suspension         `json:"suspended,omitempty"` // nil unless suspended now
@@ -121,7 +121,7 @@ type Member struct {
 // Suspension prevents a member from writing and reading.
 type Suspension struct {
 	Index  uint64 `json:"index"` // log index of the suspension, which applies to later records
-	Time   int64  `json:"time"`  // its log time, ms
+	Time   int64  `json:"time"`  // log time of the suspension, in Unix ms
 	Reason string `json:"reason"`
 }
 
@@ -137,15 +137,15 @@ const (
 
 // Key is a registered key. It is valid for log indices above Index, up to and including its revocation.
 type Key struct {
-	VKey    string      `json:"vkey"` // for TLS the pin
+	VKey    string      `json:"vkey"` // verifier key, or the pin of a TLS key
 	Public  []byte      `json:"public"`
-	ID      string      `json:"id"` // eight hex digits; for TLS the last eight of the pin
+	ID      string      `json:"id"` // eight hex digits; a TLS key uses the last eight digits of its pin
 	Use     string      `json:"use"`
 	Actor   string      `json:"actor,omitempty"`
 	Device  *Device     `json:"device,omitempty"`
 	Index   uint64      `json:"index"`
-	Time    int64       `json:"time"`         // log time of its registration, ms
-	By      string      `json:"by,omitempty"` // ID of the admin key that registered it; "" for the governors
+	Time    int64       `json:"time"`         // log time of the registration, in Unix ms
+	By      string      `json:"by,omitempty"` // ID of the registering admin key; "" if registered by the governors
 	Revoked *Revocation `json:"revoked,omitempty"`
 }
 
@@ -155,11 +155,11 @@ type Device struct {
 	Vehicle string `json:"vehicle,omitempty"`
 }
 
-// Revocation ends a key's validity. Since is set only for compromised keys; it labels earlier records without
-// invalidating them.
+// Revocation ends a key's validity. Since is the time from which the key was compromised, and is empty for other
+// reasons. Records logged before the revocation are labelled but remain valid.
 type Revocation struct {
 	Index  uint64 `json:"index"` // log index of the revocation, which applies to later records
-	Time   int64  `json:"time"`  // log time of the report, ms
+	Time   int64  `json:"time"`  // log time of the revocation, in Unix ms
 	Reason string `json:"reason"`
 	Since  string `json:"since,omitempty"`
 	By     string `json:"by"`            // author of the revocation
@@ -174,10 +174,11 @@ func NewAuthority(origin string) *Authority {
 // Place is the actual or proposed position of a record in the log.
 type Place struct {
 	Index uint64
-	Time  int64 // log time, ms since 1970 UTC: the time of the seal of its batch
+	Time  int64 // log time in Unix ms, taken from the seal that ends the record's batch
 }
 
-// Check validates a record's authority at a position, using sigOK to verify Ed25519 signatures. It changes nothing.
+// Check verifies that a record is authorised at the given log position, using sigOK to verify Ed25519 signatures. It
+// changes nothing.
 func (a *Authority) Check(r *record.Record, at Place, sigOK SigCheck) error {
 	if a.heir != "" && r.Type == "log.genesis/1" {
 		return a.checkGenesis(r, at, sigOK)
@@ -209,7 +210,8 @@ func (a *Authority) Check(r *record.Record, at Place, sigOK SigCheck) error {
 // checkUnknown validates the author of a record whose type is in the rules but unknown to this version. Only
 // verifiers use it; a node stops instead.
 func (a *Authority) checkUnknown(r *record.Record, at Place, sigOK SigCheck) error {
-	// Only governance records have several signatures, and an unknown governance type ends verification earlier.
+	// Only governance records have several signatures. This cannot be a governance record, because an unknown
+	// governance type would already have failed verification.
 	if len(r.Sigs) != 1 {
 		return fault.New("signatures", "", fmt.Sprintf("a record of the unknown type %s carries %d signatures, not one", r.Type, len(r.Sigs)))
 	}

@@ -14,7 +14,8 @@ import (
 	"github.com/milepost-log/milepost/verify/cases"
 )
 
-// Encode serialises the state of governance or of one member/<name> subject. It returns nil if there is none.
+// Encode serialises the state of a subject, which is either governance or member/<name>. It returns nil if the
+// subject has no state.
 func (a *Authority) Encode(subject string) []byte {
 	var v any
 	if name, ok := strings.CutPrefix(subject, "member/"); ok && a.Members[name] != nil {
@@ -26,7 +27,7 @@ func (a *Authority) Encode(subject string) []byte {
 	}
 	b, err := json.Marshal(v)
 	if err != nil {
-		panic(err) // plain data only
+		panic(err) // unreachable: the state contains only plain data
 	}
 	return b
 }
@@ -83,7 +84,7 @@ func badState(subject string, err error) error {
 	return fmt.Errorf("state of %s: %w", subject, err)
 }
 
-// Subjects lists the histories whose state is held, sorted.
+// Subjects returns the sorted subjects for which the authority holds state.
 func (a *Authority) Subjects() []string {
 	var ss []string
 	if a.Governance != nil {

@@ -80,8 +80,9 @@ func (c *check) head() error {
 	return nil
 }
 
-// include checks that the seal is at its stated index and, in the file's own proof, is the last leaf. The caller has
-// compared both origins with the policy.
+// include checks that the seal is at its stated index. If p is the file's main proof rather than a bridge, the seal
+// must also be the last leaf. The caller has already checked the origins of the seal and the checkpoint against the
+// policy.
 func (c *check) include(p *TLogProof, where string) error {
 	head, err := p.CheckInclusion(LeafHash(c.file.Seal))
 	switch {
@@ -96,7 +97,8 @@ func (c *check) include(p *TLogProof, where string) error {
 	return nil
 }
 
-// bridges separates the bridges to policy records from the optional bridge to a later checkpoint.
+// bridges parses the file's bridges. It returns those that prove a policy change and, separately, the optional
+// bridge to a later checkpoint.
 func (c *check) bridges() (policies []bridge, later *bridge, err error) {
 	for i, raw := range c.file.Bridges {
 		b := bridge{where: fmt.Sprintf("bridges[%d]", i)}
@@ -120,9 +122,9 @@ func (c *check) bridges() (policies []bridge, later *bridge, err error) {
 
 // follow advances from the verifier's policy to the policy of the last bridge.
 //
-// It starts at the record that contains the verifier's exact policy and skips earlier bridges. Otherwise a current
-// checkpoint, which covers every policy record, could lead back to an old policy whose keys have been stolen. A
-// policy that the log never published is not advanced.
+// It starts at the record that contains the verifier's exact policy and skips earlier bridges. A current checkpoint
+// covers every policy record, so an attacker could otherwise use it to return the verifier to an old policy with
+// stolen keys. If the log never published the verifier's policy, that policy is returned unchanged.
 func (c *check) follow(held *Policy, bridges []bridge) (*Policy, error) {
 	place, found := c.place(held)
 	if !found {

@@ -17,7 +17,7 @@ type Campaign struct {
 	Recalls []Recall
 }
 
-// Recall is a recall published under the campaign's number. There is almost always exactly one.
+// Recall is a recall published under the campaign's number. A campaign almost always has exactly one recall.
 type Recall struct {
 	Published *record.Record
 	Status    cases.Status

@@ -37,11 +37,11 @@ func carriedIn(r *record.Record) *record.Record {
 	return note
 }
 
-// carried is a reading that the file contains only as an embedded note.
+// carried is a reading that appears in the file only as a copy embedded in another record.
 type carried struct {
 	rec   *record.Record
-	entry *FileEntry // the reading's withheld entry; nil if it is in another vehicle's file
-	right error      // why the author could not write the reading at the embedding record's position, or nil
+	entry *FileEntry // withheld entry of the original reading; nil if the original is in another vehicle's file
+	right error      // result of checking the reading's authorisation at the position of the embedding record
 }
 
 // carries checks an embedded reading during replay. If the file also shows the original reading, the original is
@@ -82,7 +82,8 @@ func badNote(cause error) error {
 	return fault.New("carried", "body.note", "the embedded reading was not previously logged by its author").Because(cause)
 }
 
-// checkCarried checks, using only permanent facts, that a record could have been accepted at or before a position.
+// checkCarried checks that a record could have been accepted at or before a position. It uses only facts that later
+// records cannot change.
 func (a *Authority) checkCarried(r *record.Record, latest Place, sigOK SigCheck) error {
 	m := a.Members[r.Author]
 	if m == nil {
@@ -95,7 +96,8 @@ func (a *Authority) checkCarried(r *record.Record, latest Place, sigOK SigCheck)
 	return err
 }
 
-// inCarried describes the checks made and skipped for an embedded reading. k is its key as of the end of the file.
+// inCarried describes which checks of an embedded reading were made and which were skipped. The argument k is the
+// reading's signing key, in its state at the end of the file.
 func inCarried(n *carried, k *Key) string {
 	checked := []string{fmt.Sprintf("its signature by %s, with key %s of log index %d", n.rec.Author, k.ID, k.Index)}
 	var not []string

@@ -10,8 +10,8 @@ import (
 	"github.com/milepost-log/milepost/verify/judge"
 )
 
-// CaseFacts returns the facts for applying a record to its case. The record must have passed Check, and the caller
-// must set Find.
+// CaseFacts returns the context that cases.Apply needs for a record. The record must have passed Check, and the
+// caller must set the Find field of the result.
 func (a *Authority) CaseFacts(r *record.Record, at Place) *cases.Facts {
 	rules := &a.Governance.Rules
 	tolerance := judge.ParamsOf(rules.Judgement)
@@ -78,8 +78,8 @@ func (c *check) caseStep(s *shown, at Place) error {
 	return err
 }
 
-// find looks up a record before s in one history, or in all the vehicle's histories if history is empty. The result
-// is hidden if the record is withheld or may be in an omitted history.
+// find looks up a record that precedes s. It searches the named history, or all the vehicle's histories if no name
+// is given. The result is marked Hidden if the record is withheld or could be in a history that the file omits.
 func (c *check) find(s *shown, history, hash string) cases.Found {
 	histories := []string{history}
 	if history == "" {

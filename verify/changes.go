@@ -38,8 +38,7 @@ func (a *Authority) keyName(id, use string) string {
 	return record.NodeName(a.Origin, id)
 }
 
-// nodeUses are the uses of a node's keys in the order of their proofs of
-// possession.
+// nodeUses lists a node's key uses in the order in which a record gives the proofs of possession.
 var nodeUses = []string{UseLog, UseCosigner, UseTLS}
 
 // checkChange validates a governance record against the current state. Keys and policy are checked separately.
@@ -81,7 +80,7 @@ func (a *Authority) checkChange(r *record.Record) error {
 	return nil
 }
 
-// checkRules validates the successor of the current rules.
+// checkRules checks that the given rules may replace the current rules.
 func (g *Governance) checkRules(rules jcs.Value, at string) error {
 	if got, want := rules.Get("version").Int, g.Rules.Version+1; got != want {
 		return fault.New("rules_version", at+".version", fmt.Sprintf("the next version of the rules is %d, not %d", want, got))
@@ -96,7 +95,8 @@ func (g *Governance) checkRules(rules jcs.Value, at string) error {
 	return nil
 }
 
-// applyChange applies a governance record that has passed Check. keys are the keys it registers.
+// applyChange applies a governance record that has passed Check. The argument keys holds the keys that the record
+// registers.
 func (a *Authority) applyChange(r *record.Record, at Place, keys []registered) {
 	b := r.Body
 	id := b.Get("id").Str

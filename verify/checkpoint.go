@@ -9,8 +9,8 @@ import (
 // coincide.
 const (
 	MaxCheckpoint     = 256 << 10 // bytes
-	MaxCheckpointSigs = 64        // signature lines, including unknown keys
-	maxOrigin         = 255       // bytes; the ML-DSA cosigned message has one byte for its length
+	MaxCheckpointSigs = 64        // signature lines, including those from unknown keys
+	maxOrigin         = 255       // bytes; the ML-DSA cosigned message stores the length in one byte
 )
 
 // Checkpoint is a tree head: the text of a C2SP tlog-checkpoint of exactly

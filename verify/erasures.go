@@ -14,19 +14,19 @@ type Erasure struct {
 	By        string           `json:"by"`
 	Basis     string           `json:"basis"`
 	Time      int64            `json:"time"`      // log time, ms
-	Confirmed map[string]int64 `json:"confirmed"` // by node: log time, ms
+	Confirmed map[string]int64 `json:"confirmed"` // maps each node to the log time (ms) of its confirmation
 	Missing   []string         `json:"missing"`   // nodes that have not confirmed, sorted
 }
 
-// Erasures lists the erasures in a proof file in log order. Missing refers to the nodes registered at the end of the
-// file.
+// Erasures lists the erasures in a proof file in log order. The Missing field considers only the nodes that are
+// registered at the end of the file.
 func (r *Report) Erasures() (all []Erasure) {
 	seen := map[string]*Erasure{}
 	results := slices.Clone(r.Results)
 	slices.SortFunc(results, func(a, b Result) int { return int(int64(a.Index) - int64(b.Index)) })
 	var order []string
-	personal := map[string]Result{} // personal.erased records whose target is withheld, by target
-	shown := map[string]Result{}    // by leaf hash
+	personal := map[string]Result{} // maps the hash of a withheld record to its personal.erased record
+	shown := map[string]Result{}    // visible records, keyed by leaf hash
 	add := func(digest string, by Result) {
 		b := by.Record.Body
 		key := b.Get("record").Str + digest
@@ -52,7 +52,7 @@ func (r *Report) Erasures() (all []Erasure) {
 			case about == nil:
 				personal[of] = e
 				add("", e)
-			case about.Author == e.Record.Author: // another member's record covers only that member's own copy
+			case about.Author == e.Record.Author: // an erasure by any other member affects only that member's copy
 				for _, c := range about.Commitments() {
 					if sum, err := base64.StdEncoding.DecodeString(c.Commitment); err == nil && slices.Contains(b.Get("fields").Strings(), c.Field) {
 						add(hex.EncodeToString(sum), e)

@@ -54,8 +54,8 @@ func governorsOf(v jcs.Value, at Place) ([]Governor, error) {
 	return gs, nil
 }
 
-// signedBy verifies that every signature is a governor's. record.Open has ensured that names are sorted and
-// distinct, and that no two governors share a key.
+// signedBy verifies that every signature was made by a governor. The function record.Open has already ensured that
+// names are sorted and distinct, and that no two governors share a key.
 func signedBy(r *record.Record, governors []Governor, sigOK SigCheck) error {
 	if r.Actor != "" {
 		return fault.New("actor", "actor", "governors' keys are bound to no actor, the record names "+r.Actor)
@@ -72,7 +72,7 @@ func signedBy(r *record.Record, governors []Governor, sigOK SigCheck) error {
 	return nil
 }
 
-// governorOf returns the governor whose name and key a signature bears, or nil.
+// governorOf returns the governor that matches the signature's name and key ID, or nil.
 func governorOf(governors []Governor, s certs.Sig) *Governor {
 	i := sort.Search(len(governors), func(i int) bool { return governors[i].Name >= s.Name })
 	if i < len(governors) && governors[i].Name == s.Name && governors[i].Key.ID == certs.FormatID(s.ID) {
@@ -138,8 +138,9 @@ func (a *Authority) checkGoverned(r *record.Record, at Place, sigOK SigCheck) er
 	return a.checkRegistration(r, at)
 }
 
-// checkBallot rejects signatures made before the latest change of governors. In the governance history, prev ensures
-// this. A member's history does not include that change, so the record must name it in refs.
+// checkBallot rejects signatures made before the latest change of governors. In the governance history, the prev
+// field already rules out such signatures. A member's history does not include the change of governors, so a record
+// there must cite the change in its refs field.
 func (a *Authority) checkBallot(r *record.Record) error {
 	now := a.Governance.Appointed
 	if r.Def.Owner == "" || now == "" || contains(r.Envelope.Get("refs").Strings(), now) {

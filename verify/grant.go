@@ -19,7 +19,7 @@ type Grant struct {
 	Author  string   `json:"author"`                  // granting member
 	Member  string   `json:"member,omitempty"`        // grantee; empty for a link
 	Secret  string   `json:"secret_sha256,omitempty"` // SHA-256 of the secret of a link, hex
-	Purpose string   `json:"purpose,omitempty"`       // why the grantee reads
+	Purpose string   `json:"purpose,omitempty"`       // purpose of the access
 	Basis   string   `json:"basis,omitempty"`         // justification for granting
 	Types   []string `json:"types,omitempty"`         // record types covered; nil for all
 	From    string   `json:"from,omitempty"`          // first event day covered, YYYY-MM-DD
@@ -41,8 +41,8 @@ func GrantOf(r *record.Record) Grant {
 	}
 }
 
-// OfOwner reports whether a grant ends with the current ownership: it is for an owner or buyer, or is based on
-// ownership documents.
+// OfOwner reports whether a grant ends when the vehicle changes owner. This applies to grants for an owner or buyer,
+// and to grants based on ownership documents.
 func (g *Grant) OfOwner() bool {
 	return g.Basis == "ownership_papers" || g.Purpose == "ownership" || g.Purpose == "purchase"
 }

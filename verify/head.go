@@ -9,15 +9,16 @@ import (
 	"github.com/milepost-log/milepost/certs/fault"
 )
 
-// maxAhead is how far a cosigner's time may be ahead of the verifier's clock before it is ignored.
+// maxAhead limits how far a cosignature's timestamp may be ahead of the verifier's clock. Later timestamps are
+// ignored.
 const maxAhead = 10 * time.Minute
 
 // Head is a tree head that satisfies a policy.
 type Head struct {
 	Checkpoint
 	LogKeys      []string   // vkeys of the log keys that signed, in the policy's order
-	Cosigners    []Cosigner // every witness of the policy, in its order
-	CompleteAsOf int64      // the quorum's time, seconds since 1970 UTC; 0 if unknown
+	Cosigners    []Cosigner // all witnesses, in the order in which the policy lists them
+	CompleteAsOf int64      // latest time attested by a quorum, in Unix seconds; 0 if unknown
 	Signed       int        // number of quorum cosigners that signed
 	Of           int        // total number of quorum cosigners
 	Quorum       int        // minimum number of signatures required
@@ -115,7 +116,7 @@ func (p *Policy) verified(n *certs.Note, verifies func(v certs.Verifier, text, s
 // count fills in the cosigners of h from verified signatures and requires a quorum.
 func (p *Policy) count(h *Head, sigs map[keyID][]byte, unknown int, now time.Time) error {
 	votes := make([]vote, len(p.witnesses))
-	timeless := make([]vote, len(p.witnesses)) // the votes if a timestamp of 0 counted
+	timeless := make([]vote, len(p.witnesses)) // what the votes would be if cosignatures with timestamp 0 counted
 	latest := now.Add(maxAhead).Unix()
 	for i, w := range p.witnesses {
 		sig := sigs[idOf(w.Key)]

@@ -11,10 +11,10 @@ const (
 	historyHeader = "milepost/history@v1\n"
 )
 
-// Entry is one record of a history, as the index commits to it.
+// Entry is the data that the history index commits to for one record.
 type Entry struct {
 	Index uint64   // log index of the record
-	Time  int64    // log time in milliseconds since 1970 UTC: that of the seal closing the record's batch
+	Time  int64    // log time in Unix ms, taken from the seal that ends the record's batch
 	Hash  [32]byte // RFC 6962 leaf hash of the record
 }
 
@@ -26,9 +26,8 @@ func SubjectKey(subject string) [32]byte {
 	return sha256.Sum256(append(buf, subject...))
 }
 
-// HistoryValue returns the value of a history in the index, from the number
-// of its entries and the root of the tree over them:
-// SHA-256("milepost/history@v1\n" || uint64 count || root).
+// HistoryValue returns the value that the index stores for a history, given the history's entry count and Merkle
+// root. The value is the SHA-256 of "milepost/history@v1\n" || uint64 count || root.
 func HistoryValue(count uint64, root [32]byte) [32]byte {
 	buf := make([]byte, 0, len(historyHeader)+8+32)
 	buf = append(buf, historyHeader...)

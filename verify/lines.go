@@ -24,14 +24,12 @@ func textLines(s string, n int) ([]string, bool) {
 	return lines[:n], true
 }
 
-// plainText reports whether s is not empty, valid UTF-8 and free of control
-// characters.
+// plainText reports whether s is a non-empty, valid UTF-8 string without control characters.
 func plainText(s string) bool {
 	return s != "" && utf8.ValidString(s) && strings.IndexFunc(s, unicode.IsControl) < 0
 }
 
-// parseCount reads a decimal of at most MaxIndex without sign or leading
-// zeroes.
+// parseCount parses a decimal number up to MaxIndex. Signs and leading zeroes are rejected.
 func parseCount(s string) (uint64, bool) {
 	n, err := strconv.ParseUint(s, 10, 63)
 	return n, err == nil && strconv.FormatUint(n, 10) == s
@@ -39,7 +37,7 @@ func parseCount(s string) (uint64, bool) {
 
 func formatCount(n uint64) string { return strconv.FormatUint(n, 10) }
 
-// parseHash reads the base64 of 32 bytes.
+// parseHash decodes a 32-byte hash from base64.
 func parseHash(s string) (h [32]byte, ok bool) {
 	raw, err := b64.DecodeString(s)
 	if err != nil || len(raw) != len(h) || b64.EncodeToString(raw) != s {

@@ -16,12 +16,12 @@ import (
 // proof.
 type Meaning struct {
 	AsOf      int64            // evaluation time for deadlines, in Unix ms
-	Rules     int64            // version in force at the vehicle's last record
+	Rules     int64            // version of the rules in force at the vehicle's last record
 	Bounds    map[string]int64 // case deadlines under those rules
 	Judgement *judge.Judgement
 	Cases     []cases.Status
 	Effects   []cases.Effect    // effects of decisions in force, in log order
-	Marks     map[string][]Mark // by hex leaf hash; unmarked records are absent
+	Marks     map[string][]Mark // each record's marks, keyed by hex leaf hash; omits unmarked records
 	Answers   *answers.Answers  // answers to common questions about the vehicle
 
 	Standings map[string]Standing // credibility of readings, by hex leaf hash
@@ -32,7 +32,7 @@ type Known struct {
 	Entries  []judge.Entry  // the complete history of the vehicle, in log order
 	Access   []judge.Entry  // the vehicle's access history, if available
 	Rules    *Rules         // rules in force at the vehicle's last record
-	Cases    []cases.Status // as of AsOf
+	Cases    []cases.Status // status of each case at the time AsOf
 	Effects  []cases.Effect // effects of decisions in force, in log order
 	Disputed []string       // hex leaf hashes of readings that are or may be under dispute at AsOf
 	AsOf     int64          // ms since 1970 UTC
@@ -109,7 +109,7 @@ func CasesAbout(b cases.Book, vehicle string, asOf int64) (all []cases.Status) {
 
 // meaning interprets a genuine file. It sets Report.Found for a vehicle, and returns a summary for a campaign.
 func (c *check) meaning() (campaign *Campaign) {
-	// The quorum's time has whole seconds, and may be unknown.
+	// The quorum's time is truncated to seconds and may be unknown, so use the seal's time if it is later.
 	asOf, book := max(c.rep.AsOf*1000, c.seal.Time), c.casework
 	if isCampaign(c.file.Subject) {
 		records := c.entries(c.file.History(c.file.Subject))

@@ -17,25 +17,25 @@ const (
 	MarkExcluded     = "excluded"     // a decision excluded the reading
 	MarkReattributed = "reattributed" // the record moves a reading here from another vehicle
 	MarkAdmitted     = "admitted"     // the record admits off-log evidence
-	MarkConfirmed    = "confirmed"    // an arbitrator found the reading actual
-	MarkDisputed     = "disputed"     // a dispute about it is open
-	MarkContradicts  = "contradicts"  // inferred: the reading contradicts the others
-	MarkOneSide      = "one_side"     // inferred: one of two sides that contradict each other
+	MarkConfirmed    = "confirmed"    // an arbitrator ruled that the reading is the actual mileage
+	MarkDisputed     = "disputed"     // the record is the subject of an open dispute
+	MarkContradicts  = "contradicts"  // the judgement finds that the reading contradicts the others
+	MarkOneSide      = "one_side"     // the judgement puts the reading in one of two conflicting groups
 )
 
 // Mark is an annotation on a record.
 type Mark struct {
 	Code    string
-	Seconds int64  // late, very_late, future_dated: between event time and log time
+	Seconds int64  // difference between event time and log time, for late and future-dated records
 	Case    string // id of the case, hex
-	By      string // leaf hash of the record that decided, hex
-	Index   uint64 // its log index
-	Author  string // its author; "" when it is withheld
-	Unclear bool   // disputed: withheld records may have ended the dispute
-	Reason  string // excluded: not_actual, duplicate or wrong_vehicle
+	By      string // hex leaf hash of the deciding record
+	Index   uint64 // log index of the deciding record
+	Author  string // author of the deciding record; "" if that record is withheld
+	Unclear bool   // set on MarkDisputed if withheld records may have ended the dispute
+	Reason  string // reason for MarkExcluded: not_actual, duplicate or wrong_vehicle
 
-	Entered   *judge.Value // corrected: the original value
-	Effective *judge.Value // corrected, reattributed, admitted: the effective value
+	Entered   *judge.Value // original value of a corrected reading
+	Effective *judge.Value // effective value of a corrected, reattributed or admitted reading
 }
 
 // timeMarks compares a record's event time with its log time (ms). For an event with only a date, lateness is
@@ -58,8 +58,8 @@ func timeMarks(r *record.Record, at int64, p *judge.Params) []Mark {
 	return nil
 }
 
-// markEffects marks readings affected by decisions, and records that add readings. records holds the visible records
-// by leaf hash.
+// markEffects marks the readings that decisions affect, as well as any record that adds a reading. The records map
+// holds the visible records, keyed by leaf hash.
 func (m *Meaning) markEffects(records map[string]*record.Record) {
 	readings := map[string]*judge.Reading{}
 	for i := range m.Judgement.Readings {

@@ -20,10 +20,10 @@ func (m *Member) key(id string) *Key {
 	return nil
 }
 
-// Live reports whether the key may be used after the newest record.
+// Live reports whether the key has not been revoked.
 func (k *Key) Live() bool { return k.Revoked == nil }
 
-// on reports whether the membership is valid on the UTC date of at.
+// on reports whether the membership is valid on the given day (UTC).
 func (m *Member) on(at time.Time) bool {
 	day := at.UTC().Format(time.DateOnly)
 	return day >= m.ValidFrom && (m.ValidTo == "" || day <= m.ValidTo)
@@ -49,7 +49,7 @@ func (m *Member) administrators(stays func(*Key) bool) []string {
 	return actors
 }
 
-// enoughAdministrators rejects a record with which a member would reduce its own administrators to fewer than two.
+// enoughAdministrators prevents a member from reducing the number of its own administrators below two.
 func enoughAdministrators(m *Member, where string, left []string) error {
 	if len(left) >= 2 || len(left) >= len(m.Administrators()) {
 		return nil
@@ -93,8 +93,8 @@ func (a *Authority) NodeByPin(pin string) *Node {
 	return nil
 }
 
-// MemberByPin returns the member with this live TLS key, or nil; nil also if
-// the member is suspended.
+// MemberByPin returns the member that owns this TLS key. It returns nil if the key is unknown or revoked, or if the
+// member is suspended.
 func (a *Authority) MemberByPin(pin string) *Member {
 	m, _ := a.memberKey(pin)
 	return m
@@ -123,8 +123,8 @@ func (a *Authority) runsNode(member string) bool {
 	return false
 }
 
-// checkMemberRecord validates a record in a member's history against the member's state. own is true if the member's
-// administrator signed it.
+// checkMemberRecord validates a record in a member's history against the member's state. The argument own is true if
+// the member's administrator signed the record.
 func (a *Authority) checkMemberRecord(m *Member, r *record.Record, at Place, own bool) error {
 	b := r.Body
 	if r.Type == "member.admitted/1" {
@@ -175,7 +175,8 @@ func orElse(s, other string) string {
 	return s
 }
 
-// applyMember applies a record that has passed checkMemberRecord. keys are the keys it registers.
+// applyMember applies a record that has passed checkMemberRecord. The argument keys holds the keys that the record
+// registers.
 func (a *Authority) applyMember(r *record.Record, at Place, keys []registered) {
 	b := r.Body
 	m := &Member{Name: b.Get("name").Str}

@@ -60,8 +60,8 @@ type MPTStep struct {
 //	absent:   "mptproof" 02 altKey altValue  then the same
 type MPTProof struct {
 	Present bool
-	Key     [32]byte  // the other key; zero when present
-	Value   [32]byte  // the value of the key, or of the other key
+	Key     [32]byte  // key of the leaf where the lookup ended; zero in a proof of presence
+	Value   [32]byte  // value of the leaf at which the path starts
 	Steps   []MPTStep // from the leaf upwards, with strictly decreasing bits; at most MaxMPTSteps
 }
 
@@ -80,7 +80,8 @@ func ParseMPTProof(data []byte) (*MPTProof, error) {
 	p := &MPTProof{Present: tag == mptPresent}
 	switch {
 	case tag != mptPresent && tag != mptAbsent:
-		// This includes tag 00 for the empty tree, since the first batch always contains the genesis.
+		// Tag 00 (empty tree) is rejected too. The index is never empty, because the first batch contains the
+		// genesis.
 		return bad("its tag %02x is unknown", tag)
 	case p.Present && len(rest) >= 32:
 		p.Value, rest = [32]byte(rest), rest[32:]

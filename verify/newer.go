@@ -14,7 +14,7 @@ import (
 // the work of a newer version; only the log's signatures can distinguish the two.
 type unknownTerm struct {
 	where, term string
-	refusal     error // reported if the file's proofs do not show that the term is on the log
+	refusal     error // error to report unless the file proves that the term is on the log
 }
 
 // deferIfUnknown saves an error caused by an unknown term, so that the vocabulary method can report it later. If
@@ -54,7 +54,8 @@ func unknownHistory(h *FileHistory) string {
 	return unknownClass(h.Subject)
 }
 
-// unknownClass returns the class of a subject if it is unknown, and "" for a known class even if the rest is malformed.
+// unknownClass returns the class of a subject if this version does not know that class. For a known class it returns
+// "", even if the rest of the subject is malformed.
 func unknownClass(subject string) string {
 	class, _, _ := strings.Cut(subject, "/")
 	const vin = "11111111111111111" // also well formed as a campaign ID

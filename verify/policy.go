@@ -76,7 +76,7 @@ func ParsePolicy(text []byte) (*Policy, error) {
 		if j := strings.IndexFunc(line, isPolicyControl); j >= 0 {
 			return nil, badPolicy(where, "control character 0x%02x; lines must end in LF only", line[j])
 		}
-		// Spaces and tabs only: other white space of Unicode is part of a name.
+		// Split on spaces and tabs only. Any other Unicode white space is part of a name.
 		items := strings.FieldsFunc(line, func(c rune) bool { return c == ' ' || c == '\t' })
 		if len(items) == 0 || items[0][0] == '#' {
 			continue
@@ -118,7 +118,7 @@ func idOf(v certs.Verifier) keyID { return keyID{v.Name(), v.ID()} }
 type policyReader struct {
 	Policy
 	names  map[string]*member
-	listed map[string]bool // names that are a member of a group
+	listed map[string]bool // set of names that already belong to a group
 	keys   map[string]bool // public keys
 	ids    map[keyID]bool
 }

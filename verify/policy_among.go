@@ -4,9 +4,9 @@ import (
 	"slices"
 )
 
-// QuorumAmong evaluates the policy for the case that only some cosigners are available. It returns the available
-// cosigners that count toward the quorum, and the smallest number of them that satisfies it. That number is 0 if even
-// all of them together do not.
+// QuorumAmong evaluates the policy when only some cosigners are available. It returns the available cosigners that
+// count toward the quorum, and how many of them are needed at minimum. The number is 0 if the available cosigners
+// cannot form a quorum.
 func (p *Policy) QuorumAmong(available func(Witness) bool) (counted []Witness, quorum int) {
 	var smallest func(*member) int
 	smallest = func(m *member) int {

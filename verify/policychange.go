@@ -12,8 +12,8 @@ import (
 	"github.com/milepost-log/milepost/record"
 )
 
-// PolicyText returns the policy that a governance record puts in force, or
-// "" if it changes none.
+// PolicyText returns the policy that a governance record puts in force, or "" if the record leaves the policy
+// unchanged.
 func PolicyText(r *record.Record) string {
 	lines := r.Body.Get("policy").Strings()
 	if len(lines) == 0 {
@@ -53,7 +53,7 @@ func (a *Authority) checkPolicyText(r *record.Record, keys []registered) error {
 	for _, w := range p.Witnesses() {
 		witnesses[w.Key.VKey()], public[string(w.Key.Public())] = true, true
 	}
-	// From level 2, a former key is also recognised under a different name.
+	// From feature level 2, compare public keys too, so that a former key cannot return under a different name.
 	byPublic := a.Governance != nil && a.Governance.Level >= 2
 	counting, former := a.nodeKeys(r, keys)
 	for _, k := range counting {
@@ -71,7 +71,7 @@ func (a *Authority) checkPolicyText(r *record.Record, keys []registered) error {
 
 // nodeKeys returns the current and former node keys as they will be after a record.
 func (a *Authority) nodeKeys(r *record.Record, keys []registered) (counting, former []*Key) {
-	replaced := map[string]bool{} // by key use
+	replaced := map[string]bool{} // set of key uses for which the record registers a new key
 	for _, k := range keys {
 		counting = append(counting, k.key)
 		replaced[k.key.Use] = true

@@ -15,7 +15,7 @@ import (
 // Limits of a proof file.
 const (
 	MaxFile      = 64 << 20 // bytes
-	MaxHistories = 4096     // governance, the subject's, and one for each author
+	MaxHistories = 4096     // a file has histories for governance, its subject and each author
 	MaxEntries   = 1 << 17  // total for all histories; no more records would fit in 64 MiB
 	MaxBridges   = 256
 )
@@ -30,7 +30,7 @@ const FileFormat = "milepost/proof@v1"
 type File struct {
 	Subject   string
 	Histories []FileHistory // sorted by subject
-	Seal      []byte        // the seal that the tree head ends with
+	Seal      []byte        // the seal that is the last leaf of the tree
 	TLogProof []byte        // C2SP tlog-proof of the seal
 	Bridges   [][]byte      // C2SP tlog-proofs, ascending by leaf index
 }
@@ -42,8 +42,7 @@ type FileHistory struct {
 	IndexProof []byte // proof of presence, or of absence if there are no entries
 }
 
-// FileEntry is one record of a history: its note, or its leaf hash alone
-// where the holder withholds it.
+// FileEntry is one record of a history. It holds the signed note, or only the leaf hash if the record is withheld.
 type FileEntry struct {
 	Index uint64
 	Time  int64

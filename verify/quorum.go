@@ -17,8 +17,8 @@ type vote struct {
 	time   int64 // seconds since 1970 UTC; 0 for unknown
 }
 
-// judge reports whether m is satisfied, and its time: a witness's own time, or the kth latest time in a group. The
-// time is 0 if fewer than k members have one.
+// judge reports whether the votes satisfy m, and as of what time. For a witness, that is the witness's timestamp.
+// For a group, it is the kth latest time among the members, or 0 if fewer than k members have a time.
 func (m *member) judge(votes []vote) vote {
 	if m.witness >= 0 {
 		return votes[m.witness]
@@ -90,7 +90,8 @@ func (p *Policy) Overlap() int { return p.quorum.overlap() }
 // Quorum returns the size of the smallest set of cosigners that is a quorum.
 func (p *Policy) Quorum() int { return p.quorum.least() }
 
-// Of returns the number of cosigners in the quorum. Other listed witnesses are verified but not counted.
+// Of returns the number of cosigners that can count toward the quorum. Other listed witnesses are verified but not
+// counted.
 func (p *Policy) Of() int {
 	n := 0
 	p.quorum.each(func(int) { n++ })

@@ -11,8 +11,7 @@ import (
 	"github.com/milepost-log/milepost/record/jcs"
 )
 
-// registered is a key that a record registers, and the name that it is
-// registered under.
+// registered is a newly registered key and its name.
 type registered struct {
 	name string
 	key  *Key

@@ -13,9 +13,9 @@ const OwnReach = 30 * 24 * time.Hour
 
 const compromised = "compromised"
 
-// checkRevocation validates a revocation. A key that is already revoked can be revoked again only to report a
-// compromise for the first time or with an earlier date. The function also limits backdating and prevents a member
-// from dropping below two administrators.
+// checkRevocation validates a revocation. A revoked key can be revoked again for only two reasons: to report that it
+// was compromised, or to move the compromise to an earlier date. The function also limits backdating and prevents a
+// member from dropping below two administrators.
 func checkRevocation(m *Member, r *record.Record, at Place, own bool) error {
 	k := m.key(r.Body.Get("key_id").Str)
 	reason := r.Body.Get("reason").Str
@@ -39,8 +39,8 @@ func checkRevocation(m *Member, r *record.Record, at Place, own bool) error {
 	return enoughAdministrators(m, "body.key_id", m.administrators(func(k *Key) bool { return !falls[k] }))
 }
 
-// dated reports whether the key is already recorded as compromised from the given time or earlier. Earlier dates
-// stay acceptable, so that an intruder cannot block the true report by first reporting a late date.
+// dated reports whether the key is already recorded as compromised from the given time or earlier. A report with an
+// earlier date is still accepted. Otherwise an intruder could block the true report by first reporting a late date.
 func (rev *Revocation) dated(since string) bool {
 	return rev.Reason == compromised && rev.Since <= since // canonical UTC times can be compared as text
 }

@@ -24,10 +24,10 @@ const MaxSeal = 512
 // The header distinguishes it from a record, and it has exactly one encoding.
 type Seal struct {
 	Origin    string
-	Index     uint64   // log index of this seal, at least 1: a batch holds a record
+	Index     uint64   // log index of this seal; at least 1, because every batch contains a record
 	Time      int64    // milliseconds since 1970 UTC; the log time of its batch
 	Prev      uint64   // log index of the previous seal, below Index; 0 for none
-	IndexRoot [32]byte // root of the index of histories over every leaf before this one
+	IndexRoot [32]byte // root of the history index, covering every leaf before this seal
 }
 
 // ParseSeal parses a canonically encoded seal, or fails with seal_form. The caller must compare Index with the

@@ -78,7 +78,7 @@ func CheckGenesis(r *record.Record, sigOK SigCheck) error {
 	for _, s := range r.Sigs {
 		g := governorOf(founders, s)
 		if g == nil {
-			continue // a governor of the predecessor
+			continue // the signer may be a governor of the predecessor log
 		}
 		if !sigOK(g.Key.Public, []byte(r.Text), s.Bytes) {
 			return fault.New("signature", "", fmt.Sprintf("the signature by governor %s does not match the record", s.Name))

@@ -53,7 +53,7 @@ func (v *Vehicle) allBy(m *Member) bool { return m != nil && len(v.writers) == 1
 // atVehicle reports whether a record shows that its author read or worked on the vehicle in person.
 func atVehicle(r *record.Record) bool {
 	switch r.Type {
-	case "odometer.reading/1": // a workshop's own books are imported as documents
+	case "odometer.reading/1": // "document" covers readings imported from a workshop's own books
 		return contains([]string{"visual", "photo", "obd", "document"}, r.Body.Get("source").Str)
 	case "diagnostic.scan/1":
 		return r.Body.Get("source").Str == "workshop"
@@ -66,7 +66,8 @@ func atVehicle(r *record.Record) bool {
 	return false
 }
 
-// concerns reports whether a record is part of, or the target of, a case in which the member is a party or decider.
+// concerns reports whether a record is filed in or examined by one of the member's cases. These are the cases in
+// which the member is a party or the decider.
 func (a *Authority) concerns(m *Member, v *Vehicle, r *record.Record, now time.Time) bool {
 	hash, of := Hex(r.Hash), r.Body.Get("case").Str
 	return slices.ContainsFunc(v.Cases, func(c cases.Part) bool {
@@ -74,7 +75,8 @@ func (a *Authority) concerns(m *Member, v *Vehicle, r *record.Record, now time.T
 	})
 }
 
-// decides reports whether a member may decide one of the vehicle's cases, which requires reading its history.
+// decides reports whether a member may decide one of the vehicle's cases. Such a member needs to read the vehicle's
+// history.
 func (a *Authority) decides(m *Member, v *Vehicle, now time.Time) bool {
 	return slices.ContainsFunc(v.Cases, func(c cases.Part) bool { return c.Lives(now) && a.decider(m, v, &c) })
 }
@@ -83,8 +85,8 @@ func (a *Authority) decider(m *Member, v *Vehicle, c *cases.Part) bool {
 	return c.Decider(m.Name, m.Kinds, a.Makers(record.VehicleSubject(v.VIN)))
 }
 
-// WholeIdentifier reports whether wmi identifies a single manufacturer. That takes VIN positions 1 to 3, plus
-// positions 12 to 14 if the third character is 9 (49 CFR 565, ISO 3780).
+// WholeIdentifier reports whether wmi identifies a single manufacturer. A complete identifier consists of VIN
+// positions 1 to 3, plus positions 12 to 14 if the third character is 9 (49 CFR 565, ISO 3780).
 func WholeIdentifier(wmi string) bool { return (wmi[2] == '9') == (len(wmi) == 6) }
 
 // makes reports whether a VIN matches one of the member's complete manufacturer identifiers.

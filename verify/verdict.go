@@ -44,7 +44,8 @@ func verdictOf(err error) Verdict {
 	return Invalid
 }
 
-// Flags mark an author's times that are implausible given the log time. They never invalidate a record.
+// These flags mark a record whose timestamps are implausible compared with its log time. They never invalidate the
+// record.
 const (
 	EventAhead    = "event_ahead"    // event_time more than ten minutes after the log time
 	CapturedAhead = "captured_ahead" // captured_time more than 24 hours after the log time
@@ -57,7 +58,7 @@ type Result struct {
 	Time    int64 // log time, ms
 	Hash    [32]byte
 	Record  *record.Record // nil when withheld
-	Author  *Member        // as of the file's tree head; nil when withheld or unknown
+	Author  *Member        // the author's state at the file's tree head; nil if withheld or unknown
 	Key     *Key
 	Verdict Verdict
 	Reason  string

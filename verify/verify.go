@@ -39,7 +39,7 @@ const OldAge = 30 * 24 * time.Hour
 // Report is the result of verifying a proof file. Fields that could not be determined are zero.
 type Report struct {
 	Verified    bool
-	Genuine     bool  // all proofs hold, although Options may reject the file's age or withheld entries
+	Genuine     bool  // all proofs hold, even if the file is rejected for its age or for withheld entries
 	Failure     error // a *fault.Error if Verified is false
 	Subject     string
 	Origin      string
@@ -47,10 +47,10 @@ type Report struct {
 	Later       bool   // Head comes from a bridge and is later than the file's own checkpoint
 	Size        uint64 // tree size up to which the history is complete
 	AsOf        int64  // time up to which the history is complete, in Unix seconds; 0 if unknown
-	SealTime    int64  // ms
+	SealTime    int64  // time of the seal, in Unix ms
 	Tolerates   int    // number of dishonest cosigners that the policy tolerates
 	Records     int    // entries in the subject's own history
-	Withheld    int    // withheld entries among Records
+	Withheld    int    // number of those entries that are withheld
 	Results     []Result
 	Warnings    []string
 	Governance  *Governance
@@ -59,7 +59,7 @@ type Report struct {
 	// Meaning is the interpretation of the records. It is nil unless the file is verified and concerns a vehicle.
 	Meaning  *Meaning
 	Campaign *Campaign // nil unless the file is verified and concerns a recall campaign
-	Found    *Meaning  // like Meaning, but also set for a genuine file that Options rejects
+	Found    *Meaning  // like Meaning, but set whenever Genuine is true, even if Verified is false
 }
 
 // check is one run of Verify.
@@ -69,7 +69,7 @@ type check struct {
 	rep  *Report
 	seal *Seal
 	auth *Authority
-	all  map[uint64]*shown // every entry that shows its record, by log index
+	all  map[uint64]*shown // entries that are not withheld, keyed by log index
 
 	rules    Rules         // rules in force at the subject's last record
 	casework *cases.Memory // case state at the current replay position
@@ -211,7 +211,7 @@ func (c *check) records() error {
 	return nil
 }
 
-// belonging checks that the file has exactly the histories that its visible records require or allow.
+// belonging checks that the file contains every history that its visible records need, and no unrelated history.
 func (c *check) belonging() error {
 	var own []*record.Record
 	for _, s := range c.all {
@@ -240,8 +240,8 @@ func (c *check) belonging() error {
 	return nil
 }
 
-// isNotice reports whether subject is a member's notices. A vehicle's file may include these for service plans and
-// outages.
+// isNotice reports whether subject names a member's notice history. A vehicle's file may include such histories,
+// because they hold service plans and outages.
 func isNotice(subject string) bool { return strings.HasPrefix(subject, "notice/") }
 
 // isAuthority reports whether subject is the governance history or a member history.
@@ -308,8 +308,8 @@ func (c *check) order() error {
 	return nil
 }
 
-// diagnose adds the likely cause to a history's rejection. An invalid signature indicates an altered record.
-// Otherwise records were omitted, added, moved or redated.
+// diagnose adds the likely cause to the error for a rejected history. An invalid signature indicates an altered
+// record. If all signatures are valid, records were omitted, added, moved or redated.
 func (c *check) diagnose(h FileHistory, refusal *fault.Error) error {
 	if c.unknown != nil {
 		return refusal // some records could not be opened, so they cannot be replayed

@@ -19,11 +19,12 @@ type List struct {
 	Size    uint64   `json:"size"`
 	Grants  []*Grant `json:"grants"` // oldest first
 	Reads   []Read   `json:"reads"`  // reads without a grant, oldest first
-	// ReadsSince is the time from which reads without a grant were logged. It is empty if they are not logged.
+	// ReadsSince is the time at which nodes began to log reads made without a grant. It is empty if such reads are
+	// not logged.
 	ReadsSince string `json:"reads_since,omitempty"`
 	// Shared lists the leaf hashes of records whose documents are shared with all their readers.
 	Shared   []string `json:"shared,omitempty"`
-	Withheld int      `json:"withheld"` // access records hidden from the caller, which may include grants
+	Withheld int      `json:"withheld"` // number of access records hidden from the caller; some may be grants
 	// Unattended lists the grants, links and sales from dealers that never had the vehicle; see Mark.
 	Unattended []verify.Unattended `json:"unattended,omitempty"`
 }
@@ -43,12 +44,12 @@ type Grant struct {
 	Revoked    *Moment  `json:"revoked,omitempty"`
 	Ended      *Moment  `json:"ended,omitempty"`
 	Shared     []string `json:"documents_of,omitempty"` // members that share their documents under this grant
-	Used       []Moment `json:"used"`                   // at most one per hour
+	Used       []Moment `json:"used"`                   // logged uses, at most one per hour
 	Unattended bool     `json:"unattended,omitempty"`   // the granting dealer never had the vehicle
 	ofOwner    bool
 }
 
-// Read is a member's read without a grant. At most one is logged per day.
+// Read reports that a member read the history without a grant. At most one read is logged per member and day.
 type Read struct {
 	Member string `json:"member"`
 	Right  string `json:"right"` // work, maker, decision, party, audit or node
@@ -63,8 +64,8 @@ type Moment struct {
 	By   string `json:"by"`
 }
 
-// Of builds the list from the vehicle and access histories up to a tree size. The argument since is the time in ms
-// from which reads without a grant were logged, or 0 if they are not logged.
+// Of builds the list from the vehicle and access histories up to a tree size. The argument since is the time (Unix
+// ms) at which nodes began to log reads made without a grant. It is 0 if such reads are not logged.
 func Of(subject string, size uint64, since int64, results []verify.Result, now time.Time) *List {
 	out, byHash := &List{Subject: subject, Size: size, Grants: []*Grant{}, Reads: []Read{}}, map[string]*Grant{}
 	if since > 0 {
@@ -141,7 +142,7 @@ func (all *List) endOwnership(at Moment) {
 	}
 }
 
-// Print writes the list as text. address identifies the node that supplied the records.
+// Print writes the list as text. The address identifies the node that supplied the records.
 func (all *List) Print(out io.Writer, address string) {
 	count := fmt.Sprintf("%d grants", len(all.Grants))
 	if len(all.Grants) == 1 {
@@ -165,7 +166,7 @@ func (all *List) Print(out io.Writer, address string) {
 	}
 }
 
-// showReads prints the reads without a grant, and the period for which they are known.
+// showReads prints the reads made without a grant, and the period for which such reads were logged.
 func (all *List) showReads(out io.Writer) {
 	switch {
 	case strings.HasPrefix(all.Subject, "vehicle/short/"):

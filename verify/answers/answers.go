@@ -19,8 +19,8 @@ type Input struct {
 	LeaseKM   int64            // total allowance of a lease in kilometres; 0 if unknown
 
 	// Makers lists the members whose service plans apply. If the file shows no manufacturer, Central names the
-	// central support member that substitutes for it; otherwise Central is empty. NoticesOf lists the members whose
-	// notices are complete, and Notices holds those notices in log order.
+	// central support member that acts in the manufacturer's place. Otherwise Central is empty. NoticesOf lists the
+	// members whose notices are all available, and Notices holds those notices in log order.
 	Makers    []string
 	Central   string
 	NoticesOf []string
@@ -33,7 +33,7 @@ type Answers struct {
 	AsOf    string `json:"as_of" doc:"reference day (UTC) for due, overdue and open items"`
 	Partial bool   `json:"partial,omitempty" doc:"withheld records are not taken into account"`
 
-	// A member that is not listed may have published a plan or declared an outage.
+	// Plans and outages published by members outside this list are missing from the answers.
 	NoticesOf []string `json:"notices_of,omitempty" doc:"members whose notices (plans and outages) were available"`
 
 	Plans      []Plan      `json:"plans,omitempty" doc:"the manufacturer's service plans"`
@@ -43,7 +43,7 @@ type Answers struct {
 	Software   []Software  `json:"software,omitempty" doc:"newest software by control unit"`
 	Marks      []Mark      `json:"marks,omitempty" doc:"total loss, salvage, flood, theft, scrapping, and recoveries; a mileage that its seller certified not to be the actual one"`
 	Leases     []Lease     `json:"leases,omitempty"`
-	LeaseKM    int64       `json:"-"` // the caller's allowance, even if there is no lease
+	LeaseKM    int64       `json:"-"` // copy of Input.LeaseKM, set even if there is no lease
 	Gaps       []Gap       `json:"gaps,omitempty" doc:"periods without records; work may still have been done"`
 	Outages    []Outage    `json:"outages,omitempty" doc:"periods in which one of the vehicle's authors could not enter records"`
 
@@ -53,14 +53,15 @@ type Answers struct {
 	MoreCovers int        `json:"more_covers,omitempty" doc:"number of coverages omitted beyond the limit of 32"`
 	Claims     []Claim    `json:"claims,omitempty" doc:"warranty claims with the cover at the time of failure; their states are under cases"`
 
-	claims map[string]int // index into Claims, by leaf hash
+	claims map[string]int // maps a claim's leaf hash to its index in Claims
 }
 
-// Limits on work that is quadratic in the number of records. Items beyond them are only counted.
+// These limits cap computations that are quadratic in the number of records. Items beyond a limit are counted but
+// not evaluated.
 const (
 	maxPlans    = 16
 	maxCovers   = 32
-	maxServices = 200 // per interval
+	maxServices = 200 // services per interval of a service plan
 )
 
 // Claim returns the claim with a leaf hash, or nil.
@@ -106,8 +107,8 @@ type history struct {
 	today    string
 	partial  bool
 
-	transfers []Transfer // by day
-	covered   [][]Cover  // by coverage; see coverages
+	transfers []Transfer // changes of owner, sorted by day
+	covered   [][]Cover  // one list for each warranty coverage; see coverages
 }
 
 func newHistory(in *Input) *history {
