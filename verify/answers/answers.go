@@ -186,8 +186,8 @@ func (m mileage) km() *int64 {
 	return km(m.mm)
 }
 
-// since returns the millimetres between two mileages. The distance is unknown across a replacement with an unknown
-// final value.
+// since returns the millimetres between two mileages. The distance is unknown if the odometer was replaced between
+// them and its final value was not recorded.
 func (m mileage) since(from mileage) (mm int64, known bool) {
 	return m.mm - from.mm, m.known && from.known && m.part == from.part
 }

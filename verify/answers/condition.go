@@ -7,8 +7,8 @@ import (
 	"github.com/milepost-log/milepost/verify/judge"
 )
 
-// Condition holds the findings of the latest diagnostic scan. Items that this scan omitted have their latest earlier
-// value.
+// Condition holds the findings of the latest diagnostic scan. Measurements that this scan omitted are taken from the
+// most recent scan that has them.
 type Condition struct {
 	Day      string   `json:"day"`
 	KM       *int64   `json:"km,omitempty"`
@@ -47,8 +47,8 @@ func (h *history) condition() *Condition {
 	return c
 }
 
-// earlierMeasurements describes, with their dates, the measurements that no later scan has repeated. Trouble codes
-// do not carry over, because a scan that lists no codes means that the vehicle has none.
+// earlierMeasurements describes each measurement from an older scan that no later scan has repeated, and gives its
+// date. Trouble codes do not carry over, because a scan that lists no codes means that the vehicle has none.
 func earlierMeasurements(latestFirst []judge.Entry) (found []string) {
 	seen := map[string]bool{}
 	unseen := func(object jcs.Value, items ...string) jcs.Value {

@@ -13,9 +13,9 @@ const (
 	CoverAhead     = "ahead"     // not yet started
 	CoverInForce   = "in_force"  // within both its dates and its distance limit
 	CoverExpired   = "expired"   // past its last day
-	CoverSold      = "sold"      // not transferable, and the owner has changed
+	CoverSold      = "sold"      // ended by a change of owner, because the cover is not transferable
 	CoverExhausted = "exhausted" // past its distance limit
-	CoverUnclear   = "unclear"   // it has a distance limit, and the mileage is unknown
+	CoverUnclear   = "unclear"   // the cover has a distance limit, but the mileage is unknown
 )
 
 // Cover is a warranty coverage, according to the manufacturer's latest record of it.
@@ -61,9 +61,9 @@ func (h *history) claims() (out []Claim) {
 	return out
 }
 
-// coverages indexes the cover records by coverage and start date. A record supersedes earlier records of the same
-// coverage that start on or after its start date. The result is the number of coverages omitted because of
-// maxCovers.
+// coverages indexes the cover records by coverage and start date. Within a coverage, a new record supersedes any
+// previous record with the same or a later start date. The function returns the number of coverages omitted because
+// of maxCovers.
 func (h *history) coverages() (more int) {
 	at := map[string]int{}
 	for _, e := range h.in.Workshop {
@@ -94,8 +94,8 @@ func (h *history) coverages() (more int) {
 	return max(0, len(at)-maxCovers)
 }
 
-// covers returns the state of each coverage at a date and mileage, using the latest record that had started by then,
-// if any.
+// covers returns the state of each coverage at a date and mileage. It uses the latest cover that had started by that
+// date, or the latest cover overall if none had started.
 func (h *history) covers(day string, now mileage) (out []Cover) {
 	for _, list := range h.covered {
 		begun := sort.Search(len(list), func(i int) bool { return list[i].Starts > day })
@@ -137,8 +137,7 @@ func OtherOwner(r *record.Record) bool {
 	return (r.Type == "vehicle.sold/1" || r.Type == "ownership.changed/1") && slices.Contains(otherOwner, r.Body.Get("kind").Str)
 }
 
-// firstSaleDays is the period after the first sale or lease in which another sale record is treated as a duplicate
-// of it.
+// A sale recorded within firstSaleDays of the first sale or lease is treated as the same transaction.
 const firstSaleDays = 31
 
 // changesOfOwner lists the transfers after the first sale.
@@ -153,6 +152,6 @@ func (h *history) changesOfOwner() (out []Transfer) {
 			out = append(out, Transfer{kind, e.day, e.hash})
 		}
 	}
-	slices.SortStableFunc(out, func(a, b Transfer) int { return cmp.Compare(a.Day, b.Day) }) // time zones can put dates out of event order
+	slices.SortStableFunc(out, func(a, b Transfer) int { return cmp.Compare(a.Day, b.Day) }) // dates from different time zones may be out of order
 	return out
 }

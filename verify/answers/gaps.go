@@ -2,8 +2,8 @@ package answers
 
 import "time"
 
-// GapDays is the shortest period without records that is reported: an annual service or inspection interval plus
-// five weeks.
+// GapDays is the minimum length of a reported gap between records. It allows for an annual service or inspection
+// that is five weeks late.
 const GapDays = 400
 
 // Gap is a period without records.
@@ -23,7 +23,8 @@ type Outage struct {
 	Record string `json:"record" doc:"leaf hash of the outage.declared"`
 }
 
-// gaps finds gaps by event date. It reports none if records are withheld, because their dates are unknown.
+// gaps finds long periods between event dates. It reports no gaps if any record is withheld, because that record's
+// date is unknown.
 func (h *history) gaps() (out []Gap) {
 	if h.partial || len(h.events) == 0 {
 		return nil
@@ -42,8 +43,8 @@ func (h *history) gaps() (out []Gap) {
 	return out
 }
 
-// outages lists the outages declared by members that wrote the vehicle's records, from the date of the first record.
-// Work done during an outage may have been logged late or not at all.
+// outages lists the outages declared by the authors of the vehicle's records. It omits outages that ended before the
+// first record. Work done during an outage may have been logged late or not at all.
 func (h *history) outages() (out []Outage) {
 	if len(h.events) == 0 {
 		return nil
@@ -53,7 +54,7 @@ func (h *history) outages() (out []Outage) {
 	for _, e := range h.events {
 		authors[e.Author] = true
 	}
-	// An ongoing outage is declared again when it ends.
+	// A member declares an ongoing outage a second time when it ends, so find the latest declaration of each outage.
 	type begun struct{ member, from string }
 	newest := map[begun]int{}
 	for i, n := range h.in.Notices {

@@ -21,7 +21,7 @@ type Lease struct {
 func (h *history) leases() (out []Lease) {
 	var from mileage
 	open := false
-	returned := map[string]string{} // reading taken for a return, by day
+	returned := map[string]string{} // maps a day to the hash of that day's lease_end reading
 	for _, r := range h.of("odometer.reading/1") {
 		if r.Body.Get("purpose").Str == "lease_end" {
 			returned[r.day] = r.hash

@@ -28,7 +28,8 @@ var markKinds = map[string][]string{
 	"odometer.disclosure/1": {NotActual, ExceedsLimits},
 }
 
-// marks lists the vehicle's permanent marks. Ordinary damage is not a mark; a total loss remains one after repair.
+// marks lists the vehicle's permanent marks. Ordinary damage leaves no mark. A total loss stays marked even after
+// the vehicle is repaired.
 func (h *history) marks() (out []Mark) {
 	for _, e := range h.of(slices.Collect(maps.Keys(markKinds))...) {
 		kind := cmp.Or(e.Body.Get("kind").Str, e.Body.Get("certification").Str)

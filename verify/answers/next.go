@@ -67,16 +67,17 @@ func (h *history) onOdometer(visit event, km int64) mileage {
 	return at
 }
 
-// The pace is measured between the latest reading and the reading closest to paceDays earlier. The two must be at
-// least paceAtLeast days apart. The pace is extrapolated by at most paceAhead days.
+// The pace is the vehicle's average distance per day. It is measured between the latest reading and a reading about
+// paceDays earlier. The two readings must be at least paceAtLeast days apart. Estimates extend at most paceAhead
+// days ahead.
 const (
 	paceDays    = 365
 	paceAtLeast = 60
 	paceAhead   = 3650
 )
 
-// expected estimates the date on which the vehicle reaches a mileage. It returns "" if there is no estimate, or if
-// the date in the argument other comes first.
+// expected estimates the date on which the vehicle will reach a mileage. The argument other is the service's due
+// date. The result is "" if that date comes first or if no estimate is possible.
 func (h *history) expected(to mileage, other string) string {
 	now := h.newest()
 	rest, known := to.since(now)

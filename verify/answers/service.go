@@ -11,13 +11,13 @@ import (
 const (
 	Met     = "met"     // done in time, by date and by distance
 	Late    = "late"    // done, later than the plan and its tolerance allow
-	Unclear = "unclear" // the records do not show whether it was on time or is due
+	Unclear = "unclear" // the records do not show whether the service was on time or is due
 	Ahead   = "ahead"   // not done, and not due yet
-	Due     = "due"     // not shown as done, and within the tolerance
-	Overdue = "overdue" // not shown as done, and beyond the tolerance
+	Due     = "due"     // due and not recorded as done, but still within the tolerance
+	Overdue = "overdue" // not recorded as done, and the tolerance is exceeded
 )
 
-// Plan is a service plan with the vehicle's compliance.
+// Plan describes a service plan and how well the vehicle has followed it.
 type Plan struct {
 	Plan      string     `json:"plan"`
 	Author    string     `json:"author" doc:"the manufacturer that published the plan"`
@@ -96,7 +96,7 @@ func (h *history) begins() string {
 	return ""
 }
 
-// work lists the vehicle's visits and, for each operation, the positions of the visits that included it.
+// work holds the vehicle's visits. The map did lists the indices of the visits at which each operation was done.
 type work struct {
 	visits []event
 	did    map[string][]int
@@ -115,8 +115,8 @@ func (h *history) operations() *work {
 	return w
 }
 
-// all returns each visit that completed the set of operations, which may be spread over several visits. After such a
-// visit, every operation must be done again to complete the next set.
+// all returns the visits at which a full set of the given operations was completed. The operations of one set may be
+// spread over several visits. Once a set is complete, every operation must be done again to complete the next set.
 func (w *work) all(operations []string) (done []event) {
 	operations = distinct(operations)
 	at := make([][]int, len(operations)) // remaining visits for each operation
@@ -178,7 +178,7 @@ func distinct(codes []string) []string {
 	return slices.Compact(codes)
 }
 
-// asked returns the service that is due after the last one.
+// asked returns the next service due, given the date and mileage of the previous service.
 func (iv *Interval) asked(lastDay string, last mileage) (s Service) {
 	if iv.Months > 0 {
 		s.DueDay = months(lastDay, iv.Months)
@@ -189,8 +189,8 @@ func (iv *Interval) asked(lastDay string, last mileage) (s Service) {
 	return s
 }
 
-// over returns how far a date and mileage exceed the tolerance, or zeros. The result unknown is true if the date or
-// the mileage could not be compared.
+// over returns the days and kilometres by which a service exceeds its tolerance. Both are 0 if the service is on
+// time. The third result is true if the date or the mileage could not be compared.
 func (s *Service) over(iv *Interval, day string, at, last mileage) (lateDays, lateKM int64, unknown bool) {
 	if iv.Months > 0 {
 		if s.DueDay == "" {

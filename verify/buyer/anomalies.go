@@ -13,8 +13,8 @@ import (
 
 // This file holds the findings about evidence that contradicts the mileage.
 
-// anomaly returns a finding about the largest anomaly with one of the causes, and that anomaly. The finding is nil if
-// there is none.
+// anomaly selects the largest anomaly that has one of the given causes, and returns it together with a finding. The
+// finding is nil if there is no such anomaly.
 func (c *car) anomaly(state State, code string, causes ...mileage.Cause) (*finding, mileage.Anomaly) {
 	all := c.analysis.With(causes...)
 	if len(all) == 0 {
@@ -27,7 +27,7 @@ func (c *car) anomaly(state State, code string, causes ...mileage.Cause) (*findi
 	return f, x
 }
 
-// withTotal adds the least distance covered to a finding, with the arithmetic.
+// withTotal extends a finding with the minimum distance that the car has covered, and shows how it was calculated.
 func (c *car) withTotal(f *finding) *finding {
 	if c.total == nil {
 		return f.advise("not_actual.advice")

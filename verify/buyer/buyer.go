@@ -22,7 +22,7 @@ const (
 	CantSay State = "cant_say"
 )
 
-// Question holds the inputs of a verdict other than the report.
+// Question holds the buyer's inputs, which determine the verdict together with the report.
 type Question struct {
 	File []byte    // the submitted bytes, used to recognise a photo or a PDF; may be nil
 	VIN  string    // the VIN read from the car; "" if none was entered
@@ -31,7 +31,7 @@ type Question struct {
 	Lang string    // language of all sentences: en, fr, de or it; anything else selects English
 
 	Dashboard     *int64 // the value on the dashboard today; nil if none was entered
-	DashboardUnit string // unit of Dashboard; "" for the unit in which the answer states distances
+	DashboardUnit string // unit of Dashboard; "" selects the same unit as the answer
 }
 
 // Answer is the verdict with its explanation.
@@ -137,8 +137,8 @@ func (a *Answer) Lead() string {
 	return a.question.language().Text("lead."+string(a.State), nil)
 }
 
-// Rest returns the part of the heading that follows Lead. It differs from Sentence only for a Yes, whose Sentence
-// begins with the lead word.
+// Rest returns the part of the heading that follows Lead. This equals Sentence unless the verdict is Yes, in which
+// case Sentence already begins with the lead word.
 func (a *Answer) Rest() string { return strings.TrimPrefix(a.Sentence, a.Lead()+" ") }
 
 func (q *Question) language() locale.Language {

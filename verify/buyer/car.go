@@ -13,7 +13,7 @@ import (
 	"github.com/milepost-log/milepost/verify/judge"
 )
 
-// car is a genuine history, prepared for the rules.
+// car holds a genuine vehicle history and the derived data that the verdict rules need.
 type car struct {
 	formatter
 	question  Question
@@ -23,7 +23,7 @@ type car struct {
 	analysis  *mileage.Analysis
 	readings  map[string]*judge.Reading // by leaf hash
 	reference *mileage.Point            // latest reading that is not in doubt; may be nil
-	total     *mileage.Total            // least distance covered; may be nil
+	total     *mileage.Total            // minimum distance that the car has covered; may be nil
 }
 
 func newCar(r *verify.Report, q Question) *car {
@@ -71,7 +71,8 @@ func (c *car) mark(kinds ...string) *answers.Mark {
 	return nil
 }
 
-// hasReason reports whether the judgement of the visible readings, ignoring open disputes, has a reason code.
+// hasReason reports whether the judgement includes the given reason code. It ignores withheld records and open
+// disputes.
 func (c *car) hasReason(code string) bool {
 	o := cmp.Or(c.judgement.ShownOnly, &c.judgement.Outcome)
 	return slices.Contains(cmp.Or(o.WithoutDispute, o).Reasons, code)
@@ -156,7 +157,7 @@ func date(day int64) locale.Date { return locale.Date(mileage.Date(day)) }
 
 func logDate(ms int64) locale.Date { return locale.Date(time.UnixMilli(ms).UTC()) }
 
-// on returns the message argument {date} for a YYYY-MM-DD date in a record.
+// on converts a record's YYYY-MM-DD date to the message argument {date}.
 func on(day string) locale.Args {
 	if t, err := time.Parse(time.DateOnly, day); err == nil {
 		return locale.Args{"date": locale.Date(t)}

@@ -12,8 +12,8 @@ import (
 	"github.com/milepost-log/milepost/verify/judge"
 )
 
-// decidedRollback reports an arbitrator's finding that the odometer was wound back. Later corrections do not remove
-// it; only a reversal of the decision does.
+// decidedRollback reports an arbitrator's finding that the odometer was wound back. The finding survives later
+// corrections, and is removed only if the decision is reversed.
 func (c *car) decidedRollback() *finding {
 	rollbacks, reversed := cases.RolledBack(c.meaning.Cases), reversedDecisions(c.meaning.Cases)
 	for i := range c.meaning.Cases {
@@ -72,7 +72,8 @@ func reversedDecisions(statuses []cases.Status) map[string]bool {
 	return reversed
 }
 
-// foundTooLow reports whether a decision raised a reading, or excluded one that is lower than an earlier reading.
+// foundTooLow reports whether a decision found a reading too low. That is so if it raised the reading, or if it
+// excluded a reading that is lower than an earlier one.
 func (c *car) foundTooLow(d *cases.Decision) bool {
 	for target, finding := range d.Finding {
 		r := c.readings[target]
@@ -94,8 +95,8 @@ func (c *car) foundTooLow(d *cases.Decision) bool {
 	return false
 }
 
-// decidedValue returns the replacement that a decision specifies for a reading. It is empty if there is none or if the
-// decision is withheld.
+// decidedValue returns the corrected value that a decision specifies for a reading. The result is empty if the
+// decision specifies no value or is withheld.
 func decidedValue(decision *verify.Result, reading string) jcs.Value {
 	if decision != nil {
 		for _, f := range decision.Record.Body.Get("findings").List {

@@ -19,8 +19,8 @@ type finding struct {
 	inOtherFacts bool // Answer.Beside reports the same fact
 }
 
-// newFinding returns a finding with the catalogue's messages for a code: CODE, and CODE.detail and CODE.advice if they
-// exist.
+// newFinding returns a finding whose summary is the catalogue message <code>. It also uses the messages
+// <code>.detail and <code>.advice if they exist.
 func newFinding(state State, code string, args locale.Args) *finding {
 	f := &finding{state: state, code: code, summary: code, args: args}
 	if locale.Has(code + ".detail") {
@@ -58,7 +58,8 @@ func (c *car) findings() (all []finding) {
 	apply(c.controlUnit, c.document, c.selfCorrection, c.backdatedEvent, c.discredited, c.exceedsLimits)
 	apply(c.leap, c.disputed, c.setAside, c.replaced, c.rolledOver, c.entryError, c.unitMixed, c.smallDecrease)
 	apply(c.dashboardDoubtful, c.unreadable, c.fewReadings, c.writtenOff, c.oldFile)
-	// The strength of the evidence is irrelevant once the mileage is refuted, and unknown if records are withheld.
+	// Skip the rules about weak evidence if the mileage is already refuted. Also skip them if records are withheld,
+	// because the strength of the evidence is then unknown.
 	if !refuted && c.report.Withheld == 0 && c.fewReadings() == nil {
 		apply(c.jump, c.gap, c.stationary, c.shortHistory, c.singleSource, c.stale)
 	}
@@ -88,7 +89,7 @@ func (c *car) answer(a *Answer) {
 	}
 }
 
-// explain sets the state and the sentences from findings, the most serious of which comes first.
+// explain sets the answer's state and sentences from the findings. The most serious finding must come first.
 func (a *Answer) explain(findings []finding) {
 	lang, worst := a.question.language(), findings[0]
 	a.State, a.Sentence = worst.state, lang.Text(worst.summary, worst.args)
@@ -117,7 +118,7 @@ func appendNew(list []string, s string) []string {
 	return append(list, s)
 }
 
-// supported is the finding when no rule objects.
+// supported returns the finding for a history in which no rule found a problem.
 func (c *car) supported() *finding {
 	p := c.reference
 	if p == nil || c.total == nil || len(c.judgement.Breaks) > 0 {

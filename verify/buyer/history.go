@@ -56,7 +56,8 @@ func (e *Event) isReading() bool {
 	return len(e.Records) == 1 && e.Records[0].Record != nil && e.Records[0].Record.Type == readingType
 }
 
-// merge combines a visit and the reading taken at it, and reports whether e and other were such a pair.
+// merge combines the two events if one is a visit and the other is the reading taken at that visit. It reports
+// whether they were combined.
 func (e *Event) merge(other Event) bool {
 	switch {
 	case e.Day != other.Day || e.Who != other.Who || e.isReading() == other.isReading():

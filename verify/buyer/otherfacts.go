@@ -27,8 +27,8 @@ func (c *car) writtenOff() *finding {
 	return f
 }
 
-// stolen reports an open theft. Only an insurer or the member that reported the theft can close it; otherwise whoever
-// sells a stolen car could clear it.
+// stolen reports an unresolved theft. A recovery counts only if an insurer or the member that reported the theft
+// records it. Otherwise the seller of a stolen car could clear the theft.
 func (c *car) stolen() *finding {
 	var open []answers.Mark
 	claimed := false // somebody reported a recovery after the latest theft
@@ -60,7 +60,8 @@ func (c *car) otherFacts() []Beside {
 	add := func(sign Sign, code string, args locale.Args) {
 		all = append(all, Beside{code, sign, c.lang.Text(code, args)})
 	}
-	// The absence of a report is known only if every record is visible, and only up to the date of the file.
+	// State that nothing was reported only if every record is visible. For an old file, add the date up to which
+	// this is known.
 	addAbsent := func(code string) {
 		switch {
 		case c.report.Withheld > 0:

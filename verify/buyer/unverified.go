@@ -39,7 +39,7 @@ func unverified(r *verify.Report, q Question) finding {
 	return *newFinding(CantSay, "changed", nil).advise("advice.new_copy")
 }
 
-// signatures identify the files that people send instead of a proof file.
+// signatures holds the magic numbers of file types that people submit by mistake instead of a proof file.
 var signatures = []struct {
 	offset      int
 	magic, kind string

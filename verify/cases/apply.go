@@ -26,11 +26,11 @@ type move struct {
 	also    []*State // other cases that this record changes
 }
 
-// Apply applies a record to the case it opens or belongs to, and ignores other records. A rejected record changes
-// nothing. The error codes are case_unknown, case_moved, case_state, case_author, case_needs, case_open,
-// case_repeated, no_change, window_closed and case_full.
+// Apply applies a record to the case that the record opens or belongs to. It ignores records that are not part of a
+// case. A rejected record changes nothing. The error codes are case_unknown, case_moved, case_state, case_author,
+// case_needs, case_open, case_repeated, no_change, window_closed and case_full.
 //
-// With partial facts, Apply skips the checks it cannot make and lists them in f.Doubts.
+// If f.Partial is set, Apply skips the checks that it cannot make and lists them in f.Doubts.
 func Apply(s Store, r *record.Record, f *Facts) error {
 	if r.Def == nil || r.Def.Case == "" {
 		return nil

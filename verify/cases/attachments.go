@@ -8,8 +8,8 @@ import (
 	"github.com/milepost-log/milepost/record/jcs"
 )
 
-// Papers lists the kinds of attachment that a case record requires; "" means any kind. s is nil for an opening
-// record.
+// Papers lists the kinds of attachment that a case record requires. An empty string in the result means any kind.
+// Pass a nil status for a record that opens a case.
 func Papers(typ string, body jcs.Value, s *Status) (kinds []string) {
 	name := ""
 	if s != nil {

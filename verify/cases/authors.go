@@ -8,7 +8,7 @@ import (
 	"github.com/milepost-log/milepost/record"
 )
 
-// parties maps the party names used in steps to a test of the record's author.
+// parties maps each party name used in a Step to a function that reports whether the record's author is that party.
 var parties = map[string]func(*move) bool{
 	"any":             func(*move) bool { return true },
 	"opener":          func(m *move) bool { return m.f.Author.Member == m.c.Opener.Member },
@@ -47,7 +47,7 @@ func (m *move) late() bool {
 	})
 }
 
-// undecided reports whether the deadline for the case's decision is in breach.
+// undecided reports whether the case has passed its final deadline (Breach) without a decision.
 func (m *move) undecided() bool {
 	t := m.c.clock("decide")
 	return t != nil && t.Met == 0 && m.f.Time > t.Breach

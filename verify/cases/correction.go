@@ -1,7 +1,8 @@
 package cases
 
-// correction handles a wrongly entered reading. For a few weeks the author may correct it alone, unless this lowers
-// the mileage. Otherwise the manufacturer decides, or an arbitrator if the manufacturer is a party.
+// correction handles a wrongly entered reading. For a few weeks the author may correct the reading without approval,
+// unless this lowers the mileage. Otherwise the manufacturer decides. If the manufacturer is a party to the case, an
+// arbitrator decides instead.
 var correction = &Case{
 	Name: "correction", In: "vehicle",
 	Steps: []Step{

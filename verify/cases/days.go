@@ -5,8 +5,8 @@ import (
 	"time"
 )
 
-// Count returns a clock's length in days and the non-working dates (YYYY-MM-DD) within it. There are no such dates
-// for a clock in calendar days. The argument all holds the calendars of the current rules.
+// Count returns a clock's length in days and the non-working dates (YYYY-MM-DD) in that period. A clock that counts
+// calendar days has no non-working dates. The caller passes the calendars of the current rules.
 func (s *Status) Count(t *ClockStatus, all []Calendar) (days int64, off []string) {
 	def := Lookup(s.Kind)
 	i := slices.IndexFunc(def.Clocks, func(k Clock) bool { return k.Name == t.Name })

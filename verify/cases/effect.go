@@ -5,8 +5,8 @@ const (
 	Replaced     = "replaced"     // the value, unit or event time is corrected
 	Excluded     = "excluded"     // the reading is excluded from the judgement; see Reason
 	Admitted     = "admitted"     // a decision admits an off-log reading
-	Reattributed = "reattributed" // a reading entered for another vehicle belongs here
-	Confirmed    = "confirmed"    // an arbitrator found the reading actual
+	Reattributed = "reattributed" // a reading entered for another vehicle belongs to this vehicle
+	Confirmed    = "confirmed"    // an arbitrator ruled that the reading is the actual mileage
 
 	// undone is an internal effect. While in force, it cancels the effects of the case named in Reason.
 	undone = "undone"
@@ -14,14 +14,15 @@ const (
 
 // Effect is the consequence of a decision for a reading. The original record remains unchanged.
 type Effect struct {
-	Target string `json:"target,omitempty"` // leaf hash of the odometer.reading, hex; "" when admitted
-	By     string `json:"by"`               // leaf hash of the record that decided, hex
+	Target string `json:"target,omitempty"` // hex leaf hash of the odometer.reading; "" if Kind is Admitted
+	By     string `json:"by"`               // hex leaf hash of the deciding record
 	Case   string `json:"case"`             // id of the case, hex
-	Index  uint64 `json:"index"`            // log index of By
+	Index  uint64 `json:"index"`            // log index of the deciding record
 	Kind   string `json:"kind"`
 	Reason string `json:"reason,omitempty"` // for Excluded: not_actual, duplicate or wrong_vehicle
 
-	// The effective values: only the corrected fields for Replaced, and all fields for Admitted.
+	// The following fields hold the effective values. A Replaced effect sets only the corrected fields, and an
+	// Admitted effect sets all of them.
 	Value     *int64 `json:"value,omitempty"`
 	Unit      string `json:"unit,omitempty"`       // KMT or SMI
 	Precision string `json:"precision,omitempty"`  // for Admitted: exact, rounded_10 ...

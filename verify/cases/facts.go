@@ -6,32 +6,32 @@ import (
 	"github.com/milepost-log/milepost/record"
 )
 
-// Facts describe the state of the log at a record's position, as far as cases depend on it.
+// Facts holds the log state that the case rules need, as of a record's position.
 type Facts struct {
 	Index uint64 // log index of the record
 	Time  int64  // log time, ms since 1970 UTC
 
 	Author   Party
-	Kinds    []string // kinds of the author's member; only DEV for a device
-	Roles    []string // roles of the author's actor
-	Zone     string   // time zone of the author's member
-	Calendar string   // calendar ID of the author's member
+	Kinds    []string // kinds of the signing member; just DEV if a device signed
+	Roles    []string // roles of the person who signed
+	Zone     string   // time zone of the signing member
+	Calendar string   // calendar ID of the signing member
 
-	// Makers returns the members that act as manufacturer for a vehicle subject: those of kind MFR with its
-	// manufacturer identifier, or otherwise the central support.
+	// Makers returns the members that act as a vehicle's manufacturer. These are the MFR members whose manufacturer
+	// identifier matches the VIN. If none matches, it returns the central support member.
 	Makers func(vehicle string) []string
-	// Member returns a member's kinds, which are empty during a suspension. known is false if the member does not
-	// exist or, with Partial, is absent from the file.
+	// Member returns a member's kinds. A suspended member has no kinds. The second result is false if the member
+	// does not exist, or if Partial is set and the file omits the member.
 	Member func(name string) (kinds []string, known bool)
 
 	Level     int64            // feature level of the log
 	Rules     int64            // version of the rules in force
-	Bounds    map[string]int64 // case deadlines from the rules; DefaultBounds fills the gaps
+	Bounds    map[string]int64 // case deadlines from the rules; missing entries come from DefaultBounds
 	Calendars []Calendar
-	Tolerance map[string]int64 // tolerated decrease in millimetres, by unit
+	Tolerance map[string]int64 // largest tolerated odometer decrease in mm; the key is the reading's unit
 
-	// Find looks up an earlier record by its hexadecimal leaf hash in one history, or in all the vehicle's histories
-	// if subject is empty.
+	// Find looks up an earlier record by its hex leaf hash. It searches the history named by subject, or all the
+	// vehicle's histories if subject is empty.
 	Find func(subject, hash string) Found
 
 	// Partial is true if the facts come from a proof file, which may omit members and records.

@@ -9,30 +9,31 @@ import (
 	"github.com/milepost-log/milepost/record/jcs"
 )
 
-// Case is the definition of a kind of case: a state machine as data.
+// Case defines a kind of case as a table-driven state machine.
 type Case struct {
 	Name   string
 	Steps  []Step
 	Clocks []Clock
 	States map[string]string // description of each state; final states are also listed in Closed
 	Closed []string
-	Rest   []string // idle states: no record is due, but one may still follow
-	// Lapses maps a state to the state it becomes automatically when its window expires.
+	Rest   []string // idle states, in which further records are allowed but not expected
+	// Lapses maps a state to the state that the case enters automatically when the time window expires.
 	Lapses map[string]string
 	In     string // subject class of the history that holds the case
-	Under  string // kind of the parent case whose ID is reused; empty if the ID is the opening record's hash
+	Under  string // kind of the parent case, whose ID this case shares; empty if the ID is the opening record's hash
 	// settle applies the consequences of a step. It may be nil.
 	settle func(*move) error
 }
 
-// Step is one transition. If several match a state and event, the first whose condition holds applies.
+// Step is one state transition. If several steps match a state and event, Apply uses the first step whose condition
+// holds.
 type Step struct {
 	From  string // source states, separated by |; empty for an opening step
 	On    string // event: a record type, optionally followed by :outcome or :status
 	If    string // optional condition, as name or name:argument
 	Who   string // allowed authors, separated by |
 	Not   string // excluded authors, separated by |
-	Else  string // substitute if the manufacturer is excluded or is not a member
+	Else  string // party that acts instead if the manufacturer is excluded or is not a member
 	Needs string // requirement names, separated by spaces
 	To    string // next state; empty for no change
 }
@@ -46,7 +47,7 @@ type Clock struct {
 	Stands  string // states in which the clock is paused, separated by |
 	If      string // optional condition for starting the clock
 	Working bool   // count the opener's working days instead of calendar days
-	Window  bool   // a window rejects late records; a deadline only marks them
+	Window  bool   // true for a window, which rejects late records; a deadline only marks them as late
 }
 
 // Kinds lists the kinds of case by name.
@@ -79,7 +80,7 @@ var defaultBounds = map[string]int64{
 	"dispute_appeal_window":       14,
 	"dispute_final_target":        5,
 	"dispute_final_breach":        7,
-	"dispute_appeal_other_member": 0, // 1 requires a different member to decide the appeal
+	"dispute_appeal_other_member": 0, // set to 1 to require that a different member decides the appeal
 	"warranty_register_target":    1,
 	"warranty_register_breach":    2,
 	"warranty_decide_target":      5,
@@ -135,7 +136,7 @@ func (c *Case) aboutRecords() bool {
 // eventOf returns a record's event as type:outcome.
 func eventOf(r *record.Record) string { return r.Type + ":" + outcomeOf(r.Body) }
 
-// outcomeOf is the outcome or the status that a body names, "" if none.
+// outcomeOf returns the body's outcome or status field, or "" if it has neither.
 func outcomeOf(body jcs.Value) string {
 	if body.Has("outcome") {
 		return body.Get("outcome").Str

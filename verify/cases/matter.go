@@ -38,8 +38,8 @@ func (s *Status) Tell(r *record.Record) {
 	}
 }
 
-// Whom describes who may take a step, naming members where possible. makers are the members that act as the
-// vehicle's manufacturer.
+// Whom describes who may take a step, naming members where possible. The argument makers lists the members that act
+// as the vehicle's manufacturer.
 func (s *Status) Whom(p *Possible, makers []string) string {
 	st := p.step
 	var not, all []string
@@ -49,7 +49,7 @@ func (s *Status) Whom(p *Possible, makers []string) string {
 	for party := range strings.SplitSeq(st.Who, "|") {
 		who, role, _ := strings.Cut(party, ":")
 		switch {
-		case who == "overdue" && s.OverdueSince() == 0, who == "breach" && !s.undecided(): // not yet
+		case who == "overdue" && s.OverdueSince() == 0, who == "breach" && !s.undecided(): // the deadline has not passed
 		case who == "overdue" || who == "breach":
 			all = append(all, partyWords["ARB:arbitrator"])
 		case who == "opener":

@@ -9,7 +9,7 @@ import (
 	"github.com/milepost-log/milepost/record"
 )
 
-// needs maps the requirement names used in steps to their checks. arg is the text after the colon.
+// needs maps each requirement name in Step.Needs to its check. A check's argument is the text after the colon.
 var needs = map[string]func(m *move, arg string) error{
 	"target":        needTarget,
 	"unopened":      needUnopened,
@@ -51,7 +51,7 @@ var needs = map[string]func(m *move, arg string) error{
 // conditions select between steps that match the same event.
 var conditions = map[string]func(m *move, arg string) bool{
 	"self": selfCorrection,
-	// The outcome of a withheld decision is unknown.
+	// If the decision is withheld, its outcome is unknown, so any outcome matches.
 	"was": func(m *move, outcome string) bool {
 		return m.c.Unclear && len(m.c.Decisions) == 0 || was(m.c.Decisions, outcome)
 	},
@@ -65,7 +65,7 @@ func missing(kind, at, what string) *fault.Error {
 	return fault.New("case_needs", at, what+" ("+kind+")")
 }
 
-// attached counts the attachments of a kind, or all.
+// attached counts the record's attachments of a kind, or all attachments if kind is empty.
 func (m *move) attached(kind string) int {
 	n := 0
 	for _, a := range m.r.Envelope.Get("attachments").List {
@@ -88,8 +88,8 @@ func (m *move) needAttachment(kind string) error {
 		WithHint("attach the document: milepost record new --attach " + kind + "=FILE")
 }
 
-// targets resolves the records that a new case concerns. Their existence and order are checked as references. A
-// withheld target has no type or author.
+// targets resolves the records that a new case concerns. The reference checks separately ensure that these records
+// exist and precede the case. A withheld target has no type or author.
 func (m *move) targets() error {
 	list := m.r.Body.Get("targets").Strings()
 	if t := m.r.Body.Get("target"); t.Str != "" {
@@ -133,8 +133,8 @@ func (m *move) target(hash string) Target {
 	return t
 }
 
-// needTarget requires each target to be an earlier record of this vehicle, and a reading if the case is a
-// correction.
+// needTarget requires each target to be an earlier record of this vehicle. The target of a correction must be a
+// reading.
 func needTarget(m *move, _ string) error {
 	if len(m.c.Targets) == 0 || len(m.c.Targets) > maxTargets {
 		return missing("target", "body", fmt.Sprintf("1 to %d targets are needed", maxTargets))
@@ -212,7 +212,7 @@ func (m *move) unchangedIf(same bool) error {
 	return fault.New("no_change", "body", "the reading already has these values")
 }
 
-// needUnrepeated rejects a repeat of a rejected claim.
+// needUnrepeated prevents a rejected claim from being submitted again.
 func needUnrepeated(m *move, _ string) error {
 	before := m.s.Case(m.vehicle, m.standing(m.c.Targets[0].Hash).Case)
 	if before != nil && before.Claim != nil && before.State == "rejected" && before.Claim.same(m.c.Claim) {
@@ -277,7 +277,8 @@ func needSameVehicle(m *move, _ string) error {
 	return nil
 }
 
-// needOtherVehicle requires a wrong-vehicle claim, and subjects limited to the original and the new vehicle.
+// needOtherVehicle requires the correction to claim that the reading belongs to another vehicle. The record may list
+// only the original vehicle and the new vehicle.
 func needOtherVehicle(m *move, _ string) error {
 	if !m.aboutVehicle() {
 		return fault.New("case_state", "type", "the correction does not claim that the reading belongs to another vehicle")
@@ -311,12 +312,13 @@ func needEffective(m *move, _ string) error {
 	return m.unchangedIf(m.now().equals(effective))
 }
 
-// needOlderProof requires evidence for lowering the mileage: an attachment, or a record no newer than the reading.
+// needOlderProof requires evidence for lowering the mileage. The evidence is either an attachment or a record dated
+// no later than the reading.
 func needOlderProof(m *move, _ string) error {
 	effective := countsOf(m.r.Body.Get("effective"))
 	target := m.f.Find("", m.c.Targets[0].Hash)
 	if target.Record == nil {
-		return nil // withheld; needTarget has recorded the doubt
+		return nil // the target is withheld; needTarget has already noted this in Doubts
 	}
 	if by := m.now().change(effective); by >= 0 || m.attached("") > 0 {
 		return nil
@@ -366,7 +368,8 @@ func needAnswer(m *move, _ string) error {
 	return m.needAttachment("answer")
 }
 
-// needFindings requires one finding per target, with corrected values only for readings found not actual.
+// needFindings requires one finding per target. Only a not_actual finding about a reading may include corrected
+// values.
 func needFindings(m *move, _ string) error {
 	found := map[string]bool{}
 	for i, f := range m.r.Body.Get("findings").List {

@@ -13,8 +13,8 @@ type Possible struct {
 	Not     []string // exceptions to Who, as "MEMBER" or "MEMBER, ACTOR"
 	Needs   []string // requirements in addition to the type's fields
 	Then    string   // resulting state; empty if unchanged
-	From    int64    // earliest time in ms; 0 for immediately
-	Until   int64    // end of the window, ms; 0 for none
+	From    int64    // earliest allowed time in Unix ms; 0 if the step is allowed now
+	Until   int64    // latest allowed time in Unix ms; 0 if there is no limit
 
 	step *Step
 }
@@ -213,8 +213,7 @@ func needPhrase(name, arg string) string { return strings.TrimSpace(needWords[na
 
 func plainNeed(name, arg string) string { return strings.ReplaceAll(needPhrase(name, arg), "`", "") }
 
-// Takes lists the types of record that may come next in a case, in the order
-// of its table.
+// Takes lists the record types that the case accepts next, in the order of Case.Steps.
 func (s *Status) Takes() (types []string) {
 	for _, p := range Next(s) {
 		if !slices.Contains(types, p.Type) {

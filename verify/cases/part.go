@@ -25,7 +25,7 @@ func (s *Status) anyArbitrator(makers []string) bool {
 	})
 }
 
-// undecided reports whether the deadline for the case's decision is in breach.
+// undecided reports whether the case has passed its final deadline (Breach) without a decision.
 func (s *Status) undecided() bool {
 	t := s.clock("decide")
 	return t != nil && t.Met == 0 && t.Breached
@@ -45,7 +45,7 @@ func (s *Status) OverdueSince() int64 {
 type Part struct {
 	Status
 	Ended   int64    // end of the case in ms; 0 while it is open
-	Records []string // hexadecimal leaf hashes of the records it concerns
+	Records []string // hex leaf hashes of the records that the case concerns
 }
 
 // Part evaluates the case at the time asOf. The argument last is the log time of the case's newest record, and must

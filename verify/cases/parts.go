@@ -89,7 +89,7 @@ var returns = &Case{
 	},
 }
 
-// once reports whether an event comes at most once in a case.
+// once reports whether an event may occur at most once in a case.
 func (c *Case) once(event string) bool {
 	return slices.ContainsFunc(c.Steps, func(s Step) bool { return s.On == event && s.Needs == "first" })
 }

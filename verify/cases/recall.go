@@ -23,7 +23,8 @@ var campaign = &Case{
 	},
 }
 
-// recall tracks a campaign for one vehicle. It shares the campaign's ID, but prev links only this vehicle's records.
+// recall tracks a campaign for one vehicle. The case has the same ID as the campaign, but its prev fields chain only
+// this vehicle's records.
 var recall = &Case{
 	Name: "recall", In: "vehicle", Under: "campaign",
 	Steps: []Step{

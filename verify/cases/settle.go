@@ -31,7 +31,7 @@ type present struct {
 	out       bool // the reading is excluded
 }
 
-// now returns the effective values of the case's first target before this record.
+// now returns the effective values that the case's first target has before this record is applied.
 func (m *move) now() present {
 	var p present
 	t := m.c.Targets[0]

@@ -11,24 +11,24 @@ import (
 const (
 	maxTargets   = 32
 	maxDecisions = 64 // effects in force on one target
-	maxClocks    = 64 // clocks started in one case, which may revisit states
+	maxClocks    = 64 // clocks started in one case; re-entering a state can start a new clock
 )
 
 // State is the stored state of one case.
 type State struct {
-	ID      string `json:"id"` // leaf hash of the record that opened it, hex
+	ID      string `json:"id"` // hex leaf hash of the opening record
 	Kind    string `json:"kind"`
 	State   string `json:"state"`
 	Subject string `json:"subject"`
 
 	Opener   Party  `json:"opener"`
-	For      string `json:"for,omitempty"` // self, owner, buyer or fleet
+	For      string `json:"for,omitempty"` // party for whom the opener acts: self, owner, buyer or fleet
 	Index    uint64 `json:"index"`         // log index of the opening record
 	Time     int64  `json:"time"`          // log time of the opening record, ms
 	Calendar string `json:"calendar"`      // the opener's calendar ID when the case opened
 	Zone     string `json:"zone"`          // the opener's time zone when the case opened
 
-	Last       string      `json:"last"` // leaf hash of its newest record, hex
+	Last       string      `json:"last"` // hex leaf hash of the case's newest record
 	LastIndex  uint64      `json:"last_index"`
 	Targets    []Target    `json:"targets"`         // records that a correction or dispute concerns
 	Claim      *Claim      `json:"claim,omitempty"` // corrections only
@@ -37,13 +37,13 @@ type State struct {
 	Answered   []Party     `json:"answered,omitempty"`
 	Decisions  []Decision  `json:"decisions,omitempty"`
 	Clocks     []ClockTime `json:"clocks,omitempty"`
-	Done       []string    `json:"done,omitempty"`     // once-only order statuses, in order of arrival
+	Done       []string    `json:"done,omitempty"`     // non-repeatable order statuses reported so far, in order
 	Missing    []string    `json:"missing,omitempty"`  // kinds of attachment that a claim lacks
 	Lines      int         `json:"lines,omitempty"`    // number of lines in a warranty claim
 	Version    int64       `json:"version,omitempty"`  // version of a warranty claim
-	Replaced   string      `json:"replaced,omitempty"` // ID of the replacing claim
-	About      string      `json:"about,omitempty"`    // ID of an order's claim, or of a return's order
-	Campaign   string      `json:"campaign,omitempty"` // a recall's campaign/... subject
+	Replaced   string      `json:"replaced,omitempty"` // ID of the claim that replaced this claim
+	About      string      `json:"about,omitempty"`    // ID of the related claim (for an order) or order (for a return)
+	Campaign   string      `json:"campaign,omitempty"` // subject of the campaign to which a recall belongs
 	Affected   int64       `json:"affected,omitempty"` // number of vehicles that a campaign announced
 	Named      int64       `json:"named,omitempty"`    // number of vehicles added to the campaign
 	// Unclear is true if records of the case are withheld. State then reflects the newest record shown.
@@ -58,11 +58,11 @@ type Target struct {
 	Index   uint64 `json:"index"`
 	Time    int64  `json:"time"`              // log time, ms
 	Reading string `json:"reading,omitempty"` // hash of the affected reading, replacement or rollover
-	Decided string `json:"decided,omitempty"` // case ID, if the target is a decision
+	Decided string `json:"decided,omitempty"` // if the target is a decision, the ID of that decision's case
 }
 
-// odometerChange reports whether the target is a replacement or rollover, which affects the mileage as a reading
-// does.
+// odometerChange reports whether the target is an odometer replacement or rollover. Like readings, these affect the
+// mileage.
 func (t *Target) odometerChange() bool {
 	return t.Type == "odometer.replaced/1" || t.Type == "odometer.rollover/1"
 }
@@ -88,19 +88,19 @@ type Decision struct {
 	Index   uint64            `json:"index"`
 	Time    int64             `json:"time"`
 	Outcome string            `json:"outcome"`            // outcome of a correction or appeal
-	Finding map[string]string `json:"findings,omitempty"` // by target
+	Finding map[string]string `json:"findings,omitempty"` // maps each target's leaf hash to its finding
 }
 
 // ClockTime is a started deadline or window. Its length is fixed by the rules in force at its start.
 type ClockTime struct {
 	Name   string `json:"name"`
-	Set    int64  `json:"set"`              // ms
+	Set    int64  `json:"set"`              // start time, in Unix ms
 	Target int64  `json:"target"`           // last millisecond before the deadline or window expires
-	Breach int64  `json:"breach,omitempty"` // last ms before the breach
+	Breach int64  `json:"breach,omitempty"` // last millisecond before the final deadline expires
 	Window bool   `json:"window,omitempty"`
 	Paused int64  `json:"paused,omitempty"` // time of the pause; 0 while running
 	Rules  int64  `json:"rules"`            // version of the rules that set the length
-	Met    int64  `json:"met,omitempty"`    // log time of the record that ended it
+	Met    int64  `json:"met,omitempty"`    // log time of the record that stopped the clock
 	Never  bool   `json:"never,omitempty"`  // the clock ended because the case was withdrawn
 
 	// Days remaining until Target and Breach while the clock is paused.
@@ -112,13 +112,13 @@ type ClockTime struct {
 type Standing struct {
 	Hash    string   `json:"hash"`
 	Open    string   `json:"open,omitempty"` // ID of the pending correction
-	Last    string   `json:"last,omitempty"` // hash of the latest decision, including a rejection
+	Last    string   `json:"last,omitempty"` // hash of the latest decision, even if it was a rejection
 	Case    string   `json:"case,omitempty"` // ID of the case that contains Last
 	Effects []Effect `json:"effects,omitempty"`
 }
 
-// Store stores cases by subject and ID, and targets by vehicle subject and leaf hash. Getters return a copy, or nil
-// if there is no entry.
+// Store holds cases and their targets. A case is keyed by subject and ID, and a target by vehicle subject and leaf
+// hash. Getters return a copy, or nil if there is no entry.
 type Store interface {
 	Case(subject, id string) *State
 	SetCase(subject string, c *State)
@@ -136,7 +136,7 @@ type Book interface {
 func Encode(v any) []byte {
 	b, err := json.Marshal(v)
 	if err != nil {
-		panic(err) // plain data only
+		panic(err) // unreachable: the state contains only plain data
 	}
 	return b
 }
@@ -230,7 +230,7 @@ func put[V any](m map[string]map[string]V, vehicle, hash string, v V) {
 	m[vehicle][hash] = v
 }
 
-// clone copies whatever a step may change.
+// clone copies the state, including every slice that a step may modify.
 func (c *State) clone() *State {
 	if c == nil {
 		return nil

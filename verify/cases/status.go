@@ -9,7 +9,7 @@ import (
 
 // Status describes a case at a given time.
 type Status struct {
-	Case  string `json:"case"` // id, hex
+	Case  string `json:"case"` // case ID in hex
 	Kind  string `json:"kind"`
 	State string `json:"state"` // state name; if Unclear, the state after the newest record shown
 	Words string `json:"words"` // description of State
@@ -19,8 +19,8 @@ type Status struct {
 	Unclear bool `json:"unclear,omitempty"`
 
 	Subject    string        `json:"subject"`
-	Index      uint64        `json:"index"`  // log index of the record that opened it
-	Opened     int64         `json:"opened"` // its log time, ms
+	Index      uint64        `json:"index"`  // log index of the opening record
+	Opened     int64         `json:"opened"` // log time of the opening record, in Unix ms
 	By         Party         `json:"by"`
 	For        string        `json:"for,omitempty"`
 	Calendar   string        `json:"calendar,omitempty"` // ID of the calendar used for deadlines
@@ -29,12 +29,12 @@ type Status struct {
 	Says       string        `json:"says,omitempty"`     // a dispute's allegation
 	Arbitrator string        `json:"arbitrator,omitempty"`
 	Targets    []string      `json:"targets"`            // leaf hashes, hex
-	Authors    []string      `json:"authors,omitempty"`  // members that wrote the targets, as far as they are shown
+	Authors    []string      `json:"authors,omitempty"`  // members that wrote the visible targets
 	Last       string        `json:"last"`               // leaf hash of the newest record, which the next record uses as prev
-	Campaign   string        `json:"campaign,omitempty"` // a recall's campaign/... subject
-	Done       []string      `json:"done,omitempty"`     // once-only statuses, in order of arrival
+	Campaign   string        `json:"campaign,omitempty"` // subject of the campaign to which a recall belongs
+	Done       []string      `json:"done,omitempty"`     // non-repeatable order statuses reported so far, in order
 	Missing    []string      `json:"missing,omitempty"`  // kinds of attachment that a claim lacks
-	About      string        `json:"about,omitempty"`    // ID of an order's claim, or of a return's order
+	About      string        `json:"about,omitempty"`    // ID of the related claim (for an order) or order (for a return)
 	Replaced   string        `json:"replaced,omitempty"` // ID of the replacing claim; decisions on this claim remain valid
 	Answered   []Party       `json:"answered,omitempty"`
 	Decisions  []Decision    `json:"decisions,omitempty"`
@@ -55,8 +55,8 @@ type ClockStatus struct {
 	Window bool   `json:"window,omitempty"` // a window rather than a deadline
 	Set    int64  `json:"set"`
 	Target int64  `json:"target"`           // last millisecond before expiry
-	Breach int64  `json:"breach,omitempty"` // deadlines only: last millisecond before the breach
-	Met    int64  `json:"met,omitempty"`    // arrival of the awaited record
+	Breach int64  `json:"breach,omitempty"` // last millisecond before the final deadline; 0 for a window
+	Met    int64  `json:"met,omitempty"`    // when the awaited record arrived
 	Ended  int64  `json:"ended,omitempty"`  // when the case stopped waiting for a record that never arrived
 	Paused int64  `json:"paused,omitempty"` // time of the pause
 	// Overdue is the time from which the awaited record was late.
@@ -66,7 +66,8 @@ type ClockStatus struct {
 	Rules    int64 `json:"rules"`          // version of the rules that set the length
 }
 
-// Statuses lists a vehicle's cases in log order, evaluated at asOf (ms), which must not precede the newest record.
+// Statuses lists a vehicle's cases in log order, evaluated at the time asOf (Unix ms). That time must not precede
+// the newest record.
 func Statuses(b Book, vehicle string, asOf int64) []Status {
 	lost := map[string]int{}
 	var all []Status
@@ -156,7 +157,8 @@ func (c *State) clockAt(t *ClockTime, asOf int64) ClockStatus {
 	return s
 }
 
-// came reports whether a clock ended with the awaited record, rather than being skipped or withdrawn.
+// came reports whether a clock stopped because the awaited record arrived. It is false if the step was skipped or
+// the case was withdrawn.
 func (c *State) came(t *ClockTime) bool {
 	switch t.Name {
 	case "answer":
@@ -218,8 +220,8 @@ func (c *State) inForce() *Decision {
 	return newest(c.Decisions, func(d *Decision) bool { return d.Outcome != "upheld" })
 }
 
-// Disputed returns the sorted hexadecimal leaf hashes of readings that are, or may be, under dispute at asOf (ms).
-// asOf must not precede the newest record.
+// Disputed returns the sorted hex leaf hashes of readings that are, or may be, under dispute at the time asOf (Unix
+// ms). That time must not precede the newest record.
 func Disputed(b Book, vehicle string, asOf int64) []string {
 	var all []string
 	for _, c := range b.Cases(vehicle) {

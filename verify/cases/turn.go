@@ -8,7 +8,7 @@ import (
 	"github.com/milepost-log/milepost/record"
 )
 
-// Actor is a member's user or program that views a case.
+// Actor is a person or program that views a case on behalf of a member.
 type Actor struct {
 	Party
 	Kinds []string // the member's kinds; empty during a suspension
@@ -20,11 +20,11 @@ type Turn struct {
 	Next  []Possible // the case is waiting for one of these steps
 	Also  []Possible // optional steps, such as messages, appeals and withdrawal
 	Later []Possible // steps that become available at their From time
-	Due   int64      // earliest deadline for Next in ms; 0 for none
+	Due   int64      // earliest deadline among the steps in Next, in Unix ms; 0 for none
 }
 
 // Turn returns the steps that an actor may take at asOf (ms), using the same rules as Apply. A nil actor means
-// anyone. makers are the members that act as the vehicle's manufacturer.
+// anyone. The argument makers lists the members that act as the vehicle's manufacturer.
 func (s *Status) Turn(who *Actor, makers []string, asOf int64) (t Turn) {
 	def := Lookup(s.Kind)
 	due := int64(math.MaxInt64)

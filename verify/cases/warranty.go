@@ -30,7 +30,8 @@ var warranty = &Case{
 		{From: "refused|partly", On: "warranty.appealed/1", Who: "opener", Needs: "window:appeal attachment:justification attachment:examination", To: "appealed"},
 		{From: "filed|registered|suspended|appealed", On: "case.evidence/1", Who: "opener|maker", Needs: "attachments"},
 		{From: "filed|more_info|registered|suspended|approved|partly|reported|payable|appealed", On: "case.message/1", Who: "opener|maker", Needs: "attachments"},
-		// This step comes first so that a case whose first decision is withheld is not treated as closed.
+		// If the first decision is withheld, both "upheld" steps match. This step comes first because it leaves the
+		// case open.
 		{From: "appealed", On: "warranty.appeal_decided/1:upheld", If: "was:partly", Who: "maker:support|overdue:arbitrator", Not: "decider", Else: "ARB:arbitrator",
 			Needs: "relied", To: "approved"},
 		{From: "appealed", On: "warranty.appeal_decided/1:upheld", If: "was:refused", Who: "maker:support|overdue:arbitrator", Not: "decider", Else: "ARB:arbitrator",

@@ -43,8 +43,8 @@ func parseZones(table string) map[string]*time.Location {
 	return m
 }
 
-// ZoneAt returns the named IANA zone as defined at a feature level, or UTC if it is unknown. One rule applies to all
-// times from 1970.
+// ZoneAt returns the named IANA zone as defined at a feature level, or UTC if the name is unknown. Each zone applies
+// a single rule to all times since 1970, so historical changes are ignored.
 func ZoneAt(name string, level int64) *time.Location {
 	if loc := zones2()[name]; loc != nil && level >= 2 {
 		return loc

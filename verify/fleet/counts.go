@@ -78,8 +78,8 @@ func CountsOf(vehicles []Vehicle, r *Report, o Options) *Counts {
 	return c
 }
 
-// anonymise groups facts into rows that each cover Least or more vehicles. Smaller groups are merged across models
-// and then across categories. Groups that are still too small are dropped.
+// anonymise groups facts into rows and enforces the minimum number of vehicles per row (Least). Smaller groups are
+// merged across models and then across categories. Groups that are still too small are dropped.
 func anonymise(facts []fact) []CountRow {
 	rows := []CountRow{}
 	for _, blur := range []func(*fact){func(*fact) {}, func(f *fact) { f.Model = "other" }, func(f *fact) { f.Of = "other" }} {

@@ -69,12 +69,13 @@ func (o *Options) Check() error {
 	return nil
 }
 
-// MayRefuse reports whether an error code denies access to one vehicle. The report continues with the others.
+// MayRefuse reports whether an error code means that access to one vehicle was denied. After such an error, the
+// report continues with the other vehicles.
 func MayRefuse(code string) bool {
 	return slices.Contains([]string{"no_access", "grant_scope", "grant_expired", "grant_revoked"}, code)
 }
 
-// Costs holds opened amounts by record ID and commitment.
+// Costs maps a record ID and a cost commitment to the disclosed amount.
 type Costs map[[2]string]Amount
 
 // Amount is a sum of money.
@@ -111,7 +112,7 @@ type Money map[string]int64
 
 func (m Money) add(a Amount) { m[a.Currency] += a.Hundredths }
 
-// Text writes sums by currency: "567.00 USD".
+// Text formats the total of each currency, such as "567.00 USD".
 func (m Money) Text() string {
 	var parts []string
 	for _, c := range slices.Sorted(maps.Keys(m)) {
@@ -124,7 +125,7 @@ func (m Money) Text() string {
 	return strings.Join(parts, " + ")
 }
 
-// Work totals visits, labour and costs.
+// Work holds the totals of visits, labour and costs.
 type Work struct {
 	Visits   int   `json:"visits"`
 	Lines    int   `json:"lines"`

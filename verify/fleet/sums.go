@@ -17,7 +17,7 @@ import (
 type sums struct {
 	Options
 	costs  Costs
-	groups map[string]map[string]*group // by kind of group and its name
+	groups map[string]map[string]*group // keyed by the group's kind, then by its name
 	codes  map[string]*code
 	lines  []LineRow
 }
@@ -51,7 +51,7 @@ func (s *sums) rows(kind string) []GroupRow {
 	return rows
 }
 
-// vehicle adds up one vehicle.
+// vehicle computes the totals for one vehicle.
 func (s *sums) vehicle(v *Vehicle) VehicleRow {
 	row := VehicleRow{Label: v.Label, VIN: v.VIN, Refused: v.Refused, Records: len(v.Entries), Work: Work{Cost: Money{}}}
 	if v.Refused != "" {
@@ -89,7 +89,7 @@ func (o *Options) holds(day string) bool {
 // upkeep lists the service types that are not repairs.
 var upkeep = []string{"maintenance", "inspection", "recall"}
 
-// visit adds up the lines of one visit, for its vehicle and in every group.
+// visit adds a visit's line items to the totals of the vehicle and of each matching group.
 func (s *sums) visit(row *VehicleRow, r *record.Record) {
 	row.Visits++
 	repair := !slices.Contains(upkeep, r.Body.Get("service_type").Str)
@@ -185,7 +185,7 @@ func (s *sums) codeRows() []CodeRow {
 	return rows
 }
 
-// downtime totals the stays that ended in the report's period. A stay in progress counts as ending now.
+// downtime totals the workshop stays that ended in the report's period. A stay in progress counts as ending now.
 func (s *sums) downtime(v *Vehicle) time.Duration {
 	now := time.UnixMilli(v.Judged.AsOf).UTC()
 	var stays []downtime.Stay

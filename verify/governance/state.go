@@ -28,7 +28,7 @@ type Entry struct {
 	Note  []byte
 }
 
-// Replay builds a State from entries. Errors name the node given in from.
+// Replay builds a State from entries. The argument from names the node that supplied them, and is used in errors.
 func Replay(origin string, entries []Entry, from string) (*State, error) {
 	slices.SortFunc(entries, func(a, b Entry) int { return cmp.Compare(a.Index, b.Index) })
 	st := &State{Authority: verify.NewSuccessor(origin), known: map[string]uint64{}}
@@ -56,7 +56,7 @@ func Replay(origin string, entries []Entry, from string) (*State, error) {
 	return st, nil
 }
 
-// Member returns a member that the state knows.
+// Member returns the named member, or an error if the state does not contain it.
 func (s *State) Member(name string) (*verify.Member, error) {
 	m := s.Authority.Members[name]
 	if m == nil {

@@ -44,7 +44,7 @@ func (w *wording) line(format string, args ...any) {
 
 func (w *wording) text(field string) string { return w.b.Get(field).Str }
 
-// whom names the member with its legal name, where that is known.
+// whom returns the member's name, followed by its legal name if known.
 func (w *wording) whom() string {
 	if w.member != nil {
 		return fmt.Sprintf("%s (%s)", w.member.Name, w.member.LegalName)

@@ -6,7 +6,7 @@ import "slices"
 const (
 	Isolated  = "isolated"   // the readings contradict all others and are named as suspect
 	Sustained = "sustained"  // the mileage shifted to a new level and continued from there
-	Tied      = "tied"       // an equally heavy series contains a reading that this one omits
+	Tied      = "tied"       // another series has the same weight and includes an omitted reading
 	BothSides = "both_sides" // either side may be right
 )
 
@@ -17,10 +17,10 @@ type Break struct {
 	Kind        string
 	Why         string   // drop, too_fast or impossible_speed
 	From, To    string   // leaf hashes of the readings between which the mileage fell or jumped
-	Amount      int64    // mm between From and To, not negative
-	OneDay      bool     // both were read on one day, and From is not known to be the first
-	Readings    []string // leaf hashes of the readings left out
-	Against     []string // leaf hashes of the kept readings that contradict them
+	Amount      int64    // absolute distance between From and To, in mm
+	OneDay      bool     // From and To were read on the same day, in an unknown order
+	Readings    []string // leaf hashes of the readings omitted from the heaviest series
+	Against     []string // leaf hashes of the kept readings that contradict the omitted readings
 	Suggestions []Suggestion
 }
 
@@ -55,9 +55,9 @@ func (q *inquiry) findBreaks() {
 	}
 }
 
-// findSpeedBreaks adds a break for kept readings whose mileages are too far apart for the time between them. The
-// search for the heaviest series misses such a pair when one reading is within the error margin (slack) of a third.
-// Neither reading is named as suspect.
+// findSpeedBreaks adds a break wherever two kept readings imply an excessive speed. The search for the heaviest
+// series misses such a pair when one of the two is within the error margin (slack) of a third reading. Neither
+// reading is named as suspect.
 func (q *inquiry) findSpeedBreaks(part []*point) {
 	if len(part) == 0 {
 		return
@@ -154,8 +154,9 @@ func (q *inquiry) kindOf(part []*point, i, j int) string {
 	return Isolated
 }
 
-// outvoted reports whether part[k] is contradicted by two kept readings with different authors or days, or by one
-// that an arbitrator confirmed. A single ordinary reading is not enough, because it could be the wrong one.
+// outvoted reports whether enough kept readings contradict part[k]. It takes either two readings with different
+// authors or days, or one reading that an arbitrator confirmed. A single ordinary reading is not enough, because
+// that reading could itself be wrong.
 func (q *inquiry) outvoted(part []*point, k int) bool {
 	var first *point
 	for m, r := range part {
@@ -173,7 +174,7 @@ func (q *inquiry) outvoted(part []*point, k int) bool {
 }
 
 // peak reports whether part[k] is higher than the kept readings allow. A dip is always wrong, but a peak may be a
-// true reading that a rollback followed.
+// true reading taken before a rollback.
 func (q *inquiry) peak(part []*point, k int) bool {
 	for m, r := range part {
 		switch {
@@ -202,8 +203,8 @@ func (q *inquiry) compare(part []*point, a, b int) string {
 	return q.p.contradict(part[a], part[b])
 }
 
-// against returns the readings outside the run that contradict it, in order. If there are more than q.maxAgainst, it
-// returns the nearest.
+// against returns the readings that contradict the run part[i:j] and are outside it, in order. It returns at most
+// q.maxAgainst readings, preferring those nearest to the run.
 func (q *inquiry) against(part []*point, i, j int, kept bool) (rs []*point) {
 	look := func(m int) {
 		if kept && !part[m].Kept {

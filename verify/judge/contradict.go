@@ -45,8 +45,8 @@ func (p *Params) over(a, b *point, rate int64) bool {
 	return more(d, daySeconds, rate*kmMM, t)
 }
 
-// between is the time from a to b in seconds: exact when both times of day
-// are known, else the whole days between the dates.
+// between returns the time from a to b in seconds. The result is exact if both times of day are known. Otherwise it
+// counts whole days between the two dates.
 func between(a, b *point) int64 {
 	if !a.DateOnly && !b.DateOnly {
 		return max(a.Seconds-b.Seconds, b.Seconds-a.Seconds)

@@ -12,12 +12,12 @@ import (
 // Flag is an observation that does not affect the judgement's result.
 type Flag struct {
 	Code    string
-	Record  string // leaf hash; "" when it is about the vehicle
+	Record  string // leaf hash of the flagged record; "" if the flag concerns the whole vehicle
 	By      string // leaf hash of the decision, for confirmed_by_decision and corrected_after_report
-	Days    int64  // length of the period, for gap, jump and static
-	Seconds int64  // delay, for late, very_late and future_dated
-	Amount  int64  // distance in mm, for jump and static
-	Count   int64  // number of readings, for thinned
+	Days    int64  // length of the period, set for the codes "gap", "jump" and "static"
+	Seconds int64  // delay, set for the codes "late", "very_late" and "future_dated"
+	Amount  int64  // distance in mm, set for the codes "jump" and "static"
+	Count   int64  // number of readings, set for the code "thinned"
 }
 
 // flag adds the flags for readings, steps between readings, and the vehicle.
@@ -123,7 +123,7 @@ func (r *point) confirmed(code string) bool {
 	return r.rec != nil && slices.Contains(r.rec.Body.Get("confirmed").Strings(), code)
 }
 
-// flagDuplicates flags readings that repeat an earlier one's author, day, value and purpose.
+// flagDuplicates flags each reading that has the same author, day, value and purpose as an earlier reading.
 func (q *inquiry) flagDuplicates(add func(Flag)) {
 	type key struct {
 		author, purpose, unit string

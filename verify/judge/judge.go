@@ -25,7 +25,7 @@ type Entry struct {
 	Record *record.Record // nil when withheld
 }
 
-// Results.
+// Values of Outcome.Result.
 const (
 	NoJudgement            = "no_judgement"
 	Illogical              = "illogical"
@@ -39,8 +39,8 @@ type Judgement struct {
 	AsOf    int64 // ms since 1970 UTC
 	Rules   int64 // version of the rules
 	First   uint64
-	Last    uint64 // log indices of the first and the last entry
-	Entries int    // including withheld entries
+	Last    uint64 // log index of the last entry; First is the index of the first entry
+	Entries int    // number of entries, including withheld entries
 
 	Outcome
 	ShownOnly *Outcome // outcome for the visible records, if some are withheld
@@ -54,24 +54,24 @@ type Judgement struct {
 	Judged   int
 	Withheld int
 
-	AtLeast int64 // least distance covered in mm, assuming that no reading is too high
+	AtLeast int64 // minimum distance covered in mm, assuming that no reading is too high
 
 	// Readings lists all visible readings in event order, for timelines and charts. They are omitted from the JSON.
 	Readings []Reading
 
-	unrecorded int // number of replacements implied only by a reading's purpose
+	unrecorded int // number of odometer replacements known only from an after_replacement reading
 }
 
 // Outcome is a result and its reasons.
 type Outcome struct {
 	Result         string
 	Reasons        []string // reason codes; the first determines Result
-	WithoutDispute *Outcome // outcome ignoring the open dispute, if there is one
+	WithoutDispute *Outcome // what the outcome would be without the open dispute; nil if there is no dispute
 }
 
 // Correction is a reading whose effective value differs from the entered one.
 type Correction struct {
-	Record, By         string // leaf hashes: the reading, the decision
+	Record, By         string // leaf hashes of the reading (Record) and the decision (By)
 	Entered, Effective Value
 }
 
@@ -98,23 +98,23 @@ type inquiry struct {
 	p      Params
 	all    []*point          // every reading, in log order
 	byHash map[string]*point // first reading with each leaf hash
-	judged []*point          // in order: part, day, x
-	parts  [][]*point        // judged, by part
+	judged []*point          // judged readings, sorted by part, day and mileage
+	parts  [][]*point        // judged readings, grouped by part
 
 	created    *Entry // the first vehicle.created record
 	withheld   int
-	unattested bool // a replacement is unattested or lacks a readable value
-	rollovers  bool // a rollover is unattested or only implied
+	unattested bool // an odometer replacement lacks a readable value or another member's corroboration
+	rollovers  bool // a rollover was only inferred, or lacks another member's corroboration
 	ignored    []*event
-	coarse     int // readings left out by maxJudged
+	coarse     int // number of readings dropped to stay within maxJudged
 
 	breaks     []Break
 	maxAgainst int // maximum length of each break's Against list
 	out        *Judgement
 }
 
-// Judge evaluates a history as of asOf, the time of its closing seal in Unix milliseconds. It never fails: unusable
-// readings are listed but not judged.
+// Judge evaluates a history. The argument asOf is the time of the seal that closes the history, in Unix
+// milliseconds. Judge never fails: unusable readings are listed but not judged.
 func Judge(h *History, p Params, asOf int64) *Judgement {
 	q := &inquiry{h: h, p: p, out: &Judgement{AsOf: asOf, Rules: p.Rules, Entries: len(h.Entries)}}
 	if n := len(h.Entries); n > 0 {

@@ -22,16 +22,16 @@ type Params struct {
 
 	TolKMT, TolSMI                       int64 // tolerated decrease in metres, for readings in km and in miles
 	HalfExact, Half10, Half100, Half1000 int64 // half the rounding step, in the reading's unit
-	Rate, RateImpossible                 int64 // km a day
-	JumpDistance, JumpYear, JumpDays     int64 // miles, miles a year, days
-	StaticDays, StaticDistance           int64 // days, miles
-	GapDays                              int64 // days
-	RolloverFloor                        int64 // per cent of the odometer's range
-	AttestDays                           int64 // days
-	Late, VeryLate, Future               int64 // seconds
-	OBD, Telematics, Photo, Visual       int64 // weights by source
+	Rate, RateImpossible                 int64 // implausible and impossible speeds, in km per day
+	JumpDistance, JumpYear, JumpDays     int64 // jump thresholds, in miles, miles per year and days
+	StaticDays, StaticDistance           int64 // thresholds for an unmoving odometer, in days and miles
+	GapDays                              int64 // longer periods between readings are flagged as gaps
+	RolloverFloor                        int64 // minimum reading before a rollover, in per cent of the odometer's range
+	AttestDays                           int64 // maximum age of a reading that attests a replacement or rollover
+	Late, VeryLate, Future               int64 // thresholds for late and future-dated records, in seconds
+	OBD, Telematics, Photo, Visual       int64 // weight of a reading from each source
 	Document, Estimate                   int64
-	WeightConfirmed, WeightAdmitted      int64 // weights given by decisions
+	WeightConfirmed, WeightAdmitted      int64 // weights of readings that a decision confirmed or admitted
 }
 
 // knobs lists the parameters that the rules can set. Values are clamped to their range, which keeps sums within 64
@@ -70,7 +70,7 @@ var knobs = []struct {
 	{"weight_admitted", 1, 1, 1_000, func(p *Params) *int64 { return &p.WeightAdmitted }},
 }
 
-// DefaultParams returns version 1 of the parameters, by their codes.
+// DefaultParams returns the default (version 1) parameters, keyed by code.
 func DefaultParams() map[string]int64 {
 	m := map[string]int64{}
 	for _, k := range knobs {
@@ -103,7 +103,7 @@ func unitMM(unit string) int64 {
 	return 0
 }
 
-// tol is the drop tolerance of a reading in mm.
+// tol returns the largest tolerated decrease, in mm, for a reading in the given unit.
 func (p *Params) tol(unit string) int64 {
 	if unit == "SMI" {
 		return p.TolSMI * metreMM

@@ -10,7 +10,7 @@ import (
 type Value struct {
 	Value     int64
 	Unit      string // KMT or SMI
-	EventTime string // with offset
+	EventTime string // timestamp with UTC offset
 }
 
 // Values of Reading.Status.
@@ -19,8 +19,8 @@ const (
 	Unreadable = "unreadable"   // the odometer could not be read
 	NoOdometer = "no_odometer"  // the vehicle has no odometer
 	Excluded   = "excluded"     // excluded by a decision
-	NotWeighed = "not_weighed"  // its source has no weight: shown, never judged
-	Thinned    = "thinned"      // represented by other readings from the same author and period
+	NotWeighed = "not_weighed"  // displayed but not judged, because its source has zero weight
+	Thinned    = "thinned"      // skipped in favour of other readings from the same author and period
 	OutOfRange = "out_of_range" // the value or time is outside the range that records allow
 )
 
@@ -29,7 +29,7 @@ type Reading struct {
 	Hash     string // hex leaf hash; for admitted evidence, the decision's hash
 	Index    uint64 // log index; for reattributed and admitted readings, the decision's index
 	Author   string
-	Source   string // visual, photo, obd, telematics, document, estimate; "" when admitted
+	Source   string // visual, photo, obd, telematics, document or estimate; "" for off-log evidence
 	Rounding string // exact, rounded_10, ...
 	DateOnly bool   // the time of day is unknown
 
@@ -38,41 +38,41 @@ type Reading struct {
 
 	Day     int64 // local date of Effective, in days since 1970-01-01
 	Seconds int64 // time of Effective, in Unix seconds
-	X       int64 // total distance within the part in mm, including replaced odometers
-	Missing int64 // mm removed by a decided rollback; included in X
-	Segment int   // number of replacements and rollovers before it
+	X       int64 // total distance in mm, including replaced odometers within the same part
+	Missing int64 // mm lost in a rollback that an arbitrator established; included in X
+	Segment int   // number of odometer replacements and rollovers before this reading
 	Part    int   // readings are comparable only within the same part
 	Weight  int64
 
 	Status    string
-	By        string // leaf hash of the decision that changed, excluded, confirmed or admitted it
+	By        string // leaf hash of the decision that changed, excluded, confirmed or admitted the reading
 	Corrected bool
-	Confirmed bool // an arbitrator found it actual
+	Confirmed bool // an arbitrator ruled that the reading is the actual mileage
 
-	Kept      bool // in every heaviest series
+	Kept      bool // the reading belongs to every heaviest series; see the package comment
 	Named     bool // identified as the suspect reading in an isolated break
-	BothSides bool // on one side of a break that names no suspect
+	BothSides bool // the reading is part of a contradiction in which either side may be right
 }
 
-// Offset returns the millimetres by which X exceeds the displayed value, because of replacements, rollovers or a
-// decided rollback.
+// Offset returns the millimetres by which X exceeds the displayed value. The difference comes from odometer
+// replacements, rollovers or a rollback that an arbitrator established.
 func (r *Reading) Offset() int64 { return r.X - r.Effective.Value*unitMM(r.Effective.Unit) }
 
 // point is a reading under judgement.
 type point struct {
 	Reading
-	entry   *Entry // nil if a decision brought the reading in
+	entry   *Entry // nil if a decision added the reading
 	rec     *record.Record
 	reason  string // reason for an exclusion
 	how     string // cases.Admitted or cases.Reattributed
 	zone    time.Time
-	mm      int64 // Effective in mm, without any offset
+	mm      int64 // the effective value in mm, without any offset
 	half    int64 // half the rounding step, mm
-	slack   int64 // half the tolerance and half the rounding step, mm
-	off     int64 // x - mm
-	low, up int64 // x ∓ slack
+	slack   int64 // error margin in mm: half the tolerance plus half the rounding step
+	off     int64 // offset that is added to the field mm to give X
+	low, up int64 // X minus slack and X plus slack
 	settled bool  // contradicts no other reading in its part
-	some    bool  // in at least one heaviest series
+	some    bool  // the reading belongs to at least one heaviest series
 }
 
 // setTime sets the effective time.

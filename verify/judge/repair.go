@@ -31,12 +31,13 @@ const maxSuggestions = 3
 type candidate struct {
 	typo.Candidate
 	x       int64
-	outside bool  // fits only within a neighbour's slack
-	off     int64 // mm from the straight line between the neighbours
+	outside bool  // the value agrees with a neighbour only because of the error margin
+	off     int64 // distance in mm from the value interpolated between the neighbours
 }
 
-// repairs lists the values that differ from part[k] by one entry error and contradict no neighbour, best first. A
-// missing final digit is assumed to be 0, because people round and the true digit cannot be known.
+// repairs suggests values that the author of part[k] may have intended, best first. Each value differs from the
+// reading by one entry error and contradicts no neighbour. A missing final digit is assumed to be 0, because people
+// round and the true digit cannot be known.
 func (q *inquiry) repairs(part []*point, k int) []Suggestion {
 	n := q.neighboursOf(part, k)
 	var fits []candidate
@@ -120,7 +121,7 @@ func (q *inquiry) contradicting(a, b *point) bool {
 	return q.p.contradict(a, b) != ""
 }
 
-// fit scores a candidate against the neighbours. It returns false if one of them contradicts it.
+// fit scores a candidate against the neighbours. It returns false if any neighbour contradicts the candidate.
 func (q *inquiry) fit(r *point, n neighbours, c *candidate) bool {
 	m := *r
 	m.place(&q.p, c.Value, c.Unit)

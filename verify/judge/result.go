@@ -1,6 +1,6 @@
 package judge
 
-// conclude sets the result, the reasons and the least distance.
+// conclude sets the result, the reasons and the minimum distance covered.
 func (q *inquiry) conclude() {
 	o := q.out
 	o.Breaks, o.Judged, o.Withheld = q.breaks, len(q.judged), q.withheld
@@ -57,8 +57,7 @@ func (q *inquiry) twoDays() bool {
 	return false
 }
 
-// newlyImported reports whether the car came from abroad and has fewer than
-// two judged readings since.
+// newlyImported reports whether the car was imported and has had fewer than two judged readings since the import.
 func (q *inquiry) newlyImported() bool {
 	if q.created == nil || q.created.Record.Body.Get("imported").Int != 1 {
 		return false
@@ -74,9 +73,9 @@ func (q *inquiry) newlyImported() bool {
 	return since < 2
 }
 
-// atLeast returns the least distance covered in mm, assuming that no reading is too high. It is the highest reading
-// that is not suspect, plus the distance driven after a sustained decrease. After a replacement with an unknown
-// final value, only the new odometer's increase is added.
+// atLeast returns the minimum distance covered in mm, assuming that no reading is too high. The result is the
+// highest reading that is not suspect, plus the distance driven after a sustained decrease. If a replaced odometer's
+// final value is unknown, only the distance driven on the new odometer is added.
 func (q *inquiry) atLeast() int64 {
 	sustained := map[string]bool{}
 	for _, b := range q.breaks {

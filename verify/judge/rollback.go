@@ -7,15 +7,15 @@ import (
 	"github.com/milepost-log/milepost/verify/cases"
 )
 
-// level is the shortfall of an odometer that a dispute found to be wound back. The decision corrects specific
-// readings, but other readings of the same odometer remain too low by this amount.
+// level describes a rollback that a dispute established. The decision corrects only specific readings. Other
+// readings of the same odometer remain too low by the distance removed, which is called the shortfall.
 type level struct {
-	anchor  point // the decided reading, at its corrected mileage
-	missing int64 // mm
+	anchor  point // the reading that the decision concerns, at its corrected mileage
+	missing int64 // the shortfall in mm
 }
 
-// raise adds the distance that a decided rollback removed (the shortfall) to the readings that are still too low.
-// Readings taken after the odometer was restored are unchanged.
+// raise adds the shortfall of each established rollback to the readings that are still too low. Readings taken after
+// the odometer was restored are unchanged.
 func (q *inquiry) raise() {
 	if len(q.h.RolledBack) == 0 {
 		return
@@ -51,7 +51,7 @@ func (q *inquiry) raise() {
 			}
 			if anchor != nil && r.By == "" && r.Missing == 0 && q.p.below(anchor, r, missing) {
 				lift(r, missing)
-				if r.X > anchor.X { // otherwise it is an entry error or a further rollback
+				if r.X > anchor.X { // a reading that is still lower is an entry error or another rollback
 					anchor = r
 				}
 			}
@@ -62,8 +62,8 @@ func (q *inquiry) raise() {
 	}
 }
 
-// below reports whether r is lower than an earlier reading, and adding the shortfall to r would not make the step
-// between them too fast.
+// below reports whether the shortfall should be added to r. That is so if r is lower than the earlier reading and
+// the raised value would not imply an excessive speed.
 func (p *Params) below(before, r *point, missing int64) bool {
 	return r.up < before.low && !p.tooFast(before, r.higher(missing))
 }
@@ -74,7 +74,7 @@ func (r *point) higher(mm int64) *point {
 	return &h
 }
 
-// levels lists the decided rollbacks in a part, by day.
+// levels lists the rollbacks that decisions have established in a part, sorted by day.
 func (q *inquiry) levels(part []*point) (levels []level) {
 	for _, e := range q.h.Effects {
 		r := q.byHash[e.Target]
@@ -108,8 +108,8 @@ func (l *level) follow(before *level, part []*point) {
 	}
 }
 
-// fallTo estimates the least size of a rollback when the decision excluded r without giving a value. It measures
-// from the last reading that agrees with its predecessor.
+// fallTo estimates the minimum size of a rollback when the decision excluded r without giving a true value. It
+// measures the decrease from the last reading that is consistent with the reading before it.
 func (q *inquiry) fallTo(part []*point, r *point) int64 {
 	k, lowest := firstOf(part, r.Day)-1, r.X
 	for ; k > 0 && q.p.contradict(part[k-1], part[k]) != ""; k-- {

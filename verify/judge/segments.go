@@ -93,14 +93,14 @@ func deduplicate(es []*event) []*event {
 	return once
 }
 
-// unrecorded adds the replacements implied by an after_replacement reading that has no replacement record yet. The
-// old odometer's final value is unknown for these.
+// unrecorded infers an odometer replacement from each after_replacement reading that has no replacement record yet.
+// For such a replacement, the old odometer's final value is unknown.
 func (q *inquiry) unrecorded(es []*event) []*event {
 	first := func(r *point) bool { return r.rec != nil && r.rec.Body.Get("purpose").Str == "after_replacement" }
 	if len(es) == 0 && !slices.ContainsFunc(q.all, first) {
 		return es
 	}
-	var all []*point // by day and mileage
+	var all []*point // judged readings, sorted by day and mileage
 	for _, r := range q.all {
 		if r.Status == Judged {
 			all = append(all, r)
@@ -124,7 +124,7 @@ func (q *inquiry) unrecorded(es []*event) []*event {
 		if recorded[r.Day] || !first(r) {
 			continue
 		}
-		last := all[firstOf(all, r.Day+1)-1] // highest reading of this day, or else of the previous one
+		last := all[firstOf(all, r.Day+1)-1] // this day's highest reading; if that is r, use an earlier day
 		if before := firstOf(all, r.Day); last.mm == r.mm && before > 0 {
 			last = all[before-1]
 		}
@@ -199,8 +199,8 @@ func (e *event) apart(p *Params) bool {
 
 func distance(a, b *point) int64 { return max(a.mm-b.mm, b.mm-a.mm) }
 
-// layOut converts the readings of all the vehicle's odometers to one scale and sorts them. A replacement with an
-// unknown value starts a new part.
+// layOut converts the readings of all the vehicle's odometers to one scale and sorts them. A replacement starts a
+// new part if the value of the old or new odometer is unknown.
 func (q *inquiry) layOut() {
 	es := q.events()
 	offs, parts := make([]int64, len(es)+1), make([]int, len(es)+1)
@@ -245,13 +245,13 @@ func (q *inquiry) layOut() {
 	}
 }
 
-// near is the largest difference in dates at which the time of day can still change the order. Time zone offsets
-// differ by up to 28 hours.
+// Two events whose local dates differ by up to near days may have happened in either order, because time zone
+// offsets differ by up to 28 hours.
 const near = 2
 
 // segments counts the odometer events that precede each reading.
 func (q *inquiry) segments(es []*event) {
-	for _, e := range es { // referenced readings stay on their side of the event, whatever their dates
+	for _, e := range es { // an event's own before and after readings retain that order, whatever their dates
 		if e.before != nil && e.before.Day > e.day+near {
 			e.before.Segment--
 		}
@@ -269,8 +269,8 @@ func (q *inquiry) segments(es []*event) {
 	}
 }
 
-// attested reports whether another member read the odometer shortly before the event and agrees with its final
-// value. rs holds that odometer's readings.
+// attested reports whether another member's reading, taken shortly before the event, agrees with the odometer's
+// final value. The argument rs holds that odometer's readings.
 func (q *inquiry) attested(e *event, rs []*point, off int64) bool {
 	if e.before == nil || e.replaced && e.after == nil {
 		return false
@@ -308,8 +308,9 @@ func (q *inquiry) order() {
 	}
 }
 
-// imply finds unrecorded rollovers of a five-digit odometer: a decrease near the end of the range that disappears
-// when 100,000 is added. It is not a rollover if the next reading returns to the old level too soon.
+// imply finds unrecorded rollovers of a five-digit odometer. A rollover appears as a decrease from near the end of
+// the range, and adding 100,000 removes the decrease. The decrease is not treated as a rollover if the next reading
+// returns to the old level too soon.
 func (q *inquiry) imply(part []*point) {
 	const span, floor = 100_000, 90_000
 	var last *point // highest reading on earlier days

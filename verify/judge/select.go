@@ -123,7 +123,7 @@ func (r *point) replace(e cases.Effect) {
 		if t, err := record.ParseTime(e.EventTime); err == nil {
 			h, m, s := t.Clock()
 			v.EventTime = e.EventTime
-			// A decided time has no precision field, so midnight is treated as a date only.
+			// A time set by a decision has no precision field, so midnight means that only the date is known.
 			r.setTime(t, r.DateOnly || h == 0 && m == 0 && s == 0)
 		}
 	}
@@ -250,8 +250,8 @@ func (q *inquiry) coarsen(of func(*point) (group, bool), both func(*point)) {
 	}
 }
 
-// stronger reports whether a should represent a group instead of the equal reading b. It prefers greater weight,
-// then the earlier event.
+// stronger chooses between two readings of equal value, and reports whether the first should represent their group.
+// It prefers greater weight, then the earlier event.
 func stronger(a, b *point) bool {
 	switch {
 	case a.Confirmed != b.Confirmed:

@@ -6,11 +6,13 @@ const unitOfWeight = 1 << 20
 // series finds the consistent sets of a part's readings that have the greatest total weight. It marks the readings
 // that are in some or all of these sets.
 //
-// Each reading stands for the interval from low to up. A set is consistent if a non-decreasing mileage passes
-// through every interval. Formally, for each reading b, let a be the earlier reading with the greatest low. Then
-// up(b) >= low(a) must hold, and the step from a to b must not be too fast. Such a set consists of a path through
-// readings with increasing low, plus the readings that each step skips but that are within the slack of its first
-// reading.
+// Each reading r represents the interval [r.low, r.up]. A set is consistent if a non-decreasing mileage passes
+// through every interval. Formally, for each reading B, let A be the earlier reading with the greatest lower bound.
+// Then B.up >= A.low must hold, and the step from A to B must not be too fast.
+//
+// The search represents such a set as a path through readings with increasing lower bounds. A step of the path may
+// skip readings. A skipped reading still belongs to the set if it is within the slack of the reading at which the
+// step starts.
 func (q *inquiry) series(part []*point) {
 	if q.consistent(part) {
 		for _, r := range part {
@@ -32,7 +34,7 @@ func (q *inquiry) series(part []*point) {
 	behind := make([]int64, n+1) // G: greatest weight from each reading to the end
 	crossed := make([]bool, n)   // some heaviest set omits the reading
 	for i := n - 1; i >= 0; i-- {
-		best, furthest := int64(-1), 0 // the furthest step with the greatest gain
+		best, furthest := int64(-1), 0 // greatest gain, and the furthest reading that achieves it
 		q.edges(part, ls, i, func(j int, gain int64) {
 			if g := gain + behind[j]; g >= best {
 				best, furthest = g, j
@@ -79,12 +81,12 @@ func (q *inquiry) consistent(part []*point) bool {
 	return true
 }
 
-// settle marks the readings that contradict no other. Every heaviest set contains them, so the search need not try
-// steps that skip one. The work is then quadratic only around contradictions.
+// settle marks the readings that contradict no other reading. Every heaviest set contains these readings, so the
+// search never needs to skip them. The work is then quadratic only around contradictions.
 func (q *inquiry) settle(part []*point) {
 	n := len(part)
 	least := make([]int64, n) // running minimum of X, allowing for rounding
-	high := part[0].low       // greatest low among earlier readings
+	high := part[0].low       // greatest lower bound among earlier readings
 	for i, r := range part {
 		r.settled = r.up >= high
 		high = max(high, r.low)
@@ -93,7 +95,7 @@ func (q *inquiry) settle(part []*point) {
 			least[i] = min(least[i], least[i-1])
 		}
 	}
-	up := part[n-1].up // least up among later readings
+	up := part[n-1].up // smallest upper bound among later readings
 	for i := n - 1; i >= 0; i-- {
 		r := part[i]
 		r.settled = r.settled && r.low <= up
@@ -106,8 +108,8 @@ func (q *inquiry) settle(part []*point) {
 	}
 }
 
-// never reports whether the step to r is certain not to be too fast. The result applies to a step from any reading
-// that has a mileage of at least x and was taken on or before day.
+// never is a shortcut for the speed check. If it returns true, r can be reached at a plausible speed from every
+// reading of x or more that was taken on or before the given day.
 func (p *Params) never(x, day int64, r *point) bool {
 	return r.X-r.half-x <= min(p.Rate, p.RateImpossible)*kmMM*max(1, r.Day-day-3)
 }
@@ -130,8 +132,8 @@ func lanes(part []*point) []lane {
 	return ls
 }
 
-// edges calls f with the gain of each step from reading i to a later reading or to the end. It stops at the first
-// settled reading.
+// edges calls f for each possible step from reading i to a later reading or to the end, and passes the weight that
+// the step gains. It stops at the first settled reading.
 func (q *inquiry) edges(part []*point, ls []lane, i int, f func(j int, gain int64)) {
 	a := ls[i]
 	band := int64(0)

@@ -14,7 +14,7 @@ import (
 type Warning struct {
 	Code        string
 	Text        string
-	Against     []string     // leaf hashes of the readings that it contradicts
+	Against     []string     // leaf hashes of the readings that the new record contradicts
 	Suggestions []Suggestion // probable intended values, best first
 }
 
@@ -30,8 +30,8 @@ const (
 
 var codeOf = map[string]string{Drop: WarnDrop, TooFast: WarnRate, ImpossibleSpeed: WarnRateImpossible}
 
-// Warn returns the breaks and flags that adding a record would cause. The record is judged as if it were logged when
-// it was signed.
+// Warn returns warnings about the breaks and flags that a new record would cause. It uses the record's signing time
+// as the log time.
 func Warn(h *History, r *record.Record, p Params) []Warning {
 	hash := hex.EncodeToString(r.Hash[:])
 	entry := Entry{Time: r.Captured.UnixMilli(), Hash: hash, Record: r}
@@ -64,7 +64,7 @@ func Warn(h *History, r *record.Record, p Params) []Warning {
 		}
 	}
 	for _, c := range []struct{ typ, reason, code string }{{replacedType, "02", WarnReplacement}, {rolloverType, "01", WarnRollover}} {
-		alreadyReported := before.gives(c.reason) && before.unrecorded <= after.unrecorded // unless this record documents the implied replacement
+		alreadyReported := before.gives(c.reason) && before.unrecorded <= after.unrecorded // false if r documents an inferred replacement
 		if r.Type == c.typ && after.gives(c.reason) && !alreadyReported {
 			ws = append(ws, Warning{Code: c.code, Text: "no other member has logged a reading of the odometer shortly before"})
 		}

@@ -8,10 +8,10 @@ import (
 	"github.com/milepost-log/milepost/record"
 )
 
-// This file holds the English descriptions of a judgement that warnings, terminal output and reports share. Reasons
-// and break texts are sentences; the rest are phrases.
+// This file holds the English descriptions of a judgement. Warnings, terminal output and reports all use them.
+// Reasons and break texts are sentences; the rest are phrases.
 
-// Mileage writes a length in a unit, KMT or SMI: "128,400 km".
+// Mileage formats a distance in the given unit (KMT or SMI), such as "128,400 km".
 func Mileage(unit string, mm int64) string { return mileage(unit, In(unit, mm)) }
 
 func mileage(unit string, n int64) string {
@@ -109,12 +109,13 @@ func (b *Break) Text() string {
 	return undecided
 }
 
-// Sides returns the leaf hashes of the readings on the two sides of a break that names no reading as suspect.
+// Sides returns the leaf hashes of the readings on each side of a break. It is meant for breaks in which no reading
+// is named as suspect.
 func (b *Break) Sides() (one, other []string) {
 	if len(b.Against) > 0 {
 		return b.Readings, b.Against
 	}
-	// The run contradicts itself, so split it at the change.
+	// The omitted readings contradict each other, so split them where the mileage falls or jumps.
 	i := slices.Index(b.Readings, b.From) + 1
 	return b.Readings[:i], b.Readings[i:]
 }

@@ -43,7 +43,7 @@ func Answers(a *answers.Answers, unit Unit) (out []Answer) {
 	for i := range a.Leases {
 		add("Lease", w.lease(&a.Leases[i]))
 	}
-	if len(a.Leases) == 0 && a.LeaseKM > 0 { // without this line the reader would assume there is no excess
+	if len(a.Leases) == 0 && a.LeaseKM > 0 { // otherwise the reader would assume that the allowance was met
 		add("Lease", []string{"the history shows no lease to compare with the " + w.km(a.LeaseKM) + " allowance"})
 	}
 	var silent []string
@@ -65,7 +65,7 @@ func Answers(a *answers.Answers, unit Unit) (out []Answer) {
 	return out
 }
 
-// answersText writes the answers below the inference of the mileage.
+// answersText formats the answers, which are printed after the mileage judgement.
 func answersText(a *answers.Answers, unit Unit) string {
 	parts := Answers(a, unit)
 	if len(parts) == 0 {
@@ -124,8 +124,8 @@ func coverState(c *answers.Cover) string {
 	return coverStates[c.State]
 }
 
-// CoverAtFailure describes the state of the covers at the failure date of the warranty claim with a leaf hash. It
-// returns "" for any other record.
+// CoverAtFailure describes the warranty cover on a claim's failure date. The leaf hash identifies the claim. The
+// result is "" if that record is not a warranty claim.
 func CoverAtFailure(a *answers.Answers, hash string, unit Unit) string {
 	if a == nil || a.Claim(hash) == nil {
 		return ""

@@ -32,7 +32,7 @@ func Campaign(c *verify.Campaign) (out []Answer) {
 				open++
 			}
 		}
-		if all := len(r.Vehicles); all > 0 { // before the lists, which may be long
+		if all := len(r.Vehicles); all > 0 { // print the totals first, because the lists may be long
 			a.Lines = append(a.Lines, fmt.Sprintf("%s carried out or lifted, %s still open", record.Thousands(int64(all-open)), record.Thousands(int64(open))))
 		}
 		for _, g := range byState(r.Vehicles) {

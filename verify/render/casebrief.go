@@ -19,12 +19,12 @@ type Brief struct {
 	AsOf     int64
 	Zone     *time.Location // the reader's time zone
 	Results  []verify.Result
-	Openings []record.Opening // openings of amounts
+	Openings []record.Opening // openings that reveal the committed amounts
 	Unit     Unit
 }
 
 // List summarises each case: its vehicle, subject, state, next step and amounts. Cases that await the reader come
-// first, and closed ones last. oneCar omits the VIN.
+// first, and closed cases come last. If oneCar is true, the VIN is omitted.
 func (b *Brief) List(list []cases.Status, oneCar bool) string {
 	order := func(c *cases.Status) int {
 		switch {
@@ -116,7 +116,8 @@ func (l *caseList) documents(c *cases.Status) {
 	}
 }
 
-// next writes the reader's next step, or else the party that the case is waiting for, with the deadline.
+// next writes the reader's next step and its deadline. If the reader has nothing to do, it names the party that the
+// case is waiting for.
 func (b *Brief) next(l *caseList, c *cases.Status) {
 	makers := b.Makers(c.Subject)
 	own, all := c.Turn(&b.Reader, makers, b.AsOf), c.Turn(nil, makers, b.AsOf)
@@ -156,7 +157,7 @@ func (b *Brief) moment(ms int64) string {
 	return time.UnixMilli(ms).In(b.Zone).Format("Mon 2006-01-02 15:04")
 }
 
-// amounts lists the amounts in a case for which there are openings, and counts the rest.
+// amounts lists a case's disclosed amounts and counts those that have no opening.
 func (b *Brief) amounts(c *cases.Status) string {
 	var shown []string
 	sealed := 0

@@ -51,7 +51,7 @@ func CasesJSON(subject string, size uint64, asOf int64, list []cases.Status) []b
 	}
 	b, err := json.MarshalIndent(out, "", "  ")
 	if err != nil {
-		panic(err) // plain data only
+		panic(err) // unreachable: the value contains only plain data
 	}
 	return append(b, '\n')
 }

@@ -191,7 +191,7 @@ func (in *inference) clock(c *cases.Status, t *cases.ClockStatus) {
 	switch {
 	case who != "the arbitrator":
 	case len(c.Decisions) > 0:
-		who = c.Decisions[0].By.Member // may differ from the named arbitrator if that one missed the final deadline
+		who = c.Decisions[0].By.Member // another arbitrator may have decided after the final deadline
 	case c.Arbitrator != "":
 		who = c.Arbitrator
 	}

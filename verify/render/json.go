@@ -108,7 +108,8 @@ func JSON(r *verify.Report, unit Unit) *Report {
 		out.Code, out.Reason, out.Hint = fault.Code(r.Failure), r.Failure.Error(), fault.Hint(r.Failure)
 	}
 	if h := r.Head; h != nil {
-		// A later checkpoint can vouch for an old file, but does not change its date.
+		// Use r.AsOf rather than the checkpoint's time. A later checkpoint can authenticate an old file, but does
+		// not make the file more recent.
 		out.TreeSize, out.Root, out.AsOf = h.Size, verify.Hex(h.Root), seconds(r.AsOf)
 		for _, c := range h.Cosigners {
 			out.Cosigners = append(out.Cosigners, Cosigner{c.Name, c.Signed, seconds(c.Time)})

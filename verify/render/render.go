@@ -51,7 +51,7 @@ func Text(r *verify.Report, unit Unit) string {
 		return b.String()
 	}
 	story := Timeline(r.Results, r.Meaning, unit)
-	if r.Campaign != nil { // a timeline would repeat each of many vehicles
+	if r.Campaign != nil { // a timeline would be too long, because it would list every vehicle
 		story = CampaignText(r.Campaign)
 	}
 	for _, part := range []string{story, Authors(r.Results), Inference(r.Meaning, r.Results, unit)} {
@@ -63,7 +63,8 @@ func Text(r *verify.Report, unit Unit) string {
 	return b.String()
 }
 
-// Authors lists the legal names and kinds of the visible records' authors. It returns "" if they are unknown.
+// Authors lists the legal name and kinds of each member that wrote a visible record. It returns "" if these members
+// are unknown.
 func Authors(results []verify.Result) string {
 	lines := map[string]string{}
 	for _, e := range results {

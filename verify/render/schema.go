@@ -15,7 +15,7 @@ func Schema() []byte {
 	s["title"] = "the report of milepost verify --json"
 	out, err := json.MarshalIndent(s, "", "  ")
 	if err != nil {
-		panic(err) // plain data only
+		panic(err) // unreachable: the schema contains only plain data
 	}
 	return append(out, '\n')
 }

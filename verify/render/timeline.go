@@ -24,8 +24,8 @@ const (
 // mostDetails limits the details shown per record. The evidence report shows all.
 const mostDetails = 5
 
-// Timeline writes one line per record, followed by its details and marks. Vehicle records are in event order, with
-// withheld ones at their log time; other histories are in log order. m may be nil.
+// Timeline writes one line per record, followed by its details and marks. Vehicle records are sorted by event time,
+// or by log time if they are withheld. Other histories are in log order. The Meaning may be nil.
 func Timeline(results []verify.Result, m *verify.Meaning, unit Unit) string {
 	return timelines(results, timeline{unit: unit, meaning: m})
 }
@@ -98,17 +98,17 @@ func Happened(e verify.Result) time.Time {
 // timeline accumulates lines. Consecutive late entries logged on the same day share one remark, so that an import is
 // reported once.
 type timeline struct {
-	missing map[[32]byte]int // attachments not yet uploaded, by leaf hash
+	missing map[[32]byte]int // maps a record's leaf hash to the number of attachments not yet uploaded
 	unit    Unit
 	meaning *verify.Meaning
 	hashes  bool
 
 	lines []string
-	late  []lateness // late entries that await their shared remark
+	late  []lateness // late entries for which the shared remark has not been written yet
 }
 
 type lateness struct {
-	entered string // day
+	entered string // day on which the record was logged
 	delay   time.Duration
 }
 
@@ -226,8 +226,8 @@ func (t *timeline) describe(r *record.Record) (what, mileage string) {
 	return what, t.unit.Of(r, mileage)
 }
 
-// remarks returns an entry's annotations, with lateness separate so that it can be grouped. A decision's reasons are
-// quoted, so that they cannot be mistaken for milepost's own remarks.
+// remarks returns an entry's annotations. Lateness is returned separately, so that several late entries can share
+// one remark. A decision's reasons are quoted, so that they cannot be mistaken for milepost's own remarks.
 func (t *timeline) remarks(e verify.Result) (late *lateness, remarks []string) {
 	if reasons := e.Record.Body.Get("reasons"); e.Record.Def != nil && reasons.Kind == jcs.String {
 		remarks = append(remarks, "reasons given: \""+strings.ReplaceAll(reasons.Str, "\"", "'")+"\"")

@@ -14,7 +14,7 @@ type Unit string
 
 // The units. The zero Unit is AsEntered.
 const (
-	AsEntered  Unit = ""    // each mileage in the unit that its author read it in
+	AsEntered  Unit = ""    // show each mileage in the unit in which it was entered
 	Kilometres Unit = "KMT" // UN/CEFACT recommendation 20
 	Miles      Unit = "SMI"
 )
@@ -69,7 +69,7 @@ func (u Unit) Far(j *judge.Judgement) Unit {
 	return u
 }
 
-// Of formats a record's mileage in the reader's unit. mileage is the text that Describe returned.
+// Of formats a record's mileage in the reader's unit. The argument mileage is the text that Describe returned.
 func (u Unit) Of(r *record.Record, mileage string) string {
 	if mileage == "" {
 		return ""

@@ -1,8 +1,8 @@
-// Package sketch lays out a simple mileage chart for buyers. It shows any decrease and the least distance covered.
-// The evidence report has a more detailed chart.
+// Package sketch lays out a simple mileage chart for buyers. It shows any decrease in mileage and the minimum
+// distance that the car has covered. The evidence report has a more detailed chart.
 //
-// The chart reflects the verdict and uses its language. The package produces no markup: a page draws each Mark,
-// using its kind as the CSS class.
+// The chart reflects the verdict and is labelled in the same language. The package produces no markup: a page draws
+// each Mark, using its kind as the CSS class.
 package sketch
 
 import (
@@ -52,7 +52,7 @@ type point struct {
 	odd   string // message ID of an outlier's caption; "" for a point on the line
 }
 
-// Of draws the readings of a checked file; nil if there are fewer than two.
+// Of draws the readings of a checked file. It returns nil if there are fewer than two readings.
 func Of(r *verify.Report, a *buyer.Answer) *Plot {
 	if r.Found == nil || a == nil || len(a.Reasons) == 0 {
 		return nil
@@ -76,14 +76,14 @@ type plotter struct {
 	lang     locale.Language
 	unit     string
 	points   []point
-	from, to int64 // days
-	max      int64 // mm
+	from, to int64 // range of the horizontal axis, in days since 1970
+	max      int64 // top of the vertical axis, in mm
 	falls    int64 // largest decrease, in mm
 	out      Plot
 }
 
-// gather collects the judged readings in time order. After a decided rollback, it uses the values that the odometer
-// displayed.
+// gather collects the judged readings in time order. If an arbitrator has found a rollback, it uses the values that
+// the odometer displayed.
 func (p *plotter) gather(analysis *mileage.Analysis) {
 	asShown := p.a.Reasons[0].Code == "turned_back"
 	for i := range p.m.Judgement.Readings {
@@ -139,13 +139,13 @@ func (p *plotter) text(kind string, x, y int, text string, end bool) {
 	p.add(Mark{Kind: kind, X: x, Y: y, Text: text, End: end})
 }
 
-// rows draws lines at round mileages.
+// rows draws horizontal grid lines at round mileages.
 func (p *plotter) rows() {
 	length := judge.Length(p.unit)
 	most := p.max / length
 	step := int64(1)
 	for power := int64(1); most/step > mostRows; power *= 10 {
-		for _, n := range []int64{10, 20, 25, 50} { // tenths of the power
+		for _, n := range []int64{10, 20, 25, 50} { // try steps of 1, 2, 2.5 and 5 times the power of ten
 			if step = max(1, n*power/10); most/step <= mostRows {
 				break
 			}
@@ -214,7 +214,7 @@ func (p *plotter) draw() {
 	p.last(before, fellTo)
 }
 
-// goal marks the least distance covered.
+// goal marks the minimum distance that the car has covered.
 func (p *plotter) goal(peak *point) {
 	if p.a.CoveredAtLeastKM == nil || peak == nil {
 		return
@@ -255,12 +255,12 @@ func (p *plotter) last(pt, fellTo *point) {
 		p.text("last", min(pt.x+6, edge), y, label, pt.x > 120)
 		return
 	}
-	for _, low := range p.points { // move below the nearby points
+	for _, low := range p.points { // move the label below the nearby points
 		if low.x > edge-80 {
 			y = max(y, low.y+20)
 		}
 	}
-	if y > bottom-24 { // no space below, so move above
+	if y > bottom-24 { // there is no space below, so put the label above the point
 		y = pt.y - 31
 	}
 	p.text("last", edge, y, label, true)

@@ -12,11 +12,11 @@ type tally struct {
 	injected int
 	silent   int // the error contradicts no other reading
 	visible  int
-	named    int // only the wrong reading was named
-	listed   int // listed on one of two sides
-	wrong    int // an honest reading was named
+	named    int // only the wrong reading was named as suspect
+	listed   int // the wrong reading was listed on one side of a break
+	wrong    int // an honest reading was named as suspect
 	missed   int // contradicts another reading but was not reported
-	repaired int // named, with the true value among the first three suggestions
+	repaired int // the wrong reading was named, and the first three suggestions include the true value
 }
 
 func (t *tally) add(o tally) {
@@ -30,7 +30,8 @@ func (t *tally) add(o tally) {
 	t.repaired += o.repaired
 }
 
-// count judges a history in which reading i is wrong. truth is its true value, and h holds the other readings.
+// count judges a history in which reading i is wrong. The argument truth is the correct reading, and h holds the
+// other readings.
 func (t *tally) count(h *judge.History, rs []entered, i int, truth entered) {
 	was := h.Entries[i]
 	h.Entries[i] = rs[i].entry(i)
@@ -66,7 +67,7 @@ func (t *tally) count(h *judge.History, rs []entered, i int, truth entered) {
 	}
 }
 
-// offered reports whether the truth, within the tolerance, is suggested.
+// offered reports whether any suggestion matches the true value within the tolerance.
 func offered(j *judge.Judgement, i int, truth entered) bool {
 	for _, b := range j.Breaks {
 		for _, s := range b.Suggestions {
@@ -124,7 +125,7 @@ func typos(all []series) (rows []tally) {
 			h := history(rs)
 			for i, truth := range rs {
 				ok := false
-				for range 8 { // a random error may change nothing
+				for range 8 { // retry, because a random error may leave the value unchanged
 					if rs[i], ok = entryError.make(rng, truth); ok {
 						break
 					}
@@ -146,7 +147,7 @@ func strangers(all []series, n int) tally {
 	t := tally{name: "another car's reading"}
 	for t.injected < n {
 		s, other := all[rng.IntN(len(all))], all[rng.IntN(len(all))]
-		if s.name[:2] == other.name[:2] { // N2 and N2/5 are one car
+		if s.name[:2] == other.name[:2] { // series such as N2 and N2/5 come from the same car
 			continue
 		}
 		rs := s.entered()

@@ -76,7 +76,8 @@ func contradicted(rs []entered, i int) bool {
 	return false
 }
 
-// entryError is a kind of entry error. make returns false if it cannot be applied to the reading.
+// entryError is a kind of entry error. Its make function returns false if the error cannot be applied to the
+// reading.
 type entryError struct {
 	name string
 	make func(rng *rand.Rand, r entered) (entered, bool)

@@ -101,7 +101,7 @@ func rolledOver(_ *rand.Rand, visits []visit, at int) []visit {
 	return visits
 }
 
-// lower subtracts miles from every reading from a position on.
+// lower subtracts the given miles from every reading in visits[from:].
 func lower(visits []visit, from int, miles int64) []visit {
 	for i := from; i < len(visits); i++ {
 		visits[i].value -= miles

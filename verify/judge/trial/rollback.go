@@ -12,10 +12,10 @@ type rollbackTally struct {
 	name        string
 	cuts        int
 	silent      int // not detected
-	sustained   int // both sides listed: the level shifted and stayed
-	bothSides   int // both sides listed: either may be right
-	namedLow    int // a false reading after the rollback is named
-	namedHonest int // a true reading before the rollback is named
+	sustained   int // reported as a sustained shift, with both sides listed
+	bothSides   int // reported as a break in which either side may be right
+	namedLow    int // a false reading after the rollback is named as suspect
+	namedHonest int // a true reading before the rollback is named as suspect
 }
 
 func (t *rollbackTally) add(o rollbackTally) {
@@ -62,7 +62,7 @@ type places struct {
 	oneEach rollbackTally // one reading on each side
 	oneHigh rollbackTally // one reading before the rollback
 	oneLow  rollbackTally // one reading after the rollback
-	none    rollbackTally // none, because the distance was driven again before the next reading
+	none    rollbackTally // no reading, because the car made up the removed distance before the next reading
 }
 
 func (p *places) rows() []*rollbackTally {
@@ -90,7 +90,8 @@ func (p *places) of(high, low []entered) *rollbackTally {
 	case oneDay(pairs, 1):
 		return &p.oneLow
 	}
-	// One reading of the first pair must be removed. Check whether one from the other side then suffices.
+	// One reading of the first pair must be removed. Check whether also removing one reading from the other side
+	// resolves all remaining pairs.
 	for side := range 2 {
 		rest := slices.DeleteFunc(slices.Clone(pairs), func(c pair) bool { return c[side].Equal(pairs[0][side]) })
 		if oneDay(rest, 1-side) {

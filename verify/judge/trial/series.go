@@ -29,8 +29,7 @@ type series struct {
 	readings   []reading
 }
 
-// quoted returns the real series that may be quoted; each file names its
-// source and licence.
+// quoted returns the real series that may be redistributed. Each file names its source and licence.
 func quoted() ([]series, error) {
 	var all []series
 	for _, name := range []string{"testdata/tundra.txt", "testdata/uk.txt"} {
@@ -151,7 +150,8 @@ func (s series) every(n int) series {
 	return out
 }
 
-// variants returns the series, plus sparser copies of the long ones that resemble garage visits.
+// variants returns the series, plus thinned copies of each long series. The copies mimic the frequency of garage
+// visits.
 func variants(cars []series) []series {
 	out := append([]series(nil), cars...)
 	for _, s := range cars {

@@ -50,7 +50,7 @@ func buses(dir string) (all []series, err error) {
 // attribution supplies the authors and log times that the real series lack.
 type attribution struct {
 	authors []string // assigned to the readings in rotation
-	prompt  bool     // each reading is logged on its day; otherwise all are imported on the day of the last
+	prompt  bool     // if true, each reading is logged on its own day; if false, all are logged on the last day
 }
 
 var (
@@ -95,8 +95,8 @@ func (a attribution) evaluate(all []series) verdicts {
 	return counts
 }
 
-// annual reduces each series to about one reading a year, as a private car would have, and drops those with fewer
-// than five.
+// annual reduces each series to about one reading a year, as a private car would have. It drops any series left with
+// fewer than five readings.
 func annual(all []series) (out []series) {
 	for _, s := range all {
 		reduced := series{name: s.name, unit: s.unit}

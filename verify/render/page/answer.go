@@ -23,7 +23,7 @@ type otherFact struct{ Tone, Text string }
 // phrase is a sentence in which one mileage may be drawn as an odometer.
 type phrase struct {
 	Before  string
-	Counter string // "" if there is none
+	Counter string // the number to draw as an odometer; "" if there is none
 	Digits  []string
 	Unit    string
 	After   string

@@ -7,15 +7,15 @@ import (
 	"github.com/milepost-log/milepost/verify/judge"
 )
 
-// effectiveValue returns the value that the chart, the table and the verdict all use for a reading: its corrected
-// value, plus any distance that a decided rollback removed from the odometer.
+// effectiveValue returns a reading's corrected value, plus any distance removed by a rollback that an arbitrator
+// established. The chart, the table and the verdict all use this value.
 func effectiveValue(r *judge.Reading) judge.Value {
 	v := r.Effective
 	v.Value += judge.In(v.Unit, r.Missing)
 	return v
 }
 
-// setEffectiveMileage adds the effective value to each entry whose reading does not count as it was entered.
+// setEffectiveMileage adds the effective value to each entry for which it differs from the entered value.
 func setEffectiveMileage(in *Input, es []*entry) {
 	if in.Report.Meaning == nil {
 		return
