@@ -18,9 +18,9 @@ import (
 
 // Types of note keys (C2SP signed-note).
 const (
-	Ed25519      byte = 0x01 // plain Ed25519 over the text: records and logs
-	Ed25519Cosig byte = 0x04 // Ed25519 cosignature/v1: outside witnesses
-	MLDSA44Cosig byte = 0x06 // ML-DSA-44 cosignature, subtree/v1: nodes and outside witnesses
+	Ed25519      byte = 0x01 // plain Ed25519 signature of the text; used for records and checkpoints
+	Ed25519Cosig byte = 0x04 // Ed25519 cosignature/v1; used by external witnesses
+	MLDSA44Cosig byte = 0x06 // ML-DSA-44 cosignature (subtree/v1); used by nodes and external witnesses
 )
 
 // SeedSize is the size in bytes of the seed from which each private key is derived.
@@ -33,9 +33,8 @@ type Verifier interface {
 	Type() byte
 	Public() []byte // the raw public key
 	VKey() string   // the C2SP verifier key text
-	// Verify reports whether sig, the bytes after the key ID, is this key's
-	// signature of text. Types 0x04 and 0x06 carry a timestamp in their
-	// first eight bytes, and text must be a checkpoint.
+	// Verify reports whether sig is this key's signature of text. The signature excludes the key ID. For key types
+	// 0x04 and 0x06, the signature starts with an eight-byte timestamp and the text must be a checkpoint.
 	Verify(text, sig []byte) bool
 	// Possessed reports whether proof is a valid proof of possession, which is a plain signature of PossessionText made
 	// with this key.
@@ -49,7 +48,7 @@ type Signer interface {
 	Type() byte
 	VKey() string
 	Sign(text []byte) (Sig, error)
-	// Possess returns the proof of possession for a log and a use.
+	// Possess returns a proof of possession of the key, bound to a log's origin and the key's intended use.
 	Possess(origin, use string) ([]byte, error)
 }
 
@@ -86,9 +85,8 @@ func (k key) VKey() string {
 // FormatID formats a key ID as it appears in records: eight lower-case hex digits.
 func FormatID(id uint32) string { return fmt.Sprintf("%08x", id) }
 
-// ParseVKey reads a C2SP verifier key: name, "+", eight hex digits, "+",
-// base64 of type and public key. An Ed25519 key must be a canonical encoding
-// and not of small order.
+// ParseVKey parses a C2SP verifier key of the form <name>+<eight hex digits>+<base64 of type and public key>. An
+// Ed25519 key must be canonically encoded and must not have small order.
 func ParseVKey(s string) (Verifier, error) {
 	bad := func(why string) (Verifier, error) {
 		return nil, fault.New("key_form", "", "not a verifier key: "+why)
@@ -165,8 +163,8 @@ func CheckEd25519Public(pub []byte) error {
 }
 
 // VerifyEd25519 performs the cofactorless verification of RFC 8032, as implemented by circl (S < L). It also rejects
-// an identity R, which would reveal the private key. Every Ed25519 verifier in milepost must accept exactly the same
-// signatures as this function.
+// a signature whose R is the identity point, because such a signature reveals the private key. Every Ed25519
+// verifier in milepost must accept exactly the same signatures as this function.
 func VerifyEd25519(public, text, sig []byte) bool {
 	return len(public) == ed25519.PublicKeySize && len(sig) == ed25519.SignatureSize &&
 		!RIsIdentity(sig) && ed25519.Verify(public, text, sig)
@@ -329,8 +327,9 @@ func (s cosigner) Possess(origin, use string) ([]byte, error) {
 	return proof, err
 }
 
-// PossessionText returns the message signed by a proof of possession. It binds the log's origin, the key's name, its
-// use (record, admin, tls, log or cosigner) and the public key, as verifier key text or a TLS pin.
+// PossessionText returns the message signed by a proof of possession. The message contains the log's origin, the
+// key's name, its use (record, admin, tls, log or cosigner) and the public key. The public key is given as a
+// verifier key or a TLS pin.
 func PossessionText(origin, name, use, public string) []byte {
 	return []byte("milepost/pop@v1\n" + origin + "\n" + name + "\n" + use + "\n" + public)
 }

@@ -28,8 +28,8 @@ type Sig struct {
 // sigPrefix begins every signature line: U+2014 and a space.
 const sigPrefix = "— "
 
-// b64 is strict, padded base64 (RFC 4648 section 4). The decoder skips line breaks, so to ensure a canonical
-// encoding callers must either exclude them or re-encode and compare.
+// b64 is strict, padded base64 (RFC 4648 section 4). The decoder skips line breaks. To ensure a canonical encoding,
+// callers must either reject line breaks or re-encode and compare.
 var b64 = base64.StdEncoding.Strict()
 
 // Line returns the signature line with its newline.

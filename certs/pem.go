@@ -8,8 +8,8 @@ import (
 	"fmt"
 )
 
-// ServerName is the DNS name in every certificate. Clients that cannot pin keys, such as Prometheus, get the same
-// effect by expecting this name and trusting only the node's own certificate.
+// ServerName is the DNS name in every certificate. Some clients, such as Prometheus, cannot pin keys. They can
+// instead expect this name and trust only the node's own certificate, which is equivalent.
 const ServerName = "milepost"
 
 // PEM returns the identity's certificate and PKCS #8 private key in PEM format.

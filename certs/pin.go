@@ -18,8 +18,7 @@ const PinSize = len(pinPrefix) + 2*ed25519.PublicKeySize
 
 func formatPin(public ed25519.PublicKey) string { return pinPrefix + hex.EncodeToString(public) }
 
-// PinPossessed reports whether proof is the proof of possession of the TLS
-// key with that pin.
+// PinPossessed verifies a proof of possession for the TLS key with the given pin.
 func PinPossessed(pin, origin, name string, proof []byte) bool {
 	public, err := ParsePin(pin)
 	return err == nil && VerifyEd25519(public, PossessionText(origin, name, "tls", pin), proof)

@@ -54,18 +54,17 @@ func NewTLSIdentity(seed []byte) (*TLSIdentity, error) {
 	}, nil
 }
 
-// Pin returns the public key as configuration and records show it: the DER
-// SubjectPublicKeyInfo in 88 lower-case hex digits.
+// Pin returns the public key in the form used in configuration files and records: the DER SubjectPublicKeyInfo in 88
+// lower-case hex digits.
 func (t *TLSIdentity) Pin() string { return t.pin }
 
 // String returns the pin, so that a printed identity shows no secret.
 func (t *TLSIdentity) String() string { return t.pin }
 
-// GoString is String, for %#v.
+// GoString returns the pin, so that %#v prints no secret.
 func (t *TLSIdentity) GoString() string { return t.pin }
 
-// Possess returns the proof of possession that registers the key for name in
-// the log of that origin.
+// Possess returns the proof of possession needed to register the key under the given name and log origin.
 func (t *TLSIdentity) Possess(origin, name string) []byte {
 	return ed25519.Sign(t.private, PossessionText(origin, name, "tls", t.pin))
 }
@@ -119,12 +118,12 @@ func base(id *TLSIdentity, alpn []string) *tls.Config {
 	return c
 }
 
-// ServerConfig returns a server configuration for the given ALPN protocols that authenticates clients by key alone.
-// Clients may be anonymous, but any certificate they present must contain an Ed25519 key.
+// ServerConfig returns a server configuration that offers the given ALPN protocols and authenticates clients by key
+// alone. Clients may be anonymous, but any certificate they present must contain an Ed25519 key.
 //
-// verify is called for every connection, with an empty pin for an anonymous client and an empty alpn if no protocol
-// was offered. An error aborts the handshake, and the client sees "bad certificate". verify runs before the client
-// has proved possession of its key, so it may reject the client but must have no other effects.
+// The verify callback runs for every connection. Its pin is empty for an anonymous client, and its alpn is empty if
+// the client offered no protocol. An error aborts the handshake, and the client sees "bad certificate". The callback
+// may reject the client but must have no other effects, because the client has not yet proved possession of its key.
 func ServerConfig(id *TLSIdentity, verify func(pin, alpn string) error, alpn ...string) *tls.Config {
 	c := base(id, alpn)
 	c.ClientAuth = tls.RequestClientCert

@@ -30,13 +30,13 @@ func NewCommitmentKey(random io.Reader) (key CommitmentKey, err error) {
 	return key, nil
 }
 
-// Hash returns a hash whose sum is the commitment to the value written to it. The sum is the HMAC-SHA-256 (RFC 2104)
-// of this message:
+// Hash returns a hash.Hash that computes a commitment. Write the value to it and call Sum. The result is the
+// HMAC-SHA-256 (RFC 2104) of this message:
 //
 //	milepost/personal@v1 LF record id LF field LF value
 //
-// The value is an attachment's bytes or a text's UTF-8. The message includes the record and field so that equal
-// values give different commitments.
+// The value is the content of an attachment, or text in UTF-8. The message includes the record ID and field name so
+// that equal values give different commitments.
 func (key CommitmentKey) Hash(id, field string) hash.Hash {
 	h := hmac.New(sha256.New, key[:])
 	io.WriteString(h, CommitmentHeader+"\n"+id+"\n"+field+"\n")
@@ -95,7 +95,8 @@ func commitmentsIn(cs []Committed, k Kind, v jcs.Value) []Committed {
 	return cs
 }
 
-// isCommitment reports whether a field holds a commitment. Every 32-byte base64 field in a body does.
+// isCommitment reports whether a field holds a commitment. In a record body, every 32-byte base64 field is a
+// commitment.
 func isCommitment(k Kind) bool {
 	f, ok := k.(Form)
 	return ok && f.What == digest.What

@@ -7,7 +7,8 @@ import (
 	"github.com/milepost-log/milepost/record/jcs"
 )
 
-// MaxAttached limits the attachments of a record and, separately, its personal commitments.
+// MaxAttached is the maximum number of attachments in a record. The same limit applies separately to personal
+// commitments.
 const MaxAttached = 32
 
 // MaxAttachmentBytes is the size of the largest attachment.
@@ -16,9 +17,9 @@ const MaxAttachmentBytes = 1 << 40
 // Attachment ties a file to a record; the file itself is not on the log.
 type Attachment struct {
 	Bytes     int64  // size of the file
-	Digest    string // base64 of the file's SHA-256, or of the commitment to the file if Salted
+	Digest    string // base64 SHA-256 of the file or, if Salted is set, a commitment to the file
 	Kind      string // document kind, such as photo, invoice or claim
-	MediaType string // RFC 6838
+	MediaType string // media type as defined in RFC 6838
 	Salted    bool
 }
 
@@ -69,8 +70,8 @@ func Attach(text string, as ...Attachment) (string, error) {
 	return rewrite(r, "attachments", list)
 }
 
-// Commit adds the openings' commitments to the text of an unsigned record. Each goes into the body's commitment
-// field of the same name if the type has one, and otherwise into `personal`.
+// Commit adds the commitment of each opening to the text of an unsigned record. If the body has a commitment field
+// named after the opening's Field, the commitment is stored there. Otherwise it is added to `personal`.
 func Commit(text string, os ...Opening) (string, error) {
 	r, err := OpenDraft(text)
 	if err != nil {
@@ -94,7 +95,7 @@ func Commit(text string, os ...Opening) (string, error) {
 	return rewrite(r, "personal", list)
 }
 
-// rewrite writes the text of a record with one field of its envelope set.
+// rewrite sets one field of a record's envelope and returns the new record text.
 func rewrite(r *Record, field string, list jcs.Value) (string, error) {
 	v := r.Envelope
 	if len(list.List) > 0 {

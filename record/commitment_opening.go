@@ -29,7 +29,7 @@ type Opening struct {
 	Value      string // empty for an attachment, whose value is the file
 }
 
-// NewOpening commits a record to a text under a fresh key.
+// NewOpening commits to a text value for one field of a record, and returns the opening. The key must be new.
 func NewOpening(key CommitmentKey, id, field, value string) Opening {
 	return Opening{Commitment: key.Commit(id, field, value), Field: field, Key: key, Record: id, Value: value}
 }
@@ -67,7 +67,7 @@ func FormatOpenings(os []Opening) ([]byte, error) {
 	}
 	data := append(jcs.Make(jcs.Field{Name: "format", Value: jcs.Text(OpeningsFormat)}, jcs.Field{Name: "openings", Value: list}).Bytes(), '\n')
 	if _, err := ParseOpenings(data); err != nil {
-		return nil, errors.Unwrap(err) // the caller passed invalid openings; no file is damaged
+		return nil, errors.Unwrap(err) // drop the "invalid openings file" wrapper, because no file is involved
 	}
 	return data, nil
 }

@@ -109,7 +109,7 @@ func vehicleDetails(b jcs.Value) []string {
 }
 
 // readingDetails reports a control unit that disagrees with the odometer. It ignores differences up to 100 km,
-// because the two are rounded and read at different times.
+// because both values are rounded and are read at different times.
 func readingDetails(b jcs.Value) []string {
 	shown := b.Get("value").Int
 	if b.Get("unit").Str == "SMI" {
@@ -152,7 +152,7 @@ func labelled(label string, b jcs.Value, field string) string {
 	return label + b.Get(field).Str
 }
 
-// distance is like labelled for a field in kilometres.
+// distance is like the function labelled, but formats a field in kilometres.
 func distance(label string, b jcs.Value, field string) string {
 	if !b.Has(field) {
 		return ""

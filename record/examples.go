@@ -12,7 +12,7 @@ const (
 
 	exampleGovernors = `[{"key":"assoc.example+74739e23+AYsH4Kdcw1XqtDqX+27xMj94zno22ONZqGVyTEa2v4Zm","name":"assoc.example"},{"key":"maker.example+aa4aaf97+AcPc9Uam487tox0AhMo6IMfK4F/6HnnvwCcIncLCG4Y7","name":"maker.example"}]`
 
-	// A node's fields, up to the point where policy, pop and prev are inserted.
+	// The fields of an example node that sort before "policy", "pop" and "prev".
 	exampleNode = `"address":"east.example:7400","cosigner_key":"` + exampleCosigner + `","id":"east",` +
 		`"log_key":"` + exampleOrigin + `+0e35ddcf+AYFPyz1Ycw+BNABNK5b0+Muq0U1NoAK4XyyuDPTysmdi","member":"dealer.example/lyon",`
 	exampleTLS = `"tls_key":"302a300506032b65700321009947428c69e8c5d89d80cd9f6e80763beffc5a96b32d157c02fc9515b2525186"`
@@ -39,7 +39,7 @@ const (
 		"6JZ6CgmNzZgvQz9ZGEBMnIBqkxNeF/7NDWYar+IvTUBUko69yajwaX3AkqOqVckgnieJrS32Fmpl1I8o+ASfG/It81S/kF8FK9DK" +
 		"bvWtxAN9XjCOStkCmK/uNoBaIFjytES4O2TPfj8dav47VrZDz6E="
 
-	// The note of an odometer.reading/1, as record.reattributed/1 carries it.
+	// A signed odometer.reading/1, encoded for embedding in record.reattributed/1.
 	exampleNote = "" +
 		"bWlsZXBvc3QvcmVjb3JkQHYxCnsiYXV0aG9yIjoiZGVhbGVyLmV4YW1wbGUvbHlvbiIsImJvZHkiOnsicHJlY2lzaW9uIjoiZXhh" +
 		"Y3QiLCJwdXJwb3NlIjoic2VydmljZV9pbiIsInJlc3VsdCI6InJlYWQiLCJzb3VyY2UiOiJ2aXN1YWwiLCJ1bml0IjoiS01UIiwi" +

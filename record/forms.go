@@ -34,8 +34,8 @@ func matches(what string, p *spelling) Form {
 	return Form{What: what, Pattern: p.String(), Ok: p.MatchString}
 }
 
-// base64Of returns a pattern for n bytes in canonical base64. It does not constrain lengths above the repetition
-// limit of regular expressions.
+// base64Of returns a pattern for n bytes in canonical base64. If the length exceeds the repetition limit of regular
+// expressions, the pattern accepts any length.
 func base64Of(n int) string {
 	const digit = "[A-Za-z0-9+/]"
 	digits, tail := n*8/6, [...]string{"", "[AQgw]==", "[AEIMQUYcgkosw048]="}[n%3]

@@ -43,8 +43,9 @@ func BeginWith(short string, among []string) (found []string) {
 // ShortHash abbreviates a hash for display. It tolerates malformed input from a node.
 func ShortHash(hash string) string { return hash[:min(12, len(hash))] }
 
-// EachHash returns the body with every hexadecimal hash field, at any depth, replaced by the result of fn. The
-// argument at is the field's path, such as body.findings[0].target. EachHash does not validate the body.
+// EachHash calls fn for every hexadecimal hash field in the body, at any depth, and returns the body with the
+// results substituted. The callback receives the field's path, such as body.findings[0].target. EachHash does not
+// validate the body.
 func (t *Type) EachHash(body jcs.Value, fn func(at, text string) (string, error)) (jcs.Value, error) {
 	return eachHash(t.Body, body, "body", fn)
 }

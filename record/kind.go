@@ -12,8 +12,8 @@ import (
 	"github.com/milepost-log/milepost/record/jcs"
 )
 
-// Kind is the type of a field. It validates values, and describes itself in words and as a JSON Schema. Validation
-// errors name the field by the path given in the argument at.
+// Kind is the type of a field. It validates values, and describes itself in words and as a JSON Schema. The check
+// method receives the field's path, which it includes in validation errors.
 type Kind interface {
 	check(v jcs.Value, at string) error
 	words() string
@@ -230,7 +230,7 @@ func (t Text) check(v jcs.Value, at string) error {
 	return nil
 }
 
-// Enum is one of a few words.
+// Enum is a string from a fixed set.
 type Enum []string
 
 func (e Enum) check(v jcs.Value, at string) error {
@@ -248,9 +248,9 @@ func (e Enum) check(v jcs.Value, at string) error {
 // Form is text with a particular syntax.
 type Form struct {
 	What    string // description used in errors
-	Pattern string // regular expression, in JSON Schema syntax, that all valid text matches
+	Pattern string // regular expression for the JSON Schema; every valid value matches it
 	Ok      func(string) bool
-	Max     int    // limit in bytes if Pattern sets none, otherwise 0
+	Max     int    // maximum length in bytes; 0 if Pattern already limits the length
 	Format  string // JSON Schema format name, if any
 }
 
@@ -281,14 +281,14 @@ func (k VKey) check(v jcs.Value, at string) error {
 	return nil
 }
 
-// Ref is the leaf hash of an earlier record of the same vehicle. Type restricts that record's type unless it is
-// empty. The state machine checks that the record exists.
+// Ref is the leaf hash of an earlier record of the same vehicle. If Type is set, the referenced record must have
+// that type. The state machine checks that the record exists.
 type Ref struct{ Type string }
 
 func (Ref) check(v jcs.Value, at string) error { return hexHash.check(v, at) }
 
-// KeyOrPin is a C2SP verifier key of a record or admin key, or the pin of a
-// TLS key; a verifier key has plus signs, a pin has none.
+// KeyOrPin is either a C2SP verifier key (for a record or admin key) or the pin of a TLS key. Only a verifier key
+// contains plus signs.
 type KeyOrPin struct{}
 
 func (KeyOrPin) check(v jcs.Value, at string) error {

@@ -204,8 +204,8 @@ func (p *Proposed) Missing() (names []string) {
 	return names
 }
 
-// AsIfSigned returns the record with placeholder signatures from all signers, so that its other rules can be checked
-// before signing.
+// AsIfSigned returns the record with placeholder signatures from all signers. This lets the caller validate
+// everything except the signatures before anyone signs.
 func (p *Proposed) AsIfSigned() *Record {
 	r := *p.Record
 	r.Sigs = nil
@@ -227,8 +227,9 @@ func (p *Proposed) Note() ([]byte, error) {
 	return note, err
 }
 
-// Sign signs every record that still needs this signer and returns their number. It fails with proposal_signer if no
-// record names the key, and with proposal_signed if all are already signed.
+// Sign signs every record that still needs this signer, and returns the number of records signed. It fails with
+// proposal_signer if no record names the key, and with proposal_signed if the key has already signed all its
+// records.
 func (p *Proposal) Sign(s certs.Signer) (int, error) {
 	n, last := 0, error(nil)
 	for _, r := range p.Records {

@@ -13,7 +13,7 @@ import (
 	"github.com/milepost-log/milepost/record/jcs"
 )
 
-// Size limits. A record that exceeds one is invalid.
+// Size limits. A record that exceeds any of these limits is invalid.
 const (
 	MaxBytes      = 60_000 // a whole record note
 	MaxDepth      = 8      // nesting of its JSON
@@ -38,7 +38,7 @@ type Record struct {
 	UUID      [16]byte // ID in binary
 	Subjects  []string // sorted
 	Type      string
-	EventTime time.Time // in its own offset
+	EventTime time.Time // in the UTC offset that the record specifies
 	Precision string    // precision of EventTime: date, minute or second
 	Captured  time.Time // signing time, by the author's clock
 	Envelope  jcs.Value // the whole JSON
@@ -94,7 +94,8 @@ func Open(msg []byte) (*Record, error) {
 	r.Note, r.Sigs = msg, n.Sigs
 	r.Hash = [32]byte(rfc6962.DefaultHasher.HashLeaf(msg))
 	for i, s := range n.Sigs {
-		// Member and governor names are ASCII, and some other names could not be encoded in a proof file.
+		// Require a valid member or governor name. These names are ASCII, whereas an arbitrary key name might not be
+		// encodable in a proof file.
 		if !certs.ValidName(s.Name) {
 			return nil, fault.New("signatures", "", fmt.Sprintf("signature %d does not have a valid member or governor name", i+1))
 		}
@@ -195,7 +196,7 @@ func cutLast(s, sep string) (before, after string, ok bool) {
 	return s[:i], s[i+len(sep):], true
 }
 
-// Signed is Text as bytes, which the caller must not change.
+// Signed returns Text as bytes. The caller must not modify the result.
 func (r *Record) Signed() []byte {
 	if n := len(r.Text); n <= len(r.Note) && string(r.Note[:n]) == r.Text {
 		return r.Note[:n:n]
@@ -214,9 +215,9 @@ func (r *Record) Subject(class string) string {
 	return ""
 }
 
-// Vehicle returns the vehicle/... subject that the record concerns, even for workshop and access records, or "" if
-// there is none. For a reattribution it returns the vehicle the reading was originally entered for, because the case
-// and all references belong to that vehicle.
+// Vehicle returns the vehicle/... subject that the record concerns, or "" if there is none. This works for workshop
+// and access records too. For a reattribution, it returns the reading's original vehicle, because the case and all
+// references belong to that vehicle.
 func (r *Record) Vehicle() string {
 	var to string
 	if len(r.Subjects) > 1 {

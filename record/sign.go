@@ -8,19 +8,19 @@ import (
 	"github.com/milepost-log/milepost/record/jcs"
 )
 
-// Draft is a record before it is signed: the fields of the envelope.
+// Draft holds the envelope fields of a record that is not yet signed.
 type Draft struct {
 	Actor     string // "" unless the key is bound to an actor
 	Author    string
 	Body      jcs.Value
-	Captured  string // utc
+	Captured  string // signing time, in UTC
 	EventTime string
 	ID        string // UUIDv7
 	Origin    string
 	Precision string
 	Subjects  []string
 	Type      string
-	More      []jcs.Field // attachments, personal, refs
+	More      []jcs.Field // optional envelope fields: attachments, personal and refs
 }
 
 // Text returns the text to be signed, after validating it as Open would.

@@ -5,8 +5,9 @@ import (
 	"strings"
 )
 
-// spelling is a minimal regular expression: ^, a sequence of greedy ASCII classes such as [a-z0-9_]{1,32}, and $. It
-// avoids package regexp, whose Unicode tables would be a fifteenth of the browser checker's download.
+// spelling is a minimal regular expression. It supports only a sequence of greedy ASCII classes, such as
+// [a-z0-9_]{1,32}, between ^ and $. It replaces package regexp, whose Unicode tables would make up a fifteenth of
+// the WebAssembly verifier's download size.
 type spelling struct {
 	text  string
 	parts []class

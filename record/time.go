@@ -88,7 +88,7 @@ func When(s string, zone *time.Location) (text, precision string, err error) {
 	return s, "second", nil
 }
 
-// FormatTime writes a time as records carry it, in its own offset.
+// FormatTime formats a time for a record, preserving its UTC offset.
 func FormatTime(t time.Time) string { return t.Truncate(time.Second).Format(time.RFC3339) }
 
 // FormatUTC writes a time in UTC.

@@ -14,7 +14,7 @@ import (
 type Type struct {
 	Name     string
 	Sentence string   // description for users
-	Subjects []string // class of each of its subjects, sorted
+	Subjects []string // subject classes that a record of this type must have, sorted
 	// Or lists alternative sets of subject classes.
 	Or      [][]string
 	Writers []string // default writers: member kinds, KIND:role, DEV, NODE, any, GOV or admin
@@ -30,24 +30,25 @@ type Type struct {
 	// Case is the kind of case the type belongs to: "any" for every kind, or empty for none. Package verify/cases
 	// implements cases.
 	Case string
-	// Papers requires at least one attachment on signed records. Drafts are exempt because attachments are added
-	// later.
+	// Papers is true if a signed record must have at least one attachment. Drafts are exempt because attachments are
+	// added later.
 	Papers bool
-	// Level is the feature level of the milepost version that introduced this type; 0 means 1. A node that supports
-	// only a lower level would stop when it applied rules that list the type.
+	// Level is the feature level of the milepost version that introduced this type. Zero is treated as level 1. If
+	// the rules list the type, a node that supports only a lower level stops when it applies them.
 	Level int64
 	// Extension marks a type that was added without a new feature level, so that older verifiers continue to accept
 	// the log. Nodes announce these types by name.
 	Extension bool
 	// Example is a sample body in canonical JSON. It has every field, unless fields are mutually exclusive.
 	Example string
-	// Owner is the body field that names the member whose history holds the record, or empty.
+	// Owner applies to records in a member's history. It is the name of the body field that identifies the member,
+	// and is empty for other types.
 	Owner string
 }
 
 // Writer classes other than member kinds.
 const (
-	WriterGovernors = "GOV"   // the threshold of governors
+	WriterGovernors = "GOV"   // enough governors to reach the threshold
 	WriterAdmin     = "admin" // an admin key of the member, or the governors
 	WriterDevice    = "DEV"   // a key bound to a device
 	WriterNode      = "NODE"  // a member that runs a node
@@ -119,8 +120,7 @@ func (t *Type) SubjectWords() string {
 	return s
 }
 
-// Reference is a field of a record that names an earlier record of the same
-// vehicle by its leaf hash.
+// Reference is a field that holds the leaf hash of an earlier record of the same vehicle.
 type Reference struct {
 	At   string // field path
 	Type string // type that the other record must have
@@ -170,7 +170,7 @@ func define(types ...Type) {
 // Lookup returns the definition of a type, or nil.
 func Lookup(name string) *Type { return table[name] }
 
-// NamedType looks up a type by name, with /1 optional. It fails with unknown_type.
+// NamedType looks up a type by name. The version suffix /1 may be omitted. The error code is unknown_type.
 func NamedType(name string) (*Type, error) {
 	if !strings.Contains(name, "/") {
 		name += "/1"

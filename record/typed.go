@@ -115,8 +115,8 @@ func measured(s string) (n int64, unit string, ok bool) {
 	return n, unit, ok
 }
 
-// typedNumber parses an integer with thousands separators. Commas and points are accepted only in a mileage, where
-// they cannot be decimal marks because no odometer shows thousandths.
+// typedNumber parses an integer with thousands separators. It accepts commas and points as separators only in a
+// mileage. Odometers do not show thousandths, so these marks are unambiguous there.
 func typedNumber(s string, mileage bool) (int64, bool) {
 	marks := " \u00a0\u202f'’"
 	if mileage {

@@ -97,7 +97,7 @@ func init() {
 	)
 }
 
-// RightWords describes a value of the right field of access.read.
+// RightWords describes a value of the field "right" in an access.read record.
 func RightWords(right string) string {
 	return map[string]string{
 		"work": "worked on the vehicle", "maker": "made it", "decision": "may decide a case about it", "party": "is a party to a case about it",
@@ -113,7 +113,8 @@ func describeGrant(b jcs.Value) (string, string) {
 	return fmt.Sprintf("%s may read %s until %s, for: %s", whom, ScopeWords(b.Get("types")), b.Get("expires").Str, b.Get("purpose").Str), ""
 }
 
-// ScopeWords describes the scope of a grant. It names complete histories and lists the remaining types individually.
+// ScopeWords describes the scope of a grant. If the grant covers all record types of a history, the description
+// names that history. Any remaining types are listed individually.
 func ScopeWords(scope jcs.Value) string {
 	if scope.Kind != jcs.List {
 		return "everything about the vehicle"

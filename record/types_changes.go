@@ -81,7 +81,7 @@ func init() {
 	)
 }
 
-// namesOf lists one field of each object of a list.
+// namesOf returns the value of the given field from each object in a list.
 func namesOf(list jcs.Value, field string) []string {
 	var names []string
 	for _, v := range list.List {

@@ -9,8 +9,8 @@ import (
 	"github.com/milepost-log/milepost/record/jcs"
 )
 
-// MaxCarried is the size limit in bytes of the reading embedded in record.reattributed. With base64 and the
-// envelope, the record stays within MaxBytes.
+// MaxCarried is the size limit in bytes of the reading embedded in record.reattributed. It leaves enough space
+// within MaxBytes for base64 expansion and the envelope.
 const MaxCarried = 40_000
 
 // correctedFields are the parts of a reading that a correction can replace.
@@ -132,8 +132,7 @@ func checkCorrection(r *Record) error {
 	return nil
 }
 
-// Carried opens the reading that a record.reattributed carries. Its signature
-// is unchecked.
+// Carried parses the reading embedded in a record.reattributed. It does not verify the reading's signature.
 func (r *Record) Carried() (*Record, error) { return openCarried(r.Body) }
 
 func openCarried(body jcs.Value) (*Record, error) {

@@ -43,8 +43,8 @@ var nodeFields = Object{
 	need("tls_key", Pin{}, "the node's TLS key"),
 }
 
-// proofs returns the field for the proofs of possession of the keys that a record registers. See docs/format.md,
-// section 2.5, for their order.
+// proofs defines the field that holds a proof of possession for each newly registered key. See docs/format.md,
+// section 2.5, for the order of the proofs.
 func proofs(max int) Field {
 	return need("pop", listOf(proof, max), "proofs of possession of its keys, in order")
 }
@@ -192,7 +192,7 @@ func checkGovernors(v jcs.Value, at string) error {
 	keys := map[string]bool{}
 	for i, g := range governors {
 		at := at + ".governors[" + strconv.Itoa(i) + "]"
-		// One key under two names would be one person with two votes.
+		// Registering one key under two names would give one person two votes.
 		key, err := certs.ParseVKey(g.Get("key").Str)
 		if err != nil {
 			return err
@@ -234,7 +234,7 @@ func checkNode(r *Record, n jcs.Value, at string) error {
 	return keyNamed(n.Get("cosigner_key").Str, NodeName(r.Origin, n.Get("id").Str), at+".cosigner_key")
 }
 
-// NodeName is the name of a node's cosigner and TLS key.
+// NodeName returns the name shared by a node's cosigner key and TLS key.
 func NodeName(origin, id string) string { return origin + "/node/" + id }
 
 func checkMember(r *Record) error {

@@ -117,8 +117,8 @@ func Thousands(n int64) string {
 	return s
 }
 
-// checkReading requires a value for a readable odometer, and explicit confirmation of a value that looks like a
-// default.
+// checkReading requires a value if the odometer was readable. The author must explicitly confirm a value that looks
+// like a default.
 func checkReading(r *Record) error {
 	read := r.Body.Get("result").Str == "read"
 	for _, f := range [...]string{"precision", "unit", "value"} {

@@ -75,7 +75,7 @@ func init() {
 	)
 }
 
-// checkCaseLinks requires case and prev in a follow-up record and forbids them in an opening record.
+// checkCaseLinks requires the fields "case" and "prev" in a follow-up record, and forbids them in an opening record.
 func checkCaseLinks(r *Record, follows bool) error {
 	for _, f := range [...]string{"case", "prev"} {
 		switch {

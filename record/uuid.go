@@ -13,8 +13,8 @@ import (
 // uuidLength is the length of a UUID's text: 32 hex digits and four dashes.
 const uuidLength = 36
 
-// ParseUUID reads the text form of RFC 9562 section 4, lower case only, of
-// any version. The error's code is id_form.
+// ParseUUID parses a UUID of any version in the text form of RFC 9562 section 4. It accepts only lower case. The
+// error code is id_form.
 func ParseUUID(s string) ([16]byte, error) {
 	var u [16]byte
 	bad := func(why string) ([16]byte, error) {
@@ -73,8 +73,8 @@ func NewUUIDv7(now time.Time, random io.Reader) (string, error) {
 	return FormatUUID(UUIDv7(now.UnixMilli(), u)), nil
 }
 
-// UUIDv7 builds a version 7 UUID from a Unix time in milliseconds and the last ten bytes of rest, overwriting six
-// bits. The time is clamped to 48 bits.
+// UUIDv7 builds a version 7 UUID from a Unix time in milliseconds and the bytes rest[6:]. The version and variant
+// overwrite six bits of those bytes. The time is clamped to 48 bits.
 func UUIDv7(ms int64, rest [16]byte) [16]byte {
 	ms = min(max(ms, 0), 1<<48-1)
 	var stamp [8]byte

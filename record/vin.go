@@ -20,12 +20,12 @@ type CheckDigit string
 const (
 	CheckOK            CheckDigit = "ok"             // the check digit matches
 	CheckBad           CheckDigit = "bad"            // a compulsory check digit does not match
-	CheckNotApplicable CheckDigit = "not_applicable" // position 9 does not match, but is not required to
+	CheckNotApplicable CheckDigit = "not_applicable" // no match, but a check digit is optional for this VIN
 )
 
 const (
 	vinLength   = 17
-	vinCheckPos = 8 // position 9, counted from 0
+	vinCheckPos = 8 // zero-based index of position 9
 )
 
 // ParseVIN accepts exactly 17 characters of [A-HJ-NPR-Z0-9], because histories are indexed by these bytes. It does
@@ -70,8 +70,8 @@ func tidyVIN(s string) string {
 	return strings.NewReplacer(" ", "", "-", "").Replace(strings.ToUpper(s))
 }
 
-// quoteShort quotes up to 40 bytes of untrusted input in ASCII, so that it cannot flood a message or reverse its
-// direction.
+// quoteShort quotes up to 40 bytes of untrusted input in ASCII, so that the input cannot flood a message or reverse
+// the text direction.
 func quoteShort(s string) string {
 	if len(s) > 40 {
 		return strconv.QuoteToASCII(s[:40]) + "..."
@@ -79,8 +79,8 @@ func quoteShort(s string) string {
 	return strconv.QuoteToASCII(s)
 }
 
-// checked reports whether the check digit is compulsory for the VIN. That applies if the VIN starts with 1 to 5,
-// with 7 followed by a character after E (both 49 CFR 565.15), or with L (China, GB 16735).
+// checked reports whether the check digit is compulsory for the VIN. Under 49 CFR 565.15, this applies to VINs that
+// start with 1 to 5, 7F to 7Z, or 70 to 79. Under GB 16735 (China), it applies to VINs that start with L.
 func (v VIN) checked() bool {
 	switch c, d := v[0], v[1]; {
 	case c >= '1' && c <= '5', c == 'L':

@@ -14,9 +14,9 @@ var lookAlikes = map[rune]rune{
 	'О': '0', 'Ο': '0', 'І': '1', 'Ι': '1', // look-alikes of O and I
 }
 
-// TypedVIN parses a VIN as users type, paste or export it. It accepts lower case, spaces and dashes silently. It
-// also replaces look-alike letters, O and I, and reports this in note. It fails with vin_form for Q, which could be
-// 0 or 9, and for replacements that break the check digit.
+// TypedVIN parses a VIN as users type, paste or export it. It silently accepts lower case, spaces and dashes. It
+// also replaces O, I and look-alike letters from other scripts, and returns a note if it does so. It fails with
+// vin_form if the replacements break the check digit, or if the input contains Q, which could mean 0 or 9.
 func TypedVIN(s string) (v VIN, note string, err error) {
 	if v, err = ParseVIN(s); err == nil || len(s) > 128 {
 		return v, "", err

@@ -12,7 +12,7 @@ import (
 	"github.com/milepost-log/milepost/certs/fault"
 )
 
-// Read reads a file, or standard input for "-", of at most max bytes.
+// Read reads a file, or standard input if the path is "-". It fails if the input exceeds max bytes.
 func Read(path string, max int64) ([]byte, error) {
 	var in io.Reader = os.Stdin
 	if path != "-" {

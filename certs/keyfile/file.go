@@ -103,8 +103,8 @@ func checkPassphrase(p []byte) error {
 	return nil
 }
 
-// ReadKeyFile reads a key file. passphrase is called only if the file is encrypted, and may be nil. The error codes
-// are:
+// ReadKeyFile reads a key file. The passphrase callback runs only if the file is encrypted, and may be nil. The
+// error codes are:
 //
 //	key_file_open   the file is accessible to its group or other users
 //	key_file        the file is unreadable or malformed
@@ -166,7 +166,7 @@ func readPrivate(path string) ([]byte, error) {
 	return content, nil
 }
 
-// shellQuote makes the hint safe to paste.
+// shellQuote quotes a path so that a suggested command is safe to paste into a shell.
 func shellQuote(path string) string {
 	const plain = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789/._-+@:,"
 	if strings.Trim(path, plain) == "" && path[0] != '-' {

@@ -107,8 +107,8 @@ func (p *Place) Name() string {
 	return s
 }
 
-// Parts returns a placeholder for a field whose parts are prompted for separately: an empty object, or a list with
-// one empty object. It returns the zero Value for a simple field.
+// Parts returns a placeholder for a compound field, so that the user can be prompted for each part. The placeholder
+// is an empty object, or a list with one empty object. For a simple field, Parts returns the zero Value.
 func (p *Place) Parts() jcs.Value {
 	switch k := p.Field.Kind.(type) {
 	case record.Object:

@@ -24,8 +24,8 @@ func (d date) exists() bool {
 // dateOrders are the possible orders of day, month and year in a numeric date.
 var dateOrders = [...]DateOrder{DatesDMY, DatesMDY, DatesYearFirst}
 
-// meanings holds the interpretation of a date under each of dateOrders, or the zero date where it is invalid. An
-// unambiguous notation has the same value under all orders.
+// meanings holds a date's interpretation under each entry of dateOrders. An element is zero if the date is invalid
+// in that order. An unambiguous notation has the same value under all orders.
 type meanings [len(dateOrders)]date
 
 // certain reports whether the date is the same under every order.
@@ -153,13 +153,13 @@ func namedDate(s string) (d date, ok bool) {
 // dates collects evidence of a file's date order. One date such as 31/01/2024 determines the order for all rows.
 type dates struct {
 	given   DateOrder // order set by the user or the preset; "" if none
-	typed   bool      // the input is a single typed date, not a file
-	epoch   bool      // the column name allows Unix time
+	typed   bool      // the input is one date entered by a user, not a file
+	epoch   bool      // the column name suggests that values may be Unix timestamps
 	trend   trend
 	against [len(dateOrders)]int
 	line    [len(dateOrders)]int // first line that contradicts each order
 	thisYear,
-	first, last int // current, earliest and latest year; 0 if unknown
+	first, last int // the current year, and the file's earliest and latest years; 0 if unknown
 }
 
 // observe adds a date to the evidence and returns its meanings. An order is ruled out by one impossible date or by
@@ -198,7 +198,7 @@ func (d *dates) observe(s string, line int) meanings {
 	return m
 }
 
-// day parses a date, and fails if the file as a whole leaves it ambiguous.
+// day parses a date. It fails if the date is ambiguous and the rest of the file does not establish the order.
 func (d *dates) day(s string) (date, error) {
 	m, err := readDate(s)
 	if err != nil || m.certain() {
@@ -249,7 +249,7 @@ func (d *dates) day(s string) (date, error) {
 		strings.Join(flags, " or "))
 }
 
-// candidates returns the indexes of the date orders that no date of the file rules out.
+// candidates returns the indexes of the date orders that the file has not ruled out.
 func (d *dates) candidates() (open []int) {
 	for i := range dateOrders {
 		if d.against[i] < 2 {

@@ -16,15 +16,15 @@ type Draft struct {
 	ID             string     // UUIDv7, the same in every run; see StableID
 	VIN            record.VIN // the vehicle
 	EventTime      string     // RFC 3339, with offset
-	FrozenTime     string     // EventTime under the frozen zone rules that IDs use; "" if it is the same
+	FrozenTime     string     // EventTime under tzdata 2025c, used to derive the ID; "" if equal to EventTime
 	EventPrecision string     // date, minute or second
 	Reading
 	Order *Order   // the work order that the reading belongs to; may be nil
 	Files []string // names of the files to attach to Order, or to the reading if Order is nil
 }
 
-// Reading is the body of an odometer.reading/1. With a Result other than
-// read, Precision and Unit are empty and Value is 0.
+// Reading is the body of an odometer.reading/1. Unless Result is "read", Value is 0 and both Precision and Unit are
+// empty.
 type Reading struct {
 	Confirmed []string // codes of the warnings that the user has confirmed; may be nil
 	Precision string
@@ -84,10 +84,10 @@ func (r Reading) describe() string {
 //	SHA-256("milepost/import-id@v1\n" || author || "\n" || VIN || "\n" ||
 //	        event time || "\n" || value || "\n" || unit || "\n" || occurrence)
 //
-// All parts are text. A time without an offset is resolved with tzdata 2025c, so that newer zone rules do not
-// change an ID. If the odometer was not read, the result replaces the value and the unit is empty. occurrence
-// numbers identical rows from 1. Anyone who guesses the reading can derive its ID, but not its leaf hash, which
-// covers the signature.
+// All parts are text. A time without an offset is resolved with tzdata 2025c, so that newer zone rules do not change
+// an ID. If the odometer was not read, the result replaces the value and the unit is empty. The occurrence is a
+// counter that distinguishes identical rows, starting at 1. Anyone who guesses the reading can derive its ID, but
+// not its leaf hash, which covers the signature.
 func StableID(author string, d Draft, occurrence int) string {
 	h := sha256.Sum256([]byte(d.seed(author) + strconv.Itoa(occurrence)))
 	var ms int64
@@ -116,7 +116,7 @@ var sentinels = []int64{0, 1, 999_999}
 // confirmSentinel is the word with which the user confirms a sentinel.
 const confirmSentinel = "sentinel"
 
-// checkSentinel rejects an unconfirmed sentinel, and marks a confirmed one in the reading.
+// checkSentinel rejects a sentinel value unless the user has confirmed it. A confirmation is stored in r.Confirmed.
 func (r *Reading) checkSentinel(confirm []string) error {
 	if !slices.Contains(sentinels, r.Value) {
 		return nil

@@ -17,7 +17,7 @@ import (
 	"github.com/milepost-log/milepost/internal/table"
 )
 
-// dvsaHeader lists the columns of the table into which DVSA's MOT history JSON is converted.
+// dvsaHeader lists the columns that dvsaTable produces from DVSA's MOT history JSON.
 var dvsaHeader = []string{"registration", "completedDate", "odometerValue", "odometerUnit", "odometerResultType"}
 
 // dvsaVehicle is a vehicle in an API response or a bulk file.
@@ -44,7 +44,7 @@ func fromJSON(file *table.File) (*table.File, error) {
 		return nil, err
 	}
 	b := bufio.NewReader(transform.NewReader(in, unicode.BOMOverride(transform.Nop)))
-	head, _ := b.Peek(b.Size()) // a read error occurs again when the table is read
+	head, _ := b.Peek(b.Size()) // safe to ignore: the error recurs when the table is read
 	if !jsonStart.Match(head) {
 		return file, nil
 	}
@@ -58,7 +58,8 @@ func fromJSON(file *table.File) (*table.File, error) {
 // maxVehicleJSON limits the size of one vehicle, in bytes.
 const maxVehicleJSON = 8 << 20
 
-// dvsaTable converts one vehicle, a list or a sequence of vehicles to CSV with one row per MOT test.
+// dvsaTable converts JSON to CSV with one row per MOT test. The input is one vehicle, an array of vehicles or a
+// stream of vehicle objects.
 func dvsaTable(in io.Reader, list bool) ([]byte, error) {
 	bad := func(err error) ([]byte, error) {
 		if errors.As(err, new(*fault.Error)) {
@@ -102,7 +103,7 @@ func dvsaTable(in io.Reader, list bool) ([]byte, error) {
 			}
 		}
 	}
-	// A list must be closed, and a sequence must be followed by the end of the file.
+	// An array must end with a closing bracket. A stream of objects must run to the end of the file.
 	if _, err := d.Token(); list && err != nil || !list && err != io.EOF || limited.N == 0 {
 		return bad(err)
 	}

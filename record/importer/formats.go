@@ -9,7 +9,7 @@ import (
 type Preset struct {
 	Mapping
 	About  string   // one-line description
-	Header []string // columns that identify the format; nil for milepost's own
+	Header []string // columns that identify the format; nil for milepost's native format
 	zone   string   // time zone of the format, if known
 	refuse string   // why files of this format cannot be imported; usually ""
 	hint   string

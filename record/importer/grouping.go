@@ -10,18 +10,18 @@ import (
 	"github.com/milepost-log/milepost/internal/table"
 )
 
-// orderGroups collects the rows that share a vehicle and an order number, wherever they are in the file. It holds
-// a counter for each group, and the rows of the groups that are incomplete.
+// orderGroups collects the rows that share a vehicle and an order number, wherever they are in the file. It stores a
+// counter for every group, but buffers rows only while their group is incomplete.
 type orderGroups struct {
-	remaining map[[16]byte]int32 // rows still to come, as counted by the survey
+	remaining map[[16]byte]int32 // number of rows still expected in each group, as counted in the first pass
 	open      map[[16]byte][]orderRow
 }
 
 // orderRow is a row of a work order.
 type orderRow struct {
 	Row
-	continued bool   // the row inherited its date and mileage
-	completed string // completion time; "" if the row was rejected before that was known
+	continued bool   // the row inherited its date and mileage from the previous row
+	completed string // the order's completion time; "" if the row was rejected before the time was parsed
 }
 
 // belongsToOrder reports whether a row, even a malformed one, is a line of a work order.
@@ -40,7 +40,7 @@ func (r *Reader) orderKey(cells []string) [16]byte {
 	return [16]byte(sum[:16])
 }
 
-// expect counts a row during the survey.
+// expect counts a row towards its group during the first pass.
 func (g *orderGroups) expect(key [16]byte) {
 	if g.remaining == nil {
 		g.remaining, g.open = map[[16]byte]int32{}, map[[16]byte][]orderRow{}
@@ -48,8 +48,8 @@ func (g *orderGroups) expect(key [16]byte) {
 	g.remaining[key]++
 }
 
-// add adds a row to its group. When the group is complete, it returns one row for each visit. If any line of an
-// order is rejected, all are, because half an order would stay on the log permanently.
+// add adds a row to its group. When the group is complete, it returns one row for each visit. One rejected line
+// causes the whole order to be rejected, because a partial order would stay on the log permanently.
 func (g *orderGroups) add(key [16]byte, row orderRow, check func(Draft) error) (ready []Row) {
 	group := append(g.open[key], row)
 	if g.remaining[key] > 1 {
@@ -62,7 +62,7 @@ func (g *orderGroups) add(key [16]byte, row orderRow, check func(Draft) error) (
 	if len(group) == 1 {
 		return []Row{row.Row}
 	}
-	rejected := map[string]int{} // a rejected line, by completion time: workshops reuse order numbers
+	rejected := map[string]int{} // first rejected line per completion time, since order numbers get reused
 	for _, r := range slices.Backward(group) {
 		if r.Err != nil {
 			rejected[r.completed] = r.Line
@@ -73,7 +73,7 @@ func (g *orderGroups) add(key [16]byte, row orderRow, check func(Draft) error) (
 	for _, r := range group {
 		if line := cmp.Or(rejected[""], rejected[r.completed]); line > 0 {
 			if code := fault.Code(r.Err); r.continued && line < r.Line && code != "import_order" && code != "import_row" {
-				r.Err = nil // the fault is in an inherited cell, so refer to the row that has it
+				r.Err = nil // the invalid cell was inherited, so point the user to the original row
 			}
 			reason := fmt.Sprintf("an order is imported whole, and its line %d is rejected", line)
 			ready = append(ready, rejectAll([]Row{r.Row}, reason)...)
@@ -103,7 +103,7 @@ func merge(rows []Row, check func(Draft) error) []Row {
 		}
 		order.More = append(order.More, d.Order.Lines()...)
 		for _, name := range d.Files {
-			if !slices.Contains(whole.Draft.Files, name) { // reports repeat the name in each row of an order
+			if !slices.Contains(whole.Draft.Files, name) { // exports repeat the file name in each row of an order
 				whole.Draft.Files = append(whole.Draft.Files, name)
 			}
 		}
@@ -117,7 +117,7 @@ func merge(rows []Row, check func(Draft) error) []Row {
 	return []Row{whole}
 }
 
-// rejectAll rejects the rows that have no error of their own.
+// rejectAll rejects every row with the given reason. A row that already has an error retains that error.
 func rejectAll(rows []Row, reason string) []Row {
 	for i := range rows {
 		if rows[i].Err == nil {
@@ -131,13 +131,14 @@ func rejectAll(rows []Row, reason string) []Row {
 var (
 	// identifyingFields must be empty or unchanged in a continuation row.
 	identifyingFields = []string{FieldOrder, FieldVehicle, FieldEventTime, FieldOpened, FieldValue}
-	// inheritedFields are copied into a continuation row where it leaves them empty.
+	// inheritedFields are copied from the previous row when they are empty in a continuation row.
 	inheritedFields = append([]string{
 		FieldServiceType, FieldPay, FieldCurrency, FieldUnit, FieldResult, FieldPurpose, FieldSource, FieldPrecision,
 	}, identifyingFields...)
 )
 
-// fillDown completes a continuation row. Reports print the details of an order only in its first row.
+// fillDown fills the empty cells of a continuation row from the previous row. Exported reports often print an
+// order's details only in the order's first row.
 func (r *Reader) fillDown(cells []string) {
 	previous := r.pass.previous
 	if r.pass.previous, r.pass.continued = cells, false; previous == nil {
@@ -158,7 +159,7 @@ func (r *Reader) fillDown(cells []string) {
 		}
 	}
 	r.pass.continued = r.cell(cells, FieldEventTime) == ""
-	if r.pass.continued { // otherwise each line has its own status
+	if r.pass.continued { // a row with its own date also has its own status
 		inherit(r.signals.statuses)
 	}
 	for _, field := range inheritedFields {

@@ -16,14 +16,16 @@ import (
 	"github.com/milepost-log/milepost/record"
 )
 
-// Journal stores the signed notes of an import, so that an interrupted run can resubmit identical bytes. A record
-// includes its signing time, and the log refuses a different record with the same ID.
+// Journal stores the signed notes of an import, so that an interrupted run can resubmit identical bytes. Signing a
+// row again would change the record's signing time, and the log refuses a different record with the same ID.
 //
-// For each row of a batch, call Note, or sign the row and call Add. Call Sync before submitting the batch.
+// For each row of a batch, call Note to look for an existing note. If there is none, sign the row and call Add. Call
+// Sync before submitting the batch.
 //
-// The file is append-only, with one JSON object per line: a header with format, origin and author, then the ID and
-// note of each record. A crash can leave an incomplete last line. That record was never submitted, and OpenJournal
-// removes it. Only one process can use a journal, and its methods are not safe for concurrent use.
+// The file is append-only, with one JSON object per line. The first line holds the format, origin and author. Each
+// further line holds a record's ID and note. A crash can leave an incomplete last line. That record was never
+// submitted, and OpenJournal removes the line. Only one process can use a journal, and its methods are not safe for
+// concurrent use.
 type Journal struct {
 	f      *os.File
 	index  map[[16]byte]extent // position of each note, by record ID
@@ -161,8 +163,9 @@ func (j *Journal) load(path string, head journalHead) error {
 	}
 }
 
-// isPartialHeader reports whether the content of a file could be a header that a crash interrupted: a prefix of it,
-// or zeros. Any other file was specified by mistake and must not be truncated.
+// isPartialHeader reports whether a file could be the result of a crash while the header was being written. Such a
+// file holds a prefix of the header, or only zeros. Any other file was specified by mistake and must not be
+// truncated.
 func isPartialHeader(head journalHead, text []byte) bool {
 	whole, err := json.Marshal(head)
 	return err == nil && bytes.HasPrefix(whole, text) || len(bytes.Trim(text, "\x00")) == 0
@@ -184,7 +187,7 @@ func strictJSON(text []byte, into any) error {
 // Len returns the number of notes.
 func (j *Journal) Len() int { return len(j.index) }
 
-// Note returns the note that was signed for an id, and whether there is one.
+// Note returns the signed note for a record ID, and reports whether the journal contains it.
 func (j *Journal) Note(id string) ([]byte, bool, error) {
 	p, ok := j.index[indexKey(id)]
 	if !ok {

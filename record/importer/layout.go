@@ -16,7 +16,7 @@ type layout struct {
 	header   []string
 	mapping  *Mapping
 	preset   *Preset          // the recognised format; nil if the user's mapping is complete
-	columns  map[string][]int // column indexes by field
+	columns  map[string][]int // maps each field to the indexes of its columns
 	unmapped []int            // indexes of the columns that no field uses
 }
 

@@ -23,11 +23,11 @@ const (
 	FieldAttach    = "attach"     // file names of attachments, separated by semicolons
 )
 
-// Fields of a work order. If order_no is mapped, each row is a line of a service.visit, and the reading is the one
-// taken on arrival.
+// Fields of a work order. If order_no is mapped, each row is a line of a service.visit, and the row's mileage is the
+// reading on arrival.
 const (
 	FieldOrder       = "order_no"     // number of the order
-	FieldOpened      = "opened_at"    // when the order was opened; event_time is its completion
+	FieldOpened      = "opened_at"    // when the order was opened; event_time is when it was completed
 	FieldServiceType = "service_type" // maintenance, repair, ...
 	FieldWorkType    = "work_type"    // description of the work, which is converted to a code
 	FieldPay         = "pay"          // customer, warranty, campaign, internal
@@ -61,10 +61,10 @@ const (
 // Mapping specifies where each field is found in a file.
 type Mapping struct {
 	Name      string                       // name of the preset; "" for a user's mapping
-	Columns   map[string]string            // column name by field
-	Constants map[string]string            // code that applies to the whole file, by field
-	Words     map[string]map[string]string // code by field and lower-case cell text
-	Refuse    map[string]map[string]string // reason to reject a row, by field and lower-case cell text
+	Columns   map[string]string            // maps each field to its column name
+	Constants map[string]string            // maps a field to a fixed code that applies to every row
+	Words     map[string]map[string]string // for each field, maps lower-case cell text to a code
+	Refuse    map[string]map[string]string // for each field, maps lower-case cell text to a rejection reason
 	Dates     DateOrder
 	Decimal   string // decimal mark, comma or point; "" to infer it from the file
 }
@@ -258,7 +258,8 @@ func (m *Mapping) locate(header []string) (map[string][]int, error) {
 	return found, nil
 }
 
-// columns finds the named column or, if several are allowed, the columns whose names are joined with +.
+// columns returns the index of the named column. If several is true, the name may also list multiple columns joined
+// with +.
 func columns(header []string, name string, several bool) (at []int, err error) {
 	i, err := column(header, name)
 	if err == nil || !several || !strings.Contains(name, "+") {
@@ -274,7 +275,8 @@ func columns(header []string, name string, several bool) (at []int, err error) {
 	return at, nil
 }
 
-// column finds a name in the header. It prefers an exact match, then ignores case, then also punctuation.
+// column finds a name in the header. It first tries an exact match, then ignores case, and finally ignores
+// punctuation too.
 func column(header []string, name string) (int, error) {
 	alike := func(a, b string) bool { return folded(a) == folded(b) }
 	for _, same := range []func(a, b string) bool{func(a, b string) bool { return a == b }, strings.EqualFold, alike} {

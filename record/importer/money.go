@@ -9,7 +9,7 @@ import (
 	"golang.org/x/text/currency"
 )
 
-// currencySymbols lists the currencies for which each symbol, in upper case, may stand.
+// currencySymbols maps each upper-case symbol to the currencies that use it.
 var currencySymbols = map[string][]string{
 	"$": {"USD", "CAD", "AUD", "NZD", "MXN", "SGD", "HKD", "TWD", "ARS", "CLP", "COP", "UYU"},
 	"€": {"EUR"}, "EURO": {"EUR"}, "£": {"GBP", "EGP", "GIP"}, "¥": {"JPY", "CNY"}, "円": {"JPY"}, "元": {"CNY"},
@@ -20,7 +20,7 @@ var currencySymbols = map[string][]string{
 	"฿": {"THB"}, "₱": {"PHP"},
 }
 
-// currencyInName finds the currency in a column name. It is limited to codes that are not also words.
+// currencyInName finds the currency in a column name. It omits currency codes that are also ordinary words.
 var currencyInName = regexp.MustCompile(
 	`(R|US|C|A|NZ)?\$|[€£¥]|\b(?i:EUR|USD|GBP|CHF|CAD|AUD|NZD|JPY|SEK|NOK|DKK|PLN|CZK|HUF|BRL|MXN|INR|ZAR)\b`)
 
@@ -30,14 +30,15 @@ func isCurrency(symbol string) bool {
 	return err == nil || currencySymbols[strings.ToUpper(symbol)] != nil
 }
 
-// symbolMatches reports whether a symbol or code, which may be empty, can stand for the currency with this code.
+// symbolMatches reports whether a symbol or code can denote the currency with the given code. An empty symbol
+// matches every currency.
 func symbolMatches(symbol, code string) bool {
 	symbol = strings.ToUpper(symbol)
 	return symbol == "" || symbol == code || slices.Contains(currencySymbols[symbol], code)
 }
 
 // cutSymbol separates a number from the currency or unit around it. A credit, whether written as (75.00), 75.00-,
-// 75.00 CR or -$75.00, is returned with a leading minus. Text that has no such form is returned unchanged.
+// 75.00 CR or -$75.00, is returned with a leading minus. Unrecognised text is returned unchanged.
 func cutSymbol(cell string) (digits, symbol string) {
 	first, last := strings.IndexAny(cell, "0123456789"), strings.LastIndexAny(cell, "0123456789")
 	if first < 0 || first == 0 && last == len(cell)-1 {
@@ -45,7 +46,7 @@ func cutSymbol(cell string) (digits, symbol string) {
 	}
 	before, digits, after := cell[:first], cell[first:last+1], cell[last+1:]
 	if rest := strings.TrimRight(before, ".,"); rest != before && !strings.ContainsFunc(rest, isLetter) {
-		before, digits = rest, "0"+before[len(rest):]+digits // $.50
+		before, digits = rest, "0"+before[len(rest):]+digits // add the missing zero to an amount such as $.50
 	} else if rest != before {
 		return cell, "" // Fr.50 may be fifty francs or half a franc
 	}
@@ -68,13 +69,13 @@ var (
 	creditMark  = regexp.MustCompile(`[-−–]|\bCR$`)
 )
 
-// amount parses a cost in hundredths. Its symbol is compared with the currency separately.
+// amount parses a cost and returns it in hundredths. The currency symbol is checked separately, by checkCurrency.
 func (f *numbers) amount(cell string) (int64, error) {
 	digits, symbol := cutSymbol(cell)
 	if symbol != "" && !isCurrency(symbol) {
 		return 0, fmt.Errorf("%.40q is not an amount", cell)
 	}
-	// No currency with a symbol has three decimals, so $1,310 has a thousands separator.
+	// Currencies that use these symbols never have three decimals, so the comma in $1,310 is a thousands separator.
 	if n, err := readNumber(digits); err == nil && n.ambiguous && n.mark == ',' && f.decimal() == 0 &&
 		strings.ContainsAny(symbol, "$£¥₹") {
 		digits = strings.Replace(digits, ",", "", 1)

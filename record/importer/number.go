@@ -11,7 +11,7 @@ import (
 	"github.com/milepost-log/milepost/record"
 )
 
-// number is a parsed cell, before the evidence from the rest of the file is applied.
+// number is a numeric cell parsed in isolation. The rest of the file may be needed to resolve its decimal mark.
 type number struct {
 	minus     bool
 	whole     string // digits before the decimals, without separators
@@ -59,7 +59,7 @@ func readNumber(s string) (n number, err error) {
 	other := byte('.' + ',' - n.mark)
 	parts := strings.Split(text, string(n.mark))
 	switch {
-	case point > 0 && comma > 0: // the last one is the decimal mark
+	case point > 0 && comma > 0: // if both marks appear, the last is the decimal mark
 		whole := strings.Split(parts[0], string(other))
 		if len(parts) != 2 || !grouped(whole, false) {
 			return bad()
@@ -93,8 +93,8 @@ func grouped(groups []string, decimals bool) bool {
 	return true
 }
 
-// fromExponent expands a number such as 2.1757E+04. Spreadsheets use this form for narrow columns, and missing
-// digits cannot be assumed to be zeros.
+// fromExponent expands a number such as 2.1757E+04. Spreadsheets use this form for narrow columns and may drop
+// digits. The dropped digits need not be zeros, so such a number is marked as short.
 func (n number) fromExponent(m []string) number {
 	power, _ := strconv.Atoi(m[4])
 	all := m[1] + m[2]
@@ -112,11 +112,11 @@ func (n number) fromExponent(m []string) number {
 // numbers collects evidence of a file's decimal mark.
 type numbers struct {
 	given    byte   // decimal mark set by the user or the preset; 0 if none
-	line     [2]int // numbers of a line with a decimal point and of a line with a decimal comma, in mapped columns
-	unmapped [2]int // the same for unmapped columns
+	line     [2]int // first line with a decimal point [0] or a decimal comma [1] in a mapped column
+	unmapped [2]int // a line with each decimal mark in an unmapped column
 	// Statistics of the mileage column.
 	ambiguous, plain int          // counts of values written like 9.135 and like 9135, respectively
-	mark             byte         // mark of the ambiguous values; 'x' if they differ
+	mark             byte         // separator used in the ambiguous values; 'x' if both separators occur
 	places           map[int]bool // lengths of the values in exponent notation
 }
 
@@ -188,8 +188,8 @@ func (f *numbers) decimal() byte {
 	return 0
 }
 
-// thousandsOnly reports whether mileages such as 48.210 must have a thousands separator. It assumes that no vehicle
-// stays below 1,000 for several years.
+// thousandsOnly reports whether the mark in mileages such as 48.210 can only be a thousands separator. It assumes
+// that no vehicle's mileage stays below 1,000 for several years.
 func (f *numbers) thousandsOnly(d *dates) bool {
 	return f.ambiguous >= 3 && f.plain == 0 && f.mark != 'x' && f.given == 0 && (f.line[0] > 0) == (f.line[1] > 0) &&
 		d.last-d.first >= 2
@@ -236,13 +236,13 @@ func (f *numbers) hundredths(s string) (int64, error) {
 	return v, err
 }
 
-// mayLackZeros reports whether a mileage such as 30.1 appears among values such as 31.652. A spreadsheet that takes
-// the thousands separator for a decimal mark turns 30.100 into 30.1.
+// mayLackZeros reports whether a mileage such as 30.1 appears among values such as 31.652. If a spreadsheet misreads
+// the thousands separator as a decimal mark, it turns 30.100 into 30.1.
 func (f *numbers) mayLackZeros(n number) bool {
 	return f.given == 0 && f.ambiguous > 0 && n.mark == f.mark && len(n.whole) <= 3 && len(n.decimals) < 3
 }
 
-// hours parses a duration in hundredths of an hour: 1.5, 1,5 h or 1:30.
+// hours parses a duration such as "1.5", "1,5 h" or "1:30", and returns it in hundredths of an hour.
 func (f *numbers) hours(s string) (int64, error) {
 	if text, unit := cutSymbol(s); slices.Contains([]string{"h", "hr", "hrs", "hours", "std"}, strings.ToLower(unit)) {
 		s = text
@@ -283,7 +283,7 @@ func (f *numbers) mileage(s, unit string, d *dates) (value int64, note string, e
 		if n, err = f.resolve(n, text); err != nil {
 			return 0, "", err
 		}
-		if n.decimals != "" && f.given == 0 { // odometers show no thousandths
+		if n.decimals != "" && f.given == 0 { // three decimals are suspect, because odometers show no thousandths
 			return 0, "", fmt.Errorf("%.40q may be %s%s or %s, and line %d has a decimal %s: use --map decimal=%s or --map decimal=%s", s, n.whole, n.decimals, n.whole,
 				f.evidence()[strings.IndexByte(marks, n.mark)], markName(n.mark), markName('.'+','-n.mark), markName(n.mark))
 		}

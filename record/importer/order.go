@@ -28,13 +28,13 @@ type Order struct {
 	OpCode         string // "" if not given
 	PartNo         string // "" if not given
 	Hours100       int64  // hundredths of an hour; -1 if not given
-	Cost           string // such as "567.00 USD" or "-25.00 USD"; "" if not given. A record holds only a commitment
+	Cost           string // such as "567.00 USD" or "-25.00 USD", or ""; only a commitment to it is logged
 	More           []Line // the remaining lines
 }
 
-// Line is a line of a work order: a row of the file.
+// Line is one line item of a work order. It comes from one row of the file.
 type Line struct {
-	ID       string // record ID of a visit that starts with this line
+	ID       string // record ID that the visit gets if this is its first line
 	WorkType string
 	Pay      string
 	OpCode   string
@@ -66,13 +66,14 @@ var (
 // maxHours100 is the limit for one line of a service.visit, in hundredths of an hour.
 const maxHours100 = 100_000_00
 
-// VisitRecord returns the draft of a visit of one line; see Visit.
+// VisitRecord is like Visit, for a visit with a single line item.
 func (d Draft) VisitRecord(reading, cost string) record.Draft {
 	return d.Visit(reading, []string{cost})
 }
 
-// Visit returns the draft of the visit. reading is the leaf hash of the reading on arrival, and costs holds the
-// commitment for each line, or "". The caller sets Author, Origin, Captured and Actor.
+// Visit returns the draft of the visit. The argument reading is the leaf hash of the reading taken on arrival. The
+// costs slice holds each line's cost commitment, or "" for a line without a cost. The caller sets Author, Origin,
+// Captured and Actor.
 func (d Draft) Visit(reading string, costs []string) record.Draft {
 	o := d.Order
 	add := func(fields []jcs.Field, name, value string) []jcs.Field {
@@ -115,7 +116,7 @@ func (d Draft) Visit(reading string, costs []string) record.Draft {
 //	        event time || "\n" || lineKey || occurrence)
 //
 // where lineKey consists of the cells order_no, work_type, op_code and part_no, each followed by "\n". Cost and
-// hours are left out, so that a mapping can be completed later.
+// hours are left out, so that adding them to the mapping later does not change the ID.
 func (o *Order) stableID(author string, vin record.VIN, lineKey string, seen map[[16]byte]int32) string {
 	at := cmp.Or(o.FrozenTime, o.EventTime)
 	seed := "milepost/import-visit-id@v1\n" + author + "\n" + string(vin) + "\n" + at + "\n" + lineKey
@@ -130,7 +131,8 @@ func (o *Order) stableID(author string, vin record.VIN, lineKey string, seen map
 	return record.FormatUUID(record.UUIDv7(ms, [16]byte(h[:16])))
 }
 
-// order adds the work order line to a row whose reading has been parsed. On error it returns the invalid field.
+// order adds the work order line to a row whose reading has been parsed. On error it also returns the name of the
+// invalid field.
 func (r *Reader) order(row *Row, cell func(field string) string, cells []string) (field string, err error) {
 	d := &row.Draft
 	o := &Order{
@@ -204,7 +206,8 @@ func (r *Reader) opened(row *Row, o *Order, cell string) error {
 	return nil
 }
 
-// workType sets the code that the mapping gives for a description, or derives one.
+// workType converts a work description to a code. It uses the code from the mapping if there is one, and otherwise
+// derives a code from the text.
 func (r *Reader) workType(cell string, to *string) error {
 	if c, ok := r.mapping.Words[FieldWorkType][strings.ToLower(cell)]; ok {
 		*to = c
@@ -227,9 +230,9 @@ func (r *Reader) workType(cell string, to *string) error {
 // markup matches HTML tags, HTML entities and terminal escape sequences.
 var markup = regexp.MustCompile(`<[A-Za-z/][^>]*>|&#?[A-Za-z0-9]+;|\x1b`)
 
-// workCode derives a code from a description. A code starts with a letter and has at most 32 characters, so "30K
-// service" gets a prefix, and a long description is shortened and ends with a hash that keeps it distinct. Later
-// imports recognise a line by this code, so the derivation must never change.
+// workCode derives a code from a description. A code must start with a letter, so "30K service" gets a prefix. A
+// code has at most 32 characters, so a long description is truncated and a hash is appended to keep it distinct.
+// Later imports recognise a line by this code, so the derivation must never change.
 func workCode(description string) (code string, ok bool) {
 	const maxLength, hashBytes = 32, 3
 	if code, ok = record.TypedCode(description); ok {

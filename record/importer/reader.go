@@ -26,13 +26,13 @@ type Options struct {
 	Zone     *time.Location // zone of times without an offset; if nil, such times are rejected
 	Confirm  []string       // checks that the user overrides: sentinel, vehicle, unit or columns
 	Encoding string         // such as windows-1251; "" to detect it
-	Sheet    string         // worksheet to read; "" for the one that has the mapped columns
+	Sheet    string         // worksheet to read; "" selects the sheet that has the mapped columns
 }
 
 // Row is a draft, or the reason why a row was rejected. The rows of a work order are combined into one Row.
 type Row struct {
-	Line  int      // first line, from 1
-	More  []int    // lines of the other rows of a work order
+	Line  int      // line of the file on which the row starts, counted from 1
+	More  []int    // line numbers of the work order's other rows
 	Draft Draft    // valid if Err is nil
 	Err   error    // a *fault.Error whose Where gives the line and column
 	Notes []string // how unclear values were interpreted
@@ -45,7 +45,7 @@ type Reader struct {
 	options  Options
 	vehicles *labels
 
-	// Results of the survey.
+	// Results of the first pass over the file (the survey).
 	dates   dates
 	numbers numbers
 	signals *signals
@@ -53,15 +53,15 @@ type Reader struct {
 	orders  orderGroups
 
 	pass  pass
-	seen  map[[16]byte]int32 // number of identical rows so far, which is part of a record ID
+	seen  map[[16]byte]int32 // counts identical rows, so that each gets a distinct record ID
 	ready []Row              // completed rows that Next has not returned yet
 }
 
-// NewReader locates the table in a CSV, XLSX or DVSA JSON file, which may be compressed with gzip, and surveys it.
-// If in does not support random access, it is copied into memory.
+// NewReader locates the table in a file and makes the first pass over it. The file may be CSV, XLSX or DVSA JSON,
+// optionally compressed with gzip. Input that does not support random access is copied into memory.
 //
-// Errors have the code import_encoding, import_header or import_too_long if the file is unusable, and
-// import_mapping, import_zone or import_vehicle if the options do not match it. A read error is wrapped.
+// If the file is unusable, the error code is import_encoding, import_header or import_too_long. If the options do
+// not match the file, the code is import_mapping, import_zone or import_vehicle. Read errors are returned wrapped.
 func NewReader(in io.Reader, o Options) (*Reader, error) {
 	if !certs.ValidName(o.Author) {
 		return nil, fault.New("import_mapping", "", "the author of the readings must be the name of a member")
@@ -143,7 +143,7 @@ func (r *Reader) checkOptions() error {
 	return nil
 }
 
-// inUTC reports whether the name of the time column specifies UTC, without an offset.
+// inUTC reports whether the name of the time column specifies plain UTC, as opposed to an offset such as UTC+1.
 func (r *Reader) inUTC() bool {
 	name := r.mapping.Columns[FieldEventTime]
 	return utcColumn.Mentions(name) && !hasDigit(name)
@@ -222,8 +222,8 @@ func (r *Reader) Unused() []string {
 	return labels
 }
 
-// Next returns the next row, or io.EOF at the end. A rejected row is reported in Row.Err; any error from Next
-// itself ends the reading.
+// Next returns the next row, or io.EOF at the end. A rejected row is reported in Row.Err. An error returned by Next
+// itself is fatal.
 func (r *Reader) Next() (Row, error) {
 	for len(r.ready) == 0 {
 		source, err := r.nextData()

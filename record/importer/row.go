@@ -95,7 +95,7 @@ func (r *Reader) parse(row *orderRow, source table.Row) {
 			reject("import_order", field, err)
 			return
 		}
-		// Orders with the same arrival share one reading.
+		// Always use occurrence 1, so that orders with the same arrival time and mileage share one reading.
 		d.ID = StableID(r.options.Author, *d, 1)
 		return
 	}

@@ -9,7 +9,8 @@ import (
 	"github.com/milepost-log/milepost/internal/table"
 )
 
-// The halves of a number that was written with a comma but without quotes, as in 30,100 or 48,50.
+// These patterns match the two cells that result when an unquoted number, such as 30,100 or 48,50, is split at its
+// comma.
 var (
 	beforeThousands = regexp.MustCompile(`^[^0-9]{0,5}[1-9][0-9]{0,2}$`)
 	afterThousands  = regexp.MustCompile(`^[0-9]{3}(\.[0-9]+)?[^0-9]{0,6}$`)
@@ -28,8 +29,9 @@ type shifts struct {
 	table   *table.Table
 	numeric []int // columns of mileage, hours and cost
 
-	narrowest int // smallest width of a well-formed row; greater than the header's if all end with a delimiter
-	// For each numeric column, what the next column holds in rows where the number is clearly not split.
+	narrowest int // fewest cells in a well-formed row; exceeds the header if all rows end with a delimiter
+	// These maps record whether the column after each numeric column holds numbers or text. Rows in which the number
+	// may be split are ignored.
 	nextIsNumber, nextIsText map[int]bool
 }
 
@@ -54,8 +56,8 @@ func (s *shifts) observe(row table.Row) {
 	}
 }
 
-// mayBeSplit reports whether cell i and the next could be the halves of one number. In a file without work orders,
-// it ignores decimals that were split from the mileage, because they would be discarded anyway.
+// mayBeSplit reports whether cells i and i+1 could be the halves of one number. In a file without work orders, a
+// mileage split at its decimal comma is harmless, because the decimals would be discarded anyway.
 func (s *shifts) mayBeSplit(cells []string, i int) bool {
 	if s.table.Delimiter != ',' || i+1 >= len(cells) {
 		return false
@@ -81,8 +83,9 @@ func (s *shifts) check(row table.Row) error {
 	if !wider {
 		return nil
 	}
-	// The extra cell may also come from a column further left. If every row is equally wide, it is more likely to
-	// be a trailing delimiter, and a mileage of four or more digits is not a fragment of another number.
+	// The extra cell may also come from a split further left. However, if all rows have the same width, the likelier
+	// cause is a trailing delimiter. Accept such a row if its mileage has four or more digits, which is too long to
+	// be a fragment of another number.
 	uniform := row.Width == s.narrowest
 	if uniform && !s.mapping.orders() && len(s.cell(row.Cells, FieldValue)) > 3 && isNumber(s.cell(row.Cells, FieldValue)) {
 		return nil

@@ -38,12 +38,12 @@ var (
 type signals struct {
 	*layout
 	confirmed []string
-	unitsRow  string // the mileage cell of a row of units below the header
+	unitsRow  string // text in the mileage column, if a row of units follows the header
 
-	// Unmapped columns, by what their names suggest.
+	// Indexes of unmapped columns, grouped by the content that their names suggest.
 	vehicles, vins, units, currencies, statuses []int
 
-	firstVehicle map[int]string // first value of each column in vehicles
+	firstVehicle map[int]string // maps each vehicle column to the first value seen in it
 }
 
 func newSignals(l *layout, confirmed []string) *signals {
@@ -63,7 +63,7 @@ func newSignals(l *layout, confirmed []string) *signals {
 		}
 	}
 	if !l.hasColumn(FieldVehicle) {
-		s.vins = l.unmapped // a VIN is recognisable under any column name
+		s.vins = l.unmapped // check every column, because a VIN is recognisable under any name
 	}
 	return s
 }
@@ -72,7 +72,7 @@ func namesVehicle(name string) bool {
 	return table.VehicleColumn.Matches(name) || table.PlateColumn.Matches(name) || table.VINColumn.Matches(name)
 }
 
-// observe fails if a file that is imported for one VIN names several vehicles.
+// observe fails if the user gave one VIN for the whole file but the file names several vehicles.
 func (s *signals) observe(row table.Row) error {
 	if s.hasColumn(FieldVehicle) || slices.Contains(s.confirmed, confirmVehicle) {
 		return nil
@@ -104,7 +104,8 @@ func (s *signals) observe(row table.Row) error {
 	return nil
 }
 
-// resolveUnit takes a missing unit from the header, and fails if the header contradicts the mapping.
+// resolveUnit reads the unit from the header if the mapping specifies no unit. It fails if the header contradicts
+// the mapping.
 func (s *signals) resolveUnit() error {
 	name := strings.TrimSpace(s.header[s.columns[FieldValue][0]] + " " + s.unitsRow)
 	named := cmp.Or(unitOf(s.unitsRow), unitOf(name))
@@ -186,7 +187,8 @@ func (s *signals) checkUnit(cells []string, unit string) error {
 	if s.hasColumn(FieldUnit) || slices.Contains(s.confirmed, confirmUnit) {
 		return nil
 	}
-	// The cell after the mileage is often its unit, whatever the column is called. MI may be Michigan.
+	// The cell after the mileage is often its unit, whatever the column is called. Ignore "MI" there, because it may
+	// mean Michigan.
 	next := s.columns[FieldValue][0] + 1
 	for _, i := range s.unmapped {
 		named := slices.Contains(s.units, i)
@@ -196,7 +198,8 @@ func (s *signals) checkUnit(cells []string, unit string) error {
 		if code := commonWords[FieldUnit][strings.ToLower(cells[i])]; code != "" && code != unit {
 			return unitConflict(s.header[i], unitNames[code], unitNames[unit])
 		}
-		// In a work order, hours are the unit of labour. M may stand for miles.
+		// Skip this check for work orders, where the unit may refer to hours of labour. Also allow "M", which may
+		// mean miles.
 		if named && !s.mapping.orders() && cells[i] != "M" && otherUnits.Matches(cells[i]) {
 			return unitConflict(s.header[i], fmt.Sprintf("the unit %.20q", cells[i]), unitNames[unit])
 		}
@@ -204,7 +207,7 @@ func (s *signals) checkUnit(cells []string, unit string) error {
 	return nil
 }
 
-// checkCurrency fails if the symbol of an amount or an unmapped cell contradicts the currency of a row.
+// checkCurrency fails if an amount's symbol or an unmapped currency column contradicts the row's currency.
 func (s *signals) checkCurrency(cells []string, currency string) error {
 	if slices.Contains(s.confirmed, confirmUnit) {
 		return nil
@@ -222,7 +225,7 @@ func (s *signals) checkCurrency(cells []string, currency string) error {
 	return nil
 }
 
-// isCancelled reports whether a status column shows that the work of a row was not done.
+// isCancelled reports whether a status column marks the row as work that was not done.
 func (s *signals) isCancelled(cells []string) bool {
 	return slices.ContainsFunc(s.statuses, func(i int) bool { return cancelledStatus.Matches(cells[i]) })
 }

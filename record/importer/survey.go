@@ -17,7 +17,8 @@ type pass struct {
 	rows      *table.Rows
 	previous  []string // cells of the previous work order row
 	continued bool     // the current row took its date from the previous one
-	// otherTable is set after a second header with different columns. It applies to every row below that header.
+	// otherTable is set when the file has a second header with different columns. Every row below that header is
+	// rejected with this error.
 	otherTable error
 	skipped    []skippedRow
 }
@@ -83,7 +84,7 @@ func (r *Reader) observeNotation(row table.Row) {
 	}
 }
 
-// nextData returns the next row that is not skipped, with at least as many cells as the header.
+// nextData returns the next row that is not skipped. A short row is padded to the width of the header.
 func (r *Reader) nextData() (table.Row, error) {
 	for {
 		row, err := r.pass.rows.Next()
@@ -108,7 +109,8 @@ func (r *Reader) nextData() (table.Row, error) {
 	}
 }
 
-// notData returns the reason why a row belongs to the layout of a report rather than to its data, or "".
+// notData recognises rows that hold no data, such as repeated headers and totals. It returns the reason to skip the
+// row, or "" for a data row.
 func (r *Reader) notData(row table.Row) string {
 	isColumn := func(field string) bool {
 		name := r.header[r.columns[field][0]]
@@ -148,7 +150,7 @@ var totalLabel = table.NewVocabulary(
 		"eur usd gbp chf netto brutto auftrag rechnung inkl mwst ht ttc facture commande general generale geral "+
 		"ordine fattura factura parziale parcial iva btw")
 
-// isTotal reports whether a row adds up other rows.
+// isTotal reports whether a row is a total or subtotal.
 func (r *Reader) isTotal(cells []string, when string) bool {
 	if when != "" && !hasDigit(when[:1]) && totalLabel.Mentions(when) {
 		return true
@@ -166,13 +168,13 @@ func (r *Reader) isTotal(cells []string, when string) bool {
 		return totalLabel.Matches(work) || totalLabel.Mentions(order)
 	}
 	if hasDigit(when) && !r.mapping.orders() {
-		return false // Total is also a chain of filling stations
+		return false // in a dated fuel row, "Total" may be the name of the filling station
 	}
 	return slices.ContainsFunc(cells, totalLabel.Matches) ||
 		totalLabel.Mentions(r.cell(cells, FieldOrder)+" "+r.cell(cells, FieldVehicle))
 }
 
-// missingValues are the ways in which loggers write that they have no value, in lower case.
+// missingValues lists the lower-case placeholders that data loggers write for a missing value.
 var missingValues = []string{"", "-", "--", "null", `\n`, "nan", "na", "n/a", "none", "nil", "unknown", "unavailable"}
 
 // noEvent returns the reason why a well-formed row has nothing to record, or "".

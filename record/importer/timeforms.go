@@ -65,8 +65,9 @@ func cutAbbreviation(clock string) (rest, abbreviation string) {
 	return strings.TrimSpace(rest), clock[len(rest):]
 }
 
-// abbreviatedOffset returns the offset of an abbreviation that zone uses at c. Abbreviations are ambiguous on their
-// own: IST is used in India, Ireland and Israel.
+// abbreviatedOffset returns the UTC offset for a time zone abbreviation, provided that the given zone uses the
+// abbreviation at time c. The zone is needed because abbreviations are ambiguous: IST is used in India, Ireland and
+// Israel.
 func abbreviatedOffset(abbreviation string, c clock, zone *time.Location) (string, error) {
 	if zone != nil {
 		for _, shift := range []time.Duration{0, -time.Hour, time.Hour} { // either side of a clock change

@@ -6,11 +6,11 @@ import (
 	"strings"
 )
 
-// trend determines the date order from the mileage when no date has a day above 12. In the right order, later
-// dates have higher mileages.
+// trend infers the date order from the mileage when no date has a day above 12. If the dates are interpreted
+// correctly, later dates have higher mileages.
 type trend struct {
 	previous  map[string]datedMileage // last row of each vehicle
-	decreases [len(dateOrders)]int    // pairs of rows that show a decrease, for each date order
+	decreases [len(dateOrders)]int    // number of mileage decreases that each date order would imply
 }
 
 type datedMileage struct {
@@ -42,8 +42,8 @@ func (t *trend) observe(vehicle string, m meanings, cell string) {
 	t.previous[strings.Clone(vehicle)] = datedMileage{m, mileage}
 }
 
-// choose returns the candidate order without any decrease, provided that every other candidate has at least two.
-// One decrease could be a typo or a rollback.
+// choose returns the date order under which the mileage never decreases. Every other candidate must imply at least
+// two decreases, because a single decrease could be a typo or a rollback.
 func (t *trend) choose(candidates []int) (order int, ok bool) {
 	plausible := 0
 	for _, i := range candidates {

@@ -8,8 +8,8 @@ import (
 	"github.com/milepost-log/milepost/record"
 )
 
-// When parses a typed event time. It accepts the forms of record.When and those allowed in imported files. An
-// invalid or ambiguous time gives the code time_form.
+// When parses an event time entered by a user. It accepts the formats of record.When and the formats allowed in
+// imported files. An invalid or ambiguous time gives the error code time_form.
 func When(s string, zone *time.Location) (text, precision string, err error) {
 	if text, precision, err = record.When(s, zone); err == nil {
 		return text, precision, nil

@@ -42,7 +42,7 @@ func ParseVehicles(flags []string) (map[string]record.VIN, error) {
 // labels resolves the vehicle names in a file, ignoring differences in case and punctuation.
 type labels struct {
 	exact  map[string]record.VIN
-	folded map[string]string // label by normalised form; "" if the form is ambiguous
+	folded map[string]string // maps a normalised label to the original; "" if several vehicles match
 	used   map[string]bool
 }
 
@@ -59,8 +59,8 @@ func newLabels(vehicles map[string]record.VIN) *labels {
 	return l
 }
 
-// plate normalises a label. Punctuation is significant in short numbers: 1-5 differs from 15, but 12-345-67 is a
-// registration plate.
+// plate normalises a vehicle label. Short numbers retain their punctuation, so 1-5 differs from 15. A longer number
+// such as 12-345-67 is treated as a registration plate, and its punctuation is removed.
 func plate(label string) string {
 	label = cleanText(label)
 	if whole, ok := strings.CutSuffix(label, ".0"); ok && isNumber(whole) {

@@ -32,7 +32,7 @@ func ParseZone(name string) (*time.Location, error) {
 // moment is an event time in the form used by records.
 type moment struct {
 	text      string // YYYY-MM-DDThh:mm:ss and Z or ±hh:mm
-	frozen    string // text under the frozen zone rules that IDs use; "" if it is the same
+	frozen    string // the same time under tzdata 2025c, used to derive IDs; "" if equal to text
 	precision string // date, minute or second
 	note      string // how an unclear time was interpreted; usually ""
 }
@@ -97,8 +97,8 @@ func parseMoment(s string, d *dates, zone *time.Location) (moment, error) {
 	return m, nil
 }
 
-// freeze sets m.frozen if the frozen time zone rules give a different time. If those rules skip the time at a clock
-// change, the offset from before the change is used.
+// freeze sets m.frozen if the time zone rules used for IDs (tzdata 2025c) give a different offset. If a clock change
+// skips the time under those rules, the offset from before the change is used.
 func (m *moment) freeze(c clock, zone *time.Location, offset string) {
 	seconds, err := new(moment).locate(c, zones.Frozen(zone), true)
 	if err != nil {
@@ -211,8 +211,9 @@ func offsetText(seconds int) (string, error) {
 	return fmt.Sprintf("%c%02d:%02d", sign, abs/3600, abs/60%60), nil
 }
 
-// locate returns the zone's offset from UTC at c, in seconds. It rejects a time that the clocks skipped, and uses
-// the first occurrence of a repeated time. A date whose midnight was skipped starts at the clock change.
+// locate returns the zone's offset from UTC at local time c, in seconds. It rejects a time that a clock change
+// skipped, and uses the first occurrence of a repeated time. If only a date is given and its midnight was skipped,
+// the day starts at the clock change.
 func (m *moment) locate(c clock, zone *time.Location, dated bool) (int, error) {
 	shown := c.in(time.UTC).Unix()
 	// Near a clock change, time.Date may use either offset, so check both ends of the period that contains t.

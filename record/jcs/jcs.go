@@ -31,10 +31,10 @@ const MaxInt = 1<<53 - 1
 // Value is a JSON value. The zero Value represents an absent value.
 type Value struct {
 	Kind Kind
-	Int  int64   // Int; Bool: 0 or 1
-	Str  string  // String
-	List []Value // List
-	Obj  []Field // Object, sorted by name, names unique
+	Int  int64   // the value of an Int, or 0 or 1 for a Bool
+	Str  string  // the value of a String
+	List []Value // the elements of a List
+	Obj  []Field // the fields of an Object, sorted by name and without duplicates
 }
 
 // Field is one field of an object.
@@ -46,7 +46,7 @@ type Field struct {
 // Get returns the named field of an object, or the zero Value.
 func (v Value) Get(name string) Value {
 	among := v.Obj
-	if len(among) > 16 { // a linear scan is faster for small objects, as most names differ in length
+	if len(among) > 16 { // smaller objects are faster to scan linearly, as most names differ in length
 		i := sort.Search(len(among), func(i int) bool { return v.Obj[i].Name >= name })
 		among = among[i:min(i+1, len(among))]
 	}
@@ -100,7 +100,7 @@ func Make(fields ...Field) Value {
 	return v
 }
 
-// With returns an object with one field set.
+// With returns a copy of the object with the named field set to f.
 func (v Value) With(name string, f Value) Value {
 	fields := []Field{{name, f}}
 	for _, o := range v.Obj {

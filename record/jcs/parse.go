@@ -11,13 +11,13 @@ import (
 
 // Limits restricts the input that Parse accepts.
 type Limits struct {
-	Bytes    int  // whole input
-	Depth    int  // nesting of lists and objects
+	Bytes    int  // maximum size of the input
+	Depth    int  // maximum nesting depth of lists and objects
 	Values   int  // total number of values; 0 for no limit
-	Newlines bool // text may hold line feeds (proof files carry notes)
+	Newlines bool // allow line feeds in strings, as needed for the signed notes in proof files
 }
 
-// Parse reads one JSON value in canonical form and nothing after it.
+// Parse parses exactly one JSON value in canonical form, and rejects trailing data.
 func Parse(data []byte, lim Limits) (Value, error) {
 	if err := lim.checkSize(len(data)); err != nil {
 		return Value{}, err
@@ -88,7 +88,7 @@ func (p *parser) eat(s string) bool {
 }
 
 func (p *parser) value(depth int) (Value, error) {
-	// Two bytes of hostile input can cost about eighty bytes of memory, so limit the count.
+	// Limit the number of values, because two bytes of hostile input can cost about eighty bytes of memory.
 	if p.left--; p.left < 0 {
 		return Value{}, p.bad("too many values")
 	}
@@ -199,7 +199,7 @@ func (p *parser) list(depth int) (Value, error) {
 // where allowed, the line feed.
 func (p *parser) text() (string, error) {
 	p.at++
-	var out []byte // decoded text before start; nil until the first escape
+	var out []byte // decoded text up to the index start; nil until the first escape
 	start := p.at
 	for {
 		if p.at >= len(p.data) {

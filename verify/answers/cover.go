@@ -152,6 +152,7 @@ func (h *history) changesOfOwner() (out []Transfer) {
 			out = append(out, Transfer{kind, e.day, e.hash})
 		}
 	}
-	slices.SortStableFunc(out, func(a, b Transfer) int { return cmp.Compare(a.Day, b.Day) }) // dates from different time zones may be out of order
+	// Sort again, because local dates from different time zones may be out of order.
+	slices.SortStableFunc(out, func(a, b Transfer) int { return cmp.Compare(a.Day, b.Day) })
 	return out
 }

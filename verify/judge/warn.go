@@ -64,7 +64,8 @@ func Warn(h *History, r *record.Record, p Params) []Warning {
 		}
 	}
 	for _, c := range []struct{ typ, reason, code string }{{replacedType, "02", WarnReplacement}, {rolloverType, "01", WarnRollover}} {
-		alreadyReported := before.gives(c.reason) && before.unrecorded <= after.unrecorded // false if r documents an inferred replacement
+		// Do not repeat a warning, unless this record documents a replacement that was previously only inferred.
+		alreadyReported := before.gives(c.reason) && before.unrecorded <= after.unrecorded
 		if r.Type == c.typ && after.gives(c.reason) && !alreadyReported {
 			ws = append(ws, Warning{Code: c.code, Text: "no other member has logged a reading of the odometer shortly before"})
 		}

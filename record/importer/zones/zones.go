@@ -1,7 +1,7 @@
-// Package zones provides IANA time zones. Governments change clock rules at short notice, so it uses the embedded
-// database or the system's, whichever is newer.
+// Package zones provides IANA time zones. Governments change clock rules at short notice, so the package uses the
+// newer of the embedded database and the system database.
 //
-// Record IDs use a frozen release instead, which guarantees that every machine derives the same ID for a row. The
+// Record IDs always use one fixed release of the database, so that every machine derives the same ID for a row. The
 // validity of records does not depend on this package; see verify/cases.
 package zones
 
@@ -119,7 +119,8 @@ func quote(s string) string {
 	return `"` + s + `"`
 }
 
-// Frozen returns the zone as defined in release 2025c, or zone itself if that release lacks it.
+// Frozen returns the zone as defined in tzdata 2025c. A zone that is missing from that release is returned
+// unchanged.
 func Frozen(zone *time.Location) *time.Location {
 	if was, ok := frozenZones.Load(zone.String()); ok {
 		return was.(*time.Location)
@@ -129,7 +130,7 @@ func Frozen(zone *time.Location) *time.Location {
 	return was
 }
 
-var frozenZones sync.Map // cache by name; an import needs the zone for every row
+var frozenZones sync.Map // caches Frozen by zone name, because an import calls it for every row
 
 func freeze(zone *time.Location) *time.Location {
 	for _, name := range []string{frozen + "/" + zone.String(), zone.String()} {

@@ -41,7 +41,8 @@ func setEffectiveMileage(in *Input, es []*entry) {
 	}
 }
 
-// arithmetic derives the least distance covered step by step, and states the origin of each figure.
+// arithmetic shows step by step how the minimum distance covered was calculated, and states the source of each
+// figure.
 func arithmetic(j *judge.Judgement, total *mileage.Total, x index, unit string) (steps []string) {
 	if total == nil {
 		return nil
@@ -80,7 +81,8 @@ func arithmetic(j *judge.Judgement, total *mileage.Total, x index, unit string) 
 		text(base.Displayed()), text(total.Added), text(total.Distance())))
 }
 
-// addedBetween returns the two readings whose difference was added to the base, or nils if several periods were added.
+// addedBetween returns the two readings whose difference was added to total.Base. Both are nil if the added distance
+// comes from several periods.
 func addedBetween(j *judge.Judgement, total *mileage.Total) (from, to *judge.Reading) {
 	for i := range j.Readings {
 		r := &j.Readings[i]

@@ -107,8 +107,8 @@ func keyOf(k *verify.Key) string {
 	return s + ", reported by " + clean(rev.By)
 }
 
-// operatorOf names the member that runs a cosigning node, and reports whether it also wrote records in the file. The
-// file contains a member's legal name only in that case.
+// operatorOf names the member that runs a cosigning node, and reports whether that member also wrote records in the
+// file. The legal name is available only for members that wrote records.
 func operatorOf(r *verify.Report, c verify.Cosigner) (operator string, isAuthor bool) {
 	var nodes []*verify.Node
 	if g := r.Governance; g != nil {
@@ -129,8 +129,9 @@ func operatorOf(r *verify.Report, c verify.Cosigner) (operator string, isAuthor 
 	return clean(nodes[i].Member), false
 }
 
-// lateRecords describes the records that were logged later than the rules expect, one line per author, and counts them.
-// It covers every history in the file, because a custodian may certify workshop records too.
+// lateRecords counts the records that were logged later than the rules expect, and describes them in one line per
+// author. It covers every history in the file, because a records custodian's declaration may include workshop
+// records too.
 func lateRecords(r *verify.Report, es []*entry) (lines []string, total int) {
 	var params map[string]int64
 	if r.Governance != nil {

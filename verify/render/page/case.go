@@ -46,7 +46,7 @@ var caseNames = map[string]string{
 	"correction": "Correction", "dispute": "Dispute", "warranty": "Warranty claim", "order": "Part order", "return": "Return of a part", "recall": "Recall", "campaign": "Recall",
 }
 
-// FindCase finds a case in a verified report by its ID or a prefix of it.
+// FindCase finds a case in a verified report, given the full case ID or a prefix.
 func (in *Input) FindCase(id string) (*cases.Status, error) {
 	var found []*cases.Status
 	var ids []string

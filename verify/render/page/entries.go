@@ -11,15 +11,15 @@ import (
 	"github.com/milepost-log/milepost/verify/render"
 )
 
-// entry is one record of the file, which may be withheld.
+// entry is one visible or withheld record of the file.
 type entry struct {
-	No       int // from 1, in the order of the page
+	No       int // position on the page, counted from 1
 	History  string
 	What     string
 	Details  []string // further facts from the record
 	Happened string   // event date
 	Mileage  string
-	Pace     *pace  // since the previous reading; nil if unknown
+	Pace     *pace  // rate of use since the previous reading; nil if unknown
 	Author   string // legal name and name on the log
 	Marks    []string
 	Refused  bool // the record is invalid
@@ -27,8 +27,8 @@ type entry struct {
 	Facts    []pair
 	Content  []string // the signed body, split where a line may break
 
-	Effective      string // the mileage that applies instead of Mileage; "" if it applies as entered
-	EffectiveBasis string // why it differs
+	Effective      string // adjusted mileage that replaces Mileage; "" if there is no adjustment
+	EffectiveBasis string // why Effective differs from Mileage
 
 	hash string
 	res  *verify.Result
@@ -49,7 +49,7 @@ var partHeadings = map[string]string{
 	"access":   "Who was given access to the history, and who used it",
 }
 
-// entriesOf lists the records in the order of the log. partsOf numbers them.
+// entriesOf lists the records in log order. They are numbered later, by partsOf.
 func entriesOf(in *Input) (es []*entry) {
 	rs := in.Report.Results
 	for i := range rs {
@@ -58,7 +58,7 @@ func entriesOf(in *Input) (es []*entry) {
 	return es
 }
 
-// partsOf groups the records by history, the vehicle's own first, and numbers them consecutively.
+// partsOf groups the records by history and numbers them consecutively. The vehicle history comes first.
 func partsOf(es []*entry) (parts []part) {
 	at := map[string]int{}
 	for _, class := range []string{"vehicle", ""} {
@@ -107,7 +107,7 @@ func entryOf(in *Input, res *verify.Result) *entry {
 		what += ": " + strings.TrimPrefix(v, "vehicle/")
 	}
 	e.What, e.Mileage = sentenceCase(clean(what)), unbroken(clean(mileageIn(in.Unit, r, mileage)))
-	e.Content = strings.SplitAfter(clean(string(r.Body.Bytes())), ",") // a line break within a number would be misleading
+	e.Content = strings.SplitAfter(clean(string(r.Body.Bytes())), ",") // break lines only after commas, never within a number
 	for _, s := range render.Details(r) {
 		e.Details = append(e.Details, sentenceCase(unbroken(clean(s))))
 	}
@@ -190,7 +190,7 @@ func delaySeconds(res *verify.Result) int64 {
 	return int64(time.UnixMilli(res.Time).Sub(happened) / time.Second)
 }
 
-// delay describes delaySeconds.
+// delay formats the result of delaySeconds for display.
 func delay(res *verify.Result) string {
 	seconds := delaySeconds(res)
 	switch {

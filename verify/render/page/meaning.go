@@ -114,7 +114,7 @@ func (x index) name(hash string) string {
 	return fmt.Sprintf("record %d of %s", e.No, e.Happened)
 }
 
-// decider names who signed a deciding record, and when it came into the log.
+// decider describes who signed a decision and when it was logged. It also returns the reasons given in the decision.
 func (x index) decider(hash string) (who, why string) {
 	e := x[hash]
 	if e == nil || e.rec == nil {

@@ -6,20 +6,20 @@ import (
 
 // pace is the distance covered since the previous reading.
 type pace struct {
-	PerDay string // "" for a decrease or a reading on the same day
+	PerDay string // average daily distance; "" if the mileage fell or both readings are from the same day
 	Way    string // the distance and the number of days
 	Fell   bool
 }
 
-// paces sets each reading's pace, allowing for corrections and replaced odometers. A suspect reading gets a pace,
-// but the next reading's pace is not measured from it.
+// paces sets each reading's pace, allowing for corrections and replaced odometers. A suspect reading gets a pace
+// too, but is skipped when measuring the pace of the next reading.
 func paces(in *Input, es []*entry) {
 	m := in.Report.Meaning
 	if m == nil || m.Judgement == nil {
 		return
 	}
 	x, far := indexOf(es), string(in.Unit.Far(m.Judgement))
-	before := map[int]*judge.Reading{} // by part: readings of two parts can't be compared
+	before := map[int]*judge.Reading{} // previous reading in each part; different parts cannot be compared
 	for i := range m.Judgement.Readings {
 		r := &m.Judgement.Readings[i]
 		if r.Status != judge.Judged && r.Status != judge.Thinned {

@@ -44,7 +44,7 @@ var pageCSS string
 // tmpl is parsed on first use, so that other commands start faster.
 var tmpl = sync.OnceValue(func() *template.Template { return template.Must(template.ParseFS(templates, "*.html")) })
 
-// Verify verifies File and sets Report. subject is the expected history, or "" to accept any.
+// Verify verifies File and sets Report. The subject names the expected history; "" accepts any history.
 func (in *Input) Verify(subject string) {
 	in.Report = verify.Verify(in.File, verify.Options{
 		Policy: in.Policy, Now: in.Now, Subject: subject, AllowWithheld: in.Allowed, LeaseKM: in.LeaseKM,

@@ -29,7 +29,7 @@ type plot struct {
 	Unit                     string
 	XTicks, YTicks           []tick
 	Lines                    []string // polylines through the effective readings
-	Gaps, Moves              []line   // periods without readings; links from entered to effective values
+	Gaps, Moves              []line   // Gaps spans periods without readings; Moves links entered and effective values
 	Falls                    []line   // decreases between the two sides of a break
 	Splits                   []split  // odometer replacements and rollovers
 	Points                   []mark
@@ -40,7 +40,7 @@ type plot struct {
 type tick struct {
 	At     int
 	Text   string
-	Anchor string // middle, or end at the right edge
+	Anchor string // SVG text-anchor: "middle", or "end" for a label at the right edge
 }
 
 type line struct{ X1, Y1, X2, Y2 int }
@@ -73,7 +73,7 @@ var legends = []mark{
 	{Shape: "split", Text: "odometer replaced, or rolled over"},
 }
 
-// plotOf draws the readings of a vehicle; nil if there are fewer than two.
+// plotOf draws the readings of a vehicle. It returns nil if there are fewer than two readings.
 func plotOf(in *Input, es []*entry) *plot {
 	m := in.Report.Meaning
 	if m == nil || m.Judgement == nil || len(m.Judgement.Readings) < 2 {
@@ -140,7 +140,7 @@ func dayOf(eventTime string, otherwise int64) int64 {
 
 // scale maps days and values to the plot's units.
 type scale struct {
-	from, to int64 // days
+	from, to int64 // range of the horizontal axis, in days since 1970
 	max      int64 // value at the top
 	step     int64 // interval between ticks on the value axis
 }
@@ -164,7 +164,8 @@ func scaleOf(dots []dot, es []*entry) scale {
 	return s
 }
 
-// niceStep returns the smallest step of 1, 2 or 5 times a power of ten that needs at most maxYTicks ticks.
+// niceStep returns the smallest round step for which the axis needs at most maxYTicks ticks. A round step is 1, 2 or
+// 5 times a power of ten.
 func niceStep(most int64) int64 {
 	for power := int64(1); ; power *= 10 {
 		for _, n := range []int64{1, 2, 5} {

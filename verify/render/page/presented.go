@@ -13,8 +13,8 @@ type File struct {
 	Name   string // without its directory
 	Bytes  int64
 	SHA256 [32]byte
-	Of     []Slot // the attachments whose digest it matches
-	Closed int    // salted attachments of the same size that could not be compared without their openings
+	Of     []Slot // attachments whose digest matches this file
+	Closed int    // number of salted attachments that match in size but lack the opening needed to compare them
 
 	// Picture holds the content of a matched JPEG, PNG, GIF or WebP file for display. Type is its media type.
 	Picture []byte
@@ -25,5 +25,5 @@ type File struct {
 type Slot struct {
 	record.Attachment
 	Record *record.Record
-	Number int // from 1, in the author's order
+	Number int // position among the record's attachments, counted from 1
 }

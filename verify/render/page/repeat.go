@@ -19,7 +19,7 @@ type repeat struct {
 	Verify  string
 	Report  string
 	PDF     bool   // the report is a PDF
-	Attach  string // "" if no attachments were supplied
+	Attach  string // command that checks the attachments; "" if none were supplied
 }
 
 func newRepeat(in *Input, sum string) repeat {
@@ -84,7 +84,7 @@ type presented struct {
 
 type file struct {
 	Name, SHA256, Size string
-	Of                 []string // records that it belongs to
+	Of                 []string // records to which the file is attached
 	Closed             string   // why the file could not be compared
 	Picture            template.URL
 }

@@ -21,10 +21,10 @@ type view struct {
 	Title string
 
 	Answer  *answer // nil if the file is not about a vehicle
-	Genuine bool    // true even if the caller's options reject the file
+	Genuine bool    // the proofs hold, even if the caller's options reject the file
 	AsOf    string  // day up to which the file is complete; "" if unknown
 	Result
-	Steps []string // policies that were followed
+	Steps []string // trust policy changes that the verifier followed
 
 	Identity    []pair // identifies the file, the log and the verifier
 	Log         string
@@ -40,9 +40,9 @@ type view struct {
 	Campaign  []render.Answer // progress of a recall, for a campaign's file
 	Answers   []render.Answer
 	Asked     string // evaluation date of Answers
-	Partial   bool   // Answers ignores withheld records
+	Partial   bool   // some records are withheld, so Answers may be incomplete
 	Withheld  int
-	Late      []string // late records by author, for the warning on the declaration
+	Late      []string // late records, one line per author; shown as a warning on the custodian's declaration
 	LateCount int
 	Authors   []author
 	Head      *head
@@ -55,7 +55,7 @@ type view struct {
 type Result struct {
 	Verified bool
 	Scope    string
-	Reason   string // why not verified
+	Reason   string // why the file did not verify
 	Code     string
 	Hint     string
 	Warnings []string
@@ -78,7 +78,7 @@ func ResultOf(r *verify.Report) Result {
 // pair is an entry of a definition list.
 type pair struct {
 	Term, Text string
-	Mono       bool // a hash or an id
+	Mono       bool // use a monospaced font, as for a hash or an ID
 }
 
 func newView(in *Input) *view {

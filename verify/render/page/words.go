@@ -32,10 +32,10 @@ func clean(s string) string {
 	return b.String()
 }
 
-// utc writes a time in ms since 1970.
+// utc formats a time given in Unix milliseconds.
 func utc(ms int64) string { return time.UnixMilli(ms).UTC().Format("2006-01-02 15:04:05") + " UTC" }
 
-// utcSeconds writes a time in seconds since 1970.
+// utcSeconds formats a time given in Unix seconds.
 func utcSeconds(s int64) string {
 	if s == 0 {
 		return "an unknown time"
@@ -58,7 +58,8 @@ func happened(r *record.Record) string {
 	return r.EventTime.Format("2006-01-02 15:04:05") + zone
 }
 
-// span formats a non-negative number of seconds in its two largest units, or in whole days from 30 days.
+// span formats a non-negative duration in its two largest units. A duration of 30 days or more is shown in whole
+// days.
 func span(seconds int64) string {
 	if days := seconds / 86400; days >= 30 {
 		return count(days, "day")
