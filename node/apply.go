@@ -14,7 +14,7 @@ import (
 
 // observeState connects the state machine's callbacks to the components. All of them run on Raft's apply goroutine.
 func (n *Node) observeState(watchdog *disk.Watchdog) {
-	governanceChanged := false // set for the view that follows
+	governanceChanged := false // set by Changed and consumed by the next call of Applied
 	n.state.Changed = func(subjects []string) {
 		governanceChanged = governanceChanged || slices.Contains(subjects, record.Governance)
 		for _, pin := range n.registry.DisabledPins() {
@@ -66,7 +66,7 @@ func (n *Node) onSkipped(index uint64, pos int, err error) {
 // rotateKeys reloads this node's keys after a governance change and switches to the new TLS key, if any.
 func (n *Node) rotateKeys() {
 	if n.NodesNow()[n.id] == nil {
-		return // removed; the membership manager stops the node once the removal is published
+		return // this node was removed; the membership manager stops it once the removal is published
 	}
 	before := n.keys.Identity()
 	if err := n.keys.Reload(); err != nil {

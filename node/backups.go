@@ -18,15 +18,15 @@ import (
 
 // BackupPlan configures automatic backups. An old backup is deleted only after a new one has been verified.
 type BackupPlan struct {
-	Dir   string        // empty to disable them
-	Every time.Duration // interval since the newest backup in Dir, which survives restarts
+	Dir   string        // backup directory; empty disables automatic backups
+	Every time.Duration // interval, counted from the newest backup in Dir so that a restart does not reset it
 	Keep  int
 
 	Documents bool // include this node's documents
 }
 
-// A backup uses at most half of the disk's time, by pausing after each chunk for as long as the chunk took. Each
-// chunk is synced separately, because one large flush would delay ledger writes.
+// After writing a chunk, a backup pauses for as long as the write took, so it occupies the disk for at most half of
+// the time. Each chunk is synced separately, because one large flush would delay ledger writes.
 const (
 	backupChunk = 4 << 20 // bytes
 	backupRetry = 10 * time.Minute
@@ -72,7 +72,7 @@ func (n *Node) keepBackups(ctx context.Context, plan BackupPlan) {
 	}
 }
 
-// backUp makes one backup and deletes those beyond the retention count.
+// backUp makes one backup, then deletes all but the newest plan.Keep backups.
 func (n *Node) backUp(ctx context.Context, plan BackupPlan) error {
 	if err := durable.MkdirAll(plan.Dir, 0o700); err != nil {
 		return fault.New("file", plan.Dir, "cannot create the backup directory").Because(err)

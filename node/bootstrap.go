@@ -10,8 +10,9 @@ import (
 	"github.com/milepost-log/milepost/node/api"
 )
 
-// firstConfiguration returns the initial Raft configuration, or nil for a joining node. It must be identical on all
-// initial nodes: the nodes of the genesis record, with their votes from cluster.toml.
+// firstConfiguration returns the initial Raft configuration, or nil for a joining node. The configuration must be
+// identical on all initial nodes. It lists the nodes in the genesis record, and cluster.toml specifies which of them
+// vote.
 func (n *Node) firstConfiguration() *raft.Configuration {
 	if n.registry.Joining() {
 		return nil

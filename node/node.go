@@ -53,12 +53,13 @@ type Config struct {
 	// Zero selects 20 seconds.
 	DocumentRepairDelay time.Duration
 
-	// ReadLogInterval is how often reads without a grant are submitted to the log. Zero selects two seconds.
+	// ReadLogInterval is how often the node submits records of the reads that needed no grant. Zero selects two
+	// seconds.
 	ReadLogInterval time.Duration
 
 	Metrics string // loopback address for unauthenticated metrics; "" disables them
 
-	MaxRequests int // requests per second and member; 0 selects api.DefaultMaxRequests, negative disables the limit
+	MaxRequests int // requests per second for each member; 0 selects api.DefaultMaxRequests, negative disables
 
 	// The remaining fields are set only by tests. Zero values select the defaults.
 	rateClock      func() time.Time                                 // clock for rate limits
@@ -67,8 +68,8 @@ type Config struct {
 	stuckAfter     time.Duration                                    // see consensus.Config.StuckAfter
 	hangTicks      <-chan time.Time                                 // drives the disk watchdog
 	diskCheckEvery time.Duration                                    // interval between disk space checks
-	measure        func(path string) (free, size uint64, err error) // replaces Room
-	hang           func(file string)                                // may block a database call
+	measure        func(path string) (free, size uint64, err error) // replaces Room for measuring disk space
+	hang           func(file string)                                // simulates a hung disk by blocking a database call
 	hooks          *testHooks                                       // simulated faults
 }
 
@@ -133,7 +134,7 @@ func (n *Node) Founded() bool {
 // ID returns the node's ID.
 func (n *Node) ID() string { return n.id }
 
-// Contradiction is the error with which a node stops when it holds two checkpoints of one size with different roots.
+// Contradiction is the error that stops a node when it finds two checkpoints with the same size but different roots.
 type Contradiction struct {
 	Size     uint64
 	SignedBy string // space-separated signers of the conflicting checkpoint

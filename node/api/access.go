@@ -17,7 +17,8 @@ import (
 	"github.com/milepost-log/milepost/verify"
 )
 
-// readerOf identifies the reader by TLS key and by link secret. Either may be absent.
+// readerOf identifies the reader from the client's TLS key and the secret of a grant link. A request may lack
+// either.
 func (srv *Server) readerOf(r *http.Request, c Caller) (verify.Reader, error) {
 	var reader verify.Reader
 	if c.Pin != "" {
@@ -72,10 +73,10 @@ type reading struct {
 	reader verify.Reader
 	on     *verify.Vehicle
 	count  int       // records in the vehicle and workshop histories
-	view   *log.View // held by the request
+	view   *log.View // view of the tree; the request's handler releases it
 	size   uint64
 	right  string                   // the right to log in access.read; empty if no such record is needed
-	used   map[string]*verify.Grant // grants that were needed, by hash
+	used   map[string]*verify.Grant // grants on which the read relied, keyed by leaf hash
 	types  map[string]bool          // record types disclosed under those grants
 }
 
@@ -92,8 +93,8 @@ func (srv *Server) newReading(reader verify.Reader, h *heads.Head, subject strin
 func (srv *Server) openVehicle(reader verify.Reader, c Caller, h *heads.Head, subject string) (*reading, error) {
 	var by *verify.Grant
 	if reader.Node == nil && reader.Member == nil {
-		// An anonymous reader needs a grant. VINs are public, so check the grants first: otherwise anyone could make
-		// the node load a whole history just to be refused.
+		// An anonymous reader needs a grant, so check the grants before loading the history. VINs are public, and
+		// anyone could otherwise make the node load a whole history for a request that it then refuses.
 		on := verify.Vehicle{VIN: strings.TrimPrefix(subject, "vehicle/")}
 		var err error
 		if on.Grants, err = fsm.GrantsOn(h.View, on.VIN); err != nil {
@@ -132,8 +133,8 @@ func (rd *reading) open(subject string) (err error) {
 	return err
 }
 
-// notices lists the notice histories of the vehicle's manufacturers and of the authors of visible records. Only
-// members may read notices.
+// notices lists the notice histories that concern a vehicle. They belong to its manufacturers and to the authors of
+// the records that the reader may see. Only members may read notices.
 func (rd *reading) notices(h *heads.Head, subject string) (subjects, makers []string, err error) {
 	if err := verify.MayReadMembers(rd.reader); err != nil {
 		return nil, nil, err
@@ -160,7 +161,7 @@ func (srv *Server) explainRefusal(c Caller, reader verify.Reader, err error) err
 	return err
 }
 
-// note records that the read used a grant.
+// note remembers that the read relied on a grant.
 func (rd *reading) note(by *verify.Grant, typ string) {
 	if by == nil {
 		return
@@ -200,8 +201,8 @@ func (rd *reading) withhold(h *verify.FileHistory) error {
 	return nil
 }
 
-// mayReadRecord checks access to a single record. It is enough that the record is visible in the history of one of
-// its vehicles.
+// mayReadRecord checks that the caller may read a single record. If the record concerns several vehicles, access
+// through any one of them is sufficient.
 func (srv *Server) mayReadRecord(r *http.Request, c Caller, h *heads.Head, rec *record.Record) (*reading, error) {
 	reader, err := srv.readerOf(r, c)
 	if err != nil {

@@ -50,7 +50,7 @@ func (srv *Server) checkErasureOrder(view *log.View, r *record.Record) (refusal,
 		WithHint("an arbitrator may order an erasure during the month after its case ends; otherwise ask the record's author"), nil
 }
 
-// enabled reports whether the current rules list a type together with the rights that it needs.
+// enabled reports whether the log's current rules both list a record type and grant the rights needed to use it.
 func (srv *Server) enabled(typ string) (enabled bool) {
 	srv.State.WithAuthority(func(a *verify.Authority) {
 		enabled = a.Governance != nil && safeguards.Enabled(&a.Governance.Rules, typ)

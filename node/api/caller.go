@@ -92,8 +92,9 @@ func (srv *Server) Admit(c Caller, who audience) error {
 	return fault.New("forbidden", "", "this TLS key does not belong to a member of the log").WithHint("the key may be revoked, the member may be suspended, or this node may not have received the registration yet")
 }
 
-// callerName returns the name under which a request is rate limited: a member, a node or, for unknown keys, an
-// address. A forwarded request counts for the member that sent it.
+// callerName returns the name whose rate limit applies to a request. The name identifies a member or a node, or is
+// the client's IP address if the key is unknown. A forwarded request counts against the member that originally sent
+// it.
 func (srv *Server) callerName(c Caller, r *http.Request) (who string, stranger bool) {
 	switch {
 	case c.Node != nil:

@@ -77,7 +77,7 @@ func (srv *Server) getCases(w http.ResponseWriter, r *http.Request, c Caller) er
 func keyByIndex(s cases.Status) string    { return fmt.Sprintf("%016x", s.Index) }
 func keyByDeadline(s cases.Status) string { return fmt.Sprintf("%016x %016x", s.Due(), s.Index) }
 
-// casesOf lists the open cases in which a reader takes part, by deadline.
+// casesOf lists the open cases in which a reader takes part, earliest deadline first.
 func (srv *Server) casesOf(view *log.View, reader verify.Reader, asOf int64) ([]cases.Status, error) {
 	all := []cases.Status{}
 	err := view.States(fsm.CaseState, func(_ string, value []byte) error {

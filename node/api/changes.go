@@ -15,10 +15,11 @@ import (
 	"github.com/milepost-log/milepost/verify"
 )
 
-// These limits cap the work done for one page of the feed, even if the caller may see few of the changes scanned.
+// These limits cap the work done for one page of the feed. The page size alone would not, because most of the
+// scanned changes may be hidden from the caller.
 const (
 	maxFeedLeaves  = 2000   // leaves scanned
-	maxFeedRecords = 10_000 // records of vehicle histories loaded for read checks
+	maxFeedRecords = 10_000 // history records loaded to check the caller's read rights
 )
 
 // errPageFull ends an iteration early.
@@ -75,7 +76,7 @@ type feed struct {
 
 	next     uint64 // index of the first leaf not scanned yet
 	changes  []client.Change
-	vehicles map[string]*reading // read checks, by vehicle subject
+	vehicles map[string]*reading // cached read checks, keyed by vehicle subject
 	loaded   int                 // records loaded for the read checks
 }
 
@@ -110,7 +111,7 @@ func (f *feed) scan(limit int) error {
 // addRecord adds the changes that one record causes for the reader.
 func (f *feed) addRecord(index uint64, rec *record.Record) error {
 	if rec.Type == fsm.AccessRead || rec.Type == accessUsed {
-		return nil // otherwise a client that reads after each change would trigger itself
+		return nil // reporting reads would send a client that reads after each change into an endless loop
 	}
 	for _, subject := range rec.Subjects {
 		change := client.Change{Index: index, Subject: subject, Kind: client.ChangeRecords}
@@ -152,9 +153,9 @@ func (f *feed) readingOf(vehicle string) (*reading, error) {
 	return rd, nil
 }
 
-// addErasures adds a change for each document that rec erased, provided that the reader may see the record that names
-// the document. The erased documents are looked up in the stored state, because a personal.erased record has no effect
-// during a hold.
+// addErasures adds a change for each document that rec erased. It omits a document if the reader may not see the
+// record to which the document belongs. The list of documents comes from the stored state rather than from rec,
+// because a personal.erased record erases nothing while a hold is in force.
 func (f *feed) addErasures(rd *reading, change client.Change, rec *record.Record) error {
 	if rec.Type != fsm.DocumentErased && rec.Type != "personal.erased/1" {
 		return nil

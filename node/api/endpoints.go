@@ -14,13 +14,13 @@ type Endpoint struct {
 	Serve   func(http.ResponseWriter, *http.Request, Caller) error
 	Few     bool // limit each peer's concurrent requests
 	Streams bool // do not buffer the response
-	Bounds  bool // the handler limits the body itself, so it can refuse before 100 Continue
+	Bounds  bool // the handler limits the body's size, so it can refuse before 100 Continue is sent
 
 	Says  string
 	Whom  string // describes the permitted callers, if narrower than Who
 	Query []Parameter
-	Takes []any // request formats: media types, or values of the JSON types
-	Gives []any // response formats, in the same form
+	Takes []any // request formats; each is a media type or a value of the body's Go type
+	Gives []any // response formats, specified as in Takes
 }
 
 // Parameter describes a query parameter.

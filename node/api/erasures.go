@@ -31,9 +31,9 @@ func (srv *Server) Gone(n documents.Name) error {
 	return err
 }
 
-// requireCurrentErasures fails if this node could be unaware of a recent erasure: before it has caught up after
-// starting, or without a recent checkpoint. The first successful call deletes the documents that were erased while
-// the node was down.
+// requireCurrentErasures fails if this node could be unaware of a recent erasure. That is the case until the node
+// has caught up after starting, and whenever its checkpoint is stale. The first successful call deletes the
+// documents that were erased while the node was down.
 func (srv *Server) requireCurrentErasures(ctx context.Context) error {
 	if !srv.erased.caughtUp.Load() {
 		ctx, cancel := context.WithTimeout(ctx, AnswerTimeout)
@@ -126,8 +126,8 @@ func (e *erasures) process(ctx context.Context) error {
 	return err
 }
 
-// sweep deletes all erased documents. It includes confirmed erasures, because the node may since have been restored
-// from older files.
+// sweep deletes the local copy of every erased document. It repeats deletions that this node has already confirmed,
+// because restoring an older backup may have brought the files back.
 func (e *erasures) sweep(h *heads.Head) error {
 	return h.View.States(fsm.ErasedState, func(key string, _ []byte) error {
 		if _, done := e.deleted.Load(key); done {
@@ -155,7 +155,7 @@ func erasedDocument(view *log.View, key string) (*documents.Document, error) {
 	return documents.Find(rec, digest)
 }
 
-// recordAt returns the record with a leaf hash, and its log index.
+// recordAt looks up a record by its leaf hash and returns it with its log index.
 func recordAt(view *log.View, leaf string) (*record.Record, uint64, error) {
 	hash, err := parseHash(leaf)
 	if err != nil {

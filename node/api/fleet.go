@@ -51,8 +51,8 @@ func parseFleet(body []byte) (vehicles []fleet.Vehicle, o fleet.Options, err err
 	return vehicles, o, nil
 }
 
-// postFleet reports on those of the requested vehicles that the caller may read. It omits costs: clients fetch the
-// openings and add them up, as `milepost fleet` does.
+// postFleet reports on each requested vehicle that the caller may read. The report omits costs. To obtain them, a
+// client fetches the openings of the cost commitments and adds up the amounts, as `milepost fleet` does.
 func (srv *Server) postFleet(w http.ResponseWriter, r *http.Request, c Caller) error {
 	return srv.serveFleet(w, r, c, func(vehicles []fleet.Vehicle, o fleet.Options) any { return fleet.Of(vehicles, nil, o) })
 }

@@ -73,7 +73,7 @@ func (srv *Server) getGovernance(w http.ResponseWriter, r *http.Request, c Calle
 	})
 }
 
-// getMembers lists the members by name.
+// getMembers lists the members, sorted by name.
 func (srv *Server) getMembers(w http.ResponseWriter, r *http.Request, c Caller) error {
 	if err := srv.Strict(r); err != nil {
 		return err
@@ -94,7 +94,8 @@ func (srv *Server) getMembers(w http.ResponseWriter, r *http.Request, c Caller) 
 	return nil
 }
 
-// getMember returns one member, whose name has its slashes escaped. ?history=true adds the member's records.
+// getMember returns one member. Slashes in the member's name must be escaped in the path. With ?history=true, the
+// response includes the member's records.
 func (srv *Server) getMember(w http.ResponseWriter, r *http.Request, c Caller) error {
 	name := r.PathValue("name")
 	if !certs.ValidName(name) {

@@ -78,7 +78,7 @@ func (srv *Server) getGrants(w http.ResponseWriter, r *http.Request, c Caller) e
 
 func grantKey(g client.VehicleGrant) string { return fmt.Sprintf("%s %016x", g.VIN, g.Index) }
 
-// inForce reports whether a grant has not been revoked, ended by a sale or expired.
+// inForce reports whether a grant is still valid. A grant ends through revocation, a sale or expiry.
 func inForce(g verify.Grant, now time.Time) bool {
 	return !g.Revoked && g.Sold == "" && now.UnixMilli() < g.Expires
 }
@@ -123,8 +123,8 @@ func (srv *Server) grantsTo(h *heads.Head, member string, p page) ([]client.Vehi
 	return all, err
 }
 
-// unattended lists the grants, links and sales from dealers that never had the vehicle. It returns only records that
-// the reader may see. It returns nothing if the reader may not open the access history.
+// unattended lists the grants, links and sales that a dealer recorded without ever having had the vehicle. It
+// returns only records that the reader may see. It returns nothing if the reader may not open the access history.
 func (rd *reading) unattended(view *log.View) (found []verify.Unattended, err error) {
 	if len(rd.on.Grants) == 0 && rd.on.Owned.IsZero() || !rd.mayOpen(verify.ClassAccess) {
 		return nil, nil
@@ -139,7 +139,7 @@ func (rd *reading) unattended(view *log.View) (found []verify.Unattended, err er
 			return nil, err
 		}
 	}
-	for _, g := range rd.on.Grants { // cheaper than the access history, which mostly consists of reads
+	for _, g := range rd.on.Grants { // avoids loading the whole access history, which consists mostly of logged reads
 		var grant verify.Result
 		if grant.Record, err = openLeaf(view, g.Index); err != nil {
 			return nil, err

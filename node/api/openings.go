@@ -18,8 +18,8 @@ import (
 	"github.com/milepost-log/milepost/verify/fleet"
 )
 
-// getOpenings returns committed values, such as costs, from a vehicle's records. It includes the values that the
-// caller may open and this node stores.
+// getOpenings returns committed values, such as costs, from a vehicle's records. A value is included only if the
+// caller may open it and this node stores it.
 func (srv *Server) getOpenings(w http.ResponseWriter, r *http.Request, c Caller) error {
 	subject, err := vehicleParam(r)
 	if err != nil {
@@ -38,7 +38,7 @@ func (srv *Server) getOpenings(w http.ResponseWriter, r *http.Request, c Caller)
 		if refused != nil && (c.member == nil || !fleet.MayRefuse(fault.Code(refused))) {
 			return refused
 		}
-		if refused != nil { // a party to a case may still open the values filed in it
+		if refused != nil { // a party to a case may still open the values filed in that case
 			if rd, err = srv.newReading(reader, h, subject); err != nil {
 				return err
 			}

@@ -18,8 +18,8 @@ import (
 )
 
 const (
-	maxOwnEntries = 20_000 // history entries after which no further vehicle is added to the response
-	ownBatch      = 1000   // entries read per scheduling turn
+	maxOwnEntries = 20_000 // a response covers no further vehicles once this many entries have been read
+	ownBatch      = 1000   // entries read before the worker turns to another caller
 )
 
 // postOwn returns a member's own records for a list of vehicles. This needs no grant.
@@ -43,7 +43,7 @@ func (srv *Server) postOwn(w http.ResponseWriter, r *http.Request, c Caller) err
 	out := client.OwnAnswer{Records: []client.OwnRecord{}, Shared: []string{}, ShareUsed: map[string]int64{}}
 	err = srv.Heads.View(func(h *heads.Head) error {
 		var entries []uint64
-		of := map[uint64]vehicleEntry{} // by log index
+		of := map[uint64]vehicleEntry{} // maps each log index to its vehicle and log time
 		for _, v := range in.Vehicles {
 			subject, err := record.ParseVehicle(v)
 			if err != nil {
@@ -112,7 +112,7 @@ type vehicleEntry struct {
 	time    int64
 }
 
-// shareUsed returns how many bytes of its quota for a history an author is currently using.
+// shareUsed returns the number of bytes currently counted against an author's quota in one history.
 func (srv *Server) shareUsed(view *log.View, subject, author string) (int64, error) {
 	state, err := view.State(fsm.ShareState + subject + " " + author)
 	if err != nil || len(state) != 16 {

@@ -16,7 +16,7 @@ import (
 )
 
 const (
-	// unlimited is the default page size of lists that released clients expect to receive whole.
+	// unlimited disables pagination by default. It is used for lists that older clients expect in a single response.
 	unlimited = math.MaxInt
 
 	maxCursorBytes = 1024

@@ -127,7 +127,7 @@ func (srv *Server) authorised(r *record.Record) (err error) {
 	return err
 }
 
-// same reports whether the record at a log index has the same text.
+// same reports whether the record at the given log index has the same signed text as r.
 func (k *preview) same(r *record.Record, index uint64) (bool, error) {
 	leaf, err := k.view.Leaf(index)
 	if err != nil {
@@ -166,7 +166,7 @@ func (k *preview) checkAgainstHistory(r *record.Record, v *car) (refused, err er
 	return k.takeCase(r)
 }
 
-// unlogged is the placeholder index for earlier records of the same request.
+// unlogged stands in for the log index of a record that appears earlier in the request and is not on the log yet.
 const unlogged = verify.MaxIndex
 
 // find looks up a leaf hash in the tree and among the request's earlier records. It returns nil if there is no such
@@ -187,7 +187,7 @@ func (k *preview) find(hash string) (r *record.Record, index uint64, err error) 
 	if err != nil {
 		return nil, 0, err
 	}
-	r, _ = record.Open(leaf) // nil for a seal
+	r, _ = record.Open(leaf) // r is nil if the leaf is a seal
 	return r, index, nil
 }
 
@@ -214,9 +214,9 @@ func (k *preview) callerIsAuthor(r *record.Record) (author bool) {
 	return author
 }
 
-// warnings lists possible entry errors, except those that the record already confirms. Only the author receives
-// warnings, because they reveal facts about the history. An author who may not read the history yet receives the
-// codes without figures or suggestions.
+// warnings lists possible entry errors, omitting any whose code appears in the record's "confirmed" field. Only the
+// author receives warnings, because they reveal facts about the history. An author who may not read the history yet
+// receives the codes without figures or suggestions.
 func (k *preview) warnings(r *record.Record, v *car) []client.Warning {
 	if !k.callerIsAuthor(r) {
 		return nil

@@ -17,10 +17,10 @@ type preview struct {
 	srv     *Server
 	caller  Caller
 	view    *log.View
-	cars    map[string]*car             // by vehicle subject
+	cars    map[string]*car             // vehicles loaded so far, keyed by subject
 	earlier map[[32]byte]*record.Record // the request's earlier records, treated as accepted
 	book    *cases.Memory               // private copy of the cases
-	read    map[string]bool             // subjects whose cases are in book
+	read    map[string]bool             // subjects whose cases have been loaded into book
 }
 
 // car is a vehicle's state, including the request's earlier records.
@@ -77,7 +77,7 @@ func (k *preview) takeCase(r *record.Record) (refused, err error) {
 	return refused, err
 }
 
-// readCases loads the cases of subjects that are not loaded yet.
+// readCases loads each subject's cases into k.book, unless they are already loaded.
 func (k *preview) readCases(subjects ...string) error {
 	for _, s := range subjects {
 		if k.read[s] {

@@ -18,9 +18,9 @@ func Receipt(view *log.View, index uint64, checkpoint []byte) ([]byte, error) {
 	return (&verify.TLogProof{Index: index, Hashes: hashes, Checkpoint: checkpoint}).Bytes(), nil
 }
 
-// ProofFile builds the proof file for the first subject. It contains the histories of all subjects, the histories
-// that authorise their authors, and the proofs that link them to the checkpoint. withhold removes content that the
-// reader may not see.
+// ProofFile builds the proof file for the first subject. The file contains the history of every listed subject, the
+// histories needed to verify the authors' keys and rights, and proofs that link each history to the checkpoint.
+// withhold removes content that the reader may not see.
 func ProofFile(view *log.View, subjects []string, checkpoint []byte, bridges [][]byte, withhold func(*verify.FileHistory) error) (f *verify.File, err error) {
 	f = &verify.File{Subject: subjects[0], Seal: view.Seal.Bytes(), Bridges: bridges}
 	var shown []*record.Record
@@ -65,8 +65,8 @@ func FileHistory(view *log.View, subject string, withhold func(*verify.FileHisto
 		if err != nil {
 			return h, fmt.Errorf("history of %s: %w", subject, err)
 		}
-		// A recall can list a million vehicles. Stop early, because a few such responses would exhaust memory and no
-		// client accepts them.
+		// A recall can list a million vehicles, so stop as soon as the history exceeds the size limit. A few
+		// oversized responses would exhaust memory, and clients would reject them anyway.
 		if size += len(note); size > verify.MaxFile {
 			return h, errResponseTooLarge
 		}

@@ -8,8 +8,9 @@ import (
 	"github.com/milepost-log/milepost/verify"
 )
 
-// DefaultMaxRequests is the default limit on requests per second from one member. An address without a member's key
-// gets a tenth of that. Refused requests are limited to a tenth of the caller's rate.
+// DefaultMaxRequests is the default limit on requests per second from one member. Clients without a member's key get
+// a tenth of that rate per IP address. A separate limit, a tenth of the caller's rate, applies to requests that the
+// node refuses.
 const DefaultMaxRequests = 10_000
 
 // checkRate counts a request against the rate limits. A forwarded request counts against both the member and the
@@ -37,12 +38,12 @@ func (srv *Server) hasMember(name string) (ok bool) {
 	return ok
 }
 
-// limitConcurrency refuses a peer's requests beyond maxPeerRequests before reading them, so that a flood cannot
-// monopolise the CPU and disk. A rate limit would not work, because a busy leader requests hundreds of cosignatures
-// per second.
+// limitConcurrency allows each peer at most maxPeerRequests concurrent requests. Further requests are refused
+// unread, so that a flood cannot monopolise the CPU and disk. A rate limit would not work, because a busy leader
+// requests hundreds of cosignatures per second.
 func (srv *Server) limitConcurrency(kind string, fn func(http.ResponseWriter, *http.Request, Caller) error) func(http.ResponseWriter, *http.Request, Caller) error {
 	var mu sync.Mutex
-	inProgress := map[string]int{} // by node
+	inProgress := map[string]int{} // number of requests in progress, keyed by node ID
 	return func(w http.ResponseWriter, r *http.Request, c Caller) error {
 		id := c.Node.ID
 		mu.Lock()

@@ -28,7 +28,7 @@ const (
 var errTooManyReads = fault.New("overloaded", "", "too many reads are waiting to be logged on this node").
 	WithHint("try again in a moment, or use another node")
 
-// pendingRead is a read without a grant that is not on the log yet.
+// pendingRead is a read that needed no grant and has yet to be recorded on the log.
 type pendingRead struct {
 	VIN    string    `json:"vin"`
 	Member string    `json:"member"`
@@ -50,7 +50,7 @@ type readQueue struct {
 	fileMu sync.Mutex // held while the file is written; acquired before mu
 
 	mu      sync.Mutex
-	pending map[string]pendingRead // by key
+	pending map[string]pendingRead // keyed by pendingRead.key
 }
 
 // openReadQueue loads the queue. The queue is usable even if the file cannot be read.
@@ -73,8 +73,8 @@ func openReadQueue(path string) (*readQueue, error) {
 	return q, err
 }
 
-// add returns once the reads are on disk. If it fails, the caller must not return the data that was read. A read
-// that could not be saved stays queued, so a refused request may be logged too.
+// add queues reads and returns once they are on disk. If add fails, the caller must not send the requested data. A
+// read that could not be saved stays queued in memory, so it may reach the log even though the request was refused.
 func (q *readQueue) add(reads ...pendingRead) error {
 	if err := q.insert(reads); err != nil || q.allSynced(reads) {
 		return err

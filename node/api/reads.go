@@ -23,19 +23,20 @@ import (
 )
 
 const (
-	maxOwnBatch   = 200             // records that the node signs and submits together
+	maxOwnBatch   = 200             // maximum number of records that the node signs and submits together
 	readsInterval = 2 * time.Second // how long reads are collected before they are submitted
 	readsRetry    = 5 * time.Second // delay after a failure
 )
 
-// readLogger records reads without a grant as access.read, once per member, vehicle and day. A request waits until
-// its read is on this node's disk, but not for the log, so reads continue to work without a quorum.
+// readLogger writes an access.read record for reads that needed no grant, at most once per member, vehicle and day.
+// A request waits only until its read is saved on this node's disk. The record is submitted later, so reading works
+// without a quorum.
 type readLogger struct {
 	memberSigner // used only by run
 	queue        *readQueue
 	interval     time.Duration
 	wake         chan struct{}
-	rejected     atomic.Int64 // reads refused since the last warning, because the queue was full
+	rejected     atomic.Int64 // number of reads that a full queue has rejected since the last warning
 }
 
 func newReadLogger(srv *Server, interval time.Duration) *readLogger {
@@ -197,8 +198,8 @@ func (l *readLogger) sign(r *pendingRead) ([]byte, error) {
 	return record.Sign(text, l.signer)
 }
 
-// readsSince returns the log time, in ms, since which the rules have continuously enabled access.read, or 0 if it is
-// disabled.
+// readsSince returns the log time, in ms, at which the rules last switched access.read on. It returns 0 if
+// access.read is currently disabled.
 func readsSince(view *log.View) (since int64, err error) {
 	err = fsm.EachRecord(view, record.Governance, func(e verify.Entry, r *record.Record) error {
 		rules := r.Body

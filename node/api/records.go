@@ -50,7 +50,7 @@ func (srv *Server) withLeaf(r *http.Request, fn func(h *heads.Head, index uint64
 	return srv.WithLeafOf(r.PathValue("hash"), fn)
 }
 
-// WithLeafOf calls fn with the published checkpoint and the index of the record with a leaf hash.
+// WithLeafOf looks up a record by its leaf hash, then calls fn with the published checkpoint and the record's index.
 func (srv *Server) WithLeafOf(leafHash string, fn func(h *heads.Head, index uint64) error) error {
 	hash, err := parseHash(leafHash)
 	if err != nil {

@@ -18,7 +18,7 @@ const (
 	nodeRemoved = "node.removed/1"
 
 	drainWait    = 3 * time.Second  // how long the leaving node waits for the transfer before it reports progress
-	drainTimeout = 12 * time.Second // how long the leader waits for that response
+	drainTimeout = 12 * time.Second // how long the leader waits for the leaving node's response
 )
 
 // prepareRemoval runs on the leader before it proposes a node.removed record. It checks that Raft can do without the
@@ -45,7 +45,7 @@ func (srv *Server) prepareRemoval(ctx context.Context, r *record.Record) (refusa
 		return nil, nil
 	}
 	switch fault.Code(err) {
-	case "unreachable", "wrong_server_key", "forbidden", "no_head", "not_found": // down, not joined, or a previous version
+	case "unreachable", "wrong_server_key", "forbidden", "no_head", "not_found": // peer is down, unjoined or too old
 		if ctx.Err() != nil { // the submission timed out, which says nothing about the node
 			break
 		}
@@ -72,8 +72,8 @@ func (srv *Server) requestDrain(ctx context.Context, id string, removal *record.
 	return err
 }
 
-// postDrain prepares this node for its removal. A draining node accepts no documents, so the request must carry the
-// governors' signed record: a peer's word is not enough.
+// postDrain prepares this node for its removal. The request must carry the removal record signed by the governors.
+// Otherwise any peer could stop this node from accepting documents.
 func (srv *Server) postDrain(w http.ResponseWriter, r *http.Request, c Caller) error {
 	note, err := io.ReadAll(r.Body)
 	if err != nil {
@@ -97,7 +97,8 @@ func (srv *Server) postDrain(w http.ResponseWriter, r *http.Request, c Caller) e
 	return WriteText(w, client.Plain, []byte("drained\n"))
 }
 
-// drain transfers this node's documents, and tries to log its pending reads while it still can.
+// drain transfers this node's documents to its peers. It also tries to log the pending reads before the node is
+// removed.
 func (srv *Server) drain(ctx context.Context) error {
 	srv.reads.submitNow()
 	ctx, cancel := context.WithTimeout(ctx, drainWait)

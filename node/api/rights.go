@@ -82,14 +82,14 @@ func (rd *reading) rights() client.VehicleRights {
 	return out
 }
 
-// mayOpen reports whether the reader may open the vehicle's history of a read class.
+// mayOpen reports whether the reader may open the history selected by class: vehicle, workshop or access.
 func (rd *reading) mayOpen(class string) bool {
 	var err error
 	rd.srv.State.WithAuthority(func(a *verify.Authority) { _, err = a.MayOpen(rd.reader, rd.on, class, rd.srv.Now()) })
 	return err == nil
 }
 
-// memberGrants returns the grants on the vehicle to the member that the reader acts for, including ended ones.
+// memberGrants returns the grants that the reader's member has received for this vehicle, including ended grants.
 func (rd *reading) memberGrants() (grants []verify.Grant) {
 	m := rd.reader.Member
 	if m == nil || rd.reader.Customer() {

@@ -20,13 +20,13 @@ import (
 type screening struct {
 	srv     *Server
 	view    *log.View
-	added   map[string]int       // entries that this submission adds to histories
-	shares  map[string]fsm.Share // quota use including this submission, by "subject author"
+	added   map[string]int       // number of entries that this submission adds, keyed by subject
+	shares  map[string]fsm.Share // quota used, including this submission; the key is "subject author"
 	refused map[string]struct{}  // leaf hashes of this submission's refused records
 }
 
-// screen returns the outcome of each record that need not be proposed, and nil for the others. size is a tree size
-// that covers the duplicates.
+// screen returns an outcome for each duplicate or refused record, and nil for the others. size is the smallest tree
+// size that includes the originals of all duplicates.
 func (srv *Server) screen(recs []*record.Record, errs []error) (answers []*client.RecordAnswer, size uint64, err error) {
 	answers = make([]*client.RecordAnswer, len(recs))
 	err = srv.Heads.View(func(h *heads.Head) error {
@@ -104,8 +104,8 @@ func (d *screening) onLog(hash string) (bool, error) {
 	return ok, err
 }
 
-// telematicsShare is the part of an author's quota in a long history that telematics readings may use. The rest is
-// reserved for workshop records.
+// telematicsShare limits how much of an author's quota may be spent on telematics readings. The rest is reserved for
+// workshop records. Quotas apply only to long histories.
 const telematicsShare = fsm.ShareBurst / 2
 
 // checkQuota refuses a record that exceeds its author's quota in a history, or the telematics part of that quota.

@@ -22,9 +22,9 @@ import (
 // Node is the interface through which the API reaches the node.
 type Node interface {
 	Leads() bool
-	LeaderClient() (id string, c *client.Client) // nil if there is no leader or this node leads
+	LeaderClient() (id string, c *client.Client) // c is nil if there is no leader or this node leads
 	NoLeader() error                             // explains why there is no leader
-	Awaits(follower string)                      // notes that a follower is waiting for a forwarded request
+	Awaits(follower string)                      // notes that a follower awaits the result of a forwarded request
 
 	NodesNow() map[string]*verify.Node
 	FoundingNode(pin string) *verify.Node // looks up a TLS key in the genesis file
@@ -40,14 +40,14 @@ type Node interface {
 	WaitPublished(ctx context.Context, size uint64, late error) error            // waits for a checkpoint of at least size
 	Refresh(ctx context.Context)                                                 // renews stale cosignatures
 	Blame(peer string, size uint64, err error)                                   // records a peer's invalid message
-	RefusedOf(peer string, size uint64, err error, line string) (shouldLog bool) // like Blame, and reports whether to log it
+	RefusedOf(peer string, size uint64, err error, line string) (shouldLog bool) // Blame with log throttling
 }
 
 // Answer is the outcome of one record in a proposal.
 type Answer struct {
 	Slot    int // position in the proposal
 	Outcome fsm.Outcome
-	Size    uint64 // tree size that covers the record; 0 if it was refused
+	Size    uint64 // size of a tree that includes the record; 0 if the record was refused
 }
 
 // Config holds a server's dependencies and settings.
@@ -64,7 +64,7 @@ type Config struct {
 	Heads      *heads.Store
 	Documents  *documents.Copies
 	Refusals   func(code string) // counts a refusal in the metrics
-	PerSecond  float64           // rate limit per member; negative for none
+	PerSecond  float64           // requests per second allowed for each member; negative for no limit
 	RateClock  func() time.Time
 	ReadsEvery time.Duration                             // interval for submitting read records; 0 for the default
 	Others     []Endpoint                                // endpoints that the node implements itself
@@ -75,11 +75,11 @@ type Config struct {
 type Server struct {
 	Config
 	work           *fair.Queue[func()] // CPU-heavy work, scheduled fairly between callers
-	bodies         *fair.Shares        // bytes of submissions, by caller
-	Places         *fair.Shares        // records in progress on this leader, by caller
+	bodies         *fair.Shares        // limits the memory used by each caller's submissions
+	Places         *fair.Shares        // limits each caller's records in progress on this leader
 	rates          *fair.Rates
-	relays         *fair.Rates  // forwarded requests, by node
-	transfers      *fair.Shares // document transfers, by caller
+	relays         *fair.Rates  // limits the rate at which each node forwards requests
+	transfers      *fair.Shares // limits each caller's concurrent document transfers
 	usage          *usage
 	reads          *readLogger
 	erased         *erasures

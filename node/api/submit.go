@@ -104,7 +104,7 @@ func bulkNotes(body []byte) ([][]byte, error) {
 }
 
 // precheck parses a record and runs the checks that do not depend on its position in the log. The state machine
-// repeats most of them, but not those that use the clock or the state of peers.
+// repeats these checks, except those that depend on the clock or on the state of peers.
 func (srv *Server) precheck(note []byte) (*record.Record, error) {
 	r, err := record.Open(note)
 	if err != nil {
@@ -193,7 +193,7 @@ func (srv *Server) inTurn(ctx context.Context, who string, parts ...func()) erro
 		}
 	}
 	if ctx.Err() != nil {
-		return ErrBusy // nothing was proposed yet
+		return ErrBusy // nothing has been proposed yet, so the outcome is not in doubt
 	}
 	return nil
 }
@@ -345,8 +345,8 @@ func (srv *Server) forward(ctx context.Context, who string, notes [][]byte) (*cl
 	return out, nil
 }
 
-// checkAnswer verifies that every record that the leader reports as accepted is in this node's tree. It then puts
-// this node's checkpoint in the response.
+// checkAnswer verifies the leader's response: every accepted record must be in this node's tree. It then puts this
+// node's checkpoint in the response.
 func (srv *Server) checkAnswer(out *client.SubmitAnswer, notes [][]byte) error {
 	return srv.Heads.View(func(h *heads.Head) error {
 		for i, a := range out.Records {

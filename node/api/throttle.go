@@ -19,7 +19,7 @@ type uploadThrottle struct {
 
 const (
 	throttledRate = 4 << 20
-	throttleBurst = 8 * time.Second // size of the burst, as time at the throttled rate
+	throttleBurst = 8 * time.Second // a burst may contain this many seconds' worth of bytes at throttledRate
 )
 
 // wait returns how long to pause after receiving n bytes, given the current tree size.

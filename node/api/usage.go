@@ -25,7 +25,7 @@ type usage struct {
 	memberSigner
 
 	mu   sync.Mutex           // held while records are submitted, which blocks other reads with a grant
-	done map[string]time.Time // latest logged hour, by grant and reader
+	done map[string]time.Time // the last hour for which a use was logged, keyed by grant and reader
 }
 
 // memberSigner signs records on behalf of the member that runs this node.
@@ -42,9 +42,9 @@ func (srv *Server) openUsage() {
 	}
 }
 
-// identify loads the record key of the node's member if necessary. The key is loaded on demand because the node may
-// join, change member or have the key rotated while it runs. For an unregistered node, signer stays nil without an
-// error.
+// identify loads the record key of the member that runs this node, unless it is already loaded. Loading happens on
+// demand because the node's registration, its member and the key can all change at run time. If the node is not
+// registered, identify succeeds and leaves signer nil.
 func (u *memberSigner) identify() error {
 	v := u.srv.NodesNow()[u.srv.ID]
 	if v == nil || u.signer != nil && u.member == v.Member {
@@ -59,7 +59,7 @@ func (u *memberSigner) identify() error {
 	return err
 }
 
-// use is one read's use of one grant.
+// use pairs a read with a grant on which the read relied.
 type use struct {
 	*reading
 	grant *verify.Grant
@@ -78,8 +78,8 @@ func (u use) key() string {
 	return u.grant.Hash + " " + who
 }
 
-// record logs reads, and must succeed before any data is returned. Uses of grants go on the log, once per grant,
-// reader and hour. Other reads go into the durable queue.
+// record logs the given reads. It must succeed before any data is sent to the reader. A read that used a grant is
+// written to the log immediately, at most once per grant, reader and hour. Other reads go into the durable queue.
 func (u *usage) record(ctx context.Context, readings ...*reading) error {
 	if err := u.recordGrants(ctx, readings); err != nil {
 		return err

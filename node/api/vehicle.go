@@ -28,7 +28,7 @@ func (srv *Server) known() *client.KnownAnswer {
 	return k
 }
 
-// knownOf extends known with the cases and decisions in the given histories of a vehicle.
+// knownOf returns the result of known, plus the cases and decisions found in the given histories of a vehicle.
 func (srv *Server) knownOf(view *log.View, subject string, histories []string) (*client.KnownAnswer, error) {
 	book := cases.NewMemory()
 	if err := fsm.Casework(view, book, histories...); err != nil {
@@ -237,7 +237,8 @@ func writeProof(w http.ResponseWriter, h *heads.Head, f *verify.File) error {
 	return WriteText(w, "application/json", data)
 }
 
-// addStandings adds the credibility of each reading, so that a client reaches the same verdict as from a proof file.
+// addStandings adds the credibility of each odometer reading. The client needs it to reach the verdict that a proof
+// file would give.
 func (srv *Server) addStandings(a *client.HistoryAnswer) error {
 	results, err := a.Results()
 	if err != nil {

@@ -15,8 +15,8 @@ import (
 	"github.com/milepost-log/milepost/record"
 )
 
-// Of completes an attachment of the record with this ID from the file at path. If the attachment is salted, Of also
-// returns its opening.
+// Of fills in an attachment's size, digest and missing media type from the file at path. id is the ID of the
+// attachment's record. If the attachment is salted, Of also returns its opening.
 func Of(a record.Attachment, id, path string) (record.Attachment, *record.Opening, error) {
 	var key record.CommitmentKey
 	var hidden []hash.Hash // computes the commitment of a salted attachment

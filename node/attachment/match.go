@@ -22,8 +22,9 @@ type (
 // maxShown is the size in bytes of the largest picture that a report displays.
 const maxShown = 16 << 20
 
-// Match determines which attachments of the records each file corresponds to. A salted attachment matches only with
-// its opening. If a photo was attached without its location, Match uses the cleaned copy next to it.
+// Match finds, for each file, the matching attachments in the records. A salted attachment can be matched only if
+// its opening is supplied. If a photo's location was removed before attaching, Match uses the cleaned copy stored
+// next to the original.
 func Match(records []*record.Record, paths []string, openings []record.Opening) (*Presented, error) {
 	found, err := match(records, paths, openings)
 	if err != nil {

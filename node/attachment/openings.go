@@ -44,7 +44,7 @@ func AddOpenings(path string, more ...record.Opening) error {
 // maxPerRecord is the maximum number of times that one record can attach the same file.
 const maxPerRecord = 32
 
-// RoomBeside checks that the openings of one more record can be stored next to a file.
+// RoomBeside checks that the openings file next to path can be written and has space for one more record's openings.
 func RoomBeside(path string) error {
 	if IsStream(path) {
 		return fault.New("file", path, "the attachment is not a regular file")

@@ -17,7 +17,7 @@ import (
 type Config struct {
 	Dir      string                           // an empty or absent directory for keys and data
 	Seconds  float64                          // duration of each phase (default 5)
-	Inflight []int                            // requests in flight; 1, 64 and 1,024 if nil
+	Inflight []int                            // numbers of concurrent requests to test; nil selects 1, 64 and 1,024
 	Grow     []int                            // ascending log sizes, in records, for the growth benchmark; nil skips it
 	Progress func(format string, args ...any) // optional progress callback
 }
@@ -28,9 +28,9 @@ var GrowSizes = []int{10_000, 100_000, 1_000_000}
 // Figures holds the benchmark results.
 type Figures struct {
 	Inflight  map[string]Phase `json:"inflight"` // single-record requests, keyed by concurrency
-	Bulk      Phase            `json:"bulk"`     // bulkInflight concurrent requests of bulkRecords each
+	Bulk      Phase            `json:"bulk"`     // bulkInflight concurrent requests, each with bulkRecords records
 	Fdatasync float64          `json:"fdatasync_per_s"`
-	Ed25519   float64          `json:"ed25519_verify_per_s"` // circl, one core
+	Ed25519   float64          `json:"ed25519_verify_per_s"` // measured with the circl library on one core
 	Grow      *Growth          `json:"grow,omitempty"`
 
 	Expanded float64 `json:"-"` // verifications per second with expanded keys, on one core

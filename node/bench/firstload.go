@@ -96,8 +96,8 @@ func (b *load) importFile(ctx context.Context, path string, out *FirstLoad) erro
 	return b.agree(ctx)
 }
 
-// longestLag polls the nodes until over is closed. It returns the longest delay between the first and last nodes
-// reaching a tree size.
+// longestLag polls the nodes until the channel is closed. It returns the longest time that the slowest node took to
+// reach a tree size after the fastest node had reached it.
 func (b *load) longestLag(over <-chan struct{}) (longest time.Duration) {
 	type reached struct {
 		size uint64

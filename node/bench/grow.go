@@ -21,14 +21,14 @@ import (
 // parsing, signature verification, synced ledger and tree writes, sealing and cosigning.
 type Growth struct {
 	Appends   []Append `json:"appends"`
-	Flat      float64  `json:"flat"`               // ratio of CPU time (or wall time) at the last and first sizes
+	Flat      float64  `json:"flat"`               // CPU (or wall) time per record, last size divided by first
 	Heap      float64  `json:"heap_and_stacks_mb"` // Go heap and stacks at the last size, in MB
 	Restart   float64  `json:"restart_s"`          // time from start to ready, with a warm page cache
 	RaftDB    float64  `json:"raft_db_bytes"`      // disk space per record
 	TreeDB    float64  `json:"tree_db_bytes"`      // disk space per record
 	History   int      `json:"history_records"`    // length of the history used for the proof figures
-	ProofMake float64  `json:"proof_make_ms"`      // median, over HTTPS
-	Verify    float64  `json:"proof_verify_ms"`    // median
+	ProofMake float64  `json:"proof_make_ms"`      // median time to fetch the proof over HTTPS
+	Verify    float64  `json:"proof_verify_ms"`    // median time to verify the proof
 	ProofSize int      `json:"proof_bytes"`        // size of the proof file
 
 	Join        float64 `json:"join_s"`         // time for an empty node to cosign and publish the whole log
@@ -38,8 +38,8 @@ type Growth struct {
 	FirstLoad FirstLoad `json:"first_load"`
 }
 
-// Append is the cost per record at one log size, averaged over the most recent half of the records, up to a maximum of
-// measuredRecords. Measurements of the first and last sizes are interleaved.
+// Append is the cost per record at one log size. The cost is averaged over the second half of the log, or over the
+// last measuredRecords records if those are fewer. Measurements at the smallest and largest sizes are interleaved.
 type Append struct {
 	Records int     `json:"records"` // log size
 	Wall    float64 `json:"us"`      // wall time per record, in microseconds
@@ -48,7 +48,7 @@ type Append struct {
 
 const (
 	growRecords     = 2000    // records per submission, within the API's limit
-	measuredRecords = 200_000 // records measured before each target size
+	measuredRecords = 200_000 // maximum number of appends timed at each log size
 	turnRecords     = 20_000  // records added to the large log between small-log measurements
 )
 
@@ -100,11 +100,12 @@ type growing struct {
 	id        string
 	generator *generator
 	records   int           // records appended so far
-	every     int           // interval between records for the watched vehicle
-	moved     *atomic.Int64 // bytes on the connections that nodes open
+	every     int           // one record in this many belongs to the watched vehicle
+	moved     *atomic.Int64 // bytes sent and received between the nodes
 }
 
-// newGrowing bootstraps a log. The watched vehicle's 100 records are spread evenly up to the last size.
+// newGrowing bootstraps a log that will grow to last records. Of those, 100 evenly spaced records belong to the
+// watched vehicle.
 func newGrowing(ctx context.Context, dir string, last int) (*growing, error) {
 	starting, cancel := context.WithTimeout(ctx, 30*time.Second)
 	defer cancel()
@@ -136,8 +137,9 @@ func (g *growing) to(ctx context.Context, size int) (cost, error) {
 	return g.fill(ctx, size)
 }
 
-// interleave alternates between growing this log and measuring new logs of the first size in dir. A small log takes
-// under a second to measure, so interleaving cancels out drift in the machine's speed.
+// interleave alternates between two measurements: growing this log, and growing a new small log in dir to the size
+// given by first. A small log takes under a second to measure, so a single measurement would be distorted by drift
+// in the machine's speed.
 func (g *growing) interleave(ctx context.Context, size, first int, dir string) (large, small cost, err error) {
 	if _, err := g.fill(ctx, measuredFrom(size)); err != nil {
 		return large, small, err

@@ -18,7 +18,7 @@ import (
 type Options struct {
 	Path     string                // the imported file
 	Reader   *importer.Reader      // reads the file at Path
-	Vehicles map[string]record.VIN // VINs by their labels in the file
+	Vehicles map[string]record.VIN // maps each vehicle label in the file to a VIN
 	Journal  string                // file that stores the signed records; "" for Path + ".journal"
 	Names    string                // file that stores the vehicle labels of earlier imports
 	Dry      bool                  // report the plan without submitting it
@@ -63,5 +63,6 @@ func Import(ctx context.Context, opt Options, out, errs io.Writer) (refused int,
 	return result.Refused, err
 }
 
-// Confirms reports whether a word belongs in Options.Confirm. Other words belong in importer.Options.Confirm.
+// Confirms reports whether the named check is overridden through Options.Confirm. All other checks are overridden
+// through importer.Options.Confirm.
 func Confirms(word string) bool { return importplan.Confirms(word) }

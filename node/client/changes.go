@@ -39,8 +39,9 @@ type ChangesAnswer struct {
 	More    bool     `json:"more" doc:"true if the page ends before the checkpoint"`
 }
 
-// Changes returns the next page of changes to the subjects that the caller may read. It fails with cursor_foreign if
-// the cursor belongs to another log, as it does after a recovery, and with behind if the node has not reached it yet.
+// Changes returns the next page of changes to the subjects that the caller may read. The error code cursor_foreign
+// means that the cursor belongs to another log, which happens after a recovery. The code "behind" means that the
+// node has not reached the cursor's position yet.
 func (c *Client) Changes(ctx context.Context, page Page) (*ChangesAnswer, error) {
 	out := new(ChangesAnswer)
 	return out, c.getJSON(ctx, "/v1/changes?"+page.query().Encode(), out)

@@ -213,8 +213,8 @@ func (c *Client) Certificate(ctx context.Context) ([]byte, error) {
 // maxAnswer limits the size of a response. Proof files are the largest.
 const maxAnswer = verify.MaxFile + 1<<20
 
-// Do sends one request. It returns a node's error as a *fault.Error with the node's code. A network failure has the
-// code unreachable, or unknown if the node may have processed the request.
+// Do sends one request. An error response from the node becomes a *fault.Error with the same code. A network failure
+// has the code "unknown" if the node may have processed the request, and "unreachable" otherwise.
 func (c *Client) Do(ctx context.Context, method, path string, header http.Header, body []byte) ([]byte, error) {
 	var sent atomic.Bool
 	ctx = httptrace.WithClientTrace(ctx, &httptrace.ClientTrace{GotConn: func(httptrace.GotConnInfo) { sent.Store(true) }})
@@ -272,7 +272,7 @@ func (c *Client) refusal(resp *http.Response, data []byte) error {
 	return fault.New("unexpected", c.Address, strings.TrimSpace(fmt.Sprintf("the response has the status %d %s", resp.StatusCode, http.StatusText(resp.StatusCode))))
 }
 
-// sanitiseJSON replaces characters that records may not contain with spaces, so that a dishonest node cannot send
+// sanitiseJSON writes spaces over any characters that are forbidden in records, so that a dishonest node cannot send
 // terminal control sequences. Signed content never contains such characters. Data that is not JSON is left
 // unchanged.
 func sanitiseJSON(data []byte) {

@@ -85,8 +85,8 @@ type OpeningAnswer struct {
 	Value      string `json:"value"`
 }
 
-// Openings fetches a field's committed values for a vehicle from every node that stores some. It omits values that
-// are stored only on unreachable nodes.
+// Openings fetches the committed values of one field, such as cost, from a vehicle's records. It queries every node
+// that stores any of the values, and skips unreachable nodes.
 func (c *Client) Openings(ctx context.Context, subject, field string) (all []record.Opening, err error) {
 	path := HistoryPath(subject) + "/openings?field=" + url.QueryEscape(field)
 	out := new(OpeningsAnswer)
@@ -123,7 +123,7 @@ func (c *Client) Openings(ctx context.Context, subject, field string) (all []rec
 // HeldRequest asks a peer which of the listed documents it stores.
 type HeldRequest struct {
 	Documents []HeldDocument `json:"documents"`
-	Lost      bool           `json:"lost,omitempty"`   // the caller lost its copies; the peer verifies and replicates its own
+	Lost      bool           `json:"lost,omitempty"`   // the caller lost its copies, so the peer must verify and resend them
 	Verify    bool           `json:"verify,omitempty"` // report only copies that match their digest and that the node will retain
 }
 
@@ -150,7 +150,7 @@ func (c *Client) Documents(ctx context.Context, leaf string) (*DocumentsAnswer, 
 }
 
 // PutDocument uploads a document. key is the opening key of a salted digest. If size is not 0, the node first waits
-// until its tree has that size, and so contains the record.
+// for its tree to reach that size, which ensures that it has the document's record.
 func (c *Client) PutDocument(ctx context.Context, leaf, digest string, key record.CommitmentKey, bytes int64, content io.Reader, size uint64) (*HandedInAnswer, error) {
 	req, err := http.NewRequestWithContext(ctx, http.MethodPut, "https://"+c.Address+documentPath(leaf, digest), io.NopCloser(content))
 	if err != nil {
