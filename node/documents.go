@@ -23,7 +23,7 @@ import (
 // documentsDir is where a node stores documents, within its data directory.
 const documentsDir = "documents"
 
-// documentSpaceFactor is how many times more free space an upload requires than a record. As the disk fills, the node
+// documentSpaceFactor multiplies the minimum free disk space for document uploads. As the disk fills, the node
 // therefore rejects documents before it rejects records.
 const documentSpaceFactor = 4
 

@@ -42,7 +42,7 @@ func SetBack(c *cluster.Cluster, id string) error {
 		WithHint("restore newer files if you have them; otherwise start the node, which fetches the missing entries from its peers")
 }
 
-// quorums describes the policies that the next checkpoint must satisfy, for the election guard.
+// quorums gives the election guard the quorum of each policy that the next checkpoint must satisfy.
 func (n *Node) quorums() (all []election.Quorum) {
 	newest, _, _ := n.heads.State()
 	policies, _ := n.registry.RequiredPolicies(newest)

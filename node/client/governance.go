@@ -23,9 +23,9 @@ type GovernanceAnswer struct {
 	Types     []string         `json:"types"` // record types listed in the rules
 	Level     int64            `json:"feature_level"`
 	Policy    string           `json:"policy"`
-	Policies  int              `json:"policies"`         // number of policies so far
-	Closed    string           `json:"closed,omitempty"` // origin of the successor log
-	Last      string           `json:"last"`             // leaf hash of the newest record
+	Policies  int              `json:"policies"`         // number of trust policies that the log has had
+	Closed    string           `json:"closed,omitempty"` // origin of the successor log, if this log is closed
+	Last      string           `json:"last"`             // leaf hash of the newest governance record
 	History   []HistoryEntry   `json:"history,omitempty"`
 }
 
@@ -58,15 +58,15 @@ type MemberAnswer struct {
 	ValidTo   string              `json:"valid_to,omitempty"`
 	Suspended *SuspendedAnswer    `json:"suspended,omitempty"`
 	Keys      []KeyAnswer         `json:"keys"`
-	Roles     map[string][]string `json:"roles,omitempty"` // by actor
-	Last      string              `json:"last"`            // leaf hash of the newest record of its history
+	Roles     map[string][]string `json:"roles,omitempty"` // maps each actor to its roles
+	Last      string              `json:"last"`            // leaf hash of the newest record in the member's history
 	History   []HistoryEntry      `json:"history,omitempty"`
 }
 
 // SuspendedAnswer gives the time of and reason for a member's suspension.
 type SuspendedAnswer struct {
 	Index  uint64 `json:"index"`
-	Since  string `json:"since"` // log time
+	Since  string `json:"since"` // log time of the suspension
 	Reason string `json:"reason"`
 }
 
@@ -81,7 +81,7 @@ type KeyAnswer struct {
 	Index    uint64         `json:"index"` // log index of the registration
 	Ended    *uint64        `json:"ended,omitempty"`
 	Since    string         `json:"since,omitempty"`     // when the key was compromised
-	Fell     string         `json:"fell_with,omitempty"` // ID of the compromised admin key whose revocation included this key
+	Fell     string         `json:"fell_with,omitempty"` // ID of the compromised admin key with which this key was revoked
 	Reported string         `json:"reported,omitempty"`  // who revoked the key, and when
 }
 
@@ -89,7 +89,7 @@ type KeyAnswer struct {
 type VotesAnswer struct {
 	Changed bool     `json:"changed"` // false if no change was needed
 	Leader  string   `json:"leader"`
-	Voters  []string `json:"voters"` // ids, sorted
+	Voters  []string `json:"voters"` // node IDs of the voters, sorted
 }
 
 // Governance fetches the governance state with a strict read, optionally including its records.
@@ -111,7 +111,7 @@ func (c *Client) Member(ctx context.Context, name string, history bool) (*Member
 	return out, c.getJSON(ctx, "/v1/members/"+url.PathEscape(name)+"?consistency=strict&history="+strconv.FormatBool(history), out)
 }
 
-// MemberAsKnown fetches the node's current view of a member, which needs no quorum.
+// MemberAsKnown fetches the node's current view of a member. Unlike Member, it works without a quorum.
 func (c *Client) MemberAsKnown(ctx context.Context, name string) (*MemberAnswer, error) {
 	out := new(MemberAnswer)
 	return out, c.getJSON(ctx, "/v1/members/"+url.PathEscape(name), out)

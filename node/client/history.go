@@ -24,9 +24,9 @@ type HistoryAnswer struct {
 	Size    uint64         `json:"size" doc:"tree size up to which the history is complete"`
 	Entries []HistoryEntry `json:"entries"`
 	Known   *KnownAnswer   `json:"known,omitempty" doc:"context needed to interpret the records; absent if any record is withheld"`
-	// ReadsSince is when logging of reads without a grant began.
+	// ReadsSince is when the log began to record reads that need no grant.
 	ReadsSince int64 `json:"reads_since,omitempty" doc:"with=access: when logging of reads without a grant began, ms since 1970 UTC; absent if disabled"`
-	// Unattended is present for readers of the access history, such as owners and auditors.
+	// Unattended is included only if the caller may read the access history, as owners and auditors may.
 	Unattended []verify.Unattended `json:"unattended,omitempty" doc:"grants, links and sales from dealers that never had the vehicle"`
 	// ?with=notices adds the notices from the vehicle's manufacturers and record authors.
 	Makers  []string        `json:"makers,omitempty" doc:"with=notices: members whose service plans apply to the vehicle"`
@@ -149,7 +149,7 @@ func (a *HistoryAnswer) BuyersAnswer(m *verify.Meaning, results []verify.Result,
 		}
 	}
 	if a.Known == nil && r.Withheld == 0 {
-		return nil // a withheld record in another history could be a dispute about this one
+		return nil // a record withheld from a related history could dispute this history's readings
 	}
 	return buyer.Of(r, buyer.Question{VIN: a.Subject, Now: time.UnixMilli(m.AsOf), Unit: unit})
 }
@@ -171,7 +171,7 @@ func (a *HistoryAnswer) AddMeaning(leaseKM int64) error {
 	return nil
 }
 
-// InFleet fills in a vehicle's input for a fleet report.
+// InFleet copies this history and its assessment into v, for use in a fleet report.
 func (a *HistoryAnswer) InFleet(v *fleet.Vehicle) error {
 	m, results, err := a.Mean(0)
 	if err != nil {

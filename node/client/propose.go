@@ -11,8 +11,8 @@ import (
 	"github.com/milepost-log/milepost/verify/judge"
 )
 
-// Recent lists the records that a case could concern, newest first. If readings is true, it lists only odometer
-// readings.
+// Recent lists the records about which a case could be opened, newest first. If readings is true, it lists only
+// odometer readings.
 func (h *Vehicle) Recent(readings bool) (all []*record.Record) {
 	for _, r := range h.Results {
 		if r.Record != nil && r.Record.Def != nil && r.Record.Vehicle() == h.Answer.Subject && (r.Record.Type == "odometer.reading/1" || !readings && r.Record.Def.Case == "") {
@@ -24,8 +24,8 @@ func (h *Vehicle) Recent(readings bool) (all []*record.Record) {
 	return all
 }
 
-// Propose suggests a value, with a reason, for a field of a draft that opens a case. It returns empty strings if the
-// history suggests nothing. h may be nil.
+// Propose suggests a value for one field of d, a draft record that opens a case. It also returns the reason for the
+// suggestion. Both results are empty if there is nothing to suggest. h may be nil.
 func (h *Vehicle) Propose(d *record.Draft, field string) (value, why string) {
 	ofOwn := func() bool { // whether the author wrote the reading to be corrected
 		target := d.Body.Get("target").Str

@@ -120,7 +120,7 @@ type RecordAnswer struct {
 const (
 	MaxNotes       = 2000 // records in a submission
 	MaxOwnVehicles = 1000 // vehicles in an OwnRequest
-	MaxCheck       = 64   // records that a client checks before submitting
+	MaxCheck       = 64   // records in a client's pre-submission check
 )
 
 // SubmitAnswer is the response to a submission.

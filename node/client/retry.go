@@ -29,8 +29,8 @@ func Again(ctx context.Context, try func() error) error {
 }
 
 // SubmitAgain is like Submit, but resends the same bytes after temporary errors, which is always safe. The refusal
-// of a single record is returned in the response, not as an error. If any attempt had an unknown outcome, and the last
-// attempt fails with no_leader or unreachable, the returned error has the code unknown.
+// of a single record is returned in the response, not as an error. An attempt with an unknown outcome may have
+// succeeded, so its error is returned in place of a final no_leader or unreachable error.
 func (c *Client) SubmitAgain(ctx context.Context, notes ...[]byte) (ans *SubmitAnswer, err error) {
 	var open error
 	err = Again(ctx, func() error {
@@ -53,8 +53,8 @@ func (c *Client) SubmitAgain(ctx context.Context, notes ...[]byte) (ans *SubmitA
 	}
 }
 
-// IsOutage reports whether a request failed for a reason unrelated to its records: a 5xx status, or a refusal before
-// they were examined.
+// IsOutage reports whether a request failed for a reason unrelated to its records. That covers 5xx statuses and
+// requests that the node refused without examining the records.
 func IsOutage(err error) bool {
 	code := fault.Code(err)
 	known, _ := codes.Find(code)
@@ -63,8 +63,8 @@ func IsOutage(err error) bool {
 
 var rejectedUnread = map[string]bool{"rate_limited": true, "forbidden": true, "unauthenticated": true, "too_large": true, "unexpected": true}
 
-// IsDown reports whether the log is unreachable or temporarily unable to accept records, in which case they should
-// be queued.
+// IsDown reports whether the log is unreachable or temporarily unable to accept records. The caller should then
+// queue its records.
 func IsDown(err error) bool { return down[fault.Code(err)] }
 
 var down = map[string]bool{

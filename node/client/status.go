@@ -32,8 +32,8 @@ type Refusal struct {
 	Error ErrorBody `json:"error" doc:"the latest error"`
 }
 
-// Grave reports whether the refused messages could not have come from an honest node. Others, such as a stale
-// checkpoint, can be harmless: a machine that wakes from sleep receives a backlog of old requests.
+// Grave reports whether the refused messages indicate a dishonest peer. Some refusals are harmless. For example, a
+// machine that wakes from sleep receives a backlog of requests with stale checkpoints.
 func (r Refusal) Grave() bool {
 	if r.Error.Code == "overloaded" {
 		return r.Count >= floodCount
@@ -42,7 +42,7 @@ func (r Refusal) Grave() bool {
 		"log_unknown", "consistency", "request_form", "unexpected", "newer_needed", "ledger_entry", "ledger_rewrite"}, r.Error.Code)
 }
 
-// floodCount is the number of excess concurrent requests that counts as a flood.
+// floodCount is how many of a peer's requests must exceed the concurrency limit before Grave treats them as a flood.
 const floodCount = 100
 
 // Status is a node's report on itself and its peers.

@@ -67,8 +67,8 @@ func (c *Client) Vehicle(ctx context.Context, subject, member string) (*Vehicle,
 	return &Vehicle{answer, results}, err
 }
 
-// ownCases fetches the caller's cases about a vehicle and the records that they concern. It returns nil if there are
-// none.
+// ownCases fetches a vehicle's cases in which the caller takes part, together with the records that those cases
+// concern. It returns nil if there are no such cases.
 func (c *Client) ownCases(ctx context.Context, subject string) (*Vehicle, error) {
 	own, err := c.CasesAbout(ctx, strings.TrimPrefix(subject, "vehicle/"))
 	if err != nil || len(own.Cases) == 0 {
@@ -134,8 +134,8 @@ func (h *Vehicle) listHint() string {
 	return "`milepost case list VIN` shows them: " + strings.Join(ids, ", ")
 }
 
-// Whole returns the full leaf hash of one of the vehicle's records, given a prefix of the hash or the keyword for the
-// newest reading. It returns other values unchanged.
+// Whole expands an abbreviated record reference to a full leaf hash. The reference is either a hash prefix or
+// form.Newest, which selects the vehicle's newest reading. Other values are returned unchanged.
 func (h *Vehicle) Whole(at, hash string) (string, error) {
 	if hash == form.Newest {
 		if r := h.Newest(); r != nil {
@@ -163,7 +163,7 @@ func (h *Vehicle) Newest() (found *record.Record) {
 	return found
 }
 
-// Entry describes the record with a leaf hash, for use in a message.
+// Entry describes the record that has the given leaf hash, for use in a message.
 func (h *Vehicle) Entry(hash string) string {
 	for _, r := range h.Results {
 		if verify.Hex(r.Hash) == hash && r.Record != nil {

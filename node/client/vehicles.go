@@ -86,7 +86,8 @@ func (c *Client) CasesAbout(ctx context.Context, vin string) (*CasesAnswer, erro
 	})
 }
 
-// Cases lists all open cases in which the caller takes part. More is zero unless the node is too old to paginate.
+// Cases lists all open cases in which the caller takes part. The result's More field is zero unless the node runs a
+// version without pagination.
 func (c *Client) Cases(ctx context.Context) (*CasesAnswer, error) { return c.CasesAbout(ctx, "") }
 
 // Fleet fetches a fleet report, which excludes costs.
@@ -106,7 +107,7 @@ func (c *Client) Fleet(ctx context.Context, q FleetRequest) (*fleet.Report, erro
 	return out, nil
 }
 
-// Grants lists the grants to the client's member that are in force.
+// Grants lists the valid grants that the client's member has received.
 func (c *Client) Grants(ctx context.Context) (*GrantsAnswer, error) {
 	all := &GrantsAnswer{Grants: []VehicleGrant{}}
 	return all, c.eachPage(func(page Page) (string, error) {

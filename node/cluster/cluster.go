@@ -222,7 +222,7 @@ func SplitAddress(s string) (host string, port int, err error) {
 }
 
 // CheckReachable rejects a wildcard address such as 0.0.0.0:7401, which peers cannot connect to. The error code is
-// field.
+// "field".
 func CheckReachable(address string) error {
 	host, _, err := SplitAddress(address)
 	if err != nil {
@@ -236,8 +236,8 @@ func CheckReachable(address string) error {
 	return nil
 }
 
-// CheckRegistered applies CheckReachable to a new node address in a record, given the current nodes. The check is
-// advisory: an existing log may contain such an address, and the node continues to run.
+// CheckRegistered applies CheckReachable if a record adds a node or changes a node's address. nodes holds the
+// current registrations. The check is advisory: a wildcard address that is already on the log does not stop a node.
 func CheckRegistered(r *record.Record, nodes map[string]*verify.Node) error {
 	address := r.Body.Get("address").Str
 	if now := nodes[r.Body.Get("id").Str]; r.Type != "node.added/1" && r.Type != "node.changed/1" || now != nil &&

@@ -123,8 +123,8 @@ func (c *Cluster) locate(ctx context.Context, id string, identities []*certs.TLS
 	return nil
 }
 
-// DialAsNode connects to any reachable node using the identity of the node "own". It tries both that node's current and
-// next TLS keys.
+// DialAsNode connects to any reachable node, authenticating as the node whose ID is own. It tries that node's
+// current TLS key and, during a rotation, the next key.
 func (c *Cluster) DialAsNode(ctx context.Context, own string, passphrase func() ([]byte, error)) (*client.Client, error) {
 	identities, err := c.Identities("node/"+own, passphrase)
 	if err != nil {

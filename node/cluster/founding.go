@@ -34,7 +34,7 @@ const (
 type Founding struct {
 	Origin  string
 	Genesis *record.Record
-	Notes   [][]byte // the genesis first
+	Notes   [][]byte // signed records, starting with the genesis
 	Records []*record.Record
 }
 
@@ -131,7 +131,7 @@ func (f *Founding) bytes() []byte {
 
 // Found bootstraps a log on one machine. It generates any missing keys, signs the genesis and the member admissions
 // with the governors' keys, and writes the genesis file and trust policy. It fails if the cluster is already
-// bootstrapped. Remote founders use NewFounding, Genesis and Founded instead.
+// bootstrapped. Founders on separate machines use NewFounding, Genesis and Founded instead.
 func Found(c *Cluster, now time.Time) (*Founding, error) {
 	if err := c.Unfounded(); err != nil {
 		return nil, err

@@ -21,7 +21,7 @@ import (
 	"github.com/milepost-log/milepost/verify/judge"
 )
 
-// KeySource loads or generates the key for a holder and use. See Cluster.KeyPath for holder names.
+// KeySource loads or generates the key that a holder needs for the given use. See Cluster.KeyPath for holder names.
 type KeySource func(holder, use, name string) (*keyfile.Key, error)
 
 // NewRequest builds a request containing all the keys that its kind requires. admins lists a member's
@@ -103,8 +103,9 @@ func (n *NodeConfig) Details() jcs.Value {
 		jcs.Field{Name: "member", Value: jcs.Text(n.Member)})
 }
 
-// Genesis drafts a log's first records: the genesis, signed by all governors, and each member's admission, signed by
-// a threshold of them. Every member and node in the cluster file must have a matching request.
+// Genesis drafts a log's first records: the genesis and one admission per member. All governors must sign the
+// genesis, whereas an admission needs only the threshold number of signatures. Every member and node in the cluster
+// file must have a matching request.
 func Genesis(c *Cluster, founding jcs.Value, requests []*Request, now time.Time) (*record.Proposal, error) {
 	founders := map[string]string{}
 	for _, v := range founding.Get("governors").List {
@@ -167,7 +168,7 @@ func (g *genesis) request(kind, name string, details jcs.Value) (*Request, error
 			WithHint("create the request for " + g.origin)
 	}
 	for _, f := range q.Details.Obj {
-		// The cluster file has no field for the tax ID commitment.
+		// Skip the tax ID commitment, because the cluster file has no field to compare it with.
 		if want := details.Get(f.Name); f.Name != "tax_id" &&
 			(want.Kind == 0 || !bytes.Equal(want.Bytes(), f.Value.Bytes())) {
 			return nil, g.differs(q, f.Name, "")
@@ -218,7 +219,7 @@ func (g *genesis) genesis(founding jcs.Value) (*record.Proposed, error) {
 	p, err := g.propose("log.genesis/1", record.Governance, body, len(g.names))
 	var large *fault.Error
 	if errors.As(err, &large) && large.Code == "too_large" {
-		// A node's keys and their proofs take 7,500 bytes.
+		// Each node's keys and proofs of possession add 7,500 bytes to the record.
 		large.Hint = "begin with fewer nodes, at most six, and let the others join with `milepost cluster add`"
 	}
 	return p, err

@@ -63,7 +63,8 @@ var requestFields = map[string][]string{
 	AskKey:      nil,
 }
 
-// requestUses lists the key uses for each request kind, in record order.
+// requestUses maps each request kind to the uses that its keys may have, in the order in which records list the
+// keys.
 var requestUses = map[string][]string{
 	AskMember:   {keyfile.UseAdmin, keyfile.UseRecord, keyfile.UseTLS},
 	AskNode:     {keyfile.UseLog, keyfile.UseCosigner, keyfile.UseTLS},

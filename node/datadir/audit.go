@@ -40,11 +40,11 @@ type AuditReport struct {
 	Root      string   `json:"root"`
 	Records   uint64   `json:"records"`
 	Seals     uint64   `json:"seals"`
-	Skipped   uint64   `json:"skipped"` // ledger records that the state machine refuses
+	Skipped   uint64   `json:"skipped"` // number of ledger records that the state machine rejected
 	Histories int      `json:"histories"`
 	Heads     int      `json:"heads"` // cosigned checkpoints compared with the tree
 	Quorum    bool     `json:"quorum"`
-	Held      []Held   `json:"held_against"`       // peers' checkpoints that match
+	Held      []Held   `json:"held_against"`       // peers' checkpoints that agree with the tree
 	SetBack   string   `json:"set_back,omitempty"` // set by the caller if the data is known to be stale
 	FirstLeaf *uint64  `json:"first_wrong_leaf,omitempty"`
 	Wrong     []string `json:"wrong"`
@@ -151,8 +151,8 @@ func (a *audit) findOrigin() error {
 	return nil
 }
 
-// amongPredecessors reports whether a recovered log's tree so far contains only its predecessors' leaves, the latest
-// of them from origin.
+// amongPredecessors reports whether the tree of a recovered log has not yet reached its own genesis, and currently
+// ends with leaves from the predecessor log named by origin.
 func amongPredecessors(tree *log.Log, origin string) bool {
 	v := tree.View()
 	if v == nil {
@@ -221,8 +221,8 @@ func (a *audit) run(ctx context.Context) error {
 
 // leaves counts the results of a chunk and compares its leaves with the stored tree.
 func (a *audit) leaves(chunk []*raft.Log, results []any) {
-	refused := map[uint64]string{}  // ledger entry -> the first refusal in it
-	barred := map[[32]byte]string{} // leaf hash of a refused record -> the refusal
+	refused := map[uint64]string{}  // maps a ledger index to the reason for that entry's first refusal
+	barred := map[[32]byte]string{} // maps the leaf hash of each refused record to the reason
 	for i, res := range results {
 		b, _ := fsm.DecodeBatch(chunk[i].Data)
 		for pos, o := range res.(*fsm.BatchResult).Records {

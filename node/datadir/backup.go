@@ -46,10 +46,10 @@ type BackupOptions struct {
 	Wrap func(io.Writer) io.Writer // optional wrapper for each database file's writer
 }
 
-// Backup makes a consistent copy of a node's data with a manifest, and verifies it with Check before moving it into
-// place. It streams the data from a running node using the node's own TLS key, or reads the files of a stopped node.
-// Codes: data_dir, no_head, damaged, backup_busy, backup_damaged, dir_not_empty, disk_full, unreachable, and key
-// file errors.
+// Backup makes a consistent copy of a node's data and adds a manifest. The copy must pass Check before it is moved
+// into place. If the node is running, Backup streams the data from it, authenticating with the node's own TLS key.
+// Otherwise it reads the files directly. Codes: data_dir, no_head, damaged, backup_busy, backup_damaged,
+// dir_not_empty, disk_full, unreachable, and key file errors.
 func Backup(ctx context.Context, opt BackupOptions) (*Manifest, error) {
 	if _, err := opt.Cluster.Node(opt.ID); err != nil {
 		return nil, err
@@ -91,8 +91,8 @@ func Backup(ctx context.Context, opt BackupOptions) (*Manifest, error) {
 	return m, s.place()
 }
 
-// flushCopy empties any journal in the copied tree, so that the previous version, which has no journal, can restore
-// the backup.
+// flushCopy flushes the journal of the copied tree. The previous version cannot read a journal, and could not
+// otherwise restore the backup.
 func flushCopy(dir string, m *Manifest) error {
 	path := filepath.Join(dir, TreeFile)
 	tree, err := log.Open(path, log.Config{})
@@ -123,7 +123,7 @@ func flushCopy(dir string, m *Manifest) error {
 	return store.WriteError(durable.WriteFile(filepath.Join(dir, manifestFile), data, 0o600))
 }
 
-// stream passes the backup stream from the appropriate source to take.
+// stream opens the backup stream of a running or stopped node, and calls take with it.
 func (opt *BackupOptions) stream(ctx context.Context, data string, take func(io.Reader) error) error {
 	if opt.Stream != nil {
 		return opt.Stream(take)
@@ -144,7 +144,7 @@ func (opt *BackupOptions) ask(ctx context.Context, take func(io.Reader) error) e
 	return opt.Cluster.ToSelf(opt.ID, opt.Passphrase, func(c *client.Client) error { return c.Stream(ctx, "/v1/backup", take) })
 }
 
-// read produces the same stream from a stopped node's files.
+// read produces the backup stream from a stopped node's files.
 func (opt *BackupOptions) read(data string, take func(io.Reader) error) error {
 	b, err := openBackup(data, opt.ID)
 	if err != nil {
@@ -161,7 +161,7 @@ func (opt *BackupOptions) read(data string, take func(io.Reader) error) error {
 }
 
 // Take writes a backup stream to a directory and verifies it against the manifest. The manifest comes last, so a
-// truncated stream lacks it.
+// missing manifest reveals a truncated stream.
 func (opt *BackupOptions) Take(dir string, r io.Reader) (*Manifest, error) {
 	t := tar.NewReader(r)
 	next := func(name string) error {

@@ -23,7 +23,7 @@ import (
 // CheckOptions configures Check.
 type CheckOptions struct {
 	Node     string                   // node ID for the report; defaults to the directory's name
-	Progress func(done, total uint64) // counts ledger entries; may be nil
+	Progress func(done, total uint64) // reports progress in ledger entries; may be nil
 
 	Elsewhere []Elsewhere // peers' checkpoints to compare with the tree
 	Now       time.Time   // time at which those checkpoints are verified
@@ -40,7 +40,7 @@ type CheckReport struct {
 	Seals     uint64   `json:"seals"`
 	Histories int      `json:"histories"`
 	Heads     int      `json:"heads"`
-	Held      []Held   `json:"held_against"`       // peers' checkpoints that match
+	Held      []Held   `json:"held_against"`       // peers' checkpoints that agree with the tree
 	SetBack   string   `json:"set_back,omitempty"` // set by the caller if the data is known to be stale
 	Damage    []Damage `json:"damage"`
 }
@@ -69,8 +69,8 @@ func Check(ctx context.Context, dir string, opt CheckOptions) (*CheckReport, err
 	return k.rep, k.run(ctx)
 }
 
-// hasLedger rejects a directory that has no ledger or lacks read permission, so that neither is reported as
-// corruption. Code: data_dir.
+// hasLedger fails if the ledger is missing or permission to read a database is denied. Later checks would misreport
+// either problem as corruption. Code: data_dir.
 func hasLedger(dir string) error {
 	for _, name := range Databases {
 		f, err := os.Open(filepath.Join(dir, name))

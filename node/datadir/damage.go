@@ -73,8 +73,8 @@ func (d Damage) Fault() *fault.Error {
 	return fault.New("damaged", "", d.String()).WithHint(damageHint(d.File))
 }
 
-// MarkDamaged saves the findings that stop a node. Without the marker, a restarted node could run for hours before
-// the scrub found them again.
+// MarkDamaged writes a marker file that lists the corruption that is stopping a node. Without the marker, a
+// restarted node could run for hours before the scrub found the corruption again.
 func MarkDamaged(dir string, all []Damage) error {
 	data, err := json.MarshalIndent(all, "", "  ")
 	if err != nil {

@@ -26,7 +26,7 @@ import (
 )
 
 const (
-	documentsDir = "documents" // in a data directory or backup
+	documentsDir = "documents" // subdirectory of a data directory or backup
 
 	// inventoryFile counts the documents in a backup, so that missing files are noticed. The files need no checksums,
 	// because the log has their digests.
@@ -52,8 +52,8 @@ type DocumentReport struct {
 	Unreadable int `json:"unreadable"` // corrupt, missing, or encrypted under a key that is not available
 }
 
-// ImportDocuments copies the documents in another node's data directory or backup to the stopped node id. The source
-// is not changed, and repeating an import is safe. The report is nil if the source has no documents.
+// ImportDocuments copies documents to node id, which must be stopped. The source is another node's data directory or
+// a backup, and is not changed. Repeating an import is safe. The report is nil if the source has no documents.
 func ImportDocuments(ctx context.Context, c *cluster.Cluster, id, from string, keys DocumentKeys) (*DocumentReport, error) {
 	if _, err := c.Node(id); err != nil {
 		return nil, err

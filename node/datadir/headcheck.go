@@ -53,11 +53,11 @@ func (w *HeadWalk) bad(format string, args ...any) {
 	w.Found(Damage{Node: w.Node, File: heads.File, What: fmt.Sprintf(format, args...)})
 }
 
-// Step checks the next n checkpoints. done is true once it has checked them all, including the published checkpoint
-// and the bridges. It skips checkpoints beyond the view.
+// Step checks the next n checkpoints, skipping any that are larger than the view. done is true once Step has checked
+// every cosigned checkpoint, the published checkpoint and the proofs of policy changes (bridges).
 func (w *HeadWalk) Step(db *bolt.DB, v *log.View, n int) (done bool, err error) {
 	all, err := PoliciesIn(v, v.Seal.Origin)
-	if err != nil { // not a fault of heads.db
+	if err != nil { // the corruption is in the tree or the ledger, not in heads.db
 		d := Damage{Node: w.Node, File: TreeFile, What: err.Error()}
 		if fault.Code(err) == "ledger_corrupt" {
 			d.File = LedgerFile

@@ -34,10 +34,10 @@ type Manifest struct {
 	Node        string         `json:"node"` // ID of the source node
 	Made        string         `json:"made"` // RFC 3339, by the node's clock
 	TreeSize    uint64         `json:"tree_size"`
-	Root        string         `json:"root"` // at TreeSize, hex
+	Root        string         `json:"root"` // root hash at TreeSize, in hex
 	Applied     uint64         `json:"applied"`
 	AppliedTerm uint64         `json:"applied_term"`
-	LedgerLast  uint64         `json:"ledger_last"` // last entry of raft.db, not below Applied
+	LedgerLast  uint64         `json:"ledger_last"` // index of the last entry in raft.db; at least Applied
 	Checkpoint  string         `json:"checkpoint"`  // the published checkpoint with its signatures; its size is at most TreeSize
 	Files       []ManifestFile `json:"files"`       // in the order of backupFiles
 	Sum         string         `json:"manifest_sha256"`

@@ -49,8 +49,8 @@ func ClearUnfinished(dir string) error {
 	return nil
 }
 
-// RefuseForgotten fails if a node that has run before has no ledger. With its disk unmounted, the node would look
-// new and could vote twice in one term, allowing two leaders.
+// RefuseForgotten fails if the ledger is missing although the node has run before. A node with an unmounted data
+// disk would otherwise start as a new node. It could then vote twice in one term, allowing two leaders.
 func RefuseForgotten(c *cluster.Cluster, id, origin string) error {
 	if _, err := os.Stat(filepath.Join(c.DataPath(id), LedgerFile)); !errors.Is(err, fs.ErrNotExist) {
 		return nil // the ledger exists, or opening it will report the problem

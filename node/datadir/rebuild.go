@@ -40,9 +40,9 @@ const (
 	asideFile   = "tree.db.old"
 )
 
-// Rebuild recreates a stopped node's tree.db by replaying raft.db with full verification. It replays the entries
-// known to be committed: those applied before or covered by a stored checkpoint. The node applies the rest when it
-// starts.
+// Rebuild recreates a stopped node's tree.db by replaying raft.db with full verification. It replays only the
+// entries known to be committed, because the node has already applied them or a stored checkpoint covers them. The
+// node applies the rest when it starts.
 //
 // The new tree must match every checkpoint in heads.db. Only then is the previous tree renamed to tree.db.old.
 // Codes: data_dir, data_in_use, rebuild_differs, ledger_corrupt, ledger_empty, heads_corrupt, disk_full.
@@ -59,7 +59,7 @@ func Rebuild(ctx context.Context, dir string, progress func(done, total uint64))
 	if err != nil {
 		return nil, fault.New("ledger_corrupt", dir, "raft.db is corrupt").Because(err).WithHint(damageHint(LedgerFile))
 	}
-	// Open for writing only to obtain the exclusive lock.
+	// Rebuild does not modify the ledger, but opening it for writing takes the exclusive lock.
 	ledger, err := store.Open(filepath.Join(dir, LedgerFile), store.Config{})
 	if err != nil {
 		return nil, err
@@ -109,8 +109,8 @@ func Rebuild(ctx context.Context, dir string, progress func(done, total uint64))
 	return rep, rep.place(dir)
 }
 
-// originsOf returns the origins in a ledger. The first is derived from the hash of the initial genesis. Each successor
-// log's genesis adds another.
+// originsOf returns the origin of every log that has records in the ledger, oldest first. The first origin is
+// derived from the hash of the initial genesis. Each successor log's genesis adds a further origin.
 func originsOf(ledger *store.Store) (origins []string, err error) {
 	last, err := ledger.LastIndex()
 	if err != nil {
@@ -153,9 +153,9 @@ func originsOf(ledger *store.Store) (origins []string, err error) {
 	return origins, nil
 }
 
-// eachStoredHead calls fn with the size and root of the published checkpoint and of each one that the node cosigned.
-// There are too many to return in a slice. It returns the largest size and the published checkpoint's origin, if
-// any.
+// eachStoredHead calls fn with the size and root of every cosigned or published checkpoint in heads.db. It uses a
+// callback because there are too many checkpoints for a slice. It returns the largest size and the published
+// checkpoint's origin, if any.
 func eachStoredHead(dir string, fn func(size uint64, root [32]byte) error) (newest uint64, origin string, err error) {
 	path := filepath.Join(dir, heads.File)
 	if _, err := os.Stat(path); os.IsNotExist(err) {

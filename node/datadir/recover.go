@@ -40,18 +40,19 @@ type RecoverReport struct {
 	Predecessor string `json:"predecessor"`
 	Size        uint64 `json:"size"` // leaves of the predecessor
 	Entries     uint64 `json:"ledger_entries"`
-	Root        string `json:"root"` // after the genesis
+	Root        string `json:"root"` // root hash after the new genesis was appended
 
-	Documents *DocumentReport `json:"documents,omitempty"` // nil if the survivor has none
+	Documents *DocumentReport `json:"documents,omitempty"` // nil if the survivor has no documents
 }
 
-// Recover creates the data directory for the seed node of a successor log. The new ledger has a Raft configuration
-// with the seed as the only voter, then the survivor's record entries, then the new genesis. Replaying it with full
-// verification must produce the root that the governors signed. The survivor's documents and pending reads are
-// carried over. The other nodes replicate from the seed.
+// Recover creates the data directory for the seed node, which is the first node of a successor log. The new ledger
+// starts with a Raft configuration in which only the seed votes. The surviving node's records follow, and then the
+// new genesis. Replaying this ledger with full verification must produce the root that the governors signed. The
+// survivor's documents and pending reads are carried over. The other nodes replicate from the seed.
 //
-// The survivor's directory only gains a marker, which prevents running a node on it or creating a second successor.
-// Codes: not_seed, predecessor, recovered, data_in_use, dir_not_empty, disk_full, and ledger errors.
+// The only change to the survivor's directory is a marker file. The marker prevents anyone from running a node there
+// or creating a second successor. Codes: not_seed, predecessor, recovered, data_in_use, dir_not_empty, disk_full,
+// and ledger errors.
 func Recover(ctx context.Context, opt RecoverOptions) (*RecoverReport, error) {
 	if _, err := opt.Cluster.Node(opt.ID); err != nil {
 		return nil, err

@@ -27,7 +27,7 @@ import (
 // RestoreOptions specifies a backup and the node to initialise from it.
 type RestoreOptions struct {
 	Cluster  *cluster.Cluster
-	ID       string // a node that has never run
+	ID       string // ID of the new node, which must never have run
 	Backup   string // backup directory
 	Policy   *verify.Policy
 	Now      time.Time

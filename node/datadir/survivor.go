@@ -27,7 +27,7 @@ type Survivor struct {
 	Root      [32]byte
 	SealTime  int64  // ms since 1970 UTC
 	Published uint64 // size of the node's published checkpoint
-	Beyond    int    // ledger records not known to be committed
+	Beyond    int    // number of ledger records that are not known to be committed
 
 	governance []placedRecord
 	rules      jcs.Value // the current rules
@@ -88,7 +88,7 @@ func (s *Survivor) read(dir string, ledger *store.Store, view *log.View) error {
 	if s.Published, _, err = eachStoredHead(dir, func(uint64, [32]byte) error { return nil }); err != nil {
 		return err
 	}
-	s.Published = min(s.Published, s.Size) // the node never released a cosignature beyond its tree
+	s.Published = min(s.Published, s.Size) // cosignatures for sizes beyond the stored tree were never sent
 	applied, _, err := view.Applied()
 	if err != nil {
 		return err
@@ -119,7 +119,8 @@ func (s *Survivor) read(dir string, ledger *store.Store, view *log.View) error {
 	return err
 }
 
-// replay applies the governance history for a log with the given origin, which may be a successor's.
+// replay rebuilds the authority state from the governance history. origin identifies either this log or its
+// successor.
 func (s *Survivor) replay(origin string) (*verify.Authority, error) {
 	auth := verify.NewSuccessor(origin)
 	for _, r := range s.governance {
@@ -136,8 +137,8 @@ func (s *Survivor) Founding(c *cluster.Cluster) (founding jcs.Value, origin stri
 	return s.FoundingWith(c, nil)
 }
 
-// FoundingWith determines the successor's governors, and therefore its origin. Each governor in the cluster file
-// uses the key from its request or, without a request, its existing key.
+// FoundingWith determines the successor's governors, and therefore its origin. The cluster file lists the governors.
+// A governor who sent a request gets the key in that request; the others retain their existing keys.
 func (s *Survivor) FoundingWith(c *cluster.Cluster, requests []*cluster.Request) (founding jcs.Value, origin string, err error) {
 	if next := s.auth.Governance.Closed; next != "" {
 		return founding, "", fault.New("log_closed", "", "this log is closed and may continue as "+next+" only")
@@ -205,8 +206,8 @@ func (s *Survivor) extend(body jcs.Value) jcs.Value {
 		With("rules", s.rules.With("version", jcs.Number(s.auth.Governance.Rules.Version+1)))
 }
 
-// Check reports whether a draft genesis would be a valid successor once fully signed. The proposal has already
-// verified the existing signatures.
+// Check reports whether a draft genesis would be a valid successor once fully signed. It does not verify signatures,
+// because record.Proposal has already verified those present.
 func (s *Survivor) Check(draft *record.Proposed, now time.Time) error {
 	r := draft.AsIfSigned()
 	p := verify.PredecessorOf(r)

@@ -55,7 +55,8 @@ func (w *walk) bad(d Damage, format string, args ...any) {
 
 func (w *walk) badTree(err error) { w.bad(Damage{File: TreeFile}, "%v", err) }
 
-// LedgerStep checks about budget bytes of the ledger. done is true once it has reached the view's position.
+// LedgerStep checks the next part of the ledger, stopping after about budget bytes. done is true once the walk has
+// reached the last entry that the view has applied.
 func (w *walk) LedgerStep(v *log.View, budget int) (done bool, read int, err error) {
 	applied, _, err := v.Applied()
 	if err != nil {
@@ -132,7 +133,8 @@ func (w *walk) next(v *log.View) (read int, err error) {
 	return len(e.Data) + 64, nil
 }
 
-// BadEntry reports an unreadable ledger entry and, if it can still be parsed, the affected record.
+// BadEntry reports a corrupt ledger entry. If the entry can still be parsed, the report identifies the affected
+// records.
 func (w *walk) BadEntry(v *log.View, i uint64, b *log.Batch, cause error) {
 	d := Damage{File: LedgerFile, Entry: i}
 	if b == nil {
@@ -274,11 +276,11 @@ func (w *walk) takeCase(v *log.View, r *record.Record, at verify.Place) {
 			if found.Time, err = v.Time(index); err == nil {
 				var leaf []byte
 				leaf, err = v.Leaf(index)
-				found.Record, _ = record.Open(leaf) // nil for a seal
+				found.Record, _ = record.Open(leaf) // Record is nil if the leaf is a seal
 			}
 		}
 		if err != nil {
-			w.whole = false // reported when the walk reaches that leaf
+			w.whole = false // the check of that leaf reports the error
 		}
 		return found
 	}
@@ -318,8 +320,8 @@ func (w *walk) HistoryStep(v *log.View, n int) (done bool, err error) {
 	return last == nil, nil
 }
 
-// End checks the root, the right edge and the state, after the walk has reached the view's position. An error is a
-// failure of the walk, not a finding.
+// End checks the tree's root, right edge and stored state. Call it once the walk has reached the view's position.
+// Corruption is reported as a finding, so an error means that the check could not run.
 func (w *walk) End(v *log.View) error {
 	if w.Leaf != v.Size {
 		w.bad(Damage{File: TreeFile}, "the leaves from %d onwards have no ledger entry", w.Leaf)
@@ -344,7 +346,7 @@ func (w *walk) End(v *log.View) error {
 	for _, s := range w.auth.Subjects() {
 		w.state(v, fsm.AuthorityState+s, w.auth.Encode(s))
 	}
-	cases := map[string]int{} // by prefix
+	cases := map[string]int{} // number of states under each key prefix
 	err := w.Cases.each(func(key string, state []byte) {
 		w.state(v, key, state)
 		cases[key[:strings.Index(key, "/")+1]]++

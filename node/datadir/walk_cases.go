@@ -15,7 +15,8 @@ import (
 	"github.com/milepost-log/milepost/verify/cases"
 )
 
-// maxHeldStates limits the case states in memory, at about 800 bytes each. A single recall can open a million cases.
+// maxHeldStates limits the number of case states held in memory. Each state takes about 800 bytes, and a single
+// recall can open a million cases.
 const maxHeldStates = 32 << 10
 
 // caseStates is a cases.Store with the same keys and encoding as tree.db. It spills to a temporary file, which is
@@ -24,7 +25,7 @@ type caseStates struct {
 	Dir  string // directory for the file; empty for the default
 	most int    // limit on states in memory; 0 for maxHeldStates
 	held map[string][]byte
-	rest *bolt.DB // nil until the first spill
+	rest *bolt.DB // the temporary file; nil until the first spill
 	err  error    // file error, after which the states are unreliable
 }
 

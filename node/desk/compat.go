@@ -12,7 +12,8 @@ import (
 	"github.com/milepost-log/milepost/verify/judge"
 )
 
-// No function accepts or returns the types in this file. They remain because they were released, and never change.
+// No function accepts or returns the types in this file. They are part of a released API, so they must remain
+// unchanged.
 
 // Visit is a workshop visit in the desk's first storage format.
 type Visit struct {
@@ -26,7 +27,7 @@ type Visit struct {
 	Lines         []Line
 	Confirmed     []string // codes of the confirmed warnings
 
-	Vehicle string // subject on the log, once signed
+	Vehicle string // the vehicle's subject on the log; set once the visit is signed
 	Car     string // make and model
 	Reading *Signed
 	Work    *Signed
@@ -35,7 +36,7 @@ type Visit struct {
 	Queued  bool             // the signed records are in the outbox
 }
 
-// Plain returns the VIN as signed, or else as typed.
+// Plain returns the VIN in the signed record or, before signing, the VIN that the user typed.
 func (v *Visit) Plain() string { return cmp.Or(strings.TrimPrefix(v.Vehicle, "vehicle/"), v.VIN) }
 
 // Link returns Plain, escaped for a URL path.
@@ -66,7 +67,7 @@ type Paper struct {
 	From      string `json:",omitempty"` // ID of the attachment that this one copies
 
 	Key       record.CommitmentKey
-	Leaf, Sum string // leaf hash of the record and salted digest, in hex
+	Leaf, Sum string // the record's leaf hash and the attachment's salted digest, in hex
 	HandedIn  bool   // uploaded to the nodes
 }
 
@@ -108,5 +109,5 @@ type Deed struct {
 	Account int
 	Name    string
 	What    string
-	About   string // a VIN or another account
+	About   string // the VIN or account that the event concerns
 }

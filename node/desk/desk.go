@@ -57,7 +57,7 @@ func (d *Desk) Run(ctx context.Context) error {
 // Close closes the database. Call it after Run and all requests have ended.
 func (d *Desk) Close() error { return d.inner.Close() }
 
-// Empty reports whether the desk has no open account.
+// Empty reports whether the desk has no accounts other than closed ones.
 func (d *Desk) Empty() (empty bool, err error) { return d.inner.Auth.Empty(context.Background()) }
 
 // FirstInvite returns a URL at which the operator creates an administrator's account.
@@ -77,7 +77,8 @@ func (d *Desk) Enrol(name, email, password string, role Role) (*Account, error) 
 	}, nil
 }
 
-// KeyRequest returns the file with which the member's administrator registers an account's record key on the log.
+// KeyRequest returns a request file for an account's record key. The member's administrator uses the file to
+// register the key on the log.
 func (d *Desk) KeyRequest(a *Account) ([]byte, error) {
 	return d.inner.Auth.KeyRequestForSeed(int64(a.No), a.Seed)
 }
@@ -85,8 +86,9 @@ func (d *Desk) KeyRequest(a *Account) ([]byte, error) {
 // Line is one item of work, as typed on the check-in form.
 type Line struct{ Work, Part, Price, Pay, Campaign string }
 
-// Enter checks a vehicle in on behalf of an account whose role allows that, and confirms any warnings about the
-// mileage. Without lines, the visit stays open. Error codes: field, forbidden, key_unknown.
+// Enter checks a vehicle in on behalf of an account, whose role must allow check-ins. Any mileage warnings are
+// confirmed automatically. If no work lines are given, the visit stays open. Error codes: field, forbidden,
+// key_unknown.
 func (d *Desk) Enter(ctx context.Context, a *Account, vin, mileage string, lines ...Line) error {
 	user, err := d.inner.Auth.Lookup(ctx, int64(a.No))
 	if err != nil {
@@ -116,8 +118,8 @@ func (d *Desk) Enter(ctx context.Context, a *Account, vin, mileage string, lines
 	}
 }
 
-// OnThisMachine reports whether a HOST:PORT address is on the loopback interface. It does not resolve names, and
-// accepts none other than localhost.
+// OnThisMachine reports whether a HOST:PORT address is on the loopback interface. It does not resolve host names, so
+// localhost is the only name that qualifies.
 func OnThisMachine(address string) bool {
 	host, _, err := net.SplitHostPort(address)
 	return err == nil && (host == "localhost" || net.ParseIP(host).IsLoopback())

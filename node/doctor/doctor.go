@@ -23,7 +23,7 @@ import (
 	"github.com/milepost-log/milepost/verify/governance"
 )
 
-// Check states, from best to worst.
+// Possible results of a check, from best to worst.
 const (
 	OK      = "ok"
 	Warning = "warning"
@@ -54,7 +54,7 @@ type doctor struct {
 // Options configures Examine.
 type Options struct {
 	Config, Dir string   // cluster file, and an optional override of its dir setting
-	Node        string   // node ID; empty selects the node with local keys
+	Node        string   // node ID; empty selects the node whose keys are on this machine
 	Member      string   // member to authenticate as; empty uses the node's identity
 	Strangers   []string // unrecognised MILEPOST_* environment variables
 	Passphrase  func() ([]byte, error)
@@ -182,7 +182,8 @@ func (d *doctor) findNode() {
 	}
 }
 
-// registered returns the node's key for a use from the genesis, or "" if the node was added later.
+// registered returns the public key that the genesis lists for this node and the given use. It returns "" if the
+// node joined later.
 func (d *doctor) registered(use string) string {
 	if d.founding == nil {
 		return ""
@@ -278,7 +279,7 @@ func (d *doctor) connect() {
 	d.now, _ = health.NodesNow(d.ctx, d.peer) // on failure, the genesis nodes are used
 }
 
-// currentKeys returns the node's registered public keys by use, or nil if no node was reachable.
+// currentKeys maps each key use to the local node's registered public key. It returns nil if no node was reachable.
 func (d *doctor) currentKeys() map[string]string {
 	for _, n := range d.now {
 		if n.ID == d.id {

@@ -25,7 +25,7 @@ import (
 // Thresholds for disk latency and clock skew.
 const (
 	syncSlow = 20 * time.Millisecond  // each submission waits for two or three syncs
-	syncBad  = 200 * time.Millisecond // elections begin to fail
+	syncBad  = 200 * time.Millisecond // above this sync latency, elections begin to fail
 	skewSlow = 2 * time.Second
 	skewBad  = 2 * time.Minute // a leader stops proposing beyond this skew
 )

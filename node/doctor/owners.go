@@ -9,8 +9,8 @@ import (
 	"github.com/milepost-log/milepost/certs/files"
 )
 
-// examineOwners finds node files that the node's user cannot access. When run as root, which can read everything, it
-// checks on behalf of the owner of the cluster file's directory.
+// examineOwners finds node files that the node's user cannot access. Root can read everything, so when run as root
+// it assumes that the node's user is the owner of the directory containing the cluster file.
 func (d *doctor) examineOwners() {
 	me := os.Geteuid()
 	if me == 0 {

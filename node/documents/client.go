@@ -83,7 +83,7 @@ func (p *Paper) Send(ctx context.Context, to Taker) (out *client.HandedInAnswer,
 	})
 }
 
-// Missing counts the files that no node stores, and returns the count for each record by leaf hash. It starts with the
+// Missing maps each record's leaf hash to the number of its attachments that no node stores. It starts with the
 // newest record and gives up after two seconds.
 func Missing(ctx context.Context, c *client.Client, results []verify.Result) map[[32]byte]int {
 	ctx, cancel := context.WithTimeout(ctx, 2*time.Second)
@@ -123,8 +123,8 @@ func FetchValue(ctx context.Context, c *client.Client, d *Document) (o record.Op
 	return o, err
 }
 
-// Match determines which of a record's documents a file is. A salted document also needs its opening. Code:
-// document_other.
+// Match finds the document in a record that matches the file at path. A salted document matches only if its opening
+// is supplied. Code: document_other.
 func Match(r *record.Record, path string, openings []record.Opening) (*Paper, error) {
 	type candidate struct {
 		Document

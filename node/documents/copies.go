@@ -24,19 +24,19 @@ type Peer struct {
 	Client     *client.Client
 }
 
-// Copies replicates a node's documents, so that nodes of two members store each one.
+// Copies replicates a node's documents, so that each document is stored on the nodes of two different members.
 type Copies struct {
 	*Store
 	ID    string                                           // this node's ID
 	Nodes func() (member string, others []Peer)            // returns this node's member and its peers
-	Find  func(Name) (d *Document, size uint64, err error) // looks up a document, and the current tree size
+	Find  func(Name) (d *Document, size uint64, err error) // returns a document and the current tree size
 	Log   *slog.Logger
 
-	// Settle is the delay between a peer going down or up and the next repair pass, which avoids copying during a
-	// restart. Zero selects the default.
+	// Settle is how long the node waits before a repair pass after a peer goes down or up. The delay avoids needless
+	// copying while a peer restarts. Zero selects the default.
 	Settle time.Duration
 
-	lost     chan Name // documents of which a peer has lost its copy
+	lost     chan Name // documents that a peer has reported losing
 	drain    *drainState
 	warnings *atomic.Pointer[[]error] // result of the latest repair pass
 }
@@ -50,7 +50,7 @@ func NewCopies(c Copies) *Copies {
 }
 
 const (
-	wantedCopies = 2 // on nodes of different members
+	wantedCopies = 2 // each copy must be on a different member's node
 	settle       = 20 * time.Second
 	pollInterval = time.Second
 	heldBatch    = 1000
@@ -87,8 +87,8 @@ func (c *Copies) ensure(ctx context.Context, d *Document) (nodes []string, err e
 	return c.replicate(ctx, d, append([]string{c.ID}, holders...))
 }
 
-// coverage returns the members that run the given nodes, and whether there are enough of them. Two members are
-// required, unless a single member runs all nodes. This node counts only if it is among the holders.
+// coverage returns the members that run the nodes in holders, and reports whether there are enough members. Two
+// members are required, unless a single member runs all nodes. This node counts only if it is among the holders.
 func (c *Copies) coverage(holders []string) (members map[string]bool, enough bool) {
 	own, peers := c.Nodes()
 	members, available := map[string]bool{}, map[string]bool{}
@@ -104,7 +104,7 @@ func (c *Copies) coverage(holders []string) (members map[string]bool, enough boo
 	return members, len(members) > 0 && len(members) >= min(wantedCopies, len(available))
 }
 
-// replicate sends a local document to peers until it has enough holders, and returns all holders.
+// replicate sends a local document to peers until enough nodes store it, and returns the IDs of those nodes.
 func (c *Copies) replicate(ctx context.Context, d *Document, holders []string) ([]string, error) {
 	_, peers := c.Nodes()
 	members, enough := c.coverage(holders)
@@ -180,7 +180,7 @@ func (c *Copies) ask(ctx context.Context, q client.HeldRequest, names []Name) []
 	for _, p := range peers {
 		timeout := 10 * time.Second
 		if !p.Up {
-			timeout = time.Second // the peer may have come back
+			timeout = time.Second // try briefly, because the peer may have come back
 		}
 		go func() {
 			ctx, cancel := context.WithTimeout(ctx, timeout)
@@ -224,7 +224,7 @@ func (c *Copies) Held(q *client.HeldRequest) *client.HeldAnswer {
 		if q.Lost {
 			select {
 			case c.lost <- n:
-			default: // the next repair pass finds it
+			default: // the queue is full; the next repair pass finds the missing copy
 			}
 		}
 	}
@@ -238,7 +238,7 @@ func (c *Copies) Whole(ctx context.Context, d *Document) (*File, error) {
 		return f, err
 	}
 	c.Log.Error("document is corrupt", "record", d.Leaf, "document", d.Sum, "member", d.Author)
-	// A copy whose key cannot be unwrapped stays in place, so that it counts again if the node's key is restored.
+	// Leave a copy in place if its key cannot be unwrapped. It becomes readable again if the node's key is restored.
 	if c.Has(d.Name) {
 		if serr := c.SetAside(d.Name); serr != nil {
 			return nil, errors.Join(err, serr)

@@ -30,17 +30,16 @@ func (n Name) valid() bool {
 	return certs.ValidName(n.Author) && isHash(n.Leaf) && isHash(n.Sum)
 }
 
-// Document describes a file that a record names, or a value that it commits to, such as a cost.
+// Document describes either a file attached to a record or a value, such as a cost, to which a record commits.
 type Document struct {
 	Name
 	record.Attachment        // for a value, Kind is the field name and the size is unknown
 	Field             string // the value's field name; empty for a file
-	History           string // subject in which an erasure is recorded; empty if there is none
+	History           string // subject of the history that would record an erasure; may be empty
 	recordID          string
 }
 
-// Of lists the documents of a record: the files that it names, then the values that it
-// commits to.
+// Of lists a record's documents: first its attached files, then its committed values.
 func Of(r *record.Record) (all []Document) {
 	history := ""
 	for _, s := range r.Subjects {

@@ -13,8 +13,8 @@ import (
 )
 
 const (
-	// drainLease is how long a node refuses new documents after the last call to Drain. It returns to normal service
-	// if the removal is abandoned.
+	// drainLease is how long a node refuses new documents after the last call to Drain. If the removal is abandoned,
+	// the lease expires and the node accepts documents again.
 	drainLease = 2 * time.Minute
 
 	// drainBatch is how many documents a peer is asked to verify per request.
@@ -50,7 +50,7 @@ func (s *drainState) active() bool {
 func (s *drainState) renew() *drainPass {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if !time.Now().Before(s.until) { // peers may have been removed since the previous lease
+	if !time.Now().Before(s.until) { // discard earlier results, because their holders may have been removed
 		s.transferred, s.pass = map[Name]bool{}, nil
 	}
 	s.until = time.Now().Add(drainLease)
@@ -135,7 +135,8 @@ func (c *Copies) transferAll(ctx context.Context) error {
 	return nil
 }
 
-// transfer makes this node's copy of a document redundant. holders are the peers with a verified copy.
+// transfer replicates a document until this node's copy is no longer needed. holders lists the peers that already
+// have a verified copy.
 func (c *Copies) transfer(ctx context.Context, n Name, holders []string) error {
 	d, err := c.unlessErased(n)
 	switch code := fault.Code(err); {
@@ -146,7 +147,7 @@ func (c *Copies) transfer(ctx context.Context, n Name, holders []string) error {
 	}
 	if _, err := c.replicate(ctx, d, holders); err != nil {
 		if !c.Has(n) {
-			return nil // waiting cannot save an unreadable copy; the file is retained
+			return nil // an unreadable copy can never be transferred, so skip it but retain the file
 		}
 		return err
 	}
@@ -156,7 +157,8 @@ func (c *Copies) transfer(ctx context.Context, n Name, holders []string) error {
 	return nil
 }
 
-// EraseTransferred deletes the documents that Drain transferred, and the store's directory if no others remain.
+// EraseTransferred deletes the documents that Drain transferred. If no documents remain, it also deletes the store's
+// directory.
 func (c *Copies) EraseTransferred() error {
 	names, err := c.Names()
 	if err != nil {

@@ -15,7 +15,7 @@ import (
 )
 
 // Run maintains the copies until ctx ends. It runs a repair pass hourly and after a peer goes down or up. It also
-// verifies every local document once in each interval of length pace, unless pace is 0.
+// verifies all local documents periodically. pace is the duration of one verification pass; 0 disables verification.
 func (c *Copies) Run(ctx context.Context, pace time.Duration) {
 	var background sync.WaitGroup
 	defer background.Wait()
@@ -129,7 +129,7 @@ func (c *Copies) Warnings() (warnings []error) {
 	return warnings
 }
 
-// unlessErased looks up a local document, and deletes it if it has been erased.
+// unlessErased looks up a document. If the log has ordered its erasure, unlessErased deletes the local copy.
 func (c *Copies) unlessErased(n Name) (*Document, error) {
 	d, _, err := c.Find(n)
 	if fault.Code(err) == "document_erased" {
@@ -140,7 +140,7 @@ func (c *Copies) unlessErased(n Name) (*Document, error) {
 	return d, err
 }
 
-// scrub verifies all documents continuously, spreading each pass over pace.
+// scrub verifies all documents continuously. pace is the duration of one pass.
 func (c *Copies) scrub(ctx context.Context, pace time.Duration) {
 	for {
 		names, err := c.Names()

@@ -43,7 +43,7 @@ type Store struct {
 	before func() // test hook, called before each change on disk
 
 	mu   sync.Mutex
-	used map[string]int64 // bytes on disk, by member
+	used map[string]int64 // maps each member to the bytes that its documents occupy
 }
 
 const (
@@ -114,7 +114,8 @@ func (s *Store) dir(n Name) string { return filepath.Join(s.cfg.Dir, url.PathEsc
 
 func (s *Store) path(n Name) string { return filepath.Join(s.dir(n), n.Leaf+"-"+n.Sum) }
 
-// Has reports whether the store has a copy whose key it can unwrap. Unlike Check, it does not read the content.
+// Has reports whether the store has a copy of a document and can unwrap the copy's key. Unlike Check, it does not
+// read the content.
 func (s *Store) Has(n Name) bool {
 	f, err := os.Open(s.path(n))
 	if err != nil {
@@ -213,7 +214,7 @@ func (s *Store) Put(d *Document, key record.CommitmentKey, content io.Reader) (e
 	}
 	if info, serr := os.Stat(f.Name()); serr != nil {
 		return diskError(serr)
-	} else if spare := size - info.Size(); spare > 0 { // a value's size was not known in advance
+	} else if spare := size - info.Size(); spare > 0 { // a committed value reserved the maximum size
 		s.free(d.Author, spare)
 		size = info.Size()
 	}
@@ -244,7 +245,8 @@ func (w *hookedWriter) Write(p []byte) (int, error) {
 	return w.Writer.Write(p)
 }
 
-// SetAside stops a corrupt file from counting as a copy. The file is retained until an intact copy replaces it.
+// SetAside renames a corrupt file so that it no longer counts as a copy. The file is retained until an intact copy
+// replaces it.
 func (s *Store) SetAside(n Name) error {
 	if err := os.Rename(s.path(n), s.path(n)+damaged); err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return diskError(err)

@@ -8,7 +8,8 @@ import (
 	"github.com/milepost-log/milepost/node/cluster"
 )
 
-// WriteFile returns a Config.LastWord hook that writes text to dir/cluster.toml with the allocated ports.
+// WriteFile returns a hook for Config.LastWord. The hook replaces the node addresses in text with the allocated
+// addresses, and saves the result as dir/cluster.toml.
 func WriteFile(dir, text string) func(*cluster.Cluster) {
 	return func(c *cluster.Cluster) {
 		own := strings.Replace(text, `dir = "cluster"`, `dir = "."`, 1)

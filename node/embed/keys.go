@@ -22,7 +22,7 @@ func (c *Cluster) AddKey(ctx context.Context, request []byte) error {
 	return c.administer(ctx, q.Name, "key.added/1", q.Body())
 }
 
-// GrantRole gives an actor of a member a role, as `milepost member role grant` does.
+// GrantRole grants a role to one of a member's actors, as `milepost member role grant` does.
 func (c *Cluster) GrantRole(ctx context.Context, member, actor, role string) error {
 	return c.administer(ctx, member, "role.granted/1",
 		jcs.Make(jcs.Field{Name: "actor", Value: jcs.Text(actor)}, jcs.Field{Name: "role", Value: jcs.Text(role)}))

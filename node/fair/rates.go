@@ -15,7 +15,7 @@ type Rates struct {
 	now       func() time.Time
 
 	mu      sync.Mutex
-	buckets map[string]*bucket // by caller
+	buckets map[string]*bucket // keyed by caller name
 	swept   time.Time          // when idle callers were last evicted
 }
 
@@ -23,7 +23,8 @@ func NewRates(perSecond float64, now func() time.Time) *Rates {
 	return &Rates{perSecond: perSecond, now: now, buckets: map[string]*bucket{}}
 }
 
-// bucket holds a caller's tokens for requests and for rejections. Both refill completely in burst seconds.
+// bucket holds a caller's two token balances: one for all requests and one for rejected requests. An empty balance
+// refills completely in burst seconds.
 type bucket struct {
 	at                time.Time
 	perSecond         float64 // refill rate of request tokens
@@ -32,7 +33,7 @@ type bucket struct {
 }
 
 const (
-	burst            = 2      // bucket capacity, in seconds of the rate
+	burst            = 2      // a full bucket holds this many seconds' worth of tokens
 	anonymousDivisor = 10     // anonymous callers get the rate divided by this
 	refusedDivisor   = 10     // rejections are limited to the rate divided by this
 	Forwarders       = 4      // a node may forward this many members' worth of traffic

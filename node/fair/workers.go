@@ -5,7 +5,7 @@ import (
 	"sync/atomic"
 )
 
-var cores atomic.Int64 // 0 means GOMAXPROCS
+var cores atomic.Int64 // number of CPU cores; 0 makes Workers use GOMAXPROCS
 
 // Workers returns the number of CPU-bound goroutines worth running concurrently.
 func Workers() int {

@@ -16,7 +16,7 @@ const (
 	TargetState = "target/"
 )
 
-// takeCase applies a record to its case, if it has one, before the record is appended.
+// takeCase updates the case to which a record belongs, if any. It runs before the record is appended.
 func (s *Machine) takeCase(tx *log.Tx, r *record.Record, at verify.Place) (refused, err error) {
 	if r.Def.Case == "" {
 		return nil, nil
@@ -115,8 +115,8 @@ func Casework(view *log.View, book *cases.Memory, subjects ...string) error {
 	return nil
 }
 
-// PartsIn returns the case participants that determine read access to a history at asOf (Unix milliseconds). Recalls
-// are skipped, because they grant no access.
+// PartsIn returns the participants of a history's cases at asOf (Unix milliseconds), for use in read checks. It
+// skips recalls, because taking part in a recall grants no access.
 func PartsIn(view *log.View, subject string, asOf int64) (parts []cases.Part, err error) {
 	err = view.States(CaseState+subject+"/", func(_ string, value []byte) error {
 		if bytes.Contains(value, OfRecall) {

@@ -39,9 +39,10 @@ func (s *Machine) erased(tx *log.Tx, r *record.Record, t int64) (states []string
 	return states, nil, err
 }
 
-// personal returns the state keys of the values that a personal.erased record erases. That record type is older than
-// document storage, so the record is never rejected here. Values that must be retained are skipped instead. No state is
-// set until the rules list document.erased, so that nodes running previous versions compute the same state.
+// personal returns the state keys of the values that a personal.erased record erases. That record type predates
+// document storage, so for compatibility the record is never rejected here. Instead, personal skips any values that
+// must be retained. It returns no keys until the rules list document.erased, so that nodes running previous versions
+// compute the same state.
 func (s *Machine) personal(tx *log.Tx, r *record.Record, t int64) (states []string, err error) {
 	if !slices.Contains(s.Auth.Governance.Rules.Types, DocumentErased) {
 		return nil, nil
@@ -87,7 +88,7 @@ func (s *Machine) erasure(tx *log.Tx, r *record.Record, t int64) (state string, 
 	}
 	other, err := s.recordOf(tx, r.Body.Get("record").Str)
 	if err != nil || other == nil {
-		return "", nil, errors.Join(err, errors.New("the record that the erasure refers to is missing")) // checkReference found it
+		return "", nil, errors.Join(err, errors.New("the record that the erasure refers to is missing")) // not expected: checkReference has already found the record
 	}
 	digest, _ := hex.DecodeString(r.Body.Get("digest").Str)
 	is := record.FormatDigest(digest)

@@ -16,7 +16,7 @@ import (
 const GrantedState = "granted/"
 
 // GrantsState + "<VIN> <log index as 16 hex digits>" indexes a vehicle's grants; the value is inForce or revoked.
-// The index spares each read a scan of the whole access history.
+// Without the index, every read would have to scan the whole access history.
 const GrantsState = "grants/"
 
 // SharedState + "<author> <leaf hash>" is 1 if the author shares its documents and 0 if not. If the hash identifies a

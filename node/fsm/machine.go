@@ -23,8 +23,8 @@ import (
 
 // Key prefixes of the state that is committed together with the tree.
 const (
-	AuthorityState = "authority/" // + subject
-	CreatedState   = "created/"   // + vehicle subject; set once vehicle.created is recorded
+	AuthorityState = "authority/" // followed by a subject
+	CreatedState   = "created/"   // followed by a vehicle subject; set once vehicle.created is recorded
 )
 
 // Machine is the replicated state machine: the tree and the write permissions, derived only from the ledger. One
@@ -43,11 +43,11 @@ type Machine struct {
 	writing sync.Mutex // held while the tree is written
 	broken  error      // first fatal error; owned by the applying goroutine
 
-	Own     sync.Map                                  // this node's verified *Proposal values, by the address of their data
+	Own     sync.Map                                  // maps the address of an encoded batch to the *Proposal that this node verified
 	Applied func(*log.View)                           // called with each new view once it is on disk
-	Begin   func(*raft.Log)                           // called with the last entry before a group is applied
+	Begin   func(*raft.Log)                           // called before applying a group of entries, with the group's last entry
 	Sealed  func(*log.Tx)                             // called before writing a transaction that leaves Auth unchanged
-	Writes  func() func()                             // called before each write; its result is called afterwards
+	Writes  func() func()                             // called before each write; the returned function is called after the write
 	Settled func(uint64)                              // called with the latest Raft index that is applied and on disk
 	Fatal   func(error)                               // called with an error that must stop the node
 	Changed func([]string)                            // called with the governance and member subjects that changed
@@ -66,7 +66,7 @@ type Outcome struct {
 // BatchResult is the result of applying one ledger entry.
 type BatchResult struct {
 	Records []Outcome
-	Size    uint64 // tree size that covers all its records
+	Size    uint64 // size of a tree that includes all of the entry's accepted records
 	root    [32]byte
 }
 
@@ -268,7 +268,7 @@ func (s *Machine) applyRecord(tx *log.Tx, ledgerIndex uint64, pos int, r *record
 	}
 	if p := verify.PredecessorOf(r); p != nil {
 		size, root := tx.Head()
-		if size != at.Index { // in the middle of a batch
+		if size != at.Index { // the genesis is not the first new record in its batch
 			o.Err = fault.New("predecessor", "body.predecessor.size", fmt.Sprintf("the predecessor's leaves end at size %d", size))
 		} else {
 			o.Err = p.CheckRoot(root)
@@ -291,7 +291,8 @@ func (s *Machine) applyRecord(tx *log.Tx, ledgerIndex uint64, pos int, r *record
 			return err
 		}
 	}
-	// Offline verifiers cannot check this, because a proof file only has the histories of record authors.
+	// A node's operator must be a member. Offline verifiers cannot check this rule, because the only member
+	// histories in a proof file belong to record authors.
 	if m := r.Body.Get("member").Str; r.Type == "node.added/1" && s.Auth.Members[m] == nil {
 		o.Err = fault.New("no_member", "body.member", m+" is not an admitted member and cannot operate a node").WithHint("admit the member first: docs/governance.md")
 		return nil
