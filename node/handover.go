@@ -10,12 +10,12 @@ import (
 	"github.com/milepost-log/milepost/node/store"
 )
 
-// stallTimeout aborts a backup whose client has stopped reading. The databases grow while its read transactions are
-// open.
+// stallTimeout is how long a backup waits for a client that has stopped reading. The wait is limited because the
+// databases grow while the backup's read transactions are open.
 const stallTimeout = time.Minute
 
-// getBackup streams the node's data to a client with the node's own TLS key. Anyone with that key can already
-// impersonate the node, so backups need no separate permission or port.
+// getBackup streams the node's data. The client must authenticate with the node's own TLS key. Anyone with that key
+// can already impersonate the node, so backups need no separate permission or port.
 func (n *Node) getBackup(w http.ResponseWriter, r *http.Request, c api.Caller) error {
 	if c.Node == nil || c.Node.ID != n.id || c.Pin != n.keys.Identity().Pin() {
 		return fault.New("forbidden", "", "only the node's own TLS key may request a backup").

@@ -102,7 +102,7 @@ func (n *Node) Awaits(follower string) { n.peers.Expedite(follower) }
 func (n *Node) Blame(peer string, size uint64, err error) { n.peers.Blame(peer, size, err) }
 
 // RefusedOf records a rejected message from a peer, and reports whether the caller should log it. line identifies
-// the log message, which is limited to one a minute for each peer and error code.
+// the diagnostic message. Each message is logged at most once a minute for a given peer and error code.
 func (n *Node) RefusedOf(peer string, size uint64, err error, line string) bool {
 	return n.peers.RecordRejection(peer, size, err, line)
 }

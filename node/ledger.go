@@ -16,8 +16,8 @@ import (
 	"github.com/milepost-log/milepost/node/store"
 )
 
-// openLedger opens raft.db. Entries that are malformed or dated in the future are rejected before they are stored,
-// because a stored entry counts toward a commit that would bind every node.
+// openLedger opens raft.db. The ledger rejects malformed or future-dated entries before storing them. A stored entry
+// would count toward Raft's majority, and every node must apply an entry once it is committed.
 func (n *Node) openLedger(cfg store.Config, watchdog *disk.Watchdog) (*store.Store, error) {
 	// The ledger is read during startup, before the other components exist.
 	cfg.Applied = func() uint64 {
@@ -46,7 +46,8 @@ func (n *Node) openLedger(cfg store.Config, watchdog *disk.Watchdog) (*store.Sto
 	cfg.Failed = func(err error) {
 		var refused *entryRefusal
 		if code := fault.Code(err); !errors.As(err, &refused) && code != "ledger_order" && code != "ledger_entry" {
-			// A failed disk write and an attempt to rewrite committed entries both need an operator.
+			// Stop the node: an operator must investigate a failed disk write or an attempt to rewrite committed
+			// entries.
 			if leader := n.raft.Leader(); fault.Code(err) == "ledger_rewrite" && n.RefusedOf(leader, 0, err, "rewrite") {
 				n.log.Error("leader tried to rewrite final entries", "peer", leader, "err", err)
 			}

@@ -38,7 +38,7 @@ func (n *Node) release() {
 		if n.election != nil {
 			n.election.MarkApplied()
 		}
-		resume, _ := n.state.Flush() // previous versions cannot read the journal; on failure it stays intact
+		resume, _ := n.state.Flush() // empty the journal for older versions; a failed flush loses nothing
 		resume()
 	}
 	if n.port != nil {
@@ -66,7 +66,7 @@ func (n *Node) release() {
 func (n *Node) stopIfHung(watchdog *disk.Watchdog, ticks <-chan time.Time) {
 	if err := watchdog.Watch(n.life.Released(), ticks); err != nil {
 		n.life.Fail(err)
-		go n.raft.Stop() // further heartbeats would prevent an election
+		go n.raft.Stop() // stop sending heartbeats, so that the peers can elect a new leader
 		n.life.Abandon()
 	}
 }

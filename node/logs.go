@@ -21,7 +21,7 @@ import (
 //	entry  index in the ledger
 //	path   request path
 
-// withCodes adds the stable code of an error to a line that logs one.
+// withCodes is a log handler that adds a "code" attribute to each line that contains an error.
 type withCodes struct{ slog.Handler }
 
 func (h withCodes) Handle(ctx context.Context, r slog.Record) error {

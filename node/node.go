@@ -49,8 +49,8 @@ type Config struct {
 
 	DocumentShare int64 // document quota per member in bytes; 0 selects documents.DefaultShare
 
-	// DocumentRepairDelay is how long after a peer goes down or up the node replaces missing copies of documents.
-	// Zero selects 20 seconds.
+	// DocumentRepairDelay is the delay between a peer going down or up and the replacement of missing document
+	// copies. Zero selects 20 seconds.
 	DocumentRepairDelay time.Duration
 
 	// ReadLogInterval is how often the node submits records of the reads that needed no grant. Zero selects two

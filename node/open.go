@@ -61,7 +61,7 @@ func (n *Node) openStores(maxSize int, watchdog *disk.Watchdog) (err error) {
 		return err
 	}
 	if st.Auth.Governance == nil && n.predecessor == nil {
-		st.Auth = verify.NewAuthority(n.origin) // the log starts with its own genesis
+		st.Auth = verify.NewAuthority(n.origin) // without a predecessor, the first record must be this log's genesis
 	}
 	if err := n.replayFinal(st); err != nil {
 		return err
@@ -107,7 +107,7 @@ func (n *Node) checkLedger() error {
 		// Reading the latest record compares its bytes in the ledger with its hash in the tree.
 		if _, err := v.Leaf(v.Size - 2); err != nil {
 			if fault.Code(err) == "ledger_corrupt" {
-				return err // the right ledger, but corrupt
+				return err // the ledger is corrupt, which does not mean that the files are mismatched
 			}
 			return foreign.Because(err)
 		}

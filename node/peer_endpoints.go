@@ -79,8 +79,8 @@ func (n *Node) getBridges(w http.ResponseWriter, r *http.Request, c api.Caller) 
 	return nil
 }
 
-// getGovernanceProof returns the proof file of the governance history. Former node keys may also read it, so that a
-// node that was offline can learn of its key rotation or removal.
+// getGovernanceProof returns the proof file of the governance history. It also accepts the former TLS keys of nodes,
+// so that a node that was offline can learn of its key rotation or removal.
 func (n *Node) getGovernanceProof(w http.ResponseWriter, r *http.Request, c api.Caller) error {
 	if err := n.api.Admit(c, api.Members); err != nil && !n.registry.WasNode(c.Pin) {
 		return err

@@ -59,7 +59,7 @@ func (n *Node) conditions() []condition {
 		}
 	}
 	if n.Leads() {
-		clock = clockcheck.Compare(n.peers.ClockOffsets()) // predicts the check before the next proposal
+		clock = clockcheck.Compare(n.peers.ClockOffsets()) // anticipates the clock check of the next proposal
 	}
 	p := n.Policy()
 	if wait := n.rounds.QuorumWait(); wait > 2*n.peers.PollInterval() && most <= published {

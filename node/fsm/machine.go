@@ -346,7 +346,7 @@ func (s *Machine) again(tx *log.Tx, r *record.Record, index uint64, o *Outcome) 
 		return err
 	}
 	if hash != r.Hash {
-		// The same text may carry a different signature.
+		// A different hash may only mean that the record was signed again, so compare the signed text.
 		leaf, err := tx.Leaf(index)
 		if err != nil {
 			return err
@@ -379,7 +379,7 @@ func (s *Machine) checkReference(tx *log.Tx, r *record.Record, ref record.Refere
 	return s.Auth.CheckReference(r, ref, other), nil
 }
 
-// openLeaf opens the record at a log index; nil for a seal.
+// openLeaf parses the record at a log index. It returns nil if the leaf is a seal.
 func openLeaf(tx *log.Tx, index uint64) (*record.Record, error) {
 	leaf, err := tx.Leaf(index)
 	if err != nil {

@@ -16,11 +16,11 @@ import (
 // ahead holds entries that are being parsed and verified before they are committed.
 type ahead struct {
 	mu      sync.Mutex
-	entries map[uint64]opening // by ledger index
+	entries map[uint64]opening // keyed by ledger index
 	newest  chan struct{}      // closed once the latest entry has been processed
 }
 
-// opening parses and verifies an entry once, on first use.
+// opening holds an entry and a function that parses and verifies it at most once.
 type opening struct {
 	data []byte
 	open func() (*Proposal, error)
@@ -39,7 +39,7 @@ func (s *Machine) Expect(entries []*raft.Log) {
 		a.entries = map[uint64]opening{}
 	}
 	for index := range a.entries {
-		if index <= s.Bound.Load() { // replaced by an entry without records
+		if index <= s.Bound.Load() { // never consumed, because an entry without records replaced it
 			delete(a.entries, index)
 		}
 	}
@@ -53,7 +53,7 @@ func (s *Machine) Expect(entries []*raft.Log) {
 		fair.Go(func() {
 			defer close(done)
 			if before != nil {
-				<-before // the oldest entry is needed first
+				<-before // process entries in order, because the oldest is needed first
 			}
 			o.open()
 		})
@@ -86,14 +86,14 @@ func (s *Machine) opened(e *raft.Log) (*Proposal, error) {
 	o, ok := s.ahead.entries[e.Index]
 	delete(s.ahead.entries, e.Index)
 	s.ahead.mu.Unlock()
-	if ok && bytes.Equal(o.data, e.Data) { // another leader may have replaced it
+	if ok && bytes.Equal(o.data, e.Data) { // a new leader may have replaced the entry at this index
 		return o.open()
 	}
 	return s.open(e)
 }
 
-// own returns the already verified proposal if this node proposed the entry. It matches on the address of the data,
-// which a peer cannot forge.
+// own returns the already verified proposal if this node proposed the entry. It recognises the entry by the memory
+// address of its data, which a peer cannot forge.
 func (s *Machine) own(e *raft.Log) *Proposal {
 	if len(e.Data) == 0 {
 		return nil

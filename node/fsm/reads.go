@@ -23,8 +23,8 @@ func readState(r *record.Record) string {
 	return ReadKeys + strings.TrimPrefix(r.Vehicle(), "vehicle/") + " " + r.Body.Get("member").Str + " " + r.EventTime.UTC().Format(time.DateOnly)
 }
 
-// RefuseRead rejects a read record that duplicates one from the same day or names an unknown member. known reports
-// whether a state key exists.
+// RefuseRead rejects an access.read record if the member is unknown, or if the log already has a read for the same
+// member, vehicle and day. The known callback reports whether a state key exists.
 func RefuseRead(a *verify.Authority, r *record.Record, known func(key string) bool) error {
 	key := readState(r)
 	if key == "" {

@@ -25,8 +25,8 @@ const ShareState = "share/"
 
 // Share is an author's quota usage in one history.
 type Share struct {
-	Used int64 // bytes not yet refilled
-	At   int64 // log time of Used, in milliseconds
+	Used int64 // bytes charged to the quota and not yet refilled
+	At   int64 // log time at which Used was computed, in milliseconds
 }
 
 // Take charges a record's bytes to the quota. ok is false if they exceed it.
@@ -37,8 +37,8 @@ func (s Share) Take(bytes, at int64) (after Share, ok bool) {
 	return after, after.Used <= ShareBurst
 }
 
-// HasShares reports whether a record counts toward the quota. Governance records, records that end a grant or log
-// its use, and manufacturers' plans are exempt.
+// HasShares reports whether a record counts toward its author's quota in a history. The exemptions are governance
+// records, manufacturers' plans, and records that end a grant or log its use.
 func HasShares(r *record.Record, subject string) bool {
 	switch class, _, _ := strings.Cut(subject, "/"); class {
 	case "vehicle", "workshop":

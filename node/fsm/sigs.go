@@ -14,11 +14,12 @@ import (
 )
 
 // sigCache verifies Ed25519 signatures with precomputed keys, because verification limits a cluster's throughput.
-// Expanding a key on first use halves the cost. A table of multiples for a frequently used key halves it again.
+// Expanding a key on first use halves the cost. Frequently used keys also get a table of precomputed multiples,
+// which halves the cost again.
 //
-// Both paths must accept exactly the same signatures as certs.VerifyEd25519 (cofactorless, S < L, canonical keys).
-// FuzzSignatures compares the three and must pass before a release. Never use the library's batch verifier, which
-// applies different rules.
+// Both methods must accept exactly the same signatures as certs.VerifyEd25519 (cofactorless, S < L, canonical keys).
+// FuzzSignatures compares both with that function, and must pass before a release. Never use the library's batch
+// verifier, which applies different rules.
 type sigCache struct {
 	busyAt uint32 // verifications after which a key gets a precomputed table
 
@@ -38,7 +39,7 @@ type expanded struct {
 const (
 	maxExpanded = 4096 // cached keys, about 1.3 kB each
 	maxTables   = 256  // cached tables, about 40 kB each
-	busyAt      = 64   // building a table costs as much as a few verifications
+	busyAt      = 64   // uses before a key gets a table, which costs a few verifications to build
 )
 
 var voiOptions = &voi.Options{Verify: &voi.VerifyOptions{
@@ -98,8 +99,8 @@ func (c *sigCache) expand(public [32]byte) *expanded {
 	return k
 }
 
-// tabulate builds a key's table and evicts the oldest table if necessary. A key that is still busy soon gets a new
-// one.
+// tabulate builds a key's table and evicts the oldest table if necessary. An evicted table is soon rebuilt if its
+// key is still in frequent use.
 func (c *sigCache) tabulate(k *expanded) *curve.EdwardsBasepointTable {
 	var a curve.EdwardsPoint
 	if _, err := a.SetCompressedY((*curve.CompressedEdwardsY)(&k.public)); err != nil {
@@ -117,7 +118,7 @@ func (c *sigCache) tabulate(k *expanded) *curve.EdwardsBasepointTable {
 	return t
 }
 
-// verify is RFC 8032's cofactorless check, R = S·B - k·A, of encoded points.
+// verify performs the cofactorless check of RFC 8032, R = S·B - k·A, by comparing the encodings of both sides.
 func (k *expanded) verify(negA *curve.EdwardsBasepointTable, text, sig []byte) bool {
 	s, err := scalar.NewFromCanonicalBytes(sig[32:])
 	if err != nil {

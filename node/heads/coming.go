@@ -7,10 +7,10 @@ import "github.com/milepost-log/milepost/verify"
 type Coming struct {
 	verify.Checkpoint
 	From  uint64     // an earlier tree size, or 0
-	Proof [][32]byte // consistency proof from that size
+	Proof [][32]byte // consistency proof from size From to this tree head
 }
 
-// Expect announces a tree head that is being written. Add clears it.
+// Expect announces a tree head that is being written. Add clears the announcement once the write is complete.
 func (h *Store) Expect(c *Coming) {
 	h.mu.Lock()
 	defer h.mu.Unlock()

@@ -27,8 +27,8 @@ type Head struct {
 	View *log.View // the tree at this head
 }
 
-// Store persists every checkpoint that this node cosigned and the latest published one. It also holds views of
-// recent seals until one of them is published.
+// Store persists the latest published checkpoint and every checkpoint that this node cosigned. It also holds a view
+// of the tree at each recent seal, because any of those tree sizes may be published next.
 type Store struct {
 	DB     *bolt.DB
 	Writes func() func() // called before each write; the returned function is called after it
@@ -36,20 +36,20 @@ type Store struct {
 	mu        sync.Mutex
 	recent    []*log.View              // in ascending order of size, limited by maxRecent
 	coming    *Coming                  // tree head being written, or nil
-	published *Head                    // nil until there is one
+	published *Head                    // nil until the first checkpoint is published
 	moved     chan struct{}            // closed and replaced when published or recent change
-	cosigned  uint64                   // size of the newest head cosigned
-	settles   time.Time                // deadline for that checkpoint to reach a quorum
-	onDisk    uint64                   // size of the published head last saved
-	awaited   map[uint64]chan struct{} // tree size -> closed once the published head covers it
+	cosigned  uint64                   // size of the latest checkpoint that this node cosigned
+	settles   time.Time                // deadline for the latest cosigned checkpoint to reach a quorum
+	onDisk    uint64                   // size of the published checkpoint that Save last wrote
+	awaited   map[uint64]chan struct{} // maps a tree size to a channel that closes once that size is published
 	hasBridge map[uint64]bool          // log indices of the policy records with a bridge on disk
 }
 
 // Limits on the views held open. A checkpoint is normally published within a few batches. An open view prevents
 // tree.db from reusing pages, which matters when a node catches up without publishing.
 const (
-	maxRecent       = 128     // views
-	maxRecentLeaves = 8 << 10 // leaves between the oldest and the newest view
+	maxRecent       = 128     // maximum number of views
+	maxRecentLeaves = 8 << 10 // maximum size difference between the oldest and newest views
 )
 
 var (
@@ -188,8 +188,8 @@ func (h *Store) LastCosigned() uint64 {
 	return h.cosigned
 }
 
-// Add takes ownership of a new view and evicts old ones. The view of the last cosigned checkpoint is retained during
-// its round, because publishing needs it.
+// Add takes ownership of a new view and evicts old views. It retains the view of the last cosigned checkpoint until
+// the cosigning round ends, because that checkpoint cannot be published without its view.
 func (h *Store) Add(v *log.View) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
@@ -248,8 +248,8 @@ func (h *Store) Newest() *log.View {
 	return nil
 }
 
-// Publish replaces the published checkpoint with a verified checkpoint, provided that the verified checkpoint is newer.
-// It reports whether it did so. view must have the checkpoint's size.
+// Publish publishes a verified checkpoint if it is newer than the current checkpoint, and reports whether it did so.
+// view must have the checkpoint's size.
 func (h *Store) Publish(view *log.View, note []byte, asOf time.Time) bool {
 	h.mu.Lock()
 	defer h.mu.Unlock()

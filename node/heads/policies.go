@@ -19,8 +19,8 @@ type PolicyAt struct {
 	Policy *verify.Policy
 }
 
-// BridgesBucket maps the log index of each policy change to its bridge: the record's tlog-proof under the first
-// checkpoint that covers it. Bridges are never deleted.
+// BridgesBucket maps the log index of each policy change to its bridge. A bridge is the tlog-proof of the policy
+// record in the first checkpoint that covers the record. Bridges are never deleted.
 var BridgesBucket = []byte("bridges")
 
 func AppendPolicy(all []PolicyAt, index uint64, r *record.Record) ([]PolicyAt, error) {
@@ -74,7 +74,7 @@ func (h *Store) Bridged(index uint64) bool {
 	return h.hasBridge[index]
 }
 
-// Bridges returns the bridges of all policy records within a tree size, in log order.
+// Bridges returns, in log order, the bridge of each policy record whose index is below size.
 func (h *Store) Bridges(size uint64) (proofs [][]byte) {
 	h.DB.View(func(tx *bolt.Tx) error {
 		return tx.Bucket(BridgesBucket).ForEach(func(k, v []byte) error {

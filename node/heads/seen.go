@@ -9,8 +9,8 @@ import (
 	"github.com/milepost-log/milepost/verify"
 )
 
-// Seen caches valid checkpoint signatures. A node sees each several times: in the cosigner's response, on the
-// assembled checkpoint and in gossip.
+// Seen caches valid checkpoint signatures. A node receives each signature several times: in the cosigner's response,
+// on the assembled checkpoint and in gossip.
 type Seen struct {
 	ed25519 verify.SigCheck
 
@@ -20,7 +20,7 @@ type Seen struct {
 	next   int
 }
 
-// maxSeen covers a few rounds in a large cluster.
+// maxSeen is the cache's capacity, which is enough for a few cosigning rounds in a large cluster.
 const maxSeen = 256
 
 // NewSeen returns an empty cache. check verifies plain Ed25519 signatures and must agree with certs.VerifyEd25519.

@@ -84,9 +84,9 @@ func NodesNow(ctx context.Context, cl *client.Client) ([]client.NodeAnswer, erro
 	return g.Nodes, nil
 }
 
-// Nodes lists the nodes in the cluster file and those registered later. The slice "now" holds their current addresses
-// and TLS keys, as fetched from peer. If the slice is empty, Nodes calls founded to create clients from the cluster and
-// genesis files.
+// Nodes lists the nodes in the cluster file, followed by any nodes registered since. The argument "now" holds the
+// current registrations, which the caller fetched from peer. If it is empty, Nodes creates each client with the
+// "founded" callback, which uses the cluster and genesis files.
 func Nodes(cl *cluster.Cluster, peer *client.Client, now []client.NodeAnswer, founded func(id string) (*client.Client, error)) (nodes []Node) {
 	known := map[string]client.NodeAnswer{}
 	for _, n := range now {

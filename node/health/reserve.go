@@ -68,7 +68,8 @@ func (o *Overview) writeError() error {
 	return why
 }
 
-// Check returns a refusal if records cannot be written, and no_reserve if one more failure could stop the log.
+// Check returns a refusal if records cannot be written. It returns an error with the code no_reserve if one more
+// node failure could stop the log.
 func (o *Overview) Check() error {
 	if err := o.writeError(); err != nil {
 		return fault.Refuse(err)
@@ -87,8 +88,8 @@ type Strength struct {
 	Quorum               int // cosignatures required per checkpoint
 }
 
-// MayFail returns how many more arbitrary nodes can fail without stopping the log. It is negative if the log has
-// already stopped.
+// MayFail returns how many more nodes can fail, in the worst case, without stopping the log. It is negative if the
+// log has already stopped.
 func (s Strength) MayFail() int { return min(s.VotersUp-(s.Voters/2+1), s.Cosigning-s.Quorum) }
 
 // AtBest returns MayFail with all nodes running. It is 0 for a cluster of one or two nodes.

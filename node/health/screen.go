@@ -13,8 +13,8 @@ import (
 	"github.com/milepost-log/milepost/record"
 )
 
-// Screen renders the overview for a terminal. A healthy five-node cluster fits in 24 lines. Lines are truncated to
-// columns, unless it is 0.
+// Screen renders the overview for a terminal. A healthy five-node cluster fits in 24 lines. columns is the width at
+// which lines are truncated; 0 disables truncation.
 func (o *Overview) Screen(columns int) string {
 	var b strings.Builder
 	cut := func(s string, rest int) string { // rest is the width already used
@@ -56,7 +56,7 @@ func (o *Overview) Screen(columns int) string {
 		if st == nil {
 			why := ""
 			if v.Votes {
-				why = ", a voter" // running nodes show this in the ROLE column
+				why = ", a voter" // a node that is down has no ROLE column to show that it votes
 			}
 			if v.Error != nil {
 				why += ": " + v.Error.Error
@@ -125,8 +125,8 @@ func (o *Overview) row() string {
 	return strings.Join(parts, "; ") + "\n"
 }
 
-// Watch prints an overview immediately and at every tick until ctx is cancelled. It redraws a terminal, and appends
-// a line to other outputs. Errors after the first poll are printed and retried.
+// Watch prints an overview immediately and at every tick until ctx is cancelled. On a terminal it redraws the
+// screen; otherwise it appends a line. If any poll except the first fails, Watch prints the error and continues.
 func Watch(ctx context.Context, out io.Writer, columns int, asJSON bool, tick <-chan time.Time, poll func(context.Context) (*Overview, error)) error {
 	for first := true; ; first = false {
 		o, err := poll(ctx)

@@ -30,12 +30,12 @@ type Watch struct {
 	covered     uint64 // size of a checkpoint that covers Notes
 	lastMessage string // last progress message
 	target      uint64 // tree size that a joining node must reach
-	size        uint64 // tree size to compare, fixed once the node reaches target
+	size        uint64 // tree size at which roots are compared; set once the node reaches target
 	root        string
 }
 
-// Join submits the records and waits for the node to join. After Wait it fails with not_in_time, but the records
-// remain in effect.
+// Join submits the records and waits for the node to join. If w.Wait elapses first, Join fails with not_in_time, but
+// the records remain in effect.
 func (w *Watch) Join(ctx context.Context) error { return w.follow(ctx, w.joining) }
 
 // Leave submits the records and waits for the node's removal, with the same timeout as Join.

@@ -15,8 +15,8 @@ import (
 	"github.com/milepost-log/milepost/record"
 )
 
-// documentsDir holds documents until they are uploaded. Each file is named <leaf hash>-<hex digest> and starts with
-// the key of its opening.
+// documentsDir holds documents until they are uploaded. Each file is named <leaf hash>-<hex digest> and contains the
+// document's opening key followed by its content.
 const documentsDir = "documents"
 
 const keySize = int64(len(record.CommitmentKey{}))
@@ -37,7 +37,8 @@ func (q *Queue) AddWith(note []byte, uploads ...documents.Paper) (hash string, e
 	return hashes[0], nil
 }
 
-// Keep stores documents until their records are acknowledged and they have been uploaded.
+// Keep stores documents in the outbox. Each document stays there until its record is acknowledged and the upload has
+// succeeded.
 func (q *Queue) Keep(uploads ...documents.Paper) error {
 	if len(uploads) == 0 {
 		return nil
@@ -54,7 +55,8 @@ func (q *Queue) Keep(uploads ...documents.Paper) error {
 	return errors.Join(q.disk.syncDir(q.path(documentsDir)), q.disk.syncDir(q.path()))
 }
 
-// Note returns a queued record in any state, or fails with no_record.
+// Note returns the signed bytes of a pending, acknowledged or refused record. It fails with no_record if the outbox
+// has no such record.
 func (q *Queue) Note(leafHash string) ([]byte, error) {
 	for {
 		it, err := q.Find(leafHash)
@@ -66,7 +68,7 @@ func (q *Queue) Note(leafHash string) ([]byte, error) {
 			dir, name = pendingDir, it.Queued.UTC().Format(queuedLayout)+"-"+name
 		}
 		note, err := q.disk.read(q.path(dir, name), maxRecordFile)
-		if it.State != Pending || !errors.Is(err, fs.ErrNotExist) { // retry if a flush has just moved it
+		if it.State != Pending || !errors.Is(err, fs.ErrNotExist) { // otherwise a flush just moved the file, so retry
 			return note, err
 		}
 	}
@@ -111,9 +113,9 @@ func (l Late) Unwrap() error { return l.error }
 
 // uploadProgress tracks the document uploads of one flush.
 type uploadProgress struct {
-	tried map[string]bool // by file name
+	tried map[string]bool // names of the files whose upload has been attempted
 	sent  int
-	late  error // first failed upload, as a Late
+	late  error // error of the first failed upload, wrapped in Late
 }
 
 // uploadDocuments uploads the documents of acknowledged records. A refused document stays queued and does not block
@@ -132,7 +134,7 @@ func (q *Queue) uploadDocuments(ctx context.Context, log Log, h *uploadProgress)
 	queued := hashesOf(pending)
 	for _, name := range names {
 		leaf, sum, ok := splitDocument(name)
-		acknowledged := q.has(sentDir, leaf+recordSuffix) // false after sent has been pruned
+		acknowledged := q.has(sentDir, leaf+recordSuffix) // also false if the sent directory was pruned
 		if !ok || h.tried[name] || queued[leaf] || !acknowledged && q.has(refusedDir, leaf+recordSuffix) {
 			continue
 		}

@@ -98,8 +98,8 @@ func (w *Workshop) draft(data []byte) (string, error) {
 	return text, api.CheckTimes(r, now)
 }
 
-// expandHash expands an abbreviated leaf hash of one of the vehicle's logged or pending records. It returns other
-// text unchanged.
+// expandHash expands an abbreviated leaf hash by searching the vehicle's logged and pending records. It returns
+// other text unchanged.
 func (w *Workshop) expandHash(vehicle, at, text string) (string, error) {
 	short := strings.ToLower(text)
 	if vehicle == "" || w.cfg.Hashes == nil || !record.IsShortHash(short) {

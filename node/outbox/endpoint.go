@@ -32,7 +32,7 @@ import (
 // Limits of the signing endpoint.
 const (
 	maxCallers = 64
-	maxToken   = 128 // characters of an Idempotency-Key
+	maxToken   = 128 // maximum length of an Idempotency-Key, in characters
 )
 
 // Listen opens the signing endpoint's port, which must be on loopback. Errors have the code usage or listen.
@@ -81,7 +81,8 @@ func (w *Workshop) serve(ctx context.Context) error {
 		ErrorLog: slog.NewLogLogger(w.cfg.Logger.Handler(), slog.LevelDebug),
 	}
 	stop := context.AfterFunc(ctx, func() {
-		// Requests in progress end with ctx. Their records are already queued.
+		// Cancelling ctx also ends the requests in progress. Nothing is lost, because their records are already
+		// queued.
 		late, cancel := context.WithTimeout(context.WithoutCancel(ctx), 3*time.Second)
 		defer cancel()
 		if s.Shutdown(late) != nil {
@@ -196,8 +197,8 @@ func (w *Workshop) postSign(rw http.ResponseWriter, r *http.Request) error {
 	return nil
 }
 
-// statusPoll is the interval at which a waiting request checks its record, in case another process flushes the
-// outbox.
+// statusPoll is how often a waiting request checks the state of its record. Polling is needed because another
+// process may flush the outbox.
 const statusPoll = 500 * time.Millisecond
 
 // await waits until a record is acknowledged or refused, or until the configured timeout.

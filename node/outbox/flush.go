@@ -48,9 +48,9 @@ type Flushed struct {
 	Documents int // uploaded documents
 }
 
-// Flush submits the pending records in batches, oldest first. After an error the rest stay pending, and Flush can be
-// called again. It needs no signing key. It fails with outbox_busy if another process is flushing, and with a Late
-// error if only documents remain.
+// Flush submits the pending records in batches, oldest first. After an error, the remaining records stay pending and
+// Flush can be called again. It needs no signing key. It fails with outbox_busy if another process is flushing. It
+// returns a Late error if all records were submitted but some documents could not be uploaded.
 func (q *Queue) Flush(ctx context.Context, log Log, opt FlushOptions) (out Flushed, err error) {
 	release, err := q.hold()
 	if err != nil {
@@ -144,7 +144,7 @@ func (q *Queue) tidy() error {
 		if !q.has(sentDir, h+recordSuffix) {
 			continue
 		}
-		if !synced { // the directory entry in sent may not be durable yet
+		if !synced { // make the copy in sentDir durable before deleting the pending copy
 			if err := q.disk.syncDir(q.path(sentDir)); err != nil {
 				return err
 			}
@@ -206,7 +206,7 @@ func (q *Queue) nextBatch() (*batch, error) {
 	for _, n := range names {
 		note, err := q.disk.read(q.path(pendingDir, n), maxRecordFile)
 		if errors.Is(err, fs.ErrNotExist) {
-			continue // a concurrent flush moved it, on a system without locks
+			continue // on a system without locks, a concurrent flush may have moved the file
 		}
 		if err != nil {
 			unread = errors.Join(unread, err)
@@ -222,7 +222,7 @@ func (q *Queue) nextBatch() (*batch, error) {
 		case hashOf(note) != h:
 			e := damaged(q.path(pendingDir, n))
 			it.State, it.Error = Refused, &client.ErrorBody{Code: e.Code, Error: e.Error(), Hint: e.Hint}
-		case taken[h]: // two processes queued it concurrently
+		case taken[h]: // two processes queued the same record concurrently
 			if err := q.disk.remove(q.path(pendingDir, n)); err != nil {
 				return nil, err
 			}
@@ -267,8 +267,8 @@ func (q *Queue) send(ctx context.Context, log Log, b *batch) error {
 	return nil
 }
 
-// settle moves each record to sent or refused. It syncs the response, then a copy of the record, and only then
-// removes the pending file. A crash at any earlier point causes a harmless resubmission.
+// settle moves each record to sentDir or refusedDir. It first syncs the log's response and then a copy of the
+// record. Only then does it remove the pending file. A crash at any earlier point causes a harmless resubmission.
 func (q *Queue) settle(b *batch) error {
 	place := map[string]string{Acknowledged: sentDir, Refused: refusedDir}
 	answer := func(_ int, it Item) (string, []byte, error) {
@@ -296,7 +296,7 @@ func (q *Queue) settle(b *batch) error {
 	}
 	for i, it := range b.items {
 		gone := []string{q.path(pendingDir, b.names[i])}
-		if it.State == Acknowledged { // it may have been refused earlier
+		if it.State == Acknowledged { // also remove the files of any earlier refusal
 			gone = append(gone, q.path(refusedDir, it.LeafHash+recordSuffix), q.path(refusedDir, it.LeafHash+answerSuffix))
 		}
 		for _, path := range gone {

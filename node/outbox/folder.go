@@ -29,10 +29,10 @@ const (
 	folderKey   = "folder:" // prefix of the idempotency token of a file
 )
 
-// folder is owned by the goroutine that scans it.
+// folder is the state of the watched folder. Only the scanning goroutine accesses it.
 type folder struct {
 	seen      map[string]observation
-	known     map[string]string // leaf hash by pending file name
+	known     map[string]string // maps each pending file's name to its record's leaf hash
 	lastError string            // last error that was logged
 }
 
@@ -42,8 +42,8 @@ type observation struct {
 	times int
 }
 
-// A file is processed once it is unchanged for two scans, because it may still be being written. Invalid JSON gets
-// more time for the same reason.
+// The workshop system may still be writing a new file, so a file must be unchanged for two scans before it is
+// processed. A file with invalid JSON may be incomplete, so it gets more scans before it is refused.
 const (
 	scansUntilStable  = 2
 	scansUntilInvalid = 6
@@ -89,7 +89,8 @@ func (w *Workshop) watch(ctx context.Context) {
 	}
 }
 
-// scan signs new files and moves those whose records are settled. An error with one file does not block the others.
+// scan signs new files, and moves pending files once the log has acknowledged or refused their records. An error
+// with one file does not block the others.
 func (w *Workshop) scan(ctx context.Context) error {
 	d, dir := w.cfg.Queue.disk, w.cfg.Folder
 	names, err := d.list(dir)
@@ -126,12 +127,12 @@ func isDropped(name string) bool {
 	return strings.EqualFold(filepath.Ext(name), ".json") && !strings.HasPrefix(name, ".")
 }
 
-// processFile signs and queues a file and moves it to pending, or moves it to refused. It returns false if the file
-// was not moved.
+// processFile signs and queues the record in a file, then moves the file to pendingDir. An invalid file goes to
+// refusedDir instead. processFile returns false if the file was not moved.
 func (w *Workshop) processFile(name string, l observation, errs *[]error) bool {
 	data, err := w.cfg.Queue.disk.read(filepath.Join(w.cfg.Folder, name), MaxUnsigned)
 	if fault.Code(err) == "too_large" {
-		err, data = invalidRequest{err}, fmt.Append(nil, l.fileInfo) // distinguishes files with the same name
+		err, data = invalidRequest{err}, fmt.Append(nil, l.fileInfo) // metadata stands in for the unread content
 	}
 	if err == nil {
 		_, err = w.signOnce(folderKey+string(data), data)
@@ -154,7 +155,7 @@ func (w *Workshop) processFile(name string, l observation, errs *[]error) bool {
 	return err == nil
 }
 
-// settleFile moves a pending file to done or refused once the log has responded.
+// settleFile moves a pending file to doneDir or refusedDir once the log has responded.
 func (w *Workshop) settleFile(ctx context.Context, name string) error {
 	q := w.cfg.Queue
 	if h := w.folder.known[name]; h != "" && !q.has(sentDir, h+recordSuffix) && !q.has(refusedDir, h+recordSuffix) {

@@ -32,7 +32,7 @@ type Item struct {
 	Subjects  []string `json:"subjects,omitempty"`
 }
 
-// answerText returns the JSON that is stored next to a settled record.
+// answerText returns the JSON that is stored next to an acknowledged or refused record.
 func (it Item) answerText() ([]byte, error) {
 	text, err := json.MarshalIndent(it, "", "  ")
 	return append(text, '\n'), err
@@ -62,7 +62,7 @@ func (q *Queue) Find(leafHash string) (Item, error) {
 			return q.waiting(n)
 		}
 	}
-	// Check refused last, because a refused record may have been queued again.
+	// Check refusedDir last, because a refused record may have been queued again.
 	for _, dir := range []string{sentDir, refusedDir} {
 		if q.has(dir, leafHash+recordSuffix) {
 			return q.answered(dir, leafHash)
@@ -77,7 +77,7 @@ func (q *Queue) waiting(name string) (Item, error) {
 	note, err := q.disk.read(q.path(pendingDir, name), maxRecordFile)
 	it.describe(note)
 	if errors.Is(err, fs.ErrNotExist) {
-		err = nil // a flush has just moved it
+		err = nil // a flush has just moved the file
 	}
 	return it, err
 }
@@ -109,7 +109,7 @@ func (q *Queue) Pending() ([]Item, error) {
 	for _, n := range names {
 		_, h, _ := splitName(n)
 		if q.has(sentDir, h+recordSuffix) {
-			continue // acknowledged, but a crash prevented its removal
+			continue // the record was acknowledged, but a crash left its pending file behind
 		}
 		it, ierr := q.waiting(n)
 		items, err = append(items, it), errors.Join(err, ierr)
@@ -117,8 +117,8 @@ func (q *Queue) Pending() ([]Item, error) {
 	return items, err
 }
 
-// Refused lists the refused records that have not been queued again. If some responses are unreadable, it returns
-// the others together with an error.
+// Refused lists the refused records that have not been queued again. If some stored responses are unreadable, it
+// returns the readable items together with an error.
 func (q *Queue) Refused() ([]Item, error) { return q.all(refusedDir) }
 
 // Sent lists the acknowledged records.

@@ -33,7 +33,7 @@ const (
 	recordSuffix, answerSuffix, receiptSuffix = ".record", ".json", ".receipt"
 
 	maxAnswerFile = 64 << 10
-	maxRecordFile = 1 << 20 // exceeds the record limit, so that corrupt files can be preserved
+	maxRecordFile = 1 << 20 // larger than any valid record, so that corrupt files can be read and preserved
 )
 
 // Queue is an outbox: the records of one member for one log. It is safe for
@@ -185,8 +185,8 @@ func (q *Queue) Add(notes ...[]byte) (hashes []string, err error) {
 	return hashes, q.disk.syncDir(q.path(pendingDir))
 }
 
-// newName returns a file name that sorts after all earlier ones, even if the clock has gone backwards. A record must
-// be submitted after the records that it refers to.
+// newName returns a file name that sorts after all earlier names, even if the clock has gone backwards. The order
+// matters because a record must be submitted after any records that it refers to.
 func (q *Queue) newName(hash string) string {
 	at := q.cfg.Now().UTC().Format(queuedLayout)
 	if at <= q.last {

@@ -25,8 +25,8 @@ func (p retryingLog) SubmitEach(ctx context.Context, notes ...[]byte) (ans *clie
 
 type failFastLog struct{ *client.Client }
 
-// Hasty returns a Log for interactive use. The records are safe in the outbox, so it gives up quickly if too many
-// nodes are down for a quorum.
+// Hasty returns a Log for interactive use, which gives up quickly if too few nodes are running to form a quorum. The
+// records remain safe in the outbox.
 func Hasty(c *client.Client) Log { return failFastLog{c} }
 
 func (h failFastLog) SubmitEach(ctx context.Context, notes ...[]byte) (*client.SubmitAnswer, error) {
@@ -45,7 +45,7 @@ func (h failFastLog) SubmitEach(ctx context.Context, notes ...[]byte) (*client.S
 		defer cancel()
 		return retryingLog(h).SubmitEach(ctx, notes...)
 	}
-	ctx, cancel := context.WithTimeout(ctx, time.Second) // a node may have just recovered
+	ctx, cancel := context.WithTimeout(ctx, time.Second) // try briefly, in case a node has just recovered
 	defer cancel()
 	ans, err := h.Client.SubmitEach(ctx, notes...)
 	if client.IsDown(err) {

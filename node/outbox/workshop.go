@@ -26,7 +26,7 @@ type WorkshopConfig struct {
 	Signer func() (certs.Signer, error) // returns the member's current record key
 	Origin string
 	Member string
-	Zone   *time.Location                         // zone of times without an offset
+	Zone   *time.Location                         // time zone for event times that have no UTC offset
 	Hashes func(subject string) ([]string, error) // lists a vehicle's leaf hashes; nil disables abbreviations
 	Now    func() time.Time
 	Logger *slog.Logger
@@ -47,7 +47,7 @@ const (
 const (
 	retryFirst    = time.Second // delay after a failed flush; doubles each time
 	retryLast     = 30 * time.Second
-	flushInterval = 5 * time.Second // picks up records that other processes have queued
+	flushInterval = 5 * time.Second // periodic flushes pick up records that other processes have queued
 )
 
 // Workshop signs, queues and submits records on behalf of workshop systems that cannot sign.
@@ -57,7 +57,7 @@ type Workshop struct {
 	signMu sync.Mutex    // serialises looking up and signing requests
 
 	mu      sync.Mutex
-	settled chan struct{} // closed and replaced whenever records are settled
+	settled chan struct{} // closed and replaced whenever records are acknowledged or refused
 
 	folder folder
 }
@@ -147,7 +147,7 @@ func (w *Workshop) Again(ctx context.Context) error {
 		if fault.Code(err) != "outbox_busy" {
 			return err
 		}
-		select { // Run is flushing
+		select { // Run is already flushing, so wait and retry
 		case <-ctx.Done():
 			return err
 		case <-time.After(100 * time.Millisecond):
@@ -175,7 +175,7 @@ func (w *Workshop) onSettled(items []Item) {
 	w.settled = make(chan struct{})
 }
 
-// answers returns a channel that is closed when the next records are settled.
+// answers returns a channel that is closed the next time that records are acknowledged or refused.
 func (w *Workshop) answers() <-chan struct{} {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -187,8 +187,8 @@ type invalidRequest struct{ error }
 
 func (u invalidRequest) Unwrap() error { return u.error }
 
-// request stores the record that was signed for a token. It is durable before the record is queued, so a retry after
-// a crash gets the same record.
+// request stores the record that was signed for an idempotency token. The request is saved to disk before the record
+// is queued, so a retry after a crash gets the same record.
 type request struct {
 	Asked string `json:"asked"` // SHA-256 of the unsigned record
 	Note  string `json:"note"`
@@ -215,7 +215,7 @@ func (w *Workshop) signOnce(token string, data []byte) (leafHash string, err err
 	}
 	leafHash = hashOf(note)
 	if q.has(refusedDir, leafHash+recordSuffix) {
-		return leafHash, nil // it stays refused until a user resubmits it
+		return leafHash, nil // a refused record is queued again only at a user's request
 	}
 	if _, err := q.Add(note); err != nil {
 		return "", err

@@ -12,8 +12,8 @@ import (
 // nobody is the ID of the conventional unprivileged user.
 const nobody = 65534
 
-// browserTempDir returns the parent of the browser's working directory, or "" for the default. Root's temporary
-// directory may be inaccessible to the user nobody.
+// browserTempDir returns the parent of the browser's working directory, or "" for the default. Under root it returns
+// /tmp, because the browser then runs as "nobody" and may be unable to access root's temporary directory.
 func browserTempDir() string {
 	if os.Geteuid() == 0 {
 		return "/tmp"
@@ -22,7 +22,7 @@ func browserTempDir() string {
 }
 
 // contain ensures that cancelling the browser also ends its child processes. Chromium cannot use its sandbox as
-// root, so in that case it runs as the user nobody, who is given ownership of the page.
+// root, so root runs it as the user "nobody" and makes that user the owner of the page.
 func contain(cmd *exec.Cmd, page string) error {
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
 	cmd.Cancel = func() error { return syscall.Kill(-cmd.Process.Pid, syscall.SIGKILL) }

@@ -32,7 +32,7 @@ func Browser(own, out string) (string, error) {
 	}
 	for _, name := range names {
 		if path, err := exec.LookPath(name); err == nil {
-			return filepath.Abs(path) // the browser runs in another directory
+			return filepath.Abs(path) // a relative path would break, because the browser runs in another directory
 		}
 	}
 	if own != "" {

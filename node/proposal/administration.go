@@ -90,7 +90,7 @@ func (a *Administration) Revoke(id, reason, since string) error {
 	return a.Add("key.revoked/1", body)
 }
 
-// KeyAt returns the member's registered key that matches the key file at path, or nil if it is not registered.
+// KeyAt reads the key file at path and returns the member's matching registered key, or nil if there is none.
 func (a *Administration) KeyAt(path, use string, passphrase func() ([]byte, error)) (*verify.Key, error) {
 	k, err := keyfile.ReadKeyFile(path, passphrase)
 	if err != nil {

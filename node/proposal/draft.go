@@ -127,8 +127,8 @@ func (d *drafting) draft() (*record.Proposed, error) {
 	return record.Propose(text, keys...)
 }
 
-// signers returns the signing governors, sorted by name. They must be chosen in advance, because the first is the
-// record's author and so is part of the signed text.
+// signers returns the signing governors, sorted by name. They must be chosen in advance, because the signed text
+// names the first signer as the record's author.
 func (d *drafting) signers() ([]verify.Governor, error) {
 	var all []string
 	for _, g := range d.gov.Governors {

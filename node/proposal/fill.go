@@ -63,7 +63,7 @@ func orNone(s string) string {
 	return s
 }
 
-// mergeDefaults adds the fields of from to the body, without overriding existing fields.
+// mergeDefaults adds the given fields to the body, without overriding existing fields.
 func (d *drafting) mergeDefaults(from jcs.Value) {
 	for _, f := range d.body.Obj {
 		from = from.With(f.Name, f.Value)
@@ -215,8 +215,8 @@ func (d *drafting) noNode(id string) error {
 		WithHint("the nodes are " + strings.Join(slices.Sorted(maps.Keys(d.gov.Nodes)), ", "))
 }
 
-// fillPolicy sets the trust policy for the new set of nodes. If no policy was specified it generates the default
-// policy, provided that the current policy is also the default.
+// fillPolicy sets the trust policy for the new set of nodes. If the user specified no policy, fillPolicy generates
+// the default policy. It refuses to do so if the current policy is customised.
 func (d *drafting) fillPolicy(nodes []*verify.Node, more *nodeKeys) error {
 	var text string
 	if path := d.Policy; path != "" {
@@ -283,7 +283,7 @@ func (d *drafting) fillRules() error {
 			return newerNeeded("the type " + t)
 		}
 	}
-	// An exported file still has the current rules' version number.
+	// Rules that were exported and edited still have the current version number, so increment it.
 	if v := d.body.Get("version"); v.Kind == 0 || v.Int == d.gov.Rules.Version {
 		d.body = d.body.With("version", jcs.Number(d.gov.Rules.Version+1))
 	}

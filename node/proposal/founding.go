@@ -57,7 +57,8 @@ type Gathering struct {
 	Out     io.Writer // receives progress messages and next steps
 	Now     time.Time
 
-	// For a recovery: the surviving data of the previous log, and the ID of the seed node.
+	// After and Seed are set only for a recovery. After is the previous log's surviving data, and Seed is the ID of
+	// the node that starts with that data.
 	After *datadir.Survivor
 	Seed  string
 

@@ -71,13 +71,13 @@ type Asking struct {
 	InForce func() (*client.GovernanceAnswer, error)
 }
 
-// Governor creates a request for a new governor or, with renew, for a governor's replacement key.
+// Governor creates a request to appoint a governor. If renew is true, it requests a replacement key instead.
 func (a *Asking) Governor(name string, renew bool) (*cluster.Request, error) {
 	return cluster.NewRequest(cluster.AskGovernor, name, a.Origin, jcs.Make(), nil, a.source(renew))
 }
 
-// source returns a KeySource that loads or generates keys at their standard paths. With next, it uses the paths of
-// the replacement keys.
+// source returns a KeySource that loads or generates keys at their standard paths. If next is true, it uses the
+// paths of the replacement keys.
 func (a *Asking) source(next bool) cluster.KeySource {
 	return func(holder, use, name string) (*keyfile.Key, error) {
 		path := a.Cluster.KeyPath(holder, use)
@@ -93,8 +93,8 @@ func (a *Asking) source(next bool) cluster.KeySource {
 	}
 }
 
-// settle handles an existing next key file. If that key is registered, the earlier rotation is complete and the file
-// becomes the current key. Otherwise the key is requested again.
+// settle handles a replacement key file left by an earlier rotation. If that key is registered, the rotation is
+// complete and the file becomes the current key. Otherwise the new request reuses the key.
 func (a *Asking) settle(holder, use, path string) error {
 	next, err := keyfile.ReadKeyFile(path, a.Passphrase)
 	if err != nil {
@@ -178,8 +178,8 @@ func (a *Asking) Member(name string, fields, admins []string) (*cluster.Request,
 	return cluster.NewRequest(cluster.AskMember, name, a.Origin, details, admins, a.source(false))
 }
 
-// Node creates a request for a new node, or for replacement keys for the uses in renew. member and address override
-// the cluster file.
+// Node creates a request to add a node. If renew lists any key uses, it requests replacements for those keys
+// instead. The member and address arguments override the cluster file.
 func (a *Asking) Node(id, member, address string, renew []string) (*cluster.Request, error) {
 	n := cluster.NodeConfig{ID: id}
 	for _, have := range a.Cluster.Nodes {

@@ -15,9 +15,9 @@ const Every = time.Minute
 // maxKinds limits the number of distinct messages tracked. Further messages are logged without suppression.
 const maxKinds = 4096
 
-// Handler logs the first occurrence of a warning or error immediately. Repeats within the next minute are collapsed
-// into the latest occurrence, with their count in `repeated`, so the log always ends with the current state. A
-// repeat has the same message, peer and code.
+// Handler logs the first occurrence of a warning or error immediately, then suppresses repeats for a minute. After
+// that it logs the latest repeat, so the log always ends with the current state. The `repeated` attribute gives the
+// number of repeats. A repeat has the same message, peer and code.
 func Handler(h slog.Handler) slog.Handler {
 	return &handler{Handler: h, kinds: &kinds{of: map[string]*kind{}}}
 }

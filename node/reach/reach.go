@@ -12,8 +12,8 @@ import (
 // exists may hang rather than fail.
 const headStart = 300 * time.Millisecond
 
-// Either returns the first successful connection to address or other, which may be empty. If both fail, it returns
-// the error for address.
+// Either tries two addresses and returns the first connection that succeeds. The second address may be empty. If
+// both attempts fail, Either returns the error for the first address.
 func Either[C io.Closer](ctx context.Context, address, other string, try func(context.Context, string) (C, error)) (C, error) {
 	if other == "" || other == address {
 		return try(ctx, address)

@@ -5,8 +5,8 @@ import (
 	"slices"
 )
 
-// Place is the position of a ledger entry. Of two logs, the one that ends at the later place holds every entry
-// committed in the other.
+// Place is the position of a ledger entry. If log A ends at a later place than log B, then A holds every entry that
+// is committed in B.
 type Place struct {
 	Term  uint64 `json:"term"`
 	Index uint64 `json:"index"`
@@ -33,7 +33,7 @@ type Node struct {
 	ID      string
 	Votes   bool
 	Cosigns bool   // the policy counts its cosignature
-	Tried   bool   // a request has succeeded or failed
+	Tried   bool   // a survey request to the node has completed, successfully or not
 	Reach   *Reach // latest response, or nil
 	Older   bool   // the node's version cannot report progress, so Reach is empty
 }
@@ -52,11 +52,12 @@ type Inquiry struct {
 // Bounds restrict which candidates and leaders a node accepts after it starts.
 type Bounds struct {
 	Floor Place  // a log that ends before this place may lack acknowledged entries
-	Final Place  // latest entry that a voter holds and a single, possibly dishonest, node reports as committed
+	Final Place  // latest entry that is stored on a voter and that any one node (perhaps dishonest) reports as committed
 	Bar   uint64 // highest term in which the node may already have voted
 }
 
-// Elects reports whether the node may vote in term for a candidate whose log ends at last.
+// Elects reports whether the node may vote for a candidate, given the election's term and the candidate's last
+// entry.
 func (b Bounds) Elects(term uint64, last Place) bool { return term > b.Bar && !last.Less(b.Floor) }
 
 // Follows reports whether the node may accept entries from the leader of a term.
@@ -74,8 +75,8 @@ func (b Bounds) Join(c Bounds) Bounds {
 	return b
 }
 
-// Patient raises the floor to Final, for use shortly after a start. A leader that lacks an entry committed on
-// another node would force that node to stop permanently.
+// Patient raises the floor to Final. A node uses these stricter bounds shortly after it starts. They prevent the
+// election of a leader that lacks a committed entry, which would permanently stop any node that committed the entry.
 func (b Bounds) Patient() Bounds {
 	if b.Floor.Less(b.Final) {
 		b.Floor = b.Final
@@ -119,9 +120,9 @@ func (q *Inquiry) Judge() (b Bounds, ok bool) {
 	return b, true
 }
 
-// countsItself reports whether the node includes its own progress in the survey. It does so once all other cosigners
-// have responded. If the survey would need more running nodes than the quorum does, it is enough that the node has
-// tried to reach them all. A restored node never counts itself.
+// countsItself reports whether the node includes its own progress in the survey. Normally it does so only after all
+// other cosigners have responded. In a small cluster, the survey would then need more running nodes than the quorum
+// does, so an attempt to reach each cosigner is sufficient. A restored node never counts itself.
 func (q *Inquiry) countsItself() bool {
 	if !q.Own.vouches() {
 		return false

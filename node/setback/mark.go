@@ -17,7 +17,7 @@ type Mark struct {
 	SetBack bool   // the node was restored from stale data and has not caught up
 }
 
-// Raise returns the marker advanced to at least the term and position of to.
+// Raise returns a copy of m with the higher term and the later position of the two markers.
 func (m Mark) Raise(to Mark) Mark {
 	m.Term = max(m.Term, to.Term)
 	if m.Reached.Less(to.Reached) {
@@ -40,8 +40,8 @@ func (m Mark) Text(origin string) []byte {
 	return text
 }
 
-// ReadMark reads a progress marker. It returns the zero Mark if the file is missing or belongs to another log, and
-// an error with code file if it is unreadable.
+// ReadMark reads a progress marker. It returns the zero Mark if the file is missing or belongs to another log. If
+// the file is unreadable, the error code is "file".
 func ReadMark(path, origin string) (m Mark, err error) {
 	text, err := os.ReadFile(path)
 	if errors.Is(err, fs.ErrNotExist) {

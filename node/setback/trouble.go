@@ -8,8 +8,8 @@ import (
 	"github.com/milepost-log/milepost/certs/fault"
 )
 
-// Trouble returns an error with code set_back that describes the missing data and the remedy, or nil if stale data
-// is not blocking this node. bounds is nil during the survey.
+// Trouble returns an error with the code set_back if stale data is blocking this node. The error describes the
+// missing data and the remedy. bounds is nil during the survey.
 func (q *Inquiry) Trouble(bounds *Bounds) error {
 	own := q.Own.Reach
 	lacks := ""
@@ -89,8 +89,8 @@ func (q *Inquiry) setBackToo() string {
 	return b.String()
 }
 
-// onlyHolder returns a non-voter whose ledger reaches the floor, if all voters have responded and no voter's ledger
-// reaches it. It returns nil on a joining node, which does not know the voters yet.
+// onlyHolder detects that the entries up to the floor survive only on a non-voter, and returns that node. It returns
+// nil until all voters have responded. It also returns nil on a joining node, which does not know the voters yet.
 func (q *Inquiry) onlyHolder(floor Place) (holder *Node) {
 	known := q.Own.Votes || slices.ContainsFunc(q.Others, func(o Node) bool { return o.Votes })
 	if !known || len(q.VotersToHear()) > 0 || !q.newestOfVoters().Less(floor) {

@@ -57,7 +57,7 @@ func (s *Store) Last() (index, term uint64) {
 	return s.last, s.lastTerm
 }
 
-// Floor returns an index, persisted in this file, up to which all entries are known to have been applied. The floor
+// Floor returns the index up to which all entries are known to have been applied. The floor is stored in raft.db and
 // lags the state machine by about one StoreLogs call. It protects applied entries from deletion while a lost tree is
 // being rebuilt from index 0.
 func (s *Store) Floor() uint64 {
@@ -154,7 +154,7 @@ func (s *Store) StoreLogs(logs []*raft.Log) error {
 				return fmt.Errorf("store ledger entry %d: %w", l.Index, err)
 			}
 		}
-		// This writes no extra page, because the small bucket is stored inline in its parent.
+		// Storing the floor costs no extra page write, because its small bucket is inline in the parent page.
 		return tx.Bucket(metaBucket).Put(floorKey, key(floor))
 	})
 	if err != nil {

@@ -42,9 +42,9 @@ const (
 )
 
 // CheckPages validates the structure of a bbolt file without using bbolt. The file must not be open for writing.
-// Each page must have the right ID and type, contain its elements, have sorted keys within its parent's range, and
-// be reachable only once. bbolt assumes all this, and a corrupt page number can send it into an endless loop. Values
-// are not checked. The error identifies the page.
+// Each page must have the right ID and type, and be reachable only once. Its elements must fit within the page, and
+// its keys must be sorted and within the parent's range. bbolt assumes all this, and a corrupt page number can send
+// it into an endless loop. Values are not checked. The error identifies the page.
 func CheckPages(path string) error {
 	f, err := os.Open(path)
 	if err != nil {
@@ -55,7 +55,7 @@ func CheckPages(path string) error {
 	return w.run()
 }
 
-// Hold locks a bbolt file against writers until release is called, reading only its meta pages. It fails with
+// Hold locks a bbolt file against writers until release is called. It reads only the meta pages. It fails with
 // data_in_use, or with ledger_corrupt if both meta pages are invalid.
 func Hold(path string) (release func() error, err error) {
 	db, err := openBolt(path, Config{ReadOnly: true})
@@ -248,7 +248,7 @@ func (w *pageWalk) elements(id uint64, p []byte, low, high []byte) error {
 		return from, e, p[from : from+ksize], p[from+ksize : from+ksize+vsize], nil
 	}
 	var before []byte
-	next := uint64(pageHeader + count*elementSize) // bbolt leaves no gaps
+	next := uint64(pageHeader + count*elementSize) // expected offset of the next key; bbolt leaves no gaps
 	for i := range count {
 		from, e, k, v, err := at(i)
 		if err != nil {

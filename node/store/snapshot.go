@@ -55,8 +55,7 @@ func (s *Snapshot) WriteTo(w io.Writer) (int64, error) {
 func (s *Snapshot) Release() { s.tx.Rollback() } // cannot fail for a read transaction
 
 // Disown prepares a copied ledger for use by a different node. It clears the Raft vote but retains the term. It also
-// drops entries whose index is above both the argument "keep" and Store.Floor, because only the original node
-// acknowledged them.
+// drops the entries after index max(keep, Store.Floor), because only the original node acknowledged them.
 func (s *Store) Disown(keep uint64) error {
 	s.writing.Lock()
 	err := s.update(func(tx *bolt.Tx) error {

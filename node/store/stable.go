@@ -11,8 +11,8 @@ import (
 
 var _ raft.StableStore = (*Store)(nil)
 
-// ErrNotFound is returned for a key that was never set. Raft compares its
-// text.
+// ErrNotFound is returned for a key that was never set. Raft recognises this error by its text, which must not
+// change.
 var ErrNotFound = errors.New("not found")
 
 // Set durably stores a Raft value, such as the vote.

@@ -42,8 +42,9 @@ type Config struct {
 	// It must not block.
 	Storing func(before, term uint64, logs []*raft.Log)
 	// Failed is called with each error from StoreLogs, DeleteRange, Set and SetUint64 before the error is returned.
-	// Raft only logs most of these errors, and a rejection after a truncation leaves its cached last index wrong.
-	// Failed runs in Raft's main loop, so it must stop or restart Raft from another goroutine.
+	// The callback is needed because Raft merely logs most of these errors. In addition, Raft's cached last index
+	// becomes wrong if entries are rejected after a truncation. Failed runs in Raft's main loop, so it must stop or
+	// restart Raft from another goroutine.
 	Failed func(error)
 
 	// Damaged is called when a read finds a corrupt entry. It may be called from any goroutine and must not block.
@@ -53,8 +54,8 @@ type Config struct {
 	// completes or fails. It may be called from any goroutine.
 	Begin func() (end func())
 
-	MaxUnapplied int           // bytes, 0 means DefaultMaxUnapplied
-	MaxWait      time.Duration // longest single wait, 0 means DefaultMaxWait
+	MaxUnapplied int           // backlog in bytes above which StoreLogs blocks; 0 means DefaultMaxUnapplied
+	MaxWait      time.Duration // longest time for which StoreLogs blocks; 0 means DefaultMaxWait
 
 	// ReadOnly opens the file without writing to it. Several processes may do so concurrently.
 	ReadOnly bool
@@ -68,10 +69,10 @@ type Config struct {
 // Counters holds cumulative statistics since Open.
 type Counters struct {
 	Entries   atomic.Uint64 // entries stored
-	Bytes     atomic.Uint64 // bytes of these entries, encoded
+	Bytes     atomic.Uint64 // encoded size of the entries stored
 	Truncated atomic.Uint64 // entries deleted from the end
 	Syncs     atomic.Uint64 // write transactions, each synced
-	Refused   atomic.Uint64 // calls rejected for order, format or by Check
+	Refused   atomic.Uint64 // calls rejected because of entry order, entry format or Config.Check
 	Waits     atomic.Uint64 // calls of StoreLogs that waited
 	Overdue   atomic.Uint64 // waits that timed out after MaxWait
 }
@@ -98,9 +99,10 @@ type Store struct {
 // mapSize is the minimum initial memory mapping, in bytes.
 var mapSize int64 = 64 << 30
 
-// OpenMapped opens a bbolt file for writing with a mapping much larger than the file. Remapping waits for all
-// readers, and a backup can read for hours. The default mapping is used on Windows, which would grow the file to
-// match, and when address space is limited (ulimit -v).
+// OpenMapped opens a bbolt file for writing, with a memory mapping much larger than the file. This avoids remapping,
+// which waits for all readers and so could block for hours during a backup. OpenMapped uses the default mapping if
+// address space is limited (ulimit -v). It also does so on Windows, where the file would grow to the size of the
+// mapping.
 func OpenMapped(path string, options *bolt.Options) (*bolt.DB, error) {
 	if bits.UintSize == 64 && runtime.GOOS != "windows" {
 		size := mapSize
@@ -298,8 +300,8 @@ func recoverPanic(err *error) {
 	}
 }
 
-// update writes in one transaction and syncs. The caller holds writing,
-// except while the store is being opened.
+// update runs fn in one write transaction and syncs it. The caller holds s.writing, except while the store is being
+// opened.
 func (s *Store) update(fn func(*bolt.Tx) error) error {
 	s.mu.RLock()
 	err := s.broken
@@ -344,7 +346,7 @@ func WriteError(err error) error {
 	return err
 }
 
-// failed reports an error of a write to Config.Failed and returns it.
+// failed passes a write error to Config.Failed and returns the error.
 func (s *Store) failed(err error) error {
 	if err != nil && s.cfg.Failed != nil {
 		s.cfg.Failed(err)

@@ -14,9 +14,9 @@ type throttle struct {
 	mu      sync.Mutex
 	off     bool
 	applied uint64        // highest index passed to NoteApplied
-	base    uint64        // sums[i] is the size of all entries stored up to index base+i
-	sums    []int         // entries at or below applied are dropped
-	gone    int           // the sum just before base
+	base    uint64        // ledger index that corresponds to sums[0]
+	sums    []int         // sums[i] is the total size of the entries up to index base+i; pruned once applied
+	gone    int           // total size of the entries before base
 	changed chan struct{} // closed to wake waiters; nil if there are none
 }
 

@@ -5,8 +5,8 @@
 // can drop, stall and delay connections. It kills and freezes nodes with signals, and sets clock offsets and file
 // size limits through their standard input.
 //
-// The fault schedule is a pure function of the seed. Client and operating system timing is not, so a failing seed
-// often, but not always, reproduces the failure.
+// The fault schedule is a pure function of the seed. Client and operating system timing varies between runs, so a
+// failing seed often, but not always, reproduces the failure.
 //
 // Observations are collected during the run (evidence) and evaluated offline afterwards (check).
 package torture

@@ -21,7 +21,7 @@ type Node struct {
 
 // nodes sends each request to the first available node.
 type nodes struct {
-	first []Node // from the cluster file
+	first []Node // nodes listed in the cluster file
 	trust *trust
 
 	mu      sync.Mutex
@@ -81,7 +81,7 @@ func refuses(err error) bool {
 // proof fetches a vehicle's proof file using a grant.
 func (n *nodes) proof(ctx context.Context, subject, grant string) ([]byte, error) {
 	return n.ask(ctx, func(c *client.Client) ([]byte, error) {
-		by := *c // the connections are shared
+		by := *c // copy the client to set the grant; the copy shares its connections
 		by.Grant = grant
 		return by.Proof(ctx, subject)
 	})

@@ -31,8 +31,8 @@ const MaxPage = 32 << 20
 // maxProgram is the maximum uncompressed size of a WebAssembly program in the page.
 const maxProgram = 64 << 20
 
-// page is the buyer's page, split so that the form loads immediately and the browser fetches and caches the programs
-// separately.
+// page is the buyer's page with its WebAssembly programs extracted. The form therefore loads immediately, while the
+// browser fetches and caches the programs separately.
 type page struct {
 	whole    *packed // the single-file version, for offline use
 	form     *packed // the version that fetches its programs
@@ -110,7 +110,7 @@ func unpack(data []byte) ([]byte, error) {
 // squeeze recompresses the programs with Brotli, which saves a quarter of the download. It needs about a minute of
 // CPU time, so it runs in the background and caches its results in dir.
 func (p *page) squeeze(ctx context.Context, dir string, log *slog.Logger) {
-	for _, name := range slices.Sorted(maps.Keys(p.programs)) { // the check comes before the report
+	for _, name := range slices.Sorted(maps.Keys(p.programs)) { // the checking program sorts before the report program
 		f := p.programs[name]
 		path := filepath.Join(dir, strings.TrimPrefix(name, "/")+".br")
 		data, err := os.ReadFile(path)

@@ -35,7 +35,7 @@ type trust struct {
 type governed struct {
 	policy  *verify.Policy
 	nodes   map[string]*verify.Node // nil until a governance history has been received
-	size    uint64                  // tree size of that history
+	size    uint64                  // tree size at which the governance history was proved
 	records int
 }
 
@@ -49,7 +49,7 @@ func openTrust(cfg *Config) (*trust, error) {
 	if err == nil {
 		_, err = t.follow(data)
 	}
-	if err != nil { // the operator's policy is newer or the file is corrupt; the nodes will supply a new one
+	if err != nil { // the file is corrupt or predates the operator's policy; the nodes will supply a new history
 		t.log.Warn("ignoring the stored governance history, which does not follow from the trust policy", "err", err)
 	}
 	return t, nil
@@ -85,7 +85,7 @@ func (t *trust) learn(data []byte) error {
 	return durable.WriteFile(filepath.Join(t.dir, governanceFile), data, 0o644)
 }
 
-// follow verifies a governance proof from the initial policy and adopts the resulting policy.
+// follow verifies a governance proof, starting from the initial policy, and adopts the resulting policy.
 func (t *trust) follow(data []byte) (*governed, error) {
 	policy, _, err := verify.Follow(t.start, data, t.now())
 	if err != nil {

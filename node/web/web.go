@@ -26,7 +26,7 @@ import (
 const (
 	// DefaultFollow is the default interval between requests for the current policy.
 	DefaultFollow = time.Hour
-	maxQuestion   = 1 << 10 // bytes of a request for a proof file
+	maxQuestion   = 1 << 10 // size limit of a request for a proof file, in bytes
 	maxFetches    = 32      // concurrent proof downloads; further requests wait
 	fetchTimeout  = 30 * time.Second
 )
@@ -35,8 +35,8 @@ const (
 type Config struct {
 	Page   []byte         // the checking page, as `make wasm` builds it
 	Policy *verify.Policy // the initial policy, trusted by the operator
-	Nodes  []Node         // from the cluster file
-	Dir    string         // persistent state; created if missing
+	Nodes  []Node         // nodes listed in the cluster file
+	Dir    string         // directory for persistent state; created if missing
 
 	// Member is the identity used to poll for policy changes. If it is nil, the site learns of changes only from the
 	// proof files that visitors fetch.
@@ -46,7 +46,7 @@ type Config struct {
 	Log    *slog.Logger
 }
 
-// Site is the website. Run keeps it current.
+// Site is the consortium's website. Call Run to keep its trust policy up to date.
 type Site struct {
 	cfg     Config
 	page    *page

@@ -4,8 +4,8 @@
 // # Guarantees
 //
 // Only keys accepted by Config.RaftPeer reach Raft, and Raft only connects to keys returned by Config.PinsOf. HTTPS
-// clients may be anonymous; certs.PinOf(*r.TLS) identifies those that are not. Accept and Dial return connections
-// whose handshake is complete, because Raft's transport sets no deadline for it.
+// clients may be anonymous; certs.PinOf(*r.TLS) identifies a client that presented a key. Accept and Dial return
+// connections whose handshake is complete, because Raft's transport sets no deadline for it.
 //
 // Once the callbacks reject a key and CloseKey has been called, that key has no connection and cannot open one.
 // CloseStrangers does the same for the incoming Raft connections of unregistered keys.

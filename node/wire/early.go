@@ -11,9 +11,9 @@ import (
 // Early lets a leader replicate entries in parallel with its own disk write (Ongaro, "Consensus: Bridging Theory and
 // Practice", 10.2.1).
 //
-// The library still writes first and sends afterwards. If a follower has already confirmed the entries by then,
-// Early reports success without sending them again. No entry is therefore committed before it is on the leader's
-// disk.
+// The Raft library still writes first and calls AppendEntries afterwards. If a follower has already confirmed the
+// entries by then, Early reports success without sending them again. The library sees confirmations only after its
+// own write, so an entry is never committed before it is on the leader's disk.
 type Early struct {
 	RaftTransport
 
@@ -112,7 +112,8 @@ func (e *Early) AppendEntries(id raft.ServerID, at raft.ServerAddress, req *raft
 	return nil
 }
 
-// arrived waits for requests in flight and reports whether a follower has confirmed entries up to last in this term.
+// arrived reports whether a follower has confirmed all entries up to the index "last" in the given term. It first
+// waits for any relevant requests in flight.
 func (e *Early) arrived(id raft.ServerID, term, last uint64) bool {
 	e.mu.Lock()
 	f := e.others[id]

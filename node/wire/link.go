@@ -15,7 +15,7 @@ const maxHandshake = 30 * time.Second
 
 // link tracks one TCP connection. It sits below TLS, because http.Server needs an unwrapped *tls.Conn.
 type link struct {
-	net.Conn // as WrapConn returned it
+	net.Conn // the connection returned by Config.WrapConn
 	raw      net.Conn
 	port     *Port
 	once     sync.Once
@@ -26,7 +26,7 @@ type link struct {
 	kind  kind
 	host  netip.Prefix
 	pin   string     // the peer's key, "" while unknown
-	share string     // holder or address whose HTTPS quota it uses
+	share string     // key holder or address whose HTTPS quota this connection counts against
 	layer *RaftLayer // owning layer of a Raft connection
 }
 
@@ -77,7 +77,8 @@ func (p *Port) know(l *link, k kind, pin string, layer *RaftLayer) error {
 	}
 	switch k {
 	case served:
-		// Each of n holders can use at most 1/(n+1) of the connections, which always leaves some for a new client.
+		// Refuse a key holder that already has as many connections as remain free. Each of n busy holders then gets
+		// about 1/(n+1) of the connections, which leaves some for a new client.
 		if own := p.shares[share]; own >= p.cfg.MaxConns-p.served {
 			return fmt.Errorf("%w: %d HTTPS connections from %s, %d in total", errFull, own, share, p.served)
 		}
@@ -163,7 +164,7 @@ func (l *link) Close() (err error) {
 	return err
 }
 
-// abort closes without sending what is still buffered.
+// abort closes the connection and discards any unsent data.
 func (l *link) abort() {
 	if tcp, ok := l.raw.(*net.TCPConn); ok {
 		tcp.SetLinger(0)
@@ -209,7 +210,8 @@ func (l *link) endTurn() {
 	}
 }
 
-// takeTurn waits for a CPU slot and extends the client's deadline by that wait, up to maxHandshake.
+// takeTurn waits for a CPU slot, then extends the client's deadline by the time spent waiting. It gives up once the
+// handshake has lasted maxHandshake.
 func (l *link) takeTurn() error {
 	begin := time.Now()
 	timer := time.NewTimer(l.turn.start.Add(maxHandshake).Sub(begin))

@@ -51,12 +51,12 @@ type Config struct {
 	// Advertise is the address that peers use for this node. It defaults to the listening address.
 	Advertise string
 
-	HandshakeTimeout time.Duration // for a client's part of a handshake, and for a whole Dial
+	HandshakeTimeout time.Duration // time limit for a client's part of a handshake, and for a whole Dial
 	MaxComputing     int           // handshakes computed concurrently; 0 selects half the cores
-	MaxPending       int           // connections whose handshake is not done; more wait in the kernel
-	MaxConns         int           // HTTPS connections; no holder may use more than remain free
-	MaxPerHost       int           // HTTPS and pending connections of one address (IPv6: one /64)
-	MaxPerPeer       int           // incoming Raft connections of one key
+	MaxPending       int           // limit on unfinished handshakes; further connections wait in the kernel
+	MaxConns         int           // limit on HTTPS connections; each key holder is limited to the number still free
+	MaxPerHost       int           // limit on HTTPS and pending connections per IPv4 address or IPv6 /64
+	MaxPerPeer       int           // limit on incoming Raft connections per key
 
 	// Dialer makes outgoing connections and WrapConn wraps each connection,
 	// below TLS. Tests inject faults there.
@@ -70,17 +70,17 @@ type Config struct {
 type Counters struct {
 	Accepted       atomic.Uint64 // incoming connections
 	Handshakes     atomic.Uint64 // incoming connections that were admitted
-	Dialled        atomic.Uint64 // outgoing connections, handshake done
+	Dialled        atomic.Uint64 // outgoing connections that completed the handshake
 	RefusedFull    atomic.Uint64 // connection limit exceeded
-	RefusedTimeout atomic.Uint64 // too slow in the handshake
-	RefusedTLS     atomic.Uint64 // no TLS 1.3, no common protocol, unusable certificate
-	RefusedPeer    atomic.Uint64 // a key that a hook refused
+	RefusedTimeout atomic.Uint64 // the handshake timed out
+	RefusedTLS     atomic.Uint64 // the client lacked TLS 1.3, a common protocol or a usable certificate
+	RefusedPeer    atomic.Uint64 // a Config callback rejected the client's key
 }
 
-// keepAlive finds a dead peer in 10 + 3*5 seconds.
+// keepAlive detects a dead peer after 25 seconds: 10 idle seconds, then three probes 5 seconds apart.
 var keepAlive = net.KeepAliveConfig{Enable: true, Idle: 10 * time.Second, Interval: 5 * time.Second, Count: 3}
 
-// Port is an open port.
+// Port is a node's listening TCP port, which carries both Raft and HTTPS.
 type Port struct {
 	Counters Counters
 
@@ -98,9 +98,9 @@ type Port struct {
 	done   bool
 	links  map[*link]struct{}
 	pins   map[string]map[*link]struct{}
-	hosts  map[netip.Prefix]int // pending and HTTPS links
-	served int                  // HTTPS links
-	shares map[string]int       // HTTPS links by holder
+	hosts  map[netip.Prefix]int // number of pending and HTTPS connections per host
+	served int                  // number of HTTPS connections
+	shares map[string]int       // number of HTTPS connections per key holder
 	raft   *RaftLayer           // nil while Raft is not running
 }
 
@@ -198,8 +198,8 @@ func (p *Port) Conns() (https, raft int) {
 	return p.served, raft
 }
 
-// CloseKey aborts every connection that uses a key and returns their number. The callbacks must already reject the
-// key.
+// CloseKey aborts every connection that uses the given key, and returns how many it aborted. The Config callbacks
+// must already reject the key, or the peer could reconnect.
 func (p *Port) CloseKey(pin string) int {
 	p.mu.Lock()
 	var links []*link

@@ -27,11 +27,11 @@ const welcomed = 0x01
 // a follower can stop reading for that long.
 const stall = 15 * time.Second
 
-// maxMessage limits the bytes read between two writes, and so the size of a request or response. A legitimate
-// request has at most four entries, about 1.3 MB.
+// maxMessage limits the size of a Raft request or response, measured as the bytes read between two writes. A
+// legitimate request has at most four entries, which total about 1.3 MB.
 const maxMessage = 8 << 20
 
-// RaftLayer is the raft.StreamLayer of a port. Its connections are RaftConn.
+// RaftLayer is the raft.StreamLayer of a port. Its connections have the type *RaftConn.
 type RaftLayer struct {
 	*connQueue
 	port *Port
@@ -123,9 +123,8 @@ func (r *RaftLayer) ended() bool {
 	}
 }
 
-// Dial connects to the node at an address, whose key Config.PinsOf must know,
-// and returns when both ends have accepted each other. Codes: peer_unknown,
-// wrong_server_key, peer_refused, peer_unavailable, tls_protocol.
+// Dial connects to the node at an address, and returns once each end has accepted the other's key. Config.PinsOf
+// must return the node's key. Codes: peer_unknown, wrong_server_key, peer_refused, peer_unavailable, tls_protocol.
 func (r *RaftLayer) Dial(address raft.ServerAddress, timeout time.Duration) (net.Conn, error) {
 	p := r.port
 	var pins []string

@@ -169,7 +169,7 @@ func (t *Trace) wrote(at int, b []byte, off int64) {
 	t.add(event{file: at, off: off, data: bytes.Clone(b), meta: off < 2*int64(f.page)})
 }
 
-// add is called with mu held.
+// add appends an event, together with each file's size and commit progress. The caller holds mu.
 func (t *Trace) add(e event) {
 	for i, f := range t.files {
 		size := int64(0)
@@ -187,8 +187,8 @@ func (t *Trace) add(e event) {
 }
 
 // returned reports how many traced writes belong to completed commits. It uses bbolt's statistics if they are
-// enabled. Otherwise it counts all writes if no writer is active, and no writes if a writer is active. The result is
-// then too low for a database that is written continuously.
+// enabled. Without statistics, it returns 0 while a writer is active, and the total number of writes otherwise. That
+// fallback underestimates the count for a database that is written continuously.
 func (f *file) returned() int {
 	if stats := f.db.Stats(); f.counts {
 		return int(stats.TxStats.GetWrite() - f.before)

@@ -15,7 +15,7 @@ import (
 // Network holds the faults between named endpoints. It is safe for concurrent use.
 type Network struct {
 	mu    sync.Mutex
-	names map[string]string // address -> name
+	names map[string]string // maps each address to its endpoint's name
 	ways  map[[2]string]*way
 	conns map[*relay]struct{}
 }
@@ -32,7 +32,7 @@ func New() *Network {
 	return &Network{names: map[string]string{}, ways: map[[2]string]*way{}, conns: map[*relay]struct{}{}}
 }
 
-// Name assigns an address to an endpoint. An unassigned address is its own name.
+// Name assigns an address to a named endpoint. For an unassigned address, the address itself serves as the name.
 func (n *Network) Name(addr, name string) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
@@ -229,7 +229,7 @@ func (r *relay) pump(dst io.Writer, src io.Reader, from, to string) {
 			return
 		}
 	}
-	r.network.pass(ctx, from, to, time.Now()) // the FIN travels too
+	r.network.pass(ctx, from, to, time.Now()) // the faults also delay the FIN
 }
 
 // named reports the addresses of the underlying connection.
