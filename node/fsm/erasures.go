@@ -88,7 +88,7 @@ func (s *Machine) erasure(tx *log.Tx, r *record.Record, t int64) (state string, 
 	}
 	other, err := s.recordOf(tx, r.Body.Get("record").Str)
 	if err != nil || other == nil {
-		return "", nil, errors.Join(err, errors.New("the record that the erasure refers to is missing")) // not expected: checkReference has already found the record
+		return "", nil, errors.Join(err, errors.New("the record that the erasure refers to is missing")) // checkReference rules this out
 	}
 	digest, _ := hex.DecodeString(r.Body.Get("digest").Str)
 	is := record.FormatDigest(digest)

@@ -43,11 +43,11 @@ type Machine struct {
 	writing sync.Mutex // held while the tree is written
 	broken  error      // first fatal error; owned by the applying goroutine
 
-	Own     sync.Map                                  // maps the address of an encoded batch to the *Proposal that this node verified
+	Own     sync.Map                                  // this node's verified proposals, keyed by their data's address
 	Applied func(*log.View)                           // called with each new view once it is on disk
-	Begin   func(*raft.Log)                           // called before applying a group of entries, with the group's last entry
+	Begin   func(*raft.Log)                           // called before applying entries, with the last of them
 	Sealed  func(*log.Tx)                             // called before writing a transaction that leaves Auth unchanged
-	Writes  func() func()                             // called before each write; the returned function is called after the write
+	Writes  func() func()                             // called before a write; returns a function to call afterwards
 	Settled func(uint64)                              // called with the latest Raft index that is applied and on disk
 	Fatal   func(error)                               // called with an error that must stop the node
 	Changed func([]string)                            // called with the governance and member subjects that changed
