@@ -23,7 +23,7 @@ const (
 
 type manifest struct {
 	Format string            `json:"format"` // identifies the server and the layout of its files
-	Files  map[string]string `json:"files"`  // slash-separated path to hexadecimal SHA-256 hash
+	Files  map[string]string `json:"files"`  // maps each slash-separated path to the file's SHA-256 hash in hex
 }
 
 func parseManifest(data []byte, format string) (manifest, error) {
@@ -102,7 +102,7 @@ func Restore(backup, target, format string, prepare func(dir string) error) erro
 	})
 }
 
-// build creates target, which must be absent or empty, atomically.
+// build creates the directory target atomically. If target already exists, it must be empty.
 func build(target string, fill func(dir string) error) error {
 	if entries, err := os.ReadDir(target); len(entries) > 0 || err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return fault.New("data_dir", target, "the target must be a new or empty directory").Because(err).

@@ -28,7 +28,7 @@ type Stay struct {
 	// The remaining fields describe a stay that has not ended.
 	State    string   `json:"state,omitempty"`    // a service.progress/1 state, or CheckedIn
 	Work     []string `json:"work,omitempty"`     // work types
-	Expected string   `json:"expected,omitempty"` // completion date, YYYY-MM-DD
+	Expected string   `json:"expected,omitempty"` // expected completion date, YYYY-MM-DD
 }
 
 // InProgress reports whether the vehicle is still in the workshop.
@@ -36,7 +36,7 @@ func (s Stay) InProgress(now time.Time) bool {
 	return s.To.IsZero() && (s.State != CheckedIn || now.Sub(s.From) <= checkInLifetime)
 }
 
-// End returns the time up to which the stay counts.
+// End returns the end time to use when calculating the length of the stay.
 func (s Stay) End(now time.Time) time.Time {
 	switch {
 	case s.InProgress(now):
@@ -47,7 +47,8 @@ func (s Stay) End(now time.Time) time.Time {
 	return s.To
 }
 
-// Total returns the time between from and to that is covered by stays, which must be ordered by their start.
+// Total returns how much of the period [from, to] the vehicle spent in workshops. The stays must be sorted by start
+// time.
 func Total(stays []Stay, from, to, now time.Time) (total time.Duration) {
 	for _, s := range stays {
 		start, end := s.From, s.End(now)
@@ -124,7 +125,8 @@ func orderStays(workshop []judge.Entry, readings []judge.Reading) (stays []Stay)
 
 func (s Stay) endedAt(end time.Time) Stay { return Stay{Workshop: s.Workshop, From: s.From, To: end} }
 
-// drivenSince reports whether the vehicle has covered more than a test drive since its last reading before a time.
+// drivenSince reports whether the vehicle has travelled further than a test drive. The distance is measured from the
+// last reading before the given time.
 func drivenSince(readings []judge.Reading, since time.Time) bool {
 	var before *judge.Reading
 	for i, r := range readings {
@@ -139,7 +141,8 @@ func drivenSince(readings []judge.Reading, since time.Time) bool {
 	return false
 }
 
-// checkIn returns a stay if the latest reading taken by a person is an arrival that no visit or order accounts for.
+// checkIn returns a CheckedIn stay if the latest reading was taken on arrival at a workshop and belongs to no visit
+// or order. It ignores telematics readings.
 func checkIn(entries []judge.Entry, readings []judge.Reading) (stay Stay, ok bool) {
 	var arrival judge.Reading
 	for _, r := range readings {

@@ -34,8 +34,8 @@ type Document struct {
 
 type pdfWriter struct {
 	*fpdf.Fpdf
-	width  float64 // between the margins
-	bottom float64 // lowest position of content
+	width  float64 // page width between the margins
+	bottom float64 // y coordinate below which no content is placed
 }
 
 // PDF lays a document out on numbered A4 pages. Cells wrap, and each page repeats its table's header.
@@ -78,7 +78,7 @@ func newPDFWriter(landscape bool) pdfWriter {
 	return pdfWriter{Fpdf: pdf, width: width - 2*margin, bottom: height - margin}
 }
 
-// printable replaces the characters that the library cannot measure.
+// printable replaces characters whose width the PDF library cannot measure.
 func printable(text string) string {
 	return strings.Map(func(r rune) rune {
 		switch {
@@ -124,7 +124,8 @@ func (w pdfWriter) table(t Table) {
 	}
 }
 
-// columns shares out the page's width. If the content is too wide, only the widest columns are narrowed.
+// columns divides the page width among the columns. If the content is too wide, only the widest columns are
+// narrowed.
 func (w pdfWriter) columns(t Table) []pdfColumn {
 	w.SetFont(fontFamily, "B", bodySize)
 	columns := make([]pdfColumn, len(t.Columns))

@@ -35,10 +35,10 @@ const (
 // Cell is a typed value. The zero value is an empty cell.
 type Cell struct {
 	kind  kind
-	value string // in the form that CSV files use
+	value string // formatted as in a CSV file
 }
 
-// Text returns a cell that is never interpreted.
+// Text returns a text cell, which is never interpreted as a number or formula.
 func Text(value string) Cell { return Cell{text, value} }
 
 // Int returns a whole number.
@@ -61,7 +61,8 @@ func Date(t time.Time) Cell {
 	return Day(t.Format(time.DateOnly))
 }
 
-// Day returns a date given as YYYY-MM-DD. Anything else, and any date too early for spreadsheets, remains text.
+// Day returns a date cell for a string in the form YYYY-MM-DD. It returns a text cell if the string has another form
+// or the date is too early for spreadsheets.
 func Day(day string) Cell {
 	if t, err := time.Parse(time.DateOnly, day); err != nil || t.Year() <= 1900 {
 		return Text(day)

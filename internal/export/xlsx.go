@@ -123,7 +123,8 @@ func (t Table) characterWidth(column int) float64 {
 	return float64(min(width+padding, limit))
 }
 
-// convert relies on the constructors of Cell, which only produce values that parse.
+// convert turns a Cell into a workbook cell. Parsing cannot fail, because the Cell constructors produce only valid
+// values.
 func (b *workbook) convert(cell Cell) excelize.Cell {
 	switch {
 	case cell.value == "":

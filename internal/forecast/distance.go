@@ -26,13 +26,14 @@ type Range[T any] struct {
 	Low, Likely, High T
 }
 
-// Pace is a vehicle's average use between two readings.
+// Pace is the average rate at which a vehicle covered distance between two readings.
 type Pace struct {
 	From, To Reading
 }
 
-// MeasurePace measures the pace from the latest reading back to the one nearest to a year earlier. The readings must
-// be in chronological order. It needs an increase over at least 90 days that ended within the last two years.
+// MeasurePace measures the pace over roughly the year before the latest reading. The readings must be in
+// chronological order. It reports false unless the distance increased over a period of at least 90 days and the
+// latest reading is at most two years old.
 func MeasurePace(readings []Reading, asOf time.Time) (pace Pace, ok bool) {
 	for len(readings) > 0 && readings[len(readings)-1].At.After(asOf) {
 		readings = readings[:len(readings)-1]

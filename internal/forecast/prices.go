@@ -10,17 +10,18 @@ import (
 )
 
 const (
-	minListings = 20 // per model
+	minListings = 20 // listings needed to value a vehicle model
 	minPerFuel  = 3
 
-	// How far a vehicle may lie outside the listings of its model.
+	// A vehicle is valued only if its year and mileage are within these margins of the range that the listings
+	// cover.
 	yearMargin = 1.0
 	kmMargin   = 20_000.0
 )
 
 // Specification describes a vehicle for valuation.
 type Specification struct {
-	Year float64 // of first registration; subtract the age of the price file to value a vehicle at a later date
+	Year float64 // year of first registration; if the price file is n years old, subtract n
 	KM   float64
 	Fuel string // lower case, such as "diesel"; empty if unknown
 
@@ -44,10 +45,10 @@ type PriceModel struct {
 	MinYear  float64        `json:"min_year"`
 	MaxYear  float64        `json:"max_year"`
 	MaxKM    float64        `json:"max_km"`
-	Fuels    map[string]int `json:"fuels"` // number of listings
+	Fuels    map[string]int `json:"fuels"` // number of listings for each fuel type
 
-	// Fits holds one regression per level of detail, because the log specifies neither engine size nor gearbox, and
-	// not always the fuel. A level with too few listings is nil.
+	// Fits holds one regression for each level of detail. Several levels are needed because the log never records
+	// engine size or gearbox, and may omit the fuel. An element is nil if its level has too few listings.
 	Fits [levels]*regression `json:"fits"`
 }
 
@@ -82,7 +83,8 @@ func ModelKey(brand, model string) string {
 	return cmp.Or(makeAliases[fold(brand)], fold(brand)) + "/" + fold(model)
 }
 
-// FitPrices fits every model that has at least 20 listings. The result is indexed by ModelKey.
+// FitPrices builds a PriceModel for every vehicle model with at least 20 listings. The result is indexed by
+// ModelKey.
 func FitPrices(listings []Listing) map[string]*PriceModel {
 	byModel := map[string][]Listing{}
 	for _, l := range listings {

@@ -16,7 +16,7 @@ const (
 	minObservation = year
 	maxSilence     = 18 * 30 * day // after this long without a record, a vehicle may be out of use or serviced elsewhere
 	minVehicles    = 20
-	minRepairs     = 10 // of one kind, in the whole fleet
+	minRepairs     = 10 // repairs of one kind that a fleet needs for a forecast
 
 	// Limits of the gamma prior's shape. A large shape means that the fleet's vehicles are alike.
 	minShape, maxShape = 0.3, 20.0
@@ -30,8 +30,8 @@ type Event struct {
 
 // Experience summarises one vehicle's repairs up to a date, giving more weight to recent ones.
 type Experience struct {
-	exposure float64 // weighted years of observation
-	tallies  []tally // one per kind; a vehicle has so few that a slice is faster than a map
+	exposure float64 // years of observation, with recent years weighted more
+	tallies  []tally // one per kind of repair; with so few kinds, a slice is faster than a map
 }
 
 type tally struct {
@@ -41,8 +41,8 @@ type tally struct {
 	last     time.Time
 }
 
-// Observe summarises events, which must be in chronological order. It needs a first record that is at least a year
-// old, and a latest one from about the last 18 months.
+// Observe summarises events, which must be in chronological order. It reports false if the first event is less than
+// a year old, or if the latest is more than about 18 months old.
 func Observe(events []Event, asOf time.Time) (e Experience, ok bool) {
 	for len(events) > 0 && events[len(events)-1].At.After(asOf) {
 		events = events[:len(events)-1]
@@ -83,7 +83,8 @@ func (e Experience) tally(kind string) tally {
 // Repairs returns the number of repairs of one kind.
 func (e Experience) Repairs(kind string) int { return e.tally(kind).count }
 
-// RepairRate is the gamma distribution of the yearly rate of one kind of repair across a fleet.
+// RepairRate describes how often a fleet's vehicles need one kind of repair. It models the yearly rate as a gamma
+// distribution.
 type RepairRate struct {
 	Kind     string
 	Vehicles int
@@ -133,7 +134,8 @@ func (m *moments) add(t tally, exposure float64) {
 	m.timesExposure += t.weighted * exposure
 }
 
-// fit attributes to differences between vehicles the variance that chance does not explain.
+// fit estimates the parameters of the gamma distribution. Any variance beyond Poisson noise is attributed to
+// differences between vehicles.
 func (m *moments) fit(exposure, squaredExposure float64) (mean, shape float64) {
 	mean = m.sum / exposure
 	scale := mean * mean * squaredExposure

@@ -6,7 +6,7 @@ import (
 )
 
 const (
-	penalty  = 0.3 // on every weight except the intercept
+	penalty  = 0.3 // ridge penalty, applied to every weight except the intercept
 	coverage = 0.8
 )
 
@@ -33,7 +33,7 @@ func fitRidge(rows [][]float64, targets []float64) *regression {
 	invert(matrix)
 	weights := multiply(matrix, moments)
 
-	// Errors on the fitted rows are too small, so each is scaled to what it would be had the row been left out.
+	// Residuals on the training rows underestimate the real error, so convert them to leave-one-out errors.
 	misses := make([]float64, len(rows))
 	for n, row := range rows {
 		leverage := dot(row, multiply(matrix, row))
@@ -43,7 +43,8 @@ func fitRidge(rows [][]float64, targets []float64) *regression {
 	return &regression{Weights: weights, Spread: misses[int(coverage*float64(len(misses)))]}
 }
 
-// invert inverts a positive definite matrix in place by Gauss-Jordan elimination, which then needs no pivoting.
+// invert inverts a matrix in place by Gauss-Jordan elimination. The matrix must be positive definite, so no pivoting
+// is needed.
 func invert(matrix [][]float64) {
 	for k, pivotRow := range matrix {
 		pivot := pivotRow[k]

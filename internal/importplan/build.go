@@ -38,13 +38,15 @@ type Config struct {
 	Now     func() time.Time
 	Confirm []string // checks that the user overrides; see Confirms
 
-	// Directory is where the attachments that rows name are stored. If it is empty, such rows are rejected.
+	// Directory contains the attachment files. If Directory is "", rows that refer to an attachment are rejected.
 	Directory string
-	// Advise is the number of new readings for which to request the node's advisory warnings, such as late entry.
+	// Advise limits how many new readings are sent to the node to obtain advisory warnings, for example about late
+	// entry.
 	Advise int
-	// Openings returns the locally stored openings of a vehicle. Costs not found there are requested from Log.
+	// Openings returns the locally stored openings (values and salts) of a vehicle's commitments. Costs that are not
+	// stored locally are requested from Log.
 	Openings func(record.VIN) ([]record.Opening, error)
-	// Predecessors lists, for a vehicle, the other vehicles that had its label in earlier imports.
+	// Predecessors maps each vehicle to the other vehicles that had the same label in earlier imports.
 	Predecessors map[record.VIN][]Predecessor
 }
 
@@ -56,11 +58,11 @@ type Predecessor struct {
 
 // Checks that Config.Confirm can override.
 const (
-	confirmSameTime   = "same_time"   // different readings at one time are all correct
+	confirmSameTime   = "same_time"   // accept different readings that have the same time
 	confirmSameOrder  = "same_order"  // the work is additional to the logged order with the same number
 	confirmMoved      = "moved"       // the rows belong to the vehicle that has the label now
 	confirmDate       = "date"        // a date that looks like a placeholder is real
-	confirmKeepLogged = "keep_logged" // changed rows are skipped, and the logged values stay
+	confirmKeepLogged = "keep_logged" // skip rows that differ from their logged records
 )
 
 // Confirms reports whether a word belongs in Config.Confirm. Other words belong in importer.Options.Confirm.
@@ -96,7 +98,7 @@ func Build(ctx context.Context, rows *importer.Reader, c Config) (*Plan, error) 
 			return nil, err
 		}
 	}
-	p.sortByLine() // splitting partly logged orders has appended entries
+	p.sortByLine() // restore file order, because splitOrder appends entries
 	for e := range p.Entries(0) {
 		p.Counts[e.Status] += len(e.Lines)
 	}
@@ -126,7 +128,7 @@ func (b *builder) read(ctx context.Context, rows *importer.Reader) error {
 			}
 		}
 		if _, known := numbers[e.Draft.VIN]; !known {
-			vin := record.VIN(strings.Clone(string(e.Draft.VIN))) // do not retain the whole line
+			vin := record.VIN(strings.Clone(string(e.Draft.VIN))) // copy, so that the rest of the line can be freed
 			numbers[vin], p.vehicles = int32(len(p.vehicles)), append(p.vehicles, vin)
 		}
 		p.add(e, numbers[e.Draft.VIN])

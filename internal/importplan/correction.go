@@ -15,8 +15,8 @@ func (e *Entry) Correctable() bool {
 	return e.Status == Changed && e.Logged.Unit != "" && e.Draft.Unit != ""
 }
 
-// Correction returns the unsigned text of a request to correct the logged reading of a correctable entry. The
-// request is dated in zone.
+// Correction drafts a request to correct the logged reading that e contradicts, and returns its unsigned text. The
+// entry must be Correctable. The request's date is in the given time zone.
 func (p *Plan) Correction(e Entry, zone *time.Location) (string, error) {
 	logged, d, now := e.Logged, e.Draft, p.config.Now()
 	claim, field := jcs.Make(), "unit"

@@ -17,16 +17,16 @@ import (
 type history struct {
 	vin       record.VIN
 	shared    bool  // other members may have records of the vehicle too
-	hasCases  bool  // a correction or dispute may have changed how the readings count
-	shareUsed int64 // bytes used of the member's share of a long history
+	hasCases  bool  // a correction or dispute may affect how the readings are judged
+	shareUsed int64 // bytes that the member has used of its quota for this history
 
 	entries  []judge.Entry
-	readings map[string]*reading // by record ID and by leaf hash
+	readings map[string]*reading // each reading is indexed by both record ID and leaf hash
 	byDay    map[int64][]*reading
-	byValue  map[int64]*reading   // the last logged reading with each value
-	visits   map[string][]*visit  // by normalised order number
+	byValue  map[int64]*reading   // maps a mileage to the last reading logged with it
+	visits   map[string][]*visit  // keyed by normalised order number
 	visitIDs map[string]bool      // record IDs of the visits
-	claims   map[string]jcs.Value // the values that requested corrections claim, by leaf hash of their target
+	claims   map[string]jcs.Value // maps a record's leaf hash to the values that a correction proposes for it
 }
 
 // reading is an odometer reading on the log.
@@ -75,7 +75,8 @@ func (h *history) add(own client.OwnRecord, member string) error {
 	return nil
 }
 
-// around returns the readings within a day of a moment, which covers any difference in time zone.
+// around returns the readings from the given day and the two adjacent days, to allow for any difference in time
+// zone.
 func (h *history) around(at moment) []*reading {
 	day := at.day()
 	return slices.Concat(h.byDay[day], h.byDay[day-1], h.byDay[day+1])

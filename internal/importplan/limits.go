@@ -18,15 +18,15 @@ import (
 // Limits that nodes enforce. They are repeated here so that clients do not link the server; a test compares them.
 const (
 	maxAhead   = 10 * time.Minute // how far an event time may be ahead of the clock
-	shareFrom  = 256              // history length from which each author has a quota, its share
-	shareBurst = 1 << 20          // size of that share in bytes; telematics may use half
-	shareEach  = 200              // bytes counted for each record in addition to its size
+	shareFrom  = 256              // once a history has this many records, each author has a quota (share)
+	shareBurst = 1 << 20          // size of the quota in bytes; telematics records may use half of it
+	shareEach  = 200              // overhead in bytes that each record adds to the quota used
 )
 
 // share tracks how much more the member may add to a history.
 type share struct {
-	free int   // records that can be added before the share applies
-	used int64 // bytes
+	free int   // number of records that can be added before the quota applies
+	used int64 // bytes of the quota already used
 }
 
 func newShare(h *history) share {
@@ -36,7 +36,7 @@ func newShare(h *history) share {
 	return share{free: shareFrom - len(h.entries), used: h.shareUsed}
 }
 
-// checkSize rejects an entry whose records are too large, or do not fit in the member's share of the history.
+// checkSize rejects an entry if its records are too large or would exceed the member's quota for the history.
 func (v *vehiclePlanner) checkSize(e *Entry) {
 	const attachmentBytes = 200 // upper bound for one attachment in a record
 	var drafts []record.Draft
@@ -84,7 +84,7 @@ var (
 type sizer struct{ overhead int }
 
 func (s *sizer) of(d record.Draft, c *Config) int {
-	const typicalOverhead = 470 // used when there is no key
+	const typicalOverhead = 470 // estimate in bytes, used if there is no key to sign a sample
 	variable := len(d.Body.Bytes()) + len(d.EventTime) + len(d.Precision) + len(d.Subjects[0]) + len(d.Type)
 	if s.overhead == 0 {
 		s.overhead = typicalOverhead
@@ -118,7 +118,7 @@ func (v *vehiclePlanner) checkAttachments(e *Entry) {
 	}
 }
 
-// AttachmentPath returns the path of a readable file that a row names, in or below directory.
+// AttachmentPath resolves the name of an attachment to a path. The file must be readable and inside directory.
 func AttachmentPath(directory, name string) (string, error) {
 	path := filepath.FromSlash(strings.ReplaceAll(name, `\`, "/"))
 	if directory == "" || !filepath.IsLocal(path) {

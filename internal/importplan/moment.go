@@ -29,8 +29,8 @@ func (m moment) day() int64 { return m.wallClock() / secondsPerDay }
 // dateOnly reports whether the time of day is unknown. Exports write such dates with the time 0:00.
 func (m moment) dateOnly() bool { return m.wallClock()%secondsPerDay == 0 }
 
-// matches reports whether two moments can be the same one, after a spreadsheet has dropped the seconds or the time
-// of day, or after an import with a different time zone.
+// matches reports whether two moments may refer to the same event. It allows for a spreadsheet having dropped the
+// seconds or the time of day, and for an earlier import having used a different time zone.
 func (m moment) matches(other moment) bool {
 	if (m.dateOnly() || other.dateOnly()) && m.day() == other.day() {
 		return true
@@ -61,6 +61,6 @@ func isPlaceholder(eventTime string, implausible bool) bool {
 	case "1990-01-01", "1999-11-30", "1999-12-30", "1999-12-31", "2000-01-01", "2000-12-31", "2001-01-01":
 		return implausible
 	default:
-		return date < "1906" // includes a year that a spreadsheet has read as a number of days
+		return date < "1906" // also catches a year such as 2024 that a spreadsheet misread as a day number
 	}
 }

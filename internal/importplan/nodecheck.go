@@ -18,13 +18,14 @@ var verdictWarnings = []string{judge.WarnDrop, judge.WarnRate, judge.WarnRateImp
 // nodeCheck is a new reading that the node will check.
 type nodeCheck struct {
 	plannedReading
-	decisive bool // the response may change the entry's status; otherwise it only adds notes
+	decisive bool // if true, the response can change the entry's status; if false, it only adds notes
 }
 
 // canCheck reports whether the node can check records. It checks only signed ones.
 func (b *builder) canCheck() bool { return b.Log != nil && b.Author.Key != nil }
 
-// queueChecks queues the readings of one vehicle, in one request if possible so that the node sees them together.
+// queueChecks queues one vehicle's readings for the node to check. They share a request if possible, so that the
+// node can compare them with each other.
 func (b *builder) queueChecks(ctx context.Context, readings []plannedReading, decisive bool) error {
 	if !b.canCheck() || !decisive && b.Advise <= 0 {
 		return nil
@@ -99,14 +100,14 @@ func (b *builder) check(ctx context.Context, notes [][]byte) (results []client.C
 	return results, err
 }
 
-// checkAuthority has the node check the first new entry, and rejects every entry if the author may not write it. A
-// device's key may be bound to one vehicle, so the checks continue until the node has accepted two vehicles.
+// checkAuthority asks the node whether the author may write the first new entry. If not, it rejects every entry. A
+// device's key may be restricted to one vehicle, so checking continues until the node has accepted two vehicles.
 func (b *builder) checkAuthority(ctx context.Context) error {
 	if !b.canCheck() {
 		return nil
 	}
 	var general Reason              // a refusal that applies to every vehicle
-	byVehicle := map[int32]Reason{} // empty for an accepted vehicle
+	byVehicle := map[int32]Reason{} // refusal for each checked vehicle; the zero Reason means accepted
 	for i, accepted := 0, 0; i < len(b.plan.entries) && accepted < 2; i++ {
 		packed := b.plan.entries[i]
 		if !packed.status().Signs() {

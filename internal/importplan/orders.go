@@ -32,7 +32,7 @@ type visit struct {
 
 // loggedLine is a line of a visit.
 type loggedLine struct {
-	importer.Line // ID is set only for the first line; Cost is set once the commitment has been opened
+	importer.Line // only a visit's first line has an ID; openCosts fills in Cost
 	visit         *visit
 	commitment    string
 	matched       bool // a row of the file corresponds to this line
@@ -64,14 +64,14 @@ func normaliseNumber(s string) string {
 	return strings.ToUpper(s)
 }
 
-// sameWork reports whether a line of the file describes the same work.
+// sameWork reports whether a line of the file describes the same work as l.
 func (l *loggedLine) sameWork(line importer.Line) bool {
 	return l.WorkType == line.WorkType && normaliseNumber(l.OpCode) == normaliseNumber(line.OpCode) &&
 		normaliseNumber(l.PartNo) == normaliseNumber(line.PartNo)
 }
 
-// difference describes the first value in which a line of the file differs, or returns "". A value that only one
-// side has is not a difference, because mappings are often completed later.
+// difference describes the first difference between l and a line of the file, or returns "". It ignores a value that
+// is missing on either side, because users often map more columns in later imports.
 func (l *loggedLine) difference(line importer.Line, serviceType string) string {
 	hours := func(hundredths int64) string {
 		if hundredths < 0 {
@@ -92,8 +92,8 @@ func (l *loggedLine) difference(line importer.Line, serviceType string) string {
 	return ""
 }
 
-// compareOrder compares a work order with the logged visits of the same number. If only some lines are logged, it
-// moves those to an entry of their own and leaves the others in e, to become a further visit.
+// compareOrder compares a work order with the logged visits that have the same order number. If only some lines are
+// logged, it moves them to a separate entry. The remaining lines stay in e and become an additional visit.
 func (v *vehiclePlanner) compareOrder(ctx context.Context, index int, e *Entry) error {
 	o := e.Draft.Order
 	completed := momentOf(o.EventTime)
@@ -195,7 +195,7 @@ func (v *vehiclePlanner) compareLine(e *Entry, line importer.Line, logged *logge
 	return false
 }
 
-// splitOrder moves the present lines of e to a new entry.
+// splitOrder moves the lines of e that are already logged to a new entry.
 func (v *vehiclePlanner) splitOrder(index int, e *Entry, present, added []int) {
 	lines := e.Draft.Order.Lines()
 	part := func(indexes []int) Entry {
@@ -213,7 +213,8 @@ func (v *vehiclePlanner) splitOrder(index int, e *Entry, present, added []int) {
 	logged.setPresent()
 	v.plan.add(logged, v.plan.entries[index].vehicle)
 	*e = part(added)
-	// A new line that was inserted above a similar logged line gets the logged line's ID, so find an unused ID.
+	// If a new line was inserted above a similar logged line, it has received that line's ID. Give the visit an ID
+	// that is not yet on the log.
 	for _, line := range lines {
 		if v.visitIDs[e.Draft.Order.ID] {
 			e.Draft.Order.ID = line.ID
@@ -221,7 +222,7 @@ func (v *vehiclePlanner) splitOrder(index int, e *Entry, present, added []int) {
 	}
 }
 
-// checkOrderNumber finds an order whose number is already in use with a different completion time.
+// checkOrderNumber flags an order if its number is already in use with a different completion time.
 func (v *vehiclePlanner) checkOrderNumber(e *Entry, completed moment) {
 	if v.confirmed(confirmSameOrder) {
 		return
@@ -269,7 +270,7 @@ func (v *vehiclePlanner) openCosts(ctx context.Context, o *importer.Order, logge
 	return nil
 }
 
-// localCosts returns the locally stored amounts of a vehicle, by commitment.
+// localCosts returns a map from each of a vehicle's cost commitments to its locally stored amount.
 func (c *Config) localCosts(vin record.VIN) (map[string]string, error) {
 	costs := map[string]string{}
 	if c.Openings == nil {

@@ -45,7 +45,7 @@ func (p *Plan) update(i int, change func(*Entry)) {
 	p.store(i, e)
 }
 
-// dictionary numbers the strings that repeat from row to row.
+// dictionary assigns a number to each string that repeats from row to row.
 type dictionary struct {
 	numbers map[string]int
 	words   []string
@@ -53,7 +53,8 @@ type dictionary struct {
 
 const maxDictionaryWords = 1 << 17
 
-// number returns the number of a word, from 1. It returns 0 if the dictionary is nil or has no space for it.
+// number returns the 1-based index of a word, adding the word if necessary. It returns 0 if the dictionary is nil or
+// too full to add the word.
 func (d *dictionary) number(word string) int {
 	if d == nil || word == "" {
 		return 0
@@ -139,7 +140,7 @@ func (c *codec) integer(n *int64) {
 	*n, c.data = value, c.data[size:]
 }
 
-// number encodes n, or decodes and returns the number that was encoded in its place.
+// number writes n when encoding. When decoding, it ignores n and returns the stored number.
 func (c *codec) number(n int) int {
 	wide := int64(n)
 	c.integer(&wide)
@@ -164,7 +165,8 @@ func (c *codec) bytes(s *string, length int) {
 	}
 }
 
-// words handles strings that are likely to repeat. A negative length is a number in the dictionary.
+// words encodes or decodes strings that are likely to repeat. For a string in the dictionary, the length field holds
+// the negated dictionary index.
 func (c *codec) words(words ...*string) {
 	for _, word := range words {
 		n := len(*word)
@@ -179,7 +181,7 @@ func (c *codec) words(words ...*string) {
 	}
 }
 
-// times handles RFC 3339 times as three words: date, hour and minute, and the rest.
+// times encodes or decodes each RFC 3339 time as three dictionary words: the date, hh:mm and the remainder.
 func (c *codec) times(times ...*string) {
 	for _, t := range times {
 		if !c.present(*t != "") {

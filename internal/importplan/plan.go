@@ -51,13 +51,14 @@ func ReasonOf(err error) Reason {
 
 // Entry is the plan for one row, or for the rows of one work order.
 type Entry struct {
-	Lines  []int // line of each row; for a work order, in the order of Draft.Order.Lines
+	Lines  []int // line number of each row; for a work order, parallel to Draft.Order.Lines
 	Status Status
 	Reason Reason         // empty for New
 	Notes  []Reason       // remarks that do not affect Status; those with a Code are warnings
 	Draft  importer.Draft // zero if the row could not be read
 
-	// Logged is the reading on the log that a new work order refers to, or that a changed mileage contradicts.
+	// Logged is a related reading that is already on the log. For a new work order, it is the reading that the order
+	// refers to. For a row whose mileage has changed, it is the original reading.
 	Logged LoggedReading
 }
 
@@ -112,8 +113,8 @@ type Plan struct {
 // Vehicles returns the number of different vehicles in the readable rows.
 func (p *Plan) Vehicles() int { return len(p.vehicles) - 1 }
 
-// Entries yields, in file order, the entries that start after a line and have one of the statuses. Without
-// statuses it yields all. To page through a plan, pass the first line of the last entry shown.
+// Entries yields the entries that start after afterLine, in file order. If statuses are given, it yields only
+// entries with one of them. To fetch the next page, pass the first line number of the last entry shown.
 func (p *Plan) Entries(afterLine int, statuses ...Status) iter.Seq[Entry] {
 	var wanted [len(Counts{})]bool
 	for _, s := range statuses {
@@ -129,7 +130,7 @@ func (p *Plan) Entries(afterLine int, statuses ...Status) iter.Seq[Entry] {
 	}
 }
 
-// Digest identifies the decisions and values of a plan. It ignores wording and advisory notes.
+// Digest returns a hash of the plan's decisions and values. It ignores wording and advisory notes.
 func (p *Plan) Digest() string {
 	h := sha256.New()
 	for e := range p.Entries(0) {

@@ -11,7 +11,7 @@ import (
 // maxDailyDistance is the greatest plausible difference between two readings on one day, in their unit.
 const maxDailyDistance = 2000
 
-// CodeThinned is the reason code of a telematics reading that is skipped because its day already has one.
+// CodeThinned is the reason code for skipping a telematics reading when the vehicle already has one for that day.
 const CodeThinned = "thinned"
 
 const hintBothRight = "if both are correct, add --confirm " + confirmSameTime
@@ -82,7 +82,7 @@ func (h *history) correctedTo(r *reading, d importer.Draft) bool {
 	return requested && value == d.Value && cmp.Or(claim.Get("unit").Str, r.Unit) == d.Unit
 }
 
-// checkDates rejects future dates, which a node refuses, and placeholder dates, which it would accept.
+// checkDates rejects future dates and placeholder dates. A node would refuse only the future dates.
 func (v *vehiclePlanner) checkDates(e *Entry) {
 	d := e.Draft
 	times := []string{d.EventTime}
@@ -100,7 +100,7 @@ func (v *vehiclePlanner) checkDates(e *Entry) {
 	}
 }
 
-// checkMoved finds a reading that is on the log for the vehicle that had the same label before.
+// checkMoved flags a reading that is already logged for another vehicle, which previously had this vehicle's label.
 func (v *vehiclePlanner) checkMoved(e *Entry) {
 	if e.Logged.Hash != "" || v.confirmed(confirmMoved) {
 		return
@@ -115,7 +115,7 @@ func (v *vehiclePlanner) checkMoved(e *Entry) {
 	}
 }
 
-// checkAgainstLog finds a reading whose mileage or date has changed since it was logged.
+// checkAgainstLog flags a reading whose mileage or date has changed since it was logged.
 func (v *vehiclePlanner) checkAgainstLog(e *Entry) {
 	d, at := e.Draft, momentOf(e.Draft.EventTime)
 	if e.Logged.Hash != "" || d.Unit == "" || v.confirmed(confirmSameTime) {
@@ -143,7 +143,8 @@ func (v *vehiclePlanner) checkAgainstLog(e *Entry) {
 	}
 }
 
-// allowsSecond reports whether a draft is plausibly a further reading on the day of r rather than an edit of r.
+// allowsSecond reports whether a draft could be a second reading on the same day as r, rather than an edited copy of
+// r.
 func (r *reading) allowsSecond(d importer.Draft, at moment) bool {
 	if isTelematics(d) && r.source == d.Source && !r.at.Equal(at.Time) {
 		return true
@@ -160,8 +161,8 @@ func (e *Entry) setChangedMileage(r *reading) {
 	e.Logged = r.LoggedReading
 }
 
-// checkRepeated skips readings that add nothing. Identical rows without a time of day can be separate events, such
-// as a failed inspection and its retest.
+// checkRepeated skips redundant readings. It allows for identical rows without a time of day being separate events,
+// such as a failed inspection and its retest.
 func (v *vehiclePlanner) checkRepeated(e *Entry) {
 	d, at := e.Draft, momentOf(e.Draft.EventTime)
 	switch first := v.plannedLines[keyOf(d)]; {

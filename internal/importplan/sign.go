@@ -30,10 +30,10 @@ type Journal interface {
 type Signer struct {
 	plan     *Plan
 	journal  Journal
-	readings map[string]string // leaf hashes of the shared readings that are signed already, by record ID
+	readings map[string]string // maps the record ID of each signed shared reading to its leaf hash
 }
 
-// NewSigner returns a Signer. It reuses a note from journal, which may be nil, if the note matches the plan.
+// NewSigner returns a Signer that reuses signed notes from journal when they match the plan. The journal may be nil.
 func (p *Plan) NewSigner(journal Journal) *Signer {
 	return &Signer{plan: p, journal: journal, readings: map[string]string{}}
 }
@@ -147,7 +147,8 @@ func (s *Signer) sameVisit(r *record.Record, d importer.Draft, reading string) (
 	return sameContent(r, d.Visit(reading, commitments)), nil
 }
 
-// signWithFiles attaches files by their salted digests, without location metadata, and signs the record.
+// signWithFiles adds the salted digests of the files to the record and signs it. Location metadata is removed before
+// the files are hashed.
 func (s *Signer) signWithFiles(d record.Draft, files []string, openings []record.Opening) (Signed, error) {
 	var attachments []record.Attachment
 	for _, name := range files {

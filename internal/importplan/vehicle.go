@@ -8,26 +8,26 @@ import (
 	"github.com/milepost-log/milepost/record/importer"
 )
 
-// vehiclePlanner decides the rows of one vehicle.
+// vehiclePlanner decides the status of each row for one vehicle.
 type vehiclePlanner struct {
 	*builder
 	*history
 
-	// Results of a first look at all rows of the vehicle.
-	spreads     map[int64]spread    // by Unix time; telematics rows are left out
+	// The survey method fills in these fields during a first pass over the vehicle's rows.
+	spreads     map[int64]spread    // range of mileages at each Unix time, excluding telematics rows
 	completions map[string][]moment // completion times by order number
 	overlaps    bool                // the file repeats at least one logged reading
 	lowest      int64               // lowest mileage, in metres
 
 	share          share
 	telematicsDays map[int64]bool
-	plannedLines   map[readingKey]int // line of each new reading
+	plannedLines   map[readingKey]int // maps each new reading to its line number in the file
 	planned        []plannedReading   // the new readings, in file order
-	costs          map[string]string  // logged amounts by commitment; nil until needed
+	costs          map[string]string  // maps each logged cost commitment to its amount; nil until needed
 	costsFetched   bool               // the node has been asked for amounts
 }
 
-// readingKey is equal for rows that describe the same reading.
+// readingKey identifies a reading. Rows that describe the same reading have equal keys.
 type readingKey struct {
 	time, unit, result, purpose string
 	value                       int64
@@ -35,13 +35,13 @@ type readingKey struct {
 
 func keyOf(d importer.Draft) readingKey {
 	if d.Order != nil {
-		d.Purpose = "" // as in the record ID, which work orders share
+		d.Purpose = "" // work orders share a reading regardless of purpose, which its record ID also ignores
 	}
 	return readingKey{d.EventTime, d.Unit, d.Result, d.Purpose, d.Value}
 }
 
 type plannedReading struct {
-	index int // into Plan.entries
+	index int // index into Plan.entries
 	draft importer.Draft
 }
 
@@ -72,8 +72,8 @@ func (b *builder) planVehicle(ctx context.Context, h *history, rows []int) error
 	return v.checkVerdict(ctx)
 }
 
-// planEntry applies the checks in order, until one of them decides that the entry is not signed. Recognising a
-// logged row comes first, so that a row which a previous version accepted is never reported as rejected here.
+// planEntry applies the checks in order and stops when one rules out signing the entry. It first checks whether the
+// row is already logged, so that rows imported by a previous version are never reported as rejected.
 func (v *vehiclePlanner) planEntry(ctx context.Context, index int, e *Entry) error {
 	logged := v.findReading(e.Draft)
 	switch {

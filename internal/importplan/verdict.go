@@ -21,9 +21,10 @@ var defaultParams = judge.ParamsOf(nil)
 
 const hintVerdict = "check the mileage, unit, date and vehicle: a record on the log cannot be removed"
 
-// checkVerdict marks the new readings that would worsen the vehicle's verdict. If the member's own records are the
-// whole history, they are judged here. Otherwise the node judges, because the member may have no right to read the
-// rest. The node sees one request at a time, so a longer series is also judged here.
+// checkVerdict marks the new readings that would worsen the vehicle's verdict. If the member wrote the whole
+// history, the readings are judged locally. Otherwise the node judges them, because the member may not be allowed to
+// read the other records. The node cannot compare readings across requests, so a series that needs several requests
+// is also judged locally.
 func (v *vehiclePlanner) checkVerdict(ctx context.Context) error {
 	if len(v.planned) == 0 {
 		return nil
@@ -68,8 +69,8 @@ func (v *vehiclePlanner) judgeLocally() {
 	}
 }
 
-// suspects returns the new readings to blame for a break: those that the judgement leaves out, or else those at
-// which the mileage falls or jumps.
+// suspects returns the new readings that cause a break in the mileage. It prefers readings that the judgement
+// excludes. If there are none, it returns the readings at which the mileage falls or jumps.
 func suspects(b judge.Break, planned map[string]int) []string {
 	onlyNew := func(hashes ...string) []string {
 		return slices.DeleteFunc(slices.Clone(hashes), func(hash string) bool {

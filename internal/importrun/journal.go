@@ -9,9 +9,9 @@ import (
 	"github.com/milepost-log/milepost/record/importer"
 )
 
-// journal adds revisions to an import journal. A row that is edited after it was signed, but before it reached the
-// log, is signed again under the same record ID. The file format allows each ID once, so a revision is stored under
-// a key that is derived from the key of the previous revision.
+// journal wraps an import journal so that it can store several revisions of a record. If a signed row is edited
+// before it reaches the log, it is signed again under the same record ID. The file format allows each ID only once,
+// so each revision's key is derived from the previous key.
 type journal struct {
 	file *importer.Journal
 	path string
@@ -22,7 +22,7 @@ func openJournal(path string, author importplan.Author) (*journal, error) {
 	return &journal{file, path}, err
 }
 
-// close removes an empty journal, so that a different member can import the file.
+// close closes the journal and deletes it if it is empty, so that a different member can import the file.
 func (j *journal) close() {
 	j.file.Close()
 	if j.file.Len() == 0 {

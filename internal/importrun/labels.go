@@ -15,11 +15,11 @@ import (
 	"github.com/milepost-log/milepost/record"
 )
 
-// labels remembers which vehicles each label referred to in a member's imports. After a registration plate moves to
-// another vehicle, old rows would otherwise be recorded for the wrong one. The file has one LABEL=VIN per line.
+// labels records which vehicles each label referred to in a member's imports. This prevents old rows from being
+// logged for the wrong vehicle after a registration plate is transferred. The file has one LABEL=VIN per line.
 type labels struct {
 	path    string
-	earlier map[string][]record.VIN // by labelKey
+	earlier map[string][]record.VIN // vehicles from earlier imports, keyed by labelKey
 	current map[string]record.VIN   // labels of this import
 }
 

@@ -14,8 +14,8 @@ import (
 
 // Limits that keep the report short however long the file is. The plan file lists every row.
 const (
-	maxGroups   = 20 // different reasons of one severity
-	maxExamples = 10 // line numbers for one reason
+	maxGroups   = 20 // distinct reasons printed for each severity
+	maxExamples = 10 // line numbers printed for each reason
 	maxVehicles = 5  // vehicles that are listed individually
 )
 
@@ -119,8 +119,8 @@ func (r *run) printCounts() {
 // reasonGroups collects reasons that differ only in names and numbers.
 type reasonGroups struct {
 	groups  []*reasonGroup
-	last    *reasonGroup // group of the previous reason, which the next one often repeats
-	omitted int          // reasons that did not fit in maxGroups
+	last    *reasonGroup // most recently used group, cached because reasons often repeat
+	omitted int          // number of reasons left out after maxGroups was reached
 }
 
 type reasonGroup struct {
@@ -147,7 +147,8 @@ func (g *reasonGroups) add(line int, reason importplan.Reason) {
 	}
 }
 
-// find returns the group for a reason, or nil if there are too many. Each code gets at least one group.
+// find returns the group for a reason, or nil if the limit on groups has been reached. A code that has no group yet
+// always gets one.
 func (g *reasonGroups) find(reason importplan.Reason) *reasonGroup {
 	pattern := reason.Code + details.ReplaceAllString(reason.Text, "#")
 	codeShown := false

@@ -27,10 +27,10 @@ const dryRunAdvice = 5000
 type Options struct {
 	Path     string                // the imported file
 	Reader   *importer.Reader      // reads the file at Path
-	Vehicles map[string]record.VIN // VINs by their labels in the file
+	Vehicles map[string]record.VIN // maps each vehicle label in the file to its VIN
 	Confirm  []string              // checks that the user overrides
 
-	JournalPath string // "" for Path + ".journal"
+	JournalPath string // defaults to Path + ".journal"
 	LabelsPath  string // file that stores the labels of earlier imports; may be ""
 	PlanPath    string // file to which the plan is written as CSV; may be ""
 
@@ -125,7 +125,8 @@ func (r *run) execute(ctx context.Context) error {
 	return nil
 }
 
-// isEmpty reports whether the file has no data. A day on which a device reported no mileage is not an error.
+// isEmpty reports whether the file should be rejected for having no data. A device export whose rows were all
+// skipped is accepted, because a device may report no mileage on some days.
 func (r *run) isEmpty() bool {
 	counts, mapping := r.plan.Counts, r.Reader.Mapping()
 	hasSource := mapping.Columns[importer.FieldSource] != "" || mapping.Constants[importer.FieldSource] != ""

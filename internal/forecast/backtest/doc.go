@@ -1,6 +1,7 @@
 // Package backtest measures the forecasts against known outcomes, using the same code as the desk.
 //
-// Repairs and distances are forecast on every 1 January and 1 July from earlier data alone. That includes the choice
-// of vehicles for repair forecasts, so a vehicle that is retired soon afterwards counts against the model. Price files
-// have no dates and are split at random. Withheld forecasts are counted, but not scored. Results are deterministic.
+// Repairs and distances are forecast for every 1 January and 1 July, using only data from before that date. The
+// vehicles for repair forecasts are also selected without hindsight, so a vehicle that is retired soon afterwards
+// lowers the model's score. Price files have no dates, so their rows are split at random into training and test
+// sets. Forecasts that the model withholds are counted, but not scored. Results are deterministic.
 package backtest

@@ -34,7 +34,8 @@ func auc(trials []trial) float64 {
 	return wins / (positives * negatives)
 }
 
-// brierSkill returns the reduction in squared error relative to the best constant forecast in hindsight.
+// brierSkill returns the relative reduction in squared error, compared with always forecasting the observed base
+// rate.
 func brierSkill(trials []trial) float64 {
 	var squares float64
 	for _, t := range trials {
@@ -44,8 +45,8 @@ func brierSkill(trials []trial) float64 {
 	return 1 - squares/float64(len(trials))/(rate*(1-rate))
 }
 
-// calibrationError returns the gap between forecast and observed frequency in ten bins of equal width, averaged with
-// each bin weighted by its number of trials.
+// calibrationError groups the trials by forecast probability into ten bins of equal width. It returns the mean gap
+// between the forecast and the observed frequency, weighting each bin by its number of trials.
 func calibrationError(trials []trial) (mean float64) {
 	var gaps [10]float64
 	for _, t := range trials {

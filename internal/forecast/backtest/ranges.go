@@ -13,7 +13,7 @@ import (
 type RangeScore struct {
 	Forecasts   int     `json:"forecasts"`
 	Withheld    int     `json:"withheld"`
-	MedianError float64 `json:"median_error"` // absolute, as a fraction of the actual value
+	MedianError float64 `json:"median_error"` // median absolute error, as a fraction of the actual value
 	Coverage    float64 `json:"coverage"`     // fraction of actual values within the range
 }
 
@@ -22,7 +22,7 @@ type rangeTally struct {
 	covered, withheld int
 }
 
-// add scores an estimate. The error is divided by actual minus base, or by 1 if that difference is smaller.
+// add scores an estimate. Its relative error is the absolute error divided by max(1, actual-base).
 func (t *rangeTally) add(estimate forecast.Range[float64], actual, base float64) {
 	t.errors = append(t.errors, math.Abs(estimate.Likely-actual)/max(1, actual-base))
 	if estimate.Low <= actual && actual <= estimate.High {
@@ -68,7 +68,7 @@ type PriceScore struct {
 	LogOnly    RangeScore `json:"log_only"` // without engine size and gearbox, which the log does not record
 }
 
-// Prices fits a random four fifths of the listings, and scores the valuations of the rest.
+// Prices trains the price models on a random 80% of the listings and tests them on the rest.
 func Prices(listings []forecast.Listing, seed uint64) (score PriceScore, err error) {
 	listings = slices.Clone(listings)
 	rand.New(rand.NewPCG(seed, 0)).Shuffle(len(listings), func(i, j int) {

@@ -24,11 +24,11 @@ type KindScore struct {
 // RepairScore is the accuracy of repair forecasts.
 type RepairScore struct {
 	Kinds            []KindScore `json:"kinds"`
-	Unscored         []string    `json:"unscored_kinds"` // too rare to forecast, or with only one outcome
+	Unscored         []string    `json:"unscored_kinds"` // kinds that are too rare, or whose outcome never varies
 	Withheld         int         `json:"withheld"`       // vehicles without a forecast, summed over the dates
 	MeanAUC          float64     `json:"mean_auc"`
 	MeanBrierSkill   float64     `json:"mean_brier_skill"`
-	CalibrationError float64     `json:"calibration_error"` // of all forecasts together
+	CalibrationError float64     `json:"calibration_error"` // calculated over all kinds together
 }
 
 // halfYears lists every 1 January and 1 July in a period, including its ends.
@@ -41,7 +41,8 @@ func halfYears(from, to time.Time) (dates []time.Time) {
 	return dates
 }
 
-// Repairs scores the forecasts from a date onwards, for as long as the data covers their horizon.
+// Repairs scores repair forecasts from the given date onwards. It stops when the forecast period would extend beyond
+// the end of the data.
 func Repairs(vehicles map[string][]forecast.Event, kinds []string, from time.Time) (RepairScore, error) {
 	var histories [][]forecast.Event
 	var end time.Time

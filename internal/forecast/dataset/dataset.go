@@ -54,7 +54,7 @@ func Odometers(in io.Reader) (map[string][]forecast.Reading, error) {
 	return vehicles, err
 }
 
-// Kind defines a kind of repair by phrases, one of which must occur in the description of a job type.
+// Kind is a category of repair. A job type belongs to it if the job type's description contains any of the phrases.
 type Kind struct {
 	Name    string
 	Phrases []string // compared as whole words, ignoring case

@@ -24,7 +24,7 @@ type row struct {
 	err    error
 }
 
-// eachRow calls visit for every row of the table that has the required columns.
+// eachRow finds the table that has the required columns and calls visit for each of its rows.
 func eachRow(in io.Reader, required []string, visit func(*row)) error {
 	file, err := table.Open(in)
 	if err != nil {
@@ -95,7 +95,8 @@ func (r *row) text(column string) string {
 	return cell
 }
 
-// number accepts a decimal point or comma. It rejects 12,500 and 12.500, which mean different things by country.
+// number parses a cell that may have a decimal point or comma. It rejects values such as 12,500 and 12.500, whose
+// meaning depends on the country.
 func (r *row) number(column string, low, high float64) float64 {
 	cell := strings.Replace(r.text(column), ",", ".", 1)
 	whole, fraction, _ := strings.Cut(cell, ".")
