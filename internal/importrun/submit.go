@@ -14,9 +14,9 @@ import (
 const (
 	smallBatch = 500
 	largeBatch = client.MaxNotes
-	fastRow    = time.Millisecond // batches are large while submitting takes less than this per row
+	fastRow    = time.Millisecond // use large batches while submission takes less than this per row
 
-	maxRequestBytes = 2 << 20 // notes grow when encoded as JSON, and a node accepts 8 MiB
+	maxRequestBytes = 2 << 20 // well below a node's 8 MiB limit, because JSON encoding enlarges notes
 )
 
 // submitter signs one batch while the previous one is in flight.
@@ -24,11 +24,12 @@ type submitter struct {
 	*run
 	batchSize   int
 	inFlight    *batch
-	done, total int          // rows
+	done, total int          // rows submitted so far, and rows in all
 	refusals    reasonGroups // refusals that the plan did not predict
 }
 
-// batch is a group of signed entries. The fields below done may be read only after done has delivered its result.
+// batch is a group of signed entries. Do not read the fields declared after the done channel until a result has been
+// received from it.
 type batch struct {
 	entries []signedEntry
 	done    chan error
@@ -42,7 +43,8 @@ type signedEntry struct {
 	records []importplan.Signed
 }
 
-// submit signs and submits the new and suspicious entries, which have total rows.
+// submit signs and submits the new and suspicious entries. The argument total is the number of rows in those
+// entries.
 func (r *run) submit(ctx context.Context, total int) error {
 	s := &submitter{run: r, batchSize: smallBatch, total: total}
 	err := errors.Join(s.sendAll(ctx), s.await())
@@ -81,7 +83,7 @@ func (s *submitter) send(ctx context.Context, entries []signedEntry) error {
 	if err := s.persist(entries); err != nil {
 		return err
 	}
-	if err := s.await(); err != nil { // a visit may refer to a reading in the previous batch
+	if err := s.await(); err != nil { // wait first, because a visit may refer to a reading in the previous batch
 		return err
 	}
 	b := &batch{entries: entries, done: make(chan error, 1)}

@@ -20,7 +20,8 @@ import (
 )
 
 const (
-	// uploadedList is a file in FILE.openings that lists the IDs of the records whose documents are all uploaded.
+	// uploadedList names a file in FILE.openings. A record's ID is added to it once all its documents have been
+	// uploaded.
 	uploadedList      = "handed-in"
 	concurrentUploads = 6
 )
@@ -28,12 +29,12 @@ const (
 // uploader sends the attachments and costs of logged records to the nodes.
 type uploader struct {
 	*run
-	attachments map[string][]string // file names by record ID
-	completed   map[[16]byte]bool   // records that earlier runs have completed
+	attachments map[string][]string // maps each record ID to the names of its attachments
+	completed   map[[16]byte]bool   // IDs of the records that earlier runs finished uploading
 
 	mu      sync.Mutex // guards the fields below
 	list    *os.File
-	count   int   // records for which something was uploaded
+	count   int   // number of records with at least one uploaded document
 	problem error // the first problem that affected only one record
 }
 
@@ -74,7 +75,7 @@ func attachmentsByRecord(plan *importplan.Plan) map[string][]string {
 		case d.Order == nil:
 			names[d.ID] = d.Files
 		default:
-			for _, line := range d.Order.Lines() { // any line can be the first of a visit
+			for _, line := range d.Order.Lines() { // index by every line's ID, because any may have become the visit's ID
 				names[line.ID] = d.Files
 			}
 		}
@@ -102,7 +103,7 @@ func (u *uploader) startVehicle(ctx context.Context, g *errgroup.Group, paths []
 			return err
 		}
 		g.Go(func() error {
-			for _, note := range slices.Backward(notes) { // at most one revision is on the log
+			for _, note := range slices.Backward(notes) { // try each revision, newest first; at most one is on the log
 				if err := u.send(ctx, note, openings); fault.Code(err) != "no_record" {
 					return err
 				}
@@ -141,13 +142,14 @@ func (u *uploader) send(ctx context.Context, note []byte, openings []record.Open
 	return err
 }
 
-// matchAttachments finds the files of a record. It reports whether it found all, and any problem with a single file.
+// matchAttachments finds a record's attachment files and reports whether all were found. A returned error concerns
+// only one file, so the others can still be uploaded.
 func (u *uploader) matchAttachments(rec *record.Record, openings []record.Opening) ([]documents.Paper, bool, error) {
 	var found []documents.Paper
 	var problem error
 	missing := len(rec.Attachments())
 	for _, name := range u.attachments[rec.ID] {
-		if missing == 0 { // the record was signed before the row named this file
+		if missing == 0 { // the remaining files were added to the row after the record was signed
 			break
 		}
 		document, err := u.match(rec, name, openings)
@@ -156,7 +158,7 @@ func (u *uploader) matchAttachments(rec *record.Record, openings []record.Openin
 			continue
 		}
 		missing--
-		// A row may name the same content twice.
+		// Use each opening only once, because a row may attach two files with the same content.
 		openings = slices.DeleteFunc(openings, func(o record.Opening) bool { return o.Commitment == document.Digest })
 		if err := document.Keepable(); err != nil {
 			problem = cmp.Or[error](problem, fault.New(fault.Code(err), name, "the file is not uploaded").Because(err))

@@ -33,7 +33,7 @@ var catalogues = sync.OnceValue(func() map[Language]map[string]string {
 	for _, l := range Languages {
 		data, err := files.ReadFile("messages/" + string(l) + ".txt")
 		if err != nil {
-			panic(err) // the files are embedded
+			panic(err) // cannot happen, because the files are embedded
 		}
 		all[l] = map[string]string{}
 		for line := range strings.SplitSeq(string(data), "\n") {

@@ -43,8 +43,9 @@ func (d Distance) Symbol() string {
 // Format implements Value.
 func (d Distance) Format(l Language) string { return Number(d.Value).Format(l) + " " + d.Symbol() }
 
-// ParseDistance reads an odometer value as people type it: "84210", "84,210 km", "84.210" or "52 300mi". Unit is empty
-// if none was typed. Separators must group thousands, so that tenths ("84210.5") are refused instead of misread.
+// ParseDistance reads an odometer value as people type it: "84210", "84,210 km", "84.210" or "52 300mi". Unit is
+// empty if none was typed. Only thousands separators are allowed, so a decimal such as "84210.5" is rejected rather
+// than misread.
 func ParseDistance(text string) (Distance, bool) {
 	const maxBytes, maxDigits = 32, 7
 	if len(text) > maxBytes {
@@ -72,7 +73,7 @@ func ParseDistance(text string) (Distance, bool) {
 	return d, true
 }
 
-// Calendar values, written in the time's own location.
+// These types format a date in its own time zone.
 type (
 	Date       time.Time // 3 May 2026
 	ShortDate  time.Time // 3 Sep 2026
@@ -107,7 +108,8 @@ func (l Language) calendar(layoutID, monthsID string, t time.Time) string {
 	return l.Text(layoutID, Args{"day": Verbatim(day), "month": Verbatim(month), "year": Verbatim(strconv.Itoa(t.Year()))})
 }
 
-// Days is a period. It is written in days below two months, in months below three years, and otherwise in years.
+// Days is a period. It is formatted in days if shorter than two months, in months if shorter than three years, and
+// otherwise in years.
 type Days int64
 
 // Format implements Value.

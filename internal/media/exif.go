@@ -81,14 +81,14 @@ func (c *cleaner) exif(data []byte) {
 		for at := range occurrences(data, signature) {
 			block := data[at:]
 			labelled := bytes.HasSuffix(data[:at], []byte(exifPrefix))
-			// In a JPEG, a damaged offset must not reach beyond its segment into the picture.
+			// Limit the block to its JPEG segment, so that a damaged offset cannot point into the image data.
 			if labelled && at >= 10 && string(data[at-10:at-8]) == app1Marker {
 				size := int(binary.BigEndian.Uint16(data[at-8:])) - 2 - len(exifPrefix)
 				block = block[:max(0, min(size, len(block)))]
 			}
 			order := tiffOrder(block)
-			// The TIFF signature also occurs by chance in compressed pixels, so an unreadable block counts as
-			// damaged only if it has an EXIF label or starts the data.
+			// The TIFF signature can also occur by chance in compressed pixels. An unreadable block therefore counts
+			// as damaged only if it follows an EXIF label or is at offset 0.
 			if (order == nil || !c.directories(tiff{block, order})) && (labelled || at == 0) {
 				c.report(LocationUnchecked)
 			}

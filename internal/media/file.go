@@ -10,7 +10,8 @@ import (
 const MaxFileBytes = 64 << 20
 
 // CleanFile applies RemoveLocation to the content of a file, without modifying the file. It returns the cleaned
-// content, or nil if nothing was removed. A pipe, an oversized file and an unreadable file are unchecked.
+// content, or nil if nothing was removed. It reports LocationUnchecked for a pipe and for an oversized or unreadable
+// file.
 func CleanFile(path string) ([]byte, Location) {
 	info, err := os.Stat(path)
 	if err != nil || !info.Mode().IsRegular() || info.Size() > MaxFileBytes {

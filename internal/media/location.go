@@ -66,8 +66,8 @@ func (c *cleaner) spend(n int) bool {
 	return c.budget >= 0
 }
 
-// embedded finds metadata by signature rather than through the container. That also covers the thumbnails, depth
-// maps and videos that phones append in proprietary trailers.
+// embedded cleans metadata that it finds by searching for magic bytes, without parsing the container. The search
+// also covers the thumbnails, depth maps and videos that phones append in proprietary trailers.
 func (c *cleaner) embedded(data []byte) {
 	c.exif(data)
 	c.xmp(data)
@@ -98,15 +98,16 @@ func (c *cleaner) video(data []byte) {
 		for _, coordinates := range iso6709.FindAll(movie, -1) {
 			c.blank(coordinates)
 		}
-		// These tracks store a position for each frame, among the video data.
+		// These tracks store a position for each frame inside the video data, which is not cleaned.
 		if containsAny(movie, "gpmd", "camm", "gps ") {
 			c.report(LocationUnchecked)
 		}
 	}
 }
 
-// boxes yields each ISO base media box of a type, including its header. A box of unknown or excessive size is
-// taken to reach the end of data, unless its size is implausible for metadata.
+// boxes yields each ISO base media box of the given type, including its header. If a box's size is unknown or
+// exceeds the data, the box is assumed to extend to the end of the data. Boxes whose size is implausible for
+// metadata are skipped.
 func boxes(data []byte, name string) iter.Seq[[]byte] {
 	const maxBoxBytes = 16 << 20
 	return func(yield func([]byte) bool) {

@@ -37,7 +37,7 @@ func (c *cleaner) png(data []byte) {
 func (c *cleaner) pngChunk(chunk []byte) {
 	name, content := string(chunk[:4]), chunk[4:]
 	if (name == "tEXt" || name == "zTXt" || name == "iTXt") && c.hasEncodedLocation(name, content) {
-		// Encoded text cannot be edited in place. Decoders ignore this private, optional chunk type.
+		// Encoded text cannot be edited in place, so zero the chunk and give it a private type that decoders ignore.
 		copy(chunk, "noPl")
 		clear(content)
 		c.report(LocationRemoved)
@@ -46,8 +46,8 @@ func (c *cleaner) pngChunk(chunk []byte) {
 	c.embedded(content)
 }
 
-// hasEncodedLocation reports whether a text chunk has a location under its own keyword, in compressed text or in
-// the hexadecimal profiles that image converters write.
+// hasEncodedLocation reports whether a text chunk holds a location. It checks the chunk's keyword, its compressed
+// text and the hexadecimal profiles that image converters write.
 func (c *cleaner) hasEncodedLocation(name string, content []byte) bool {
 	keyword, text, _ := bytes.Cut(content, []byte{0})
 	if namesLocation(append([]byte(":"), keyword...)) {

@@ -36,23 +36,24 @@ func (c *cleaner) xmp(data []byte) {
 			}
 		}
 	}
-	// Anything left is in an unusual wrapper, or in UTF-16.
+	// Any remaining coordinates are in an unusual wrapper or in UTF-16, and cannot be removed.
 	if containsAny(data, "GPSLatitude", "L\x00a\x00t\x00i\x00t\x00u\x00d\x00e") {
 		c.report(LocationUnchecked)
 	}
 }
 
-// extendedXMP blanks a packet with a location that is split over several JPEG segments.
+// extendedXMP handles an XMP packet that spans several JPEG segments. It blanks the packet if it contains a
+// location.
 func (c *cleaner) extendedXMP(data []byte) {
 	const namespace = "http://ns.adobe.com/xmp/extension/\x00"
-	const headerBytes = len(namespace) + 32 + 4 + 4 // followed by digest, total length and offset
+	const headerBytes = len(namespace) + 32 + 4 + 4 // namespace, digest, total length and offset
 	var parts [][]byte
 	for at := range occurrences(data, namespace) {
 		if at < 4 || string(data[at-4:at-2]) != app1Marker {
 			continue
 		}
 		end := min(at-2+int(binary.BigEndian.Uint16(data[at-2:])), len(data))
-		if at+headerBytes < end && c.spend(4*(end-at)) { // the text is copied and searched several times
+		if at+headerBytes < end && c.spend(4*(end-at)) { // charge fourfold, because the text is copied and searched repeatedly
 			parts = append(parts, data[at+headerBytes:end])
 		}
 	}

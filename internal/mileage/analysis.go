@@ -11,25 +11,26 @@ import (
 	"github.com/milepost-log/milepost/verify/judge"
 )
 
-// Analysis is a vehicle's history with its contradictions classified. Its methods implement the other verdict rules.
+// Analysis is a vehicle's history in which each contradiction has been assigned a likely cause. Its methods
+// implement the remaining rules of the buyer's verdict.
 type Analysis struct {
 	Anomalies []Anomaly
 
 	meaning *verify.Meaning
-	records []*verify.Result // the vehicle's visible records that no decision has excluded, in log order
+	records []*verify.Result // the vehicle's visible records in log order, except those excluded by a case decision
 	points  map[string]Point // all readings, judged or not, by leaf hash
-	suspect map[string]bool  // readings that an anomaly puts in doubt, by leaf hash
+	suspect map[string]bool  // leaf hashes of the readings that an anomaly puts in doubt
 
-	accepted series // judged readings without probable entry errors
-	current  series // the accepted readings since the last odometer replacement with an unknown final value
-	credible series // the accepted readings that can support a Yes
+	accepted series // judged readings, excluding probable entry errors
+	current  series // accepted readings since an odometer was last replaced without a final reading
+	credible series // accepted readings that can support the verdict Yes
 
 	built  time.Time // first registration or model year; zero if unknown
 	digits int64     // declared number of odometer digits; 0 if unknown
 	unit   string    // declared odometer unit, or else the unit of most readings
 }
 
-// Analyse classifies the contradictions in a vehicle's history. Results of other histories are ignored.
+// Analyse classifies the contradictions in a vehicle's history. It ignores results that belong to other histories.
 func Analyse(m *verify.Meaning, results []verify.Result) *Analysis {
 	a := &Analysis{meaning: m, points: map[string]Point{}, suspect: map[string]bool{}}
 	judged := a.load(results)
@@ -110,7 +111,7 @@ func (a *Analysis) With(causes ...Cause) []Anomaly {
 	return slices.DeleteFunc(slices.Clone(a.Anomalies), func(x Anomaly) bool { return !slices.Contains(causes, x.Cause) })
 }
 
-// Mistyped reports whether the reading with a leaf hash is a probable entry error.
+// Mistyped reports whether the reading with the given leaf hash is a probable entry error.
 func (a *Analysis) Mistyped(hash string) bool {
 	p := a.points[hash]
 	return a.suspect[hash] && slices.ContainsFunc(a.Anomalies, func(x Anomaly) bool {
@@ -118,8 +119,8 @@ func (a *Analysis) Mistyped(hash string) bool {
 	})
 }
 
-// Suggestions returns the corrections that package judge suggests for a break. It omits those that the evidence
-// rules out, because the reading is corroborated or because the mileage has repeatedly decreased before inspections.
+// Suggestions returns the corrections that package judge suggests for a break in the mileage. It omits a suggestion
+// if the reading is corroborated, or if it is part of a pattern of decreases before inspections.
 func (a *Analysis) Suggestions(b *judge.Break) []judge.Suggestion {
 	return slices.DeleteFunc(slices.Clone(b.Suggestions), func(s judge.Suggestion) bool {
 		repeated := func(x Anomaly) bool {
@@ -154,9 +155,9 @@ type Total struct {
 // Distance returns the lower bound.
 func (t Total) Distance() int64 { return t.Base.Displayed() + t.Added }
 
-// Total returns the least distance covered, split into its terms, or nil if there is no reading. It starts with the
-// bound from package judge. If a higher reading was set aside as an outlier but has no innocent explanation, Total
-// raises the bound to that reading.
+// Total returns a lower bound on the distance covered, or nil if there is no reading. It starts with the bound from
+// package judge. If a higher reading was set aside as an outlier but has no innocent explanation, Total raises the
+// bound to that reading.
 func (a *Analysis) Total() *Total {
 	distance := a.meaning.Judgement.AtLeast
 	for _, x := range a.With(Rollback, Repeated) {
@@ -175,8 +176,8 @@ func (a *Analysis) Total() *Total {
 	return total
 }
 
-// UnknownRecord returns a record that may affect the verdict but that this version cannot read: any unknown odometer
-// record, or a later version of a type that reports theft, a write-off or a correction.
+// UnknownRecord returns a record that may affect the verdict but whose type this version does not support. This
+// covers unknown odometer types, and newer versions of the types for thefts, write-offs and corrections.
 func (a *Analysis) UnknownRecord() *record.Record {
 	relevant := []string{"odometer.", "correction.", "dispute.", "insurance.event/", "ownership.changed/", "evidence.external/"}
 	for _, e := range a.records {
@@ -188,7 +189,7 @@ func (a *Analysis) UnknownRecord() *record.Record {
 	return nil
 }
 
-// Day returns the calendar date of t, in its own location, as days since 1970.
+// Day returns the calendar date of t, in its own time zone, as days since 1970.
 func Day(t time.Time) int64 {
 	y, m, d := t.Date()
 	return time.Date(y, m, d, 0, 0, 0, 0, time.UTC).Unix() / daySeconds

@@ -11,15 +11,15 @@ import (
 	"github.com/milepost-log/milepost/verify/judge"
 )
 
-// Conflict is a mileage from a source other than the dashboard that is higher than the readings allow.
+// Conflict describes a control unit or document that shows a higher mileage than the odometer readings allow.
 type Conflict struct {
 	Value   judge.Value
 	Day     int64
 	Reading Point // the nearest reading
 }
 
-// ControlUnit returns the highest control-unit value that conflicts with the readings. A lower value is harmless,
-// because control units get replaced.
+// ControlUnit returns the highest control-unit value that conflicts with the readings. A value below the odometer's
+// is not a conflict, because the control unit may have been replaced.
 func (a *Analysis) ControlUnit() (worst *Conflict) {
 	for _, e := range a.records {
 		p, ok := a.points[verify.Hex(e.Hash)]
@@ -30,8 +30,8 @@ func (a *Analysis) ControlUnit() (worst *Conflict) {
 	return worst
 }
 
-// Document returns the highest mileage in an external document, such as a foreign register's extract, that conflicts
-// with the readings.
+// Document compares the readings with external documents, such as extracts from foreign registers. It returns the
+// highest conflicting mileage.
 func (a *Analysis) Document() (worst *Conflict) {
 	for _, e := range a.records {
 		if e.Record.Type != "evidence.external/1" {
@@ -45,8 +45,8 @@ func (a *Analysis) Document() (worst *Conflict) {
 	return worst
 }
 
-// worse checks whether the value v, dated day, conflicts with the readings. It returns that conflict if v is higher
-// than the value in worst. Otherwise it returns worst.
+// worse compares the readings with a mileage v from the given day. If they conflict and v exceeds worst.Value, it
+// returns the new conflict. Otherwise it returns its argument worst.
 func (a *Analysis) worse(worst *Conflict, v judge.Value, day int64) *Conflict {
 	if len(a.accepted) == 0 || worst != nil && Length(worst.Value) >= Length(v) {
 		return worst
@@ -92,8 +92,10 @@ func (a *Analysis) SelfCorrection() *Point {
 	return nil
 }
 
-// evidentTypo reports whether one typing error explains a correction, nothing corroborates the original value, and the
-// corrected value is nearer to what the earlier readings predict.
+// evidentTypo reports whether a corrected reading was clearly mistyped. The two values must differ by one typing
+// error. The original must also be uncorroborated, and further from the expected mileage than the corrected value
+// is. An original value that the vehicle cannot have reached also counts as mistyped, unless a control unit agrees
+// with it.
 func (a *Analysis) evidentTypo(p Point) bool {
 	candidates := typo.Candidates(p.Entered.Value, p.Entered.Unit)
 	i := slices.IndexFunc(candidates, func(c typo.Candidate) bool {
@@ -117,8 +119,9 @@ func (a *Analysis) evidentTypo(p Point) bool {
 	return !corroborated(p) && abs(p.Distance-expected) < abs(original.Distance-expected)
 }
 
-// BackdatedEvent returns a replacement or rollover that was logged late and could be an excuse for a rollback: a
-// reading had already revealed the decrease, or the supposedly new odometer starts far from zero.
+// BackdatedEvent returns an odometer replacement or rollover that may have been invented to hide a rollback. An
+// event is suspect only if it was logged late. In addition, either a reading had already revealed the decrease, or
+// the supposedly new odometer starts far from zero.
 func (a *Analysis) BackdatedEvent() *verify.Result {
 	for i, e := range a.records {
 		r, day := e.Record, Day(e.Record.EventTime)

@@ -16,12 +16,12 @@ type Cause int
 // The causes. Only Rollback and Repeated lack an innocent explanation.
 const (
 	Rollback     Cause = iota // a decrease that nothing explains
-	Repeated                  // one of several decreases that each end at an inspection
-	Small                     // rounding or a wrong date
+	Repeated                  // the mileage decreased before more than one inspection
+	Small                     // a small decrease, probably due to rounding or a wrong date
 	UnitMixed                 // kilometres and miles were confused
 	Rollover                  // the odometer passed its highest value
 	EntryError                // a typing error, or another vehicle's reading
-	UnknownEvent              // an odometer record that this version cannot read may explain it
+	UnknownEvent              // an odometer record of an unsupported type may explain the decrease
 	Leap                      // an increase that is too fast to be true
 )
 
@@ -30,7 +30,7 @@ type Anomaly struct {
 	Step
 	Cause    Cause
 	Suspect  Point           // the wrong reading, for EntryError and UnitMixed
-	Intended *typo.Candidate // its probable value; nil if no single typing error explains it
+	Intended *typo.Candidate // probable true value of Suspect; nil if no single typing error explains it
 }
 
 // Corroborated reports whether a photo, a control unit or an arbitrator supports the higher reading of a decrease.
@@ -65,7 +65,7 @@ func (a *Analysis) explainDecreases(s series) series {
 func (w *walk) explain(x *Anomaly) Cause {
 	switch {
 	case -x.Distance() <= smallDifference, roundedDown(x.Step):
-		w.rest[0].Distance = x.From.Distance // later readings are compared with the peak, so small steps cannot add up
+		w.rest[0].Distance = x.From.Distance // keep the peak, so that small decreases cannot accumulate unnoticed
 		return Small
 	case w.unitMixed(x):
 		return UnitMixed
@@ -81,7 +81,7 @@ func (w *walk) explain(x *Anomaly) Cause {
 	return Rollback
 }
 
-// roundedDown reports whether the later reading is the earlier one as a round figure, such as 115,000 for 118,400.
+// roundedDown reports whether a decrease could be due to rounding, as when 118,400 is followed by 115,000.
 func roundedDown(s Step) bool {
 	return s.To.Effective.Value%roundFigure == 0 &&
 		-s.Distance() < min(roundFigure*judge.Length(s.To.Unit), percent(s.From.Distance, roundingPercent))
@@ -93,8 +93,9 @@ func (w *walk) raise(distance int64) {
 	}
 }
 
-// unitMixed applies when the unit changes from miles to kilometres while the digits continue to rise. It relabels the
-// readings on one side, preferring the side that differs from the vehicle's normal unit.
+// unitMixed detects a false decrease in which the number rises but the unit changes from miles to kilometres. It
+// corrects the unit of either the earlier or the later readings, preferably those that differ from the vehicle's
+// normal unit.
 func (w *walk) unitMixed(x *Anomaly) bool {
 	if x.From.Unit != "SMI" || x.To.Unit != "KMT" || x.To.Effective.Value < x.From.Effective.Value {
 		return false
@@ -140,7 +141,7 @@ func (w *walk) rollover(x *Anomaly) bool {
 	if capacity == 0 {
 		return false
 	}
-	// If the next reading is back at the old level too soon, the low reading was an error instead.
+	// If the next reading returns to the old level implausibly fast, this was an entry error and not a rollover.
 	if len(w.rest) > 1 && w.rest[1].Distance >= x.From.Distance && isJump(Step{x.To, w.rest[1]}, pace) {
 		return false
 	}
@@ -148,14 +149,14 @@ func (w *walk) rollover(x *Anomaly) bool {
 	return true
 }
 
-// rolloverRange checks whether a five- or six-digit odometer passing zero at a normal pace explains the decrease s.
-// It returns that odometer's range, or 0 if a rollover is implausible.
+// rolloverRange checks whether the decrease s could be a five- or six-digit odometer wrapping to zero during normal
+// use. It returns the distance at which that odometer wraps, or 0 if a rollover is implausible.
 func (a *Analysis) rolloverRange(s Step, pace int64) int64 {
 	digits, capacity := int64(5), 100_000*judge.Length(s.From.Unit)
 	if s.From.Displayed() >= capacity {
 		digits, capacity = 6, 10*capacity
 	}
-	built := cmp.Or(a.built, Date(s.From.Day)).Year() // if unknown, the latest possible year
+	built := cmp.Or(a.built, Date(s.From.Day)).Year() // if the build year is unknown, assume the reading's year
 	driven := s.Distance() + capacity
 	switch {
 	case a.digits != 0 && a.digits != digits,
@@ -163,8 +164,8 @@ func (a *Analysis) rolloverRange(s Step, pace int64) int64 {
 		s.From.Unit != s.To.Unit, s.From.Displayed() >= capacity, driven < 0:
 		return 0
 	}
-	// Far from the end of the range, a rollover needs more support: a vehicle that is likely to have such an odometer,
-	// and a closer match with its pace.
+	// If the readings are far from the wrapping point, require stronger evidence. The vehicle must be likely to have
+	// an odometer with this many digits, and the distance must match its usual pace more closely.
 	margin := percent(capacity, rolloverMarginPercent)
 	nearEnd := s.From.Displayed() >= capacity-margin && s.To.Displayed() <= margin
 	likely := a.digits == digits || built <= lastFiveDigitYear
@@ -175,7 +176,8 @@ func (a *Analysis) rolloverRange(s Step, pace int64) int64 {
 	return 0
 }
 
-// unknownEventIn reports whether an unreadable odometer record other than a reading is dated within a step.
+// unknownEventIn reports whether an odometer event of an unsupported type is dated within a step. Readings do not
+// count as events.
 func (a *Analysis) unknownEventIn(s Step) bool {
 	return slices.ContainsFunc(a.records, func(e *verify.Result) bool {
 		r := e.Record
@@ -202,8 +204,8 @@ func (a *Analysis) rejectRepeatedExcuses() {
 	}
 }
 
-// explainRemainingBreaks adds an anomaly for each of the judge's breaks that has none yet, so that a history with a
-// contradiction can never get Yes. These are mostly impossible increases.
+// explainRemainingBreaks adds an anomaly for each unexplained break that package judge found. This ensures that a
+// contradictory history never gets the verdict Yes. Most such breaks are impossible increases.
 func (a *Analysis) explainRemainingBreaks() {
 	explained := map[string]bool{}
 	for _, x := range a.Anomalies {

@@ -1,8 +1,8 @@
 // Package mileage holds the numerical rules behind the buyer's verdict. Package judge finds readings that contradict
-// each other; this package decides whether a decrease has a likely innocent explanation, and whether a history without
-// one is well enough supported to be trusted. Package buyer turns the results into a verdict and its sentences.
+// each other. This package decides whether a decrease is likely to be innocent, and whether a consistent history has
+// enough evidence to be trusted. Package buyer turns the results into a verdict and an explanation.
 //
 // Results depend only on the arguments: there is no clock, floating-point arithmetic or dependence on map order.
-// Distances are in millimetres, dates in days since 1970, and a pace is in millimetres per day. The caller has
+// Distances are in millimetres, dates in days since 1970, and a pace is in millimetres per day. The caller must have
 // verified the records. docs/judgement.md explains the rules and their thresholds.
 package mileage

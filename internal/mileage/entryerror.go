@@ -8,16 +8,16 @@ import (
 	"github.com/milepost-log/milepost/verify/judge"
 )
 
-// outlier is the hypothesis that a single wrong reading, just before or after a decrease, explains the decrease.
-// A retest may have repeated the wrong value.
+// outlier is the hypothesis that a decrease was caused by one wrong reading, just before or after it. The wrong
+// value may appear more than once, because a retest may have copied it.
 type outlier struct {
 	before, wrong, after series
 	pace                 int64 // usual pace without the wrong readings
 	paceKnown            bool
 }
 
-// entryError reports whether the history continues normally without the readings on one side of the decrease. If so,
-// it removes those readings.
+// entryError reports whether the history would look normal without the suspect readings just before or just after
+// the decrease. If so, it removes those readings.
 func (w *walk) entryError(x *Anomaly) bool {
 	start, end := len(w.past)-1, 1
 	for start > 0 && len(w.past)-start <= retestReadings && w.past[start-1].Distance > x.To.Distance+tolerance {
@@ -40,7 +40,7 @@ func (w *walk) entryError(x *Anomaly) bool {
 	for _, o := range hypotheses {
 		if slices.ContainsFunc(o.wrong, corroborated) {
 			if o.enclosed() {
-				return false // the reading that looks most like an error is known to be right
+				return false // the most likely outlier is corroborated, so this is not an entry error
 			}
 			continue
 		}
@@ -71,7 +71,8 @@ func (o *outlier) singleEntry() bool {
 	return len(o.wrong) <= retestReadings && o.wrong.days() <= retestDays && !slices.ContainsFunc(o.wrong, separate)
 }
 
-// expected returns the distance that the other readings predict for the wrong one, and the range that would fit.
+// expected uses the other readings to estimate the true distance at the wrong reading. It also returns the plausible
+// range.
 func (o *outlier) expected() (distance, low, high int64) {
 	day := o.wrong[0].Day
 	switch {
@@ -88,13 +89,15 @@ func (o *outlier) expected() (distance, low, high int64) {
 		to - max(0, percent(driven, onPacePercent)-smallDifference)
 }
 
-// deviation ranks the hypotheses: the reading that is furthest from its expected value is tried first.
+// deviation returns how far the wrong reading is from its expected value. The hypothesis with the largest deviation
+// is tried first.
 func (o *outlier) deviation() int64 {
 	distance, _, _ := o.expected()
 	return abs(o.wrong[0].Distance - distance)
 }
 
-// intended returns the most likely value that is one typing error away and fits the other readings, or nil.
+// intended returns the value that the author most likely meant, or nil. The value must differ from the entered value
+// by one typing error and be consistent with the other readings.
 func (o *outlier) intended() *typo.Candidate {
 	p := o.wrong[0]
 	expected, low, high := o.expected()
@@ -111,16 +114,17 @@ func (o *outlier) intended() *typo.Candidate {
 	return &best
 }
 
-// distinctive reports whether an error is unlikely to match a rollback by chance: swapped digits, or a value that is
-// wrong by an order of magnitude. A single changed digit is not distinctive, because a rollback by a round amount
-// has the same effect.
+// distinctive reports whether a typing error is unlikely to be confused with a rollback. This is true of swapped
+// digits and of values that are wrong by an order of magnitude. It is not true of a single changed digit, because a
+// rollback by a round amount has the same effect.
 func distinctive(p Point, c typo.Candidate) bool {
 	const magnitude = 8
 	return c.Kind == typo.Transposed || c.Value >= magnitude*p.Effective.Value || p.Effective.Value >= magnitude*c.Value
 }
 
-// plausible compares the hypothesis with a rollback. After a rollback the steps on both sides of the decrease have the
-// usual pace, and the step across it is too slow. After an entry error the reverse is true.
+// plausible reports whether an entry error explains the decrease better than a rollback. With a rollback, the pace
+// is normal before and after the decrease, but too slow when measured across it. With an entry error, the pace looks
+// normal only when the wrong reading is skipped.
 func (o *outlier) plausible(intended *typo.Candidate) bool {
 	p := o.wrong[0]
 	if !o.enclosed() {

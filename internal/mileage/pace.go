@@ -2,10 +2,10 @@ package mileage
 
 import "github.com/milepost-log/milepost/verify/judge"
 
-// Deviation is a step that is out of character for the vehicle.
+// Deviation is a step whose distance or duration is unusual for the vehicle.
 type Deviation struct {
 	Step
-	Expected int64 // distance at the usual pace; 0 if the vehicle has none
+	Expected int64 // distance expected at the usual pace; 0 if that pace is unknown
 }
 
 func deviation(s Step, pace int64, known bool) *Deviation {
@@ -15,8 +15,8 @@ func deviation(s Step, pace int64, known bool) *Deviation {
 	return &Deviation{s, pace * s.Days()}
 }
 
-// Gap returns a period without readings that could hide a rollback: a very long one, or a long one in which the
-// vehicle supposedly travelled much less than usual.
+// Gap returns a gap between readings that could hide a rollback. A gap longer than maxGapDays always qualifies. A
+// gap longer than longGapDays qualifies if the vehicle appears to have travelled much less than usual.
 func (a *Analysis) Gap() *Deviation {
 	for i := 1; i < len(a.current); i++ {
 		s := Step{a.current[i-1], a.current[i]}
@@ -55,7 +55,8 @@ func isStationary(s Step, pace int64, known bool) bool {
 		(s.Distance() <= stationaryDistance || known && s.pace() < percent(pace, stationaryPercent))
 }
 
-// Jump returns an increase far above the usual pace that no later visit confirms, or one that is extreme in itself.
+// Jump returns an increase that is far above the usual pace. An increase that a later visit confirms is ignored,
+// unless it exceeds extremePace.
 func (a *Analysis) Jump() *Deviation {
 	for i := len(a.current) - 1; i > 0; i-- {
 		s := Step{a.current[i-1], a.current[i]}
@@ -79,7 +80,8 @@ func isJump(s Step, pace int64) bool {
 	return s.Distance() >= jumpDistance && s.pace() > percent(pace, jumpPercent)
 }
 
-// tenfold reports whether the later reading of a used vehicle would still fit with its last digit removed.
+// tenfold reports whether the later reading may have an extra digit: a tenth of it is still at least the earlier
+// reading. It returns false for a nearly new vehicle.
 func tenfold(s Step) bool { return s.From.Distance > newVehicle && s.To.Distance/10 >= s.From.Distance }
 
 // Projection returns the value that the odometer would show today at the usual pace, or 0 if there is no useful

@@ -9,14 +9,14 @@ import (
 	"github.com/milepost-log/milepost/verify/judge"
 )
 
-// Point is a reading together with the facts that determine its weight.
+// Point is a reading together with the facts that determine how far it can be trusted.
 type Point struct {
 	*judge.Reading
 	Standing verify.Standing
 	Distance int64  // total distance, adjusted for the anomalies before it
 	Unit     string // unit that the odometer probably displayed
 
-	record *record.Record // nil for a reading that a decision brought in from elsewhere
+	record *record.Record // nil if a case decision moved the reading here from another history
 	logDay int64
 }
 
@@ -105,9 +105,9 @@ func (s series) authors() int {
 	return len(seen)
 }
 
-// usualPace estimates how far the vehicle normally travels in a day from the readings on either side of a suspect
-// step. It is the time-weighted median, so another error nearby has little effect. Earlier readings are preferred,
-// because a fraud also changes the later ones. If there are too few, it returns defaultPace and false.
+// usualPace estimates how far the vehicle normally travels in a day. It uses the readings before and after a suspect
+// step, and takes the time-weighted median so that other errors have little effect. Earlier readings are preferred,
+// because fraud also affects the later ones. With too few readings, it returns defaultPace and false.
 func usualPace(before, after series) (pace int64, known bool) {
 	const window, minDays = 36, 60
 	before, after = before[max(0, len(before)-window):], after[:min(len(after), window)]

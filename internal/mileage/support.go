@@ -27,8 +27,8 @@ func (a *Analysis) Coverage() Coverage {
 	return c
 }
 
-// Discredited returns the latest reading by a fraudulent author or a compromised key, unless two other members cover
-// the history and one of them has read the odometer since.
+// Discredited returns the latest reading that was signed by a fraudulent author or with a compromised key. It
+// returns nil if at least two other members have credible readings, and one of those readings is more recent.
 func (a *Analysis) Discredited() *Point {
 	for _, p := range slices.Backward(a.accepted) {
 		if p.discredited() && (a.credible.authors() < 2 || a.credible.last().Day <= p.Day) {
@@ -38,9 +38,9 @@ func (a *Analysis) Discredited() *Point {
 	return nil
 }
 
-// SingleSource detects a history that depends on one member who could have invented it afterwards, and returns one
-// of that member's readings. An inspection body is trusted unless it also traded the vehicle. Promptly logged
-// readings are trusted because they cannot have been invented later.
+// SingleSource detects a history that a single member could have fabricated in hindsight, and returns one of that
+// member's readings. An inspection body is trusted unless it also traded the vehicle. Promptly logged readings are
+// trusted because they cannot have been invented later.
 func (a *Analysis) SingleSource() *Point {
 	if len(a.credible) == 0 {
 		return nil
@@ -80,7 +80,7 @@ func (a *Analysis) sellers() (members []string) {
 	return members
 }
 
-// ShortHistory returns the first reading if too much of the vehicle's life came before it.
+// ShortHistory returns the first reading if the history begins too late in the vehicle's life.
 func (a *Analysis) ShortHistory() *Point {
 	if len(a.accepted) == 0 {
 		return nil
@@ -101,7 +101,7 @@ func (a *Analysis) ShortHistory() *Point {
 	return nil
 }
 
-// Stale returns the last reading if it is too old to constrain today's dashboard.
+// Stale returns the last reading if it is too old to be a useful check on the current mileage.
 func (a *Analysis) Stale(today int64) *Point {
 	if n := len(a.credible); n > 0 && today-a.credible[n-1].Day > staleDays {
 		return &a.credible[n-1]

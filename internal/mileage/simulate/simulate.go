@@ -19,9 +19,9 @@ const Inspector = "tester"
 
 // History is a vehicle's history under construction.
 type History struct {
-	Now       time.Time                  // time of the file, and the log time of each record unless Prompt is set
+	Now       time.Time                  // time of the report; also each record's log time, unless Prompt is set
 	Prompt    bool                       // records are logged on the day of their event
-	Standings map[string]verify.Standing // by author
+	Standings map[string]verify.Standing // keyed by author
 	Effects   []cases.Effect
 
 	results []verify.Result

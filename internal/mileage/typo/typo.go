@@ -21,10 +21,11 @@ type Candidate struct {
 	Rank    int // 1 for the most common error, 5 for the least common
 	Value   int64
 	Unit    string // KMT or SMI
-	Guessed bool   // a final digit other than 0 was appended
+	Guessed bool   // the missing last digit was guessed, and the guess is not 0
 }
 
-// Candidates lists the values that one entry error would turn into the given one.
+// Candidates lists the values that the author may have meant, assuming that the given value contains one entry
+// error.
 func Candidates(value int64, unit string) (all []Candidate) {
 	s := strconv.FormatInt(value, 10)
 	add := func(c Candidate, digits string) {

@@ -21,7 +21,7 @@ const (
 // item is a queued record.
 type item struct {
 	rec  *record.Record
-	done chan<- api.Answer // buffered for all items of the submission
+	done chan<- api.Answer // has buffer space for every record in the submission
 	slot int               // position in the submission
 }
 
@@ -30,7 +30,7 @@ type item struct {
 // at a time.
 type Batcher struct {
 	waiting *fair.Queue[item]
-	propose func(*fsm.Proposal) (*fsm.BatchResult, error) // blocks until applied
+	propose func(*fsm.Proposal) (*fsm.BatchResult, error) // blocks until the batch has been applied
 	now     func() time.Time
 	ended   chan struct{} // closed when Run has returned
 }
@@ -62,7 +62,7 @@ func (p *Batcher) Submit(ctx context.Context, caller string, recs []*record.Reco
 	return answers, nil
 }
 
-// openBatch is the batch being filled, and the record that did not fit.
+// openBatch holds the batch being filled, and any record that overflowed it.
 type openBatch struct {
 	items []item
 	bytes int
@@ -101,7 +101,7 @@ func (p *Batcher) Run(ctx context.Context) {
 	last := make(chan struct{}) // closed once the previous batch is enqueued in Raft or has failed
 	close(last)
 	var next openBatch
-	due := time.NewTimer(maxWait) // runs while next holds records and is not overdue
+	due := time.NewTimer(maxWait) // active while the next batch has records and maxWait has not passed
 	due.Stop()
 	overdue := false
 	for {

@@ -21,7 +21,7 @@ const (
 
 // Checker compares this node's clock with its peers' clocks. It is safe for concurrent use.
 type Checker struct {
-	offsets func(ctx context.Context) []time.Duration // how far each responding peer is ahead
+	offsets func(ctx context.Context) []time.Duration // returns how far ahead each responding peer's clock is
 	onSkew  func(error)                               // called after each failed check
 	spawn   func(func()) bool
 	now     func() time.Time // this node's clock
@@ -30,7 +30,7 @@ type Checker struct {
 	inProgress chan struct{} // closed when the running check ends; nil if none is running
 	term       uint64        // term of the latest check
 	checked    time.Time     // monotonic start time of the latest check
-	wall       time.Time     // this node's clock at that time
+	wall       time.Time     // this node's wall clock at the start of the latest check
 	err        error         // result of the latest check
 }
 
@@ -45,9 +45,9 @@ func (c *Checker) jumped() bool {
 	return (c.now().Round(0).Sub(c.wall) - time.Since(c.checked)).Abs() > maxLeaderSkew
 }
 
-// Check returns nil if the leader's clock is close enough to the median of the nodes' clocks for the leader to propose
-// batches. It waits for the peers before the first batch of a term and after a clock jump. Otherwise it repeats the
-// check in the background every minute, so that an unreachable peer does not delay writes.
+// Check returns an error if the leader's clock is too far from the median of all nodes' clocks. The leader must then
+// not propose batches. Check waits for the peers before the first batch of a term and after a clock jump. Otherwise
+// it queries them in the background every minute, so that an unreachable peer does not delay writes.
 func (c *Checker) Check(ctx context.Context, term uint64) error {
 	c.mu.Lock()
 	defer c.mu.Unlock()

@@ -20,19 +20,19 @@ import (
 	"github.com/milepost-log/milepost/node/wire"
 )
 
-// Raft timing. The lease is fixed at startup and must not exceed the heartbeat timeout. That timeout starts short,
-// for a quick first election, and is then raised to the configured value.
+// Raft timing. The leader lease is fixed at startup and must not exceed the heartbeat timeout. The heartbeat timeout
+// is initially short, for a quick first election, and is then raised to the configured value.
 const (
 	raftLease        = 750 * time.Millisecond // allows for scheduling delays on a busy machine
 	raftFirstTimeout = 750 * time.Millisecond
 	transportTimeout = 30 * time.Second // enough for a full AppendEntries on a slow connection
 	stuckAfter       = 10 * time.Second // default for Config.StuckAfter
-	yieldTimeouts    = 10               // election timeouts to wait after stopping with no_majority
+	yieldTimeouts    = 10               // after a no_majority stop, wait this many election timeouts to campaign
 )
 
-// yieldKey marks a node that stopped with no_majority, and makes it delay its next campaign. Such a node has the
-// longest log, so it would otherwise win again and block the cluster with the same entries. Those entries are
-// uncommitted, and the next leader replaces them.
+// yieldKey is the stable store key that records a stop with the error no_majority. After restarting, the node delays
+// its next campaign. It has the longest log, so it would otherwise win again and block the cluster with the same
+// entries. Those entries are uncommitted, and the next leader replaces them.
 var yieldKey = []byte("NoMajority")
 
 // noElection is Raft's timeout while this node must not campaign.
@@ -47,21 +47,22 @@ type Ledger interface {
 
 // Config holds the dependencies of an Engine.
 type Config struct {
-	ID         string              // this node
-	Address    string              // its advertised address
+	ID         string              // this node's ID
+	Address    string              // this node's advertised address
 	Timeout    time.Duration       // heartbeat and election timeout
 	StuckAfter time.Duration       // how long a leader may fail to commit before it stops; 0 selects the default
 	Bootstrap  *raft.Configuration // initial servers; nil for a node that joins an existing cluster
 
 	Ledger   Ledger
 	State    raft.FSM
-	Applied  func() (store.Applied, error) // position of State in the ledger
+	Applied  func() (store.Applied, error) // returns the last ledger entry applied to State
 	Election *election.Guard
 	Life     *lifecycle.Group
 	Log      *slog.Logger
 	Now      func() time.Time
 
-	// Connect attaches a new guard to the network each time Raft starts. See ConnectPort.
+	// Connect attaches a new wire.Guard, which validates Raft messages, to the network each time Raft starts. See
+	// ConnectPort.
 	Connect func(*wire.Guard)
 	// Rejected is called for each invalid message from a peer.
 	Rejected func(peer string, err error)
@@ -74,7 +75,7 @@ type Engine struct {
 	current   atomic.Pointer[instance] // nil while Raft is stopped
 	committed atomic.Uint64            // highest commit index seen by any instance
 	refused   chan struct{}            // signalled when the ledger rejects an entry
-	wedged    chan struct{}            // signalled when a leadership transfer does not end
+	wedged    chan struct{}            // signalled when a leadership transfer is stuck
 	nudges    nudger
 }
 
@@ -201,7 +202,7 @@ func (e *Engine) newRaft(cfg *raft.Config, transport raft.Transport, fence *term
 	}}
 	var r *raft.Raft
 	made := make(chan struct{})
-	go func() { // exitOnError ends this goroutine if the term cannot be written
+	go func() { // use a separate goroutine, because exitOnError ends it if the term cannot be written
 		defer close(made)
 		r, err = raft.NewRaft(cfg, e.cfg.State, cache, stable, snapshots, transport)
 	}()
@@ -212,7 +213,8 @@ func (e *Engine) newRaft(cfg *raft.Config, transport raft.Transport, fence *term
 	return r, nil
 }
 
-// Stop shuts down the current instance. It reports whether that finished, so that the ledger can be reused.
+// Stop shuts down the current instance and reports whether the shutdown completed. The ledger may be reused only if
+// it did.
 func (e *Engine) Stop() bool {
 	e.mu.Lock()
 	defer e.mu.Unlock()
@@ -222,10 +224,10 @@ func (e *Engine) Stop() bool {
 	}
 	e.CommitIndex()
 	e.current.Store(nil)
-	// Raft's main loop may be waiting in StoreLogs for the state machine.
+	// Disable throttling, because Raft's main loop may be blocked in StoreLogs, waiting for the state machine.
 	e.cfg.Ledger.Throttle(false)
 	future := run.raft.Shutdown()
-	close(run.ending) // releases FailApply
+	close(run.ending) // unblocks FailApply
 	done := make(chan struct{})
 	go func() { future.Error(); close(done) }()
 	// Shutdown waits for requests in flight. Abort those that an unresponsive peer is holding up.

@@ -20,7 +20,7 @@ func raftLogger(l *slog.Logger) hclog.Logger {
 // thousands.
 const maxRaftLines = 20
 
-// slogWriter applies that limit. It needs no lock, because hclog serialises writes.
+// slogWriter logs at most maxRaftLines messages per second. It needs no lock, because hclog serialises writes.
 type slogWriter struct {
 	log            *slog.Logger
 	now            func() time.Time

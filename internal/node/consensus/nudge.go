@@ -16,8 +16,8 @@ type nudger struct {
 	next map[raft.ServerID]*raft.AppendEntriesRequest // latest unsent notification for each follower
 }
 
-// Nudge sends each follower an empty AppendEntries that announces that the given entry is committed. The request names
-// that entry as its previous entry, so a follower that lacks the entry rejects the request. Responses are ignored.
+// Nudge tells each follower that the given entry is committed, by sending an empty AppendEntries. The request's
+// PrevLogEntry is that entry, so a follower that lacks it rejects the request. Responses are ignored.
 func (e *Engine) Nudge(last *raft.Log) {
 	run := e.current.Load()
 	if run == nil {
@@ -29,8 +29,8 @@ func (e *Engine) Nudge(last *raft.Log) {
 	})
 }
 
-// SendEarly lets a leader replicate entries while it is still writing them. The arguments before and term are the index
-// and term of the preceding entry. On a follower it does nothing.
+// SendEarly lets a leader replicate entries while it is still writing them. The first two arguments are the index
+// and term of the preceding entry. On a follower, SendEarly does nothing.
 func (e *Engine) SendEarly(before, term uint64, logs []*raft.Log) {
 	run := e.current.Load()
 	if run == nil {

@@ -58,7 +58,8 @@ func (e *Engine) Barrier(ctx context.Context) error {
 	return nil
 }
 
-// barrier is a future that is enqueued only when awaited, so that a full queue cannot block past a deadline.
+// barrier is a future that calls raft.Barrier only when awaited. The caller can therefore time out even if Raft's
+// queue is full.
 type barrier struct{ raft *raft.Raft }
 
 func (b barrier) Error() error { return b.raft.Barrier(api.AnswerTimeout).Error() }

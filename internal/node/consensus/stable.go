@@ -14,9 +14,9 @@ const (
 
 // stableStore persists Raft's term and vote. Only Raft's main loop uses it.
 //
-// The library writes a vote's term before its candidate (hashicorp/raft#661). A crash in between would leave a vote in
-// the new term for the previous candidate, which Raft would then grant without comparing logs. stableStore reverses
-// the order, so that a crash can only alter the vote of a term that has already ended.
+// The library writes a vote's term before its candidate (hashicorp/raft#661). A crash between the two writes would
+// pair the new term with the previous candidate. Raft would then vote for that candidate without comparing logs.
+// stableStore reverses the order, so that a crash can only alter the vote of a term that has already ended.
 type stableStore struct {
 	raft.StableStore
 	onTerm   func(term uint64) // called once a term is on disk, before Raft votes in it
@@ -44,11 +44,11 @@ func (s *stableStore) SetUint64(key []byte, term uint64) error {
 	return nil
 }
 
-// exitOnError ends Raft's main loop after a failed write, where the library would panic. The ledger has already
-// reported the failure, so the node shuts down cleanly.
+// exitOnError ends Raft's main loop after a failed write, because the library would otherwise panic. The ledger has
+// already reported the failure, so the node shuts down cleanly.
 func (s *stableStore) exitOnError(err error) {
 	if err != nil {
 		s.failure = err
-		runtime.Goexit() // runs the deferred call with which Raft counts its goroutines
+		runtime.Goexit() // deferred calls still run, so Raft knows that this goroutine has ended
 	}
 }

@@ -61,7 +61,7 @@ func (e *Engine) supervise() {
 		select {
 		case <-e.cfg.Life.Done():
 			return
-		case <-time.After(time.Second): // at most once a second
+		case <-time.After(time.Second): // restart at most once a second
 		}
 	}
 }

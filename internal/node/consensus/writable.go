@@ -39,7 +39,7 @@ func (e *Engine) WriteError() error {
 func (e *Engine) watchTransfers(ctx context.Context) {
 	// A healthy transfer takes at most one timeout for replication and one for the election.
 	limit := 2*max(e.cfg.Timeout, raftFirstTimeout) + time.Second
-	var blocked time.Duration // counted in probes, so that a suspended process does not exceed the limit
+	var blocked time.Duration // sum of probe intervals, so that time spent suspended does not count
 	for lifecycle.Sleep(ctx, probeEvery) {
 		if run := e.current.Load(); run == nil || !run.probeTransfer(ctx) {
 			blocked = 0
@@ -55,10 +55,11 @@ func (e *Engine) watchTransfers(ctx context.Context) {
 	}
 }
 
-// probeTransfer records and reports whether this instance leads but rejects writes because of a transfer.
+// probeTransfer reports whether a leadership transfer is making this leader reject writes, and records the result.
 //
-// The library does not expose its flag, so the probe requests a configuration change with an impossible precondition.
-// Raft checks the flag first and the precondition second, and writes nothing in either case.
+// The library does not expose its transfer-in-progress flag, so the probe requests a configuration change with an
+// impossible precondition. Raft checks the flag first and the precondition second, and writes nothing in either
+// case.
 func (run *instance) probeTransfer(ctx context.Context) bool {
 	if term := run.raft.CurrentTerm(); run.raft.State() == raft.Leader {
 		err := run.wait(ctx, run.raft.DemoteVoter("", math.MaxUint64, time.Second))

@@ -28,10 +28,10 @@ type Raft interface {
 
 // Config holds the dependencies of Witness, Exchange and Rounds.
 type Config struct {
-	ID          string // this node
+	ID          string // this node's ID
 	Origin      string
 	Dir         string              // data directory, where evidence is saved
-	Predecessor *verify.Predecessor // log from which this one was recovered, or nil
+	Predecessor *verify.Predecessor // the log from which the current log was recovered, or nil
 	Heads       *heads.Store
 	Seen        *heads.Seen
 	Registry    *registry.Registry

@@ -24,7 +24,7 @@ type Exchange struct {
 
 	mu      sync.Mutex
 	pending map[string][]byte   // each peer's latest checkpoint that is ahead of the local tree
-	foreign map[string][]string // signers of each conflicting checkpoint, by checkpoint text
+	foreign map[string][]string // maps the text of each conflicting checkpoint to its signers
 }
 
 // Retained counts the peers' checkpoints held in memory: those ahead of the local tree and those that conflict with it.
@@ -91,7 +91,7 @@ func (x *Exchange) check(from string, c *verify.Checkpoint, note *certs.Note, ms
 	return x.publish(c, note, msg)
 }
 
-// recheckPending processes the checkpoints that were ahead of the tree again.
+// recheckPending retries the checkpoints that were ahead of the local tree when they arrived.
 func (x *Exchange) recheckPending() {
 	x.mu.Lock()
 	pending := x.pending
@@ -130,8 +130,8 @@ func (x *Exchange) Run(ctx context.Context) {
 	}
 }
 
-// catchUp fetches the leader's checkpoint if the local tree is ahead of the published one. This node may have been
-// offline when the checkpoint was announced.
+// catchUp fetches the leader's checkpoint if the local tree is ahead of this node's published checkpoint. This node
+// may have been offline when the leader announced a newer one.
 func (x *Exchange) catchUp(ctx context.Context) {
 	newest, published, _ := x.cfg.Heads.State()
 	if newest <= published || x.cfg.Raft.Leads() {

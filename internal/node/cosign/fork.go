@@ -32,7 +32,7 @@ func (x *Exchange) handleConflict(from string, c *verify.Checkpoint, note *certs
 		x.witness.saveRejected(msg)
 		return refused
 	}
-	// Several conflicting checkpoints may arrive concurrently.
+	// Handle the fork only once, even if several conflicting checkpoints arrive concurrently.
 	if x.contradicted.CompareAndSwap(false, true) {
 		x.cfg.Life.BeginStop() // prevents further cosigning
 		own, err := x.witness.ownCheckpoint(c.Size)
@@ -80,7 +80,8 @@ func (x *Exchange) addSigners(c *verify.Checkpoint, signers []string) []string {
 	return known
 }
 
-// signers lists the holders of the policy keys that signed a note: nodes by ID, outside witnesses by name.
+// signers lists who signed a note with a key from the policy. It identifies nodes by ID and external witnesses by
+// name.
 func (x *Exchange) signers(note *certs.Note) (names []string) {
 	owner := map[string]string{}
 	for id, v := range x.cfg.Registry.Nodes() {

@@ -51,8 +51,8 @@ func (x *Exchange) publish(c *verify.Checkpoint, note *certs.Note, msg []byte) e
 	return nil
 }
 
-// publishChecked stores the bridges for the unbridged policy records, then publishes a verified checkpoint. The
-// leader also sends it to its peers. view must have the checkpoint's size.
+// publishChecked stores any missing bridges (see storeBridges), then publishes a verified checkpoint. The leader
+// also sends the checkpoint to its peers. The view must have the checkpoint's size.
 func (x *Exchange) publishChecked(view *log.View, note []byte, h *verify.Head, unbridged []heads.PolicyAt) {
 	if err := x.storeBridges(view, note, unbridged); err != nil {
 		x.cfg.Log.Warn("cannot store policy change checkpoint", "size", h.Size, "err", err)

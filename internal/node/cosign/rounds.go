@@ -40,7 +40,7 @@ func (r *Rounds) Run(ctx context.Context) {
 			old = r.cfg.Now().Sub(h.Time) > freshEvery || r.fresh.Load() > h.Time.UnixNano()
 			h.View.Release()
 		}
-		// If the cosigners' clocks are slow, the checkpoint always looks old, so limit the rate.
+		// Rate-limit renewals, because the checkpoint always looks old if the cosigners' clocks are slow.
 		old = old && time.Since(last) >= roundRetry
 		if c := r.cfg.Heads.Coming(); c != nil {
 			newest = max(newest, c.Size)
@@ -99,7 +99,8 @@ func (r *Rounds) round(ctx context.Context) bool {
 		sigs = append(sigs, sig)
 	}
 	if !signedForAll(policies, sigs) {
-		// A required policy lists none of this leader's keys, for example after its removal.
+		// Hand over leadership, because a required policy lists none of this node's keys. This happens, for example,
+		// after the node has been removed.
 		r.cfg.Raft.HandOver(ctx)
 		return false
 	}
@@ -205,7 +206,7 @@ func (r *Rounds) validSignatures(name, text string, sigs []certs.Sig, keys map[s
 	return good, nil
 }
 
-// signedForAll reports whether each policy lists one of the log signatures.
+// signedForAll reports whether, for every policy, sigs includes a signature by one of that policy's log keys.
 func signedForAll(policies []*verify.Policy, sigs []certs.Sig) bool {
 	for _, p := range policies {
 		if !slices.ContainsFunc(p.Logs(), func(l certs.Verifier) bool {

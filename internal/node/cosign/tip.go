@@ -28,7 +28,7 @@ func (r *Rounds) Expect(tx *log.Tx) {
 		var err error
 		c.From = r.cfg.Heads.LastCosigned() // most peers will have cosigned the same size
 		if c.Proof, err = tx.Consistency(c.From); err != nil {
-			return // the round waits for the tree
+			return // the round will start once the tree has been written
 		}
 	}
 	r.cfg.Heads.Expect(c)

@@ -41,9 +41,9 @@ func (w *Witness) Announced() uint64 {
 	return 0
 }
 
-// Cosign signs a checkpoint if the local tree has the same root at that size, and the last leaf at that size is a seal.
-// The signature therefore also covers an index root that this node computed. from is the requesting node, possibly this
-// one.
+// Cosign signs a checkpoint if the local tree has the same root at that size and the checkpoint's last leaf is a
+// seal. A seal contains the index root, so the signature also attests to the index that this node computed. The
+// argument "from" is the ID of the requesting node, which may be this node.
 func (w *Witness) Cosign(ctx context.Context, from string, req *peers.CosignRequest) (sigs []certs.Sig, err error) {
 	c, note, err := verify.ParseCheckpoint(req.Checkpoint)
 	if err != nil {
@@ -138,7 +138,7 @@ func (w *Witness) Cosign(ctx context.Context, from string, req *peers.CosignRequ
 	if sigs, err = w.storeAndSign(c, logSig, keys); err != nil {
 		return nil, err
 	}
-	if !written { // the tree must also be on disk
+	if !written { // do not release the signatures until the tree is also on disk
 		now, err := w.waitForSize(ctx, c.Size)
 		if err != nil {
 			return nil, err
@@ -225,6 +225,6 @@ func (w *Witness) treeFor(ctx context.Context, c *verify.Checkpoint, old uint64)
 
 // waitForSize waits until the tree on disk has reached a size. The caller must release the view.
 func (w *Witness) waitForSize(ctx context.Context, size uint64) (*log.View, error) {
-	view, _, err := w.treeFor(ctx, &verify.Checkpoint{Size: size}, 0) // never matches a pending write
+	view, _, err := w.treeFor(ctx, &verify.Checkpoint{Size: size}, 0) // without a root, it cannot match a pending write
 	return view, err
 }

@@ -14,7 +14,7 @@ import (
 
 // Config configures a Monitor.
 type Config struct {
-	ID       string // this node
+	ID       string // this node's ID
 	Dir      string // data directory
 	MinFree  int64  // bytes that must stay free; zero or less disables the limit
 	Measure  func(path string) (free, size uint64, err error)

@@ -10,8 +10,8 @@ import (
 	"github.com/milepost-log/milepost/certs/fault"
 )
 
-// A database call that takes longer than hangAfter stops the node. A leader keeps sending heartbeats while its disk
-// hangs, so no other node would be elected.
+// The node stops if a database call takes longer than hangAfter. Otherwise a leader with a hung disk would keep
+// sending heartbeats, and no other node would be elected.
 const (
 	hangAfter = 10 * time.Second
 	hangTicks = 20 // watchdog ticks per hangAfter
@@ -55,7 +55,8 @@ func (w *Watchdog) Begin(file string) (end func()) {
 	}
 }
 
-// tick ages the calls in progress and returns the file of the oldest one that is overdue.
+// tick increments the age of each call in progress. If any calls are overdue, it returns the file used by the
+// oldest.
 func (w *Watchdog) tick() (file string, hangs bool) {
 	w.mu.Lock()
 	defer w.mu.Unlock()

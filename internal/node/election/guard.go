@@ -18,18 +18,18 @@ const (
 	queryTimeout     = 2 * time.Second  // time allowed for a peer to report its progress
 	markEvery        = time.Second      // interval between marker updates while the ledger grows
 	suspendThreshold = 10 * time.Second // wall clock jump that suggests a suspended machine
-	gracePeriod      = 15 * time.Second // time after a start during which one peer's commit claim is trusted
+	gracePeriod      = 15 * time.Second // for this long after startup, trust a commit that only one peer reports
 )
 
 // Quorum describes a trust policy in terms of nodes.
 type Quorum struct {
 	Cosigners []string // IDs of the nodes whose cosignatures count
-	Needed    int      // smallest number of them that satisfies the policy
+	Needed    int      // minimum number of cosigners that satisfies the policy
 }
 
 // Config holds the dependencies of a Guard.
 type Config struct {
-	ID       string // this node
+	ID       string // this node's ID
 	Origin   string
 	MarkPath string // progress marker, stored outside the data directory
 	Ledger   *store.Store
@@ -37,15 +37,15 @@ type Config struct {
 	Log      *slog.Logger
 	Wall     func() time.Time // wall clock without a monotonic reading; nil selects the system clock
 
-	Applied     func() (index, term uint64) // latest entry in the tree
+	Applied     func() (index, term uint64) // returns the last Raft entry applied to the tree
 	CommitIndex func() uint64
 	Servers     func() []raft.Server
-	Quorums     func() []Quorum // policies that the next checkpoint must satisfy, the current one last
+	Quorums     func() []Quorum // policies that the next checkpoint must satisfy, ending with the current one
 	Peers       func() []string // IDs of the other nodes
 	OnTerm      func()          // called whenever Raft has stored a term
 
-	// Query requests a peer's progress; reach is nil on failure. older is true if the peer runs a version that cannot
-	// report its progress.
+	// Query requests a peer's progress and returns nil on failure. The second result is true if the peer's version
+	// is too old to report its progress.
 	Query func(ctx context.Context, id string) (reach *setback.Reach, older bool)
 }
 
@@ -60,7 +60,7 @@ type Guard struct {
 	had    setback.Place           // marker position at startup
 	unsure bool                    // the ledger's term was older than the marker's, so unapplied entries may be missing
 	others map[string]setback.Node // latest response of each peer
-	bounds *setback.Bounds         // nil until enough peers have responded
+	bounds *setback.Bounds         // restrictions on voting; nil until enough peers have responded
 	rounds uint64                  // number of surveys started; responses to earlier surveys are ignored
 	since  time.Time               // start of the current survey
 }
@@ -76,7 +76,7 @@ func New(cfg Config) *Guard {
 // Woken signals that the machine may have been suspended. The receiver must stop Raft and call Reset.
 func (g *Guard) Woken() <-chan struct{} { return g.woken }
 
-// currentBounds returns the bounds that apply now, or nil during the survey. The caller holds mu.
+// currentBounds returns the current restrictions on voting, or nil during the survey. The caller holds mu.
 func (g *Guard) currentBounds() *setback.Bounds {
 	if g.bounds == nil || time.Since(g.since) >= gracePeriod {
 		return g.bounds
@@ -126,7 +126,7 @@ func (g *Guard) lastEntry() (p setback.Place) {
 // Reach returns this node's progress, as reported to peers.
 func (g *Guard) Reach() (r setback.Reach, err error) {
 	r.Applied.Index, r.Applied.Term = g.cfg.Applied()
-	// The tree lags behind the commit index, and never receives the no-op entry that starts a term.
+	// Prefer the commit index. The tree lags behind it, and never receives the no-op entry that starts a term.
 	if c := g.cfg.CommitIndex(); c > r.Applied.Index {
 		_ = g.cfg.Ledger.Read(c, func(entry *raft.Log) { // on failure the tree's position is still a valid lower bound
 			r.Applied = setback.Place{Term: entry.Term, Index: entry.Index}
@@ -149,8 +149,8 @@ func (g *Guard) MayCampaign() bool {
 	return b != nil && !last.Less(b.Floor)
 }
 
-// Intercept rejects a Raft request that violates the bounds, and returns the response to send. If ok is false, the
-// request must be passed to Raft.
+// Intercept rejects a Raft request that violates the restrictions in setback.Bounds, and returns the response to
+// send. If ok is false, the request must be passed to Raft.
 func (g *Guard) Intercept(message any) (resp any, err error, ok bool) {
 	g.mu.Lock()
 	b := g.currentBounds()
@@ -165,8 +165,8 @@ func (g *Guard) Intercept(message any) (resp any, err error, ok bool) {
 			return resp, nil, true
 		}
 	case *raft.RequestPreVoteRequest:
-		// Pre-votes are not checked against Bounds.Bar. If they were, no candidate could ever reach a term above the
-		// bar.
+		// Allow pre-votes even in terms up to Bounds.Bar, in which real votes are forbidden. Otherwise no candidate
+		// could ever advance to a later term.
 		if b == nil || (setback.Place{Term: m.LastLogTerm, Index: m.LastLogIndex}).Less(b.Floor) {
 			return &raft.RequestPreVoteResponse{RPCHeader: m.RPCHeader, Term: m.Term}, nil, true
 		}

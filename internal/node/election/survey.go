@@ -60,8 +60,8 @@ func (g *Guard) inquiry(policy Quorum) *setback.Inquiry {
 	return q
 }
 
-// Survey queries the peers' progress until this node holds every acknowledged entry. Each response refines the
-// bounds.
+// Survey queries the peers' progress until this node holds every acknowledged entry. It updates the restrictions on
+// voting after each response.
 func (g *Guard) Survey(ctx context.Context) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
@@ -135,8 +135,8 @@ func (g *Guard) query(ctx context.Context, id string, round uint64, updated chan
 	}
 }
 
-// updateBounds recomputes the bounds and reports whether enough peers have responded. During a policy change it
-// combines both policies, since a record may have been acknowledged under either of them.
+// updateBounds recomputes the restrictions on voting and reports whether enough peers have responded. During a
+// policy change it combines both policies, since a record may have been acknowledged under either of them.
 func (g *Guard) updateBounds() bool {
 	g.mu.Lock()
 	unsure := g.unsure

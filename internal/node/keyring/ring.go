@@ -62,7 +62,7 @@ func (r *Ring) Passphrase() []byte { return r.unlocked }
 // Identity returns the current TLS identity.
 func (r *Ring) Identity() *certs.TLSIdentity { return r.keys.Load().identity }
 
-// Has reports whether the ring holds the private half of a public key.
+// Has reports whether the ring holds the private key for the given public key.
 func (r *Ring) Has(use, public string) bool { return r.keys.Load().has(use, public) }
 
 // FirstLogSigner returns the log key that was loaded first.
@@ -105,8 +105,8 @@ func (r *Ring) Reload() error {
 	return nil
 }
 
-// loadUse reads the key files for one use. want is the registered public key, or "" to accept the current file while
-// the node is still joining.
+// loadUse reads the files for one kind of key (see Uses). The argument "want" is the registered public key. It is ""
+// while the node is still joining, in which case the current key file is accepted.
 func (r *Ring) loadUse(set *keySet, use, name, want string) error {
 	if set.has(use, want) {
 		return nil // avoids an unnecessary passphrase prompt
@@ -149,7 +149,7 @@ func (r *Ring) loadUse(set *keySet, use, name, want string) error {
 	return nil
 }
 
-// Pending returns the uses for which a next key exists but is not registered yet.
+// Pending returns the kinds of key (see Uses) that have a .next.key file whose key is not registered yet.
 func (r *Ring) Pending() (uses []string) {
 	set := r.keys.Load()
 	for _, use := range Uses {
@@ -198,7 +198,7 @@ type keySet struct {
 	logs      []certs.Signer
 	cosigners []certs.Cosigner
 	identity  *certs.TLSIdentity
-	next      map[string]fs.FileInfo // .next.key files whose key is already registered, by use
+	next      map[string]fs.FileInfo // for each kind of key, its .next.key file if that key is already registered
 }
 
 func (r *keySet) has(use, public string) bool {

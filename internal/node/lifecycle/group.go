@@ -21,7 +21,7 @@ type Group struct {
 	ctx      context.Context
 	cancel   context.CancelFunc
 
-	mu      sync.Mutex // orders Go and Cancel, so that running is never incremented after Wait
+	mu      sync.Mutex // serialises Go and Cancel, so that no goroutine is added after Wait
 	running sync.WaitGroup
 
 	stopping  atomic.Bool
@@ -30,7 +30,7 @@ type Group struct {
 	err       error // written once, before done is closed
 	done      chan struct{}
 	released  chan struct{} // closed when shutdown has returned
-	abandoned chan struct{} // closed when shutdown may never return
+	abandoned chan struct{} // closed by Abandon, when the shutdown is blocked
 }
 
 // New returns a group that calls shutdown once, on the first call to Stop or Fail.

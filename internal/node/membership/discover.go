@@ -15,8 +15,9 @@ import (
 // discoverEvery is the interval between discovery attempts.
 const discoverEvery = 2 * time.Second
 
-// Discover requests governance proofs from every known address while this node has no leader. After a long outage
-// the peers may have rotated their keys, moved or removed this node, so that Raft connections are rejected.
+// Discover requests governance proofs from every known address while this node has no leader. During a long outage,
+// the peers may have rotated their keys or changed their addresses, or this node may have been removed. Raft
+// connections then fail, so the node cannot learn of the change through Raft.
 func (m *Manager) Discover(ctx context.Context) {
 	tick := time.NewTicker(discoverEvery)
 	defer tick.Stop()

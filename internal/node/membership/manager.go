@@ -22,8 +22,8 @@ import (
 
 // Config holds the dependencies of a Manager.
 type Config struct {
-	ID       string // this node
-	Address  string // its advertised address
+	ID       string // this node's ID
+	Address  string // this node's advertised address
 	Cluster  *cluster.Cluster
 	Dial     client.DialFunc
 	State    *fsm.Machine
@@ -35,13 +35,13 @@ type Config struct {
 	Life     *lifecycle.Group
 	Log      *slog.Logger
 
-	// FetchBridge requests the checkpoint that covers a policy change from peers, and reports success.
+	// FetchBridge asks the peers for the checkpoint that covers a policy change, and reports success.
 	FetchBridge func(ctx context.Context, index uint64) bool
 	// CloseStrangers closes Raft connections whose TLS key is no longer registered.
 	CloseStrangers func()
 	// RotateKeys loads this node's keys again after its registration may have changed.
 	RotateKeys func()
-	// OnRemoved is called before the node stops because its removal is final.
+	// OnRemoved is called when this node's removal is final, just before the node stops.
 	OnRemoved func()
 }
 
@@ -87,7 +87,8 @@ func (m *Manager) Reconcile(ctx context.Context) {
 		if r == nil || r.State() != raft.Leader {
 			continue
 		}
-		// A new leader may not have applied recent registrations yet, and would wrongly remove those nodes.
+		// Apply all earlier entries first. Otherwise a new leader could miss recent registrations and wrongly remove
+		// those nodes.
 		if term := r.CurrentTerm(); term != barrierTerm {
 			if m.await(r.Barrier(time.Second)) != nil {
 				continue
@@ -98,7 +99,7 @@ func (m *Manager) Reconcile(ctx context.Context) {
 	}
 }
 
-// reconcileServers makes Raft's servers and addresses match the registry. It leaves votes unchanged.
+// reconcileServers makes Raft's servers and addresses match the registry. It does not promote or demote any node.
 func (m *Manager) reconcileServers() {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -127,7 +128,7 @@ func (m *Manager) reconcileServers() {
 		}
 	}
 	for id, v := range nodes {
-		// A replacement may reuse its predecessor's address, and must then wait until that node has left.
+		// If a new node reuses the address of the node that it replaces, add it only after the old node has left.
 		if !known[id] && !taken[raft.ServerAddress(v.Address)] {
 			m.cfg.Log.Info("adding peer to Raft as a non-voter", "peer", id, "address", v.Address)
 			m.await(r.AddNonvoter(raft.ServerID(id), raft.ServerAddress(v.Address), 0, time.Second))

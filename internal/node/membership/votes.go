@@ -29,7 +29,7 @@ func (m *Manager) Promote(ctx context.Context, id string) (bool, error) {
 	return m.exclusively(ctx, id, m.promote)
 }
 
-// Demote removes a node's vote, and reports whether it had one. It must be called on the leader.
+// Demote makes a node a non-voter, and reports whether anything changed. It must be called on the leader.
 func (m *Manager) Demote(ctx context.Context, id string) (bool, error) {
 	return m.exclusively(ctx, id, m.demote)
 }
@@ -51,7 +51,8 @@ func (m *Manager) exclusively(ctx context.Context, id string, change changeFunc)
 	return change(ctx, r, id)
 }
 
-// promote gives a vote to a node that is registered, reachable and up to date with the same tree.
+// promote makes a node a voter. The node must be registered, reachable and up to date, and its tree must match the
+// leader's.
 func (m *Manager) promote(ctx context.Context, r *raft.Raft, id string) (changed bool, err error) {
 	if err := m.cfg.Registry.RequirePublished(id); err != nil {
 		return false, err
@@ -71,7 +72,7 @@ func (m *Manager) promote(ctx context.Context, r *raft.Raft, id string) (changed
 	return true, changeError(m.await(r.AddVoter(s.ID, s.Address, 0, statusTimeout)))
 }
 
-// demote removes a node's vote. The node continues to replicate and cosign.
+// demote makes a node a non-voter. The node continues to replicate and cosign.
 func (m *Manager) demote(ctx context.Context, r *raft.Raft, id string) (changed bool, err error) {
 	s, ok := m.cfg.Raft.Server(id)
 	switch {

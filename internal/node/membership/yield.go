@@ -25,9 +25,9 @@ func (m *Manager) YieldForDiskSpace(ctx context.Context) {
 	m.cfg.Raft.HandOverTo(ctx, to)
 }
 
-// YieldIfUnreachable transfers leadership to a more reachable voter after two consecutive polls in which most peers
-// could not reach this node. A leader only needs outgoing connections for Raft, so it could otherwise stay in office
-// while no follower can forward records to it.
+// YieldIfUnreachable transfers leadership to a more reachable voter if most peers could not reach this node in two
+// consecutive polls. Raft needs only the leader's outgoing connections. Without this check, a node could remain
+// leader even though no follower can forward records to it.
 func (m *Manager) YieldIfUnreachable(ctx context.Context) {
 	missed := m.cfg.Peers.CountUnableToReach(m.cfg.ID)
 	if !m.cfg.Raft.Leads() || 2*missed <= len(m.cfg.Peers.ClockOffsets()) {

@@ -11,7 +11,7 @@ import (
 type announcer struct {
 	mu      sync.Mutex
 	last    time.Time // time of the latest publication
-	streak  int       // consecutive checkpoints at most headPause apart
+	streak  int       // number of consecutive checkpoints published at most headPause apart
 	awaited time.Time // coalescing is disabled until this time
 	held    bool      // a delayed send is scheduled
 }

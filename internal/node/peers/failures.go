@@ -15,7 +15,7 @@ import (
 // logEvery limits how often a recurring peer failure is logged.
 const logEvery = time.Minute
 
-// refusal summarises a peer's rejected messages with one error code.
+// refusal summarises the messages from one peer that were rejected with the same error code.
 type refusal struct {
 	since, last time.Time            // local times of the first and latest rejection
 	logged      map[string]time.Time // when each log message was last written
@@ -23,8 +23,8 @@ type refusal struct {
 	err         error
 }
 
-// RecordRejection counts a rejected message from a peer for status and metrics. It reports whether the caller should
-// log the message identified by line. Each message is logged at most once a minute for each peer and code.
+// RecordRejection counts a rejected message from a peer, for the status API and metrics. It reports whether the
+// caller should write the given log line. Each line is logged at most once a minute for each peer and error code.
 func (t *Tracker) RecordRejection(peer string, size uint64, err error, line string) bool {
 	if peer == "" || peer == t.cfg.ID {
 		return true // there is no peer to attribute it to
@@ -90,7 +90,8 @@ type cosignFailure struct {
 	logged time.Time // when the failure was last logged
 }
 
-// RecordCosign records the result of a cosigning request. It logs each change, and a lasting failure once a minute.
+// RecordCosign records the result of a cosigning request. It logs whenever the result changes, and once a minute
+// while a failure persists.
 func (t *Tracker) RecordCosign(id string, size uint64, err error) {
 	if errors.Is(err, context.Canceled) || errors.Is(err, context.DeadlineExceeded) && fault.Code(err) == "internal" {
 		return // the round ended before the request was sent

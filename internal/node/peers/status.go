@@ -24,9 +24,9 @@ type Status struct {
 	Report      *client.Status // latest successful response, or nil
 	LastSeen    time.Time      // local time of that response
 	ClockOffset time.Duration  // how far the peer's clock was ahead
-	Lag         uint64         // leaves of the local tree that the peer lacked
+	Lag         uint64         // number of leaves by which the peer was behind this node
 
-	leaderTerm uint64 // term in which the peer was the leader when the poll began, or 0
+	leaderTerm uint64 // Raft term at the start of the poll if the peer was the leader, otherwise 0
 }
 
 // Run polls the peers until ctx ends.
@@ -52,7 +52,7 @@ func (t *Tracker) Run(ctx context.Context) {
 }
 
 func (t *Tracker) pollAll(ctx context.Context) {
-	ctx, cancel := context.WithTimeout(ctx, DefaultPollEvery) // independent of a shortened poll interval
+	ctx, cancel := context.WithTimeout(ctx, DefaultPollEvery) // not cfg.PollEvery, which may be too short
 	defer cancel()
 	var wg sync.WaitGroup
 	seen := map[string]bool{}
@@ -108,8 +108,8 @@ func (t *Tracker) poll(ctx context.Context, p *Link) {
 	known.status, known.polled = s, true
 }
 
-// verifiedSize returns the size of a peer's published checkpoint, or 0 unless a quorum signed it. This prevents a
-// dishonest peer from making this node appear to lag.
+// verifiedSize returns the size of a peer's published checkpoint if a quorum signed it, and 0 otherwise. This
+// prevents a dishonest peer from making this node appear to lag.
 func (t *Tracker) verifiedSize(ctx context.Context, p *Link) uint64 {
 	note, err := p.Client.Get(ctx, "/checkpoint")
 	if err != nil {
@@ -141,7 +141,7 @@ func (t *Tracker) Statuses() map[string]Status {
 	return all
 }
 
-// Furthest returns the largest size that a responding peer has published, and that peer.
+// Furthest returns the largest checkpoint size among the responding peers, and the ID of the peer that published it.
 func (t *Tracker) Furthest() (size uint64, id string) {
 	for peer, s := range t.Statuses() {
 		if s.Err == nil && (s.Report.Published > size || s.Report.Published == size && peer < id) {

@@ -33,7 +33,7 @@ type Raft interface {
 
 // Config holds the dependencies of a Tracker.
 type Config struct {
-	ID        string // this node
+	ID        string // this node's ID
 	Origin    string
 	Cluster   *cluster.Cluster
 	PollEvery time.Duration // interval between status requests
@@ -67,9 +67,9 @@ type peer struct {
 	link       *Link  // nil until first use
 
 	status        Status              // result of the latest poll
-	polled        bool                // status is valid
+	polled        bool                // true once the status field has been set
 	cosignFailure *cosignFailure      // nil while the peer cosigns
-	refused       map[string]*refusal // by error code, so that a flood uses no extra memory
+	refused       map[string]*refusal // one entry per error code, so that a flood of bad messages uses no extra memory
 }
 
 // New returns a tracker. Connections are opened on first use; Run starts the polling.
