@@ -26,7 +26,7 @@ type batch struct {
 
 type run struct{ pos, count uint64 }
 
-// add appends the position of the next record, which must be above the last.
+// add appends the position of the next record. Positions must be added in increasing order.
 func (b *batch) add(pos uint64) {
 	b.count++
 	if n := len(b.runs); n > 0 && b.runs[n-1].pos+b.runs[n-1].count == pos {

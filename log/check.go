@@ -171,7 +171,7 @@ func (v *View) State(key string) (value []byte, err error) {
 	return value, err
 }
 
-// States is Log.States as of this view.
+// States is like Log.States, but reads from this view.
 func (v *View) States(prefix string, fn func(key string, value []byte) error) error {
 	if err := v.check(); err != nil {
 		return err
@@ -224,6 +224,6 @@ func (v *View) WriteTo(w io.Writer) (n int64, err error) {
 	return n, nil
 }
 
-// Guard runs fn, which reads or writes tree.db through bbolt, and turns a
-// panic into the error tree_corrupt: bbolt trusts the file that it maps.
+// Guard runs fn, which accesses tree.db through bbolt, and converts a panic to a tree_corrupt error. This is
+// necessary because bbolt does not validate the file that it maps.
 func Guard(fn func() error) error { return guarded(fn) }

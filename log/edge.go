@@ -14,8 +14,8 @@ const (
 	maxLevels = 64 / chunkBits
 )
 
-// edge is the right edge of the RFC 6962 tree: for each level the hashes of
-// the last chunk, which is not full. The writer appends to it in memory.
+// edge is the right edge of the RFC 6962 tree. It holds the hashes of the last, incomplete chunk at each level. The
+// writer appends to it in memory.
 type edge struct {
 	size  uint64
 	level [maxLevels][][32]byte // at most 15 hashes each

@@ -45,7 +45,7 @@ func (b *buckets) each(fn func(name string, bucket **bbolt.Bucket, fill float64)
 	for _, e := range []struct {
 		name   string
 		bucket **bbolt.Bucket
-		fill   float64 // how full bbolt leaves a page that it splits; 0 for its default
+		fill   float64 // page fill ratio after a split; 0 selects bbolt's default
 	}{
 		{"meta", &b.meta.bucket, 0},
 		{"batches", &b.batches.bucket, 1},
@@ -122,10 +122,10 @@ func openFile(path string, cfg *Config) (*bbolt.DB, error) {
 	}
 	for mapped := mapSize(size); ; mapped /= 2 {
 		opt := bbolt.Options{
-			Timeout:         time.Second,             // for the lock, if another process has the file open
-			FreelistType:    bbolt.FreelistArrayType, // already sorted for each commit, and gives better locality
+			Timeout:         time.Second,             // time to wait for another process's file lock
+			FreelistType:    bbolt.FreelistArrayType, // needs no sorting at commit, and gives better locality
 			InitialMmapSize: int(mapped),
-			MaxSize:         int(mapped - 1<<26), // bbolt grows a file by 16 MiB
+			MaxSize:         int(mapped - 1<<26), // leave headroom, because bbolt grows files in 16 MiB steps
 			ReadOnly:        cfg.ReadOnly,
 			NoStatistics:    true,
 			NoSync:          cfg.noSync,

@@ -47,10 +47,9 @@ func cellOf(level int, prefix []byte) uint64 {
 	return uint64(binary.BigEndian.Uint32(prefix)) >> (32 - cellShift(level))
 }
 
-// merged returns the number of merge steps completed into the given level at a tree size. Each run takes
-// 2^cellShift(level-1) steps. Once a run's leaves all exist, its merge waits until the log has grown by another
-// sixteenth of a run, so that the last input run is complete. The merge then finishes by the time the log has grown by
-// a further quarter of a run.
+// merged returns how many merge steps into the given level are complete at a tree size. Building one run takes
+// 2^cellShift(level-1) steps. Suppose that the run covers N leaves. Its merge starts N/16 leaves after the run's
+// last leaf, so that the last input run is complete. The merge finishes within a further N/4 leaves.
 func merged(level int, size uint64) uint64 {
 	if level == 0 || level >= runLevels {
 		return 0

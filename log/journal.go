@@ -99,7 +99,7 @@ func (j *journal) overlay(b *buckets) {
 	b.ids.last = j.lastID
 }
 
-// begin redirects a transaction's writes to a new frame. j must be the transaction's own copy.
+// begin redirects a transaction's writes to a new frame. Call it only on the transaction's own copy of the journal.
 func (j *journal) begin(b *buckets) *frame {
 	f := new(frame)
 	for i, t := range b.tables() {
@@ -110,7 +110,7 @@ func (j *journal) begin(b *buckets) *frame {
 		}
 		t.number, t.frame = byte(i), f
 	}
-	if j.lastID == nil { // IDs start with a timestamp, so most new IDs sort after this key
+	if j.lastID == nil { // most new IDs sort after lastID, so their lookups can skip the bucket
 		last, _ := b.ids.bucket.Cursor().Last()
 		j.lastID = bytes.Clone(last)
 	}

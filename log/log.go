@@ -31,8 +31,8 @@ type Config struct {
 	// Origin is the log's origin. Open rejects a file with a different origin. If Origin is empty, the origin stored
 	// in the file is used.
 	Origin string
-	// Ledger provides record bytes. If it is nil, only methods that return those bytes, such as Leaf and Entries,
-	// fail.
+	// Ledger provides record bytes. If it is nil, methods that return those bytes, such as Leaf and Entries, fail.
+	// All other methods still work.
 	Ledger Ledger
 	// MaxSize is an approximate file size limit in bytes. Beyond it, Commit fails as it would on a full disk. 0
 	// means that only the address space limits the file.
@@ -67,7 +67,7 @@ type Log struct {
 	broken error         // commit failure that prevents further transactions
 	closed bool          // Close was called
 	views  int           // views whose read transaction is open
-	idle   chan struct{} // closed when closed is set and views falls to 0
+	idle   chan struct{} // closed once Close has been called and all views are released
 }
 
 // state is the writer's in-memory state. Begin copies it into the transaction, and Commit installs the updated copy.

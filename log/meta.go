@@ -34,10 +34,10 @@ type meta struct {
 	root          [32]byte // all zeroes while size is 0
 	index, term   uint64
 	configuration []byte
-	origins       []span // ascending; nil for a log of one origin
+	origins       []span // sorted by first leaf; nil if the log has only ever had one origin
 }
 
-// span gives the origin of the seals starting at leaf first.
+// span is a range of leaves whose seals have the same origin. It extends to the start of the next span.
 type span struct {
 	first  uint64
 	origin string

@@ -13,7 +13,7 @@ type table struct {
 	bucket *bbolt.Bucket
 	number byte      // table number in the journal
 	newer  *memtable // unflushed changes; may be nil
-	last   []byte    // upper limit of the bucket's keys; nil if unknown
+	last   []byte    // no key in the bucket sorts after this value; nil if unknown
 	frame  *frame    // receives writes; nil to write directly to the bucket
 }
 
@@ -40,7 +40,7 @@ func (t *table) Get(key []byte) []byte {
 	return t.bucket.Get(key)
 }
 
-// Put retains value, which must not be nil or modified afterwards.
+// Put stores a value without copying it. The value must not be nil, and the caller must not modify it afterwards.
 func (t *table) Put(key, value []byte) error {
 	switch {
 	case t.frame == nil:

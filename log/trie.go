@@ -74,7 +74,7 @@ func common(a, b *[32]byte) int {
 // that separates the subtrees.
 func splitLeaves(leaves []leaf) (mid, bit int) {
 	bit = common(&leaves[0].key, &leaves[len(leaves)-1].key)
-	lo, hi := 0, len(leaves)-1 // leaves[lo] has a 0 there, leaves[hi] a 1
+	lo, hi := 0, len(leaves)-1 // that bit is 0 in leaves[lo] and 1 in leaves[hi]
 	for hi-lo > 1 {
 		if m := (lo + hi) / 2; verify.MPTBit(&leaves[m].key, byte(bit)) == 0 {
 			lo = m
@@ -129,8 +129,8 @@ func (w *trieWalk) fill(prefix *[32]byte, depth int) {
 	}
 }
 
-// build constructs the subtree of keys that share the first depth bits of prefix, whose remaining bits are 0. The
-// walk must be positioned at the subtree's first key.
+// build constructs the subtree for a key prefix that is depth bits long. The remaining bits of prefix must be 0, and
+// the walk must be positioned at the subtree's first key.
 func (w *trieWalk) build(prefix [32]byte, depth int) *node {
 	w.fill(&prefix, depth)
 	n := 0

@@ -41,7 +41,7 @@ type Tx struct {
 	// The current, unsealed batch.
 	pending   []pendingRecord
 	batch     batch
-	histories map[string][]int // subject -> positions in pending
+	histories map[string][]int // maps each subject to the positions of its records in pending
 }
 
 type pendingRecord struct {
@@ -224,7 +224,7 @@ func (tx *Tx) Count(subject string) (uint64, error) {
 	return count + uint64(len(tx.histories[subject])), err
 }
 
-// AtLeast reports whether Count is n or more, and is quicker where n is large.
+// AtLeast reports whether a history has at least n entries. For large n, it is faster than Count.
 func (tx *Tx) AtLeast(subject string, n int) (bool, error) {
 	if err := tx.check(); err != nil {
 		return false, err
@@ -320,7 +320,7 @@ func (tx *Tx) Head() (size uint64, root [32]byte) { return tx.state.size, tx.sta
 // Newest returns the latest seal, which may be uncommitted.
 func (tx *Tx) Newest() verify.Seal { return tx.state.seal }
 
-// Consistency returns the RFC 6962 consistency proof between tree size from and the size at the latest seal.
+// Consistency returns the RFC 6962 consistency proof from the given tree size to the size at the latest seal.
 func (tx *Tx) Consistency(from uint64) ([][32]byte, error) {
 	switch err := tx.check(); {
 	case err != nil:

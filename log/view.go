@@ -70,8 +70,8 @@ func (l *Log) Views() int {
 	return l.views
 }
 
-// Hold adds a reference to the view and returns it. The caller must already hold a reference, or be the writer
-// before its next Commit.
+// Hold adds a reference to the view and returns the view. The caller must already hold a reference. The writer may
+// also call Hold on the view that Commit returned, until the next Commit.
 func (v *View) Hold() *View {
 	for {
 		n := v.refs.Load()
@@ -172,8 +172,8 @@ func (v *View) Inclusion(index uint64) (hashes [][32]byte, err error) {
 	return hashes, err
 }
 
-// Consistency returns the RFC 6962 consistency proof between tree sizes from and Size. The proof is empty if from is
-// 0 or Size.
+// Consistency returns the RFC 6962 consistency proof from the given tree size to v.Size. The proof is empty if the
+// given size is 0 or v.Size.
 func (v *View) Consistency(from uint64) (hashes [][32]byte, err error) {
 	if err := v.covers(from); err != nil {
 		return nil, err

@@ -67,7 +67,7 @@ type odometer struct {
 	False bool // an arbitrator found it to be false
 }
 
-// parse validates the request. If it is invalid, refusal is the answer to show.
+// parse validates the request. If the request is invalid, the third result holds the error to display.
 func (r request) parse() (opt verify.Options, q buyer.Question, refusal *answer) {
 	lang, _ := locale.Parse(r.lang)
 	opt = verify.Options{Now: r.now, AllowWithheld: true}

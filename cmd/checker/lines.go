@@ -15,8 +15,8 @@ const supportedRelease = "go1.26"
 // size.
 var tableMark = []byte{0xf1, 0xff, 0xff, 0xff, 0, 0, 1, 8}
 
-// dropLines zeroes the function names, files and line numbers that only stack traces use, which saves a tenth of the
-// download. Data that the runtime needs is preserved. The program must have been processed by join.
+// dropLines zeroes the function names, file names and line numbers, which only stack traces use. This makes the
+// download a tenth smaller. Data that the runtime needs is preserved. The program must have been processed by join.
 func dropLines(program []byte) {
 	start := bytes.Index(program, tableMark)
 	if start < 0 {

@@ -58,8 +58,8 @@ func printLinks(out io.Writer, website string, vins []string, secret string) err
 	return nil
 }
 
-// drawQR renders a QR code with two rows per line. colours forces black on white, regardless of the terminal's
-// theme.
+// drawQR renders a QR code with two rows of modules per line of text. If colours is true, it draws black on white
+// regardless of the terminal's theme.
 func drawQR(code *qr.Code, colours bool) string {
 	const margin = 4 // quiet zone required by ISO/IEC 18004
 	var b strings.Builder

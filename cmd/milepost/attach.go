@@ -60,7 +60,7 @@ func attachAdd(c *cli.Context) error {
 		return err
 	}
 	var as []record.Attachment
-	openings := map[string][]record.Opening{} // by path of the openings file
+	openings := map[string][]record.Opening{} // keyed by the path of the openings file
 	for _, path := range args[1:] {
 		a, o, err := attachment.Of(record.Attachment{Kind: c.String("kind"), MediaType: c.String("media-type"),
 			Salted: c.Bool("salt")}, r.ID, path)

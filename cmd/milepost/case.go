@@ -109,7 +109,7 @@ func printCases(c *cli.Context, s *session, list []cases.Status, b render.Brief,
 		b.Openings = append(b.Openings, more...)
 	}
 	if !oneCar && len(b.Openings) > 0 {
-		for i := range list { // the opening and latest records may contain amounts
+		for i := range list { // a case's first and latest records may contain amounts
 			more, err := s.client.Records(c.Context, slices.Compact([]string{list[i].Case, list[i].Last})...)
 			if err != nil {
 				return err

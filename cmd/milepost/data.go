@@ -95,7 +95,8 @@ func dataDir(c *cli.Context) (dir, id string, err error) {
 	return cl.DataPath(id), id, nil
 }
 
-// bar returns a progress callback, which is nil unless stderr is a terminal. The caller must always call end.
+// bar returns a progress callback, which is nil unless stderr is a terminal. The caller must always call the second
+// result to remove the progress bar.
 func bar(c *cli.Context) (progress func(doing string, done, total uint64), end func()) {
 	if !isTerminal(c.App.ErrWriter) || c.Bool("json") {
 		return nil, func() {}

@@ -246,7 +246,7 @@ func getDocuments(c *cli.Context) error {
 	if len(numbers) == 0 {
 		return fault.Refuse(fault.New("no_document", "", "the record names no documents"))
 	}
-	var absent error // the latest unavailable document; the others are still downloaded
+	var absent error // error for the last unavailable document; the others are still downloaded
 	for _, text := range numbers {
 		n, err := strconv.Atoi(text)
 		if err != nil || n < 1 || n > len(all) {
@@ -270,7 +270,7 @@ func getDocuments(c *cli.Context) error {
 func (s *session) saveAnyCopy(c *cli.Context, listed *client.DocumentsAnswer, d *documents.Document, number int) (err error) {
 	nodes := listed.Documents[number-1].Nodes
 	if len(nodes) == 0 {
-		return save(c, s.client, d, number) // the node's error gives the reason
+		return save(c, s.client, d, number) // no node has a copy; request it anyway to learn why
 	}
 	for _, id := range nodes {
 		var from *client.Client

@@ -164,8 +164,8 @@ func readCosts(dir string) (openings []record.Opening, err error) {
 	return openings, nil
 }
 
-// histories fetches the vehicles' histories and cost openings. A denied vehicle is marked as refused; any other
-// error stops the run.
+// histories fetches the vehicles' histories and cost openings. If access to a vehicle is denied, that vehicle is
+// marked as refused. Any other error stops the run.
 func (s *session) histories(c *cli.Context, vehicles []fleet.Vehicle) ([]record.Opening, error) {
 	openings := make([][]record.Opening, len(vehicles))
 	var bar *progressbar.ProgressBar
@@ -230,7 +230,7 @@ func (s *session) amounts(c *cli.Context, vin, field string, without *atomic.Boo
 	}
 	openings, err := s.client.Openings(c.Context, record.VehicleSubject(vin), field)
 	switch code := fault.Code(err); {
-	case code == "not_found", fleet.MayRefuse(code): // an older node, or nothing for this reader
+	case code == "not_found", fleet.MayRefuse(code): // the node is too old, or this member has no access
 		return nil, nil
 	case client.IsDown(err) && code != "rate_limited" && code != "overloaded": // these two are temporary and are retried
 		if !without.Swap(true) {

@@ -52,7 +52,7 @@ func historyCommand() *cli.Command {
 			if s.member != "" && isVehicle(subject) && !slices.Contains(with, "notices") { // only members may read notices
 				with = append(with, "notices")
 			}
-			if c.Bool("json") && isVehicle(subject) { // text output computes the meaning locally
+			if c.Bool("json") && isVehicle(subject) { // text output interprets the history locally instead
 				with = append(with, "meaning")
 				if lease > 0 {
 					query.Set("lease_km", strconv.FormatInt(lease, 10))
@@ -189,7 +189,7 @@ func prove(c *cli.Context) error {
 		return err
 	}
 	var data []byte
-	err = client.Again(c.Context, func() (err error) { // the node must first log the use of a grant
+	err = client.Again(c.Context, func() (err error) { // retry until the node can log the use of the grant
 		data, err = s.client.Proof(c.Context, subject, listed(c.String("with"))...)
 		return err
 	})

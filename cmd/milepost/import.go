@@ -166,7 +166,7 @@ func importOptions(c *cli.Context) (opt importer.Options, err error) {
 	return opt, nil
 }
 
-// connectImport connects to a node and loads the signing key. A dry run can continue without either.
+// connectImport connects to a node and loads the signing key. A dry run continues even if one or both steps fail.
 func connectImport(c *cli.Context, run *importrun.Options) error {
 	s, err := dial(c, true)
 	if err == nil {

@@ -180,8 +180,8 @@ func rotateKey(c *cli.Context) error {
 			return err
 		}
 		if use == keyfile.UseTLS {
-			// Revocation closes the old key's connections, which would lose the response. Register the new key
-			// first, and use it to send the revocation.
+			// Revoking a TLS key closes its connections, so the response would be lost. Register the new key first,
+			// and use it to send the revocation.
 			if err := a.send(); err != nil {
 				return err
 			}

@@ -312,8 +312,8 @@ func (s *setup) askDir() error {
 	return err
 }
 
-// clusterText returns the existing node's cluster file with this node appended if necessary. Paths that point outside
-// the cluster file's directory are valid only on the existing node's machine, so they are reset to their defaults.
+// clusterText returns the existing node's cluster file, with this node appended if necessary. It resets any path
+// outside the file's directory to its default, because such a path is valid only on the other machine.
 func (s *setup) clusterText() string {
 	text := s.text
 	for _, at := range []struct{ key, place, own string }{{"dir", s.cl.Dir, `dir = "cluster"`}, {"founding", s.cl.Founding, ""}, {"policy", s.cl.Trust, ""}} {

@@ -65,7 +65,7 @@ func outboxConfig(c *cli.Context) (outbox.Config, *cluster.Cluster, error) {
 	return cfg, cl, err
 }
 
-// openOutbox opens the outbox of --as.
+// openOutbox opens the outbox of the member given with --as.
 func openOutbox(c *cli.Context) (*outbox.Queue, error) {
 	cfg, _, err := outboxConfig(c)
 	if err != nil {

@@ -22,7 +22,8 @@ var (
 	checkpointFlag = &cli.StringFlag{Name: "checkpoint", Usage: "verify the data against another node's checkpoint in `FILE`"}
 )
 
-// peerCheckpoints fetches the peer checkpoints to compare with node id's data. id is empty if the node is unknown.
+// peerCheckpoints fetches the peers' checkpoints for comparison with the given node's data. The ID is empty if the
+// node is unknown.
 func peerCheckpoints(c *cli.Context, id string) ([]datadir.Elsewhere, error) {
 	if c.Args().Present() && !c.Bool("ask") {
 		return nil, nil

@@ -24,8 +24,7 @@ type bundle struct {
 	isProof  bool
 }
 
-// readBundle reads a record, a draft or a proof file. With a policy a proof
-// file is verified first.
+// readBundle reads a record, a draft or a proof file. If a policy is given, it verifies the proof file first.
 func readBundle(c *cli.Context, path string) (*bundle, error) {
 	data, err := files.Read(path, verify.MaxFile)
 	if err != nil {
@@ -61,7 +60,7 @@ func readBundle(c *cli.Context, path string) (*bundle, error) {
 	return b, nil
 }
 
-// bundleOf lists the records that a proof file shows, each once.
+// bundleOf lists the visible records of a proof file, without duplicates.
 func bundleOf(f *verify.File) (*bundle, error) {
 	b, seen := &bundle{isProof: true}, map[[32]byte]bool{}
 	for _, h := range f.Histories {

@@ -68,8 +68,9 @@ func (p *prompter) printLine(format string, args ...any) {
 	}
 }
 
-// ask returns the flag's value or prompts for one, using def for an empty line. In interactive mode it repeats the
-// prompt until check passes. Otherwise a missing or invalid value is an error.
+// ask returns the flag's value, or prompts for a value if the flag is not set. An empty reply selects the default,
+// def. In interactive mode, the prompt repeats until the value is valid. Otherwise a missing or invalid value is an
+// error.
 func (p *prompter) ask(flag, question, def string, check func(string) error) (string, error) {
 	if p.c.IsSet(flag) {
 		v := p.c.String(flag)

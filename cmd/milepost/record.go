@@ -128,8 +128,8 @@ func refusals(ans *client.SubmitAnswer) []*client.ErrorBody {
 	return errs
 }
 
-// printEach prints a batch response, either as JSON or record by record. It prints rejections itself and calls good
-// for the other records. It returns a refusal if any record was rejected.
+// printEach prints a batch response, either as JSON or record by record. It prints rejections itself and passes the
+// other records to the callback. It returns an error if any record was rejected.
 func printEach(c *cli.Context, ans any, names []string, errs []*client.ErrorBody, refused string, good func(i int, name string)) error {
 	asJSON := c.Bool("json")
 	if asJSON {

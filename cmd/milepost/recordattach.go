@@ -31,7 +31,7 @@ type attached struct {
 	record.Attachment
 	path    string
 	opening *record.Opening // nil for an unsalted digest
-	stays   error           // why the file is not uploaded; nil if it is
+	stays   error           // reason for not uploading the file; nil if it will be uploaded
 }
 
 var errHasLocation = errors.New("the photo shows where it was taken")
@@ -93,8 +93,8 @@ func attachTo(text string, files []attached) (string, error) {
 	return text, nil
 }
 
-// keepAttached stores the openings of salted files next to them, and returns the paths that it created. It must be
-// called before the record is signed.
+// keepAttached stores each salted attachment's opening next to the attached file, and returns the paths that it
+// created. It must be called before the record is signed.
 func keepAttached(files []attached) (made []string, err error) {
 	for _, f := range files {
 		if f.opening == nil {
@@ -121,7 +121,7 @@ type namedDocument struct {
 // uploaded.
 func documentsToUpload(c *cli.Context, r *record.Record, files []attached, openings []record.Opening) (all []namedDocument) {
 	named := documents.Of(r)
-	for i, f := range files { // attachments come first in named, in the same order
+	for i, f := range files { // documents.Of lists attachments first, so named[i] belongs to files[i]
 		key := record.CommitmentKey{}
 		if f.opening != nil {
 			key = f.opening.Key

@@ -294,8 +294,8 @@ func (n *newDraft) lineOfCost(name string) int {
 	return slices.IndexFunc(n.draft.Body.Get("lines").List, func(l jcs.Value) bool { return !l.Has(importer.CostField) })
 }
 
-// keepOpenings saves the openings. Call it before saving the draft, whose commitments are useless without them. made
-// is the file's path if it was newly created, and empty otherwise.
+// keepOpenings saves the openings. Call it before saving the draft, whose commitments are useless without them. It
+// returns the path of the openings file if it created that file, and "" otherwise.
 func keepOpenings(c *cli.Context, openings []record.Opening) (made string, err error) {
 	at := c.String("opening")
 	switch {
@@ -332,7 +332,7 @@ func (n *newDraft) text() (text string, err error) {
 	return n.draft.Text()
 }
 
-// eventTime reads --time; a bare date is midnight in the member's zone.
+// eventTime parses --time. A date without a time means midnight in the member's time zone.
 func eventTime(s string, now time.Time, cl *cluster.Cluster, member string) (text, precision string, err error) {
 	zone := zoneOf(cl, member)
 	if s == "" {

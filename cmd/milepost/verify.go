@@ -192,8 +192,8 @@ func meant(c *cli.Context) (subject string, err error) {
 	return subject, nil
 }
 
-// verify checks a file from a node against --policy or the cluster's initial policy, so that the node need not be
-// trusted.
+// verify checks a proof file received from a node, so that the node need not be trusted. It uses --policy, or else
+// the cluster's initial policy.
 func (s *session) verify(c *cli.Context, data []byte, subject string) (*verify.Report, error) {
 	load := func() (*verify.Policy, error) { return loadPolicy(c) }
 	if c.String("policy") == "" && s.cluster != nil {

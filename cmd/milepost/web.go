@@ -106,7 +106,8 @@ func validateDomain(domain, certFile string) error {
 	return nil
 }
 
-// anyNodeResponds returns the website's readiness check: a buyer's link needs at least one node.
+// anyNodeResponds returns the website's readiness check. It passes if any node responds, because one node is enough
+// to serve buyers' links.
 func anyNodeResponds(nodes []web.Node) func(context.Context) error {
 	var clients []*client.Client
 	for _, node := range nodes {
@@ -176,7 +177,7 @@ func clusterNodes(cl *cluster.Cluster) (all []web.Node, err error) {
 		all = append(all, web.Node{Address: client.Address, Pin: client.Pin()})
 	}
 	if len(all) > 0 {
-		err = nil // the website learns the other nodes from these
+		err = nil // the website can discover the remaining nodes through the known ones
 	}
 	return all, err
 }

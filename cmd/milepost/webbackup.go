@@ -32,8 +32,8 @@ func webBackupCommands(dataFlag cli.Flag) []*cli.Command {
 
 // backupOperand returns the argument of a backup or restore subcommand of desk or web.
 func backupOperand(c *cli.Context) (string, error) {
-	// A flag given before the subcommand's name would be silently overridden by the subcommand's flag of the same name,
-	// so the wrong directory would be used.
+	// Reject flags given before the subcommand's name. The subcommand's own flags would silently override them, and
+	// the wrong directory would be used.
 	parent := c.Lineage()[1]
 	for _, name := range []string{"config", "dir", "as", "data"} {
 		if parent.IsSet(name) && !c.IsSet(name) {
@@ -58,7 +58,8 @@ func webDirectories(c *cli.Context) (dataDir, backupDir string, err error) {
 	return cl.Path("web"), backupDir, nil
 }
 
-// backUpWeb needs no lock, because the website replaces each of its files atomically and independently.
+// backUpWeb copies the website's data. It needs no lock, because the website replaces each file atomically and
+// independently.
 func backUpWeb(c *cli.Context) error {
 	dataDir, backupDir, err := webDirectories(c)
 	if err != nil {

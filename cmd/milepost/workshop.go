@@ -69,8 +69,8 @@ func workshopConfig(c *cli.Context, cl *cluster.Cluster, id string, logger *slog
 	return cfg, err
 }
 
-// startWorkshop starts the workshop, unless cfg is nil. If the workshop fails, its error is sent on the returned
-// channel. The returned function blocks until the workshop has stopped.
+// startWorkshop starts the signing service for workshop systems, unless cfg is nil. If the service fails, its error
+// is sent on the returned channel. The returned function blocks until the service has stopped.
 func startWorkshop(ctx context.Context, c *cli.Context, cfg *outbox.WorkshopConfig, n *node.Node) (ended <-chan error, wait func(), err error) {
 	if cfg == nil {
 		return nil, func() {}, nil

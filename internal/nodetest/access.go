@@ -13,7 +13,7 @@ import (
 	"github.com/milepost-log/milepost/record/jcs"
 )
 
-// Grant submits an access.granted by the dealer and returns its leaf hash.
+// Grant submits an access.granted record as Dealer and returns its leaf hash.
 func (c *Harness) Grant(vin string, grantee jcs.Field, expires time.Time, types jcs.Value) string {
 	c.T.Helper()
 	return c.GrantBy(Dealer, vin, grantee, expires, types)
@@ -80,7 +80,8 @@ func (c *Harness) accessHistory(id, vin string) (records []*record.Record) {
 	return records
 }
 
-// Readers lists the vehicle's logged reads without a grant, as sorted "member right" strings.
+// Readers lists the logged reads of a vehicle that did not use a grant. The result is sorted, and each string has
+// the form "MEMBER RIGHT".
 func (c *Harness) Readers(id, car string) []string {
 	var all []string
 	for _, r := range c.accessHistory(id, car) {

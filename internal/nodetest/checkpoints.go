@@ -16,7 +16,7 @@ func (c *Harness) Published(id string) []byte {
 	return head
 }
 
-// Checkpoint creates a checkpoint that the first node signs as the log and the other nodes cosign.
+// Checkpoint creates a signed checkpoint. The first node given signs with its log key, and the others cosign.
 func (c *Harness) Checkpoint(size uint64, root [32]byte, log string, cosigners ...string) []byte {
 	c.T.Helper()
 	head := verify.Checkpoint{Origin: c.Origin, Size: size, Root: root}

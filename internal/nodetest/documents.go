@@ -21,7 +21,8 @@ func (c *Harness) Erase(p *Document) {
 		JSONBody(c.T, `{"basis":"request","digest":%q,"record":%q}`, p.Digest, p.Leaf))
 }
 
-// Uploaded returns a new document. Unless id is lyon, its copies are on node id and on lyon, the author's node.
+// Uploaded creates a document and uploads it to the given node. If that node is not lyon, the second copy is stored
+// on lyon, which is the author's node.
 func (c *Harness) Uploaded(id string) *Document {
 	c.T.Helper()
 	p := c.Photo(5000)

@@ -42,7 +42,7 @@ func FlipAll(t testing.TB, path string, what []byte) {
 	}
 }
 
-// FlipEach is like FlipAll, but allows no occurrences and returns their number.
+// FlipEach is like FlipAll, but returns the number of occurrences and does not fail if there are none.
 func FlipEach(t testing.TB, path string, what []byte) (n int) {
 	t.Helper()
 	data, err := os.ReadFile(path)
@@ -70,7 +70,7 @@ func TamperLedger(dir string, old, doctored []byte) error {
 	})
 }
 
-// TamperBatch is like TamperLedger, but applies any change to the batch that contains the record held.
+// TamperBatch is like TamperLedger, but applies an arbitrary change to the batch that contains the given record.
 func TamperBatch(dir string, held []byte, change func(notes [][]byte) [][]byte) error {
 	path := filepath.Join(dir, "raft.db")
 	if err := os.Rename(path, path+".true"); err != nil {

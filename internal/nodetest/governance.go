@@ -34,8 +34,8 @@ func (b *Board) Join(id string) {
 	b.Decide("node.added/1", n.With("pop", pops))
 }
 
-// ChangeMember submits a record about a member and waits until all nodes have applied it. The member's administrator
-// admin signs it, or two governors if admin is empty.
+// ChangeMember submits a record about a member and waits until all nodes have applied it. The record is signed by
+// the named administrator, or by two governors if admin is empty.
 func (c *Harness) ChangeMember(member, typ string, body jcs.Value, admin string) {
 	c.T.Helper()
 	m, err := c.As("leeds", Auditor).Member(context.Background(), member, false)
@@ -61,7 +61,7 @@ func (c *Harness) ChangeMember(member, typ string, body jcs.Value, admin string)
 	c.WaitAgreed()
 }
 
-// Operator returns a client for the node at that authenticates as the node as.
+// Operator returns a client that connects to the first node given and authenticates as the second.
 func (c *Harness) Operator(at, as string) *client.Client {
 	c.T.Helper()
 	identity, err := c.Key("node/"+as, keyfile.UseTLS).TLS()
@@ -192,7 +192,7 @@ func (b *Board) Cast(typ string, body jcs.Value) []byte {
 	return note
 }
 
-// Advance makes a record the predecessor of the next ballot.
+// Advance makes the next record from Ballot refer to the given record as its predecessor.
 func (b *Board) Advance(note []byte) {
 	b.T.Helper()
 	r, err := record.Open(note)
@@ -200,13 +200,13 @@ func (b *Board) Advance(note []byte) {
 	b.prev = hex.EncodeToString(r.Hash[:])
 }
 
-// Pass casts a ballot and waits for its acknowledgement.
+// Pass signs and submits a governance record, and waits for its acknowledgement.
 func (b *Board) Pass(typ string, body jcs.Value) *client.SubmitAnswer {
 	b.T.Helper()
 	return b.Ack("leeds", b.Cast(typ, body))
 }
 
-// Decide passes a change of nodes together with the matching policy, then calls Follow.
+// Decide submits a change to the set of nodes together with the matching policy, then calls Follow.
 func (b *Board) Decide(typ string, body jcs.Value) {
 	b.T.Helper()
 	b.Follow(b.Pass(typ, body.With("policy", jcs.Texts(b.PolicyText()))))

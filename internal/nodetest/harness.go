@@ -51,7 +51,7 @@ type Harness struct {
 	T            testing.TB
 	Origin       string
 	DealerSigner certs.Signer // the record key of Dealer
-	Logs         sync.Map     // node ID to *LogBuffer
+	Logs         sync.Map     // maps each node ID to its *LogBuffer
 
 	Mu      sync.Mutex
 	Clients map[string]*client.Client
@@ -161,7 +161,7 @@ func (c *Harness) Followers() []string {
 	return ids
 }
 
-// As returns a client for a node that authenticates as a member, or is anonymous if member is empty.
+// As returns a client for a node. The client authenticates as the given member, or is anonymous if member is empty.
 func (c *Harness) As(id, member string) *client.Client {
 	c.T.Helper()
 	c.Mu.Lock()
@@ -179,7 +179,7 @@ func (c *Harness) As(id, member string) *client.Client {
 	return c.Clients[key]
 }
 
-// ClientAs returns a client for a node with the given identity, which may be nil.
+// ClientAs returns a client for a node. The client uses the given TLS identity, which may be nil.
 func (c *Harness) ClientAs(id string, identity *certs.TLSIdentity) *client.Client {
 	c.T.Helper()
 	entry, err := c.Cluster.Cluster.Node(id)
@@ -197,7 +197,7 @@ func (c *Harness) Ack(id string, notes ...[]byte) *client.SubmitAnswer {
 	return c.AckAs(id, Dealer, notes...)
 }
 
-// AckAs is like Ack for any member.
+// AckAs is like Ack, but submits as the given member.
 func (c *Harness) AckAs(id, member string, notes ...[]byte) *client.SubmitAnswer {
 	c.T.Helper()
 	var ans *client.SubmitAnswer

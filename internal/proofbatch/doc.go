@@ -1,6 +1,6 @@
 // Package proofbatch verifies a folder of proof files in parallel, for insurers and auditors.
 //
 // Every proof file gets exactly one row, in path order, even if it is unreadable or forged. At most one file per
-// processor is in memory at a time. Nobody has read a VIN from the cars, so each verdict is about the vehicle that the
-// file names; a file called VIN.mileproof must be about that VIN.
+// processor is in memory at a time. The user supplies no expected VINs, so each verdict applies to the vehicle
+// identified inside the file. If a file is named VIN.mileproof, its content must match that VIN.
 package proofbatch

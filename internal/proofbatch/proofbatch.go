@@ -27,7 +27,7 @@ const extension = ".mileproof"
 type Result struct {
 	Files   []File          `json:"files"`
 	Failed  int             `json:"failed"`  // files that did not verify
-	Members []scorecard.Row `json:"members"` // from the latest verified file of each vehicle
+	Members []scorecard.Row `json:"members"` // statistics from each vehicle's latest verified file
 }
 
 // File is the outcome for one proof file.
@@ -126,13 +126,14 @@ func verifyFile(path string, opt verify.Options) File {
 		f.members = scorecard.Count(r.Meaning, r.Results, verify.FindUnattended(r.Results, authors))
 	}
 	if a := buyer.Of(r, buyer.Question{File: data, VIN: cmp.Or(opt.Subject, r.Subject), Now: opt.Now}); a != nil {
-		// The answer refers to the whole file. Copy its results so that the file can be freed.
+		// The original answer holds references to the whole file. Copy only its results, so that the file can be
+		// freed.
 		f.Answer = &buyer.Answer{
 			State: a.State, Sentence: a.Sentence, More: a.More, Do: a.Do, Reasons: a.Reasons, Beside: a.Beside,
 			Evidence: a.Evidence, DashboardAtLeastKM: a.DashboardAtLeastKM, CoveredAtLeastKM: a.CoveredAtLeastKM,
 		}
 	}
-	f.VIN = strings.Clone(f.VIN) // likewise
+	f.VIN = strings.Clone(f.VIN) // the VIN may also point into the file
 	return f
 }
 

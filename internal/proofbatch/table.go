@@ -68,7 +68,7 @@ func (r *Result) Summary() string {
 		len(r.Files)-r.Failed, len(r.Files), states[buyer.Yes], states[buyer.Careful], states[buyer.No])
 }
 
-// answer returns a placeholder for a file that is unreadable or not about a vehicle.
+// answer returns the file's verdict, or a placeholder if the file is unreadable or not about a vehicle.
 func (f File) answer() *buyer.Answer { return cmp.Or(f.Answer, &buyer.Answer{Sentence: f.Error}) }
 
 func reasonCodes(a *buyer.Answer) string {

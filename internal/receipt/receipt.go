@@ -38,7 +38,7 @@ type Receipt struct {
 	AnchorProof []byte   // proof file of the anchor's history
 }
 
-// EncodeEvent returns one line per fact. It replaces characters that could forge or disguise a line with spaces.
+// EncodeEvent returns one line per fact. Any character that could forge or disguise a line becomes a space.
 func EncodeEvent(facts []Fact) string {
 	var event strings.Builder
 	for _, fact := range facts {

@@ -22,11 +22,11 @@ type Report struct {
 	Origin     string         `json:"origin"`
 	LogIndex   uint64         `json:"log_index"`
 	RecordedBy time.Time      `json:"recorded_by"` // log time of the anchor
-	Verdict    verify.Verdict `json:"verdict"`     // the anchor's verdict, which shows if its key was later revoked
+	Verdict    verify.Verdict `json:"verdict"`     // shows whether the key that signed the anchor was later revoked
 }
 
-// Verify checks a receipt. It fails with the codes of Parse and verify.Verify, or with inclusion if the event is not
-// the one that the member anchored.
+// Verify checks a receipt. The error code is "inclusion" if the anchor does not commit to this event. Other codes
+// come from Parse and verify.Verify.
 func Verify(data []byte, opt verify.Options) (*Report, error) {
 	r, err := Parse(data)
 	if err != nil {

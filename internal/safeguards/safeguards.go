@@ -14,8 +14,8 @@ import (
 // safeguard is a record type that certain writers must be able to use whenever the rules list it.
 type safeguard struct {
 	typ         string
-	writer      string // required writer, unless undoes is set
-	undoes      string // type that typ reverses; all its writers must be able to write typ
+	writer      string // writer that must be allowed to write typ; unused if undoes is set
+	undoes      string // record type that typ reverses; anyone who may write it must also be allowed to write typ
 	consequence string
 }
 
@@ -38,7 +38,7 @@ func (s safeguard) check(rules *verify.Rules) error {
 		required = rules.Write[s.undoes]
 	}
 	for _, writer := range required {
-		kind, _, _ := strings.Cut(writer, ":") // a right for DLR includes DLR:technician
+		kind, _, _ := strings.Cut(writer, ":") // a right granted to DLR also covers DLR:technician
 		if !slices.Contains(writers, writer) && !slices.Contains(writers, kind) {
 			return fault.New("rules_rights", "",
 				fmt.Sprintf("the rules list %s without the write right %q, so %s", s.typ, writer, s.consequence)).

@@ -10,7 +10,7 @@ import (
 	"github.com/milepost-log/milepost/verify/cases"
 )
 
-// Rate is a number of readings and its share of all the member's readings.
+// Rate is a number of readings, both as a count and as a percentage of all the member's readings.
 type Rate struct {
 	Count      int `json:"count"`
 	Percent100 int `json:"percent_100" doc:"hundredths of a per cent"`
@@ -26,7 +26,7 @@ type Row struct {
 	Corrected     Rate   `json:"corrected" doc:"changed or excluded by another member's decision"`
 	SelfCorrected Rate   `json:"self_corrected" doc:"changed or withdrawn by the member itself"`
 
-	// Records that a dealer logged without having had the vehicle; see verify.Unattended.
+	// These fields count records that a dealer logged without the vehicle being present; see verify.Unattended.
 	UnattendedGrants int `json:"unattended_grants"`
 	UnattendedLinks  int `json:"unattended_links"`
 	UnattendedSales  int `json:"unattended_sales"`

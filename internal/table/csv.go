@@ -102,7 +102,7 @@ func cutQuoted(s string) (field, rest string, err error) {
 	}
 }
 
-// Trim removes white space from both ends of a cell, and the invisible characters that exports leave there.
+// Trim removes white space and invisible characters from both ends of a cell. Exports often leave such characters.
 func Trim(cell string) string {
 	return strings.TrimFunc(cell, func(r rune) bool {
 		return unicode.IsSpace(r) || r == 0 || r == '\x1a' || r == '\ufeff' || r == '\u200b' || r == '\u200e'
@@ -189,7 +189,8 @@ func (r *lineReader) row() (Row, error) {
 	return row, err
 }
 
-// continueRow reads the further lines of a row with an open quote. If they do not complete it, they are put back.
+// continueRow reads more lines to complete a row that has an unclosed quote. If the row is still incomplete, it puts
+// those lines back.
 func (r *lineReader) continueRow(row *Row) error {
 	var ahead []line
 	for text := row.Text; row.Err == errOpenQuote; {
@@ -218,8 +219,8 @@ func (r *lineReader) continueRow(row *Row) error {
 	return nil
 }
 
-// isOneRow reports whether the lines up to last form one row. Without this check, stray quotes in two rows would
-// join the vehicle of the first to the mileage of the second.
+// isOneRow reports whether the lines read so far really form one row. Without this check, stray quotes could merge
+// two rows, pairing one row's vehicle with the other row's mileage.
 func (r *lineReader) isOneRow(row *Row, last line) bool {
 	complete := func(text string) bool { return strings.Count(text, string(r.delimiter)) == r.columns-1 }
 	return len(row.Cells) >= r.columns && CountFilled(row.Cells[r.columns:]) == 0 &&

@@ -40,8 +40,9 @@ func Decode(data []byte) ([]byte, error) {
 	return io.ReadAll(r)
 }
 
-// decode scans the whole file to determine its encoding and to enforce the limits. Unicode encodings identify
-// themselves. Windows-1252 is assumed if every word looks Western European; any other code page must be named.
+// decode scans the whole file to determine its encoding and to enforce the limits. It detects UTF-8 and UTF-16
+// automatically, and assumes Windows-1252 if every word looks Western European. The caller must specify any other
+// encoding.
 func (f *File) decode(named string) (*text, error) {
 	head, err := f.head()
 	if err != nil {
@@ -142,7 +143,7 @@ type statistics struct {
 	newlines, returns int
 	unbroken          int  // approximate number of bytes since the last line break
 	valid, invalid    int  // counts of valid non-ASCII UTF-8 characters and of invalid bytes
-	western           bool // read as Windows-1252, every word looks Western European
+	western           bool // every word looks Western European when decoded as Windows-1252
 }
 
 // maxUnbroken is the number of bytes without a line break after which a file is not considered a table.

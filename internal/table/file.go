@@ -28,7 +28,7 @@ type File struct {
 	compressed bool
 }
 
-// Open prepares the rest of in for reading.
+// Open returns a File that reads the input from its current position.
 func Open(in io.Reader) (*File, error) {
 	source, err := seekable(in)
 	if err != nil {
@@ -47,7 +47,7 @@ func fromBytes(data []byte) *File {
 	return &File{source: io.NewSectionReader(bytes.NewReader(data), 0, int64(len(data)))}
 }
 
-// seekable returns a view of in if it supports random access, and otherwise a copy in memory.
+// seekable provides random access to the input. If the input cannot seek, it is copied into memory.
 func seekable(in io.Reader) (*io.SectionReader, error) {
 	type randomAccess interface {
 		io.ReaderAt

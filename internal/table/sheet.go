@@ -8,8 +8,8 @@ import (
 	"strings"
 )
 
-// convert returns a sheet up to lastRow as CSV in which line numbers equal row numbers. The text is several times
-// smaller and faster to read again than the XML.
+// convert returns a sheet's rows, up to lastRow, as CSV. Line numbers in the CSV equal the sheet's row numbers. The
+// CSV is several times smaller than the XML, and faster to reread.
 func (b *workbook) convert(s sheet, lastRow int) (*text, error) {
 	w := &sheetWriter{book: b, lastRow: lastRow}
 	if err := b.tokens(s.part, w.add); err != nil {
@@ -103,7 +103,7 @@ func (w *sheetWriter) endCell() error {
 	if w.out = append(w.out, value...); len(w.out) > maxSheetBytes {
 		return tooLarge("the sheet has more than %d MiB of text", maxSheetBytes>>20)
 	}
-	return checkExpansion(w.book.size, uint64(len(w.out))) // many cells can share one long string
+	return checkExpansion(w.book.size, uint64(len(w.out))) // a reused shared string can inflate the output
 }
 
 // value returns the text of the current cell.
@@ -111,7 +111,7 @@ func (w *sheetWriter) value(stored string) (string, error) {
 	b := w.book
 	switch cellType := attribute(w.cell, "t"); {
 	case stored == "" && w.hasFormula && cellType != "str":
-		return "#FORMULA NOT CALCULATED", nil // must not pass for an empty cell
+		return "#FORMULA NOT CALCULATED", nil // must not be mistaken for an empty cell
 	case stored == "":
 		return "", nil
 	case cellType == "s":

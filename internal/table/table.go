@@ -16,8 +16,8 @@ type Options struct {
 	Sheet    string // name of a worksheet
 }
 
-// Matcher returns nil if cells are the header that the caller expects, and otherwise the reason why they are not.
-// The last successful call is for the header that Find returns.
+// Matcher returns nil if the cells form the expected header, and otherwise an error that explains the mismatch. A
+// Matcher may be called several times. Its last successful call always receives the header that Find returns.
 type Matcher func(cells []string) error
 
 // Table is a header and the rows below it.
@@ -27,7 +27,7 @@ type Table struct {
 	Line      int      // last line of the header, from 1
 	Delimiter byte
 	Workbook  bool     // the table is a worksheet, so its cell boundaries are certain
-	Notes     []string // how the file was read, and which parts of it were not
+	Notes     []string // messages about how the file was read and which parts were skipped
 
 	text    *text
 	section string // name of the "## Section" that holds the table, if any
@@ -79,8 +79,8 @@ func (f *File) Lines(o Options, maxBytes int) ([]string, error) {
 	return strings.Split(strings.ReplaceAll(string(data), "\r", "\n"), "\n"), readError(err)
 }
 
-// find searches the first lines for the header. A line that starts with # can be a header ("#,Date,Odometer") or a
-// comment that quotes one, so it is used only if no ordinary line matches.
+// find searches the first lines for the header. A line that starts with # may be a real header ("#,Date,Odometer")
+// or just a comment. Such a line is used only if no other line matches.
 func (content *text) find(match Matcher) (*Table, error) {
 	lines, err := content.lines()
 	if err != nil {
@@ -162,8 +162,8 @@ func (t Table) try(lines *lineReader, l line, match Matcher, nearest *mismatch) 
 	return nil
 }
 
-// header splits a candidate header, which continues on further lines if a quoted name has line breaks. It returns
-// the number of those lines without consuming them, and no cells if the line is malformed.
+// header splits a candidate header into cells, and returns no cells if it is malformed. A header spans several lines
+// if a quoted name contains line breaks. The second result counts the additional lines, which are not consumed.
 func (r *lineReader) header(l line, delimiter byte) (cells []string, furtherLines int) {
 	const maxHeaderLines = 8
 	var ahead []line
@@ -240,8 +240,8 @@ func CountFilled(cells []string) (n int) {
 
 // Row is one row of a table.
 type Row struct {
-	Line         int      // first line, or the row number in a worksheet, from 1
-	Text         string   // first line as written
+	Line         int      // 1-based number of the row's first line, or its worksheet row number
+	Text         string   // raw text of the row's first line
 	Cells        []string // trimmed; empty cells beyond the header are removed
 	Width        int      // number of cells as written
 	Unterminated bool     // the file ends in this row without a line break

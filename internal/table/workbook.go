@@ -168,7 +168,7 @@ func (b *workbook) loadStrings(part string) error {
 	})
 }
 
-// definitions calls visit for each element of a small part.
+// definitions calls visit for each XML element of a small file in the archive.
 func (b *workbook) definitions(part string, visit func(xml.StartElement)) error {
 	const maxPartBytes = 32 << 20
 	if f := b.part(part); f != nil && f.UncompressedSize64 > maxPartBytes {
@@ -188,7 +188,8 @@ func (b *workbook) tokens(part string, visit func(xml.Token) error) error {
 	if f == nil {
 		return damaged("workbook", fmt.Errorf("the part %.60q is missing", part))
 	}
-	// archive/zip fails if a part is larger than declared. The running total covers parts that overlap.
+	// The declared sizes can be trusted, because archive/zip fails if a part is larger. Check the running total too,
+	// because a zip bomb can contain overlapping parts.
 	if err := cmp.Or(checkExpansion(f.CompressedSize64, f.UncompressedSize64),
 		checkExpansion(b.size, b.expanded+f.UncompressedSize64)); err != nil {
 		return err
@@ -235,7 +236,7 @@ func attribute(e xml.StartElement, name string) string {
 	return ""
 }
 
-// ErrSeveralSheets is wrapped by the error of File.Find if more than one sheet has the header.
+// ErrSeveralSheets means that more than one sheet has the expected header. File.Find returns it wrapped.
 var ErrSeveralSheets = errors.New("several sheets have the expected columns")
 
 // find returns the table of the one sheet that has the header. Several such sheets are an error, because each may

@@ -7,14 +7,14 @@ import (
 
 // Line is a line of a document. Each kind of document uses the fields that apply to it.
 type Line struct {
-	ID          string // the buyer's ID of the order line; defaults to the position
+	ID          string // the buyer's ID for the order line; defaults to the line number
 	Item        string // the seller's part number
 	Name        string
 	Quantity    int64
 	Unit        string // UN/ECE code of the quantity's unit; defaults to C62, which means pieces
 	UnitPrice   int64  // without VAT
 	Promised    string // day of delivery, in an order response
-	Outstanding int64  // quantity that follows later, in a despatch advice
+	Outstanding int64  // quantity still to be shipped, in a despatch advice
 }
 
 func (l Line) id(index int) string { return cmp.Or(l.ID, strconv.Itoa(index+1)) }

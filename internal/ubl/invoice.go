@@ -29,8 +29,8 @@ type Invoice struct {
 	Lines         []Line // a negative price is a discount
 
 	Category           VATCategory
-	Rate               int64 // hundredths of a per cent
-	Net, VAT, Rounding int64 // their sum is payable
+	Rate               int64 // VAT rate in hundredths of a per cent
+	Net, VAT, Rounding int64 // these add up to the amount payable
 }
 
 // XML returns the document.
@@ -47,7 +47,7 @@ func (v Invoice) XML() []byte {
 		basic("IssueDate", v.Date),
 		basic("DueDate", v.Due).onlyIf(isInvoice),
 		basic(root+"TypeCode", typeCode),
-		basic("Note", "#AAI#"+v.Note).onlyIf(v.Note != ""), // without a subject code, # in the text would start one
+		basic("Note", "#AAI#"+v.Note).onlyIf(v.Note != ""), // the prefix stops a # in the note being read as a subject code
 		basic("DocumentCurrencyCode", v.Currency),
 		reference("OrderReference", v.Reference),
 		aggregate("BillingReference", reference("InvoiceDocumentReference", v.Credits)),

@@ -76,7 +76,8 @@ type measureXML struct {
 	Currency string `xml:"currencyID,attr"`
 }
 
-// ParseOrder reads a UBL Order. Error codes: too_large, request_form, and field with the element's path.
+// ParseOrder reads a UBL Order. The error codes are "too_large", "request_form" and "field". A "field" error
+// includes the path of the invalid element.
 func ParseOrder(data []byte) (*Order, error) {
 	if len(data) > MaxOrderBytes {
 		return nil, fault.New("too_large", "", fmt.Sprintf("the order exceeds the limit of %d bytes", MaxOrderBytes))

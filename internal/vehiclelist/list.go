@@ -22,8 +22,8 @@ type Item struct {
 	Line int
 }
 
-// Read reads a list. In a table, labels come from the column named labelColumn if there is one, and otherwise from
-// the registration plate, the vehicle name or the first other column, in that order.
+// Read reads a list of vehicles. In a table, labels come from the first of these columns that exists: labelColumn,
+// the registration plate, the vehicle name, or the first column other than the VIN.
 func Read(in io.Reader, labelColumn string) ([]Item, error) {
 	file, err := table.Open(in)
 	if err != nil {
@@ -134,7 +134,8 @@ func readLines(lines []string) (items []Item) {
 	return items
 }
 
-// itemText converts a line to LABEL=VIN or a VIN. It returns a line without exactly one VIN unchanged.
+// itemText converts a line to LABEL=VIN or a VIN. If the line does not contain exactly one VIN, it is returned
+// unchanged.
 func itemText(line string, cells []string) string {
 	vin := slices.IndexFunc(cells, isVIN)
 	if vin < 0 || strings.Contains(line, "=") || slices.ContainsFunc(cells[vin+1:], isVIN) {

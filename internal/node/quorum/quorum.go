@@ -51,8 +51,9 @@ func IsNodeKey(governance *verify.Governance, key string) bool {
 	return slices.ContainsFunc(governance.Former, func(f verify.Former) bool { return f.Key.VKey == key })
 }
 
-// Nodes returns the IDs of the nodes that count toward a policy's quorum. Every checkpoint published under the policy
-// was signed by at least "needed" of those nodes. registered reports whether a key is or was a node's cosigner key.
+// Nodes returns the IDs of the nodes that count towards a policy's quorum. The second result is the minimum number
+// of those nodes that signed each checkpoint published under the policy. The callback must report whether a key is
+// or was a node's cosigner key.
 func Nodes(policy *verify.Policy, registered func(key string) bool) (ids []string, needed int) {
 	isNode := func(w verify.Witness) bool { return registered(w.Key.VKey()) }
 	counted, needed := policy.QuorumAmong(isNode)

@@ -81,7 +81,8 @@ func (reg *Registry) Holder(pin string) string {
 	return name
 }
 
-// RejectRevoked returns an error for a revoked TLS key. Unregistered keys are allowed, for public endpoints.
+// RejectRevoked returns an error for a revoked TLS key. It allows unregistered keys, because anyone may use the
+// public endpoints.
 func (reg *Registry) RejectRevoked(pin string) (err error) {
 	reg.cfg.State.WithAuthority(func(a *verify.Authority) {
 		for _, m := range a.Members {

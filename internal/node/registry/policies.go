@@ -36,8 +36,8 @@ func (reg *Registry) Policy() *verify.Policy {
 }
 
 // RequiredPolicies returns the policies that a checkpoint of the given size must satisfy, oldest first. The first
-// checkpoint after a policy change must also satisfy the previous policy. unbridged lists the changes for which no
-// such checkpoint is stored yet.
+// checkpoint after a policy change must satisfy both the previous and the new policy. The second result lists the
+// policy changes that have no such checkpoint stored yet.
 func (reg *Registry) RequiredPolicies(size uint64) (policies []*verify.Policy, unbridged []heads.PolicyAt) {
 	all := *reg.policies.Load()
 	last := 0

@@ -17,10 +17,10 @@ import (
 
 // Config holds the sources that a Registry reads.
 type Config struct {
-	ID          string // this node
+	ID          string // this node's ID
 	Origin      string
 	Founding    *cluster.Founding
-	Predecessor *verify.Predecessor // log from which this one was recovered, or nil
+	Predecessor *verify.Predecessor // the log from which the current log was recovered, or nil
 	State       *fsm.Machine
 	Heads       *heads.Store
 	Log         *slog.Logger
@@ -46,7 +46,7 @@ func (reg *Registry) Nodes() map[string]*verify.Node {
 	nodes := map[string]*verify.Node{}
 	reg.cfg.State.WithAuthority(func(a *verify.Authority) {
 		if !a.Arrived() {
-			return // the predecessor's nodes do not belong to this log
+			return // still replaying the predecessor log, whose nodes do not belong to this log
 		}
 		maps.Copy(nodes, a.Governance.Nodes)
 		// A removed node stays in the list until its removal is published. The previous policy may need that node's
@@ -104,9 +104,9 @@ func (reg *Registry) RemovedAt() (index uint64, removed bool) {
 	return index, removed
 }
 
-// Joining reports whether this node must wait to be added instead of bootstrapping Raft. That applies to nodes
-// absent from the genesis record, and to all nodes of a recovered log, whose seed node is prepared by
-// datadir.Recover.
+// Joining reports whether this node must wait to be added instead of bootstrapping Raft. This is true of nodes that
+// are not in the genesis record. It is also true of every node of a recovered log, because datadir.Recover prepares
+// that log's first node.
 func (reg *Registry) Joining() bool {
 	if reg.cfg.Predecessor != nil {
 		return true
@@ -173,9 +173,9 @@ func (reg *Registry) provenAhead() *provenNodes {
 	return s
 }
 
-// AcceptProof verifies a governance proof against the current policy and adopts its node list. It fails with
-// node_removed if the proof removes this node, with behind if it contains nothing new, or with a code from
-// verify.Verify.
+// AcceptProof verifies a governance proof against the current policy and adopts its node list. The error code is
+// "node_removed" if the proof removes this node, and "behind" if the proof contains nothing new. Other codes come
+// from verify.Verify.
 func (reg *Registry) AcceptProof(data []byte) error {
 	r := verify.Verify(data, verify.Options{Policy: reg.Policy(), Now: reg.cfg.Now(), Subject: record.Governance})
 	if r.Failure != nil {

@@ -10,10 +10,10 @@ import (
 type damageSet struct {
 	mu      sync.Mutex
 	entries map[uint64]datadir.Damage
-	suspect chan uint64 // entries that a reader failed to read
+	suspect chan uint64 // indices of ledger entries that could not be read
 
-	// inspecting is held from the start of a read until its findings are handled. Otherwise a concurrent repair
-	// could make a corrupt ledger entry look like a corrupt tree.
+	// inspecting is held from the start of a check until any corruption found has been handled. Otherwise a
+	// concurrent repair could make a corrupt ledger entry look like a corrupt tree.
 	inspecting sync.Mutex
 }
 

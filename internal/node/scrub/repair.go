@@ -50,7 +50,7 @@ func (s *Scrubber) RunRepairs(ctx context.Context) {
 	}
 }
 
-// inspect diagnoses a newly found corrupt entry and tries to repair it. The caller holds inspecting.
+// inspect diagnoses a newly found corrupt entry and tries to repair it. The caller holds s.damage.inspecting.
 func (s *Scrubber) inspect(ctx context.Context, entry uint64) {
 	s.damage.mu.Lock()
 	_, known := s.damage.entries[entry]
@@ -73,7 +73,7 @@ func (s *Scrubber) inspect(ctx context.Context, entry uint64) {
 	s.assess(ctx, found)
 }
 
-// repairAll tries to repair every known corrupt entry. The caller holds inspecting.
+// repairAll tries to repair every known corrupt entry. The caller holds s.damage.inspecting.
 func (s *Scrubber) repairAll(ctx context.Context) {
 	repaired := map[uint64]bool{}
 	for _, d := range s.damage.list() {
@@ -102,7 +102,7 @@ func (s *Scrubber) termsAround(entry uint64) (minTerm, maxTerm uint64) {
 				return l.Term
 			}
 		}
-		return 0 // also corrupt
+		return 0 // this neighbour is also corrupt
 	}
 	last, maxTerm := s.cfg.Tree.Applied()
 	if entry == last {

@@ -23,7 +23,7 @@ type Raft interface {
 
 // Config holds the dependencies of a Scrubber.
 type Config struct {
-	ID      string // this node
+	ID      string // this node's ID
 	Origin  string
 	Dir     string        // data directory
 	Period  time.Duration // duration of one full pass; negative disables scrubbing
@@ -126,14 +126,14 @@ func (s *Scrubber) pass(ctx context.Context) bool {
 		func(v *log.View) (bool, int, error) {
 			done, err := checkpoints.Step(s.cfg.Heads.DB, v, scrubHeads)
 			if len(found) > 0 {
-				// The fault may be in the tree rather than in heads.db, and the remedies differ.
+				// Check the tree again. The fault may be there rather than in heads.db, and the remedies differ.
 				if tree := s.readAgain(ctx, v); len(tree) > 0 {
 					found = tree
 				}
 			}
 			return done, scrubHeads * historyBytes, err
 		},
-		ledger, // entries added during this pass
+		ledger, // check the ledger entries added during this pass
 		// Read the remainder without pausing, so that the final comparison uses the same view.
 		func(v *log.View) (bool, int, error) {
 			for {
@@ -171,8 +171,8 @@ func (s *Scrubber) readAgain(ctx context.Context, v *log.View) (found []datadir.
 	return found
 }
 
-// assess handles findings and reports whether the node can continue. Unreadable ledger entries are queued for
-// repair; anything else stops the node. The caller holds inspecting.
+// assess handles the corruption found, and reports whether the node can continue. Unreadable ledger entries are
+// queued for repair; anything else stops the node. The caller holds s.damage.inspecting.
 func (s *Scrubber) assess(ctx context.Context, found []datadir.Damage) bool {
 	var fatal []datadir.Damage
 	for _, d := range found {
