@@ -11,12 +11,12 @@ import (
 
 // Amount is a price that a record commits to without revealing it.
 type Amount struct {
-	Commitment string // as it appears in the record
+	Commitment string // the commitment, encoded as in the record
 	Field      string // such as "cost"
 	Value      string // such as "312.40 EUR"; empty once erased
 	State      State
 
-	digest string // Commitment in hex, as nodes name it
+	digest string // Commitment in hex, the encoding that the node's API uses
 	key    record.CommitmentKey
 }
 
@@ -47,7 +47,7 @@ func scanAmount(row store.Row) (a Amount, err error) {
 	return a, err
 }
 
-// hexDigest converts a digest from its form in records to its form in the node's API.
+// hexDigest converts a digest from the encoding used in records to hex, which the node's API uses.
 func hexDigest(inRecord string) (string, error) {
 	digest, err := base64.StdEncoding.DecodeString(inRecord)
 	if err != nil {

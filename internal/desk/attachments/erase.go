@@ -11,7 +11,7 @@ import (
 // Erase deletes the file or amount that the log reports as erased, together with copies of the file in drafts and
 // refused records. A marker remains, so that pages can state that the item was erased. Unknown items are ignored.
 func Erase(tx *store.Tx, leaf, digest string) error {
-	// The fingerprint is a hash of the form's input, from which a short amount could be guessed.
+	// Clear the fingerprint too: it is a hash of the form's input, so it could be used to guess a short amount.
 	known, err := tx.ExecCount(`UPDATE submissions SET fingerprint = ''
 		WHERE form_id IN (SELECT form_id FROM records WHERE leaf = ?)`, leaf)
 	if known == 0 || err != nil {
@@ -43,7 +43,7 @@ func eraseFile(tx *store.Tx, file Attachment) error {
 		file.ID)
 }
 
-// eraseCopies erases the files that match the original's digest and are not bound for the log.
+// eraseCopies erases copies of the original file, recognised by its digest, in drafts and refused records.
 func eraseCopies(tx *store.Tx, original Attachment) error {
 	r, err := recordOf(tx, original)
 	if err != nil {

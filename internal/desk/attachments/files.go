@@ -39,21 +39,21 @@ type State string
 
 // The states, in order.
 const (
-	Draft    State = "draft"    // no record refers to it
-	Signed   State = "signed"   // a record refers to it, and only the desk has the content
+	Draft    State = "draft"    // no record refers to the item
+	Signed   State = "signed"   // a record refers to the item, but only the desk has the content
 	Uploaded State = "uploaded" // the nodes have the content
 	Erased   State = "erased"
 )
 
 // Attachment describes a file that belongs to a form or visit.
 type Attachment struct {
-	ID        string // begins with the time, and is otherwise random
+	ID        string // a timestamp followed by random characters
 	FormID    string
 	Account   int64  // the uploader
-	Kind      string // as in the record; Add defaults it to "photo" or "document"
+	Kind      string // attachment kind for the record; Add defaults it to "photo" or "document"
 	MediaType string
 	Size      int64
-	SourceID  string // ID of the attachment that this one copies; may be empty
+	SourceID  string // ID of the original attachment if this is a copy; otherwise empty
 	State     State
 	Leaf      string // leaf hash of the record, once signed
 	Digest    string // salted digest in hex, once signed
@@ -82,8 +82,9 @@ func scan(row store.Row) (a Attachment, err error) {
 	return a, err
 }
 
-// Add validates and stores a user's file, after removing any location from content in place. The caller sets FormID
-// and Account, and optionally Kind and SourceID. Adding the same file again returns the existing attachment.
+// Add validates and stores a user's file. It first removes any location metadata, modifying content in place. The
+// caller sets FormID and Account, and optionally Kind and SourceID. Adding the same file again returns the existing
+// attachment.
 func Add(tx *store.Tx, a Attachment, content []byte) (Attachment, error) {
 	if len(content) > MaxBytes {
 		return a, ErrTooLarge
@@ -202,8 +203,8 @@ func localContent(tx *store.Tx, id string) ([]byte, error) {
 	return bytes.Join(chunks, nil), err
 }
 
-// Commit sets the file's Key and Digest for the record with the given ID, and returns the record's reference to it.
-// Call Bind once the record is stored.
+// Commit sets the file's Key and Digest for the record with the given ID, and returns the reference to include in
+// that record. Call Bind once the record is stored.
 func (a *Attachment) Commit(tx *store.Tx, recordID string) (record.Attachment, error) {
 	content, err := localContent(tx, a.ID)
 	if err != nil {
@@ -229,8 +230,8 @@ func Bind(tx *store.Tx, a Attachment, leaf string) error {
 	return err
 }
 
-// Unbind returns the files of a refused record to the draft state. It deletes letters, which are regenerated from the
-// form, and entries whose content the desk no longer has.
+// Unbind returns the files of a refused record to the draft state. Letters are deleted instead, because they are
+// regenerated from the form. Attachments whose content the desk no longer has are deleted too.
 func Unbind(tx *store.Tx, leaf string) error {
 	err := tx.Exec(`DELETE FROM attachments WHERE leaf = ? AND (media_type = ? OR state <> 'signed')`, leaf, LetterType)
 	if err != nil {

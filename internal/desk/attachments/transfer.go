@@ -19,7 +19,7 @@ import (
 	"github.com/milepost-log/milepost/verify"
 )
 
-// uploadJob uploads the files and amounts of the record whose leaf hash is the job's key.
+// uploadJob names the job that uploads a record's files and amounts. The job's key is the record's leaf hash.
 const uploadJob = "upload"
 
 // Reasons why content cannot be fetched.
@@ -66,8 +66,8 @@ func (s *Service) ScheduleUpload(tx *store.Tx, leaf string) error {
 	return s.queue.Enqueue(tx, uploadJob, leaf)
 }
 
-// ScheduleAllUploads queues every accepted record that has content to upload. It scans all records, and serves
-// migrations, which run before the queue starts.
+// ScheduleAllUploads queues every accepted record that has content to upload. It scans all records and is intended
+// for migrations, which run before the job queue starts.
 func ScheduleAllUploads(tx *store.Tx) error {
 	return tx.Exec(`INSERT INTO jobs (kind, key, created_at) SELECT ?, leaf, ? FROM records
 		WHERE state = 'accepted' AND leaf IN (
@@ -117,7 +117,7 @@ func (s *Service) put(ctx context.Context, leaf, digest string, key record.Commi
 		return s.db.Update(ctx, func(tx *store.Tx) error { return markUploaded(tx, leaf, digest) })
 	case fault.Code(err) == "document_erased":
 		return s.db.Update(ctx, func(tx *store.Tx) error { return Erase(tx, leaf, digest) })
-	case logclient.IsUnavailable(err), fault.Code(err) == "not_allowed": // the log's rules have yet to enable documents
+	case logclient.IsUnavailable(err), fault.Code(err) == "not_allowed": // documents may be enabled on the log later
 		return jobs.Unavailable(err)
 	}
 	return err

@@ -13,7 +13,7 @@ type Event struct {
 	Account int64     // number of the acting account; 0 for the desk itself or its operator
 	Action  string    // stable code such as "visit.saved"; its catalogue message is "audit." + Action
 	Subject string    // the affected object, such as "vehicle/VIN", "account/3" or "customer/17"
-	Detail  string    // optional code that qualifies the action, such as a role
+	Detail  string    // optional code with more detail, such as the role that was assigned
 }
 
 // Record appends an event to the audit trail.

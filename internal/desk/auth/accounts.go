@@ -17,7 +17,7 @@ import (
 	"github.com/milepost-log/milepost/internal/desk/store"
 )
 
-// User is an open account, without its secrets.
+// User describes an account that has not been closed. It contains no secrets.
 type User struct {
 	authz.Principal
 	Email       string
@@ -32,7 +32,8 @@ type User struct {
 	handle    []byte // WebAuthn user handle
 }
 
-// HasCredentials is false between a reset and the acceptance of its invitation.
+// HasCredentials reports whether the user has a way to sign in. After an account is reset, it returns false until
+// the user accepts the new invitation.
 func (u User) HasCredentials() bool { return u.HasPassword || u.HasSSO || u.Passkeys > 0 }
 
 const userColumns = `id, name, coalesce(email, ''), role, approval_limit, vehicles, language, revision, key_revoked,
@@ -126,7 +127,8 @@ func validEmail(email string) bool {
 		isPlainText(email) && !strings.ContainsAny(email, " <>,;")
 }
 
-// validateIdentity checks a normalised identity for an account, which is 0 if it is new. It returns form.Errors.
+// validateIdentity checks a normalised name and e-mail address, and reports problems as form.Errors. Pass 0 as the
+// account number for a new account.
 func (s *Service) validateIdentity(tx *store.Tx, id Identity, account int64) error {
 	errs := form.Errors{}
 	if !validName(id.Name) {
@@ -159,7 +161,7 @@ func deleteCredentials(tx *store.Tx, user User) error {
 	return errors.Join(clearFailures(tx, user.throttleKey()), endSessions(tx, user.Account))
 }
 
-// recordEvent audits an action by one account on another. Either may be 0.
+// recordEvent adds an action by one account on another to the audit trail. Both actor and subject may be 0.
 func recordEvent(tx *store.Tx, actor int64, action string, subject int64, role authz.Role) error {
 	event := audit.Event{Account: actor, Action: action, Detail: string(role)}
 	if subject != 0 {

@@ -14,7 +14,7 @@ import (
 	"github.com/milepost-log/milepost/internal/desk/store"
 )
 
-// minAdministrators ensures that one administrator can reset the other.
+// minAdministrators is two so that an administrator who is locked out can be reset by another.
 const minAdministrators = 2
 
 var errLastAdministrators = i18n.NewError("administrators", i18n.M("auth.administrators")).
@@ -30,8 +30,8 @@ type Admin struct {
 // As returns the administrative operations for a principal.
 func (s *Service) As(p authz.Principal) Admin { return Admin{service: s, principal: p} }
 
-// update checks the permission inside the transaction, because the administrator may have been reset, closed or
-// demoted since the request began.
+// update runs change in a write transaction. It checks the permission inside the transaction, because the
+// administrator's account may have been reset, closed or demoted since the request began.
 func (a Admin) update(ctx context.Context, change func(*store.Tx) error) error {
 	return a.service.db.Update(ctx, func(tx *store.Tx) error {
 		if err := a.authorise(tx); err != nil {
@@ -59,8 +59,8 @@ type Access struct {
 	Vehicles string // VINs separated by commas, semicolons or line breaks
 }
 
-// applyTo returns p with the new role and scope. Vehicles that p already has keep their time of assignment, so that
-// saving the form does not restore access that a sale has ended.
+// applyTo returns p with the new role and scope. Vehicles already assigned to p retain their assignment time.
+// Otherwise, saving the form would restore the user's access to a vehicle that has since been sold.
 func (in Access) applyTo(
 	p authz.Principal, roles []authz.Role, currency string, now time.Time,
 ) (authz.Principal, form.Errors) {
@@ -110,8 +110,8 @@ func (a Admin) Invite(ctx context.Context, name string, access Access) (link str
 	return link, err
 }
 
-// InviteIn is like Invite within the caller's transaction. The address is optional, and currency is the default for
-// the approval limit.
+// InviteIn is like Invite but runs in the caller's transaction. The e-mail address is optional. The currency applies
+// if the approval limit does not specify one.
 func (a Admin) InviteIn(tx *store.Tx, id Identity, access Access, currency string) (link string, err error) {
 	if err := a.authorise(tx); err != nil {
 		return "", err
@@ -197,7 +197,8 @@ func (a Admin) SetAccess(ctx context.Context, account, revision int64, access Ac
 	})
 }
 
-// Reset ends an account's sessions, credentials and invitations, and returns the URL at which its user sets new ones.
+// Reset deletes an account's sessions, credentials and invitations. It returns the URL at which the user sets new
+// credentials.
 func (a Admin) Reset(ctx context.Context, account int64) (link string, err error) {
 	err = a.update(ctx, func(tx *store.Tx) error {
 		user, err := a.load(tx, account)

@@ -18,7 +18,8 @@ const (
 	maxPasswordLength = 256
 )
 
-// localWords supplements zxcvbn's lists, which are English, with the desk's other languages and its own subject.
+// localWords supplements zxcvbn's English word lists with motor-trade terms and words from the desk's other
+// languages.
 var localWords = strings.Fields(`milepost desk garage workshop atelier werkstatt officina
 	motdepasse bonjour bienvenue jetaime administrateur passwort kennwort willkommen geheim hallo ichliebedich
 	parolachiave benvenuto buongiorno tiamo amministratore admin administrator changeme correcthorsebatterystaple`)
@@ -32,8 +33,8 @@ var sequences = []string{
 
 var lookalikes = strings.NewReplacer("@", "a", "4", "a", "3", "e", "1", "i", "0", "o", "$", "s", "5", "s", "7", "t")
 
-// checkPassword returns the reason why a new password is unacceptable, or the zero message. The related strings are
-// known to an attacker, such as the names of the user and the company.
+// checkPassword returns the reason why a new password is unacceptable, or the zero message. The related argument
+// lists words that an attacker would try, such as the names of the user and the company.
 func checkPassword(password string, related ...string) i18n.Message {
 	password = norm.NFKC.String(password)
 	switch length := utf8.RuneCountInString(password); {
@@ -47,8 +48,8 @@ func checkPassword(password string, related ...string) i18n.Message {
 	return i18n.Message{}
 }
 
-// isGuessable detects a single listed word or sequence, even if it is repeated, written with lookalike characters or
-// surrounded by digits and punctuation.
+// isGuessable reports whether a password is just one blocklisted word or sequence. Repeating the word, using
+// lookalike characters or adding digits and punctuation around it makes no difference.
 func isGuessable(password string, related []string) bool {
 	if utf8.RuneCountInString(repeatedUnit(password)) < MinPasswordLength {
 		return true

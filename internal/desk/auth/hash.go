@@ -12,7 +12,7 @@ import (
 	"golang.org/x/text/unicode/norm"
 )
 
-// Argon2id parameters, as recommended by OWASP. Stored hashes name them, in the PHC string format.
+// Argon2id parameters, as recommended by OWASP. Each stored hash includes its parameters, in the PHC string format.
 const (
 	argonMemoryKiB = 19 * 1024
 	argonPasses    = 2
@@ -30,13 +30,15 @@ func hashWithSalt(password string, salt []byte) string {
 	return argonPrefix + base64.RawStdEncoding.EncodeToString(salt) + "$" + base64.RawStdEncoding.EncodeToString(key)
 }
 
-// isBcrypt reports whether a hash was migrated from an earlier version. It is replaced at the next sign-in.
+// isBcrypt reports whether a hash uses bcrypt, as earlier versions did. Such a hash is replaced at the next sign-in.
 func isBcrypt(hash string) bool { return strings.HasPrefix(hash, "$2") }
 
-// passwordMatches verifies a password. An empty hash matches nothing, but takes as long as an Argon2id hash.
+// passwordMatches verifies a password. An empty hash never matches, but checking it takes as long as checking a real
+// Argon2id hash.
 func passwordMatches(hash, password string) bool {
 	if isBcrypt(hash) {
-		// These hashes are of the bytes as typed, in whichever form that keyboard produced.
+		// Earlier versions hashed passwords without Unicode normalisation, so try each form that a keyboard may
+		// produce.
 		forms := []string{password, norm.NFC.String(password), norm.NFD.String(password)}
 		slices.Sort(forms)
 		return slices.ContainsFunc(slices.Compact(forms), func(form string) bool {

@@ -28,7 +28,8 @@ func ImportAccount(tx *store.Tx, member string, a FullAccount) error {
 	if len(a.Handle) == 0 {
 		a.Handle = randomBytes(userHandleBytes)
 	}
-	// Earlier versions allowed Enrol to reuse an address. As there, it belongs to the first account that has it.
+	// Earlier versions let Enrol create several accounts with one e-mail address. As in those versions, the address
+	// belongs to the first of these accounts.
 	email := normaliseEmail(a.Email)
 	err := tx.Exec(`INSERT INTO accounts (id, name, email, role, approval_limit, vehicles, user_handle, client)
 		VALUES (?, ?, nullif(?, (SELECT email FROM accounts WHERE email = ? AND client = ?)), ?, ?, ?, ?, ?)`,

@@ -24,8 +24,8 @@ var errInvitation = i18n.NewError("not_found", i18n.M("auth.invitation.invalid")
 type Invitation struct {
 	authz.Principal // Account is 0 for a new account
 	ID              int64
-	Email           string // current address of an account that was reset, or a suggestion for a new one
-	IssuedBy        int64  // 0 for the operator, or if unknown
+	Email           string // the account's current address after a reset; for a new account, a suggested address
+	IssuedBy        int64  // number of the inviting account; 0 for the operator, or if unknown
 	Expires         time.Time
 	TOTPSecret      string // becomes the account's secret if the user chooses a password
 }
@@ -78,8 +78,8 @@ func (s *Service) loadInvitation(tx *store.Tx, code string) (Invitation, error) 
 	return in, err
 }
 
-// revokeIssued deletes the invitations whose links a user may have retained. For an administrator these include the
-// ones without a known issuer.
+// revokeIssued deletes the invitations that a user issued, because the user may still have their links. If the user
+// is an administrator, it also deletes invitations whose issuer is unknown.
 func revokeIssued(tx *store.Tx, user User) error {
 	return tx.Exec(`DELETE FROM invitations WHERE issued_by = ? OR (issued_by = 0 AND client = 0 AND ?)`,
 		user.Account, user.Can(authz.ManageAccounts))
@@ -137,13 +137,14 @@ func (s *Service) accept(ctx context.Context, code string, id Identity, addCrede
 
 func useUp(tx *store.Tx, invitation Invitation) error {
 	if invitation.Name == "" {
-		// An empty desk prints an unnamed invitation at every start. The others must not stay valid in its output.
+		// A desk without accounts prints a new unnamed invitation at every start. Delete the unused ones, so that
+		// links in old output stop working.
 		return tx.Exec(`DELETE FROM invitations WHERE name = '' AND account = 0`)
 	}
 	return tx.Exec(`DELETE FROM invitations WHERE id = ?`, invitation.ID)
 }
 
-// create adds an account without credentials. On the staff site it has a new record key.
+// create adds an account without credentials. An account on the staff site also gets a new record key.
 func (s *Service) create(tx *store.Tx, host *client.MemberAnswer, p authz.Principal, id Identity) (int64, error) {
 	if err := s.validateIdentity(tx, id, 0); err != nil {
 		return 0, err
@@ -160,7 +161,7 @@ func (s *Service) create(tx *store.Tx, host *client.MemberAnswer, p authz.Princi
 	return number, recordEvent(tx, number, "account.created", 0, p.Role)
 }
 
-// reactivate prepares an account that was reset for its new credential. A revoked record key is replaced.
+// reactivate prepares a reset account to receive a new credential. It replaces the record key if that is revoked.
 func (s *Service) reactivate(tx *store.Tx, account int64, id Identity) error {
 	if err := s.validateIdentity(tx, id, account); err != nil {
 		return err

@@ -83,7 +83,7 @@ func (s *Service) KeyRequestForSeed(account int64, seed Seed) ([]byte, error) {
 type Setup struct {
 	Account     int64
 	Member      string
-	Own         bool   // the account belongs to the user who is viewing this
+	Own         bool   // whether this is the signed-in user's own account
 	KeyMissing  bool   // the log has not registered the record key
 	KeyID       string // ID of the registered record key
 	RoleMissing string // role that the log has yet to grant; empty if there is none
@@ -121,10 +121,12 @@ func setupOf(user User, host *client.MemberAnswer) Setup {
 	return setup
 }
 
-// isFromLog is false for the description from the cluster file, which is used until a node has responded.
+// isFromLog reports whether the host member's description came from the log. Until a node has responded, the
+// description comes from the cluster file instead.
 func isFromLog(host *client.MemberAnswer) bool { return len(host.Keys) > 0 }
 
-// currentHost refreshes the host's description if it can. Staff must still be able to sign in during an outage.
+// currentHost fetches the host member's description. It falls back to the cached description, so that staff can
+// still sign in during an outage.
 func (s *Service) currentHost(ctx context.Context) *client.MemberAnswer {
 	if !s.cfg.Directory.Offline() {
 		_ = s.cfg.Directory.RefreshMembers(ctx)
@@ -171,8 +173,9 @@ func setKeyRevoked(tx *store.Tx, publicKey string, revoked bool) error {
 // firstRandomNumber separates sequential account numbers from random ones.
 const firstRandomNumber = 100_000_000
 
-// nextAccountNumber returns a number that neither the desk nor the log has used. The database may have been restored
-// from a backup, so if no node has responded since the desk started, only a random number is safe.
+// nextAccountNumber returns a number that neither the desk nor the log has used. If no node has responded since the
+// desk started, it picks a random number: the database may have been restored from a backup, so the next sequential
+// number may already be on the log.
 func nextAccountNumber(tx *store.Tx, host *client.MemberAnswer) (int64, error) {
 	last, err := store.Value[int64](tx, `SELECT coalesce(max(id), 0) FROM accounts WHERE id < ?`, firstRandomNumber)
 	if err != nil {

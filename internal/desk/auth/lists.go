@@ -26,7 +26,7 @@ type Overview struct {
 	Member            string
 }
 
-// view runs a read transaction with up-to-date knowledge of the keys on the log.
+// view refreshes the host member's keys from the log and then calls read in a read transaction.
 func (a Admin) view(ctx context.Context, read func(*store.Tx, *client.MemberAnswer) error) error {
 	if !a.permits(a.principal) {
 		return authz.ErrForbidden
@@ -97,7 +97,8 @@ func (a Admin) listInvitations(tx *store.Tx, after string) (store.Page[Invitatio
 	})
 }
 
-// Activity is an audit event with the current names of the accounts that it mentions. Closed accounts have none.
+// Activity is an audit event with the current names of the accounts that it mentions. The name of a closed account
+// is empty.
 type Activity struct {
 	audit.Event
 	ActorName   string

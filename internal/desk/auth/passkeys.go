@@ -47,7 +47,7 @@ type Passkeys struct {
 	signIns       pending[webauthn.SessionData]
 }
 
-// registration is a new passkey that the browser has been asked to create, for either an invitation or a session.
+// registration is a pending request for the browser to create a passkey, for either an invited or a signed-in user.
 type registration struct {
 	challenge      webauthn.SessionData
 	user           passkeyUser
@@ -56,8 +56,8 @@ type registration struct {
 	sessionToken   string
 }
 
-// NewPasskeys returns the passkey operations of a service. At an address that WebAuthn does not support, such as an IP
-// address, they report that to the user, and passwords still work.
+// NewPasskeys returns the passkey operations of a service. If WebAuthn does not support the desk's address (an IP
+// address, for example), the operations return an error that explains this. Passwords still work.
 func NewPasskeys(s *Service) *Passkeys {
 	passkeys := &Passkeys{service: s, db: s.db}
 	relyingParty, err := webauthn.New(&webauthn.Config{
@@ -151,8 +151,8 @@ func (p *Passkeys) beginRegistration(r registration) (*protocol.CredentialCreati
 	return options, nil
 }
 
-// FinishRegistration stores the passkey in a browser's response. After BeginJoin it returns a session token, and
-// after BeginAdd an empty string.
+// FinishRegistration stores the passkey that the browser has created. It returns a session token if the registration
+// started with BeginJoin, or an empty string if it started with BeginAdd.
 func (p *Passkeys) FinishRegistration(ctx context.Context, response io.Reader) (token string, err error) {
 	parsed, err := protocol.ParseCredentialCreationResponseBody(response)
 	if err != nil {
@@ -231,7 +231,7 @@ func (p *Passkeys) FinishSignIn(ctx context.Context, response io.Reader) (token 
 		account, err := store.Value[int64](tx, `UPDATE passkeys SET credential = ?, used_at = ?
 			WHERE credential_id = ? RETURNING account`, store.JSON(credential), tx.Now(), credential.ID)
 		if errors.Is(err, store.ErrNotFound) {
-			err = errPasskeyUnknown // It was removed while the response was being verified.
+			err = errPasskeyUnknown // The passkey was removed while the response was being verified.
 		}
 		return account, err
 	})
@@ -250,8 +250,8 @@ func (p *Passkeys) List(ctx context.Context, principal authz.Principal) ([]Passk
 	})
 }
 
-// Remove deletes a passkey of a session's user, unless it is their only credential. It also ends their other sessions,
-// one of which may be on a lost device.
+// Remove deletes one of the signed-in user's passkeys, unless it is the user's only credential. It also ends the
+// user's other sessions, in case one is on a lost device.
 func (p *Passkeys) Remove(ctx context.Context, token string, id int64) error {
 	return p.db.Update(ctx, func(tx *store.Tx) error {
 		user, err := sessionUser(tx, token)

@@ -11,7 +11,7 @@ import (
 	"github.com/milepost-log/milepost/internal/desk/store"
 )
 
-// errBadCredentials does not reveal which of the three values was wrong.
+// errBadCredentials does not reveal whether the e-mail address, the password or the one-time code was wrong.
 var errBadCredentials = i18n.NewError("forbidden", i18n.M("auth.bad_credentials"))
 
 // Password is a stored password together with its second factor.

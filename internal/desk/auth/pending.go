@@ -14,8 +14,8 @@ const maxPending = 10_000
 
 var errCeremonyExpired = i18n.NewError("request_form", i18n.M("auth.ceremony_expired"))
 
-// pending holds the state of exchanges in progress. Anyone can start one, so when it is full it drops the oldest entry
-// instead of refusing new ones. The zero value is ready for use.
+// pending holds the state of authentication exchanges in progress. Anyone can start an exchange, so reaching the
+// size limit evicts the oldest entry instead of blocking new sign-ins. The zero value is ready for use.
 type pending[T any] struct {
 	mu      sync.Mutex
 	entries map[string]pendingEntry[T]
@@ -41,7 +41,7 @@ func (p *pending[T]) put(key string, value T, now time.Time) {
 	p.order = append(p.order, key)
 }
 
-// take returns an entry at most once.
+// take removes and returns an entry, so that each entry is used at most once.
 func (p *pending[T]) take(key string, now time.Time) (value T, err error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()

@@ -10,8 +10,9 @@ import (
 	"github.com/milepost-log/milepost/internal/desk/store"
 )
 
-// throttleKey identifies an address when failures are counted. The two sites count separately, so that visitors to the
-// portal cannot lock staff out. Addresses are in lower case, so none starts with the prefix.
+// throttleKey returns the key under which an e-mail address's failed sign-ins are counted. Portal keys have a
+// prefix, so that visitors to the portal cannot lock staff out. Addresses are in lower case and therefore cannot
+// collide with the prefix.
 func throttleKey(portal bool, email string) string {
 	if portal {
 		return portalThrottlePrefix + email
@@ -85,13 +86,13 @@ func (s *Service) PortalKey(ctx context.Context) (setup Setup, err error) {
 	return setup, err
 }
 
-// ForClient returns the operations on a client's accounts, for staff or one of that client's administrators. The
-// service must be the portal's.
+// ForClient returns the operations with which staff, or a client's own administrators, manage that client's
+// accounts. Call it only on the portal's Service.
 func (s *Service) ForClient(p authz.Principal, client int64) Admin {
 	return Admin{service: s, principal: p, client: client}
 }
 
-// permits reports whether a user may manage the accounts that a covers.
+// permits reports whether a user may manage the accounts in this Admin's scope.
 func (a Admin) permits(p authz.Principal) bool {
 	if !a.service.cfg.Portal {
 		return p.Can(authz.ManageAccounts)
@@ -99,7 +100,7 @@ func (a Admin) permits(p authz.Principal) bool {
 	return a.client != 0 && (p.Can(authz.ManagePortal) || p.Can(authz.ManageClient) && p.Client == a.client)
 }
 
-// load returns one of the accounts that a covers, or store.ErrNotFound.
+// load returns an account in this Admin's scope, or store.ErrNotFound.
 func (a Admin) load(tx *store.Tx, account int64) (User, error) {
 	return store.One(tx, scanUser, selectUser+`id = ? AND client = ? AND role <> ?`, account, a.client, authz.PortalKey)
 }

@@ -23,7 +23,7 @@ func (a Admin) Requests(ctx context.Context) (*enrolment.File, error) {
 		if !isFromLog(host) {
 			return fault.New("unreachable", "", "cannot fetch the member's keys from the log")
 		}
-		// Other accounts, of which there may be many, neither need nor have anything on the log.
+		// Skip accounts that need no key or role on the log and have none, because there may be many of them.
 		signing := slices.DeleteFunc(slices.Clone(authz.Roles), func(r authz.Role) bool { return !r.Can(authz.SignRecords) })
 		signing = append(signing, authz.PortalKey)
 		actors := slices.Collect(maps.Keys(host.Roles))
@@ -57,7 +57,7 @@ func (s *Service) pendingChange(tx *store.Tx, host *client.MemberAnswer, account
 		return change, err
 	}
 	for _, role := range enrolment.Roles {
-		// An administrator may do anything, so retains whichever roles were granted by hand.
+		// An administrator has every permission, so do not revoke roles that were granted to one manually.
 		switch held, needed := slices.Contains(host.Roles[change.Actor], role), role == user.Role.LogRole(); {
 		case needed && !held && !user.KeyRevoked:
 			change.GrantRole = role

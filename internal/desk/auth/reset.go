@@ -12,7 +12,7 @@ import (
 
 const (
 	resetLifetime = time.Hour
-	resetInterval = 10 * time.Minute // between two mails to one account
+	resetInterval = 10 * time.Minute // minimum time between two reset e-mails to one account
 )
 
 var errResetLink = i18n.NewError("not_found", i18n.M("reset.invalid"))
@@ -20,8 +20,8 @@ var errResetLink = i18n.NewError("not_found", i18n.M("reset.invalid"))
 // ResetSender queues the mail that carries a password reset link.
 type ResetSender func(tx *store.Tx, user User, link string) error
 
-// RequestReset sends a link to the account with the given address, if it has a password. The result does not reveal
-// whether it has.
+// RequestReset sends a password reset link to the given address, if it belongs to an account with a password. The
+// result does not reveal whether such an account exists.
 func (s *Service) RequestReset(ctx context.Context, email string, send ResetSender) error {
 	return s.db.Update(ctx, func(tx *store.Tx) error {
 		account, _, err := s.loadPassword(tx, normaliseEmail(email))

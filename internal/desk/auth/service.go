@@ -15,7 +15,7 @@ import (
 
 // Directory reports what the log knows about the member that hosts the desk. *logclient.Client implements it.
 type Directory interface {
-	// Host returns a cached description, which is replaced rather than modified when it is refreshed.
+	// Host returns the member's cached description. A refresh replaces the description and never modifies it.
 	Host(context.Context) *client.MemberAnswer
 	RefreshMembers(context.Context) error
 	Offline() bool
@@ -36,7 +36,7 @@ type Service struct {
 	cfg       Config
 	db        *store.DB
 	hashSlots chan struct{}                       // limits the memory and CPU spent on hashing passwords
-	applied   atomic.Pointer[client.MemberAnswer] // the last description whose revocations were stored
+	applied   atomic.Pointer[client.MemberAnswer] // the last host description whose key revocations were stored
 }
 
 const concurrentHashes = 2
@@ -55,7 +55,7 @@ func randomBytes(n int) []byte {
 // newToken returns a 256-bit secret for a cookie or URL.
 func newToken() string { return base64.RawURLEncoding.EncodeToString(randomBytes(32)) }
 
-// digest is the form in which tokens are stored.
+// digest hashes a token for storage.
 func digest(token string) string {
 	sum := sha256.Sum256([]byte(token))
 	return hex.EncodeToString(sum[:])

@@ -56,22 +56,23 @@ func (c SSOConfig) Validate() error {
 
 // SSO signs staff in through an OpenID Connect provider, using the authorisation code flow with PKCE.
 //
-// An account is linked to the provider's subject by accepting an invitation or from a live session. It is never
-// matched by e-mail address, which users can choose freely at some providers.
+// Users link an account to their identity at the provider either when they accept an invitation or while they are
+// signed in. Accounts are never matched by e-mail address, because some providers let users choose any address.
 type SSO struct {
 	service  *Service
 	cfg      SSOConfig
 	logger   *slog.Logger
 	client   *http.Client
-	provider atomic.Pointer[oidc.Provider] // discovered on first use, so that the desk starts while it is down
+	provider atomic.Pointer[oidc.Provider] // discovered on first use, so a provider outage cannot block start-up
 	flows    pending[ssoFlow]
 }
 
-// SSORequest is the purpose of a visit to the provider. With neither code nor token, it is an ordinary sign-in.
+// SSORequest specifies why the user is sent to the provider. If InvitationCode and SessionToken are both empty, the
+// request is an ordinary sign-in.
 type SSORequest struct {
-	InvitationCode string // accept this invitation
-	SessionToken   string // link this session's account
-	Next           string // returned by Finish
+	InvitationCode string // code of the invitation to accept
+	SessionToken   string // token of the session whose account is to be linked
+	Next           string // page to open afterwards; returned by Finish
 }
 
 type ssoFlow struct {
@@ -208,7 +209,7 @@ func (o *SSO) find(tx *store.Tx, subject string) (int64, error) {
 	return account, err
 }
 
-// link replaces an account's identity at the provider.
+// link associates an account with an identity at the provider, replacing any previous association.
 func (o *SSO) link(tx *store.Tx, account int64, subject string) error {
 	user, err := loadUser(tx, account)
 	if err != nil {

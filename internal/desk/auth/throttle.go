@@ -20,8 +20,9 @@ const (
 
 var errLocked = i18n.NewError("forbidden", i18n.M("auth.locked"))
 
-// countAttempt refuses an attempt or records it as a failure in advance, so that neither concurrent requests nor a
-// crash yield extra guesses. A successful sign-in clears the count.
+// countAttempt refuses a throttled sign-in attempt. It records any other attempt as a failure before the password is
+// checked, so that concurrent requests and crashes cannot yield extra guesses. A successful sign-in clears the
+// count.
 func countAttempt(tx *store.Tx, key string) error {
 	err := tx.Exec(`DELETE FROM sign_in_failures WHERE has_account = 0 AND failed_at < ?`, tx.Now().Add(-unknownRetention))
 	if err != nil {

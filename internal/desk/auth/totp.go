@@ -16,8 +16,8 @@ const (
 
 func newTOTPSecret() string { return base32.StdEncoding.EncodeToString(randomBytes(totpSecretBytes)) }
 
-// matchTOTP returns the time step of a one-time code. It accepts the current step and its neighbours, but only after
-// lastStep, so that each code works once.
+// matchTOTP returns the time step of a one-time code. It accepts the current, previous and next steps. The step must
+// be later than lastStep, so that each code works only once.
 func matchTOTP(secret, code string, lastStep int64, now time.Time) (step int64, ok bool) {
 	code = strings.Join(strings.Fields(code), "")
 	for _, offset := range []int64{0, -1, 1} {

@@ -7,8 +7,8 @@ const (
 	AnswerTickets    Permission = "tickets.answer"    // answer clients' tickets and edit help articles
 )
 
-// CanForClient reports whether the user may access a client's data: as staff with the first permission, or as one of
-// that client's users with the second.
+// CanForClient reports whether the user may access a client's data. Staff need the asStaff permission, and the
+// client's own users need asClient.
 func (p Principal) CanForClient(client int64, asStaff, asClient Permission) bool {
 	if p.Client == 0 {
 		return p.Can(asStaff)

@@ -22,7 +22,8 @@ const (
 	ClientFinancier     Role = "client_financier"
 )
 
-// PortalKey is the role of the account whose key signs for all portal users. Nobody can sign in to it.
+// PortalKey is the role of the account that signs records on behalf of all portal users. Nobody can sign in to that
+// account.
 const PortalKey Role = "portal_key"
 
 var (

@@ -19,12 +19,13 @@ type Principal struct {
 	Name     string
 	Role     Role
 	Limit    *money.Amount        // largest amount that the user may approve; nil for no limit
-	Vehicles map[string]time.Time // a customer's vehicle IDs, and when each was assigned
+	Vehicles map[string]time.Time // maps each of a customer's vehicle IDs to the time of its assignment
 
 	Client int64 // the customer to which a portal account belongs; 0 on the staff site
 	Signer int64 // the account whose key signs for a portal account
 
-	// OwnedFrom holds, for a portal account's vehicles, the time before which personal data is a previous owner's.
+	// OwnedFrom maps each vehicle of a portal account to the start of its ownership. Personal data from before that
+	// time belongs to a previous owner.
 	OwnedFrom map[string]time.Time
 }
 
@@ -67,8 +68,8 @@ func (p Principal) CanSubmit(recordType string) bool {
 	return slices.Contains(policies[p.Role].caseRecords, recordType)
 }
 
-// CheckApproval returns an *i18n.Error if an amount exceeds the user's approval limit. If the total is not known,
-// because some amounts are not disclosed to this desk, only a user without a limit may approve it.
+// CheckApproval returns an *i18n.Error if an amount exceeds the user's approval limit. Pass known as false if part
+// of the total is not disclosed to this desk; only a user without a limit may then approve it.
 func (p Principal) CheckApproval(amount money.Amount, known bool) error {
 	var reason i18n.Message
 	switch {

@@ -61,7 +61,7 @@ type policy struct {
 	permissions []Permission
 	allVehicles bool     // false limits the role to the vehicles assigned to the account
 	caseRecords []string // record types that the role may submit in a case
-	logRole     string   // role that the account also needs on the log in order to decide
+	logRole     string   // role that the account must also hold on the log to decide cases
 }
 
 var (

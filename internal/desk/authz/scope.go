@@ -30,8 +30,8 @@ func (s Scope) AssignedAt(vehicle string) time.Time { return s.vehicles[vehicle]
 // Vehicles lists the IDs in a limited scope, in order.
 func (s Scope) Vehicles() []string { return slices.Sorted(maps.Keys(s.vehicles)) }
 
-// SQL returns a condition, and its arguments, that limits a column of vehicle IDs to the scope. The column name must
-// be a constant.
+// SQL returns an SQL condition and its arguments. The condition matches rows whose vehicle ID, in the given column,
+// is within the scope. The column name must be a constant.
 func (s Scope) SQL(column string) (condition string, args []any) {
 	if s.all {
 		return "TRUE", nil
@@ -45,8 +45,8 @@ func (s Scope) SQL(column string) (condition string, args []any) {
 	return column + " IN (?" + strings.Repeat(", ?", len(args)-1) + ")", args
 }
 
-// VehicleID normalises a typed VIN, or the short/NUMBER of a classic vehicle. The ID is the vehicle's subject on the
-// log without the "vehicle/" prefix.
+// VehicleID normalises a VIN entered by a user, or a classic vehicle's identifier of the form "short/NUMBER". The
+// result is the vehicle's subject on the log without the "vehicle/" prefix.
 func VehicleID(typed string) (string, error) {
 	vin, _, err := record.TypedVIN(typed)
 	if err == nil {

@@ -6,11 +6,11 @@ import (
 	"github.com/milepost-log/milepost/internal/desk/i18n"
 )
 
-// Session is a browser in which a user has signed in.
+// Session describes a user's sign-in in one browser.
 type Session struct {
 	Principal Principal
 	Language  i18n.Language // chosen by the user; empty to follow the browser
 	IdleAt    time.Time     // when the session ends unless the user is active
 	EndsAt    time.Time     // when the session ends regardless of activity
-	Expired   bool          // the session has timed out, and only identifies the owner of a draft
+	Expired   bool          // the session has timed out and may be used only to identify the owner of a draft
 }

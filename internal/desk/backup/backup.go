@@ -46,7 +46,7 @@ func Restore(ctx context.Context, dataDir, backupDir string, seed [32]byte) erro
 	})
 }
 
-// withDB uses a database that must already exist.
+// withDB opens an existing database and passes it to use.
 func withDB(ctx context.Context, cfg store.Config, use func(*store.DB) error) error {
 	if _, err := os.Stat(cfg.Path); err != nil {
 		return fault.New("file", cfg.Path, "cannot find the desk's database").Because(errors.Unwrap(err))

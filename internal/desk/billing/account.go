@@ -20,11 +20,11 @@ const (
 // Account is the state of a customer's account.
 type Account struct {
 	Customer   int64
-	Erased     bool // only the accounting records remain
+	Erased     bool // the customer has been erased, and only the accounting records remain
 	Seller     Seller
 	Terms      Terms
 	Balance    money.Amount // owed by the customer; negative if in credit
-	OpenOrders money.Amount // not invoiced yet, including VAT
+	OpenOrders money.Amount // value of the orders not yet invoiced, including VAT
 }
 
 // Available returns the amount that the customer may still order, or the zero value if there is no limit.
@@ -81,8 +81,8 @@ func Parties(tx *store.Tx, customer int64) (seller, buyer ubl.Party, err error) 
 	return a.Seller.Party, a.Terms.Party, err
 }
 
-// Reserve sets the value, without VAT, of the part of an order that has not been invoiced. Zero releases the order.
-// It refuses an increase that would exceed the customer's spending limit.
+// Reserve counts the uninvoiced part of an order against the customer's spending limit. The amount excludes VAT and
+// replaces the order's previous reservation; zero releases it. An increase that would exceed the limit is refused.
 func (s *Service) Reserve(tx *store.Tx, customer int64, source string, net money.Amount) error {
 	if !inRange(net.Hundredths) {
 		return errTooLarge
@@ -118,7 +118,7 @@ func setReservation(tx *store.Tx, customer int64, source string, net int64) erro
 		ON CONFLICT (customer, source) DO UPDATE SET net = excluded.net`, customer, source, net)
 }
 
-// warnOfLimit notifies a client each time the account enters the warning range.
+// warnOfLimit notifies a client each time the account rises to warningPercent of its spending limit.
 func (s *Service) warnOfLimit(tx *store.Tx, customer int64) error {
 	a, err := AccountOf(tx, customer)
 	if err != nil {

@@ -7,7 +7,7 @@ import (
 )
 
 const (
-	// maxAmount limits lines, documents and payments, so that multiplying by a VAT rate cannot overflow.
+	// maxAmount limits the value of a line, document or payment, so that multiplying by a VAT rate cannot overflow.
 	maxAmount = 1_000_000_000_00
 
 	// hundredPercent is 100% in the unit of VAT rates.
@@ -18,7 +18,7 @@ var errTooLarge = refusal(i18n.M("billing.too_large"))
 
 func inRange(hundredths int64) bool { return -maxAmount <= hundredths && hundredths <= maxAmount }
 
-// divide rounds halves away from zero. The divisor is positive.
+// divide returns the rounded quotient, with halves rounded away from zero. The divisor must be positive.
 func divide(dividend, divisor int64) int64 {
 	if dividend < 0 {
 		return -divide(-dividend, divisor)

@@ -26,7 +26,7 @@ type Line struct {
 // Total returns the line's value without VAT.
 func (l Line) Total() int64 { return l.Quantity * l.UnitPrice }
 
-// Content is the part of a document that is fixed when it is issued. Days are YYYY-MM-DD.
+// Content is the part of a document that cannot change after issue. Dates have the form YYYY-MM-DD.
 type Content struct {
 	Date      string `json:"date"`
 	Due       string `json:"due,omitempty"`
@@ -39,13 +39,13 @@ type Content struct {
 	Lines  []Line    `json:"lines"`
 
 	Category ubl.VATCategory `json:"category"`
-	Rate     int64           `json:"rate"` // hundredths of a per cent
+	Rate     int64           `json:"rate"` // VAT rate in hundredths of a per cent
 	Net      int64           `json:"net"`
 	VAT      int64           `json:"vat"`
-	Rounding int64           `json:"rounding,omitempty"` // makes the total equal an agreed amount
+	Rounding int64           `json:"rounding,omitempty"` // adjustment that makes the total equal an agreed amount
 
 	CreditedNumber     string        `json:"credited_number,omitempty"`
-	CreditedQuantities map[int]int64 `json:"credited_quantities,omitempty"` // by index of the invoice's line
+	CreditedQuantities map[int]int64 `json:"credited_quantities,omitempty"` // keyed by invoice line index
 }
 
 // Total returns the amount payable or credited.
@@ -59,7 +59,7 @@ type Document struct {
 	Source      string // the invoiced object, such as "order/17"
 	Credits     int64  // ID of the invoice that a credit note corrects; otherwise 0
 	Receipt     int64
-	Outstanding int64 // hundredths that are neither paid nor credited
+	Outstanding int64 // amount not yet paid or credited, in hundredths
 	Content
 }
 

@@ -22,15 +22,15 @@ const (
 // Label returns the kind's name for display.
 func (k Kind) Label() i18n.Message { return i18n.M("billing.kind." + string(k)) }
 
-// Entry is one movement of an account.
+// Entry is one debit or credit on a customer's account.
 type Entry struct {
 	Kind      Kind
 	Day       string
 	Reference string // the document's number, or the bank's reference of a payment
-	Document  int64  // ID of the document, or of the invoice that a payment names; may be 0
+	Document  int64  // ID of the document or, for a payment, of the invoice paid; may be 0
 	Receipt   int64
-	Amount    int64 // hundredths added to the customer's debt
-	Balance   int64 // after this entry
+	Amount    int64 // increase in the customer's debt, in hundredths
+	Balance   int64 // account balance after this entry
 
 	customer int64
 	formID   string
@@ -46,7 +46,8 @@ func scanEntry(row store.Row) (e Entry, err error) {
 	return e, err
 }
 
-// post appends an entry, and applies it to an invoice first unless that is the zero Document.
+// post appends an entry to an account. If invoice is not the zero Document, the entry is applied to that invoice
+// first.
 func (s *Service) post(tx *store.Tx, e Entry, invoice Document) error {
 	balance, err := store.Value[int64](tx, `INSERT INTO account_entries
 		(customer, amount, balance, form_id, kind, day, reference, invoice, receipt)
@@ -58,7 +59,8 @@ func (s *Service) post(tx *store.Tx, e Entry, invoice Document) error {
 	return errors.Join(
 		tx.Exec(`UPDATE invoices SET outstanding = min(max(outstanding + ?, 0), ?) WHERE id = ?`,
 			e.Amount, invoice.Total().Hundredths, invoice.ID),
-		// Any credit that remains settles the oldest invoices, so only the newest share the balance.
+		// Apply any remaining credit to the oldest invoices first, so that only the newest invoices stay
+		// outstanding.
 		tx.Exec(`UPDATE invoices SET outstanding = max(outstanding - excess, 0)
 			FROM (SELECT id AS unpaid, sum(outstanding) OVER (ORDER BY id DESC) - ? AS excess
 				FROM invoices WHERE customer = ? AND outstanding > 0)

@@ -22,7 +22,7 @@ const maxImportRows = 2000
 // ImportResult counts the rows of a payment file.
 type ImportResult struct {
 	Added   int
-	Skipped int // recorded earlier
+	Skipped int // rows whose payments had already been recorded
 }
 
 type paymentRow struct {

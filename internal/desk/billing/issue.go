@@ -36,8 +36,8 @@ type Draft struct {
 	Rate      int64 // replaces the seller's standard VAT rate; optional
 }
 
-// Issue issues an invoice on behalf of a user's account, and deducts it from the reservation of its source. Repeating
-// a key returns the original invoice.
+// Issue issues an invoice on behalf of the actor and deducts its value from the amount reserved for draft.Source.
+// Repeating an idempotency key returns the original invoice.
 func (s *Service) Issue(tx *store.Tx, actor int64, draft Draft) (Document, error) {
 	key := "invoice " + draft.Key
 	if issued, err := store.One(tx, scanDocument, selectDocuments+`key = ?`, key); !errors.Is(err, store.ErrNotFound) {
@@ -110,7 +110,7 @@ type CreditDraft struct {
 	Key        string // idempotency key, such as "return/3"
 	Invoice    int64
 	Reason     string
-	Quantities map[int]int64 // by index of the invoice's line
+	Quantities map[int]int64 // quantities to credit, keyed by invoice line index
 }
 
 // Credit issues a credit note at the invoice's prices and VAT rate. Repeating a key returns the original credit note,
@@ -138,7 +138,8 @@ func (s *Service) Credit(tx *store.Tx, actor int64, draft CreditDraft) (Document
 	return d, s.post(tx, d.entry(-d.Total().Hundredths), invoice.Document)
 }
 
-// CreditByHand is Credit for a member of staff, within that user's approval limit. The key is a form ID.
+// CreditByHand is like Credit but acts for a member of staff and enforces that user's approval limit. The
+// idempotency key is a form ID.
 func (s *Service) CreditByHand(ctx context.Context, by authz.Principal, draft CreditDraft) (d Document, err error) {
 	err = s.update(ctx, by, authz.ManageBilling, func(tx *store.Tx) error {
 		switch length := utf8.RuneCountInString(tidy(draft.Reason)); {
@@ -189,7 +190,8 @@ func (d Detail) creditNote(quantities map[int]int64) (note Document, err error) 
 	if note.Net > netLeft {
 		return note, refusal(i18n.M("billing.over_credit"))
 	}
-	// Each credit note rounds its own VAT, but together they must equal the invoice.
+	// VAT is rounded separately on each credit note, but the notes for a fully credited invoice must add up to its
+	// total.
 	if note.Net == netLeft || note.Net+note.VAT > totalLeft {
 		note.Rounding = totalLeft - note.Net - note.VAT
 	}
@@ -200,7 +202,7 @@ func (d Detail) creditNote(quantities map[int]int64) (note Document, err error) 
 func (s *Service) insert(tx *store.Tx, d *Document, key, prefix string, event audit.Event) error {
 	year, _, _ := strings.Cut(d.Date, "-")
 	series := prefix + "-" + year
-	// A restored database does not know which numbers were issued after its backup, so it starts a new series.
+	// After a restore, the numbers issued since the backup are unknown. Start a new series to avoid reusing them.
 	gap, err := receipts.LastGap(tx)
 	if err != nil {
 		return err

@@ -16,7 +16,7 @@ type Figure struct {
 	Amount money.Amount
 }
 
-// Totals returns the figures that lead from the lines to the total.
+// Totals returns the summary shown below the document's lines, such as the net amount, VAT and total.
 func (d Document) Totals() []Figure {
 	figures := []Figure{
 		{i18n.M("billing.net"), d.Seller.Amount(d.Net)},

@@ -67,7 +67,7 @@ type validPayment struct {
 
 func (in Payment) resolve(tx *store.Tx) (p validPayment, err error) {
 	p.Kind, p.Reference = PaymentKind, tidy(in.Reference)
-	p.customer, _ = strconv.ParseInt(in.Customer, 10, 64) // no customer has the ID of a malformed number
+	p.customer, _ = strconv.ParseInt(in.Customer, 10, 64) // a malformed number matches no customer
 	if number := strings.ToUpper(tidy(in.Invoice)); number != "" {
 		p.invoice, err = store.One(tx, scanDocument, selectDocuments+`number = ? AND credits IS NULL`, number)
 		if err != nil && !errors.Is(err, store.ErrNotFound) {

@@ -26,7 +26,7 @@ import (
 
 const (
 	sellerSetting = "billing.seller"
-	maxField      = 120 // characters
+	maxField      = 120 // maximum length of a field, in characters
 )
 
 var errNoSeller = refusal(i18n.M("billing.no_seller"))
@@ -39,7 +39,7 @@ type Seller struct {
 	Rate     int64  `json:"rate"` // standard VAT rate in hundredths of a per cent
 	IBAN     string `json:"iban,omitempty"`
 	Footer   string `json:"footer,omitempty"` // legal notices for every document
-	Zone     string `json:"zone"`             // determines the date of a document
+	Zone     string `json:"zone"`             // time zone in which documents are dated
 }
 
 // Amount returns hundredths of the seller's currency as an amount.
@@ -212,12 +212,13 @@ func validCountry(code string) bool {
 	return err == nil && region.IsCountry() && region.M49() != 0 && region.Canonicalize().String() == code
 }
 
-// validVATID checks only the form. Greece and Northern Ireland have prefixes that are not country codes.
+// validVATID checks only the format of a VAT number. Greece and Northern Ireland have prefixes that are not country
+// codes.
 func validVATID(id string) bool {
 	return vatIDPattern.MatchString(id) && (validCountry(id[:2]) || id[:2] == "EL" || id[:2] == "XI")
 }
 
-// validIBAN checks the form and the ISO 7064 check digits.
+// validIBAN checks an IBAN's format and its ISO 7064 check digits.
 func validIBAN(iban string) bool {
 	if !ibanPattern.MatchString(iban) {
 		return false

@@ -15,7 +15,7 @@ type action struct {
 	form.Spec
 	visitPhotos []attachments.Attachment // photos of a visit that the user may send with the form
 
-	// build converts input that has passed validation against the fields.
+	// build converts validated input into the records to sign.
 	build func(in input) ([]submit.Entry, form.Errors)
 }
 
@@ -38,7 +38,7 @@ func required(field form.Field) form.Field {
 	return field
 }
 
-// options offers codes with the labels that the catalogue has under the given prefix.
+// options returns one form option per code. Each label is looked up in the message catalogue under the given prefix.
 func options(prefix string, codes ...string) (all []form.Option) {
 	for _, code := range codes {
 		all = append(all, form.Option{Value: code, Label: vehicles.CodeLabel(prefix, code)})

@@ -12,7 +12,8 @@ import (
 	"github.com/milepost-log/milepost/verify/cases"
 )
 
-// Agenda is one page each of the open cases that await the user and those that await others, earliest deadline first.
+// Agenda holds two pages of open cases: cases waiting for the user, and cases waiting for others. Each page lists
+// the earliest deadline first.
 type Agenda struct {
 	Mine, Others store.Page[Item]
 	Behind       bool // recent changes on the log may be missing
@@ -25,7 +26,7 @@ type Item struct {
 	Kind    string // as in cases.Status
 	Vehicle string // make and model; may be empty
 	VIN     string
-	Opener  string      // legal name
+	Opener  string      // legal name of the member that opened the case
 	Facts   []form.Fact // only for cases that await the user
 
 	State           i18n.Message

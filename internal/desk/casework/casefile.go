@@ -29,7 +29,7 @@ type caseFile struct {
 	*cases.Status
 	history *readmodel.History
 	records []*record.Record        // in log order
-	amounts map[string]money.Amount // by commitment; lacks those that are erased or not disclosed to the user
+	amounts map[string]money.Amount // keyed by commitment; omits amounts that are erased or hidden from the user
 
 	user     authz.Principal
 	printer  *i18n.Printer
@@ -39,7 +39,7 @@ type caseFile struct {
 }
 
 func (s *Service) loadCase(ctx context.Context, r Request, draft url.Values) (*workspace, error) {
-	s.cfg.Model.Invalidate(r.VIN) // other members act on the case too
+	s.cfg.Model.Invalidate(r.VIN) // another member may have changed the case since it was cached
 	history, err := s.cfg.Model.CaseHistory(ctx, r.VIN)
 	if err != nil {
 		return nil, err
@@ -103,7 +103,7 @@ func (s *Service) fetchAmounts(ctx context.Context, records []*record.Record) (m
 			if logclient.IsUnavailable(err) {
 				return err
 			}
-			if err == nil { // otherwise it is erased, not uploaded yet, or not disclosed to this member
+			if err == nil { // on error, the amount is erased, not uploaded yet or not disclosed to this member
 				openings[i] = opening
 			}
 			return nil
@@ -139,8 +139,8 @@ func (c *caseFile) entry(recordType string, fields ...jcs.Field) submit.Entry {
 	return submit.Entry{Type: recordType, Body: jcs.Make(append(fields, text("case", c.Case), text("prev", c.Last))...)}
 }
 
-// actionBuilders creates the action for each type of record that can continue a case, given the possible steps of that
-// type. A builder returns nil if its action does not apply.
+// actionBuilders maps each record type that can continue a case to the function that builds its action. A builder
+// receives the possible steps of that type, and returns nil if its action does not apply.
 var actionBuilders = map[string]func(*caseFile, []cases.Possible) *action{
 	"warranty.status/1":            (*caseFile).decideClaim,
 	"warranty.assessed/1":          (*caseFile).assessClaim,
@@ -162,7 +162,8 @@ var actionBuilders = map[string]func(*caseFile, []cases.Possible) *action{
 	"case.withdrawn/1":             (*caseFile).withdraw,
 }
 
-// offer returns the action that the case awaits from the user, if any, and the optional ones.
+// offer returns the actions available to the user: the action that the case is waiting for, if any, and the optional
+// actions.
 func (c *caseFile) offer(turn cases.Turn) (main *action, others []*action) {
 	steps := slices.Concat(turn.Next, turn.Also)
 	ofType := func(recordType string) []cases.Possible {

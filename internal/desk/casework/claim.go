@@ -49,7 +49,8 @@ func (o *opening) claim() *action {
 	}
 }
 
-// claimLineFields returns the rows of the claim, filled in with the visit's work that nobody else pays for.
+// claimLineFields returns the form fields for the claim's lines. They are prefilled with the visit's work, except
+// for work that another party pays for.
 func (o *opening) claimLineFields() (fields []form.Field, rows int) {
 	lines := slices.DeleteFunc(o.visit.PricedLines(), func(line visits.Line) bool {
 		return line.Pay == "customer" || line.Pay == "campaign"
@@ -180,7 +181,8 @@ func (o *opening) parseClaimLines(in input, rows int) (lines []jcs.Value, amount
 	return lines, amounts, errs
 }
 
-// latestReading returns the leaf hash of the member's latest reading or, if it has none, of anyone's.
+// latestReading returns the leaf hash of this member's latest odometer reading. If the member has none, it uses the
+// latest reading by any member.
 func (o *opening) latestReading() (leaf string) {
 	for _, reading := range slices.Backward(o.history.Meaning.Judgement.Readings) {
 		if reading.Author == o.host {

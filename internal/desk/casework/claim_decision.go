@@ -16,7 +16,8 @@ const claimStatus = "warranty.status/1"
 
 func (c *caseFile) claimLines() []jcs.Value { return c.opening().Get("lines").List }
 
-// total adds up the selected lines of the claim. It is not known if an amount is unavailable or the currencies differ.
+// total adds up the selected lines of the claim. It returns known as false if an amount is unavailable or the
+// currencies differ.
 func (c *caseFile) total(selected func(line int) bool) (sum money.Amount, known bool) {
 	for i, line := range c.claimLines() {
 		if !selected(i) {
@@ -44,7 +45,7 @@ func approvedLines(decision jcs.Value) func(line int) bool {
 	}
 }
 
-// reliedOn returns the reading named in the claim, on which a refusal relies.
+// reliedOn returns the evidence to cite when refusing a claim: the odometer reading that the claim refers to.
 func (c *caseFile) reliedOn() []string {
 	if reading := c.opening().Get("reading_ref").Str; reading != "" {
 		return []string{reading}
@@ -92,7 +93,8 @@ var noChoice = form.Option{Label: i18n.M("case.choose")}
 // indexed names the field of a repeated row.
 func indexed(name string, row int) string { return name + strconv.Itoa(row) }
 
-// buildClaimDecision first registers the claim, if that has not happened yet.
+// buildClaimDecision builds the records for a decision. If the claim is not registered yet, a registration comes
+// first.
 func (c *caseFile) buildClaimDecision(in input) (entries []submit.Entry, errs form.Errors) {
 	approves := func(line int) bool { return in.text(indexed("line", line)) == "yes" }
 	var lines []jcs.Value

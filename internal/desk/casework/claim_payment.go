@@ -15,7 +15,8 @@ import (
 
 const paymentRequested = "warranty.payment_requested/1"
 
-// approved returns the approved sum. It is not known after an appeal that succeeded in part, which names no lines.
+// approved returns the approved sum. The sum is unknown after a partly successful appeal, because that decision does
+// not list the approved lines.
 func (c *caseFile) approved() (sum money.Amount, known bool) {
 	selected := allLines
 	for _, r := range c.records {
@@ -44,8 +45,8 @@ func (c *caseFile) exceedsApproved(amount money.Amount) bool {
 	return known && !amount.IsZero() && (amount.Currency != sum.Currency || amount.Hundredths > sum.Hundredths)
 }
 
-// amountFields returns the field for an invoiced or paid amount. If the amount in it exceeds the approved sum, a
-// required confirmation follows.
+// amountFields returns the field for an invoiced or paid amount. If the amount exceeds the approved sum, it adds a
+// required confirmation field.
 func (c *caseFile) amountFields(initial money.Amount) []form.Field {
 	fields := []form.Field{
 		{Name: "amount", Kind: form.Money, Label: i18n.M("case.amount"), Value: c.printer.Money(initial), Required: true},
@@ -78,7 +79,7 @@ func (c *caseFile) requestPayment([]cases.Possible) *action {
 	}
 }
 
-// reportRepair includes the request for payment if the user may send that too.
+// reportRepair returns the action that reports a repair. The action also requests payment if the user may do so.
 func (c *caseFile) reportRepair(steps []cases.Possible) *action {
 	spec := form.Spec{
 		Name: "report", Title: c.task(steps[0]), Submit: i18n.M("case.send"),

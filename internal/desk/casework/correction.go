@@ -127,7 +127,7 @@ func (c *caseFile) precedingReading(target string) []string {
 	return nil
 }
 
-// reattribute decides whether a reading belongs to another vehicle.
+// reattribute returns the action with which the user decides whether a reading belongs to another vehicle.
 func (c *caseFile) reattribute(steps []cases.Possible) *action {
 	if c.Claim == nil || c.Claim.Field != "vehicle" || c.history.Find(c.Targets[0]) == nil {
 		return nil

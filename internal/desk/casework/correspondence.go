@@ -25,12 +25,12 @@ const maxLetterBytes = form.MaxTextArea * utf8.UTFMax
 // Entry is one record of a case, with its letters and files.
 type Entry struct {
 	Member     string // legal name of the author
-	User       string // known only for the desk's own users
+	User       string // name of the acting user; known only for the desk's own users
 	Own        bool
 	At         time.Time
 	Statements []i18n.Message
 	Letters    []string
-	Notices    []i18n.Message // explain letters that cannot be shown
+	Notices    []i18n.Message // explanations for letters that cannot be shown
 	Documents  []vehicles.Document
 }
 
@@ -75,7 +75,8 @@ func (s *Service) loadEntry(ctx context.Context, c *caseFile, r *record.Record) 
 	return entry, nil
 }
 
-// addLetter skips repetitions: some records must carry the same text twice, such as in a field and as an attachment.
+// addLetter adds a letter unless the entry already has the same text. Some records must carry a text twice, for
+// example in a field and as an attachment.
 func (e *Entry) addLetter(text string) {
 	same := func(other string) bool { return slices.Equal(strings.Fields(text), strings.Fields(other)) }
 	if text != "" && !slices.ContainsFunc(e.Letters, same) {

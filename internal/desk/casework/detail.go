@@ -15,7 +15,7 @@ type Detail struct {
 	Status   *cases.Status
 	Kind     i18n.Message
 	State    i18n.Message
-	For      i18n.Message // on whose behalf it was opened; empty if on the opener's own
+	For      i18n.Message // the party on whose behalf the case was opened; empty if that is the opener
 	Topic    i18n.Message
 	Order    string // the opener's order number, if any
 	Stages   []Stage

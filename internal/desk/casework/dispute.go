@@ -10,7 +10,8 @@ import (
 	"github.com/milepost-log/milepost/verify/cases"
 )
 
-// standardRemedy is the remedy that every dispute opened at a desk requests. It is signed, so it is not translated.
+// standardRemedy is the remedy requested in all disputes that the desk opens. It is part of the signed record, so it
+// is not translated.
 const standardRemedy = "that the true mileage counts"
 
 func (o *opening) dispute() *action {

@@ -14,17 +14,18 @@ import (
 	"github.com/milepost-log/milepost/record/jcs"
 )
 
-// Limits of the record types, in bytes.
+// Length limits of record fields, in bytes.
 const (
 	maxReasons = 1000
 	maxWork    = 120
-	maxNumber  = 32 // of an order or a part
+	maxNumber  = 32 // order number or part number
 )
 
 // input is the content of a form.
 type input struct{ intake.Form }
 
-// newInput cleans the posted text. It adds the request's visit, so that a resumed draft refers to the same one.
+// newInput cleans the posted text. It adds the visit ID from the request, so that a resumed draft refers to the same
+// visit.
 func newInput(r Request, posted url.Values) input {
 	in := input{r.page().Read(posted)}
 	if r.Visit != "" {
@@ -76,7 +77,8 @@ func (in input) amount(name, currency string) (money.Amount, form.Errors) {
 	return amount, nil
 }
 
-// mileage parses the value that is to replace a reading. The result names a unit only if it differs from the reading's.
+// mileage parses the corrected value for a reading. The result includes a unit only if the unit differs from
+// readingUnit.
 func (in input) mileage(name, readingUnit string) (jcs.Value, form.Errors) {
 	value, unit, ok := visits.ParseMileage(in.text(name), readingUnit)
 	if !ok {
@@ -92,7 +94,7 @@ func (in input) hasFile(kind string) bool {
 	return slices.Contains(in.UploadedFields(), intake.FilePrefix+kind)
 }
 
-// freeText returns the content of the fields in which users write at length.
+// freeText returns the content of the form's long text fields.
 func (in input) freeText() (texts []string) {
 	for _, name := range []string{"say", "why", "reasons", "done"} {
 		if in.has(name) {

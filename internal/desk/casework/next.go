@@ -16,10 +16,10 @@ import (
 // NextStep is the step that a case is waiting for.
 type NextStep struct {
 	Task   i18n.Message
-	Mine   bool         // the user may take it
-	Who    i18n.Message // the parties who may take it; empty if Mine
+	Mine   bool         // whether the user may take the step
+	Who    i18n.Message // the parties who may take the step; empty if Mine is true
 	Due    *Deadline
-	Appeal *Deadline // until when the user may appeal instead
+	Appeal *Deadline // deadline for the user to appeal instead
 }
 
 // Overdue reports whether the step's deadline has passed.
@@ -36,11 +36,11 @@ func (n *NextStep) Tone() string {
 	return "wait none"
 }
 
-// Deadline is a point in time with the rule from which it follows.
+// Deadline is a due date with an explanation of the rule that sets it.
 type Deadline struct {
 	At     time.Time
 	Passed bool
-	Basis  []i18n.Message // sentences
+	Basis  []i18n.Message // sentences that explain how the deadline was calculated
 }
 
 // position is a case at a point in time.
@@ -117,7 +117,7 @@ func (s *Service) describeParties(ctx context.Context, parties []readmodel.Party
 	return i18n.Or(names...)
 }
 
-// deadline describes the time limit that ends at the given Unix millisecond. It returns nil for 0.
+// deadline describes the time limit that expires at end, in Unix milliseconds. It returns nil if end is 0.
 func (p position) deadline(end int64) *Deadline {
 	if end == 0 {
 		return nil

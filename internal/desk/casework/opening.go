@@ -30,7 +30,7 @@ type opening struct {
 	now      time.Time // in the member's time zone
 }
 
-// openers creates the action that opens each kind of case. The keys appear in URLs.
+// openers maps each kind of case to the function that builds its opening action. The keys appear in URLs.
 var openers = map[string]func(*opening) *action{
 	"claim":   (*opening).claim,
 	"wrong":   (*opening).correction,

@@ -45,8 +45,8 @@ type Request struct {
 	Printer *i18n.Printer // formats the initial values of fields
 	VIN     string
 	Case    string // ID of an existing case
-	Opening string // if Case is empty, the kind of case to open: claim, wrong (a correction) or dispute
-	Visit   string // ID of the visit from which to fill in an opening form; optional
+	Opening string // if Case is empty, the kind of case to open: "claim", "wrong" (a correction) or "dispute"
+	Visit   string // optional ID of a visit, used to prefill the form that opens a case
 }
 
 // CasePath returns the escaped URL path of a case.
@@ -61,7 +61,8 @@ func (r Request) path() string {
 	return vehicles.Path(r.VIN) + "/open/" + r.Opening
 }
 
-// authorise checks the given permission for an existing case, and OpenCases otherwise.
+// authorise requires the given permission if the request is for an existing case, or OpenCases if it is for a new
+// case.
 func (r Request) authorise(permission authz.Permission) error {
 	if r.Case == "" {
 		permission = authz.OpenCases
@@ -92,7 +93,7 @@ const (
 type Result struct {
 	Status Status
 	Page   *Page  // set if the status is Editing
-	URL    string // the case if the status is Accepted, otherwise the address at which the form is resumed
+	URL    string // the case's page if the status is Accepted; otherwise the page that resumes the form
 }
 
 // Page is a case, or the form that opens one.
@@ -102,7 +103,7 @@ type Page struct {
 	Case    *Detail     // nil for an opening form
 	Main    *form.View  // the step that awaits the user; nil if there is none
 	Others  []form.View // optional steps
-	Errors  form.Errors // of the submitted form
+	Errors  form.Errors // validation errors in the submitted form
 
 	// Obsolete is true if the user's draft is for a step that the case no longer allows. Typed is the draft's text.
 	Obsolete bool
@@ -165,7 +166,7 @@ func (s *Service) present(r Request, w *workspace, in input, errs form.Errors) R
 	return Result{Page: p, URL: in.Link(in.ID)}
 }
 
-// actor describes a user as the log's rules see them.
+// actor returns the user's identity and roles on the log, for evaluating the case rules.
 func (s *Service) actor(ctx context.Context, by authz.Principal) *cases.Actor {
 	actor := &cases.Actor{
 		Party: cases.Party{Member: s.cfg.Log.Name(), Actor: by.Actor()},

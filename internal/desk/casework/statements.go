@@ -12,7 +12,7 @@ import (
 
 const odometerReading = "odometer.reading/1"
 
-// statements puts the fields of a record into words, one line per message.
+// statements describes a record's fields for display. Each message is one line.
 func (c *caseFile) statements(r *record.Record) []i18n.Message {
 	body := r.Body
 	lines := c.mainStatements(r)

@@ -45,7 +45,7 @@ func (s *Service) Show(ctx context.Context, r Request, formID string) (Result, e
 	return s.present(r, w, in, formError(outcome.Err())), nil
 }
 
-// acceptedResult leads to the case that a record opened or continued.
+// acceptedResult returns a Result that links to the case which the record opened or continued.
 func acceptedResult(signed submit.Record) (Result, error) {
 	r, err := record.Open(signed.Note)
 	if err != nil {

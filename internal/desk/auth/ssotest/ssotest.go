@@ -28,7 +28,7 @@ const (
 	ClientSecret = "test-secret"
 )
 
-// Claims are the members of an ID token.
+// Claims holds the fields of an ID token.
 type Claims map[string]any
 
 // Provider is a running provider. Its URL is the issuer.
@@ -73,7 +73,7 @@ func (p *Provider) ReplaceKey(t testing.TB) {
 	p.key = key
 }
 
-// SetClaims selects the user of the following sign-ins. The claims may also override standard ones, such as aud.
+// SetClaims sets the user's claims for subsequent sign-ins. They may override standard claims, such as aud.
 func (p *Provider) SetClaims(claims Claims) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
