@@ -128,8 +128,8 @@ func (s *Service) process(ctx context.Context, sub *submission) (Result, error) 
 	return s.await(ctx, sub)
 }
 
-// withoutAction handles a form for a step that the case does not offer. After a double click the reason is that the
-// other request has just taken the step.
+// withoutAction handles a form for a step that the case does not offer. This can happen after a double click, when
+// the first request has just taken the step.
 func (s *Service) withoutAction(ctx context.Context, sub *submission, w *workspace) (Result, error) {
 	repeated, err := store.Read(ctx, s.cfg.DB, func(tx *store.Tx) (bool, error) {
 		return submit.Repeated(tx, sub.change())
@@ -143,7 +143,7 @@ func (s *Service) withoutAction(ctx context.Context, sub *submission, w *workspa
 	return s.present(sub.Request, w, sub.in, form.Errors{"do": i18n.M("case.moved_on")}), nil
 }
 
-// sign signs the entries in order, each as the successor of the one before. The files go with the last.
+// sign signs the entries in order, linking each to the previous entry. The files are attached to the last entry.
 func (sub *submission) sign(writer *submit.Writer, subject string, entries []submit.Entry) error {
 	entries[len(entries)-1].Attachments = sub.in.Files
 	previous := ""
@@ -183,7 +183,7 @@ func (s *Service) await(ctx context.Context, sub *submission) (Result, error) {
 	return s.Show(ctx, sub.Request, sub.in.ID)
 }
 
-// formError presents an *i18n.Error as the error of a whole form. It returns nil for nil.
+// formError converts an *i18n.Error into an error for the whole form. It returns nil if err is nil.
 func formError(err error) form.Errors {
 	if err == nil {
 		return nil

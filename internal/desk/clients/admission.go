@@ -70,8 +70,8 @@ func (i inviter) admit(tx *store.Tx, id int64, kind Kind, values url.Values) (in
 	return invitations, nil
 }
 
-// readOwnedFrom returns the end of the day of purchase, because the morning may have been the previous owner's. Without
-// a date it returns now.
+// readOwnedFrom parses the purchase date and returns the end of that day, because the previous owner may have had
+// the vehicle earlier in the day. If no date was entered, it returns now.
 func readOwnedFrom(typed string, now time.Time, errs form.Errors) time.Time {
 	if typed == "" {
 		return now
@@ -110,7 +110,8 @@ func (i inviter) enrol(tx *store.Tx, customer Client, company companyDetails) (i
 	})
 }
 
-// assignFrom assigns a vehicle that no other client has. Repeating it corrects the start of the ownership.
+// assignFrom assigns a vehicle to a client, provided that no other client has it. Assigning the vehicle again
+// updates the start of the ownership.
 func assignFrom(tx *store.Tx, by authz.Principal, id int64, vin string, ownedFrom time.Time) error {
 	current, err := Of(tx, vin)
 	switch {

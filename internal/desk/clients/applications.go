@@ -20,7 +20,7 @@ import (
 
 // Limits on applications, which anyone can submit.
 const (
-	MaxApplicationBytes = 20 << 20 // one request
+	MaxApplicationBytes = 20 << 20 // maximum size of one request
 
 	maxApplications     = 200
 	maxStoredBytes      = 512 << 20
@@ -55,7 +55,8 @@ func readContact(values url.Values) (customers.Contact, form.Errors) {
 	return customers.Contact{Name: values.Get("customer"), Phone: values.Get("phone"), Email: values.Get("email")}.Clean()
 }
 
-// attachmentForm is distinct from every valid form ID, so no other form can claim an application's documents.
+// attachmentForm returns the form ID under which an application's documents are stored. The result is never a valid
+// form ID, so no other form can access the documents.
 func attachmentForm(formID string) string { return "application/" + formID }
 
 const applicationColumns = "id, form_id, created_at, details"
@@ -89,8 +90,8 @@ func readApplication(kind Kind, posted form.Submission) (url.Values, error) {
 	return values, errs.Err()
 }
 
-// Apply stores a visitor's ApplicationForm. It reveals nothing about the vehicles or addresses in it, and sends no
-// mail. Invalid input is reported as form.Errors.
+// Apply stores a visitor's ApplicationForm. It sends no mail, and does not reveal whether the desk knows the
+// vehicles or addresses in the form. Invalid input is reported as form.Errors.
 func (s *Service) Apply(ctx context.Context, kind Kind, posted form.Submission, language i18n.Language) error {
 	formID := posted.Values.Get("id")
 	if !kind.Valid() || !drafts.ValidID(formID) {
@@ -102,7 +103,8 @@ func (s *Service) Apply(ctx context.Context, kind Kind, posted form.Submission, 
 	}
 	details := applicationDetails{Kind: kind, Language: language, Values: values}
 	return s.DB.Update(ctx, func(tx *store.Tx) error {
-		// Sending the form again replaces the application, under a new ID so that staff approve only what they saw.
+		// Resubmitting the form replaces the application. The replacement gets a new ID, so that staff cannot
+		// approve a version that they have not seen.
 		if err := deleteApplication(tx, formID); err != nil {
 			return err
 		}

@@ -17,7 +17,7 @@ import (
 
 const (
 	maxVehicles       = 10_000 // per form
-	maxPersonName     = 60     // characters, as for an account
+	maxPersonName     = 60     // in characters; the same limit as for account names
 	maxContractLength = 60     // characters
 )
 
@@ -81,7 +81,8 @@ func ApplicationForm(kind Kind) form.Spec {
 	return spec
 }
 
-// AdmissionForm describes the form with which staff admit a client or, if it is admitted, assign more vehicles.
+// AdmissionForm describes the form that staff use to admit a client, or to assign more vehicles to an existing
+// client.
 func AdmissionForm(kind Kind, admitted bool) form.Spec {
 	spec := form.Spec{Name: string(kind), Title: i18n.M("client.admit." + string(kind)), Submit: i18n.M("client.admit")}
 	switch {
@@ -104,7 +105,7 @@ func AdmissionForm(kind Kind, admitted bool) form.Spec {
 	return spec
 }
 
-// readVehicles parses the field vins, and adds any problem to errs.
+// readVehicles parses the "vins" field and adds any problem to errs.
 func readVehicles(values url.Values, required bool, errs form.Errors) (vins []string) {
 	isSeparator := func(r rune) bool { return strings.ContainsRune(",;\t\r\n", r) }
 	for typed := range strings.FieldsFuncSeq(values.Get("vins"), isSeparator) {

@@ -25,10 +25,10 @@ type inviter struct {
 	service  *Service
 	by       authz.Principal
 	host     *client.MemberAnswer
-	language i18n.Language // of the mail
+	language i18n.Language // language of the invitation mail
 }
 
-// inviter may use the network, so it must be called outside a transaction.
+// inviter returns an inviter that acts for the user. It may use the network, so call it outside a transaction.
 func (s *Service) inviter(ctx context.Context, by authz.Principal, language i18n.Language) inviter {
 	return inviter{service: s, by: by, host: s.Host.Host(ctx), language: language}
 }
@@ -47,7 +47,7 @@ func (i inviter) invite(tx *store.Tx, id int64, person auth.Identity, access aut
 	return Invitation{Name: person.Name, Link: link, Mailed: s.Notify.CanMail() && person.Email != ""}, err
 }
 
-// maxOpenInvitations limits the mail that one client can make the desk send to strangers.
+// maxOpenInvitations limits each client's unused invitations, so that a client cannot use them to send spam.
 const maxOpenInvitations = 50
 
 // Invite invites another user of a client, on behalf of staff or one of that client's administrators.

@@ -80,8 +80,8 @@ func (s *Service) Approve(
 	return customer, invitations, err
 }
 
-// customerFor returns the customer of the same name who is registered for one of the vehicles, or else a new one.
-// An application never joins an existing client.
+// customerFor finds a customer who has the applicant's name and is registered for one of the vehicles, or creates a
+// new customer. It never returns a customer who is already a client.
 func customerFor(tx *store.Tx, by authz.Principal, applicant customers.Contact, vins []string) (int64, error) {
 	known, err := store.All(tx, scanClient, `SELECT `+clientColumns+` FROM customers LEFT JOIN clients ON customer = id
 		WHERE kind IS NULL AND id IN (

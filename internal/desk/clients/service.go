@@ -13,7 +13,7 @@ import (
 // Service admits and manages clients.
 type Service struct {
 	DB     *store.DB
-	Auth   *auth.Service // the portal's
+	Auth   *auth.Service // manages the portal's accounts
 	Notify *notify.Service
 	Host   auth.Directory
 }
@@ -54,7 +54,7 @@ func (s *Service) updateAsStaff(ctx context.Context, by authz.Principal, write f
 	return s.DB.Update(ctx, write)
 }
 
-// Get returns a customer to staff, or to that customer's own portal users.
+// Get returns a customer. The user must be a member of staff or one of that customer's portal users.
 func (s *Service) Get(ctx context.Context, by authz.Principal, id int64) (Client, error) {
 	if own := by.Can(authz.UsePortal) && by.Client == id; !own && !by.Can(authz.ManagePortal) {
 		return Client{}, authz.ErrForbidden
@@ -82,7 +82,7 @@ func (s *Service) Vehicles(ctx context.Context, by authz.Principal, id int64, af
 	})
 }
 
-// Withdraw ends a client's access to a vehicle, if it still has any.
+// Withdraw ends a client's access to a vehicle. It does nothing if the client has no access.
 func (s *Service) Withdraw(ctx context.Context, by authz.Principal, id int64, vin string) error {
 	return s.updateAsStaff(ctx, by, func(tx *store.Tx) error {
 		if current, err := Of(tx, vin); err != nil || current != id {

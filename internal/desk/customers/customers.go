@@ -19,7 +19,7 @@ type Config struct {
 
 	// OnErase removes an erased customer's details from unsaved forms. Optional.
 	OnErase func(tx *store.Tx, customer Contact, vins []string) error
-	// OnDelete removes the data that refers to an erased customer by ID and that no foreign key covers. Optional.
+	// OnDelete removes data that refers to an erased customer's ID without a foreign key. Optional.
 	OnDelete func(tx *store.Tx, id int64) error
 }
 
@@ -47,7 +47,8 @@ func get(tx *store.Tx, id int64) (Customer, error) {
 	return store.One(tx, scan, `SELECT `+columns+` FROM customers WHERE id = ?`, id)
 }
 
-// requireAll checks a permission for all vehicles, because a customer is not confined to any one of them.
+// requireAll requires the user to have a permission for all vehicles, because customer data is not tied to one
+// vehicle.
 func requireAll(by authz.Principal, permission authz.Permission) error {
 	if scope, err := by.Scope(permission); err != nil || !scope.All() {
 		return authz.ErrForbidden
@@ -83,7 +84,7 @@ func (s *Service) Search(ctx context.Context, by authz.Principal, query, after s
 }
 
 func find(tx *store.Tx, query, after string) (store.Page[Customer], error) {
-	const minPhoneKey = 4 // a shorter key, as in the VIN fragment 000012, would match arbitrary numbers
+	const minPhoneKey = 4 // shorter keys, such as one from the VIN fragment 000012, match unrelated phone numbers
 	if key := search.PhoneKey(query); len(key) >= minPhoneKey {
 		query = key
 	}
@@ -167,7 +168,7 @@ func update(tx *store.Tx, by authz.Principal, edited Customer) error {
 	return errors.Join(
 		tx.Exec(`UPDATE customers SET revision = revision + 1, name = ?, phone = ?, email = ? WHERE id = ?`,
 			edited.Name, edited.Phone, edited.Email, edited.ID),
-		// The forms of the customer's vehicles show these details too.
+		// Each vehicle's registration form shows these details too, so make any open copy of that form stale.
 		tx.Exec(`UPDATE registrations SET revision = revision + 1 WHERE customer = ?`, edited.ID),
 		index(tx, edited.ID, edited.Contact),
 		recordEvent(tx, by, "customer.changed", edited.ID),

@@ -14,13 +14,14 @@ func (c Contact) Clean() (Contact, form.Errors) {
 	return c, c.validate()
 }
 
-// Create stores a customer whose contact details are clean. The caller checks the permission.
+// Create stores a new customer. The caller checks the permission and validates the details with Contact.Clean.
 func Create(tx *store.Tx, by authz.Principal, contact Contact) (int64, error) {
 	return insert(tx, by, "", contact)
 }
 
-// SetCustomer registers a vehicle to a customer, and makes the read model read its history. The plate of a different
-// customer is cleared, because it is that customer's personal data. The caller checks the permission.
+// SetCustomer registers a vehicle to a customer, and has the read model fetch the vehicle's history. If the vehicle
+// had a different customer, its plate is cleared, because the plate is that customer's personal data. The caller
+// checks the permission.
 func SetCustomer(tx *store.Tx, vin string, customer int64) error {
 	current, err := registrationOf(tx, vin)
 	if err != nil {
@@ -35,7 +36,7 @@ func SetCustomer(tx *store.Tx, vin string, customer int64) error {
 	return tx.Exec(`UPDATE vehicles SET check_at = 0 WHERE vin = ?`, vin)
 }
 
-// EraseSelf is Erase for a private owner who uses the portal.
+// EraseSelf is like Erase, but lets private owners erase their own data through the portal.
 func (s *Service) EraseSelf(ctx context.Context, by authz.Principal) error {
 	if by.Role != authz.Owner {
 		return authz.ErrForbidden

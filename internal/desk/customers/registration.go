@@ -21,9 +21,9 @@ import (
 type Registration struct {
 	Revision int64
 	Plate    string
-	Customer Customer // zero if there is none, or if the vehicle has been sold since
+	Customer Customer // zero if there is none, or if the vehicle was sold after this registration
 
-	latest Customer // the current or else the former customer
+	latest Customer // the current customer or, if there is none, the previous customer
 }
 
 // CheckIn holds the details that staff enter for a vehicle.
@@ -38,7 +38,8 @@ func (in CheckIn) plate() string { return strings.ToUpper(tidy(in.Plate)) }
 
 func (in CheckIn) contact() Contact { return Contact{Name: in.Name, Phone: in.Phone}.tidy() }
 
-// Validate returns errors for the fields plate, customer and phone. All are optional, but a phone needs a name.
+// Validate returns errors for the plate, customer and phone fields. All are optional, but a phone number requires a
+// customer name.
 func (in CheckIn) Validate() form.Errors {
 	errs := form.Errors{}
 	if contact := in.contact(); contact != (Contact{}) {
@@ -136,12 +137,12 @@ func (s *Service) Register(ctx context.Context, by authz.Principal, in CheckIn, 
 				return err
 			}
 		}
-		tx.Purge() // clearing a plate erases it
+		tx.Purge() // a cleared plate must also be removed from the database files
 		return change(tx, by, in.VIN, current, in.plate(), customer)
 	})
 }
 
-// Assign makes an existing customer the customer of a vehicle. An empty plate leaves the stored one unchanged.
+// Assign links a vehicle to an existing customer. If plate is empty, the stored plate is unchanged.
 func (s *Service) Assign(ctx context.Context, by authz.Principal, customer int64, typedVIN, plate string) error {
 	if err := requireAll(by, authz.EditCustomers); err != nil {
 		return err
@@ -166,8 +167,8 @@ func (s *Service) Assign(ctx context.Context, by authz.Principal, customer int64
 	})
 }
 
-// resolve finds or adds the customer whom a name and phone number describe. The name alone identifies the vehicle's
-// latest customer. Any other customer must match in both, so that namesakes are not merged.
+// resolve finds or adds the customer with the given name and phone number. For the vehicle's latest customer, a
+// matching name is enough. For any other customer the phone number must match too, so that namesakes are not merged.
 func resolve(tx *store.Tx, by authz.Principal, latest Customer, contact Contact) (int64, error) {
 	if latest.sameName(contact) {
 		latest.Name, latest.Phone = contact.Name, contact.Phone

@@ -108,8 +108,8 @@ func (s *Service) Follow(tx *store.Tx, facts *vehiclefacts.Facts) error {
 	return nil
 }
 
-// trackClaim stores the report's claim and notifies the client of its state. Filing the claim, or an appeal that the
-// client has just asked for, counts as the dealer's response.
+// trackClaim stores the report's claim and notifies the client of the claim's state. The report counts as answered
+// when the dealer files the claim, or files an appeal that the client has just requested.
 func (s *Service) trackClaim(tx *store.Tx, report Report) error {
 	return errors.Join(
 		tx.Exec(`UPDATE damage_reports SET claim = ?1, waiting = 0 WHERE id = ?2 AND (claim <> ?1 OR ?3 AND

@@ -16,9 +16,9 @@ import (
 	"github.com/milepost-log/milepost/internal/desk/store"
 )
 
-const maxMessages = 100 // per report; staff can always add another
+const maxMessages = 100 // per report; the limit does not apply to staff
 
-// MessageKind is the purpose of a message. Its values are stored, and name the forms.
+// MessageKind is the purpose of a message. Its values are stored and also serve as form names.
 type MessageKind string
 
 // Clients send the first two kinds, and staff the others.

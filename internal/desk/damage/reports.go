@@ -21,7 +21,7 @@ import (
 	"github.com/milepost-log/milepost/record"
 )
 
-// maxWaiting limits the unanswered reports about one vehicle, and with them the space that a client can fill.
+// maxWaiting limits the number of unanswered reports per vehicle, so that a client cannot fill the disk.
 const maxWaiting = 5
 
 // Service serves damage reports to clients and staff.
@@ -39,12 +39,12 @@ type Report struct {
 	Client      int64
 	ClientName  string
 	CreatedAt   time.Time
-	Day         string // on which the damage occurred or was noticed
+	Day         string // the day on which the damage occurred or was noticed
 	Description string
-	Waiting     bool // for the dealer's response
+	Waiting     bool // whether the report awaits the dealer's response
 	Closed      bool
 
-	Claim  *vehiclefacts.Claim // nil until the dealer has filed one
+	Claim  *vehiclefacts.Claim // nil until the dealer has filed a claim
 	claims []vehiclefacts.Claim
 }
 
@@ -84,7 +84,7 @@ func (s *Service) scanner(tx *store.Tx) func(store.Row) (Report, error) {
 	}
 }
 
-// visibleTo returns the condition that selects the reports that a user may see.
+// visibleTo returns an SQL condition that selects the reports visible to a user.
 func visibleTo(by authz.Principal) (condition string, args []any, err error) {
 	if by.Role.IsStaff() {
 		return "true", nil, by.Require(authz.OpenCases)
@@ -101,7 +101,7 @@ func (s *Service) find(tx *store.Tx, by authz.Principal, id string) (Report, err
 	return store.One(tx, s.scanner(tx), query, append(args, id)...)
 }
 
-// List returns a page of reports: first those that await the dealer, and within that the newest.
+// List returns a page of reports. Reports that await the dealer come first, and each group is sorted newest first.
 func (s *Service) List(ctx context.Context, by authz.Principal, after string) (store.Page[Report], error) {
 	visible, args, err := visibleTo(by)
 	if err != nil {
@@ -131,7 +131,7 @@ type Detail struct {
 	Photos    []attachments.Attachment
 	Messages  []Message
 	CanAppeal bool
-	Linkable  []vehiclefacts.Claim // for staff: the vehicle's claims
+	Linkable  []vehiclefacts.Claim // the vehicle's claims, which staff can link to the report
 }
 
 // Get returns one report.

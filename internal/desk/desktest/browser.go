@@ -61,7 +61,7 @@ func StopChromium() {
 type Browser struct {
 	t           testing.TB
 	ctx         context.Context
-	origin      string // of the desk that Open uses
+	origin      string // origin of the desk against which Open resolves paths
 	inspections int
 }
 
@@ -80,7 +80,7 @@ func NewBrowser(t testing.TB) *Browser {
 	return &Browser{t: t, ctx: ctx}
 }
 
-// As selects a user's desk and copies the user's session, if there is one, into the window.
+// As points the window at a user's desk, and copies the user's session into the window if the user is signed in.
 func (b *Browser) As(u *User) {
 	b.t.Helper()
 	b.origin = u.Site().String()
@@ -107,7 +107,7 @@ func (b *Browser) Do(actions ...chromedp.Action[chromedp.Void]) {
 	b.check(chromedp.Do(ctx, actions...))
 }
 
-// check fails the test with the page's address and text.
+// check fails the test if err is not nil, reporting the page's address and text.
 func (b *Browser) check(err error) {
 	b.t.Helper()
 	if err != nil {
@@ -218,9 +218,9 @@ func (b *Browser) AddAuthenticator() webauthn.AuthenticatorID {
 // Context returns the window's context, for direct DevTools calls.
 func (b *Browser) Context() context.Context { return b.ctx }
 
-// Inspect checks that the page fits both a phone and a desktop and has no axe-core findings. To save time, axe-core
-// sees one of the four combinations of width and colour scheme, in rotation. If MILEPOST_TEST_SCREENS names a
-// directory, it sees all four, and a screenshot of each is saved there.
+// Inspect checks that the page fits both phone and desktop widths and has no axe-core findings. To save time, each
+// call runs axe-core on only one of the four combinations of width and colour scheme, in rotation. If
+// MILEPOST_TEST_SCREENS names a directory, Inspect checks all four and saves a screenshot of each there.
 func (b *Browser) Inspect(name string) {
 	b.t.Helper()
 	dir := os.Getenv("MILEPOST_TEST_SCREENS")

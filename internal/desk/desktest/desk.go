@@ -30,7 +30,7 @@ type Desk struct {
 	stop func()
 }
 
-// Start starts a log with one node, and Lyon's desk.
+// Start starts a single-node log and a desk for the member Lyon.
 func Start(t testing.TB, options ...func(*desk.Config)) *Desk {
 	t.Helper()
 	return StartLog(t).Desk(Lyon, options...)

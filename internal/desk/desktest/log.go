@@ -133,10 +133,10 @@ func (l *Log) Start() {
 // Now returns the time on the clock of the nodes and desks.
 func (l *Log) Now() time.Time { return time.Now().Add(time.Duration(l.offset.Load())) }
 
-// Advance moves that clock.
+// Advance moves the shared clock of the nodes and desks forward by d.
 func (l *Log) Advance(d time.Duration) { l.offset.Add(int64(d)) }
 
-// As returns a client of the first node for a member, or for an anonymous reader if member is empty.
+// As returns a client that connects to the first node as the given member, or anonymously if member is empty.
 func (l *Log) As(member string) *client.Client {
 	l.t.Helper()
 	c, err := l.Client(l.Config().Nodes[0].ID, member)
@@ -145,7 +145,7 @@ func (l *Log) As(member string) *client.Client {
 	return c
 }
 
-// Enter submits a record with a JSON body without a desk, and returns its leaf hash.
+// Enter submits a record directly to the log, bypassing the desk, and returns its leaf hash. The body is JSON.
 func (l *Log) Enter(member, recordType, vin, body string) string {
 	l.t.Helper()
 	return l.EnterAt(l.Now(), member, recordType, vin, body)
@@ -205,7 +205,7 @@ func (l *Log) Verify(vin string, file []byte) *verify.Report {
 	return verify.Verify(file, verify.Options{Policy: policy, Now: l.Now(), Subject: record.VehicleSubject(vin)})
 }
 
-// Records returns the verified records in a vehicle's main history, as Lyon may read them.
+// Records reads a vehicle's main history as the member Lyon and returns its verified records.
 func (l *Log) Records(vin string) (records []*record.Record) {
 	l.t.Helper()
 	c := l.As(Lyon)

@@ -15,7 +15,7 @@ type Page struct {
 	Status int
 	Path   string // path and query after redirects
 	Header http.Header
-	HTML   string // the body, of whatever type
+	HTML   string // the response body, even if it is not HTML
 
 	t testing.TB
 }
@@ -59,7 +59,8 @@ func (p *Page) Lacks(texts ...string) *Page {
 	return p
 }
 
-// Find returns the last group of a regular expression that the markup must match.
+// Find matches a regular expression against the markup and returns the last capture group. It fails the test if
+// there is no match.
 func (p *Page) Find(pattern string) string {
 	p.t.Helper()
 	match := regexp.MustCompile(pattern).FindStringSubmatch(p.HTML)
@@ -69,8 +70,8 @@ func (p *Page) Find(pattern string) string {
 	return html.UnescapeString(match[len(match)-1])
 }
 
-// Form returns the values that a browser would submit for the first form with a field "name" or "name=value", after
-// setting further alternating names and values.
+// Form returns the values that a browser would submit for the first form that contains the given field, specified as
+// "name" or "name=value". The pairs are alternating names and values to set in the result.
 func (p *Page) Form(field string, pairs ...string) url.Values {
 	p.t.Helper()
 	document, err := html.Parse(strings.NewReader(p.HTML))

@@ -37,7 +37,7 @@ func (d *Desk) addClient(kind clients.Kind, name string, vins []string) (id int6
 	return id
 }
 
-// PortalUser returns a user of a client who is signed in to the portal.
+// PortalUser returns a signed-in portal user who belongs to the given client.
 func (d *Desk) PortalUser(client int64, role authz.Role) *User {
 	d.t.Helper()
 	return d.AddUser(authz.Principal{Name: role.Label().String(), Role: role, Client: client})
@@ -50,7 +50,7 @@ func (d *Desk) PortalVisitor() *User {
 	return u
 }
 
-// RegisterPortalKey registers the key that signs for portal users on the log.
+// RegisterPortalKey registers the portal's shared signing key on the log.
 func (d *Desk) RegisterPortalKey() {
 	d.t.Helper()
 	ctx := d.t.Context()

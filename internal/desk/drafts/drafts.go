@@ -96,8 +96,8 @@ func Get(tx *store.Tx, account int64, formID string) (Draft, error) {
 	return store.One(tx, scan, `SELECT `+columns+` FROM drafts WHERE form_id = ? AND account = ?`, formID, account)
 }
 
-// InCareOf returns an SQL condition on a column "account" that selects a user's own drafts. For an administrator it
-// also selects the drafts of closed accounts, whose personal data nobody else could find and discard.
+// InCareOf returns an SQL condition on the "account" column that selects a user's own drafts. For an administrator
+// it also selects the drafts of closed accounts; otherwise nobody could find and discard the personal data in them.
 func InCareOf(user authz.Principal) (condition string, args []any) {
 	if user.Can(authz.ManageAccounts) {
 		return "account IN (SELECT ? UNION ALL SELECT id FROM accounts WHERE closed = 1)", []any{user.Account}

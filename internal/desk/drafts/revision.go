@@ -24,8 +24,8 @@ func (e Editor) hasSeen(stored Draft) bool {
 	return e == stored.Editor || loaded == strconv.FormatInt(stored.Revision, 10)
 }
 
-// Revise saves a draft and returns it as stored. If that would overwrite input which d.Editor has not seen, it saves
-// d under another form ID instead, so both versions survive. Further saves by that editor go to the same copy.
+// Revise saves a draft and returns it as stored. If saving would overwrite input that d.Editor has not seen, Revise
+// saves d under another form ID, so that both versions survive. Further saves by that editor go to the same copy.
 func Revise(tx *store.Tx, d Draft) (Draft, error) {
 	stored, err := Get(tx, d.Account, d.FormID)
 	switch {

@@ -17,11 +17,11 @@ import (
 const (
 	// Format identifies the file.
 	Format = "milepost/desk-requests@v1"
-	// MaxBytes limits its size.
+	// MaxBytes limits the size of the file.
 	MaxBytes = 4 << 20
 )
 
-// Roles lists the roles on the log that desk accounts need.
+// Roles lists the log roles that a desk account may need.
 var Roles = []string{"support", "arbitrator", "financier"}
 
 // File lists the changes for one member of one log.
@@ -32,7 +32,7 @@ type File struct {
 	Changes []Change `json:"changes"`
 }
 
-// Change lists what one account needs.
+// Change lists the key and role changes for one account.
 type Change struct {
 	Actor       string   `json:"actor"`
 	KeyRequest  string   `json:"key_request,omitempty"` // as for `milepost key add --request`

@@ -68,7 +68,7 @@ type Field struct {
 	Inline   bool // consecutive inline fields are laid out in rows of three
 
 	MaxLength int    // replaces MaxTextArea; optional
-	Accept    string // file name extensions for a File field that takes data instead of photos and PDFs
+	Accept    string // file extensions to accept, for a File field that takes data files instead of photos and PDFs
 }
 
 // Option is one choice of a field.
@@ -95,7 +95,7 @@ type Spec struct {
 	Footnote i18n.Message
 }
 
-// Validate checks required fields and lengths. The list uploaded names the File fields that have a file.
+// Validate checks required fields and lengths. Pass the names of the File fields that have a file as uploaded.
 func (s Spec) Validate(values url.Values, uploaded []string) Errors {
 	errs := Errors{}
 	for _, field := range s.Fields {

@@ -35,7 +35,7 @@ func (c Control) IsSelected(option Option) bool { return slices.Contains(c.Selec
 type Row struct {
 	Controls   []Control
 	Inline     bool
-	LastInline bool // the button that adds a row follows this one
+	LastInline bool // whether the "add row" button appears after this row
 }
 
 const controlsPerRow = 3

@@ -19,7 +19,7 @@ import (
 // maxQueryWords limits the cost of a search.
 const maxQueryWords = 12
 
-// builtIn names the articles in the message catalogue, which every desk has.
+// builtIn lists the articles that come with every desk. Their text is in the message catalogue.
 var builtIn = []string{"receipts", "invoices", "limit", "tickets"}
 
 // Article is a help article in plain text.
@@ -58,8 +58,8 @@ func (a Article) matches(prefixes []string) bool {
 	return true
 }
 
-// Articles returns the articles in which each word of a query begins a word, newest first. The built-in articles
-// follow on the last page, in the printer's language.
+// Articles returns the articles that match a query, newest first. An article matches if every query word is a prefix
+// of one of its words. Built-in articles appear at the end of the last page, in the printer's language.
 func (s *Service) Articles(
 	ctx context.Context, by authz.Principal, printer *i18n.Printer, text, after string,
 ) (store.Page[Article], error) {

@@ -27,8 +27,8 @@ const (
 // Post is a message to be added to a ticket.
 type Post struct {
 	FormID   string
-	Ticket   int64  // 0 opens a ticket, which only clients can do
-	Subject  string // of a new ticket
+	Ticket   int64  // ticket ID, or 0 to open a new ticket (clients only)
+	Subject  string // used only for a new ticket
 	Priority Priority
 	Body     string
 	Files    []form.Upload

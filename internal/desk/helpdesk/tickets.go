@@ -124,7 +124,7 @@ func scanMessage(row store.Row) (m Message, err error) {
 	return m, err
 }
 
-// filePrefix separates the files of tickets from those of forms that are signed.
+// filePrefix is prepended to the form ID of ticket attachments, to separate them from attachments of signed records.
 const filePrefix = "ticket/"
 
 // Thread returns a ticket, or store.ErrNotFound if the user may not see it.

@@ -26,8 +26,8 @@ type locale struct {
 	daySuffix      string   // follows the day of the month
 	firstDay       string   // the first day of the month, if it has a special form
 	afterWeekday   string   // separates the weekday from the date
-	months         []string // from January
-	weekdays       []string // from Sunday
+	months         []string // month names, starting with January
+	weekdays       []string // weekday names, starting with Sunday
 }
 
 var locales = map[Language]locale{
@@ -111,8 +111,8 @@ func Ungroup(text string) string {
 // Date formats the day on which t falls in the printer's zone: 2 January 2026.
 func (p *Printer) Date(t time.Time) string { return p.calendarDate(t.In(p.Zone)) }
 
-// Day formats a calendar day given as 2026-01-02, or the day of an RFC 3339 time at its own offset. Other text is
-// returned unchanged.
+// Day formats a calendar day given as 2026-01-02. For an RFC 3339 timestamp it formats the date part, without
+// converting the time zone. Other text is returned unchanged.
 func (p *Printer) Day(day string) string {
 	date, _, _ := strings.Cut(day, "T")
 	t, err := time.Parse(time.DateOnly, date)

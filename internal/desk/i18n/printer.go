@@ -55,8 +55,8 @@ func (p *Printer) Text(m Message) string {
 	return text
 }
 
-// Format renders a message argument: a string, an integer (with digit grouping, so pass years and IDs as strings), a
-// money.Amount, a Message, a list of strings or messages, a time.Time, a Date or a Day.
+// Format renders a message argument: a string, an integer, a money.Amount, a Message, a list of strings or messages,
+// a time.Time, a Date or a Day. Integers are printed with digit grouping, so pass years and IDs as strings.
 func (p *Printer) Format(value any) string {
 	switch v := value.(type) {
 	case string:

@@ -39,7 +39,7 @@ type Service struct {
 	Origin string // origin of the log
 	Signer func(tx *store.Tx, account int64) (certs.Signer, error)
 
-	previews sync.Map // account number to *Preview
+	previews sync.Map // maps each account number to its latest *Preview
 }
 
 // Options describe a file. All are optional.
@@ -55,10 +55,10 @@ type Preview struct {
 	ID string // the form ID under which its records are signed
 }
 
-// ToSign returns the number of rows that confirming the preview imports.
+// ToSign returns the number of rows that will be imported if the preview is confirmed.
 func (p *Preview) ToSign() int { return p.Counts[importplan.New] + p.Counts[importplan.Suspicious] }
 
-// Path returns the address of a preview and, after confirmation, of its progress.
+// Path returns the URL path of a preview. After confirmation, the same page shows the import's progress.
 func Path(id string) string { return "/import?preview=" + url.QueryEscape(id) }
 
 var errExpired = i18n.NewError("not_found", i18n.M("import.expired"))
@@ -94,7 +94,7 @@ func (s *Service) Plan(ctx context.Context, by authz.Principal, file []byte, opt
 		return "", err
 	}
 	s.previews.Store(by.Account, preview)
-	id := preview.ID // The timer must not keep a replaced plan in memory.
+	id := preview.ID // Capture only the ID, so that the timer does not keep a replaced plan in memory.
 	time.AfterFunc(previewLifetime, func() { s.previews.CompareAndDelete(by.Account, s.preview(by, id)) })
 	return id, nil
 }

@@ -24,8 +24,8 @@ const FilePrefix = "file:"
 // Page identifies the owner and the address of a form.
 type Page struct {
 	By         authz.Principal
-	Path       string // escaped, without a query
-	Vehicle    string // may be empty
+	Path       string // escaped URL path, without a query
+	Vehicle    string // vehicle ID; may be empty
 	SingleFile bool   // an upload replaces the draft's earlier file
 }
 
@@ -59,7 +59,8 @@ func (p Page) Read(posted url.Values) Form {
 	return f
 }
 
-// Printable removes control characters other than line breaks and tabs, and those that reverse the direction of text.
+// Printable removes control characters, except line breaks and tabs. It also removes characters that reverse the
+// text direction.
 func Printable(text string) string {
 	return strings.Map(func(r rune) rune {
 		if jcs.Forbidden(r) && r != '\n' && r != '\t' {
@@ -88,7 +89,8 @@ func (p Page) Resume(tx *store.Tx, formID string) (Form, submit.Outcome, error) 
 	return f, outcome, err
 }
 
-// outcome returns the progress of a form. It is empty unless the user submitted the form, for this vehicle or page.
+// outcome returns the submission progress of a form. The result is empty unless this user submitted the form for
+// this vehicle or page.
 func (p Page) outcome(tx *store.Tx, formID string) (submit.Outcome, error) {
 	if !drafts.ValidID(formID) {
 		return submit.Outcome{}, nil

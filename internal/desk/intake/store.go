@@ -15,8 +15,8 @@ import (
 	"github.com/milepost-log/milepost/verify"
 )
 
-// SaveText stores the text as a draft. After a conflict with another tab, the form has a new ID and an error that
-// explains why.
+// SaveText stores the text as a draft. If another tab has changed the draft, the form gets a new ID and an error
+// that explains the conflict.
 func (f *Form) SaveText(tx *store.Tx) error {
 	stored, err := drafts.Revise(tx, drafts.Draft{
 		FormID: f.ID, Account: f.By.Account, Path: f.Path, Vehicle: f.Vehicle, Values: f.Values, Editor: f.editor,

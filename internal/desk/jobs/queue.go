@@ -33,8 +33,8 @@ func (q *Queue) Handle(kind string, handler Handler) {
 	q.workers[kind] = &worker{queue: q, kind: kind, handler: handler, wakeup: make(chan struct{}, 1)}
 }
 
-// Enqueue schedules a job for when tx commits. If the same job is already queued, it runs once; if that job is in
-// progress, it runs again afterwards.
+// Enqueue schedules a job to run after tx commits. A job that is already queued is not duplicated. A job that is in
+// progress runs again after it finishes.
 func (q *Queue) Enqueue(tx *store.Tx, kind, key string) error {
 	w := q.workers[kind]
 	if w == nil {
@@ -46,7 +46,7 @@ func (q *Queue) Enqueue(tx *store.Tx, kind, key string) error {
 		kind, key, tx.Now())
 }
 
-// Retry makes every delayed or failed job due when tx commits.
+// Retry schedules every delayed or failed job to run as soon as tx commits.
 func (q *Queue) Retry(tx *store.Tx) error {
 	for _, w := range q.workers {
 		tx.AfterCommit(w.wake)
@@ -63,7 +63,7 @@ func (q *Queue) Run(ctx context.Context) {
 	running.Wait()
 }
 
-// Progress returns a channel that is closed when the next attempt at any job ends.
+// Progress returns a channel that is closed the next time a job attempt ends.
 func (q *Queue) Progress() <-chan struct{} {
 	q.mu.Lock()
 	defer q.mu.Unlock()

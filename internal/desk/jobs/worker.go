@@ -18,7 +18,7 @@ type outageError struct{ error }
 
 func (e outageError) Unwrap() error { return e.error }
 
-// Unavailable marks a handler's error as an outage of the service that it depends on.
+// Unavailable wraps a handler's error to indicate that a service needed by the handler is down.
 func Unavailable(err error) error { return outageError{err} }
 
 // worker runs the jobs of one kind, one at a time.
@@ -88,7 +88,7 @@ func (w *worker) next(tx *store.Tx) (j job, err error) {
 	return j, err
 }
 
-// attempt runs a job and stores the outcome, unless the job was enqueued again in the meantime.
+// attempt runs a job and stores the outcome. It discards the outcome if the job was enqueued again while running.
 func (w *worker) attempt(ctx context.Context, j job) error {
 	defer w.queue.announceProgress()
 	db := w.queue.db
@@ -98,7 +98,7 @@ func (w *worker) attempt(ctx context.Context, j job) error {
 			return tx.Exec(`DELETE FROM jobs WHERE id = ? AND generation = ?`, j.id, j.generation)
 		})
 	}
-	// After an outage the job goes to the back of the queue, in case it is the only one affected.
+	// After an outage, move the job to the back of the queue, because other jobs may be unaffected.
 	runAt, outage := db.Now(), errors.As(failure, new(outageError))
 	if !outage {
 		runAt = runAt.Add(time.Second << j.attempts)

@@ -35,8 +35,8 @@ func (c *converter) account(_ string, a account) error {
 	})
 }
 
-// invitation preserves an unexpired invitation, unless an account was closed after it was issued. The old format did
-// not record the issuer, who might be the user of that account.
+// invitation migrates an unexpired invitation. It drops the invitation if any account has been closed since it was
+// issued: the old format did not record the issuer, so the closed account's user may have the link.
 func (c *converter) invitation(codeHash string, in invitation) error {
 	issued := in.Ends.Add(-auth.InvitationLifetime)
 	if in.Ends.Before(c.tx.Now()) || issued.Before(c.lastClosure) {
@@ -67,7 +67,7 @@ var actions = map[string]string{
 	"ended a grant to read": "vehicle.grant_revoked",
 }
 
-// auditEvent converts an event without the personal names that the old format repeated in it.
+// auditEvent converts an audit event, omitting the personal names that the old format stored in each event.
 func (c *converter) auditEvent(_ string, old auditEvent) error {
 	event := audit.Event{At: old.At, Account: old.Account, Action: cmp.Or(actions[old.What], old.What)}
 	number, _, _ := strings.Cut(old.About, " ")

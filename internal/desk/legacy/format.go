@@ -37,7 +37,7 @@ type account struct {
 	Secret   string // TOTP secret
 	Step     int64  // time step of the last one-time code
 	Seed     [32]byte
-	Gone     bool // closed
+	Gone     bool // the account is closed
 }
 
 type invitation struct {
@@ -73,7 +73,7 @@ type form struct {
 	Path    string
 	Values  url.Values
 	Notes   [][]byte
-	Costs   []record.Opening // not uploaded yet
+	Costs   []record.Opening // cost openings that have not been uploaded yet
 	On      bool             // the log has accepted Notes
 }
 
@@ -82,7 +82,7 @@ type attachment struct {
 	Bytes                     int64
 	Key                       record.CommitmentKey
 	Leaf, Sum                 string
-	HandedIn                  bool // uploaded
+	HandedIn                  bool // the file has been uploaded to the nodes
 }
 
 // source reads the old database. Each value is JSON, sealed with AES-GCM and bound to its bucket and key.

@@ -23,7 +23,8 @@ const (
 	attachmentsDir = "papers"
 	outboxDir      = "outbox"
 
-	// cleanupSetting is set from the commit point until the old directories are gone.
+	// cleanupSetting names a setting that is present from the migration's commit until the old directories are
+	// deleted.
 	cleanupSetting = "legacy.cleanup"
 )
 
@@ -69,7 +70,8 @@ func migrate(ctx context.Context, cfg store.Config, member string) error {
 	if err := convert(ctx, path, cfg, member); err != nil {
 		return errors.Join(err, remove(stale...))
 	}
-	// Closing the database moves the write-ahead log into it, and silently leaves the log behind if the disk is full.
+	// Closing the database normally merges and removes the write-ahead log. On a full disk that fails silently, so
+	// check that the file is gone.
 	if _, err := os.Stat(cfg.Path + "-wal"); err == nil {
 		return errors.Join(fault.New("desk_storage", dir, "cannot complete the migrated database"), remove(stale...))
 	}

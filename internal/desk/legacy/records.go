@@ -45,8 +45,8 @@ func (c *converter) openOutbox() error {
 	)
 }
 
-// record stores a signed record. If the outbox has a state for the record, that state overrides the given one.
-// Pending is always a safe state, because the log recognises a record that it already has.
+// record stores a signed record. If the outbox has a state for the record, that state overrides the given one. It is
+// always safe to mark a record as pending, because the log recognises duplicate submissions.
 func (c *converter) record(formID, path string, note []byte, state submit.State) (submit.Record, error) {
 	parsed, err := record.Open(note)
 	if err != nil {

@@ -16,8 +16,8 @@ type cachedCalendar struct {
 	fetched time.Time
 }
 
-// WorkingDays returns the host's calendar from the log's rules, or a five-day week until a node has responded. It may
-// make a request, so do not call it inside a database transaction.
+// WorkingDays returns the host member's calendar from the log's rules. Until a node has responded, it returns a
+// five-day week. It may make a request, so do not call it inside a database transaction.
 func (c *Client) WorkingDays(ctx context.Context) *cases.Calendar {
 	current := cachedCalendar{Calendar: fiveDayWeek}
 	if cached := c.calendar.Load(); cached != nil {

@@ -21,7 +21,7 @@ type directory struct {
 	byName    map[string]*client.MemberAnswer
 	requested time.Time // start of the last refresh; zero if it failed
 
-	zones sync.Map // time zone name to *time.Location
+	zones sync.Map // maps time zone names to *time.Location
 }
 
 // RefreshMembers fetches the members with their keys and roles. On failure the cached list stays in use.
@@ -124,8 +124,9 @@ func (c *Client) Registered(ctx context.Context, publicKeys ...string) []bool {
 	return live
 }
 
-// Roles returns the roles that the log grants to one of the host's actors. If expected is not empty and is missing
-// from the cached list, it refreshes the list once, because the role may have just been granted.
+// Roles returns the roles that the log grants to one of the host's actors. If the caller expects a role that is
+// missing from the cache, Roles refreshes the cache once, because the role may have just been granted. Pass an empty
+// string to expect no role.
 func (c *Client) Roles(ctx context.Context, actor, expected string) []string {
 	roles := c.Host(ctx).Roles[actor]
 	if expected != "" && !slices.Contains(roles, expected) && !c.Offline() && c.RefreshMembers(ctx) == nil {

@@ -20,7 +20,7 @@ const (
 	maxTextBytes  = 64
 )
 
-// String returns the canonical form that is stored and committed to, such as "1312.40 EUR".
+// String returns the canonical form used in storage and in commitments, such as "1312.40 EUR".
 func (a Amount) String() string {
 	sign, n := "", a.Hundredths
 	if n < 0 {

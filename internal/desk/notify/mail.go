@@ -15,7 +15,7 @@ import (
 const (
 	mailJob = "mail"
 
-	// mailLifetime is how long delivery is attempted. No mailed link stays valid for longer.
+	// mailLifetime is how long delivery is attempted. After this time, any link in the mail has expired.
 	mailLifetime = auth.InvitationLifetime
 )
 
@@ -43,7 +43,7 @@ type storedMail struct {
 // CanMail reports whether an SMTP server is configured.
 func (s *Service) CanMail() bool { return s.cfg.SMTP != nil }
 
-// Send queues a mail for when tx commits. It does nothing without an SMTP server or a recipient.
+// Send queues a mail for delivery after tx commits. It does nothing without an SMTP server or a recipient.
 func (s *Service) Send(tx *store.Tx, m Mail) error {
 	if !s.CanMail() || m.To == "" {
 		return nil

@@ -65,7 +65,7 @@ type Event struct {
 
 	Message    i18n.Message     // if zero, the state is stored and nobody is notified
 	Path       string           // the portal page with the details
-	Permission authz.Permission // limits the recipients; optional
+	Permission authz.Permission // if set, only users with this permission are notified
 	NoMail     bool
 }
 
@@ -100,7 +100,8 @@ func (s *Service) Post(tx *store.Tx, event Event) error {
 		return err
 	}
 	for _, user := range users {
-		// An account without credentials has been reset, possibly because its mailbox was lost.
+		// Do not mail an account without credentials. It has been reset, possibly because its user lost control of
+		// the mailbox.
 		if slices.Contains(roles, user.Role) && user.HasCredentials() {
 			if err := s.mailNotification(tx, user, id, event); err != nil {
 				return err

@@ -13,7 +13,7 @@ import (
 // settings holds one account's choices.
 type settings struct {
 	seen             int64  // ID of the latest notification that is marked as read
-	muted            []Kind // not sent by mail
+	muted            []Kind // kinds of notification that are not sent by mail
 	unsubscribeToken string // empty until the settings are stored
 }
 

@@ -22,7 +22,7 @@ const smtpTimeout = 30 * time.Second
 var (
 	defaultPorts = map[string]string{"smtp": "587", "smtps": "465"}
 
-	// errUndeliverable reports a failure that a later attempt would repeat.
+	// errUndeliverable reports a permanent failure, which retrying would not fix.
 	errUndeliverable = errors.New("the recipient or message was rejected")
 )
 
