@@ -39,7 +39,7 @@ type Portal struct {
 
 func (d *Desk) parsePortalURL() (err error) {
 	if d.cfg.PortalURL == "" {
-		d.cfg.SMTP = nil // every mail links to the portal
+		d.cfg.SMTP = nil // mail is useless without the portal, because every mail links to it
 		return nil
 	}
 	if d.PortalURL, err = ui.ParseOrigin(d.cfg.PortalURL); err != nil || *d.PortalURL == *d.URL {

@@ -72,7 +72,8 @@ func (d *Desk) Handler() http.Handler {
 	})
 }
 
-// openChecker prepares the page on which a browser verifies a proof file without trusting the desk's verdict.
+// openChecker prepares the checker page, which verifies a proof file in the browser, independently of the desk's
+// verdict.
 func (d *Desk) openChecker() error {
 	if d.cfg.Page == nil {
 		return nil

@@ -34,7 +34,7 @@ func (d *Desk) buildTrade() {
 	d.Model.Observe(orders.ObserveWear)
 }
 
-// shop returns the parts pages for the site to which accounts signs users in.
+// shop returns the parts pages for one site, identified by its auth service.
 func (d *Desk) shop(accounts *auth.Service) shop.Pages {
 	return shop.Pages{
 		Parts: d.Parts, Orders: d.Orders, Attachments: d.Attachments,

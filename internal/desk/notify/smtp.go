@@ -83,7 +83,8 @@ func (s *SMTP) compose(id string, content storedMail) (*gomail.Msg, error) {
 	return message, message.From(s.from.String())
 }
 
-// send delivers one message. Its errors omit the server's text about the message, which usually quotes the recipient.
+// send delivers one message. If the server rejects the message, the error omits the server's explanation, because
+// that usually quotes the recipient's address.
 func (s *SMTP) send(ctx context.Context, id string, content storedMail) error {
 	message, err := s.compose(id, content)
 	if err != nil {

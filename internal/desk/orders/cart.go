@@ -75,14 +75,16 @@ func (c Carts) Get(ctx context.Context, by authz.Principal) (Cart, error) {
 	})
 }
 
-// Addition selects items for the cart: those of a template, those of an earlier order, or else Item.
+// Addition specifies the items to add to the cart: the items of a template, the items of an earlier order, or the
+// single Item.
 type Addition struct {
 	Template, Order int64
 	Item            Item
 	VINs            []string // if not empty, the items are added once for each vehicle
 }
 
-// Add adds to the cart at the current prices, once per key. A superseded part that is sold out is replaced.
+// Add adds items to the cart at current prices. The key is an idempotency key. If a superseded part is sold out, its
+// successor is added instead.
 func (c Carts) Add(ctx context.Context, by authz.Principal, key string, a Addition) error {
 	return c.orders.update(ctx, by, authz.OrderParts, func(op operation) error {
 		_, err := once(op, key, a, func() (int64, error) {
@@ -117,7 +119,7 @@ func (op operation) itemsOf(a Addition) (items []Item, err error) {
 		return normalise(items)
 	}
 	var batch []Item
-	for _, vin := range a.VINs[:min(len(a.VINs), MaxLines+1)] { // one more than normalise accepts
+	for _, vin := range a.VINs[:min(len(a.VINs), MaxLines+1)] { // one extra, so that normalise rejects a long list
 		for _, item := range items {
 			item.VIN = vin
 			batch = append(batch, item)
@@ -186,8 +188,8 @@ func (c Carts) revise(
 	})
 }
 
-// Checkout places a draft with the items of one revision of the cart, and empties the cart. The revision also serves
-// as the idempotency key, so two tabs cannot both order it.
+// Checkout orders the items in the given revision of the cart, using the other details in d, and empties the cart.
+// The revision also serves as the idempotency key, so two tabs cannot order the same cart twice.
 func (c Carts) Checkout(ctx context.Context, by authz.Principal, revision int64, d Draft) (*Order, error) {
 	seen, err := store.Read(ctx, c.orders.DB, func(tx *store.Tx) (Cart, error) { return loadCart(tx, by) })
 	if err != nil {
@@ -214,7 +216,7 @@ type Template struct {
 
 const maxTemplates = 200
 
-// Templates returns the company's templates by name.
+// Templates returns the company's templates, sorted by name.
 func (c Carts) Templates(ctx context.Context, by authz.Principal) ([]Template, error) {
 	return parts.Read(ctx, c.orders.DB, by, authz.OrderParts, func(tx *store.Tx) ([]Template, error) {
 		return store.All(tx, func(row store.Row) (t Template, err error) {

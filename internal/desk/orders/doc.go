@@ -1,12 +1,12 @@
 // Package orders sells parts to corporate clients, and issues them to the host's own workshop (client 0).
 //
-// Each operation is one transaction that covers the order, its stock movements, the client's account, the receipt and
-// the notification. An idempotency key makes a retry harmless, and a revision detects a stale page. A test order runs
-// the same code as a real one and then rolls back.
+// Each operation is one transaction that covers the order, its stock movements, the client's account, the receipt
+// and the notification. An idempotency key makes a retry harmless, and a revision detects a stale page. A test order
+// runs the same code as a real one and then rolls back.
 //
-// An order reserves stock and credit from the moment it is placed, and its prices never change afterwards. Stock that
-// becomes available goes to the oldest back order before anyone else can reserve it.
+// An order reserves stock and credit from the moment it is placed, and its prices never change afterwards. Stock
+// that becomes available goes to the oldest back order before anyone else can reserve it.
 //
-// A client's users see only that client's orders; any other order does not exist for them. Amounts are hundredths of
+// A client's users see only that client's orders; other orders are reported as not found. Amounts are hundredths of
 // the catalogue's currency, without VAT. The package relies on the store to serialise write transactions.
 package orders

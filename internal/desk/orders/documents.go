@@ -13,7 +13,7 @@ import (
 	"github.com/milepost-log/milepost/internal/ubl"
 )
 
-// ParseUBL reads a UBL order. It is delivered if it has an address, and collected otherwise.
+// ParseUBL reads a UBL order. An order with an address is for delivery, and an order without one is for collection.
 func ParseUBL(data []byte) (Draft, error) {
 	in, err := ubl.ParseOrder(data)
 	if err != nil {
@@ -25,7 +25,7 @@ func ParseUBL(data []byte) (Draft, error) {
 	}
 	for _, line := range in.Lines {
 		item := Item{ID: line.ID, Number: line.Item, Quantity: line.Quantity, Unit: line.Unit}
-		if slices.Contains([]string{"EA", "H87", "NAR", "PCE"}, item.Unit) { // other codes for a piece
+		if slices.Contains([]string{"EA", "H87", "NAR", "PCE"}, item.Unit) { // alternative unit codes for "piece"
 			item.Unit = parts.Piece
 		}
 		if line.HasPrice {
@@ -40,7 +40,8 @@ func (l Line) document() ubl.Line {
 	return ubl.Line{ID: l.ID, Item: l.Number, Name: l.Name, Unit: l.Unit, UnitPrice: l.Price}
 }
 
-// Document returns the UBL despatch advice for the shipment at a position from 1, or the order response for 0.
+// Document returns the UBL despatch advice for a shipment. Shipments are numbered from 1; passing 0 returns the UBL
+// order response instead.
 func (s *Service) Document(ctx context.Context, by authz.Principal, id, shipment int64) ([]byte, error) {
 	return parts.Read(ctx, s.DB, by, authz.ViewParts, func(tx *store.Tx) ([]byte, error) {
 		o, err := load(tx, by, id)

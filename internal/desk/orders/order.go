@@ -46,9 +46,9 @@ type Order struct {
 
 	Terms
 	Revision  int64      `json:"revision"`
-	Account   int64      `json:"account"` // the user who placed it
+	Account   int64      `json:"account"` // the user who placed the order
 	Day       string     `json:"day"`
-	Catalogue string     `json:"catalogue"` // digest of the version that priced it
+	Catalogue string     `json:"catalogue"` // digest of the catalogue version used for pricing
 	Currency  string     `json:"currency"`
 	Fee       int64      `json:"fee"`
 	Claim     string     `json:"claim,omitempty"` // ID of the warranty case
@@ -59,18 +59,18 @@ type Order struct {
 
 // Line is a quantity of one part, optionally for one vehicle.
 type Line struct {
-	ID           string        `json:"id"` // the buyer's line ID, or the position
+	ID           string        `json:"id"` // the buyer's line ID, or else the line number
 	Part         int64         `json:"part"`
 	Number       string        `json:"number"`
 	Name         string        `json:"name"`
 	Unit         string        `json:"unit"`
 	VIN          string        `json:"vin,omitempty"`
-	FitUnchecked bool          `json:"fit_unchecked,omitempty"` // the vehicle's model was unknown
+	FitUnchecked bool          `json:"fit_unchecked,omitempty"` // fitment not checked: unknown vehicle model
 	Wear         parts.Wear    `json:"wear,omitempty"`
 	Quantity     int64         `json:"quantity"`
 	Price        int64         `json:"price"` // per unit
 	LeadDays     int64         `json:"lead_days"`
-	Promised     string        `json:"promised"` // day of delivery
+	Promised     string        `json:"promised"` // promised delivery date
 	Reservations []Reservation `json:"reservations,omitempty"`
 	Shipped      int64         `json:"shipped"`
 	Cancelled    int64         `json:"cancelled"`
@@ -80,7 +80,7 @@ type Line struct {
 // Reservation is stock that is set aside for a line.
 type Reservation struct {
 	Warehouse int64  `json:"warehouse"`
-	Name      string `json:"name"` // of the warehouse
+	Name      string `json:"name"` // warehouse name
 	Days      int64  `json:"days"`
 	Quantity  int64  `json:"quantity"`
 }

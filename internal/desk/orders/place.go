@@ -52,12 +52,13 @@ func ItemField(index int, name string) string { return fmt.Sprintf("items[%d].%s
 
 var errTestPassed = errors.New("the test order passed")
 
-// Place places an order once per key. A test order needs no key.
+// Place places an order. The key is an idempotency key, which a test order does not need.
 func (s *Service) Place(ctx context.Context, by authz.Principal, key string, d Draft) (*Order, error) {
 	return s.submit(ctx, by, key, d, d, func(operation) error { return nil })
 }
 
-// submit places d after running prepare. A retry is recognised by the key and identity.
+// submit runs prepare and then places the order d. A call with the same key and identity as an earlier call is
+// treated as a retry.
 func (s *Service) submit(
 	ctx context.Context, by authz.Principal, key string, identity, d Draft, prepare func(operation) error,
 ) (o *Order, err error) {
@@ -67,7 +68,7 @@ func (s *Service) submit(
 	if d.Test {
 		key = rand.Text()
 	}
-	known, invalid := s.examine(ctx, by, &d) // reported later, so that it cannot fail a retry
+	known, invalid := s.examine(ctx, by, &d) // reported later, so that a retry of a placed order still succeeds
 	err = s.update(ctx, by, authz.OrderParts, func(op operation) error {
 		id, err := once(op, key, identity, func() (int64, error) {
 			if err := cmp.Or(prepare(op), invalid); err != nil {
@@ -92,7 +93,7 @@ func (s *Service) submit(
 
 // vehicleFacts is the log's information about the vehicles of a draft.
 type vehicleFacts struct {
-	models map[string]parts.Model // by VIN
+	models map[string]parts.Model // keyed by VIN
 	claim  string
 }
 
@@ -240,7 +241,7 @@ func (op operation) addLine(o *Order, item Item, offer parts.Offer, model parts.
 	return cmp.Or(op.reserve(o, &o.Lines[len(o.Lines)-1]), op.settleProposal(o, item.VIN, offer.Wear))
 }
 
-// maxTotal keeps the arithmetic of VAT far from overflow.
+// maxTotal limits an order's total, so that VAT calculations cannot overflow.
 const maxTotal = 1e12
 
 // conclude sets the fee, dates and state of a new order, and reserves the client's credit.

@@ -12,7 +12,7 @@ import (
 	"github.com/milepost-log/milepost/node/client"
 )
 
-// replacements maps the results of reminders.Worn to the catalogue's column "wear".
+// replacements maps the part names returned by reminders.Worn to values of the catalogue's "wear" column.
 var replacements = map[string]parts.Wear{
 	"front pads": parts.FrontPads, "rear pads": parts.RearPads, "starter": parts.Battery, "traction": parts.TractionBattery,
 }
@@ -33,7 +33,7 @@ func ObserveWear(_ context.Context, _ *client.Client, history *readmodel.History
 	}
 }
 
-// Proposal is a worn component whose replacement nobody has ordered.
+// Proposal suggests replacing a worn component for which no replacement has been ordered yet.
 type Proposal struct {
 	VIN, Vehicle string
 	Wear         parts.Wear

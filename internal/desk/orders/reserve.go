@@ -74,7 +74,7 @@ func (op operation) release(o *Order) error {
 	return nil
 }
 
-// passOn offers the stock of a cancelled order to the back orders.
+// passOn reallocates the stock released by a cancelled order to back orders.
 func (op operation) passOn(o *Order) error {
 	for _, l := range o.Lines {
 		if err := op.fillBackOrders(l.Part); err != nil {

@@ -77,7 +77,8 @@ func (op operation) day(workingDays int64) string {
 
 var errKeyReused = i18n.NewError("desk_conflict", i18n.M("parts.error.key_reused"))
 
-// once calls run unless the key was used before, in which case it returns the earlier result if the input is the same.
+// once calls run at most once per idempotency key. If the key was already used with the same input, it returns the
+// earlier result.
 func once[T any](op operation, key string, input T, run func() (int64, error)) (result int64, err error) {
 	if key == "" || !parts.IsText(key, 2*maxLine) {
 		return 0, form.Errors{"Idempotency-Key": i18n.M("parts.error.text", "limit", 2*maxLine)}
@@ -114,7 +115,8 @@ func scope(by authz.Principal) string {
 	return "FALSE"
 }
 
-// clientName selects the name for the column "customer". It is empty for the host's own workshop.
+// clientName is an SQL expression for the name of the client in the "customer" column. The name is empty for the
+// host's own workshop.
 const clientName = `coalesce((SELECT name FROM customers WHERE customers.id = customer), '')`
 
 // checkText validates optional text, which may have several lines.

@@ -33,7 +33,7 @@ var Methods = []Method{Pickup, Courier, Consolidated, Oversized}
 // Label returns the method's name for display.
 func (m Method) Label() i18n.Message { return i18n.M("parts.method." + string(m)) }
 
-// Tariff is the fee per order of a delivery method, and its working days in transit.
+// Tariff specifies a delivery method's fee per order and its transit time in working days.
 type Tariff struct {
 	Method    Method
 	Fee, Days int64
@@ -55,7 +55,7 @@ type Settings struct {
 	Currency   string // empty until a catalogue is imported
 	Tariffs    []Tariff
 	Warehouses []stock.Warehouse
-	Limits     map[authz.Role]int64 // an order above its role's limit needs approval
+	Limits     map[authz.Role]int64 // order limit for each role; larger orders need approval
 }
 
 // Settings returns the conditions that apply to a user.
@@ -120,7 +120,8 @@ func limitsOf(tx *store.Tx, client int64) (limits map[authz.Role]int64, err erro
 	return limits, err
 }
 
-// withRoleLimit returns the user with the role's limit, unless the account has a limit of its own.
+// withRoleLimit returns the acting user with the order limit of the user's role applied. A limit set on the account
+// itself takes precedence.
 func (op operation) withRoleLimit(currency string) (authz.Principal, error) {
 	user := op.by
 	limits, err := limitsOf(op.tx, user.Client)

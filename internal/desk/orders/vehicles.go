@@ -16,8 +16,8 @@ import (
 	"github.com/milepost-log/milepost/internal/desk/visits"
 )
 
-// Histories implements Vehicles with the desk's read model. A client learns only about its own vehicles, unless the
-// host is a manufacturer, whose dealers order for any vehicle of the make.
+// Histories implements Vehicles with the desk's read model. A client can normally look up only its own vehicles. If
+// the host is a manufacturer, its clients are dealers and can look up any vehicle of that make.
 type Histories struct {
 	Source *readmodel.Model
 	Log    *logclient.Client

@@ -48,10 +48,11 @@ type BookedItem struct {
 	Number    string `json:"number"`
 	Quantity  int64  `json:"quantity"`
 
-	row int // in the imported file; 0 if there is none
+	row int // row number in the imported file; 0 if the item was not imported
 }
 
-// StockLayout is the layout of a stock file. Its size is limited because it is booked in one transaction.
+// StockLayout is the layout of a stock file. The number of rows is limited because the whole file is booked in one
+// transaction.
 var StockLayout = parts.Layout{Required: []string{"warehouse", "number", "quantity"}, MaxRows: 10_000}
 
 // ParseStock reads the items of a CSV or XLSX file.
@@ -67,7 +68,7 @@ func ParseStock(data []byte) (items []BookedItem, err error) {
 	return items, err
 }
 
-// Book records all of a booking or none of it, once per key, and fills back orders.
+// Book records a stock booking atomically and fills back orders. The key is an idempotency key.
 func (s *Service) Book(ctx context.Context, by authz.Principal, key string, b Booking) error {
 	return s.update(ctx, by, authz.SupplyParts, func(op operation) error {
 		_, err := once(op, key, b, func() (int64, error) { return 0, op.book(b) })

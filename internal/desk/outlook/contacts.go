@@ -16,7 +16,8 @@ import (
 // contactPause is how long a vehicle stays off the list after staff have contacted its customer.
 const contactPause = 30 * 24 * time.Hour
 
-// contactTables prefers a vehicle's portal client, because the person who checked it in may be a driver.
+// contactTables joins each vehicle to the customer to contact. It prefers the vehicle's portal client, because the
+// person who brought the vehicle in may only be a driver.
 const contactTables = `vehicle_facts f
 		JOIN vehicles v ON v.vin = f.vin AND v.has_customer
 		JOIN registrations r ON r.vehicle = v.id
@@ -30,7 +31,7 @@ type Contact struct {
 	Reasons          []vehiclefacts.Alert
 }
 
-// Contacts returns a page of the customers to contact, those who have been waiting longest first.
+// Contacts returns a page of the customers to contact, starting with those who have waited longest.
 func (s *Service) Contacts(ctx context.Context, by authz.Principal, after string) (store.Page[Contact], error) {
 	scope, err := by.Scope(authz.EditCustomers)
 	if err != nil {

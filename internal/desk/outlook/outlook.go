@@ -15,7 +15,8 @@ import (
 	"github.com/milepost-log/milepost/internal/forecast"
 )
 
-// peerSample is the number of the desk's vehicles from which repair rates are fitted for a client with few vehicles.
+// peerSample is the number of vehicles sampled from the whole desk to estimate repair rates when a client's own
+// fleet is too small.
 const peerSample = 1000
 
 // Service serves forecasts to staff and clients.
@@ -27,20 +28,20 @@ type Service struct {
 // Outlook holds the estimates for one vehicle. A withheld estimate is nil or empty.
 type Outlook struct {
 	VIN, Name string
-	Unit      string // of the odometer
+	Unit      string // the odometer's unit
 	Now       time.Time
 
 	Pace           *forecast.Pace
-	Service        forecast.Range[string] // days, YYYY-MM-DD
+	Service        forecast.Range[string] // estimated date range of the next service, as YYYY-MM-DD
 	ServiceOverdue bool
 	Repairs        []RepairChance // most likely first
-	Values         []Value        // by month, newest first
+	Values         []Value        // one value per month, newest first
 }
 
 // RepairChance is the probability of one kind of repair within forecast.Horizon.
 type RepairChance struct {
 	Chance float64
-	Own    int // earlier repairs of this kind on the vehicle
+	Own    int // number of earlier repairs of this kind on this vehicle
 	Peers  forecast.RepairRate
 }
 

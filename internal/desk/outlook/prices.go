@@ -26,7 +26,7 @@ type PriceFile struct {
 	Source   string // shown to owners as the basis of a value
 	Currency string
 	Listings int
-	Models   int // those with enough listings to be valued
+	Models   int // number of vehicle models with enough listings to be valued
 }
 
 func (f *PriceFile) normalise(now time.Time) error {
@@ -47,8 +47,9 @@ func (f *PriceFile) normalise(now time.Time) error {
 	return errs.Err()
 }
 
-// ImportPrices fits the models in a price file, and replaces any earlier file of the same month. The caller sets the
-// file's month, source and currency. Invalid input yields form.Errors and changes nothing.
+// ImportPrices fits a price model for each vehicle model in a price file, and replaces any earlier file for the same
+// month. The caller sets the file's month, source and currency. Invalid input yields form.Errors and changes
+// nothing.
 func (s *Service) ImportPrices(
 	ctx context.Context, by authz.Principal, file PriceFile, unit dataset.Unit, content []byte,
 ) error {

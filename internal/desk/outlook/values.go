@@ -16,9 +16,10 @@ import (
 
 const (
 	monthLayout = "2006-01"
-	valueMonths = 12 // the number of months that are valued, and for which a price file remains usable
+	valueMonths = 12 // length of the value history and maximum age of a price file, in months
 
-	// recentReading is how long a reading stands in for the distance of a vehicle whose pace is unknown.
+	// recentReading is the maximum age at which a reading is used as the current mileage of a vehicle whose daily
+	// distance is unknown.
 	recentReading = 60 * 24 * time.Hour
 )
 
@@ -33,7 +34,7 @@ type Value struct {
 	At       time.Time
 	Price    forecast.Range[money.Amount]
 	File     PriceFile
-	Listings int // of the vehicle's model
+	Listings int // number of listings for the vehicle's model
 }
 
 // monthlyValues values a vehicle for each of the last months, from the data that existed at the time.
@@ -84,7 +85,7 @@ func valueAt(tx *store.Tx, facts *vehiclefacts.Facts, engine Engine, at time.Tim
 		Year: float64(facts.Year) - startOfMonth(at).Sub(listed).Hours()/24/365, KM: km,
 		Fuel: strings.TrimPrefix(facts.Fuel, "plugin_"), Litres: engine.Litres, Gearbox: engine.Gearbox,
 	})
-	round := func(units float64) money.Amount { // to 50 units, since more digits would suggest precision
+	round := func(units float64) money.Amount { // to the nearest 50, to avoid false precision
 		return money.Amount{Hundredths: int64(math.Round(units/50)) * 50_00, Currency: v.File.Currency}
 	}
 	v.At, v.Listings = at, model.Listings

@@ -1,6 +1,7 @@
-// Package oversight computes an auditor's table of members from every vehicle that the desk knows.
+// Package oversight computes per-member statistics for an auditor, from every vehicle that the desk knows.
 //
-// Owners can see who reads their vehicle, so histories are read only when a user asks for a count. The count runs as a
-// job, and stores its figures together with its position: after a restart no vehicle is missed or counted twice.
-// The figures rest on a node's responses; package scorecard defines them.
+// Each read of a history is visible to the vehicle's owner, so histories are read only when a user starts a count.
+// The count runs as a job that stores its figures together with its position, so no vehicle is missed or counted
+// twice after a restart. Package scorecard defines the figures. They are computed from a node's responses, which are
+// trusted.
 package oversight

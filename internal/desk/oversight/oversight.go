@@ -49,7 +49,7 @@ func New(db *store.DB, log *logclient.Client, model *readmodel.Model, queue *job
 	return s
 }
 
-// ErrNotAuditor reports that the host may not read every vehicle, so its figures would mislead.
+// ErrNotAuditor reports that the host lacks the right to read every vehicle, so the figures would be misleading.
 var ErrNotAuditor = i18n.NewError("no_access", i18n.M("oversight.not_auditor"))
 
 func (s *Service) authorise(ctx context.Context, by authz.Principal) error {

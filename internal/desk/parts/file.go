@@ -20,10 +20,10 @@ import (
 // Limits of a catalogue.
 const (
 	MaxFileBytes = 128 << 20
-	MaxDays      = 365 // of any lead or delivery time
+	MaxDays      = 365 // longest lead time or delivery time
 
 	maxParts       = 1_000_000
-	maxDetailBytes = 512 << 20 // all parts of a file in their stored form
+	maxDetailBytes = 512 << 20 // total stored size of all parts in a file
 	maxCode        = 32
 	maxName        = 120
 
@@ -56,7 +56,8 @@ type Layout struct {
 	MaxRows            int
 }
 
-// match rejects unknown columns, because a misspelt name would otherwise drop its data silently.
+// match maps column names to their positions in the header. It rejects unknown columns, because the data in a
+// misspelt column would otherwise be dropped silently.
 func (l Layout) match(header []string) (map[string]int, error) {
 	known, columns := slices.Concat(l.Required, l.Optional), map[string]int{}
 	for i, cell := range header {

@@ -24,8 +24,8 @@ type Mode string
 
 // The modes.
 const (
-	Update  Mode = "update"  // they remain
-	Replace Mode = "replace" // they are withdrawn
+	Update  Mode = "update"  // omitted parts stay in the catalogue
+	Replace Mode = "replace" // omitted parts are withdrawn
 )
 
 // Import publishes a CSV or XLSX file as the next version. If the file changes nothing, it returns the current
@@ -70,11 +70,11 @@ type staging struct {
 	db         *store.DB
 	mode       Mode
 	next       Version
-	pending    []entry           // the rest of the file
+	pending    []entry           // the file's entries that have not been merged yet
 	cursor     string            // the last merged key
 	lastID     int64             // the highest part ID
 	listed     []entry           // the merged parts, without their details
-	successors map[string]string // by key
+	successors map[string]string // maps a part's key to its successor
 	index      index
 }
 
@@ -128,7 +128,8 @@ func lastPartID(tx *store.Tx) (int64, error) {
 	return store.Value[int64](tx, `SELECT coalesce(max(id), 0) FROM parts`)
 }
 
-// mergeBatch merges up to batchSize keys, so stored cannot run out unless the table has ended.
+// mergeBatch merges up to batchSize keys from the file and from stored, the next batch of stored parts. The limit
+// ensures that stored runs out early only at the end of the table.
 func (s *staging) mergeBatch(tx *store.Tx, stored []entry) error {
 	for n := 0; n < batchSize && len(stored)+len(s.pending) > 0; n++ {
 		var before, after entry
@@ -137,7 +138,7 @@ func (s *staging) mergeBatch(tx *store.Tx, stored []entry) error {
 		}
 		switch {
 		case len(s.pending) > 0 && (before.id == 0 || before.key == s.pending[0].key):
-			after, s.pending[0] = s.pending[0], entry{} // frees the detail
+			after, s.pending[0] = s.pending[0], entry{} // lets the entry's JSON be garbage collected
 			s.pending = s.pending[1:]
 		case s.mode == Update:
 			after = before
@@ -183,7 +184,8 @@ func (s *staging) merge(tx *store.Tx, before, after entry) error {
 		after.id, s.next.Number, after.detail)
 }
 
-// checkSuccessors ensures that each chain of successors ends at a listed part. Only a row of the file can break one.
+// checkSuccessors ensures that each chain of successors ends at a listed part. Only rows in the imported file can
+// break a chain.
 func (s *staging) checkSuccessors() error {
 	const maxChain = 50
 	for _, e := range s.listed {

@@ -14,14 +14,15 @@ import (
 	"github.com/milepost-log/milepost/internal/desk/store"
 )
 
-// A term is a word of a name, or starts with one of these marks.
+// An index term is either a word from a part's name or a string that starts with one of these markers.
 const (
-	numberTerm    = "#" // and a prefix that many keys share; on its own, it lists every part
-	modelTerm     = "@" // and "KEY FROM TO"
+	numberTerm    = "#" // followed by a prefix that many keys share; "#" alone lists every part
+	modelTerm     = "@" // followed by "KEY FROM TO"
 	universalTerm = "*"
-	wearTerm      = "!" // and a Wear
+	wearTerm      = "!" // followed by a Wear value
 
-	// commonPrefix is the number of keys above which reading a posting list is faster than reading the keys.
+	// commonPrefix is the threshold for indexing a prefix. If more keys than this share the prefix, reading a
+	// posting list is faster than scanning the keys.
 	commonPrefix = 500
 )
 
@@ -57,8 +58,8 @@ func (x index) addPart(id int64, p Part) {
 	}
 }
 
-// addNumbers indexes sorted entries under the prefix of the given length, which they share, and under any longer
-// common prefixes.
+// addNumbers indexes sorted entries whose keys share a prefix of the given length. It adds a term for that prefix
+// and for each longer prefix that is also common.
 func (x index) addNumbers(entries []entry, length int) {
 	term := numberTerm + entries[0].key[:length]
 	for _, e := range entries {

@@ -85,7 +85,7 @@ func IsText(text string, limit int) bool {
 // Config holds the dependencies of a Service.
 type Config struct {
 	DB *store.DB
-	// Currency returns the currency of the first import. Later versions retain it.
+	// Currency returns the currency to use for the first import. Later catalogue versions use the same currency.
 	Currency func(context.Context) (string, error)
 }
 
@@ -135,7 +135,7 @@ func (s *Service) Versions(ctx context.Context, by authz.Principal, after string
 	})
 }
 
-// Read is like store.Read for a user who needs a permission.
+// Read is like store.Read but first checks that the user has a permission.
 func Read[T any](
 	ctx context.Context, db *store.DB, by authz.Principal, permission authz.Permission, read func(*store.Tx) (T, error),
 ) (result T, err error) {

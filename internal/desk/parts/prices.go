@@ -20,7 +20,8 @@ import (
 // fullRate is 100% in hundredths of a per cent.
 const fullRate = 100_00
 
-// detailAt selects the JSON of a row of parts in version ?1, or "" if that version does not list it.
+// detailAt is an SQL expression for a part's JSON in catalogue version ?1. It yields "" if that version does not
+// list the part.
 const detailAt = `coalesce((SELECT detail FROM part_revisions WHERE part = parts.id AND version <= ?1
 	ORDER BY version DESC LIMIT 1), '')`
 
@@ -47,7 +48,8 @@ func ID(tx *store.Tx, number string) (int64, error) {
 		AND EXISTS (SELECT 1 FROM part_revisions JOIN catalogue_versions USING (version) WHERE part = id)`, Key(number))
 }
 
-// Offer returns the part with a number at a client's price, or store.ErrNotFound. Client 0 pays the list price.
+// Offer looks up a part by number and prices it for a client, or returns store.ErrNotFound. Client 0 pays the list
+// price.
 func (v Version) Offer(tx *store.Tx, client int64, number string) (Offer, error) {
 	id, err := ID(tx, number)
 	if err != nil {
@@ -128,7 +130,7 @@ func (s *Service) Get(ctx context.Context, by authz.Principal, number string) (D
 type Contract struct {
 	Client int64
 	Name   string
-	Rates  map[string]int64 // hundredths of a per cent by discount group; "" covers all other groups
+	Rates  map[string]int64 // maps discount groups to hundredths of a per cent; the key "" is the default
 }
 
 // Contracts returns a page of the corporate clients.

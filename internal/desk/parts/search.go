@@ -112,7 +112,7 @@ func (m *matcher) query(q Query) bitmap {
 	return matches
 }
 
-// visit calls use for each term from first to first+suffix, and returns their number.
+// visit calls use for each index term in the range [first, first+suffix], and returns the number of terms.
 func (m *matcher) visit(first, suffix string, use func(term string, deltas []byte) error) int {
 	terms, err := store.All(m.tx, func(row store.Row) (term string, err error) {
 		var deltas []byte
@@ -125,7 +125,7 @@ func (m *matcher) visit(first, suffix string, use func(term string, deltas []byt
 	return len(terms)
 }
 
-// terms returns the parts that have any term from first to first+suffix.
+// terms returns the parts that have any index term in the range [first, first+suffix].
 func (m *matcher) terms(first, suffix string) bitmap {
 	found := make(bitmap, m.blocks)
 	m.visit(first, suffix, func(_ string, deltas []byte) error { return found.addPostings(deltas) })

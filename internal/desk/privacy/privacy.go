@@ -19,7 +19,8 @@ var (
 		`[2-9]\d\d\)?[ .-]\d{3}[ .-]?\d{4}`, // North American, and Italian mobile
 	}, "|") + `)(?:$|[^\pL\d])`)
 
-	// date matches text such as 01.02.2027, which a following number would turn into a phone number.
+	// date matches dates such as 01.02.2027. A date followed by a number could otherwise be mistaken for a phone
+	// number.
 	date = regexp.MustCompile(`\b\d\d?[./-]\d\d?[./-](19|20)\d\d\b`)
 )
 

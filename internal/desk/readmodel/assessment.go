@@ -10,9 +10,9 @@ import (
 // Assessment is the evidence in a vehicle's history that bears on a decision. It is stored with each open case.
 type Assessment struct {
 	Verdict  buyer.State     `json:"verdict,omitempty"`
-	Complete bool            `json:"complete"`           // the fields below are known
-	Covers   []answers.Cover `json:"covers,omitempty"`   // in force on the day of the failure, or else today
-	Unclear  []answers.Cover `json:"unclear,omitempty"`  // within their dates, but the mileage is in doubt
+	Complete bool            `json:"complete"`           // whether the fields below are known
+	Covers   []answers.Cover `json:"covers,omitempty"`   // warranties in force on the failure date, or today
+	Unclear  []answers.Cover `json:"unclear,omitempty"`  // unexpired warranties whose mileage is in doubt
 	ClaimKM  *int64          `json:"claim_km,omitempty"` // mileage at the failure
 	HasPlan  bool            `json:"has_plan"`           // the manufacturer has published a service plan
 	Missed   []MissedService `json:"missed,omitempty"`
@@ -25,7 +25,8 @@ type MissedService struct {
 	Service  answers.Service `json:"service"`
 }
 
-// Assess gathers the evidence for a case. For any ID other than a warranty claim's, it assesses the vehicle today.
+// Assess gathers the evidence for a case. Unless caseID identifies a warranty claim, it assesses the vehicle as of
+// today.
 func (h *History) Assess(caseID string) (a Assessment) {
 	if h.Verdict != nil {
 		a.Verdict = h.Verdict.State

@@ -40,7 +40,8 @@ type step struct {
 	barred     []string
 }
 
-// Awaited returns the steps of a turn that a case is waiting for. These include an appeal while its window is open.
+// Awaited selects the steps in turn that the case is waiting for. An appeal counts as such a step until its
+// deadline.
 func Awaited(turn cases.Turn, asOf int64) []cases.Possible {
 	appeals := slices.DeleteFunc(slices.Clone(turn.Also), func(p cases.Possible) bool { return p.Until < asOf })
 	return slices.Concat(turn.Next, appeals)

@@ -19,8 +19,8 @@ import (
 
 // Recall is a recall that is open for a vehicle.
 type Recall struct {
-	Campaign  string // its number
-	Published string // leaf hash of the recall.published
+	Campaign  string // campaign number
+	Published string // leaf hash of the recall.published record
 	Last      string // leaf hash of the vehicle's latest record of the campaign
 
 	// Model.DescribeRecalls sets the following fields.
@@ -69,7 +69,7 @@ func (m *Model) publishedRecall(ctx context.Context, leaf string) jcs.Value {
 	return found[0].Record.Body
 }
 
-// Stolen reports whether a theft is open.
+// Stolen reports whether the vehicle is currently recorded as stolen.
 func (h *History) Stolen() bool {
 	return h.Verdict != nil && slices.ContainsFunc(h.Verdict.Beside, func(b buyer.Beside) bool { return b.Code == "stolen" })
 }
@@ -81,7 +81,8 @@ func (h *History) Contradicts(leaf string) bool {
 	})
 }
 
-// TotalKM converts a value on the current odometer to the distance covered, including that of replaced odometers.
+// TotalKM converts a value on the current odometer to the vehicle's total distance in kilometres, including the
+// distance recorded by replaced odometers.
 func (h *History) TotalKM(value int64, unit string) int64 {
 	var offset int64
 	for _, r := range h.Readings() {

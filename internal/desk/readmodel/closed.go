@@ -18,7 +18,7 @@ type ClosedCase struct {
 	Vehicle, Plate, Customer string
 }
 
-// noteCases stores the latest state of a vehicle's cases. Nodes stop listing a case a month after its end.
+// noteCases stores the latest state of a vehicle's cases, because nodes stop listing a case a month after it ends.
 func noteCases(tx *store.Tx, vin string, all []cases.Status) error {
 	for _, status := range all {
 		if own, _ := vehicleOf(status.Subject); own != vin || status.Kind == "recall" {

@@ -11,8 +11,8 @@ func JoinVehicle(column string) string {
 // Columns maps the columns of a list to SQL expressions, as store.Query.Sorted expects.
 type Columns map[string]string
 
-// VehicleColumns returns the columns vehicle, plate and customer. The last two are empty for a user who may not see
-// customers, so that the order of a list reveals nothing either.
+// VehicleColumns returns the "vehicle", "plate" and "customer" columns. For a user who may not see customers, the
+// last two are empty strings, so even sorting by them reveals nothing.
 func VehicleColumns(by authz.Principal) Columns {
 	columns := Columns{"vehicle": "coalesce(v.name, '') COLLATE NOCASE", "plate": "''", "customer": "''"}
 	if by.Can(authz.ViewCustomers) {

@@ -2,11 +2,12 @@
 // cases in which it takes part. It also fetches single histories for pages that need every record.
 //
 // The model follows a node's change feed. Each page of changes commits together with its cursor, so a crash neither
-// loses nor repeats a change. Data derived from the log is disposable: it is rebuilt after the log is recovered or the
-// member's standing changes, and a vehicle's share of it is dropped when the right to read that vehicle ends.
+// loses nor repeats a change. Data derived from the log is disposable: it is rebuilt after a log recovery, or when
+// the member's overall read rights change. A vehicle's data is dropped when the member loses the right to read it.
 //
-// Owners can see who has read their vehicle. In the background the model therefore reads a history only if the vehicle
-// has a current customer or an open case. It indexes other vehicles from the member's own records, which logs no read.
+// Each read of a history is visible to the vehicle's owner, so the model reads a history in the background only if
+// the vehicle has a current customer or an open case. Other vehicles are indexed from the member's own records; that
+// does not count as a read.
 //
 // The model trusts the responses of nodes, and it does not authorise users: services do that.
 package readmodel

@@ -32,7 +32,7 @@ type History struct {
 	Results  []verify.Result
 	Meaning  *verify.Meaning
 
-	narratives sync.Map // i18n.Language to func() Narrative
+	narratives sync.Map // maps i18n.Language to func() Narrative
 }
 
 // Reading is an odometer reading.
@@ -141,7 +141,7 @@ func inForce(covers []answers.Cover) []answers.Cover {
 // Ownership specifies when the current ownership of a vehicle began. It is zero if the owner has never changed.
 type Ownership struct {
 	LoggedAt time.Time // log time of the latest change of owner
-	Since    time.Time // earliest time that certainly belongs to the current owner
+	Since    time.Time // earliest time at which the current owner certainly owned the vehicle
 }
 
 // Ownership finds the latest change of owner.

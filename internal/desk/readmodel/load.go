@@ -16,15 +16,15 @@ import (
 
 const (
 	cacheLifetime = 5 * time.Second
-	cacheCapacity = 100 // histories
+	cacheCapacity = 100 // maximum number of cached histories
 )
 
 // cache shares one request to the log among the users who open a vehicle within a few seconds of each other.
 type cache struct {
 	mu      sync.Mutex
-	entries map[string]*cacheEntry // by VIN
+	entries map[string]*cacheEntry // keyed by VIN
 
-	recalls sync.Map // leaf hash of a recall.published to its body, which never changes
+	recalls sync.Map // maps the leaf hash of a recall.published record to its immutable body
 }
 
 type cacheEntry struct {
@@ -89,7 +89,7 @@ func (m *Model) CaseHistory(ctx context.Context, vin string) (*History, error) {
 		return node.Vehicle(ctx, record.VehicleSubject(vin), m.cfg.Log.Name())
 	})
 	if history != nil && logclient.IsForbidden(err) {
-		return history, nil // a limited grant, and no cases
+		return history, nil // the member has only a limited grant and no cases to fall back on
 	}
 	if err != nil {
 		return nil, err
@@ -120,7 +120,8 @@ func (m *Model) fetchHistory(ctx context.Context, node *client.Client, vin strin
 	return m.interpret(ctx, vin, response)
 }
 
-// updateSummary lets lists benefit from a history that a user has read. It writes only if something has changed.
+// updateSummary updates the vehicle's entry in lists from a history that a user has just read. It writes only if
+// something has changed.
 func (m *Model) updateSummary(ctx context.Context, h *History) error {
 	if len(h.Results) == 0 {
 		return nil

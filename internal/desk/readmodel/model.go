@@ -13,9 +13,9 @@ import (
 )
 
 const (
-	pollInterval   = 2 * time.Second // between requests for changes
-	casesInterval  = time.Minute     // between checks for cases that a passed deadline has changed
-	rightsInterval = 24 * time.Hour  // between checks of a right that has no known expiry
+	pollInterval   = 2 * time.Second // time between polls of the change feed
+	casesInterval  = time.Minute     // time between checks for cases affected by an expired deadline
+	rightsInterval = 24 * time.Hour  // time between checks of a read right that has no known expiry
 	catchUpTimeout = time.Second     // longest time that a page waits for the follower
 )
 
@@ -28,14 +28,15 @@ type Config struct {
 	// OnErasure deletes the desk's copy of an erased document or amount. It runs in the transaction that advances the
 	// cursor, and again when the model is rebuilt. Optional.
 	OnErasure func(*store.Tx, Erasure) error
-	// OnCampaign is called in the same way for each recall campaign that has a new record. Optional.
+	// OnCampaign is called for each recall campaign that has a new record, in the same transaction as OnErasure.
+	// Optional.
 	OnCampaign func(tx *store.Tx, number string) error
 }
 
 // Erasure identifies a document or committed value that was erased on the log.
 type Erasure struct {
-	Record string // leaf hash of the record that names it, in hex
-	Digest string // in hex
+	Record string // hex leaf hash of the record that refers to the erased item
+	Digest string // hex digest of the erased item
 }
 
 // Model is the desk's view of the log. It is safe for concurrent use.
@@ -62,8 +63,9 @@ func New(cfg Config) *Model {
 	return &Model{cfg: cfg, wake: make(chan struct{}, 1)}
 }
 
-// Observer derives a feature's own data from a history that the model has just read from node in the background. The
-// function that it returns stores that data, in the transaction that advances the cursor. It must be safe to repeat.
+// Observer derives a feature's data from a history that the model has just fetched in the background from the given
+// node. The returned function stores that data in the transaction that advances the cursor, and must be safe to
+// repeat.
 type Observer func(ctx context.Context, node *client.Client, history *History) (save func(*store.Tx) error)
 
 // Observe adds an observer. It must be called before Run.

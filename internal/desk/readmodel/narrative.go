@@ -12,7 +12,7 @@ import (
 
 // Narrative presents a history in one language. Like the history, it is shared and must not be modified.
 type Narrative struct {
-	Verdict *buyer.Answer // nil if History.Verdict is
+	Verdict *buyer.Answer // nil if History.Verdict is nil
 	Plot    *sketch.Plot  // nil if there is too little to draw
 	Events  []buyer.Event // newest first
 }
@@ -27,7 +27,8 @@ func (h *History) In(lang i18n.Language) Narrative {
 }
 
 func (h *History) narrate(lang string) Narrative {
-	// The report has the form of a verified file, but it rests on the node's word.
+	// Build the same kind of report as for a verified proof file, although this data is a node's unverified
+	// response.
 	report := &verify.Report{Genuine: true, Subject: h.Subject(), Found: h.Meaning, Results: h.Results}
 	if h.Verdict == nil {
 		return Narrative{Events: buyer.Of(report, buyer.Question{VIN: h.Subject(), Lang: lang}).History()}

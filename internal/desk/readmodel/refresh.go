@@ -19,11 +19,11 @@ import (
 type snapshot struct {
 	rights      client.VehicleRights
 	activity    activity
-	hasCustomer bool     // at the time of the fetch
+	hasCustomer bool     // whether the vehicle had a customer when it was fetched
 	summary     *summary // nil if the history was not read
 	cases       []indexedCase
 	allCases    []cases.Status          // including those that ended recently
-	derived     []func(*store.Tx) error // from the observers
+	derived     []func(*store.Tx) error // the observers' save functions
 }
 
 // fetchSnapshots fetches the state of some vehicles. It holds only one history in memory at a time.
@@ -125,7 +125,8 @@ func (m *Model) addCases(ctx context.Context, node *client.Client, s *snapshot) 
 	for _, status := range response.Cases {
 		s.activity.orders = append(s.activity.orders, status.Order)
 	}
-	// A reattributed reading brings its case into a second vehicle's history. The case is listed under the first.
+	// When a reading is moved to another vehicle, its case appears in both histories. List the case only under the
+	// original vehicle.
 	s.cases = slices.DeleteFunc(indexCases(response, m.cfg.Log.Host(ctx)), func(c indexedCase) bool {
 		return c.VIN != s.rights.VIN
 	})
@@ -202,8 +203,8 @@ func (s *snapshot) save(tx *store.Tx) error {
 
 func readable(rights client.VehicleRights) bool { return rights.History || rights.Cases }
 
-// applyRights drops a vehicle that the member may no longer read, and schedules the next check. A refresh that
-// was requested for a new customer stays due, unless the caller has just made it.
+// applyRights drops a vehicle that the member may no longer read, and schedules the next check. If the vehicle is
+// awaiting a refresh because it has a new customer, the refresh stays due unless refreshed is true.
 func applyRights(tx *store.Tx, rights client.VehicleRights, refreshed bool) error {
 	if !readable(rights) {
 		if err := dropVehicles(tx, "vin = ?", rights.VIN); err != nil {

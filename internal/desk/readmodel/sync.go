@@ -17,7 +17,7 @@ import (
 
 const (
 	cursorSetting   = "feed_cursor"
-	standingSetting = "feed_standing" // the member's attributes on which its read rights depend
+	standingSetting = "feed_standing" // stores the member attributes that determine read rights
 
 	batchSize   = 200 // changes or vehicles per transaction
 	feedTimeout = 15 * time.Second
@@ -123,8 +123,8 @@ func (m *Model) concernsMembership(change client.Change) bool {
 	return change.Subject == record.Governance || change.Subject == "member/"+m.cfg.Log.Name()
 }
 
-// checkStanding resets the model if the member's read rights have changed wholesale, as they do when a manufacturer
-// gains or loses a WMI.
+// checkStanding resets the model if the member's overall read rights have changed, for example when a manufacturer
+// gains or loses a VIN prefix (WMI).
 func (m *Model) checkStanding(ctx context.Context) (reset bool, err error) {
 	if err := m.cfg.Log.RefreshMembers(ctx); err != nil {
 		return false, err

@@ -8,7 +8,8 @@ import (
 	"github.com/milepost-log/milepost/internal/desk/store"
 )
 
-// Visit is the contribution of a saved visit to the vehicle list and the search index. Empty fields are ignored.
+// Visit holds the details of a saved visit that appear in the vehicle list and the search index. Empty fields are
+// ignored.
 type Visit struct {
 	VIN   string
 	Name  string // make and model
@@ -31,8 +32,9 @@ func NoteVisit(tx *store.Tx, visit Visit) error {
 	return activity{name: visit.Name, orders: []string{visit.Order}, reading: reading, at: visit.At}.save(tx, id)
 }
 
-// Retain adds a vehicle for which the desk stores data of its own, and returns its row ID. Unless customerSince is
-// zero, the model reads the vehicle's history now and after every change, until it finds a later change of owner.
+// Retain adds a vehicle for which the desk stores its own data, and returns the vehicle's row ID. If customerSince
+// is set, the model reads the vehicle's history now and after every change. It stops when it finds a change of owner
+// after that time.
 func Retain(tx *store.Tx, vin string, customerSince time.Time) (id int64, err error) {
 	if id, err = ensureVehicle(tx, vin); err != nil {
 		return 0, err
@@ -41,7 +43,8 @@ func Retain(tx *store.Tx, vin string, customerSince time.Time) (id int64, err er
 		check_at = CASE WHEN ?1 > 0 AND NOT has_customer THEN 0 ELSE check_at END WHERE id = ?2`, customerSince, id)
 }
 
-// RequestRead makes the model read the histories of those vehicles again that still have a customer.
+// RequestRead makes the model fetch the given vehicles' histories again. It skips vehicles that no longer have a
+// customer.
 func RequestRead(tx *store.Tx, vins []string) error {
 	return tx.Exec(`UPDATE vehicles SET check_at = 0 WHERE has_customer AND vin IN (SELECT value FROM json_each(?))`,
 		store.JSON(&vins))
@@ -65,7 +68,7 @@ type activity struct {
 	name      string
 	modelYear int64 // 0 if unknown
 	orders    []string
-	reading   Reading   // the latest; its unit is empty if there is none
+	reading   Reading   // the latest reading; its unit is empty if there is none
 	at        time.Time // time of the latest event
 }
 
@@ -74,7 +77,7 @@ func (a activity) save(tx *store.Tx, id int64) error {
 		return err
 	}
 	if a.reading.Unit != "" {
-		// A stored reading of the same second takes precedence, because it may include a correction.
+		// If the stored reading has the same timestamp to the second, keep it, because it may include a correction.
 		err := tx.Exec(`UPDATE vehicles SET reading_value = ?1, reading_unit = ?2, reading_at = ?3
 			WHERE id = ?4 AND reading_at < ?3`, a.reading.Value, a.reading.Unit, a.reading.At.Truncate(time.Second), id)
 		if err != nil {
@@ -136,8 +139,9 @@ func (s summary) save(tx *store.Tx, id int64) error {
 	return saveName(tx, id, s.name)
 }
 
-// dropVehicles deletes what the log disclosed about the vehicles that match a condition. Vehicles with desk data keep
-// their row, and with it the date of a sale, so that a former customer does not become current again.
+// dropVehicles deletes the log-derived data of the vehicles that match a condition. If the desk has its own data
+// about a vehicle, the vehicle's row and sale date are retained, so that a former customer does not become current
+// again.
 func dropVehicles(tx *store.Tx, condition string, args ...any) error {
 	for _, statement := range []string{
 		`DELETE FROM vehicles WHERE NOT local AND ` + condition,

@@ -23,7 +23,7 @@ type Service struct {
 	jobs *jobs.Queue
 }
 
-// refreshJob has a campaign's number as its key.
+// refreshJob names the job that refreshes a campaign's summary. The job's key is the campaign number.
 const refreshJob = "campaign"
 
 // New returns a service and registers its job.
@@ -40,7 +40,7 @@ type Summary struct {
 	Safety    bool           `json:"safety"`
 	Closed    bool           `json:"closed"`
 	Published time.Time      `json:"published"`
-	Counts    map[string]int `json:"counts"` // vehicles by state: open, notified, remedied or lifted
+	Counts    map[string]int `json:"counts"` // number of vehicles in each state: open, notified, remedied or lifted
 }
 
 // Total returns the number of vehicles that need or have had the remedy.
@@ -49,11 +49,11 @@ func (s Summary) Total() int { return s.Counts["open"] + s.Counts["notified"] + 
 // Campaign is a published recall.
 type Campaign struct {
 	Summary
-	Case string // leaf hash of its publication
-	Own  bool   // the host published it
+	Case string // leaf hash of the record that published the recall
+	Own  bool   // whether the host member published the recall
 
 	Defect, Consequence, Remedy string
-	Vehicles                    map[string]*cases.Status // by VIN
+	Vehicles                    map[string]*cases.Status // status of each affected vehicle, keyed by VIN
 }
 
 // Page returns a page of the campaign's VINs, optionally only those in one state.
@@ -120,7 +120,8 @@ func (s *Service) fetch(ctx context.Context, number string) (Campaign, error) {
 	return c, nil
 }
 
-// NoteChange schedules the refresh of a campaign that the feed reports, unless it is known to be another member's.
+// NoteChange schedules a refresh of a campaign that has appeared in the change feed. It skips campaigns that are
+// known to belong to another member.
 func (s *Service) NoteChange(tx *store.Tx, number string) error {
 	foreign, err := store.Value[bool](tx, `SELECT EXISTS (SELECT 1 FROM campaigns WHERE number = ? AND NOT own)`, number)
 	if err != nil || foreign {

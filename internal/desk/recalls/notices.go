@@ -15,8 +15,8 @@ import (
 	"github.com/milepost-log/milepost/internal/nhtsa"
 )
 
-// Import stores the recalls of some makes, separated by commas, from an NHTSA flat file. It replaces earlier notices
-// with the same numbers. A problem with the input is a form.Errors for the field makes or file.
+// Import reads an NHTSA flat file and stores the recalls for a comma-separated list of makes. It replaces earlier
+// notices with the same numbers. Invalid input is reported as form.Errors for the "makes" or "file" field.
 func (s *Service) Import(ctx context.Context, by authz.Principal, makes string, file []byte) error {
 	if !by.Can(authz.ManageProducts) || !slices.Contains(s.log.Host(ctx).Kinds, "MFR") {
 		return authz.ErrForbidden
@@ -50,8 +50,8 @@ func (s *Service) Notice(ctx context.Context, by authz.Principal, number string)
 	})
 }
 
-// matching selects, as v, the vehicles that match the notice n. An unknown model year on either side matches.
-// The expression for v.name is that of the index vehicles_by_model.
+// matching is an SQL join that selects the vehicles (alias v) matching a notice (alias n). If either model year is
+// unknown, the years count as matching. The expression for v.name is the same as in the vehicles_by_model index.
 const matching = `json_each(n.notice, '$.models') m CROSS JOIN vehicles v
 	ON replace(replace(upper(v.name), ' ', ''), '-', '') = replace(replace(upper(m.value ->> 'name'), ' ', ''), '-', '')
 	AND (m.value ->> 'year' = 0 OR v.model_year IN (0, m.value ->> 'year'))`
@@ -94,8 +94,8 @@ func (c Candidate) Label() i18n.Message {
 	return i18n.Value([]string{c.VIN, c.Model.String()})
 }
 
-// Candidates returns, in the order of their VINs, the first vehicles that match a campaign's notice and are not yet
-// part of the campaign.
+// Candidates returns up to limit vehicles that match a campaign's notice but are not yet part of the campaign,
+// sorted by VIN.
 func (s *Service) Candidates(ctx context.Context, by authz.Principal, c Campaign, limit int) ([]Candidate, error) {
 	if err := by.Require(authz.ManageProducts); err != nil {
 		return nil, err

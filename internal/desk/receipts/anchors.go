@@ -18,7 +18,7 @@ import (
 	"github.com/milepost-log/milepost/verify"
 )
 
-// anchorInterval leaves time for one retry within a minute of an event.
+// anchorInterval is short enough to anchor an event within a minute, even if the first attempt fails.
 const anchorInterval = 25 * time.Second
 
 var errNoKey = i18n.NewError("key_unknown", i18n.M("receipts.no_key"))
@@ -91,7 +91,8 @@ func (s *Service) signingAccount(ctx context.Context) (account int64, err error)
 	if errors.Is(err, store.ErrNotFound) {
 		return 0, errNoKey
 	}
-	// During an outage the cached keys prove nothing, and the next request reports the real cause.
+	// During an outage the cached keys may be stale, so do not report the key as unregistered. The next request
+	// reports the outage instead.
 	if err == nil && !s.cfg.Log.Registered(ctx, publicKey)[0] && !s.cfg.Log.Offline() {
 		return 0, errNoKey
 	}
@@ -104,7 +105,7 @@ type batch struct {
 	commitment string
 }
 
-// oldestPending returns the first batch that the log has not proved, or the zero batch.
+// oldestPending returns the oldest batch whose anchor is not yet proved to be on the log, or the zero batch.
 func oldestPending(tx *store.Tx) (b batch, err error) {
 	err = tx.Get(`SELECT id, commitment FROM anchors WHERE sequence IS NULL ORDER BY id`).Scan(&b.id, &b.commitment)
 	if errors.Is(err, store.ErrNotFound) {

@@ -15,8 +15,8 @@ import (
 // maxBatch limits the number of hashes that one receipt has to load.
 const maxBatch = 10_000
 
-// Record is like audit.Record for an event with further facts, whose receipt a customer may download. The facts are
-// erased with that customer. It returns the receipt's ID.
+// Record is like audit.Record, but attaches facts to the event and lets the given customer download its receipt. It
+// returns the receipt's ID. Erasing the customer also erases the facts.
 func Record(tx *store.Tx, event audit.Event, customer int64, facts ...receipt.Fact) (int64, error) {
 	event.At = tx.Now()
 	if err := audit.Record(tx, event); err != nil {

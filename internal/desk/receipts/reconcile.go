@@ -31,8 +31,8 @@ func (s *Service) subject(sequence int64) string {
 	return fmt.Sprintf("anchor/%s/%d", s.cfg.Log.Name(), sequence)
 }
 
-// fetch returns a history from the first node whose proof verifies and satisfies expected. If expected is nil, the
-// history may be empty, so the read is linearisable.
+// fetch returns a history from the first node whose proof verifies and satisfies the expected predicate. If expected
+// is nil, an empty history is acceptable, so fetch uses a linearisable read to rule out a stale response.
 func (s *Service) fetch(ctx context.Context, sequence int64, expected func(history) bool) (history, error) {
 	policy, err := s.cfg.Log.Policy()
 	if err != nil {
@@ -60,8 +60,8 @@ func (s *Service) fetch(ctx context.Context, sequence int64, expected func(histo
 	})
 }
 
-// reconcile compares the database with the log after a start, because either may have been restored. The batches of
-// anchors that a recovered log has lost become pending again.
+// reconcile compares the database with the log at start-up, because either may have been restored from a backup. If
+// a log recovery has lost anchors, their batches become pending again.
 func (s *Service) reconcile(ctx context.Context) error {
 	known, err := s.number(ctx, selectLastSequence)
 	if err != nil {
@@ -113,7 +113,8 @@ func (s *Service) catchUp(ctx context.Context) (int64, error) {
 	}
 }
 
-// lastOnLog returns the end of the run of anchors that follows a sequence number, by exponential search.
+// lastOnLog uses exponential search to find the last of the consecutive anchors that follow the given sequence
+// number.
 func (s *Service) lastOnLog(ctx context.Context, last int64) (int64, error) {
 	for step := int64(1); step > 0; {
 		found, err := s.fetch(ctx, last+step, nil)

@@ -14,8 +14,8 @@ import (
 // Definition describes one form.
 type Definition struct {
 	Name    string   // appears in URLs and message IDs
-	Group   string   // heading under which it is listed
-	Types   []string // the record types that it is for; the first determines which members may use it
+	Group   string   // heading under which the form is listed
+	Types   []string // record types that the form creates; the first determines who may use it
 	Vehicle bool     // the form is opened for one vehicle
 
 	permission authz.Permission
@@ -25,7 +25,7 @@ type Definition struct {
 // Title returns the form's name for display.
 func (d Definition) Title() i18n.Message { return i18n.M("record." + d.Name) }
 
-// Path returns the address of the form. Without a VIN, the page of a vehicle's form asks for one.
+// Path returns the URL path of the form. If the form needs a vehicle and vin is empty, the page asks for a VIN.
 func (d Definition) Path(vin string) string {
 	if !d.Vehicle || vin == "" {
 		return "/record/" + d.Name
@@ -120,7 +120,7 @@ func lookup(name string) (Definition, bool) {
 	return Definition{}, false
 }
 
-// TitleAt returns the title of the form that an address resumes, or the zero message for any other address.
+// TitleAt returns the title of the form at the given URL, or the zero message if the URL does not resume a form.
 func TitleAt(address string) i18n.Message {
 	path, _, _ := strings.Cut(address, "?")
 	_, name, _ := strings.Cut(path, "/record/")

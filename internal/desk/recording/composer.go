@@ -36,19 +36,19 @@ type composer struct {
 	recordType string // the form's main type
 	host       *client.MemberAnswer
 	now        time.Time          // in the host's time zone
-	history    *readmodel.History // nil if it is empty, unavailable or not readable
+	history    *readmodel.History // nil if the history is empty, unavailable or not readable
 
 	day     string // date of the event, if it is before today
 	entries []submit.Entry
 	effects []effect
 	link    string // secret address that is shown once, after signing
-	err     error  // a failure that is not the user's
+	err     error  // a failure that was not caused by the user's input
 }
 
 // effect changes the desk's own data in the transaction that signs a form. It receives the form's last record.
 type effect func(tx *store.Tx, last submit.Record) error
 
-// fail notes an error that prevents the form from being shown, and reports whether there was one.
+// fail records an error that prevents the form from being shown. It reports whether err is non-nil.
 func (c *composer) fail(err error) bool {
 	c.err = cmp.Or(c.err, err)
 	return err != nil
@@ -73,8 +73,8 @@ func (c *composer) schema(path ...string) record.Object {
 // referencePrefix marks a placeholder for the leaf hash of an earlier entry. Input cannot contain this character.
 const referencePrefix = "\x00"
 
-// add appends an entry, by default of the main type and for the form's vehicle. Later entries use the result in place
-// of its leaf hash.
+// add appends an entry. The type defaults to the form's main type, and the vehicle to the form's vehicle. It returns
+// a placeholder that later entries can use for this entry's leaf hash.
 func (c *composer) add(entry submit.Entry) jcs.Value {
 	entry.Type, entry.Vehicle, entry.Day = cmp.Or(entry.Type, c.recordType), cmp.Or(entry.Vehicle, c.request.VIN), c.day
 	c.entries = append(c.entries, entry)
@@ -87,7 +87,7 @@ func (c *composer) record(body jcs.Value) jcs.Value { return c.add(submit.Entry{
 // resolve replaces the placeholders in an object with leaf hashes.
 func resolve(v jcs.Value, signed []submit.Record) jcs.Value {
 	if number, ok := strings.CutPrefix(v.Str, referencePrefix); ok {
-		i, _ := strconv.Atoi(number) // written by add
+		i, _ := strconv.Atoi(number) // cannot fail, because add generated the number
 		return jcs.Text(signed[i].Leaf)
 	}
 	for _, field := range v.Obj {
@@ -117,7 +117,7 @@ func (c *composer) write(w *submit.Writer, limit int) error {
 
 func (c *composer) today() string { return c.now.Format(time.DateOnly) }
 
-// date asks when the event happened. It applies to the entries that are added afterwards.
+// date declares a field for the event date. The date applies to all entries added afterwards.
 func (c *composer) date() {
 	switch day := c.input(form.Field{Name: "day", Kind: form.Date, Value: c.today(), Required: true}); {
 	case day > c.today():
@@ -129,7 +129,7 @@ func (c *composer) date() {
 
 const readingType = "odometer.reading/1"
 
-// mileage asks for a distance and its unit. The result is the zero Value if none was entered.
+// mileage declares fields for a distance and its unit. It returns the zero Value if no distance was entered.
 func (c *composer) mileage(name string, required bool) jcs.Value {
 	c.initial[name+"_unit"] = "KMT"
 	if c.history != nil && c.history.Last != nil {
@@ -153,7 +153,8 @@ func (c *composer) mileage(name string, required bool) jcs.Value {
 	return jcs.Make().With("value", jcs.Number(value)).With("unit", jcs.Text(unit)).With("precision", jcs.Text("exact"))
 }
 
-// reading asks for a mileage, adds it as an odometer reading and returns the reference to it, if one was entered.
+// reading declares a mileage field. If a mileage was entered, it adds an odometer reading and returns a reference to
+// that entry.
 func (c *composer) reading(name, purpose string, required bool) jcs.Value {
 	body := c.mileage(name, required)
 	if !body.Has("value") {
@@ -166,7 +167,7 @@ func (c *composer) reading(name, purpose string, required bool) jcs.Value {
 	return c.add(submit.Entry{Type: readingType, Body: body})
 }
 
-// file asks for one attachment.
+// file declares a field for one attachment.
 func (c *composer) file(kind string, required bool) []attachments.Attachment {
 	name := intake.FilePrefix + kind
 	c.input(form.Field{Name: name, Kind: form.File, Label: i18n.M("document.kind." + kind), Required: required})
@@ -176,7 +177,7 @@ func (c *composer) file(kind string, required bool) []attachments.Attachment {
 	return c.in.Files
 }
 
-// secret asks for a value that stays off-log. The record receives only a commitment to it.
+// secret declares a field whose value stays off-log. The record contains only a commitment to the value.
 func (c *composer) secret(name string) []submit.Amount {
 	const maxBytes = 120
 	value := c.input(form.Field{Name: name, Kind: form.Text, Required: true, Help: i18n.M("record.off_log")})
@@ -186,7 +187,7 @@ func (c *composer) secret(name string) []submit.Amount {
 	return []submit.Amount{{Field: name, Value: value, Line: submit.NoLine}}
 }
 
-// vins asks for a list of vehicles.
+// vins declares a field for a list of vehicles.
 func (c *composer) vins(required bool) []string {
 	c.input(form.Field{Name: "vins", Kind: form.TextArea, Required: required, MaxLength: maxListLength})
 	vins, problem := parseVINs(c.values.Get("vins"))

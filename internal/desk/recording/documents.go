@@ -37,7 +37,7 @@ func issuedDocument(c *composer) {
 	case c.history == nil:
 		c.fail(vehicles.ErrUnknown)
 	case len(files) == 0:
-	case files[0].IsPhoto(): // Removing a photo's location would change its digest.
+	case files[0].IsPhoto(): // Refuse photos: removing their location metadata would change the digest.
 		c.errs[intake.FilePrefix+"document"] = i18n.M("record.error.pdf")
 	default:
 		content, err := c.service.Attachments.Content(c.ctx, files[0])
@@ -64,9 +64,10 @@ func placeHold(c *composer) {
 	c.expect("release", "")
 }
 
-// holdsInForce returns a member's holds that still cover a record. As on the log, a release must repeat the reason.
+// holdsInForce returns a member's legal holds that still cover at least one record. As on the log, a release ends a
+// hold only if both give the same reason.
 func holdsInForce(records []*record.Record, member string) map[string]*record.Record {
-	latest := map[[2]string]*record.Record{} // by reason and covered record
+	latest := map[[2]string]*record.Record{} // keyed by reason and covered record
 	for _, r := range records {
 		if r.Author == member && strings.HasPrefix(r.Type, "hold.") {
 			for _, target := range r.Body.Get("records").Strings() {
@@ -103,8 +104,9 @@ func releaseHold(c *composer) {
 // personalFields are the committed values that identify a person or a contract. All others are amounts.
 var personalFields = []string{"mark", "claim", "from", "to", "owner", "plate"}
 
-// nextErasure returns the record that erases a document or value, with a label that is zero if nothing is left to do.
-// The log accepts personal.erased even during a hold, so that declaration is offered only after the erasure itself.
+// nextErasure returns the next record needed to erase a document or value, and its label. The label is zero if the
+// erasure is complete. A personal.erased declaration is offered only after the erasure itself, because the log would
+// accept the declaration even during a legal hold.
 func nextErasure(document documents.Document, erased map[string]bool) (entry submit.Entry, label i18n.Message) {
 	body, personal := jcs.Make().With("record", jcs.Text(document.Leaf)), slices.Contains(personalFields, document.Field)
 	entry = submit.Entry{Subject: document.History, Body: body.With("digest", jcs.Text(document.Sum))}
@@ -124,8 +126,8 @@ func nextErasure(document documents.Document, erased map[string]bool) (entry sub
 
 func erase(c *composer) {
 	var options []form.Option
-	entries := map[string]submit.Entry{} // by option
-	erased := map[string]bool{}          // by "LEAF/DIGEST" and "LEAF/FIELD"
+	entries := map[string]submit.Entry{} // keyed by the value of the form option
+	erased := map[string]bool{}          // keyed by "LEAF/DIGEST" or "LEAF/FIELD"
 	for _, r := range slices.Backward(c.records()) {
 		if strings.HasSuffix(r.Type, ".erased/1") {
 			for _, item := range append(r.Body.Get("fields").Strings(), r.Body.Get("digest").Str) {

@@ -24,13 +24,13 @@ type fields struct {
 	values  url.Values
 	errs    form.Errors
 	initial map[string]string       // values of an empty form, by field name
-	shown   map[string]i18n.Message // how the review presents a field, if not as it was typed; zero to omit it
+	shown   map[string]i18n.Message // overrides a field's text on the review page; a zero message hides the field
 
 	contact []string // the customer's details, which must not reach the log
 	public  bool     // the text is an official notice, which may name a helpline
 }
 
-// message returns the first of the form's own and the common message for a field that the catalogue has.
+// message returns the form's own catalogue message for a field, falling back to the message that all forms share.
 func (f *fields) message(name string) i18n.Message {
 	if id := "field." + f.spec.Name + "." + name; i18n.Has(id) {
 		return i18n.M(id)
@@ -54,7 +54,7 @@ func (f *fields) input(field form.Field) string {
 	return strings.Join(strings.Fields(f.values.Get(field.Name)), " ")
 }
 
-// codes offers codes with their translated labels.
+// codes returns one form option per code, with a translated label.
 func codes(values ...string) (options []form.Option) {
 	for _, value := range values {
 		label := i18n.M("code." + value)
@@ -70,19 +70,19 @@ func codes(values ...string) (options []form.Option) {
 
 var noChoice = form.Option{Label: i18n.M("case.choose")}
 
-// choose asks for one of some options.
+// choose declares a single-choice field and returns the chosen value.
 func (f *fields) choose(name string, required bool, options []form.Option) string {
 	return f.input(form.Field{
 		Name: name, Kind: form.Select, Required: required, Options: append([]form.Option{noChoice}, options...),
 	})
 }
 
-// code asks for one of some codes.
+// code declares a single-choice field whose options are the given codes.
 func (f *fields) code(name string, values ...string) jcs.Value {
 	return jcs.Text(f.choose(name, true, codes(values...)))
 }
 
-// tick asks for any number of options, and returns the chosen values in the order of the options.
+// tick declares a group of checkboxes, and returns the chosen values in the order of the options.
 func (f *fields) tick(name string, required bool, options []form.Option) (chosen []string) {
 	f.input(form.Field{Name: name, Kind: form.Checkboxes, Required: required, Options: options})
 	if len(options) == 0 {
@@ -105,7 +105,7 @@ func fieldOf(schema record.Object, name string) record.Field {
 	return schema[slices.IndexFunc(schema, func(field record.Field) bool { return field.Name == name })]
 }
 
-// object asks for the named fields of a schema. Fields that were left empty are absent from the result.
+// object declares a form field for each named field of a schema. Fields left empty are absent from the result.
 func (f *fields) object(schema record.Object, names ...string) jcs.Value {
 	object := jcs.Make()
 	for _, name := range names {
@@ -114,12 +114,12 @@ func (f *fields) object(schema record.Object, names ...string) jcs.Value {
 	return object
 }
 
-// value asks for one field.
+// value declares the form field for one record field and returns its value.
 func (f *fields) value(definition record.Field) jcs.Value {
 	return f.parse(definition.Name, definition, f.input(controlFor(definition)))
 }
 
-// rows asks for a list of objects with three fields each, and omits the empty rows.
+// rows declares a table of inputs, with one three-field object per row. Empty rows are omitted from the result.
 func (f *fields) rows(schema record.Object, names ...string) (rows []jcs.Value) {
 	const maxRows = 64
 	count := 1
@@ -154,7 +154,7 @@ func (f *fields) rows(schema record.Object, names ...string) (rows []jcs.Value) 
 	return rows
 }
 
-// maxLine is the length above which a text gets several lines.
+// maxLine is the longest text for a single-line input. Fields that allow longer text get a multi-line input.
 const maxLine = 120
 
 func controlFor(definition record.Field) form.Field {
@@ -205,10 +205,12 @@ func (f *fields) parse(name string, definition record.Field, typed string) jcs.V
 	return value
 }
 
-// decimalPlaces lists the fields that records store in fractions of the unit in which users enter them.
+// decimalPlaces gives the number of decimal places for fields that records store as scaled integers. For example,
+// users enter volts and the record stores millivolts.
 var decimalPlaces = map[string]int{"battery_12v_mv": 3, "soh_100": 2, "quantity_100": 2, "odometer_effect_permille": 1}
 
-// parseNumber returns a number, which is the zero Value if it is malformed, and the message that explains its range.
+// parseNumber parses a number, returning the zero Value for malformed input. It also returns a message that
+// describes the permitted range.
 func parseNumber(name string, kind record.Whole, typed string) (jcs.Value, i18n.Message) {
 	places := decimalPlaces[name]
 	scale := int64(math.Pow10(places))
@@ -228,7 +230,8 @@ func parseNumber(name string, kind record.Whole, typed string) (jcs.Value, i18n.
 	return jcs.Number(number), problem
 }
 
-// unlessEmpty returns the zero Value, which omits a field, for an empty text, list or object.
+// unlessEmpty returns v, unless v is an empty string, list or object. It then returns the zero Value, so that the
+// field is omitted.
 func unlessEmpty(v jcs.Value) jcs.Value {
 	if len(v.Str)+len(v.List)+len(v.Obj) == 0 {
 		return jcs.Value{}

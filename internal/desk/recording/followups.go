@@ -10,7 +10,8 @@ import (
 	"github.com/milepost-log/milepost/internal/desk/submit"
 )
 
-// FollowUp is a record that an earlier entry at this desk calls for, such as the end of a lease.
+// FollowUp is a reminder to enter a record that follows from an earlier entry at this desk, such as the end of a
+// lease.
 type FollowUp struct {
 	Form            Definition
 	VIN, Vehicle    string
@@ -19,7 +20,8 @@ type FollowUp struct {
 	Due             string // date; may be empty
 }
 
-// complete ends the vehicle's follow-up with the named form. It returns if the new record is refused and discarded.
+// complete closes the vehicle's follow-up for the named form. The follow-up reopens if the new record is refused and
+// discarded.
 func (c *composer) complete(name string) {
 	c.effects = append(c.effects, func(tx *store.Tx, last submit.Record) error {
 		return tx.Exec(`UPDATE follow_ups SET closed_by = ? WHERE vehicle = ? AND form = ? AND closed_by IS NULL`,
@@ -73,7 +75,7 @@ func scanFollowUp(row store.Row) (f FollowUp, err error) {
 	return f, err
 }
 
-// EraseDrafts deletes the unsigned changes of plate for an erased customer's vehicles.
+// EraseDrafts deletes draft number plate changes for an erased customer's vehicles.
 func EraseDrafts(tx *store.Tx, vins []string) error {
 	return tx.Exec(`DELETE FROM drafts WHERE vehicle IN (SELECT value FROM json_each(?)) AND path LIKE '%/record/plate'`,
 		store.JSON(&vins))

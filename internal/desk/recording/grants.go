@@ -13,7 +13,8 @@ import (
 	"github.com/milepost-log/milepost/verify/access"
 )
 
-// granteeKinds lists the readers who must be members of a particular kind, unless they receive a link.
+// granteeKinds maps a category of reader to the kind of member that the grantee must be. It does not apply to grants
+// given as links.
 var granteeKinds = map[string]string{"insurer": "INS", "fleet": "FLT", "finance": "FIN", "court": "ARB"}
 
 // toLink is the recipient that stands for anyone who has a link. It is not a valid member name.
@@ -52,7 +53,7 @@ func grant(c *composer) {
 	}
 }
 
-// grantee asks who receives a grant. For a link it creates the secret, which the desk never stores.
+// grantee declares the field for a grant's recipient. For a link it creates the secret, which the desk never stores.
 func grantee(c *composer, reader access.Reader, vins []string) jcs.Value {
 	var options []form.Option
 	if c.service.Website != "" {

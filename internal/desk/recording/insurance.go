@@ -28,7 +28,8 @@ func theft(c *composer) {
 	c.expect("recovery", "")
 }
 
-// recovery uses the lowest severity. Damage to a recovered vehicle is reported separately.
+// recovery builds the form for the recovery of a stolen vehicle. The record has the lowest severity, because any
+// damage is reported separately.
 func recovery(c *composer) {
 	insuranceEvent(c, jcs.Text("recovered"), jcs.Text("minor"))
 	c.complete("recovery")

@@ -26,7 +26,7 @@ func cover(c *composer) {
 	}
 }
 
-// modelMatch asks for the vehicles to which a notice applies.
+// modelMatch declares the fields that select the vehicles to which a notice applies.
 func modelMatch(c *composer) jcs.Value {
 	if c.initial["vds_pattern"] = "??????"; len(c.host.WMI) > 0 {
 		c.initial["wmi"] = c.host.WMI[0]
@@ -54,7 +54,7 @@ func requiredSoftware(c *composer) {
 	c.record(c.body("ecu", "version").With("model_match", modelMatch(c)))
 }
 
-// outage declares whole days in the member's time zone.
+// outage builds the form that declares an outage. The period consists of whole days in the member's time zone.
 func outage(c *composer) {
 	startOf := func(name string) time.Time {
 		day := c.input(form.Field{Name: name, Kind: form.Date, Required: true})

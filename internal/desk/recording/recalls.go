@@ -20,7 +20,8 @@ import (
 // maxListedCandidates limits the checkboxes on a form. Further candidates can be confirmed together, or afterwards.
 const maxListedCandidates = 100
 
-// campaign asks for the number of a recall. It returns the recall, which is empty unless it has been published.
+// campaign declares a field for a recall number and returns that recall. The result is empty if the recall has not
+// been published.
 func campaign(c *composer) recalls.Campaign {
 	c.input(form.Field{Name: "campaign", Kind: form.Text, Required: true})
 	number := cmp.Or(strings.TrimSpace(c.values.Get("campaign")), c.initial["campaign"])
@@ -44,8 +45,8 @@ func publishedCampaign(c *composer) recalls.Campaign {
 	return found
 }
 
-// affectedVehicles asks for the vehicles to add to a recall. It offers those that match its notice, without
-// selecting any, and leaves out the vehicles that the recall already has.
+// affectedVehicles declares the fields for adding vehicles to a recall. Vehicles that match the recall's notice are
+// offered but not preselected. Vehicles already in the recall are left out.
 func affectedVehicles(c *composer, recall recalls.Campaign) (vins []string) {
 	candidates, err := c.service.Recalls.Candidates(c.ctx, c.request.By, recall, maxVehicles)
 	if !c.fail(err) && len(candidates) > 0 {

@@ -24,7 +24,7 @@ const reviewField = "reviewed"
 // Review shows what a form is about to put on the log.
 type Review struct {
 	Items   []Item
-	Confirm form.View // has the warnings, and repeats the input in hidden fields
+	Confirm form.View // confirmation form, which shows the warnings and repeats the input in hidden fields
 
 	token string // changes with the form ID, the input, the files, the vehicles and the warnings
 }
@@ -86,7 +86,8 @@ func (c *composer) token(input url.Values, warnings []string) string {
 	return hex.EncodeToString(hash.Sum(nil))
 }
 
-// explain attributes the breach of a record type's rule, such as an end before a start, to a field.
+// explain converts a record validation error, such as an end date before the start date, into an error on a form
+// field.
 func (c *composer) explain(err error) error {
 	breach, ok := errors.AsType[*fault.Error](err)
 	if !ok || breach.Code != "field" && breach.Code != "subject" {
@@ -100,8 +101,8 @@ func (c *composer) explain(err error) error {
 	return form.Errors{"": i18n.M("refusal.other", "code", breach.Code, "reason", breach.Error())}
 }
 
-// warnings returns the node's warnings by code, or its first refusal. Each reading lists its warnings as confirmed,
-// because it is signed only after the user has seen them.
+// warnings returns the node's warnings, keyed by code, or the node's first refusal. It marks each reading's warnings
+// as confirmed, because the reading is signed only after the user has seen them.
 func (c *composer) warnings(checked []client.CheckedRecord) (map[string]i18n.Message, error) {
 	warnings := map[string]i18n.Message{}
 	if len(checked) == 0 {

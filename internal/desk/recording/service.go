@@ -41,11 +41,11 @@ type Request struct {
 	By    authz.Principal
 	Form  string     // Definition.Name
 	VIN   string     // set if and only if the form is for one vehicle
-	Query url.Values // the parameters vin and campaign fill in an empty form
+	Query url.Values // the "vin" and "campaign" parameters prefill an empty form
 }
 
-// Result is the state of a form. Exactly one of Edit, Review and Signed is set, unless the form needs the log during
-// an outage; its input is then stored as a draft.
+// Result is the state of a form. Normally exactly one of Edit, Review and Signed is set. None is set if the form
+// needs the log and the log is unavailable; the input is then stored as a draft.
 type Result struct {
 	Definition
 	VIN         string
@@ -60,8 +60,8 @@ type Result struct {
 // Signed describes a form whose records are stored on the desk.
 type Signed struct {
 	Records, Pending int
-	VIN              string // if all records are about one vehicle
-	Campaign         string // if they belong to a recall
+	VIN              string // set if all records are about one vehicle
+	Campaign         string // set if the records belong to a recall
 	Link             string // a new link's secret address, only in the response that created it
 }
 
@@ -71,7 +71,7 @@ func (s *Service) Find(ctx context.Context, by authz.Principal, name string) (De
 	if !found {
 		return d, store.ErrNotFound
 	}
-	// Lists of VINs are not checked one by one, so every form requires the whole scope.
+	// The VINs in a list are not authorised individually, so every form requires access to all vehicles.
 	if scope, _ := by.Scope(d.permission); !scope.All() || !d.allows(by, s.Log.Host(ctx).Kinds) {
 		return d, authz.ErrForbidden
 	}
@@ -209,8 +209,8 @@ func (s *Service) Send(ctx context.Context, r Request, posted form.Submission) (
 	return result, err
 }
 
-// process returns the page that the user must see before the form can be signed. If there is none it signs the form,
-// and returns the address of the link that this created, if any.
+// process returns the page that the user must see before the form can be signed. If no such page is needed, it signs
+// the form. If signing creates a link, it returns the link's address.
 func (s *Service) process(ctx context.Context, r Request, d Definition, in *intake.Form) (_ Result, link string, _ error) {
 	c, err := s.compose(ctx, r, d, in)
 	if err != nil {
@@ -265,8 +265,8 @@ func (s *Service) compose(ctx context.Context, r Request, d Definition, in *inta
 	return c, c.err
 }
 
-// loadVehicle fetches the history and the customer, as far as they are available. Insurers and finance houses write
-// about vehicles that they may not read.
+// loadVehicle fetches the history and the customer if they are available. Both are optional, because insurers and
+// finance houses write records about vehicles whose histories they cannot read.
 func (c *composer) loadVehicle() {
 	if by := c.request.By; by.Can(authz.ViewCustomers) {
 		known, err := c.service.Customers.OfVehicle(c.ctx, by, c.request.VIN)

@@ -23,7 +23,7 @@ func inspection(c *composer) {
 	c.date()
 	reading := c.reading("km", "inspection", true)
 	body := c.body("test_no", "passed", "expires").With("reading_ref", reading)
-	var failed []form.Option // since the last pass
+	var failed []form.Option // failed inspections since the vehicle last passed
 	for _, r := range c.records() {
 		if r.Type == c.recordType && r.Body.Get("passed").Int == 1 {
 			failed = nil

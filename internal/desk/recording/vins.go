@@ -14,11 +14,11 @@ import (
 )
 
 const (
-	maxVehicles   = 5000    // in one form, whose records are signed in one transaction
+	maxVehicles   = 5000    // per form; all records of a form are signed in one transaction
 	maxListLength = 100_000 // characters
 
-	checkDigit  = 8  // index in a VIN
-	serialStart = 11 // index in a VIN
+	checkDigit  = 8  // index of the check digit in a VIN
+	serialStart = 11 // index at which a VIN's serial number starts
 )
 
 var (
@@ -64,7 +64,8 @@ func expandRange(first, last string) (vins []string, problem i18n.Message) {
 	if to-from >= maxVehicles {
 		return nil, errTooManyVehicles
 	}
-	// Outside North America and China, position 9 may be a fixed character that matches by chance.
+	// Outside North America and China, position 9 may be a fixed character that only happens to be a valid check
+	// digit.
 	compulsory := record.VIN(withNinth(first, 'Z')).CheckDigit() == record.CheckBad
 	computed := compulsory || first[checkDigit] != last[checkDigit]
 	if !computed && from < to && withCheckDigit(first) == first && withCheckDigit(last) == last {

@@ -23,7 +23,7 @@ const (
 // gauge is a part whose wear diagnostic scans measure.
 type gauge struct {
 	topic  string
-	fields []string // of the scan or of its brake_pad_wear; the highest value counts
+	fields []string // field names in the scan or in its brake_pad_wear object; the highest value is used
 	assess func(value int64) (worn bool, description i18n.Message)
 }
 
@@ -46,8 +46,8 @@ var gauges = []gauge{
 	}},
 }
 
-// read uses the latest value of each field, because a scan need not contain them all. The time is zero if no scan has
-// any of them.
+// read returns the gauge's value and when it was measured. It uses the latest value of each field, because a scan
+// may omit some fields. The time is zero if none of the fields was ever measured.
 func (g gauge) read(scans []*record.Record) (value int64, at time.Time) {
 	latest := make([]int64, len(g.fields))
 	for _, scan := range scans {
@@ -79,7 +79,7 @@ func faults(scan jcs.Value) (state string, description i18n.Message) {
 	return "", i18n.M("reminder.no_faults")
 }
 
-// addCondition reports wear and warnings from at least one scan, oldest first.
+// addCondition reports worn parts and warnings. There must be at least one scan, and the oldest must come first.
 func (f *findings) addCondition(scans []*record.Record) {
 	for _, g := range gauges {
 		value, at := g.read(scans)

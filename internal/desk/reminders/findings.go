@@ -17,8 +17,8 @@ import (
 
 // Thresholds for reminders.
 const (
-	leadDays = 30   // notice before a service or inspection
-	leadKM   = 1000 // notice before a service that is due at a mileage
+	leadDays = 30   // days of notice before a service or inspection
+	leadKM   = 1000 // kilometres of notice before a service that is due by mileage
 )
 
 // date is an entry in the calendar feed.
@@ -36,7 +36,7 @@ type findings struct {
 	dates  []date
 }
 
-// add reports a state. An empty state needs no attention, and has no message.
+// add records the state of a topic. An empty state means that nothing needs attention, and produces no message.
 func (f *findings) add(kind notify.Kind, topic, state string, message i18n.Message) {
 	if state == "" {
 		message = i18n.Message{}
@@ -49,8 +49,8 @@ func (f *findings) within(day string, days int) bool {
 	return day != "" && day <= f.now.UTC().AddDate(0, 0, days).Format(time.DateOnly)
 }
 
-// outstandingServices returns the service that the workshop set or, if that is missing or superseded, those of the
-// manufacturer's plans.
+// outstandingServices returns the next service as scheduled by the workshop. If that is missing or superseded, it
+// returns the next services in the manufacturer's plans.
 func outstandingServices(a *answers.Answers) (services []answers.Next) {
 	if a.Next != nil && a.Next.Since == "" {
 		return []answers.Next{*a.Next}
@@ -103,7 +103,8 @@ func (f *findings) addInspection(inspection answers.Inspection) {
 	}
 }
 
-// addRecalls reports each open recall. Its state is the record that opened it, so a repeated recall is reported again.
+// addRecalls reports each open recall. The notification's state identifies the record that opened the recall, so the
+// client is notified again if the recall is reopened.
 func (f *findings) addRecalls(history *readmodel.History) {
 	for _, campaign := range history.Recalls {
 		state, day := "open", f.now
@@ -153,7 +154,7 @@ func evaluate(history *readmodel.History, now time.Time) *findings {
 func (f *findings) nextCheck(interval time.Duration) time.Time {
 	next := f.now.Add(interval)
 	for _, entry := range f.dates {
-		day, _ := time.Parse(time.DateOnly, entry.Day) // an invalid day is in the past
+		day, _ := time.Parse(time.DateOnly, entry.Day) // an invalid day yields the zero time, which is in the past
 		for _, change := range []time.Time{day.AddDate(0, 0, -leadDays), day.AddDate(0, 0, 1)} {
 			if change.After(f.now) && change.Before(next) {
 				next = change

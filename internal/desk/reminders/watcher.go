@@ -20,8 +20,8 @@ import (
 	"github.com/milepost-log/milepost/verify/access"
 )
 
-// Intervals between reads of an unchanged history. The log records one read per vehicle and day, so fleets are read
-// less often.
+// Intervals between reads of an unchanged history. Reading adds up to one log entry per vehicle per day, so fleets
+// are read less often.
 const (
 	linkInterval  = 15 * time.Minute // while a buyer's link has not been opened
 	ownerInterval = 24 * time.Hour
@@ -59,7 +59,7 @@ type observation struct {
 	unusedLink bool
 }
 
-// occurrence is news only to a client who had the vehicle at the time.
+// occurrence is a dated event. A client is notified of it only if the client had the vehicle at that time.
 type occurrence struct {
 	notify.Event
 	at time.Time
@@ -119,7 +119,8 @@ func (w *Watcher) save(tx *store.Tx, o observation) error {
 	case o.soldAt.After(assigned):
 		return clients.Release(tx, 0, o.vin)
 	case o.logSize < observed:
-		// Either the node lags, or the log was recovered and is shorter. The next history is trusted.
+		// Either the node lags, or a recovery has shortened the log. Skip this history but store its log size, so
+		// that the next check is accepted.
 		return tx.Exec(`UPDATE client_vehicles SET observed = ?, check_at = ? WHERE vin = ?`,
 			o.logSize, tx.Now().Add(time.Minute), o.vin)
 	}

@@ -54,7 +54,7 @@ type Movement struct {
 	Part             int64
 	Warehouse        Warehouse // Move uses only the ID
 	Kind             Kind
-	OnHand, Reserved int64 // signed changes
+	OnHand, Reserved int64 // changes in quantity; negative for a decrease
 	Order            int64 // 0 if no order caused the movement
 }
 
@@ -106,7 +106,8 @@ func Levels(tx *store.Tx, part int64) (levels []Level, err error) {
 	return levels, err
 }
 
-// Bitmap returns a bit for each part ID below blocks * 64, which is set if the part is available in any warehouse.
+// Bitmap returns one bit for each part ID below blocks * 64. A bit is set if that part is available in any
+// warehouse.
 func Bitmap(tx *store.Tx, blocks int) ([]uint64, error) {
 	bitmap := make([]uint64, blocks)
 	_, err := store.All(tx, func(row store.Row) (struct{}, error) {

@@ -44,8 +44,8 @@ type Page[T any] struct {
 	Next  string // cursor of the following page; empty on the last page
 }
 
-// List returns one page. It seeks to the cursor, so every page costs the same, and concurrent inserts neither repeat
-// nor hide an item.
+// List returns one page. It seeks to the cursor, so every page costs the same and concurrent inserts cannot cause an
+// item to be repeated or skipped.
 func List[T any](tx *Tx, scan func(Row) (T, error), q Query) (Page[T], error) {
 	if q.Limit <= 0 {
 		q.Limit = PageSize

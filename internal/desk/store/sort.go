@@ -13,11 +13,11 @@ type Sort struct {
 	Descending bool
 }
 
-// Sorted returns the query in the requested order. The map gives the SQL expression, which must never be NULL, for each
-// sortable column; any other column leaves the query unchanged. The key breaks ties.
+// Sorted returns the query in the requested order, with Key breaking ties. The map gives the SQL expression for each
+// sortable column; an expression must never be NULL. Sorting by any other column leaves the query unchanged.
 //
-// The cursor still contains only the key, so a column may hold personal data. A list that grows without limit needs an
-// index on each expression.
+// The cursor still contains only the key, so it is safe to sort by personal data. A list that grows without limit
+// needs an index on each expression.
 func (q Query) Sorted(sort Sort, expressions map[string]string) Query {
 	if expression, ok := expressions[sort.Column]; ok {
 		q.sortBy, q.Descending = expression, sort.Descending
@@ -25,8 +25,8 @@ func (q Query) Sorted(sort Sort, expressions map[string]string) Query {
 	return q
 }
 
-// position returns the values after which the page starts, or nil for the first page. A sorted list restarts at its
-// first page if it no longer contains the row that the cursor identifies, so that no row is skipped.
+// position returns the values after which the page starts, or nil for the first page. If the cursor's row is no
+// longer in a sorted list, the list restarts at the first page, so that no row is skipped.
 func (q Query) position(tx *Tx) ([]any, error) {
 	if q.After == "" {
 		return nil, nil

@@ -27,7 +27,7 @@ type Tx struct {
 	sql         *sql.Tx
 	now         time.Time
 	afterCommit []func()
-	statements  map[string]*sql.Stmt // by query; package sql closes them with the transaction
+	statements  map[string]*sql.Stmt // keyed by query text; package sql closes them with the transaction
 	aborted     error                // set once SQLite may have rolled the transaction back
 }
 
@@ -78,8 +78,8 @@ func (db *DB) transact(ctx context.Context, pool *sql.DB, options *sql.TxOptions
 	return nil
 }
 
-// observe returns err, and notes whether it is an error on which SQLite may roll back automatically. Any later
-// statement would then run outside the transaction and commit on its own.
+// observe returns err. If SQLite may have rolled back automatically because of err, observe marks the transaction as
+// aborted. Otherwise later statements would run outside the transaction and commit individually.
 func (tx *Tx) observe(err error) error {
 	for _, code := range []error{sqlite3.FULL, sqlite3.IOERR, sqlite3.NOMEM, sqlite3.BUSY, sqlite3.INTERRUPT} {
 		if errors.Is(err, code) {
@@ -109,7 +109,7 @@ func (tx *Tx) prepare(query string) (statement *sql.Stmt, err error) {
 	return tx.statements[query], tx.observe(err)
 }
 
-// Exec runs a statement or, without arguments, a script.
+// Exec runs an SQL statement. If there are no arguments, query may contain several statements.
 func (tx *Tx) Exec(query string, args ...any) error {
 	if len(args) == 0 && tx.aborted == nil { // a script cannot be prepared
 		_, err := tx.sql.ExecContext(tx.ctx, query)
@@ -158,7 +158,8 @@ func (tx *Tx) SetSetting(name, value string) error {
 		ON CONFLICT (name) DO UPDATE SET value = excluded.value`, name, value)
 }
 
-// Seal encrypts and authenticates a secret. The label names its column and row, so that it cannot be moved elsewhere.
+// Seal encrypts and authenticates a secret. The label identifies the column and row, so that the ciphertext is
+// invalid if copied elsewhere.
 func (tx *Tx) Seal(label string, secret []byte) []byte {
 	return tx.db.sealer.Seal(nil, nil, secret, []byte(label))
 }

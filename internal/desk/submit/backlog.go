@@ -47,8 +47,8 @@ func (s *Service) Backlog(ctx context.Context, by authz.Principal, after Backlog
 	return b, err
 }
 
-// DiscardForm is Discard for a single-step form in the user's care. An administrator may also discard the
-// refused form of any colleague.
+// DiscardForm discards a single-step form after checking that the user is responsible for it (see drafts.InCareOf).
+// An administrator may also discard any colleague's refused form.
 func (s *Service) DiscardForm(ctx context.Context, by authz.Principal, formID string) error {
 	if err := by.Require(authz.SignRecords); err != nil {
 		return err

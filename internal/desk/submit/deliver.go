@@ -97,7 +97,7 @@ func (s *Service) accept(tx *store.Tx, r Record, index uint64) error {
 	if err != nil || unfinished {
 		return err
 	}
-	// The draft repeats letters and amounts, and must not outlive their erasure.
+	// Delete the draft, because its copies of letters and amounts would otherwise survive an erasure.
 	if err := drafts.Delete(tx, r.FormID); err != nil {
 		return err
 	}

@@ -35,7 +35,7 @@ type Record struct {
 	Vehicle  string
 	SignedAt time.Time
 	State    State
-	LogIndex *int64            // set if accepted, unless migrated without one
+	LogIndex *int64            // set for accepted records, but may be nil for migrated ones
 	Refusal  *client.ErrorBody // set if refused
 	Note     []byte
 }
@@ -95,7 +95,7 @@ func Count(tx *store.Tx, state State) (int, error) {
 // Outcome is the progress of a form, including all its steps.
 type Outcome struct {
 	Records   []Record // in signing order; empty if the form has not been committed
-	Uploading int      // files and amounts of accepted records that the nodes do not store yet
+	Uploading int      // number of files and amounts still to be uploaded for accepted records
 }
 
 // Has reports whether any record is in the given state.

@@ -21,8 +21,8 @@ const (
 )
 
 // Start checks that the database belongs to this member and to the log with the given genesis record, and queues the
-// pending records. If the log was recovered from the one that the desk last used, it also queues the acknowledged
-// records that the recovery may have lost. Error code: outbox_other.
+// pending records. If the log has been recovered since the desk last ran, Start also queues the acknowledged records
+// that the recovery may have lost. Error code: outbox_other.
 func (s *Service) Start(ctx context.Context, genesis *record.Record) error {
 	return s.cfg.DB.Update(ctx, func(tx *store.Tx) error {
 		origin, err := tx.Setting(OriginSetting)
@@ -54,8 +54,8 @@ func (s *Service) Start(ctx context.Context, genesis *record.Record) error {
 	})
 }
 
-// signAgain replaces a record that was signed for the log's predecessor, or that refers to a replaced record. The
-// record ID stays the same, so its commitments remain valid, and the log cannot accept both versions.
+// signAgain replaces a record that was signed before a log recovery, or that refers to a replaced record. The record
+// ID stays the same, so its commitments remain valid, and the log cannot accept both versions.
 func (s *Service) signAgain(tx *store.Tx, r Record) (replaced bool, err error) {
 	old, err := record.Open(r.Note)
 	if err != nil {

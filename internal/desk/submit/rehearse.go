@@ -10,14 +10,14 @@ import (
 	"github.com/milepost-log/milepost/node/client"
 )
 
-// MaxRehearsed is the number of records that Rehearse has checked by a node.
+// MaxRehearsed is the maximum number of records that Rehearse sends to a node for checking.
 const MaxRehearsed = 100
 
 var errRollBack = errors.New("roll back the rehearsal")
 
-// Rehearse runs write in a transaction that it rolls back, and asks a node whether the log would accept the records.
-// A form whose later record would be refused can thus be stopped before its first record is on the log. During an
-// outage the result is empty.
+// Rehearse runs write in a transaction, rolls it back, and asks a node whether the log would accept the resulting
+// records. This lets the caller reject a whole form before any of its records reaches the log. During an outage the
+// result is empty.
 func (s *Service) Rehearse(ctx context.Context, change Change, write func(*Writer) error) ([]client.CheckedRecord, error) {
 	var notes [][]byte
 	err := s.Transact(ctx, func(tx *Tx) (err error) {

@@ -20,12 +20,12 @@ import (
 type Entry struct {
 	Type    string
 	Vehicle string // VIN or short/NUMBER
-	Subject string // replaces the type's usual subject if the type allows that, such as "workshop/VIN"; optional
+	Subject string // optional subject, such as "workshop/VIN", for types that allow overriding the default
 	Body    jcs.Value
 	Refs    []string // leaf hashes of related records
 
 	Campaign string // number of the recall, for the recall types
-	Day      string // date of an earlier event, such as 2026-05-04; empty for now
+	Day      string // date of an earlier event, such as 2026-05-04; empty means the current time
 
 	Attachments []attachments.Attachment // unsigned files
 	Letters     map[string]string        // texts to attach, by attachment kind
@@ -101,7 +101,7 @@ func (w *Writer) Queue(
 	return stored, w.service.cfg.Jobs.Enqueue(w.Tx, submitJob, stored.FormID)
 }
 
-// attach stores the entry's letters and adds references to them, and to its files, to the record's text.
+// attach stores the entry's letters. It then adds references to the letters and files to the record's text.
 func (w *Writer) attach(text, id string, entry Entry) (_ string, files []attachments.Attachment, err error) {
 	files = slices.Clone(entry.Attachments)
 	for _, kind := range slices.Sorted(maps.Keys(entry.Letters)) {
@@ -130,7 +130,7 @@ func (w *Writer) attach(text, id string, entry Entry) (_ string, files []attachm
 	return text, files, err
 }
 
-// commitAmounts adds a commitment to each amount to the body, and returns their openings.
+// commitAmounts computes a commitment for each amount, adds it to the record's body, and returns the openings.
 func (e *Entry) commitAmounts(recordID string) (openings []record.Opening) {
 	for _, amount := range e.Amounts {
 		var key record.CommitmentKey

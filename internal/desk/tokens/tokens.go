@@ -126,7 +126,7 @@ func recordEvent(tx *store.Tx, by authz.Principal, action string) error {
 	return audit.Record(tx, audit.Event{Account: by.Account, Action: action, Subject: fmt.Sprint("account/", by.Account)})
 }
 
-// Authenticate returns the owner of a token that has a scope. Error code: forbidden.
+// Authenticate checks that a token is valid and has the given scope, and returns its owner. Error code: forbidden.
 func (s Service) Authenticate(ctx context.Context, secret string, scope Scope) (user authz.Principal, err error) {
 	var account int64
 	var scopes []Scope

@@ -62,8 +62,8 @@ func (u *uploadReader) Read(p []byte) (int, error) {
 	return n, err
 }
 
-// parseSmallForm parses the form of a route without uploads before its handler runs, so that no handler acts on a
-// truncated or oversized body.
+// parseSmallForm parses the form for routes without uploads. It runs before the handler, so that no handler acts on
+// a truncated or oversized body.
 func (r *Request) parseSmallForm() error {
 	if r.Method != http.MethodPost || r.route.maxUpload > 0 {
 		return nil
@@ -78,8 +78,8 @@ func (r *Request) parseSmallForm() error {
 	return err
 }
 
-// PostFormValue returns a posted field. Unlike the method of http.Request it never reads the body, which would spool
-// uploads to unencrypted temporary files. On a route with uploads, call ReadForm first.
+// PostFormValue returns a posted field. Unlike http.Request.PostFormValue, it never reads the body, because that
+// would spool uploads to unencrypted temporary files. On a route with uploads, call ReadForm first.
 func (r *Request) PostFormValue(name string) string { return r.PostForm.Get(name) }
 
 // FormValue is like PostFormValue, but falls back on the URL's query.

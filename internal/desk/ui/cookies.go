@@ -23,7 +23,8 @@ var (
 	LanguageCookie = Cookie{Suffix: "-language", Lifetime: 365 * 24 * time.Hour, SameSite: http.SameSiteLaxMode}
 )
 
-// name includes the port, because browsers share cookies between all ports of a host.
+// name returns the cookie's name. The name includes the port, because browsers share cookies between all ports of a
+// host.
 func (c Cookie) name(r *Request) string {
 	return cmp.Or(r.server.CookieName, "desk") + r.server.Origin.Port() + c.Suffix
 }

@@ -75,7 +75,8 @@ func checkHost(origin *url.URL, next http.Handler) http.Handler {
 	})
 }
 
-// LocalPath returns target if it is a path on this site, and otherwise "/". Use it for redirects that a request names.
+// LocalPath returns target if it is a path on this site, and otherwise "/". Use it for redirect targets taken from a
+// request.
 func LocalPath(target string) string {
 	_, err := url.Parse(target)
 	if err != nil || len(target) > maxURLBytes || !strings.HasPrefix(target, "/") ||

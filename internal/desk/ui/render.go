@@ -34,8 +34,8 @@ type layoutView struct {
 
 // Remaining is the time left in a session, in seconds.
 type Remaining struct {
-	Idle  int `json:"idle"`  // until it ends for lack of activity
-	Total int `json:"total"` // until it ends regardless of activity
+	Idle  int `json:"idle"`  // seconds until the session ends for lack of activity
+	Total int `json:"total"` // seconds until the session ends regardless of activity
 }
 
 // Remaining returns the time left in the user's session, or zero if nobody is signed in.

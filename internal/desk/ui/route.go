@@ -54,7 +54,8 @@ func (r Route) authorise(principal authz.Principal, pathVIN string) error {
 	if pathVIN == "" {
 		return principal.Require(r.Permission)
 	}
-	// An invalid VIN is in no limited scope. For staff, the handler explains what is wrong with it.
+	// An invalid VIN fails the check for users with a limited scope. Staff pass it, and the handler then explains
+	// what is wrong with the VIN.
 	vehicle, _ := authz.VehicleID(pathVIN)
 	return principal.RequireVehicle(r.Permission, vehicle)
 }

@@ -21,7 +21,7 @@ type Config struct {
 	Templates []fs.FS // each holds templates/PAGE.html and, optionally, templates/partials/*.html
 	Menu      []MenuItem
 
-	// CookieName starts the names of the site's cookies. It defaults to "desk".
+	// CookieName is the prefix of the site's cookie names. It defaults to "desk".
 	CookieName string
 
 	// Static, if set, registers handlers that serve the same content to everyone, such as the checker page.
@@ -32,7 +32,7 @@ type Config struct {
 
 	// Host returns the legal name and time zone of the member that hosts the site.
 	Host func(context.Context) (name string, zone *time.Location)
-	// HostKinds returns that member's kinds, such as DLR. Optional.
+	// HostKinds returns the host member's kinds, such as DLR (dealer). Optional.
 	HostKinds func(context.Context) []string
 
 	Now func() time.Time

@@ -18,7 +18,8 @@ import (
 //go:embed templates static
 var files embed.FS
 
-// templateCache parses each page on first use, once per language and zone, with its functions bound to that printer.
+// templateCache parses each page on first use, once per language and time zone. The template functions are bound to
+// the matching printer.
 type templateCache struct {
 	sources []fs.FS
 

@@ -17,7 +17,7 @@ import (
 const (
 	fleetRefresh = 7 * 24 * time.Hour
 	otherRefresh = 30 * 24 * time.Hour
-	priceRetry   = 10 * time.Second // shortest wait for a missing price
+	priceRetry   = 10 * time.Second // minimum delay before looking for a missing price again
 	priceTimeout = 5 * time.Second
 
 	scheduleInterval = 5 * time.Second
@@ -54,8 +54,8 @@ func (c *Collector) Observe(ctx context.Context, node *client.Client, h *readmod
 	}
 }
 
-// addPrices fills the slots of a company's vehicle, and returns how long to wait before reading the history again.
-// Prices always come from the nodes, which enforce sharing and erasure.
+// addPrices fills in the prices for a company's vehicle, and returns how long to wait before reading the history
+// again. Prices always come from the nodes, which enforce sharing and erasure.
 func (c *Collector) addPrices(
 	ctx context.Context, node *client.Client, vin string, slots []priceSlot,
 ) (wait time.Duration, err error) {
@@ -76,7 +76,7 @@ func (c *Collector) addPrices(
 		openings, err = node.Openings(ctx, record.VehicleSubject(vin), importer.CostField)
 		return err
 	})
-	if logclient.IsUnavailable(err) { // in the meantime, and after a refusal, pages report the prices as unknown
+	if logclient.IsUnavailable(err) { // after any error, pages show the prices as unknown
 		return time.Minute, nil
 	}
 	values := map[[2]string]string{}
@@ -86,7 +86,7 @@ func (c *Collector) addPrices(
 	for _, slot := range slots {
 		if amount, ok := money.Parse(values[[2]string{slot.recordID, slot.commitment}]); ok {
 			slot.line.Cost, slot.line.Unpriced = amount, false
-		} else { // a price is uploaded after its record; waiting for a multiple of the record's age backs off quickly
+		} else { // The price may not be uploaded yet. Retry after a delay that grows with the record's age.
 			wait = min(wait, max(priceRetry, 4*c.DB.Now().Sub(slot.logged)))
 		}
 	}

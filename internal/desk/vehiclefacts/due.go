@@ -22,7 +22,7 @@ const (
 	Inspection = "inspection"
 )
 
-// Due is an outstanding service or inspection. It is due at the day or the distance that comes first.
+// Due is an outstanding service or inspection. It is due on a date or at a distance, whichever comes first.
 type Due struct {
 	Kind    string `json:"kind"`
 	Day     string `json:"day,omitempty"`
@@ -34,11 +34,12 @@ type Due struct {
 type Alert struct {
 	Text      i18n.Message
 	Day       string // empty if unknown
-	Estimated bool   // Day is projected from the vehicle's pace
-	Overdue   bool   // according to the records; an estimate never sets it
+	Estimated bool   // Day is estimated from the vehicle's daily distance
+	Overdue   bool   // the records show that the item is overdue; never set from an estimate
 }
 
-// Dates returns the range of days on which a limit of day or distance is reached. It is empty if neither is known.
+// Dates estimates when the vehicle will reach the given day or distance, as a range of days. The range is empty if
+// neither limit is known.
 func (f *Facts) Dates(day string, km int64, now time.Time) forecast.Range[string] {
 	dates := forecast.Range[string]{Low: day, Likely: day, High: day}
 	if km == 0 {
@@ -87,7 +88,7 @@ func (f *Facts) DueSoon(now time.Time) (alerts []Alert) {
 		switch {
 		case alert.Overdue && due.Day <= dayOf(now):
 			alert.Day = due.Day
-		case alert.Overdue: // by distance, on an unknown day
+		case alert.Overdue: // overdue by distance, so the due date is unknown
 		case ok && dates.Likely <= dayOf(now.AddDate(0, 0, dueNoticeDays)):
 			alert.Day, alert.Estimated = dates.Likely, dates.Likely != due.Day
 		default:

@@ -23,7 +23,8 @@ const (
 	readingSpacing = 7 * 24 * time.Hour
 )
 
-// priceSlot is a line whose price the current owner is entitled to, if its opening can be found.
+// priceSlot is a work line whose price the current owner may see. The price is filled in if the opening of its
+// commitment can be found.
 type priceSlot struct {
 	line                 *Line
 	recordID, commitment string
@@ -99,8 +100,8 @@ func (f *Facts) addVisit(e judge.Entry) (slots []priceSlot) {
 	return slots
 }
 
-// addReadings retains the uncontested readings that are comparable with the latest. It returns the distance that the
-// current odometer does not display.
+// addReadings stores the uncontested readings that are comparable with the latest reading. It returns the difference
+// between the vehicle's total distance and the value on its current odometer.
 func (f *Facts) addReadings(readings []judge.Reading) (offsetKM int64) {
 	part := 0
 	for _, r := range readings {

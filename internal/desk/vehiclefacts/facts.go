@@ -20,8 +20,8 @@ type Facts struct {
 	Make    string      `json:"make"`
 	Model   string      `json:"model"`
 	Fuel    string      `json:"fuel"`
-	Year    int         `json:"year"` // of first registration, or else the model year; 0 if unknown
-	Unit    string      `json:"unit"` // of the odometer
+	Year    int         `json:"year"` // year of first registration, or else the model year; 0 if unknown
+	Unit    string      `json:"unit"` // the odometer's unit
 	Verdict buyer.State `json:"verdict"`
 	Marked  bool        `json:"marked,omitempty"` // written off, stolen or the like
 
@@ -30,11 +30,11 @@ type Facts struct {
 	OwnedSince time.Time `json:"owned_since,omitzero"`
 	SaleLogged time.Time `json:"sale_logged,omitzero"`
 
-	Readings []forecast.Reading `json:"readings"` // uncontested ones, oldest first
+	Readings []forecast.Reading `json:"readings"` // uncontested readings, oldest first
 	Visits   []Visit            `json:"visits"`   // oldest first
 	Stays    []downtime.Stay    `json:"stays"`
 	Due      []Due              `json:"due"`
-	Covers   []Cover            `json:"covers"` // in force when the history was read
+	Covers   []Cover            `json:"covers"` // warranties in force when the history was read
 	Recalls  []string           `json:"recalls"`
 	Claims   []Claim            `json:"claims"`
 
@@ -79,17 +79,18 @@ type Claim struct {
 // Name returns the make and model, or "" if they are unknown.
 func (f *Facts) Name() string { return strings.TrimSpace(f.Make + " " + f.Model) }
 
-// SoldSince reports whether a sale has ended the access of a client to whom the vehicle was assigned at a given time.
+// SoldSince reports whether a sale was logged after the vehicle was assigned to a client. Such a sale ends the
+// client's access.
 func (f *Facts) SoldSince(assigned time.Time) bool { return f.SaleLogged.After(assigned) }
 
-// Pace measures the vehicle's recent use. It is withheld if the mileage is known to be wrong.
+// Pace measures the vehicle's recent use. It returns false if the mileage is known to be wrong.
 func (f *Facts) Pace(now time.Time) (forecast.Pace, bool) {
 	pace, ok := forecast.MeasurePace(f.Readings, now)
 	return pace, ok && f.Verdict != buyer.No
 }
 
-// Experience summarises the vehicle's repairs by work type. Readings alone do not show that repairs are being
-// recorded, so only visits count as observation.
+// Experience summarises the vehicle's repairs by work type. Only visits determine the observation period, because
+// odometer readings alone do not show that repairs were being recorded.
 func (f *Facts) Experience(now time.Time) (forecast.Experience, bool) {
 	events := make([]forecast.Event, 0, 64)
 	for _, visit := range f.Visits {

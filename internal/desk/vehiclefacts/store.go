@@ -14,7 +14,7 @@ const cacheCapacity = 50_000
 // Store stores and caches facts. The zero value is ready for use, and is safe for concurrent use.
 type Store struct {
 	mu     sync.Mutex
-	cached map[string]versioned // by VIN
+	cached map[string]versioned // keyed by VIN
 }
 
 type versioned struct {
@@ -32,7 +32,8 @@ func (s *Store) Save(tx *store.Tx, f *Facts, refreshAt time.Time) error {
 	return err
 }
 
-// cache waits for the commit, because a version that is rolled back will be used again.
+// cache adds facts to the cache once tx commits. Caching them earlier would be unsafe, because a version number is
+// reused after a rollback.
 func (s *Store) cache(tx *store.Tx, version int64, f *Facts) {
 	f.intern()
 	tx.AfterCommit(func() {
@@ -66,8 +67,8 @@ func (f *Facts) intern() {
 	}
 }
 
-// Load returns a vehicle's facts, given their version as read in the same transaction. For version 0, which stands for
-// a history that has not been read, it returns empty facts.
+// Load returns a vehicle's facts. The caller must have read their version in the same transaction. Version 0 means
+// that the history has not been read, and yields empty facts.
 func (s *Store) Load(tx *store.Tx, vin string, version int64) (*Facts, error) {
 	if version == 0 {
 		return &Facts{VIN: vin}, nil

@@ -9,8 +9,9 @@ import (
 	"github.com/milepost-log/milepost/record/jcs"
 )
 
-// diagnostics returns the latest value of each item that a scan has measured, with the date of that scan. A scan that
-// omits an item leaves its value in place. Trouble codes are the exception: a scan without any has found none.
+// diagnostics returns the latest measured value of each item, with the date of its scan. If a scan omits an item,
+// the earlier value still applies. Trouble codes are the exception: a scan that lists no codes clears the earlier
+// ones.
 func diagnostics(history *readmodel.History) (tiles []Tile) {
 	var scans []*record.Record
 	for _, result := range slices.Backward(history.Results) {

@@ -57,8 +57,8 @@ func mayOpen(by authz.Principal, history *readmodel.History, r *record.Record, f
 	return file.Kind == "photo" && strings.HasPrefix(file.MediaType, "image/")
 }
 
-// ofCurrentOwner reports whether a record both happened and was logged after the latest change of owner. Requiring both
-// excludes the seller's visits that were sent late, and those that a backdated sale would otherwise expose.
+// ofCurrentOwner reports whether a record's event time and log time are both after the latest change of owner.
+// Checking both times hides the seller's visits even if they were submitted late or the sale was backdated.
 func ofCurrentOwner(by authz.Principal, history *readmodel.History, r *record.Record) bool {
 	ownership := history.Ownership()
 	loggedAt := time.UnixMilli(history.Find(verify.Hex(r.Hash)).Time)

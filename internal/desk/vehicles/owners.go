@@ -14,7 +14,8 @@ import (
 	"github.com/milepost-log/milepost/record/jcs"
 )
 
-// dailyRecords limits the records that portal users add to one vehicle, because none can be removed from the log.
+// dailyRecords limits the records that portal users can add per vehicle per day, because records cannot be removed
+// from the log.
 const dailyRecords = 20
 
 var (
@@ -27,7 +28,8 @@ func (s *Service) OwnedHistory(ctx context.Context, by authz.Principal, vin stri
 	return s.open(ctx, by, vin, s.cfg.Model.History)
 }
 
-// OwnedFrom returns the time before which a vehicle's personal data is a previous owner's.
+// OwnedFrom returns the start of the user's ownership. Personal data from before that time belongs to a previous
+// owner.
 func OwnedFrom(by authz.Principal, history *readmodel.History) time.Time {
 	from, sold := by.OwnedFrom[history.VIN], history.Ownership().LoggedAt
 	if sold.After(from) {
@@ -56,7 +58,7 @@ func CheckSigning(by authz.Principal, history *readmodel.History, now time.Time)
 	return nil
 }
 
-// checkRevocable limits portal users to the buyers' links of a vehicle that they still own.
+// checkRevocable ensures that portal users revoke only buyers' links, and only for vehicles that they still own.
 func (s *Service) checkRevocable(ctx context.Context, by authz.Principal, vin, leaf string) error {
 	if by.Role.IsStaff() {
 		return nil
@@ -73,8 +75,9 @@ func (s *Service) checkRevocable(ctx context.Context, by authz.Principal, vin, l
 	return store.ErrNotFound
 }
 
-// hideOthersCosts clears the costs that a customer did not pay in full: those of previous owners, and of visits with
-// lines paid by a warranty, a campaign or the garage. It must precede filtering, which would otherwise reveal them.
+// hideOthersCosts clears the cost of each visit that the customer did not pay for in full. This covers previous
+// owners' visits, and visits with lines paid by a warranty, a campaign or the garage. Call it before filtering,
+// because a cost filter would reveal the amounts.
 func hideOthersCosts(by authz.Principal, history *readmodel.History, events []Event) {
 	if by.Role.IsStaff() {
 		return

@@ -28,7 +28,8 @@ import (
 // linkLifetime is how long a buyer's link works.
 const linkLifetime = 14 * 24 * time.Hour
 
-// OwnershipProofs lists the documents by which staff can establish that the owner is asking for a link.
+// OwnershipProofs lists the documents that staff can check to confirm that the person requesting a link owns the
+// vehicle.
 var OwnershipProofs = []form.Option{
 	{Value: "registration", Label: i18n.M("share.proof.registration")},
 	{Value: "identity", Label: i18n.M("share.proof.identity")},
@@ -38,7 +39,7 @@ var OwnershipProofs = []form.Option{
 // Readers lists the grants in force on a vehicle, and the members that have read it without one.
 type Readers struct {
 	Grants []Grant
-	Ended  []Grant // grants that were used during the current ownership
+	Ended  []Grant // ended grants that were used during the current ownership
 	Reads  []Read  // the latest read by each member, newest first
 
 	// Warnings reports grants, links and sales by dealers that never had the vehicle.
@@ -119,12 +120,14 @@ func NewLink(website, vin string) (address string, grantee jcs.Value) {
 	return address, jcs.Make().With("secret_sha256", jcs.Text(verify.Hex(sha256.Sum256(secret))))
 }
 
-// shareable excludes classic vehicles, which have no access history.
+// shareable reports whether a buyer's link can be created for a vehicle. Classic vehicles are excluded, because they
+// have no access history.
 func (s *Service) shareable(vin string) bool {
 	return s.cfg.Website != "" && !strings.HasPrefix(vin, "short/")
 }
 
-// Share creates a buyer's link. The list checked has the values of the OwnershipProofs that the user has seen.
+// Share creates a buyer's link. The checked argument lists the OwnershipProofs values of the documents that the user
+// has seen.
 func (s *Service) Share(ctx context.Context, by authz.Principal, vin string, checked []string) (*Link, error) {
 	if err := by.RequireVehicle(authz.ShareVehicles, vin); err != nil {
 		return nil, err
@@ -194,7 +197,8 @@ func (s *Service) CurrentRules(ctx context.Context) (*verify.Rules, error) {
 	return &report.Governance.Rules, nil
 }
 
-// send submits a record that contains no typed input, so a refusal is reported and the record is discarded.
+// send submits a record. If the log refuses it, send reports the error and discards the record, because it contains
+// no user input to preserve.
 func (s *Service) send(
 	ctx context.Context, by authz.Principal, action string, entry submit.Entry,
 ) (pending bool, err error) {

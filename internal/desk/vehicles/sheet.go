@@ -23,7 +23,7 @@ type Sheet struct {
 	PrintedAt  time.Time
 	Verdict    form.Fact
 	Alerts     []form.Fact
-	Events     []buyer.Event // the latest, newest first
+	Events     []buyer.Event // the most recent events, newest first
 	Omitted    int           // number of older events
 }
 
@@ -60,8 +60,8 @@ func (s *Service) Sheet(ctx context.Context, by authz.Principal, vin string, lan
 	return sheet, nil
 }
 
-// summariseWork describes a visit by its lines and its mileage on arrival. It returns that reading's leaf hash, or ""
-// for any other event.
+// summariseWork describes a visit by its work lines and its mileage on arrival. It returns the leaf hash of the
+// arrival reading, or "" if the event is not a visit.
 func (e *Event) summariseWork(history *readmodel.History, printer *i18n.Printer) (reading string) {
 	for _, r := range e.disclosed() {
 		if r.Type != "service.visit/1" {

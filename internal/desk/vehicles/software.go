@@ -12,7 +12,8 @@ import (
 )
 
 // Software compares each control unit's last recorded software with the version that the manufacturer requires.
-// Versions have no order, so any other version counts as outstanding. The result is empty if records are withheld.
+// Versions cannot be ordered, so any mismatch counts as an outstanding update. The result is empty if records are
+// withheld.
 func Software(history *readmodel.History) (facts []form.Fact) {
 	if !history.Complete() {
 		return nil
@@ -40,7 +41,8 @@ func Software(history *readmodel.History) (facts []form.Fact) {
 
 func controlUnit(r *record.Record) string { return strings.ToUpper(r.Body.Get("ecu").Str) }
 
-// requiredSoftware returns the latest requirement for each control unit. Only the vehicle's manufacturer counts.
+// requiredSoftware returns the latest required version for each control unit. It ignores requirements that were not
+// published by the vehicle's manufacturer.
 func requiredSoftware(history *readmodel.History) map[string]string {
 	const recordType = "software.required/1"
 	required := map[string]string{}

@@ -7,8 +7,9 @@ import (
 	"github.com/milepost-log/milepost/internal/desk/store"
 )
 
-// Sorted lists the vehicles by the column vehicle, reading, plate or customer. The last two orders contain only the
-// vehicles that have such a value, which lets every order use an index. Any other order is that of Search.
+// Sorted lists the vehicles sorted by the "vehicle", "reading", "plate" or "customer" column. Sorting by plate or
+// customer omits vehicles without that value, so that the query can use an index. For any other column, Sorted falls
+// back to Search.
 func (s *Service) Sorted(
 	ctx context.Context, by authz.Principal, sort store.Sort, after string,
 ) (store.Page[Summary], error) {

@@ -177,7 +177,7 @@ func (f Filter) matches(e Event) bool {
 		(f.CostOver <= 0 || e.Cost.Hundredths > f.CostOver*100)
 }
 
-// fields offers the values that occur among the events.
+// fields returns the filter's form fields, offering only the values that occur in the events.
 func (f Filter) fields(events []Event) []form.Field {
 	var kinds []form.Option
 	for _, kind := range eventKinds {

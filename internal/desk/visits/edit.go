@@ -22,7 +22,8 @@ const (
 	Book    Intent = "book" // make an appointment; needs no mileage
 	CheckIn Intent = "save" // sign the reading, and leave the order open
 
-	// Complete also signs any work, without a review. It serves programs that post finished visits; no page offers it.
+	// Complete is like CheckIn but also signs any work, without a review. It is for programs that post finished
+	// visits; no page offers it.
 	Complete Intent = ""
 )
 
@@ -33,8 +34,8 @@ type Edit struct {
 	ID       string
 	Revision int64 // revision of the visit when the page was loaded
 
-	// Editor identifies the loaded page, whose successive autosaves do not conflict with each other.
-	// If it is empty, the edit has no Revision either, and all of the user's edits count as one page.
+	// Editor identifies one load of the page, so that successive autosaves from that page do not conflict. An edit
+	// without an Editor has no Revision either; all such edits by one user are treated as coming from the same page.
 	Editor string
 
 	RemoveFile   string   // ID of an unsent file to delete; optional
@@ -89,7 +90,7 @@ func applyEdit(tx *store.Tx, by authz.Principal, edit Edit, currency string) (*V
 		return split(tx, by, edit, v, currency)
 	}
 	if v.Work() != nil {
-		v.Contact = edit.Contact // the only part of a finished visit that Save can still apply
+		v.Contact = edit.Contact // contact details are the only part of a finished visit that Save can change
 		return v, nil
 	}
 	if v.Revision == 0 && edit.empty() && len(v.Attachments) == 0 {
@@ -138,7 +139,7 @@ func (e *Edit) complete(by authz.Principal, v *Visit) {
 	}
 	e.Lines = slices.Clone(e.Lines)
 	if v.Work() != nil {
-		e.Lines, e.Rate = e.PricedLines(), "" // as the signed lines are stored
+		e.Lines, e.Rate = e.PricedLines(), "" // match the form in which signed lines are stored
 	}
 	for i := range e.Lines {
 		line := &e.Lines[i]

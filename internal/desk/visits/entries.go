@@ -16,13 +16,13 @@ import (
 	"github.com/milepost-log/milepost/record/jcs"
 )
 
-// Limits of the record types.
+// Limits imposed by the record types.
 const (
 	maxWorkBytes    = 120
-	maxNumberBytes  = 32 // of an order or part number
+	maxNumberBytes  = 32 // length of an order number or part number
 	maxPartsPerLine = 20
 	maxVersionBytes = 64
-	maxOperations   = 200 - MaxLines // each becomes a line of the record
+	maxOperations   = 200 - MaxLines // each operation takes one line of the record
 )
 
 func text(name, value string) jcs.Field { return jcs.Field{Name: name, Value: jcs.Text(value)} }
@@ -94,7 +94,7 @@ func classifyWork(description string) (code, serviceType string) {
 			return t.code, t.serviceType
 		}
 	}
-	// A single word makes a useful code. A code for each phrase would group nothing.
+	// Derive a code only from a single word. Phrases vary too much to be useful for grouping work.
 	if code, ok := record.TypedCode(description); ok && !strings.Contains(code, "_") {
 		return code, "repair"
 	}
@@ -115,7 +115,8 @@ func (l Line) value() jcs.Value {
 	return value
 }
 
-// workLines converts valid input. A line has one operation code, so the plan's operations follow as further lines.
+// workLines converts validated input into record lines and prices. A line can hold only one operation code, so each
+// service plan operation gets an additional line.
 func (in Input) workLines() (lines []jcs.Value, prices []submit.Amount) {
 	for i, line := range in.PricedLines() {
 		if lines = append(lines, line.value()); line.Price != "" {

@@ -62,7 +62,8 @@ func (r *Review) addReminders() {
 	if r.Decision.Approved && r.Bill().Gross.Hundredths > r.Decision.Gross.Hundredths {
 		remind(i18n.M("repair.reminder.estimate", "amount", r.Decision.Gross))
 	}
-	// One word of a name may be an ordinary word, and a part number may resemble a phone number.
+	// This check gives only a reminder, because it has false positives: part of a name may be an ordinary word, and
+	// a part number may resemble a phone number.
 	words := strings.Fields(strings.Join(r.known, " "))
 	for _, line := range r.FilledLines() {
 		if !privacy.Check(line.Work+"; "+line.Part, words...).IsZero() {
@@ -118,7 +119,7 @@ func (s *Service) signWork(tx *submit.Tx, by authz.Principal, v *Visit, review *
 	if priceOnly || len(v.validatePrices()) > 0 {
 		return form.Errors{"": i18n.M("repair.error.hidden_price")}
 	}
-	// Labour moves into the line prices, so that erasing those leaves nothing from which to compute them.
+	// Add labour to the line prices and clear the hourly rate, so that erased prices cannot be recalculated.
 	v.Lines, v.Rate, v.Decision = v.PricedLines(), "", Decision{}
 	v.Order = cmp.Or(v.Order, v.CreatedAt.In(tx.Zone).Format("060102")+"-"+v.ID[len(v.ID)-5:])
 	readingOut, err := signOdometerWork(tx, by, v)
@@ -133,7 +134,8 @@ func (s *Service) signWork(tx *submit.Tx, by authz.Principal, v *Visit, review *
 	if v.WorkID, err = v.signStep(tx, by, WorkStep, "visit.work_recorded", entry); err != nil {
 		return err
 	}
-	// Steps are named by content, because the lines may have changed since a refused attempt.
+	// Name each step after its content rather than its position, because the lines may have changed since a refused
+	// attempt.
 	occurrences := map[[sha256.Size]byte]int{}
 	for _, entry := range v.componentEntries() {
 		digest := sha256.Sum256(entry.Body.Bytes())
@@ -151,7 +153,8 @@ func (s *Service) signWork(tx *submit.Tx, by authz.Principal, v *Visit, review *
 	return s.closeEarlierVisits(tx, by, v)
 }
 
-// signOnce skips a step that the log accepted at an earlier attempt to close the order. It returns the leaf hash.
+// signOnce signs the record for a step and returns its leaf hash. It skips signing if the log accepted that step
+// during an earlier attempt to close the order.
 func (v *Visit) signOnce(tx *submit.Tx, by authz.Principal, step, action string, entry submit.Entry) (string, error) {
 	if v.stepRecord(step) == nil {
 		if _, err := v.signStep(tx, by, step, action, entry); err != nil {

@@ -18,7 +18,7 @@ func ParseEdit(values url.Values) Edit {
 		return ""
 	}
 	edit := Edit{ID: field("id"), Editor: field("editor"), RemoveFile: field("drop"), Acknowledged: values["seen"]}
-	edit.Revision, _ = strconv.ParseInt(field("revision"), 10, 64) // an invalid revision is outdated
+	edit.Revision, _ = strconv.ParseInt(field("revision"), 10, 64) // an invalid revision counts as outdated
 	edit.Input = Input{
 		VIN: field("vin"), Mileage: field("km"), Unit: field("unit"), Order: field("order"),
 		Contact: Contact{Plate: field("plate"), Name: field("customer"), Phone: field("phone")},

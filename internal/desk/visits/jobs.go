@@ -18,7 +18,7 @@ import (
 // Kinds of job. The key of each is a visit's ID.
 const (
 	progressJob = "visit.progress" // publishes a change that a client made
-	remedyJob   = "visit.remedy"   // closes the recalls that a closed order carried out
+	remedyJob   = "visit.remedy"   // marks recalls as remedied once the repair order is closed
 	recheckJob  = "visit.recheck"  // compares an offline check-in with the log
 )
 
@@ -67,7 +67,8 @@ func (s *Service) settledHistory(ctx context.Context, id string) (*readmodel.His
 	return history, err
 }
 
-// recheck flags an order for the reception if the vehicle is stolen or the reading contradicts its history.
+// recheck flags an order for reception staff if the vehicle is stolen or the reading contradicts the vehicle's
+// history.
 func (s *Service) recheck(ctx context.Context, id string) error {
 	history, err := s.settledHistory(ctx, id)
 	if history == nil {
@@ -80,7 +81,8 @@ func (s *Service) recheck(ctx context.Context, id string) error {
 		}
 		v.Flagged = history.Stolen() || history.Contradicts(v.ReadingLeaf())
 		if v.Reading() != nil {
-			// During the outage, the desk may not have known that the log accepts progress records.
+			// Publish the progress now, in case the outage prevented the desk from learning that the log accepts
+			// progress records.
 			if err := publishProgress(tx, authz.Principal{Account: v.Account, Role: authz.Workshop}, v); err != nil {
 				return err
 			}

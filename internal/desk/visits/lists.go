@@ -49,7 +49,7 @@ func (s *Service) InWorkshop(
 	return store.Read(ctx, s.DB, func(tx *store.Tx) (store.Page[Row], error) { return store.List(tx, scanRow, query) })
 }
 
-// Drafts returns a page of the unsaved visits in the user's care, newest first.
+// Drafts returns a page of the draft visits for which the user is responsible (see drafts.InCareOf), newest first.
 func (s *Service) Drafts(ctx context.Context, by authz.Principal, after string) (store.Page[*Visit], error) {
 	inCare, args := drafts.InCareOf(by)
 	condition := `state = 'draft' AND stage = '' AND ` + inCare

@@ -10,7 +10,7 @@ import (
 	"github.com/milepost-log/milepost/verify/judge"
 )
 
-// requiredConfirmations returns the warnings without which the log refuses a value.
+// requiredConfirmations returns the warnings that a reading must list as confirmed for the log to accept its value.
 func requiredConfirmations(value int64) []string {
 	if value <= 1 || value == 999_999 {
 		return []string{judge.WarnSentinel}
@@ -18,8 +18,8 @@ func requiredConfirmations(value int64) []string {
 	return nil
 }
 
-// compareWithLast returns the code of the warning that a reading deserves after the last one, or "". It stands in for
-// the log's check during an outage, and uses the default limit on the distance per day.
+// compareWithLast compares a reading with the previous reading and returns a warning code, or "". It replaces the
+// log's check during an outage, and uses the default limit on the distance per day.
 func compareWithLast(last readmodel.Reading, value int64, unit string, now time.Time) string {
 	km := (value*judge.Length(unit) - last.Value*judge.Length(last.Unit)) / judge.Length("KMT")
 	days := max(0, int64(now.Sub(last.At).Hours())/24) + 1
@@ -34,8 +34,8 @@ func compareWithLast(last readmodel.Reading, value int64, unit string, now time.
 	return ""
 }
 
-// likelyMileage returns the lowest plausible value that a doubled key or two swapped digits would turn into the typed
-// one, or 0.
+// likelyMileage guesses the intended mileage, assuming that the user typed a digit twice or swapped two digits. It
+// returns the lowest plausible candidate, or 0 if there is none.
 func likelyMileage(last readmodel.Reading, typed int64, unit string, now time.Time) (likely int64) {
 	withoutRepeats := func(n int64) string { return string(slices.Compact(strconv.AppendInt(nil, n, 10))) }
 	for _, c := range typo.Candidates(typed, unit) {

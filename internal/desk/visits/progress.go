@@ -54,7 +54,7 @@ func (v *Visit) Stages() []Stage {
 // Progress is the stage and expected date of a repair order.
 type Progress struct {
 	Stage    Stage
-	Expected string // YYYY-MM-DD: the appointment while booked, otherwise when the vehicle should be ready; optional
+	Expected string // optional YYYY-MM-DD: the appointment date while booked, then the expected completion date
 }
 
 // SetProgress changes an order's progress, provided that it is still as the user saw it. Invalid input gives
@@ -103,7 +103,7 @@ func (s *Service) notify(tx *store.Tx, v *Visit) error {
 	for _, hook := range s.OnProgress {
 		current, err := Find(tx, v.ID)
 		if err != nil || current.Progress != v.Progress {
-			return err // an earlier hook made a further change, of which every hook has been told
+			return err // an earlier hook changed the progress again, and all hooks have already seen that change
 		}
 		if err := hook(tx, current); err != nil {
 			return err
@@ -123,7 +123,7 @@ const (
 func (s *Service) commit(ctx context.Context, id string, write func(*submit.Tx) error) error {
 	var rules *client.GovernanceAnswer
 	if !s.Log.Offline() {
-		// After a failure, the stored setting applies.
+		// If the request fails, use the stored setting.
 		rules, _ = logclient.Call(ctx, s.Log,
 			func(ctx context.Context, node *client.Client) (*client.GovernanceAnswer, error) {
 				return node.Governance(ctx, false)
@@ -169,7 +169,7 @@ func publishProgress(tx *submit.Tx, by authz.Principal, v *Visit) error {
 	return err
 }
 
-// progressBody omits the descriptions of the work, which nobody has reviewed yet.
+// progressBody builds the body of a progress record. It omits the work descriptions, which nobody has reviewed yet.
 func (v *Visit) progressBody(known []string) jcs.Value {
 	body := jcs.Make(text("order", v.ID), text("state", string(v.Stage)))
 	body = withText(body, "reading_in", v.ReadingLeaf())

@@ -39,9 +39,9 @@ type Review struct {
 	now   time.Time
 }
 
-// Warning is a doubt that the user must see once before a reading is signed.
+// Warning is a possible mistake that must be shown to the user before a reading is signed.
 type Warning struct {
-	Code    string // recorded as confirmed in the reading
+	Code    string // warning code, which the signed reading lists as confirmed
 	Field   string // "vin" or "km"
 	Message i18n.Message
 	Token   string // acknowledges the warning for this vehicle and mileage only
@@ -55,7 +55,7 @@ func (r *Review) blocks(acknowledged []string) bool {
 		slices.ContainsFunc(r.Warnings, func(w Warning) bool { return !slices.Contains(acknowledged, w.Token) })
 }
 
-// forBooking requires the day of the appointment instead of a mileage.
+// forBooking adapts the review to a booking, which requires an appointment date instead of a mileage.
 func (r *Review) forBooking() {
 	delete(r.Errors, "km")
 	r.Warnings = nil
@@ -105,7 +105,8 @@ func (s *Service) LookUp(ctx context.Context, by authz.Principal, v *Visit) (*Re
 	if v.Vehicle == "" {
 		return r, nil
 	}
-	// A known outage skips the nodes' timeouts. The read model keeps polling and notices when it ends.
+	// Do not contact the nodes during a known outage, to avoid waiting for timeouts. The read model keeps polling
+	// and detects the end of the outage.
 	if !r.Offline {
 		switch history, err := s.Model.History(ctx, v.Vehicle); {
 		case logclient.IsUnavailable(err):
@@ -199,7 +200,7 @@ func (r *Review) addWarning(from client.Warning, vehicle string, value int64, un
 	}
 	switch w.Code {
 	case "first_record":
-		w.Field, r.FirstVisit = "vin", false // the warning is more specific
+		w.Field, r.FirstVisit = "vin", false // this warning replaces the less specific first-visit notice
 	case "check_digit":
 		w.Field = "vin"
 	case judge.WarnDrop, judge.WarnRate, judge.WarnRateImpossible, "jump":

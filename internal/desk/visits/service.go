@@ -40,7 +40,8 @@ var errFinished = i18n.NewError("desk_conflict", i18n.M("visit.finished"))
 
 var errNoWorkshop = i18n.NewError("forbidden", i18n.M("repair.no_workshop"))
 
-// Available reports whether the host may record workshop visits. If its kind is unknown, the log decides later.
+// Available reports whether the host may record workshop visits. If the host's member kind is not known yet, visits
+// are allowed and the log checks them on submission.
 func (s *Service) Available(ctx context.Context) bool {
 	kinds := s.Log.Host(ctx).Kinds
 	return len(kinds) == 0 || slices.Contains(kinds, "DLR")

@@ -30,12 +30,13 @@ func scan(row store.Row) (*Visit, error) {
 // defaultStages applies to migrated visits, which have no stage.
 var defaultStages = map[State]Stage{Open: Diagnosing, Closed: Collected}
 
-// Put inserts or replaces a visit's row without any checks. Outside this package it serves migrations.
+// Put inserts or replaces a visit's row without any checks. It is exported for migrations.
 func Put(tx *store.Tx, v *Visit) error {
 	v.Stage = cmp.Or(v.Stage, defaultStages[v.State])
 	input := v.Input
 	if v.WorkID != 0 {
-		// The stored lines now match the record's by position, and their prices are in the amounts table.
+		// Drop empty lines, so that each stored line has the same index as in the signed record. The prices are now
+		// in the amounts table.
 		input.Lines = input.FilledLines()
 		for i := range input.Lines {
 			input.Lines[i].Price = ""

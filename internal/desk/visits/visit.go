@@ -18,7 +18,7 @@ type State string
 const (
 	Draft  State = "draft"  // the vehicle is not checked in
 	Open   State = "open"   // the reading is signed and the order is editable
-	Closed State = "closed" // the work is signed, or the vehicle left without any
+	Closed State = "closed" // the work is signed, or the vehicle left without any work
 )
 
 // MaxLines is the number of work lines that a visit can have.
@@ -44,18 +44,18 @@ type Input struct {
 
 	Details
 	Operations []string `json:"operations,omitempty"` // completed operations of the service plan, sorted
-	Currency   string   `json:"currency,omitempty"`   // applies to prices that name none; set by the service
+	Currency   string   `json:"currency,omitempty"`   // default currency for prices; set by the service
 }
 
 // Details holds the optional fields of a repair order, as typed.
 type Details struct {
-	Day   string `json:"day,omitempty"`   // the first expected date
-	Notes string `json:"notes,omitempty"` // never reach the log
-	Rate  string `json:"rate,omitempty"`  // price of an hour; empty once the work is signed
-	VAT   string `json:"vat,omitempty"`   // percent
+	Day   string `json:"day,omitempty"`   // initial value of Progress.Expected
+	Notes string `json:"notes,omitempty"` // internal notes, never sent to the log
+	Rate  string `json:"rate,omitempty"`  // hourly labour rate; empty once the work is signed
+	VAT   string `json:"vat,omitempty"`   // VAT rate in per cent
 
 	OdometerWork  string `json:"odometer_work,omitempty"`  // one of OdometerWork
-	OdometerAfter string `json:"odometer_after,omitempty"` // the reading after that work
+	OdometerAfter string `json:"odometer_after,omitempty"` // the reading after the odometer work
 	NextDay       string `json:"next_day,omitempty"`       // when the next service is due
 	NextMileage   string `json:"next_mileage,omitempty"`
 }
@@ -76,15 +76,15 @@ func (c Contact) Values() []string {
 type Line struct {
 	Work     string `json:"work,omitempty"`
 	Part     string `json:"part,omitempty"`
-	Price    string `json:"price,omitempty"` // as typed or, once signed, with labour and in the form "312.40 EUR"
+	Price    string `json:"price,omitempty"` // as typed; after signing, includes labour and has the form "312.40 EUR"
 	Pay      string `json:"pay,omitempty"`   // one of Payers
 	Campaign string `json:"campaign,omitempty"`
 
 	Hours       string `json:"hours,omitempty"`
-	Operation   string `json:"operation,omitempty"` // the manufacturer's code
-	Origin      string `json:"origin,omitempty"`    // of the parts; one of PartOrigins, or empty
+	Operation   string `json:"operation,omitempty"` // the manufacturer's operation code
+	Origin      string `json:"origin,omitempty"`    // origin of the parts: one of PartOrigins, or empty
 	ControlUnit string `json:"control_unit,omitempty"`
-	Version     string `json:"version,omitempty"` // of the software installed on ControlUnit
+	Version     string `json:"version,omitempty"` // software version installed on ControlUnit
 
 	PriceErased bool `json:"-"`
 }
@@ -129,7 +129,7 @@ func (in Input) HasOperation(code string) bool {
 		slices.ContainsFunc(in.Lines, func(line Line) bool { return line.Operation == code })
 }
 
-// needsWork reports whether the input has entries that reach the log only together with a line of work.
+// needsWork reports whether the input has details that cannot be submitted without at least one work line.
 func (in Input) needsWork() bool {
 	return len(in.Operations) > 0 || in.OdometerWork+in.OdometerAfter+in.NextDay+in.NextMileage != ""
 }
@@ -148,7 +148,7 @@ type Visit struct {
 	ID        string
 	Revision  int64
 	State     State
-	Account   int64 // the user who last changed the draft or signed
+	Account   int64 // the user who last edited or signed the visit
 	CreatedAt time.Time
 	SplitFrom string // ID of the visit with which this draft's input conflicted; usually empty
 
@@ -165,7 +165,7 @@ type Visit struct {
 
 	ReadingID, WorkID int64 // IDs of the signed records; 0 until signed
 
-	// Lists leave the following fields empty.
+	// The following fields are empty when the visit is loaded as part of a list.
 	Outcome     submit.Outcome
 	Attachments []attachments.Attachment
 	EnteredBy   string // name of Account; empty if the account is closed
@@ -176,7 +176,7 @@ type Visit struct {
 // Path returns the URL path of the visit's page.
 func (v *Visit) Path() string { return "/visit/" + v.ID }
 
-// Title names the vehicle as well as possible.
+// Title returns the vehicle's make and model, or its VIN if they are unknown.
 func (v *Visit) Title() string { return cmp.Or(v.VehicleName, v.Vehicle, v.VIN) }
 
 // Reading returns the signed odometer reading, or nil if there is none or the log refused it.

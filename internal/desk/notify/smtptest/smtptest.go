@@ -23,7 +23,7 @@ import (
 type Message struct {
 	To     string
 	Header mail.Header
-	Body   string // decoded
+	Body   string // message text, with its transfer encoding removed
 }
 
 // Link returns the first URL in the body.
@@ -31,9 +31,9 @@ func (m Message) Link() string { return regexp.MustCompile(`http\S+`).FindString
 
 // Server is a running mail server.
 type Server struct {
-	Config *notify.SMTP // sends to this server
+	Config *notify.SMTP // configuration for sending mail to this server
 
-	RefuseWith atomic.Int64 // status with which recipients are refused; 0 accepts them
+	RefuseWith atomic.Int64 // SMTP status code for rejecting recipients; 0 accepts them
 	Refusals   atomic.Int64
 
 	mu       sync.Mutex

@@ -21,7 +21,7 @@ import (
 
 // ClientPages serves the pages on which staff admit owners and companies to the portal.
 type ClientPages struct {
-	Auth        *auth.Service // the portal's
+	Auth        *auth.Service // manages the portal's accounts
 	Clients     *clients.Service
 	Vehicles    *vehicles.Service
 	Attachments *attachments.Service
@@ -116,7 +116,7 @@ func (p ClientPages) renderClient(r *ui.Request, errs form.Errors) (err error) {
 	return r.Render(ui.FormStatus(errs), page, view)
 }
 
-// admissionForms suggests the customer's address and latest vehicles.
+// admissionForms returns the admission forms, prefilled with the customer's address and latest vehicles.
 func (p ClientPages) admissionForms(r *ui.Request, customer clients.Client, errs form.Errors) ([]form.View, error) {
 	registered, err := p.Vehicles.OfCustomer(r.Context(), r.Principal, customer.ID, "")
 	var vins []string
@@ -193,7 +193,8 @@ func (p ClientPages) decline(r *ui.Request) error {
 	return r.Redirect("/clients")
 }
 
-// document displays a photo. Anything else is downloaded, because it comes from a stranger.
+// document serves an application's file. Photos are displayed inline; other files are sent as downloads, because the
+// uploader is not trusted.
 func (p ClientPages) document(r *ui.Request) error {
 	file, err := p.Clients.Document(r.Context(), r.Principal, applicationID(r), int(parseID(r.PathValue("number"))))
 	if err != nil {

@@ -64,7 +64,7 @@ func (p *Pages) Routes() []ui.Route {
 	)
 }
 
-// parseID returns 0, which no row has, for anything but a number.
+// parseID parses a row ID. For invalid text it returns 0, which matches no row.
 func parseID(text string) int64 {
 	id, err := strconv.ParseInt(text, 10, 64)
 	if err != nil {

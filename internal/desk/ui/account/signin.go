@@ -25,7 +25,8 @@ func (p *Pages) showSignIn(r *ui.Request) error {
 	case r.Session == nil:
 		return p.renderSignIn(r, http.StatusOK, i18n.Message{})
 	case r.FormValue("ended") != "":
-		// A tab came here because its own timer ran out. Redirecting it back would count as activity.
+		// This tab's idle timer expired, but the session is still valid. Do not redirect back automatically, because
+		// that request would extend the session.
 		return renderContinue(r, continueView{Next: next})
 	default:
 		return r.Redirect(next)

@@ -38,6 +38,7 @@ func (p *Pages) finishSSO(r *ui.Request) error {
 		return err
 	}
 	ui.SessionCookie.Set(r, token)
-	// A redirect would still count as coming from the provider, and the browser would withhold the Strict cookie.
+	// Render a page instead of redirecting. The browser would treat a redirect as part of the provider's cross-site
+	// navigation, and would omit the SameSite=Strict session cookie.
 	return renderContinue(r, continueView{Next: next, Automatic: true})
 }

@@ -18,7 +18,7 @@ import (
 
 // TeamPages serves the page on which a client's portal accounts are managed.
 type TeamPages struct {
-	Auth    *auth.Service // the portal's
+	Auth    *auth.Service // manages the portal's accounts
 	Clients *clients.Service
 }
 
@@ -45,7 +45,7 @@ func clientID(r *ui.Request) int64 {
 type teamView struct {
 	auth.Overview
 	Client                     clients.Client
-	Access                     map[int64]form.View // by account; only for a company
+	Access                     map[int64]form.View // access forms, keyed by account number; only for a company
 	Invite                     form.View
 	UserPager, InvitationPager ui.Pager
 }
@@ -108,7 +108,8 @@ func (p TeamPages) render(r *ui.Request, errs form.Errors) (err error) {
 	return r.Render(ui.FormStatus(errs), ui.Page{Template: "team", Title: i18n.M("team.title"), URL: r.URL.Path}, view)
 }
 
-// change performs the action in the field "do", which is a verb and, except for an invitation, an ID: "reset-12".
+// change performs the action named in the "do" field. The value is a verb and an ID, such as "reset-12". A new
+// invitation has no ID.
 func (p TeamPages) change(r *ui.Request) (err error) {
 	ctx, admin := r.Context(), p.Auth.ForClient(r.Principal, clientID(r))
 	var invitation clients.Invitation

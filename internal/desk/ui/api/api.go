@@ -127,7 +127,7 @@ func decodeJSON[T any](data []byte) (value T, err error) {
 	return value, nil
 }
 
-// Routes returns the API's routes. They are public only in that they need no session.
+// Routes returns the API's routes. They are declared public because they use bearer tokens instead of sessions.
 func (a API) Routes() []ui.Route {
 	endpoints := a.endpoints()
 	routes := []ui.Route{
@@ -153,7 +153,7 @@ func (a API) serve(r *ui.Request, e endpoint) (err error) {
 	if r.Principal, err = a.Tokens.Authenticate(r.Context(), secret, e.scope); err != nil {
 		return err
 	}
-	// A misspelt or misplaced "test" must not place a real order.
+	// Check the query strictly, so that a misspelt or misplaced "test" parameter cannot result in a real order.
 	query, err := url.ParseQuery(r.URL.RawQuery)
 	if err != nil {
 		return fault.New("request_form", "", "the URL's query is malformed")

@@ -34,7 +34,7 @@ func postedParty(posted url.Values) ubl.Party {
 	}}
 }
 
-// hundredths parses an amount or percentage. It returns -1, which every service rejects, for invalid text.
+// hundredths parses an amount or percentage. For invalid text it returns -1, which every service rejects.
 func hundredths(text, currency string) int64 {
 	amount, ok := money.ParseTyped(text, currency)
 	if !ok || amount.Currency != currency {
@@ -120,7 +120,8 @@ func (p Pages) paymentSpec(r *ui.Request, owed money.Amount) form.Spec {
 	}}
 }
 
-// recordPayment completes a payment that names its invoice or customer with the posted form.
+// recordPayment fills in a payment from the posted form and records it. The caller sets the payment's invoice or
+// customer.
 func (p Pages) recordPayment(r *ui.Request, payment billing.Payment) error {
 	posted := r.PostForm
 	payment.Amount, payment.Date, payment.Reference = posted.Get("amount"), posted.Get("date"), posted.Get("reference")

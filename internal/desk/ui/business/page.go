@@ -51,7 +51,7 @@ func post(page formPage) ui.Handler {
 	}
 }
 
-// present prepares a form, with the user's input if it is the form that was refused.
+// present prepares a form for display. If this form was just rejected, it includes the user's input.
 func (p Pages) present(r *ui.Request, spec form.Spec, errs form.Errors) form.View {
 	view := form.View{Spec: spec, ID: drafts.NewID(p.Now()), Action: r.URL.EscapedPath()}
 	if r.PostFormValue("do") == spec.Name {
@@ -60,14 +60,15 @@ func (p Pages) present(r *ui.Request, spec form.Spec, errs form.Errors) form.Vie
 	return view
 }
 
-// refused reports whether a form must be shown again, even if a colleague has made it unnecessary in the meantime.
+// refused reports whether the named form was just posted and rejected. Such a form must be shown again, even if a
+// colleague's change has since made it unnecessary.
 func refused(r *ui.Request, name string) bool { return r.PostFormValue("do") == name }
 
 func pageAt(r *ui.Request, template, section string, title i18n.Message) ui.Page {
 	return ui.Page{Template: template, Section: section, Title: title, URL: r.URL.RequestURI()}
 }
 
-// wholeNumber parses an ID, revision or quantity. It returns -1, which every service rejects, for invalid text.
+// wholeNumber parses an ID, revision or quantity. For invalid text it returns -1, which every service rejects.
 func wholeNumber(text string) int64 {
 	n, err := strconv.ParseInt(strings.TrimSpace(text), 10, 64)
 	if err != nil {

@@ -99,7 +99,7 @@ func (p Pages) ticketStatus(ticket helpdesk.Ticket) ui.Cell {
 	return ui.Cell{Tone: "good", Text: i18n.M("ticket." + string(ticket.State))}
 }
 
-// messageSpec is the form that replies to a ticket, or opens one that has no ID yet.
+// messageSpec returns the form for replying to a ticket. If the ticket has no ID yet, the form opens a new ticket.
 func messageSpec(ticket helpdesk.Ticket) form.Spec {
 	priority := form.Field{
 		Name: "priority", Kind: form.Select, Label: i18n.M("ticket.priority"), Value: string(ticket.Priority),

@@ -11,7 +11,7 @@ import (
 	"github.com/milepost-log/milepost/internal/export"
 )
 
-// cell is a value as a page displays it and, unless it is text, as a spreadsheet stores it.
+// cell holds a value's display text. For values other than text, it also holds the value to export to a spreadsheet.
 type cell struct {
 	ui.Cell
 	typed export.Cell

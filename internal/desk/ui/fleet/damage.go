@@ -60,8 +60,8 @@ func (p Pages) reportDamage(r *ui.Request) error {
 type damageView struct {
 	damage.Detail
 	Reason    i18n.Message
-	CaseURL   string     // for staff, once there is a claim
-	ClaimForm *form.View // for staff, until then
+	CaseURL   string     // link to the claim, if one exists; staff only
+	ClaimForm *form.View // form for starting a claim, if none exists; staff only
 	Forms     []form.View
 }
 

@@ -24,7 +24,7 @@ const previewRows = 5
 
 var errPeriod = i18n.NewError("field", i18n.M("fleet.period.invalid"))
 
-// parseFilter defaults to the twelve months that end today.
+// parseFilter reads the report's filters from the request. The period defaults to the twelve months ending today.
 func (p Pages) parseFilter(r *ui.Request) (fleets.Filter, error) {
 	parse := func(name string, fallback time.Time) (time.Time, error) {
 		return time.ParseInLocation(time.DateOnly, cmp.Or(r.FormValue(name), fallback.Format(time.DateOnly)), r.Printer.Zone)
@@ -88,7 +88,7 @@ type section struct {
 	Table  ui.Table
 }
 
-// Link returns the address of the first page of a path, with the current filters and one further parameter.
+// Link returns a URL for the first page at path, with the current filters and one additional query parameter.
 func (v reportView) Link(path, name, value string) string {
 	query := maps.Clone(v.query)
 	query.Del("after")
@@ -151,7 +151,8 @@ func (l layout) filters() form.View {
 	}}}
 }
 
-// exportReport defaults to XLSX. A CSV file holds the requested table, or else the lines of work.
+// exportReport sends the report as a file, by default XLSX. A CSV file holds only one table, by default the work
+// lines.
 func (p Pages) exportReport(r *ui.Request) error {
 	l, tables, err := p.loadReport(r, true)
 	if err != nil {

@@ -89,7 +89,7 @@ func afterPost(r *ui.Request, err error, target string, render formPage) error {
 	return r.Redirect(target)
 }
 
-// present gives a form a new ID, and the user's input if it is the one that was rejected.
+// present prepares a form for display, with a new ID. If this form was just rejected, it includes the user's input.
 func (p Pages) present(r *ui.Request, spec form.Spec, errs form.Errors) form.View {
 	view := form.View{Spec: spec, ID: drafts.NewID(p.Now())}
 	if errs != nil && r.PostFormValue("do") == spec.Name {

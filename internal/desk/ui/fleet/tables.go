@@ -24,7 +24,7 @@ type layout struct {
 	behind     bool // the read model lags
 }
 
-// workTable lists every line. It is too long for the overview and for PDF files.
+// workTable names the table of all work lines. That table is too long for the overview and for PDF files.
 const workTable = "work"
 
 func (l layout) tables() []table {
@@ -172,7 +172,7 @@ func (l layout) costCells(costs fleets.Costs) []cell {
 	return cells
 }
 
-// rateCells gives the cost per 1,000 km, which two decimal places express precisely enough.
+// rateCells returns the cost per 1,000 km. At that scale, two decimal places are precise enough.
 func (l layout) rateCells(totals *fleets.Totals) []cell {
 	var rates fleets.Costs
 	for _, sum := range totals.Cost {

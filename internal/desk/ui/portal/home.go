@@ -65,7 +65,7 @@ func (p HomePages) home(r *ui.Request) error {
 }
 
 func (p HomePages) markRead(r *ui.Request) error {
-	upTo, _ := strconv.ParseInt(r.PostFormValue("upto"), 10, 64) // anything else marks nothing
+	upTo, _ := strconv.ParseInt(r.PostFormValue("upto"), 10, 64) // an invalid value marks nothing as read
 	if err := p.Notify.MarkRead(r.Context(), r.Principal, upTo); err != nil {
 		return err
 	}

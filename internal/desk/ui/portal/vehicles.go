@@ -58,7 +58,7 @@ type ownedVehicleView struct {
 }
 
 func (p VehiclePages) card(r *ui.Request, vin string) (err error) {
-	costOver, _ := strconv.ParseInt(r.FormValue("cost"), 10, 32) // anything else means no filter
+	costOver, _ := strconv.ParseInt(r.FormValue("cost"), 10, 32) // an invalid value disables the filter
 	view := ownedVehicleView{
 		Path: vehicles.Path(vin), Sent: r.FormValue("sent") != "",
 		CanRequest:  r.Principal.Can(authz.RequestService) && r.HostIs("DLR"),
@@ -96,13 +96,14 @@ func (p VehiclePages) share(r *ui.Request, vin string) error {
 
 type requestOpener func(ctx context.Context, by authz.Principal, vin string) (selfservice.Request, error)
 
-// serveRequest shows a request's form, and sends it when it is posted. Only a dealer's portal has these forms.
+// serveRequest returns a handler that shows and submits the form for an owner's request. Only a dealer's portal has
+// these forms.
 func (p VehiclePages) serveRequest(open requestOpener) ui.Handler {
 	return withVIN(func(r *ui.Request, vin string) error {
 		if !r.HostIs("DLR") {
 			return ui.ErrNotFound
 		}
-		posted, err := r.ReadForm() // first, so that a slow upload cannot outlast the check of ownership
+		posted, err := r.ReadForm() // read before checking ownership, which could end during a slow upload
 		if err != nil {
 			return err
 		}

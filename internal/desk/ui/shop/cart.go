@@ -120,7 +120,8 @@ func (p Pages) postCart(r *ui.Request, in input) error {
 	return errUnknownForm
 }
 
-// checkout shows a test order first. Its form posts the same fields again, with the total that the user saw.
+// checkout first shows a test order as a preview. The preview's form then posts the same fields again, with the
+// total that the user saw.
 func (p Pages) checkout(r *ui.Request, in input) error {
 	draft := orders.Draft{Test: !in.Values.Has("total"), Terms: orders.Terms{
 		Method: orders.Method(in.text("method")), Address: in.text("address"), Warehouse: in.text("warehouse"),

@@ -126,7 +126,8 @@ func lineQuantityField(index int, number, vin string, quantity int64) form.Field
 	}
 }
 
-// input is a posted form. A malformed number reads as -1, which the services reject with the permitted range.
+// input is a posted form. A malformed number is read as -1, so the service rejects it and states the permitted
+// range.
 type input struct{ form.Submission }
 
 func (in input) text(name string) string  { return strings.TrimSpace(in.Values.Get(name)) }
@@ -153,7 +154,7 @@ func (in input) numbers(name string) (all []int64) {
 }
 
 func (in input) hundredths(name, currency string) int64 {
-	currency = cmp.Or(currency, "EUR") // without one, any currency serves to parse the number
+	currency = cmp.Or(currency, "EUR") // if no currency is set, any will do for parsing the number
 	amount, ok := money.ParseTyped(strings.TrimSuffix(in.text(name), "%"), currency)
 	if !ok || amount.Currency != currency {
 		return -1

@@ -90,7 +90,7 @@ type view struct {
 	Sections []section
 }
 
-// section is part of a page. All fields are optional, and a form with a title is folded.
+// section is part of a page. All fields are optional. A form with a title is shown collapsed.
 type section struct {
 	Title, Text i18n.Message
 	Table       ui.Table
@@ -166,8 +166,9 @@ func post(build screen, act func(*ui.Request, input) error) ui.Handler {
 	}
 }
 
-// restore copies input into the posted form, and reports whether a field shows an error. Hidden fields retain their
-// fresh values, as do the quantities of a stale page, whose lines may have changed.
+// restore copies the user's input back into the posted form, and reports whether any field shows an error. It does
+// not restore hidden fields. If the page was stale it does not restore quantities either, because the lines may have
+// changed.
 func (v *view) restore(in input, errs form.Errors, stale bool) (shown bool) {
 	for _, s := range v.Sections {
 		for _, f := range s.Forms {

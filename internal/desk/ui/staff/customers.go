@@ -127,7 +127,7 @@ func (p CustomerPages) renderCustomer(r *ui.Request, errs form.Errors) error {
 	if r.Principal.Can(authz.EraseCustomers) {
 		view.Forms = append(view.Forms, editForm(r, path+"/erase", eraseSpec, errs))
 	}
-	// The title omits the name, which would outlive an erasure in the browser's history.
+	// Omit the customer's name from the title, because the browser's history would retain it after an erasure.
 	page := ui.Page{Template: "customer", Title: i18n.M("customer.title"), Section: "customers", URL: path}
 	return r.Render(ui.FormStatus(errs), page, view)
 }

@@ -89,7 +89,7 @@ type importView struct {
 	Statuses []importplan.Status
 	Rows     ui.Table
 
-	Accepted, Pending, Refused int // records
+	Accepted, Pending, Refused int // number of records in each state
 }
 
 var importPage = ui.Page{Template: "import", Title: i18n.M("import.title"), Section: "record"}
@@ -156,7 +156,7 @@ func previewView(r *ui.Request, preview *imports.Preview) importView {
 			filter = append(filter, status)
 		}
 	}
-	line, _ := strconv.Atoi(r.FormValue("after")) // Anything else starts at the top.
+	line, _ := strconv.Atoi(r.FormValue("after")) // An invalid cursor selects the first page.
 	next := ""
 	for entry := range preview.Entries(line, filter...) {
 		if len(view.Rows.Rows) == store.PageSize {

@@ -17,9 +17,9 @@ var Templates embed.FS
 var (
 	dealers       = []string{"DLR"}
 	makers        = []string{"MFR"}
-	sellers       = []string{"DLR", "MFR"} // those that sell parts or repairs
+	sellers       = []string{"DLR", "MFR"} // members that sell parts or repairs
 	auditors      = []string{"AUD"}
-	customerKinds = []string{"DLR", "PTI", "INS", "FIN", "FLT"} // those that deal with vehicle owners
+	customerKinds = []string{"DLR", "PTI", "INS", "FIN", "FLT"} // members that deal with vehicle owners
 )
 
 // Menu is the main menu of the staff site.

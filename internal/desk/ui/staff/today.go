@@ -47,7 +47,7 @@ type todayView struct {
 
 	VisitDrafts, FormDrafts, Pending, Refused workList
 
-	DamageReports        int // awaiting a response
+	DamageReports        int // number of damage reports that await a response
 	Uploads, FailedJobs  int
 	CanCheckIn, CanRetry bool
 }
@@ -71,7 +71,7 @@ type workItem struct {
 	URL     string // empty if the user cannot open the item
 
 	Discard  string // URL that discards the item, if the user may do that
-	Revision int64  // of a visit
+	Revision int64  // the visit's revision, if the item is a visit
 }
 
 // Form names the item's form, unless it is a visit or a case.

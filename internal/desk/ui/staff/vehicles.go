@@ -17,7 +17,7 @@ import (
 	"github.com/milepost-log/milepost/internal/desk/vehicles"
 )
 
-// reportPolicy lets the evidence report use its own style sheet, and nothing else.
+// reportPolicy is the evidence report's Content Security Policy. It allows only the report's own style sheet.
 const reportPolicy = "default-src 'none'; style-src 'unsafe-inline'; base-uri 'none'; form-action 'none'; " +
 	"frame-ancestors 'none'"
 
@@ -73,9 +73,9 @@ func newPagedList[T any](r *ui.Request, param string, page store.Page[T]) pagedL
 type searchView struct {
 	Query      string
 	Vehicles   ui.Table
-	OnlyFilled bool // the order omits vehicles without a plate or customer
+	OnlyFilled bool // the current sort order omits vehicles without a plate or customer
 	Customers  pagedList[customers.Customer]
-	InvalidVIN bool // the query has the length of a VIN
+	InvalidVIN bool // the query has the length of a VIN but is not a valid VIN
 	Behind     bool
 	CanCheckIn bool
 }
@@ -99,7 +99,7 @@ func (p VehiclePages) search(r *ui.Request) error {
 			return err
 		}
 	}
-	// The index comes first, because a name or an order number can happen to be a valid VIN.
+	// Prefer search results to treating the query as a VIN, because a name or order number can also be a valid VIN.
 	matches := len(found.Items) + len(people.Items)
 	if query != "" && r.FormValue("after")+r.FormValue("customers") == "" {
 		switch vin, err := authz.VehicleID(query); {
@@ -144,7 +144,7 @@ func (p VehiclePages) renderCard(r *ui.Request, vin string, shareErrors form.Err
 		CanRecord:    r.Principal.Can(authz.RecordReadings),
 		CanRegister:  r.Principal.Can(authz.EditCustomers),
 	}
-	costOver, _ := strconv.ParseInt(r.FormValue("cost"), 10, 32) // anything else means no filter
+	costOver, _ := strconv.ParseInt(r.FormValue("cost"), 10, 32) // an invalid value disables the filter
 	card, cardErr := p.Vehicles.Card(r.Context(), r.Principal, vin, r.Printer.Language, vehicles.Filter{
 		Kind: r.FormValue("kind"), Author: r.FormValue("who"), Year: r.FormValue("year"),
 		CostOver: costOver, After: r.FormValue("after"),
@@ -232,7 +232,8 @@ func (p VehiclePages) report(r *ui.Request, vin string) error {
 	return r.Send(http.StatusOK, "text/html; charset=utf-8", report)
 }
 
-// document displays photos and letters. Any other type is only the author's claim, so the file is downloaded.
+// document serves an attachment. Photos and letters are displayed inline. Other files are sent as downloads, because
+// the media type declared by the author cannot be trusted.
 func (p VehiclePages) document(r *ui.Request, vin string) error {
 	index, err := strconv.Atoi(r.PathValue("number"))
 	if err != nil {

@@ -10,7 +10,7 @@ import (
 
 func showsCustomers(r *ui.Request) bool { return r.Principal.Can(authz.ViewCustomers) }
 
-// vehicleColumns names the columns of vehicleCells, followed by others.
+// vehicleColumns returns the column names for vehicleCells, followed by the names in more.
 func vehicleColumns(r *ui.Request, more ...string) []string {
 	if !showsCustomers(r) {
 		return append([]string{"vehicle"}, more...)

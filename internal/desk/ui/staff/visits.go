@@ -45,7 +45,7 @@ func (p *VisitPages) Routes() []ui.Route {
 func editURL(v *visits.Visit) string { return v.Path() + "?go=on" }
 
 func (p *VisitPages) begin(r *ui.Request) (err error) {
-	if id := r.FormValue("like"); id != "" { // the released address for correcting a refused visit
+	if id := r.FormValue("like"); id != "" { // earlier releases use this URL to correct a refused visit
 		v, err := p.Visits.Get(r.Context(), r.Principal, id)
 		if err != nil {
 			return err
@@ -70,7 +70,7 @@ func (p *VisitPages) show(r *ui.Request) error {
 	return p.renderSaved(r, v, nil)
 }
 
-// readEdit parses the form and applies the button that was pressed, if it adds a line.
+// readEdit parses the form. If the user pressed a button that adds a line, it adds that line.
 func readEdit(r *ui.Request) visits.Edit {
 	edit := visits.ParseEdit(r.PostForm)
 	if campaign := r.PostForm.Get("recall"); campaign != "" {
@@ -139,7 +139,7 @@ func (p *VisitPages) correct(r *ui.Request) error {
 	return p.showResult(r, p.Visits.CorrectMileage(r.Context(), r.Principal, r.PathValue("id"), r.PostFormValue("km")))
 }
 
-// showResult returns to the order's page after one of its forms, with any errors in the input.
+// showResult displays the order's page after one of its forms has been posted, with any validation errors.
 func (p *VisitPages) showResult(r *ui.Request, failure error) error {
 	problems, invalid := errors.AsType[form.Errors](failure)
 	if failure != nil && !invalid {

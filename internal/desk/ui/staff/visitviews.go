@@ -42,7 +42,7 @@ type visitFormView struct {
 // Ticked reports whether an operation of the service plan is selected.
 func (v visitFormView) Ticked(operation string) bool { return slices.Contains(v.Operations, operation) }
 
-// Suggestion returns the text for the mileage field that applies a warning's suggestion.
+// Suggestion returns a warning's suggested mileage, formatted for the mileage field.
 func (v visitFormView) Suggestion(warning visits.Warning) string {
 	if warning.SuggestedUnit == v.Unit {
 		return strconv.FormatInt(warning.SuggestedValue, 10)
@@ -142,7 +142,7 @@ type savedVisitView struct {
 	ProgressForm form.View
 	Pending      bool
 	Refusal      *i18n.Error // nil unless the log refused a record
-	SentFiles    int         // files that a pending or accepted record refers to, unless erased
+	SentFiles    int         // number of unerased files attached to pending or accepted records
 
 	CanInvoice   bool
 	CanOpenCases bool
