@@ -87,7 +87,7 @@ func TestCapsAreDocumented(t *testing.T) {
 		"an integer in JSON":              power("±(2^%d−1)", jcs.MaxInt),
 		"nesting of a proof file's JSON":  num(fileDepth(t)),
 
-		"attachments, refs, personal of a record":                                                num(lists) + " each",
+		"entries in a record's attachments, refs and personal fields":                            num(lists) + " each",
 		"governors; nodes of a genesis; record, admin and TLS keys of a member in its admission": num(founders) + " each",
 		"log index, tree size, timestamp of a cosignature":                                       power("2^%d−1", MaxIndex),
 		"JSON values of a proof file":                                                            num(maxFileValues) + ", which follows from its histories, entries and bridges",

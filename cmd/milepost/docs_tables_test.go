@@ -180,7 +180,7 @@ func TestCapTables(t *testing.T) {
 		{"bytes of a checkpoint with its signatures", verify.MaxCheckpoint},
 		{"signature lines of a checkpoint", verify.MaxCheckpointSigs},
 		{"bytes of a policy file", verify.MaxPolicy},
-		{"lines of a policy file that say something", verify.MaxPolicyLines},
+		{"lines of a policy file, without comments and blank lines", verify.MaxPolicyLines},
 		{"hashes of a tlog-proof", verify.MaxProofHashes},
 		{"bytes of a tlog-proof", verify.MaxTLogProof},
 		{"steps of an index proof", verify.MaxMPTSteps},
