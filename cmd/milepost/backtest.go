@@ -1,7 +1,6 @@
 package main
 
 import (
-	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -70,7 +69,7 @@ func readDataset[T any](c *cli.Context, index int, parse func(io.Reader) (T, err
 	}
 	defer file.Close()
 	if data, err = parse(file); err != nil {
-		return data, fault.New(cmp.Or(fault.Code(err), "file"), path, err.Error()).WithHint(fault.Hint(err))
+		return data, fault.New(fault.Code(err), path, err.Error()).WithHint(fault.Hint(err))
 	}
 	return data, nil
 }

@@ -81,7 +81,7 @@ func (w *world) notifyProgress(vin string) {
 	d := w.desks[garage]
 	w.check(d.Reminders.CheckDue(w.ctx)) // first, so that the repair is the newest notification
 	w.check(d.DB.Update(w.ctx, func(tx *store.Tx) error {
-		page, err := visits.Orders(tx, vin, time.Time{}, "")
+		page, err := visits.Orders(tx, vin, time.Time{}, 0, "")
 		for _, order := range page.Items {
 			err = errors.Join(err, d.SelfService.NotifyProgress(tx, order))
 		}
