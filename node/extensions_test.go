@@ -72,7 +72,7 @@ func TestExtensionTypes(t *testing.T) {
 
 	for _, def := range extensions {
 		draft := h.Draft(vin)
-		draft.Type, draft.Body = def.Name, nodetest.JSONBody(t, def.Example)
+		draft.Type, draft.Body = def.Name, nodetest.JSONBody(t, "%s", def.Example)
 		if draft.Body.Has("reading_in") {
 			draft.Body = draft.Body.With("reading_in", jcs.Text(verify.Hex(verify.LeafHash(reading))))
 		}

@@ -83,7 +83,7 @@ func TestClaimInABrowser(t *testing.T) {
 	b.visit(p.support, "/cases", "Warranty claims (1)")
 	b.Inspect("cases")
 	b.Do(chromedp.EmulateViewport(390, 800)) // on a phone, each line of a case has the full width
-	b.Wait(`[...document.querySelectorAll(".case b, .case .checks small")].filter((e) => e.clientWidth > 300).length > 3`)
+	b.Wait(`[...document.querySelectorAll("a.case ~ small")].filter((e) => e.clientWidth > 300).length > 3`)
 	b.Click(`a.case`)
 	b.See("Decide the claim for 398.90")
 	b.Inspect("claim-decision")
@@ -178,7 +178,7 @@ func TestOverdueAppeal(t *testing.T) {
 	p.log.Advance(12 * 24 * time.Hour)
 	arbitrator.SignIn()
 	p.clerk.SignIn()
-	arbitrator.WaitFor("/", "Overdue (1) Decide the warranty appeal")
+	arbitrator.WaitFor("/", "Overdue (1) Next step Vehicle State Due Decide the warranty appeal")
 	p.clerk.Get(claim).Shows("Overdue since:", "(Support) or an independent arbitrator.")
 
 	t.Run("in the reader's time zone", func(t *testing.T) {

@@ -57,8 +57,9 @@ func TestMetricsDuringAnOutage(t *testing.T) {
 		return tx.Exec(`INSERT INTO jobs (kind, key, created_at, failed) VALUES ('test', '', ?, 1)`, tx.Now())
 	})
 	ada.Get("/status").Shows("No records can be written.", "Records to send 1", "Failed jobs 1")
+	// An offline check-in queues two jobs: one submits the reading, and one compares it with the log.
 	metrics := scrape("ready 1", "log_up 0",
-		`jobs{state="queued"} 1`, `jobs{state="failed"} 1`, `records{state="pending"} 1`)
+		`jobs{state="queued"} 2`, `jobs{state="failed"} 1`, `records{state="pending"} 1`)
 
 	names := regexp.MustCompile(`milepost_desk_\w+`)
 	for _, name := range names.FindAllString(readRepositoryFile(t, "packaging/prometheus/desk-rules.yml"), -1) {

@@ -31,6 +31,7 @@ func TestRemindersAreSentOnce(t *testing.T) {
 	log.Enter(desktest.Manufacturer, "recall.affects/1", vin, fmt.Sprintf(`{"case":%q}`, recall))
 	log.Enter("inspection.example/leeds", "inspection.result/1", vin, fmt.Sprintf(
 		`{"expires":%q,"passed":true,"reading_ref":%q,"test_no":"T-1"}`, g.day(20), log.Reading(desktest.Lyon, vin, 80_000, 0)))
+	log.Advance(time.Second) // reads are logged in whole seconds, and an owner sees only those after the assignment
 	_, err := log.As(desktest.Manufacturer).Proof(t.Context(), record.VehicleSubject(vin))
 	desktest.Must(t, err)
 	owner.WaitFor("/cars/"+vin, "Example Motors (example) last read")
