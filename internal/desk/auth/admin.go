@@ -255,7 +255,7 @@ func checkAdministratorsRemain(tx *store.Tx, leaving User) error {
 }
 
 func countAdministrators(tx *store.Tx, client int64) (int, error) {
-	return store.Value[int](tx, `SELECT count(*) FROM accounts
+	return store.Value[int](tx, `SELECT count(*) FROM accounts INDEXED BY accounts_by_role
 		WHERE closed = 0 AND client = ? AND role IN (?, ?) AND key_revoked = 0`,
 		client, authz.Administrator, authz.ClientAdministrator)
 }

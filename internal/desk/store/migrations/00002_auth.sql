@@ -20,7 +20,7 @@ CREATE TABLE accounts (
 CREATE UNIQUE INDEX accounts_by_email ON accounts (email, (client <> 0));
 CREATE INDEX accounts_closed ON accounts (id) WHERE closed = 1;
 CREATE INDEX accounts_open ON accounts (client, id) WHERE closed = 0;
-CREATE INDEX accounts_by_role ON accounts (role);
+CREATE INDEX accounts_by_role ON accounts (role, client);
 
 CREATE TABLE passwords (
     account     INTEGER PRIMARY KEY REFERENCES accounts,
