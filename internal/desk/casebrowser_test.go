@@ -93,7 +93,7 @@ func TestClaimInABrowser(t *testing.T) {
 	waitForTask(p.clerk, "/", "Accept the decision or appeal")
 	b.visit(p.clerk, claim, "working days after")
 	b.send("appeal", "We appeal against this decision.", "why", "It was done in Turin.", "file:examination", evidencePDF)
-	p.support.WaitFor("/cases", "Waiting for others (1) Decide the warranty appeal") // nobody decides twice
+	p.support.WaitFor("/cases", "Waiting for others (1) Next step Vehicle State Due Decide the warranty appeal") // nobody decides twice
 	waitForTask(second, "/", "Decide the warranty appeal")
 	b.visit(second, claim, "Your next step")
 	b.send("decide", "Next step: Report the finished repair", "outcome", "granted", "reasons", "The invoice proves it.")
