@@ -157,7 +157,7 @@ func (l *readLogger) submit(ctx context.Context, batch []pendingRead) (finished 
 	}
 	notes := make([][]byte, len(due))
 	for i := range due {
-		if notes[i], err = l.sign(&due[i]); err != nil {
+		if notes[i], err = l.sign(due[i]); err != nil {
 			return finished, err
 		}
 	}
@@ -183,7 +183,10 @@ func (l *readLogger) submit(ctx context.Context, batch []pendingRead) (finished 
 }
 
 // sign creates the access.read record. Deriving its ID from the member, vehicle and day prevents duplicates.
-func (l *readLogger) sign(r *pendingRead) ([]byte, error) {
+func (l *readLogger) sign(r pendingRead) ([]byte, error) {
+	if now := l.srv.Now().UTC(); r.At.After(now) {
+		r.At = now // the clock was ahead at the time of the read, and the log refuses future events
+	}
 	h := sha256.Sum256([]byte("milepost/access-read-id@v1\n" + r.key()))
 	day := r.At.Truncate(24 * time.Hour)
 	text, err := record.Draft{

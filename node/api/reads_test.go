@@ -5,6 +5,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -113,6 +114,28 @@ func TestReadsWaitForTheLog(t *testing.T) {
 	c.WaitReady()
 	c.Eventually("the read on the log", func() bool { return slices.Equal(c.Readers("leeds", car), []string{nodetest.Auditor + " audit"}) })
 	c.Eventually("the file gone", func() bool { _, err := os.Stat(path); return os.IsNotExist(err) })
+}
+
+// A read made while a node's clock was ahead is logged as soon as the clock is corrected.
+func TestReadIsLoggedAfterAClockCorrection(t *testing.T) {
+	t.Parallel()
+	var ahead atomic.Int64
+	c := nodetest.Start(t, func(id string, cfg *node.Config) {
+		cfg.ReadLogInterval = 20 * time.Millisecond
+		if id == "mutual" { // an observer, which never sets the log's time
+			cfg.Now = func() time.Time { return time.Now().Add(time.Duration(ahead.Load())) }
+		}
+	})
+	car := nodetest.NewVIN()
+	c.Ack("lyon", c.Reading(car, 50_000))
+	c.WaitAgreed()
+	ahead.Store(int64(time.Hour))
+	_, err := c.As("mutual", nodetest.Auditor).Get(t.Context(), client.HistoryPath(record.VehicleSubject(car)))
+	nodetest.Must(t, err)
+	ahead.Store(0)
+	c.Eventually("the read on the log", func() bool {
+		return slices.Equal(c.Readers("leeds", car), []string{nodetest.Auditor + " audit"})
+	})
 }
 
 // hasPendingReads reports whether a node has reads that are not on the log yet.
