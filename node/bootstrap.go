@@ -2,23 +2,25 @@ package node
 
 import (
 	"context"
+	"slices"
 	"time"
 
 	"github.com/hashicorp/raft"
 
 	"github.com/milepost-log/milepost/certs/durable"
 	"github.com/milepost-log/milepost/node/api"
+	"github.com/milepost-log/milepost/record"
 )
 
 // firstConfiguration returns the initial Raft configuration, or nil for a joining node. The configuration must be
-// identical on all initial nodes. It lists the nodes in the genesis record, and cluster.toml specifies which of them
+// identical on all initial nodes. It lists the nodes in the genesis file, and cluster.toml specifies which of them
 // vote.
 func (n *Node) firstConfiguration() *raft.Configuration {
 	if n.registry.Joining() {
 		return nil
 	}
 	founding := map[string]bool{}
-	for _, g := range n.founding.Genesis.Body.Get("nodes").List {
+	for _, g := range n.founding.Nodes() {
 		founding[g.Get("id").Str] = true
 	}
 	var c raft.Configuration
@@ -46,8 +48,9 @@ func (n *Node) bootstrapLog(ctx context.Context) {
 		if len(missing) == 0 {
 			return
 		}
-		if missing[0].Type == "log.genesis/1" {
-			missing = missing[:1] // the other records are invalid until the genesis is committed
+		// Governance records are proposed alone, because each is valid only after its predecessor is committed.
+		if i := slices.IndexFunc(missing, func(r *record.Record) bool { return r.Subjects[0] == record.Governance }); i >= 0 {
+			missing = missing[:max(i, 1)]
 		}
 		if n.Leads() {
 			// Resubmitting is harmless, and the next iteration checks the result.

@@ -123,8 +123,12 @@ func (n *Node) Founded() bool {
 		return false
 	}
 	defer view.Release()
+	expected := map[string]int{} // number of bootstrap records in each history
 	for _, r := range n.founding.Records {
-		if all, err := view.History(r.Subjects[0]); err != nil || len(all) == 0 {
+		expected[r.Subjects[0]]++
+	}
+	for subject, count := range expected {
+		if all, err := view.History(subject); err != nil || len(all) < count {
 			return false
 		}
 	}

@@ -345,7 +345,7 @@ func (s *setup) clusterText() string {
 // make creates the node's files. It preserves existing keys, so an interrupted setup can be repeated.
 func (s *setup) make() error {
 	registered := false
-	for _, g := range s.founding.Genesis.Body.Get("nodes").List {
+	for _, g := range s.founding.Nodes() {
 		registered = registered || g.Get("id").Str == s.entry.ID
 	}
 	text := s.clusterText()
@@ -379,7 +379,8 @@ func (s *setup) make() error {
 	if err := os.MkdirAll(cl.Path(), 0o700); err != nil {
 		return fault.New("file", cl.Path(), "cannot create the directory").Because(files.Bare(err))
 	}
-	for path, data := range map[string][]byte{cl.FoundingPath(): s.data, cl.PolicyPath(): []byte(verify.PolicyText(s.founding.Genesis))} {
+	policy := []byte(verify.PolicyText(s.founding.PolicyRecord()))
+	for path, data := range map[string][]byte{cl.FoundingPath(): s.data, cl.PolicyPath(): policy} {
 		if _, err := os.Stat(path); err == nil {
 			continue
 		}

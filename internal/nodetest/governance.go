@@ -121,8 +121,8 @@ type Board struct {
 func NewBoard(c *Harness) *Board {
 	f, err := cluster.ReadFounding(c.Cluster.Cluster.FoundingPath())
 	Must(c.T, err)
-	b := &Board{Harness: c, prev: hex.EncodeToString(f.Genesis.Hash[:]), Registered: map[string]jcs.Value{}}
-	for _, n := range f.Genesis.Body.Get("nodes").List {
+	b := &Board{Harness: c, prev: hex.EncodeToString(f.PolicyRecord().Hash[:]), Registered: map[string]jcs.Value{}}
+	for _, n := range f.Nodes() {
 		b.Registered[n.Get("id").Str] = n
 	}
 	return b

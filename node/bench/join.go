@@ -111,7 +111,7 @@ func registration(c *cluster.Cluster) ([]byte, error) {
 	}
 	body := q.Body()
 	var logs, cosigners []string
-	for _, n := range append(founding.Genesis.Body.Get("nodes").List, body) {
+	for _, n := range append(founding.Nodes(), body) {
 		logs, cosigners = append(logs, n.Get("log_key").Str), append(cosigners, n.Get("cosigner_key").Str)
 	}
 	policy := strings.Split(strings.TrimSuffix(verify.NewPolicy(logs, cosigners...), "\n"), "\n")
@@ -136,7 +136,7 @@ func registration(c *cluster.Cluster) ([]byte, error) {
 	text, err := record.Draft{
 		Author: governors[0], Origin: q.Origin, ID: id, Type: "node.added/1", Subjects: []string{record.Governance},
 		Captured: now, EventTime: now, Precision: "second",
-		Body: body.With("policy", jcs.Texts(policy)).With("prev", jcs.Text(verify.Hex(founding.Genesis.Hash))),
+		Body: body.With("policy", jcs.Texts(policy)).With("prev", jcs.Text(verify.Hex(founding.PolicyRecord().Hash))),
 	}.Text()
 	if err != nil {
 		return nil, err

@@ -76,7 +76,7 @@ func (c *Cluster) ClientAs(id string, identity *certs.TLSIdentity) (*client.Clie
 		if err != nil {
 			return nil, err
 		}
-		for _, n := range founding.Genesis.Body.Get("nodes").List {
+		for _, n := range founding.Nodes() {
 			if n.Get("id").Str == id {
 				pin = n.Get("tls_key").Str
 			}

@@ -17,6 +17,7 @@ import (
 	"github.com/milepost-log/milepost/certs/fault"
 	"github.com/milepost-log/milepost/certs/files"
 	"github.com/milepost-log/milepost/certs/keyfile"
+	"github.com/milepost-log/milepost/internal/capacity"
 	"github.com/milepost-log/milepost/node/client"
 	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/record/jcs"
@@ -26,11 +27,12 @@ import (
 // Limits for a genesis file.
 const (
 	maxFounding = 8 << 20 // bytes
-	maxFounders = 512     // records, which must fit in one batch
+	maxFounders = 511     // members, whose admissions must fit in one batch
 )
 
-// Founding is the contents of the genesis file that every node starts from: the genesis record and the admissions of
-// the initial members. The file has the format of a bulk submission.
+// Founding is the contents of the genesis file that every node starts from: the genesis record, the admissions of
+// the initial members and the registrations of any nodes that the genesis record has no space for.
+// The file has the format of a bulk submission.
 type Founding struct {
 	Origin  string
 	Genesis *record.Record
@@ -86,7 +88,7 @@ func ParseFounding(data []byte) (*Founding, error) {
 	if err != nil {
 		return nil, err
 	}
-	if len(notes) == 0 || len(notes) > maxFounders {
+	if len(notes) == 0 || len(notes) > maxFounders+capacity.MaxInitialNodes {
 		return nil, fault.New("founding", "", "the genesis file has no records, or too many")
 	}
 	digest := sha256.Sum256(data)
@@ -102,9 +104,13 @@ func ParseFounding(data []byte) (*Founding, error) {
 		if i == 0 {
 			f.Origin, f.Genesis = r.Origin, r
 			auth = verify.NewAuthority(r.Origin)
-			if verify.PredecessorOf(r) != nil && len(notes) == 1 {
+			if verify.PredecessorOf(r) != nil {
 				// A recovery genesis can be fully validated only with the predecessor log's leaves.
-				return f, verify.CheckGenesis(r, certs.VerifyEd25519)
+				if err := verify.CheckGenesis(r, certs.VerifyEd25519); err != nil {
+					return nil, err
+				}
+				auth.Apply(r, verify.Place{Time: r.Captured.UnixMilli()})
+				continue
 			}
 		}
 		if checked {
@@ -134,6 +140,9 @@ func (f *Founding) bytes() []byte {
 // bootstrapped. Founders on separate machines use NewFounding, Genesis and Founded instead.
 func Found(c *Cluster, now time.Time) (*Founding, error) {
 	if err := c.Unfounded(); err != nil {
+		return nil, err
+	}
+	if err := capacity.CheckBootstrap(len(c.Governs.Names), len(c.Members), len(c.Nodes), maxFounders); err != nil {
 		return nil, err
 	}
 	key := func(holder, use, name string) (*keyfile.Key, error) {
@@ -172,24 +181,33 @@ func Found(c *Cluster, now time.Time) (*Founding, error) {
 	if err != nil {
 		return nil, err
 	}
+	signers := map[string]certs.Signer{}
 	for _, g := range c.Governs.Names {
 		k, err := key(g, keyfile.UseGovernor, g)
 		if err != nil {
 			return nil, err
 		}
-		s, err := k.Signer()
+		if signers[g], err = k.Signer(); err != nil {
+			return nil, err
+		}
+	}
+	for next := p.Records[0]; ; p.Records = append(p.Records, next) {
+		for _, name := range next.Missing() {
+			if _, err := p.Sign(signers[name]); err != nil {
+				return nil, err
+			}
+		}
+		f, err := Founded(p)
 		if err != nil {
 			return nil, err
 		}
-		if _, err := p.Sign(s); err != nil {
+		if next, err = f.NextNode(c, requests, now); err != nil {
 			return nil, err
 		}
+		if next == nil {
+			return f, f.Write(c)
+		}
 	}
-	f, err := Founded(p)
-	if err != nil {
-		return nil, err
-	}
-	return f, f.Write(c)
 }
 
 // Unfounded checks that the cluster can be bootstrapped: it has no genesis file, and no node has a wildcard address.
@@ -222,7 +240,7 @@ func Founded(p *record.Proposal) (*Founding, error) {
 // Write creates the genesis file and trust policy without overwriting existing files. It is safe to repeat after an
 // interruption.
 func (f *Founding) Write(c *Cluster) error {
-	if err := writeNew(c.PolicyPath(), []byte(verify.PolicyText(f.Genesis))); err != nil {
+	if err := writeNew(c.PolicyPath(), []byte(verify.PolicyText(f.PolicyRecord()))); err != nil {
 		return err
 	}
 	return writeNew(c.FoundingPath(), f.bytes())

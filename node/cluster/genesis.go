@@ -4,11 +4,9 @@ import (
 	"bytes"
 	"crypto/rand"
 	"encoding/base64"
-	"errors"
 	"fmt"
 	"maps"
 	"slices"
-	"sort"
 	"strings"
 	"time"
 
@@ -16,7 +14,6 @@ import (
 	"github.com/milepost-log/milepost/certs/keyfile"
 	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/record/jcs"
-	"github.com/milepost-log/milepost/verify"
 	"github.com/milepost-log/milepost/verify/cases"
 	"github.com/milepost-log/milepost/verify/judge"
 )
@@ -105,13 +102,10 @@ func (n *NodeConfig) Details() jcs.Value {
 
 // Genesis drafts a log's first records: the genesis and one admission per member. All governors must sign the
 // genesis, whereas an admission needs only the threshold number of signatures. Every member and node in the cluster
-// file must have a matching request.
+// file must have a matching request. If the genesis has no space for all nodes, [Founding.NextNode] drafts the
+// remaining registrations.
 func Genesis(c *Cluster, founding jcs.Value, requests []*Request, now time.Time) (*record.Proposal, error) {
-	founders := map[string]string{}
-	for _, v := range founding.Get("governors").List {
-		founders[v.Get("name").Str] = v.Get("key").Str
-	}
-	g := newGenesis(c, founding, requests, founders, now)
+	g := newGenesis(c, founding, requests, governorKeys(founding), now)
 	first, err := g.genesis(founding)
 	if err != nil {
 		return nil, err
@@ -187,42 +181,55 @@ func (g *genesis) differs(q *Request, field, more string) error {
 		WithHint("create the request again from the cluster file that all founders share")
 }
 
+// genesis drafts a genesis record that lists as many nodes as it has space for.
 func (g *genesis) genesis(founding jcs.Value) (*record.Proposed, error) {
-	nodes := append([]NodeConfig(nil), g.c.Nodes...)
-	sort.Slice(nodes, func(i, j int) bool { return nodes[i].ID < nodes[j].ID })
-	var list, pops []jcs.Value
-	var logs, cosigners []string
-	for _, n := range nodes {
-		q, err := g.request(AskNode, n.ID, n.Details())
-		if err != nil {
-			return nil, err
-		}
-		if len(q.Keys) != len(requestUses[AskNode]) {
-			return nil, g.differs(q, "keys", ": a new node needs a log key, a cosigner key and a TLS key")
-		}
-		v := jcs.Make(append(q.Details.Obj, jcs.Field{Name: "id", Value: jcs.Text(n.ID)})...)
-		for _, k := range q.Keys {
-			v, pops = v.With(k.Use+"_key", jcs.Text(k.Public)), append(pops, k.Proof())
-		}
-		logs = append(logs, v.Get("log_key").Str)
-		cosigners = append(cosigners, v.Get("cosigner_key").Str)
-		list = append(list, v)
+	nodes, err := g.registrations(nil)
+	if err != nil {
+		return nil, err
 	}
-	policy := strings.Split(strings.TrimSuffix(verify.NewPolicy(logs, cosigners...), "\n"), "\n")
-	body := jcs.Make(
-		jcs.Field{Name: "feature_level", Value: jcs.Number(1)}, jcs.Field{Name: "founding", Value: founding},
-		jcs.Field{Name: "nodes", Value: jcs.Array(list...)}, jcs.Field{Name: "policy", Value: jcs.Texts(policy)},
-		jcs.Field{Name: "pop", Value: jcs.Array(pops...)}, jcs.Field{Name: "rules", Value: g.rules()})
+	if len(nodes) == 0 {
+		return nil, missingRequest("any node")
+	}
+	// The last registration is the largest. Check its size before the governors sign anything.
+	last := len(nodes) - 1
+	if _, err := g.addition(nodes[:last], nodes[last:], [32]byte{}); err != nil {
+		return nil, err
+	}
+	body := jcs.Make(jcs.Field{Name: "feature_level", Value: jcs.Number(1)},
+		jcs.Field{Name: "founding", Value: founding}, jcs.Field{Name: "rules", Value: g.rules()})
 	if g.extend != nil {
 		body = g.extend(body)
 	}
-	p, err := g.propose("log.genesis/1", record.Governance, body, len(g.names))
-	var large *fault.Error
-	if errors.As(err, &large) && large.Code == "too_large" {
-		// Each node's keys and proofs of possession add 7,500 bytes to the record.
-		large.Hint = "begin with fewer nodes, at most six, and let the others join with `milepost cluster add`"
+	// The seed of a recovered log must be in the genesis record itself.
+	if i := slices.IndexFunc(nodes, func(n jcs.Value) bool { return n.Get("id").Str == body.Get("seed").Str }); i > 0 {
+		nodes[0], nodes[i] = nodes[i], nodes[0]
 	}
-	return p, err
+	for count := len(nodes); ; count-- {
+		p, err := g.propose("log.genesis/1", record.Governance, g.withNodes(body, nodes[:count], nodes[count:]), len(g.names))
+		if fault.Code(err) != "too_large" || count == 1 {
+			return p, err
+		}
+	}
+}
+
+// withNodes adds the listed nodes, their proofs of possession and their policy to the body of a genesis record.
+func (g *genesis) withNodes(body jcs.Value, listed, pending []jcs.Value) jcs.Value {
+	var nodes, proofs []jcs.Value
+	for _, n := range sortedByID(listed) {
+		fields := slices.DeleteFunc(slices.Clone(n.Obj), func(f jcs.Field) bool { return f.Name == "pop" })
+		nodes, proofs = append(nodes, jcs.Make(fields...)), append(proofs, n.Get("pop").List...)
+	}
+	return body.With("nodes", jcs.Array(nodes...)).With("pop", jcs.Array(proofs...)).
+		With("policy", g.policy(listed, pending))
+}
+
+// governorKeys maps the name of each initial governor to the governor's key.
+func governorKeys(founding jcs.Value) map[string]string {
+	keys := map[string]string{}
+	for _, v := range founding.Get("governors").List {
+		keys[v.Get("name").Str] = v.Get("key").Str
+	}
+	return keys
 }
 
 // rules returns version 1 of the rules, which enables every known record type with its default permissions.

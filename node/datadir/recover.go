@@ -186,7 +186,7 @@ func (r *recovery) begin() (err error) {
 		return err
 	}
 	var c raft.Configuration
-	for _, g := range r.founding.Genesis.Body.Get("nodes").List {
+	for _, g := range r.founding.Nodes() {
 		id := g.Get("id").Str
 		s := raft.Server{Suffrage: raft.Nonvoter, ID: raft.ServerID(id), Address: raft.ServerAddress(g.Get("address").Str)}
 		if id == r.opt.ID {
@@ -241,16 +241,18 @@ func (r *recovery) replay(ctx context.Context) (rep *RecoverReport, err error) {
 	}
 	// Record in the ledger that these entries are committed.
 	r.ledger.NoteApplied(end)
-	genesis := &fsm.Batch{Time: r.opt.Now.UnixMilli(), Notes: [][]byte{r.founding.Genesis.Note}}
-	if err := errors.Join(r.store(genesis.Encode()), r.flush()); err != nil {
-		return nil, err
-	}
-	refused = nil
-	if err := Replay(r.ledger, r.last, r.last, take); err != nil {
-		return nil, err
-	}
-	if !st.Auth.Arrived() {
-		return nil, fmt.Errorf("the genesis is not valid after the predecessor's records: %w", refused)
+	for _, rec := range r.founding.Records {
+		batch := &fsm.Batch{Time: r.opt.Now.UnixMilli(), Notes: [][]byte{rec.Note}}
+		if err := errors.Join(r.store(batch.Encode()), r.flush()); err != nil {
+			return nil, err
+		}
+		refused = nil
+		if err := Replay(r.ledger, r.last, r.last, take); err != nil {
+			return nil, err
+		}
+		if refused != nil || !st.Auth.Arrived() {
+			return nil, fmt.Errorf("the genesis is not valid after the predecessor's records: %w", refused)
+		}
 	}
 	h, err := heads.Open(r.dir)
 	if err != nil {

@@ -109,7 +109,7 @@ func requireUnusedID(id string, m *Manifest, head *certs.Note, founding *cluster
 	if id == m.Node {
 		return sameNode(id, "this is the node's own backup, so it could contradict votes and cosignatures made since")
 	}
-	for _, g := range founding.Genesis.Body.Get("nodes").List {
+	for _, g := range founding.Nodes() {
 		if g.Get("id").Str == id {
 			return sameNode(id, "the node is listed in the genesis and may have voted or cosigned")
 		}

@@ -194,7 +194,16 @@ func (s *Survivor) Genesis(c *cluster.Cluster, founding jcs.Value, seed string, 
 	if err != nil {
 		return nil, err
 	}
-	return &record.Proposal{Records: []*record.Proposed{first}}, s.Check(first, now)
+	if err := s.Check(first, now); err != nil {
+		return nil, err
+	}
+	for _, n := range c.Nodes { // includes the nodes that the genesis has no space for
+		if previous := s.auth.Governance; previous.Nodes[n.ID] != nil || previous.Gone(n.ID) {
+			return nil, fault.New("node_exists", "node "+n.ID, "the previous log had a node with this ID").
+				WithHint("give every node of the new log an unused ID")
+		}
+	}
+	return &record.Proposal{Records: []*record.Proposed{first}}, nil
 }
 
 // extend adds the predecessor's details to the body of the genesis.

@@ -188,7 +188,7 @@ func (d *doctor) registered(use string) string {
 	if d.founding == nil {
 		return ""
 	}
-	for _, n := range d.founding.Genesis.Body.Get("nodes").List {
+	for _, n := range d.founding.Nodes() {
 		if n.Get("id").Str == d.id {
 			return n.Get(use + "_key").Str
 		}

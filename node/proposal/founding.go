@@ -16,6 +16,7 @@ import (
 
 	"github.com/milepost-log/milepost/certs/fault"
 	"github.com/milepost-log/milepost/certs/files"
+	"github.com/milepost-log/milepost/internal/capacity"
 	"github.com/milepost-log/milepost/node/cluster"
 	"github.com/milepost-log/milepost/node/datadir"
 	"github.com/milepost-log/milepost/record"
@@ -32,7 +33,7 @@ const (
 
 // Founded prints a summary of a completed bootstrap.
 func Founded(out io.Writer, cl *cluster.Cluster, f *cluster.Founding, config string) error {
-	p, err := verify.ParsePolicy([]byte(verify.PolicyText(f.Genesis)))
+	p, err := verify.ParsePolicy([]byte(verify.PolicyText(f.PolicyRecord())))
 	if err != nil {
 		return err
 	}
@@ -71,6 +72,14 @@ func (g *Gathering) Next() error {
 	if err := g.Cluster.Unfounded(); err != nil {
 		return err
 	}
+	members := len(g.Cluster.Members)
+	if g.After != nil {
+		members = 0 // a recovered log inherits its members
+	}
+	err := capacity.CheckBootstrap(len(g.Cluster.Governs.Names), members, len(g.Cluster.Nodes), record.MaxProposalRecords-1)
+	if err != nil {
+		return err
+	}
 	if info, err := os.Stat(g.Dir); err != nil || !info.IsDir() {
 		return fault.New("file", g.Dir, "there is no such directory").
 			WithHint("create the directory and put the founders' files in it")
@@ -82,7 +91,11 @@ func (g *Gathering) Next() error {
 	if err != nil || origin == "" {
 		return err
 	}
-	p, err := g.proposal(founding, origin)
+	paths, err := g.proposalPaths()
+	if err != nil {
+		return err
+	}
+	p, err := g.proposal(founding, origin, paths[""])
 	if err != nil || p == nil {
 		return err
 	}
@@ -100,8 +113,8 @@ func (g *Gathering) Next() error {
 			"Signers may use separate copies named *.proposal.", proposalFile)
 		return nil
 	}
-	f, err := cluster.Founded(p)
-	if err != nil {
+	f, err := g.registerRemaining(p, paths)
+	if err != nil || f == nil {
 		return err
 	}
 	if err := f.Write(g.Cluster); err != nil {
@@ -270,12 +283,7 @@ func (g *Gathering) parseFounding(data []byte) (founding jcs.Value, origin strin
 
 // proposal performs steps 2 and 3. It drafts the genesis once all requests have arrived, and later merges the
 // signatures from all copies.
-func (g *Gathering) proposal(founding jcs.Value, origin string) (*record.Proposal, error) {
-	paths, err := filepath.Glob(g.path("*.proposal"))
-	if err != nil {
-		return nil, err
-	}
-	sort.Strings(paths)
+func (g *Gathering) proposal(founding jcs.Value, origin string, paths []string) (*record.Proposal, error) {
 	if len(paths) > 0 {
 		p, err := ReadCopies(paths)
 		if err != nil {
@@ -313,6 +321,7 @@ func (g *Gathering) proposal(founding jcs.Value, origin string) (*record.Proposa
 		return nil, nil
 	}
 	var p *record.Proposal
+	var err error
 	if g.After != nil {
 		p, err = g.After.Genesis(g.Cluster, founding, g.Seed, g.requests, g.Now)
 	} else {

@@ -89,6 +89,9 @@ func (r *Rounds) round(ctx context.Context) bool {
 	}
 	start := time.Now()
 	policies, _ := r.cfg.Registry.RequiredPolicies(c.Size)
+	if r.cfg.Registry.Provisional(policies[len(policies)-1]) {
+		return false // the initial nodes are still being registered
+	}
 	var sigs []certs.Sig // log signatures, then cosignatures in order of arrival
 	for _, s := range r.cfg.Keys.LogSigners(policies) {
 		sig, err := s.Sign([]byte(c.Text()))

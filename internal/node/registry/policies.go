@@ -61,6 +61,10 @@ func (reg *Registry) RequiredPolicies(size uint64) (policies []*verify.Policy, u
 	return policies, unbridged
 }
 
+// Provisional reports whether a policy lists only some of the initial nodes. A checkpoint under such a policy would not
+// satisfy the trust policy that the founders publish.
+func (reg *Registry) Provisional(p *verify.Policy) bool { return reg.provisional[p.Text()] }
+
 // LogKeys returns the log keys of all current and past policies. The checkpoint that covers a key rotation is signed
 // with both the old and the new key.
 func (reg *Registry) LogKeys() (keys []certs.Verifier) {
@@ -81,8 +85,8 @@ func (reg *Registry) Policies() []heads.PolicyAt { return *reg.policies.Load() }
 
 // IsCosignerKey reports whether a public key is or was the cosigner key of a node.
 func (reg *Registry) IsCosignerKey(key string) (found bool) {
-	for _, node := range reg.cfg.Founding.Genesis.Body.Get("nodes").List {
-		if node.Get("cosigner_key").Str == key {
+	for _, node := range reg.initial {
+		if node.Cosigner.VKey == key {
 			return true
 		}
 	}

@@ -29,22 +29,49 @@ type Config struct {
 
 // Registry is a node's view of governance. It is safe for concurrent use.
 type Registry struct {
-	cfg      Config
-	policies atomic.Pointer[[]heads.PolicyAt] // every policy that has been in force, oldest first
-	proven   atomic.Pointer[provenNodes]
+	cfg         Config
+	initial     []*verify.Node                   // the nodes in the genesis file
+	provisional map[string]bool                  // texts of the policies that a later record of the genesis file replaces
+	policies    atomic.Pointer[[]heads.PolicyAt] // every policy that has been in force, oldest first
+	proven      atomic.Pointer[provenNodes]
 }
 
 // New returns a registry. Call LoadPolicies before using it.
-func New(cfg Config) *Registry { return &Registry{cfg: cfg} }
+func New(cfg Config) *Registry {
+	reg := &Registry{cfg: cfg, provisional: map[string]bool{}}
+	for _, n := range cfg.Founding.Nodes() {
+		key := func(field string) verify.Key { return verify.Key{VKey: n.Get(field).Str} }
+		reg.initial = append(reg.initial, &verify.Node{
+			ID: n.Get("id").Str, Member: n.Get("member").Str, Address: n.Get("address").Str,
+			TLS: key("tls_key"), Log: key("log_key"), Cosigner: key("cosigner_key"),
+		})
+	}
+	for _, r := range cfg.Founding.Records {
+		if text := verify.PolicyText(r); text != "" && r != cfg.Founding.PolicyRecord() {
+			reg.provisional[text] = true
+		}
+	}
+	return reg
+}
+
+// wasRegistered reports whether the log has ever registered a node with this ID.
+func wasRegistered(a *verify.Authority, id string) bool {
+	return a.Arrived() && (a.Governance.Nodes[id] != nil || a.Governance.Gone(id))
+}
 
 // Nodes returns a new map of the registered nodes by ID. The nodes come from the local tree, unless AcceptProof has
-// accepted a newer proof. If the tree is empty, they come from the genesis record.
+// accepted a newer proof. Initial nodes that are not in the tree yet come from the genesis file.
 func (reg *Registry) Nodes() map[string]*verify.Node {
 	if l := reg.provenAhead(); l != nil {
 		return maps.Clone(l.Nodes)
 	}
 	nodes := map[string]*verify.Node{}
 	reg.cfg.State.WithAuthority(func(a *verify.Authority) {
+		for _, v := range reg.initial {
+			if !wasRegistered(a, v.ID) {
+				nodes[v.ID] = v
+			}
+		}
 		if !a.Arrived() {
 			return // still replaying the predecessor log, whose nodes do not belong to this log
 		}
@@ -57,15 +84,6 @@ func (reg *Registry) Nodes() map[string]*verify.Node {
 			}
 		}
 	})
-	if len(nodes) == 0 {
-		for _, g := range reg.cfg.Founding.Genesis.Body.Get("nodes").List {
-			id := g.Get("id").Str
-			nodes[id] = &verify.Node{
-				ID: id, Member: g.Get("member").Str, Address: g.Get("address").Str, TLS: verify.Key{VKey: g.Get("tls_key").Str},
-				Log: verify.Key{VKey: g.Get("log_key").Str}, Cosigner: verify.Key{VKey: g.Get("cosigner_key").Str},
-			}
-		}
-	}
 	return nodes
 }
 
@@ -105,14 +123,14 @@ func (reg *Registry) RemovedAt() (index uint64, removed bool) {
 }
 
 // Joining reports whether this node must wait to be added instead of bootstrapping Raft. This is true of nodes that
-// are not in the genesis record. It is also true of every node of a recovered log, because datadir.Recover prepares
+// are not in the genesis file. It is also true of every node of a recovered log, because datadir.Recover prepares
 // that log's first node.
 func (reg *Registry) Joining() bool {
 	if reg.cfg.Predecessor != nil {
 		return true
 	}
-	for _, g := range reg.cfg.Founding.Genesis.Body.Get("nodes").List {
-		if g.Get("id").Str == reg.cfg.ID {
+	for _, v := range reg.initial {
+		if v.ID == reg.cfg.ID {
 			return false
 		}
 	}
@@ -147,7 +165,16 @@ func UnknownNode(id string) error {
 func (reg *Registry) MissingGenesisRecords() (missing []*record.Record) {
 	reg.cfg.State.WithAuthority(func(a *verify.Authority) {
 		for _, r := range reg.cfg.Founding.Records {
-			if r.Type == "log.genesis/1" && !a.Arrived() || r.Type != "log.genesis/1" && a.Members[r.Body.Get("name").Str] == nil {
+			var logged bool
+			switch r.Type {
+			case "log.genesis/1":
+				logged = a.Arrived()
+			case "node.added/1":
+				logged = wasRegistered(a, r.Body.Get("id").Str)
+			default:
+				logged = a.Members[r.Body.Get("name").Str] != nil
+			}
+			if !logged {
 				missing = append(missing, r)
 			}
 		}
