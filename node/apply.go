@@ -14,7 +14,8 @@ import (
 
 // observeState connects the state machine's callbacks to the components. All of them run on Raft's apply goroutine.
 func (n *Node) observeState(watchdog *disk.Watchdog) {
-	governanceChanged := false // set by Changed and consumed by the next call of Applied
+	// The callback Changed sets this flag, and the next call of the callback Applied clears it.
+	governanceChanged := false
 	n.state.Changed = func(subjects []string) {
 		governanceChanged = governanceChanged || slices.Contains(subjects, record.Governance)
 		for _, pin := range n.registry.DisabledPins() {
@@ -56,8 +57,8 @@ func (n *Node) onView(v *log.View, governanceChanged bool) {
 	n.exchange.TreeGrew()
 }
 
-// onSkipped is called for each ledger record that the state machine rejects. The leader validates records first, so
-// this usually means that a key was just revoked or that the leader is dishonest.
+// onSkipped is called for each ledger record that the state machine rejects. The leader validates records before
+// proposing them, so a rejection usually means that a key was just revoked or that the leader is dishonest.
 func (n *Node) onSkipped(index uint64, pos int, err error) {
 	n.metrics.Skipped.WithLabelValues(fault.Code(err)).Inc()
 	n.log.Warn("skipped invalid record in ledger", "entry", index, "position", pos, "err", err)
@@ -66,7 +67,8 @@ func (n *Node) onSkipped(index uint64, pos int, err error) {
 // rotateKeys reloads this node's keys after a governance change and switches to the new TLS key, if any.
 func (n *Node) rotateKeys() {
 	if n.NodesNow()[n.id] == nil {
-		return // this node was removed; the membership manager stops it once the removal is published
+		// This node was removed. The membership manager stops it once a published checkpoint covers the removal.
+		return
 	}
 	before := n.keys.Identity()
 	if err := n.keys.Reload(); err != nil {

@@ -87,7 +87,8 @@ func (n *Node) assembleServices(cfg Config, address string, watchdog *disk.Watch
 	clock := clockcheck.New(n.now, n.peers.QueryClocks, func(err error) {
 		n.log.Error("proposals suspended", "err", err)
 		if n.Leads() {
-			n.life.Run(n.raft.HandOver) // another node's clock may be correct
+			// Give up leadership, because another node's clock may be correct.
+			n.life.Run(n.raft.HandOver)
 		}
 	}, n.life.Go)
 	n.batcher = batch.New(func(p *fsm.Proposal) (*fsm.BatchResult, error) { return n.commit(p, clock) }, n.now)

@@ -16,8 +16,8 @@ func (n *Node) liveBackup() (*datadir.Source, error) {
 	if err := n.heads.View(func(h *heads.Head) error { b.Checkpoint = h.Note; return nil }); err != nil {
 		return nil, err
 	}
-	// Flush the journal, which the previous version cannot read. If the disk is nearly full, back up without
-	// flushing.
+	// Flush the tree's journal, because the previous version of milepost cannot read a journal. If the disk is
+	// nearly full, back up without flushing.
 	if n.disk.Err() == nil {
 		resume, err := n.state.Flush()
 		defer resume()

@@ -18,8 +18,10 @@ import (
 
 // BackupPlan configures automatic backups. An old backup is deleted only after a new one has been verified.
 type BackupPlan struct {
-	Dir   string        // backup directory; empty disables automatic backups
-	Every time.Duration // interval, counted from the newest backup in Dir so that a restart does not reset it
+	Dir string // backup directory; empty disables automatic backups
+	// Every is the interval between backups. It is counted from the newest backup in Dir, so a restart does not
+	// reset it.
+	Every time.Duration
 	Keep  int
 
 	Documents bool // include this node's documents
@@ -122,7 +124,7 @@ func (n *Node) checkBackupSpace(plan BackupPlan) error {
 		WithHint("free some space, keep fewer backups (--backup-keep), or use another disk")
 }
 
-// streamBackup calls take with the same stream that GET /v1/backup serves.
+// streamBackup passes the callback the same stream that GET /v1/backup serves.
 func (n *Node) streamBackup(take func(io.Reader) error) error {
 	if !n.backingUp.CompareAndSwap(false, true) {
 		return fault.New("backup_busy", "", "another backup of this node is in progress").WithHint("wait until it is done")
@@ -136,7 +138,8 @@ func (n *Node) streamBackup(take func(io.Reader) error) error {
 		return err
 	}
 	r, w := io.Pipe()
-	// The databases cannot close during a backup, so a hung backup disk must not block shutdown.
+	// Abort the backup when the node stops. The databases cannot be closed during a backup, so a hung backup disk
+	// would otherwise block the shutdown.
 	defer context.AfterFunc(n.life.Context(), func() { w.CloseWithError(api.ErrStopping) })()
 	read := make(chan struct{})
 	if !n.life.Go(func() {

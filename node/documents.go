@@ -23,8 +23,8 @@ import (
 // documentsDir is where a node stores documents, within its data directory.
 const documentsDir = "documents"
 
-// documentSpaceFactor multiplies the minimum free disk space for document uploads. As the disk fills, the node
-// therefore rejects documents before it rejects records.
+// A node accepts documents only while its free disk space is at least documentSpaceFactor times the configured
+// minimum. As the disk fills, the node therefore rejects documents before it rejects records.
 const documentSpaceFactor = 4
 
 func (n *Node) openDocuments(cfg Config) error {
@@ -61,7 +61,8 @@ func (n *Node) forgetDocuments() {
 	}
 }
 
-// documentWarnings reports missing copies, and rules that disable erasure or read logging.
+// documentWarnings returns warnings if copies of documents are missing, or if the log's rules do not enable erasure
+// or read logging.
 func (n *Node) documentWarnings() (warnings []client.ErrorBody) {
 	for _, err := range n.documents.Warnings() {
 		warnings = append(warnings, api.ErrorBody(err))
@@ -77,8 +78,8 @@ func (n *Node) documentWarnings() (warnings []client.ErrorBody) {
 	return warnings
 }
 
-// documentsKey reads or creates the key that wraps the documents' keys. It uses the same passphrase as the node's
-// other keys.
+// documentsKey reads or creates the node's documents key, which encrypts the keys of the individual documents. Its
+// file uses the same passphrase as the node's other keys.
 func (n *Node) documentsKey() (*keyfile.Key, error) {
 	path := n.cluster.KeyPath("node/"+n.id, keyfile.UseDocuments)
 	k, err := keyfile.ReadKeyFile(path, func() ([]byte, error) { return n.keys.Passphrase(), nil })

@@ -51,7 +51,7 @@ var (
 	toleratesDesc = desc("milepost_tolerated_liars",
 		"Dishonest cosigners that the current policy tolerates.")
 	mayFailDesc = desc("milepost_nodes_may_fail",
-		"Further nodes that can fail before the log stops, as seen by this node; negative once it has stopped.")
+		"Number of further node failures that the log can tolerate, as seen by this node; negative if it has stopped.")
 	atBestDesc = desc("milepost_nodes_may_fail_at_best",
 		"Value of milepost_nodes_may_fail when all nodes are up; 0 for a cluster of one or two nodes.")
 	levelDesc = desc("milepost_feature_level",

@@ -34,8 +34,8 @@ func (n *Node) Propose(ctx context.Context, who string, records []*record.Record
 	return n.batcher.Submit(ctx, who, records)
 }
 
-// Settled waits until this node has published everything that any node acknowledged before the call. A follower asks
-// the leader for its tree size, unless the request was already forwarded.
+// Settled waits until this node's published checkpoint covers every record that any node acknowledged before the
+// call. A follower asks the leader for its tree size, unless the request was already forwarded.
 func (n *Node) Settled(ctx context.Context, forwarded bool) error {
 	if n.Leads() {
 		if err := n.raft.Barrier(ctx); err != nil {
@@ -101,8 +101,8 @@ func (n *Node) Awaits(follower string) { n.peers.Expedite(follower) }
 // Blame records and logs a rejected request from a peer. Temporary failures are ignored.
 func (n *Node) Blame(peer string, size uint64, err error) { n.peers.Blame(peer, size, err) }
 
-// RefusedOf records a rejected message from a peer, and reports whether the caller should log it. line identifies
-// the diagnostic message. Each message is logged at most once a minute for a given peer and error code.
+// RefusedOf records a rejected message from a peer, and reports whether the caller should write the given line to
+// the diagnostic log. Each line is logged at most once a minute for a given peer and error code.
 func (n *Node) RefusedOf(peer string, size uint64, err error, line string) bool {
 	return n.peers.RecordRejection(peer, size, err, line)
 }

@@ -16,8 +16,9 @@ import (
 	"github.com/milepost-log/milepost/node/store"
 )
 
-// openLedger opens raft.db. The ledger rejects malformed or future-dated entries before storing them. A stored entry
-// would count toward Raft's majority, and every node must apply an entry once it is committed.
+// openLedger opens raft.db. The ledger rejects malformed or future-dated entries before storing them. Rejecting them
+// later would be too late, because a stored entry counts towards Raft's majority, and every node must apply a
+// committed entry.
 func (n *Node) openLedger(cfg store.Config, watchdog *disk.Watchdog) (*store.Store, error) {
 	// The ledger is read during startup, before the other components exist.
 	cfg.Applied = func() uint64 {
@@ -55,7 +56,8 @@ func (n *Node) openLedger(cfg store.Config, watchdog *disk.Watchdog) (*store.Sto
 			return
 		}
 		n.metrics.RefusedEntries.Inc()
-		leader := n.raft.Leader() // the probable sender; leadership may just have changed
+		// The current leader probably sent the entry, although leadership may just have changed.
+		leader := n.raft.Leader()
 		if n.RefusedOf(leader, 0, err, "entry") {
 			n.log.Error("refused to store a ledger entry", "peer", leader, "err", err)
 		}

@@ -38,7 +38,9 @@ func (n *Node) release() {
 		if n.election != nil {
 			n.election.MarkApplied()
 		}
-		resume, _ := n.state.Flush() // empty the journal for older versions; a failed flush loses nothing
+		// Empty the journal, so that an older version can open tree.db. The error is ignored, because a failed flush
+		// loses no data.
+		resume, _ := n.state.Flush()
 		resume()
 	}
 	if n.port != nil {

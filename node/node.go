@@ -42,15 +42,19 @@ type Config struct {
 	Now        func() time.Time       // nil selects time.Now
 	Dial       client.DialFunc        // nil selects the default dialer
 	MaxSize    int                    // size limit of each database in bytes; 0 for no limit
-	Scrub      time.Duration          // duration of one scrub pass; 0 selects DefaultScrub, negative disables
-	MinFree    int64                  // free bytes needed to accept records; 0 selects DefaultMinFree, negative disables
+	// Scrub is the duration of one background check of all stored data. Zero selects DefaultScrub, and a negative
+	// value disables the check.
+	Scrub time.Duration
+	// MinFree is the free disk space, in bytes, that the node needs in order to accept records. Zero selects
+	// DefaultMinFree, and a negative value disables the limit.
+	MinFree int64
 
 	Backups BackupPlan // automatic backups
 
 	DocumentShare int64 // document quota per member in bytes; 0 selects documents.DefaultShare
 
-	// DocumentRepairDelay is the delay between a peer going down or up and the replacement of missing document
-	// copies. Zero selects 20 seconds.
+	// DocumentRepairDelay is how long the node waits, after a peer goes down or comes back, before it replaces
+	// missing copies of documents. Zero selects 20 seconds.
 	DocumentRepairDelay time.Duration
 
 	// ReadLogInterval is how often the node submits records of the reads that needed no grant. Zero selects two
@@ -59,7 +63,9 @@ type Config struct {
 
 	Metrics string // loopback address for unauthenticated metrics; "" disables them
 
-	MaxRequests int // requests per second for each member; 0 selects api.DefaultMaxRequests, negative disables
+	// MaxRequests limits each member's requests per second. Zero selects api.DefaultMaxRequests, and a negative
+	// value disables the limit.
+	MaxRequests int
 
 	// The remaining fields are set only by tests. Zero values select the defaults.
 	rateClock      func() time.Time                                 // clock for rate limits

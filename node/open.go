@@ -104,10 +104,11 @@ func (n *Node) checkLedger() error {
 	}
 	if v := n.tree.View(); v != nil {
 		defer v.Release()
-		// Reading the latest record compares its bytes in the ledger with its hash in the tree.
+		// Read the latest record, because doing so checks the record's bytes in the ledger against its hash in the
+		// tree.
 		if _, err := v.Leaf(v.Size - 2); err != nil {
 			if fault.Code(err) == "ledger_corrupt" {
-				return err // the ledger is corrupt, which does not mean that the files are mismatched
+				return err // report a corrupt ledger as corruption, not as a mismatch between the files
 			}
 			return foreign.Because(err)
 		}

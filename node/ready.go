@@ -59,7 +59,8 @@ func (n *Node) conditions() []condition {
 		}
 	}
 	if n.Leads() {
-		clock = clockcheck.Compare(n.peers.ClockOffsets()) // anticipates the clock check of the next proposal
+		// Predict whether the next proposal would fail the clock check.
+		clock = clockcheck.Compare(n.peers.ClockOffsets())
 	}
 	p := n.Policy()
 	if wait := n.rounds.QuorumWait(); wait > 2*n.peers.PollInterval() && most <= published {

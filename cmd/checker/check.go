@@ -27,14 +27,15 @@ import (
 
 const (
 	vinLength    = 17
-	recentEvents = 12 // events shown before the history is collapsed
+	recentEvents = 12 // number of events that are shown before the rest of the history is collapsed
 )
 
 // request is the buyer's input, as typed.
 type request struct {
-	file            []byte
-	policy, vin     string
-	dashboard, unit string // both optional; unit is KMT or SMI
+	file        []byte
+	policy, vin string
+	// dashboard is the mileage that the buyer read on the car, and unit is KMT or SMI. Both are optional.
+	dashboard, unit string
 	lang            string
 	now             time.Time
 }
@@ -61,10 +62,10 @@ type answer struct {
 	Fingerprint string   // fingerprint of the log that the policy describes
 }
 
-// odometer is a distance mentioned in a sentence. The page draws an odometer in place of its Text.
+// odometer is a mileage figure within a sentence. The page replaces the figure's Text with a picture of an odometer.
 type odometer struct {
 	buyer.Figure
-	False bool // an arbitrator found it to be false
+	False bool // true if an arbitrator ruled that the reading is false
 }
 
 // parse validates the request. If the request is invalid, the third result holds the error to display.
@@ -120,7 +121,7 @@ func check(req request) answer {
 	return a
 }
 
-// describe adds the parts of the answer that only a genuine file has.
+// describe adds the parts of the answer that are shown only if the proof file is genuine.
 func (a *answer) describe(r *verify.Report, b *buyer.Answer, lang locale.Language) {
 	a.Car, a.Proof = carName(r, lang), lang.Text("check.complete", nil)
 	if r.Withheld > 0 {
@@ -148,7 +149,7 @@ func (a *answer) describe(r *verify.Report, b *buyer.Answer, lang locale.Languag
 	}
 }
 
-// carName returns the make and model, if recorded, with the end of the VIN.
+// carName returns the make and model, if they are recorded, followed by the last characters of the VIN.
 func carName(r *verify.Report, lang locale.Language) string {
 	vin := strings.TrimPrefix(strings.TrimPrefix(r.Subject, "vehicle/"), "short/")
 	if len(vin) == vinLength {

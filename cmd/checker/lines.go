@@ -7,8 +7,8 @@ import (
 	"encoding/binary"
 )
 
-// supportedRelease is the Go release whose function table dropLines understands. Other releases' tables are left
-// unchanged.
+// supportedRelease is the Go release for which dropLines can parse the function table. dropLines does not change a
+// program that was built by any other release.
 const supportedRelease = "go1.26"
 
 // tableMark is the start of the function table (runtime.pcHeader): its version, minimum instruction size and pointer
@@ -32,7 +32,8 @@ func dropLines(program []byte) {
 	if names > units || units > places || places > funcs || funcs > size || count > (size-funcs)/8 {
 		return
 	}
-	used, lines := map[uint32]bool{}, map[uint32]bool{} // PC-value tables, by offset
+	// These are sets of PC-value tables, in which each table is identified by its offset.
+	used, lines := map[uint32]bool{}, map[uint32]bool{}
 	for i := range count {
 		at := funcs + uint64(t.number(funcs+8*i+4))
 		if at+functionSize > size || at+functionSize+4*uint64(t.number(at+28)) > size || names+uint64(t.number(at+4)) > units ||

@@ -4,7 +4,8 @@ package main
 
 import "github.com/milepost-log/milepost/verify/render/page"
 
-// version is set by the linker, because the package that defines it is too large to link into the page.
+// version is the milepost version. It is set by a linker flag, because importing the package that defines the
+// version would make the page too large.
 var version string
 
 // report returns the evidence report on a proof file as an HTML page, or the reason why it cannot be written.

@@ -5,8 +5,8 @@ import (
 	"time"
 )
 
-// requestOf reads the object that the page passes to either program. Its file is a Uint8Array, now is in Unix
-// milliseconds, and the other properties are strings.
+// requestOf reads the JavaScript object that the page passes to the WebAssembly program. The property "file" is a
+// Uint8Array, "now" is a time in Unix milliseconds, and the other properties are strings.
 func requestOf(v js.Value) request {
 	r := request{
 		file: make([]byte, v.Get("file").Length()), policy: v.Get("policy").String(), vin: v.Get("vin").String(),

@@ -43,8 +43,8 @@ func accessCommand() *cli.Command {
 				Name: "list", Usage: "list a vehicle's grants and logged reads", ArgsUsage: "VIN",
 				Description: "For the vehicle's dealers, its manufacturer and auditors. An owner passes the secret of an owner's link\n" +
 					"with --grant. Reads that need no grant are logged once per member and day, within a few seconds.\n" +
-					"Grants, links and sales from a dealer that never had the vehicle are marked.\n" +
-					"The list is not a proof; use `milepost prove VIN --with access` for one.",
+					"The list marks grants, links and sales whose author is a dealer that has never worked on the vehicle.\n" +
+					"The list is not a proof. To obtain a proof, run `milepost prove VIN --with access`.",
 				Flags: clientFlags(grantFlag, jsonFlag), Action: listAccess,
 			},
 			{

@@ -45,7 +45,7 @@ func grantAccess(c *cli.Context) error {
 		return err
 	}
 	s := out.session
-	// The secret is not printed until the log has its digest.
+	// A link's secret is printed only after the log has accepted a grant that contains the secret's digest.
 	grantee, secret := jcs.Field{Name: "member", Value: jcs.Text(c.String("to"))}, ""
 	if c.Bool("link") {
 		var key [32]byte
@@ -69,7 +69,7 @@ func grantAccess(c *cli.Context) error {
 		return err
 	}
 	var notes [][]byte
-	var named []string // the VIN for each note
+	var named []string // the VIN of each signed grant, in the same order
 	var rest error
 	for _, v := range vehicles {
 		note, err := n.grant(c, out, v.VIN, body)
@@ -146,7 +146,7 @@ func parseGrantFlags(c *cli.Context) (who *access.Reader, body jcs.Value, err er
 	return who, body, nil
 }
 
-// grant makes and signs the record for one vehicle.
+// grant creates and signs the grant record for one vehicle.
 func (n *newDraft) grant(c *cli.Context, out *sending, vin string, body jcs.Value) (note []byte, err error) {
 	if strings.HasPrefix(vin, "short/") {
 		return nil, fault.New("subject", vin, "a vehicle with a short chassis number has no access history, so it cannot have grants").

@@ -47,7 +47,7 @@ func printLinks(out io.Writer, website string, vins []string, secret string) err
 		link := website + "#" + vin + "." + base64.RawURLEncoding.EncodeToString(key)
 		fmt.Fprintln(out, link)
 		if len(vins) > 1 {
-			continue // a list of links needs no QR codes
+			continue // QR codes are omitted when several links are printed
 		}
 		code, err := qr.Encode(link, qr.L)
 		if err != nil {

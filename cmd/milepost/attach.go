@@ -14,7 +14,7 @@ import (
 	"github.com/milepost-log/milepost/record"
 )
 
-// openingFlag names the files that contain the openings of salted attachments.
+// openingFlag names files of openings. An opening is the secret needed to match a salted attachment to its record.
 var openingFlag = &cli.StringSliceFlag{Name: "key", Usage: "an additional `FILE` of openings; may be repeated"}
 
 func attachCommand() *cli.Command {
@@ -30,7 +30,7 @@ func attachCommand() *cli.Command {
 				Flags: []cli.Flag{
 					&cli.StringFlag{Name: "kind", Usage: "`KIND` of the files: photo, invoice, claim, decision ..."},
 					&cli.StringFlag{Name: "media-type", Usage: "media `TYPE`, such as image/jpeg (default: detected)"},
-					&cli.BoolFlag{Name: "salt", Usage: "use a salted digest, which needs its opening to be checked"},
+					&cli.BoolFlag{Name: "salt", Usage: "use a salted digest, so that the file can be matched to the record only with its opening"},
 					&cli.StringFlag{Name: "opening", Usage: "store the openings in `FILE` instead of next to the attachments"},
 					&cli.StringFlag{Name: "o", Usage: "write the draft to `FILE` instead of in place; - is standard output"},
 				},
@@ -81,7 +81,7 @@ func attachAdd(c *cli.Context) error {
 	if err != nil {
 		return fault.New(fault.Code(err), args[0], err.Error()).WithHint(fault.Hint(err))
 	}
-	// Store the openings first, because the draft is useless without them.
+	// Store the openings first, because the draft's salted digests cannot be checked without them.
 	for path, more := range openings {
 		if err := attachment.AddOpenings(path, more...); err != nil {
 			return err
@@ -104,7 +104,8 @@ func attachAdd(c *cli.Context) error {
 	return nil
 }
 
-// writeDraft writes a changed draft in place or to -o. It returns the writer to use for messages.
+// writeDraft writes a changed draft back to its file, or to the file given by -o. It returns the writer to which the
+// caller should print messages.
 func writeDraft(c *cli.Context, path, text string) (io.Writer, error) {
 	if o := c.String("o"); o != "" {
 		path = o

@@ -23,9 +23,9 @@ func backtestCommand() *cli.Command {
 		Name: "backtest", Usage: "measure the accuracy of the portal's forecasts on your own data",
 		Subcommands: []*cli.Command{
 			{
-				Name: "repairs", Usage: "test the chance of each kind of repair within 180 days",
+				Name: "repairs", Usage: "test the forecast probability that each kind of repair is needed within 180 days",
 				ArgsUsage: "WORK_ORDERS JOB_TYPES",
-				Description: "Forecasts every 1 January and 1 July from earlier orders alone. WORK_ORDERS needs the columns\n" +
+				Description: "Makes a forecast for each 1 January and 1 July, using only earlier orders. WORK_ORDERS needs the columns\n" +
 					"asset_id, open_date and job_type_id. JOB_TYPES needs job_type_id, job_type and repair_reason_desc.",
 				Flags: []cli.Flag{
 					jsonFlag,
@@ -37,18 +37,18 @@ func backtestCommand() *cli.Command {
 			},
 			{
 				Name: "distance", Usage: "test the forecast of the distance driven", ArgsUsage: "READINGS",
-				Description: "Forecasts every 1 January and 1 July from the readings up to that day. READINGS needs the\n" +
+				Description: "Makes a forecast for each 1 January and 1 July from the readings up to that day. READINGS needs the\n" +
 					"columns bus (any vehicle ID), month and odometer_mi.",
 				Flags:  []cli.Flag{jsonFlag, &cli.IntFlag{Name: "months", Value: 6, Usage: "forecast `N` months ahead"}},
 				Action: backtestDistance,
 			},
 			{
-				Name: "prices", Usage: "test market values on a random fifth of a price file", ArgsUsage: "PRICES",
+				Name: "prices", Usage: "test estimated market values against a random fifth of the rows in a price file", ArgsUsage: "PRICES",
 				Description: "PRICES needs the columns make, model, year, price and mileage. The columns fuelType,\n" +
 					"transmission and engineSize are optional.",
 				Flags: []cli.Flag{
 					jsonFlag,
-					&cli.Uint64Flag{Name: "seed", Value: 1, Usage: "the `NUMBER` that determines the split"},
+					&cli.Uint64Flag{Name: "seed", Value: 1, Usage: "the `NUMBER` that seeds the random choice of test rows"},
 					&cli.BoolFlag{Name: "km", Usage: "the mileage is in kilometres instead of miles"},
 				},
 				Action: backtestPrices,

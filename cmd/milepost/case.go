@@ -26,13 +26,13 @@ func caseCommand() *cli.Command {
 			Description: "Without a VIN, lists the open cases in which --as is a party, the manufacturer or an arbitrator, earliest\n" +
 				"deadline first. A recall is listed once; `milepost history campaign/NUMBER` shows its progress.\n" +
 				"Each entry shows the case's ID, state, vehicle and subject, who must act and by when, its documents, and\n" +
-				"any amounts that --as or --key can open. Times are in the member's time zone.\n" +
+				"any amounts that the member may read or that a --key file reveals. Times are in the member's time zone.\n" +
 				"--all adds the latest record, all deadlines and the possible next records. To create one of those, run\n" +
 				"`milepost record new TYPE --vehicle VIN --case ID`.\n" +
 				"Warranty claims, part orders and returns require access to the workshop history. A member without access\n" +
-				"to the vehicle sees its own cases and the records that they concern, until a month after they end.\n" +
+				"to the vehicle can still see each of its own cases, and the records involved, for a month after the case ends.\n" +
 				"--case shows a single case, and needs no VIN if the case is open.\n" +
-				"The list is not a proof; use `milepost prove` and `milepost verify` for one.",
+				"The list is not a proof. To obtain and check a proof, use `milepost prove` and `milepost verify`.",
 			Flags: clientFlags(grantFlag, jsonFlag, unitFlag, openingFlag,
 				&cli.StringFlag{Name: "case", Usage: "show only the case with this `ID` or ID prefix"},
 				&cli.StringFlag{Name: "actor", Usage: "show the next steps for this `ACTOR` rather than for the whole member"},

@@ -28,7 +28,7 @@ func voteCommands() []*cli.Command {
 		{
 			Name: "demote", Usage: "make a node a non-voter that still replicates and cosigns", ArgsUsage: "ID",
 			Description: who + "You cannot demote the leader (use `cluster transfer` first) or a voter needed for a\n" +
-				"majority (few_voters). Demote a node that will be down for long, so it does not count as a failed voter.",
+				"majority (few_voters). Demote a node before a long outage, so that it does not count as a failed voter.",
 			Flags: flags, Action: func(c *cli.Context) error { return changeVotes(c, node.VoteDemote) },
 		},
 		{
@@ -82,7 +82,8 @@ func changeVotes(c *cli.Context, change string) error {
 	return nil
 }
 
-// dialAsNode connects to any reachable node, authenticating as --node or as the first node with a local TLS key.
+// dialAsNode connects to any reachable node. It authenticates as the node given by --node or, without that flag, as
+// the first node whose TLS key is on this machine.
 func dialAsNode(c *cli.Context) (*session, error) {
 	cl, err := loadCluster(c)
 	if err != nil {

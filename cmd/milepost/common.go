@@ -81,7 +81,8 @@ func dialNamed(c *cli.Context, needMember bool, named string) (*session, error) 
 
 // signer reads the record key of a member.
 func signer(c *cli.Context, cl *cluster.Cluster, member string) (certs.Signer, error) {
-	path, _ := c.Value("key").(string) // in `report`, --key is a list of openings files instead
+	// The type assertion yields "" in the `report` command, where --key is a list of openings files.
+	path, _ := c.Value("key").(string)
 	if path == "" {
 		path = cl.KeyPath(member, keyfile.UseRecord)
 	}

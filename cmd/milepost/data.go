@@ -37,7 +37,7 @@ func dataCommands() []*cli.Command {
 				"the checkpoint's quorum are all verified first. Documents are restored if the backup has them. The source\n" +
 				"node's votes and cosignatures are not copied. On starting, the node fetches later records and erasures.\n" +
 				"A lost node cannot reuse its ID, because it may have voted or cosigned since the backup. Register a new\n" +
-				"ID (docs/operations.md, Add a node) and restore under that.",
+				"ID (docs/operations.md, Add a node) and restore the backup under the new ID.",
 			Flags: []cli.Flag{configFlag, dirFlag, own, policyFlag, jsonFlag, documentsKeyFlag}, Action: nodeRestore,
 		},
 		{
@@ -109,7 +109,7 @@ func bar(c *cli.Context) (progress func(doing string, done, total uint64), end f
 	}, func() { b.Finish() }
 }
 
-// silent binds a description to a progress callback, which may be nil.
+// silent adapts a progress callback so that it always reports the same activity. The callback may be nil.
 func silent(progress func(string, uint64, uint64), doing string) func(done, total uint64) {
 	if progress == nil {
 		return nil

@@ -16,7 +16,8 @@ func demoCommand() *cli.Command {
 				return err
 			}
 			if c.Bool("desk") {
-				page, _ := checkingPage("") // the desk works without the page
+				// The error is ignored because the desk also works without the page that checks proof files.
+				page, _ := checkingPage("")
 				return demo.Desk(c.Context, c.String("dir"), page, c.App.Writer)
 			}
 			return demo.Run(c.Context, c.String("dir"), c.App.Writer)

@@ -33,7 +33,7 @@ func deskCommand() *cli.Command {
 		Flags: append(httpServerFlags(configFlag, dirFlag, asFlag, dataFlag,
 			&cli.StringFlag{Name: "listen", Usage: "`HOST:PORT` to listen on (default: 127.0.0.1:7490)"},
 			&cli.StringFlag{Name: "url", Usage: "the public `URL` of the desk (default: http://localhost:7490)"},
-			&cli.BoolFlag{Name: "invite", Usage: "print an invitation for a new administrator, if none can sign in"},
+			&cli.BoolFlag{Name: "invite", Usage: "print an invitation for a new administrator; use this if no administrator can sign in"},
 			&cli.StringFlag{Name: "oidc-issuer", Usage: "let staff sign in through the OpenID Connect provider at `URL`"},
 			&cli.StringFlag{Name: "oidc-client-id", Usage: "the desk's client `ID` at that provider"},
 			&cli.StringFlag{Name: "oidc-client-secret-file", Usage: "read the client secret from `FILE`"},
@@ -164,7 +164,8 @@ func ssoConfig(c *cli.Context) (auth.SSOConfig, error) {
 	return cfg, cfg.Validate()
 }
 
-// deskBackupAction runs backup.Create or backup.Restore, and prints report with the data and backup directories.
+// deskBackupAction returns an action that runs backup.Create or backup.Restore. On success, the action prints the
+// format string report, with the data directory and the backup directory as its arguments.
 func deskBackupAction(operation func(context.Context, string, string, [32]byte) error, report string) cli.ActionFunc {
 	return func(c *cli.Context) error {
 		backupDir, err := backupOperand(c)

@@ -20,7 +20,7 @@ func portalFlags() []cli.Flag {
 		&cli.StringFlag{Name: "portal-listen", Usage: "serve the portal for owners and fleets at `HOST:PORT`"},
 		&cli.StringFlag{Name: "portal-url", Usage: "the public `URL` of the portal (default: http://localhost:PORT)"},
 		&cli.StringFlag{Name: "smtp", Usage: "send the portal's mail through the server at `URL`: smtp[s]://USER@HOST:PORT"},
-		&cli.StringFlag{Name: "smtp-password-file", Usage: "read that user's password from `FILE`"},
+		&cli.StringFlag{Name: "smtp-password-file", Usage: "read the SMTP user's password from `FILE`"},
 		&cli.StringFlag{Name: "mail-from", Usage: "the sender's `ADDRESS`"},
 	}
 }

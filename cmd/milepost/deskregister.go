@@ -52,7 +52,7 @@ func registerDeskAccounts(c *cli.Context) error {
 	return nil
 }
 
-// sendInBatches is like send for more records than one request may contain.
+// sendInBatches is like send, but splits the records into several requests if they exceed the limit for one request.
 func (a *administration) sendInBatches() error {
 	const batchSize = 100
 	notes, descriptions := a.Notes, a.Said

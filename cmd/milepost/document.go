@@ -47,7 +47,7 @@ func documentCommand() *cli.Command {
 			shareCommand(vehicle),
 			{
 				Name: "erase", Usage: "permanently delete documents from all nodes", ArgsUsage: "RECORD NUMBER...",
-				Description: "For the record's author, or the arbitrator of a case about it. An open case or a hold prevents erasure.\n" +
+				Description: "Only the record's author or the arbitrator of a related case may erase. An open case or a hold prevents erasure.\n" +
 					"The record stays on the log, and copies that were already downloaded are not affected.",
 				Flags: clientFlags(vehicle, keyFlag, actorFlag, &cli.StringFlag{Name: "basis", Value: "request", Usage: "the `REASON` for the erasure, as a code"}), Action: eraseDocuments,
 			},
@@ -238,7 +238,8 @@ func getDocuments(c *cli.Context) error {
 		return fault.New("unexpected", s.client.Address, fmt.Sprintf("the record names %d documents, and the node lists %d", len(all), len(listed.Documents))).WithHint("use another node, and notify this node's operator")
 	}
 	for i := range all {
-		uploaded := all[i].Field == "" || listed.Documents[i].State != client.DocumentMissing // most values are never uploaded
+		// Most committed values, unlike attached files, are never uploaded, so a missing value is not an error.
+		uploaded := all[i].Field == "" || listed.Documents[i].State != client.DocumentMissing
 		if len(args) == 1 && uploaded {
 			numbers = append(numbers, strconv.Itoa(i+1))
 		}
@@ -270,7 +271,8 @@ func getDocuments(c *cli.Context) error {
 func (s *session) saveAnyCopy(c *cli.Context, listed *client.DocumentsAnswer, d *documents.Document, number int) (err error) {
 	nodes := listed.Documents[number-1].Nodes
 	if len(nodes) == 0 {
-		return save(c, s.client, d, number) // no node has a copy; request it anyway to learn why
+		// No node has a copy. Request the document anyway, so that the node's error gives the reason.
+		return save(c, s.client, d, number)
 	}
 	for _, id := range nodes {
 		var from *client.Client

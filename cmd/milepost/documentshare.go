@@ -106,7 +106,8 @@ func (s *session) grantNamed(c *cli.Context, vehicle, id string) (*access.Grant,
 		return all.Find(id)
 	}
 	if fleet.MayRefuse(fault.Code(err)) && len(id) == 64 {
-		return &access.Grant{Grant: id, State: "in_force"}, nil // the granter may lack read access; the log validates the hash
+		// The member that made the grant may be unable to list grants, so leave it to the log to validate the hash.
+		return &access.Grant{Grant: id, State: "in_force"}, nil
 	}
 	return nil, err
 }

@@ -125,7 +125,7 @@ func runFleet(c *cli.Context) error {
 	return err
 }
 
-// granted returns the vehicles that the member may read by a grant.
+// granted returns the vehicles to which the member has been granted read access.
 func (s *session) granted(c *cli.Context) (vehicles []fleet.Vehicle, err error) {
 	var list *client.GrantsAnswer
 	if err := client.Again(c.Context, func() (err error) { list, err = s.client.Grants(c.Context); return err }); err != nil {
@@ -230,9 +230,9 @@ func (s *session) amounts(c *cli.Context, vin, field string, without *atomic.Boo
 	}
 	openings, err := s.client.Openings(c.Context, record.VehicleSubject(vin), field)
 	switch code := fault.Code(err); {
-	case code == "not_found", fleet.MayRefuse(code): // the node is too old, or this member has no access
+	case code == "not_found", fleet.MayRefuse(code): // the node's version lacks this route, or the member has no access
 		return nil, nil
-	case client.IsDown(err) && code != "rate_limited" && code != "overloaded": // these two are temporary and are retried
+	case client.IsDown(err) && code != "rate_limited" && code != "overloaded": // rate limiting and overload are retried instead
 		if !without.Swap(true) {
 			fmt.Fprintf(c.App.ErrWriter, "milepost: note: amounts stored on the nodes are left out: %v [%s]\n", err, code)
 		}

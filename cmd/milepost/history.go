@@ -29,8 +29,8 @@ func historyCommand() *cli.Command {
 		Description: "The node's response is not verified; use `milepost prove` and `milepost verify` for proof.",
 		Flags: clientFlags(grantFlag, jsonFlag, unitFlag, leaseFlag,
 			&cli.BoolFlag{Name: "hashes", Usage: "show each record's abbreviated leaf hash, for use in a correction, claim or dispute"},
-			&cli.BoolFlag{Name: "strict", Usage: "include everything acknowledged anywhere before now"},
-			&cli.StringFlag{Name: "with", Usage: "also the vehicle's other `HISTORIES`: workshop, access or workshop,access"}),
+			&cli.BoolFlag{Name: "strict", Usage: "include every record that any node acknowledged before this request"},
+			&cli.StringFlag{Name: "with", Usage: "also show the vehicle's other `HISTORIES`: workshop, access or workshop,access"}),
 		Action: func(c *cli.Context) error {
 			unit, err := render.ParseUnit(c.String("unit"))
 			if err != nil {
@@ -52,7 +52,9 @@ func historyCommand() *cli.Command {
 			if s.member != "" && isVehicle(subject) && !slices.Contains(with, "notices") { // only members may read notices
 				with = append(with, "notices")
 			}
-			if c.Bool("json") && isVehicle(subject) { // text output interprets the history locally instead
+			// Only JSON output needs the node's interpretation. For text output, this command interprets the history
+			// itself.
+			if c.Bool("json") && isVehicle(subject) {
 				with = append(with, "meaning")
 				if lease > 0 {
 					query.Set("lease_km", strconv.FormatInt(lease, 10))

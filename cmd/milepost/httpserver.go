@@ -20,13 +20,14 @@ import (
 	"github.com/milepost-log/milepost/node/wire"
 )
 
-// httpServerFlags appends the flags that desk and web share.
+// httpServerFlags appends the flags that are common to the `desk` and `web` commands.
 func httpServerFlags(flags ...cli.Flag) []cli.Flag {
 	return append(flags,
 		&cli.StringFlag{Name: "tls-cert", Usage: "serve HTTPS with the certificate in `FILE`, reloaded when it changes"},
 		&cli.StringFlag{Name: "tls-key", Usage: "the certificate's key `FILE`"},
 		&cli.StringFlag{Name: "page", Usage: "the checker page's `FILE` (default: checker.html next to the binary)"},
-		// MILEPOST_METRICS is not read here: it names the port of a node on the same machine.
+		// This flag ignores MILEPOST_METRICS, because that variable sets the metrics port of a node, which may run
+		// on the same machine.
 		&cli.StringFlag{Name: "metrics", Usage: "serve Prometheus metrics at a loopback `ADDRESS` such as 127.0.0.1:7492"},
 		&cli.BoolFlag{Name: "log-json", EnvVars: []string{"MILEPOST_LOG_JSON"}, Usage: "write diagnostic logs as JSON lines"},
 		&cli.StringFlag{
@@ -36,12 +37,12 @@ func httpServerFlags(flags ...cli.Flag) []cli.Flag {
 	)
 }
 
-// httpServer runs the desk or the website, with readiness and metrics.
+// httpServer serves the desk or the website, together with its readiness and metrics endpoints.
 type httpServer struct {
 	logger  *slog.Logger
 	tls     *tls.Config  // nil for plain HTTP
-	site    net.Listener // set by open
-	metrics net.Listener // set by open; nil without --metrics
+	site    net.Listener // listener for the site; set by the open method
+	metrics net.Listener // listener for metrics; set by the open method if --metrics is given
 }
 
 // newHTTPServer reads the shared flags. It opens no port.
@@ -85,7 +86,7 @@ func (s *httpServer) close() {
 // backgroundTask runs until its context is cancelled. An error stops the server.
 type backgroundTask func(context.Context) error
 
-// untilCancelled adapts a task that cannot fail.
+// untilCancelled converts a function that cannot fail into a backgroundTask.
 func untilCancelled(run func(context.Context)) backgroundTask {
 	return func(ctx context.Context) error {
 		run(ctx)

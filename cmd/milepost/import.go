@@ -110,9 +110,9 @@ func importFile(c *cli.Context) error {
 	return err
 }
 
-// importMemoryLimit returns a soft memory limit, or -1 to keep GOMEMLIMIT. Without a limit, the garbage collector lets
-// the heap grow to twice the size of the import plan. The limit grows with the file so that it stays above the live
-// data.
+// importMemoryLimit returns a soft memory limit for the import, or -1 to leave the GOMEMLIMIT setting unchanged.
+// Without a limit, the garbage collector lets the heap grow to twice the size of the import plan. The limit
+// increases with the size of the file, so that it always exceeds the live heap.
 func importMemoryLimit(f *os.File) int64 {
 	const minimum, perFileByte = 400 << 20, 4
 	if info, err := f.Stat(); err == nil && os.Getenv("GOMEMLIMIT") == "" {
@@ -130,7 +130,8 @@ func importOptions(c *cli.Context) (opt importer.Options, err error) {
 		}
 	}
 	if opt.Author == "" && c.Bool("dry-run") {
-		opt.Author = "nobody" // the author affects only the record IDs
+		// A placeholder is sufficient, because the author affects only the record IDs.
+		opt.Author = "nobody"
 	}
 	labelColumn := ""
 	if m := c.String("map"); m != "" {
@@ -150,7 +151,9 @@ func importOptions(c *cli.Context) (opt importer.Options, err error) {
 				where := fmt.Sprintf("%s, line %d", path, item.Line)
 				return opt, fault.New(fault.Code(err), where, err.Error()).WithHint(fault.Hint(err))
 			}
-			if len(items) == 1 || strings.Contains(item.Text, "=") { // rows can name an unlabelled vehicle by its VIN
+			// Among several vehicles, a VIN without a label needs no mapping, because rows can contain the VIN
+			// itself.
+			if len(items) == 1 || strings.Contains(item.Text, "=") {
 				vehicles = append(vehicles, item.Text)
 			}
 		}

@@ -14,7 +14,8 @@ import (
 	"github.com/milepost-log/milepost/verify/governance"
 )
 
-// keyChangeCommands returns the commands with which administrators manage their member's keys without the governors.
+// keyChangeCommands returns the commands with which administrators manage their member's keys. These changes do not
+// need the governors' approval.
 func keyChangeCommands() []*cli.Command {
 	reason := &cli.StringFlag{Name: "reason", Usage: "retired, lost or compromised"}
 	since := &cli.StringFlag{Name: "since",

@@ -68,7 +68,7 @@ var logMessages = []logMessage{
 	{
 		text:   "cannot load pending read records",
 		former: "reads that waited to be written down can't be read",
-		advice: "`reads.json` is corrupt, so its reads will not be recorded on the log",
+		advice: "`reads.json` is corrupt, so the reads that were queued in it will not be recorded on the log",
 	},
 	{
 		text:   "cannot open metrics port",
@@ -98,7 +98,7 @@ var logMessages = []logMessage{
 	{
 		text:   "cannot save election delay marker",
 		former: "the node may lead again at once",
-		advice: "the node stopped with `no_majority` and may become leader again immediately after a restart",
+		advice: "after stopping with `no_majority`, the node should let another node lead, but it may be re-elected immediately",
 	},
 	{
 		text:   "cannot save first-start marker",
@@ -183,7 +183,7 @@ var logMessages = []logMessage{
 	{
 		text:   "documents have only one copy",
 		former: "documents are at one node only",
-		advice: "no other member's node is accepting copies; `documents` is the number waiting",
+		advice: "no other member's node is accepting copies; `documents` is the number of documents that await a second copy",
 	},
 	{
 		text:   "the queue of read records is full",
@@ -225,7 +225,7 @@ var logMessages = []logMessage{
 	{
 		text:   "node is stopping after a fatal error",
 		former: "the node stops",
-		advice: "continuing would violate the log's guarantees",
+		advice: "the node stops because it could not continue without violating the log's guarantees",
 	},
 	{
 		text:   "node was restored from stale data",
@@ -289,7 +289,7 @@ var logMessages = []logMessage{
 	{
 		text:   "rejected request from peer",
 		former: "a node's request was refused",
-		advice: "`old_size` can occur after a leader change",
+		advice: "the code `old_size` is normal after a change of leader",
 	},
 	{
 		text:   "repaired corrupt ledger entry",
@@ -307,12 +307,12 @@ var logMessages = []logMessage{
 	{
 		text:   "restarting Raft: its last index no longer matches the ledger",
 		former: "raft is started again, its last index is not the ledger's any more",
-		advice: "this follows the rejection of a ledger entry",
+		advice: "the node restarts Raft after it has rejected a ledger entry",
 	},
 	{
 		text:   "skipped invalid record in ledger",
 		former: "a record of the ledger is skipped",
-		advice: "the sender received the reason. A joining node repeats these messages; a large number suggests a dishonest leader",
+		advice: "the client that submitted the record was told why. A joining node logs these messages again as it replays the ledger. Many such messages suggest a dishonest leader",
 	},
 	{
 		text:   "suppressed Raft log messages",
@@ -327,7 +327,7 @@ var logMessages = []logMessage{
 	{
 		text:   "too many concurrent requests from peer",
 		former: "a node sends too much at a time",
-		advice: "a hundred or more repeats indicate a flood",
+		advice: "if the message repeats a hundred times or more, the peer is flooding this node",
 	},
 	{
 		text:   "transferring leadership: most peers cannot reach this node",

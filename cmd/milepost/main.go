@@ -39,7 +39,8 @@ func main() {
 func run(args []string, in io.Reader, out, errs io.Writer) int {
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	defer stop()
-	context.AfterFunc(ctx, stop) // a second signal kills a command that ignores the first
+	// Restore default signal handling after the first signal, so that a second signal kills the process.
+	context.AfterFunc(ctx, stop)
 	output := &stdout{Writer: out}
 	app := newApp(in, output, errs)
 	if args[len(args)-1] == completing {

@@ -88,7 +88,8 @@ func (s *setup) askCluster() error {
 	_, err := s.p.ask("from", "The cluster file of another node (its cluster.toml)", "", func(v string) (err error) {
 		data, err := files.Read(v, 1<<20)
 		if err != nil {
-			return err // read the file first, because LoadCluster's hint refers to --config
+			// Report an unreadable file here, because LoadCluster's hint would refer to the wrong flag, --config.
+			return err
 		}
 		s.text = string(data)
 		s.cl, err = cluster.LoadCluster(v)
@@ -123,9 +124,13 @@ func (s *setup) askFounding() error {
 		func(v string) error {
 			digits := func(s string) string { return strings.ToLower(strings.ReplaceAll(s, " ", "")) }
 			switch v := digits(v); {
-			case len(v) < 20: // an attacker could match eight digits in minutes by trying nonces
+			case len(v) < 20:
+				// Require twenty digits, because an attacker could forge a genesis file that matches eight digits in
+				// minutes.
 				return fault.New("fingerprint", "", "at least twenty digits are required")
-			case !strings.HasPrefix(digits(full), v): // do not print the actual value, or users would copy it unchecked
+			case !strings.HasPrefix(digits(full), v):
+				// The error omits the file's fingerprint, because users would copy it instead of the published
+				// fingerprint.
 				return fault.New("fingerprint", "", "the genesis file has a different fingerprint").
 					WithHint("use the fingerprint published by the consortium, not one sent with the file; stop if they differ")
 			}

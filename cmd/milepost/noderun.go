@@ -132,7 +132,8 @@ func runNode(c *cli.Context) error {
 		return err
 	}
 	fmt.Fprintf(c.App.Writer, "node %s of %s is up\n", n.ID(), n.Origin())
-	// Notify systemd as soon as the port is open. Waiting for a quorum would block the first nodes of a new log.
+	// Notify systemd as soon as the port is open. If the node waited for a quorum, the first nodes of a new log
+	// could not finish starting until the other nodes were running.
 	if _, err := daemon.SdNotify(false, daemon.SdNotifyReady); err != nil {
 		logger.Warn("cannot notify systemd of startup", "err", err)
 	}

@@ -106,7 +106,7 @@ func queueRecords(c *cli.Context, notes [][]byte, names []string, uploads ...nam
 	if err != nil {
 		return err
 	}
-	if len(uploads) > 0 { // documents are only given with a single record
+	if len(uploads) > 0 { // callers pass documents only when they queue a single record
 		along := make([]documents.Paper, len(uploads))
 		for i, p := range uploads {
 			along[i] = p.Paper
@@ -151,7 +151,8 @@ func queueRecords(c *cli.Context, notes [][]byte, names []string, uploads ...nam
 	if down == nil {
 		return err
 	}
-	if late := errors.As(down, new(outbox.Late)); late || client.IsDown(down) && err == nil { // failing would make a script create the record again
+	// The record is safely queued, so do not fail: a script would react to a failure by creating a duplicate record.
+	if late := errors.As(down, new(outbox.Late)); late || client.IsDown(down) && err == nil {
 		fmt.Fprintf(c.App.ErrWriter,
 			"milepost: the outbox could not be sent now: %v\n  send it later: milepost outbox flush --as %s --outbox %s\n", down, c.String("as"), q.Dir())
 		return err

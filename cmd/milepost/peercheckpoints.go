@@ -59,7 +59,8 @@ func staleDataWarning(c *cli.Context, id string) string {
 	return err.Error()
 }
 
-// printCheckPassed reports that the data is intact, and how complete it is known to be.
+// printCheckPassed reports that the data is intact, and whether the comparison with peers showed any missing
+// records.
 func printCheckPassed(out io.Writer, dir string, size uint64, back string, held []datadir.Held) {
 	var fit []string
 	ahead := datadir.Held{}

@@ -63,7 +63,7 @@ func refreshProof(c *cli.Context) error {
 	if err != nil {
 		return err
 	}
-	// Replace the bridge from an earlier refresh, but retain the policy bridges.
+	// Remove any bridge proof that an earlier refresh added. Retain the bridges that prove changes of policy.
 	if n := len(f.Bridges); n > 0 {
 		if last, err := verify.ParseTLogProof(f.Bridges[n-1]); err == nil && last.Index == seal.Index {
 			f.Bridges = f.Bridges[:n-1]

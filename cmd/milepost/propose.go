@@ -95,7 +95,8 @@ func propose(c *cli.Context) error {
 	if opt.State, err = s.governanceState(c, opt.Owner()); err != nil {
 		return err
 	}
-	if opt.Type.Name == "node.added/1" && len(opt.Requests) == 1 { // the log does not check the operator
+	// The log does not check that the node's operator is a member, so check it here.
+	if opt.Type.Name == "node.added/1" && len(opt.Requests) == 1 {
 		member := opt.Requests[0].Details.Get("member").Str
 		if _, err := s.client.Member(c.Context, member, false); fault.Code(err) == "no_member" {
 			return fault.New("no_member", opt.Requests[0].Name, member+", the node's operator, is not yet a member").

@@ -23,7 +23,7 @@ func recordCommand() *cli.Command {
 		Subcommands: []*cli.Command{
 			recordNewCommand(),
 			{
-				Name: "sign", Usage: "sign a draft with its author's key, or its actor's key if it has an actor",
+				Name: "sign", Usage: "sign a draft with the author's key or, if the draft names an actor, with that actor's key",
 				ArgsUsage: "DRAFT", Flags: []cli.Flag{configFlag, dirFlag, asFlag, keyFlag, outFlag},
 				Action: signRecord,
 			},

@@ -116,7 +116,8 @@ func (n *newDraft) ask(a *asker, p *form.Place, fieldErr error) error {
 		}
 	}
 	fmt.Fprintf(a.out, "%s: %s\n", p.Name(), p.Field.Means)
-	parts, optional := p.Parts(), p.Field.Optional && !missing // a rule may require an optional field
+	// A field that is normally optional cannot be skipped if validation has reported it as missing.
+	parts, optional := p.Parts(), p.Field.Optional && !missing
 	likely := n.offer(a, p)
 	switch {
 	case likely != "" || len(n.choices) > 0:

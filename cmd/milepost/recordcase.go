@@ -122,7 +122,7 @@ func (n *newDraft) fillCampaign(c *cli.Context) error {
 	return nil
 }
 
-// place assigns the draft to the history that holds its case, unless subjects were specified.
+// place assigns the draft to the same history as its case, unless the user specified --subject.
 func (n *newDraft) place(k *cases.Status) {
 	if class, _, _ := strings.Cut(k.Subject, "/"); len(n.subjects) == 0 && class != n.def.Subjects[0] && slices.ContainsFunc(n.def.Or, func(or []string) bool { return slices.Equal(or, []string{class}) }) {
 		n.subjects = []string{k.Subject}
@@ -132,7 +132,8 @@ func (n *newDraft) place(k *cases.Status) {
 	}
 }
 
-// fillNote embeds the case's target reading in a record.reattributed draft, unless a note was specified.
+// fillNote sets the "note" field of a record.reattributed draft to the signed reading that the case concerns. It
+// does nothing if the user has already set the field.
 func (n *newDraft) fillNote(c *cli.Context, h *client.Vehicle, k *cases.Status) error {
 	if n.def.Name != "record.reattributed/1" || n.draft.Body.Has("note") || len(k.Targets) == 0 {
 		return nil

@@ -13,7 +13,8 @@ import (
 	"github.com/milepost-log/milepost/record/form"
 )
 
-// lookWith sets up the draft's lazy lookups of arbitrators and the vehicle's history. The history is cached.
+// lookWith gives the draft functions that fetch the arbitrators and the vehicle's history on demand. The history is
+// fetched only once.
 func (n *newDraft) lookWith(c *cli.Context, ask *asker) {
 	n.arbitrators = func() (names []string) {
 		s, err := dial(c, true)

@@ -183,7 +183,8 @@ func (n *newDraft) printCover(a *asker, text string) {
 	}
 	h, err := n.look()
 	if err != nil {
-		return // advisory only; the manufacturer decides the claim
+		// Ignore the failure, because the cover is shown only as advice and the manufacturer decides the claim.
+		return
 	}
 	r, err := record.OpenDraft(text)
 	if err != nil {

@@ -39,14 +39,14 @@ func recordNewCommand() *cli.Command {
 			"  milepost record new warranty.claim --vehicle VIN --submit\n" +
 			"`milepost record types TYPE` lists the fields of a type, and\n" +
 			"`milepost record example TYPE` prints an example body.\n\n" +
-			"--case fills in case and prev, and the note of a record.reattributed.\n" +
+			"--case fills in the fields case and prev. For the type record.reattributed, it also fills in the field note.\n" +
 			"Find the case ID with `milepost case list VIN`:\n" +
 			"  milepost record new dispute.answered --vehicle VIN --case 3fa91c2b position=denies " +
 			"--attach answer=letter.pdf --submit\n" +
 			"To add many vehicles to a recall, give its campaign number and a list:\n" +
 			"  milepost record new recall.affects --campaign 26V-014 --vehicles recalled.txt -o recalled --submit\n" +
 			"\nYou can shorten the hash of an earlier record to 8 or more digits (see `milepost history VIN --hashes`).\n" +
-			"Any reference to a reading also accepts newest, as in reading_in=newest.\n\n" +
+			"To refer to the latest reading, write newest instead of a hash, as in reading_in=newest.\n\n" +
 			"With --submit, a rejected record leaves no files behind. If the outcome is unknown, the signed record is\n" +
 			"saved in the -o file or ID.record; resend it with `milepost record submit`. Add --queue to work offline:\n" +
 			"the record then waits in the outbox (see `milepost outbox --help`).",
@@ -285,8 +285,9 @@ func (n *newDraft) commit(given []string) (openings []record.Opening, err error)
 	return openings, nil
 }
 
-// lineOfCost returns the index of the visit's first line that has no cost yet. It returns -1 if there is no such line,
-// or if name is not the cost field. Costs belong on lines because an order's total is the sum of its lines.
+// lineOfCost returns the index of the first line item of a workshop visit that has no cost yet. It returns -1 if
+// every line has a cost, or if name is not the cost field. Costs are stored on lines because the total of a work
+// order is calculated from its lines.
 func (n *newDraft) lineOfCost(name string) int {
 	if n.def.Name != "service.visit/1" || name != importer.CostField {
 		return -1
@@ -294,8 +295,8 @@ func (n *newDraft) lineOfCost(name string) int {
 	return slices.IndexFunc(n.draft.Body.Get("lines").List, func(l jcs.Value) bool { return !l.Has(importer.CostField) })
 }
 
-// keepOpenings saves the openings. Call it before saving the draft, whose commitments are useless without them. It
-// returns the path of the openings file if it created that file, and "" otherwise.
+// keepOpenings saves the openings. Call it before saving the draft, because the draft's commitments cannot be
+// checked without them. It returns the path of the openings file if it created that file, and "" otherwise.
 func keepOpenings(c *cli.Context, openings []record.Opening) (made string, err error) {
 	at := c.String("opening")
 	switch {

@@ -23,7 +23,7 @@ type sending struct {
 	signer  certs.Signer
 	session *session // nil with --queue
 	keep    string   // path at which to save the signed record; may be empty
-	ask     *asker   // confirms submission after warnings; nil if non-interactive
+	ask     *asker   // asks the user whether to submit despite warnings; nil if non-interactive
 }
 
 // toSend determines the author, prompting if necessary, and calls readyToSend.

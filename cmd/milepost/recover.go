@@ -19,12 +19,12 @@ func recoverCommand(own cli.Flag) *cli.Command {
 		Description: "Use this only if a majority of the voters is permanently lost. If they may return, wait: they have every\n" +
 			"acknowledged record. Choose the surviving node with the largest tree (node check). Its records and documents\n" +
 			"become the start of a log with a new origin and fingerprint, so that one origin never has two histories.\n" +
-			"Create a new cluster file that differs in founding, policy and [[node]], and give every node an unused ID.\n" +
+			"Copy the cluster file, change its founding, policy and [[node]] settings, and give every node an unused ID.\n" +
 			"Then run this command three times:\n" +
 			"  1. It reports what survived and what may be lost, and chooses the new origin.\n" +
 			"  2. Once --collect has every node's request (member request node), it drafts the genesis.\n" +
 			"  3. Once the governors have signed (member sign), it writes the genesis file, the policy and this node's data.\n" +
-			"The genesis names this node as the seed. The other nodes need only `node run`.\n" +
+			"The genesis names this node as the seed, which supplies the data. Start the other nodes with `node run`.\n" +
 			"The survivor's data is marked so that no node can run on it, but is otherwise unchanged. See docs/recovery.md.",
 		Flags: []cli.Flag{
 			configFlag, dirFlag, own, jsonFlag, documentsKeyFlag,
@@ -78,7 +78,7 @@ func nodeRecover(c *cli.Context) error {
 	return nil
 }
 
-// gatherSuccessor performs the next step towards a fully signed genesis.
+// gatherSuccessor performs the next step in drafting the successor log's genesis and collecting its signatures.
 func gatherSuccessor(c *cli.Context, cl *cluster.Cluster, seed string) error {
 	if c.String("collect") == "" {
 		return fault.New("usage", "--collect", "specify a directory for the requests and signatures").WithHint("make a directory and add --collect DIRECTORY")

@@ -28,7 +28,7 @@ func reportCommand() *cli.Command {
 		Name: "report", Usage: "write the evidence report of a proof file, for a court or an insurer", ArgsUsage: "FILE",
 		Description: "The report is a self-contained HTML page that begins with the mileage verdict. If the file does not\n" +
 			"verify, the report explains why and shows no history. See docs/evidence.md.\n" +
-			"With -o NAME.pdf a Chromium on this machine prints it, without a network.\n" +
+			"With -o NAME.pdf, a local Chromium browser converts the report to PDF without using the network.\n" +
 			"--case prints one case alone: milepost prove VIN --with workshop -o car.mileproof && milepost report car.mileproof --case ID -o claim.pdf\n" +
 			"Exit status: 0 verified, 1 not verified (the report is still written), 2 the check could not be run.\n" +
 			"Only --issue needs a network. It logs a report.issued/1 record, signed by --as, with the report's SHA-256,\n" +
@@ -158,7 +158,8 @@ func issueReport(c *cli.Context, r *verify.Report, data []byte) (func() error, e
 	if n.draft.Origin != r.Origin {
 		return nil, fault.New("usage", "--issue", "the file belongs to a different log from this cluster: "+record.LogName(r.Origin))
 	}
-	out.keep = "" // -o names the report, not the record
+	// Do not save the signed record, because -o specifies the file for the report.
+	out.keep = ""
 	return func() error { return out.send(c, n, text, nil) }, nil
 }
 

@@ -53,8 +53,8 @@ func requestCommand() *cli.Command {
 			{
 				Name: "governor", Usage: "request appointment as a governor, or a new governor key", ArgsUsage: "NAME",
 				Flags: flags(renew),
-				Description: "Before the log is bootstrapped there is no origin, " +
-					"so the request has no proof of possession.\n" +
+				Description: "A log has no origin until it is bootstrapped, " +
+					"so an earlier request cannot include a proof of possession.\n" +
 					"The governor's signature on the genesis serves as that proof.",
 				Action: func(c *cli.Context) error { return request(c, cluster.AskGovernor) },
 			},
@@ -68,7 +68,8 @@ func requestCommand() *cli.Command {
 	}
 }
 
-// keyFlags returns the flags that specify a new member key's use and binding.
+// keyFlags returns the flags that specify the purpose of a member's new key, and the actor or device that it is
+// bound to.
 func keyFlags() []cli.Flag {
 	return []cli.Flag{
 		&cli.StringFlag{Name: "use", Value: keyfile.UseRecord, Usage: "the key's purpose: record, admin or tls"},

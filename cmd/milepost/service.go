@@ -54,7 +54,8 @@ func adoptService(args []string) error {
 			}
 		}
 	}
-	// Other commands need access to the caller's files. `node init` switches user after reading its input.
+	// Switch user only for administrative commands, because the other commands need access to the caller's files.
+	// `node init` switches user later, after it has read its input files.
 	if len(args) == 0 ||
 		!slices.Contains([]string{"audit", "cluster", "config", "doctor", "key", "member", "node", "outbox"},
 			args[0]) || len(args) > 1 && args[1] == "init" {

@@ -23,10 +23,10 @@ func statusCommand() *cli.Command {
 		Name: "status", Usage: "show the leader and each node's health, lag and cosigning status",
 		Description: "Queries all nodes, or only --node, and lists any problems. --watch redraws the screen every second,\n" +
 			"or appends a line if the output is not a terminal. Without --as, the local node's key is used.\n" +
-			"For scripts, --check queries all nodes and sets the exit status: 0 records can be written, 3 they can but\n" +
-			"one more node failure could stop that, 1 records cannot be written, 2 the check could not run.",
+			"For scripts, --check queries all nodes and sets the exit status: 0 the log accepts records, 1 it does not,\n" +
+			"2 the check could not run, 3 the log accepts records but one more node failure could stop it.",
 		Flags: clientFlags(jsonFlag, &cli.BoolFlag{Name: "watch", Usage: "refresh every second until interrupted"},
-			&cli.BoolFlag{Name: "check", Usage: "report in one line and the exit status whether records can be written"}),
+			&cli.BoolFlag{Name: "check", Usage: "report whether the log accepts records, as one line of output and as the exit status"}),
 		Action: func(c *cli.Context) error {
 			if _, err := operands(c, 0, 0, "no arguments"); err != nil {
 				return err
@@ -36,7 +36,8 @@ func statusCommand() *cli.Command {
 			}
 			l := &statusPoller{c: c, only: c.String("node")}
 			if c.Bool("check") {
-				l.only = "" // fault tolerance depends on the state of every node
+				// Query all nodes even if --node is set, because fault tolerance depends on the state of every node.
+				l.only = ""
 				if c.Bool("watch") {
 					return usage("--check and --watch cannot be combined")
 				}
@@ -70,7 +71,8 @@ func statusCommand() *cli.Command {
 	}
 }
 
-// asOwnNode defaults --as to the node whose keys are on this machine.
+// asOwnNode sets --as, if it was not given, so that the command authenticates as the node whose keys are on this
+// machine.
 func asOwnNode(c *cli.Context) error {
 	if c.String("as") != "" {
 		return nil
@@ -106,7 +108,7 @@ type statusPoller struct {
 	c         *cli.Context
 	only      string // node ID to poll; empty for all nodes
 	nodes     []health.Node
-	refreshed time.Time // when nodes was last refreshed
+	refreshed time.Time // time at which the node list was last refreshed
 }
 
 // poll returns a cluster overview. An unexpected TLS key may be the result of a recent rotation, so in that case

@@ -33,7 +33,7 @@ func verifyCommand() *cli.Command {
 		Description: "Needs only the file and a trust policy: no network, account or node.\n" +
 			"Given a folder, it checks every *.mileproof below it in parallel and prints one row per file.\n" +
 			"Given a receipt from a desk (*.milereceipt), it checks and prints the event that the desk recorded.\n" +
-			"Exit status: 0 verified, 1 not verified, 2 the check could not be run. The verdict does not affect it.",
+			"Exit status: 0 verified (whatever the mileage verdict), 1 not verified, 2 the check could not be run.",
 		Flags: []cli.Flag{
 			policyFlag, jsonFlag, unitFlag, dashboardFlag, leaseFlag, membersFlag,
 			&cli.BoolFlag{Name: "schema", Usage: "print the JSON Schema of the --json output for one proof file"},

@@ -19,7 +19,8 @@ type receiptResult struct {
 	Receipt  *receipt.Report `json:"receipt,omitempty"`
 }
 
-// verifyReceipt checks the receipt of an off-log event. It never prints the content of a receipt that fails.
+// verifyReceipt verifies the receipt for an event that a desk recorded off-log. It prints the receipt's content only
+// if verification succeeds.
 func verifyReceipt(c *cli.Context, data []byte, opt verify.Options) error {
 	report, err := receipt.Verify(data, opt)
 	result := receiptResult{Verified: err == nil, Receipt: report}

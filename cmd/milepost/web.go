@@ -32,8 +32,8 @@ func webCommand() *cli.Command {
 		Name: "web", Usage: "serve the consortium's website, where buyers verify a vehicle's history in the browser",
 		Description: "The website serves the checker page and the current trust policy, and fetches proof files for links\n" +
 			"created with `milepost access grant --link`. By default it serves plain HTTP to a local proxy; --domain or\n" +
-			"--tls-cert enables HTTPS. With --as it polls the nodes hourly for a new trust policy. Otherwise it follows\n" +
-			"the policy through the files that buyers fetch. See docs/desk-operations.md.",
+			"--tls-cert enables HTTPS. With --as it polls the nodes hourly for a new trust policy. Otherwise it learns of\n" +
+			"policy changes from the proof files that buyers fetch. See docs/desk-operations.md.",
 		Flags: httpServerFlags(clientFlags(policyFlag, dataFlag,
 			&cli.StringFlag{Name: "listen", Usage: "`HOST:PORT` to listen on (default: 127.0.0.1:8080, with HTTPS :443)"},
 			&cli.StringFlag{
@@ -166,7 +166,7 @@ func webConfig(c *cli.Context, logger *slog.Logger) (cfg *web.Config, err error)
 	return cfg, err
 }
 
-// clusterNodes lists the nodes of a cluster file whose key is known.
+// clusterNodes lists the nodes in a cluster file, omitting any node whose TLS key is unknown.
 func clusterNodes(cl *cluster.Cluster) (all []web.Node, err error) {
 	for _, n := range cl.Nodes {
 		client, cerr := cl.ClientAs(n.ID, nil)

@@ -17,7 +17,7 @@ import (
 	"github.com/milepost-log/milepost/node/outbox"
 )
 
-// workshopFlags returns the flags of `node run` for workshop systems that cannot sign.
+// workshopFlags returns the `node run` flags that let the node sign records on behalf of workshop software.
 func workshopFlags() []cli.Flag {
 	return []cli.Flag{
 		&cli.StringFlag{Name: "workshop", EnvVars: []string{"MILEPOST_WORKSHOP"},
@@ -25,7 +25,7 @@ func workshopFlags() []cli.Flag {
 		&cli.StringFlag{Name: "watch-folder", EnvVars: []string{"MILEPOST_WATCH_FOLDER"},
 			Usage: "sign and submit the unsigned records (NAME.json) that are placed in `DIR`"},
 		outboxFlag,
-		&cli.StringFlag{Name: "record-key", Usage: "the record key `FILE` to sign with, instead of the cluster directory's"},
+		&cli.StringFlag{Name: "record-key", Usage: "sign with the record key in `FILE` instead of the key in the cluster directory"},
 	}
 }
 
@@ -102,7 +102,7 @@ type keyOnDisk struct {
 	passphrase   func() ([]byte, error)
 
 	mu   sync.Mutex
-	read os.FileInfo // state of the file when key was loaded
+	read os.FileInfo // the file's metadata at the time when the key was loaded
 	key  certs.Signer
 }
 

@@ -35,7 +35,7 @@ func (c *Harness) GrantBy(member, vin string, grantee jcs.Field, expires time.Ti
 	return answer.Records[0].LeafHash
 }
 
-// WaitPublished waits until every node serves an acknowledged submission.
+// WaitPublished waits until every node has published a checkpoint that covers an acknowledged submission.
 func (c *Harness) WaitPublished(answer *client.SubmitAnswer) {
 	c.T.Helper()
 	for _, id := range c.IDs() {
@@ -57,7 +57,7 @@ func (c *Harness) GrantUses(vin string) (n int) {
 }
 
 // accessHistory returns a vehicle's access records in a node's published tree. It reads entry bundles, because any
-// other request would add a read record.
+// other kind of request would itself be logged as a read.
 func (c *Harness) accessHistory(id, vin string) (records []*record.Record) {
 	c.T.Helper()
 	const width = 256

@@ -27,7 +27,7 @@ func CheckReceipt(t testing.TB, policy *verify.Policy, data []byte, hash [32]byt
 	proof, err := verify.ParseTLogProof(data)
 	Must(t, err)
 	if proof.Index != index {
-		t.Errorf("the receipt is of leaf %d, not %d", proof.Index, index)
+		t.Errorf("the receipt is for leaf %d, want leaf %d", proof.Index, index)
 	}
 	if _, err := proof.CheckInclusion(hash); err != nil {
 		t.Errorf("receipt of leaf %d: %v", index, err)
@@ -65,7 +65,7 @@ func Eventually(t testing.TB, what string, ok func() bool) {
 	t.Helper()
 	for end := time.Now().Add(Timeout); !ok(); {
 		if time.Now().After(end) {
-			t.Fatalf("waited in vain for: %s", what)
+			t.Fatalf("timed out waiting for: %s", what)
 		}
 		Pause(5 * time.Millisecond)
 	}

@@ -16,7 +16,8 @@ func (c *Harness) Published(id string) []byte {
 	return head
 }
 
-// Checkpoint creates a signed checkpoint. The first node given signs with its log key, and the others cosign.
+// Checkpoint creates a checkpoint that is signed with the log key of the node "log" and cosigned by the other given
+// nodes.
 func (c *Harness) Checkpoint(size uint64, root [32]byte, log string, cosigners ...string) []byte {
 	c.T.Helper()
 	head := verify.Checkpoint{Origin: c.Origin, Size: size, Root: root}

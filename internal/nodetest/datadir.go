@@ -66,7 +66,7 @@ func (c *Harness) DraftSuccessor(s *datadir.Survivor, seed string) (*record.Prop
 	for i := range own.Nodes {
 		q, err := cluster.NewRequest(cluster.AskNode, own.Nodes[i].ID, origin, own.Nodes[i].Details(), nil, func(holder, use, name string) (*keyfile.Key, error) {
 			path := own.KeyPath(holder, use)
-			os.Remove(path) // left by an abandoned draft
+			os.Remove(path) // an abandoned draft may have left this file behind
 			k, _, err := cluster.KeyAt(path, use, name, nil)
 			return k, err
 		})

@@ -14,7 +14,7 @@ import (
 	"github.com/milepost-log/milepost/record"
 )
 
-// Erase has the author erase a document.
+// Erase submits an erasure of a document on behalf of the document's author.
 func (c *Harness) Erase(p *Document) {
 	c.T.Helper()
 	c.Enter(Dealer, "document.erased/1", "vehicle/"+p.VIN,
@@ -88,7 +88,7 @@ func (c *Harness) Download(id, member string, p *Document) (content []byte, err 
 	err = Retry(func() error {
 		return c.As(id, member).Document(context.Background(), p.Leaf, p.Digest, func(key record.CommitmentKey, in io.Reader) (err error) {
 			if key != p.Key {
-				c.T.Error("another opening comes with the document")
+				c.T.Error("the document was served with the wrong opening")
 			}
 			content, err = io.ReadAll(in)
 			return err

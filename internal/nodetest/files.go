@@ -34,7 +34,8 @@ func FlipBit(t testing.TB, path string, at int64, bits byte) {
 	Must(t, err)
 }
 
-// FlipAll flips a bit in every occurrence of some bytes, because bbolt files also contain obsolete copies of pages.
+// FlipAll flips a bit in every occurrence of a byte sequence in a file. Changing only the first occurrence would not
+// be enough, because bbolt files also contain obsolete copies of pages.
 func FlipAll(t testing.TB, path string, what []byte) {
 	t.Helper()
 	if FlipEach(t, path, what) == 0 {

@@ -21,7 +21,7 @@ import (
 	"github.com/milepost-log/milepost/verify"
 )
 
-// Join registers a new node, which is not started yet.
+// Join registers a new node on the log without starting it.
 func (b *Board) Join(id string) {
 	b.T.Helper()
 	address, err := embed.FreeAddress()
@@ -61,7 +61,7 @@ func (c *Harness) ChangeMember(member, typ string, body jcs.Value, admin string)
 	c.WaitAgreed()
 }
 
-// Operator returns a client that connects to the first node given and authenticates as the second.
+// Operator returns a client that connects to the node "at" and authenticates with the TLS key of the node "as".
 func (c *Harness) Operator(at, as string) *client.Client {
 	c.T.Helper()
 	identity, err := c.Key("node/"+as, keyfile.UseTLS).TLS()
@@ -98,7 +98,7 @@ func (c *Harness) VoteLater(err error, change, id string) {
 	}
 }
 
-// Remove has the governors remove a node.
+// Remove submits a governance record that removes a node.
 func (b *Board) Remove(id string) {
 	b.T.Helper()
 	delete(b.Registered, id)
@@ -184,7 +184,7 @@ func (b *Board) Ballot(typ string, body jcs.Value) []byte {
 	return b.Sign(d, signers...)
 }
 
-// Cast is Ballot followed by Advance.
+// Cast signs the next governance record with Ballot, and then passes the record to Advance.
 func (b *Board) Cast(typ string, body jcs.Value) []byte {
 	b.T.Helper()
 	note := b.Ballot(typ, body)

@@ -44,8 +44,8 @@ const (
 	Auditor     = "insurer.example/mutual"
 )
 
-// Harness is the example cluster under test: lyon, turin and leeds vote,
-// mutual only cosigns.
+// Harness is the example cluster under test. The nodes lyon, turin and leeds are voters, and the node mutual only
+// cosigns.
 type Harness struct {
 	*embed.Cluster
 	T            testing.TB
@@ -130,14 +130,14 @@ func (c *Harness) WaitReady() {
 	defer cancel()
 	Must(c.T, c.Ready(ctx))
 	for _, id := range c.IDs() {
-		c.Eventually("the founding at "+id, c.Nodes[id].Founded)
+		c.Eventually("the bootstrap records at "+id, c.Nodes[id].Founded)
 	}
 }
 
 // WaitLeader waits until the running nodes agree on a leader.
 func (c *Harness) WaitLeader() (id string) {
 	c.T.Helper()
-	c.Eventually("a leader that all know", func() bool {
+	c.Eventually("all nodes to agree on a leader", func() bool {
 		id = c.Leader()
 		for _, n := range c.Nodes {
 			if id == "" || n.Status().Leader != id {
@@ -231,7 +231,7 @@ func (c *Harness) WaitAgreed(ids ...string) (size uint64, root [32]byte) {
 	if len(ids) == 0 {
 		ids = c.IDs()
 	}
-	c.Eventually("one tree at "+strings.Join(ids, ", "), func() bool {
+	c.Eventually("identical trees at "+strings.Join(ids, ", "), func() bool {
 		size, root = c.treeHead(ids[0])
 		for _, id := range ids {
 			if s, r := c.treeHead(id); s != size || r != root {
@@ -250,7 +250,7 @@ func (c *Harness) WaitStopped(id string) error {
 	select {
 	case <-n.Done():
 	case <-time.After(Timeout):
-		c.T.Fatalf("%s goes on", id)
+		c.T.Fatalf("node %s did not stop", id)
 	}
 	err := n.Err()
 	n.Stop(context.Background()) // waits for the shutdown to finish

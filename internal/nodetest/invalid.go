@@ -15,9 +15,11 @@ type Request struct {
 	Path    string
 	Content string // content type
 	Body    []byte
-	As      string // a member, "node" for a peer, "stranger" for an unknown key, or "" for no key
-	Status  int
-	Code    string
+	// As selects the client's TLS key. It is a member's name, "node" for a peer, "stranger" for an unknown key, or
+	// "" for no key.
+	As     string
+	Status int
+	Code   string
 }
 
 // signedText signs arbitrary text without validating it.
@@ -41,7 +43,7 @@ func (c *Harness) altered(old, new string) []byte {
 	text, err := c.Draft(VIN(1)).Text()
 	Must(c.T, err)
 	if !strings.Contains(text, old) {
-		c.T.Fatalf("the record holds no %q", old)
+		c.T.Fatalf("the record does not contain %q", old)
 	}
 	return c.signedText(strings.Replace(text, old, new, 1))
 }
@@ -71,14 +73,14 @@ func (c *Harness) BadRecords() []Request {
 		{"a VIN with the letter I", c.altered("vehicle/"+VIN(1), "vehicle/VF1AAAAI000000001"), "subject"},
 		{"a VIN of 16 characters", c.altered("vehicle/"+VIN(1), "vehicle/VF1AAAA000000001"), "subject"},
 		{"a VIN in lower case", c.altered("vehicle/"+VIN(1), "vehicle/vf1aaaa0000000001"), "subject"},
-		{"no record", []byte("hello"), "note_form"},
+		{"not a signed note", []byte("hello"), "note_form"},
 		{"nothing", nil, "note_form"},
-		{"a text that is no record", c.signedText("hello\n"), "record_form"},
+		{"signed text that is not a record", c.signedText("hello\n"), "record_form"},
 		{"another version", c.altered("record@v1", "record@v2"), "record_form"},
 		{"JSON that is not canonical", c.altered(`{"author"`, `{ "author"`), "json_form"},
 		{"an unknown field", c.altered(`"type":`, `"surprise":1,"type":`), "field"},
 		{"an unknown field in the body", c.altered(`"unit":"KMT"`, `"surprise":1,"unit":"KMT"`), "field"},
-		{"a number in words", c.altered("50000", `"50000"`), "field"},
+		{"a number given as a string", c.altered("50000", `"50000"`), "field"},
 		{"a negative odometer", c.altered("50000", "-50000"), "field"},
 		{"an unknown type", c.altered("odometer.reading/1", "odometer.reading/2"), "unknown_type"},
 		{"an event in the future", c.Sign(future), "future"},
@@ -86,8 +88,8 @@ func (c *Harness) BadRecords() []Request {
 		{"another log's record", c.Sign(origin), "origin"},
 		{"two signatures", c.signedText(text, c.DealerSigner, second), "signatures"},
 		{"signed by somebody else", c.signedText(text, second), "author"},
-		{"a signature that does not fit", ForgeSignature(c.Reading(VIN(1), 5)), "signature"},
-		{"an insurer who builds cars", c.Sign(created, insurer), "not_allowed"},
+		{"an invalid signature", ForgeSignature(c.Reading(VIN(1), 5)), "signature"},
+		{"an insurer that records a vehicle's manufacture", c.Sign(created, insurer), "not_allowed"},
 		{"over 60,000 bytes", c.altered(`"source":"visual"`, `"source":"`+strings.Repeat("v", 60_000)+`"`), "too_large"},
 	} {
 		status := 422

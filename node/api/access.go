@@ -38,8 +38,8 @@ func (srv *Server) readerOf(r *http.Request, c Caller) (verify.Reader, error) {
 }
 
 // vehicleAt loads the facts that determine read access to a vehicle: the members that worked on it, its grants and
-// its cases. If see is not nil, it is called for each record of the vehicle history. count is the number of records
-// in the vehicle and workshop histories.
+// its cases. The callback "see", unless it is nil, is called for each record of the vehicle history. The result
+// "count" is the number of records in the vehicle and workshop histories.
 func (srv *Server) vehicleAt(view *log.View, subject string, see func(verify.Entry, *record.Record)) (v *verify.Vehicle, count int, err error) {
 	vin := strings.TrimPrefix(subject, "vehicle/")
 	v = &verify.Vehicle{VIN: vin, Authors: map[string]bool{}}
@@ -67,17 +67,19 @@ func (srv *Server) vehicleAt(view *log.View, subject string, see func(verify.Ent
 	return v, count, nil
 }
 
-// reading holds the read check for one request and one vehicle, and collects the facts needed to log the read.
+// reading is the state of one request's access to one vehicle. It determines which records the reader may see, and
+// collects the facts that are needed to log the read.
 type reading struct {
 	srv    *Server
 	reader verify.Reader
 	on     *verify.Vehicle
-	count  int       // records in the vehicle and workshop histories
+	count  int       // number of records in the vehicle and workshop histories
 	view   *log.View // view of the tree; the request's handler releases it
 	size   uint64
-	right  string                   // the right to log in access.read; empty if no such record is needed
-	used   map[string]*verify.Grant // grants on which the read relied, keyed by leaf hash
-	types  map[string]bool          // record types disclosed under those grants
+	// right is the read right to state in the access.read record. It is empty if the read needs no such record.
+	right string
+	used  map[string]*verify.Grant // grants on which the read relied, keyed by leaf hash
+	types map[string]bool          // record types disclosed under those grants
 }
 
 func (srv *Server) newReading(reader verify.Reader, h *heads.Head, subject string) (*reading, error) {
@@ -133,8 +135,9 @@ func (rd *reading) open(subject string) (err error) {
 	return err
 }
 
-// notices lists the notice histories that concern a vehicle. They belong to its manufacturers and to the authors of
-// the records that the reader may see. Only members may read notices.
+// notices lists the histories of notices (service plans and outages) that concern a vehicle. These are the notices
+// of the vehicle's manufacturers, and of each member that wrote a record visible to the reader. Only members may
+// read notices.
 func (rd *reading) notices(h *heads.Head, subject string) (subjects, makers []string, err error) {
 	if err := verify.MayReadMembers(rd.reader); err != nil {
 		return nil, nil, err

@@ -11,9 +11,9 @@ import (
 	"github.com/milepost-log/milepost/verify"
 )
 
-// checkAdmission applies the rules that only the API enforces. The state machine cannot enforce them, because existing
-// ledgers may contain records that break them. refusal is the reason for rejecting the record, whereas err reports a
-// failure of this node.
+// checkAdmission applies the rules that only the API enforces. The state machine cannot enforce them, because
+// existing ledgers may contain records that break them. The first result is the reason for rejecting the record, and
+// the second reports a failure of this node.
 func (srv *Server) checkAdmission(view *log.View, r *record.Record) (refusal, err error) {
 	switch {
 	case r.Type == "rules.published/1":

@@ -69,7 +69,8 @@ func (srv *Server) callerOf(r *http.Request) (c Caller) {
 		c.Node, c.member = a.NodeByPin(pin), a.MemberByPin(pin)
 	})
 	if c.Node == nil && c.member == nil {
-		c.Node = srv.FoundingNode(pin) // this node may not have applied the genesis yet
+		// Fall back on the genesis file, because this node may not have applied the genesis record yet.
+		c.Node = srv.FoundingNode(pin)
 	}
 	return c
 }

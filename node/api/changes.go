@@ -68,7 +68,8 @@ func (srv *Server) getChanges(w http.ResponseWriter, r *http.Request, c Caller) 
 	})
 }
 
-// feed builds one page of changes. It applies the reader's current rights, not those at the time of each record.
+// feed builds one page of changes. It uses the reader's current rights, even for records that were logged when the
+// reader had different rights.
 type feed struct {
 	srv    *Server
 	head   *heads.Head
@@ -80,8 +81,8 @@ type feed struct {
 	loaded   int                 // records loaded for the read checks
 }
 
-// scan collects changes until it reaches a limit or the checkpoint. It never splits one record's changes over two
-// pages, so the page can exceed limit.
+// scan collects changes until it reaches a limit or the end of the published tree. It never splits one record's
+// changes over two pages, so a page can contain more changes than requested.
 func (f *feed) scan(limit int) error {
 	end := min(f.next+maxFeedLeaves, f.head.Size)
 	var indices []uint64
@@ -111,7 +112,9 @@ func (f *feed) scan(limit int) error {
 // addRecord adds the changes that one record causes for the reader.
 func (f *feed) addRecord(index uint64, rec *record.Record) error {
 	if rec.Type == fsm.AccessRead || rec.Type == accessUsed {
-		return nil // reporting reads would send a client that reads after each change into an endless loop
+		// Reads are not reported as changes. Otherwise a client that reads the history after each change would loop
+		// forever.
+		return nil
 	}
 	for _, subject := range rec.Subjects {
 		change := client.Change{Index: index, Subject: subject, Kind: client.ChangeRecords}
@@ -175,7 +178,7 @@ func (f *feed) addErasures(rd *reading, change client.Change, rec *record.Record
 	})
 }
 
-// rightsChangedBy reports whether a record gives or ends one of the reader's grants, or changes which documents are
+// rightsChangedBy reports whether a record creates or ends a grant to the reader, or changes which documents are
 // shared with the reader.
 func (rd *reading) rightsChangedBy(rec *record.Record) bool {
 	hash := verify.Hex(rec.Hash)

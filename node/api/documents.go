@@ -287,7 +287,9 @@ func (srv *Server) getDocument(w http.ResponseWriter, r *http.Request, c Caller)
 		header.Set(client.OpeningHeader, base64.StdEncoding.EncodeToString(f.Key[:]))
 	}
 	if _, err := io.Copy(&deadlineStream{Writer: w, control: http.NewResponseController(w)}, f); err != nil {
-		panic(http.ErrAbortHandler) // the status has been sent; the client detects the truncation from Content-Length
+		// The status has already been sent, so abort the response. The client detects the truncation from
+		// Content-Length.
+		panic(http.ErrAbortHandler)
 	}
 	return nil
 }

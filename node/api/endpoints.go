@@ -12,12 +12,14 @@ type Endpoint struct {
 	Pattern string // method and path, in http.ServeMux syntax
 	Who     audience
 	Serve   func(http.ResponseWriter, *http.Request, Caller) error
-	Few     bool // limit each peer's concurrent requests
-	Streams bool // do not buffer the response
-	Bounds  bool // the handler limits the body's size, so it can refuse before 100 Continue is sent
+	Few     bool // if true, the number of concurrent requests from each peer is limited
+	Streams bool // if true, the response is not buffered
+	// Bounds is true if the handler enforces its own limit on the size of the body. The handler can then refuse a
+	// request before the server sends 100 Continue.
+	Bounds bool
 
 	Says  string
-	Whom  string // describes the permitted callers, if narrower than Who
+	Whom  string // describes the permitted callers if they are only a subset of the audience in Who
 	Query []Parameter
 	Takes []any // request formats; each is a media type or a value of the body's Go type
 	Gives []any // response formats, specified as in Takes
@@ -64,7 +66,7 @@ func (srv *Server) Endpoints() []Endpoint {
 			Pattern: "POST /v1/records/own", Who: Members, Serve: srv.postOwn, Takes: []any{client.OwnRequest{}},
 			Gives: []any{client.OwnAnswer{}},
 			Says: "The caller's own records for up to 1,000 vehicles, to avoid duplicates. It needs no grant and logs " +
-				"no read. The field vehicles gives the number covered.",
+				"no read. The response field vehicles gives the number of vehicles that the response covers.",
 		},
 		{
 			Pattern: "GET /v1/records/{hash}", Who: Public, Whom: readers, Serve: srv.getRecord,
@@ -74,7 +76,7 @@ func (srv *Server) Endpoints() []Endpoint {
 		{
 			Pattern: "GET /v1/records/{hash}/receipt", Who: Public, Serve: srv.getReceipt,
 			Query: []Parameter{Strictly}, Gives: []any{InText},
-			Says: "The record's receipt: a C2SP tlog-proof in the latest cosigned checkpoint, of at least 6 kB.",
+			Says: "The record's receipt: a C2SP tlog-proof against the latest cosigned checkpoint. Its size is 6 kB or more.",
 		},
 		{
 			Pattern: "GET /v1/records/{hash}/documents", Who: Public, Whom: readers, Serve: srv.getDocuments,
@@ -112,7 +114,7 @@ func (srv *Server) Endpoints() []Endpoint {
 			Query: []Parameter{
 				Strictly,
 				{"with", withParam.Says + ", meaning"},
-				{"lease_km", "with meaning: the total distance that a lease allows"},
+				{"lease_km", "the total distance that a lease allows; requires with=meaning"},
 			},
 			Says: "The node's view of a vehicle's history, without proof.",
 		},
@@ -141,7 +143,7 @@ func (srv *Server) Endpoints() []Endpoint {
 			Pattern: "GET /v1/cases", Who: Members, Serve: srv.getCases, Gives: []any{client.CasesAnswer{}},
 			Query: []Parameter{
 				Strictly,
-				{"vehicle", "a VIN: only its cases, including those that ended in the last month"},
+				{"vehicle", "a VIN: list only that vehicle's cases, including those that ended in the last month"},
 				afterParam, limitParam,
 			},
 			Says: "The open cases in which the caller takes part, earliest deadline first.",
@@ -165,7 +167,7 @@ func (srv *Server) Endpoints() []Endpoint {
 		{
 			Pattern: "GET /v1/campaigns/{id}", Who: Members, Serve: srv.getCampaign, Query: []Parameter{Strictly},
 			Gives: []any{client.HistoryAnswer{}},
-			Says:  "The history of a recall. known.cases has the status of each vehicle.",
+			Says:  "The history of a recall. The field known.cases gives the status of each vehicle.",
 		},
 		{
 			Pattern: "GET /v1/campaigns/{id}/proof", Who: Members, Serve: srv.getCampaignProof,

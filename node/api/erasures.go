@@ -86,7 +86,8 @@ func (e *erasures) run(ctx context.Context) {
 	}
 }
 
-// process applies and confirms outstanding erasures, if the tree has grown.
+// process deletes the documents of outstanding erasures and confirms the deletions. It does nothing unless the tree
+// has grown since the last scan.
 func (e *erasures) process(ctx context.Context) error {
 	var due []erasure
 	size := e.size
@@ -205,7 +206,8 @@ func (e *erasures) confirm(ctx context.Context, due []erasure) error {
 	}
 	for _, a := range answer.Records {
 		if a.Error != nil && a.Error.Code != "document_erased" && a.Error.Code != "id_reused" {
-			e.signer = nil // the member may have rotated its key
+			// Reload the signing key next time, because the member may have rotated it.
+			e.signer = nil
 			return fault.New(a.Error.Code, "", a.Error.Error)
 		}
 	}

@@ -133,8 +133,9 @@ func (srv *Server) getBridge(w http.ResponseWriter, r *http.Request, c Caller) e
 	})
 }
 
-// answerAuthority responds with the current state and, on request, the subject's history up to the published
-// checkpoint. The state can be ahead of the history unless the request has ?consistency=strict.
+// answerAuthority responds with the current governance or membership state. On request, it adds the subject's
+// history up to the published checkpoint. Unless the request has ?consistency=strict, the state may reflect records
+// that the history does not include yet.
 func (srv *Server) answerAuthority(w http.ResponseWriter, r *http.Request, subject string, fn func(*verify.Authority, uint64, []client.HistoryEntry) (any, error)) error {
 	withHistory := false
 	if h := r.URL.Query().Get("history"); h != "" {

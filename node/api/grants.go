@@ -24,7 +24,9 @@ import (
 func (srv *Server) addEndedGrants(out *client.SubmitAnswer, notes [][]byte) {
 	for i := range out.Records {
 		a := &out.Records[i]
-		a.Ended = nil // do not trust the leader's list in a forwarded response
+		// If the leader supplied a list in response to a forwarded request, discard it, because the leader may be
+		// dishonest.
+		a.Ended = nil
 		if a.Error != nil || !bytes.Contains(notes[i], []byte(`"ownership.changed/1"`)) && !bytes.Contains(notes[i], []byte(`"vehicle.sold/1"`)) {
 			continue
 		}
@@ -123,7 +125,7 @@ func (srv *Server) grantsTo(h *heads.Head, member string, p page) ([]client.Vehi
 	return all, err
 }
 
-// unattended lists the grants, links and sales that a dealer recorded without ever having had the vehicle. It
+// unattended lists the grants, links and sales whose author is a dealer that had never worked on the vehicle. It
 // returns only records that the reader may see. It returns nothing if the reader may not open the access history.
 func (rd *reading) unattended(view *log.View) (found []verify.Unattended, err error) {
 	if len(rd.on.Grants) == 0 && rd.on.Owned.IsZero() || !rd.mayOpen(verify.ClassAccess) {
@@ -139,7 +141,8 @@ func (rd *reading) unattended(view *log.View) (found []verify.Unattended, err er
 			return nil, err
 		}
 	}
-	for _, g := range rd.on.Grants { // avoids loading the whole access history, which consists mostly of logged reads
+	// Look up the grants individually instead of loading the access history, which consists mostly of logged reads.
+	for _, g := range rd.on.Grants {
 		var grant verify.Result
 		if grant.Record, err = openLeaf(view, g.Index); err != nil {
 			return nil, err

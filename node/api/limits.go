@@ -10,7 +10,7 @@ import (
 const (
 	maxBody    = 8 << 20   // bytes per request
 	maxBodies  = 128 << 20 // total bytes of the submissions in progress
-	maxHandled = 32768     // total records in progress; further submissions get status 503
+	maxHandled = 32768     // maximum number of records being processed; further submissions get status 503
 
 	// AnswerTimeout limits how long a request waits for the cluster.
 	AnswerTimeout = 20 * time.Second

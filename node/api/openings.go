@@ -18,8 +18,8 @@ import (
 	"github.com/milepost-log/milepost/verify/fleet"
 )
 
-// getOpenings returns committed values, such as costs, from a vehicle's records. A value is included only if the
-// caller may open it and this node stores it.
+// getOpenings returns the values, such as costs, to which a vehicle's records contain commitments. A value is
+// included only if the caller may read it and this node stores it.
 func (srv *Server) getOpenings(w http.ResponseWriter, r *http.Request, c Caller) error {
 	subject, err := vehicleParam(r)
 	if err != nil {
@@ -38,7 +38,9 @@ func (srv *Server) getOpenings(w http.ResponseWriter, r *http.Request, c Caller)
 		if refused != nil && (c.member == nil || !fleet.MayRefuse(fault.Code(refused))) {
 			return refused
 		}
-		if refused != nil { // a party to a case may still open the values filed in that case
+		// Continue despite the refusal, because a party to a case may still read the values that were filed in that
+		// case.
+		if refused != nil {
 			if rd, err = srv.newReading(reader, h, subject); err != nil {
 				return err
 			}

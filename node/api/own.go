@@ -18,8 +18,8 @@ import (
 )
 
 const (
-	maxOwnEntries = 20_000 // a response covers no further vehicles once this many entries have been read
-	ownBatch      = 1000   // entries read before the worker turns to another caller
+	maxOwnEntries = 20_000 // no more vehicles are added to a response once this many entries have been read
+	ownBatch      = 1000   // number of entries that a worker reads before it serves another caller
 )
 
 // postOwn returns a member's own records for a list of vehicles. This needs no grant.

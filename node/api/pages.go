@@ -16,7 +16,8 @@ import (
 )
 
 const (
-	// unlimited disables pagination by default. It is used for lists that older clients expect in a single response.
+	// unlimited is a default page size that returns the whole list. It is used for lists that older clients expect
+	// in a single response.
 	unlimited = math.MaxInt
 
 	maxCursorBytes = 1024

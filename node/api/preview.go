@@ -57,7 +57,8 @@ func (srv *Server) postCheck(w http.ResponseWriter, r *http.Request, c Caller) e
 	})
 }
 
-// check predicts the outcome for one record. An error is a failure of this node, not a refusal.
+// check predicts the outcome for one record. A predicted refusal is part of the result. An error means that this
+// node could not make the prediction.
 func (k *preview) check(note []byte) (out client.CheckedRecord, err error) {
 	r, err := k.srv.precheck(note)
 	if err == nil {
@@ -137,8 +138,8 @@ func (k *preview) same(r *record.Record, index uint64) (bool, error) {
 	return err == nil && n.Text == r.Text, nil
 }
 
-// checkAgainstHistory repeats the state machine's checks that depend on the vehicle's other records. err is a
-// failure of this node.
+// checkAgainstHistory repeats the state machine's checks that depend on the vehicle's other records. The first
+// result is the reason for refusing the record, and the second reports a failure of this node.
 func (k *preview) checkAgainstHistory(r *record.Record, v *car) (refused, err error) {
 	k.srv.State.WithAuthority(func(a *verify.Authority) {
 		refused = fsm.RefuseRead(a, r, func(key string) bool {
@@ -166,7 +167,8 @@ func (k *preview) checkAgainstHistory(r *record.Record, v *car) (refused, err er
 	return k.takeCase(r)
 }
 
-// unlogged stands in for the log index of a record that appears earlier in the request and is not on the log yet.
+// unlogged is a placeholder log index. It is used for a record that appears earlier in the same request and is
+// therefore not on the log yet.
 const unlogged = verify.MaxIndex
 
 // find looks up a leaf hash in the tree and among the request's earlier records. It returns nil if there is no such
@@ -191,11 +193,12 @@ func (k *preview) find(hash string) (r *record.Record, index uint64, err error) 
 	return r, index, nil
 }
 
-// firstRecord warns that a record starts a new history, which often means a mistyped VIN.
+// firstRecord is the code of the warning that a record starts a new history, which often means that the VIN was
+// mistyped.
 const firstRecord = "first_record"
 
-// characters warns about Unicode noncharacters (RFC 7493, section 2.1). They cannot be refused, because existing
-// logs contain them.
+// characters warns if a record contains Unicode noncharacters (RFC 7493, section 2.1). Such records cannot be
+// refused, because existing logs contain them.
 func (k *preview) characters(r *record.Record) []client.Warning {
 	i := strings.IndexFunc(r.Text, jcs.Noncharacter)
 	if i < 0 || !k.callerIsAuthor(r) {
@@ -214,9 +217,9 @@ func (k *preview) callerIsAuthor(r *record.Record) (author bool) {
 	return author
 }
 
-// warnings lists possible entry errors, omitting any whose code appears in the record's "confirmed" field. Only the
-// author receives warnings, because they reveal facts about the history. An author who may not read the history yet
-// receives the codes without figures or suggestions.
+// warnings lists possible entry errors in a record. It omits a warning if the record's "confirmed" field contains
+// the warning's code. Only the author receives warnings, because they reveal facts about the history. If the author
+// may not read the history yet, the warnings contain no figures or suggestions.
 func (k *preview) warnings(r *record.Record, v *car) []client.Warning {
 	if !k.callerIsAuthor(r) {
 		return nil

@@ -23,11 +23,11 @@ type preview struct {
 	read    map[string]bool             // subjects whose cases have been loaded into book
 }
 
-// car is a vehicle's state, including the request's earlier records.
+// car is the state that a vehicle would have if the earlier records in the request were accepted.
 type car struct {
 	entries []judge.Entry // the vehicle history
 	created bool          // the history has a vehicle.created record
-	open    bool          // the caller may read its history without any grant
+	open    bool          // true if the caller may read the vehicle's history without a grant
 }
 
 func (k *preview) car(vehicle string) (*car, error) {

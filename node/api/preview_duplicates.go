@@ -12,8 +12,9 @@ import (
 	"github.com/milepost-log/milepost/verify"
 )
 
-// referenceFields maps record types to the field that holds the author's own reference number. A repeated number
-// usually means a duplicate entry; a duplicate part return would be credited twice.
+// referenceFields maps each record type to the field that holds the author's own reference number. A repeated number
+// usually means that the record was entered twice. That matters because, for example, a part return would then be
+// credited twice.
 var referenceFields = map[string]string{
 	"service.visit/1": "order_no", "warranty.claim/1": "order_no", "part.return/1": "order_case", "part.order/1": "part_no",
 	"inspection.result/1": "test_no",
@@ -48,7 +49,7 @@ func (k *preview) duplicateWarning(r *record.Record, v *car) *client.Warning {
 			}
 			return nil
 		}); err != nil {
-			return nil // the warning is only advisory
+			return nil // ignore the failure, because the warning is only advisory
 		}
 	}
 	if before == nil {

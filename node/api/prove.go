@@ -19,8 +19,8 @@ func Receipt(view *log.View, index uint64, checkpoint []byte) ([]byte, error) {
 }
 
 // ProofFile builds the proof file for the first subject. The file contains the history of every listed subject, the
-// histories needed to verify the authors' keys and rights, and proofs that link each history to the checkpoint.
-// withhold removes content that the reader may not see.
+// histories needed to verify the authors' keys and rights, and proofs that link each history to the checkpoint. The
+// callback "withhold" removes content that the reader may not see.
 func ProofFile(view *log.View, subjects []string, checkpoint []byte, bridges [][]byte, withhold func(*verify.FileHistory) error) (f *verify.File, err error) {
 	f = &verify.File{Subject: subjects[0], Seal: view.Seal.Bytes(), Bridges: essentialBridges(bridges)}
 	var shown []*record.Record

@@ -14,8 +14,8 @@ import (
 const DefaultMaxRequests = 10_000
 
 // checkRate counts a request against the rate limits. A forwarded request counts against both the member and the
-// forwarding node. Without a limit of its own, a dishonest node could exhaust every member's limit. An honest node
-// stays within its limit.
+// forwarding node. The forwarding node needs its own limit, because a dishonest node could otherwise use up every
+// member's limit with forged requests. An honest node stays within its limit.
 func (srv *Server) checkRate(c Caller, who string, stranger bool) error {
 	if c.Node != nil && who != c.String() {
 		if err := srv.relays.Take(c.String(), false); err != nil {
@@ -38,9 +38,9 @@ func (srv *Server) hasMember(name string) (ok bool) {
 	return ok
 }
 
-// limitConcurrency allows each peer at most maxPeerRequests concurrent requests. Further requests are refused
-// unread, so that a flood cannot monopolise the CPU and disk. A rate limit would not work, because a busy leader
-// requests hundreds of cosignatures per second.
+// limitConcurrency allows each peer at most maxPeerRequests concurrent requests. Further requests are refused before
+// their bodies are read, so that a flood cannot monopolise the CPU and disk. A rate limit would not work, because a
+// busy leader requests hundreds of cosignatures per second.
 func (srv *Server) limitConcurrency(kind string, fn func(http.ResponseWriter, *http.Request, Caller) error) func(http.ResponseWriter, *http.Request, Caller) error {
 	var mu sync.Mutex
 	inProgress := map[string]int{} // number of requests in progress, keyed by node ID

@@ -22,7 +22,8 @@ import (
 
 const (
 	maxPendingReads = 10_000
-	readsFile       = "reads.json" // in the data directory; absent while the queue is empty
+	// readsFile stores the queue in the data directory. The file does not exist while the queue is empty.
+	readsFile = "reads.json"
 )
 
 var errTooManyReads = fault.New("overloaded", "", "too many reads are waiting to be logged on this node").
@@ -36,7 +37,7 @@ type pendingRead struct {
 	Size   uint64    `json:"size"`
 	At     time.Time `json:"at"`
 
-	synced bool // the file contains this read
+	synced bool // true once this read has been saved in the queue's file
 }
 
 // key identifies the vehicle, member and day. The state machine sets the same key once the read is on the log.
@@ -44,7 +45,8 @@ func (r *pendingRead) key() string {
 	return fsm.ReadKeys + r.VIN + " " + r.Member + " " + r.At.Format(time.DateOnly)
 }
 
-// readQueue is the durable queue of pending reads. Concurrent requests share one write of its file.
+// readQueue is the durable queue of pending reads. Reads from concurrent requests are saved together, in a single
+// write of the queue's file.
 type readQueue struct {
 	path   string
 	fileMu sync.Mutex // held while the file is written; acquired before mu

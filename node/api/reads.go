@@ -32,7 +32,7 @@ const (
 // A request waits only until its read is saved on this node's disk. The record is submitted later, so reading works
 // without a quorum.
 type readLogger struct {
-	memberSigner // used only by run
+	memberSigner // used only by the goroutine that calls run
 	queue        *readQueue
 	interval     time.Duration
 	wake         chan struct{}
@@ -81,7 +81,7 @@ func (l *readLogger) enqueue(readings []*reading) error {
 	return err
 }
 
-// submitNow ends the current collection interval early.
+// submitNow makes the logger submit the queued reads without waiting for the end of the current interval.
 func (l *readLogger) submitNow() {
 	select {
 	case l.wake <- struct{}{}:
@@ -127,8 +127,8 @@ func (l *readLogger) submitAll(ctx context.Context) error {
 	return nil
 }
 
-// retryableRefusals lists the error codes after which a read stays queued. These errors may clear with a new key, with
-// new rules or over time.
+// retryableRefusals lists the error codes after which a read stays queued. The log may accept such a read later, for
+// example after the member's key or the log's rules have changed.
 var retryableRefusals = []string{
 	"suspended", "key_unknown", "key_early", "key_revoked", "signature", "future", "not_allowed",
 }
@@ -170,7 +170,8 @@ func (l *readLogger) submit(ctx context.Context, batch []pendingRead) (finished 
 	for i, a := range answer.Records {
 		switch {
 		case a.Error != nil && slices.Contains(retryableRefusals, a.Error.Code):
-			l.signer = nil // the member may have rotated its key
+			// Reload the signing key next time, because the member may have rotated it.
+			l.signer = nil
 			err = cmp.Or(err, error(fault.New(a.Error.Code, "", a.Error.Error)))
 			continue
 		case a.Error != nil && a.Error.Code != "read_twice" && a.Error.Code != "id_reused":
@@ -185,7 +186,8 @@ func (l *readLogger) submit(ctx context.Context, batch []pendingRead) (finished 
 // sign creates the access.read record. Deriving its ID from the member, vehicle and day prevents duplicates.
 func (l *readLogger) sign(r pendingRead) ([]byte, error) {
 	if now := l.srv.Now().UTC(); r.At.After(now) {
-		r.At = now // the clock was ahead at the time of the read, and the log refuses future events
+		// The clock was ahead at the time of the read. Use the current time, because the log refuses future events.
+		r.At = now
 	}
 	h := sha256.Sum256([]byte("milepost/access-read-id@v1\n" + r.key()))
 	day := r.At.Truncate(24 * time.Hour)
@@ -201,8 +203,8 @@ func (l *readLogger) sign(r pendingRead) ([]byte, error) {
 	return record.Sign(text, l.signer)
 }
 
-// readsSince returns the log time, in ms, at which the rules last switched access.read on. It returns 0 if
-// access.read is currently disabled.
+// readsSince returns the log time, in milliseconds, at which the rules most recently enabled access.read records. It
+// returns 0 if those records are currently disabled.
 func readsSince(view *log.View) (since int64, err error) {
 	err = fsm.EachRecord(view, record.Governance, func(e verify.Entry, r *record.Record) error {
 		rules := r.Body
@@ -210,7 +212,7 @@ func readsSince(view *log.View) (since int64, err error) {
 			rules = rules.Get("rules")
 		}
 		switch {
-		case !rules.Has("types"): // another kind of governance record
+		case !rules.Has("types"): // this governance record does not publish rules
 		case !safeguards.Enabled(safeguards.RulesOf(rules), fsm.AccessRead):
 			since = 0
 		case since == 0:

@@ -17,16 +17,20 @@ import (
 const (
 	nodeRemoved = "node.removed/1"
 
-	drainWait    = 3 * time.Second  // how long the leaving node waits for the transfer before it reports progress
-	drainTimeout = 12 * time.Second // how long the leader waits for the leaving node's response
+	// drainWait is how long a departing node waits for its documents to be transferred before it reports its
+	// progress.
+	drainWait = 3 * time.Second
+	// drainTimeout is how long the leader waits for the departing node's response.
+	drainTimeout = 12 * time.Second
 )
 
-// prepareRemoval runs on the leader before it proposes a node.removed record. It checks that Raft can do without the
-// node, and asks the node to transfer its documents. refusal is the reason for rejecting the record. pending is a
-// temporary error, after which the client should submit the record again.
+// prepareRemoval runs on the leader before it proposes a node.removed record. It checks that Raft would still have a
+// majority without the node, and asks the node to transfer its documents. The first result is the reason for
+// rejecting the record. The second result is a temporary error, after which the client should submit the record
+// again.
 //
-// A node that cannot be reached does not delay its removal, and retains its documents. A node that is removed as
-// compromised is not asked, because it could otherwise block its own removal.
+// If the node cannot be reached, the removal goes ahead and the node retains its documents. If the node is being
+// removed as compromised, no transfer is requested, because the node could otherwise block its own removal.
 func (srv *Server) prepareRemoval(ctx context.Context, r *record.Record) (refusal, pending error) {
 	id := r.Body.Get("id").Str
 	if err := srv.MayLeave(ctx, id); err != nil {
@@ -45,8 +49,10 @@ func (srv *Server) prepareRemoval(ctx context.Context, r *record.Record) (refusa
 		return nil, nil
 	}
 	switch fault.Code(err) {
-	case "unreachable", "wrong_server_key", "forbidden", "no_head", "not_found": // peer is down, unjoined or too old
-		if ctx.Err() != nil { // the submission timed out, which says nothing about the node
+	case "unreachable", "wrong_server_key", "forbidden", "no_head", "not_found":
+		// The peer is down, has not joined yet, or runs a version that cannot transfer documents.
+		// If the submission itself timed out, the error does not show that the node is down.
+		if ctx.Err() != nil {
 			break
 		}
 		srv.Log.Warn("removing a node without transferring its documents", "peer", id, "err", err)

@@ -14,9 +14,10 @@ import (
 	"github.com/milepost-log/milepost/verify"
 )
 
-// screening uses the published checkpoint to filter out duplicates and records that are certain to be refused. This
-// saves space, because a proposal stays in every ledger permanently even if its records are refused. Any record
-// whose outcome could depend on proposals in flight is left to the state machine.
+// screening uses the published tree to filter out duplicates, and records that are certain to be refused, before
+// they are proposed. This saves space, because a proposal stays in every ledger permanently even if its records are
+// refused. If a record's outcome could depend on proposals in flight, the record is passed on and the state machine
+// decides.
 type screening struct {
 	srv     *Server
 	view    *log.View
@@ -25,8 +26,8 @@ type screening struct {
 	refused map[string]struct{}  // leaf hashes of this submission's refused records
 }
 
-// screen returns an outcome for each duplicate or refused record, and nil for the others. size is the smallest tree
-// size that includes the originals of all duplicates.
+// screen returns an outcome for each duplicate or refused record, and nil for each other record. It also returns the
+// smallest tree size that includes all of the records that were already on the log.
 func (srv *Server) screen(recs []*record.Record, errs []error) (answers []*client.RecordAnswer, size uint64, err error) {
 	answers = make([]*client.RecordAnswer, len(recs))
 	err = srv.Heads.View(func(h *heads.Head) error {

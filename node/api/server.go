@@ -22,25 +22,38 @@ import (
 // Node is the interface through which the API reaches the node.
 type Node interface {
 	Leads() bool
-	LeaderClient() (id string, c *client.Client) // c is nil if there is no leader or this node leads
-	NoLeader() error                             // explains why there is no leader
-	Awaits(follower string)                      // notes that a follower awaits the result of a forwarded request
+	// LeaderClient returns a nil client if there is no leader or if this node is the leader.
+	LeaderClient() (id string, c *client.Client)
+	// NoLeader returns an error that explains why there is no leader.
+	NoLeader() error
+	// Awaits records that a follower is waiting for the result of a forwarded request.
+	Awaits(follower string)
 
 	NodesNow() map[string]*verify.Node
-	FoundingNode(pin string) *verify.Node // looks up a TLS key in the genesis file
+	// FoundingNode returns the node that has the given TLS key in the genesis file.
+	FoundingNode(pin string) *verify.Node
 	Policy() *verify.Policy
 
-	MayTake() error                                // nil if the node currently accepts records
-	AllFollow(r *record.Record) error              // refuses a record that the nodes cannot support
-	MayLeave(ctx context.Context, id string) error // refuses a removal that would leave too few voters
+	// MayTake returns nil if the node currently accepts records.
+	MayTake() error
+	// AllFollow returns an error if the cluster's nodes cannot support the change that a record makes.
+	AllFollow(r *record.Record) error
+	// MayLeave returns an error if removing the given node would leave too few voters.
+	MayLeave(ctx context.Context, id string) error
 	Propose(ctx context.Context, who string, records []*record.Record) ([]Answer, error)
-	Acknowledged(ctx context.Context, size uint64) error // waits for the quorum
+	// Acknowledged waits until a quorum has cosigned a checkpoint of at least the given size.
+	Acknowledged(ctx context.Context, size uint64) error
 
-	Settled(ctx context.Context, forwarded bool) error                           // waits for all previously acknowledged records
-	WaitPublished(ctx context.Context, size uint64, late error) error            // waits for a checkpoint of at least size
-	Refresh(ctx context.Context)                                                 // renews stale cosignatures
-	Blame(peer string, size uint64, err error)                                   // records a peer's invalid message
-	RefusedOf(peer string, size uint64, err error, line string) (shouldLog bool) // Blame with log throttling
+	// Settled waits until this node can serve every record that was acknowledged before the call.
+	Settled(ctx context.Context, forwarded bool) error
+	// WaitPublished waits until this node has published a checkpoint of at least the given size.
+	WaitPublished(ctx context.Context, size uint64, late error) error
+	// Refresh has the published checkpoint cosigned again if its cosignatures are old.
+	Refresh(ctx context.Context)
+	// Blame records and logs an invalid message from a peer.
+	Blame(peer string, size uint64, err error)
+	// RefusedOf records an invalid message from a peer, and reports whether the caller should log the given line.
+	RefusedOf(peer string, size uint64, err error, line string) (shouldLog bool)
 }
 
 // Answer is the outcome of one record in a proposal.
@@ -76,7 +89,7 @@ type Server struct {
 	Config
 	work           *fair.Queue[func()] // CPU-heavy work, scheduled fairly between callers
 	bodies         *fair.Shares        // limits the memory used by each caller's submissions
-	Places         *fair.Shares        // limits each caller's records in progress on this leader
+	Places         *fair.Shares        // limits how many of each caller's records the leader processes at a time
 	rates          *fair.Rates
 	relays         *fair.Rates  // limits the rate at which each node forwards requests
 	transfers      *fair.Shares // limits each caller's concurrent document transfers
@@ -110,7 +123,7 @@ func (srv *Server) Run() {
 	running.Wait()
 }
 
-// all returns the server's and the node's endpoints.
+// all returns the endpoints of this package, followed by the endpoints that the node implements itself.
 func (srv *Server) all() []Endpoint { return append(srv.Endpoints(), srv.Others...) }
 
 // Routes returns the handler for all endpoints.

@@ -24,7 +24,8 @@ func (srv *Server) postRecords(w http.ResponseWriter, r *http.Request, c Caller)
 	ctx, cancel := context.WithTimeout(r.Context(), AnswerTimeout)
 	defer cancel()
 	if r.Header.Get(client.ForwardedHeader) != "" && !srv.Leads() {
-		return ErrNoLeader // the leader has just changed, and a request is forwarded only once
+		// The leader has just changed. The client must retry, because a request is never forwarded twice.
+		return ErrNoLeader
 	}
 	who, stranger := srv.callerName(c, r)
 	notes, bulk, done, err := srv.readNotes(r, who)
@@ -48,7 +49,8 @@ func (srv *Server) postRecords(w http.ResponseWriter, r *http.Request, c Caller)
 	return nil
 }
 
-// readNotes reads a submission if it fits in the caller's memory quota. done releases the quota.
+// readNotes reads a submission if it fits in the caller's memory quota. Call the returned function to release the
+// memory.
 func (srv *Server) readNotes(r *http.Request, who string) (notes [][]byte, bulk bool, done func(), err error) {
 	size := int(r.ContentLength)
 	if size < 0 || size > maxBody {
@@ -154,7 +156,8 @@ func CheckTimes(r *record.Record, now time.Time) error {
 	return nil
 }
 
-// precheckAll prechecks records in parallel. errs holds the refusals; err is a temporary failure of the node.
+// precheckAll runs precheck on the records in parallel. The slice errs holds the reason for each refusal, and the
+// last result reports a temporary failure of the node.
 func (srv *Server) precheckAll(ctx context.Context, who string, notes [][]byte) (recs []*record.Record, errs []error, err error) {
 	recs, errs = make([]*record.Record, len(notes)), make([]error, len(notes))
 	const chunk = 32
@@ -169,10 +172,10 @@ func (srv *Server) precheckAll(ctx context.Context, who string, notes [][]byte) 
 	return recs, errs, srv.inTurn(ctx, who, parts...)
 }
 
-// inTurn runs parts on the worker pool, which alternates between callers. Parts that have not started when ctx ends
-// are skipped.
+// inTurn runs the given functions on the worker pool, which serves callers in turn. Functions that have not started
+// when ctx ends are skipped.
 func (srv *Server) inTurn(ctx context.Context, who string, parts ...func()) error {
-	done := make(chan any, len(parts)) // each part's panic value, or nil
+	done := make(chan any, len(parts)) // receives the panic value of each function, or nil
 	for i, part := range parts {
 		parts[i] = func() {
 			defer func() { done <- recover() }() // a panic aborts the request, not the process
@@ -193,7 +196,7 @@ func (srv *Server) inTurn(ctx context.Context, who string, parts ...func()) erro
 		}
 	}
 	if ctx.Err() != nil {
-		return ErrBusy // nothing has been proposed yet, so the outcome is not in doubt
+		return ErrBusy // nothing has been proposed yet, so the records were certainly not stored
 	}
 	return nil
 }
@@ -203,12 +206,13 @@ func (srv *Server) runFairly(r *http.Request, c Caller, work func() error) error
 	who, _ := srv.callerName(c, r)
 	var result error
 	if err := srv.inTurn(r.Context(), who, func() { result = work() }); err != nil {
-		return err // work may still be running, so result must not be read
+		// Do not read the result, because the work may still be running and writing to it.
+		return err
 	}
 	return result
 }
 
-// worker runs the parts queued by inTurn.
+// worker runs the functions that inTurn has queued.
 func (srv *Server) worker(ctx context.Context) {
 	for {
 		if part, ok := srv.work.Pop(); ok {
@@ -334,7 +338,7 @@ func (srv *Server) forward(ctx context.Context, who string, notes [][]byte) (*cl
 	if err != nil {
 		return nil, err
 	}
-	// Wait for the checkpoint here too, so that the client can read its writes.
+	// Wait until this follower has also published the checkpoint, so that the client can read its own writes here.
 	if err := srv.WaitPublished(ctx, out.Size, client.ErrUnknown); err != nil {
 		return nil, err
 	}

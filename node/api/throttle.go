@@ -14,7 +14,7 @@ type uploadThrottle struct {
 	paid    time.Time // when the bytes received so far would have finished arriving at the throttled rate
 	sampled time.Time
 	size    uint64 // tree size at the last sample
-	busy    bool   // the tree grew by more than ten leaves per second
+	busy    bool   // true if the tree grew by more than ten leaves per second at the last sample
 }
 
 const (

@@ -43,8 +43,9 @@ func (srv *Server) getEntries(w http.ResponseWriter, r *http.Request, c Caller) 
 	})
 }
 
-// serveTile serves a tile if the published checkpoint covers it. Each hash represents 2^shift leaves. Tiles are
-// immutable; cache specifies whether public or only private caches may store them.
+// serveTile serves a tile if the published checkpoint covers it. Each hash in the tile represents 2^shift leaves.
+// Tiles are immutable and may therefore be cached. The argument "cache" is the Cache-Control directive, either
+// "public" or "private".
 func (srv *Server) serveTile(w http.ResponseWriter, cache, path string, shift int, read func(*heads.Head, uint64, int) ([]byte, error)) error {
 	number, width, ok := parseTilePath(path)
 	if !ok {
@@ -93,6 +94,6 @@ func parseTilePath(path string) (number uint64, width int, ok bool) {
 		}
 		number = number*1000 + n
 	}
-	// No tree is this large, and multiplying the number by 256 must not overflow.
+	// Reject numbers that could overflow when multiplied by 256. No real tree has that many tiles.
 	return number, width, number < 1<<55
 }

@@ -24,7 +24,8 @@ const accessUsed = "access.used/1"
 type usage struct {
 	memberSigner
 
-	mu   sync.Mutex           // held while records are submitted, which blocks other reads with a grant
+	// mu is held while access.used records are submitted, so other reads that use a grant have to wait.
+	mu   sync.Mutex
 	done map[string]time.Time // the last hour for which a use was logged, keyed by grant and reader
 }
 
@@ -42,9 +43,9 @@ func (srv *Server) openUsage() {
 	}
 }
 
-// identify loads the record key of the member that runs this node, unless it is already loaded. Loading happens on
-// demand because the node's registration, its member and the key can all change at run time. If the node is not
-// registered, identify succeeds and leaves signer nil.
+// identify loads the record key of the member that runs this node, unless the key is already loaded. The key is
+// loaded on demand, because both the node's registration and the key can change at run time. If the node is not
+// registered, identify succeeds without loading a key.
 func (u *memberSigner) identify() error {
 	v := u.srv.NodesNow()[u.srv.ID]
 	if v == nil || u.signer != nil && u.member == v.Member {

@@ -28,7 +28,8 @@ func (srv *Server) known() *client.KnownAnswer {
 	return k
 }
 
-// knownOf returns the result of known, plus the cases and decisions found in the given histories of a vehicle.
+// knownOf extends the result of the method "known" with the cases and decisions found in the given histories of a
+// vehicle.
 func (srv *Server) knownOf(view *log.View, subject string, histories []string) (*client.KnownAnswer, error) {
 	book := cases.NewMemory()
 	if err := fsm.Casework(view, book, histories...); err != nil {
@@ -48,7 +49,7 @@ func (srv *Server) knownOf(view *log.View, subject string, histories []string) (
 // historyOptions specifies the additions requested with a vehicle's history.
 type historyOptions struct {
 	histories []string // other histories of the same vehicle
-	notices   bool     // notices from its manufacturers and record authors
+	notices   bool     // notices from the vehicle's manufacturers and from the authors of its records
 	meaning   bool     // the mileage assessment and other derived facts
 	leaseKM   int64
 }

@@ -15,8 +15,9 @@ import (
 	"github.com/milepost-log/milepost/record"
 )
 
-// Of fills in an attachment's size, digest and missing media type from the file at path. id is the ID of the
-// attachment's record. If the attachment is salted, Of also returns its opening.
+// Of reads the file at path and fills in the attachment's size and digest, and its media type if that is not set.
+// The argument id is the ID of the record to which the file is attached. If the attachment is salted, Of also
+// returns its opening.
 func Of(a record.Attachment, id, path string) (record.Attachment, *record.Opening, error) {
 	var key record.CommitmentKey
 	var hidden []hash.Hash // computes the commitment of a salted attachment

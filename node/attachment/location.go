@@ -19,7 +19,7 @@ import (
 func WithoutPlace(path string) (string, error) {
 	cleaned, _ := media.CleanFile(path)
 	if cleaned == nil {
-		return path, nil // the caller reports an unreadable file when it hashes it
+		return path, nil // the caller will report the unreadable file when it computes the digest
 	}
 	target := copyPath(path)
 	existing, err := files.Read(target, media.MaxFileBytes)
@@ -49,7 +49,8 @@ func attachedCopy(path string) (target string, ok bool) {
 		return "", false
 	}
 	existing, err := files.Read(copyPath(path), media.MaxFileBytes)
-	media.RemoveLocation(existing) // previous versions removed fewer kinds of metadata
+	// Clean the existing copy again before comparing, because previous versions removed fewer kinds of metadata.
+	media.RemoveLocation(existing)
 	return copyPath(path), err == nil && bytes.Equal(existing, cleaned)
 }
 
@@ -67,7 +68,7 @@ func TellsPlace(path string) bool {
 	return cleaned != nil
 }
 
-// ShowsPlace is TellsPlace for the content of a reader.
+// ShowsPlace is like TellsPlace, but reads the photo from r.
 func ShowsPlace(r io.Reader) bool {
 	data, err := io.ReadAll(io.LimitReader(r, media.MaxFileBytes))
 	return err == nil && HidePlace(data)

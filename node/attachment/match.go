@@ -60,7 +60,7 @@ func match(records []*record.Record, paths []string, openings []record.Opening) 
 	out, slots, shown := &Presented{}, slotsOf(records), map[Slot]bool{}
 	for _, path := range paths {
 		var hashes []hash.Hash
-		var salted []Slot // the slot for each element of hashes
+		var salted []Slot // salted[i] is the attachment that hashes[i] is computed for
 		for _, p := range slots {
 			for _, o := range byCommitment[p.Record.ID+p.Digest] {
 				hashes, salted = append(hashes, o.Key.Hash(o.Record, o.Field)), append(salted, p)

@@ -28,7 +28,7 @@ type Options struct {
 	KeepCosts bool // do not upload costs to the nodes
 
 	Client  *client.Client // may be nil in a dry run
-	Unasked error          // why Client is nil
+	Unasked error          // the reason why no node could be contacted, if Client is nil
 	Member  string
 	Zone    *time.Location // the member's time zone
 	Origin  string

@@ -68,8 +68,9 @@ type VehicleRights struct {
 	Until    int64  `json:"until,omitempty" doc:"next expiry of one of the caller's grants or cases, in ms since 1970 UTC"`
 }
 
-// Rights returns the caller's current rights to any number of vehicles, without reading them or logging a read.
-// A client that caches histories should call it regularly, because a right can expire without a new record.
+// Rights returns the caller's current read rights for any number of vehicles. It fetches no records, so no read is
+// logged. A client that caches histories should call Rights regularly, because a right can expire without a new
+// record.
 func (c *Client) Rights(ctx context.Context, vins ...string) ([]VehicleRights, error) {
 	var all []VehicleRights
 	for batch := range slices.Chunk(vins, MaxFleet) {

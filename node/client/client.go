@@ -74,7 +74,7 @@ func (c *Client) Or(address string) *Client {
 				return nil, err
 			}
 			cfg := t.TLSClientConfig.Clone()
-			cfg.ServerName, _, _ = net.SplitHostPort(at) // as http.Transport does
+			cfg.ServerName, _, _ = net.SplitHostPort(at) // http.Transport sets the server name in the same way
 			conn := tls.Client(raw, cfg)
 			if err := conn.HandshakeContext(ctx); err != nil {
 				raw.Close()
@@ -298,8 +298,8 @@ func sanitiseJSON(data []byte) {
 	}
 }
 
-// Stream fetches a response of any length and calls take with the body. It returns the same errors as Do, or the error
-// that take returns.
+// Stream fetches a response of any length and passes the body to the callback. It returns the same errors as Do, or
+// the callback's error.
 func (c *Client) Stream(ctx context.Context, path string, take func(io.Reader) error) error {
 	return c.stream(ctx, path, func(resp *http.Response) error { return take(resp.Body) })
 }

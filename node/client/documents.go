@@ -70,7 +70,7 @@ type HandedInAnswer struct {
 	Nodes []string `json:"nodes" doc:"nodes that have synced the document; they belong to two members if the log has two with nodes"`
 }
 
-// OpeningsAnswer holds the values to which a vehicle's records commit.
+// OpeningsAnswer holds the values, such as costs, that a vehicle's records contain only as commitments.
 type OpeningsAnswer struct {
 	Openings []OpeningAnswer `json:"openings" doc:"the values that the caller may open and this node stores"`
 	At       []string        `json:"at" doc:"KEY@HOST:PORT of nodes that store further values"`
@@ -123,8 +123,10 @@ func (c *Client) Openings(ctx context.Context, subject, field string) (all []rec
 // HeldRequest asks a peer which of the listed documents it stores.
 type HeldRequest struct {
 	Documents []HeldDocument `json:"documents"`
-	Lost      bool           `json:"lost,omitempty"`   // the caller lost its copies, so the peer must verify and resend them
-	Verify    bool           `json:"verify,omitempty"` // report only copies that match their digest and that the node will retain
+	// Lost is true if the caller has lost its copies. The peer must then verify its own copies and send them again.
+	Lost bool `json:"lost,omitempty"`
+	// Verify asks the peer to report a copy only if the copy matches its digest and the peer will retain it.
+	Verify bool `json:"verify,omitempty"`
 }
 
 // HeldDocument names a document.
@@ -149,8 +151,8 @@ func (c *Client) Documents(ctx context.Context, leaf string) (*DocumentsAnswer, 
 	return out, c.getJSON(ctx, "/v1/records/"+leaf+"/documents", out)
 }
 
-// PutDocument uploads a document. key is the opening key of a salted digest. If size is not 0, the node first waits
-// for its tree to reach that size, which ensures that it has the document's record.
+// PutDocument uploads a document. If the digest is salted, key is its opening key. If size is not 0, the node first
+// waits for its tree to reach that size, which ensures that it has the document's record.
 func (c *Client) PutDocument(ctx context.Context, leaf, digest string, key record.CommitmentKey, bytes int64, content io.Reader, size uint64) (*HandedInAnswer, error) {
 	req, err := http.NewRequestWithContext(ctx, http.MethodPut, "https://"+c.Address+documentPath(leaf, digest), io.NopCloser(content))
 	if err != nil {
@@ -185,7 +187,7 @@ func (c *Client) PutDocument(ctx context.Context, leaf, digest string, key recor
 	return out, nil
 }
 
-// Document downloads a document and passes its opening key and content to take.
+// Document downloads a document and passes its opening key and content to the callback.
 func (c *Client) Document(ctx context.Context, leaf, digest string, take func(key record.CommitmentKey, content io.Reader) error) error {
 	return c.stream(ctx, documentPath(leaf, digest), func(resp *http.Response) error {
 		key, err := OpeningOf(resp.Header)

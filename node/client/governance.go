@@ -72,17 +72,18 @@ type SuspendedAnswer struct {
 
 // KeyAnswer is one key of a member.
 type KeyAnswer struct {
-	ID       string         `json:"key_id"`
-	Use      string         `json:"use"`
-	Public   string         `json:"public"` // verifier key, or the pin of a TLS key
-	Actor    string         `json:"actor,omitempty"`
-	Device   *verify.Device `json:"device,omitempty"`
-	State    string         `json:"state"` // "live", or the reason for revocation
-	Index    uint64         `json:"index"` // log index of the registration
-	Ended    *uint64        `json:"ended,omitempty"`
-	Since    string         `json:"since,omitempty"`     // when the key was compromised
-	Fell     string         `json:"fell_with,omitempty"` // ID of the compromised admin key with which this key was revoked
-	Reported string         `json:"reported,omitempty"`  // who revoked the key, and when
+	ID     string         `json:"key_id"`
+	Use    string         `json:"use"`
+	Public string         `json:"public"` // verifier key, or the pin of a TLS key
+	Actor  string         `json:"actor,omitempty"`
+	Device *verify.Device `json:"device,omitempty"`
+	State  string         `json:"state"` // "live", or the reason for revocation
+	Index  uint64         `json:"index"` // log index of the registration
+	Ended  *uint64        `json:"ended,omitempty"`
+	Since  string         `json:"since,omitempty"` // when the key was compromised
+	// Fell is set if this key was revoked because an admin key was compromised. It holds the ID of that admin key.
+	Fell     string `json:"fell_with,omitempty"`
+	Reported string `json:"reported,omitempty"` // who revoked the key, and when
 }
 
 // VotesAnswer is the result of a change to the voters or the leader.
@@ -92,20 +93,21 @@ type VotesAnswer struct {
 	Voters  []string `json:"voters"` // node IDs of the voters, sorted
 }
 
-// Governance fetches the governance state with a strict read, optionally including its records.
+// Governance fetches the governance state with a linearisable read. If history is true, the result includes the
+// governance records.
 func (c *Client) Governance(ctx context.Context, history bool) (*GovernanceAnswer, error) {
 	out := new(GovernanceAnswer)
 	return out, c.getJSON(ctx, "/v1/governance?consistency=strict&history="+strconv.FormatBool(history), out)
 }
 
-// Members lists the members with a strict read.
+// Members lists the members with a linearisable read.
 func (c *Client) Members(ctx context.Context) ([]*MemberAnswer, error) {
 	var out []*MemberAnswer
 	err := c.getJSON(ctx, "/v1/members?consistency=strict", &out)
 	return out, err
 }
 
-// Member fetches one member with a strict read. Code: no_member.
+// Member fetches one member with a linearisable read. It fails with the code no_member if there is no such member.
 func (c *Client) Member(ctx context.Context, name string, history bool) (*MemberAnswer, error) {
 	out := new(MemberAnswer)
 	return out, c.getJSON(ctx, "/v1/members/"+url.PathEscape(name)+"?consistency=strict&history="+strconv.FormatBool(history), out)

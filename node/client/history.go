@@ -26,9 +26,11 @@ type HistoryAnswer struct {
 	Known   *KnownAnswer   `json:"known,omitempty" doc:"context needed to interpret the records; absent if any record is withheld"`
 	// ReadsSince is when the log began to record reads that need no grant.
 	ReadsSince int64 `json:"reads_since,omitempty" doc:"with=access: when logging of reads without a grant began, ms since 1970 UTC; absent if disabled"`
-	// Unattended is included only if the caller may read the access history, as owners and auditors may.
+	// Unattended lists the grants, links and sales from dealers that had never worked on the vehicle. It is included
+	// only for callers who may read the access history, such as owners and auditors.
 	Unattended []verify.Unattended `json:"unattended,omitempty" doc:"grants, links and sales from dealers that never had the vehicle"`
-	// ?with=notices adds the notices from the vehicle's manufacturers and record authors.
+	// These fields are set if the request has ?with=notices. The notices come from the vehicle's manufacturers and
+	// from the authors of its records.
 	Makers  []string        `json:"makers,omitempty" doc:"with=notices: members whose service plans apply to the vehicle"`
 	Notices []NoticeHistory `json:"notices,omitempty" doc:"with=notices"`
 	Meaning *MeaningAnswer  `json:"meaning,omitempty" doc:"with=meaning: conclusions drawn from the records; present only together with the field 'known'"`
@@ -149,7 +151,8 @@ func (a *HistoryAnswer) BuyersAnswer(m *verify.Meaning, results []verify.Result,
 		}
 	}
 	if a.Known == nil && r.Withheld == 0 {
-		return nil // a record withheld from a related history could dispute this history's readings
+		// Give no verdict, because a record that is withheld from a related history could dispute the readings.
+		return nil
 	}
 	return buyer.Of(r, buyer.Question{VIN: a.Subject, Now: time.UnixMilli(m.AsOf), Unit: unit})
 }

@@ -64,8 +64,8 @@ func (h *Vehicle) Propose(d *record.Draft, field string) (value, why string) {
 	return "", ""
 }
 
-// WithClaim assesses the history as if it included a warranty claim. In the result, the claim has an empty leaf
-// hash.
+// WithClaim assesses the history as if it already included the given warranty claim. The claim is not on the log, so
+// its leaf hash is empty in the result.
 func (h *Vehicle) WithClaim(claim *record.Record) (*answers.Answers, error) {
 	m, _, err := h.Answer.Mean(0)
 	if err != nil {

@@ -9,8 +9,8 @@ import (
 	"github.com/milepost-log/milepost/certs/fault/codes"
 )
 
-// Again calls try until it returns something other than a temporary error. After 20 retries or seven seconds, it
-// returns the last result.
+// Again repeats the given function until it succeeds or returns a permanent error. After 20 retries or seven
+// seconds, Again returns the last error.
 func Again(ctx context.Context, try func() error) error {
 	for i, end := 0, time.Now().Add(7*time.Second); ; i++ {
 		err := try()
@@ -29,8 +29,9 @@ func Again(ctx context.Context, try func() error) error {
 }
 
 // SubmitAgain is like Submit, but resends the same bytes after temporary errors, which is always safe. The refusal
-// of a single record is returned in the response, not as an error. An attempt with an unknown outcome may have
-// succeeded, so its error is returned in place of a final no_leader or unreachable error.
+// of a single record is returned in the response, not as an error. If one attempt has an unknown outcome and the
+// last attempt fails with no_leader or unreachable, SubmitAgain returns the earlier error, because the earlier
+// attempt may have succeeded.
 func (c *Client) SubmitAgain(ctx context.Context, notes ...[]byte) (ans *SubmitAnswer, err error) {
 	var open error
 	err = Again(ctx, func() error {

@@ -134,7 +134,7 @@ func (c *Client) Ahead(ctx context.Context, now func() time.Time) (time.Duration
 	return t.Sub(before.Add(after.Sub(before) / 2)), nil
 }
 
-// Reach fetches the node's ledger position. older is true if the node's version lacks the endpoint.
+// Reach fetches the node's ledger position. The second result is true if the node's version is too old to report it.
 func (c *Client) Reach(ctx context.Context) (r *setback.Reach, older bool) {
 	data, err := c.Get(ctx, "/v1/reach")
 	if fault.Code(err) == "not_found" {

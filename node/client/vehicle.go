@@ -37,7 +37,7 @@ func (c *Client) History(ctx context.Context, subject string, query url.Values) 
 
 // Vehicle holds a vehicle's records and cases, as reported by a node.
 type Vehicle struct {
-	Answer  *HistoryAnswer // includes Known, except in the result of OwnVehicle
+	Answer  *HistoryAnswer // Answer.Known is set unless the Vehicle came from OwnVehicle
 	Results []verify.Result
 }
 

@@ -54,7 +54,8 @@ type VehicleGrant struct {
 	verify.Grant
 }
 
-// CasesPage returns one page of CasesAbout, or of Cases if vin is empty.
+// CasesPage returns one page of the cases in which the caller takes part. It selects the same cases as CasesAbout
+// or, if vin is empty, as Cases.
 func (c *Client) CasesPage(ctx context.Context, vin string, page Page) (*CasesAnswer, error) {
 	query := page.query()
 	if vin != "" {
@@ -68,7 +69,8 @@ func (c *Client) CasesPage(ctx context.Context, vin string, page Page) (*CasesAn
 // month ago.
 func (c *Client) CasesAbout(ctx context.Context, vin string) (*CasesAnswer, error) {
 	all := &CasesAnswer{Cases: []cases.Status{}, Makers: map[string][]string{}}
-	seen := map[string]bool{} // a case appears again if its deadline is extended between two requests
+	// Skip duplicates, because a case appears on a second page if its deadline is extended between two requests.
+	seen := map[string]bool{}
 	return all, c.eachPage(func(page Page) (string, error) {
 		out, err := c.CasesPage(ctx, vin, page)
 		if err != nil {

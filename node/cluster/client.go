@@ -27,8 +27,8 @@ func (c *Cluster) Client(id, member string, passphrase func() ([]byte, error)) (
 	return c.ClientAs(id, identity)
 }
 
-// ToSelf calls fn with a client that connects to the local node using that node's own identity. If the node presents
-// a different key during a rotation, fn is called again with the next key.
+// ToSelf calls fn with a client that connects to the local node using that node's own identity. During a key
+// rotation, the node may already be using its replacement key. In that case, fn is called again with that key.
 func (c *Cluster) ToSelf(id string, passphrase func() ([]byte, error), fn func(*client.Client) error) (err error) {
 	entry, err := c.Node(id)
 	if err != nil {

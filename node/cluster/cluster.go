@@ -236,8 +236,9 @@ func CheckReachable(address string) error {
 	return nil
 }
 
-// CheckRegistered applies CheckReachable if a record adds a node or changes a node's address. nodes holds the
-// current registrations. The check is advisory: a wildcard address that is already on the log does not stop a node.
+// CheckRegistered applies CheckReachable if a record adds a node or changes a node's address. The map "nodes" holds
+// the current registrations. The check is advisory: a wildcard address that is already on the log does not stop a
+// node.
 func CheckRegistered(r *record.Record, nodes map[string]*verify.Node) error {
 	address := r.Body.Get("address").Str
 	if now := nodes[r.Body.Get("id").Str]; r.Type != "node.added/1" && r.Type != "node.changed/1" || now != nil &&

@@ -12,8 +12,8 @@ import (
 	"github.com/milepost-log/milepost/node/client"
 )
 
-// Dial connects to the named node, or to the first reachable node if named is empty. It authenticates as member, or
-// connects anonymously if member is empty.
+// Dial connects to the node whose ID is given in "named", or to the first reachable node if no ID is given. It
+// authenticates as the given member, or connects anonymously if member is empty.
 func (c *Cluster) Dial(ctx context.Context, member, named string, passphrase func() ([]byte, error)) (*client.Client, error) {
 	identities := []*certs.TLSIdentity{nil}
 	if member != "" {
@@ -55,8 +55,8 @@ func (c *Cluster) Dial(ctx context.Context, member, named string, passphrase fun
 	return nil, last
 }
 
-// Identities loads the TLS keys of a member or node/<id>: the current key and, during an unfinished rotation, the
-// next key.
+// Identities loads the TLS keys of a holder, which is a member's name or node/<id>. It returns the current key and,
+// during an unfinished rotation, the replacement key.
 func (c *Cluster) Identities(holder string, passphrase func() ([]byte, error)) (ids []*certs.TLSIdentity, err error) {
 	paths := []string{c.KeyPath(holder, keyfile.UseTLS), c.NextKeyPath(holder, keyfile.UseTLS)}
 	for i, path := range paths {
@@ -81,7 +81,7 @@ func (c *Cluster) Identities(holder string, passphrase func() ([]byte, error)) (
 	return ids, nil
 }
 
-// reach tries one node with each identity.
+// reach tries to connect to one node, using each of the identities in turn.
 func (c *Cluster) reach(ctx context.Context, id string, identities []*certs.TLSIdentity) (found *client.Client, err error) {
 	for _, identity := range identities {
 		if found, err = c.ClientAs(id, identity); err != nil {
@@ -123,8 +123,8 @@ func (c *Cluster) locate(ctx context.Context, id string, identities []*certs.TLS
 	return nil
 }
 
-// DialAsNode connects to any reachable node, authenticating as the node whose ID is own. It tries that node's
-// current TLS key and, during a rotation, the next key.
+// DialAsNode connects to any reachable node, and authenticates as the node with the given ID. It tries that node's
+// current TLS key and, during a rotation, its replacement key.
 func (c *Cluster) DialAsNode(ctx context.Context, own string, passphrase func() ([]byte, error)) (*client.Client, error) {
 	identities, err := c.Identities("node/"+own, passphrase)
 	if err != nil {

@@ -55,8 +55,8 @@ func ReadFounding(path string) (*Founding, error) {
 	return f, nil
 }
 
-// missingGenesisHint explains how to obtain a genesis file. Existing keys or data mean that the log already has a
-// genesis, and creating another would start a different log.
+// missingGenesisHint explains how to obtain a genesis file. If keys or data already exist, the hint is to copy the
+// file from another node, because creating a new genesis would start a different log.
 func missingGenesisHint(path string) string {
 	for _, sibling := range []string{"keys", "data", "trust.policy"} {
 		if _, err := os.Stat(filepath.Join(filepath.Dir(path), sibling)); err == nil {

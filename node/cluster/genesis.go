@@ -21,8 +21,8 @@ import (
 // KeySource loads or generates the key that a holder needs for the given use. See Cluster.KeyPath for holder names.
 type KeySource func(holder, use, name string) (*keyfile.Key, error)
 
-// NewRequest builds a request containing all the keys that its kind requires. admins lists a member's
-// administrators.
+// NewRequest builds a request of the given kind, with all the keys that such a request needs. For a member's
+// request, admins lists the administrators.
 func NewRequest(kind, name, origin string, details jcs.Value, admins []string, key KeySource) (*Request, error) {
 	q := &Request{Kind: kind, Name: name, Origin: origin, Details: details}
 	holder := name
@@ -121,8 +121,8 @@ func Genesis(c *Cluster, founding jcs.Value, requests []*Request, now time.Time)
 	return p, nil
 }
 
-// Succession drafts the genesis of a log that continues another log. signers maps each signer's name to its key, and
-// extend adds the remaining body fields.
+// Succession drafts the genesis of a log that continues another log. The map "signers" gives each signer's key by
+// name, and the callback "extend" adds the remaining fields to the body.
 func Succession(c *Cluster, founding jcs.Value, requests []*Request, signers map[string]string, now time.Time, extend func(jcs.Value) jcs.Value) (*record.Proposed, error) {
 	g := newGenesis(c, founding, requests, signers, now)
 	g.extend = extend

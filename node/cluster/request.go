@@ -63,8 +63,8 @@ var requestFields = map[string][]string{
 	AskKey:      nil,
 }
 
-// requestUses maps each request kind to the uses that its keys may have, in the order in which records list the
-// keys.
+// requestUses lists the key uses that are allowed in each kind of request. The uses are in the order in which the
+// keys appear in a record.
 var requestUses = map[string][]string{
 	AskMember:   {keyfile.UseAdmin, keyfile.UseRecord, keyfile.UseTLS},
 	AskNode:     {keyfile.UseLog, keyfile.UseCosigner, keyfile.UseTLS},
@@ -121,7 +121,7 @@ func Possess(k *keyfile.Key, origin string) ([]byte, error) {
 		}
 		return id.Possess(origin, k.Name), nil
 	case keyfile.UseCosigner:
-		s, err := k.Cosigner(time.Now) // the clock is never called
+		s, err := k.Cosigner(time.Now) // the cosigner needs a clock, but a proof of possession does not use it
 		if err != nil {
 			return nil, err
 		}

@@ -29,7 +29,9 @@ type AuditOptions struct {
 	Elsewhere  []Elsewhere    // peers' checkpoints, which may be ahead of the tree
 	Now        time.Time
 	Progress   func(done, total uint64) // may be nil
-	Temp       string                   // scratch directory, needing about a quarter of the ledger's size; empty for the default
+	// Temp is a scratch directory, or empty for the default. It needs free space of about a quarter of the ledger's
+	// size.
+	Temp string
 }
 
 // AuditReport is the result of an audit. Wrong is empty if the audit passed.
@@ -151,8 +153,8 @@ func (a *audit) findOrigin() error {
 	return nil
 }
 
-// amongPredecessors reports whether the tree of a recovered log has not yet reached its own genesis, and currently
-// ends with leaves from the predecessor log named by origin.
+// amongPredecessors reports whether the tree of a recovered log is still replaying the predecessor log with the
+// given origin, and has therefore not reached its own genesis yet.
 func amongPredecessors(tree *log.Log, origin string) bool {
 	v := tree.View()
 	if v == nil {
@@ -219,9 +221,10 @@ func (a *audit) run(ctx context.Context) error {
 	return flush()
 }
 
-// leaves counts the results of a chunk and compares its leaves with the stored tree.
+// leaves adds the results of replaying a chunk of ledger entries to the report, and compares the replayed leaves
+// with the stored tree.
 func (a *audit) leaves(chunk []*raft.Log, results []any) {
-	refused := map[uint64]string{}  // maps a ledger index to the reason for that entry's first refusal
+	refused := map[uint64]string{}  // maps a ledger index to the reason for the first refusal in that entry
 	barred := map[[32]byte]string{} // maps the leaf hash of each refused record to the reason
 	for i, res := range results {
 		b, _ := fsm.DecodeBatch(chunk[i].Data)

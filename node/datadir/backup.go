@@ -91,13 +91,13 @@ func Backup(ctx context.Context, opt BackupOptions) (*Manifest, error) {
 	return m, s.place()
 }
 
-// flushCopy flushes the journal of the copied tree. The previous version cannot read a journal, and could not
-// otherwise restore the backup.
+// flushCopy flushes the journal of the copied tree, so that the previous version of milepost, which cannot read a
+// journal, can also restore the backup.
 func flushCopy(dir string, m *Manifest) error {
 	path := filepath.Join(dir, TreeFile)
 	tree, err := log.Open(path, log.Config{})
 	if err != nil {
-		return nil // Check reports the problem
+		return nil // ignore the error here, because Check will report it
 	}
 	if tree.Flushed() {
 		return tree.Close()
@@ -123,7 +123,7 @@ func flushCopy(dir string, m *Manifest) error {
 	return store.WriteError(durable.WriteFile(filepath.Join(dir, manifestFile), data, 0o600))
 }
 
-// stream opens the backup stream of a running or stopped node, and calls take with it.
+// stream opens the backup stream of a running or stopped node, and passes it to the callback.
 func (opt *BackupOptions) stream(ctx context.Context, data string, take func(io.Reader) error) error {
 	if opt.Stream != nil {
 		return opt.Stream(take)

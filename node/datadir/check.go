@@ -69,8 +69,8 @@ func Check(ctx context.Context, dir string, opt CheckOptions) (*CheckReport, err
 	return k.rep, k.run(ctx)
 }
 
-// hasLedger fails if the ledger is missing or permission to read a database is denied. Later checks would misreport
-// either problem as corruption. Code: data_dir.
+// hasLedger fails with the code data_dir if the ledger is missing, or if the process lacks permission to read a
+// database. It runs first, because the later checks would misreport either problem as corruption.
 func hasLedger(dir string) error {
 	for _, name := range Databases {
 		f, err := os.Open(filepath.Join(dir, name))

@@ -22,7 +22,7 @@ const (
 	markFile   = "damaged.json" // records the corruption that stopped the node
 )
 
-// Damage locates, as precisely as possible, stored data that does not match the signed tree.
+// Damage describes stored data that does not match the signed tree, and gives its location as precisely as possible.
 type Damage struct {
 	Node     string  `json:"node"`
 	File     string  `json:"file"`

@@ -28,8 +28,8 @@ import (
 const (
 	documentsDir = "documents" // subdirectory of a data directory or backup
 
-	// inventoryFile counts the documents in a backup, so that missing files are noticed. The files need no checksums,
-	// because the log has their digests.
+	// inventoryFile stores the number of documents in a backup, so that missing documents are noticed. It lists no
+	// checksums, because the log already contains each document's digest.
 	inventoryFile = "documents.json"
 	maxInventory  = 1024 // bytes
 )
@@ -52,8 +52,9 @@ type DocumentReport struct {
 	Unreadable int `json:"unreadable"` // corrupt, missing, or encrypted under a key that is not available
 }
 
-// ImportDocuments copies documents to node id, which must be stopped. The source is another node's data directory or
-// a backup, and is not changed. Repeating an import is safe. The report is nil if the source has no documents.
+// ImportDocuments copies documents to the node with the given ID, which must be stopped. The source is another
+// node's data directory or a backup, and is not changed. Repeating an import is safe. The report is nil if the
+// source has no documents.
 func ImportDocuments(ctx context.Context, c *cluster.Cluster, id, from string, keys DocumentKeys) (*DocumentReport, error) {
 	if _, err := c.Node(id); err != nil {
 		return nil, err
@@ -176,7 +177,8 @@ func openSourceDocuments(c *cluster.Cluster, dir string, keys DocumentKeys) (*do
 	return locked, names, nil
 }
 
-// destinationKey reads or creates a node's documents key. A new key gets the passphrase of the node's TLS key.
+// destinationKey reads or creates a node's documents key. A new key file is encrypted with the same passphrase as
+// the node's TLS key.
 func destinationKey(c *cluster.Cluster, id string, passphrase func() ([]byte, error)) (*keyfile.Key, error) {
 	path := c.KeyPath("node/"+id, keyfile.UseDocuments)
 	key, err := keyfile.ReadKeyFile(path, passphrase)
@@ -203,8 +205,8 @@ func destinationKey(c *cluster.Cluster, id string, passphrase func() ([]byte, er
 	return key, key.WriteFile(path, secret)
 }
 
-// copyDocuments copies documents into the destination directory. It skips documents that the log in that directory does
-// not know or has erased. progress may be nil.
+// copyDocuments copies documents into the destination directory. It skips a document if the destination's copy of
+// the log has no record of it, or records its erasure. The progress callback may be nil.
 func copyDocuments(ctx context.Context, source *documents.Store, names []documents.Name, to string, key *keyfile.Key,
 	progress func(done, total uint64)) (*DocumentReport, error) {
 	report := new(DocumentReport)
@@ -274,6 +276,6 @@ func findDocument(view *log.View, name documents.Name) (*documents.Document, err
 	if err != nil {
 		return nil, err
 	}
-	d, _ := documents.Find(rec, name.Sum) // it fails only if the record has no such digest
+	d, _ := documents.Find(rec, name.Sum) // Find fails only if the record has no such digest
 	return d, nil
 }

@@ -46,15 +46,15 @@ type HeadWalk struct {
 	Found func(Damage)
 	next  []byte // key of the next cosigned checkpoint; nil at the start
 	heads int
-	still bool // the node is stopped, so the tree cannot grow
+	still bool // true if the node is stopped, so that the tree cannot grow
 }
 
 func (w *HeadWalk) bad(format string, args ...any) {
 	w.Found(Damage{Node: w.Node, File: heads.File, What: fmt.Sprintf(format, args...)})
 }
 
-// Step checks the next n checkpoints, skipping any that are larger than the view. done is true once Step has checked
-// every cosigned checkpoint, the published checkpoint and the proofs of policy changes (bridges).
+// Step checks the next n checkpoints, skipping any that are larger than the view. It returns true once it has
+// checked every cosigned checkpoint, the published checkpoint and the proofs of policy changes (bridges).
 func (w *HeadWalk) Step(db *bolt.DB, v *log.View, n int) (done bool, err error) {
 	all, err := PoliciesIn(v, v.Seal.Origin)
 	if err != nil { // the corruption is in the tree or the ledger, not in heads.db
@@ -173,7 +173,7 @@ func (w *HeadWalk) published(v *log.View, all []heads.PolicyAt, note []byte) {
 	if policy == nil {
 		return
 	}
-	// Use a distant date, so that clock skew is not reported as corruption.
+	// Verify as of a date far in the future, so that a cosignature from a fast clock is not reported as corruption.
 	if _, err := policy.Check(note, time.Date(2999, 1, 1, 0, 0, 0, 0, time.UTC)); err != nil {
 		w.bad("the published checkpoint: %v", err)
 	}

@@ -221,7 +221,7 @@ func (s *staged) place() error {
 	return durable.SyncDir(filepath.Dir(s.dir))
 }
 
-// drop removes the temporary directory unless it has been placed.
+// drop removes the temporary directory unless it has already been renamed to its destination.
 func (s *staged) drop() {
 	if !s.placed {
 		os.RemoveAll(s.tmp)

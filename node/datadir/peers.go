@@ -23,10 +23,10 @@ type Elsewhere struct {
 type Held struct {
 	From    string `json:"from"`
 	Size    uint64 `json:"size"`
-	Missing uint64 `json:"missing"` // leaves in the checkpoint that the tree lacks
+	Missing uint64 `json:"missing"` // number of leaves by which the checkpoint is ahead of the tree
 }
 
-// AskHeads fetches the latest checkpoint from every reachable node except the node whose ID is passed as "but".
+// AskHeads fetches the latest checkpoint from every reachable node except the node with the given ID.
 func AskHeads(ctx context.Context, c *cluster.Cluster, but string) (heads []Elsewhere) {
 	ctx, cancel := context.WithTimeout(ctx, 3*time.Second)
 	defer cancel()
@@ -80,7 +80,8 @@ func compareWithPeers(v *log.View, origin string, shown []Elsewhere, policy *ver
 			onMismatch(fmt.Errorf("the checkpoint from %s: %w", e.From, err))
 			continue
 		} else if err != nil {
-			continue // the policy may have changed beyond the end of this tree
+			// Ignore this checkpoint, because it may have been signed under a newer policy than this tree contains.
+			continue
 		}
 		h := Held{From: e.From, Size: c.Size, Missing: c.Size - min(c.Size, v.Size)}
 		if h.Missing == 0 {

@@ -30,7 +30,7 @@ type RebuildReport struct {
 	Entries uint64 `json:"ledger_entries"` // last ledger entry applied
 	Size    uint64 `json:"tree_size"`
 	Root    string `json:"root"`
-	Heads   int    `json:"heads"` // stored checkpoints that the tree matches
+	Heads   int    `json:"heads"` // number of stored checkpoints that the tree matches
 	Aside   string `json:"set_aside,omitempty"`
 }
 
@@ -83,7 +83,8 @@ func Rebuild(ctx context.Context, dir string, progress func(done, total uint64))
 		}
 	}
 	path := filepath.Join(dir, rebuildFile)
-	if err := os.Remove(path); err != nil && !os.IsNotExist(err) { // left by an interrupted rebuild
+	// An interrupted rebuild may have left this file behind.
+	if err := os.Remove(path); err != nil && !os.IsNotExist(err) {
 		return nil, fault.New("file", path, "cannot remove the file").Because(err)
 	}
 	defer func() {

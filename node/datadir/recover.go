@@ -31,14 +31,14 @@ type RecoverOptions struct {
 	From     string           // data directory of the stopped surviving node
 	Now      time.Time
 	Progress func(done, total uint64) // may be nil
-	Keys     DocumentKeys             // for the survivor's documents
+	Keys     DocumentKeys             // keys needed to copy the surviving node's documents
 }
 
 // RecoverReport describes the initial state of a successor log.
 type RecoverReport struct {
 	Origin      string `json:"origin"`
 	Predecessor string `json:"predecessor"`
-	Size        uint64 `json:"size"` // leaves of the predecessor
+	Size        uint64 `json:"size"` // number of leaves in the predecessor log
 	Entries     uint64 `json:"ledger_entries"`
 	Root        string `json:"root"` // root hash after the new genesis was appended
 
@@ -118,7 +118,7 @@ type recovery struct {
 	ledger   *store.Store
 	last     uint64 // last entry of the new ledger
 	chunk    []*raft.Log
-	bytes    int // size of chunk
+	bytes    int // total size of the entries in chunk, in bytes
 }
 
 func (r *recovery) run(ctx context.Context) (rep *RecoverReport, err error) {
@@ -152,7 +152,7 @@ func (r *recovery) copy(from *store.Store, view *log.View) error {
 			return fmt.Errorf("ledger entry %d of the survivor: %w", i, err)
 		}
 		if e.Type != raft.LogCommand {
-			continue // Raft's internal entries concern the old nodes
+			continue // skip Raft's internal entries, which concern only the previous nodes
 		}
 		if err := r.store(e.Data); err != nil {
 			return err
@@ -273,7 +273,7 @@ type successorMarker struct {
 func markRecovered(dir, origin string, p *verify.Predecessor) error {
 	path := filepath.Join(dir, recoveredFile)
 	if _, err := os.Stat(path); err == nil {
-		return nil // left by an interrupted attempt with the same origin
+		return nil // an interrupted attempt at the same recovery has already written the marker
 	}
 	data, err := json.Marshal(successorMarker{origin, p.Size})
 	if err == nil {
@@ -285,7 +285,8 @@ func markRecovered(dir, origin string, p *verify.Predecessor) error {
 	return nil
 }
 
-// RefuseRecovered fails if the directory was recovered into a log other than origin.
+// RefuseRecovered fails if a successor log has been created from this directory, unless that successor has the given
+// origin.
 func RefuseRecovered(dir, origin string) error {
 	data, err := os.ReadFile(filepath.Join(dir, recoveredFile))
 	if errors.Is(err, fs.ErrNotExist) {

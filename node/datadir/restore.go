@@ -33,7 +33,7 @@ type RestoreOptions struct {
 	Now      time.Time
 	Progress func(doing string, done, total uint64) // may be nil
 
-	Keys DocumentKeys // for the backup's documents, if it has any
+	Keys DocumentKeys // keys needed to copy the backup's documents, if it has any
 
 	Wrap func(io.Writer) io.Writer // lets tests simulate a full disk
 }
@@ -104,7 +104,8 @@ func sameNode(id, why string) error {
 		WithHint("the governors must register a lost node again with a new ID and new keys; to move a node, stop it and move its data directory and keys: docs/operations.md")
 }
 
-// requireUnusedID rejects an ID that, according to the manifest or the genesis, may have voted or cosigned.
+// requireUnusedID rejects a node ID if the manifest or the genesis shows that a node with that ID may already have
+// voted or cosigned.
 func requireUnusedID(id string, m *Manifest, head *certs.Note, founding *cluster.Founding) error {
 	if id == m.Node {
 		return sameNode(id, "this is the node's own backup, so it could contradict votes and cosignatures made since")

@@ -88,7 +88,9 @@ func (s *Survivor) read(dir string, ledger *store.Store, view *log.View) error {
 	if s.Published, _, err = eachStoredHead(dir, func(uint64, [32]byte) error { return nil }); err != nil {
 		return err
 	}
-	s.Published = min(s.Published, s.Size) // cosignatures for sizes beyond the stored tree were never sent
+	// Ignore a checkpoint that is ahead of the stored tree, because the node never sent its cosignature for that
+	// size.
+	s.Published = min(s.Published, s.Size)
 	applied, _, err := view.Applied()
 	if err != nil {
 		return err
@@ -119,8 +121,8 @@ func (s *Survivor) read(dir string, ledger *store.Store, view *log.View) error {
 	return err
 }
 
-// replay rebuilds the authority state from the governance history. origin identifies either this log or its
-// successor.
+// replay rebuilds the governance state from the governance history. The given origin is the origin of either this
+// log or its successor.
 func (s *Survivor) replay(origin string) (*verify.Authority, error) {
 	auth := verify.NewSuccessor(origin)
 	for _, r := range s.governance {
@@ -132,7 +134,7 @@ func (s *Survivor) replay(origin string) (*verify.Authority, error) {
 	return auth, nil
 }
 
-// Founding is FoundingWith without new governors or keys.
+// Founding is like FoundingWith, but adds no governors and changes no keys.
 func (s *Survivor) Founding(c *cluster.Cluster) (founding jcs.Value, origin string, err error) {
 	return s.FoundingWith(c, nil)
 }
@@ -167,8 +169,8 @@ func (s *Survivor) governors() (names []string) {
 	return names
 }
 
-// Genesis drafts the successor's genesis. All new governors must sign it, plus enough previous governors to reach
-// the previous threshold. seed is the node that starts with the survivor's data.
+// Genesis drafts the successor's genesis. All of the successor's governors must sign it, and so must enough of the
+// previous governors to reach the previous threshold. The seed is the node that starts with the survivor's data.
 func (s *Survivor) Genesis(c *cluster.Cluster, founding jcs.Value, seed string, requests []*cluster.Request, now time.Time) (*record.Proposal, error) {
 	if _, err := c.Node(seed); err != nil {
 		return nil, err
@@ -215,8 +217,8 @@ func (s *Survivor) extend(body jcs.Value) jcs.Value {
 		With("rules", s.rules.With("version", jcs.Number(s.auth.Governance.Rules.Version+1)))
 }
 
-// Check reports whether a draft genesis would be a valid successor once fully signed. It does not verify signatures,
-// because record.Proposal has already verified those present.
+// Check returns an error unless a draft genesis would start a valid successor log once it is fully signed. It does
+// not verify signatures, because record.Proposal has already verified the signatures collected so far.
 func (s *Survivor) Check(draft *record.Proposed, now time.Time) error {
 	r := draft.AsIfSigned()
 	p := verify.PredecessorOf(r)

@@ -28,9 +28,9 @@ type walk struct {
 	ledger *store.Store
 	found  func(Damage)
 
-	auth    *verify.Authority // recomputed from the records
-	Cases   *caseStates       // recomputed from the records
-	whole   bool              // no record was skipped, so auth and Cases are complete
+	auth    *verify.Authority // governance and member state, recomputed from the records
+	Cases   *caseStates       // case states, recomputed from the records
+	whole   bool              // true if no record was skipped, so that the recomputed state is complete
 	created int               // number of vehicles with a vehicle.created record
 	config  []byte            // latest Raft configuration, prefixed with its index
 
@@ -55,8 +55,8 @@ func (w *walk) bad(d Damage, format string, args ...any) {
 
 func (w *walk) badTree(err error) { w.bad(Damage{File: TreeFile}, "%v", err) }
 
-// LedgerStep checks the next part of the ledger, stopping after about budget bytes. done is true once the walk has
-// reached the last entry that the view has applied.
+// LedgerStep checks the next part of the ledger. The budget is the approximate number of bytes to read. LedgerStep
+// returns true once the walk has reached the last entry that was applied to the view.
 func (w *walk) LedgerStep(v *log.View, budget int) (done bool, read int, err error) {
 	applied, _, err := v.Applied()
 	if err != nil {
@@ -280,7 +280,7 @@ func (w *walk) takeCase(v *log.View, r *record.Record, at verify.Place) {
 			}
 		}
 		if err != nil {
-			w.whole = false // the check of that leaf reports the error
+			w.whole = false // the error is reported when the unreadable leaf itself is checked
 		}
 		return found
 	}

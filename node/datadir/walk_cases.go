@@ -75,7 +75,8 @@ func (m *caseStates) spill() error {
 		}
 		f.Close()
 		m.rest, err = bolt.Open(f.Name(), 0o600, &bolt.Options{NoSync: true, NoGrowSync: true, NoFreelistSync: true, Timeout: time.Second})
-		os.Remove(f.Name()) // unlink now where the system allows it, so that a crash leaves nothing behind
+		// Unlink the open file if the operating system allows it, so that a crash leaves no temporary file behind.
+		os.Remove(f.Name())
 		if err != nil {
 			return err
 		}

@@ -103,8 +103,8 @@ func (d *demo) start(ctx context.Context) error {
 	return nil
 }
 
-// load submits the real series, each through another member's node. The inspection body signs the British series,
-// and a dealer the American one.
+// load submits the real odometer series, sending each series to a different member's node. The inspection body signs
+// the British series, and a dealer signs the American series.
 func (d *demo) load(ctx context.Context) error {
 	series, err := sample.All()
 	if err != nil {
@@ -132,7 +132,8 @@ func (d *demo) load(ctx context.Context) error {
 		if err := send(ctx, client, notes[:last]); err != nil {
 			return err
 		}
-		if i == 0 { // an older state of the first car, for the third forgery
+		// Save a proof file of the first car before its last reading. The third forgery uses that file's checkpoint.
+		if i == 0 {
 			if d.old, err = client.Proof(ctx, record.VehicleSubject(string(s.VIN))); err != nil {
 				return err
 			}
@@ -280,7 +281,8 @@ func (d *demo) forge() error {
 	d.say("")
 	d.say("The files are in %s/. Next, verify one yourself, write a report, or audit a node's ledger:", d.dir)
 	program := "milepost"
-	if _, err := exec.LookPath(program); err != nil { // `make demo` runs it where it was built
+	// Under `make demo`, the binary runs from the build directory and is not on the PATH.
+	if _, err := exec.LookPath(program); err != nil {
 		program = os.Args[0]
 	}
 	d.say("   %s verify %s --policy %s --vin %s", program, d.path("car.mileproof"), d.path("trust.policy"), d.car.VIN)

@@ -9,8 +9,9 @@ import (
 	deskdemo "github.com/milepost-log/milepost/internal/desk/demo"
 )
 
-// Desk bootstraps a log in dir and serves a desk for each kind of member, with sample work, until ctx ends. It prints
-// the loopback address of a page that offers a choice of roles. page is the buyer's page and may be nil.
+// Desk bootstraps a log in dir and serves a desk for each kind of member, with sample work, until ctx ends. It
+// prints the loopback address of a page that offers a choice of roles. The argument "page" holds the HTML page on
+// which buyers check proof files, and may be nil.
 func Desk(ctx context.Context, dir string, page []byte, out io.Writer) error {
 	d := &demo{dir: filepath.Clean(dir)}
 	if err := d.prepare(); err != nil {

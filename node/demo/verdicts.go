@@ -12,7 +12,8 @@ import (
 	"github.com/milepost-log/milepost/verify/buyer"
 )
 
-// The simulated fraud is a copy of a real history under its own VIN, so that no real car is accused.
+// The simulated fraud is an altered copy of a real history. It has a separate VIN, so that no real car appears to be
+// clocked.
 const (
 	clockedVIN      = "WF0EXAMPLEFRAUD01"
 	clockedMiles    = 50_000
@@ -65,7 +66,8 @@ func (d *demo) check() error {
 	return d.showVerdict(d.clocked, d.clockedFile)
 }
 
-// showVerdict prints the verdict on the day of the last reading, and today's if it differs: the samples are years old.
+// showVerdict prints the verdict as of the day of the last reading. The samples are years old, so it also prints
+// today's verdict if that is different.
 func (d *demo) showVerdict(car sample.Series, file []byte) error {
 	rep, err := d.verify(file, car.VIN)
 	if err != nil {

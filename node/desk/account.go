@@ -30,8 +30,8 @@ var Roles = []Role{Reception, Workshop, Support, Arbitrator, Financier, Customer
 // Means describes the role in English.
 func (r Role) Means() string { return authz.Role(r).Description().String() }
 
-// OnTheLog returns the role that must be granted on the log to an account with this desk role, or "" if none is
-// needed.
+// OnTheLog returns the log role that corresponds to this desk role, or "" if there is none. An administrator must
+// grant that role to the account on the log.
 func (r Role) OnTheLog() string { return authz.Role(r).LogRole() }
 
 // Account is a copy of a user's account. Changing it does not change the stored account.

@@ -39,7 +39,7 @@ type Visit struct {
 // Plain returns the VIN in the signed record or, before signing, the VIN that the user typed.
 func (v *Visit) Plain() string { return cmp.Or(strings.TrimPrefix(v.Vehicle, "vehicle/"), v.VIN) }
 
-// Link returns Plain, escaped for a URL path.
+// Link returns the VIN from Plain, escaped for use in a URL path.
 func (v *Visit) Link() string { return url.PathEscape(v.Plain()) }
 
 // Shown returns the mileage formatted in English, or "" if it is invalid.
@@ -82,7 +82,7 @@ type Form struct {
 	Values  url.Values
 	Notes   [][]byte
 	Costs   []record.Opening
-	On      bool   // the log has accepted Notes
+	On      bool   // true once the log has accepted the records in Notes
 	Case    string // leaf hash of the first note
 }
 

@@ -57,7 +57,7 @@ func (d *Desk) Run(ctx context.Context) error {
 // Close closes the database. Call it after Run and all requests have ended.
 func (d *Desk) Close() error { return d.inner.Close() }
 
-// Empty reports whether the desk has no accounts other than closed ones.
+// Empty reports whether the desk has no open accounts.
 func (d *Desk) Empty() (empty bool, err error) { return d.inner.Auth.Empty(context.Background()) }
 
 // FirstInvite returns a URL at which the operator creates an administrator's account.

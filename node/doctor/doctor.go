@@ -276,7 +276,7 @@ func (d *doctor) connect() {
 		d.peer = nil
 		return
 	}
-	d.now, _ = health.NodesNow(d.ctx, d.peer) // on failure, the genesis nodes are used
+	d.now, _ = health.NodesNow(d.ctx, d.peer) // on failure, the nodes in the genesis file are used instead
 }
 
 // currentKeys maps each key use to the local node's registered public key. It returns nil if no node was reachable.

@@ -24,7 +24,7 @@ import (
 
 // Thresholds for disk latency and clock skew.
 const (
-	syncSlow = 20 * time.Millisecond  // each submission waits for two or three syncs
+	syncSlow = 20 * time.Millisecond  // a sync this slow is noticeable, because each submission waits for two or three
 	syncBad  = 200 * time.Millisecond // above this sync latency, elections begin to fail
 	skewSlow = 2 * time.Second
 	skewBad  = 2 * time.Minute // a leader stops proposing beyond this skew
@@ -142,8 +142,8 @@ func (d *doctor) ready(client *client.Client) error {
 	return err
 }
 
-// ownNode connects to the local node, pinning its registered key. If no node was reachable to supply that key, it
-// tries both the current and next key files.
+// ownNode connects to the local node, pinning its registered TLS key. If the registered key could not be fetched
+// from any node, ownNode tries the keys in both the current and the replacement key file.
 func (d *doctor) ownNode(listen string) (cl *client.Client, err error) {
 	identities, err := d.cl.Identities("node/"+d.id, d.Passphrase)
 	if err != nil {

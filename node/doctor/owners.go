@@ -9,8 +9,8 @@ import (
 	"github.com/milepost-log/milepost/certs/files"
 )
 
-// examineOwners finds node files that the node's user cannot access. Root can read everything, so when run as root
-// it assumes that the node's user is the owner of the directory containing the cluster file.
+// examineOwners finds node files that the node's user cannot access. If the check runs as root, which can read
+// everything, it assumes that the node runs as the user who owns the cluster file's directory.
 func (d *doctor) examineOwners() {
 	me := os.Geteuid()
 	if me == 0 {

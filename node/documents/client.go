@@ -21,7 +21,8 @@ import (
 	"github.com/milepost-log/milepost/verify"
 )
 
-// Opening returns the opening of a salted document. value is empty for a file.
+// Opening returns the opening of a salted document. If the document is a file rather than a value, pass an empty
+// value.
 func (d *Document) Opening(key record.CommitmentKey, value string) record.Opening {
 	return record.Opening{Commitment: d.Digest, Field: cmp.Or(d.Field, record.AttachmentField), Key: key, Record: d.recordID, Value: value}
 }
@@ -60,7 +61,7 @@ func Opened(r *record.Record, openings []record.Opening) (values []Paper) {
 	return values
 }
 
-// Taker accepts uploads. Both a node and its client implement it.
+// Taker accepts uploads. It is implemented by *node.Node and *client.Client.
 type Taker interface {
 	PutDocument(ctx context.Context, leaf, digest string, key record.CommitmentKey, bytes int64, content io.Reader, size uint64) (*client.HandedInAnswer, error)
 }
@@ -83,8 +84,8 @@ func (p *Paper) Send(ctx context.Context, to Taker) (out *client.HandedInAnswer,
 	})
 }
 
-// Missing maps each record's leaf hash to the number of its attachments that no node stores. It starts with the
-// newest record and gives up after two seconds.
+// Missing counts, for each record, the attachments that are not stored on any node. The result is keyed by leaf
+// hash. Missing starts with the newest record and gives up after two seconds.
 func Missing(ctx context.Context, c *client.Client, results []verify.Result) map[[32]byte]int {
 	ctx, cancel := context.WithTimeout(ctx, 2*time.Second)
 	defer cancel()

@@ -32,8 +32,8 @@ type Copies struct {
 	Find  func(Name) (d *Document, size uint64, err error) // returns a document and the current tree size
 	Log   *slog.Logger
 
-	// Settle is how long the node waits before a repair pass after a peer goes down or up. The delay avoids needless
-	// copying while a peer restarts. Zero selects the default.
+	// Settle is the delay between a peer going down or coming back and the next repair pass. The delay avoids
+	// needless copying while a peer restarts. Zero selects the default.
 	Settle time.Duration
 
 	lost     chan Name // documents that a peer has reported losing
@@ -57,8 +57,8 @@ const (
 	sendTimeout  = 2 * time.Minute
 )
 
-// HandIn stores an uploaded document and replicates it to another member's node. It returns the nodes that have
-// synced it. It fails with one_copy or an error from Store.Put.
+// HandIn stores an uploaded document and replicates it to another member's node. It returns the IDs of the nodes
+// that have synced the document to disk. It fails with the code one_copy, or with an error from Store.Put.
 func (c *Copies) HandIn(ctx context.Context, d *Document, key record.CommitmentKey, content io.Reader) (nodes []string, err error) {
 	if c.Check(d) == nil && !c.drain.active() {
 		return c.ensure(ctx, d)
@@ -75,7 +75,8 @@ func (c *Copies) Receive(d *Document, key record.CommitmentKey, content io.Reade
 		return errDraining
 	}
 	err := c.Put(d, key, content)
-	if err == nil && c.drain.active() { // draining began during the upload, and may have missed this copy
+	// Refuse the document if Drain was called during the upload, because the transfer may have missed this copy.
+	if err == nil && c.drain.active() {
 		return errDraining
 	}
 	return err
@@ -87,8 +88,9 @@ func (c *Copies) ensure(ctx context.Context, d *Document) (nodes []string, err e
 	return c.replicate(ctx, d, append([]string{c.ID}, holders...))
 }
 
-// coverage returns the members that run the nodes in holders, and reports whether there are enough members. Two
-// members are required, unless a single member runs all nodes. This node counts only if it is among the holders.
+// coverage takes the IDs of the nodes that store a document. It returns the members that run those nodes, and
+// reports whether there are enough members. Two members are required, unless a single member runs all nodes. This
+// node is counted only if its ID is in the list.
 func (c *Copies) coverage(holders []string) (members map[string]bool, enough bool) {
 	own, peers := c.Nodes()
 	members, available := map[string]bool{}, map[string]bool{}
@@ -127,8 +129,8 @@ func (c *Copies) replicate(ctx context.Context, d *Document, holders []string) (
 		WithHint("upload the document again; an upload is complete once nodes of two members have stored it")
 }
 
-// ranked orders peers by preference for storing a document: reachable nodes first, then the author's nodes, then by
-// a hash that is the same on every node.
+// ranked sorts peers by preference for storing a document. Reachable nodes come first, and among those the author's
+// own nodes are preferred. Ties are broken by a hash, so that every node arrives at the same order.
 func ranked(n Name, peers []Peer) []Peer {
 	rank := func(p Peer) []byte {
 		h := sha256.Sum256([]byte(n.Leaf + p.ID))
@@ -180,7 +182,8 @@ func (c *Copies) ask(ctx context.Context, q client.HeldRequest, names []Name) []
 	for _, p := range peers {
 		timeout := 10 * time.Second
 		if !p.Up {
-			timeout = time.Second // try briefly, because the peer may have come back
+			// The peer was down at the last poll. Try it with a short timeout, because it may have come back.
+			timeout = time.Second
 		}
 		go func() {
 			ctx, cancel := context.WithTimeout(ctx, timeout)

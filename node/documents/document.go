@@ -30,10 +30,11 @@ func (n Name) valid() bool {
 	return certs.ValidName(n.Author) && isHash(n.Leaf) && isHash(n.Sum)
 }
 
-// Document describes either a file attached to a record or a value, such as a cost, to which a record commits.
+// Document describes a file that is attached to a record, or a value such as a cost that the record contains only as
+// a commitment.
 type Document struct {
 	Name
-	record.Attachment        // for a value, Kind is the field name and the size is unknown
+	record.Attachment        // for a value, Attachment.Kind is the field name and the size is unknown
 	Field             string // the value's field name; empty for a file
 	History           string // subject of the history that would record an erasure; may be empty
 	recordID          string
@@ -53,7 +54,7 @@ func Of(r *record.Record) (all []Document) {
 			return // unreachable: the record has been validated
 		}
 		if slices.ContainsFunc(all, func(d Document) bool { return d.Digest == a.Digest && field != "" }) {
-			return // the same commitment may appear inside and outside the body
+			return // skip a duplicate, because a commitment may appear both inside and outside the body
 		}
 		all = append(all, Document{Name: Name{Author: r.Author, Leaf: hex.EncodeToString(r.Hash[:]), Sum: hex.EncodeToString(digest)},
 			Attachment: a, Field: field, History: history, recordID: r.ID})

@@ -28,16 +28,18 @@ var errDraining = fault.New("stopping", "", "the node is being removed and accep
 type drainState struct {
 	requests chan struct{} // starts a pass
 
-	mu          sync.Mutex
-	until       time.Time     // end of the lease
-	transferred map[Name]bool // documents with enough verified copies elsewhere; valid only during the lease
-	pass        *drainPass    // the running pass, or a finished one whose result has not been reported
+	mu    sync.Mutex
+	until time.Time // end of the lease
+	// transferred lists the documents that have enough verified copies on other nodes. It is valid until the lease
+	// ends.
+	transferred map[Name]bool
+	pass        *drainPass // the running pass, or a finished one whose result has not been reported
 }
 
 // drainPass is one attempt to transfer all documents.
 type drainPass struct {
 	done chan struct{}
-	err  error // valid once done is closed
+	err  error // result of the pass; read it only after the channel done is closed
 }
 
 func (s *drainState) active() bool {
@@ -50,7 +52,9 @@ func (s *drainState) active() bool {
 func (s *drainState) renew() *drainPass {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if !time.Now().Before(s.until) { // discard earlier results, because their holders may have been removed
+	// If the lease has expired, discard the earlier results, because the nodes that received the copies may have
+	// been removed.
+	if !time.Now().Before(s.until) {
 		s.transferred, s.pass = map[Name]bool{}, nil
 	}
 	s.until = time.Now().Add(drainLease)
@@ -135,8 +139,8 @@ func (c *Copies) transferAll(ctx context.Context) error {
 	return nil
 }
 
-// transfer replicates a document until this node's copy is no longer needed. holders lists the peers that already
-// have a verified copy.
+// transfer replicates a document until this node's copy is no longer needed. The argument "holders" lists the peers
+// that already have a verified copy.
 func (c *Copies) transfer(ctx context.Context, n Name, holders []string) error {
 	d, err := c.unlessErased(n)
 	switch code := fault.Code(err); {

@@ -14,8 +14,8 @@ import (
 	"github.com/milepost-log/milepost/node/client"
 )
 
-// Run maintains the copies until ctx ends. It runs a repair pass hourly and after a peer goes down or up. It also
-// verifies all local documents periodically. pace is the duration of one verification pass; 0 disables verification.
+// Run maintains the copies until ctx ends. It runs a repair pass every hour, and whenever a peer goes down or comes
+// back. It also verifies all local documents once in each period given by pace. A pace of 0 disables verification.
 func (c *Copies) Run(ctx context.Context, pace time.Duration) {
 	var background sync.WaitGroup
 	defer background.Wait()
@@ -28,7 +28,8 @@ func (c *Copies) Run(ctx context.Context, pace time.Duration) {
 	var up []string
 	delay := cmp.Or(c.Settle, settle)
 	due := time.Now().Add(delay)
-	// A repair is never postponed. Otherwise a peer that keeps restarting would prevent all repairs.
+	// A scheduled repair can be brought forward but never postponed. Otherwise a peer that keeps restarting would
+	// prevent all repairs.
 	repairWithin := func(d time.Duration) {
 		if time.Until(due) > d {
 			due = time.Now().Add(d)
@@ -140,7 +141,7 @@ func (c *Copies) unlessErased(n Name) (*Document, error) {
 	return d, err
 }
 
-// scrub verifies all documents continuously. pace is the duration of one pass.
+// scrub verifies all documents continuously, spreading each pass over the given duration.
 func (c *Copies) scrub(ctx context.Context, pace time.Duration) {
 	for {
 		names, err := c.Names()

@@ -17,8 +17,9 @@ import (
 	"github.com/milepost-log/milepost/record"
 )
 
-// A file starts with magic, a random nonce, and two 32-byte keys wrapped with AES-256-GCM: the content key and the
-// opening key. The content follows in DARE 2.0 format.
+// A document's file starts with the string magic and a random nonce. Two 32-byte keys follow, wrapped with
+// AES-256-GCM: the content key and the opening key. The rest of the file is the content, encrypted in DARE 2.0
+// format.
 const magic = "milepost/document@v1\n"
 
 const (
@@ -27,7 +28,7 @@ const (
 )
 
 func sealedSize(bytes int64) int64 {
-	n, _ := sio.EncryptedSize(uint64(bytes)) // cannot overflow, given MaxBytes
+	n, _ := sio.EncryptedSize(uint64(bytes)) // cannot overflow, because a document has at most MaxBytes
 	return int64(headerSize) + int64(n)
 }
 
@@ -38,7 +39,7 @@ func dare(key []byte) sio.Config {
 func (s *Store) wrapping() cipher.AEAD {
 	block, err := aes.NewCipher(s.cfg.Key[:])
 	if err != nil {
-		panic(err) // the key has 32 bytes
+		panic(err) // unreachable, because the key always has 32 bytes
 	}
 	aead, err := cipher.NewGCMWithRandomNonce(block)
 	if err != nil {
@@ -74,7 +75,9 @@ type Checking struct {
 	d    *Document
 	sum  hash.Hash
 	n    int64
-	err  error // set for errors in the content, to distinguish them from disk errors
+	// err is set if the content could not be read or verified, so that callers can distinguish this from a disk
+	// error.
+	err error
 }
 
 // Checked returns a reader that verifies content against the document. Codes: document_other, body.

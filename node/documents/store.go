@@ -25,7 +25,7 @@ const DefaultShare = 20 << 30
 type Config struct {
 	Dir   string
 	Key   [32]byte                // wraps the keys of the documents
-	NoKey error                   // set if Key is unavailable; the store can then only erase
+	NoKey error                   // the reason why Key is unavailable, if it is; the store can then only erase documents
 	Share int64                   // quota per member, in bytes; 0 for DefaultShare
 	Room  func(bytes int64) error // checks for free disk space; may be nil
 
@@ -64,7 +64,7 @@ func Open(cfg Config) (*Store, error) {
 	})
 }
 
-// walk calls see for each file in the store.
+// walk invokes the callback for each file in the store.
 func (s *Store) walk(see func(author, path string, info fs.FileInfo) error) error {
 	members, err := os.ReadDir(s.cfg.Dir)
 	if errors.Is(err, fs.ErrNotExist) {
@@ -85,7 +85,7 @@ func (s *Store) walk(see func(author, path string, info fs.FileInfo) error) erro
 		for _, f := range files {
 			info, err := f.Info()
 			if errors.Is(err, fs.ErrNotExist) {
-				continue // erased a moment ago
+				continue // the file was erased after the directory was listed
 			}
 			if err == nil {
 				err = see(author, filepath.Join(s.cfg.Dir, m.Name(), f.Name()), info)
@@ -214,7 +214,9 @@ func (s *Store) Put(d *Document, key record.CommitmentKey, content io.Reader) (e
 	}
 	if info, serr := os.Stat(f.Name()); serr != nil {
 		return diskError(serr)
-	} else if spare := size - info.Size(); spare > 0 { // a committed value reserved the maximum size
+	} else if spare := size - info.Size(); spare > 0 {
+		// The size of a committed value is not known in advance, so the maximum was reserved. Release the unused
+		// part.
 		s.free(d.Author, spare)
 		size = info.Size()
 	}

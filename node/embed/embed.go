@@ -152,9 +152,9 @@ var nextPort atomic.Int64
 
 func init() { nextPort.Store(int64(os.Getpid()) * 997) }
 
-// FreeAddress returns a loopback address whose port was just found to be free, and a different one on each call. It
-// avoids the ephemeral range (from 32768 on Linux), where an outgoing connection could take the port while the node
-// is not running.
+// FreeAddress returns a loopback address whose port is currently free. Each call returns a different port. It avoids
+// the ephemeral range (from 32768 on Linux), where an outgoing connection could take the port while the node is not
+// running.
 func FreeAddress() (string, error) {
 	const lowest, count = 10_000, 22_000
 	var last error

@@ -15,7 +15,7 @@ func WriteFile(dir, text string) func(*cluster.Cluster) {
 		own := strings.Replace(text, `dir = "cluster"`, `dir = "."`, 1)
 		given, err := cluster.ParseCluster([]byte(text))
 		if err != nil {
-			return // New reports parse errors
+			return // the function New reports the parse error
 		}
 		for i, n := range given.Nodes {
 			own = strings.Replace(own, n.Address, c.Nodes[i].Address, 1)

@@ -39,8 +39,8 @@ func (b *Batch) Encode() []byte {
 	return out
 }
 
-// DecodeBatch reads a batch strictly; the notes alias data. Codes:
-// ledger_entry, newer_needed.
+// DecodeBatch parses a batch and rejects any non-canonical encoding. The returned notes share memory with data. It
+// fails with the code ledger_entry or newer_needed.
 func DecodeBatch(data []byte) (*Batch, error) {
 	bad := func(why string) (*Batch, error) {
 		return nil, fault.New("ledger_entry", "", "a ledger entry cannot be decoded: "+why)
@@ -49,7 +49,8 @@ func DecodeBatch(data []byte) (*Batch, error) {
 		return bad("its size is wrong")
 	}
 	if data[0] != batchVersion {
-		// Newer nodes apply this entry, so skipping it would fork the tree.
+		// Nodes that run a newer version will apply this entry, so this node would fork the tree if it skipped the
+		// entry.
 		return nil, fault.New("newer_needed", "", fmt.Sprintf("a ledger entry has format version %d, which this version of milepost does not support", data[0])).
 			WithHint("install a newer milepost")
 	}

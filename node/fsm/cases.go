@@ -10,7 +10,8 @@ import (
 	"github.com/milepost-log/milepost/verify/cases"
 )
 
-// Key prefixes for case state, followed by a subject and a leaf hash.
+// These are the prefixes of the keys under which case state is stored. In each key, a subject and a leaf hash follow
+// the prefix.
 const (
 	CaseState   = "case/"
 	TargetState = "target/"
@@ -33,7 +34,7 @@ func (s *Machine) takeCase(tx *log.Tx, r *record.Record, at verify.Place) (refus
 // caseStore stores cases in the tree's transaction.
 type caseStore struct {
 	tx   *log.Tx
-	time int64 // log time of the batch that the transaction is adding, ms
+	time int64 // log time of the batch that the transaction is adding, in milliseconds
 	err  error // first storage or decoding error
 }
 
@@ -115,8 +116,8 @@ func Casework(view *log.View, book *cases.Memory, subjects ...string) error {
 	return nil
 }
 
-// PartsIn returns the participants of a history's cases at asOf (Unix milliseconds), for use in read checks. It
-// skips recalls, because taking part in a recall grants no access.
+// PartsIn returns the participants in a history's cases at the given time (Unix milliseconds), for use in read
+// checks. It skips recalls, because taking part in a recall grants no access.
 func PartsIn(view *log.View, subject string, asOf int64) (parts []cases.Part, err error) {
 	err = view.States(CaseState+subject+"/", func(_ string, value []byte) error {
 		if bytes.Contains(value, OfRecall) {

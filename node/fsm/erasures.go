@@ -40,9 +40,9 @@ func (s *Machine) erased(tx *log.Tx, r *record.Record, t int64) (states []string
 }
 
 // personal returns the state keys of the values that a personal.erased record erases. That record type predates
-// document storage, so for compatibility the record is never rejected here. Instead, personal skips any values that
-// must be retained. It returns no keys until the rules list document.erased, so that nodes running previous versions
-// compute the same state.
+// document storage, so for compatibility the record is never rejected here. Instead, any values that must be
+// retained are skipped. No keys are returned until the log's rules enable document.erased, so that nodes running
+// previous versions compute the same state.
 func (s *Machine) personal(tx *log.Tx, r *record.Record, t int64) (states []string, err error) {
 	if !slices.Contains(s.Auth.Governance.Rules.Types, DocumentErased) {
 		return nil, nil
@@ -155,7 +155,8 @@ func heldBack(tx *log.Tx, vehicle string, other *record.Record, t int64) (refuse
 			}
 		}
 	}
-	if len(holds) > 0 { // sorted, so that every node reports the same text
+	// Sort the holds, so that every node produces the same error text.
+	if len(holds) > 0 {
 		refused = fault.New("document_held", "body.record", "the documents of this record are under a hold placed by "+strings.Join(slices.Sorted(maps.Keys(holds)), "; by ")).
 			WithHint("the member that placed the hold can end it with hold.released")
 	}

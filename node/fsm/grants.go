@@ -11,17 +11,18 @@ import (
 	"github.com/milepost-log/milepost/verify"
 )
 
-// GrantedState + "<member> <VIN>" marks that a member has at some time been granted access to a vehicle. The access
-// history shows whether the grant still applies.
+// GrantedState is the prefix of the state keys that end in "<member> <VIN>". Such a key exists if the member has
+// ever been granted access to the vehicle. The access history shows whether the grant still applies.
 const GrantedState = "granted/"
 
-// GrantsState + "<VIN> <log index as 16 hex digits>" indexes a vehicle's grants; the value is inForce or revoked.
-// Without the index, every read would have to scan the whole access history.
+// GrantsState is the prefix of the state keys that index a vehicle's grants. Each key ends in "<VIN> <log index as
+// 16 hex digits>", and its value is inForce or revoked. Without the index, every read would have to scan the whole
+// access history.
 const GrantsState = "grants/"
 
-// SharedState + "<author> <leaf hash>" is 1 if the author shares its documents and 0 if not. If the hash identifies a
-// grant, the documents are shared with the grantee. If it identifies another record, they are shared with anyone who
-// may read that record.
+// SharedState is the prefix of the state keys that end in "<author> <leaf hash>". The value is 1 if the author
+// shares its documents and 0 if not. If the hash identifies a grant, the documents are shared with the grantee. If
+// it identifies another record, they are shared with anyone who may read that record.
 const SharedState = "shared/"
 
 const (
@@ -42,7 +43,8 @@ func noteGrant(tx *log.Tx, r *record.Record, index uint64) error {
 		if err != nil {
 			return err
 		}
-		if index, _, err = tx.Find([32]byte(grant)); err != nil { // checkReference found the grant
+		// The grant is known to exist, because checkReference has found it.
+		if index, _, err = tx.Find([32]byte(grant)); err != nil {
 			return err
 		}
 		state = revoked
@@ -57,7 +59,8 @@ func noteGrant(tx *log.Tx, r *record.Record, index uint64) error {
 	return nil
 }
 
-// Shared returns a function that reports whether an author shares documents under a leaf hash. See SharedState.
+// Shared returns a function that reports whether the author has shared its documents for the grant or record with a
+// given leaf hash. See SharedState.
 func Shared(view *log.View, author string) func(hash string) bool {
 	return func(hash string) bool {
 		state, err := view.State(SharedState + author + " " + hash)

@@ -43,10 +43,12 @@ type Machine struct {
 	writing sync.Mutex // held while the tree is written
 	broken  error      // first fatal error; owned by the applying goroutine
 
-	Own     sync.Map                                  // this node's verified proposals, keyed by their data's address
-	Applied func(*log.View)                           // called with each new view once it is on disk
-	Begin   func(*raft.Log)                           // called before applying entries, with the last of them
-	Sealed  func(*log.Tx)                             // called before writing a transaction that leaves Auth unchanged
+	Own     sync.Map        // this node's verified proposals, keyed by the memory address of their data
+	Applied func(*log.View) // called with each new view once it is on disk
+	// Begin is called before a group of entries is applied, and receives the last entry of the group.
+	Begin func(*raft.Log)
+	// Sealed is called just before a transaction is written, unless the transaction changes Auth.
+	Sealed  func(*log.Tx)
 	Writes  func() func()                             // called before a write; returns a function to call afterwards
 	Settled func(uint64)                              // called with the latest Raft index that is applied and on disk
 	Fatal   func(error)                               // called with an error that must stop the node
@@ -70,8 +72,7 @@ type BatchResult struct {
 	root    [32]byte
 }
 
-// Proposal is a batch that this node proposed, with its records opened and
-// their signatures checked.
+// Proposal is a batch that this node proposed. Its records have already been parsed and their signatures verified.
 type Proposal struct {
 	Batch   *Batch
 	Records []*record.Record
@@ -79,7 +80,8 @@ type Proposal struct {
 	Handed  func()          // called once this batch is enqueued
 }
 
-// Program describes the capabilities of a milepost version. The zero value is this version; tests simulate others.
+// Program describes the capabilities of a milepost version. The zero value describes the current version, and tests
+// use other values to simulate other versions.
 type Program struct {
 	Level   int64    // highest supported feature level; 0 selects verify.FeatureLevel
 	Types   []string // additional supported record types
@@ -135,7 +137,7 @@ func (s *Machine) KnowsType(t string) bool {
 	return record.Lookup(t) != nil || slices.Contains(s.Program.Types, t)
 }
 
-// WithAuthority calls fn with the current authority. fn must not retain or modify it.
+// WithAuthority calls fn with the current governance and member state, which fn must not retain or modify.
 func (s *Machine) WithAuthority(fn func(*verify.Authority)) {
 	s.mu.RLock()
 	defer s.mu.RUnlock()
@@ -217,7 +219,8 @@ func (s *Machine) Take(entries []*raft.Log) ([]any, error) {
 	return results, nil
 }
 
-// Flush empties the tree's journal and blocks further entries. The caller must call resume, even after an error.
+// Flush empties the tree's journal, and prevents further entries from being applied until resume is called. The
+// caller must call resume even after an error.
 func (s *Machine) Flush() (resume func(), err error) {
 	s.writing.Lock()
 	defer s.Writes()()
@@ -291,8 +294,8 @@ func (s *Machine) applyRecord(tx *log.Tx, ledgerIndex uint64, pos int, r *record
 			return err
 		}
 	}
-	// A node's operator must be a member. Offline verifiers cannot check this rule, because the only member
-	// histories in a proof file belong to record authors.
+	// A node's operator must be a member. Only nodes enforce this rule. Offline verifiers cannot check it, because a
+	// proof file contains the membership histories of record authors only.
 	if m := r.Body.Get("member").Str; r.Type == "node.added/1" && s.Auth.Members[m] == nil {
 		o.Err = fault.New("no_member", "body.member", m+" is not an admitted member and cannot operate a node").WithHint("admit the member first: docs/governance.md")
 		return nil
@@ -339,7 +342,7 @@ func (s *Machine) applyRecord(tx *log.Tx, ledgerIndex uint64, pos int, r *record
 	return nil
 }
 
-// again sets the outcome of a record whose author and ID are already on the log.
+// again sets the outcome of a record if the log already has a record with the same author and ID.
 func (s *Machine) again(tx *log.Tx, r *record.Record, index uint64, o *Outcome) error {
 	hash, err := tx.LeafHash(index)
 	if err != nil {

@@ -26,7 +26,8 @@ type opening struct {
 	open func() (*Proposal, error)
 }
 
-// maxAhead limits the entries processed in advance. Each takes about 2 MB, and the leader may never commit them.
+// maxAhead limits the number of entries that are verified before they are committed. Each entry occupies about 2 MB
+// of memory, and may never be committed.
 const maxAhead = 16
 
 // Expect starts verifying the signatures in entries that are being stored, so that verification overlaps with the
@@ -39,7 +40,9 @@ func (s *Machine) Expect(entries []*raft.Log) {
 		a.entries = map[uint64]opening{}
 	}
 	for index := range a.entries {
-		if index <= s.Bound.Load() { // never consumed, because an entry without records replaced it
+		// Drop results that were never used. This happens when a new leader replaces the entry with an entry that
+		// has no records.
+		if index <= s.Bound.Load() {
 			delete(a.entries, index)
 		}
 	}
@@ -86,7 +89,8 @@ func (s *Machine) opened(e *raft.Log) (*Proposal, error) {
 	o, ok := s.ahead.entries[e.Index]
 	delete(s.ahead.entries, e.Index)
 	s.ahead.mu.Unlock()
-	if ok && bytes.Equal(o.data, e.Data) { // a new leader may have replaced the entry at this index
+	// Compare the data, because a new leader may have replaced the entry at this index.
+	if ok && bytes.Equal(o.data, e.Data) {
 		return o.open()
 	}
 	return s.open(e)
@@ -103,7 +107,7 @@ func (s *Machine) own(e *raft.Log) *Proposal {
 	return p
 }
 
-// open decodes an entry, opens its records and checks their signatures, in parallel.
+// open decodes an entry, then parses its records and verifies their signatures in parallel.
 func (s *Machine) open(e *raft.Log) (*Proposal, error) {
 	b, err := DecodeBatch(e.Data)
 	if err != nil {

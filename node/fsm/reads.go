@@ -12,7 +12,8 @@ import (
 
 const AccessRead = "access.read/1"
 
-// ReadKeys + "<VIN> <member> <day>" marks a read that is recorded on the log.
+// ReadKeys is the prefix of the state keys that end in "<VIN> <member> <day>". Such a key exists once the log has
+// recorded that the member read the vehicle's history on that day.
 const ReadKeys = "read/"
 
 // readState returns the state key for a read record, or "" for any other record.
@@ -24,7 +25,7 @@ func readState(r *record.Record) string {
 }
 
 // RefuseRead rejects an access.read record if the member is unknown, or if the log already has a read for the same
-// member, vehicle and day. The known callback reports whether a state key exists.
+// member, vehicle and day. The callback must report whether a state key exists.
 func RefuseRead(a *verify.Authority, r *record.Record, known func(key string) bool) error {
 	key := readState(r)
 	if key == "" {

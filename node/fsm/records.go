@@ -55,7 +55,8 @@ func (l LedgerNotes) Notes(index uint64) ([][]byte, error) {
 	return b.Notes, nil
 }
 
-// Note implements log.NoteLedger. It copies one record rather than the entry, which may be 500 times as large.
+// Note implements log.NoteLedger. It copies only the requested record, because the whole ledger entry may be 500
+// times as large.
 func (l LedgerNotes) Note(index, pos uint64) (note []byte, err error) {
 	err = l.Store.Read(index, func(e *raft.Log) {
 		if b, err := DecodeBatch(e.Data); err == nil && pos < uint64(len(b.Notes)) {

@@ -20,7 +20,8 @@ const (
 	ShareEach  = 200     // overhead of one entry in a proof file, in bytes
 )
 
-// ShareState + "<subject> <author>" stores quota usage as uint64 bytes || uint64 log time in milliseconds.
+// ShareState is the prefix of the state keys that store quota usage. Each key ends in "<subject> <author>". The
+// value consists of two uint64 numbers: the bytes used, and the log time in milliseconds.
 const ShareState = "share/"
 
 // Share is an author's quota usage in one history.
@@ -29,7 +30,7 @@ type Share struct {
 	At   int64 // log time at which Used was computed, in milliseconds
 }
 
-// Take charges a record's bytes to the quota. ok is false if they exceed it.
+// Take charges a record's size to the quota. It returns false if the remaining quota is too small.
 func (s Share) Take(bytes, at int64) (after Share, ok bool) {
 	const day = 24 * 60 * 60 * 1000
 	back := (at - s.At) / 1000 * shareDaily / (day / 1000)

@@ -28,16 +28,16 @@ type Head struct {
 }
 
 // Store persists the latest published checkpoint and every checkpoint that this node cosigned. It also holds a view
-// of the tree at each recent seal, because any of those tree sizes may be published next.
+// of the tree as of each recent batch, because any of those tree sizes may be published next.
 type Store struct {
 	DB     *bolt.DB
 	Writes func() func() // called before each write; the returned function is called after it
 
 	mu        sync.Mutex
-	recent    []*log.View              // in ascending order of size, limited by maxRecent
+	recent    []*log.View              // views of recent tree sizes, smallest first; at most maxRecent
 	coming    *Coming                  // tree head being written, or nil
 	published *Head                    // nil until the first checkpoint is published
-	moved     chan struct{}            // closed and replaced when published or recent change
+	moved     chan struct{}            // closed and replaced whenever a checkpoint is published or a view is added
 	cosigned  uint64                   // size of the latest checkpoint that this node cosigned
 	settles   time.Time                // deadline for the latest cosigned checkpoint to reach a quorum
 	onDisk    uint64                   // size of the published checkpoint that Save last wrote
@@ -45,15 +45,17 @@ type Store struct {
 	hasBridge map[uint64]bool          // log indices of the policy records with a bridge on disk
 }
 
-// Limits on the views held open. A checkpoint is normally published within a few batches. An open view prevents
-// tree.db from reusing pages, which matters when a node catches up without publishing.
+// These constants limit the views that are held open. Few views are normally needed, because a checkpoint is
+// published within a few batches. A node that is catching up publishes nothing, however, and its open views would
+// prevent tree.db from reusing pages.
 const (
 	maxRecent       = 128     // maximum number of views
 	maxRecentLeaves = 8 << 10 // maximum size difference between the oldest and newest views
 )
 
 var (
-	CosignedBucket  = []byte("cosigned") // size -> root || timestamp || log key's signature line
+	// CosignedBucket maps each cosigned tree size to the root, the timestamp and the log key's signature line.
+	CosignedBucket  = []byte("cosigned")
 	PublishedBucket = []byte("published")
 )
 
@@ -211,7 +213,8 @@ func (h *Store) Add(v *log.View) {
 	h.wake()
 }
 
-// settling reports whether size is the last cosigned size and its round may still be running. The caller holds mu.
+// settling reports whether the cosigning round for the given size may still be running. This can be true only of the
+// size that this node cosigned last. The caller holds mu.
 func (h *Store) settling(size uint64) bool {
 	return size == h.cosigned && (h.published == nil || h.published.Size < size) && time.Now().Before(h.settles)
 }

@@ -18,8 +18,8 @@ import (
 // Timeout limits a status request to one node.
 const Timeout = 3 * time.Second
 
-// Ask queries all nodes and combines their responses. If the argument "only" is not empty, it queries just that node.
-// Node failures appear in the overview; an error means that the caller was not authorised.
+// Ask queries the nodes and combines their responses. If the argument "only" holds a node ID, just that node is
+// queried. Node failures are reported in the overview. Ask returns an error only if the caller was not authorised.
 func Ask(ctx context.Context, nodes []Node, only string, now func() time.Time) (*Overview, error) {
 	var views []NodeView
 	for _, n := range nodes {
@@ -66,7 +66,8 @@ func Shortly(err error) string {
 
 // Node is a node to query. If Client is nil, Why gives the reason.
 type Node struct {
-	ID, State string // State is "removed", or "unreachable" until the node responds
+	// State is "removed" for a removed node. Otherwise it is "unreachable" until the node responds.
+	ID, State string
 	Client    *client.Client
 	Why       error
 }
@@ -84,9 +85,9 @@ func NodesNow(ctx context.Context, cl *client.Client) ([]client.NodeAnswer, erro
 	return g.Nodes, nil
 }
 
-// Nodes lists the nodes in the cluster file, followed by any nodes registered since. The argument "now" holds the
-// current registrations, which the caller fetched from peer. If it is empty, Nodes creates each client with the
-// "founded" callback, which uses the cluster and genesis files.
+// Nodes lists the nodes in the cluster file, followed by any nodes that were registered later. The argument "now"
+// holds the current registrations, which the caller fetched from the given peer. If there are no registrations,
+// Nodes creates each client with the callback, which uses the cluster and genesis files.
 func Nodes(cl *cluster.Cluster, peer *client.Client, now []client.NodeAnswer, founded func(id string) (*client.Client, error)) (nodes []Node) {
 	known := map[string]client.NodeAnswer{}
 	for _, n := range now {

@@ -37,7 +37,7 @@ type NodeView struct {
 	State  string            `json:"state"` // up, unreachable or removed
 	Error  *client.ErrorBody `json:"error,omitempty"`
 	Votes  bool              `json:"votes"`
-	Lag    uint64            `json:"lag"`                      // leaves behind the largest published tree
+	Lag    uint64            `json:"lag"`                      // number of leaves by which the node lags
 	Clock  float64           `json:"clock_ahead"`              // seconds ahead of the cluster median
 	Silent *client.Silence   `json:"no_cosignature,omitempty"` // why the last cosigning request failed
 	Status *client.Status    `json:"status,omitempty"`

@@ -13,8 +13,8 @@ import (
 	"github.com/milepost-log/milepost/record"
 )
 
-// Screen renders the overview for a terminal. A healthy five-node cluster fits in 24 lines. columns is the width at
-// which lines are truncated; 0 disables truncation.
+// Screen renders the overview for a terminal. A healthy five-node cluster fits in 24 lines. Lines are truncated to
+// the given number of columns, unless that number is 0.
 func (o *Overview) Screen(columns int) string {
 	var b strings.Builder
 	cut := func(s string, rest int) string { // rest is the width already used
@@ -56,7 +56,8 @@ func (o *Overview) Screen(columns int) string {
 		if st == nil {
 			why := ""
 			if v.Votes {
-				why = ", a voter" // a node that is down has no ROLE column to show that it votes
+				// The row of a node that is down has no ROLE column, so mention here that the node is a voter.
+				why = ", a voter"
 			}
 			if v.Error != nil {
 				why += ": " + v.Error.Error

@@ -24,13 +24,13 @@ type Watch struct {
 	Wait       time.Duration // overall timeout
 	Now        func() time.Time
 	Say        func(line string)
-	Draw       func(doing string, done, total uint64) // may be nil
+	Draw       func(doing string, done, total uint64) // draws a progress bar; may be nil
 	EndDraw    func()
 
 	covered     uint64 // size of a checkpoint that covers Notes
 	lastMessage string // last progress message
 	target      uint64 // tree size that a joining node must reach
-	size        uint64 // tree size at which roots are compared; set once the node reaches target
+	size        uint64 // tree size at which roots are compared; set once the node has caught up
 	root        string
 }
 
@@ -69,8 +69,8 @@ func (w *Watch) follow(ctx context.Context, poll func(context.Context) (done boo
 }
 
 // send submits the records unless they have already been acknowledged. The quorum may need the new node's own
-// cosignature, so the outcome can remain unknown until that node runs. The caller retries send in the meantime. If
-// there are no records, send notes the current published size instead.
+// cosignature, so the outcome can remain unknown until that node runs. The caller keeps retrying in the meantime. If
+// there are no records, the function just stores the current published size.
 func (w *Watch) send(ctx context.Context) error {
 	switch {
 	case w.covered > 0:
@@ -194,7 +194,9 @@ func (w *Watch) joining(ctx context.Context) (done bool, err error) {
 	st, err := w.status(ctx, w.Client.To(v.Address, v.TLS.VKey))
 	at := slices.IndexFunc(refStatus.Peers, func(p client.PeerStatus) bool { return p.Node == w.ID })
 	switch {
-	case err != nil && fault.Code(err) != "forbidden": // forbidden: the node has not replicated our key yet
+	case err != nil && fault.Code(err) != "forbidden":
+		// The node is not responding. The code "forbidden" is excluded, because it means only that the node has not
+		// replicated the caller's key yet.
 		w.printLine("%s is registered but is not responding at %s yet (%s). Start it there: milepost node run --node %s",
 			w.ID, v.Address, health.Shortly(err), w.ID)
 		return false, nil

@@ -30,7 +30,7 @@ type disk interface {
 	open(path string) (io.ReadCloser, error)
 	list(dir string) ([]string, error) // sorted; empty if the directory is missing
 	stat(path string) (fileInfo, error)
-	// lock takes an exclusive lock. release is nil if another process holds it.
+	// lock acquires an exclusive lock. If another process holds the lock, the returned function is nil.
 	lock(path string) (release func() error, err error)
 }
 

@@ -43,7 +43,8 @@ func (q *Queue) Keep(uploads ...documents.Paper) error {
 	if len(uploads) == 0 {
 		return nil
 	}
-	err := q.disk.mkdir(q.path(documentsDir)) // missing in outboxes created by older versions
+	// Outboxes that were created by older versions do not have this directory.
+	err := q.disk.mkdir(q.path(documentsDir))
 	for i := range uploads {
 		if err == nil {
 			err = q.keep(&uploads[i])
@@ -68,7 +69,8 @@ func (q *Queue) Note(leafHash string) ([]byte, error) {
 			dir, name = pendingDir, it.Queued.UTC().Format(queuedLayout)+"-"+name
 		}
 		note, err := q.disk.read(q.path(dir, name), maxRecordFile)
-		if it.State != Pending || !errors.Is(err, fs.ErrNotExist) { // otherwise a flush just moved the file, so retry
+		// If the file of a pending record is missing, a flush has just moved it, so the loop tries again.
+		if it.State != Pending || !errors.Is(err, fs.ErrNotExist) {
 			return note, err
 		}
 	}
@@ -134,7 +136,8 @@ func (q *Queue) uploadDocuments(ctx context.Context, log Log, h *uploadProgress)
 	queued := hashesOf(pending)
 	for _, name := range names {
 		leaf, sum, ok := splitDocument(name)
-		acknowledged := q.has(sentDir, leaf+recordSuffix) // also false if the sent directory was pruned
+		// This is also false for an acknowledged record whose file has been deleted from sentDir.
+		acknowledged := q.has(sentDir, leaf+recordSuffix)
 		if !ok || h.tried[name] || queued[leaf] || !acknowledged && q.has(refusedDir, leaf+recordSuffix) {
 			continue
 		}

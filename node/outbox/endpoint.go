@@ -262,7 +262,7 @@ func (w *Workshop) putDocument(rw http.ResponseWriter, r *http.Request) error {
 
 func (w *Workshop) answer(ctx context.Context, it Item) Answer {
 	a := Answer{Status: it.State, LeafHash: it.LeafHash, Index: it.Index, ErrorBody: it.Error}
-	a.Papers, _ = w.cfg.Queue.Documents(it.LeafHash) // the next flush reports any error
+	a.Papers, _ = w.cfg.Queue.Documents(it.LeafHash) // ignore an error here, because the next flush will report it
 	switch it.State {
 	case Pending:
 		a.Ask = "/v1/sign/" + it.LeafHash

@@ -116,7 +116,7 @@ func (q *Queue) hold() (release func() error, err error) {
 	return release, err
 }
 
-// tidy removes the remains of crashes: temporary files, and pending copies of acknowledged records.
+// tidy removes the files that a crash can leave behind: temporary files, and pending copies of acknowledged records.
 func (q *Queue) tidy() error {
 	for _, dir := range []string{pendingDir, sentDir, refusedDir, requestsDir, documentsDir} {
 		names, err := q.disk.list(q.path(dir))
@@ -267,8 +267,9 @@ func (q *Queue) send(ctx context.Context, log Log, b *batch) error {
 	return nil
 }
 
-// settle moves each record to sentDir or refusedDir. It first syncs the log's response and then a copy of the
-// record. Only then does it remove the pending file. A crash at any earlier point causes a harmless resubmission.
+// settle moves each record to sentDir or refusedDir. It first writes and syncs the log's response, and then a copy
+// of the record. Only then does it remove the pending file. A crash at any earlier point causes a harmless
+// resubmission.
 func (q *Queue) settle(b *batch) error {
 	place := map[string]string{Acknowledged: sentDir, Refused: refusedDir}
 	answer := func(_ int, it Item) (string, []byte, error) {

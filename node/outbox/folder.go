@@ -132,7 +132,8 @@ func isDropped(name string) bool {
 func (w *Workshop) processFile(name string, l observation, errs *[]error) bool {
 	data, err := w.cfg.Queue.disk.read(filepath.Join(w.cfg.Folder, name), MaxUnsigned)
 	if fault.Code(err) == "too_large" {
-		err, data = invalidRequest{err}, fmt.Append(nil, l.fileInfo) // metadata stands in for the unread content
+		// The content could not be read, so use the file's metadata to identify it.
+		err, data = invalidRequest{err}, fmt.Append(nil, l.fileInfo)
 	}
 	if err == nil {
 		_, err = w.signOnce(folderKey+string(data), data)
@@ -213,7 +214,8 @@ func (w *Workshop) move(from, name, to string, data []byte, sidecars map[string]
 	if err := d.syncDir(filepath.Join(dir, to)); err != nil {
 		return err
 	}
-	// If the rename is not atomic, a crash may leave two copies, which still yield one record.
+	// If the rename is not atomic, a crash may leave two copies of the file. Identical copies produce only one
+	// record.
 	if err := d.rename(filepath.Join(dir, from, name), filepath.Join(dir, to, target)); err != nil {
 		return err
 	}

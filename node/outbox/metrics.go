@@ -17,8 +17,8 @@ func (q *Queue) Describe(out chan<- *prometheus.Desc) {
 	}
 }
 
-// Collect implements prometheus.Collector. It only lists directories, and omits a metric on error so that the rest
-// of the scrape succeeds.
+// Collect implements prometheus.Collector. It lists directories but reads no files. If a listing fails, it omits
+// that metric so that the rest of the scrape succeeds.
 func (q *Queue) Collect(out chan<- prometheus.Metric) {
 	put := func(d *prometheus.Desc, v float64) { out <- prometheus.MustNewConstMetric(d, prometheus.GaugeValue, v) }
 	if names, err := q.pendingNames(); err == nil {

@@ -150,9 +150,9 @@ func (cfg Config) Check(note []byte) (*record.Record, error) {
 	return r, nil
 }
 
-// Add queues signed records durably and returns their leaf hashes. It validates all of them before writing any.
-// Pending and acknowledged records are not queued again, but refused records are. After an error some records may be
-// queued; repeating the call is safe.
+// Add queues signed records durably and returns their leaf hashes. It validates all of the records before writing
+// any. It skips records that are already pending or acknowledged, but queues a refused record again. If Add fails,
+// some records may have been queued, and it is safe to repeat the call.
 func (q *Queue) Add(notes ...[]byte) (hashes []string, err error) {
 	for _, note := range notes {
 		r, err := q.cfg.Check(note)

@@ -26,8 +26,9 @@ type WorkshopConfig struct {
 	Signer func() (certs.Signer, error) // returns the member's current record key
 	Origin string
 	Member string
-	Zone   *time.Location                         // time zone for event times that have no UTC offset
-	Hashes func(subject string) ([]string, error) // lists a vehicle's leaf hashes; nil disables abbreviations
+	Zone   *time.Location // time zone for event times that have no UTC offset
+	// Hashes lists a vehicle's leaf hashes. If it is nil, requests cannot use abbreviated hashes.
+	Hashes func(subject string) ([]string, error)
 	Now    func() time.Time
 	Logger *slog.Logger
 
@@ -54,7 +55,7 @@ const (
 type Workshop struct {
 	cfg    WorkshopConfig
 	wake   chan struct{} // signals that a record was queued
-	signMu sync.Mutex    // serialises looking up and signing requests
+	signMu sync.Mutex    // held from the lookup of a token until its record has been signed
 
 	mu      sync.Mutex
 	settled chan struct{} // closed and replaced whenever records are acknowledged or refused

@@ -22,7 +22,8 @@ func browserTempDir() string {
 }
 
 // contain ensures that cancelling the browser also ends its child processes. Chromium cannot use its sandbox as
-// root, so root runs it as the user "nobody" and makes that user the owner of the page.
+// root. If this process is root, contain therefore runs the browser as the user "nobody" and makes that user the
+// owner of the page's file.
 func contain(cmd *exec.Cmd, page string) error {
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
 	cmd.Cancel = func() error { return syscall.Kill(-cmd.Process.Pid, syscall.SIGKILL) }

@@ -23,8 +23,8 @@ const within = 3 * time.Minute
 
 const printYourself = "or write HTML with -o report.html, open it in any browser and print it to PDF"
 
-// Browser returns the path of the browser that the argument "own" names. If that is empty, it returns the first
-// Chromium on the PATH. out is the name of the PDF, for use in error messages.
+// Browser returns the path of the browser named by the first argument or, if that is empty, of the first Chromium on
+// the PATH. The second argument is the name of the PDF, which is used in error messages.
 func Browser(own, out string) (string, error) {
 	names := Browsers
 	if own != "" {

@@ -81,7 +81,8 @@ func short(r *record.Record) string {
 	return fmt.Sprintf("%s %s %s", what, b.Get("actor").Str, b.Get("role").Str)
 }
 
-// Revoke adds a key revocation. since is the time of compromise, if any.
+// Revoke adds a record that revokes a key. For a compromised key, the argument "since" gives the time of the
+// compromise.
 func (a *Administration) Revoke(id, reason, since string) error {
 	body := jcs.Make(jcs.Field{Name: "key_id", Value: jcs.Text(id)}, jcs.Field{Name: "reason", Value: jcs.Text(reason)})
 	if since != "" {

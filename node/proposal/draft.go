@@ -58,8 +58,8 @@ type drafting struct {
 	gov  *verify.Governance
 }
 
-// Draft builds a record for the named signers, deriving fields from the requests and the log. Use Refuses to
-// validate it.
+// Draft builds a record for the named signers, deriving fields from the requests and the log. To validate the
+// result, pass it to the function Refuses.
 func Draft(opt Options) (*record.Proposed, error) {
 	return (&drafting{Options: opt, body: opt.Body, gov: opt.State.Authority.Governance}).draft()
 }

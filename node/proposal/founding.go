@@ -58,8 +58,8 @@ type Gathering struct {
 	Out     io.Writer // receives progress messages and next steps
 	Now     time.Time
 
-	// After and Seed are set only for a recovery. After is the previous log's surviving data, and Seed is the ID of
-	// the node that starts with that data.
+	// The fields After and Seed are set only for a recovery. They hold the previous log's surviving data and the ID
+	// of the node that starts with that data.
 	After *datadir.Survivor
 	Seed  string
 
@@ -199,8 +199,8 @@ func (g *Gathering) has(kind, name string) bool {
 	return false
 }
 
-// founding performs step 1. Once all governor keys have arrived, it sets the governors and threshold, which
-// determine the origin.
+// founding performs the first step of the bootstrap. Once all governor keys have arrived, it sets the governors and
+// threshold, which determine the origin.
 func (g *Gathering) founding() (founding jcs.Value, origin string, err error) {
 	data, err := os.ReadFile(g.path(originFile))
 	if err == nil {
@@ -247,8 +247,8 @@ func (g *Gathering) foundingFile(founding jcs.Value, origin string) []byte {
 	return append(v.Bytes(), '\n')
 }
 
-// parseFounding parses the output of step 1, and checks that its governors and threshold still match the cluster
-// file and requests.
+// parseFounding parses the file written in the first step of the bootstrap, and checks that its governors and
+// threshold still match the cluster file and requests.
 func (g *Gathering) parseFounding(data []byte) (founding jcs.Value, origin string, err error) {
 	path := g.path(originFile)
 	v, err := jcs.Read(data)

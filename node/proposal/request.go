@@ -43,7 +43,8 @@ func ReadRequest(path string) (*cluster.Request, error) {
 	return all[0], nil
 }
 
-// Spoken returns a request's confirmation code, as also shown by governance.Changes.
+// Spoken returns the code that the applicant and the governors compare by telephone to confirm a request.
+// governance.Changes shows the same code.
 func Spoken(q *cluster.Request) string {
 	var keys []string
 	for _, k := range q.Keys {
@@ -178,8 +179,8 @@ func (a *Asking) Member(name string, fields, admins []string) (*cluster.Request,
 	return cluster.NewRequest(cluster.AskMember, name, a.Origin, details, admins, a.source(false))
 }
 
-// Node creates a request to add a node. If renew lists any key uses, it requests replacements for those keys
-// instead. The member and address arguments override the cluster file.
+// Node creates a request to add a node. If the argument "renew" lists any kinds of key, the request is instead to
+// replace those keys. The member and address arguments override the cluster file.
 func (a *Asking) Node(id, member, address string, renew []string) (*cluster.Request, error) {
 	n := cluster.NodeConfig{ID: id}
 	for _, have := range a.Cluster.Nodes {

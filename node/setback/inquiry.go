@@ -5,8 +5,8 @@ import (
 	"slices"
 )
 
-// Place is the position of a ledger entry. If log A ends at a later place than log B, then A holds every entry that
-// is committed in B.
+// Place is the term and index of a ledger entry. If log A ends at a later place than log B, then A holds every entry
+// that is committed in B.
 type Place struct {
 	Term  uint64 `json:"term"`
 	Index uint64 `json:"index"`
@@ -32,7 +32,7 @@ type Reach struct {
 type Node struct {
 	ID      string
 	Votes   bool
-	Cosigns bool   // the policy counts its cosignature
+	Cosigns bool   // true if the node's cosignature counts towards the quorum
 	Tried   bool   // a survey request to the node has completed, successfully or not
 	Reach   *Reach // latest response, or nil
 	Older   bool   // the node's version cannot report progress, so Reach is empty
@@ -51,8 +51,10 @@ type Inquiry struct {
 
 // Bounds restrict which candidates and leaders a node accepts after it starts.
 type Bounds struct {
-	Floor Place  // a log that ends before this place may lack acknowledged entries
-	Final Place  // latest entry that is stored on a voter and that any one node (perhaps dishonest) reports as committed
+	Floor Place // a log that ends before this place may lack acknowledged entries
+	// Final is the latest entry that is stored on a voter and reported as committed. A report from a single node is
+	// enough, although that node may be dishonest.
+	Final Place
 	Bar   uint64 // highest term in which the node may already have voted
 }
 
@@ -121,8 +123,9 @@ func (q *Inquiry) Judge() (b Bounds, ok bool) {
 }
 
 // countsItself reports whether the node includes its own progress in the survey. Normally it does so only after all
-// other cosigners have responded. In a small cluster, the survey would then need more running nodes than the quorum
-// does, so an attempt to reach each cosigner is sufficient. A restored node never counts itself.
+// other cosigners have responded. In a small cluster, that rule would make the survey depend on more running nodes
+// than the quorum needs. There it is sufficient that the node has tried to reach each cosigner. A restored node
+// never counts itself.
 func (q *Inquiry) countsItself() bool {
 	if !q.Own.vouches() {
 		return false

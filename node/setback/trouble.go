@@ -89,8 +89,8 @@ func (q *Inquiry) setBackToo() string {
 	return b.String()
 }
 
-// onlyHolder detects that the entries up to the floor survive only on a non-voter, and returns that node. It returns
-// nil until all voters have responded. It also returns nil on a joining node, which does not know the voters yet.
+// onlyHolder returns the non-voter that holds the entries up to the floor, if no voter holds them. It returns nil
+// until all voters have responded. It also returns nil on a joining node, which does not know the voters yet.
 func (q *Inquiry) onlyHolder(floor Place) (holder *Node) {
 	known := q.Own.Votes || slices.ContainsFunc(q.Others, func(o Node) bool { return o.Votes })
 	if !known || len(q.VotersToHear()) > 0 || !q.newestOfVoters().Less(floor) {

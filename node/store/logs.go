@@ -33,7 +33,7 @@ func (s *Store) committed() uint64 {
 	return s.cfg.Committed()
 }
 
-// IsMonotonic tells Raft that there are never gaps.
+// IsMonotonic tells Raft that the ledger's indices never have gaps.
 func (s *Store) IsMonotonic() bool { return true }
 
 // FirstIndex returns 1, or 0 if there is no entry.
@@ -144,7 +144,7 @@ func (s *Store) StoreLogs(logs []*raft.Log) error {
 	if s.cfg.Storing != nil {
 		s.cfg.Storing(before, beforeTerm, logs)
 	}
-	// The floor must not exceed the entries already stored, or Open would reject the file.
+	// The floor must not exceed the index of the last stored entry, or Open would reject the file.
 	floor = max(floor, min(s.applied(), logs[0].Index-1))
 	err := s.update(func(tx *bolt.Tx) error {
 		b := tx.Bucket(logBucket)

@@ -130,7 +130,8 @@ func (w *pageWalk) metas(fn func(m []byte)) error {
 		sum.Write(m[:56])
 		if binary.LittleEndian.Uint32(m) != boltMagic || binary.LittleEndian.Uint32(m[4:]) != boltVersion ||
 			binary.LittleEndian.Uint64(m[56:]) != sum.Sum64() {
-			// bbolt would fall back to the other meta page, and could lose a transaction.
+			// Treat one invalid meta page as an error, because bbolt would silently use the other page and could
+			// lose a transaction.
 			return fmt.Errorf("%w: the meta page at byte %d is invalid", errPages, at)
 		}
 		fn(m)

@@ -20,8 +20,8 @@ import (
 //   - bbolt writes the value to a new page in a synced transaction, so a crash leaves either the corrupt entry or
 //     the repaired entry.
 
-// Salvage returns an entry's unverified bytes, and the result of decoding them while ignoring the checksum. l is nil
-// if they cannot be decoded.
+// Salvage returns an entry's unverified bytes, and the result of decoding them while ignoring the checksum. The
+// decoded entry is nil if decoding fails.
 func (s *Store) Salvage(index uint64) (stored []byte, l *raft.Log, err error) {
 	err = s.view(func(tx *bolt.Tx) error {
 		stored = bytes.Clone(tx.Bucket(logBucket).Get(key(index)))
@@ -46,8 +46,8 @@ func (s *Store) Stored(index uint64) ([]byte, error) {
 // Parse decodes the stored form of the entry at index. It fails with ledger_corrupt.
 func Parse(index uint64, stored []byte) (*raft.Log, error) { return decode(index, bytes.Clone(stored)) }
 
-// SameSum reports whether stored matches the checksum in the damaged entry. A match indicates the original contents,
-// but is not proof, because a CRC can be forged.
+// SameSum reports whether a replacement entry matches the checksum in the damaged entry. A match suggests that the
+// replacement has the original contents, but is not proof, because a CRC can be forged.
 func SameSum(damaged, stored []byte) bool {
 	if len(damaged) != len(stored) || len(stored) < SumSize {
 		return false

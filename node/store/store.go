@@ -29,7 +29,8 @@ const (
 
 // Config holds the options for Open. The zero value is usable.
 type Config struct {
-	// Applied returns the index of the last entry persisted in the tree. If it is nil, only NoteApplied is used.
+	// Applied returns the index of the last entry persisted in the tree. If it is nil, the store relies on calls to
+	// NoteApplied.
 	Applied func() uint64
 	// Committed returns Raft's commit index, or 0 if Raft is not running. If it is nil, StoreLogs applies no
 	// backpressure. Applied and Committed may be called from Raft's main loop, and must not wait for Raft.

@@ -13,9 +13,11 @@ type throttle struct {
 
 	mu      sync.Mutex
 	off     bool
-	applied uint64        // highest index passed to NoteApplied
-	base    uint64        // ledger index that corresponds to sums[0]
-	sums    []int         // sums[i] is the total size of the entries up to index base+i; pruned once applied
+	applied uint64 // highest index passed to NoteApplied
+	base    uint64 // ledger index that corresponds to sums[0]
+	// sums[i] is the total size of the entries up to index base+i. Elements are removed once their entries have been
+	// applied.
+	sums    []int
 	gone    int           // total size of the entries before base
 	changed chan struct{} // closed to wake waiters; nil if there are none
 }
@@ -72,7 +74,7 @@ func (t *throttle) full(committed uint64) <-chan struct{} {
 	return t.changed
 }
 
-// upTo returns the size of all entries stored up to index. mu is held.
+// upTo returns the total size of the stored entries up to the given index. The caller holds mu.
 func (t *throttle) upTo(index uint64) int {
 	if index < t.base || len(t.sums) == 0 {
 		return t.gone
@@ -89,7 +91,7 @@ func (t *throttle) stored(index uint64, size int) {
 	t.sums = append(t.sums, t.upTo(index)+size)
 }
 
-// truncate forgets the entries from index on.
+// truncate stops tracking the entry at the given index and all later entries.
 func (t *throttle) truncate(index uint64) {
 	t.mu.Lock()
 	defer t.mu.Unlock()

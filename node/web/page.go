@@ -31,8 +31,8 @@ const MaxPage = 32 << 20
 // maxProgram is the maximum uncompressed size of a WebAssembly program in the page.
 const maxProgram = 64 << 20
 
-// page is the buyer's page with its WebAssembly programs extracted. The form therefore loads immediately, while the
-// browser fetches and caches the programs separately.
+// page is the buyer's page, split into the HTML form and its WebAssembly programs. The split lets the form load
+// immediately, while the browser fetches and caches the programs separately.
 type page struct {
 	whole    *packed // the single-file version, for offline use
 	form     *packed // the version that fetches its programs
@@ -43,9 +43,11 @@ type page struct {
 
 // packed is a response body in each available encoding.
 type packed struct {
-	kind   string
-	gzip   []byte
-	plain  []byte                 // nil for a program, because every browser that can run it accepts gzip
+	kind string
+	gzip []byte
+	// plain is the uncompressed body. It is nil for a program, because every browser that runs WebAssembly accepts
+	// gzip.
+	plain  []byte
 	brotli atomic.Pointer[[]byte] // nil until compression has finished
 }
 
@@ -110,7 +112,8 @@ func unpack(data []byte) ([]byte, error) {
 // squeeze recompresses the programs with Brotli, which saves a quarter of the download. It needs about a minute of
 // CPU time, so it runs in the background and caches its results in dir.
 func (p *page) squeeze(ctx context.Context, dir string, log *slog.Logger) {
-	for _, name := range slices.Sorted(maps.Keys(p.programs)) { // the checking program sorts before the report program
+	// Sorting by name ensures that the checking program is compressed before the report program.
+	for _, name := range slices.Sorted(maps.Keys(p.programs)) {
 		f := p.programs[name]
 		path := filepath.Join(dir, strings.TrimPrefix(name, "/")+".br")
 		data, err := os.ReadFile(path)

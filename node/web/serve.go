@@ -23,7 +23,7 @@ func (s *Site) Serve(ctx context.Context, l net.Listener, secure *tls.Config) er
 	return Serve(ctx, l, secure, s.Handler())
 }
 
-// Serve is like Site.Serve for any handler.
+// Serve is like Site.Serve, but serves the given handler.
 func Serve(ctx context.Context, l net.Listener, secure *tls.Config, handler http.Handler) error {
 	server := &http.Server{
 		Handler: handler, TLSConfig: secure, MaxHeaderBytes: 16 << 10,
@@ -65,7 +65,7 @@ func CertFiles(certFile, keyFile string) (*tls.Config, error) {
 		}
 		c, err := tls.LoadX509KeyPair(certFile, keyFile)
 		if err != nil && now != nil {
-			return now, nil // the files may be in the middle of a renewal
+			return now, nil // use the previous certificate, because the files may be in the middle of a renewal
 		}
 		if err != nil {
 			return nil, fault.New("tls_cert", certFile, "cannot load the certificate and its key").Because(err)

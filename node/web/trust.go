@@ -16,8 +16,8 @@ import (
 	"github.com/milepost-log/milepost/verify"
 )
 
-// governanceFile, in Config.Dir, stores the governance proof that leads to the current policy. It is verified on
-// every load, so the disk need not be trusted.
+// governanceFile is the name of a file in Config.Dir. It stores the proof of the changes from the operator's policy
+// to the current policy. The proof is verified on every load, so the disk need not be trusted.
 const governanceFile = "governance.mileproof"
 
 // trust tracks the policy that the site serves. It starts with the operator's policy and follows verified changes.
@@ -27,7 +27,7 @@ type trust struct {
 	now   func() time.Time
 	log   *slog.Logger
 
-	mu    sync.Mutex // serialises learn
+	mu    sync.Mutex // serialises calls to the method learn
 	known atomic.Pointer[governed]
 }
 
@@ -49,7 +49,8 @@ func openTrust(cfg *Config) (*trust, error) {
 	if err == nil {
 		_, err = t.follow(data)
 	}
-	if err != nil { // the file is corrupt or predates the operator's policy; the nodes will supply a new history
+	// Ignore a file that is corrupt or older than the operator's policy. The nodes will supply a new history.
+	if err != nil {
 		t.log.Warn("ignoring the stored governance history, which does not follow from the trust policy", "err", err)
 	}
 	return t, nil

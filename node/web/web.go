@@ -214,7 +214,8 @@ func (s *Site) fetch(w http.ResponseWriter, r *http.Request) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	if err := s.trust.learn(data); err != nil { // the browser reports an invalid file to the visitor
+	// Relay the file even if this fails, because the verifier in the browser reports an invalid file to the visitor.
+	if err := s.trust.learn(data); err != nil {
 		s.cfg.Log.Warn("cannot follow the trust policy in a node's proof file", "err", err)
 	}
 	return data, nil

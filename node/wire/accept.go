@@ -91,7 +91,8 @@ func (p *Port) handshake(l *link) (net.Conn, *connQueue, error) {
 	if err := p.know(l, kind, pin, layer); err != nil {
 		return nil, nil, err
 	}
-	// The key may have been revoked during the handshake. From here on, CloseKey can find the connection.
+	// Check the key again, because it may have been revoked during the handshake. The connection is now registered,
+	// so CloseKey will handle any later revocation.
 	if err := p.admits(pin, state.NegotiatedProtocol); err != nil {
 		return nil, nil, err
 	}

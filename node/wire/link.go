@@ -22,21 +22,21 @@ type link struct {
 
 	turn *turn // not nil during the handshake of an incoming connection
 
-	// Guarded by port.mu.
+	// The following fields are guarded by port.mu.
 	kind  kind
 	host  netip.Prefix
 	pin   string     // the peer's key, "" while unknown
 	share string     // key holder or address whose HTTPS quota this connection counts against
-	layer *RaftLayer // owning layer of a Raft connection
+	layer *RaftLayer // for a Raft connection, the stream layer that owns it
 }
 
 type kind int
 
 const (
 	dialled  kind = iota
-	pending       // incoming, handshake not done
-	served        // incoming, HTTPS
-	raftPeer      // incoming, Raft
+	pending       // an incoming connection whose handshake is not complete
+	served        // an incoming HTTPS connection
+	raftPeer      // an incoming Raft connection
 )
 
 var errFull = errors.New("too many connections")
@@ -77,8 +77,8 @@ func (p *Port) know(l *link, k kind, pin string, layer *RaftLayer) error {
 	}
 	switch k {
 	case served:
-		// Refuse a key holder that already has as many connections as remain free. Each of n busy holders then gets
-		// about 1/(n+1) of the connections, which leaves some for a new client.
+		// Refuse the connection if its key holder already uses at least as many connections as the port has left.
+		// Each of n busy holders then gets about 1/(n+1) of the connections, which leaves some for a new client.
 		if own := p.shares[share]; own >= p.cfg.MaxConns-p.served {
 			return fmt.Errorf("%w: %d HTTPS connections from %s, %d in total", errFull, own, share, p.served)
 		}

@@ -54,9 +54,11 @@ type Config struct {
 	HandshakeTimeout time.Duration // time limit for a client's part of a handshake, and for a whole Dial
 	MaxComputing     int           // handshakes computed concurrently; 0 selects half the cores
 	MaxPending       int           // limit on unfinished handshakes; further connections wait in the kernel
-	MaxConns         int           // limit on HTTPS connections; each key holder is limited to the number still free
-	MaxPerHost       int           // limit on HTTPS and pending connections per IPv4 address or IPv6 /64
-	MaxPerPeer       int           // limit on incoming Raft connections per key
+	// MaxConns limits the total number of HTTPS connections. No key holder may use more connections than the port
+	// has left.
+	MaxConns   int
+	MaxPerHost int // limit on HTTPS and pending connections per IPv4 address or IPv6 /64
+	MaxPerPeer int // limit on incoming Raft connections per key
 
 	// Dialer makes outgoing connections and WrapConn wraps each connection,
 	// below TLS. Tests inject faults there.
@@ -94,7 +96,7 @@ type Port struct {
 	closed    chan struct{}
 	running   sync.WaitGroup // the accept loop and the handshakes
 
-	mu     sync.Mutex // guards the fields below and the marked fields of each link
+	mu     sync.Mutex // guards the fields below, and the fields of each link that are documented as guarded by it
 	done   bool
 	links  map[*link]struct{}
 	pins   map[string]map[*link]struct{}

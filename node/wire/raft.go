@@ -42,7 +42,7 @@ var _ raft.StreamLayer = (*RaftLayer)(nil)
 // RaftConn is a connection with a node of the cluster.
 type RaftConn struct {
 	*tls.Conn
-	NodeID string // result of Config.RaftPeer; "" on the dialling side
+	NodeID string // the peer's ID from Config.RaftPeer; "" for an outgoing connection
 	Pin    string
 	layer  *RaftLayer
 	taken  atomic.Int64 // bytes read since the last write
@@ -152,7 +152,8 @@ func (r *RaftLayer) Dial(address raft.ServerAddress, timeout time.Duration) (net
 	for _, pin = range pins {
 		conn, err = dial(self.identity)
 		if fault.Code(err) == "peer_refused" && self.former != nil {
-			// Peers only learn of the leader's new key through Raft, so try the previous key.
+			// Try again with this node's previous key. If this node is the leader, the peer can learn of the new key
+			// only through this connection.
 			conn, err = dial(self.former)
 		}
 		if fault.Code(err) != "wrong_server_key" {
@@ -225,7 +226,7 @@ func dialError(addr string, err error) error {
 	switch {
 	case errors.As(err, &op) && op.Op == "remote error" && strings.HasSuffix(err.Error(), "no application protocol"):
 		return fault.New("tls_protocol", addr, "the peer does not offer this protocol").Because(err)
-	case errors.As(err, &op) && op.Op == "remote error": // how crypto/tls reports an alert
+	case errors.As(err, &op) && op.Op == "remote error": // crypto/tls reports a TLS alert in this form
 		return fault.New("peer_refused", addr, "the peer rejected this node's TLS key").Because(err).
 			WithHint("check that the other node's records or cluster.toml hold this node's current TLS key")
 	case errors.Is(err, io.EOF):

@@ -15,14 +15,15 @@ import (
 // Batching limits.
 const (
 	maxWait     = 5 * time.Millisecond // time to wait for more records while another batch is in flight
-	maxInFlight = 2                    // batches proposed but not yet applied
+	maxInFlight = 2                    // maximum number of batches that have been proposed but not yet applied
 )
 
 // item is a queued record.
 type item struct {
-	rec  *record.Record
-	done chan<- api.Answer // has buffer space for every record in the submission
-	slot int               // position in the submission
+	rec *record.Record
+	// done receives the outcome. It is buffered for the whole submission, so sending never blocks.
+	done chan<- api.Answer
+	slot int // position in the submission
 }
 
 // Batcher fills batches with one record from each caller in turn. It proposes a batch immediately if none is in
@@ -62,7 +63,7 @@ func (p *Batcher) Submit(ctx context.Context, caller string, recs []*record.Reco
 	return answers, nil
 }
 
-// openBatch holds the batch being filled, and any record that overflowed it.
+// openBatch holds the batch that is being filled and, if that batch is full, the first record that did not fit.
 type openBatch struct {
 	items []item
 	bytes int
@@ -92,8 +93,8 @@ func (f *openBatch) take() []item {
 	return items
 }
 
-// Run fills and proposes batches until ctx ends. A batch keeps growing while it waits for a slot, because one large
-// batch costs less than two small ones.
+// Run fills and proposes batches until ctx ends. While the maximum number of batches is in flight, the next batch
+// continues to grow, because one large batch costs less than two small batches.
 func (p *Batcher) Run(ctx context.Context) {
 	defer close(p.ended)
 	freed := make(chan struct{}, maxInFlight)
@@ -101,7 +102,8 @@ func (p *Batcher) Run(ctx context.Context) {
 	last := make(chan struct{}) // closed once the previous batch is enqueued in Raft or has failed
 	close(last)
 	var next openBatch
-	due := time.NewTimer(maxWait) // active while the next batch has records and maxWait has not passed
+	// This timer runs while the next batch contains records, and fires when that batch has waited for maxWait.
+	due := time.NewTimer(maxWait)
 	due.Stop()
 	overdue := false
 	for {

@@ -27,15 +27,17 @@ const (
 	raftFirstTimeout = 750 * time.Millisecond
 	transportTimeout = 30 * time.Second // enough for a full AppendEntries on a slow connection
 	stuckAfter       = 10 * time.Second // default for Config.StuckAfter
-	yieldTimeouts    = 10               // after a no_majority stop, wait this many election timeouts to campaign
+	// A node that stopped with the error no_majority waits this many election timeouts before it campaigns again.
+	yieldTimeouts = 10
 )
 
-// yieldKey is the stable store key that records a stop with the error no_majority. After restarting, the node delays
-// its next campaign. It has the longest log, so it would otherwise win again and block the cluster with the same
-// entries. Those entries are uncommitted, and the next leader replaces them.
+// yieldKey is set in the stable store when a leader stops with the error no_majority. After restarting, that node
+// delays its next campaign. It has the longest log, so without the delay it would win again and block the cluster
+// with the same entries. Those entries are uncommitted, and the next leader replaces them.
 var yieldKey = []byte("NoMajority")
 
-// noElection is Raft's timeout while this node must not campaign.
+// noElection is the election timeout that is used while this node must not campaign. It is long enough not to
+// expire.
 const noElection = 24 * time.Hour
 
 // Ledger stores the Raft log, term and vote. It is implemented by store.Store.
@@ -61,8 +63,8 @@ type Config struct {
 	Log      *slog.Logger
 	Now      func() time.Time
 
-	// Connect attaches a new wire.Guard, which validates Raft messages, to the network each time Raft starts. See
-	// ConnectPort.
+	// Connect is called each time Raft starts. It must attach the given wire.Guard, which validates Raft messages,
+	// to the network. See ConnectPort.
 	Connect func(*wire.Guard)
 	// Rejected is called for each invalid message from a peer.
 	Rejected func(peer string, err error)
@@ -86,8 +88,8 @@ type instance struct {
 	early     *wire.Early
 	ending    chan struct{} // closed when shutdown begins
 
-	// Each field below represents one reason why a leader cannot write. It holds the affected term, or 0 if the reason
-	// does not apply.
+	// Each field below stands for one condition that prevents a leader from writing. The field holds the term in
+	// which the condition was detected, or 0 if the condition does not apply.
 	transferring  atomic.Uint64
 	notCommitting atomic.Uint64
 }
@@ -156,7 +158,8 @@ func (e *Engine) startInstance() error {
 	cfg.TrailingLogs, cfg.SnapshotThreshold = math.MaxUint64, math.MaxUint64
 	cfg.SnapshotInterval = 24 * time.Hour
 	cfg.NoSnapshotRestoreOnStart = true
-	cfg.MaxAppendEntries = 4 // entries are large, and Raft queues many rounds of them
+	// Send few entries per request, because entries are large and Raft queues many requests.
+	cfg.MaxAppendEntries = 4
 	cfg.BatchApplyCh = true
 	cfg.NoLegacyTelemetry = true
 	cfg.Logger = raftLogger(e.cfg.Log)
@@ -202,7 +205,9 @@ func (e *Engine) newRaft(cfg *raft.Config, transport raft.Transport, fence *term
 	}}
 	var r *raft.Raft
 	made := make(chan struct{})
-	go func() { // use a separate goroutine, because exitOnError ends it if the term cannot be written
+	// Start Raft in a separate goroutine, because exitOnError ends the calling goroutine if the term cannot be
+	// written.
+	go func() {
 		defer close(made)
 		r, err = raft.NewRaft(cfg, e.cfg.State, cache, stable, snapshots, transport)
 	}()
@@ -230,7 +235,7 @@ func (e *Engine) Stop() bool {
 	close(run.ending) // unblocks FailApply
 	done := make(chan struct{})
 	go func() { future.Error(); close(done) }()
-	// Shutdown waits for requests in flight. Abort those that an unresponsive peer is holding up.
+	// Raft's shutdown waits for requests in flight, so close the transport if an unresponsive peer delays them.
 	abort := time.AfterFunc(time.Second, func() { run.transport.Close() })
 	defer abort.Stop()
 	ended := false
@@ -244,8 +249,8 @@ func (e *Engine) Stop() bool {
 	return ended
 }
 
-// adjustTimeouts leaves elections disabled until this node may campaign. It then sets Raft's timeouts to the argument
-// "first". Once there is a leader, it switches to the configured timeout.
+// adjustTimeouts leaves elections disabled until this node may campaign. It then sets Raft's timeouts to the value
+// "first", for the first election. Once there is a leader, it switches to the configured timeout.
 func (e *Engine) adjustTimeouts(run *instance, first time.Duration) {
 	begins := time.Now().Add(first + rand.N(first)) // the same random wait that Raft uses
 	tick := time.NewTicker(20 * time.Millisecond)

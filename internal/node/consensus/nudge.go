@@ -42,7 +42,8 @@ func (e *Engine) SendEarly(before, term uint64, logs []*raft.Log) {
 	})
 }
 
-// toFollowers calls fn with each peer and a new request, provided that this node is the leader in ofTerm.
+// toFollowers calls fn once for each peer, passing a new AppendEntries request. It does nothing unless this node is
+// the leader in the term ofTerm.
 func (e *Engine) toFollowers(run *instance, ofTerm uint64, fn func(raft.Server, *raft.AppendEntriesRequest)) {
 	r, t := run.raft, run.transport
 	term := r.CurrentTerm()

@@ -14,7 +14,8 @@ import (
 // transferWait limits how long a caller waits for a leadership transfer.
 const transferWait = 3 * time.Second
 
-// wait returns the result of a future. Futures take no context and may never resolve after a shutdown.
+// wait returns the result of a Raft future, but gives up when ctx ends or Raft shuts down. This is necessary because
+// futures accept no context and may never resolve after a shutdown.
 func (run *instance) wait(ctx context.Context, future raft.Future) error {
 	done := make(chan error, 1)
 	go func() { done <- future.Error() }()
@@ -28,8 +29,9 @@ func (run *instance) wait(ctx context.Context, future raft.Future) error {
 	}
 }
 
-// Apply proposes an entry and returns the state machine's response. It calls enqueued once the entry's position in
-// Raft's queue is fixed. After client.ErrUnknown the entry may still be committed; after any other error it cannot.
+// Apply proposes an entry and returns the state machine's response. It calls the function "enqueued" once the
+// entry's position in Raft's queue is fixed. If Apply returns client.ErrUnknown, the entry may still be committed.
+// Any other error means that the entry will never be committed.
 func (e *Engine) Apply(data []byte, enqueued func()) (any, error) {
 	run := e.current.Load()
 	if run == nil {

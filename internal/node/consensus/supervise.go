@@ -66,8 +66,8 @@ func (e *Engine) supervise() {
 	}
 }
 
-// lastIndexDiverged compares Raft's cached last index with the ledger's. They also differ briefly during a write, so
-// a difference only counts if it is seen twice.
+// lastIndexDiverged reports whether Raft's cached last index differs from the ledger's last index. The two differ
+// briefly during a normal write, so a difference is reported only if it is seen twice.
 func (e *Engine) lastIndexDiverged() bool {
 	for before := [2]uint64{}; ; {
 		run := e.current.Load()
@@ -132,15 +132,16 @@ func (e *Engine) watchCommits(ctx context.Context) {
 }
 
 // renewLease triggers extra heartbeats if the configured timeout is long. Raft's own heartbeat interval is between a
-// tenth and a fifth of that timeout, which can be longer than the leader's lease. Only replication would then renew the
-// lease, so slow follower disks could depose the leader.
+// tenth and a fifth of that timeout, so the interval can exceed the leader's lease. The lease would then be renewed
+// only by replication, and the leader could lose it merely because its followers' disks are slow.
 func (e *Engine) renewLease(ctx context.Context) {
 	if e.cfg.Timeout <= 4*raftLease {
 		return
 	}
 	for lifecycle.Sleep(ctx, raftLease/3) {
 		if run := e.current.Load(); run != nil && run.raft.State() == raft.Leader {
-			_ = run.wait(ctx, run.raft.VerifyLeader()) // only called for the heartbeats that it sends
+			// VerifyLeader is called only because it sends heartbeats, so its result is ignored.
+			_ = run.wait(ctx, run.raft.VerifyLeader())
 		}
 	}
 }

@@ -39,7 +39,9 @@ func (e *Engine) WriteError() error {
 func (e *Engine) watchTransfers(ctx context.Context) {
 	// A healthy transfer takes at most one timeout for replication and one for the election.
 	limit := 2*max(e.cfg.Timeout, raftFirstTimeout) + time.Second
-	var blocked time.Duration // sum of probe intervals, so that time spent suspended does not count
+	// blocked adds up probe intervals instead of reading the clock, so that it excludes time when the process was
+	// suspended.
+	var blocked time.Duration
 	for lifecycle.Sleep(ctx, probeEvery) {
 		if run := e.current.Load(); run == nil || !run.probeTransfer(ctx) {
 			blocked = 0

@@ -31,7 +31,8 @@ func (r *Rounds) Acknowledged(ctx context.Context, size uint64) error {
 	}
 }
 
-// quorumMissing returns an error on the leader if too few nodes cosign. Lagging nodes count as available.
+// quorumMissing returns an error if this node is the leader and too few nodes are cosigning to form a quorum. A node
+// that is merely catching up is counted as cosigning.
 func (r *Rounds) quorumMissing() error {
 	p := r.cfg.Registry.Policy()
 	missing := slices.DeleteFunc(r.cfg.Peers.Silent(), func(s client.Silence) bool { return s.Error.Code == "behind" })
@@ -59,7 +60,7 @@ func DescribeSilent(silent []client.Silence) string {
 type headWait struct {
 	mu        sync.Mutex
 	published uint64
-	since     time.Time // zero while the whole tree is published
+	since     time.Time // when the lag was first seen; zero while the published checkpoint covers the whole tree
 }
 
 // QuorumWait returns how long the published checkpoint has been stuck behind the tree. The time is measured from the

@@ -56,8 +56,8 @@ func (x *Exchange) fetchBridges(ctx context.Context, p *peers.Link) error {
 	return nil
 }
 
-// acceptBridges stores the bridges that this node missed while offline. Each must match the local tree and satisfy
-// both policies.
+// acceptBridges stores the bridges that this node missed while offline. The checkpoint of each bridge must match the
+// local tree, and must satisfy the policies from before and after the change.
 func (x *Exchange) acceptBridges(data []byte) error {
 	var in heads.BridgesJSON
 	if err := json.Unmarshal(data, &in); err != nil {

@@ -15,7 +15,7 @@ import (
 )
 
 const (
-	waitForTree  = 2 * time.Second  // how long a cosigning request waits for the local tree
+	waitForTree  = 2 * time.Second  // how long a cosigning request waits for the local tree to catch up
 	freshEvery   = time.Hour        // age at which an idle log's checkpoint is cosigned again
 	freshForFile = 10 * time.Second // preferred maximum age of the checkpoint in a proof file
 )

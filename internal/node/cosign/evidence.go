@@ -51,8 +51,8 @@ func (w *Witness) ownCheckpoint(size uint64) ([]byte, error) {
 	return []byte(text), nil
 }
 
-// maxRejected limits how many rejected checkpoints are saved. Later ones are dropped, because the earliest are the
-// most informative.
+// maxRejected limits how many rejected checkpoints are saved. Once the limit is reached, new checkpoints are
+// dropped, because the earliest rejections are the most informative.
 const maxRejected = 64
 
 // saveRejected saves a rejected checkpoint for investigation.

@@ -13,7 +13,8 @@ import (
 	"github.com/milepost-log/milepost/verify"
 )
 
-// gossipEvery is the interval at which a node shares its latest cosigned checkpoint and fetches any that it missed.
+// gossipEvery is the interval at which a node sends its latest cosigned checkpoint to its peers, and fetches the
+// latest published checkpoint if it missed the leader's announcement.
 const gossipEvery = 500 * time.Millisecond
 
 // Exchange publishes checkpoints and compares them with those of peers. It is safe for concurrent use.
@@ -27,7 +28,8 @@ type Exchange struct {
 	foreign map[string][]string // maps the text of each conflicting checkpoint to its signers
 }
 
-// Retained counts the peers' checkpoints held in memory: those ahead of the local tree and those that conflict with it.
+// Retained returns the numbers of peer checkpoints that are held in memory. Pending checkpoints are ahead of the
+// local tree, and conflicting checkpoints have a different root.
 func (x *Exchange) Retained() (pending, conflicting int) {
 	x.mu.Lock()
 	defer x.mu.Unlock()
@@ -61,7 +63,8 @@ func (x *Exchange) check(from string, c *verify.Checkpoint, note *certs.Note, ms
 	}
 	ahead := x.witness.ahead(c.Size)
 	if _, ok := x.witness.logSignature(note); !ok {
-		if ahead { // the key may be registered in an entry that is not applied yet
+		// The signing key may have been registered by a ledger entry that this node has not applied yet.
+		if ahead {
 			return fault.New("behind", "", "the checkpoint is ahead of this node's tree and signed by an unknown log key")
 		}
 		return fault.New("log_key_missing", "", "no log key of the policy signed this checkpoint")
@@ -70,7 +73,7 @@ func (x *Exchange) check(from string, c *verify.Checkpoint, note *certs.Note, ms
 		x.mu.Lock()
 		x.pending[from] = msg
 		x.mu.Unlock()
-		// The tree may have caught up just before the checkpoint was queued.
+		// Check again, because the tree may have caught up just before the checkpoint was queued.
 		if !x.witness.ahead(c.Size) {
 			x.recheckPending()
 		}

@@ -33,7 +33,8 @@ func (x *Exchange) satisfies(c *verify.Checkpoint, note *certs.Note) (h *verify.
 	return h, unbridged, nil
 }
 
-// publish publishes a checkpoint if it satisfies the required policies and a view of that size is available.
+// publish publishes a checkpoint if it satisfies the required policies and a view of the tree at the checkpoint's
+// size is available.
 //
 // It returns an error only for an invalid or duplicate signature. A missing quorum is not an error.
 func (x *Exchange) publish(c *verify.Checkpoint, note *certs.Note, msg []byte) error {
@@ -64,7 +65,8 @@ func (x *Exchange) publishChecked(view *log.View, note []byte, h *verify.Head, u
 	}
 	if x.cfg.Raft.Leads() {
 		for _, p := range x.cfg.Peers.Links() {
-			if len(unbridged) > 0 { // every node needs this checkpoint for its bridges
+			// This checkpoint covers a policy change, so every node needs it in order to store the bridge.
+			if len(unbridged) > 0 {
 				p.Expedite()
 			}
 			p.Push(peers.Published, note)

@@ -26,8 +26,8 @@ func (r *Rounds) renewBefore(before time.Time) {
 	}
 }
 
-// Refresh tries to have an old checkpoint cosigned again, so that a proof file carries a recent time. Without a
-// quorum it returns and the old checkpoint stays in use.
+// Refresh tries to have an old checkpoint cosigned again, so that a proof file carries a recent time. If no quorum
+// is available, Refresh gives up and the old checkpoint stays in use.
 func (r *Rounds) Refresh(ctx context.Context) {
 	fresh := func() bool {
 		h := r.cfg.Heads.Current()

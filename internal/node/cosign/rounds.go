@@ -25,14 +25,15 @@ type Rounds struct {
 	witness  *Witness
 	exchange *Exchange
 	wake     chan struct{}
-	fresh    atomic.Int64 // Unix nanoseconds; a checkpoint older than this is cosigned again
+	// fresh is a Unix time in nanoseconds. A published checkpoint that is older than this time is cosigned again.
+	fresh    atomic.Int64
 	headWait headWait
 }
 
 // Run performs one round at a time until ctx ends. The leader starts a round whenever its tree is ahead of the
 // published checkpoint or that checkpoint is too old.
 func (r *Rounds) Run(ctx context.Context) {
-	var last time.Time // start of the latest round for an unchanged tree
+	var last time.Time // start time of the latest round that only renewed an existing checkpoint
 	for {
 		newest, published, moved := r.cfg.Heads.State()
 		old := published == 0
@@ -52,7 +53,7 @@ func (r *Rounds) Run(ctx context.Context) {
 			if r.round(ctx) {
 				continue
 			}
-			// No quorum: the peers may be down. Wait a little.
+			// The round did not reach a quorum, perhaps because peers are down, so pause before the next round.
 			moved = nil
 		}
 		retry := time.NewTimer(roundRetry)
@@ -178,7 +179,8 @@ func (r *Rounds) round(ctx context.Context) bool {
 		return true
 	}
 	if contradicted > len(links)/2 && policy.Of()-contradicted < policy.Quorum() && !r.cfg.IgnoreForks {
-		// Most peers disagree, so the local tree is wrong. Nothing can be acknowledged while this node leads.
+		// Most peers have a different root, so the local tree is wrong. Stop the node, because no record could be
+		// acknowledged while it is the leader.
 		r.cfg.Life.Fail(fault.New("root_mismatch", "",
 			fmt.Sprintf("%d other nodes have a different root at size %d: this node's tree is wrong", contradicted,
 				c.Size)).
@@ -187,9 +189,10 @@ func (r *Rounds) round(ctx context.Context) bool {
 	return false
 }
 
-// validSignatures returns the signatures in a node's response that count toward the quorum. Unknown keys are ignored
-// (C2SP tlog-witness), because a node signs with two keys during a rotation. An invalid or duplicate signature, or
-// one copied from another node, is an error: verifiers would reject the whole checkpoint.
+// validSignatures returns the signatures in a node's response that count towards the quorum. Unknown keys are
+// ignored (C2SP tlog-witness), because a node signs with two keys during a rotation. It returns an error if a
+// signature is invalid, duplicated or copied from another node, because verifiers would then reject the whole
+// checkpoint.
 func (r *Rounds) validSignatures(name, text string, sigs []certs.Sig, keys map[string]certs.Verifier) (good []certs.Sig, err error) {
 	for _, sig := range sigs {
 		k := keys[heads.CosignerID(sig.Name, sig.ID)]

@@ -26,7 +26,9 @@ func (r *Rounds) Expect(tx *log.Tx) {
 	}
 	if r.cfg.Raft.Leads() {
 		var err error
-		c.From = r.cfg.Heads.LastCosigned() // most peers will have cosigned the same size
+		// Prepare the consistency proof from the size that this node last cosigned, because most peers will need
+		// that proof.
+		c.From = r.cfg.Heads.LastCosigned()
 		if c.Proof, err = tx.Consistency(c.From); err != nil {
 			return // the round will start once the tree has been written
 		}

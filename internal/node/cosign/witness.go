@@ -42,8 +42,9 @@ func (w *Witness) Announced() uint64 {
 }
 
 // Cosign signs a checkpoint if the local tree has the same root at that size and the checkpoint's last leaf is a
-// seal. A seal contains the index root, so the signature also attests to the index that this node computed. The
-// argument "from" is the ID of the requesting node, which may be this node.
+// seal. A seal is the leaf that ends a batch. It contains the root of the index of histories, so the signature also
+// attests that this node computed the same index. The argument "from" is the ID of the requesting node, which may be
+// this node.
 func (w *Witness) Cosign(ctx context.Context, from string, req *peers.CosignRequest) (sigs []certs.Sig, err error) {
 	c, note, err := verify.ParseCheckpoint(req.Checkpoint)
 	if err != nil {
@@ -66,7 +67,8 @@ func (w *Witness) Cosign(ctx context.Context, from string, req *peers.CosignRequ
 			fmt.Sprintf("checkpoints up to size %d belong to %s", w.cfg.Predecessor.Size, w.cfg.Predecessor.Origin))
 	}
 	logSig, ok := w.logSignature(note)
-	if !ok && w.ahead(c.Size) { // the key may be registered in an entry that is not applied yet
+	// The signing key may have been registered by a ledger entry that this node has not applied yet.
+	if !ok && w.ahead(c.Size) {
 		return nil, fault.New("behind", "", "the checkpoint is ahead of this node's tree and signed by an unknown log key").
 			WithHint("try again in a moment")
 	}
@@ -76,7 +78,8 @@ func (w *Witness) Cosign(ctx context.Context, from string, req *peers.CosignRequ
 	if req.Old > c.Size {
 		return nil, fault.New("old_size", "", "the old size is larger than the checkpoint's")
 	}
-	// C2SP tlog-witness: a wrong old size takes precedence over the errors below.
+	// Check the request's old size first, because C2SP tlog-witness gives that error precedence over the errors
+	// below.
 	if last := w.cfg.Heads.LastCosigned(); last != req.Old && w.ahead(c.Size) {
 		return nil, client.ErrOldSize{Size: last}
 	}
@@ -198,9 +201,9 @@ func (w *Witness) ahead(size uint64) bool {
 	return size > newest || newest == 0
 }
 
-// treeFor waits until the tree has reached the checkpoint's size, or until exactly that checkpoint is being written.
-// In the second case written is false and the view is only guaranteed to reach the tree size "old". The caller must
-// release the view.
+// treeFor waits until the tree on disk has reached the checkpoint's size, or until a tree with the checkpoint's size
+// and root is being written. In the second case, the result "written" is false, and the returned view may contain
+// only the first "old" leaves. The caller must release the view.
 func (w *Witness) treeFor(ctx context.Context, c *verify.Checkpoint, old uint64) (view *log.View, written bool, err error) {
 	ctx, cancel := context.WithTimeout(ctx, waitForTree)
 	defer cancel()
@@ -225,6 +228,7 @@ func (w *Witness) treeFor(ctx context.Context, c *verify.Checkpoint, old uint64)
 
 // waitForSize waits until the tree on disk has reached a size. The caller must release the view.
 func (w *Witness) waitForSize(ctx context.Context, size uint64) (*log.View, error) {
-	view, _, err := w.treeFor(ctx, &verify.Checkpoint{Size: size}, 0) // without a root, it cannot match a pending write
+	// The checkpoint has no root, so treeFor cannot match it to a write in progress and waits for the tree on disk.
+	view, _, err := w.treeFor(ctx, &verify.Checkpoint{Size: size}, 0)
 	return view, err
 }

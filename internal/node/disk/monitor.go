@@ -38,7 +38,7 @@ func NewMonitor(cfg Config) *Monitor { return &Monitor{cfg: cfg} }
 // Usage returns the latest measurement, which callers must not modify.
 func (m *Monitor) Usage() *client.Disk { return m.usage.Load() }
 
-// SpaceAt measures the file system of any path, in bytes.
+// SpaceAt returns the free space and total size, in bytes, of the file system that contains the given path.
 func (m *Monitor) SpaceAt(path string) (free, size uint64, err error) { return m.cfg.Measure(path) }
 
 // Reserve returns the free space, in bytes, at which a node with a full disk accepts records again.

@@ -14,7 +14,7 @@ import (
 // sending heartbeats, and no other node would be elected.
 const (
 	hangAfter = 10 * time.Second
-	hangTicks = 20 // watchdog ticks per hangAfter
+	hangTicks = 20 // number of watchdog ticks within the period hangAfter
 )
 
 // Watchdog detects database calls that do not return. It counts ticks rather than elapsed time, so that a suspended
@@ -55,8 +55,8 @@ func (w *Watchdog) Begin(file string) (end func()) {
 	}
 }
 
-// tick increments the age of each call in progress. If any calls are overdue, it returns the file used by the
-// oldest.
+// tick increments the age of each call in progress. If any calls are overdue, it returns the file on which the
+// oldest call is operating.
 func (w *Watchdog) tick() (file string, hangs bool) {
 	w.mu.Lock()
 	defer w.mu.Unlock()

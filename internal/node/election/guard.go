@@ -18,7 +18,8 @@ const (
 	queryTimeout     = 2 * time.Second  // time allowed for a peer to report its progress
 	markEvery        = time.Second      // interval between marker updates while the ledger grows
 	suspendThreshold = 10 * time.Second // wall clock jump that suggests a suspended machine
-	gracePeriod      = 15 * time.Second // for this long after startup, trust a commit that only one peer reports
+	// gracePeriod is the time after startup during which the guard trusts a commit index that only one peer reports.
+	gracePeriod = 15 * time.Second
 )
 
 // Quorum describes a trust policy in terms of nodes.
@@ -40,9 +41,10 @@ type Config struct {
 	Applied     func() (index, term uint64) // returns the last Raft entry applied to the tree
 	CommitIndex func() uint64
 	Servers     func() []raft.Server
-	Quorums     func() []Quorum // policies that the next checkpoint must satisfy, ending with the current one
-	Peers       func() []string // IDs of the other nodes
-	OnTerm      func()          // called whenever Raft has stored a term
+	// Quorums returns the policies that the next checkpoint must satisfy, with the current policy last.
+	Quorums func() []Quorum
+	Peers   func() []string // IDs of the other nodes
+	OnTerm  func()          // called whenever Raft has stored a term
 
 	// Query requests a peer's progress and returns nil on failure. The second result is true if the peer's version
 	// is too old to report its progress.
@@ -55,10 +57,12 @@ type Guard struct {
 	woken   chan struct{} // signalled when the wall clock jumps
 	writing sync.Mutex    // held while the marker is written
 
-	mu     sync.Mutex
-	mark   setback.Mark            // latest marker, whether or not it could be written
-	had    setback.Place           // marker position at startup
-	unsure bool                    // the ledger's term was older than the marker's, so unapplied entries may be missing
+	mu   sync.Mutex
+	mark setback.Mark  // latest value of the progress marker, even if writing it to disk failed
+	had  setback.Place // ledger position that the marker recorded at startup
+	// unsure is true if the ledger had an older term than the marker. The ledger may then have lost entries that
+	// this node had stored but not yet applied.
+	unsure bool
 	others map[string]setback.Node // latest response of each peer
 	bounds *setback.Bounds         // restrictions on voting; nil until enough peers have responded
 	rounds uint64                  // number of surveys started; responses to earlier surveys are ignored
@@ -126,9 +130,11 @@ func (g *Guard) lastEntry() (p setback.Place) {
 // Reach returns this node's progress, as reported to peers.
 func (g *Guard) Reach() (r setback.Reach, err error) {
 	r.Applied.Index, r.Applied.Term = g.cfg.Applied()
-	// Prefer the commit index. The tree lags behind it, and never receives the no-op entry that starts a term.
+	// Report the commit index if it is higher than the applied index. The tree lags behind the commit index, and the
+	// no-op entry that starts a term is never applied to the tree.
 	if c := g.cfg.CommitIndex(); c > r.Applied.Index {
-		_ = g.cfg.Ledger.Read(c, func(entry *raft.Log) { // on failure the tree's position is still a valid lower bound
+		// If the entry cannot be read, the applied position is reported instead, which is still a valid lower bound.
+		_ = g.cfg.Ledger.Read(c, func(entry *raft.Log) {
 			r.Applied = setback.Place{Term: entry.Term, Index: entry.Index}
 		})
 	}
@@ -165,7 +171,7 @@ func (g *Guard) Intercept(message any) (resp any, err error, ok bool) {
 			return resp, nil, true
 		}
 	case *raft.RequestPreVoteRequest:
-		// Allow pre-votes even in terms up to Bounds.Bar, in which real votes are forbidden. Otherwise no candidate
+		// Real votes are forbidden in terms up to Bounds.Bar, but pre-votes are allowed. Otherwise no candidate
 		// could ever advance to a later term.
 		if b == nil || (setback.Place{Term: m.LastLogTerm, Index: m.LastLogIndex}).Less(b.Floor) {
 			return &raft.RequestPreVoteResponse{RPCHeader: m.RPCHeader, Term: m.Term}, nil, true

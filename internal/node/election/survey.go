@@ -35,7 +35,8 @@ func (g *Guard) currentInquiry() *setback.Inquiry {
 	return g.inquiry(quorums[len(quorums)-1])
 }
 
-// inquiry combines the responses received so far with each node's role under a policy.
+// inquiry builds a setback.Inquiry from the responses received so far and from each node's role under the given
+// policy.
 func (g *Guard) inquiry(policy Quorum) *setback.Inquiry {
 	own, err := g.Reach()
 	if err != nil {
@@ -72,7 +73,8 @@ func (g *Guard) Survey(ctx context.Context) {
 	g.mu.Unlock()
 	updated := make(chan struct{}, 1)
 	queried := map[string]bool{}
-	tick := time.NewTicker(200 * time.Millisecond) // picks up new peers and replication progress
+	// The ticker makes the loop notice new peers and newly replicated entries.
+	tick := time.NewTicker(200 * time.Millisecond)
 	defer tick.Stop()
 	for {
 		for _, id := range g.cfg.Peers() {
@@ -81,7 +83,8 @@ func (g *Guard) Survey(ctx context.Context) {
 				g.cfg.Life.Go(func() { g.query(ctx, id, round, updated) })
 			}
 		}
-		heard := g.votersResponded() // checked first, so that the bounds include the last response
+		// Check this before updating the restrictions on voting, so that they take the last response into account.
+		heard := g.votersResponded()
 		if g.updateBounds() && g.MayCampaign() {
 			g.markCaughtUp()
 			if heard {
@@ -105,7 +108,7 @@ func (g *Guard) votersResponded() bool {
 	return late || len(g.currentInquiry().VotersToHear()) == 0
 }
 
-// query polls one peer until the peer reports its progress and no longer reports that its own data is stale.
+// query polls one peer until it receives a progress report in which the peer does not flag its own data as stale.
 func (g *Guard) query(ctx context.Context, id string, round uint64, updated chan<- struct{}) {
 	for pause := 50 * time.Millisecond; ; pause = min(2*pause, time.Second) {
 		o := setback.Node{Tried: true}
@@ -136,7 +139,8 @@ func (g *Guard) query(ctx context.Context, id string, round uint64, updated chan
 }
 
 // updateBounds recomputes the restrictions on voting and reports whether enough peers have responded. During a
-// policy change it combines both policies, since a record may have been acknowledged under either of them.
+// policy change it combines the restrictions of the previous and the new policy, because a record may have been
+// acknowledged under either.
 func (g *Guard) updateBounds() bool {
 	g.mu.Lock()
 	unsure := g.unsure

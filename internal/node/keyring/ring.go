@@ -198,7 +198,9 @@ type keySet struct {
 	logs      []certs.Signer
 	cosigners []certs.Cosigner
 	identity  *certs.TLSIdentity
-	next      map[string]fs.FileInfo // for each kind of key, its .next.key file if that key is already registered
+	// next maps a kind of key to the metadata of its .next.key file. It lists only files whose key is already
+	// registered.
+	next map[string]fs.FileInfo
 }
 
 func (r *keySet) has(use, public string) bool {

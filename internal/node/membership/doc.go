@@ -1,5 +1,5 @@
-// Package membership keeps the Raft configuration in line with governance. It also promotes and demotes voters, and
-// transfers leadership.
+// Package membership updates the Raft configuration to match the nodes that the governors have registered. It also
+// promotes and demotes voters, and transfers leadership.
 //
 // Governance determines which nodes exist. The choice of voters affects only availability, because a checkpoint
 // always needs a quorum of cosignatures. The operator of any node may therefore request a promotion or demotion. The

@@ -39,7 +39,7 @@ type Config struct {
 	FetchBridge func(ctx context.Context, index uint64) bool
 	// CloseStrangers closes Raft connections whose TLS key is no longer registered.
 	CloseStrangers func()
-	// RotateKeys loads this node's keys again after its registration may have changed.
+	// RotateKeys reloads this node's keys. It is called whenever the node's registration may have changed.
 	RotateKeys func()
 	// OnRemoved is called when this node's removal is final, just before the node stops.
 	OnRemoved func()
@@ -47,9 +47,11 @@ type Config struct {
 
 // Manager changes the Raft configuration. Reconcile and Discover each need a goroutine.
 type Manager struct {
-	cfg       Config
-	mu        sync.Mutex // held on the leader during a configuration change or a requested transfer
-	unreached int        // consecutive polls in which most peers could not reach this leader; owned by YieldIfUnreachable
+	cfg Config
+	mu  sync.Mutex // held on the leader during a configuration change or a requested transfer
+	// unreached counts the consecutive polls in which most peers could not reach this leader. Only
+	// YieldIfUnreachable uses it.
+	unreached int
 }
 
 // New returns a manager that has not been started.
@@ -75,7 +77,8 @@ func (m *Manager) Reconcile(ctx context.Context) {
 		}
 		m.cfg.CloseStrangers() // disconnects removed nodes and retired keys
 		if index, removed := m.cfg.Registry.RemovedAt(); removed {
-			// This node may have been disconnected before it received the checkpoint that covers its removal.
+			// Fetch the checkpoint that covers this node's removal if necessary, because the peers may have
+			// disconnected this node before sending it.
 			if m.cfg.Heads.Bridged(index) || m.cfg.FetchBridge(ctx, index) {
 				m.cfg.OnRemoved()
 				m.cfg.Life.Fail(registry.ErrRemoved)

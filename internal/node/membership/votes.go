@@ -225,7 +225,8 @@ func (m *Manager) caughtUp(ctx context.Context, id string) (*client.Status, erro
 	}
 	defer view.Release()
 	if st.TreeSize == 0 || st.TreeSize > view.Size {
-		return st, nil // there is no common size at which to compare roots
+		// The peer's tree is empty or ahead of this node's tree, so its root cannot be checked.
+		return st, nil
 	}
 	root, err := view.RootAt(st.TreeSize)
 	if err != nil {
@@ -239,8 +240,8 @@ func (m *Manager) caughtUp(ctx context.Context, id string) (*client.Status, erro
 	return st, nil
 }
 
-// liveVoters returns the number of live voters and the total number of voters. The live voters are this leader and its
-// reachable followers, except for the node whose ID is passed as "without".
+// liveVoters returns the number of live voters and the total number of voters. A voter is live if it is this leader
+// or a reachable follower. The node whose ID is passed as "without" is never counted as live.
 func (m *Manager) liveVoters(ctx context.Context, without string) (live, voters int) {
 	var mu sync.Mutex
 	var wg sync.WaitGroup

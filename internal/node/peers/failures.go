@@ -27,7 +27,7 @@ type refusal struct {
 // caller should write the given log line. Each line is logged at most once a minute for each peer and error code.
 func (t *Tracker) RecordRejection(peer string, size uint64, err error, line string) bool {
 	if peer == "" || peer == t.cfg.ID {
-		return true // there is no peer to attribute it to
+		return true // the sender is unknown, so the rejection cannot be counted against a peer
 	}
 	code := fault.Code(err)
 	t.cfg.Metrics.PeerRefusals.WithLabelValues(peer, code).Inc()
@@ -118,8 +118,8 @@ func (t *Tracker) RecordCosign(id string, size uint64, err error) {
 }
 
 // wasUnavailable reports whether a peer failed to cosign only because it was down, lagging or rotating its TLS key.
-// When such a peer returns, the leader starts a new cosigning round. Otherwise, on an idle log, the peer would be
-// reported as not cosigning for an hour.
+// When such a peer returns, the leader starts a new cosigning round. Without that round, an idle log could continue
+// to report the peer's failure for up to an hour.
 func (t *Tracker) wasUnavailable(id string) bool {
 	t.mu.Lock()
 	defer t.mu.Unlock()

@@ -16,10 +16,10 @@ type Link struct {
 	ID     string
 	pin    string // the peer's TLS key
 	Client *client.Client
-	end    context.CancelFunc // stops run when the link is replaced
+	end    context.CancelFunc // stops the link's goroutine when the link is replaced
 
 	busy chan struct{} // semaphore that allows one cosigning request at a time
-	old  uint64        // last size that the peer is known to have cosigned; guarded by busy
+	old  uint64        // tree size that the peer is known to have cosigned last; guarded by the semaphore busy
 
 	mu     sync.Mutex
 	outbox [pushKinds][]byte // latest unsent checkpoint of each kind
@@ -111,5 +111,5 @@ func (p *Link) flush(ctx context.Context, log *slog.Logger) bool {
 	return all
 }
 
-// Expedite disables the coalescing of published checkpoints for a short time.
+// Expedite makes the link send every published checkpoint without a pause for a short time.
 func (p *Link) Expedite() { p.heads.await() }

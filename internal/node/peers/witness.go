@@ -25,8 +25,8 @@ type CosignRequest struct {
 type ProofFunc func(ctx context.Context, from uint64) [][32]byte
 
 // Cosign requests the peer's cosignature (C2SP tlog-witness add-checkpoint), and retries once if the peer reports a
-// different old size. The context "decided" can cancel only the wait for an earlier request to finish. The request
-// itself uses ctx.
+// different old size. Cosign first waits for any earlier request to this peer, and gives up waiting when the context
+// "decided" ends. Once the request has been sent, only ctx can cancel it.
 func (p *Link) Cosign(ctx, decided context.Context, size uint64, checkpoint []byte, prove ProofFunc) ([]certs.Sig, error) {
 	select {
 	case p.busy <- struct{}{}:

@@ -20,8 +20,8 @@ func Check(r *record.Record, governance *verify.Governance) error {
 	if err != nil {
 		return nil
 	}
-	// Retired node keys count here, so that a client can resubmit an old record and learn that it is already on the
-	// log. This is safe because the state machine rejects any new policy that lists a retired key.
+	// Treat retired node keys as node keys, so that a client can resubmit an old record and learn that it is already
+	// on the log. This is safe because the state machine rejects any new policy that lists a retired key.
 	var outside []string
 	_, needed := policy.QuorumAmong(func(w verify.Witness) bool {
 		isNode := w.Key.VKey() == r.Body.Get("cosigner_key").Str || IsNodeKey(governance, w.Key.VKey())
@@ -51,14 +51,15 @@ func IsNodeKey(governance *verify.Governance, key string) bool {
 	return slices.ContainsFunc(governance.Former, func(f verify.Former) bool { return f.Key.VKey == key })
 }
 
-// Nodes returns the IDs of the nodes that count towards a policy's quorum. The second result is the minimum number
-// of those nodes that signed each checkpoint published under the policy. The callback must report whether a key is
-// or was a node's cosigner key.
+// Nodes returns the IDs of the nodes that count towards a policy's quorum. Every checkpoint published under the
+// policy was signed by at least "needed" of those nodes. The callback must report whether a key is or was a node's
+// cosigner key.
 func Nodes(policy *verify.Policy, registered func(key string) bool) (ids []string, needed int) {
 	isNode := func(w verify.Witness) bool { return registered(w.Key.VKey()) }
 	counted, needed := policy.QuorumAmong(isNode)
 	if needed == 0 {
-		// Nothing was published under this policy, so it need not restrict elections.
+		// The nodes cannot satisfy this policy, so no checkpoint was published under it and it need not restrict
+		// elections.
 		counted = slices.DeleteFunc(policy.Witnesses(), func(w verify.Witness) bool { return !isNode(w) })
 		needed = len(counted)
 	}

@@ -31,8 +31,9 @@ func (reg *Registry) RaftPeer(pin string) (string, bool) {
 	return "", false
 }
 
-// RaftPins returns the TLS keys that a node may use for Raft. Its previous key stays valid until the rotation is
-// published, because the node learns of the rotation through Raft and may have to cosign it.
+// RaftPins returns the TLS keys that a node may use for Raft. After a key rotation, the previous key stays valid
+// until a published checkpoint covers the rotation. The node needs that key to receive the rotation record through
+// Raft, and its cosignature may be needed for the checkpoint.
 func (reg *Registry) RaftPins(v *verify.Node) []string {
 	pins := []string{v.TLS.VKey}
 	_, published, _ := reg.cfg.Heads.State()

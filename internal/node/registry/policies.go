@@ -37,7 +37,7 @@ func (reg *Registry) Policy() *verify.Policy {
 
 // RequiredPolicies returns the policies that a checkpoint of the given size must satisfy, oldest first. The first
 // checkpoint after a policy change must satisfy both the previous and the new policy. The second result lists the
-// policy changes that have no such checkpoint stored yet.
+// policy changes for which that first checkpoint has not been stored yet.
 func (reg *Registry) RequiredPolicies(size uint64) (policies []*verify.Policy, unbridged []heads.PolicyAt) {
 	all := *reg.policies.Load()
 	last := 0
@@ -94,7 +94,7 @@ func (reg *Registry) IsCosignerKey(key string) (found bool) {
 	return found
 }
 
-// PolicyError returns an error if the next checkpoint must satisfy a policy that the nodes cannot satisfy.
+// PolicyError returns an error if the next checkpoint requires signatures that the log's own nodes cannot provide.
 func (reg *Registry) PolicyError() error {
 	newest, _, _ := reg.cfg.Heads.State()
 	policies, _ := reg.RequiredPolicies(newest)

@@ -25,7 +25,7 @@ func newDamageSet() *damageSet {
 func (d *damageSet) report(index uint64) {
 	select {
 	case d.suspect <- index:
-	default: // the next scrub pass will find it
+	default: // the queue is full, but the next scrub pass will find the entry
 	}
 }
 

@@ -178,10 +178,11 @@ func batchOfEntry(v *log.View, entry uint64) (b *log.Batch, err error) {
 // verifyReplacement checks a peer's copy of an entry against the published tree. The records must match the leaf
 // hashes, and the time must match the seal.
 //
-// The tree does not cover the header, the lengths, or rejected and duplicate records. Those bytes are accepted if they
-// are the same in both copies. If they differ, the peer's copy must match the locally stored checksum, and its term
-// must be between minTerm and maxTerm. Because a checksum can be forged, such a copy must also contain no rejected or
-// duplicate record.
+// The tree does not cover the entry's header, its length fields, or any rejected and duplicate records. Those bytes
+// are accepted if they are the same in the local copy and the peer's copy. If they differ, the peer's copy must
+// match the locally stored checksum, and its term must be between minTerm and maxTerm. In that case the copy must
+// also contain no rejected or duplicate record, because a dishonest peer could alter such a record without changing
+// the checksum.
 func verifyReplacement(v *log.View, entry uint64, damaged, stored []byte, minTerm, maxTerm uint64) error {
 	refuse := func(format string, args ...any) error {
 		return fault.New("ledger_repair", "",

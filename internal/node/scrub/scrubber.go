@@ -36,7 +36,7 @@ type Config struct {
 	Log     *slog.Logger
 
 	UsedBytes func() uint64        // total size of the databases
-	Links     func() []*peers.Link // sources of replacement entries
+	Links     func() []*peers.Link // returns the peers from which replacement entries can be fetched
 }
 
 // Scrubber finds and repairs corruption. Run and RunRepairs each need a goroutine.
@@ -54,12 +54,12 @@ func (s *Scrubber) Err() error { return s.damage.err() }
 // Suspect schedules a check of a ledger entry that could not be read. It never blocks.
 func (s *Scrubber) Suspect(entry uint64) { s.damage.report(entry) }
 
-// Amounts read in one step, after which the scrubber releases its view and pauses.
+// These limits determine how much the scrubber reads in one step. After each step it releases its view and pauses.
 const (
-	scrubBytes     = 256 << 10 // ledger bytes
+	scrubBytes     = 256 << 10 // bytes of the ledger that are read per step
 	scrubHistories = 256
 	scrubHeads     = 256
-	historyBytes   = 512 // assumed size of a history or checkpoint, for pacing
+	historyBytes   = 512 // assumed size of a history or checkpoint, used to calculate the pause
 )
 
 // Run verifies all data on disk once per period until ctx ends, so that corruption is found while peers still have
@@ -76,7 +76,8 @@ func (s *Scrubber) Run(ctx context.Context) {
 			s.cfg.Metrics.ScrubPasses.Inc()
 			s.cfg.Metrics.Scrubbed.SetToCurrentTime()
 		} else {
-			rest = min(rest, time.Minute) // there was nothing to read yet
+			// There was nothing to read yet, so try again within a minute.
+			rest = min(rest, time.Minute)
 		}
 		if !lifecycle.Sleep(ctx, max(rest, time.Millisecond)) {
 			return
@@ -126,7 +127,8 @@ func (s *Scrubber) pass(ctx context.Context) bool {
 		func(v *log.View) (bool, int, error) {
 			done, err := checkpoints.Step(s.cfg.Heads.DB, v, scrubHeads)
 			if len(found) > 0 {
-				// Check the tree again. The fault may be there rather than in heads.db, and the remedies differ.
+				// A checkpoint that does not match the tree may mean that either the tree or heads.db is corrupt.
+				// Check the tree again to find out which, because the remedies differ.
 				if tree := s.readAgain(ctx, v); len(tree) > 0 {
 					found = tree
 				}

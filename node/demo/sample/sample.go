@@ -23,10 +23,10 @@ var files embed.FS
 // Series is one vehicle and its readings.
 type Series struct {
 	Label  string     // name in the data files, such as UK1
-	VIN    record.VIN // invented
+	VIN    record.VIN // an invented VIN
 	Make   string
 	Model  string
-	Zone   string // IANA name
+	Zone   string // IANA name of the time zone
 	Source string // who published the readings, and the licence
 	// Readings are in event order. Their IDs are empty, because an ID depends on the author.
 	Readings []importer.Draft
@@ -97,6 +97,6 @@ func (s *Series) read(name string) error {
 }
 
 func eventTime(d importer.Draft) time.Time {
-	t, _ := record.ParseTime(d.EventTime) // the importer has checked it
+	t, _ := record.ParseTime(d.EventTime) // the importer has already validated the time
 	return t
 }

@@ -178,7 +178,8 @@ func (t *Trace) add(e event) {
 		}
 		e.sizes = append(e.sizes, size)
 		returned := 0
-		if i != e.file { // the written file's sync points are inferred from its own writes
+		// Skip the file that is being written, because its sync points are inferred from its own writes.
+		if i != e.file {
 			returned = f.returned()
 		}
 		e.returned = append(e.returned, returned)
@@ -277,7 +278,8 @@ func (t *Trace) leave(at int, f *file, n int, loss Loss, r *rand.Rand, path stri
 			_, err = out.WriteAt(b, off)
 		}
 	}
-	if err = out.Truncate(size); err != nil { // sparse: most of a file is empty
+	// Create a sparse file, because most of a database file is empty.
+	if err = out.Truncate(size); err != nil {
 		return err
 	}
 	for off := 0; off < len(f.base); off += f.page {
