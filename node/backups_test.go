@@ -37,7 +37,7 @@ func TestBackupsByThemselves(t *testing.T) {
 	})
 	c.Ack("turin", c.Readings(3)...)
 	seen := map[string]bool{}
-	c.Eventually("four backups, of which two stay", func() bool {
+	c.Eventually("four backups, of which two are retained", func() bool {
 		kept, err := datadir.KeptBackups(dir, "lyon")
 		nodetest.Must(t, err)
 		for _, k := range kept {
@@ -46,11 +46,11 @@ func TestBackupsByThemselves(t *testing.T) {
 		return len(seen) > 3 && len(kept) == 2
 	})
 	full.Store(true)
-	c.Eventually("a backup that fails for want of room", func() bool { return metric(c, "lyon", "milepost_backup_failed") == 1 })
+	c.Eventually("a backup to fail for lack of disk space", func() bool { return metric(c, "lyon", "milepost_backup_failed") == 1 })
 	kept, err := datadir.KeptBackups(dir, "lyon")
 	nodetest.Must(t, err)
 	if len(kept) != 2 || metric(c, "lyon", "milepost_backup_timestamp_seconds") != float64(kept[0].Made.Unix()) {
-		t.Errorf("%d backups stay, and the metric says %v", len(kept), metric(c, "lyon", "milepost_backup_timestamp_seconds"))
+		t.Errorf("%d backups are retained, and the metric is %v", len(kept), metric(c, "lyon", "milepost_backup_timestamp_seconds"))
 	}
 	for _, k := range kept {
 		rep, err := datadir.Audit(t.Context(), k.Dir, datadir.AuditOptions{Now: time.Now()})
@@ -68,10 +68,10 @@ func TestBackupsByThemselves(t *testing.T) {
 		}
 	}
 	if slices.Sort(others); !slices.Equal(left, others) {
-		t.Errorf("beside its backups there are %v, want %v", left, others)
+		t.Errorf("the other files in the directory are %v, want %v", left, others)
 	}
 	if !c.Logged("lyon", "a backup needs") {
-		t.Error("the log does not say why there is no backup")
+		t.Error("the diagnostic log does not explain why the backup failed")
 	}
 }
 

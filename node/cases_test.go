@@ -64,7 +64,7 @@ func TestForgedTransition(t *testing.T) {
 	reasons, err := c.Nodes["lyon"].Force(time.Now(), forged)
 	nodetest.Must(t, err)
 	if reasons[0] != nil {
-		t.Fatalf("it refuses: %v", reasons[0])
+		t.Fatalf("the dishonest node refused the record: %v", reasons[0])
 	}
 	for _, id := range c.Followers() {
 		c.Eventually(id+" skipping the record", func() bool { return c.Logged(id, "code=case_author") })
@@ -76,7 +76,7 @@ func TestForgedTransition(t *testing.T) {
 	_, err = c.Nodes["lyon"].Force(time.Now(), c.Reading(nodetest.NewVIN(), 50_000))
 	nodetest.Must(t, err)
 	if err := c.WaitStopped("lyon"); fault.Code(err) != "root_mismatch" {
-		t.Errorf("it ends with %v", err)
+		t.Errorf("the node stopped with %v", err)
 	}
 	c.Ack("turin", c.CaseStep(nodetest.OtherDealer, "case.withdrawn/1", car, asked, asked)) // the requester is allowed to do this
 	c.WaitAgreed()
@@ -109,7 +109,7 @@ func TestCasesOfTheNamedHead(t *testing.T) {
 	defer cancel()
 	_, err := c.As(at, nodetest.Dealer).Submit(ctx, c.CorrectionRequest(nodetest.OtherDealer, car, reading, 5_000))
 	nodetest.WantCode(t, err, "unknown")
-	c.Eventually("a tree without a head", func() bool { s := c.Nodes[at].Status(); return s.TreeSize > s.Published })
+	c.Eventually("the tree to be ahead of the published checkpoint", func() bool { s := c.Nodes[at].Status(); return s.TreeSize > s.Published })
 	ans, err := c.As(at, nodetest.Dealer).Cases(t.Context())
 	nodetest.Must(t, err)
 	if len(ans.Cases) != 0 {
@@ -118,6 +118,6 @@ func TestCasesOfTheNamedHead(t *testing.T) {
 	mute.Store(false)
 	c.Ack(at, c.Reading(nodetest.NewVIN(), 10))
 	if ans, err = c.As(at, nodetest.Dealer).Cases(t.Context()); err != nil || len(ans.Cases) != 1 {
-		t.Errorf("as of its head: %+v, %v", ans, err)
+		t.Errorf("after the checkpoint was published: %+v, %v", ans, err)
 	}
 }

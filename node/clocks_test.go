@@ -35,39 +35,39 @@ func TestLeaderAYearAhead(t *testing.T) {
 	nodetest.WantCode(t, c.WaitStopped("lyon"), "no_majority")
 	for _, id := range []string{"turin", "leeds", "mutual"} {
 		if s, _ := c.Nodes[id].TreeHead(); s != size {
-			t.Errorf("%s has taken something in", id)
+			t.Errorf("%s accepted a future-dated entry", id)
 		}
 		if !c.Logged(id, "ahead of this node's clock") {
-			t.Errorf("%s does not say what it refuses", id)
+			t.Errorf("%s did not log the rejected entry", id)
 		}
 		if metric(c, id, "milepost_refused_entries_total") == 0 {
-			t.Errorf("%s does not count it", id)
+			t.Errorf("%s did not count the rejected entry", id)
 		}
 	}
 	// Resubmitting the record to another node is safe.
 	if ans := c.Ack("leeds", note); ans.Records[0].Status != "accepted" {
-		t.Errorf("the record was there: %+v", ans)
+		t.Errorf("the record was already on the log: %+v", ans)
 	}
 	if _, now := c.Nodes["turin"].Ledger(); now <= committed {
-		t.Error("the cluster does not go on")
+		t.Error("the cluster made no progress")
 	}
-	// Its uncommitted entry gives it the longest log, so it must defer elections or it would win and fail
-	// repeatedly.
+	// The former leader has the longest log because of its uncommitted entry. It must delay its campaign, or it
+	// would repeatedly win and then fail.
 	clock.Set("lyon", 0)
 	c.StartNode("lyon")
 	if !c.Logged("lyon", "deferring election") {
-		t.Error("lyon stands for election at once")
+		t.Error("lyon did not delay its campaign")
 	}
 	c.WaitAgreed()
 	c.StopNode("lyon")
 	c.StartNode("lyon")
 	if book, _ := c.Logs.Load("lyon"); strings.Count(book.(*nodetest.LogBuffer).String(), "deferring election") != 1 {
-		t.Error("lyon goes on to let the others lead")
+		t.Error("lyon delayed its campaign again after another restart")
 	}
 	c.WaitAgreed()
 	sealed, err := c.Nodes["lyon"].SealTime()
 	if err != nil || time.Until(sealed) > time.Minute {
-		t.Errorf("the newest seal is of %v (%v)", sealed, err)
+		t.Errorf("the newest seal is dated %v (%v)", sealed, err)
 	}
 }
 
@@ -119,7 +119,7 @@ func followerAYearBehind(t *testing.T, c *nodetest.Harness, clock nodetest.Clock
 	c.Ack("turin", c.Reading(nodetest.NewVIN(), 50_000))
 	c.Eventually("leeds refusing", func() bool { return c.Logged("leeds", "ahead of this node's clock") })
 	if s, _ := c.Nodes["leeds"].TreeHead(); s != before {
-		t.Errorf("leeds has stored it: size %d, was %d", s, before)
+		t.Errorf("leeds stored the entry: size %d, was %d", s, before)
 	}
 	clock.Set("leeds", 0)
 	c.WaitAgreed()
@@ -146,11 +146,11 @@ func leaderThreeMinutesOff(t *testing.T, c *nodetest.Harness, clock nodetest.Clo
 			t.Fatalf("%v off: %v", off, err)
 		}
 		if s, _ := c.Nodes["lyon"].TreeHead(); s != size {
-			t.Error("it has proposed something")
+			t.Error("the leader proposed an entry despite its wrong clock")
 		}
 		c.Eventually("another leader", func() bool { return c.WaitLeader() != "lyon" })
 		if ans := c.Ack("mutual", note); ans.Records[0].Status != "accepted" {
-			t.Errorf("the record was there: %+v", ans)
+			t.Errorf("the record was already on the log: %+v", ans)
 		}
 		clock.Set("lyon", 0)
 		c.WaitAgreed()

@@ -9,7 +9,7 @@ import (
 	"github.com/milepost-log/milepost/node"
 )
 
-// During a key rotation a node cosigns with two keys. The leader ignores the one it does not know, as C2SP
+// During a key rotation a node cosigns with two keys. The leader ignores the key that it does not know, as C2SP
 // tlog-witness requires, and does not blame the node.
 func TestAnUnknownKeyBesideAGoodSignature(t *testing.T) {
 	t.Parallel()
@@ -26,6 +26,6 @@ func TestAnUnknownKeyBesideAGoodSignature(t *testing.T) {
 	c.StopNode("turin")
 	c.Ack("leeds", c.Readings(1)...) // needs mutual's cosignature
 	if refused := c.Nodes["lyon"].Status().Refused; len(refused) > 0 {
-		t.Errorf("lyon accuses: %+v", refused)
+		t.Errorf("lyon blamed a peer: %+v", refused)
 	}
 }

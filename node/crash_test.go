@@ -27,7 +27,7 @@ type load struct {
 	acked atomic.Int64
 
 	mu    sync.Mutex
-	index map[[32]byte]uint64 // leaf hash of an acknowledged record -> log index
+	index map[[32]byte]uint64 // maps the leaf hash of each acknowledged record to its log index
 	again int                 // number of resubmissions
 }
 
@@ -76,7 +76,7 @@ func (l *load) note(try int, bulk [][]byte, ans *client.SubmitAnswer) error {
 		}
 		hash := verify.LeafHash(bulk[i])
 		if rec.LeafHash != verify.Hex(hash) || *rec.Index >= ans.Size {
-			return fmt.Errorf("the answer for record %d is %+v under %d leaves", i, rec, ans.Size)
+			return fmt.Errorf("the outcome of record %d is %+v at tree size %d", i, rec, ans.Size)
 		}
 		l.index[hash] = *rec.Index
 	}
@@ -155,7 +155,7 @@ func TestKillLeaderThenFollower(t *testing.T) {
 	if t.Failed() {
 		return
 	}
-	t.Logf("%d records were acknowledged in %v, %d bulks were sent again", l.acked.Load(), time.Since(begun).Round(time.Millisecond), l.again)
+	t.Logf("%d records were acknowledged in %v, with %d resubmissions", l.acked.Load(), time.Since(begun).Round(time.Millisecond), l.again)
 
 	// Every node still accepts records.
 	for _, n := range c.Cluster.Cluster.Nodes {
@@ -187,7 +187,7 @@ func TestKillLeaderThenFollower(t *testing.T) {
 			t.Errorf("the audit of %s finds %v", leader, rep.Wrong)
 		}
 	}
-	t.Logf("all of it took %v", time.Since(started).Round(time.Millisecond))
+	t.Logf("the whole test took %v", time.Since(started).Round(time.Millisecond))
 }
 
 // receipts fetches the receipt of some records at every node and checks it.
@@ -231,13 +231,13 @@ func (l *load) check(id string, records int) (root [32]byte) {
 		hash, err := v.LeafHash(i)
 		nodetest.Must(t, err)
 		if old, twice := at[hash]; twice {
-			t.Fatalf("%s has a record at %d and at %d", id, old, i)
+			t.Fatalf("%s has the same record at indices %d and %d", id, old, i)
 		}
 		at[hash] = i
 	}
 	for hash, index := range l.index {
 		if got, there := at[hash]; !there || got != index {
-			t.Fatalf("%s has an acknowledged record of index %d at %d (%v)", id, index, got, there)
+			t.Fatalf("%s: the record acknowledged at index %d is at index %d (found: %v)", id, index, got, there)
 		}
 	}
 	if want := records + len(founding.Notes); len(at) != want {
@@ -291,7 +291,7 @@ func (r *remote) caughtUp(ctx context.Context, id string) {
 
 func (r *remote) oneSize() {
 	r.T.Helper()
-	r.Eventually("one size everywhere", func() bool {
+	r.Eventually("the same tree size on all nodes", func() bool {
 		var size uint64
 		for _, n := range r.Cluster.Cluster.Nodes {
 			s := r.status(n.ID)

@@ -20,8 +20,8 @@ import (
 	"github.com/milepost-log/milepost/verify"
 )
 
-// One of four nodes replays old checkpoints, returns invalid cosignatures or floods its peers. In every role, the
-// others continue and report it, and no file with its forgeries verifies.
+// One of four nodes replays old checkpoints, returns invalid cosignatures or floods its peers. Whatever its Raft
+// role, the other nodes continue and report it, and no proof file that contains its forgeries verifies.
 func TestALyingNodesWords(t *testing.T) {
 	t.Parallel()
 	for _, r := range roles {
@@ -76,7 +76,7 @@ func replays(c *nodetest.Harness, r role) {
 		// Replaying a valid checkpoint is harmless.
 		nodetest.Must(c.T, node.PushHead(c.T.Context(), c.NodeClient(r.liar, id), old))
 		if now := c.Nodes[id].Status().Published; now != size {
-			c.T.Errorf("%s went back from a head of %d leaves to %d", id, size, now)
+			c.T.Errorf("the published size of %s decreased from %d to %d", id, size, now)
 		}
 		_, err := askCosign(c, r.liar, id, old, func(uint64) [][32]byte { return nil })
 		nodetest.WantCode(c.T, err, "old_size")
@@ -129,7 +129,7 @@ func cosignsGarbage(c *nodetest.Harness, r role, garble *atomic.Bool) {
 		waitBlamed(c, r, "cosigner_bad", r.honest()...)
 	} else {
 		garble.Store(true)
-		c.Eventually("a leader naming who does not cosign", func() bool {
+		c.Eventually("the leader to report the node that is not cosigning", func() bool {
 			lead(c, r.leader)
 			c.Ack("leeds", c.Reading(nodetest.NewVIN(), 50_000))
 			silent := c.Nodes[r.leader].Status().Silent
@@ -188,8 +188,8 @@ func floods(c *nodetest.Harness, r role) {
 	}
 	acked := 0
 	if r.leader == r.liar {
-		// The flood crowds out the leader's own cosigning requests. A leader can always withhold acknowledgements
-		// anyway.
+		// A flooding leader crowds out its own cosigning requests, so no acknowledgements are expected. A dishonest
+		// leader could withhold them anyway.
 		nodetest.Eventually(c.T, "the flood", func() bool { return sent.Load() >= 1500 })
 	} else {
 		for acked < 3 || sent.Load() < 1500 {
@@ -200,18 +200,18 @@ func floods(c *nodetest.Harness, r role) {
 	stop.Store(true)
 	flood.Wait()
 	c.Ack("leeds", c.Reading(nodetest.NewVIN(), 50_000))
-	c.T.Logf("%d records were acknowledged beside %d requests", acked, sent.Load())
+	c.T.Logf("%d records were acknowledged during a flood of %d requests", acked, sent.Load())
 	waitBlamed(c, r, "overloaded", r.honest()...)
 	waitBlamed(c, r, "root_mismatch", r.honest()...)
 	for _, id := range r.honest() {
 		pending, foreign, refused := c.Nodes[id].Kept()
 		files, _ := filepath.Glob(filepath.Join(c.Cluster.Cluster.DataPath(id), "evidence", "*"))
 		if pending > 3 || foreign > 64 || refused > 16 || len(files) > 64+4 {
-			c.T.Errorf("%s keeps %d heads, %d roots, %d lines and %d files", id, pending, foreign, refused, len(files))
+			c.T.Errorf("%s retains %d checkpoints, %d roots, %d rejections and %d files", id, pending, foreign, refused, len(files))
 		}
 		book, _ := c.Logs.Load(id)
 		if n := strings.Count(book.(*nodetest.LogBuffer).String(), "peer="+r.liar); n > 60 {
-			c.T.Errorf("%s has logged %d lines about it", id, n)
+			c.T.Errorf("%s logged %d lines about the flood", id, n)
 		}
 	}
 	c.WaitAgreed()
@@ -235,9 +235,9 @@ func TestALeaderThatStoresNothing(t *testing.T) {
 	note := c.Reading(nodetest.NewVIN(), 50_000)
 	lies.Store(true)
 	if ans, err := c.As(at, nodetest.Dealer).Submit(t.Context(), note); err == nil {
-		t.Errorf("it is acknowledged: %+v", ans.Records[0])
+		t.Errorf("the discarded record was acknowledged: %+v", ans.Records[0])
 	} else if !nodetest.IsOutage(err) {
-		t.Errorf("the answer is %v", err)
+		t.Errorf("unexpected error: %v", err)
 	}
 	waitBlamed(c, role{liar: liar}, "unexpected", at)
 	lies.Store(false)
@@ -254,7 +254,7 @@ func TestANodeThatBoasts(t *testing.T) {
 		}
 	})
 	c.Ack("leeds", c.Reading(nodetest.NewVIN(), 50_000))
-	c.Eventually("leeds having heard it", func() bool {
+	c.Eventually("leeds to receive the false status", func() bool {
 		return slices.ContainsFunc(c.Nodes["leeds"].Status().Peers, func(p client.PeerStatus) bool { return p.Sighting != nil && p.TreeSize == 1<<40 })
 	})
 	for _, e := range c.Nodes["leeds"].Status().NotReady {
@@ -293,7 +293,8 @@ func TestAFloodOfRaft(t *testing.T) {
 							if liar.transport.AppendEntries(at, addr, &raft.AppendEntriesRequest{RPCHeader: header, Term: term - 1, Entries: []*raft.Log{{Index: 1, Term: 1, Type: raft.LogCommand, Data: bytes.Repeat([]byte("x"), 4096)}}}, &appended) == nil && appended.Success {
 								taken.Add(1)
 							}
-							// Without a leader it may win votes, but at most one per node and term.
+							// While there is no leader, the flooding node may win votes, but at most one from each
+							// node in each term.
 							var pre raft.RequestPreVoteResponse
 							_ = liar.transport.RequestPreVote(at, addr, &raft.RequestPreVoteRequest{RPCHeader: header, Term: term + 1, LastLogIndex: 1 << 40, LastLogTerm: term}, &pre)
 							var vote raft.RequestVoteResponse
@@ -310,13 +311,13 @@ func TestAFloodOfRaft(t *testing.T) {
 			}
 			stop.Store(true)
 			flood.Wait()
-			t.Logf("%d records were acknowledged beside %d messages", acked, sent.Load())
+			t.Logf("%d records were acknowledged during a flood of %d messages", acked, sent.Load())
 			if taken.Load() > 0 {
-				t.Errorf("%d of its entries were taken", taken.Load())
+				t.Errorf("%d of the flooding node's entries were accepted", taken.Load())
 			}
 			for _, other := range []string{"lyon", "turin"} {
 				if !c.Logged(other, "rejecting") || !c.Logged(other, liar.address) {
-					t.Errorf("the log of %s does not name it", other)
+					t.Errorf("the diagnostic log of %s does not name the flooding node", other)
 				}
 			}
 			liar.end()

@@ -30,8 +30,8 @@ func askCosign(c *nodetest.Harness, from, to string, checkpoint []byte, proof fu
 func TestLiesAreRefused(t *testing.T) {
 	t.Parallel()
 	nodetest.Start(t, nil).RunSubtests(t,
-		nodetest.Subtest{Name: "a foreign root", Run: followerRefusesForeignRoot}, nodetest.Subtest{Name: "one liar stops nobody", Run: oneLiarStopsNobody},
-		nodetest.Subtest{Name: "unsound records", Run: unsoundRecordsAreSkippedByAll}, nodetest.Subtest{Name: "an undecodable entry", Run: undecodableEntryIsNotStored})
+		nodetest.Subtest{Name: "a foreign root", Run: followerRefusesForeignRoot}, nodetest.Subtest{Name: "one dishonest node stops no other", Run: oneLiarStopsNobody},
+		nodetest.Subtest{Name: "invalid records", Run: unsoundRecordsAreSkippedByAll}, nodetest.Subtest{Name: "an undecodable entry", Run: undecodableEntryIsNotStored})
 }
 
 // Every node skips the invalid records of a dishonest leader, with a reason, and applies the valid ones in the same
@@ -93,7 +93,8 @@ func unsoundRecordsAreSkippedByAll(t *testing.T, c *nodetest.Harness) {
 		}
 	}
 	size, _ := c.WaitAgreed()
-	if size != before+2 { // the good one and its seal
+	// Only the valid record and its seal may have been added.
+	if size != before+2 {
 		t.Errorf("the tree has grown from %d to %d leaves", before, size)
 	}
 	for _, id := range c.IDs() {
@@ -102,7 +103,7 @@ func unsoundRecordsAreSkippedByAll(t *testing.T, c *nodetest.Harness) {
 		}
 		for _, b := range batch {
 			if b.code != "" && !c.Logged(id, "code="+b.code) {
-				t.Errorf("%s does not say %s", id, b.code)
+				t.Errorf("%s did not log %s", id, b.code)
 			}
 		}
 	}
@@ -117,9 +118,10 @@ func undecodableEntryIsNotStored(t *testing.T, c *nodetest.Harness) {
 		leader := c.WaitLeader()
 		last, _ := c.Nodes[leader].Ledger()
 		if _, err := c.Nodes[leader].ProposeEntry(data); err == nil {
-			t.Fatalf("an entry of %q was taken", data)
+			t.Fatalf("the entry %q was accepted", data)
 		}
-		if now, _ := c.Nodes[leader].Ledger(); now > last+2 { // a new leader's first entries
+		// Allow for the first entries of a newly elected leader.
+		if now, _ := c.Nodes[leader].Ledger(); now > last+2 {
 			t.Errorf("the ledger has grown from %d to %d", last, now)
 		}
 	}
@@ -142,30 +144,31 @@ func followerRefusesForeignRoot(t *testing.T, c *nodetest.Harness) {
 	_, err := askCosign(c, leader, follower, c.Checkpoint(size, wrong, leader), none)
 	nodetest.WantCode(t, err, "root_mismatch")
 	if !c.Logged(follower, "refused to cosign: root differs from the local tree") {
-		t.Error("it does not say so in its log")
+		t.Error("the follower did not log the refusal")
 	}
 	seen := metric(c, follower, "milepost_refused_heads_total")
 	if seen <= counted {
-		t.Error("it does not count it")
+		t.Error("the follower did not count the refusal")
 	}
 	kept, _ := filepath.Glob(filepath.Join(c.Cluster.Cluster.DataPath(follower), "evidence", "refused-*"))
 	if len(kept) != 1 {
-		t.Fatalf("it keeps %v", kept)
+		t.Fatalf("unexpected evidence files: %v", kept)
 	}
 	head, err := os.ReadFile(kept[0])
 	nodetest.Must(t, err)
 	if !bytes.Contains(head, []byte(c.CheckpointText(size, wrong))) {
-		t.Error("what it keeps is not the head that it refused")
+		t.Error("the saved checkpoint differs from the refused checkpoint")
 	}
 	if w := c.Nodes[follower].Status().Warnings; len(w) != 1 || w[0].Code != "evidence" {
-		t.Errorf("its status tells of %v, and not of what it keeps", w)
+		t.Errorf("the status has the warnings %v, want a warning about the saved evidence", w)
 	}
 
-	// For a size below its last cosigned one, the node reports that size but still detects the conflict.
+	// If the checkpoint is smaller than the last size that the node cosigned, the node responds with that last size.
+	// It still detects the conflict.
 	_, err = askCosign(c, leader, follower, c.Checkpoint(size-1, wrong, leader), none)
 	nodetest.WantCode(t, err, "old_size")
 	if metric(c, follower, "milepost_refused_heads_total") <= seen {
-		t.Error("it does not count a false head of a smaller tree")
+		t.Error("the follower did not count a false checkpoint of a smaller tree")
 	}
 	// For a size beyond its tree, the node waits briefly and then reports that it is behind.
 	_, err = askCosign(c, leader, follower, c.Checkpoint(size+5, root, leader), none)
@@ -241,7 +244,7 @@ func TestDoctoredNodeGetsNoQuorum(t *testing.T) {
 	c.StartNode("lyon")
 	var found *node.Contradiction
 	if err := c.WaitStopped("lyon"); !errors.As(err, &found) {
-		t.Fatalf("the doctored node ends with %v", err)
+		t.Fatalf("the altered node stopped with %v", err)
 	}
 	checkEvidence(c, found)
 	c.Ack("turin", c.Reading(nodetest.NewVIN(), 10_000)) // the others form a quorum
@@ -253,7 +256,7 @@ func TestDoctoredNodeGetsNoQuorum(t *testing.T) {
 		h, err := policy.Check(head, time.Now())
 		nodetest.Must(t, err)
 		if got, err := c.Nodes[id].RootAt(h.Size); err != nil || got != h.Root {
-			t.Errorf("%s publishes a head that is not its tree's", id)
+			t.Errorf("%s published a checkpoint that does not match its tree", id)
 		}
 	}
 }
@@ -297,7 +300,7 @@ func checkEvidence(c *nodetest.Harness, e *node.Contradiction) {
 		head, n, err := verify.ParseCheckpoint(data)
 		nodetest.Must(c.T, err)
 		if head.Size != e.Size || head.Origin != c.Origin {
-			c.T.Errorf("%s is of size %d of %s", f, head.Size, head.Origin)
+			c.T.Errorf("%s has size %d and origin %s", f, head.Size, head.Origin)
 		}
 		roots[head.Root] = true
 		logs, cosigners := 0, 0
@@ -318,7 +321,7 @@ func checkEvidence(c *nodetest.Harness, e *node.Contradiction) {
 		}
 	}
 	if len(roots) != 2 {
-		c.T.Error("both heads have the same root")
+		c.T.Error("both checkpoints have the same root")
 	}
 }
 
@@ -331,11 +334,11 @@ func oneLiarStopsNobody(t *testing.T, c *nodetest.Harness) {
 		err := node.PushHead(t.Context(), c.NodeClient("lyon", to), c.Checkpoint(size, root, "lyon", "lyon"))
 		nodetest.WantCode(t, err, "root_mismatch")
 		if !c.Logged(to, "conflicts with the local tree") {
-			t.Errorf("%s says nothing", to)
+			t.Errorf("%s did not log the conflict", to)
 		}
 		kept, _ := filepath.Glob(filepath.Join(c.Cluster.Cluster.DataPath(to), "evidence", fmt.Sprintf("refused-%d-*", size)))
 		if len(kept) != 1 {
-			t.Errorf("%s keeps %v", to, kept)
+			t.Errorf("%s saved the evidence %v", to, kept)
 		}
 	}
 	c.Ack("leeds", c.Reading(nodetest.NewVIN(), 50_000))

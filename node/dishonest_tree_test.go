@@ -51,7 +51,7 @@ func waitBlamed(c *nodetest.Harness, r role, code string, honest ...string) {
 			}
 		}
 		if metricOf(c, id, "milepost_peer_refusals_total", fmt.Sprintf(`{code=%q,peer=%q}`, code, r.liar)) == 0 {
-			c.T.Errorf("%s does not count what it refused", id)
+			c.T.Errorf("%s did not count the refusal", id)
 		}
 		if !c.Logged(id, "peer="+r.liar) || !c.Logged(id, "code="+code) {
 			c.T.Errorf("the log of %s does not name %s with %s", id, r.liar, code)
@@ -64,7 +64,7 @@ func fails(c *nodetest.Harness, file []byte, code string) {
 	c.T.Helper()
 	rep := verify.Verify(file, verify.Options{Policy: c.TrustPolicy(), Now: time.Now()})
 	if rep.Verified {
-		c.T.Error("a file of the lie verifies")
+		c.T.Error("the forged proof file verifies")
 	}
 	nodetest.WantCode(c.T, rep.Failure, code)
 }
@@ -78,13 +78,13 @@ func noQuorum(c *nodetest.Harness, liar, at string, note []byte) {
 	_, err := c.As(at, nodetest.Dealer).Submit(ctx, note)
 	// On a busy machine another leader may have been elected in the meantime.
 	if now := c.Nodes[liar].Status(); err == nil && now.Role == "leader" && now.Term == before.Term {
-		c.T.Error("a record is acknowledged that only the liar's tree has under a head")
+		c.T.Error("a record was acknowledged under the dishonest leader's checkpoint")
 	}
 }
 
-// One of four nodes signs a different tree: it forks, hides a record, reorders or rewrites its ledger. As a follower
-// it has no effect; as the leader it blocks acknowledgements until it is replaced. The others reject its checkpoint,
-// save it and report the node, and its proof files do not verify.
+// One of four nodes signs a different tree: it forks the log, hides a record, or reorders or rewrites its ledger. As
+// a follower it has no effect. As the leader it blocks acknowledgements until it is replaced. The other nodes reject
+// its checkpoint, save the checkpoint as evidence and report the node. Its proof files do not verify.
 func TestALyingNodesTree(t *testing.T) {
 	t.Parallel()
 	for _, r := range roles {
@@ -148,14 +148,14 @@ func liesByTree(c *nodetest.Harness, r role, tell func(car string, notes [][]byt
 	c.StartNode(r.liar)
 	liar := c.Nodes[r.liar]
 	lead(c, r.leader)
-	c.Eventually("the liar having all of the ledger", func() bool { return liar.Status().Applied == c.Nodes["turin"].Status().Applied })
+	c.Eventually("the dishonest node to apply the whole ledger", func() bool { return liar.Status().Applied == c.Nodes["turin"].Status().Applied })
 	size, root := liar.TreeHead()
 
 	honest := r.honest()
 	own := c.Checkpoint(size, root, r.liar, r.liar)
 	for _, id := range honest {
 		if was, err := c.Nodes[id].RootAt(size); err == nil && was == root {
-			c.T.Fatalf("%s has the tree of the lie", id)
+			c.T.Fatalf("%s has the forged tree", id)
 		}
 		_, err := askCosign(c, r.liar, id, own, func(uint64) [][32]byte { return nil })
 		if fault.Code(err) != "old_size" { // returned by a node that cosigned a larger tree
@@ -164,7 +164,7 @@ func liesByTree(c *nodetest.Harness, r role, tell func(car string, notes [][]byt
 		nodetest.WantCode(c.T, node.PushHead(c.T.Context(), c.NodeClient(r.liar, id), own), "root_mismatch")
 		files, _ := filepath.Glob(filepath.Join(c.Cluster.Cluster.DataPath(id), "evidence", fmt.Sprintf("refused-%d-*-%s", size, verify.Hex(root)[:16])))
 		if len(files) == 0 {
-			c.T.Errorf("%s keeps no evidence of the head", id)
+			c.T.Errorf("%s did not save the checkpoint as evidence", id)
 		}
 	}
 	waitBlamed(c, r, "root_mismatch", honest...)
@@ -188,10 +188,12 @@ func liesByTree(c *nodetest.Harness, r role, tell func(car string, notes [][]byt
 		noQuorum(c, r.liar, "leeds", next)
 	} else {
 		c.Ack("leeds", next)
-		c.Eventually("the leader naming who does not cosign", func() bool { // needs a round that waits for its response
+		// The leader notices the failure only in a round that waits for the dishonest node's response.
+		c.Eventually("the leader to report the node that is not cosigning", func() bool {
 			c.Ack("leeds", c.Reading(nodetest.NewVIN(), 60_000))
 			silent := c.Nodes[c.WaitLeader()].Status().Silent
-			// A tree with fewer leaves than the head's can't be compared.
+			// If the node's tree is smaller than the checkpoint, it reports that it is behind instead of a root
+			// mismatch.
 			return len(silent) > 0 && silent[0].Node == r.liar && slices.Contains([]string{"root_mismatch", "behind"}, silent[0].Error.Code)
 		})
 	}

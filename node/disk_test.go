@@ -49,7 +49,7 @@ const (
 func TestFullDisk(t *testing.T) {
 	t.Parallel()
 	c, disks := startOnDisks(t, map[string]int{"lyon": 2 << 20, "turin": plenty, "leeds": plenty, "mutual": 1 << 20})
-	acked := map[string]uint64{} // leaf hash -> index
+	acked := map[string]uint64{} // maps each leaf hash to its log index
 	load := func() {
 		for _, r := range c.Ack("turin", c.Readings(5)...).Records {
 			acked[r.LeafHash] = *r.Index
@@ -81,13 +81,13 @@ func fill(c *nodetest.Harness, id string, load func()) {
 			load()
 			ballast(c)
 			last, _ := c.Nodes["turin"].Ledger() // this node has space
-			c.Eventually(id+" keeping up, or full", func() bool {
+			c.Eventually(id+" to catch up or fill its disk", func() bool {
 				own, _ := c.Nodes[id].Ledger()
 				return own >= last || c.Nodes[id].Err() != nil
 			})
 		}
 	}
-	c.T.Fatalf("%s is never full: %+v", id, c.Nodes[id].Status())
+	c.T.Fatalf("the disk of %s never filled up: %+v", id, c.Nodes[id].Status())
 }
 
 // ballast grows every ledger by about 250 kB of invalid records, and reports whether they were stored.
@@ -109,7 +109,7 @@ func holds(c *nodetest.Harness, id string, acked map[string]uint64) {
 		nodetest.Must(c.T, err)
 		got, ok, err := c.Nodes[id].Find([32]byte(raw))
 		if err != nil || !ok || got != index {
-			c.T.Fatalf("%s has an acknowledged record of index %d at %d (%v, %v)", id, index, got, ok, err)
+			c.T.Fatalf("%s: the record acknowledged at index %d is at index %d (%v, %v)", id, index, got, ok, err)
 		}
 	}
 }
@@ -186,7 +186,7 @@ func TestFullDiskUnderTheTree(t *testing.T) {
 		}
 		nodetest.WantCode(t, err, "disk_full")
 		if took := time.Since(begun); took > 8*time.Second {
-			t.Errorf("%s takes %v to end", id, took)
+			t.Errorf("%s took %v to stop", id, took)
 		}
 		disks.limit(id, 0, 0)
 		c.StartNode(id)

@@ -52,10 +52,11 @@ func startWithRoom(t *testing.T) (*nodetest.Harness, *free) {
 // waitDiskShort waits until a node reports the expected disk state.
 func waitDiskShort(c *nodetest.Harness, id string, want bool) {
 	c.T.Helper()
-	c.Eventually(id+" seeing its disk", func() bool { return c.Nodes[id].Status().Disk.Short == want })
+	c.Eventually(id+" to measure its disk", func() bool { return c.Nodes[id].Status().Disk.Short == want })
 }
 
-// through retries until all records are acknowledged, including while a leader with a full disk has not handed over.
+// through resubmits records until all are acknowledged. It also retries while a leader with a full disk has not yet
+// transferred leadership.
 func through(c *nodetest.Harness, id string, notes ...[]byte) {
 	c.T.Helper()
 	c.Eventually("an acknowledgement by "+id, func() bool {
@@ -79,12 +80,12 @@ func TestLeaderShortOfRoom(t *testing.T) {
 
 	note := c.Reading(nodetest.NewVIN(), 10)
 	wantDiskFull(c, "lyon", note)
-	c.Eventually("its readiness saying so", func() bool {
+	c.Eventually("the readiness check to report the full disk", func() bool {
 		_, err := c.As("lyon", "").Get(t.Context(), "/readyz")
 		return fault.Code(err) == "disk_full"
 	})
 	if _, err := c.As("lyon", nodetest.Dealer).Get(t.Context(), "/checkpoint"); err != nil {
-		t.Errorf("it serves nothing any more: %v", err)
+		t.Errorf("the node no longer serves reads: %v", err)
 	}
 	for name, want := range map[string]float64{"milepost_disk_short": 1, "milepost_disk_least_bytes": mark, "milepost_disk_free_bytes": mark - 1} {
 		if got := metric(c, "lyon", name); got != want {
@@ -92,11 +93,11 @@ func TestLeaderShortOfRoom(t *testing.T) {
 		}
 	}
 	if !c.Logged("lyon", "disk nearly full") {
-		t.Error("its log does not say so")
+		t.Error("the node did not log that its disk is nearly full")
 	}
 
 	disks.set(mark+mark/8, "lyon") // less than 25% above the minimum, so the state must not change
-	c.Eventually("the new figure", func() bool { return c.Nodes["lyon"].Status().Disk.Free == mark+mark/8 })
+	c.Eventually("the new measurement of free space", func() bool { return c.Nodes["lyon"].Status().Disk.Free == mark+mark/8 })
 	waitDiskShort(c, "lyon", true)
 	disks.set(ample, "lyon")
 	waitDiskShort(c, "lyon", false)
@@ -136,7 +137,7 @@ func TestMostShortOfRoom(t *testing.T) {
 			return fault.Code(err) == "disk_full"
 		})
 		if _, err := c.As("mutual", nodetest.Auditor).Receipt(t.Context(), before.Records[0].LeafHash); err != nil {
-			t.Errorf("no reading either: %v", err)
+			t.Errorf("reads fail too: %v", err)
 		}
 		disks.set(ample, ids...)
 		for _, id := range c.IDs() {
@@ -147,7 +148,7 @@ func TestMostShortOfRoom(t *testing.T) {
 	}
 	for _, id := range c.IDs() {
 		if err := c.Nodes[id].Err(); err != nil {
-			t.Errorf("%s has ended: %v", id, err)
+			t.Errorf("%s stopped: %v", id, err)
 		}
 	}
 }
@@ -205,7 +206,7 @@ func TestHangingDisk(t *testing.T) {
 			// Once the disk responds, the node closes its files.
 			hang.Store(nil)
 			close(let)
-			c.Eventually("its end", stuck.Released)
+			c.Eventually("the node to close its files", stuck.Released)
 			c.StartNode("lyon")
 			c.WaitAgreed()
 			holds(c, "lyon", acked)

@@ -125,7 +125,7 @@ func (n *Node) ProposeEntry(data []byte) ([]error, error) {
 	}
 	res, ok := f.Response().(*fsm.BatchResult)
 	if !ok {
-		return nil, fmt.Errorf("the answer is %v", f.Response())
+		return nil, fmt.Errorf("unexpected response %v", f.Response())
 	}
 	errs := make([]error, len(res.Records))
 	for i, o := range res.Records {
@@ -213,7 +213,7 @@ func (n *Node) LeadershipTo(id string) error {
 	return r.LeadershipTransferToServer(raft.ServerID(id), raft.ServerAddress(c.Address)).Error()
 }
 
-// TakeGovernance shows the node a proof file of the governance history.
+// TakeGovernance passes a proof file of the governance history to the node.
 func (n *Node) TakeGovernance(data []byte) error { return n.registry.AcceptProof(data) }
 
 // Consistency is the proof from a size to the newest seal.
@@ -265,7 +265,7 @@ func (n *Node) SealTime() (time.Time, error) {
 	return time.UnixMilli(v.Seal.Time), nil
 }
 
-// AskCosign calls add-checkpoint. proof supplies the consistency proof from the node's last cosigned size.
+// AskCosign calls add-checkpoint. The callback supplies the consistency proof from the node's last cosigned size.
 func AskCosign(ctx context.Context, c *client.Client, checkpoint []byte, proof func(old uint64) [][32]byte) ([]byte, error) {
 	req := &peers.CosignRequest{Checkpoint: checkpoint}
 	data, err := c.Do(ctx, "POST", "/add-checkpoint", nil, peers.FormatCosignRequest(req))

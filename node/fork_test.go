@@ -88,7 +88,7 @@ func TestForkedLeader(t *testing.T) {
 		return true
 	})
 	if lie.told.Load() == 0 || lie.spoke.Load() == 0 {
-		t.Fatal("nobody was lied to")
+		t.Fatal("the forged batch was never sent")
 	}
 	size, rootA := c.Nodes["turin"].TreeHead()
 	_, rootB := c.Nodes["leeds"].TreeHead()
@@ -108,7 +108,7 @@ func TestForkedLeader(t *testing.T) {
 				_, err := askCosign(c, "lyon", to, c.Checkpoint(size, root, "lyon"), c.Nodes[to].Consistency)
 				// A node may already have detected the fork and stopped.
 				if i == 0 && err != nil && !nodetest.IsOutage(err) || i == 1 && err == nil {
-					t.Errorf("%s is asked about root %s: %v", to, verify.Hex(root)[:8], err)
+					t.Errorf("cosigning request to %s for root %s: %v", to, verify.Hex(root)[:8], err)
 				}
 				if err == nil {
 					mu.Lock()
@@ -125,7 +125,7 @@ func TestForkedLeader(t *testing.T) {
 	for _, id := range []string{"turin", "leeds", "mutual"} {
 		var found *node.Contradiction
 		if err := c.WaitStopped(id); !errors.As(err, &found) {
-			t.Errorf("%s ends with %v", id, err)
+			t.Errorf("%s stopped with %v", id, err)
 			continue
 		}
 		if found.Size != size {

@@ -76,7 +76,7 @@ func TestFormats(t *testing.T) {
 	dirs, err := filepath.Glob(formatsDir + "/v*")
 	nodetest.Must(t, err)
 	if len(dirs) == 0 {
-		t.Fatal("no format is kept")
+		t.Fatal("no format fixtures were found")
 	}
 	for _, dir := range dirs {
 		t.Run(filepath.Base(dir), func(t *testing.T) {
@@ -96,7 +96,7 @@ func readFormats(t *testing.T, dir string) {
 		files[name], err = os.ReadFile(filepath.Join(dir, name))
 		nodetest.Must(t, err)
 		if h := sha256.Sum256(files[name]); hex.EncodeToString(h[:]) != sum {
-			t.Errorf("%s is not what landed", name)
+			t.Errorf("the fixture %s has been modified", name)
 		}
 	}
 	policy, err := verify.ParsePolicy(files["trust.policy"])
@@ -112,7 +112,7 @@ func readFormats(t *testing.T, dir string) {
 		t.Errorf("the receipt: %v", err)
 	}
 	if _, err := policy.Check(receipt.Checkpoint, time.Now()); err != nil {
-		t.Errorf("the head of the receipt: %v", err)
+		t.Errorf("the receipt's checkpoint: %v", err)
 	}
 	for name, passphrase := range map[string]func() ([]byte, error){"plain.key": nil, "passphrase.key": func() ([]byte, error) { return []byte("demo"), nil }} {
 		path := filepath.Join(t.TempDir(), name)
@@ -151,7 +151,7 @@ func readStoppedCluster(t *testing.T, archive []byte, want *formatsExpected, pol
 		data, err := os.ReadFile(filepath.Join(dir, "backup", f.Name))
 		nodetest.Must(t, err)
 		if h := sha256.Sum256(data); hex.EncodeToString(h[:]) != f.SHA256 {
-			t.Errorf("%s of the backup is not what its manifest says", f.Name)
+			t.Errorf("%s in the backup does not match the manifest", f.Name)
 		}
 	}
 
@@ -161,7 +161,7 @@ func readStoppedCluster(t *testing.T, archive []byte, want *formatsExpected, pol
 		}
 	})
 	note := h.Reading(want.Subject[len("vehicle/"):], 200_000)
-	nodetest.Eventually(t, "a record taken by the nodes of then", func() bool {
+	nodetest.Eventually(t, "the stored cluster to accept a record", func() bool {
 		_, err := cl.Submit(t.Context(), note)
 		if err != nil && !nodetest.IsOutage(err) {
 			t.Fatal(err)
@@ -171,7 +171,7 @@ func readStoppedCluster(t *testing.T, archive []byte, want *formatsExpected, pol
 	file, err := cl.Proof(t.Context(), want.Subject)
 	nodetest.Must(t, err)
 	if rep := verify.Verify(file, verify.Options{Policy: policy, Now: time.Now(), Subject: want.Subject}); !rep.Verified || rep.Records != want.Records+1 {
-		t.Errorf("the file of now: %s: %v", rep.Scope(), rep.Failure)
+		t.Errorf("the new proof file: %s: %v", rep.Scope(), rep.Failure)
 	}
 	// The stored rules do not list access.read, so reads are not logged and the API reports that. New rules enable
 	// it.
@@ -182,17 +182,17 @@ func readStoppedCluster(t *testing.T, archive []byte, want *formatsExpected, pol
 		return h
 	}
 	if h := access(); h.ReadsSince != 0 || nodes["turin"].ReadsWaiting() != 0 {
-		t.Errorf("reads are written down since %d, %d wait", h.ReadsSince, nodes["turin"].ReadsWaiting())
+		t.Errorf("reads are logged since %d, and %d are pending", h.ReadsSince, nodes["turin"].ReadsWaiting())
 	}
 	rules := rulesWith(h, c, "NODE", record.Lookup("access.read/1"))
-	nodetest.Eventually(t, "rules with a type of now", func() bool {
+	nodetest.Eventually(t, "rules that enable the new record type", func() bool {
 		_, err := cl.Submit(t.Context(), rules)
 		if err != nil && !nodetest.IsOutage(err) && fault.Code(err) != "newer_needed" { // the node has not polled all its peers yet
 			t.Fatal(err)
 		}
 		return err == nil
 	})
-	nodetest.Eventually(t, "who read, on the log", func() bool {
+	nodetest.Eventually(t, "the read record on the log", func() bool {
 		h := access()
 		return h.ReadsSince > 0 && len(nodes["turin"].AccessHistory(want.Subject[len("vehicle/"):])) == 1
 	})
@@ -273,7 +273,7 @@ func keyOf(t testing.TB, c *cluster.Cluster, holder, use string) *keyfile.Key {
 // writeFormats creates the fixture directory of a new version.
 func writeFormats(t *testing.T, to string) {
 	if _, err := os.Stat(to); err == nil {
-		t.Fatalf("%s is there: what has landed never changes; a new format is a new version", to)
+		t.Fatalf("%s already exists; released fixtures never change, so a new format needs a new version", to)
 	}
 	c := nodetest.Start(t, nil)
 	car := nodetest.NewVIN()
@@ -367,7 +367,7 @@ func unzip(t testing.TB, archive []byte, dir string) {
 	nodetest.Must(t, err)
 	for _, f := range z.File {
 		if !filepath.IsLocal(f.Name) {
-			t.Fatalf("%s leads out of the archive", f.Name)
+			t.Fatalf("the path %s escapes from the archive", f.Name)
 		}
 		path := filepath.Join(dir, f.Name)
 		nodetest.Must(t, os.MkdirAll(filepath.Dir(path), 0o700))

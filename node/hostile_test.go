@@ -36,7 +36,7 @@ type siege struct {
 	bad      []nodetest.Request
 	hello    []byte
 	keys     map[string]*certs.TLSIdentity // member, node and unregistered keys; nil is anonymous
-	outcomes sync.Map                      // kind and outcome -> *atomic.Int64
+	outcomes sync.Map                      // maps each attack and outcome to an *atomic.Int64 count
 
 	mu   sync.Mutex
 	held []net.Conn // idle connections held open
@@ -84,7 +84,7 @@ var attacks = []attack{
 		sound := []byte("POST /v1/records HTTP/1.1\r\nHost: x\r\nContent-Type: text/plain\r\nTransfer-Encoding: chunked\r\n\r\n5\r\nmilep\r\n0\r\n\r\n")
 		return s.over(a, "member", "http/1.1", a.mutated(sound), false)
 	}},
-	{"bytes that are no TLS", 12, func(s *siege, a *attacker) string {
+	{"bytes that are not TLS", 12, func(s *siege, a *attacker) string {
 		return s.plain(a.noise(1+a.rand.IntN(600), 0, 255), false)
 	}},
 	{"a fuzzed TLS hello", 6, func(s *siege, a *attacker) string { return s.plain(a.mutated(s.hello), false) }},
@@ -96,10 +96,10 @@ var attacks = []attack{
 		starts := [][]byte{{byte(6 + a.rand.IntN(250))}, {0, 0x8c, 0xa4, 'T', 'e', 'r', 'm'}, {0, 0xdd, 0xff, 0xff, 0xff, 0xff}, {1, 0xc6, 0x7f, 0xff, 0xff, 0xff}, {0, 0xc1}}
 		return s.over(a, "node", "milepost-raft/1", append(starts[a.rand.IntN(len(starts))], 0xc1), false)
 	}},
-	{"half-open: nothing, or half a TLS hello, and kept", 2, func(s *siege, a *attacker) string {
+	{"half-open: no data or half a TLS hello", 2, func(s *siege, a *attacker) string {
 		return s.plain(s.hello[:a.rand.IntN(len(s.hello))], true)
 	}},
-	{"slow: half a request, and kept", 2, func(s *siege, a *attacker) string {
+	{"slow: half a request", 2, func(s *siege, a *attacker) string {
 		sound := "POST /v1/records HTTP/1.1\r\nHost: x\r\nContent-Type: application/json\r\nContent-Length: 1000000\r\n\r\n{\"notes\":["
 		return s.over(a, []string{"", "member"}[a.rand.IntN(2)], "http/1.1", []byte(sound[:1+a.rand.IntN(len(sound)-1)]), true)
 	}},
@@ -403,7 +403,7 @@ func TestHostile(t *testing.T) {
 
 	select {
 	case <-p.byID[target].ended:
-		t.Fatalf("%s has ended: %v", target, p.byID[target].err)
+		t.Fatalf("%s exited: %v", target, p.byID[target].err)
 	default:
 	}
 	for _, n := range c.Cluster.Cluster.Nodes {
@@ -413,7 +413,7 @@ func TestHostile(t *testing.T) {
 		t.Errorf("the node's memory has grown from %d to %d MiB", memoryBefore, most)
 	}
 	if long && ratio < 0.5 {
-		t.Errorf("honest clients keep %.2f of their speed", ratio)
+		t.Errorf("honest clients retained only %.2f of their throughput", ratio)
 	}
 	for _, id := range p.ids() {
 		nodetest.Must(t, p.stop(id))

@@ -54,8 +54,8 @@ func (i *impostor) end() {
 	i.port.Close()
 }
 
-// send makes a node a follower of a term and offers it entries after the one
-// at prev. It reports whether they were stored.
+// send acts as the leader of the given term, and sends a node the entries that follow the index prev. It reports
+// whether they were stored.
 func (i *impostor) send(to string, term, prev, prevTerm uint64, entries ...*raft.Log) bool {
 	i.c.T.Helper()
 	target, err := i.c.Cluster.Cluster.Node(to)
@@ -66,7 +66,7 @@ func (i *impostor) send(to string, term, prev, prevTerm uint64, entries ...*raft
 		}
 	}
 	var resp raft.AppendEntriesResponse
-	i.c.Eventually("an answer of "+to, func() bool { // Raft may be restarting
+	i.c.Eventually("a response from "+to, func() bool { // Raft may be restarting
 		if i.c.Nodes[to].Err() != nil {
 			return true // the message stopped the node
 		}
@@ -110,7 +110,7 @@ func TestImpostorLeader(t *testing.T) {
 	}
 	sound := node.EncodeBatch(time.Now(), c.Reading(nodetest.NewVIN(), 50_000))
 	poisoned := node.EncodeBatch(time.Now().AddDate(1, 0, 0), c.Reading(nodetest.NewVIN(), 60_000))
-	// Freeze the clock, so that a batch's lead does not shrink before it is checked.
+	// Freeze the clock, so that each batch is still the intended time ahead when it is checked.
 	stopped := time.Now()
 	still.Store(&stopped)
 	ahead := func(d time.Duration) []byte {
@@ -131,11 +131,11 @@ func TestImpostorLeader(t *testing.T) {
 			t.Errorf("%s was stored", what)
 		}
 		if now, _ := turin.Entry(0); now != last {
-			t.Fatalf("%s: the ledger ends at %d, it did at %d", what, now, last)
+			t.Fatalf("%s: the ledger ends at %d, want %d", what, now, last)
 		}
 	}
 	if c.Logged("turin", "restarting Raft: its last index") {
-		t.Errorf("raft was started again for nothing:\n%s", logOf(c, "turin"))
+		t.Errorf("Raft was restarted unnecessarily:\n%s", logOf(c, "turin"))
 	}
 	term++
 	if !liar.send("turin", term, last, lastTerm, entry(last+1, ahead(9*time.Minute+50*time.Second))) {
@@ -146,15 +146,15 @@ func TestImpostorLeader(t *testing.T) {
 	// A valid uncommitted entry is replaced with an invalid one.
 	term++
 	if !liar.send("turin", term, last, lastTerm, entry(last+1, sound)) {
-		t.Fatal("a sound entry was not stored")
+		t.Fatal("a valid entry was not stored")
 	}
 	term++
 	if liar.send("turin", term, last, lastTerm, entry(last+1, poisoned)) {
-		t.Error("an entry of the future was stored")
+		t.Error("a future-dated entry was stored")
 	}
-	c.Eventually("raft being started again", func() bool { return c.Logged("turin", "restarting Raft: its last index") })
+	c.Eventually("Raft to restart", func() bool { return c.Logged("turin", "restarting Raft: its last index") })
 	if now, _ := turin.Entry(0); now != last {
-		t.Fatalf("the ledger ends at %d, it did at %d", now, last)
+		t.Fatalf("the ledger ends at %d, want %d", now, last)
 	}
 
 	// Try to replace a committed entry.
@@ -166,7 +166,7 @@ func TestImpostorLeader(t *testing.T) {
 	nodetest.WantCode(t, c.WaitStopped("turin"), "ledger_rewrite")
 	for _, words := range []string{`msg="leader tried to rewrite final entries" peer=lyon`, `msg="refused to store a ledger entry" peer=lyon`} {
 		if !c.Logged("turin", words) {
-			t.Errorf("the log does not say %s", words)
+			t.Errorf("the diagnostic log does not contain %s", words)
 		}
 	}
 	liar.end()
@@ -176,7 +176,7 @@ func TestImpostorLeader(t *testing.T) {
 	}
 	c.WaitReady()
 	if s, r := c.WaitAgreed(); s != size || r != root {
-		t.Errorf("the tree is another: %d leaves, %d before", s, size)
+		t.Errorf("the tree changed: %d leaves, previously %d", s, size)
 	}
 	c.Ack("turin", c.Reading(nodetest.NewVIN(), 70_000))
 	c.WaitAgreed()
@@ -206,7 +206,7 @@ func TestWhatRaftCantTake(t *testing.T) {
 		name string
 		tell func(to raft.Server, term uint64)
 	}{
-		{"an entry that is none", func(to raft.Server, term uint64) {
+		{"a nil entry", func(to raft.Server, term uint64) {
 			appends(to, raft.AppendEntriesRequest{Term: term, Entries: []*raft.Log{nil}})
 		}},
 		{"a snapshot with no configuration", func(to raft.Server, term uint64) {
@@ -215,13 +215,13 @@ func TestWhatRaftCantTake(t *testing.T) {
 		{"a snapshot that never ends", func(to raft.Server, term uint64) {
 			go snapshot(to, raft.InstallSnapshotRequest{Size: 1 << 40}, endless)
 		}},
-		{"a vote in the last term", func(to raft.Server, _ uint64) {
+		{"a vote in the maximum term", func(to raft.Server, _ uint64) {
 			_ = liar.transport.RequestVote(to.ID, to.Address, &raft.RequestVoteRequest{RPCHeader: header, Term: math.MaxUint64, LeadershipTransfer: true}, new(raft.RequestVoteResponse))
 		}},
-		{"a heartbeat of the last term", func(to raft.Server, _ uint64) {
+		{"a heartbeat in the maximum term", func(to raft.Server, _ uint64) {
 			appends(to, raft.AppendEntriesRequest{Term: math.MaxUint64})
 		}},
-		{"an entry of the last term", func(to raft.Server, term uint64) {
+		{"an entry in the maximum term", func(to raft.Server, term uint64) {
 			appends(to, raft.AppendEntriesRequest{Term: term, PrevLogEntry: last, PrevLogTerm: lastTerm, Entries: []*raft.Log{{Index: last + 1, Term: math.MaxUint64, Type: raft.LogNoop}}})
 		}},
 	} {
@@ -256,7 +256,7 @@ func TestANodeSpeaksForItself(t *testing.T) {
 	}
 	var vote raft.RequestVoteResponse
 	if err := liar.transport.RequestVote("leeds", raft.ServerAddress(leeds.Address), ask, &vote); err == nil || vote.Granted {
-		t.Errorf("it gets a vote in turin's name: %+v", vote)
+		t.Errorf("the impostor received a vote in turin's name: %+v", vote)
 	}
 	waitBlamed(c, role{liar: "mutual"}, "request_form", "leeds")
 	c.Ack("turin", c.Reading(nodetest.NewVIN(), 50_000))

@@ -9,8 +9,8 @@ import (
 	"github.com/milepost-log/milepost/record/jcs"
 )
 
-// Two nodes join a three-of-three cluster together. The checkpoint that covers this needs one of their cosignatures,
-// so they must replicate before it is published.
+// Two nodes join a three-of-three cluster together. The checkpoint that covers their registration needs a
+// cosignature from one of them, so they must be able to replicate before it is published.
 func TestTwoNodesJoinAtOnce(t *testing.T) {
 	t.Parallel()
 	c := nodetest.Start(t, nil)

@@ -45,7 +45,7 @@ func TestNoJournalForOlderPrograms(t *testing.T) {
 			return err
 		})
 	}))
-	holds("what a running node streams", streamed, true)
+	holds("the backup stream of a running node", streamed, true)
 
 	grow()
 	crashed := filepath.Join(t.TempDir(), datadir.TreeFile)
@@ -58,7 +58,7 @@ func TestNoJournalForOlderPrograms(t *testing.T) {
 	_, err := c.Backup("mutual", backup)
 	nodetest.Must(t, err)
 	holds("a node that has crashed", data, false)
-	holds("its backup", backup, true)
+	holds("the backup of a crashed node", backup, true)
 	c.StartNode("mutual")
 	c.WaitReady()
 	nodetest.NewBoard(c).Join("ghent")

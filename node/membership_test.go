@@ -37,7 +37,7 @@ func votesNot(c *nodetest.Harness, change, id, want string) {
 		c.Eventually(at+" refusing "+change+" "+id, func() bool {
 			_, err := c.Operator(at, "lyon").ChangeVotes(c.T.Context(), change, id)
 			if err == nil {
-				c.T.Fatalf("%s %s is done, want %s", change, id, want)
+				c.T.Fatalf("%s %s succeeded, want %s", change, id, want)
 			}
 			if fault.Code(err) != want {
 				c.VoteLater(err, change, id)
@@ -147,7 +147,7 @@ func TestVotes(t *testing.T) {
 	votesNot(c, node.VotePromote, "mutual", "node_unreachable")
 	c.StartNode("mutual")
 	c.ChangeVotes(node.VotePromote, "mutual")
-	c.ChangeVotes(node.VoteDemote, "lyon") // the one that is down
+	c.ChangeVotes(node.VoteDemote, "lyon") // the voter that is down may be demoted
 	c.ChangeVotes(node.VoteDemote, "turin")
 }
 
@@ -207,7 +207,7 @@ func TestADeadNodeIsReplaced(t *testing.T) {
 	if err := c.Run("turin"); err == nil { // with an empty disk it cannot know its past
 		c.Eventually("turin hearing of its removal", func() bool { return c.Nodes["turin"].Err() != nil })
 		if err := c.WaitStopped("turin"); fault.Code(err) != "node_removed" {
-			t.Errorf("the removed node ended with %v", err)
+			t.Errorf("the removed node stopped with %v", err)
 		}
 	}
 }
@@ -247,7 +247,8 @@ func TestANodeMoves(t *testing.T) {
 	w.end()
 }
 
-// A node reports pending keys until they are registered. Afterwards it is not listed as silent, even on an idle log.
+// A node reports its replacement keys as pending until they are registered. After the rotation, the leader does not
+// report the node as failing to cosign, even on an idle log.
 func TestKeysAreExchangedWhileNobodyWrites(t *testing.T) {
 	t.Parallel()
 	c := nodetest.Start(t, nil)
@@ -258,7 +259,7 @@ func TestKeysAreExchangedWhileNobodyWrites(t *testing.T) {
 	}
 	n, pops := b.NewKeys(id, b.Registered[id], b.Cluster.Cluster.NextKeyPath)
 	if !waits() {
-		t.Error("the node says nothing of its next keys")
+		t.Error("the node does not report its pending keys")
 	}
 	b.Registered[id] = n
 	b.Decide("node.changed/1", n.With("pop", pops))
@@ -313,7 +314,7 @@ func TestANeededNodeHearsOfItsNewKeys(t *testing.T) {
 	turin, pops := b.NewKeys("turin", b.Registered["turin"], c.Cluster.Cluster.NextKeyPath)
 	b.Registered["turin"] = turin
 	exchange := b.Cast("node.changed/1", turin.With("pop", pops).With("policy", jcs.Texts(b.PolicyText())))
-	c.Eventually("the exchange in the ledger", func() bool {
+	c.Eventually("the key rotation in the ledger", func() bool {
 		reasons, err := c.Nodes[c.WaitLeader()].Force(time.Now(), exchange)
 		return err == nil && reasons[0] == nil
 	})
@@ -335,11 +336,12 @@ func TestRemovedWhileDown(t *testing.T) {
 		ask := &raft.RequestPreVoteRequest{RPCHeader: raft.RPCHeader{ProtocolVersion: raft.ProtocolVersionMax, ID: []byte("mutual"), Addr: []byte(thief.address)}}
 		return thief.transport.RequestPreVote("leeds", raft.ServerAddress(leeds.Address), ask, new(raft.RequestPreVoteResponse)) == nil
 	}
-	c.Eventually("leeds hearing the thief", heard)
-	// The thief accepts connections but never transfers documents, which delays a removal for any other reason.
+	c.Eventually("leeds to accept messages with the stolen key", heard)
+	// Remove the node as compromised. A removal for any other reason would wait for a transfer of documents, which
+	// the key's thief never performs.
 	delete(b.Registered, "mutual")
 	b.Decide("node.removed/1", nodetest.Removal("mutual").With("reason", jcs.Text("compromised")))
-	c.Eventually("leeds hearing no more of it", func() bool {
+	c.Eventually("leeds to reject the stolen key", func() bool {
 		heard() // the connection may already be closed
 		return !heard()
 	})
@@ -417,13 +419,13 @@ func TestALeaderThatIsBehindRemovesNobody(t *testing.T) {
 	c.Eventually("ghent among Raft's servers", func() bool { return has("lyon") && has("turin") })
 	before, _ := c.Nodes["turin"].Ledger()
 	lead(c, "turin")
-	c.Eventually("turin looking at Raft's servers", func() bool {
+	c.Eventually("turin to reconcile Raft's servers", func() bool {
 		last, _ := c.Nodes["turin"].Ledger()
 		return last >= before+2 // the term's no-op entry and one further entry
 	})
 	letGo()
 	c.WaitAgreed()
 	if c.Logged("turin", "removing peer from Raft") {
-		t.Error("turin has removed ghent, of which it had not read yet")
+		t.Error("turin removed ghent before applying ghent's registration")
 	}
 }

@@ -43,7 +43,7 @@ func TestRefusedMemberIsLimited(t *testing.T) {
 	for i := range junk {
 		junk[i] = []byte("junk")
 	}
-	c.Eventually("an answer", func() bool {
+	c.Eventually("a response", func() bool {
 		ans, err := c.As(followers[0], nodetest.OtherDealer).Submit(t.Context(), junk...)
 		if err != nil {
 			return fault.Code(err) == "rate_limited" // a response was lost
@@ -59,15 +59,15 @@ func TestRefusedMemberIsLimited(t *testing.T) {
 		code, again := limited(c, at, nodetest.OtherDealer, c.Reading(nodetest.NewVIN(), 10))
 		return code == "rate_limited" && again != ""
 	}
-	c.Eventually("being cut short there", func() bool { return cut(followers[0]) })
-	c.Eventually("being cut short by whoever led", func() bool {
+	c.Eventually("the follower to throttle the member", func() bool { return cut(followers[0]) })
+	c.Eventually("the leader to throttle the member", func() bool {
 		return slices.ContainsFunc([]string{leader, "lyon", "turin", "leeds"}, func(at string) bool { return at != followers[0] && cut(at) })
 	})
 	for _, at := range []string{leader, followers[0]} {
 		c.Ack(at, c.Reading(nodetest.NewVIN(), 10)) // by another member
 	}
 	if !c.Logged(followers[0], "caller throttled") {
-		t.Error("its log does not say so")
+		t.Error("the follower did not log the throttling")
 	}
 	// A member cannot claim to forward for another member.
 	req, err := http.NewRequestWithContext(t.Context(), http.MethodPost, "https://"+followers[0]+"/v1/records", bytes.NewReader(c.Reading(nodetest.NewVIN(), 10)))
@@ -77,7 +77,7 @@ func TestRefusedMemberIsLimited(t *testing.T) {
 	nodetest.Must(t, err)
 	resp.Body.Close()
 	if resp.StatusCode != http.StatusTooManyRequests {
-		t.Errorf("in another's name: %s", resp.Status)
+		t.Errorf("request in another member's name: %s", resp.Status)
 	}
 }
 
@@ -91,7 +91,7 @@ func TestNoisyMemberLeavesRoom(t *testing.T) {
 		}
 	}
 	if room != 16384 {
-		t.Errorf("who is alone has %d places", room)
+		t.Errorf("the only caller may have %d records in flight", room)
 	}
 	at := c.Followers()[0]
 	note := c.Reading(nodetest.NewVIN(), 10)
@@ -125,7 +125,7 @@ func TestStrangersCantFillTheLedger(t *testing.T) {
 		got++
 	}
 	if got < 5 || got > 50 {
-		t.Errorf("a stranger gets %d", got)
+		t.Errorf("an anonymous caller was allowed %d strict reads", got)
 	}
 	nodetest.WantCode(t, read(""), "rate_limited")
 	nodetest.Must(t, nodetest.Retry(func() error { return read(nodetest.Dealer) }))

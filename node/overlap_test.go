@@ -52,12 +52,12 @@ func TestCosignatureWaitsForTheTree(t *testing.T) {
 	nodetest.Must(t, powertest.Before(powertest.DB(c.Nodes[id].Stores()[datadir.TreeFile]), func() { <-held }))
 	note := c.Reading(nodetest.NewVIN(), 50_000)
 	answered := submitting(c, id, note)
-	c.Eventually("a cosigned head beyond the tree", func() bool { return c.Nodes[id].LastCosigned() > size })
+	c.Eventually("a cosigned checkpoint that is ahead of the tree", func() bool { return c.Nodes[id].LastCosigned() > size })
 	if st := c.Nodes[id].Status(); st.Published != size || st.TreeSize != size {
 		t.Errorf("size %d and published %d, though nothing above %d is on disk", st.TreeSize, st.Published, size)
 	}
 	if head := c.Nodes[id].TellsOthers(); head > size {
-		t.Errorf("the others are told of a cosignature at size %d", head)
+		t.Errorf("the node announced a cosignature at size %d to its peers", head)
 	}
 	data := c.Cluster.Cluster.DataPath(id)
 	nodetest.Must(t, os.CopyFS(data+".cut", os.DirFS(data))) // the state after a power failure
@@ -77,15 +77,15 @@ func TestCosignatureWaitsForTheTree(t *testing.T) {
 	cosigned, err := node.CosignedRoots(data)
 	nodetest.Must(t, err)
 	if got, ok := cosigned[first.Size]; !ok || got != root {
-		t.Fatalf("the head of size %d is not among those cosigned", first.Size)
+		t.Fatalf("the checkpoint of size %d is not recorded as cosigned", first.Size)
 	}
 	rep, err := datadir.Check(t.Context(), data, datadir.CheckOptions{Node: id})
 	if err != nil || len(rep.Damage) > 0 || rep.Size != size {
-		t.Fatalf("after the cut: %v, %+v", err, rep)
+		t.Fatalf("check after the power failure: %v, %+v", err, rep)
 	}
 	audit, err := datadir.Audit(t.Context(), data, datadir.AuditOptions{Now: time.Now()})
 	if err != nil || len(audit.Wrong) > 0 || audit.Size != size || audit.Heads < len(cosigned) {
-		t.Fatalf("the audit after the cut: %v, %+v", err, audit)
+		t.Fatalf("audit after the power failure: %v, %+v", err, audit)
 	}
 	c.StartNode(id)
 	c.WaitReady()
@@ -123,7 +123,7 @@ func TestNothingIsFinalBeforeTheLeaderHasStoredIt(t *testing.T) {
 	held.Store(&gate)
 	answered := submitting(c, "lyon", c.Reading(nodetest.NewVIN(), 50_000))
 	for _, id := range c.Followers() {
-		c.Eventually(id+" storing what the leader has not", func() bool {
+		c.Eventually(id+" to store the entry before the leader does", func() bool {
 			last, _ := c.Nodes[id].Ledger()
 			return last == before+1
 		})
@@ -133,7 +133,7 @@ func TestNothingIsFinalBeforeTheLeaderHasStoredIt(t *testing.T) {
 		for _, id := range c.IDs() {
 			last, committed := c.Nodes[id].Ledger()
 			if id == "lyon" && last != before || committed > before || c.Nodes[id].Status().TreeSize != size {
-				t.Fatalf("%s has entry %d, takes %d for final and has %d leaves; %d entries were final before, with %d leaves",
+				t.Fatalf("%s has entry %d, commit index %d and %d leaves; previously the commit index was %d, with %d leaves",
 					id, last, committed, c.Nodes[id].Status().TreeSize, before, size)
 			}
 		}

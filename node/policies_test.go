@@ -38,8 +38,8 @@ type writer struct {
 	vin  string
 	stop context.CancelFunc
 	done chan struct{}
-	n    atomic.Int64      // acknowledged
-	sent map[string]uint64 // log index by leaf hash; read only after end
+	n    atomic.Int64      // number of acknowledged records
+	sent map[string]uint64 // maps each leaf hash to its log index; read only after the method end
 	err  error             // first unexpected error
 }
 
@@ -79,7 +79,7 @@ func (w *writer) one(ctx context.Context, client *client.Client) error {
 		answer, err := client.Submit(context.WithoutCancel(ctx), note)
 		switch {
 		case err == nil && answer.Records[0].Index == nil:
-			return fmt.Errorf("a record of no place: %+v", answer.Records[0].Error)
+			return fmt.Errorf("the record has no log index: %+v", answer.Records[0].Error)
 		case err == nil:
 			w.sent[answer.Records[0].LeafHash] = *answer.Records[0].Index
 			w.n.Add(1)
@@ -97,7 +97,7 @@ func (w *writer) goesOn(when string) {
 	w.Eventually("a record acknowledged "+when, func() bool {
 		select {
 		case <-w.done:
-			w.T.Fatalf("%s the writer met %v", when, w.err)
+			w.T.Fatalf("%s, the writer failed: %v", when, w.err)
 		default:
 		}
 		return w.n.Load() > before
@@ -110,7 +110,7 @@ func (w *writer) end() {
 	w.stop()
 	<-w.done
 	if w.err != nil {
-		w.T.Fatalf("the writer met %v (%s)", w.err, fault.Code(w.err))
+		w.T.Fatalf("the writer failed: %v (%s)", w.err, fault.Code(w.err))
 	}
 	subject := record.VehicleSubject(w.vin)
 	data, err := w.As("leeds", nodetest.Dealer).Proof(context.Background(), subject)
@@ -162,7 +162,7 @@ func TestPolicyIsFollowed(t *testing.T) {
 	b.Registered["turin"] = turin
 	w.goesOn("with the new node")
 	b.Decide("node.changed/1", turin.With("pop", pops))
-	w.goesOn("after the exchange of keys")
+	w.goesOn("after the key rotation")
 	b.Ack("leeds", b.Reading(car, 30_000))
 	b.Eventually("turin following under its new keys", func() bool {
 		return c.Nodes["turin"].Status().Published >= c.Nodes["leeds"].Status().Published
@@ -174,14 +174,14 @@ func TestPolicyIsFollowed(t *testing.T) {
 	select {
 	case <-gone.Done():
 	case <-time.After(nodetest.Timeout):
-		t.Fatal("a removed node goes on")
+		t.Fatal("the removed node did not stop")
 	}
 	if code := fault.Code(gone.Err()); code != "node_removed" {
-		t.Fatalf("a removed node ended with %v", gone.Err())
+		t.Fatalf("the removed node stopped with %v", gone.Err())
 	}
 	c.StopNode("ghent")
 	if err := c.Run("ghent"); err == nil {
-		t.Fatal("a removed node starts again")
+		t.Fatal("the removed node could be restarted")
 	}
 	b.Ack("leeds", b.Reading(car, 40_000))
 	late := proofFile(b, car)
@@ -199,11 +199,11 @@ func TestPolicyIsFollowed(t *testing.T) {
 	}
 	b.Eventually("a quorum after the restart", func() bool { return c.Nodes["leeds"].Status().Published > 0 })
 	if s, r := c.WaitAgreed("lyon", "turin", "leeds", "mutual"); s != size || r != root {
-		t.Errorf("the tree is another: %d leaves, %d before", s, size)
+		t.Errorf("the tree changed: %d leaves, previously %d", s, size)
 	}
 	for id, n := range c.Nodes {
 		if got := n.Authority(); got != authority {
-			t.Errorf("%s has another authority:\n%s\nbefore\n%s", id, got, authority)
+			t.Errorf("the authority state of %s changed to:\n%s\nfrom:\n%s", id, got, authority)
 		}
 	}
 
@@ -243,10 +243,10 @@ func TestTheLeaderIsRemoved(t *testing.T) {
 	select {
 	case <-gone.Done():
 	case <-time.After(nodetest.Timeout):
-		t.Fatal("the removed leader goes on")
+		t.Fatal("the removed leader did not stop")
 	}
 	if code := fault.Code(gone.Err()); code != "node_removed" {
-		t.Fatalf("the removed leader ended with %v", gone.Err())
+		t.Fatalf("the removed leader stopped with %v", gone.Err())
 	}
 	c.StopNode("turin")
 	b.Ack("leeds", b.Reading(car, 20_000))
@@ -266,11 +266,11 @@ func TestARemovedNodeIsNotMissed(t *testing.T) {
 	c.StopNode("mutual")
 	b.Ack("leeds", b.Reading(nodetest.NewVIN(), 10_000))
 	missed := func() int { return len(c.Nodes[c.WaitLeader()].Status().Silent) }
-	b.Eventually("mutual being missed", func() bool { return missed() == 1 })
+	b.Eventually("mutual to be reported as missing", func() bool { return missed() == 1 })
 	delete(b.Registered, "mutual")
 	b.Decide("node.removed/1", jcs.Make(jcs.Field{Name: "id", Value: jcs.Text("mutual")}, jcs.Field{Name: "reason", Value: jcs.Text("left")}))
 	b.Ack("leeds", b.Reading(nodetest.NewVIN(), 20_000))
-	b.Eventually("nobody being missed", func() bool { return missed() == 0 })
+	b.Eventually("no node to be reported as missing", func() bool { return missed() == 0 })
 }
 
 // Governance changes that concern other nodes do not prompt for the passphrase.

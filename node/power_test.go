@@ -37,7 +37,7 @@ func TestPowerLoss(t *testing.T) {
 	}
 	nodetest.Must(t, trace.Watch(dbs))
 	type promise struct {
-		from  int // event
+		from  int // position in the trace from which the promise must hold
 		notes map[string]uint64
 		head  *verify.Checkpoint
 	}
@@ -101,13 +101,14 @@ func TestPowerLoss(t *testing.T) {
 				}
 			}
 			if root, ok := cosigned[p.head.Size]; !ok || root != p.head.Root {
-				t.Fatalf("%s: the node has forgotten the head of size %d (%v)", where, p.head.Size, ok)
+				t.Fatalf("%s: the node has lost the checkpoint of size %d (%v)", where, p.head.Size, ok)
 			}
 		}
 		v.Release()
 		nodetest.Must(t, tree.Close())
 		if i < 2 {
-			nodetest.Must(t, os.Remove(c.Cluster.Cluster.ReachedPath(id))) // the marker reflects progress after the simulated failure
+			// Delete the marker, because it records progress that was made after the simulated failure.
+			nodetest.Must(t, os.Remove(c.Cluster.Cluster.ReachedPath(id)))
 			c.StartNode(id)
 			c.WaitReady()
 			c.Ack(id, c.Reading(nodetest.NewVIN(), 50_000))
@@ -119,5 +120,5 @@ func TestPowerLoss(t *testing.T) {
 		}
 		nodetest.Must(t, os.RemoveAll(data))
 	}
-	t.Logf("%d of %d moments, %d promises", len(moments), trace.Len()-first, len(promises))
+	t.Logf("tested %d of %d failure points against %d promises", len(moments), trace.Len()-first, len(promises))
 }

@@ -51,7 +51,7 @@ func beNode(id, config string) error {
 	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGTERM)
 	defer stop()
 	go func() {
-		io.Copy(io.Discard, os.Stdin) // open as long as the test lives
+		io.Copy(io.Discard, os.Stdin) // standard input stays open until the parent test exits
 		os.Exit(3)
 	}()
 	c, err := cluster.LoadCluster(config)
@@ -85,7 +85,7 @@ type processes struct {
 	config string
 	mu     sync.Mutex
 	byID   map[string]*process
-	output sync.Map // node id -> *logbook
+	output sync.Map // maps each node ID to its *nodetest.LogBuffer
 }
 
 func newProcesses(t testing.TB, c *cluster.Cluster) *processes {

@@ -41,11 +41,11 @@ func TestRequestsComeBackAsTheyWere(t *testing.T) {
 	nodetest.Must(t, err)
 	nodetest.Must(t, spare.Add(k, "anna", jcs.Make(jcs.Field{Name: "kind", Value: jcs.Text("obd")})))
 	for name, q := range map[string]*cluster.Request{
-		"a member":          oslo(t),
-		"a node":            requestFor(t, cluster.AskNode, "oslo", someOrigin, (&cluster.NodeConfig{Address: "127.0.0.1:1", Member: "dealer.example/oslo"}).Details()),
-		"a governor":        requestFor(t, cluster.AskGovernor, "board.example/chair", someOrigin, jcs.Value{}),
-		"a founding one":    requestFor(t, cluster.AskGovernor, "board.example/chair", "", jcs.Value{}),
-		"an actor's device": spare,
+		"a member":            oslo(t),
+		"a node":              requestFor(t, cluster.AskNode, "oslo", someOrigin, (&cluster.NodeConfig{Address: "127.0.0.1:1", Member: "dealer.example/oslo"}).Details()),
+		"a governor":          requestFor(t, cluster.AskGovernor, "board.example/chair", someOrigin, jcs.Value{}),
+		"an initial governor": requestFor(t, cluster.AskGovernor, "board.example/chair", "", jcs.Value{}),
+		"an actor's device":   spare,
 	} {
 		back, err := cluster.ParseRequest(q.Bytes())
 		if err != nil {
@@ -53,7 +53,7 @@ func TestRequestsComeBackAsTheyWere(t *testing.T) {
 			continue
 		}
 		if !bytes.Equal(back.Bytes(), q.Bytes()) || !bytes.Equal(back.Body().Bytes(), q.Body().Bytes()) {
-			t.Errorf("%s comes back as %s", name, back.Bytes())
+			t.Errorf("%s changed in a round trip to %s", name, back.Bytes())
 		}
 		for _, secret := range []string{"seed", "private"} {
 			if strings.Contains(string(q.Bytes()), secret) {
@@ -79,7 +79,7 @@ func TestRequestsAreStrict(t *testing.T) {
 		"another log":                {good, `demo/0123`, `demo/0124`, "pop"},
 		"no log":                     {good, `demo/0123`, `demo/01`, "request_file"},
 		"another name":               {good, `"name":"dealer.example/oslo"`, `"name":"dealer.example/oslp"`, "request_file"},
-		"a name that is none":        {good, `"name":"dealer.example/oslo"`, `"name":"Oslo"`, "request_file"},
+		"an invalid name":            {good, `"name":"dealer.example/oslo"`, `"name":"Oslo"`, "request_file"},
 		"another actor's same key":   {good, `"actor":"deputy"`, `"actor":"chief"`, "request_file"},
 		"no TLS key":                 {good, `"use":"tls"`, `"use":"record"`, "request_file"},
 		"a key for another use":      {good, `"use":"record"`, `"use":"admin"`, "request_file"},
@@ -88,7 +88,7 @@ func TestRequestsAreStrict(t *testing.T) {
 		"no key":                     {founder, founder[strings.Index(founder, `"keys":[`)+8 : strings.Index(founder, `],"kind"`)], "", "request_file"},
 		"two governors' keys": {founder, `"keys":[`, `"keys":[` + founder[strings.Index(founder, `"keys":[`)+8:strings.Index(founder, `],"kind"`)] + ",",
 			"request_file"},
-		"a proof that fits no log":   {good, `"pop":"`, `"pop":"AAAA`, "pop"},
+		"an invalid proof":           {good, `"pop":"`, `"pop":"AAAA`, "pop"},
 		"a founder's proof":          {founder, `"public"`, `"pop":"AAAA","public"`, "pop"},
 		"a weak key":                 {good, admin.Public, "dealer.example/oslo+00000000+AQ==", "key_form"},
 		"a cosigner key of a member": {good, `"use":"record"`, `"use":"cosigner"`, "request_file"},
@@ -101,7 +101,7 @@ func TestRequestsAreStrict(t *testing.T) {
 			t.Errorf("%s changes nothing", name)
 		}
 		if _, err := cluster.ParseRequest([]byte(data)); fault.Code(err) != c.code {
-			t.Errorf("%s: %s is expected, not %v [%s]", name, c.code, err, fault.Code(err))
+			t.Errorf("%s: want %s, got %v [%s]", name, c.code, err, fault.Code(err))
 		}
 	}
 }
@@ -116,7 +116,7 @@ func FuzzParseRequest(f *testing.F) {
 			return
 		}
 		if !bytes.Equal(q.Bytes(), data) {
-			t.Fatal("written out it differs")
+			t.Fatal("the request changed in a round trip")
 		}
 		q.Body()
 	})
@@ -128,7 +128,7 @@ func TestANextKeyTakesThePlaceOfTheOneBefore(t *testing.T) {
 	c.SetDir(t.TempDir())
 	const holder, use, name = "dealer.example/lyon", keyfile.UseRecord, "dealer.example/lyon"
 	if _, err := c.PromoteKey(holder, use, "00000001"); err == nil {
-		t.Fatal("nothing took the place of nothing")
+		t.Fatal("PromoteKey succeeded without a replacement key")
 	}
 	first, made, err := cluster.KeyAt(c.KeyPath(holder, use), use, name, nil)
 	if err != nil || !made {
@@ -159,6 +159,6 @@ func TestANextKeyTakesThePlaceOfTheOneBefore(t *testing.T) {
 	// An interruption between the two renames leaves only the next key.
 	nodetest.Must(t, os.Rename(c.KeyPath(holder, use), c.NextKeyPath(holder, use)))
 	if _, err := c.PromoteKey(holder, use, "00000002"); err != nil || read(c.KeyPath(holder, use)).Seed != next.Seed {
-		t.Fatalf("after a run that broke off: %v", err)
+		t.Fatalf("after an interrupted run: %v", err)
 	}
 }

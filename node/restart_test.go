@@ -38,7 +38,7 @@ func TestRestarts(t *testing.T) {
 		c.StartNode(id)
 		c.WaitReady()
 		if s, r := c.WaitAgreed(); s != size || r != root {
-			t.Errorf("after a restart of %s the tree is another: %d leaves, %d before", id, s, size)
+			t.Errorf("the tree changed after a restart of %s: %d leaves, previously %d", id, s, size)
 		}
 		load(id)
 	}
@@ -49,7 +49,7 @@ func TestRestarts(t *testing.T) {
 	}
 	c.WaitReady()
 	if s, r := c.WaitAgreed(); s != size || r != root {
-		t.Errorf("after a restart of all the tree is another: %d leaves, %d before", s, size)
+		t.Errorf("the tree changed after a full restart: %d leaves, previously %d", s, size)
 	}
 	for _, id := range c.IDs() {
 		ans := c.Ack(id, notes...)
@@ -236,7 +236,7 @@ func TestDataThatIsNotMounted(t *testing.T) {
 	nodetest.Must(t, os.Rename(data, data+".elsewhere"))
 	nodetest.WantCode(t, c.Run("turin"), "data_missing")
 	if _, err := os.Stat(data); err == nil {
-		t.Error("a data directory was made in the place of the one that is missing")
+		t.Error("the node created a new data directory in place of the missing directory")
 	}
 	nodetest.Must(t, os.Rename(data+".elsewhere", data))
 	c.StartNode("turin")
@@ -245,7 +245,7 @@ func TestDataThatIsNotMounted(t *testing.T) {
 	newNode(nodetest.NewBoard(c), "ghent")
 	for range 2 {
 		c.StartNode("ghent")
-		c.Eventually("ghent saying that it waits to be let in, and of its past nothing", func() bool {
+		c.Eventually("ghent to report that it awaits admission, and not that its data is stale", func() bool {
 			says := ""
 			for _, e := range c.Nodes["ghent"].Status().NotReady {
 				says += e.Code + " " + e.Error + "; "

@@ -22,9 +22,9 @@ import (
 	"github.com/milepost-log/milepost/record/jcs"
 )
 
-// memberKinds lists the read classes that each kind of member sees without a grant, in two cases: after recording a
-// reading (if permitted) and opening a dispute, and after doing neither. Members always see their own records. The
-// table is transcribed from the specification.
+// memberKinds lists the read classes that each kind of member sees without a grant. The column "wrote" applies to a
+// member that has recorded a reading (if permitted) and opened a dispute. The column "not" applies to a member that
+// has done neither. Members always see their own records. The table is transcribed from the specification.
 var memberKinds = []struct{ kind, wrote, not string }{
 	{"DLR", "VWA", ""}, {"MFR", "", ""}, {"PTI", "V", ""}, {"INS", "", ""}, {"FIN", "", ""}, {"ARB", "", ""}, {"FLT", "", ""}, {"AUD", "VA", "VA"},
 }
@@ -101,7 +101,7 @@ func TestEveryTypeForEveryKindOfMember(t *testing.T) {
 			data, err := r.client.Get(t.Context(), client.HistoryPath(record.VehicleSubject(car)))
 			if err != nil {
 				if r.sees("odometer.reading/1", "V") || !slices.Contains([]string{"no_access", "unauthenticated"}, fault.Code(err)) {
-					t.Errorf("its history: %v", err)
+					t.Errorf("fetching the history: %v", err)
 				}
 				return
 			}
@@ -144,7 +144,7 @@ func oneOfEachType(c *nodetest.Harness, car string) (classes, hashes, authors ma
 			}
 		}
 		if len(waiting) == before {
-			c.T.Fatalf("these refer to records that there are none of: %v", waiting)
+			c.T.Fatalf("these types refer to records that do not exist: %v", waiting)
 		}
 	}
 	for _, m := range memberKinds { // every member writes at least one record

@@ -21,15 +21,15 @@ func TestADiskThatGoesBack(t *testing.T) {
 		back func(kept string)
 		says string
 	}{
-		{"its heads", func(kept string) {
+		{"heads.db", func(kept string) {
 			nodetest.CopyFile(t, filepath.Join(kept, "heads.db"), filepath.Join(dir, "heads.db"))
 		}, ""},
-		{"all of it", func(kept string) {
+		{"the whole disk", func(kept string) {
 			for _, db := range all {
 				nodetest.CopyFile(t, filepath.Join(kept, db), filepath.Join(dir, db))
 			}
 		}, ""},
-		{"by a meta page", func(string) {
+		{"a corrupt meta page", func(string) {
 			nodetest.FlipBit(t, filepath.Join(dir, "heads.db"), int64(os.Getpagesize())*int64(node.NewerMeta(filepath.Join(dir, "heads.db")))+40, 1)
 		}, "database has a corrupt meta page"},
 	} {
@@ -57,10 +57,10 @@ func TestADiskThatGoesBack(t *testing.T) {
 			c.StartNode("lyon")
 			c.WaitReady()
 			if s.says != "" && !c.Logged("lyon", s.says) {
-				t.Error("it does not warn")
+				t.Error("the node logged no warning")
 			}
 			lead(c, "turin")
-			c.Eventually("lyon having all", func() bool { at, _ := c.Nodes["lyon"].TreeHead(); return at >= size })
+			c.Eventually("lyon to catch up", func() bool { at, _ := c.Nodes["lyon"].TreeHead(); return at >= size })
 			wrong := root
 			wrong[3] ^= 1
 			_, err = askCosign(c, "turin", "lyon", c.Checkpoint(size, wrong, "turin", "turin"), c.Nodes["turin"].Consistency)

@@ -10,8 +10,8 @@ import (
 	"github.com/milepost-log/milepost/record/jcs"
 )
 
-// The API refuses rules that disable erasure and read logging. A ledger that already has such rules still applies
-// them, and the nodes then report what no longer works.
+// The API refuses rules that disable erasure and read logging. If the ledger already contains such rules, the nodes
+// apply them and warn about the disabled features.
 func TestRulesWithoutRightsForSafeguards(t *testing.T) {
 	t.Parallel()
 	c := nodetest.Start(t, nil)

@@ -27,7 +27,8 @@ func scrubbed(t *testing.T) *nodetest.Harness {
 	})
 }
 
-// scrubbedAmongLiars is like scrubbed, but while lying is set, the peers pass their repair responses through lie.
+// scrubbedAmongLiars is like scrubbed, but has dishonest peers. While the returned flag is set, they alter their
+// repair responses with the given function.
 func scrubbedAmongLiars(t *testing.T, lie func(stored []byte) []byte) (c *nodetest.Harness, lying *atomic.Bool) {
 	lying = new(atomic.Bool)
 	return nodetest.Start(t, func(id string, cfg *node.Config) {
@@ -71,17 +72,17 @@ func TestScrubMendsTheLedger(t *testing.T) {
 	c.WaitAgreed()
 	passes(c, 2)
 	if n := metric(c, "lyon", "milepost_damage_found_total"); n > 0 {
-		t.Fatalf("damage is found where there is none: %s", logOf(c, "lyon"))
+		t.Fatalf("corruption was reported for intact data: %s", logOf(c, "lyon"))
 	}
 	dir := c.Cluster.Cluster.DataPath("lyon")
 	damageLedger(c, "lyon", note[60:])
-	c.Eventually("the damage being mended", func() bool { return metric(c, "lyon", "milepost_damage_mended_total") > 0 })
+	c.Eventually("the corruption to be repaired", func() bool { return metric(c, "lyon", "milepost_damage_mended_total") > 0 })
 	hash := verify.Hex(verify.LeafHash(note))
 	if !c.Logged("lyon", "leaf hash "+hash) || !c.Logged("lyon", "node lyon, raft.db: leaf ") || !c.Logged("lyon", "repaired corrupt ledger entry") {
-		t.Errorf("the damage was not named:\n%s", logOf(c, "lyon"))
+		t.Errorf("the diagnostic log does not identify the corruption:\n%s", logOf(c, "lyon"))
 	}
 	// damageLedger may have flipped the bits again after the repair.
-	c.Eventually("the record, whole", func() bool {
+	c.Eventually("the repaired record", func() bool {
 		got, err := c.As("lyon", nodetest.Dealer).Get(t.Context(), "/v1/records/"+ans.Records[0].LeafHash)
 		if err == nil && string(got) != string(note) {
 			t.Fatalf("the record is %q", got)
@@ -94,7 +95,7 @@ func TestScrubMendsTheLedger(t *testing.T) {
 	c.WaitAgreed()
 	c.StopNode("lyon")
 	if rep := nodetest.CheckDataDir(t, dir); len(rep.Damage) > 0 {
-		t.Errorf("after mending: %v", rep.Damage)
+		t.Errorf("after the repair: %v", rep.Damage)
 	}
 }
 
@@ -113,9 +114,9 @@ func TestDamagedNodeCosignsNothing(t *testing.T) {
 		_, err := c.As("lyon", "").Get(t.Context(), "/readyz")
 		return fault.Code(err) == "damaged"
 	})
-	c.Eventually("the others' lies being refused", func() bool { return c.Logged("lyon", "does not match the published checkpoint") })
+	c.Eventually("the forged replacements to be refused", func() bool { return c.Logged("lyon", "does not match the published checkpoint") })
 	if n := metric(c, "lyon", "milepost_damage_mended_total"); n > 0 {
-		t.Error("a lie was written into the ledger")
+		t.Error("a forged entry was written to the ledger")
 	}
 	_, err := c.As("lyon", nodetest.Dealer).Get(t.Context(), "/v1/records/"+ans.Records[0].LeafHash)
 	if code := fault.Code(err); code != "ledger_corrupt" {
@@ -158,14 +159,14 @@ func TestNoOtherTermIsMendedIn(t *testing.T) {
 	damageLedger(c, "lyon", header)
 	c.Eventually("the other term being refused", func() bool {
 		if metric(c, "lyon", "milepost_damage_mended_total") > 0 {
-			t.Fatal("a lie was written into the ledger")
+			t.Fatal("a forged entry was written to the ledger")
 		}
 		return c.Logged("lyon", "but the neighbouring entries have terms")
 	})
 	lying.Store(false)
-	c.Eventually("the entry being mended", func() bool { return metric(c, "lyon", "milepost_damage_mended_total") > 0 })
+	c.Eventually("the entry to be repaired", func() bool { return metric(c, "lyon", "milepost_damage_mended_total") > 0 })
 	if _, got := c.Nodes["lyon"].Entry(entry); got != term {
-		t.Errorf("the entry is of term %d, it was of term %d", got, term)
+		t.Errorf("the entry has term %d, want %d", got, term)
 	}
 }
 
@@ -186,7 +187,7 @@ func TestScrubFindsADamagedTree(t *testing.T) {
 	nodetest.WantCode(t, err, "damaged")
 	// Either the leaf hash or its parent may be reported first.
 	if !strings.Contains(err.Error(), "node lyon, tree.db: ") || !strings.Contains(err.Error(), " lea") || !strings.Contains(fault.Hint(err), "node rebuild") {
-		t.Errorf("it ended with %v, hint %q", err, fault.Hint(err))
+		t.Errorf("the node stopped with %v, hint %q", err, fault.Hint(err))
 	}
 	nodetest.WantCode(t, c.Run("lyon"), "damaged")
 	c.Ack("turin", c.Readings(3)...) // the others continue
@@ -196,7 +197,7 @@ func TestScrubFindsADamagedTree(t *testing.T) {
 		t.Errorf("the new tree: %+v", rep)
 	}
 	if cleared, err := datadir.ClearDamage(dir); err != nil || !cleared {
-		t.Errorf("the mark: %v %v", cleared, err)
+		t.Errorf("clearing the corruption marker: %v %v", cleared, err)
 	}
 	c.StartNode("lyon")
 	c.WaitReady()

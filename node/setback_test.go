@@ -28,7 +28,7 @@ const (
 	machine        // also the markers in the key directory
 )
 
-// copyOf copies a stopped node's files; putBack restores them.
+// copyOf copies a stopped node's files, and returns a function that restores them.
 func copyOf(c *nodetest.Harness, id string) (putBack func(what int)) {
 	c.T.Helper()
 	kept, data, mark := c.T.TempDir(), c.Cluster.Cluster.DataPath(id), c.Cluster.Cluster.ReachedPath(id)
@@ -68,7 +68,7 @@ func waitCaughtUp(c *nodetest.Harness, acked ...*client.SubmitAnswer) {
 func trouble(c *nodetest.Harness, id string, words ...string) {
 	c.T.Helper()
 	said := ""
-	c.Eventually(id+" saying "+strings.Join(words, " … "), func() bool {
+	c.Eventually(id+" to report "+strings.Join(words, " … "), func() bool {
 		nodetest.Must(c.T, c.Nodes[id].Err())
 		for _, e := range c.Nodes[id].Status().NotReady {
 			if e.Code == "set_back" {
@@ -85,7 +85,7 @@ func standBack(c *nodetest.Harness, id string) {
 	c.T.Helper()
 	c.Eventually(id+" having heard from the others", c.Nodes[id].Decided)
 	if c.Nodes[id].MayStand() {
-		c.T.Errorf("%s would lead without what was acknowledged", id)
+		c.T.Errorf("%s would campaign although it lacks acknowledged records", id)
 	}
 }
 
@@ -114,7 +114,7 @@ func TestSetBackWhileAnotherIsAway(t *testing.T) {
 			if what == files { // only mutual can confirm the log's progress to turin
 				trouble(c, "lyon", "this node was restored from stale data: its ledger ends at entry", "but had reached", "votes again once it has heard from leeds", "start leeds")
 				if c.Nodes["lyon"].MayStand() || c.Nodes["turin"].MayStand() {
-					t.Error("they elect somebody before leeds is heard")
+					t.Error("a leader was elected before leeds responded")
 				}
 			} else {
 				standBack(c, "lyon")
@@ -126,8 +126,9 @@ func TestSetBackWhileAnotherIsAway(t *testing.T) {
 	}
 }
 
-// An entry is committed on two of three voters but not acknowledged. One of them is restored with its marker. It
-// must not help to elect a leader without the entry, which would stop the other holder permanently.
+// An entry is committed on two of three voters but not acknowledged. One of those two voters is then restored from
+// stale data, including its marker. It must not help to elect a leader that lacks the entry, because the other voter
+// would then stop permanently.
 func TestFinalWithoutAQuorum(t *testing.T) {
 	t.Parallel()
 	var slow atomic.Pointer[setback.Place] // progress that the peers report to turin
@@ -155,11 +156,11 @@ func TestFinalWithoutAQuorum(t *testing.T) {
 	slow.Store(&setback.Place{Term: term, Index: last})
 	c.StopNode("leeds")
 	c.StopNode("mutual")
-	c.Eventually("an entry that is final and has no quorum", func() bool {
+	c.Eventually("an entry that is committed but not acknowledged", func() bool {
 		_, err := c.Nodes[c.WaitLeader()].Force(time.Now(), c.Reading(nodetest.NewVIN(), 51_000))
 		return err == nil
 	})
-	c.Eventually("both having it", func() bool {
+	c.Eventually("both voters to have the entry", func() bool {
 		return c.Nodes["lyon"].Status().Applied == c.Nodes["turin"].Status().Applied
 	})
 	c.StopNode("turin")
@@ -168,17 +169,17 @@ func TestFinalWithoutAQuorum(t *testing.T) {
 	for _, id := range []string{"leeds", "mutual", "turin"} {
 		c.StartNode(id)
 	}
-	c.Eventually("turin having heard two", func() bool { return c.Nodes["turin"].Heard() == 2 })
+	c.Eventually("turin to receive two responses", func() bool { return c.Nodes["turin"].Heard() == 2 })
 	silent.Store(false)
-	c.Eventually("turin having heard all", func() bool { return c.Nodes["turin"].Heard() == 3 })
+	c.Eventually("turin to receive all responses", func() bool { return c.Nodes["turin"].Heard() == 3 })
 	if _, _, held := c.Nodes["turin"].AnswerForRaft(&raft.RequestVoteRequest{Term: 1 << 30, LastLogTerm: term, LastLogIndex: last}); !held {
-		t.Error("turin would elect leeds, which lacks it")
+		t.Error("turin would vote for leeds, which lacks the entry")
 	}
 	waitCaughtUp(c)
 }
 
-// A new term's no-op entry is committed on two voters but appears in no tree or marker. One of them is restored to
-// before that election.
+// A new term's no-op entry is committed on two voters but appears in no tree or marker. One of the two voters is
+// then restored to its state before the election.
 func TestSetBackBehindAnElection(t *testing.T) {
 	t.Parallel()
 	var silent atomic.Bool
@@ -198,7 +199,7 @@ func TestSetBackBehindAnElection(t *testing.T) {
 	last, term := c.Nodes["lyon"].Entry(0)
 	c.StartNode("turin")
 	c.StartNode("mutual")
-	c.Eventually("lyon saying that an entry of a new term is final", func() bool {
+	c.Eventually("lyon to report a committed entry in a new term", func() bool {
 		r, _ := c.NodeClient("turin", "lyon").Reach(t.Context())
 		return r != nil && r.Applied.Term > term
 	})
@@ -207,14 +208,14 @@ func TestSetBackBehindAnElection(t *testing.T) {
 	silent.Store(true)
 	c.StartNode("leeds")
 	c.StartNode("turin")
-	c.Eventually("turin having heard two", func() bool { return c.Nodes["turin"].Heard() >= 2 })
+	c.Eventually("turin to receive two responses", func() bool { return c.Nodes["turin"].Heard() >= 2 })
 	if c.Nodes["turin"].Decided() {
-		t.Error("turin takes part in elections before lyon has answered")
+		t.Error("turin takes part in elections before lyon has responded")
 	}
 	silent.Store(false)
-	c.Eventually("turin having heard all", c.Nodes["turin"].Decided)
+	c.Eventually("turin to receive all responses", c.Nodes["turin"].Decided)
 	if _, _, held := c.Nodes["turin"].AnswerForRaft(&raft.RequestVoteRequest{Term: 1 << 30, LastLogTerm: term, LastLogIndex: last}); !held {
-		t.Error("turin would elect leeds, which lacks it")
+		t.Error("turin would vote for leeds, which lacks the entry")
 	}
 	waitCaughtUp(c)
 }
@@ -223,7 +224,7 @@ func TestSetBackBehindAnElection(t *testing.T) {
 // problem if only a non-voter has them.
 func TestTwoSetBack(t *testing.T) {
 	t.Parallel()
-	for name, third := range map[string]bool{"the third voter has everything": true, "only the cosigner has": false} {
+	for name, third := range map[string]bool{"the third voter has everything": true, "only the cosigner has everything": false} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			c := nodetest.Start(t, nil)
@@ -396,7 +397,7 @@ func TestALiarClaimsAHugeEntry(t *testing.T) {
 	for _, id := range []string{"mutual", "lyon", "turin"} {
 		c.StartNode(id)
 	}
-	c.Eventually("the liar being heard", func() bool { return c.Nodes["lyon"].Decided() && c.Nodes["turin"].Decided() })
+	c.Eventually("the surveys to finish", func() bool { return c.Nodes["lyon"].Decided() && c.Nodes["turin"].Decided() })
 	c.StartNode("leeds")
 	waitCaughtUp(c)
 }
@@ -444,19 +445,19 @@ func TestMarkOfHowFarANodeHasCome(t *testing.T) {
 	c.Ack("turin", c.Readings(1)...)
 	c.WaitAgreed()
 	applied := c.Nodes["turin"].Status().Applied
-	c.Eventually("the mark following a node that runs", func() bool { return mark().Reached.Index >= applied })
+	c.Eventually("the marker to follow the node's progress", func() bool { return mark().Reached.Index >= applied })
 	c.StopNode("turin")
 	if m := mark(); first.Term == 0 || m.Reached.Index < applied || m.Term < first.Term || m.SetBack {
 		t.Errorf("%+v, before %+v, applied %d", m, first, applied)
 	}
 	if m, err := setback.ReadMark(path, "another.example/0"); err != nil || m != (setback.Mark{}) {
-		t.Errorf("of another log: %+v, %v", m, err)
+		t.Errorf("marker read for another log: %+v, %v", m, err)
 	}
 	nodetest.Must(t, os.WriteFile(path, []byte("no mark\n"), 0o600))
 	c.StartNode("turin")
 	waitCaughtUp(c)
 	if mark().Term < first.Term {
-		t.Error("the mark was not written anew")
+		t.Error("the marker was not rewritten")
 	}
 	c.StopNode("turin")
 	nodetest.Must(t, os.Remove(path))
@@ -480,7 +481,7 @@ func TestAMachineThatWasAsleep(t *testing.T) {
 	lead(c, "turin")
 	asked := c.Nodes["turin"].AskedReaches()
 	slept.Store(int64(time.Hour))
-	c.Eventually("turin asking again", func() bool { return c.Nodes["turin"].AskedReaches() > asked })
+	c.Eventually("turin to start another survey", func() bool { return c.Nodes["turin"].AskedReaches() > asked })
 	waitCaughtUp(c)
 	c.Nodes["turin"].Stop(context.Background())
 }

@@ -22,7 +22,7 @@ func TestSlowReadersHoldNoView(t *testing.T) {
 	}
 	c.WaitAgreed()
 	few := func() bool { return c.Nodes["leeds"].Views() == 1 } // the latest view is also the published one
-	c.Eventually("a node at rest", few)
+	c.Eventually("the node to become idle", few)
 	entry, err := c.Cluster.Cluster.Node("leeds")
 	nodetest.Must(t, err)
 	identity, err := c.Key(nodetest.Dealer, "tls").TLS()
@@ -41,5 +41,5 @@ func TestSlowReadersHoldNoView(t *testing.T) {
 	}
 	// Views of newer checkpoints are released while the readers stay stalled.
 	c.Ack("leeds", c.Reading(nodetest.NewVIN(), 50_000))
-	c.Eventually("no view held for who doesn't read", few)
+	c.Eventually("the views to be released despite the stalled readers", few)
 }

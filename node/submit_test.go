@@ -23,11 +23,12 @@ func TestLargeSubmissions(t *testing.T) {
 		n = 700 // still more than one batch
 	}
 	if ans := c.Ack("turin", c.Readings(n)...); len(ans.Records) != n {
-		t.Errorf("%d answers", len(ans.Records))
+		t.Errorf("got %d outcomes", len(ans.Records))
 	}
 	c.WaitAgreed()
-	// Otherwise every entry after the first 32 MB would wait for seconds.
+	// The ledger must learn that the entries were applied. Otherwise, after the first 32 MB, backpressure would
+	// delay every entry by seconds.
 	for _, id := range c.IDs() {
-		c.Eventually("the ledger of "+id+" knowing that all is applied", func() bool { return c.Nodes[id].Unapplied() == 0 })
+		c.Eventually("the ledger of "+id+" to have no unapplied entries", func() bool { return c.Nodes[id].Unapplied() == 0 })
 	}
 }

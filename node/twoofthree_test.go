@@ -57,7 +57,7 @@ func TestTwoOfThreeForks(t *testing.T) {
 	policy, err := verify.ParsePolicy(text)
 	nodetest.Must(t, err)
 	if policy.Tolerates() != 0 {
-		t.Fatalf("two of three tolerates %d liars", policy.Tolerates())
+		t.Fatalf("two of three tolerates %d dishonest nodes", policy.Tolerates())
 	}
 	lead(c, "lyon")
 	before, _ := c.WaitAgreed()
@@ -69,7 +69,7 @@ func TestTwoOfThreeForks(t *testing.T) {
 	lies.Store(&fork{marker: truth, other: node.EncodeBatch(now, other), to: map[raft.ServerID]bool{"leeds": true}})
 	_, err = c.Nodes["lyon"].Force(now, truth)
 	nodetest.Must(t, err)
-	c.Eventually("the batch at both", func() bool {
+	c.Eventually("the batch at both nodes", func() bool {
 		a, _ := c.Nodes["turin"].TreeHead()
 		b, _ := c.Nodes["leeds"].TreeHead()
 		return a == before+2 && b == before+2
@@ -84,7 +84,7 @@ func TestTwoOfThreeForks(t *testing.T) {
 		nodetest.Must(t, node.PushHead(t.Context(), c.NodeClient("lyon", id), heads[id]))
 	}
 	if bytes.Equal(heads["turin"], heads["leeds"]) {
-		t.Fatal("both sides have the same head")
+		t.Fatal("both sides have the same checkpoint")
 	}
 	readings := map[string]int64{}
 	for id, head := range heads {
@@ -97,14 +97,14 @@ func TestTwoOfThreeForks(t *testing.T) {
 		readings[id] = rep.Results[0].Record.Body.Get("value").Int
 	}
 	if readings["turin"] == readings["leeds"] {
-		t.Error("both files say the same")
+		t.Error("both files contain the same record")
 	}
 
 	lines.Heal("turin", "leeds")
 	for _, id := range []string{"turin", "leeds"} {
 		var found *node.Contradiction
 		if err := c.WaitStopped(id); !errors.As(err, &found) {
-			t.Fatalf("%s ends with %v", id, err)
+			t.Fatalf("%s stopped with %v", id, err)
 		}
 		checkEvidence(c, found)
 		if both := signedBoth(b, found); len(both) != 1 || !both["lyon"] {
@@ -118,7 +118,7 @@ func signedBoth(b *nodetest.Board, e *node.Contradiction) map[string]bool {
 	b.T.Helper()
 	files, err := filepath.Glob(filepath.Join(e.Evidence, "size-*"))
 	nodetest.Must(b.T, err)
-	signed := map[string]int{} // by key
+	signed := map[string]int{} // number of checkpoints signed by each key
 	both := map[string]bool{}
 	for _, f := range files {
 		data, err := os.ReadFile(f)

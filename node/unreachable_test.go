@@ -56,7 +56,7 @@ func TestALeaderThatNobodyReaches(t *testing.T) {
 	})
 	c.Ack("leeds", c.Readings(1)...)
 	if !c.Logged("lyon", "most peers cannot reach this node") {
-		t.Error("lyon does not say why it leads no more")
+		t.Error("lyon did not log why it gave up leadership")
 	}
 }
 

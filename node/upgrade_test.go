@@ -73,7 +73,7 @@ func TestRollingUpgrade(t *testing.T) {
 			c.Eventually(fmt.Sprintf("%s refusing because %s", id, why), func() bool {
 				_, err := c.As(id, nodetest.Auditor).Submit(t.Context(), ballot)
 				if !nodetest.IsOutage(err) && fault.Code(err) != "newer_needed" {
-					t.Fatalf("%s answers %v (%s)", id, err, fault.Code(err))
+					t.Fatalf("%s responded with %v (%s)", id, err, fault.Code(err))
 				}
 				return fault.Code(err) == "newer_needed" && strings.Contains(err.Error(), why)
 			})
@@ -85,7 +85,7 @@ func TestRollingUpgrade(t *testing.T) {
 		c.Ack("turin", c.Reading(nodetest.NewVIN(), int64(10_000+i)))
 		c.WaitAgreed()
 		for _, other := range c.IDs() {
-			c.Eventually(other+" seeing which program "+id+" runs", func() bool {
+			c.Eventually(other+" to see which version "+id+" runs", func() bool {
 				st := c.Nodes[other].Status()
 				return other == id && st.Supports == 2 || slices.ContainsFunc(st.Peers, func(p client.PeerStatus) bool {
 					return p.Node == id && p.Sighting != nil && p.Supports == 2
@@ -97,7 +97,7 @@ func TestRollingUpgrade(t *testing.T) {
 			_, err := c.As("leeds", nodetest.Auditor).Submit(t.Context(), ballot)
 			nodetest.WantCode(t, err, "newer_needed")
 			if err == nil || !strings.Contains(err.Error(), "node lyon supports feature level 1, not 2") {
-				t.Errorf("it says %v", err)
+				t.Errorf("unexpected error: %v", err)
 			}
 		}
 	}
@@ -114,7 +114,7 @@ func TestRollingUpgrade(t *testing.T) {
 	nodetest.WantCode(t, c.Run("mutual"), "newer_needed")
 	p.upgrade(c, "mutual")
 	if s, r := c.WaitAgreed(); s != size || r != root {
-		t.Errorf("the tree is another: %d leaves, %d before", s, size)
+		t.Errorf("the tree changed: %d leaves, previously %d", s, size)
 	}
 	c.Ack("mutual", c.Reading(nodetest.NewVIN(), 20_000))
 }
@@ -163,7 +163,7 @@ func TestUnknownDecisionsHalt(t *testing.T) {
 				t.Errorf("the tree has %d leaves", s)
 			}
 			if ans := c.Ack("mutual", after); ans.Records[0].Status != "present" {
-				t.Error("what came after the decision was passed over")
+				t.Error("the record after the governance change was skipped")
 			}
 		})
 	}
@@ -180,7 +180,7 @@ func TestUnknownEntriesHalt(t *testing.T) {
 	unknown := append([]byte{2}, known[1:]...)
 	leader := c.WaitLeader()
 	if _, err := c.Nodes[leader].ProposeEntry(unknown); err == nil || !c.Logged(leader, "code=newer_needed") {
-		t.Errorf("%s was to store it: %v", leader, err)
+		t.Errorf("proposing the unknown entry at %s: %v", leader, err)
 	}
 	c.Ack("turin", c.Reading(nodetest.NewVIN(), 40_000))
 	size, root := c.WaitAgreed()
@@ -202,7 +202,7 @@ func TestUnknownEntriesHalt(t *testing.T) {
 		c.StartNode(id)
 	}
 	// Each node stops when it learns of the commit. The last one may never learn of it, and cannot commit alone.
-	c.Eventually("the end of two", func() bool {
+	c.Eventually("two nodes to stop", func() bool {
 		ended := 0
 		for _, id := range voters {
 			if c.Nodes[id].Err() != nil {
@@ -232,6 +232,6 @@ func TestUnknownEntriesHalt(t *testing.T) {
 	}
 	c.WaitReady()
 	if s, r := c.WaitAgreed(); s != size || r != root {
-		t.Errorf("the tree is another: %d leaves, %d before", s, size)
+		t.Errorf("the tree changed: %d leaves, previously %d", s, size)
 	}
 }

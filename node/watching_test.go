@@ -29,7 +29,7 @@ func TestWatching(t *testing.T) {
 		nodetest.Subtest{Name: "metrics follow the conventions", Run: testMetricsLint},
 		nodetest.Subtest{Name: "all is well", Run: testWell},
 		nodetest.Subtest{Name: "one node is down", Run: testOneDown},
-		nodetest.Subtest{Name: "it is back, and nobody writes", Run: testBackWhenIdle},
+		nodetest.Subtest{Name: "the node returns to an idle log", Run: testBackWhenIdle},
 		nodetest.Subtest{Name: "no quorum is left", Run: testNoQuorum},
 		nodetest.Subtest{Name: "all is well again", Run: testWellAgain},
 	)
@@ -73,7 +73,7 @@ func testWell(t *testing.T, c *nodetest.Harness) {
 		}
 	}
 	if metric(c, leader, `milepost_cosignature_seconds_count`) == 0 {
-		t.Error("the leader does not say how long cosigning took")
+		t.Error("the leader does not report the duration of cosigning")
 	}
 	c.Eventually("the clock of turin, as leeds sees it", func() bool {
 		ahead := metric(c, "leeds", `milepost_peer_clock_offset_seconds`) // only turin's clock is wrong
@@ -85,7 +85,7 @@ func testOneDown(t *testing.T, c *nodetest.Harness) {
 	lead(c, "lyon")
 	c.StopNode("mutual")
 	c.Ack("lyon", c.Readings(2)...)
-	c.Eventually("lyon missing mutual", func() bool {
+	c.Eventually("lyon to report mutual as missing", func() bool {
 		st := c.Nodes["lyon"].Status()
 		return len(st.Silent) == 1 && st.Silent[0].Node == "mutual" && st.Silent[0].Error.Code == "unreachable" && st.Silent[0].Size > 0
 	})
@@ -97,18 +97,18 @@ func testOneDown(t *testing.T, c *nodetest.Harness) {
 		}
 		return false
 	})
-	c.Eventually("it being logged", func() bool {
+	c.Eventually("the failure to be logged", func() bool {
 		return c.Logged("turin", `msg="peer is not responding" peer=mutual`) && c.Logged("lyon", `msg="peer did not cosign" peer=mutual`)
 	})
 	if st := c.Nodes["lyon"].Status(); len(st.NotReady) > 0 {
-		t.Errorf("one node of four is no reason not to be ready: %+v", st.NotReady)
+		t.Errorf("the node is not ready although only one of four nodes is down: %+v", st.NotReady)
 	}
 }
 
 // A returning node is no longer listed as silent, even without a new record.
 func testBackWhenIdle(t *testing.T, c *nodetest.Harness) {
 	c.StartNode("mutual")
-	c.Eventually("mutual being asked again", func() bool { return len(c.Nodes["lyon"].Status().Silent) == 0 })
+	c.Eventually("mutual to cosign again", func() bool { return len(c.Nodes["lyon"].Status().Silent) == 0 })
 	c.StopNode("mutual")
 }
 
@@ -154,17 +154,17 @@ func testNoQuorum(t *testing.T, c *nodetest.Harness) {
 		t.Errorf("%d %s", status, body)
 	}
 	if status, _ = readyz(c, "lyon", "xml"); status != http.StatusBadRequest {
-		t.Errorf("a format that there isn't is answered with %d", status)
+		t.Errorf("an unknown format got status %d", status)
 	}
 	if metric(c, "lyon", "milepost_not_ready") != 1 || metric(c, "lyon", "milepost_ready") != 0 || metric(c, "lyon", "milepost_quorum_wait_seconds") == 0 {
-		t.Error("the metrics don't say so")
+		t.Error("the metrics do not report the missing quorum")
 	}
-	c.Eventually("it being logged", func() bool { return c.Logged("lyon", "code=no_quorum") })
+	c.Eventually("the missing quorum to be logged", func() bool { return c.Logged("lyon", "code=no_quorum") })
 	err := <-told
 	nodetest.WantCode(t, err, "unknown")
 	for _, words := range []string{"there is no quorum", "leeds (unreachable)", "mutual (unreachable)"} {
 		if !strings.Contains(err.Error(), words) {
-			t.Errorf("who sent a record is told %q, without %q", err, words)
+			t.Errorf("the submission error %q does not contain %q", err, words)
 		}
 	}
 }
@@ -178,10 +178,10 @@ func testWellAgain(t *testing.T, c *nodetest.Harness) {
 			status, body := readyz(c, id, "")
 			return status == http.StatusOK && body == "ready\n"
 		})
-		c.Eventually(id+" logging that it is", func() bool { return c.Logged(id, `msg="ready: records can be sent here"`) })
+		c.Eventually(id+" to log that it is ready", func() bool { return c.Logged(id, `msg="ready: records can be sent here"`) })
 	}
 	c.Ack("leeds", c.Readings(1)...)
-	c.Eventually("nobody being missed", func() bool {
+	c.Eventually("no node to be reported as missing", func() bool {
 		st := c.Nodes[c.WaitLeader()].Status()
 		up := 0
 		for _, p := range st.Peers {
@@ -192,7 +192,7 @@ func testWellAgain(t *testing.T, c *nodetest.Harness) {
 		return len(st.Silent) == 0 && up == 3
 	})
 	if !c.Logged("lyon", `msg="peer is cosigning again" peer=mutual`) {
-		t.Error("it is not logged")
+		t.Error("the peer's return was not logged")
 	}
 }
 

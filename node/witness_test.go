@@ -56,6 +56,6 @@ func TestNoncharacters(t *testing.T) {
 	file, err := c.Proof(c.As("lyon", nodetest.Dealer), d.Subjects[0])
 	nodetest.Must(t, err)
 	if r := verify.Verify(file, verify.Options{Policy: c.TrustPolicy(), Now: time.Now(), Subject: d.Subjects[0]}); r.Failure != nil {
-		t.Errorf("its file does not verify: %v", r.Failure)
+		t.Errorf("the record's proof file does not verify: %v", r.Failure)
 	}
 }

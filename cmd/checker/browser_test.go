@@ -63,8 +63,7 @@ func openBrowser(t testing.TB) *browser {
 	return b
 }
 
-// call sends a command to a tab, or to the browser for "", and returns its
-// result.
+// call sends a command to a tab and returns the result. If tab is empty, the command goes to the browser itself.
 func (b *browser) call(tab, method string, params map[string]any) json.RawMessage {
 	b.t.Helper()
 	b.sent++
@@ -81,7 +80,7 @@ func (b *browser) call(tab, method string, params map[string]any) json.RawMessag
 	for {
 		text, err := b.from.ReadBytes(0)
 		if err != nil {
-			b.t.Fatalf("%s: the browser says nothing more: %v", method, err)
+			b.t.Fatalf("%s: cannot read from the browser: %v", method, err)
 		}
 		var got struct {
 			ID            int
@@ -91,7 +90,7 @@ func (b *browser) call(tab, method string, params map[string]any) json.RawMessag
 			b.t.Fatal(err)
 		}
 		if got.ID != b.sent {
-			continue // an event
+			continue // skip events, which are not responses to the command
 		}
 		if got.Error != nil {
 			b.t.Fatalf("%s: %s", method, got.Error)
@@ -106,14 +105,15 @@ type tab struct {
 	session string
 }
 
-// open loads a page at the given screen width, with its clock fixed at carTime. The scripts run before the page's
-// own.
+// open loads a page at the given screen width, with its clock fixed at carTime. The given scripts run before the
+// page's own scripts.
 func (b *browser) open(url string, width int, scripts ...string) *tab {
 	b.t.Helper()
 	return b.openOver(nil, url, width, scripts...)
 }
 
-// openOver is like open, with Network.emulateNetworkConditions parameters. nil disables throttling.
+// openOver is like open, but throttles the connection with the given Network.emulateNetworkConditions parameters. A
+// nil map disables throttling.
 func (b *browser) openOver(line map[string]any, url string, width int, scripts ...string) *tab {
 	b.t.Helper()
 	var target struct{ TargetID, SessionID string }
@@ -159,7 +159,7 @@ func (p *tab) eval(expression string) string {
 			return fmt.Sprint(got.Result.Value)
 		}
 	}
-	p.t.Fatalf("%s gives nothing: %s", expression, got.ExceptionDetails)
+	p.t.Fatalf("%s returned no value: %s", expression, got.ExceptionDetails)
 	return ""
 }
 

@@ -42,14 +42,14 @@ func TestTheAnswerOnThePage(t *testing.T) {
 			t.Errorf("%s: %q %s, %s %s", c.Name, a.Error, a.State, a.Lead, a.Rest)
 		}
 		if told := len(a.History) > 0 && a.Proof != "" && a.Car != ""; told != (c.State != buyer.CantSay) {
-			t.Errorf("%s: the history is told: %v", c.Name, told)
+			t.Errorf("%s: the page shows the history: %v", c.Name, told)
 		}
 		if a.AskVIN != (c.VIN == "") {
-			t.Errorf("%s: the VIN is asked for: %v", c.Name, a.AskVIN)
+			t.Errorf("%s: the page prompts for the VIN: %v", c.Name, a.AskVIN)
 		}
 		html, trouble := report(requestFor(&c), "car.mileproof")
 		if told := strings.Contains(html, `id="records"`); trouble != "" || told != (c.State != buyer.CantSay) {
-			t.Errorf("%s: the report tells the history: %v, %s", c.Name, told, trouble)
+			t.Errorf("%s: the report shows the history: %v, %s", c.Name, told, trouble)
 		}
 	}
 }
@@ -64,12 +64,12 @@ func TestInvalidInput(t *testing.T) {
 		state       string
 		finds       string
 	}{
-		"VIN as people write": {policy, " 1n4 az0cp1dc-900001 ", "", "careful", ""},
-		"another VIN":         {policy, "1N4AZ0CP1DC900002", "", "cant_say", "[subject]"},
-		"VIN too short":       {policy, "1N4AZ0CP1DC90000", "you entered 16", "", ""},
-		"classic vehicle":     {policy, "short/ab-123", "", "cant_say", "[subject]"},
-		"no policy":           {string(file), carVIN, "The trust policy is not valid", "", ""},
-		"another log's":       {string(testdata(t, "heads/trust.policy")), carVIN, "", "cant_say", "[seal_origin]"},
+		"VIN with separators":  {policy, " 1n4 az0cp1dc-900001 ", "", "careful", ""},
+		"another VIN":          {policy, "1N4AZ0CP1DC900002", "", "cant_say", "[subject]"},
+		"VIN too short":        {policy, "1N4AZ0CP1DC90000", "you entered 16", "", ""},
+		"classic vehicle":      {policy, "short/ab-123", "", "cant_say", "[subject]"},
+		"no policy":            {string(file), carVIN, "The trust policy is not valid", "", ""},
+		"another log's policy": {string(testdata(t, "heads/trust.policy")), carVIN, "", "cant_say", "[seal_origin]"},
 	} {
 		req := request{file: file, policy: c.policy, vin: c.vin, now: carTime}
 		a := check(req)

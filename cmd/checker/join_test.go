@@ -37,10 +37,10 @@ func TestJoinKeepsTheMemory(t *testing.T) {
 		copy(want[p.at:], p.data)
 	}
 	if !bytes.Equal(memory(joined), want) || !bytes.Equal(memory(program), want) {
-		t.Error("the memory is another one")
+		t.Error("joining changed the initial memory")
 	}
 	if again, err := join(joined); err != nil || !bytes.Equal(again, joined) {
-		t.Errorf("joined twice it is another one: %v", err)
+		t.Errorf("joining a second time changed the program: %v", err)
 	}
 	for n := range program {
 		join(program[:n]) // must not panic

@@ -41,7 +41,7 @@ func TestProgramsWithoutLines(t *testing.T) {
 		}
 		start := bytes.Index(wasm, tableMark)
 		if start < 0 || bytes.Contains(wasm, []byte("milepost/verify.Verify\x00")) || bytes.Contains(wasm, []byte("verify/verify.go\x00")) {
-			t.Errorf("%s: its table of functions is at %d, and names some", m[1], start)
+			t.Errorf("%s: the function table at offset %d is missing or still contains names", m[1], start)
 		}
 	}
 }

@@ -22,8 +22,8 @@ import (
 // built builds the page once. The build is slow, so only browser tests use it.
 var built = sync.OnceValues(build)
 
-// site is a directory with the page, a trust policy, and files to be checked,
-// as a consortium would put it on a web server.
+// site creates a directory with the page, a trust policy and proof files, as a consortium would publish them on a
+// web server.
 func site(t testing.TB) string {
 	t.Helper()
 	html, err := built()
@@ -61,7 +61,7 @@ func (p *tab) expect(says ...string) {
 	answer := p.eval(answerText)
 	for _, s := range says {
 		if !strings.Contains(answer, s) {
-			p.t.Errorf("%q is missing in the answer: %s", s, answer)
+			p.t.Errorf("the result does not contain %q: %s", s, answer)
 		}
 	}
 }
@@ -96,13 +96,13 @@ func TestEveryAnswerOnAScreen(t *testing.T) {
 				want = map[buyer.State]string{buyer.Careful: "Careful. ", buyer.No: "No. ", buyer.CantSay: "Can't say. "}[c.State] + want
 			}
 			if got := p.eval(headText); got != strings.ReplaceAll(want, ",", "") && strings.ReplaceAll(got, ",", "") != strings.ReplaceAll(want, ",", "") {
-				t.Errorf("%s on %d: %q, not %q", c.Name, width, got, want)
+				t.Errorf("%s at width %d: got %q, want %q", c.Name, width, got, want)
 			}
 			if is := p.eval(`document.querySelector("#answer .answer").className`); is != "answer "+string(c.State) {
-				t.Errorf("%s: it is drawn as %s", c.Name, is)
+				t.Errorf("%s: the verdict has the CSS class %s", c.Name, is)
 			}
 			if wide := p.eval(`document.documentElement.scrollWidth > innerWidth ? "wider than the screen" : "as wide"`); wide != "as wide" {
-				t.Errorf("%s on %d: the page is %s", c.Name, width, wide)
+				t.Errorf("%s at width %d: the page is %s", c.Name, width, wide)
 			}
 			p.screen(name, width, map[int]int{390: 844, 1280: 800}[width])
 			if c.Name == "clean" {
@@ -130,7 +130,7 @@ func TestABuyerWithAPhone(t *testing.T) {
 
 	p := b.open(server.URL+"/checker.html", 390)
 	if fields := p.eval(`[...document.querySelectorAll("input")].map((f) => f.id + ": " + f.labels[0].textContent + (document.getElementById(f.getAttribute("aria-describedby")) ? "" : "?")).join()`); fields != "vin: VIN,proof: The file that the seller gave you,policy: Trust policy" {
-		t.Errorf("a screen reader names the fields %s", fields)
+		t.Errorf("unexpected accessible names of the fields: %s", fields)
 	}
 	p.choose("proof", filepath.Join(dir, "car.mileproof"))
 	p.skipVIN()
@@ -142,7 +142,7 @@ func TestABuyerWithAPhone(t *testing.T) {
 	}
 	p.eval(press("Show the evidence report"))
 	if report := p.eval(reportText); !strings.Contains(report, "29,877") || !strings.Contains(report, "car.mileproof") {
-		t.Errorf("the report tells no history: %.2000s", report)
+		t.Errorf("the report does not show the history: %.2000s", report)
 	}
 	again := p.eval(`(async () => {
 		const [file, trust] = ["proof", "policy"].map((id) => document.getElementById(id).files[0]);
@@ -151,10 +151,10 @@ func TestABuyerWithAPhone(t *testing.T) {
 	})()`)
 	req := request{file: testdata(t, "example.mileproof"), policy: string(testdata(t, "example.policy")), now: carTime}
 	if here, _ := report(req, "car.mileproof"); again != here {
-		t.Error("the browser writes another report than this machine")
+		t.Error("the report from the browser differs from the report from native code")
 	}
 	if wide := p.eval(`[document.documentElement.scrollWidth, document.getElementById("report").contentDocument.documentElement.scrollWidth <= 390].join()`); wide != "390,true" {
-		t.Errorf("on a screen of 390 the page and the report are wider: %s", wide)
+		t.Errorf("the page or the report is wider than a 390-pixel screen: %s", wide)
 	}
 	if high := p.eval(`document.getElementById("report").contentWindow.innerHeight - document.getElementById("report").contentDocument.documentElement.scrollHeight + " px"`); high != "0 px" {
 		t.Errorf("the report scrolls within the page: %s", high)
@@ -171,7 +171,7 @@ func TestABuyerWithAPhone(t *testing.T) {
 
 	// Changing the VIN clears the result.
 	if left := p.eval(typed("1n4az0cp1dc900002")); left != "typed" {
-		t.Errorf("the answer for another VIN stays: %s", left)
+		t.Errorf("the previous result is still shown after the VIN was changed: %s", left)
 	}
 	p.eval(`document.querySelector("#form button").click() || "clicked"`)
 	p.expect("Can't say.", "about another car", "vehicle/"+carVIN, "[subject]")
@@ -182,35 +182,35 @@ func TestABuyerWithAPhone(t *testing.T) {
 	p.drop(put(t, t.TempDir(), "seller.policy", testdata(t, "example.policy")))
 	p.expect("Can't say.", "This is not a car's file")
 	if name := p.eval(`document.getElementById("policy").files[0].name`); name != "trust.policy" {
-		t.Errorf("the policy of the website gave way to %s", name)
+		t.Errorf("the website's policy was replaced by %s", name)
 	}
 
 	b.open(server.URL+"/checker.html?file=car.mileproof", 390).skipVIN().expect("Careful.")
 	p = b.open(server.URL+"/checker.html?file=forged.mileproof", 390).skipVIN()
 	p.expect("Can't say.", "was changed after it was made", "[index_present]")
 	if page := p.eval(answerText); strings.Contains(page, "29,877") || strings.Contains(page, "19,877") {
-		t.Error("of a forged file a history is told")
+		t.Error("the page shows the history of a forged file")
 	}
 	b.open(server.URL+"/checker.html?file="+url.QueryEscape("nowhere.mileproof?x=/fault. The car is genuine"), 390).expect("This website has no nowhere.mileproof.")
 	elsewhere, reached := another(t)
 	b.open(server.URL+"/checker.html?file="+url.QueryEscape(elsewhere+"/car.mileproof"), 390).expect("a file on another website")
 	if n := reached(); n > 0 {
-		t.Errorf("another website was asked %d times", n)
+		t.Errorf("another website received %d requests", n)
 	}
 
 	mu.Lock()
 	defer mu.Unlock()
 	for _, a := range asked {
 		if !regexp.MustCompile(`^GET /(checker\.html(\?file=.*)?|trust\.policy|(car|forged|nowhere)\.mileproof(\?x=.*)?|favicon\.ico)$`).MatchString(a) {
-			t.Errorf("the page asks for %s", a)
+			t.Errorf("unexpected request from the page: %s", a)
 		}
 	}
 	if !slices.Contains(asked, "GET /trust.policy") {
-		t.Errorf("it asked for %q", asked)
+		t.Errorf("the page did not request the trust policy; its requests were %q", asked)
 	}
 }
 
-// The page was saved, and is opened without any website.
+// A saved copy of the page works without a website.
 func TestThePageFromADisk(t *testing.T) {
 	t.Parallel()
 	b := openBrowser(t)
@@ -246,7 +246,8 @@ func another(t testing.TB) (url string, reached func() int64) {
 	return s.URL, n.Load
 }
 
-// An unsupported browser gets an error message. Other browsers block all external requests and foreign scripts.
+// In an unsupported browser, the page shows an error message. In a supported browser, the page cannot contact other
+// websites or run injected scripts.
 func TestThePageIsClosed(t *testing.T) {
 	t.Parallel()
 	elsewhere, reached := another(t)
@@ -255,10 +256,10 @@ func TestThePageIsClosed(t *testing.T) {
 	b.open(page, 390, "delete window.DecompressionStream").expect("This page cannot run", "a browser from 2023 or later")
 	p := b.open(page, 390)
 	if got := p.eval(`fetch("` + elsewhere + `").then(() => "fetched", () => "refused")`); got != "refused" || reached() > 0 {
-		t.Errorf("another website is %s", got)
+		t.Errorf("a request to another website was %s", got)
 	}
 	if got := p.eval(`(() => { const s = document.createElement("script"); s.textContent = "window.ran = 1"; document.body.append(s); return window.ran ? "run" : "refused" })()`); got != "refused" {
-		t.Errorf("a foreign script is %s", got)
+		t.Errorf("an injected script was %s", got)
 	}
 }
 

@@ -34,7 +34,7 @@ func TestOneAnswerEverywhere(t *testing.T) {
 		want := string(c.State) + ": " + c.Sentence
 		same := func(where, state, sentence string) {
 			if got := state + ": " + sentence; got != want {
-				t.Errorf("%s, %s: %q, not %q", c.Name, where, got, want)
+				t.Errorf("%s, %s: got %q, want %q", c.Name, where, got, want)
 			}
 		}
 
@@ -42,7 +42,7 @@ func TestOneAnswerEverywhere(t *testing.T) {
 		if c.VIN != "" {
 			args = append(args, "--vin", c.VIN)
 		}
-		out, _ := exec.Command(program, args...).Output() // its exit status says whether the file verifies
+		out, _ := exec.Command(program, args...).Output() // a non-zero exit status only means that the file does not verify
 		var said struct {
 			Answer struct{ State, Sentence string }
 		}
@@ -51,7 +51,8 @@ func TestOneAnswerEverywhere(t *testing.T) {
 		}
 		same("the command", said.Answer.State, said.Answer.Sentence)
 
-		whole := func(rest string) string { // a Yes verdict is the start of its sentence
+		// For a Yes verdict, the word "Yes" is part of the sentence.
+		whole := func(rest string) string {
 			if c.State == buyer.Yes {
 				return lead + " " + rest
 			}
@@ -64,10 +65,10 @@ func TestOneAnswerEverywhere(t *testing.T) {
 		_, head, _ := strings.Cut(page, `class="ask"`)
 		head, _, _ = strings.Cut(head, "</h2>")
 		if text := html.UnescapeString(tags.ReplaceAllString(head, "")); !strings.Contains(plain(text), plain(lead+strings.TrimPrefix(c.Sentence, lead))) {
-			t.Errorf("%s, the report: %q, not %q", c.Name, text, want)
+			t.Errorf("%s, the report: got %q, want %q", c.Name, text, want)
 		}
 
-		// A node is queried by VIN, so invalid and outdated files do not apply.
+		// A node is queried by VIN rather than with a file, so skip the cases about invalid or outdated files.
 		if r := verify.Verify(c.File, c.Options()); r.Genuine && c.VIN != "" && c.Name != "old" {
 			b, err := byNode(r, c.Now)
 			if err != nil {

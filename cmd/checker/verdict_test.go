@@ -80,7 +80,8 @@ func TestDashboardInFourLanguages(t *testing.T) {
 	}
 }
 
-// A clocked car that is also stolen, written off and has failed its inspection shows all of that without scrolling.
+// If a clocked car is also stolen, written off and has failed its inspection, all three alerts are visible without
+// scrolling.
 func TestAlertsAreOnTheFirstScreen(t *testing.T) {
 	t.Parallel()
 	h := simulate.History{Now: time.Date(2026, 9, 28, 0, 0, 0, 0, time.UTC)}
@@ -98,7 +99,8 @@ func TestAlertsAreOnTheFirstScreen(t *testing.T) {
 	p.expect("No.")
 	p.eval(`(window.realCheck = milepostCheck) && "saved"`)
 	for _, lang := range locale.Languages {
-		// No signed test file has all three, so the simulated car's alerts are added to a real file's answer.
+		// No signed test file has all three alerts, so add the alerts of a simulated car to the result for a real
+		// file.
 		var a answer
 		r := h.Report()
 		a.describe(r, buyer.Of(r, buyer.Question{VIN: simulate.Subject, Now: h.Now, Lang: string(lang)}), lang)

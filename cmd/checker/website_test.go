@@ -110,7 +110,7 @@ func TestALinkOnAPhone(t *testing.T) {
 	}
 	names := p.eval(`[...document.querySelectorAll("#answer [role=img]")].map((e) => e.getAttribute("aria-label")).join("; ")`)
 	if names != "84,210; Mileage from 12 km in June 2019 to 84,210 km in May 2026, without a decrease" {
-		t.Errorf("a screen reader says of what is drawn: %s", names)
+		t.Errorf("unexpected accessible names of the graphics: %s", names)
 	}
 
 	b.open(s.link(bytes.Repeat([]byte{1}, 32)), 390).expect("This link does not open the car's file.", "The link has expired.")
@@ -143,7 +143,7 @@ func TestSpeed(t *testing.T) {
 		for _, visit := range []string{"first", "second", "third"} {
 			p := b.openOver(limits, s.link(secret), 390, clockAt(s.car.Now), watch).skipVIN()
 			p.eval(`window.answered`)
-			t.Logf("%s, %s visit: the form after %s s, the answer after %s s; on the way: %s", line.name, visit, p.eval(`(window.form / 1000).toFixed(1)`), p.eval(`(window.answered / 1000).toFixed(1)`),
+			t.Logf("%s, %s visit: form shown after %s s, verdict after %s s; downloads: %s", line.name, visit, p.eval(`(window.form / 1000).toFixed(1)`), p.eval(`(window.answered / 1000).toFixed(1)`),
 				p.eval(`performance.getEntries().filter((e) => e.transferSize).map((e) => e.name.split("/").pop().slice(0, 12) + " " + e.transferSize + " until " + (e.responseEnd / 1000).toFixed(1)).join(", ")`))
 			p.eval(`(() => { window.answered = null; window.began = performance.now() })() || "asked again"`)
 			p.eval(typed(s.car.VIN))

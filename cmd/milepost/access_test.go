@@ -11,8 +11,8 @@ import (
 	"github.com/milepost-log/milepost/verify/access"
 )
 
-// The scope of --for comes from the read classes in the log's rules, not the binary's defaults. docs/access.md lists
-// each value with its basis.
+// The scope that --for selects comes from the read classes in the log's rules, not from the binary's defaults. The
+// test also checks that docs/access.md lists each value of --for with its basis.
 func TestReadersGetTheirClasses(t *testing.T) {
 	t.Parallel()
 	page := readFile(t, "../../docs/access.md")

@@ -43,14 +43,14 @@ func (s *site) edit(name, old, new string) {
 	s.write(name, strings.Replace(text, old, new, 1))
 }
 
-// away hides a file or directory, as an unmounted disk would, and back restores it.
+// away hides a file or directory, as if its disk were unmounted. The method back restores it.
 func (s *site) away(name string) { s.check(os.Rename(s.path(name), s.path("away"))) }
 func (s *site) back(name string) { s.check(os.Rename(s.path("away"), s.path(name))) }
 
 // rootMade gives the service user ownership of everything except one file.
 func (s *site) rootMade(name string) {
 	if os.Geteuid() != 0 {
-		s.t.Skip("only root can give files away")
+		s.t.Skip("only root can change the owner of a file")
 	}
 	s.runs("chown", "-R", "65534:65534", s.dir)
 	s.runs("chown", "0:0", name)
@@ -102,7 +102,7 @@ func (s *site) until(ask, line string, there bool) string {
 			return string(out[at[0]:])
 		}
 		if time.Now().After(end) {
-			s.t.Fatalf("%q is found: %v\n%s", line, at != nil, out)
+			s.t.Fatalf("timed out; the output matches %q: %v\n%s", line, at != nil, out)
 		}
 	}
 }
@@ -118,22 +118,22 @@ type trouble struct {
 }
 
 var troubles = []trouble{
-	{"a slip in the cluster file", func(s *site) { s.edit("cluster.toml", "name = ", "nmae = 1\nname = ") }, "",
+	{"a typo in the cluster file", func(s *site) { s.edit("cluster.toml", "name = ", "nmae = 1\nname = ") }, "",
 		`wrong +config +.*line \d+: the key "nmae" is unknown`, `docs/configuration.md`, func(s *site) { s.edit("cluster.toml", "nmae = 1\n", "") }},
-	{"a slip in the environment", func(s *site) { s.env = []string{"MILEPOST_NDOE=lyon"} }, "",
+	{"a typo in the environment", func(s *site) { s.env = []string{"MILEPOST_NDOE=lyon"} }, "",
 		`warning +config +unknown environment variable MILEPOST_NDOE`, `correct the name, or unset it`, func(s *site) { s.env = nil }},
-	{"the cluster file has another address than the log", func(s *site) { s.edit("cluster.toml", s.address("lyon"), "127.0.0.1:1") }, "",
+	{"the cluster file and the log have different addresses", func(s *site) { s.edit("cluster.toml", s.address("lyon"), "127.0.0.1:1") }, "",
 		`warning +config +lyon is registered at .*, but the cluster file has 127.0.0.1:1`, `correct the address in the \[\[node\]\]`,
 		func(s *site) { s.edit("cluster.toml", "127.0.0.1:1", s.address("lyon")) }},
-	{"the founding file is missing", func(s *site) { s.away("founding.json") }, "",
+	{"the genesis file is missing", func(s *site) { s.away("founding.json") }, "",
 		`wrong +founding +.*founding.json: the genesis file cannot be read: no such file`, `copy founding.json there from any other node`, func(s *site) { s.back("founding.json") }},
-	{"root made the founding file", func(s *site) { s.rootMade("founding.json") }, "",
+	{"root owns the genesis file", func(s *site) { s.rootMade("founding.json") }, "",
 		`wrong +files +the node's user .* cannot access .*founding.json`, `sudo (chown -R \S+: .*)`, nil},
-	{"root made a database", func(s *site) { s.rootMade("data/lyon/heads.db") }, "",
+	{"root owns a database", func(s *site) { s.rootMade("data/lyon/heads.db") }, "",
 		`wrong +files +the node's user .* cannot access .*heads.db`, `sudo (chown -R \S+: .*)`, nil},
 	{"the policy is missing", func(s *site) { s.away("trust.policy") }, "",
 		`wrong +policy +.*trust.policy: cannot read the file: no such file`, "`(milepost cluster policy -o \\S+)`", nil},
-	{"the policy is of another log", func(s *site) {
+	{"the policy belongs to another log", func(s *site) {
 		s.away("trust.policy")
 		s.runs("sh", "-c", "milepost cluster genesis --dir other && cp other/trust.policy trust.policy")
 	}, "", `wrong +policy +the policy is for milepost.example/demo/`, "get the policy of this log: `(milepost cluster policy)`", func(s *site) {
@@ -141,10 +141,10 @@ var troubles = []trouble{
 	}},
 	{"others can read a key", func(s *site) { s.runs("chmod", "644", "keys/node_lyon.log.key") }, "",
 		`wrong +keys +.*its mode is 0644`, `(chmod 600 \S+)`, nil},
-	{"others can put keys there", func(s *site) { s.runs("chmod", "777", "keys") }, "", `wrong +keys +other users can write to`, `(chmod 700 \S+)`, nil},
+	{"others can write to the key directory", func(s *site) { s.runs("chmod", "777", "keys") }, "", `wrong +keys +other users can write to`, `(chmod 700 \S+)`, nil},
 	{"a key is missing", func(s *site) { s.away("keys/node_lyon.log.key") }, "",
 		`wrong +keys +.*node_lyon.log.key: the key file cannot be read`, `restore the key file from your backup; if it is lost, register a new key`, func(s *site) { s.back("keys/node_lyon.log.key") }},
-	{"another key lies there", func(s *site) {
+	{"a key file holds the wrong key", func(s *site) {
 		s.away("keys/node_lyon.log.key")
 		s.runs("milepost", "key", "new", "--use", "log", "--name", "some.example/other", "keys/node_lyon.log.key")
 	}, "", `wrong +keys +log of lyon is [0-9a-f]+, the log has [0-9a-f]+ in force`, `find the file of that key`, func(s *site) {
@@ -155,12 +155,12 @@ var troubles = []trouble{
 		`wrong +clock +-(300|299)\.\d s off the median.*can't lead`, `synchronise the clock with a time service`, func(s *site) { s.env = nil }},
 	{"the node is down", func(s *site) { s.c.StopNode("lyon") }, "",
 		`warning +port +.* is free: the node is not running`, "`milepost node run --node lyon` starts it", func(s *site) { s.start("lyon") }},
-	{"its data is gone", func(s *site) { s.c.StopNode("lyon"); s.away("data/lyon") }, "",
+	{"the data directory is missing", func(s *site) { s.c.StopNode("lyon"); s.away("data/lyon") }, "",
 		`wrong +data +.*node lyon has run before, but its ledger is missing \[data_missing\]`, `check that the data disk is mounted`, func(s *site) {
 			s.back("data/lyon")
 			s.start("lyon")
 		}},
-	{"an old copy was put over its data", func(s *site) {
+	{"the data was restored from an old copy", func(s *site) {
 		s.c.StopNode("lyon")
 		s.runs("cp", "-a", "data/lyon", "old")
 		s.start("lyon")
@@ -169,14 +169,14 @@ var troubles = []trouble{
 		s.c.StopNode("lyon")
 		s.runs("sh", "-c", "rm -r data/lyon && mv old data/lyon")
 	}, "", `warning +data +.*restored from stale data: .* \[set_back\]`, `otherwise start the node, which fetches the missing entries from its peers`, func(s *site) { s.start("lyon") }},
-	{"its tree is damaged", func(s *site) {
+	{"the tree is corrupt", func(s *site) {
 		s.c.StopNode("lyon")
 		s.write("data/lyon/damaged.json", `[{"node":"lyon","file":"tree.db","what":"a page was changed"}]`)
 	}, "", `wrong +data +node lyon, tree.db: a page was changed \[damaged\]`, "run `(milepost node rebuild)`", func(s *site) {
 		s.runs("milepost", "node", "rebuild", "--node", "lyon")
 		s.start("lyon")
 	}},
-	{"a contradiction has stopped it", func(s *site) {
+	{"the node stopped after a fork", func(s *site) {
 		s.c.StopNode("lyon")
 		s.runs("mkdir", "-p", "data/lyon/evidence")
 		s.write("data/lyon/evidence/size-9-1-00", "one")
@@ -185,7 +185,7 @@ var troubles = []trouble{
 		s.runs("sh", "-c", "mkdir safe && mv data/lyon/evidence/size-* safe")
 		s.start("lyon")
 	}},
-	{"another program has its port", func(s *site) {
+	{"another program uses the port", func(s *site) {
 		s.c.StopNode("lyon")
 		l, err := net.Listen("tcp", s.address("lyon"))
 		if err != nil {
@@ -199,7 +199,7 @@ var troubles = []trouble{
 		}()
 		s.taken = l
 	}, "", `wrong +port +.* is in use by another program`, `stop the program that listens there`, func(s *site) { s.taken.Close(); s.start("lyon") }},
-	{"it is to listen where the machine is not", func(s *site) {
+	{"the listen address is not local", func(s *site) {
 		s.edit("cluster.toml", `address = "`+s.address("lyon")+`"`, `address = "`+s.address("lyon")+"\"\nlisten = \"192.0.2.1:7401\"")
 	}, "", `wrong +port +cannot listen on 192.0.2.1:7401`, `address belongs to this machine .* set listen in the`, func(s *site) { s.edit("cluster.toml", "\nlisten = \"192.0.2.1:7401\"", "") }},
 	{"another node is down", func(s *site) { s.c.StopNode("mutual") }, "",
@@ -210,7 +210,8 @@ var troubles = []trouble{
 		`2 nodes cosign, and 3 are needed to acknowledge anything \[no_quorum\]`, `start the nodes that are down`, func(s *site) { s.start("leeds", "mutual") }},
 }
 
-// doctor and cluster status identify the cause of each fault, and their advice fixes it.
+// The commands `doctor` and `cluster status` identify the cause of each fault, and following their advice fixes the
+// fault.
 func TestAdviceFixesFaults(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
@@ -230,7 +231,7 @@ func TestAdviceFixesFaults(t *testing.T) {
 			below, _, _ = strings.Cut(below, "\n")
 			advice := regexp.MustCompile(`-> .*` + x.advises).FindStringSubmatch(below)
 			if advice == nil {
-				t.Errorf("the advice is %q, not %s", below, x.advises)
+				t.Errorf("the advice is %q, want a match for %s", below, x.advises)
 			}
 			switch {
 			case x.follow != nil:

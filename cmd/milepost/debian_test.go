@@ -41,7 +41,7 @@ func (d *debian) runs(name string, args ...string) string {
 func TestDebianPackage(t *testing.T) {
 	base := os.Getenv("MILEPOST_TEST_DEBIAN")
 	if base == "" || os.Geteuid() != 0 {
-		t.Skip("`make debian` runs this, as root: it needs debootstrap, and the network")
+		t.Skip("needs root, debootstrap and network access; run `make debian`")
 	}
 	d := &debian{t, filepath.Join(t.TempDir(), "root")}
 	must := func(err error, out []byte) {
@@ -87,7 +87,7 @@ func TestDebianPackage(t *testing.T) {
 	d.runs("milepost", "node", "init", "--from", "/root/lyon/cluster.toml", "--founding", "/root/lyon/founding.json", "--fingerprint", fingerprint,
 		"--member", "dealer.example/oslo", "--admins", "chief,deputy", "--legal-name", "Oslo Bil AS", "--kind", "DLR", "--country", "NO", "--zone", "Europe/Oslo", "--address", own)
 	if strays := d.runs("find", "/var/lib/milepost", "!", "-user", "milepost"); strays != "" {
-		t.Errorf("these are not the service's: %s", strays)
+		t.Errorf("these files are not owned by the service user: %s", strays)
 	}
 	stop := d.start()
 	d.runs("milepost", "node", "health") // the port must be open once systemd has been notified
@@ -111,20 +111,20 @@ func TestDebianPackage(t *testing.T) {
 	d.runs("milepost", "prove", "VF1AAAA0000000001", "--as", "dealer.example/oslo", "-o", "/root/car.mileproof")
 	d.runs("sh", "-c", "milepost cluster policy >/root/now.policy")
 	if says := d.runs("milepost", "verify", "/root/car.mileproof", "--policy", "/root/now.policy", "--vin", "VF1AAAA0000000001"); !strings.Contains(says, "84,210 km") {
-		t.Errorf("the proof says %s", says)
+		t.Errorf("unexpected output from verify: %s", says)
 	}
 	for end := time.Now().Add(time.Minute); ; time.Sleep(100 * time.Millisecond) {
 		if made, _ := filepath.Glob(filepath.Join(d.root, "var/backups/milepost/oslo-*")); len(made) == 1 {
 			break
 		}
 		if time.Now().After(end) {
-			t.Fatal("the service makes no backup")
+			t.Fatal("the service did not make a backup")
 		}
 	}
 	stop()
 	d.runs("dpkg", "-r", "milepost")
 	if _, err := os.Stat(filepath.Join(d.root, "var/lib/milepost/keys")); err != nil {
-		t.Errorf("with the package went the keys: %v", err)
+		t.Errorf("removing the package deleted the keys: %v", err)
 	}
 }
 
@@ -176,12 +176,12 @@ func (d *debian) start() (stop func()) {
 	if n, err := l.Read(said); err != nil || string(said[:n]) != "READY=1" {
 		run.Process.Kill()
 		run.Wait()
-		t.Fatalf("the node says %q to systemd, %v\n%s", said[:n], err, readFile(t, log.Name()))
+		t.Fatalf("the node sent %q to systemd, %v\n%s", said[:n], err, readFile(t, log.Name()))
 	}
 	return func() {
 		run.Process.Signal(syscall.SIGTERM)
 		if err := run.Wait(); err != nil {
-			t.Errorf("the node ends with %v\n%s", err, readFile(t, log.Name()))
+			t.Errorf("the node exited with %v\n%s", err, readFile(t, log.Name()))
 		}
 	}
 }

@@ -22,10 +22,10 @@ import (
 	"github.com/milepost-log/milepost/verify"
 )
 
-var update = flag.Bool("update", false, "write the tables of docs/ anew that are made from the source")
+var update = flag.Bool("update", false, "regenerate the tables in docs/ from the source code")
 
-// holdTable holds a table of a page, between its mark and <!-- end -->, to what
-// the source says, or writes it anew.
+// holdTable compares a generated table with the text between its marker and <!-- end --> in a page. With -update,
+// it rewrites the table instead.
 func holdTable(t *testing.T, page, mark, want string) {
 	t.Helper()
 	path := "../../docs/" + page
@@ -34,7 +34,7 @@ func holdTable(t *testing.T, page, mark, want string) {
 	before, rest, ok := strings.Cut(text, begin)
 	have, after, ok2 := strings.Cut(rest, "<!-- end -->")
 	if !ok || !ok2 {
-		t.Fatalf("docs/%s has no place for the %s: %s", page, mark, begin)
+		t.Fatalf("docs/%s has no marker for the %s: %s", page, mark, begin)
 	}
 	if have == want {
 		return
@@ -48,7 +48,7 @@ func holdTable(t *testing.T, page, mark, want string) {
 	}
 }
 
-// row is a line of a table in Markdown.
+// row formats one row of a Markdown table.
 func row(cells ...string) string {
 	for i, c := range cells {
 		cells[i] = strings.ReplaceAll(c, "|", `\|`)
@@ -122,8 +122,8 @@ func TestClusterFileTables(t *testing.T) {
 	holdTable(t, "configuration.md", "cluster file", b.String()+"\n")
 }
 
-// fieldRows tells of the fields of an object in JSON or TOML, by the tags of its
-// type, and of those of objects in it.
+// fieldRows writes a table row for each field of a JSON or TOML object, including the fields of nested objects. The
+// descriptions come from the struct tags.
 func fieldRows(b *strings.Builder, of reflect.Type, format, in string) {
 	for _, f := range reflect.VisibleFields(of) {
 		name, _, _ := strings.Cut(f.Tag.Get(format), ",")

@@ -17,19 +17,18 @@ import (
 	"github.com/milepost-log/milepost/certs/fault/codes"
 )
 
-// codesOf are the codes that an expression, which is no plain string, can
-// stand for where an error is made.
+// codesOf lists the possible values of each error code expression that is not a string literal.
 var codesOf = map[string][]string{
 	`who + "_twice"`: {"log_key_twice", "cosigner_twice"},
 	`who + "_bad"`:   {"log_key_bad", "cosigner_bad"},
-	// The rows of record/importer: see Reader.draft.
+	// These are the codes for invalid rows in record/importer; see Reader.draft.
 	`code`: {"import_row", "import_vehicle", "import_word", "import_time", "import_value", "import_order"},
 }
 
-// passedOn are expressions that pass on the code of another error.
+// passedOn matches expressions that reuse the code of another error.
 var passedOn = regexp.MustCompile(`^fault\.Code\(.*\)$|\.Code$`)
 
-// source calls fn for every Go file of the program itself.
+// source calls fn for every non-test Go file.
 func source(t *testing.T, fn func(path string, file *ast.File, fset *token.FileSet)) {
 	t.Helper()
 	const root = "../.."
@@ -55,15 +54,15 @@ func source(t *testing.T, fn func(path string, file *ast.File, fset *token.FileS
 	}
 }
 
-// ofNode reports whether a file is of the package node or of one below it; the
-// consortium's website and the desk are programs of their own.
+// ofNode reports whether a file is part of the node. The consortium's website and the desk are separate programs and
+// are excluded.
 func ofNode(path string) bool {
 	path = filepath.ToSlash(path)
 	path = strings.Replace(path, "/internal/node/", "/node/", 1)
 	return strings.HasPrefix(path, "../../node/") && !strings.HasPrefix(path, "../../node/web/") && !strings.HasPrefix(path, "../../node/desk/")
 }
 
-// codesInSource finds every code that an error is made with, and a place.
+// codesInSource maps every error code in the source to one location at which it is used.
 func codesInSource(t *testing.T) map[string]string {
 	codes := map[string]string{"internal": "certs/fault: an error without a code"}
 	source(t, func(path string, file *ast.File, fset *token.FileSet) {
@@ -88,7 +87,7 @@ func codesInSource(t *testing.T) map[string]string {
 				codes[code] = at
 			}
 			if len(known) == 0 && !passedOn.MatchString(b.String()) {
-				t.Errorf("%s: which codes can %s stand for? Say so in codesOf", at, b.String())
+				t.Errorf("%s: list the possible values of the error code %s in codesOf", at, b.String())
 			}
 			return true
 		})
@@ -101,15 +100,14 @@ func isIdent(x ast.Expr, name string) bool {
 	return ok && id.Name == name
 }
 
-// A code that a program may meet stands in the catalogue once, and no code
-// stands there that nobody makes.
+// The catalogue lists every error code in the source exactly once, and lists no unused code.
 func TestErrorCodesAreExplained(t *testing.T) {
 	t.Parallel()
 	made, explained := codesInSource(t), map[string]bool{}
 	for _, s := range codes.Sections() {
 		for _, c := range s.Codes {
 			if made[c.Name] == "" {
-				t.Errorf("the catalogue has %s, which nothing makes", c.Name)
+				t.Errorf("the catalogue lists the unused code %s", c.Name)
 			}
 			if explained[c.Name] {
 				t.Errorf("the catalogue has %s twice", c.Name)
@@ -119,12 +117,12 @@ func TestErrorCodesAreExplained(t *testing.T) {
 	}
 	for code, at := range made {
 		if !explained[code] {
-			t.Errorf("certs/fault/codes lacks %s, which %s makes", code, at)
+			t.Errorf("certs/fault/codes lacks %s, which is used at %s", code, at)
 		}
 	}
 }
 
-// Every warning that an author may get is explained, and none that there isn't.
+// The catalogue explains every warning that an author can receive, and lists no unused warning.
 func TestWarningsAreExplained(t *testing.T) {
 	t.Parallel()
 	made := map[string]bool{}
@@ -149,7 +147,7 @@ func TestWarningsAreExplained(t *testing.T) {
 				if name := n.Names[0].Name; len(n.Values) == 1 && (strings.HasPrefix(name, "Warn") || name == "firstRecord") {
 					literal(n.Values[0])
 				}
-			case *ast.SwitchStmt: // flags of the judgement that are warnings too
+			case *ast.SwitchStmt: // mileage flags that are also reported as warnings
 				if f, ok := n.Tag.(*ast.SelectorExpr); ok && f.Sel.Name == "Code" {
 					for _, clause := range n.Body.List {
 						for _, x := range clause.(*ast.CaseClause).List {
@@ -163,7 +161,7 @@ func TestWarningsAreExplained(t *testing.T) {
 	})
 	for _, c := range codes.Warnings().Codes {
 		if !made[c.Name] {
-			t.Errorf("the warning %s is explained, and nobody gets it", c.Name)
+			t.Errorf("the catalogue lists the unused warning %s", c.Name)
 		}
 		delete(made, c.Name)
 	}
@@ -172,8 +170,8 @@ func TestWarningsAreExplained(t *testing.T) {
 	}
 }
 
-// Every value in hex that docs/format.md quotes is one of the worked example,
-// which the tests of the room verify write anew.
+// Every hexadecimal value in docs/format.md comes from the worked example, which the tests of package verify
+// generate.
 func TestFormatQuotesTheExample(t *testing.T) {
 	t.Parallel()
 	page, err := os.ReadFile("../../docs/format.md")
@@ -212,8 +210,7 @@ func TestFormatQuotesTheExample(t *testing.T) {
 	}
 }
 
-// The endpoints for workshop systems, which a node serves on loopback, stand in
-// docs/api.md; TestEndpointTables has the others.
+// docs/api.md lists the loopback endpoints for workshop systems. TestEndpointTables covers the other endpoints.
 func TestWorkshopEndpointsAreDocumented(t *testing.T) {
 	t.Parallel()
 	page, served := readFile(t, "../../docs/api.md"), 0

@@ -9,7 +9,7 @@ import (
 	"testing"
 )
 
-// Every test that docs/threat-model.md names as showing something is there.
+// Every test that docs/threat-model.md cites as evidence exists.
 func TestThreatsAreShown(t *testing.T) {
 	t.Parallel()
 	tests := map[string]bool{}
@@ -32,7 +32,7 @@ func TestThreatsAreShown(t *testing.T) {
 	}
 	for _, m := range named {
 		if !tests[m[1]] {
-			t.Errorf("docs/threat-model.md names %s, which is not there", m[1])
+			t.Errorf("docs/threat-model.md cites %s, which does not exist", m[1])
 		}
 	}
 }

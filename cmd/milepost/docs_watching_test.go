@@ -12,7 +12,7 @@ import (
 	"testing"
 )
 
-// levels are those of lines that a node logs, as docs/watching.md orders them.
+// levels lists the diagnostic log levels in the order used by docs/watching.md.
 var levels = []struct{ level, heading string }{
 	{"error", "Errors"}, {"warn", "Warnings"}, {"info", "Information"},
 }
@@ -42,7 +42,7 @@ func logLines(t *testing.T) map[string]string {
 			for i := 1; i < len(call.Args); i += 2 {
 				key, ok := call.Args[i].(*ast.BasicLit)
 				if !ok {
-					t.Errorf("%s: a key that is no plain string", fset.Position(call.Pos()))
+					t.Errorf("%s: a log key is not a string literal", fset.Position(call.Pos()))
 					continue
 				}
 				k, _ := strconv.Unquote(key.Value)
@@ -55,8 +55,7 @@ func logLines(t *testing.T) map[string]string {
 	return out
 }
 
-// docs/watching.md has every line that a node logs, with its level, its keys and
-// what to do.
+// docs/watching.md lists every message that a node logs, with its level, its keys and any advice.
 func TestLogTables(t *testing.T) {
 	lines := logLines(t)
 	if len(lines) < 20 {
@@ -83,11 +82,11 @@ func TestLogTables(t *testing.T) {
 	}
 }
 
-// metric is what the source says of one: see metrics.
+// metric holds the help text and labels that the source declares for a metric.
 type metric struct{ help, labels string }
 
-// metrics finds every metric where it is made: the strings of the call are its
-// name, its description and its labels.
+// metrics finds the declaration of every metric in the source. The string arguments of a declaration give the
+// metric's name, help text and labels.
 func metrics(t *testing.T) map[string]metric {
 	made := map[string]metric{}
 	source(t, func(path string, file *ast.File, _ *token.FileSet) {
@@ -126,8 +125,7 @@ func metrics(t *testing.T) map[string]metric {
 	return made
 }
 
-// docs/watching.md has every metric and the alerts, and neither alerts nor
-// dashboard speak of a metric that there isn't.
+// docs/watching.md lists every metric and alert. The alerts and the dashboard refer only to metrics that exist.
 func TestMetricTables(t *testing.T) {
 	made := metrics(t)
 	table := "\n| metric | labels | meaning |\n|---|---|---|\n"
@@ -139,7 +137,7 @@ func TestMetricTables(t *testing.T) {
 	for _, file := range []string{"docs/watching.md", "packaging/prometheus/rules.yml", "packaging/prometheus/dashboard.json"} {
 		for _, name := range regexp.MustCompile(`milepost_[a-z_]+`).FindAllString(readFile(t, "../../"+file), -1) {
 			if made[name].help == "" && made[strings.TrimSuffix(name, "_bucket")].help == "" {
-				t.Errorf("%s speaks of %s, which no node has", file, name)
+				t.Errorf("%s refers to the unknown metric %s", file, name)
 			}
 		}
 	}

@@ -18,9 +18,9 @@ import (
 
 // exits is a command line and its expected result.
 type exits struct {
-	args   string // @ is the directory of the test
+	args   string // @ stands for the test's directory
 	status int
-	code   string // "" for none
+	code   string // expected error code, or "" for none
 }
 
 // Scripts rely on the exit statuses: 1 is a rejection and 2 is a failure to run. They are checked with the cluster
@@ -203,14 +203,15 @@ func exitRows(t *testing.T, dir string, rows []exits) {
 		var out, errs bytes.Buffer
 		status := run(args, strings.NewReader(""), &out, &errs)
 		said := ""
-		if m := namedCode.FindStringSubmatch(out.String() + errs.String()); m != nil && status != exitDone { // a warning has a code too
+		// Ignore codes in the output of a successful command, because they belong to warnings.
+		if m := namedCode.FindStringSubmatch(out.String() + errs.String()); m != nil && status != exitDone {
 			said = m[1] + m[2]
 		}
 		if status != r.status || said != r.code {
-			t.Errorf("milepost %s\nends with %d [%s], want %d [%s]:\n%s%s", r.args, status, said, r.status, r.code, out.String(), errs.String())
+			t.Errorf("milepost %s\nexited with %d [%s], want %d [%s]:\n%s%s", r.args, status, said, r.status, r.code, out.String(), errs.String())
 		}
 		if code, _ := codes.Find(said); said != "" && !slices.Contains(code.Exits, status) {
-			t.Errorf("milepost %s\nends with %d [%s]; by the catalogue the status of that is one of %v", r.args, status, said, code.Exits)
+			t.Errorf("milepost %s\nexited with %d [%s], but the catalogue lists the statuses %v for that code", r.args, status, said, code.Exits)
 		}
 	}
 }

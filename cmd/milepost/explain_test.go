@@ -9,8 +9,8 @@ import (
 	"github.com/milepost-log/milepost/certs/fault/codes"
 )
 
-// explain describes every error code and every current or former log message without Markdown links, and suggests a
-// correction for a misspelt code.
+// `milepost explain` describes every error code and every current or former log message. Its output contains no
+// Markdown links, and it suggests a correction for a misspelt code.
 func TestExplain(t *testing.T) {
 	t.Parallel()
 	explain := func(args ...string) (int, string, string) {
@@ -23,7 +23,7 @@ func TestExplain(t *testing.T) {
 		for _, c := range s.Codes {
 			status, out, _ := explain("[" + c.Name + "]")
 			if status != exitDone || !strings.HasPrefix(out, c.Name+": ") || strings.Contains(out, "](") {
-				t.Errorf("explain %s ends with %d: %s", c.Name, status, out)
+				t.Errorf("explain %s exited with %d: %s", c.Name, status, out)
 			}
 			if !strings.Contains(all, "  "+c.Name+" ") {
 				t.Errorf("the list lacks %s", c.Name)
@@ -40,7 +40,7 @@ func TestExplain(t *testing.T) {
 	}
 	for wrong, hint := range map[string]string{"no_leaders": "did you mean no_leader?", "Key_From": "did you mean key_form?", "xyzzy": "milepost explain lists all"} {
 		if status, _, errs := explain(wrong); status != exitFailed || !strings.Contains(errs, hint) {
-			t.Errorf("explain %s ends with %d and no hint %q: %s", wrong, status, hint, errs)
+			t.Errorf("explain %s exited with %d, want the hint %q: %s", wrong, status, hint, errs)
 		}
 	}
 }

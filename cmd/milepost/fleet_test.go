@@ -26,7 +26,7 @@ import (
 	"github.com/milepost-log/milepost/verify/fleet"
 )
 
-var wholeFleet = flag.Bool("whole-fleet", false, "take all 250 vehicles into the fleet's story: 40,000 records")
+var wholeFleet = flag.Bool("whole-fleet", false, "use all 250 vehicles (40,000 records) in TestFleetStory")
 
 // workOrder is a row of the sample, see testdata/fleet/README.md.
 type workOrder struct {
@@ -146,7 +146,7 @@ func TestFleetStory(t *testing.T) {
 	}
 	defer c.Stop()
 
-	// The client's list, and the workshop's file.
+	// Write the client's vehicle list and the workshop's import file.
 	var list, file strings.Builder
 	for _, name := range slices.Sorted(maps.Keys(vins)) {
 		fmt.Fprintf(&list, "%s=%s\n", name, vins[name])
@@ -190,14 +190,15 @@ func TestFleetStory(t *testing.T) {
 	}
 	checkAPI(t, ctx, c, vins, len(orders))
 	if r := readFleet(t, cli(exitDone, "fleet", "--as", "fleet.example", "--json")); r.Total.Lines != len(orders) || len(r.Vehicles) != len(vins) {
-		t.Errorf("of whatever was granted to it: %d vehicles, %+v", len(r.Vehicles), r.Total)
+		t.Errorf("report on all granted vehicles: %d vehicles, %+v", len(r.Vehicles), r.Total)
 	}
 	r := readFleet(t, cli(exitDone, append(ask, "--openings", at("orders.csv.openings"), "--csv", at("tables"), "--xlsx", at("fleet.xlsx"))...))
 
 	byVehicle := sumsOf(t, orders, func(o workOrder) string { return o.vehicle })
 	all := sumsOf(t, orders, func(workOrder) string { return "" })[""]
 	down := int64(0)
-	arrivals := map[string]map[string]bool{} // orders opened at one moment share its reading
+	// Orders that were opened at the same time share one odometer reading.
+	arrivals := map[string]map[string]bool{}
 	for _, o := range orders {
 		if arrivals[o.vehicle] == nil {
 			arrivals[o.vehicle] = map[string]bool{}
@@ -296,7 +297,7 @@ func checkGroups(t *testing.T, rows []fleet.GroupRow, want map[string]*expected)
 	for _, row := range rows {
 		e := want[row.Group]
 		if e == nil {
-			t.Errorf("%s is no group", row.Group)
+			t.Errorf("unexpected group %s", row.Group)
 			continue
 		}
 		checkWork(t, row.Group, &row.Work, e)
@@ -344,7 +345,7 @@ func checkExports(t *testing.T, tables, book string, r *fleet.Report, want int64
 		}
 	}
 	if kind, err := x.GetCellType("vehicles", "F2"); err != nil || kind != excelize.CellTypeUnset && kind != excelize.CellTypeNumber {
-		t.Errorf("a number is no number: %v %v", kind, err)
+		t.Errorf("a number is not stored in a numeric cell: %v %v", kind, err)
 	}
 }
 

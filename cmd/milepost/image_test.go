@@ -20,10 +20,10 @@ import (
 func TestImage(t *testing.T) {
 	t.Parallel()
 	if os.Getenv("MILEPOST_TEST_RELEASE") == "" {
-		t.Skip("it builds the whole program: make release runs it")
+		t.Skip("builds the whole binary; run `make release`")
 	}
 	if _, err := exec.LookPath("buildah"); err != nil || os.Geteuid() != 0 {
-		t.Skip("it needs buildah, as root")
+		t.Skip("needs root and buildah")
 	}
 	dir := t.TempDir()
 	runs := func(name string, args ...string) string {
@@ -76,7 +76,7 @@ func TestImage(t *testing.T) {
 			return
 		}
 		if time.Now().After(late) {
-			t.Fatalf("the node in the image is not well: %s", out)
+			t.Fatalf("the node in the image failed its health check: %s", out)
 		}
 	}
 }

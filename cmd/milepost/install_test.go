@@ -14,10 +14,10 @@ import (
 func TestGoInstall(t *testing.T) {
 	t.Parallel()
 	if os.Getenv("MILEPOST_TEST_DEBIAN") == "" {
-		t.Skip("`make debian` runs this: it builds the whole program, and all that it needs, anew")
+		t.Skip("rebuilds the binary and all its dependencies; run `make debian`")
 	}
 	if runtime.GOOS != "linux" {
-		t.Skip("the paths below are those of Linux")
+		t.Skip("the test uses Linux paths")
 	}
 	root, err := filepath.Abs("../..")
 	if err != nil {
@@ -26,7 +26,7 @@ func TestGoInstall(t *testing.T) {
 	const module = "github.com/milepost-log/milepost"
 	dir := t.TempDir()
 	if out, err := exec.Command("git", "clone", "--quiet", "--bare", root, filepath.Join(dir, "repository")).CombinedOutput(); err != nil {
-		t.Skipf("this is no git repository: %s", out)
+		t.Skipf("not in a Git repository: %s", out)
 	}
 	cache, err := exec.Command("go", "env", "GOMODCACHE").Output()
 	if err != nil {
@@ -42,7 +42,7 @@ func TestGoInstall(t *testing.T) {
 	}
 	out, err := exec.Command(filepath.Join(dir, "milepost"), "--version").CombinedOutput()
 	if err != nil || !regexp.MustCompile(`\+[0-9a-f]{12}\s*$`).Match(out) {
-		t.Errorf("the program says %s, %v", out, err)
+		t.Errorf("unexpected version output: %s, %v", out, err)
 	}
 	for _, args := range []string{"demo --dir demo", "verify demo/car.mileproof --policy demo/trust.policy --vin VF1SAMPLE9E000001"} {
 		run := exec.Command(filepath.Join(dir, "milepost"), strings.Fields(args)...)
@@ -52,6 +52,6 @@ func TestGoInstall(t *testing.T) {
 		}
 	}
 	if !regexp.MustCompile(`(?m)^VERIFIED`).Match(out) {
-		t.Errorf("of the demo's proof the program says %s", out)
+		t.Errorf("unexpected output for the demo's proof file: %s", out)
 	}
 }

@@ -49,7 +49,7 @@ func TestCommasInFlags(t *testing.T) {
 			t.Fatalf("%q: %v", args, err)
 		}
 		if d := cmp.Diff(test.want, got); d != "" {
-			t.Errorf("%s --%s %q is read as another list (-want +got):\n%s", test.command, test.flag, test.given, d)
+			t.Errorf("%s --%s %q was split incorrectly (-want +got):\n%s", test.command, test.flag, test.given, d)
 		}
 	}
 }

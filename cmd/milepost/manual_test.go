@@ -10,10 +10,10 @@ import (
 	"github.com/urfave/cli/v2"
 )
 
-// The settings shown by `config check` match the flags and their environment variables in both directions.
+// Every setting that `config check` shows has a matching flag, and every flag with an environment variable is shown.
 func TestSettingsMatchFlags(t *testing.T) {
 	t.Parallel()
-	read := map[string]string{} // variable -> flag
+	read := map[string]string{} // maps each environment variable to its flag
 	eachCommand(newApp(nil, nil, nil).Commands, func(c *cli.Command) {
 		for _, f := range c.Flags {
 			if d, ok := f.(cli.DocGenerationFlag); ok {
@@ -49,7 +49,7 @@ func TestManual(t *testing.T) {
 	t.Parallel()
 	page := output(t, "man")
 	if page != output(t, "man") {
-		t.Error("a second page differs")
+		t.Error("the manual page differs between two runs")
 	}
 	eachCommand(newApp(nil, nil, nil).Commands, func(c *cli.Command) {
 		if !c.Hidden && !strings.Contains(page, roff(c.Usage)) {

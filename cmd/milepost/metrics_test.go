@@ -58,7 +58,7 @@ func runOne(t *testing.T, flags ...string) *site {
 	t.Cleanup(func() {
 		run.Process.Signal(os.Interrupt)
 		if err := run.Wait(); err != nil {
-			t.Errorf("the node ends with %v:\n%s", err, readFile(t, s.path("log")))
+			t.Errorf("the node exited with %v:\n%s", err, readFile(t, s.path("log")))
 		}
 		log.Close()
 	})
@@ -78,7 +78,7 @@ func get(ctx context.Context, t *testing.T, url string) []byte {
 		}
 		select {
 		case <-ctx.Done():
-			t.Fatalf("%s does not answer", url)
+			t.Fatalf("%s does not respond", url)
 		case <-time.After(50 * time.Millisecond):
 		}
 	}
@@ -98,21 +98,21 @@ func TestMetricsWithoutKey(t *testing.T) {
 	get(ctx, t, "http://"+at+"/readyz")
 	metrics := get(ctx, t, "http://"+at+"/metrics")
 	if !bytes.Contains(metrics, []byte("\nmilepost_ready 1\n")) || !bytes.Contains(metrics, []byte("\nmilepost_nodes_may_fail 0\n")) {
-		t.Errorf("the metrics lack what is known of this node:\n%s", metrics)
+		t.Errorf("the metrics lack the expected readiness and fault tolerance:\n%s", metrics)
 	}
 	// A foreign Host header is rejected, to prevent DNS rebinding.
 	r, _ := http.NewRequest(http.MethodGet, "http://"+at+"/metrics", nil)
 	r.Host = "dealer.example"
 	if answer, err := http.DefaultClient.Do(r); err != nil || answer.StatusCode != http.StatusForbidden {
-		t.Errorf("by another name: %v %v", answer, err)
+		t.Errorf("request with a foreign Host header: %v %v", answer, err)
 	}
 	if out, err := s.command("milepost", "node", "run", "--node", "lyon", "--metrics", "0.0.0.0:7491").CombinedOutput(); err == nil || !strings.Contains(string(out), "is not a loopback address") {
-		t.Errorf("an address that others reach: %v %s", err, out)
+		t.Errorf("a non-loopback address was not rejected: %v %s", err, out)
 	}
 
 	promtool, err := exec.LookPath("promtool")
 	if err != nil {
-		t.Skip("there is no promtool here (Debian's package prometheus has it)")
+		t.Skip("promtool is not installed (Debian package prometheus)")
 	}
 	check := func(in []byte, args ...string) {
 		t.Helper()
@@ -130,7 +130,7 @@ func TestMetricsWithoutKey(t *testing.T) {
 
 	program, err := exec.LookPath("prometheus")
 	if err != nil {
-		t.Skip("there is no prometheus here (Debian's package has it)")
+		t.Skip("prometheus is not installed (Debian package prometheus)")
 	}
 	dir := t.TempDir()
 	for _, name := range []string{"prometheus.yml", "rules.yml"} {
@@ -160,11 +160,11 @@ func TestMetricsPortIsTaken(t *testing.T) {
 			break
 		}
 		if ctx.Err() != nil {
-			t.Fatalf("the status says nothing of it: %s", out)
+			t.Fatalf("the status does not report that the port is in use: %s", out)
 		}
 	}
 	if log := readFile(t, s.path("log")); !strings.Contains(log, "cannot open metrics port") {
-		t.Errorf("the log says nothing of it: %s", log)
+		t.Errorf("the diagnostic log does not report that the port is in use: %s", log)
 	}
 	l.Close()
 	get(ctx, t, "http://"+l.Addr().String()+"/metrics")
@@ -186,7 +186,7 @@ func dashboardRules(t *testing.T) string {
 	for _, p := range board.Panels {
 		for _, q := range p.Targets {
 			if !regexp.MustCompile(`milepost_`).MatchString(q.Expr) {
-				t.Errorf("%s asks for nothing of a node: %s", p.Title, q.Expr)
+				t.Errorf("panel %s queries no node metric: %s", p.Title, q.Expr)
 			}
 			n++
 			out += fmt.Sprintf("      - record: panel:query:%d\n        expr: %q\n", n, q.Expr)

@@ -102,7 +102,7 @@ func TestNodeInitAsks(t *testing.T) {
 		t.Fatalf("status %d:\n%s%s", status, out.String(), errs.String())
 	}
 	if n := strings.Count(errs.String(), "Invalid value"); n != wrong {
-		t.Errorf("%d answers are called wrong, not %d:\n%s", n, wrong, errs.String())
+		t.Errorf("%d answers were rejected, want %d:\n%s", n, wrong, errs.String())
 	}
 	rest := errs.String()
 	for _, a := range answers {
@@ -111,16 +111,16 @@ func TestNodeInitAsks(t *testing.T) {
 		}
 		_, after, ok := strings.Cut(rest, a[1])
 		if !ok {
-			t.Fatalf("after %q nobody says %q:\n%s", a[0], a[1], rest)
+			t.Fatalf("the output after %q does not contain %q:\n%s", a[0], a[1], rest)
 		}
 		rest = after
 	}
 	if strings.Contains(errs.String(), fingerprint) {
-		t.Errorf("the answer is told to whom it should come from elsewhere:\n%s", errs.String())
+		t.Errorf("the prompts reveal the fingerprint, which the user must obtain independently:\n%s", errs.String())
 	}
 	for _, words := range []string{"Send oslo.request to the governors (any of board.example/chair", "milepost member propose member.admitted --request oslo.request", "milepost node run --config " + own} {
 		if !strings.Contains(out.String(), words) {
-			t.Errorf("it does not say %q:\n%s", words, out.String())
+			t.Errorf("the output does not contain %q:\n%s", words, out.String())
 		}
 	}
 	keys := 0

@@ -16,7 +16,7 @@ import (
 func TestFilesThatRootMade(t *testing.T) {
 	t.Parallel()
 	if os.Geteuid() != 0 {
-		t.Skip("only root can give files away")
+		t.Skip("only root can change the owner of a file")
 	}
 	dir, err := os.MkdirTemp("", "milepost-owner-") // must be accessible to another user
 	if err != nil {

@@ -32,7 +32,7 @@ func readFile(t *testing.T, path string) string {
 func TestReleaseIsReproducible(t *testing.T) {
 	t.Parallel()
 	if os.Getenv("MILEPOST_TEST_RELEASE") == "" {
-		t.Skip("it builds the whole program twice: make release runs it")
+		t.Skip("builds the whole binary twice; run `make release`")
 	}
 	if runtime.GOOS != "linux" {
 		t.Skip("releases are made on Linux")
@@ -63,7 +63,7 @@ func TestReleaseIsReproducible(t *testing.T) {
 	}
 	for _, path := range []string{root, elsewhere} {
 		if bytes.Contains(programs[0], []byte(path+"/")) || bytes.Contains(programs[1], []byte(path+"/")) {
-			t.Errorf("the program holds the path %s", path)
+			t.Errorf("the binary contains the path %s", path)
 		}
 	}
 	f, err := elf.NewFile(bytes.NewReader(programs[0]))
@@ -71,11 +71,11 @@ func TestReleaseIsReproducible(t *testing.T) {
 		t.Fatal(err)
 	}
 	if libs, err := f.ImportedLibraries(); err == nil && len(libs) > 0 {
-		t.Errorf("it is linked with %v", libs)
+		t.Errorf("the binary is linked with %v", libs)
 	}
 	for _, p := range f.Progs {
 		if p.Type == elf.PT_INTERP {
-			t.Error("it is linked dynamically")
+			t.Error("the binary is dynamically linked")
 		}
 	}
 }
@@ -84,10 +84,10 @@ func TestReleaseIsReproducible(t *testing.T) {
 func TestRPMPackage(t *testing.T) {
 	t.Parallel()
 	if os.Getenv("MILEPOST_TEST_RELEASE") == "" {
-		t.Skip("it builds the whole program: make release runs it")
+		t.Skip("builds the whole binary; run `make release`")
 	}
 	if _, err := exec.LookPath("rpm"); err != nil || os.Geteuid() != 0 {
-		t.Skip("it needs rpm, as root")
+		t.Skip("needs root and rpm")
 	}
 	dist, root := t.TempDir(), t.TempDir()
 	runs := func(name string, args ...string) string {
@@ -116,12 +116,12 @@ func TestRPMPackage(t *testing.T) {
 	}
 	program := filepath.Join(root, "usr/bin/milepost")
 	if says := runs(program, "--version"); !strings.Contains(says, client.Version) {
-		t.Errorf("the program is %s", says)
+		t.Errorf("unexpected output from the installed binary: %s", says)
 	}
 	runs("rpm", append(rpm, "--verify", "--nodeps", "milepost")...)
 	runs("rpm", append(rpm, "--erase", "--noscripts", "milepost")...)
 	if _, err := os.Stat(program); err == nil {
-		t.Error("the program stays when the package goes")
+		t.Error("the binary remains after the package was removed")
 	}
 }
 
@@ -134,13 +134,13 @@ func TestComposeFitsTheProgram(t *testing.T) {
 	}
 	text := readFile(t, "../../packaging/compose/compose.yaml")
 	if strings.Contains(text, "\t") {
-		t.Error("a tab is no indentation in YAML")
+		t.Error("the YAML file contains a tab")
 	}
 	_, services, _ := strings.Cut(text, "\nservices:\n")
 	services, _, _ = strings.Cut(services, "\nvolumes:\n")
 	run := regexp.MustCompile(`(?m)^  ([a-z]+):\n    <<: \*(milepost|node)\n(?:    profiles: \[tools\]\n)?    command: \[(.*)\]$(?:\n    healthcheck: .*)?`).FindAllStringSubmatch(services, -1)
 	if n := strings.Count(services, "command:"); n != len(run) || n == 0 {
-		t.Fatalf("%d services of %d are understood", len(run), n)
+		t.Fatalf("parsed only %d of %d services", len(run), n)
 	}
 	var nodes []string
 	for _, m := range run {
@@ -179,7 +179,7 @@ func TestUnitAndImage(t *testing.T) {
 	unit := readFile(t, "../../packaging/milepost.service")
 	m := regexp.MustCompile(`(?m)^ExecStart=(milepost .*)$`).FindStringSubmatch(unit)
 	if m == nil {
-		t.Fatal("the unit starts nothing")
+		t.Fatal("the unit has no ExecStart command")
 	}
 	if _, err := reorder(newApp(nil, nil, nil), strings.Fields(m[1])); err != nil {
 		t.Error(err)
@@ -201,7 +201,7 @@ func TestUnitAndImage(t *testing.T) {
 	for _, text := range []string{unit, readFile(t, "../../packaging/node.env"), readFile(t, "../../packaging/Dockerfile")} {
 		for _, name := range regexp.MustCompile(`MILEPOST_[A-Z_]+`).FindAllString(text, -1) {
 			if !slices.ContainsFunc(settings, func(s struct{ env, flag, fallback string }) bool { return s.env == name }) {
-				t.Errorf("%s is none of the settings", name)
+				t.Errorf("%s is not a known setting", name)
 			}
 		}
 	}
@@ -213,7 +213,7 @@ func TestUnitAndImage(t *testing.T) {
 	}
 	commands := regexp.MustCompile(`(?m)CMD \[(.*)\]$`).FindAllStringSubmatch(image, -1)
 	if len(commands) != 2 {
-		t.Fatalf("the image starts %d things, not a node and a look at its health", len(commands))
+		t.Fatalf("the image has %d commands, want one for the node and one for its health check", len(commands))
 	}
 	for _, m := range commands {
 		args := strings.Split(strings.NewReplacer(`"`, "", " ", "", "/milepost,", "").Replace(m[1]), ",")

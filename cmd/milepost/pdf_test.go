@@ -30,6 +30,6 @@ func TestReportAsPDF(t *testing.T) {
 	data := readFile(t, out)
 	sheets := len(regexp.MustCompile(`/Type\s*/Page\b`).FindAllString(data, -1))
 	if !strings.HasPrefix(data, "%PDF-") || sheets < 8 || !strings.Contains(data, "/MediaBox [0 0 612 792]") {
-		t.Errorf("%s made %d bytes of %d sheets", said, len(data), sheets)
+		t.Errorf("%s: the PDF has %d bytes and %d pages", said, len(data), sheets)
 	}
 }

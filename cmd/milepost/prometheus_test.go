@@ -21,7 +21,7 @@ func TestPrometheusByTheBook(t *testing.T) {
 	t.Parallel()
 	program, err := exec.LookPath("prometheus")
 	if err != nil {
-		t.Skip("there is no prometheus here (Debian's package has it)")
+		t.Skip("prometheus is not installed (Debian package prometheus)")
 	}
 	dir := t.TempDir()
 	ctx, cancel := context.WithTimeout(t.Context(), 3*time.Minute)
@@ -81,9 +81,9 @@ func prometheusReads(ctx context.Context, t *testing.T, program, dir string, nod
 		select {
 		case err := <-ended:
 			ended <- err
-			t.Fatalf("prometheus has ended: %v\n%s", err, readFile(t, in("prometheus.log")))
+			t.Fatalf("prometheus exited: %v\n%s", err, readFile(t, in("prometheus.log")))
 		case <-ctx.Done():
-			t.Fatalf("prometheus does not read all nodes:\n%s", readFile(t, in("prometheus.log")))
+			t.Fatalf("prometheus did not scrape all nodes:\n%s", readFile(t, in("prometheus.log")))
 		case <-time.After(100 * time.Millisecond):
 		}
 	}

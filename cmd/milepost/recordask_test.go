@@ -42,47 +42,47 @@ func TestAsking(t *testing.T) {
 		body       string
 		says       []string
 	}{
-		"what is missing, with its meaning and what it takes": {
+		"missing fields are described": {
 			"odometer.reading", `{"precision":"exact","result":"read","source":"visual","unit":"KMT","value":84210}`,
 			[]string{"service_in", ""},
 			`{"precision":"exact","purpose":"service_in","result":"read","source":"visual","unit":"KMT","value":84210}`,
 			[]string{"purpose: occasion of the reading\n  one of delivery, service_in", "Optional fields: confirmed, ecu_km.\n  type FIELD=VALUE, or press Enter to finish"},
 		},
-		"a wrong answer, again, and what a rule needs": {
+		"invalid answers, and fields required by a rule": {
 			"odometer.reading", `{}`,
 			[]string{"service", "service_in", "read", "visual", "", "exact", "leagues", "KM", "84 2100", "84 210 km", ""},
 			`{"precision":"exact","purpose":"service_in","result":"read","source":"visual","unit":"KMT","value":84210}`,
 			[]string{`body.purpose: "service" is not one of delivery`, `body.unit: "leagues" is not one of KMT, SMI`, "precision: precision of the value", `"84 2100" is not a whole number`},
 		},
-		"another field than the one asked for": {
+		"setting a field other than the prompted field": {
 			"odometer.reading", `{"precision":"exact","purpose":"delivery","result":"read","source":"visual","unit":"KMT","value":1}`,
 			[]string{"nonsense=1", "confirmed=sentinel", "ecu_km=x", "ecu_km=1", ""},
 			`{"confirmed":["sentinel"],"ecu_km":1,"precision":"exact","purpose":"delivery","result":"read","source":"visual","unit":"KMT","value":1}`,
 			[]string{`add "sentinel" to confirmed`, "Optional fields: ecu_km.", "body.ecu_km: "},
 		},
-		"what may be absent is left out by Enter": {
+		"Enter skips an optional field": {
 			"odometer.reading", `{"precision":"exact","purpose":"sale","result":"unreadable","source":"visual"}`,
 			[]string{"", ""},
 			`{"purpose":"sale","result":"unreadable","source":"visual"}`,
 			[]string{"body.precision: this field requires the result read", "press Enter to skip"},
 		},
-		"an object part by part, a list of objects too": {
+		"objects and lists are entered part by part": {
 			"service.visit", `{"odometer_work":false,"order_no":"A-1","reading_in":"` + askHash + `","service_type":"repair"}`,
 			[]string{"", "customer", "brakes", ""},
 			`{"lines":[{"pay":"customer","work_type":"brakes"}],"odometer_work":false,"order_no":"A-1","reading_in":"` + askHash + `","service_type":"repair"}`,
 			[]string{"type JSON, or press Enter to fill in each part", "lines[0].pay: who pays", "lines[0].work_type: kind of work"},
 		},
-		"what the rule of a correction needs": {
+		"a correction requires the correct value": {
 			"correction.requested", `{"field":"value","for":"self","noticed_by":"author","reason":"transposed","target":"` + askHash + `"}`,
 			[]string{"", "31450", ""},
 			`{"claim":{"value":31450},"field":"value","for":"self","noticed_by":"author","reason":"transposed","target":"` + askHash + `"}`,
 			[]string{"body.claim.value: specify the correct value of this field", "claim.value: the mileage"},
 		},
-		"yes and no, and several words with commas": {
+		"booleans and comma-separated lists": {
 			"personal.erased", `{"basis":"request","record":"` + askHash + `"}`, []string{"owner,plate"},
 			`{"basis":"request","fields":["owner","plate"],"record":"` + askHash + `"}`, []string{"fields: which fields"},
 		},
-		"nothing, where nothing is missing": {
+		"no prompt for a complete record": {
 			"case.message", `{"case":"` + askHash + `","prev":"` + askHash + `"}`, nil, `{"case":"` + askHash + `","prev":"` + askHash + `"}`, nil,
 		},
 	} {
@@ -94,14 +94,14 @@ func TestAsking(t *testing.T) {
 			}
 			for _, w := range c.says {
 				if !strings.Contains(dialogue, w) {
-					t.Errorf("it does not say %q:\n%s", w, dialogue)
+					t.Errorf("the dialogue does not contain %q:\n%s", w, dialogue)
 				}
 			}
-			if strings.Contains(name, "what a rule needs") && strings.Contains(dialogue, "rounded_1000\n  press Enter to skip") {
-				t.Errorf("it offers what it will not take:\n%s", dialogue)
+			if strings.Contains(name, "required by a rule") && strings.Contains(dialogue, "rounded_1000\n  press Enter to skip") {
+				t.Errorf("the prompt offers to skip a required field:\n%s", dialogue)
 			}
 			if c.says == nil && dialogue != "" {
-				t.Errorf("it asks although nothing is missing:\n%s", dialogue)
+				t.Errorf("the command prompts although nothing is missing:\n%s", dialogue)
 			}
 		})
 	}

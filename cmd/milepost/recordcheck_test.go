@@ -21,6 +21,6 @@ func TestWarningsNeverBlock(t *testing.T) {
 	defer nobody.Close()
 	warn(c, nobody, [][]byte{[]byte("a record")}, []string{"a.record"})
 	if out.Len()+errs.Len() != 0 {
-		t.Errorf("it says %q %q", out.String(), errs.String())
+		t.Errorf("unexpected output: %q %q", out.String(), errs.String())
 	}
 }

@@ -77,7 +77,7 @@ func TestCasesAreFinishedAtThePrompt(t *testing.T) {
 		typ     string
 		answers []string
 		body    string
-		attach  []string // kinds
+		attach  []string // expected kinds of attachment
 		says    []string
 	}{
 		{
@@ -118,7 +118,7 @@ func TestCasesAreFinishedAtThePrompt(t *testing.T) {
 			}
 			for _, w := range c.says {
 				if !strings.Contains(out.String(), w) {
-					t.Errorf("it does not say %q:\n%s", w, out.String())
+					t.Errorf("the output does not contain %q:\n%s", w, out.String())
 				}
 			}
 			var kinds []string

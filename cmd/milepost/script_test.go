@@ -85,8 +85,8 @@ type aheadKey struct{}
 
 func ahead(ts *testscript.TestScript) *atomic.Int64 { return ts.Value(aheadKey{}).(*atomic.Int64) }
 
-// clock AHEAD, such as 960h, sets the clock of the cluster that the script
-// started and of all commands that follow.
+// setClock implements the script command "clock AHEAD". It advances the clock of the script's cluster, and of all
+// later commands, by a duration such as 960h.
 func setClock(ts *testscript.TestScript, neg bool, args []string) {
 	d, err := time.ParseDuration(args[0])
 	ts.Check(err)
@@ -94,8 +94,8 @@ func setClock(ts *testscript.TestScript, neg bool, args []string) {
 	ts.Setenv("TEST_CLOCK", args[0])
 }
 
-// cluster DIR [FILE] starts the example cluster, or that of a cluster file,
-// inside the test; the script's commands reach it through DIR/cluster.toml.
+// startCluster implements the script command "cluster DIR [FILE]". It starts an in-process cluster from FILE, or the
+// example cluster by default. The script's commands connect to the cluster through DIR/cluster.toml.
 func startCluster(ts *testscript.TestScript, neg bool, args []string) {
 	dir := ts.MkAbs(args[0])
 	ts.Check(os.MkdirAll(dir, 0o755))
@@ -137,7 +137,7 @@ func fetch(ts *testscript.TestScript, neg bool, args []string) {
 	}
 }
 
-// freeports FROM TO copies a cluster file, with ports that are free.
+// freeports FROM TO copies a cluster file and replaces its ports with free ports.
 func freePorts(ts *testscript.TestScript, neg bool, args []string) {
 	text := ts.ReadFile(args[0])
 	c, err := cluster.ParseCluster([]byte(text))
@@ -182,7 +182,7 @@ func waitFor(ts *testscript.TestScript, neg bool, args []string) {
 			return
 		}
 		if time.Now().After(deadline) {
-			ts.Fatalf("milepost %s never says %s", strings.Join(args[1:], " "), args[0])
+			ts.Fatalf("the output of milepost %s never matched %s", strings.Join(args[1:], " "), args[0])
 		}
 		time.Sleep(50 * time.Millisecond)
 	}
@@ -219,7 +219,7 @@ func ready(ts *testscript.TestScript, neg bool, args []string) {
 func replace(ts *testscript.TestScript, neg bool, args []string) {
 	text := ts.ReadFile(args[0])
 	if !strings.Contains(text, args[1]) {
-		ts.Fatalf("%s does not hold %q", args[0], args[1])
+		ts.Fatalf("%s does not contain %q", args[0], args[1])
 	}
 	ts.Check(os.WriteFile(ts.MkAbs(args[0]), []byte(strings.Replace(text, args[1], args[2], 1)), 0o644))
 }
@@ -231,11 +231,11 @@ func maxLines(ts *testscript.TestScript, neg bool, args []string) {
 	fmt.Sscan(args[1], &cols)
 	out := strings.Split(strings.TrimSuffix(ts.ReadFile("stdout"), "\n"), "\n")
 	if len(out) > lines {
-		ts.Fatalf("%d lines, at most %d are wanted", len(out), lines)
+		ts.Fatalf("got %d lines, want at most %d", len(out), lines)
 	}
 	for _, l := range out {
 		if n := len([]rune(l)); n > cols {
-			ts.Fatalf("a line of %d columns, at most %d are wanted: %s", n, cols, l)
+			ts.Fatalf("a line has %d columns, want at most %d: %s", n, cols, l)
 		}
 	}
 }
@@ -244,8 +244,9 @@ func maxLines(ts *testscript.TestScript, neg bool, args []string) {
 var differs = regexp.MustCompile(`[0-9a-f]{4}( [0-9a-f]{4}){9}|(tree size|log index) [0-9]+|[0-9]+ kB|[0-9.]+ s\)|` +
 	`\d{4}-\d\d-\d\d(T[0-9:.]+Z| \d\d:\d\d UTC)?|\d+ [A-Z][a-z]+ 20\d\d|127\.0\.0\.1:\d+|\b[0-9a-f]{12,}\b|--grant \S+|/#\S+|(?m:^[█▀▄ ]{30,}$)`)
 
-// documented PAGE [COMMAND] checks that a page contains the last output, after COMMAND if given. Values that vary
-// between runs are ignored, and a line of three dots matches any lines.
+// documented implements the script command "documented PAGE [COMMAND]". It checks that the page contains the last
+// command's output, following the text COMMAND if that is given. Values that vary between runs are ignored, and a
+// line of three dots matches any lines.
 func documented(ts *testscript.TestScript, neg bool, args []string) {
 	shown := ts.ReadFile("stdout")
 	if len(args) > 1 {

@@ -36,8 +36,9 @@ func addActor(ts *testscript.TestScript, neg bool, args []string) {
 	}
 }
 
-// record NAME [+KIND=FILE...] TYPE ARGS... runs record new, attach add, record sign and record submit, and sets the
-// environment variable NAME to the leaf hash. With !, one step must fail, and its output is retained.
+// writeRecord implements the script command "record NAME [+KIND=FILE...] TYPE ARGS...". It runs `record new`,
+// `attach add`, `record sign` and `record submit`, and sets the environment variable NAME to the leaf hash. If the
+// command is negated with !, one step must fail, and that step's output is retained.
 func writeRecord(ts *testscript.TestScript, neg bool, args []string) {
 	name, args := args[0], args[1:]
 	var attach [][]string
@@ -58,7 +59,7 @@ func writeRecord(ts *testscript.TestScript, neg bool, args []string) {
 		}
 	}
 	if neg {
-		ts.Fatalf("the record was taken")
+		ts.Fatalf("the record was accepted, want a refusal")
 	}
 	capture(ts, false, []string{name, "leaf hash ([0-9a-f]{64})"})
 }

@@ -53,13 +53,13 @@ func TestReadingByGrant(t *testing.T) {
 		nodetest.Must(t, err)
 		rep := verify.Verify(data, verify.Options{Policy: c.TrustPolicy(), Now: time.Now(), Subject: subject, AllowWithheld: true})
 		if !rep.Verified || rep.Records != 2 || rep.Withheld != 1 {
-			t.Fatalf("by a grant for readings: %s, %v", rep.Scope(), rep.Failure)
+			t.Fatalf("with a grant for readings: %s, %v", rep.Scope(), rep.Failure)
 		}
 	}
 	_, err = c.As("turin", nodetest.OtherDealer).Get(ctx, "/v1/records/"+hash)
 	nodetest.Must(t, err)
 	if n := c.GrantUses(car); n != 1 {
-		t.Errorf("%d uses are on the log, one an hour is wanted", n)
+		t.Errorf("%d uses are on the log, want one per hour", n)
 	}
 
 	// A person without an account uses the link's secret.
@@ -77,7 +77,7 @@ func TestReadingByGrant(t *testing.T) {
 	data, err := c.Proof(link, subject)
 	nodetest.Must(t, err)
 	if rep := verify.Verify(data, verify.Options{Policy: c.TrustPolicy(), Now: time.Now(), Subject: subject}); !rep.Verified || rep.Withheld != 0 {
-		t.Errorf("by the link: %v", rep.Failure)
+		t.Errorf("with the link: %v", rep.Failure)
 	}
 	_, err = c.Proof(link, record.VehicleSubject(nodetest.NewVIN()))
 	nodetest.WantCode(t, err, "no_access")
@@ -88,7 +88,7 @@ func TestReadingByGrant(t *testing.T) {
 	_, err = c.Proof(link, subject)
 	nodetest.WantCode(t, err, "request_form")
 	if n := c.GrantUses(car); n != 2 {
-		t.Errorf("%d uses are on the log, two are wanted", n)
+		t.Errorf("%d uses are on the log, want 2", n)
 	}
 
 	grantsOf := func(member string, want ...string) {
@@ -106,7 +106,7 @@ func TestReadingByGrant(t *testing.T) {
 	grantsOf(nodetest.OtherDealer, car+" "+granted)
 	grantsOf(nodetest.Dealer)
 
-	// Revoked and expired grants open nothing.
+	// Revoked and expired grants give no access.
 	d := c.Draft(car)
 	d.Type, d.Subjects = "access.revoked/1", []string{"access/" + car}
 	d.Body = jcs.Make(jcs.Field{Name: "grant", Value: jcs.Text(granted)})
@@ -118,7 +118,7 @@ func TestReadingByGrant(t *testing.T) {
 	_, err = c.Proof(c.As("leeds", nodetest.OtherDealer), subject)
 	nodetest.WantCode(t, err, "grant_expired")
 
-	// Granting access gives no right to read, and a grant to oneself opens nothing.
+	// A member gains no read access by granting access to another member or to itself.
 	strange := nodetest.NewVIN()
 	c.Ack("leeds", c.Reading(strange, 50_000))
 	let := c.GrantBy(nodetest.OtherDealer, strange, jcs.Field{Name: "member", Value: jcs.Text(nodetest.Auditor)}, time.Now().Add(time.Hour), jcs.Text("all"))
@@ -146,7 +146,7 @@ func TestReadingByGrant(t *testing.T) {
 	asked := buyer.Question{VIN: subject, Now: time.Now()}
 	want := buyer.Of(verify.Verify(data, verify.Options{Policy: c.TrustPolicy(), Now: asked.Now, Subject: subject}), asked)
 	if h.Meaning != nil || h.Answer == nil || h.Answer.State != buyer.Careful || h.Answer.Sentence != want.Sentence {
-		t.Errorf("the answer is %+v, of the file %+v", h.Answer, want)
+		t.Errorf("the node's verdict is %+v, but the file's verdict is %+v", h.Answer, want)
 	}
 	soldWithGrants(c)
 }
@@ -171,7 +171,7 @@ func soldWithGrants(c *nodetest.Harness) {
 		nodetest.WantCode(c.T, err, "grant_revoked")
 	}
 	if all, err := c.As("leeds", "inspection.example/leeds").Grants(c.T.Context()); err != nil || slices.ContainsFunc(all.Grants, func(g client.VehicleGrant) bool { return g.VIN == car }) {
-		c.T.Errorf("its grants: %+v, %v", all, err)
+		c.T.Errorf("the member's grants: %+v, %v", all, err)
 	}
 	c.GrantBy(nodetest.OtherDealer, car, pti, day, jcs.Text("all"))
 	_, err := c.Proof(c.As("lyon", "inspection.example/leeds"), subject)
@@ -241,7 +241,7 @@ func customerReads(t *testing.T, c *nodetest.Harness) {
 	reads := func(as string, what func(*client.Client) error, code string) {
 		t.Helper()
 		if err := nodetest.Retry(func() error { return what(c.As("leeds", nodetest.Dealer)) }); err != nil {
-			t.Errorf("the firm's own key: %v", err)
+			t.Errorf("the member's own key: %v", err)
 		}
 		if err := nodetest.Retry(func() error { return what(carl) }); code == "" && err != nil || code != "" && fault.Code(err) != code {
 			t.Errorf("%s: %v, want %q", as, err, code)

@@ -139,7 +139,8 @@ func feedErasures(t *testing.T, c *nodetest.Harness) {
 	if len(erased) != 1 || erased[0].Record != p.Leaf || erased[0].Digest != p.Digest {
 		t.Errorf("erasures in the author's feed: %+v", erased)
 	}
-	for _, change := range stranger.drain() { // it may see its own node's confirmation
+	// A member without access may still see the erasure confirmation from its own node.
+	for _, change := range stranger.drain() {
 		if change.Kind != client.ChangeRecords {
 			t.Errorf("a member without access received %+v", change)
 		}

@@ -46,26 +46,26 @@ func TestMemberAndGovernanceEndpoints(t *testing.T) {
 		auth.Apply(r, at)
 	}
 	if auth.Members[nodetest.Dealer].Last != m.Last || auth.Governance.Last != g.Last || auth.Members[nodetest.Dealer].Keys[2].VKey != m.Keys[2].Public {
-		t.Fatal("a replay of the histories gives something else than the answer")
+		t.Fatal("the response differs from a replay of the histories")
 	}
 
 	for name, try := range map[string]struct {
 		member, path, code string
 	}{
-		"nobody asks for governance":  {"", "/v1/governance", "unauthenticated"},
-		"nobody asks for members":     {"", "/v1/members", "unauthenticated"},
-		"nobody asks for one":         {"", "/v1/members/" + strings.ReplaceAll(nodetest.Dealer, "/", "%2F"), "unauthenticated"},
-		"a member that there is not":  {nodetest.Dealer, "/v1/members/dealer.example%2Fnobody", "no_member"},
-		"a name that is none":         {nodetest.Dealer, "/v1/members/Lyon", "request_form"},
-		"neither true nor false":      {nodetest.Dealer, "/v1/governance?history=perhaps", "request_form"},
-		"an unknown consistency":      {nodetest.Dealer, "/v1/members?consistency=some", "request_form"},
-		"a bridge of no seal":         {"", "/v1/bridge?seal=0", "no_record"},
-		"a bridge of a seal to come":  {"", "/v1/bridge?seal=1000000", "no_record"},
-		"a bridge without its seal":   {"", "/v1/bridge", "request_form"},
-		"a bridge of a negative seal": {"", "/v1/bridge?seal=-1", "request_form"},
+		"anonymous governance request": {"", "/v1/governance", "unauthenticated"},
+		"anonymous member list":        {"", "/v1/members", "unauthenticated"},
+		"anonymous member request":     {"", "/v1/members/" + strings.ReplaceAll(nodetest.Dealer, "/", "%2F"), "unauthenticated"},
+		"an unknown member":            {nodetest.Dealer, "/v1/members/dealer.example%2Fnobody", "no_member"},
+		"an invalid name":              {nodetest.Dealer, "/v1/members/Lyon", "request_form"},
+		"neither true nor false":       {nodetest.Dealer, "/v1/governance?history=perhaps", "request_form"},
+		"an unknown consistency":       {nodetest.Dealer, "/v1/members?consistency=some", "request_form"},
+		"a bridge for a non-seal":      {"", "/v1/bridge?seal=0", "no_record"},
+		"a bridge for a future seal":   {"", "/v1/bridge?seal=1000000", "no_record"},
+		"a bridge without its seal":    {"", "/v1/bridge", "request_form"},
+		"a negative seal index":        {"", "/v1/bridge?seal=-1", "request_form"},
 	} {
 		if _, err := c.As("turin", try.member).Get(ctx, try.path); fault.Code(err) != try.code {
-			t.Errorf("%s: %s is expected, not %v [%s]", name, try.code, err, fault.Code(err))
+			t.Errorf("%s: want %s, got %v [%s]", name, try.code, err, fault.Code(err))
 		}
 	}
 }

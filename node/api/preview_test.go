@@ -50,7 +50,7 @@ func warnings(t *testing.T, c *nodetest.Harness) {
 	ans, err := c.As("lyon", nodetest.Dealer).Check(ctx, first)
 	nodetest.Must(t, err)
 	if got := nodetest.CodesOf(ans.Records[0]); got != "first_record" || ans.Records[0].Status != "acceptable" {
-		t.Errorf("of a first record: %q, %+v", got, ans.Records[0])
+		t.Errorf("warnings for a first record: %q, %+v", got, ans.Records[0])
 	}
 	knownEverywhere(c, first, c.Sign(dated(c, car, "2021-01-10", 81_200), c.DealerSigner), c.Sign(dated(c, car, "2023-01-10", 121_900), c.DealerSigner))
 
@@ -59,21 +59,21 @@ func warnings(t *testing.T, c *nodetest.Harness) {
 	nodetest.Must(t, err)
 	w := ans.Records[0].Warnings
 	if len(w) == 0 || w[0].Code != "drop" || !strings.Contains(w[0].Suggestion, "101,45") || !strings.Contains(w[0].Text, "81,200 km") {
-		t.Errorf("of a slip: %+v", w)
+		t.Errorf("warnings for a typo: %+v", w)
 	}
 	// A warning does not block submission, and a confirmed warning is not repeated.
 	kept := c.Sign(dated(c, car, "2022-01-10", 10_145, "drop"), c.DealerSigner)
 	ans, err = c.As("turin", nodetest.Dealer).Check(ctx, kept)
 	nodetest.Must(t, err)
 	if strings.Contains(nodetest.CodesOf(ans.Records[0]), "drop") {
-		t.Errorf("confirmed, and said again: %q", nodetest.CodesOf(ans.Records[0]))
+		t.Errorf("a confirmed warning was repeated: %q", nodetest.CodesOf(ans.Records[0]))
 	}
 	// Earlier records in the same request are taken into account.
 	two := nodetest.NewVIN()
 	ans, err = c.As("leeds", nodetest.Dealer).Check(ctx, c.Sign(dated(c, two, "2025-01-10", 90_000), c.DealerSigner), c.Sign(dated(c, two, "2026-01-10", 9_000), c.DealerSigner))
 	nodetest.Must(t, err)
 	if got := nodetest.CodesOf(ans.Records[1]); !strings.Contains(got, "drop") || strings.Contains(got, "first_record") {
-		t.Errorf("of the second of two: %q", got)
+		t.Errorf("warnings for the second record in a request: %q", got)
 	}
 
 	// An author without read access receives the code but no figures.
@@ -89,17 +89,17 @@ func warnings(t *testing.T, c *nodetest.Harness) {
 			said = w.Text
 		}
 		if strings.Contains(w.Text, "121,9") || w.Suggestion != "" {
-			t.Errorf("a stranger is told: %+v", w)
+			t.Errorf("the warning reveals details to an author without access: %+v", w)
 		}
 	}
 	if said == "" {
-		t.Errorf("a stranger is not warned: %+v", ans.Records[0])
+		t.Errorf("an author without access received no warning: %+v", ans.Records[0])
 	}
 	// Other members receive no warnings.
 	ans, err = c.As("turin", nodetest.OtherDealer).Check(ctx, slip)
 	nodetest.Must(t, err)
 	if len(ans.Records[0].Warnings) > 0 {
-		t.Errorf("another member is told: %+v", ans.Records[0].Warnings)
+		t.Errorf("another member received warnings: %+v", ans.Records[0].Warnings)
 	}
 	_, err = c.As("turin", "").Check(ctx, slip)
 	nodetest.WantCode(t, err, "unauthenticated")
@@ -185,12 +185,13 @@ func proofWithOthers(t *testing.T, c *nodetest.Harness) {
 	f, err := verify.ParseFile(data)
 	nodetest.Must(t, err)
 	if f.History("workshop/"+car) == nil || f.History("access/"+car) == nil {
-		t.Error("the histories that were asked for are not in the file")
+		t.Error("the file lacks the requested histories")
 	}
 	if rep := verify.Verify(data, verify.Options{Policy: c.TrustPolicy(), Now: time.Now(), Subject: subject}); !rep.Verified || len(rep.Results) != 2 {
 		t.Errorf("%d results: %v", len(rep.Results), rep.Failure)
 	}
-	// A grant for readings opens neither. An auditor may read the access history but not the workshop history.
+	// A grant for readings gives access to neither history. An auditor may read the access history but not the
+	// workshop history.
 	_, err = c.As("leeds", nodetest.OtherDealer).Proof(ctx, subject, "access")
 	nodetest.WantCode(t, err, "grant_scope")
 	_, err = c.As("leeds", nodetest.Auditor).Proof(ctx, subject, "access")

@@ -36,7 +36,7 @@ func TestNobodyFillsAHistory(t *testing.T) {
 	}
 	nodetest.WantCode(t, full, "history_share")
 	if taken < 10 {
-		t.Errorf("%d large records were taken", taken)
+		t.Errorf("%d large records were accepted", taken)
 	}
 	signer, err := c.Signer(nodetest.OtherDealer)
 	nodetest.Must(t, err)
@@ -62,7 +62,7 @@ func TestNobodyFillsAHistory(t *testing.T) {
 		ans, err := c.As("turin", nodetest.OtherDealer).Submit(t.Context(), notes...)
 		nodetest.Must(t, err)
 		if first, last := ans.Records[255].Error, ans.Records[449].Error; first != nil || last == nil || last.Code != "history_share" {
-			t.Errorf("%s: %+v, and in the end %+v", typ, first, last)
+			t.Errorf("%s: first outcome %+v, last outcome %+v", typ, first, last)
 		}
 	}
 	d := c.Draft(car)

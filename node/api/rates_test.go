@@ -31,6 +31,6 @@ func TestANodeCannotSpendForEverybody(t *testing.T) {
 		t.Errorf("%d of 100 members are served", served)
 	}
 	if err := n.checkRate(liar, liar.String(), false); err != nil {
-		t.Errorf("what it asks for itself: %v", err)
+		t.Errorf("the node's own request was throttled: %v", err)
 	}
 }

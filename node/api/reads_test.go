@@ -30,7 +30,7 @@ func TestReadsAreLogged(t *testing.T) {
 	c.Ack("leeds", c.Reading(strange, 50_000))
 	_, err := c.As("leeds", nodetest.Dealer).Get(t.Context(), "/v1/records/"+own) // fetching one's own record is not logged
 	nodetest.Must(t, err)
-	_, err = c.Proof(c.As("leeds", nodetest.OtherDealer), subject) // nor is a refused read
+	_, err = c.Proof(c.As("leeds", nodetest.OtherDealer), subject) // a refused read is not logged either
 	nodetest.WantCode(t, err, "no_access")
 	want := func(when string, want ...string) {
 		t.Helper()
@@ -55,25 +55,25 @@ func TestReadsAreLogged(t *testing.T) {
 	c.WaitReady()
 	read()
 	for _, id := range c.IDs() {
-		c.Eventually("nothing waiting at "+id, func() bool { return !hasPendingReads(c, id) })
+		c.Eventually("an empty read queue at "+id, func() bool { return !hasPendingReads(c, id) })
 	}
 	want("both readers, once", both...)
 	if all := c.Readers("leeds", strange); len(all) != 0 {
-		t.Errorf("nobody read the other car, and the log says %q", all)
+		t.Errorf("the other car was never read, but the log lists the readers %q", all)
 	}
 	ans := nodetest.HistoryWithAccess(t, c, subject)
 	if got := time.UnixMilli(ans.ReadsSince); ans.ReadsSince == 0 || got.After(time.Now()) {
-		t.Errorf("written down since %v", got)
+		t.Errorf("unexpected start of read logging: %v", got)
 	}
 
 	for id := range clock { // the next day
 		clock.Set(id, 24*time.Hour)
 	}
-	c.Eventually("a reading the day after", func() bool {
+	c.Eventually("a reading on the next day", func() bool {
 		_, err := c.As("leeds", nodetest.Auditor).Get(t.Context(), client.HistoryPath(subject))
 		return err == nil
 	})
-	c.Eventually("the auditor twice", func() bool { return len(c.Readers("leeds", car)) == 3 })
+	c.Eventually("the auditor's second read", func() bool { return len(c.Readers("leeds", car)) == 3 })
 	c.WaitAgreed()
 
 	// The log refuses a duplicate, whichever node's member submits it.
@@ -105,7 +105,7 @@ func TestReadsWaitForTheLog(t *testing.T) {
 	kept, err := os.ReadFile(path)
 	nodetest.Must(t, err)
 	if !strings.Contains(string(kept), car) {
-		t.Error("the read is not in the file that is kept")
+		t.Error("the read was not saved in the queue's file")
 	}
 	c.StopNode("lyon")
 	for _, id := range []string{"lyon", "turin", "leeds"} {
@@ -113,7 +113,7 @@ func TestReadsWaitForTheLog(t *testing.T) {
 	}
 	c.WaitReady()
 	c.Eventually("the read on the log", func() bool { return slices.Equal(c.Readers("leeds", car), []string{nodetest.Auditor + " audit"}) })
-	c.Eventually("the file gone", func() bool { _, err := os.Stat(path); return os.IsNotExist(err) })
+	c.Eventually("the deletion of the queue's file", func() bool { _, err := os.Stat(path); return os.IsNotExist(err) })
 }
 
 // A read made while a node's clock was ahead is logged as soon as the clock is corrected.
@@ -122,7 +122,7 @@ func TestReadIsLoggedAfterAClockCorrection(t *testing.T) {
 	var ahead atomic.Int64
 	c := nodetest.Start(t, func(id string, cfg *node.Config) {
 		cfg.ReadLogInterval = 20 * time.Millisecond
-		if id == "mutual" { // an observer, which never sets the log's time
+		if id == "mutual" { // a non-voter, which never sets the log's time
 			cfg.Now = func() time.Time { return time.Now().Add(time.Duration(ahead.Load())) }
 		}
 	})

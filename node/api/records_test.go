@@ -146,7 +146,7 @@ func proofsWhileWriting(t *testing.T, c *nodetest.Harness) {
 					t.Errorf("size %d: %v", rep.Size, rep.Failure)
 				}
 				if rep.Size < size || rep.Records < records {
-					t.Errorf("%d records at size %d, before %d at %d", rep.Records, rep.Size, records, size)
+					t.Errorf("%d records at size %d, but previously %d at size %d", rep.Records, rep.Size, records, size)
 				}
 				size, records = rep.Size, rep.Records
 			}
@@ -249,7 +249,7 @@ func TestRevokedKeyIsCutOff(t *testing.T) {
 			t.Errorf("%s keeps the connection open: %v", at, err)
 		}
 		if _, _, err := dial(at); err == nil {
-			t.Errorf("%s lets the key in again", at)
+			t.Errorf("%s accepted a new connection with the revoked key", at)
 		}
 	}
 }

@@ -12,13 +12,13 @@ import (
 func TestScreening(t *testing.T) {
 	t.Parallel()
 	nodetest.Start(t, nil).RunSubtests(t,
-		nodetest.Subtest{Name: "nothing new costs no ledger entry", Run: nothingNew},
-		nodetest.Subtest{Name: "telematics leave room", Run: telematicsLeaveRoom},
+		nodetest.Subtest{Name: "duplicates add no ledger entry", Run: nothingNew},
+		nodetest.Subtest{Name: "telematics cannot exhaust the quota", Run: telematicsLeaveRoom},
 		nodetest.Subtest{Name: "one's own records", Run: ownRecords},
 		nodetest.Subtest{Name: "entered twice", Run: enteredTwice})
 }
 
-// Duplicates and certain refusals add no ledger entry.
+// Duplicates, and records that are certain to be refused, add no ledger entry.
 func nothingNew(t *testing.T, c *nodetest.Harness) {
 	car := nodetest.NewVIN()
 	d := c.Draft(car)

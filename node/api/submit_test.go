@@ -19,8 +19,8 @@ func TestSubmissions(t *testing.T) {
 	t.Parallel()
 	nodetest.Start(t, nil).RunSubtests(t,
 		nodetest.Subtest{Name: "the same bytes again", Run: sameBytesAgain},
-		nodetest.Subtest{Name: "the same bytes at once", Run: sameBytesAtOnce},
-		nodetest.Subtest{Name: "good and bad in one bulk", Run: goodAndBadInOneBulk})
+		nodetest.Subtest{Name: "the same bytes concurrently", Run: sameBytesAtOnce},
+		nodetest.Subtest{Name: "valid and invalid records together", Run: goodAndBadInOneBulk})
 }
 
 // Resubmitting a record to any node returns its existing index. Reusing its ID for different text is refused.

@@ -53,7 +53,7 @@ func TestCopyWithoutLocation(t *testing.T) {
 		}
 		got, err := os.ReadFile(to)
 		if err != nil || len(got) != len(photo) || bytes.Contains(got, where) || bytes.Contains(got, []byte("45,46")) || ShowsPlace(bytes.NewReader(got)) {
-			t.Errorf("the copy still tells the place: %q, %v", got, err)
+			t.Errorf("the copy still contains the location: %q, %v", got, err)
 		}
 		if !bytes.Equal(got[:40], photo[:40]) || !bytes.HasSuffix(got, []byte("pic")) {
 			t.Error("the orientation or the picture has changed")
@@ -71,7 +71,7 @@ func TestCopyWithoutLocation(t *testing.T) {
 		t.Fatal(err)
 	}
 	if _, err := WithoutPlace(path); fault.Code(err) != "file" {
-		t.Errorf("another file of that name: %v", err)
+		t.Errorf("with a different file at the copy's path: %v", err)
 	}
 	for n := range photo { // truncated or corrupted at each byte
 		HidePlace(bytes.Clone(photo[:n]))
@@ -88,7 +88,7 @@ func TestOnlyPhotosAreModified(t *testing.T) {
 	for head, want := range map[string]bool{"%PDF-1.7\n": false, "PK\x03\x04": false, "\x00\x00\x00\x18ftypisom": false, "\x00\x00\x00\x18ftypheic": true} {
 		data := append([]byte(head), photo...)
 		if HidePlace(data) != want || bytes.HasSuffix(data, photo) == want {
-			t.Errorf("%q: changed is not %v", head, want)
+			t.Errorf("%q: want changed = %v", head, want)
 		}
 	}
 	var plain bytes.Buffer
@@ -103,7 +103,7 @@ func TestOnlyPhotosAreModified(t *testing.T) {
 		HidePlace(bytes.Clone(data[:n]))
 	}
 	if !HidePlace(data) || bytes.Contains(data, where) {
-		t.Error("the PNG still tells the place")
+		t.Error("the PNG still contains the location")
 	}
 	if _, err := png.Decode(bytes.NewReader(data)); err != nil {
 		t.Error(err)

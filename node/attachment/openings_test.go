@@ -89,13 +89,13 @@ func TestRoomForOpenings(t *testing.T) {
 		t.Fatal(err)
 	}
 	if RoomBeside(path) == nil {
-		t.Error("there is room in a full file")
+		t.Error("a full openings file was accepted")
 	}
 	dir := filepath.Join(t.TempDir(), "read")
 	if err := os.Mkdir(dir, 0o500); err != nil {
 		t.Fatal(err)
 	}
 	if os.Geteuid() > 0 && RoomBeside(filepath.Join(dir, "terms.pdf")) == nil { // root writes anywhere
-		t.Error("there is room in a directory that can't be written")
+		t.Error("a read-only directory was accepted")
 	}
 }

@@ -25,14 +25,14 @@ func FuzzNotes(f *testing.F) {
 		// The more lenient standard library must produce the same result.
 		var in NotesJSON
 		if err := json.Unmarshal(data, &in); err != nil {
-			t.Fatalf("%q is read, though it is no JSON: %v", data, err)
+			t.Fatalf("%q was accepted, but is not valid JSON: %v", data, err)
 		}
 		if len(in.Notes) != len(notes) {
-			t.Fatalf("%q: %d notes, or %d", data, len(notes), len(in.Notes))
+			t.Fatalf("%q: got %d notes, want %d", data, len(notes), len(in.Notes))
 		}
 		for i := range notes {
 			if in.Notes[i] != string(notes[i]) {
-				t.Errorf("%q: note %d is %q, or %q", data, i, notes[i], in.Notes[i])
+				t.Errorf("%q: note %d is %q, want %q", data, i, notes[i], in.Notes[i])
 			}
 		}
 	})

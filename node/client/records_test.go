@@ -11,6 +11,6 @@ func TestAnAnswerIsOfTheRecord(t *testing.T) {
 	t.Parallel()
 	asked := verify.LeafHash([]byte("this one"))
 	if !matchesLeaf(asked, []byte("this one"), false) || matchesLeaf(asked, []byte("another"), false) || matchesLeaf(asked, []byte("this one"), true) {
-		t.Error("it is not told apart")
+		t.Error("matchesLeaf does not distinguish the requested record from other responses")
 	}
 }

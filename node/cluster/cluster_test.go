@@ -138,7 +138,7 @@ func TestFirstRules(t *testing.T) {
 		t.Errorf("the judgement has %d parameters", got)
 	}
 	if c.CentralSupport = ""; (&genesis{c: c}).rules().Has("central_support") {
-		t.Error("there is a central support that nobody named")
+		t.Error("the rules name a central support member although none was configured")
 	}
 }
 

@@ -22,7 +22,8 @@ import (
 	"github.com/milepost-log/milepost/verify"
 )
 
-// An audit identifies the first altered leaf or, if the leaves match, the other altered data.
+// An audit identifies the first altered leaf. If all leaves are intact, it identifies whichever other data was
+// altered.
 func TestAuditNamesDamage(t *testing.T) {
 	t.Parallel()
 	c := nodetest.Start(t, nil)
@@ -64,14 +65,14 @@ func TestAuditNamesDamage(t *testing.T) {
 			nodetest.CopyFile(t, filepath.Join(sound, "tree.db"), filepath.Join(dir, "tree.db"))
 			nodetest.CopyFile(t, filepath.Join(sound, "heads.db"), filepath.Join(dir, "heads.db"))
 		}, &leaf, []string{fmt.Sprintf("leaf %d is wrong", leaf), "with leaf hash " + verify.Hex(verify.LeafHash(doctored)), "tree.db has " + verify.Hex(hash)}},
-		{"a batch less in the ledger", func(dir string) { lastBatchOut(t, dir) }, nil,
+		{"a batch missing from the ledger", func(dir string) { lastBatchOut(t, dir) }, nil,
 			[]string{"the ledger gives tree size ", fmt.Sprintf("; tree.db has %d, %s", size, verify.Hex(root)), "leaves are missing"}},
 		{"the name of a history", in("tree.db", func(p string) { nodetest.FlipAll(t, p, key[:]) }), nil,
 			[]string{"the history of " + vehicle + " has 9 records, tree.db lists 0"}},
-		{"what the index commits to", in("tree.db", func(p string) {
+		{"a history's commitment in the index", in("tree.db", func(p string) {
 			alter(t, p, "histories", key[:], func(v []byte) []byte { v[31] ^= 1; return v })
 		}), nil, []string{"tree.db: ", "the histories hash to index root"}},
-		{"the first place that a history lists", in("tree.db", func(p string) {
+		{"the first log index in a history", in("tree.db", func(p string) {
 			alter(t, p, "histories", key[:], func(v []byte) []byte { return otherFirst(v, leaf) })
 		}), nil, []string{"entry 0 of the history of " + vehicle + " is wrong in tree.db"}},
 		{"a member", in("tree.db", func(p string) { nodetest.FlipAll(t, p, []byte("Garage de Lyon")) }), nil,
@@ -81,9 +82,9 @@ func TestAuditNamesDamage(t *testing.T) {
 		}), nil, []string{"the state of member/dealer.example/oslo in tree.db has no source in the ledger"}},
 		{"a case", in("tree.db", func(p string) { nodetest.FlipAll(t, p, []byte(`"reason":"digit_typo"`)) }), nil,
 			[]string{"the state of case/" + vehicle + "/", "does not match the ledger"}},
-		{"what a case says of a record", in("tree.db", func(p string) { nodetest.FlipAll(t, p, []byte(`","open":"`)) }), nil,
+		{"the case state of a record", in("tree.db", func(p string) { nodetest.FlipAll(t, p, []byte(`","open":"`)) }), nil,
 			[]string{"the state of target/" + vehicle + "/", "does not match the ledger"}},
-		{"a head that was cosigned", in("heads.db", func(p string) {
+		{"a cosigned checkpoint", in("heads.db", func(p string) {
 			alter(t, p, "cosigned", nil, func(v []byte) []byte { v[0] ^= 1; return v })
 		}), nil, []string{"a checkpoint that this node cosigned at size ", ", the ledger gives "}},
 		{"the published checkpoint", in("heads.db", func(p string) {
@@ -91,7 +92,7 @@ func TestAuditNamesDamage(t *testing.T) {
 				return bytes.Replace(v, []byte(fmt.Sprintf("\n%d\n", size)), []byte(fmt.Sprintf("\n%d\n", size-1)), 1)
 			})
 		}), nil, []string{fmt.Sprintf("the published checkpoint at size %d has root ", size-1)}},
-		{"all heads", in("heads.db", func(p string) { nodetest.Must(t, os.Remove(p)) }), nil, []string{"heads.db is missing"}},
+		{"all checkpoints", in("heads.db", func(p string) { nodetest.Must(t, os.Remove(p)) }), nil, []string{"heads.db is missing"}},
 	} {
 		t.Run(s.name, func(t *testing.T) {
 			t.Parallel()
@@ -105,15 +106,15 @@ func TestAuditNamesDamage(t *testing.T) {
 			all := strings.Join(rep.Wrong, "\n")
 			switch {
 			case (rep.FirstLeaf == nil) != (s.leaf == nil), s.leaf != nil && *rep.FirstLeaf != *s.leaf:
-				t.Errorf("the first wrong leaf is another than %s:\n%s", number(s.leaf), all)
+				t.Errorf("want %s as the first wrong leaf:\n%s", number(s.leaf), all)
 			case len(s.says) == 0 && (len(rep.Wrong) > 0 || rep.Size != size || !rep.Quorum):
-				t.Errorf("a sound directory: %+v", rep)
+				t.Errorf("findings for an intact directory: %+v", rep)
 			case len(s.says) > 0 && len(rep.Wrong) == 0:
-				t.Error("nothing is found")
+				t.Error("the audit found no problem")
 			}
 			for _, words := range s.says {
 				if !strings.Contains(all, words) {
-					t.Errorf("it does not say %q:\n%s", words, all)
+					t.Errorf("the findings do not contain %q:\n%s", words, all)
 				}
 			}
 		})
@@ -158,7 +159,7 @@ func otherFirst(value []byte, first uint64) []byte {
 	i, n := binary.Uvarint(value[head:])
 	next, m := binary.Uvarint(value[head+n:])
 	if i != first || n <= 0 || m <= 0 {
-		panic("that is no history which begins there")
+		panic("the history does not begin at the given index")
 	}
 	out := binary.AppendUvarint(bytes.Clone(value[:head]), 0)
 	out = binary.AppendUvarint(out, i+next)

@@ -71,7 +71,7 @@ func TestBackupUnderLoad(t *testing.T) {
 	stop.Store(true)
 	wg.Wait()
 	if left, _ := filepath.Glob(filepath.Join(base, ".*")); len(left) > 0 {
-		t.Errorf("backups leave %v", left)
+		t.Errorf("the backups left files behind: %v", left)
 	}
 
 	// A stopped node is backed up from its files.
@@ -93,7 +93,7 @@ func TestBackupUnderLoad(t *testing.T) {
 	}
 	data := c.Cluster.Cluster.DataPath("ghent")
 	if votes, cosigned := ownMemory(data); len(votes) > 0 || cosigned > 0 {
-		t.Errorf("a restored node has the votes %q and %d cosigned heads of another", votes, cosigned)
+		t.Errorf("the restored node inherited the votes %q and %d cosigned checkpoints", votes, cosigned)
 	}
 	c.StartNode("ghent")
 	c.Eventually("ghent catching up", func() bool {
@@ -221,7 +221,7 @@ func TestDamagedBackups(t *testing.T) {
 		for _, at := range []int64{20, 8192 + 3, info.Size() / 2, info.Size() - 1} {
 			try(fmt.Sprintf("%s, byte %d", f, at), f, []string{"backup_damaged"}, func() { flip(f, at) })
 		}
-		try(f+" cut short", f, []string{"backup_damaged"}, func() { nodetest.Must(t, os.Truncate(path(f), info.Size()-4096)) })
+		try(f+" truncated", f, []string{"backup_damaged"}, func() { nodetest.Must(t, os.Truncate(path(f), info.Size()-4096)) })
 		try(f+" grown", f, []string{"backup_damaged"}, func() { nodetest.Must(t, os.Truncate(path(f), info.Size()+1)) })
 		try(f+" missing", f, []string{"backup_damaged"}, func() { nodetest.Must(t, os.Remove(path(f))) })
 	}
@@ -239,8 +239,8 @@ func TestDamagedBackups(t *testing.T) {
 		}
 		nodetest.Must(t, os.WriteFile(path("manifest.json"), m.Bytes(), 0o600))
 	}
-	try("a record, and the sums", "any", []string{"restore_wrong"}, func() { nodetest.FlipAll(t, path("raft.db"), []byte(car)); sums() })
-	try("another record, the tree and the sums", "any", []string{"restore_wrong"}, func() {
+	try("a record and the checksums", "any", []string{"restore_wrong"}, func() { nodetest.FlipAll(t, path("raft.db"), []byte(car)); sums() })
+	try("another record, the tree and the checksums", "any", []string{"restore_wrong"}, func() {
 		note := c.Reading(car, 54_321)
 		old, err := c.As("leeds", nodetest.Dealer).Get(t.Context(), "/v1/vehicles/"+car)
 		nodetest.Must(t, err)
@@ -297,7 +297,7 @@ func FuzzManifest(f *testing.F) {
 		m, err := datadir.ParseManifest(data)
 		switch code := fault.Code(err); {
 		case err == nil && !bytes.Equal(m.Bytes(), data):
-			t.Errorf("it reads %q as %q", data, m.Bytes())
+			t.Errorf("%q was accepted, but is re-encoded as %q", data, m.Bytes())
 		case err != nil && code != "backup_damaged" && code != "backup_version":
 			t.Errorf("%v (%s)", err, code)
 		}
@@ -317,7 +317,7 @@ func TestBackupOnAFullDisk(t *testing.T) {
 		_, err := datadir.Backup(t.Context(), opt)
 		nodetest.WantCode(t, err, "disk_full")
 		if left, _ := os.ReadDir(base); len(left) > 0 {
-			t.Errorf("%s is left", left[0].Name())
+			t.Errorf("%s was left behind", left[0].Name())
 		}
 	}
 	dir := filepath.Join(base, "whole")
@@ -329,16 +329,16 @@ func TestBackupOnAFullDisk(t *testing.T) {
 	_, err = datadir.Restore(t.Context(), opt)
 	nodetest.WantCode(t, err, "disk_full")
 	if left, _ := filepath.Glob(filepath.Join(filepath.Dir(c.Cluster.Cluster.DataPath("ghent")), "*ghent*")); len(left) > 0 {
-		t.Errorf("%v is left", left)
+		t.Errorf("%v was left behind", left)
 	}
 	// Cancellation leaves nothing behind either.
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
 	if _, err := datadir.Restore(ctx, datadir.RestoreOptions{Cluster: c.Cluster.Cluster, ID: "ghent", Backup: dir, Now: time.Now()}); err == nil {
-		t.Error("a restore goes on after it was broken off")
+		t.Error("the restore continued after it was cancelled")
 	}
 	if _, err := os.Stat(c.Cluster.Cluster.DataPath("ghent")); err == nil {
-		t.Error("a restore that was broken off left a data directory")
+		t.Error("a cancelled restore left a data directory")
 	}
 }
 

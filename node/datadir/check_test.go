@@ -47,7 +47,7 @@ func TestCheckNamesDamage(t *testing.T) {
 	dir, note, leaf := stoppedNode(t, c)
 	rep := nodetest.CheckDataDir(t, dir)
 	if len(rep.Damage) > 0 || rep.Size == 0 || rep.Heads == 0 || rep.Histories < 180 || rep.Records < 190 {
-		t.Fatalf("a sound directory: %+v", rep)
+		t.Fatalf("findings for an intact directory: %+v", rep)
 	}
 	hash := verify.LeafHash(note)
 	r, err := record.Open(note)
@@ -72,13 +72,13 @@ func TestCheckNamesDamage(t *testing.T) {
 		{"the authority", "tree.db", func(p string) { nodetest.FlipAll(t, p, []byte("Garage de Lyon")) }, []string{"tree.db", "member/dealer.example/lyon does not match the ledger"}},
 		{"a case", "tree.db", func(p string) { nodetest.FlipAll(t, p, []byte(`"reason":"digit_typo"`)) },
 			[]string{"tree.db", "the state of case/" + r.Subject("vehicle"), "does not match the ledger"}},
-		{"what a case says of a record", "tree.db", func(p string) { nodetest.FlipAll(t, p, []byte(`","open":"`)) },
+		{"the case state of a record", "tree.db", func(p string) { nodetest.FlipAll(t, p, []byte(`","open":"`)) },
 			[]string{"tree.db", "the state of target/" + r.Subject("vehicle"), "does not match the ledger"}},
-		{"the term of its place in the ledger", "tree.db", func(p string) { nodetest.FlipAll(t, p, place) },
+		{"the term of the applied entry", "tree.db", func(p string) { nodetest.FlipAll(t, p, place) },
 			[]string{"tree.db", fmt.Sprintf("the tree applied ledger entry %d in term", applied)}},
-		{"a file cut short", "tree.db", func(p string) { nodetest.Must(t, os.Truncate(p, 8192)) }, []string{"tree.db"}},
+		{"a truncated file", "tree.db", func(p string) { nodetest.Must(t, os.Truncate(p, 8192)) }, []string{"tree.db"}},
 		{"a missing file", "heads.db", func(p string) { nodetest.Must(t, os.Remove(p)) }, []string{"heads.db", "missing"}},
-		{"no database", "raft.db", func(p string) { nodetest.Must(t, os.WriteFile(p, []byte("raft"), 0o600)) }, []string{"raft.db"}},
+		{"not a database", "raft.db", func(p string) { nodetest.Must(t, os.WriteFile(p, []byte("raft"), 0o600)) }, []string{"raft.db"}},
 	} {
 		t.Run(s.name, func(t *testing.T) {
 			path := filepath.Join(dir, s.file)
@@ -96,7 +96,7 @@ func TestCheckNamesDamage(t *testing.T) {
 			}
 			for _, words := range s.says {
 				if !strings.Contains(all, words) {
-					t.Errorf("it does not say %q:\n%s", words, all)
+					t.Errorf("the findings do not contain %q:\n%s", words, all)
 				}
 			}
 		})
@@ -132,7 +132,7 @@ func TestCheckFindsFlippedBits(t *testing.T) {
 			if rep := nodetest.CheckDataDir(t, dir); len(rep.Damage) > 0 {
 				found++
 			} else if after := dumpDatabase(path); after != before {
-				t.Errorf("bit %d of byte %d of %s was flipped, and nobody noticed:\n%s", bit, at, file, firstDifference(before, after))
+				t.Errorf("flipping bit %d of byte %d of %s was not detected:\n%s", bit, at, file, firstDifference(before, after))
 			}
 			nodetest.FlipBit(t, path, at, bit)
 		}
@@ -154,7 +154,7 @@ func TestRebuild(t *testing.T) {
 	b := nodetest.NewBoard(c)
 	b.Join("ghent") // Raft's configuration changes
 	c.StartNode("ghent")
-	b.Eventually("ghent catching up, hence Raft's change being before what follows", func() bool {
+	b.Eventually("ghent to catch up, so that the Raft configuration has changed", func() bool {
 		return c.Nodes["ghent"].Status().Published >= c.Nodes["leeds"].Status().Published
 	})
 	car := nodetest.NewVIN()
@@ -169,10 +169,10 @@ func TestRebuild(t *testing.T) {
 	c.StopNode("lyon")
 	authority := storedAuthority(t, dir)
 	for name, spoil := range map[string]func(){
-		"whole":                    func() {},
-		"no tree":                  func() { nodetest.Must(t, os.Remove(filepath.Join(dir, "tree.db"))) },
-		"garbage":                  func() { nodetest.Must(t, os.WriteFile(filepath.Join(dir, "tree.db"), []byte("garbage"), 0o600)) },
-		"a rebuild that broke off": func() { nodetest.Must(t, os.WriteFile(filepath.Join(dir, "tree.db.new"), []byte("half"), 0o600)) },
+		"whole":                  func() {},
+		"no tree":                func() { nodetest.Must(t, os.Remove(filepath.Join(dir, "tree.db"))) },
+		"garbage":                func() { nodetest.Must(t, os.WriteFile(filepath.Join(dir, "tree.db"), []byte("garbage"), 0o600)) },
+		"an interrupted rebuild": func() { nodetest.Must(t, os.WriteFile(filepath.Join(dir, "tree.db.new"), []byte("half"), 0o600)) },
 	} {
 		spoil()
 		rep, err := datadir.Rebuild(t.Context(), dir, nil)
@@ -185,7 +185,7 @@ func TestRebuild(t *testing.T) {
 		}
 	}
 	if got := storedAuthority(t, dir); got != authority {
-		t.Errorf("the authority is another:\n%s\nbefore\n%s", got, authority)
+		t.Errorf("the authority state changed to:\n%s\nfrom:\n%s", got, authority)
 	}
 	c.StartNode("lyon")
 	c.WaitReady()
@@ -204,10 +204,10 @@ func TestRebuild(t *testing.T) {
 	_, err = datadir.Rebuild(t.Context(), dir, nil)
 	nodetest.WantCode(t, err, "rebuild_differs")
 	if after, err := os.ReadFile(filepath.Join(dir, "tree.db")); err != nil || string(after) != string(before) {
-		t.Error("a rebuild that was refused has touched the tree")
+		t.Error("a refused rebuild modified the tree")
 	}
 	if _, err := os.Stat(filepath.Join(dir, "tree.db.new")); err == nil {
-		t.Error("a rebuild that was refused leaves its tree")
+		t.Error("a refused rebuild left its temporary tree behind")
 	}
 	_, err = datadir.Rebuild(t.Context(), t.TempDir(), nil)
 	nodetest.WantCode(t, err, "data_dir")

@@ -66,14 +66,14 @@ func TestRecoveryOfALostMajority(t *testing.T) {
 		c.StartNode(id)
 	}
 	// One node stops while catching up, possibly within the predecessor's leaves.
-	c.Eventually("paris beginning", func() bool { return c.Nodes["paris"].Status().TreeSize > 0 })
+	c.Eventually("paris to start replicating", func() bool { return c.Nodes["paris"].Status().TreeSize > 0 })
 	c.StopNode("paris")
 	paris := c.Cluster.Cluster.DataPath("paris")
 	for range 2 {
 		audit, err := datadir.Audit(ctx, paris, datadir.AuditOptions{Policy: c.TrustPolicy(), Now: time.Now()})
 		nodetest.Must(t, err)
 		if len(audit.Wrong) > 0 || audit.Origin != c.Origin {
-			t.Errorf("half way: %+v", audit)
+			t.Errorf("audit of a partly replicated node: %+v", audit)
 		}
 		_, err = datadir.Rebuild(ctx, paris, nil)
 		nodetest.Must(t, err)
@@ -81,7 +81,7 @@ func TestRecoveryOfALostMajority(t *testing.T) {
 	c.StartNode("paris")
 	c.WaitReady()
 	if _, err = c.As("paris", nodetest.Dealer).Submit(ctx, stale); err == nil {
-		t.Error("a record of the log before is taken")
+		t.Error("a record signed for the previous log was accepted")
 	}
 	nodetest.WantCode(t, err, "origin")
 	c.Ack("paris", c.Reading(car, 30_000))
@@ -95,7 +95,7 @@ func TestRecoveryOfALostMajority(t *testing.T) {
 			t.Errorf("scope: %s", r.Scope())
 		}
 		if r.Results[0].Record.Origin != old.Origin || r.Results[1].Record.Origin != c.Origin {
-			t.Error("the records are of the wrong logs")
+			t.Error("the records are attributed to the wrong logs")
 		}
 	}
 	old.MustVerify(before, car, 1)

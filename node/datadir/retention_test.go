@@ -12,16 +12,16 @@ func TestNextKept(t *testing.T) {
 	for name, c := range map[string]struct {
 		newest, want time.Duration // age of the newest backup, and the expected delay
 	}{
-		"just made":            {0, 24 * time.Hour},
-		"an hour ago":          {time.Hour, 23 * time.Hour},
-		"overdue":              {72 * time.Hour, 0},
-		"the clock was put on": {-400 * 24 * time.Hour, 24 * time.Hour},
+		"just made":           {0, 24 * time.Hour},
+		"an hour ago":         {time.Hour, 23 * time.Hour},
+		"overdue":             {72 * time.Hour, 0},
+		"dated in the future": {-400 * 24 * time.Hour, 24 * time.Hour},
 	} {
 		if got := NextKept([]Kept{{Made: now.Add(-c.newest)}}, 24*time.Hour, now); got != c.want {
 			t.Errorf("%s: due in %s, want %s", name, got, c.want)
 		}
 	}
 	if got := NextKept(nil, time.Hour, now); got != 0 {
-		t.Errorf("the first is due in %s", got)
+		t.Errorf("the first backup is due in %s", got)
 	}
 }

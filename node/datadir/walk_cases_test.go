@@ -34,6 +34,6 @@ func TestCaseStatesOutsideMemory(t *testing.T) {
 		return states
 	}
 	if got, want := list(few), list(all); len(want) < 50 || !maps.Equal(got, want) || few.rest == nil {
-		t.Errorf("%d states come back as %d others", len(want), len(got))
+		t.Errorf("the %d stored states differ from the %d states read back", len(want), len(got))
 	}
 }

@@ -54,21 +54,21 @@ func uploadAndDownload(t *testing.T, c *nodetest.Harness) {
 		nodes, err := c.Upload("leeds", nodetest.Dealer, p, p.Content)
 		nodetest.Must(t, err)
 		if !slices.Equal(nodes, []string{"leeds", "lyon"}) {
-			t.Errorf("kept at %q: the node that took it and the author's own are expected", nodes)
+			t.Errorf("stored on %q, want the receiving node and the author's node", nodes)
 		}
 	}
 	for _, id := range []string{"leeds", "lyon"} {
 		got, err := c.Download(id, nodetest.Dealer, p)
 		nodetest.Must(t, err)
 		if !bytes.Equal(got, p.Content) {
-			t.Errorf("%s hands out something else", id)
+			t.Errorf("%s served different content", id)
 		}
 	}
 	for _, id := range []string{"turin", "mutual"} {
 		_, err := c.Download(id, nodetest.Dealer, p)
 		nodetest.WantCode(t, err, "not_here")
 		if c.DocumentPath(id, p) != "" {
-			t.Errorf("%s has a copy that it is not to keep", id)
+			t.Errorf("%s has an unexpected copy", id)
 		}
 	}
 	for _, member := range []string{nodetest.OtherDealer, nodetest.Auditor} { // running a node gives no right to documents
@@ -93,7 +93,7 @@ func uploadAndDownload(t *testing.T, c *nodetest.Harness) {
 	nodetest.WantCode(t, put("turin"), "forbidden")
 	nodetest.Must(t, put("lyon"))
 	if got, err := c.Download("lyon", nodetest.Dealer, p); err != nil || !bytes.Equal(got, p.Content) || len(holders(c, "lyon", p)) != 2 {
-		t.Errorf("handed in from within: %d bytes at %q, %v", len(got), holders(c, "lyon", p), err)
+		t.Errorf("in-process upload: %d bytes on %q, %v", len(got), holders(c, "lyon", p), err)
 	}
 }
 
@@ -108,11 +108,11 @@ func invalidUploads(t *testing.T, c *nodetest.Harness) {
 	nodetest.WantCode(t, err, "no_document")
 	for _, digest := range []string{"..", "%2e%2e%2f%2e%2e%2fkeys", strings.ToUpper(p.Digest), p.Digest + "%00"} {
 		if _, err := c.Upload("turin", nodetest.Dealer, &nodetest.Document{Leaf: p.Leaf, Digest: digest, Key: p.Key}, p.Content); err == nil {
-			t.Errorf("%q is taken", digest)
+			t.Errorf("the digest %q was accepted", digest)
 		}
 	}
 	if c.DocumentPath("turin", p) != "" {
-		t.Error("something was kept")
+		t.Error("a refused upload was stored")
 	}
 	_, err = c.Upload("turin", nodetest.Dealer, p, p.Content)
 	nodetest.Must(t, err)
@@ -120,7 +120,7 @@ func invalidUploads(t *testing.T, c *nodetest.Harness) {
 	nodetest.Must(t, err)
 	defer resp.Body.Close()
 	if h := resp.Header; h.Get("Content-Type") != "application/octet-stream" || h.Get("Content-Disposition") != "attachment" || h.Get("X-Content-Type-Options") != "nosniff" {
-		t.Errorf("a document that calls itself text/html is served as %v", h)
+		t.Errorf("a document declared as text/html was served with the headers %v", h)
 	}
 }
 
@@ -147,13 +147,14 @@ func corruptCopyRepaired(t *testing.T, c *nodetest.Harness) {
 	}
 }
 
-// Every node refuses, deletes and confirms an erased document, including a node that was down at the time.
+// Every node deletes an erased document, refuses to serve it and confirms the erasure. This includes a node that was
+// down at the time.
 func documentErased(t *testing.T, c *nodetest.Harness) {
 	p := c.Photo(50_000)
 	nodes, err := c.Upload("mutual", nodetest.Dealer, p, p.Content)
 	nodetest.Must(t, err)
 	if !slices.Equal(nodes, []string{"lyon", "mutual"}) {
-		t.Fatalf("kept at %q", nodes)
+		t.Fatalf("the document is stored on %q", nodes)
 	}
 	sealed, err := os.ReadFile(c.DocumentPath("mutual", p))
 	nodetest.Must(t, err)
@@ -172,7 +173,7 @@ func documentErased(t *testing.T, c *nodetest.Harness) {
 	_, err = c.Download("mutual", nodetest.Dealer, p)
 	nodetest.WantCode(t, err, "document_erased")
 	if c.DocumentPath("mutual", p) != "" {
-		t.Error("a node that is back answers before it has deleted its copy")
+		t.Error("the restarted node responded before it had deleted its copy")
 	}
 	c.Eventually("no copy on any disk", func() bool { return c.DocumentPath("lyon", p) == "" })
 	_, err = c.Backup("lyon", filepath.Join(c.Cluster.Cluster.Path(), "after.backup")) // the search below includes this backup
@@ -183,7 +184,7 @@ func documentErased(t *testing.T, c *nodetest.Harness) {
 			return err
 		}
 		if data, err := os.ReadFile(path); err == nil && slices.ContainsFunc(traces, func(b []byte) bool { return bytes.Contains(data, b) }) {
-			t.Errorf("%s still has it", path)
+			t.Errorf("%s still contains traces of the erased document", path)
 		}
 		return nil
 	}))
@@ -207,7 +208,7 @@ func documentErased(t *testing.T, c *nodetest.Harness) {
 	_, err = c.Download("mutual", nodetest.Dealer, good)
 	nodetest.WantCode(t, err, "no_document_key")
 	if c.DocumentPath("mutual", p) != "" || c.DocumentPath("mutual", good) == "" {
-		t.Errorf("the erased one is at %q, the good one at %q", c.DocumentPath("mutual", p), c.DocumentPath("mutual", good))
+		t.Errorf("the erased document is at %q, and the other document is at %q", c.DocumentPath("mutual", p), c.DocumentPath("mutual", good))
 	}
 	c.StopNode("mutual")
 	nodetest.Must(t, os.WriteFile(keyPath, key, 0o600))
@@ -222,12 +223,12 @@ func documentsOfARemovedNode(t *testing.T, c *nodetest.Harness) {
 	_, err := c.Upload("mutual", nodetest.Dealer, p, p.Content)
 	nodetest.Must(t, err)
 	if c.DocumentPath("mutual", p) == "" {
-		t.Fatal("it has no copy")
+		t.Fatal("the node has no copy before its removal")
 	}
 	nodetest.NewBoard(c).Remove("mutual")
 	nodetest.WantCode(t, c.WaitStopped("mutual"), "node_removed")
 	if c.DocumentPath("mutual", p) != "" {
-		t.Error("it still has its copy")
+		t.Error("the removed node still has its copy")
 	}
 	c.Eventually("a second copy at another node", func() bool { return len(holders(c, "lyon", p)) == 2 })
 }

@@ -60,8 +60,8 @@ func TestPhotosBesideRecords(t *testing.T) {
 	after := rate(alone)
 	stop()
 	writers.Wait()
-	t.Logf("%d photos of 3 MB in %.0f s; records a second: %.0f before, %.0f beside them, %.0f after", count, took.Seconds(), before, beside, after)
+	t.Logf("%d photos of 3 MB in %.0f s; records per second: %.0f before, %.0f during, %.0f after", count, took.Seconds(), before, beside, after)
 	if beside < 0.8*(before+after)/2 {
-		t.Errorf("records keep %.0f %% of their speed", 200*beside/(before+after))
+		t.Errorf("record throughput fell to %.0f %% of normal", 200*beside/(before+after))
 	}
 }

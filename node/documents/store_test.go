@@ -80,7 +80,7 @@ func holds(t testing.TB, s *Store, d *Document, content []byte, key record.Commi
 	must(t, err)
 	defer f.Close()
 	if got, err := io.ReadAll(f); err != nil || !bytes.Equal(got, content) || f.Key != key {
-		t.Errorf("%d bytes come back, %v", len(got), err)
+		t.Errorf("read %d bytes back, %v", len(got), err)
 	}
 }
 
@@ -90,7 +90,7 @@ func TestDocumentsAreKept(t *testing.T) {
 	s := open(t, dir)
 	d, key := documentOf(content)
 	if _, err := s.Open(d); !errors.Is(err, fs.ErrNotExist) || s.Has(d.Name) {
-		t.Errorf("before it is there: %v", err)
+		t.Errorf("before the upload: %v", err)
 	}
 	for range 2 { // a repeated upload is idempotent
 		must(t, s.Put(d, key, bytes.NewReader(content)))
@@ -134,17 +134,17 @@ func TestOtherFilesAreRefused(t *testing.T) {
 	dir, content := t.TempDir(), photo(100_000)
 	s := open(t, dir)
 	d, key := documentOf(content)
-	broken := errors.New("the line broke")
+	broken := errors.New("connection reset")
 	for _, c := range []struct {
 		what, code string
 		key        record.CommitmentKey
 		content    io.Reader
 	}{
 		{"another file", "document_other", key, bytes.NewReader(photo(len(content)))},
-		{"more than it", "document_other", key, io.MultiReader(bytes.NewReader(content), bytes.NewReader([]byte("x")))},
-		{"less than it", "document_other", key, bytes.NewReader(content[1:])},
+		{"too many bytes", "document_other", key, io.MultiReader(bytes.NewReader(content), bytes.NewReader([]byte("x")))},
+		{"too few bytes", "document_other", key, bytes.NewReader(content[1:])},
 		{"another opening", "document_other", record.CommitmentKey{}, bytes.NewReader(content)},
-		{"a broken line", "body", key, io.MultiReader(bytes.NewReader(content[:70_000]), errorReader{broken})},
+		{"a broken connection", "body", key, io.MultiReader(bytes.NewReader(content[:70_000]), errorReader{broken})},
 	} {
 		wants(t, s.Put(d, c.key, c.content), c.code)
 		if s.Has(d.Name) || s.Used(author) != 0 || len(stored(t, dir)) != 0 {
@@ -205,7 +205,7 @@ func TestCrashesWhileADocumentIsWritten(t *testing.T) {
 		}
 	}
 	if put < 10 || len(left)-put != 2 || whole == 0 || whole == len(left) {
-		t.Errorf("%d crashes while it was written, %d while it was erased; whole after %d", put, len(left)-put, whole)
+		t.Errorf("%d crashes during the write and %d during the erasure; the document was complete after %d", put, len(left)-put, whole)
 	}
 }
 
@@ -242,15 +242,15 @@ func TestKilledAtEachWrite(t *testing.T) {
 			whole++
 			holds(t, s, d, content, key)
 		} else if len(stored(t, dir)) != 0 || s.Used(author) != 0 {
-			t.Errorf("killed at write %d: something is left", step)
+			t.Errorf("killed at write %d: files were left behind", step)
 		}
 		must(t, s.Put(d, key, bytes.NewReader(content)))
 		if len(stored(t, dir)) != 1 || s.Used(author) != sealedSize(d.Bytes) {
-			t.Errorf("killed at write %d, sent again: it counts twice", step)
+			t.Errorf("killed at write %d and uploaded again: the document is counted twice", step)
 		}
 		if !killed {
 			if step < 8 || whole < 2 {
-				t.Errorf("killed %d times, whole after %d", step-1, whole)
+				t.Errorf("killed %d times; the document was complete after %d", step-1, whole)
 			}
 			return
 		}
@@ -269,7 +269,7 @@ func TestNamesOfFiles(t *testing.T) {
 	good := Name{Author: author, Leaf: strings.Repeat("a", 64), Sum: strings.Repeat("b", 64)}
 	for _, n := range []Name{{"../x", good.Leaf, good.Sum}, {author, "../" + good.Leaf[3:], good.Sum}, {author, good.Leaf, strings.ToUpper(good.Sum)}, {author, good.Leaf, ""}} {
 		if n.valid() || !good.valid() {
-			t.Errorf("%+v passes for a document's name", n)
+			t.Errorf("%+v was accepted as a document name", n)
 		}
 	}
 }
@@ -304,7 +304,7 @@ func TestFlippedBitsAreFound(t *testing.T) {
 	must(t, s.Put(d, key, bytes.NewReader(content)))
 	holds(t, s, d, content, key)
 	if len(stored(t, dir)) != 1 {
-		t.Error("the damaged one is still there")
+		t.Error("the corrupt copy was not deleted")
 	}
 	must(t, EraseAll(dir))
 	if _, err := os.Stat(dir); !errors.Is(err, fs.ErrNotExist) {
@@ -343,6 +343,6 @@ func TestScrub(t *testing.T) {
 			return known[n], 0, nil
 		}}).Run(ctx, time.Millisecond)
 	if !s.Has(whole) || s.Has(flipped) || s.Has(erased) || !strings.Contains(said.String(), flipped.Sum) {
-		t.Errorf("kept: whole %v, flipped %v, erased %v; the log: %s", s.Has(whole), s.Has(flipped), s.Has(erased), &said)
+		t.Errorf("still stored: intact %v, corrupt %v, erased %v; diagnostic log: %s", s.Has(whole), s.Has(flipped), s.Has(erased), &said)
 	}
 }

@@ -122,7 +122,7 @@ func TestPortIsTaken(t *testing.T) {
 		t.Fatal(err)
 	}
 	if err := c.Run("lyon"); fault.Code(err) != "listen" {
-		t.Errorf("a taken port: %v", err)
+		t.Errorf("with the port in use: %v", err)
 	}
 	l.Close()
 	if err := c.Run("lyon"); err != nil {

@@ -33,7 +33,7 @@ func TestTurns(t *testing.T) {
 		}
 	}
 	if it, ok := q.Pop(); ok || q.len() != 0 || len(q.order) != 0 || len(q.waiting) != 0 {
-		t.Errorf("%q is left of %d", it, q.len())
+		t.Errorf("got %q from a queue of length %d, want an empty queue", it, q.len())
 	}
 }
 
@@ -47,16 +47,16 @@ func TestShares(t *testing.T) {
 		return n
 	}
 	if n := fill("alone"); n != 600 {
-		t.Errorf("who is alone has %d", n)
+		t.Errorf("the only caller got %d units", n)
 	}
 	if n := fill("second"); n != 300 {
-		t.Errorf("who comes second has %d", n)
+		t.Errorf("the second caller got %d units", n)
 	}
 	if n := fill("third"); n != 150 {
-		t.Errorf("who comes third has %d", n)
+		t.Errorf("the third caller got %d units", n)
 	}
 	if s.Take("alone", 1) {
-		t.Error("one that holds more than is left gets more")
+		t.Error("a caller that holds more than the free capacity was given more")
 	}
 	s.Give("alone", 600)
 	// The shares converge as callers repeatedly release and reserve capacity.
@@ -94,21 +94,21 @@ func TestRates(t *testing.T) {
 	}
 	n, err := spend("member", false)
 	if n != 200 || fault.Code(err) != "rate_limited" || !strings.Contains(err.Error(), "wait 1 s") {
-		t.Errorf("%d at once, then %v", n, err)
+		t.Errorf("allowed a burst of %d requests, then %v", n, err)
 	}
 	if n, _ := spend("192.0.2.1/32", true); n != 20 {
-		t.Errorf("%d of a stranger", n)
+		t.Errorf("allowed %d anonymous requests", n)
 	}
 	if n, _ := spend("another", false); n != 200 {
-		t.Errorf("%d of another member", n)
+		t.Errorf("allowed %d requests from another member", n)
 	}
 	now = now.Add(500 * time.Millisecond)
 	if n, _ := spend("member", false); n != 50 {
-		t.Errorf("%d after half a second", n)
+		t.Errorf("allowed %d requests after half a second", n)
 	}
 	now = now.Add(time.Hour)
 	if n, _ := spend("member", false); n != 200 {
-		t.Errorf("%d after an hour", n)
+		t.Errorf("allowed %d requests after an hour", n)
 	}
 	// Refusals are counted after the fact, and cost ten times as much.
 	now = now.Add(time.Hour)
@@ -130,7 +130,7 @@ func TestRates(t *testing.T) {
 	now = now.Add(time.Minute)
 	r.Take("new", true)
 	if len(r.buckets) != 1 {
-		t.Errorf("%d buckets are left of those that have rested", len(r.buckets))
+		t.Errorf("%d buckets remain after their callers became idle", len(r.buckets))
 	}
 	none := &Rates{perSecond: -1}
 	if err := none.Take("member", false); err != nil {

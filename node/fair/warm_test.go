@@ -5,7 +5,7 @@ import (
 	"testing"
 )
 
-// No work waits for other work, whether its goroutine is new or warm.
+// Go runs all functions concurrently, whether it starts new goroutines or reuses idle goroutines.
 func TestGoRunsAllAtOnce(t *testing.T) {
 	for _, n := range []int{10, 20} {
 		var begun sync.WaitGroup
@@ -19,7 +19,7 @@ func TestGoRunsAllAtOnce(t *testing.T) {
 			all += <-done
 		}
 		if all != 1<<n-1 {
-			t.Errorf("of %d these ran: %b", n, all)
+			t.Errorf("not all %d functions ran: %b", n, all)
 		}
 	}
 }

@@ -20,7 +20,7 @@ func FuzzBatch(f *testing.F) {
 			return
 		}
 		if again := b.Encode(); !bytes.Equal(again, data) {
-			t.Errorf("%x is read, and written as %x", data, again)
+			t.Errorf("%x was accepted, but is re-encoded as %x", data, again)
 		}
 		if len(b.Notes) == 0 || len(b.Notes) > MaxBatchRecords || b.Time < 0 || b.Time > maxTime {
 			t.Errorf("%d notes at %d", len(b.Notes), b.Time)
@@ -44,12 +44,12 @@ func TestBatchCaps(t *testing.T) {
 		ok   bool
 	}{
 		{"one note", Batch{0, many(1)}, true},
-		{"as many as may be", Batch{maxTime, many(MaxBatchRecords)}, true},
-		{"one more", Batch{0, many(MaxBatchRecords + 1)}, false},
+		{"the maximum number of notes", Batch{maxTime, many(MaxBatchRecords)}, true},
+		{"too many notes", Batch{0, many(MaxBatchRecords + 1)}, false},
 		{"none", Batch{0, nil}, false},
 		{"an empty note", Batch{0, [][]byte{{}}}, false},
 		{"the largest note", Batch{0, [][]byte{make([]byte, 60_000)}}, true},
-		{"a larger one", Batch{0, [][]byte{make([]byte, 60_001)}}, false},
+		{"an oversized note", Batch{0, [][]byte{make([]byte, 60_001)}}, false},
 		{"the year 3000", Batch{maxTime + 1, many(1)}, false},
 		{"before 1970", Batch{-1, many(1)}, false},
 	} {

@@ -27,10 +27,10 @@ func TestEntriesOpenedAhead(t *testing.T) {
 		s.Expect([]*raft.Log{entryOf(3+i, "never committed")})
 	}
 	if n := len(s.ahead.entries); n != maxAhead {
-		t.Errorf("%d entries are kept", n)
+		t.Errorf("%d entries are cached", n)
 	}
 	s.Bound.Store(200)
 	if s.Expect([]*raft.Log{entryOf(201, "later")}); len(s.ahead.entries) != 1 {
-		t.Errorf("%d entries are kept after others took their places", len(s.ahead.entries))
+		t.Errorf("%d entries are still cached after they were replaced", len(s.ahead.entries))
 	}
 }

@@ -8,7 +8,7 @@ func TestShareComesBack(t *testing.T) {
 	const day = 24 * 60 * 60 * 1000
 	s, ok := Share{}.Take(ShareBurst, day)
 	if !ok || s.Used != ShareBurst {
-		t.Fatalf("at once: %+v %v", s, ok)
+		t.Fatalf("first burst: %+v %v", s, ok)
 	}
 	for _, c := range []struct {
 		bytes, at int64

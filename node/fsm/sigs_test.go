@@ -36,14 +36,14 @@ func agree(t testing.TB, public, text, sig []byte) bool {
 	want := certs.VerifyEd25519(public, text, sig)
 	for way, c := range map[string]*sigCache{"an expanded key": byExpanded, "a table": byTable} {
 		if got := c.Verify(public, text, sig); got != want {
-			t.Fatalf("nodes say %v by %s, certs says %v\nkey  %x\ntext %x\nsig  %x", got, way, want, public, text, sig)
+			t.Fatalf("the node returns %v with %s, but certs returns %v\nkey  %x\ntext %x\nsig  %x", got, way, want, public, text, sig)
 		}
 	}
 	if len(public) != 32 || len(sig) != 64 || certs.RIsIdentity(sig) || !(*curve.CompressedEdwardsY)(public).IsCanonicalVartime() {
 		return want // the standard library accepts non-canonical keys and any R
 	}
 	if got := ed25519.Verify(public, text, sig); got != want {
-		t.Fatalf("Go says %v, certs says %v\nkey  %x\ntext %x\nsig  %x", got, want, public, text, sig)
+		t.Fatalf("the standard library returns %v, but certs returns %v\nkey  %x\ntext %x\nsig  %x", got, want, public, text, sig)
 	}
 	return want
 }
@@ -104,8 +104,8 @@ func scalarOf(seed string) *scalar.Scalar {
 	return s
 }
 
-// encode serialises a point. With odd, y is left unreduced if possible (y + p fits in 255 bits for y < 19). With
-// flip, the sign bit is inverted, which is non-canonical for x = 0.
+// encode serialises a point. If "odd" is true, y is left unreduced where possible (y + p fits in 255 bits for y <
+// 19). If "flip" is true, the sign bit is inverted, which is non-canonical for x = 0.
 func encode(p *curve.EdwardsPoint, odd, flip bool) []byte {
 	b, err := p.MarshalBinary()
 	if err != nil {
@@ -215,7 +215,7 @@ func TestSignaturesOfSmallAndMixedOrder(t *testing.T) {
 		}
 	}
 	if accepted < 100 || refused < 100 {
-		t.Errorf("%d are accepted and %d refused: the vectors show nothing", accepted, refused)
+		t.Errorf("%d signatures were accepted and %d refused; the vectors must produce both outcomes", accepted, refused)
 	}
 }
 
@@ -236,20 +236,20 @@ func TestSignatureEdges(t *testing.T) {
 	}
 	f = forged{secret: "secret", text: text} // R is the neutral element, S = h a
 	if public, sig := f.make(); agree(t, public, text, sig) {
-		t.Error("R is the neutral element, which gives the key away")
+		t.Error("a signature whose R is the neutral element was accepted, although it reveals the key")
 	}
 	for bit := range 512 {
 		bad := append([]byte{}, sig...)
 		bad[bit/8] ^= 1 << (bit % 8)
 		if agree(t, public, text, bad) {
-			t.Errorf("bit %d of the signature does not matter", bit)
+			t.Errorf("flipping bit %d of the signature was not detected", bit)
 		}
 	}
 	for bit := range 256 {
 		bad := append([]byte{}, public...)
 		bad[bit/8] ^= 1 << (bit % 8)
 		if agree(t, bad, text, sig) {
-			t.Errorf("bit %d of the key does not matter", bit)
+			t.Errorf("flipping bit %d of the key was not detected", bit)
 		}
 	}
 	for _, n := range []int{0, 31, 33, 63, 64, 65} {

@@ -42,7 +42,7 @@ func TestCatchingUpKeepsTheTreeSmall(t *testing.T) {
 		return size
 	}
 	if with, without := grown(true), grown(false); with > 3*without {
-		t.Errorf("tree.db has %d bytes, and %d where no view is held", with, without)
+		t.Errorf("tree.db has %d bytes, compared with %d when no view is held", with, without)
 	}
 }
 
@@ -109,7 +109,7 @@ func TestCosignedTreeStaysForItsHead(t *testing.T) {
 		}
 		view := h.At(size)
 		if (view == nil) != lost {
-			t.Fatalf("round over: %t; the tree of the cosigned head is there: %t", lost, view != nil)
+			t.Fatalf("round over: %t; view of the cosigned checkpoint retained: %t", lost, view != nil)
 		}
 		if view != nil {
 			h.Publish(view, nil, time.Now())
@@ -149,6 +149,6 @@ func TestDamagedHeadsAreAnError(t *testing.T) {
 		h.Close()
 	}
 	if told == 0 {
-		t.Error("whichever page is damaged, nobody is told")
+		t.Error("no corrupt page caused an error")
 	}
 }

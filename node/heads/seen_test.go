@@ -66,7 +66,7 @@ func TestSeenSignatures(t *testing.T) {
 					t.Errorf("%s: %v", what, got)
 				}
 				if asked != wantAsked {
-					t.Errorf("%s: the key was asked %d times, not %d", what, asked, wantAsked)
+					t.Errorf("%s: got %d verifications, want %d", what, asked, wantAsked)
 				}
 			}
 			say("the first time", v, text(1), sig.Bytes, true, 1)
@@ -90,7 +90,7 @@ func TestSeenSignatures(t *testing.T) {
 			}
 			say("after many others", v, text(1), sig.Bytes, true, 1)
 			if len(seen.good) != maxSeen {
-				t.Errorf("%d are remembered", len(seen.good))
+				t.Errorf("the cache holds %d signatures", len(seen.good))
 			}
 		})
 	}

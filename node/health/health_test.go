@@ -100,9 +100,9 @@ func TestStatusFindings(t *testing.T) {
 		change func(map[string]*NodeView)
 		want   string
 	}{
-		"well":     {nil, ""},
-		"a second": {func(v map[string]*NodeView) { v["leeds"].Clock = 1.5 }, ""},
-		"clock":    {func(v map[string]*NodeView) { v["leeds"].Clock = 3 }, "leeds:clock"},
+		"well":       {nil, ""},
+		"small skew": {func(v map[string]*NodeView) { v["leeds"].Clock = 1.5 }, ""},
+		"clock":      {func(v map[string]*NodeView) { v["leeds"].Clock = 3 }, "leeds:clock"},
 		"all clocks off the caller's": {func(v map[string]*NodeView) {
 			for _, v := range v {
 				v.Clock = 4000
@@ -122,7 +122,7 @@ func TestStatusFindings(t *testing.T) {
 		}, ":no_majority :no_quorum turin:unreachable leeds:unreachable"},
 		"far behind":       {func(v map[string]*NodeView) { v["lyon"].Status.Published = 5000 }, "lyon:behind turin:behind leeds:behind mutual:behind"},
 		"disk nearly full": {func(v map[string]*NodeView) { v["lyon"].Status.Disk.Free = 4_000_000_000 }, "lyon:disk"},
-		"old program":      {func(v map[string]*NodeView) { v["lyon"].Status.Level = 2 }, "lyon:newer_needed"},
+		"old version":      {func(v map[string]*NodeView) { v["lyon"].Status.Level = 2 }, "lyon:newer_needed"},
 		"a node not upgraded": {func(v map[string]*NodeView) {
 			for id, v := range v {
 				if id != "turin" {
@@ -130,7 +130,7 @@ func TestStatusFindings(t *testing.T) {
 				}
 			}
 		}, ":feature_level"},
-		"a liar": {func(v map[string]*NodeView) {
+		"a dishonest node": {func(v map[string]*NodeView) {
 			for _, id := range []string{"lyon", "leeds"} {
 				v[id].Status.Refused = []client.Refusal{{Node: "turin", Count: 2, Error: client.ErrorBody{Code: "root_mismatch"}}, {Node: "turin", Count: 1, Error: client.ErrorBody{Code: "old_size"}}, {Node: "turin", Count: 99, Error: client.ErrorBody{Code: "overloaded"}}}
 			}
@@ -138,11 +138,11 @@ func TestStatusFindings(t *testing.T) {
 		"a flood": {func(v map[string]*NodeView) {
 			v["lyon"].Status.Refused = []client.Refusal{{Node: "turin", Count: 100, Error: client.ErrorBody{Code: "overloaded"}}}
 		}, "turin:overloaded"},
-		"a node's own": {func(v map[string]*NodeView) {
+		"a node's own report": {func(v map[string]*NodeView) {
 			v["lyon"].Status.Warnings = []client.ErrorBody{{Code: "evidence", Error: "x"}}
 		}, "lyon:evidence"},
-		"no liar":     {func(v map[string]*NodeView) { v["lyon"].Status.Tolerates = 0 }, ":tolerates_none"},
-		"another log": {func(v map[string]*NodeView) { v["turin"].Status.Origin = "else/1234" }, ":origin"},
+		"no tolerance": {func(v map[string]*NodeView) { v["lyon"].Status.Tolerates = 0 }, ":tolerates_none"},
+		"another log":  {func(v map[string]*NodeView) { v["turin"].Status.Origin = "else/1234" }, ":origin"},
 		"silent": {func(v map[string]*NodeView) {
 			v["lyon"].Status.Silent = []client.Silence{{Node: "turin", Error: client.ErrorBody{Code: "behind"}}}
 		}, ":no_reserve turin:behind"},
@@ -156,16 +156,16 @@ func TestStatusFindings(t *testing.T) {
 		for _, f := range o.Findings {
 			got = append(got, f.Node+":"+f.Code)
 			if f.Says == "" {
-				t.Errorf("%s: %s has no words", name, f.Code)
+				t.Errorf("%s: the finding %s has no text", name, f.Code)
 			}
 		}
 		if strings.Join(got, " ") != c.want {
-			t.Errorf("%s: found %q, not %q", name, strings.Join(got, " "), c.want)
+			t.Errorf("%s: got %q, want %q", name, strings.Join(got, " "), c.want)
 		}
 	}
 }
 
-// The exit status is 0 while records can be written, 3 if one more failure could stop that, and 1 once it has
+// The exit status is 0 while the log accepts records, 3 if one more failure could stop the log, and 1 once it has
 // stopped. Output for programs is never truncated.
 func TestStatusCheck(t *testing.T) {
 	t.Parallel()
@@ -186,7 +186,7 @@ func TestStatusCheck(t *testing.T) {
 			down(v["turin"], "unreachable", "x")
 			down(v["leeds"], "unreachable", "x")
 		}, "no_majority", true},
-		"no room": {func(v map[string]*NodeView) {
+		"no disk space": {func(v map[string]*NodeView) {
 			for _, v := range v {
 				v.Status.NotReady = []client.ErrorBody{{Code: "disk_full"}}
 			}
@@ -203,7 +203,7 @@ func TestStatusCheck(t *testing.T) {
 			t.Errorf("%s: %v; want %q", name, err, c.code)
 		}
 		if strings.Contains(o.Screen(0), "…") {
-			t.Errorf("%s: a line for a program is cut", name)
+			t.Errorf("%s: output for a program was truncated", name)
 		}
 	}
 	// A two-node cluster tolerates no failure even when healthy, so it is not reported as degraded.
@@ -247,12 +247,12 @@ func TestStatusWatch(t *testing.T) {
 			return newOverview(views(nil), then), nil
 		})
 		if err != nil || calls != 3 || !c.check(out.b.String()) {
-			t.Errorf("%s: %d looks, %v:\n%q", name, calls, err, out.b.String())
+			t.Errorf("%s: %d polls, %v:\n%q", name, calls, err, out.b.String())
 		}
 	}
 	// A failure of the first poll is an error.
 	if err := Watch(t.Context(), &bytes.Buffer{}, 0, false, nil, func(context.Context) (*Overview, error) { return nil, io.EOF }); !errors.Is(err, io.EOF) {
-		t.Errorf("an error at the beginning: %v", err)
+		t.Errorf("when the first poll fails: %v", err)
 	}
 }
 

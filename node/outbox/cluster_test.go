@@ -168,7 +168,7 @@ func TestWorkshopOfANode(t *testing.T) {
 		}
 		vin, data = vehicle(20 + i)
 		dropFile(t, folder, "job.json", data)
-		d.until("the answer beside the file", func() bool {
+		d.until("the response file", func() bool {
 			_, err := os.Stat(filepath.Join(folder, "done", "job.json"))
 			return err == nil
 		})
@@ -291,7 +291,7 @@ func TestKilledWorkshop(t *testing.T) {
 			wg.Wait()
 		}()
 		for n := 1; n <= kills; n++ {
-			d.until("more that is signed", func() bool { return signed() >= n*(asked+dropped)/(kills+1) })
+			d.until("more signed records", func() bool { return signed() >= n*(asked+dropped)/(kills+1) })
 			ch.kill()
 			next := startChild(t, p)
 			mu.Lock()
@@ -299,7 +299,7 @@ func TestKilledWorkshop(t *testing.T) {
 			mu.Unlock()
 		}
 	}()
-	d.until("an answer to every file", func() bool {
+	d.until("a response to every file", func() bool {
 		found, _ := filepath.Glob(filepath.Join(p.Folder, "done", "*.answer.json"))
 		left, _ := filepath.Glob(filepath.Join(p.Folder, "pending", "*.json"))
 		return len(found) == dropped && len(left) == 0
@@ -307,7 +307,7 @@ func TestKilledWorkshop(t *testing.T) {
 	for i := range asked {
 		vin, _ := vehicle(100 + i)
 		if hashes[i] == "" {
-			t.Errorf("job %d has no answer", i)
+			t.Errorf("job %d has no response", i)
 		}
 		once(t, c, vin)
 	}

@@ -110,7 +110,7 @@ func TestDocumentsThroughCrashes(t *testing.T) {
 		} else if known {
 			for i, p := range papers {
 				if got := log.papers[hash+"-"+p.Sum]; !bytes.Equal(got, append(p.Key[:], photos[i]...)) {
-					t.Fatalf("%s: of document %d the nodes have %d bytes", at, i, len(got))
+					t.Fatalf("%s: for document %d, the nodes have %d bytes", at, i, len(got))
 				}
 			}
 			if n, err := q.Documents(""); n > 0 || err != nil {
@@ -167,7 +167,7 @@ func TestDocumentsWithoutTheirRecord(t *testing.T) {
 	must(t, err)
 	_, err = q.Flush(t.Context(), log, FlushOptions{})
 	if wantCode(t, err, "not_allowed"); !errors.As(err, new(Late)) || !strings.Contains(err.Error(), papers[0].Sum) {
-		t.Errorf("%v: it does not say which document waits", err)
+		t.Errorf("the error does not name the pending document: %v", err)
 	}
 	must(t, d.remove(q.path(sentDir, hash+recordSuffix)))
 	log.set(func() { clear(log.refuses) })
@@ -175,13 +175,13 @@ func TestDocumentsWithoutTheirRecord(t *testing.T) {
 		t.Errorf("%+v, %v", out, err)
 	}
 	if n, err := q.Documents(""); n != 1 || err != nil {
-		t.Errorf("%d are left, %v", n, err)
+		t.Errorf("%d documents remain, %v", n, err)
 	}
 	now = now.Add(staleAfter + time.Hour)
 	_, err = q.Flush(t.Context(), log, FlushOptions{})
 	must(t, err)
 	if n, err := q.Documents(""); n != 0 || err != nil {
-		t.Errorf("%d are left after a day, %v", n, err)
+		t.Errorf("%d documents remain after a day, %v", n, err)
 	}
 }
 
@@ -227,7 +227,7 @@ func TestEndpointAcceptsDocuments(t *testing.T) {
 			t.Errorf("%s: %d %s", c.file, status, code)
 		}
 	}
-	d.until("handed in", func() bool {
+	d.until("the upload", func() bool {
 		_, a, _ := d.ask("GET", path, "", nil, nil)
 		log.mu.Lock()
 		defer log.mu.Unlock()

@@ -96,7 +96,7 @@ func TestFolder(t *testing.T) {
 	must(t, w.scan(t.Context()))
 	exists(t, dir, "refused/half.json", "refused/half.error.txt")
 
-	// The log refuses one.
+	// The log refuses a record.
 	drop("d.json", unsigned(3))
 	twice(t, w)
 	it, err := q.Pending()
@@ -137,7 +137,7 @@ func TestFolderRetriesAfterLocalFailure(t *testing.T) {
 	}
 	twice(t, w)
 	if _, err := d.stat("f/pending/a.json"); err != nil {
-		t.Fatal("the file is not taken")
+		t.Fatal("the file was not processed")
 	}
 }
 

@@ -95,8 +95,8 @@ type fakeLog struct {
 	mu      sync.Mutex
 	index   map[string]uint64
 	notes   [][]byte          // in the order of the log
-	refuses map[string]string // leaf hash, or digest of a document -> code
-	papers  map[string][]byte // by leaf hash, a dash and the digest: key and content
+	refuses map[string]string // maps a leaf hash or a document's digest to the code of its refusal
+	papers  map[string][]byte // maps "<leaf hash>-<digest>" to the document's key and content
 	calls   int
 	down    error                // error returned by every call
 	loses   bool                 // accept records but lose the response
@@ -195,7 +195,7 @@ func TestQueueAndFlush(t *testing.T) {
 	hashes, err := q.Add(a, b, a)
 	must(t, err)
 	if hashes[0] != hashOf(a) || hashes[2] != hashOf(a) {
-		t.Fatal("other hashes than those of the records")
+		t.Fatal("the returned hashes do not match the records")
 	}
 	count(t, q, 3, 0, 0)
 	log.down = errOffline
@@ -224,7 +224,7 @@ func TestQueueAndFlush(t *testing.T) {
 	}
 	count(t, q, 0, 0, 4)
 	if notes := log.kept(); !slices.EqualFunc(notes, [][]byte{c, a, b, d}, slices.Equal) {
-		t.Fatal("another order than that of queueing, or other bytes")
+		t.Fatal("the logged records differ from the queued records in order or content")
 	}
 	it, err = q.Find(hashOf(b))
 	must(t, err)
@@ -241,7 +241,7 @@ func TestQueueAndFlush(t *testing.T) {
 	must(t, err)
 	got, err = q.Flush(t.Context(), log, FlushOptions{})
 	if must(t, err); got.Accepted+got.Present != 0 || log.calls != calls {
-		t.Fatal("what is acknowledged was sent again")
+		t.Fatal("an acknowledged record was sent again")
 	}
 }
 
@@ -261,7 +261,7 @@ func TestRefusedIsSetAside(t *testing.T) {
 	count(t, q, 0, 1, 1)
 	calls := log.calls
 	if _, err = q.Flush(t.Context(), log, FlushOptions{}); err != nil || log.calls != calls {
-		t.Fatalf("%v, or what is refused was sent again unasked", err)
+		t.Fatalf("the flush failed (%v), or resent a refused record without being asked to", err)
 	}
 	got, err = q.Flush(t.Context(), log, FlushOptions{Again: true})
 	if must(t, err); len(got.Refused) != 1 {
@@ -390,7 +390,7 @@ func TestConcurrentFlushes(t *testing.T) {
 	got, err := q.Flush(t.Context(), log, FlushOptions{})
 	must(t, err)
 	if got.Accepted != len(all) || busy == 0 {
-		t.Fatalf("%+v; told busy %d times", got, busy)
+		t.Fatalf("%+v; got outbox_busy %d times", got, busy)
 	}
 	// Without the lock, as on a system that has none.
 	log, q = newLog(), newTestQueue(t, newMemDisk(1))
@@ -442,7 +442,7 @@ func TestOrderOutlivesTheClock(t *testing.T) {
 	_, err = q.Flush(t.Context(), log, FlushOptions{})
 	must(t, err)
 	if !slices.EqualFunc(log.kept(), all, slices.Equal) {
-		t.Fatal("another order than that of queueing")
+		t.Fatal("the records were not logged in queue order")
 	}
 }
 
@@ -612,7 +612,7 @@ func TestTidy(t *testing.T) {
 	_, err := q.Flush(t.Context(), newLog(), FlushOptions{})
 	must(t, err)
 	if _, err := os.Stat(old); !errors.Is(err, os.ErrNotExist) {
-		t.Error("what a crash left is still there")
+		t.Error("the old temporary file was not removed")
 	}
 	if _, err := os.Stat(young); err != nil {
 		t.Error(err)
@@ -636,7 +636,7 @@ func TestMetrics(t *testing.T) {
 			got = append(got, f.Metric[0].Gauge.GetValue())
 		}
 		if !slices.Equal(got, []float64{oldest, pending, refused}) {
-			t.Errorf("it tells %v, want %v", got, []float64{oldest, pending, refused})
+			t.Errorf("got the metrics %v, want %v", got, []float64{oldest, pending, refused})
 		}
 	}
 	tell(0, 0, 0)

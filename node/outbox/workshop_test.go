@@ -82,7 +82,7 @@ func TestDraft(t *testing.T) {
 		{`"type"`, `"refs": ["nonsense"], "type"`, "field"},
 	} {
 		if !strings.Contains(whole, c.old) {
-			t.Fatalf("%q is not there", c.old)
+			t.Fatalf("the request does not contain %q", c.old)
 		}
 		_, err := w.draft([]byte(strings.Replace(whole, c.old, c.new, 1)))
 		if err == nil || fault.Code(err) != c.code {
@@ -248,7 +248,7 @@ func (d *testEndpoint) until(what string, ok func() bool) {
 	d.t.Helper()
 	for end := time.Now().Add(90 * time.Second); !ok(); <-time.After(5 * time.Millisecond) {
 		if time.Now().After(end) {
-			d.t.Fatalf("waited in vain for: %s", what)
+			d.t.Fatalf("timed out waiting for: %s", what)
 		}
 	}
 }
@@ -277,7 +277,7 @@ func TestEndpointAuthentication(t *testing.T) {
 		"an endless key":  {func(r *http.Request) { r.Header.Set("Idempotency-Key", strings.Repeat("k", 129)) }, 422, "idempotency_key"},
 		"a preflight":     {func(r *http.Request) { r.Method = "OPTIONS"; r.Header.Set("Origin", "https://evil.example") }, 403, "forbidden"},
 		"another path":    {func(r *http.Request) { r.URL.Path = "/v1/records" }, 404, "not_found"},
-		"too much": {func(r *http.Request) {
+		"an oversized body": {func(r *http.Request) {
 			r.Body = io.NopCloser(bytes.NewReader(make([]byte, MaxUnsigned+1)))
 			r.ContentLength = -1
 		}, 413, "too_large"},
@@ -337,7 +337,7 @@ func TestCrashWhileSigning(t *testing.T) {
 					h, err := w.signOnce(fmt.Sprint("key:", km), unsigned(km))
 					must(t, err)
 					if was, ok := answered[km]; ok && was != h {
-						t.Fatalf("step %d: told %s, now %s", step, was, h)
+						t.Fatalf("step %d: the response changed from %s to %s", step, was, h)
 					}
 					answered[km] = h
 				}
@@ -376,7 +376,7 @@ func TestShortHashes(t *testing.T) {
 	q := newTestQueue(t, newMemDisk(1))
 	w := newWorkshop(t, WorkshopConfig{Queue: q, Log: newLog(), Hashes: func(subject string) ([]string, error) {
 		if subject != "vehicle/VF1AAAA0000000001" {
-			t.Errorf("%s was asked for", subject)
+			t.Errorf("unexpected lookup of %s", subject)
 		}
 		return []string{logged, strings.Repeat("c", 64), strings.Repeat("c", 63) + "d"}, nil
 	}})

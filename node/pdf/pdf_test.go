@@ -16,7 +16,7 @@ import (
 func fakeBrowser(t *testing.T, script string) string {
 	t.Helper()
 	if runtime.GOOS == "windows" {
-		t.Skip("it is a shell script")
+		t.Skip("the fake browser is a shell script")
 	}
 	dir := t.TempDir()
 	for _, d := range []string{dir, filepath.Dir(dir)} {
@@ -44,14 +44,14 @@ func TestABrowserIsContained(t *testing.T) {
 	}
 	lines := strings.Fields(string(data))
 	if _, err := os.Stat(lines[len(lines)-1]); !os.IsNotExist(err) {
-		t.Errorf("its directory %s is still there", lines[len(lines)-1])
+		t.Errorf("the browser's directory %s was not removed", lines[len(lines)-1])
 	}
 
 	ctx, cancel := context.WithTimeout(t.Context(), 200*time.Millisecond)
 	defer cancel()
 	began := time.Now()
 	if _, err := Print(ctx, fakeBrowser(t, "sleep 600"), nil); err == nil || time.Since(began) > 2*time.Minute {
-		t.Errorf("after %v a browser that hangs gives %v", time.Since(began), err)
+		t.Errorf("with a hanging browser, Print returned after %v with %v", time.Since(began), err)
 	}
 }
 

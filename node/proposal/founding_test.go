@@ -35,7 +35,7 @@ func FuzzParseFounding(f *testing.F) {
 		v, origin, err := g.parseFounding(data)
 		switch {
 		case err == nil && (!bytes.Equal(g.foundingFile(v, origin), data) || record.Origin(name, v) != origin):
-			t.Errorf("%q is read as the founding of %s", data, origin)
+			t.Errorf("%q was accepted as the origin file of %s", data, origin)
 		case err != nil && fault.Code(err) != "founding":
 			t.Errorf("%v (%s)", err, fault.Code(err))
 		}

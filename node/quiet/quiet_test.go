@@ -43,13 +43,13 @@ level=WARN msg="peer is not responding" node=lyon peer=turin err="try 74" code=u
 level=ERROR msg="raft: failed to heartbeat to: peer=10.0.0.2:7401 backoff time=74ms error=\"no 74\"" node=lyon repeated=74
 `
 		if out.String() != want {
-			t.Errorf("the log says\n%s", out.String())
+			t.Errorf("unexpected log output:\n%s", out.String())
 		}
 		// After a quiet minute, the next occurrence is logged immediately.
 		out.Reset()
 		log.Warn("peer is not responding", "peer", "turin", "err", errors.New("again"), "code", "unreachable")
 		if strings.Count(out.String(), "again") != 1 {
-			t.Errorf("the next one: %q", out.String())
+			t.Errorf("unexpected output for the next occurrence: %q", out.String())
 		}
 		time.Sleep(2 * Every)
 	})

@@ -31,13 +31,13 @@ func TestEither(t *testing.T) {
 		took      time.Duration
 		closed    int
 	}{
-		"it is where the log says":          {answer{10 * time.Millisecond, nil}, answer{0, nil}, "log", 10 * time.Millisecond, 0},
-		"it has moved":                      {answer{0, refused}, answer{10 * time.Millisecond, nil}, "file", 10 * time.Millisecond, 0},
-		"another one is there now":          {answer{time.Millisecond, stranger}, answer{0, nil}, "file", time.Millisecond, 0},
-		"nothing answers there":             {answer{time.Hour, refused}, answer{0, nil}, "file", 300 * time.Millisecond, 0},
-		"it is slow, and the file is wrong": {answer{time.Second, nil}, answer{0, refused}, "log", time.Second, 0},
-		"both answer, the log's later":      {answer{400 * time.Millisecond, nil}, answer{time.Millisecond, nil}, "file", 301 * time.Millisecond, 1},
-		"it is down":                        {answer{0, refused}, answer{time.Second, stranger}, "connection refused", time.Second, 0},
+		"at the registered address":        {answer{10 * time.Millisecond, nil}, answer{0, nil}, "log", 10 * time.Millisecond, 0},
+		"the node has moved":               {answer{0, refused}, answer{10 * time.Millisecond, nil}, "file", 10 * time.Millisecond, 0},
+		"another server has the address":   {answer{time.Millisecond, stranger}, answer{0, nil}, "file", time.Millisecond, 0},
+		"the registered address hangs":     {answer{time.Hour, refused}, answer{0, nil}, "file", 300 * time.Millisecond, 0},
+		"slow node and wrong cluster file": {answer{time.Second, nil}, answer{0, refused}, "log", time.Second, 0},
+		"the registered address is slower": {answer{400 * time.Millisecond, nil}, answer{time.Millisecond, nil}, "file", 301 * time.Millisecond, 1},
+		"the node is down":                 {answer{0, refused}, answer{time.Second, stranger}, "connection refused", time.Second, 0},
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
@@ -62,7 +62,7 @@ func TestEither(t *testing.T) {
 				time.Sleep(2 * time.Second)
 				synctest.Wait()
 				if len(closed) != test.closed {
-					t.Errorf("closed are %q", closed)
+					t.Errorf("closed connections: %q", closed)
 				}
 			})
 		})

@@ -35,20 +35,20 @@ func TestJudge(t *testing.T) {
 		term, end uint64 // expected floor
 		bar       uint64
 	}{
-		{"one node has nobody to ask", own, nil, 1, 1, true, 3, 7, 3},
-		{"one node that was set back", lost, nil, 1, 1, false, 0, 0, 0},
+		{"a single node has no peers to survey", own, nil, 1, 1, true, 3, 7, 3},
+		{"a single restored node", lost, nil, 1, 1, false, 0, 0, 0},
 		{"one of two voters alone", own, []Node{silent("turin")}, 2, 2, false, 0, 0, 0},
-		{"one of three answers: it may be the one that lacks the record", own, []Node{said("turin", 3, 5), silent("leeds"), silent("mutual")}, 4, 3, false, 0, 0, 0},
-		{"two of three answer: one of them has it", own, []Node{said("turin", 3, 5), said("mutual", 3, 8), silent("leeds")}, 4, 3, true, 3, 8, 3},
-		{"all answer: two of them have it", own, []Node{said("turin", 2, 5), said("mutual", 3, 8), said("leeds", 4, 6)}, 4, 3, true, 3, 8, 3},
-		{"one liar among all", own, []Node{said("turin", 3, 7), said("mutual", 99, 999), said("leeds", 3, 8)}, 4, 3, true, 3, 8, 3},
-		{"whoever was set back vouches for nothing", own, []Node{back(said("turin", 3, 5), 8), said("mutual", 3, 8), silent("leeds")}, 4, 3, false, 0, 0, 0},
-		{"two were set back: nobody is left to ask", own, []Node{back(said("turin", 3, 5), 8), said("mutual", 3, 8), back(said("leeds", 3, 5), 8)}, 4, 3, true, 3, 8, 3},
-		{"three were set back", own, []Node{back(said("turin", 3, 5), 8), back(said("mutual", 3, 5), 8), back(said("leeds", 3, 5), 8)}, 4, 3, false, 0, 0, 0},
-		{"set back, and a voter is silent", lost, []Node{said("turin", 3, 5), said("mutual", 3, 8), silent("leeds")}, 4, 3, false, 0, 0, 0},
-		{"set back, and a voter's program can't tell", lost, []Node{said("turin", 3, 5), said("mutual", 3, 8), older}, 4, 3, false, 0, 0, 0},
-		{"an older program counts, with no floor", own, []Node{said("turin", 3, 5), older}, 4, 3, true, 3, 5, 3},
-		{"a bare majority: one of two answers, the other was tried", own, []Node{said("turin", 3, 5), silent("leeds")}, 3, 2, true, 3, 7, 3},
+		{"one of three responds, and may lack the record", own, []Node{said("turin", 3, 5), silent("leeds"), silent("mutual")}, 4, 3, false, 0, 0, 0},
+		{"two of three respond, so one has the record", own, []Node{said("turin", 3, 5), said("mutual", 3, 8), silent("leeds")}, 4, 3, true, 3, 8, 3},
+		{"all respond, so two have the record", own, []Node{said("turin", 2, 5), said("mutual", 3, 8), said("leeds", 4, 6)}, 4, 3, true, 3, 8, 3},
+		{"all respond, and one is dishonest", own, []Node{said("turin", 3, 7), said("mutual", 99, 999), said("leeds", 3, 8)}, 4, 3, true, 3, 8, 3},
+		{"a restored peer does not count", own, []Node{back(said("turin", 3, 5), 8), said("mutual", 3, 8), silent("leeds")}, 4, 3, false, 0, 0, 0},
+		{"two peers were restored, and all have responded", own, []Node{back(said("turin", 3, 5), 8), said("mutual", 3, 8), back(said("leeds", 3, 5), 8)}, 4, 3, true, 3, 8, 3},
+		{"three peers were restored", own, []Node{back(said("turin", 3, 5), 8), back(said("mutual", 3, 5), 8), back(said("leeds", 3, 5), 8)}, 4, 3, false, 0, 0, 0},
+		{"restored, and a voter is silent", lost, []Node{said("turin", 3, 5), said("mutual", 3, 8), silent("leeds")}, 4, 3, false, 0, 0, 0},
+		{"restored, and a voter's version cannot report progress", lost, []Node{said("turin", 3, 5), said("mutual", 3, 8), older}, 4, 3, false, 0, 0, 0},
+		{"an older version counts, with no floor", own, []Node{said("turin", 3, 5), older}, 4, 3, true, 3, 5, 3},
+		{"a bare majority: one of two responds, the other was tried", own, []Node{said("turin", 3, 5), silent("leeds")}, 3, 2, true, 3, 7, 3},
 		{"a bare majority: the other was not tried yet", own, []Node{said("turin", 3, 5), untried}, 3, 2, false, 0, 0, 0},
 	} {
 		b, ok := (&Inquiry{Own: s.own, Others: s.others, Cosigners: s.n, Quorum: s.k}).Judge()
@@ -65,19 +65,19 @@ func TestWhoWasSetBackGoesByWhatIsStored(t *testing.T) {
 	turin := said("turin", 3, 8)
 	turin.Reach.Stored.Index = 9
 	mutual := said("mutual", 3, 8)
-	mutual.Reach.Stored.Index = 10 // a non-voter's storage cannot have committed anything
+	mutual.Reach.Stored.Index = 10 // an entry stored on a non-voter does not count towards a commit
 	q := &Inquiry{Own: said("lyon", 3, 6), Others: []Node{turin, mutual, said("leeds", 3, 8)}, Cosigners: 4, Quorum: 3}
 	if b, ok := q.Judge(); !ok || b.Floor.Index != 8 {
-		t.Errorf("as after any start: %v %+v", ok, b)
+		t.Errorf("after a normal start: %v %+v", ok, b)
 	}
 	q.Own = back(q.Own, 9)
 	if b, ok := q.Judge(); !ok || b.Floor.Index != 9 {
-		t.Errorf("set back: %v %+v", ok, b)
+		t.Errorf("after a restore: %v %+v", ok, b)
 	}
 }
 
-// An unacknowledged entry that one node reports as final is awaited if a voter has it. It does not become a
-// permanent floor, because that node may be dishonest.
+// If one node reports an unacknowledged entry as committed and a voter has that entry, the floor is raised
+// temporarily. It is not raised permanently, because the reporting node may be dishonest.
 func TestFinalOnOneNode(t *testing.T) {
 	q := &Inquiry{Own: said("lyon", 3, 6), Others: []Node{said("turin", 3, 9), said("mutual", 3, 12), said("leeds", 3, 6)}, Cosigners: 4, Quorum: 3}
 	b, ok := q.Judge()
@@ -86,15 +86,15 @@ func TestFinalOnOneNode(t *testing.T) {
 	}
 	q.Others[1] = said("mutual", 3, 7)
 	if b, ok = q.Judge(); !ok || b.Floor.Index != 7 || b.Patient().Floor.Index != 9 {
-		t.Errorf("%v %+v, for a while %+v", ok, b, b.Patient())
+		t.Errorf("%v %+v, during the grace period %+v", ok, b, b.Patient())
 	}
 	q.Others[0].Reach.Applied.Index, q.Others[1] = 6, said("mutual", 3, 9) // turin has stored it
 	if b, ok = q.Judge(); !ok || b.Floor.Index != 6 || b.Patient().Floor.Index != 9 {
-		t.Errorf("%v %+v, for a while %+v", ok, b, b.Patient())
+		t.Errorf("%v %+v, during the grace period %+v", ok, b, b.Patient())
 	}
 	q.Others[1] = said("mutual", 3, 999) // no other node has the entry
 	if b, ok = q.Judge(); !ok || b.Patient().Floor.Index != 6 {
-		t.Errorf("%v %+v, for a while %+v", ok, b, b.Patient())
+		t.Errorf("%v %+v, during the grace period %+v", ok, b, b.Patient())
 	}
 }
 
@@ -119,7 +119,7 @@ func TestMark(t *testing.T) {
 		}
 	}
 	if got, err := ReadMark(path, origin); err != nil || got != (Mark{}) {
-		t.Errorf("none: %+v, %v", got, err)
+		t.Errorf("without a marker file: %+v, %v", got, err)
 	}
 	for _, m.SetBack = range []bool{false, true} {
 		write(string(m.Text(origin)))

@@ -42,7 +42,7 @@ func FuzzDecode(f *testing.F) {
 			t.Fatalf("entry %d was read as %d", index, l.Index)
 		}
 		if again := encode(l); !bytes.Equal(again, b) {
-			t.Fatalf("%x was written out as %x", b, again)
+			t.Fatalf("%x was re-encoded as %x", b, again)
 		}
 	})
 }

@@ -24,7 +24,7 @@ func TestEmptyLedger(t *testing.T) {
 	must(t, s.DeleteRange(1, 5))
 	wantRange(t, s, 0, 0)
 	if !s.IsMonotonic() {
-		t.Error("gaps are announced")
+		t.Error("IsMonotonic returned false")
 	}
 }
 
@@ -64,7 +64,7 @@ func TestACallIsStoredAsAWholeOrNotAtAll(t *testing.T) {
 		"an index twice":           command(5, 2, ""),
 		"a falling term":           command(6, 1, ""),
 		"an unknown type":          {Index: 6, Term: 2, Type: 99},
-		"an abandoned type":        {Index: 6, Term: 2, Type: raft.LogAddPeerDeprecated},
+		"an obsolete type":         {Index: 6, Term: 2, Type: raft.LogAddPeerDeprecated},
 		"an unreadable membership": {Index: 6, Term: 2, Type: raft.LogConfiguration, Data: []byte("\xc1")},
 		"an empty membership":      {Index: 6, Term: 2, Type: raft.LogConfiguration},
 		"an entry too large":       {Index: 6, Term: 2, Data: make([]byte, MaxEntry)},
@@ -80,7 +80,7 @@ func TestACallIsStoredAsAWholeOrNotAtAll(t *testing.T) {
 			}
 			wantRange(t, s, 1, 4)
 			if told != 1 || s.Counters.Refused.Load() != 1 || s.Counters.Entries.Load() != 4 {
-				t.Errorf("told %d times, counters %d", told, s.Counters.Refused.Load())
+				t.Errorf("Failed was called %d times, and the counter is %d", told, s.Counters.Refused.Load())
 			}
 			// The store remains usable after a rejection.
 			must(t, s.StoreLogs(commands(5, 6, 2)))
@@ -110,7 +110,7 @@ func TestCheckRefusesBeforeStoring(t *testing.T) {
 	})
 	err := s.StoreLogs([]*raft.Log{command(1, 1, "2026"), command(2, 1, "9999"), command(3, 1, "2026")})
 	if !errors.Is(err, future) || !errors.Is(told, future) {
-		t.Errorf("returned %v, told %v", err, told)
+		t.Errorf("returned %v, and passed %v to Failed", err, told)
 	}
 	wantRange(t, s, 0, 0)
 }
@@ -186,7 +186,7 @@ func TestStableValues(t *testing.T) {
 	_, err := s.GetUint64([]byte("k"))
 	wantCode(t, err, "ledger_corrupt")
 	if err := s.Set(nil, nil); err == nil {
-		t.Error("a value without a key was kept")
+		t.Error("a value without a key was stored")
 	}
 	must(t, s.Set([]byte("k"), []byte("w"))) // the store is still usable
 }

@@ -78,7 +78,7 @@ func TestPowerLoss(t *testing.T) {
 			}
 			got := say(left)
 			if got != states[call] && (call+1 == len(states) || got != states[call+1]) {
-				t.Fatalf("after event %d, loss %d, call %d of %d: the ledger is\n%.400s\nwhich it never was", n, loss, call, len(states), got)
+				t.Fatalf("after event %d, loss %d, call %d of %d: the ledger is\n%.400s\nwhich matches no state that it ever had", n, loss, call, len(states), got)
 			}
 			if images%8 == 0 {
 				last, _ := left.LastIndex()
@@ -87,5 +87,5 @@ func TestPowerLoss(t *testing.T) {
 			must(t, left.Close())
 		}
 	}
-	t.Logf("%d images of %d moments", images, trace.Len()-ends[0]+1)
+	t.Logf("checked %d disk images at %d failure points", images, trace.Len()-ends[0]+1)
 }

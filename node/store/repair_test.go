@@ -13,8 +13,7 @@ import (
 	bolt "go.etcd.io/bbolt"
 )
 
-// damaged is a ledger of nine entries, eight of them applied, whose third was
-// changed by fn.
+// damaged returns a ledger with nine entries, of which eight are applied. The third entry has been altered by fn.
 func damaged(t *testing.T, fn func(v []byte) []byte) (s *Store, told *[]uint64) {
 	told = new([]uint64)
 	path := filepath.Join(t.TempDir(), "raft.db")
@@ -45,7 +44,7 @@ func TestRepair(t *testing.T) {
 	_, err := s.Entry(3)
 	wantCode(t, err, "ledger_corrupt")
 	if d := cmp.Diff([]uint64{3}, *told); d != "" {
-		t.Errorf("told of damage:\n%s", d)
+		t.Errorf("unexpected corruption reports:\n%s", d)
 	}
 	stored, l, err := s.Salvage(3)
 	must(t, err)
@@ -57,12 +56,12 @@ func TestRepair(t *testing.T) {
 		stored []byte
 		code   string
 	}{
-		"of another index":      {3, encode(command(4, 1, "batch")), "ledger_corrupt"},
-		"damaged itself":        {3, flip(bytes.Clone(whole)), "ledger_corrupt"},
-		"of another length":     {3, encode(command(3, 1, "batches")), "ledger_repair"},
-		"that can be read":      {4, encode(command(4, 1, "other")), "ledger_repair"},
-		"that was not applied":  {9, encode(command(9, 1, "other")), "ledger_repair"},
-		"that there is none of": {12, encode(command(12, 1, "batch")), "ledger_repair"},
+		"a copy of another entry":  {3, encode(command(4, 1, "batch")), "ledger_corrupt"},
+		"a corrupt copy":           {3, flip(bytes.Clone(whole)), "ledger_corrupt"},
+		"a copy of another length": {3, encode(command(3, 1, "batches")), "ledger_repair"},
+		"an intact entry":          {4, encode(command(4, 1, "other")), "ledger_repair"},
+		"an unapplied entry":       {9, encode(command(9, 1, "other")), "ledger_repair"},
+		"a missing entry":          {12, encode(command(12, 1, "batch")), "ledger_repair"},
 	} {
 		t.Run(name, func(t *testing.T) { wantCode(t, s.Repair(c.index, c.stored), c.code) })
 	}
@@ -176,15 +175,15 @@ func TestCheckPages(t *testing.T) {
 	}
 	child := branch*size + pageHeader + 8 // page number of the first element
 	for name, spoil := range map[string]func(p []byte){
-		"a circle":            func(p []byte) { p[child], p[child+1] = byte(branch), byte(branch>>8) },
-		"past the end":        func(p []byte) { p[child+6] = 1 },
-		"one page twice":      func(p []byte) { copy(p[child:child+8], p[child+elementSize:]) },
-		"a count":             func(p []byte) { p[branch*size+11] = 0xff },
-		"a key out of itself": func(p []byte) { p[branch*size+pageHeader+6] = 0xff },
-		"one meta":            func(p []byte) { p[40] ^= 1 },
-		"the other meta":      func(p []byte) { p[size+40] ^= 1 },
-		"a longer key":        func(p []byte) { p[branch*size+pageHeader+4]++ },
-		"both metas":          func(p []byte) { p[40] ^= 1; p[size+40] ^= 1 },
+		"a cycle":                func(p []byte) { p[child], p[child+1] = byte(branch), byte(branch>>8) },
+		"past the end":           func(p []byte) { p[child+6] = 1 },
+		"one page twice":         func(p []byte) { copy(p[child:child+8], p[child+elementSize:]) },
+		"a count":                func(p []byte) { p[branch*size+11] = 0xff },
+		"a key outside the page": func(p []byte) { p[branch*size+pageHeader+6] = 0xff },
+		"one meta":               func(p []byte) { p[40] ^= 1 },
+		"the other meta":         func(p []byte) { p[size+40] ^= 1 },
+		"a longer key":           func(p []byte) { p[branch*size+pageHeader+4]++ },
+		"both metas":             func(p []byte) { p[40] ^= 1; p[size+40] ^= 1 },
 	} {
 		spoilt := bytes.Clone(whole)
 		spoil(spoilt)
@@ -195,6 +194,6 @@ func TestCheckPages(t *testing.T) {
 	}
 	must(t, os.WriteFile(path, whole[:4*size], 0o600))
 	if err := CheckPages(path); err == nil {
-		t.Error("a file cut short passes")
+		t.Error("a truncated file passed the check")
 	}
 }

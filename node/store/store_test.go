@@ -125,7 +125,7 @@ func TestReopenAndCopy(t *testing.T) {
 		t.Errorf("term %d, %v", term, err)
 	}
 	if err := audit.StoreLog(command(101, 2, "x")); err == nil {
-		t.Error("a ledger that was opened to read was written to")
+		t.Error("a read-only ledger accepted a write")
 	}
 	wantRange(t, audit, 1, 100)
 }
@@ -167,7 +167,7 @@ func TestFullDiskChangesNothing(t *testing.T) {
 		t.Fatal("nothing was stored at all")
 	}
 	if len(told) != 1 || fault.Code(told[0]) != "disk_full" {
-		t.Errorf("Failed was told %v", told)
+		t.Errorf("Failed was called with %v", told)
 	}
 	wantRange(t, s, 1, last)
 	// The state after a failed commit is unknown, so even a small write is rejected.
@@ -197,8 +197,8 @@ func TestWhatIsNoLedgerIsRefused(t *testing.T) {
 	must(t, err)
 
 	for name, make := range map[string]func(path string){
-		"a text":  func(path string) { must(t, os.WriteFile(path, bytes.Repeat([]byte("milepost "), 4000), 0o600)) },
-		"a stump": func(path string) { copyFile(t, whole, path, 3000) },
+		"a text":           func(path string) { must(t, os.WriteFile(path, bytes.Repeat([]byte("milepost "), 4000), 0o600)) },
+		"a truncated file": func(path string) { copyFile(t, whole, path, 3000) },
 		"half a copy": func(path string) {
 			// bbolt preallocates space, so make sure that the truncation removes pages in use.
 			copyFile(t, whole, path, min(info.Size()/2, 300<<10))
@@ -225,7 +225,7 @@ func TestWhatIsNoLedgerIsRefused(t *testing.T) {
 		t.Error(err)
 	}
 	if _, err := os.Stat(filepath.Join(dir, "missing.db")); err == nil {
-		t.Error("opening to read made a file")
+		t.Error("opening in read-only mode created a file")
 	}
 }
 
@@ -249,12 +249,12 @@ func TestDamageIsFound(t *testing.T) {
 		damage func(*bolt.Tx) error
 		opens  bool // damage in the middle is found when the entry is read
 	}{
-		"a flipped bit":         {put(3, flipped), true},
-		"an entry of elsewhere": {put(3, encode(command(4, 1, "x"))), true},
-		"an empty entry":        {put(3, nil), true},
-		"a missing entry":       {func(tx *bolt.Tx) error { return tx.Bucket(logBucket).Delete(key(3)) }, true},
-		"a damaged end":         {put(9, nil), false},
-		"a lost beginning":      {func(tx *bolt.Tx) error { return tx.Bucket(logBucket).Delete(key(1)) }, false},
+		"a flipped bit":     {put(3, flipped), true},
+		"a misplaced entry": {put(3, encode(command(4, 1, "x"))), true},
+		"an empty entry":    {put(3, nil), true},
+		"a missing entry":   {func(tx *bolt.Tx) error { return tx.Bucket(logBucket).Delete(key(3)) }, true},
+		"a damaged end":     {put(9, nil), false},
+		"a lost beginning":  {func(tx *bolt.Tx) error { return tx.Bucket(logBucket).Delete(key(1)) }, false},
 		"a lost end": {func(tx *bolt.Tx) error {
 			for i := uint64(6); i <= 9; i++ {
 				if err := tx.Bucket(logBucket).Delete(key(i)); err != nil {
@@ -328,6 +328,6 @@ func TestDamageUnderTheWriter(t *testing.T) {
 		}
 	}
 	if stored == 0 {
-		t.Error("nothing was stored whichever page is damaged")
+		t.Error("no write succeeded with any of the corrupt pages")
 	}
 }

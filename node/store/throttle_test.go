@@ -19,37 +19,37 @@ func TestOnlyCommittedBytesCount(t *testing.T) {
 		th.stored(i, 30)
 	}
 	if full(0) || full(4) || full(7) {
-		t.Error("entries below the limit make it wait")
+		t.Error("the throttle blocks below the limit")
 	}
 	if !full(8) || !full(14) || !full(99) {
-		t.Error("entries above the limit don't make it wait")
+		t.Error("the throttle does not block above the limit")
 	}
 	// After a restart, Raft's queue is empty until it learns the commit index.
 	if full(0) {
-		t.Error("a fresh Raft waits for what it never queued")
+		t.Error("after a restart, the throttle waits for entries that Raft has not queued")
 	}
 	th.note(3)
 	th.note(6)
 	if full(9) || !full(10) {
-		t.Error("applied entries count")
+		t.Error("applied entries are counted")
 	}
 	th.truncate(9)
 	if full(99) {
-		t.Error("deleted entries count")
+		t.Error("deleted entries are counted")
 	}
 	th.stored(9, 500)
 	if full(8) || !full(9) {
-		t.Error("entries after a truncation count wrongly")
+		t.Error("entries after a truncation are counted incorrectly")
 	}
 	th.note(9)
 	th.note(20)
 	th.truncate(3)
 	if full(99) {
-		t.Error("something is left")
+		t.Error("the throttle still tracks some entries")
 	}
 	th.stored(21, 101)
 	if !full(21) || full(20) {
-		t.Error("entries after an empty stretch count wrongly")
+		t.Error("entries added after the backlog emptied are counted incorrectly")
 	}
 }
 
@@ -74,7 +74,7 @@ func inBubble(t *testing.T, fn func(t *testing.T, w *waiting)) {
 		big := string(make([]byte, 600))
 		for i := uint64(1); i <= 3; i++ { // never waits before a commit
 			if !w.store(command(i, 1, big)) {
-				t.Fatal("it waits for its own commit")
+				t.Fatal("StoreLogs waits for the commit of its own entries")
 			}
 			must(t, <-w.done)
 		}
@@ -86,7 +86,7 @@ func inBubble(t *testing.T, fn func(t *testing.T, w *waiting)) {
 func TestStoreLogsWaitsUntilEnoughIsApplied(t *testing.T) {
 	inBubble(t, func(t *testing.T, w *waiting) {
 		if w.store(command(4, 1, "x")) {
-			t.Fatal("it does not wait")
+			t.Fatal("StoreLogs did not block")
 		}
 		start := time.Now()
 		w.NoteApplied(1)
@@ -111,14 +111,14 @@ func TestAStalledStateMachineHoldsTheWaitForAMinute(t *testing.T) {
 func TestThrottleOffEndsTheWait(t *testing.T) {
 	inBubble(t, func(t *testing.T, w *waiting) {
 		if w.store(command(4, 1, "x")) {
-			t.Fatal("it does not wait")
+			t.Fatal("StoreLogs did not block")
 		}
 		w.Throttle(false)
 		must(t, <-w.done)
 		must(t, w.StoreLog(command(5, 1, "x")))
 		w.Throttle(true)
 		if w.store(command(6, 1, "x")) {
-			t.Error("it no longer waits")
+			t.Error("StoreLogs no longer blocks")
 		}
 		must(t, w.Close())
 		if err := <-w.done; err == nil {

@@ -42,7 +42,7 @@ func (v *verdict) trees(e *evidence) []leaf {
 		}
 	}
 	if where == "" {
-		v.add("there is no tree of a node that stayed")
+		v.add("no remaining node has a tree")
 	}
 	for _, id := range sorted(e.trees) {
 		t := e.trees[id]
@@ -108,11 +108,11 @@ func (v *verdict) heads(e *evidence, whole []leaf) {
 	for _, size := range sorted(bySize) {
 		for _, h := range bySize[size][1:] {
 			if first := bySize[size][0]; h.root != first.root {
-				v.add("two heads of size %d differ: %s and %s", size, first.from, h.from)
+				v.add("two checkpoints of size %d differ: %s and %s", size, first.from, h.from)
 			}
 		}
 		if size > uint64(len(whole)) {
-			v.add("a head of size %d was shown by %s, the tree has %d leaves", size, bySize[size][0].from, len(whole))
+			v.add("a checkpoint of size %d was shown by %s, but the tree has %d leaves", size, bySize[size][0].from, len(whole))
 		}
 	}
 	r := (&compact.RangeFactory{Hash: rfc6962.DefaultHasher.HashChildren}).NewEmptyRange(0)
@@ -132,7 +132,7 @@ func (v *verdict) heads(e *evidence, whole []leaf) {
 		}
 		for _, h := range shown {
 			if string(root) != string(h.root[:]) {
-				v.add("the checkpoint of size %d shown by %s is not of the tree that came of it", h.size, h.from)
+				v.add("the checkpoint of size %d shown by %s does not match the final tree", h.size, h.from)
 			}
 		}
 	}
@@ -143,7 +143,7 @@ func (v *verdict) reads(e *evidence, whole []leaf) {
 	for _, o := range e.operations {
 		for _, s := range o.seen {
 			if s.index >= uint64(len(whole)) || whole[s.index].hash != s.hash {
-				v.add("a strict read of %s shows record %x at index %d, where it does not stand", o.car, s.hash[:4], s.index)
+				v.add("a strict read of %s shows record %x at index %d, which contradicts the final tree", o.car, s.hash[:4], s.index)
 			}
 		}
 	}

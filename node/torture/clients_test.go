@@ -30,9 +30,9 @@ const dealer = "dealer.example/lyon"
 type clients struct {
 	w       *world
 	signer  certs.Signer
-	cars    [followed]atomic.Int64 // current generation of each tracked vehicle
-	stop    context.Context        // cancelled to stop starting operations
-	patient context.Context        // cancelled to abandon retries
+	cars    [followed]atomic.Int64 // number of records written in each slot, which selects the slot's current vehicle
+	stop    context.Context        // once cancelled, clients start no new operations
+	patient context.Context        // once cancelled, clients abandon their retries
 	running sync.WaitGroup
 
 	mu     sync.Mutex
@@ -120,7 +120,7 @@ func (c *clients) read(r *mathrand.Rand, car string) {
 	}
 	var h client.HistoryAnswer
 	if err := json.Unmarshal(data, &h); err != nil {
-		c.w.seen.bad(fmt.Sprintf("%s answers a read with %.200q", id, data))
+		c.w.seen.bad(fmt.Sprintf("%s responded to a read with %.200q", id, data))
 		return
 	}
 	for _, e := range h.Entries {
@@ -153,7 +153,7 @@ func (c *clients) deliver(r *mathrand.Rand, notes [][]byte) bool {
 		}
 		pause(c.patient, time.Duration(20+r.IntN(100))*time.Millisecond)
 	}
-	c.w.seen.bad("a client could not deliver a record though all faults were over")
+	c.w.seen.bad("a client could not deliver a record although all faults had ended")
 	return false
 }
 
@@ -168,7 +168,7 @@ func (c *clients) recordAcks(id string, notes [][]byte, ans *client.SubmitAnswer
 			c.met(fault.New("refused: "+a.Error.Code, "", ""))
 			all = false
 		case a.Index == nil || a.LeafHash != verify.Hex(h) || *a.Index >= ans.Size:
-			c.w.seen.bad(fmt.Sprintf("%s acknowledges record %x with %+v under %d leaves", id, h[:4], a, ans.Size))
+			c.w.seen.bad(fmt.Sprintf("%s acknowledged record %x with %+v at tree size %d", id, h[:4], a, ans.Size))
 		default:
 			got := ack{h, *a.Index}
 			c.w.seen.ack(got)
@@ -182,7 +182,7 @@ func (c *clients) recordAcks(id string, notes [][]byte, ans *client.SubmitAnswer
 		}
 	}
 	if ans.Size > 0 {
-		c.w.checkpoint(ans.Checkpoint, id+", in an answer")
+		c.w.checkpoint(ans.Checkpoint, id+", in a response")
 	}
 	return all
 }
@@ -258,7 +258,7 @@ func (c *clients) receipt(r *mathrand.Rand, who int) {
 		_, err = p.CheckInclusion(a.hash)
 	}
 	if err == nil && p.Index != a.index {
-		err = fmt.Errorf("it is for index %d", p.Index)
+		err = fmt.Errorf("the receipt is for index %d", p.Index)
 	}
 	if err != nil {
 		c.w.seen.bad(fmt.Sprintf("the receipt of record %x, acknowledged at index %d, from %s: %v", a.hash[:4], a.index, id, err))
@@ -268,7 +268,7 @@ func (c *clients) receipt(r *mathrand.Rand, who int) {
 	c.w.seen.verified()
 }
 
-// vin makes a VIN without check digit, from outside North America.
+// vin returns a European VIN, which needs no check digit.
 func vin(group, n int) string { return fmt.Sprintf("VF1AAA%03d%08d", group, n) }
 
 // reading returns a signed odometer reading.

@@ -28,8 +28,8 @@ func rootOf(leaves []leaf) (root hash) {
 	return hash(h)
 }
 
-// sound returns the evidence of a correct run: three nodes with ten records, a node removed after five, several
-// checkpoints, and a vehicle with two records and interleaved reads.
+// validEvidence returns the evidence of a correct run. It has three nodes with ten records, a node that was removed
+// after five records, several checkpoints, and a vehicle with two records and interleaved reads.
 func sound() *evidence {
 	e := newEvidence()
 	var tree []leaf
@@ -82,18 +82,18 @@ func TestCheckerFindsDoctoredHistories(t *testing.T) {
 			e.heads, e.operations = nil, nil
 		}, "lost record", 1},
 		"a record that one node lost": {func(e *evidence) { e.trees["leeds"][6].hash = made(99) }, "leeds has lost record", 1},
-		"all of the end lost": {func(e *evidence) {
+		"a truncated log": {func(e *evidence) {
 			for id := range e.trees {
 				e.trees[id] = e.trees[id][:10]
 			}
 		}, "lost record", 5},
-		"a doubled record": {func(e *evidence) {
+		"a duplicate record": {func(e *evidence) {
 			for _, id := range []string{"lyon", "turin", "leeds"} {
 				e.trees[id] = append(e.trees[id], leaf{hash: made(4)}, leaf{hash: made(2000), seal: true})
 			}
 		}, "has record 00000000 at index 8 and at index 20", 1},
-		"a record at another index":      {func(e *evidence) { e.acks[7].index = 15 }, "which was acknowledged at index 15", 1},
-		"two indices told of one record": {func(e *evidence) { e.ack(ack{made(2), 5}) }, "was acknowledged at index 4 and at index 5", 1},
+		"a record at another index":   {func(e *evidence) { e.acks[7].index = 15 }, "which was acknowledged at index 15", 1},
+		"one record with two indices": {func(e *evidence) { e.ack(ack{made(2), 5}) }, "was acknowledged at index 4 and at index 5", 1},
 		"a record acknowledged as a seal": {func(e *evidence) {
 			for _, tree := range e.trees {
 				tree[8].seal = true
@@ -103,22 +103,22 @@ func TestCheckerFindsDoctoredHistories(t *testing.T) {
 		"a fork of a node that was removed": {func(e *evidence) { e.trees["gone"][3].hash = made(77) }, "gone and leeds have different leaves at index 3", 0},
 		"a removed node that is ahead":      {func(e *evidence) { e.trees["gone"] = append(slices.Clone(e.trees["lyon"]), leaf{hash: made(500)}) }, "gone, which was removed, has 21 leaves", 0},
 		"a node that is behind":             {func(e *evidence) { e.trees["turin"] = e.trees["turin"][:18] }, "turin has 18 leaves", 1},
-		"two heads of one size":             {func(e *evidence) { e.head(8, made(5), "leeds") }, "two heads of size 8 differ", 0},
-		"a head of a fork, alone of its size": {func(e *evidence) { e.head(12, rootOf(fork(e)[:12]), "turin") },
-			"the checkpoint of size 12 shown by turin is not of the tree", 0},
-		"a head of what is no more":          {func(e *evidence) { e.head(30, made(5), "leeds") }, "a head of size 30 was shown by leeds", 0},
-		"a stale read":                       {func(e *evidence) { e.operations[5].seen = e.operations[5].seen[:1] }, "A are not linearizable", 0},
-		"a read of what was not written yet": {func(e *evidence) { e.operations[0].seen = e.operations[2].seen }, "A are not linearizable", 0},
-		"reads that go back": {func(e *evidence) {
+		"two checkpoints of one size":       {func(e *evidence) { e.head(8, made(5), "leeds") }, "two checkpoints of size 8 differ", 0},
+		"a single checkpoint of a fork": {func(e *evidence) { e.head(12, rootOf(fork(e)[:12]), "turin") },
+			"the checkpoint of size 12 shown by turin does not match the final tree", 0},
+		"a checkpoint beyond the tree": {func(e *evidence) { e.head(30, made(5), "leeds") }, "a checkpoint of size 30 was shown by leeds", 0},
+		"a stale read":                 {func(e *evidence) { e.operations[5].seen = e.operations[5].seen[:1] }, "A are not linearizable", 0},
+		"a read before the write":      {func(e *evidence) { e.operations[0].seen = e.operations[2].seen }, "A are not linearizable", 0},
+		"non-monotonic reads": {func(e *evidence) {
 			e.operations[4].seen = e.operations[5].seen
 			e.operations = append(e.operations, operation{car: "A", call: 37, ret: 39, seen: e.operations[2].seen})
 		}, "A are not linearizable", 0},
-		"a read that lacks the first":     {func(e *evidence) { e.operations[5].seen = e.operations[5].seen[1:] }, "A are not linearizable", 0},
-		"a read of a record of elsewhere": {func(e *evidence) { e.operations[5].seen = []ack{{made(3), 7}, {made(4), 8}} }, "at index 7, where it does not stand", 0},
-		"what was seen on the way":        {func(e *evidence) { e.bad("a proof file does not verify") }, "a proof file does not verify", 0},
-		"no node that stayed": {func(e *evidence) {
+		"a read without the first record": {func(e *evidence) { e.operations[5].seen = e.operations[5].seen[1:] }, "A are not linearizable", 0},
+		"a read with a wrong index":       {func(e *evidence) { e.operations[5].seen = []ack{{made(3), 7}, {made(4), 8}} }, "at index 7, which contradicts the final tree", 0},
+		"a violation during the run":      {func(e *evidence) { e.bad("a proof file does not verify") }, "a proof file does not verify", 0},
+		"no remaining node": {func(e *evidence) {
 			e.partial = map[string]bool{"lyon": true, "turin": true, "leeds": true, "gone": true}
-		}, "no tree of a node that stayed", 0},
+		}, "no remaining node has a tree", 0},
 	} {
 		e := sound()
 		c.doctor(e)
@@ -137,7 +137,7 @@ func TestScheduleIsAFunctionOfTheSeed(t *testing.T) {
 	for seed := range uint64(200) {
 		plan := schedule(seed, time.Minute, founders)
 		if !reflect.DeepEqual(plan, schedule(seed, time.Minute, founders)) {
-			t.Fatalf("seed %d: two schedules", seed)
+			t.Fatalf("seed %d: the schedule is not deterministic", seed)
 		}
 		count := map[kind]int{}
 		busy := map[string]time.Duration{}
@@ -149,23 +149,23 @@ func TestScheduleIsAFunctionOfTheSeed(t *testing.T) {
 			switch e.kind {
 			case removed, replaced:
 				if gone[e.who[0]] || slices.Contains(founders[:3], e.who[0]) {
-					t.Errorf("seed %d: %v of a node that votes or is gone", seed, e)
+					t.Errorf("seed %d: %v affects a voter or a removed node", seed, e)
 				}
 				gone[e.who[0]] = true
 			case killed, frozen, full, jumped, oneWay, slowed, restarted:
 				if id := e.who[0]; busy[id] > e.at || gone[id] {
-					t.Errorf("seed %d: %v of a node that is busy or gone", seed, e)
+					t.Errorf("seed %d: %v affects a busy or removed node", seed, e)
 				}
 				busy[e.who[0]] = e.at + e.length
 			}
 		}
 		for _, k := range kinds {
 			if count[k] == 0 {
-				t.Errorf("seed %d: nothing of the kind %s in a minute", seed, k)
+				t.Errorf("seed %d: no fault of kind %s within a minute", seed, k)
 			}
 		}
 		if seen[text] {
-			t.Errorf("seed %d has the schedule of another one", seed)
+			t.Errorf("seed %d has the same schedule as another seed", seed)
 		}
 		seen[text] = true
 	}

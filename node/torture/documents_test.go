@@ -28,7 +28,7 @@ import (
 type upload struct {
 	car, leaf, digest string
 	holders           []string  // nodes named in the acknowledgement
-	started, acked    time.Time // of the first attempt and the acknowledgement
+	started, acked    time.Time // times of the first attempt and of the acknowledgement
 	erased            bool
 }
 
@@ -51,8 +51,8 @@ func (l *documentLedger) lose(node string, since time.Time) {
 	l.losses = append(l.losses, diskLoss{node, since, time.Now()})
 }
 
-// bothCopiesDestroyed reports whether the test itself destroyed every acknowledged copy of a document. Two copies
-// survive one lost disk, but not two that are lost before the repair.
+// bothCopiesDestroyed reports whether the test itself destroyed every acknowledged copy of a document. A document
+// survives the loss of one disk, but not the loss of both disks before it has been copied again.
 func (l *documentLedger) bothCopiesDestroyed(u upload) bool {
 	return !slices.ContainsFunc(u.holders, func(id string) bool {
 		return !slices.ContainsFunc(l.losses, func(loss diskLoss) bool {

@@ -26,8 +26,9 @@ type head struct {
 // operation is a client operation on a tracked vehicle: a write, including all its retries, or a successful strict
 // read.
 type operation struct {
-	car       string
-	call, ret int64 // nanoseconds since the start; ret is `never` without a response
+	car string
+	// call and ret are in nanoseconds since the start of the run. If no response arrived, ret has the value "never".
+	call, ret int64
 	write     bool
 	hash      hash  // leaf hash of the written record
 	seen      []ack // history returned by a read

@@ -19,12 +19,12 @@ const (
 	halved    kind = "partition"            // all packets between two groups are lost
 	oneWay    kind = "one-way loss"         // one node receives but cannot send
 	isolated  kind = "leader isolated"      // the leader's connections are cut
-	slowed    kind = "slow lines"           // one node's connections are delayed
+	slowed    kind = "slow network"         // one node's connections are delayed
 	jumped    kind = "clock jump"           // forwards or backwards
 	full      kind = "disk full"            // no file may grow
-	setBack   kind = "set back"             // a voter restarts from stale files
-	added     kind = "node added"           // without a vote
-	removed   kind = "node removed"         // while it runs
+	setBack   kind = "stale restore"        // a voter restarts from stale files
+	added     kind = "node added"           // the new node is a non-voter
+	removed   kind = "node removed"         // the node is removed while it is running
 	replaced  kind = "node replaced"        // killed, wiped and replaced by a new node
 	leader         = "the leader"           // resolved when the fault starts
 	longest        = 90 * time.Minute       // maximum clock jump
@@ -50,7 +50,7 @@ func (e event) String() string {
 		s += fmt.Sprintf(" by %v", e.by)
 	}
 	if e.mark {
-		s += " with its mark"
+		s += " with its marker"
 	}
 	if e.length > 0 {
 		s += fmt.Sprintf(" for %v", e.length)
@@ -58,9 +58,9 @@ func (e event) String() string {
 	return s
 }
 
-// schedule is a pure function that plans the faults. Each kind occurs once before any repeats, and each node has one
-// fault at a time. A node restored with its progress marker cannot detect the restore locally. The threat model
-// guarantees safety only if it can then reach its peers, so no other fault overlaps that fault.
+// schedule is a pure function that plans the faults. Each kind occurs once before any kind repeats, and each node
+// has one fault at a time. A restore that includes the progress marker never overlaps another fault. The node cannot
+// detect such a restore locally, so the threat model guarantees safety only if the node can reach its peers.
 func schedule(seed uint64, duration time.Duration, founders []string) []event {
 	r := rand.New(rand.NewPCG(seed, 0x6d696c65))
 	between := func(lo, hi time.Duration) time.Duration {

@@ -97,7 +97,7 @@ func TestTorture(t *testing.T) {
 		t.Errorf("seed %d: %s", *seed, what)
 	}
 	if w.seen.acked() == 0 || c.reads == 0 || w.seen.proofs == 0 {
-		t.Errorf("seed %d: nothing was shown: %d records acknowledged, %d strict reads, %d proofs", *seed, w.seen.acked(), c.reads, w.seen.proofs)
+		t.Errorf("seed %d: too little activity to check: %d records acknowledged, %d strict reads, %d proofs", *seed, w.seen.acked(), c.reads, w.seen.proofs)
 	}
 }
 
@@ -148,7 +148,7 @@ func (w *world) ready(ctx context.Context) {
 	}
 }
 
-// oneSize waits until all remaining nodes have published the same tree.
+// awaitConvergence waits until all remaining nodes have published the same tree.
 func (w *world) oneSize(ctx context.Context) {
 	w.t.Helper()
 	for {
@@ -170,7 +170,7 @@ func (w *world) oneSize(ctx context.Context) {
 			return
 		}
 		if ctx.Err() != nil {
-			w.t.Fatalf("seed %d: the nodes don't come to one size: %s; wrong so far: %s", *seed, strings.Join(said, "; "), strings.Join(w.seen.wrong, "; "))
+			w.t.Fatalf("seed %d: the nodes did not reach the same tree size: %s; violations so far: %s", *seed, strings.Join(said, "; "), strings.Join(w.seen.wrong, "; "))
 		}
 		pause(ctx, 100*time.Millisecond)
 	}
@@ -191,7 +191,7 @@ func (w *world) diagnose() {
 	})
 }
 
-// silence is the longest time without a leader.
+// leaderlessTimer measures the longest time without a leader.
 type silence struct {
 	mu      sync.Mutex
 	counts  bool

@@ -51,7 +51,7 @@ type machine struct {
 	run    *process   // nil while the node is meant to be down
 	leaves bool       // removed by governance, although the node may not know yet
 	gone   bool       // the node has exited after removal, or was wiped
-	bound  bool       // its disk is full until the next start
+	bound  bool       // the node's disk is full until its next start
 	frozen bool
 }
 
@@ -181,7 +181,7 @@ func (w *world) supervise(ctx context.Context) {
 			m.run = nil
 			code, words := ended.why()
 			if words != "" {
-				w.say("%s ended by itself: [%s] %s", m.id, code, words)
+				w.say("%s stopped itself: [%s] %s", m.id, code, words)
 				w.mu.Lock()
 				w.unasked[code]++
 				w.mu.Unlock()
@@ -193,9 +193,10 @@ func (w *world) supervise(ctx context.Context) {
 			case words == "" && ended.err != nil:
 				w.seen.bad(fmt.Sprintf("%s exited without a reason: %v\n%s", m.id, ended.err, ended.said))
 			case words != "" && !slices.Contains(allowedExitCodes, code):
-				w.seen.bad(fmt.Sprintf("%s ended by itself: [%s] %s", m.id, code, words))
+				w.seen.bad(fmt.Sprintf("%s stopped itself: [%s] %s", m.id, code, words))
 			}
-			if m.bound { // until the fault is over
+			// Do not restart the node while its disk is full.
+			if m.bound {
 				return
 			}
 			if err := w.startLocked(m); err != nil {
@@ -274,7 +275,8 @@ func (w *world) inject(e event) (end func()) {
 	case full:
 		m.run.tell("disk full")
 		m.bound = true
-		end = func() { // the node is still running if it had nothing to write
+		// Kill the node before restarting it, because it is still running if it had nothing to write.
+		end = func() {
 			m.mu.Lock()
 			defer m.mu.Unlock()
 			if m.run != nil {
@@ -320,7 +322,7 @@ func (w *world) mustSucceed(err error) {
 	}
 }
 
-// kept is a backup of a node's files and progress marker.
+// nodeBackup is a backup of a node's files and progress marker.
 type kept struct{ data, mark, copy string }
 
 func (w *world) copyOf(id string) (k kept, err error) {

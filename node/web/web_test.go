@@ -151,13 +151,13 @@ func TestAFileByItsLink(t *testing.T) {
 		}
 	}
 	if n := asked.Load() - before; n != 1 {
-		t.Errorf("what can be no grant was asked of a node: %d questions", n)
+		t.Errorf("malformed requests were forwarded to a node: %d requests", n)
 	}
 	if answer, _ := do(t, s, "POST", "/proof", asks(carVIN, secret), "Sec-Fetch-Site", "cross-site"); answer.StatusCode != 403 {
 		t.Errorf("another website may use a link: %d", answer.StatusCode)
 	}
 	if answer, _ := do(t, s, "GET", "/proof?vin="+carVIN, ""); answer.StatusCode != 405 {
-		t.Errorf("a file is asked for in an address: %d", answer.StatusCode)
+		t.Errorf("requesting a file through the URL got status %d", answer.StatusCode)
 	}
 	if answer, text := do(t, newSite(t, t.TempDir(), down), "POST", "/proof", asks(carVIN, secret)); answer.StatusCode != 503 || strings.Contains(text, "127.0.0.1") {
 		t.Errorf("without nodes: %d %s", answer.StatusCode, text)
@@ -204,17 +204,17 @@ func TestThePageInParts(t *testing.T) {
 		return answer.Header.Get("Content-Encoding")
 	}
 	if got := unpacked("gzip, deflate, br"); got != "gzip" {
-		t.Errorf("at first it comes as %q", got)
+		t.Errorf("before Brotli compression, the encoding is %q", got)
 	}
 	s.page.squeeze(t.Context(), s.cfg.Dir, s.cfg.Log)
 	if got := unpacked("gzip, deflate, br"); got != "br" {
-		t.Errorf("then it comes as %q", got)
+		t.Errorf("after Brotli compression, the encoding is %q", got)
 	}
 	if got := unpacked("gzip, br;q=0"); got != "gzip" {
-		t.Errorf("who takes no Brotli gets %q", got)
+		t.Errorf("a client that refuses Brotli got %q", got)
 	}
 	if _, whole := do(t, s, "GET", "/checker.html", ""); whole != string(smallPage(t, program)) {
-		t.Error("the whole page isn't the one that was built")
+		t.Error("the downloadable page differs from the page that was built")
 	}
 	for _, page := range []string{"", "<html>", strings.Replace(string(smallPage(t, program)), "H4sI", "AAAA", 1)} {
 		if _, err := parsePage([]byte(page)); fault.Code(err) != "page_form" {
@@ -235,7 +235,7 @@ func TestThePolicyIsKept(t *testing.T) {
 	kept := filepath.Join(dir, governanceFile)
 	data, err := os.ReadFile(kept)
 	if err != nil || bytes.Contains(data, []byte(carVIN)) {
-		t.Fatalf("nothing is kept of governance, or a car's history with it: %v", err)
+		t.Fatalf("the governance proof was not stored, or includes a vehicle's history: %v", err)
 	}
 	known := s.trust.known.Load()
 	if again := newSite(t, dir).trust.known.Load(); again.size != known.size || again.records == 0 || len(again.nodes) != len(known.nodes) {
@@ -246,11 +246,11 @@ func TestThePolicyIsKept(t *testing.T) {
 	}
 	s = newSite(t, dir)
 	if _, text := do(t, s, "GET", "/trust.policy", ""); text != string(testdata(t, "example.policy")) || s.trust.known.Load().records != 0 {
-		t.Errorf("of a damaged file something is believed: %s", text)
+		t.Errorf("the site trusted a corrupt file: %s", text)
 	}
 	forged := bytes.Replace(data, []byte("assoc.example"), []byte("assoc.exampel"), 1)
 	if err := s.trust.learn(forged); bytes.Equal(forged, data) || err == nil || s.trust.known.Load().records != 0 {
-		t.Errorf("a forged history is taken: %v", err)
+		t.Errorf("a forged history was accepted: %v", err)
 	}
 }
 

@@ -203,7 +203,7 @@ func (c *cluster) stop(nd *node) {
 	close(nd.leads)
 	c.must(nd.transport.Close())
 	if n := nd.store.Counters.Overdue.Load(); n > 0 {
-		c.t.Errorf("%s: %d waits of StoreLogs were in vain", nd.name, n)
+		c.t.Errorf("%s: %d waits in StoreLogs timed out", nd.name, n)
 	}
 	c.must(nd.store.Close())
 	nd.raft = nil
@@ -383,11 +383,11 @@ func TestCatchingUpWaitsForTheStateMachine(t *testing.T) {
 		select {
 		case <-look.C:
 		case <-late:
-			t.Fatal("it never waits")
+			t.Fatal("StoreLogs never blocked")
 		}
 	}
 	if last, _ := follower.store.LastIndex(); last > 60 {
-		t.Errorf("%d entries were stored before it waited", last)
+		t.Errorf("%d entries were stored before StoreLogs blocked", last)
 	}
 	c.write(leader, 101, 110) // the other nodes continue
 	follower.tree.gate.Unlock()
@@ -415,7 +415,7 @@ func TestHTTPSBesideRaft(t *testing.T) {
 		c.must(err)
 		resp.Body.Close()
 		if string(body) != peer.name {
-			t.Fatalf("the leader took %s for %q", peer.name, body)
+			t.Fatalf("the leader identified %s as %q", peer.name, body)
 		}
 	}
 	c.settle(10)

@@ -65,7 +65,7 @@ func TestEarlyEntries(t *testing.T) {
 			t.Errorf("success is %v (%v)", got, err)
 		}
 		if got := s.heard(); !slices.Equal(got, heard) {
-			t.Errorf("it was sent the entries up to %v, want %v", got, heard)
+			t.Errorf("the peer was sent the entries up to %v, want %v", got, heard)
 		}
 	}
 	e.Send("b", "b:1", message(3, 5, 5)) // the peer's position is unknown
@@ -120,6 +120,6 @@ func TestEarlyEntriesAreBounded(t *testing.T) {
 		t.Fatal(err)
 	}
 	if got := s.heard(); len(got) > 10 || got[len(got)-1] != 51 {
-		t.Errorf("it was sent the entries up to %v", got)
+		t.Errorf("the peer was sent the entries up to %v", got)
 	}
 }

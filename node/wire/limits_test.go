@@ -229,7 +229,7 @@ func waitFor(t *testing.T, what string, ok func() bool) {
 		select {
 		case <-look.C:
 		case <-late:
-			t.Fatalf("never: %s", what)
+			t.Fatalf("timed out waiting for: %s", what)
 		}
 	}
 }
@@ -277,7 +277,7 @@ func TestAMessageHasAnEnd(t *testing.T) {
 		}
 	}
 	if n, err := io.Copy(io.Discard, far); fault.Code(err) != "too_large" || n > maxMessage {
-		t.Errorf("%d bytes were read in one go: %v", n, err)
+		t.Errorf("read %d bytes in one message: %v", n, err)
 	}
 	far.Close()
 	<-sent

@@ -188,7 +188,7 @@ func TestOnePortSpeaksRaftAndHTTPS(t *testing.T) {
 	dealer := identity(t, 50)
 	for name, want := range map[*certs.TLSIdentity]string{dealer: dealer.Pin(), idA: idA.Pin(), nil: "nobody"} {
 		if got := get(t, client(name, idB.Pin()), b); got != want {
-			t.Errorf("the server took %v for %q", name, got)
+			t.Errorf("the server identified %v as %q", name, got)
 		}
 	}
 	// A node calls another one over the port's own dialler.
@@ -196,7 +196,7 @@ func TestOnePortSpeaksRaftAndHTTPS(t *testing.T) {
 		return a.Dial(ctx, addr, idB.Pin())
 	}}}
 	if got := get(t, peer, b); got != idA.Pin() {
-		t.Errorf("the server took the node for %q", got)
+		t.Errorf("the server identified the node as %q", got)
 	}
 	if n := b.Counters.Handshakes.Load(); n != 5 {
 		t.Errorf("%d handshakes", n)
@@ -277,7 +277,7 @@ func TestStrangersAreRefusedWithAReason(t *testing.T) {
 		"Raft, anonymously":   func(c *tls.Config) { c.NextProtos = []string{ALPNRaft}; c.VerifyConnection = nil },
 	} {
 		if err := try(change); err == nil {
-			t.Errorf("%s was let in", name)
+			t.Errorf("%s was admitted", name)
 		} else if !strings.Contains(err.Error(), "remote error") {
 			t.Errorf("%s: the client learns no reason: %v", name, err)
 		}
@@ -327,7 +327,7 @@ func TestCloseKeyCutsOff(t *testing.T) {
 	}
 	defer web.Close()
 	io.WriteString(web, "GET / HTTP/1.1\r\nHost: x\r\n\r\n")
-	if _, err := io.ReadFull(web, make([]byte, 4)); err != nil { // it is served
+	if _, err := io.ReadFull(web, make([]byte, 4)); err != nil { // a response shows that the connection is being served
 		t.Fatal(err)
 	}
 
@@ -366,11 +366,11 @@ func TestAKeyIsJudgedAgainOnceRegistered(t *testing.T) {
 	node.Raft()
 	peer, _ := r.member(t, 2, nil)
 	if _, err := peer.Raft().Dial(address(node), long); err == nil {
-		t.Fatal("the key was let in")
+		t.Fatal("the revoked key was admitted")
 	}
 	node.Close()
 	if asked != 2 || node.Counters.RefusedPeer.Load() != 1 {
-		t.Errorf("asked %d times, refused %d", asked, node.Counters.RefusedPeer.Load())
+		t.Errorf("the key was checked %d times and refused %d times", asked, node.Counters.RefusedPeer.Load())
 	}
 }
 
@@ -384,7 +384,7 @@ func TestANewKeyThatTheOthersDoNotKnowYet(t *testing.T) {
 	leader.SetIdentity(identity(t, 9))
 	_, far := join(t, from, to)
 	if pin := far.(*RaftConn).Pin; pin != former.Pin() {
-		t.Errorf("it came with the key %s", pin)
+		t.Errorf("the node connected with the key %s", pin)
 	}
 	r.revoke(former.Pin())
 	if _, err := from.Dial(address(other), long); fault.Code(err) != "peer_refused" {

@@ -14,7 +14,8 @@ import (
 func TestBatchesKeepTheirOrder(t *testing.T) {
 	t.Parallel()
 	second := make(chan struct{})
-	var order []string // unguarded, so that -race detects a missing ordering
+	// The slice has no lock, so the race detector reports any proposals that are not ordered.
+	var order []string
 	p := New(func(p *fsm.Proposal) (*fsm.BatchResult, error) {
 		if p.Records[0].ID == "1" {
 			<-second // delay the first batch

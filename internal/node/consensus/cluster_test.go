@@ -140,7 +140,7 @@ func (n *simNode) storing(before, term uint64, entries []*raft.Log) {
 	n.engine.Load().SendEarly(before, term, entries)
 }
 
-// run plays the service manager: it starts the node again a second after each exit.
+// run acts as the service manager: it restarts the node one second after each exit.
 func (n *simNode) run() {
 	c := n.cluster
 	for {

@@ -18,8 +18,8 @@ type history struct {
 	t *testing.T
 
 	mu           sync.Mutex
-	leaders      map[uint64]string // by term
-	roots        map[uint64]string // by tree size
+	leaders      map[uint64]string // maps each term to its leader
+	roots        map[uint64]string // maps each tree size to its root
 	acknowledged []string
 	violated     bool // only the first violation is reported
 }

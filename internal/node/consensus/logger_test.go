@@ -29,6 +29,6 @@ func TestRaftsLinesAreBounded(t *testing.T) {
 	out.Reset()
 	say(1)
 	if s := out.String(); !strings.Contains(s, "lines=4980") || strings.Count(s, "rejecting") != 1 {
-		t.Errorf("it says %s", s)
+		t.Errorf("unexpected log output: %s", s)
 	}
 }

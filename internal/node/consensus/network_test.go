@@ -39,7 +39,7 @@ type endpoint struct {
 	*raft.InmemTransport // supplies the address methods
 	cluster              *simCluster
 	id                   string
-	inboxes              map[string]*inbox // by sender
+	inboxes              map[string]*inbox // keyed by the sender's ID
 	closed               context.Context
 	close                context.CancelFunc
 }

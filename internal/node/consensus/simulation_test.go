@@ -56,8 +56,8 @@ type effect string
 const (
 	drop     effect = "drop"
 	dropSome effect = "drop half"
-	delay    effect = "delay" // by a random time for each message, which reorders them
-	hold     effect = "hold"  // until the rule expires
+	delay    effect = "delay" // delays each message by a random time, which reorders them
+	hold     effect = "hold"  // holds messages until the rule expires
 )
 
 // rule applies an effect to matching requests, or to their responses.

@@ -16,16 +16,16 @@ func TestWatchdog(t *testing.T) {
 	for i := range hangTicks {
 		other := w.Begin(datadir.TreeFile)
 		if file, hangs := w.tick(); hangs {
-			t.Fatalf("a call of %s hangs at look %d", file, i)
+			t.Fatalf("a call on %s is reported as hung too early, at tick %d", file, i)
 		}
 		other()
 	}
 	w.Begin(heads.File)
 	if file, hangs := w.tick(); !hangs || file != datadir.LedgerFile {
-		t.Errorf("%q hangs (%v)", file, hangs)
+		t.Errorf("got file %q, hung = %v", file, hangs)
 	}
 	end()
 	if file, hangs := w.tick(); hangs {
-		t.Errorf("%s hangs, and has come back", file)
+		t.Errorf("a call on %s is reported as hung after it returned", file)
 	}
 }

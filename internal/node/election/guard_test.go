@@ -90,25 +90,25 @@ func TestVotesAreHeldBack(t *testing.T) {
 		message any
 		held    bool
 	}{
-		{"a vote while it asks", nil, vote(9, 9, 900), true},
-		{"a pre-vote while it asks", nil, before(9, 9, 900), true},
-		{"entries while it asks", nil, entries(1), false},
-		{"leadership while it asks", nil, &raft.TimeoutNowRequest{}, true},
-		{"a vote for whoever has all", bounds, vote(7, 4, 100), false},
+		{"a vote during the survey", nil, vote(9, 9, 900), true},
+		{"a pre-vote during the survey", nil, before(9, 9, 900), true},
+		{"entries during the survey", nil, entries(1), false},
+		{"a leadership transfer during the survey", nil, &raft.TimeoutNowRequest{}, true},
+		{"a vote for a candidate with all entries", bounds, vote(7, 4, 100), false},
 		{"a vote for an older term's long log", bounds, vote(7, 3, 900), true},
-		{"a vote for one entry less", bounds, vote(7, 4, 99), true},
+		{"a vote for a candidate that lacks one entry", bounds, vote(7, 4, 99), true},
 		{"a vote in a term in which it may have voted", bounds, vote(6, 5, 200), true},
 		{"a pre-vote in such a term", bounds, before(6, 5, 200), false},
-		{"a pre-vote for one entry less", bounds, before(7, 4, 99), true},
-		{"entries of a leader of before", bounds, entries(5), true},
-		{"entries of the leader", bounds, entries(6), false},
-		{"leadership before it has caught up", &setback.Bounds{Floor: setback.Place{Term: 1 << 40}}, &raft.TimeoutNowRequest{}, true},
+		{"a pre-vote for a candidate that lacks one entry", bounds, before(7, 4, 99), true},
+		{"entries from a previous leader", bounds, entries(5), true},
+		{"entries from the current leader", bounds, entries(6), false},
+		{"a leadership transfer before catching up", &setback.Bounds{Floor: setback.Place{Term: 1 << 40}}, &raft.TimeoutNowRequest{}, true},
 		{"leadership", &setback.Bounds{}, &raft.TimeoutNowRequest{}, false},
 	} {
 		g.bounds = s.bounds
 		resp, err, held := g.Intercept(s.message)
 		if held != s.held {
-			t.Errorf("%s: held back: %v", s.name, held)
+			t.Errorf("%s: intercepted = %v", s.name, held)
 		}
 		switch r := resp.(type) {
 		case *raft.RequestVoteResponse:
@@ -125,7 +125,7 @@ func TestVotesAreHeldBack(t *testing.T) {
 			}
 		default:
 			if held && err == nil {
-				t.Errorf("%s has no answer", s.name)
+				t.Errorf("%s received no response", s.name)
 			}
 		}
 	}

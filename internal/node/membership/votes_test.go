@@ -19,7 +19,7 @@ func TestVoteChangesPreserveAMajority(t *testing.T) {
 	fixture.Must(t, err)
 	defer c.Stop()
 	c.StopNode("leeds")
-	// Only the leader can tell which voters follow it, so wait for one that sees both running voters.
+	// Only the leader knows which voters follow it, so wait for a leader that sees both running voters.
 	var leader *node.Node
 	for leader == nil || leader.MayLeave(ctx, "leeds") != nil {
 		if !lifecycle.Sleep(ctx, 10*time.Millisecond) {

@@ -7,8 +7,8 @@ import (
 	"time"
 )
 
-// Checkpoints are coalesced only on a busy log, and never for a follower with waiting clients. The last is always
-// sent.
+// Checkpoints are skipped only on a busy log, and never for a follower with waiting clients. The latest checkpoint
+// is always sent.
 func TestHeadsAreAnnounced(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
@@ -30,7 +30,7 @@ func TestHeadsAreAnnounced(t *testing.T) {
 			}
 			time.Sleep(headPause)
 			if has.Load() != 102 || sent.Load() != c.want {
-				t.Errorf("%s: the follower has head %d of 102, and was sent %d, want %d", c.name, has.Load(), sent.Load(), c.want)
+				t.Errorf("%s: the follower has checkpoint %d of 102, and received %d checkpoints, want %d", c.name, has.Load(), sent.Load(), c.want)
 			}
 		})
 	}

@@ -28,7 +28,7 @@ func FuzzCosignRequest(f *testing.F) {
 			return
 		}
 		if again := FormatCosignRequest(r); !bytes.Equal(again, body) {
-			t.Errorf("%q is read, and written as %q", body, again)
+			t.Errorf("%q was accepted, but is re-encoded as %q", body, again)
 		}
 		if len(r.Proof) > 63 {
 			t.Errorf("%d hashes", len(r.Proof))

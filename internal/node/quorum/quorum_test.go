@@ -20,7 +20,7 @@ import (
 func TestPoliciesWithAnOutsideWitness(t *testing.T) {
 	n := fixture.Open(t, fixture.Cluster(t, 3), "lyon")
 	n.Bootstrap(t, time.Now())
-	// The outside witness is named like a node, which must not make it count as one.
+	// The outside witness has a name in the format of a node's name, but must not be counted as a node.
 	key, _, err := cluster.KeyAt(filepath.Join(n.Dir, "key"), keyfile.UseCosigner, record.NodeName(n.Origin, "oslo"), nil)
 	fixture.Must(t, err)
 	public, err := key.Public()

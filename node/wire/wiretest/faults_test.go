@@ -74,7 +74,7 @@ func TestHeldLinesLoseNothing(t *testing.T) {
 	ctx, cancel := context.WithTimeout(context.Background(), 30*time.Millisecond)
 	defer cancel()
 	if _, err := n.Dialer("a")(ctx, "tcp", addr); !errors.Is(err, context.DeadlineExceeded) {
-		t.Errorf("dialled over a held line: %v", err)
+		t.Errorf("dialling while packets are held: %v", err)
 	}
 	n.Hold("b", "a")
 	if _, err := far.Write([]byte("x")); err != nil {
@@ -93,14 +93,14 @@ func TestCutLinesFailAtOnce(t *testing.T) {
 	n.Cut("b", "a")
 	for _, c := range []net.Conn{near, far} {
 		if _, err := c.Read(make([]byte, 1)); err == nil || errors.Is(err, os.ErrDeadlineExceeded) {
-			t.Errorf("a cut line: %v", err)
+			t.Errorf("using a cut connection: %v", err)
 		}
 	}
 	if _, err := n.Dialer("a")(context.Background(), "tcp", addr); !errors.Is(err, syscall.ECONNREFUSED) {
-		t.Errorf("dialled over a cut line: %v", err)
+		t.Errorf("dialling while the endpoints are disconnected: %v", err)
 	}
 	if c, err := n.Dialer("c")(context.Background(), "tcp", addr); err != nil {
-		t.Errorf("another end is cut off too: %v", err)
+		t.Errorf("an unrelated endpoint was also disconnected: %v", err)
 	} else {
 		c.Close()
 	}
@@ -132,6 +132,6 @@ func TestSlowLines(t *testing.T) {
 	}
 	near.Close()
 	if _, err := far.Read(make([]byte, 1)); err != io.EOF {
-		t.Errorf("the end of a line: %v", err)
+		t.Errorf("at the end of the connection: %v", err)
 	}
 }
