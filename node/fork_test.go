@@ -88,7 +88,7 @@ func TestForkedLeader(t *testing.T) {
 		return true
 	})
 	if lie.told.Load() == 0 || lie.spoke.Load() == 0 {
-		t.Fatal("the forged batch was never sent")
+		t.Fatal("the leader did not send both the forged and the real batch")
 	}
 	size, rootA := c.Nodes["turin"].TreeHead()
 	_, rootB := c.Nodes["leeds"].TreeHead()

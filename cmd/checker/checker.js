@@ -8,7 +8,7 @@ let generation = 0; // increases with each new input, so that a slow check canno
 let policyFetched, linkFetched; // promises of the downloads that a check waits for
 let redraw = () => {}; // shows the current answer or notice again, after a change of language
 
-// notify shows a notice. lines is a function, so that it can be evaluated again in another language.
+// notify shows a notice. The text is given as a function, so that it can be produced again in another language.
 const notify = (lines) => {
 	const [heading, ...rest] = lines();
 	status.replaceChildren(element("div", "note", element("strong", "", heading), rest.map((line) => paragraph(line))));
@@ -98,7 +98,8 @@ const show = (a, request) => {
 	heading.focus({ preventScroll: true });
 };
 
-// makeReport writes the evidence report and passes its URL to use. The report's program is large, so it is loaded late.
+// makeReport writes the evidence report and passes its URL to the callback. The program that writes the report is
+// large, so it is loaded only on demand.
 const makeReport = async (request, pressed, use) => {
 	const label = pressed.textContent, current = generation;
 	pressed.disabled = true;
@@ -200,7 +201,7 @@ const followLink = async () => {
 	return notice;
 };
 
-// load starts one of the programs, once. A failed attempt can be repeated.
+// load starts one of the WebAssembly programs unless it is already running. A failed attempt can be repeated.
 const programs = {};
 const load = (id) => (programs[id] ??= instantiate(id).catch((e) => {
 	delete programs[id];

@@ -46,7 +46,7 @@ const button = (text, action, className = "") => {
 const unbroken = (text) =>
 	text.split(/(\d\S* (?:km|mi)\b)/).map((part, i) => (i % 2 ? element("span", "km", part) : part));
 
-// withOdometer draws the first of the given figures that occurs in a sentence as an odometer.
+// withOdometer finds the first of the given figures that occurs in a sentence, and draws that figure as an odometer.
 const withOdometer = (text, figures) => {
 	for (const figure of figures) {
 		const at = text.indexOf(" " + figure.text) + 1;
@@ -104,7 +104,7 @@ const verdictBox = (a, fileName) => {
 		a.more.map((text) => paragraph(withOdometer(text, a.odometers))));
 };
 
-// dashboardForm asks for the dashboard reading. compare returns an error message if the value is invalid.
+// dashboardForm asks for the dashboard reading. The callback returns an error message if the value is invalid.
 const dashboardForm = (value, unit, compare) => {
 	const input = withAttributes(element("input", ""), {
 		id: "dashboard", value, inputmode: "numeric", autocomplete: "off", maxlength: 16,
