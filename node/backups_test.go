@@ -16,7 +16,7 @@ import (
 
 // Automatic backups are complete, replace the oldest backup and leave other files alone. Without enough disk space
 // the node retains the existing backups and reports the failure.
-func TestBackupsByThemselves(t *testing.T) {
+func TestAutomaticBackupRetention(t *testing.T) {
 	t.Parallel()
 	dir := filepath.Join(t.TempDir(), "backups")
 	others := []string{"notes", "turin-20260504T120000Z", "lyon-2026-05-04"}

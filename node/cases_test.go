@@ -96,7 +96,7 @@ func TestForgedTransition(t *testing.T) {
 }
 
 // A member's pending cases are listed as of the checkpoint named in the response.
-func TestCasesOfTheNamedHead(t *testing.T) {
+func TestCasesMatchTheReportedCheckpoint(t *testing.T) {
 	t.Parallel()
 	var mute atomic.Bool
 	c := nodetest.Start(t, func(_ string, cfg *node.Config) { cfg.Lie(node.Lies{Rounds: func() bool { return !mute.Load() }}) })

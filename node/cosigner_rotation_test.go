@@ -11,7 +11,7 @@ import (
 
 // During a key rotation a node cosigns with two keys. The leader ignores the key that it does not know, as C2SP
 // tlog-witness requires, and does not blame the node.
-func TestAnUnknownKeyBesideAGoodSignature(t *testing.T) {
+func TestUnknownCosignerKeyIsIgnored(t *testing.T) {
 	t.Parallel()
 	c := nodetest.Start(t, func(id string, cfg *node.Config) {
 		if id != "mutual" {

@@ -22,7 +22,7 @@ import (
 
 // One of four nodes replays old checkpoints, returns invalid cosignatures or floods its peers. Whatever its Raft
 // role, the other nodes continue and report it, and no proof file that contains its forgeries verifies.
-func TestALyingNodesWords(t *testing.T) {
+func TestDishonestNodeMessages(t *testing.T) {
 	t.Parallel()
 	for _, r := range roles {
 		t.Run(r.name, func(t *testing.T) {
@@ -245,7 +245,7 @@ func TestALeaderThatStoresNothing(t *testing.T) {
 }
 
 // A node claims a much larger tree. Its peers do not consider themselves behind, and stay ready.
-func TestANodeThatBoasts(t *testing.T) {
+func TestFalseTreeSizeIsIgnored(t *testing.T) {
 	t.Parallel()
 	c := nodetest.Start(t, func(id string, cfg *node.Config) {
 		cfg.SightEvery(20 * time.Millisecond)
@@ -266,7 +266,7 @@ func TestANodeThatBoasts(t *testing.T) {
 
 // A node floods Raft with requests from past terms, without disrupting the others. The real node is stopped so that
 // the test can use its address.
-func TestAFloodOfRaft(t *testing.T) {
+func TestRaftMessageFlood(t *testing.T) {
 	t.Parallel()
 	for _, id := range []string{"leeds", "mutual"} {
 		t.Run(id, func(t *testing.T) {

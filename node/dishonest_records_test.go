@@ -27,7 +27,7 @@ func askCosign(c *nodetest.Harness, from, to string, checkpoint []byte, proof fu
 	return node.AskCosign(c.T.Context(), c.NodeClient(from, to), checkpoint, proof)
 }
 
-func TestLiesAreRefused(t *testing.T) {
+func TestInvalidPeerDataIsRefused(t *testing.T) {
 	t.Parallel()
 	nodetest.Start(t, nil).RunSubtests(t,
 		nodetest.Subtest{Name: "a foreign root", Run: followerRefusesForeignRoot}, nodetest.Subtest{Name: "one dishonest node stops no other", Run: oneLiarStopsNobody},

@@ -69,7 +69,7 @@ func through(c *nodetest.Harness, id string, notes ...[]byte) {
 }
 
 // A leader with a nearly full disk transfers leadership and rejects records until it has space again.
-func TestLeaderShortOfRoom(t *testing.T) {
+func TestLeaderLowOnDiskSpace(t *testing.T) {
 	t.Parallel()
 	c, disks := startWithRoom(t)
 	lead(c, "lyon")
@@ -105,7 +105,7 @@ func TestLeaderShortOfRoom(t *testing.T) {
 }
 
 // A follower with a nearly full disk rejects submissions but still replicates.
-func TestFollowerShortOfRoom(t *testing.T) {
+func TestFollowerLowOnDiskSpace(t *testing.T) {
 	t.Parallel()
 	c, disks := startWithRoom(t)
 	lead(c, "lyon")
@@ -122,7 +122,7 @@ func TestFollowerShortOfRoom(t *testing.T) {
 
 // If too few nodes have space for a quorum, the leader rejects records. No node stops, and writes resume once there
 // is space.
-func TestMostShortOfRoom(t *testing.T) {
+func TestMajorityLowOnDiskSpace(t *testing.T) {
 	t.Parallel()
 	c, disks := startWithRoom(t)
 	lead(c, "lyon")

@@ -184,7 +184,7 @@ func TestImpostorLeader(t *testing.T) {
 
 // A non-voter sends messages that would make the library panic, hang or exhaust its terms. The others can still
 // write and elect a leader.
-func TestWhatRaftCantTake(t *testing.T) {
+func TestMalformedRaftMessages(t *testing.T) {
 	t.Parallel()
 	c := nodetest.Start(t, nil)
 	lead(c, "lyon")
@@ -240,7 +240,7 @@ func TestWhatRaftCantTake(t *testing.T) {
 }
 
 // A non-voter cannot send Raft messages in a voter's name.
-func TestANodeSpeaksForItself(t *testing.T) {
+func TestNodeCannotImpersonateAVoter(t *testing.T) {
 	t.Parallel()
 	c := nodetest.Start(t, nil)
 	lead(c, "lyon")

@@ -16,7 +16,7 @@ import (
 )
 
 // Previous versions cannot read the journal in tree.db, so stopped nodes and backups must not contain one.
-func TestNoJournalForOlderPrograms(t *testing.T) {
+func TestNoJournalForOlderVersions(t *testing.T) {
 	t.Parallel()
 	c := nodetest.Start(t, nil)
 	data := c.Cluster.Cluster.DataPath("mutual")

@@ -249,7 +249,7 @@ func TestANodeMoves(t *testing.T) {
 
 // A node reports its replacement keys as pending until they are registered. After the rotation, the leader does not
 // report the node as failing to cosign, even on an idle log.
-func TestKeysAreExchangedWhileNobodyWrites(t *testing.T) {
+func TestKeyRotationOnAnIdleLog(t *testing.T) {
 	t.Parallel()
 	c := nodetest.Start(t, nil)
 	b := nodetest.NewBoard(c)
@@ -270,7 +270,7 @@ func TestKeysAreExchangedWhileNobodyWrites(t *testing.T) {
 
 // All keys are rotated while a node is down, so it and its peers no longer recognise each other. A governance proof
 // reconnects them.
-func TestStrangersAreIntroduced(t *testing.T) {
+func TestReconnectAfterAllKeysRotate(t *testing.T) {
 	t.Parallel()
 	c := nodetest.Start(t, nil)
 	b := nodetest.NewBoard(c)
@@ -305,7 +305,7 @@ func TestStrangersAreIntroduced(t *testing.T) {
 
 // A node that the quorum needs is unreachable during its key rotation. It learns of the rotation using its previous
 // key.
-func TestANeededNodeHearsOfItsNewKeys(t *testing.T) {
+func TestRequiredNodeLearnsOfItsKeyRotation(t *testing.T) {
 	t.Parallel()
 	c := nodetest.Start(t, nil)
 	b := nodetest.NewBoard(c)
@@ -361,7 +361,7 @@ func TestRemovedWhileDown(t *testing.T) {
 }
 
 // After its member rotates the record key, a node logs grant use with the new key, without a restart.
-func TestUsesAreWrittenWithTheKeyOfNow(t *testing.T) {
+func TestGrantUseIsSignedWithTheCurrentKey(t *testing.T) {
 	t.Parallel()
 	c := nodetest.Start(t, nil)
 	read := func() {

@@ -82,7 +82,7 @@ func TestRefusedMemberIsLimited(t *testing.T) {
 }
 
 // A member at its limit of records in flight is asked to retry, while other members are still served.
-func TestNoisyMemberLeavesRoom(t *testing.T) {
+func TestBusyMemberDoesNotBlockOthers(t *testing.T) {
 	t.Parallel()
 	c := nodetest.Start(t, nil)
 	room := 0
@@ -110,7 +110,7 @@ func TestNoisyMemberLeavesRoom(t *testing.T) {
 }
 
 // Each strict read adds a permanent ledger entry, so non-members get only a few.
-func TestStrangersCantFillTheLedger(t *testing.T) {
+func TestAnonymousStrictReadsAreLimited(t *testing.T) {
 	t.Parallel()
 	begun := time.Now()
 	c := nodetest.Start(t, func(id string, cfg *node.Config) { cfg.RateClock(func() time.Time { return begun }) })

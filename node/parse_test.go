@@ -11,7 +11,7 @@ import (
 )
 
 // A truncated backup stream is not reported as a local disk error.
-func TestABackupThatBreaksOff(t *testing.T) {
+func TestTruncatedBackupStream(t *testing.T) {
 	t.Parallel()
 	var b bytes.Buffer
 	w := tar.NewWriter(&b)

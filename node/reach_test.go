@@ -17,7 +17,7 @@ import (
 )
 
 // A wildcard listening address cannot be registered as a node's address.
-func TestAddressesThatNobodyReaches(t *testing.T) {
+func TestWildcardAddressesAreRejected(t *testing.T) {
 	t.Parallel()
 	for _, bad := range []string{"0.0.0.0:7401", "[::]:7401", "[::ffff:0.0.0.0]:7401"} {
 		nodetest.WantCode(t, cluster.CheckReachable(bad), "field")

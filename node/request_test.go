@@ -34,7 +34,7 @@ func oslo(t testing.TB) *cluster.Request {
 		jcs.Field{Name: "legal_name", Value: jcs.Text("Oslo Bil AS")}, jcs.Field{Name: "zone", Value: jcs.Text("Europe/Oslo")}))
 }
 
-func TestRequestsComeBackAsTheyWere(t *testing.T) {
+func TestRequestRoundTrip(t *testing.T) {
 	t.Parallel()
 	spare := &cluster.Request{Kind: cluster.AskKey, Name: "dealer.example/oslo", Origin: someOrigin}
 	k, err := seeded("", keyfile.UseRecord, "dealer.example/oslo")
@@ -122,7 +122,7 @@ func FuzzParseRequest(f *testing.F) {
 	})
 }
 
-func TestANextKeyTakesThePlaceOfTheOneBefore(t *testing.T) {
+func TestPromoteKeyReplacesTheCurrentKey(t *testing.T) {
 	t.Parallel()
 	c := &cluster.Cluster{}
 	c.SetDir(t.TempDir())

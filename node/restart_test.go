@@ -66,7 +66,7 @@ func TestRestarts(t *testing.T) {
 }
 
 // Bootstrap records are retried in order until all are on the log. Admissions must not overtake a failed genesis.
-func TestFoundingIsPersistent(t *testing.T) {
+func TestBootstrapRecordsAreRetried(t *testing.T) {
 	t.Parallel()
 	var proposals atomic.Int32
 	c := nodetest.Start(t, func(id string, cfg *node.Config) {
@@ -82,7 +82,7 @@ func TestFoundingIsPersistent(t *testing.T) {
 }
 
 // A node whose disk filled up while its files were being created starts once there is space.
-func TestFilesWhoseMakingBrokeOff(t *testing.T) {
+func TestInterruptedFileCreation(t *testing.T) {
 	t.Parallel()
 	c := nodetest.NewWith(t, embed.Config{}, nil)
 	dir := c.Cluster.Cluster.DataPath("lyon")
@@ -291,7 +291,7 @@ func TestForeignKeys(t *testing.T) {
 
 // Bootstrap can be repeated after a crash between writing the policy and the genesis file. It never overwrites
 // another log's files.
-func TestFoundingBrokenOff(t *testing.T) {
+func TestInterruptedBootstrap(t *testing.T) {
 	t.Parallel()
 	own := nodetest.New(t, nil).Cluster.Cluster
 	f, err := cluster.ReadFounding(own.FoundingPath())

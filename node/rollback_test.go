@@ -11,7 +11,7 @@ import (
 
 // A node forgets recent cosignatures because heads.db or the whole disk is rolled back, or a meta page is corrupt.
 // It continues, and signs only the same roots again at those sizes.
-func TestADiskThatGoesBack(t *testing.T) {
+func TestDiskRollback(t *testing.T) {
 	t.Parallel()
 	c := nodetest.Start(t, nil)
 	dir := c.Cluster.Cluster.DataPath("lyon")

@@ -63,7 +63,7 @@ func damageLedger(c *nodetest.Harness, id string, what []byte) {
 }
 
 // The scrubber finds a flipped bit in a record, reports it and repairs it from a peer while the node keeps running.
-func TestScrubMendsTheLedger(t *testing.T) {
+func TestScrubRepairsTheLedger(t *testing.T) {
 	t.Parallel()
 	c := scrubbed(t)
 	car := nodetest.NewVIN()
@@ -144,7 +144,7 @@ func TestDamagedNodeCosignsNothing(t *testing.T) {
 }
 
 // An entry's header, which no leaf hash covers, is corrupt. A peer offers a different term with the same checksum.
-func TestNoOtherTermIsMendedIn(t *testing.T) {
+func TestRepairRejectsAForgedTerm(t *testing.T) {
 	t.Parallel()
 	c, lying := scrubbedAmongLiars(t, node.OtherTerm)
 	var entry, term uint64

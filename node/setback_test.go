@@ -91,7 +91,7 @@ func standBack(c *nodetest.Harness, id string) {
 
 // A voter is restored from stale data while the only other holder of the latest record is down. No leader is elected
 // until that holder returns, even if the progress marker was restored too.
-func TestSetBackWhileAnotherIsAway(t *testing.T) {
+func TestStaleRestoreWhileAPeerIsDown(t *testing.T) {
 	t.Parallel()
 	for name, what := range map[string]int{"files": files, "machine": machine} {
 		t.Run(name, func(t *testing.T) {
@@ -180,7 +180,7 @@ func TestFinalWithoutAQuorum(t *testing.T) {
 
 // A new term's no-op entry is committed on two voters but appears in no tree or marker. One of the two voters is
 // then restored to its state before the election.
-func TestSetBackBehindAnElection(t *testing.T) {
+func TestStaleRestoreToBeforeAnElection(t *testing.T) {
 	t.Parallel()
 	var silent atomic.Bool
 	c := nodetest.Start(t, func(id string, cfg *node.Config) {
@@ -222,7 +222,7 @@ func TestSetBackBehindAnElection(t *testing.T) {
 
 // Two of three voters are restored from stale data. They catch up if the third has the entries, and report the
 // problem if only a non-voter has them.
-func TestTwoSetBack(t *testing.T) {
+func TestStaleRestoreOfTwoVoters(t *testing.T) {
 	t.Parallel()
 	for name, third := range map[string]bool{"the third voter has everything": true, "only the cosigner has everything": false} {
 		t.Run(name, func(t *testing.T) {
@@ -263,7 +263,7 @@ func TestTwoSetBack(t *testing.T) {
 
 // With three of four nodes restored, the acknowledged records are unknown, and each node reports all positions. A
 // restored single-node log refuses to start.
-func TestNobodyCanTell(t *testing.T) {
+func TestStaleRestoreOfMostNodes(t *testing.T) {
 	t.Parallel()
 	c := nodetest.Start(t, nil)
 	c.Stop()
@@ -365,7 +365,7 @@ func TestPowerCutWithEachNodeAway(t *testing.T) {
 
 // Power fails during a key rotation while another node is down. A node that missed the new key cannot survey its
 // owner, and learns the key through Raft.
-func TestPowerCutWhileKeysAreExchanged(t *testing.T) {
+func TestPowerCutDuringKeyRotation(t *testing.T) {
 	t.Parallel()
 	c := nodetest.Start(t, nil)
 	b := nodetest.NewBoard(c)
@@ -382,7 +382,7 @@ func TestPowerCutWhileKeysAreExchanged(t *testing.T) {
 
 // One node reports an impossible position. The others still elect a leader once enough peers have responded to
 // outvote it.
-func TestALiarClaimsAHugeEntry(t *testing.T) {
+func TestFalseProgressReportIsOutvoted(t *testing.T) {
 	t.Parallel()
 	huge := setback.Place{Term: 1 << 40, Index: 1 << 40}
 	c := nodetest.Start(t, func(id string, cfg *node.Config) {
@@ -404,7 +404,7 @@ func TestALiarClaimsAHugeEntry(t *testing.T) {
 
 // Previous versions that cannot report progress do not block elections. A restored node, however, waits until all
 // voters can.
-func TestOlderProgramsBesideNewOnes(t *testing.T) {
+func TestElectionsWithMixedVersions(t *testing.T) {
 	t.Parallel()
 	var older atomic.Bool
 	older.Store(true)
@@ -431,7 +431,7 @@ func TestOlderProgramsBesideNewOnes(t *testing.T) {
 }
 
 // The progress marker never decreases. The node still runs if the marker cannot be read or written.
-func TestMarkOfHowFarANodeHasCome(t *testing.T) {
+func TestProgressMarker(t *testing.T) {
 	t.Parallel()
 	c := nodetest.Start(t, nil)
 	path := c.Cluster.Cluster.ReachedPath("turin")
@@ -470,7 +470,7 @@ func TestMarkOfHowFarANodeHasCome(t *testing.T) {
 }
 
 // A machine that was suspended or restored from a memory snapshot surveys its peers again.
-func TestAMachineThatWasAsleep(t *testing.T) {
+func TestSuspendedMachineSurveysAgain(t *testing.T) {
 	t.Parallel()
 	var slept atomic.Int64
 	c := nodetest.Start(t, func(id string, cfg *node.Config) {

@@ -39,7 +39,7 @@ func TestAllAddressesChanged(t *testing.T) {
 }
 
 // A leader that can connect to its peers but is unreachable itself transfers leadership.
-func TestALeaderThatNobodyReaches(t *testing.T) {
+func TestUnreachableLeaderStepsDown(t *testing.T) {
 	t.Parallel()
 	var port closablePort
 	c := nodetest.Start(t, func(id string, cfg *node.Config) {

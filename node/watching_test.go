@@ -197,7 +197,7 @@ func testWellAgain(t *testing.T, c *nodetest.Harness) {
 }
 
 // A new node knows no members yet. It must return a temporary error rather than reject their keys.
-func TestBeforeTheFoundingIsApplied(t *testing.T) {
+func TestRequestsBeforeTheGenesisIsApplied(t *testing.T) {
 	t.Parallel()
 	c := nodetest.New(t, nil)
 	c.StartNode("lyon")

@@ -17,7 +17,7 @@ import (
 
 // A wrong old size yields 409 with the correct size, even if the root is wrong too (C2SP tlog-witness). With the
 // correct size, the root is rejected.
-func TestAWitnessTellsItsSizeFirst(t *testing.T) {
+func TestWitnessChecksTheOldSizeFirst(t *testing.T) {
 	t.Parallel()
 	c := nodetest.Start(t, nil)
 	c.Ack("lyon", c.Readings(1)...)

@@ -33,7 +33,7 @@ func forge(file []byte) []byte {
 }
 
 // The page gives the standard verdict, and shows a history only for a genuine file with the right VIN.
-func TestTheAnswerOnThePage(t *testing.T) {
+func TestPageVerdict(t *testing.T) {
 	t.Parallel()
 	for _, c := range buyertest.Cases() {
 		a := check(requestFor(&c))

@@ -73,7 +73,7 @@ func typed(vin string) string {
 
 // Each verdict is clearly visible on phone and desktop screens, in light and dark mode. Set MILEPOST_TEST_SCREENS to
 // a directory to save screenshots.
-func TestEveryAnswerOnAScreen(t *testing.T) {
+func TestVerdictsFitTheScreen(t *testing.T) {
 	t.Parallel()
 	b := openBrowser(t)
 	dir := site(t)
@@ -211,7 +211,7 @@ func TestABuyerWithAPhone(t *testing.T) {
 }
 
 // A saved copy of the page works without a website.
-func TestThePageFromADisk(t *testing.T) {
+func TestPageWorksOffline(t *testing.T) {
 	t.Parallel()
 	b := openBrowser(t)
 	dir := site(t)
@@ -248,7 +248,7 @@ func another(t testing.TB) (url string, reached func() int64) {
 
 // In an unsupported browser, the page shows an error message. In a supported browser, the page cannot contact other
 // websites or run injected scripts.
-func TestThePageIsClosed(t *testing.T) {
+func TestPageIsSandboxed(t *testing.T) {
 	t.Parallel()
 	elsewhere, reached := another(t)
 	b := openBrowser(t)

@@ -10,7 +10,7 @@ import (
 )
 
 // Every test that docs/threat-model.md cites as evidence exists.
-func TestThreatsAreShown(t *testing.T) {
+func TestThreatModelCitesExistingTests(t *testing.T) {
 	t.Parallel()
 	tests := map[string]bool{}
 	err := filepath.WalkDir("../..", func(path string, d fs.DirEntry, err error) error {

@@ -13,7 +13,7 @@ import (
 
 // Commands run as root leave files that the node's user cannot read. Each command reports the permission problem and
 // its remedy, rather than corruption.
-func TestFilesThatRootMade(t *testing.T) {
+func TestRootOwnedFiles(t *testing.T) {
 	t.Parallel()
 	if os.Geteuid() != 0 {
 		t.Skip("only root can change the owner of a file")

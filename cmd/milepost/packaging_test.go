@@ -126,7 +126,7 @@ func TestRPMPackage(t *testing.T) {
 }
 
 // The cluster file in compose/ is valid, each node has a service with the same name, and every command used exists.
-func TestComposeFitsTheProgram(t *testing.T) {
+func TestComposeFileIsValid(t *testing.T) {
 	t.Parallel()
 	cl, err := cluster.LoadCluster("../../packaging/compose/cluster.toml")
 	if err != nil {

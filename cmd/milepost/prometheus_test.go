@@ -17,7 +17,7 @@ import (
 )
 
 // A real Prometheus, configured as in docs/watching.md, scrapes every node and accepts the packaged alerts.
-func TestPrometheusByTheBook(t *testing.T) {
+func TestDocumentedPrometheusSetup(t *testing.T) {
 	t.Parallel()
 	program, err := exec.LookPath("prometheus")
 	if err != nil {

@@ -34,7 +34,7 @@ func answering(t *testing.T, typ, given string, answers ...string) (body, dialog
 	return string(n.draft.Body.Bytes()), out.String(), err
 }
 
-func TestAsking(t *testing.T) {
+func TestFieldPrompts(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct {
 		typ, given string
@@ -108,7 +108,7 @@ func TestAsking(t *testing.T) {
 }
 
 // If the input ends or is not interactive, the command fails immediately and describes the missing field.
-func TestNobodyToAsk(t *testing.T) {
+func TestMissingFieldWithoutATerminal(t *testing.T) {
 	t.Parallel()
 	for _, answers := range [][]string{{}, {"purchase"}} {
 		_, _, err := answering(t, "odometer.reading", `{}`, answers...)

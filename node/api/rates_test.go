@@ -11,7 +11,7 @@ import (
 
 // A dishonest node that forwards junk in every member's name is throttled before it exhausts more than a few
 // members' limits.
-func TestANodeCannotSpendForEverybody(t *testing.T) {
+func TestForwardingNodeIsRateLimited(t *testing.T) {
 	t.Parallel()
 	begun := time.Now()
 	clock := func() time.Time { return begun }

@@ -14,7 +14,7 @@ import (
 const openingRecord = "01970000-0000-7000-8000-000000000001"
 
 // An openings file is readable only by its owner, and adding to it never drops an opening.
-func TestOpeningsAreKeptPrivateAndKept(t *testing.T) {
+func TestOpeningsArePrivateAndRetained(t *testing.T) {
 	t.Parallel()
 	path := filepath.Join(t.TempDir(), "draft.opening")
 	first := record.NewOpening(record.CommitmentKey{1}, openingRecord, "plate", "AB-123-CD")
@@ -78,7 +78,7 @@ func TestAFileIsStreamed(t *testing.T) {
 }
 
 // Openings cannot be added to a full file or in a read-only directory.
-func TestRoomForOpenings(t *testing.T) {
+func TestOpeningsFileMustBeWritable(t *testing.T) {
 	t.Parallel()
 	path := filepath.Join(t.TempDir(), "terms.pdf")
 	if err := RoomBeside(path); err != nil {

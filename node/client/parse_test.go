@@ -39,7 +39,7 @@ func FuzzNotes(f *testing.F) {
 }
 
 // Terminal control sequences in a node's response are neutralised, but signed data is unchanged.
-func TestATerminalObeysNoNode(t *testing.T) {
+func TestControlSequencesAreRemoved(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct{ said, shown string }{
 		{`{"error":"\u001b[2Jgone\b\r","\u009B":"` + "\u009b\u202e" + `"}`, `{"error":"      [2Jgone    ","      ":"     "}`},

@@ -7,7 +7,7 @@ import (
 )
 
 // The client rejects a response that contains a different record from the one requested.
-func TestAnAnswerIsOfTheRecord(t *testing.T) {
+func TestResponseMustMatchTheRecord(t *testing.T) {
 	t.Parallel()
 	asked := verify.LeafHash([]byte("this one"))
 	if !matchesLeaf(asked, []byte("this one"), false) || matchesLeaf(asked, []byte("another"), false) || matchesLeaf(asked, []byte("this one"), true) {

@@ -13,7 +13,7 @@ import (
 )
 
 // Record throughput stays above 80% while one node receives MILEPOST_TEST_PHOTOS photos of 3 MB each.
-func TestPhotosBesideRecords(t *testing.T) {
+func TestRecordThroughputDuringUploads(t *testing.T) {
 	count, _ := strconv.Atoi(os.Getenv("MILEPOST_TEST_PHOTOS"))
 	if count == 0 {
 		t.Skip("set MILEPOST_TEST_PHOTOS=1000")

@@ -84,7 +84,7 @@ func holds(t testing.TB, s *Store, d *Document, content []byte, key record.Commi
 	}
 }
 
-func TestDocumentsAreKept(t *testing.T) {
+func TestDocumentsAreStored(t *testing.T) {
 	t.Parallel()
 	dir, content := t.TempDir(), photo(200_000)
 	s := open(t, dir)

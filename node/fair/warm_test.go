@@ -6,7 +6,7 @@ import (
 )
 
 // Go runs all functions concurrently, whether it starts new goroutines or reuses idle goroutines.
-func TestGoRunsAllAtOnce(t *testing.T) {
+func TestGoRunsWorkConcurrently(t *testing.T) {
 	for _, n := range []int{10, 20} {
 		var begun sync.WaitGroup
 		begun.Add(n)

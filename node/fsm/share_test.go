@@ -3,7 +3,7 @@ package fsm
 import "testing"
 
 // An author's quota refills as log time passes, up to its maximum.
-func TestShareComesBack(t *testing.T) {
+func TestQuotaRefills(t *testing.T) {
 	t.Parallel()
 	const day = 24 * 60 * 60 * 1000
 	s, ok := Share{}.Take(ShareBurst, day)

@@ -73,7 +73,7 @@ func grow(t *testing.T, tree *log.Log, r *rand.Rand, entry uint64, records int) 
 
 // Under load, many batches are applied between a node's cosignature and the arrival of the quorum's checkpoint. The
 // node must still publish that checkpoint, because submitters are waiting for it.
-func TestCosignedTreeStaysForItsHead(t *testing.T) {
+func TestCosignedViewIsRetained(t *testing.T) {
 	t.Parallel()
 	tree, err := log.Open(filepath.Join(t.TempDir(), "tree.db"), log.Config{Origin: "milepost.example/test/0"})
 	if err != nil {

@@ -339,7 +339,7 @@ func TestDamagedRecordIsSetAside(t *testing.T) {
 }
 
 // A response about different or fewer records is rejected.
-func TestOddAnswersLeaveRecordsPending(t *testing.T) {
+func TestInvalidResponsesLeaveRecordsPending(t *testing.T) {
 	t.Parallel()
 	q := newTestQueue(t, nil)
 	a := reading(member, 1)
@@ -424,7 +424,7 @@ func TestConcurrentFlushes(t *testing.T) {
 }
 
 // The queue keeps its order when the clock goes backwards.
-func TestOrderOutlivesTheClock(t *testing.T) {
+func TestOrderSurvivesAClockJump(t *testing.T) {
 	t.Parallel()
 	at := time.Date(2026, 5, 4, 10, 0, 0, 0, time.UTC)
 	cfg := Config{Dir: filepath.Join(t.TempDir(), "q"), Origin: origin, Member: member, Now: func() time.Time { at = at.Add(-time.Hour); return at }}

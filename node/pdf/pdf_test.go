@@ -55,7 +55,7 @@ func TestABrowserIsContained(t *testing.T) {
 	}
 }
 
-func TestWhatABrowserSays(t *testing.T) {
+func TestBrowserErrorsAreReported(t *testing.T) {
 	t.Parallel()
 	for script, want := range map[string]string{
 		"echo first >&2; echo no display >&2; exit 3": "the browser made no PDF: exit status 3, with the message: no display",

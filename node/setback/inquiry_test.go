@@ -61,7 +61,7 @@ func TestJudge(t *testing.T) {
 
 // To preserve every final entry, a node restored from stale data also considers entries that a voter has stored but
 // not applied.
-func TestWhoWasSetBackGoesByWhatIsStored(t *testing.T) {
+func TestRestoredNodeUsesStoredPositions(t *testing.T) {
 	turin := said("turin", 3, 8)
 	turin.Reach.Stored.Index = 9
 	mutual := said("mutual", 3, 8)

@@ -28,7 +28,7 @@ func TestEmptyLedger(t *testing.T) {
 	}
 }
 
-func TestEveryFieldComesBack(t *testing.T) {
+func TestEntryRoundTrip(t *testing.T) {
 	t.Parallel()
 	s := fresh(t, Config{})
 	configuration := raft.EncodeConfiguration(raft.Configuration{Servers: []raft.Server{{ID: "a", Address: "a:1"}}})

@@ -184,7 +184,7 @@ func TestFullDiskChangesNothing(t *testing.T) {
 	must(t, s.StoreLog(command(last+1, 1, "there is room again")))
 }
 
-func TestWhatIsNoLedgerIsRefused(t *testing.T) {
+func TestInvalidLedgerFilesAreRefused(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
 	whole := filepath.Join(dir, "raft.db")

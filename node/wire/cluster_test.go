@@ -395,7 +395,7 @@ func TestCatchingUpWaitsForTheStateMachine(t *testing.T) {
 }
 
 // HTTPS is served on the same ports while Raft replicates.
-func TestHTTPSBesideRaft(t *testing.T) {
+func TestHTTPSDuringReplication(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t, 3)
 	leader := c.leader()

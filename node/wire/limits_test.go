@@ -252,7 +252,7 @@ func waitHost(t *testing.T, p *Port, n int) {
 }
 
 // Raft's decoder buffers its input, so message size is limited. The count resets after each response.
-func TestAMessageHasAnEnd(t *testing.T) {
+func TestMessageSizeIsLimited(t *testing.T) {
 	t.Parallel()
 	r := newRecords()
 	node, _ := r.member(t, 1, nil)

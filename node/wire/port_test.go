@@ -356,7 +356,7 @@ func TestCloseKeyCutsOff(t *testing.T) {
 }
 
 // A key may be revoked during a handshake, after it was checked but before CloseKey can see the connection.
-func TestAKeyIsJudgedAgainOnceRegistered(t *testing.T) {
+func TestKeyIsCheckedAgainAfterTheHandshake(t *testing.T) {
 	t.Parallel()
 	r := newRecords()
 	asked := 0
@@ -392,7 +392,7 @@ func TestANewKeyThatTheOthersDoNotKnowYet(t *testing.T) {
 	}
 }
 
-func TestRaftCanBeStartedAnew(t *testing.T) {
+func TestRaftCanBeRestarted(t *testing.T) {
 	t.Parallel()
 	r := newRecords()
 	a, _ := r.member(t, 1, func(c *Config) { c.Advertise = "node1.example:7000" })

@@ -9,7 +9,7 @@ import (
 )
 
 // A flood of Raft warnings is suppressed and counted.
-func TestRaftsLinesAreBounded(t *testing.T) {
+func TestRaftLogMessagesAreLimited(t *testing.T) {
 	t.Parallel()
 	var out bytes.Buffer
 	now := time.Unix(1000, 0)

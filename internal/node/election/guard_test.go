@@ -73,7 +73,7 @@ func TestStaleNodeCampaignsOnlyAfterCatchingUp(t *testing.T) {
 }
 
 // The guard intercepts exactly the requests that violate its bounds.
-func TestVotesAreHeldBack(t *testing.T) {
+func TestGuardInterceptsVotes(t *testing.T) {
 	t.Parallel()
 	g := newGuard(t)
 	vote := func(term, lastTerm, last uint64) any {

@@ -60,7 +60,7 @@ func silent(t *testing.T, c net.Conn) {
 	c.SetReadDeadline(time.Now().Add(long))
 }
 
-func TestHeldLinesLoseNothing(t *testing.T) {
+func TestHeldConnectionsLoseNothing(t *testing.T) {
 	t.Parallel()
 	n := New()
 	near, far, addr := line(t, n)
@@ -86,7 +86,7 @@ func TestHeldLinesLoseNothing(t *testing.T) {
 	hear(t, near)
 }
 
-func TestCutLinesFailAtOnce(t *testing.T) {
+func TestCutConnectionsFailImmediately(t *testing.T) {
 	t.Parallel()
 	n := New()
 	near, far, addr := line(t, n)
@@ -112,7 +112,7 @@ func TestCutLinesFailAtOnce(t *testing.T) {
 	}
 }
 
-func TestSlowLines(t *testing.T) {
+func TestDelayedConnections(t *testing.T) {
 	t.Parallel()
 	n := New()
 	near, far, _ := line(t, n)
