@@ -13,17 +13,17 @@ import (
 
 // verdict is the result of checking a run's evidence.
 type verdict struct {
-	lost  int      // acknowledged records missing from their index on some node
-	wrong []string // violations; empty on success
+	lost       int      // acknowledged records missing from their index on some node
+	violations []string // violations; empty on success
 }
 
 func (v *verdict) add(format string, args ...any) {
-	v.wrong = append(v.wrong, fmt.Sprintf(format, args...))
+	v.violations = append(v.violations, fmt.Sprintf(format, args...))
 }
 
 // check evaluates the evidence without contacting any node.
 func check(e *evidence) *verdict {
-	v := &verdict{wrong: slices.Clone(e.wrong)}
+	v := &verdict{violations: slices.Clone(e.violations)}
 	longest := v.trees(e)
 	v.records(e)
 	v.heads(e, longest)
@@ -65,12 +65,12 @@ func (v *verdict) trees(e *evidence) []leaf {
 
 // records checks that every node has each acknowledged record exactly once, at the acknowledged index.
 func (v *verdict) records(e *evidence) {
-	told := map[hash]uint64{}
+	ackedAt := map[hash]uint64{}
 	for _, a := range e.acks {
-		if old, twice := told[a.hash]; twice && old != a.index {
+		if old, twice := ackedAt[a.hash]; twice && old != a.index {
 			v.add("record %x was acknowledged at index %d and at index %d", a.hash[:4], old, a.index)
 		}
-		told[a.hash] = a.index
+		ackedAt[a.hash] = a.index
 	}
 	gone := map[hash]bool{}
 	for _, id := range sorted(e.trees) {
@@ -84,7 +84,7 @@ func (v *verdict) records(e *evidence) {
 			}
 			at[l.hash] = uint64(i)
 		}
-		for h, index := range told {
+		for h, index := range ackedAt {
 			if got, there := at[h]; there && got == index || e.partial[id] && index >= uint64(len(e.trees[id])) {
 				continue
 			} else if there {

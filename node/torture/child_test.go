@@ -46,9 +46,9 @@ func TestMain(m *testing.M) {
 // exitPrefix starts the line on which a node reports why it exited.
 const exitPrefix = "the node ended: "
 
-// tiny is the file size limit that simulates a full disk, in bytes. Only bbolt's two meta pages are below it, and a
+// fullDiskLimit is the file size limit that simulates a full disk, in bytes. Only bbolt's two meta pages are below it, and a
 // commit writes those last.
-const tiny = 8 << 10
+const fullDiskLimit = 8 << 10
 
 // runAsNode runs a node until it receives a signal or the parent test exits. It reads two commands from standard
 // input: "clock <ns>" sets the clock offset, and "disk full" simulates a full disk.
@@ -67,7 +67,7 @@ func runAsNode(id string) error {
 			case "disk":
 				// A file size limit closely simulates a full disk: the kernel rejects the write, possibly part-way
 				// through.
-				unix.Setrlimit(unix.RLIMIT_FSIZE, &unix.Rlimit{Cur: tiny, Max: tiny})
+				unix.Setrlimit(unix.RLIMIT_FSIZE, &unix.Rlimit{Cur: fullDiskLimit, Max: fullDiskLimit})
 			}
 		}
 		os.Exit(3)

@@ -28,18 +28,18 @@ const dealer = "dealer.example/lyon"
 // clients submits records, reads histories and fetches proofs until stopped. Each submission is retried until it is
 // acknowledged.
 type clients struct {
-	w       *world
-	signer  certs.Signer
-	cars    [followed]atomic.Int64 // number of records written in each slot, which selects the slot's current vehicle
-	stop    context.Context        // once cancelled, clients start no new operations
-	patient context.Context        // once cancelled, clients abandon their retries
-	running sync.WaitGroup
+	w        *world
+	signer   certs.Signer
+	cars     [followed]atomic.Int64 // number of records written in each slot, which selects the slot's current vehicle
+	stop     context.Context        // once cancelled, clients start no new operations
+	retryCtx context.Context        // once cancelled, clients abandon their retries
+	running  sync.WaitGroup
 
-	mu     sync.Mutex
-	some   []ack // sample of records for receipt requests
-	again  int   // submissions sent more than once
-	reads  int
-	errors map[string]int // error counts by code
+	mu            sync.Mutex
+	some          []ack // sample of records for receipt requests
+	resubmissions int   // submissions sent more than once
+	reads         int
+	errors        map[string]int // error counts by code
 }
 
 const (
@@ -48,12 +48,12 @@ const (
 	inBulk   = 20
 )
 
-func (w *world) clientele(stop, patient context.Context, seed uint64) *clients {
+func (w *world) startClients(stop, retryCtx context.Context, seed uint64) *clients {
 	k, err := keyfile.ReadKeyFile(w.cluster.KeyPath(dealer, keyfile.UseRecord), nil)
 	w.must(err)
 	signer, err := k.Signer()
 	w.must(err)
-	c := &clients{w: w, signer: signer, stop: stop, patient: patient, errors: map[string]int{}}
+	c := &clients{w: w, signer: signer, stop: stop, retryCtx: retryCtx, errors: map[string]int{}}
 	for i, do := range []func(r *mathrand.Rand, who int){c.bulk, c.bulk, c.follow, c.follow, c.follow, c.follow, c.prove, c.receipt, c.upload} {
 		r := mathrand.New(mathrand.NewPCG(seed, uint64(i)))
 		c.running.Go(func() {
@@ -73,7 +73,7 @@ func (c *clients) any(r *mathrand.Rand) (*client.Client, string) {
 	return c.w.client(id), id
 }
 
-func (c *clients) met(err error) {
+func (c *clients) countError(err error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.errors[fault.Code(err)]++
@@ -109,18 +109,18 @@ func (c *clients) follow(r *mathrand.Rand, who int) {
 // read performs a strict read. Failed reads are not recorded.
 func (c *clients) read(r *mathrand.Rand, car string) {
 	cl, id := c.any(r)
-	ctx, cancel := context.WithTimeout(c.patient, 8*time.Second)
+	ctx, cancel := context.WithTimeout(c.retryCtx, 8*time.Second)
 	defer cancel()
 	o := operation{car: car, call: c.w.seen.now()}
 	data, err := cl.Get(ctx, client.HistoryPath(record.VehicleSubject(car))+"?consistency=strict")
 	o.ret = c.w.seen.now()
 	if err != nil {
-		c.met(err)
+		c.countError(err)
 		return
 	}
 	var h client.HistoryAnswer
 	if err := json.Unmarshal(data, &h); err != nil {
-		c.w.seen.bad(fmt.Sprintf("%s responded to a read with %.200q", id, data))
+		c.w.seen.addViolation(fmt.Sprintf("%s responded to a read with %.200q", id, data))
 		return
 	}
 	for _, e := range h.Entries {
@@ -135,25 +135,25 @@ func (c *clients) read(r *mathrand.Rand, car string) {
 
 // deliver retries notes until they are acknowledged. It reports false if it had to give up.
 func (c *clients) deliver(r *mathrand.Rand, notes [][]byte) bool {
-	for try := 0; c.patient.Err() == nil; try++ {
+	for try := 0; c.retryCtx.Err() == nil; try++ {
 		client, id := c.any(r)
-		ctx, cancel := context.WithTimeout(c.patient, 8*time.Second)
+		ctx, cancel := context.WithTimeout(c.retryCtx, 8*time.Second)
 		ans, err := client.Submit(ctx, notes...)
 		cancel()
 		if err == nil && c.recordAcks(id, notes, ans) {
 			if try > 0 {
 				c.mu.Lock()
-				c.again++
+				c.resubmissions++
 				c.mu.Unlock()
 			}
 			return true
 		}
 		if err != nil {
-			c.met(err)
+			c.countError(err)
 		}
-		pause(c.patient, time.Duration(20+r.IntN(100))*time.Millisecond)
+		pause(c.retryCtx, time.Duration(20+r.IntN(100))*time.Millisecond)
 	}
-	c.w.seen.bad("a client could not deliver a record although all faults had ended")
+	c.w.seen.addViolation("a client could not deliver a record although all faults had ended")
 	return false
 }
 
@@ -165,10 +165,10 @@ func (c *clients) recordAcks(id string, notes [][]byte, ans *client.SubmitAnswer
 		h := verify.LeafHash(notes[i])
 		switch {
 		case a.Status == "refused" && a.Error != nil:
-			c.met(fault.New("refused: "+a.Error.Code, "", ""))
+			c.countError(fault.New("refused: "+a.Error.Code, "", ""))
 			all = false
 		case a.Index == nil || a.LeafHash != verify.Hex(h) || *a.Index >= ans.Size:
-			c.w.seen.bad(fmt.Sprintf("%s acknowledged record %x with %+v at tree size %d", id, h[:4], a, ans.Size))
+			c.w.seen.addViolation(fmt.Sprintf("%s acknowledged record %x with %+v at tree size %d", id, h[:4], a, ans.Size))
 		default:
 			got := ack{h, *a.Index}
 			c.w.seen.ack(got)
@@ -191,7 +191,7 @@ func (c *clients) recordAcks(id string, notes [][]byte, ans *client.SubmitAnswer
 func (w *world) checkpoint(text, from string) {
 	c, err := verify.ParseCheckpointText(text)
 	if err != nil {
-		w.seen.bad(fmt.Sprintf("%s returned an invalid checkpoint: %v: %.300q", from, err, text))
+		w.seen.addViolation(fmt.Sprintf("%s returned an invalid checkpoint: %v: %.300q", from, err, text))
 		return
 	}
 	w.seen.head(c.Size, c.Root, from)
@@ -212,21 +212,21 @@ func (c *clients) prove(r *mathrand.Rand, who int) {
 		car = vin(100+n, int(c.cars[n].Load()/perCar))
 	}
 	subject := record.VehicleSubject(car)
-	ctx, cancel := context.WithTimeout(c.patient, 8*time.Second)
+	ctx, cancel := context.WithTimeout(c.retryCtx, 8*time.Second)
 	defer cancel()
 	data, err := client.Proof(ctx, subject)
 	if err != nil {
-		c.met(err)
+		c.countError(err)
 		return
 	}
 	rep := verify.Verify(data, verify.Options{Policy: c.w.policy, Now: time.Now().Add(2 * longest), Subject: subject})
 	if !rep.Verified {
-		c.w.seen.bad(fmt.Sprintf("a proof file of %s does not verify: %v", id, rep.Failure))
+		c.w.seen.addViolation(fmt.Sprintf("a proof file of %s does not verify: %v", id, rep.Failure))
 		return
 	}
 	f, err := verify.ParseFile(data)
 	if err != nil {
-		c.w.seen.bad(fmt.Sprintf("a proof file of %s: %v", id, err))
+		c.w.seen.addViolation(fmt.Sprintf("a proof file of %s: %v", id, err))
 		return
 	}
 	if p, err := verify.ParseTLogProof(f.TLogProof); err == nil {
@@ -246,11 +246,11 @@ func (c *clients) receipt(r *mathrand.Rand, who int) {
 	a := c.some[r.IntN(len(c.some))]
 	c.mu.Unlock()
 	client, id := c.any(r)
-	ctx, cancel := context.WithTimeout(c.patient, 8*time.Second)
+	ctx, cancel := context.WithTimeout(c.retryCtx, 8*time.Second)
 	defer cancel()
 	data, err := client.Receipt(ctx, verify.Hex(a.hash))
 	if err != nil {
-		c.met(err)
+		c.countError(err)
 		return
 	}
 	p, err := verify.ParseTLogProof(data)
@@ -261,7 +261,7 @@ func (c *clients) receipt(r *mathrand.Rand, who int) {
 		err = fmt.Errorf("the receipt is for index %d", p.Index)
 	}
 	if err != nil {
-		c.w.seen.bad(fmt.Sprintf("the receipt of record %x, acknowledged at index %d, from %s: %v", a.hash[:4], a.index, id, err))
+		c.w.seen.addViolation(fmt.Sprintf("the receipt of record %x, acknowledged at index %d, from %s: %v", a.hash[:4], a.index, id, err))
 		return
 	}
 	c.w.signedHead(p.Checkpoint, id+", in a receipt")

@@ -76,7 +76,7 @@ func (c *clients) upload(r *mathrand.Rand, _ int) {
 	if u.leaf = verify.Hex(verify.LeafHash(note)); !c.deliver(r, [][]byte{note}) {
 		return
 	}
-	acknowledged := c.w.await(c.patient, "the upload for "+u.car, func(ctx context.Context) error {
+	acknowledged := c.w.await(c.retryCtx, "the upload for "+u.car, func(ctx context.Context) error {
 		cl, _ := c.any(r)
 		ack, err := cl.PutDocument(ctx, u.leaf, u.digest, record.CommitmentKey{}, int64(len(content)), bytes.NewReader(content), 0)
 		if err == nil {
@@ -88,7 +88,7 @@ func (c *clients) upload(r *mathrand.Rand, _ int) {
 		return
 	}
 	if len(u.holders) < 2 {
-		c.w.seen.bad(fmt.Sprintf("the document of %s was acknowledged with copies on %v", u.car, u.holders))
+		c.w.seen.addViolation(fmt.Sprintf("the document of %s was acknowledged with copies on %v", u.car, u.holders))
 	}
 	if number%8 == 1 {
 		body := jcs.Make().With("basis", jcs.Text("request")).With("digest", jcs.Text(u.digest)).With("record", jcs.Text(u.leaf))
@@ -108,7 +108,7 @@ func (w *world) await(ctx context.Context, what string, attempt func(context.Con
 			return true
 		}
 		if ctx.Err() != nil {
-			w.seen.bad(fmt.Sprintf("timed out waiting for %s: %v", what, err))
+			w.seen.addViolation(fmt.Sprintf("timed out waiting for %s: %v", what, err))
 			return false
 		}
 		pause(ctx, 100*time.Millisecond)
@@ -134,13 +134,13 @@ func (w *world) checkDocuments(ctx context.Context) {
 			destroyed++
 		default:
 			lost++
-			w.seen.bad(fmt.Sprintf("the document of %s, acknowledged by %v, is lost", u.car, u.holders))
+			w.seen.addViolation(fmt.Sprintf("the document of %s, acknowledged by %v, is lost", u.car, u.holders))
 		}
 	}
 	if intact == 0 {
-		w.seen.bad("no document was downloaded")
+		w.seen.addViolation("no document was downloaded")
 	}
-	w.say("documents: %d intact, %d erased, %d only on a removed node, %d with both copies destroyed by faults, %d lost",
+	w.logf("documents: %d intact, %d erased, %d only on a removed node, %d with both copies destroyed by faults, %d lost",
 		intact, erased, retained, destroyed, lost)
 }
 
@@ -158,7 +158,7 @@ func (w *world) download(ctx context.Context, id string, u upload) error {
 	return w.client(id).Document(ctx, u.leaf, u.digest, func(_ record.CommitmentKey, in io.Reader) error {
 		content, err := io.ReadAll(in)
 		if err == nil && verify.Hex(sha256.Sum256(content)) != u.digest {
-			w.seen.bad(fmt.Sprintf("%s served the wrong content for %s", id, u.car))
+			w.seen.addViolation(fmt.Sprintf("%s served the wrong content for %s", id, u.car))
 		}
 		return err
 	})
@@ -167,7 +167,7 @@ func (w *world) download(ctx context.Context, id string, u upload) error {
 func (w *world) checkErased(ctx context.Context, id string, u upload) error {
 	switch err := w.download(ctx, id, u); {
 	case err == nil:
-		w.seen.bad(fmt.Sprintf("%s served the erased document of %s", id, u.car))
+		w.seen.addViolation(fmt.Sprintf("%s served the erased document of %s", id, u.car))
 		return nil
 	case fault.Code(err) != "document_erased":
 		return err

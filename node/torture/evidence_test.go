@@ -50,7 +50,7 @@ type evidence struct {
 	heads      map[head]bool
 	operations []operation
 	proofs     int      // number of verified proof files and receipts
-	wrong      []string // violations detected during the run
+	violations []string // violations detected during the run
 
 	// The nodes' final state on disk.
 	trees   map[string][]leaf
@@ -87,10 +87,10 @@ func (e *evidence) verified() {
 	e.proofs++
 }
 
-func (e *evidence) bad(what string) {
+func (e *evidence) addViolation(what string) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	e.wrong = append(e.wrong, what)
+	e.violations = append(e.violations, what)
 }
 
 func (e *evidence) acked() int {

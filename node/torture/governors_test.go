@@ -26,14 +26,14 @@ import (
 
 // governors add and remove nodes, one after the other.
 type governors struct {
-	stopped atomic.Bool
-	c       *clients
-	prev    string // leaf hash of the latest governance record
-	names   []string
-	keys    []certs.Signer
-	nodes   map[string]jcs.Value
-	asked   chan event
-	done    chan struct{}
+	stopped  atomic.Bool
+	c        *clients
+	prev     string // leaf hash of the latest governance record
+	names    []string
+	keys     []certs.Signer
+	nodes    map[string]jcs.Value
+	requests chan event
+	done     chan struct{}
 
 	changes int
 }
@@ -41,7 +41,7 @@ type governors struct {
 func (c *clients) governors() *governors {
 	f, err := cluster.ReadFounding(c.w.cluster.FoundingPath())
 	c.w.must(err)
-	g := &governors{c: c, prev: hex.EncodeToString(f.Genesis.Hash[:]), nodes: map[string]jcs.Value{}, asked: make(chan event, 1000), done: make(chan struct{})}
+	g := &governors{c: c, prev: hex.EncodeToString(f.Genesis.Hash[:]), nodes: map[string]jcs.Value{}, requests: make(chan event, 1000), done: make(chan struct{})}
 	for _, n := range f.Genesis.Body.Get("nodes").List {
 		g.nodes[n.Get("id").Str] = n
 	}
@@ -55,12 +55,12 @@ func (c *clients) governors() *governors {
 	}
 	go func() {
 		defer close(g.done)
-		for e := range g.asked {
+		for e := range g.requests {
 			if g.stopped.Load() {
 				return
 			}
 			if err := g.change(e); err != nil {
-				c.w.seen.bad("governance: " + err.Error() + " (" + fault.Code(err) + ")")
+				c.w.seen.addViolation("governance: " + err.Error() + " (" + fault.Code(err) + ")")
 				return
 			}
 			c.w.count(e.kind)
@@ -72,9 +72,9 @@ func (c *clients) governors() *governors {
 // stop cancels the changes that have not started and returns their number. Each new node replays the whole ledger, so
 // a long run schedules changes faster than they can complete. The change in progress must still finish.
 func (g *governors) stop() int {
-	waiting := len(g.asked)
+	waiting := len(g.requests)
 	g.stopped.Store(true)
-	close(g.asked)
+	close(g.requests)
 	return waiting
 }
 
@@ -178,7 +178,7 @@ func (g *governors) decide(typ string, body jcs.Value) error {
 	for {
 		ids := g.c.w.ids()
 		for _, id := range ids {
-			ctx, cancel := context.WithTimeout(g.c.patient, 3*time.Second)
+			ctx, cancel := context.WithTimeout(g.c.retryCtx, 3*time.Second)
 			ans, err := g.c.w.client(id).Submit(ctx, note)
 			cancel()
 			switch {
@@ -187,11 +187,11 @@ func (g *governors) decide(typ string, body jcs.Value) error {
 			case err != nil && definite(err):
 				return err
 			case err != nil:
-				g.c.met(err)
+				g.c.countError(err)
 			}
-			pause(g.c.patient, 100*time.Millisecond)
+			pause(g.c.retryCtx, 100*time.Millisecond)
 		}
-		if err := g.c.patient.Err(); err != nil {
+		if err := g.c.retryCtx.Err(); err != nil {
 			return err
 		}
 	}

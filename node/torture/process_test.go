@@ -15,11 +15,11 @@ import (
 
 // process is one run of a node in a child process.
 type process struct {
-	cmd   *exec.Cmd
-	stdin io.WriteCloser
-	ended chan struct{}
-	err   error // exit error, set once the process has ended
-	said  *tail
+	cmd    *exec.Cmd
+	stdin  io.WriteCloser
+	ended  chan struct{}
+	err    error // exit error, set once the process has ended
+	output *tail
 }
 
 // run starts a node.
@@ -28,9 +28,9 @@ func run(id, config, relay string) (*process, error) {
 	if err != nil {
 		return nil, err
 	}
-	p := &process{cmd: exec.Command(self), ended: make(chan struct{}), said: &tail{}}
+	p := &process{cmd: exec.Command(self), ended: make(chan struct{}), output: &tail{}}
 	p.cmd.Env = append(os.Environ(), envNode+"="+id, envConfig+"="+config, envRelay+"="+relay)
-	p.cmd.Stdout, p.cmd.Stderr = p.said, p.said
+	p.cmd.Stdout, p.cmd.Stderr = p.output, p.output
 	if p.stdin, err = p.cmd.StdinPipe(); err != nil {
 		return nil, err
 	}
@@ -50,8 +50,8 @@ func (p *process) running() bool {
 	}
 }
 
-// tell writes a line to the node's standard input. It has no effect if the node has exited.
-func (p *process) tell(format string, args ...any) { fmt.Fprintf(p.stdin, format+"\n", args...) }
+// sendCommand writes a line to the node's standard input. It has no effect if the node has exited.
+func (p *process) sendCommand(format string, args ...any) { fmt.Fprintf(p.stdin, format+"\n", args...) }
 
 func (p *process) signal(s syscall.Signal) { p.cmd.Process.Signal(s) }
 
@@ -68,20 +68,20 @@ func (p *process) stop() error {
 	<-p.ended
 	p.stdin.Close()
 	if p.err != nil {
-		return fmt.Errorf("%w\n%s", p.err, p.said)
+		return fmt.Errorf("%w\n%s", p.err, p.output)
 	}
 	return nil
 }
 
-// why returns the error code and message that a node exited with. Both are empty if it was killed.
-func (p *process) why() (code, words string) {
-	_, line, ok := strings.Cut(p.said.String(), exitPrefix+"[")
+// exitReason returns the error code and message that a node exited with. Both are empty if it was killed.
+func (p *process) exitReason() (code, message string) {
+	_, line, ok := strings.Cut(p.output.String(), exitPrefix+"[")
 	if !ok {
 		return "", ""
 	}
 	line, _, _ = strings.Cut(line, "\n")
-	code, words, _ = strings.Cut(line, "] ")
-	return code, words
+	code, message, _ = strings.Cut(line, "] ")
+	return code, message
 }
 
 // tail retains the most recent output of a node.

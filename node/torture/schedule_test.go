@@ -13,27 +13,27 @@ import (
 type kind string
 
 const (
-	killed    kind = "kill -9"
-	frozen    kind = "SIGSTOP"
-	restarted kind = "restart"
-	halved    kind = "partition"            // all packets between two groups are lost
-	oneWay    kind = "one-way loss"         // one node receives but cannot send
-	isolated  kind = "leader isolated"      // the leader's connections are cut
-	slowed    kind = "slow network"         // one node's connections are delayed
-	jumped    kind = "clock jump"           // forwards or backwards
-	full      kind = "disk full"            // no file may grow
-	setBack   kind = "stale restore"        // a voter restarts from stale files
-	added     kind = "node added"           // the new node is a non-voter
-	removed   kind = "node removed"         // the node is removed while it is running
-	replaced  kind = "node replaced"        // killed, wiped and replaced by a new node
-	leader         = "the leader"           // resolved when the fault starts
-	longest        = 90 * time.Minute       // maximum clock jump
-	patience       = 2 * time.Minute        // recovery timeout; never reached in a passing run
-	settle         = 500 * time.Millisecond // minimum gap between faults on one node
-	hears          = 3 * time.Second        // time allowed for a starting node to query its peers
+	killed          kind = "kill -9"
+	frozen          kind = "SIGSTOP"
+	restarted       kind = "restart"
+	partitioned     kind = "partition"            // all packets between two groups are lost
+	oneWay          kind = "one-way loss"         // one node receives but cannot send
+	isolated        kind = "leader isolated"      // the leader's connections are cut
+	slowed          kind = "slow network"         // one node's connections are delayed
+	jumped          kind = "clock jump"           // forwards or backwards
+	full            kind = "disk full"            // no file may grow
+	staleRestore    kind = "stale restore"        // a voter restarts from stale files
+	added           kind = "node added"           // the new node is a non-voter
+	removed         kind = "node removed"         // the node is removed while it is running
+	replaced        kind = "node replaced"        // killed, wiped and replaced by a new node
+	leader               = "the leader"           // resolved when the fault starts
+	longest              = 90 * time.Minute       // maximum clock jump
+	recoveryTimeout      = 2 * time.Minute        // recovery timeout; never reached in a passing run
+	settle               = 500 * time.Millisecond // minimum gap between faults on one node
+	surveyTime           = 3 * time.Second        // time allowed for a starting node to query its peers
 )
 
-var kinds = []kind{killed, frozen, restarted, halved, oneWay, isolated, slowed, jumped, full, setBack, added, removed, replaced}
+var kinds = []kind{killed, frozen, restarted, partitioned, oneWay, isolated, slowed, jumped, full, staleRestore, added, removed, replaced}
 
 // event is a fault with a start time and duration.
 type event struct {
@@ -41,7 +41,7 @@ type event struct {
 	kind       kind
 	who        []string // affected nodes; for replaced, the old and new node
 	by         time.Duration
-	mark       bool // for setBack: whether the progress marker is also restored
+	mark       bool // for staleRestore: whether the progress marker is also restored
 }
 
 func (e event) String() string {
@@ -96,7 +96,7 @@ func schedule(seed uint64, duration time.Duration, founders []string) []event {
 		switch e.kind {
 		case isolated:
 			e.who = []string{leader}
-		case halved:
+		case partitioned:
 			side := slices.Clone(nodes)
 			r.Shuffle(len(side), func(i, j int) { side[i], side[j] = side[j], side[i] })
 			e.who = side[:1+r.IntN(len(side)-1)]
@@ -123,7 +123,7 @@ func schedule(seed uint64, duration time.Duration, founders []string) []event {
 			}
 		default:
 			among := nodes
-			if e.kind == setBack {
+			if e.kind == staleRestore {
 				among = founders[:len(founders)-1] // voters
 			}
 			id := free(at, among)
@@ -137,10 +137,10 @@ func schedule(seed uint64, duration time.Duration, founders []string) []event {
 				e.length = 0
 			case jumped:
 				e.by = between(-longest, longest)
-			case setBack:
+			case staleRestore:
 				if e.mark = r.IntN(2) == 0; e.mark {
-					e.at = max(at, over+hears)
-					at = e.at + e.length + hears
+					e.at = max(at, over+surveyTime)
+					at = e.at + e.length + surveyTime
 				}
 			case slowed:
 				e.by = between(20*time.Millisecond, 400*time.Millisecond)

@@ -41,7 +41,7 @@ func TestTorture(t *testing.T) {
 		t.Fatal("4 to 9 nodes are expected")
 	}
 	begun := time.Now()
-	say := func(format string, args ...any) {
+	logf := func(format string, args ...any) {
 		line := fmt.Sprintf("%7.2fs ", time.Since(begun).Seconds()) + fmt.Sprintf(format, args...)
 		if long {
 			fmt.Println(line)
@@ -49,51 +49,51 @@ func TestTorture(t *testing.T) {
 			t.Log(line)
 		}
 	}
-	w := newWorld(t, *nodes, say)
+	w := newWorld(t, *nodes, logf)
 	plan := schedule(*seed, length, w.founders())
-	say("seed %d, %d nodes, %v, %d faults", *seed, *nodes, length, len(plan))
+	logf("seed %d, %d nodes, %v, %d faults", *seed, *nodes, length, len(plan))
 
 	ctx := t.Context()
-	patient, giveUp := context.WithTimeout(ctx, length+patience)
+	retryCtx, giveUp := context.WithTimeout(ctx, length+recoveryTimeout)
 	defer giveUp()
-	stop, stopClients := context.WithCancel(patient)
-	watching, stopWatching := context.WithCancel(patient)
+	stop, stopClients := context.WithCancel(retryCtx)
+	watching, stopWatching := context.WithCancel(retryCtx)
 	var watchers sync.WaitGroup
 	defer watchers.Wait()
 	defer stopWatching()
-	var quiet silence
+	var quiet leaderlessTimer
 	watchers.Go(func() { w.supervise(watching) })
 	watchers.Go(func() { w.watch(watching, &quiet) })
 	diagnosed := make(chan struct{})
-	well := context.AfterFunc(patient, func() { defer close(diagnosed); w.diagnose() })
+	cancelDiagnosis := context.AfterFunc(retryCtx, func() { defer close(diagnosed); w.diagnose() })
 	defer func() {
-		if !well() {
+		if !cancelDiagnosis() {
 			<-diagnosed
 		}
 	}()
-	w.ready(patient)
-	c := w.clientele(stop, patient, *seed)
+	w.ready(retryCtx)
+	c := w.startClients(stop, retryCtx, *seed)
 	g := c.governors()
 	quiet.begin()
-	w.play(patient, plan, g)
-	say("the faults are over; %d membership changes were not started", g.stop())
+	w.play(retryCtx, plan, g)
+	logf("the faults are over; %d membership changes were not started", g.stop())
 	w.relay.HealAll()
 	<-g.done
 	stopClients()
 	c.running.Wait()
-	say("the clients have finished")
-	w.oneSize(patient)
-	w.checkDocuments(patient)
-	w.awaitReadRecords(patient)
-	w.oneSize(patient)
+	logf("the clients have finished")
+	w.awaitConvergence(retryCtx)
+	w.checkDocuments(retryCtx)
+	w.awaitReadRecords(retryCtx)
+	w.awaitConvergence(retryCtx)
 	gone := quiet.end()
 	stopWatching()
 	watchers.Wait()
-	say("all nodes have the same tree size")
+	logf("all nodes have the same tree size")
 	w.gather(t)
 	v := check(w.seen)
-	report(w, c, v, gone, say)
-	for _, what := range v.wrong {
+	report(w, c, v, gone, logf)
+	for _, what := range v.violations {
 		t.Errorf("seed %d: %s", *seed, what)
 	}
 	if w.seen.acked() == 0 || c.reads == 0 || w.seen.proofs == 0 {
@@ -104,25 +104,25 @@ func TestTorture(t *testing.T) {
 // play injects the scheduled faults.
 func (w *world) play(ctx context.Context, plan []event, g *governors) {
 	start := time.Now()
-	var under sync.WaitGroup
-	defer under.Wait()
+	var inProgress sync.WaitGroup
+	defer inProgress.Wait()
 	for _, e := range plan {
 		pause(ctx, time.Until(start.Add(e.at)))
 		if ctx.Err() != nil {
 			return
 		}
 		if e.kind == added || e.kind == removed || e.kind == replaced {
-			w.say("%v", e)
-			g.asked <- e
+			w.logf("%v", e)
+			g.requests <- e
 			continue
 		}
-		under.Go(func() {
+		inProgress.Go(func() {
 			end := w.inject(e)
 			if end == nil {
-				w.say("%v: does not apply now", e)
+				w.logf("%v: does not apply now", e)
 				return
 			}
-			w.say("%v", e)
+			w.logf("%v", e)
 			pause(ctx, e.length)
 			end()
 		})
@@ -149,28 +149,28 @@ func (w *world) ready(ctx context.Context) {
 }
 
 // awaitConvergence waits until all remaining nodes have published the same tree.
-func (w *world) oneSize(ctx context.Context) {
+func (w *world) awaitConvergence(ctx context.Context) {
 	w.t.Helper()
 	for {
 		sizes := map[uint64]bool{}
-		var said []string
+		var output []string
 		for _, id := range w.ids() {
 			once, cancel := context.WithTimeout(ctx, time.Second)
 			s, err := w.client(id).Status(once)
 			cancel()
 			if err != nil {
 				sizes[0] = true
-				said = append(said, fmt.Sprintf("%s: %v", id, err))
+				output = append(output, fmt.Sprintf("%s: %v", id, err))
 				continue
 			}
 			sizes[s.TreeSize], sizes[s.Published] = true, true
-			said = append(said, fmt.Sprintf("%s, %s: tree %d, published %d", id, s.Role, s.TreeSize, s.Published))
+			output = append(output, fmt.Sprintf("%s, %s: tree %d, published %d", id, s.Role, s.TreeSize, s.Published))
 		}
 		if len(sizes) == 1 && !sizes[0] {
 			return
 		}
 		if ctx.Err() != nil {
-			w.t.Fatalf("seed %d: the nodes did not reach the same tree size: %s; violations so far: %s", *seed, strings.Join(said, "; "), strings.Join(w.seen.wrong, "; "))
+			w.t.Fatalf("seed %d: the nodes did not reach the same tree size: %s; violations so far: %s", *seed, strings.Join(output, "; "), strings.Join(w.seen.violations, "; "))
 		}
 		pause(ctx, 100*time.Millisecond)
 	}
@@ -182,30 +182,30 @@ func (w *world) diagnose() {
 		ctx, cancel := context.WithTimeout(context.Background(), 2*time.Second)
 		status, err := w.client(id).Get(ctx, "/v1/status")
 		cancel()
-		w.say("%s: %s %v", id, status, err)
+		w.logf("%s: %s %v", id, status, err)
 	}
 	w.each(func(m *machine) {
 		if m.run != nil {
-			w.say("last output of %s:\n%s", m.id, m.run.said.last(60))
+			w.logf("last output of %s:\n%s", m.id, m.run.output.last(60))
 		}
 	})
 }
 
 // leaderlessTimer measures the longest time without a leader.
-type silence struct {
+type leaderlessTimer struct {
 	mu      sync.Mutex
 	counts  bool
 	since   time.Time // when a leader was seen last
 	longest time.Duration
 }
 
-func (s *silence) begin() {
+func (s *leaderlessTimer) begin() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.counts, s.since, s.longest = true, time.Now(), 0
 }
 
-func (s *silence) heard() {
+func (s *leaderlessTimer) sawLeader() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.counts {
@@ -214,8 +214,8 @@ func (s *silence) heard() {
 	}
 }
 
-func (s *silence) end() time.Duration {
-	s.heard()
+func (s *leaderlessTimer) end() time.Duration {
+	s.sawLeader()
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.counts = false
@@ -223,7 +223,7 @@ func (s *silence) end() time.Duration {
 }
 
 // watch polls each node's role and checkpoint.
-func (w *world) watch(ctx context.Context, quiet *silence) {
+func (w *world) watch(ctx context.Context, quiet *leaderlessTimer) {
 	var all sync.WaitGroup
 	defer all.Wait()
 	watched := map[string]bool{}
@@ -238,7 +238,7 @@ func (w *world) watch(ctx context.Context, quiet *silence) {
 				for ctx.Err() == nil {
 					once, cancel := context.WithTimeout(ctx, 2*time.Second)
 					if s, err := client.Status(once); err == nil && s.Role == "leader" {
-						quiet.heard()
+						quiet.sawLeader()
 					}
 					if note, err := client.Get(once, "/checkpoint"); err == nil {
 						w.signedHead(note, id)
@@ -260,11 +260,11 @@ func (w *world) gather(t *testing.T) {
 		if m.run != nil {
 			ending.Go(func() {
 				err := m.run.stop()
-				if code, _ := m.run.why(); m.leaves && code == "node_removed" { // it has just learnt of its removal
+				if code, _ := m.run.exitReason(); m.leaves && code == "node_removed" { // it has just learnt of its removal
 					return
 				}
 				if err != nil {
-					w.seen.bad(fmt.Sprintf("%s did not shut down cleanly: %v", m.id, err))
+					w.seen.addViolation(fmt.Sprintf("%s did not shut down cleanly: %v", m.id, err))
 				}
 			})
 		}
@@ -275,7 +275,7 @@ func (w *world) gather(t *testing.T) {
 		tree, ledger, err := openBoth(dir)
 		if err != nil {
 			if !m.gone && !m.leaves { // a removed node may have been wiped or never started
-				w.seen.bad(fmt.Sprintf("cannot open the data of %s: %v", m.id, err))
+				w.seen.addViolation(fmt.Sprintf("cannot open the data of %s: %v", m.id, err))
 			}
 			return
 		}
@@ -283,7 +283,7 @@ func (w *world) gather(t *testing.T) {
 		defer ledger.Close()
 		leaves, err := leavesOf(tree)
 		if err != nil {
-			w.seen.bad(fmt.Sprintf("the tree of %s: %v", m.id, err))
+			w.seen.addViolation(fmt.Sprintf("the tree of %s: %v", m.id, err))
 			return
 		}
 		w.seen.trees[m.id] = leaves
@@ -291,13 +291,13 @@ func (w *world) gather(t *testing.T) {
 	})
 	for _, id := range w.founders() {
 		if rep, err := datadir.Check(t.Context(), w.cluster.DataPath(id), datadir.CheckOptions{Node: id}); err != nil || len(rep.Damage) > 0 {
-			w.seen.bad(fmt.Sprintf("node check of %s: %v, %+v", id, err, rep))
+			w.seen.addViolation(fmt.Sprintf("node check of %s: %v, %+v", id, err, rep))
 		}
 	}
 	id := w.founders()[0]
 	rep, err := datadir.Audit(t.Context(), w.cluster.DataPath(id), datadir.AuditOptions{Now: time.Now().Add(2 * longest), Temp: t.TempDir()})
 	if err != nil || len(rep.Wrong) > 0 {
-		w.seen.bad(fmt.Sprintf("audit of %s: %v, %+v", id, err, rep))
+		w.seen.addViolation(fmt.Sprintf("audit of %s: %v, %+v", id, err, rep))
 	}
 }
 
@@ -337,7 +337,7 @@ func leavesOf(tree *log.Log) ([]leaf, error) {
 }
 
 // report prints the injected faults and the results.
-func report(w *world, c *clients, v *verdict, leaderless time.Duration, say func(string, ...any)) {
+func report(w *world, c *clients, v *verdict, leaderless time.Duration, logf func(string, ...any)) {
 	var b bytes.Buffer
 	fmt.Fprintf(&b, "seed %d\nfaults injected:", *seed)
 	total := 0
@@ -346,13 +346,13 @@ func report(w *world, c *clients, v *verdict, leaderless time.Duration, say func
 		total += w.faults[k]
 	}
 	fmt.Fprintf(&b, " in all %d\n", total)
-	fmt.Fprintf(&b, "nodes that stopped themselves: %v\n", w.unasked)
-	fmt.Fprintf(&b, "records acknowledged: %d, %d submissions sent again\n", w.seen.acked(), c.again)
+	fmt.Fprintf(&b, "nodes that stopped themselves: %v\n", w.selfStops)
+	fmt.Fprintf(&b, "records acknowledged: %d, %d submissions sent again\n", w.seen.acked(), c.resubmissions)
 	fmt.Fprintf(&b, "records lost: %d\n", v.lost)
 	fmt.Fprintf(&b, "strict reads: %d; proof files and receipts verified: %d; tree heads seen: %d; leaves: %d\n",
 		c.reads, w.seen.proofs, len(w.seen.heads), len(w.seen.trees[w.founders()[0]]))
 	fmt.Fprintf(&b, "longest time without a leader: %.1f s\n", leaderless.Seconds())
 	fmt.Fprintf(&b, "client errors: %v\n", c.errors)
-	fmt.Fprintf(&b, "inconsistent: %d", len(v.wrong))
-	say("%s", b.String())
+	fmt.Fprintf(&b, "inconsistent: %d", len(v.violations))
+	logf("%s", b.String())
 }

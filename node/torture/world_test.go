@@ -31,37 +31,37 @@ type world struct {
 	origin  string
 	policy  *verify.Policy // genesis policy
 	seen    *evidence
-	say     func(format string, args ...any)
+	logf    func(format string, args ...any)
 
 	documents documentLedger
 
-	mu      sync.Mutex
-	cfg     cluster.Cluster     // current configuration, including added nodes
-	machine map[string]*machine // registered nodes by ID
-	clients map[string]*client.Client
-	faults  map[kind]int
-	unasked map[string]int // unrequested node exits by error code
+	mu        sync.Mutex
+	cfg       cluster.Cluster     // current configuration, including added nodes
+	machine   map[string]*machine // registered nodes by ID
+	clients   map[string]*client.Client
+	faults    map[kind]int
+	selfStops map[string]int // unrequested node exits by error code
 }
 
 // machine is where one node runs.
 type machine struct {
 	id, config string
 
-	mu     sync.Mutex // held while starting or stopping the node
-	run    *process   // nil while the node is meant to be down
-	leaves bool       // removed by governance, although the node may not know yet
-	gone   bool       // the node has exited after removal, or was wiped
-	bound  bool       // the node's disk is full until its next start
-	frozen bool
+	mu       sync.Mutex // held while starting or stopping the node
+	run      *process   // nil while the node is meant to be down
+	leaves   bool       // removed by governance, although the node may not know yet
+	gone     bool       // the node has exited after removal, or was wiped
+	diskFull bool       // the node's disk is full until its next start
+	frozen   bool
 }
 
 // allowedExitCodes lists the only valid reasons for a node to stop itself during the test: a full disk, leading
 // without a majority, removal, or a port briefly used by another process.
 var allowedExitCodes = []string{"disk_full", "no_majority", "node_removed", "listen"}
 
-func newWorld(t *testing.T, nodes int, say func(string, ...any)) *world {
+func newWorld(t *testing.T, nodes int, logf func(string, ...any)) *world {
 	t.Helper()
-	w := &world{t: t, seen: newEvidence(), say: say, machine: map[string]*machine{}, clients: map[string]*client.Client{}, faults: map[kind]int{}, unasked: map[string]int{}}
+	w := &world{t: t, seen: newEvidence(), logf: logf, machine: map[string]*machine{}, clients: map[string]*client.Client{}, faults: map[kind]int{}, selfStops: map[string]int{}}
 	c, err := embed.New(embed.Config{Dir: t.TempDir(), LastWord: func(c *cluster.Cluster) {
 		for i := len(c.Nodes); i < nodes; i++ { // insert extra voters before the final non-voter
 			address, err := embed.FreeAddress()
@@ -164,7 +164,7 @@ func (w *world) startLocked(m *machine) (err error) {
 	if m.gone || m.run != nil && m.run.running() {
 		return nil
 	}
-	m.frozen, m.bound = false, false
+	m.frozen, m.diskFull = false, false
 	m.run, err = run(m.id, m.config, w.relay.address())
 	return err
 }
@@ -179,28 +179,28 @@ func (w *world) supervise(ctx context.Context) {
 			}
 			ended := m.run
 			m.run = nil
-			code, words := ended.why()
-			if words != "" {
-				w.say("%s stopped itself: [%s] %s", m.id, code, words)
+			code, message := ended.exitReason()
+			if message != "" {
+				w.logf("%s stopped itself: [%s] %s", m.id, code, message)
 				w.mu.Lock()
-				w.unasked[code]++
+				w.selfStops[code]++
 				w.mu.Unlock()
 			}
 			switch {
 			case code == "node_removed":
 				m.gone = true
 				return
-			case words == "" && ended.err != nil:
-				w.seen.bad(fmt.Sprintf("%s exited without a reason: %v\n%s", m.id, ended.err, ended.said))
-			case words != "" && !slices.Contains(allowedExitCodes, code):
-				w.seen.bad(fmt.Sprintf("%s stopped itself: [%s] %s", m.id, code, words))
+			case message == "" && ended.err != nil:
+				w.seen.addViolation(fmt.Sprintf("%s exited without a reason: %v\n%s", m.id, ended.err, ended.output))
+			case message != "" && !slices.Contains(allowedExitCodes, code):
+				w.seen.addViolation(fmt.Sprintf("%s stopped itself: [%s] %s", m.id, code, message))
 			}
 			// Do not restart the node while its disk is full.
-			if m.bound {
+			if m.diskFull {
 				return
 			}
 			if err := w.startLocked(m); err != nil {
-				w.seen.bad(err.Error())
+				w.seen.addViolation(err.Error())
 			}
 		})
 		pause(ctx, 200*time.Millisecond)
@@ -230,11 +230,11 @@ func (w *world) inject(e event) (end func()) {
 	if m.gone {
 		return nil
 	}
-	others := slices.DeleteFunc(w.idsBut(m), func(other string) bool { return e.kind == halved && slices.Contains(e.who, other) })
+	others := slices.DeleteFunc(w.otherIDs(m), func(other string) bool { return e.kind == partitioned && slices.Contains(e.who, other) })
 	up := m.run != nil && m.run.running() && !m.frozen
 	end = func() {}
 	switch e.kind {
-	case killed, restarted, frozen, full, jumped, setBack:
+	case killed, restarted, frozen, full, jumped, staleRestore:
 		if !up {
 			return nil
 		}
@@ -246,10 +246,10 @@ func (w *world) inject(e event) (end func()) {
 		end = func() { w.start(id) }
 	case restarted:
 		m.run.signal(syscall.SIGTERM) // the supervisor starts it again
-	case setBack:
+	case staleRestore:
 		m.run.kill()
 		copied := time.Now()
-		kept, err := w.copyOf(id)
+		nodeBackup, err := w.copyOf(id)
 		w.mustSucceed(err)
 		w.mustSucceed(w.startLocked(m))
 		end = func() {
@@ -258,7 +258,7 @@ func (w *world) inject(e event) (end func()) {
 			if m.run != nil {
 				m.run.kill()
 			}
-			w.mustSucceed(kept.restore(e.mark))
+			w.mustSucceed(nodeBackup.restore(e.mark))
 			w.documents.lose(id, copied)
 			w.mustSucceed(w.startLocked(m))
 		}
@@ -273,8 +273,8 @@ func (w *world) inject(e event) (end func()) {
 			p.signal(syscall.SIGCONT)
 		}
 	case full:
-		m.run.tell("disk full")
-		m.bound = true
+		m.run.sendCommand("disk full")
+		m.diskFull = true
 		// Kill the node before restarting it, because it is still running if it had nothing to write.
 		end = func() {
 			m.mu.Lock()
@@ -286,9 +286,9 @@ func (w *world) inject(e event) (end func()) {
 		}
 	case jumped:
 		p := m.run
-		p.tell("clock %d", e.by)
-		end = func() { p.tell("clock 0") }
-	case halved:
+		p.sendCommand("clock %d", e.by)
+		end = func() { p.sendCommand("clock 0") }
+	case partitioned:
 		for _, a := range e.who {
 			for _, b := range others {
 				w.relay.Hold(a, b)
@@ -318,15 +318,15 @@ func (w *world) inject(e event) (end func()) {
 // mustSucceed records a violation if err is not nil.
 func (w *world) mustSucceed(err error) {
 	if err != nil {
-		w.seen.bad(err.Error())
+		w.seen.addViolation(err.Error())
 	}
 }
 
 // nodeBackup is a backup of a node's files and progress marker.
-type kept struct{ data, mark, copy string }
+type nodeBackup struct{ data, mark, copy string }
 
-func (w *world) copyOf(id string) (k kept, err error) {
-	k = kept{w.cluster.DataPath(id), w.cluster.ReachedPath(id), ""}
+func (w *world) copyOf(id string) (k nodeBackup, err error) {
+	k = nodeBackup{w.cluster.DataPath(id), w.cluster.ReachedPath(id), ""}
 	if k.copy, err = os.MkdirTemp(w.cluster.Path(), "copy-"); err != nil {
 		return k, err
 	}
@@ -338,7 +338,7 @@ func (w *world) copyOf(id string) (k kept, err error) {
 }
 
 // restore restores the node's files and, if mark is set, its progress marker.
-func (k kept) restore(mark bool) error {
+func (k nodeBackup) restore(mark bool) error {
 	err := os.RemoveAll(k.data)
 	if mark {
 		err = errors.Join(err, os.Rename(filepath.Join(k.copy, "mark"), k.mark))
@@ -346,8 +346,8 @@ func (k kept) restore(mark bool) error {
 	return errors.Join(err, os.Rename(filepath.Join(k.copy, "data"), k.data), os.RemoveAll(k.copy))
 }
 
-// idsBut lists the other nodes without locking their machines.
-func (w *world) idsBut(m *machine) (ids []string) {
+// otherIDs lists the other nodes without locking their machines.
+func (w *world) otherIDs(m *machine) (ids []string) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	for _, id := range sorted(w.machine) {
