@@ -30,13 +30,13 @@ func askCosign(c *nodetest.Harness, from, to string, checkpoint []byte, proof fu
 func TestInvalidPeerDataIsRefused(t *testing.T) {
 	t.Parallel()
 	nodetest.Start(t, nil).RunSubtests(t,
-		nodetest.Subtest{Name: "a foreign root", Run: followerRefusesForeignRoot}, nodetest.Subtest{Name: "one dishonest node stops no other", Run: oneLiarStopsNobody},
-		nodetest.Subtest{Name: "invalid records", Run: unsoundRecordsAreSkippedByAll}, nodetest.Subtest{Name: "an undecodable entry", Run: undecodableEntryIsNotStored})
+		nodetest.Subtest{Name: "a foreign root", Run: followerRefusesForeignRoot}, nodetest.Subtest{Name: "one dishonest node stops no other", Run: oneDishonestNodeStopsNobody},
+		nodetest.Subtest{Name: "invalid records", Run: invalidRecordsAreSkippedByAll}, nodetest.Subtest{Name: "an undecodable entry", Run: undecodableEntryIsNotStored})
 }
 
 // Every node skips the invalid records of a dishonest leader, with a reason, and applies the valid ones in the same
 // batch.
-func unsoundRecordsAreSkippedByAll(t *testing.T, c *nodetest.Harness) {
+func invalidRecordsAreSkippedByAll(t *testing.T, c *nodetest.Harness) {
 	leader := c.WaitLeader()
 	before, _ := c.WaitAgreed()
 	good := c.Reading(nodetest.NewVIN(), 50_000)
@@ -326,7 +326,7 @@ func checkEvidence(c *nodetest.Harness, e *node.Contradiction) {
 }
 
 // A single node cannot stop the others by signing a false checkpoint.
-func oneLiarStopsNobody(t *testing.T, c *nodetest.Harness) {
+func oneDishonestNodeStopsNobody(t *testing.T, c *nodetest.Harness) {
 	c.Ack("turin", c.Readings(2)...)
 	size, root := c.WaitAgreed()
 	root[0] ^= 1

@@ -39,8 +39,8 @@ func (f *free) of(id string) uint64 {
 	return f.bytes[id]
 }
 
-// startWithRoom starts a cluster with simulated free disk space.
-func startWithRoom(t *testing.T) (*nodetest.Harness, *free) {
+// startWithFreeSpace starts a cluster with simulated free disk space.
+func startWithFreeSpace(t *testing.T) (*nodetest.Harness, *free) {
 	f := &free{bytes: map[string]uint64{"lyon": ample, "turin": ample, "leeds": ample, "mutual": ample}}
 	return nodetest.Start(t, func(id string, cfg *node.Config) {
 		cfg.MinFree = mark
@@ -71,7 +71,7 @@ func through(c *nodetest.Harness, id string, notes ...[]byte) {
 // A leader with a nearly full disk transfers leadership and rejects records until it has space again.
 func TestLeaderLowOnDiskSpace(t *testing.T) {
 	t.Parallel()
-	c, disks := startWithRoom(t)
+	c, disks := startWithFreeSpace(t)
 	lead(c, "lyon")
 	disks.set(mark-1, "lyon")
 	c.Eventually("another leader", func() bool { id := c.Leader(); return id != "" && id != "lyon" })
@@ -107,7 +107,7 @@ func TestLeaderLowOnDiskSpace(t *testing.T) {
 // A follower with a nearly full disk rejects submissions but still replicates.
 func TestFollowerLowOnDiskSpace(t *testing.T) {
 	t.Parallel()
-	c, disks := startWithRoom(t)
+	c, disks := startWithFreeSpace(t)
 	lead(c, "lyon")
 	disks.set(mark-1, "leeds")
 	waitDiskShort(c, "leeds", true)
@@ -124,7 +124,7 @@ func TestFollowerLowOnDiskSpace(t *testing.T) {
 // is space.
 func TestMajorityLowOnDiskSpace(t *testing.T) {
 	t.Parallel()
-	c, disks := startWithRoom(t)
+	c, disks := startWithFreeSpace(t)
 	lead(c, "lyon")
 	before := c.Ack("turin", c.Readings(3)...)
 	for _, ids := range [][]string{{"turin", "leeds"}, {"leeds", "mutual"}, c.IDs()} {

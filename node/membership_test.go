@@ -27,8 +27,8 @@ import (
 	"github.com/milepost-log/milepost/verify"
 )
 
-// votesNot checks that every initial node rejects a voter change requested by lyon's operator.
-func votesNot(c *nodetest.Harness, change, id, want string) {
+// wantVoteChangeRefused checks that every initial node rejects a voter change requested by lyon's operator.
+func wantVoteChangeRefused(c *nodetest.Harness, change, id, want string) {
 	c.T.Helper()
 	for _, at := range c.IDs() {
 		if at == "ghent" {
@@ -95,23 +95,23 @@ func TestVotes(t *testing.T) {
 	nodetest.WantCode(t, err, "forbidden")
 	_, err = c.As("leeds", "").ChangeVotes(ctx, node.VotePromote, "mutual")
 	nodetest.WantCode(t, err, "unauthenticated")
-	votesNot(c, node.VotePromote, "paris", "node_unknown")
-	votesNot(c, node.VotePromote, "../x", "request_form")
-	votesNot(c, node.VoteDemote, "paris", "node_unknown")
-	votesNot(c, node.VoteTransfer, "paris", "node_unknown")
-	votesNot(c, node.VoteTransfer, "mutual", "no_vote")
-	votesNot(c, "crown", "lyon", "request_form")
+	wantVoteChangeRefused(c, node.VotePromote, "paris", "node_unknown")
+	wantVoteChangeRefused(c, node.VotePromote, "../x", "request_form")
+	wantVoteChangeRefused(c, node.VoteDemote, "paris", "node_unknown")
+	wantVoteChangeRefused(c, node.VoteTransfer, "paris", "node_unknown")
+	wantVoteChangeRefused(c, node.VoteTransfer, "mutual", "no_vote")
+	wantVoteChangeRefused(c, "crown", "lyon", "request_form")
 
 	w := startWriter(c, "leeds")
 	if v := c.ChangeVotes(node.VotePromote, "mutual"); len(v) != 4 {
 		t.Errorf("the voters are %v", v)
 	}
 	c.ChangeVotes(node.VotePromote, "mutual")
-	w.goesOn("with four voters")
+	w.awaitProgress("with four voters")
 	c.ChangeVotes(node.VoteTransfer, "mutual")
-	w.goesOn("with another leader")
+	w.awaitProgress("with another leader")
 	c.ChangeVotes(node.VoteTransfer, "")
-	w.goesOn("with a third leader")
+	w.awaitProgress("with a third leader")
 	w.end()
 
 	c.Stop()
@@ -137,14 +137,14 @@ func TestVotes(t *testing.T) {
 
 	// With one voter down, no running voter may be demoted.
 	c.StopNode("lyon")
-	votesNot(c, node.VoteDemote, "turin", "few_voters")
-	votesNot(c, node.VoteTransfer, "lyon", "node_unreachable")
+	wantVoteChangeRefused(c, node.VoteDemote, "turin", "few_voters")
+	wantVoteChangeRefused(c, node.VoteTransfer, "lyon", "node_unreachable")
 	b := nodetest.NewBoard(c)
 	delete(b.Registered, "turin")
 	ballot := b.Ballot("node.removed/1", nodetest.Removal("turin").With("policy", jcs.Texts(b.PolicyText())))
 	nodetest.WantCode(t, nodetest.Retry(func() error { _, err := c.As("leeds", nodetest.Dealer).Submit(ctx, ballot); return err }), "few_voters")
 	c.StopNode("mutual")
-	votesNot(c, node.VotePromote, "mutual", "node_unreachable")
+	wantVoteChangeRefused(c, node.VotePromote, "mutual", "node_unreachable")
 	c.StartNode("mutual")
 	c.ChangeVotes(node.VotePromote, "mutual")
 	c.ChangeVotes(node.VoteDemote, "lyon") // the voter that is down may be demoted
@@ -159,19 +159,19 @@ func TestADeadNodeIsReplaced(t *testing.T) {
 	b := nodetest.NewBoard(c)
 	first := c.TrustPolicy()
 	w := startWriter(c, "leeds")
-	w.goesOn("at first")
+	w.awaitProgress("at first")
 	c.StopNode("turin")
 	nodetest.Must(t, os.RemoveAll(c.Cluster.Cluster.DataPath("turin")))
-	w.goesOn("without turin")
+	w.awaitProgress("without turin")
 
 	registration := newNode(b, "ghent")
 	c.StartNode("ghent")
-	votesNot(c, node.VotePromote, "ghent", "node_unknown")
+	wantVoteChangeRefused(c, node.VotePromote, "ghent", "node_unknown")
 	stray := registration.With("member", jcs.Text("nobody.example")).With("policy", jcs.Texts(b.PolicyText()))
 	_, err := c.As("leeds", nodetest.Auditor).Submit(t.Context(), b.Ballot("node.added/1", stray))
 	nodetest.WantCode(t, err, "no_member")
 	b.Decide("node.added/1", registration)
-	w.goesOn("with ghent, whose cosignature is needed: 4 of 5, and turin is down")
+	w.awaitProgress("with ghent, whose cosignature is needed: 4 of 5, and turin is down")
 	catchesUp(c, "ghent")
 
 	// As a non-voter the node serves reads and proofs. It logs the use of a grant, although it only learned of its
@@ -193,15 +193,15 @@ func TestADeadNodeIsReplaced(t *testing.T) {
 	if v := c.ChangeVotes(node.VotePromote, "ghent"); !slices.Contains(v, "ghent") {
 		t.Errorf("the voters are %v", v)
 	}
-	w.goesOn("with ghent voting")
+	w.awaitProgress("with ghent voting")
 	b.Remove("turin")
-	w.goesOn("after the removal")
+	w.awaitProgress("after the removal")
 	c.Eventually("Raft without turin", func() bool {
 		s := c.Nodes[c.WaitLeader()].Status()
 		return !slices.ContainsFunc(s.Peers, func(p client.PeerStatus) bool { return p.Node == "turin" })
 	})
 	c.ChangeVotes(node.VoteTransfer, "ghent")
-	w.goesOn("with ghent leading")
+	w.awaitProgress("with ghent leading")
 	w.end()
 	nodetest.Must(t, os.Remove(c.Cluster.Cluster.BegunPath("turin")))
 	if err := c.Run("turin"); err == nil { // with an empty disk it cannot know its past
@@ -236,9 +236,9 @@ func TestANodeMoves(t *testing.T) {
 	}
 	c.StartNode("turin")
 	catchesUp(c, "turin")
-	w.goesOn("with turin elsewhere")
+	w.awaitProgress("with turin elsewhere")
 	c.ChangeVotes(node.VoteTransfer, "turin")
-	w.goesOn("with turin leading from there")
+	w.awaitProgress("with turin leading from there")
 	for _, id := range c.IDs() {
 		c.Eventually(id+" seeing turin", func() bool {
 			return id == "turin" || slices.ContainsFunc(c.Nodes[id].Status().Peers, func(p client.PeerStatus) bool { return p.Node == "turin" && p.Sighting != nil && p.Error == nil })

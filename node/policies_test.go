@@ -90,8 +90,8 @@ func (w *writer) one(ctx context.Context, client *client.Client) error {
 	}
 }
 
-// goesOn waits for one more acknowledgement.
-func (w *writer) goesOn(when string) {
+// awaitProgress waits for one more acknowledgement.
+func (w *writer) awaitProgress(when string) {
 	w.T.Helper()
 	before := w.n.Load()
 	w.Eventually("a record acknowledged "+when, func() bool {
@@ -150,7 +150,7 @@ func TestPolicyIsFollowed(t *testing.T) {
 	ghent, pops := b.NewKeys("ghent", ghent, c.Cluster.Cluster.KeyPath)
 	b.Registered["ghent"] = ghent
 	b.Decide("node.added/1", ghent.With("pop", pops))
-	w.goesOn("before the new node has started")
+	w.awaitProgress("before the new node has started")
 	c.StartNode("ghent")
 	b.Eventually("ghent catching up", func() bool {
 		return c.Nodes["ghent"].Status().Published >= c.Nodes["leeds"].Status().Published
@@ -160,9 +160,9 @@ func TestPolicyIsFollowed(t *testing.T) {
 
 	turin, pops := b.NewKeys("turin", b.Registered["turin"], c.Cluster.Cluster.NextKeyPath)
 	b.Registered["turin"] = turin
-	w.goesOn("with the new node")
+	w.awaitProgress("with the new node")
 	b.Decide("node.changed/1", turin.With("pop", pops))
-	w.goesOn("after the key rotation")
+	w.awaitProgress("after the key rotation")
 	b.Ack("leeds", b.Reading(car, 30_000))
 	b.Eventually("turin following under its new keys", func() bool {
 		return c.Nodes["turin"].Status().Published >= c.Nodes["leeds"].Status().Published
@@ -185,7 +185,7 @@ func TestPolicyIsFollowed(t *testing.T) {
 	}
 	b.Ack("leeds", b.Reading(car, 40_000))
 	late := proofFile(b, car)
-	w.goesOn("after the removal")
+	w.awaitProgress("after the removal")
 	w.end()
 
 	// After a full restart the state is intact. A node that lost its tree rebuilds it, with all governance state,

@@ -32,7 +32,7 @@ const (
 
 func TestMain(m *testing.M) {
 	if id := os.Getenv(envNode); id != "" {
-		if err := beNode(id, os.Getenv(envConfig)); err != nil {
+		if err := runAsNode(id, os.Getenv(envConfig)); err != nil {
 			fmt.Fprintln(os.Stderr, "node", id, "ends:", err)
 			os.Exit(1)
 		}
@@ -46,8 +46,8 @@ func TestMain(m *testing.M) {
 	os.Exit(m.Run())
 }
 
-// beNode runs a node until it receives a signal or the parent test exits.
-func beNode(id, config string) error {
+// runAsNode runs a node until it receives a signal or the parent test exits.
+func runAsNode(id, config string) error {
 	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGTERM)
 	defer stop()
 	go func() {

@@ -27,9 +27,9 @@ func scrubbed(t *testing.T) *nodetest.Harness {
 	})
 }
 
-// scrubbedAmongLiars is like scrubbed, but has dishonest peers. While the returned flag is set, they alter their
+// scrubbedWithDishonestPeers is like scrubbed, but has dishonest peers. While the returned flag is set, they alter their
 // repair responses with the given function.
-func scrubbedAmongLiars(t *testing.T, lie func(stored []byte) []byte) (c *nodetest.Harness, lying *atomic.Bool) {
+func scrubbedWithDishonestPeers(t *testing.T, lie func(stored []byte) []byte) (c *nodetest.Harness, lying *atomic.Bool) {
 	lying = new(atomic.Bool)
 	return nodetest.Start(t, func(id string, cfg *node.Config) {
 		cfg.Scrub = -1
@@ -103,7 +103,7 @@ func TestScrubRepairsTheLedger(t *testing.T) {
 // and never serves the corrupt bytes.
 func TestDamagedNodeCosignsNothing(t *testing.T) {
 	t.Parallel()
-	c, lying := scrubbedAmongLiars(t, node.OtherEntry)
+	c, lying := scrubbedWithDishonestPeers(t, node.OtherEntry)
 	note, ans := ackOnce(c, "turin", nodetest.NewVIN(), 66_666)
 	c.Ack("turin", c.Readings(10)...)
 	c.WaitAgreed()
@@ -146,7 +146,7 @@ func TestDamagedNodeCosignsNothing(t *testing.T) {
 // An entry's header, which no leaf hash covers, is corrupt. A peer offers a different term with the same checksum.
 func TestRepairRejectsAForgedTerm(t *testing.T) {
 	t.Parallel()
-	c, lying := scrubbedAmongLiars(t, node.OtherTerm)
+	c, lying := scrubbedWithDishonestPeers(t, node.OtherTerm)
 	var entry, term uint64
 	for entry == 0 { // nodes that have just started may elect once more
 		ackOnce(c, "turin", nodetest.NewVIN(), 66_666)

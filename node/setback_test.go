@@ -29,7 +29,7 @@ const (
 )
 
 // copyOf copies a stopped node's files, and returns a function that restores them.
-func copyOf(c *nodetest.Harness, id string) (putBack func(what int)) {
+func copyOf(c *nodetest.Harness, id string) (restoreFiles func(what int)) {
 	c.T.Helper()
 	kept, data, mark := c.T.TempDir(), c.Cluster.Cluster.DataPath(id), c.Cluster.Cluster.ReachedPath(id)
 	nodetest.Must(c.T, os.CopyFS(filepath.Join(kept, "data"), os.DirFS(data)))
@@ -80,8 +80,8 @@ func trouble(c *nodetest.Harness, id string, words ...string) {
 	c.T.Logf("%s: %s", id, said)
 }
 
-// standBack checks that a node has finished its survey and will not campaign while it lacks acknowledged records.
-func standBack(c *nodetest.Harness, id string) {
+// wantNoCampaign checks that a node has finished its survey and will not campaign while it lacks acknowledged records.
+func wantNoCampaign(c *nodetest.Harness, id string) {
 	c.T.Helper()
 	c.Eventually(id+" having heard from the others", c.Nodes[id].Decided)
 	if c.Nodes[id].MayStand() {
@@ -100,14 +100,14 @@ func TestStaleRestoreWhileAPeerIsDown(t *testing.T) {
 			c.Ack("lyon", c.Readings(2)...)
 			c.WaitAgreed()
 			c.StopNode("lyon")
-			putBack := copyOf(c, "lyon")
+			restoreFiles := copyOf(c, "lyon")
 			c.StartNode("lyon")
 			c.WaitReady()
 			c.StopNode("turin")
 			acked := c.Ack("leeds", c.Reading(nodetest.NewVIN(), 51_000))
 			c.WaitAgreed()
 			c.Stop()
-			putBack(what)
+			restoreFiles(what)
 			for _, id := range []string{"lyon", "turin", "mutual"} {
 				c.StartNode(id)
 			}
@@ -117,8 +117,8 @@ func TestStaleRestoreWhileAPeerIsDown(t *testing.T) {
 					t.Error("a leader was elected before leeds responded")
 				}
 			} else {
-				standBack(c, "lyon")
-				standBack(c, "turin")
+				wantNoCampaign(c, "lyon")
+				wantNoCampaign(c, "turin")
 			}
 			c.StartNode("leeds")
 			waitCaughtUp(c, acked)
@@ -149,7 +149,7 @@ func TestFinalWithoutAQuorum(t *testing.T) {
 	c.Ack("lyon", c.Readings(2)...)
 	c.WaitAgreed()
 	c.StopNode("turin")
-	putBack := copyOf(c, "turin")
+	restoreFiles := copyOf(c, "turin")
 	c.StartNode("turin")
 	c.WaitReady()
 	last, term := c.Nodes["leeds"].Entry(0)
@@ -164,7 +164,7 @@ func TestFinalWithoutAQuorum(t *testing.T) {
 		return c.Nodes["lyon"].Status().Applied == c.Nodes["turin"].Status().Applied
 	})
 	c.StopNode("turin")
-	putBack(machine)
+	restoreFiles(machine)
 	silent.Store(true)
 	for _, id := range []string{"leeds", "mutual", "turin"} {
 		c.StartNode(id)
@@ -194,7 +194,7 @@ func TestStaleRestoreToBeforeAnElection(t *testing.T) {
 	c.Ack("lyon", c.Readings(2)...)
 	c.WaitAgreed()
 	c.Stop()
-	putBack := copyOf(c, "turin")
+	restoreFiles := copyOf(c, "turin")
 	c.StartNode("lyon")
 	last, term := c.Nodes["lyon"].Entry(0)
 	c.StartNode("turin")
@@ -204,7 +204,7 @@ func TestStaleRestoreToBeforeAnElection(t *testing.T) {
 		return r != nil && r.Applied.Term > term
 	})
 	c.StopNode("turin")
-	putBack(files)
+	restoreFiles(files)
 	silent.Store(true)
 	c.StartNode("leeds")
 	c.StartNode("turin")
@@ -255,7 +255,7 @@ func TestStaleRestoreOfTwoVoters(t *testing.T) {
 				trouble(c, id, "mutual has the ledger up to entry", "and no voter has more than", "docs/recovery.md")
 			}
 			for _, id := range []string{"lyon", "turin", "leeds"} {
-				standBack(c, id)
+				wantNoCampaign(c, id)
 			}
 		})
 	}
@@ -267,9 +267,9 @@ func TestStaleRestoreOfMostNodes(t *testing.T) {
 	t.Parallel()
 	c := nodetest.Start(t, nil)
 	c.Stop()
-	var putBack []func(int)
+	var restoreFiles []func(int)
 	for _, id := range []string{"lyon", "turin", "mutual"} {
-		putBack = append(putBack, copyOf(c, id))
+		restoreFiles = append(restoreFiles, copyOf(c, id))
 	}
 	for _, n := range c.Cluster.Cluster.Nodes {
 		c.StartNode(n.ID)
@@ -278,7 +278,7 @@ func TestStaleRestoreOfMostNodes(t *testing.T) {
 	c.Ack("leeds", c.Readings(2)...)
 	c.WaitAgreed()
 	c.Stop()
-	for _, put := range putBack {
+	for _, put := range restoreFiles {
 		put(files)
 	}
 	for _, n := range c.Cluster.Cluster.Nodes {
@@ -419,11 +419,11 @@ func TestElectionsWithMixedVersions(t *testing.T) {
 		}
 	})
 	c.StopNode("lyon")
-	putBack := copyOf(c, "lyon")
+	restoreFiles := copyOf(c, "lyon")
 	c.StartNode("lyon")
 	waitCaughtUp(c)
 	c.StopNode("lyon")
-	putBack(files)
+	restoreFiles(files)
 	c.StartNode("lyon")
 	trouble(c, "lyon", "votes again once it has heard from leeds, turin")
 	older.Store(false)

@@ -49,8 +49,8 @@ func raise(level int64) jcs.Value {
 	return jcs.Make(jcs.Field{Name: "level", Value: jcs.Number(level)})
 }
 
-// rulesToCome returns the genesis rules with a type that this version lacks.
-func rulesToCome(b *nodetest.Board) jcs.Value {
+// futureRules returns the genesis rules with a type that this version lacks.
+func futureRules(b *nodetest.Board) jcs.Value {
 	f, err := cluster.ReadFounding(b.Cluster.Cluster.FoundingPath())
 	nodetest.Must(b.T, err)
 	rules := f.Genesis.Body.Get("rules")
@@ -125,7 +125,7 @@ func TestUnknownDecisionsHalt(t *testing.T) {
 	t.Parallel()
 	for name, decision := range map[string]func(*nodetest.Board) (string, jcs.Value){
 		"a feature level": func(*nodetest.Board) (string, jcs.Value) { return "feature.raised/1", raise(2) },
-		"a type":          func(b *nodetest.Board) (string, jcs.Value) { return "rules.published/1", rulesToCome(b) },
+		"a type":          func(b *nodetest.Board) (string, jcs.Value) { return "rules.published/1", futureRules(b) },
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

@@ -156,7 +156,7 @@ func (n *newDraft) grant(c *cli.Context, out *sending, vin string, body jcs.Valu
 	if n.draft.ID, err = record.NewUUIDv7(clock(), rand.Reader); err != nil {
 		return nil, err
 	}
-	if err := n.needHistory(c, out.session); err != nil {
+	if err := n.requireHistory(c, out.session); err != nil {
 		return nil, err
 	}
 	text, err := n.text()
@@ -166,9 +166,9 @@ func (n *newDraft) grant(c *cli.Context, out *sending, vin string, body jcs.Valu
 	return record.Sign(text, out.signer)
 }
 
-// needHistory checks that the vehicle has records, to catch a mistyped VIN. If the grant's basis is "presence", it also
+// requireHistory checks that the vehicle has records, to catch a mistyped VIN. If the grant's basis is "presence", it also
 // adds a reference to the odometer reading that the author took today.
-func (n *newDraft) needHistory(c *cli.Context, s *session) error {
+func (n *newDraft) requireHistory(c *cli.Context, s *session) error {
 	var h *client.HistoryAnswer
 	err := client.Again(c.Context, func() (err error) {
 		h, _, err = s.client.History(c.Context, n.vehicle, nil)

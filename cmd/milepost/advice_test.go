@@ -47,8 +47,8 @@ func (s *site) edit(name, old, new string) {
 func (s *site) away(name string) { s.check(os.Rename(s.path(name), s.path("away"))) }
 func (s *site) back(name string) { s.check(os.Rename(s.path("away"), s.path(name))) }
 
-// rootMade gives the service user ownership of everything except one file.
-func (s *site) rootMade(name string) {
+// leaveOwnedByRoot gives the service user ownership of everything except one file.
+func (s *site) leaveOwnedByRoot(name string) {
 	if os.Geteuid() != 0 {
 		s.t.Skip("only root can change the owner of a file")
 	}
@@ -127,9 +127,9 @@ var troubles = []trouble{
 		func(s *site) { s.edit("cluster.toml", "127.0.0.1:1", s.address("lyon")) }},
 	{"the genesis file is missing", func(s *site) { s.away("founding.json") }, "",
 		`wrong +founding +.*founding.json: the genesis file cannot be read: no such file`, `copy founding.json there from any other node`, func(s *site) { s.back("founding.json") }},
-	{"root owns the genesis file", func(s *site) { s.rootMade("founding.json") }, "",
+	{"root owns the genesis file", func(s *site) { s.leaveOwnedByRoot("founding.json") }, "",
 		`wrong +files +the node's user .* cannot access .*founding.json`, `sudo (chown -R \S+: .*)`, nil},
-	{"root owns a database", func(s *site) { s.rootMade("data/lyon/heads.db") }, "",
+	{"root owns a database", func(s *site) { s.leaveOwnedByRoot("data/lyon/heads.db") }, "",
 		`wrong +files +the node's user .* cannot access .*heads.db`, `sudo (chown -R \S+: .*)`, nil},
 	{"the policy is missing", func(s *site) { s.away("trust.policy") }, "",
 		`wrong +policy +.*trust.policy: cannot read the file: no such file`, "`(milepost cluster policy -o \\S+)`", nil},

@@ -59,7 +59,7 @@ func row(cells ...string) string {
 func TestErrorTables(t *testing.T) {
 	var exits, all strings.Builder
 	exits.WriteString("\n| exit | meaning |\n|---|---|\n")
-	for status, means := range exitMeans {
+	for status, means := range exitDescriptions {
 		exits.WriteString(row(fmt.Sprint(status), means))
 	}
 	holdTable(t, "errors.md", "exit statuses", exits.String()+"\n")
@@ -142,7 +142,7 @@ func fieldRows(b *strings.Builder, of reflect.Type, format, in string) {
 }
 
 func TestSettingTables(t *testing.T) {
-	usage := map[string]string{"MILEPOST_PASSPHRASE_FILE": passphraseMeans}
+	usage := map[string]string{"MILEPOST_PASSPHRASE_FILE": passphraseDescription}
 	eachCommand(newApp(nil, nil, nil).Commands, func(c *cli.Command) {
 		for _, f := range c.Flags {
 			if d, ok := f.(cli.DocGenerationFlag); ok {

@@ -12,8 +12,8 @@ import (
 	"github.com/milepost-log/milepost/certs/fault/codes"
 )
 
-// exitMeans describes each exit status.
-var exitMeans = []string{
+// exitDescriptions describes each exit status.
+var exitDescriptions = []string{
 	exitDone:    "success; verified",
 	exitRefused: "verification failed, a request was rejected, a check found errors, or a node stopped itself",
 	exitFailed:  "the command could not run because of a usage, file, key or network error",
@@ -56,7 +56,7 @@ func explainCommand() *cli.Command {
 				fmt.Fprintf(c.App.Writer, "  what to do: %s\n", plain(code.Do))
 			}
 			for _, status := range code.Exits {
-				fmt.Fprintf(c.App.Writer, "  exit status %d: %s\n", status, exitMeans[status])
+				fmt.Fprintf(c.App.Writer, "  exit status %d: %s\n", status, exitDescriptions[status])
 			}
 			if code.HTTP != 0 {
 				fmt.Fprintf(c.App.Writer, "  HTTP status: %d\n", code.HTTP)

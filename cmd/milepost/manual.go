@@ -21,8 +21,8 @@ func manCommand() *cli.Command {
 	}
 }
 
-// passphraseMeans describes MILEPOST_PASSPHRASE_FILE, the only setting without a flag.
-const passphraseMeans = "a file containing the passphrase for key files"
+// passphraseDescription describes MILEPOST_PASSPHRASE_FILE, the only setting without a flag.
+const passphraseDescription = "a file containing the passphrase for key files"
 
 // manual renders the commands as a section 1 manual page using man(7) macros. The output is reproducible.
 func manual(app *cli.App) string {
@@ -34,12 +34,12 @@ func manual(app *cli.App) string {
 		manualOf(&b, "milepost", c)
 	}
 	b.WriteString(".SH EXIT STATUS\n")
-	for status, means := range exitMeans {
+	for status, means := range exitDescriptions {
 		fmt.Fprintf(&b, ".TP\n.B %d\n%s\n", status, roff(means))
 	}
 	b.WriteString(".SH ENVIRONMENT\n")
 	for _, s := range settings {
-		instead := passphraseMeans
+		instead := passphraseDescription
 		if s.flag != "" {
 			instead = "same as --" + s.flag
 		}

@@ -44,7 +44,7 @@ func attach(c *cli.Context, id string, given []string) (all []attached, err erro
 			return nil, fault.New("usage", "--attach", "an attachment is given as KIND=FILE").
 				WithHint("for example --attach invoice=scan.pdf")
 		}
-		var stays, noRoom error
+		var stays, openingErr error
 		if attachment.IsStream(path) {
 			stays = errors.New("a pipe can be read only once")
 		}
@@ -59,18 +59,18 @@ func attach(c *cli.Context, id string, given []string) (all []attached, err erro
 			}
 		}
 		if !c.Bool("unsalted") {
-			noRoom = attachment.RoomBeside(path)
+			openingErr = attachment.RoomBeside(path)
 		}
-		a, o, err := attachment.Of(record.Attachment{Kind: kind, Salted: !c.Bool("unsalted") && noRoom == nil}, id, path)
+		a, o, err := attachment.Of(record.Attachment{Kind: kind, Salted: !c.Bool("unsalted") && openingErr == nil}, id, path)
 		if err != nil {
 			return nil, err
 		}
 		if !c.Bool("keep-place") && stays != errHasLocation {
 			warnOfLocation(c, path)
 		}
-		if noRoom != nil {
+		if openingErr != nil {
 			fmt.Fprintf(c.App.ErrWriter,
-				"%s: warning: the record gets its plain SHA-256, because the opening cannot be stored: %v\n", path, noRoom)
+				"%s: warning: the record gets its plain SHA-256, because the opening cannot be stored: %v\n", path, openingErr)
 		}
 		all = append(all, attached{a, path, o, stays})
 	}
@@ -93,9 +93,9 @@ func attachTo(text string, files []attached) (string, error) {
 	return text, nil
 }
 
-// keepAttached stores each salted attachment's opening next to the attached file, and returns the paths that it
+// saveAttachmentOpenings stores each salted attachment's opening next to the attached file, and returns the paths that it
 // created. It must be called before the record is signed.
-func keepAttached(files []attached) (made []string, err error) {
+func saveAttachmentOpenings(files []attached) (made []string, err error) {
 	for _, f := range files {
 		if f.opening == nil {
 			continue

@@ -13,9 +13,9 @@ import (
 	"github.com/milepost-log/milepost/record/form"
 )
 
-// lookWith gives the draft functions that fetch the arbitrators and the vehicle's history on demand. The history is
+// enableLookups gives the draft functions that fetch the arbitrators and the vehicle's history on demand. The history is
 // fetched only once.
-func (n *newDraft) lookWith(c *cli.Context, ask *asker) {
+func (n *newDraft) enableLookups(c *cli.Context, ask *asker) {
 	n.arbitrators = func() (names []string) {
 		s, err := dial(c, true)
 		if err != nil {

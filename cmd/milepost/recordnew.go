@@ -116,7 +116,7 @@ func newRecord(c *cli.Context) error {
 		return err
 	}
 	n := &newDraft{def: def, subjects: listedWords(c, "subject")}
-	n.lookWith(c, ask)
+	n.enableLookups(c, ask)
 	if id := c.String("campaign"); id != "" {
 		n.campaign = record.CampaignSubject(id)
 	}
@@ -190,10 +190,10 @@ func newRecord(c *cli.Context) error {
 	if out != nil {
 		return out.send(c, n, text, openings)
 	}
-	if _, err := keepOpenings(c, openings); err != nil {
+	if _, err := saveOpenings(c, openings); err != nil {
 		return err
 	}
-	if _, err := keepAttached(n.files); err != nil {
+	if _, err := saveAttachmentOpenings(n.files); err != nil {
 		return err
 	}
 	return write(c, c.String("o"), []byte(text))
@@ -295,9 +295,9 @@ func (n *newDraft) lineOfCost(name string) int {
 	return slices.IndexFunc(n.draft.Body.Get("lines").List, func(l jcs.Value) bool { return !l.Has(importer.CostField) })
 }
 
-// keepOpenings saves the openings. Call it before saving the draft, because the draft's commitments cannot be
+// saveOpenings saves the openings. Call it before saving the draft, because the draft's commitments cannot be
 // checked without them. It returns the path of the openings file if it created that file, and "" otherwise.
-func keepOpenings(c *cli.Context, openings []record.Opening) (made string, err error) {
+func saveOpenings(c *cli.Context, openings []record.Opening) (made string, err error) {
 	at := c.String("opening")
 	switch {
 	case len(openings) == 0:

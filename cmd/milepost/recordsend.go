@@ -100,11 +100,11 @@ func (out *sending) send(c *cli.Context, n *newDraft, text string, openings []re
 		return err
 	}
 	path, name := out.keep, n.def.Name
-	opened, err := keepOpenings(c, openings)
+	opened, err := saveOpenings(c, openings)
 	if err != nil {
 		return err
 	}
-	made, err := keepAttached(n.files)
+	made, err := saveAttachmentOpenings(n.files)
 	if err != nil {
 		return err
 	}

@@ -93,7 +93,7 @@ func report(c *cli.Context) error {
 	if in.Summary && (c.IsSet("case") || c.IsSet("attachment")) {
 		return fault.New("usage", "--summary", "a summary cannot be combined with --case or --attachment")
 	}
-	subject, err := meant(c)
+	subject, err := subjectFromFlag(c)
 	if err != nil {
 		return err
 	}
@@ -110,7 +110,7 @@ func report(c *cli.Context) error {
 		}
 	}
 	if in.Report.Verified {
-		if in.Presented, err = presentTo(c, in.File); err != nil {
+		if in.Presented, err = matchAttachments(c, in.File); err != nil {
 			return err
 		}
 	}
@@ -163,8 +163,8 @@ func issueReport(c *cli.Context, r *verify.Report, data []byte) (func() error, e
 	return func() error { return out.send(c, n, text, nil) }, nil
 }
 
-// presentTo matches the supplied attachments against the records of a verified proof file.
-func presentTo(c *cli.Context, data []byte) (*page.Presented, error) {
+// matchAttachments matches the supplied attachments against the records of a verified proof file.
+func matchAttachments(c *cli.Context, data []byte) (*page.Presented, error) {
 	f, err := verify.ParseFile(data)
 	if err != nil {
 		return nil, err

@@ -103,7 +103,7 @@ func verifyOptions(c *cli.Context) (opt verify.Options, err error) {
 	if opt.Now, err = asOf(c); err != nil {
 		return opt, err
 	}
-	if opt.Subject, err = meant(c); err != nil {
+	if opt.Subject, err = subjectFromFlag(c); err != nil {
 		return opt, err
 	}
 	if c.IsSet("max-age") && opt.MaxAge <= 0 {
@@ -180,9 +180,9 @@ func asOf(c *cli.Context) (time.Time, error) {
 	return t, nil
 }
 
-// meant returns the subject given by --vin, or "" if the flag is absent. An empty value is an error, because it
+// subjectFromFlag returns the subject given by --vin, or "" if the flag is absent. An empty value is an error, because it
 // usually comes from an unset variable in a script.
-func meant(c *cli.Context) (subject string, err error) {
+func subjectFromFlag(c *cli.Context) (subject string, err error) {
 	if !c.IsSet("vin") {
 		return "", nil
 	}

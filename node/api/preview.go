@@ -89,7 +89,7 @@ func (k *preview) check(note []byte) (out client.CheckedRecord, err error) {
 	out.Status, out.Warnings = "acceptable", k.characters(r)
 	vehicle := r.Vehicle()
 	if vehicle == "" {
-		refused, err := k.takeCase(r)
+		refused, err := k.applyToCase(r)
 		if err != nil {
 			return out, err
 		}
@@ -164,7 +164,7 @@ func (k *preview) checkAgainstHistory(r *record.Record, v *car) (refused, err er
 			return refused, nil
 		}
 	}
-	return k.takeCase(r)
+	return k.applyToCase(r)
 }
 
 // unlogged is a placeholder log index. It is used for a record that appears earlier in the same request and is

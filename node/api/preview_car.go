@@ -58,8 +58,8 @@ func (k *preview) mayOpen(on *verify.Vehicle) (open bool) {
 	return open
 }
 
-// takeCase applies a record to the private copy of its case.
-func (k *preview) takeCase(r *record.Record) (refused, err error) {
+// applyToCase applies a record to the private copy of its case.
+func (k *preview) applyToCase(r *record.Record) (refused, err error) {
 	if err := k.readCases(slices.Concat(r.Subjects, r.Vehicles())...); err != nil || r.Def.Case == "" {
 		return nil, err
 	}

@@ -140,7 +140,7 @@ func (a *audit) findOrigin() error {
 		return err
 	}
 	origin := origins[len(origins)-1]
-	if a.kept != nil && (slices.Contains(origins, a.kept.Origin()) || amongPredecessors(a.kept, origin)) {
+	if a.kept != nil && (slices.Contains(origins, a.kept.Origin()) || replayingPredecessor(a.kept, origin)) {
 		origin = a.kept.Origin()
 	}
 	a.rep.Origin = origin
@@ -153,9 +153,9 @@ func (a *audit) findOrigin() error {
 	return nil
 }
 
-// amongPredecessors reports whether the tree of a recovered log is still replaying the predecessor log with the
+// replayingPredecessor reports whether the tree of a recovered log is still replaying the predecessor log with the
 // given origin, and has therefore not reached its own genesis yet.
-func amongPredecessors(tree *log.Log, origin string) bool {
+func replayingPredecessor(tree *log.Log, origin string) bool {
 	v := tree.View()
 	if v == nil {
 		return false

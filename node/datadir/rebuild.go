@@ -76,7 +76,7 @@ func Rebuild(ctx context.Context, dir string, progress func(done, total uint64))
 	if !slices.Contains(origins, origin) {
 		origin = origins[len(origins)-1]
 		if old := oldTree(dir); old != nil {
-			if amongPredecessors(old, origin) {
+			if replayingPredecessor(old, origin) {
 				origin = old.Origin()
 			}
 			old.Close()

@@ -253,14 +253,14 @@ func (w *walk) record(v *log.View, b *log.Batch, leaf uint64, pos int, batch *fs
 	}
 	if w.whole {
 		at := verify.Place{Index: leaf, Time: b.Time}
-		w.takeCase(v, r, at)
+		w.applyToCase(v, r, at)
 		w.auth.Apply(r, at)
 	}
 	return nil
 }
 
-// takeCase applies a record to its case, as the state machine did. It ignores refusals, which Audit reports.
-func (w *walk) takeCase(v *log.View, r *record.Record, at verify.Place) {
+// applyToCase applies a record to its case, as the state machine did. It ignores refusals, which Audit reports.
+func (w *walk) applyToCase(v *log.View, r *record.Record, at verify.Place) {
 	if r.Def.Case == "" || w.auth.Governance == nil || w.auth.Members[r.Author] == nil {
 		return
 	}

@@ -64,7 +64,7 @@ func (d *demo) run(ctx context.Context) error {
 	return d.forge()
 }
 
-func (d *demo) say(format string, args ...any) { fmt.Fprintf(d.out, format+"\n", args...) }
+func (d *demo) printLine(format string, args ...any) { fmt.Fprintf(d.out, format+"\n", args...) }
 
 func (d *demo) prepare() error {
 	if entries, err := os.ReadDir(d.dir); err == nil && len(entries) > 0 {
@@ -97,9 +97,9 @@ func (d *demo) start(ctx context.Context) error {
 		return err
 	}
 	leader := d.cluster.Nodes[d.cluster.IDs()[0]]
-	d.say("1. Four members start a log: two dealers and an inspection body vote, an insurer only cosigns.")
-	d.say("   The nodes connect over TLS; a checkpoint is valid when three of the four have signed it.")
-	d.say("   Fingerprint of the log: %s", record.Fingerprint(leader.Origin()))
+	d.printLine("1. Four members start a log: two dealers and an inspection body vote, an insurer only cosigns.")
+	d.printLine("   The nodes connect over TLS; a checkpoint is valid when three of the four have signed it.")
+	d.printLine("   Fingerprint of the log: %s", record.Fingerprint(leader.Origin()))
 	return nil
 }
 
@@ -143,8 +143,8 @@ func (d *demo) load(ctx context.Context) error {
 		}
 		total += len(notes)
 	}
-	d.say("2. They submit %d signed records of %d real cars (DVSA, OGL v3; corynissen/my-mpg, MIT).", total, len(series))
-	d.say("   Each is stored on a majority of disks and cosigned by the quorum before it is acknowledged.")
+	d.printLine("2. They submit %d signed records of %d real cars (DVSA, OGL v3; corynissen/my-mpg, MIT).", total, len(series))
+	d.printLine("   Each is stored on a majority of disks and cosigned by the quorum before it is acknowledged.")
 	return nil
 }
 
@@ -206,9 +206,9 @@ func (d *demo) prove(ctx context.Context) error {
 	if err := os.WriteFile(d.path("car.mileproof"), d.file, 0o644); err != nil {
 		return err
 	}
-	d.say("3. One file, %s (%d kB), proves the whole history of %s.", d.path("car.mileproof"), len(d.file)/1024, d.car.VIN)
-	d.say("   Now all nodes are stopped: what follows needs that file and %s, nothing else.", d.path("trust.policy"))
-	d.say("")
+	d.printLine("3. One file, %s (%d kB), proves the whole history of %s.", d.path("car.mileproof"), len(d.file)/1024, d.car.VIN)
+	d.printLine("   Now all nodes are stopped: what follows needs that file and %s, nothing else.", d.path("trust.policy"))
+	d.printLine("")
 	return nil
 }
 
@@ -224,7 +224,7 @@ func (d *demo) verify(data []byte, vin record.VIN) (*verify.Report, error) {
 
 // forge alters the file in three ways, each of which must be detected.
 func (d *demo) forge() error {
-	d.say("4. Now we forge the honest car's file.")
+	d.printLine("4. Now we forge the honest car's file.")
 	subject := record.VehicleSubject(string(d.car.VIN))
 	last := d.car.Readings[len(d.car.Readings)-1].Value
 	lower := last - 20_000
@@ -268,26 +268,26 @@ func (d *demo) forge() error {
 		if rep.Verified {
 			return fmt.Errorf("a forgery passed: %s", f.what)
 		}
-		d.say("   %s", f.what)
+		d.printLine("   %s", f.what)
 		var why *fault.Error
 		if !errors.As(rep.Failure, &why) {
 			return rep.Failure
 		}
-		d.say("     CAUGHT: %s", why.What)
+		d.printLine("     CAUGHT: %s", why.What)
 		if why.Hint != "" {
-			d.say("             %s", strings.SplitN(why.Hint, " (key ", 2)[0])
+			d.printLine("             %s", strings.SplitN(why.Hint, " (key ", 2)[0])
 		}
 	}
-	d.say("")
-	d.say("The files are in %s/. Next, verify one yourself, write a report, or audit a node's ledger:", d.dir)
+	d.printLine("")
+	d.printLine("The files are in %s/. Next, verify one yourself, write a report, or audit a node's ledger:", d.dir)
 	program := "milepost"
 	// Under `make demo`, the binary runs from the build directory and is not on the PATH.
 	if _, err := exec.LookPath(program); err != nil {
 		program = os.Args[0]
 	}
-	d.say("   %s verify %s --policy %s --vin %s", program, d.path("car.mileproof"), d.path("trust.policy"), d.car.VIN)
-	d.say("   %s report %s --policy %s", program, d.path("clocked.mileproof"), d.path("trust.policy"))
-	d.say("   %s audit %s --policy %s", program, d.path("data/lyon"), d.path("trust.policy"))
-	d.say("(%.1f s)", time.Since(d.started).Seconds())
+	d.printLine("   %s verify %s --policy %s --vin %s", program, d.path("car.mileproof"), d.path("trust.policy"), d.car.VIN)
+	d.printLine("   %s report %s --policy %s", program, d.path("clocked.mileproof"), d.path("trust.policy"))
+	d.printLine("   %s audit %s --policy %s", program, d.path("data/lyon"), d.path("trust.policy"))
+	d.printLine("(%.1f s)", time.Since(d.started).Seconds())
 	return nil
 }

@@ -57,11 +57,11 @@ func (d *demo) loadFraud(ctx context.Context) error {
 
 // check verifies both files offline and prints their verdicts.
 func (d *demo) check() error {
-	d.say("   HONEST CAR: the real MOT readings of a %s %s.", d.car.Make, d.car.Model)
+	d.printLine("   HONEST CAR: the real MOT readings of a %s %s.", d.car.Make, d.car.Model)
 	if err := d.showVerdict(d.car, d.file); err != nil {
 		return err
 	}
-	d.say("   SIMULATED FRAUD: a real MOT history whose last %d readings we lowered by %s miles.",
+	d.printLine("   SIMULATED FRAUD: a real MOT history whose last %d readings we lowered by %s miles.",
 		clockedReadings, record.Thousands(clockedMiles))
 	return d.showVerdict(d.clocked, d.clockedFile)
 }
@@ -85,14 +85,14 @@ func (d *demo) showVerdict(car sample.Series, file []byte) error {
 		return err
 	}
 	then := buyer.Of(rep, buyer.Question{VIN: rep.Subject, Now: last})
-	d.say("     %s mi", strings.Join(values, "  "))
-	d.say("     VERIFIED: all %d records, none left out, cosigned by %d of %d nodes.", rep.Records, rep.Head.Signed, rep.Head.Of)
-	d.say("     %s (asked on %s, after the last test)", buyer.Ask, last.Format("2 January 2006"))
-	d.say("       %s %s", then.Lead(), then.Rest())
-	d.say("       %s", then.Evidence.Sentence)
+	d.printLine("     %s mi", strings.Join(values, "  "))
+	d.printLine("     VERIFIED: all %d records, none left out, cosigned by %d of %d nodes.", rep.Records, rep.Head.Signed, rep.Head.Of)
+	d.printLine("     %s (asked on %s, after the last test)", buyer.Ask, last.Format("2 January 2006"))
+	d.printLine("       %s %s", then.Lead(), then.Rest())
+	d.printLine("       %s", then.Evidence.Sentence)
 	if now := buyer.Of(rep, buyer.Question{VIN: rep.Subject, Now: time.Now()}); now.State != then.State {
-		d.say("     Asked today: %s %s", now.Lead(), now.Rest())
+		d.printLine("     Asked today: %s %s", now.Lead(), now.Rest())
 	}
-	d.say("")
+	d.printLine("")
 	return nil
 }

@@ -17,8 +17,8 @@ const (
 	TargetState = "target/"
 )
 
-// takeCase updates the case to which a record belongs, if any. It runs before the record is appended.
-func (s *Machine) takeCase(tx *log.Tx, r *record.Record, at verify.Place) (refused, err error) {
+// applyToCase updates the case to which a record belongs, if any. It runs before the record is appended.
+func (s *Machine) applyToCase(tx *log.Tx, r *record.Record, at verify.Place) (refused, err error) {
 	if r.Def.Case == "" {
 		return nil, nil
 	}

@@ -51,7 +51,7 @@ func (s *Machine) personal(tx *log.Tx, r *record.Record, t int64) (states []stri
 	if err != nil || other == nil || other.Author != r.Author {
 		return nil, err
 	}
-	if held, err := heldBack(tx, r.Vehicle(), other, t); err != nil || held != nil {
+	if held, err := checkRetention(tx, r.Vehicle(), other, t); err != nil || held != nil {
 		return nil, err
 	}
 	for _, c := range other.Commitments() {
@@ -99,7 +99,7 @@ func (s *Machine) erasure(tx *log.Tx, r *record.Record, t int64) (state string, 
 	if m := s.Auth.Members[r.Author]; r.Author != other.Author && !(slices.Contains(m.Kinds, "ARB") && slices.Contains(m.Roles[r.Actor], "arbitrator")) {
 		return "", fault.New("not_allowed", "author", "a document can only be erased by the author of its record, "+other.Author+", or by order of an arbitrator"), nil
 	}
-	refused, err = heldBack(tx, r.Vehicle(), other, t)
+	refused, err = checkRetention(tx, r.Vehicle(), other, t)
 	return ErasedState + document, refused, err
 }
 
@@ -115,9 +115,9 @@ func (s *Machine) recordOf(tx *log.Tx, hash string) (*record.Record, error) {
 	return openLeaf(tx, index)
 }
 
-// heldBack rejects an erasure if the record is subject to an open case or a hold. It scans the vehicle's histories,
+// checkRetention rejects an erasure if the record is subject to an open case or a hold. It scans the vehicle's histories,
 // which is acceptable because erasures are rare.
-func heldBack(tx *log.Tx, vehicle string, other *record.Record, t int64) (refused, err error) {
+func checkRetention(tx *log.Tx, vehicle string, other *record.Record, t int64) (refused, err error) {
 	hash, holds := verify.Hex(other.Hash), map[string]bool{}
 	for _, subject := range []string{vehicle, "workshop/" + strings.TrimPrefix(vehicle, "vehicle/")} {
 		entries, err := tx.History(subject)

@@ -107,7 +107,7 @@ func OpenOf(tree *log.Log, origin string, p Program) (*Machine, error) {
 	if err != nil {
 		return nil, fmt.Errorf("authority in tree.db: %w", err)
 	}
-	if err := s.knowsRules(); err != nil {
+	if err := s.checkRulesSupported(); err != nil {
 		return nil, err
 	}
 	index, _ := tree.Applied()
@@ -115,9 +115,9 @@ func OpenOf(tree *log.Log, origin string, p Program) (*Machine, error) {
 	return s, nil
 }
 
-// knowsRules fails if the log uses a record type or feature level that this version does not support. If the node
+// checkRulesSupported fails if the log uses a record type or feature level that this version does not support. If the node
 // continued, its tree would diverge from the other nodes' trees.
-func (s *Machine) knowsRules() error {
+func (s *Machine) checkRulesSupported() error {
 	g := s.Auth.Governance
 	if g == nil {
 		return nil
@@ -304,7 +304,7 @@ func (s *Machine) applyRecord(tx *log.Tx, ledgerIndex uint64, pos int, r *record
 	if o.Err = refused; err != nil || refused != nil {
 		return err
 	}
-	if o.Err, err = s.takeCase(tx, r, at); err != nil || o.Err != nil {
+	if o.Err, err = s.applyToCase(tx, r, at); err != nil || o.Err != nil {
 		return err
 	}
 	erased, refused, err := s.erased(tx, r, t)
@@ -337,7 +337,7 @@ func (s *Machine) applyRecord(tx *log.Tx, ledgerIndex uint64, pos int, r *record
 	}
 	if subject == record.Governance {
 		// Stop before committing anything under rules that this version does not support.
-		return s.knowsRules()
+		return s.checkRulesSupported()
 	}
 	return nil
 }

@@ -18,10 +18,10 @@ import (
 // Browsers lists the executable names of Chromium-based browsers.
 var Browsers = []string{"chromium", "chromium-browser", "google-chrome", "google-chrome-stable", "microsoft-edge", "msedge"}
 
-// within is the time limit for printing. A report of 1,000 records took 72 seconds on two heavily loaded cores.
-const within = 3 * time.Minute
+// printTimeout is the time limit for printing. A report of 1,000 records took 72 seconds on two heavily loaded cores.
+const printTimeout = 3 * time.Minute
 
-const printYourself = "or write HTML with -o report.html, open it in any browser and print it to PDF"
+const manualPrintHint = "or write HTML with -o report.html, open it in any browser and print it to PDF"
 
 // Browser returns the path of the browser named by the first argument or, if that is empty, of the first Chromium on
 // the PATH. The second argument is the name of the PDF, which is used in error messages.
@@ -36,16 +36,16 @@ func Browser(own, out string) (string, error) {
 		}
 	}
 	if own != "" {
-		return "", fault.New("pdf", own, "the browser for making the PDF was not found").WithHint("name a Chromium with --browser; " + printYourself)
+		return "", fault.New("pdf", own, "the browser for making the PDF was not found").WithHint("name a Chromium with --browser; " + manualPrintHint)
 	}
-	return "", fault.New("pdf", out, "a PDF needs a Chromium, and none is on the PATH").WithHint("install Chromium, or name one with --browser; " + printYourself)
+	return "", fault.New("pdf", out, "a PDF needs a Chromium, and none is on the PATH").WithHint("install Chromium, or name one with --browser; " + manualPrintHint)
 }
 
 // Print converts a self-contained page to PDF. The browser gets a private directory and a time limit, and has no
 // access to the network or to milepost's environment variables.
 func Print(ctx context.Context, browser string, html []byte) ([]byte, error) {
 	failed := func(err error) error {
-		return fault.New("pdf", browser, "the browser made no PDF").Because(err).WithHint("name another Chromium with --browser; " + printYourself)
+		return fault.New("pdf", browser, "the browser made no PDF").Because(err).WithHint("name another Chromium with --browser; " + manualPrintHint)
 	}
 	dir, err := os.MkdirTemp(browserTempDir(), "milepost-pdf-")
 	if err != nil {
@@ -56,7 +56,7 @@ func Print(ctx context.Context, browser string, html []byte) ([]byte, error) {
 	if err := os.WriteFile(page, html, 0o600); err != nil {
 		return nil, failed(err)
 	}
-	ctx, cancel := context.WithTimeout(ctx, within)
+	ctx, cancel := context.WithTimeout(ctx, printTimeout)
 	defer cancel()
 	at := url.URL{Scheme: "file", Path: "/" + strings.TrimPrefix(filepath.ToSlash(page), "/")}
 	cmd := exec.CommandContext(ctx, browser, "--headless", "--disable-gpu", "--disable-dev-shm-usage", "--disable-extensions", "--disable-sync",
@@ -75,7 +75,7 @@ func Print(ctx context.Context, browser string, html []byte) ([]byte, error) {
 	}
 	err = cmd.Run()
 	if errors.Is(ctx.Err(), context.DeadlineExceeded) {
-		return nil, failed(errors.New("it took over " + within.String()))
+		return nil, failed(errors.New("it took over " + printTimeout.String()))
 	}
 	if err == nil {
 		var data []byte

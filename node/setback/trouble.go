@@ -27,7 +27,7 @@ func (q *Inquiry) Trouble(bounds *Bounds) error {
 	silent := q.silent()
 	switch {
 	case bounds == nil && len(silent) == 0:
-		return trouble(recovery, "no node can confirm which records were acknowledged%s", q.setBackToo())
+		return trouble(recovery, "no node can confirm which records were acknowledged%s", q.describeStalePeers())
 	case bounds == nil && own.SetBack:
 		who := strings.Join(silent, ", ")
 		return trouble("start "+who+"; this node then catches up automatically", "it votes again once it has heard from %s", who)
@@ -78,8 +78,8 @@ func (q *Inquiry) silent() (ids []string) {
 	return ids
 }
 
-// setBackToo describes the peers that were also restored from stale data.
-func (q *Inquiry) setBackToo() string {
+// describeStalePeers describes the peers that were also restored from stale data.
+func (q *Inquiry) describeStalePeers() string {
 	var b strings.Builder
 	for i := range q.Others {
 		if o := &q.Others[i]; o.Reach != nil && o.Reach.SetBack {

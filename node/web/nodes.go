@@ -60,7 +60,7 @@ func (n *nodes) ask(ctx context.Context, question func(*client.Client) ([]byte, 
 		if err == nil || ctx.Err() != nil {
 			return data, err
 		}
-		if refuses(err) {
+		if isRefusal(err) {
 			return nil, err
 		}
 		last = err
@@ -68,8 +68,8 @@ func (n *nodes) ask(ctx context.Context, question func(*client.Client) ([]byte, 
 	return nil, fault.New("unreachable", "", "no node is available").Because(last).WithHint("try again in a moment")
 }
 
-// refuses reports whether an error concerns the request itself, so that every node would return it.
-func refuses(err error) bool {
+// isRefusal reports whether an error concerns the request itself, so that every node would return it.
+func isRefusal(err error) bool {
 	switch code := fault.Code(err); code {
 	case "unexpected", "wrong_server_key", "rate_limited":
 		return false

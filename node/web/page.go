@@ -109,9 +109,9 @@ func unpack(data []byte) ([]byte, error) {
 	return out, err
 }
 
-// squeeze recompresses the programs with Brotli, which saves a quarter of the download. It needs about a minute of
+// compressBrotli recompresses the programs with Brotli, which saves a quarter of the download. It needs about a minute of
 // CPU time, so it runs in the background and caches its results in dir.
-func (p *page) squeeze(ctx context.Context, dir string, log *slog.Logger) {
+func (p *page) compressBrotli(ctx context.Context, dir string, log *slog.Logger) {
 	// Sorting by name ensures that the checking program is compressed before the report program.
 	for _, name := range slices.Sorted(maps.Keys(p.programs)) {
 		f := p.programs[name]
@@ -170,9 +170,9 @@ func (f *packed) serve(w http.ResponseWriter, r *http.Request) {
 	h.Set("Content-Type", f.kind)
 	h.Add("Vary", "Accept-Encoding")
 	data, coding := f.plain, ""
-	if b := f.brotli.Load(); b != nil && takes(accepts, "br") {
+	if b := f.brotli.Load(); b != nil && acceptsEncoding(accepts, "br") {
 		data, coding = *b, "br"
-	} else if takes(accepts, "gzip") || f.plain == nil {
+	} else if acceptsEncoding(accepts, "gzip") || f.plain == nil {
 		data, coding = f.gzip, "gzip"
 	}
 	if coding != "" {
@@ -184,8 +184,8 @@ func (f *packed) serve(w http.ResponseWriter, r *http.Request) {
 	}
 }
 
-// takes reports whether an Accept-Encoding header allows a coding.
-func takes(accepts, coding string) bool {
+// acceptsEncoding reports whether an Accept-Encoding header allows a coding.
+func acceptsEncoding(accepts, coding string) bool {
 	for one := range strings.SplitSeq(accepts, ",") {
 		name, weight, _ := strings.Cut(one, ";")
 		if strings.TrimSpace(name) == coding {

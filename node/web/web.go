@@ -25,10 +25,10 @@ import (
 // Limits and defaults.
 const (
 	// DefaultFollow is the default interval between requests for the current policy.
-	DefaultFollow = time.Hour
-	maxQuestion   = 1 << 10 // size limit of a request for a proof file, in bytes
-	maxFetches    = 32      // concurrent proof downloads; further requests wait
-	fetchTimeout  = 30 * time.Second
+	DefaultFollow   = time.Hour
+	maxProofRequest = 1 << 10 // size limit of a request for a proof file, in bytes
+	maxFetches      = 32      // concurrent proof downloads; further requests wait
+	fetchTimeout    = 30 * time.Second
 )
 
 // Config configures a Site.
@@ -83,7 +83,7 @@ func New(cfg Config) (*Site, error) {
 
 // Pack compresses the page's programs for faster downloads. It needs about a minute of CPU time, and the result is
 // cached on disk.
-func (s *Site) Pack(ctx context.Context) { s.page.squeeze(ctx, s.cfg.Dir, s.cfg.Log) }
+func (s *Site) Pack(ctx context.Context) { s.page.compressBrotli(ctx, s.cfg.Dir, s.cfg.Log) }
 
 // Run compresses the WebAssembly programs and tracks policy changes until ctx ends.
 func (s *Site) Run(ctx context.Context) {
@@ -189,7 +189,7 @@ func (s *Site) postProof(w http.ResponseWriter, r *http.Request) {
 // fetch returns the requested proof file.
 func (s *Site) fetch(w http.ResponseWriter, r *http.Request) ([]byte, error) {
 	var q question
-	d := json.NewDecoder(http.MaxBytesReader(w, r.Body, maxQuestion))
+	d := json.NewDecoder(http.MaxBytesReader(w, r.Body, maxProofRequest))
 	d.DisallowUnknownFields()
 	if err := d.Decode(&q); err != nil {
 		return nil, fault.New("json_form", "", "the request is not {\"vin\", \"grant\"}")

@@ -206,7 +206,7 @@ func TestThePageInParts(t *testing.T) {
 	if got := unpacked("gzip, deflate, br"); got != "gzip" {
 		t.Errorf("before Brotli compression, the encoding is %q", got)
 	}
-	s.page.squeeze(t.Context(), s.cfg.Dir, s.cfg.Log)
+	s.page.compressBrotli(t.Context(), s.cfg.Dir, s.cfg.Log)
 	if got := unpacked("gzip, deflate, br"); got != "br" {
 		t.Errorf("after Brotli compression, the encoding is %q", got)
 	}

@@ -62,7 +62,7 @@ func (p *Port) receive(l *link) {
 	}
 	<-p.pending
 	if err == nil {
-		to.hand(conn)
+		to.deliverConn(conn)
 	}
 }
 
@@ -88,7 +88,7 @@ func (p *Port) handshake(l *link) (net.Conn, *connQueue, error) {
 		}
 		kind, to = raftPeer, layer.connQueue
 	}
-	if err := p.know(l, kind, pin, layer); err != nil {
+	if err := p.identify(l, kind, pin, layer); err != nil {
 		return nil, nil, err
 	}
 	// Check the key again, because it may have been revoked during the handshake. The connection is now registered,

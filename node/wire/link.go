@@ -62,8 +62,8 @@ func (p *Port) open(raw net.Conn, k kind) (*link, error) {
 	return l, nil
 }
 
-// know records a link's peer and protocol, and enforces the corresponding limits.
-func (p *Port) know(l *link, k kind, pin string, layer *RaftLayer) error {
+// identify records a link's peer and protocol, and enforces the corresponding limits.
+func (p *Port) identify(l *link, k kind, pin string, layer *RaftLayer) error {
 	share := l.host.String()
 	if pin != "" && k == served {
 		if who := p.cfg.Holder(pin); who != "" {
@@ -107,7 +107,7 @@ func (p *Port) know(l *link, k kind, pin string, layer *RaftLayer) error {
 	return nil
 }
 
-// forget removes a connection that Port.open and Port.know registered.
+// forget removes a connection that Port.open and Port.identify registered.
 func (p *Port) forget(l *link) {
 	p.mu.Lock()
 	defer p.mu.Unlock()

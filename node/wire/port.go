@@ -294,8 +294,8 @@ func newConnQueue(addr net.Addr) *connQueue {
 	return &connQueue{addr: addr, conns: make(chan net.Conn), closed: make(chan struct{})}
 }
 
-// hand passes c to Accept, or closes c if the listener is closed.
-func (d *connQueue) hand(c net.Conn) {
+// deliverConn passes c to Accept, or closes c if the listener is closed.
+func (d *connQueue) deliverConn(c net.Conn) {
 	select {
 	case d.conns <- c:
 	case <-d.closed:

@@ -197,7 +197,7 @@ func (p *Port) dial(ctx context.Context, addr, pin string, own *certs.TLSIdentit
 			l.Close()
 		}
 	}()
-	if err := p.know(l, dialled, pin, layer); err != nil {
+	if err := p.identify(l, dialled, pin, layer); err != nil {
 		return nil, fmt.Errorf("dial %s: %w", addr, err)
 	}
 	deadline, _ := ctx.Deadline()
