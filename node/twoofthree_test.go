@@ -21,9 +21,10 @@ import (
 	"github.com/milepost-log/milepost/verify"
 )
 
-// Under a two-of-three policy, a dishonest leader can fork the log while the honest nodes are partitioned. Both
-// files verify, and the report states that no dishonest node is tolerated. Once reconnected, the honest nodes stop
-// with evidence that only the leader signed both checkpoints. The default policy for three nodes is three of three.
+// Under a two-of-three policy, a dishonest leader can fork the log while the honest nodes are partitioned. The proof
+// files from both sides of the fork verify, and each report states that no dishonest node is tolerated. Once
+// reconnected, the honest nodes stop with evidence that only the leader signed both checkpoints. The default policy
+// for three nodes is three of three.
 func TestTwoOfThreeForks(t *testing.T) {
 	t.Parallel()
 	lines := wiretest.New()

@@ -16,7 +16,7 @@ import (
 	"github.com/milepost-log/milepost/verify/governance"
 )
 
-// Types lists the record types that governors can propose, which excludes the genesis.
+// Types lists the record types that governors can propose. The genesis is not among them.
 func Types() (names []string) {
 	for _, t := range record.Types() {
 		if t.Governed() && t.Name != "log.genesis/1" {

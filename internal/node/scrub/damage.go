@@ -29,7 +29,7 @@ func (d *damageSet) report(index uint64) {
 	}
 }
 
-// add records a corrupt entry and reports whether it is new.
+// add inserts a corrupt entry into the set, and reports whether the entry is new.
 func (d *damageSet) add(x datadir.Damage) bool {
 	d.mu.Lock()
 	defer d.mu.Unlock()
