@@ -11,9 +11,8 @@ import (
 	"github.com/milepost-log/milepost/verify"
 )
 
-// AllFollow rejects a governance record that would stop the log or any of its nodes. Such a record either sets a
-// policy that the nodes cannot satisfy, or enables a feature level or record type that some node's version does not
-// support.
+// AllFollow rejects a governance record that would stop nodes. Such a record either sets a policy that the nodes cannot
+// satisfy, or enables a feature level or record type that some node's version does not support.
 //
 // The check uses the latest poll of the peers and is not part of the state machine. If an unsupported record reaches
 // the log anyway, the affected node stops rather than diverging.

@@ -20,7 +20,7 @@ import (
 	"github.com/milepost-log/milepost/node/client"
 )
 
-// Exit statuses shared by all commands. See exitMeans for their descriptions.
+// Exit statuses shared by all commands. See exitDescriptions.
 const (
 	exitDone    = 0
 	exitRefused = 1

@@ -23,8 +23,8 @@ func NewRates(perSecond float64, now func() time.Time) *Rates {
 	return &Rates{perSecond: perSecond, now: now, buckets: map[string]*bucket{}}
 }
 
-// bucket holds a caller's two token balances: one for all requests and one for rejected requests. The constant burst
-// gives the number of seconds in which an empty balance refills completely.
+// bucket holds a caller's two token balances: one for all requests and one for rejected requests. An empty balance
+// refills completely in burst seconds.
 type bucket struct {
 	at                time.Time
 	perSecond         float64 // refill rate of request tokens
@@ -34,14 +34,14 @@ type bucket struct {
 
 const (
 	burst            = 2      // a full bucket holds this many seconds' worth of tokens
-	anonymousDivisor = 10     // divides the member rate to give the rate for an anonymous caller
-	refusedDivisor   = 10     // divides a caller's rate to give its limit on rejected requests
-	Forwarders       = 4      // multiplies the member rate to give a node's limit on forwarded requests
+	anonymousDivisor = 10     // anonymous callers get the rate divided by this
+	refusedDivisor   = 10     // rejections are limited to the rate divided by this
+	Forwarders       = 4      // a node may forward this many members' worth of traffic
 	maxBuckets       = 10_000 // maximum number of callers tracked separately
 
 	logInterval = time.Minute // minimum interval between throttling messages per caller
 
-	StrictCosts = 10 // an anonymous linearisable read counts as this many rejected requests
+	StrictCosts = 10 // an anonymous strict read counts as this many rejections
 )
 
 // of returns the caller's bucket, refilled to the current time. r.mu must be held.
@@ -53,12 +53,12 @@ func (r *Rates) of(caller string, anonymous bool) *bucket {
 			r.swept = now
 			for k, b := range r.buckets {
 				if now.Sub(b.at) > burst*time.Second {
-					delete(r.buckets, k) // a full bucket need not be stored
+					delete(r.buckets, k) // the bucket has refilled completely
 				}
 			}
 		}
 		if len(r.buckets) >= maxBuckets {
-			caller = "" // the map is full, so all further callers share one bucket
+			caller = "" // further callers share one bucket
 		}
 		if b = r.buckets[caller]; b == nil {
 			each := r.perSecond

@@ -16,15 +16,14 @@ type Seen struct {
 
 	mu     sync.Mutex
 	good   map[[32]byte]bool
-	recent [maxSeen][32]byte // ring buffer of the cache keys, used to evict the oldest entry
+	recent [maxSeen][32]byte // ring buffer of the keys in good, for eviction
 	next   int
 }
 
 // maxSeen is the cache's capacity, which is enough for a few cosigning rounds in a large cluster.
 const maxSeen = 256
 
-// NewSeen returns an empty cache. The given function verifies plain Ed25519 signatures, and must agree with
-// certs.VerifyEd25519.
+// NewSeen returns an empty cache. check verifies plain Ed25519 signatures and must agree with certs.VerifyEd25519.
 func NewSeen(check verify.SigCheck) *Seen {
 	return &Seen{ed25519: check, good: map[[32]byte]bool{}}
 }

@@ -22,7 +22,7 @@ const DefaultPollEvery = 5 * time.Second
 type Status struct {
 	Err         error          // reason why the latest poll failed, or nil
 	Report      *client.Status // latest successful response, or nil
-	LastSeen    time.Time      // local time of the latest successful response
+	LastSeen    time.Time      // local time of that response
 	ClockOffset time.Duration  // how far the peer's clock was ahead
 	Lag         uint64         // number of leaves by which the peer was behind this node
 
@@ -32,7 +32,7 @@ type Status struct {
 // Run polls the peers until ctx ends.
 func (t *Tracker) Run(ctx context.Context) {
 	begun := time.Now()
-	var notified time.Time // time at which AfterPoll was last called
+	var notified time.Time // latest call of AfterPoll
 	for {
 		t.pollAll(ctx)
 		if time.Since(notified) >= t.cfg.PollEvery {
@@ -41,8 +41,7 @@ func (t *Tracker) Run(ctx context.Context) {
 		}
 		pause := t.cfg.PollEvery
 		if time.Since(begun) < 2*DefaultPollEvery {
-			// Poll again soon, because the peers may still be starting.
-			pause = min(pause, DefaultPollEvery/10)
+			pause = min(pause, DefaultPollEvery/10) // peers may still be starting
 		}
 		select {
 		case <-ctx.Done():
@@ -53,8 +52,7 @@ func (t *Tracker) Run(ctx context.Context) {
 }
 
 func (t *Tracker) pollAll(ctx context.Context) {
-	// The timeout does not use cfg.PollEvery, because that interval may be too short for a response.
-	ctx, cancel := context.WithTimeout(ctx, DefaultPollEvery)
+	ctx, cancel := context.WithTimeout(ctx, DefaultPollEvery) // not cfg.PollEvery, which may be too short
 	defer cancel()
 	var wg sync.WaitGroup
 	seen := map[string]bool{}
