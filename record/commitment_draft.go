@@ -14,7 +14,7 @@ const MaxAttached = 32
 // MaxAttachmentBytes is the size of the largest attachment.
 const MaxAttachmentBytes = 1 << 40
 
-// Attachment ties a file to a record; the file itself is not on the log.
+// Attachment describes a file that is attached to a record. The file itself is not stored on the log.
 type Attachment struct {
 	Bytes     int64  // size of the file
 	Digest    string // base64 SHA-256 of the file or, if Salted is set, a commitment to the file
@@ -70,8 +70,8 @@ func Attach(text string, as ...Attachment) (string, error) {
 	return rewrite(r, "attachments", list)
 }
 
-// Commit adds the commitment of each opening to the text of an unsigned record. If the body has a commitment field
-// named after the opening's Field, the commitment is stored there. Otherwise it is added to `personal`.
+// Commit adds the commitment of each opening to the text of an unsigned record. If Opening.Field names a commitment
+// field of the body, the commitment is stored in that field. Otherwise it is added to the record's `personal` list.
 func Commit(text string, os ...Opening) (string, error) {
 	r, err := OpenDraft(text)
 	if err != nil {

@@ -17,7 +17,7 @@ const OpeningsFormat = "milepost/openings@v1"
 const (
 	MaxOpeningsBytes = 1 << 20
 	MaxOpenings      = 1024
-	MaxPersonalValue = 4000 // bytes of one value
+	MaxPersonalValue = 4000 // maximum size of one value, in bytes
 )
 
 // Opening reveals the value behind one commitment. It is never stored on the log.
@@ -26,7 +26,7 @@ type Opening struct {
 	Field      string
 	Key        CommitmentKey
 	Record     string // id of the record
-	Value      string // empty for an attachment, whose value is the file
+	Value      string // empty for an attachment, because the committed value is the file's content
 }
 
 // NewOpening commits to a text value for one field of a record, and returns the opening. The key must be new.

@@ -9,7 +9,8 @@ import (
 	"github.com/milepost-log/milepost/record/jcs"
 )
 
-// This file formats the detail lines of records. Costs, owners and plates are commitments and are omitted.
+// This file formats the detail lines of records. Costs, owners and registration plates are omitted, because records
+// contain only commitments to them.
 
 func visitDetails(b jcs.Value) (all []string) {
 	if b.Get("odometer_work").Int == 1 {
@@ -108,8 +109,8 @@ func vehicleDetails(b jcs.Value) []string {
 	return all
 }
 
-// readingDetails reports a control unit that disagrees with the odometer. It ignores differences up to 100 km,
-// because both values are rounded and are read at different times.
+// readingDetails reports a control unit whose stored mileage differs from the odometer. It ignores differences of up
+// to 100 km, because both values are rounded and are read at different times.
 func readingDetails(b jcs.Value) []string {
 	shown := b.Get("value").Int
 	if b.Get("unit").Str == "SMI" {

@@ -9,7 +9,7 @@ import (
 // MaxOdometer is the largest accepted odometer value.
 const MaxOdometer = 1_999_999
 
-// Kinds that several types share.
+// Field kinds that several record types share.
 var (
 	unit      = Enum{"KMT", "SMI"} // UN/CEFACT: kilometre, statute mile
 	precision = Enum{"exact", "rounded_10", "rounded_100", "rounded_1000"}
@@ -19,7 +19,7 @@ var (
 	quantity  = Whole{1, 100_000_00} // hundredths
 )
 
-// Fields that several types share.
+// Fields that several record types share.
 var (
 	readingRef     = need("reading_ref", reading, "leaf hash of the accompanying odometer.reading")
 	mayReadingRef  = may("reading_ref", reading, "leaf hash of the accompanying odometer.reading")

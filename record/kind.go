@@ -45,7 +45,7 @@ func expect(v jcs.Value, at string, kind jcs.Kind) error {
 	return nil
 }
 
-// Object is a fixed set of named fields; unknown ones are refused.
+// Object is a fixed set of named fields. Unknown fields are rejected.
 type Object []Field
 
 func (o Object) check(v jcs.Value, at string) error {
@@ -155,7 +155,7 @@ func (o OrAll) check(v jcs.Value, at string) error {
 	return o.Of.check(v, at)
 }
 
-// List is a list of Min to Max values of one kind. It is never empty.
+// List is a list of values of one kind, with at least Min and at most Max elements. It is never empty.
 type List struct {
 	Of       Kind
 	Min, Max int
@@ -217,7 +217,7 @@ type YesNo struct{}
 
 func (YesNo) check(v jcs.Value, at string) error { return expect(v, at, jcs.Bool) }
 
-// Text is text of 1 to Max bytes of UTF-8.
+// Text is a non-empty UTF-8 string of at most Max bytes.
 type Text struct{ Max int }
 
 func (t Text) check(v jcs.Value, at string) error {

@@ -14,7 +14,7 @@ func Origin(name string, founding jcs.Value) string {
 	return name + "/" + hex.EncodeToString(h[:20])
 }
 
-// FitsOrigin reports whether the founding object of a genesis hashes to origin.
+// FitsOrigin reports whether the origin is derived from the hash of the given "founding" object of a genesis record.
 func FitsOrigin(origin string, founding jcs.Value) bool {
 	name, _, ok := cutLast(origin, "/")
 	return ok && Origin(name, founding) == origin

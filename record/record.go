@@ -15,9 +15,9 @@ import (
 
 // Size limits. A record that exceeds any of these limits is invalid.
 const (
-	MaxBytes      = 60_000 // a whole record note
-	MaxDepth      = 8      // nesting of its JSON
-	MaxSubjects   = 8      // histories that one record belongs to
+	MaxBytes      = 60_000 // size of a signed record, in bytes
+	MaxDepth      = 8      // nesting depth of a record's JSON
+	MaxSubjects   = 8      // number of histories to which one record belongs
 	MaxSignatures = 64     // signature lines; only governance records may have more than one
 )
 
@@ -216,8 +216,8 @@ func (r *Record) Subject(class string) string {
 }
 
 // Vehicle returns the vehicle/... subject that the record concerns, or "" if there is none. This works for workshop
-// and access records too. For a reattribution, it returns the reading's original vehicle, because the case and all
-// references belong to that vehicle.
+// and access records too. For a record that moves a reading to another vehicle, it returns the original vehicle,
+// because the case and all referenced records belong to that vehicle.
 func (r *Record) Vehicle() string {
 	var to string
 	if len(r.Subjects) > 1 {

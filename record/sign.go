@@ -48,7 +48,8 @@ func (d Draft) Text() (string, error) {
 	return text, nil
 }
 
-// Sign signs a record text and returns the validated note. Only governors' records have several signers.
+// Sign signs a record text and returns the validated note. Only records that the governors sign can have several
+// signers.
 func Sign(text string, signers ...certs.Signer) ([]byte, error) {
 	n := certs.Note{Text: text}
 	for _, s := range signers {

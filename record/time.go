@@ -72,7 +72,8 @@ func ParseUTC(s string) (time.Time, error) {
 func When(s string, zone *time.Location) (text, precision string, err error) {
 	if t, err := time.ParseInLocation(time.DateOnly, s, zone); err == nil {
 		if h, m, _ := t.Clock(); h+m != 0 {
-			// A daylight saving change skipped midnight. Using the earlier offset gives the instant of the change.
+			// Midnight does not exist on this day, because the clocks went forward. Midnight at the previous UTC
+			// offset is the instant at which the day began.
 			_, before := t.Add(-2 * time.Hour).Zone()
 			t, _ = time.ParseInLocation(time.DateOnly, s, time.FixedZone("", before))
 		}

@@ -18,13 +18,15 @@ type Type struct {
 	// Or lists alternative sets of subject classes.
 	Or      [][]string
 	Writers []string // default writers: member kinds, KIND:role, DEV, NODE, any, GOV or admin
-	Fresh   string   // how soon after the event the record is expected
+	Fresh   string   // how soon after the event the record is expected to be logged
 	Body    Object
 	// Say returns a short summary of a body and its formatted mileage, if any.
 	Say func(body jcs.Value) (what, mileage string)
-	// Details returns further lines of interest to a buyer, never including commitments. It may be nil.
+	// Details returns further lines of description that are of interest to a buyer. They never include commitments.
+	// Details may be nil.
 	Details func(body jcs.Value) []string
-	// Rule validates constraints that span several fields and may be nil. Demands describes them for users.
+	// Rule validates constraints that involve several fields. It may be nil. The Demands field describes these
+	// constraints for users.
 	Rule    func(r *Record) error
 	Demands string
 	// Case is the kind of case the type belongs to: "any" for every kind, or empty for none. Package verify/cases
@@ -33,11 +35,11 @@ type Type struct {
 	// Papers is true if a signed record must have at least one attachment. Drafts are exempt because attachments are
 	// added later.
 	Papers bool
-	// Level is the feature level of the milepost version that introduced this type. Zero is treated as level 1. If
-	// the rules list the type, a node that supports only a lower level stops when it applies them.
+	// Level is the feature level of the milepost version that introduced this type. Zero is treated as level 1. A
+	// node that supports only a lower level stops when it applies rules that list this type.
 	Level int64
 	// Extension marks a type that was added without a new feature level, so that older verifiers continue to accept
-	// the log. Nodes announce these types by name.
+	// the log. Each node announces the names of the extension types that it supports.
 	Extension bool
 	// Example is a sample body in canonical JSON. It has every field, unless fields are mutually exclusive.
 	Example string
@@ -181,7 +183,7 @@ func NamedType(name string) (*Type, error) {
 	return nil, ErrUnknownType(name)
 }
 
-// Types lists all definitions by name.
+// Types returns all type definitions, sorted by name.
 func Types() []*Type {
 	var ts []*Type
 	for _, t := range table {

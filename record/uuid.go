@@ -44,7 +44,7 @@ func ParseUUID(s string) ([16]byte, error) {
 	return u, nil
 }
 
-// FormatUUID writes a UUID as ParseUUID reads it.
+// FormatUUID formats a UUID in the form that ParseUUID accepts.
 func FormatUUID(u [16]byte) string {
 	h := hex.EncodeToString(u[:])
 	return h[:8] + "-" + h[8:12] + "-" + h[12:16] + "-" + h[16:20] + "-" + h[20:]

@@ -28,8 +28,9 @@ const (
 	vinCheckPos = 8 // zero-based index of position 9
 )
 
-// ParseVIN accepts exactly 17 characters of [A-HJ-NPR-Z0-9], because histories are indexed by these bytes. It does
-// not validate the check digit. Errors have the code vin_form and suggest a correction where one is obvious.
+// ParseVIN accepts exactly 17 characters of [A-HJ-NPR-Z0-9]. It accepts no other spelling, because histories are
+// indexed by the exact bytes of the VIN. It does not validate the check digit. Errors have the code vin_form and
+// suggest a correction where one is obvious.
 func ParseVIN(s string) (VIN, error) {
 	if why := vinFlaw(s); why != "" {
 		e := fault.New("vin_form", "", fmt.Sprintf("%s is not a VIN: %s", quoteShort(s), why))

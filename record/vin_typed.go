@@ -14,9 +14,10 @@ var lookAlikes = map[rune]rune{
 	'О': '0', 'Ο': '0', 'І': '1', 'Ι': '1', // look-alikes of O and I
 }
 
-// TypedVIN parses a VIN as users type, paste or export it. It silently accepts lower case, spaces and dashes. It
-// also replaces O, I and look-alike letters from other scripts, and returns a note if it does so. It fails with
-// vin_form if the replacements break the check digit, or if the input contains Q, which could mean 0 or 9.
+// TypedVIN parses a VIN that a user has typed, pasted or exported. It silently accepts lower case, spaces and
+// dashes. It also replaces O, I and look-alike letters from other scripts, and returns a note if it does so. It
+// fails with vin_form if the check digit is wrong after these replacements, or if the input contains Q, which could
+// mean 0 or 9.
 func TypedVIN(s string) (v VIN, note string, err error) {
 	if v, err = ParseVIN(s); err == nil || len(s) > 128 {
 		return v, "", err

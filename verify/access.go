@@ -19,15 +19,15 @@ const (
 
 // Reader is the authenticated sender of a read request. The zero Reader is anonymous.
 type Reader struct {
-	Node   *Node   // a node of the cluster
-	Member *Member // owner of the TLS key
+	Node   *Node   // set if the reader is a node of the cluster
+	Member *Member // member that owns the request's TLS key
 	Actor  string  // person to whom the key is bound; empty for the member's own systems
 	Secret []byte  // secret from an access link, if the request includes one
-	Over   bool    // the membership is not valid today; set by At
+	Over   bool    // true outside the membership period; set by the At method
 }
 
-// At returns a copy of the reader with Over set for the given time. Outside its membership period, a member may read
-// only its own records.
+// At returns a copy of the reader in which Over reports whether the given time is outside the membership period.
+// Outside that period, a member may read only its own records.
 func (r Reader) At(now time.Time) Reader {
 	r.Over = r.Member != nil && !r.Member.on(now)
 	return r
@@ -79,7 +79,8 @@ func (a *Authority) hasPart(r Reader, v *Vehicle, rec *record.Record, now time.T
 	return m != nil && m.Suspended == nil && (r.insider() && rec.Author == m.Name || r.handlesCases() && m.on(now) && a.concerns(m, v, rec, now))
 }
 
-// hasDocumentRight reports whether a reader may open a record's documents as its author or through a case.
+// hasDocumentRight reports whether a reader may open a record's documents, either because the reader wrote the
+// record or because the reader takes part in a related case.
 func (a *Authority) hasDocumentRight(r Reader, v *Vehicle, rec *record.Record, now time.Time) bool {
 	if !a.hasPart(r, v, rec, now) {
 		return false
@@ -98,15 +99,16 @@ func filedIn(c *cases.Part, rec *record.Record) bool {
 	return Hex(rec.Hash) == c.Case || rec.Body.Get("case").Str == c.Case
 }
 
-// empowers reports whether a case can still give its decider rights over other members' documents. A member never
-// gains such rights from a case that it opened itself.
+// empowers reports whether the member that decides a case may still open other members' documents for that case. A
+// member never gains this right from a case that it opened itself.
 func empowers(c *cases.Part, decider string, now time.Time) bool {
 	return c.Lives(now) && c.State != "withdrawn" && c.By.Member != decider
 }
 
-// AssignedTo reports whether a record is filed in, or is the subject of, a case assigned to the arbitrator. A case
-// is assigned if it names the arbitrator or the arbitrator has decided it. The assignment lasts until the case is
-// withdrawn, or until a month after the case ends.
+// AssignedTo reports whether a record belongs to a case that is assigned to the arbitrator. This includes the
+// records filed in the case and the records that the case is about. A case is assigned if it names the arbitrator or
+// the arbitrator has decided it. The assignment lasts until the case is withdrawn, or until a month after the case
+// ends.
 func (v *Vehicle) AssignedTo(arbitrator string, rec *record.Record, now time.Time) bool {
 	return slices.ContainsFunc(v.Cases, func(c cases.Part) bool {
 		decided := slices.ContainsFunc(c.Decisions, func(d cases.Decision) bool { return d.By.Member == arbitrator })
@@ -198,8 +200,9 @@ func MayReadMembers(r Reader) error {
 	return fault.New("no_access", "", "only current members may read this history")
 }
 
-// classesIn returns a record's read classes. If its type can appear in several histories, the record has the class
-// of the history that contains it. The result moved is true if that history is not the type's default.
+// classesIn returns a record's read classes. Some record types can appear in several histories, and such a record
+// has the class of the history that contains it. The second result is true if that history is not the default
+// history for the type.
 func (a *Authority) classesIn(typ string, histories []string) (classes []string, moved bool) {
 	def := record.Lookup(typ)
 	if def == nil || len(def.Or) == 0 || len(histories) == 0 {
@@ -212,7 +215,8 @@ func (a *Authority) classesIn(typ string, histories []string) (classes []string,
 	return []string{record.ClassOf(class)}, true
 }
 
-// readClasses returns a type's read classes from the rules, falling back to its definition.
+// readClasses returns the read classes that the log's rules assign to a record type. If the rules assign none, it
+// returns the classes from the type's built-in definition.
 func (a *Authority) readClasses(typ string) []string {
 	if classes := a.Governance.Rules.Read[typ]; classes != nil {
 		return classes
@@ -223,8 +227,8 @@ func (a *Authority) readClasses(typ string) []string {
 	return nil
 }
 
-// member returns the reader's member, or nil if the membership is invalid or has been suspended since the Reader was
-// created.
+// member returns the member to which the reader belongs. It returns nil if the membership is invalid, or if the
+// member was suspended after the Reader was created.
 func (r Reader) member() *Member {
 	if r.Member == nil || r.Over || r.Member.Suspended != nil {
 		return nil
@@ -232,7 +236,8 @@ func (r Reader) member() *Member {
 	return r.Member
 }
 
-// Insider reports whether the reader acts for its member. Customers and financiers do not.
+// Insider reports whether the reader acts on behalf of its member organisation. It is false for customers and
+// financiers.
 func (r Reader) Insider() bool { return r.Member != nil && r.insider() }
 
 // Customer reports whether the reader's key is bound to a person who has no role other than customer. Such a reader
@@ -245,8 +250,8 @@ func (r Reader) insider() bool {
 	return r.acts(func(role string) bool { return role != "customer" && role != "financier" })
 }
 
-// handlesCases reports whether the reader acts for the member in cases. This includes financiers, who pay approved
-// claims.
+// handlesCases reports whether the reader may work on cases on behalf of the member. Financiers may do so, because
+// they pay approved claims.
 func (r Reader) handlesCases() bool {
 	return r.acts(func(role string) bool { return role != "customer" })
 }
@@ -262,8 +267,9 @@ func (r Reader) mayUse(g *Grant, classes ...string) bool {
 	return g.Member == "" || r.insider() || contains(classes, ClassVehicle)
 }
 
-// ownRight reports whether a reader may read a class without a grant. A member does not gain this right by opening a
-// case or by recording an approval, an announcement or a grant. Otherwise it could give itself access.
+// ownRight reports whether a reader may read a class of records without a grant. A member does not gain this right
+// by opening a case or by recording an approval, an announcement or a grant. If it did, any member could give itself
+// access to any vehicle.
 func (a *Authority) ownRight(r Reader, v *Vehicle, class string, now time.Time) bool {
 	if r.Node != nil {
 		return true // a node stores the whole log anyway

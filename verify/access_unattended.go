@@ -15,7 +15,8 @@ type Unattended struct {
 	Kind   string `json:"kind" doc:"grant, link or sale"`
 }
 
-// attendanceGrace is how long after a grant or sale the dealer may log the reading from the same visit.
+// attendanceGrace is the time that a dealer has, after recording a grant or sale, to log the odometer reading from
+// the same visit.
 const attendanceGrace = 24 * time.Hour
 
 // FindUnattended lists the unattended records among one vehicle's records. A record counts as attended if the same

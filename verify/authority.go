@@ -18,12 +18,14 @@ import (
 //
 // A returned *Member, *Node or *Key is immutable: Apply replaces it instead of modifying it.
 type Authority struct {
-	Origin     string      // origin of the log, or of the predecessor being replayed
-	Governance *Governance // nil before genesis
+	// Origin is the origin of the log. While the records of a predecessor log are replayed, it is that log's origin.
+	Origin     string
+	Governance *Governance // nil until the genesis record is applied
 	Members    map[string]*Member
-	heir       string            // origin of the successor log, set only while its predecessors are being replayed
-	used       map[string]bool   // set of every public key and every name+key ID pair ever registered
-	pins       map[string]string // maps each TLS pin to the name under which it was registered
+	heir       string // origin of the successor log, set only while its predecessors are being replayed
+	// used contains every public key ever registered, and every pair of key name and key ID.
+	used map[string]bool
+	pins map[string]string // maps each TLS pin to the name under which it was registered
 }
 
 // SigCheck reports whether sig is the Ed25519 signature of text by public. An implementation must accept exactly the
@@ -40,21 +42,24 @@ type Governance struct {
 	Policy    string           `json:"policy"`
 	Policies  []string         `json:"policies"` // hex SHA-256 of every policy ever in force, oldest first
 	Last      string           `json:"last"`     // leaf hash of the newest record, hex
-	// Appointed is the hex leaf hash of the latest governors.changed record, or empty while the founders govern.
+	// Appointed is the hex leaf hash of the latest governors.changed record. It is empty if the governors have not
+	// changed since the genesis record.
 	Appointed string   `json:"appointed,omitempty"`
 	Removed   []Gone   `json:"removed,omitempty"` // removed nodes, oldest first
 	Former    []Former `json:"former,omitempty"`  // retired governor and node keys
 	Closed    string   `json:"closed,omitempty"`  // origin of the successor, if this log is closed
 
 	Predecessors []Predecessor `json:"predecessors,omitempty"` // logs that this log continues, oldest first
-	// Origin is the origin of the predecessor being replayed. It is empty once the log's own genesis is applied.
+	// Origin is set while the records of a predecessor log are replayed, and names that log. It is empty once this
+	// log's own genesis record has been applied.
 	Origin string `json:"origin,omitempty"`
 }
 
-// Former is a retired governor or node key. It is retained because a key may be registered only once.
+// Former is a key that a governor or node no longer uses. It is retained so that the same key cannot be registered
+// again.
 type Former struct {
 	Name string `json:"name"` // name under which the key was registered
-	Key  Key    `json:"key"`  // Key.Revoked records the retirement
+	Key  Key    `json:"key"`  // Key.Revoked states when the key was retired
 }
 
 // Governor is a signer of governance records.
@@ -84,7 +89,7 @@ func (g *Governance) Gone(id string) bool {
 	return slices.ContainsFunc(g.Removed, func(v Gone) bool { return v.ID == id })
 }
 
-// Rules holds the rules set by the genesis or by rules.published.
+// Rules holds the consortium's rules, as set by the genesis record or a rules.published record.
 type Rules struct {
 	Version int64               `json:"version"`
 	Types   []string            `json:"types"`
@@ -109,13 +114,14 @@ type Member struct {
 	ValidTo   string   `json:"valid_to,omitempty"`
 	WMI       []string `json:"wmi,omitempty"`
 	Calendar  string   `json:"calendar"`
-	Documents []string `json:"documents"`        // kinds of document that were checked
+	// Documents lists the kinds of document that were checked when the member was admitted.
+	Documents []string `json:"documents"`
 	TaxID     string   `json:"tax_id,omitempty"` // commitment to the tax ID
 	Keys      []*Key   `json:"keys"`
 	Last      string   `json:"last"` // hex leaf hash of the newest record in the member's history
 	// Roles maps each actor to its sorted roles.
 	Roles     map[string][]string `json:"roles,omitempty"`
-	Suspended *Suspension         `json:"suspended,omitempty"` // nil unless suspended now
+	Suspended *Suspension         `json:"suspended,omitempty"` // nil unless the member is currently suspended
 }
 
 // Suspension prevents a member from writing and reading.
@@ -135,7 +141,7 @@ const (
 	UseGovernor = "governor"
 )
 
-// Key is a registered key. It is valid for log indices above Index, up to and including its revocation.
+// Key is a registered key. It is valid from the entry after Index up to and including the entry that revokes it.
 type Key struct {
 	VKey    string      `json:"vkey"` // verifier key, or the pin of a TLS key
 	Public  []byte      `json:"public"`
@@ -155,15 +161,16 @@ type Device struct {
 	Vehicle string `json:"vehicle,omitempty"`
 }
 
-// Revocation ends a key's validity. Since is the time from which the key was compromised, and is empty for other
-// reasons. Records logged before the revocation are labelled but remain valid.
+// Revocation ends a key's validity. Since is the time from which the key was compromised. It is empty if the key was
+// revoked for another reason. Records logged before the revocation remain valid, but reports label them.
 type Revocation struct {
 	Index  uint64 `json:"index"` // log index of the revocation, which applies to later records
 	Time   int64  `json:"time"`  // log time of the revocation, in Unix ms
 	Reason string `json:"reason"`
 	Since  string `json:"since,omitempty"`
-	By     string `json:"by"`            // author of the revocation
-	Via    string `json:"via,omitempty"` // ID of the compromised admin key whose revocation included this key
+	By     string `json:"by"` // author of the revocation
+	// Via is set if this key was revoked together with a compromised admin key, and holds the ID of that admin key.
+	Via string `json:"via,omitempty"`
 }
 
 // NewAuthority returns the authority of an empty log.
@@ -207,8 +214,8 @@ func (a *Authority) Check(r *record.Record, at Place, sigOK SigCheck) error {
 	return a.checkOrdinary(r, at, sigOK)
 }
 
-// checkUnknown validates the author of a record whose type is in the rules but unknown to this version. Only
-// verifiers use it; a node stops instead.
+// checkUnknown validates the author of a record whose type appears in the log's rules but is unknown to this version
+// of milepost. Only verifiers call it, because a node stops when it encounters an unknown type.
 func (a *Authority) checkUnknown(r *record.Record, at Place, sigOK SigCheck) error {
 	// Only governance records have several signatures. This cannot be a governance record, because an unknown
 	// governance type would already have failed verification.
@@ -218,7 +225,8 @@ func (a *Authority) checkUnknown(r *record.Record, at Place, sigOK SigCheck) err
 	return a.checkOrdinary(r, at, sigOK)
 }
 
-// checkOrdinary requires one signature from a record key whose member or device may write the type.
+// checkOrdinary requires exactly one signature, made with a record key. The member or device that owns the key must
+// be allowed to write this type of record.
 func (a *Authority) checkOrdinary(r *record.Record, at Place, sigOK SigCheck) error {
 	m := a.Members[r.Author]
 	if m == nil {
@@ -240,7 +248,8 @@ func (a *Authority) checkOrdinary(r *record.Record, at Place, sigOK SigCheck) er
 	}
 	writers := a.Governance.Rules.Write[r.Type]
 	if k.Device == nil && contains(writers, record.WriterNode) && a.runsNode(m.Name) {
-		return nil // an operator must write node records for as long as it runs a node
+		// A member that runs a node must always be able to write the records that its node generates.
+		return nil
 	}
 	if !mayWrite(writers, classes) {
 		return fault.New("not_allowed", "type", fmt.Sprintf("%s (%s) may not write %s", m.Name, strings.Join(classes, ", "), r.Type))
@@ -254,7 +263,7 @@ func (a *Authority) checkOrdinary(r *record.Record, at Place, sigOK SigCheck) er
 	return nil
 }
 
-// bound restricts a vehicle's device key to records about that vehicle.
+// bound checks that the key of a device installed in a vehicle signs only records about that vehicle.
 func (k *Key) bound(r *record.Record) error {
 	if k.Device != nil && k.Device.Vehicle != "" && !aboutVehicle(r, k.Device.Vehicle) {
 		return fault.New("not_allowed", "subjects", "the key is bound to a device of vehicle "+k.Device.Vehicle)
@@ -284,7 +293,8 @@ func mayWrite(writers, classes []string) bool {
 	return false
 }
 
-// signer returns the member's key that signed r, after checking the signature and the key's validity at a position.
+// signer returns the member's key that signed r. It checks the signature, and that the key is valid at the given log
+// position.
 func (a *Authority) signer(m *Member, r *record.Record, use string, at Place, sigOK SigCheck) (*Key, error) {
 	if m.Suspended != nil {
 		return nil, fault.New("suspended", "author", fmt.Sprintf("%s is suspended since log index %d (%s)", m.Name, m.Suspended.Index, m.Suspended.Reason))

@@ -7,8 +7,9 @@ import (
 	"github.com/milepost-log/milepost/record"
 )
 
-// bridge is a tlog-proof that connects the verifier's policy to the file. It leads either to a newer policy or to a
-// later checkpoint that satisfies the verifier's policy.
+// bridge is an additional tlog-proof for a verifier whose trust policy differs from the policy under which the file
+// was signed. It proves either a change to a newer policy, or that the file's seal is included in a later checkpoint
+// that satisfies the verifier's policy.
 type bridge struct {
 	*TLogProof
 	where string
@@ -52,8 +53,8 @@ func (c *check) head() error {
 	h, err := held.Check(own.Checkpoint, c.opt.Now)
 	switch fault.Code(err) {
 	case "log_key_missing", "quorum_missing", "cosigner_time":
-		// The policy may be newer than the file. A later checkpoint can make up for missing signatures, but not for
-		// invalid ones.
+		// The verifier's policy may be newer than the file, and may require signatures that the file's checkpoint
+		// lacks. A later checkpoint can supply the missing signatures, but it cannot excuse an invalid signature.
 		if later == nil {
 			return err
 		}
@@ -73,8 +74,8 @@ func (c *check) head() error {
 	}
 	c.rep.Head, c.rep.Size, c.rep.AsOf = h, seal.Index+1, h.CompleteAsOf
 	if c.rep.Later {
-		// The later checkpoint proves only that the seal is in the log, so the file is complete as of the seal's
-		// time.
+		// The later checkpoint proves only that the seal is in the log. The file is therefore known to be complete
+		// only up to the time of the seal.
 		c.rep.AsOf = seal.Time / 1000
 	}
 	return nil
@@ -122,9 +123,10 @@ func (c *check) bridges() (policies []bridge, later *bridge, err error) {
 
 // follow advances from the verifier's policy to the policy of the last bridge.
 //
-// It starts at the record that contains the verifier's exact policy and skips earlier bridges. A current checkpoint
-// covers every policy record, so an attacker could otherwise use it to return the verifier to an old policy with
-// stolen keys. If the log never published the verifier's policy, that policy is returned unchanged.
+// It starts at the record that contains the verifier's exact policy and skips earlier bridges. Skipping them is
+// necessary because a current checkpoint also proves every old policy record. An attacker could otherwise move the
+// verifier back to an old policy whose keys have been stolen. If the log never published the verifier's policy, that
+// policy is returned unchanged.
 func (c *check) follow(held *Policy, bridges []bridge) (*Policy, error) {
 	place, found := c.place(held)
 	if !found {
@@ -155,7 +157,8 @@ func (c *check) follow(held *Policy, bridges []bridge) (*Policy, error) {
 	return held, nil
 }
 
-// place returns the log index of the record that contains exactly this policy. The log accepts each text only once.
+// place returns the log index of the record that contains exactly this policy. There is at most one such record,
+// because the log rejects a policy text that was published before.
 func (c *check) place(p *Policy) (index uint64, found bool) {
 	for i, s := range c.all {
 		if s.subject == record.Governance && PolicyText(s.rec) == p.Text() {

@@ -11,9 +11,9 @@ import (
 	"github.com/milepost-log/milepost/record"
 )
 
-// AuthorityHistories returns the sorted histories needed to authorise the shown records. These are the governance
-// history and the member history of each author, including the authors of embedded readings. Nodes, Withhold and
-// verifiers share this definition.
+// AuthorityHistories returns, sorted, the histories that a verifier needs to check that the given records were
+// authorised. These are the governance history and the member history of each author, including the authors of
+// embedded readings. Nodes, verifiers and the Withhold function all use this list.
 func AuthorityHistories(shown []*record.Record) []string {
 	needed := map[string]bool{record.Governance: true}
 	for _, r := range shown {
@@ -39,9 +39,13 @@ func carriedIn(r *record.Record) *record.Record {
 
 // carried is a reading that appears in the file only as a copy embedded in another record.
 type carried struct {
-	rec   *record.Record
-	entry *FileEntry // withheld entry of the original reading; nil if the original is in another vehicle's file
-	right error      // result of checking the reading's authorisation at the position of the embedding record
+	rec *record.Record
+	// entry is the withheld entry that holds the original reading. It is nil if the original belongs to another
+	// vehicle.
+	entry *FileEntry
+	// right is the result of checking the reading's authorisation as if the reading were logged at the position of
+	// the record that embeds it.
+	right error
 }
 
 // carries checks an embedded reading during replay. If the file also shows the original reading, the original is
@@ -97,7 +101,7 @@ func (a *Authority) checkCarried(r *record.Record, latest Place, sigOK SigCheck)
 }
 
 // inCarried describes which checks of an embedded reading were made and which were skipped. The argument k is the
-// reading's signing key, in its state at the end of the file.
+// key that signed the reading, in the state that results from replaying the whole file.
 func inCarried(n *carried, k *Key) string {
 	checked := []string{fmt.Sprintf("its signature by %s, with key %s of log index %d", n.rec.Author, k.ID, k.Index)}
 	var not []string

@@ -45,8 +45,8 @@ func (a *Authority) Makers(vehicle string) []string {
 	return names
 }
 
-// NoticeHistories returns the notice subjects relevant to a vehicle. Notices from its manufacturers contain service
-// plans, and notices from the authors of its records declare outages.
+// NoticeHistories returns the subjects of the notice histories that are relevant to a vehicle. These belong to the
+// vehicle's manufacturers, which publish service plans, and to the authors of its records, which declare outages.
 func (a *Authority) NoticeHistories(vehicle string, authors []string) (subjects, makers []string) {
 	makers = a.Makers(vehicle)
 	for _, name := range slices.Concat(makers, authors) {
@@ -101,7 +101,8 @@ func (c *check) find(s *shown, history, hash string) cases.Found {
 	return cases.Found{Hidden: lacking}
 }
 
-// gap reports whether a history is omitted or has withheld entries between two log indices.
+// gap reports whether entries of a history may be missing between two log indices, because the file withholds them
+// or omits the whole history.
 func (c *check) gap(history string, from, to uint64) bool {
 	hidden := c.withheld[history]
 	i, _ := slices.BinarySearch(hidden, from+1)

@@ -38,7 +38,8 @@ func (a *Authority) keyName(id, use string) string {
 	return record.NodeName(a.Origin, id)
 }
 
-// nodeUses lists a node's key uses in the order in which a record gives the proofs of possession.
+// nodeUses lists the purposes of a node's keys. A record lists the proofs of possession for these keys in the same
+// order.
 var nodeUses = []string{UseLog, UseCosigner, UseTLS}
 
 // checkChange validates a governance record against the current state. Keys and policy are checked separately.
@@ -157,7 +158,7 @@ func (a *Authority) openLog(r *record.Record, at Place, keys []registered) {
 	}
 }
 
-// opened returns the initial governance state of a genesis.
+// opened returns the initial governance state that a genesis record defines.
 func opened(r *record.Record, at Place) *Governance {
 	founding := r.Body.Get("founding")
 	governors, _ := governorsOf(founding, at)
@@ -196,7 +197,7 @@ func (a *Authority) changeGovernors(r *record.Record, at Place, keys []registere
 	}
 }
 
-// retire moves a governor or node key to the former keys.
+// retire adds a governor's or node's key to the list of former keys.
 func (a *Authority) retire(name string, k Key, r *record.Record, at Place, reason string) {
 	k.Revoked = &Revocation{Index: at.Index, Time: at.Time, Reason: reason, By: r.Author}
 	a.Governance.Former = append(a.Governance.Former, Former{name, k})

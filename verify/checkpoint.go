@@ -5,8 +5,8 @@ import (
 	"github.com/milepost-log/milepost/certs/fault"
 )
 
-// Limits of a signed checkpoint. An ML-DSA-44 cosignature line is 3.3 kB, so the byte and line limits roughly
-// coincide.
+// Size limits of a signed checkpoint. An ML-DSA-44 cosignature line takes 3.3 kB, so the maximum number of lines
+// just fits within the maximum number of bytes.
 const (
 	MaxCheckpoint     = 256 << 10 // bytes
 	MaxCheckpointSigs = 64        // signature lines, including those from unknown keys
@@ -26,8 +26,8 @@ type Checkpoint struct {
 }
 
 // ParseCheckpointText parses a checkpoint without signatures, or fails with checkpoint_form. It rejects C2SP
-// extension lines, which ML-DSA cosignatures do not cover. It accepts any C2SP origin up to 255 bytes, because nodes
-// receive requests about other logs.
+// extension lines, because ML-DSA cosignatures do not cover them. It accepts any C2SP origin of up to 255 bytes, not
+// only milepost origins, because nodes also receive requests about other logs.
 func ParseCheckpointText(text string) (*Checkpoint, error) {
 	bad := func(why string) (*Checkpoint, error) {
 		return nil, fault.New("checkpoint_form", "", "not a checkpoint: "+why)
@@ -67,8 +67,8 @@ func ParseCheckpoint(msg []byte) (*Checkpoint, *certs.Note, error) {
 	if err != nil {
 		return nil, nil, fault.New("checkpoint_form", "", "not a checkpoint").Because(err)
 	}
-	// A note's text may contain blank lines, so this also rejects anything between the third line and the
-	// signatures.
+	// The text of a signed note may contain blank lines. ParseCheckpointText requires exactly three lines, so it
+	// also rejects any extra text before the signatures.
 	c, err := ParseCheckpointText(n.Text)
 	if err != nil {
 		return nil, nil, err

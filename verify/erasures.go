@@ -48,11 +48,13 @@ func (r *Report) Erasures() (all []Erasure) {
 		case e.Record.Type == "personal.erased/1":
 			about := shown[of].Record
 			switch {
-			case !slices.Contains(r.Governance.Rules.Types, "document.erased/1"): // nodes store no values under these rules
+			case !slices.Contains(r.Governance.Rules.Types, "document.erased/1"):
+				// Under these rules the nodes store no personal values, so they have nothing to delete.
 			case about == nil:
 				personal[of] = e
 				add("", e)
-			case about.Author == e.Record.Author: // an erasure by any other member affects only that member's copy
+			case about.Author == e.Record.Author:
+				// Only an erasure by the record's author counts. Any other member can erase only its own copy.
 				for _, c := range about.Commitments() {
 					if sum, err := base64.StdEncoding.DecodeString(c.Commitment); err == nil && slices.Contains(b.Get("fields").Strings(), c.Field) {
 						add(hex.EncodeToString(sum), e)

@@ -10,7 +10,8 @@ import (
 	"github.com/milepost-log/milepost/record/jcs"
 )
 
-// checkGenesis checks that the founding object hashes to the origin and that all founders signed.
+// checkGenesis checks that the origin is derived from the hash of the genesis record's "founding" object, and that
+// all initial governors signed the record.
 func (a *Authority) checkGenesis(r *record.Record, at Place, sigOK SigCheck) error {
 	founding := r.Body.Get("founding")
 	if !record.FitsOrigin(r.Origin, founding) {
@@ -82,7 +83,7 @@ func governorOf(governors []Governor, s certs.Sig) *Governor {
 }
 
 // admin returns the member whose administrator claims to have signed r, or nil if r needs the governors' signatures.
-// It distinguishes the two by the signing key, because a governor and a member may share a name.
+// It identifies the signer by key instead of by name, because a governor and a member may have the same name.
 func (a *Authority) admin(r *record.Record) *Member {
 	if r.Def == nil || !contains(r.Def.Writers, record.WriterAdmin) {
 		return nil
@@ -150,7 +151,8 @@ func (a *Authority) checkBallot(r *record.Record) error {
 		WithHint("draft it again and have the current governors sign it")
 }
 
-// BallotRefs returns the refs that the governors must currently include in a record for a member's history.
+// BallotRefs returns the value that the refs field must currently have when the governors sign a record in a
+// member's history.
 func (a *Authority) BallotRefs() []string {
 	if a.Governance == nil || a.Governance.Appointed == "" {
 		return nil

@@ -22,12 +22,14 @@ type Grant struct {
 	Purpose string   `json:"purpose,omitempty"`       // purpose of the access
 	Basis   string   `json:"basis,omitempty"`         // justification for granting
 	Types   []string `json:"types,omitempty"`         // record types covered; nil for all
-	From    string   `json:"from,omitempty"`          // first event day covered, YYYY-MM-DD
-	To      string   `json:"to,omitempty"`            // last event day covered
-	Expires int64    `json:"expires"`                 // ms since 1970 UTC
-	Revoked bool     `json:"revoked,omitempty"`
-	Sold    string   `json:"sold,omitempty"`  // leaf hash of the change of owner that ended the grant
-	Index   uint64   `json:"index,omitempty"` // log index, if it is known
+	// From is the earliest event date that the grant covers, as YYYY-MM-DD.
+	From string `json:"from,omitempty"`
+	// To is the latest event date that the grant covers.
+	To      string `json:"to,omitempty"`
+	Expires int64  `json:"expires"` // ms since 1970 UTC
+	Revoked bool   `json:"revoked,omitempty"`
+	Sold    string `json:"sold,omitempty"`  // leaf hash of the change of owner that ended the grant
+	Index   uint64 `json:"index,omitempty"` // log index, if it is known
 }
 
 // GrantOf parses an access.granted record that has passed Check and CheckReference.
@@ -47,7 +49,8 @@ func (g *Grant) OfOwner() bool {
 	return g.Basis == "ownership_papers" || g.Purpose == "ownership" || g.Purpose == "purchase"
 }
 
-// kindForPurpose maps a grant's purpose to the kind of member that it requires. Other purposes suit any member.
+// kindForPurpose maps a grant's purpose to the kind of member that may use the grant. Any member may use a grant
+// whose purpose is not listed.
 var kindForPurpose = map[string]string{"insurance": "INS", "fleet": "FLT", "finance": "FIN", "court": "ARB"}
 
 // PurposeFits reports whether a member of the given kinds may use a grant with this purpose.
@@ -68,7 +71,8 @@ func (v *Vehicle) granted(r Reader, now time.Time, covers func(*Grant) bool) (*G
 	if r.Over {
 		err = fault.New("no_access", "", fmt.Sprintf("%s is a member from %s to %s; outside that period it may read only its own records", r.Member.Name, r.Member.ValidFrom, orOpen(r.Member.ValidTo)))
 	}
-	for i := len(v.Grants) - 1; i >= 0; i-- { // newest first, for the most relevant error
+	// Search from the newest grant, so that the error describes the most recent one.
+	for i := len(v.Grants) - 1; i >= 0; i-- {
 		g := &v.Grants[i]
 		if !g.isFor(r) {
 			continue
@@ -95,8 +99,9 @@ func (v *Vehicle) granted(r Reader, now time.Time, covers func(*Grant) bool) (*G
 	return nil, err
 }
 
-// isFor reports whether the reader is the grantee or has the link. A member's grant to itself never applies, and a
-// grant to a member does not extend to its customers.
+// isFor reports whether the grant applies to the reader, either as the grantee or as the holder of the access link.
+// A grant that a member makes to itself never applies. A grant to a member does not apply to that member's
+// customers.
 func (g *Grant) isFor(r Reader) bool {
 	if m := r.member(); m != nil && g.Member == m.Name && g.Author != m.Name && !r.Customer() {
 		return true

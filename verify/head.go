@@ -19,29 +19,34 @@ type Head struct {
 	LogKeys      []string   // vkeys of the log keys that signed, in the policy's order
 	Cosigners    []Cosigner // all witnesses, in the order in which the policy lists them
 	CompleteAsOf int64      // latest time attested by a quorum, in Unix seconds; 0 if unknown
-	Signed       int        // number of quorum cosigners that signed
-	Of           int        // total number of quorum cosigners
-	Quorum       int        // minimum number of signatures required
+	// Signed is the number of cosigners that signed and count towards the quorum.
+	Signed int
+	// Of is the number of cosigners that can count towards the quorum.
+	Of     int
+	Quorum int // minimum number of signatures required
 }
 
 // Cosigner is one witness's contribution to a checkpoint.
 type Cosigner struct {
-	Name    string // the name inside the policy
+	Name    string // name that the policy gives to the witness
 	KeyName string
 	Signed  bool   // the witness signed with a non-zero timestamp
 	Time    int64  // Unix seconds; 0 if unsigned or too far in the future
-	Stamp   uint64 // the timestamp as signed, even if ignored
+	Stamp   uint64 // timestamp in the cosignature, even if Time ignores it
 }
 
 // Check parses a checkpoint and requires the policy's origin, one log signature and a quorum of cosignatures. It
-// ignores unknown keys. A duplicate or invalid signature from a known key always rejects the checkpoint.
+// ignores unknown keys. A duplicate or invalid signature from a known key always causes the checkpoint to be
+// rejected.
 //
-// A cosignature dated over ten minutes after now still counts, but its time is ignored and CompleteAsOf may be
-// unknown. A cosignature with timestamp 0 is verified but does not count: under C2SP it does not claim to be the
-// largest tree seen, and tlog-witness forbids it.
+// A cosignature dated more than ten minutes in the future still counts towards the quorum. However, its time is
+// ignored, so CompleteAsOf may be unknown. A cosignature with timestamp 0 is verified but does not count. Under
+// C2SP, such a cosignature does not assert that this is the largest tree that the witness has seen, and tlog-witness
+// forbids it.
 //
 // The error codes are checkpoint_form, checkpoint_origin, log_key_twice, log_key_bad, log_key_missing,
-// cosigner_twice, cosigner_bad, quorum_missing, and cosigner_time if only zero timestamps prevent the quorum.
+// cosigner_twice, cosigner_bad, quorum_missing and cosigner_time. The last code means that the quorum was missed
+// only because of zero timestamps.
 func (p *Policy) Check(checkpoint []byte, now time.Time) (*Head, error) {
 	c, n, err := ParseCheckpoint(checkpoint)
 	if err != nil {

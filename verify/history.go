@@ -21,7 +21,7 @@ type Entry struct {
 // SubjectKey returns the key of a subject in the index of histories:
 // SHA-256("milepost/key@v1\n" || subject).
 func SubjectKey(subject string) [32]byte {
-	buf := make([]byte, 0, 128) // large enough to keep real subjects on the stack
+	buf := make([]byte, 0, 128) // large enough to avoid a heap allocation for any realistic subject
 	buf = append(buf, keyHeader...)
 	return sha256.Sum256(append(buf, subject...))
 }
@@ -45,8 +45,8 @@ func HistoryLeaf(e Entry) [32]byte {
 	return sha256.Sum256(buf[:])
 }
 
-// HistoryRoot returns the RFC 6962 tree hash of a history's entries. An empty history gives the hash of the empty
-// string, which no index contains.
+// HistoryRoot returns the RFC 6962 tree hash of a history's entries. For an empty history it returns the hash of the
+// empty string, but empty histories are never stored in the index.
 func HistoryRoot(entries []Entry) [32]byte {
 	// Roots of the perfect subtrees so far, largest first: one for each bit set in the entry count.
 	stack := make([][32]byte, 0, 64)

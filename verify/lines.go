@@ -12,7 +12,8 @@ import (
 // MaxIndex is the largest log index and tree size: 2^63-1, as in C2SP timestamps and most log software.
 const MaxIndex uint64 = math.MaxInt64
 
-// b64 is strict, padded base64 (RFC 4648 section 4). It ignores line breaks, so callers re-encode and compare.
+// b64 is strict, padded base64 (RFC 4648 section 4). Its decoder still ignores line breaks, so callers detect them
+// by re-encoding the result and comparing it with the input.
 var b64 = base64.StdEncoding.Strict()
 
 // textLines splits s into exactly n newline-terminated lines.

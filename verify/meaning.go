@@ -107,7 +107,8 @@ func CasesAbout(b cases.Book, vehicle string, asOf int64) (all []cases.Status) {
 	return all
 }
 
-// meaning interprets a genuine file. It sets Report.Found for a vehicle, and returns a summary for a campaign.
+// meaning interprets a file whose proofs are valid. For a vehicle's file it sets Report.Found, and for a recall
+// campaign's file it returns a summary.
 func (c *check) meaning() (campaign *Campaign) {
 	// The quorum's time is truncated to seconds and may be unknown, so use the seal's time if it is later.
 	asOf, book := max(c.rep.AsOf*1000, c.seal.Time), c.casework

@@ -16,7 +16,7 @@ const (
 	MarkCorrected    = "corrected"    // a decision corrected the value; the mark holds both values
 	MarkExcluded     = "excluded"     // a decision excluded the reading
 	MarkReattributed = "reattributed" // the record moves a reading here from another vehicle
-	MarkAdmitted     = "admitted"     // the record admits off-log evidence
+	MarkAdmitted     = "admitted"     // the record is a decision that adds a reading from outside the log
 	MarkConfirmed    = "confirmed"    // an arbitrator ruled that the reading is the actual mileage
 	MarkDisputed     = "disputed"     // the record is the subject of an open dispute
 	MarkContradicts  = "contradicts"  // the judgement finds that the reading contradicts the others

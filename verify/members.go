@@ -58,7 +58,8 @@ func enoughAdministrators(m *Member, where string, left []string) error {
 		WithHint("add another administrator first, or ask the governors")
 }
 
-// classes returns a key's writer classes: the member's kinds, and KIND:role for each role of the key's actor.
+// classes returns the writer classes to which a key belongs; the rules grant write permissions to these classes. The
+// result has each of the member's kinds, and an entry KIND:role for each role of the key's actor.
 func (m *Member) classes(k *Key) []string {
 	classes := slices.Clone(m.Kinds)
 	if k.Actor == "" {
@@ -181,7 +182,8 @@ func (a *Authority) applyMember(r *record.Record, at Place, keys []registered) {
 	b := r.Body
 	m := &Member{Name: b.Get("name").Str}
 	if old := a.Members[m.Name]; old != nil {
-		*m = *old // shallow copy: shared slices and maps are appended to or replaced, never modified
+		// A shallow copy is safe, because existing elements of the shared slices and maps are never modified.
+		*m = *old
 	}
 	a.Members[m.Name] = m
 	for _, k := range keys {

@@ -10,8 +10,8 @@ import (
 	"github.com/milepost-log/milepost/record/jcs"
 )
 
-// unknownTerm is a role, kind, field or subject class that this version does not define. It is either a forgery or
-// the work of a newer version; only the log's signatures can distinguish the two.
+// unknownTerm is a role, kind, field or subject class that this version does not define. Either the file was forged,
+// or a newer version of milepost wrote the term. Only the log's signatures show which is the case.
 type unknownTerm struct {
 	where, term string
 	refusal     error // error to report unless the file proves that the term is on the log
@@ -29,8 +29,9 @@ func (c *check) deferIfUnknown(where, term string, refusal error) error {
 	return nil
 }
 
-// vocabulary refuses a file that contains an unknown term. The code is newer_needed only if the quorum signed every
-// history in the file, so a forger cannot make an altered file look merely new.
+// vocabulary rejects a file that contains an unknown term. It uses the code newer_needed only if the cosigned
+// checkpoint proves every history in the file. A forger therefore cannot make an altered file appear to come from a
+// newer version.
 func (c *check) vocabulary() error {
 	if c.unknown == nil {
 		return nil
@@ -45,8 +46,8 @@ func (c *check) vocabulary() error {
 		WithHint("get a newer milepost")
 }
 
-// unknownHistory returns the class of a history if it is unknown. An empty history does not count, because anyone can
-// prove that an invented subject is absent from the log.
+// unknownHistory returns a history's subject class if this version does not know that class. It ignores an empty
+// history, because anyone can invent a subject and prove that it is absent from the log.
 func unknownHistory(h *FileHistory) string {
 	if h == nil || len(h.Entries) == 0 {
 		return ""
@@ -67,7 +68,7 @@ func unknownClass(subject string) string {
 	return class
 }
 
-// unknownInRecord returns the first unknown term in a record that failed to open, or "" if it has none.
+// unknownInRecord returns the first unknown term in a record that could not be parsed, or "" if it has none.
 func unknownInRecord(note []byte) string {
 	line, _, _ := strings.Cut(strings.TrimPrefix(string(note), record.Header+"\n"), "\n")
 	envelope, err := jcs.ParseString(line, jcs.Limits{Bytes: record.MaxBytes, Depth: record.MaxDepth})

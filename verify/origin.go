@@ -8,8 +8,8 @@ import (
 	"github.com/milepost-log/milepost/certs/fault"
 )
 
-// fingerprintLen is the number of hex digits that end an origin: the first
-// 20 bytes of the hash of the founding statement.
+// fingerprintLen is the number of hex digits at the end of an origin. They encode the first 20 bytes of the hash of
+// the genesis record's "founding" object.
 const fingerprintLen = 40
 
 // CheckOrigin validates the syntax of an origin: a name, "/", and 40 lower-case hex digits. It fails with

@@ -30,7 +30,7 @@ type Policy struct {
 // Witness is a cosigner that a policy lists: a node of the cluster or an
 // outside witness.
 type Witness struct {
-	Name string // the name inside the policy file
+	Name string // name that the policy file gives to the witness
 	Key  certs.Verifier
 	URL  string // may be empty
 }
@@ -119,7 +119,7 @@ type policyReader struct {
 	Policy
 	names  map[string]*member
 	listed map[string]bool // set of names that already belong to a group
-	keys   map[string]bool // public keys
+	keys   map[string]bool // set of the public keys seen so far
 	ids    map[keyID]bool
 }
 

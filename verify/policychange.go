@@ -27,9 +27,10 @@ func policyHash(text string) string {
 	return hex.EncodeToString(h[:])
 }
 
-// checkPolicyText validates a record's new policy, if any. The policy must belong to this log, contain all current
-// node keys and contain no former ones. Its text must be new, so that a verifier can locate it in the log's sequence
-// of policies. The argument keys holds the keys that the record registers.
+// checkPolicyText validates a record's new policy, if any. The policy must belong to this log, must contain all
+// current node keys, and must not contain any former node key. Its text must differ from all earlier policies, so
+// that a verifier can locate it in the log's sequence of policies. The last argument holds the keys that the record
+// registers.
 func (a *Authority) checkPolicyText(r *record.Record, keys []registered) error {
 	text := PolicyText(r)
 	if text == "" {
@@ -53,7 +54,8 @@ func (a *Authority) checkPolicyText(r *record.Record, keys []registered) error {
 	for _, w := range p.Witnesses() {
 		witnesses[w.Key.VKey()], public[string(w.Key.Public())] = true, true
 	}
-	// From feature level 2, compare public keys too, so that a former key cannot return under a different name.
+	// From feature level 2, also compare the public keys, so that a former key cannot be reintroduced under a
+	// different name.
 	byPublic := a.Governance != nil && a.Governance.Level >= 2
 	counting, former := a.nodeKeys(r, keys)
 	for _, k := range counting {

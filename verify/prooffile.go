@@ -14,9 +14,11 @@ import (
 
 // Limits of a proof file.
 const (
-	MaxFile      = 64 << 20 // bytes
-	MaxHistories = 4096     // a file has histories for governance, its subject and each author
-	MaxEntries   = 1 << 17  // total for all histories; no more records would fit in 64 MiB
+	MaxFile = 64 << 20 // bytes
+	// MaxHistories must allow for the governance history, the file's subject, and the member history of every
+	// author.
+	MaxHistories = 4096
+	MaxEntries   = 1 << 17 // total for all histories; no more records would fit in 64 MiB
 	MaxBridges   = 256
 )
 

@@ -17,8 +17,9 @@ type vote struct {
 	time   int64 // seconds since 1970 UTC; 0 for unknown
 }
 
-// judge reports whether the votes satisfy m, and as of what time. For a witness, that is the witness's timestamp.
-// For a group, it is the kth latest time among the members, or 0 if fewer than k members have a time.
+// judge reports whether the votes satisfy m, and the time that they attest. For a witness, this time is the
+// witness's timestamp. For a group with threshold k, it is the kth latest time among the members, or 0 if fewer than
+// k members have a time.
 func (m *member) judge(votes []vote) vote {
 	if m.witness >= 0 {
 		return votes[m.witness]
@@ -44,15 +45,15 @@ func (m *member) least() int {
 	return m.sumOfSmallest(m.k, (*member).least)
 }
 
-// overlap returns the minimum number of cosigners shared by two sets that satisfy m. In a k-of-n group, at least
-// 2k-n members are satisfied by both sets. In the worst case these are the members with the smallest overlap. The
-// result is exact because members share no witnesses.
+// overlap returns the minimum number of cosigners shared by two sets that both satisfy m. In a k-of-n group, at
+// least 2k-n of the group's members are satisfied by both sets. In the worst case, these are the members whose own
+// overlap is smallest. The result is exact because no witness appears under two members.
 func (m *member) overlap() int {
 	return m.sumOfSmallest(2*m.k-len(m.members), (*member).overlap)
 }
 
-// sumOfSmallest adds the n smallest values of f over m's members. For a
-// witness it is 1.
+// sumOfSmallest applies f to each member of the group m, and adds up the n smallest results. It returns 1 if m is a
+// witness.
 func (m *member) sumOfSmallest(n int, f func(*member) int) int {
 	if m.witness >= 0 {
 		return 1

@@ -18,8 +18,8 @@ func (a *Authority) CheckReference(r *record.Record, ref record.Reference, other
 	}
 	switch r.Type {
 	case "access.granted/1":
-		// The granting member shows that the vehicle was present by citing its own reading from the day of the
-		// grant.
+		// The member that makes the grant must show that the vehicle was present. It does so by citing an odometer
+		// reading that it took on the same day.
 		day := func(r *record.Record) string { return r.EventTime.Format(time.DateOnly) }
 		if r.Body.Get("basis").Str == "presence" && (other.Author != r.Author || day(other) != day(r)) {
 			return fault.New("presence", ref.At, "the basis presence requires a reading by the same member on the same day")

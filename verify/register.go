@@ -17,9 +17,9 @@ type registered struct {
 	key  *Key
 }
 
-// keysIn lists the new keys that a record registers, in the order of their proofs of possession. For a node this is
-// log, cosigner and TLS; for a member it is admin, record and TLS. Founders' keys are omitted, because their
-// signatures on the genesis prove possession.
+// keysIn lists the new keys that a record registers, in the order of their proofs of possession. For a node, the
+// order is log key, cosigner key, TLS key. For a member, it is admin keys, record keys, TLS keys. The initial
+// governors' keys are omitted, because their signatures on the genesis record already prove possession.
 func (a *Authority) keysIn(r *record.Record, at Place) (keys []registered, err error) {
 	b := r.Body
 	member := b.Get("name").Str

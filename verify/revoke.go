@@ -8,7 +8,8 @@ import (
 	"github.com/milepost-log/milepost/record"
 )
 
-// OwnReach limits how far a member may backdate the compromise of its own key. The governors have no limit.
+// OwnReach limits how far in the past a member may date the compromise of its own key. The limit does not apply to
+// the governors.
 const OwnReach = 30 * 24 * time.Hour
 
 const compromised = "compromised"
@@ -45,8 +46,9 @@ func (rev *Revocation) dated(since string) bool {
 	return rev.Reason == compromised && rev.Since <= since // canonical UTC times can be compared as text
 }
 
-// affectedKeys returns the keys that a revocation ends or relabels. For a compromised admin key, they include all
-// keys that it registered since the given time, recursively.
+// affectedKeys returns the keys that a revocation revokes or newly marks as compromised. If an admin key is
+// compromised, the result includes every key that it has registered since the compromise and, recursively, the keys
+// that those keys registered.
 func affectedKeys(m *Member, k *Key, r *record.Record) map[*Key]bool {
 	keys := map[*Key]bool{k: true}
 	if r.Body.Get("reason").Str != compromised {
@@ -62,7 +64,8 @@ func affectedKeys(m *Member, k *Key, r *record.Record) map[*Key]bool {
 	return keys
 }
 
-// revoke applies a revocation. A key that is already revoked retains its revocation index and gets only a new label.
+// revoke applies a revocation. If the key is already revoked, it is marked as compromised, but the log index of its
+// revocation stays the same.
 func revoke(m *Member, r *record.Record, at Place) {
 	id := r.Body.Get("key_id").Str
 	falls := affectedKeys(m, m.key(id), r)

@@ -7,18 +7,19 @@ import (
 	"github.com/milepost-log/milepost/record"
 )
 
-// Standing is what the log's membership records imply about the credibility of a record. It is empty for an ordinary
-// record. It affects the mileage verdict only, never a record's validity.
+// Standing indicates that a record is more or less credible than usual, based on the membership records of its
+// author. It is empty for an ordinary record. It affects only the mileage verdict, never a record's validity.
 type Standing string
 
-// The standings.
+// The values of Standing.
 const (
 	StandingInspector   Standing = "inspector"   // the author acted as an inspection body
 	StandingFraud       Standing = "fraud"       // the author is currently suspended for dishonesty
 	StandingCompromised Standing = "compromised" // the record was logged after its key had been compromised
 )
 
-// fraudStems identify a suspension for dishonesty. Governors choose the reason code freely, so it is matched by stem.
+// fraudStems lists the word stems that identify a suspension for dishonesty. Stems are used because the governors
+// can give any code as the reason for a suspension.
 var fraudStems = []string{
 	"fraud", "forge", "fals", "fake", "fabricat", "tamper", "manipul", "clock", "rollback", "dishonest", "misconduct",
 }

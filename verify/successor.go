@@ -12,14 +12,15 @@ import (
 	"github.com/milepost-log/milepost/record"
 )
 
-// Predecessor is a log that a successor continues. The successor begins with the predecessor's first Size leaves,
-// followed by a new genesis.
+// Predecessor is an earlier log that a new log, the successor, continues. The successor begins with the
+// predecessor's first Size leaves, followed by a new genesis record.
 type Predecessor struct {
 	Origin string `json:"origin"`
 	Size   uint64 `json:"size"`
 	Root   string `json:"root"` // root hash at Size, hex
 	Time   int64  `json:"time"` // log time of the successor's genesis, ms
-	// Closed is true if the governors closed the predecessor, so no records can have been lost after Size.
+	// Closed is true if the governors closed the predecessor. In that case the predecessor cannot have accepted
+	// records that the successor lacks.
 	Closed bool `json:"closed,omitempty"`
 }
 
@@ -35,8 +36,8 @@ func NewSuccessor(origin string) *Authority {
 // Arrived reports whether the log's own genesis has been applied.
 func (a *Authority) Arrived() bool { return a.Governance != nil && a.heir == "" }
 
-// Begins is the log index of the log's own genesis: 0, or the size of the
-// newest predecessor.
+// Begins returns the log index of this log's own genesis record. This is the size of the newest predecessor, or 0 if
+// there is no predecessor.
 func (g *Governance) Begins() uint64 {
 	if n := len(g.Predecessors); n > 0 {
 		return g.Predecessors[n-1].Size
@@ -54,8 +55,8 @@ func PredecessorOf(r *record.Record) *Predecessor {
 }
 
 // CheckRoot compares the predecessor's root with the root of all leaves before the genesis. A mismatch has the error
-// code "predecessor". Nodes and audits call it in addition to Check. Verifiers cannot, because a proof file lacks
-// those leaves.
+// code "predecessor". Nodes and audits call CheckRoot in addition to Check. Verifiers cannot call it, because a
+// proof file does not contain those leaves.
 func (p *Predecessor) CheckRoot(root [32]byte) error {
 	if have := Hex(root); have != p.Root {
 		return fault.New("predecessor", "body.predecessor.root", fmt.Sprintf("the leaves before it have the root %s, not %s", have, p.Root))
@@ -96,9 +97,9 @@ func (a *Authority) ownOrigin(origin string) bool {
 	return origin == a.Origin || a.Governance != nil && slices.ContainsFunc(a.Governance.Predecessors, func(p Predecessor) bool { return p.Origin == origin })
 }
 
-// checkSuccession validates a genesis that continues the current log. It needs all founders, plus exactly enough
-// previous governors to reach the previous threshold. As for other governance records, surplus signatures are
-// rejected.
+// checkSuccession validates a genesis record that continues the current log. All governors of the new log must sign
+// it. It also needs signatures from exactly enough governors of the previous log to reach that log's threshold.
+// Surplus signatures are rejected, as they are on other governance records.
 func (a *Authority) checkSuccession(r *record.Record, at Place, founders []Governor, sigOK SigCheck) error {
 	g, p := a.Governance, PredecessorOf(r)
 	switch {

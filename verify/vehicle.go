@@ -66,8 +66,8 @@ func atVehicle(r *record.Record) bool {
 	return false
 }
 
-// concerns reports whether a record is filed in or examined by one of the member's cases. These are the cases in
-// which the member is a party or the decider.
+// concerns reports whether a record is filed in, or is the subject of, a case that involves the member. A case
+// involves the member if the member is a party to it or decides it.
 func (a *Authority) concerns(m *Member, v *Vehicle, r *record.Record, now time.Time) bool {
 	hash, of := Hex(r.Hash), r.Body.Get("case").Str
 	return slices.ContainsFunc(v.Cases, func(c cases.Part) bool {
@@ -99,7 +99,8 @@ func (m *Member) sharesIdentifier(vin string) bool {
 	return slices.ContainsFunc(m.WMI, func(wmi string) bool { return matches(vin, wmi) })
 }
 
-// matches reports whether a VIN contains wmi at the identifier's positions.
+// matches reports whether a VIN contains the manufacturer identifier wmi at the positions reserved for that
+// identifier.
 func matches(vin, wmi string) bool {
 	v, err := record.ParseVIN(vin)
 	return err == nil && (wmi == string(v[:3]) || wmi == string(v[:3]+v[11:14]))

@@ -58,7 +58,7 @@ type Result struct {
 	Time    int64 // log time, ms
 	Hash    [32]byte
 	Record  *record.Record // nil when withheld
-	Author  *Member        // the author's state at the file's tree head; nil if withheld or unknown
+	Author  *Member        // state of the author as of the file's checkpoint; nil if withheld or unknown
 	Key     *Key
 	Verdict Verdict
 	Reason  string

@@ -15,8 +15,9 @@ import (
 )
 
 // FeatureLevel is the highest feature level that this version supports. A log starts at level 1, and each record is
-// validated at the level in force when it was added. Level 2 matches manufacturers by their complete identifier,
-// recognises former keys under new names, and uses the 2026 time zone table (cases.ZoneAt).
+// validated at the level in force when it was added. Level 2 makes three changes: manufacturers are matched by their
+// complete identifier, a former key is recognised even under a new name, and deadlines use the 2026 time zone table
+// (cases.ZoneAt).
 const FeatureLevel = 2
 
 // Options configures Verify.
@@ -29,7 +30,8 @@ type Options struct {
 	MaxAge  time.Duration // maximum age of the file; 0 for no limit
 	// AllowWithheld accepts a file that withholds entries of its own subject.
 	AllowWithheld bool
-	// LeaseKM is a lease contract's total allowance in kilometres, which is not on the log. It is 0 if unknown.
+	// LeaseKM is the total distance that a lease contract allows, in kilometres, or 0 if unknown. The caller
+	// supplies it because the log does not record it.
 	LeaseKM int64
 }
 
@@ -38,13 +40,15 @@ const OldAge = 30 * 24 * time.Hour
 
 // Report is the result of verifying a proof file. Fields that could not be determined are zero.
 type Report struct {
-	Verified    bool
-	Genuine     bool  // all proofs hold, even if the file is rejected for its age or for withheld entries
-	Failure     error // a *fault.Error if Verified is false
-	Subject     string
-	Origin      string
-	Head        *Head  // the checkpoint that satisfies Policy
-	Later       bool   // Head comes from a bridge and is later than the file's own checkpoint
+	Verified bool
+	// Genuine is true if all proofs are valid, even if the file is rejected for its age or for withheld entries.
+	Genuine bool
+	Failure error // a *fault.Error if Verified is false
+	Subject string
+	Origin  string
+	Head    *Head // the checkpoint that satisfies Policy
+	// Later is true if Head is not the file's own checkpoint, but a later checkpoint from one of the file's bridges.
+	Later       bool
 	Size        uint64 // tree size up to which the history is complete
 	AsOf        int64  // time up to which the history is complete, in Unix seconds; 0 if unknown
 	SealTime    int64  // time of the seal, in Unix ms
@@ -54,7 +58,7 @@ type Report struct {
 	Results     []Result
 	Warnings    []string
 	Governance  *Governance
-	Policy      *Policy  // the caller's policy, advanced by any bridges
+	Policy      *Policy  // the caller's policy, or the newer policy to which the file's bridges lead
 	PolicySteps []string // description of each policy change followed
 	// Meaning is the interpretation of the records. It is nil unless the file is verified and concerns a vehicle.
 	Meaning  *Meaning
@@ -74,8 +78,9 @@ type check struct {
 	rules    Rules         // rules in force at the subject's last record
 	casework *cases.Memory // case state at the current replay position
 
-	byHash   map[string]FileEntry // first matching entry, keyed by "subject hexhash"
-	withheld map[string][]uint64  // log indices of withheld entries, by subject
+	// byHash maps a subject and a hex leaf hash, separated by a space, to the first matching entry.
+	byHash   map[string]FileEntry
+	withheld map[string][]uint64 // log indices of withheld entries, by subject
 
 	unknown *unknownTerm // first term in the file that this version does not define
 }
@@ -211,7 +216,8 @@ func (c *check) records() error {
 	return nil
 }
 
-// belonging checks that the file contains every history that its visible records need, and no unrelated history.
+// belonging checks that the file contains every history that is needed to verify its visible records. It also
+// rejects unrelated histories.
 func (c *check) belonging() error {
 	var own []*record.Record
 	for _, s := range c.all {
@@ -342,7 +348,8 @@ func (c *check) authority() error {
 		at := Place{i, s.entry.Time}
 		if s.err = c.auth.Check(s.rec, at, certs.VerifyEd25519); s.err == nil {
 			c.auth.Apply(s.rec, at)
-			if g := c.auth.Governance; g.Level > FeatureLevel { // later records follow rules that this version lacks
+			if g := c.auth.Governance; g.Level > FeatureLevel {
+				// Later records are subject to rules that this version does not implement.
 				return fault.New("newer_needed", record.Governance, fmt.Sprintf("the log is at feature level %d, this program at %d", g.Level, FeatureLevel)).
 					WithHint("get a newer milepost")
 			}
@@ -380,7 +387,8 @@ func (c *check) authority() error {
 	return nil
 }
 
-// begin returns the initial authority. It allows predecessor logs only if the file's genesis names one.
+// begin returns the empty Authority from which the replay starts. The Authority accepts records of predecessor logs
+// only if the file's genesis record names a predecessor.
 func (c *check) begin() *Authority {
 	origin := c.opt.Policy.Origin()
 	for _, s := range c.all {

@@ -64,7 +64,7 @@ func (f *File) dropNotices(before []ownNote, shown []*record.Record) (needed []s
 	})
 	needed = AuthorityHistories(shown)
 	for _, h := range f.Histories {
-		// Verifying a notice needs its author's member history.
+		// The author's member history is needed to verify a notice.
 		if isNotice(h.Subject) && len(h.Entries) > 0 {
 			needed = append(needed, "member"+strings.TrimPrefix(h.Subject, "notice"))
 		}

@@ -58,8 +58,8 @@ type Place struct {
 	Field record.Field
 }
 
-// Locate finds the field at a path such as body.lines[0].pay, or its nearest ancestor. It returns nil for a path
-// outside the body.
+// Locate finds the field at a path such as body.lines[0].pay. If no field has that path, it returns the nearest
+// enclosing field. It returns nil for a path outside the body.
 func Locate(def *record.Type, where string) *Place {
 	rest, ok := strings.CutPrefix(where, "body.")
 	if !ok {
@@ -137,7 +137,7 @@ func SetAt(v jcs.Value, path []string, to jcs.Value) jcs.Value {
 	return v.With(path[0], SetAt(v.Get(path[0]), path[1:], to))
 }
 
-// Newest may be entered in place of the leaf hash of the vehicle's newest reading.
+// Newest is a keyword that users can enter instead of a leaf hash, to refer to the vehicle's newest reading.
 const Newest = "newest"
 
 // IsReading reports whether a field names a reading.
@@ -153,7 +153,7 @@ func IsWork(f record.Field) bool {
 	return ok && is && slices.ContainsFunc(o, func(f record.Field) bool { return f.Name == "work_type" })
 }
 
-// Work parses a work line entered as WORK or WORK: COMPLAINT. It omits the payer if pay is empty.
+// Work parses a line item that a user entered as "WORK" or "WORK: COMPLAINT". It omits the payer if pay is empty.
 func Work(text, pay string) (jcs.Value, error) {
 	work, complaint, _ := strings.Cut(text, ":")
 	code, ok := record.TypedCode(work)

@@ -8,7 +8,8 @@ import (
 
 var amountForm = regexp.MustCompile(`^(?:([A-Za-z]{3}|[€£$])[ \x{a0}]*)?(-?[0-9][0-9., '’\x{a0}\x{202f}]*?)[ \x{a0}]*([A-Za-z]{3}|[€£])?$`)
 
-// ParseAmount converts a typed amount, such as 120,50 EUR or €120.5, to the form used in openings: 120.50 EUR.
+// ParseAmount converts an amount that a user entered, such as "120,50 EUR" or "€120.5", to the canonical form
+// "120.50 EUR" that openings use.
 func ParseAmount(s string) (string, error) {
 	m := amountForm.FindStringSubmatch(strings.TrimSpace(s))
 	if m == nil || (m[1] == "") == (m[3] == "") {

@@ -28,7 +28,7 @@ var dateOrders = [...]DateOrder{DatesDMY, DatesMDY, DatesYearFirst}
 // in that order. An unambiguous notation has the same value under all orders.
 type meanings [len(dateOrders)]date
 
-// certain reports whether the date is the same under every order.
+// certain reports whether the date has the same meaning under every order of day, month and year.
 func (m meanings) certain() bool { return m[0] == m[1] && m[1] == m[2] }
 
 // readDate parses three numbers separated by -, . or /, the form YYYYMMDD, or a date with a month name.
@@ -150,20 +150,21 @@ func namedDate(s string) (d date, ok bool) {
 	return d, isDay && isYear && len(numbers[1]) != 3
 }
 
-// dates collects evidence of a file's date order. One date such as 31/01/2024 determines the order for all rows.
+// dates collects evidence for the order of day, month and year in a file. A single unambiguous date, such as
+// 31/01/2024, determines the order for all rows.
 type dates struct {
 	given   DateOrder // order set by the user or the preset; "" if none
 	typed   bool      // the input is one date entered by a user, not a file
 	epoch   bool      // the column name suggests that values may be Unix timestamps
 	trend   trend
 	against [len(dateOrders)]int
-	line    [len(dateOrders)]int // first line that contradicts each order
+	line    [len(dateOrders)]int // for each date order, the first line of the file that contradicts it
 	thisYear,
 	first, last int // the current year, and the file's earliest and latest years; 0 if unknown
 }
 
-// observe adds a date to the evidence and returns its meanings. An order is ruled out by one impossible date or by
-// two future dates.
+// observe adds a date to the evidence and returns its possible meanings. A date order is ruled out if it would make
+// one date impossible, or would put two dates in the future.
 func (d *dates) observe(s string, line int) meanings {
 	m, err := readDate(s)
 	if err != nil {
@@ -188,7 +189,7 @@ func (d *dates) observe(s string, line int) meanings {
 			d.line[i] = line
 		}
 	}
-	// Placeholder dates must not make the file appear to span years.
+	// Ignore placeholder dates, because they would make the file appear to span many years.
 	if y := max(m[0].year, m[1].year, m[2].year); y > 1980 && (m.certain() || len(s) >= 8) {
 		if d.first == 0 || y < d.first {
 			d.first = y

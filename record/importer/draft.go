@@ -13,11 +13,13 @@ import (
 
 // Draft is a reading without its origin, author, signing time and signature.
 type Draft struct {
-	ID             string     // UUIDv7, the same in every run; see StableID
-	VIN            record.VIN // the vehicle
-	EventTime      string     // RFC 3339, with offset
-	FrozenTime     string     // EventTime under tzdata 2025c, used to derive the ID; "" if equal to EventTime
-	EventPrecision string     // date, minute or second
+	ID        string     // UUIDv7, the same in every run; see StableID
+	VIN       record.VIN // the vehicle
+	EventTime string     // RFC 3339, with offset
+	// FrozenTime is EventTime as computed with the fixed time zone rules (tzdata 2025c) from which IDs are derived.
+	// It is empty if the two are equal.
+	FrozenTime     string
+	EventPrecision string // date, minute or second
 	Reading
 	Order *Order   // the work order that the reading belongs to; may be nil
 	Files []string // names of the files to attach to Order, or to the reading if Order is nil
@@ -110,7 +112,8 @@ func (d Draft) key(author string) [16]byte {
 	return [16]byte(h[:16])
 }
 
-// sentinels are values that odometers and forms show by default. They are rejected unless the user confirms them.
+// sentinels are values that often mean "no reading", because odometers and forms show them by default. They are
+// rejected unless the user confirms them.
 var sentinels = []int64{0, 1, 999_999}
 
 // confirmSentinel is the word with which the user confirms a sentinel.

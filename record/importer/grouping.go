@@ -62,7 +62,9 @@ func (g *orderGroups) add(key [16]byte, row orderRow, check func(Draft) error) (
 	if len(group) == 1 {
 		return []Row{row.Row}
 	}
-	rejected := map[string]int{} // first rejected line per completion time, since order numbers get reused
+	// rejected maps a completion time to the first rejected line. The time distinguishes visits that reuse the same
+	// order number.
+	rejected := map[string]int{}
 	for _, r := range slices.Backward(group) {
 		if r.Err != nil {
 			rejected[r.completed] = r.Line
@@ -73,7 +75,8 @@ func (g *orderGroups) add(key [16]byte, row orderRow, check func(Draft) error) (
 	for _, r := range group {
 		if line := cmp.Or(rejected[""], rejected[r.completed]); line > 0 {
 			if code := fault.Code(r.Err); r.continued && line < r.Line && code != "import_order" && code != "import_row" {
-				r.Err = nil // the invalid cell was inherited, so point the user to the original row
+				// The invalid cell was copied from an earlier row, so direct the user to that row instead.
+				r.Err = nil
 			}
 			reason := fmt.Sprintf("an order is imported whole, and its line %d is rejected", line)
 			ready = append(ready, rejectAll([]Row{r.Row}, reason)...)
@@ -129,7 +132,8 @@ func rejectAll(rows []Row, reason string) []Row {
 }
 
 var (
-	// identifyingFields must be empty or unchanged in a continuation row.
+	// A row continues the previous row only if each of the identifyingFields is empty or has the same value as in
+	// that row.
 	identifyingFields = []string{FieldOrder, FieldVehicle, FieldEventTime, FieldOpened, FieldValue}
 	// inheritedFields are copied from the previous row when they are empty in a continuation row.
 	inheritedFields = append([]string{
@@ -159,7 +163,8 @@ func (r *Reader) fillDown(cells []string) {
 		}
 	}
 	r.pass.continued = r.cell(cells, FieldEventTime) == ""
-	if r.pass.continued { // a row with its own date also has its own status
+	if r.pass.continued {
+		// Copy the status only into a row that has no date of its own.
 		inherit(r.signals.statuses)
 	}
 	for _, field := range inheritedFields {

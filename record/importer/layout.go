@@ -68,7 +68,8 @@ func (l *layout) unmappedNames() (names []string) {
 	return names
 }
 
-// cell returns the text of a field. Several columns are joined with spaces.
+// cell returns a field's text from a row. If the field is mapped to several columns, their cells are joined with
+// spaces.
 func (l *layout) cell(cells []string, field string) (text string) {
 	for _, i := range l.columns[field] {
 		if text != "" && cells[i] != "" {

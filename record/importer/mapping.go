@@ -23,8 +23,8 @@ const (
 	FieldAttach    = "attach"     // file names of attachments, separated by semicolons
 )
 
-// Fields of a work order. If order_no is mapped, each row is a line of a service.visit, and the row's mileage is the
-// reading on arrival.
+// Fields of a work order. If order_no is mapped, each row is a line item of a service.visit record. The row's
+// mileage is then the odometer reading from the vehicle's arrival at the workshop.
 const (
 	FieldOrder       = "order_no"     // number of the order
 	FieldOpened      = "opened_at"    // when the order was opened; event_time is when it was completed
@@ -69,7 +69,8 @@ type Mapping struct {
 	Decimal   string // decimal mark, comma or point; "" to infer it from the file
 }
 
-// defaults apply to unmapped fields. The source is "document" because the importer has not seen the odometer.
+// defaults holds the values of fields that are not mapped. The source is "document", because an imported value comes
+// from a file and not directly from the odometer.
 var defaults = map[string]string{
 	FieldResult: "read", FieldPurpose: "periodic", FieldSource: "document", FieldPrecision: "exact",
 }

@@ -111,9 +111,11 @@ func (n number) fromExponent(m []string) number {
 
 // numbers collects evidence of a file's decimal mark.
 type numbers struct {
-	given    byte   // decimal mark set by the user or the preset; 0 if none
-	line     [2]int // first line with a decimal point [0] or a decimal comma [1] in a mapped column
-	unmapped [2]int // a line with each decimal mark in an unmapped column
+	given byte // decimal mark set by the user or the preset; 0 if none
+	// line holds the number of the first line on which a mapped column has a decimal point (index 0) or a decimal
+	// comma (index 1).
+	line     [2]int
+	unmapped [2]int // like line, but for the unmapped columns
 	// Statistics of the mileage column.
 	ambiguous, plain int          // counts of values written like 9.135 and like 9135, respectively
 	mark             byte         // separator used in the ambiguous values; 'x' if both separators occur
@@ -166,7 +168,8 @@ func (f *numbers) observeUnmapped(s string, line int) {
 	}
 }
 
-// evidence returns the lines that show each decimal mark. Mapped columns take precedence.
+// evidence returns the numbers of the lines on which a decimal point and a decimal comma were seen. Evidence from
+// mapped columns takes precedence over evidence from other columns.
 func (f *numbers) evidence() [2]int {
 	if f.line == [2]int{} {
 		return f.unmapped

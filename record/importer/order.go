@@ -14,7 +14,8 @@ import (
 	"github.com/milepost-log/milepost/record/jcs"
 )
 
-// Order is a work order: one visit with its lines. ID and the fields from WorkType to Cost describe the first line.
+// Order is a work order: one workshop visit with its line items. The ID field and the fields from WorkType to Cost
+// describe the first line item.
 type Order struct {
 	ID             string // UUIDv7, the same in every run
 	EventTime      string // completion time, with offset
@@ -28,13 +29,15 @@ type Order struct {
 	OpCode         string // "" if not given
 	PartNo         string // "" if not given
 	Hours100       int64  // hundredths of an hour; -1 if not given
-	Cost           string // such as "567.00 USD" or "-25.00 USD", or ""; only a commitment to it is logged
-	More           []Line // the remaining lines
+	// Cost is an amount such as "567.00 USD" or "-25.00 USD", and may be empty. The log stores only a commitment to
+	// it.
+	Cost string
+	More []Line // the remaining lines
 }
 
 // Line is one line item of a work order. It comes from one row of the file.
 type Line struct {
-	ID       string // record ID that the visit gets if this is its first line
+	ID       string // record ID for the whole visit, used only if this is the visit's first line
 	WorkType string
 	Pay      string
 	OpCode   string
@@ -189,7 +192,8 @@ func (r *Reader) checkVisit(d Draft) error {
 	return err
 }
 
-// opened sets the order's opening time. The reading gets the same time, because it was taken on arrival.
+// opened sets the time at which the work order was opened. The odometer reading gets the same time, because it was
+// taken when the vehicle arrived.
 func (r *Reader) opened(row *Row, o *Order, cell string) error {
 	if cell == "" {
 		return nil

@@ -175,7 +175,8 @@ func (r *Reader) Mapping() Mapping { return *r.mapping }
 // Bytes returns the number of bytes consumed so far.
 func (r *Reader) Bytes() int64 { return r.pass.rows.Position() }
 
-// Notes describes how the file was interpreted: its format, its date and number notation, and the unread parts.
+// Notes describes how the file was interpreted: its format, its date and number notation, and any parts that were
+// ignored.
 func (r *Reader) Notes() []string {
 	var notes []string
 	add := func(format string, args ...any) { notes = append(notes, fmt.Sprintf(format, args...)) }
@@ -199,7 +200,8 @@ func (r *Reader) Notes() []string {
 	return append(notes, r.table.Notes...)
 }
 
-// Skipped yields the line and the reason for each row that Next has passed over so far, such as a subtotal.
+// Skipped iterates over the rows that Next has skipped so far, such as subtotals. It yields each row's line number
+// and the reason for skipping it.
 func (r *Reader) Skipped() iter.Seq2[int, string] {
 	return func(yield func(int, string) bool) {
 		for _, row := range r.pass.skipped {

@@ -104,7 +104,7 @@ func (r *Reader) parse(row *orderRow, source table.Row) {
 	d.ID = StableID(r.options.Author, *d, int(r.seen[key]))
 }
 
-// whenRead skips a step if the odometer was not read.
+// whenRead wraps a parsing step so that it runs only if the row states that the odometer was read.
 func (r *Reader) whenRead(d *Draft, step func(string) error) func(string) error {
 	return func(cell string) error {
 		if d.Result != "read" {
@@ -114,7 +114,8 @@ func (r *Reader) whenRead(d *Draft, step func(string) error) func(string) error 
 	}
 }
 
-// word returns a step that sets an enumerated field from its column, constant or default.
+// word returns a parsing step that sets an enumerated field. The value comes from the field's column, from a
+// constant in the mapping, or from the default.
 func (r *Reader) word(field string, to *string) func(string) error {
 	return func(cell string) error {
 		if !r.hasColumn(field) {

@@ -29,7 +29,9 @@ type shifts struct {
 	table   *table.Table
 	numeric []int // columns of mileage, hours and cost
 
-	narrowest int // fewest cells in a well-formed row; exceeds the header if all rows end with a delimiter
+	// narrowest is the smallest number of cells in a well-formed row. It is larger than the header's width if every
+	// row ends with a delimiter.
+	narrowest int
 	// These maps record whether the column after each numeric column holds numbers or text. Rows in which the number
 	// may be split are ignored.
 	nextIsNumber, nextIsText map[int]bool
@@ -83,9 +85,9 @@ func (s *shifts) check(row table.Row) error {
 	if !wider {
 		return nil
 	}
-	// The extra cell may also come from a split further left. However, if all rows have the same width, the likelier
-	// cause is a trailing delimiter. Accept such a row if its mileage has four or more digits, which is too long to
-	// be a fragment of another number.
+	// The extra cell may also come from a number that was split in an earlier column. However, if all rows have the
+	// same width, the likelier cause is a trailing delimiter. Accept such a row if its mileage has four or more
+	// digits, because a fragment of a split number would be shorter.
 	uniform := row.Width == s.narrowest
 	if uniform && !s.mapping.orders() && len(s.cell(row.Cells, FieldValue)) > 3 && isNumber(s.cell(row.Cells, FieldValue)) {
 		return nil
@@ -103,7 +105,7 @@ func (s *shifts) check(row table.Row) error {
 	return nil
 }
 
-// expectsText reports whether the column after i is unmapped and does not otherwise hold numbers.
+// expectsText reports whether column i+1 is unmapped and holds no numbers in other rows.
 func (s *shifts) expectsText(i int) bool {
 	return slices.Contains(s.unmapped, i+1) && !s.nextIsNumber[i] &&
 		(s.nextIsText[i] || textColumn.Mentions(s.header[i+1]))

@@ -13,9 +13,9 @@ import (
 
 // Checks that Options.Confirm can switch off, in addition to confirmSentinel.
 const (
-	confirmVehicle = "vehicle" // the VIN is right although another column suggests a different vehicle
-	confirmUnit    = "unit"    // the mapped unit and currency are right although the file names others
-	confirmColumns = "columns" // no unquoted comma has shifted the columns
+	confirmVehicle = "vehicle" // accept the VIN even if another column suggests a different vehicle
+	confirmUnit    = "unit"    // accept the mapped unit and currency even if the file specifies different ones
+	confirmColumns = "columns" // accept rows in which an unquoted comma appears to have shifted the columns
 )
 
 var confirmable = []string{confirmSentinel, confirmVehicle, confirmUnit, confirmColumns}
@@ -30,7 +30,7 @@ var (
 		"storniert storno angebot annule annulee devis annullato preventivo cancelado anulado geannuleerd", "")
 	epochColumn = table.NewVocabulary("timestamp ts epoch unix unixtime", "")
 	utcColumn   = table.NewVocabulary("utc gmt", "")
-	// otherUnits are units of a meter that cannot be recorded as a mileage.
+	// otherUnits lists units, such as operating hours, whose values cannot be recorded as a mileage.
 	otherUnits = table.NewVocabulary("m meters metres h hr hrs hours stunden betriebsstunden heures thousands tkm", "")
 )
 
@@ -63,7 +63,7 @@ func newSignals(l *layout, confirmed []string) *signals {
 		}
 	}
 	if !l.hasColumn(FieldVehicle) {
-		s.vins = l.unmapped // check every column, because a VIN is recognisable under any name
+		s.vins = l.unmapped // check every unmapped column, because a VIN is recognisable whatever its heading
 	}
 	return s
 }

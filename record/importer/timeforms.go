@@ -70,7 +70,7 @@ func cutAbbreviation(clock string) (rest, abbreviation string) {
 // Israel.
 func abbreviatedOffset(abbreviation string, c clock, zone *time.Location) (string, error) {
 	if zone != nil {
-		for _, shift := range []time.Duration{0, -time.Hour, time.Hour} { // either side of a clock change
+		for _, shift := range []time.Duration{0, -time.Hour, time.Hour} { // also try both sides of a clock change
 			if name, seconds := c.in(zone).Add(shift).Zone(); name == abbreviation {
 				return offsetText(seconds)
 			}

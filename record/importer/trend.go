@@ -18,7 +18,8 @@ type datedMileage struct {
 	mileage int
 }
 
-// maxTrendVehicles limits memory. A sample is enough to determine the order.
+// maxTrendVehicles limits the number of vehicles tracked, to save memory. A sample of the vehicles is enough to
+// determine the date order.
 const maxTrendVehicles = 10_000
 
 func (t *trend) observe(vehicle string, m meanings, cell string) {

@@ -64,7 +64,7 @@ func newLabels(vehicles map[string]record.VIN) *labels {
 func plate(label string) string {
 	label = cleanText(label)
 	if whole, ok := strings.CutSuffix(label, ".0"); ok && isNumber(whole) {
-		return whole // spreadsheets and scripts append .0 to numbers
+		return whole // spreadsheets and scripts often append ".0" to whole numbers
 	}
 	if key := folded(label); len(key) > 4 || !isNumber(key) {
 		return key

@@ -31,8 +31,10 @@ func ParseZone(name string) (*time.Location, error) {
 
 // moment is an event time in the form used by records.
 type moment struct {
-	text      string // YYYY-MM-DDThh:mm:ss and Z or ±hh:mm
-	frozen    string // the same time under tzdata 2025c, used to derive IDs; "" if equal to text
+	text string // YYYY-MM-DDThh:mm:ss and Z or ±hh:mm
+	// frozen is the same time as computed with the fixed time zone rules (tzdata 2025c) from which IDs are derived.
+	// It is empty if it equals the text field.
+	frozen    string
 	precision string // date, minute or second
 	note      string // how an unclear time was interpreted; usually ""
 }
@@ -47,7 +49,7 @@ func (c clock) String() string {
 	return fmt.Sprintf("%04d-%02d-%02dT%02d:%02d:%02d", c.year, c.month, c.day, c.hour, c.minute, c.second)
 }
 
-// in returns the instant at which clocks in zone show c.
+// in returns the instant that corresponds to the local time c in the given zone.
 func (c clock) in(zone *time.Location) time.Time {
 	return time.Date(c.year, time.Month(c.month), c.day, c.hour, c.minute, c.second, 0, zone)
 }
@@ -97,8 +99,9 @@ func parseMoment(s string, d *dates, zone *time.Location) (moment, error) {
 	return m, nil
 }
 
-// freeze sets m.frozen if the time zone rules used for IDs (tzdata 2025c) give a different offset. If a clock change
-// skips the time under those rules, the offset from before the change is used.
+// freeze sets m.frozen if the time zone rules used for IDs (tzdata 2025c) give a different offset. Under those
+// rules, the local time may not exist because the clocks went forward. The offset from before the clock change is
+// then used.
 func (m *moment) freeze(c clock, zone *time.Location, offset string) {
 	seconds, err := new(moment).locate(c, zones.Frozen(zone), true)
 	if err != nil {
@@ -211,9 +214,9 @@ func offsetText(seconds int) (string, error) {
 	return fmt.Sprintf("%c%02d:%02d", sign, abs/3600, abs/60%60), nil
 }
 
-// locate returns the zone's offset from UTC at local time c, in seconds. It rejects a time that a clock change
-// skipped, and uses the first occurrence of a repeated time. If only a date is given and its midnight was skipped,
-// the day starts at the clock change.
+// locate returns the zone's offset from UTC at local time c, in seconds. It rejects a time that does not exist
+// because the clocks went forward. If a time occurs twice because the clocks went back, it uses the first
+// occurrence. If only a date is given and the clocks went forward at midnight, the day starts at the clock change.
 func (m *moment) locate(c clock, zone *time.Location, dated bool) (int, error) {
 	shown := c.in(time.UTC).Unix()
 	// Near a clock change, time.Date may use either offset, so check both ends of the period that contains t.
@@ -249,7 +252,7 @@ func bounds(t time.Time) []time.Time {
 	return changes
 }
 
-// digits parses a string that consists of min to max digits.
+// digits parses a decimal number that has at least min and at most max digits.
 func digits(s string, min, max int) (int, bool) {
 	if len(s) < min || len(s) > max || strings.Trim(s, "0123456789") != "" {
 		return 0, false

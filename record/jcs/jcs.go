@@ -46,7 +46,9 @@ type Field struct {
 // Get returns the named field of an object, or the zero Value.
 func (v Value) Get(name string) Value {
 	among := v.Obj
-	if len(among) > 16 { // smaller objects are faster to scan linearly, as most names differ in length
+	if len(among) > 16 {
+		// A linear scan is faster for small objects, because most field names differ in length and so compare
+		// quickly.
 		i := sort.Search(len(among), func(i int) bool { return v.Obj[i].Name >= name })
 		among = among[i:min(i+1, len(among))]
 	}

@@ -64,7 +64,7 @@ type parser struct {
 	data     string
 	at       int
 	newlines bool
-	left     int // values still allowed
+	left     int // number of further values that the input may contain
 }
 
 func (p *parser) bad(why string) error {
@@ -199,7 +199,7 @@ func (p *parser) list(depth int) (Value, error) {
 // where allowed, the line feed.
 func (p *parser) text() (string, error) {
 	p.at++
-	var out []byte // decoded text up to the index start; nil until the first escape
+	var out []byte // decoded text that precedes data[start]; nil until the first escape
 	start := p.at
 	for {
 		if p.at >= len(p.data) {
@@ -227,7 +227,8 @@ func (p *parser) text() (string, error) {
 			p.at++
 			start = p.at
 		case literal(c):
-			data, at := p.data, p.at+1 // locals stay in registers; this loop handles most bytes of a record
+			// Use local variables so that they stay in registers. This loop processes most of the bytes of a record.
+			data, at := p.data, p.at+1
 			for at < len(data) && literal(data[at]) {
 				at++
 			}

@@ -13,7 +13,7 @@ import (
 )
 
 // Read parses ordinary JSON, with any white space and field order. It rejects input that has no canonical form:
-// null, fractions and duplicate fields. It also rejects text with encoding damage, which would otherwise be signed.
+// null, fractions and duplicate fields. It also rejects wrongly encoded text, so that such text is never signed.
 func Read(data []byte) (Value, error) {
 	d := json.NewDecoder(bytes.NewReader(data))
 	d.UseNumber()

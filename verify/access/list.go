@@ -22,30 +22,32 @@ type List struct {
 	// ReadsSince is the time at which nodes began to log reads made without a grant. It is empty if such reads are
 	// not logged.
 	ReadsSince string `json:"reads_since,omitempty"`
-	// Shared lists the leaf hashes of records whose documents are shared with all their readers.
+	// Shared lists the leaf hashes of records whose documents are open to everyone who may read the record.
 	Shared   []string `json:"shared,omitempty"`
 	Withheld int      `json:"withheld"` // number of access records hidden from the caller; some may be grants
-	// Unattended lists the grants, links and sales from dealers that never had the vehicle; see Mark.
+	// Unattended lists the grants, links and sales that a dealer recorded with no sign that it ever saw the vehicle.
+	// The Mark method sets this field.
 	Unattended []verify.Unattended `json:"unattended,omitempty"`
 }
 
 // Grant describes a grant and its uses. All times except Expires are log times.
 type Grant struct {
-	Grant      string   `json:"grant"`            // leaf hash
-	State      string   `json:"state"`            // in_force, expired, revoked, or ended (by a change of owner)
-	Member     string   `json:"member,omitempty"` // grantee; empty for a link
-	Purpose    string   `json:"purpose"`
-	Scope      string   `json:"scope"` // human-readable description
-	Expires    string   `json:"expires"`
-	By         string   `json:"by"`
-	Granted    string   `json:"granted"`
-	Basis      string   `json:"basis"`
-	Documents  []string `json:"documents_checked,omitempty"`
-	Revoked    *Moment  `json:"revoked,omitempty"`
-	Ended      *Moment  `json:"ended,omitempty"`
-	Shared     []string `json:"documents_of,omitempty"` // members that share their documents under this grant
-	Used       []Moment `json:"used"`                   // logged uses, at most one per hour
-	Unattended bool     `json:"unattended,omitempty"`   // the granting dealer never had the vehicle
+	Grant     string   `json:"grant"`            // leaf hash
+	State     string   `json:"state"`            // in_force, expired, revoked, or ended (by a change of owner)
+	Member    string   `json:"member,omitempty"` // grantee; empty for a link
+	Purpose   string   `json:"purpose"`
+	Scope     string   `json:"scope"` // human-readable description
+	Expires   string   `json:"expires"`
+	By        string   `json:"by"`
+	Granted   string   `json:"granted"`
+	Basis     string   `json:"basis"`
+	Documents []string `json:"documents_checked,omitempty"`
+	Revoked   *Moment  `json:"revoked,omitempty"`
+	Ended     *Moment  `json:"ended,omitempty"`
+	Shared    []string `json:"documents_of,omitempty"` // members that share their documents under this grant
+	Used      []Moment `json:"used"`                   // logged uses, at most one per hour
+	// Unattended is true if nothing shows that the dealer that made the grant ever saw the vehicle.
+	Unattended bool `json:"unattended,omitempty"`
 	ofOwner    bool
 }
 
@@ -57,8 +59,8 @@ type Read struct {
 	By     string `json:"by"`    // member whose node served the read
 }
 
-// Moment is the time and author of a record. When a grant is used, the author is the member whose node served the
-// read.
+// Moment is the time and author of a record. For a record that logs the use of a grant, the author is the member
+// whose node served the read.
 type Moment struct {
 	Time string `json:"time"`
 	By   string `json:"by"`
@@ -114,7 +116,7 @@ func Of(subject string, size uint64, since int64, results []verify.Result, now t
 	return out
 }
 
-// Mark flags the grants, links and sales from dealers that never had the vehicle.
+// Mark flags the grants, links and sales that a dealer recorded with no sign that it ever saw the vehicle.
 func (all *List) Mark(unattended []verify.Unattended) {
 	all.Unattended = unattended
 	for _, g := range all.Grants {

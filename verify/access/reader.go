@@ -12,7 +12,7 @@ import (
 // Reader is a kind of grantee, with the default purpose, basis and scope of its grants.
 type Reader struct {
 	Who, Purpose, Basis string
-	classes             []string // read classes covered; nil for all
+	classes             []string // read classes that the grant covers; nil means all classes
 }
 
 // Readers lists the kinds of grantee. A buyer gets the vehicle history, but not trouble codes, claims or the list of

@@ -11,12 +11,13 @@ import (
 
 // Input holds the records from which the answers are derived.
 type Input struct {
-	VIN       string           // a VIN, or short/<number>
-	Entries   []judge.Entry    // the complete history of the vehicle, in log order
-	Judgement *judge.Judgement // judgement of Entries; supplies each reading's effective value
-	AsOf      int64            // evaluation time, in Unix milliseconds
-	Workshop  []judge.Entry    // the workshop history in log order; nil if unavailable
-	LeaseKM   int64            // total allowance of a lease in kilometres; 0 if unknown
+	VIN     string        // a VIN, or short/<number>
+	Entries []judge.Entry // the complete history of the vehicle, in log order
+	// Judgement is the mileage judgement of Entries. It supplies the value of each reading after corrections.
+	Judgement *judge.Judgement
+	AsOf      int64         // evaluation time, in Unix milliseconds
+	Workshop  []judge.Entry // the workshop history in log order; nil if unavailable
+	LeaseKM   int64         // total distance that the lease allows, in kilometres; 0 if unknown
 
 	// Makers lists the members whose service plans apply. If the file shows no manufacturer, Central names the
 	// central support member that acts in the manufacturer's place. Otherwise Central is empty. NoticesOf lists the
@@ -33,7 +34,8 @@ type Answers struct {
 	AsOf    string `json:"as_of" doc:"reference day (UTC) for due, overdue and open items"`
 	Partial bool   `json:"partial,omitempty" doc:"withheld records are not taken into account"`
 
-	// Plans and outages published by members outside this list are missing from the answers.
+	// NoticesOf lists the members whose notices were available. The answers omit any service plans and outages that
+	// other members have published.
 	NoticesOf []string `json:"notices_of,omitempty" doc:"members whose notices (plans and outages) were available"`
 
 	Plans      []Plan      `json:"plans,omitempty" doc:"the manufacturer's service plans"`
@@ -47,7 +49,7 @@ type Answers struct {
 	Gaps       []Gap       `json:"gaps,omitempty" doc:"periods without records; work may still have been done"`
 	Outages    []Outage    `json:"outages,omitempty" doc:"periods in which one of the vehicle's authors could not enter records"`
 
-	// These fields require the workshop history.
+	// The following fields are set only if the input includes the workshop history.
 	Condition  *Condition `json:"condition,omitempty" doc:"findings of the latest diagnostic scan"`
 	Covers     []Cover    `json:"covers,omitempty" doc:"warranty cover"`
 	MoreCovers int        `json:"more_covers,omitempty" doc:"number of coverages omitted beyond the limit of 32"`
@@ -61,10 +63,10 @@ type Answers struct {
 const (
 	maxPlans    = 16
 	maxCovers   = 32
-	maxServices = 200 // services per interval of a service plan
+	maxServices = 200 // maximum number of services evaluated for one interval of a service plan
 )
 
-// Claim returns the claim with a leaf hash, or nil.
+// Claim returns the warranty claim with the given leaf hash, or nil if there is none.
 func (a *Answers) Claim(hash string) *Claim {
 	if i, ok := a.claims[hash]; ok {
 		return &a.Claims[i]
@@ -99,10 +101,10 @@ type event struct {
 	day  string
 }
 
-// history is the indexed input.
+// history holds the input together with the indexes built from it.
 type history struct {
 	in       *Input
-	events   []event // in event order
+	events   []event // sorted by event time
 	readings map[string]*judge.Reading
 	today    string
 	partial  bool
@@ -138,12 +140,13 @@ func (h *history) of(types ...string) (out []event) {
 	return out
 }
 
-// mileage is the total distance at a reading. Mileages are comparable only within one part; see judge.Reading.Part.
+// mileage is the total distance that the vehicle had covered at a reading. Two mileages can be compared only if they
+// belong to the same part of the history; see judge.Reading.Part.
 type mileage struct {
 	mm    int64
 	part  int
 	known bool
-	doubt bool // the reading contradicts others, or a decision set it aside
+	doubt bool // true if the reading contradicts other readings or was excluded by a decision
 	hash  string
 }
 
@@ -171,7 +174,7 @@ func (h *history) newest() (m mileage) {
 	return m
 }
 
-const kilometre = 1_000_000 // mm
+const kilometre = 1_000_000 // in millimetres
 
 // km converts millimetres to kilometres, rounding half up.
 func km(mm int64) *int64 {

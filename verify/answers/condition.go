@@ -47,8 +47,8 @@ func (h *history) condition() *Condition {
 	return c
 }
 
-// earlierMeasurements describes each measurement from an older scan that no later scan has repeated, and gives its
-// date. Trouble codes do not carry over, because a scan that lists no codes means that the vehicle has none.
+// earlierMeasurements describes, with their dates, the measurements that only older scans contain. It leaves out the
+// trouble codes of older scans, because each scan lists all the codes that the vehicle has at that time.
 func earlierMeasurements(latestFirst []judge.Entry) (found []string) {
 	seen := map[string]bool{}
 	unseen := func(object jcs.Value, items ...string) jcs.Value {

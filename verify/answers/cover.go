@@ -18,7 +18,7 @@ const (
 	CoverUnclear   = "unclear"   // the cover has a distance limit, but the mileage is unknown
 )
 
-// Cover is a warranty coverage, according to the manufacturer's latest record of it.
+// Cover describes one of the vehicle's warranties, as the manufacturer last recorded it.
 type Cover struct {
 	Coverage     string   `json:"coverage"`
 	State        string   `json:"state" enum:"ahead|in_force|expired|sold|exhausted|unclear"`
@@ -41,7 +41,7 @@ type Transfer struct {
 	Record string `json:"record" doc:"leaf hash"`
 }
 
-// Claim is a warranty claim with the state of each cover at the time of the failure.
+// Claim is a warranty claim, together with the state that each warranty was in when the failure occurred.
 type Claim struct {
 	Record string  `json:"record" doc:"leaf hash of the warranty.claim"`
 	Day    string  `json:"failure_day" doc:"as stated in the claim"`
@@ -94,8 +94,8 @@ func (h *history) coverages() (more int) {
 	return max(0, len(at)-maxCovers)
 }
 
-// covers returns the state of each coverage at a date and mileage. It uses the latest cover that had started by that
-// date, or the latest cover overall if none had started.
+// covers returns the state of each warranty coverage at the given date and mileage. For each coverage, it uses the
+// latest record whose cover had started by that date. If no cover had started yet, it uses the latest record.
 func (h *history) covers(day string, now mileage) (out []Cover) {
 	for _, list := range h.covered {
 		begun := sort.Search(len(list), func(i int) bool { return list[i].Starts > day })
@@ -129,7 +129,7 @@ func (c *Cover) setState(day string, now mileage, transfers []Transfer) {
 	}
 }
 
-// otherOwner lists the kinds of vehicle.sold and ownership.changed that transfer the vehicle.
+// otherOwner lists the kinds of vehicle.sold and ownership.changed record that transfer the vehicle to a new owner.
 var otherOwner = []string{"sale", "lease_end", "inheritance", "repossession", "resale", "export"}
 
 // OtherOwner reports whether a record transfers the vehicle to a new owner. Scrapping, theft and recovery do not.

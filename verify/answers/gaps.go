@@ -2,8 +2,8 @@ package answers
 
 import "time"
 
-// GapDays is the minimum length of a reported gap between records. It allows for an annual service or inspection
-// that is five weeks late.
+// GapDays is the number of days without records from which a gap is reported. The value is chosen so that an annual
+// service or inspection can be five weeks late without causing a gap.
 const GapDays = 400
 
 // Gap is a period without records.
@@ -54,7 +54,8 @@ func (h *history) outages() (out []Outage) {
 	for _, e := range h.events {
 		authors[e.Author] = true
 	}
-	// A member declares an ongoing outage a second time when it ends, so find the latest declaration of each outage.
+	// A member may declare the same outage twice: once while it is in progress, and again when it has ended. Use the
+	// latest declaration of each outage.
 	type begun struct{ member, from string }
 	newest := map[begun]int{}
 	for i, n := range h.in.Notices {

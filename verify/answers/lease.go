@@ -16,8 +16,8 @@ type Lease struct {
 	Doubt       bool   `json:"doubt,omitempty" doc:"a reading used for the lease contradicts others, or was set aside"`
 }
 
-// leases pairs the start and end records of each lease with their readings. If the end record references no reading,
-// a lease_end reading from that day or the day before is used.
+// leases finds the start and end records of each lease, and the odometer readings that they reference. If the end
+// record references no reading, a lease_end reading from that day or the day before is used.
 func (h *history) leases() (out []Lease) {
 	var from mileage
 	open := false

@@ -6,7 +6,7 @@ import (
 	"slices"
 )
 
-// Mark is a serious event that stays on the vehicle's record.
+// Mark is a serious event, such as a total loss, that is reported for the rest of the vehicle's life.
 type Mark struct {
 	Kind     string `json:"kind" enum:"total_loss|salvage|flood|theft|recovered|stolen|scrapped|not_actual|exceeds_mechanical_limits" doc:"the last two values come from a seller's odometer disclosure (49 CFR 580.5)"`
 	Day      string `json:"day"`

@@ -17,7 +17,7 @@ type Next struct {
 	Expected string `json:"expected_day,omitempty" doc:"estimated day of reaching the due mileage; absent if the due date comes first"`
 }
 
-// next evaluates the next service from the latest visit that specifies one.
+// next reports when the next service is due, according to the latest workshop visit that specified a next service.
 func (h *history) next() (n *Next) {
 	var visit event
 	for _, e := range h.of("service.visit/1") {
@@ -49,8 +49,8 @@ func (h *history) next() (n *Next) {
 	return n
 }
 
-// onOdometer converts an odometer value specified at a visit into total distance. The result is unknown if the visit
-// has no reading or the odometer had already reached the value.
+// onOdometer takes the odometer value at which a workshop expects the next service, and converts it into total
+// distance. The result is unknown if the visit has no reading, or if the odometer had already reached that value.
 func (h *history) onOdometer(visit event, km int64) mileage {
 	left := visit.Body.Get("reading_out").Str
 	if left == "" {
@@ -76,8 +76,8 @@ const (
 	paceAhead   = 3650
 )
 
-// expected estimates the date on which the vehicle will reach a mileage. The argument other is the service's due
-// date. The result is "" if that date comes first or if no estimate is possible.
+// expected estimates the date on which the vehicle will reach the mileage at which a service is due. The last
+// argument is the service's due date. The result is "" if the due date comes first or if no estimate is possible.
 func (h *history) expected(to mileage, other string) string {
 	now := h.newest()
 	rest, known := to.since(now)

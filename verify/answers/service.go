@@ -9,7 +9,7 @@ import (
 
 // Outcomes of a scheduled service.
 const (
-	Met     = "met"     // done in time, by date and by distance
+	Met     = "met"     // done within both the time limit and the distance limit
 	Late    = "late"    // done, later than the plan and its tolerance allow
 	Unclear = "unclear" // the records do not show whether the service was on time or is due
 	Ahead   = "ahead"   // not done, and not due yet
@@ -27,7 +27,7 @@ type Plan struct {
 	Intervals []Interval `json:"intervals"`
 }
 
-// Interval is one interval of a plan. It restarts whenever all its operations have been completed.
+// Interval is one service interval of a plan. The interval restarts whenever all its operations have been completed.
 type Interval struct {
 	No            int       `json:"no" doc:"zero-based position in the plan, as in warranty.status"`
 	KM            int64     `json:"km,omitempty"`
@@ -81,7 +81,8 @@ func (h *history) plans() (out []Plan, more int) {
 	return out, more
 }
 
-// begins returns the start date for plans: the first registration, or else the first sale, or else "".
+// begins returns the date from which service intervals are counted. This is the date of first registration or, if
+// that is unknown, the date of the first sale. It returns "" if both are unknown.
 func (h *history) begins() string {
 	for _, e := range h.of("vehicle.created/1") {
 		if d := e.Body.Get("first_registration").Str; d != "" {
@@ -96,7 +97,8 @@ func (h *history) begins() string {
 	return ""
 }
 
-// work holds the vehicle's visits. The map did lists the indices of the visits at which each operation was done.
+// work holds the vehicle's workshop visits. Its "did" field maps each operation to the indices of the visits at
+// which the operation was done.
 type work struct {
 	visits []event
 	did    map[string][]int

@@ -14,7 +14,7 @@ const Ask = "May I trust this mileage?"
 // State is the verdict in one word.
 type State string
 
-// The states.
+// The possible verdicts.
 const (
 	Yes     State = "yes"
 	Careful State = "careful"
@@ -22,11 +22,11 @@ const (
 	CantSay State = "cant_say"
 )
 
-// Question holds the buyer's inputs, which determine the verdict together with the report.
+// Question holds the buyer's inputs. The verdict is computed from these inputs and the verification report.
 type Question struct {
 	File []byte    // the submitted bytes, used to recognise a photo or a PDF; may be nil
 	VIN  string    // the VIN read from the car; "" if none was entered
-	Now  time.Time // the reader's clock
+	Now  time.Time // current time on the reader's device
 	Unit string    // unit of all distances, KMT or SMI; "" for the unit of the latest reading
 	Lang string    // language of all sentences: en, fr, de or it; anything else selects English
 
@@ -76,7 +76,7 @@ type Evidence struct {
 // Sign is the severity of a fact.
 type Sign string
 
-// The signs.
+// The severity levels.
 const (
 	Good Sign = "good"
 	Warn Sign = "warn"
@@ -97,8 +97,8 @@ type Figure struct {
 	Text  string // such as 84,210 km
 }
 
-// Of returns the verdict on a checked file. It returns nil if the question is not about a vehicle, for example for a
-// recall campaign's file when no VIN was entered.
+// Of returns the verdict for a proof file, given the file's verification report. It returns nil if the question is
+// not about a vehicle, for example if the file describes a recall campaign and no VIN was entered.
 func Of(r *verify.Report, q Question) *Answer {
 	recall := r.Subject != "" && !strings.HasPrefix(r.Subject, "vehicle/")
 	if recall && (q.VIN == "" || r.Genuine) || strings.HasPrefix(q.VIN, "campaign/") {

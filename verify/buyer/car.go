@@ -21,7 +21,7 @@ type car struct {
 	meaning   *verify.Meaning
 	judgement *judge.Judgement
 	analysis  *mileage.Analysis
-	readings  map[string]*judge.Reading // by leaf hash
+	readings  map[string]*judge.Reading // keyed by leaf hash
 	reference *mileage.Point            // latest reading that is not in doubt; may be nil
 	total     *mileage.Total            // minimum distance that the car has covered; may be nil
 }
@@ -141,7 +141,7 @@ func (f formatter) legalName(member string) locale.Verbatim {
 	return locale.Verbatim(member)
 }
 
-// result returns the visible record with a leaf hash, or nil.
+// result returns the record with the given leaf hash, or nil if that record is absent or withheld.
 func (f formatter) result(hash string) *verify.Result {
 	for i := range f.report.Results {
 		if e := &f.report.Results[i]; e.Record != nil && verify.Hex(e.Hash) == hash {

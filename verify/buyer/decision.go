@@ -72,8 +72,8 @@ func reversedDecisions(statuses []cases.Status) map[string]bool {
 	return reversed
 }
 
-// foundTooLow reports whether a decision found a reading too low. That is so if it raised the reading, or if it
-// excluded a reading that is lower than an earlier one.
+// foundTooLow reports whether a decision found that a reading was too low. Such a decision either raises the
+// reading, or excludes a reading that is lower than an earlier reading.
 func (c *car) foundTooLow(d *cases.Decision) bool {
 	for target, finding := range d.Finding {
 		r := c.readings[target]
@@ -134,7 +134,8 @@ func (c *car) disputed() *finding {
 	return f
 }
 
-// setAside reports a rollback dispute that found a reading false without establishing the true value.
+// setAside reports a dispute about an odometer rollback in which the arbitrator found a reading to be false but did
+// not establish the true value.
 func (c *car) setAside() *finding {
 	rollbacks := cases.RolledBack(c.meaning.Cases)
 	for _, e := range c.meaning.Effects {

@@ -16,7 +16,7 @@ type finding struct {
 	details      []string // message IDs, shown if this is the most serious finding
 	advice       []string // message IDs
 	args         locale.Args
-	inOtherFacts bool // Answer.Beside reports the same fact
+	inOtherFacts bool // true if Answer.Beside also reports this fact
 }
 
 // newFinding returns a finding whose summary is the catalogue message <code>. It also uses the messages
@@ -32,7 +32,7 @@ func newFinding(state State, code string, args locale.Args) *finding {
 	return f
 }
 
-// variant selects another summary for the same code.
+// variant replaces the finding's summary with an alternative message. The code stays the same.
 func (f *finding) variant(name string) *finding {
 	f.summary = f.code + "." + name
 	return f
@@ -100,7 +100,7 @@ func (a *Answer) explain(findings []finding) {
 		sentence := lang.Text(f.summary, f.args)
 		a.Reasons = append(a.Reasons, Reason{f.code, sentence})
 		if i > 0 && a.State == No && f.code != "stolen" {
-			continue // lesser findings would distract from a No
+			continue // less serious findings would distract from the verdict No
 		}
 		if i > 0 && !f.inOtherFacts {
 			a.More = append(a.More, sentence)

@@ -15,7 +15,8 @@ import (
 
 const readingType = "odometer.reading/1"
 
-// Event is one line of a car's history: a record, or a visit together with the reading taken at it.
+// Event is one line of a car's history. It represents either a single record, or a workshop visit together with the
+// odometer reading from that visit.
 type Event struct {
 	Day, Mileage, What, Who string
 	Marks                   []Note
@@ -100,8 +101,9 @@ func (f formatter) event(e *verify.Result) Event {
 	return out
 }
 
-// describe names a record by the most specific message that exists: event.TYPE.VARIANT, event.TYPE or event.FAMILY.
-// In English, a record type's own description is preferred because it includes details such as the work done.
+// describe returns a title for a record. It uses the first of these catalogue messages that exists:
+// event.TYPE.VARIANT, event.TYPE or event.FAMILY. In English, a record type's own description is preferred because
+// it includes details such as the work done.
 func (f formatter) describe(r *record.Record) string {
 	args := locale.Args{"type": locale.Verbatim(r.Type)}
 	if r.Def == nil {

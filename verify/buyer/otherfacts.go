@@ -27,8 +27,8 @@ func (c *car) writtenOff() *finding {
 	return f
 }
 
-// stolen reports an unresolved theft. A recovery counts only if an insurer or the member that reported the theft
-// records it. Otherwise the seller of a stolen car could clear the theft.
+// stolen reports an unresolved theft. A recovery counts only if it was recorded by an insurer or by the member that
+// reported the theft. Otherwise the seller of a stolen car could hide the theft by recording a recovery.
 func (c *car) stolen() *finding {
 	var open []answers.Mark
 	claimed := false // somebody reported a recovery after the latest theft
@@ -60,8 +60,8 @@ func (c *car) otherFacts() []Beside {
 	add := func(sign Sign, code string, args locale.Args) {
 		all = append(all, Beside{code, sign, c.lang.Text(code, args)})
 	}
-	// State that nothing was reported only if every record is visible. For an old file, add the date up to which
-	// this is known.
+	// The statement "nothing was reported" is made only if every record is visible. If the file is old, the
+	// statement includes the date up to which the file is complete.
 	addAbsent := func(code string) {
 		switch {
 		case c.report.Withheld > 0:

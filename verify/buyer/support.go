@@ -9,7 +9,7 @@ import (
 	"github.com/milepost-log/milepost/verify"
 )
 
-// This file holds the findings about evidence that is missing or too weak for a Yes.
+// This file holds the findings about evidence that is missing, or is too weak to support the verdict Yes.
 
 func (c *car) withheld() *finding {
 	if c.report.Withheld == 0 {

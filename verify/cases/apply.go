@@ -20,7 +20,7 @@ type move struct {
 	subject string // subject under which the case is stored
 	hash    string // leaf hash of r, in hex
 	def     *Case
-	c       *State // the case after this record
+	c       *State // state of the case after this record is applied
 	opening bool
 	touched map[string]*Standing
 	also    []*State // other cases that this record changes
@@ -69,7 +69,8 @@ func (m *move) open() error {
 	}
 	switch first := m.c.Targets; {
 	case len(first) == 1 && m.hidden():
-		m.c.Unclear = true // the permitted next steps depend on the withheld target
+		// The case's target record is withheld, so the permitted next steps cannot be determined.
+		m.c.Unclear = true
 	case len(first) > 0 && m.gap(first[0].Index):
 		m.f.doubt("earlier withheld records may contain a decision on the same target")
 	}
@@ -178,8 +179,9 @@ func (m *move) step() error {
 	return nil
 }
 
-// unseen applies a record whose case is not in the file. A record that reattributes a reading to this vehicle still
-// takes effect. Its author must be entitled to decide for the reading's original vehicle.
+// unseen applies a record whose case is not in the proof file. If the record moves a reading from another vehicle to
+// this vehicle, the move still takes effect. The record's author must then be entitled to decide corrections for the
+// other vehicle.
 func (m *move) unseen() error {
 	m.f.doubt("the record that opened its case is not shown")
 	if m.r.Type != reattributed {
@@ -202,7 +204,8 @@ func (m *move) unseen() error {
 }
 
 // find returns the first step that matches the case's state and this event, and checks the author. If records are
-// withheld the state is unknown, so it returns the first step that the author may take from any state.
+// withheld, the state is unknown. In that case, find considers every state and returns the first step that the
+// author may take.
 func (m *move) find() (*Step, error) {
 	event := eventOf(m.r)
 	var takes []string
@@ -233,7 +236,7 @@ func (m *move) find() (*Step, error) {
 	return nil, e.WithHint("the case accepts: " + strings.Join(takes, ", "))
 }
 
-// holds reports whether a condition holds.
+// holds evaluates the named condition.
 func (m *move) holds(condition string) bool {
 	name, arg, _ := strings.Cut(condition, ":")
 	return name == "" || conditions[name](m, arg)
@@ -306,7 +309,7 @@ func newest[T any](list []T, fits func(*T) bool) *T {
 	return nil
 }
 
-// standing loads a target's Standing and marks it to be stored with the case.
+// standing loads the Standing of a target record, and schedules it to be stored together with the case.
 func (m *move) standing(hash string) *Standing {
 	t := m.touched[hash]
 	if t == nil {

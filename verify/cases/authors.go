@@ -8,7 +8,8 @@ import (
 	"github.com/milepost-log/milepost/record"
 )
 
-// parties maps each party name used in a Step to a function that reports whether the record's author is that party.
+// parties holds one predicate for each party that a Step can name. The predicate reports whether the record's author
+// is that party.
 var parties = map[string]func(*move) bool{
 	"any":             func(*move) bool { return true },
 	"opener":          func(m *move) bool { return m.f.Author.Member == m.c.Opener.Member },
@@ -57,7 +58,7 @@ func (m *move) wroteTarget(member string) bool {
 	return slices.ContainsFunc(m.c.Targets, func(t Target) bool { return t.Author.Member == member && member != "" })
 }
 
-// is reports whether the author is one of a list of parties.
+// is reports whether the record's author is one of the listed parties.
 func (m *move) is(list string) bool {
 	for name := range strings.SplitSeq(list, "|") {
 		if name != "" && parties[name](m) {
@@ -74,7 +75,8 @@ func (m *move) who(st *Step) error {
 	}
 	allowed := m.is(st.Who)
 	hidden := slices.ContainsFunc(m.c.Targets, func(t Target) bool { return t.Author.Member == "" })
-	if !allowed && st.Else != "" && m.is(st.Else) && (m.makerOut(st.Not) || hidden) { // the manufacturer may have written the withheld target
+	if !allowed && st.Else != "" && m.is(st.Else) && (m.makerOut(st.Not) || hidden) {
+		// If the target is withheld, the manufacturer may be its author and thus be barred from deciding.
 		allowed = true
 		if m.f.Partial && len(m.f.Makers(m.vehicle)) == 0 {
 			m.f.doubt("the file does not show whether a member acts for this vehicle's manufacturer")

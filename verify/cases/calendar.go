@@ -10,13 +10,14 @@ import (
 type Calendar struct {
 	ID      string   `json:"id"`
 	Zone    string   `json:"zone"`
-	Weekend []int64  `json:"weekend"` // ISO 8601: 1 Monday to 7 Sunday
+	Weekend []int64  `json:"weekend"` // ISO 8601 weekdays, from 1 (Monday) to 7 (Sunday)
 	DaysOff []string `json:"days_off,omitempty"`
 
 	level int64 // feature level, which selects the time zone table
 }
 
-// calendar returns the case's calendar from the current rules. An unknown ID gives a five-day week.
+// calendar looks up the case's calendar in the current rules. If the rules have no calendar with that ID, it returns
+// a calendar with a five-day working week.
 func (f *Facts) calendar(c *State) *Calendar {
 	return calendar(f.Calendars, c.Calendar, c.Zone, f.Level)
 }
@@ -88,7 +89,7 @@ func (c *Calendar) never() bool {
 // endOf returns the last millisecond of a date in a zone. It uses a binary search because some zones change their
 // clocks at midnight.
 func endOf(day time.Time, zone *time.Location) int64 {
-	const reach = 16 * 3600 // seconds: no zone is farther from UTC
+	const reach = 16 * 3600 // in seconds; no time zone is more than 16 hours from UTC
 	next := day.AddDate(0, 0, 1)
 	date := next.Format(time.DateOnly)
 	first := next.Unix() - reach

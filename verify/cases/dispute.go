@@ -8,8 +8,8 @@ var dispute = &Case{
 		{From: "opened|answered", On: "dispute.answered/1", Who: "author", Needs: "once answer", To: "answered"},
 		{From: "opened|answered", On: "case.evidence/1", Who: "opener|author|maker|INS", Needs: "attachments"},
 		{From: "opened|answered|appealed", On: "case.message/1", Who: "opener|author|maker|INS|arbitrator", Needs: "attachments"},
-		// Any arbitrator may decide once the final deadline has passed. Otherwise the mileage judgement would be
-		// blocked if the named arbitrator were suspended or had left.
+		// Any arbitrator may decide once the final deadline has passed. Without this rule, the mileage could stay in
+		// dispute permanently if the named arbitrator were suspended or left the consortium.
 		{From: "opened", On: "dispute.decided/1", Who: "arbitrator|breach:arbitrator", Not: "opener's member|author's member|answerer's member",
 			Needs: "overdue:answer attachment:decision findings", To: "decided"},
 		{From: "answered", On: "dispute.decided/1", Who: "arbitrator|breach:arbitrator", Not: "opener's member|author's member|answerer's member",

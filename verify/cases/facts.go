@@ -11,8 +11,9 @@ type Facts struct {
 	Index uint64 // log index of the record
 	Time  int64  // log time, ms since 1970 UTC
 
-	Author   Party
-	Kinds    []string // kinds of the signing member; just DEV if a device signed
+	Author Party
+	// Kinds lists the signing member's kinds, such as MFR. If a device signed, it contains only DEV.
+	Kinds    []string
 	Roles    []string // roles of the person who signed
 	Zone     string   // time zone of the signing member
 	Calendar string   // calendar ID of the signing member

@@ -20,7 +20,9 @@ type Case struct {
 	// Lapses maps a state to the state that the case enters automatically when the time window expires.
 	Lapses map[string]string
 	In     string // subject class of the history that holds the case
-	Under  string // kind of the parent case, whose ID this case shares; empty if the ID is the opening record's hash
+	// Under names the kind of parent case, if there is one. A case with a parent uses the parent's ID. Any other
+	// case uses the hash of its opening record as its ID.
+	Under string
 	// settle applies the consequences of a step. It may be nil.
 	settle func(*move) error
 }
@@ -33,7 +35,7 @@ type Step struct {
 	If    string // optional condition, as name or name:argument
 	Who   string // allowed authors, separated by |
 	Not   string // excluded authors, separated by |
-	Else  string // party that acts instead if the manufacturer is excluded or is not a member
+	Else  string // party that may take the step if the manufacturer is excluded or is not a member
 	Needs string // requirement names, separated by spaces
 	To    string // next state; empty for no change
 }
@@ -47,7 +49,9 @@ type Clock struct {
 	Stands  string // states in which the clock is paused, separated by |
 	If      string // optional condition for starting the clock
 	Working bool   // count the opener's working days instead of calendar days
-	Window  bool   // true for a window, which rejects late records; a deadline only marks them as late
+	// Window is true if late records are rejected. If it is false, the clock is a deadline, and late records are
+	// accepted but marked as late.
+	Window bool
 }
 
 // Kinds lists the kinds of case by name.
@@ -63,7 +67,7 @@ func Lookup(name string) *Case {
 	return nil
 }
 
-// Any is the record.Type.Case value for record types that any kind of case accepts.
+// Any is the value of record.Type.Case for record types that can be filed in every kind of case.
 const Any = "any"
 
 // Default deadlines, in days unless the name specifies hours.
@@ -123,7 +127,8 @@ func among(list, word string) bool {
 
 func (c *Case) closed(state string) bool { return slices.Contains(c.Closed, state) }
 
-// opens reports whether a record opens a case of this kind: it has an opening type and no prev.
+// opens reports whether a record opens a case of this kind. Such a record has one of the opening types and no prev
+// field.
 func (c *Case) opens(r *record.Record) bool {
 	return !r.Body.Has("prev") && slices.ContainsFunc(c.Steps, func(s Step) bool { return s.From == "" && typeOf(s.On) == r.Type })
 }

@@ -54,7 +54,8 @@ func (s *Status) Whom(p *Possible, makers []string) string {
 			all = append(all, partyWords["ARB:arbitrator"])
 		case who == "opener":
 			all = append(all, s.By.Member)
-		case who == "author" && len(s.Authors) > 0 && p.Until != 0: // an author that has answered may still appeal
+		case who == "author" && len(s.Authors) > 0 && p.Until != 0:
+			// An author that has already responded is still listed, because it may appeal.
 			all = append(all, slices.DeleteFunc(slices.Clone(s.Authors), func(m string) bool { return slices.Contains(all, m) })...)
 		case who == "author" && len(s.Authors) > 0:
 			all = append(all, slices.DeleteFunc(slices.Clone(s.Authors), s.answered)...)

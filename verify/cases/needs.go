@@ -88,8 +88,8 @@ func (m *move) needAttachment(kind string) error {
 		WithHint("attach the document: milepost record new --attach " + kind + "=FILE")
 }
 
-// targets resolves the records that a new case concerns. The reference checks separately ensure that these records
-// exist and precede the case. A withheld target has no type or author.
+// targets looks up the records that a new case concerns. A separate check of the references ensures that these
+// records exist and precede the case. If a target is withheld, its type and author are left empty.
 func (m *move) targets() error {
 	list := m.r.Body.Get("targets").Strings()
 	if t := m.r.Body.Get("target"); t.Str != "" {
@@ -165,7 +165,8 @@ func needUnopened(m *move, _ string) error {
 		WithHint("submit evidence in that case, or wait for its decision")
 }
 
-// needAfter requires a correction to name the target's latest decision, so that decisions form a chain.
+// needAfter requires a correction request to reference the latest decision on the reading, so that the decisions
+// form a chain.
 func needAfter(m *move, _ string) error {
 	after, last := m.r.Body.Get("after").Str, m.standing(m.c.Targets[0].Hash).Last
 	if after == last {
@@ -192,7 +193,7 @@ func needChain(m *move, _ string) error {
 		WithHint("reject or withdraw this request; a new request can refer to the newer decision")
 }
 
-// needChanged requires a claim to differ from the reading's effective values.
+// needChanged requires the requested correction to differ from the reading's current values.
 func needChanged(m *move, _ string) error {
 	claim := m.c.Claim
 	if claim.Field == "vehicle" || claim.Reason == "wrong_vehicle" || claim.Reason == "duplicate" && claim.Counts == (Counts{}) {
@@ -212,7 +213,7 @@ func (m *move) unchangedIf(same bool) error {
 	return fault.New("no_change", "body", "the reading already has these values")
 }
 
-// needUnrepeated prevents a rejected claim from being submitted again.
+// needUnrepeated prevents a rejected correction from being requested again.
 func needUnrepeated(m *move, _ string) error {
 	before := m.s.Case(m.vehicle, m.standing(m.c.Targets[0].Hash).Case)
 	if before != nil && before.Claim != nil && before.State == "rejected" && before.Claim.same(m.c.Claim) {
@@ -227,7 +228,8 @@ func (c *Claim) same(o *Claim) bool {
 		(c.Value == nil) == (o.Value == nil) && (c.Value == nil || *c.Value == *o.Value)
 }
 
-// needProof requires an attachment, unless the author promptly corrects a reading that has no decision yet.
+// needProof requires an attachment as evidence. No attachment is needed if the author promptly corrects its own
+// reading and no decision has been made on that reading.
 func needProof(m *move, _ string) error {
 	t := m.c.Targets[0]
 	soon := m.wroteTarget(m.f.Author.Member) && m.f.Time-t.Time <= m.f.bound("correction_self_hours")*3600_000
@@ -237,8 +239,8 @@ func needProof(m *move, _ string) error {
 	return m.needAttachment("")
 }
 
-// needWindow requires the named window to be open. The self-correction window applies only to requests without
-// evidence.
+// needWindow requires the named time window to be open. The window for correcting one's own reading is enforced only
+// if the request includes no evidence.
 func needWindow(m *move, name string) error {
 	if name == "self" {
 		if m.attached("") > 0 || !m.wroteTarget(m.f.Author.Member) || m.f.Time <= m.selfEnd() {
@@ -292,7 +294,7 @@ func needOtherVehicle(m *move, _ string) error {
 	return nil
 }
 
-// needNote requires the embedded note to be the case's target.
+// needNote requires the signed note embedded in the record to be the reading that the case concerns.
 func needNote(m *move, _ string) error {
 	if carried, err := m.r.Carried(); err != nil || hex.EncodeToString(carried.Hash[:]) != m.c.Targets[0].Hash {
 		return missing("note", "body.note", "the note is not the reading that the case concerns")
@@ -339,7 +341,8 @@ func needOlderProof(m *move, _ string) error {
 		WithHint("name the record in refs, or attach the document")
 }
 
-// needArbitrator requires a member of kind ARB that neither opened the case nor wrote a target.
+// needArbitrator requires the arbitrator to be a member of kind ARB. That member must not have opened the case or
+// written any of the disputed records.
 func needArbitrator(m *move, _ string) error {
 	kinds, known := m.f.Member(m.c.Arbitrator)
 	switch {
@@ -390,7 +393,8 @@ func needFindings(m *move, _ string) error {
 	return nil
 }
 
-// needOtherMember requires a different member to decide an appeal, if the rules demand it.
+// needOtherMember checks that an appeal is not decided by the member that made the first decision. The check applies
+// only if the log's rules enable it.
 func needOtherMember(m *move, _ string) error {
 	if m.f.bound("dispute_appeal_other_member") == 0 {
 		return nil

@@ -11,7 +11,7 @@ type Possible struct {
 	Outcome string   // outcome that selects this step, if any
 	Who     string   // allowed authors
 	Not     []string // exceptions to Who, as "MEMBER" or "MEMBER, ACTOR"
-	Needs   []string // requirements in addition to the type's fields
+	Needs   []string // requirements beyond the fields of the record type
 	Then    string   // resulting state; empty if unchanged
 	From    int64    // earliest allowed time in Unix ms; 0 if the step is allowed now
 	Until   int64    // latest allowed time in Unix ms; 0 if there is no limit

@@ -10,8 +10,9 @@ func (s *Status) TakesPart(member string, kinds, makers []string) bool {
 	return s.Party(member) || slices.Contains(makers, member) || slices.Contains(kinds, "ARB") && s.anyArbitrator(makers)
 }
 
-// anyArbitrator reports whether the case is now open to every arbitration body. That is so if a step allows any
-// arbitrator, or if an arbitrator may replace a manufacturer that is late, is a party or is not a member.
+// anyArbitrator reports whether every arbitration body may currently act in the case. This is true if a step allows
+// any arbitrator. It is also true if an arbitrator may decide in place of the manufacturer, because the manufacturer
+// is late, is a party to the case, or is not a member.
 func (s *Status) anyArbitrator(makers []string) bool {
 	return slices.ContainsFunc(Lookup(s.Kind).Steps, func(st Step) bool {
 		switch {
@@ -71,7 +72,8 @@ func (p *Part) Lives(at time.Time) bool {
 	return p.Ended == 0 || at.Before(time.UnixMilli(p.Ended).UTC().AddDate(0, 1, 0))
 }
 
-// Party reports whether a member opened the case, wrote a target, answered, decided, or is the named arbitrator.
+// Party reports whether a member is a party to the case. The parties are the member that opened the case, the
+// authors of the records concerned, the named arbitrator, and any member that has responded or decided.
 func (s *Status) Party(member string) bool {
 	return s.By.Member == member || s.Arbitrator == member || slices.Contains(s.Authors, member) || s.answered(member) || s.decided(member)
 }

@@ -6,7 +6,8 @@ import (
 	"github.com/milepost-log/milepost/certs/fault"
 )
 
-// order handles a dealer's part order for a warranty claim. Transit statuses may arrive in any order, once each.
+// order handles a dealer's part order for a warranty claim. The shipping statuses may be reported in any sequence,
+// but each status may be reported only once.
 var order = &Case{
 	Name: "order", In: "workshop",
 	Steps: []Step{

@@ -23,8 +23,8 @@ var campaign = &Case{
 	},
 }
 
-// recall tracks a campaign for one vehicle. The case has the same ID as the campaign, but its prev fields chain only
-// this vehicle's records.
+// recall tracks the progress of a recall campaign for one vehicle. The case has the same ID as the campaign.
+// However, the prev field of each record refers to the previous record for the same vehicle.
 var recall = &Case{
 	Name: "recall", In: "vehicle", Under: "campaign",
 	Steps: []Step{

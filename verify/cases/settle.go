@@ -12,7 +12,7 @@ import (
 
 const reattributed = "record.reattributed/1"
 
-// millimetres per unit of mileage.
+// millimetres maps each unit of mileage to its length in millimetres.
 var millimetres = map[string]int64{"KMT": 1_000_000, "SMI": 1_609_344}
 
 func countsOf(v jcs.Value) Counts {
@@ -23,7 +23,7 @@ func countsOf(v jcs.Value) Counts {
 	return c
 }
 
-// present holds the effective values of a reading.
+// present holds the current values of a reading, including any corrections.
 type present struct {
 	value     *int64
 	unit      string
@@ -31,7 +31,7 @@ type present struct {
 	out       bool // the reading is excluded
 }
 
-// now returns the effective values that the case's first target has before this record is applied.
+// now returns the current values of the reading that the case concerns, before this record is applied.
 func (m *move) now() present {
 	var p present
 	t := m.c.Targets[0]
@@ -63,7 +63,7 @@ func (p present) with(c Counts) present {
 	return p
 }
 
-// equals reports whether a claim would change nothing.
+// equals reports whether the requested correction would leave the reading unchanged.
 func (p present) equals(c Counts) bool {
 	n := p.with(c)
 	return !p.out && n.unit == p.unit && n.eventTime == p.eventTime && n.mm() == p.mm() && (n.value == nil) == (p.value == nil)
@@ -76,7 +76,7 @@ func (p present) mm() int64 {
 	return *p.value * millimetres[p.unit]
 }
 
-// change returns the increase in millimetres that a claim would cause.
+// change returns the number of millimetres by which the requested correction would raise the reading.
 func (p present) change(c Counts) int64 { return p.with(c).mm() - p.mm() }
 
 // hidden reports whether the first target is withheld.
@@ -157,7 +157,7 @@ func settleDispute(m *move) error {
 	return nil
 }
 
-// findings puts the findings of a decision in force.
+// findings applies the findings of a decision to the disputed records.
 func (m *move) findings(outcome string) error {
 	d := Decision{Hash: m.hash, By: m.f.Author, Index: m.f.Index, Time: m.f.Time, Outcome: outcome, Finding: map[string]string{}}
 	for _, f := range m.r.Body.Get("findings").List {
@@ -215,7 +215,8 @@ func (m *move) newVehicle() string {
 	return ""
 }
 
-// arrive returns the Standing to store under the vehicle that receives a reattributed reading, or nil.
+// arrive handles a decision that moves a reading to another vehicle. It returns the Standing to store under that
+// vehicle, or nil if no reading is moved.
 func (m *move) arrive() (*Standing, error) {
 	to := m.newVehicle()
 	if to == "" {

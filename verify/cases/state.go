@@ -10,8 +10,8 @@ import (
 // Limits on the stored state of one case and one target.
 const (
 	maxTargets   = 32
-	maxDecisions = 64 // effects in force on one target
-	maxClocks    = 64 // clocks started in one case; re-entering a state can start a new clock
+	maxDecisions = 64 // maximum number of effects in force on one target
+	maxClocks    = 64 // maximum number of clocks in one case; re-entering a state can start a new clock
 )
 
 // State is the stored state of one case.
@@ -21,32 +21,39 @@ type State struct {
 	State   string `json:"state"`
 	Subject string `json:"subject"`
 
-	Opener   Party  `json:"opener"`
-	For      string `json:"for,omitempty"` // party for whom the opener acts: self, owner, buyer or fleet
-	Index    uint64 `json:"index"`         // log index of the opening record
-	Time     int64  `json:"time"`          // log time of the opening record, ms
-	Calendar string `json:"calendar"`      // the opener's calendar ID when the case opened
-	Zone     string `json:"zone"`          // the opener's time zone when the case opened
+	Opener Party `json:"opener"`
+	// For is the party on whose behalf the case was opened: self, owner, buyer or fleet.
+	For   string `json:"for,omitempty"`
+	Index uint64 `json:"index"` // log index of the opening record
+	Time  int64  `json:"time"`  // log time of the opening record, ms
+	// Calendar is the ID of the calendar that the opening member used when it opened the case.
+	Calendar string `json:"calendar"`
+	// Zone is the time zone that the opening member used when it opened the case.
+	Zone string `json:"zone"`
 
-	Last       string      `json:"last"` // hex leaf hash of the case's newest record
-	LastIndex  uint64      `json:"last_index"`
-	Targets    []Target    `json:"targets"`         // records that a correction or dispute concerns
-	Claim      *Claim      `json:"claim,omitempty"` // corrections only
-	Says       string      `json:"says,omitempty"`  // a dispute's allegation
+	Last      string   `json:"last"` // hex leaf hash of the case's newest record
+	LastIndex uint64   `json:"last_index"`
+	Targets   []Target `json:"targets"` // records that a correction or dispute concerns
+	// Claim is the requested change. It is set only for corrections.
+	Claim      *Claim      `json:"claim,omitempty"`
+	Says       string      `json:"says,omitempty"` // a dispute's allegation
 	Arbitrator string      `json:"arbitrator,omitempty"`
 	Answered   []Party     `json:"answered,omitempty"`
 	Decisions  []Decision  `json:"decisions,omitempty"`
 	Clocks     []ClockTime `json:"clocks,omitempty"`
-	Done       []string    `json:"done,omitempty"`     // non-repeatable order statuses reported so far, in order
-	Missing    []string    `json:"missing,omitempty"`  // kinds of attachment that a claim lacks
-	Lines      int         `json:"lines,omitempty"`    // number of lines in a warranty claim
-	Version    int64       `json:"version,omitempty"`  // version of a warranty claim
-	Replaced   string      `json:"replaced,omitempty"` // ID of the claim that replaced this claim
-	About      string      `json:"about,omitempty"`    // ID of the related claim (for an order) or order (for a return)
-	Campaign   string      `json:"campaign,omitempty"` // subject of the campaign to which a recall belongs
-	Affected   int64       `json:"affected,omitempty"` // number of vehicles that a campaign announced
-	Named      int64       `json:"named,omitempty"`    // number of vehicles added to the campaign
-	// Unclear is true if records of the case are withheld. State then reflects the newest record shown.
+	// Done lists the statuses that a part order has reached and that cannot be reported again, oldest first.
+	Done     []string `json:"done,omitempty"`
+	Missing  []string `json:"missing,omitempty"`  // kinds of attachment that a claim lacks
+	Lines    int      `json:"lines,omitempty"`    // number of lines in a warranty claim
+	Version  int64    `json:"version,omitempty"`  // version of a warranty claim
+	Replaced string   `json:"replaced,omitempty"` // ID of the claim that replaced this claim
+	// About is the ID of a related case: the warranty claim of an order, or the order of a return.
+	About    string `json:"about,omitempty"`
+	Campaign string `json:"campaign,omitempty"` // subject of the campaign to which a recall belongs
+	Affected int64  `json:"affected,omitempty"` // number of vehicles that a campaign announced
+	Named    int64  `json:"named,omitempty"`    // number of vehicles added to the campaign
+	// Unclear is true if some records of the case are withheld. The State field then holds the state after the
+	// newest visible record.
 	Unclear bool `json:"unclear,omitempty"`
 }
 

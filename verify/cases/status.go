@@ -9,41 +9,46 @@ import (
 
 // Status describes a case at a given time.
 type Status struct {
-	Case  string `json:"case"` // case ID in hex
-	Kind  string `json:"kind"`
-	State string `json:"state"` // state name; if Unclear, the state after the newest record shown
+	Case string `json:"case"` // case ID in hex
+	Kind string `json:"kind"`
+	// State is the name of the state. If Unclear is set, it is the state after the newest visible record.
+	State string `json:"state"`
 	Words string `json:"words"` // description of State
 	Open  bool   `json:"open"`  // further steps are expected
 	// Unclear is true if withheld records may belong to the case. Unless the case is closed, its state and clocks
 	// are then unknown.
 	Unclear bool `json:"unclear,omitempty"`
 
-	Subject    string        `json:"subject"`
-	Index      uint64        `json:"index"`  // log index of the opening record
-	Opened     int64         `json:"opened"` // log time of the opening record, in Unix ms
-	By         Party         `json:"by"`
-	For        string        `json:"for,omitempty"`
-	Calendar   string        `json:"calendar,omitempty"` // ID of the calendar used for deadlines
-	Zone       string        `json:"zone,omitempty"`     // time zone used for deadlines
-	Claim      *Claim        `json:"claim,omitempty"`    // corrections only
-	Says       string        `json:"says,omitempty"`     // a dispute's allegation
-	Arbitrator string        `json:"arbitrator,omitempty"`
-	Targets    []string      `json:"targets"`            // leaf hashes, hex
-	Authors    []string      `json:"authors,omitempty"`  // members that wrote the visible targets
-	Last       string        `json:"last"`               // leaf hash of the newest record, which the next record uses as prev
-	Campaign   string        `json:"campaign,omitempty"` // subject of the campaign to which a recall belongs
-	Done       []string      `json:"done,omitempty"`     // non-repeatable order statuses reported so far, in order
-	Missing    []string      `json:"missing,omitempty"`  // kinds of attachment that a claim lacks
-	About      string        `json:"about,omitempty"`    // ID of the related claim (for an order) or order (for a return)
-	Replaced   string        `json:"replaced,omitempty"` // ID of the replacing claim; decisions on this claim remain valid
-	Answered   []Party       `json:"answered,omitempty"`
-	Decisions  []Decision    `json:"decisions,omitempty"`
-	Clocks     []ClockStatus `json:"clocks,omitempty"`
-	// Lost counts the opener's unsuccessful disputes on this vehicle, which may include this case. A dispute is
-	// unsuccessful if it was withdrawn or if no record was found to be false.
+	Subject  string `json:"subject"`
+	Index    uint64 `json:"index"`  // log index of the opening record
+	Opened   int64  `json:"opened"` // log time of the opening record, in Unix ms
+	By       Party  `json:"by"`
+	For      string `json:"for,omitempty"`
+	Calendar string `json:"calendar,omitempty"` // ID of the calendar used for deadlines
+	Zone     string `json:"zone,omitempty"`     // time zone used for deadlines
+	// Claim is the requested change. It is set only for corrections.
+	Claim      *Claim   `json:"claim,omitempty"`
+	Says       string   `json:"says,omitempty"` // a dispute's allegation
+	Arbitrator string   `json:"arbitrator,omitempty"`
+	Targets    []string `json:"targets"`            // leaf hashes, hex
+	Authors    []string `json:"authors,omitempty"`  // members that wrote the visible targets
+	Last       string   `json:"last"`               // leaf hash of the newest record, which the next record uses as prev
+	Campaign   string   `json:"campaign,omitempty"` // subject of the campaign to which a recall belongs
+	// Done lists the statuses that a part order has reached and that cannot be reported again, oldest first.
+	Done    []string `json:"done,omitempty"`
+	Missing []string `json:"missing,omitempty"` // kinds of attachment that a claim lacks
+	// About is the ID of a related case: the warranty claim of an order, or the order of a return.
+	About string `json:"about,omitempty"`
+	// Replaced is the ID of the claim that replaced this claim. Decisions made on this claim remain valid.
+	Replaced  string        `json:"replaced,omitempty"`
+	Answered  []Party       `json:"answered,omitempty"`
+	Decisions []Decision    `json:"decisions,omitempty"`
+	Clocks    []ClockStatus `json:"clocks,omitempty"`
+	// Lost counts the unsuccessful disputes that the same member has opened on this vehicle, possibly including this
+	// case. A dispute is unsuccessful if it was withdrawn or if no record was found to be false.
 	Lost int `json:"lost,omitempty"`
 	// Nodes fill in these fields from the opening record; see Tell.
-	Order  string `json:"order_no,omitempty"` // the opener's order number
+	Order  string `json:"order_no,omitempty"` // order number of the member that opened the case
 	Matter string `json:"matter,omitempty"`   // summary of the case
 	// Readings holds the hexadecimal leaf hashes of the readings in an undecided dispute.
 	Readings []string `json:"-"`
@@ -52,7 +57,7 @@ type Status struct {
 // ClockStatus describes a deadline or window at a given time. Times are Unix milliseconds, or 0 if unset.
 type ClockStatus struct {
 	Name   string `json:"name"`
-	Window bool   `json:"window,omitempty"` // a window rather than a deadline
+	Window bool   `json:"window,omitempty"` // true for a window, false for a deadline
 	Set    int64  `json:"set"`
 	Target int64  `json:"target"`           // last millisecond before expiry
 	Breach int64  `json:"breach,omitempty"` // last millisecond before the final deadline; 0 for a window
@@ -179,8 +184,8 @@ func (s *Status) Without() string {
 	return "continued without it"
 }
 
-// stateAt returns the state at asOf (ms). A decision becomes final when its appeal window expires, unless a withheld
-// record could be an appeal.
+// stateAt returns the case's state at the time asOf (Unix ms). A decision becomes final when its appeal window
+// expires. It is not reported as final if one of the withheld records could be an appeal.
 func (c *State) stateAt(asOf int64) string {
 	def := Lookup(c.Kind)
 	to := def.Lapses[c.State]

@@ -91,7 +91,8 @@ func (c *Case) awaits(state string, st *Step) bool {
 	return true
 }
 
-// dueBy returns the earliest running deadline that the step would meet, in ms.
+// dueBy returns the time (Unix ms) by which the step is due. This is the earliest of the running deadlines that the
+// step would meet.
 func (s *Status) dueBy(def *Case, st *Step) int64 {
 	due := int64(math.MaxInt64)
 	for _, k := range def.Clocks {

@@ -8,8 +8,8 @@ import (
 	"github.com/milepost-log/milepost/record"
 )
 
-// warranty handles a dealer's warranty claim. The manufacturer registers, assesses, decides and pays it. A refusal
-// can be appealed to a different person.
+// warranty handles a dealer's warranty claim. The manufacturer registers, assesses, decides and pays the claim. The
+// dealer can appeal against a refusal, and a different person must then decide the appeal.
 var warranty = &Case{
 	Name: "warranty", In: "workshop",
 	Steps: []Step{
@@ -90,7 +90,8 @@ func (m *move) decide(outcome string) {
 	m.c.Decisions = append(m.c.Decisions, Decision{Hash: m.hash, By: m.f.Author, Index: m.f.Index, Time: m.f.Time, Outcome: outcome})
 }
 
-// replace links an amended claim to its predecessor, and withdraws the predecessor if it is undecided.
+// replace links an amended claim to the claim that it replaces. The earlier claim is withdrawn if it has not been
+// decided yet.
 func (m *move) replace() {
 	before := m.s.Case(m.subject, m.r.Body.Get("prior").Str)
 	if before == nil {
@@ -200,7 +201,8 @@ func needRelied(m *move, _ string) error {
 	return missing("refs", "refs", "a record of this vehicle that the decision relies on is missing").WithHint("name it in refs: milepost record new --ref HASH")
 }
 
-// needPlan requires a refusal for missed maintenance to identify the plan and interval.
+// needPlan applies when a claim is refused because of missed maintenance. It requires the decision to identify the
+// service plan and the interval.
 func needPlan(m *move, _ string) error {
 	b := m.r.Body
 	if b.Get("reason").Str != "maintenance_missed" {

@@ -9,13 +9,14 @@ import (
 )
 
 // zoneTable is a built-in time zone table. Deadlines determine which records the log accepts, so all nodes must
-// agree on when a day ends, and system tzdata may differ. Changing the table therefore requires a new feature level.
-// Changes that a POSIX rule cannot express, such as Morocco's during Ramadan, are omitted.
+// agree on when a day ends. The system's tzdata cannot be used, because it may differ between nodes. For the same
+// reason, changing the table requires a new feature level. The table omits clock changes that a POSIX rule cannot
+// express, such as Morocco's change during Ramadan.
 //
 //go:embed zones.txt
 var zoneTable string
 
-// zoneTable2 holds the overrides of feature level 2.
+// zoneTable2 holds the entries that override zoneTable from feature level 2 onwards.
 //
 //go:embed zones2.txt
 var zoneTable2 string
@@ -52,7 +53,7 @@ func ZoneAt(name string, level int64) *time.Location {
 	return Zone(name)
 }
 
-// Zone is ZoneAt for feature level 1.
+// Zone returns the named time zone as defined at feature level 1; see ZoneAt.
 func Zone(name string) *time.Location {
 	if loc := zones()[name]; loc != nil {
 		return loc

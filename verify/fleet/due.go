@@ -38,7 +38,8 @@ type openService struct {
 	outcome string
 }
 
-// services lists a vehicle's outstanding services from the manufacturer's plans, or else from the latest visit.
+// services lists a vehicle's outstanding services according to the manufacturer's service plans. If no plan applies,
+// it uses the next service that a workshop specified at the latest visit.
 func services(v *Vehicle) (all []openService) {
 	for _, p := range v.Answers.Plans {
 		for _, i := range p.Intervals {
@@ -56,7 +57,8 @@ func services(v *Vehicle) (all []openService) {
 	return all
 }
 
-// inspection returns the next inspection, if the last one has an expiry date.
+// inspection returns the next inspection that is due. The result is empty unless the latest inspection has an expiry
+// date.
 func inspection(v *Vehicle) []openService {
 	i := v.Answers.Inspection
 	if i == nil || i.Until == "" {

@@ -20,7 +20,7 @@ import (
 	"github.com/milepost-log/milepost/verify/judge"
 )
 
-// Vehicle is one vehicle's history, as far as the caller may read it.
+// Vehicle holds the parts of one vehicle's history that the caller may read.
 type Vehicle struct {
 	Label    string // the caller's name for the vehicle; may be empty
 	VIN      string
@@ -32,9 +32,9 @@ type Vehicle struct {
 	Refused  string // error code if access was denied
 
 	Verdict    *buyer.Answer       // nil if the node disclosed too little for a verdict
-	Meaning    *verify.Meaning     // needed for Options.Members
-	Results    []verify.Result     // needed for Options.Members
-	Unattended []verify.Unattended // needed for Options.Members
+	Meaning    *verify.Meaning     // used only if Options.Members is set
+	Results    []verify.Result     // used only if Options.Members is set
+	Unattended []verify.Unattended // used only if Options.Members is set
 }
 
 // HasCosts reports whether any record has a commitment for the given cost field.
@@ -56,7 +56,7 @@ type Options struct {
 // MaxAhead is the maximum of Options.Ahead.
 const MaxAhead = 3660
 
-// Check validates the options. Its errors have the code usage.
+// Check validates the options. Its errors have the code "usage".
 func (o *Options) Check() error {
 	for _, day := range []string{o.From, o.To} {
 		if _, err := time.Parse(time.DateOnly, day); day != "" && err != nil {
@@ -96,7 +96,8 @@ func ParseAmount(s string) (Amount, bool) {
 	return Amount{n, m[3]}, err == nil
 }
 
-// OpenCosts collects the amounts from a field's openings, skipping those that do not match their commitments.
+// OpenCosts extracts the amounts from the openings of the given cost field. It skips any opening that does not match
+// its commitment.
 func OpenCosts(field string, openings []record.Opening) Costs {
 	c := Costs{}
 	for _, o := range openings {

@@ -13,7 +13,7 @@ import (
 	"github.com/milepost-log/milepost/verify/judge"
 )
 
-// sums accumulates a report.
+// sums holds the running totals while a report is built.
 type sums struct {
 	Options
 	costs  Costs
@@ -22,7 +22,7 @@ type sums struct {
 	lines  []LineRow
 }
 
-// group accumulates a row, counting each visit and vehicle once.
+// group holds the running totals for one row of the report. It counts each visit and each vehicle once.
 type group struct {
 	GroupRow
 	visits, vehicles map[string]bool
@@ -40,7 +40,7 @@ func (s *sums) group(kind, name string) *group {
 	return g
 }
 
-// rows lists the groups of a kind by name.
+// rows returns the groups of the given kind, sorted by name.
 func (s *sums) rows(kind string) []GroupRow {
 	rows := []GroupRow{}
 	for _, name := range slices.Sorted(maps.Keys(s.groups[kind])) {
@@ -110,7 +110,9 @@ func (s *sums) visit(row *VehicleRow, r *record.Record) {
 				Pay: line.Get("pay").Str, Cost: s.cost(r, line),
 			})
 		}
-		if len(numbers) > 0 { // a line has one cost, so it counts only towards the group of its first part
+		if len(numbers) > 0 {
+			// A line item has a single cost, so the whole cost is assigned to the group of the first part in the
+			// line.
 			prefix, _, _ := strings.Cut(numbers[0], "-")
 			in = append(in, s.group("part", prefix))
 		}
@@ -143,7 +145,7 @@ func (s *sums) cost(r *record.Record, line jcs.Value) *Amount {
 	return nil
 }
 
-// code accumulates the row of a trouble code.
+// code holds the running totals for one diagnostic trouble code.
 type code struct {
 	CodeRow
 	vehicles map[string]bool

@@ -13,8 +13,8 @@ import (
 	"github.com/milepost-log/milepost/verify"
 )
 
-// State is the current authority, replayed from the governance history and selected member histories. It lets a
-// draft be validated before anyone signs it.
+// State holds the log's current governors, members, keys and rules. It is built by replaying the governance history
+// and selected member histories, so that a draft can be validated before anyone signs it.
 type State struct {
 	Authority *verify.Authority
 	Rules     jcs.Value         // the rules in force, as they were published
@@ -28,7 +28,8 @@ type Entry struct {
 	Note  []byte
 }
 
-// Replay builds a State from entries. The argument from names the node that supplied them, and is used in errors.
+// Replay builds a State from entries. The last argument is the name of the node that supplied the entries, for use
+// in error messages.
 func Replay(origin string, entries []Entry, from string) (*State, error) {
 	slices.SortFunc(entries, func(a, b Entry) int { return cmp.Compare(a.Index, b.Index) })
 	st := &State{Authority: verify.NewSuccessor(origin), known: map[string]uint64{}}

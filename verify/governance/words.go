@@ -79,14 +79,14 @@ func KeyID(public string) string {
 	return public[max(0, len(public)-8):]
 }
 
-// Spoken returns twenty digits for confirming a set of public keys by telephone. A key ID is too short: a key with a
-// chosen ID can be found in an hour.
+// Spoken returns a twenty-digit code with which two people can confirm a set of public keys by telephone. A key ID
+// would be too short for this purpose, because an attacker can generate a key with a chosen ID in an hour.
 func Spoken(keys ...string) string {
 	keys = slices.Sorted(slices.Values(keys))
 	return record.Fingerprint(fmt.Sprintf("/%.10x", sha256.Sum256([]byte(strings.Join(keys, "\n")))))
 }
 
-// compare adds the digits with which a signer confirms the record's keys.
+// compare adds the confirmation code for the record's keys to the description; see Spoken.
 func (w *wording) compare(indent string, keys ...string) {
 	w.line("%scompare with the holder by telephone: %s", indent, Spoken(keys...))
 }

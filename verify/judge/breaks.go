@@ -4,15 +4,16 @@ import "slices"
 
 // Kinds of break.
 const (
-	Isolated  = "isolated"   // the readings contradict all others and are named as suspect
-	Sustained = "sustained"  // the mileage shifted to a new level and continued from there
-	Tied      = "tied"       // another series has the same weight and includes an omitted reading
-	BothSides = "both_sides" // either side may be right
+	Isolated  = "isolated"  // the readings contradict all others and are named as suspect
+	Sustained = "sustained" // the mileage shifted to a new level and continued from there
+	// Tied means that an equally credible series includes one of the omitted readings.
+	Tied      = "tied"
+	BothSides = "both_sides" // either of the two conflicting groups may be right
 )
 
-// Break is a run of readings that are omitted from the heaviest series, which is the consistent set of readings with
-// the greatest total weight. Only an isolated break names its readings as suspect. The other kinds list two
-// conflicting sides without choosing between them.
+// Break is a sequence of consecutive readings that are omitted from the heaviest series. The heaviest series is the
+// consistent set of readings with the greatest total weight. Only a break of kind Isolated marks its readings as
+// suspect. The other kinds list two conflicting groups of readings, called sides, without choosing between them.
 type Break struct {
 	Kind        string
 	Why         string   // drop, too_fast or impossible_speed
@@ -31,7 +32,7 @@ const (
 	minListed = 16
 )
 
-// findBreaks derives the breaks from each part's heaviest series.
+// findBreaks finds the breaks in each part of the history, using that part's heaviest series.
 func (q *inquiry) findBreaks() {
 	runs := 1
 	for i, r := range q.judged {
@@ -89,7 +90,7 @@ func (q *inquiry) findSpeedBreaks(part []*point) {
 	}
 }
 
-// breakOf classifies the run part[i:j].
+// breakOf determines which kind of break the readings part[i:j] form.
 func (q *inquiry) breakOf(part []*point, i, j int) Break {
 	run := part[i:j]
 	b := Break{Kind: q.kindOf(part, i, j)}
@@ -154,9 +155,9 @@ func (q *inquiry) kindOf(part []*point, i, j int) string {
 	return Isolated
 }
 
-// outvoted reports whether enough kept readings contradict part[k]. It takes either two readings with different
-// authors or days, or one reading that an arbitrator confirmed. A single ordinary reading is not enough, because
-// that reading could itself be wrong.
+// outvoted reports whether enough kept readings contradict part[k] to make it suspect. This requires either two
+// readings from different authors or days, or one reading that an arbitrator confirmed. A single ordinary reading is
+// not enough, because that reading could itself be wrong.
 func (q *inquiry) outvoted(part []*point, k int) bool {
 	var first *point
 	for m, r := range part {
@@ -173,8 +174,8 @@ func (q *inquiry) outvoted(part []*point, k int) bool {
 	return false
 }
 
-// peak reports whether part[k] is higher than the kept readings allow. A dip is always wrong, but a peak may be a
-// true reading taken before a rollback.
+// peak reports whether part[k] is too high to be consistent with the kept readings. A reading that is too low is
+// always wrong, but a reading that is too high may be a true value from before an odometer rollback.
 func (q *inquiry) peak(part []*point, k int) bool {
 	for m, r := range part {
 		switch {
@@ -203,8 +204,8 @@ func (q *inquiry) compare(part []*point, a, b int) string {
 	return q.p.contradict(part[a], part[b])
 }
 
-// against returns the readings that contradict the run part[i:j] and are outside it, in order. It returns at most
-// q.maxAgainst readings, preferring those nearest to the run.
+// against returns, in order, the other readings that contradict the readings part[i:j]. It returns at most
+// q.maxAgainst readings, and prefers those nearest to part[i:j].
 func (q *inquiry) against(part []*point, i, j int, kept bool) (rs []*point) {
 	look := func(m int) {
 		if kept && !part[m].Kept {
@@ -245,8 +246,9 @@ func (q *inquiry) mutuallyConsistent(run []*point) bool {
 	return true
 }
 
-// gapOf finds the two readings between which the mileage fell or, failing that, jumped. It prefers adjacent
-// readings. Otherwise it pairs a reading in the run with the nearest reading that contradicts it.
+// gapOf finds the two readings between which the mileage fell. If the mileage did not fall, it finds the two
+// readings between which the mileage jumped. It prefers adjacent readings. Otherwise it pairs a reading in part[i:j]
+// with the nearest reading that contradicts it.
 func (q *inquiry) gapOf(part []*point, i, j int, against []*point) (from, to *point, why string) {
 	for m := max(i, 1); m <= j && m < len(part); m++ {
 		if c := q.p.contradict(part[m-1], part[m]); c == Drop || c != "" && why == "" {

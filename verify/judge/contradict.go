@@ -5,11 +5,12 @@ import "math/bits"
 // Kinds of contradiction. Either one reading is wrong, or the odometer was changed between the two.
 const (
 	Drop            = "drop"             // the mileage fell from one day to a later one
-	TooFast         = "too_fast"         // the distance is implausible for the time
+	TooFast         = "too_fast"         // the distance is implausible for the elapsed time
 	ImpossibleSpeed = "impossible_speed" // the distance is physically impossible
 )
 
-// contradict returns the contradiction between a and a later reading b of the same part, or "" if both may be right.
+// contradict returns the kind of contradiction between two readings, or "" if both may be right. The readings must
+// belong to the same part, and b must be the later reading.
 func (p *Params) contradict(a, b *point) string {
 	switch {
 	case drop(a, b):
@@ -32,7 +33,8 @@ func (p *Params) tooFast(a, b *point) bool {
 // rounding.
 func (p *Params) over(a, b *point, rate int64) bool {
 	d := (b.X - b.half) - (a.X + a.half)
-	// Fast path: use a lower bound of the elapsed time, subtracting three days for times of day and zones.
+	// Fast path: use a lower bound for the elapsed time. Subtracting three days allows for any time of day and any
+	// time zone.
 	if d <= rate*kmMM*max(1, b.Day-a.Day-3) {
 		return false
 	}
@@ -54,7 +56,8 @@ func between(a, b *point) int64 {
 	return max(a.Day-b.Day, b.Day-a.Day) * daySeconds
 }
 
-// jump reports whether a step exceeds both the absolute and the annual jump thresholds.
+// jump reports whether the increase between two readings exceeds both thresholds for a jump: the absolute distance
+// and the distance per year.
 func (p *Params) jump(a, b *point) bool {
 	d := b.X - a.X
 	return d >= p.JumpDistance*mileMM && more(d, yearSeconds, p.JumpYear*mileMM, max(between(a, b), daySeconds))

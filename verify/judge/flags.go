@@ -20,7 +20,7 @@ type Flag struct {
 	Count   int64  // number of readings, set for the code "thinned"
 }
 
-// flag adds the flags for readings, steps between readings, and the vehicle.
+// flag adds the flags that concern single readings, pairs of consecutive readings, and the whole vehicle.
 func (q *inquiry) flag() {
 	add := func(f Flag) { q.out.Flags = append(q.out.Flags, f) }
 	for _, r := range q.all {
@@ -142,8 +142,8 @@ func (q *inquiry) flagDuplicates(add func(Flag)) {
 	}
 }
 
-// flagStep checks two consecutive kept readings. The annual rate is measured over at least jump_days, so that a long
-// journey is not flagged.
+// flagStep checks two consecutive kept readings. The annual rate is averaged over a period of at least jump_days, so
+// that a single long journey is not flagged as a jump.
 func (q *inquiry) flagStep(a, b *point, add func(Flag)) {
 	p, d, t, days := &q.p, b.X-a.X, between(a, b), b.Day-a.Day
 	if d >= p.JumpDistance*mileMM || d > 0 && more(d, yearSeconds, p.JumpYear*mileMM, max(t, p.JumpDays*daySeconds)) {
@@ -174,7 +174,7 @@ func (q *inquiry) flagReports(add func(Flag)) {
 	}
 }
 
-// vin is the vehicle's identification number, "" if it has none.
+// vin returns the vehicle identification number, or "" if the vehicle has none.
 func (q *inquiry) vin() record.VIN {
 	for _, e := range q.h.Entries {
 		if e.Record == nil {

@@ -33,8 +33,9 @@ const (
 	Logical                = "logical"
 )
 
-// Judgement is the inference from a history. Breaks, flags and distance are computed from the visible records even
-// if Result is no_judgement, so a dispute or a withheld record cannot hide a finding.
+// Judgement holds the conclusions drawn from a history. Breaks, flags and distance are computed from the visible
+// records even if Result is no_judgement. Nobody can therefore hide a finding by opening a dispute or withholding a
+// record.
 type Judgement struct {
 	AsOf    int64 // ms since 1970 UTC
 	Rules   int64 // version of the rules
@@ -59,7 +60,9 @@ type Judgement struct {
 	// Readings lists all visible readings in event order, for timelines and charts. They are omitted from the JSON.
 	Readings []Reading
 
-	unrecorded int // number of odometer replacements known only from an after_replacement reading
+	// unrecorded counts the odometer replacements that have no record of their own and were inferred from an
+	// after_replacement reading.
+	unrecorded int
 }
 
 // Outcome is a result and its reasons.
@@ -75,13 +78,13 @@ type Correction struct {
 	Entered, Effective Value
 }
 
-// Exclusion is a reading that a decision removed from the judged set.
+// Exclusion is a reading that is not judged, because a decision excluded it.
 type Exclusion struct {
 	Record, By string
 	Reason     string // not_actual, duplicate or wrong_vehicle
 }
 
-// Admission is a reading that a decision added to the judged set.
+// Admission is a reading that a decision added to the history.
 type Admission struct {
 	Record string // leaf hash of the reading; equal to By if the reading comes from external evidence
 	By     string // leaf hash of the decision
@@ -101,12 +104,14 @@ type inquiry struct {
 	judged []*point          // judged readings, sorted by part, day and mileage
 	parts  [][]*point        // judged readings, grouped by part
 
-	created    *Entry // the first vehicle.created record
-	withheld   int
-	unattested bool // an odometer replacement lacks a readable value or another member's corroboration
-	rollovers  bool // a rollover was only inferred, or lacks another member's corroboration
-	ignored    []*event
-	coarse     int // number of readings dropped to stay within maxJudged
+	created  *Entry // the first vehicle.created record
+	withheld int
+	// unattested is true if an odometer replacement has no readable value, or if no other member corroborates it.
+	unattested bool
+	// rollovers is true if an odometer rollover was only inferred, or if no other member corroborates it.
+	rollovers bool
+	ignored   []*event
+	coarse    int // number of readings dropped to stay within maxJudged
 
 	breaks     []Break
 	maxAgainst int // maximum length of each break's Against list

@@ -2,8 +2,8 @@ package judge
 
 import "github.com/milepost-log/milepost/record"
 
-// Lengths are whole millimetres, so that a mile is exact; durations are
-// whole seconds.
+// Lengths are stored in whole millimetres, so that a mile can be represented exactly. Durations are stored in whole
+// seconds.
 const (
 	kmMM    = 1_000_000
 	mileMM  = 1_609_344
@@ -24,18 +24,21 @@ type Params struct {
 	HalfExact, Half10, Half100, Half1000 int64 // half the rounding step, in the reading's unit
 	Rate, RateImpossible                 int64 // implausible and impossible speeds, in km per day
 	JumpDistance, JumpYear, JumpDays     int64 // jump thresholds, in miles, miles per year and days
-	StaticDays, StaticDistance           int64 // thresholds for an unmoving odometer, in days and miles
+	StaticDays, StaticDistance           int64 // thresholds for flagging an odometer that has stopped, in days and miles
 	GapDays                              int64 // longer periods between readings are flagged as gaps
-	RolloverFloor                        int64 // minimum reading before a rollover, in per cent of the odometer's range
-	AttestDays                           int64 // maximum age of a reading that attests a replacement or rollover
-	Late, VeryLate, Future               int64 // thresholds for late and future-dated records, in seconds
-	OBD, Telematics, Photo, Visual       int64 // weight of a reading from each source
-	Document, Estimate                   int64
-	WeightConfirmed, WeightAdmitted      int64 // weights of readings that a decision confirmed or admitted
+	// RolloverFloor is the lowest reading from which an odometer can roll over to zero, as a percentage of its
+	// range.
+	RolloverFloor int64
+	// AttestDays is the maximum age, in days, of a reading that corroborates an odometer replacement or rollover.
+	AttestDays                      int64
+	Late, VeryLate, Future          int64 // thresholds for late and future-dated records, in seconds
+	OBD, Telematics, Photo, Visual  int64 // weight of a reading from each source
+	Document, Estimate              int64
+	WeightConfirmed, WeightAdmitted int64 // weights of readings that a decision confirmed or admitted
 }
 
-// knobs lists the parameters that the rules can set. Values are clamped to their range, which keeps sums within 64
-// bits and prevents a typo in the rules from stopping the log.
+// knobs lists the parameters that the log's rules can set. Each value is clamped to a fixed range. This keeps sums
+// within 64 bits, and prevents a typo in the rules from stopping the log.
 var knobs = []struct {
 	code         string
 	v1, low, top int64
@@ -79,8 +82,9 @@ func DefaultParams() map[string]int64 {
 	return m
 }
 
-// ParamsOf reads parameters from the rules. Missing codes get their default, unknown codes are ignored, and values
-// are clamped to their range. Rules is 1 until the caller sets it.
+// ParamsOf reads parameters from the rules. Missing parameters get their default value, unknown parameters are
+// ignored, and values are clamped to their range. The Rules field of the result is 1, and the caller may override
+// it.
 func ParamsOf(m map[string]int64) Params {
 	p := Params{Rules: 1}
 	for _, k := range knobs {

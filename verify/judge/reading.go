@@ -6,7 +6,7 @@ import (
 	"github.com/milepost-log/milepost/record"
 )
 
-// Value is a mileage and when it was read.
+// Value is an odometer value together with the time at which it was read.
 type Value struct {
 	Value     int64
 	Unit      string // KMT or SMI
@@ -34,14 +34,18 @@ type Reading struct {
 	DateOnly bool   // the time of day is unknown
 
 	Entered   Value
-	Effective Value // the value used; differs from Entered if Corrected
+	Effective Value // value that the judgement uses; differs from Entered after a correction
 
 	Day     int64 // local date of Effective, in days since 1970-01-01
 	Seconds int64 // time of Effective, in Unix seconds
-	X       int64 // total distance in mm, including replaced odometers within the same part
-	Missing int64 // mm lost in a rollback that an arbitrator established; included in X
-	Segment int   // number of odometer replacements and rollovers before this reading
-	Part    int   // readings are comparable only within the same part
+	// X is the total distance in mm. It includes the distance shown on earlier odometers that belong to the same
+	// part.
+	X int64
+	// Missing is the distance, in mm, that an arbitrator found to have been removed by a rollback. X includes this
+	// distance.
+	Missing int64
+	Segment int // number of odometer replacements and rollovers before this reading
+	Part    int // readings are comparable only within the same part
 	Weight  int64
 
 	Status    string
@@ -58,7 +62,7 @@ type Reading struct {
 // replacements, rollovers or a rollback that an arbitrator established.
 func (r *Reading) Offset() int64 { return r.X - r.Effective.Value*unitMM(r.Effective.Unit) }
 
-// point is a reading under judgement.
+// point is a reading together with the working state that is needed to judge it.
 type point struct {
 	Reading
 	entry   *Entry // nil if a decision added the reading
@@ -69,9 +73,9 @@ type point struct {
 	mm      int64 // the effective value in mm, without any offset
 	half    int64 // half the rounding step, mm
 	slack   int64 // error margin in mm: half the tolerance plus half the rounding step
-	off     int64 // offset that is added to the field mm to give X
+	off     int64 // odometer offset, such that X = mm + off
 	low, up int64 // X minus slack and X plus slack
-	settled bool  // contradicts no other reading in its part
+	settled bool  // true if the reading contradicts no other reading in its part
 	some    bool  // the reading belongs to at least one heaviest series
 }
 
@@ -96,8 +100,9 @@ func (r *point) shift(off int64) {
 	r.low, r.up = r.X-r.slack, r.X+r.slack
 }
 
-// earlier defines the order of readings. Within a day they are ordered by mileage, so they never decrease. Ties are
-// broken by record content, which makes the order independent of submission.
+// earlier defines the order of readings. Readings from the same day are ordered by mileage, so the mileage never
+// appears to decrease within a day. Ties are broken by record content, so the result does not depend on the order in
+// which records were submitted.
 func earlier(a, b *point) bool {
 	switch {
 	case a.Part != b.Part:

@@ -11,7 +11,7 @@ import (
 // Kinds of entry error.
 const (
 	Transposed   = typo.Transposed   // two neighbouring digits swapped
-	UnitMixed    = typo.UnitMixed    // the same digits in the other unit
+	UnitMixed    = typo.UnitMixed    // miles entered as kilometres, or the reverse
 	ExtraDigit   = typo.ExtraDigit   // one digit too many
 	MissingDigit = typo.MissingDigit // one digit missing
 	DigitTypo    = typo.WrongDigit   // one digit wrong
@@ -25,7 +25,7 @@ type Suggestion struct {
 	Unit   string
 }
 
-// maxSuggestions is the limit per reading.
+// maxSuggestions is the maximum number of suggestions for one reading.
 const maxSuggestions = 3
 
 type candidate struct {
@@ -36,8 +36,8 @@ type candidate struct {
 }
 
 // repairs suggests values that the author of part[k] may have intended, best first. Each value differs from the
-// reading by one entry error and contradicts no neighbour. A missing final digit is assumed to be 0, because people
-// round and the true digit cannot be known.
+// reading by one entry error and contradicts no neighbouring reading. A missing final digit cannot be recovered. It
+// is assumed to be 0, because people tend to round.
 func (q *inquiry) repairs(part []*point, k int) []Suggestion {
 	n := q.neighboursOf(part, k)
 	var fits []candidate
@@ -86,9 +86,9 @@ type neighbours struct {
 	day            []*point
 }
 
-// neighboursOf returns the neighbours of part[k]. It includes the other side of the break if no kept reading
-// outweighs part[k]. Without that side, a suggested value could agree with the kept readings and still leave the
-// break in place.
+// neighboursOf returns the neighbours of part[k]. If no kept reading has more weight than part[k], the neighbours
+// include readings from the other side of the break. Otherwise a suggested value could agree with the kept readings
+// and still fail to resolve the break.
 func (q *inquiry) neighboursOf(part []*point, k int) (n neighbours) {
 	outdone := !part[k].some && slices.ContainsFunc(part, func(r *point) bool { return r.Kept && q.contradicting(part[k], r) })
 	side := func(m, step int) (rs []*point) {

@@ -7,8 +7,9 @@ import (
 	"github.com/milepost-log/milepost/verify/cases"
 )
 
-// level describes a rollback that a dispute established. The decision corrects only specific readings. Other
-// readings of the same odometer remain too low by the distance removed, which is called the shortfall.
+// level describes an odometer rollback that an arbitrator established in a dispute. The decision corrects only
+// specific readings. The other readings of the same odometer are still too low by the distance that was removed.
+// This distance is called the shortfall.
 type level struct {
 	anchor  point // the reading that the decision concerns, at its corrected mileage
 	missing int64 // the shortfall in mm
@@ -51,7 +52,9 @@ func (q *inquiry) raise() {
 			}
 			if anchor != nil && r.By == "" && r.Missing == 0 && q.p.below(anchor, r, missing) {
 				lift(r, missing)
-				if r.X > anchor.X { // a reading that is still lower is an entry error or another rollback
+				if r.X > anchor.X {
+					// If the raised reading is still too low, it is an entry error or a further rollback, so it is
+					// not used as the anchor.
 					anchor = r
 				}
 			}
@@ -62,8 +65,8 @@ func (q *inquiry) raise() {
 	}
 }
 
-// below reports whether the shortfall should be added to r. That is so if r is lower than the earlier reading and
-// the raised value would not imply an excessive speed.
+// below reports whether the shortfall should be added to r. This requires that r is lower than the earlier reading,
+// and that the raised value would not imply an excessive speed.
 func (p *Params) below(before, r *point, missing int64) bool {
 	return r.up < before.low && !p.tooFast(before, r.higher(missing))
 }
@@ -97,8 +100,8 @@ func (q *inquiry) levels(part []*point) (levels []level) {
 	return levels
 }
 
-// follow raises the shortfall of l to match the previous rollback. It does so only if the shortfall was estimated
-// from a decrease, and the odometer was not restored between the two decided readings.
+// follow raises the shortfall of l to match the previous rollback. Two conditions must hold: the shortfall of l is
+// only an estimate, and the odometer was not restored between the two readings that the decisions concern.
 func (l *level) follow(before *level, part []*point) {
 	more := before.missing - l.missing
 	between := part[firstOf(part, before.anchor.Day):firstOf(part, l.anchor.Day)]
@@ -109,7 +112,8 @@ func (l *level) follow(before *level, part []*point) {
 }
 
 // fallTo estimates the minimum size of a rollback when the decision excluded r without giving a true value. It
-// measures the decrease from the last reading that is consistent with the reading before it.
+// measures the decrease from the last trustworthy reading to r. A reading counts as trustworthy if it is consistent
+// with its predecessor.
 func (q *inquiry) fallTo(part []*point, r *point) int64 {
 	k, lowest := firstOf(part, r.Day)-1, r.X
 	for ; k > 0 && q.p.contradict(part[k-1], part[k]) != ""; k-- {

@@ -24,8 +24,8 @@ type event struct {
 	dateOnly      bool
 }
 
-// events lists the odometer events by day. A rollover far from the end of the odometer's range is ignored, so its
-// decrease remains a contradiction.
+// events lists the odometer replacements and rollovers, sorted by day. A claimed rollover is ignored if the odometer
+// was far from its maximum value, so the decrease in mileage is still reported as a contradiction.
 func (q *inquiry) events() []*event {
 	gone := map[string]bool{}
 	for _, e := range q.h.Effects {
@@ -62,7 +62,8 @@ func (q *inquiry) events() []*event {
 	})
 }
 
-// maxEventsPerDay limits the events considered per day, in log order. Further events are treated as unattested.
+// maxEventsPerDay limits the number of odometer events that are considered for one day. Events logged after the
+// limit is reached are treated as uncorroborated.
 const maxEventsPerDay = 16
 
 // deduplicate removes duplicate records of the same event, retaining the one with the lowest leaf hash.
@@ -142,7 +143,7 @@ func (q *inquiry) unrecorded(es []*event) []*event {
 	return es
 }
 
-// mileage returns the reading with a leaf hash if its value is usable.
+// mileage returns the reading with the given leaf hash, or nil if that reading has no usable value.
 func (q *inquiry) mileage(hash string) *point {
 	r := q.byHash[hash]
 	if r == nil || r.Status == Unreadable || r.Status == NoOdometer || r.Status == OutOfRange || r.Status == Excluded && r.reason != "duplicate" {
@@ -160,9 +161,10 @@ func (e *event) span() int64 {
 	return n * unitMM(e.before.Effective.Unit)
 }
 
-// follows reports whether a reading was taken after the event. If the times are inconclusive, the reading is
-// assigned to the old or new odometer, whichever has the nearer value. The same applies on the day of the event if
-// the two odometers differ greatly, because times of day are often entered from memory.
+// follows reports whether a reading was taken after the event. If the timestamps are inconclusive, the reading is
+// assigned to the old or the new odometer, whichever has the nearer value. The value also decides for a reading on
+// the day of the event if the two odometers differ greatly. Timestamps are less reliable in that case, because times
+// of day are often entered from memory.
 func (e *event) follows(r *point, p *Params) bool {
 	switch {
 	case r == e.before:
@@ -192,7 +194,7 @@ func (e *event) follows(r *point, p *Params) bool {
 // old returns the last known reading of the old odometer.
 func (e *event) old() *point { return cmp.Or(e.before, e.last) }
 
-// apart reports whether the old and new odometers differ by more than two days of driving.
+// apart reports whether the old and new odometers differ by more than the distance that can be driven in two days.
 func (e *event) apart(p *Params) bool {
 	return e.replaced && e.old() != nil && e.after != nil && distance(e.old(), e.after) > 2*p.Rate*kmMM
 }
@@ -245,13 +247,14 @@ func (q *inquiry) layOut() {
 	}
 }
 
-// Two events whose local dates differ by up to near days may have happened in either order, because time zone
-// offsets differ by up to 28 hours.
+// near is the number of days within which the order of two events cannot be determined from their local dates. The
+// reason is that time zone offsets differ by up to 28 hours.
 const near = 2
 
 // segments counts the odometer events that precede each reading.
 func (q *inquiry) segments(es []*event) {
-	for _, e := range es { // an event's own before and after readings retain that order, whatever their dates
+	// An event references one reading before it and one after it. Place them accordingly, regardless of their dates.
+	for _, e := range es {
 		if e.before != nil && e.before.Day > e.day+near {
 			e.before.Segment--
 		}
@@ -269,8 +272,8 @@ func (q *inquiry) segments(es []*event) {
 	}
 }
 
-// attested reports whether another member's reading, taken shortly before the event, agrees with the odometer's
-// final value. The argument rs holds that odometer's readings.
+// attested reports whether another member corroborates the old odometer's final value with a reading taken shortly
+// before the event. The argument rs holds the readings of the old odometer.
 func (q *inquiry) attested(e *event, rs []*point, off int64) bool {
 	if e.before == nil || e.replaced && e.after == nil {
 		return false
@@ -347,7 +350,8 @@ func (q *inquiry) imply(part []*point) {
 	}
 }
 
-// undone reports whether the next reading is consistent without the supposed rollover and inconsistent with it.
+// undone reports whether the next reading disproves a supposed rollover, because that reading is consistent only if
+// no rollover happened.
 func (q *inquiry) undone(last, turned, next *point, off, step int64) bool {
 	stays, goes := *next, *next
 	stays.shift(next.off + off)

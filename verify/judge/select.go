@@ -123,7 +123,8 @@ func (r *point) replace(e cases.Effect) {
 		if t, err := record.ParseTime(e.EventTime); err == nil {
 			h, m, s := t.Clock()
 			v.EventTime = e.EventTime
-			// A time set by a decision has no precision field, so midnight means that only the date is known.
+			// A decision does not state the precision of a corrected time. Treat midnight as meaning that only the
+			// date is known.
 			r.setTime(t, r.DateOnly || h == 0 && m == 0 && s == 0)
 		}
 	}
@@ -131,7 +132,7 @@ func (r *point) replace(e cases.Effect) {
 	r.Corrected = v != r.Entered
 }
 
-// admit adds a reading from off-log evidence.
+// admit adds a reading that a decision took from evidence outside the log.
 func (q *inquiry) admit(e cases.Effect) {
 	t, err := record.ParseTime(e.EventTime)
 	if err != nil || e.Value == nil || *e.Value < 0 || *e.Value > maxValue || unitMM(e.Unit) == 0 {
@@ -148,8 +149,8 @@ func (q *inquiry) admit(e cases.Effect) {
 	q.add(r)
 }
 
-// reattribute adds a reading that was entered for another vehicle. An effect without a note moves the reading away
-// from this vehicle instead.
+// reattribute adds a reading that was entered for another vehicle by mistake. If the effect has no Note, the move is
+// in the opposite direction, and the reading is removed from this vehicle.
 func (q *inquiry) reattribute(e cases.Effect) {
 	if e.Note == "" {
 		if r := q.byHash[e.Target]; r != nil {
@@ -168,8 +169,8 @@ func (q *inquiry) reattribute(e cases.Effect) {
 	q.add(r)
 }
 
-// thin retains only an author's lowest and highest reading per day, or per month for a device. Other authors'
-// readings on the same day are retained as corroboration.
+// thin reduces each author's readings to the lowest and highest of each day. For a device, it retains the lowest and
+// highest of each month. Other authors' readings on the same day are retained as corroboration.
 func (q *inquiry) thin() {
 	q.coarsen(func(r *point) (group, bool) {
 		return month(r, r.Author), r.Source == "obd" || r.Source == "telematics"
@@ -192,7 +193,7 @@ func (q *inquiry) thin() {
 	if count() > maxJudged {
 		q.coarsen(func(r *point) (group, bool) { return month(r, ""), true }, nil)
 	}
-	// Monthly groups can still exceed the limit: records may span 13,200 months, each with up to two readings.
+	// Even two readings per month can exceed the limit, because event dates may span 13,200 months.
 	if count() > maxJudged {
 		q.coarsen(func(r *point) (group, bool) { return group{"", int64(r.zone.Year())}, true }, nil)
 	}

@@ -1,6 +1,7 @@
 package judge
 
-// unitOfWeight scales weights so that one unit outweighs any number of jump penalties.
+// unitOfWeight is the factor by which weights are multiplied. It is so large that the penalties for jumps only break
+// ties between series of equal weight.
 const unitOfWeight = 1 << 20
 
 // series finds the consistent sets of a part's readings that have the greatest total weight. It marks the readings
@@ -23,7 +24,8 @@ func (q *inquiry) series(part []*point) {
 	q.settle(part)
 	ls := lanes(part)
 	n := len(part)
-	ahead := make([]int64, n+1) // F: greatest weight from the start to each reading; index n is the end
+	// ahead holds the greatest weight of a path from the start to each reading. Index n represents the end.
+	ahead := make([]int64, n+1)
 	for i, r := range part {
 		ahead[i] = unitOfWeight * r.Weight
 	}
@@ -31,8 +33,9 @@ func (q *inquiry) series(part []*point) {
 		q.edges(part, ls, i, func(j int, gain int64) { ahead[j] = max(ahead[j], ahead[i]+gain) })
 	}
 	total := ahead[n]
-	behind := make([]int64, n+1) // G: greatest weight from each reading to the end
-	crossed := make([]bool, n)   // some heaviest set omits the reading
+	// behind holds the greatest weight of a path from each reading to the end.
+	behind := make([]int64, n+1)
+	crossed := make([]bool, n) // true for a reading that at least one heaviest set omits
 	for i := n - 1; i >= 0; i-- {
 		best, furthest := int64(-1), 0 // greatest gain, and the furthest reading that achieves it
 		q.edges(part, ls, i, func(j int, gain int64) {
@@ -108,14 +111,14 @@ func (q *inquiry) settle(part []*point) {
 	}
 }
 
-// never is a shortcut for the speed check. If it returns true, r can be reached at a plausible speed from every
-// reading of x or more that was taken on or before the given day.
+// never is a shortcut for the speed check. It considers all readings of at least x mm that were taken on or before
+// the given day. If it returns true, none of them implies an excessive speed when compared with r.
 func (p *Params) never(x, day int64, r *point) bool {
 	return r.X-r.half-x <= min(p.Rate, p.RateImpossible)*kmMM*max(1, r.Day-day-3)
 }
 
-// inBand reports whether the later reading e is below the reading a, but close enough for their intervals to
-// overlap.
+// inBand reports whether the second reading is lower than the first, but close enough for their intervals to
+// overlap. The second reading must be the later one.
 func inBand(a, e *point) bool { return e.low < a.low && a.low <= e.up }
 
 // lane holds the fields that the edges method reads for every pair of readings, packed for cache locality.
@@ -133,11 +136,12 @@ func lanes(part []*point) []lane {
 }
 
 // edges calls f for each possible step from reading i to a later reading or to the end, and passes the weight that
-// the step gains. It stops at the first settled reading.
+// the step adds. It stops at the first reading that contradicts no other, because no heaviest path skips such a
+// reading.
 func (q *inquiry) edges(part []*point, ls []lane, i int, f func(j int, gain int64)) {
 	a := ls[i]
 	band := int64(0)
-	// Cheap limits that exclude most pairs before the exact checks.
+	// These limits are cheap to test, and rule out most pairs of readings before the exact checks run.
 	rate := min(q.p.Rate, q.p.RateImpossible) * kmMM
 	leap, leapDay := q.p.JumpDistance*mileMM, q.p.JumpYear*mileMM/365
 	for j := i + 1; j < len(ls); j++ {

@@ -9,8 +9,8 @@ import (
 	"github.com/milepost-log/milepost/record"
 )
 
-// Warning is something to check before a record is entered. It never blocks the record. An author who has checked
-// the value adds the code to the field "confirmed".
+// Warning describes something that the author should check before submitting a record. It never blocks the record.
+// An author who has checked the value adds the warning's code to the record's "confirmed" field.
 type Warning struct {
 	Code        string
 	Text        string
@@ -18,7 +18,7 @@ type Warning struct {
 	Suggestions []Suggestion // probable intended values, best first
 }
 
-// Warning codes that are not also flag codes.
+// These codes are used only for warnings. Other warnings reuse the codes of flags.
 const (
 	WarnDrop           = "drop"
 	WarnRate           = "rate"

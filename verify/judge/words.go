@@ -70,8 +70,9 @@ func (b *Break) Title() string {
 	return "either side may be right"
 }
 
-// Move describes the change across a break. Its argument is the formatted amount or pair of values. Readings on the
-// same day have no known order, so no direction is stated for them.
+// Move describes how the mileage changed at a break. The argument is formatted text that holds either the distance
+// or the two values. If both readings are from the same day, their order is unknown, so the text does not state
+// whether the mileage rose or fell.
 func (b *Break) Move(how string) string {
 	switch {
 	case b.Why == Drop:
@@ -144,7 +145,7 @@ func (j *Judgement) moveText(b *Break) string {
 	return b.Move(how)
 }
 
-// text writes the mileage as it was read.
+// text formats the mileage in the unit in which it was read.
 func (v Value) text() string { return mileage(v.Unit, v.Value) }
 
 func inDays(n int64) string {

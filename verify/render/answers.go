@@ -43,7 +43,9 @@ func Answers(a *answers.Answers, unit Unit) (out []Answer) {
 	for i := range a.Leases {
 		add("Lease", w.lease(&a.Leases[i]))
 	}
-	if len(a.Leases) == 0 && a.LeaseKM > 0 { // otherwise the reader would assume that the allowance was met
+	if len(a.Leases) == 0 && a.LeaseKM > 0 {
+		// State that no lease was found. Otherwise the reader might assume that the vehicle stayed within its
+		// allowance.
 		add("Lease", []string{"the history shows no lease to compare with the " + w.km(a.LeaseKM) + " allowance"})
 	}
 	var silent []string

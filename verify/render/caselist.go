@@ -56,8 +56,9 @@ func CasesJSON(subject string, size uint64, asOf int64, list []cases.Status) []b
 	return append(b, '\n')
 }
 
-// Cases describes cases in full as of a time (Unix ms), open ones first. Their targets are looked up in results. If
-// results is empty, each case names its vehicle.
+// Cases describes cases in full as of the given time (Unix ms), starting with the open cases. It looks up the
+// records that each case concerns in the results argument. If that argument is empty, the description of each case
+// includes its vehicle.
 func Cases(list []cases.Status, results []verify.Result, asOf int64, unit Unit) string {
 	l := caseList{inference: inference{unit: unit, results: map[string]*verify.Result{}}, asOf: asOf}
 	for i := range results {

@@ -95,7 +95,8 @@ func Particulars(c *cases.Status) (all []string) {
 	}
 	if c.Replaced != "" {
 		s := "Replaced by an amended claim: case " + short(c.Replaced)
-		if c.Open && len(c.Decisions) > 0 { // warn, because both claims might be paid
+		if c.Open && len(c.Decisions) > 0 {
+			// Warn the reader, because both this claim and its replacement might be paid.
 			s += "; the decisions on this one still apply"
 		}
 		all = append(all, s)

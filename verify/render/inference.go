@@ -65,8 +65,8 @@ func (in *inference) judgement(j *judge.Judgement) {
 	in.flags(j, far)
 }
 
-// outcome writes a result with its reasons. If a dispute is open, it also writes the result that ignores the
-// dispute.
+// outcome writes the result of the judgement with its reasons. If a dispute is open, it also writes what the result
+// would be without the dispute.
 func (in *inference) outcome(indent int, o *judge.Outcome, why string) {
 	in.paragraph(indent, "%s. %s", strings.ToUpper(plainWords(o.Result)), why)
 	for _, r := range o.Reasons {
@@ -168,7 +168,7 @@ func (in *inference) when(hash string) string {
 // short abbreviates a leaf hash.
 func short(hash string) string { return hash[:min(12, len(hash))] }
 
-// flags writes the judgement's flags, except delays, which the timeline shows.
+// flags writes the judgement's flags. It omits flags about late records, because the timeline already shows them.
 func (in *inference) flags(j *judge.Judgement, far string) {
 	details := map[string][]string{}
 	for i := range j.Flags {

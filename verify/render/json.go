@@ -74,7 +74,7 @@ type Entry struct {
 	Marks     []Mark   `json:"marks,omitempty" doc:"inference: annotations on the record"`
 }
 
-// Value is a mileage and when it was read.
+// Value is an odometer value together with the time at which it was read.
 type Value struct {
 	Value     int64  `json:"value"`
 	Unit      string `json:"unit" enum:"KMT|SMI"`

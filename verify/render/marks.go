@@ -10,7 +10,7 @@ import (
 	"github.com/milepost-log/milepost/verify/judge"
 )
 
-// describeMark describes a mark.
+// describeMark returns the text of an annotation on a record.
 func (t *timeline) describeMark(m verify.Mark) string {
 	switch m.Code {
 	case verify.MarkCorrected:

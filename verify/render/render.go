@@ -13,7 +13,7 @@ import (
 	"github.com/milepost-log/milepost/verify"
 )
 
-// NotProved states the limits of every proof file.
+// NotProved tells the reader what a proof file cannot prove.
 const NotProved = `Not proved: that a reading was true when it was entered, or who held a signing key.
 A gap in the history does not mean that no work was done.`
 

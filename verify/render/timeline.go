@@ -14,8 +14,8 @@ import (
 // columns is the width of terminal output.
 const columns = 100
 
-// Start column and first-line width of a record's description in the timeline. Continuation lines use the full
-// width.
+// These constants give the column at which a record's description starts in the timeline, and the width of its first
+// line. Continuation lines use the full width.
 const (
 	whatAt    = 28
 	whatWidth = 38
@@ -30,7 +30,7 @@ func Timeline(results []verify.Result, m *verify.Meaning, unit Unit) string {
 	return timelines(results, timeline{unit: unit, meaning: m})
 }
 
-// TimelineWithHashes is Timeline with each record's abbreviated leaf hash.
+// TimelineWithHashes is like Timeline, but also shows each record's abbreviated leaf hash.
 func TimelineWithHashes(results []verify.Result, m *verify.Meaning, unit Unit) string {
 	return timelines(results, timeline{unit: unit, meaning: m, hashes: true})
 }
@@ -70,7 +70,7 @@ func byHistory(results []verify.Result) (parts [][]verify.Result) {
 		for _, e := range results {
 			at := class(e.Subject)
 			if at == "notice" {
-				continue // relevant notices appear under the other findings
+				continue // the relevant notices are reported with the other findings instead
 			}
 			if at == c || c == "" && at != "vehicle" && headings[at] == "" {
 				part = append(part, e)
@@ -95,8 +95,8 @@ func Happened(e verify.Result) time.Time {
 	return e.Record.EventTime
 }
 
-// timeline accumulates lines. Consecutive late entries logged on the same day share one remark, so that an import is
-// reported once.
+// timeline collects the lines of output. Consecutive late entries that were logged on the same day share one remark,
+// so that a bulk import of old records does not produce a remark for every record.
 type timeline struct {
 	missing map[[32]byte]int // maps a record's leaf hash to the number of attachments not yet uploaded
 	unit    Unit
@@ -220,7 +220,7 @@ func (t *timeline) flush() {
 	t.late = nil
 }
 
-// describe is Describe with the mileage in the reader's unit.
+// describe is like Describe, but converts the mileage to the reader's unit.
 func (t *timeline) describe(r *record.Record) (what, mileage string) {
 	what, mileage = Describe(r)
 	return what, t.unit.Of(r, mileage)

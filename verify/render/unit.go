@@ -27,7 +27,7 @@ var symbols = map[Unit]string{Kilometres: "km", Miles: "mi"}
 // Symbol returns km or mi.
 func (u Unit) Symbol() string { return symbols[u] }
 
-// ParseUnit reads km, mi or as-entered, as a person types it.
+// ParseUnit parses a unit given by the user: "km", "mi" or "as-entered".
 func ParseUnit(s string) (Unit, error) {
 	switch s {
 	case "km":
@@ -61,7 +61,8 @@ func (u Unit) Mileage(value int64, unit string) string {
 	return about + record.Thousands(v) + " " + in.Symbol()
 }
 
-// Far returns the unit for computed distances: the reader's, or else the unit of the latest judged reading.
+// Far returns the unit for computed distances. This is the unit that the reader chose or, by default, the unit of
+// the latest judged reading.
 func (u Unit) Far(j *judge.Judgement) Unit {
 	if u == AsEntered {
 		return Unit(j.Unit())

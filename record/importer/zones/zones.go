@@ -25,7 +25,8 @@ import (
 //go:embed zones.zip
 var table []byte
 
-// frozen is the release used for record IDs. The first version of milepost shipped with it.
+// frozen is the tzdata release from which record IDs are derived. It is the release that the first version of
+// milepost included.
 const frozen = "2025c"
 
 var files = sync.OnceValue(func() map[string]*zip.File {

@@ -53,7 +53,7 @@ const (
 	van    = "VAVPRT4B2RT001176" // white, 2024
 	green  = "VAVCRV7G5JT002648"
 	silver = "VAVCRV7G1JT003301" // flood damage
-	blue   = "VAVCRV7G8HT009035" // clocked
+	blue   = "VAVCRV7G8HT009035" // odometer rolled back
 	fresh  = "VAVCRV7G6TT005512" // newly delivered
 )
 
@@ -88,7 +88,7 @@ func changed(data []byte) []byte {
 	return bytes.Replace(data, []byte(`\"value\":84210`), []byte(`\"value\":64210`), 1)
 }
 
-// Named returns the case with a name. It panics if there is none.
+// Named returns the case with the given name. It panics if there is no such case.
 func Named(name string) *Case {
 	for _, c := range Cases() {
 		if c.Name == name {

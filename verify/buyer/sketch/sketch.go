@@ -24,11 +24,11 @@ const (
 	Width, Height       = 360, 196
 	left, right         = 16, 345
 	top, bottom         = 40, 172
-	edge                = 356 // right limit for labels
+	edge                = 356 // largest x coordinate that a label may reach
 	mostYears, mostRows = 5, 4
 )
 
-// Plot is a drawing of Width by Height.
+// Plot is a chart that is Width units wide and Height units high.
 type Plot struct {
 	Label string // description for screen readers
 	Marks []Mark // in drawing order
@@ -182,7 +182,7 @@ func (p *plotter) years() {
 	}
 }
 
-// draw adds the line, its decreases and the outliers.
+// draw adds the mileage line, the segments in which the mileage decreases, and the outliers.
 func (p *plotter) draw() {
 	var way []string
 	var before, peak, fellTo *point
@@ -241,8 +241,8 @@ func (p *plotter) dots() {
 	}
 }
 
-// last labels the latest point with its mileage and the largest decrease, unless an outlier's label would overlap
-// it.
+// last labels the latest point with its mileage and the largest decrease. The label is omitted if it would overlap
+// the label of an outlier.
 func (p *plotter) last(pt, fellTo *point) {
 	if pt == nil || p.points[len(p.points)-1].odd != "" && pt.x > Width/2 {
 		return

@@ -1,3 +1,2 @@
-// Package sheet lays a fleet's figures out in tables: for a terminal, as CSV
-// files, and as the sheets of an Excel workbook.
+// Package sheet formats a fleet report as tables for a terminal, for CSV files and for an Excel workbook.
 package sheet

@@ -11,7 +11,8 @@ import (
 	"github.com/milepost-log/milepost/verify/fleet"
 )
 
-// OfMembers returns the auditor's table: each count is followed by its percentage of the member's readings.
+// OfMembers returns the table of per-member statistics for auditors. Each count is also shown as a percentage of the
+// member's readings.
 func OfMembers(members []fleet.MemberRow) Table {
 	t := Table{Name: "members", columns: []string{"member", "vehicles", "readings"}}
 	for _, name := range []string{"late", "contradicted", "corrected", "self-corrected"} {

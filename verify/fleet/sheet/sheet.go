@@ -15,7 +15,7 @@ import (
 	"github.com/milepost-log/milepost/verify/fleet"
 )
 
-// Table is one table of a fleet's figures: a CSV file, or a sheet.
+// Table is one table of a fleet report. It is written as one CSV file or one worksheet.
 type Table struct {
 	Name    string
 	columns []string
@@ -25,8 +25,7 @@ type Table struct {
 // hours converts seconds to hours with two decimals.
 func hours(seconds int64) export.Cell { return export.Hundredths((seconds + 18) / 36) }
 
-// Of lays a report out in tables, with a column of costs for each currency in
-// it.
+// Of converts a report to tables. The tables have one cost column for each currency in the report.
 func Of(r *fleet.Report) []Table {
 	currencies := slices.Sorted(maps.Keys(r.Total.Cost))
 	work := []string{"visits", "lines", "hours"}
@@ -89,7 +88,7 @@ func Of(r *fleet.Report) []Table {
 	return tables
 }
 
-// OfCounts lays counts out in a table.
+// OfCounts converts the anonymous statistics to a table.
 func OfCounts(c *fleet.Counts) Table {
 	t := Table{Name: "counts", columns: []string{"what", "of", "month", "model", "count", "vehicles"}}
 	for _, r := range c.Rows {
@@ -150,8 +149,8 @@ func (t *Table) typed() export.Table {
 // CSV writes a table as a CSV file.
 func (t *Table) CSV() []byte { return t.typed().CSV() }
 
-// Workbook writes tables as the sheets of an Excel file. Numbers and dates are stored as such, and text is never
-// treated as a formula.
+// Workbook writes tables as the sheets of an Excel file. Numbers and dates are stored in typed cells, and text is
+// never treated as a formula.
 func Workbook(tables []Table) ([]byte, error) {
 	typed := make([]export.Table, len(tables))
 	for i := range tables {

@@ -15,7 +15,7 @@ type tally struct {
 	named    int // only the wrong reading was named as suspect
 	listed   int // the wrong reading was listed on one side of a break
 	wrong    int // an honest reading was named as suspect
-	missed   int // contradicts another reading but was not reported
+	missed   int // the error contradicts another reading but was not reported
 	repaired int // the wrong reading was named, and the first three suggestions include the true value
 }
 

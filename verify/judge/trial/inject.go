@@ -54,8 +54,9 @@ var millimetres = map[string]int64{"KMT": 1_000_000, "SMI": 1_609_344}
 
 func (r entered) mm() int64 { return r.value * millimetres[r.unit] }
 
-// contradicts is an oracle independent of package judge. Two readings contradict each other if the later is over 100
-// km lower, or if they imply more than 1,000 km a day with one extra day allowed.
+// contradicts is an oracle that is independent of package judge. Two readings contradict each other if the later
+// reading is more than 100 km lower, or if they imply more than 1,000 km a day. One day is added to the elapsed time
+// as a margin.
 func contradicts(a, b entered) bool {
 	const km = 1_000_000
 	days := int64(b.day.Sub(a.day) / (24 * time.Hour))

@@ -8,11 +8,11 @@ import (
 	"github.com/milepost-log/milepost/record/jcs"
 )
 
-// Labels for the true nature of an injected pattern.
+// These labels state what an injected pattern really is, so that verdicts can be compared with the truth.
 const (
 	innocent = "error"
 	fraud    = "fraud"
-	hidden   = "hidden fraud" // leaves a history that an honest vehicle could have
+	hidden   = "hidden fraud" // fraud that cannot be distinguished from an honest history
 )
 
 // injector applies a pattern at one position of a history in miles. It returns nil if the pattern does not fit there.

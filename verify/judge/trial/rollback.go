@@ -27,7 +27,7 @@ func (t *rollbackTally) add(o rollbackTally) {
 	t.namedHonest += o.namedHonest
 }
 
-// count judges a history whose readings are wound back from position cut onwards.
+// count judges a history in which the readings rs[cut:] have been rolled back, and counts the outcome.
 func (t *rollbackTally) count(rs []entered, cut int) {
 	t.cuts++
 	j := judge.Judge(history(rs), judge.ParamsOf(nil), 0)
@@ -101,7 +101,7 @@ func (p *places) of(high, low []entered) *rollbackTally {
 	return &p.two
 }
 
-// oneDay reports whether all pairs have the same day on a side.
+// oneDay reports whether all pairs share the same day on the given side of the rollback.
 func oneDay(pairs []pair, side int) bool {
 	return !slices.ContainsFunc(pairs, func(c pair) bool { return !c[side].Equal(pairs[0][side]) })
 }

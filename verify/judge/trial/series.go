@@ -23,7 +23,7 @@ type reading struct {
 	value int64
 }
 
-// series is one car's readings, by day.
+// series holds one car's readings, sorted by day.
 type series struct {
 	name, unit string
 	readings   []reading
@@ -73,8 +73,8 @@ func parse(text string) (cars []series, err error) {
 	return cars, lines.Err()
 }
 
-// nissans reads three series whose licence does not allow them in the repository. It returns fs.ErrNotExist if the
-// file is absent.
+// nissans reads three series that cannot be included in the repository because of their licence. It returns
+// fs.ErrNotExist if the file is absent.
 func nissans(dir string) (cars []series, err error) {
 	f, err := os.Open(filepath.Join(dir, "nissan_3cars_fuelups_miles.csv"))
 	if err != nil {
@@ -102,8 +102,8 @@ func nissans(dir string) (cars []series, err error) {
 	return cars, nil
 }
 
-// generated returns three synthetic series that resemble the Nissans: a refuelling every week or two, occasionally
-// two in a day or none for a month.
+// generated returns three synthetic series that resemble the fuel logs of the Nissans. Each has a reading every week
+// or two. Occasionally there are two readings in a day, or none for a month.
 func generated() (cars []series) {
 	rng := rand.New(rand.NewPCG(2026, 11))
 	for _, c := range []struct {

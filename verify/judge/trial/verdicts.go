@@ -132,7 +132,7 @@ func confusionTable(out io.Writer, dir string) error {
 	if err != nil {
 		return err
 	}
-	mot := cars[1:] // the first is the Tundra's fuel log
+	mot := cars[1:] // skip the first series, which is the fuel log of a Toyota Tundra
 	fleet, err := buses(dir)
 	if errors.Is(err, fs.ErrNotExist) {
 		fmt.Fprintf(out, "The Madison bus data is not in %s; only the MOT histories are used.\n", dir)

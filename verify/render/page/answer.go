@@ -9,7 +9,7 @@ import (
 // answer is the verdict at the top of the report.
 type answer struct {
 	Ask      string
-	Tone     string // good, warn, bad or none; selects the colour and the sign
+	Tone     string // good, warn, bad or none; selects the colour and the icon
 	Evidence string
 	Lead     string
 	Rest     phrase

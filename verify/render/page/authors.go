@@ -130,8 +130,8 @@ func operatorOf(r *verify.Report, c verify.Cosigner) (operator string, isAuthor 
 }
 
 // lateRecords counts the records that were logged later than the rules expect, and describes them in one line per
-// author. It covers every history in the file, because a records custodian's declaration may include workshop
-// records too.
+// author. It covers every history in the file, because the result accompanies the declaration that a custodian of
+// records signs, and that declaration may also cover workshop records.
 func lateRecords(r *verify.Report, es []*entry) (lines []string, total int) {
 	var params map[string]int64
 	if r.Governance != nil {

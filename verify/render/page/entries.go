@@ -19,13 +19,13 @@ type entry struct {
 	Details  []string // further facts from the record
 	Happened string   // event date
 	Mileage  string
-	Pace     *pace  // rate of use since the previous reading; nil if unknown
-	Author   string // legal name and name on the log
+	Pace     *pace  // average daily distance since the previous reading; nil if unknown
+	Author   string // the author's legal name and its member name
 	Marks    []string
 	Refused  bool // the record is invalid
 	Withheld bool
 	Facts    []pair
-	Content  []string // the signed body, split where a line may break
+	Content  []string // the signed body, split into pieces between which the browser may wrap
 
 	Effective      string // adjusted mileage that replaces Mileage; "" if there is no adjustment
 	EffectiveBasis string // why Effective differs from Mileage
@@ -38,7 +38,7 @@ type entry struct {
 // part is one of the vehicle's histories, in event order.
 type part struct {
 	Heading string
-	Paces   bool // at least one record has a pace
+	Paces   bool // true if Pace is set for at least one entry
 	Records []*entry
 }
 

@@ -11,8 +11,9 @@ type pace struct {
 	Fell   bool
 }
 
-// paces sets each reading's pace, allowing for corrections and replaced odometers. A suspect reading gets a pace
-// too, but is skipped when measuring the pace of the next reading.
+// paces sets the distance covered since the previous reading for each entry, allowing for corrections and replaced
+// odometers. The distance is also shown for a suspect reading, but the next distance is not measured from that
+// reading.
 func paces(in *Input, es []*entry) {
 	m := in.Report.Meaning
 	if m == nil || m.Judgement == nil {

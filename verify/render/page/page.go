@@ -25,7 +25,7 @@ type Input struct {
 	Now       time.Time     // when the report is made
 	Version   string        // milepost version
 	VIN       string        // the VIN that the caller expects; "" accepts any
-	Allowed   bool          // withheld records are accepted
+	Allowed   bool          // true if the caller accepts a file with withheld records
 	Paper     string        // paper size of a PDF, such as A4; "" for HTML
 	Case      *cases.Status // a single case to print, from FindCase; nil for the whole file
 	LeaseKM   int64         // as in verify.Options

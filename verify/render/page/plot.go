@@ -29,12 +29,14 @@ type plot struct {
 	Unit                     string
 	XTicks, YTicks           []tick
 	Lines                    []string // polylines through the effective readings
-	Gaps, Moves              []line   // Gaps spans periods without readings; Moves links entered and effective values
-	Falls                    []line   // decreases between the two sides of a break
-	Splits                   []split  // odometer replacements and rollovers
-	Points                   []mark
-	Newest                   mark // label of the latest reading
-	Legend                   []mark
+	// Gaps holds the lines across periods without readings. Moves holds the lines from entered values to corrected
+	// values.
+	Gaps, Moves []line
+	Falls       []line  // decreases between the two sides of a break
+	Splits      []split // odometer replacements and rollovers
+	Points      []mark
+	Newest      mark // label of the latest reading
+	Legend      []mark
 }
 
 type tick struct {
@@ -50,7 +52,8 @@ type split struct {
 	Text string
 }
 
-// mark is one reading. Its shape carries the meaning, so the chart does not depend on colour.
+// mark is the symbol for one reading. The shape indicates the reading's status, so that the chart can be read
+// without colour.
 type mark struct {
 	Shape string // one of the shapes in legends
 	X, Y  int
@@ -141,7 +144,7 @@ func dayOf(eventTime string, otherwise int64) int64 {
 // scale maps days and values to the plot's units.
 type scale struct {
 	from, to int64 // range of the horizontal axis, in days since 1970
-	max      int64 // value at the top
+	max      int64 // value at the top of the vertical axis
 	step     int64 // interval between ticks on the value axis
 }
 
@@ -208,8 +211,8 @@ func (p *plot) ticks(s scale) {
 	}
 }
 
-// lines joins the consistent readings of each odometer. Both sides of a break get a line, so that the chart is as
-// neutral as the judgement.
+// lines joins the consistent readings of each odometer. If two groups of readings conflict, each group gets its own
+// line, because the judgement does not choose between them.
 func (p *plot) lines(s scale, dots []dot) {
 	var agree []dot
 	for _, d := range dots {

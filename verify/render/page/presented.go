@@ -14,7 +14,9 @@ type File struct {
 	Bytes  int64
 	SHA256 [32]byte
 	Of     []Slot // attachments whose digest matches this file
-	Closed int    // number of salted attachments that match in size but lack the opening needed to compare them
+	// Closed counts the salted attachments that have the same size as this file, but cannot be compared with it
+	// because their openings are missing.
+	Closed int
 
 	// Picture holds the content of a matched JPEG, PNG, GIF or WebP file for display. Type is its media type.
 	Picture []byte

@@ -76,7 +76,7 @@ func newRepeat(in *Input, sum string) repeat {
 // Pictures holds the media types that the report displays.
 var Pictures = map[string]bool{"image/jpeg": true, "image/png": true, "image/gif": true, "image/webp": true}
 
-// presented is the view of Presented.
+// presented holds the data of Presented in the form that the template needs.
 type presented struct {
 	Files   []file
 	Missing []string

@@ -21,7 +21,7 @@ type view struct {
 	Title string
 
 	Answer  *answer // nil if the file is not about a vehicle
-	Genuine bool    // the proofs hold, even if the caller's options reject the file
+	Genuine bool    // true if the proofs are valid, even if the caller's options reject the file
 	AsOf    string  // day up to which the file is complete; "" if unknown
 	Result
 	Steps []string // trust policy changes that the verifier followed
@@ -42,7 +42,9 @@ type view struct {
 	Asked     string // evaluation date of Answers
 	Partial   bool   // some records are withheld, so Answers may be incomplete
 	Withheld  int
-	Late      []string // late records, one line per author; shown as a warning on the custodian's declaration
+	// Late describes the late records, with one line per author. The declaration for the custodian of records shows
+	// these lines as a warning.
+	Late      []string
 	LateCount int
 	Authors   []author
 	Head      *head
@@ -167,7 +169,7 @@ func sentence(s string) string {
 	return s
 }
 
-// head is the checkpoint that proves the file complete.
+// head describes the checkpoint that proves that the file is complete.
 type head struct {
 	Size      string
 	Root      string

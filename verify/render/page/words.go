@@ -9,8 +9,8 @@ import (
 	"github.com/milepost-log/milepost/record"
 )
 
-// clean replaces invisible and text-direction characters in untrusted text with escape sequences. The template
-// escapes markup.
+// clean replaces invisible and text-direction characters in untrusted text with escape sequences. It does not escape
+// HTML, because the template does that.
 func clean(s string) string {
 	ok := func(r rune) bool {
 		return r == ' ' || r != unicode.ReplacementChar && unicode.IsGraphic(r) && !unicode.Is(unicode.Zs, r)
