@@ -46,7 +46,8 @@ func parseManifest(data []byte, format string) (manifest, error) {
 	return m, nil
 }
 
-// Create makes a backup at target. It calls fill with a directory, into which fill writes the files to back up.
+// Create makes a backup in the target directory. The fill callback receives a temporary directory and writes the
+// files of the backup into it.
 func Create(target, format string, fill func(dir string) error) error {
 	return build(target, func(dir string) error {
 		if err := fill(dir); err != nil {

@@ -9,7 +9,7 @@ import (
 	"github.com/milepost-log/milepost/record"
 )
 
-// Amount is a price that a record commits to without revealing it.
+// Amount is a price that is stored off-log. The record contains only a commitment to it.
 type Amount struct {
 	Commitment string // the commitment, encoded as in the record
 	Field      string // such as "cost"
@@ -20,7 +20,8 @@ type Amount struct {
 	key    record.CommitmentKey
 }
 
-// InsertAmount stores the opening of a commitment in the record with the given leaf hash.
+// InsertAmount stores an amount together with the key that opens its commitment. The leaf hash identifies the record
+// that contains the commitment.
 func InsertAmount(tx *store.Tx, leaf string, opening record.Opening, state State) error {
 	digest, err := hexDigest(opening.Commitment)
 	if err != nil {

@@ -8,8 +8,9 @@ import (
 	"github.com/milepost-log/milepost/record"
 )
 
-// Erase deletes the file or amount that the log reports as erased, together with copies of the file in drafts and
-// refused records. A marker remains, so that pages can state that the item was erased. Unknown items are ignored.
+// Erase deletes a file or amount after the log has reported its erasure. It also deletes any copies of the file that
+// belong to drafts or to rejected records. A marker remains, so that pages can state that the item was erased.
+// Unknown items are ignored.
 func Erase(tx *store.Tx, leaf, digest string) error {
 	// Clear the fingerprint too: it is a hash of the form's input, so it could be used to guess a short amount.
 	known, err := tx.ExecCount(`UPDATE submissions SET fingerprint = ''
@@ -43,7 +44,8 @@ func eraseFile(tx *store.Tx, file Attachment) error {
 		file.ID)
 }
 
-// eraseCopies erases copies of the original file, recognised by its digest, in drafts and refused records.
+// eraseCopies erases the copies of a file that belong to drafts or to rejected records. It recognises a copy by its
+// digest.
 func eraseCopies(tx *store.Tx, original Attachment) error {
 	r, err := recordOf(tx, original)
 	if err != nil {

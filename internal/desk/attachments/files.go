@@ -17,7 +17,7 @@ import (
 
 const (
 	MaxBytes   = 16 << 20     // size limit of one file
-	MaxPerForm = 12           // number of files that can be signed together
+	MaxPerForm = 12           // maximum number of files attached to one form
 	LetterType = "text/plain" // media type of text that a user typed
 
 	chunkBytes = 256 << 10
@@ -49,7 +49,7 @@ const (
 type Attachment struct {
 	ID        string // a timestamp followed by random characters
 	FormID    string
-	Account   int64  // the uploader
+	Account   int64  // number of the account that uploaded the file
 	Kind      string // attachment kind for the record; Add defaults it to "photo" or "document"
 	MediaType string
 	Size      int64
@@ -59,7 +59,8 @@ type Attachment struct {
 	Digest    string // salted digest in hex, once signed
 	Key       record.CommitmentKey
 
-	// MayHaveLocation is set by Add if a photo's metadata could not be checked for a location. It is not stored.
+	// MayHaveLocation is true if Add could not check a photo's metadata for GPS coordinates. The field is not
+	// stored.
 	MayHaveLocation bool
 }
 
@@ -220,7 +221,7 @@ func (a *Attachment) Commit(tx *store.Tx, recordID string) (record.Attachment, e
 	}, nil
 }
 
-// Bind marks a committed file as part of a signed record. A file belongs to one record only.
+// Bind marks a file as part of a signed record. Call Attachment.Commit first. A file can belong to only one record.
 func Bind(tx *store.Tx, a Attachment, leaf string) error {
 	bound, err := tx.ExecCount(`UPDATE attachments SET state = 'signed', leaf = ?, digest = ?, commitment_key = ?
 		WHERE id = ? AND state = 'draft'`, leaf, a.Digest, a.Key[:], a.ID)

@@ -44,7 +44,8 @@ func New(db *store.DB, log *logclient.Client, queue *jobs.Queue) *Service {
 	return s
 }
 
-// transferTimeout allows for a connection as slow as 16 kB/s.
+// transferTimeout returns the time allowed for transferring a file of the given size. It is long enough for a
+// connection of 16 kB/s.
 func transferTimeout(size int64) time.Duration { return time.Duration(30+size/16_000) * time.Second }
 
 // AwaitingUpload counts the files and amounts of a record that the nodes do not store yet.
@@ -88,7 +89,7 @@ func (s *Service) upload(ctx context.Context, leaf string) error {
 	if err != nil {
 		return err
 	}
-	// One item that the nodes reject must not hold back the others.
+	// Continue after a failure, so that one rejected item does not block the upload of the others.
 	var failures []error
 	for _, amount := range amounts {
 		if amount.State == Signed {
@@ -117,7 +118,8 @@ func (s *Service) put(ctx context.Context, leaf, digest string, key record.Commi
 		return s.db.Update(ctx, func(tx *store.Tx) error { return markUploaded(tx, leaf, digest) })
 	case fault.Code(err) == "document_erased":
 		return s.db.Update(ctx, func(tx *store.Tx) error { return Erase(tx, leaf, digest) })
-	case logclient.IsUnavailable(err), fault.Code(err) == "not_allowed": // documents may be enabled on the log later
+	case logclient.IsUnavailable(err), fault.Code(err) == "not_allowed":
+		// Retry "not_allowed" like an outage, because the log may enable document storage later.
 		return jobs.Unavailable(err)
 	}
 	return err
@@ -137,7 +139,8 @@ func markUploaded(tx *store.Tx, leaf, digest string) error {
 	return nil
 }
 
-// Content returns a file that was added at this desk, from the database or else from the nodes.
+// Content returns a file that was uploaded to this desk. If the database no longer has the file, Content fetches it
+// from the nodes.
 func (s *Service) Content(ctx context.Context, a Attachment) ([]byte, error) {
 	if a.State == Draft {
 		return store.Read(ctx, s.db, func(tx *store.Tx) ([]byte, error) { return localContent(tx, a.ID) })
@@ -152,8 +155,8 @@ func (s *Service) Content(ctx context.Context, a Attachment) ([]byte, error) {
 	}))
 }
 
-// Fetch returns the content of r.Attachments()[index], whoever signed the record. It fails with ErrErased,
-// ErrMissing, ErrMismatch, store.ErrNotFound or an error for which logclient.IsUnavailable is true.
+// Fetch returns the content of r.Attachments()[index], even if another member signed the record. It fails with
+// ErrErased, ErrMissing, ErrMismatch, store.ErrNotFound or an error for which logclient.IsUnavailable is true.
 func (s *Service) Fetch(ctx context.Context, r *record.Record, index int) ([]byte, error) {
 	references := r.Attachments()
 	if index < 0 || index >= len(references) {

@@ -55,7 +55,8 @@ func loadUser(tx *store.Tx, account int64) (User, error) {
 	return store.One(tx, scanUser, selectUser+`id = ?`, account)
 }
 
-// Lookup returns an open account, or store.ErrNotFound. It checks no permission: handlers use Admin.User or Profile.
+// Lookup returns an open account, or store.ErrNotFound. It checks no permission, so HTTP handlers must use
+// Admin.User or Profile instead.
 func (s *Service) Lookup(ctx context.Context, account int64) (User, error) {
 	return store.Read(ctx, s.db, func(tx *store.Tx) (User, error) { return loadUser(tx, account) })
 }
@@ -147,7 +148,8 @@ func (s *Service) validateIdentity(tx *store.Tx, id Identity, account int64) err
 	return errs.Err()
 }
 
-// deleteCredentials removes every way into an account: credentials, sessions, links and unsent mail.
+// deleteCredentials removes everything that could give access to an account: credentials, sessions, secret links and
+// unsent mail.
 func deleteCredentials(tx *store.Tx, user User) error {
 	tx.Purge()
 	for _, table := range []string{
@@ -161,7 +163,8 @@ func deleteCredentials(tx *store.Tx, user User) error {
 	return errors.Join(clearFailures(tx, user.throttleKey()), endSessions(tx, user.Account))
 }
 
-// recordEvent adds an action by one account on another to the audit trail. Both actor and subject may be 0.
+// recordEvent adds an event to the audit trail. The actor is the account that acted, and the subject is the account
+// that was affected. Either may be 0.
 func recordEvent(tx *store.Tx, actor int64, action string, subject int64, role authz.Role) error {
 	event := audit.Event{Account: actor, Action: action, Detail: string(role)}
 	if subject != 0 {

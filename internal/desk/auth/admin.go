@@ -14,7 +14,8 @@ import (
 	"github.com/milepost-log/milepost/internal/desk/store"
 )
 
-// minAdministrators is two so that an administrator who is locked out can be reset by another.
+// minAdministrators is the minimum number of administrators. With two, one can reset the other's account after a
+// lockout.
 const minAdministrators = 2
 
 var errLastAdministrators = i18n.NewError("administrators", i18n.M("auth.administrators")).
@@ -30,8 +31,8 @@ type Admin struct {
 // As returns the administrative operations for a principal.
 func (s *Service) As(p authz.Principal) Admin { return Admin{service: s, principal: p} }
 
-// update runs change in a write transaction. It checks the permission inside the transaction, because the
-// administrator's account may have been reset, closed or demoted since the request began.
+// update runs the given function in a write transaction. It checks the permission inside the transaction, because
+// the administrator's account may have been reset, closed or demoted since the request began.
 func (a Admin) update(ctx context.Context, change func(*store.Tx) error) error {
 	return a.service.db.Update(ctx, func(tx *store.Tx) error {
 		if err := a.authorise(tx); err != nil {
@@ -110,8 +111,8 @@ func (a Admin) Invite(ctx context.Context, name string, access Access) (link str
 	return link, err
 }
 
-// InviteIn is like Invite but runs in the caller's transaction. The e-mail address is optional. The currency applies
-// if the approval limit does not specify one.
+// InviteIn is like Invite but runs in the caller's transaction. The e-mail address is optional. The currency
+// argument is used if the approval limit was entered without a currency.
 func (a Admin) InviteIn(tx *store.Tx, id Identity, access Access, currency string) (link string, err error) {
 	if err := a.authorise(tx); err != nil {
 		return "", err

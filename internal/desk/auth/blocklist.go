@@ -12,7 +12,8 @@ import (
 	"github.com/milepost-log/milepost/internal/desk/i18n"
 )
 
-// Password lengths, in characters. A password is always used together with a one-time code.
+// Limits on the length of a password, in characters. The minimum assumes that a password is always used together
+// with a one-time code.
 const (
 	MinPasswordLength = 10
 	maxPasswordLength = 256
@@ -48,8 +49,8 @@ func checkPassword(password string, related ...string) i18n.Message {
 	return i18n.Message{}
 }
 
-// isGuessable reports whether a password is just one blocklisted word or sequence. Repeating the word, using
-// lookalike characters or adding digits and punctuation around it makes no difference.
+// isGuessable reports whether a password consists of a single blocklisted word or sequence. It also recognises the
+// word if it is repeated, written with look-alike characters, or surrounded by digits and punctuation.
 func isGuessable(password string, related []string) bool {
 	if utf8.RuneCountInString(repeatedUnit(password)) < MinPasswordLength {
 		return true
@@ -75,7 +76,8 @@ func words(text string) []string {
 	return strings.FieldsFunc(text, func(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsDigit(r) })
 }
 
-// repeatedUnit returns the shortest prefix that, repeated at least twice, produces text; otherwise text itself.
+// repeatedUnit returns the shortest string of which the text is a repetition, such as "ab" for "ababab". If the text
+// is not a repetition, it is returned unchanged.
 func repeatedUnit(text string) string {
 	for size := 1; size <= len(text)/2; size++ {
 		if strings.HasPrefix(text, text[size:]) {

@@ -48,7 +48,8 @@ func ImportAccount(tx *store.Tx, member string, a FullAccount) error {
 		}
 	}
 	if a.Client != 0 {
-		return nil // The portal key signs for this account.
+		// A portal account needs no record key, because the shared portal key signs for it.
+		return nil
 	}
 	return storeKey(tx, member, a.Account, a.Seed)
 }
@@ -56,7 +57,8 @@ func ImportAccount(tx *store.Tx, member string, a FullAccount) error {
 // ImportInvitation stores an invitation under the hexadecimal SHA-256 hash of its code.
 func ImportInvitation(tx *store.Tx, codeHash string, in Invitation) error {
 	if in.Account != 0 {
-		in.Principal = authz.Principal{Account: in.Account, Client: in.Client} // The account holds the name, role and scope.
+		// Omit the name, role and scope, because the existing account already stores them.
+		in.Principal = authz.Principal{Account: in.Account, Client: in.Client}
 	}
 	return tx.Exec(`INSERT INTO invitations
 		(code_hash, issued_by, account, name, role, approval_limit, vehicles, totp_secret, expires_at, client, email)

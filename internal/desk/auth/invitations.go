@@ -24,10 +24,11 @@ var errInvitation = i18n.NewError("not_found", i18n.M("auth.invitation.invalid")
 type Invitation struct {
 	authz.Principal // Account is 0 for a new account
 	ID              int64
-	Email           string // the account's current address after a reset; for a new account, a suggested address
-	IssuedBy        int64  // number of the inviting account; 0 for the operator, or if unknown
-	Expires         time.Time
-	TOTPSecret      string // becomes the account's secret if the user chooses a password
+	// Email is a suggested address for a new account, or the current address of an account that was reset.
+	Email      string
+	IssuedBy   int64 // number of the inviting account; 0 for the operator, or if unknown
+	Expires    time.Time
+	TOTPSecret string // becomes the account's secret if the user chooses a password
 }
 
 func invitationLabel(codeHash string) string { return "invitations.totp_secret/" + codeHash }
@@ -137,8 +138,8 @@ func (s *Service) accept(ctx context.Context, code string, id Identity, addCrede
 
 func useUp(tx *store.Tx, invitation Invitation) error {
 	if invitation.Name == "" {
-		// A desk without accounts prints a new unnamed invitation at every start. Delete the unused ones, so that
-		// links in old output stop working.
+		// Each time a desk without accounts starts, it prints a new invitation that is not addressed to anyone.
+		// Delete these invitations now, so that the links printed earlier stop working.
 		return tx.Exec(`DELETE FROM invitations WHERE name = '' AND account = 0`)
 	}
 	return tx.Exec(`DELETE FROM invitations WHERE id = ?`, invitation.ID)
@@ -161,7 +162,8 @@ func (s *Service) create(tx *store.Tx, host *client.MemberAnswer, p authz.Princi
 	return number, recordEvent(tx, number, "account.created", 0, p.Role)
 }
 
-// reactivate prepares a reset account to receive a new credential. It replaces the record key if that is revoked.
+// reactivate prepares an account that was reset to receive a new credential. If the account's record key has been
+// revoked, it creates a new key.
 func (s *Service) reactivate(tx *store.Tx, account int64, id Identity) error {
 	if err := s.validateIdentity(tx, id, account); err != nil {
 		return err
@@ -176,7 +178,8 @@ func (s *Service) reactivate(tx *store.Tx, account int64, id Identity) error {
 		}
 	}
 	return errors.Join(
-		deleteCredentials(tx, user), // A reset by an earlier version left the old credentials in place.
+		// Earlier versions did not delete the old credentials when they reset an account.
+		deleteCredentials(tx, user),
 		tx.Exec(`UPDATE accounts SET name = ?, email = ? WHERE id = ?`, id.Name, id.Email, account),
 		recordEvent(tx, account, "account.reactivated", 0, ""),
 	)

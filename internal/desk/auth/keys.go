@@ -86,7 +86,7 @@ type Setup struct {
 	Own         bool   // whether this is the signed-in user's own account
 	KeyMissing  bool   // the log has not registered the record key
 	KeyID       string // ID of the registered record key
-	RoleMissing string // role that the log has yet to grant; empty if there is none
+	RoleMissing string // role that the account needs but does not yet have on the log; may be empty
 	NoPasskey   bool
 }
 
@@ -98,7 +98,8 @@ func (s *Service) Setup(ctx context.Context, p authz.Principal) (Setup, error) {
 	}
 	setup := setupOf(user, s.cfg.Directory.Host(ctx))
 	if setup.KeyMissing || setup.RoleMissing != "" {
-		setup = setupOf(user, s.currentHost(ctx)) // The step may have been completed a moment ago.
+		// Check again with current data, because the step may have been completed since the cache was filled.
+		setup = setupOf(user, s.currentHost(ctx))
 	}
 	setup.Own = true
 	return setup, nil
@@ -121,8 +122,8 @@ func setupOf(user User, host *client.MemberAnswer) Setup {
 	return setup
 }
 
-// isFromLog reports whether the host member's description came from the log. Until a node has responded, the
-// description comes from the cluster file instead.
+// isFromLog reports whether the description of the member that hosts the desk came from the log. Until a node has
+// responded, the description comes from the cluster file instead.
 func isFromLog(host *client.MemberAnswer) bool { return len(host.Keys) > 0 }
 
 // currentHost fetches the host member's description. It falls back to the cached description, so that staff can
@@ -170,12 +171,12 @@ func setKeyRevoked(tx *store.Tx, publicKey string, revoked bool) error {
 	)
 }
 
-// firstRandomNumber separates sequential account numbers from random ones.
+// firstRandomNumber is the lowest randomly assigned account number. Sequential numbers stay below it.
 const firstRandomNumber = 100_000_000
 
 // nextAccountNumber returns a number that neither the desk nor the log has used. If no node has responded since the
-// desk started, it picks a random number: the database may have been restored from a backup, so the next sequential
-// number may already be on the log.
+// desk started, it picks a random number. The next sequential number would be unsafe in that case: if the database
+// was restored from a backup, that number may already be in use on the log.
 func nextAccountNumber(tx *store.Tx, host *client.MemberAnswer) (int64, error) {
 	last, err := store.Value[int64](tx, `SELECT coalesce(max(id), 0) FROM accounts WHERE id < ?`, firstRandomNumber)
 	if err != nil {

@@ -21,12 +21,13 @@ type ManagedUser struct {
 // Overview is one page of accounts and one page of open invitations.
 type Overview struct {
 	Users             store.Page[ManagedUser]
-	Invitations       store.Page[Invitation] // without secrets
+	Invitations       store.Page[Invitation] // the invitations' secrets are omitted
 	SoleAdministrator bool
 	Member            string
 }
 
-// view refreshes the host member's keys from the log and then calls read in a read transaction.
+// view fetches the host member's current keys from the log, and then runs the given function in a read-only
+// transaction.
 func (a Admin) view(ctx context.Context, read func(*store.Tx, *client.MemberAnswer) error) error {
 	if !a.permits(a.principal) {
 		return authz.ErrForbidden

@@ -185,7 +185,7 @@ func (p *Passkeys) FinishRegistration(ctx context.Context, response io.Reader) (
 	})
 }
 
-// BeginSignIn returns the options with which a browser presents any of this desk's passkeys.
+// BeginSignIn returns the WebAuthn options that ask the browser to sign in with any passkey registered at this desk.
 func (p *Passkeys) BeginSignIn() (*protocol.CredentialAssertion, error) {
 	if p.relyingParty == nil {
 		return nil, errPasskeyAddress
@@ -251,7 +251,7 @@ func (p *Passkeys) List(ctx context.Context, principal authz.Principal) ([]Passk
 }
 
 // Remove deletes one of the signed-in user's passkeys, unless it is the user's only credential. It also ends the
-// user's other sessions, in case one is on a lost device.
+// user's other sessions, because the passkey may belong to a lost device that is still signed in.
 func (p *Passkeys) Remove(ctx context.Context, token string, id int64) error {
 	return p.db.Update(ctx, func(tx *store.Tx) error {
 		user, err := sessionUser(tx, token)

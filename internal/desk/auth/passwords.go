@@ -28,7 +28,8 @@ func (p Password) store(tx *store.Tx, account int64) error {
 		account, p.Hash, tx.Seal(totpLabel(account), []byte(p.TOTPSecret)), p.TOTPStep)
 }
 
-// loadPassword returns zero values if the address has no account with a password.
+// loadPassword returns the account and stored password for an e-mail address. It returns zero values if no account
+// with a password has that address.
 func (s *Service) loadPassword(tx *store.Tx, email string) (account int64, p Password, err error) {
 	var sealed []byte
 	err = tx.Get(`SELECT id, hash, totp_secret, totp_step FROM accounts JOIN passwords ON account = id
@@ -44,7 +45,8 @@ func (s *Service) loadPassword(tx *store.Tx, email string) (account int64, p Pas
 	return account, p, err
 }
 
-// SignIn checks a password and a one-time code, and returns a session token. Refusals are *i18n.Error.
+// SignIn checks a password and a one-time code, and returns a session token. If the sign-in is refused, the error is
+// an *i18n.Error.
 func (s *Service) SignIn(ctx context.Context, email, password, code string) (token string, err error) {
 	account, stored, err := s.verifyPassword(ctx, normaliseEmail(email), password)
 	if err != nil {
@@ -91,7 +93,7 @@ func (s *Service) hash(password string) string {
 	return hashPassword(password)
 }
 
-// validatePassword checks a new password. The result is never nil.
+// validatePassword checks a new password. The result is never nil, so the caller can add further errors to it.
 func (s *Service) validatePassword(ctx context.Context, password string, id Identity) form.Errors {
 	mailbox, _, _ := strings.Cut(id.Email, "@")
 	problem := checkPassword(password, id.Name, id.Email, mailbox, s.cfg.Member, s.cfg.Directory.Host(ctx).LegalName)

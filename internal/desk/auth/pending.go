@@ -14,8 +14,9 @@ const maxPending = 10_000
 
 var errCeremonyExpired = i18n.NewError("request_form", i18n.M("auth.ceremony_expired"))
 
-// pending holds the state of authentication exchanges in progress. Anyone can start an exchange, so reaching the
-// size limit evicts the oldest entry instead of blocking new sign-ins. The zero value is ready for use.
+// pending holds the state of authentication exchanges in progress. When it is full, it evicts the oldest entry
+// instead of rejecting the new one. Otherwise anyone could block sign-ins by starting many exchanges. The zero value
+// is ready for use.
 type pending[T any] struct {
 	mu      sync.Mutex
 	entries map[string]pendingEntry[T]

@@ -10,9 +10,9 @@ import (
 	"github.com/milepost-log/milepost/internal/desk/store"
 )
 
-// throttleKey returns the key under which an e-mail address's failed sign-ins are counted. Portal keys have a
-// prefix, so that visitors to the portal cannot lock staff out. Addresses are in lower case and therefore cannot
-// collide with the prefix.
+// throttleKey returns the key under which failed sign-ins for an e-mail address are counted. Keys for the portal
+// have a prefix, so that visitors to the portal cannot lock staff out. No address can imitate the prefix, because
+// addresses are converted to lower case and the prefix is not.
 func throttleKey(portal bool, email string) string {
 	if portal {
 		return portalThrottlePrefix + email
@@ -24,7 +24,8 @@ const portalThrottlePrefix = "PORTAL "
 
 func (u User) throttleKey() string { return throttleKey(u.Client != 0, u.Email) }
 
-// serves reports whether an account or invitation belongs to the service's site.
+// serves reports whether an account or invitation belongs to the site that this Service manages, which is either the
+// portal or the staff site.
 func (s *Service) serves(p authz.Principal) bool { return s.cfg.Portal == (p.Client != 0) }
 
 // PortalUser returns an open portal account with its client's vehicles, or store.ErrNotFound.
@@ -52,7 +53,8 @@ func UsersOf(tx *store.Tx, client int64) ([]User, error) {
 	return store.All(tx, scanUser, selectUser+`client = ? AND client <> 0 ORDER BY id`, client)
 }
 
-// portalKeyAccount returns the account that signs for portal users, or 0 if there is none with a usable key.
+// portalKeyAccount returns the account whose key signs records for portal users. It returns 0 if no such account has
+// a usable key.
 func portalKeyAccount(tx *store.Tx) (int64, error) {
 	return store.Value[int64](tx,
 		`SELECT coalesce(min(id), 0) FROM accounts WHERE role = ? AND key_revoked = 0`, authz.PortalKey)
@@ -86,8 +88,8 @@ func (s *Service) PortalKey(ctx context.Context) (setup Setup, err error) {
 	return setup, err
 }
 
-// ForClient returns the operations with which staff, or a client's own administrators, manage that client's
-// accounts. Call it only on the portal's Service.
+// ForClient returns an Admin that manages the accounts of one client. Both staff and the client's own administrators
+// use it. Call ForClient only on the portal's Service.
 func (s *Service) ForClient(p authz.Principal, client int64) Admin {
 	return Admin{service: s, principal: p, client: client}
 }

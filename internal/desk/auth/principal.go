@@ -8,8 +8,8 @@ import (
 	"github.com/milepost-log/milepost/internal/desk/store"
 )
 
-// Principal returns the current rights of an account that may sign in to this site, or store.ErrNotFound. The caller
-// has authenticated the account by other means.
+// Principal returns the current permissions and scope of an account. It returns store.ErrNotFound unless the account
+// may sign in to this site. It checks no credentials, so the caller must already have authenticated the user.
 func (s *Service) Principal(ctx context.Context, account int64) (authz.Principal, error) {
 	if err := s.applyRevocations(ctx, s.cfg.Directory.Host(ctx)); err != nil {
 		return authz.Principal{}, err

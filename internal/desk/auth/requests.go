@@ -15,7 +15,7 @@ import (
 	"github.com/milepost-log/milepost/node/client"
 )
 
-// Requests lists the changes that bring the log's keys and roles into line with the desk's accounts.
+// Requests lists the changes that are needed to make the keys and roles on the log match the desk's accounts.
 func (a Admin) Requests(ctx context.Context) (*enrolment.File, error) {
 	cfg := a.service.cfg
 	file := &enrolment.File{Format: enrolment.Format, Origin: cfg.LogOrigin, Member: cfg.Member}
@@ -23,7 +23,8 @@ func (a Admin) Requests(ctx context.Context) (*enrolment.File, error) {
 		if !isFromLog(host) {
 			return fault.New("unreachable", "", "cannot fetch the member's keys from the log")
 		}
-		// Skip accounts that need no key or role on the log and have none, because there may be many of them.
+		// Skip accounts that neither have nor need a key or role on the log. A desk may have very many such
+		// accounts.
 		signing := slices.DeleteFunc(slices.Clone(authz.Roles), func(r authz.Role) bool { return !r.Can(authz.SignRecords) })
 		signing = append(signing, authz.PortalKey)
 		actors := slices.Collect(maps.Keys(host.Roles))
@@ -57,7 +58,8 @@ func (s *Service) pendingChange(tx *store.Tx, host *client.MemberAnswer, account
 		return change, err
 	}
 	for _, role := range enrolment.Roles {
-		// An administrator has every permission, so do not revoke roles that were granted to one manually.
+		// An administrator has every permission at the desk. Do not revoke log roles that were granted to an
+		// administrator manually.
 		switch held, needed := slices.Contains(host.Roles[change.Actor], role), role == user.Role.LogRole(); {
 		case needed && !held && !user.KeyRevoked:
 			change.GrantRole = role

@@ -59,8 +59,9 @@ func (s *Service) CheckReset(ctx context.Context, code string) error {
 	return err
 }
 
-// ResetPassword replaces a password, ends the account's sessions and returns the token of a new one. It needs both the
-// mailed code and a one-time code from the existing second factor. Invalid input is reported as form.Errors.
+// ResetPassword replaces a password, ends the account's sessions and returns the token of a new session. It needs
+// both the code from the reset e-mail and a one-time code from the user's authenticator app. Invalid input is
+// reported as form.Errors.
 func (s *Service) ResetPassword(ctx context.Context, code, password, oneTimeCode string) (string, error) {
 	var user User
 	var stored Password

@@ -35,8 +35,9 @@ type Config struct {
 type Service struct {
 	cfg       Config
 	db        *store.DB
-	hashSlots chan struct{}                       // limits the memory and CPU spent on hashing passwords
-	applied   atomic.Pointer[client.MemberAnswer] // the last host description whose key revocations were stored
+	hashSlots chan struct{} // limits the memory and CPU spent on hashing passwords
+	// applied is the last description of the host member that applyRevocations has processed.
+	applied atomic.Pointer[client.MemberAnswer]
 }
 
 const concurrentHashes = 2

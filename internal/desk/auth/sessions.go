@@ -15,7 +15,9 @@ const (
 	IdleTimeout = 15 * time.Minute
 	MaxSession  = 12 * time.Hour
 
-	draftGrace       = 12 * time.Hour   // how long after its last activity an expired session may still store a draft
+	// draftGrace is the period, counted from the last activity, during which an expired session may still save a
+	// draft.
+	draftGrace       = 12 * time.Hour
 	activityInterval = 30 * time.Second // activity is written to disk at most this often
 )
 
@@ -24,8 +26,8 @@ var (
 	errSignedOut  = i18n.NewError("forbidden", i18n.M("auth.signed_out"))
 )
 
-// signIn starts a session for the account that identify returns. Both happen in one transaction, so a concurrent
-// reset either precedes the credential check or ends the new session.
+// signIn calls identify to check the credentials, and starts a session for the account that it returns. Both steps
+// run in one transaction. A concurrent account reset therefore either makes the check fail or ends the new session.
 func (s *Service) signIn(ctx context.Context, identify func(*store.Tx) (int64, error)) (token string, err error) {
 	if err := s.applyRevocations(ctx, s.currentHost(ctx)); err != nil {
 		return "", err
@@ -77,7 +79,9 @@ func (s *Service) Authenticate(ctx context.Context, token string, active bool) (
 		err := s.db.Update(ctx, func(tx *store.Tx) error {
 			return tx.Exec(`UPDATE sessions SET active_at = ? WHERE token_hash = ?`, now, digest(token))
 		})
-		if err == nil { // On a full disk, pages stay readable until the previous timeout.
+		if err == nil {
+			// A failed write is ignored, so that on a full disk the user can still read pages until the session
+			// times out.
 			session.IdleAt = idleAt
 		}
 	}
@@ -110,8 +114,9 @@ func loadSession(tx *store.Tx, token string) (*authz.Session, error) {
 	return session, nil
 }
 
-// sessionUser returns the user of a live session. Changes to credentials call it in their own transaction, so that a
-// request which began before a reset cannot complete after it.
+// sessionUser returns the user of a live session. Every function that changes credentials calls it inside the
+// transaction that makes the change. A request that began before an account was reset therefore cannot complete
+// afterwards.
 func sessionUser(tx *store.Tx, token string) (User, error) {
 	session, err := loadSession(tx, token)
 	if err != nil {
@@ -148,8 +153,8 @@ func endOtherSessions(tx *store.Tx, account int64, token string) error {
 	return tx.Exec(`DELETE FROM sessions WHERE account = ? AND token_hash <> ?`, account, digest(token))
 }
 
-// RevokeTokens ends all sessions, API tokens and secret links, and cancels unsent mail. A restored backup may contain
-// some that have since been revoked or sent.
+// RevokeTokens ends all sessions, API tokens and secret links, and cancels unsent mail. This is needed after a
+// restore, because the backup may contain tokens that have since been revoked and mail that has since been sent.
 func RevokeTokens(tx *store.Tx) error {
 	return tx.Exec(`DELETE FROM sessions; DELETE FROM invitations; DELETE FROM password_resets;
 		DELETE FROM api_tokens; DELETE FROM calendar_feeds; DELETE FROM mails`)

@@ -114,7 +114,8 @@ func (o *SSO) Begin(ctx context.Context, request SSORequest) (providerURL, state
 	state = newToken()
 	flow := ssoFlow{SSORequest: request, nonce: newToken(), verifier: oauth2.GenerateVerifier()}
 	o.flows.put(state, flow, o.service.db.Now())
-	// Without prompt=login, the next person at a shared computer could undo a sign-out with one click.
+	// Force a new login at the provider. Otherwise, after a user signs out on a shared computer, the next person
+	// could sign in as that user with one click.
 	return o.oauth().AuthCodeURL(state, oidc.Nonce(flow.nonce), oauth2.S256ChallengeOption(flow.verifier),
 		oauth2.SetAuthURLParam("prompt", "login")), state, nil
 }
@@ -177,7 +178,7 @@ func (o *SSO) exchange(ctx context.Context, flow ssoFlow, callback url.Values) (
 	if err := idToken.Claims(&claims); err != nil || claims.Email != "" || flow.InvitationCode == "" {
 		return claims, err
 	}
-	// A new account needs an address, which some providers return only from their UserInfo endpoint.
+	// A new account needs an e-mail address. Some providers return the address only from their UserInfo endpoint.
 	info, err := provider.UserInfo(ctx, oauth2.StaticTokenSource(tokens))
 	if err != nil {
 		return claims, fmt.Errorf("fetch the user's profile: %w", err)

@@ -10,7 +10,8 @@ import (
 	"github.com/milepost-log/milepost/internal/desk/store"
 )
 
-// Failures are counted per e-mail address rather than per IP address, which a whole company shares.
+// Failed sign-ins are counted per e-mail address. Counting them per IP address would not work, because a whole
+// company often shares one IP address.
 const (
 	freeAttempts     = 10 // consecutive failures before attempts are throttled
 	attemptInterval  = 30 * time.Second

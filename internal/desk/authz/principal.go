@@ -15,17 +15,18 @@ var ErrForbidden = i18n.NewError("forbidden", i18n.M("authz.forbidden")).WithHin
 
 // Principal is the user on whose behalf a service acts. The zero value is an anonymous visitor.
 type Principal struct {
-	Account  int64 // account number, which appears on the log as the actor
-	Name     string
-	Role     Role
-	Limit    *money.Amount        // largest amount that the user may approve; nil for no limit
-	Vehicles map[string]time.Time // maps each of a customer's vehicle IDs to the time of its assignment
+	Account int64 // account number, which appears on the log as the actor
+	Name    string
+	Role    Role
+	Limit   *money.Amount // largest amount that the user may approve; nil for no limit
+	// Vehicles maps the ID of each of a customer's vehicles to the time at which it was assigned to the customer.
+	Vehicles map[string]time.Time
 
 	Client int64 // the customer to which a portal account belongs; 0 on the staff site
 	Signer int64 // the account whose key signs for a portal account
 
-	// OwnedFrom maps each vehicle of a portal account to the start of its ownership. Personal data from before that
-	// time belongs to a previous owner.
+	// OwnedFrom maps each vehicle of a portal account to the time at which the client became its owner. Personal
+	// data from before that time belongs to a previous owner.
 	OwnedFrom map[string]time.Time
 }
 
@@ -68,8 +69,9 @@ func (p Principal) CanSubmit(recordType string) bool {
 	return slices.Contains(policies[p.Role].caseRecords, recordType)
 }
 
-// CheckApproval returns an *i18n.Error if an amount exceeds the user's approval limit. Pass known as false if part
-// of the total is not disclosed to this desk; only a user without a limit may then approve it.
+// CheckApproval returns an *i18n.Error if an amount exceeds the user's approval limit. The second argument must be
+// false if part of the total has not been disclosed to this desk. Only a user without a limit may approve such a
+// total.
 func (p Principal) CheckApproval(amount money.Amount, known bool) error {
 	var reason i18n.Message
 	switch {

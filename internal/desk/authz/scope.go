@@ -24,7 +24,8 @@ func (s Scope) Allows(vehicle string) bool {
 	return s.all || assigned
 }
 
-// AssignedAt returns when a vehicle was added to a limited scope. A later sale ends the customer's access.
+// AssignedAt returns the time at which a vehicle was added to a limited scope. If the vehicle is sold after that
+// time, the customer loses access to it.
 func (s Scope) AssignedAt(vehicle string) time.Time { return s.vehicles[vehicle] }
 
 // Vehicles lists the IDs in a limited scope, in order.

@@ -16,7 +16,8 @@ import (
 
 const format = "milepost/desk-backup@v1"
 
-// Create backs up the desk in dataDir to the new directory backupDir. The seed belongs to the member's desk key.
+// Create backs up the desk in dataDir to the new directory backupDir. It needs the seed of the member's desk key to
+// open the encrypted database.
 func Create(ctx context.Context, dataDir, backupDir string, seed [32]byte) error {
 	source := store.Config{Path: filepath.Join(dataDir, store.FileName), Seed: seed, ReadOnly: true}
 	if legacy.Detect(source.Path) {

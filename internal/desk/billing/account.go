@@ -82,7 +82,8 @@ func Parties(tx *store.Tx, customer int64) (seller, buyer ubl.Party, err error) 
 }
 
 // Reserve counts the uninvoiced part of an order against the customer's spending limit. The amount excludes VAT and
-// replaces the order's previous reservation; zero releases it. An increase that would exceed the limit is refused.
+// replaces the order's previous reservation. An amount of zero releases the reservation. An increase that would
+// exceed the limit is refused.
 func (s *Service) Reserve(tx *store.Tx, customer int64, source string, net money.Amount) error {
 	if !inRange(net.Hundredths) {
 		return errTooLarge

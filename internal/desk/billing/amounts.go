@@ -10,7 +10,7 @@ const (
 	// maxAmount limits the value of a line, document or payment, so that multiplying by a VAT rate cannot overflow.
 	maxAmount = 1_000_000_000_00
 
-	// hundredPercent is 100% in the unit of VAT rates.
+	// hundredPercent represents 100%. VAT rates are stored in hundredths of a per cent.
 	hundredPercent = 100_00
 )
 

@@ -16,7 +16,7 @@ import (
 	"github.com/milepost-log/milepost/internal/table"
 )
 
-// maxImportRows limits the time for which an import blocks other writes.
+// maxImportRows limits the size of a payment file, because an import blocks other database writes while it runs.
 const maxImportRows = 2000
 
 // ImportResult counts the rows of a payment file.
@@ -30,7 +30,7 @@ type paymentRow struct {
 	line int
 }
 
-// ImportPayments enters all new payments in a CSV or XLSX file, or none of them.
+// ImportPayments records the new payments from a CSV or XLSX file. If any row is invalid, it records nothing.
 func (s *Service) ImportPayments(ctx context.Context, by authz.Principal, file []byte) (ImportResult, error) {
 	if err := by.Require(authz.ManageBilling); err != nil {
 		return ImportResult{}, err

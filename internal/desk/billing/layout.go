@@ -28,7 +28,7 @@ func (d Document) Totals() []Figure {
 	return append(figures, Figure{i18n.M("billing.total"), d.Total()})
 }
 
-// Notes returns the dates, references and payment terms that the page and the PDF file both state.
+// Notes returns the dates, references and payment terms that appear on both the web page and the PDF file.
 func (d Document) Notes() []i18n.Message {
 	notes := []i18n.Message{i18n.M("billing.dates", "date", i18n.Day(d.Date), "delivered", i18n.Day(d.Delivered))}
 	if d.Reference != "" {
@@ -54,7 +54,7 @@ func CategoryLabel(category ubl.VATCategory) i18n.Message {
 	return i18n.M("billing.category." + strings.ToLower(string(category)))
 }
 
-// PDF returns the document for printing, in the printer's language.
+// PDF returns the document as a PDF file in the language of p.
 func (d Document) PDF(p *i18n.Printer) ([]byte, error) {
 	parties := export.Table{
 		Columns: []string{p.T("billing.seller"), p.T("billing.buyer")},

@@ -20,7 +20,8 @@ import (
 	"github.com/milepost-log/milepost/internal/receipt"
 )
 
-// Payment is a payment as typed or imported. It needs an invoice or a customer.
+// Payment holds the unvalidated fields of a payment from a form or an imported file. Invoice or Customer must be
+// set.
 type Payment struct {
 	Invoice   string // invoice number
 	Customer  string // customer number
@@ -29,7 +30,7 @@ type Payment struct {
 	Reference string // the bank's unique reference
 }
 
-// RecordPayment enters a payment once per form ID.
+// RecordPayment records a payment. Repeating the call with the same form ID has no further effect.
 func (s *Service) RecordPayment(ctx context.Context, by authz.Principal, formID string, in Payment) error {
 	return s.update(ctx, by, authz.ManageBilling, func(tx *store.Tx) error {
 		if !drafts.ValidID(formID) {
@@ -62,7 +63,7 @@ func fieldError(field string, message i18n.Message) error { return form.Errors{f
 type validPayment struct {
 	Entry
 	paid    money.Amount
-	invoice Document // zero for a payment on account
+	invoice Document // zero if the payment is not for a particular invoice
 }
 
 func (in Payment) resolve(tx *store.Tx) (p validPayment, err error) {
@@ -104,7 +105,8 @@ func (in Payment) resolve(tx *store.Tx) (p validPayment, err error) {
 	return p, errs.Err()
 }
 
-// parseDay returns YYYY-MM-DD, or "" for an invalid date. Dates with slashes are ambiguous, so it refuses them.
+// parseDay converts a date to YYYY-MM-DD, or returns "" if it is invalid. It rejects dates with slashes, because
+// their order of day and month is ambiguous.
 func parseDay(text string) string {
 	for _, layout := range []string{time.DateOnly, "2.1.2006", "2006-01-02T15:04:05", time.DateTime} {
 		if day, err := time.Parse(layout, strings.TrimSpace(text)); err == nil && day.Year() >= 2000 {
@@ -119,8 +121,8 @@ func (p validPayment) matches(e Entry) bool {
 		e.Day == p.Day && e.Amount == p.Amount
 }
 
-// isRecorded reports whether the account has this payment already. One transfer may pay several invoices, but any
-// other reuse of a reference is an error.
+// isRecorded reports whether this payment has already been recorded. A bank reference may appear several times if
+// one transfer pays several invoices. Any other reuse of a reference is an error.
 func (p validPayment) isRecorded(tx *store.Tx) (bool, error) {
 	earlier, err := store.One(tx, scanEntry, `SELECT `+entryColumns+` FROM account_entries
 		WHERE customer = ?1 AND reference = ?2 AND ?2 <> '' AND kind = 'payment'

@@ -11,19 +11,21 @@ import (
 	"github.com/milepost-log/milepost/internal/desk/visits"
 )
 
-// Repair describes how far a repair order has been invoiced.
+// Repair describes the invoicing status of a repair order.
 type Repair struct {
 	Customer int64 // the customer to be invoiced; 0 if unknown
 	Issued   []Document
-	Preview  *Document // the invoice that would be issued now; nil if there is an obstacle
+	Preview  *Document // the invoice that would be issued now; nil if none can be issued
 	Obstacle i18n.Message
 
 	draft   Draft
 	inForce *Document // the invoice that has not been fully credited, if any
 }
 
-// payerOf prefers the client that had the vehicle at the time to the name at check-in, which may be a driver's. An
-// order without either belongs to the vehicle's present customer, unless the vehicle has been sold since.
+// payerOf returns the customer to be invoiced for a repair order. The first choice is the portal client that owned
+// the vehicle at the time, because the person named at check-in may be only a driver. The second choice is the
+// person named at check-in. The last choice is the vehicle's current customer, unless the vehicle has been sold
+// since the repair.
 func payerOf(tx *store.Tx, v *visits.Visit) (int64, error) {
 	return store.Value[int64](tx, `SELECT coalesce(
 		(SELECT customer FROM client_vehicles WHERE vin = ?1 AND since <= ?2),
@@ -33,7 +35,7 @@ func payerOf(tx *store.Tx, v *visits.Visit) (int64, error) {
 		0)`, v.Vehicle, v.CreatedAt, v.Customer)
 }
 
-// repairDraft returns the invoice for the customer's share of finished work.
+// repairDraft returns a draft invoice for the finished work that the customer pays for.
 func repairDraft(v *visits.Visit) Draft {
 	bill := v.Bill()
 	draft := Draft{
@@ -77,7 +79,8 @@ func loadRepair(tx *store.Tx, v *visits.Visit) (r Repair, err error) {
 	return r, nil
 }
 
-// PreviewRepair returns the documents of a repair order, and its next invoice if one can be issued.
+// PreviewRepair returns the existing invoices and credit notes of a repair order. If a new invoice can be issued,
+// the result includes a preview of it.
 func (s *Service) PreviewRepair(ctx context.Context, by authz.Principal, v *visits.Visit) (Repair, error) {
 	if err := by.Require(authz.ManageBilling); err != nil {
 		return Repair{}, err
@@ -97,7 +100,8 @@ func (s *Service) PreviewRepair(ctx context.Context, by authz.Principal, v *visi
 	})
 }
 
-// InvoiceRepair issues the invoice of a repair order, or returns the invoice that is in force.
+// InvoiceRepair issues the invoice for a repair order. If the order already has an invoice that has not been fully
+// credited, it returns that invoice instead.
 func (s *Service) InvoiceRepair(ctx context.Context, by authz.Principal, v *visits.Visit) (d Document, err error) {
 	err = s.update(ctx, by, authz.ManageBilling, func(tx *store.Tx) error {
 		r, err := loadRepair(tx, v)

@@ -19,7 +19,7 @@ type Service struct {
 // refusal is the error for a request that breaks a business rule.
 func refusal(message i18n.Message) *i18n.Error { return i18n.NewError("field", message) }
 
-// update runs a write transaction for staff who have a permission.
+// update checks that the user has the given staff permission, and then runs a write transaction.
 func (s *Service) update(
 	ctx context.Context, by authz.Principal, permission authz.Permission, write func(*store.Tx) error,
 ) error {

@@ -10,7 +10,8 @@ import (
 	"github.com/milepost-log/milepost/record/jcs"
 )
 
-// action is a step that a user may take: a form, and the records that its input produces.
+// action is a step that a user may take in a case. It consists of a form and a function that converts the form's
+// input into records.
 type action struct {
 	form.Spec
 	visitPhotos []attachments.Attachment // photos of a visit that the user may send with the form
@@ -53,7 +54,8 @@ func checkbox(name string, label, statement i18n.Message) form.Field {
 	}
 }
 
-// reasonsField is for the grounds of a decision, which become part of the record itself.
+// reasonsField is the form field for the reasons behind a decision. Its text is stored in the record itself, not in
+// an attachment.
 var reasonsField = form.Field{
 	Name: "reasons", Kind: form.TextArea, Label: i18n.M("case.reasons"), Help: i18n.M("case.permanent"), Required: true,
 }

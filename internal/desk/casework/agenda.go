@@ -16,7 +16,7 @@ import (
 // the earliest deadline first.
 type Agenda struct {
 	Mine, Others store.Page[Item]
-	Behind       bool // recent changes on the log may be missing
+	Behind       bool // true if the lists may not yet reflect recent changes on the log
 }
 
 // Item is a case in a list.
@@ -83,7 +83,7 @@ func (s *Service) items(
 			Opener: s.cfg.Log.Member(ctx, c.Status.By.Member).LegalName,
 			State:  vehicles.CodeLabel("case.state", c.Status.State), Plate: c.Plate, Customer: c.Customer,
 		}
-		if item.NextStep == nil { // the time for an appeal has just run out
+		if item.NextStep == nil { // the appeal window has just expired, which closed the case
 			continue
 		}
 		if item.Mine {

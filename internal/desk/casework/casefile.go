@@ -103,7 +103,9 @@ func (s *Service) fetchAmounts(ctx context.Context, records []*record.Record) (m
 			if logclient.IsUnavailable(err) {
 				return err
 			}
-			if err == nil { // on error, the amount is erased, not uploaded yet or not disclosed to this member
+			if err == nil {
+				// An error is not fatal. It means that the amount is erased, not uploaded yet, or not disclosed to
+				// this member.
 				openings[i] = opening
 			}
 			return nil
@@ -134,7 +136,7 @@ func (c *caseFile) bodyOf(leaf string) jcs.Value {
 // unitOf returns the unit of the reading with the given leaf hash.
 func (c *caseFile) unitOf(leaf string) string { return cmp.Or(c.bodyOf(leaf).Get("unit").Str, "KMT") }
 
-// entry returns the next record of the case.
+// entry builds an unsigned record that continues the case.
 func (c *caseFile) entry(recordType string, fields ...jcs.Field) submit.Entry {
 	return submit.Entry{Type: recordType, Body: jcs.Make(append(fields, text("case", c.Case), text("prev", c.Last))...)}
 }
@@ -162,8 +164,8 @@ var actionBuilders = map[string]func(*caseFile, []cases.Possible) *action{
 	"case.withdrawn/1":             (*caseFile).withdraw,
 }
 
-// offer returns the actions available to the user: the action that the case is waiting for, if any, and the optional
-// actions.
+// offer returns the actions available to the user. The first result is the action that the case is waiting for, or
+// nil. The second result lists the optional actions.
 func (c *caseFile) offer(turn cases.Turn) (main *action, others []*action) {
 	steps := slices.Concat(turn.Next, turn.Also)
 	ofType := func(recordType string) []cases.Possible {

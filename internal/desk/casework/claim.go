@@ -92,7 +92,8 @@ func (o *opening) claimPhotoFields() []form.Field {
 	return []form.Field{include, upload}
 }
 
-// componentOptions offers each group of parts that a warranty names, and states whether it is covered.
+// componentOptions returns one form option for each group of parts that a warranty mentions. The label states
+// whether the group is covered.
 func (o *opening) componentOptions() []form.Option {
 	covers := o.history.Meaning.Answers.Covers
 	var groups []string

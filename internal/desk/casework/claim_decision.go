@@ -16,7 +16,7 @@ const claimStatus = "warranty.status/1"
 
 func (c *caseFile) claimLines() []jcs.Value { return c.opening().Get("lines").List }
 
-// total adds up the selected lines of the claim. It returns known as false if an amount is unavailable or the
+// total adds up the selected lines of the claim. The second result is false if an amount is unavailable or the
 // currencies differ.
 func (c *caseFile) total(selected func(line int) bool) (sum money.Amount, known bool) {
 	for i, line := range c.claimLines() {
@@ -87,14 +87,14 @@ func (c *caseFile) decideClaim(steps []cases.Possible) *action {
 	return &action{Spec: spec, build: c.buildClaimDecision}
 }
 
-// noChoice is the initial option of a list.
+// noChoice is the placeholder that a drop-down list shows until the user selects an option.
 var noChoice = form.Option{Label: i18n.M("case.choose")}
 
-// indexed names the field of a repeated row.
+// indexed returns the name of a form field in a repeated row, by appending the row number.
 func indexed(name string, row int) string { return name + strconv.Itoa(row) }
 
-// buildClaimDecision builds the records for a decision. If the claim is not registered yet, a registration comes
-// first.
+// buildClaimDecision builds the records for a decision on a claim. If the manufacturer has not registered the claim
+// yet, the result starts with a record that registers it.
 func (c *caseFile) buildClaimDecision(in input) (entries []submit.Entry, errs form.Errors) {
 	approves := func(line int) bool { return in.text(indexed("line", line)) == "yes" }
 	var lines []jcs.Value
@@ -142,7 +142,8 @@ func (c *caseFile) refusal(reason string) (submit.Entry, form.Errors) {
 	return entry, nil
 }
 
-// registration acknowledges the claim, naming the warranty that was in force on the day of the failure.
+// registration builds the record with which the manufacturer acknowledges the claim. The record names the warranty
+// that was in force on the day of the failure.
 func (c *caseFile) registration() submit.Entry {
 	cover := text("reason", "no_cover")
 	assessment := c.history.Assess(c.Case)

@@ -130,7 +130,7 @@ func (c *caseFile) recordPayment(steps []cases.Possible) *action {
 	}
 }
 
-// amountWithinLimit parses an amount that the user pays or credits.
+// amountWithinLimit parses an amount to be paid or credited, and checks it against the user's approval limit.
 func (c *caseFile) amountWithinLimit(in input) (money.Amount, form.Errors) {
 	amount, errs := in.amount("amount", c.currency)
 	if errs != nil {

@@ -72,7 +72,7 @@ func (o *opening) buildCorrection(in input) ([]submit.Entry, form.Errors) {
 }
 
 func (c *caseFile) decideCorrection(steps []cases.Possible) *action {
-	if c.Claim == nil || c.Claim.Field == "vehicle" { // see reattribute
+	if c.Claim == nil || c.Claim.Field == "vehicle" { // a claim of a wrong vehicle is handled by reattribute
 		return nil
 	}
 	spec := form.Spec{
@@ -118,7 +118,8 @@ func (c *caseFile) buildCorrectionDecision(in input) ([]submit.Entry, form.Error
 	return single(entry)
 }
 
-// precedingReading returns the reading before the target, if any. The log accepts it as support for a lower mileage.
+// precedingReading returns the reading before the one being corrected, if any. The log requires evidence for
+// lowering a mileage, and accepts that earlier reading as evidence.
 func (c *caseFile) precedingReading(target string) []string {
 	readings := c.history.Readings()
 	if i := slices.IndexFunc(readings, func(r judge.Reading) bool { return r.Hash == target }); i > 0 {

@@ -19,7 +19,8 @@ import (
 	"github.com/milepost-log/milepost/record"
 )
 
-// maxLetterBytes is the size above which a text attachment is linked instead of quoted.
+// maxLetterBytes is the size of the largest text attachment that is displayed on the page. Larger attachments are
+// shown as links.
 const maxLetterBytes = form.MaxTextArea * utf8.UTFMax
 
 // Entry is one record of a case, with its letters and files.

@@ -15,9 +15,9 @@ type Detail struct {
 	Status   *cases.Status
 	Kind     i18n.Message
 	State    i18n.Message
-	For      i18n.Message // the party on whose behalf the case was opened; empty if that is the opener
+	For      i18n.Message // party on whose behalf the case was opened; empty if the member acted for itself
 	Topic    i18n.Message
-	Order    string // the opener's order number, if any
+	Order    string // order number given by the member that opened the case, if any
 	Stages   []Stage
 	Next     *NextStep // nil if the case is closed
 	Entries  []Entry

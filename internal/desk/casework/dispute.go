@@ -77,7 +77,8 @@ func (c *caseFile) answerDispute(steps []cases.Possible) *action {
 	}
 }
 
-// decideDispute records an arbitrator's finding on each disputed entry, at first instance or on appeal.
+// decideDispute returns the action with which an arbitrator records a finding on each disputed entry. It serves both
+// the first decision and an appeal.
 func (c *caseFile) decideDispute(steps []cases.Possible) *action {
 	recordType := steps[0].Type
 	onAppeal := recordType == "dispute.appeal_decided/1"

@@ -1,10 +1,11 @@
-// Package casework opens and advances cases: warranty claims, mileage corrections, disputes, and orders and returns of
-// parts.
+// Package casework opens and advances cases: warranty claims, mileage corrections, disputes, and orders and returns
+// of parts.
 //
-// Package verify/cases decides which steps a case allows and who may take them. This package turns each step into a
-// form, narrows the choice by the user's role and approval limit, and converts the input into records. A submitted form
-// is checked against the case as it is at that moment, and the log refuses a record if the case has moved on since.
+// Package verify/cases decides which steps a case allows and who may take them. This package offers a form for each
+// step that the user's role and approval limit permit, and converts the input into records. A submitted form is
+// checked against the current state of the case. If the case changes again before the record arrives, the log
+// rejects the record.
 //
-// Input is stored as a draft before anything else happens, so validation errors, refusals, outages and expired sessions
-// lose nothing. Signed records go through package submit, which delivers them with their letters, files and amounts.
+// Input is stored as a draft before anything else happens, so it is not lost after a validation error, a rejection,
+// an outage or a session timeout. Package submit delivers the signed records with their letters, files and amounts.
 package casework

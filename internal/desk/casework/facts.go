@@ -16,7 +16,8 @@ func claimFacts(history *readmodel.History, caseID string, printer *i18n.Printer
 	return slices.Concat(verdict, warrantyFacts(history.Assess(caseID)), vehicles.Software(history))
 }
 
-// warrantyFacts describes the warranties and services. It is empty unless the member sees the whole history.
+// warrantyFacts describes the vehicle's warranties and services. The result is empty unless the member may read the
+// whole history.
 func warrantyFacts(a readmodel.Assessment) (facts []form.Fact) {
 	if !a.Complete {
 		return nil

@@ -13,7 +13,9 @@ import (
 
 func (c *caseFile) sendMessage(steps []cases.Possible) *action {
 	fileKind := "paper"
-	if !c.user.Can(authz.ViewPrices) { // the user could not open a file of any other kind afterwards
+	if !c.user.Can(authz.ViewPrices) {
+		// Other kinds of file may contain prices, so this user would not be allowed to open them after uploading
+		// them.
 		fileKind = "photo"
 	}
 	return &action{
@@ -27,7 +29,8 @@ func (c *caseFile) sendMessage(steps []cases.Possible) *action {
 
 var messageField = form.Field{Name: "say", Kind: form.TextArea, Label: i18n.M("document.kind.message")}
 
-// withMessage builds a record with fixed fields, to which the content of messageField is attached.
+// withMessage returns a builder for a record that has the given fields. The text that the user enters in
+// messageField is attached to the record.
 func (c *caseFile) withMessage(recordType string, fields ...jcs.Field) func(input) ([]submit.Entry, form.Errors) {
 	return func(in input) ([]submit.Entry, form.Errors) {
 		entry := c.entry(recordType, fields...)

@@ -38,17 +38,19 @@ func (in input) text(name string) string { return strings.TrimSpace(in.Values.Ge
 
 func (in input) has(name string) bool { return in.text(name) != "" }
 
-// line returns a description for a record field with the given limit in bytes.
+// line returns a form field's text as a single line that can be stored in a record. The limit is in bytes.
 func (in input) line(name string, limit int) (string, form.Errors) {
 	return in.permanentText(name, limit, privacy.Check)
 }
 
-// identifier returns an order or part number, which may resemble a phone number.
+// identifier returns an order or part number from the form. Unlike other text, the value is accepted even if it
+// resembles a phone number.
 func (in input) identifier(name string) (string, form.Errors) {
 	return in.permanentText(name, maxNumber, privacy.CheckIdentifier)
 }
 
-// permanentText returns a field as a single line. It refuses contact details, which the log could never erase.
+// permanentText returns a field as a single line. It rejects text that contains contact details, because they could
+// never be erased from the log.
 func (in input) permanentText(
 	name string, limit int, check func(string, ...string) i18n.Message,
 ) (string, form.Errors) {
@@ -68,7 +70,7 @@ func (in input) reasons() (jcs.Field, form.Errors) {
 	return text("reasons", reasons), errs
 }
 
-// amount parses a sum that is claimed or paid, which is never negative.
+// amount parses a claimed or paid sum. It rejects a negative sum.
 func (in input) amount(name, currency string) (money.Amount, form.Errors) {
 	amount, ok := money.ParseTyped(in.text(name), currency)
 	if !ok || amount.Hundredths < 0 {

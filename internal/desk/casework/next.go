@@ -19,7 +19,7 @@ type NextStep struct {
 	Mine   bool         // whether the user may take the step
 	Who    i18n.Message // the parties who may take the step; empty if Mine is true
 	Due    *Deadline
-	Appeal *Deadline // deadline for the user to appeal instead
+	Appeal *Deadline // deadline by which the user may appeal instead of taking the step
 }
 
 // Overdue reports whether the step's deadline has passed.
@@ -48,7 +48,7 @@ type position struct {
 	status    *cases.Status
 	makers    []string
 	parties   []readmodel.Party
-	calendars []cases.Calendar // nil in lists, which do not explain deadlines
+	calendars []cases.Calendar // nil in lists of cases, because lists do not explain their deadlines
 	now       time.Time
 }
 
@@ -61,7 +61,8 @@ func (p position) turn(user authz.Principal, actor *cases.Actor) cases.Turn {
 	return turn
 }
 
-// nextStep returns the step awaited from the user or, failing that, from anyone. It is nil for a closed case.
+// nextStep returns the step that the case needs from the user. If there is none, it returns the step that the case
+// needs from someone else. It returns nil for a closed case.
 func (s *Service) nextStep(ctx context.Context, p position, turn cases.Turn) *NextStep {
 	asOf := p.now.UnixMilli()
 	awaited := readmodel.Awaited(turn, asOf)

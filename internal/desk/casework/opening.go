@@ -21,7 +21,7 @@ import (
 // opening holds the data from which the form for a new case is built.
 type opening struct {
 	history  *readmodel.History
-	visit    *visits.Visit // empty unless the user came from a visit
+	visit    *visits.Visit // empty unless the user opened the form from a workshop visit
 	draft    url.Values
 	printer  *i18n.Printer
 	members  []*client.MemberAnswer
@@ -66,7 +66,7 @@ func (s *Service) loadOpening(ctx context.Context, r Request, draft url.Values) 
 	return &workspace{history: history, main: main}, nil
 }
 
-// readingOptions offers the vehicle's readings, newest first.
+// readingOptions returns one form option for each of the vehicle's readings, newest first.
 func (o *opening) readingOptions() (all []form.Option) {
 	for _, reading := range slices.Backward(o.history.Readings()) {
 		id := "case.reading.option"

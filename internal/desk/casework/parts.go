@@ -14,7 +14,8 @@ import (
 
 const maxQuantity = 10_000
 
-// partRequests returns the actions that open a related case: an order from a claim, or a return from an order.
+// partRequests returns the actions that open a related case. A warranty claim can lead to a part order, and a part
+// order can lead to a return.
 func (c *caseFile) partRequests() []*action {
 	switch {
 	case c.By.Member != c.host:

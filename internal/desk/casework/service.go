@@ -39,7 +39,7 @@ type Service struct{ cfg Config }
 // New returns a service.
 func New(cfg Config) *Service { return &Service{cfg: cfg} }
 
-// Request identifies a user and a page, which shows either an existing case or the form that opens one.
+// Request identifies a user and a page. The page shows either an existing case or the form for a new case.
 type Request struct {
 	By      authz.Principal
 	Printer *i18n.Printer // formats the initial values of fields
@@ -96,24 +96,25 @@ type Result struct {
 	URL    string // the case's page if the status is Accepted; otherwise the page that resumes the form
 }
 
-// Page is a case, or the form that opens one.
+// Page holds the data for a page that shows an existing case or the form for a new case.
 type Page struct {
 	VIN     string
 	Vehicle string      // make and model, or the VIN
-	Case    *Detail     // nil for an opening form
+	Case    *Detail     // nil on the form for a new case
 	Main    *form.View  // the step that awaits the user; nil if there is none
 	Others  []form.View // optional steps
 	Errors  form.Errors // validation errors in the submitted form
 
-	// Obsolete is true if the user's draft is for a step that the case no longer allows. Typed is the draft's text.
+	// Obsolete is true if the user's draft is for a step that the case no longer allows. The Typed field then holds
+	// the text of the draft.
 	Obsolete bool
 	Typed    []string
 }
 
-// workspace is a page before the user's input is applied to it.
+// workspace holds a page and its available actions, before the user's input is added.
 type workspace struct {
 	history *readmodel.History
-	subject string // history in which the case's records are stored; empty for an opening form
+	subject string // history in which the case's records are stored; empty for a new case
 	detail  *Detail
 	main    *action
 	others  []*action

@@ -113,7 +113,7 @@ func (c *caseFile) disputeStatements(body jcs.Value) (lines []i18n.Message) {
 	return lines
 }
 
-// replacementStatements describes the values that are to replace those of the target reading.
+// replacementStatements describes the corrected values for the target reading.
 func (c *caseFile) replacementStatements(replacement jcs.Value, target string) (lines []i18n.Message) {
 	if replacement.Has("value") || replacement.Has("unit") {
 		value := c.bodyOf(target).Get("value").Int

@@ -83,7 +83,7 @@ func (s *Service) Submit(ctx context.Context, r Request, posted form.Submission)
 	return result, err
 }
 
-// submission is a posted form on its way to the log.
+// submission holds the state of a posted form while it is validated, signed and submitted.
 type submission struct {
 	Request
 	in input
@@ -164,7 +164,8 @@ func (sub *submission) sign(writer *submit.Writer, subject string, entries []sub
 	return nil
 }
 
-// await waits for the log. If the log refuses a record while the user is waiting, the form becomes a draft again.
+// await waits for the log to accept the records. If the log rejects a record while the user is waiting, the form
+// becomes a draft again.
 func (s *Service) await(ctx context.Context, sub *submission) (Result, error) {
 	outcome, err := s.cfg.Submit.Await(ctx, sub.in.ID)
 	if err != nil {

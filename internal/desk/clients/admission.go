@@ -71,7 +71,7 @@ func (i inviter) admit(tx *store.Tx, id int64, kind Kind, values url.Values) (in
 }
 
 // readOwnedFrom parses the purchase date and returns the end of that day, because the previous owner may have had
-// the vehicle earlier in the day. If no date was entered, it returns now.
+// the vehicle earlier in the day. If no date was entered, it returns the current time.
 func readOwnedFrom(typed string, now time.Time, errs form.Errors) time.Time {
 	if typed == "" {
 		return now
@@ -86,7 +86,8 @@ func readOwnedFrom(typed string, now time.Time, errs form.Errors) time.Time {
 	return now
 }
 
-// enrol makes a customer a client, and invites the owner or the company's administrators.
+// enrol gives a customer access to the portal, which makes the customer a client. It invites the private owner or
+// the company's administrators to create accounts.
 func (i inviter) enrol(tx *store.Tx, customer Client, company companyDetails) (invitations []Invitation, err error) {
 	err = tx.Exec(`INSERT INTO clients (customer, kind, tax_id, contract) VALUES (?, ?, ?, ?)`,
 		customer.ID, customer.Kind, company.taxID, company.contract)

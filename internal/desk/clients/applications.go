@@ -18,7 +18,7 @@ import (
 	"github.com/milepost-log/milepost/internal/desk/store"
 )
 
-// Limits on applications, which anyone can submit.
+// Applications are limited in size and number, because anyone can submit one without signing in.
 const (
 	MaxApplicationBytes = 20 << 20 // maximum size of one request
 
@@ -55,8 +55,8 @@ func readContact(values url.Values) (customers.Contact, form.Errors) {
 	return customers.Contact{Name: values.Get("customer"), Phone: values.Get("phone"), Email: values.Get("email")}.Clean()
 }
 
-// attachmentForm returns the form ID under which an application's documents are stored. The result is never a valid
-// form ID, so no other form can access the documents.
+// attachmentForm returns the key under which an application's documents are stored in package attachments. The key
+// is deliberately not a valid form ID, so that no other form can access the documents.
 func attachmentForm(formID string) string { return "application/" + formID }
 
 const applicationColumns = "id, form_id, created_at, details"

@@ -58,7 +58,7 @@ func companyFields() []form.Field {
 	return fields
 }
 
-// ApplicationForm describes the form with which a visitor applies.
+// ApplicationForm describes the form with which a visitor applies for access to the portal.
 func ApplicationForm(kind Kind) form.Spec {
 	spec := form.Spec{
 		Name: "apply", Title: i18n.M("apply.title." + string(kind)),

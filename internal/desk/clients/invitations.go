@@ -13,7 +13,8 @@ import (
 	"github.com/milepost-log/milepost/node/client"
 )
 
-// Invitation is a link that can be shown only once.
+// Invitation holds a new invitation link. The desk stores only a hash of the link's code, so the link can be shown
+// only once.
 type Invitation struct {
 	Name   string
 	Link   string
@@ -50,7 +51,7 @@ func (i inviter) invite(tx *store.Tx, id int64, person auth.Identity, access aut
 // maxOpenInvitations limits each client's unused invitations, so that a client cannot use them to send spam.
 const maxOpenInvitations = 50
 
-// Invite invites another user of a client, on behalf of staff or one of that client's administrators.
+// Invite invites a person to create an account for a client. Staff and that client's administrators may do this.
 func (s *Service) Invite(
 	ctx context.Context, by authz.Principal, id int64, person auth.Identity, access auth.Access, language i18n.Language,
 ) (invitation Invitation, err error) {

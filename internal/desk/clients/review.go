@@ -58,7 +58,8 @@ func (s *Service) Document(ctx context.Context, by authz.Principal, id int64, in
 	})
 }
 
-// Approve admits an applicant with a posted AdmissionForm, and deletes the application.
+// Approve admits an applicant, using the values that staff entered in the AdmissionForm. It then deletes the
+// application.
 func (s *Service) Approve(
 	ctx context.Context, by authz.Principal, id int64, values url.Values,
 ) (customer int64, invitations []Invitation, err error) {

@@ -18,7 +18,7 @@ type Service struct {
 	Host   auth.Directory
 }
 
-// Client is a customer as the portal knows it.
+// Client is a customer together with the details of its access to the portal.
 type Client struct {
 	ID int64
 	customers.Contact

@@ -38,8 +38,8 @@ func Assign(tx *store.Tx, by authz.Principal, client int64, vin string) error {
 	)
 }
 
-// Release ends a client's access to a vehicle, and deletes the notifications and calendar entries about it. The actor
-// is an account, or 0 for the desk itself.
+// Release ends a client's access to a vehicle, and deletes the notifications and calendar entries about the vehicle.
+// The actor is the number of the acting account, or 0 if the desk acts automatically.
 func Release(tx *store.Tx, actor int64, vin string) error {
 	deleted, err := tx.ExecCount(`DELETE FROM client_vehicles WHERE vin = ?`, vin)
 	if err != nil || deleted == 0 {

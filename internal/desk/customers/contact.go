@@ -42,7 +42,7 @@ func (c Contact) tidy() Contact {
 	return Contact{Name: tidy(c.Name), Phone: tidy(c.Phone), Email: tidy(c.Email)}
 }
 
-// validate checks a tidied contact. The errors are for the fields customer, phone and email.
+// validate checks normalised contact details. It reports errors for the "customer", "phone" and "email" fields.
 func (c Contact) validate() form.Errors {
 	errs := form.Errors{}
 	if search.Normalise(c.Name) == "" || utf8.RuneCountInString(c.Name) > maxName {

@@ -19,7 +19,8 @@ type Config struct {
 
 	// OnErase removes an erased customer's details from unsaved forms. Optional.
 	OnErase func(tx *store.Tx, customer Contact, vins []string) error
-	// OnDelete removes data that refers to an erased customer's ID without a foreign key. Optional.
+	// OnDelete removes an erased customer's rows from tables that have no foreign key to the customer. It is
+	// optional.
 	OnDelete func(tx *store.Tx, id int64) error
 }
 
@@ -84,7 +85,8 @@ func (s *Service) Search(ctx context.Context, by authz.Principal, query, after s
 }
 
 func find(tx *store.Tx, query, after string) (store.Page[Customer], error) {
-	const minPhoneKey = 4 // shorter keys, such as one from the VIN fragment 000012, match unrelated phone numbers
+	// A shorter key would match unrelated phone numbers, for example when the query is the VIN fragment 000012.
+	const minPhoneKey = 4
 	if key := search.PhoneKey(query); len(key) >= minPhoneKey {
 		query = key
 	}
@@ -168,7 +170,8 @@ func update(tx *store.Tx, by authz.Principal, edited Customer) error {
 	return errors.Join(
 		tx.Exec(`UPDATE customers SET revision = revision + 1, name = ?, phone = ?, email = ? WHERE id = ?`,
 			edited.Name, edited.Phone, edited.Email, edited.ID),
-		// Each vehicle's registration form shows these details too, so make any open copy of that form stale.
+		// The registration form of each vehicle also shows these details. Increase its revision, so that a form that
+		// is already open cannot overwrite this change.
 		tx.Exec(`UPDATE registrations SET revision = revision + 1 WHERE customer = ?`, edited.ID),
 		index(tx, edited.ID, edited.Contact),
 		recordEvent(tx, by, "customer.changed", edited.ID),

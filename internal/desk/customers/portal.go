@@ -8,7 +8,8 @@ import (
 	"github.com/milepost-log/milepost/internal/desk/store"
 )
 
-// Clean returns the tidied contact, and any errors in the fields customer, phone and email.
+// Clean returns the normalised contact details, and any validation errors for the "customer", "phone" and "email"
+// fields.
 func (c Contact) Clean() (Contact, form.Errors) {
 	c = c.tidy()
 	return c, c.validate()
@@ -19,9 +20,9 @@ func Create(tx *store.Tx, by authz.Principal, contact Contact) (int64, error) {
 	return insert(tx, by, "", contact)
 }
 
-// SetCustomer registers a vehicle to a customer, and has the read model fetch the vehicle's history. If the vehicle
-// had a different customer, its plate is cleared, because the plate is that customer's personal data. The caller
-// checks the permission.
+// SetCustomer registers a vehicle to a customer, and asks the read model to fetch the vehicle's history. If the
+// vehicle had a different customer, its plate is cleared, because the plate is that customer's personal data. The
+// caller checks the permission.
 func SetCustomer(tx *store.Tx, vin string, customer int64) error {
 	current, err := registrationOf(tx, vin)
 	if err != nil {

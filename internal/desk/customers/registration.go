@@ -110,7 +110,8 @@ func (s *Service) CheckIn(tx *store.Tx, by authz.Principal, in CheckIn) (int64, 
 	return customer, change(tx, by, in.VIN, current, cmp.Or(in.plate(), current.Plate), customer)
 }
 
-// Register replaces a vehicle's plate and customer, provided that revision is still current. Empty fields clear them.
+// Register replaces a vehicle's plate and customer, provided that the given revision is still current. An empty
+// field clears the stored value.
 func (s *Service) Register(ctx context.Context, by authz.Principal, in CheckIn, revision int64) error {
 	if err := in.check(by); err != nil {
 		return err
@@ -130,7 +131,8 @@ func (s *Service) Register(ctx context.Context, by authz.Principal, in CheckIn, 
 		}
 		var customer int64
 		if contact.Name != "" {
-			if current.Customer.ID == 0 && current.latest.sameName(contact) { // the form did not show the phone
+			if current.Customer.ID == 0 && current.latest.sameName(contact) {
+				// The form did not show the previous customer's phone number, so an empty field must not clear it.
 				contact.Phone = cmp.Or(contact.Phone, current.latest.Phone)
 			}
 			if customer, err = resolve(tx, by, current.latest, contact); err != nil {
@@ -186,7 +188,7 @@ func resolve(tx *store.Tx, by authz.Principal, latest Customer, contact Contact)
 	return insert(tx, by, "", contact)
 }
 
-// change stores and audits a registration if it differs from the current one.
+// change stores a registration and records an audit event. It does nothing if the registration is unchanged.
 func change(tx *store.Tx, by authz.Principal, vin string, current Registration, plate string, customer int64) error {
 	if current.Plate == plate && current.Customer.ID == customer {
 		return nil

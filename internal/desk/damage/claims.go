@@ -80,7 +80,8 @@ func (s *Service) Link(ctx context.Context, by authz.Principal, id, claim string
 	})
 }
 
-// Follow updates a vehicle's reports after its facts have been saved.
+// Follow updates a vehicle's damage reports. It is called after package vehiclefacts has saved new facts about the
+// vehicle.
 func (s *Service) Follow(tx *store.Tx, facts *vehiclefacts.Facts) error {
 	if len(facts.Claims) == 0 {
 		return nil
@@ -108,8 +109,9 @@ func (s *Service) Follow(tx *store.Tx, facts *vehiclefacts.Facts) error {
 	return nil
 }
 
-// trackClaim stores the report's claim and notifies the client of the claim's state. The report counts as answered
-// when the dealer files the claim, or files an appeal that the client has just requested.
+// trackClaim stores the warranty claim that belongs to a report, and notifies the client of the claim's state. The
+// report counts as answered once the dealer has filed the claim. If the client has just requested an appeal, it
+// counts as answered once the dealer has filed that appeal.
 func (s *Service) trackClaim(tx *store.Tx, report Report) error {
 	return errors.Join(
 		tx.Exec(`UPDATE damage_reports SET claim = ?1, waiting = 0 WHERE id = ?2 AND (claim <> ?1 OR ?3 AND

@@ -21,7 +21,7 @@ const maxMessages = 100 // per report; the limit does not apply to staff
 // MessageKind is the purpose of a message. Its values are stored and also serve as form names.
 type MessageKind string
 
-// Clients send the first two kinds, and staff the others.
+// The kinds of message. Clients send the first two kinds, and staff send the others.
 const (
 	Note   MessageKind = "note"
 	Appeal MessageKind = "appeal"
@@ -65,7 +65,7 @@ func messagesOf(tx *store.Tx, report string) ([]Message, error) {
 	}, `SELECT at, kind, text FROM damage_messages WHERE report = ? ORDER BY rowid`, report)
 }
 
-// Send adds a message to a report. A client's message puts the report back on the dealer's list.
+// Send adds a message to a report. After a message from the client, the report again awaits the dealer's response.
 func (s *Service) Send(ctx context.Context, by authz.Principal, id string, posted form.Submission) error {
 	kind := MessageKind(posted.Values.Get("do"))
 	return s.DB.Update(ctx, func(tx *store.Tx) error {

@@ -10,7 +10,7 @@ import (
 	"github.com/milepost-log/milepost/internal/desk/store"
 )
 
-// join creates the account for one of the roles. The client is 0 for staff.
+// join creates the account for one of the demo's roles. Pass 0 as the client ID for a staff account.
 func (w *world) join(id string, client int64) user {
 	r := roles[slices.IndexFunc(roles, func(r role) bool { return r.ID == id })]
 	w.users[id] = w.addAccount(r.member, authz.Principal{Name: i18n.M("demo." + id).String(), Role: r.role, Client: client})

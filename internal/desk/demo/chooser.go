@@ -42,7 +42,8 @@ func (w *world) chooser(address *url.URL) http.Handler {
 	})
 }
 
-// signIn starts a session at a role's desk. Browsers share cookies between the ports of a host.
+// signIn starts a session at the desk of the chosen role. The desk listens on another port, but it still receives
+// the session cookie, because browsers share cookies between all ports of a host.
 func (w *world) signIn(r *ui.Request) error {
 	i := slices.IndexFunc(roles, func(candidate role) bool { return candidate.ID == r.PathValue("role") })
 	if i < 0 {

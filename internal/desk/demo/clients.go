@@ -16,10 +16,11 @@ import (
 	"github.com/milepost-log/milepost/internal/ubl"
 )
 
-// administrator authorises the setup of a portal, since not every desk of the demo has an administrator's account.
+// administrator is the principal that sets up the portals. It is needed because some desks in the demo have no
+// administrator account.
 var administrator = authz.Principal{Role: authz.Administrator}
 
-// openPortals registers each portal's signing key, and enters the details that its host needs to issue invoices.
+// openPortals registers each portal's signing key, and enters the seller's details that are needed for invoices.
 func openPortals(w *world) {
 	for i, member := range []string{garage, maker} {
 		d := w.desks[member]
@@ -42,7 +43,8 @@ func inLyon(street string) ubl.Address {
 	return ubl.Address{Street: street, Postcode: "69001", City: "Lyon", Country: "FR"}
 }
 
-// addCompany admits a company to a member's portal, with vehicles that it has owned from new. It returns the client's ID.
+// addCompany admits a company to a member's portal, and assigns the vehicles to it as their first owner. It returns
+// the client's ID.
 func (w *world) addCompany(member, name, street string, vins ...string) (id int64) {
 	d := w.desks[member]
 	w.check(d.DB.Update(w.ctx, func(tx *store.Tx) (err error) {
@@ -61,7 +63,7 @@ func (w *world) addCompany(member, name, street string, vins ...string) (id int6
 	return id
 }
 
-// admitOwner gives the customer whose estimate awaits approval an account on the garage's portal.
+// admitOwner creates an account on the garage's portal for the customer who has an estimate to approve.
 func admitOwner(w *world) {
 	reception, car := w.users["reception"], vin(3)
 	d := reception.desk
@@ -79,7 +81,8 @@ func admitOwner(w *world) {
 // notifyProgress tells a newly admitted client about a vehicle's existing repair orders.
 func (w *world) notifyProgress(vin string) {
 	d := w.desks[garage]
-	w.check(d.Reminders.CheckDue(w.ctx)) // first, so that the repair is the newest notification
+	// Send the reminders first, so that the newest notification is about the repair.
+	w.check(d.Reminders.CheckDue(w.ctx))
 	w.check(d.DB.Update(w.ctx, func(tx *store.Tx) error {
 		page, err := visits.Orders(tx, vin, time.Time{}, 0, "")
 		for _, order := range page.Items {

@@ -25,11 +25,12 @@ import (
 // Config configures the demo.
 type Config struct {
 	Dir   string           // an empty directory for the log and the desks
-	Page  []byte           // the buyer's page; without it, histories cannot be shared by link
-	Ready func(url string) // called with the address of the choice of roles
+	Page  []byte           // the web page that checks proof files; needed for sharing histories by link
+	Ready func(url string) // called with the URL of the page on which visitors choose a role
 }
 
-// world is a running demo. Scenes note a failure with check, after which the remaining steps do nothing.
+// world is a running demo. The functions that create its data pass their errors to the check method. After the first
+// error, the remaining steps do nothing.
 type world struct {
 	ctx     context.Context
 	running *errgroup.Group
@@ -45,7 +46,7 @@ type user struct {
 	desk *desk.Desk
 }
 
-// check notes an error, and reports whether all steps have succeeded so far.
+// check records err if it is not nil, and reports whether all steps have succeeded so far.
 func (w *world) check(err error) bool {
 	w.err = cmp.Or(w.err, err)
 	return w.err == nil
@@ -101,7 +102,7 @@ func (w *world) start(cfg Config) {
 	}
 }
 
-// listen opens a loopback port: the given one if it is free and not 0, otherwise any.
+// listen opens the given port on the loopback interface. If the port is 0 or is in use, it chooses a free port.
 func (w *world) listen(port int) (net.Listener, *url.URL) {
 	listener, err := net.Listen("tcp", fmt.Sprintf("127.0.0.1:%d", port))
 	if err != nil {
@@ -110,7 +111,8 @@ func (w *world) listen(port int) (net.Listener, *url.URL) {
 	if w.check(err); err != nil {
 		return nil, &url.URL{}
 	}
-	context.AfterFunc(w.ctx, func() { listener.Close() }) // in case it is never served
+	// Close the listener even if no server is ever started on it.
+	context.AfterFunc(w.ctx, func() { listener.Close() })
 	return listener, &url.URL{Scheme: "http", Host: fmt.Sprintf("localhost:%d", listener.Addr().(*net.TCPAddr).Port)}
 }
 
@@ -130,7 +132,7 @@ func (w *world) background(run func(context.Context)) {
 	})
 }
 
-// startWebsite serves the page to which buyers' links lead.
+// startWebsite serves the page that buyers open from a shared link.
 func (w *world) startWebsite(cfg Config) {
 	listener, address := w.listen(0)
 	policy, policyErr := w.log.Policy()

@@ -14,8 +14,8 @@ import (
 	"github.com/milepost-log/milepost/internal/desk/visits"
 )
 
-// admitFleet gives a courier four vans: one awaits approval of an estimate, two have just been repaired, and one is
-// damaged.
+// admitFleet adds a courier company with four vans. One van has an estimate awaiting approval, two have just been
+// repaired, and one is damaged.
 func admitFleet(w *world) {
 	vans := []string{vin(9), vin(10), vin(11), vin(12)}
 	w.repairOrder(vans[0], visits.AwaitingApproval, "km", "57240", "order", "OR-2049", "expected", day(2),
@@ -41,7 +41,8 @@ func admitFleet(w *world) {
 	w.check(err)
 }
 
-// billFleet leaves the courier a partly paid invoice, and the garage a question about it.
+// billFleet creates a partly paid invoice for the courier company, and a support ticket in which the company asks
+// the garage about it.
 func billFleet(w *world) {
 	admin, manager := w.users["administrator"], w.users["fleet_client"]
 	d := admin.desk

@@ -18,7 +18,8 @@ const partsCatalogue = `number,name,price,fits,superseded_by,oversized,wear
 65 100 32R,Bonnet,412.00,Renault Clio:2019-,,yes,
 `
 
-// sellParts opens the manufacturer's parts department to a dealer. One order awaits shipment, and one approval.
+// sellParts lets a dealer order parts from the manufacturer. It creates one order that awaits shipment and another
+// that awaits approval.
 func sellParts(w *world) {
 	seller := w.users["manufacturer"]
 	d := seller.desk

@@ -40,8 +40,10 @@ var clusterFile = embed.Example +
 type role struct {
 	ID     string
 	member string
-	role   authz.Role // a staff account is created automatically; a scene calls world.join for a portal account
-	home   string     // path of the first page
+	// role is the account's role. Staff accounts are created automatically. For a portal account, one of the scenes
+	// must call world.join.
+	role authz.Role
+	home string // path of the first page
 }
 
 var roles = []role{
@@ -59,7 +61,7 @@ var roles = []role{
 	{"administrator", garage, authz.Administrator, "/people"},
 }
 
-// scenes create the work that is waiting, in order.
+// scenes lists the functions that create the demo's data, in the order in which they run.
 var scenes = []func(*world){
 	buildVehicles,
 	leaseInsureAndInspect,

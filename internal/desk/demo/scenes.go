@@ -92,7 +92,7 @@ func countReadings(w *world) {
 	w.check(auditor.desk.Oversight.Start(w.ctx, auditor.Principal))
 }
 
-// hireStaff leaves the administrator two keys to register.
+// hireStaff adds two accounts whose keys are not yet registered, so that the administrator has a task to complete.
 func hireStaff(w *world) {
 	w.addAccount(garage, authz.Principal{Name: "Apprentice", Role: authz.Workshop})
 	w.addAccount(garage, authz.Principal{Name: "Deputy manager", Role: authz.Administrator})

@@ -30,7 +30,8 @@ func vin(n int) string { return fmt.Sprintf("VF1SAMPLEE%07d", n) }
 // day returns a date relative to today.
 func day(offset int) string { return time.Now().AddDate(0, 0, offset).Format(time.DateOnly) }
 
-// fill returns a form's initial values, overridden by alternating names and values. A "|" separates several values.
+// fill builds a submission from a form's initial values. The pairs are alternating field names and values, which
+// override the initial values. Use "|" to separate several values for one field.
 func fill(view form.View, pairs ...string) form.Submission {
 	values := url.Values{"id": {view.ID}, "draft": {view.Editor}, "do": {view.Name}}
 	for _, field := range view.Fields {
@@ -42,7 +43,7 @@ func fill(view form.View, pairs ...string) form.Submission {
 	return form.Submission{Values: values}
 }
 
-// await waits until the log has a form's records.
+// await waits until the log has accepted the records of a form.
 func (w *world) await(u user, formID string) {
 	for w.err == nil {
 		outcome, err := u.desk.Submit.Await(w.ctx, formID)
@@ -132,8 +133,8 @@ func (w *world) repairOrder(vin string, stage visits.Stage, pairs ...string) str
 	return edit.ID
 }
 
-// enter submits a record with a member's own key, as its workshop system would have done some days ago. It returns the
-// leaf hash.
+// enter submits a backdated record that is signed with the member's own key, as if it came from the member's
+// workshop system. It returns the leaf hash.
 func (w *world) enter(member string, daysAgo int, recordType, vin, body string) string {
 	note, signErr := w.sign(member, time.Now().AddDate(0, 0, -daysAgo), recordType, vin, body)
 	node, err := w.log.Client("lyon", member)

@@ -76,7 +76,8 @@ func NewBrowser(t testing.TB) *Browser {
 	Must(t, chromium.err)
 	ctx, closeWindow := chromedp.NewContext(chromium.ctx, chromedp.WithNewBrowserContext())
 	t.Cleanup(closeWindow)
-	Must(t, chromedp.Do(ctx)) // The window lives as long as the context of its first action.
+	// chromedp ties the window's lifetime to the context of its first action, so use the long-lived context here.
+	Must(t, chromedp.Do(ctx))
 	return &Browser{t: t, ctx: ctx}
 }
 
@@ -178,7 +179,7 @@ func (b *Browser) Press(keys string) {
 	b.Do(chromedp.KeyEvent(keys))
 }
 
-// TabTo reaches an element with the Tab key alone, and types keys there.
+// TabTo presses Tab until the selected element has the focus, and then types the keys.
 func (b *Browser) TabTo(selector, keys string) {
 	b.t.Helper()
 	b.Wait(fmt.Sprintf(`document.querySelector(%q)`, selector))

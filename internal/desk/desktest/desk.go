@@ -23,7 +23,7 @@ import (
 type Desk struct {
 	*desk.Desk
 	Cluster *Log
-	Config  desk.Config // takes effect at the next Start
+	Config  desk.Config // changes take effect at the next call to Start
 	Address string      // where the desk listens
 
 	t    testing.TB
@@ -125,7 +125,8 @@ func (d *Desk) AddUser(p authz.Principal) *User {
 			return err
 		}
 		account := auth.FullAccount{Principal: p, Email: "user" + p.Actor() + "@desk.example"}
-		account.Password.Hash = "unusable" // an account without any credential counts as reset
+		// Set a placeholder, because an account without any credential is treated as having been reset.
+		account.Password.Hash = "unusable"
 		rand.Read(account.Seed[:])
 		return auth.ImportAccount(tx, d.Config.Member, account)
 	}))

@@ -36,7 +36,7 @@ func (p *Page) WantStatus(status int) *Page {
 	return p
 }
 
-// Shows reports an error for each text that the page does not show.
+// Shows fails the test unless the page shows all the given texts.
 func (p *Page) Shows(texts ...string) *Page {
 	p.t.Helper()
 	for _, text := range texts {
@@ -47,7 +47,7 @@ func (p *Page) Shows(texts ...string) *Page {
 	return p
 }
 
-// Lacks reports an error for each text that occurs in the page's text or markup.
+// Lacks fails the test if any of the given texts occurs in the page's text or markup.
 func (p *Page) Lacks(texts ...string) *Page {
 	p.t.Helper()
 	shown := p.Text()

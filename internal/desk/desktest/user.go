@@ -20,7 +20,7 @@ import (
 	"github.com/milepost-log/milepost/internal/desk/store"
 )
 
-// User is a browser without JavaScript.
+// User simulates a person who uses the desk in a browser without JavaScript.
 type User struct {
 	authz.Principal
 	Desk   *Desk
@@ -133,7 +133,7 @@ func (u *User) PostFiles(path string, values url.Values, files map[string][]byte
 	return u.Do(http.MethodPost, path, parts.FormDataContentType(), &body)
 }
 
-// Set sets alternating names and values in a form, which may be nil, and returns the form.
+// Set sets fields in a form and returns the form. The pairs are alternating names and values. The form may be nil.
 func Set(form url.Values, pairs ...string) url.Values {
 	if form == nil {
 		form = url.Values{}

@@ -72,7 +72,8 @@ func Save(tx *store.Tx, d Draft) error {
 	case !errors.Is(err, store.ErrNotFound):
 		return err
 	}
-	// Attachments are filed under the form ID, so claiming the ID of a visit would expose the visit's files.
+	// Reject a form ID that belongs to a visit. Attachments are stored under the form ID, so a draft with that ID
+	// would gain access to the visit's files.
 	taken, err := store.Value[bool](tx, `SELECT EXISTS (SELECT 1 FROM visits WHERE id = ?)`, d.FormID)
 	if err != nil {
 		return err

@@ -11,8 +11,8 @@ import (
 	"github.com/milepost-log/milepost/internal/desk/store"
 )
 
-// Editor identifies one rendering of a form, and the revision of the draft that it showed. The page sends the same
-// Editor with every save.
+// Editor identifies one open copy of a form, such as a browser tab, and the revision of the draft that it loaded.
+// The page sends the same Editor with every save.
 type Editor string
 
 // NewEditor returns the Editor for a page that shows the given revision, which is 0 for an empty form.

@@ -35,13 +35,13 @@ type File struct {
 // Change lists the key and role changes for one account.
 type Change struct {
 	Actor       string   `json:"actor"`
-	KeyRequest  string   `json:"key_request,omitempty"` // as for `milepost key add --request`
+	KeyRequest  string   `json:"key_request,omitempty"` // in the format that `milepost key add --request` reads
 	GrantRole   string   `json:"grant_role,omitempty"`
 	RevokeRoles []string `json:"revoke_roles,omitempty"`
 	RevokeKeys  []string `json:"revoke_keys,omitempty"` // key IDs
 }
 
-// Parse reads a file. Error code: request_form.
+// Parse parses a file of requested changes. Its errors have the code request_form.
 func Parse(data []byte) (*File, error) {
 	var file File
 	if len(data) > MaxBytes || json.Unmarshal(data, &file) != nil || file.Format != Format {

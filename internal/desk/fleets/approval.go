@@ -16,9 +16,9 @@ import (
 	"github.com/milepost-log/milepost/record"
 )
 
-// ApproveWithinLimit approves an estimate on a company's behalf if its total is within the automatic limit, and gives
-// the company a receipt. It is a hook for visits.Service. An estimate in another currency, or with an unpriced line
-// for the customer, always waits for a person.
+// ApproveWithinLimit approves an estimate on a company's behalf if the total is within the company's limit for
+// automatic approval. It also issues a receipt to the company. It is a hook for visits.Service. A person must always
+// approve an estimate that is in another currency, or that lacks the price of a line that the customer pays for.
 func (s *Service) ApproveWithinLimit(tx *store.Tx, order *visits.Visit) error {
 	if order.Stage != visits.AwaitingApproval || slices.ContainsFunc(order.PricedLines(), isOpenEnded) {
 		return nil

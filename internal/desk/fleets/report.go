@@ -19,21 +19,21 @@ type Report struct {
 	Filter
 	Now       time.Time
 	Priced    bool         // the user may see amounts
-	DailyCost money.Amount // the company's own figure for a day of one vehicle's downtime; zero if it has none
+	DailyCost money.Amount // cost of downtime per vehicle and day, as set by the company; may be zero
 	Choices   Choices
 
 	Total                         Totals
 	Models, Components, Workshops Groups
 
 	Vehicles   []*Vehicle
-	Work       []Work     // only with Filter.ListWork
+	Work       []Work     // filled in only if Filter.ListWork is set
 	InWorkshop []Stay     // longest first
 	Due, Cover []Alert    // most urgent first
-	Doubtful   []*Vehicle // with the mileage verdict No, followed by Careful
+	Doubtful   []*Vehicle // vehicles with the mileage verdict No, followed by those with Careful
 
-	Present int // vehicles that are in a workshop
-	Overdue int // items of Due
-	Unread  int // vehicles whose history is not available
+	Present int // number of vehicles that are in a workshop
+	Overdue int // number of alerts in Due that are overdue
+	Unread  int // number of vehicles whose history is not available
 }
 
 // Choices holds the values by which the whole fleet can be filtered.
@@ -41,7 +41,7 @@ type Choices struct {
 	Models, Depots, Workshops map[string]bool
 }
 
-// Work is one line of a visit.
+// Work is one line item of a workshop visit.
 type Work struct {
 	vehiclefacts.Line
 	Vehicle *Vehicle
@@ -60,7 +60,7 @@ type Alert struct {
 	Vehicle *Vehicle
 }
 
-// DowntimeCost values downtime at the company's daily figure.
+// DowntimeCost returns the cost of the given days of downtime, at the daily rate that the company has set.
 func (r *Report) DowntimeCost(days float64) money.Amount {
 	cost := math.Round(float64(r.DailyCost.Hundredths) * days)
 	return money.Amount{Hundredths: int64(cost), Currency: r.DailyCost.Currency}
@@ -108,7 +108,8 @@ func byUrgency(a, b Alert) int {
 	return 1
 }
 
-// addTotals computes a vehicle's totals, and adds its work to those of the workshops and components.
+// addTotals computes a vehicle's totals. It also adds the vehicle's work to the totals for each workshop and
+// component.
 func (r *Report) addTotals(v *Vehicle) {
 	from := slices.MaxFunc([]time.Time{r.From, v.OwnedSince, v.ownedFrom}, time.Time.Compare)
 	v.Totals.count(v)
@@ -141,7 +142,8 @@ func (r *Report) addTotals(v *Vehicle) {
 	}
 }
 
-// addStays returns the vehicle's downtime in days. Where stays overlap, the time counts for the earlier one's workshop.
+// addStays returns the vehicle's downtime in days. If two workshop stays overlap, the shared time is attributed to
+// the workshop of the earlier stay.
 func (r *Report) addStays(v *Vehicle, from time.Time) (days float64) {
 	listed := len(r.InWorkshop)
 	for i, stay := range v.Stays {
@@ -171,7 +173,8 @@ func (r *Report) addStays(v *Vehicle, from time.Time) (days float64) {
 	return days
 }
 
-// Days converts a duration to days. A large fleet's downtime would overflow a time.Duration.
+// Days converts a duration to days. Downtime is added up in days, because the total for a large fleet would overflow
+// a time.Duration.
 func Days(d time.Duration) float64 { return d.Hours() / 24 }
 
 func (r *Report) addAlerts(v *Vehicle) {
@@ -196,7 +199,8 @@ type ExpectedRepair struct {
 	Vehicles float64
 }
 
-// ExpectedRepairs returns the estimates for which the report's vehicles have enough history, largest first.
+// ExpectedRepairs estimates the fleet's upcoming repairs, most frequent first. It omits kinds of repair for which
+// the vehicles have too little history.
 func (r *Report) ExpectedRepairs() (expected []ExpectedRepair) {
 	observed := make([]forecast.Experience, 0, len(r.Vehicles))
 	for _, v := range r.Vehicles {

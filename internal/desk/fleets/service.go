@@ -14,7 +14,7 @@ import (
 	"github.com/milepost-log/milepost/internal/desk/visits"
 )
 
-// Service serves fleets to their companies' users.
+// Service provides fleet reports and settings to the users of corporate clients.
 type Service struct {
 	DB     *store.DB
 	Facts  *vehiclefacts.Store
@@ -25,21 +25,26 @@ type Service struct {
 // Vehicle is one vehicle of a fleet, with its totals for the report's period.
 type Vehicle struct {
 	*vehiclefacts.Facts
-	Label  string // the company's name for it, or else its number plate or VIN
+	Label  string // the company's name for the vehicle; defaults to the number plate or VIN
 	Depot  string
-	Unread bool // the desk has not been able to read its history
+	Unread bool // true if the desk has not been able to read the vehicle's history
 	Totals Totals
 
-	ownedFrom time.Time // as confirmed by staff; a sale on the log may be later
+	// ownedFrom is the start of the company's ownership, as confirmed by staff. The log may record a later sale.
+	ownedFrom time.Time
 }
 
 // Filter selects the content of a report. Empty fields select everything.
 type Filter struct {
-	From, To time.Time // the period of costs, distance and downtime; To is exclusive, and its zone defines today
+	// From and To limit the period for costs, distance and downtime. To is exclusive. The report uses the time zone
+	// of To to determine today's date.
+	From, To time.Time
 	Model    string
 	Depot    string
-	Workshop string // a member's name; limits work and stays, but not vehicles
-	ListWork bool   // also list every line of work
+	// Workshop is a member name. If it is set, only work and stays at that workshop are counted, but all vehicles
+	// are still listed.
+	Workshop string
+	ListWork bool // also list every line of work
 }
 
 // Report computes the report on the user's fleet.

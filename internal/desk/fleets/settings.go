@@ -22,7 +22,7 @@ const (
 	maxHundredths = 1e10
 )
 
-// Settings holds a company's choices. A zero amount turns its feature off.
+// Settings holds a company's fleet settings. Setting an amount to zero disables the corresponding feature.
 type Settings struct {
 	Revision      int64
 	ApprovalLimit money.Amount // estimates up to this total, including VAT, are approved automatically
@@ -46,7 +46,7 @@ func (s *Service) Settings(ctx context.Context, by authz.Principal) (Settings, e
 	return store.Read(ctx, s.DB, func(tx *store.Tx) (Settings, error) { return loadSettings(tx, by.Client) })
 }
 
-// ParseSettings reads the form fields revision, limit and downtime. Its error is a form.Errors.
+// ParseSettings parses the form fields "revision", "limit" and "downtime". Invalid input is reported as form.Errors.
 func ParseSettings(values url.Values, currency string) (Settings, error) {
 	errs := form.Errors{}
 	parse := func(field string) money.Amount {
@@ -60,12 +60,13 @@ func ParseSettings(values url.Values, currency string) (Settings, error) {
 		}
 		return amount
 	}
-	revision, _ := strconv.ParseInt(values.Get("revision"), 10, 64) // a malformed revision is stale
+	// Ignore the error, so that a malformed revision is treated like an outdated one.
+	revision, _ := strconv.ParseInt(values.Get("revision"), 10, 64)
 	return Settings{Revision: revision, ApprovalLimit: parse("limit"), DowntimeCost: parse("downtime")}, errs.Err()
 }
 
-// SaveSettings replaces the settings, or returns store.ErrConflict if they have changed since the given revision.
-// Users cannot set an automatic limit above their own.
+// SaveSettings replaces the settings, or returns store.ErrConflict if they have changed since the given revision. A
+// user cannot set a limit for automatic approval that is higher than the user's own approval limit.
 func (s *Service) SaveSettings(ctx context.Context, by authz.Principal, settings Settings) error {
 	if err := by.Require(authz.ManageClient); err != nil {
 		return err
@@ -74,7 +75,7 @@ func (s *Service) SaveSettings(ctx context.Context, by authz.Principal, settings
 		current, err := loadSettings(tx, by.Client)
 		settings.Revision++
 		switch {
-		case err != nil, settings == current: // the latter is a repeated request
+		case err != nil, settings == current: // unchanged settings indicate a repeated request
 			return err
 		case settings.Revision != current.Revision+1:
 			return store.ErrConflict

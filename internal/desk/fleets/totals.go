@@ -34,18 +34,18 @@ func (c Costs) In(currency string) money.Amount {
 	return money.Amount{}
 }
 
-// Totals sums up a vehicle, a group or the whole fleet.
+// Totals holds the totals for one vehicle, a group of vehicles or the whole fleet.
 type Totals struct {
 	Vehicles     int
 	Lines        int
-	Repairs      int // lines that were neither maintenance, inspection nor recall
-	Unpriced     int // lines that the customer paid, at an unknown price
+	Repairs      int // number of line items other than maintenance, inspections and recalls
+	Unpriced     int // number of customer-paid line items whose price is unknown
 	Cost         Costs
 	DowntimeDays float64
 	KM           float64
 
-	measuredCost Costs    // of the vehicles that contribute to KM
-	latest       *Vehicle // the last one that was counted
+	measuredCost Costs    // cost of the vehicles whose distance is included in KM
+	latest       *Vehicle // the vehicle that was counted most recently
 }
 
 // PerKM returns the cost per kilometre in currency units. Vehicles without a measured distance are left out.
@@ -56,7 +56,7 @@ func (t *Totals) PerKM(currency string) (cost float64, ok bool) {
 	return float64(t.measuredCost.In(currency).Hundredths) / 100 / t.KM, true
 }
 
-// count relies on vehicles being added one after another.
+// count counts each vehicle once. All calls for the same vehicle must be consecutive.
 func (t *Totals) count(v *Vehicle) {
 	if t.latest != v {
 		t.Vehicles, t.latest = t.Vehicles+1, v
@@ -106,7 +106,7 @@ func (g Groups) of(name string) *Totals {
 	return totals
 }
 
-// Ranked returns the names of the groups, those with the most repairs first.
+// Ranked returns the names of the groups in descending order of their number of repairs.
 func (g Groups) Ranked() []string {
 	return slices.SortedFunc(maps.Keys(g), func(a, b string) int {
 		return cmp.Or(g[b].Repairs-g[a].Repairs, g[b].Lines-g[a].Lines, strings.Compare(a, b))

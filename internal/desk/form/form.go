@@ -67,7 +67,7 @@ type Field struct {
 	Required bool
 	Inline   bool // consecutive inline fields are laid out in rows of three
 
-	MaxLength int    // replaces MaxTextArea; optional
+	MaxLength int    // if not 0, overrides the default limit MaxTextArea
 	Accept    string // file extensions to accept, for a File field that takes data files instead of photos and PDFs
 }
 
@@ -95,7 +95,8 @@ type Spec struct {
 	Footnote i18n.Message
 }
 
-// Validate checks required fields and lengths. Pass the names of the File fields that have a file as uploaded.
+// Validate checks required fields and lengths. The second argument lists the File fields for which a file has been
+// uploaded.
 func (s Spec) Validate(values url.Values, uploaded []string) Errors {
 	errs := Errors{}
 	for _, field := range s.Fields {

@@ -7,7 +7,7 @@ import (
 	"github.com/milepost-log/milepost/internal/desk/i18n"
 )
 
-// View is a form in the state in which it is rendered.
+// View holds a form together with the values and errors to display.
 type View struct {
 	Spec
 	ID       string     // idempotency key; submitted as the field "id"
@@ -73,7 +73,8 @@ func (v View) control(field Field) Control {
 		Error:    v.Errors[field.Name],
 		Uploaded: slices.Contains(v.Uploaded, field.Name),
 	}
-	// Browsers omit unticked checkboxes, so their absence from a submission overrides the initial value.
+	// Browsers do not submit unticked checkboxes. If a submitted form lacks a checkbox, show it as unticked instead
+	// of using its initial value.
 	if v.Values.Has(field.Name) || field.Kind == Checkboxes && v.Values != nil {
 		control.Value, control.Selected = v.Values.Get(field.Name), v.Values[field.Name]
 	} else if field.Value != "" {

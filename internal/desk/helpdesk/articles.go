@@ -24,7 +24,7 @@ var builtIn = []string{"receipts", "invoices", "limit", "tickets"}
 
 // Article is a help article in plain text.
 type Article struct {
-	ID          string // a form ID; empty for a built-in article
+	ID          string // ID of the form that created the article; empty for a built-in article
 	Revision    int64  // 0 until saved
 	Title, Body string
 }
@@ -58,8 +58,9 @@ func (a Article) matches(prefixes []string) bool {
 	return true
 }
 
-// Articles returns the articles that match a query, newest first. An article matches if every query word is a prefix
-// of one of its words. Built-in articles appear at the end of the last page, in the printer's language.
+// Articles returns the articles that match a query, newest first. An article matches if every word in the query is a
+// prefix of some word in the article. Built-in articles are translated into the user's language and appear at the
+// end of the last page.
 func (s *Service) Articles(
 	ctx context.Context, by authz.Principal, printer *i18n.Printer, text, after string,
 ) (store.Page[Article], error) {

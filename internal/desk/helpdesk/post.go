@@ -18,7 +18,8 @@ import (
 	"github.com/milepost-log/milepost/internal/desk/store"
 )
 
-// Limits on the messages of one client in 24 hours, because the portal may face the internet.
+// These limits apply to the messages that one client sends in 24 hours. They are needed because the portal may be
+// exposed to the internet.
 const (
 	dailyMessages  = 200
 	dailyFileBytes = 128 << 20

@@ -81,7 +81,8 @@ func loadTicket(tx *store.Tx, by authz.Principal, id int64) (Ticket, error) {
 	return ticket, err
 }
 
-// Tickets returns a page of the user's tickets, newest first. With onlyOpen, they are sorted by deadline instead.
+// Tickets returns a page of the user's tickets, newest first. If onlyOpen is set, it returns only open tickets,
+// sorted by deadline.
 func (s *Service) Tickets(
 	ctx context.Context, by authz.Principal, onlyOpen bool, after string,
 ) (store.Page[Ticket], error) {

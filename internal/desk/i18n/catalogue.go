@@ -67,7 +67,7 @@ func (c catalogue) add(data []byte) error {
 	return nil
 }
 
-// messages is parsed on first use, so that commands other than the desk do not pay for it.
+// messages is parsed on first use, so that commands other than the desk start faster.
 var messages = sync.OnceValue(func() catalogue {
 	all, err := readCatalogue(catalogueFiles)
 	if err != nil {
@@ -91,5 +91,6 @@ var localizers = sync.OnceValue(func() map[Language]*goi18n.Localizer {
 	return all
 })
 
-// Has reports whether the catalogue has a message. Use it for IDs that are built from codes found on the log.
+// Has reports whether the catalogue has a message with this ID. Use it when the ID is built from a code in a record,
+// because such a code may have no translation.
 func Has(id string) bool { return messages()[id] != nil }

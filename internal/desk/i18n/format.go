@@ -13,7 +13,7 @@ import (
 // Message arguments that select how a time is printed.
 type (
 	Date time.Time // the day in the printer's zone: 2 January 2026
-	Day  string    // a calendar day in the form 2026-01-02, which no time zone shifts
+	Day  string    // a date in the form 2026-01-02, printed without time zone conversion
 )
 
 // Hundredths is a message argument for a quantity: 150 prints as 1.5, and 200 as 2.
@@ -65,8 +65,9 @@ func (p *Printer) Decimal(value float64, places int) string {
 	return p.localise(strconv.FormatFloat(value, 'f', places, 64))
 }
 
-// Money formats an amount with its ISO currency code, which is unambiguous between members in different countries:
-// 1,312.40 EUR or 1.312,40 EUR. money.ParseTyped reads the result back. The zero value prints as an empty string.
+// Money formats an amount with its ISO currency code, as in 1,312.40 EUR or 1.312,40 EUR. It avoids currency
+// symbols, because they can be ambiguous for members in different countries. The result can be parsed with
+// money.ParseTyped. The zero value prints as an empty string.
 func (p *Printer) Money(amount money.Amount) string {
 	if amount.IsZero() {
 		return ""
@@ -98,8 +99,8 @@ func (p *Printer) localise(number string) string {
 
 var groupedDigits = regexp.MustCompile(`^\d{1,3}((,\d{3})+|(\.\d{3})+|([ \x{a0}\x{202f}'’]\d{3})+)$`)
 
-// Ungroup removes any supported language's digit grouping from a whole number: "84.210" becomes "84210". Other text,
-// such as "84.21", is only trimmed.
+// Ungroup removes the thousands separators of any supported language from a whole number: "84.210" becomes "84210".
+// From other text, such as "84.21", it removes only the surrounding white space.
 func Ungroup(text string) string {
 	text = strings.TrimSpace(text)
 	if !groupedDigits.MatchString(text) {
@@ -122,7 +123,7 @@ func (p *Printer) Day(day string) string {
 	return p.calendarDate(t)
 }
 
-// Weekday formats a nearby day without its year: Friday 2 January.
+// Weekday formats a date with its weekday but without its year: Friday 2 January. Use it for dates close to today.
 func (p *Printer) Weekday(t time.Time) string {
 	t = t.In(p.Zone)
 	conventions := locales[p.Language]

@@ -23,7 +23,7 @@ var Languages = []Language{English, French, German, Italian}
 // Supported reports whether the catalogue has this language.
 func (l Language) Supported() bool { return slices.Contains(Languages, l) }
 
-// Name returns the language's own name for itself.
+// Name returns the native name of the language, such as "Deutsch".
 func (l Language) Name() string { return locales[l].name }
 
 const maxAcceptLanguageBytes = 512

@@ -58,7 +58,7 @@ func (m Message) IsZero() bool { return m.ID == "" && len(m.args) == 0 }
 // String returns the English text, for diagnostic logs and the command line.
 func (m Message) String() string { return NewPrinter(English, time.UTC).Text(m) }
 
-// Error is an error that can be shown to a user in their language. fault.Code and fault.Hint understand it.
+// Error is an error that can be shown to a user in their language. It works with fault.Code and fault.Hint.
 type Error struct {
 	Code    string // stable error code
 	Message Message

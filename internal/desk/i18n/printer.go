@@ -30,7 +30,7 @@ func NewPrinter(lang Language, zone *time.Location) *Printer {
 // T translates the message with the given ID and arguments.
 func (p *Printer) T(id string, args ...any) string { return p.Text(M(id, args...)) }
 
-// Text translates a message. An unknown ID prints as ⟦ID⟧, which page tests look for.
+// Text translates a message. An unknown ID is printed as ⟦ID⟧, so that tests can detect missing messages on a page.
 func (p *Printer) Text(m Message) string {
 	if m.IsZero() {
 		return ""

@@ -63,7 +63,8 @@ func Path(id string) string { return "/import?preview=" + url.QueryEscape(id) }
 
 var errExpired = i18n.NewError("not_found", i18n.M("import.expired"))
 
-// Plan compares a file with the log, and returns the ID of its preview. A problem with the input is a form.Errors.
+// Plan compares a file with the log, and returns the ID of the resulting preview. Invalid input is reported as
+// form.Errors.
 func (s *Service) Plan(ctx context.Context, by authz.Principal, file []byte, options Options) (string, error) {
 	if err := by.Require(authz.ImportRecords); err != nil {
 		return "", err
@@ -143,7 +144,8 @@ func (s *Service) preview(by authz.Principal, id string) *Preview {
 	return nil
 }
 
-// Get returns one of the user's previews or, once it is confirmed, its records.
+// Get returns one of the user's previews. If the preview has been confirmed, Get returns the submission status of
+// its records instead.
 func (s *Service) Get(ctx context.Context, by authz.Principal, id string) (*Preview, submit.Outcome, error) {
 	if err := by.Require(authz.ImportRecords); err != nil {
 		return nil, submit.Outcome{}, err
@@ -161,7 +163,7 @@ func (s *Service) Get(ctx context.Context, by authz.Principal, id string) (*Prev
 	return nil, outcome, err
 }
 
-// Confirm signs a preview. Repeating the request has no further effect.
+// Confirm signs the records in a preview. Repeating the request has no further effect.
 func (s *Service) Confirm(ctx context.Context, by authz.Principal, id string) error {
 	preview, _, err := s.Get(ctx, by, id)
 	if preview == nil || preview.ToSign() == 0 {

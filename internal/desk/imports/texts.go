@@ -25,7 +25,8 @@ func Texts(entry importplan.Entry) []string {
 // checkTexts refuses a plan that would put contact details on the log.
 func checkTexts(plan *importplan.Plan) error {
 	for entry := range plan.Entries(0, importplan.New, importplan.Suspicious) {
-		check := privacy.CheckIdentifier // The order number comes first, and may resemble a phone number.
+		// The first text is the order number. It gets a less strict check, because it may resemble a phone number.
+		check := privacy.CheckIdentifier
 		for _, text := range Texts(entry) {
 			if problem := check(text); !problem.IsZero() {
 				return form.Errors{"file": i18n.M("import.line_error", "line", entry.Lines[0], "reason", problem)}

@@ -21,7 +21,7 @@ import (
 // FilePrefix begins the name of every file field. The rest of the name is the kind of attachment.
 const FilePrefix = "file:"
 
-// Page identifies the owner and the address of a form.
+// Page identifies a form by its user and its URL.
 type Page struct {
 	By         authz.Principal
 	Path       string // escaped URL path, without a query
@@ -36,7 +36,7 @@ type Form struct {
 	Values   url.Values
 	Files    []attachments.Attachment
 	Errors   form.Errors
-	Repeated bool // the same request has already been committed
+	Repeated bool // true if an identical request has already been processed
 
 	editor      drafts.Editor
 	revision    int64
@@ -70,7 +70,8 @@ func Printable(text string) string {
 	}, text)
 }
 
-// Resume returns the user's draft for this page and the progress of its records. Either may be empty.
+// Resume returns the user's draft for this page, and the submission status of the records signed from that draft.
+// Either result may be empty.
 func (p Page) Resume(tx *store.Tx, formID string) (Form, submit.Outcome, error) {
 	f := Form{Page: p}
 	outcome, err := p.outcome(tx, formID)
@@ -128,7 +129,8 @@ func (f *Form) UploadedFields() (fields []string) {
 	return fields
 }
 
-// Validate checks presence, lengths, choices and dates, and that every file belongs to a field.
+// Validate checks required fields, lengths, choices and dates. It also checks that every file belongs to a field of
+// the form.
 func (f *Form) Validate(spec form.Spec) form.Errors {
 	errs := spec.Validate(f.Values, f.UploadedFields())
 	for _, field := range spec.Fields {

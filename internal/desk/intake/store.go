@@ -43,7 +43,8 @@ func (f *Form) Receive(tx *store.Tx, posted form.Submission) error {
 		return err
 	}
 	f.Repeated, err = submit.Repeated(tx, f.Change())
-	if errors.Is(err, drafts.ErrSubmitted) { // edited in a second tab, or after going back
+	if errors.Is(err, drafts.ErrSubmitted) {
+		// The user has edited a submitted form, in a second tab or after using the browser's Back button.
 		f.ID, f.Errors[""] = drafts.NewID(tx.Now()), i18n.M("case.already_sent")
 	} else if f.Repeated || err != nil {
 		return err
@@ -70,7 +71,8 @@ func (f *Form) Reopen(tx *store.Tx) error {
 	return err
 }
 
-// Attach adds a file to the draft. A rejected file becomes an error of the given field.
+// Attach adds a file to the draft. If the file is rejected, the reason is stored as a validation error for the given
+// field.
 func (f *Form) Attach(tx *store.Tx, field string, file attachments.Attachment, content []byte) error {
 	if f.SingleFile {
 		if err := attachments.RemoveUnsigned(tx, f.ID); err != nil {
@@ -84,7 +86,8 @@ func (f *Form) Attach(tx *store.Tx, field string, file attachments.Attachment, c
 		return nil
 	}
 	if added.MayHaveLocation && file.SourceID == "" {
-		f.Errors[field] = i18n.M("case.photo_location") // shown once; the stored photo is sent with the next attempt
+		// This warning is shown only once. The photo is stored, and is sent if the user submits the form again.
+		f.Errors[field] = i18n.M("case.photo_location")
 	}
 	return err
 }

@@ -17,7 +17,7 @@ type Handler func(ctx context.Context, key string) error
 type Queue struct {
 	db      *store.DB
 	logger  *slog.Logger
-	workers map[string]*worker // by job kind; fixed before Run
+	workers map[string]*worker // keyed by job kind; not modified once Run has started
 
 	mu       sync.Mutex
 	progress chan struct{} // closed and replaced after every attempt

@@ -13,7 +13,8 @@ import (
 	"github.com/milepost-log/milepost/record"
 )
 
-// principal converts a role and scope. The old format did not record when each vehicle was assigned.
+// principal converts a role and scope from the old format. That format did not record when each vehicle was
+// assigned, so the caller supplies the time.
 func (a access) principal(account int64, assigned time.Time) authz.Principal {
 	p := authz.Principal{Account: account, Name: a.Name, Role: a.Role, Vehicles: map[string]time.Time{}}
 	if limit, ok := money.Parse(a.Limit); ok {
@@ -35,8 +36,9 @@ func (c *converter) account(_ string, a account) error {
 	})
 }
 
-// invitation migrates an unexpired invitation. It drops the invitation if any account has been closed since it was
-// issued: the old format did not record the issuer, so the closed account's user may have the link.
+// invitation migrates an unexpired invitation. It drops the invitation if any account has been closed since the
+// invitation was issued. The old format did not record the issuer, so the user of the closed account may have issued
+// the invitation and may still have its link.
 func (c *converter) invitation(codeHash string, in invitation) error {
 	issued := in.Ends.Add(-auth.InvitationLifetime)
 	if in.Ends.Before(c.tx.Now()) || issued.Before(c.lastClosure) {

@@ -1,8 +1,8 @@
-// Package legacy migrates the data directory of release d7973f3, which consisted of a bbolt desk.db, a papers
-// directory and an outbox, to the SQLite database.
+// Package legacy migrates the data directory of release d7973f3 to the SQLite database. That release stored its data
+// in a bbolt file named desk.db, a "papers" directory and an outbox.
 //
-// The new database is built in a temporary file and renamed over desk.db, which is the commit point. A crash or error
-// before the rename leaves the old files untouched, and the next start begins again. After the rename the old
-// directories are deleted, because erasures could not reach their contents. The previous version cannot open the
-// result.
+// The new database is built in a temporary file and then renamed to desk.db. The rename is the commit point. A crash
+// or error before the rename leaves the old files untouched, and the migration is repeated at the next start. After
+// the rename, the old directories are deleted, because data that is erased later would otherwise survive in them.
+// The previous version cannot open the new database.
 package legacy

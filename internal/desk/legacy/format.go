@@ -74,7 +74,7 @@ type form struct {
 	Values  url.Values
 	Notes   [][]byte
 	Costs   []record.Opening // cost openings that have not been uploaded yet
-	On      bool             // the log has accepted Notes
+	On      bool             // true if the log has accepted the records in Notes
 }
 
 type attachment struct {

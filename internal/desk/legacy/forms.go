@@ -41,7 +41,8 @@ func (c *converter) visit(id string, old visit) error {
 			return err
 		}
 		v.State, v.WorkID = visits.Closed, work.ID
-		// The previous version treated a visit as finished once a later visit of the vehicle had work.
+		// The previous version treated a visit as finished once work was recorded on a later visit of the same
+		// vehicle.
 		err = c.tx.Exec(`UPDATE visits SET state = 'closed' WHERE vehicle = ? AND state = 'open'`, v.Vehicle)
 		if err != nil {
 			return err
@@ -65,7 +66,8 @@ func (c *converter) form(id string, old form) error {
 	}
 	draft := drafts.Draft{FormID: id, Account: old.Account, Path: old.Path, Values: old.Values}
 	if segments := strings.Split(old.Path, "/"); len(segments) > 3 { // /cars/VIN/... or /cases/VIN/...
-		// The old path was unescaped, and the ID of a classic vehicle contains a slash.
+		// The old format stored the path without escaping. A classic vehicle's ID contains a slash, so it spans two
+		// segments.
 		if draft.Vehicle = segments[2]; draft.Vehicle == "short" {
 			draft.Vehicle += "/" + segments[3]
 		}

@@ -23,8 +23,8 @@ const (
 	attachmentsDir = "papers"
 	outboxDir      = "outbox"
 
-	// cleanupSetting names a setting that is present from the migration's commit until the old directories are
-	// deleted.
+	// cleanupSetting is the name of a setting that marks the old directories as not yet deleted. The migration
+	// stores the setting, and the cleanup removes it.
 	cleanupSetting = "legacy.cleanup"
 )
 

@@ -21,8 +21,8 @@ import (
 	"github.com/milepost-log/milepost/verify"
 )
 
-// openOutbox opens the outbox with the log origin that is stored in it. After a recovery, that origin differs from
-// the current log's origin.
+// openOutbox opens the outbox, using the log origin that the outbox itself has stored. If the log has been replaced
+// by a successor since then, this origin differs from the current one.
 func (c *converter) openOutbox() error {
 	dir := filepath.Join(c.dir, outboxDir)
 	text, err := os.ReadFile(filepath.Join(dir, "outbox.json"))
@@ -75,7 +75,8 @@ func (c *converter) hasRecord(leaf string) (bool, error) {
 	return store.Value[bool](c.tx, `SELECT EXISTS (SELECT 1 FROM records WHERE leaf = ?)`, leaf)
 }
 
-// remainingOutbox preserves unsent records that belong to no visit, as happens after restoring only desk.db.
+// remainingOutbox migrates the unsent records that belong to no visit. Such records exist if desk.db was restored
+// from a backup but the outbox was not.
 func (c *converter) remainingOutbox() error {
 	if c.outbox == nil {
 		return nil
@@ -118,7 +119,8 @@ func (c *converter) prices(leaf string, openings []record.Opening) error {
 func (c *converter) attachment(key string, old attachment) error {
 	formID, _, _ := strings.Cut(key, "/")
 	if !c.source.has("visits", formID) && !c.source.has("forms", formID) {
-		return nil // the file's form was abandoned while empty, so no page could ever show or delete the file
+		// Drop the file. Its form was abandoned without any other input, so no page could ever show or delete it.
+		return nil
 	}
 	file := attachments.Attachment{
 		ID: old.ID, FormID: formID, MediaType: old.MediaType, Size: old.Bytes, SourceID: old.From,
@@ -137,7 +139,8 @@ func (c *converter) attachment(key string, old attachment) error {
 			file.State = attachments.Uploaded
 		}
 	case content == nil, old.MediaType == attachments.LetterType:
-		return nil // the letter of a refused form is still in its draft
+		// Drop the letter of a rejected form, because the form's draft still contains the text.
+		return nil
 	}
 	_, err = attachments.Insert(c.tx, file, content)
 	return err

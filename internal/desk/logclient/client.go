@@ -67,7 +67,8 @@ func Open(cfg Config) (*Client, error) {
 	return New(cfg, slices.Concat(own, others)...), nil
 }
 
-// New returns a client of the given nodes, in order of preference. Without nodes it is always offline.
+// New returns a client for the given nodes, which are listed in order of preference. If there are no nodes, the
+// client is always offline.
 func New(cfg Config, nodes ...*client.Client) *Client {
 	if cfg.Now == nil {
 		cfg.Now = time.Now
@@ -85,13 +86,13 @@ func (c *Client) Close() {
 // Name returns the name of the member that hosts the desk.
 func (c *Client) Name() string { return c.cfg.Member }
 
-// Nodes returns a client for each node, the member's own first.
+// Nodes returns a client for each node. The node that the desk's own member runs comes first.
 func (c *Client) Nodes() []*client.Client { return slices.Clone(c.nodes) }
 
 // Offline reports whether the last request found no available node.
 func (c *Client) Offline() bool { return c.offline.Load() }
 
-// Do sends a request to one node after another until one can serve it.
+// Do sends a request to each node in turn until a node can serve it.
 func (c *Client) Do(ctx context.Context, request Request) error {
 	return c.DoWithin(ctx, nodeTimeout, request)
 }
@@ -112,7 +113,8 @@ func (c *Client) DoWithin(ctx context.Context, timeout time.Duration, request Re
 			c.preferred.Store(int32(index))
 			c.offline.Store(false)
 			return err
-		case ctx.Err() != nil: // the caller gave up, which reveals nothing about the nodes
+		case ctx.Err() != nil:
+			// The caller cancelled the request, so this error does not mean that the nodes are down.
 			return err
 		}
 	}

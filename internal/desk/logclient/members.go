@@ -91,7 +91,7 @@ func (c *Client) Member(ctx context.Context, name string) *client.MemberAnswer {
 // Host describes the member that hosts the desk.
 func (c *Client) Host(ctx context.Context) *client.MemberAnswer { return c.Member(ctx, c.cfg.Member) }
 
-// Zone returns the host's time zone, or UTC if it is unknown.
+// Zone returns the time zone of the member that hosts the desk, or UTC if it is unknown.
 func (c *Client) Zone(ctx context.Context) *time.Location {
 	name := c.Host(ctx).Zone
 	if zone, ok := c.members.zones.Load(name); ok {
@@ -105,8 +105,8 @@ func (c *Client) Zone(ctx context.Context) *time.Location {
 	return zone
 }
 
-// Registered reports for each public key whether it is a live key of the host. If any is missing from the cached
-// list, it refreshes the list once.
+// Registered reports for each public key whether it is an unrevoked key of the member that hosts the desk. If any
+// key is missing from the cached list, it refreshes the list once.
 func (c *Client) Registered(ctx context.Context, publicKeys ...string) []bool {
 	lookUp := func() (live []bool) {
 		keys := c.Host(ctx).Keys
@@ -124,9 +124,9 @@ func (c *Client) Registered(ctx context.Context, publicKeys ...string) []bool {
 	return live
 }
 
-// Roles returns the roles that the log grants to one of the host's actors. If the caller expects a role that is
-// missing from the cache, Roles refreshes the cache once, because the role may have just been granted. Pass an empty
-// string to expect no role.
+// Roles returns the roles that the log grants to one of the host member's actors. If the expected role is missing
+// from the cache, Roles refreshes the cache once, because the role may have just been granted. The expected role may
+// be empty.
 func (c *Client) Roles(ctx context.Context, actor, expected string) []string {
 	roles := c.Host(ctx).Roles[actor]
 	if expected != "" && !slices.Contains(roles, expected) && !c.Offline() && c.RefreshMembers(ctx) == nil {

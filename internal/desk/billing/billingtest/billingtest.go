@@ -12,7 +12,8 @@ import (
 	"github.com/milepost-log/milepost/internal/ubl"
 )
 
-// Configure makes customers ready for invoices in euros with 20% VAT and no spending limit. It may be called again.
+// Configure enters the billing details that are needed to invoice the given customers in euros, with 20% VAT and no
+// spending limit. It is safe to call more than once.
 func Configure(t testing.TB, db *store.DB, customers ...int64) {
 	t.Helper()
 	service := &billing.Service{DB: db, Notify: func(*store.Tx, notify.Event) error { return nil }}
