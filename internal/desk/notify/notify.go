@@ -55,12 +55,12 @@ func New(cfg Config) *Service {
 	return s
 }
 
-// Event is the current state of something that concerns a client.
+// Event reports the current state of an object that concerns a client, such as a repair order or a recall.
 type Event struct {
 	Client  int64
 	Vehicle string // optional
 	Kind    Kind
-	Topic   string // identifies the object within its kind and vehicle, such as an order's ID
+	Topic   string // identifies the object, such as an order ID; unique for each kind and vehicle
 	State   string
 
 	Message    i18n.Message     // if zero, the state is stored and nobody is notified
@@ -100,8 +100,8 @@ func (s *Service) Post(tx *store.Tx, event Event) error {
 		return err
 	}
 	for _, user := range users {
-		// Do not mail an account without credentials. It has been reset, possibly because its user lost control of
-		// the mailbox.
+		// Do not send mail to an account without credentials. Such an account has been reset, possibly because its
+		// user lost control of the mailbox.
 		if slices.Contains(roles, user.Role) && user.HasCredentials() {
 			if err := s.mailNotification(tx, user, id, event); err != nil {
 				return err

@@ -10,7 +10,7 @@ import (
 	"github.com/milepost-log/milepost/internal/desk/store"
 )
 
-// settings holds one account's choices.
+// settings holds one account's notification settings.
 type settings struct {
 	seen             int64  // ID of the latest notification that is marked as read
 	muted            []Kind // kinds of notification that are not sent by mail
@@ -60,7 +60,7 @@ func allExcept(kinds []Kind) []Kind {
 	return slices.DeleteFunc(slices.Clone(Kinds), func(kind Kind) bool { return slices.Contains(kinds, kind) })
 }
 
-// Subscriptions returns the kinds that the user receives by mail.
+// Subscriptions returns the kinds of notification that the user receives by mail.
 func (s *Service) Subscriptions(ctx context.Context, by authz.Principal) ([]Kind, error) {
 	if err := by.Require(authz.UsePortal); err != nil {
 		return nil, err
@@ -69,7 +69,7 @@ func (s *Service) Subscriptions(ctx context.Context, by authz.Principal) ([]Kind
 	return allExcept(stored.muted), err
 }
 
-// Subscribe replaces the kinds that the user receives by mail.
+// Subscribe sets the kinds of notification that the user receives by mail.
 func (s *Service) Subscribe(ctx context.Context, by authz.Principal, kinds []Kind) error {
 	return s.updateSettings(ctx, by, func(tx *store.Tx) error { return mute(tx, by.Account, allExcept(kinds)) })
 }

@@ -33,8 +33,9 @@ type SMTP struct {
 	options []gomail.Option
 }
 
-// ParseSMTP reads a server address of the form smtp://USER@HOST:PORT (STARTTLS) or smtps://USER@HOST:PORT, in which the
-// user and port are optional. Only smtp:// on a loopback address is unencrypted.
+// ParseSMTP parses a server address of the form smtp://USER@HOST:PORT (STARTTLS) or smtps://USER@HOST:PORT. The user
+// and port are optional. The connection is always encrypted, unless the scheme is smtp and the host is a loopback
+// address.
 func ParseSMTP(address, password, from string) (*SMTP, error) {
 	// The error does not quote the address, which might contain a password.
 	invalid := fault.New("usage", "--smtp", "the mail server's address is not valid").

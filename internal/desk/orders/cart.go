@@ -14,10 +14,10 @@ import (
 	"github.com/milepost-log/milepost/internal/desk/store"
 )
 
-// Carts manages each user's cart, and the templates that a company shares.
+// Carts manages each user's shopping cart, and the order templates that a company's users share.
 type Carts struct{ orders *Service }
 
-// Carts returns the service's carts.
+// Carts returns the operations on shopping carts.
 func (s *Service) Carts() Carts { return Carts{s} }
 
 // Cart is a user's unplaced order. Each item has the price that the user last accepted.
@@ -119,7 +119,9 @@ func (op operation) itemsOf(a Addition) (items []Item, err error) {
 		return normalise(items)
 	}
 	var batch []Item
-	for _, vin := range a.VINs[:min(len(a.VINs), MaxLines+1)] { // one extra, so that normalise rejects a long list
+	// Take one VIN more than the limit, so that normalise rejects an overlong list instead of it being truncated
+	// silently.
+	for _, vin := range a.VINs[:min(len(a.VINs), MaxLines+1)] {
 		for _, item := range items {
 			item.VIN = vin
 			batch = append(batch, item)
@@ -188,8 +190,9 @@ func (c Carts) revise(
 	})
 }
 
-// Checkout orders the items in the given revision of the cart, using the other details in d, and empties the cart.
-// The revision also serves as the idempotency key, so two tabs cannot order the same cart twice.
+// Checkout places an order for the items in the given revision of the cart, and empties the cart. The draft supplies
+// the other details of the order. The revision also serves as the idempotency key, so two tabs cannot order the same
+// cart twice.
 func (c Carts) Checkout(ctx context.Context, by authz.Principal, revision int64, d Draft) (*Order, error) {
 	seen, err := store.Read(ctx, c.orders.DB, func(tx *store.Tx) (Cart, error) { return loadCart(tx, by) })
 	if err != nil {
@@ -226,7 +229,8 @@ func (c Carts) Templates(ctx context.Context, by authz.Principal) ([]Template, e
 	})
 }
 
-// SaveTemplate stores the cart under a new name. A part that is listed for several vehicles is stored once.
+// SaveTemplate stores the cart's contents as a new template. A part that is listed for several vehicles is stored
+// once.
 func (c Carts) SaveTemplate(ctx context.Context, by authz.Principal, name string) error {
 	return c.orders.update(ctx, by, authz.OrderParts, func(op operation) error {
 		cart, err := loadCart(op.tx, by)

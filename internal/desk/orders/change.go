@@ -24,7 +24,7 @@ const (
 	Approve  Action = "approve"
 	Ship     Action = "ship"
 	Deliver  Action = "deliver"
-	Fit      Action = "fit" // adds delivered parts to a repair order that was opened later
+	Fit      Action = "fit" // adds the parts to a repair order that was opened after their delivery
 	Redirect Action = "redirect"
 	Cancel   Action = "cancel" // also rejects an order that awaits approval
 )
@@ -77,7 +77,7 @@ func (o *Order) Allows(by authz.Principal, action Action) error {
 	return nil
 }
 
-// Change applies a change to an order, once per key.
+// Change applies a change to an order. Repeating the call with the same idempotency key has no further effect.
 func (s *Service) Change(ctx context.Context, by authz.Principal, key string, id int64, c Change) (o *Order, err error) {
 	err = s.update(ctx, by, authz.ViewParts, func(op operation) (err error) {
 		if o, err = load(op.tx, by, id); err != nil {
@@ -131,7 +131,7 @@ func (op operation) approve(o *Order) error {
 		return err
 	}
 	o.State = Confirmed
-	op.promise(o, tariff) // delivery times start with the approval
+	op.promise(o, tariff) // recompute the delivery dates, which count from the approval
 	return op.commit(o, "parts.approved")
 }
 
@@ -145,7 +145,7 @@ func (op operation) cancel(o *Order) error {
 	return op.passOn(o)
 }
 
-// QuantityField names the shipped quantity of a line in form.Errors.
+// QuantityField returns the field name under which form.Errors reports an invalid shipped quantity for a line.
 func QuantityField(index int) string { return fmt.Sprintf("quantities[%d]", index) }
 
 func (op operation) ship(o *Order, c Change) error {
@@ -182,7 +182,7 @@ func (op operation) ship(o *Order, c Change) error {
 	return op.commit(o, "parts.shipped")
 }
 
-// invoice charges for a new shipment. The first one bears the delivery fee.
+// invoice issues the invoice for a new shipment. The delivery fee is charged with the order's first shipment.
 func (op operation) invoice(o *Order, shipment *Shipment) error {
 	var lines []billing.Line
 	for _, shipped := range shipment.Lines {
@@ -232,7 +232,8 @@ func (op operation) deliver(o *Order, position int64) error {
 	return op.commit(o, "parts.delivered")
 }
 
-// ownVehicle reports whether an order may affect the desk's data about a vehicle. A buyer can name any VIN.
+// ownVehicle reports whether an order may change the desk's data about a vehicle. The check is needed because a
+// buyer can enter the VIN of someone else's vehicle.
 func (op operation) ownVehicle(o *Order, vin string) (bool, error) {
 	if vin == "" {
 		return false, nil
@@ -252,11 +253,12 @@ func (op operation) fit(o *Order) (moved bool, err error) {
 		if err != nil {
 			return false, err
 		}
-		if !own { // sold since the delivery
+		if !own { // the vehicle has been sold since the parts were delivered
 			continue
 		}
 		part := visits.DeliveredPart{Number: l.Number, Description: l.Name, Quantity100: l.ToFit * 100}
-		if o.Client == 0 && !o.Warranty { // a client was invoiced with the shipment
+		if o.Client == 0 && !o.Warranty {
+			// Set a price only for the workshop's own orders. A client has already been invoiced for the shipment.
 			part.Price = o.Amount(l.ToFit * l.Price)
 		}
 		fitted, err := op.Fit(op.tx, l.VIN, part)

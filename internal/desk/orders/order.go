@@ -59,13 +59,14 @@ type Order struct {
 
 // Line is a quantity of one part, optionally for one vehicle.
 type Line struct {
-	ID           string        `json:"id"` // the buyer's line ID, or else the line number
-	Part         int64         `json:"part"`
-	Number       string        `json:"number"`
-	Name         string        `json:"name"`
-	Unit         string        `json:"unit"`
-	VIN          string        `json:"vin,omitempty"`
-	FitUnchecked bool          `json:"fit_unchecked,omitempty"` // fitment not checked: unknown vehicle model
+	ID     string `json:"id"` // the buyer's line ID, or else the line number
+	Part   int64  `json:"part"`
+	Number string `json:"number"`
+	Name   string `json:"name"`
+	Unit   string `json:"unit"`
+	VIN    string `json:"vin,omitempty"`
+	// FitUnchecked is true if the vehicle's model is unknown, so that the desk could not check that the part fits.
+	FitUnchecked bool          `json:"fit_unchecked,omitempty"`
 	Wear         parts.Wear    `json:"wear,omitempty"`
 	Quantity     int64         `json:"quantity"`
 	Price        int64         `json:"price"` // per unit
@@ -74,7 +75,8 @@ type Line struct {
 	Reservations []Reservation `json:"reservations,omitempty"`
 	Shipped      int64         `json:"shipped"`
 	Cancelled    int64         `json:"cancelled"`
-	ToFit        int64         `json:"to_fit"` // delivered, and neither in a repair order nor being returned
+	// ToFit is the delivered quantity that has not been added to a repair order and is not being returned.
+	ToFit int64 `json:"to_fit"`
 }
 
 // Reservation is stock that is set aside for a line.
@@ -90,19 +92,19 @@ type Shipment struct {
 	Day       string        `json:"day"`
 	Address   string        `json:"address"`
 	Tracking  string        `json:"tracking"`
-	Lines     []ShippedLine `json:"lines"`   // in the order of the invoice's lines
-	Invoice   int64         `json:"invoice"` // 0 if nothing was charged
+	Lines     []ShippedLine `json:"lines"`   // in the same sequence as the lines of the invoice
+	Invoice   int64         `json:"invoice"` // invoice ID; 0 if nothing was charged
 	Delivered bool          `json:"delivered"`
 }
 
-// ShippedLine is the share of an order line in one shipment.
+// ShippedLine is the part of an order line that one shipment contains.
 type ShippedLine struct {
 	Line        int   `json:"line"` // index in Order.Lines
 	Quantity    int64 `json:"quantity"`
-	Outstanding int64 `json:"outstanding"` // after this shipment
-	Returned    int64 `json:"returned"`    // includes undecided returns
-	Withheld    int64 `json:"withheld"`    // the share of Returned that was deducted from Line.ToFit
-	Warehouse   int64 `json:"warehouse"`   // receives returns
+	Outstanding int64 `json:"outstanding"` // quantity that remained to be shipped after this shipment
+	Returned    int64 `json:"returned"`    // quantity returned, including returns that await a decision
+	Withheld    int64 `json:"withheld"`    // the part of Returned that was deducted from Line.ToFit
+	Warehouse   int64 `json:"warehouse"`   // ID of the warehouse that restocks any returns
 }
 
 // Event is a step in the history of an order or request.
@@ -132,12 +134,12 @@ func (o *Order) Number() string { return fmt.Sprintf("P-%d", o.ID) }
 // Path returns the URL path of an order's page, on the staff site and the portal.
 func Path(id int64) string { return fmt.Sprintf("/parts/orders/%d", id) }
 
-// Amount returns hundredths of the order's currency as an amount.
+// Amount converts a number of hundredths to an amount in the order's currency.
 func (o *Order) Amount(hundredths int64) money.Amount {
 	return money.Amount{Hundredths: hundredths, Currency: o.Currency}
 }
 
-// Total returns the value as ordered, including delivery.
+// Total returns the value of the order when it was placed, including the delivery fee.
 func (o *Order) Total() money.Amount {
 	total := o.Fee
 	for _, l := range o.Lines {
@@ -156,7 +158,7 @@ func (o *Order) inTransit() bool {
 	return slices.ContainsFunc(o.Shipments, func(s Shipment) bool { return !s.Delivered })
 }
 
-// advance derives the state from the lines and shipments.
+// advance recomputes the order's state from its lines and shipments.
 func (o *Order) advance() {
 	switch {
 	case len(o.Shipments) == 0 && o.outstanding():

@@ -44,21 +44,21 @@ type Draft struct {
 	Currency string `json:"currency,omitempty" doc:"the order is refused if the currency differs"`
 	Test     bool   `json:"test,omitempty" doc:"run every check and store nothing"`
 
-	chooseMethod bool // upgrade a courier delivery if a part is oversized
+	chooseMethod bool // if true, oversized delivery replaces courier delivery when a part requires it
 }
 
-// ItemField names a field of an item in form.Errors.
+// ItemField returns the name under which form.Errors reports an invalid field of an item.
 func ItemField(index int, name string) string { return fmt.Sprintf("items[%d].%s", index, name) }
 
 var errTestPassed = errors.New("the test order passed")
 
-// Place places an order. The key is an idempotency key, which a test order does not need.
+// Place places an order. The key is an idempotency key. It may be empty for a test order.
 func (s *Service) Place(ctx context.Context, by authz.Principal, key string, d Draft) (*Order, error) {
 	return s.submit(ctx, by, key, d, d, func(operation) error { return nil })
 }
 
-// submit runs prepare and then places the order d. A call with the same key and identity as an earlier call is
-// treated as a retry.
+// submit calls the prepare function and then places the order. It treats the call as a retry if an earlier call had
+// the same key and identity arguments.
 func (s *Service) submit(
 	ctx context.Context, by authz.Principal, key string, identity, d Draft, prepare func(operation) error,
 ) (o *Order, err error) {
@@ -68,7 +68,9 @@ func (s *Service) submit(
 	if d.Test {
 		key = rand.Text()
 	}
-	known, invalid := s.examine(ctx, by, &d) // reported later, so that a retry of a placed order still succeeds
+	// Validation errors are reported later, so that a retry succeeds even if the order has become invalid since it
+	// was placed.
+	known, invalid := s.examine(ctx, by, &d)
 	err = s.update(ctx, by, authz.OrderParts, func(op operation) error {
 		id, err := once(op, key, identity, func() (int64, error) {
 			if err := cmp.Or(prepare(op), invalid); err != nil {
@@ -97,7 +99,7 @@ type vehicleFacts struct {
 	claim  string
 }
 
-// examine validates a draft, normalises its VINs and looks its vehicles up.
+// examine validates a draft, normalises its VINs and looks up the vehicles on the log.
 func (s *Service) examine(ctx context.Context, by authz.Principal, d *Draft) (known vehicleFacts, err error) {
 	d.Items, err = normalise(d.Items)
 	err = cmp.Or(err, checkChoice("method", d.Method, Methods), checkText("reference", d.Reference, maxLine))
@@ -159,7 +161,7 @@ func optionalVIN(field, typed string) (string, error) {
 	return vin, nil
 }
 
-// findOffer is like parts.Version.Offer, but reports an unknown part as the error of a field.
+// findOffer is like parts.Version.Offer, but reports an unknown part as a validation error for the given field.
 func (op operation) findOffer(catalogue parts.Version, field, number string) (parts.Offer, error) {
 	offer, err := catalogue.Offer(op.tx, op.by.Client, number)
 	return offer, describeUnknown(err, field, number)
@@ -282,7 +284,7 @@ func (op operation) reserveCredit(o *Order, net money.Amount) error {
 	return op.Billing.Reserve(op.tx, o.Client, o.source(), net)
 }
 
-// promise sets the day by which each line will have been delivered in full.
+// promise sets each line's promised delivery date, by which its full quantity will have arrived.
 func (op operation) promise(o *Order, tariff Tariff) {
 	days := make([]int64, len(o.Lines))
 	for i, l := range o.Lines {

@@ -17,9 +17,9 @@ var replacements = map[string]parts.Wear{
 	"front pads": parts.FrontPads, "rear pads": parts.RearPads, "starter": parts.Battery, "traction": parts.TractionBattery,
 }
 
-// ObserveWear is a readmodel.Observer that maintains the proposals for a vehicle.
+// ObserveWear is a readmodel.Observer that updates the proposals for replacing a vehicle's worn parts.
 func ObserveWear(_ context.Context, _ *client.Client, history *readmodel.History) func(*store.Tx) error {
-	worn := []parts.Wear{} // not nil, which would be JSON null
+	worn := []parts.Wear{} // a nil slice would be encoded as JSON null
 	for _, topic := range reminders.Worn(history) {
 		worn = append(worn, replacements[topic])
 	}
@@ -66,7 +66,8 @@ func (op operation) settleProposal(o *Order, vin string, wear parts.Wear) error 
 	return op.tx.Exec(`UPDATE worn_parts SET order_id = ? WHERE vin = ? AND wear = ? AND order_id IS NULL`, o.ID, vin, wear)
 }
 
-// reopenProposals restores the proposals for the lines of a cancelled order that were never shipped.
+// reopenProposals is called when an order is cancelled. It restores the proposals for the parts that were never
+// shipped.
 func (op operation) reopenProposals(o *Order) (err error) {
 	for _, l := range o.Lines {
 		if err == nil && l.Wear != "" && l.Shipped == 0 {

@@ -21,22 +21,23 @@ import (
 )
 
 const (
-	specialPartDays   = 30 // calendar days to supply a special part
-	returnWorkingDays = 5  // to decide on a return
+	specialPartDays   = 30 // calendar days within which the seller must supply a special part
+	returnWorkingDays = 5  // working days within which the seller must decide on a return
 
 	requestPrefix = "part-request/"
 )
 
-// Requests handles special parts and returns, which need no warranty claim.
+// Requests handles requests for special parts and requests to return parts. Neither needs a warranty claim.
 type Requests struct{ orders *Service }
 
-// Requests returns the service's requests.
+// Requests returns the operations on special-part requests and returns.
 func (s *Service) Requests() Requests { return Requests{s} }
 
 // Stage is the state of a request. Its values are stored.
 type Stage string
 
-// The stages. A special part goes from Requested to Available, and a return from Requested to Credited.
+// The stages. A successful request for a special part moves from Requested to Available. A successful return moves
+// from Requested to Credited.
 const (
 	Requested Stage = "requested"
 	Ordered   Stage = "ordered"
@@ -59,9 +60,10 @@ func (s Stage) finished() bool {
 // Reasons lists the reasons for a return.
 var Reasons = []string{"not_needed", "wrong_part", defective}
 
-const defective = "defective" // such a part does not return to stock
+const defective = "defective" // a defective part is not put back into stock
 
-// RequestDraft is a return if it names an order, and otherwise a request for a special part.
+// RequestDraft describes a new request. If it names an order, it requests a return. Otherwise it requests a special
+// part.
 type RequestDraft struct {
 	Description string `json:"description"`
 	Quantity    int64  `json:"quantity"`
@@ -141,7 +143,8 @@ func (q Requests) File(ctx context.Context, by authz.Principal, id int64) (attac
 	})
 }
 
-// List returns a page of the open requests, oldest first, or of the finished ones, newest first.
+// List returns a page of the open requests, oldest first. If finished is true, it returns the finished requests
+// instead, newest first.
 func (q Requests) List(ctx context.Context, by authz.Principal, finished bool, after string) (store.Page[*Request], error) {
 	return parts.Read(ctx, q.orders.DB, by, authz.ViewParts, func(tx *store.Tx) (store.Page[*Request], error) {
 		return store.List(tx, scanRequest, store.Query{
@@ -151,7 +154,8 @@ func (q Requests) List(ctx context.Context, by authz.Principal, finished bool, a
 	})
 }
 
-// Open stores a request with an optional drawing or report, once per key, and returns its ID.
+// Open stores a new request and returns its ID. A drawing or report may be attached. Repeating the call with the
+// same idempotency key has no further effect.
 func (q Requests) Open(
 	ctx context.Context, by authz.Principal, key string, d RequestDraft, file []byte,
 ) (id int64, err error) {
@@ -218,8 +222,9 @@ func (op operation) countReturn(r *Request, change int64) error {
 	return save(op.tx, o)
 }
 
-// withhold updates a line's ToFit after the returned quantity of a delivery has changed. Parts that are already in a
-// repair order cannot be withheld, so refusing their return releases nothing.
+// withhold updates Line.ToFit after the returned quantity has changed, so that returned parts are not added to a
+// repair order. Parts that are already in a repair order are not deducted. If their return is refused, they are
+// therefore not added back either.
 func (s *ShippedLine) withhold(l *Line, change int64) {
 	moved := min(change, l.ToFit)
 	if change < 0 {
@@ -232,11 +237,11 @@ func (s *ShippedLine) withhold(l *Line, change int64) {
 // Step moves a request to another stage.
 type Step struct {
 	Stage Stage
-	Reply string // only from the supplier; required for Refused
+	Reply string // the supplier's explanation; required when moving to Refused
 	Part  string // for Available: the number under which the part can now be ordered
 }
 
-// Advance applies a step, once per key.
+// Advance moves a request to another stage. Repeating the call with the same idempotency key has no further effect.
 func (q Requests) Advance(ctx context.Context, by authz.Principal, key string, id int64, step Step) error {
 	return q.orders.update(ctx, by, authz.OrderParts, func(op operation) error {
 		r, err := loadRequest(op.tx, by, id)
@@ -286,7 +291,7 @@ func (op operation) listedNumber(typed string) (string, error) {
 	return offer.Number, err
 }
 
-// credit refunds a return at the invoiced price, and restocks it unless it is defective.
+// credit refunds returned parts at the invoiced price. It puts the parts back into stock unless they are defective.
 func (op operation) credit(r *Request) error {
 	o, err := load(op.tx, op.by, r.Order)
 	if err != nil {

@@ -14,7 +14,8 @@ import (
 	"github.com/milepost-log/milepost/internal/desk/store"
 )
 
-// reserve sets available stock aside for a line: from the preferred warehouse first, and then from the fastest.
+// reserve sets available stock aside for a line. It uses the preferred warehouse first, and then the other
+// warehouses in order of delivery time.
 func (op operation) reserve(o *Order, l *Line) error {
 	levels, err := stock.Levels(op.tx, l.Part)
 	if err != nil {
@@ -102,7 +103,8 @@ func (op operation) fillBackOrders(part int64) error {
 		}
 		err = errors.Join(save(op.tx, o), op.Notify(op.tx, notify.Event{
 			Client: o.Client, Kind: notify.Business, Path: Path(o.ID), Permission: authz.ViewParts,
-			Topic: fmt.Sprint(o.source(), "/", part), State: op.tx.Now().Format(time.RFC3339Nano), // once per booking
+			// Use the time as the state, so that every stock booking produces a new notification.
+			Topic: fmt.Sprint(o.source(), "/", part), State: op.tx.Now().Format(time.RFC3339Nano),
 			Message: i18n.M("parts.notify.arrived", "part", l.Number, "number", o.Number()),
 		}))
 		if err != nil {

@@ -39,7 +39,8 @@ type Service struct {
 	Notify      func(*store.Tx, notify.Event) error
 	WorkingDays func(context.Context) *cases.Calendar
 
-	// Fit adds delivered parts to a vehicle's repair order, and reports whether one was open.
+	// Fit adds delivered parts to a vehicle's open repair order. It returns false if the vehicle has no open repair
+	// order.
 	Fit func(tx *store.Tx, vin string, part visits.DeliveredPart) (bool, error)
 }
 
@@ -69,7 +70,7 @@ func (s *Service) update(
 	return s.DB.Update(ctx, func(tx *store.Tx) error { return run(operation{s, tx, by, calendar}) })
 }
 
-// day returns the host's date after a number of working days.
+// day returns the date that is the given number of working days from today, according to the host member's calendar.
 func (op operation) day(workingDays int64) string {
 	end := time.UnixMilli(op.calendar.Due(op.tx.Now().UnixMilli(), workingDays, true))
 	return end.In(cases.ZoneAt(op.calendar.Zone, 0)).Format(time.DateOnly)
@@ -77,8 +78,8 @@ func (op operation) day(workingDays int64) string {
 
 var errKeyReused = i18n.NewError("desk_conflict", i18n.M("parts.error.key_reused"))
 
-// once calls run at most once per idempotency key. If the key was already used with the same input, it returns the
-// earlier result.
+// once runs the given function at most once for each idempotency key. If the key was already used with the same
+// input, it returns the earlier result.
 func once[T any](op operation, key string, input T, run func() (int64, error)) (result int64, err error) {
 	if key == "" || !parts.IsText(key, 2*maxLine) {
 		return 0, form.Errors{"Idempotency-Key": i18n.M("parts.error.text", "limit", 2*maxLine)}
@@ -104,7 +105,7 @@ func once[T any](op operation, key string, input T, run func() (int64, error)) (
 		op.by.Client, key, digest[:], result)
 }
 
-// scope returns an SQL condition on the column "customer" for the rows that a user may see.
+// scope returns an SQL condition on the "customer" column that selects the rows that a user may see.
 func scope(by authz.Principal) string {
 	switch {
 	case by.Client != 0:
@@ -166,7 +167,7 @@ func (s *Service) Erase(tx *store.Tx, customer int64) error {
 	} {
 		err = cmp.Or(err, tx.Exec(`DELETE FROM `+name+` WHERE customer = ?`, customer))
 	}
-	op := operation{Service: s, tx: tx} // neither step computes a date
+	op := operation{Service: s, tx: tx} // no calendar is needed, because the steps below compute no dates
 	for _, o := range open {
 		err = cmp.Or(err, op.release(o), op.passOn(o))
 	}

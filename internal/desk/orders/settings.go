@@ -93,7 +93,7 @@ func (s *Service) SetTariff(ctx context.Context, by authz.Principal, t Tariff) e
 	})
 }
 
-// SetLimit sets the order limit of a role in the user's company. Nil removes it.
+// SetLimit sets the order limit for a role in the user's company. A nil amount removes the limit.
 func (s *Service) SetLimit(ctx context.Context, by authz.Principal, role authz.Role, hundredths *int64) error {
 	return s.update(ctx, by, authz.ManageClient, func(op operation) error {
 		err := cmp.Or(checkChoice("role", role, authz.CompanyRoles), op.auditTerms(fmt.Sprint("customer/", by.Client)))

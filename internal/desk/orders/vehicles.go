@@ -28,7 +28,8 @@ func (h Histories) discloses(ctx context.Context, by authz.Principal, vin string
 		by.Can(authz.ViewParts) && slices.Contains(h.Log.Host(ctx).Kinds, "MFR")
 }
 
-// Model implements Vehicles. While the log is unavailable the model is unknown, and ordering continues.
+// Model implements Vehicles. While the log is unavailable, it reports the model as unknown, so that orders can still
+// be placed.
 func (h Histories) Model(ctx context.Context, by authz.Principal, vin string) (model parts.Model) {
 	if !h.discloses(ctx, by, vin) || h.Log.Offline() {
 		return model
@@ -45,7 +46,8 @@ func (h Histories) Model(ctx context.Context, by authz.Principal, vin string) (m
 	return model
 }
 
-// Claim implements Vehicles. The log accepts a claim for parts only with a defect report and a specialist's report.
+// Claim implements Vehicles. It need not check the claim's evidence, because the log accepts a claim for parts only
+// with a defect report and a specialist's report.
 func (h Histories) Claim(ctx context.Context, by authz.Principal, vin string) (string, error) {
 	if !h.discloses(ctx, by, vin) {
 		return "", nil
@@ -66,7 +68,8 @@ func (h Histories) Claim(ctx context.Context, by authz.Principal, vin string) (s
 	return "", nil
 }
 
-// ModelOf interprets the optional fields of a search. A model's name takes precedence over the VIN.
+// ModelOf determines the vehicle model from the optional fields of the search form. If both a model name and a VIN
+// are given, it uses the name.
 func (s *Service) ModelOf(ctx context.Context, by authz.Principal, vin, name, year string) (parts.Model, error) {
 	vin, err := optionalVIN("vin", vin)
 	if err != nil {
@@ -87,7 +90,8 @@ func (s *Service) ModelOf(ctx context.Context, by authz.Principal, vin, name, ye
 	return model, requireText("model", model.Name, maxLine)
 }
 
-// FitInto returns a Service.Fit that uses the workshop's repair orders.
+// FitInto returns a function for the Service.Fit field. The function adds parts to the given workshop's repair
+// orders.
 func FitInto(workshop *visits.Service) func(*store.Tx, string, visits.DeliveredPart) (bool, error) {
 	return func(tx *store.Tx, vin string, part visits.DeliveredPart) (bool, error) {
 		id, err := store.Value[string](tx, `SELECT id FROM visits

@@ -16,9 +16,10 @@ import (
 	"github.com/milepost-log/milepost/internal/desk/store"
 )
 
-const maxBooked = 1_000_000 // units in one booking
+const maxBooked = 1_000_000 // maximum quantity in one booking
 
-// SaveWarehouse adds a warehouse, or changes the delivery time of the one with the same name.
+// SaveWarehouse adds a warehouse. If a warehouse with that name exists, it updates that warehouse's delivery time
+// instead.
 func (s *Service) SaveWarehouse(ctx context.Context, by authz.Principal, w stock.Warehouse) error {
 	return s.update(ctx, by, authz.SupplyParts, func(op operation) error {
 		if err := cmp.Or(requireText("name", w.Name, maxLine), checkRange("days", w.Days, 0, parts.MaxDays)); err != nil {
@@ -97,7 +98,7 @@ func (op operation) book(b Booking) error {
 	return audit.Record(op.tx, audit.Event{Account: op.by.Account, Action: "parts.booked", Subject: "warehouses"})
 }
 
-// locate adds the item's row or index to the error of one of its fields.
+// locate adds the item's row number or index to a validation error.
 func (item BookedItem) locate(index int, err error) error {
 	errs, _ := errors.AsType[form.Errors](err)
 	for field, problem := range errs {

@@ -13,7 +13,7 @@ import (
 	"github.com/milepost-log/milepost/internal/desk/vehiclefacts"
 )
 
-// contactPause is how long a vehicle stays off the list after staff have contacted its customer.
+// contactPause is how long a vehicle is hidden from the contact list after staff have contacted its customer.
 const contactPause = 30 * 24 * time.Hour
 
 // contactTables joins each vehicle to the customer to contact. It prefers the vehicle's portal client, because the
@@ -64,7 +64,7 @@ func (s *Service) scanContact(tx *store.Tx, row store.Row) (c Contact, err error
 	return c, nil
 }
 
-// MarkContacted takes a vehicle off the list for 30 days.
+// MarkContacted hides a vehicle from the contact list for 30 days.
 func (s *Service) MarkContacted(ctx context.Context, by authz.Principal, vin string) error {
 	if err := by.RequireVehicle(authz.EditCustomers, vin); err != nil {
 		return err

@@ -15,8 +15,8 @@ import (
 	"github.com/milepost-log/milepost/internal/forecast"
 )
 
-// peerSample is the number of vehicles sampled from the whole desk to estimate repair rates when a client's own
-// fleet is too small.
+// peerSample is the size of the sample of vehicles from which repair rates are estimated. The sample is drawn from
+// all the desk's vehicles, and is used only if the client's own fleet is too small.
 const peerSample = 1000
 
 // Service serves forecasts to staff and clients.
@@ -25,7 +25,7 @@ type Service struct {
 	Facts *vehiclefacts.Store
 }
 
-// Outlook holds the estimates for one vehicle. A withheld estimate is nil or empty.
+// Outlook holds the estimates for one vehicle. A field is nil or empty if no reliable estimate can be made.
 type Outlook struct {
 	VIN, Name string
 	Unit      string // the odometer's unit
@@ -88,7 +88,8 @@ func (s *Service) repairChances(tx *store.Tx, facts *vehiclefacts.Facts) (chance
 	return chances, err
 }
 
-// peerRates fits repair rates to the vehicle's own fleet or, if that is too small, to the desk's vehicles.
+// peerRates estimates repair rates from the fleet to which the vehicle belongs. If that fleet is too small, it uses
+// a sample of all the desk's vehicles.
 func (s *Service) peerRates(tx *store.Tx, vin string) (map[string]forecast.RepairRate, error) {
 	client, err := clients.Of(tx, vin)
 	if err != nil {

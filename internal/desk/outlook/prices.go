@@ -23,7 +23,7 @@ const maxSource = 120 // characters
 // PriceFile describes the imported prices of one month.
 type PriceFile struct {
 	Month    string // YYYY-MM
-	Source   string // shown to owners as the basis of a value
+	Source   string // origin of the prices, which owners see next to a valuation
 	Currency string
 	Listings int
 	Models   int // number of vehicle models with enough listings to be valued

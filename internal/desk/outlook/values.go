@@ -18,8 +18,8 @@ const (
 	monthLayout = "2006-01"
 	valueMonths = 12 // length of the value history and maximum age of a price file, in months
 
-	// recentReading is the maximum age at which a reading is used as the current mileage of a vehicle whose daily
-	// distance is unknown.
+	// recentReading applies to vehicles whose daily distance is unknown. Their latest reading is used as the current
+	// mileage if it is no older than this.
 	recentReading = 60 * 24 * time.Hour
 )
 
@@ -29,7 +29,7 @@ type Engine struct {
 	Gearbox string // manual or automatic
 }
 
-// Value is the estimated market value at the end of a month, or today.
+// Value is the estimated market value at the end of a month. For the current month, it is the value today.
 type Value struct {
 	At       time.Time
 	Price    forecast.Range[money.Amount]
@@ -37,7 +37,7 @@ type Value struct {
 	Listings int // number of listings for the vehicle's model
 }
 
-// monthlyValues values a vehicle for each of the last months, from the data that existed at the time.
+// monthlyValues estimates a vehicle's value in each recent month, using only the data that existed in that month.
 func monthlyValues(tx *store.Tx, facts *vehiclefacts.Facts, engine Engine) (values []Value, err error) {
 	if facts.Verdict == buyer.No || facts.Marked || facts.Year == 0 {
 		return nil, nil

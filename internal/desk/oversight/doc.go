@@ -1,7 +1,7 @@
 // Package oversight computes per-member statistics for an auditor, from every vehicle that the desk knows.
 //
-// Each read of a history is visible to the vehicle's owner, so histories are read only when a user starts a count.
-// The count runs as a job that stores its figures together with its position, so no vehicle is missed or counted
-// twice after a restart. Package scorecard defines the figures. They are computed from a node's responses, which are
-// trusted.
+// A vehicle's owner can see each read of its history, so histories are read only when a user requests the
+// statistics. The computation, called a count, runs as a background job. The job stores its totals together with its
+// position in the list of vehicles, so no vehicle is missed or counted twice after a restart. Package scorecard
+// defines the statistics. They are computed from a node's responses, without verifying proofs.
 package oversight

@@ -24,17 +24,17 @@ const (
 	batchSize     = 50 // vehicles per transaction
 )
 
-// Report is the result of the latest count.
+// Report holds the most recently computed statistics.
 type Report struct {
-	Started    time.Time       `json:"started"` // zero if there has been no count
+	Started    time.Time       `json:"started"` // zero if the statistics have never been computed
 	Running    bool            `json:"running"`
 	After      string          `json:"after"` // the last VIN that has been counted
 	Vehicles   int             `json:"vehicles"`
-	Unreadable int             `json:"unreadable"` // vehicles left out because records are withheld
+	Unreadable int             `json:"unreadable"` // number of vehicles omitted because records are withheld
 	Members    scorecard.Table `json:"members"`
 }
 
-// Service runs counts and returns their results.
+// Service computes the statistics and returns the results.
 type Service struct {
 	db    *store.DB
 	log   *logclient.Client
@@ -49,7 +49,8 @@ func New(db *store.DB, log *logclient.Client, model *readmodel.Model, queue *job
 	return s
 }
 
-// ErrNotAuditor reports that the host lacks the right to read every vehicle, so the figures would be misleading.
+// ErrNotAuditor reports that the desk's member may not read every vehicle. Statistics from only some of the vehicles
+// would be misleading.
 var ErrNotAuditor = i18n.NewError("no_access", i18n.M("oversight.not_auditor"))
 
 func (s *Service) authorise(ctx context.Context, by authz.Principal) error {
@@ -62,7 +63,7 @@ func (s *Service) authorise(ctx context.Context, by authz.Principal) error {
 	return nil
 }
 
-// Report returns the latest figures, which are partial while a count is running.
+// Report returns the latest statistics. They are incomplete while the computation is running.
 func (s *Service) Report(ctx context.Context, by authz.Principal) (Report, error) {
 	if err := s.authorise(ctx, by); err != nil {
 		return Report{}, err
@@ -70,7 +71,7 @@ func (s *Service) Report(ctx context.Context, by authz.Principal) (Report, error
 	return store.Read(ctx, s.db, load)
 }
 
-// Start begins a count, or resumes the one that is running.
+// Start begins computing the statistics, or resumes a computation that is in progress.
 func (s *Service) Start(ctx context.Context, by authz.Principal) error {
 	if err := s.authorise(ctx, by); err != nil {
 		return err

@@ -1,12 +1,13 @@
 // Package parts maintains the parts catalogue and each client's prices.
 //
-// An import is atomic without blocking other writers. It stages changed parts and a new search index under the next
-// version number, in many short transactions, and then publishes that version with a single insert. Readers ignore
-// unpublished rows, and the next import deletes any that a failure left behind. Earlier revisions remain as the price
-// history.
+// An import is atomic, but does not block other writers. It first writes the changed parts and a new search index
+// under the next version number, in many short transactions. It then publishes that version with a single insert.
+// Readers ignore unpublished rows. If an import fails, the next import deletes its rows. Earlier revisions of each
+// part are retained as its price history.
 //
-// A search intersects posting lists as bitmaps, so it reads only the parts that it returns.
+// A search converts the posting lists of the index to bitmaps and intersects them, so it loads only the parts that
+// it returns.
 //
-// Prices are hundredths of the catalogue's currency, without VAT. Service methods check permissions; functions that
-// take a transaction do not. The package assumes that a database has one Service.
+// Prices are in hundredths of the catalogue's currency, without VAT. Service methods check permissions; functions
+// that take a transaction do not. The package assumes that only one Service uses a database.
 package parts

@@ -132,7 +132,7 @@ type entry struct {
 	line   int    // 0 if the part is not in the file
 }
 
-// parseCatalogue returns a file's parts in the order of their keys.
+// parseCatalogue returns the parts in a file, sorted by key.
 func parseCatalogue(data []byte, currency string) (entries []entry, err error) {
 	size := 0
 	err = CatalogueLayout.Read(data, func(row Row) error {
@@ -208,7 +208,8 @@ func parsePart(row Row, currency string) (Part, error) {
 	return p, nil
 }
 
-// parseFitments reads "MODEL:FROM-TO | ...". The colon is needed because a model's name can look like a year.
+// parseFitments parses a list of the form "MODEL:FROM-TO | ...". The colon is required, because a model name such as
+// 2008 could otherwise be mistaken for a year.
 func parseFitments(text string) (fits []Fitment, ok bool) {
 	for item := range strings.FieldsFuncSeq(text, func(r rune) bool { return r == '|' || r == ';' }) {
 		model, years, _ := strings.Cut(item, ":")

@@ -16,7 +16,8 @@ import (
 	"github.com/milepost-log/milepost/internal/desk/store"
 )
 
-// batchSize is the number of rows that an import writes before other writers get their turn.
+// batchSize is the number of rows that an import writes in one transaction. Other writers can run between the
+// transactions.
 const batchSize = 1000
 
 // Mode determines what an import does with the parts that its file omits.
@@ -65,7 +66,8 @@ func (s *Service) Import(ctx context.Context, by authz.Principal, mode Mode, dat
 	return run.publish(ctx, by)
 }
 
-// staging is an import in progress. It merges the file with the stored parts, both in the order of their keys.
+// staging holds the state of an import in progress. The file's parts and the stored parts are both sorted by key,
+// and are merged in one pass.
 type staging struct {
 	db         *store.DB
 	mode       Mode
@@ -128,8 +130,8 @@ func lastPartID(tx *store.Tx) (int64, error) {
 	return store.Value[int64](tx, `SELECT coalesce(max(id), 0) FROM parts`)
 }
 
-// mergeBatch merges up to batchSize keys from the file and from stored, the next batch of stored parts. The limit
-// ensures that stored runs out early only at the end of the table.
+// mergeBatch merges the file's entries with the next batch of stored parts. It processes at most batchSize keys, so
+// the batch of stored parts can run out only at the end of the table.
 func (s *staging) mergeBatch(tx *store.Tx, stored []entry) error {
 	for n := 0; n < batchSize && len(stored)+len(s.pending) > 0; n++ {
 		var before, after entry
@@ -184,8 +186,8 @@ func (s *staging) merge(tx *store.Tx, before, after entry) error {
 		after.id, s.next.Number, after.detail)
 }
 
-// checkSuccessors ensures that each chain of successors ends at a listed part. Only rows in the imported file can
-// break a chain.
+// checkSuccessors checks that every superseded part leads, through its successors, to a part that the catalogue
+// lists. It checks only the rows of the imported file, because no other rows can break such a chain.
 func (s *staging) checkSuccessors() error {
 	const maxChain = 50
 	for _, e := range s.listed {

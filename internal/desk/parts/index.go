@@ -26,7 +26,7 @@ const (
 	commonPrefix = 500
 )
 
-// index maps terms to the parts that have them, during an import.
+// index maps each search term to the parts that match it. It is built during an import.
 type index map[string]*postings
 
 type postings struct {

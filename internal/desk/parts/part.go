@@ -46,7 +46,8 @@ const (
 	TractionBattery Wear = "traction_battery"
 )
 
-// Fitment is a model and a range of model years. A zero year leaves that end open.
+// Fitment is a vehicle model and a range of model years that a part fits. A year of 0 means that the range has no
+// limit at that end.
 type Fitment struct {
 	Model string `json:"model"`
 	From  int64  `json:"from,omitempty"`
@@ -73,7 +74,7 @@ func (p Part) Suits(m Model) bool {
 	})
 }
 
-// Key returns a part number or model name without case and separators.
+// Key normalises a part number or model name by converting it to lower case and removing separators.
 func Key(text string) string { return search.Normalise(text) }
 
 // IsText reports whether text is valid UTF-8 of at most limit characters, without control characters.
@@ -98,7 +99,7 @@ type Service struct {
 // New returns a service.
 func New(cfg Config) *Service { return &Service{cfg: cfg} }
 
-// Version is a published catalogue. The zero value stands for an empty one.
+// Version is a published version of the catalogue. The zero value represents an empty catalogue.
 type Version struct {
 	Number    int64     `json:"version"`
 	At        time.Time `json:"imported_at"`

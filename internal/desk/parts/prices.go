@@ -17,7 +17,7 @@ import (
 	"github.com/milepost-log/milepost/internal/desk/store"
 )
 
-// fullRate is 100% in hundredths of a per cent.
+// fullRate represents 100%. Discounts are stored in hundredths of a per cent.
 const fullRate = 100_00
 
 // detailAt is an SQL expression for a part's JSON in catalogue version ?1. It yields "" if that version does not
@@ -76,7 +76,8 @@ func (v Version) offerByID(tx *store.Tx, client, id int64) (Offer, error) {
 	return o, err
 }
 
-// Replacement returns the last of a part's successors, or the part itself. Import ensures that the chain ends.
+// Replacement follows a superseded part's chain of successors and returns the last part. A part without a successor
+// is returned unchanged. Import guarantees that the chain has no cycle.
 func (v Version) Replacement(tx *store.Tx, client int64, o Offer) (_ Offer, err error) {
 	for o.Successor != "" && err == nil {
 		o, err = v.Offer(tx, client, o.Successor)
@@ -148,7 +149,8 @@ func (s *Service) Contracts(ctx context.Context, by authz.Principal, after strin
 	})
 }
 
-// SetDiscount sets a client's rate for a discount group, in hundredths of a per cent. Placed orders are unaffected.
+// SetDiscount sets a client's rate for a discount group, in hundredths of a per cent. It does not affect orders that
+// have already been placed.
 func (s *Service) SetDiscount(ctx context.Context, by authz.Principal, client int64, group string, rate int64) error {
 	if err := by.Require(authz.PriceParts); err != nil {
 		return err

@@ -17,7 +17,9 @@ import (
 )
 
 const (
-	minWordPrefix = 3 // shorter words, and words with digits, must match in full
+	// minWordPrefix is the length from which a query word also matches as a prefix. Shorter words, and words with
+	// digits, must match in full.
+	minWordPrefix = 3
 	maxWords      = 12
 	afterAnyText  = string(unicode.MaxRune)
 )
@@ -59,7 +61,7 @@ func (s *Service) Search(ctx context.Context, by authz.Principal, q Query) (stor
 	})
 }
 
-// findIDs returns the IDs on the requested page, and one more if another page follows.
+// findIDs returns the IDs of the parts on the requested page. If another page follows, it returns one extra ID.
 func findIDs(tx *store.Tx, version int64, q Query) (ids []int64, err error) {
 	after, err := strconv.ParseUint(cmp.Or(q.After, "0"), 10, 32)
 	if err != nil {
@@ -112,7 +114,7 @@ func (m *matcher) query(q Query) bitmap {
 	return matches
 }
 
-// visit calls use for each index term in the range [first, first+suffix], and returns the number of terms.
+// visit passes each index term in the range [first, first+suffix] to the callback, and returns the number of terms.
 func (m *matcher) visit(first, suffix string, use func(term string, deltas []byte) error) int {
 	terms, err := store.All(m.tx, func(row store.Row) (term string, err error) {
 		var deltas []byte
@@ -148,7 +150,7 @@ func (m *matcher) name(text string) bitmap {
 	return found
 }
 
-// addNumbers adds the listed parts whose key has a prefix.
+// addNumbers adds to the bitmap every listed part whose key starts with the given prefix.
 func (m *matcher) addNumbers(found bitmap, prefix string) {
 	add := func(_ string, deltas []byte) error { return found.addPostings(deltas) }
 	if m.version == 0 || m.visit(numberTerm+prefix, "", add) > 0 {

@@ -1,5 +1,7 @@
-// Package privacy detects contact details in text that is bound for the log, where it could never be erased.
+// Package privacy detects contact details in text that is about to be written to the log, where they could never be
+// erased.
 //
-// It recognises email addresses, common forms of phone number, a title followed by a name, and the details that the
-// caller knows for the customer. It is a safeguard against mistakes: it cannot recognise an arbitrary name or address.
+// It recognises email addresses, common forms of phone number, and a title such as "Mr" followed by a name. It also
+// recognises any customer details that the caller supplies. It is only a safeguard against mistakes, and cannot
+// recognise an arbitrary name or address.
 package privacy

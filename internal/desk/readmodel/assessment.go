@@ -7,12 +7,13 @@ import (
 	"github.com/milepost-log/milepost/verify/buyer"
 )
 
-// Assessment is the evidence in a vehicle's history that bears on a decision. It is stored with each open case.
+// Assessment summarises the facts in a vehicle's history that are relevant to deciding a case. It is stored with
+// each open case.
 type Assessment struct {
 	Verdict  buyer.State     `json:"verdict,omitempty"`
 	Complete bool            `json:"complete"`           // whether the fields below are known
 	Covers   []answers.Cover `json:"covers,omitempty"`   // warranties in force on the failure date, or today
-	Unclear  []answers.Cover `json:"unclear,omitempty"`  // unexpired warranties whose mileage is in doubt
+	Unclear  []answers.Cover `json:"unclear,omitempty"`  // unexpired warranties that may be over their distance limit
 	ClaimKM  *int64          `json:"claim_km,omitempty"` // mileage at the failure
 	HasPlan  bool            `json:"has_plan"`           // the manufacturer has published a service plan
 	Missed   []MissedService `json:"missed,omitempty"`

@@ -12,7 +12,8 @@ import (
 	"github.com/milepost-log/milepost/verify/cases"
 )
 
-// caseRoles lists the roles on the log that matter in cases. The empty role stands for an actor without one.
+// caseRoles lists the log roles that affect which steps an actor may take in a case. The empty string represents an
+// actor who has no role.
 var caseRoles = []string{"", "support", "arbitrator", "financier"}
 
 // Case is an open case in which the member takes part.
@@ -26,7 +27,7 @@ type Case struct {
 	VehicleName, Plate, Customer string `json:"-"` // filled in by ListCases
 }
 
-// indexedCase is a case with the values by which lists select and order it.
+// indexedCase is a case together with the values that are used to filter and sort lists of cases.
 type indexedCase struct {
 	Case
 	due   int64 // earliest deadline in Unix milliseconds; math.MaxInt64 if there is none
@@ -40,14 +41,14 @@ type step struct {
 	barred     []string
 }
 
-// Awaited selects the steps in turn that the case is waiting for. An appeal counts as such a step until its
-// deadline.
+// Awaited returns those steps of a Turn that the case is waiting for. A possible appeal counts as such a step until
+// its deadline.
 func Awaited(turn cases.Turn, asOf int64) []cases.Possible {
 	appeals := slices.DeleteFunc(slices.Clone(turn.Also), func(p cases.Possible) bool { return p.Until < asOf })
 	return slices.Concat(turn.Next, appeals)
 }
 
-// indexCases selects the cases of a response that are waiting for a step.
+// indexCases selects, from a node's response, the cases that are waiting for a step.
 func indexCases(response *client.CasesAnswer, host *client.MemberAnswer) (indexed []indexedCase) {
 	for _, status := range response.Cases {
 		vin, ok := vehicleOf(status.Subject)
@@ -74,7 +75,8 @@ func indexCases(response *client.CasesAnswer, host *client.MemberAnswer) (indexe
 	return indexed
 }
 
-// stepsFor returns the awaited steps that the host's actors with a given role may take.
+// stepsFor returns the steps that the case is waiting for and that the host member's staff may take if they have the
+// given role.
 func (c *Case) stepsFor(host *client.MemberAnswer, role string, asOf int64) (steps []step) {
 	awaitedFrom := func(actor string) (types []string) {
 		party := cases.Party{Member: host.Name, Actor: actor}
@@ -97,10 +99,11 @@ func (c *Case) stepsFor(host *client.MemberAnswer, role string, asOf int64) (ste
 	return steps
 }
 
-// newcomer stands for a member or actor that has not yet taken part in a case.
+// newcomer is a placeholder for any member or actor that has not yet taken part in a case.
 const newcomer = "*"
 
-// fingerprint changes whenever a new record or a passed deadline affects how the case is listed.
+// fingerprint returns a value that changes whenever a new record or an expired deadline affects how the case is
+// listed.
 func (c *indexedCase) fingerprint() string {
 	return fmt.Sprintln(c.Status.Last, c.Status.State, c.Status.OverdueSince(), c.due, c.Makers, c.steps)
 }

@@ -93,7 +93,7 @@ func (h *History) TotalKM(value int64, unit string) int64 {
 	return (value*judge.Length(unit) + offset) / judge.Length("KMT")
 }
 
-// StoredReading returns the latest reading that the desk has seen for a vehicle, or nil. It needs no node.
+// StoredReading returns the latest reading that the desk has seen for a vehicle, or nil. It does not contact a node.
 func StoredReading(tx *store.Tx, vin string) (*Reading, error) {
 	s, err := loadSummary(tx, vin)
 	if err != nil && !errors.Is(err, store.ErrNotFound) {

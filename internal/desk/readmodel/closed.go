@@ -8,11 +8,12 @@ import (
 	"github.com/milepost-log/milepost/verify/cases"
 )
 
-// ClosedCase is a case that awaits no further step. It is listed for as long as the member may read its vehicle.
+// ClosedCase is a case that awaits no further step. It stays in the list for as long as the member may read the
+// vehicle's history.
 type ClosedCase struct {
 	ID, VIN     string
 	Kind, State string // as in cases.Status
-	Order       string // the opener's order number, if any
+	Order       string // order number given by the member that opened the case, if any
 	Opened      time.Time
 
 	Vehicle, Plate, Customer string

@@ -2,7 +2,8 @@ package readmodel
 
 import "github.com/milepost-log/milepost/internal/desk/authz"
 
-// JoinVehicle returns the joins that VehicleColumns needs, given a constant column of vehicle IDs.
+// JoinVehicle returns the SQL joins that VehicleColumns needs. The argument names the column that holds the vehicle
+// ID, and must be a constant.
 func JoinVehicle(column string) string {
 	return ` LEFT JOIN vehicles v ON v.vin = ` + column + ` LEFT JOIN registrations r ON r.vehicle = v.id
 		LEFT JOIN customers c ON c.id = r.customer AND v.has_customer`

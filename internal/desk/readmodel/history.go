@@ -26,7 +26,7 @@ type History struct {
 	Last    *Reading      // latest uncontested reading; nil if there is none
 	Recalls []string      // numbers of the open recall campaigns
 	Verdict *buyer.Answer // nil if too little is disclosed to judge the mileage
-	Partial bool          // contains only the records that the member's own cases refer to
+	Partial bool          // true if the history has only the records that the member's own cases refer to
 
 	Response *client.HistoryAnswer
 	Results  []verify.Result
@@ -163,7 +163,8 @@ func (h *History) Ownership() (o Ownership) {
 	return o
 }
 
-// changedAt is the best estimate of when the owner changed. A sale cannot have happened after it was logged.
+// changedAt returns the best estimate of when the owner changed. The result is never later than the time at which
+// the sale was logged.
 func (o Ownership) changedAt() time.Time {
 	if o.Since.Before(o.LoggedAt) {
 		return o.Since

@@ -19,7 +19,8 @@ const (
 	cacheCapacity = 100 // maximum number of cached histories
 )
 
-// cache shares one request to the log among the users who open a vehicle within a few seconds of each other.
+// cache holds recently fetched histories, so that users who open the same vehicle within a few seconds share one
+// request to the log.
 type cache struct {
 	mu      sync.Mutex
 	entries map[string]*cacheEntry // keyed by VIN
@@ -60,10 +61,11 @@ func (c *cache) remove(vin string) {
 // Invalidate makes the next call of History fetch the vehicle again.
 func (m *Model) Invalidate(vin string) { m.cache.remove(vin) }
 
-// History returns a vehicle's history, at most five seconds old. A vehicle that is not on the log has no results.
-// Test the error with logclient.IsForbidden and logclient.IsUnavailable.
+// History returns a vehicle's history, which may have been cached for up to five seconds. For a vehicle that is not
+// on the log, the history is empty. Use logclient.IsForbidden and logclient.IsUnavailable to classify errors.
 func (m *Model) History(ctx context.Context, vin string) (*History, error) {
-	ctx = context.WithoutCancel(ctx) // other requests may be waiting for the same result
+	// Do not cancel the fetch with this request, because other requests may be waiting for the same result.
+	ctx = context.WithoutCancel(ctx)
 	return m.cache.get(vin, m.cfg.DB.Now(), func() (*History, error) {
 		history, err := logclient.Call(ctx, m.cfg.Log, func(ctx context.Context, node *client.Client) (*History, error) {
 			return m.fetchHistory(ctx, node, vin)

@@ -17,7 +17,7 @@ type Narrative struct {
 	Events  []buyer.Event // newest first
 }
 
-// maxPlotDots is the number of readings above which their dots would merge into the line.
+// maxPlotDots is the largest number of readings that the chart marks with dots. More dots would overlap each other.
 const maxPlotDots = 100
 
 // In returns the history's narrative, which is computed once per language.

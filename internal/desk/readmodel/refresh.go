@@ -65,7 +65,8 @@ func (m *Model) fetchSnapshots(ctx context.Context, node *client.Client, vins []
 	return snapshots, nil
 }
 
-// retry repeats a request for a few seconds while the node is busy, so that a rate limit does not discard a batch.
+// retry repeats a request for a few seconds while the node is busy, so that hitting a rate limit does not make the
+// whole batch fail.
 func retry[T any](ctx context.Context, request func() (T, error)) (result T, err error) {
 	err = client.Again(ctx, func() (err error) {
 		result, err = request()
@@ -203,8 +204,9 @@ func (s *snapshot) save(tx *store.Tx) error {
 
 func readable(rights client.VehicleRights) bool { return rights.History || rights.Cases }
 
-// applyRights drops a vehicle that the member may no longer read, and schedules the next check. If the vehicle is
-// awaiting a refresh because it has a new customer, the refresh stays due unless refreshed is true.
+// applyRights drops a vehicle that the member may no longer read, and schedules the next check of the read rights. A
+// vehicle with a new customer may still be waiting for its history to be fetched. That fetch stays scheduled unless
+// the last argument reports that it has been done.
 func applyRights(tx *store.Tx, rights client.VehicleRights, refreshed bool) error {
 	if !readable(rights) {
 		if err := dropVehicles(tx, "vin = ?", rights.VIN); err != nil {
@@ -212,7 +214,8 @@ func applyRights(tx *store.Tx, rights client.VehicleRights, refreshed bool) erro
 		}
 	}
 	wait := rightsInterval
-	if rights.Until != 0 { // the lower bound prevents a busy loop if the node's clock is behind
+	if rights.Until != 0 {
+		// Enforce a minimum delay, which prevents a busy loop if the node's clock is behind.
 		wait = min(wait, max(time.Second, time.UnixMilli(rights.Until).Sub(tx.Now())))
 	}
 	return tx.Exec(`UPDATE vehicles SET check_at = ? WHERE vin = ? AND (check_at <> 0 OR ? OR NOT has_customer)`,

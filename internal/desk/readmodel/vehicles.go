@@ -19,7 +19,8 @@ type Visit struct {
 	At    time.Time
 }
 
-// NoteVisit makes a vehicle findable as soon as a visit is saved, even while the log is unavailable.
+// NoteVisit adds a vehicle to the list and the search index as soon as a visit is saved, even while the log is
+// unavailable.
 func NoteVisit(tx *store.Tx, visit Visit) error {
 	id, err := ensureVehicle(tx, visit.VIN)
 	if err != nil {
@@ -33,8 +34,8 @@ func NoteVisit(tx *store.Tx, visit Visit) error {
 }
 
 // Retain adds a vehicle for which the desk stores its own data, and returns the vehicle's row ID. If customerSince
-// is set, the model reads the vehicle's history now and after every change. It stops when it finds a change of owner
-// after that time.
+// is set, the model fetches the vehicle's history now and after every change. It stops doing so once the history
+// shows that the owner changed after customerSince.
 func Retain(tx *store.Tx, vin string, customerSince time.Time) (id int64, err error) {
 	if id, err = ensureVehicle(tx, vin); err != nil {
 		return 0, err
@@ -63,7 +64,7 @@ func ensureVehicle(tx *store.Tx, vin string) (int64, error) {
 	return id, search.Vehicles.Add(tx, id, search.VIN, vin)
 }
 
-// activity is what the member itself has recorded about a vehicle.
+// activity summarises the records that the desk's own member has written about a vehicle.
 type activity struct {
 	name      string
 	modelYear int64 // 0 if unknown
@@ -77,7 +78,7 @@ func (a activity) save(tx *store.Tx, id int64) error {
 		return err
 	}
 	if a.reading.Unit != "" {
-		// If the stored reading has the same timestamp to the second, keep it, because it may include a correction.
+		// Do not replace a stored reading from the same second, because the stored value may include a correction.
 		err := tx.Exec(`UPDATE vehicles SET reading_value = ?1, reading_unit = ?2, reading_at = ?3
 			WHERE id = ?4 AND reading_at < ?3`, a.reading.Value, a.reading.Unit, a.reading.At.Truncate(time.Second), id)
 		if err != nil {
@@ -140,8 +141,8 @@ func (s summary) save(tx *store.Tx, id int64) error {
 }
 
 // dropVehicles deletes the log-derived data of the vehicles that match a condition. If the desk has its own data
-// about a vehicle, the vehicle's row and sale date are retained, so that a former customer does not become current
-// again.
+// about a vehicle, the vehicle's row and sale date are retained. Without the sale date, a former customer would
+// again be treated as the current owner.
 func dropVehicles(tx *store.Tx, condition string, args ...any) error {
 	for _, statement := range []string{
 		`DELETE FROM vehicles WHERE NOT local AND ` + condition,

@@ -43,7 +43,8 @@ type Summary struct {
 	Counts    map[string]int `json:"counts"` // number of vehicles in each state: open, notified, remedied or lifted
 }
 
-// Total returns the number of vehicles that need or have had the remedy.
+// Total returns the number of affected vehicles, whether or not they have been repaired. It excludes vehicles for
+// which the recall was lifted.
 func (s Summary) Total() int { return s.Counts["open"] + s.Counts["notified"] + s.Counts["remedied"] }
 
 // Campaign is a published recall.
@@ -77,7 +78,7 @@ func (s *Service) Get(ctx context.Context, by authz.Principal, number string) (C
 	return s.fetch(ctx, number)
 }
 
-// fetchTimeout allows for a node sending every record of a large campaign.
+// fetchTimeout is long enough for a node to send every record of a large campaign.
 const fetchTimeout = 30 * time.Second
 
 func (s *Service) fetch(ctx context.Context, number string) (Campaign, error) {

@@ -50,8 +50,9 @@ func (s *Service) Notice(ctx context.Context, by authz.Principal, number string)
 	})
 }
 
-// matching is an SQL join that selects the vehicles (alias v) matching a notice (alias n). If either model year is
-// unknown, the years count as matching. The expression for v.name is the same as in the vehicles_by_model index.
+// matching is an SQL join that selects the vehicles (alias v) that match a notice (alias n). If either model year is
+// unknown, the years count as matching. The expression for v.name must stay the same as in the vehicles_by_model
+// index, so that SQLite can use that index.
 const matching = `json_each(n.notice, '$.models') m CROSS JOIN vehicles v
 	ON replace(replace(upper(v.name), ' ', ''), '-', '') = replace(replace(upper(m.value ->> 'name'), ' ', ''), '-', '')
 	AND (m.value ->> 'year' = 0 OR v.model_year IN (0, m.value ->> 'year'))`
@@ -94,8 +95,8 @@ func (c Candidate) Label() i18n.Message {
 	return i18n.Value([]string{c.VIN, c.Model.String()})
 }
 
-// Candidates returns up to limit vehicles that match a campaign's notice but are not yet part of the campaign,
-// sorted by VIN.
+// Candidates returns vehicles that match a campaign's notice but are not yet part of the campaign. The result is
+// sorted by VIN and truncated to the given limit.
 func (s *Service) Candidates(ctx context.Context, by authz.Principal, c Campaign, limit int) ([]Candidate, error) {
 	if err := by.Require(authz.ManageProducts); err != nil {
 		return nil, err

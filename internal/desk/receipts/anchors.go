@@ -81,7 +81,7 @@ func (s *Service) number(ctx context.Context, query string) (int64, error) {
 	return store.Read(ctx, s.cfg.DB, func(tx *store.Tx) (int64, error) { return store.Value[int64](tx, query) })
 }
 
-// signingAccount returns the account of the portal's key, which also signs anchors.
+// signingAccount returns the account that signs anchors. This is the same account that signs for portal users.
 func (s *Service) signingAccount(ctx context.Context) (account int64, err error) {
 	var publicKey string
 	err = s.cfg.DB.View(ctx, func(tx *store.Tx) error {
@@ -114,7 +114,8 @@ func oldestPending(tx *store.Tx) (b batch, err error) {
 	return b, err
 }
 
-// anchorBatch anchors the oldest pending batch, closing a new one if necessary.
+// anchorBatch submits the anchor for the oldest pending batch. If no batch is pending, it first creates a batch from
+// the new events.
 func (s *Service) anchorBatch(ctx context.Context, account int64) error {
 	// An earlier attempt may have reached the log although its response was lost.
 	last, err := s.catchUp(ctx)

@@ -12,7 +12,7 @@ import (
 	"github.com/milepost-log/milepost/record"
 )
 
-// maxBatch limits the number of hashes that one receipt has to load.
+// maxBatch limits the number of events in a batch, because building a receipt loads the hashes of its whole batch.
 const maxBatch = 10_000
 
 // Record is like audit.Record, but attaches facts to the event and lets the given customer download its receipt. It
@@ -59,7 +59,8 @@ func addLeaf(tx *store.Tx, event storedEvent, customer int64, facts []receipt.Fa
 		event.id, customer, receipt.LeafHash(salt, content), salt, content)
 }
 
-// closeBatch gathers the events since the last batch, if there are any, under a new anchor.
+// closeBatch creates a batch from the events that do not belong to one yet. It does nothing if there are no such
+// events.
 func closeBatch(tx *store.Tx) error {
 	last, err := store.Value[int64](tx,
 		`SELECT coalesce(max(event), 0) FROM event_leaves WHERE anchor = (SELECT max(id) FROM anchors)`)

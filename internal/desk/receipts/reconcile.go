@@ -15,7 +15,8 @@ import (
 	"github.com/milepost-log/milepost/verify"
 )
 
-// history is the verified history of one sequence number. A repeated submission can leave several anchors in it.
+// history holds the verified anchors that the log has for one sequence number. There can be several if a submission
+// was repeated.
 type history struct {
 	file    []byte
 	anchors []verify.Result
@@ -31,8 +32,9 @@ func (s *Service) subject(sequence int64) string {
 	return fmt.Sprintf("anchor/%s/%d", s.cfg.Log.Name(), sequence)
 }
 
-// fetch returns a history from the first node whose proof verifies and satisfies the expected predicate. If expected
-// is nil, an empty history is acceptable, so fetch uses a linearisable read to rule out a stale response.
+// fetch tries each node until one returns a history that verifies and satisfies the given predicate. If the
+// predicate is nil, an empty history is acceptable. In that case fetch uses a linearisable read, because a lagging
+// node could wrongly report the history as empty.
 func (s *Service) fetch(ctx context.Context, sequence int64, expected func(history) bool) (history, error) {
 	policy, err := s.cfg.Log.Policy()
 	if err != nil {
@@ -45,7 +47,7 @@ func (s *Service) fetch(ctx context.Context, sequence int64, expected func(histo
 	}
 	return logclient.Call(ctx, s.cfg.Log, func(ctx context.Context, node *client.Client) (history, error) {
 		file, err := node.Get(ctx, target)
-		if fault.Code(err) == "not_found" { // the node runs a version without the route
+		if fault.Code(err) == "not_found" { // the node runs an older version that lacks this API route
 			return history{}, fault.New("unknown_type", node.Address, "the node does not support "+receipt.AnchorType)
 		}
 		if err != nil {
@@ -87,7 +89,8 @@ func (s *Service) reconcile(ctx context.Context) error {
 	return err
 }
 
-// catchUp accounts for the anchors that follow the last known one, and returns the last sequence number in use.
+// catchUp updates the database with any anchors on the log that are newer than the last anchor it knows. It returns
+// the last sequence number in use.
 func (s *Service) catchUp(ctx context.Context) (int64, error) {
 	for {
 		last, err := s.number(ctx, selectLastSequence)
@@ -113,8 +116,8 @@ func (s *Service) catchUp(ctx context.Context) (int64, error) {
 	}
 }
 
-// lastOnLog uses exponential search to find the last of the consecutive anchors that follow the given sequence
-// number.
+// lastOnLog returns the last sequence number that is in use on the log, searching upwards from the given number.
+// Sequence numbers are consecutive, so it can use an exponential search.
 func (s *Service) lastOnLog(ctx context.Context, last int64) (int64, error) {
 	for step := int64(1); step > 0; {
 		found, err := s.fetch(ctx, last+step, nil)
@@ -146,7 +149,7 @@ func (s *Service) recordGap(ctx context.Context, first int64) error {
 	})
 }
 
-// Gap is a range of anchors whose events the database lacks.
+// Gap is a range of anchors that are on the log, but whose events are missing from the database.
 type Gap struct {
 	First, Last int64
 	FoundAt     time.Time

@@ -42,22 +42,23 @@ func New(cfg Config) *Service { return &Service{cfg: cfg} }
 
 var errErased = i18n.NewError("document_erased", i18n.M("receipts.erased"))
 
-// Event is the subject of a receipt.
+// Event is an audit event for which a receipt can be issued.
 type Event struct {
 	ID     int64
 	At     time.Time
 	Action string
 
-	customer         int64
-	content          string
-	salt             []byte
-	anchor, sequence int64 // 0 until batched and anchored, respectively
+	customer int64
+	content  string
+	salt     []byte
+	// anchor is 0 until the event belongs to a batch, and sequence is 0 until that batch is anchored.
+	anchor, sequence int64
 }
 
 // Facts returns the event's content as the receipt states it.
 func (e Event) Facts() []receipt.Fact { return receipt.DecodeEvent(e.content) }
 
-// Anchored reports whether the log has proved the event's anchor.
+// Anchored reports whether the desk has verified that the event's anchor is on the log.
 func (e Event) Anchored() bool { return e.sequence != 0 }
 
 func (e Event) visibleTo(by authz.Principal) bool {
@@ -109,7 +110,8 @@ func (s *Service) List(ctx context.Context, by authz.Principal, after string) (s
 	})
 }
 
-// File returns the receipt of an event, after anchoring it if necessary. It needs the log.
+// File returns the receipt for an event. It first anchors the event if necessary. It fails while the log is
+// unavailable.
 func (s *Service) File(ctx context.Context, by authz.Principal, id int64) ([]byte, error) {
 	event, err := s.Get(ctx, by, id)
 	if err == nil && !event.Anchored() {

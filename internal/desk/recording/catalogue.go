@@ -15,7 +15,7 @@ import (
 type Definition struct {
 	Name    string   // appears in URLs and message IDs
 	Group   string   // heading under which the form is listed
-	Types   []string // record types that the form creates; the first determines who may use it
+	Types   []string // record types that the form creates; the first type determines who may use the form
 	Vehicle bool     // the form is opened for one vehicle
 
 	permission authz.Permission
@@ -146,7 +146,8 @@ func (s *Service) Available(ctx context.Context, by authz.Principal) []Definitio
 	return slices.DeleteFunc(Definitions(), func(d Definition) bool { return !d.allows(by, kinds) })
 }
 
-// Daily returns the available forms that members of the host's kind use most.
+// Daily returns the forms for the user's home page. These are the available forms that this kind of member uses most
+// often.
 func (s *Service) Daily(ctx context.Context, by authz.Principal) []Definition {
 	var names []string
 	for _, kind := range s.Log.Host(ctx).Kinds {

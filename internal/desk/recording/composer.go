@@ -24,9 +24,9 @@ import (
 	"github.com/milepost-log/milepost/verify"
 )
 
-// composer builds a form and its records in one pass. Each input method declares a field and returns the value that
-// was entered for it, so the fields and their meaning are defined in one place. The entries count only if the form was
-// submitted and has no errors. A composer lives for one request.
+// composer builds a form and its records in one pass. Each input method both declares a field and returns the value
+// that was entered for it, so the fields and their meaning are defined in one place. The resulting records are used
+// only if the form was submitted and has no errors. A new composer is created for each request.
 type composer struct {
 	*fields
 	ctx        context.Context
@@ -41,11 +41,12 @@ type composer struct {
 	day     string // date of the event, if it is before today
 	entries []submit.Entry
 	effects []effect
-	link    string // secret address that is shown once, after signing
+	link    string // secret URL of an access link, which is shown once after signing
 	err     error  // a failure that was not caused by the user's input
 }
 
-// effect changes the desk's own data in the transaction that signs a form. It receives the form's last record.
+// effect is a change to the desk's own data. It runs in the transaction that signs a form's records, and receives
+// the last of those records.
 type effect func(tx *store.Tx, last submit.Record) error
 
 // fail records an error that prevents the form from being shown. It reports whether err is non-nil.
@@ -70,7 +71,8 @@ func (c *composer) schema(path ...string) record.Object {
 	return object
 }
 
-// referencePrefix marks a placeholder for the leaf hash of an earlier entry. Input cannot contain this character.
+// referencePrefix marks a placeholder for the leaf hash of an earlier entry. A user cannot forge a placeholder,
+// because input cannot contain this character.
 const referencePrefix = "\x00"
 
 // add appends an entry. The type defaults to the form's main type, and the vehicle to the form's vehicle. It returns
@@ -96,7 +98,7 @@ func resolve(v jcs.Value, signed []submit.Record) jcs.Value {
 	return v
 }
 
-// write signs up to limit entries and applies the effects.
+// write signs the entries, stopping at the given limit, and then applies the effects.
 func (c *composer) write(w *submit.Writer, limit int) error {
 	var signed []submit.Record
 	for _, entry := range c.entries[:min(limit, len(c.entries))] {
@@ -160,7 +162,7 @@ func (c *composer) reading(name, purpose string, required bool) jcs.Value {
 	if !body.Has("value") {
 		return jcs.Value{}
 	}
-	if value := body.Get("value").Int; value <= 1 || value == 999_999 { // the review warns about these values
+	if value := body.Get("value").Int; value <= 1 || value == 999_999 { // these are common placeholders, so the review page warns about them
 		body = body.With("confirmed", jcs.Texts([]string{"sentinel"}))
 	}
 	body = body.With("purpose", jcs.Text(purpose)).With("result", jcs.Text("read")).With("source", jcs.Text("visual"))
@@ -225,7 +227,7 @@ func (c *composer) records() (all []*record.Record) {
 	return all
 }
 
-// option offers a record for selection.
+// option returns a form option with which the user can select the record.
 func (c *composer) option(r *record.Record) form.Option {
 	leaf := verify.Hex(r.Hash)
 	return form.Option{Value: leaf, Label: i18n.M("record.option", "entry", typeLabel(r.Def), "time", r.EventTime,

@@ -22,7 +22,8 @@ func outsideReceipt(c *composer) {
 	c.add(submit.Entry{Body: body, Attachments: c.file("document", true)})
 }
 
-// issuedDocument records the digest of a PDF that the member has given out. The file itself is not sent to the nodes.
+// issuedDocument builds the form that records the digest of a PDF file that the member has issued. The file itself
+// is not sent to the nodes.
 func issuedDocument(c *composer) {
 	kind := c.code("kind", "report", "valuation", "advice", "document").Str
 	body := jcs.Make()
@@ -50,7 +51,7 @@ func issuedDocument(c *composer) {
 }
 
 func placeHold(c *composer) {
-	const maxRecords = 32 // in one hold
+	const maxRecords = 32 // maximum number of records in one legal hold
 	var options []form.Option
 	for _, r := range slices.Backward(c.records()) {
 		if len(documents.Of(r)) > 0 {
@@ -64,8 +65,8 @@ func placeHold(c *composer) {
 	c.expect("release", "")
 }
 
-// holdsInForce returns a member's legal holds that still cover at least one record. As on the log, a release ends a
-// hold only if both give the same reason.
+// holdsInForce returns a member's legal holds that still cover at least one record. It applies the same rule as the
+// log: a release ends a hold only if the two records give the same reason.
 func holdsInForce(records []*record.Record, member string) map[string]*record.Record {
 	latest := map[[2]string]*record.Record{} // keyed by reason and covered record
 	for _, r := range records {
@@ -104,9 +105,10 @@ func releaseHold(c *composer) {
 // personalFields are the committed values that identify a person or a contract. All others are amounts.
 var personalFields = []string{"mark", "claim", "from", "to", "owner", "plate"}
 
-// nextErasure returns the next record needed to erase a document or value, and its label. The label is zero if the
-// erasure is complete. A personal.erased declaration is offered only after the erasure itself, because the log would
-// accept the declaration even during a legal hold.
+// nextErasure returns the next record that is needed to erase a document or value, together with a label for the
+// form. The label is zero if the erasure is complete. A personal.erased record declares that an erasure has
+// happened, so it is offered last. If it came first, the log would accept it even when a legal hold prevents the
+// erasure.
 func nextErasure(document documents.Document, erased map[string]bool) (entry submit.Entry, label i18n.Message) {
 	body, personal := jcs.Make().With("record", jcs.Text(document.Leaf)), slices.Contains(personalFields, document.Field)
 	entry = submit.Entry{Subject: document.History, Body: body.With("digest", jcs.Text(document.Sum))}

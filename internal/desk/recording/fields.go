@@ -17,8 +17,8 @@ import (
 	"github.com/milepost-log/milepost/record/jcs"
 )
 
-// fields declares the fields of a form and converts their input into the values of records. Controls, limits and
-// choices come from the definitions of the record types.
+// fields declares the fields of a form, and converts their input into values for records. It derives each field's
+// control, limits and choices from the definition of the record type.
 type fields struct {
 	spec    form.Spec
 	values  url.Values
@@ -27,7 +27,7 @@ type fields struct {
 	shown   map[string]i18n.Message // overrides a field's text on the review page; a zero message hides the field
 
 	contact []string // the customer's details, which must not reach the log
-	public  bool     // the text is an official notice, which may name a helpline
+	public  bool     // true for an official notice, whose text may include a helpline number
 }
 
 // message returns the form's own catalogue message for a field, falling back to the message that all forms share.
@@ -119,7 +119,8 @@ func (f *fields) value(definition record.Field) jcs.Value {
 	return f.parse(definition.Name, definition, f.input(controlFor(definition)))
 }
 
-// rows declares a table of inputs, with one three-field object per row. Empty rows are omitted from the result.
+// rows declares a table of inputs with three fields in each row. It returns one object for each row that is not
+// empty.
 func (f *fields) rows(schema record.Object, names ...string) (rows []jcs.Value) {
 	const maxRows = 64
 	count := 1
@@ -230,8 +231,8 @@ func parseNumber(name string, kind record.Whole, typed string) (jcs.Value, i18n.
 	return jcs.Number(number), problem
 }
 
-// unlessEmpty returns v, unless v is an empty string, list or object. It then returns the zero Value, so that the
-// field is omitted.
+// unlessEmpty returns the zero Value if v is an empty string, list or object, so that the field is omitted from the
+// record. Otherwise it returns v.
 func unlessEmpty(v jcs.Value) jcs.Value {
 	if len(v.Str)+len(v.List)+len(v.Obj) == 0 {
 		return jcs.Value{}

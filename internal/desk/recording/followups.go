@@ -10,8 +10,8 @@ import (
 	"github.com/milepost-log/milepost/internal/desk/submit"
 )
 
-// FollowUp is a reminder to enter a record that follows from an earlier entry at this desk, such as the end of a
-// lease.
+// FollowUp reminds staff to enter a record that an earlier record calls for. For example, the start of a lease
+// creates a follow-up for its end.
 type FollowUp struct {
 	Form            Definition
 	VIN, Vehicle    string
@@ -29,20 +29,22 @@ func (c *composer) complete(name string) {
 	})
 }
 
-// expect lists the vehicle on the home page until the named form has been completed for it.
+// expect creates a follow-up. The home page lists the vehicle until the named form has been completed for it.
 func (c *composer) expect(name, due string) {
 	c.complete(name)
 	c.effects = append(c.effects, func(tx *store.Tx, last submit.Record) error {
 		since := c.now
 		if c.day != "" {
-			since, _ = time.ParseInLocation(time.DateOnly, c.day, c.now.Location()) // intake validates dates
+			// Parsing cannot fail, because package intake has validated the date.
+			since, _ = time.ParseInLocation(time.DateOnly, c.day, c.now.Location())
 		}
 		return tx.Exec(`INSERT INTO follow_ups (opened_by, vehicle, form, since, due) VALUES (?, ?, ?, ?, ?)`,
 			last.ID, c.request.VIN, name, since, due)
 	})
 }
 
-// FollowUps returns a page of the follow-ups whose forms the user may open, by default earliest due date first.
+// FollowUps returns a page of the follow-ups that the user is permitted to complete. By default, the earliest due
+// date comes first.
 func (s *Service) FollowUps(
 	ctx context.Context, by authz.Principal, sort store.Sort, after string,
 ) (store.Page[FollowUp], error) {
@@ -75,7 +77,8 @@ func scanFollowUp(row store.Row) (f FollowUp, err error) {
 	return f, err
 }
 
-// EraseDrafts deletes draft number plate changes for an erased customer's vehicles.
+// EraseDrafts deletes the drafts of the number plate form for the given vehicles. It is called when their customer
+// is erased.
 func EraseDrafts(tx *store.Tx, vins []string) error {
 	return tx.Exec(`DELETE FROM drafts WHERE vehicle IN (SELECT value FROM json_each(?)) AND path LIKE '%/record/plate'`,
 		store.JSON(&vins))

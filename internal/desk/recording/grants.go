@@ -17,7 +17,8 @@ import (
 // given as links.
 var granteeKinds = map[string]string{"insurer": "INS", "fleet": "FLT", "finance": "FIN", "court": "ARB"}
 
-// toLink is the recipient that stands for anyone who has a link. It is not a valid member name.
+// toLink is the form value that grants access to anyone who has a link. It cannot be confused with a member, because
+// it is not a valid member name.
 const toLink = "*"
 
 func grant(c *composer) {
@@ -53,7 +54,8 @@ func grant(c *composer) {
 	}
 }
 
-// grantee declares the field for a grant's recipient. For a link it creates the secret, which the desk never stores.
+// grantee declares the field for a grant's recipient. If the user chooses a link, it generates the link's secret.
+// The desk never stores that secret.
 func grantee(c *composer, reader access.Reader, vins []string) jcs.Value {
 	var options []form.Option
 	if c.service.Website != "" {

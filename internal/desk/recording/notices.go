@@ -58,7 +58,8 @@ func requiredSoftware(c *composer) {
 func outage(c *composer) {
 	startOf := func(name string) time.Time {
 		day := c.input(form.Field{Name: name, Kind: form.Date, Required: true})
-		start, _ := time.ParseInLocation(time.DateOnly, day, c.now.Location()) // intake validates dates
+		// Parsing cannot fail, because package intake has validated the date.
+		start, _ := time.ParseInLocation(time.DateOnly, day, c.now.Location())
 		return start
 	}
 	c.record(jcs.Make().

@@ -17,7 +17,8 @@ import (
 	"github.com/milepost-log/milepost/record/jcs"
 )
 
-// maxListedCandidates limits the checkboxes on a form. Further candidates can be confirmed together, or afterwards.
+// maxListedCandidates limits the number of vehicles that get their own checkbox on the form. The user can confirm
+// the remaining vehicles as a group, or add them later.
 const maxListedCandidates = 100
 
 // campaign declares a field for a recall number and returns that recall. The result is empty if the recall has not
@@ -98,7 +99,8 @@ func publishRecall(c *composer) {
 	addAffected(c, recall.Number, published, vins)
 }
 
-// proposeNotice fills the form in from a notice. Where a text is too long for the log, the original is shown too.
+// proposeNotice prefills the form from an NHTSA notice. If a text has to be shortened to fit in a record, the form
+// also shows the original text.
 func proposeNotice(c *composer, notice nhtsa.Recall) {
 	c.initial["authority"], c.initial["safety"] = "NHTSA", "yes"
 	if notice.Affected > 0 {
@@ -110,7 +112,8 @@ func proposeNotice(c *composer, notice nhtsa.Recall) {
 		shorten    func(string, int) string
 	}{
 		{"component", strings.Join(notice.Components, "; "), nhtsa.FirstSentences},
-		{"defect", notice.Defect, nhtsa.LastSentences}, // The first sentences list the models.
+		// Retain the end of the text, because its first sentences only list the models.
+		{"defect", notice.Defect, nhtsa.LastSentences},
 		{"consequence", notice.Warning(), nhtsa.FirstSentences},
 		{"remedy", notice.Remedy, nhtsa.FirstSentences},
 	} {

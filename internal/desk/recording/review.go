@@ -18,7 +18,7 @@ import (
 	"github.com/milepost-log/milepost/record/jcs"
 )
 
-// reviewField carries the token by which a user confirms a review.
+// reviewField is the name of the hidden field whose token shows that the user has confirmed the review page.
 const reviewField = "reviewed"
 
 // Review shows what a form is about to put on the log.
@@ -26,13 +26,14 @@ type Review struct {
 	Items   []Item
 	Confirm form.View // confirmation form, which shows the warnings and repeats the input in hidden fields
 
-	token string // changes with the form ID, the input, the files, the vehicles and the warnings
+	token string // changes whenever the form ID, input, files, vehicles or warnings change
 }
 
 // Item is one field of a review.
 type Item struct{ Label, Value i18n.Message }
 
-// review validates the input and has a node check its records. A problem that the user can correct is a form.Errors.
+// review validates the input and asks a node to check the resulting records. Problems that the user can correct are
+// returned as form.Errors.
 func (c *composer) review(change submit.Change) (*Review, error) {
 	maps.Copy(c.errs, c.in.Validate(c.spec))
 	if len(c.errs) > 0 {
@@ -101,8 +102,9 @@ func (c *composer) explain(err error) error {
 	return form.Errors{"": i18n.M("refusal.other", "code", breach.Code, "reason", breach.Error())}
 }
 
-// warnings returns the node's warnings, keyed by code, or the node's first refusal. It marks each reading's warnings
-// as confirmed, because the reading is signed only after the user has seen them.
+// warnings returns the node's warnings, keyed by code. If the node would reject a record, it returns that error
+// instead. It also marks the warnings as confirmed in each reading, because the user must confirm them before the
+// reading is signed.
 func (c *composer) warnings(checked []client.CheckedRecord) (map[string]i18n.Message, error) {
 	warnings := map[string]i18n.Message{}
 	if len(checked) == 0 {
@@ -136,7 +138,8 @@ func (c *composer) warnings(checked []client.CheckedRecord) (map[string]i18n.Mes
 	return warnings, nil
 }
 
-// describeWarning translates a warning by its code. For a rare code it quotes the node's English text.
+// describeWarning translates a warning by its code. If the code has no translation, it quotes the node's English
+// text.
 func describeWarning(warning client.Warning) i18n.Message {
 	for _, prefix := range []string{"record.warning.", "visit.warning."} {
 		if i18n.Has(prefix + warning.Code) {

@@ -50,7 +50,7 @@ type Result struct {
 	Definition
 	VIN         string
 	VehicleName string
-	URL         string // resumes the form
+	URL         string // URL at which the user can resume the form
 
 	Edit   *form.View
 	Review *Review
@@ -62,7 +62,7 @@ type Signed struct {
 	Records, Pending int
 	VIN              string // set if all records are about one vehicle
 	Campaign         string // set if the records belong to a recall
-	Link             string // a new link's secret address, only in the response that created it
+	Link             string // secret URL of a new access link; set only by the request that created it
 }
 
 // Find returns a form if the user may open it.
@@ -86,7 +86,8 @@ func (s *Service) open(ctx context.Context, r Request) (Definition, intake.Page,
 	return d, intake.Page{By: r.By, Path: d.Path(r.VIN), Vehicle: r.VIN, SingleFile: true}, err
 }
 
-// Show returns an empty form. If formID names one of the user's forms, it resumes it or reports its progress.
+// Show returns an empty form. If formID identifies a form that the user has already started, Show returns its draft
+// or its submission status instead.
 func (s *Service) Show(ctx context.Context, r Request, formID string) (Result, error) {
 	d, page, err := s.open(ctx, r)
 	if err != nil {
@@ -113,8 +114,8 @@ func (s *Service) Show(ctx context.Context, r Request, formID string) (Result, e
 	return c.edit(d, refusalOf(outcome)), nil
 }
 
-// omitAcceptedVINs removes the vehicles whose records are all on the log from a partly refused form, so that
-// correcting the form does not sign those records again.
+// omitAcceptedVINs prepares a form for correction after the log has rejected some of its records. It removes the
+// vehicles whose records were all accepted, so that those records are not signed again.
 func omitAcceptedVINs(values url.Values, outcome submit.Outcome) {
 	vins, _ := parseVINs(values.Get("vins")) // an invalid list stays as typed
 	if len(vins) == 0 || !outcome.Has(submit.Accepted) {
@@ -151,7 +152,7 @@ func summarise(outcome submit.Outcome) (*Signed, error) {
 	return signed, nil
 }
 
-// refusalOf explains a refusal that came after signing, including how much of the form is on the log.
+// refusalOf explains why the log rejected a signed form, and how many of the form's records it accepted.
 func refusalOf(outcome submit.Outcome) form.Errors {
 	refused := slices.DeleteFunc(slices.Clone(outcome.Records), func(r submit.Record) bool {
 		return r.State != submit.Refused
@@ -177,8 +178,8 @@ func (s *Service) SaveDraft(ctx context.Context, r Request, values url.Values) (
 	return &in, s.DB.Update(ctx, in.SaveText)
 }
 
-// Send stores a form as a draft and validates it. It returns a review or, if the form confirms that review, signs the
-// records and waits briefly for the log. Repeating a request has no further effect.
+// Send stores a form as a draft, validates it and returns a review page. When the user confirms the review, Send
+// signs the records and waits briefly for the log. Repeating a request has no further effect.
 func (s *Service) Send(ctx context.Context, r Request, posted form.Submission) (Result, error) {
 	d, page, err := s.open(ctx, r)
 	if err != nil {
@@ -199,7 +200,7 @@ func (s *Service) Send(ctx context.Context, r Request, posted form.Submission) (
 	if err != nil {
 		return Result{}, err
 	}
-	// After a double click, the other request may have signed the form in the meantime.
+	// A double click sends two requests, and the other request may have signed the form in the meantime.
 	if outcome, err := s.Submit.Await(ctx, in.ID); err != nil || len(outcome.Records) == 0 {
 		return result, err
 	}

@@ -14,7 +14,8 @@ import (
 )
 
 const (
-	maxVehicles   = 5000    // per form; all records of a form are signed in one transaction
+	// maxVehicles limits the vehicles on one form, because all of a form's records are signed in one transaction.
+	maxVehicles   = 5000
 	maxListLength = 100_000 // characters
 
 	checkDigit  = 8  // index of the check digit in a VIN

@@ -23,7 +23,7 @@ type Calendar struct {
 	Model *readmodel.Model
 	URL   *url.URL // public address of the portal
 
-	// Appointments lists a client's bookings and expected collections.
+	// Appointments lists a client's service bookings and the dates on which vehicles should be ready for collection.
 	Appointments func(tx *store.Tx, client int64) ([]Entry, error)
 }
 
@@ -74,7 +74,7 @@ func (c *Calendar) Feed(ctx context.Context, token, hostName string) ([]byte, er
 	if err != nil {
 		return nil, err
 	}
-	c.Model.CatchUp(ctx) // applies a sale that was logged a moment ago
+	c.Model.CatchUp(ctx) // so that the feed omits a vehicle that has just been sold
 	entries, err := store.Read(ctx, c.DB, func(tx *store.Tx) ([]Entry, error) {
 		due, err := store.All(tx, scanEntry, `SELECT vin, value FROM client_vehicles, json_each(dates)
 			WHERE customer = ? AND type = 'object' ORDER BY vin`, customer)
@@ -107,7 +107,8 @@ func (c *Calendar) encode(name string, entries []Entry, printer *i18n.Printer, n
 	for _, entry := range entries {
 		day, err := time.Parse(time.DateOnly, entry.Day)
 		if err != nil {
-			continue // an estimate beyond the year 9999, or an order without a date
+			// Skip an entry without a valid date, such as an undated order or an estimate beyond the year 9999.
+			continue
 		}
 		event := calendar.AddEvent(tokenHash(entry.Vehicle + entry.Topic)[:32] + "@" + c.URL.Hostname())
 		event.SetDtStampTime(now)

@@ -20,7 +20,7 @@ const (
 	healthLimit  = 70_00  // state of health of the traction battery, in hundredths of a percent
 )
 
-// gauge is a part whose wear diagnostic scans measure.
+// gauge describes a part, such as the brake pads, whose wear is measured by diagnostic scans.
 type gauge struct {
 	topic  string
 	fields []string // field names in the scan or in its brake_pad_wear object; the highest value is used
@@ -89,7 +89,8 @@ func (f *findings) addCondition(scans []*record.Record) {
 			f.add(notify.WornPart, g.topic, "", description)
 		}
 	}
-	// A workshop's scan can clear a warning, but raises none, because the workshop already has the vehicle.
+	// A scan at a workshop can clear a warning. It never raises a warning, because the vehicle is already being
+	// attended to.
 	latest := scans[len(scans)-1].Body
 	if state, description := faults(latest); state == "" || latest.Get("source").Str != "workshop" {
 		f.add(notify.Warning, "", state, description)
@@ -121,7 +122,8 @@ func Condition(history *readmodel.History) (facts []form.Fact) {
 	return facts
 }
 
-// Worn names the parts that the latest measurements show to be worn: front pads, rear pads, starter or traction.
+// Worn lists the parts that are worn according to the latest measurements. The possible parts are the front and rear
+// brake pads, the starter battery and the traction battery.
 func Worn(history *readmodel.History) (topics []string) {
 	scans := recordsOf(history, "diagnostic.scan/1")
 	for _, g := range gauges {

@@ -32,7 +32,7 @@ type date struct {
 // findings is the state of one vehicle on one day.
 type findings struct {
 	now    time.Time
-	events []notify.Event // without the client, vehicle and path
+	events []notify.Event // the client, vehicle and path are filled in later
 	dates  []date
 }
 
@@ -44,7 +44,7 @@ func (f *findings) add(kind notify.Kind, topic, state string, message i18n.Messa
 	f.events = append(f.events, notify.Event{Kind: kind, Topic: topic, State: state, Message: message})
 }
 
-// within reports whether a day, which may be empty, is at most the given number of days ahead.
+// within reports whether a date is at most the given number of days in the future. The date may be empty.
 func (f *findings) within(day string, days int) bool {
 	return day != "" && day <= f.now.UTC().AddDate(0, 0, days).Format(time.DateOnly)
 }
@@ -80,7 +80,8 @@ func (f *findings) addService(service answers.Next, odometerKM int64) {
 	if day != "" && !slices.Contains(f.dates, entry) {
 		f.dates = append(f.dates, entry)
 	}
-	// Each stage is its own topic, so an estimate that moves back and forth does not repeat a reminder.
+	// Use a separate notification topic for each stage. A reminder is then sent only once, even if the estimated
+	// date moves back and forth between stages.
 	switch {
 	case service.Outcome == answers.Overdue || f.within(service.Day, -1):
 		f.add(notify.ServiceDue, topic+"/overdue", "reached", i18n.M("reminder.service.overdue", "limit", limit))

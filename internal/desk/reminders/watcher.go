@@ -20,10 +20,10 @@ import (
 	"github.com/milepost-log/milepost/verify/access"
 )
 
-// Intervals between reads of an unchanged history. Reading adds up to one log entry per vehicle per day, so fleets
-// are read less often.
+// These intervals determine how often an unchanged history is read again. Reads are logged, with up to one entry per
+// vehicle and day, so the vehicles of fleets are read less often.
 const (
-	linkInterval  = 15 * time.Minute // while a buyer's link has not been opened
+	linkInterval  = 15 * time.Minute // applies while a link for a buyer has not been opened yet
 	ownerInterval = 24 * time.Hour
 	fleetInterval = 7 * 24 * time.Hour
 
@@ -65,7 +65,8 @@ type occurrence struct {
 	at time.Time
 }
 
-// noteReads adds the latest read by each other member and each link.
+// noteReads adds to the observation the latest time at which each other member, and each access link, read the
+// history.
 func (w *Watcher) noteReads(ctx context.Context, history *readmodel.History, o *observation) {
 	note := func(member, link, loggedAt string) {
 		event := notify.Event{Kind: notify.Reader, Topic: link, State: "read", Message: i18n.M("reminder.reader.link")}
@@ -91,7 +92,8 @@ func (w *Watcher) noteReads(ctx context.Context, history *readmodel.History, o *
 	}
 }
 
-// noteRepairs adds the stage of each repair order at another member. The host's own orders notify clients directly.
+// noteRepairs adds the current stage of each repair order at another member's workshop. It skips this desk's own
+// repair orders, because clients are already notified of those directly.
 func (w *Watcher) noteRepairs(ctx context.Context, history *readmodel.History, o *observation) {
 	for _, r := range recordsOf(history, "service.progress/1") {
 		if r.Author == w.Log.Name() {
@@ -101,7 +103,8 @@ func (w *Watcher) noteRepairs(ctx context.Context, history *readmodel.History, o
 		message := i18n.M("reminder.repair",
 			"member", w.Log.Member(ctx, r.Author).LegalName, "stage", visits.Stage(stage).Label())
 		event := notify.Event{Kind: notify.Repair, Topic: topic, State: stage, Message: message}
-		o.latest[topic] = occurrence{event, r.EventTime.Add(time.Second)} // event times are rounded down
+		// Add a second, because event times are rounded down to whole seconds.
+		o.latest[topic] = occurrence{event, r.EventTime.Add(time.Second)}
 	}
 }
 
@@ -119,8 +122,8 @@ func (w *Watcher) save(tx *store.Tx, o observation) error {
 	case o.soldAt.After(assigned):
 		return clients.Release(tx, 0, o.vin)
 	case o.logSize < observed:
-		// Either the node lags, or a recovery has shortened the log. Skip this history but store its log size, so
-		// that the next check is accepted.
+		// This history is older than the previous one. Either the node lags, or a recovery has shortened the log.
+		// Skip the history but store its log size, so that a shortened log does not block all later checks.
 		return tx.Exec(`UPDATE client_vehicles SET observed = ?, check_at = ? WHERE vin = ?`,
 			o.logSize, tx.Now().Add(time.Minute), o.vin)
 	}
@@ -132,7 +135,9 @@ func (w *Watcher) save(tx *store.Tx, o observation) error {
 	}
 	for _, event := range o.events {
 		event.Client, event.Vehicle, event.Path = customer, o.vin, vehicles.Path(o.vin)
-		event.NoMail = kind == clients.Company && observed == 0 // admitting a fleet must not flood its mailboxes
+		// Send no mail for the first check of a company's vehicle, so that admitting a large fleet does not flood
+		// its mailboxes.
+		event.NoMail = kind == clients.Company && observed == 0
 		if err := w.Notify.Post(tx, event); err != nil {
 			return err
 		}
@@ -148,7 +153,8 @@ func (w *Watcher) save(tx *store.Tx, o observation) error {
 		WHERE vin = ?`, o.logSize, o.nextCheck(interval), store.JSON(&o.dates), o.soldAt, o.vin)
 }
 
-// CheckDue evaluates one batch of the vehicles whose check is due. During an outage they stay due.
+// CheckDue evaluates one batch of the vehicles that are due for a check. If the log is unavailable, those vehicles
+// are checked in a later call.
 func (w *Watcher) CheckDue(ctx context.Context) error {
 	due, err := store.Read(ctx, w.DB, func(tx *store.Tx) ([]string, error) {
 		return store.All(tx, store.Column[string],
@@ -160,7 +166,8 @@ func (w *Watcher) CheckDue(ctx context.Context) error {
 	for _, vin := range due {
 		w.Model.Invalidate(vin)
 		history, readErr := w.Model.History(ctx, vin)
-		save := func(tx *store.Tx) error { // the history is unreadable, so its dates and owner may no longer hold
+		save := func(tx *store.Tx) error {
+			// This applies if the history cannot be read. The stored dates and owner may then be out of date.
 			return tx.Exec(`UPDATE client_vehicles SET dates = '[]', observed = 0, check_at = ? WHERE vin = ?`,
 				tx.Now().Add(ownerInterval), vin)
 		}

@@ -17,7 +17,7 @@ var (
 	Customers = Index{table: "customer_terms"}
 )
 
-// Add makes an item findable by further values of a field. Adding a value again has no effect.
+// Add indexes further values of a field for an item. Adding the same value again has no effect.
 func (x Index) Add(tx *store.Tx, item int64, field Field, values ...string) error {
 	var terms []string
 	for _, value := range values {
@@ -54,7 +54,8 @@ const findItems = `
 			AND (earlier.term < hit.term OR earlier.field < hit.field))
 	ORDER BY term, item LIMIT %[2]d`
 
-// Find returns the IDs of the items that match. If the cursor's item has been deleted, it returns the first page.
+// Find returns the IDs of the items that match. If the item to which the cursor refers has been deleted, Find
+// returns the first page.
 func (x Index) Find(tx *store.Tx, q Query) (page store.Page[int64], err error) {
 	prefix := Normalise(q.Text)
 	if prefix == "" {

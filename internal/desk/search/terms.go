@@ -24,7 +24,7 @@ const (
 const (
 	maxTextBytes = 400 // longer text is truncated, in the index and in queries alike
 	minSuffix    = 2   // shortest indexed suffix, in characters
-	maxPaired    = 4   // maximum number of words in a name that can be searched for in any order
+	maxPaired    = 4   // the words of a name match in any order if there are at most this many
 	phoneDigits  = 9   // trailing digits that identify a phone number with or without its country code
 )
 

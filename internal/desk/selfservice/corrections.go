@@ -81,8 +81,9 @@ func readCorrection(values url.Values, history *readmodel.History) (judge.Readin
 	return judge.Reading{}, 0, form.Errors{"target": i18n.M("case.invalid_choice")}
 }
 
-// referToStaff opens a ticket about one of the host's own readings. Signing the request would let owners set their
-// own mileage, because a member's correction of its recent reading takes effect without a decision.
+// referToStaff opens a support ticket when an owner challenges a reading that the desk's own member entered. The
+// desk must not sign a correction request in this case. A member's correction of its own recent reading takes effect
+// without a decision, so owners could set any mileage that they liked.
 func (s *Service) referToStaff(
 	ctx context.Context, by authz.Principal, history *readmodel.History, posted form.Submission,
 ) (Result, error) {
@@ -97,7 +98,8 @@ func (s *Service) referToStaff(
 		Body: printer.T("portal.correction.text", "reading", describeReading(reading),
 			"mileage", i18n.Distance(value, reading.Effective.Unit), "explanation", posted.Values.Get("message")),
 	})
-	if invalid, ok := errors.AsType[form.Errors](err); ok { // the ticket's fields are not on this form
+	if invalid, ok := errors.AsType[form.Errors](err); ok {
+		// Convert the errors, because they refer to fields of the ticket form and not of this form.
 		err = form.Errors{"": i18n.Value(slices.Collect(maps.Values(invalid)))}
 	}
 	return Result{Path: ticket.Path()}, err

@@ -23,7 +23,7 @@ import (
 
 const maxIssuerBytes = 120
 
-// recordForm is a request that leads to one signed record with the uploaded file.
+// recordForm is a request that creates one signed record, with the uploaded file attached.
 type recordForm struct {
 	form.Spec
 	Action string // see audit.Event
@@ -52,7 +52,8 @@ func (s *Service) request(by authz.Principal, history *readmodel.History, f reco
 	return Request{Spec: f.Spec, Send: send}, vehicles.CheckSigning(by, history, s.DB.Now())
 }
 
-// commit leaves no draft behind, because the portal has no page on which users could find and discard one.
+// commit signs the record. It retains no draft, because the portal has no page on which users could find and discard
+// drafts.
 func (f recordForm) commit(tx *submit.Tx, input *intake.Form, posted form.Submission) error {
 	if err := input.Receive(tx.Tx, posted); err != nil || input.Repeated {
 		return err
@@ -81,7 +82,8 @@ func (f recordForm) commit(tx *submit.Tx, input *intake.Form, posted form.Submis
 	})
 }
 
-// Receipt returns the form that adds a receipt from a garage outside the log to the vehicle's history.
+// Receipt returns the form for adding a receipt to the vehicle's history. It is meant for work done by a garage that
+// is not a member of the log.
 func (s *Service) Receipt(ctx context.Context, by authz.Principal, vin string) (Request, error) {
 	history, err := s.history(ctx, by, authz.RequestService, vin)
 	if err != nil {

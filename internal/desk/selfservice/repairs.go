@@ -24,7 +24,8 @@ const maxBookings = 3
 // RepairPath returns the URL path of a repair order on the portal.
 func RepairPath(id string) string { return "/repairs/" + id }
 
-// Activity is a vehicle's condition, with the repair orders and cases of the user's ownership, newest first.
+// Activity holds a vehicle's condition, repair orders and cases. The lists cover only the time since the user became
+// the owner, and are sorted newest first.
 type Activity struct {
 	Condition []form.Fact
 	Repairs   store.Page[*visits.Visit]
@@ -81,7 +82,7 @@ func (s *Service) Booking(ctx context.Context, by authz.Principal, vin string) (
 
 func (s *Service) book(tx *store.Tx, by authz.Principal, booking visits.Booking, ownedFrom time.Time) error {
 	if _, err := visits.Find(tx, booking.ID); err == nil {
-		return s.Visits.Book(tx, booking) // a repeated request, or else an error
+		return s.Visits.Book(tx, booking) // succeeds only if this is a repeated request
 	}
 	open, err := store.Value[int](tx, `SELECT count(*) FROM visits WHERE vehicle = ? AND stage = ? AND created_at >= ?`,
 		booking.Vehicle, visits.Booked, ownedFrom)
@@ -101,7 +102,7 @@ func recordEvent(tx *store.Tx, by authz.Principal, action, vin string) error {
 	return audit.Record(tx, audit.Event{Account: by.Account, Action: action, Subject: record.VehicleSubject(vin)})
 }
 
-// Repair returns one of the user's repair orders. Anyone else's is store.ErrNotFound.
+// Repair returns one of the user's repair orders. It returns store.ErrNotFound if the order belongs to someone else.
 func (s *Service) Repair(ctx context.Context, by authz.Principal, id string) (*visits.Visit, error) {
 	order, err := store.Read(ctx, s.DB, func(tx *store.Tx) (*visits.Visit, error) { return visits.Find(tx, id) })
 	if err != nil {
@@ -121,7 +122,8 @@ func (s *Service) Repair(ctx context.Context, by authz.Principal, id string) (*v
 	return order, nil
 }
 
-// Decide approves or declines the estimate that the user saw, which is identified by the order's revision.
+// Decide approves or declines an estimate. The revision of the order identifies the version of the estimate that the
+// user saw.
 func (s *Service) Decide(ctx context.Context, by authz.Principal, id string, revision int64, approve bool) error {
 	if err := by.Require(authz.RequestService); err != nil {
 		return err
@@ -138,7 +140,8 @@ func (s *Service) Decide(ctx context.Context, by authz.Principal, id string, rev
 			return err
 		}
 		switch err := s.Visits.DecideEstimate(tx, id, revision, approve); {
-		case err != nil, order.Stage != visits.AwaitingApproval: // the latter is a repeated request
+		case err != nil, order.Stage != visits.AwaitingApproval:
+			// If the order no longer awaits approval, this is a repeated request.
 			return err
 		case approve:
 			return recordEvent(tx, by, "portal.estimate_approved", order.Vehicle)
@@ -163,7 +166,7 @@ func (s *Service) NotifyProgress(tx *store.Tx, order *visits.Visit) error {
 	})
 }
 
-// DescribeProgress states the progress of a repair order to its customer.
+// DescribeProgress returns a message that tells the customer how far a repair order has progressed.
 func DescribeProgress(progress visits.Progress) i18n.Message {
 	day := i18n.Day(progress.Expected)
 	message := i18n.M("portal.repair."+string(progress.Stage), "day", day)
@@ -176,7 +179,7 @@ func DescribeProgress(progress visits.Progress) i18n.Message {
 	return message
 }
 
-// Appointments lists a client's bookings and expected collections, for the calendar feed.
+// Appointments lists a client's service bookings and expected collection dates, for the calendar feed.
 func Appointments(tx *store.Tx, customer int64) ([]reminders.Entry, error) {
 	scan := func(row store.Row) (entry reminders.Entry, err error) {
 		var stage visits.Stage

@@ -29,8 +29,8 @@ type Service struct {
 	Visits   *visits.Service
 }
 
-// history checks a permission for a vehicle that the user still owns. The result has no records if the host cannot
-// read any yet, as before the first visit.
+// history returns a vehicle's history, after checking that the user has the permission and still owns the vehicle.
+// The history is empty if the desk's member may not read it yet, for example before the vehicle's first visit.
 func (s *Service) history(
 	ctx context.Context, by authz.Principal, permission authz.Permission, vin string,
 ) (*readmodel.History, error) {
@@ -44,8 +44,9 @@ func (s *Service) history(
 	return history, err
 }
 
-// requiredCustomer returns the customer whom a repair order must name for the user to see it, or 0 if any name will do.
-// An unreadable history may contain a sale, so an order in another name may be the next owner's.
+// requiredCustomer restricts the repair orders that the user may see. It returns the customer in whose name an order
+// must be, or 0 for no restriction. The restriction applies if the history cannot be read. The vehicle may then have
+// been sold, and an order in another name may belong to the new owner.
 func requiredCustomer(by authz.Principal, history *readmodel.History) int64 {
 	if len(history.Results) == 0 {
 		return by.Client
@@ -53,7 +54,7 @@ func requiredCustomer(by authz.Principal, history *readmodel.History) int64 {
 	return 0
 }
 
-// today returns the host's calendar day, in the form 2026-01-02.
+// today returns the current date in the host member's time zone, in the form 2026-01-02.
 func (s *Service) today(ctx context.Context) string {
 	return s.DB.Now().In(s.Log.Zone(ctx)).Format(time.DateOnly)
 }
@@ -69,7 +70,7 @@ type Request struct {
 
 // Result is the outcome of an accepted Request.
 type Result struct {
-	Path    string // the page that shows it
+	Path    string // URL path of the page that shows the outcome
 	Pending bool   // a record is stored, but the log has not acknowledged it yet
 }
 

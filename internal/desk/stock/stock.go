@@ -14,18 +14,18 @@ type Warehouse struct {
 	Days int64 // working days until goods are ready to leave
 }
 
-// SaveWarehouse adds a warehouse, or updates the one with the same name.
+// SaveWarehouse adds a warehouse, or updates the existing warehouse with the same name.
 func SaveWarehouse(tx *store.Tx, w Warehouse) error {
 	return tx.Exec(`INSERT INTO warehouses (name, days) VALUES (?, ?)
 		ON CONFLICT (name) DO UPDATE SET days = excluded.days`, w.Name, w.Days)
 }
 
-// Warehouses returns all warehouses, fastest first.
+// Warehouses returns all warehouses, sorted by delivery time.
 func Warehouses(tx *store.Tx) ([]Warehouse, error) {
 	return store.All(tx, scanWarehouse, `SELECT id, name, days FROM warehouses ORDER BY days, id`)
 }
 
-// FindWarehouse returns the warehouse with a name, or store.ErrNotFound.
+// FindWarehouse returns the warehouse with the given name, or store.ErrNotFound.
 func FindWarehouse(tx *store.Tx, name string) (Warehouse, error) {
 	return store.One(tx, scanWarehouse, `SELECT id, name, days FROM warehouses WHERE name = ?`, name)
 }
@@ -97,9 +97,10 @@ type Level struct {
 // Available returns the quantity that a new order can reserve.
 func (l Level) Available() int64 { return l.OnHand - l.Reserved }
 
-// Levels returns a part's stock in the warehouses that hold any, fastest first.
+// Levels returns a part's stock level in each warehouse that has the part, sorted by delivery time.
 func Levels(tx *store.Tx, part int64) (levels []Level, err error) {
-	// A search calls this for every result. Unlike store.All, Get compiles its statement once per transaction.
+	// A search calls this function for every result. Use Get, which reuses its compiled statement within a
+	// transaction; store.All would compile the statement on every call.
 	err = tx.Get(`SELECT json_group_array(
 			json_object('ID', id, 'Name', name, 'Days', days, 'OnHand', on_hand, 'Reserved', reserved) ORDER BY days, id)
 		FROM stock_levels JOIN warehouses ON id = warehouse WHERE part = ? AND on_hand > 0`, part).Scan(store.JSON(&levels))

@@ -5,8 +5,8 @@
 //
 // The file and its write-ahead log are encrypted with AES-256 in XTS mode. XTS hides content but does not detect
 // tampering, so secrets are also sealed with AES-GCM (Tx.Seal). Deleted rows are overwritten, and Tx.Purge removes
-// their earlier versions from the write-ahead log. Backups and file system snapshots are out of its reach.
+// their earlier versions from the write-ahead log. Purging does not affect backups or file system snapshots.
 //
-// Open applies the numbered files in the migrations directory and refuses a database written by a newer version.
-// A released migration is never edited. Times are stored as Unix milliseconds, with 0 for the zero time.
+// Open applies the numbered files in the migrations directory and refuses a database written by a newer version. A
+// released migration is never edited. Times are stored as Unix milliseconds, with 0 for the zero time.
 package store

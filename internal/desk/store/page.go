@@ -68,7 +68,8 @@ func List[T any](tx *Tx, scan func(Row) (T, error), q Query) (Page[T], error) {
 	return Page[T]{Items: items[:q.Limit], Next: base64.RawURLEncoding.EncodeToString([]byte(keys[q.Limit-1]))}, nil
 }
 
-// build returns a statement that selects each row's key as an extra column, and one row more than the limit.
+// build returns the SQL statement for a page. The statement selects each row's key as an extra column. It fetches
+// one row more than the limit, to detect whether another page follows.
 func (q Query) build(after []any) (statement string, args []any) {
 	comparison, direction := ">", " ASC"
 	if q.Descending {
@@ -81,7 +82,8 @@ func (q Query) build(after []any) (statement string, args []any) {
 	if after != nil {
 		where += fmt.Sprintf(" AND (%s) %s (?%s)", strings.Join(order, ", "), comparison, strings.Repeat(", ?", len(after)-1))
 	}
-	if after != nil && q.sortBy != "" { // lets SQLite seek even if the key belongs to another table
+	if after != nil && q.sortBy != "" {
+		// This extra condition lets SQLite seek in the index even if the key columns belong to another table.
 		where, args = where+" AND "+q.sortBy+" "+comparison+"= ?", append(args, after[0])
 	}
 	return fmt.Sprintf("SELECT %s, json_array(%s) FROM %s WHERE %s ORDER BY %s LIMIT %d",

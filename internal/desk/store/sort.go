@@ -7,7 +7,7 @@ import (
 	"strings"
 )
 
-// Sort is the order in which a user asks for a list. The zero value is the list's default order.
+// Sort is the sort order that a user has chosen for a list. The zero value selects the list's default order.
 type Sort struct {
 	Column     string
 	Descending bool

@@ -180,7 +180,7 @@ func (db *DB) connect(connections int, readOnly bool) (*sql.DB, error) {
 	return pool, nil
 }
 
-// classify gives a stable code to the SQLite errors that an operator can act on.
+// classify adds a stable error code to those SQLite errors that an operator can fix.
 func (db *DB) classify(err error) error {
 	switch {
 	case errors.Is(err, sqlite3.FULL):
@@ -199,7 +199,8 @@ func WrongKey(path string) error {
 		WithHint("restore desk.db and the member's desk key from the same backup")
 }
 
-// purge empties the write-ahead log. A long read, such as a backup, prevents that; the next Update then tries again.
+// purge empties the write-ahead log. It cannot do so while a long read, such as a backup, is in progress. The next
+// Update then tries again.
 func (db *DB) purge(ctx context.Context) {
 	db.purgeDue.Store(false)
 	err := withConn(context.WithoutCancel(ctx), db.writer, func(conn *sqlite3.Conn) error {

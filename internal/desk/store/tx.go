@@ -31,12 +31,13 @@ type Tx struct {
 	aborted     error                // set once SQLite may have rolled the transaction back
 }
 
-// View runs read in a read-only transaction.
+// View runs the given function in a read-only transaction.
 func (db *DB) View(ctx context.Context, read func(*Tx) error) error {
 	return db.classify(db.transact(ctx, db.readers, &sql.TxOptions{ReadOnly: true}, read))
 }
 
-// Update runs write in a transaction, and commits it durably unless write returns an error.
+// Update runs the given function in a write transaction. It commits the transaction durably unless the function
+// returns an error.
 func (db *DB) Update(ctx context.Context, write func(*Tx) error) error {
 	err := db.transact(ctx, db.writer, nil, write)
 	if db.purgeDue.Load() {
@@ -58,7 +59,7 @@ func (db *DB) transact(ctx context.Context, pool *sql.DB, options *sql.TxOptions
 	if err := ctx.Err(); err != nil {
 		return err
 	}
-	// A transaction that has begun runs to its end: a closed browser tab must not abandon a save.
+	// Ignore cancellation once the transaction begins, so that closing a browser tab cannot abort a save.
 	ctx = context.WithoutCancel(ctx)
 	inner, err := pool.BeginTx(ctx, options)
 	if err != nil {
@@ -78,8 +79,9 @@ func (db *DB) transact(ctx context.Context, pool *sql.DB, options *sql.TxOptions
 	return nil
 }
 
-// observe returns err. If SQLite may have rolled back automatically because of err, observe marks the transaction as
-// aborted. Otherwise later statements would run outside the transaction and commit individually.
+// observe returns err unchanged. Some errors make SQLite roll back automatically, and after such an error observe
+// marks the transaction as aborted. Without this mark, later statements would run outside the transaction and commit
+// individually.
 func (tx *Tx) observe(err error) error {
 	for _, code := range []error{sqlite3.FULL, sqlite3.IOERR, sqlite3.NOMEM, sqlite3.BUSY, sqlite3.INTERRUPT} {
 		if errors.Is(err, code) {
@@ -98,7 +100,8 @@ func (tx *Tx) AfterCommit(callback func()) { tx.afterCommit = append(tx.afterCom
 // Purge marks the transaction as an erasure: after the commit, earlier row versions are removed from disk.
 func (tx *Tx) Purge() { tx.AfterCommit(func() { tx.db.purgeDue.Store(true) }) }
 
-// prepare compiles a statement once per transaction, which matters when migrating or following a long feed.
+// prepare compiles a statement and caches it for the rest of the transaction. This speeds up migrations and long
+// change feeds, which repeat the same statements many times.
 func (tx *Tx) prepare(query string) (statement *sql.Stmt, err error) {
 	if tx.aborted != nil {
 		return nil, tx.aborted
@@ -111,7 +114,7 @@ func (tx *Tx) prepare(query string) (statement *sql.Stmt, err error) {
 
 // Exec runs an SQL statement. If there are no arguments, query may contain several statements.
 func (tx *Tx) Exec(query string, args ...any) error {
-	if len(args) == 0 && tx.aborted == nil { // a script cannot be prepared
+	if len(args) == 0 && tx.aborted == nil { // the query may contain several statements, which cannot be prepared
 		_, err := tx.sql.ExecContext(tx.ctx, query)
 		return tx.observe(err)
 	}

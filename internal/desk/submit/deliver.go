@@ -21,8 +21,8 @@ const (
 	batchBytes   = 64 << 10
 )
 
-// submitPending submits every pending record, whichever form the job is for, because a record may refer to the
-// records signed before it.
+// submitPending submits all pending records, not only those of the job's own form, because a record may refer to
+// records that were signed before it.
 func (s *Service) submitPending(ctx context.Context, _ string) error {
 	for {
 		batch, err := store.Read(ctx, s.cfg.DB, nextBatch)

@@ -26,7 +26,7 @@ const (
 
 // Record is a record that the desk has signed.
 type Record struct {
-	ID       int64  // position in signing order; unlike Leaf, it survives a log recovery
+	ID       int64  // position in signing order; unlike Leaf, it is unchanged after a log recovery
 	Leaf     string // leaf hash in hex
 	FormID   string
 	Path     string // see Change.Path
@@ -113,7 +113,7 @@ func (o Outcome) Err() error {
 	return nil
 }
 
-// Explain translates a refusal by its code. For a rare code it quotes the node's English text.
+// Explain translates a refusal by its code. If the code has no translation, it quotes the node's English text.
 func Explain(refusal *client.ErrorBody) i18n.Message {
 	if id := "refusal." + refusal.Code; i18n.Has(id) {
 		return i18n.M(id)
@@ -123,7 +123,8 @@ func Explain(refusal *client.ErrorBody) i18n.Message {
 
 // OutcomeOf returns the current progress of a form.
 func OutcomeOf(tx *store.Tx, formID string) (o Outcome, err error) {
-	// The range covers every step, because '0' follows '/' in ASCII.
+	// The steps of a form have IDs of the form FORM/STEP. This range covers all of them, because '0' follows '/' in
+	// ASCII.
 	o.Records, err = store.All(tx, scan, selectRecords+` WHERE r.form_id >= ? AND r.form_id < ? ORDER BY r.id`,
 		formID, formID+"0")
 	if err != nil {

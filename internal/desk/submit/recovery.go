@@ -54,8 +54,9 @@ func (s *Service) Start(ctx context.Context, genesis *record.Record) error {
 	})
 }
 
-// signAgain replaces a record that was signed before a log recovery, or that refers to a replaced record. The record
-// ID stays the same, so its commitments remain valid, and the log cannot accept both versions.
+// signAgain replaces a record with a newly signed copy. This is needed if the record was signed before a log
+// recovery, or if it refers to a record that has been replaced. The record ID stays the same, so the commitments
+// remain valid and the log cannot accept both versions.
 func (s *Service) signAgain(tx *store.Tx, r Record) (replaced bool, err error) {
 	old, err := record.Open(r.Note)
 	if err != nil {
@@ -71,7 +72,9 @@ func (s *Service) signAgain(tx *store.Tx, r Record) (replaced bool, err error) {
 	}
 	note, err := s.sign(tx, r.Account, text)
 	if err != nil {
-		return false, nil // the account is closed, so the refusal stands and a colleague enters the work again
+		// A closed account cannot sign again. The record stays rejected, and a colleague has to enter the work
+		// again.
+		return false, nil
 	}
 	leaf := verify.Hex(verify.LeafHash(note))
 	return true, errors.Join(

@@ -36,8 +36,8 @@ func (s *Service) Retry(ctx context.Context, by authz.Principal) error {
 	})
 }
 
-// Retract deletes the refused records of a form and returns their files to the draft state. A step that has no records
-// left can be committed again.
+// Retract deletes the refused records of a form and returns their files to the draft state. If this leaves a step of
+// the form without records, that step can be committed again.
 func Retract(tx *store.Tx, formID string) error {
 	outcome, err := OutcomeOf(tx, formID)
 	if err != nil {
@@ -62,8 +62,9 @@ func Retract(tx *store.Tx, formID string) error {
 	return nil
 }
 
-// Reopen makes a form with refused records editable again, and returns the ID under which editing continues. That ID
-// is new if the log accepted part of the form; the draft and the files of the refused part then move to it.
+// Reopen makes a form with refused records editable again, and returns the form ID under which editing continues. If
+// the log accepted some of the form's records, the ID is new. The draft and the files of the refused records are
+// then moved to the new ID.
 func Reopen(tx *store.Tx, formID string) (string, error) {
 	outcome, err := OutcomeOf(tx, formID)
 	if err != nil || !outcome.Has(Refused) {

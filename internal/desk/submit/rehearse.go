@@ -15,9 +15,9 @@ const MaxRehearsed = 100
 
 var errRollBack = errors.New("roll back the rehearsal")
 
-// Rehearse runs write in a transaction, rolls it back, and asks a node whether the log would accept the resulting
-// records. This lets the caller reject a whole form before any of its records reaches the log. During an outage the
-// result is empty.
+// Rehearse runs the given function in a transaction that is then rolled back, and asks a node whether the log would
+// accept the resulting records. This lets the caller reject a whole form before any of its records reaches the log.
+// During an outage the result is empty.
 func (s *Service) Rehearse(ctx context.Context, change Change, write func(*Writer) error) ([]client.CheckedRecord, error) {
 	var notes [][]byte
 	err := s.Transact(ctx, func(tx *Tx) (err error) {

@@ -39,7 +39,7 @@ type Amount struct {
 	Line  int    // index into the body's lines, or NoLine
 }
 
-// NoLine places an Amount directly in the body.
+// NoLine is the value of Amount.Line for an amount that belongs to the whole record instead of a line item.
 const NoLine = -1
 
 // Tx is a write transaction to which changes can be applied.
@@ -187,7 +187,7 @@ func (s *Service) sign(tx *store.Tx, account int64, text string) ([]byte, error)
 	return record.Sign(text, signer)
 }
 
-// baseID removes the step from a form ID.
+// baseID removes the "/STEP" suffix from a form ID.
 func baseID(formID string) string {
 	base, _, _ := strings.Cut(formID, "/")
 	return base

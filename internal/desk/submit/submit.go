@@ -65,10 +65,10 @@ func (c Change) fingerprint() string {
 	return fmt.Sprintf("%x", sha256.Sum256([]byte(c.Input.Encode())))
 }
 
-// Commit runs write, which changes the database and signs records, in one transaction.
+// Commit runs the write callback in one transaction. The callback changes the database and signs records.
 //
-// If the form was committed before, write is not called. The result is then nil for a repeated request,
-// drafts.ErrSubmitted if the input differs, and drafts.ErrInvalidForm if the form is another account's.
+// If the form was committed before, the callback is not called. The result is then nil for a repeated request,
+// drafts.ErrSubmitted if the input differs, and drafts.ErrInvalidForm if the form belongs to another account.
 func (s *Service) Commit(ctx context.Context, change Change, write func(*Writer) error) error {
 	return s.Transact(ctx, func(tx *Tx) error { return tx.Apply(change, write) })
 }
@@ -103,7 +103,7 @@ func (tx *Tx) Apply(change Change, write func(*Writer) error) error {
 	})
 }
 
-// Repeated reports whether the same change was committed before. Its errors are those of Service.Commit.
+// Repeated reports whether the same change was committed before. It returns the same errors as Service.Commit.
 func Repeated(tx *store.Tx, change Change) (bool, error) {
 	var account int64
 	var fingerprint string

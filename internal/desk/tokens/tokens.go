@@ -44,7 +44,7 @@ var permissions = map[Scope]authz.Permission{
 	WriteCatalogue: authz.PriceParts,
 	WriteStock:     authz.SupplyParts,
 	ReadOrders:     authz.ViewParts,
-	WriteOrders:    authz.ViewParts, // each action on an order has its own rule
+	WriteOrders:    authz.ViewParts, // package orders checks the permission for each action
 	ReadInvoices:   authz.ViewParts, // package billing checks access to each invoice
 }
 
@@ -76,7 +76,7 @@ func hash(secret string) []byte {
 	return digest[:]
 }
 
-// Create returns the secret of a new token, which cannot be shown again.
+// Create creates a token and returns its secret. The secret cannot be retrieved later.
 func (s Service) Create(ctx context.Context, by authz.Principal, name string, scopes []string) (string, error) {
 	switch {
 	case slices.ContainsFunc(scopes, func(scope string) bool { return !by.Can(permissions[Scope(scope)]) }):

@@ -44,7 +44,7 @@ func (r *Request) limitBody() {
 type uploadReader struct {
 	io.ReadCloser
 	connection *http.ResponseController
-	due        int // bytes that must arrive before the next extension
+	due        int // bytes that must arrive before the deadlines are extended again
 }
 
 func (u *uploadReader) Read(p []byte) (int, error) {
@@ -74,7 +74,7 @@ func (r *Request) parseSmallForm() error {
 	}
 	r.Body = io.NopCloser(bytes.NewReader(body))
 	_, err = r.ReadForm()
-	r.Body = io.NopCloser(bytes.NewReader(body)) // for handlers that expect JSON
+	r.Body = io.NopCloser(bytes.NewReader(body)) // restore the body for handlers that parse it as JSON
 	return err
 }
 
@@ -87,7 +87,8 @@ func (r *Request) FormValue(name string) string {
 	return cmp.Or(r.PostFormValue(name), r.URL.Query().Get(name))
 }
 
-// ReadForm reads a URL-encoded or multipart form. Afterwards FormValue and PostForm have its text fields too.
+// ReadForm reads a URL-encoded or multipart form. It also makes the form's text fields available through FormValue
+// and PostForm.
 func (r *Request) ReadForm() (form.Submission, error) {
 	submission := form.Submission{Values: url.Values{}, Errors: form.Errors{}}
 	mediaType, params, _ := mime.ParseMediaType(r.Header.Get("Content-Type"))
@@ -116,7 +117,8 @@ func readParts(parts *multipart.Reader, acceptFiles bool, submission *form.Submi
 		if err != nil {
 			return err
 		}
-		// A file input that was left empty has the filename parameter too, with an empty value.
+		// Recognise a file input by its filename parameter. The parameter is present but empty if the user chose no
+		// file.
 		_, params, _ := mime.ParseMediaType(part.Header.Get("Content-Disposition"))
 		if _, isFile := params["filename"]; isFile {
 			if acceptFiles {

@@ -13,13 +13,15 @@ type Pager struct {
 	Next  string // URL of the next page; empty on the last page
 }
 
-// Pager returns the links of a list whose cursor is in the query parameter param. Other parameters are preserved, so a
-// page can have filters and several lists. An empty nextCursor means that this is the last page.
+// Pager returns the pagination links for a list. The first argument names the query parameter that holds the list's
+// cursor. Other query parameters are preserved, so a page can have filters and several lists. An empty nextCursor
+// means that this is the last page.
 func (r *Request) Pager(param, nextCursor string) Pager {
 	return r.PagerAt(r.URL.EscapedPath(), param, nextCursor)
 }
 
-// PagerAt is like Pager for a list at another path, such as one that is shown again with a rejected form.
+// PagerAt is like Pager, but the links lead to the given path instead of the request's path. This is needed when a
+// list is shown in response to a rejected form.
 func (r *Request) PagerAt(path, param, nextCursor string) Pager {
 	query := r.URL.Query()
 	link := func() string { return strings.TrimSuffix(path+"?"+query.Encode(), "?") }

@@ -55,7 +55,8 @@ func describeError(err error) (status int, view errorView) {
 	case logclient.IsUnavailable(err):
 		return http.StatusServiceUnavailable,
 			errorView{Message: i18n.M("error.offline"), Hint: i18n.M("error.offline.hint")}
-	case code == "internal" || code == "file" || code == "desk_key": // These errors reveal server paths.
+	case code == "internal" || code == "file" || code == "desk_key":
+		// Hide the details of these errors, because they reveal file paths on the server.
 		return http.StatusInternalServerError,
 			errorView{Message: i18n.M("error.internal"), Hint: i18n.M("error.internal.hint")}
 	case code == "desk_storage":

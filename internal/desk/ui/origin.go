@@ -60,8 +60,9 @@ func normaliseHost(name string) (host string, ok bool) {
 	return host, err == nil && host != "" && strings.Trim(host, "abcdefghijklmnopqrstuvwxyz0123456789.-_") == ""
 }
 
-// checkHost prevents DNS rebinding, in which another site points its own name at this machine. Loopback hosts are
-// accepted because no other site can have them, and a local reverse proxy sends them by default.
+// checkHost rejects requests with an unexpected Host header. This prevents DNS rebinding, in which another site
+// points its own name at this machine. Loopback names and addresses are accepted, because no other site can use them
+// and a local reverse proxy sends them by default.
 func checkHost(origin *url.URL, next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		host := strings.ToLower(strings.TrimSuffix((&url.URL{Host: r.Host}).Hostname(), "."))

@@ -17,7 +17,7 @@ type Page struct {
 	Template string // file name without .html; the file defines "main"
 	Title    i18n.Message
 	Section  string // menu item to highlight
-	URL      string // GET address of a page that is rendered in response to a POST; optional
+	URL      string // URL at which a page rendered after a POST can be reloaded with GET; optional
 }
 
 // layoutView is the data of layout.html.

@@ -42,8 +42,8 @@ func (r Route) ForScript() Route {
 }
 
 // OnExpired sets a function that runs instead of the handler when an authorised user's session has recently timed
-// out. It may only store the submitted text as that user's draft. It returns the URL at which the user resumes after
-// signing in, or "". Request.ReadForm skips files in such a request.
+// out. The function must do nothing except store the submitted text as that user's draft. It returns the URL at
+// which the user can resume the form after signing in, or "". Request.ReadForm skips files in such a request.
 func (r Route) OnExpired(saveDraft func(*Request) (resumeURL string)) Route {
 	r.saveDraft = saveDraft
 	return r

@@ -83,7 +83,8 @@ func NewHandler(cfg Config) http.Handler {
 
 func (s *server) handler(route Route) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, httpRequest *http.Request) {
-		w.Header().Set("Cache-Control", "no-store") // The Back button must show nothing after sign-out.
+		// Disable caching, so that the Back button cannot reveal a page after the user has signed out.
+		w.Header().Set("Cache-Control", "no-store")
 		if s.Origin.Scheme == "https" {
 			w.Header().Set("Strict-Transport-Security", "max-age=31536000")
 		}
@@ -126,8 +127,8 @@ func (s *server) serve(r *Request) error {
 	return r.route.handler(r)
 }
 
-// redirectToSignIn sends the user to the sign-in page and back. If a form was posted in an expired session, the route
-// may store it as a draft first.
+// redirectToSignIn sends the user to the sign-in page, which returns to the current page afterwards. If a form was
+// posted in an expired session, the route may store it as a draft first.
 func redirectToSignIn(r *Request, expired *authz.Session) error {
 	query := url.Values{"next": {r.returnPath()}}
 	if expired != nil {

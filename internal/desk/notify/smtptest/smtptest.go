@@ -57,7 +57,7 @@ func Start(t testing.TB) *Server {
 	return s
 }
 
-// Matching returns the messages so far whose recipient or body contains a text.
+// Matching returns the received messages whose recipient or body contains the given text.
 func (s *Server) Matching(text string) []Message {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -66,7 +66,7 @@ func (s *Server) Matching(text string) []Message {
 	})
 }
 
-// Wait returns the latest message that matches a text, as soon as there is one.
+// Wait waits until a message contains the given text, and returns the latest such message.
 func (s *Server) Wait(t testing.TB, text string) Message {
 	t.Helper()
 	for deadline := time.Now().Add(time.Minute); time.Now().Before(deadline); time.Sleep(20 * time.Millisecond) {

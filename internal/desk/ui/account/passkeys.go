@@ -39,7 +39,8 @@ func (p *Pages) beginPasskeyRegistration(r *ui.Request) (err error) {
 	return r.JSON(options)
 }
 
-// finishPasskeyRegistration responds with the path that the script opens next.
+// finishPasskeyRegistration stores a new passkey. It responds with the path of the page that the browser's script
+// should open next.
 func (p *Pages) finishPasskeyRegistration(r *ui.Request) error {
 	token, err := p.Passkeys.FinishRegistration(r.Context(), r.Body)
 	if err != nil {

@@ -63,7 +63,8 @@ func (p *Pages) setLanguage(r *ui.Request) error {
 	return r.Redirect(ui.LocalPath(r.PostFormValue("back")))
 }
 
-// downloadKeyRequest serves the key request of the account in the path, or else the user's own.
+// downloadKeyRequest serves the key request for the account named in the URL path. If the path names no account, it
+// serves the request for the user's own account.
 func (p *Pages) downloadKeyRequest(r *ui.Request) error {
 	account := r.Principal.Account
 	if number := r.PathValue("no"); number != "" {

@@ -16,7 +16,7 @@ type signInView struct {
 	Next, Email string
 	Error       i18n.Message
 	Ended       bool // the user's session has timed out
-	Draft       bool // Next leads back to a draft
+	Draft       bool // true if the page in Next resumes a draft
 	SSO         bool
 }
 
@@ -100,7 +100,9 @@ func (p *Pages) renderJoin(r *ui.Request, errs form.Errors) error {
 		Scheme: "otpauth", Host: "totp", Path: "/" + r.HostName,
 		RawQuery: url.Values{"secret": {invitation.TOTPSecret}, "issuer": {"milepost"}}.Encode(),
 	}
-	r.Session = nil // The page is for the invited user, even in a colleague's browser.
+	// Ignore any existing session. The page is for the invited user, even if a colleague is signed in to this
+	// browser.
+	r.Session = nil
 	page := ui.Page{Template: "join", Title: i18n.M("profile.title"), URL: "/join?code=" + url.QueryEscape(code)}
 	return r.Render(ui.FormStatus(errs), page, joinView{
 		Invitation: invitation, Code: code, TOTPLink: totpLink.String(), MinPassword: auth.MinPasswordLength,

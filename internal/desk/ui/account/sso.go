@@ -7,11 +7,12 @@ import (
 	"github.com/milepost-log/milepost/internal/desk/ui"
 )
 
-// stateCookie binds a single sign-on flow to the browser that began it. It is Lax, because it must accompany the
-// provider's redirect.
+// stateCookie binds a single sign-on flow to the browser that began it. It uses SameSite=Lax, because the browser
+// must send it when the provider redirects back to the desk.
 var stateCookie = ui.Cookie{Suffix: "-sso", Lifetime: auth.CeremonyLifetime, SameSite: http.SameSiteLaxMode}
 
-// beginSSO is reached by a link, because the Content Security Policy does not let a form redirect to another site.
+// beginSSO redirects to the identity provider. Pages use a link to reach it instead of a form, because the Content
+// Security Policy does not let a form redirect to another site.
 func (p *Pages) beginSSO(r *ui.Request) error {
 	if p.SSO == nil {
 		return ui.ErrNotFound

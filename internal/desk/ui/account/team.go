@@ -69,7 +69,8 @@ func teamAccessFields(r *ui.Request, kind clients.Kind, current authz.Principal)
 	return []form.Field{roles, limit}
 }
 
-// postedView presents one of a page's forms, with the user's input and errors if it is the form that was posted.
+// postedView prepares one of a page's forms for display. If the user has just posted this form, the view includes
+// the user's input and errors.
 func postedView(r *ui.Request, spec form.Spec, errs form.Errors) form.View {
 	if errs != nil && r.PostFormValue("do") == spec.Name {
 		return form.View{Spec: spec, Values: r.PostForm, Errors: errs}
@@ -116,7 +117,8 @@ func (p TeamPages) change(r *ui.Request) (err error) {
 	switch verb, id, _ := strings.Cut(r.PostFormValue("do"), "-"); verb {
 	case "invite":
 		invitation, err = p.Clients.Invite(ctx, r.Principal, clientID(r), readIdentity(r), readAccess(r), r.Printer.Language)
-	case "reset": // This link replaces the second factor too, so it is never mailed.
+	case "reset":
+		// This link also replaces the second factor, so it is never sent by mail.
 		if invitation.Name, err = p.Auth.Name(ctx, parseID(id)); err == nil {
 			invitation.Link, err = admin.Reset(ctx, parseID(id))
 		}

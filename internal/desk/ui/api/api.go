@@ -51,13 +51,13 @@ type endpoint struct {
 	handler
 }
 
-// handler is a function with the types of its request and response bodies.
+// handler is an endpoint's function together with the types of its request and response bodies.
 type handler struct {
 	request, response reflect.Type
 	serve             ui.Handler
 }
 
-// The bodies that are not JSON.
+// These types represent request and response bodies that are not JSON.
 type (
 	none        struct{}
 	xmlDocument []byte

@@ -41,7 +41,8 @@ func (a API) endpoints() []endpoint {
 	}
 }
 
-// pathID returns a number in the path: 0 if the route has none, and -1 if it is malformed.
+// pathID returns the named numeric parameter from the URL path. It returns 0 if the route has no such parameter, and
+// -1 if the value is malformed.
 func pathID(r *ui.Request, name string) int64 {
 	id, err := strconv.ParseInt(cmp.Or(r.PathValue(name), "0"), 10, 64)
 	if err != nil {

@@ -29,7 +29,7 @@ func moneyCell(amount money.Amount) cell {
 	return cell{ui.Cell{Text: i18n.Value(amount)}, export.Hundredths(amount.Hundredths)}
 }
 
-// decimalCell displays one decimal place, and exports two.
+// decimalCell returns a cell that is displayed with one decimal place and exported with two.
 func decimalCell(value float64) cell {
 	return cell{ui.Cell{Text: i18n.Value(tenths(value))}, export.Hundredths(int64(math.Round(value * 100)))}
 }

@@ -96,7 +96,8 @@ func describeService(o *outlook.Outlook) []i18n.Message {
 func repairTable(chances []outlook.RepairChance) ui.Table {
 	t := ui.Table{Columns: headings("component", "chance", "own_repairs", "basis")}
 	for _, c := range chances {
-		percent := min(99, max(1, int(math.Round(100*c.Chance)))) // an estimate is never certain
+		// Never show 0% or 100%, because an estimate is never certain.
+		percent := min(99, max(1, int(math.Round(100*c.Chance))))
 		t.Rows = append(t.Rows, []ui.Cell{
 			{Text: component(c.Peers.Kind)}, {Text: i18n.M("forecast.percent", "percent", percent)},
 			{Text: i18n.Value(c.Own)}, {Text: basis(c.Peers)},

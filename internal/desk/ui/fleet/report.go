@@ -43,7 +43,8 @@ func (p Pages) parseFilter(r *ui.Request) (fleets.Filter, error) {
 	}, nil
 }
 
-// loadReport returns the report with the table that the request names, or else with all tables.
+// loadReport returns the report and the table that the request selects. If the request selects no table, it returns
+// all tables.
 func (p Pages) loadReport(r *ui.Request, listWork bool) (layout, []table, error) {
 	filter, err := p.parseFilter(r)
 	if err != nil {
@@ -151,8 +152,8 @@ func (l layout) filters() form.View {
 	}}}
 }
 
-// exportReport sends the report as a file, by default XLSX. A CSV file holds only one table, by default the work
-// lines.
+// exportReport sends the report as a file. The default format is XLSX. A CSV file can hold only one table, and
+// contains the line items unless the request selects another table.
 func (p Pages) exportReport(r *ui.Request) error {
 	l, tables, err := p.loadReport(r, true)
 	if err != nil {

@@ -71,7 +71,7 @@ func (p Pages) commonRoutes(handleDamage authz.Permission) []ui.Route {
 	}
 }
 
-// formPage renders a page with forms, and with the errors of the posted one.
+// formPage renders a page that has forms. The errors belong to the form that was just posted.
 type formPage func(*ui.Request, form.Errors) error
 
 func blank(render formPage) ui.Handler {

@@ -45,7 +45,7 @@ func (l layout) tiles() []tile {
 	return tiles
 }
 
-// notes states what the figures cover, and what they lack.
+// notes explains which data the report's figures include and which data is missing.
 func (l layout) notes() []i18n.Message {
 	notes := []i18n.Message{i18n.M("fleet.note.period", "from", i18n.Date(l.From), "to", i18n.Date(l.lastDay()))}
 	selection := []i18n.Message{i18n.Raw(l.Model), i18n.Raw(l.Depot), l.memberName(l.Workshop)}
@@ -66,7 +66,7 @@ func (l layout) notes() []i18n.Message {
 
 func (l layout) lastDay() time.Time { return l.To.AddDate(0, 0, -1) }
 
-// summary gives the tiles and notes a table of their own in exported files.
+// summary returns the headline figures and the notes as a table, for exported files.
 func (l layout) summary() table {
 	rows := l.tiles()
 	for _, note := range l.notes() {

@@ -95,7 +95,7 @@ func (l layout) models() table {
 	})
 }
 
-// kmCell is empty if no distance was measured.
+// kmCell returns the cell for the distance driven. The cell is empty if no distance was measured.
 func kmCell(totals *fleets.Totals) cell {
 	if totals.KM == 0 {
 		return cell{}
@@ -161,7 +161,8 @@ func (l layout) costColumns(name string) (columns []ui.Column) {
 	return columns
 }
 
-// costCells leaves a cell empty if no price is known, since zero would claim that the work was free.
+// costCells returns one cell for each currency. A cell is empty if no price is known, because zero would suggest
+// that the work was free.
 func (l layout) costCells(costs fleets.Costs) []cell {
 	cells := make([]cell, len(l.Total.Cost))
 	for i, sum := range l.Total.Cost {

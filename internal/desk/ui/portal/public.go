@@ -24,7 +24,8 @@ type PublicPages struct {
 	Now      func() time.Time
 }
 
-// concurrentApplications limits the memory that anonymous uploads can occupy.
+// concurrentApplications limits the number of applications that are uploaded at the same time, so that anonymous
+// visitors cannot exhaust the memory.
 const concurrentApplications = 8
 
 var errBusy = i18n.NewError("overloaded", i18n.M("apply.full"))
@@ -143,13 +144,15 @@ func (p PublicPages) reset(r *ui.Request) error {
 	return r.Redirect("/")
 }
 
-// showUnsubscribe changes nothing, because mail scanners open links.
+// showUnsubscribe shows a confirmation page. It must not unsubscribe the user, because mail scanners open links
+// automatically.
 func (p PublicPages) showUnsubscribe(r *ui.Request) error {
 	spec := form.Spec{Name: "unsubscribe", Title: i18n.M("unsubscribe.title"), Submit: i18n.M("unsubscribe.title")}
 	return renderSingleForm(r, form.View{Spec: spec}, i18n.M("unsubscribe.effect"))
 }
 
-// unsubscribe also serves one-click requests (RFC 8058), which carry no cookie and must not be redirected.
+// unsubscribe stops a user's notification mail. It also serves one-click requests (RFC 8058), which carry no cookie
+// and must not be redirected.
 func (p PublicPages) unsubscribe(r *ui.Request) error {
 	if err := p.Notify.Unsubscribe(r.Context(), r.FormValue("token")); err != nil {
 		return err

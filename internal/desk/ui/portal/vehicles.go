@@ -103,7 +103,8 @@ func (p VehiclePages) serveRequest(open requestOpener) ui.Handler {
 		if !r.HostIs("DLR") {
 			return ui.ErrNotFound
 		}
-		posted, err := r.ReadForm() // read before checking ownership, which could end during a slow upload
+		// Read the form before checking ownership, because the vehicle could be sold during a slow upload.
+		posted, err := r.ReadForm()
 		if err != nil {
 			return err
 		}
@@ -133,7 +134,7 @@ func (p VehiclePages) serveRequest(open requestOpener) ui.Handler {
 type repairView struct {
 	Order     *visits.Visit
 	Status    i18n.Message
-	Bill      visits.Bill // empty while the workshop is still preparing it
+	Bill      visits.Bill // empty while the workshop is still preparing the estimate
 	CanDecide bool
 }
 

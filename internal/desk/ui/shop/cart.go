@@ -120,8 +120,8 @@ func (p Pages) postCart(r *ui.Request, in input) error {
 	return errUnknownForm
 }
 
-// checkout first shows a test order as a preview. The preview's form then posts the same fields again, with the
-// total that the user saw.
+// checkout places an order in two steps. The first request runs a test order and shows it as a preview. The
+// preview's form then posts the same fields again, together with the total that the user saw.
 func (p Pages) checkout(r *ui.Request, in input) error {
 	draft := orders.Draft{Test: !in.Values.Has("total"), Terms: orders.Terms{
 		Method: orders.Method(in.text("method")), Address: in.text("address"), Warehouse: in.text("warehouse"),

@@ -49,7 +49,8 @@ func (p Pages) search(r *ui.Request, v *view) error {
 	return nil
 }
 
-// offerCell links to a part's page, with its cart form filled in for a vehicle.
+// offerCell returns a cell that links to a part's page. The link prefills that page's "add to cart" form with the
+// VIN.
 func offerCell(offer parts.Offer, typedVIN string) ui.Cell {
 	cell := partCell(offer.Number, offer.Name)
 	if vin, err := authz.VehicleID(typedVIN); err == nil {

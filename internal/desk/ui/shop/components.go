@@ -37,7 +37,8 @@ func percent(hundredths int64) i18n.Message {
 	return i18n.M("parts.percent", "rate", i18n.Hundredths(hundredths))
 }
 
-// buyerName names the buyer for staff. Clients see only their own orders.
+// buyerName returns the buyer's name for display to staff. Clients do not need it, because they see only their own
+// orders.
 func buyerName(r *ui.Request, client int64, name string) i18n.Message {
 	switch {
 	case r.Principal.Client != 0:
@@ -97,7 +98,7 @@ func choice(name string, options []form.Option) form.Field {
 	return form.Field{Name: name, Kind: form.Select, Label: label(name), Options: options}
 }
 
-// choiceOrAny is a choice whose first option is empty.
+// choiceOrAny returns a drop-down list whose first option is empty and means "any".
 func choiceOrAny(name string, options []form.Option) form.Field {
 	return choice(name, slices.Concat([]form.Option{{Label: label("any")}}, options))
 }
@@ -154,7 +155,7 @@ func (in input) numbers(name string) (all []int64) {
 }
 
 func (in input) hundredths(name, currency string) int64 {
-	currency = cmp.Or(currency, "EUR") // if no currency is set, any will do for parsing the number
+	currency = cmp.Or(currency, "EUR") // the parser needs a currency, but it does not affect the number
 	amount, ok := money.ParseTyped(strings.TrimSuffix(in.text(name), "%"), currency)
 	if !ok || amount.Currency != currency {
 		return -1

@@ -58,7 +58,7 @@ func (p Pages) Routes() []ui.Route {
 	}
 }
 
-// StaffRoutes returns the further routes of the staff site.
+// StaffRoutes returns the routes that only the staff site serves.
 func (p Pages) StaffRoutes() []ui.Route {
 	return []ui.Route{
 		ui.Handle("GET /parts/stock", authz.SupplyParts, show(p.warehouses)),
@@ -120,7 +120,7 @@ func (v *view) render(r *ui.Request, status int) error {
 	return r.Render(status, ui.Page{Template: "shop", Title: v.Title, Section: "parts", URL: r.URL.RequestURI()}, v)
 }
 
-// A screen fills in a page.
+// screen is a function that builds the content of a page.
 type screen func(*ui.Request, *view) error
 
 func show(build screen) ui.Handler {
@@ -136,7 +136,8 @@ func show(build screen) ui.Handler {
 	}
 }
 
-// post runs an action. If it is refused, the page appears again with the reason and the user's input.
+// post returns a handler that runs an action. If the action is refused, the handler shows the page again with the
+// reason and the user's input.
 func post(build screen, act func(*ui.Request, input) error) ui.Handler {
 	return func(r *ui.Request) error {
 		submission, err := r.ReadForm()

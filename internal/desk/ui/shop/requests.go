@@ -56,7 +56,8 @@ func (p Pages) overdue(request *orders.Request) bool {
 	return !request.Due.IsZero() && p.Orders.DB.Now().After(request.Due)
 }
 
-// openRequest opens a return if the path names an order, and otherwise a request for a special part.
+// openRequest opens a request to return parts if the URL path names an order. Otherwise it opens a request for a
+// special part.
 func (p Pages) openRequest(r *ui.Request, in input) error {
 	d := orders.RequestDraft{Description: in.text("description"), Quantity: in.number("quantity"), VIN: in.text("vin")}
 	if r.PathValue("order") != "" {

@@ -19,14 +19,15 @@ type agendaView struct {
 	Closed        ui.Table // only on the page of cases
 }
 
-// caseList is one page of cases, divided under headings.
+// caseList is one page of cases, grouped under headings.
 type caseList struct {
 	Columns []ui.Column
 	Groups  []caseGroup
 	Pager   ui.Pager
 }
 
-// Complete reports whether the page holds the whole list, so that its counts are totals.
+// Complete reports whether the whole list fits on this page. Only then are the counts on the page totals for the
+// list.
 func (l caseList) Complete() bool { return l.Pager == ui.Pager{} }
 
 type caseGroup struct {
@@ -46,7 +47,7 @@ func byUrgency(item casework.Item) string {
 
 func byKind(item casework.Item) string { return "agenda.kind." + item.Kind }
 
-// loadAgenda returns the user's open cases. The heading applies to the cases that await the user.
+// loadAgenda returns the user's open cases. It uses the heading function to group the cases that await the user.
 func loadAgenda(r *ui.Request, service *casework.Service, heading caseHeading) (agendaView, error) {
 	cursor := func(param string) casework.Cursor {
 		return casework.Cursor{Sort: r.Sort(param), After: r.FormValue(param)}

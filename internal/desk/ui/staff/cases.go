@@ -9,10 +9,10 @@ import (
 	"github.com/milepost-log/milepost/internal/desk/ui"
 )
 
-// maxCaseUpload limits a case form together with its files.
+// maxCaseUpload limits the total size of a case form and its files, in bytes.
 const maxCaseUpload = 64 << 20
 
-// CasePages serves the list of cases, each case, and the forms that open one.
+// CasePages serves the list of cases, the page of each case, and the forms for new cases.
 type CasePages struct {
 	Cases *casework.Service
 }

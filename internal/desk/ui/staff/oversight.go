@@ -14,7 +14,7 @@ import (
 	"github.com/milepost-log/milepost/internal/scorecard"
 )
 
-// OversightPages serves an auditor's table of members.
+// OversightPages serves the per-member statistics for auditors.
 type OversightPages struct {
 	Oversight *oversight.Service
 	Log       *logclient.Client
@@ -32,7 +32,8 @@ var memberColumns = []string{
 	"member", "vehicles", "readings", "late", "contradicted", "corrected", "self_corrected", "unattended",
 }
 
-// memberFigures returns a member's value in each column after the first, and the cells that show them.
+// memberFigures returns a member's statistics, both as numbers and as table cells. It omits the first column, which
+// holds the member's name.
 func memberFigures(row scorecard.Row) (values []int, cells []ui.Cell) {
 	for _, count := range []int{row.Vehicles, row.Readings} {
 		values, cells = append(values, count), append(cells, ui.Cell{Text: i18n.Value(count)})

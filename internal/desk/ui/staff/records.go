@@ -10,7 +10,7 @@ import (
 	"github.com/milepost-log/milepost/internal/desk/ui"
 )
 
-// maxFileUpload limits a form that has one file.
+// maxFileUpload limits the total size of a form that has one file, in bytes.
 const maxFileUpload = ui.MaxFileBytes + ui.MaxFormBytes
 
 // RecordPages serves the forms of package recording.
@@ -138,6 +138,6 @@ func renderRecord(r *ui.Request, status int, result recording.Result) error {
 	page := ui.Page{Template: "record", Title: result.Title(), Section: "record", URL: result.URL}
 	return r.Render(status, page, struct {
 		recording.Result
-		ReadsVehicles bool // members of this kind can usually read the vehicles that they write about
+		ReadsVehicles bool // true if this kind of member can usually read the histories that it writes to
 	}{result, result.VehicleName != "" || r.HostIs("DLR", "PTI", "MFR", "ARB", "AUD")})
 }
