@@ -8,7 +8,7 @@ import (
 	"github.com/milepost-log/milepost/verify/judge"
 )
 
-// CheckedIn is the state of a stay that is known only from an arrival reading.
+// CheckedIn is the state of a stay for which the only evidence is an odometer reading taken on arrival.
 const CheckedIn = "checked_in"
 
 const (
@@ -87,7 +87,8 @@ func isPresent(progress *record.Record) bool {
 	return !slices.Contains([]string{"booked", "collected", "cancelled"}, progress.Body.Get("state").Str)
 }
 
-// orderStays returns one stay for each period during which a repair order had the vehicle in the workshop.
+// orderStays derives stays from the progress records of repair orders. It returns one stay for each continuous
+// period that the vehicle spent in the workshop.
 func orderStays(workshop []judge.Entry, readings []judge.Reading) (stays []Stay) {
 	type order struct{ author, id string }
 	open, updated := map[order]int{}, map[order]time.Time{}

@@ -38,7 +38,8 @@ type pdfWriter struct {
 	bottom float64 // y coordinate below which no content is placed
 }
 
-// PDF lays a document out on numbered A4 pages. Cells wrap, and each page repeats its table's header.
+// PDF renders a document on numbered A4 pages. Text wraps within its cell, and a table's header is repeated on each
+// page.
 func PDF(doc Document) ([]byte, error) {
 	w := newPDFWriter(doc.Landscape)
 	w.SetTitle(printable(doc.Title), true)

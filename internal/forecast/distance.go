@@ -32,8 +32,8 @@ type Pace struct {
 }
 
 // MeasurePace measures the pace over roughly the year before the latest reading. The readings must be in
-// chronological order. It reports false unless the distance increased over a period of at least 90 days and the
-// latest reading is at most two years old.
+// chronological order. It succeeds only if two conditions hold: the distance increased over a period of at least 90
+// days, and the latest reading is at most two years old.
 func MeasurePace(readings []Reading, asOf time.Time) (pace Pace, ok bool) {
 	for len(readings) > 0 && readings[len(readings)-1].At.After(asOf) {
 		readings = readings[:len(readings)-1]
@@ -61,8 +61,8 @@ func (p Pace) DistanceAt(at time.Time) Range[float64] {
 	return Range[float64]{Low: p.To.KM + slowPace*driven, Likely: p.To.KM + driven, High: p.To.KM + fastPace*driven}
 }
 
-// Reaches estimates when the vehicle reaches a total distance. It withholds the estimate if the distance has already
-// been recorded, or is more than five years away.
+// Reaches estimates when the vehicle will reach a total distance. It returns false if the vehicle has already
+// reached that distance, or would take more than five years to reach it.
 func (p Pace) Reaches(km float64) (dates Range[time.Time], ok bool) {
 	remaining := (km - p.To.KM) / p.PerYear()
 	if remaining <= 0 || remaining > years(maxProjection) {

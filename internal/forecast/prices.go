@@ -13,15 +13,17 @@ const (
 	minListings = 20 // listings needed to value a vehicle model
 	minPerFuel  = 3
 
-	// A vehicle is valued only if its year and mileage are within these margins of the range that the listings
-	// cover.
+	// A vehicle is valued only if it resembles the listed vehicles. These margins specify how far its year and
+	// mileage may lie outside their range.
 	yearMargin = 1.0
 	kmMargin   = 20_000.0
 )
 
 // Specification describes a vehicle for valuation.
 type Specification struct {
-	Year float64 // year of first registration; if the price file is n years old, subtract n
+	// Year is the year of first registration. If the price file is n years old, subtract n, so that the vehicle is
+	// compared with vehicles that had the same age at that time.
+	Year float64
 	KM   float64
 	Fuel string // lower case, such as "diesel"; empty if unknown
 
@@ -52,7 +54,7 @@ type PriceModel struct {
 	Fits [levels]*regression `json:"fits"`
 }
 
-// Levels of detail. Each includes the previous one.
+// The levels of detail of a specification. Each level includes the inputs of the previous level.
 const (
 	byAgeAndDistance = iota
 	byFuel
@@ -120,8 +122,8 @@ func fitModel(listings []Listing) *PriceModel {
 	return m
 }
 
-// features returns the inputs of the regression, starting with the intercept. The other inputs are scaled so that
-// one penalty suits them all.
+// features returns the inputs of the regression, starting with the intercept. The other inputs are scaled to similar
+// magnitudes, so that the same ridge penalty can be applied to all of them.
 func (m *PriceModel) features(s Specification, level int) []float64 {
 	row := []float64{1, (m.MaxYear - s.Year) / 2, s.KM / 50_000}
 	if level >= byFuel {
@@ -140,8 +142,8 @@ func indicator(condition bool) float64 {
 	return 0
 }
 
-// Value estimates a price, with a range that should contain 80% of the prices of such vehicles. It withholds the
-// estimate if the vehicle's age, distance or fuel is unlike those of the listings. A nil model withholds every estimate.
+// Value estimates a price, with a range that should contain 80% of the prices of such vehicles. It returns false if
+// the vehicle differs too much from the listings in age, distance or fuel. It always returns false for a nil model.
 func (m *PriceModel) Value(s Specification) (price Range[float64], ok bool) {
 	if m == nil || s.Year < m.MinYear-yearMargin || s.Year > m.MaxYear+yearMargin || s.KM > m.MaxKM+kmMargin {
 		return price, false

@@ -93,8 +93,8 @@ type RepairRate struct {
 	mean, shape float64
 }
 
-// FitRepairRates fits a rate, by the method of moments, to each kind of repair that occurred at least 10 times.
-// It returns none for a fleet of fewer than 20 vehicles.
+// FitRepairRates estimates a rate for each kind of repair that occurred at least 10 times, using the method of
+// moments. It returns no rates for a fleet of fewer than 20 vehicles.
 func FitRepairRates(fleet []Experience) map[string]RepairRate {
 	if len(fleet) < minVehicles {
 		return nil

@@ -31,8 +31,8 @@ type Author struct {
 
 // Config configures Build. Only Now is required.
 type Config struct {
-	// Log is the node against which the file is checked. If Log is nil, the file is checked only against itself. If
-	// Author.Key is nil, the comparison with the log covers only the member's own records.
+	// Log is the node against which the file is checked. If Log is nil, the rows are only checked against each
+	// other. If Author.Key is nil, the comparison with the log covers only the member's own records.
 	Log     Log
 	Author  Author
 	Now     func() time.Time
@@ -50,7 +50,7 @@ type Config struct {
 	Predecessors map[record.VIN][]Predecessor
 }
 
-// Predecessor is a vehicle that used to have a label, such as a registration plate.
+// Predecessor is a vehicle whose label, such as a registration plate, has since been transferred to another vehicle.
 type Predecessor struct {
 	VIN   record.VIN
 	Label string
@@ -59,9 +59,9 @@ type Predecessor struct {
 // Checks that Config.Confirm can override.
 const (
 	confirmSameTime   = "same_time"   // accept different readings that have the same time
-	confirmSameOrder  = "same_order"  // the work is additional to the logged order with the same number
-	confirmMoved      = "moved"       // the rows belong to the vehicle that has the label now
-	confirmDate       = "date"        // a date that looks like a placeholder is real
+	confirmSameOrder  = "same_order"  // accept further work under an order number that is already logged
+	confirmMoved      = "moved"       // assign the rows to the vehicle that has the label now
+	confirmDate       = "date"        // accept a date that looks like a placeholder
 	confirmKeepLogged = "keep_logged" // skip rows that differ from their logged records
 )
 
@@ -82,7 +82,8 @@ type builder struct {
 	checks       []nodeCheck // readings that the node has yet to check
 }
 
-// Build reads all rows and decides what to do with each. An error means that there is no plan.
+// Build reads all rows and decides what to do with each. An invalid row is reported in the plan. Build returns an
+// error only if it cannot produce a plan at all.
 func Build(ctx context.Context, rows *importer.Reader, c Config) (*Plan, error) {
 	p := &Plan{
 		config: c, vehicles: []record.VIN{""}, sharedReadings: map[string]bool{},
@@ -158,7 +159,8 @@ func (b *builder) readPredecessors(ctx context.Context) error {
 	})
 }
 
-// decide plans one vehicle at a time, so each history is fetched once whatever the order of the file.
+// decide assigns a status to every row. It processes one vehicle at a time, so that each history is fetched only
+// once, regardless of the order of the rows.
 func (b *builder) decide(ctx context.Context) error {
 	p := b.plan
 	rows := make([][]int, len(p.vehicles))

@@ -89,7 +89,7 @@ type historyReader struct {
 	unsupported bool // the node is too old to list a member's records
 }
 
-// each calls visit with the history of each vehicle, in order.
+// each passes the history of each vehicle to the callback, in order.
 func (r *historyReader) each(ctx context.Context, vins []record.VIN, visit func(*history) error) error {
 	for len(vins) > 0 {
 		answer, err := r.fetch(ctx, vins[:min(len(vins), client.MaxOwnVehicles)])

@@ -15,7 +15,8 @@ import (
 	"github.com/milepost-log/milepost/record"
 )
 
-// Limits that nodes enforce. They are repeated here so that clients do not link the server; a test compares them.
+// These are copies of the limits that nodes enforce, so that client programs need not import the server packages. A
+// test checks that the copies match the originals.
 const (
 	maxAhead   = 10 * time.Minute // how far an event time may be ahead of the clock
 	shareFrom  = 256              // once a history has this many records, each author has a quota (share)
@@ -23,7 +24,7 @@ const (
 	shareEach  = 200              // overhead in bytes that each record adds to the quota used
 )
 
-// share tracks how much more the member may add to a history.
+// share tracks the member's remaining quota for one history.
 type share struct {
 	free int   // number of records that can be added before the quota applies
 	used int64 // bytes of the quota already used

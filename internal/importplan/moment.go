@@ -51,9 +51,9 @@ func (m moment) swapped() (moment, bool) {
 
 func distance(a, b int64) int64 { return max(a-b, b-a) }
 
-// isPlaceholder reports whether a time is the zero value of a spreadsheet, database or device clock, in any time
-// zone. Such dates from 1990 onwards can also be real, so they count as placeholders only if the mileage is
-// implausible.
+// isPlaceholder reports whether a time is the default date of a spreadsheet, database or device clock, in any time
+// zone. Some default dates fall in 1990 or later and could be real. These count as placeholders only if the mileage
+// is implausible.
 func isPlaceholder(eventTime string, implausible bool) bool {
 	switch date := eventTime[:len(time.DateOnly)]; date {
 	case "1969-12-31", "1970-01-01", "1970-01-02", "1979-12-31", "1980-01-01", "1980-01-05", "1980-01-06":

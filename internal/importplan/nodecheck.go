@@ -21,7 +21,8 @@ type nodeCheck struct {
 	decisive bool // if true, the response can change the entry's status; if false, it only adds notes
 }
 
-// canCheck reports whether the node can check records. It checks only signed ones.
+// canCheck reports whether records can be sent to a node for checking. This needs a signing key, because a node
+// checks only signed records.
 func (b *builder) canCheck() bool { return b.Log != nil && b.Author.Key != nil }
 
 // queueChecks queues one vehicle's readings for the node to check. They share a request if possible, so that the
@@ -100,8 +101,9 @@ func (b *builder) check(ctx context.Context, notes [][]byte) (results []client.C
 	return results, err
 }
 
-// checkAuthority asks the node whether the author may write the first new entry. If not, it rejects every entry. A
-// device's key may be restricted to one vehicle, so checking continues until the node has accepted two vehicles.
+// checkAuthority asks the node whether the author may write the first new entry. If not, it rejects every entry. One
+// accepted entry is not enough, because a device's key may be restricted to a single vehicle. The check therefore
+// continues until the node has accepted entries for two vehicles.
 func (b *builder) checkAuthority(ctx context.Context) error {
 	if !b.canCheck() {
 		return nil

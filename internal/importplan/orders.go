@@ -56,7 +56,8 @@ func newVisit(id string, completed moment, body jcs.Value) *visit {
 	return v
 }
 
-// normaliseNumber undoes what spreadsheets do to identifiers: 0041, 41 and 41.0 are the same order number.
+// normaliseNumber removes the formatting differences that spreadsheets introduce, so that 0041, 41 and 41.0 count as
+// the same order number.
 func normaliseNumber(s string) string {
 	if digits := strings.TrimSuffix(s, ".0"); digits != "" && strings.Trim(digits, "0123456789") == "" {
 		return "0" + strings.TrimLeft(digits, "0")
@@ -131,7 +132,8 @@ func (v *vehiclePlanner) compareOrder(ctx context.Context, index int, e *Entry) 
 		return nil
 	}
 	if len(missing) > 0 && !v.confirmed(confirmSameOrder) {
-		// A logged line is missing from the file. Either it was renamed, or the export contains only later lines.
+		// The file lacks a line item that is on the log. Either the item's description was changed, or the export
+		// contains only items that were added later.
 		status := Suspicious
 		if len(present) > 0 || missing[0].Cost != "" && missing[0].Cost == lines[added[0]].Cost {
 			status = Changed
@@ -145,8 +147,8 @@ func (v *vehiclePlanner) compareOrder(ctx context.Context, index int, e *Entry) 
 	return nil
 }
 
-// pairLines returns the logged line, if any, for each line of an order. Exact matches are paired first, so that
-// reordering similar lines is not a change.
+// pairLines returns the matching logged line, if any, for each line of an order. Exact matches are paired first, so
+// that merely reordering similar lines is not reported as a change.
 func pairLines(o *importer.Order, logged []*loggedLine) []*loggedLine {
 	lines := o.Lines()
 	pairs := make([]*loggedLine, len(lines))
@@ -155,7 +157,8 @@ func pairLines(o *importer.Order, logged []*loggedLine) []*loggedLine {
 			return l.sameWork(line) && l.difference(line, o.ServiceType) == ""
 		},
 		(*loggedLine).sameWork,
-		func(l *loggedLine, line importer.Line) bool { return l.ID == line.ID }, // same text, mapped to another code
+		// This matches a line whose text is unchanged but is now mapped to a different work code.
+		func(l *loggedLine, line importer.Line) bool { return l.ID == line.ID },
 	} {
 		for i, line := range lines {
 			for _, l := range logged {
@@ -168,7 +171,7 @@ func pairLines(o *importer.Order, logged []*loggedLine) []*loggedLine {
 	return pairs
 }
 
-// compareLine marks an order as changed if a line or its mileage differs from the log, and reports whether it did.
+// compareLine marks an order as changed if a line or its mileage differs from the log. It returns true in that case.
 func (v *vehiclePlanner) compareLine(e *Entry, line importer.Line, logged *loggedLine) (changed bool) {
 	d := e.Draft
 	switch r := v.readings[logged.visit.reading]; {
@@ -213,8 +216,8 @@ func (v *vehiclePlanner) splitOrder(index int, e *Entry, present, added []int) {
 	logged.setPresent()
 	v.plan.add(logged, v.plan.entries[index].vehicle)
 	*e = part(added)
-	// If a new line was inserted above a similar logged line, it has received that line's ID. Give the visit an ID
-	// that is not yet on the log.
+	// Similar lines get their IDs in file order, so a new line that is inserted above a logged line takes over that
+	// line's ID. Give the visit an ID that is not yet on the log.
 	for _, line := range lines {
 		if v.visitIDs[e.Draft.Order.ID] {
 			e.Draft.Order.ID = line.ID
@@ -289,8 +292,9 @@ func addCosts(costs map[string]string, openings []record.Opening) {
 	}
 }
 
-// checkHiddenTotal warns if the last line of an order equals the sum of the others. It may be a total with a label
-// that the importer does not know, or a coincidence.
+// checkHiddenTotal warns if the cost of an order's last line equals the sum of the other lines. That line may be a
+// total whose label the importer does not recognise. This is only a warning, because the match could be a
+// coincidence.
 func checkHiddenTotal(e *Entry) {
 	var sum, last int64
 	lines := e.Draft.Order.Lines()

@@ -51,7 +51,7 @@ func ReasonOf(err error) Reason {
 
 // Entry is the plan for one row, or for the rows of one work order.
 type Entry struct {
-	Lines  []int // line number of each row; for a work order, parallel to Draft.Order.Lines
+	Lines  []int // line number of each row, in the same order as Draft.Order.Lines for a work order
 	Status Status
 	Reason Reason         // empty for New
 	Notes  []Reason       // remarks that do not affect Status; those with a Code are warnings

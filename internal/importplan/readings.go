@@ -82,7 +82,8 @@ func (h *history) correctedTo(r *reading, d importer.Draft) bool {
 	return requested && value == d.Value && cmp.Or(claim.Get("unit").Str, r.Unit) == d.Unit
 }
 
-// checkDates rejects future dates and placeholder dates. A node would refuse only the future dates.
+// checkDates rejects future dates and placeholder dates. A node would also reject a future date, but would accept a
+// placeholder.
 func (v *vehiclePlanner) checkDates(e *Entry) {
 	d := e.Draft
 	times := []string{d.EventTime}
@@ -100,7 +101,8 @@ func (v *vehiclePlanner) checkDates(e *Entry) {
 	}
 }
 
-// checkMoved flags a reading that is already logged for another vehicle, which previously had this vehicle's label.
+// checkMoved flags a reading that an earlier import has already logged for another vehicle. This happens when a
+// label, such as a registration plate, has moved from that vehicle to this one.
 func (v *vehiclePlanner) checkMoved(e *Entry) {
 	if e.Logged.Hash != "" || v.confirmed(confirmMoved) {
 		return
@@ -127,7 +129,7 @@ func (v *vehiclePlanner) checkAgainstLog(e *Entry) {
 			return
 		}
 	}
-	// This is only a warning, because a parked vehicle also repeats its mileage.
+	// This is only a warning, because a parked vehicle can really have the same mileage on two dates.
 	if r := v.byValue[d.Value]; r != nil && v.overlaps && !r.inFile && !isTelematics(d) {
 		e.suspect(Reason{Code: WarnDateChanged, Hint: "if the date was wrong, request a correction instead", Text: fmt.Sprintf(
 			"%s has this mileage on the log for %s, a date that is not in this file", d.VIN, r.at.Format(time.DateOnly))})
@@ -161,8 +163,8 @@ func (e *Entry) setChangedMileage(r *reading) {
 	e.Logged = r.LoggedReading
 }
 
-// checkRepeated skips redundant readings. It allows for identical rows without a time of day being separate events,
-// such as a failed inspection and its retest.
+// checkRepeated skips redundant readings. Identical rows that have no time of day are not necessarily redundant.
+// They may be separate events, such as a failed inspection and its retest.
 func (v *vehiclePlanner) checkRepeated(e *Entry) {
 	d, at := e.Draft, momentOf(e.Draft.EventTime)
 	switch first := v.plannedLines[keyOf(d)]; {

@@ -21,7 +21,7 @@ type Signed struct {
 	Reused   bool             // the note comes from the Journal, and its openings are already stored
 }
 
-// Journal returns the notes that an interrupted import has signed.
+// Journal gives access to the records that were signed by an earlier, interrupted import.
 type Journal interface {
 	Note(id string) (note []byte, found bool, err error)
 }

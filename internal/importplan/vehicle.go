@@ -35,7 +35,9 @@ type readingKey struct {
 
 func keyOf(d importer.Draft) readingKey {
 	if d.Order != nil {
-		d.Purpose = "" // work orders share a reading regardless of purpose, which its record ID also ignores
+		// Ignore the purpose, as the record ID does, so that work orders with different purposes can share a
+		// reading.
+		d.Purpose = ""
 	}
 	return readingKey{d.EventTime, d.Unit, d.Result, d.Purpose, d.Value}
 }
@@ -72,8 +74,9 @@ func (b *builder) planVehicle(ctx context.Context, h *history, rows []int) error
 	return v.checkVerdict(ctx)
 }
 
-// planEntry applies the checks in order and stops when one rules out signing the entry. It first checks whether the
-// row is already logged, so that rows imported by a previous version are never reported as rejected.
+// planEntry runs the checks in order, and stops as soon as a check decides that the entry will not be signed. It
+// first checks whether the row is already logged, so that rows imported by a previous version are never reported as
+// rejected.
 func (v *vehiclePlanner) planEntry(ctx context.Context, index int, e *Entry) error {
 	logged := v.findReading(e.Draft)
 	switch {
@@ -107,7 +110,8 @@ func (e *Entry) setPresent() {
 	e.Status, e.Reason, e.Logged = Present, Reason{Code: "present", Text: "already on the log"}, LoggedReading{}
 }
 
-// addsReading reports whether signing an entry creates a reading. A work order can refer to an existing one.
+// addsReading reports whether signing an entry creates a reading. It is false for a work order that refers to an
+// existing reading.
 func (v *vehiclePlanner) addsReading(e *Entry) bool {
 	return e.Logged.Hash == "" && (e.Draft.Order == nil || v.plannedLines[keyOf(e.Draft)] == 0)
 }

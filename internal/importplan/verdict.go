@@ -69,8 +69,9 @@ func (v *vehiclePlanner) judgeLocally() {
 	}
 }
 
-// suspects returns the new readings that cause a break in the mileage. It prefers readings that the judgement
-// excludes. If there are none, it returns the readings at which the mileage falls or jumps.
+// suspects returns the new readings that cause a contradiction in the mileage. These are normally the readings that
+// the judgement omits from its consistent series. If it omits no new reading, they are the readings at which the
+// mileage falls or jumps.
 func suspects(b judge.Break, planned map[string]int) []string {
 	onlyNew := func(hashes ...string) []string {
 		return slices.DeleteFunc(slices.Clone(hashes), func(hash string) bool {

@@ -10,8 +10,8 @@ import (
 )
 
 // journal wraps an import journal so that it can store several revisions of a record. If a signed row is edited
-// before it reaches the log, it is signed again under the same record ID. The file format allows each ID only once,
-// so each revision's key is derived from the previous key.
+// before it reaches the log, it is signed again under the same record ID. The journal's file format allows each ID
+// only once. Each new revision is therefore stored under a key that is derived from the previous revision's key.
 type journal struct {
 	file *importer.Journal
 	path string
@@ -22,7 +22,8 @@ func openJournal(path string, author importplan.Author) (*journal, error) {
 	return &journal{file, path}, err
 }
 
-// close closes the journal and deletes it if it is empty, so that a different member can import the file.
+// close closes the journal. It deletes an empty journal, which would otherwise prevent a different member from
+// importing the file.
 func (j *journal) close() {
 	j.file.Close()
 	if j.file.Len() == 0 {

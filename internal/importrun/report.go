@@ -23,7 +23,7 @@ func (r *run) note(format string, args ...any) {
 	fmt.Fprintf(r.errs, "milepost: note: "+format+"\n", args...)
 }
 
-// report prints the plan, and drafts the corrections that it mentions.
+// report prints the plan. It also writes a draft for each correction that the report suggests.
 func (r *run) report() error {
 	var notes, skipped, warnings, refusals reasonGroups
 	var vehicles overview
@@ -79,7 +79,8 @@ func (r *run) report() error {
 	return nil
 }
 
-// costStoredElsewhere reports whether a logged order has a cost whose opening is not stored with this file.
+// costStoredElsewhere reports whether a logged order has a cost whose opening is missing from this import's
+// FILE.openings directory.
 func (r *run) costStoredElsewhere(o *importer.Order) bool {
 	if o == nil || o.Cost == "" || r.journal == nil {
 		return false
@@ -147,8 +148,8 @@ func (g *reasonGroups) add(line int, reason importplan.Reason) {
 	}
 }
 
-// find returns the group for a reason, or nil if the limit on groups has been reached. A code that has no group yet
-// always gets one.
+// find returns the group for a reason, or nil if the limit on groups has been reached. The first reason with a new
+// code always gets a group, even beyond the limit.
 func (g *reasonGroups) find(reason importplan.Reason) *reasonGroup {
 	pattern := reason.Code + details.ReplaceAllString(reason.Text, "#")
 	codeShown := false

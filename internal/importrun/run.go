@@ -67,7 +67,8 @@ type run struct {
 func Run(ctx context.Context, o Options, out, errs io.Writer) (Result, error) {
 	r := &run{Options: o, out: out, errs: errs, openings: openingStore(o.Path + ".openings")}
 	if !o.DryRun {
-		// The journal's lock also keeps a second import of this file from invalidating the plan.
+		// Open the journal before planning. Its lock prevents a concurrent import of this file from invalidating the
+		// plan.
 		var err error
 		if r.journal, err = openJournal(cmp.Or(o.JournalPath, o.Path+".journal"), o.Author); err != nil {
 			return Result{}, err
@@ -151,7 +152,8 @@ func (r *run) buildPlan(ctx context.Context) (err error) {
 	return err
 }
 
-// writePlan writes the plan to PlanPath. It replaces only an earlier plan, never the input or the journal.
+// writePlan writes the plan to PlanPath. It overwrites an existing file only if that file is an earlier plan, so
+// that it cannot destroy the input or the journal.
 func (r *run) writePlan() error {
 	if r.PlanPath == "" {
 		return nil

@@ -10,7 +10,8 @@ import (
 	"github.com/milepost-log/milepost/record"
 )
 
-// Large batches keep the nodes busy while their disks sync, but would time out on a slow connection.
+// The batch size adapts to the connection. Large batches give higher throughput, because the nodes can work while
+// their disks sync, but they would time out on a slow connection.
 const (
 	smallBatch = 500
 	largeBatch = client.MaxNotes
@@ -28,8 +29,8 @@ type submitter struct {
 	refusals    reasonGroups // refusals that the plan did not predict
 }
 
-// batch is a group of signed entries. Do not read the fields declared after the done channel until a result has been
-// received from it.
+// batch is a group of signed entries. The fields declared after the "done" channel may be read only after receiving
+// from that channel.
 type batch struct {
 	entries []signedEntry
 	done    chan error
@@ -92,7 +93,8 @@ func (s *submitter) send(ctx context.Context, entries []signedEntry) error {
 	return nil
 }
 
-// persist writes the openings and then the journal, so that no journalled note lacks its openings.
+// persist writes the openings first and the journal second. After a crash, every record in the journal therefore has
+// its openings.
 func (s *submitter) persist(entries []signedEntry) error {
 	openings := map[record.VIN][]record.Opening{}
 	for _, e := range entries {
@@ -185,7 +187,9 @@ func (s *submitter) count(lines []int, answers []client.RecordAnswer) {
 		case a.Error == nil:
 			s.refuse(lines, importplan.Reason{Code: "unexpected", Text: "the node gave no reason"})
 			return
-		case a.Error.Code != "id_reused": // IDs derive from the row, so a reused ID means that the row is logged
+		case a.Error.Code != "id_reused":
+			// A record's ID is derived from its row, so the code id_reused only means that the row is already
+			// logged. Any other code is a real refusal.
 			s.refuse(lines, importplan.Reason{Code: a.Error.Code, Text: a.Error.Error, Hint: a.Error.Hint})
 			return
 		}

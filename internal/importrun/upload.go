@@ -20,8 +20,8 @@ import (
 )
 
 const (
-	// uploadedList names a file in FILE.openings. A record's ID is added to it once all its documents have been
-	// uploaded.
+	// uploadedList is the name of a file in the FILE.openings directory. The file lists the IDs of the records whose
+	// documents have all been uploaded.
 	uploadedList      = "handed-in"
 	concurrentUploads = 6
 )
@@ -75,7 +75,9 @@ func attachmentsByRecord(plan *importplan.Plan) map[string][]string {
 		case d.Order == nil:
 			names[d.ID] = d.Files
 		default:
-			for _, line := range d.Order.Lines() { // index by every line's ID, because any may have become the visit's ID
+			// A visit uses the ID of its first line, and any line may be first, so list the files under every line's
+			// ID.
+			for _, line := range d.Order.Lines() {
 				names[line.ID] = d.Files
 			}
 		}
@@ -124,7 +126,7 @@ func (u *uploader) send(ctx context.Context, note []byte, openings []record.Open
 	if costs := documents.Opened(rec, openings); !u.KeepCosts {
 		uploads = append(uploads, costs...)
 	} else if len(costs) > 0 {
-		complete = false // a later run may upload them
+		complete = false // a later run may upload the remaining documents
 	}
 	for _, document := range uploads {
 		if _, err := document.Send(ctx, u.Client); err != nil && fault.Code(err) != "document_erased" {

@@ -20,7 +20,8 @@ const (
 	entryBytes = 12
 )
 
-// positionTags are the GPS tags that identify a place: latitude and longitude of camera and subject, and area name.
+// positionTags are the GPS tags that identify a place: the coordinates of the camera, the coordinates of the
+// subject, and the name of the area.
 var positionTags = []uint16{2, 4, 20, 22, 28}
 
 // typeBytes is the size of each TIFF field type.

@@ -66,8 +66,9 @@ func (c *cleaner) spend(n int) bool {
 	return c.budget >= 0
 }
 
-// embedded cleans metadata that it finds by searching for magic bytes, without parsing the container. The search
-// also covers the thumbnails, depth maps and videos that phones append in proprietary trailers.
+// embedded finds metadata by searching for magic bytes instead of parsing the container, and removes any location
+// from it. The search therefore also covers the thumbnails, depth maps and videos that phones append to a photo in
+// proprietary formats.
 func (c *cleaner) embedded(data []byte) {
 	c.exif(data)
 	c.xmp(data)
@@ -78,7 +79,8 @@ func (c *cleaner) embedded(data []byte) {
 // iso6709 matches coordinates such as +45.7500+004.8500/.
 var iso6709 = regexp.MustCompile(`[+-][0-9]{1,6}\.[0-9]+[+-][0-9]{1,7}\.[0-9]+([+-][0-9.]+)?/?`)
 
-// video cleans the movie box of a motion photo.
+// video removes the location from the short video that a phone embeds in a motion photo. The location is stored in
+// the video's movie box.
 func (c *cleaner) video(data []byte) {
 	start := bytes.Index(data, []byte("ftyp"))
 	if start < 0 {

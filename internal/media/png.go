@@ -94,7 +94,8 @@ func (c *cleaner) inflate(compressed []byte) (text []byte) {
 	return text
 }
 
-// decodeProfile decodes a line with a name, a line with a length, and lines of hexadecimal digits.
+// decodeProfile decodes a metadata profile from a text chunk. A profile consists of a name line, a length line, and
+// the content in hexadecimal.
 func (c *cleaner) decodeProfile(text []byte) []byte {
 	lines := bytes.SplitN(bytes.TrimSpace(text), []byte("\n"), 3)
 	profile, err := hex.AppendDecode(nil, bytes.ReplaceAll(lines[len(lines)-1], []byte("\n"), nil))

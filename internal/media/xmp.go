@@ -53,7 +53,8 @@ func (c *cleaner) extendedXMP(data []byte) {
 			continue
 		}
 		end := min(at-2+int(binary.BigEndian.Uint16(data[at-2:])), len(data))
-		if at+headerBytes < end && c.spend(4*(end-at)) { // charge fourfold, because the text is copied and searched repeatedly
+		if at+headerBytes < end && c.spend(4*(end-at)) {
+			// The text counts four times against the work budget, because it is copied and searched repeatedly.
 			parts = append(parts, data[at+headerBytes:end])
 		}
 	}

@@ -12,7 +12,7 @@ import (
 )
 
 // Analysis is a vehicle's history in which each contradiction has been assigned a likely cause. Its methods
-// implement the remaining rules of the buyer's verdict.
+// implement the further checks on which the buyer's verdict depends.
 type Analysis struct {
 	Anomalies []Anomaly
 
@@ -22,7 +22,9 @@ type Analysis struct {
 	suspect map[string]bool  // leaf hashes of the readings that an anomaly puts in doubt
 
 	accepted series // judged readings, excluding probable entry errors
-	current  series // accepted readings since an odometer was last replaced without a final reading
+	// current holds the accepted readings that can be compared with today's odometer. It starts after the last
+	// replacement for which the old odometer's final value is unknown.
+	current  series
 	credible series // accepted readings that can support the verdict Yes
 
 	built  time.Time // first registration or model year; zero if unknown
@@ -119,8 +121,9 @@ func (a *Analysis) Mistyped(hash string) bool {
 	})
 }
 
-// Suggestions returns the corrections that package judge suggests for a break in the mileage. It omits a suggestion
-// if the reading is corroborated, or if it is part of a pattern of decreases before inspections.
+// Suggestions returns the corrections that package judge suggests for a contradiction. It omits a suggestion if the
+// reading is unlikely to be a typo. That is the case if other evidence supports the reading, or if the mileage
+// repeatedly decreased before inspections.
 func (a *Analysis) Suggestions(b *judge.Break) []judge.Suggestion {
 	return slices.DeleteFunc(slices.Clone(b.Suggestions), func(s judge.Suggestion) bool {
 		repeated := func(x Anomaly) bool {
@@ -131,7 +134,8 @@ func (a *Analysis) Suggestions(b *judge.Break) []judge.Suggestion {
 	})
 }
 
-// Reference returns the latest reading that is not in doubt, or nil. The dashboard must show at least its value.
+// Reference returns the latest reading that is not in doubt, or nil. The value on the dashboard today should be no
+// lower than this reading.
 func (a *Analysis) Reference() *Point {
 	jump := a.Jump()
 	for _, p := range slices.Backward(a.accepted) {

@@ -45,8 +45,8 @@ func (a *Analysis) Document() (worst *Conflict) {
 	return worst
 }
 
-// worse compares the readings with a mileage v from the given day. If they conflict and v exceeds worst.Value, it
-// returns the new conflict. Otherwise it returns its argument worst.
+// worse checks whether the mileage v, observed on the given day, conflicts with the readings. It returns the new
+// conflict if v is also higher than the value in the worst conflict so far. Otherwise it returns its first argument.
 func (a *Analysis) worse(worst *Conflict, v judge.Value, day int64) *Conflict {
 	if len(a.accepted) == 0 || worst != nil && Length(worst.Value) >= Length(v) {
 		return worst
@@ -54,7 +54,8 @@ func (a *Analysis) worse(worst *Conflict, v judge.Value, day int64) *Conflict {
 	i := min(a.accepted.firstOn(day), len(a.accepted)-1)
 	p := a.accepted[i]
 	limit := p.Distance
-	if p.Day < day { // no later reading: allow for heavy use since the last one
+	if p.Day < day {
+		// There is no later reading to compare with, so allow for heavy use since the last reading.
 		pace, _ := usualPace(a.current, nil)
 		limit += percent(pace, jumpPercent) * (day - p.Day)
 	}
@@ -120,8 +121,8 @@ func (a *Analysis) evidentTypo(p Point) bool {
 }
 
 // BackdatedEvent returns an odometer replacement or rollover that may have been invented to hide a rollback. An
-// event is suspect only if it was logged late. In addition, either a reading had already revealed the decrease, or
-// the supposedly new odometer starts far from zero.
+// event is suspect if it was logged late and one of two conditions holds: a reading had already revealed the
+// decrease, or the supposedly new odometer starts far from zero.
 func (a *Analysis) BackdatedEvent() *verify.Result {
 	for i, e := range a.records {
 		r, day := e.Record, Day(e.Record.EventTime)

@@ -25,7 +25,7 @@ const (
 	Leap                      // an increase that is too fast to be true
 )
 
-// Anomaly is a step between two readings that cannot both be taken at face value.
+// Anomaly is a pair of readings that cannot both be correct as they were entered.
 type Anomaly struct {
 	Step
 	Cause    Cause
@@ -36,14 +36,15 @@ type Anomaly struct {
 // Corroborated reports whether a photo, a control unit or an arbitrator supports the higher reading of a decrease.
 func (x *Anomaly) Corroborated() bool { return corroborated(x.From) }
 
-// walk divides a series into the readings already processed (past) and the remaining ones (rest). Distances in past
-// never decrease. When a decrease is explained, readings are adjusted or removed so that rest continues from past.
+// walk is the state of one pass over a series. It holds the readings already processed (past) and the remaining
+// readings (rest). The processed readings never decrease. Each time a decrease has been explained, readings are
+// adjusted or removed so that the decrease disappears.
 type walk struct {
 	*Analysis
 	past, rest series
 }
 
-// explainDecreases records an anomaly for each decrease in s, which it modifies, and returns the adjusted series.
+// explainDecreases records an anomaly for each decrease in s, and returns the adjusted series. It modifies s.
 func (a *Analysis) explainDecreases(s series) series {
 	w := &walk{Analysis: a, rest: s}
 	for len(w.rest) > 0 {
@@ -65,7 +66,8 @@ func (a *Analysis) explainDecreases(s series) series {
 func (w *walk) explain(x *Anomaly) Cause {
 	switch {
 	case -x.Distance() <= smallDifference, roundedDown(x.Step):
-		w.rest[0].Distance = x.From.Distance // keep the peak, so that small decreases cannot accumulate unnoticed
+		// Continue from the higher value, so that several small decreases cannot add up to a large one unnoticed.
+		w.rest[0].Distance = x.From.Distance
 		return Small
 	case w.unitMixed(x):
 		return UnitMixed
@@ -93,9 +95,9 @@ func (w *walk) raise(distance int64) {
 	}
 }
 
-// unitMixed detects a false decrease in which the number rises but the unit changes from miles to kilometres. It
-// corrects the unit of either the earlier or the later readings, preferably those that differ from the vehicle's
-// normal unit.
+// unitMixed detects an apparent decrease in which the number rises but the unit changes from miles to kilometres. It
+// corrects the unit of either the earlier or the later readings. If possible, it corrects the readings whose unit is
+// unusual for the vehicle.
 func (w *walk) unitMixed(x *Anomaly) bool {
 	if x.From.Unit != "SMI" || x.To.Unit != "KMT" || x.To.Effective.Value < x.From.Effective.Value {
 		return false
@@ -187,7 +189,8 @@ func (a *Analysis) unknownEventIn(s Step) bool {
 }
 
 // rejectRepeatedExcuses reclassifies decreases as Repeated if the mileage dropped before more than one inspection.
-// Unmistakable typing errors between two inspections do not count, because many histories contain only inspections.
+// Obvious typing errors between two inspections do not count. Many histories contain only inspections, so every
+// error in them precedes an inspection.
 func (a *Analysis) rejectRepeatedExcuses() {
 	var pattern []*Anomaly
 	for i := range a.Anomalies {

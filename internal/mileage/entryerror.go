@@ -8,8 +8,9 @@ import (
 	"github.com/milepost-log/milepost/verify/judge"
 )
 
-// outlier is the hypothesis that a decrease was caused by one wrong reading, just before or after it. The wrong
-// value may appear more than once, because a retest may have copied it.
+// outlier is the hypothesis that a decrease was caused by one wrong reading, either just before or just after the
+// decrease. The wrong value may appear more than once, because it may have been copied when the vehicle was
+// retested.
 type outlier struct {
 	before, wrong, after series
 	pace                 int64 // usual pace without the wrong readings
@@ -59,8 +60,9 @@ func (w *walk) entryError(x *Anomaly) bool {
 // enclosed reports whether there are readings on both sides of the wrong ones.
 func (o *outlier) enclosed() bool { return len(o.before) > 0 && len(o.after) > 0 }
 
-// singleEntry reports whether the wrong readings can all stem from one mistake. A similar value from a second author
-// normally counts as confirmation. The exception is an exact copy of a low value that later readings refute.
+// singleEntry reports whether the wrong readings can all stem from one mistake. If a second author recorded a
+// similar value, that normally confirms the value and rules out a mistake. It does not if the second value is an
+// exact copy, and later readings show that it is too low.
 func (o *outlier) singleEntry() bool {
 	first := o.wrong[0]
 	refuted := o.enclosed() && first.Distance < o.before.last().Distance

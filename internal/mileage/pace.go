@@ -31,7 +31,7 @@ func (a *Analysis) Gap() *Deviation {
 	return nil
 }
 
-// Stationary returns a period in which the odometer hardly moved, however many readings it contains.
+// Stationary returns a period in which the odometer hardly moved. The period may span any number of readings.
 func (a *Analysis) Stationary() *Deviation {
 	from := 0
 	for to, p := range a.current {
@@ -80,7 +80,7 @@ func isJump(s Step, pace int64) bool {
 	return s.Distance() >= jumpDistance && s.pace() > percent(pace, jumpPercent)
 }
 
-// tenfold reports whether the later reading may have an extra digit: a tenth of it is still at least the earlier
+// tenfold reports whether the later reading may have an extra digit, because it is at least ten times the earlier
 // reading. It returns false for a nearly new vehicle.
 func tenfold(s Step) bool { return s.From.Distance > newVehicle && s.To.Distance/10 >= s.From.Distance }
 

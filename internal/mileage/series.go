@@ -105,9 +105,9 @@ func (s series) authors() int {
 	return len(seen)
 }
 
-// usualPace estimates how far the vehicle normally travels in a day. It uses the readings before and after a suspect
-// step, and takes the time-weighted median so that other errors have little effect. Earlier readings are preferred,
-// because fraud also affects the later ones. With too few readings, it returns defaultPace and false.
+// usualPace estimates how far the vehicle normally travels in a day, from the readings before and after a suspect
+// step. It takes the time-weighted median, so that other errors have little effect. It prefers the readings before
+// the step, because fraud would also affect those after it. With too few readings, it returns defaultPace and false.
 func usualPace(before, after series) (pace int64, known bool) {
 	const window, minDays = 36, 60
 	before, after = before[max(0, len(before)-window):], after[:min(len(after), window)]

@@ -38,9 +38,9 @@ func (a *Analysis) Discredited() *Point {
 	return nil
 }
 
-// SingleSource detects a history that a single member could have fabricated in hindsight, and returns one of that
-// member's readings. An inspection body is trusted unless it also traded the vehicle. Promptly logged readings are
-// trusted because they cannot have been invented later.
+// SingleSource detects a history that a single member could have fabricated after the fact, and returns one of that
+// member's readings. An inspection body is trusted unless it also bought or sold the vehicle. Promptly logged
+// readings are trusted because they cannot have been invented later.
 func (a *Analysis) SingleSource() *Point {
 	if len(a.credible) == 0 {
 		return nil
@@ -52,7 +52,7 @@ func (a *Analysis) SingleSource() *Point {
 			return p.Author == author && !p.prompt() && (interested || p.Standing != verify.StandingInspector)
 		}
 		i, rest := slices.IndexFunc(a.credible, unattested), a.credible.without(unattested)
-		// An earlier reading by somebody else limits what the author could invent.
+		// An earlier reading by another member limits the values that this author could plausibly invent.
 		if i >= 0 && (len(rest) == 0 || a.credible.last().Day-rest[0].Day < minObservedDays) {
 			return &a.credible[i]
 		}

@@ -8,10 +8,12 @@ const (
 
 // Thresholds for explaining a decrease. Percentages are of the vehicle's usual pace unless stated otherwise.
 const (
-	tolerance       = 100 * km   // decreases below this distance are ignored
-	smallDifference = 2_000 * km // largest decrease attributed to rounding or a wrong date; too small for fraud
-	roundFigure     = 5_000      // people round mileages to multiples of this many kilometres or miles
-	roundingPercent = 5          // rounding changes a mileage by less than this percentage
+	tolerance = 100 * km // decreases below this distance are ignored
+	// smallDifference is the largest decrease that is attributed to rounding or a wrong date. A rollback of this
+	// size would not be worthwhile.
+	smallDifference = 2_000 * km
+	roundFigure     = 5_000 // people round mileages to multiples of this many kilometres or miles
+	roundingPercent = 5     // rounding changes a mileage by less than this percentage
 
 	retestDays     = 60 // period in which a retest may repeat a wrong value
 	retestReadings = 4  // a wrong value may appear in at most this many readings

@@ -87,7 +87,8 @@ func (m *Monitor) ready() error {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	if time.Since(m.checkedAt) >= checkInterval {
-		// The result is shared, so it must not depend on one caller staying connected.
+		// Do not use the request's context. Several requests share the result, so one client's disconnection must
+		// not cancel the check.
 		ctx, cancel := context.WithTimeout(context.Background(), checkTimeout)
 		defer cancel()
 		m.result = m.check(ctx)

@@ -24,8 +24,8 @@ import (
 const (
 	maxFileBytes     = 1 << 30 // after decompression
 	maxRowBytes      = 64 << 10
-	maxSelectedBytes = 64 << 20 // of the rows for the requested makes
-	maxListed        = 2000     // models, or components, of one recall
+	maxSelectedBytes = 64 << 20 // total size of the rows for the requested makes
+	maxListed        = 2000     // maximum number of models, and of components, in one recall
 )
 
 // Indexes of the fields that are used.
@@ -57,7 +57,7 @@ type Recall struct {
 	ParkOutside bool     `json:"park_outside"`
 }
 
-// Model is a model year that a recall concerns, at least in part.
+// Model is a model and model year of which some or all vehicles are recalled.
 type Model struct {
 	Name string `json:"name"` // make and model
 	Year int    `json:"year"` // 0 if unknown
@@ -79,7 +79,7 @@ func (r Recall) ModelNames() (names []string) {
 	return names
 }
 
-// Warning returns the consequence, preceded by NHTSA's advisories.
+// Warning returns NHTSA's safety advisories, followed by the possible consequence of the defect.
 func (r Recall) Warning() string {
 	text := r.Consequence
 	if r.ParkOutside {
@@ -91,8 +91,8 @@ func (r Recall) Warning() string {
 	return text
 }
 
-// Read returns the vehicle recalls for the given makes, by number. It ignores recalls of equipment and tyres.
-// Error codes: import_encoding, import_row, import_too_long.
+// Read returns the vehicle recalls for the given makes, keyed by recall number. It ignores recalls of equipment and
+// tyres. Error codes: import_encoding, import_row, import_too_long.
 func Read(data []byte, makes []string) (map[string]*Recall, error) {
 	content, err := decompress(data)
 	if err != nil {
@@ -103,7 +103,8 @@ func Read(data []byte, makes []string) (map[string]*Recall, error) {
 	recalls, total, selected := map[string]*Recall{}, 0, 0
 	for line := 1; rows.Scan(); line++ {
 		row := rows.Text()
-		fields := strings.Split(row, "\t") // Quotation marks are literal.
+		// Unlike in CSV, quotation marks have no special meaning.
+		fields := strings.Split(row, "\t")
 		switch total += len(row) + 1; {
 		case total > maxFileBytes || selected > maxSelectedBytes:
 			return nil, fault.New("import_too_long", "", "the file has too many rows")
@@ -191,7 +192,8 @@ func appendNew[T comparable](list []T, item T) []T {
 // clean returns a field as one line of text that a record can contain.
 func clean(field string) string {
 	if !utf8.ValidString(field) {
-		field, _ = charmap.Windows1252.NewDecoder().String(field) // Every byte has a mapping.
+		// Decoding cannot fail, because the decoder maps every byte to a character.
+		field, _ = charmap.Windows1252.NewDecoder().String(field)
 	}
 	return strings.Join(strings.FieldsFunc(field, func(r rune) bool {
 		return unicode.IsSpace(r) || jcs.Forbidden(r) || r == utf8.RuneError

@@ -7,8 +7,8 @@ import (
 
 const ellipsis = "…"
 
-// FirstSentences returns as many sentences from the start of a text as fit in limit bytes. If none does, it cuts the
-// text and adds an ellipsis.
+// FirstSentences shortens a text to the given number of bytes by dropping sentences from its end. If even the first
+// sentence is too long, it truncates the text and adds an ellipsis.
 func FirstSentences(text string, limit int) string {
 	if len(text) <= limit {
 		return text
@@ -19,7 +19,7 @@ func FirstSentences(text string, limit int) string {
 	return strings.ToValidUTF8(text[:limit-len(ellipsis)], "") + ellipsis
 }
 
-// LastSentences is like FirstSentences for the end of a text.
+// LastSentences is like FirstSentences, but drops sentences from the start of the text.
 func LastSentences(text string, limit int) string {
 	if len(text) <= limit {
 		return text
@@ -31,5 +31,6 @@ func LastSentences(text string, limit int) string {
 	return ellipsis + strings.ToValidUTF8(tail[len(ellipsis):], "")
 }
 
-// sentenceStart requires a capital, which excludes the point in "Inc. (Nissan)".
+// sentenceStart matches the boundary between two sentences. It requires a capital letter after the full stop, so
+// that it does not match in "Inc. (Nissan)".
 var sentenceStart = regexp.MustCompile(`\. [A-Z]`)

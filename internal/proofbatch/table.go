@@ -44,7 +44,8 @@ func (r *Result) Print(out io.Writer) error {
 	var rows [][]string
 	for _, f := range r.Files {
 		if strings.ContainsFunc(f.Path, func(r rune) bool { return !unicode.IsPrint(r) }) {
-			f.Path = strconv.Quote(f.Path) // a file name must not be able to forge a row
+			// Quote the name, so that a file name with a line break cannot add a fake row to the output.
+			f.Path = strconv.Quote(f.Path)
 		}
 		proof := "verified"
 		if !f.Verified {

@@ -38,7 +38,8 @@ type Receipt struct {
 	AnchorProof []byte   // proof file of the anchor's history
 }
 
-// EncodeEvent returns one line per fact. Any character that could forge or disguise a line becomes a space.
+// EncodeEvent returns one line per fact. It replaces with a space any character that could start a false line or
+// change how a line is displayed.
 func EncodeEvent(facts []Fact) string {
 	var event strings.Builder
 	for _, fact := range facts {
@@ -74,7 +75,7 @@ func (r *Receipt) Bytes() []byte {
 	return append(append(data, '\n'), r.AnchorProof...)
 }
 
-// Detect reports whether data claims to be a receipt of any version.
+// Detect reports whether data starts with the header of a receipt, in any version of the format.
 func Detect(data []byte) bool { return bytes.HasPrefix(data, []byte(headerPrefix)) }
 
 // Parse checks a receipt's syntax and limits, but not its proofs. Error codes: too_large, proof_form.

@@ -13,9 +13,11 @@ import (
 
 // safeguard is a record type that certain writers must be able to use whenever the rules list it.
 type safeguard struct {
-	typ         string
-	writer      string // writer that must be allowed to write typ; unused if undoes is set
-	undoes      string // record type that typ reverses; anyone who may write it must also be allowed to write typ
+	typ    string
+	writer string // writer that must be allowed to write typ; unused if undoes is set
+	// undoes names another record type whose effect this type reverses. Anyone who may write the other type must
+	// also be allowed to write this one.
+	undoes      string
 	consequence string
 }
 
@@ -48,7 +50,8 @@ func (s safeguard) check(rules *verify.Rules) error {
 	return nil
 }
 
-// Check returns an error with the code rules_rights if the rules list a safeguard without the rights that it needs.
+// Check returns an error with the code rules_rights if the rules list one of the safeguard record types, but do not
+// grant the required rights to write it.
 func Check(rules *verify.Rules) error {
 	for _, s := range all {
 		if err := s.check(rules); err != nil {
@@ -58,7 +61,7 @@ func Check(rules *verify.Rules) error {
 	return nil
 }
 
-// Enabled reports whether the rules list a type together with the rights that it needs.
+// Enabled reports whether the rules list a record type and grant the required rights to write it.
 func Enabled(rules *verify.Rules, typ string) bool {
 	return slices.Contains(rules.Types, typ) &&
 		!slices.ContainsFunc(all, func(s safeguard) bool { return s.typ == typ && s.check(rules) != nil })

@@ -12,7 +12,7 @@ import (
 	"golang.org/x/text/unicode/norm"
 )
 
-// Limits of a row. A row that exceeds one is malformed.
+// Limits of a row. A row that exceeds any of them is malformed.
 const (
 	MaxRowBytes = 64 << 10
 	MaxColumns  = 1000
@@ -34,7 +34,7 @@ var (
 // Split splits one row according to RFC 4180.
 func Split(row string, delimiter byte) ([]string, error) { return split(row, delimiter, false) }
 
-// SplitAny splits a line at the delimiter that gives the most cells, and trims them.
+// SplitAny splits a line at the delimiter that gives the most cells, and trims each cell.
 func SplitAny(row string) []string {
 	best := []string{row}
 	for _, delimiter := range delimiters {
@@ -130,7 +130,7 @@ type lineReader struct {
 	delimiter byte
 	columns   int    // number of columns in the header
 	pending   []line // lines that were put back, in file order
-	number    int    // number of lines read from in
+	number    int    // number of lines read from the input
 }
 
 func (r *lineReader) unread(lines []line) { r.pending = append(lines, r.pending...) }

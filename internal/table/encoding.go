@@ -72,7 +72,8 @@ func (f *File) decode(named string) (*text, error) {
 	}
 	content.oldMac = s.returns > 0 && s.newlines == 0
 	if content.decoder != nil || named != "" || content.hasBOM || s.invalid == 0 || s.valid > s.invalid {
-		return content, nil // a stray byte in UTF-8 affects only its own row
+		// Accept mostly valid UTF-8, because a stray invalid byte affects only the row that contains it.
+		return content, nil
 	}
 	if content.oldMac || !s.western {
 		return nil, fault.New("import_encoding", "", "the file is not UTF-8, and its encoding cannot be determined").

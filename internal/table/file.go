@@ -17,7 +17,8 @@ const (
 	MaxBuffered = 512 << 20
 
 	maxFileBytes = 2 << 30 // after decompression
-	// Real exports compress by a factor of 5 to 50. Small files may exceed the ratio.
+	// maxRatio limits the compression ratio, to reject decompression bombs. Real exports compress by a factor of 5
+	// to 50. The limit does not apply to small files.
 	maxRatio   = 200
 	ratioFloor = 8 << 20
 )

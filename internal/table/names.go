@@ -31,7 +31,8 @@ func Words(name string) []string {
 // Vocabulary recognises a kind of column name or label, in any word order.
 type Vocabulary struct{ keywords, qualifiers []string }
 
-// NewVocabulary returns a vocabulary from two space-separated lists, written as Words returns them.
+// NewVocabulary returns a vocabulary from two space-separated lists of words. The words must be in lower case and
+// without accents, like the output of Words.
 func NewVocabulary(keywords, qualifiers string) Vocabulary {
 	return Vocabulary{strings.Fields(keywords), strings.Fields(qualifiers)}
 }

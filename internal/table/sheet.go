@@ -103,7 +103,8 @@ func (w *sheetWriter) endCell() error {
 	if w.out = append(w.out, value...); len(w.out) > maxSheetBytes {
 		return tooLarge("the sheet has more than %d MiB of text", maxSheetBytes>>20)
 	}
-	return checkExpansion(w.book.size, uint64(len(w.out))) // a reused shared string can inflate the output
+	// Many cells can refer to the same long shared string, so the output can be far larger than the file.
+	return checkExpansion(w.book.size, uint64(len(w.out)))
 }
 
 // value returns the text of the current cell.
@@ -147,7 +148,7 @@ func (c *cellContent) add(token xml.Token) {
 		c.inValue = false
 		c.inPhonetic = c.inPhonetic && e.Name.Local != "rPh"
 	case xml.CharData:
-		// Text beyond the limit is dropped: its row is too long in any case.
+		// Drop text beyond the limit, because the row will be rejected as too long anyway.
 		if c.inValue && !c.inPhonetic && len(c.text) <= MaxRowBytes {
 			c.text = append(c.text, e...)
 		}

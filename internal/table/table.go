@@ -10,7 +10,7 @@ import (
 	"github.com/milepost-log/milepost/certs/fault"
 )
 
-// Options override what is otherwise detected.
+// Options holds settings that override automatic detection.
 type Options struct {
 	Encoding string // encoding of a text file, such as windows-1251
 	Sheet    string // name of a worksheet
@@ -111,8 +111,8 @@ func (content *text) find(match Matcher) (*Table, error) {
 			next.section = name
 		case trimmed == "" || strings.HasPrefix(trimmed, "sep=") || strings.HasPrefix(trimmed, codeFence):
 		case trimmed[0] == '#':
-			// A later commented line may be a page header, so it replaces an earlier match only if it directly
-			// follows that match.
+			// If several commented lines match, a later one may be only a header repeated on a new page. Use the
+			// later line only if it directly follows the earlier match.
 			if commented != nil && commented.Line != l.number-1 {
 				continue
 			}

@@ -23,8 +23,8 @@ const (
 	maxSheets        = 256
 )
 
-// workbook is an XLSX file (ECMA-376). It is parsed here because excelize cannot stream a cell together with its
-// style, and only the style distinguishes a date from a number.
+// workbook is an XLSX file (ECMA-376). This package parses the format itself, because the excelize library cannot
+// stream a cell together with its style. The style is needed to distinguish a date from a number.
 type workbook struct {
 	archive  *zip.Reader
 	size     uint64  // archive size in bytes

@@ -47,7 +47,8 @@ func (v Invoice) XML() []byte {
 		basic("IssueDate", v.Date),
 		basic("DueDate", v.Due).onlyIf(isInvoice),
 		basic(root+"TypeCode", typeCode),
-		basic("Note", "#AAI#"+v.Note).onlyIf(v.Note != ""), // the prefix stops a # in the note being read as a subject code
+		// The note starts with an explicit subject code, so that a # in the user's text is not mistaken for one.
+		basic("Note", "#AAI#"+v.Note).onlyIf(v.Note != ""),
 		basic("DocumentCurrencyCode", v.Currency),
 		reference("OrderReference", v.Reference),
 		aggregate("BillingReference", reference("InvoiceDocumentReference", v.Credits)),

@@ -23,7 +23,8 @@ const (
 	maxElements   = 100_000
 )
 
-// Order is an incoming order. The caller identifies the buyer by its credentials, never from the document.
+// Order is an incoming order. It has no buyer field, because the caller must identify the buyer from the request's
+// credentials and not from the document.
 type Order struct {
 	ID       string // the buyer's order number
 	Currency string // empty if the order names none

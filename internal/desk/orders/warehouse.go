@@ -16,7 +16,7 @@ import (
 	"github.com/milepost-log/milepost/internal/desk/store"
 )
 
-const maxBooked = 1_000_000 // maximum quantity in one booking
+const maxBooked = 1_000_000 // maximum quantity of one item in a booking
 
 // SaveWarehouse adds a warehouse. If a warehouse with that name exists, it updates that warehouse's delivery time
 // instead.

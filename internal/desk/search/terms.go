@@ -24,7 +24,7 @@ const (
 const (
 	maxTextBytes = 400 // longer text is truncated, in the index and in queries alike
 	minSuffix    = 2   // shortest indexed suffix, in characters
-	maxPaired    = 4   // the words of a name match in any order if there are at most this many
+	maxPaired    = 4   // number of words at the start of a name that are indexed in pairs; see pairs
 	phoneDigits  = 9   // trailing digits that identify a phone number with or without its country code
 )
 

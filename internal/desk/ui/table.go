@@ -18,7 +18,7 @@ type Table struct {
 // Column is a table heading.
 type Column struct {
 	Label i18n.Message
-	URL   string // sorts by this column; empty if it is not sortable
+	URL   string // link that sorts the table by this column; empty if the column is not sortable
 	Order string // "ascending" or "descending" if the table is sorted by this column
 }
 
@@ -40,13 +40,14 @@ func DateCell(t time.Time) Cell {
 	return Cell{Text: i18n.Value(i18n.Date(t))}
 }
 
-// Sort returns the requested order of the list whose cursor is in the query parameter param.
+// Sort returns the sort order that the request specifies for a list. The argument identifies the list by the name of
+// its cursor's query parameter.
 func (r *Request) Sort(param string) store.Sort {
 	column, descending := strings.CutPrefix(r.URL.Query().Get("sort_"+param), "-")
 	return store.Sort{Column: column, Descending: descending}
 }
 
-// Columns returns headings that do not sort. The label of each is the message "column." + name.
+// Columns returns headings without sort links. Each heading's label is the message "column." + name.
 func Columns(names ...string) (columns []Column) {
 	for _, name := range names {
 		columns = append(columns, Column{Label: i18n.M("column." + name)})
@@ -54,7 +55,8 @@ func Columns(names ...string) (columns []Column) {
 	return columns
 }
 
-// SortableColumns is like Columns, with links that sort the list whose cursor is in the query parameter param.
+// SortableColumns is like Columns, but each heading has a link that sorts the list. The first argument identifies
+// the list, as for Request.Sort.
 func (r *Request) SortableColumns(param string, names ...string) []Column {
 	columns, current, query := Columns(names...), r.Sort(param), r.URL.Query()
 	query.Del(param)

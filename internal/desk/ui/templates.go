@@ -88,10 +88,12 @@ func templateFuncs(p *i18n.Printer) template.FuncMap {
 	}
 }
 
-// staticBundle serves all static files with the given extension as one.
+// staticBundle returns a handler that serves all static files with the given extension, concatenated into one
+// response.
 func staticBundle(extension, contentType string) http.Handler {
 	var bundle []byte
-	paths, _ := fs.Glob(files, "static/*"+extension) // Embedded files cannot fail to be listed or read.
+	// Errors are ignored, because listing and reading embedded files cannot fail.
+	paths, _ := fs.Glob(files, "static/*"+extension)
 	for _, path := range paths {
 		data, _ := files.ReadFile(path)
 		bundle = append(bundle, data...)

@@ -54,8 +54,9 @@ func (c *Collector) Observe(ctx context.Context, node *client.Client, h *readmod
 	}
 }
 
-// addPrices fills in the prices for a company's vehicle, and returns how long to wait before reading the history
-// again. Prices always come from the nodes, which enforce sharing and erasure.
+// addPrices fills in the prices of the work on a company's vehicle, and returns how long to wait before reading the
+// history again. It always fetches the prices from the nodes, because the nodes know whether a price is still shared
+// and has not been erased.
 func (c *Collector) addPrices(
 	ctx context.Context, node *client.Client, vin string, slots []priceSlot,
 ) (wait time.Duration, err error) {
@@ -93,7 +94,7 @@ func (c *Collector) addPrices(
 	return wait, nil
 }
 
-// Run loads the clients' vehicles into the cache, and then requests the scheduled reads until ctx ends.
+// Run loads the clients' vehicles into the cache. It then calls RequestDueReads periodically until ctx ends.
 func (c *Collector) Run(ctx context.Context) {
 	err := c.DB.View(ctx, func(tx *store.Tx) error {
 		const assigned = `SELECT vin, version FROM client_vehicles JOIN vehicle_facts USING (vin) LIMIT ?`

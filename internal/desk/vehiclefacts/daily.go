@@ -6,16 +6,17 @@ import (
 	"github.com/milepost-log/milepost/internal/forecast"
 )
 
-// Daily holds the findings about a vehicle that change only with its facts or the date. It must not be modified.
+// Daily holds findings that are derived from a vehicle's facts and the current date, and can therefore be cached for
+// a day. It must not be modified.
 type Daily struct {
 	Due, Cover []Alert
 	Experience forecast.Experience
-	Observed   bool // Experience is valid
+	Observed   bool // true if the Experience field is valid
 
 	year, yearDay int
 }
 
-// Today returns the day's findings. It computes them once, because fleet pages need them for every vehicle.
+// Today returns the findings for the current date. It caches them, because fleet pages need them for every vehicle.
 func (f *Facts) Today(now time.Time) *Daily {
 	year, yearDay := now.Year(), now.YearDay()
 	if d := f.daily.Load(); d != nil && d.year == year && d.yearDay == yearDay {

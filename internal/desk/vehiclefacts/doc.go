@@ -1,10 +1,11 @@
-// Package vehiclefacts condenses each history that the read model follows into the facts that fleet pages and
-// forecasts need, so that those pages contact no node.
+// Package vehiclefacts summarises each history that the read model follows. Fleet pages and forecasts use these
+// summaries, called facts, so that they do not have to contact a node.
 //
-// Facts commit with the feed's cursor, and are deleted when the member loses the right to read the vehicle. Decoded
-// facts are cached, but every read checks their version in the caller's transaction. Prices are retained only for a
-// company's vehicles, and only for work that the current owner paid for.
+// Facts are stored in the transaction that advances the change feed's cursor. They are deleted when the member loses
+// the right to read the vehicle. Decoded facts are cached, but every read first checks in the caller's transaction
+// that the cached version is current. Prices are retained only for a company's vehicles, and only for work that the
+// current owner paid for.
 //
-// New service plans and prices that are uploaded late do not appear in the feed, so histories are also read again on
-// a schedule. The package does not authorise users: services do that.
+// The change feed does not report new service plans or late uploads of prices, so histories are also read again on a
+// schedule. The package checks no permissions, so the services that call it must do so.
 package vehiclefacts

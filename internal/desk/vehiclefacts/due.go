@@ -10,13 +10,13 @@ import (
 	"github.com/milepost-log/milepost/internal/forecast"
 )
 
-// How many days in advance an item needs attention.
+// These constants give the number of days before a due date from which an alert is shown.
 const (
 	dueNoticeDays   = 30
 	coverNoticeDays = 60
 )
 
-// The kinds of Due.
+// The kinds of work that can be due.
 const (
 	Service    = "service"
 	Inspection = "inspection"
@@ -38,8 +38,8 @@ type Alert struct {
 	Overdue   bool   // the records show that the item is overdue; never set from an estimate
 }
 
-// Dates estimates when the vehicle will reach the given day or distance, as a range of days. The range is empty if
-// neither limit is known.
+// Dates estimates the range of dates on which an item becomes due. The item is due on the given day or at the given
+// distance, whichever comes first. The range is empty if neither limit is known.
 func (f *Facts) Dates(day string, km int64, now time.Time) forecast.Range[string] {
 	dates := forecast.Range[string]{Low: day, Likely: day, High: day}
 	if km == 0 {
@@ -102,7 +102,7 @@ func (f *Facts) DueSoon(now time.Time) (alerts []Alert) {
 	return alerts
 }
 
-// CoverAtRisk lists the warranties that end within 60 days, or that a missed service endangers.
+// CoverAtRisk lists the warranties that end within 60 days, and those that may be void because a service was missed.
 func (f *Facts) CoverAtRisk(now time.Time) (alerts []Alert) {
 	for _, cover := range f.Covers {
 		if cover.Ends < dayOf(now) {
@@ -123,7 +123,8 @@ func (f *Facts) CoverAtRisk(now time.Time) (alerts []Alert) {
 	return alerts
 }
 
-// firstAlert returns the time from which DueSoon or CoverAtRisk reports something, or zero if neither ever will.
+// firstAlert returns the earliest time at which DueSoon or CoverAtRisk will return an alert. It returns zero if they
+// never will.
 func (f *Facts) firstAlert(now time.Time) time.Time {
 	var times []time.Time
 	add := func(day string, km int64, noticeDays int) {

@@ -19,7 +19,7 @@ import (
 const (
 	mmPerKM = 1_000_000
 
-	// readingSpacing thins out frequent telematics readings.
+	// readingSpacing is the interval to which frequent readings, such as those from telematics, are reduced.
 	readingSpacing = 7 * 24 * time.Hour
 )
 
@@ -31,7 +31,8 @@ type priceSlot struct {
 	logged               time.Time
 }
 
-// extract returns a history's facts without prices, and the places where prices belong.
+// extract returns a history's facts without prices. It also returns the work lines whose prices the caller should
+// fill in.
 func extract(h *readmodel.History) (*Facts, []priceSlot) {
 	ownership, entries := h.Ownership(), client.EntriesOf(h.Results, h.Subject())
 	f := &Facts{
@@ -121,7 +122,8 @@ func (f *Facts) addReadings(readings []judge.Reading) (offsetKM int64) {
 	return offsetKM
 }
 
-// addDue takes services from the manufacturer's plans, or else from the latest workshop's advice.
+// addDue adds the outstanding services from the manufacturer's plans. If no plan applies, it uses the next service
+// that a workshop last recommended.
 func (f *Facts) addDue(found *answers.Answers, offsetKM int64) {
 	for _, plan := range found.Plans {
 		for _, interval := range plan.Intervals {

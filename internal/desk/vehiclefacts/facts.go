@@ -13,8 +13,8 @@ import (
 	"github.com/milepost-log/milepost/verify/buyer"
 )
 
-// Facts describes one vehicle. It is shared between requests and must not be modified. Days are YYYY-MM-DD, and
-// distances are total kilometres, including those of replaced odometers.
+// Facts describes one vehicle. It is shared between requests and must not be modified. Dates have the form
+// YYYY-MM-DD. Distances are total kilometres, including the distance shown on any replaced odometers.
 type Facts struct {
 	VIN     string      `json:"vin"`
 	Make    string      `json:"make"`
@@ -23,7 +23,7 @@ type Facts struct {
 	Year    int         `json:"year"` // year of first registration, or else the model year; 0 if unknown
 	Unit    string      `json:"unit"` // the odometer's unit
 	Verdict buyer.State `json:"verdict"`
-	Marked  bool        `json:"marked,omitempty"` // written off, stolen or the like
+	Marked  bool        `json:"marked,omitempty"` // true after a serious event such as a write-off or theft
 
 	Doubt map[i18n.Language]string `json:"doubt,omitempty"` // explains a verdict other than Yes
 
@@ -71,7 +71,7 @@ type Claim struct {
 	ID          string    `json:"id"`
 	Opened      time.Time `json:"opened"`
 	State       string    `json:"state"`
-	Reason      string    `json:"reason,omitempty"` // code of the manufacturer's latest reason
+	Reason      string    `json:"reason,omitempty"` // reason code in the manufacturer's latest decision
 	AppealUntil time.Time `json:"appeal_until,omitzero"`
 	ReplacedBy  string    `json:"replaced_by,omitempty"`
 }
@@ -105,7 +105,8 @@ func (f *Facts) Experience(now time.Time) (forecast.Experience, bool) {
 	return forecast.Observe(events, now)
 }
 
-// DistanceAt interpolates between readings. It does not extrapolate beyond the first or the last.
+// DistanceAt estimates the total distance at the given time by interpolating between readings. It does not
+// extrapolate before the first reading or after the last.
 func (f *Facts) DistanceAt(at time.Time) float64 {
 	next, _ := slices.BinarySearchFunc(f.Readings, at, func(r forecast.Reading, at time.Time) int {
 		return r.At.Compare(at)

@@ -8,7 +8,7 @@ import (
 	"github.com/milepost-log/milepost/internal/desk/store"
 )
 
-// cacheCapacity limits the decoded facts in memory, which take a few kilobytes per vehicle.
+// cacheCapacity limits the number of vehicles in the cache. Each vehicle takes a few kilobytes.
 const cacheCapacity = 50_000
 
 // Store stores and caches facts. The zero value is ready for use, and is safe for concurrent use.
@@ -52,7 +52,8 @@ func (s *Store) cache(tx *store.Tx, version int64, f *Facts) {
 	})
 }
 
-// intern shares the names that recur across vehicles, which saves memory and makes grouping by them much faster.
+// intern makes all vehicles share one copy of each recurring name. This saves memory and makes grouping by name much
+// faster.
 func (f *Facts) intern() {
 	share := func(name *string) { *name = unique.Make(*name).Value() }
 	for i := range f.Stays {

@@ -13,11 +13,11 @@ import (
 	"github.com/milepost-log/milepost/verify/judge"
 )
 
-// Alerts lists an open theft, write-offs, and any doubt about the latest reading.
+// Alerts lists any unresolved theft, any write-off, and any doubt about the latest reading.
 func Alerts(history *readmodel.History, lang i18n.Language) (facts []form.Fact) {
 	if history.Verdict != nil {
 		for _, b := range history.In(lang).Verdict.Beside {
-			if b.Sign == buyer.Bad && !strings.HasPrefix(b.Code, "inspection") { // Due covers inspections
+			if b.Sign == buyer.Bad && !strings.HasPrefix(b.Code, "inspection") { // the function Due reports inspections
 				facts = append(facts, form.Fact{Tone: "bad", Text: i18n.Raw(b.Sentence)})
 			}
 		}
@@ -41,14 +41,14 @@ func Alerts(history *readmodel.History, lang i18n.Language) (facts []form.Fact) 
 	return facts
 }
 
-// alertsBelowVerdict omits the alert that the verdict already states.
+// alertsBelowVerdict is like Alerts, but omits an alert that would repeat the verdict.
 func alertsBelowVerdict(history *readmodel.History, lang i18n.Language) []form.Fact {
 	stated := Verdict(history, lang).Detail.String()
 	return slices.DeleteFunc(Alerts(history, lang), func(alert form.Fact) bool { return alert.Text.String() == stated })
 }
 
-// DueServices lists the services of the manufacturer's plans that are due. If km is not 0, it is the total distance
-// that the vehicle has covered by now, which the history may not show yet.
+// DueServices lists the services that are due according to the manufacturer's plans. The argument km is the
+// vehicle's current total distance, which the history may not show yet. Pass 0 to use only the history.
 func DueServices(history *readmodel.History, km int64) (facts []form.Fact) {
 	for _, plan := range history.Meaning.Answers.Plans {
 		for _, interval := range plan.Intervals {
@@ -69,7 +69,8 @@ func DueServices(history *readmodel.History, km int64) (facts []form.Fact) {
 	return facts
 }
 
-// Warranties states whether each warranty is in force, and if not, why. For km, see DueServices.
+// Warranties states for each warranty whether it is in force, and gives the reason if it is not. The argument km has
+// the same meaning as for DueServices.
 func Warranties(history *readmodel.History, km int64) (facts []form.Fact) {
 	for _, cover := range history.Meaning.Answers.Covers {
 		fact := form.Fact{Tone: "warn", Detail: i18n.Value(CodeLabels("component", cover.Groups))}

@@ -161,7 +161,8 @@ func DayOrDistance(date string, km int64) i18n.Message {
 
 func day(date string) i18n.Message { return i18n.Value(i18n.Day(date)) }
 
-// Due returns the next service and the state of the inspection, as far as the history specifies them.
+// Due returns tiles for the next service and the inspection status. A tile is omitted if the history has no data for
+// it.
 func Due(history *readmodel.History) (due []Tile) {
 	if next := history.Meaning.Answers.Next; next != nil {
 		tile := Tile{Label: i18n.M("vehicle.next_service"), Value: DayOrDistance(next.Day, next.KM)}

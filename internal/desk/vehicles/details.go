@@ -9,7 +9,7 @@ import (
 	"github.com/milepost-log/milepost/record/jcs"
 )
 
-// details describes a record beyond its headline, one message per line.
+// details returns the lines that are shown below a record's headline.
 func details(r *record.Record) []i18n.Message {
 	switch body := r.Body; r.Type {
 	case "service.visit/1":

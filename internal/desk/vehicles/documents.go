@@ -39,7 +39,8 @@ var (
 	letterKinds    = []string{"application", "message", "decision", "justification", "claim", "answer"}
 )
 
-// mayOpen decides whether a user who may view a vehicle may also open an attachment of one of its records.
+// mayOpen decides whether a user may open a record's attachment. The caller has already checked that the user may
+// view the vehicle.
 func mayOpen(by authz.Principal, history *readmodel.History, r *record.Record, file record.Attachment) bool {
 	inCase := r.Def == nil || r.Def.Case != "" && r.Def.Case != "recall"
 	switch {
@@ -66,7 +67,7 @@ func ofCurrentOwner(by authz.Principal, history *readmodel.History, r *record.Re
 		!r.EventTime.Before(by.OwnedFrom[history.VIN].Truncate(time.Second))
 }
 
-// Documents lists the attachments of one of the history's records that the user may open.
+// Documents lists those attachments of a record that the user may open. The record must belong to the given history.
 func Documents(by authz.Principal, history *readmodel.History, r *record.Record) (visible []Document) {
 	for i, file := range r.Attachments() {
 		if mayOpen(by, history, r, file) {

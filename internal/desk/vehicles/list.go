@@ -80,8 +80,8 @@ func find(tx *store.Tx, by authz.Principal, query, after string) (store.Page[Sum
 	return store.Page[Summary]{Items: found, Next: hits.Next}, err
 }
 
-// listAssigned lists a customer's vehicles. The read model may not know of a sale yet, so the list shows and searches
-// only what does not depend on the owner: the VIN, make and model.
+// listAssigned lists the vehicles that are assigned to a customer. It shows and searches only the VIN, make and
+// model. Other details could belong to a new owner, because the read model may not know of a recent sale yet.
 func listAssigned(tx *store.Tx, by authz.Principal, query, after string) (store.Page[Summary], error) {
 	assignedAt := map[string]int64{}
 	for vin, at := range by.Vehicles {

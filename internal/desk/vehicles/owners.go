@@ -76,8 +76,8 @@ func (s *Service) checkRevocable(ctx context.Context, by authz.Principal, vin, l
 }
 
 // hideOthersCosts clears the cost of each visit that the customer did not pay for in full. This covers previous
-// owners' visits, and visits with lines paid by a warranty, a campaign or the garage. Call it before filtering,
-// because a cost filter would reveal the amounts.
+// owners' visits, and visits with lines paid by a warranty, a campaign or the garage. Call it before applying
+// filters, because a user could otherwise work out the hidden amounts by filtering by cost.
 func hideOthersCosts(by authz.Principal, history *readmodel.History, events []Event) {
 	if by.Role.IsStaff() {
 		return

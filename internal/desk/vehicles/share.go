@@ -36,13 +36,14 @@ var OwnershipProofs = []form.Option{
 	{Value: "contract", Label: i18n.M("share.proof.contract")},
 }
 
-// Readers lists the grants in force on a vehicle, and the members that have read it without one.
+// Readers lists the grants that are in force for a vehicle, and the members that have read its history without a
+// grant.
 type Readers struct {
 	Grants []Grant
-	Ended  []Grant // ended grants that were used during the current ownership
+	Ended  []Grant // grants that have ended, but were used during the current ownership
 	Reads  []Read  // the latest read by each member, newest first
 
-	// Warnings reports grants, links and sales by dealers that never had the vehicle.
+	// Warnings reports the grants, links and sales that a dealer recorded with no sign that it ever saw the vehicle.
 	Warnings []form.Fact
 }
 
@@ -55,7 +56,7 @@ type Grant struct {
 	Revocable bool
 }
 
-// Read is a read that needed no grant.
+// Read describes a member's access to the history without a grant.
 type Read struct {
 	Member string // legal name
 	At     time.Time
@@ -112,7 +113,8 @@ type Link struct {
 	Pending bool // the log has not acknowledged the grant yet
 }
 
-// NewLink creates a secret. It returns the address that contains it, and the grantee field for its grant.
+// NewLink generates the secret for an access link. It returns the link's URL, and the value for the "grantee" field
+// of the grant record.
 func NewLink(website, vin string) (address string, grantee jcs.Value) {
 	secret := make([]byte, 32)
 	rand.Read(secret)
@@ -126,8 +128,8 @@ func (s *Service) shareable(vin string) bool {
 	return s.cfg.Website != "" && !strings.HasPrefix(vin, "short/")
 }
 
-// Share creates a buyer's link. The checked argument lists the OwnershipProofs values of the documents that the user
-// has seen.
+// Share creates a link for a buyer. The last argument lists the ownership documents that the user has checked, as
+// values from OwnershipProofs.
 func (s *Service) Share(ctx context.Context, by authz.Principal, vin string, checked []string) (*Link, error) {
 	if err := by.RequireVehicle(authz.ShareVehicles, vin); err != nil {
 		return nil, err

@@ -12,8 +12,8 @@ import (
 )
 
 // Software compares each control unit's last recorded software with the version that the manufacturer requires.
-// Versions cannot be ordered, so any mismatch counts as an outstanding update. The result is empty if records are
-// withheld.
+// Version strings have no defined order, so any mismatch counts as an outstanding update. The result is empty if
+// records are withheld.
 func Software(history *readmodel.History) (facts []form.Fact) {
 	if !history.Complete() {
 		return nil

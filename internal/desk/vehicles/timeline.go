@@ -49,12 +49,12 @@ type Event struct {
 	kind, year, day string
 }
 
-// eventKind is a category of the filter. Its value is a prefix of record types.
+// eventKind is a category by which events can be filtered. It matches the record types that start with its prefix.
 type eventKind struct{ prefix, label string }
 
 const otherKind = "."
 
-// eventKinds is in order of precedence, for events that consist of several records.
+// eventKinds lists the categories. If an event consists of several records, the first matching category applies.
 var eventKinds = []eventKind{
 	{"service.", "history.kind.service"},
 	{"inspection.", "history.kind.inspection"},

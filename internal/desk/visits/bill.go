@@ -12,15 +12,15 @@ import (
 	"github.com/milepost-log/milepost/internal/desk/store"
 )
 
-// Limits, in hundredths. They also keep the arithmetic within 64 bits.
+// These limits are in hundredths. They also prevent the calculations from overflowing 64 bits.
 const (
 	maxHours   = 1000_00
 	maxVATRate = 100_00
 	maxPrice   = 1_000_000_000_00
 )
 
-// Bill is the customer's share of a repair order. It is empty if nothing is priced, or if a price is invalid, erased
-// or hidden from the user.
+// Bill is the part of a repair order that the customer pays for. It is empty if nothing is priced, or if a price is
+// invalid, erased or hidden from the user.
 type Bill struct {
 	Items           []BillItem
 	Net, VAT, Gross money.Amount
@@ -33,7 +33,7 @@ type BillItem struct {
 	Net         money.Amount // parts and labour
 }
 
-// Bill adds up the customer's lines. VAT is rounded once, on the sum.
+// Bill adds up the lines that the customer pays for. VAT is calculated on the sum, so it is rounded only once.
 func (in Input) Bill() (bill Bill) {
 	if len(in.validatePrices()) > 0 {
 		return Bill{}
@@ -72,7 +72,8 @@ func (in Input) Total() (total money.Amount) {
 	return total
 }
 
-// PricedLines returns the filled lines, with each valid price including labour and in canonical form.
+// PricedLines returns the lines that are not empty. It adds the cost of labour to each valid price, and converts the
+// price to canonical form.
 func (in Input) PricedLines() []Line {
 	lines := in.FilledLines()
 	for i, line := range lines {
@@ -83,7 +84,7 @@ func (in Input) PricedLines() []Line {
 	return lines
 }
 
-// priceOf returns a line's own price plus its hours at the order's rate.
+// priceOf returns the price entered for a line, plus the cost of its labour at the order's hourly rate.
 func (in Input) priceOf(line Line) (money.Amount, bool) {
 	price, ok := in.parsePrice(line.Price)
 	hours, _ := parseHundredths(line.Hours, maxHours)
@@ -147,7 +148,7 @@ func parseHundredths(typed string, limit int64) (int64, bool) {
 	return value, true
 }
 
-// Settings that hold the rates of the last saved order, as defaults for the next.
+// These settings store the rates of the last saved order, which are the defaults for the next order.
 const (
 	rateSetting = "visits.hourly_rate"
 	vatSetting  = "visits.vat_rate"

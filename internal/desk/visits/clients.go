@@ -30,8 +30,8 @@ func Find(tx *store.Tx, id string) (*Visit, error) {
 	return v, nil
 }
 
-// Orders returns a page of the repair orders that were begun for a vehicle since a time, newest first. Unless
-// customer is 0, it returns only the orders that were booked by that customer or are in that customer's name.
+// Orders returns a page of a vehicle's repair orders that were created since the given time, newest first. If a
+// customer ID is given, it returns only the orders that this customer booked or that are in this customer's name.
 func Orders(tx *store.Tx, vehicle string, since time.Time, customer int64, after string) (store.Page[*Visit], error) {
 	page, err := store.List(tx, scan, store.Query{
 		Select: columns, From: "visits",
@@ -47,13 +47,14 @@ func Orders(tx *store.Tx, vehicle string, since time.Time, customer int64, after
 // Booking is a customer's request for an appointment.
 type Booking struct {
 	ID      string // form ID, which becomes the order's ID
-	Client  int64  // erasing this customer erases the notes
+	Client  int64  // customer who booked; the notes are erased together with this customer
 	Vehicle string
 	Day     string // YYYY-MM-DD
 	Request string // becomes the order's notes
 }
 
-// Book creates a booked order. Repeating it has no effect. Errors for the fields "day" and "request" are form.Errors.
+// Book creates a repair order in the Booked stage. Repeating the call has no further effect. Invalid input is
+// reported as form.Errors for the "day" and "request" fields.
 func (s *Service) Book(tx *store.Tx, booking Booking) error {
 	switch existing, err := loadUnchecked(tx, booking.ID); {
 	case err == nil && (existing.Vehicle != booking.Vehicle || existing.Stage == ""):
@@ -84,7 +85,7 @@ func (s *Service) Book(tx *store.Tx, booking Booking) error {
 	return s.advanceForClient(tx, v, Progress{Stage: Booked, Expected: booking.Day})
 }
 
-// checkAppointment rejects a day that has ended in every time zone.
+// checkAppointment rejects a date in the past. A date counts as past only once it has ended in every time zone.
 func checkAppointment(day string, now time.Time) i18n.Message {
 	if day < now.UTC().Add(-12*time.Hour).Format(time.DateOnly) {
 		return i18n.M("repair.error.appointment")
@@ -122,7 +123,8 @@ func (s *Service) DecideEstimate(tx *store.Tx, id string, revision int64, approv
 	return s.advanceForClient(tx, v, next)
 }
 
-// advanceForClient is like advance for a user without a signing key. A job signs the progress.
+// advanceForClient is like advance, but acts for a portal user, who has no signing key. A background job signs the
+// progress record later.
 func (s *Service) advanceForClient(tx *store.Tx, v *Visit, next Progress) error {
 	v.Progress = next
 	if err := errors.Join(Put(tx, v), s.jobs.Enqueue(tx, progressJob, v.ID)); err != nil {
@@ -131,17 +133,18 @@ func (s *Service) advanceForClient(tx *store.Tx, v *Visit, next Progress) error 
 	return s.notify(tx, v)
 }
 
-// DeliveredPart is a delivery for a repair order.
+// DeliveredPart is a part that has been delivered for use in a repair order.
 type DeliveredPart struct {
 	Number, Description string
-	Quantity100         int64        // hundredths of pieces
+	Quantity100         int64        // quantity multiplied by 100
 	Price               money.Amount // for the whole quantity, before VAT; zero if it is charged elsewhere
 }
 
 // ErrNotEditable reports that a repair order is closed or has no room for another line.
 var ErrNotEditable error = i18n.NewError("desk_conflict", i18n.M("repair.not_editable"))
 
-// AddPart adds a line to an order, or returns ErrNotEditable. Staff review the line like any other before closing.
+// AddPart adds a line for a delivered part to an order, or returns ErrNotEditable. Staff review this line with the
+// other lines before they close the order.
 func (s *Service) AddPart(tx *store.Tx, id string, part DeliveredPart) error {
 	v, err := loadUnchecked(tx, id)
 	if err != nil {
@@ -159,6 +162,7 @@ func (s *Service) AddPart(tx *store.Tx, id string, part DeliveredPart) error {
 		line.Price = part.Price.String()
 	}
 	v.Lines = append(v.FilledLines(), line)
-	v.Revision, v.editor = v.Revision+1, "" // open forms lack the line, and must not overwrite it
+	// Start a new revision, so that a form that is already open cannot overwrite the added line.
+	v.Revision, v.editor = v.Revision+1, ""
 	return Put(tx, v)
 }

@@ -14,7 +14,7 @@ import (
 
 var errChanged = i18n.NewError("desk_conflict", i18n.M("visit.changed"))
 
-// Close removes a visit without work from the list of vehicles in the workshop.
+// Close ends a visit at which no work was done, and removes it from the list of vehicles in the workshop.
 func (s *Service) Close(ctx context.Context, by authz.Principal, id string) error {
 	return s.commit(ctx, id, func(tx *submit.Tx) error {
 		v, err := load(tx.Tx, by, id)

@@ -30,7 +30,8 @@ func (s *Service) Correctable(v *Visit) bool {
 		s.DB.Now().Sub(reading.SignedAt) < correctionWindow
 }
 
-// CorrectMileage corrects a mistyped reading, once. The original stays on the log. Invalid input gives form.Errors.
+// CorrectMileage corrects a mistyped reading. Each reading can be corrected in this way only once, and the original
+// stays on the log. Invalid input is reported as form.Errors.
 func (s *Service) CorrectMileage(ctx context.Context, by authz.Principal, id, typed string) error {
 	err := s.Submit.Transact(ctx, func(tx *submit.Tx) error {
 		v, err := load(tx.Tx, by, id)

@@ -22,8 +22,8 @@ const (
 	Book    Intent = "book" // make an appointment; needs no mileage
 	CheckIn Intent = "save" // sign the reading, and leave the order open
 
-	// Complete is like CheckIn but also signs any work, without a review. It is for programs that post finished
-	// visits; no page offers it.
+	// Complete is like CheckIn but also signs any work, without a review. It is meant for programs that post
+	// finished visits, and the web pages do not use it.
 	Complete Intent = ""
 )
 
@@ -42,7 +42,7 @@ type Edit struct {
 	Acknowledged []string // Warning.Token of each warning that the user has seen
 	Expired      bool     // the session has timed out, so the edit may only change the user's own draft
 
-	basicForm bool // the request had none of the fields of Details, so they stay as they are
+	basicForm bool // true if the request had no Details fields, so that the stored details are retained
 	explicit  bool // the edit came through Service.Save, not from an autosave
 }
 
@@ -73,7 +73,8 @@ func (s *Service) SaveDraft(ctx context.Context, by authz.Principal, edit Edit) 
 	return v, nil
 }
 
-// applyEdit stores an edit and returns the visit that now holds it. After a conflict, that visit has another ID.
+// applyEdit stores an edit and returns the updated visit. After a conflict, it returns a separate draft with a
+// different ID instead.
 func applyEdit(tx *store.Tx, by authz.Principal, edit Edit, currency string) (*Visit, error) {
 	v, err := loadOrBegin(tx, by, edit.ID)
 	if err != nil {
@@ -126,7 +127,8 @@ func (e *Edit) complete(by authz.Principal, v *Visit) {
 		e.Details, e.Operations = v.Details, v.Operations
 	}
 	if v.Stage != "" {
-		e.Day = v.Day // from now on, SetProgress changes the date
+		// The form sets only the initial date. Later changes go through SetProgress.
+		e.Day = v.Day
 	}
 	if !by.Can(authz.ViewPrices) {
 		e.Rate, e.VAT = v.Rate, v.VAT
@@ -159,23 +161,26 @@ func (e *Edit) complete(by authz.Principal, v *Visit) {
 	}
 }
 
-// retainsPrice reports whether the stored price of a row, which the user cannot see, still applies to the edited line.
+// retainsPrice reports whether a line keeps its stored price after an edit by a user who cannot see prices.
 func (e *Edit) retainsPrice(v *Visit, row int) bool {
 	line, stored := e.Lines[row], v.Lines[row]
 	switch {
 	case v.Work() != nil:
 		return line.Work == stored.Work
 	case line.Empty():
-		return !e.explicit // an autosave may arrive between clearing and retyping
+		// An autosave retains the price, because the user may have cleared the line only to type it again.
+		return !e.explicit
 	case stored.Work == "" && stored.Campaign == "":
-		return line.Campaign == "" // adding a recall reuses a cleared row
+		// A recall that is added in a cleared row must not inherit the row's old price.
+		return line.Campaign == ""
 	}
 	return true
 }
 
 func (e *Edit) editorID(by authz.Principal) string { return by.Actor() + "/" + e.Editor }
 
-// conflicts reports whether applying the edit would contradict a signed record or overwrite unseen input.
+// conflicts reports whether applying the edit would contradict a signed record, or would overwrite input that the
+// user has not seen.
 func (e *Edit) conflicts(by authz.Principal, v *Visit, currency string) bool {
 	sameLines := slices.EqualFunc(e.FilledLines(), v.FilledLines(), func(a, b Line) bool {
 		return sameLine(a, b, currency)
@@ -231,9 +236,10 @@ func sameLine(a, b Line, currency string) bool {
 	return a == b
 }
 
-// setInput makes an edit the visit's next revision.
+// setInput stores an edit as the next revision of the visit.
 func (v *Visit) setInput(by authz.Principal, edit Edit) error {
-	// An edit that changes nothing, such as the autosave after an upload, must not make other pages outdated.
+	// Do not start a new revision for an edit that changes nothing, such as the autosave after an upload. A new
+	// revision would cause conflicts in other open pages.
 	unchanged := sameArrival(v.Input, edit.Input) && v.sameDetails(edit.Input) && v.Contact == edit.Contact &&
 		slices.Equal(v.FilledLines(), edit.FilledLines())
 	if !unchanged || v.Revision == 0 {
@@ -249,8 +255,9 @@ func (v *Visit) setInput(by authz.Principal, edit Edit) error {
 	return by.RequireVehicle(authz.EnterVisits, v.Vehicle)
 }
 
-// split stores a conflicting edit as a draft of its own, without the work that the original has already signed.
-// The draft takes the page's editor ID, so that further edits from that page update it.
+// split stores a conflicting edit as a separate draft. The draft omits any work that is already signed in the
+// original visit. It uses the page's editor ID as its own ID, so that further edits from that page update the same
+// draft.
 func split(tx *store.Tx, by authz.Principal, edit Edit, original *Visit, currency string) (*Visit, error) {
 	draft, err := loadOrBegin(tx, by, cmp.Or(edit.Editor, drafts.NewID(tx.Now())))
 	if err != nil {
@@ -268,7 +275,8 @@ func split(tx *store.Tx, by authz.Principal, edit Edit, original *Visit, currenc
 	return draft, Put(tx, draft)
 }
 
-// reconcile applies the original's mileage correction to an edit of the same arrival, and removes the signed work.
+// reconcile adjusts a conflicting edit that has the same vehicle and mileage as the original visit. It applies any
+// correction of the original's mileage, and removes the work that is already signed.
 func (e *Edit) reconcile(original *Visit, currency string) {
 	arrival := original.Input
 	if original.Corrected != nil {

@@ -179,7 +179,8 @@ func (v *Visit) componentEntries() (entries []submit.Entry) {
 	return entries
 }
 
-// quantityPrefix matches "4.5 l oil" and "2 x 41060-3NA0A". It requires a unit because part numbers contain spaces too.
+// quantityPrefix matches the quantity in "4.5 l oil" and "2 x 41060-3NA0A". It requires a unit after the number,
+// because a part number may also start with digits and a space.
 var quantityPrefix = regexp.MustCompile(`^(\d{1,5})(?:[.,](\d{1,2}))?\s*(?:x|×|l|pcs|pz|Stk\.?)\s+(.+)$`)
 
 // ParseParts reads a comma-separated list of parts, each with an optional quantity.

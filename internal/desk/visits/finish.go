@@ -20,7 +20,7 @@ import (
 	"github.com/milepost-log/milepost/record/jcs"
 )
 
-// ReviewClosing is like Review, with the further checks and reminders that precede closing an order.
+// ReviewClosing is like Review, but adds the checks and reminders that apply before an order is closed.
 func (s *Service) ReviewClosing(ctx context.Context, by authz.Principal, v *Visit) (*Review, error) {
 	r, err := s.Review(ctx, by, v)
 	if err != nil {
@@ -41,7 +41,8 @@ func (s *Service) ReviewClosing(ctx context.Context, by authz.Principal, v *Visi
 	return r, nil
 }
 
-// addReminders points out likely omissions, none of which prevents closing.
+// addReminders points out details that the user has probably forgotten. Reminders never prevent an order from being
+// closed.
 func (r *Review) addReminders() {
 	remind := func(message i18n.Message) { r.Reminders = append(r.Reminders, message) }
 	for _, recall := range r.Recalls {
@@ -72,8 +73,8 @@ func (r *Review) addReminders() {
 	}
 }
 
-// Finish closes the given revision of an order, and signs the work with everything that follows from it. The vehicle
-// is then Ready, or Collected if it has left. An order that fails ReviewClosing gives form.Errors.
+// Finish closes the given revision of an order, and signs the work and its related records. The stage becomes Ready,
+// or Collected if the vehicle has left. If the order fails the checks of ReviewClosing, the error is a form.Errors.
 func (s *Service) Finish(ctx context.Context, by authz.Principal, id string, revision int64, collected bool) error {
 	v, err := s.Get(ctx, by, id)
 	if err != nil {
@@ -114,7 +115,8 @@ func (s *Service) Finish(ctx context.Context, by authz.Principal, id string, rev
 // signWork signs the visit's work, parts, software updates and odometer replacement, and schedules its recall remedies.
 func (s *Service) signWork(tx *submit.Tx, by authz.Principal, v *Visit, review *Review) (err error) {
 	v.Currency = review.Currency
-	// A mechanic's review cannot see prices, including one that an autosave retained on a cleared line.
+	// An autosave may have left a price on a line whose work was cleared. Check for this here, because prices are
+	// hidden from the review when the user is a mechanic.
 	priceOnly := slices.ContainsFunc(v.Lines, func(line Line) bool { return line.Work == "" && line.Price != "" })
 	if priceOnly || len(v.validatePrices()) > 0 {
 		return form.Errors{"": i18n.M("repair.error.hidden_price")}

@@ -10,7 +10,7 @@ import (
 
 // ParseEdit reads the fields of the check-in form. It accepts any input; Service.Review validates it.
 func ParseEdit(values url.Values) Edit {
-	// The last value wins, so that a button can override the field of the same name.
+	// If a name occurs several times, use the last value, so that a button can override the field of the same name.
 	field := func(name string) string {
 		if all := values[name]; len(all) > 0 {
 			return singleLine(all[len(all)-1])

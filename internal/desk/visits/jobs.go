@@ -15,7 +15,7 @@ import (
 	"github.com/milepost-log/milepost/record/jcs"
 )
 
-// Kinds of job. The key of each is a visit's ID.
+// The kinds of job. Each job's key is the ID of a visit.
 const (
 	progressJob = "visit.progress" // publishes a change that a client made
 	remedyJob   = "visit.remedy"   // marks recalls as remedied once the repair order is closed
@@ -35,7 +35,8 @@ func (s *Service) HandleJobs(queue *jobs.Queue) {
 func (s *Service) publishForClient(ctx context.Context, id string) error {
 	signer, err := s.ClientSigner(ctx)
 	if err != nil || !signer.Can(authz.SignRecords) {
-		return err // without a key, the next change by staff publishes the progress
+		// If the portal has no signing key, the progress is published the next time that staff change it.
+		return err
 	}
 	return s.commit(ctx, id, func(tx *submit.Tx) error {
 		v, err := loadUnchecked(tx.Tx, id)
@@ -81,8 +82,8 @@ func (s *Service) recheck(ctx context.Context, id string) error {
 		}
 		v.Flagged = history.Stolen() || history.Contradicts(v.ReadingLeaf())
 		if v.Reading() != nil {
-			// Publish the progress now, in case the outage prevented the desk from learning that the log accepts
-			// progress records.
+			// Publish the progress now. It may have been skipped during the outage, when the desk could not find out
+			// whether the log accepts progress records.
 			if err := publishProgress(tx, authz.Principal{Account: v.Account, Role: authz.Workshop}, v); err != nil {
 				return err
 			}
@@ -91,8 +92,9 @@ func (s *Service) recheck(ctx context.Context, id string) error {
 	})
 }
 
-// remedyRecalls signs recall.remedied for each open recall that a closed order names. It is a job because the record
-// must cite the recall's latest record, which the desk cannot know during an outage.
+// remedyRecalls signs a recall.remedied record for each open recall that a closed order names. This runs as a
+// background job because the new record must reference the recall's latest record, and the desk cannot fetch that
+// record during an outage.
 func (s *Service) remedyRecalls(ctx context.Context, id string) error {
 	for signed := true; signed; {
 		history, err := s.settledHistory(ctx, id)

@@ -10,7 +10,8 @@ import (
 	"github.com/milepost-log/milepost/verify/judge"
 )
 
-// requiredConfirmations returns the warnings that a reading must list as confirmed for the log to accept its value.
+// requiredConfirmations returns the warning codes that must appear in a reading's "confirmed" field before the log
+// accepts this value.
 func requiredConfirmations(value int64) []string {
 	if value <= 1 || value == 999_999 {
 		return []string{judge.WarnSentinel}

@@ -17,8 +17,8 @@ import (
 	"github.com/milepost-log/milepost/record/jcs"
 )
 
-// Stage is the progress of a repair order, as customers see it. Its values are those of service.progress/1.
-// A draft has no stage.
+// Stage is the progress of a repair order, as customers see it. It uses the same values as service.progress/1
+// records. A draft has no stage.
 type Stage string
 
 // The stages.
@@ -53,12 +53,14 @@ func (v *Visit) Stages() []Stage {
 
 // Progress is the stage and expected date of a repair order.
 type Progress struct {
-	Stage    Stage
-	Expected string // optional YYYY-MM-DD: the appointment date while booked, then the expected completion date
+	Stage Stage
+	// Expected is an optional date in the form YYYY-MM-DD. It is the appointment date of a booked order, and the
+	// expected completion date in later stages.
+	Expected string
 }
 
-// SetProgress changes an order's progress, provided that it is still as the user saw it. Invalid input gives
-// form.Errors.
+// SetProgress changes an order's progress. It fails if someone else has changed the progress since the user loaded
+// the page. Invalid input is reported as form.Errors.
 func (s *Service) SetProgress(ctx context.Context, by authz.Principal, id string, seen, next Progress) error {
 	return s.commit(ctx, id, func(tx *submit.Tx) error {
 		v, err := load(tx.Tx, by, id)
@@ -115,7 +117,7 @@ func (s *Service) notify(tx *store.Tx, v *Visit) error {
 const (
 	progressType = "service.progress/1"
 
-	// progressSetting is "true" if the log's rules listed progressType when the desk last asked.
+	// progressSetting names a setting that caches whether the log's rules allow progress records.
 	progressSetting = "visits.progress_enabled"
 )
 
@@ -145,7 +147,8 @@ func (s *Service) commit(ctx context.Context, id string, write func(*submit.Tx) 
 	return err
 }
 
-// publishProgress signs the visit's progress, unless the log already has it or does not accept the type.
+// publishProgress signs a record of the visit's progress. It does nothing if that progress is already published, or
+// if the log does not accept progress records.
 func publishProgress(tx *submit.Tx, by authz.Principal, v *Visit) error {
 	if enabled, err := tx.Setting(progressSetting); enabled != "true" || v.Stage == "" {
 		return err
@@ -169,7 +172,8 @@ func publishProgress(tx *submit.Tx, by authz.Principal, v *Visit) error {
 	return err
 }
 
-// progressBody builds the body of a progress record. It omits the work descriptions, which nobody has reviewed yet.
+// progressBody builds the body of a progress record. It omits the work descriptions, because they are not reviewed
+// until the order is closed.
 func (v *Visit) progressBody(known []string) jcs.Value {
 	body := jcs.Make(text("order", v.ID), text("state", string(v.Stage)))
 	body = withText(body, "reading_in", v.ReadingLeaf())

@@ -30,7 +30,7 @@ type Review struct {
 
 	History    *readmodel.History // nil if the vehicle's history is empty, unavailable or not readable
 	Recalls    []readmodel.Recall
-	Last       *readmodel.Reading // from History or, during an outage, from the desk; may be nil
+	Last       *readmodel.Reading // latest reading, from History or, in an outage, from the database; may be nil
 	FirstVisit bool               // the member cannot read any history of the vehicle yet
 	Offline    bool
 	KeyUnknown bool // the log would refuse the user's signature
@@ -64,7 +64,8 @@ func (r *Review) forBooking() {
 	}
 }
 
-// PlanOperations returns the operations of the vehicle's service plans and any already selected, sorted.
+// PlanOperations returns the sorted operations that the form offers. These are the operations in the vehicle's
+// service plans, plus any that the user has already selected.
 func (r *Review) PlanOperations() []string {
 	operations := slices.Clone(r.Operations)
 	if r.History != nil {

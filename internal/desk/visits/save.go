@@ -13,10 +13,10 @@ import (
 	"github.com/milepost-log/milepost/record"
 )
 
-// Save applies an edit, signs what its Intent calls for, then waits briefly for the log.
+// Save applies an edit, signs the records that the edit's Intent requires, and waits briefly for the log.
 //
-// If the input has errors or unacknowledged warnings, Save stores it as a draft, signs nothing and returns the review
-// to show. It returns a *ConflictError like SaveDraft.
+// If the input has errors or unacknowledged warnings, Save stores it as a draft, signs nothing and returns the
+// review to show. Like SaveDraft, it returns a *ConflictError for a conflicting edit.
 func (s *Service) Save(ctx context.Context, by authz.Principal, edit Edit) (blocked *Review, err error) {
 	edit.explicit = true
 	v, err := s.SaveDraft(ctx, by, edit)
@@ -33,7 +33,8 @@ func (s *Service) Save(ctx context.Context, by authz.Principal, edit Edit) (bloc
 	if review.blocks(edit.Acknowledged) {
 		return review, nil
 	}
-	// The review used the network, so another edit may have arrived since. Apply this one again before signing.
+	// The review ran outside the transaction because it uses the network, so another edit may have arrived in the
+	// meantime. Apply this edit again before signing.
 	edit.Revision = v.Revision
 	err = s.commit(ctx, edit.ID, func(tx *submit.Tx) (err error) {
 		if v, err = applyEdit(tx.Tx, by, edit, review.Currency); err != nil || v.ID != edit.ID {
@@ -50,7 +51,7 @@ func (s *Service) Save(ctx context.Context, by authz.Principal, edit Edit) (bloc
 	return nil, nil
 }
 
-// sign signs the parts of a visit that are not signed yet, and stores everything that follows from them.
+// sign signs the parts of a visit that are not signed yet, and updates the desk's related data.
 func (s *Service) sign(tx *submit.Tx, by authz.Principal, v *Visit, review *Review, intent Intent) error {
 	if review.History != nil {
 		v.VehicleName = cmp.Or(review.History.Name, v.VehicleName)
@@ -101,8 +102,8 @@ func (s *Service) register(tx *store.Tx, by authz.Principal, v *Visit) (err erro
 	if err != nil {
 		return err
 	}
-	// Only users who may edit customers can enter contact details (see Edit.complete). When a mechanic saves the
-	// reception's draft, the details are therefore stored on the reception's authority.
+	// Only users who may edit customers can enter contact details (see Edit.complete), so the details here are
+	// already authorised. They are therefore stored even when a mechanic saves a draft that a receptionist began.
 	if len(v.checkIn().Validate()) == 0 {
 		reception := authz.Principal{Account: by.Account, Role: authz.Reception}
 		if _, err := s.Customers.CheckIn(tx, reception, v.checkIn()); err != nil {
@@ -156,7 +157,7 @@ func signReading(tx *submit.Tx, by authz.Principal, v *Visit, warnings []Warning
 	}
 	v.Odometer, v.Unit, _ = ParseMileage(v.Mileage, v.Unit)
 	entry := readingEntry(v.Vehicle, v.Odometer, v.Unit, confirmed)
-	if withFiles { // otherwise the files belong to the work
+	if withFiles { // otherwise the files are attached to the record of the work
 		entry.Attachments = v.UnsentFiles()
 	}
 	v.State, v.Account = Open, by.Account

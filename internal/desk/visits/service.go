@@ -27,7 +27,8 @@ type Service struct {
 	Attachments *attachments.Service
 	Customers   *customers.Service
 
-	// ClientSigner returns the account that signs for portal users, or the zero principal if it has no registered key.
+	// ClientSigner returns the account that signs for portal users. It returns the zero principal if that account's
+	// key is not registered on the log.
 	ClientSigner func(context.Context) (authz.Principal, error)
 
 	// OnProgress is called in the transaction that changes an order's stage or expected date.

@@ -15,8 +15,9 @@ import (
 	"github.com/milepost-log/milepost/verify/judge"
 )
 
-// validate checks everything but the VIN, mileage and contact details. Errors are keyed by form field, such as
-// "price2". The known details of the customer must not occur in any text that is bound for the log.
+// validate checks all fields except the VIN, mileage and contact details. Errors are keyed by form field, such as
+// "price2". The argument lists the customer's contact details, which must not occur in any text that will be written
+// to the log.
 func (in Input) validate(known []string) form.Errors {
 	problems := in.validatePrices()
 	report := func(field string, problem i18n.Message) {
@@ -59,7 +60,7 @@ func (in Input) validate(known []string) form.Errors {
 	return problems
 }
 
-// validate returns a message, which may be zero, for each field of a line.
+// validate returns an error message for each field of a line. The message is zero for a valid field.
 func (l Line) validate(known []string) map[string]i18n.Message {
 	problems := map[string]i18n.Message{
 		"work":      checkPermanent(l.Work, maxWorkBytes, known),

@@ -74,10 +74,11 @@ func (c Contact) Values() []string {
 
 // Line is one item of work.
 type Line struct {
-	Work     string `json:"work,omitempty"`
-	Part     string `json:"part,omitempty"`
-	Price    string `json:"price,omitempty"` // as typed; after signing, includes labour and has the form "312.40 EUR"
-	Pay      string `json:"pay,omitempty"`   // one of Payers
+	Work string `json:"work,omitempty"`
+	Part string `json:"part,omitempty"`
+	// Price is the price as the user typed it. After signing, it includes labour and has the form "312.40 EUR".
+	Price    string `json:"price,omitempty"`
+	Pay      string `json:"pay,omitempty"` // one of Payers
 	Campaign string `json:"campaign,omitempty"`
 
 	Hours       string `json:"hours,omitempty"`
@@ -150,7 +151,8 @@ type Visit struct {
 	State     State
 	Account   int64 // the user who last edited or signed the visit
 	CreatedAt time.Time
-	SplitFrom string // ID of the visit with which this draft's input conflicted; usually empty
+	// SplitFrom is set if this draft was created from a conflicting edit, and holds the ID of the original visit.
+	SplitFrom string
 
 	Vehicle     string // normalised VIN; empty while Input.VIN is invalid
 	VehicleName string // make and model, if known
@@ -161,7 +163,9 @@ type Visit struct {
 	Decision Decision
 	Customer int64 // ID of the vehicle's customer when the order was last saved; 0 if unknown or erased
 	BookedBy int64 // ID of the client that booked on the portal; 0 if there is none, or after erasure
-	Flagged  bool  // the log revealed a theft or a conflicting mileage after an offline check-in
+	// Flagged is true if the vehicle was checked in during an outage, and the log later revealed a theft or a
+	// conflicting mileage.
+	Flagged bool
 
 	ReadingID, WorkID int64 // IDs of the signed records; 0 until signed
 

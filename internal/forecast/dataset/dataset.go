@@ -60,7 +60,7 @@ type Kind struct {
 	Phrases []string // compared as whole words, ignoring case
 }
 
-// DefaultKinds suits the repair reasons of common fleet management systems.
+// DefaultKinds lists categories that match the repair descriptions used by common fleet management systems.
 var DefaultKinds = []Kind{
 	{"tyres", []string{"tyre", "tyres", "tire", "tires"}},
 	{"wear", []string{"wear"}},

@@ -75,7 +75,7 @@ func (r *row) reject(column, expected string) {
 	}
 }
 
-// optional returns "" if the cell is empty or the column is missing.
+// optional returns the text of a cell, or "" if the cell is empty or the column is missing.
 func (r *row) optional(column string) string {
 	index := slices.Index(r.header, column)
 	if index < 0 {

@@ -27,7 +27,8 @@ func (p *VisitPages) newOrderView(r *ui.Request, review *visits.Review) (view or
 	if view.OnFile, err = contactOnFile(r, p.Customers, review.Vehicle); err != nil {
 		return view, err
 	}
-	// A closed order names its own customer, even if the vehicle now has another.
+	// For a closed order, show the customer for whom the work was done, even if the vehicle now has another
+	// customer.
 	if review.State == visits.Closed {
 		var customer customers.Customer
 		if review.Customer != 0 && r.Principal.Can(authz.ViewCustomers) {

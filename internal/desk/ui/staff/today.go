@@ -58,7 +58,7 @@ type workList struct {
 	Pager ui.Pager
 }
 
-// Visible reports whether there are items, or a link back to the first page.
+// Visible reports whether the list should be shown, because it has items or a link back to the first page.
 func (l workList) Visible() bool { return len(l.Items) > 0 || l.Pager.First != "" }
 
 type workItem struct {
@@ -74,7 +74,7 @@ type workItem struct {
 	Revision int64  // the visit's revision, if the item is a visit
 }
 
-// Form names the item's form, unless it is a visit or a case.
+// Form returns the title of the form that created the item. The result is empty for a visit or a case.
 func (w workItem) Form() i18n.Message { return recording.TitleAt(w.URL) }
 
 func (p *TodayPages) show(r *ui.Request) (err error) {

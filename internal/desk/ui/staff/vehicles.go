@@ -25,7 +25,7 @@ const reportPolicy = "default-src 'none'; style-src 'unsafe-inline'; base-uri 'n
 type VehiclePages struct {
 	Vehicles  *vehicles.Service
 	Customers *customers.Service
-	Checker   bool // the desk serves the page on which a browser verifies a proof file
+	Checker   bool // true if the desk serves the page that verifies proof files in the browser
 }
 
 // Routes returns the pages' routes.
@@ -99,7 +99,8 @@ func (p VehiclePages) search(r *ui.Request) error {
 			return err
 		}
 	}
-	// Prefer search results to treating the query as a VIN, because a name or order number can also be a valid VIN.
+	// Treat the query as a VIN only if the search finds nothing, because a name or order number can also look like a
+	// valid VIN.
 	matches := len(found.Items) + len(people.Items)
 	if query != "" && r.FormValue("after")+r.FormValue("customers") == "" {
 		switch vin, err := authz.VehicleID(query); {

@@ -10,7 +10,7 @@ import (
 
 func showsCustomers(r *ui.Request) bool { return r.Principal.Can(authz.ViewCustomers) }
 
-// vehicleColumns returns the column names for vehicleCells, followed by the names in more.
+// vehicleColumns returns the names of the columns that vehicleCells fills, followed by the given additional names.
 func vehicleColumns(r *ui.Request, more ...string) []string {
 	if !showsCustomers(r) {
 		return append([]string{"vehicle"}, more...)
@@ -34,7 +34,7 @@ func vehicleCells(r *ui.Request, v vehicles.Summary) []ui.Cell {
 	return cells
 }
 
-// vehicleTable lists vehicles, with their cursor in the parameter "after".
+// vehicleTable returns a table of vehicles. Its pagination links use the query parameter "after".
 func vehicleTable(r *ui.Request, page store.Page[vehicles.Summary], sortable bool) ui.Table {
 	names := vehicleColumns(r, "reading")
 	table := ui.Table{Columns: ui.Columns(names...), Pager: r.Pager("after", page.Next)}

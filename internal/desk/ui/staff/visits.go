@@ -114,7 +114,8 @@ func (p *VisitPages) save(r *ui.Request) error {
 	return r.Redirect("/visit/" + edit.ID)
 }
 
-// redirectConflict leads to the draft that holds a conflicting edit. It returns any other error unchanged.
+// redirectConflict handles a conflicting edit by redirecting to the separate draft in which the edit was stored. It
+// returns any other error unchanged.
 func redirectConflict(r *ui.Request, err error) error {
 	if conflict, ok := errors.AsType[*visits.ConflictError](err); ok {
 		return r.Redirect(conflict.Draft.Path())

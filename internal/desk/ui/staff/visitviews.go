@@ -55,7 +55,7 @@ func (visitFormView) HasThumbnail(file attachments.Attachment) bool {
 	return attachments.Displayable(file.MediaType)
 }
 
-// showForm shows a form that is still being filled in, so empty fields are not errors.
+// showForm shows a form that is still being filled in. It does not report empty fields as errors.
 func (p *VisitPages) showForm(r *ui.Request, v *visits.Visit) error {
 	review, err := p.Visits.Review(r.Context(), r.Principal, v)
 	if err != nil {
@@ -107,7 +107,8 @@ func contactOnFile(r *ui.Request, directory *customers.Service, typedVIN string)
 	return visits.Contact{Plate: stored.Plate, Name: stored.Customer.Name, Phone: stored.Customer.Phone}, err
 }
 
-// checkInFacts lists theft, doubts about the mileage, due work and the warranties, as of the entered mileage.
+// checkInFacts lists the facts that staff should know at check-in: any theft, doubts about the mileage, work that is
+// due, and the warranties. It evaluates them at the mileage that the user has entered.
 func checkInFacts(review *visits.Review, lang i18n.Language) []form.Fact {
 	history := review.History
 	if history == nil {
