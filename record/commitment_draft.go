@@ -45,7 +45,7 @@ func (a Attachment) value() jcs.Value {
 func OpenDraft(text string) (*Record, error) {
 	if strings.Contains(text, "\n\n— ") {
 		return nil, fault.New("record_form", "", "cannot add to a record that is already signed").
-			WithHint("add to the draft, then sign it")
+			WithHint("make the addition to the unsigned draft, then sign it")
 	}
 	return openText(text)
 }

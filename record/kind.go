@@ -168,7 +168,7 @@ func (l List) check(v jcs.Value, at string) error {
 		return err
 	}
 	if n := len(v.List); n < l.Min || n > l.Max {
-		return badField(at, "a list of %d to %d values is expected, this one has %d", l.Min, l.Max, n)
+		return badField(at, "a list of %d to %d values is expected, but this one has %d", l.Min, l.Max, n)
 	}
 	for i, e := range v.List {
 		if err := l.Of.check(e, ""); err != nil {
@@ -225,7 +225,7 @@ func (t Text) check(v jcs.Value, at string) error {
 		return err
 	}
 	if n := len(v.Str); n < 1 || n > t.Max {
-		return badField(at, "text of 1 to %d bytes is expected, this one has %d", t.Max, n)
+		return badField(at, "text of 1 to %d bytes is expected, but this one has %d", t.Max, n)
 	}
 	return nil
 }
@@ -276,7 +276,7 @@ func (k VKey) check(v jcs.Value, at string) error {
 		return fault.New(fault.Code(err), at, err.Error())
 	}
 	if key.Type() != k.Type {
-		return badField(at, "a key of type 0x%02x is expected, this one has type 0x%02x", k.Type, key.Type())
+		return badField(at, "a key of type 0x%02x is expected, but this one has type 0x%02x", k.Type, key.Type())
 	}
 	return nil
 }

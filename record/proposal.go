@@ -71,7 +71,7 @@ func Propose(text string, signers ...string) (*Proposed, error) {
 		}
 	}
 	if n := len((&certs.Note{Text: text, Sigs: p.AsIfSigned().Sigs}).Bytes()); n > MaxBytes {
-		return nil, fault.New("too_large", "", fmt.Sprintf("with its signatures the record has %d bytes, at most %d are allowed", n, MaxBytes))
+		return nil, fault.New("too_large", "", fmt.Sprintf("with its signatures the record has %d bytes, but at most %d are allowed", n, MaxBytes))
 	}
 	return p, nil
 }

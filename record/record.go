@@ -102,9 +102,9 @@ func Open(msg []byte) (*Record, error) {
 	}
 	switch {
 	case n.Sigs[0].Name != r.Author:
-		return nil, fault.New("author", "author", fmt.Sprintf("the record is by %s, the signature by %s", r.Author, n.Sigs[0].Name))
+		return nil, fault.New("author", "author", fmt.Sprintf("the record's author is %s, but it is signed by %s", r.Author, n.Sigs[0].Name))
 	case len(n.Sigs) > 1 && r.Def != nil && !r.Def.Governed():
-		return nil, fault.New("signatures", "", fmt.Sprintf("%s carries exactly one signature, this note has %d", r.Type, len(n.Sigs)))
+		return nil, fault.New("signatures", "", fmt.Sprintf("%s must have exactly one signature, but this note has %d", r.Type, len(n.Sigs)))
 	}
 	if r.Def != nil && r.Def.Papers && !r.Envelope.Has("attachments") {
 		return nil, fault.New("field", "attachments", r.Type+" requires at least one attachment").
@@ -157,9 +157,9 @@ func (r *Record) checkEnvelope() error {
 	h, m, s := r.EventTime.Clock()
 	switch {
 	case r.Precision == "date" && (h != 0 || m != 0 || s != 0):
-		return badField("event_time", "with precision date, the time of day must be 00:00:00")
+		return badField("event_time", "if the precision is \"date\", the time of day must be 00:00:00")
 	case r.Precision == "minute" && s != 0:
-		return badField("event_time", "with precision minute, the seconds must be 00")
+		return badField("event_time", "if the precision is \"minute\", the seconds must be 00")
 	}
 	for i, s := range r.Subjects {
 		if i > 0 && r.Subjects[i-1] >= s {
@@ -170,7 +170,7 @@ func (r *Record) checkEnvelope() error {
 		}
 	}
 	if underOrigin(r.Author, r.Origin) {
-		return badField("author", "names at or below the origin are reserved for the log")
+		return badField("author", "the origin, and any name under it, is reserved for the log")
 	}
 	return nil
 }

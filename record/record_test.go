@@ -87,9 +87,9 @@ func TestTheNoteAroundARecord(t *testing.T) {
 		"an empty line of JSON":      {[]byte(Header + "\n\n\n" + line), "json_form", "a JSON value is expected"},
 		"JSON that is no object":     {[]byte(Header + "\n[]\n\n" + line), "field", "an object is expected, not a list"},
 		"an object of nothing":       {[]byte(Header + "\n{}\n\n" + line), "field", "author: this field is missing"},
-		"another author":             {edit(line, other("maker.example")), "author", "the record is by " + testAuthor + ", the signature by maker.example"},
-		"two signatures":             {edit(line, line+other("maker.example")), "signatures", "carries exactly one signature, this note has 2"},
-		"the same signature twice":   {edit(line, line+line), "signatures", "carries exactly one signature"},
+		"another author":             {edit(line, other("maker.example")), "author", "the record's author is " + testAuthor + ", but it is signed by maker.example"},
+		"two signatures":             {edit(line, line+other("maker.example")), "signatures", "must have exactly one signature, but this note has 2"},
+		"the same signature twice":   {edit(line, line+line), "signatures", "must have exactly one signature"},
 		"a name that is none":        {edit(line, other("Dealer.Example")), "signatures", "signature 1 does not have a valid member or governor name"},
 		"a name to confuse":          {edit(line, line+other("maker.example\u202e")), "signatures", "signature 2 does not have a valid member or governor name"},
 		"65 signatures":              {edit(line, strings.Repeat(line, 65)), "note_form", "more than 64 signature lines"},
@@ -254,7 +254,7 @@ func TestRulesOfTheTypes(t *testing.T) {
 		{"odometer.reading/1", []any{"result", "no_odometer", "precision", jcs.Value{}, "unit", jcs.Value{}}, "body.value", "requires the result read"},
 		{"service.visit/1", []any{"next_service", obj()}, "body.next_service", "specify a date or a distance"},
 		{"key.revoked/1", []any{"reason", "lost"}, "body.since", "this field is required with the reason compromised and forbidden otherwise"},
-		{"key.revoked/1", []any{"name", "maker.example"}, "subjects", "the body names maker.example, so the subject is member/maker.example"},
+		{"key.revoked/1", []any{"name", "maker.example"}, "subjects", "the body names maker.example, so the subject must be member/maker.example"},
 		{"key.added/1", []any{"name", "maker.example"}, "subjects", "the body names maker.example"},
 		{"key.added/1", []any{"key", testKey("maker.example", "x").VKey()}, "body.key", "the key is named maker.example, not " + testAuthor},
 		{"key.added/1", []any{"use", "admin", "device", jcs.Value{}, "actor", jcs.Value{}}, "body.actor", "an administrator's key must be bound to an actor"},
@@ -288,7 +288,7 @@ func TestRulesOfTheTypes(t *testing.T) {
 	keys := jcs.Texts([]string{testKey(inside, "x").VKey()})
 	body := examples["member.admitted/1"].body.With("name", jcs.Text(inside)).With("keys", keys)
 	_, err := Open(noteOf(testEnvelope("member.admitted/1", "member/"+inside, body)))
-	refused(t, err, "field", "body.name: names at or below the origin are reserved for the log")
+	refused(t, err, "field", "body.name: the origin, and any name under it, is reserved for the log")
 }
 
 func governors(pairs ...string) jcs.Value {

@@ -60,7 +60,7 @@ func TestSignaturesAreSorted(t *testing.T) {
 		t.Errorf("%+v", r.Sigs)
 	}
 	_, err = Sign(text, testKey("maker.example", "b"))
-	refused(t, err, "author", "the record is by assoc.example, the signature by maker.example")
+	refused(t, err, "author", "the record's author is assoc.example, but it is signed by maker.example")
 	_, err = Sign(text)
 	refused(t, err, "note_form", "no signature")
 }

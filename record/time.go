@@ -38,7 +38,7 @@ func ParseTime(s string) (time.Time, error) {
 		case two(23) > 59:
 			return bad("the offset does not exist")
 		case offset == 0:
-			return bad("a zero offset is written Z")
+			return bad("a zero offset must be written as Z")
 		case offset > 14*3600:
 			return bad("the offset is over 14 hours")
 		}

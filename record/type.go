@@ -79,14 +79,14 @@ func (t *Type) check(r *Record) error {
 	}
 	slices.Sort(classes)
 	if !t.allowsSubjects(classes) {
-		return badField("subjects", "%s belongs to exactly: %s", t.Name, t.SubjectWords())
+		return badField("subjects", "%s must have exactly these subjects: %s", t.Name, t.SubjectWords())
 	}
 	if err := t.Body.check(r.Body, "body"); err != nil {
 		return err
 	}
 	if t.Owner != "" {
 		if want := MemberSubject(r.Body.Get(t.Owner).Str); r.Subjects[0] != want {
-			return badField("subjects", "the body names %s, so the subject is %s", r.Body.Get(t.Owner).Str, want)
+			return badField("subjects", "the body names %s, so the subject must be %s", r.Body.Get(t.Owner).Str, want)
 		}
 	}
 	if classes[0] == "notice" {

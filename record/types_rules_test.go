@@ -133,7 +133,7 @@ func TestTypesOfTwoHistories(t *testing.T) {
 			}
 		}
 	}
-	refused(t, Lookup("case.message/1").check(&Record{Subjects: []string{"access/" + testVIN}}), "field", "belongs to exactly: vehicle; or workshop")
+	refused(t, Lookup("case.message/1").check(&Record{Subjects: []string{"access/" + testVIN}}), "field", "must have exactly these subjects: vehicle; or workshop")
 }
 
 func TestReattributed(t *testing.T) {

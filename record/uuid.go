@@ -59,7 +59,7 @@ func CheckUUIDv7(s string) error {
 	}
 	if u[6]>>4 != 7 || u[8]>>6 != 0b10 {
 		return fault.New("id_form", "", fmt.Sprintf("%s is a UUID, but not of version 7", s)).
-			WithHint("the 15th character is 7 and the 20th one of 8, 9, a, b")
+			WithHint("the 15th character must be 7, and the 20th must be 8, 9, a or b")
 	}
 	return nil
 }

@@ -56,7 +56,7 @@ func TypedVIN(s string) (v VIN, note string, err error) {
 		return read, "", nil
 	}
 	if read.CheckDigit() == CheckBad {
-		return "", "", fault.New("vin_form", "", fmt.Sprintf("%s is not a VIN, and %s, which it looks like, fails its check digit", quoteShort(s), read)).WithHint("compare it with the car, letter by letter")
+		return "", "", fault.New("vin_form", "", fmt.Sprintf("%s is not a VIN, and the similar-looking %s fails its check digit", quoteShort(s), read)).WithHint("compare it with the car, letter by letter")
 	}
 	return read, fmt.Sprintf("the VIN %s was read as %s", quoteShort(s), read), nil
 }

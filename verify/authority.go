@@ -258,7 +258,7 @@ func (a *Authority) checkOrdinary(r *record.Record, at Place, sigOK SigCheck) er
 		return fault.New("membership_over", "author", fmt.Sprintf("%s is a member from %s to %s", m.Name, m.ValidFrom, orOpen(m.ValidTo)))
 	}
 	if y := r.Body.Get("model_year"); r.Type == "vehicle.created/1" && y.Int > int64(time.UnixMilli(at.Time).UTC().Year()+2) {
-		return fault.New("field", "body.model_year", fmt.Sprintf("%d is more than two years ahead", y.Int))
+		return fault.New("field", "body.model_year", fmt.Sprintf("the year %d is more than two years in the future", y.Int))
 	}
 	return nil
 }
@@ -319,7 +319,7 @@ func (m *Member) signedWith(r *record.Record, use string, at Place, sigOK SigChe
 	case k.Revoked != nil && k.Revoked.Index < at.Index:
 		return nil, fault.New("key_revoked", "", fmt.Sprintf("key %s was revoked at index %d (%s)", k.ID, k.Revoked.Index, k.Revoked.Reason))
 	case k.Actor != r.Actor:
-		return nil, fault.New("actor", "actor", fmt.Sprintf("key %s is bound to actor %q, the record names %q", k.ID, k.Actor, r.Actor))
+		return nil, fault.New("actor", "actor", fmt.Sprintf("key %s is bound to actor %q, but the record names %q", k.ID, k.Actor, r.Actor))
 	case !sigOK(k.Public, r.Signed(), sig.Bytes):
 		return nil, fault.New("signature", "", fmt.Sprintf("the signature by %s (key %s) does not match the record", sig.Name, k.ID))
 	}

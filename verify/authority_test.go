@@ -230,7 +230,7 @@ func TestDatesOfCompromise(t *testing.T) {
 		{since(0), "", ""},
 		{since(time.Second), "since", "the time is after the log time of this record"},
 		{since(-verify.OwnReach), "", ""},
-		{since(-verify.OwnReach - time.Second), "since", "backdate a compromise by 30 days"},
+		{since(-verify.OwnReach - time.Second), "since", "backdate a compromise by at most 30 days"},
 	} {
 		wants(t, a.check(a.revokeKey(dealer, a.spare(dealer), "compromised", c.since), a.now()), c.code, c.says)
 		a.leaves, a.times, a.subjects = a.leaves[:18], a.times[:18], a.subjects[:18]

@@ -91,8 +91,8 @@ func TestBridgesThatDoNotHold(t *testing.T) {
 		says    string
 	}{
 		{"one missing", g.bridges[:1], "log_key_missing", "no log key of the policy signed"},
-		{"out of order", [][]byte{g.bridges[1], g.bridges[0]}, "proof_form", "bridges[1]: not a proof file: bridges must ascend"},
-		{"one twice", [][]byte{g.bridges[0], g.bridges[0]}, "proof_form", "bridges[1]: not a proof file: bridges must ascend"},
+		{"out of order", [][]byte{g.bridges[1], g.bridges[0]}, "proof_form", "bridges[1]: not a proof file: bridges must be sorted"},
+		{"one twice", [][]byte{g.bridges[0], g.bridges[0]}, "proof_form", "bridges[1]: not a proof file: bridges must be sorted"},
 		{"too few signatures", [][]byte{g.receipt(g.records[1], g.sizes[1], g.signers()[:3]...), g.bridges[1]},
 			"bridge < quorum_missing", "bridges[0]: the bridge's checkpoint does not satisfy the preceding policy"},
 		{"no signature of the policy before", [][]byte{g.bridges[0], g.receipt(g.records[2], n, g.hosts[5].log, g.hosts[5].cosigner, g.hosts[4].cosigner, g.hosts[3].cosigner, g.hosts[2].cosigner)},
@@ -102,7 +102,7 @@ func TestBridgesThatDoNotHold(t *testing.T) {
 		{"to a record that the file does not have", [][]byte{g.receipt(g.places["other car"], n, all...)}, "bridge", "the bridge does not lead to a policy record in this file"},
 		{"to a place where the record is not", [][]byte{tlogProof(g.records[1], auditPath(1, g.leafHashes(n)), g.note(g.headText(n), all...))},
 			"bridge < inclusion", "the bridge does not include the policy record"},
-		{"after the seal's own", [][]byte{g.receipt(uint64(n-1), n, all...), g.receipt(uint64(n-1), n, all...)}, "proof_form", "bridges must ascend by leaf index, with the seal's bridge last"},
+		{"after the seal's own", [][]byte{g.receipt(uint64(n-1), n, all...), g.receipt(uint64(n-1), n, all...)}, "proof_form", "bridges must be sorted by ascending leaf index, and the seal's bridge must come last"},
 		{"that is no proof", [][]byte{[]byte("bridge\n")}, "proof_form", "bridges[0]: not a tlog-proof"},
 		{"of a checkpoint of another log", [][]byte{tlogProof(g.records[1], nil, g.note(strings.Replace(g.headText(n), "/demo/", "/deno/", 1), all...))},
 			"bridge < checkpoint_origin", "bridges[0]"},

@@ -107,7 +107,7 @@ func (c *check) bridges() (policies []bridge, later *bridge, err error) {
 			return nil, nil, fault.New(fault.Code(err), b.where, err.Error())
 		}
 		if later != nil || len(policies) > 0 && b.Index <= policies[len(policies)-1].Index {
-			return nil, nil, badFile(b.where, "bridges must ascend by leaf index, with the seal's bridge last")
+			return nil, nil, badFile(b.where, "bridges must be sorted by ascending leaf index, and the seal's bridge must come last")
 		}
 		if b.Index == c.seal.Index {
 			later = &b

@@ -153,7 +153,7 @@ func TestForgedCatalogue(t *testing.T) {
 			g.claims(claimPapers...)
 			g.says(maker+":ann", "reason", "no_cover", "status", "registered")
 			g.puts(maker+":ann", "warranty.status/1", inWorkshop, g.step("reason", "wear", "status", "refused"), nil)
-		}, "case_needs", "relies on is missing"},
+		}, "case_needs", "must cite a supporting record"},
 		{"an appeal decided by who refused", func(g *catalogueLog) {
 			g.appealsRefusal()
 			g.decides(maker + ":ann")

@@ -157,11 +157,11 @@ var recordFormCheats = []cheat{
 	{name: "a record signed under another name", do: doctored(func(w *world, f *verify.File) {
 		e := at(w, car(f), "newest")
 		e.Note = w.signed(strings.SplitAfter(string(e.Note), "}\n")[0], w.workshop(maker))
-	}), code: "record < author", says: "the record is by " + dealer + ", the signature by " + maker},
+	}), code: "record < author", says: "the record's author is " + dealer + ", but it is signed by " + maker},
 	{name: "a record with a second signature", do: doctored(func(w *world, f *verify.File) {
 		e := at(w, car(f), "newest")
 		e.Note = w.signed(strings.SplitAfter(string(e.Note), "}\n")[0], w.spare(dealer), w.workshop(maker))
-	}), code: "record < signatures", says: "carries exactly one signature, this note has 2"},
+	}), code: "record < signatures", says: "must have exactly one signature, but this note has 2"},
 	{name: "a record of 60,001 bytes", do: doctored(func(w *world, f *verify.File) {
 		e := at(w, car(f), "newest")
 		e.Note = append(bytes.Clone(e.Note), bytes.Repeat([]byte("\n"), 60_001-len(e.Note))...)
@@ -171,7 +171,7 @@ var recordFormCheats = []cheat{
 		i := bytes.Index(e.Note, []byte(`"id":"`)) + len(`"id":"`) + 14
 		e.Note = append(append(bytes.Clone(e.Note[:i]), '4'), e.Note[i+1:]...)
 	}), code: "record < field", says: "is not a UUIDv7 in lower case"},
-	{name: "a record with two histories for one", do: noteText(`"subjects":["vehicle/`+vinA+`"]`, `"subjects":["vehicle/`+vinA+`","vehicle/`+vinB+`"]`), code: "record < field", says: "belongs to exactly: vehicle"},
+	{name: "a record with two histories for one", do: noteText(`"subjects":["vehicle/`+vinA+`"]`, `"subjects":["vehicle/`+vinA+`","vehicle/`+vinB+`"]`), code: "record < field", says: "must have exactly these subjects: vehicle"},
 	{name: "a record with its histories out of order", do: noteText(`"subjects":["vehicle/`+vinA+`"]`, `"subjects":["vehicle/`+vinB+`","vehicle/`+vinA+`"]`), code: "record < field", says: "subjects must be sorted, without duplicates"},
 	{name: "a seal in place of a record", do: doctored(func(w *world, f *verify.File) { at(w, car(f), "newest").Note = w.leaves[15] }), code: "record < note_form", says: "no blank line between text and signatures"},
 }

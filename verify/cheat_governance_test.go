@@ -62,10 +62,10 @@ func (w *world) revocation(key certs.Signer, reason, since string) func(*world) 
 var governanceCheats = []cheat{
 	{name: "a genesis that does not hash to the origin", do: begun(func(b jcs.Value) jcs.Value {
 		return b.With("founding", b.Get("founding").With("nonce", jcs.Text(b64(make([]byte, 16)))))
-	}), code: "authority < genesis_origin", says: "the founding does not hash to the origin"},
+	}), code: "authority < genesis_origin", says: `the hash of the "founding" object does not match the origin`},
 	{name: "a genesis with a lower threshold", do: begun(func(b jcs.Value) jcs.Value {
 		return b.With("founding", b.Get("founding").With("threshold", jcs.Number(1)))
-	}), code: "authority < genesis_origin", says: "the founding does not hash to the origin"},
+	}), code: "authority < genesis_origin", says: `the hash of the "founding" object does not match the origin`},
 	{name: "a genesis that one founder did not sign", do: func(w *world) []byte {
 		w = emptyWorld(w.t, fullCast)
 		w.add(envelope{"log.genesis/1", w.govs[0].Name(), []string{"governance"}, w.genesis(), nil}, two(w)...)
@@ -99,7 +99,7 @@ var governanceCheats = []cheat{
 	}, code: "authority < signature", says: "the signature by governor " + maker},
 	{name: "a genesis that claims to succeed another log", do: begun(func(b jcs.Value) jcs.Value {
 		return b.With("predecessor", obj("origin", "milepost.example/old/"+strings.Repeat("0", 40), "root", strings.Repeat("0", 64), "size", 4)).With("seed", jcs.Text("lyon"))
-	}), code: "authority < predecessor", says: "the genesis continues another log, whose leaves do not precede it"},
+	}), code: "authority < predecessor", says: "the genesis continues another log, but that log's leaves do not precede it"},
 	{name: "a genesis that is not the first leaf", do: func(w *world) []byte {
 		w = emptyWorld(w.t, fullCast)
 		w.reading(dealer, vinB, 12, w.workshop(dealer))
@@ -125,7 +125,7 @@ var governanceCheats = []cheat{
 	}), code: "authority < genesis_place", says: "the log already has a genesis"},
 	{name: "a genesis with a predecessor of its history", do: begun(func(b jcs.Value) jcs.Value {
 		return b.With("prev", jcs.Text(strings.Repeat("0", 64)))
-	}), code: "authority < prev", says: "the first record of a history has no predecessor"},
+	}), code: "authority < prev", says: "the first record of a history must not refer to a previous record"},
 	{name: "a genesis whose policy is of another log", do: begun(func(b jcs.Value) jcs.Value {
 		return b.With("policy", jcs.Texts(lines(emptyWorld(tb{}, cast{"milepost.example/other", fullCast.governors, 2, fullCast.hosts}).policy)))
 	}), code: "authority < policy_origin", says: "the policy belongs to another log: milepost.example/other/"},
@@ -187,7 +187,7 @@ var governanceCheats = []cheat{
 		w.reading(name, vinA, 32000, w.workshop(name))
 	}), code: "authority < signature", says: "the signature by governor insurer.example does not match"},
 	{name: "a member admitted by governors as an actor", do: admitted(nil, as("office"), two),
-		code: "authority < actor", says: "governors' keys are bound to no actor"},
+		code: "authority < actor", says: "a governor's key cannot be bound to an actor"},
 	{name: "a member admitted after a record that is not there", do: admitted(func(b jcs.Value) jcs.Value {
 		return b.With("prev", jcs.Text(strings.Repeat("0", 64)))
 	}, nil, two), code: "authority < prev", says: "the newest record of this history is none, not 0000"},
@@ -251,7 +251,7 @@ var governanceCheats = []cheat{
 		key := ed25519Key(w.t, dealer, "new")
 		w.add(envelope{"key.added/1", dealer, []string{"member/" + dealer},
 			obj("key", key.VKey(), "name", dealer, "pop", []string{w.pop(key, "record")}, "prev", w.prev("member/"+dealer), "use", "record"), as("office")}, w.office(dealer), w.office(maker))
-	}), code: "authority < signatures", says: "a record of a member's administrator must have exactly one signature"},
+	}), code: "authority < signatures", says: "a record signed by a member's administrator must have exactly one signature"},
 	{name: "a revoked key added anew", do: lie(func(w *world) { w.addKey(dealer, w.workshop(dealer), "record") }),
 		code: "authority < key_reused", says: "a key is registered once, for one use"},
 	{name: "a key added with the proof of possession for another use", do: lie(func(w *world) {
@@ -265,7 +265,7 @@ var governanceCheats = []cheat{
 	}, code: "authority < since", says: "the time is after the log time of this record"},
 	{name: "a member's own revocation dated too far back", do: func(w *world) []byte {
 		return w.revocation(w.spare(dealer), "compromised", time.UnixMilli(w.clock).Add(-30*24*time.Hour-time.Second).UTC().Format(time.RFC3339))(w)
-	}, code: "authority < since", says: "backdate a compromise by 30 days"},
+	}, code: "authority < since", says: "backdate a compromise by at most 30 days"},
 	{name: "one of two administrators revoked by the other", do: func(w *world) []byte {
 		return w.revocation(ed25519Key(w.t, dealer, w.name+" admin foreman"), "retired", "")(w)
 	}, code: "authority < administrators", says: "at least two administrators must remain"},

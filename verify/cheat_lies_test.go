@@ -151,12 +151,12 @@ var keyCheats = []cheat{
 		e := readingOf(dealer, vinA, 32000)
 		e.more = as("office")
 		w.add(e, w.spare(dealer))
-	}), code: "record < actor", says: `is bound to actor "", the record names "office"`},
+	}), code: "record < actor", says: `is bound to actor "", but the record names "office"`},
 	{name: "an actor left out", do: lie(func(w *world) {
 		key := ed25519Key(w.t, dealer, "of an actor")
 		w.addKey(dealer, key, "record", "actor", "fitter.1")
 		w.reading(dealer, vinA, 32000, key)
-	}), code: "record < actor", says: `is bound to actor "fitter.1", the record names ""`},
+	}), code: "record < actor", says: `is bound to actor "fitter.1", but the record names ""`},
 	{name: "the device of another car", do: lie(func(w *world) {
 		key := ed25519Key(w.t, dealer, "device")
 		w.addKey(dealer, key, "record", "device", obj("kind", "obd", "vehicle", vinB))
@@ -236,7 +236,7 @@ var ruleCheats = []cheat{
 			obj("imported", false, "make", "Nissan", "model", "Leaf", "model_year", 2029), nil}, w.workshop(maker))
 		w.seal()
 		return w.file(vinA).Bytes()
-	}, code: "record < field", says: "2029 is more than two years ahead"},
+	}, code: "record < field", says: "2029 is more than two years in the future"},
 	{name: "a visit without a reading", do: lie(func(w *world) {
 		w.visit(dealer, vinA, strings.Repeat("0", 64), w.spare(dealer))
 	}), code: "record < reference", says: "is not an earlier odometer.reading/1"},
@@ -269,7 +269,7 @@ var ruleCheats = []cheat{
 		w.seal()
 		w.clock = start.Add(10 * time.Hour).UnixMilli()
 		w.reading(inspector, vinA, 32000, w.spare(inspector))
-	}), code: "history_time", says: "log time is before log index 16"},
+	}), code: "history_time", says: "log time is earlier than the time at log index 16"},
 }
 
 // withType is a world whose rules know one more type than this program.

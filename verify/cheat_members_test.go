@@ -165,7 +165,7 @@ var memberCheats = []cheat{
 		w.addKeyBy(owner, "owner")
 	}), code: "authority < not_administrator", says: "owner of " + dealer + " is not an administrator"},
 	{name: "an administrator's key under another actor's name", do: lie(func(w *world) { w.addKeyBy(w.office(dealer), "foreman") }),
-		code: "authority < actor", says: `bound to actor "office", the record names "foreman"`},
+		code: "authority < actor", says: `bound to actor "office", but the record names "foreman"`},
 	{name: "an administrator of one member who gives roles in another", do: lie(func(w *world) {
 		w.add(envelope{"role.granted/1", inspector, []string{"member/" + dealer},
 			w.following("member/"+dealer, obj("actor", "thief", "name", dealer, "role", "administrator")), as("office")}, w.office(inspector))
@@ -294,7 +294,7 @@ var governorCheats = []cheat{
 		e := readingOf(dealer, vinA, 32000)
 		e.more = as("fitter")
 		w.add(e, w.spare(dealer))
-	}), code: "record < actor", says: `is bound to actor "", the record names "fitter"`},
+	}), code: "record < actor", says: `is bound to actor "", but the record names "fitter"`},
 	{name: "a member of a kind that it is no more", do: lie(func(w *world) {
 		w.byGovernors("member.changed/1", "member/"+dealer, obj("kind", []string{"FLT"}, "name", dealer))
 		w.reading(dealer, vinA, 32000, w.spare(dealer))

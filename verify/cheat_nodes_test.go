@@ -140,12 +140,12 @@ var accessCheats = []cheat{
 	}), code: "record < field", says: "body.reading_ref: the basis presence requires a reading"},
 	{name: "a grant for presence with another member's reading", do: inCourt(func(w *world) {
 		w.access("access.granted/1", dealer, vinA, grantBody("basis", "presence", "reading_ref", w.ref("inspection")))
-	}), code: "record < presence", says: "the basis presence requires a reading by the same member on the same day"},
+	}), code: "record < presence", says: `the basis "presence" requires a reading by the same member on the same day`},
 	{name: "a grant for presence with a reading of another day", do: inCourt(func(w *world) {
 		e := envelope{"access.granted/1", dealer, []string{"access/" + vinA}, grantBody("basis", "presence", "reading_ref", w.ref("newest")), nil}
 		e.more = []jcs.Field{{Name: "event_time", Value: jcs.Text(dayAfter)}}
 		w.add(e, w.spare(dealer))
-	}), code: "record < presence", says: "the basis presence requires a reading by the same member on the same day"},
+	}), code: "record < presence", says: `the basis "presence" requires a reading by the same member on the same day`},
 	{name: "a grant for presence with another car's reading", do: inCourt(func(w *world) {
 		w.access("access.granted/1", dealer, vinA, grantBody("basis", "presence", "reading_ref", w.ref("other car")))
 	}), code: "record < reference", says: "not an earlier odometer.reading/1 in vehicle/" + vinA},

@@ -219,7 +219,7 @@ var historyCheats = []cheat{
 	}), code: "index_present < index_proof", says: incomplete},
 	{name: "a record of the future", do: doctored(func(w *world, f *verify.File) {
 		at(w, car(f), "newest").Index = 17
-	}), code: "history_future", says: "log index 17 is not below the seal's, 17"},
+	}), code: "history_future", says: "log index 17 is not below the seal's index, 17"},
 	{name: "a time of the future", do: doctored(func(w *world, f *verify.File) {
 		at(w, car(f), "newest").Time = w.clock
 	}), code: "history_future", says: "the entry's log time is after the seal's"},
@@ -228,7 +228,7 @@ var historyCheats = []cheat{
 	}), code: "index_present < index_proof", says: incomplete},
 	{name: "log times that fall", do: doctored(func(w *world, f *verify.File) {
 		at(w, car(f), "newest").Time = start.UnixMilli()
-	}), code: "history_time", says: "the entry's log time is before log index 14"},
+	}), code: "history_time", says: "the entry's log time is earlier than the time at log index 14"},
 	{name: "a log index changed", do: doctored(func(w *world, f *verify.File) {
 		at(w, car(f), "newest").Index = 15
 	}), code: "index_present < index_proof", says: incomplete},

@@ -33,7 +33,7 @@ func ParseCheckpointText(text string) (*Checkpoint, error) {
 		return nil, fault.New("checkpoint_form", "", "not a checkpoint: "+why)
 	}
 	if len(text) > maxOrigin+128 {
-		return bad("its text is longer than three lines can be")
+		return bad("its text exceeds the maximum length of the three lines")
 	}
 	lines, ok := textLines(text, 3)
 	if !ok {

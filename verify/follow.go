@@ -23,7 +23,7 @@ func Follow(old *Policy, file []byte, now time.Time) (*Policy, []string, error) 
 		return nil, nil, fault.New("policy_unknown", "", "this policy is not in the file's governance history").
 			WithHint("use a newer file; a hand-written policy cannot be followed")
 	case r.Policy.Text() != g.Policy:
-		return nil, r.PolicySteps, fault.New("bridge_missing", "bridges", "the log has a newer policy than these bridges lead to").
+		return nil, r.PolicySteps, fault.New("bridge_missing", "bridges", "the file's bridges do not reach the log's newest policy").
 			WithHint("fetch a file with all bridges from a node")
 	}
 	return r.Policy, r.PolicySteps, nil

@@ -199,7 +199,7 @@ func TestAPolicyIsNotFollowed(t *testing.T) {
 	f := *s.files[4]
 	f.Bridges = s.bridges[:3]
 	_, _, err := verify.Follow(parsed(t, s.policies[0]), f.Bytes(), s.options().Now)
-	wants(t, err, "bridge_missing", "the log has a newer policy than these bridges lead to")
+	wants(t, err, "bridge_missing", "the file's bridges do not reach the log's newest policy")
 	// Neither a hand-written policy nor an invalid file can be followed.
 	_, _, err = verify.Follow(parsed(t, "# mine\n"+s.policies[last]), s.files[last].Bytes(), s.options().Now)
 	wants(t, err, "policy_unknown", "this policy is not in the file's governance history")

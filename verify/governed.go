@@ -15,7 +15,7 @@ import (
 func (a *Authority) checkGenesis(r *record.Record, at Place, sigOK SigCheck) error {
 	founding := r.Body.Get("founding")
 	if !record.FitsOrigin(r.Origin, founding) {
-		return fault.New("genesis_origin", "body.founding", "the founding does not hash to the origin "+r.Origin)
+		return fault.New("genesis_origin", "body.founding", "the hash of the \"founding\" object does not match the origin "+r.Origin)
 	}
 	governors, err := governorsOf(founding, at)
 	if err != nil {
@@ -26,13 +26,13 @@ func (a *Authority) checkGenesis(r *record.Record, at Place, sigOK SigCheck) err
 	}
 	switch {
 	case r.Body.Has("predecessor"):
-		return fault.New("predecessor", "body.predecessor", "the genesis continues another log, whose leaves do not precede it")
+		return fault.New("predecessor", "body.predecessor", "the genesis continues another log, but that log's leaves do not precede it")
 	case r.Body.Has("seed"):
 		return fault.New("predecessor", "body.seed", "the genesis has a seed node but no predecessor")
 	case at.Index != 0:
 		return fault.New("genesis_place", "", "a genesis must be at log index 0, or at the end of its predecessor")
 	case r.Body.Has("prev"):
-		return fault.New("prev", "body.prev", "the first record of a history has no predecessor")
+		return fault.New("prev", "body.prev", "the first record of a history must not refer to a previous record")
 	}
 	if len(r.Sigs) != len(governors) {
 		return fault.New("threshold", "", fmt.Sprintf("a genesis must be signed by all %d founders, but is signed by %d", len(governors), len(r.Sigs)))
@@ -59,7 +59,7 @@ func governorsOf(v jcs.Value, at Place) ([]Governor, error) {
 // names are sorted and distinct, and that no two governors share a key.
 func signedBy(r *record.Record, governors []Governor, sigOK SigCheck) error {
 	if r.Actor != "" {
-		return fault.New("actor", "actor", "governors' keys are bound to no actor, the record names "+r.Actor)
+		return fault.New("actor", "actor", "a governor's key cannot be bound to an actor, but the record names "+r.Actor)
 	}
 	for _, s := range r.Sigs {
 		g := governorOf(governors, s)
@@ -115,7 +115,7 @@ func (a *Authority) checkGoverned(r *record.Record, at Place, sigOK SigCheck) er
 	switch {
 	case byAdmin:
 		if len(r.Sigs) != 1 {
-			return fault.New("signatures", "", "a record of a member's administrator must have exactly one signature")
+			return fault.New("signatures", "", "a record signed by a member's administrator must have exactly one signature")
 		}
 		if _, err := a.signer(m, r, UseAdmin, at, sigOK); err != nil {
 			return err

@@ -71,7 +71,7 @@ func ParseMPTProof(data []byte) (*MPTProof, error) {
 		return nil, fault.New("index_proof_form", "", "not an index proof: "+fmt.Sprintf(format, args...))
 	}
 	if len(data) > MaxMPTProof {
-		return bad("it has %d bytes, at most %d are allowed", len(data), MaxMPTProof)
+		return bad("it has %d bytes, but at most %d are allowed", len(data), MaxMPTProof)
 	}
 	if len(data) <= len(mptMagic) || string(data[:len(mptMagic)]) != mptMagic {
 		return bad("it does not begin with %q and a tag", mptMagic)

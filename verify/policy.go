@@ -59,7 +59,7 @@ func (p *Policy) Witnesses() []Witness { return slices.Clone(p.witnesses) }
 // have the code policy_form and name the line.
 func ParsePolicy(text []byte) (*Policy, error) {
 	if len(text) > MaxPolicy {
-		return nil, badPolicy("", "it has %d bytes, at most %d are allowed", len(text), MaxPolicy)
+		return nil, badPolicy("", "it has %d bytes, but at most %d are allowed", len(text), MaxPolicy)
 	}
 	if len(text) == 0 || text[len(text)-1] != '\n' {
 		return nil, badPolicy("", "its last line does not end in a newline; it may have been cut off")
@@ -207,7 +207,7 @@ func (r *policyReader) group(where string, args []string) error {
 	default:
 		k, ok := parseCount(args[1])
 		if !ok || k < 1 || k > uint64(n) {
-			return badPolicy(where, "%q is not any, all or a number from 1 to %d", clip(args[1]), n)
+			return badPolicy(where, "%q is not \"any\", \"all\" or a number from 1 to %d", clip(args[1]), n)
 		}
 		g.k = int(k)
 	}
@@ -219,7 +219,7 @@ func (r *policyReader) setQuorum(where string, args []string) error {
 		return badPolicy(where, "a quorum line is: quorum <name>")
 	}
 	if r.quorum != nil {
-		return badPolicy(where, "a second quorum line")
+		return badPolicy(where, "the policy has a second quorum line")
 	}
 	if args[0] == "none" {
 		return badPolicy(where, "quorum none would trust the log without any witness").
@@ -234,7 +234,7 @@ func (r *policyReader) setQuorum(where string, args []string) error {
 // define gives a name to a witness or a group; they share one name space.
 func (r *policyReader) define(where string, m *member) error {
 	if m.name == "none" {
-		return badPolicy(where, "the name none is reserved")
+		return badPolicy(where, "the name \"none\" is reserved")
 	}
 	if r.names[m.name] != nil {
 		return badPolicy(where, "%q is defined twice", clip(m.name))

@@ -22,7 +22,7 @@ func (a *Authority) CheckReference(r *record.Record, ref record.Reference, other
 		// reading that it took on the same day.
 		day := func(r *record.Record) string { return r.EventTime.Format(time.DateOnly) }
 		if r.Body.Get("basis").Str == "presence" && (other.Author != r.Author || day(other) != day(r)) {
-			return fault.New("presence", ref.At, "the basis presence requires a reading by the same member on the same day")
+			return fault.New("presence", ref.At, "the basis \"presence\" requires a reading by the same member on the same day")
 		}
 	case "access.revoked/1":
 		if m := a.Members[r.Author]; other.Author != r.Author && !(m != nil && contains(m.Kinds, "MFR")) {

@@ -30,7 +30,7 @@ func checkRevocation(m *Member, r *record.Record, at Place, own bool) error {
 		case since.After(now):
 			return fault.New("since", "body.since", "the time is after the log time of this record")
 		case own && now.Sub(since) > OwnReach:
-			return fault.New("since", "body.since", "a member can backdate a compromise by 30 days; an earlier time needs the governors")
+			return fault.New("since", "body.since", "a member can backdate a compromise by at most 30 days; the governors must sign for an earlier time")
 		}
 	}
 	if !own {

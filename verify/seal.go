@@ -37,7 +37,7 @@ func ParseSeal(leaf []byte) (*Seal, error) {
 		return nil, fault.New("seal_form", "", "not a seal: "+fmt.Sprintf(format, args...))
 	}
 	if len(leaf) > MaxSeal {
-		return bad("it has %d bytes, at most %d are allowed", len(leaf), MaxSeal)
+		return bad("it has %d bytes, but at most %d are allowed", len(leaf), MaxSeal)
 	}
 	lines, ok := textLines(string(leaf), 6)
 	if !ok {
@@ -58,7 +58,7 @@ func ParseSeal(leaf []byte) (*Seal, error) {
 		return bad("%v", err)
 	}
 	if s.Prev, ok = parseCount(lines[4]); !ok || s.Prev >= s.Index {
-		return bad("the previous seal's index is not a canonical decimal below its own")
+		return bad("the previous seal's index is not a canonical decimal below this seal's index")
 	}
 	if s.IndexRoot, ok = parseHash(lines[5]); !ok {
 		return bad("its index root is not the base64 of 32 bytes")

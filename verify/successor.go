@@ -59,7 +59,7 @@ func PredecessorOf(r *record.Record) *Predecessor {
 // proof file does not contain those leaves.
 func (p *Predecessor) CheckRoot(root [32]byte) error {
 	if have := Hex(root); have != p.Root {
-		return fault.New("predecessor", "body.predecessor.root", fmt.Sprintf("the leaves before it have the root %s, not %s", have, p.Root))
+		return fault.New("predecessor", "body.predecessor.root", fmt.Sprintf("the leaves before the genesis have the root %s, not %s", have, p.Root))
 	}
 	return nil
 }
@@ -134,7 +134,7 @@ func (a *Authority) checkSuccession(r *record.Record, at Place, founders []Gover
 	}
 	slices.SortFunc(signers, func(x, y Governor) int { return strings.Compare(x.Name, y.Name) })
 	if want := len(founders) + max(0, g.Threshold-both); len(r.Sigs) != want {
-		return fault.New("threshold", "", fmt.Sprintf("all %d founders must sign, and %d previous governors, of whom %d are founders: expected %d signatures, got %d",
+		return fault.New("threshold", "", fmt.Sprintf("all %d founders and %d previous governors must sign, and %d signers count as both: expected %d signatures, got %d",
 			len(founders), g.Threshold, both, want, len(r.Sigs)))
 	}
 	for _, f := range founders {

@@ -173,7 +173,7 @@ func TestNobodyCanCheatByRecovering(t *testing.T) {
 			s := []certs.Signer{g}
 			recovered(w, succession{nonce: "x", hosts: survivors.hosts, govs: s, need: 1, signers: append(w.govs[:2:2], g)})
 		}},
-		{"a successor of nothing that the file shows", "authority < predecessor", "the genesis continues another log, whose leaves do not precede it", func(w *world) {
+		{"a successor of nothing that the file shows", "authority < predecessor", "the genesis continues another log, but that log's leaves do not precede it", func(w *world) {
 			*w = *emptyWorld(w.t, fullCast)
 			w.reading(dealer, vinA, 12, w.workshop(dealer))
 			w.seal()
@@ -248,7 +248,7 @@ func TestTheAuthorityOfASuccessor(t *testing.T) {
 	w.must(verify.CheckGenesis(r, certs.VerifyEd25519))
 	p := verify.PredecessorOf(r)
 	w.must(p.CheckRoot(root))
-	wants(t, p.CheckRoot([32]byte{1}), "predecessor", "the leaves before it have the root")
+	wants(t, p.CheckRoot([32]byte{1}), "predecessor", "the leaves before the genesis have the root")
 	// A log that does not expect a successor rejects one.
 	plain := ask(t)
 	wants(t, plain.auth.Check(r, verify.Place{Index: size, Time: w.clock}, certs.VerifyEd25519), "origin", "belongs to another log")

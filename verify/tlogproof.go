@@ -40,7 +40,7 @@ func ParseTLogProof(data []byte) (*TLogProof, error) {
 		return nil, fault.New("proof_form", "", "not a tlog-proof: "+fmt.Sprintf(format, args...))
 	}
 	if len(data) > MaxTLogProof {
-		return bad("it has %d bytes, at most %d are allowed", len(data), MaxTLogProof)
+		return bad("it has %d bytes, but at most %d are allowed", len(data), MaxTLogProof)
 	}
 	line, rest, ok := strings.Cut(string(data), "\n")
 	if !ok || line != TLogProofHeader {
@@ -48,7 +48,7 @@ func ParseTLogProof(data []byte) (*TLogProof, error) {
 	}
 	line, rest, ok = strings.Cut(rest, "\n")
 	if strings.HasPrefix(line, "extra ") {
-		return bad("it has an extra line, which nothing authenticates and no milepost proof has")
+		return bad("it has an extra line, which is not allowed because it is not authenticated")
 	}
 	number, isIndex := strings.CutPrefix(line, "index ")
 	if !ok || !isIndex {

@@ -297,7 +297,7 @@ func (c *check) order() error {
 			case i > 0 && h.Entries[i-1].Index >= e.Index:
 				return fault.New("history_order", at, "log indices are not in ascending order")
 			case e.Index >= c.seal.Index:
-				return fault.New("history_future", at, fmt.Sprintf("log index %d is not below the seal's, %d", e.Index, c.seal.Index))
+				return fault.New("history_future", at, fmt.Sprintf("log index %d is not below the seal's index, %d", e.Index, c.seal.Index))
 			case e.Time > c.seal.Time:
 				return fault.New("history_future", at, "the entry's log time is after the seal's")
 			}
@@ -308,7 +308,7 @@ func (c *check) order() error {
 	for i, e := range entries {
 		if i > 0 && e.Time < entries[i-1].Time {
 			return fault.New("history_time", fmt.Sprintf("log index %d", e.Index),
-				fmt.Sprintf("the entry's log time is before log index %d", entries[i-1].Index))
+				fmt.Sprintf("the entry's log time is earlier than the time at log index %d", entries[i-1].Index))
 		}
 	}
 	return nil

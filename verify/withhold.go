@@ -107,7 +107,7 @@ func (f *File) ownNotes() (notes []ownNote, err error) {
 // notHere explains why a selector matches nothing.
 func notHere(selector string) error {
 	if isHash(selector) {
-		return fault.New("withhold_none", selector, "the file shows no record of this leaf hash").
+		return fault.New("withhold_none", selector, "the file shows no record with this leaf hash").
 			WithHint("milepost verify --json lists the leaf hashes")
 	}
 	for _, t := range record.Types() {

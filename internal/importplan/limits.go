@@ -69,7 +69,7 @@ func (v *vehiclePlanner) checkSize(e *Entry) {
 		}
 	}
 	if after.used > limit {
-		e.set(Rejected, "history_share", "import fewer readings, or run the import again later: the share grows daily",
+		e.set(Rejected, "history_share", "import fewer readings, or run the import again later: the member's quota grows daily",
 			"the rows for %s exceed this member's share of the vehicle's history", v.vin)
 		return
 	}

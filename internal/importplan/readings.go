@@ -132,7 +132,7 @@ func (v *vehiclePlanner) checkAgainstLog(e *Entry) {
 	// This is only a warning, because a parked vehicle can really have the same mileage on two dates.
 	if r := v.byValue[d.Value]; r != nil && v.overlaps && !r.inFile && !isTelematics(d) {
 		e.suspect(Reason{Code: WarnDateChanged, Hint: "if the date was wrong, request a correction instead", Text: fmt.Sprintf(
-			"%s has this mileage on the log for %s, a date that is not in this file", d.VIN, r.at.Format(time.DateOnly))})
+			"%s already has this mileage on the log, dated %s, but this file has no reading with that date", d.VIN, r.at.Format(time.DateOnly))})
 	}
 	if swapped, ok := at.swapped(); ok && !isTelematics(d) {
 		for _, r := range v.byDay[swapped.day()] {

@@ -169,7 +169,7 @@ func (u *uploader) matchAttachments(rec *record.Record, openings []record.Openin
 		found = append(found, *document)
 	}
 	if missing > 0 && problem == nil {
-		problem = fault.New("file", u.Path, "record "+rec.ID+" has files that no row names")
+		problem = fault.New("file", u.Path, "record "+rec.ID+" has attachments that no row of the file names")
 	}
 	return found, missing == 0, problem
 }

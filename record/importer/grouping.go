@@ -78,7 +78,7 @@ func (g *orderGroups) add(key [16]byte, row orderRow, check func(Draft) error) (
 				// The invalid cell was copied from an earlier row, so direct the user to that row instead.
 				r.Err = nil
 			}
-			reason := fmt.Sprintf("an order is imported whole, and its line %d is rejected", line)
+			reason := fmt.Sprintf("the whole order is rejected because line %d is rejected", line)
 			ready = append(ready, rejectAll([]Row{r.Row}, reason)...)
 			continue
 		}

@@ -202,7 +202,7 @@ func ParseMapping(spec string) (*Mapping, error) {
 	if !m.orders() {
 		for _, f := range orderFields {
 			if m.Columns[f] != "" || m.Constants[f] != "" {
-				return bad("%s belongs to a work order, and no order_no is given", f)
+				return bad("%s is a field of work orders, so order_no must be mapped too", f)
 			}
 		}
 	}

@@ -55,7 +55,7 @@ func ParseString(data string, lim Limits) (Value, error) {
 
 func (lim Limits) checkSize(n int) error {
 	if n > lim.Bytes {
-		return fault.New("too_large", "", fmt.Sprintf("the JSON has %d bytes, at most %d are allowed", n, lim.Bytes))
+		return fault.New("too_large", "", fmt.Sprintf("the JSON has %d bytes, but at most %d are allowed", n, lim.Bytes))
 	}
 	return nil
 }

@@ -130,7 +130,7 @@ func (m *move) mayBeHidden(id string) bool {
 
 func (m *move) moved(c *State) error {
 	return fault.New("case_moved", "body.prev", "the newest record of the case is "+c.Last).
-		WithHint("review the newer records, then sign again with that hash as prev")
+		WithHint("review the newer records, then sign again with that hash in the prev field")
 }
 
 // gap reports whether the case's history has withheld records between the given log index and this record.
@@ -153,7 +153,7 @@ func (m *move) step() error {
 		m.c.State = st.To
 	}
 	if m.clocks(m.c, m.def, from); len(m.c.Clocks) > maxClocks {
-		return fault.New("case_full", "type", "this case has changed state too many times").WithHint("decide it, or withdraw it")
+		return fault.New("case_full", "type", "this case has changed state too many times").WithHint("decide or withdraw the case")
 	}
 	if m.def.settle != nil {
 		if err := m.def.settle(m); err != nil {

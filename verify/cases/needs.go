@@ -179,7 +179,7 @@ func needAfter(m *move, _ string) error {
 	if last == "" {
 		return missing("after", "body.after", after+" is not a decision on this reading")
 	}
-	return missing("after", "body.after", "the latest decision on this reading is "+last).WithHint("name that record in after")
+	return missing("after", "body.after", "the latest decision on this reading is "+last).WithHint("put the hash of that decision in the field \"after\"")
 }
 
 // needChain rejects a decision if another decision on the reading was made after the request. Otherwise the decider
@@ -189,7 +189,7 @@ func needChain(m *move, _ string) error {
 	if asked.Record == nil || asked.Record.Body.Get("after").Str == last || m.hidden() || m.gap(m.c.Targets[0].Index) {
 		return nil
 	}
-	return fault.New("case_moved", "body.case", "since this request, the reading has a newer decision: "+last).
+	return fault.New("case_moved", "body.case", "a newer decision was made on the reading after this request: "+last).
 		WithHint("reject or withdraw this request; a new request can refer to the newer decision")
 }
 
@@ -297,7 +297,7 @@ func needOtherVehicle(m *move, _ string) error {
 // needNote requires the signed note embedded in the record to be the reading that the case concerns.
 func needNote(m *move, _ string) error {
 	if carried, err := m.r.Carried(); err != nil || hex.EncodeToString(carried.Hash[:]) != m.c.Targets[0].Hash {
-		return missing("note", "body.note", "the note is not the reading that the case concerns")
+		return missing("note", "body.note", "the embedded note is not the reading that the case concerns")
 	}
 	return nil
 }
@@ -384,7 +384,7 @@ func needFindings(m *move, _ string) error {
 		t := m.c.Targets[j]
 		found[t.Hash] = true
 		if f.Has("effective") && (f.Get("finding").Str != "not_actual" || t.Reading == "" && t.Type != "" || t.odometerChange()) {
-			return missing("finding", at+".effective", "corrected values are allowed only for a reading found not_actual")
+			return missing("finding", at+".effective", "corrected values are allowed only for a reading whose finding is not_actual")
 		}
 	}
 	if len(found) < len(m.c.Targets) {

@@ -159,7 +159,7 @@ func DecodeState(b []byte) (*State, error) {
 		return nil, fmt.Errorf("state of a case: %q is not a valid state of a %q", c.State, c.Kind)
 	}
 	if n := len(c.Targets); (n > 0) != def.aboutRecords() || n > maxTargets || (c.Kind == correction.Name) != (c.Claim != nil) {
-		return nil, fmt.Errorf("state of a case: a %s with %d targets, or without its claim", c.Kind, n)
+		return nil, fmt.Errorf("state of a case: the %s has an invalid number of targets (%d), or lacks its claim", c.Kind, n)
 	}
 	return c, nil
 }

@@ -150,7 +150,7 @@ func needPrior(m *move, _ string) error {
 	case c.Opener.Member != m.f.Author.Member:
 		return missing("prior", "body.prior", "that claim is "+c.Opener.Member+"'s")
 	case c.Replaced != "":
-		return missing("prior", "body.prior", "that claim was already replaced by "+c.Replaced).WithHint("name the replacement as prior")
+		return missing("prior", "body.prior", "that claim was already replaced by "+c.Replaced).WithHint("put the replacing claim in the field \"prior\"")
 	case m.r.Body.Get("version").Int != c.Version+1:
 		return missing("version", "body.version", fmt.Sprintf("the prior claim has version %d", c.Version))
 	}
@@ -178,9 +178,9 @@ func needLines(m *move, _ string) error {
 	}
 	switch s := outcomeOf(m.r.Body); {
 	case s == "approved" && ok < len(lines):
-		return missing("lines", "body.lines", "not all lines are approved").WithHint("use the status partly")
+		return missing("lines", "body.lines", "not all lines are approved").WithHint("use the status \"partly\"")
 	case s == "partly" && (ok == 0 || ok == len(lines)):
-		return missing("lines", "body.lines", "the status partly requires both approved and refused lines").WithHint("otherwise use the status approved or refused")
+		return missing("lines", "body.lines", "the status \"partly\" requires both approved and refused lines").WithHint("otherwise use the status \"approved\" or \"refused\"")
 	}
 	return nil
 }
@@ -198,7 +198,7 @@ func needRelied(m *move, _ string) error {
 		m.f.doubt("the supporting record may be withheld")
 		return nil
 	}
-	return missing("refs", "refs", "a record of this vehicle that the decision relies on is missing").WithHint("name it in refs: milepost record new --ref HASH")
+	return missing("refs", "refs", "the decision must cite a supporting record of this vehicle").WithHint("name it in refs: milepost record new --ref HASH")
 }
 
 // needPlan applies when a claim is refused because of missed maintenance. It requires the decision to identify the
@@ -222,7 +222,7 @@ func needPlan(m *move, _ string) error {
 				return missing("plan_ref", "body.plan_ref", "that plan is for other vehicles")
 			}
 			if n := len(r.Body.Get("intervals").List); b.Get("interval").Int >= int64(n) {
-				return missing("interval", "body.interval", fmt.Sprintf("the plan has %d intervals, the first is 0", n))
+				return missing("interval", "body.interval", fmt.Sprintf("the plan has %d intervals, numbered from 0", n))
 			}
 			return nil
 		}

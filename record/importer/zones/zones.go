@@ -110,7 +110,7 @@ func load(name, dir string) (*time.Location, error) {
 
 func unknown(name string) error {
 	return fault.New("import_zone", "", "there is no time zone "+quote(name)+" in the IANA list").
-		WithHint("such as Europe/London or America/Chicago")
+		WithHint("use a name such as Europe/London or America/Chicago")
 }
 
 func quote(s string) string {
