@@ -74,7 +74,7 @@ func TestCommitmentVectors(t *testing.T) {
 		if got := key.Commit(c[2], c[3], string(value)); got != c[5] {
 			t.Errorf("%s: %s, want %s", c[0], got, c[5])
 		}
-		h := key.Hash(c[2], c[3]) // in pieces, as a file is read
+		h := key.Hash(c[2], c[3]) // write the value in pieces, as when reading a file
 		for len(value) > 0 {
 			n := min(1000, len(value))
 			h.Write(value[:n])

@@ -10,7 +10,7 @@ import (
 
 // A workshop signs an odometer reading.
 func ExampleSign() {
-	key, err := certs.NewEd25519Signer("dealer.example/lyon", make([]byte, 32)) // a real one is random
+	key, err := certs.NewEd25519Signer("dealer.example/lyon", make([]byte, 32)) // use a random seed in real code
 	if err != nil {
 		panic(err)
 	}

@@ -47,7 +47,7 @@ func testPin(label string) string {
 	return id.Pin()
 }
 
-// obj writes an object from names and values in turn.
+// obj builds an object from alternating names and values.
 func obj(pairs ...any) jcs.Value {
 	var fields []jcs.Field
 	for i := 0; i < len(pairs); i += 2 {
@@ -96,7 +96,7 @@ var testRules = obj("calendars", []jcs.Value{obj("days_off", []string{"2026-12-2
 	"types", []string{"odometer.reading/1"}, "version", 1)
 
 type example struct {
-	subject string // or several, with spaces between them
+	subject string // several subjects are separated by spaces
 	body    jcs.Value
 	also    []jcs.Value // further valid bodies that omit optional fields
 }

@@ -23,7 +23,7 @@ type place struct {
 	put   func(jcs.Value) jcs.Value // returns the envelope with this value replaced; the zero Value removes it
 }
 
-// places walks a value along its definition.
+// places visits every value within v, together with the value's definition.
 func places(k Kind, v jcs.Value, at string, put func(jcs.Value) jcs.Value, visit func(place)) {
 	switch k := k.(type) {
 	case Object:
@@ -75,7 +75,7 @@ func everyPlace(d *Type, visit func(place)) {
 	}
 }
 
-// named demands that a record is refused and that the error names the field.
+// named fails the test unless the record is rejected with an error that names the field.
 func named(t *testing.T, envelope jcs.Value, at, why string) {
 	t.Helper()
 	_, err := Open(noteOf(envelope))

@@ -7,7 +7,7 @@ import (
 	"github.com/milepost-log/milepost/record/jcs"
 )
 
-// Hashes are found wherever a body has them, and nothing else is.
+// EachHash visits every hash field in a body, and no other field.
 func TestEachHash(t *testing.T) {
 	t.Parallel()
 	body, err := jcs.Read([]byte(`{"case":"0a1b2c3d","findings":[{"finding":"actual","target":"aaaabbbb"},5],"prev":7,"reasons":"deadbeef"}`))

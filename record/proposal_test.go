@@ -200,7 +200,7 @@ func TestAsIfSignedNamesEverySigner(t *testing.T) {
 	}
 }
 
-// Whatever is read is written back byte for byte.
+// Every proposal that parses is encoded again to identical bytes.
 func FuzzParseProposal(f *testing.F) {
 	p := proposalOf(f, 1)
 	f.Add(p.Bytes())

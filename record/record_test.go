@@ -146,7 +146,7 @@ func TestUnknownTypes(t *testing.T) {
 	}
 }
 
-// The grammar of type names, once more as a regular expression.
+// The check of type names agrees with an equivalent regular expression.
 func TestTypeNames(t *testing.T) {
 	t.Parallel()
 	form := regexp.MustCompile(`^[a-z]+\.[a-z_]+/[1-9][0-9]?$`)

@@ -10,7 +10,7 @@ import (
 	"github.com/milepost-log/milepost/record/jcs"
 )
 
-// compiled reads a schema with a library that knows nothing of milepost.
+// compiled compiles a type's schema with an independent JSON Schema library.
 func compiled(t *testing.T, d *Type) func(jcs.Value) error {
 	t.Helper()
 	doc, err := jsonschema.UnmarshalJSON(bytes.NewReader(d.Schema().Bytes()))

@@ -312,7 +312,8 @@ func TestTheClassWhereARecordStands(t *testing.T) {
 	}
 }
 
-// A member's TLS key authenticates it until revocation or suspension. A node's key does so until it is replaced.
+// A member's TLS key authenticates the member until the key is revoked or the member is suspended. A node's key
+// authenticates the node until the key is replaced.
 func TestReadersByTheirPins(t *testing.T) {
 	t.Parallel()
 	a := ask(t)

@@ -18,7 +18,7 @@ import (
 
 // These tests call Authority one record at a time, as the state machine does.
 
-// asked is an Authority with all of a world's records applied.
+// asked is an Authority to which all the records of a test log have been applied.
 type asked struct {
 	*world
 	auth *verify.Authority
@@ -52,7 +52,7 @@ func (a *asked) apply(index uint64, note []byte) string {
 	return a.auth.Apply(r, at)
 }
 
-// newest is the note that a fixture has just put at the end of the world.
+// newest returns the note that a fixture has just appended to the test log.
 func (a *asked) newest(index uint64) []byte { return a.leaves[index] }
 
 // check validates the newest leaf at the given time.
@@ -202,7 +202,7 @@ func TestWhereAKeyCounts(t *testing.T) {
 	}
 }
 
-// Membership is by the day of the log time, in UTC, both days included.
+// The membership period is compared with the UTC date of the log time. It includes its first and last days.
 func TestDaysOfMembership(t *testing.T) {
 	t.Parallel()
 	a := ask(t)
@@ -243,7 +243,7 @@ func TestDatesOfCompromise(t *testing.T) {
 	}
 }
 
-// A member cannot reduce itself below two administrators.
+// A member cannot reduce the number of its administrators below two.
 func TestTwoAdministratorsRemain(t *testing.T) {
 	t.Parallel()
 	a := ask(t)
@@ -281,7 +281,7 @@ func TestPeersByTheirPins(t *testing.T) {
 	if a.auth.MemberByPin(a.hosts[1].tls.Pin()) != nil || a.auth.NodeByPin(tls.Pin()) != nil || a.auth.NodeByPin("") != nil || verify.NewAuthority("x").NodeByPin(tls.Pin()) != nil {
 		t.Error("a stranger is known")
 	}
-	// A member that loses its TLS key is cut off at once.
+	// A member loses access as soon as its TLS key is revoked.
 	body := obj("key_id", tls.Pin()[len(tls.Pin())-8:], "name", dealer, "prev", a.prev("member/"+dealer), "reason", "lost")
 	i := a.add(envelope{"key.revoked/1", dealer, []string{"member/" + dealer}, body, as("office")}, a.office(dealer))
 	a.apply(i, a.newest(i))

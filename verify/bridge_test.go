@@ -12,13 +12,13 @@ import (
 	"github.com/milepost-log/milepost/verify/render"
 )
 
-// grown is a log whose nodes change: the four of genesis, then a fifth, then
-// a sixth, each with its policy, and a reading after that.
+// grown is a log that starts with four nodes and then adds a fifth and a sixth. Each addition publishes a new
+// policy. The log ends with a reading.
 type grown struct {
 	*world
 	policies [3]string
-	records  [3]uint64 // log indices of the records that put them in force
-	sizes    [3]int    // sizes of the first trees that cover those
+	records  [3]uint64 // log indices of the records that published the policies
+	sizes    [3]int    // size of the first tree that includes each of those records
 	bridges  [][]byte  // bridges to the second and third policies
 }
 
@@ -142,7 +142,7 @@ func TestBridgesLeadForwardOnly(t *testing.T) {
 	today := g.receipt(g.records[1], n, g.signers()[0], g.hosts[5].cosigner, g.hosts[4].cosigner, g.hosts[3].cosigner, g.hosts[2].cosigner)
 	former := append(g.signers()[:4:4], g.hosts[4].cosigner) // a quorum of five nodes, but not of six
 
-	// A forged end of the true log, under the former quorum only.
+	// Append forged records to the real log, and sign them only with the former quorum.
 	forged := g.clone(t)
 	forged.reading(dealer, vinA, 5, g.spare(dealer))
 	forged.seal()
@@ -160,7 +160,8 @@ func TestBridgesLeadForwardOnly(t *testing.T) {
 	f.Bridges = [][]byte{today}
 	refused(t, f.Bytes(), g.holding(2), "quorum_missing", "3 of 6 cosigners signed")
 
-	// Swapping the policy records makes the bridge lead there, but breaks the governance chain.
+	// If the policy records are swapped, the bridge leads to the old policy, but the chain of governance records is
+	// broken.
 	forged = g.clone(t)
 	for place, i := range map[int]uint64{5: g.records[2], int(g.records[2]): 5} {
 		forged.leaves[place], forged.subjects[place] = g.leaves[i], g.subjects[i]
@@ -197,8 +198,8 @@ func TestAnOldFileUnderANewPolicy(t *testing.T) {
 	later := g.receipt(17, len(g.leaves), today...)
 	f.Bridges = [][]byte{later}
 	r := accepted(t, f.Bytes(), g.holding(2))
-	// The later head proves that the file is of this log. It does not make
-	// the file any younger.
+	// The later checkpoint proves that the file belongs to this log. It does not change the time up to which the
+	// file is complete.
 	if !r.Later || r.Size != 18 || r.AsOf != start.Add(4*time.Hour).Unix() || r.Head.Size != uint64(len(g.leaves)) {
 		t.Errorf("%+v", r)
 	}
@@ -223,7 +224,7 @@ func TestAnOldFileUnderANewPolicy(t *testing.T) {
 	refused(t, f.Bytes(), g.holding(2), "bridge < cosigner_bad", "neither the bridge's checkpoint nor the file's")
 	f.Bridges = [][]byte{tlogProof(17, auditPath(16, g.leafHashes(len(g.leaves))), g.note(g.headText(len(g.leaves)), today...))}
 	refused(t, f.Bytes(), g.holding(2), "inclusion < inclusion", "bridges[0]: the seal is not in the tree")
-	// A later head makes up for missing signatures only.
+	// A later checkpoint can supply missing signatures, but cannot excuse invalid signatures.
 	f.Bridges = [][]byte{later}
 	f.TLogProof = flip(g.world, f.TLogProof, h[1].cosigner)
 	refused(t, f.Bytes(), g.holding(2), "cosigner_bad", "/node/lyon")

@@ -10,7 +10,7 @@ import (
 	"github.com/milepost-log/milepost/record/jcs"
 )
 
-// The firms of buyertest, and their names in the files.
+// The names of the members that appear in the files of package buyertest.
 const (
 	lyon     = "dealer.example/lyon"
 	torino   = "dealer.example/torino"
@@ -20,16 +20,15 @@ const (
 	avenir   = "avenir.example"
 )
 
-// roadLog tells the lives of five cars, each record on its own day, as the
-// nodes of a log would have taken them in.
+// roadLog builds the histories of five cars. Each record is logged on the day of its event.
 type roadLog struct {
 	*world
 	readings map[string]string // leaf hash by VIN and value
 	cases    map[string][2]string
 }
 
-// roads is a log of firms with the names that people know them by, and of the
-// types that they use: its files are part of the project, and stay small.
+// roads returns a log whose members have realistic legal names. Its rules list only the record types in use, so that
+// the proof files in the repository stay small.
 func roads(t *testing.T) *roadLog {
 	w := emptyWorld(t, cast{"milepost.example/roads", []string{"association.example", mutual}, 2, []string{"lyon", "mutual", "torino"}})
 	w.clock = time.Date(2017, 1, 2, 8, 0, 0, 0, time.UTC).UnixMilli()
@@ -62,7 +61,7 @@ func roads(t *testing.T) *roadLog {
 	return &roadLog{w, map[string]string{}, map[string][2]string{}}
 }
 
-// on moves the clock to a day, at half past nine.
+// on sets the clock to 09:30 on the given day.
 func (l *roadLog) on(day string) {
 	at, err := time.Parse(time.DateOnly, day)
 	l.must(err)
@@ -89,7 +88,7 @@ func (l *roadLog) read(day, author, vin string, km int, purpose string) string {
 	return hash
 }
 
-// inspect has a car pass its inspection, which is valid for so many years.
+// inspect logs a passed inspection that is valid for the given number of years.
 func (l *roadLog) inspect(day, vin string, km, years int) {
 	ref := l.read(day, rhone, vin, km, "inspection")
 	at, err := time.Parse(time.DateOnly, day)
@@ -103,7 +102,7 @@ func (l *roadLog) insure(day, vin, kind string) {
 	l.write(mutual, "insurance.event/1", []string{"vehicle/" + vin}, obj("claim", b64(seed("claim "+vin)), "kind", kind, "severity", "severe"))
 }
 
-// disputed opens a dispute about readings of a car.
+// dispute opens a dispute about readings of a car.
 func (l *roadLog) dispute(day, by, vin, claim string, km ...int) {
 	l.on(day)
 	var targets []string
@@ -115,8 +114,7 @@ func (l *roadLog) dispute(day, by, vin, claim string, km ...int) {
 	l.cases[vin] = [2]string{id, id}
 }
 
-// decide answers the dispute about a car, and finds other mileages in the
-// place of those entered.
+// decide logs the response to a car's dispute, and a decision that replaces the disputed mileages.
 func (l *roadLog) decide(day, author, vin string, found ...[2]int) {
 	l.on(day)
 	c := l.cases[vin]
@@ -130,8 +128,8 @@ func (l *roadLog) decide(day, author, vin string, found ...[2]int) {
 	l.cases[vin] = c
 }
 
-// TestBuyersFiles writes the files that buyertest shows to others. They are
-// the cars of one log, told in the order in which things happened.
+// TestBuyersFiles generates the proof files of package buyertest. All the cars are on one log, and their records are
+// added in chronological order.
 func TestBuyersFiles(t *testing.T) {
 	t.Parallel()
 	l := roads(t)
@@ -142,8 +140,8 @@ func TestBuyersFiles(t *testing.T) {
 		corvo   = "VAVCRV7G9KT004217" // grey, 2019
 		van     = "VAVPRT4B2RT001176" // white, 2024
 		green   = "VAVCRV7G5JT002648"
-		silver  = "VAVCRV7G1JT003301" // was in a flood
-		blue    = "VAVCRV7G8HT009035" // was turned back
+		silver  = "VAVCRV7G1JT003301" // flood damage
+		blue    = "VAVCRV7G8HT009035" // odometer rolled back
 		newborn = "VAVCRV7G6TT005512"
 	)
 	l.read("2017-03-21", torino, blue, 8, "delivery")

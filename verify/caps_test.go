@@ -22,8 +22,8 @@ func longest(takes func(n int) bool) int64 {
 	return 0
 }
 
-// most is the greatest number of elements that a list in a type's definition
-// may have; each step of the path is a field.
+// most returns the maximum length of a list in a type's definition. The path gives the field names that lead to the
+// list.
 func most(t *testing.T, typ string, path ...string) int64 {
 	t.Helper()
 	v := record.Lookup(typ).Schema().Get("properties")
@@ -113,7 +113,7 @@ func TestCapsAreDocumented(t *testing.T) {
 	}
 }
 
-// power writes a number that is one less than a power of two by its exponent.
+// power formats a number of the form 2^k-1 using its exponent k.
 func power(format string, n uint64) string {
 	for bit := range 64 {
 		if n == 1<<bit-1 {
@@ -123,7 +123,7 @@ func power(format string, n uint64) string {
 	return fmt.Sprint(n)
 }
 
-// fileDepth is how deep the JSON of a proof file may be nested.
+// fileDepth returns the maximum nesting depth of the JSON in a proof file.
 func fileDepth(t *testing.T) int64 {
 	t.Helper()
 	return longest(func(n int) bool {

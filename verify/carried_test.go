@@ -11,14 +11,14 @@ import (
 	"github.com/milepost-log/milepost/verify"
 )
 
-// wrongCar is a log in which a garage has entered the reading of the second
-// car for the first one. The garage has no other business with the second.
+// wrongCar is a log in which a garage has mistakenly recorded the second car's reading for the first car. The garage
+// has written no records about the second car.
 type wrongCar struct {
 	*caseLog
 	place  uint64 // log index of the reading
 	target []byte // the logged reading
 	note   []byte // the note to embed
-	at     uint64 // log index of the record that carries it
+	at     uint64 // log index of the record that embeds the note
 }
 
 func newWrongCar(t testing.TB) *wrongCar {
@@ -150,7 +150,7 @@ func TestACarriedReadingIsOlder(t *testing.T) {
 	}
 }
 
-// The histories that the file has follow from what it shows.
+// A file contains exactly the member histories that its visible records require.
 func TestHistoriesOfACarriedReading(t *testing.T) {
 	t.Parallel()
 	w := newWrongCar(t)

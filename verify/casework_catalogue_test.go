@@ -26,8 +26,8 @@ var (
 	inRecall   = []string{"campaign/26V-014", "vehicle/" + vinA}
 )
 
-// puts has member or member:actor put a record on the log, in a batch of its
-// own, with attachments of some kinds.
+// puts logs a record in its own batch, with attachments of the given kinds. The author is given as MEMBER or
+// MEMBER:ACTOR.
 func (g *catalogueLog) puts(who, typ string, on []string, body jcs.Value, kinds []string, refs ...string) string {
 	member, actor, _ := strings.Cut(who, ":")
 	key := g.workshop(member)
@@ -54,7 +54,7 @@ func (g *catalogueLog) claims(kinds ...string) {
 
 var claimPapers = []string{"application", "photo", "defect_report", "specialist_report"}
 
-// step is the body of a record that follows in the case.
+// step returns the body of the case's next record.
 func (g *catalogueLog) step(more ...any) jcs.Value {
 	return obj(append([]any{"case", g.id, "prev", g.last}, more...)...)
 }

@@ -27,9 +27,9 @@ func TestWithholdingWhatCameAfter(t *testing.T) {
 	for _, c := range []struct {
 		name    string
 		do      func(*caseLog) (hidden string)
-		whole   string // state with all shown
+		whole   string // state when no record is withheld
 		unclear bool
-		shown   string // state that its newest shown record left it in
+		shown   string // state after the newest visible record
 	}{
 		{"a decision in time", func(g *caseLog) string {
 			g.asks(garage, 148_210)

@@ -24,8 +24,8 @@ type caseLog struct {
 	id, last string // ID and newest record of the latest case
 }
 
-// newCases is a log with a maker that has a supporter ann, an arbiter that
-// has ada and abe, another garage, and one reading of the car.
+// newCases returns a log with one reading of the car. Its members include a second garage, a manufacturer with the
+// support actor ann, and an arbitration body with the actors ada and abe.
 func newCases(t testing.TB) *caseLog {
 	w := emptyWorld(t, fullCast)
 	w.add(envelope{"log.genesis/1", w.govs[0].Name(), []string{"governance"}, w.genesis(), nil}, w.govs...)
@@ -51,7 +51,7 @@ func (w *world) actorKey(member, actor string) certs.Signer {
 	return ed25519Key(w.t, member, "actor "+actor)
 }
 
-// attached are attachments of these kinds.
+// attached returns an attachments field with one attachment of each given kind.
 func attached(kinds ...string) jcs.Field {
 	var list []jcs.Value
 	for _, kind := range kinds {
@@ -60,8 +60,8 @@ func attached(kinds ...string) jcs.Field {
 	return jcs.Field{Name: "attachments", Value: jcs.Array(list...)}
 }
 
-// writes puts a record by member or member:actor about the car on the log, in
-// a batch of its own, with attachments of all kinds that are asked for.
+// writes logs a record about the car in its own batch, with every kind of attachment that a case may require. The
+// author is given as MEMBER or MEMBER:ACTOR.
 func (g *caseLog) writes(who, typ string, body jcs.Value, refs ...string) string {
 	member, actor, _ := strings.Cut(who, ":")
 	key := g.workshop(member)
@@ -69,7 +69,7 @@ func (g *caseLog) writes(who, typ string, body jcs.Value, refs ...string) string
 	if actor != "" {
 		key, fields = g.actorKey(member, actor), as(actor)
 	}
-	if !strings.HasSuffix(typ, "requested/1") || who != dealer { // the author brings none
+	if !strings.HasSuffix(typ, "requested/1") || who != dealer { // a self-correction has no attachments
 		fields = append(fields, attached("claim", "answer", "decision", "justification", "examination"))
 	}
 	if refs != nil {
@@ -274,7 +274,8 @@ func TestForgedCases(t *testing.T) {
 	}
 }
 
-// Records after a withheld one are reported as not fully checked. Certain violations are still rejected.
+// Records that follow a withheld record are reported as not fully checked. A record that is invalid regardless of
+// the withheld content is still rejected.
 func TestCasesWithWithheldRecords(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {

@@ -8,7 +8,7 @@ import (
 	"github.com/milepost-log/milepost/verify"
 )
 
-// first puts something behind the first brace of the file.
+// first inserts text after the file's opening brace.
 func first(s string) func(*world) []byte {
 	return func(w *world) []byte { return append([]byte("{"+s), w.file(vinA).Bytes()[1:]...) }
 }
@@ -19,7 +19,7 @@ func last(s string) func(*world) []byte {
 	}
 }
 
-// The file itself: one JSON document in one form.
+// formCheats alter the encoding of the file, which must be one canonical JSON document.
 var formCheats = []cheat{
 	{name: "a field twice", do: last(`,"tlog_proof":"c2sp.org/tlog-proof@v1\n"}` + "\n"), code: "proof_form < json_form", says: `field "tlog_proof" is out of order or duplicated`},
 	{name: "an unknown field", do: last(`,"zone":"UTC"}` + "\n"), code: "proof_form", says: "an unexpected or missing field"},
@@ -108,7 +108,7 @@ X","tlog_proof"`), code: "proof_form < json_form", says: "character U+000A is no
 	{name: "a seal time without milliseconds", do: doctored(func(w *world, f *verify.File) { f.Seal = once(w, f.Seal, "12:00:00.000Z", "12:00:00Z") }), code: "seal_form", says: "not a log time"},
 }
 
-// noteText changes the newest record's note, which then is no record.
+// noteText replaces text in the newest record's note, which makes the record malformed.
 func noteText(old, new string) func(*world) []byte {
 	return doctored(func(w *world, f *verify.File) {
 		e := at(w, car(f), "newest")
@@ -116,8 +116,8 @@ func noteText(old, new string) func(*world) []byte {
 	})
 }
 
-// The records inside: notes of canonical JSON. All of these are told before
-// any hash is computed, since a record that has two forms has two hashes.
+// recordFormCheats alter the encoding of the records in the file. They must be detected before any hash is computed,
+// because a record with two valid encodings would have two hashes.
 var recordFormCheats = []cheat{
 	{name: "a record with a field twice", do: noteText(`"unit":"KMT",`, `"unit":"KMT","unit":"SMI",`), code: "record < json_form", says: `field "unit" is out of order or duplicated`},
 	{name: "a record with an unknown field in its envelope", do: noteText(`{"author"`, `{"aside":1,"author"`), code: "record < field", says: "aside: unknown field"},
@@ -133,7 +133,7 @@ var recordFormCheats = []cheat{
 	{name: "a record with a day that does not exist", do: noteText(`"event_time":"2026-05-04T12:00:00Z"`, `"event_time":"2026-02-29T12:00:00Z"`), code: "record < field", says: "event_time:"},
 	{name: "a record captured in local time", do: noteText(`"captured_time":"2026-05-04T12:00:00Z"`, `"captured_time":"2026-05-04T14:00:00+02:00"`), code: "record < field", says: "captured_time:"},
 	{name: "a record with characters that run backwards", do: doctored(func(w *world, f *verify.File) {
-		// The proof file's own JSON refuses them before the record's does.
+		// The parser of the proof file rejects these characters before the record is parsed.
 		e := at(w, car(f), "visit")
 		e.Note = once(w, e.Note, `"A-1001"`, "\"A-1001\u2066\"")
 	}), code: "proof_form < json_form", says: "character U+2066 is not allowed"},

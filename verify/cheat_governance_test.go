@@ -35,7 +35,7 @@ func admitted(change func(jcs.Value) jcs.Value, more []jcs.Field, signers func(w
 
 func two(w *world) []certs.Signer { return w.govs[:2] }
 
-// newHost is a node that the genesis does not know.
+// newHost returns a node that is not listed in the genesis record.
 func (w *world) newHost(id string) host {
 	h := host{id: id, log: ed25519Key(w.t, w.origin, "log "+id)}
 	own := w.origin + "/node/" + id
@@ -47,7 +47,7 @@ func (w *world) newHost(id string) host {
 	return h
 }
 
-// addHost puts a node.added into the log, with a policy that it puts in force.
+// addHost logs a node.added record with the given policy.
 func (w *world) addHost(h host, policy string) uint64 {
 	fields, pops := w.nodeValue(h, maker)
 	body := obj(append(fields, "policy", lines(policy), "pop", pops, "prev", w.prev("governance"))...)
@@ -58,7 +58,7 @@ func (w *world) revocation(key certs.Signer, reason, since string) func(*world) 
 	return lie(func(w *world) { w.revokeKey(dealer, key, reason, since) })
 }
 
-// Governance, members and their keys.
+// governanceCheats forge records about governance, members and their keys.
 var governanceCheats = []cheat{
 	{name: "a genesis that does not hash to the origin", do: begun(func(b jcs.Value) jcs.Value {
 		return b.With("founding", b.Get("founding").With("nonce", jcs.Text(b64(make([]byte, 16)))))
@@ -88,7 +88,7 @@ var governanceCheats = []cheat{
 		text := w.text(e)
 		n := certs.Note{Text: text}
 		for i, g := range w.govs {
-			sig, err := g.Sign([]byte(text[i/2:])) // the third signs one byte less
+			sig, err := g.Sign([]byte(text[i/2:])) // the third governor signs the text without its first byte
 			w.must(err)
 			n.Sigs = append(n.Sigs, sig)
 		}
@@ -297,7 +297,7 @@ func mustCosigner(w *world, name, label string) certs.Signer {
 	return s
 }
 
-// ed25519KeyOf is a key from another's seed, under a name of its own.
+// ed25519KeyOf derives a key from an existing key's seed, but gives it a different name.
 func ed25519KeyOf(w *world, name, label string) certs.Signer {
 	s, err := certs.NewEd25519Signer(name, seed(label))
 	w.must(err)

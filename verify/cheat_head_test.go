@@ -9,8 +9,7 @@ import (
 	"github.com/milepost-log/milepost/verify"
 )
 
-// headed puts another tree head under a true file: the note of a text,
-// signed line by line.
+// headed replaces the checkpoint of a genuine file with a checkpoint that the given signers have signed.
 func headed(signers func(w *world) []certs.Signer) func(*world) []byte {
 	return func(w *world) []byte {
 		f, n := w.file(vinA), len(w.leaves)
@@ -24,7 +23,7 @@ func proofText(old, new string) func(*world) []byte {
 	return doctored(func(w *world, f *verify.File) { f.TLogProof = once(w, f.TLogProof, old, new) })
 }
 
-// strangers have the names of the nodes, and keys of their own.
+// strangers returns signers that have the nodes' names but different keys.
 func strangers(w *world) (s []certs.Signer) {
 	for _, h := range w.hosts {
 		c, err := certs.NewCosigner(h.cosigner.Name(), seed("stranger "+h.id), func() time.Time { return start })
@@ -34,7 +33,7 @@ func strangers(w *world) (s []certs.Signer) {
 	return s
 }
 
-// stamped is a node's cosigner with a clock of its own.
+// stamped returns a node's cosigner with its clock fixed at the given time.
 func stamped(w *world, i int, t time.Time) certs.Signer {
 	own := w.hosts[i].cosigner.Name()
 	c, err := certs.NewCosigner(own, seed(own), func() time.Time { return t })
@@ -58,7 +57,7 @@ func flip(w *world, note []byte, s certs.Signer) []byte {
 	return b
 }
 
-// Tree heads, seals and their inclusion.
+// headCheats forge checkpoints, seals and inclusion proofs.
 var headCheats = []cheat{
 	{name: "a line injected into the checkpoint", do: func(w *world) []byte {
 		return proofText("\n\n— "+w.origin+" ", "\nanother line\n\n— "+w.origin+" ")(w)
@@ -201,7 +200,7 @@ var headCheats = []cheat{
 	}), code: "checkpoint_form", says: "signature line 3 has bad base64"},
 }
 
-// stamped0 are all signers, the cosigners at one time.
+// stamped0 returns all signers, with every cosigner's clock fixed at the given time.
 func stamped0(w *world, t time.Time) []certs.Signer {
 	s := w.signers()[:1]
 	for i := range w.hosts {
@@ -210,7 +209,7 @@ func stamped0(w *world, t time.Time) []certs.Signer {
 	return s
 }
 
-// loose sets a bit that base64 with one "=" leaves unused.
+// loose makes base64 text non-canonical by setting one of the unused bits before a single "=".
 func loose(s string) string {
 	const alphabet = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/"
 	body := strings.TrimRight(s, "=")

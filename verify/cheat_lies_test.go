@@ -14,12 +14,12 @@ import (
 	"github.com/milepost-log/milepost/record/jcs"
 )
 
-// In the tricks of this file the whole quorum lies: what is wrong really
-// stands in the tree, under a true index proof and four true cosignatures.
-// Only the verifier's own judgement of keys, roles and rules is in the way.
+// The forgeries in this file assume that the whole quorum is dishonest. The invalid record is really in the tree,
+// with a valid index proof and four valid cosignatures. Only the verifier's own checks of keys, roles and rules can
+// detect it.
 
-// resigned puts a reading of the first car into the log whose signature is
-// what forge makes of the true one.
+// resigned logs a reading of the first car with a forged signature. The callback derives that signature from the
+// valid one.
 func resigned(forge func(w *world, text string, sig []byte) []byte) func(*world) []byte {
 	return lie(func(w *world) {
 		text := w.text(readingOf(dealer, vinA, 32000))
@@ -46,8 +46,8 @@ func littleBytes(n *big.Int) []byte {
 	return b
 }
 
-// identityR signs with the neutral element for R: S = h·a fits, for the one
-// who has the key, and tells a to everyone else.
+// identityR creates a signature whose R is the identity element, so that S = h·a. The signature satisfies the
+// verification equation, but reveals the private scalar a.
 func identityR(seed, public, text []byte) []byte {
 	r := append([]byte{1}, make([]byte, 31)...)
 	d := sha512.Sum512(seed)
@@ -58,8 +58,8 @@ func identityR(seed, public, text []byte) []byte {
 	return append(r, littleBytes(s.Mod(s, order))...)
 }
 
-// weakKey is an Ed25519 public key of order 1 under a name. With it a
-// signature that fits any text whatever is R = base point, S = 1.
+// weakKey returns an Ed25519 public key of order 1 with the given name. For this key, the signature with R = base
+// point and S = 1 matches every text.
 func weakKey(name string) (vkey string, id uint32, sig []byte) {
 	raw := append([]byte{certs.Ed25519, 1}, make([]byte, 31)...)
 	h := sha256.Sum256(append([]byte(name+"\n"), raw...))
@@ -75,7 +75,7 @@ func forgedBy(w *world, e envelope) {
 	w.put(n.Bytes(), e.subjects...)
 }
 
-// Keys and signatures.
+// keyCheats forge keys and signatures.
 var keyCheats = []cheat{
 	{name: "a key that was never registered", do: lie(func(w *world) {
 		w.reading(dealer, vinA, 32000, ed25519Key(w.t, dealer, "stranger"))
@@ -169,7 +169,7 @@ var keyCheats = []cheat{
 	}), code: "record < not_allowed", says: dealer + " (DEV) may not write service.visit/1"},
 }
 
-// Who may write what, and what a record may refer to.
+// ruleCheats violate write permissions and the rules for references between records.
 var ruleCheats = []cheat{
 	{name: "an author who is no member", do: lie(func(w *world) {
 		w.reading("nobody.example", vinA, 32000, ed25519Key(w.t, "nobody.example", "x"))
@@ -257,7 +257,7 @@ var ruleCheats = []cheat{
 	}), code: "record < id_reused", says: "the author's record at log index 16 has the same id"},
 	{name: "one id for two records", do: lie(func(w *world) {
 		w.ids--
-		w.clock -= time.Hour.Milliseconds() // the id holds the time
+		w.clock -= time.Hour.Milliseconds() // the record ID contains the time
 		e := readingOf(dealer, vinA, 32000)
 		text := w.text(e)
 		w.clock += time.Hour.Milliseconds()
@@ -272,7 +272,7 @@ var ruleCheats = []cheat{
 	}), code: "history_time", says: "log time is earlier than the time at log index 16"},
 }
 
-// withType is a world whose rules know one more type than this program.
+// withType returns a test log whose rules list a record type that this version does not support.
 func withType(w *world, typ string, writers ...string) *world {
 	return founded(w.t, func(b jcs.Value) jcs.Value {
 		rules := b.Get("rules")

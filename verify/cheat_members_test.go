@@ -22,14 +22,14 @@ func (w *world) newGovernor(name string) certs.Signer {
 	return ed25519Key(w.t, name, w.name+" governor of later")
 }
 
-// third is an actor of the dealer who becomes an administrator, with a key.
+// third makes a third actor an administrator of the dealer, and returns that actor's key.
 func (w *world) third() certs.Signer {
 	key := ed25519Key(w.t, dealer, "owner")
 	w.addKey(dealer, key, "admin", "actor", "owner")
 	return key
 }
 
-// addKeyBy has someone other than the office add a record key for the dealer.
+// addKeyBy registers a record key for the dealer, signed by the given actor instead of the usual administrator.
 func (w *world) addKeyBy(author certs.Signer, actor string) {
 	key := ed25519Key(w.t, dealer, "added by "+actor)
 	e := envelope{"key.added/1", dealer, []string{"member/" + dealer},
@@ -40,7 +40,7 @@ func (w *world) addKeyBy(author certs.Signer, actor string) {
 	w.add(e, author)
 }
 
-// Ballots of the governors about members, and what members do themselves.
+// memberCheats forge records in a member's history, signed either by the governors or by the member.
 var memberCheats = []cheat{
 	{name: "a suspension by one governor of two", do: lie(func(w *world) {
 		w.add(w.ballot("member.suspended/1", "member/"+dealer, suspension(dealer)), w.govs[0])
@@ -143,7 +143,7 @@ var memberCheats = []cheat{
 	{name: "an administrator who resigns and leaves one", do: lie(func(w *world) { w.revokeRole(dealer, "office", "administrator") }),
 		code: "authority < administrators", says: "at least two administrators must remain"},
 	{name: "a key revoked that leaves one administrator, the other having no key", do: lie(func(w *world) {
-		w.grantRole(dealer, "owner", "administrator") // who has no admin key
+		w.grantRole(dealer, "owner", "administrator") // this actor has no admin key
 		w.revokeKey(dealer, ed25519Key(w.t, dealer, w.name+" admin foreman"), "lost", "")
 	}), code: "authority < administrators", says: "at least two administrators must remain"},
 	{name: "a key revoked that leaves one administrator, the other having no role", do: lie(func(w *world) {
@@ -209,7 +209,7 @@ func cutBefore(tell func(*world)) func(*world) []byte {
 	}
 }
 
-// Governors and rules.
+// governorCheats forge changes of governors and rules.
 var governorCheats = []cheat{
 	{name: "governors changed by those who come", do: lie(func(w *world) {
 		late := []certs.Signer{w.newGovernor("a.example"), w.newGovernor("b.example")}
@@ -237,7 +237,7 @@ var governorCheats = []cheat{
 		w.byGovernors("governors.changed/1", "governance", w.governorsBody(2, w.govs[0], w.spare(dealer)))
 	}), code: "authority < key_reused", says: "of " + dealer + " was registered before"},
 	{name: "a member's key that was a governor's", do: lie(func(w *world) {
-		gone := w.govs[2] // of the maker, which is a member too
+		gone := w.govs[2] // the manufacturer's governor, which has the same name as a member
 		w.appoint(2, w.govs[0], w.govs[1])
 		w.addKey(maker, gone, "record")
 	}), code: "authority < key_reused", says: "of " + maker + " was registered before"},
@@ -336,7 +336,7 @@ var governorCheats = []cheat{
 
 var successor = "milepost.example/next/" + strings.Repeat("0a", 20)
 
-// byActor has a dealer's actor, with an optional role, write a reading of the first car.
+// byActor logs a reading of the first car, signed by one of the dealer's actors. The role is optional.
 func (w *world) byActor(actor, role string) uint64 {
 	key := ed25519Key(w.t, dealer, "key of "+actor)
 	w.addKey(dealer, key, "record", "actor", actor)

@@ -9,8 +9,8 @@ import (
 	"github.com/milepost-log/milepost/verify"
 )
 
-// changed has the governors change the first node: with these new keys, and
-// a policy made from the hosts as they are then.
+// changed logs a node.changed record that rotates the given keys of the first node. The callback builds the new
+// policy from the updated nodes.
 func changed(policy func(w *world, hosts []host) string, keys ...string) func(*world) []byte {
 	return lie(func(w *world) {
 		h := w.replaced(w.hosts[0], " 2", keys...)
@@ -24,7 +24,7 @@ func changed(policy func(w *world, hosts []host) string, keys ...string) func(*w
 
 func (w *world) policyNow(hosts []host) string { return numbered(2, w.policyOf(hosts)) }
 
-// Nodes and policies.
+// nodeCheats forge changes of nodes and policies.
 var nodeCheats = []cheat{
 	{name: "a node's new cosigner key without a policy", do: changed(nil, "cosigner"),
 		code: "authority < policy_keys", says: "a new log or cosigner key requires a new policy"},
@@ -124,10 +124,10 @@ var nodeCheats = []cheat{
 	}, code: "quorum_missing", says: "2 of 3 cosigners signed"},
 }
 
-// dayAfter is the day after the one on which the fixture lives.
+// dayAfter is one day after the date of the fixture's records.
 const dayAfter = "2026-05-05T08:00:00Z"
 
-// Grants, and the record of their use. The file is the court's.
+// accessCheats forge grants and the records of their use. The proof files include the access history.
 var accessCheats = []cheat{
 	{name: "a grant by an inspection body", do: inCourt(func(w *world) {
 		w.access("access.granted/1", inspector, vinA, grantBody())
@@ -182,7 +182,7 @@ var accessCheats = []cheat{
 		w.add(envelope{"access.used/1", dealer, []string{"access/" + vinA}, usedBody(w.hashAt(g)), nil}, key)
 	}), code: "record < not_allowed", says: dealer + " (DEV) may not write access.used/1"},
 	{name: "a reading noted by a member whose node was removed", do: inCourt(func(w *world) {
-		h := w.newHost("fifth") // the maker's
+		h := w.newHost("fifth") // run by the manufacturer
 		w.addHost(h, numbered(2, w.policyOf(append(slices.Clone(w.hosts), h))))
 		g := w.access("access.granted/1", dealer, vinA, grantBody())
 		w.access("access.used/1", maker, vinA, usedBody(w.hashAt(g)))
@@ -199,7 +199,7 @@ func usedBody(grant string) jcs.Value {
 	return obj("authentication", "grant_link", "grant", grant, "size", 18, "types", "all")
 }
 
-// inCourt is like lie for a file with all the car's histories.
+// inCourt is like the function lie, but the file includes all the car's histories.
 func inCourt(tell func(w *world)) func(*world) []byte {
 	return func(w *world) []byte {
 		tell(w)

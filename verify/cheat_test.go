@@ -18,8 +18,7 @@ type cheat struct {
 	opt  func(*verify.Options)
 }
 
-// TestNobodyCanCheat tries every trick that we could think of, each on a
-// file that verifies before it is touched.
+// TestNobodyCanCheat applies each forgery to a valid file, and checks that the result is rejected.
 func TestNobodyCanCheat(t *testing.T) {
 	t.Parallel()
 	honestFile := newWorld(t).file(vinA).Bytes()
@@ -57,7 +56,7 @@ func TestNobodyCanCheat(t *testing.T) {
 	}
 }
 
-// doctored changes a true file of the first car.
+// doctored applies a change to a genuine proof file of the first car.
 func doctored(change func(w *world, f *verify.File)) func(*world) []byte {
 	return func(w *world) []byte {
 		f := w.file(vinA)
@@ -66,7 +65,7 @@ func doctored(change func(w *world, f *verify.File)) func(*world) []byte {
 	}
 }
 
-// replaced changes the text of a true file, in one place.
+// replaced replaces one piece of text in a genuine proof file.
 func replaced(old, new string) func(*world) []byte {
 	return func(w *world) []byte { return once(w, w.file(vinA).Bytes(), old, new) }
 }
@@ -115,8 +114,7 @@ func dropHistory(f *verify.File, subject string) {
 	}
 }
 
-// sealedAs puts the count and root of the entries as they now are into a
-// history's index proof.
+// sealedAs updates the value in a history's index proof to match the history's altered entries.
 func sealedAs(h *verify.FileHistory) {
 	var p []placed
 	for _, e := range h.Entries {

@@ -84,8 +84,7 @@ func TestCheckpointSignedByOthers(t *testing.T) {
 	}
 }
 
-// The last two lines are read as the Go checksum database reads those of its
-// own tree heads.
+// The tree size and root hash are parsed in the same way as by the Go checksum database.
 func TestCheckpointAgreesWithTlog(t *testing.T) {
 	t.Parallel()
 	_, c, _ := testHead(t)
@@ -154,7 +153,7 @@ func TestCheckpointRefusals(t *testing.T) {
 
 func FuzzParseCheckpoint(f *testing.F) {
 	l, c, _ := testHead(f)
-	f.Add(sign(f, c.Text(), l.logs[0], l.logs[1])) // short, or the fuzzer would get nowhere
+	f.Add(sign(f, c.Text(), l.logs[0], l.logs[1])) // the fuzzer is ineffective with long seeds
 	f.Add([]byte(c.Text() + "\n— x AAAAAAAA\n"))
 	f.Add([]byte("o\n0\n" + strings.Repeat("A", 43) + "=\n\n— x AAAAAAAA\n— y AAAAAAAB\n"))
 	f.Fuzz(func(t *testing.T, msg []byte) {

@@ -46,7 +46,7 @@ func exampleLog(t testing.TB) *world {
 	return w
 }
 
-// golden compares with a file of testdata, or writes it.
+// golden compares output with a file in testdata, or updates that file.
 func golden(t *testing.T, name string, got []byte) {
 	t.Helper()
 	path := filepath.Join("testdata", name)
@@ -90,7 +90,7 @@ func TestWorkedExample(t *testing.T) {
 	golden(t, "example.json", append(b, '\n'))
 }
 
-// steps writes every value between the leaves and the signatures, in hex.
+// steps lists, in hex, every intermediate value that is computed on the way from the leaves to the signatures.
 func steps(w *world, f *verify.File) []byte {
 	var b strings.Builder
 	say := func(format string, args ...any) { fmt.Fprintf(&b, format+"\n", args...) }

@@ -9,8 +9,7 @@ import (
 	"github.com/milepost-log/milepost/verify"
 )
 
-// options are those of a careful buyer of the first car, an hour after the
-// newest head.
+// options returns the options for verifying the first car's file, one hour after the newest checkpoint.
 func (w *world) options() verify.Options {
 	p, err := verify.ParsePolicy([]byte(w.policy))
 	w.must(err)
@@ -30,7 +29,7 @@ func codes(err error) string {
 	return strings.Join(cs, " < ")
 }
 
-// accepted demands that a file verifies.
+// accepted fails the test unless the file verifies.
 func accepted(t testing.TB, file []byte, opt verify.Options) *verify.Report {
 	t.Helper()
 	r := verify.Verify(file, opt)
@@ -40,7 +39,7 @@ func accepted(t testing.TB, file []byte, opt verify.Options) *verify.Report {
 	return r
 }
 
-// refused demands that a file is refused for one reason and no other.
+// refused fails the test unless the file is rejected for exactly the given reason.
 func refused(t testing.TB, file []byte, opt verify.Options, code, says string) *verify.Report {
 	t.Helper()
 	r := verify.Verify(file, opt)

@@ -36,7 +36,7 @@ func (w *world) byGovernors(typ, subject string, body jcs.Value) uint64 {
 	return w.add(w.ballot(typ, subject, body), w.govs[:w.need]...)
 }
 
-// byAdmin has the office of a member write into its history.
+// byAdmin logs a record in a member's history, signed by the member's "office" administrator.
 func (w *world) byAdmin(typ, name string, body jcs.Value) uint64 {
 	subject := "member/" + name
 	return w.add(envelope{typ, name, []string{subject}, w.following(subject, body.With("name", jcs.Text(name))), as("office")}, w.office(name))
@@ -58,8 +58,7 @@ func (w *world) revokeRole(name, actor, role string) uint64 {
 	return w.byAdmin("role.revoked/1", name, obj("actor", actor, "role", role))
 }
 
-// governorsBody is the body of a change of governors; pops are those of the
-// keys that no present governor has.
+// governorsBody returns the body of a governors.changed record, with a proof of possession for each new key.
 func (w *world) governorsBody(need int, govs ...certs.Signer) jcs.Value {
 	slices.SortFunc(govs, func(a, b certs.Signer) int { return strings.Compare(a.Name(), b.Name()) })
 	var list []jcs.Value
@@ -85,7 +84,7 @@ func (w *world) appoint(need int, govs ...certs.Signer) uint64 {
 	return i
 }
 
-// publish puts rules in force: those of genesis, changed.
+// publish logs new rules, which the callback derives from the rules of the genesis record.
 func (w *world) publish(version int, change func(jcs.Value) jcs.Value) uint64 {
 	body := w.genesis().Get("rules").With("version", jcs.Number(int64(version)))
 	if change != nil {
@@ -94,7 +93,7 @@ func (w *world) publish(version int, change func(jcs.Value) jcs.Value) uint64 {
 	return w.byGovernors("rules.published/1", "governance", body)
 }
 
-// mayWrite is a change of rules: who writes a type.
+// mayWrite returns a callback for publish that sets the permitted writers of a record type.
 func mayWrite(typ string, writers ...string) func(jcs.Value) jcs.Value {
 	return func(rules jcs.Value) jcs.Value {
 		var rights []jcs.Value
@@ -144,7 +143,7 @@ func without(hosts []host, id string) []host {
 	return slices.DeleteFunc(slices.Clone(hosts), func(h host) bool { return h.id == id })
 }
 
-// replaced is a host with some of its keys new.
+// replaced returns a copy of a node in which the given keys are rotated.
 func (w *world) replaced(h host, label string, keys ...string) host {
 	own := w.origin + "/node/" + h.id
 	for _, use := range keys {
@@ -187,8 +186,7 @@ func leafHex(leaf []byte) string {
 	return hex.EncodeToString(h[:])
 }
 
-// court is the true file of the first car with its other histories, and
-// those of whoever wrote in them.
+// court returns a genuine file with all of the first car's histories, and the member histories of their authors.
 func (w *world) court() *verify.File {
 	f := w.file(vinA)
 	n := len(w.leaves)

@@ -11,7 +11,7 @@ import (
 	"github.com/milepost-log/milepost/record/jcs"
 )
 
-// obj writes an object from names and values in turn.
+// obj builds an object from alternating names and values.
 func obj(pairs ...any) jcs.Value {
 	var fields []jcs.Field
 	for i := 0; i < len(pairs); i += 2 {
@@ -113,8 +113,7 @@ func readingOf(author, vin string, km int) envelope {
 		obj("precision", "exact", "purpose", "service_in", "result", "read", "source", "visual", "unit", "KMT", "value", km), nil}
 }
 
-// workshop is the record key that a member of the fixture begins with;
-// office and foreman are its administrators'.
+// workshop returns a member's initial record key. The methods office and foreman return its two initial admin keys.
 func (w *world) workshop(name string) certs.Signer {
 	_, s, _ := memberKeys(w.t, w, name)
 	return s
@@ -125,18 +124,18 @@ func (w *world) office(name string) certs.Signer {
 	return admins[0]
 }
 
-// spare is a key of a member that key.added brings in.
+// spare returns an additional key for a member, to be registered with a key.added record.
 func (w *world) spare(name string) certs.Signer { return ed25519Key(w.t, name, w.name+" spare") }
 
 func as(actor string) []jcs.Field { return []jcs.Field{{Name: "actor", Value: jcs.Text(actor)}} }
 
-// addKey has a member's office register a key; more fields may be given.
+// addKey registers a key, signed by the member's "office" administrator. Further body fields are optional.
 func (w *world) addKey(name string, key certs.Signer, use string, more ...any) uint64 {
 	body := obj(append([]any{"key", key.VKey(), "name", name, "pop", []string{w.pop(key, use)}, "prev", w.prev("member/" + name), "use", use}, more...)...)
 	return w.add(envelope{"key.added/1", name, []string{"member/" + name}, body, as("office")}, w.office(name))
 }
 
-// revokeKey has a member's office revoke a key; since may be "".
+// revokeKey revokes a key, signed by the member's "office" administrator. The time of compromise may be empty.
 func (w *world) revokeKey(name string, key certs.Signer, reason, since string) uint64 {
 	body := obj("key_id", certs.FormatID(key.ID()), "name", name, "prev", w.prev("member/"+name), "reason", reason)
 	if since != "" {
@@ -151,7 +150,7 @@ func (w *world) visit(author, vin string, reading string, key certs.Signer) uint
 			"order_no", "A-1001", "reading_in", reading, "service_type", "maintenance"), nil}, key)
 }
 
-// found fills a world with its genesis and members, sealed.
+// found adds the genesis record and the members to a test log, and seals them.
 func (w *world) found(genesis func(jcs.Value) jcs.Value) {
 	body := w.genesis()
 	if genesis != nil {
@@ -190,7 +189,7 @@ var honest = sync.OnceValue(func() *world {
 	return w
 })
 
-// tb makes the shared world outside of any one test: it may only panic.
+// tb replaces testing.TB while the shared test log is built outside any test. It reports failures by panicking.
 type tb struct{ testing.TB }
 
 func (tb) Helper()           {}
@@ -199,7 +198,7 @@ func (tb) Fatal(args ...any) { panic(fmt.Sprint(args...)) }
 // newWorld is an honest log of five batches.
 func newWorld(t testing.TB) *world { return honest().clone(t) }
 
-// founded is a world that begins with a genesis of the test's making.
+// founded returns a test log whose genesis record has been modified by the callback.
 func founded(t testing.TB, genesis func(jcs.Value) jcs.Value) *world {
 	w := emptyWorld(t, fullCast)
 	w.found(genesis)

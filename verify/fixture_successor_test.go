@@ -14,8 +14,8 @@ import (
 type succession struct {
 	nonce   string
 	hosts   []string
-	govs    []certs.Signer // the founders; those of the world if nil
-	need    int            // their threshold; that of the world if 0
+	govs    []certs.Signer // governors of the successor; nil retains the current governors
+	need    int            // their threshold; 0 retains the current threshold
 	signers []certs.Signer // signers of the genesis; the founders if nil
 	change  func(jcs.Value) jcs.Value
 }

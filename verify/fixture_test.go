@@ -16,15 +16,15 @@ import (
 	"github.com/milepost-log/milepost/verify"
 )
 
-// The cast. One member bears the name of a governor, as happens.
+// The members and vehicles of the test log. One member has the same name as a governor, which is allowed.
 const (
 	dealer    = "dealer.example/lyon"
 	inspector = "inspect.example"
 	maker     = "maker.example"
 
-	vinA      = "1N4AZ0CP1DC900001" // has a history of several authors
-	vinB      = "1N4AZ0CP1DC900007" // one reading; looks like the first
-	vinAbsent = "1N4AZ0CP1DC90000L" // none; looks like the first even more
+	vinA      = "1N4AZ0CP1DC900001" // has records by several authors
+	vinB      = "1N4AZ0CP1DC900007" // has one reading, and resembles vinA
+	vinAbsent = "1N4AZ0CP1DC90000L" // has no records, and resembles vinA
 )
 
 // start is the log time of the first batch; every batch is an hour later.
@@ -35,7 +35,7 @@ func seed(label string) []byte {
 	return h[:]
 }
 
-// host is a node: what it signs with.
+// host holds a node's signing keys.
 type host struct {
 	id       string
 	log      certs.Signer
@@ -80,7 +80,7 @@ func ed25519Key(t testing.TB, name, label string) certs.Signer {
 	return s
 }
 
-// size of a world.
+// cast specifies the size of a test log.
 type cast struct {
 	name      string
 	governors []string
@@ -90,7 +90,7 @@ type cast struct {
 
 var fullCast = cast{"milepost.example/demo", []string{"assoc.example", "insurer.example", maker}, 2, []string{"insurer", "lyon", "maker", "ulm"}}
 
-// emptyWorld has its keys and its origin, and no leaf yet.
+// emptyWorld returns a test log that has keys and an origin, but no leaves yet.
 func emptyWorld(t testing.TB, c cast) *world {
 	w := &world{t: t, name: c.name, need: c.need, clock: start.UnixMilli(), places: map[string]uint64{}}
 	var governors []jcs.Value
@@ -128,7 +128,7 @@ type envelope struct {
 	more        []jcs.Field
 }
 
-// text writes an envelope as a record text, unchecked.
+// text encodes an envelope as record text without validating it.
 func (w *world) text(e envelope) string {
 	w.ids++
 	var rest [16]byte
@@ -143,7 +143,7 @@ func (w *world) text(e envelope) string {
 	return "milepost/record@v1\n" + string(v.Bytes()) + "\n"
 }
 
-// signed writes a note, whatever the text and whoever signs.
+// signed returns a signed note without validating the text or the signers.
 func (w *world) signed(text string, signers ...certs.Signer) []byte {
 	n := certs.Note{Text: text}
 	for _, s := range signers {
@@ -232,7 +232,7 @@ func (w *world) signers() []certs.Signer {
 	return s
 }
 
-// note signs a checkpoint text, line by line in the given order.
+// note signs a checkpoint text. The signature lines have the same order as the signers.
 func (w *world) note(text string, signers ...certs.Signer) []byte {
 	n := certs.Note{Text: text}
 	for _, s := range signers {
@@ -243,7 +243,7 @@ func (w *world) note(text string, signers ...certs.Signer) []byte {
 	return n.Bytes()
 }
 
-// receipt is the tlog-proof of leaf i under the head after n leaves.
+// receipt returns the tlog-proof of leaf i under the checkpoint of size n.
 func (w *world) receipt(i uint64, n int, signers ...certs.Signer) []byte {
 	return tlogProof(i, auditPath(int(i), w.leafHashes(n)), w.note(w.headText(n), signers...))
 }
@@ -257,7 +257,7 @@ func (w *world) fileHistory(subject string, n int) verify.FileHistory {
 	return h
 }
 
-// fileAt is the true proof file of a subject as of the head after n leaves.
+// fileAt returns the genuine proof file of a subject at tree size n.
 func (w *world) fileAt(subject string, n int, signers ...certs.Signer) *verify.File {
 	names := map[string]bool{subject: true, "governance": true}
 	for _, e := range w.history(subject, n-1) {
@@ -290,7 +290,7 @@ func writers(note []byte) []string {
 	return append(writers(carried), author)
 }
 
-// file is the true proof file of a vehicle under the newest head.
+// file returns the genuine proof file of a vehicle under the newest checkpoint.
 func (w *world) file(vin string) *verify.File {
 	return w.fileAt("vehicle/"+vin, len(w.leaves), w.signers()...)
 }

@@ -93,8 +93,8 @@ func sorted(pairs []pair) []pair {
 	return pairs
 }
 
-// fork is the first bit in which sorted pairs differ, and the first of them
-// that has a 1 there.
+// fork returns the first bit position at which the sorted keys differ, and the index of the first key that has a 1
+// in that position.
 func fork(pairs []pair) (bit, at int) {
 	for keyBit(pairs[0].key, bit) == keyBit(pairs[len(pairs)-1].key, bit) {
 		bit++
@@ -115,8 +115,8 @@ func indexRoot(pairs []pair) hash {
 	return sha(l[:], r[:], []byte{byte(bit)})
 }
 
-// indexPath walks down by the bits of key and returns the leaf it ends at and
-// the steps from there up: bit position and sibling.
+// indexPath follows the bits of a key down the tree. It returns the leaf that it reaches and the path from that leaf
+// to the root. Each step holds a bit position and a sibling hash.
 func indexPath(key hash, pairs []pair) (end pair, steps [][]byte) {
 	if len(pairs) == 1 {
 		return pairs[0], nil

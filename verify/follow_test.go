@@ -15,10 +15,10 @@ import (
 type turned struct {
 	*world
 	policies []string
-	signers  [][]certs.Signer // who signs heads, at each stage
+	signers  [][]certs.Signer // signers of the checkpoint at each stage
 	records  []uint64         // log indices of the policy changes
 	sizes    []int            // tree sizes of the files
-	bridges  [][]byte         // to the policies, from the second on
+	bridges  [][]byte         // one bridge for each policy except the first
 	files    []*verify.File
 }
 
@@ -49,23 +49,23 @@ func (s *turned) turn(change func() (uint64, string)) {
 func turnOften(t testing.TB) *turned {
 	s := &turned{world: newWorld(t)}
 	s.turn(nil)
-	s.turn(func() (uint64, string) { // a node more
+	s.turn(func() (uint64, string) { // add a node
 		h := s.newHost("fifth")
 		s.hosts = append(s.hosts, h)
 		p := s.policyOf(s.hosts)
 		return s.addHost(h, p), p
 	})
-	s.turn(func() (uint64, string) { // one node fewer
+	s.turn(func() (uint64, string) { // remove a node
 		s.hosts = without(s.hosts, "ulm")
 		p := numbered(3, s.policyOf(s.hosts))
 		return s.removeHost("ulm", p), p
 	})
-	s.turn(func() (uint64, string) { // another cosigner key
+	s.turn(func() (uint64, string) { // rotate a cosigner key
 		s.hosts[1] = s.replaced(s.hosts[1], " 2", "cosigner")
 		p := numbered(4, s.policyOf(s.hosts))
 		return s.changeHost(s.hosts[1], p, "cosigner"), p
 	})
-	s.turn(func() (uint64, string) { // another quorum
+	s.turn(func() (uint64, string) { // change the quorum
 		p := strings.Replace(numbered(5, s.policyOf(s.hosts)), "group nodes 3 ", "group nodes all ", 1)
 		return s.changeHost(s.hosts[0], p), p
 	})
@@ -207,7 +207,7 @@ func TestAPolicyIsNotFollowed(t *testing.T) {
 	wants(t, err, "proof_form", "not a proof file")
 	_, _, err = verify.Follow(nil, s.files[last].Bytes(), s.options().Now)
 	wants(t, err, "policy_missing", "a trust policy is needed")
-	// Withheld contents are no hindrance.
+	// Follow also accepts a file with withheld records.
 	w := *s.files[last]
 	w.Histories = slices.Clone(w.Histories)
 	h := w.History("vehicle/" + vinA)

@@ -50,7 +50,7 @@ func FuzzVerify(f *testing.F) {
 	})
 }
 
-// FuzzParseFile: a file has one form.
+// FuzzParseFile checks that a proof file has only one valid encoding.
 func FuzzParseFile(f *testing.F) {
 	small := verify.File{Subject: "vehicle/" + vinA, Seal: []byte("seal\n"), TLogProof: []byte("proof\n"), Bridges: [][]byte{[]byte("b")},
 		Histories: []verify.FileHistory{{Subject: "governance", IndexProof: []byte("mptproof"), Entries: []verify.FileEntry{

@@ -140,7 +140,8 @@ func TestGovernorsChange(t *testing.T) {
 	}
 	a.take(a.suspend(dealer))
 	a.take(a.reinstate(dealer))
-	// Without the refs the same three are refused; in governance none is needed.
+	// Without the refs field, a record by the same three governors is rejected in a member's history. The governance
+	// history does not need that field.
 	e := a.ballot("member.suspended/1", "member/"+dealer, suspension(dealer))
 	e.more = nil
 	wants(t, a.check(a.add(e, a.govs...), a.now()), "stale_ballot", a.appointed)
@@ -149,7 +150,7 @@ func TestGovernorsChange(t *testing.T) {
 	wants(t, a.check(a.add(e, a.govs...), a.now()), "stale_ballot", a.appointed)
 	a.undo(21)
 	a.take(a.publish(2, nil))
-	// Only one remains, and then the threshold is one.
+	// Reduce the governors to one, with a threshold of one.
 	a.take(a.appoint(1, assoc))
 	a.take(a.suspend(dealer))
 	if verify.NewAuthority(a.origin).BallotRefs() != nil || ask(t).auth.BallotRefs() != nil {
@@ -176,7 +177,7 @@ func TestNodesChange(t *testing.T) {
 	if n.Log.VKey != h.log.VKey() || n.Cosigner.VKey != h.cosigner.VKey() || n.TLS.VKey != h.tls.Pin() || n.Log.Index != 19 || n.Member != dealer {
 		t.Errorf("%+v", n)
 	}
-	// The quorum alone, and the address alone.
+	// Change only the quorum, and then only the address.
 	all := strings.Replace(numbered(3, a.policyOf(a.hosts)), "group nodes 3 ", "group nodes all ", 1)
 	a.take(a.changeHost(h, all))
 	body := a.changeBody(h, "").With("address", jcs.Text("moved.example:7400"))
@@ -188,7 +189,8 @@ func TestNodesChange(t *testing.T) {
 	if g := a.auth.Governance; g.Nodes[h.id] != nil || a.auth.NodeByPin(h.tls.Pin()) != nil || len(g.Removed) != 1 || !g.Gone(h.id) || g.Removed[0].TLS.VKey != h.tls.Pin() || len(g.Former) != 1+3+3 || g.Former[6].Key.Revoked.Reason != "left" {
 		t.Errorf("%+v", g)
 	}
-	// An outside witness in place of the node: any policy that has the nodes' keys.
+	// Replace the node with an outside witness. Any policy is valid as long as it contains the keys of the current
+	// nodes.
 	outside := mustCosigner(a.world, "witness.example", "outside")
 	a.take(a.changeHost(a.hosts[1], verify.NewPolicy([]string{a.hosts[1].log.VKey(), a.hosts[2].log.VKey(), a.hosts[3].log.VKey()},
 		a.hosts[1].cosigner.VKey(), a.hosts[2].cosigner.VKey(), a.hosts[3].cosigner.VKey(), outside.VKey())))
@@ -204,7 +206,7 @@ func TestAdministrators(t *testing.T) {
 		}
 	}
 	has("foreman", "office")
-	a.take(a.grantRole(dealer, "owner", "administrator")) // who has no key yet
+	a.take(a.grantRole(dealer, "owner", "administrator")) // this actor has no key yet
 	has("foreman", "office")
 	a.third()
 	a.take(uint64(len(a.leaves) - 1))
@@ -270,7 +272,7 @@ func TestWhatWasGivenOutStays(t *testing.T) {
 	if after := shown(); after != before {
 		t.Errorf("%s\nbefore, and then\n%s", before, after)
 	}
-	// A node that was removed is kept as it was last.
+	// The last state of a removed node is retained.
 	if gone := a.auth.Governance.Removed[0]; gone.TLS.VKey != next.tls.Pin() || !gone.TLS.Live() {
 		t.Errorf("%+v", gone.Node)
 	}
@@ -290,7 +292,7 @@ func TestManyKeysAreNotCopied(t *testing.T) {
 	}
 }
 
-// A suspended member is cut off, and the governors are not.
+// A suspended member loses access, but the governors can still act.
 func TestASuspendedMember(t *testing.T) {
 	t.Parallel()
 	a := ask(t)

@@ -152,15 +152,15 @@ func TestHeadRefusals(t *testing.T) {
 	}
 }
 
-// moved returns a checkpoint of text signed by the log and three nodes, with
-// the signature lines of another note put below.
+// moved returns a checkpoint that the log and three nodes have signed, with the signature lines of another note
+// appended.
 func moved(t *testing.T, text string, l *headLog, from []byte) []byte {
 	t.Helper()
 	msg := string(sign(t, text, l.signers(0, 1, 2)...))
 	return []byte(msg + string(from[strings.Index(string(from), "\n\n")+2:]))
 }
 
-// emptied leaves only the first bytes of the signature of a note.
+// emptied truncates a note's signature to the given number of bytes.
 func emptied(t *testing.T, msg []byte, keep int) []byte {
 	t.Helper()
 	_, n, err := ParseCheckpoint(msg)
@@ -182,8 +182,7 @@ func renamed(t *testing.T, msg []byte, as certs.Signer) []byte {
 	return n.Bytes()
 }
 
-// Strangers' lines, also under a known name with another key ID, change
-// nothing.
+// Signature lines from unknown keys are ignored, even if they use a known name with a different key ID.
 func TestStrangersAreIgnored(t *testing.T) {
 	t.Parallel()
 	l, c, _ := testHead(t)
@@ -258,8 +257,8 @@ func TestTimeAhead(t *testing.T) {
 	}
 }
 
-// A quorum of groups, with an outside witness that signs as type 0x04: the
-// time is the majority's or the outside witness's, whichever is earlier.
+// This quorum requires both a majority of the nodes and an outside witness with a type 0x04 key. The checkpoint's
+// time is the earlier of the majority's time and the witness's time.
 func TestNodesAndAnOutsideWitness(t *testing.T) {
 	t.Parallel()
 	l, c, _ := testHead(t)
@@ -317,8 +316,7 @@ func TestEveryLogKeyWillDo(t *testing.T) {
 }
 
 func FuzzPolicyCheck(f *testing.F) {
-	// Witnesses of type 0x04: the fuzzer gets nowhere with the 3 kB lines of
-	// ML-DSA cosignatures.
+	// Use witnesses of type 0x04, because the fuzzer is ineffective with the 3 kB lines of ML-DSA cosignatures.
 	l, c, _ := testHead(f)
 	var nodes []certs.Signer
 	for i, name := range []string{"w.example/a", "w.example/b", "w.example/c", "w.example/d"} {
@@ -335,7 +333,7 @@ func FuzzPolicyCheck(f *testing.F) {
 				"cosigner_twice", "cosigner_bad", "cosigner_time", "quorum_missing")
 			return
 		}
-		// No input but the head that was signed can pass.
+		// Only the checkpoint that was really signed may be accepted.
 		if h.Checkpoint != *c || h.Signed < 3 {
 			t.Errorf("accepted %q as %+v", msg, h)
 		}

@@ -91,7 +91,7 @@ func TestMeaningOfWithheldRecords(t *testing.T) {
 	if j.ShownOnly == nil || j.ShownOnly.Result != judge.Logical {
 		t.Errorf("for the rest: %+v", j.ShownOnly)
 	}
-	// Doctored: the withheld record is left out of the count too.
+	// Forge the file by removing the withheld entry altogether.
 	h.Entries = slices.DeleteFunc(h.Entries, func(e verify.FileEntry) bool { return e.Note == nil })
 	if r := verify.Verify(f.Bytes(), opt); fault.Code(r.Failure) != "index_present" || r.Meaning != nil {
 		t.Errorf("a doctored file is judged, or refused with %v", r.Failure)
@@ -152,8 +152,8 @@ func TestMarksOfTime(t *testing.T) {
 	}
 }
 
-// The parameters are those of the rules in force at the vehicle's last
-// record: later rules judge later histories.
+// The judgement uses the parameters from the rules that were in force at the vehicle's last record. Newer rules
+// apply only once the vehicle has a newer record.
 func TestMeaningUsesTheRulesOfItsTime(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)

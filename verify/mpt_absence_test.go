@@ -17,9 +17,8 @@ var updateAbsence = flag.Bool("update-absence", false, "write testdata/mpt_absen
 
 const absenceFile = "mpt_absence.jsonl"
 
-// The specification has no known answers for absence; these are ours, for
-// whoever writes a second verifier. A vector without "refused" is to be
-// accepted: the tree with this root does not have this key.
+// The specification has no test vectors for proofs of absence, so this project provides its own for authors of other
+// verifiers. A vector without a "refused" field is a valid proof that the tree with this root lacks this key.
 func TestMPTAbsence(t *testing.T) {
 	t.Parallel()
 	if *updateAbsence {
@@ -55,8 +54,7 @@ func TestMPTAbsence(t *testing.T) {
 	}
 }
 
-// writeAbsence makes the vectors from the trees of mpt_roots.jsonl, with the
-// naive tree.
+// writeAbsence generates the vectors from the trees in mpt_roots.jsonl, using the naive reference implementation.
 func writeAbsence(t *testing.T) {
 	var out bytes.Buffer
 	enc := json.NewEncoder(&out)
@@ -106,7 +104,7 @@ func writeAbsence(t *testing.T) {
 	}
 }
 
-// badAbsences spoils a good proof in every way that a verifier must notice.
+// badAbsences corrupts a valid proof in every way that a verifier must detect.
 func badAbsences(good vector, pairs []pair, key [32]byte) []vector {
 	var out []vector
 	add := func(label, code, why string, proof []byte, key [32]byte) {

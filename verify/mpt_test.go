@@ -182,7 +182,7 @@ func TestMPTRefused(t *testing.T) {
 	}
 }
 
-// Some implementations take an all-zero hash for an empty side.
+// Some implementations treat an all-zero hash as an empty subtree.
 func TestMPTZeroSibling(t *testing.T) {
 	t.Parallel()
 	p := &MPTProof{Present: true, Steps: []MPTStep{{Bit: 255}, {Bit: 0}}}
@@ -222,8 +222,8 @@ func drawKey(t *rapid.T, base [32]byte) [32]byte {
 	return base
 }
 
-// For every tree and every key exactly one of the two claims can be proved,
-// and no proof survives a change.
+// For every tree and key, either presence or absence can be proved, but not both. Any change to a proof invalidates
+// it.
 func TestMPTProofsProperty(t *testing.T) {
 	t.Parallel()
 	rapid.Check(t, func(t *rapid.T) {

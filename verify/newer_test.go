@@ -11,7 +11,8 @@ import (
 	"github.com/milepost-log/milepost/verify/buyer"
 )
 
-// A term from a newer version gives too_new if the log sealed it, and changed if somebody edited it into the file.
+// An unknown term gives the reason code "too_new" if it is really on the log, and "changed" if somebody edited it
+// into the file.
 func TestUnknownTerms(t *testing.T) {
 	t.Parallel()
 	sealed := func(w *world) *verify.File {

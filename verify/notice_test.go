@@ -10,7 +10,7 @@ import (
 
 const planner = "plans.example"
 
-// announced is a world whose first car has a maker with a plan for it.
+// announced returns a test log in which the manufacturer has published a service plan for the first car.
 func announced(t *testing.T) (*world, func() *verify.File) {
 	return announcedBy(t, func(w *world) {
 		w.admit(planner, func(b jcs.Value) jcs.Value { return b.With("wmi", val([]string{"1N4"})) }, "MFR")
@@ -80,7 +80,7 @@ func TestThePlanOfTheCentralSupport(t *testing.T) {
 	}
 }
 
-// Nothing of a notice can be left out, changed or withheld.
+// A file is rejected if a notice has been omitted, changed or withheld.
 func TestLiesAboutNotices(t *testing.T) {
 	t.Parallel()
 	w, file := announced(t)

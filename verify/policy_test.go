@@ -57,8 +57,7 @@ func TestDefaultPolicyNames(t *testing.T) {
 	}
 }
 
-// The example of C2SP tlog-policy, with its white space and comments made
-// worse.
+// This is the example from C2SP tlog-policy, with irregular white space and comments added.
 func TestPolicyOfGroups(t *testing.T) {
 	t.Parallel()
 	l := newHeadLog(t, headOrigin, "x1", "x2", "x3", "y1", "y2", "y3", "idle")
@@ -73,7 +72,7 @@ func TestPolicyOfGroups(t *testing.T) {
 	if p.Text() != text || len(p.Logs()) != 2 || len(p.Witnesses()) != 7 {
 		t.Errorf("read %d logs and %d witnesses", len(p.Logs()), len(p.Witnesses()))
 	}
-	// Two sets may share one X witness only, and no Y witness.
+	// In the worst case, two quorums share only one X witness and no Y witness.
 	if p.Of() != 6 || p.Quorum() != 3 || p.Overlap() != 1 || p.Tolerates() != 0 {
 		t.Errorf("%d of %d, overlap %d, tolerates %d", p.Quorum(), p.Of(), p.Overlap(), p.Tolerates())
 	}
@@ -215,7 +214,7 @@ func randomMember(r *rand.Rand, from, to int) *member {
 	g := &member{witness: -1}
 	for at := from; at < to; {
 		next := at + 1 + r.IntN(to-at)
-		if at == from && next == to { // a group of one group of all would never end
+		if at == from && next == to { // a subgroup with all the witnesses would recurse without end
 			next--
 		}
 		g.members = append(g.members, randomMember(r, at, next))

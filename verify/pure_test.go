@@ -76,7 +76,7 @@ func TestRecordAndVerifyArePure(t *testing.T) {
 	}
 }
 
-// impurities lists the uses of impure in a file, each with its place.
+// impurities returns the position of each use of an impure package or function in a file.
 func impurities(fset *token.FileSet, file *ast.File) []string {
 	var found []string
 	local := map[string][]string{} // keyed by import name

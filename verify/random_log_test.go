@@ -100,7 +100,8 @@ var lacking = obj("case", strings.Repeat("0", 64), "cover_ref", strings.Repeat("
 func (k *keeper) vary(kind record.Kind, v jcs.Value, about []string) jcs.Value {
 	switch kind := kind.(type) {
 	case record.Object:
-		out, share := jcs.Make(), one(k, 1, 2, 4) // include this many in four optional fields; 4 keeps the example's fields
+		// Each optional field is included with a probability of share/4. A share of 4 retains the example's fields.
+		out, share := jcs.Make(), one(k, 1, 2, 4)
 		for _, f := range kind {
 			of := v.Get(f.Name)
 			if of.Kind == 0 && share < 4 {
@@ -148,8 +149,8 @@ var (
 	histories = map[string]string{"vehicle": "vehicle/" + vinA, "workshop": "workshop/" + vinA, "access": "access/" + vinA, "campaign": "campaign/26V-014"}
 )
 
-// writes has somebody put a record of a type on the log, into a case unless s
-// is nil, with the outcome that its step is for.
+// writes tries to log a record of the given type by a random author. If s is not nil, the record continues that case
+// with the given outcome.
 func (k *keeper) writes(typ string, s *cases.Status, outcome string) bool {
 	def, who := record.Lookup(typ), one(k, authors...)
 	member, actor, _ := strings.Cut(who, ":")
@@ -172,7 +173,7 @@ func (k *keeper) writes(typ string, s *cases.Status, outcome string) bool {
 		body = k.vary(def.Body, example, nil)
 	} else {
 		body = k.vary(def.Body, example, s.Targets).With("case", jcs.Text(s.Case))
-		if s.Kind != "campaign" || def.Case == s.Kind { // else it opens a case under that
+		if s.Kind != "campaign" || def.Case == s.Kind { // otherwise the record opens a vehicle's case in the campaign
 			body = body.With("prev", jcs.Text(s.Last))
 		}
 		if def.Case == cases.Any {
@@ -228,7 +229,7 @@ func (k *keeper) happens() bool {
 			typ, outcome, in = p.Type, p.Outcome, &s
 		}
 	}
-	for range 100 { // most drafts are malformed, or by somebody who may not
+	for range 100 { // most random drafts are malformed or unauthorised
 		if k.writes(typ, in, outcome) {
 			return true
 		}

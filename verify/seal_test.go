@@ -27,7 +27,7 @@ func TestSealIsWrittenAsItIsRead(t *testing.T) {
 	}
 }
 
-// The largest seal that there can be stays below the cap.
+// The largest possible seal is within the size limit.
 func TestSealFitsItsCap(t *testing.T) {
 	t.Parallel()
 	s := testSeal()

@@ -22,7 +22,7 @@ func verdicts(r *verify.Report) map[uint64]verify.Verdict {
 	return vs
 }
 
-// resultAt is what a report says of the record at a log index.
+// resultAt returns a report's result for the record at a log index.
 func resultAt(t *testing.T, r *verify.Report, index uint64) verify.Result {
 	t.Helper()
 	for _, res := range r.Results {
@@ -132,7 +132,7 @@ func TestWithheldContents(t *testing.T) {
 	if !strings.HasSuffix(r.Scope(), "; 1 withheld") || resultAt(t, r, w.places["service in"]).Verdict != verify.Withheld {
 		t.Error(r.Scope(), verdicts(r))
 	}
-	// Where every record of an author is withheld, so is its name.
+	// If all of an author's records are withheld, the file does not reveal the author's name.
 	for _, place := range []string{"delivery", "visit", "newest", "inspection"} {
 		at(w, car(f), place).Note = nil
 	}
@@ -143,7 +143,7 @@ func TestWithheldContents(t *testing.T) {
 	}
 }
 
-// A court's file has the car's other histories beside it.
+// A file for a court also includes the car's workshop and access histories.
 func TestTheOtherHistoriesOfTheCar(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
@@ -245,7 +245,7 @@ func TestKeysAddedWithACompromisedKey(t *testing.T) {
 	if got.Verdict != verify.LaterCompromised || !strings.Contains(got.Reason, "registered with the compromised key "+certs.FormatID(w.office(dealer).ID())) {
 		t.Errorf("%q, %s", got.Verdict, got.Reason)
 	}
-	// The office added this one too, but before.
+	// The same admin key registered this key too, but before the compromise.
 	if v := resultAt(t, r, honest).Verdict; v != verify.Valid {
 		t.Errorf("a key of before is %q", v)
 	}
@@ -274,7 +274,8 @@ func TestAKeyCompromisedByItself(t *testing.T) {
 	if got := since(w.clone(t), 2*time.Hour, time.Hour); got.Verdict != verify.LaterCompromised || !strings.HasSuffix(got.Reason, "after that") || strings.Contains(got.Reason, "registered with") {
 		t.Errorf("%q, %s", got.Verdict, got.Reason)
 	}
-	// An earlier inherited date wins, so that an intruder cannot clear records by reporting a late date.
+	// If a key inherits an earlier compromise date from its admin key, that date applies. An intruder therefore
+	// cannot make records look trustworthy by reporting a late date.
 	if got := since(w.clone(t), time.Minute, time.Hour); got.Verdict != verify.LaterCompromised || !strings.HasSuffix(got.Reason, "after that") || !strings.Contains(got.Reason, "registered with") {
 		t.Errorf("%q, %s", got.Verdict, got.Reason)
 	}
@@ -306,7 +307,7 @@ func TestKeysAddedWithARetiredKey(t *testing.T) {
 	}
 }
 
-// The governors may revoke what a member itself may not.
+// The governors may make revocations that the member itself is not allowed to make.
 func TestGovernorsRevoke(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
@@ -418,7 +419,7 @@ func TestTheAgeOfAFile(t *testing.T) {
 	if r := accepted(t, f, opt); len(r.Warnings) != 1 || r.Warnings[0] != "the file is 31 days old; later records are not in it" {
 		t.Errorf("%q", r.Warnings)
 	}
-	// A proof outlives everyone.
+	// The file still verifies after fifty years.
 	opt.Now = made.AddDate(50, 0, 0)
 	accepted(t, f, opt)
 

@@ -120,8 +120,8 @@ func TestTLogProofRefusals(t *testing.T) {
 	refused(t, err, "proof_form", "at most")
 }
 
-// loosen sets the lowest of the bits that a base64 digit before one padding
-// sign must leave clear.
+// loosen sets the lowest bit of a base64 digit. In canonical base64, that bit must be zero in the digit before a
+// single "=".
 func loosen(digit byte) string {
 	const alphabet = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/"
 	return string(alphabet[strings.IndexByte(alphabet, digit)|1])
@@ -129,7 +129,7 @@ func loosen(digit byte) string {
 
 func FuzzParseTLogProof(f *testing.F) {
 	l, c, _ := testHead(f)
-	msg := sign(f, c.Text(), l.logs[0]) // short, or the fuzzer would get nowhere
+	msg := sign(f, c.Text(), l.logs[0]) // the fuzzer is ineffective with long seeds
 	f.Add((&TLogProof{Index: 20, Hashes: growHeadTree(f, 21).prove(20), Checkpoint: msg}).Bytes())
 	f.Add((&TLogProof{Checkpoint: []byte(c.Text() + "\n— x AAAAAAAA\n")}).Bytes())
 	f.Add([]byte(TLogProofHeader + "\nextra AAAA\nindex 0\n\n"))

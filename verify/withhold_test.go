@@ -24,7 +24,7 @@ func TestWithhold(t *testing.T) {
 	for _, c := range []struct {
 		what    []string
 		n       int
-		missing string // the member whose history goes too
+		missing string // member whose history is removed as a result
 	}{
 		{[]string{"odometer.reading/1"}, 4, "member/" + inspector},
 		{[]string{"odometer.reading", "service.visit"}, 5, "member/" + dealer},
@@ -83,7 +83,7 @@ func TestWithholdSaysWhatIsNotThere(t *testing.T) {
 		{"odometer.reading/2", "unknown_type"},
 		{"*", "unknown_type"},
 		{"", "unknown_type"},
-		{"member.admitted/1", "withhold_none"}, // in the file, and not the holder's to withhold
+		{"member.admitted/1", "withhold_none"}, // in the file, but member records cannot be withheld
 	} {
 		f := w.file(vinA)
 		n, err := f.Withhold("vehicle.created/1", c.what)
@@ -101,7 +101,7 @@ func TestWithholdSaysWhatIsNotThere(t *testing.T) {
 	}
 }
 
-// Withheld once, a record can't be withheld again: it is not shown.
+// A record that is already withheld no longer matches any selector.
 func TestWithholdTwice(t *testing.T) {
 	t.Parallel()
 	f := newWorld(t).file(vinA)

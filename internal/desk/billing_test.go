@@ -49,7 +49,7 @@ func TestClientsSeeOnlyTheirOwnInvoicesAndTickets(t *testing.T) {
 			page.WantStatus(http.StatusNotFound)
 		}
 	}
-	rival.Try("/receipts/1").WantStatus(http.StatusNotFound) // an event of the desk's own
+	rival.Try("/receipts/1").WantStatus(http.StatusNotFound) // this event belongs to no client
 
 	if d.Log.WorkingDays(t.Context()).ID == "" {
 		t.Error("deadlines do not use the calendar in the log's rules")

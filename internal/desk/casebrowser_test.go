@@ -20,7 +20,7 @@ import (
 	"github.com/milepost-log/milepost/verify/buyer"
 )
 
-// caseBrowser is one window at which the users of several desks take turns.
+// caseBrowser is a browser window that the users of several desks share.
 type caseBrowser struct {
 	*desktest.Browser
 	t *testing.T
@@ -93,7 +93,8 @@ func TestClaimInABrowser(t *testing.T) {
 	waitForTask(p.clerk, "/", "Accept the decision or appeal")
 	b.visit(p.clerk, claim, "working days after")
 	b.send("appeal", "We appeal against this decision.", "why", "It was done in Turin.", "file:examination", evidencePDF)
-	p.support.WaitFor("/cases", "Waiting for others (1) Next step Vehicle State Due Decide the warranty appeal") // nobody decides twice
+	// The person who decided the claim cannot also decide the appeal.
+	p.support.WaitFor("/cases", "Waiting for others (1) Next step Vehicle State Due Decide the warranty appeal")
 	waitForTask(second, "/", "Decide the warranty appeal")
 	b.visit(second, claim, "Your next step")
 	b.send("decide", "Next step: Report the finished repair", "outcome", "granted", "reasons", "The invoice proves it.")

@@ -129,7 +129,7 @@ func TestClaimFromAVisitIsPartlyApproved(t *testing.T) {
 		if p.support.Get(documentLink(filed, "Photo")).HTML != string(photo) {
 			t.Error("the claim's photo differs from the visit's")
 		}
-		// The warranty counts as it was on the day of the failure.
+		// The claim is assessed against the warranty that was in force on the day of the failure.
 		p.support.WaitFor("/cases", "Covered: cooling").Shows("Mileage at the failure: 48,210 km")
 		takeStep(p.support, filed.Path, "decide", "line0", "yes", "line1", "no", "why", "Not covered.").
 			Shows("We approve: Pump (1,200.00 EUR) We refuse:")

@@ -172,7 +172,9 @@ func TestKillsDuringSaves(t *testing.T) {
 	d.Stop()
 
 	var vehicles []string
-	var window time.Duration // time from start-up to the end of two saves; scales the kills to the machine's speed
+	// window is the time from start-up until two saves have finished. It adapts the timing of the kills to the
+	// machine's speed.
+	var window time.Duration
 	for round := range killCount() {
 		vehicles = append(vehicles, desktest.VIN(round)) // the desk learns of these only from the feed
 		d.Cluster.Reading(desktest.Lyon, desktest.VIN(round), 5000, 0)

@@ -96,7 +96,8 @@ func TestCustomerErasure(t *testing.T) {
 	admin.Post(page.Path+"/erase", nil).WantStatus(http.StatusUnprocessableEntity).Shows("Odile")
 	admin.Post(page.Path+"/erase", url.Values{"confirm": {"yes"}}).Shows("Marc Modele").Lacks("Odile")
 	admin.Try(page.Path).WantStatus(http.StatusNotFound)
-	admin.Post(page.Path, page.Form("do=contact")).WantStatus(http.StatusNotFound) // a stale tab does not restore her
+	// Saving from an outdated tab does not restore the erased customer.
+	admin.Post(page.Path, page.Form("do=contact")).WantStatus(http.StatusNotFound)
 	wantAbsentFromTables(t, d, "odile", "exempl", "39 98", "639981234", "GH-482", "gh482kl", "ZZ-777", "zz777zz")
 	admin.Get(visit).Shows("Brakes")
 	admin.Get("/cars").Shows(vin, "AB-100-CD")

@@ -119,7 +119,7 @@ func TestFleetPagesFollowTheLog(t *testing.T) {
 	s.log.Advance(5 * time.Second)
 	nextOwner := s.garage.PortalUser(s.garage.AddClient("Buyer", s.vin), authz.ClientAdministrator)
 	s.garage.Sync()
-	s.backdateOwnership() // even a wrong date must not reach back beyond the sale
+	s.backdateOwnership() // even with a wrong purchase date, data from before the sale must stay hidden
 	nextOwner.Get("/fleet").Shows(s.vin, "Porto").Lacks("400.00")
 }
 
@@ -173,7 +173,7 @@ func TestFleetCostsRespectSharingAndErasure(t *testing.T) {
 	s.garage.Sync()
 	s.manager.Get("/fleet").Shows("Workshop costs 400.00 EUR")
 
-	// A service plan is a notice, so only the scheduled read finds it.
+	// A service plan does not appear in the vehicle's change feed, so only the scheduled read finds it.
 	s.log.Enter(desktest.Manufacturer, "service.plan/1", s.vin,
 		`{"plan":"p","model_match":{"wmi":"VF1","vds_pattern":"??????"},"intervals":[{"km":40000,"op_codes":["BELT"]}]}`)
 	storetest.Update(t, s.garage.DB, func(tx *store.Tx) error {

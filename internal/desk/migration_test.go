@@ -80,7 +80,7 @@ func (f *releasedFixture) signIn(t *testing.T, d *desktest.Desk, name string) *d
 	return u
 }
 
-// signInWithPasskey plays the authenticator whose passkey the released version registered.
+// signInWithPasskey simulates the authenticator that holds the passkey from the released version's database.
 func (f *releasedFixture) signInWithPasskey(t *testing.T, d *desktest.Desk) *desktest.User {
 	block, _ := pem.Decode(f.read(t, "passkey.pem"))
 	key, err := x509.ParsePKCS8PrivateKey(block.Bytes)
@@ -161,7 +161,8 @@ func TestKillsDuringMigration(t *testing.T) {
 		dir := copyDirectory(t, f.path("desk"))
 		database := filepath.Join(dir, store.FileName)
 		process := startDeskProcess(t, f.config(dir), string(f.read(t, "cluster.toml")), "127.0.0.1:0")
-		// Even rounds strike while the new database is being built, and odd rounds just after it replaces the old one.
+		// Even rounds kill the process while the new database is being built. Odd rounds kill it just after the new
+		// database has replaced the old one.
 		for deadline := time.Now().Add(time.Minute); legacy.Detect(database); time.Sleep(time.Millisecond) {
 			if wal, err := os.Stat(database + ".new-wal"); err == nil && round%2 == 0 && wal.Size() > int64(round)<<14 {
 				break

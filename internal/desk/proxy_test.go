@@ -25,7 +25,7 @@ type reverseProxy struct {
 	file    string   // in packaging/proxy
 	args    []string // command line; the configuration is in the file "config"
 	wrapper string   // global settings around the shipped text
-	changes []string // pairs of shipped and test text
+	changes []string // pairs of text in the shipped file and its replacement for the test
 }
 
 var reverseProxies = map[string]reverseProxy{
@@ -65,7 +65,7 @@ func (p reverseProxy) start(t *testing.T, program, deskAddress string) *http.Tra
 		config = strings.ReplaceAll(config, changes[i], changes[i+1])
 	}
 
-	// This server only lends its certificate for example.com, and a client that trusts it.
+	// This server is used only to obtain a certificate for example.com and a client that trusts the certificate.
 	lender := httptest.NewTLSServer(nil)
 	t.Cleanup(lender.Close)
 	key, err := x509.MarshalPKCS8PrivateKey(lender.TLS.Certificates[0].PrivateKey)

@@ -56,7 +56,7 @@ func TestReceiptsSurviveErasureRestoreAndRecovery(t *testing.T) {
 		return file
 	}
 
-	// Events wait for the key, and are then anchored in the background.
+	// Events are anchored in the background once the signing key has been registered.
 	first, erased := issueInvoice(t, d, vans), issueInvoice(t, d, d.AddClient("Odile"))
 	ada.Try(receiptURL(first)).Shows("registers the portal’s key")
 	d.RegisterPortalKey()
@@ -71,7 +71,7 @@ func TestReceiptsSurviveErasureRestoreAndRecovery(t *testing.T) {
 		t.Error("an anonymous reader fetched an anchor")
 	}
 
-	// A crash between the submission and its confirmation is not a gap.
+	// A crash between submitting an anchor and confirming it must not be reported as a gap.
 	storetest.Update(t, d.DB, func(tx *store.Tx) error { return tx.Exec(`UPDATE anchors SET sequence = NULL`) })
 	download(first)
 	ada.Get("/billing").Lacks("restored")

@@ -61,7 +61,8 @@ func TestEveryRecordTypeHasAPage(t *testing.T) {
 		}
 	}
 	for _, definition := range record.Types() {
-		// Admin and governor keys stay off the desk. Nodes and the desk itself write the others automatically.
+		// Staff need no page for records signed with admin or governor keys, because the desk never holds those
+		// keys. They also need no page for records that nodes or the desk write automatically.
 		byStaff := !definition.Governed() && definition.Writers[0] != record.WriterNode && definition.Name != "audit.anchor/1"
 		if page := pages[definition.Name]; byStaff != (page != "") {
 			t.Errorf("%s: written by staff: %t, page: %q", definition.Name, byStaff, page)

@@ -135,7 +135,7 @@ func TestRepairOrderFromBookingToCollection(t *testing.T) {
 		}
 	}
 
-	// The order and its notes stay with their customer when the vehicle gets another.
+	// The order and its notes still belong to the original customer after the vehicle gets a new customer.
 	ada.CheckIn(vin, "52301 mi", "customer", "Marc Modele")
 	ada.Get(path + "/sheet").Shows("Odile Exemple").Lacks("Marc")
 	desktest.Must(t, d.Customers.Erase(t.Context(), ada.Principal, 1))

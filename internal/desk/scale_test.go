@@ -156,8 +156,9 @@ func scaleRequests() []scaleRequest {
 	}
 }
 
-// BenchmarkScale compares a desk with one ten times its size. Requests alternate between the two, and each includes
-// the lookup of its session and account. Peak memory is that of the whole process: both desks, a node and the set-up.
+// BenchmarkScale compares two desks, one of which has ten times as much data. Requests alternate between the two,
+// and each request includes the lookup of its session and account. Peak memory is measured for the whole process,
+// which includes both desks, a node and the set-up.
 func BenchmarkScale(b *testing.B) {
 	log, sizes := desktest.StartLog(b), []int{*scaleVisits / 10, *scaleVisits}
 	var admins []*desktest.User
@@ -209,8 +210,8 @@ func reportPeakMemory(b *testing.B) {
 	}
 }
 
-// BenchmarkCard serves the card of a vehicle with 500 records, including the request to the node, to one user and to
-// a hundred at once. The time is that until the last response.
+// BenchmarkCard serves the card of a vehicle with 500 records, first to one user and then to a hundred concurrent
+// users. It measures the time until the last response, including the request to the node.
 func BenchmarkCard(b *testing.B) {
 	const records = 500
 	d, vin := desktest.Start(b), desktest.VIN(1)

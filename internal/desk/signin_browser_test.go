@@ -98,7 +98,8 @@ func TestIdleTabsDoNotKeepEachOtherSignedIn(t *testing.T) {
 	second.Click("#stay")
 	second.Wait(`document.getElementById("ending").hidden`)
 
-	// The first tab passes its original deadline, and learns of the extension without causing another.
+	// The first tab reaches its original timeout. It finds out that the session was extended, without extending the
+	// session again.
 	advance(5*time.Minute, first, second)
 	first.Wait(`location.pathname === "/account" && document.getElementById("ending").hidden`)
 	advance(10*time.Minute+5*time.Second, first, second)

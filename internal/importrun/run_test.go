@@ -44,7 +44,8 @@ type fixture struct {
 
 // step is the import of one file.
 type step struct {
-	file, want string // want lists the status of each row, and the code of those that are neither new nor present
+	// want lists the status of each row. It also gives the reason code of any row that is neither new nor present.
+	file, want string
 	member     string
 	confirm    string
 	name       string // file name; a different one has its own journal and openings

@@ -159,7 +159,7 @@ func (d dialect) roundTrip(t *testing.T, lines []tableLine) []Row {
 	return rows
 }
 
-// causes matches the rejections that the dialect justifies.
+// causes returns a pattern for the rejections that are expected when a table is written in this dialect.
 func (d dialect) causes() *regexp.Regexp {
 	causes := "its line [0-9]+ is rejected"
 	if strings.HasPrefix(d.Container, "xlsx") {
@@ -177,7 +177,8 @@ func (d dialect) causes() *regexp.Regexp {
 	return regexp.MustCompile(causes)
 }
 
-// In every dialect, each work order gives exactly the draft of the plain table or a rejection that names the cause.
+// In every dialect, each work order must either produce the same draft as in a plain CSV file, or be rejected with a
+// message that names the cause.
 func TestDialects(t *testing.T) {
 	t.Parallel()
 	identical, rejected := 0, 0

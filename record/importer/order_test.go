@@ -149,7 +149,7 @@ func TestWorkTypes(t *testing.T) {
 	}
 }
 
-// A currency is needed where there is a cost, and only there.
+// A row needs a currency only if it has a cost.
 func TestCurrencyOfTheRow(t *testing.T) {
 	t.Parallel()
 	spec := strings.Replace(strings.Replace(orderMap, ",kind.x=y", "", 1), "currency=EUR", "currency=column:cur", 1)
@@ -171,7 +171,7 @@ func TestCurrencyOfTheRow(t *testing.T) {
 	}
 }
 
-// A mapping that would reject every row rejects the file.
+// If a mapping would cause every row to be rejected, the whole file is rejected instead.
 func TestMappingsOfWorkOrders(t *testing.T) {
 	t.Parallel()
 	const header = "car,in,out,odo,wo,group,kind,h,labour,parts,part\n"

@@ -205,7 +205,7 @@ func TestNeverCame(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct {
 		play func(g *stage) string
-		came map[string]bool // by clock that ended
+		came map[string]bool // keyed by the name of each clock that ended
 		says string
 	}{
 		"answered late": {func(g *stage) string {

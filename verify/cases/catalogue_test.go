@@ -217,7 +217,7 @@ func TestWhatAClaimNeeds(t *testing.T) {
 	lacks("cover_ref", "maker.example:ann", "warranty.status/1", g.step(first, "status", "registered"), more{})
 	g.does("maker.example:ann", "warranty.status/1", g.step(first, "cover_ref", reading, "status", "registered"), more{on: []string{shop}})
 
-	// Each line of the claim, once.
+	// A decision must cover each line of the claim exactly once.
 	for _, c := range []struct {
 		status string
 		lines  jcs.Value

@@ -50,8 +50,8 @@ func TestSelfCorrection(t *testing.T) {
 	}
 }
 
-// Decisions about one reading form a chain: each correction follows the
-// newest decision, one at a time, and the last one in force counts.
+// Decisions about one reading form a chain. Each correction must refer to the newest decision, and only one
+// correction may be open at a time. The latest decision in force determines the value.
 func TestCorrectionsFormAChain(t *testing.T) {
 	t.Parallel()
 	g := newStage(t)
@@ -143,7 +143,7 @@ func TestFallingMileageNeedsOlderProof(t *testing.T) {
 	g.effect("replaced 48210")
 }
 
-// Nobody decides its own case. The central support or an arbitrator replaces the manufacturer.
+// No member may decide its own case. The central support member or an arbitrator decides if the manufacturer cannot.
 func TestWhoDecidesACorrection(t *testing.T) {
 	t.Parallel()
 	g := newStage(t)

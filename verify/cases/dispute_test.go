@@ -33,7 +33,8 @@ func TestDisputeThroughAppeal(t *testing.T) {
 	if got := Disputed(g.store, car, g.now.UnixMilli()); got != nil {
 		t.Errorf("after the decision disputed are %v", got)
 	}
-	g.refused("case_state", "arbiter.example:ada", "dispute.decided/1", g.ruling(id, all), papers) // a second one
+	// A second decision is rejected.
+	g.refused("case_state", "arbiter.example:ada", "dispute.decided/1", g.ruling(id, all), papers)
 	g.does("inspect.example", "dispute.appealed/1", g.step(id), papers)
 	g.effect("confirmed, excluded not_actual, replaced 90100")
 	if got := Disputed(g.store, car, g.now.UnixMilli()); len(got) != 3 {
@@ -54,7 +55,7 @@ func TestUpheldLeavesTheDecision(t *testing.T) {
 	g.effect("replaced 150000")
 }
 
-// Where the rules ask for it, another member hears the appeal.
+// If the rules require it, a different member must decide the appeal.
 func TestAppealByAnotherMember(t *testing.T) {
 	t.Parallel()
 	g := newStage(t)

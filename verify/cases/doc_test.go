@@ -91,7 +91,7 @@ func or(s string) string {
 	return s
 }
 
-// docs/cases.md shows the tables that the program runs.
+// The tables in docs/cases.md match the state machines in the code.
 func TestDocTables(t *testing.T) {
 	t.Parallel()
 	const path = "../../docs/cases.md"

@@ -17,7 +17,7 @@ func TestNextIsWhatApplyTakes(t *testing.T) {
 	for _, sc := range scenes {
 		for event, body := range bodies {
 			if kind := record.Lookup(typeOf(event)).Case; kind != Any && kind != sc.kind {
-				continue // the walk tries those of other kinds
+				continue // TestEveryStateEventAndPlayer covers events from other kinds of case
 			}
 			listed := listedStep(sc, t, event)
 			var g *stage
@@ -57,7 +57,7 @@ func TestNextIsWhatApplyTakes(t *testing.T) {
 					t.Errorf("%s %s: %s by %s: %v (%s), but that they are among %q is %v", sc.kind, sc.state, event, who, err, fault.Code(err), listed.Who, named)
 				}
 				if err == nil {
-					g = nil // the case has moved
+					g = nil // the case has changed, so build it again
 				}
 			}
 			// A step that is only premature is listed with its earliest time.

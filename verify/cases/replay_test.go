@@ -162,7 +162,7 @@ func (s *stored) SetTarget(vehicle string, t *Standing) {
 	s.Memory.SetTarget(vehicle, again)
 }
 
-// A stored state is read as it was written, or refused.
+// Decoding either rejects a stored state or returns a value that encodes to the same bytes.
 func FuzzDecode(f *testing.F) {
 	g := newStage(f)
 	id := appealed(g)

@@ -25,7 +25,7 @@ const (
 	camp     = "campaign/26V-014"
 )
 
-// The cast: member or member:actor, its kinds and its roles.
+// players gives the member kinds and roles of each author. Keys have the form MEMBER or MEMBER:ACTOR.
 var players = map[string]struct{ kinds, roles []string }{
 	"dealer.example":      {[]string{"DLR"}, nil}, // wrote the reading
 	"garage.example":      {[]string{"DLR"}, nil},
@@ -36,7 +36,7 @@ var players = map[string]struct{ kinds, roles []string }{
 	"maker.example:ann":   {[]string{"MFR"}, []string{"support"}},
 	"maker.example:bob":   {[]string{"MFR"}, []string{"financier"}},
 	"maker.example:cho":   {[]string{"MFR"}, []string{"support"}},
-	"elsewhere.example:m": {[]string{"MFR"}, []string{"support"}}, // another maker
+	"elsewhere.example:m": {[]string{"MFR"}, []string{"support"}}, // another manufacturer
 	"arbiter.example:ada": {[]string{"ARB"}, []string{"arbitrator"}},
 	"arbiter.example:abe": {[]string{"ARB"}, []string{"arbitrator"}},
 	"arbiter.example:aux": {[]string{"ARB"}, []string{"customer"}},
@@ -78,7 +78,7 @@ func (g *stage) statuses() (all []Status) {
 	return all
 }
 
-// place lists the subjects of a record of a type in a case.
+// place returns the subjects for a record of the given type in the given case.
 func (g *stage) place(typ, id string) (subjects []string) {
 	def := record.Lookup(typ)
 	if c := g.caseOf(id); def.Case == Any && c != nil && c.Subject != camp {
@@ -90,7 +90,7 @@ func (g *stage) place(typ, id string) (subjects []string) {
 	return subjects
 }
 
-// refs are the newest records, as many as a record may name.
+// refs returns the hashes of the newest records, up to the maximum number that a record may reference.
 func (g *stage) refs() []string {
 	all := slices.SortedFunc(maps.Keys(g.records), func(a, b string) int { return -cmp.Compare(g.records[a].Index, g.records[b].Index) })
 	return all[:min(len(all), 32)]
@@ -209,7 +209,7 @@ func (g *stage) facts(r *record.Record) *Facts {
 	return f
 }
 
-// add puts a record on the log, if the cases let it.
+// add appends a record to the log if the case rules accept it.
 func (g *stage) add(r *record.Record) error {
 	if err := Apply(g.store, r, g.facts(r)); err != nil {
 		return err
@@ -243,7 +243,7 @@ func (g *stage) refused(code, who, typ string, body jcs.Value, m more) error {
 	return err
 }
 
-// snapshot is all that the store holds.
+// snapshot returns the entire contents of the store.
 func (g *stage) snapshot() string { return snapshot(g.store) }
 
 func snapshot(m *Memory) string {

@@ -9,7 +9,7 @@ import (
 )
 
 const (
-	both   = "dealer.example " + makerStaff // a claim's two sides
+	both   = "dealer.example " + makerStaff // the two parties to a claim
 	panel2 = panel + " umpire.example:ute"
 )
 
@@ -84,7 +84,7 @@ func init() {
 	scenes = append(scenes, recallScenes...)
 }
 
-// claim is the body of a first claim, of two lines.
+// claim returns the body of an original claim with two lines.
 func claim(reading string) jcs.Value {
 	line := obj("pay", "warranty", "work_type", "cooling")
 	return obj("failure_date", "2026-05-01", "for", "owner", "lines", jcs.Array(line, line), "order_no", "W-1", "parts_requested", jcs.Boolean(true),
@@ -180,7 +180,7 @@ var warrantyScenes = []scene{
 	{"warranty", "refused", refused, map[string]string{"warranty.appealed/1": "dealer.example > appealed"}, nil},
 	{"warranty", "refused", later(refused, 21), map[string]string{"warranty.appealed/1": ""}, // final
 		map[string]string{"warranty.appealed/1 dealer.example": "window_closed"}},
-	{"warranty", "appealed", appealing, map[string]string{ // not by the refuser, ann
+	{"warranty", "appealed", appealing, map[string]string{ // ann refused the claim, so cannot decide the appeal
 		"warranty.appeal_decided/1:upheld":  "maker.example:cho > refused_final",
 		"warranty.appeal_decided/1:granted": "maker.example:cho > approved",
 		"warranty.appeal_decided/1:partly":  "maker.example:cho > approved",
@@ -218,7 +218,7 @@ var warrantyScenes = []scene{
 	{"warranty", "withdrawn", after(filed, "dealer.example", "case.withdrawn/1"), nil, nil},
 }
 
-// orders is an order for a claim of its own.
+// orders returns a scenario that files a claim and then orders a part for it.
 func orders(unique bool) func(*stage) string {
 	return func(g *stage) string {
 		body := obj("claim_case", filed(g), "part_no", "21010-4", "quantity", 1, "status", "requested", "unique", jcs.Boolean(unique))
@@ -330,7 +330,7 @@ var recallScenes = []scene{
 	{"recall", "lifted", after(recalled, "maker.example:ann", "recall.lifted/1"), nil, nil},
 }
 
-// Who may open the other cases.
+// Only the permitted authors can open the remaining kinds of case.
 func TestEveryOpeningOfTheCatalogue(t *testing.T) {
 	t.Parallel()
 	for who, p := range players {

@@ -15,7 +15,7 @@ import (
 type scene struct {
 	kind, state string
 	play        func(*stage) (id string)
-	allowed     map[string]string // event: players, and the state that follows
+	allowed     map[string]string // maps each event to its permitted authors and the resulting state
 	// but holds the error codes for otherwise eligible authors.
 	but map[string]string
 }
@@ -91,7 +91,7 @@ var scenes = []scene{
 		"dispute.decided/1":  panel + " > decided",
 		"case.withdrawn/1":   "fleet.example > withdrawn",
 	}, map[string]string{"dispute.answered/1 dealer.example": "case_state"}},
-	{"dispute", "answered", func(g *stage) string { // the arbitrator that it names may be suspended, or gone
+	{"dispute", "answered", func(g *stage) string { // the named arbitrator may be suspended or may have left
 		id := answered(g)
 		g.wait(48 * day)
 		return id
@@ -189,9 +189,8 @@ var bodies = map[string]func(g *stage, id string) jcs.Value{
 	},
 }
 
-// Every event of every kind of case, by every player, in every state: those
-// that the tables of docs/cases.md allow move the case, all others are
-// refused with the right code and change nothing.
+// This test tries every event by every author in every state of every kind of case. The combinations that
+// docs/cases.md allows must advance the case. All others must be rejected with the right code and change nothing.
 func TestEveryStateEventAndPlayer(t *testing.T) {
 	t.Parallel()
 	tried := map[string]bool{}
@@ -255,7 +254,7 @@ func TestEveryStateEventAndPlayer(t *testing.T) {
 	}
 }
 
-// Who may open a case.
+// Only the permitted authors can open a case.
 func TestEveryOpeningAndPlayer(t *testing.T) {
 	t.Parallel()
 	for who := range players {
@@ -275,7 +274,8 @@ func TestEveryOpeningAndPlayer(t *testing.T) {
 	}
 }
 
-// A device key may only request corrections of its own readings, since anyone with the vehicle may reach it.
+// A device key may only request corrections of its own readings, because anyone with access to the vehicle could use
+// that key.
 func TestADeviceInACase(t *testing.T) {
 	t.Parallel()
 	g := newStage(t)
@@ -292,7 +292,7 @@ func TestADeviceInACase(t *testing.T) {
 	g.refused("case_author", "dealer.example", "dispute.answered/1", g.step(id, "position", "admits"), more{})
 }
 
-// The tables name only what the code knows, and record types that exist.
+// Every name in the state machine tables refers to something that the code defines, including the record types.
 func TestTablesAreWhole(t *testing.T) {
 	t.Parallel()
 	for _, c := range Kinds() {

@@ -30,7 +30,7 @@ func (g *stage) withholding(hidden func(i int) bool) error {
 		g.index, g.now = l.Index, time.UnixMilli(l.Time).UTC()
 		f := g.facts(l.Record)
 		f.Partial = true
-		f.Makers = func(string) []string { // a file has the histories of the authors that it shows
+		f.Makers = func(string) []string { // a file has member histories only for its visible records
 			return slices.DeleteFunc(slices.Clone(g.makers), func(m string) bool { return !authors[m] })
 		}
 		member := f.Member
@@ -74,7 +74,7 @@ func TestAnyRecordMayBeWithheld(t *testing.T) {
 		g := newStage(t)
 		sc.play(g)
 		for a := range g.records {
-			for b := range g.records { // two at a time, or one
+			for b := range g.records { // withhold every pair of records, and each record alone
 				x, y := g.records[a].Index, g.records[b].Index
 				if err := g.withholding(func(i int) bool { return uint64(i)+10 == x || uint64(i)+10 == y }); err != nil {
 					t.Errorf("%s %s, without %d and %d: %v", sc.kind, sc.state, x, y, err)

@@ -5,8 +5,8 @@ import (
 	"testing"
 )
 
-// BenchmarkJudge500 judges a history of 500 readings, as it is and with one
-// reading wrong in every fifty. The aim is 5 ms.
+// BenchmarkJudge500 judges two histories of 500 readings. One has no errors, and the other has an error in every
+// fiftieth reading. The target is 5 ms.
 func BenchmarkJudge500(b *testing.B) {
 	for name, wrong := range map[string]int{"honest": 0, "broken": 50} {
 		var rs []row

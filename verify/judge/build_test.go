@@ -14,12 +14,12 @@ type row struct {
 	day       int64  // since 2020-01-01
 	at        string // "hh:mm"; "" when only the day is known
 	value     int64
-	unit      string // "" is KMT
-	author    string // "" is a unique author
-	source    string // "" is visual
-	precision string // "" is exact
-	result    string // "" is read
-	purpose   string // "" is periodic
+	unit      string // defaults to KMT
+	author    string // defaults to a different author for each reading
+	source    string // defaults to visual
+	precision string // defaults to exact
+	result    string // defaults to read
+	purpose   string // defaults to periodic
 	confirmed []string
 }
 
@@ -75,7 +75,7 @@ func entry(i int, typ, author string, when time.Time, precision string, body ...
 	}
 }
 
-// series is readings of different authors, a hundred days apart.
+// series returns readings by different authors, a hundred days apart.
 func series(values ...int64) []row {
 	var rs []row
 	for i, v := range values {

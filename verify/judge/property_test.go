@@ -11,8 +11,8 @@ import (
 	"github.com/milepost-log/milepost/internal/mileage/typo"
 )
 
-// drive generates honest readings: the mileage never falls or rises by more than 900 km a day. Readings on the same
-// day belong to one journey.
+// drive generates honest readings. The mileage never falls, and it rises by at most 900 km a day. Readings on the
+// same day belong to one journey.
 func drive(t *rapid.T, n int) []row {
 	var rs []row
 	day, km := int64(0), rapid.Int64Range(2, 200_000).Draw(t, "start")
@@ -40,7 +40,7 @@ func drive(t *rapid.T, n int) []row {
 	return rs
 }
 
-// A logical history stays logical when honest or excluded readings are added.
+// A consistent history stays consistent when honest or excluded readings are added.
 func TestHonestReadingsStayLogical(t *testing.T) {
 	t.Parallel()
 	rapid.Check(t, func(t *rapid.T) {

@@ -18,7 +18,7 @@ import (
 	"github.com/milepost-log/milepost/verify/render"
 )
 
-// The published schema is the one that the program prints.
+// The published schema matches the schema that milepost prints.
 func TestSchemaIsPublished(t *testing.T) {
 	t.Parallel()
 	const path = "../../docs/report.schema.json"

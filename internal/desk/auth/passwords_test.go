@@ -105,7 +105,7 @@ func TestConsecutiveFailuresAreCapped(t *testing.T) {
 	user := f.hire("bo", authz.Reception)
 	fail := func(times int) {
 		for range times {
-			f.advance(48 * time.Hour) // waiting earns no further guesses
+			f.advance(48 * time.Hour) // waiting does not allow any further attempts
 			storetest.Update(t, f.db, func(tx *store.Tx) error { return countAttempt(tx, user.Email) })
 		}
 	}

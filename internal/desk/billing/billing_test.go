@@ -177,7 +177,7 @@ func TestBadInputChangesNothing(t *testing.T) {
 
 func TestCreditNotesAddUpToTheInvoice(t *testing.T) {
 	f := newFixture(t)
-	invoice := f.issue(draftOf(3, 10_03)) // VAT is 6.02 on the whole, but 2.01 on each
+	invoice := f.issue(draftOf(3, 10_03)) // the VAT is 6.02 on the whole invoice, but 2.01 on each item
 	for i, total := range []int64{12_04, 12_04, 12_03} {
 		note, err := f.credit(invoice, map[int]int64{0: 1})
 		f.must(err)
@@ -216,7 +216,7 @@ func TestSpendingLimitCountsOpenOrders(t *testing.T) {
 	want(t, "warning after payment", f.warning, "")
 
 	f.must(f.changeTerms(admin, func(terms *billing.Terms) { terms.Limit = new(int64(0)) }))
-	f.must(reserve("order/2", 0)) // an account above its limit can still cancel
+	f.must(reserve("order/2", 0)) // an order can be cancelled even while the account is over its limit
 	want(t, "open orders", f.state().OpenOrders.Hundredths, 600_00)
 }
 

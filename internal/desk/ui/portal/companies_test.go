@@ -144,7 +144,7 @@ func TestEveryPortalRouteIsScoped(t *testing.T) {
 	g.PortalUser(company, authz.ClientCustomer).Get("/cars/" + vin).Shows("Timing belt").Lacks("731.45")
 	rival := g.PortalUser(g.AddClient("Rival"), authz.ClientAdministrator)
 
-	// A session of one site is worthless on the other.
+	// A session from one site is not accepted on the other site.
 	copySession := func(from, to *desktest.User, name string) *desktest.User {
 		to.Header.Set("Cookie", name+to.Site().Port()+"="+from.Client.Jar.Cookies(from.Site())[0].Value)
 		return to

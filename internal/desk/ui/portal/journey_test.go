@@ -31,7 +31,7 @@ func TestOwnerJourneyInBrowser(t *testing.T) {
 	}
 }
 
-// journey is one ownership, from the invitation to the sale, on a screen of one width.
+// journey follows one owner from the invitation to the sale of the vehicle, at one screen width.
 type journey struct {
 	*garage
 	browser           *desktest.Browser
@@ -39,7 +39,7 @@ type journey struct {
 	vin, email, order string
 }
 
-// inspect checks the page at both widths, so one of the two journeys suffices.
+// inspect checks the page at both screen widths, so only one of the two journeys needs to run the check.
 func (j *journey) inspect(name string) {
 	if j.width < 1000 {
 		j.browser.Inspect("portal-" + name)
@@ -62,7 +62,7 @@ func (j *journey) acceptInvitation() {
 	b.See("No notifications.")
 }
 
-// followReminder lets a day pass, which brings the service within the period of notice.
+// followReminder advances the clock by a day, after which the service is close enough to trigger a reminder.
 func (j *journey) followReminder() {
 	b := j.browser
 	b.Open("/healthz")
