@@ -93,7 +93,7 @@ func TestCommitmentVectors(t *testing.T) {
 	}
 }
 
-func TestCommitmentKeysAreDrawn(t *testing.T) {
+func TestCommitmentKeysAreRandom(t *testing.T) {
 	t.Parallel()
 	key, err := NewCommitmentKey(strings.NewReader(strings.Repeat("k", 40)))
 	if err != nil || string(key[:]) != strings.Repeat("k", 32) {
@@ -161,7 +161,7 @@ func TestAttachmentsAreAddedToADraft(t *testing.T) {
 	wantCode(t, err, "record_form")
 }
 
-func TestOpeningsFitTheirRecords(t *testing.T) {
+func TestOpeningsMatchTheirRecords(t *testing.T) {
 	t.Parallel()
 	plate := NewOpening(CommitmentKey{1}, draftID, "plate", "AB-123-CD")
 	again := NewOpening(CommitmentKey{2}, draftID, "plate", "AB-123-CD")

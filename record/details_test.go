@@ -9,7 +9,7 @@ import (
 )
 
 // Details add information for buyers and never include commitments.
-func TestWhatRecordsSayInDetail(t *testing.T) {
+func TestRecordDetails(t *testing.T) {
 	t.Parallel()
 	told := map[string][]string{}
 	for _, d := range Types() {

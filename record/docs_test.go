@@ -29,7 +29,7 @@ func TestDocsAreCurrent(t *testing.T) {
 }
 
 // The reference has every type's fields, description and example, in valid tables.
-func TestDocsTellEverything(t *testing.T) {
+func TestDocsAreComplete(t *testing.T) {
 	t.Parallel()
 	page := string(Docs())
 	for _, d := range Types() {

@@ -148,7 +148,7 @@ func wrong(k Kind) map[string]jcs.Value {
 	panic(fmt.Sprintf("no wrong value for %T", k))
 }
 
-func TestEveryFieldRefusesWhatItIsNot(t *testing.T) {
+func TestEveryFieldRejectsInvalidValues(t *testing.T) {
 	t.Parallel()
 	for _, d := range Types() {
 		t.Run(d.Name, func(t *testing.T) {

@@ -170,7 +170,7 @@ func (r *Record) checkEnvelope() error {
 		}
 	}
 	if underOrigin(r.Author, r.Origin) {
-		return badField("author", "the origin, and any name under it, is reserved for the log")
+		return badField("author", "names at or below the origin are reserved for the log")
 	}
 	return nil
 }

@@ -22,7 +22,7 @@ func refused(t *testing.T, err error, code, words string) {
 	}
 }
 
-func TestOpenTellsWhatARecordSays(t *testing.T) {
+func TestOpenParsesRecordFields(t *testing.T) {
 	t.Parallel()
 	note := noteOf(exampleOf("odometer.reading/1"))
 	r, err := Open(note)
@@ -62,7 +62,7 @@ func TestReferences(t *testing.T) {
 	}
 }
 
-func TestTheNoteAroundARecord(t *testing.T) {
+func TestRecordNoteFormat(t *testing.T) {
 	t.Parallel()
 	good := noteOf(exampleOf("odometer.reading/1"))
 	line := certs.Sig{Name: testAuthor, ID: 1, Bytes: make([]byte, 64)}.Line()
@@ -288,7 +288,7 @@ func TestRulesOfTheTypes(t *testing.T) {
 	keys := jcs.Texts([]string{testKey(inside, "x").VKey()})
 	body := examples["member.admitted/1"].body.With("name", jcs.Text(inside)).With("keys", keys)
 	_, err := Open(noteOf(testEnvelope("member.admitted/1", "member/"+inside, body)))
-	refused(t, err, "field", "body.name: the origin, and any name under it, is reserved for the log")
+	refused(t, err, "field", "body.name: names at or below the origin are reserved for the log")
 }
 
 func governors(pairs ...string) jcs.Value {

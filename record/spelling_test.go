@@ -7,7 +7,7 @@ import (
 )
 
 // The hand-written matchers accept exactly the same text as the schema's regular expressions.
-func TestFormsFitTheirPatterns(t *testing.T) {
+func TestFormsMatchTheirPatterns(t *testing.T) {
 	t.Parallel()
 	noPort := regexp.MustCompile(`:[6-9][0-9]{4}$`) // above 65535, which the expression cannot exclude
 	random := rand.New(rand.NewPCG(1, 2))

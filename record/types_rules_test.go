@@ -108,7 +108,7 @@ func TestAVisitIsOpenedBeforeItEnds(t *testing.T) {
 }
 
 // A notice is in its author's history and in no other.
-func TestNoticesAreTheAuthors(t *testing.T) {
+func TestNoticesBelongToTheirAuthor(t *testing.T) {
 	t.Parallel()
 	for _, typ := range []string{"service.plan/1", "outage.declared/1"} {
 		named(t, testEnvelope(typ, "notice/maker.example", examples[typ].body), "subjects", "another member's notices")

@@ -7,7 +7,7 @@ import (
 )
 
 // Every type has a summary for buyers and governors. The expected mileage follows the bar.
-func TestWhatRecordsSay(t *testing.T) {
+func TestRecordSummaries(t *testing.T) {
 	t.Parallel()
 	said := map[string][]string{
 		"access.granted/1": {

@@ -27,7 +27,7 @@ func reader(kind string, change ...func(*verify.Member)) verify.Reader {
 
 // A member can read its own records, even after its membership ends. A party to a case can read the case's targets
 // until a month after it closes.
-func TestWhoSeesOneRecord(t *testing.T) {
+func TestAccessToSingleRecords(t *testing.T) {
 	t.Parallel()
 	a := ask(t)
 	r := a.open(a.newest(a.reading(dealer, vinA, 31000, a.workshop(dealer))))
@@ -88,7 +88,7 @@ func TestWhoSeesOneRecord(t *testing.T) {
 }
 
 // A workshop case is visible to the staff who handle it, including the manufacturer's financier who pays the claim.
-func TestWhoIsToldOfACase(t *testing.T) {
+func TestCaseVisibility(t *testing.T) {
 	t.Parallel()
 	a := ask(t)
 	for role, want := range map[string][2]bool{"": {false, false}, "customer": {false, false}, "financier": {true, true}, "support": {true, true}} {
@@ -123,7 +123,7 @@ func secretHash(n byte) string {
 }
 
 // A grant is limited by scope, grantee and time, and each denial has a specific code.
-func TestWhatAGrantOpens(t *testing.T) {
+func TestGrantScope(t *testing.T) {
 	t.Parallel()
 	a := ask(t)
 	a.auth.Governance.Rules.Read["diagnostic.scan/1"] = []string{"W"}
@@ -262,7 +262,7 @@ func TestTheClassOfAType(t *testing.T) {
 
 // A generic case record takes the read class of its history. A record in two histories is readable by readers of
 // either.
-func TestTheClassWhereARecordStands(t *testing.T) {
+func TestReadClassFollowsTheHistory(t *testing.T) {
 	t.Parallel()
 	a := ask(t)
 	v := &verify.Vehicle{VIN: vinA, Authors: map[string]bool{"reader.example": true}}

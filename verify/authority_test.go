@@ -181,7 +181,7 @@ func TestApplyNamesWhatChanged(t *testing.T) {
 }
 
 // A key is valid from the index after its registration up to its revocation.
-func TestWhereAKeyCounts(t *testing.T) {
+func TestKeyValidityRange(t *testing.T) {
 	t.Parallel()
 	a := ask(t)
 	key := ed25519Key(t, dealer, "k")
@@ -311,7 +311,7 @@ func TestTLSKeysAreAdded(t *testing.T) {
 }
 
 // Check uses the signature function supplied by the caller.
-func TestTheSignatureCheckIsHandedIn(t *testing.T) {
+func TestCallerSuppliesSignatureCheck(t *testing.T) {
 	t.Parallel()
 	a := ask(t)
 	i := a.reading(dealer, vinA, 32000, a.spare(dealer))

@@ -79,7 +79,7 @@ func TestAnOldPolicyLeadsToTheNewest(t *testing.T) {
 	accepted(t, f.Bytes(), g.holding(2))
 }
 
-func TestBridgesThatDoNotHold(t *testing.T) {
+func TestInvalidBridges(t *testing.T) {
 	t.Parallel()
 	g := grow(t)
 	n := len(g.leaves)
@@ -117,7 +117,7 @@ func TestBridgesThatDoNotHold(t *testing.T) {
 }
 
 // A bridge to a malformed policy is rejected.
-func TestABridgeToNoPolicy(t *testing.T) {
+func TestBridgeToMalformedPolicy(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct{ policy, code, says string }{
 		{"log nobody\nquorum none\n", "bridge < policy_form < key_form", "the record's policy is malformed"},
@@ -174,7 +174,7 @@ func TestBridgesLeadForwardOnly(t *testing.T) {
 }
 
 // A hand-written policy has no position in the log.
-func TestAPolicyOfOnesOwn(t *testing.T) {
+func TestHandWrittenPolicy(t *testing.T) {
 	t.Parallel()
 	g := grow(t)
 	opt := g.holding(0)

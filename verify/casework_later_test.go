@@ -11,7 +11,7 @@ import (
 
 // Withholding later records cannot make a party appear silent or a decision appear final. A closed case stays
 // closed.
-func TestWithholdingWhatCameAfter(t *testing.T) {
+func TestWithholdingLaterCaseRecords(t *testing.T) {
 	t.Parallel()
 	deny := func(g *caseLog) jcs.Value { return obj("case", g.id, "position", "denies", "prev", g.last) }
 	decided := func(g *caseLog) {

@@ -25,7 +25,7 @@ func testHead(t testing.TB) (*headLog, *Checkpoint, []byte) {
 	return l, c, sign(t, c.Text(), l.signers(0, 1, 2)...)
 }
 
-func TestCheckpointIsWrittenAsItIsRead(t *testing.T) {
+func TestCheckpointRoundTrip(t *testing.T) {
 	t.Parallel()
 	_, c, msg := testHead(t)
 	goldenHead(t, "checkpoint.txt", msg)
@@ -39,7 +39,7 @@ func TestCheckpointIsWrittenAsItIsRead(t *testing.T) {
 }
 
 // The Go checksum database's note parser accepts our checkpoints and ignores the cosignatures.
-func TestCheckpointIsANoteToOthers(t *testing.T) {
+func TestCheckpointIsAStandardSignedNote(t *testing.T) {
 	t.Parallel()
 	l, c, msg := testHead(t)
 	v, err := note.NewVerifier(l.logs[0].VKey())

@@ -118,7 +118,7 @@ func TestACourtsFileHasTheGrants(t *testing.T) {
 
 // From feature level 2, the deciding manufacturer is matched by its complete identifier. Earlier decisions remain
 // valid.
-func TestWhoIsTheMakerByLevel(t *testing.T) {
+func TestManufacturerMatchingByLevel(t *testing.T) {
 	t.Parallel()
 	a := ask(t)
 	for name, wmi := range map[string]string{"shared.example": "SA9", "small.example": "SA9123", "six.example": "VF1001", "large.example": "VF1"} {

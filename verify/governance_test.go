@@ -247,7 +247,7 @@ func TestAdministrators(t *testing.T) {
 }
 
 // Values returned to readers are not modified by later records.
-func TestWhatWasGivenOutStays(t *testing.T) {
+func TestReturnedStateIsImmutable(t *testing.T) {
 	t.Parallel()
 	a := ask(t)
 	h := a.hosts[0]

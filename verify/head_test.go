@@ -183,7 +183,7 @@ func renamed(t *testing.T, msg []byte, as certs.Signer) []byte {
 }
 
 // Signature lines from unknown keys are ignored, even if they use a known name with a different key ID.
-func TestStrangersAreIgnored(t *testing.T) {
+func TestUnknownSignersAreIgnored(t *testing.T) {
 	t.Parallel()
 	l, c, _ := testHead(t)
 	stranger := newHeadLog(t, headOrigin, "mallory")
@@ -299,7 +299,7 @@ func TestNodesAndAnOutsideWitness(t *testing.T) {
 }
 
 // Any node's log key satisfies the policy.
-func TestEveryLogKeyWillDo(t *testing.T) {
+func TestAnyLogKeySatisfiesThePolicy(t *testing.T) {
 	t.Parallel()
 	l, c, _ := testHead(t)
 	p := l.policy(t)

@@ -81,7 +81,7 @@ func TestThePlanOfTheCentralSupport(t *testing.T) {
 }
 
 // A file is rejected if a notice has been omitted, changed or withheld.
-func TestLiesAboutNotices(t *testing.T) {
+func TestForgedNotices(t *testing.T) {
 	t.Parallel()
 	w, file := announced(t)
 	for _, test := range []struct {

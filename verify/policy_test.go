@@ -225,7 +225,7 @@ func randomMember(r *rand.Rand, from, to int) *member {
 }
 
 // The computed quorum size and overlap match an exhaustive search.
-func TestOverlapIsThatOfAllQuorums(t *testing.T) {
+func TestOverlapMatchesExhaustiveSearch(t *testing.T) {
 	t.Parallel()
 	r := rand.New(rand.NewPCG(3, 4))
 	seen := map[int]int{}

@@ -289,7 +289,7 @@ func TestEveryHonestFileVerifies(t *testing.T) {
 }
 
 // An altered file is either rejected or yields the same records and verdicts.
-func TestNoAlteredFileSaysOtherwise(t *testing.T) {
+func TestAlteredFilesCannotChangeResults(t *testing.T) {
 	t.Parallel()
 	k := randomLog(t, 100, 40)
 	opt := k.options()

@@ -201,7 +201,7 @@ func (s *story) consistent() {
 }
 
 // After every record, the decoded state equals the replayed state and satisfies the invariants.
-func TestStateIsTheReplay(t *testing.T) {
+func TestStoredStateMatchesReplay(t *testing.T) {
 	t.Parallel()
 	taken := map[string]int{}
 	known := map[string]bool{} // cache of verified signatures

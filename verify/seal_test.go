@@ -14,7 +14,7 @@ func testSeal() *Seal {
 	return s
 }
 
-func TestSealIsWrittenAsItIsRead(t *testing.T) {
+func TestSealRoundTrip(t *testing.T) {
 	t.Parallel()
 	text := testSeal().Bytes()
 	goldenHead(t, "seal.txt", text)

@@ -255,7 +255,7 @@ func TestKeysAddedWithACompromisedKey(t *testing.T) {
 }
 
 // A key's own revocation takes precedence over an inherited one.
-func TestAKeyCompromisedByItself(t *testing.T) {
+func TestOwnRevocationTakesPrecedence(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	w.addKey(dealer, ed25519Key(t, dealer, "owner"), "admin", "actor", "owner")
@@ -339,7 +339,7 @@ func TestAGovernorThatIsAMember(t *testing.T) {
 	accepted(t, w.file(vinA).Bytes(), w.options())
 }
 
-func TestATypeOfTheFuture(t *testing.T) {
+func TestUnknownRecordType(t *testing.T) {
 	t.Parallel()
 	w := withType(newWorld(t), "vehicle.painted/1", "DLR")
 	i := w.add(painted(vinA), w.workshop(dealer))

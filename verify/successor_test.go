@@ -58,7 +58,7 @@ func TestALogIsRecovered(t *testing.T) {
 }
 
 // A closed log continues only in its named successor, with no records missing.
-func TestAClosedLogGoesOn(t *testing.T) {
+func TestClosedLogContinuesInSuccessor(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	next := w.clone(t)
@@ -190,7 +190,7 @@ func TestNobodyCanCheatByRecovering(t *testing.T) {
 }
 
 // A predecessor's reading can still be reattributed.
-func TestAnOldReadingIsCarriedOn(t *testing.T) {
+func TestPredecessorReadingIsReattributed(t *testing.T) {
 	t.Parallel()
 	w := newWrongCar(t)
 	w.succeed(survivors)

@@ -8,7 +8,7 @@ import (
 	"golang.org/x/mod/sumdb/tlog"
 )
 
-func TestTLogProofIsWrittenAsItIsRead(t *testing.T) {
+func TestTLogProofRoundTrip(t *testing.T) {
 	t.Parallel()
 	_, _, msg := testHead(t)
 	p := &TLogProof{Index: 20, Hashes: growHeadTree(t, 21).prove(20), Checkpoint: msg}

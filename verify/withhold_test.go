@@ -72,7 +72,7 @@ func TestWithholdReachesTheWorkshopToo(t *testing.T) {
 	accepted(t, f.Bytes(), opt)
 }
 
-func TestWithholdSaysWhatIsNotThere(t *testing.T) {
+func TestWithholdReportsUnmatchedSelectors(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	for _, c := range []struct{ what, code string }{

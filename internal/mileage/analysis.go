@@ -45,7 +45,7 @@ func Analyse(m *verify.Meaning, results []verify.Result) *Analysis {
 		a.current = a.explainDecreases(judged[:n])
 		a.accepted, judged = append(a.accepted, a.current...), judged[n:]
 	}
-	a.rejectRepeatedExcuses()
+	a.markRepeatedDecreases()
 	a.explainRemainingBreaks()
 	a.credible = a.accepted.without(func(p Point) bool {
 		postdated := p.record != nil && p.Day-p.logDay > promptDays

@@ -188,10 +188,10 @@ func (a *Analysis) unknownEventIn(s Step) bool {
 	})
 }
 
-// rejectRepeatedExcuses reclassifies decreases as Repeated if the mileage dropped before more than one inspection.
+// markRepeatedDecreases reclassifies decreases as Repeated if the mileage dropped before more than one inspection.
 // Obvious typing errors between two inspections do not count. Many histories contain only inspections, so every
 // error in them precedes an inspection.
-func (a *Analysis) rejectRepeatedExcuses() {
+func (a *Analysis) markRepeatedDecreases() {
 	var pattern []*Anomaly
 	for i := range a.Anomalies {
 		x := &a.Anomalies[i]

@@ -8,7 +8,7 @@ import (
 )
 
 // Locate finds every field of every type by its path.
-func TestPlacesOfErrors(t *testing.T) {
+func TestLocateFindsEveryField(t *testing.T) {
 	t.Parallel()
 	for _, def := range record.Types() {
 		for _, f := range def.Fields() {

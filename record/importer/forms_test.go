@@ -25,7 +25,7 @@ type entry struct {
 }
 
 // A table of readings gives the same records in every combination of encoding, delimiter, layout and notation.
-func TestFormsAreTheSameRecords(t *testing.T) {
+func TestNotationsGiveTheSameRecords(t *testing.T) {
 	t.Parallel()
 	rapid.Check(t, func(t *rapid.T) {
 		// A day above 12 and a span of several years make dates and numbers unambiguous.

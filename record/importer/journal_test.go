@@ -46,7 +46,7 @@ func wantNote(t *testing.T, j *Journal, id, want string) {
 }
 
 // A reopened journal returns identical notes.
-func TestJournalAgain(t *testing.T) {
+func TestJournalReopens(t *testing.T) {
 	t.Parallel()
 	path := filepath.Join(t.TempDir(), "cars.journal")
 	j := openJournal(t, path)
@@ -95,7 +95,7 @@ func TestJournalAgain(t *testing.T) {
 }
 
 // A journal that is truncated at any point keeps its complete lines and can be extended.
-func TestJournalCutAnywhere(t *testing.T) {
+func TestJournalSurvivesTruncation(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
 	path := filepath.Join(dir, "whole")
@@ -182,7 +182,7 @@ func TestJournalRefused(t *testing.T) {
 	}
 }
 
-func TestJournalIsForOne(t *testing.T) {
+func TestJournalIsExclusive(t *testing.T) {
 	t.Parallel()
 	if runtime.GOOS == "windows" {
 		t.Skip("Windows has no flock: a journal there is not locked")

@@ -187,7 +187,7 @@ func TestFuelupsOfSeveralCars(t *testing.T) {
 
 // A mapped file may have a byte order mark, comments, a sep= line, quoted line breaks, empty rows, CRLF and no final
 // newline.
-func TestOneOwnMapping(t *testing.T) {
+func TestCustomMapping(t *testing.T) {
 	t.Parallel()
 	const in = "\ufeffsep=;\r\n# from the workshop\r\n\r\n" +
 		"Fahrzeug;Datum;\"km-Stand; abgelesen\";Bemerkung\r\n" +
@@ -218,7 +218,7 @@ func TestOneOwnMapping(t *testing.T) {
 }
 
 // Native column names need no mapping. An unread odometer has no value, and other words can be mapped to codes.
-func TestOurOwnColumns(t *testing.T) {
+func TestNativeColumns(t *testing.T) {
 	t.Parallel()
 	const in = "vehicle,event_time,value,unit,result,precision,purpose,source\n" +
 		"VF1SAMPLE9E000001,2024-05-06T07:08:09Z,5000,KMT,read,rounded_100,sale,photo\n" +

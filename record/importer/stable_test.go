@@ -8,7 +8,7 @@ import (
 
 // British Columbia changed its clock rules in 2026. Event times follow the new rules, but IDs follow the old ones,
 // so that no row is imported twice.
-func TestIDsOutliveAChangeOfClocks(t *testing.T) {
+func TestIDsSurviveTimeZoneRuleChanges(t *testing.T) {
 	t.Parallel()
 	zone, err := ParseZone("America/Vancouver")
 	if err != nil {

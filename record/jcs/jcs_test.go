@@ -167,7 +167,7 @@ func TestValues(t *testing.T) {
 	}
 }
 
-func TestReadTakesJSONAsPeopleWriteIt(t *testing.T) {
+func TestReadAcceptsOrdinaryJSON(t *testing.T) {
 	t.Parallel()
 	v, err := Read([]byte(" {\n\t\"b\": [ 1 , { } , [] ],\"a\":\"\\u00e9\\/\"} \n"))
 	if err != nil || string(v.Bytes()) != `{"a":"é/","b":[1,{},[]]}` {

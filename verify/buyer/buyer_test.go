@@ -33,7 +33,7 @@ func TestStates(t *testing.T) {
 }
 
 // All doubts are reported, with the most serious first.
-func TestEveryDoubtIsSaid(t *testing.T) {
+func TestEveryDoubtIsReported(t *testing.T) {
 	t.Parallel()
 	c := buyertest.Cases()[1]
 	c.VIN, c.Now = "", c.Now.AddDate(0, 3, 5)
@@ -44,7 +44,7 @@ func TestEveryDoubtIsSaid(t *testing.T) {
 }
 
 // Files commonly mistaken for a proof file are identified.
-func TestWhatIsNoFile(t *testing.T) {
+func TestOtherFileTypesAreIdentified(t *testing.T) {
 	t.Parallel()
 	like := buyertest.Cases()[0]
 	for _, c := range []struct{ data, code, sentence string }{

@@ -148,7 +148,7 @@ func TestTheWorstFindingDecides(t *testing.T) {
 }
 
 // Other important facts are shown alongside the verdict without changing it.
-func TestWhatStandsBeside(t *testing.T) {
+func TestOtherFactsAccompanyTheVerdict(t *testing.T) {
 	t.Parallel()
 	s := &story{t: t}
 	s.read(10_000, 20_000)

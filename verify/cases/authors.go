@@ -75,7 +75,7 @@ func (m *move) who(st *Step) error {
 	}
 	allowed := m.is(st.Who)
 	hidden := slices.ContainsFunc(m.c.Targets, func(t Target) bool { return t.Author.Member == "" })
-	if !allowed && st.Else != "" && m.is(st.Else) && (m.makerOut(st.Not) || hidden) {
+	if !allowed && st.Else != "" && m.is(st.Else) && (m.noEligibleManufacturer(st.Not) || hidden) {
 		// If the target is withheld, the manufacturer may be its author and thus be barred from deciding.
 		allowed = true
 		if m.f.Partial && len(m.f.Makers(m.vehicle)) == 0 {
@@ -98,8 +98,8 @@ func (m *move) who(st *Step) error {
 	return nil
 }
 
-// makerOut reports whether no manufacturer is eligible to decide.
-func (m *move) makerOut(not string) bool {
+// noEligibleManufacturer reports whether no manufacturer is eligible to decide.
+func (m *move) noEligibleManufacturer(not string) bool {
 	for _, maker := range m.f.Makers(m.vehicle) {
 		other := *m
 		facts := *m.f

@@ -201,7 +201,7 @@ func TestFinalByTime(t *testing.T) {
 }
 
 // A skipped answer or a withdrawal ends a deadline without meeting it.
-func TestNeverCame(t *testing.T) {
+func TestUnmetDeadlines(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct {
 		play func(g *stage) string
@@ -259,7 +259,7 @@ func TestNeverCame(t *testing.T) {
 }
 
 // If records are withheld, no conclusion depends on their absence. A closed case stays closed.
-func TestUnclearClaimsNothing(t *testing.T) {
+func TestWithheldRecordsPreventConclusions(t *testing.T) {
 	t.Parallel()
 	for _, sc := range scenes {
 		g := newStage(t)

@@ -97,7 +97,7 @@ func TestZoneAndRulesOfAClaim(t *testing.T) {
 }
 
 // Suspension pauses a claim's clock and preserves its remaining days. An overdue claim stays overdue.
-func TestASuspendedClockStands(t *testing.T) {
+func TestSuspensionPausesTheClock(t *testing.T) {
 	t.Parallel()
 	g := newStage(t)
 	g.set("2026-05-04T08:00:00Z") // a Monday: due on the 11th, in breach after the 13th
@@ -182,7 +182,7 @@ func TestLeft(t *testing.T) {
 }
 
 // Each step of a claim enforces its requirements and names any that is missing.
-func TestWhatAClaimNeeds(t *testing.T) {
+func TestClaimRequirements(t *testing.T) {
 	t.Parallel()
 	g := newStage(t)
 	reading := g.reads("dealer.example", 48_210)
@@ -261,7 +261,7 @@ func TestWhatAClaimNeeds(t *testing.T) {
 }
 
 // The number of state changes is limited, but the case can still be closed.
-func TestBackAndForth(t *testing.T) {
+func TestStateChangesAreLimited(t *testing.T) {
 	t.Parallel()
 	g := newStage(t)
 	id, on := filed(g), []string{shop}
@@ -334,7 +334,7 @@ func TestAChangedClaim(t *testing.T) {
 }
 
 // An order needs a claim, and a return needs a received order, for the same vehicle.
-func TestWhatPartsNeed(t *testing.T) {
+func TestPartRequirements(t *testing.T) {
 	t.Parallel()
 	g := newStage(t)
 	on := []string{shop}

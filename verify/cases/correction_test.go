@@ -206,7 +206,7 @@ func TestReattributed(t *testing.T) {
 }
 
 // A dispute on the receiving vehicle can exclude the reading there without affecting the original vehicle.
-func TestDisputeAboutAGivenReading(t *testing.T) {
+func TestDisputeAboutAReattributedReading(t *testing.T) {
 	t.Parallel()
 	g := newStage(t)
 	target := g.reads("dealer.example", 48_210)

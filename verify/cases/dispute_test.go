@@ -134,7 +134,7 @@ func TestDisputeAboutAReadingAndItsCorrection(t *testing.T) {
 }
 
 // A replacement or rollover can be disputed. If it is found false, the judgement ignores it.
-func TestDisputeAboutAReplacedCounter(t *testing.T) {
+func TestDisputeAboutAReplacedOdometer(t *testing.T) {
 	t.Parallel()
 	for finding, want := range map[string]string{"not_actual": "excluded not_actual", "actual": "", "undetermined": ""} {
 		g := newStage(t)

@@ -12,7 +12,7 @@ import (
 )
 
 // In every state, Next lists exactly the steps and authors that Apply accepts.
-func TestNextIsWhatApplyTakes(t *testing.T) {
+func TestNextAgreesWithApply(t *testing.T) {
 	t.Parallel()
 	for _, sc := range scenes {
 		for event, body := range bodies {
@@ -52,7 +52,7 @@ func TestNextIsWhatApplyTakes(t *testing.T) {
 					t.Errorf("%s %s: %s is listed after its window", sc.kind, sc.state, event)
 				}
 				st := listed.step
-				named := (m.is(st.Who) || m.is(st.Else) && m.makerOut(st.Not)) && !m.is(st.Not)
+				named := (m.is(st.Who) || m.is(st.Else) && m.noEligibleManufacturer(st.Not)) && !m.is(st.Not)
 				if named != (err == nil) {
 					t.Errorf("%s %s: %s by %s: %v (%s), but that they are among %q is %v", sc.kind, sc.state, event, who, err, fault.Code(err), listed.Who, named)
 				}

@@ -16,7 +16,7 @@ import (
 
 // For random records, each rejection has a code and changes nothing. Replaying the accepted records through the
 // stored encoding gives the same state.
-func TestReplayGivesTheSame(t *testing.T) {
+func TestReplayGivesTheSameState(t *testing.T) {
 	t.Parallel()
 	who := make([]string, 0, len(players))
 	for p := range players {

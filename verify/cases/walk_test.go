@@ -293,7 +293,7 @@ func TestADeviceInACase(t *testing.T) {
 }
 
 // Every name in the state machine tables refers to something that the code defines, including the record types.
-func TestTablesAreWhole(t *testing.T) {
+func TestTablesUseOnlyDefinedNames(t *testing.T) {
 	t.Parallel()
 	for _, c := range Kinds() {
 		for _, s := range c.Steps {

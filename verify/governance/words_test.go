@@ -11,7 +11,7 @@ import (
 )
 
 // Every governed type has a description, so that signers never see only raw JSON.
-func TestEveryGovernedTypeHasWords(t *testing.T) {
+func TestEveryGovernedTypeHasADescription(t *testing.T) {
 	t.Parallel()
 	for _, d := range record.Types() {
 		if d.Governed() && describers[d.Name] == nil {
@@ -24,7 +24,7 @@ func TestEveryGovernedTypeHasWords(t *testing.T) {
 }
 
 // Without a node, the description shows every new value and no previous values.
-func TestWordsWithoutANode(t *testing.T) {
+func TestDescriptionWithoutANode(t *testing.T) {
 	t.Parallel()
 	text := func(s string) jcs.Value { return jcs.Text(s) }
 	for typ, c := range map[string]struct {
@@ -63,7 +63,7 @@ func TestWordsWithoutANode(t *testing.T) {
 }
 
 // Raising the level to 2 warns about manufacturer identifiers that will stop matching.
-func TestIdentifiersThatTellNoMaker(t *testing.T) {
+func TestIncompleteManufacturerIdentifiers(t *testing.T) {
 	t.Parallel()
 	sit := &State{Authority: &verify.Authority{Governance: &verify.Governance{Level: 1}, Members: map[string]*verify.Member{
 		"large.example": {WMI: []string{"VF1"}}, "shared.example": {WMI: []string{"SA9"}},

@@ -66,7 +66,7 @@ func TestBreaks(t *testing.T) {
 	}
 }
 
-func TestBreakTellsTheDistance(t *testing.T) {
+func TestBreakReportsTheDistance(t *testing.T) {
 	t.Parallel()
 	b := judged(t, rows(series(80_000, 90_000, 100_000, 40_000, 50_000, 60_000, 70_000)...)).Breaks[0]
 	if km(b.Amount) != 60_000 || len(b.Suggestions) != 0 {
@@ -173,7 +173,7 @@ func TestRepairsOfTwoSides(t *testing.T) {
 	}
 }
 
-func TestSlips(t *testing.T) {
+func TestEntryErrorKinds(t *testing.T) {
 	t.Parallel()
 	has := map[string]bool{}
 	for _, c := range typo.Candidates(1_203, "KMT") {

@@ -54,7 +54,7 @@ func TestDocTable(t *testing.T) {
 		t.Fatalf("%s has no place for the parameters", path)
 	}
 	table := "\n| code | version 1 | bounds | unit and reason |\n|---|---|---|---|\n"
-	for _, k := range knobs {
+	for _, k := range tunables {
 		if why[k.code] == "" {
 			t.Errorf("there is no reason for %s", k.code)
 		}

@@ -56,7 +56,7 @@ func wild(data []byte) (*History, Params) {
 	pick := func(ss ...string) string { return ss[next()%int64(len(ss))] }
 	params := DefaultParams()
 	if next()%4 == 0 {
-		for _, k := range knobs {
+		for _, k := range tunables {
 			params[k.code] = next() << (next() % 54)
 		}
 	}

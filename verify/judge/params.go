@@ -37,9 +37,9 @@ type Params struct {
 	WeightConfirmed, WeightAdmitted int64 // weights of readings that a decision confirmed or admitted
 }
 
-// knobs lists the parameters that the log's rules can set. Each value is clamped to a fixed range. This keeps sums
+// tunables lists the parameters that the log's rules can set. Each value is clamped to a fixed range. This keeps sums
 // within 64 bits, and prevents a typo in the rules from stopping the log.
-var knobs = []struct {
+var tunables = []struct {
 	code         string
 	v1, low, top int64
 	at           func(*Params) *int64
@@ -76,7 +76,7 @@ var knobs = []struct {
 // DefaultParams returns the default (version 1) parameters, keyed by code.
 func DefaultParams() map[string]int64 {
 	m := map[string]int64{}
-	for _, k := range knobs {
+	for _, k := range tunables {
 		m[k.code] = k.v1
 	}
 	return m
@@ -87,7 +87,7 @@ func DefaultParams() map[string]int64 {
 // it.
 func ParamsOf(m map[string]int64) Params {
 	p := Params{Rules: 1}
-	for _, k := range knobs {
+	for _, k := range tunables {
 		v, ok := m[k.code]
 		if !ok {
 			v = k.v1

@@ -231,7 +231,7 @@ func TestDistanceAtLeast(t *testing.T) {
 
 // Segment assignment matches a direct comparison of each reading with each event, even if an event refers to
 // misdated readings.
-func TestSegmentsAreThoseOfEachEvent(t *testing.T) {
+func TestSegmentsMatchDirectComparison(t *testing.T) {
 	t.Parallel()
 	rapid.Check(t, func(t *rapid.T) {
 		var rs []row
@@ -273,7 +273,7 @@ func TestSegmentsAreThoseOfEachEvent(t *testing.T) {
 
 // An implausible number of odometer events, such as seventeen in a day, prevents a judgement and adds no per-reading
 // work.
-func TestEventsWithoutEnd(t *testing.T) {
+func TestExcessiveOdometerEvents(t *testing.T) {
 	t.Parallel()
 	h := rows(row{value: 50_000}, row{day: 100, value: 51_000})
 	for i := range maxEventsPerDay + 5 {

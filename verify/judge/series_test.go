@@ -103,7 +103,7 @@ func TestHugeHistory(t *testing.T) {
 }
 
 // Beyond the limit, each month is represented by its lowest and highest readings.
-func TestBeyondTheBound(t *testing.T) {
+func TestHistoryBeyondTheLimit(t *testing.T) {
 	t.Parallel()
 	if testing.Short() {
 		t.Skip("-short leaves out twenty thousand readings; make test judges them")

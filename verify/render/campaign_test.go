@@ -29,7 +29,7 @@ func recallReport(t *testing.T) *verify.Report {
 	return r
 }
 
-func TestHowFarARecallHasCome(t *testing.T) {
+func TestRecallProgress(t *testing.T) {
 	t.Parallel()
 	const want = `Safety recall 26V-014 by maker.example, published
   published on 2026-04-01

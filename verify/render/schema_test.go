@@ -34,7 +34,7 @@ func TestSchemaIsPublished(t *testing.T) {
 
 // Every scenario's report matches the schema with no extra fields, and every schema field is populated in some
 // report.
-func TestReportsFitTheSchema(t *testing.T) {
+func TestReportsMatchTheSchema(t *testing.T) {
 	t.Parallel()
 	var s map[string]any
 	must(t, json.Unmarshal(render.Schema(), &s))
@@ -216,7 +216,7 @@ func TestEffectiveValues(t *testing.T) {
 }
 
 // The JSON report distinguishes late responses from missing responses.
-func TestNeverCameForPrograms(t *testing.T) {
+func TestMissingResponsesInJSON(t *testing.T) {
 	t.Parallel()
 	clocks := told(t, "passed over", render.AsEntered).Cases[0].Clocks
 	if a := clocks[0]; a.Met != "" || a.Ended != "2026-04-01T10:00:00.000Z" || a.Overdue == "" {

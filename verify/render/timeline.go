@@ -21,8 +21,8 @@ const (
 	whatWidth = 38
 )
 
-// mostDetails limits the details shown per record. The evidence report shows all.
-const mostDetails = 5
+// maxDetails limits the details shown per record. The evidence report shows all.
+const maxDetails = 5
 
 // Timeline writes one line per record, followed by its details and marks. Vehicle records are sorted by event time,
 // or by log time if they are withheld. Other histories are in log order. The Meaning may be nil.
@@ -157,8 +157,8 @@ func (t *timeline) line(day, mileage, what, who string) {
 func (t *timeline) details(r *record.Record) {
 	all := Details(r)
 	n := len(all)
-	if n > mostDetails+1 {
-		n = mostDetails
+	if n > maxDetails+1 {
+		n = maxDetails
 	}
 	for _, s := range all[:n] {
 		t.remark("- " + s)

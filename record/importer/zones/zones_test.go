@@ -47,7 +47,7 @@ func TestNewestAndFrozen(t *testing.T) {
 }
 
 // The system's database is used if it is newer than the embedded one.
-func TestMachineTable(t *testing.T) {
+func TestSystemZoneDatabase(t *testing.T) {
 	t.Parallel()
 	old, next := t.TempDir(), t.TempDir()
 	for dir, head := range map[string]string{old: "# version 2025b\n# rest", next: "# version 2099a\n# rest"} {

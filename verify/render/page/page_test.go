@@ -109,7 +109,7 @@ func TestARecordInFull(t *testing.T) {
 	}
 }
 
-func TestAReportSaysEverything(t *testing.T) {
+func TestReportIsComplete(t *testing.T) {
 	t.Parallel()
 	doc := read(t, write(t, wholeStory(t)))
 	says(t, doc.find(t, "genuine"), "This file is genuine, but not all of it is shown", "All 19 records of vehicle/"+storyVIN, "cosigned by 3 of 4 nodes (tolerates 1 liar)", "1 withheld", "Proved", "Stated", "Inferred")

@@ -28,7 +28,7 @@ func shapes(p *plot) map[string]int {
 }
 
 // Every mark is inside the plot area, and the legend explains exactly the marks that are used.
-func TestThePlotOfALife(t *testing.T) {
+func TestPlotOfAFullHistory(t *testing.T) {
 	t.Parallel()
 	p := plotted(t, wholeStory(t))
 	want := map[string]int{"counts": 10, "entered": 1, "corrected": 1, "named": 1, "withheld": 1}
@@ -97,7 +97,7 @@ func TestBothSidesOfARollback(t *testing.T) {
 }
 
 // A reading that an arbitrator set aside is still drawn, with a distinct mark.
-func TestThePlotShowsWhatDoesNotCount(t *testing.T) {
+func TestPlotShowsExcludedReadings(t *testing.T) {
 	t.Parallel()
 	s := newStory(t)
 	s.reading("dealer.example/lyon", "2026-01-01T10:00:00Z", 120_000, "KMT")
@@ -116,7 +116,7 @@ func TestThePlotShowsWhatDoesNotCount(t *testing.T) {
 	says(t, doc.find(t, "changes"), "Record 2 70,000 km", "Nothing: it was found not to be true")
 }
 
-func TestPlotsOfLittle(t *testing.T) {
+func TestPlotsWithFewReadings(t *testing.T) {
 	t.Parallel()
 	s := newStory(t)
 	s.reading("dealer.example/lyon", "2020-03-01T10:00:00Z", 2, "KMT")
