@@ -194,7 +194,7 @@ func TestOpeningsMatchTheirRecords(t *testing.T) {
 		}
 	}
 	if !plate.Fits() || !again.Fits() {
-		t.Error("an opening does not fit")
+		t.Error("an opening does not match")
 	}
 	_, err = Commit(text, NewOpening(CommitmentKey{1}, draftID[:35]+"2", "plate", "x"))
 	wantCode(t, err, "record_other")
@@ -220,7 +220,7 @@ func TestCommitmentsOfABody(t *testing.T) {
 	}
 	typ := &Type{Body: Object{{Name: "mark", Kind: digest}, {Name: "note", Kind: Text{10}}}}
 	if !typ.commitsTo("mark") || typ.commitsTo("note") || typ.commitsTo("plate") {
-		t.Error("which fields of a body take a commitment is not told")
+		t.Error("the commitment fields of a body are not identified correctly")
 	}
 }
 

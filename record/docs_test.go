@@ -52,7 +52,7 @@ func TestDocsAreComplete(t *testing.T) {
 	}
 	page, forms, ok := strings.Cut(page, "\n## Exact forms\n")
 	if !ok || !strings.Contains(forms, "`^[PCBU][0-3][0-9A-F]{3}$`") {
-		t.Error("the exact forms are not told")
+		t.Error("the exact formats are not described")
 	}
 	for n, part := range map[int]string{4: page, 3: forms} {
 		for _, line := range strings.Split(part, "\n") {

@@ -89,7 +89,7 @@ func TestAProposalGathersSignaturesOneByOne(t *testing.T) {
 		for i, v := range []certs.Signer{chair, clerk} {
 			k, _ := certs.ParseVKey(v.VKey())
 			if !k.Verify([]byte(opened.Text), opened.Sigs[i].Bytes) {
-				t.Fatalf("the signature by %s does not fit", v.Name())
+				t.Fatalf("the signature by %s does not match", v.Name())
 			}
 		}
 	}

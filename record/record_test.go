@@ -357,7 +357,7 @@ func TestOrigins(t *testing.T) {
 		t.Errorf("%s, want %s", got, want)
 	}
 	if !FitsOrigin(want, founding) || FitsOrigin(want, founding.With("nonce", jcs.Text("y"))) || FitsOrigin("log.example/b"+want[13:], founding) != true || FitsOrigin("x", founding) || FitsOrigin("", founding) {
-		t.Error("what fits an origin is not told")
+		t.Error("origins are not matched correctly")
 	}
 	if got := Fingerprint("log.example/a/" + strings.Repeat("0123456789", 4)); got != "0123 4567 8901 2345 6789 0123 4567 8901 2345 6789" {
 		t.Error(got)

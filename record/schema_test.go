@@ -55,17 +55,17 @@ func TestSchemasAgreeWithOpen(t *testing.T) {
 			everyPlace(d, func(p place) {
 				for why, v := range wrong(p.kind) {
 					if err := valid(p.put(v)); err == nil && !beyond[why] {
-						t.Errorf("the schema takes %s of %s: %s", why, p.at, v.Bytes())
+						t.Errorf("the schema accepts %s of %s: %s", why, p.at, v.Bytes())
 					}
 					n++
 				}
 				if p.field != nil && !p.field.Optional {
 					if valid(p.put(jcs.Value{})) == nil {
-						t.Errorf("the schema takes a record without %s", p.at)
+						t.Errorf("the schema accepts a record without %s", p.at)
 					}
 				}
 				if _, ok := p.kind.(Object); ok && p.value.Kind != 0 && valid(p.put(p.value.With("aside", jcs.Number(1)))) == nil {
-					t.Errorf("the schema takes a field that %s does not have", p.at)
+					t.Errorf("the schema accepts a field that %s does not have", p.at)
 				}
 			})
 			if n < 50 {
@@ -75,7 +75,7 @@ func TestSchemasAgreeWithOpen(t *testing.T) {
 			for _, v := range []jcs.Value{whole.With("aside", jcs.Number(1)), whole.With("type", jcs.Text("x.y/1")),
 				whole.With("subjects", jcs.Texts([]string{"campaign/R1", "governance"})), whole.With("subjects", jcs.Array())} {
 				if valid(v) == nil {
-					t.Errorf("the schema takes %s", v.Bytes())
+					t.Errorf("the schema accepts %s", v.Bytes())
 				}
 			}
 		})

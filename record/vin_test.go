@@ -117,7 +117,7 @@ func FuzzParseVIN(f *testing.F) {
 		}
 		// A malformed VIN has no check digit and causes no panic.
 		if v := VIN(s); len(s) != 17 && v.CheckDigit() != CheckNotApplicable {
-			t.Fatalf("%q is taken for a VIN", s)
+			t.Fatalf("%q is accepted as a VIN", s)
 		}
 	})
 }

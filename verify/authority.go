@@ -12,7 +12,7 @@ import (
 	"github.com/milepost-log/milepost/verify/cases"
 )
 
-// Authority determines who may write each record at one position in the log. It holds the governors, nodes and rules
+// Authority determines who may write which records, as of one log position. It holds the governors, nodes and rules
 // from the governance history, and the members and keys from the member histories. It depends only on the records
 // applied so far, so a verifier knows only the members in its file.
 //

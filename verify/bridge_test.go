@@ -207,7 +207,7 @@ func TestAnOldFileUnderANewPolicy(t *testing.T) {
 		t.Error(r.Scope())
 	}
 	if at := render.JSON(r, render.AsEntered).AsOf; at != "2026-05-04T12:00:00Z" {
-		t.Errorf("programs are told that it is complete as of %s", at)
+		t.Errorf("the JSON report states that it is complete as of %s", at)
 	}
 	opt := g.holding(2)
 	opt.MaxAge = time.Hour

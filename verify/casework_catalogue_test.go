@@ -277,7 +277,7 @@ func TestCatalogueWithWithheldRecords(t *testing.T) {
 		}
 		for _, s := range r.Meaning.Cases {
 			if !s.Unclear || !s.Open {
-				t.Errorf("%s: how the %s stands is claimed: %s", c.name, s.Kind, s.Words)
+				t.Errorf("%s: the state of the %s is reported as known: %s", c.name, s.Kind, s.Words)
 			}
 		}
 	}

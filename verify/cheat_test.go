@@ -34,7 +34,7 @@ func TestNobodyCanCheat(t *testing.T) {
 	names := map[string]bool{}
 	for _, c := range all {
 		if names[c.name] {
-			t.Errorf("%q stands there twice", c.name)
+			t.Errorf("%q appears twice", c.name)
 		}
 		names[c.name] = true
 		t.Run(c.name, func(t *testing.T) {

@@ -28,7 +28,7 @@ func aggregate(name string, children ...element) element {
 	return element{name: "cac:" + name, children: children}
 }
 
-// reference is an aggregate that contains only an ID.
+// reference returns an element whose only child is an ID element.
 func reference(name, id string) element { return aggregate(name, basic("ID", id)) }
 
 func amount(name string, hundredths int64, currency string) element {

@@ -20,7 +20,7 @@ type Invoice struct {
 	ID, Date      string
 	Credits       string // number of the invoice that this credit note corrects; empty in an invoice
 	Due           string
-	Delivered     string // day of the supply
+	Delivered     string // date on which the goods or services were supplied
 	Reference     string // the buyer's order number; optional
 	Note, Terms   string // optional
 	IBAN          string // optional

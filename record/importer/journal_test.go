@@ -61,16 +61,16 @@ func TestJournalReopens(t *testing.T) {
 		}
 		wantNote(t, j, id, note)
 		if err := j.Add(id, []byte(note)); err == nil {
-			t.Error("a second note for one id is taken")
+			t.Error("a second note for one id is accepted")
 		}
 	}
 	for _, bad := range []string{"", "\xff", strings.Repeat("x", record.MaxBytes+1)} {
 		if j.Add(journalID(3), []byte(bad)) == nil {
-			t.Errorf("%.20q is taken", bad)
+			t.Errorf("%.20q is accepted", bad)
 		}
 	}
 	if j.Add("not an id", []byte("x")) == nil {
-		t.Error("a bad id is taken")
+		t.Error("a bad id is accepted")
 	}
 	closeJournal(t, j)
 

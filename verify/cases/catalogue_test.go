@@ -211,7 +211,7 @@ func TestClaimRequirements(t *testing.T) {
 	g.does("maker.example", "case.message/1", g.step(first), more{attach: []string{"letter"}, on: []string{shop}})
 	lacks("receipt", "dealer.example", "case.evidence/1", g.step(first), more{attach: []string{"photo"}})
 	if s := g.caseOf(first).Status(0); !slices.Equal(s.Missing, []string{"photo", "receipt"}) || len(Next(&s)[0].Needs) != 2 {
-		t.Errorf("what is missing is not told: %+v", s)
+		t.Errorf("the missing items are not reported: %+v", s)
 	}
 	g.does("dealer.example", "case.evidence/1", g.step(first), more{attach: []string{"photo", "receipt"}, on: []string{shop}})
 	lacks("cover_ref", "maker.example:ann", "warranty.status/1", g.step(first, "status", "registered"), more{})

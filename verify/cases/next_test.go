@@ -34,7 +34,7 @@ func TestNextAgreesWithApply(t *testing.T) {
 				offered, opened := g.offered(id, f, event)
 				err := g.add(r)
 				if opened && offered != (err == nil) {
-					t.Errorf("%s %s: %s by %s is offered: %v, and taken: %v", sc.kind, sc.state, event, who, offered, err)
+					t.Errorf("%s %s: %s by %s is offered: %v, and accepted: %v", sc.kind, sc.state, event, who, offered, err)
 				}
 				if err == nil {
 					taken = append(taken, who)
@@ -62,7 +62,7 @@ func TestNextAgreesWithApply(t *testing.T) {
 			}
 			// A step that is only premature is listed with its earliest time.
 			if later := listed != nil && listed.From > 0 && len(taken) == 0; !later && (listed != nil) != (len(taken) > 0) {
-				t.Errorf("%s %s: %s is listed: %v, but is taken from %v", sc.kind, sc.state, event, listed != nil, taken)
+				t.Errorf("%s %s: %s is listed: %v, but is accepted from %v", sc.kind, sc.state, event, listed != nil, taken)
 			}
 		}
 	}
@@ -155,7 +155,7 @@ func listedStep(sc scene, t *testing.T, event string) (found *Possible) {
 		t.Errorf("%s %s: the newest record is not said", sc.kind, sc.state)
 	}
 	if next := Next(&all[i]); len(next) > 0 && !all[i].Open && all[i].State != "decided" && all[i].State != "remedied" {
-		t.Errorf("%s %s is closed and takes %v", sc.kind, sc.state, next)
+		t.Errorf("%s %s is closed but accepts %v", sc.kind, sc.state, next)
 	}
 	typ, outcome, _ := strings.Cut(event, ":")
 	for _, p := range Next(&all[i]) {

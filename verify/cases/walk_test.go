@@ -341,7 +341,7 @@ func TestTablesUseOnlyDefinedNames(t *testing.T) {
 		}
 		c := Lookup(typ.Case)
 		if c == nil || !slices.ContainsFunc(c.Steps, func(s Step) bool { return typeOf(s.On) == typ.Name }) {
-			t.Errorf("%s belongs to a %s, which takes it nowhere", typ.Name, typ.Case)
+			t.Errorf("%s belongs to a %s, which accepts it in no state", typ.Name, typ.Case)
 		}
 	}
 }

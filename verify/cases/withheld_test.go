@@ -66,7 +66,7 @@ func TestAnyRecordMayBeWithheld(t *testing.T) {
 	t.Parallel()
 	for _, sc := range append(slices.Clone(scenes),
 		scene{kind: "warranty", state: "filed", play: after(filed, "dealer.example", "case.evidence/1", "maker.example:cho", "case.evidence/1")},
-		scene{kind: "correction", state: "in_force", play: func(g *stage) string { // the maker's own reading
+		scene{kind: "correction", state: "in_force", play: func(g *stage) string { // the manufacturer's own reading
 			id := g.does("garage.example", "correction.requested/1", request(g.reads("maker.example", 48_210), "", 150_000), more{attach: papers})
 			return after(func(*stage) string { return id }, "maker.example", "case.message/1", "umpire.example:ute", "correction.decided/1:accepted")(g)
 		}},

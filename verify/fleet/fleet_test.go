@@ -188,7 +188,7 @@ func TestAmounts(t *testing.T) {
 	}
 	for _, text := range []string{"", "567 USD", "567.0 USD", "567.00", "567.00 usd", "567.00 USDX", "1e3.00 USD", "5,000.00 USD", " 5.00 USD", "1234567890123.00 USD"} {
 		if a, ok := ParseAmount(text); ok {
-			t.Errorf("%q is taken for %+v", text, a)
+			t.Errorf("%q is accepted as %+v", text, a)
 		}
 	}
 }

@@ -46,7 +46,7 @@ func TestReadingsAfterRollback(t *testing.T) {
 			j := judged(t, h)
 			for i, r := range j.Readings {
 				if km(r.X) != c.xs[i] {
-					t.Errorf("reading %d stands at %d km, want %d", i, km(r.X), c.xs[i])
+					t.Errorf("reading %d is at %d km, want %d", i, km(r.X), c.xs[i])
 				}
 			}
 			if n, _ := named(j); j.Result != c.result || !slices.Equal(n, c.named) {

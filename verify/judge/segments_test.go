@@ -123,7 +123,7 @@ func TestReplacementsAndRollovers(t *testing.T) {
 			for _, r := range j.Readings {
 				for i, x := range c.xs {
 					if r.Hash == hashOf(i) && km(r.X) != x {
-						t.Errorf("reading %d stands at %d km, want %d", i, km(r.X), x)
+						t.Errorf("reading %d is at %d km, want %d", i, km(r.X), x)
 					}
 				}
 				for i, p := range c.parts {

@@ -79,7 +79,7 @@ func TestReportsMatchTheSchema(t *testing.T) {
 	check("many readings", many)
 	for _, left := range []string{"2 further coverages not shown", "1 older plan not shown", "- 3 earlier services"} {
 		if !strings.Contains(render.Text(many, render.Miles), left) {
-			t.Errorf("%q is not told", left)
+			t.Errorf("%q is not reported", left)
 		}
 	}
 	check("a recall", recallReport(t))

@@ -149,7 +149,7 @@ func deleteApplication(tx *store.Tx, formID string) error {
 	return attachments.RemoveUnsigned(tx, attachmentForm(formID))
 }
 
-// ExpireApplications deletes the applications that nobody has decided in time.
+// ExpireApplications deletes the applications that staff have not approved or declined in time.
 func (s *Service) ExpireApplications(ctx context.Context) error {
 	return s.DB.Update(ctx, func(tx *store.Tx) error {
 		expired, err := store.All(tx, store.Column[string],

@@ -2,5 +2,5 @@
 // expired sessions.
 //
 // A draft belongs to one account and one page, and only that account can resume or change it. Once its form
-// has been submitted a draft no longer changes. Package submit deletes it when the log has accepted the form's records.
+// has been submitted, a draft no longer changes. Package submit deletes it when the log has accepted the form's records.
 package drafts

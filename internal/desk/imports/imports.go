@@ -31,7 +31,7 @@ const (
 	planTimeout     = 2 * time.Minute
 )
 
-// Service plans and signs imports.
+// Service builds import plans and signs their records.
 type Service struct {
 	DB     *store.DB
 	Log    *logclient.Client

@@ -162,7 +162,8 @@ func (c *composer) reading(name, purpose string, required bool) jcs.Value {
 	if !body.Has("value") {
 		return jcs.Value{}
 	}
-	if value := body.Get("value").Int; value <= 1 || value == 999_999 { // these are common placeholders, so the review page warns about them
+	if value := body.Get("value").Int; value <= 1 || value == 999_999 {
+		// These values are common placeholders, so the review page warns about them.
 		body = body.With("confirmed", jcs.Texts([]string{"sentinel"}))
 	}
 	body = body.With("purpose", jcs.Text(purpose)).With("result", jcs.Text("read")).With("source", jcs.Text("visual"))

@@ -21,7 +21,7 @@ type Config struct {
 	Cluster *cluster.Cluster
 }
 
-// Service reports status. It is also a prometheus.Collector.
+// Service provides the status of the desk and its log. It is also a prometheus.Collector.
 type Service struct {
 	cfg Config
 }

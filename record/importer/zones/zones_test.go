@@ -56,10 +56,10 @@ func TestSystemZoneDatabase(t *testing.T) {
 		}
 	}
 	if got := newer([]string{t.TempDir(), old}); got != "" {
-		t.Errorf("an older table is taken: %s", got)
+		t.Errorf("an older table is accepted: %s", got)
 	}
 	if got := newer([]string{old, next}); got != next {
-		t.Errorf("the newer table is not taken, but %q", got)
+		t.Errorf("the newer table is not used; got %q", got)
 	}
 	// Give Tokyo the rules of Paris to simulate a change.
 	data, _ := read("Europe/Paris")

@@ -104,7 +104,7 @@ func TestARecordInFull(t *testing.T) {
 	}
 	for _, e := range read(t, html).all("section") {
 		if n := strings.Count(e.text, "this record came into the log"); e.attrs["id"] == "r3" && n != 1 {
-			t.Errorf("its verdict is told %d times: %s", n, e.text)
+			t.Errorf("its verdict appears %d times: %s", n, e.text)
 		}
 	}
 }
@@ -236,7 +236,7 @@ func TestAReportIsAccessible(t *testing.T) {
 		for _, e := range doc.all() {
 			if id := e.attrs["id"]; id != "" {
 				if ids[id] {
-					t.Errorf("%s: the id %s stands twice", name, id)
+					t.Errorf("%s: the id %s appears twice", name, id)
 				}
 				ids[id] = true
 			}
@@ -367,7 +367,7 @@ func TestAReportOfManyRecords(t *testing.T) {
 	began := time.Now()
 	html := write(t, in)
 	if d := time.Since(began); d > 20*time.Second {
-		t.Errorf("it takes %v", d)
+		t.Errorf("it accepts %v", d)
 	}
 	if len(html) > 20<<20 {
 		t.Errorf("the page has %d bytes", len(html))

@@ -32,7 +32,7 @@ type plot struct {
 	// Gaps holds the lines across periods without readings. Moves holds the lines from entered values to corrected
 	// values.
 	Gaps, Moves []line
-	Falls       []line  // decreases between the two sides of a break
+	Falls       []line  // lines that show a decrease between conflicting readings
 	Splits      []split // odometer replacements and rollovers
 	Points      []mark
 	Newest      mark // label of the latest reading
