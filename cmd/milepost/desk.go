@@ -16,6 +16,7 @@ import (
 	"github.com/milepost-log/milepost/internal/desk/auth"
 	"github.com/milepost-log/milepost/internal/desk/backup"
 	"github.com/milepost-log/milepost/internal/desk/ui"
+	"github.com/milepost-log/milepost/internal/desk/webhooks"
 	"github.com/milepost-log/milepost/internal/monitor"
 	publicdesk "github.com/milepost-log/milepost/node/desk"
 	"github.com/milepost-log/milepost/node/web"
@@ -37,6 +38,9 @@ func deskCommand() *cli.Command {
 			&cli.StringFlag{Name: "oidc-issuer", Usage: "let staff sign in through the OpenID Connect provider at `URL`"},
 			&cli.StringFlag{Name: "oidc-client-id", Usage: "the desk's client `ID` at that provider"},
 			&cli.StringFlag{Name: "oidc-client-secret-file", Usage: "read the client secret from `FILE`"},
+			&cli.StringSliceFlag{
+				Name: "webhook-allow", Usage: "allow webhooks to `ORIGIN`, such as https://crm.example; may be repeated",
+			},
 		), portalFlags()...),
 		Action: serveDesk,
 		Subcommands: []*cli.Command{
@@ -106,6 +110,9 @@ func serveDesk(c *cli.Context) error {
 		return err
 	}
 	cfg.URL, cfg.Log = origin.String(), server.logger
+	if cfg.WebhookAllow, err = webhooks.ParseAllowList(c.StringSlice("webhook-allow")); err != nil {
+		return err
+	}
 	portal, err := openPortal(c, &cfg, server.tls != nil)
 	if err != nil {
 		return err

@@ -19,6 +19,7 @@ import (
 	"github.com/milepost-log/milepost/internal/desk/notify"
 	"github.com/milepost-log/milepost/internal/desk/store"
 	"github.com/milepost-log/milepost/internal/desk/ui"
+	"github.com/milepost-log/milepost/internal/desk/webhooks"
 	"github.com/milepost-log/milepost/node/cluster"
 	"github.com/milepost-log/milepost/node/web"
 )
@@ -38,6 +39,8 @@ type Config struct {
 	Passphrase func() ([]byte, error) // unlocks the member's key files
 	Now        func() time.Time
 	Log        *slog.Logger
+
+	WebhookAllow webhooks.AllowList // permitted destinations of webhooks; none by default
 }
 
 // Desk is an open desk. Handler serves its pages, and Run does its background work.
@@ -45,6 +48,7 @@ type Desk struct {
 	Services
 	FleetServices
 	Business
+	Flows
 	Portal
 	Trade
 	URL *url.URL // Config.URL, normalised
@@ -87,6 +91,7 @@ func Open(ctx context.Context, cfg Config) (_ *Desk, err error) {
 	d.buildServices(founding.Origin)
 	d.buildFleetServices()
 	d.buildBusiness(founding.Origin)
+	d.buildFlows()
 	d.buildPortalServices()
 	d.buildTrade()
 	if err = d.Submit.Start(ctx, founding.Genesis); err == nil {
@@ -127,6 +132,8 @@ func (d *Desk) Run(ctx context.Context) {
 	running.Go(func() { d.Model.Run(ctx) })
 	running.Go(func() { d.Facts.Run(ctx) })
 	running.Go(func() { d.Receipts.Run(ctx) })
+	running.Go(func() { d.Webhooks.Run(ctx) })
+	running.Go(func() { d.runSchedules(ctx) })
 	running.Go(func() { d.runPortal(ctx) })
 	if d.checker != nil {
 		running.Go(func() { d.checker.Follow(ctx) })

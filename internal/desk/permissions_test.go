@@ -88,7 +88,7 @@ var expectedAccess = map[string][]string{
 		"GET /parts/pricing", "POST /parts/pricing",
 	},
 	"administrator": {
-		"GET /receipts",
+		"GET /receipts", "GET /webhooks", "POST /webhooks",
 		"GET /people/requests",
 		"GET /people", "POST /people/invite", "POST /people/invitations/{invitation}/revoke", "GET /people/{no}",
 		"POST /people/{no}", "GET /people/{no}/key", "GET /activity", "GET /status", "POST /customers/{customer}/erase",

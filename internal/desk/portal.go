@@ -103,7 +103,7 @@ func (d *Desk) PortalRoutes() []ui.Route {
 		}.Routes(),
 		portal.SettingsPages{
 			Auth: d.PortalAuth, Clients: d.Clients, Customers: d.Customers, Notify: d.Notify, Calendar: d.Calendar,
-			SelfService: d.SelfService, Damage: d.Damage,
+			SelfService: d.SelfService, Damage: d.Damage, Billing: d.Billing,
 		}.Routes(),
 		portal.HomePages{Vehicles: d.Vehicles, Notify: d.Notify, Shop: d.shop(d.PortalAuth)}.Routes(),
 		d.tradeRoutes(d.PortalAuth),

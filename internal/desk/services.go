@@ -44,7 +44,7 @@ func (d *Desk) buildServices(logOrigin string) {
 	d.Attachments = attachments.New(d.DB, d.Log, d.Jobs)
 	d.Auth = auth.New(auth.Config{DB: d.DB, Directory: d.Log, Member: d.cfg.Member, LogOrigin: logOrigin, URL: d.URL})
 	d.Model = readmodel.New(readmodel.Config{
-		DB: d.DB, Log: d.Log, Logger: d.cfg.Log,
+		DB: d.DB, Log: d.Log, Logger: d.cfg.Log, OnVehicle: publishVehicleChange,
 		OnCampaign: func(tx *store.Tx, number string) error { return d.Recalls.NoteChange(tx, number) },
 		OnErasure: func(tx *store.Tx, erasure readmodel.Erasure) error {
 			return attachments.Erase(tx, erasure.Record, erasure.Digest)
@@ -59,7 +59,7 @@ func (d *Desk) buildServices(logOrigin string) {
 	})
 	d.Customers = customers.New(customers.Config{
 		DB: d.DB, OnErase: eraseFromDrafts,
-		OnDelete: func(tx *store.Tx, id int64) error { return d.Orders.Erase(tx, id) },
+		OnDelete: d.propagateErasure,
 	})
 	d.Vehicles = vehicles.New(vehicles.Config{
 		DB: d.DB, Log: d.Log, Model: d.Model, Submit: d.Submit, Attachments: d.Attachments,

@@ -43,7 +43,7 @@ func (d *Desk) buildRoutes() (routes []ui.Route) {
 		&staff.ImportPages{Imports: d.Imports},
 		&staff.OversightPages{Oversight: d.Oversight, Log: d.Log},
 		&staff.CasePages{Cases: d.Cases},
-		&staff.CustomerPages{Customers: d.Customers, Vehicles: d.Vehicles},
+		&staff.CustomerPages{Customers: d.Customers, Vehicles: d.Vehicles, Billing: d.Billing},
 		d.fleetPages(),
 	} {
 		routes = append(routes, pages.Routes()...)

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"encoding/csv"
 	"fmt"
+	"io"
 	"strconv"
 	"strings"
 	"time"
@@ -78,8 +79,18 @@ func (c Cell) isNumber() bool { return c.kind == integer || c.kind == decimal }
 // CSV returns the table as comma-separated UTF-8. Text that looks like a formula is prefixed with an apostrophe.
 func (t Table) CSV() []byte {
 	var out bytes.Buffer
-	w := csv.NewWriter(&out)
-	for _, row := range append([][]Cell{t.header()}, t.Rows...) {
+	t.WriteCSV(&out, true) // writing to memory cannot fail
+	return out.Bytes()
+}
+
+// WriteCSV is like CSV, but writes to out. To stream a large file, call it once for each batch of rows, and request
+// the header only for the first.
+func (t Table) WriteCSV(out io.Writer, withHeader bool) error {
+	w, rows := csv.NewWriter(out), t.Rows
+	if withHeader {
+		rows = append([][]Cell{t.header()}, rows...)
+	}
+	for _, row := range rows {
 		fields := make([]string, len(t.Columns))
 		for i, cell := range row {
 			fields[i] = cell.value
@@ -89,8 +100,8 @@ func (t Table) CSV() []byte {
 		}
 		w.Write(fields)
 	}
-	w.Flush() // writing to memory cannot fail
-	return out.Bytes()
+	w.Flush()
+	return w.Error()
 }
 
 func (t Table) header() []Cell {

@@ -86,7 +86,7 @@ var (
 	})
 	administration = slices.Concat(reception, []Permission{
 		EraseCustomers, ManageAccounts, ViewAudit, ViewStatus, ManageProducts, PlaceHolds, EraseDocuments,
-		ConfigureBilling, PriceParts, ApproveOrders,
+		ConfigureBilling, PriceParts, ApproveOrders, ManageFlows,
 	})
 )
 

@@ -61,6 +61,8 @@ type Document struct {
 	Receipt     int64
 	Outstanding int64 // amount not yet paid or credited, in hundredths
 	Content
+
+	RestrictedUntil string // YYYY-MM-DD; set while the document of an erased customer must be retained
 }
 
 // Kind distinguishes invoices from credit notes.
@@ -85,19 +87,19 @@ func (d Document) Overdue(now time.Time) bool {
 }
 
 const (
-	documentColumns = "id, number, customer, source, coalesce(credits, 0), receipt, outstanding, content"
+	documentColumns = "id, number, customer, source, coalesce(credits, 0), receipt, outstanding, content, restricted_until"
 	selectDocuments = `SELECT ` + documentColumns + ` FROM invoices WHERE `
 )
 
 func scanDocument(row store.Row) (d Document, err error) {
 	err = row.Scan(&d.ID, &d.Number, &d.Customer, &d.Source, &d.Credits, &d.Receipt, &d.Outstanding,
-		store.JSON(&d.Content))
+		store.JSON(&d.Content), &d.RestrictedUntil)
 	return d, err
 }
 
 // OfSource returns the invoices and credit notes for an object, oldest first.
 func OfSource(tx *store.Tx, source string) ([]Document, error) {
-	return store.All(tx, scanDocument, selectDocuments+`source = ? ORDER BY id`, source)
+	return store.All(tx, scanListed, selectDocuments+`source = ? ORDER BY id`, source)
 }
 
 // Detail is a document with the credit notes that correct it.
@@ -130,13 +132,20 @@ func loadDetail(tx *store.Tx, id int64) (d Detail, err error) {
 
 // Document returns a document, or store.ErrNotFound if the user may not see it.
 func (s *Service) Document(ctx context.Context, by authz.Principal, id int64) (Detail, error) {
-	return store.Read(ctx, s.DB, func(tx *store.Tx) (Detail, error) {
+	d, err := store.Read(ctx, s.DB, func(tx *store.Tx) (Detail, error) {
 		d, err := loadDetail(tx, id)
 		if err == nil && !mayView(by, d.Customer) {
 			return Detail{}, store.ErrNotFound
 		}
 		return d, err
 	})
+	if err == nil && d.RestrictedUntil != "" {
+		err = s.DB.Update(ctx, func(tx *store.Tx) error { return openRestricted(tx, by, d.Document) })
+	}
+	if err != nil {
+		return Detail{}, err
+	}
+	return d, nil
 }
 
 // Documents returns a page of all documents, newest first.
@@ -160,7 +169,7 @@ func (s *Service) Unpaid(
 func (s *Service) list(ctx context.Context, query store.Query) (store.Page[Document], error) {
 	query.Select, query.From, query.Key = documentColumns, "invoices", []string{"id"}
 	return store.Read(ctx, s.DB, func(tx *store.Tx) (store.Page[Document], error) {
-		return store.List(tx, scanDocument, query)
+		return store.List(tx, scanListed, query)
 	})
 }
 

@@ -84,6 +84,9 @@ func (s *Service) Statement(ctx context.Context, by authz.Principal, customer in
 		if statement.Account, err = AccountOf(tx, customer); err != nil {
 			return statement, err
 		}
+		if statement.Erased && !by.Can(authz.ConfigureBilling) {
+			return Statement{}, errRestricted
+		}
 		statement.Entries, err = store.List(tx, scanEntry, store.Query{
 			Select: entryColumns, From: "account_entries", Where: "customer = ?", Args: []any{customer},
 			Key: []string{"id"}, Descending: true, After: after,

@@ -166,6 +166,7 @@ func (d Detail) creditNote(quantities map[int]int64) (note Document, err error) 
 		Delivered: d.Delivered, Reference: d.Reference, Seller: d.Seller, Buyer: d.Buyer,
 		Category: d.Category, Rate: d.Rate, CreditedNumber: d.Number, CreditedQuantities: quantities,
 	}}
+	note.RestrictedUntil = d.RestrictedUntil
 	creditable := d.Creditable()
 	for _, index := range slices.Sorted(maps.Keys(quantities)) {
 		quantity := quantities[index]
@@ -216,7 +217,7 @@ func (s *Service) insert(tx *store.Tx, d *Document, key, prefix string, event au
 	}
 	d.Number = fmt.Sprintf("%s-%05d", series, sequence)
 	event.Subject = "invoice/" + d.Number
-	if d.Receipt, err = receipts.Record(tx, event, d.Customer, d.facts()...); err != nil {
+	if d.Receipt, err = receipts.Record(tx, event, d.Customer, d.redacted().facts()...); err != nil {
 		return err
 	}
 	d.ID, err = store.Value[int64](tx, `INSERT INTO invoices
@@ -224,6 +225,10 @@ func (s *Service) insert(tx *store.Tx, d *Document, key, prefix string, event au
 		VALUES (?, ?, ?, ?, ?, ?, nullif(?, 0), ?, 0, ?) RETURNING id`,
 		key, series, sequence, d.Number, d.Customer, d.Source, d.Credits, d.Receipt, store.JSON(&d.Content))
 	if err != nil {
+		return err
+	}
+	if d.RestrictedUntil != "" {
+		_, err := Restrict(tx, d.Customer)
 		return err
 	}
 	return s.Notify(tx, notify.Event{

@@ -40,6 +40,8 @@ type Seller struct {
 	IBAN     string `json:"iban,omitempty"`
 	Footer   string `json:"footer,omitempty"` // legal notices for every document
 	Zone     string `json:"zone"`             // time zone in which documents are dated
+
+	RetentionYears int64 `json:"retention_years,omitempty"` // 0 selects the default; see Retention
 }
 
 // Amount returns hundredths of the seller's currency as an amount.
@@ -146,6 +148,9 @@ func (s *Seller) normalise() form.Errors {
 	}
 	if s.Rate <= 0 || s.Rate >= hundredPercent {
 		errs["rate"] = i18n.M("billing.bad_rate")
+	}
+	if s.RetentionYears < 0 || s.RetentionYears > maxRetentionYears {
+		errs["retention"] = i18n.M("flows.error.range", "limit", maxRetentionYears)
 	}
 	if s.IBAN != "" && !validIBAN(s.IBAN) {
 		errs["iban"] = i18n.M("billing.bad_iban")

@@ -67,8 +67,10 @@ func (s *Service) Send(tx *store.Tx, m Mail) error {
 func (s *Service) deliver(ctx context.Context, id string) error {
 	var content storedMail
 	var queued time.Time
+	var hasCustomer bool
 	err := s.cfg.DB.View(ctx, func(tx *store.Tx) error {
-		return tx.Get(`SELECT created_at, content FROM mails WHERE id = ?`, id).Scan(&queued, store.JSON(&content))
+		return tx.Get(`SELECT created_at, content, customer IS NOT NULL FROM mails WHERE id = ?`, id).
+			Scan(&queued, store.JSON(&content), &hasCustomer)
 	})
 	switch {
 	case errors.Is(err, store.ErrNotFound):
@@ -86,6 +88,9 @@ func (s *Service) deliver(ctx context.Context, id string) error {
 	}
 	// A shutdown at this point must not cause the mail to be sent again.
 	return s.cfg.DB.Update(context.WithoutCancel(ctx), func(tx *store.Tx) error {
+		if !hasCustomer {
+			tx.Purge() // the recipient may have been erased
+		}
 		return tx.Exec(`DELETE FROM mails WHERE id = ?`, id)
 	})
 }

@@ -10,10 +10,11 @@ import (
 	"github.com/milepost-log/milepost/internal/desk/i18n"
 	"github.com/milepost-log/milepost/internal/desk/notify"
 	"github.com/milepost-log/milepost/internal/desk/receipts"
+	"github.com/milepost-log/milepost/internal/desk/webhooks"
 	"github.com/milepost-log/milepost/internal/receipt"
 )
 
-// commit saves a new revision of an order, with its receipt and notification.
+// commit saves a new revision of an order, with its receipt, notification and webhook event.
 func (op operation) commit(o *Order, action string) error {
 	o.Revision++
 	o.advance()
@@ -30,7 +31,10 @@ func (op operation) commit(o *Order, action string) error {
 	if o.State == AwaitingApproval {
 		notice.Permission = authz.ApproveOrders
 	}
-	return errors.Join(save(op.tx, o), op.Notify(op.tx, notice))
+	change := webhooks.OrderChange{
+		ID: o.ID, Number: o.Number(), Revision: o.Revision, Action: action, State: string(o.State),
+	}
+	return errors.Join(save(op.tx, o), op.Notify(op.tx, notice), change.Publish(op.tx))
 }
 
 func (op operation) record(action, subject string, client int64, stated facts) (Event, error) {

@@ -39,7 +39,7 @@ func CheckIdentifier(text string, known ...string) i18n.Message {
 		return found(match)
 	}
 	for _, detail := range known {
-		if containsWords(text, detail) {
+		if ContainsWords(text, detail) {
 			return found(detail)
 		}
 	}
@@ -48,8 +48,8 @@ func CheckIdentifier(text string, known ...string) i18n.Message {
 
 func found(detail string) i18n.Message { return i18n.M("privacy.contact_details", "text", detail) }
 
-// containsWords reports whether consecutive words of text spell detail, ignoring case, accents and punctuation.
-func containsWords(text, detail string) bool {
+// ContainsWords reports whether consecutive words of text spell detail, ignoring case, accents and punctuation.
+func ContainsWords(text, detail string) bool {
 	const minLength = 4 // shorter details match by chance
 	if detail = search.Normalise(detail); len(detail) < minLength {
 		return false

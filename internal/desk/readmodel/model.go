@@ -31,6 +31,8 @@ type Config struct {
 	// OnCampaign is called for each recall campaign that has a new record, in the same transaction as OnErasure.
 	// Optional.
 	OnCampaign func(tx *store.Tx, number string) error
+	// OnVehicle is called for each change to a vehicle, in the same transaction as OnErasure. Optional.
+	OnVehicle func(tx *store.Tx, vin string, change client.Change) error
 }
 
 // Erasure identifies a document or committed value that was erased on the log.

@@ -108,8 +108,13 @@ func (m *Model) applyPage(ctx context.Context, node *client.Client, page *client
 	})
 }
 
-// announce passes erasures and changes of campaigns to the configured callbacks.
+// announce passes erasures and changes to vehicles and campaigns to the configured callbacks.
 func (m *Model) announce(tx *store.Tx, change client.Change) error {
+	if vin, ok := vehicleOf(change.Subject); ok && m.cfg.OnVehicle != nil {
+		if err := m.cfg.OnVehicle(tx, vin, change); err != nil {
+			return err
+		}
+	}
 	switch number, isCampaign := strings.CutPrefix(change.Subject, record.CampaignSubject("")); {
 	case change.Kind == client.ChangeErased && m.cfg.OnErasure != nil:
 		return m.cfg.OnErasure(tx, Erasure{Record: change.Record, Digest: change.Digest})

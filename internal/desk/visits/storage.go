@@ -152,5 +152,5 @@ func EraseContactDetails(tx *store.Tx, customer customers.Contact, vehicles []st
 			}
 		}
 	}
-	return nil
+	return eraseMentions(tx, customer)
 }

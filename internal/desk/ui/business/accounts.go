@@ -95,6 +95,7 @@ type statementPage struct{ Pages }
 
 type statementView struct {
 	billing.Account
+	Retained        billing.Retained
 	Unpaid, Entries ui.Table
 	Forms           []form.View
 }
@@ -111,6 +112,11 @@ func (p statementPage) render(r *ui.Request, errs form.Errors) error {
 	}
 	view := statementView{
 		Account: statement.Account, Unpaid: p.documentTable(r, unpaid), Entries: entryTable(r, statement),
+	}
+	if statement.Erased {
+		if view.Retained, err = p.Billing.Retained(r.Context(), r.Principal, customer); err != nil {
+			return err
+		}
 	}
 	if r.Principal.Can(authz.ManageBilling) {
 		view.Forms = append(view.Forms, p.present(r, p.paymentSpec(r, statement.Balance), errs))

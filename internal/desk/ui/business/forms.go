@@ -55,6 +55,7 @@ func sellerSpec(r *ui.Request, s billing.Seller) form.Spec {
 			{Name: "rate", Kind: form.Money, Label: i18n.M("billing.rate"), Value: rate, Required: true},
 			{Name: "iban", Kind: form.Text, Label: i18n.Raw("IBAN"), Value: s.IBAN},
 			{Name: "footer", Kind: form.TextArea, Label: i18n.M("billing.footer"), Value: s.Footer},
+			{Name: "retention", Kind: form.Text, Label: i18n.M("billing.retention"), Value: fmt.Sprint(s.Retention())},
 			revisionField(s.Revision),
 		}...),
 	}
@@ -66,6 +67,8 @@ func postedSeller(r *ui.Request) billing.Seller {
 		Revision: wholeNumber(posted.Get("revision")), Party: postedParty(posted), Currency: posted.Get("currency"),
 		IBAN: posted.Get("iban"), Footer: posted.Get("footer"), Zone: r.Printer.Zone.String(),
 		Rate: hundredths(strings.TrimRight(posted.Get("rate"), "% "), "EUR"), // a rate is typed like an amount
+
+		RetentionYears: wholeNumber(cmp.Or(posted.Get("retention"), "0")),
 	}
 }
 

@@ -16,6 +16,7 @@ import (
 // formPage is a page whose forms post back to it.
 type formPage interface {
 	render(r *ui.Request, errs form.Errors) error
+	// submit returns an empty address if it has sent the response itself.
 	submit(r *ui.Request, files []form.Upload) (redirectTo string, err error)
 }
 
@@ -44,7 +45,7 @@ func post(page formPage) ui.Handler {
 			r.PostForm.Del("revision")
 			return page.render(r, form.Errors{"": i18n.M("billing.conflict")})
 		}
-		if err != nil {
+		if err != nil || target == "" {
 			return err
 		}
 		return r.Redirect(target)

@@ -10,6 +10,7 @@ import (
 	"github.com/milepost-log/milepost/internal/desk/receipts"
 	"github.com/milepost-log/milepost/internal/desk/ui"
 	"github.com/milepost-log/milepost/internal/desk/visits"
+	"github.com/milepost-log/milepost/internal/desk/webhooks"
 )
 
 // Templates holds the package's pages, for ui.Config.
@@ -23,6 +24,7 @@ type Pages struct {
 	Receipts *receipts.Service
 	Help     *helpdesk.Service
 	Visits   *visits.Service
+	Webhooks *webhooks.Service
 	Now      func() time.Time
 }
 
@@ -42,6 +44,8 @@ func (p Pages) Routes() []ui.Route {
 		ui.Handle("GET /receipts", authz.ViewAudit, p.listReceipts),
 		ui.Handle("GET /help/{id}", authz.AnswerTickets, show(articlePage{p})),
 		ui.Handle("POST /help/{id}", authz.AnswerTickets, post(articlePage{p})),
+		ui.Handle("GET /webhooks", authz.ManageFlows, show(webhooksPage{Pages: p})),
+		ui.Handle("POST /webhooks", authz.ManageFlows, post(webhooksPage{Pages: p})),
 	)
 }
 

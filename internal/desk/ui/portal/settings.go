@@ -8,6 +8,7 @@ import (
 
 	"github.com/milepost-log/milepost/internal/desk/auth"
 	"github.com/milepost-log/milepost/internal/desk/authz"
+	"github.com/milepost-log/milepost/internal/desk/billing"
 	"github.com/milepost-log/milepost/internal/desk/clients"
 	"github.com/milepost-log/milepost/internal/desk/customers"
 	"github.com/milepost-log/milepost/internal/desk/damage"
@@ -22,6 +23,7 @@ import (
 // SettingsPages serves a user's mail and calendar settings, and the export and erasure of their data.
 type SettingsPages struct {
 	Auth        *auth.Service
+	Billing     *billing.Service
 	Clients     *clients.Service
 	Customers   *customers.Service
 	Damage      *damage.Service
@@ -180,5 +182,14 @@ func (p SettingsPages) erase(r *ui.Request) error {
 	}
 	ui.SessionCookie.Set(r, "")
 	r.Session = nil
+	if r.Principal.Role == authz.Owner {
+		retained, err := p.Billing.Retained(r.Context(), r.Principal, r.Principal.Client)
+		if err != nil {
+			return err
+		}
+		if retained.Documents > 0 {
+			return renderMessage(r, i18n.M("portal.erase.done"), retained.Explanation())
+		}
+	}
 	return renderMessage(r, i18n.M("portal.erase.done"), i18n.M("portal.erase.limits"))
 }

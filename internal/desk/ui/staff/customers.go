@@ -6,6 +6,7 @@ import (
 	"strconv"
 
 	"github.com/milepost-log/milepost/internal/desk/authz"
+	"github.com/milepost-log/milepost/internal/desk/billing"
 	"github.com/milepost-log/milepost/internal/desk/customers"
 	"github.com/milepost-log/milepost/internal/desk/form"
 	"github.com/milepost-log/milepost/internal/desk/i18n"
@@ -16,6 +17,7 @@ import (
 
 // CustomerPages serves the pages for customers and number plates.
 type CustomerPages struct {
+	Billing   *billing.Service
 	Customers *customers.Service
 	Vehicles  *vehicles.Service
 }
@@ -150,6 +152,13 @@ func (p CustomerPages) erase(r *ui.Request) error {
 	err := eraseSpec.Validate(r.PostForm, nil).Err()
 	if err == nil {
 		err = p.Customers.Erase(r.Context(), r.Principal, customerID(r))
+	}
+	var retained billing.Retained
+	if err == nil {
+		retained, err = p.Billing.Retained(r.Context(), r.Principal, customerID(r))
+	}
+	if retained.Documents > 0 { // the statement shows the notice for the customer
+		return r.Redirect("/billing/" + r.PathValue("customer"))
 	}
 	return p.afterChange(r, err, "/customers")
 }

@@ -1,0 +1,51 @@
+package desk
+
+import (
+	"context"
+	"time"
+
+	"github.com/milepost-log/milepost/internal/desk/billing"
+	"github.com/milepost-log/milepost/internal/desk/store"
+	"github.com/milepost-log/milepost/internal/desk/webhooks"
+	"github.com/milepost-log/milepost/node/client"
+)
+
+// Flows holds the components that pass data to business functions and other systems.
+type Flows struct {
+	Webhooks *webhooks.Service
+}
+
+func (d *Desk) buildFlows() {
+	d.Webhooks = webhooks.New(webhooks.Config{DB: d.DB, Allow: d.cfg.WebhookAllow, Origin: d.URL.String(), Log: d.cfg.Log})
+}
+
+func publishVehicleChange(tx *store.Tx, vin string, change client.Change) error {
+	return webhooks.VehicleChange{VIN: vin, Kind: change.Kind, LogIndex: change.Index}.Publish(tx)
+}
+
+// propagateErasure runs in the transaction that erases a customer, while the contact details still exist.
+func (d *Desk) propagateErasure(tx *store.Tx, customer int64) error {
+	if err := d.Orders.Erase(tx, customer); err != nil {
+		return err
+	}
+	retained, err := billing.Restrict(tx, customer)
+	if err != nil || retained.Documents == 0 {
+		return err
+	}
+	return d.Notify.ConfirmErasure(tx, customer, retained.Explanation())
+}
+
+// runSchedules starts the work that depends on the date, until ctx is cancelled.
+func (d *Desk) runSchedules(ctx context.Context) {
+	for {
+		err := d.DB.Update(ctx, billing.AnonymiseExpired)
+		if err != nil && ctx.Err() == nil {
+			d.cfg.Log.Warn("desk jobs are paused", "kind", "schedule", "err", err)
+		}
+		select {
+		case <-ctx.Done():
+			return
+		case <-time.After(time.Minute):
+		}
+	}
+}
