@@ -55,7 +55,7 @@ type Desk struct {
 
 	cfg     Config
 	routes  []ui.Route
-	checker *web.Site // nil without Config.Page
+	checker *web.Site // nil unless Config.Page is set
 	unlock  func() error
 }
 

@@ -186,7 +186,7 @@ func TestEveryRouteWithEveryRole(t *testing.T) {
 		t.Errorf("expectedAccess has %d routes, the desk %d", len(allowed), len(d.Routes()))
 	}
 
-	// The IDs are real, so a refusal below is not merely a page that does not exist.
+	// Show that these IDs exist, so that the refusals below are caused by permissions and not by missing objects.
 	checkPagesInEveryLanguage(t, admin, protected, ids)
 	checkAnotherCustomer(t, admin, protected, ids)
 
@@ -243,7 +243,8 @@ func checkPagesInEveryLanguage(t *testing.T, admin *desktest.User, patterns []st
 	}
 }
 
-// checkAnotherCustomer tries one customer's IDs as another customer, also under that customer's own VIN.
+// checkAnotherCustomer signs in as a second customer and requests the first customer's objects. It also tries those
+// objects' IDs in combination with the second customer's own VIN.
 func checkAnotherCustomer(t *testing.T, admin *desktest.User, patterns []string, foreign routeIDs) {
 	d, ownVIN := admin.Desk, desktest.VIN(2)
 	admin.CheckIn(ownVIN, "12000")

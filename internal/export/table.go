@@ -17,7 +17,8 @@ const (
 	PDFType  = "application/pdf"
 )
 
-// Table is a CSV file, a worksheet or a section of a PDF file. No row may be longer than Columns.
+// Table is a CSV file, a worksheet or a section of a PDF file. A row must not have more cells than there are
+// columns.
 type Table struct {
 	Name    string
 	Columns []string

@@ -28,7 +28,7 @@ const (
 	ViewAudit      Permission = "audit.view"      // read the desk's audit trail
 	ViewStatus     Permission = "status.view"     // see the health of the log and the desk
 
-	ViewReports      Permission = "reports.view"       // see the progress of recalls, and an auditor's table of members
+	ViewReports      Permission = "reports.view"       // see recall progress and the statistics on members for auditors
 	RecordReadings   Permission = "records.readings"   // open the record forms, and enter readings and outages
 	RecordTechnical  Permission = "records.technical"  // enter inspections, scans, parts, software and modifications
 	RecordCommercial Permission = "records.commercial" // enter sales, leases, insurance events and documents

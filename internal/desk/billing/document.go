@@ -14,7 +14,7 @@ import (
 	"github.com/milepost-log/milepost/internal/ubl"
 )
 
-// Line is a line of a document.
+// Line is a line item of an invoice or credit note.
 type Line struct {
 	Item        string `json:"item,omitempty"` // part number
 	Description string `json:"description"`
@@ -108,7 +108,7 @@ type Detail struct {
 	CreditNotes []Document
 }
 
-// Creditable returns the quantities that have not been credited, by line index.
+// Creditable maps the index of each invoice line to the quantity that has not been credited yet.
 func (d Detail) Creditable() map[int]int64 {
 	quantities := map[int]int64{}
 	for i, line := range d.Lines {

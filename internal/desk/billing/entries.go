@@ -27,7 +27,7 @@ type Entry struct {
 	Kind      Kind
 	Day       string
 	Reference string // the document's number, or the bank's reference of a payment
-	Document  int64  // ID of the document or, for a payment, of the invoice paid; may be 0
+	Document  int64  // ID of the invoice or credit note; for a payment, ID of the invoice paid, or 0
 	Receipt   int64
 	Amount    int64 // increase in the customer's debt, in hundredths
 	Balance   int64 // account balance after this entry

@@ -191,15 +191,15 @@ func (d Detail) creditNote(quantities map[int]int64) (note Document, err error) 
 	if note.Net > netLeft {
 		return note, refusal(i18n.M("billing.over_credit"))
 	}
-	// VAT is rounded separately on each credit note, but the notes for a fully credited invoice must add up to its
-	// total.
+	// VAT is rounded separately on each credit note. Adjust for this, so that the credit notes for a fully credited
+	// invoice add up exactly to the invoice total.
 	if note.Net == netLeft || note.Net+note.VAT > totalLeft {
 		note.Rounding = totalLeft - note.Net - note.VAT
 	}
 	return note, nil
 }
 
-// insert numbers and stores a document, and notifies the customer.
+// insert assigns the next number to a document, stores the document and notifies the customer.
 func (s *Service) insert(tx *store.Tx, d *Document, key, prefix string, event audit.Event) error {
 	year, _, _ := strings.Cut(d.Date, "-")
 	series := prefix + "-" + year

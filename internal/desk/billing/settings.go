@@ -31,7 +31,8 @@ const (
 
 var errNoSeller = refusal(i18n.M("billing.no_seller"))
 
-// Seller holds the host's details for invoices. Revision is 0 until they are saved.
+// Seller holds the invoicing details of the member that hosts the desk. Revision is 0 until the details are first
+// saved.
 type Seller struct {
 	Revision int64 `json:"revision"`
 	ubl.Party
@@ -44,7 +45,7 @@ type Seller struct {
 	RetentionYears int64 `json:"retention_years,omitempty"` // 0 selects the default; see Retention
 }
 
-// Amount returns hundredths of the seller's currency as an amount.
+// Amount converts a number of hundredths to an amount in the seller's currency.
 func (s Seller) Amount(hundredths int64) money.Amount {
 	return money.Amount{Hundredths: hundredths, Currency: s.Currency}
 }
@@ -56,7 +57,7 @@ func (s Seller) localTime(t time.Time) time.Time {
 	return t.UTC()
 }
 
-// Terms holds a customer's billing details. Revision is 0 until they are saved.
+// Terms holds a customer's billing details. Revision is 0 until the details are first saved.
 type Terms struct {
 	Revision int64 `json:"revision"`
 	ubl.Party
@@ -73,7 +74,7 @@ func loadSeller(tx *store.Tx) (seller Seller, err error) {
 	return seller, err
 }
 
-// Seller returns the host's details.
+// Seller returns the invoicing details of the member that hosts the desk.
 func (s *Service) Seller(ctx context.Context, by authz.Principal) (Seller, error) {
 	if err := by.Require(authz.ManageBilling); err != nil {
 		return Seller{}, err
@@ -81,7 +82,8 @@ func (s *Service) Seller(ctx context.Context, by authz.Principal) (Seller, error
 	return store.Read(ctx, s.DB, loadSeller)
 }
 
-// SaveSeller replaces the host's details for future documents, provided that seller.Revision is current.
+// SaveSeller replaces the seller's details, provided that seller.Revision is current. Documents that have already
+// been issued do not change.
 func (s *Service) SaveSeller(ctx context.Context, by authz.Principal, seller Seller) error {
 	return s.update(ctx, by, authz.ConfigureBilling, func(tx *store.Tx) error {
 		if err := seller.normalise().Err(); err != nil {

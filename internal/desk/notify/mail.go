@@ -74,7 +74,7 @@ func (s *Service) deliver(ctx context.Context, id string) error {
 	})
 	switch {
 	case errors.Is(err, store.ErrNotFound):
-		return nil // cancelled
+		return nil // the mail was cancelled after it was queued
 	case err != nil:
 		return err
 	case !s.CanMail() || s.cfg.DB.Now().Sub(queued) > mailLifetime:
@@ -86,7 +86,7 @@ func (s *Service) deliver(ctx context.Context, id string) error {
 			return jobs.Unavailable(err)
 		}
 	}
-	// A shutdown at this point must not cause the mail to be sent again.
+	// Delete the mail even if the desk is shutting down, so that it is not sent again.
 	return s.cfg.DB.Update(context.WithoutCancel(ctx), func(tx *store.Tx) error {
 		if !hasCustomer {
 			tx.Purge() // the recipient may have been erased

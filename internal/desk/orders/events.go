@@ -58,7 +58,8 @@ func (f *facts) addCount(name string, count int64) {
 	}
 }
 
-// facts describes the whole order, so that each receipt is evidence on its own.
+// facts describes the whole order instead of only the latest change, so that a receipt can serve as evidence without
+// the earlier receipts.
 func (o *Order) facts() (f facts) {
 	f.add("order", o.Number())
 	f.add("buyer", o.ClientName)

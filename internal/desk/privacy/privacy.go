@@ -24,8 +24,9 @@ var (
 	date = regexp.MustCompile(`\b\d\d?[./-]\d\d?[./-](19|20)\d\d\b`)
 )
 
-// Check returns the error message for a description that contains contact details, or else the zero message.
-// The known details are a customer's name, phone number or plate; empty ones are ignored.
+// Check returns an error message if the text contains contact details, and the zero message otherwise. The remaining
+// arguments are further details to look for, such as the customer's name, phone number or plate. Empty arguments are
+// ignored.
 func Check(text string, known ...string) i18n.Message {
 	if match := phone.FindStringSubmatch(date.ReplaceAllString(text, ";")); match != nil {
 		return found(match[1])
@@ -33,7 +34,8 @@ func Check(text string, known ...string) i18n.Message {
 	return CheckIdentifier(text, known...)
 }
 
-// CheckIdentifier is like Check for a part, order or version number, which may resemble a phone number.
+// CheckIdentifier is like Check, but accepts text that merely resembles a phone number. Use it for part, order and
+// version numbers.
 func CheckIdentifier(text string, known ...string) i18n.Message {
 	if match := cmp.Or(email.FindString(text), title.FindString(text)); match != "" {
 		return found(match)

@@ -16,7 +16,7 @@ const (
 	pollInterval   = 2 * time.Second // time between polls of the change feed
 	casesInterval  = time.Minute     // time between checks for cases affected by an expired deadline
 	rightsInterval = 24 * time.Hour  // time between checks of a read right that has no known expiry
-	catchUpTimeout = time.Second     // longest time that a page waits for the follower
+	catchUpTimeout = time.Second     // longest time that a page waits for the model to catch up
 )
 
 // Config holds the dependencies of a Model.
@@ -25,8 +25,8 @@ type Config struct {
 	Log    *logclient.Client
 	Logger *slog.Logger // optional
 
-	// OnErasure deletes the desk's copy of an erased document or amount. It runs in the transaction that advances the
-	// cursor, and again when the model is rebuilt. Optional.
+	// OnErasure deletes the desk's copy of an erased document or amount. It runs in the transaction that advances
+	// the change feed's cursor, and runs again if the model is rebuilt. It is optional.
 	OnErasure func(*store.Tx, Erasure) error
 	// OnCampaign is called for each recall campaign that has a new record, in the same transaction as OnErasure.
 	// Optional.
@@ -47,7 +47,7 @@ type Model struct {
 	cache cache
 	wake  chan struct{}
 
-	observers []Observer // fixed before Run
+	observers []Observer // not modified once Run has started
 
 	syncing      sync.Mutex // held throughout Sync; guards casesChecked
 	casesChecked time.Time
@@ -65,9 +65,9 @@ func New(cfg Config) *Model {
 	return &Model{cfg: cfg, wake: make(chan struct{}, 1)}
 }
 
-// Observer derives a feature's data from a history that the model has just fetched in the background from the given
-// node. The returned function stores that data in the transaction that advances the cursor, and must be safe to
-// repeat.
+// Observer derives data from a history. The model calls it after fetching the history in the background from the
+// given node. The Observer returns a function that stores the derived data. That function runs in the transaction
+// that advances the change feed's cursor, and must be safe to repeat.
 type Observer func(ctx context.Context, node *client.Client, history *History) (save func(*store.Tx) error)
 
 // Observe adds an observer. It must be called before Run.
@@ -123,8 +123,8 @@ func (m *Model) Wake() {
 	}
 }
 
-// CatchUp gives Run up to a second to apply the latest changes, so that a list reflects the user's last action.
-// It returns immediately if the model is behind.
+// CatchUp waits up to a second for Run to apply the latest changes, so that a list reflects the user's last action.
+// It returns immediately if Behind reports an outage or a backlog.
 func (m *Model) CatchUp(ctx context.Context) {
 	m.mu.Lock()
 	pass, behind := m.nextPass, m.behind

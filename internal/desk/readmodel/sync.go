@@ -23,7 +23,8 @@ const (
 	feedTimeout = 15 * time.Second
 )
 
-// Sync applies every change up to a node's latest checkpoint, and then one batch of the checks that are due.
+// Sync applies every change up to a node's latest checkpoint. It then runs one batch of the periodic checks that are
+// due.
 func (m *Model) Sync(ctx context.Context) (err error) {
 	m.syncing.Lock()
 	defer m.syncing.Unlock()
@@ -56,8 +57,8 @@ func (m *Model) setting(ctx context.Context, name string) (string, error) {
 	return store.Read(ctx, m.cfg.DB, func(tx *store.Tx) (string, error) { return tx.Setting(name) })
 }
 
-// applyNextPage applies one page of the feed. It returns the node that served the page. Follow-up requests must go to
-// the same node, because another one might not have reached the cursor.
+// applyNextPage applies one page of the change feed, and returns the node that served the page. Follow-up requests
+// must go to the same node, because another node might not have these changes yet.
 func (m *Model) applyNextPage(ctx context.Context) (node *client.Client, more bool, err error) {
 	cursor, err := m.setting(ctx, cursorSetting)
 	if err != nil {
@@ -149,8 +150,8 @@ func (m *Model) checkStanding(ctx context.Context) (reset bool, err error) {
 	})
 }
 
-// checkCases finds the cases that have changed without a new record: a passed deadline can close a case, or refer it
-// to an arbitrator.
+// checkCases finds the cases that have changed without a new record. This happens when an expired deadline closes a
+// case or refers it to an arbitrator.
 func (m *Model) checkCases(ctx context.Context, node *client.Client) error {
 	now := m.cfg.DB.Now()
 	if now.Sub(m.casesChecked).Abs() < casesInterval {

@@ -27,7 +27,7 @@ func scan(row store.Row) (*Visit, error) {
 		&v.Stage, &v.Expected, store.JSON(&v.Decision), &v.Flagged, &v.Customer, &v.BookedBy)
 }
 
-// defaultStages applies to migrated visits, which have no stage.
+// defaultStages supplies the stage for visits from the previous release, which did not store one.
 var defaultStages = map[State]Stage{Open: Diagnosing, Closed: Collected}
 
 // Put inserts or replaces a visit's row without any checks. It is exported for migrations.
@@ -119,7 +119,8 @@ func loadOrBegin(tx *store.Tx, by authz.Principal, id string) (*Visit, error) {
 }
 
 func begin(tx *store.Tx, id string, account int64) (*Visit, error) {
-	// Attachments are filed under the form ID, so claiming the ID of another form would expose that form's files.
+	// Reject an ID that belongs to another form. Attachments are stored under the form ID, so a visit with that ID
+	// would gain access to the other form's files.
 	taken, err := store.Value[bool](tx, `SELECT EXISTS (SELECT 1 FROM drafts WHERE form_id = ?1)
 		OR EXISTS (SELECT 1 FROM submissions WHERE form_id = ?1)`, id)
 	if err != nil {

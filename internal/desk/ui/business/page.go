@@ -13,7 +13,7 @@ import (
 	"github.com/milepost-log/milepost/internal/desk/ui"
 )
 
-// formPage is a page whose forms post back to it.
+// formPage is a page whose forms are posted to the page's own URL.
 type formPage interface {
 	render(r *ui.Request, errs form.Errors) error
 	// submit returns an empty address if it has sent the response itself.
@@ -24,7 +24,8 @@ func show(page formPage) ui.Handler {
 	return func(r *ui.Request) error { return page.render(r, nil) }
 }
 
-// post submits a form, and shows the page again with the user's input if the user can correct it.
+// post returns a handler that submits a page's form. After an error that the user can correct, it shows the page
+// again with the user's input.
 func post(page formPage) ui.Handler {
 	return func(r *ui.Request) error {
 		submission, err := r.ReadForm()

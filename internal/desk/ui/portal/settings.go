@@ -45,7 +45,7 @@ func (p SettingsPages) Routes() []ui.Route {
 
 type preferencesView struct {
 	Mail, Erase  form.View
-	CalendarLink string // set only in the response that creates it
+	CalendarLink string // set only when the link has just been created
 
 	Saved, CanMail, HasCalendar, CanManage bool
 }

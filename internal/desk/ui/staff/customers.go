@@ -44,7 +44,8 @@ func customerID(r *ui.Request) int64 {
 	return id
 }
 
-// postedRevision returns the revision on which an edit is based. A malformed value yields 0, which is stale.
+// postedRevision returns the revision on which an edit is based. A malformed value yields 0, which is treated as an
+// outdated revision.
 func postedRevision(r *ui.Request) int64 {
 	revision, _ := strconv.ParseInt(r.FormValue("revision"), 10, 64)
 	return revision
@@ -54,8 +55,9 @@ func postedContact(r *ui.Request) customers.Contact {
 	return customers.Contact{Name: r.FormValue("customer"), Phone: r.FormValue("phone"), Email: r.FormValue("email")}
 }
 
-// afterEdit redirects to target if an edit succeeded, and shows the form again if the user can correct it. After a
-// conflict the page shows the stored values next to the user's, and saving again replaces them.
+// afterEdit redirects to target if an edit succeeded. After an error that the user can correct, it shows the form
+// again. If the edit conflicted with another edit, the page shows both the stored values and the user's input.
+// Saving again then overwrites the stored values.
 func afterEdit(r *ui.Request, err error, target string, showAgain func(form.Errors) error) error {
 	if errors.Is(err, store.ErrConflict) {
 		r.PostForm.Del("revision")
@@ -70,7 +72,7 @@ func afterEdit(r *ui.Request, err error, target string, showAgain func(form.Erro
 	return r.Redirect(target)
 }
 
-// editForm presents a form, with the user's input if it is the form that was posted.
+// editForm prepares a form for display. If the user has just posted this form, the view includes the user's input.
 func editForm(r *ui.Request, action string, spec form.Spec, errs form.Errors) form.View {
 	view := form.View{Spec: spec, Action: action}
 	if errs != nil && r.URL.EscapedPath() == action {

@@ -13,7 +13,7 @@ import (
 //go:embed templates
 var Templates embed.FS
 
-// Kinds of member to which menu items are limited.
+// Some menu items are shown only to these kinds of member.
 var (
 	dealers       = []string{"DLR"}
 	makers        = []string{"MFR"}
