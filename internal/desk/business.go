@@ -27,6 +27,6 @@ func (d *Desk) buildBusiness(logOrigin string) {
 func (d *Desk) businessPages() business.Pages {
 	return business.Pages{
 		Billing: d.Billing, Receipts: d.Receipts, Help: d.Help, Visits: d.Visits, Now: d.cfg.Now,
-		Webhooks: d.Webhooks,
+		Webhooks: d.Webhooks, Handovers: d.Handovers, Consent: d.Consent,
 	}
 }

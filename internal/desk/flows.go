@@ -2,9 +2,12 @@ package desk
 
 import (
 	"context"
+	"errors"
 	"time"
 
 	"github.com/milepost-log/milepost/internal/desk/billing"
+	"github.com/milepost-log/milepost/internal/desk/consent"
+	"github.com/milepost-log/milepost/internal/desk/handovers"
 	"github.com/milepost-log/milepost/internal/desk/store"
 	"github.com/milepost-log/milepost/internal/desk/webhooks"
 	"github.com/milepost-log/milepost/node/client"
@@ -12,11 +15,15 @@ import (
 
 // Flows holds the components that pass data to business functions and other systems.
 type Flows struct {
-	Webhooks *webhooks.Service
+	Webhooks  *webhooks.Service
+	Handovers *handovers.Service
+	Consent   *consent.Service
 }
 
 func (d *Desk) buildFlows() {
 	d.Webhooks = webhooks.New(webhooks.Config{DB: d.DB, Allow: d.cfg.WebhookAllow, Origin: d.URL.String(), Log: d.cfg.Log})
+	d.Handovers = handovers.New(d.DB, d.Jobs, d.Webhooks)
+	d.Consent = &consent.Service{DB: d.DB, OnWithdraw: handovers.Withdraw}
 }
 
 func publishVehicleChange(tx *store.Tx, vin string, change client.Change) error {
@@ -25,7 +32,7 @@ func publishVehicleChange(tx *store.Tx, vin string, change client.Change) error 
 
 // propagateErasure runs in the transaction that erases a customer, while the contact details still exist.
 func (d *Desk) propagateErasure(tx *store.Tx, customer int64) error {
-	if err := d.Orders.Erase(tx, customer); err != nil {
+	if err := errors.Join(d.Orders.Erase(tx, customer), handovers.Erase(tx, customer)); err != nil {
 		return err
 	}
 	retained, err := billing.Restrict(tx, customer)
@@ -38,7 +45,7 @@ func (d *Desk) propagateErasure(tx *store.Tx, customer int64) error {
 // runSchedules starts the work that depends on the date, until ctx is cancelled.
 func (d *Desk) runSchedules(ctx context.Context) {
 	for {
-		err := d.DB.Update(ctx, billing.AnonymiseExpired)
+		err := errors.Join(d.DB.Update(ctx, d.Handovers.RunSchedule), d.DB.Update(ctx, billing.AnonymiseExpired))
 		if err != nil && ctx.Err() == nil {
 			d.cfg.Log.Warn("desk jobs are paused", "kind", "schedule", "err", err)
 		}

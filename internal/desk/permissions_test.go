@@ -31,8 +31,14 @@ var expectedAccess = map[string][]string{
 		"GET /api/v1/orders/{order}", "POST /api/v1/orders/{order}", "GET /api/v1/orders/{order}/response",
 		"GET /api/v1/orders/{order}/shipments/{shipment}", "GET /api/v1/invoices/{invoice}",
 	},
-	"administrator reception workshop support arbitrator financier reader customer": {
+	"administrator reception workshop support arbitrator financier reader customer function_marketing": {
 		"GET /{$}", "POST /stay", "GET /account", "POST /account/password", "POST /account/passkeys/{passkey}/remove",
+	},
+	"administrator function_marketing": {
+		"GET /flows", "GET /flows/{flow}", "POST /flows/{flow}",
+		"GET /inbox", "POST /inbox", "GET /inbox/{delivery}", "GET /inbox/{delivery}/file",
+	},
+	"administrator reception workshop support arbitrator financier reader customer": {
 		"GET /cars", "GET /cars/{vin}", "GET /cars/{vin}/proof", "GET /cars/{vin}/report",
 		"GET /cars/{vin}/documents/{leaf}/{number}", "GET /cars/{vin}/forecast", "GET /cars/{vin}/sheet",
 	},
@@ -165,6 +171,9 @@ func TestEveryRouteWithEveryRole(t *testing.T) {
 	recordPartsData(t, admin, ids)
 	maps.Copy(ids, addBillingObjects(t, d, storetest.Value[int64](t, d.DB, `SELECT min(id) FROM customers`)))
 	ids["report"], ids["photo"] = damageIDs(t, d)
+	addPoorSurvey(t, admin, 1, "Timing belt")
+	deliverSurveys(admin, "method", "file")
+	ids["flow"], ids["delivery"] = path.Base(surveyFlow), "1"
 
 	allowed := map[string][]string{}
 	for roles, patterns := range expectedAccess {
@@ -192,10 +201,10 @@ func TestEveryRouteWithEveryRole(t *testing.T) {
 
 	// Permitted POST requests get unknown IDs, so that they destroy nothing.
 	unknown := maps.Clone(ids)
-	for _, name := range []string{"id", "customer", "application", "invitation", "no"} {
+	for _, name := range []string{"id", "customer", "application", "invitation", "no", "flow"} {
 		unknown[name] = "999"
 	}
-	for _, role := range append([]authz.Role{"", "role without permissions"}, authz.Roles...) {
+	for _, role := range append([]authz.Role{"", "role without permissions", authz.Marketing.Role()}, authz.Roles...) {
 		user := d.AddUser(authz.Principal{Name: "Bo", Role: role, Vehicles: map[string]time.Time{ids["vin"]: time.Now()}})
 		for _, pattern := range protected {
 			permitted, target := slices.Contains(allowed[pattern], string(role)), ids
@@ -206,7 +215,7 @@ func TestEveryRouteWithEveryRole(t *testing.T) {
 			if (page.Status == http.StatusForbidden) == permitted || strings.HasPrefix(page.Path, "/signin") {
 				t.Errorf("%s as %q: status %d at %s, but permitted is %t", pattern, role, page.Status, page.Path, permitted)
 			}
-			if !permitted {
+			if !permitted || role == authz.Marketing.Role() {
 				page.Lacks(customerSecrets...)
 			}
 			if role == authz.Workshop || role == authz.Customer {

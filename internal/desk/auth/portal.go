@@ -110,7 +110,7 @@ func (a Admin) load(tx *store.Tx, account int64) (User, error) {
 // rolesOf lists the roles that a client's accounts can have. Client 0 stands for the staff site.
 func rolesOf(tx *store.Tx, client int64) ([]authz.Role, error) {
 	if client == 0 {
-		return authz.Roles, nil
+		return authz.AssignableRoles(), nil
 	}
 	company, err := store.Value[bool](tx, `SELECT kind = 'company' FROM clients WHERE customer = ?`, client)
 	if company {

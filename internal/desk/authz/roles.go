@@ -86,7 +86,7 @@ var (
 	})
 	administration = slices.Concat(reception, []Permission{
 		EraseCustomers, ManageAccounts, ViewAudit, ViewStatus, ManageProducts, PlaceHolds, EraseDocuments,
-		ConfigureBilling, PriceParts, ApproveOrders, ManageFlows,
+		ConfigureBilling, PriceParts, ApproveOrders, ManageFlows, UseFunction,
 	})
 )
 
@@ -129,11 +129,14 @@ var policies = map[Role]policy{
 	PortalKey:           {permissions: []Permission{SignRecords}},
 }
 
-// Valid reports whether r is one of Roles.
-func (r Role) Valid() bool { return slices.Contains(Roles, r) }
+// Valid reports whether r is one of AssignableRoles.
+func (r Role) Valid() bool { return slices.Contains(Roles, r) || r.Function() != "" }
 
 // Can reports whether the role has a permission.
 func (r Role) Can(permission Permission) bool {
+	if r.Function() != "" {
+		return slices.Contains(functionPermissions, permission)
+	}
 	return slices.Contains(policies[r].permissions, permission)
 }
 
@@ -145,6 +148,9 @@ func (r Role) LogRole() string { return policies[r].logRole }
 
 // Label returns the role's name for display.
 func (r Role) Label() i18n.Message {
+	if r.Function() != "" {
+		return r.Function().Label()
+	}
 	if !r.Valid() && !r.IsPortal() {
 		return i18n.Raw(string(r))
 	}
@@ -153,6 +159,9 @@ func (r Role) Label() i18n.Message {
 
 // Description explains what the role is for. It is empty for an unknown role.
 func (r Role) Description() i18n.Message {
+	if r.Function() != "" {
+		return i18n.M("function.role")
+	}
 	if !r.Valid() && !r.IsPortal() {
 		return i18n.Message{}
 	}

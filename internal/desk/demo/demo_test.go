@@ -25,6 +25,7 @@ var waitingWork = map[string][]string{
 	"lessor":        {vin(4), "On lease"},
 	"arbitrator":    {"Waiting for you (1)", vin(clocked)},
 	"auditor":       {"Officina di Torino"},
+	"aftersales":    {"Market Research to Marketing", "Rows: 6", "Rows: 1"},
 	"administrator": {"Apprentice", "milepost desk register"},
 }
 

@@ -40,7 +40,7 @@ var clusterFile = embed.Example +
 type role struct {
 	ID     string
 	member string
-	// role is the account's role. Staff accounts are created automatically. For a portal account, one of the scenes
+	// role is the account's role. Staff accounts are created automatically. For other accounts, one of the scenes
 	// must call world.join.
 	role authz.Role
 	home string // path of the first page
@@ -58,6 +58,7 @@ var roles = []role{
 	{"lessor", lessor, authz.Financier, "/"},
 	{"arbitrator", arbitration, authz.Arbitrator, "/"},
 	{"auditor", insurer, authz.Reader, "/members"},
+	{"aftersales", garage, authz.AfterSales.Role(), "/flows"},
 	{"administrator", garage, authz.Administrator, "/people"},
 }
 
@@ -73,6 +74,7 @@ var scenes = []func(*world){
 	admitFleet,
 	billFleet,
 	sellParts,
+	handOver,
 	countReadings,
 	hireStaff,
 }

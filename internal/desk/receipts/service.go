@@ -65,6 +65,8 @@ func (e Event) visibleTo(by authz.Principal) bool {
 	switch kind, _, _ := strings.Cut(e.Action, "."); {
 	case e.customer == 0:
 		return by.Can(authz.ViewAudit)
+	case kind == "handover":
+		return by.CanForClient(e.customer, authz.ManageFlows, authz.UsePortal)
 	case kind == "invoice" || kind == "payment" || kind == "fleet":
 		return by.CanForClient(e.customer, authz.ManageBilling, authz.ViewInvoices)
 	}

@@ -2,6 +2,7 @@ package ui
 
 import (
 	"encoding/json"
+	"io"
 	"mime"
 	"net/http"
 	"slices"
@@ -61,6 +62,19 @@ func (r *Request) Download(filename, contentType string, data []byte) error {
 	disposition := mime.FormatMediaType("attachment", map[string]string{"filename": filename})
 	r.Writer.Header().Set("Content-Disposition", disposition)
 	return r.Send(http.StatusOK, contentType, data)
+}
+
+// Stream is like Download for a file that is too large for memory. If write fails, the connection is aborted, so that
+// the browser cannot mistake a partial file for a complete one.
+func (r *Request) Stream(filename, contentType string, write func(io.Writer) error) error {
+	r.Download(filename, contentType, nil)
+	if err := write(r.Writer); err != nil {
+		if r.Context().Err() == nil {
+			r.server.Log.Error("request failed", "route", r.route.Pattern, "err", err)
+		}
+		panic(http.ErrAbortHandler)
+	}
+	return nil
 }
 
 // Send responds with a body of any type.

@@ -52,6 +52,11 @@ func recordEvent(tx *store.Tx, by authz.Principal, action string, id int64) erro
 	return audit.Record(tx, audit.Event{Account: by.Account, Action: action, Subject: fmt.Sprintf("webhook/%d", id)})
 }
 
+// Exists reports whether there is a destination with the given ID.
+func Exists(tx *store.Tx, id int64) (bool, error) {
+	return store.Value[bool](tx, `SELECT EXISTS (SELECT 1 FROM webhook_destinations WHERE id = ?)`, id)
+}
+
 // AllowedOrigins returns the origins on the operator's allow-list.
 func (s *Service) AllowedOrigins() []string { return s.cfg.Allow.Origins() }
 
@@ -105,14 +110,19 @@ func (s *Service) Add(
 	return id, "whsec_" + base64.StdEncoding.EncodeToString(key), nil
 }
 
-// Remove deletes a destination with its undelivered messages.
+// Remove deletes a destination with its undelivered messages, unless a data flow still delivers to it.
 func (s *Service) Remove(ctx context.Context, by authz.Principal, id int64) error {
 	return s.update(ctx, by, func(tx *store.Tx) error {
-		_, err := store.Value[int64](tx, `DELETE FROM webhook_destinations WHERE id = ? RETURNING id`, id)
+		inUse, err := store.Value[bool](tx,
+			`SELECT id IN (SELECT destination FROM flows) FROM webhook_destinations WHERE id = ?`, id)
 		if err != nil {
 			return err
 		}
-		return recordEvent(tx, by, "webhook.removed", id)
+		if inUse {
+			return form.Errors{"destination": i18n.M("webhooks.error.in_use")}
+		}
+		return errors.Join(
+			tx.Exec(`DELETE FROM webhook_destinations WHERE id = ?`, id), recordEvent(tx, by, "webhook.removed", id))
 	})
 }
 

@@ -129,15 +129,16 @@ func (s *Service) attempt(ctx context.Context, d Destination, m Message) (status
 		}
 		return err
 	})
+	var header Header
 	if err == nil && m.Data != nil {
-		status, err = s.post(ctx, d.URL, secret, m.Event)
+		status, header, err = s.post(ctx, d.URL, secret, m.Event)
 	}
 	if err != nil {
 		return status, err
 	}
 	return status, s.cfg.DB.Update(context.WithoutCancel(ctx), func(tx *store.Tx) error {
 		if m.Data != nil && source.Accepted != nil {
-			if err := source.Accepted(tx, m.item, status); err != nil {
+			if err := source.Accepted(tx, m.item, header); err != nil {
 				return err
 			}
 		}
@@ -145,24 +146,24 @@ func (s *Service) attempt(ctx context.Context, d Destination, m Message) (status
 	})
 }
 
-func (s *Service) post(ctx context.Context, target string, secret []byte, event Event) (status int, err error) {
+func (s *Service) post(ctx context.Context, target string, secret []byte, event Event) (status int, _ Header, err error) {
 	event.SpecVersion, event.Source, event.ContentType = "1.0", s.cfg.Origin, "application/json"
 	body, err := json.Marshal(event)
 	if err != nil {
-		return 0, err
+		return 0, nil, err
 	}
 	signer, err := standardwebhooks.NewWebhookRaw(secret)
 	if err != nil {
-		return 0, err
+		return 0, nil, err
 	}
 	now := s.cfg.DB.Now()
 	signature, err := signer.Sign(event.ID, now, body)
 	if err != nil {
-		return 0, err
+		return 0, nil, err
 	}
 	request, err := http.NewRequestWithContext(ctx, http.MethodPost, target, bytes.NewReader(body))
 	if err != nil {
-		return 0, err
+		return 0, nil, err
 	}
 	request.Header.Set("Content-Type", "application/cloudevents+json; charset=utf-8")
 	request.Header.Set("Webhook-Id", event.ID)
@@ -173,15 +174,15 @@ func (s *Service) post(ctx context.Context, target string, secret []byte, event 
 		err = withURL.Err // the URL may contain a token, which must not reach the diagnostic log
 	}
 	if err != nil {
-		return 0, err
+		return 0, nil, err
 	}
 	defer response.Body.Close()
 	// The response is never stored, because it may repeat personal data.
 	io.CopyN(io.Discard, response.Body, maxResponseBytes)
 	if status = response.StatusCode; status < http.StatusOK || status >= http.StatusMultipleChoices {
-		return status, fmt.Errorf("HTTP %d", status)
+		return status, nil, fmt.Errorf("HTTP %d", status)
 	}
-	return status, nil
+	return status, response.Header, nil
 }
 
 // postpone stores a failed attempt. An attempt that a shutdown interrupted is not counted.

@@ -48,8 +48,11 @@ type Source struct {
 	// Data runs before every attempt. If it returns nil, the message is discarded.
 	Data func(tx *store.Tx, item int64) (json.RawMessage, error)
 	// Accepted runs in the transaction that deletes a delivered message. Optional.
-	Accepted func(tx *store.Tx, item int64, status int) error
+	Accepted func(tx *store.Tx, item int64, response Header) error
 }
+
+// Header is the header of a destination's response.
+type Header = http.Header
 
 // Handle registers the source for a type of event. It must be called before Run.
 func (s *Service) Handle(eventType string, source Source) { s.sources[eventType] = source }

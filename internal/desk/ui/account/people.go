@@ -19,7 +19,7 @@ import (
 // accessFields are the inputs for a role and its scope.
 func accessFields(current auth.Access) []form.Field {
 	var roles []form.Option
-	for _, role := range authz.Roles {
+	for _, role := range authz.AssignableRoles() {
 		label := i18n.M("people.role_option", "role", role.Label(), "description", role.Description())
 		roles = append(roles, form.Option{Value: string(role), Label: label})
 	}

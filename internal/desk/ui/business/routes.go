@@ -6,6 +6,8 @@ import (
 
 	"github.com/milepost-log/milepost/internal/desk/authz"
 	"github.com/milepost-log/milepost/internal/desk/billing"
+	"github.com/milepost-log/milepost/internal/desk/consent"
+	"github.com/milepost-log/milepost/internal/desk/handovers"
 	"github.com/milepost-log/milepost/internal/desk/helpdesk"
 	"github.com/milepost-log/milepost/internal/desk/receipts"
 	"github.com/milepost-log/milepost/internal/desk/ui"
@@ -20,12 +22,14 @@ var Templates embed.FS
 
 // Pages holds the services behind the pages.
 type Pages struct {
-	Billing  *billing.Service
-	Receipts *receipts.Service
-	Help     *helpdesk.Service
-	Visits   *visits.Service
-	Webhooks *webhooks.Service
-	Now      func() time.Time
+	Billing   *billing.Service
+	Receipts  *receipts.Service
+	Help      *helpdesk.Service
+	Visits    *visits.Service
+	Webhooks  *webhooks.Service
+	Handovers *handovers.Service
+	Consent   *consent.Service
+	Now       func() time.Time
 }
 
 const maxUpload = 2 * ui.MaxFileBytes
@@ -44,6 +48,13 @@ func (p Pages) Routes() []ui.Route {
 		ui.Handle("GET /receipts", authz.ViewAudit, p.listReceipts),
 		ui.Handle("GET /help/{id}", authz.AnswerTickets, show(articlePage{p})),
 		ui.Handle("POST /help/{id}", authz.AnswerTickets, post(articlePage{p})),
+		ui.Handle("GET /flows", authz.UseFunction, p.listFlows),
+		ui.Handle("GET /flows/{flow}", authz.UseFunction, show(flowPage{p})),
+		ui.Handle("POST /flows/{flow}", authz.UseFunction, post(flowPage{p})),
+		ui.Handle("GET /inbox", authz.UseFunction, show(inboxPage{p})),
+		ui.Handle("POST /inbox", authz.UseFunction, post(inboxPage{p})),
+		ui.Handle("GET /inbox/{delivery}", authz.UseFunction, p.showDelivery),
+		ui.Handle("GET /inbox/{delivery}/file", authz.UseFunction, p.downloadDelivery),
 		ui.Handle("GET /webhooks", authz.ManageFlows, show(webhooksPage{Pages: p})),
 		ui.Handle("POST /webhooks", authz.ManageFlows, post(webhooksPage{Pages: p})),
 	)
@@ -53,6 +64,8 @@ func (p Pages) Routes() []ui.Route {
 func (p Pages) PortalRoutes() []ui.Route {
 	return append(p.sharedRoutes(authz.ViewInvoices, authz.UsePortal, authz.UsePortal),
 		ui.Handle("GET /billing", authz.ViewInvoices, show(statementPage{p})),
+		ui.Handle("GET /sharing", authz.UsePortal, show(sharingPage{p})),
+		ui.Handle("POST /sharing", authz.UsePortal, post(sharingPage{p})),
 		ui.Handle("POST /tickets", authz.UsePortal, post(ticketsPage{p})).WithUploads(maxUpload),
 	)
 }

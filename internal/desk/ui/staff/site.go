@@ -41,6 +41,7 @@ var Menu = []ui.MenuItem{
 		Section: "parts", Label: i18n.M("parts.menu"), URL: "/parts", Permission: authz.ViewParts,
 		Kinds: []string{"DLR", "MFR"},
 	},
+	{Section: "flows", Label: i18n.M("flows.title"), URL: "/flows", Permission: authz.UseFunction},
 	{Section: "people", Label: i18n.M("menu.people"), URL: "/people", Permission: authz.ManageAccounts},
 	{Section: "status", Label: i18n.M("menu.status"), URL: "/status", Permission: authz.ViewStatus},
 }

@@ -78,6 +78,9 @@ type workItem struct {
 func (w workItem) Form() i18n.Message { return recording.TitleAt(w.URL) }
 
 func (p *TodayPages) show(r *ui.Request) (err error) {
+	if r.Principal.Role.Function() != "" {
+		return r.Redirect("/inbox")
+	}
 	if !r.Principal.Can(authz.ViewVisits) {
 		return r.Redirect("/cars")
 	}

@@ -1,0 +1,119 @@
+package consent
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/milepost-log/milepost/internal/desk/audit"
+	"github.com/milepost-log/milepost/internal/desk/authz"
+	"github.com/milepost-log/milepost/internal/desk/form"
+	"github.com/milepost-log/milepost/internal/desk/i18n"
+	"github.com/milepost-log/milepost/internal/desk/receipts"
+	"github.com/milepost-log/milepost/internal/desk/store"
+	"github.com/milepost-log/milepost/internal/receipt"
+	"github.com/milepost-log/milepost/record"
+)
+
+// Purpose is a reason for using a customer's data. Its values are stored.
+type Purpose string
+
+// The purposes.
+const (
+	ServiceCare Purpose = "service"
+	Marketing   Purpose = "marketing"
+	Insurance   Purpose = "insurance"
+	Fulfilment  Purpose = "fulfilment"
+	Research    Purpose = "research"
+)
+
+var (
+	// Purposes lists every purpose.
+	Purposes = []Purpose{ServiceCare, Marketing, Insurance, Fulfilment, Research}
+	// Channels lists the ways of contacting a customer.
+	Channels = []string{"email", "phone", "post"}
+)
+
+// Label returns the purpose's name for display.
+func (p Purpose) Label() i18n.Message { return i18n.M("purpose." + string(p)) }
+
+// Service records decisions. All fields are required.
+type Service struct {
+	DB         *store.DB
+	OnWithdraw func(tx *store.Tx, customer int64, purpose Purpose) error
+}
+
+// Decision grants or withdraws consent for some channels.
+type Decision struct {
+	Customer int64
+	Purpose  Purpose
+	Channels []string
+	Granted  bool
+	Wording  string    // the text that the customer saw
+	Source   string    // where the customer decided, such as "portal"
+	Expires  time.Time // required if Granted
+}
+
+// MayDecide reports whether the user may decide for a customer: as that customer, as the administrator of that
+// company, or as staff who record the customer's decision.
+func MayDecide(by authz.Principal, customer int64) bool {
+	return by.Role == authz.Owner && by.Client == customer ||
+		by.CanForClient(customer, authz.EditCustomers, authz.ManageClient)
+}
+
+// Set stores a decision and returns the ID of its receipt.
+func (s *Service) Set(ctx context.Context, by authz.Principal, d Decision) (receiptID int64, err error) {
+	if !MayDecide(by, d.Customer) {
+		return 0, authz.ErrForbidden
+	}
+	if err := d.validate(s.DB.Now()); err != nil {
+		return 0, err
+	}
+	err = s.DB.Update(ctx, func(tx *store.Tx) (err error) {
+		if receiptID, err = d.save(tx, by); err != nil || d.Granted {
+			return err
+		}
+		return s.OnWithdraw(tx, d.Customer, d.Purpose)
+	})
+	return receiptID, err
+}
+
+func (d Decision) validate(now time.Time) error {
+	unknown := func(channel string) bool { return !slices.Contains(Channels, channel) }
+	switch {
+	case !slices.Contains(Purposes, d.Purpose):
+		return form.Errors{"purpose": i18n.M("flows.error.choice")}
+	case len(d.Channels) == 0 || slices.ContainsFunc(d.Channels, unknown):
+		return form.Errors{"channel": i18n.M("flows.error.choice")}
+	case d.Wording == "":
+		return form.Errors{"wording": i18n.M("form.required")}
+	case d.Source == "":
+		return form.Errors{"source": i18n.M("form.required")}
+	case d.Granted && !d.Expires.After(now), !d.Granted && !d.Expires.IsZero():
+		return form.Errors{"expires": i18n.M("fact.error.value")}
+	}
+	return nil
+}
+
+func (d Decision) save(tx *store.Tx, by authz.Principal) (receiptID int64, err error) {
+	if _, err := store.Value[int64](tx, `SELECT id FROM customers WHERE id = ?`, d.Customer); err != nil {
+		return 0, err
+	}
+	event := audit.Event{Account: by.Account, Action: "consent.withdrawn", Subject: fmt.Sprint("customer/", d.Customer)}
+	stated := []receipt.Fact{
+		{Name: "purpose", Value: string(d.Purpose)}, {Name: "channels", Value: strings.Join(d.Channels, ", ")},
+		{Name: "wording", Value: d.Wording}, {Name: "source", Value: d.Source},
+	}
+	if d.Granted {
+		event.Action = "consent.granted"
+		stated = append(stated, receipt.Fact{Name: "expires", Value: record.FormatUTC(d.Expires)})
+	}
+	if receiptID, err = receipts.Record(tx, event, d.Customer, stated...); err != nil {
+		return 0, err
+	}
+	return receiptID, tx.Exec(`REPLACE INTO consents (customer, purpose, channel, granted, expires_at, receipt)
+		SELECT ?, ?, value, ?, ?, ? FROM json_each(?)`,
+		d.Customer, d.Purpose, d.Granted, d.Expires, receiptID, store.JSON(&d.Channels))
+}
