@@ -5,13 +5,15 @@ import (
 	"net/http"
 	"sync"
 	"time"
+
+	"golang.org/x/time/rate"
 )
 
 // uploadThrottle gives records priority over documents. While the log is busy, it allows a burst of uploads and then
 // limits them to throttledRate bytes per second.
 type uploadThrottle struct {
 	mu      sync.Mutex
-	paid    time.Time // when the bytes received so far would have finished arriving at the throttled rate
+	bytes   *rate.Limiter // created on first use
 	sampled time.Time
 	size    uint64 // tree size at the last sample
 	busy    bool   // true if the tree grew by more than ten leaves per second at the last sample
@@ -19,7 +21,7 @@ type uploadThrottle struct {
 
 const (
 	throttledRate = 4 << 20
-	throttleBurst = 8 * time.Second // a burst may contain this many seconds' worth of bytes at throttledRate
+	throttleBurst = 8 * throttledRate // bytes
 )
 
 // wait returns how long to pause after receiving n bytes, given the current tree size.
@@ -30,22 +32,14 @@ func (p *uploadThrottle) wait(n int, size uint64, now time.Time) time.Duration {
 		p.busy = float64(size-min(p.size, size)) > 10*since.Seconds()
 		p.sampled, p.size = now, size
 	}
-	if from := now.Add(-throttleBurst); p.paid.Before(from) {
-		p.paid = from
+	if p.bytes == nil {
+		p.bytes = rate.NewLimiter(throttledRate, throttleBurst)
 	}
-	p.paid = p.paid.Add(time.Duration(n) * time.Second / throttledRate)
 	if !p.busy {
-		p.paid = minTime(p.paid, now)
+		p.bytes.AllowN(now, n) // uses up the burst without overdrawing it
 		return 0
 	}
-	return max(0, p.paid.Sub(now))
-}
-
-func minTime(a, b time.Time) time.Time {
-	if b.Before(a) {
-		return b
-	}
-	return a
+	return p.bytes.ReserveN(now, min(n, throttleBurst)).DelayFrom(now)
 }
 
 // throttledReader applies the throttle to a member's upload.

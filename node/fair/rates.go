@@ -6,6 +6,8 @@ import (
 	"sync"
 	"time"
 
+	"golang.org/x/time/rate"
+
 	"github.com/milepost-log/milepost/certs/fault"
 )
 
@@ -26,9 +28,8 @@ func NewRates(perSecond float64, now func() time.Time) *Rates {
 // bucket holds a caller's two token balances: one for all requests and one for rejected requests. An empty balance
 // refills completely in burst seconds.
 type bucket struct {
-	at                time.Time
-	perSecond         float64 // refill rate of request tokens
-	requests, refused float64
+	at                time.Time // time of the latest use
+	requests, refused *rate.Limiter
 	lastLogged        time.Time // when throttling of this caller was last logged
 }
 
@@ -44,7 +45,7 @@ const (
 	StrictCosts = 10 // an anonymous strict read counts as this many rejections
 )
 
-// of returns the caller's bucket, refilled to the current time. r.mu must be held.
+// of returns the caller's bucket, creating it if necessary. r.mu must be held.
 func (r *Rates) of(caller string, anonymous bool) *bucket {
 	now := r.now()
 	b := r.buckets[caller]
@@ -65,15 +66,25 @@ func (r *Rates) of(caller string, anonymous bool) *bucket {
 			if anonymous {
 				each /= anonymousDivisor
 			}
-			b = &bucket{at: now, perSecond: each, requests: each * burst, refused: each / refusedDivisor * burst}
+			b = &bucket{at: now, requests: newLimiter(each), refused: newLimiter(each / refusedDivisor)}
 			r.buckets[caller] = b
 		}
 	}
-	passed := max(now.Sub(b.at).Seconds(), 0)
+	if now.Before(b.at) { // the clock was set back, so refill from the new time
+		b.requests.ReserveN(now, 0)
+		b.refused.ReserveN(now, 0)
+	}
 	b.at = now
-	b.requests = min(b.requests+passed*b.perSecond, b.perSecond*burst)
-	b.refused = min(b.refused+passed*b.perSecond/refusedDivisor, b.perSecond/refusedDivisor*burst)
 	return b
+}
+
+func newLimiter(perSecond float64) *rate.Limiter {
+	return rate.NewLimiter(rate.Limit(perSecond), max(1, int(perSecond*burst)))
+}
+
+// secondsUntil returns the time until a limiter holds the given number of tokens. It is at most 0 if it already does.
+func secondsUntil(l *rate.Limiter, tokens float64, now time.Time) float64 {
+	return (tokens - l.TokensAt(now)) / float64(l.Limit())
 }
 
 // Take charges a caller for one request. It returns a *TooFast if the caller is over its limit.
@@ -84,7 +95,7 @@ func (r *Rates) Take(caller string, anonymous bool) error {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	b := r.of(caller, anonymous)
-	wait := max((1-b.requests)/b.perSecond, -b.refused/(b.perSecond/refusedDivisor))
+	wait := max(secondsUntil(b.requests, 1, b.at), secondsUntil(b.refused, 0, b.at))
 	if wait > 0 {
 		shouldLog := b.at.Sub(b.lastLogged) >= logInterval
 		if shouldLog {
@@ -92,7 +103,7 @@ func (r *Rates) Take(caller string, anonymous bool) error {
 		}
 		return &TooFast{math.Ceil(wait), shouldLog}
 	}
-	b.requests--
+	b.requests.ReserveN(b.at, 1)
 	return nil
 }
 
@@ -103,7 +114,11 @@ func (r *Rates) Refuse(caller string, anonymous bool, n int) {
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.of(caller, anonymous).refused -= float64(n)
+	b := r.of(caller, anonymous)
+	// Reservations may overdraw the balance, but each is limited to the burst size.
+	for ; n > 0; n -= b.refused.Burst() {
+		b.refused.ReserveN(b.at, min(n, b.refused.Burst()))
+	}
 }
 
 // TooFast is the error for a caller that has exceeded its rate limit.

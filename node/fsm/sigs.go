@@ -1,11 +1,10 @@
 package fsm
 
 import (
-	"container/list"
 	"crypto/sha512"
-	"sync"
 	"sync/atomic"
 
+	lru "github.com/hashicorp/golang-lru/v2"
 	"github.com/oasisprotocol/curve25519-voi/curve"
 	"github.com/oasisprotocol/curve25519-voi/curve/scalar"
 	voi "github.com/oasisprotocol/curve25519-voi/primitives/ed25519"
@@ -23,10 +22,8 @@ import (
 type sigCache struct {
 	busyAt uint32 // verifications after which a key gets a precomputed table
 
-	mu    sync.Mutex
-	keys  map[[32]byte]*list.Element
-	order *list.List  // *expanded values, most recently used first
-	busy  []*expanded // keys with a table, oldest first
+	keys *lru.Cache[[32]byte, *expanded] // by public key
+	busy *lru.Cache[*expanded, struct{}] // keys with a table; eviction discards the table
 }
 
 type expanded struct {
@@ -47,7 +44,13 @@ var voiOptions = &voi.Options{Verify: &voi.VerifyOptions{
 }}
 
 func NewSigCache() *sigCache {
-	return &sigCache{busyAt: busyAt, keys: map[[32]byte]*list.Element{}, order: list.New()}
+	// The constructors fail only if the size is not positive.
+	keys, _ := lru.New[[32]byte, *expanded](maxExpanded)
+	busy, _ := lru.NewWithEvict(maxTables, func(k *expanded, _ struct{}) {
+		k.checks.Store(0)
+		k.table.Store(nil)
+	})
+	return &sigCache{busyAt: busyAt, keys: keys, busy: busy}
 }
 
 // Verify is a verify.SigCheck.
@@ -71,13 +74,9 @@ func (c *sigCache) Verify(public, text, sig []byte) bool {
 
 // expand returns the cached expansion of a public key, or nil if the key is invalid.
 func (c *sigCache) expand(public [32]byte) *expanded {
-	c.mu.Lock()
-	if e := c.keys[public]; e != nil {
-		c.order.MoveToFront(e)
-		c.mu.Unlock()
-		return e.Value.(*expanded)
+	if k, ok := c.keys.Get(public); ok {
+		return k
 	}
-	c.mu.Unlock()
 	if !(*curve.CompressedEdwardsY)(&public).IsCanonicalVartime() {
 		return nil
 	}
@@ -86,16 +85,7 @@ func (c *sigCache) expand(public [32]byte) *expanded {
 		return nil
 	}
 	k := &expanded{public: public, key: key}
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	if c.keys[public] == nil {
-		c.keys[public] = c.order.PushFront(k)
-		if c.order.Len() > maxExpanded {
-			last := c.order.Back()
-			delete(c.keys, last.Value.(*expanded).public)
-			c.order.Remove(last)
-		}
-	}
+	c.keys.ContainsOrAdd(public, k)
 	return k
 }
 
@@ -108,13 +98,7 @@ func (c *sigCache) tabulate(k *expanded) *curve.EdwardsBasepointTable {
 	}
 	t := curve.NewEdwardsBasepointTable(a.Neg(&a))
 	k.table.Store(t)
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	if c.busy = append(c.busy, k); len(c.busy) > maxTables {
-		c.busy[0].checks.Store(0)
-		c.busy[0].table.Store(nil)
-		c.busy = c.busy[1:]
-	}
+	c.busy.Add(k, struct{}{})
 	return t
 }
 

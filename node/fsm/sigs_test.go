@@ -54,8 +54,8 @@ func TestBusyKeysGetTables(t *testing.T) {
 	t.Parallel()
 	c := withTableAt(3)
 	tables := func() (n int) {
-		for _, e := range c.keys {
-			if e.Value.(*expanded).table.Load() != nil {
+		for _, e := range c.keys.Values() {
+			if e.table.Load() != nil {
 				n++
 			}
 		}
@@ -73,8 +73,8 @@ func TestBusyKeysGetTables(t *testing.T) {
 			}
 		}
 	}
-	if tables() != maxTables || len(c.busy) != maxTables {
-		t.Errorf("%d tables, %d busy keys", tables(), len(c.busy))
+	if tables() != maxTables || c.busy.Len() != maxTables {
+		t.Errorf("%d tables, %d busy keys", tables(), c.busy.Len())
 	}
 }
 

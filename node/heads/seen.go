@@ -3,7 +3,8 @@ package heads
 import (
 	"crypto/sha256"
 	"encoding/binary"
-	"sync"
+
+	lru "github.com/hashicorp/golang-lru/v2"
 
 	"github.com/milepost-log/milepost/certs"
 	"github.com/milepost-log/milepost/verify"
@@ -13,11 +14,7 @@ import (
 // on the assembled checkpoint and in gossip.
 type Seen struct {
 	ed25519 verify.SigCheck
-
-	mu     sync.Mutex
-	good   map[[32]byte]bool
-	recent [maxSeen][32]byte // ring buffer of the keys in good, for eviction
-	next   int
+	good    *lru.Cache[[32]byte, struct{}] // digests of the key, text and signature
 }
 
 // maxSeen is the cache's capacity, which is enough for a few cosigning rounds in a large cluster.
@@ -25,7 +22,8 @@ const maxSeen = 256
 
 // NewSeen returns an empty cache. check verifies plain Ed25519 signatures and must agree with certs.VerifyEd25519.
 func NewSeen(check verify.SigCheck) *Seen {
-	return &Seen{ed25519: check, good: map[[32]byte]bool{}}
+	good, _ := lru.New[[32]byte, struct{}](maxSeen) // fails only if the size is not positive
+	return &Seen{ed25519: check, good: good}
 }
 
 // Verify returns the same result as v.Verify, using the cache.
@@ -38,10 +36,7 @@ func (s *Seen) Verify(v certs.Verifier, text, sig []byte) bool {
 	}
 	var what [32]byte
 	h.Sum(what[:0])
-	s.mu.Lock()
-	known := s.good[what]
-	s.mu.Unlock()
-	if known {
+	if s.good.Contains(what) {
 		return true
 	}
 	if v.Type() == certs.Ed25519 {
@@ -51,12 +46,6 @@ func (s *Seen) Verify(v certs.Verifier, text, sig []byte) bool {
 	} else if !v.Verify(text, sig) {
 		return false
 	}
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	if !s.good[what] {
-		delete(s.good, s.recent[s.next])
-		s.good[what], s.recent[s.next] = true, what
-		s.next = (s.next + 1) % maxSeen
-	}
+	s.good.Add(what, struct{}{})
 	return true
 }

@@ -89,8 +89,8 @@ func TestSeenSignatures(t *testing.T) {
 				say(fmt.Sprint("size ", i+2), v, text(i+2), s.Bytes, true, 1)
 			}
 			say("after many others", v, text(1), sig.Bytes, true, 1)
-			if len(seen.good) != maxSeen {
-				t.Errorf("the cache holds %d signatures", len(seen.good))
+			if seen.good.Len() != maxSeen {
+				t.Errorf("the cache holds %d signatures", seen.good.Len())
 			}
 		})
 	}

@@ -11,6 +11,8 @@ import (
 	"path/filepath"
 	"time"
 
+	"github.com/gofrs/flock"
+
 	"github.com/milepost-log/milepost/certs/durable"
 	"github.com/milepost-log/milepost/certs/fault"
 	"github.com/milepost-log/milepost/node/store"
@@ -131,14 +133,17 @@ func (osDisk) stat(path string) (fileInfo, error) {
 }
 
 func (osDisk) lock(path string) (release func() error, err error) {
-	f, err := os.OpenFile(path, os.O_RDWR|os.O_CREATE, 0o600)
-	if err != nil {
+	lock := flock.New(path, flock.SetFlag(os.O_RDWR|os.O_CREATE))
+	locked, err := lock.TryLock()
+	if cause, ok := errors.AsType[*fs.PathError](err); ok && cause.Op == "open" {
 		return nil, failed(path, err)
 	}
-	if !lock(f) {
-		return nil, f.Close()
+	if err == nil && !locked {
+		return nil, nil
 	}
-	return f.Close, nil
+	// Any other error means that the file system has no locks. Concurrent flushes may then submit a record twice,
+	// which is harmless.
+	return lock.Unlock, nil
 }
 
 // put writes a file atomically and syncs it. The caller must sync the directory.

@@ -9,7 +9,10 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"runtime"
 	"unicode/utf8"
+
+	"github.com/gofrs/flock"
 
 	"github.com/milepost-log/milepost/certs/durable"
 	"github.com/milepost-log/milepost/certs/fault"
@@ -27,6 +30,7 @@ import (
 // submitted, and OpenJournal removes the line. Only one process can use a journal, and its methods are not safe for
 // concurrent use.
 type Journal struct {
+	lock   *flock.Flock
 	f      *os.File
 	index  map[[16]byte]extent // position of each note, by record ID
 	size   int64
@@ -76,15 +80,24 @@ func OpenJournal(path, origin, author string) (*Journal, error) {
 	if err != nil {
 		return nil, fmt.Errorf("open the import journal: %w", err)
 	}
-	j := &Journal{f: f, index: map[[16]byte]extent{}}
+	j := &Journal{f: f, lock: journalLock(path), index: map[[16]byte]extent{}}
 	if err := j.open(path, journalHead{journalFormat, origin, author}); err != nil {
-		return nil, errors.Join(err, f.Close())
+		return nil, errors.Join(err, j.Close())
 	}
 	return j, nil
 }
 
+// journalLock returns the lock on the journal file itself, which earlier versions also take. Windows needs a separate
+// file, because its locks would block the journal's own reads and writes.
+func journalLock(path string) *flock.Flock {
+	if runtime.GOOS == "windows" {
+		path += ".lock"
+	}
+	return flock.New(path, flock.SetFlag(os.O_RDWR|os.O_CREATE))
+}
+
 func (j *Journal) open(path string, head journalHead) error {
-	if err := lock(j.f); err != nil {
+	if locked, err := j.lock.TryLock(); !locked {
 		return fault.New("journal_busy", path, "another process is importing with this journal").Because(err)
 	}
 	if err := j.load(path, head); err != nil {
@@ -251,4 +264,4 @@ func (j *Journal) Sync() error {
 }
 
 // Close releases the journal, without a Sync.
-func (j *Journal) Close() error { return j.f.Close() }
+func (j *Journal) Close() error { return errors.Join(j.f.Close(), j.lock.Unlock()) }

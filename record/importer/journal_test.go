@@ -184,9 +184,6 @@ func TestJournalRefused(t *testing.T) {
 
 func TestJournalIsExclusive(t *testing.T) {
 	t.Parallel()
-	if runtime.GOOS == "windows" {
-		t.Skip("Windows has no flock: a journal there is not locked")
-	}
 	path := filepath.Join(t.TempDir(), "j")
 	j := openJournal(t, path)
 	if _, err := OpenJournal(path, origin, author); fault.Code(err) != "journal_busy" {
