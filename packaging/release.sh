@@ -27,6 +27,8 @@ program() { # GOOS GOARCH FILE
 # Builds a Linux package with the binary, units, manual and sample configuration.
 package() { # deb|rpm GOARCH FILE
   local stage=$tmp/$1-$2/stage here=$tmp/milepost
+  local package_version
+  package_version=$(packaging/version.sh)
   local share=$stage/usr/share
   [ -e "$here" ] || program "$("$go" env GOHOSTOS)" "$("$go" env GOHOSTARCH)" "$here" # writes manual and completions
   program linux "$2" "$tmp/program"
@@ -51,7 +53,7 @@ package() { # deb|rpm GOARCH FILE
   chmod -R u=rwX,go=rX "$stage"
   cp -r packaging/nfpm.yaml packaging/*.env packaging/scripts "$tmp/$1-$2/"
   find "$tmp/$1-$2" -exec touch -h -d "@$SOURCE_DATE_EPOCH" {} +
-  (cd "$tmp/$1-$2" && VERSION=$version${commit:+"+$commit"} ARCH=$2 MAINTAINER=$maintainer "$go" run "$nfpm" package --packager "$1" --target "$3" >"$tmp/log" 2>&1) || { cat "$tmp/log"; return 1; }
+  (cd "$tmp/$1-$2" && VERSION=$package_version ARCH=$2 MAINTAINER=$maintainer "$go" run "$nfpm" package --packager "$1" --target "$3" >"$tmp/log" 2>&1) || { cat "$tmp/log"; return 1; }
 }
 maintainer="the milepost project <security@milepost.example>"
 SOURCE_DATE_EPOCH=${SOURCE_DATE_EPOCH:-$(git log -1 --format=%ct 2>/dev/null || echo 1767225600)}

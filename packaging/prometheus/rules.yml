@@ -22,6 +22,10 @@ groups:
         annotations: {summary: "free some disk space: a node rejects records below --min-free, and stops when the disk is full"}
   - name: milepost-today
     rules:
+      - alert: MilepostNodeDead
+        expr: up{job="milepost"} == 0 or (up == 0 and on (job, instance) last_over_time(milepost_ready[7d]))
+        for: 2m
+        annotations: {summary: "the node at {{ $labels.instance }} does not respond to Prometheus: check its service and its machine"}
       - alert: MilepostNodeDown
         expr: max by (peer) (milepost_peer_up) == 0
         for: 5m
@@ -72,10 +76,16 @@ groups:
         for: 5m
         annotations: {summary: "{{ $labels.peer }} is not cosigning: {{ $labels.code }}"}
       - alert: MilepostRefusedNode
-        expr: increase(milepost_peer_refusals_total{code=~"root_mismatch|cosignature|cosigner_bad|ledger_rewrite"}[10m]) > 0
+        # A series appears with its first refusal, which increase() cannot detect.
+        expr: >-
+          increase(milepost_peer_refusals_total{code=~"root_mismatch|cosignature|cosigner_bad|ledger_rewrite"}[10m]) > 0
+          or (milepost_peer_refusals_total{code=~"root_mismatch|cosignature|cosigner_bad|ledger_rewrite"} > 0
+          unless milepost_peer_refusals_total offset 10m)
         annotations: {summary: "{{ $labels.peer }} is dishonest, is faulty or has lost data: check both nodes' diagnostic logs"}
       - alert: MilepostFlood
-        expr: increase(milepost_peer_refusals_total{code="overloaded"}[10m]) > 300
+        expr: >-
+          increase(milepost_peer_refusals_total{code="overloaded"}[10m]) > 300
+          or (milepost_peer_refusals_total{code="overloaded"} > 300 unless milepost_peer_refusals_total offset 10m)
         annotations: {summary: "{{ $labels.peer }} is sending too many concurrent requests"}
       - alert: MilepostOldHead
         expr: time() - milepost_published_timestamp_seconds > 7200
