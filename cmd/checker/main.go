@@ -14,6 +14,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"runtime/debug"
 	"strings"
 	"text/template"
 
@@ -95,8 +96,13 @@ func program(tag string) (string, error) {
 	}
 	defer os.RemoveAll(dir)
 	path := filepath.Join(dir, "checker.wasm")
+	source, err := sourceDir()
+	if err != nil {
+		return "", err
+	}
 	// Disabling inlining costs a little speed and saves a tenth of the download.
-	if _, err := run("build", "-trimpath", "-buildvcs=false", "-tags", tag, "-gcflags=all=-l", "-ldflags", "-s -w -buildid= -X main.version="+version,
+	if _, err := run("build", "-C", source, "-trimpath", "-buildvcs=false", "-tags", tag, "-gcflags=all=-l",
+		"-ldflags", "-s -w -buildid= -X main.version="+version,
 		"-o", path, "github.com/milepost-log/milepost/cmd/checker"); err != nil {
 		return "", err
 	}
@@ -124,6 +130,22 @@ func program(tag string) (string, error) {
 	}
 	err = z.Close()
 	return base64.StdEncoding.EncodeToString(packed.Bytes()), err
+}
+
+// sourceDir returns a directory of the module from which this program was built. After `go run PACKAGE@VERSION` there
+// is no checkout, and the source is in the module cache.
+func sourceDir() (string, error) {
+	info, ok := debug.ReadBuildInfo()
+	if !ok || info.Main.Sum == "" {
+		return ".", nil
+	}
+	out, err := run("mod", "download", "-json", info.Main.Path+"@"+info.Main.Version)
+	if err != nil {
+		return "", err
+	}
+	var module struct{ Dir string }
+	err = json.Unmarshal(out, &module)
+	return module.Dir, err
 }
 
 // run runs the go command for js/wasm. $GO overrides the command.

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"bufio"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -53,5 +54,36 @@ func TestGoInstall(t *testing.T) {
 	}
 	if !regexp.MustCompile(`(?m)^VERIFIED`).Match(out) {
 		t.Errorf("unexpected output for the demo's proof file: %s", out)
+	}
+	serveInstalledWebsite(t, dir, run.Env)
+}
+
+// serveInstalledWebsite runs the command that `milepost web` suggests for its missing page, and starts the website.
+func serveInstalledWebsite(t *testing.T, dir string, env []string) {
+	command := func(program string, args ...string) *exec.Cmd {
+		cmd := exec.CommandContext(t.Context(), program, args...)
+		cmd.Dir, cmd.Env = dir, env
+		return cmd
+	}
+	args := strings.Fields("web --config demo/cluster.toml --listen 127.0.0.1:0")
+	out, _ := command("./milepost", args...).CombinedOutput()
+	advice := regexp.MustCompile("`(go run .*@v.*)`").FindSubmatch(out)
+	if advice == nil {
+		t.Fatalf("web suggests no command for the installed version:\n%s", out)
+	}
+	if out, err := command("sh", "-c", string(advice[1])).CombinedOutput(); err != nil {
+		t.Fatalf("%s: %v\n%s", advice[1], err, out)
+	}
+	website := command("./milepost", args...)
+	stdout, err := website.StdoutPipe()
+	if err == nil {
+		err = website.Start()
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { website.Wait() })
+	if line, err := bufio.NewReader(stdout).ReadString('\n'); !strings.Contains(line, "the website is up") {
+		t.Errorf("web printed %q: %v", line, err)
 	}
 }

@@ -11,6 +11,7 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
+	"runtime/debug"
 	"strings"
 
 	"github.com/urfave/cli/v2"
@@ -202,5 +203,16 @@ func checkingPage(path string) ([]byte, error) {
 		}
 	}
 	return nil, fault.New("no_page", filepath.Dir(program), "checker.html was not found next to the binary").
-		WithHint("`make build` and every release provide it; use --page for another location")
+		WithHint("build it with `" + pageCommand(filepath.Dir(program)) + "`, or use --page for another location")
+}
+
+// pageCommand returns a command that builds the checker page in dir without a checkout. For a binary from `go install`,
+// the command selects the same version.
+func pageCommand(dir string) string {
+	version := "latest"
+	if info, ok := debug.ReadBuildInfo(); ok && info.Main.Sum != "" {
+		version = info.Main.Version
+	}
+	return fmt.Sprintf(`go run github.com/milepost-log/milepost/cmd/checker@%s "%s"`,
+		version, filepath.Join(dir, "checker.html"))
 }

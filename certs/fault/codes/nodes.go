@@ -64,7 +64,7 @@ var nodeErrors = Section{Title: "Nodes and cosigning", Codes: []Code{
 	{"listen", failed, 0, "a port cannot be opened",
 		"see the hint: the port is in use or privileged, or the address is unavailable"},
 	{"no_page", failed, 0, "the verification page was not found next to the binary",
-		"run `make build`, or specify the page with `--page`"},
+		"run the `go run` command in the error message, or specify the page with `--page`"},
 	{"desk_busy", failed, 0, "another desk process is using the database",
 		"stop the other process; one desk serves all of a member's staff"},
 	{"desk_key", failed, 0, "the desk database cannot be decrypted with the member's desk key",
