@@ -24,7 +24,8 @@ func (n *Node) endpoints() []api.Endpoint {
 		},
 		{
 			Pattern: "GET /v1/status", Who: api.Members, Serve: n.getStatus,
-			Query: []api.Parameter{api.Strictly},
+			Query: []api.Parameter{api.Strictly,
+				{Name: "peers", Says: "unreachable: list only the peers whose latest poll failed (default: all)"}},
 			Gives: []any{client.Status{}},
 			Says:  "Returns the node's status.",
 		},

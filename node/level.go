@@ -1,26 +1,31 @@
 package node
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
 
 	"github.com/milepost-log/milepost/certs/fault"
+	"github.com/milepost-log/milepost/internal/capacity"
 	"github.com/milepost-log/milepost/internal/node/quorum"
 	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/verify"
 )
 
 // AllFollow rejects a governance record that would stop nodes. Such a record either sets a policy that the nodes cannot
-// satisfy, or enables a feature level or record type that some node's version does not support.
+// satisfy, or enables a feature level or record type that some node's version does not support. It also rejects
+// a record that would make proof files too large.
 //
 // The check uses the latest poll of the peers and is not part of the state machine. If an unsupported record reaches
 // the log anyway, the affected node stops rather than diverging.
 func (n *Node) AllFollow(r *record.Record) error {
 	switch r.Type {
-	case "node.added/1", "node.changed/1", "node.removed/1":
+	case "node.added/1", "node.changed/1", "node.removed/1", "key.added/1":
 		var err error
-		n.state.WithAuthority(func(a *verify.Authority) { err = quorum.Check(r, a.Governance) })
+		n.state.WithAuthority(func(a *verify.Authority) {
+			err = cmp.Or(quorum.Check(r, a.Governance), capacity.CheckRecord(r, a))
+		})
 		return err
 	case "rules.published/1":
 		for _, t := range r.Body.Get("types").Strings() {

@@ -6,6 +6,7 @@ import (
 	"net/http"
 	"strings"
 
+	"github.com/milepost-log/milepost/internal/capacity"
 	"github.com/milepost-log/milepost/internal/node/peers"
 	"github.com/milepost-log/milepost/node/api"
 	"github.com/milepost-log/milepost/node/client"
@@ -91,7 +92,7 @@ func (n *Node) getGovernanceProof(w http.ResponseWriter, r *http.Request, c api.
 			return err
 		}
 		f := &verify.File{Subject: record.Governance, Histories: []verify.FileHistory{own}, Seal: h.View.Seal.Bytes(),
-			Bridges: n.heads.Bridges(h.Size)}
+			Bridges: capacity.EssentialBridges(n.heads.Bridges(h.Size))}
 		if f.TLogProof, err = api.Receipt(h.View, h.Size-1, h.Note); err != nil {
 			return err
 		}

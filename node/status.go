@@ -4,11 +4,13 @@ import (
 	"fmt"
 	"net/http"
 	"path/filepath"
+	"slices"
 	"sort"
 	"strings"
 
 	"github.com/hashicorp/raft"
 
+	"github.com/milepost-log/milepost/certs/fault"
 	"github.com/milepost-log/milepost/node/api"
 	"github.com/milepost-log/milepost/node/client"
 	"github.com/milepost-log/milepost/node/health"
@@ -21,6 +23,13 @@ func (n *Node) getStatus(w http.ResponseWriter, r *http.Request, c api.Caller) e
 		return err
 	}
 	s := n.Status()
+	switch r.URL.Query().Get("peers") {
+	case "", "all":
+	case "unreachable":
+		s.Peers = slices.DeleteFunc(s.Peers, func(p client.PeerStatus) bool { return p.Sighting == nil || p.Error == nil })
+	default:
+		return fault.New("request_form", "peers", "expected all or unreachable")
+	}
 	if n.hooks.status != nil {
 		n.hooks.status(s)
 	}

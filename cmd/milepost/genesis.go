@@ -21,6 +21,7 @@ const genesisHelp = "Reads the cluster file and creates these in its dir: keys/ 
 	"     coordinator       milepost cluster genesis --collect DIR      drafts genesis.proposal\n" +
 	"  3. each governor     milepost member sign genesis.proposal --key KEYFILE     in turn, or on copies\n" +
 	"     coordinator       milepost cluster genesis --collect DIR      writes founding.json and trust.policy\n" +
+	"With more than about six nodes, step 3 is repeated for one proposal per additional node.\n" +
 	"Each run performs the next step or reports what is missing. DIR never contains secrets. The coordinator\n" +
 	"cannot make unnoticed changes: governors review the proposal before signing, and it shows the confirmation\n" +
 	"code of each request for founders to compare by telephone."

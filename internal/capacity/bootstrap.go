@@ -14,9 +14,15 @@ const (
 	maxGovernors = 32
 )
 
-// NodeAdvice is the hint for a log that has too many nodes.
-const NodeAdvice = "use fewer nodes: a member needs only a desk, which connects to other members' nodes; " +
+// nodeAdvice is the hint for a log that has too many nodes.
+const nodeAdvice = "use fewer nodes: a member needs only a desk, which connects to other members' nodes; " +
 	"see docs/sizing.md"
+
+// PolicyTooLarge explains why a record that changes the nodes exceeds the size limit for records.
+func PolicyTooLarge(cause error) error {
+	return fault.New("too_large", "", "the trust policy for these nodes is too large for a record").
+		Because(cause).WithHint(nodeAdvice)
+}
 
 // CheckBootstrap returns an error with code too_large if a log cannot start with these numbers of governors, members
 // and nodes. maxMembers depends on the file that has to hold the admissions.
@@ -27,7 +33,7 @@ func CheckBootstrap(governors, members, nodes, maxMembers int) error {
 	}
 	switch {
 	case nodes > MaxInitialNodes:
-		return exceeded("nodes", nodes, MaxInitialNodes).WithHint(NodeAdvice)
+		return exceeded("nodes", nodes, MaxInitialNodes).WithHint(nodeAdvice)
 	case governors > maxGovernors:
 		return exceeded("governors", governors, maxGovernors).WithHint("let each governor represent a group of members")
 	case members > maxMembers:

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"sort"
 
+	"github.com/milepost-log/milepost/internal/capacity"
 	"github.com/milepost-log/milepost/log"
 	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/verify"
@@ -22,7 +23,7 @@ func Receipt(view *log.View, index uint64, checkpoint []byte) ([]byte, error) {
 // histories needed to verify the authors' keys and rights, and proofs that link each history to the checkpoint. The
 // callback "withhold" removes content that the reader may not see.
 func ProofFile(view *log.View, subjects []string, checkpoint []byte, bridges [][]byte, withhold func(*verify.FileHistory) error) (f *verify.File, err error) {
-	f = &verify.File{Subject: subjects[0], Seal: view.Seal.Bytes(), Bridges: essentialBridges(bridges)}
+	f = &verify.File{Subject: subjects[0], Seal: view.Seal.Bytes(), Bridges: capacity.EssentialBridges(bridges)}
 	var shown []*record.Record
 	for _, s := range subjects {
 		own, err := FileHistory(view, s, withhold)

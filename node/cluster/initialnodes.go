@@ -84,8 +84,7 @@ func (g *genesis) addition(registered, pending []jcs.Value, previous [32]byte) (
 		With("policy", g.policy(slices.Concat(registered, pending[:1]), pending[1:]))
 	p, err := g.propose("node.added/1", record.Governance, body, g.c.Governs.Threshold)
 	if fault.Code(err) == "too_large" {
-		return nil, fault.New("too_large", "", "the trust policy for these nodes is too large for a record").
-			Because(err).WithHint(capacity.NodeAdvice)
+		return nil, capacity.PolicyTooLarge(err)
 	}
 	return p, err
 }

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/milepost-log/milepost/certs/fault"
+	"github.com/milepost-log/milepost/internal/capacity"
 	"github.com/milepost-log/milepost/node/cluster"
 	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/record/jcs"
@@ -61,7 +62,11 @@ type drafting struct {
 // Draft builds a record for the named signers, deriving fields from the requests and the log. To validate the
 // result, pass it to the function Refuses.
 func Draft(opt Options) (*record.Proposed, error) {
-	return (&drafting{Options: opt, body: opt.Body, gov: opt.State.Authority.Governance}).draft()
+	p, err := (&drafting{Options: opt, body: opt.Body, gov: opt.State.Authority.Governance}).draft()
+	if fault.Code(err) == "too_large" && strings.HasPrefix(opt.Type.Name, "node.") {
+		return nil, capacity.PolicyTooLarge(err)
+	}
+	return p, err
 }
 
 // Owner returns the member whose history will contain the record, or "" if there is none.

@@ -3,6 +3,7 @@ package peers
 import (
 	"context"
 	"fmt"
+	"slices"
 	"strings"
 	"sync"
 	"time"
@@ -15,7 +16,7 @@ import (
 	"github.com/milepost-log/milepost/record"
 )
 
-// DefaultPollEvery is the default interval between status requests to each peer.
+// DefaultPollEvery is the default interval between two rounds of status requests.
 const DefaultPollEvery = 5 * time.Second
 
 // Status is the result of the latest poll of a peer.
@@ -26,7 +27,8 @@ type Status struct {
 	ClockOffset time.Duration  // how far the peer's clock was ahead
 	Lag         uint64         // number of leaves by which the peer was behind this node
 
-	leaderTerm uint64 // Raft term at the start of the poll if the peer was the leader, otherwise 0
+	polledAt   time.Time // end of the poll, on the monotonic clock
+	leaderTerm uint64    // Raft term at the start of the poll if the peer was the leader, otherwise 0
 }
 
 // Run polls the peers until ctx ends.
@@ -34,7 +36,7 @@ func (t *Tracker) Run(ctx context.Context) {
 	begun := time.Now()
 	var notified time.Time // latest call of AfterPoll
 	for {
-		t.pollAll(ctx)
+		t.pollDue(ctx)
 		if time.Since(notified) >= t.cfg.PollEvery {
 			t.cfg.AfterPoll(ctx)
 			notified = time.Now()
@@ -51,14 +53,17 @@ func (t *Tracker) Run(ctx context.Context) {
 	}
 }
 
-func (t *Tracker) pollAll(ctx context.Context) {
+func (t *Tracker) pollDue(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, DefaultPollEvery) // not cfg.PollEvery, which may be too short
 	defer cancel()
 	var wg sync.WaitGroup
 	seen := map[string]bool{}
+	due := duePeers(t.IDs(), t.cfg.Raft.Leader(), t.Statuses())
 	for _, p := range t.Links() {
 		seen[p.ID] = true
-		wg.Go(func() { t.poll(ctx, p) })
+		if slices.Contains(due, p.ID) {
+			wg.Go(func() { t.poll(ctx, p) })
+		}
 	}
 	wg.Wait()
 	t.mu.Lock()
@@ -79,7 +84,7 @@ func (t *Tracker) poll(ctx context.Context, p *Link) {
 	ahead, err := p.Client.Ahead(ctx, t.cfg.Now)
 	var st *client.Status
 	if err == nil {
-		st, err = p.Client.Status(ctx)
+		st, err = p.briefStatus(ctx)
 	}
 	if err == nil && st.Published > published {
 		st.Published = t.verifiedSize(ctx, p)
@@ -104,8 +109,18 @@ func (t *Tracker) poll(ctx context.Context, p *Link) {
 	if err == nil {
 		s = Status{LastSeen: t.cfg.Now(), Report: st, ClockOffset: ahead, Lag: size - min(size, st.TreeSize)}
 	}
-	s.leaderTerm = leaderTerm
+	s.leaderTerm, s.polledAt = leaderTerm, time.Now()
 	known.status, known.polled = s, true
+}
+
+// briefStatus requests a status that omits the peer's healthy peers, so that its size does not depend on the size of the
+// cluster. Earlier versions ignore the parameter and list all their peers.
+func (p *Link) briefStatus(ctx context.Context) (*client.Status, error) {
+	data, err := p.Client.Get(ctx, "/v1/status?peers=unreachable")
+	if err != nil {
+		return nil, err
+	}
+	return client.ParseStatus(data)
 }
 
 // verifiedSize returns the size of a peer's published checkpoint if a quorum signed it, and 0 otherwise. This
@@ -164,13 +179,8 @@ func (t *Tracker) ClockOffsets() (ahead []time.Duration) {
 // CountUnableToReach counts the responding peers that report the given node as unreachable.
 func (t *Tracker) CountUnableToReach(id string) (count int) {
 	for _, s := range t.Statuses() {
-		if s.Err != nil || s.Report == nil {
-			continue
-		}
-		for _, p := range s.Report.Peers {
-			if p.Node == id && p.Sighting != nil && p.Error != nil {
-				count++
-			}
+		if s.cannotReach(id) {
+			count++
 		}
 	}
 	return count
@@ -237,5 +247,5 @@ func (t *Tracker) DiskShortage() *fault.Error {
 		WithHint("free space on those nodes; the cluster then resumes automatically")
 }
 
-// PollInterval returns the time between two polls of a peer.
+// PollInterval returns the time between two rounds of polls.
 func (t *Tracker) PollInterval() time.Duration { return t.cfg.PollEvery }
