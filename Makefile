@@ -10,7 +10,7 @@ NODES  ?= 4
 export GOFLAGS := $(shell $(GO) env GOFLAGS) -trimpath
 
 .DEFAULT_GOAL := help
-.PHONY: help build demo test test-own test-thirdparty race lint fuzz simulation verifiers torture hostile fleet bench judgement screenshots release debian man wasm clean
+.PHONY: help build demo test test-own test-thirdparty race lint fuzz simulation verifiers upgrade sizing torture hostile fleet bench judgement screenshots release debian man wasm clean
 
 help: ## list the targets
 	@awk -F ':.*## ' '/^[a-z]+:.*## /{printf "  make %-9s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -68,6 +68,15 @@ simulation: ## simulate Raft under network faults for SEEDS (1000) seeds, then w
 RELEASES := 3c9b056 d7973f3
 verifiers: $(RELEASES:%=bin/milepost-%) ## check that the released verifiers accept the newer record types
 	@MILEPOST_TEST_VERIFIERS="$(abspath $^)" $(GO) test -vet=off ./node -run '^TestExtensionTypes$$' -count 1 -v
+	@MILEPOST_TEST_VERIFIERS="$(abspath $^)" $(GO) test -vet=off ./internal/capacity -run '^TestTwentyNodes' -count 1 -v
+
+upgrade: bin/milepost-$(lastword $(RELEASES)) ## upgrade a cluster of the latest release under load, and check that no record is lost
+	@$(GO) build -o $(BIN) ./cmd/milepost
+	@$(GO) test -vet=off ./internal/upgrade -run '^TestRollingUpgradeFromRelease$$' -count 1 -v \
+	  -args -upgrade.from "$(abspath $<)" -upgrade.to "$(abspath $(BIN))"
+
+sizing: ## measure idle traffic with 4, 8 and 20 nodes, and admit 2,000 members
+	@$(GO) test -vet=off ./internal/capacity -run 'IdleTraffic|TwoThousand' -count 1 -v -args -sizing
 
 $(RELEASES:%=bin/milepost-%): bin/milepost-%:
 	@source=$$(mktemp -d); trap 'rm -rf "$$source"' EXIT; git archive $* | tar -x -C "$$source" && \

@@ -24,7 +24,7 @@ func clusterCommand() *cli.Command {
 			},
 			{Name: "rules", Usage: "print the current rules as JSON, to edit and propose as rules.published",
 				Flags: clientFlags(outFlag), Action: clusterRules},
-			statusCommand(), certificatesCommand(),
+			statusCommand(), upgradeCommand(), certificatesCommand(),
 			{
 				Name: "policy", Usage: "download the current trust policy from a node", Flags: clientFlags(outFlag),
 				Action: func(c *cli.Context) error {

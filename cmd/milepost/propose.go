@@ -14,7 +14,11 @@ import (
 	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/record/form"
 	"github.com/milepost-log/milepost/record/jcs"
+	"github.com/milepost-log/milepost/verify/governance"
 )
+
+var signersFlag = &cli.StringFlag{Name: "signers",
+	Usage: "comma-separated `NAMES` of the governors who will sign; their number must equal the threshold"}
 
 func proposeCommand() *cli.Command {
 	return &cli.Command{
@@ -33,8 +37,7 @@ func proposeCommand() *cli.Command {
 		Flags: clientFlags(
 			&cli.StringFlag{Name: "o", Usage: "write the proposal to `FILE` (default: TYPE.proposal)"},
 			&cli.StringSliceFlag{Name: "request", Usage: "the applicant's request `FILE`, from `milepost member request`"},
-			&cli.StringFlag{Name: "signers",
-				Usage: "comma-separated `NAMES` of the governors who will sign; their number must equal the threshold"},
+			signersFlag,
 			&cli.StringSliceFlag{Name: "remove", Usage: "with governors.changed: the `NAME` of a governor to remove"},
 			&cli.StringFlag{Name: "policy", Usage: "use the trust policy in `FILE` instead of generating the default policy"},
 			&cli.StringFlag{Name: "body", Usage: "read the fields from a JSON `FILE`"},
@@ -57,8 +60,8 @@ func propose(c *cli.Context) error {
 	if path == "" {
 		path = strings.TrimSuffix(opt.Type.Name, "/1") + ".proposal"
 	}
-	if _, err := os.Lstat(path); err == nil && path != "-" {
-		return fault.New("file_exists", path, "the file already exists").WithHint("choose another name with -o")
+	if err := requireNewProposal(path); err != nil {
+		return err
 	}
 	if body := c.String("body"); body != "" {
 		data, err := files.Read(body, record.MaxBytes)
@@ -103,14 +106,9 @@ func propose(c *cli.Context) error {
 				WithHint("admit it first: milepost member propose member.admitted")
 		}
 	}
-	p, err := proposal.Draft(opt)
+	p, err := validDraft(opt)
 	if err != nil {
 		return err
-	}
-	// Check the record against the log's rules before anyone signs it.
-	if err := proposal.Refuses(opt.State, p, clock()); err != nil {
-		return fault.Refuse(fault.New(fault.Code(err), "", "the log would reject this record").Because(err).
-			WithHint(fault.Hint(err)))
 	}
 	whole := &record.Proposal{Records: []*record.Proposed{p}}
 	if node != nil {
@@ -124,10 +122,36 @@ func propose(c *cli.Context) error {
 		}
 		whole.Records = append(whole.Records, p)
 	}
-	if err := write(c, path, whole.Bytes()); err != nil || path == "-" {
+	return saveProposal(c, path, whole, opt.State)
+}
+
+// requireNewProposal prevents overwriting a file, which may already hold signatures.
+func requireNewProposal(path string) error {
+	if _, err := os.Lstat(path); err == nil && path != "-" {
+		return fault.New("file_exists", path, "the file already exists").WithHint("choose another name with -o")
+	}
+	return nil
+}
+
+// validDraft drafts a record and checks it against the log's rules before anyone signs it.
+func validDraft(opt proposal.Options) (*record.Proposed, error) {
+	p, err := proposal.Draft(opt)
+	if err != nil {
+		return nil, err
+	}
+	if err := proposal.Refuses(opt.State, p, clock()); err != nil {
+		return nil, fault.Refuse(fault.New(fault.Code(err), "", "the log would reject this record").Because(err).
+			WithHint(fault.Hint(err)))
+	}
+	return p, nil
+}
+
+// saveProposal writes a proposal and, unless it goes to standard output, describes it.
+func saveProposal(c *cli.Context, path string, p *record.Proposal, state *governance.State) error {
+	if err := write(c, path, p.Bytes()); err != nil || path == "-" {
 		return err
 	}
-	proposal.Show(c.App.Writer, whole, opt.State, clock())
+	proposal.Show(c.App.Writer, p, state, clock())
 	fmt.Fprintf(c.App.Writer, "\nWritten to %s. Each signer runs: milepost member sign %s --key KEYFILE\n", path, path)
 	return nil
 }

@@ -13,6 +13,7 @@ import (
 	"golang.org/x/term"
 
 	"github.com/milepost-log/milepost/certs/fault"
+	"github.com/milepost-log/milepost/internal/upgrade"
 	"github.com/milepost-log/milepost/node/client"
 	"github.com/milepost-log/milepost/node/cluster"
 	"github.com/milepost-log/milepost/node/health"
@@ -143,7 +144,28 @@ func (l *statusPoller) once(ctx context.Context) (*health.Overview, error) {
 	if err == nil && o.Up() == 0 {
 		l.nodes = nil
 	}
+	if err == nil {
+		o.UpgradeSteps = l.upgradeSteps(ctx, o)
+	}
 	return o, err
+}
+
+// upgradeSteps returns the pending upgrade steps according to the first up-to-date node that responds. It reads that
+// node's local state, so it works without a leader.
+func (l *statusPoller) upgradeSteps(ctx context.Context, o *health.Overview) []string {
+	ctx, cancel := context.WithTimeout(ctx, health.Timeout)
+	defer cancel()
+	for _, n := range l.nodes {
+		upToDate := func(v health.NodeView) bool { return v.Node == n.ID && v.Status != nil && v.Lag == 0 }
+		if !slices.ContainsFunc(o.Nodes, upToDate) {
+			continue
+		}
+		var g client.GovernanceAnswer
+		if data, err := n.Client.Get(ctx, "/v1/governance"); err == nil && json.Unmarshal(data, &g) == nil && g.Closed == "" {
+			return upgrade.NewPlan(g.Types, g.Level, o.Nodes).Steps()
+		}
+	}
+	return nil
 }
 
 // statusNodes returns the nodes to query, with clients authenticated as the --as member.

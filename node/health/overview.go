@@ -29,6 +29,9 @@ type Overview struct {
 	Level       int64      `json:"feature_level"`
 	Nodes       []NodeView `json:"nodes"`
 	Findings    []Finding  `json:"findings"` // problems that need attention
+
+	// UpgradeSteps describes the steps that remain to enable every feature of the caller's version. Ask leaves it empty.
+	UpgradeSteps []string `json:"upgrade_steps,omitempty"`
 }
 
 // NodeView is one node in an overview.

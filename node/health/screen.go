@@ -81,6 +81,14 @@ func (o *Overview) Screen(columns int) string {
 			v.Clock, free, st.Version)
 	}
 	line("")
+	if len(o.UpgradeSteps) > 0 {
+		line("Pending upgrade steps:")
+		for i, step := range o.UpgradeSteps {
+			line("  %d. %s", i+1, step)
+		}
+		line("    -> `milepost cluster upgrade` drafts the proposals; applying them ends the option to downgrade")
+		line("")
+	}
 	if len(o.Findings) == 0 {
 		line("All is well.")
 		return b.String()

@@ -3,11 +3,13 @@ package proposal
 import (
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 	"time"
 
 	"github.com/milepost-log/milepost/certs/fault"
 	"github.com/milepost-log/milepost/certs/files"
+	"github.com/milepost-log/milepost/internal/capacity"
 	"github.com/milepost-log/milepost/internal/node/quorum"
 	"github.com/milepost-log/milepost/node/cluster"
 	"github.com/milepost-log/milepost/record"
@@ -35,6 +37,9 @@ func Show(out io.Writer, p *record.Proposal, state *governance.State, now time.T
 		for _, l := range governance.Changes(r.Record, state) {
 			fmt.Fprintf(out, "  %s\n", l)
 		}
+		if warning := downgradeWarning(r.Record, state); warning != "" {
+			fmt.Fprintf(out, "  %s\n", warning)
+		}
 		if state != nil {
 			if index, ok := state.Find(r.Record); ok {
 				fmt.Fprintf(out, "  this is on the log already, at log index %d\n", index)
@@ -46,12 +51,30 @@ func Show(out io.Writer, p *record.Proposal, state *governance.State, now time.T
 	}
 }
 
+// downgradeWarning returns a warning if earlier versions might be unable to apply a record, and otherwise "". The state
+// is nil for a signer who works offline.
+func downgradeWarning(r *record.Record, state *governance.State) string {
+	isNew := func(name string) bool {
+		return state == nil || !slices.Contains(state.Authority.Governance.Rules.Types, name)
+	}
+	switch {
+	case r.Type == "feature.raised/1":
+		return "Raising the level permanently ends the option to downgrade nodes or verifiers to a version without it."
+	case r.Type == "rules.published/1" && slices.ContainsFunc(r.Body.Get("types").Strings(), isNew):
+		return "Enabling a new record type permanently ends the option to downgrade nodes to a version without it."
+	}
+	return ""
+}
+
 // Refuses returns the reason why the log would reject a proposed record now, or nil.
 func Refuses(state *governance.State, p *record.Proposed, now time.Time) error {
 	if err := cluster.CheckRegistered(p.AsIfSigned(), state.Authority.Governance.Nodes); err != nil {
 		return err
 	}
 	if err := state.Refuses(p, now); err != nil {
+		return err
+	}
+	if err := capacity.CheckRecord(p.Record, state.Authority); err != nil {
 		return err
 	}
 	return quorum.Check(p.AsIfSigned(), state.Authority.Governance)

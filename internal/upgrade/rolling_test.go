@@ -1,0 +1,223 @@
+package upgrade_test
+
+import (
+	"context"
+	"flag"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/milepost-log/milepost/certs/keyfile"
+	"github.com/milepost-log/milepost/internal/nodetest"
+	"github.com/milepost-log/milepost/node/client"
+	"github.com/milepost-log/milepost/node/cluster"
+	"github.com/milepost-log/milepost/node/embed"
+	"github.com/milepost-log/milepost/record"
+	"github.com/milepost-log/milepost/record/jcs"
+	"github.com/milepost-log/milepost/verify"
+)
+
+var (
+	released = flag.String("upgrade.from", "", "absolute path of a released milepost binary")
+	current  = flag.String("upgrade.to", "", "absolute path of the milepost binary under test")
+)
+
+// installation is the example cluster, with one process per node.
+type installation struct {
+	*nodetest.Harness
+	dir          string
+	config       *cluster.Cluster
+	processes    map[string]*exec.Cmd // by node ID
+	acknowledged atomic.Int64         // number of readings
+}
+
+// install bootstraps and starts a cluster with the released binary.
+func install(t *testing.T) *installation {
+	in := &installation{dir: t.TempDir(), processes: map[string]*exec.Cmd{}}
+	text, path := embed.Example, filepath.Join(in.dir, "cluster.toml")
+	for port := 7401; port <= 7404; port++ {
+		address, err := embed.FreeAddress()
+		nodetest.Must(t, err)
+		text = strings.Replace(text, fmt.Sprint("127.0.0.1:", port), address, 1)
+	}
+	err := os.WriteFile(path, []byte(text), 0o600)
+	nodetest.Must(t, err)
+	in.config, err = cluster.LoadCluster(path)
+	nodetest.Must(t, err)
+	in.Harness = &nodetest.Harness{T: t, Cluster: &embed.Cluster{Cluster: in.config}, Clients: map[string]*client.Client{}}
+	in.expect(*released, "cluster genesis", 0)
+	in.Origin, err = in.config.Origin()
+	nodetest.Must(t, err)
+	in.DealerSigner, err = in.Signer(nodetest.Dealer)
+	nodetest.Must(t, err)
+	t.Cleanup(func() {
+		for _, process := range in.processes {
+			process.Wait() // the test's context has ended the process
+		}
+	})
+	for _, n := range in.config.Nodes {
+		in.start(n.ID, *released)
+	}
+	in.retry("cluster status --check")
+	return in
+}
+
+func (in *installation) command(binary, args string) *exec.Cmd {
+	cmd := exec.CommandContext(in.T.Context(), binary, strings.Fields(args)...)
+	cmd.Dir, cmd.Env = in.dir, append(os.Environ(), "MILEPOST_AS="+nodetest.Dealer)
+	return cmd
+}
+
+// expect runs a command and checks its exit status and output.
+func (in *installation) expect(binary, args string, status int, phrases ...string) {
+	in.T.Helper()
+	cmd := in.command(binary, args)
+	out, err := cmd.CombinedOutput()
+	in.T.Logf("%s %s\n%s", filepath.Base(binary), args, out)
+	if cmd.ProcessState.ExitCode() != status {
+		in.T.Fatalf("got %v, want exit status %d", err, status)
+	}
+	for _, phrase := range phrases {
+		if !strings.Contains(string(out), phrase) {
+			in.T.Fatalf("the output lacks %q", phrase)
+		}
+	}
+}
+
+// retry repeats a command of the current binary until it succeeds.
+func (in *installation) retry(args string) {
+	in.T.Helper()
+	in.Eventually("success of "+args, func() bool { return in.command(*current, args).Run() == nil })
+}
+
+func (in *installation) start(id, binary string) {
+	in.processes[id] = in.command(binary, "node run --node "+id)
+	nodetest.Must(in.T, in.processes[id].Start())
+}
+
+func (in *installation) stop(id string) {
+	nodetest.Must(in.T, in.processes[id].Process.Signal(os.Interrupt))
+	nodetest.Must(in.T, in.processes[id].Wait())
+}
+
+// replace restarts a node with another binary. It requires writes to continue while the node is down, and afterwards
+// requires every node to have a status report from every peer.
+func (in *installation) replace(id, binary string) {
+	in.stop(id)
+	in.awaitWrites()
+	in.start(id, binary)
+	in.retry("cluster status --check")
+	in.Eventually("a cluster without unreachable peers", func() bool {
+		out, err := in.command(*current, "cluster status --json").Output()
+		return err == nil && !strings.Contains(string(out), `"error"`)
+	})
+	in.awaitWrites()
+}
+
+func (in *installation) awaitWrites() {
+	target := in.acknowledged.Load() + 100
+	in.Eventually("100 more acknowledged readings", func() bool { return in.acknowledged.Load() >= target })
+}
+
+// write submits readings through one node until ctx ends, and stores each acknowledged note under its log index.
+func (in *installation) write(ctx context.Context, id string, notes *sync.Map) {
+	for tick := time.Tick(20 * time.Millisecond); ctx.Err() == nil; <-tick {
+		note := in.Reading(nodetest.NewVIN(), 1000)
+		var answer *client.SubmitAnswer
+		err := nodetest.Retry(func() (err error) {
+			if answer, err = in.As(id, nodetest.Dealer).Submit(ctx, note); ctx.Err() != nil {
+				return nil
+			}
+			return err
+		})
+		switch {
+		case ctx.Err() != nil:
+		case err != nil:
+			in.T.Errorf("node %s refused a reading: %v", id, err)
+			return
+		default:
+			if _, taken := notes.Swap(*answer.Records[0].Index, note); taken {
+				in.T.Errorf("log index %d was acknowledged twice", *answer.Records[0].Index)
+			}
+			in.acknowledged.Add(1)
+		}
+	}
+}
+
+func TestRollingUpgradeFromRelease(t *testing.T) {
+	if *released == "" {
+		t.Skip("run make upgrade")
+	}
+	in := install(t)
+	var notes sync.Map
+	var writers sync.WaitGroup
+	load, endLoad := context.WithCancel(t.Context())
+	defer writers.Wait()
+	defer endLoad()
+	for _, n := range in.config.Nodes {
+		writers.Go(func() { in.write(load, n.ID, &notes) })
+	}
+	in.awaitWrites()
+
+	governors := in.config.Governs.Names[:2]
+	draft := "cluster upgrade --signers " + strings.Join(governors, ",")
+	in.replace("turin", *current)
+	in.expect(*current, "cluster status", 0, "Install the new version on lyon, leeds, mutual", "service.progress/1")
+	in.expect(*current, draft, 1, "newer_needed")
+	in.replace("turin", *released) // a downgrade is still possible
+	for _, n := range in.config.Nodes {
+		in.replace(n.ID, *current)
+	}
+	for _, file := range []string{"upgrade-types.proposal", "upgrade-level.proposal"} {
+		in.expect(*current, draft, 0, file, "ends the option to downgrade")
+		for _, governor := range governors {
+			key := in.config.KeyPath(governor, keyfile.UseGovernor)
+			in.expect(*current, "member sign --offline "+file+" --key "+key, 0, "ends the option to downgrade")
+		}
+		in.retry("member apply " + file) // a node learns of a peer's new version at its next poll
+		in.awaitWrites()
+	}
+	in.expect(*current, draft, 0, "Nothing is pending")
+	endLoad()
+	writers.Wait()
+
+	vin := nodetest.VIN(1)
+	reading := in.Ack("lyon", in.Reading(vin, 1000)).Records[0].LeafHash
+	progress := in.Draft(vin)
+	progress.Type = "service.progress/1"
+	progress.Subjects[0] = strings.Replace(progress.Subjects[0], "vehicle/", "workshop/", 1)
+	progress.Body = nodetest.JSONBody(t, "%s", record.Lookup(progress.Type).Example).With("reading_in", jcs.Text(reading))
+	in.Ack("lyon", in.Sign(progress, in.DealerSigner))
+	in.expect(*current, "prove "+vin+" --with workshop -o vehicle.mileproof", 0)
+	in.expect(*released, "verify vehicle.mileproof --policy cluster/trust.policy --vin "+vin, 0)
+
+	in.checkReceipts(&notes)
+	for _, n := range in.config.Nodes {
+		in.stop(n.ID)
+	}
+	in.expect(*current, "audit --node turin", 0)
+	in.expect(*released, "node run --node turin", 2, "newer_needed")
+	t.Logf("every node proved all %d acknowledged readings", in.acknowledged.Load())
+}
+
+// checkReceipts requires every node to prove every note at the log index at which it was acknowledged.
+func (in *installation) checkReceipts(notes *sync.Map) {
+	policy := in.TrustPolicy()
+	for index, note := range notes.Range {
+		hash := verify.LeafHash(note.([]byte))
+		for _, n := range in.config.Nodes {
+			var receipt []byte
+			nodetest.Must(in.T, nodetest.Retry(func() (err error) {
+				receipt, err = in.As(n.ID, nodetest.Dealer).Receipt(in.T.Context(), verify.Hex(hash))
+				return err
+			}))
+			nodetest.CheckReceipt(in.T, policy, receipt, hash, index.(uint64))
+		}
+	}
+}
