@@ -101,7 +101,7 @@ func (s *session) checkGrantee(c *cli.Context, who *access.Reader, member string
 	case err != nil:
 		return err
 	case member == s.member:
-		return fault.New("usage", "--to", "a member's grant to itself opens nothing").
+		return fault.New("usage", "--to", "a member cannot gain access through a grant to itself").
 			WithHint("record your own odometer reading, or ask another dealer or the manufacturer for a grant")
 	case m.Suspended != nil:
 		return fault.New("usage", "--to", member+" is suspended and could not use the grant")
@@ -212,7 +212,7 @@ func (out *sending) sendGrants(c *cli.Context, names []string, notes [][]byte, w
 		ans, err := node.SubmitAgain(c.Context, notes[:n]...)
 		if err != nil {
 			for _, vin := range names {
-				fmt.Fprintf(words, "%s: not granted, as far as is known\n", vin)
+				fmt.Fprintf(words, "%s: the grant was not confirmed\n", vin)
 			}
 			failed = fault.New(fault.Code(err), "", err.Error()).WithHint("run the command again; a duplicate grant is harmless")
 			break

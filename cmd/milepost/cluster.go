@@ -43,7 +43,7 @@ func clusterCommand() *cli.Command {
 					if p.Tolerates() == 0 {
 						fmt.Fprintln(c.App.ErrWriter,
 							"milepost: warning: this policy tolerates no dishonest node: "+
-								"a single one could get conflicting checkpoints signed")
+								"a single dishonest node could get conflicting checkpoints signed")
 					}
 					return write(c, c.String("o"), text)
 				},

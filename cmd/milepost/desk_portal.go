@@ -31,7 +31,7 @@ func openPortal(c *cli.Context, cfg *desk.Config, https bool) (listener net.List
 	wantsMail := c.String("smtp")+c.String("smtp-password-file")+c.String("mail-from") != ""
 	switch cfg.PortalURL = c.String("portal-url"); {
 	case address == "" && (cfg.PortalURL != "" || wantsMail):
-		return nil, fault.New("usage", "--portal-listen", "the portal's URL and mail server have no effect without it").
+		return nil, fault.New("usage", "--portal-listen", "the portal's URL and mail server have no effect without this flag").
 			WithHint("add --portal-listen 127.0.0.1:7493")
 	case address == "":
 		return nil, nil

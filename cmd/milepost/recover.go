@@ -74,7 +74,7 @@ func nodeRecover(c *cli.Context) error {
 	fmt.Fprintf(out, "  policy       %s   everyone who checks a proof needs it; older files need the previous policy\n", cl.PolicyPath())
 	printDocuments(c, rep.Documents)
 	fmt.Fprintln(out, "Each node stores only some documents. Add those of other surviving nodes with `milepost node import-documents`.")
-	fmt.Fprintf(out, "Next: milepost node run --config %s --node %s, then the other nodes; then give them their votes\n", c.String("config"), id)
+	fmt.Fprintf(out, "Next: milepost node run --config %s --node %s, then the other nodes; then promote them to voters\n", c.String("config"), id)
 	return nil
 }
 

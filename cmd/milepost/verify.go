@@ -107,7 +107,7 @@ func verifyOptions(c *cli.Context) (opt verify.Options, err error) {
 		return opt, err
 	}
 	if c.IsSet("max-age") && opt.MaxAge <= 0 {
-		return opt, fault.New("usage", "--max-age", "a time such as 720h is expected")
+		return opt, fault.New("usage", "--max-age", "expected a duration such as 720h")
 	}
 	opt.Policy, err = loadPolicy(c)
 	return opt, err

@@ -243,7 +243,7 @@ func (d *doctor) examineKeys() {
 	}
 	if _, err := keyfile.ReadKeyFile(d.cl.KeyPath(entry.Member, keyfile.UseRecord), d.Passphrase); errors.Is(err, os.ErrNotExist) {
 		d.addFinding(Warning, "keys", "to serve reads with a grant, store the member's record key with the node's keys",
-			"the record key of %s is not here: reads by grant are refused", entry.Member)
+			"the record key of %s is not here, so reads that use a grant are refused", entry.Member)
 	} else if err != nil {
 		d.fails("keys", err)
 	}

@@ -133,7 +133,7 @@ func (o *Overview) findNode(v *NodeView, addFinding func(node, code, hint, forma
 	for _, r := range st.Refused {
 		if r.Grave() {
 			addFinding(r.Node, r.Error.Code,
-				"one of the two is dishonest or has lost data: compare with the other nodes; docs/threat-model.md, "+
+				"one of the two nodes is dishonest or has lost data: compare with the other nodes; docs/threat-model.md, "+
 					"Using evidence",
 				"rejected by %s %s since %s: %s", v.Node, times(r.Count), r.Since, r.Error.Error)
 		}

@@ -155,7 +155,7 @@ func Watch(ctx context.Context, out io.Writer, columns int, asJSON bool, tick <-
 			// Overwrite the screen and then clear the remainder, to avoid flicker. Disable line wrapping, which
 			// would scroll a narrow terminal.
 			text := strings.ReplaceAll(o.Screen(columns), "\n", "\x1b[K\n")
-			_, err = fmt.Fprintf(out, "\x1b[?7l\x1b[H%s\x1b[K%s (ctrl-c ends)\x1b[?7h\x1b[J", text, o.Time)
+			_, err = fmt.Fprintf(out, "\x1b[?7l\x1b[H%s\x1b[K%s (Ctrl-C to quit)\x1b[?7h\x1b[J", text, o.Time)
 		default:
 			_, err = io.WriteString(out, o.row())
 		}

@@ -92,7 +92,7 @@ func (w *Watch) send(ctx context.Context) error {
 	case err != nil && !isTemporary(err) && !client.IsOutage(err):
 		return fault.Refuse(err)
 	case fault.Code(err) == "unknown":
-		return fault.New("unknown", "", "the record has no quorum yet; is node "+w.ID+" running, and are all others?")
+		return fault.New("unknown", "", "the record has no quorum yet; check that node "+w.ID+" and all its peers are running")
 	case err != nil:
 		return err
 	}

@@ -303,7 +303,7 @@ var localFailures = map[string]bool{
 func writeJSON(rw http.ResponseWriter, status int, v any) {
 	data, err := json.Marshal(v)
 	if err != nil {
-		status, data = http.StatusInternalServerError, []byte(`{"code":"internal","error":"the answer could not be written"}`)
+		status, data = http.StatusInternalServerError, []byte(`{"code":"internal","error":"cannot encode the response"}`)
 	}
 	rw.Header().Set("Content-Type", "application/json")
 	rw.Header().Set("Cache-Control", "no-store")

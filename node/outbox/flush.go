@@ -261,7 +261,7 @@ func (q *Queue) send(ctx context.Context, log Log, b *batch) error {
 		case a.Status == "refused" && a.Error != nil:
 			it.State, it.Error = Refused, a.Error
 		default:
-			return fault.New("unexpected", "", "the response for record  "+it.LeafHash+"\x20is invalid")
+			return fault.New("unexpected", "", "the response for record "+it.LeafHash+" is invalid")
 		}
 	}
 	return nil

@@ -75,7 +75,7 @@ func Print(ctx context.Context, browser string, html []byte) ([]byte, error) {
 	}
 	err = cmd.Run()
 	if errors.Is(ctx.Err(), context.DeadlineExceeded) {
-		return nil, failed(errors.New("it took over " + printTimeout.String()))
+		return nil, failed(errors.New("timed out after " + printTimeout.String()))
 	}
 	if err == nil {
 		var data []byte

@@ -68,7 +68,7 @@ func (s *Store) Repair(index uint64, stored []byte) error {
 			WithHint("replace the node; see docs/operations.md")
 	}
 	if index > s.applied() {
-		return refuse("it was not applied yet")
+		return refuse("the entry has not been applied yet")
 	}
 	s.writing.Lock()
 	defer s.writing.Unlock()
@@ -77,20 +77,20 @@ func (s *Store) Repair(index uint64, stored []byte) error {
 		c := b.Cursor()
 		k, v := c.Seek(key(index))
 		if !bytes.Equal(k, key(index)) {
-			return refuse("its key is not where it should be")
+			return refuse("the entry's key is missing or misplaced")
 		}
 		if _, err := decode(index, v); err == nil {
-			return refuse("it is not damaged")
+			return refuse("the entry is not damaged")
 		}
 		if len(v) != len(stored) {
 			return refuse("the replacement has a different length")
 		}
 		if next, _ := c.Next(); next == nil && index != s.last || next != nil && !bytes.Equal(next, key(index+1)) {
-			return refuse("the next entry is not where it should be")
+			return refuse("the next entry is missing or misplaced")
 		}
 		c.Seek(key(index))
 		if prev, _ := c.Prev(); prev == nil && index != 1 || prev != nil && !bytes.Equal(prev, key(index-1)) {
-			return refuse("the entry before it is not where it should be")
+			return refuse("the previous entry is missing or misplaced")
 		}
 		if err := b.Put(key(index), stored); err != nil {
 			return fmt.Errorf("repair ledger entry %d: %w", index, err)

@@ -172,7 +172,7 @@ func (m *Manager) CheckRemoval(ctx context.Context, id string) error {
 	// The removed node may stop before Raft's configuration changes, so the remaining running voters must form a
 	// majority of the current configuration.
 	if live, voters := m.liveVoters(ctx, id); live < voters/2+1 {
-		return fewVoters(id, "once it is gone,", live, voters).
+		return fewVoters(id, "after the removal,", live, voters).
 			WithHint("start the voters that are down, promote another node (`milepost cluster promote ID`), or demote this node first (`milepost cluster demote " + id + "`)")
 	}
 	return nil
