@@ -35,14 +35,14 @@ type bucket struct {
 
 const (
 	burst            = 2      // a full bucket holds this many seconds' worth of tokens
-	anonymousDivisor = 10     // anonymous callers get the rate divided by this
-	refusedDivisor   = 10     // rejections are limited to the rate divided by this
-	Forwarders       = 4      // a node may forward this many members' worth of traffic
+	anonymousDivisor = 10     // divides the member rate to give the rate for an anonymous caller
+	refusedDivisor   = 10     // divides a caller's rate to give its limit on rejected requests
+	Forwarders       = 4      // multiplies the member rate to give a node's limit on forwarded requests
 	maxBuckets       = 10_000 // maximum number of callers tracked separately
 
 	logInterval = time.Minute // minimum interval between throttling messages per caller
 
-	StrictCosts = 10 // an anonymous strict read counts as this many rejections
+	StrictCosts = 10 // an anonymous linearisable read counts as this many rejected requests
 )
 
 // of returns the caller's bucket, creating it if necessary. r.mu must be held.
@@ -54,12 +54,12 @@ func (r *Rates) of(caller string, anonymous bool) *bucket {
 			r.swept = now
 			for k, b := range r.buckets {
 				if now.Sub(b.at) > burst*time.Second {
-					delete(r.buckets, k) // the bucket has refilled completely
+					delete(r.buckets, k) // a full bucket need not be stored
 				}
 			}
 		}
 		if len(r.buckets) >= maxBuckets {
-			caller = "" // further callers share one bucket
+			caller = "" // the map is full, so all further callers share one bucket
 		}
 		if b = r.buckets[caller]; b == nil {
 			each := r.perSecond

@@ -29,14 +29,16 @@ type sigCache struct {
 type expanded struct {
 	public [32]byte
 	key    *voi.ExpandedPublicKey
-	checks atomic.Uint32                               // verifications counted toward busyAt
-	table  atomic.Pointer[curve.EdwardsBasepointTable] // multiples of the negated key; nil for a rarely used key
+	checks atomic.Uint32                               // number of verifications with this key, which is compared with busyAt
+	table  atomic.Pointer[curve.EdwardsBasepointTable] // multiples of the negated public key; nil for a rarely used key
 }
 
 const (
 	maxExpanded = 4096 // cached keys, about 1.3 kB each
 	maxTables   = 256  // cached tables, about 40 kB each
-	busyAt      = 64   // uses before a key gets a table, which costs a few verifications to build
+	// A key gets a table only after this many verifications, because building a table costs as much as several
+	// verifications.
+	busyAt = 64
 )
 
 var voiOptions = &voi.Options{Verify: &voi.VerifyOptions{

@@ -23,7 +23,7 @@ const DefaultPollEvery = 5 * time.Second
 type Status struct {
 	Err         error          // reason why the latest poll failed, or nil
 	Report      *client.Status // latest successful response, or nil
-	LastSeen    time.Time      // local time of that response
+	LastSeen    time.Time      // local time of the latest successful response
 	ClockOffset time.Duration  // how far the peer's clock was ahead
 	Lag         uint64         // number of leaves by which the peer was behind this node
 
@@ -43,7 +43,8 @@ func (t *Tracker) Run(ctx context.Context) {
 		}
 		pause := t.cfg.PollEvery
 		if time.Since(begun) < 2*DefaultPollEvery {
-			pause = min(pause, DefaultPollEvery/10) // peers may still be starting
+			// Poll again soon, because the peers may still be starting.
+			pause = min(pause, DefaultPollEvery/10)
 		}
 		select {
 		case <-ctx.Done():

@@ -154,8 +154,9 @@ func (t *Tracker) QueryClocks(ctx context.Context) []time.Duration {
 	return out
 }
 
-// FallbackAddress returns the cluster file's address for the node at a Raft address. It is needed when all nodes
-// move together, because updating Raft's addresses requires a leader.
+// FallbackAddress looks up the node with the given Raft address, and returns that node's address from the cluster
+// file. The fallback is needed when all nodes move at the same time, because Raft's addresses can be updated only
+// after a leader has been elected.
 func (t *Tracker) FallbackAddress(addr raft.ServerAddress) string {
 	if v := t.cfg.Registry.NodeAt(addr, t.cfg.Raft.Servers()); v != nil {
 		t.mu.Lock()
