@@ -29,7 +29,7 @@ func TestMLDSACosignature(t *testing.T) {
 	if CosignTime(sig.Bytes) != 1777880011 || len(sig.Bytes) != 8+mldsa44.SignatureSize {
 		t.Errorf("time %d, %d bytes", CosignTime(sig.Bytes), len(sig.Bytes))
 	}
-	// cosigned_message of C2SP tlog-cosignature, field by field.
+	// Build the expected cosigned_message field by field, as C2SP tlog-cosignature specifies it.
 	origin := strings.Split(checkpoint, "\n")[0]
 	msg := []byte("subtree/v1\n\x00")
 	msg = append(msg, 18)
@@ -94,7 +94,7 @@ func TestACosignerSignsCheckpointsOnly(t *testing.T) {
 	refused(t, err, "checkpoint_form", "")
 }
 
-// Outside witnesses sign with Ed25519, over the text itself.
+// An outside witness's Ed25519 cosignature covers the checkpoint text rather than a binary subtree message.
 func TestEd25519Cosignature(t *testing.T) {
 	t.Parallel()
 	private := ed25519.NewKeyFromSeed(bytes.Repeat([]byte{9}, SeedSize))

@@ -103,7 +103,8 @@ func fit(r []byte, nonce *big.Int, seed, public, text []byte) []byte {
 	return append(slices.Clone(r), littleBytes(s.Mod(s, curveL))...)
 }
 
-// neutralR signs with the identity as R, so S = h·a reveals the private scalar a.
+// neutralR returns a signature whose R is the identity point. In such a signature S = h·a, which reveals the private
+// scalar a.
 func neutralR(seed, public, text []byte) []byte {
 	return fit(point{big.NewInt(0), big.NewInt(1)}.bytes(), new(big.Int), seed, public, text)
 }

@@ -204,7 +204,7 @@ func (v ed25519Verifier) Possessed(origin, use string, proof []byte) bool {
 
 type mldsaVerifier struct {
 	key
-	pub func() *mldsa44.PublicKey // lazy: unpacking is slow, and most keys are parsed but never used
+	pub func() *mldsa44.PublicKey // unpacks the key on first use, because that is slow and most keys are never used
 }
 
 func (v mldsaVerifier) Verify(text, sig []byte) bool {

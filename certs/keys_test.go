@@ -23,7 +23,7 @@ func unhex(t testing.TB, s string) []byte {
 	return b
 }
 
-// Test 2 of RFC 8032 section 7.1.
+// The key and signature must match test vector 2 in RFC 8032 section 7.1.
 func TestEd25519OfRFC8032(t *testing.T) {
 	t.Parallel()
 	s, err := NewEd25519Signer("a", unhex(t, "4ccd089b28ff96da9db6c346ec114e0f5b8a319f35aba624da8cf6ed4fb8a6fb"))
@@ -153,7 +153,7 @@ func TestKeysOfSmallOrder(t *testing.T) {
 			t.Errorf("%s is not of small order", c.y)
 		}
 	}
-	// The smallest and the largest y of a usable point.
+	// The valid points with the smallest and the largest y coordinate must be accepted.
 	for _, y := range []string{"03" + strings.Repeat("00", 31), "eb" + ff + "7f"} {
 		if err := CheckEd25519Public(unhex(t, y)); err != nil {
 			t.Errorf("%s: %v", y, err)

@@ -59,7 +59,7 @@ func ParseNote(msg []byte, maxBytes, maxSigs int) (*Note, error) {
 	if !utf8.Valid(msg) {
 		return bad("invalid UTF-8")
 	}
-	// The text may hold blank lines; the signatures follow the last one.
+	// The text may itself contain blank lines, so the signatures start after the last blank line.
 	split := bytes.LastIndex(msg, []byte("\n\n"))
 	if split < 0 {
 		return bad("no blank line between text and signatures")

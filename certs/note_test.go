@@ -13,7 +13,7 @@ import (
 
 const emDash = "\u2014 "
 
-// The example of C2SP signed-note.
+// exampleText is the text of the example note in the C2SP signed-note specification.
 const exampleText = "This is an example message.\n"
 
 func testSigner(t testing.TB, name string, b byte) Signer {
@@ -38,7 +38,7 @@ func signedNote(t testing.TB, text string, signers ...Signer) []byte {
 	return n.Bytes()
 }
 
-// refused requires an error with the given code and a message containing words.
+// refused fails the test unless err has the given code and its message contains the given words.
 func refused(t *testing.T, err error, code, words string) {
 	t.Helper()
 	switch {

@@ -8,8 +8,8 @@ import (
 	"fmt"
 )
 
-// ServerName is the DNS name in every certificate. Some clients, such as Prometheus, cannot pin keys. They can
-// instead expect this name and trust only the node's own certificate, which is equivalent.
+// ServerName is the DNS name in every certificate. Some clients, such as Prometheus, cannot pin keys. They get the
+// same protection by expecting this name and trusting only the node's own certificate.
 const ServerName = "milepost"
 
 // PEM returns the identity's certificate and PKCS #8 private key in PEM format.

@@ -75,7 +75,7 @@ func PinOf(state tls.ConnectionState) (string, bool) {
 	return pin, err == nil && pin != ""
 }
 
-// presented returns the pin of the peer's key, or "" if it showed none.
+// presented returns the pin of the peer's key, or "" if the peer presented no certificate.
 func presented(state tls.ConnectionState) (string, error) {
 	bad := func(why string) (string, error) {
 		return "", fault.New("tls_key", "", "the peer's TLS certificate "+why)

@@ -73,7 +73,7 @@ func shake(t *testing.T, server, client *tls.Config) (serverState, clientState t
 
 func anyone(pin, alpn string) error { return nil }
 
-func TestTheTwoEndsKnowEachOtherByKey(t *testing.T) {
+func TestMutualAuthenticationByKey(t *testing.T) {
 	t.Parallel()
 	node, dealer := tlsIdentity(t, 1), tlsIdentity(t, 2)
 	var asked string
@@ -96,7 +96,7 @@ func TestTheTwoEndsKnowEachOtherByKey(t *testing.T) {
 	}
 }
 
-func TestAnAnonymousClientIsAskedAboutAndHasNoPin(t *testing.T) {
+func TestAnonymousClientIsVerifiedWithEmptyPin(t *testing.T) {
 	t.Parallel()
 	node := tlsIdentity(t, 1)
 	asked := "?"
@@ -135,7 +135,7 @@ func TestAServersRefusalReachesTheClient(t *testing.T) {
 	}
 }
 
-func TestWhatNeverHandshakes(t *testing.T) {
+func TestRejectedHandshakes(t *testing.T) {
 	t.Parallel()
 	node := tlsIdentity(t, 1)
 	ecKey, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
@@ -184,7 +184,7 @@ func TestAServerMustSpeakTheProtocol(t *testing.T) {
 	}
 }
 
-func TestNoDateStopsAHandshake(t *testing.T) {
+func TestCertificateDatesAreIgnored(t *testing.T) {
 	t.Parallel()
 	node := tlsIdentity(t, 1)
 	for _, year := range []int{1900, 2500, 12000} {

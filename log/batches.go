@@ -79,7 +79,7 @@ func parseBatch(key, value []byte) (*batch, error) {
 	for next := uint64(0); len(in.rest) > 0 && !in.bad; {
 		r := run{pos: next + in.uvarint(), count: in.uvarint()}
 		if r.pos > 1<<32 || r.count == 0 || r.count > 1<<32 {
-			in.bad = true // longer than any ledger entry; the limit also prevents overflow
+			in.bad = true // no ledger entry has this many records, and larger counts could overflow
 		}
 		b.runs = append(b.runs, r)
 		b.count += r.count

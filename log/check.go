@@ -51,8 +51,9 @@ func (v *View) SealHash(b *Batch) [32]byte {
 	return verify.LeafHash(b.batch.seal(originAt(v.origins, b.batch.first, v.log.origin)).Bytes())
 }
 
-// CheckTiles verifies the parent hash of every full chunk that ends at a tree size in (from, to]. Calling it on
-// consecutive ranges checks each full chunk once. CheckRoot checks the right edge.
+// CheckTiles recomputes the root of each full chunk of hashes that was completed at a tree size in (from, to], and
+// compares it with the hash stored one level up. Calling it on consecutive ranges checks each full chunk once.
+// CheckRoot checks the incomplete chunks at the tree's right edge.
 func (v *View) CheckTiles(from, to uint64) error {
 	if err := v.covers(to); err != nil {
 		return err
@@ -179,7 +180,7 @@ func (v *View) States(prefix string, fn func(key string, value []byte) error) er
 	return guarded(func() error { return v.b.states(prefix, fn) })
 }
 
-// CountStates counts the states whose keys begin with a prefix.
+// CountStates counts the application state entries whose keys begin with prefix.
 func (v *View) CountStates(prefix string) (n int, err error) {
 	err = v.States(prefix, func(string, []byte) error { n++; return nil })
 	return n, err
@@ -201,7 +202,7 @@ func (v *View) Applied() (index, term uint64, err error) {
 	return index, term, err
 }
 
-// Configuration returns the value from Tx.SetConfiguration as of this view, or nil.
+// Configuration returns the bytes that were last passed to Tx.SetConfiguration before this view was taken, or nil.
 func (v *View) Configuration() (c []byte, err error) {
 	if err := v.check(); err != nil {
 		return nil, err

@@ -75,7 +75,7 @@ func TestLookupIsStrict(t *testing.T) {
 }
 
 // The scrub checks accept an intact tree and detect corruption that occurs after Open.
-func TestReadOver(t *testing.T) {
+func TestScrubDetectsCorruption(t *testing.T) {
 	t.Parallel()
 	w := filled(t)
 	if wrong := scrub(t, w.log); len(wrong) > 0 {
@@ -118,7 +118,7 @@ func TestReadOver(t *testing.T) {
 			after[c.at] ^= 1
 			c.bucket(b).Put(k, after)
 		})
-		v, err := w.log.newView(&w.log.state) // includes the corruption
+		v, err := w.log.newView(&w.log.state) // a new view is needed to see the corruption
 		if err != nil {
 			t.Fatal(err)
 		}

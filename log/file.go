@@ -31,7 +31,7 @@ import (
 type buckets struct {
 	meta, batches, tiles, histories, spill, ids, hashes, state table
 
-	authors *bbolt.Bucket // not journalled, because an unused author number is harmless
+	authors *bbolt.Bucket // bypasses the journal, because an author number that no record uses is harmless
 }
 
 const tableCount = 8
@@ -52,7 +52,7 @@ func (b *buckets) each(fn func(name string, bucket **bbolt.Bucket, fill float64)
 		{"tiles", &b.tiles.bucket, 1},
 		{"histories", &b.histories.bucket, 0},
 		{"spill", &b.spill.bucket, 0},
-		{"ids", &b.ids.bucket, 0.9}, // UUIDv7 is sequential apart from clock skew between authors
+		{"ids", &b.ids.bucket, 0.9}, // fill pages densely, because UUIDv7 keys arrive almost in order
 		{"authors", &b.authors, 0},
 		{"hashes", &b.hashes.bucket, 1},
 		{"state", &b.state.bucket, 0},

@@ -42,7 +42,7 @@ func cellKey(level int, run, cell uint64) []byte {
 	return binary.BigEndian.AppendUint32(key, uint32(cell))
 }
 
-// cellOf returns the cell of a hash, by its prefix.
+// cellOf returns the number of the cell that stores hashes with the given prefix, in a run at the given level.
 func cellOf(level int, prefix []byte) uint64 {
 	return uint64(binary.BigEndian.Uint32(prefix)) >> (32 - cellShift(level))
 }
@@ -84,7 +84,7 @@ func (b *buckets) indexHashes(from, to uint64) error {
 	return nil
 }
 
-// makeRun makes a run of level 0 from the tiles.
+// makeRun builds a level 0 run from the leaf hashes stored in the tiles.
 func (b *buckets) makeRun(run uint64) error {
 	cells := make([][]byte, 1<<cellShift(0))
 	first := run << runBits
@@ -139,7 +139,7 @@ func (b *buckets) putCells(level int, run, first uint64, cells [][]byte) error {
 	return nil
 }
 
-// eachInCell calls fn for every entry of a cell, until it returns an error.
+// eachInCell calls fn for every entry in a cell, and stops if fn returns an error.
 func eachInCell(level int, cell []byte, fn func(prefix []byte, offset uint64) error) error {
 	width := prefixLen + offsetLen(level)
 	if len(cell)%width != 0 {
@@ -172,7 +172,8 @@ func (b *buckets) findHash(h *[32]byte, size uint64) (index uint64, found bool, 
 		cell := cellOf(level, h[:])
 		runs := size >> runBits // number of runs created at this level
 		if level > 0 {
-			// Include a partly merged run only if this cell has already been merged.
+			// A run that is still being built can be searched only if the cell for this hash has been merged into
+			// it.
 			shift := cellShift(level - 1)
 			steps := merged(level, size)
 			runs = steps >> shift
@@ -180,7 +181,7 @@ func (b *buckets) findHash(h *[32]byte, size uint64) (index uint64, found bool, 
 				runs++
 			}
 		}
-		// Skip runs whose cell has moved to the next level.
+		// Skip the runs in which the cell for this hash has already been merged into the next level.
 		shift := cellShift(level)
 		gone := uint64(0)
 		if level+1 < runLevels {

@@ -70,7 +70,7 @@ func (h *history) append(e verify.Entry) (spill []uint64) {
 	return spill
 }
 
-// value returns the history's commitment in the index.
+// value returns the hash that represents the history in the index tree.
 func (h *history) value() [32]byte {
 	root := h.frontier[len(h.frontier)-1]
 	for i := len(h.frontier) - 2; i >= 0; i-- {
@@ -101,7 +101,7 @@ func spillKey(key *[32]byte, chunk uint64) []byte {
 	return binary.BigEndian.AppendUint64(key[:], chunk) // key[:] has no spare capacity, so this copies
 }
 
-// spilled returns the 64 indices of a spilled chunk.
+// spilled reads one chunk of a history's log indices from the spill bucket. A chunk has 64 indices.
 func (b *buckets) spilled(out []uint64, key *[32]byte, chunk uint64) ([]uint64, error) {
 	in := decoder{rest: b.spill.Get(spillKey(key, chunk))}
 	out = in.indices(out, spillLen)
@@ -203,8 +203,8 @@ func (b *buckets) historyCount(key *[32]byte) (uint64, error) {
 	return count, nil
 }
 
-// atLeast reports whether a history has at least n entries. Few histories spill, so for large n a lookup in the
-// small spill bucket usually avoids reading the history's page.
+// atLeast reports whether a history has at least n entries. Only long histories appear in the spill bucket, so that
+// bucket is small. For large n, a lookup there usually gives the result without reading the history itself.
 func (b *buckets) atLeast(subject string, n int) (bool, error) {
 	key := verify.SubjectKey(subject)
 	if n >= spillLen && b.spill.Get(spillKey(&key, 0)) == nil {
@@ -214,7 +214,7 @@ func (b *buckets) atLeast(subject string, n int) (bool, error) {
 	return count >= uint64(max(n, 0)), err
 }
 
-// lastIndex returns the newest log index of a history, and its length.
+// lastIndex returns the log index of a history's newest entry, and the number of entries in the history.
 func (b *buckets) lastIndex(key *[32]byte) (index, count uint64, err error) {
 	value := b.histories.Get(key[:])
 	if value == nil {
@@ -233,7 +233,7 @@ func (b *buckets) lastIndex(key *[32]byte) (index, count uint64, err error) {
 	return last[len(last)-1], h.count, nil
 }
 
-// entries looks up the times and leaf hashes of log indices.
+// entries returns the log time and leaf hash of the leaf at each of the given log indices.
 func (b *buckets) entries(indices []uint64) ([]verify.Entry, error) {
 	if len(indices) == 0 {
 		return nil, nil

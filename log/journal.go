@@ -46,7 +46,7 @@ type journal struct {
 	tables  [tableCount]*memtable // shared with views, and never changed
 	size    uint64                // stream length in bytes
 	commits int
-	limit   uint64 // size limit derived from the previous flush; 0 before the first
+	limit   uint64 // size that triggers the next flush; 0 until the first flush has set it
 	lastID  []byte // the last key of the ids bucket; nil if it is not known
 }
 
@@ -86,7 +86,7 @@ func (d *decoder) frame() []byte {
 	return content
 }
 
-// flushedAt identifies the state of the tree without the journal.
+// flushedAt returns bytes that identify the tree as of the last flush, ignoring any journalled changes.
 func (b *buckets) flushedAt() []byte {
 	return slices.Concat(b.meta.bucket.Get(metaHead), b.meta.bucket.Get(metaApplied))
 }
@@ -118,11 +118,11 @@ func (j *journal) begin(b *buckets) *frame {
 	return f
 }
 
-// append writes the frame of a transaction.
+// append writes a transaction's frame of changes to the end of the journal bucket.
 func (j *journal) append(tx *bbolt.Tx, b *buckets, f frame) error {
 	var stream []byte
 	if j.size == 0 {
-		if err := dropJournal(tx); err != nil { // a stale journal remains after running an older version
+		if err := dropJournal(tx); err != nil { // an older version of milepost may have left a stale journal
 			return err
 		}
 		stream = appendFrame(nil, b.flushedAt())
@@ -142,7 +142,7 @@ func (j *journal) append(tx *bbolt.Tx, b *buckets, f frame) error {
 	return nil
 }
 
-// flush empties the journal into the buckets of a transaction.
+// flush moves all journalled changes into the main buckets within tx, and deletes the journal.
 func (j *journal) flush(tx *bbolt.Tx, b *buckets) error {
 	j.overlay(b)
 	for _, t := range b.tables() {

@@ -22,7 +22,7 @@ func must(t tester, err error) {
 	}
 }
 
-// journaled returns a world whose first batch is in the buckets and whose later batches go to the journal.
+// journaled returns a test log that has written its first batch to the main buckets and journals later batches.
 func journaled(t *testing.T) *world {
 	w := newWorld(t, t.TempDir())
 	w.cfg.Journal = true
@@ -108,7 +108,7 @@ func TestAFlushLeavesFormatOne(t *testing.T) {
 	without.vehicles(30)
 	var contents [2]bytes.Buffer
 	for i, w := range []*world{with, without} {
-		for range 70 { // histories spill, and runs of hashes are merged
+		for range 70 { // enough batches to use the spill bucket and to merge runs of hashes
 			w.vehicles(80)
 		}
 		held := w.vehicles(3 * parallelThreshold).Hold()
@@ -139,7 +139,7 @@ func TestTheJournalIsBounded(t *testing.T) {
 			tx.PutState("one", make([]byte, bytes))
 			w.commit(tx)
 		}
-		return n - 1 // the last commit flushed
+		return n - 1 // the last commit triggered a flush
 	}
 	if n := commits(1 << 20); n != minJournalBytes>>20 {
 		t.Errorf("the first journal took %d MiB", n)
@@ -156,7 +156,7 @@ func TestTheJournalIsBounded(t *testing.T) {
 }
 
 // A version without journal support continues from the last flush.
-func TestAJournalLeftBehind(t *testing.T) {
+func TestStaleJournalIsDiscarded(t *testing.T) {
 	t.Parallel()
 	w := journaled(t)
 	flushed := w.model.clone()
@@ -229,7 +229,7 @@ func TestAFlushOnAFullDisk(t *testing.T) {
 	w.check(t, w.vehicles(1), 211)
 }
 
-func TestTheJournalTakesNoKeyThatBoltRefuses(t *testing.T) {
+func TestJournalRejectsInvalidBoltKeys(t *testing.T) {
 	t.Parallel()
 	w := journaled(t)
 	for _, key := range []string{"", strings.Repeat("k", bbolt.MaxKeySize+1)} {
@@ -242,7 +242,7 @@ func TestTheJournalTakesNoKeyThatBoltRefuses(t *testing.T) {
 	must(t, w.log.Flush())
 }
 
-// A frame with a valid checksum is either rejected or survives a round trip.
+// A frame with a valid checksum must either be rejected, or be unchanged after it is decoded and encoded again.
 func FuzzJournal(f *testing.F) {
 	var seed frame
 	seed.add(3, &change{[]byte("key"), []byte("value")})

@@ -61,7 +61,7 @@ func TestViewsWhileWriting(t *testing.T) {
 	}
 }
 
-// check is model.check for goroutines, where Fatal can't be called.
+// check is like model.check but returns an error, because only the test's own goroutine may call Fatal.
 func check(m *model, v *View) (err error) {
 	f := &failure{}
 	defer func() {
@@ -83,7 +83,7 @@ func (f *failure) Fatalf(format string, args ...any) {
 	panic(f)
 }
 
-// One view is shared by many requests.
+// Many goroutines can read from the same view concurrently.
 func TestOneViewManyReaders(t *testing.T) {
 	t.Parallel()
 	w := filled(t)
@@ -100,7 +100,7 @@ func TestOneViewManyReaders(t *testing.T) {
 	readers.Wait()
 }
 
-func TestViewEnds(t *testing.T) {
+func TestReleasedView(t *testing.T) {
 	t.Parallel()
 	w := filled(t)
 	v := w.log.View()
@@ -165,7 +165,7 @@ func TestClose(t *testing.T) {
 	if err := w.log.Close(); !errors.Is(err, ErrBusy) {
 		t.Errorf("closing with a view held: %v", err)
 	}
-	w.check(t, v, 29) // still good
+	w.check(t, v, 29) // the view is still readable
 	if w.log.View() != nil {
 		t.Error("a view of a closed log")
 	}
@@ -189,7 +189,7 @@ func TestClose(t *testing.T) {
 	w.log.Close()
 }
 
-// On a full disk the commit fails and breaks the log, but earlier commits survive.
+// On a full disk the commit fails and the log rejects further writes, but earlier commits survive.
 func TestFullDisk(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t, t.TempDir())
@@ -320,7 +320,7 @@ func TestOpenRefusals(t *testing.T) {
 	}
 }
 
-// A file that was copied only in part must give an error, not a fault.
+// Opening a truncated file must return an error instead of crashing the process.
 func TestOpenDamagedFile(t *testing.T) {
 	t.Parallel()
 	w := filled(t)

@@ -72,7 +72,7 @@ func TestHashes(t *testing.T) {
 }
 
 // One large batch produces the same runs as many small batches.
-func TestHashesAtOnce(t *testing.T) {
+func TestHashRunsFromOneLargeBatch(t *testing.T) {
 	t.Parallel()
 	db := testFile(t)
 	cells := func(steps ...int) (sum [32]byte) {

@@ -87,7 +87,8 @@ func TestLogProperty(t *testing.T) {
 	})
 }
 
-// A history spills over several chunks, both within one batch and across batches, alongside other histories.
+// A history stays correct when it fills several chunks of the spill bucket, whether in one batch or across batches,
+// while other histories grow too.
 func TestLongHistory(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t, t.TempDir())
@@ -110,9 +111,8 @@ func TestLongHistory(t *testing.T) {
 	w.check(t, w.log.View(), 1)
 }
 
-// Several thousand leaves, so that tiles of level 1 fill, chunks of level 2
-// begin and hash runs are merged; many subjects, so that slots of the trie
-// split.
+// This test adds several thousand leaves, which is enough to fill level 1 chunks, start level 2 and merge runs of
+// hashes. It also uses enough subjects to split slots of the index trie.
 func TestManyLeaves(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t, t.TempDir())

@@ -19,7 +19,7 @@ type reader struct {
 	origins []span
 	ledger  Ledger
 
-	// The last ledger entry is cached, because a bundle reads many leaves from the same entry.
+	// The most recently read ledger entry is cached, because consecutive leaves usually come from the same entry.
 	entry uint64
 	notes [][]byte
 }
@@ -126,7 +126,7 @@ func (b *buckets) proveNodes(nodes proof.Nodes, err error) ([][32]byte, error) {
 func (b *buckets) tile(level int, n uint64, width int) ([]byte, error) {
 	out := make([]byte, 0, width*32)
 	for got := 0; got < width; got += chunkLen {
-		// One 8-bit tile level spans two 4-bit chunk levels.
+		// A C2SP tile is 8 tree levels high and a stored chunk is 4, so tile level k is chunk level 2k.
 		h, err := b.hashesOf(2*level, n*tileWidth+uint64(got), min(chunkLen, width-got))
 		if err != nil {
 			return nil, err

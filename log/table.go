@@ -45,7 +45,7 @@ func (t *table) Put(key, value []byte) error {
 	switch {
 	case t.frame == nil:
 		return t.bucket.Put(key, value)
-	// Reject keys that bbolt would reject, or the journal could never be flushed.
+	// Reject keys that bbolt would reject, because a journal that contained such a key could never be flushed.
 	case len(key) == 0:
 		return berrors.ErrKeyRequired
 	case len(key) > bbolt.MaxKeySize:

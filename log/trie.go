@@ -94,8 +94,8 @@ func leavesRoot(leaves []leaf) [32]byte {
 	return verify.MPTInner(leavesRoot(leaves[:mid]), leavesRoot(leaves[mid:]), byte(bit))
 }
 
-// trieWalk scans the histories bucket forwards through a window of slotKeys+1 leaves, which is just enough to detect
-// that a slot must split.
+// trieWalk scans the histories bucket in key order. It buffers a window of slotKeys+1 leaves, which is just enough
+// to detect that a slot has too many keys and must split.
 type trieWalk struct {
 	table  *table
 	cursor *cursor

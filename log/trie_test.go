@@ -12,7 +12,7 @@ import (
 	"github.com/milepost-log/milepost/verify"
 )
 
-// testFile opens a file with our buckets in it, for tests below the Log.
+// testFile opens a bbolt file with the buckets of tree.db, for tests that use the buckets without a Log.
 func testFile(t *testing.T) *bbolt.DB {
 	t.Helper()
 	db, err := openFile(t.TempDir()+"/tree.db", &Config{noSync: true})

@@ -13,7 +13,7 @@ import (
 // Record holds the record metadata that the log indexes.
 type Record struct {
 	Hash     [32]byte // RFC 6962 leaf hash of the note
-	Author   string   // not empty
+	Author   string   // name of the record's author; must not be empty
 	ID       [16]byte // chosen by the author; unique among the author's records
 	Subjects []string // histories that the record belongs to; non-empty, without duplicates
 }
@@ -22,7 +22,7 @@ type Record struct {
 type Sealed struct {
 	Index     uint64   // log index of the seal
 	Time      int64    // log time in milliseconds since 1970 UTC
-	Size      uint64   // Index+1
+	Size      uint64   // number of leaves including the seal, which is Index+1
 	Root      [32]byte // RFC 6962 tree hash at Size
 	IndexRoot [32]byte // root of the history index, as recorded in the seal
 }
@@ -35,10 +35,10 @@ type Tx struct {
 	bolt   *bbolt.Tx
 	b      buckets
 	state  state  // initially a copy of the log's state
-	frame  *frame // changes to journal; nil when writing directly to the buckets
+	frame  *frame // collects changes for the journal; nil when writing directly to the buckets
 	failed error  // I/O error that invalidated the transaction
 
-	// The current, unsealed batch.
+	// These fields hold the records that have been added since the last seal.
 	pending   []pendingRecord
 	batch     batch
 	histories map[string][]int // maps each subject to the positions of its records in pending

@@ -18,7 +18,7 @@ func wantCode(t *testing.T, what string, err error, code string) {
 	}
 }
 
-func TestTxSeesItself(t *testing.T) {
+func TestTxReadsItsOwnWrites(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t, t.TempDir())
 	tx := w.begin()

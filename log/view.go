@@ -20,7 +20,7 @@ const tileWidth = 256
 type View struct {
 	Size uint64      // number of leaves
 	Root [32]byte    // RFC 6962 tree hash at Size
-	Seal verify.Seal // the newest leaf
+	Seal verify.Seal // the seal that is the view's last leaf
 
 	log     *Log
 	bolt    *bbolt.Tx
@@ -101,7 +101,8 @@ func (v *View) Release() {
 	}
 }
 
-// check detects use after release. It is best effort: callers must still hold a reference.
+// check returns an error if the view has been released. It cannot detect a concurrent release, so callers must still
+// hold a reference.
 func (v *View) check() error {
 	if v.refs.Load() <= 0 {
 		return fmt.Errorf("view: %w", ErrClosed)
@@ -319,7 +320,7 @@ func (v *View) Entries(n uint64, width int) (bundle []byte, err error) {
 	return bundle, err
 }
 
-// tile checks that the view's tree has a tile.
+// tile returns an error unless the requested tile exists in the view's tree.
 func (v *View) tile(level int, n uint64, width int) error {
 	if err := v.check(); err != nil {
 		return err

@@ -44,7 +44,7 @@ type model struct {
 	times     []int64
 	ids       [][16]byte
 	histories map[string][]verify.Entry
-	sealed    int // leaves up to the newest seal
+	sealed    int // number of leaves up to and including the newest seal
 	seal      verify.Seal
 }
 

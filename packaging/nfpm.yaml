@@ -1,4 +1,4 @@
-# The .deb and the .rpm: packaging/release.sh lays out the files below stage/ and calls nfpm.
+# Describes the .deb and .rpm packages. packaging/release.sh lays out the files below stage/ and calls nfpm.
 name: milepost
 arch: ${ARCH}
 platform: linux

@@ -33,7 +33,8 @@ func (k *Key) WriteFile(path string, passphrase []byte) error {
 	return k.writeFile(path, passphrase, 0)
 }
 
-// writeFile lets tests choose the work factor. 0 selects age's default, which takes about a second.
+// writeFile is WriteFile with a selectable scrypt work factor, so that tests can use a cheap one. A work factor of 0
+// selects age's default, which takes about a second.
 func (k *Key) writeFile(path string, passphrase []byte, workFactor int) error {
 	if err := k.check(); err != nil {
 		return err

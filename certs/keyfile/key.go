@@ -12,12 +12,12 @@ import (
 	"github.com/milepost-log/milepost/certs/fault"
 )
 
-// Key uses. Each key has exactly one use, which never changes.
+// These constants name the purposes that a key can be used for. Each key has exactly one use, which never changes.
 const (
 	UseRecord    = "record"    // signs records; Ed25519
 	UseAdmin     = "admin"     // adds and revokes a member's keys; Ed25519
 	UseGovernor  = "governor"  // signs governance records; Ed25519
-	UseLog       = "log"       // signs checkpoints; Ed25519, named after the origin
+	UseLog       = "log"       // signs checkpoints; Ed25519; the key's name is the log's origin
 	UseCosigner  = "cosigner"  // cosigns checkpoints; ML-DSA-44
 	UseTLS       = "tls"       // authenticates a node or member on the network
 	UseDesk      = "desk"      // encrypts a desk's data; symmetric
@@ -31,7 +31,7 @@ func Uses() []string {
 
 // Key is a private key with its use and name.
 type Key struct {
-	Use  string // one of Uses
+	Use  string // the key's purpose, such as UseRecord
 	Name string // name of the member, origin, cosigner or node
 	// Seed is secret, and is omitted when a Key is printed or encoded.
 	Seed [certs.SeedSize]byte `json:"-"`
@@ -92,7 +92,7 @@ func validPath(s string) bool {
 	return true
 }
 
-// text is the file's content before any encryption.
+// text returns the content of the key file before encryption.
 func (k *Key) text() []byte {
 	return fmt.Appendf(nil, "%s\nuse: %s\nname: %s\nseed: %s\n",
 		header, k.Use, k.Name, base64.StdEncoding.EncodeToString(k.Seed[:]))

@@ -21,7 +21,7 @@ const quick = 10
 
 const lyon = "milepost/key@v1\nuse: record\nname: dealer.example/lyon\nseed: AAECAwQFBgcICQoLDA0ODxAREhMUFRYXGBkaGxwdHh8=\n"
 
-// counting gives the bytes 0, 1, 2, ...
+// counting is a predictable source of "random" data that returns the bytes 0, 1, 2 and so on.
 type counting struct{ n byte }
 
 func (c *counting) Read(p []byte) (int, error) {
@@ -161,7 +161,7 @@ func TestPassphrase(t *testing.T) {
 }
 
 // This is the only test that uses age's slow default work factor.
-func TestPassphraseAsShipped(t *testing.T) {
+func TestPassphraseWithDefaultWorkFactor(t *testing.T) {
 	t.Parallel()
 	if testing.Short() {
 		t.Skip("-short leaves out two scrypt runs of a second each; make test runs them")
@@ -235,7 +235,7 @@ func TestSeedIsNeverPrinted(t *testing.T) {
 	t.Parallel()
 	k := newKey(t, UseTLS, "n1")
 	for i := range k.Seed {
-		k.Seed[i] = 0xa7 // 167
+		k.Seed[i] = 0xa7 // 167 in decimal
 	}
 	js, err := json.Marshal(k)
 	if err != nil {
