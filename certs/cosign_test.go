@@ -52,7 +52,7 @@ func TestMLDSACosignature(t *testing.T) {
 		t.Error("it does not verify")
 	}
 	if again, _ := s.Sign([]byte(checkpoint)); !bytes.Equal(again.Bytes, sig.Bytes) {
-		t.Error("the same head at the same second has two signatures")
+		t.Error("signing the same checkpoint and timestamp twice gave different signatures")
 	}
 	for what, c := range map[string]struct {
 		text string

@@ -193,7 +193,7 @@ func TestSignatureRules(t *testing.T) {
 		}
 	}
 	if VerifyEd25519(public[:31], text, good) {
-		t.Error("a key of 31 bytes fits")
+		t.Error("a 31-byte key was accepted")
 	}
 }
 
@@ -221,7 +221,7 @@ func TestPossession(t *testing.T) {
 		renamed, _ := ParseVKey(c.renamed.VKey())
 		other, _ := ParseVKey(c.other.VKey())
 		if !v.Possessed(origin, "record", proof) {
-			t.Errorf("type %d: it does not fit", v.Type())
+			t.Errorf("type %d: a valid proof of possession was rejected", v.Type())
 		}
 		for what, ok := range map[string]bool{
 			"another log":     v.Possessed(origin+"0", "record", proof),

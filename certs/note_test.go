@@ -168,7 +168,7 @@ func FuzzParseNote(f *testing.F) {
 			return
 		}
 		if !bytes.Equal(n.Bytes(), msg) {
-			t.Fatal("written out it differs")
+			t.Fatal("the re-encoded value differs from the input")
 		}
 		var unverified *note.UnverifiedNoteError
 		if _, err := note.Open(msg, note.VerifierList()); !errors.As(err, &unverified) {

@@ -169,7 +169,7 @@ func TestRejectedHandshakes(t *testing.T) {
 			server = ServerConfig(nil, anyone, "x/1")
 		}
 		if _, _, serr, cerr := shake(t, server, client); serr == nil || cerr == nil {
-			t.Errorf("%s was let in (server: %v, client: %v)", name, serr, cerr)
+			t.Errorf("%s was accepted (server: %v, client: %v)", name, serr, cerr)
 		}
 	}
 }
@@ -254,7 +254,7 @@ func TestPossessionOfATLSKey(t *testing.T) {
 		PinPossessed(id.Pin(), "log.example/2", "dealer.example/lyon", proof) ||
 		PinPossessed(id.Pin(), "log.example/1", "dealer.example/paris", proof) ||
 		PinPossessed("", "log.example/1", "dealer.example/lyon", proof) {
-		t.Error("a proof of possession serves for something else")
+		t.Error("a proof of possession was accepted in a different context")
 	}
 }
 

@@ -39,7 +39,7 @@ func scrub(t *testing.T, l *Log) (wrong []string) {
 	}
 	note(v.CheckRoot())
 	if histories == 0 {
-		t.Error("no history was looked at")
+		t.Error("no history was checked")
 	}
 	return wrong
 }

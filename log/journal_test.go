@@ -236,7 +236,7 @@ func TestJournalRejectsInvalidBoltKeys(t *testing.T) {
 		tx := w.begin()
 		tx.PutState(key, []byte{1})
 		if _, err := tx.Commit(); err == nil {
-			t.Errorf("a key of %d bytes was taken", len(key))
+			t.Errorf("a key of %d bytes was accepted", len(key))
 		}
 	}
 	must(t, w.log.Flush())

@@ -340,7 +340,7 @@ func TestOpenDamagedFile(t *testing.T) {
 			cfg.ReadOnly = readOnly
 			if l, err := Open(path, cfg); err == nil {
 				l.Close()
-				t.Errorf("%d twentieths of a file open as if whole", i)
+				t.Errorf("a file truncated to %d twentieths of its size opened without an error", i)
 			}
 		}
 	}

@@ -107,7 +107,7 @@ func checkTrie(t tester, b *buckets, root *node, values map[[32]byte]*history) {
 	}
 	fresh, err := b.buildTrie()
 	if err != nil || !sameTrie(fresh, root) {
-		t.Fatalf("a trie built afresh has another form: %v", err)
+		t.Fatalf("a rebuilt trie has a different shape: %v", err)
 	}
 }
 

@@ -67,7 +67,7 @@ func TestTxReadsItsOwnWrites(t *testing.T) {
 	_, err = tx.Entry(index + 1)
 	wantCode(t, "a leaf beyond the tree", err, "not_in_tree")
 	if w.log.View() != nil {
-		t.Error("others see what is not committed")
+		t.Error("uncommitted changes are visible outside the transaction")
 	}
 }
 
@@ -151,7 +151,7 @@ func TestStates(t *testing.T) {
 	tx.SetConfiguration([]byte("nodes"))
 	tx.SetApplied(3, 2)
 	if states("") != "" || w.log.Configuration() != nil {
-		t.Error("others see what is not committed")
+		t.Error("uncommitted changes are visible outside the transaction")
 	}
 	if v := w.commit(tx); v != nil {
 		t.Error("a view of a log without a seal")

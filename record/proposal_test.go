@@ -213,7 +213,7 @@ func FuzzParseProposal(f *testing.F) {
 			return
 		}
 		if !bytes.Equal(p.Bytes(), data) {
-			t.Fatal("written out it differs")
+			t.Fatal("the re-encoded value differs from the input")
 		}
 		for _, r := range p.Records {
 			if _, err := r.Note(); err != nil && fault.Code(err) != "proposal_unsigned" {

@@ -24,13 +24,13 @@ func init() {
 				need("grantee", OneOf{
 					need("member", name, "a member"), need("secret_sha256", hexHash, "SHA-256 of a link's secret, for a reader without an account"),
 				}, "the reader"),
-				need("purpose", code, "purpose of the grant"), may("reading_ref", reading, "a reading of the same day, for the basis presence"),
+				need("purpose", code, "purpose of the grant"), may("reading_ref", reading, "leaf hash of a reading taken on the same day; required if the basis is presence"),
 				may("to", dayForm, "last event date that the grant covers"), need("types", scope, "which types of record: all, or a list"),
 			},
 			Example: `{"basis":"ownership_papers","documents_checked":["registration"],"expires":"2026-06-03T08:00:00Z","from":"2020-01-01",` +
 				`"grantee":{"secret_sha256":"` + exampleHash + `"},"purpose":"purchase","reading_ref":"` + exampleHash + `",` +
 				`"to":"2026-12-31","types":["odometer.reading/1"]}`,
-			Demands: "reading_ref is needed with the basis presence; to is not before from.",
+			Demands: "reading_ref is required if the basis is presence. The last date (to) must not precede the first date (from).",
 			Say:     describeGrant,
 			Rule: func(r *Record) error {
 				if r.Body.Get("basis").Str == "presence" && !r.Body.Has("reading_ref") {

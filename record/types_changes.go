@@ -67,7 +67,7 @@ func init() {
 			Subjects: []string{Governance}, Writers: []string{WriterGovernors}, Fresh: "when decided",
 			Body:    Object{prev, need("successor", logOrigin, "origin of the successor log")},
 			Example: `{"prev":"` + exampleHash + `","successor":"milepost.example/next/0a0a0a0a0a0a0a0a0a0a0a0a0a0a0a0a0a0a0a0a"}`,
-			Demands: "successor is another log.",
+			Demands: "The successor must be a different log.",
 			Say: func(b jcs.Value) (string, string) {
 				return "close this log permanently; its successor is " + b.Get("successor").Str, ""
 			},

@@ -44,7 +44,7 @@ func init() {
 			},
 			Example: `{"after":"` + exampleHashB + `","claim":{"event_time":"2026-05-04T10:12:00+02:00","unit":"KMT","value":31450},"field":"value",` +
 				`"for":"self","noticed_by":"author","reason":"transposed","target":"` + exampleHash + `"}`,
-			Demands: "The claim must contain the incorrect field, unless the reason is duplicate. The field vehicle and the reason wrong_vehicle must be used together, with an empty claim.",
+			Demands: "The claim must give a new value for the field that is being corrected, unless the reason is duplicate. The field vehicle and the reason wrong_vehicle must be used together, with an empty claim.",
 			Say: func(b jcs.Value) (string, string) {
 				s := "correction of reading " + short(b.Get("target").Str) + " requested (" + word(b, "reason") + ")"
 				if c := describeCorrection(b.Get("claim")); c != "" {
@@ -69,7 +69,7 @@ func init() {
 			Example: `{"admits":{"event_time":"2025-11-03T09:00:00+01:00","precision":"exact","unit":"KMT","value":29980},"case":"` + exampleHash + `",` +
 				`"effective":{"event_time":"2026-05-04T10:12:00+02:00","unit":"KMT","value":31450},"outcome":"accepted","prev":"` + exampleHash + `",` +
 				`"reasons":"the invoice shows it","rules":1}`,
-			Demands: "effective must not be empty. effective and admits require the outcome accepted.",
+			Demands: "The field effective must not be empty. The fields effective and admits are allowed only if the outcome is accepted.",
 			Say: func(b jcs.Value) (string, string) {
 				s := "correction " + b.Get("outcome").Str
 				if e := describeCorrection(b.Get("effective")); e != "" {

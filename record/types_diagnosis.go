@@ -18,7 +18,7 @@ func init() {
 		Name: "diagnostic.scan/1", Sentence: "a diagnostic scan of the vehicle's control units",
 		Subjects: []string{"workshop"}, Writers: []string{"DLR", "MFR", WriterDevice}, Fresh: "when connected",
 		Body: Object{
-			may("battery_12v_mv", Whole{0, 60_000}, "millivolts of the starter battery"),
+			may("battery_12v_mv", Whole{0, 60_000}, "voltage of the starter battery, in millivolts"),
 			may("brake_pad_wear", Object{
 				may("fl", percent, "front left"), may("fr", percent, "front right"), may("rl", percent, "rear left"), may("rr", percent, "rear right"),
 			}, "brake pad wear in percent"),

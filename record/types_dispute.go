@@ -17,7 +17,7 @@ func init() {
 		need("target", hexHash, "leaf hash of the disputed record"),
 	}, 32), "one finding per disputed record")
 	const found = `"findings":[{"effective":{"event_time":"2026-05-04T10:12:00+02:00","unit":"KMT","value":131450},"finding":"not_actual","target":"` + exampleHash + `"}]`
-	const findingsDemand = "Each target may appear once. effective must not be empty and requires the finding not_actual."
+	const findingsDemand = "Each target may appear once. The field effective must not be empty, and is allowed only if the finding is not_actual."
 	checkFindings := func(r *Record) error {
 		for i, f := range r.Body.Get("findings").List {
 			at := indexed("body.findings", i) + ".effective"

@@ -29,7 +29,7 @@ func init() {
 			},
 			Example: `{"issued":"2021-03-09","issuer":"Garage Dupont, Lyon","kind":"invoice","reading":{"precision":"exact","unit":"KMT","value":21840},"trust":"document_seen"}`,
 			Papers:  true,
-			Demands: "issued must not be after event_time.",
+			Demands: "The date of issue must not be after event_time.",
 			Say: func(b jcs.Value) (string, string) {
 				trust := map[string]string{"document_seen": "document seen", "copy": "copy seen", "claimed": "claimed, not seen"}[b.Get("trust").Str]
 				return word(b, "kind") + " from " + b.Get("issuer").Str + " submitted, dated " + b.Get("issued").Str + "; " + trust, miles(b.Get("reading"))

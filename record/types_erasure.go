@@ -24,7 +24,7 @@ func init() {
 			Name: "personal.erased/1", Sentence: "the holder of a record's personal data has erased it",
 			Subjects: []string{"vehicle"}, Writers: []string{WriterAny}, Fresh: "when erased",
 			Body: Object{
-				need("basis", code, "reason for the erasure, such as request"), need("fields", listOf(code, 32), "which fields of the record's personal data"),
+				need("basis", code, "reason for the erasure, such as request"), need("fields", listOf(code, 32), "the fields of personal data that were erased"),
 				need("record", anyRecord, "leaf hash of the record"),
 			},
 			Example: `{"basis":"request","fields":["owner"],"record":"` + exampleHash + `"}`,

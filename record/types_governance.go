@@ -25,7 +25,7 @@ var rules = Object{
 		need("weekend", listOf(Whole{1, 7}, 7), "non-working days of the week; 1 is Monday"), need("zone", zoneName, "time zone of the calendar"),
 	}, 64), "working-day calendars"),
 	need("cases", Map{Whole{0, 3660}}, "case deadlines, by name"),
-	may("central_support", name, "the member that decides where no manufacturer can"),
+	may("central_support", name, "the member that decides cases if a vehicle's manufacturer is not a member"),
 	need("judgement", Map{Whole{0, jcs.MaxInt}}, "parameters of the mileage judgement, by name"),
 	need("rights", listOf(Object{
 		need("read", listOf(Text{16}, 16), "read classes"), need("type", typeName, "a type of record"), need("write", listOf(Text{24}, 16), "who may write it"),
@@ -53,7 +53,7 @@ var prev = may("prev", hexHash, "leaf hash of the newest record of this history;
 
 // Descriptions of cross-field rules.
 const (
-	governorsDemand = "Governors must be unique and sorted by name. Each has a distinct key with the governor's name. threshold must not exceed their number."
+	governorsDemand = "Governors must be unique and sorted by name. Each has a distinct key with the governor's name. The threshold must not exceed the number of governors."
 	rulesDemand     = "Types and calendar IDs must be unique."
 	nodeDemand      = "The name of log_key must be the origin, and the name of cosigner_key must be <origin>/node/<id>."
 )
@@ -152,7 +152,7 @@ func init() {
 				may("since", utcForm, "start of the suspected compromise"),
 			},
 			Example: `{"key_id":"0123abcd","name":"dealer.example/lyon","prev":"` + exampleHash + `","reason":"compromised","since":"2026-05-04T08:00:00Z"}`,
-			Demands: "since is required with the reason compromised and forbidden otherwise.",
+			Demands: "The field since is required if the reason is compromised, and is forbidden otherwise.",
 			Say:     describeKeyRevoked,
 			Rule: func(r *Record) error {
 				if r.Body.Has("since") != (r.Body.Get("reason").Str == "compromised") {

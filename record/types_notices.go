@@ -20,7 +20,7 @@ func init() {
 					may("tolerance_days", Whole{0, 3660}, "tolerance in days"), may("tolerance_km", odometer, "tolerance in kilometres"),
 				}, 64), "service intervals"),
 				need("model_match", Object{
-					need("vds_pattern", matches("a pattern of 6 characters of a VIN, with ? for any", newSpelling(`^[A-HJ-NPR-Z0-9?]{6}$`)), "characters 4 to 9 of the VIN; ? is any"),
+					need("vds_pattern", matches("a pattern of 6 characters of a VIN, with ? for any", newSpelling(`^[A-HJ-NPR-Z0-9?]{6}$`)), "characters 4 to 9 of the VIN; ? matches any character"),
 					need("wmi", wmi, "world manufacturer identifier"),
 				}, "vehicles that the plan applies to"),
 				need("plan", Text{32}, "name of the plan"),
@@ -49,7 +49,7 @@ func init() {
 				need("from", utcForm, "start of the outage"), need("reason", code, "why"), may("to", utcForm, "end of the outage; absent while it lasts"),
 			},
 			Example: `{"from":"2026-05-04T08:00:00Z","reason":"network","to":"2026-05-04T17:30:00Z"}`,
-			Demands: "to must not precede from.",
+			Demands: "The end (to) must not precede the start (from).",
 			Say: func(b jcs.Value) (string, string) {
 				s := "no records could be entered from " + b.Get("from").Str
 				if b.Has("to") {

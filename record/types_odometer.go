@@ -24,7 +24,7 @@ func init() {
 				may("unit", unit, "KMT kilometres, SMI miles"), may("value", odometer, "what the odometer shows"),
 			},
 			Example: `{"ecu_km":31449,"precision":"exact","purpose":"service_in","result":"read","source":"visual","unit":"KMT","value":31450}`,
-			Demands: "precision, unit and value are required with the result read and forbidden otherwise. A value of 0, 1 or 999999 requires sentinel in confirmed.",
+			Demands: "The fields precision, unit and value are required if the result is read, and are forbidden otherwise. A value of 0, 1 or 999999 requires sentinel in confirmed.",
 			Say:     describeReading,
 			Details: readingDetails,
 			Rule:    checkReading,

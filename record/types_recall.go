@@ -63,10 +63,10 @@ func init() {
 			Subjects: both, Writers: maker, Fresh: "on publishing", Case: "recall",
 			Body: Object{
 				may("again", YesNo{}, "true if an earlier remedy was inadequate"), id,
-				may("prev", hexHash, "with again: leaf hash of this vehicle's newest record of the campaign"), may("reason", code, "with again: reason for reopening"),
+				may("prev", hexHash, "leaf hash of this vehicle's newest campaign record; only if the field again is set"), may("reason", code, "reason for reopening the recall; only if the field again is set"),
 			},
 			Example: `{"again":true,"case":"` + exampleHash + `","prev":"` + exampleHashB + `","reason":"remedy_failed"}`,
-			Demands: "If present, again must be true and accompanied by prev and reason.",
+			Demands: "If the field again is present, it must be true and accompanied by prev and reason.",
 			Say: func(b jcs.Value) (string, string) {
 				if b.Has("again") {
 					return "recall open again, reason: " + word(b, "reason"), ""

@@ -11,9 +11,9 @@ import (
 var line = Object{
 	may("campaign", Text{32}, "related recall campaign"), may("cause", Text{120}, "what was found"),
 	may("complaint", Text{120}, "the customer's complaint"), may("correction", Text{120}, "what was done"),
-	may("cost", digest, "commitment to the cost"), may("hours_100", Whole{0, 100_000_00}, "hundredths of hours worked"),
+	may("cost", digest, "commitment to the cost"), may("hours_100", Whole{0, 100_000_00}, "time worked, in hundredths of an hour"),
 	may("op_code", Text{32}, "code of the operation"),
-	may("parts", listOf(Object{need("no", Text{32}, "part number"), need("quantity_100", quantity, "hundredths of pieces, litres ...")}, 20), "parts used"),
+	may("parts", listOf(Object{need("no", Text{32}, "part number"), need("quantity_100", quantity, "quantity, in hundredths of a piece, litre or other unit")}, 20), "parts used"),
 	need("pay", Enum{"customer", "warranty", "campaign", "internal"}, "who pays"), need("work_type", code, "kind of work, such as brakes"),
 }
 
@@ -57,7 +57,7 @@ func init() {
 			},
 			Example: `{"defects":[{"code":"1.1.14","severity":"advisory","text":"front brake disc worn"}],"expires":"2027-05-03","passed":true,` +
 				`"reading_ref":"` + exampleHash + `","retest_of":"` + exampleHashB + `","test_no":"T-2026-0042"}`,
-			Demands: "expires must not precede the date of event_time.",
+			Demands: "The expiry date must not precede the date of event_time.",
 			Say: func(b jcs.Value) (string, string) {
 				s := map[bool]string{true: "inspection passed", false: "inspection failed"}[b.Get("passed").Int == 1]
 				if b.Has("retest_of") {
@@ -81,7 +81,7 @@ func init() {
 				need("origin", Enum{"oem", "aftermarket", "used", "unknown"}, "origin of the part; oem means the vehicle's manufacturer"),
 				may("position", Text{32}, "where it is fitted"), need("quantity_100", quantity, "hundredths of pieces"), mayReadingRef,
 				may("replaces", Text{32}, "number of the replaced part"), may("serial", Text{64}, "its serial number"),
-				may("warranty_until", dayForm, "last day of its warranty"),
+				may("warranty_until", dayForm, "last day of the part's warranty"),
 			},
 			Example: `{"brand":"Nissan","no":"41060-3NA0A","origin":"oem","position":"front left","quantity_100":100,"reading_ref":"` + exampleHash + `",` +
 				`"replaces":"41060-3NA09","serial":"S-8841","warranty_until":"2028-05-04"}`,

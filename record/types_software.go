@@ -15,7 +15,7 @@ func init() {
 		Body: Object{
 			need("ecu", Text{32}, "control unit, as named in software.updated"),
 			need("model_match", Object{
-				need("vds_pattern", pattern, "characters 4 to 9 of the VIN; ? is any"),
+				need("vds_pattern", pattern, "characters 4 to 9 of the VIN; ? matches any character"),
 				need("wmi", wmi, "world manufacturer identifier"),
 			}, "vehicles that the requirement applies to"),
 			need("version", Text{64}, "required version; the newest record for a vehicle's control unit applies"),

@@ -29,7 +29,7 @@ func init() {
 			},
 			Example: `{"coverage":"powertrain","ends":"2029-03-01","exclusions":["wear"],"limit_km":100000,"parts_groups":["engine","gearbox"],` +
 				`"starts":"2026-03-02","transferable":true}`,
-			Demands: "ends must not precede starts.",
+			Demands: "The cover must not end before it starts.",
 			Say: func(b jcs.Value) (string, string) {
 				s := fmt.Sprintf("warranty cover %s from %s to %s", word(b, "coverage"), b.Get("starts").Str, b.Get("ends").Str)
 				if b.Has("limit_km") {

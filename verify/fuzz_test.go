@@ -64,7 +64,7 @@ func FuzzParseFile(f *testing.F) {
 			return
 		}
 		if !bytes.Equal(file.Bytes(), data) {
-			t.Fatal("written out it differs")
+			t.Fatal("the re-encoded value differs from the input")
 		}
 		for _, h := range file.Histories {
 			if file.History(h.Subject) == nil {

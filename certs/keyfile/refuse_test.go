@@ -49,7 +49,7 @@ func TestOthersCanRead(t *testing.T) {
 		}
 	}
 	_, err := ReadKeyFile(path, nil)
-	if err == nil { // the map's order is random: leave it readable by all
+	if err == nil { // map order is random, so the loop may have ended on a private mode
 		_ = os.Chmod(path, 0o644)
 		_, err = ReadKeyFile(path, nil)
 	}
@@ -89,7 +89,7 @@ func TestRefusedFiles(t *testing.T) {
 			t.Errorf("%s: %v, %v", name, k, err)
 		}
 		if content == "" && !strings.Contains(fault.Hint(err), "delete the file") {
-			t.Errorf("%s: what a crash left, and no word of what to do: %v", name, err)
+			t.Errorf("%s: the error for a file left by a crash has no hint: %v", name, err)
 		}
 		if err != nil && strings.Contains(err.Error(), "AAECAwQF") {
 			t.Errorf("%s: the seed is in the message: %v", name, err)

@@ -69,7 +69,7 @@ func TestErrorTables(t *testing.T) {
 			all.WriteString("\n" + s.Says + "\n")
 		}
 		if s.Do != "" {
-			all.WriteString("\nWhere a code says nothing else: " + s.Do + ".\n")
+			all.WriteString("\nIf the table gives no action for a code: " + s.Do + ".\n")
 		}
 		all.WriteString("\n| code | meaning | what to do | exit | HTTP |\n|---|---|---|---|---|\n")
 		for _, c := range s.Codes {

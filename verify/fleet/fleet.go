@@ -130,7 +130,7 @@ func (m Money) Text() string {
 type Work struct {
 	Visits   int   `json:"visits"`
 	Lines    int   `json:"lines"`
-	Hours100 int64 `json:"hours_100" doc:"hundredths of hours worked"`
+	Hours100 int64 `json:"hours_100" doc:"time worked, in hundredths of an hour"`
 	Cost     Money `json:"cost_100,omitempty" doc:"total of the disclosed line costs, in hundredths of each currency"`
 	Unopened int   `json:"costs_unopened,omitempty" doc:"number of lines whose cost is not disclosed to the caller"`
 }

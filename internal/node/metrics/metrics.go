@@ -60,7 +60,7 @@ func New() *Set {
 		}),
 		RoundSeconds: prometheus.NewHistogram(prometheus.HistogramOpts{
 			Name:    "milepost_cosign_round_seconds",
-			Help:    "Time from a new tree head to its quorum of cosignatures, in seconds, on the leader.",
+			Help:    "Seconds that the leader took to collect a quorum of cosignatures for a new checkpoint.",
 			Buckets: prometheus.ExponentialBuckets(0.001, 2, 13)}),
 		ScrubPasses: prometheus.NewCounter(prometheus.CounterOpts{
 			Name: "milepost_scrub_passes_total",
@@ -68,7 +68,7 @@ func New() *Set {
 		}),
 		Scrubbed: prometheus.NewGauge(prometheus.GaugeOpts{
 			Name: "milepost_scrub_last_pass_timestamp_seconds",
-			Help: "Unix time, in seconds, at which the latest scrub pass ended; 0 if none has since the node started.",
+			Help: "Unix time, in seconds, at which the latest scrub pass ended; 0 if no pass has ended since start-up.",
 		}),
 		ScrubLeaves: prometheus.NewGauge(prometheus.GaugeOpts{
 			Name: "milepost_scrub_leaves",
