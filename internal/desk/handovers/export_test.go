@@ -48,3 +48,23 @@ func TestExportIsStreamed(t *testing.T) {
 		t.Errorf("exported %+v for %d customers", out, *exportSize)
 	}
 }
+
+// BenchmarkExportMillion inserts the delivery's rows directly, to avoid creating a million receipts.
+func BenchmarkExportMillion(b *testing.B) {
+	const customers = 1_000_000
+	f := newFixture(b)
+	f.must(f.edit(surveys, func(flow *Flow) { flow.Method = File }))
+	delivery := f.deliver(surveys)
+	f.addCustomers(customers, consent.ServiceCare)
+	f.addFacts("survey")
+	f.exec(`INSERT INTO delivery_rows (delivery, series, fact, released) SELECT ?, x'00', id, 1 FROM facts ORDER BY id`,
+		delivery)
+	write, err := f.Export(b.Context(), admin, delivery)
+	f.must(err)
+	for b.Loop() {
+		var out measuringWriter
+		if f.must(write(&out)); out.lines != customers+1 {
+			b.Fatalf("exported %d lines", out.lines)
+		}
+	}
+}

@@ -2,8 +2,10 @@ package handovers
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"strconv"
 
@@ -29,7 +31,7 @@ func (s *Service) prepare(ctx context.Context, key string) error {
 		return err
 	}
 	// Counting reads every fact of the kind, so it must not hold the write lock.
-	groups, err := store.Read(ctx, s.db, func(tx *store.Tx) ([]string, error) { return countGroups(tx, id) })
+	groups, err := store.Read(ctx, s.db, func(tx *store.Tx) ([]Row, error) { return countGroups(tx, id) })
 	for more := true; more && err == nil; {
 		more = false
 		err = s.db.Update(ctx, func(tx *store.Tx) error {
@@ -51,21 +53,45 @@ func (s *Service) prepare(ctx context.Context, key string) error {
 	return err
 }
 
-// countGroups returns the rows of an aggregate as JSON objects, or nil for any other delivery.
-func countGroups(tx *store.Tx, id int64) ([]string, error) {
+// countGroups returns the rows of an aggregate that is being prepared, or nil for any other delivery. SQLite sorts in
+// memory, so it counts one range of customers at a time.
+func countGroups(tx *store.Tx, id int64) (groups []Row, err error) {
 	d, err := loadDelivery(tx, id)
-	if err != nil || !d.Aggregate {
+	if err != nil || !d.Aggregate || d.State != Preparing {
 		return nil, err
 	}
-	return store.All(tx, store.Column[string], `
-		SELECT json_set(combination, '$.customers', CAST(count(DISTINCT customer) AS TEXT)) FROM (
-			SELECT customer,
-				(SELECT json_group_object(value, coalesce(fields ->> value, '')) FROM json_each(permitted)) AS combination
-			FROM deliverable_facts WHERE delivery = ? AND usable_until > ?)
-		GROUP BY combination HAVING count(DISTINCT customer) >= ?`, id, tx.Now(), MinGroup)
+	last, err := store.Value[int64](tx, `SELECT coalesce(max(id), 0) FROM customers`)
+	if err != nil {
+		return nil, err
+	}
+	totals := map[string]int{} // keyed by the group's values as a JSON object
+	for first := int64(1); first <= last; first += batchSize {
+		var counts map[string]int
+		err := tx.Get(`SELECT json_group_object(combination, customers) FROM (
+			SELECT count(DISTINCT f.customer) AS customers,
+				(SELECT json_group_object(value, coalesce(f.fields ->> value, '')) FROM json_each(permitted)) AS combination
+			FROM facts CROSS JOIN deliverable_facts f ON f.fact = facts.id
+			WHERE facts.customer BETWEEN ? AND ? AND delivery = ? AND usable_until > ? GROUP BY combination)`,
+			first, first+batchSize-1, id, tx.Now()).Scan(store.JSON(&counts))
+		if err != nil {
+			return nil, err
+		}
+		for combination, count := range counts {
+			totals[combination] += count
+		}
+	}
+	maps.DeleteFunc(totals, func(_ string, count int) bool { return count < MinGroup })
+	for _, combination := range slices.Sorted(maps.Keys(totals)) {
+		group := Row{"customers": strconv.Itoa(totals[combination])}
+		if err := json.Unmarshal([]byte(combination), &group); err != nil {
+			return nil, err
+		}
+		groups = append(groups, group)
+	}
+	return groups, nil
 }
 
-func (d Delivery) addGroups(tx *store.Tx, groups []string) error {
+func (d Delivery) addGroups(tx *store.Tx, groups []Row) error {
 	for chunk := range slices.Chunk(groups, batchSize) {
 		rows, err := store.All(tx, store.Column[int64], `INSERT INTO delivery_rows (delivery, series, totals)
 			SELECT ?, ?, value FROM json_each(?) RETURNING id`, d.ID, d.series(), store.JSON(&chunk))
