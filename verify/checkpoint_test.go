@@ -116,7 +116,7 @@ func TestCheckpointRefusals(t *testing.T) {
 		"an origin of 256 bytes": {headOrigin + "\n21", strings.Repeat("o", 256) + "\n21", "origin"},
 		"a root without padding": {root, root[:len(root)-1], "root"},
 		"a root of 31 bytes":     {root, root[:40] + "AA==", "root"},
-		"a line too long":        {root, root + strings.Repeat("A", 400), "longer"},
+		"a line too long":        {root, root + strings.Repeat("A", 400), "exceeds the maximum length"},
 		"no blank line":          {"\n\n", "\n", "not a checkpoint"},
 		"no dash":                {"— ", "- ", "em dash"},
 		"bytes after the end":    {string(good[len(good)-40:]), string(good[len(good)-40:]) + "x", "not a checkpoint"},

@@ -80,7 +80,7 @@ func TestFieldPrompts(t *testing.T) {
 		},
 		"booleans and comma-separated lists": {
 			"personal.erased", `{"basis":"request","record":"` + askHash + `"}`, []string{"owner,plate"},
-			`{"basis":"request","fields":["owner","plate"],"record":"` + askHash + `"}`, []string{"fields: which fields"},
+			`{"basis":"request","fields":["owner","plate"],"record":"` + askHash + `"}`, []string{"fields: the fields of personal data"},
 		},
 		"no prompt for a complete record": {
 			"case.message", `{"case":"` + askHash + `","prev":"` + askHash + `"}`, nil, `{"case":"` + askHash + `","prev":"` + askHash + `"}`, nil,

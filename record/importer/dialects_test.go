@@ -161,7 +161,7 @@ func (d dialect) roundTrip(t *testing.T, lines []tableLine) []Row {
 
 // causes returns a pattern for the rejections that are expected when a table is written in this dialect.
 func (d dialect) causes() *regexp.Regexp {
-	causes := "its line [0-9]+ is rejected"
+	causes := "because line [0-9]+ is rejected"
 	if strings.HasPrefix(d.Container, "xlsx") {
 		return regexp.MustCompile("^$")
 	}
