@@ -56,15 +56,9 @@ type FileEntry struct {
 func (f *File) Bytes() []byte {
 	var histories []jcs.Value
 	for _, h := range f.Histories {
-		entries := jcs.Array()
-		for _, e := range h.Entries {
-			fields := []jcs.Field{{Name: "index", Value: jcs.Number(int64(e.Index))}, {Name: "time", Value: jcs.Number(e.Time)}}
-			if e.Note != nil {
-				fields = append(fields, jcs.Field{Name: "note", Value: jcs.Text(string(e.Note))})
-			} else {
-				fields = append(fields, jcs.Field{Name: "leaf_hash", Value: jcs.Text(hex.EncodeToString(e.Hash[:]))})
-			}
-			entries.List = append(entries.List, jcs.Make(fields...))
+		entries := jcs.Array(make([]jcs.Value, len(h.Entries))...)
+		for i, e := range h.Entries {
+			entries.List[i] = e.value()
 		}
 		histories = append(histories, jcs.Make(
 			jcs.Field{Name: "entries", Value: entries},
@@ -83,7 +77,31 @@ func (f *File) Bytes() []byte {
 		}
 		fields = append(fields, jcs.Field{Name: "bridges", Value: bridges})
 	}
-	return append(jcs.Make(fields...).Bytes(), '\n')
+	return append(jcs.Make(fields...).Append(make([]byte, 0, f.estimatedSize())), '\n')
+}
+
+func (e FileEntry) value() jcs.Value {
+	content := jcs.Field{Name: "note", Value: jcs.Text(string(e.Note))}
+	if e.Note == nil {
+		content = jcs.Field{Name: "leaf_hash", Value: jcs.Text(hex.EncodeToString(e.Hash[:]))}
+	}
+	index := jcs.Field{Name: "index", Value: jcs.Number(int64(e.Index))}
+	return jcs.Make(index, content, jcs.Field{Name: "time", Value: jcs.Number(e.Time)})
+}
+
+// estimatedSize is usually a little more than the length of the encoded file.
+func (f *File) estimatedSize() int {
+	size := len(f.Seal) + len(f.TLogProof)
+	for _, b := range f.Bridges {
+		size += len(b)
+	}
+	for _, h := range f.Histories {
+		size += 2 * len(h.IndexProof)
+		for _, e := range h.Entries {
+			size += len(e.Note) + 64
+		}
+	}
+	return size + size/8
 }
 
 // ParseFile validates a proof file's syntax and limits. It does not verify the proofs.

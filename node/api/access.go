@@ -80,19 +80,31 @@ type reading struct {
 	right string
 	used  map[string]*verify.Grant // grants on which the read relied, keyed by leaf hash
 	types map[string]bool          // record types disclosed under those grants
+	// loaded holds the vehicle history for a proof file. It is otherwise nil, because a request about a whole fleet
+	// cannot retain every record.
+	loaded loadedRecords
 }
 
 func (srv *Server) newReading(reader verify.Reader, h *heads.Head, subject string) (*reading, error) {
-	on, count, err := srv.vehicleAt(h.View, subject, nil)
+	return srv.loadReading(reader, h, subject, nil)
+}
+
+// loadReading is like newReading, and also adds the vehicle history to loaded unless that is nil.
+func (srv *Server) loadReading(reader verify.Reader, h *heads.Head, subject string, loaded loadedRecords) (*reading, error) {
+	on, count, err := srv.vehicleAt(h.View, subject, loaded.add)
 	if err != nil {
 		return nil, err
 	}
-	return &reading{srv: srv, reader: reader, on: on, count: count, view: h.View, size: h.Size, used: map[string]*verify.Grant{}, types: map[string]bool{}}, nil
+	return &reading{
+		srv: srv, reader: reader, on: on, count: count, view: h.View, size: h.Size,
+		used: map[string]*verify.Grant{}, types: map[string]bool{}, loaded: loaded,
+	}, nil
 }
 
 // openVehicle starts a read of a vehicle's history, or returns the refusal. Any member may learn that a vehicle has
-// no history.
-func (srv *Server) openVehicle(reader verify.Reader, c Caller, h *heads.Head, subject string) (*reading, error) {
+// no history. The history's records are added to loaded, which may be nil.
+func (srv *Server) openVehicle(reader verify.Reader, c Caller, h *heads.Head, subject string,
+	loaded loadedRecords) (*reading, error) {
 	var by *verify.Grant
 	if reader.Node == nil && reader.Member == nil {
 		// An anonymous reader needs a grant, so check the grants before loading the history. VINs are public, and
@@ -107,7 +119,7 @@ func (srv *Server) openVehicle(reader verify.Reader, c Caller, h *heads.Head, su
 			return nil, srv.explainRefusal(c, reader, err)
 		}
 	}
-	rd, err := srv.newReading(reader, h, subject)
+	rd, err := srv.loadReading(reader, h, subject, loaded)
 	if err != nil {
 		return nil, err
 	}
@@ -193,7 +205,7 @@ func (rd *reading) shows(r *record.Record) bool {
 func (rd *reading) withhold(h *verify.FileHistory) error {
 	for i := range h.Entries {
 		e := &h.Entries[i]
-		r, err := record.Open(e.Note)
+		r, err := rd.loaded.open(*e)
 		if err != nil {
 			return err
 		}

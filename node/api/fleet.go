@@ -109,7 +109,7 @@ func (srv *Server) serveFleet(w http.ResponseWriter, r *http.Request, c Caller, 
 // v.Refused.
 func (srv *Server) inFleet(reader verify.Reader, c Caller, h *heads.Head, v *fleet.Vehicle) (*reading, error) {
 	subject := record.VehicleSubject(v.VIN)
-	rd, err := srv.openVehicle(reader, c, h, subject)
+	rd, err := srv.openVehicle(reader, c, h, subject, nil)
 	if code := fault.Code(err); fleet.MayRefuse(code) {
 		v.Refused = code
 		return rd, nil

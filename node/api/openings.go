@@ -34,7 +34,7 @@ func (srv *Server) getOpenings(w http.ResponseWriter, r *http.Request, c Caller)
 	}
 	var due []documents.Document
 	err = srv.Heads.View(func(h *heads.Head) error {
-		rd, refused := srv.openVehicle(reader, c, h, subject)
+		rd, refused := srv.openVehicle(reader, c, h, subject, nil)
 		if refused != nil && (c.member == nil || !fleet.MayRefuse(fault.Code(refused))) {
 			return refused
 		}

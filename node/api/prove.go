@@ -23,17 +23,53 @@ func Receipt(view *log.View, index uint64, checkpoint []byte) ([]byte, error) {
 // histories needed to verify the authors' keys and rights, and proofs that link each history to the checkpoint. The
 // callback "withhold" removes content that the reader may not see.
 func ProofFile(view *log.View, subjects []string, checkpoint []byte, bridges [][]byte, withhold func(*verify.FileHistory) error) (f *verify.File, err error) {
+	return loadedRecords(nil).proofFile(view, subjects, checkpoint, bridges, withhold)
+}
+
+// FileHistory reads one history with its index proof; withhold may be nil.
+func FileHistory(view *log.View, subject string, withhold func(*verify.FileHistory) error) (verify.FileHistory, error) {
+	return loadedRecords(nil).fileHistory(view, subject, withhold)
+}
+
+// loadedRecords holds the records that a request has already read and parsed, keyed by log index. It may be nil.
+type loadedRecords map[uint64]*record.Record
+
+// add retains a record, unless l is nil.
+func (l loadedRecords) add(e verify.Entry, r *record.Record) {
+	if l != nil {
+		l[e.Index] = r
+	}
+}
+
+// note returns the bytes of the record at a log index.
+func (l loadedRecords) note(view *log.View, index uint64) ([]byte, error) {
+	if r := l[index]; r != nil {
+		return r.Note, nil
+	}
+	return view.Leaf(index)
+}
+
+// open returns the record of an entry that has not been withheld.
+func (l loadedRecords) open(e verify.FileEntry) (*record.Record, error) {
+	if r := l[e.Index]; r != nil {
+		return r, nil
+	}
+	return record.Open(e.Note)
+}
+
+func (l loadedRecords) proofFile(view *log.View, subjects []string, checkpoint []byte, bridges [][]byte,
+	withhold func(*verify.FileHistory) error) (f *verify.File, err error) {
 	f = &verify.File{Subject: subjects[0], Seal: view.Seal.Bytes(), Bridges: capacity.EssentialBridges(bridges)}
 	var shown []*record.Record
 	for _, s := range subjects {
-		own, err := FileHistory(view, s, withhold)
+		own, err := l.fileHistory(view, s, withhold)
 		if err != nil {
 			return nil, err
 		}
 		f.Histories = append(f.Histories, own)
 		for _, e := range own.Entries {
 			if e.Note != nil {
-				r, err := record.Open(e.Note)
+				r, err := l.open(e)
 				if err != nil {
 					return nil, fmt.Errorf("record at log index %d: %w", e.Index, err)
 				}
@@ -53,8 +89,8 @@ func ProofFile(view *log.View, subjects []string, checkpoint []byte, bridges [][
 	return f, err
 }
 
-// FileHistory reads one history with its index proof; withhold may be nil.
-func FileHistory(view *log.View, subject string, withhold func(*verify.FileHistory) error) (verify.FileHistory, error) {
+func (l loadedRecords) fileHistory(view *log.View, subject string,
+	withhold func(*verify.FileHistory) error) (verify.FileHistory, error) {
 	h := verify.FileHistory{Subject: subject}
 	entries, err := view.History(subject)
 	if err != nil {
@@ -62,7 +98,7 @@ func FileHistory(view *log.View, subject string, withhold func(*verify.FileHisto
 	}
 	size := 0
 	for _, e := range entries {
-		note, err := view.Leaf(e.Index)
+		note, err := l.note(view, e.Index)
 		if err != nil {
 			return h, fmt.Errorf("history of %s: %w", subject, err)
 		}

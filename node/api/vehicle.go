@@ -103,7 +103,7 @@ func (srv *Server) getVehicle(w http.ResponseWriter, r *http.Request, c Caller) 
 		return err
 	}
 	return srv.Heads.View(func(h *heads.Head) error {
-		rd, err := srv.openVehicle(reader, c, h, subject)
+		rd, err := srv.openVehicle(reader, c, h, subject, nil)
 		if err != nil {
 			return err
 		}
@@ -199,7 +199,7 @@ func (srv *Server) getProof(w http.ResponseWriter, r *http.Request, c Caller) er
 	}
 	srv.Refresh(r.Context())
 	return srv.Heads.View(func(h *heads.Head) error {
-		rd, err := srv.openVehicle(reader, c, h, subject)
+		rd, err := srv.openVehicle(reader, c, h, subject, loadedRecords{})
 		if err != nil {
 			return err
 		}
@@ -216,7 +216,7 @@ func (srv *Server) getProof(w http.ResponseWriter, r *http.Request, c Caller) er
 			}
 			subjects = append(subjects, announced...)
 		}
-		f, err := ProofFile(h.View, subjects, h.Note, srv.Heads.Bridges(h.Size), rd.withhold)
+		f, err := rd.loaded.proofFile(h.View, subjects, h.Note, srv.Heads.Bridges(h.Size), rd.withhold)
 		if err != nil {
 			return err
 		}

@@ -276,7 +276,7 @@ func (c *Client) refusal(resp *http.Response, data []byte) error {
 // terminal control sequences. Signed content never contains such characters. Data that is not JSON is left
 // unchanged.
 func sanitiseJSON(data []byte) {
-	if !json.Valid(data) {
+	if !mayHaveForbidden(data) || !json.Valid(data) {
 		return
 	}
 	for i := 0; i < len(data); {
@@ -296,6 +296,25 @@ func sanitiseJSON(data []byte) {
 		}
 		i += size
 	}
+}
+
+// mayHaveForbidden is a fast test that spares most responses from being scanned as JSON. It returns false only if
+// sanitiseJSON would change nothing.
+func mayHaveForbidden(data []byte) bool {
+	for i, c := range data {
+		switch {
+		case c == '\\' && i+1 < len(data):
+			switch data[i+1] {
+			case 'u', 'b', 'f', 'r', 't':
+				return true
+			}
+		case c >= 0x7f:
+			if r, _ := utf8.DecodeRune(data[i:]); jcs.Forbidden(r) {
+				return true
+			}
+		}
+	}
+	return false
 }
 
 // Stream fetches a response of any length and passes the body to the callback. It returns the same errors as Do, or

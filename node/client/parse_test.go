@@ -44,6 +44,9 @@ func TestControlSequencesAreRemoved(t *testing.T) {
 	for _, c := range []struct{ said, shown string }{
 		{`{"error":"\u001b[2Jgone\b\r","\u009B":"` + "\u009b\u202e" + `"}`, `{"error":"      [2Jgone    ","      ":"     "}`},
 		{"{\n  \"note\": \"milepost/record@v1\\n{\\\"a\\\":\\\"\\\\u001b é €\\\"}\\n\\n— \"}\n", ""},
+		{`["a\tb"]`, `["a  b"]`},
+		{"[\"\x7f\"]", `[" "]`},
+		{"[\"é\u202e\"]", `["é   "]`},
 		{"\xff{\x1b", ""}, // a tile
 	} {
 		data := []byte(c.said)

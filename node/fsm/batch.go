@@ -62,17 +62,43 @@ func DecodeBatch(data []byte) (*Batch, error) {
 	}
 	rest, b.Notes = rest[used:], make([][]byte, 0, n)
 	for range n {
-		l, used := minimalUvarint(rest)
-		if used <= 0 || l == 0 || l > record.MaxBytes || uint64(len(rest)-used) < l {
+		var note []byte
+		if note, rest = cutNote(rest); note == nil {
 			return bad("a record's length is wrong")
 		}
-		b.Notes = append(b.Notes, rest[used:used+int(l):used+int(l)])
-		rest = rest[used+int(l):]
+		b.Notes = append(b.Notes, note)
 	}
 	if len(rest) > 0 || b.Time < 0 || b.Time > maxTime {
 		return bad("it has trailing bytes, or its time is out of range")
 	}
 	return b, nil
+}
+
+// noteAt returns one record of an encoded batch without decoding the later records. It returns nil if there is no such
+// record.
+func noteAt(data []byte, pos uint64) (note []byte) {
+	if len(data) < 10 || data[0] != batchVersion {
+		return nil
+	}
+	n, used := minimalUvarint(data[9:])
+	if used <= 0 || n > MaxBatchRecords || pos >= n {
+		return nil
+	}
+	rest := data[9+used:]
+	for range pos + 1 {
+		note, rest = cutNote(rest)
+	}
+	return note
+}
+
+// cutNote splits data after its first length-prefixed record. Both results are nil if the length is invalid.
+func cutNote(data []byte) (note, rest []byte) {
+	length, used := minimalUvarint(data)
+	if used <= 0 || length == 0 || length > record.MaxBytes || uint64(len(data)-used) < length {
+		return nil, nil
+	}
+	end := used + int(length)
+	return data[used:end:end], data[end:]
 }
 
 // maxTime is the end of the year 2999, the latest time that the formats allow.

@@ -15,9 +15,18 @@ func FuzzBatch(f *testing.F) {
 	f.Add([]byte{2, 0, 0, 0, 0, 0, 0, 0, 0, 1, 1, 'a'})
 	f.Add([]byte{})
 	f.Fuzz(func(t *testing.T, data []byte) {
+		second := noteAt(data, 1) // also called for invalid batches, because Store.Peek skips the checksum
 		b, err := DecodeBatch(data)
 		if err != nil {
 			return
+		}
+		if (second == nil) != (len(b.Notes) == 1) {
+			t.Errorf("the second of %d notes is %q", len(b.Notes), second)
+		}
+		for pos, want := range b.Notes {
+			if got := noteAt(data, uint64(pos)); !bytes.Equal(got, want) {
+				t.Errorf("note %d is %q, want %q", pos, got, want)
+			}
 		}
 		if again := b.Encode(); !bytes.Equal(again, data) {
 			t.Errorf("%x was accepted, but is re-encoded as %x", data, again)

@@ -2,8 +2,10 @@ package fsm
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/binary"
 	"fmt"
+	"slices"
 
 	"github.com/hashicorp/raft"
 	"github.com/milepost-log/milepost/certs/fault"
@@ -24,17 +26,42 @@ func EachRecord(view *log.View, subject string, fn func(verify.Entry, *record.Re
 	if err != nil {
 		return err
 	}
-	for _, e := range entries {
+	for group := range slices.Chunk(entries, recordsPerGroup) {
+		records := make([]*record.Record, len(group))
+		if err := loadRecords(view, group, records); err != nil {
+			return err
+		}
+		for i, e := range group {
+			if err := fn(e, records[i]); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+const (
+	recordsPerGroup     = 128 // limits the memory that EachRecord needs for a long history
+	recordsPerGoroutine = 32
+)
+
+// loadRecords reads and parses the record of each entry. It divides a long list between goroutines, because the records
+// of a history are scattered over the ledger.
+func loadRecords(view *log.View, entries []verify.Entry, records []*record.Record) error {
+	if len(entries) > recordsPerGoroutine {
+		half := len(entries) / 2
+		second := make(chan error, 1)
+		go func() { second <- loadRecords(view, entries[half:], records[half:]) }()
+		err := loadRecords(view, entries[:half], records[:half])
+		return cmp.Or(err, <-second)
+	}
+	for i, e := range entries {
 		leaf, err := view.Leaf(e.Index)
 		if err != nil {
 			return err
 		}
-		r, err := record.Open(leaf)
-		if err != nil {
+		if records[i], err = record.Open(leaf); err != nil {
 			return fmt.Errorf("record at log index %d: %w", e.Index, err)
-		}
-		if err := fn(e, r); err != nil {
-			return err
 		}
 	}
 	return nil
@@ -55,14 +82,10 @@ func (l LedgerNotes) Notes(index uint64) ([][]byte, error) {
 	return b.Notes, nil
 }
 
-// Note implements log.NoteLedger. It copies only the requested record, because the whole ledger entry may be 500
-// times as large.
+// Note implements log.NoteLedger. It reads only the requested record, because the whole ledger entry may be 500
+// times as large. The tree compares the result with its leaf hash, and calls Notes if they differ.
 func (l LedgerNotes) Note(index, pos uint64) (note []byte, err error) {
-	err = l.Store.Read(index, func(e *raft.Log) {
-		if b, err := DecodeBatch(e.Data); err == nil && pos < uint64(len(b.Notes)) {
-			note = bytes.Clone(b.Notes[pos])
-		}
-	})
+	err = l.Store.Peek(index, func(e *raft.Log) { note = bytes.Clone(noteAt(e.Data, pos)) })
 	if err != nil {
 		return nil, fmt.Errorf("ledger entry %d: %w", index, err)
 	}

@@ -87,7 +87,13 @@ func (s *Store) Entry(index uint64) (own *raft.Log, err error) {
 
 // Read calls fn with the entry at index, without copying it. The entry's bytes are valid only during the call. Read
 // returns the same errors as GetLog.
-func (s *Store) Read(index uint64, fn func(*raft.Log)) error {
+func (s *Store) Read(index uint64, fn func(*raft.Log)) error { return s.read(index, decode, fn) }
+
+// Peek is like Read, but does not verify the entry's checksum, which would touch every byte. The caller must verify the
+// part that it uses by other means.
+func (s *Store) Peek(index uint64, fn func(*raft.Log)) error { return s.read(index, decodeBody, fn) }
+
+func (s *Store) read(index uint64, decode func(uint64, []byte) (*raft.Log, error), fn func(*raft.Log)) error {
 	last, _ := s.LastIndex()
 	if index == 0 || index > last {
 		return raft.ErrLogNotFound

@@ -5,8 +5,10 @@
 package jcs
 
 import (
+	"slices"
 	"sort"
 	"strconv"
+	"strings"
 )
 
 // Kind is the kind of a JSON value.
@@ -92,13 +94,13 @@ func Texts(ss []string) Value {
 
 // Make returns an object with the given fields, omitting absent values.
 func Make(fields ...Field) Value {
-	v := Value{Kind: Object}
+	v := Value{Kind: Object, Obj: slices.Grow([]Field(nil), len(fields))}
 	for _, f := range fields {
 		if f.Value.Kind != 0 {
 			v.Obj = append(v.Obj, f)
 		}
 	}
-	sort.Slice(v.Obj, func(i, j int) bool { return v.Obj[i].Name < v.Obj[j].Name })
+	slices.SortFunc(v.Obj, func(a, b Field) int { return strings.Compare(a.Name, b.Name) })
 	return v
 }
 
