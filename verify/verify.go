@@ -7,7 +7,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/milepost-log/milepost/certs"
 	"github.com/milepost-log/milepost/certs/fault"
 	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/record/jcs"
@@ -335,8 +334,8 @@ func (c *check) diagnose(h FileHistory, refusal *fault.Error) error {
 	return refusal.WithHint("every signature is valid, so records were left out, added, moved or redated")
 }
 
-// authority replays all visible records in log order and checks each against the authority at its position.
-func (c *check) authority() error {
+// replay applies all visible records in log order and checks each against the authority at its position.
+func (c *check) replay(sigOK SigCheck) error {
 	c.auth = c.begin()
 	c.casework = cases.NewMemory()
 	last := MaxIndex
@@ -346,7 +345,7 @@ func (c *check) authority() error {
 	for _, i := range c.indices() {
 		s := c.all[i]
 		at := Place{i, s.entry.Time}
-		if s.err = c.auth.Check(s.rec, at, certs.VerifyEd25519); s.err == nil {
+		if s.err = c.auth.Check(s.rec, at, sigOK); s.err == nil {
 			c.auth.Apply(s.rec, at)
 			if g := c.auth.Governance; g.Level > FeatureLevel {
 				// Later records are subject to rules that this version does not implement.
@@ -362,7 +361,7 @@ func (c *check) authority() error {
 		} else if isAuthority(s.subject) {
 			return fault.New("authority", fmt.Sprintf("%s, log index %d", s.subject, i), "the log could not have accepted this record").Because(s.err)
 		} else if s.rec.Def == nil && fault.Code(s.err) == "unknown_type" && contains(c.auth.Governance.Rules.Types, s.rec.Type) {
-			s.err = c.auth.checkUnknown(s.rec, at, certs.VerifyEd25519)
+			s.err = c.auth.checkUnknown(s.rec, at, sigOK)
 		}
 		if g := c.auth.Governance; g != nil && i < last {
 			c.rules = g.Rules

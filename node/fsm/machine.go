@@ -15,6 +15,7 @@ import (
 
 	"github.com/milepost-log/milepost/certs"
 	"github.com/milepost-log/milepost/certs/fault"
+	"github.com/milepost-log/milepost/internal/sigcache"
 	"github.com/milepost-log/milepost/log"
 	"github.com/milepost-log/milepost/node/store"
 	"github.com/milepost-log/milepost/record"
@@ -35,7 +36,7 @@ type Machine struct {
 
 	mu   sync.RWMutex // guards Auth, which only the applying goroutine modifies
 	Auth *verify.Authority
-	Sigs *sigCache
+	Sigs *sigcache.Cache
 
 	Program Program
 
@@ -391,3 +392,6 @@ func openLeaf(tx *log.Tx, index uint64) (*record.Record, error) {
 	r, _ := record.Open(leaf)
 	return r, nil
 }
+
+// NewSigCache returns a signature verifier like Machine.Sigs.
+func NewSigCache() *sigcache.Cache { return sigcache.New() }

@@ -1,4 +1,4 @@
-package fsm
+package sigcache
 
 import (
 	"crypto/ed25519"
@@ -24,8 +24,8 @@ var (
 	byTable    = withTableAt(1)
 )
 
-func withTableAt(checks uint32) *sigCache {
-	c := NewSigCache()
+func withTableAt(checks uint32) *Cache {
+	c := New()
 	c.busyAt = checks
 	return c
 }
@@ -34,7 +34,7 @@ func withTableAt(checks uint32) *sigCache {
 func agree(t testing.TB, public, text, sig []byte) bool {
 	t.Helper()
 	want := certs.VerifyEd25519(public, text, sig)
-	for way, c := range map[string]*sigCache{"an expanded key": byExpanded, "a table": byTable} {
+	for way, c := range map[string]*Cache{"an expanded key": byExpanded, "a table": byTable} {
 		if got := c.Verify(public, text, sig); got != want {
 			t.Fatalf("the node returns %v with %s, but certs returns %v\nkey  %x\ntext %x\nsig  %x", got, way, want, public, text, sig)
 		}
@@ -81,7 +81,7 @@ func TestBusyKeysGetTables(t *testing.T) {
 func BenchmarkVerify(b *testing.B) {
 	f := forged{secret: "secret", nonce: "nonce", text: make([]byte, 500)}
 	public, sig := f.make()
-	for name, c := range map[string]*sigCache{"expanded": withTableAt(0), "table": withTableAt(1)} {
+	for name, c := range map[string]*Cache{"expanded": withTableAt(0), "table": withTableAt(1)} {
 		b.Run(name, func(b *testing.B) {
 			for b.Loop() {
 				if !c.Verify(public, f.text, sig) {

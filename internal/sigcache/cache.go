@@ -1,4 +1,4 @@
-package fsm
+package sigcache
 
 import (
 	"crypto/sha512"
@@ -12,14 +12,8 @@ import (
 	"github.com/milepost-log/milepost/certs"
 )
 
-// sigCache verifies Ed25519 signatures with precomputed keys, because verification limits a cluster's throughput.
-// Expanding a key on first use halves the cost. Frequently used keys also get a table of precomputed multiples,
-// which halves the cost again.
-//
-// Both methods must accept exactly the same signatures as certs.VerifyEd25519 (cofactorless, S < L, canonical keys).
-// FuzzSignatures compares both with that function, and must pass before a release. Never use the library's batch
-// verifier, which applies different rules.
-type sigCache struct {
+// Cache holds the precomputed forms of recently used keys. It is safe for concurrent use.
+type Cache struct {
 	busyAt uint32 // verifications after which a key gets a precomputed table
 
 	keys *lru.Cache[[32]byte, *expanded] // by public key
@@ -45,18 +39,19 @@ var voiOptions = &voi.Options{Verify: &voi.VerifyOptions{
 	AllowSmallOrderA: true, AllowSmallOrderR: true, CofactorlessVerify: true,
 }}
 
-func NewSigCache() *sigCache {
+// New returns an empty cache.
+func New() *Cache {
 	// The constructors fail only if the size is not positive.
 	keys, _ := lru.New[[32]byte, *expanded](maxExpanded)
 	busy, _ := lru.NewWithEvict(maxTables, func(k *expanded, _ struct{}) {
 		k.checks.Store(0)
 		k.table.Store(nil)
 	})
-	return &sigCache{busyAt: busyAt, keys: keys, busy: busy}
+	return &Cache{busyAt: busyAt, keys: keys, busy: busy}
 }
 
 // Verify is a verify.SigCheck.
-func (c *sigCache) Verify(public, text, sig []byte) bool {
+func (c *Cache) Verify(public, text, sig []byte) bool {
 	if len(public) != 32 || len(sig) != 64 || certs.RIsIdentity(sig) {
 		return false
 	}
@@ -75,7 +70,7 @@ func (c *sigCache) Verify(public, text, sig []byte) bool {
 }
 
 // expand returns the cached expansion of a public key, or nil if the key is invalid.
-func (c *sigCache) expand(public [32]byte) *expanded {
+func (c *Cache) expand(public [32]byte) *expanded {
 	if k, ok := c.keys.Get(public); ok {
 		return k
 	}
@@ -93,7 +88,7 @@ func (c *sigCache) expand(public [32]byte) *expanded {
 
 // tabulate builds a key's table and evicts the oldest table if necessary. An evicted table is soon rebuilt if its
 // key is still in frequent use.
-func (c *sigCache) tabulate(k *expanded) *curve.EdwardsBasepointTable {
+func (c *Cache) tabulate(k *expanded) *curve.EdwardsBasepointTable {
 	var a curve.EdwardsPoint
 	if _, err := a.SetCompressedY((*curve.CompressedEdwardsY)(&k.public)); err != nil {
 		return nil // unreachable: expand has validated the key
