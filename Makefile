@@ -10,10 +10,10 @@ NODES  ?= 4
 export GOFLAGS := $(shell $(GO) env GOFLAGS) -trimpath
 
 .DEFAULT_GOAL := help
-.PHONY: help build demo test test-own test-thirdparty race lint fuzz simulation verifiers upgrade sizing torture hostile fleet bench judgement screenshots release debian man wasm clean
+.PHONY: help build demo test test-own test-thirdparty race lint fuzz simulation verifiers upgrade sizing torture hostile fleet bench bench-cluster bench-proofs bench-growth judgement screenshots release debian man wasm clean
 
 help: ## list the targets
-	@awk -F ':.*## ' '/^[a-z]+:.*## /{printf "  make %-9s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
+	@awk -F ':.*## ' '/^[a-z-]+:.*## /{printf "  make %-13s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
 
 build: bin/checker.html ## build bin/milepost and the browser verification page
 	@$(GO) build -trimpath -o $(BIN) ./cmd/milepost
@@ -96,6 +96,17 @@ bench: build ## measure performance, and compare with etcd if installed; GROW=1 
 	@if command -v etcd >/dev/null; then cd node/thirdparty && $(GO) run ./besideetcd -pairs $(or $(PAIRS),1) ../../$(BIN); fi
 	@echo "Judging a history of 500 readings, with no errors and with ten errors:"
 	@$(GO) test -run '^$$' -bench Judge500 -count 3 ./verify/judge | grep ns/op
+
+bench-cluster: ## measure 4, 8 and 20 nodes, network latency, proofs during writes, and a proof after ten years
+	@$(GO) test -vet=off ./internal/benchmarks -run '^$$' -bench . -benchtime 1x -timeout 0
+
+bench-proofs: ## compare the speed of creating and verifying a proof file with the latest release
+	@source=$$(mktemp -d); trap 'rm -rf "$$source"' EXIT; git archive $(lastword $(RELEASES)) | tar -x -C "$$source" && \
+	  cp -r internal/benchmarks/proofs "$$source/proofs" && $(GO) build -C "$$source" -o baseline ./proofs && \
+	  $(GO) run ./internal/benchmarks/proofs -baseline "$$source/baseline"
+
+bench-growth: ## compare the cost of a record at 1 and 10 million records (takes half an hour and 12 GB of disk space)
+	@$(GO) test -vet=off ./node/bench -run '^$$' -bench TenfoldGrowth -benchtime 1x -timeout 0
 
 judgement: ## print the verdicts on real readings with fraud and typing errors injected
 	@$(GO) run ./verify/judge/trial

@@ -59,24 +59,6 @@ func newNode(b *nodetest.Board, id string) (registration jcs.Value) {
 	return n.With("pop", pops)
 }
 
-// exchange rotates a node's keys through governance. The new keys are in its .next.key files.
-func exchange(b *nodetest.Board, id string) {
-	b.T.Helper()
-	n, pops := b.NewKeys(id, b.Registered[id], b.Cluster.Cluster.NextKeyPath)
-	b.Registered[id] = n
-	b.Decide("node.changed/1", n.With("pop", pops))
-	if b.Nodes[id] == nil {
-		return
-	}
-	for _, use := range []string{keyfile.UseLog, keyfile.UseCosigner, keyfile.UseTLS} {
-		_, err := b.Cluster.Cluster.PromoteKey("node/"+id, use, "former")
-		nodetest.Must(b.T, err)
-	}
-	b.Mu.Lock()
-	clear(b.Clients) // cached clients pin the previous key
-	b.Mu.Unlock()
-}
-
 func catchesUp(c *nodetest.Harness, id string) {
 	c.T.Helper()
 	c.Eventually(id+" catching up", func() bool {
@@ -277,7 +259,7 @@ func TestReconnectAfterAllKeysRotate(t *testing.T) {
 	c.Ack("leeds", c.Reading(nodetest.NewVIN(), 10_000))
 	c.StopNode("mutual")
 	for _, id := range []string{"lyon", "turin", "leeds", "mutual"} {
-		exchange(b, id)
+		b.RotateKeys(id)
 	}
 	c.Ack("turin", c.Reading(nodetest.NewVIN(), 20_000))
 	c.StartNode("mutual")

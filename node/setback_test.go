@@ -370,7 +370,7 @@ func TestPowerCutDuringKeyRotation(t *testing.T) {
 	c := nodetest.Start(t, nil)
 	b := nodetest.NewBoard(c)
 	c.StopNode("turin")
-	exchange(b, "lyon")
+	b.RotateKeys("lyon")
 	c.Stop()
 	for _, id := range []string{"lyon", "turin", "mutual"} {
 		c.StartNode(id)

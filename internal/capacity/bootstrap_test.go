@@ -24,28 +24,11 @@ import (
 
 var must = nodetest.Must
 
-// clusterText extends the example cluster, which has four nodes and three voters. The additional voters come last.
-func clusterText(nodes, voters int) string {
-	text := embed.Example
-	for i := 5; i <= nodes; i++ {
-		text += fmt.Sprintf("\n[[node]]\nid = \"site%02d\"\nmember = %q\naddress = \"127.0.0.1:%d\"\nvotes = %t\n",
-			i, nodetest.Dealer, 7400+i, nodes-i < voters-3)
-	}
-	return text
-}
-
 func newCluster(t *testing.T, nodes int) *cluster.Cluster {
-	c, err := cluster.ParseCluster([]byte(clusterText(nodes, 3)))
+	c, err := cluster.ParseCluster([]byte(nodetest.ClusterText(nodes, 3)))
 	must(t, err)
 	c.SetDir(t.TempDir())
 	return c
-}
-
-func startAll(c *nodetest.Harness) {
-	for _, n := range c.Cluster.Cluster.Nodes {
-		c.StartNode(n.ID)
-	}
-	c.WaitReady()
 }
 
 // writeAndProve adds a reading through a node, and returns that node's verified proof of the vehicle's history.
@@ -61,8 +44,8 @@ func TestTwentyNodesBootstrapALog(t *testing.T) {
 	if testing.Short() {
 		t.Skip("twenty nodes are too slow for a short run")
 	}
-	c := nodetest.NewWith(t, embed.Config{Text: clusterText(20, 7), Timeout: "3s"}, nil)
-	startAll(c)
+	c := nodetest.NewWith(t, embed.Config{Text: nodetest.ClusterText(20, 7), Timeout: "3s"}, nil)
+	c.StartAll()
 	if p := c.TrustPolicy(); p.Quorum() != 11 || p.Of() != 20 {
 		t.Fatalf("the published quorum is %d of %d, want 11 of 20", p.Quorum(), p.Of())
 	}
@@ -193,7 +176,7 @@ func TestRecoveryIntoMoreNodesThanAGenesisHolds(t *testing.T) {
 	c := previous.Successor(t, "successor", strings.Fields("n1 n2 n3 n4 n5 n6 n7 n8")...)
 	c.Origin = collect(t, proposal.Gathering{Cluster: c.Cluster.Cluster, After: survivor, Seed: "n8"}).Origin
 	must(t, c.Recover("n8", previous.Cluster.Cluster.DataPath("lyon")))
-	startAll(c)
+	c.StartAll()
 	writeAndProve(c, "n7", vin, 2)
 }
 

@@ -47,7 +47,7 @@ func TestIdleTrafficGrowsLinearly(t *testing.T) {
 	perFollower := map[int]float64{}
 	for _, nodes := range []int{4, 8, 20} {
 		var total atomic.Int64
-		config := embed.Config{Text: clusterText(nodes, 3), Timeout: "3s"}
+		config := embed.Config{Text: nodetest.ClusterText(nodes, 3), Timeout: "3s"}
 		c := nodetest.NewWith(t, config, func(_ string, cfg *node.Config) {
 			cfg.Dial = func(ctx context.Context, network, address string) (net.Conn, error) {
 				conn, err := new(net.Dialer).DialContext(ctx, network, address)
@@ -57,7 +57,7 @@ func TestIdleTrafficGrowsLinearly(t *testing.T) {
 				return countingConn{conn, &total}, nil
 			}
 		})
-		startAll(c)
+		c.StartAll()
 		nodetest.Pause(startUp)
 		total.Store(0)
 		nodetest.Pause(window)

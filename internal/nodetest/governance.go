@@ -222,3 +222,21 @@ func (b *Board) Follow(answer *client.SubmitAnswer) {
 		})
 	}
 }
+
+// RotateKeys rotates a node's keys through governance. The new keys are in its .next.key files.
+func (b *Board) RotateKeys(id string) {
+	b.T.Helper()
+	n, pops := b.NewKeys(id, b.Registered[id], b.Cluster.Cluster.NextKeyPath)
+	b.Registered[id] = n
+	b.Decide("node.changed/1", n.With("pop", pops))
+	if b.Nodes[id] == nil {
+		return
+	}
+	for _, use := range []string{keyfile.UseLog, keyfile.UseCosigner, keyfile.UseTLS} {
+		_, err := b.Cluster.Cluster.PromoteKey("node/"+id, use, "former")
+		Must(b.T, err)
+	}
+	b.Mu.Lock()
+	clear(b.Clients) // cached clients pin the previous key
+	b.Mu.Unlock()
+}

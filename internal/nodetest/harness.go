@@ -5,6 +5,7 @@ import (
 	"context"
 	"crypto/rand"
 	"encoding/hex"
+	"fmt"
 	"log/slog"
 	"net/http"
 	"os"
@@ -61,11 +62,17 @@ type Harness struct {
 func Start(t testing.TB, change func(id string, c *node.Config)) *Harness {
 	t.Helper()
 	c := New(t, change)
+	c.StartAll()
+	return c
+}
+
+// StartAll starts every node and waits until the cluster is ready.
+func (c *Harness) StartAll() {
+	c.T.Helper()
 	for _, n := range c.Cluster.Cluster.Nodes {
 		c.StartNode(n.ID)
 	}
 	c.WaitReady()
-	return c
 }
 
 func New(t testing.TB, change func(id string, c *node.Config)) *Harness {
@@ -332,4 +339,14 @@ func (c *Harness) ClientFor(at, as string) *client.Client {
 		return c.Clients[at+" stranger"]
 	}
 	return c.As(at, as)
+}
+
+// ClusterText extends the example cluster, which has four nodes and three voters. The additional voters come last.
+func ClusterText(nodes, voters int) string {
+	text := embed.Example
+	for i := 5; i <= nodes; i++ {
+		text += fmt.Sprintf("\n[[node]]\nid = \"site%02d\"\nmember = %q\naddress = \"127.0.0.1:%d\"\nvotes = %t\n",
+			i, Dealer, 7400+i, nodes-i < voters-3)
+	}
+	return text
 }
