@@ -118,18 +118,23 @@ func (p *Policy) verified(n *certs.Note, verifies func(v certs.Verifier, text, s
 	return sigs, unknown, nil
 }
 
+// cosignerOf describes a witness's verified cosignature, which is nil if the witness did not sign.
+func cosignerOf(w Witness, sig []byte, now time.Time) Cosigner {
+	c := Cosigner{Name: w.Name, KeyName: w.Key.Name(), Stamp: certs.CosignTime(sig)}
+	c.Signed = c.Stamp != 0
+	if t := int64(c.Stamp); t <= now.Add(maxAhead).Unix() {
+		c.Time = t
+	}
+	return c
+}
+
 // count fills in the cosigners of h from verified signatures and requires a quorum.
 func (p *Policy) count(h *Head, sigs map[keyID][]byte, unknown int, now time.Time) error {
 	votes := make([]vote, len(p.witnesses))
 	timeless := make([]vote, len(p.witnesses)) // what the votes would be if cosignatures with timestamp 0 counted
-	latest := now.Add(maxAhead).Unix()
 	for i, w := range p.witnesses {
 		sig := sigs[idOf(w.Key)]
-		c := Cosigner{Name: w.Name, KeyName: w.Key.Name(), Stamp: certs.CosignTime(sig)}
-		c.Signed = c.Stamp != 0
-		if t := int64(c.Stamp); t <= latest {
-			c.Time = t
-		}
+		c := cosignerOf(w, sig, now)
 		votes[i], timeless[i] = vote{c.Signed, c.Time}, vote{counts: sig != nil}
 		h.Cosigners = append(h.Cosigners, c)
 	}

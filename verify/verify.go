@@ -32,6 +32,10 @@ type Options struct {
 	// LeaseKM is the total distance that a lease contract allows, in kilometres, or 0 if unknown. The caller
 	// supplies it because the log does not record it.
 	LeaseKM int64
+	// RequireWitnesses is the minimum number of outside witnesses that must have cosigned the file.
+	RequireWitnesses int
+	// RequireTimestamps requires an RFC 3161 timestamp for every entry of the subject's history.
+	RequireTimestamps bool
 }
 
 // OldAge is the age of a file beyond which a report carries a warning.
@@ -40,7 +44,8 @@ const OldAge = 30 * 24 * time.Hour
 // Report is the result of verifying a proof file. Fields that could not be determined are zero.
 type Report struct {
 	Verified bool
-	// Genuine is true if all proofs are valid, even if the file is rejected for its age or for withheld entries.
+	// Genuine is true if all proofs are valid, even if the file is rejected for its age, for withheld entries or for
+	// missing outside evidence.
 	Genuine bool
 	Failure error // a *fault.Error if Verified is false
 	Subject string
@@ -63,6 +68,7 @@ type Report struct {
 	Meaning  *Meaning
 	Campaign *Campaign // nil unless the file is verified and concerns a recall campaign
 	Found    *Meaning  // like Meaning, but set whenever Genuine is true, even if Verified is false
+	Outside  Outside   // set whenever Genuine is true
 }
 
 // check is one run of Verify.
@@ -109,8 +115,9 @@ func Verify(data []byte, opt Options) *Report {
 		return c.rep
 	}
 	c.rep.Genuine = true
+	c.outside()
 	campaign := c.meaning()
-	if c.rep.Failure = inTurn(c.allShown, c.age); c.rep.Failure == nil {
+	if c.rep.Failure = inTurn(c.allShown, c.age, c.requireOutside); c.rep.Failure == nil {
 		c.rep.Verified, c.rep.Meaning, c.rep.Campaign = true, c.rep.Found, campaign
 	}
 	return c.rep
@@ -444,8 +451,9 @@ func (r *Report) Scope() string {
 	if r.AsOf > 0 {
 		asOf = time.Unix(r.AsOf, 0).UTC().Format(time.RFC3339)
 	}
+	signed, nodes := r.SigningNodes()
 	scope := fmt.Sprintf("%s registered up to tree size %d, cosigned by %d of %d nodes (tolerates %d %s), complete as of %s; %d withheld",
-		count, r.Size, r.Head.Signed, r.Head.Of, r.Tolerates, plural(r.Tolerates, "liar"), asOf, r.Withheld)
+		count, r.Size, signed, nodes, r.Tolerates, plural(r.Tolerates, "liar"), asOf, r.Withheld)
 	if r.Governance != nil {
 		scope = strings.Join(append([]string{scope}, r.Governance.Continues()...), "; ")
 	}

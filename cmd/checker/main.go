@@ -100,8 +100,9 @@ func program(tag string) (string, error) {
 	if err != nil {
 		return "", err
 	}
+	tags := "milepost_no_timestamps," + tag // the page shows no timestamps, so it need not link X.509
 	// Disabling inlining costs a little speed and saves a tenth of the download.
-	if _, err := run("build", "-C", source, "-trimpath", "-buildvcs=false", "-tags", tag, "-gcflags=all=-l",
+	if _, err := run("build", "-C", source, "-trimpath", "-buildvcs=false", "-tags", tags, "-gcflags=all=-l",
 		"-ldflags", "-s -w -buildid= -X main.version="+version,
 		"-o", path, "github.com/milepost-log/milepost/cmd/checker"); err != nil {
 		return "", err

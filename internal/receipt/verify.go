@@ -9,6 +9,7 @@ import (
 
 	"github.com/milepost-log/milepost/certs/fault"
 	"github.com/milepost-log/milepost/verify"
+	"github.com/milepost-log/milepost/verify/render"
 )
 
 // AnchorType is the record type of anchors.
@@ -23,6 +24,10 @@ type Report struct {
 	LogIndex   uint64         `json:"log_index"`
 	RecordedBy time.Time      `json:"recorded_by"` // log time of the anchor
 	Verdict    verify.Verdict `json:"verdict"`     // shows whether the key that signed the anchor was later revoked
+
+	Outside     *render.Outside   `json:"outside"`             // outside witnesses and timestamps of the anchor's history
+	Timestamp   *render.Timestamp `json:"timestamp,omitempty"` // RFC 3161 timestamp of the anchor
+	outsideText string
 }
 
 // Verify checks a receipt. The error code is "inclusion" if the anchor does not commit to this event. Other codes
@@ -43,6 +48,9 @@ func Verify(data []byte, opt verify.Options) (*Report, error) {
 			WithHint("the receipt was altered; ask its issuer for the original")
 	}
 	return &Report{
+		Outside: render.OutsideJSON(history), Timestamp: render.TimestampAt(history, anchor.Index),
+		outsideText: render.OutsideText(history),
+
 		Facts: DecodeEvent(r.Event), Member: anchor.Author.Name, LegalName: anchor.Author.LegalName,
 		Origin: history.Origin, LogIndex: anchor.Index, RecordedBy: time.UnixMilli(anchor.Time).UTC(),
 		Verdict: anchor.Verdict,
@@ -68,6 +76,7 @@ func (r *Report) Text() string {
 		fmt.Fprintf(&text, "  %s: %s\n", fact.Name, fact.Value)
 	}
 	fmt.Fprintf(&text, "\nAnchor at index %d of %s: %s.\n", r.LogIndex, r.Origin, r.Verdict)
+	text.WriteString(r.outsideText)
 	text.WriteString("A receipt does not prove that the event is true, or that no later event superseded it.\n")
 	return text.String()
 }

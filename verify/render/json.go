@@ -34,6 +34,7 @@ type Report struct {
 	Tolerates   int           `json:"tolerates_liars" doc:"dishonest cosigners that the policy tolerates"`
 	Cosigners   []Cosigner    `json:"cosigners" doc:"according to the trust policy"`
 	Warnings    []string      `json:"warnings"`
+	Outside     *Outside      `json:"outside,omitempty" doc:"outside witnesses and RFC 3161 timestamps; present if the file is genuine"`
 	// The following fields are inferences. They are present for a verified vehicle file.
 	Judgement json.RawMessage `json:"judgement,omitempty" doc:"inference: docs/judgement.md"`
 	Cases     []Case          `json:"cases,omitempty" doc:"inference: the vehicle's cases as of complete_as_of, including workshop cases if the file has that history; for a recall, the campaign and each vehicle's case"`
@@ -72,6 +73,8 @@ type Entry struct {
 	Entered   *Value   `json:"entered,omitempty" doc:"the original value of a corrected reading"`
 	Effective *Value   `json:"effective,omitempty" doc:"inference: the corrected value"`
 	Marks     []Mark   `json:"marks,omitempty" doc:"inference: annotations on the record"`
+
+	Timestamp *Timestamp `json:"timestamp,omitempty" doc:"the record existed by this time, according to an RFC 3161 authority"`
 }
 
 // Value is an odometer value together with the time at which it was read.
@@ -102,7 +105,7 @@ func JSON(r *verify.Report, unit Unit) *Report {
 	out := &Report{
 		Verified: r.Verified, Scope: r.Scope(), Subject: r.Subject, Origin: r.Origin, Fingerprint: record.Fingerprint(r.Origin),
 		Records: r.Records, Withheld: r.Withheld, Tolerates: r.Tolerates, Warnings: append([]string{}, r.Warnings...),
-		Cosigners: []Cosigner{}, Entries: []Entry{}, NotProved: NotProved,
+		Cosigners: []Cosigner{}, Entries: []Entry{}, NotProved: NotProved, Outside: OutsideJSON(r),
 	}
 	if r.Failure != nil {
 		out.Code, out.Reason, out.Hint = fault.Code(r.Failure), r.Failure.Error(), fault.Hint(r.Failure)
@@ -118,7 +121,7 @@ func JSON(r *verify.Report, unit Unit) *Report {
 	for _, e := range r.Results {
 		j := Entry{
 			History: e.Subject, Index: e.Index, LogTime: verify.FormatLogTime(e.Time), LeafHash: verify.Hex(e.Hash),
-			Verdict: string(e.Verdict), Reason: e.Reason,
+			Verdict: string(e.Verdict), Reason: e.Reason, Timestamp: TimestampAt(r, e.Index),
 		}
 		if rec := e.Record; rec != nil {
 			j.Type, j.Author, j.Event, j.Note = rec.Type, rec.Author, record.FormatTime(rec.EventTime), string(rec.Note)

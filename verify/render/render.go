@@ -35,6 +35,9 @@ func Text(r *verify.Report, unit Unit) string {
 	if r.Origin != "" {
 		b.WriteString("Log: " + r.Origin[:strings.LastIndex(r.Origin, "/")] + ", fingerprint " + record.Fingerprint(r.Origin) + "\n")
 	}
+	if r.Genuine {
+		b.WriteString(OutsideText(r))
+	}
 	for _, s := range r.PolicySteps {
 		b.WriteString(hang("Trust policy followed: "+s, 0, 2))
 	}

@@ -82,6 +82,7 @@ func TestReportsMatchTheSchema(t *testing.T) {
 			t.Errorf("%q is not reported", left)
 		}
 	}
+	check("outside evidence", attestedReport(t))
 	check("a recall", recallReport(t))
 	refused := check("refused", &verify.Report{Warnings: []string{"the VIN was taken from the file: compare it with the vehicle"}, Failure: fault.New("proof_form", "", "not a proof file").WithHint("get it again")})
 	if refused["judgement"] != nil || refused["cases"] != nil {

@@ -21,6 +21,7 @@ var sections = []Section{
 	readErrors,
 	proposalErrors,
 	verificationErrors,
+	outsideErrors,
 	attachmentErrors,
 	nodeErrors,
 	storageErrors,

@@ -53,7 +53,9 @@ var partHeadings = map[string]string{
 func entriesOf(in *Input) (es []*entry) {
 	rs := in.Report.Results
 	for i := range rs {
-		es = append(es, entryOf(in, &rs[i]))
+		e := entryOf(in, &rs[i])
+		e.Facts = append(e.Facts, timestampFact(in.Report, &rs[i])...)
+		es = append(es, e)
 	}
 	return es
 }

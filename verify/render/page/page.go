@@ -30,6 +30,9 @@ type Input struct {
 	Case      *cases.Status // a single case to print, from FindCase; nil for the whole file
 	LeaseKM   int64         // as in verify.Options
 
+	RequireWitnesses  int  // as in verify.Options
+	RequireTimestamps bool // as in verify.Options
+
 	Summary       bool   // write the one-page summary if the file verifies
 	Dashboard     *int64 // as in buyer.Question
 	DashboardUnit string
@@ -48,6 +51,7 @@ var tmpl = sync.OnceValue(func() *template.Template { return template.Must(templ
 func (in *Input) Verify(subject string) {
 	in.Report = verify.Verify(in.File, verify.Options{
 		Policy: in.Policy, Now: in.Now, Subject: subject, AllowWithheld: in.Allowed, LeaseKM: in.LeaseKM,
+		RequireWitnesses: in.RequireWitnesses, RequireTimestamps: in.RequireTimestamps,
 	})
 }
 

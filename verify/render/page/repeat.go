@@ -34,12 +34,12 @@ func newRepeat(in *Input, sum string) repeat {
 			{"Linux", "sha256sum " + quote(file), true}, {"macOS", "shasum -a 256 " + quote(file), true}, {"Windows", "certutil -hashfile " + quote(file) + " SHA256", true},
 		},
 	}
-	withheld := ""
+	conditions := requirementFlags(in)
 	if in.Allowed {
-		withheld = " --allow-withheld"
+		conditions += " --allow-withheld"
 	}
-	r.Verify = "milepost verify " + quote(file) + " --policy trust.policy --vin " + quote(clean(vin)) + withheld
-	r.Report = "milepost report " + quote(file) + " --policy trust.policy" + withheld
+	r.Verify = "milepost verify " + quote(file) + " --policy trust.policy --vin " + quote(clean(vin)) + conditions
+	r.Report = "milepost report " + quote(file) + " --policy trust.policy" + conditions
 	if in.VIN != "" {
 		r.Report += " --vin " + quote(clean(in.VIN))
 	}

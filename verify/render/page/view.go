@@ -48,6 +48,7 @@ type view struct {
 	LateCount int
 	Authors   []author
 	Head      *head
+	Outside   *outside
 	Presented *presented
 	Repeat    repeat
 	Made      string // when the report was made, and by which program
@@ -121,6 +122,7 @@ func newView(in *Input) *view {
 	setEffectiveMileage(in, v.Records)
 	v.Late, v.LateCount = lateRecords(r, v.Records)
 	v.Head, v.Authors = headOf(r), authorsOf(v.Records)
+	v.Outside = outsideOf(r)
 	if m := in.Report.Meaning; m != nil {
 		v.Recalls = clean(render.OpenRecalls(m))
 	}
@@ -177,6 +179,7 @@ type head struct {
 	Signed    int
 	Of        int
 	Quorum    int
+	Mixed     bool // outside witnesses also count towards the quorum
 	Tolerates string
 	Later     bool
 	Cosigners []cosigner
@@ -197,14 +200,19 @@ func headOf(r *verify.Report) *head {
 		return nil
 	}
 	out := &head{
-		Size: record.Thousands(int64(h.Size)), Root: verify.Hex(h.Root), AsOf: utcSeconds(r.AsOf), Signed: h.Signed, Of: h.Of, Quorum: h.Quorum, Later: r.Later,
+		Size: record.Thousands(int64(h.Size)), Root: verify.Hex(h.Root), AsOf: utcSeconds(r.AsOf), Quorum: h.Quorum, Later: r.Later,
 		Tolerates: "every cosigner must be honest, or two different histories could both verify",
 	}
 	if n := int64(r.Tolerates); n > 0 {
 		out.Tolerates = "up to " + count(n, "cosigner") + " can be dishonest without two different histories both verifying"
 	}
 	var operators []string
+	out.Signed, out.Of = r.SigningNodes()
+	out.Mixed = out.Of != h.Of
 	for _, c := range h.Cosigners {
+		if r.Policy != nil && !r.Policy.IsNode(c.KeyName) {
+			continue // an outside witness did not compute the tree, and has its own section
+		}
 		row := cosigner{Name: clean(c.Name), Signed: c.Signed}
 		row.Operator, row.IsAuthor = operatorOf(r, c)
 		if c.Signed {

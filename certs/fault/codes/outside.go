@@ -1,0 +1,31 @@
+package codes
+
+var outsideErrors = Section{
+	Title: "Outside witnesses and timestamps",
+	Says:  "See [witnesses.md](witnesses.md). None of these errors delays or prevents the acknowledgement of a record.",
+	Codes: []Code{
+		{"witness_missing", refused, 0, "fewer outside witnesses cosigned the file than `--require-witnesses` demands",
+			"run `milepost policy refresh` on the file, and check that your trust policy is current"},
+		{"timestamp_missing", refused, 0, "a record has no valid timestamp, although `--require-timestamps` was given",
+			"wait until the log is next timestamped, then run `milepost policy refresh` on the file"},
+		{"policy_outside", either, 0, "an outside witness or timestamp authority of the policy is invalid or unknown",
+			"correct the name, key, certificate or URL; `milepost outside list` shows the current ones"},
+		{"outside_unreachable", never, 0, "a witness or timestamp authority did not respond within ten seconds",
+			"check the URL, and that the node may make outgoing connections"},
+		{"outside_refused", never, 0, "a witness or timestamp authority refused the request, or its response is too large",
+			"check the URL, then contact the operator"},
+		{"witness_keys", never, 0, "a witness does not know the log, or the log key of the current leader",
+			"send the output of `milepost outside keys` to the witness's operator"},
+		{"witness_conflict", never, 0, "a witness reports a checkpoint that is not in this node's log",
+			"unless this node is lagging, [investigate immediately](witnesses.md#failures)"},
+		{"timestamp_form", never, 0, "a timestamp is malformed, too large, or uses an unsupported algorithm",
+			"check the URL, and the [requirements for an authority](witnesses.md#add-a-timestamp-authority)"},
+		{"timestamp_bad", never, 0, "a timestamp was altered, or was issued for other data",
+			"request a new proof file; on a node, investigate the authority or the peer"},
+		{"timestamp_foreign", never, 0, "a timestamp was not signed under a certificate that the trust policy lists",
+			"check that the policy is current, and whether the authority has changed its CA"},
+		{"timestamp_clock", never, 0, "an authority's time differs from the log's time by more than ten minutes",
+			"check the nodes' clocks, then contact the authority"},
+		{"no_timestamp", failed, 404, "a peer requested a timestamp that this node does not have", "none: the peer retries"},
+	},
+}

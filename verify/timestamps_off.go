@@ -1,0 +1,7 @@
+//go:build milepost_no_timestamps
+
+package verify
+
+// timestamps does nothing in the buyer's page, which shows no timestamps: X.509 would add a third to its download.
+// Such a build treats every policy as if it listed no authority, so Options.RequireTimestamps rejects every file.
+func (c *check) timestamps([][]byte) {}
