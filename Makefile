@@ -66,9 +66,10 @@ simulation: ## simulate Raft under network faults for SEEDS (1000) seeds, then w
 	  -args -simulation.seeds $(or $(SEEDS),1000) -simulation.reverts
 
 RELEASES := 3c9b056 d7973f3
-verifiers: $(RELEASES:%=bin/milepost-%) ## check that the released verifiers accept the newer record types
+verifiers: $(RELEASES:%=bin/milepost-%) ## check that the released verifiers accept the newer record types, witnesses and timestamps
 	@MILEPOST_TEST_VERIFIERS="$(abspath $^)" $(GO) test -vet=off ./node -run '^TestExtensionTypes$$' -count 1 -v
 	@MILEPOST_TEST_VERIFIERS="$(abspath $^)" $(GO) test -vet=off ./internal/capacity -run '^TestTwentyNodes' -count 1 -v
+	@cd node/thirdparty && MILEPOST_TEST_VERIFIERS="$(abspath $^)" $(GO) test -vet=off -run '^TestWitnessesAndTimestamps$$' -count 1 -v
 
 upgrade: bin/milepost-$(lastword $(RELEASES)) ## upgrade a cluster of the latest release under load, and check that no record is lost
 	@$(GO) build -o $(BIN) ./cmd/milepost

@@ -6,6 +6,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
+	"github.com/milepost-log/milepost/internal/node/attest"
 	"github.com/milepost-log/milepost/internal/node/batch"
 	"github.com/milepost-log/milepost/internal/node/clockcheck"
 	"github.com/milepost-log/milepost/internal/node/consensus"
@@ -77,6 +78,10 @@ func (n *Node) assembleServices(cfg Config, address string, watchdog *disk.Watch
 		ForkError: func(size uint64, signedBy, dir string) error {
 			return &Contradiction{Size: size, SignedBy: signedBy, Evidence: dir}
 		},
+	})
+	n.attester = attest.New(attest.Config{
+		Origin: n.origin, Policy: n.registry.Policy, Leads: n.raft.Leads, Heads: n.heads, Peers: n.peers,
+		Life: n.life, Metrics: n.metrics, Log: n.log, Now: n.now,
 	})
 	n.membership = membership.New(membership.Config{
 		ID: n.id, Address: address, Cluster: n.cluster, Dial: cfg.Dial, State: n.state, Heads: n.heads,

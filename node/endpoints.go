@@ -1,6 +1,7 @@
 package node
 
 import (
+	"github.com/milepost-log/milepost/internal/node/attest"
 	"github.com/milepost-log/milepost/node/api"
 	"github.com/milepost-log/milepost/node/client"
 	"github.com/milepost-log/milepost/node/heads"
@@ -53,6 +54,18 @@ func (n *Node) endpoints() []api.Endpoint {
 		{
 			Pattern: "POST /v1/heads/fresh", Who: api.Nodes, Serve: n.postFresh,
 			Says: "Asks the leader to have the current checkpoint cosigned again.",
+		},
+		{
+			Pattern: "GET /v1/timestamps", Who: api.Nodes, Serve: n.getTimestamps,
+			Query: []api.Parameter{{Name: "authority", Says: "name in the policy"}, {Name: "after", Says: "a tree size"}},
+			Gives: []any{attest.Listing{}},
+			Says:  "Lists the tree sizes and times of stored RFC 3161 timestamps, so that a peer can copy them.",
+		},
+		{
+			Pattern: "GET /v1/timestamps/{size}", Who: api.Nodes, Serve: n.getTimestamp,
+			Query: []api.Parameter{{Name: "authority", Says: "name in the policy"}},
+			Gives: []any{api.InBytes},
+			Says:  "Returns the RFC 3161 token for the checkpoint of a size.",
 		},
 		{
 			Pattern: "GET /v1/ledger/{index}", Who: api.Nodes, Serve: n.getLedger,

@@ -9,6 +9,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
+	"github.com/milepost-log/milepost/internal/node/attest"
 	"github.com/milepost-log/milepost/internal/node/batch"
 	"github.com/milepost-log/milepost/internal/node/consensus"
 	"github.com/milepost-log/milepost/internal/node/cosign"
@@ -110,6 +111,7 @@ type Node struct {
 	witness    *cosign.Witness
 	exchange   *cosign.Exchange
 	rounds     *cosign.Rounds
+	attester   *attest.Attester
 
 	api    *api.Server
 	port   *wire.Port

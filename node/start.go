@@ -88,7 +88,7 @@ func (n *Node) start(cfg Config, entry *cluster.NodeConfig) error {
 	n.life.Run(
 		n.batcher.Run, n.rounds.Run, n.exchange.Run, n.peers.Run,
 		n.membership.Reconcile, n.membership.Discover, n.scrubber.Run, n.scrubber.RunRepairs,
-		n.bootstrapLog, n.logChanges,
+		n.bootstrapLog, n.logChanges, n.attester.Run,
 		func(ctx context.Context) { n.watchDisk(ctx, cfg.diskCheckEvery) },
 		func(ctx context.Context) { n.documents.Run(ctx, max(cfg.Scrub, 0)) },
 	)
@@ -123,7 +123,7 @@ func (n *Node) listen(cfg Config, entry *cluster.NodeConfig) (err error) {
 		Ctx: n.life.Context(), Node: n, ID: n.id, Dir: n.dir, Origin: n.origin, Cluster: n.cluster,
 		Passphrase: cfg.Passphrase, Log: n.log, Now: n.now, State: n.state, Heads: n.heads, Documents: n.documents,
 		PerSecond: float64(cfg.MaxRequests), RateClock: cfg.rateClock, ReadsEvery: cfg.ReadLogInterval,
-		Others: n.endpoints(), Says: n.hooks.submit,
+		Others: n.endpoints(), Says: n.hooks.submit, Attester: n.attester,
 		Refusals: func(code string) { n.metrics.Refusals.WithLabelValues(code).Inc() },
 	})
 	n.server = &http.Server{

@@ -21,6 +21,10 @@ func findLogMessage(text string) (logMessage, bool) {
 // logMessages lists the messages that need an explanation. The advice also appears in docs/watching.md.
 var logMessages = []logMessage{
 	{
+		text:   "outside party is failing",
+		advice: "records are unaffected; see [outside witnesses and timestamps](witnesses.md#failures)",
+	},
+	{
 		text:   "backup failed",
 		former: "no backup could be made",
 		advice: "the node retries within ten minutes",

@@ -80,6 +80,6 @@ func (srv *Server) serveWholeProof(w http.ResponseWriter, r *http.Request, subje
 		if err != nil {
 			return err
 		}
-		return writeProof(w, h, f)
+		return srv.writeProof(w, r, h, f)
 	})
 }

@@ -223,7 +223,7 @@ func (srv *Server) Endpoints() []Endpoint {
 			Pattern: "GET /v1/bridge", Who: Public, Serve: srv.getBridge,
 			Query: []Parameter{{"seal", "log index of the seal"}}, Gives: []any{InText},
 			Says: "A tlog-proof of an earlier seal in the latest checkpoint, to verify a file that predates the " +
-				"reader's policy.",
+				"reader's policy. It includes any cosignatures of outside witnesses, and the seal's timestamp.",
 		},
 	}
 }

@@ -120,17 +120,22 @@ func (srv *Server) getBridge(w http.ResponseWriter, r *http.Request, c Caller) e
 	if err != nil {
 		return fault.New("request_form", "seal", "expected the log index of a seal")
 	}
-	return srv.Heads.View(func(h *heads.Head) error {
+	var data []byte
+	err = srv.Heads.View(func(h *heads.Head) (err error) {
 		if index >= h.Size || !h.View.IsSeal(index+1) {
 			return fault.New("no_record", "", "no cosigned checkpoint has a seal at this log index").
 				WithHint("use the index in the proof file's seal, and check that the file comes from this log")
 		}
-		data, err := Receipt(h.View, index, h.Note)
-		if err != nil {
-			return err
-		}
-		return WriteText(w, client.Plain, data)
+		data, err = Receipt(h.View, index, h.Note)
+		return err
 	})
+	if err == nil && srv.Attester != nil {
+		data, err = srv.Attester.Bridge(r.Context(), data) // may wait for witnesses, so it must not hold the view
+	}
+	if err != nil {
+		return err
+	}
+	return WriteText(w, client.Plain, data)
 }
 
 // answerAuthority responds with the current governance or membership state. On request, it adds the subject's

@@ -76,6 +76,7 @@ type Config struct {
 	State      *fsm.Machine
 	Heads      *heads.Store
 	Documents  *documents.Copies
+	Attester   Attester          // may be nil
 	Refusals   func(code string) // counts a refusal in the metrics
 	PerSecond  float64           // requests per second allowed for each member; negative for no limit
 	RateClock  func() time.Time

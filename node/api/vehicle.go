@@ -223,13 +223,18 @@ func (srv *Server) getProof(w http.ResponseWriter, r *http.Request, c Caller) er
 		if err := srv.usage.record(r.Context(), rd); err != nil {
 			return err
 		}
-		return writeProof(w, h, f)
+		return srv.writeProof(w, r, h, f)
 	})
 }
 
 var errResponseTooLarge = fault.New("too_large", "", "the response would exceed the size limit of a proof file")
 
-func writeProof(w http.ResponseWriter, h *heads.Head, f *verify.File) error {
+func (srv *Server) writeProof(w http.ResponseWriter, r *http.Request, h *heads.Head, f *verify.File) error {
+	if srv.Attester != nil {
+		if err := srv.Attester.Attach(r.Context(), h.View, f); err != nil {
+			return err
+		}
+	}
 	data := f.Bytes()
 	if len(data) > verify.MaxFile {
 		return errResponseTooLarge

@@ -238,8 +238,15 @@ func newHeads(dir string) (err error) {
 	}
 	err = h.DB.Update(func(to *bolt.Tx) error {
 		return from.View(func(tx *bolt.Tx) error {
-			for _, name := range [][]byte{heads.PublishedBucket, heads.BridgesBucket} {
-				if err := tx.Bucket(name).ForEach(func(k, v []byte) error { return to.Bucket(name).Put(k, v) }); err != nil {
+			for _, name := range [][]byte{heads.PublishedBucket, heads.BridgesBucket, heads.TimestampsBucket} {
+				if tx.Bucket(name) == nil {
+					continue
+				}
+				bucket, err := to.CreateBucketIfNotExists(name)
+				if err != nil {
+					return err
+				}
+				if err := tx.Bucket(name).ForEach(bucket.Put); err != nil {
 					return err
 				}
 			}

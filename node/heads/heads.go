@@ -57,6 +57,8 @@ var (
 	// CosignedBucket maps each cosigned tree size to the root, the timestamp and the log key's signature line.
 	CosignedBucket  = []byte("cosigned")
 	PublishedBucket = []byte("published")
+	// TimestampsBucket holds the RFC 3161 timestamps of checkpoints. It exists only once the log has a timestamp.
+	TimestampsBucket = []byte("timestamps")
 )
 
 // File is the name of the database in the data directory.

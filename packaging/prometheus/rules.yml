@@ -93,6 +93,13 @@ groups:
       - alert: MilepostElections
         expr: delta(milepost_raft_term[1h]) > 5
         annotations: {summary: "the leader changes too often: check for a slow disk or an unreliable network"}
+      - alert: MilepostOutsideDown
+        expr: milepost_outside_up == 0
+        for: 30m
+        annotations: {summary: "the {{ $labels.kind }} {{ $labels.name }} is failing: see docs/witnesses.md"}
+      - alert: MilepostWitnessConflict
+        expr: increase(milepost_outside_failures_total{code="witness_conflict"}[15m]) > 2
+        annotations: {summary: "the witness {{ $labels.name }} reports a checkpoint that is not in this node's log"}
       - alert: MilepostOutboxRefused
         expr: milepost_outbox_refused > (milepost_outbox_refused offset 1h)
         annotations: {summary: "the log has rejected workshop records: run milepost outbox list"}

@@ -24,6 +24,9 @@ type Set struct {
 	Damaged        prometheus.Gauge
 	CosignSeconds  *prometheus.HistogramVec
 	StoreSeconds   *prometheus.HistogramVec
+
+	OutsideUp       *prometheus.GaugeVec
+	OutsideFailures *prometheus.CounterVec
 }
 
 // New creates the metrics and registers them in a new registry.
@@ -94,9 +97,17 @@ func New() *Set {
 			Name:    "milepost_store_seconds",
 			Help:    "Duration of synced database writes, in seconds, by file.",
 			Buckets: prometheus.ExponentialBuckets(0.0005, 2, 15)}, []string{"file"}),
+		OutsideUp: prometheus.NewGaugeVec(prometheus.GaugeOpts{
+			Name: "milepost_outside_up",
+			Help: "1 if the latest request to an outside witness or timestamp authority succeeded; only the leader reports authorities.",
+		}, []string{"kind", "name"}),
+		OutsideFailures: prometheus.NewCounterVec(prometheus.CounterOpts{
+			Name: "milepost_outside_failures_total",
+			Help: "Failed requests to an outside witness or timestamp authority, by error code.",
+		}, []string{"kind", "name", "code"}),
 	}
 	m.Registry.MustRegister(m.Refusals, m.ConnsRefused, m.Skipped, m.RefusedHeads, m.RefusedEntries, m.PeerRefusals,
-		m.Cosigned, m.RoundSeconds, m.CosignSeconds, m.StoreSeconds,
+		m.Cosigned, m.RoundSeconds, m.CosignSeconds, m.StoreSeconds, m.OutsideUp, m.OutsideFailures,
 		m.ScrubPasses, m.Scrubbed, m.ScrubLeaves, m.DamageFound, m.DamageMended, m.Damaged,
 		collectors.NewGoCollector(), collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}))
 	return m

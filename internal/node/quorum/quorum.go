@@ -6,12 +6,14 @@ import (
 	"strings"
 
 	"github.com/milepost-log/milepost/certs/fault"
+	"github.com/milepost-log/milepost/internal/outside"
 	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/verify"
 )
 
 // Check returns an error with code policy_unsatisfiable if a record introduces a policy that the nodes cannot satisfy.
-// Any other fault in the record is left to the state machine.
+// It returns policy_outside if the nodes could not use one of the policy's outside parties. Any other fault in the
+// record is left to the state machine.
 func Check(r *record.Record, governance *verify.Governance) error {
 	if governance == nil || !strings.HasPrefix(r.Type, "node.") {
 		return nil
@@ -20,13 +22,16 @@ func Check(r *record.Record, governance *verify.Governance) error {
 	if err != nil {
 		return nil
 	}
+	if err := outside.Check(policy); err != nil {
+		return err
+	}
 	// Treat retired node keys as node keys, so that a client can resubmit an old record and learn that it is already
 	// on the log. This is safe because the state machine rejects any new policy that lists a retired key.
-	var outside []string
+	var others []string
 	_, needed := policy.QuorumAmong(func(w verify.Witness) bool {
 		isNode := w.Key.VKey() == r.Body.Get("cosigner_key").Str || IsNodeKey(governance, w.Key.VKey())
 		if !isNode {
-			outside = append(outside, strconv.Quote(w.Name))
+			others = append(others, strconv.Quote(w.Name))
 		}
 		return isNode
 	})
@@ -34,8 +39,8 @@ func Check(r *record.Record, governance *verify.Governance) error {
 		return nil
 	}
 	return fault.New("policy_unsatisfiable", "body.policy",
-		"the quorum depends on witnesses that are not nodes of this log: "+strings.Join(outside, ", ")).
-		WithHint("list outside witnesses without adding them to the quorum; only nodes are asked to cosign")
+		"the quorum depends on witnesses that are not nodes of this log: "+strings.Join(others, ", ")).
+		WithHint("list outside witnesses without adding them to the quorum; an acknowledgement never waits for them")
 }
 
 // IsNodeKey reports whether a cosigner key belongs or belonged to a node. governance may be nil.

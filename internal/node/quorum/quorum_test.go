@@ -54,3 +54,13 @@ func TestPoliciesWithAnOutsideWitness(t *testing.T) {
 		fixture.Must(t, quorum.Check(r, n.State.Auth.Governance))
 	}
 }
+
+func TestPolicyWithAnInvalidAuthority(t *testing.T) {
+	n := fixture.Open(t, fixture.Cluster(t, 1), "lyon")
+	n.Bootstrap(t, time.Now())
+	lines := strings.Split(n.Registry.Policy().Text()+"# timestamp-authority tsa.example", "\n")
+	r := &record.Record{Type: "node.changed/1", Body: jcs.Make().With("policy", jcs.Texts(lines))}
+	if err := quorum.Check(r, n.State.Auth.Governance); fault.Code(err) != "policy_outside" {
+		t.Errorf("got %v, want policy_outside", err)
+	}
+}

@@ -1,0 +1,79 @@
+package outside
+
+import (
+	"fmt"
+	"net/url"
+	"slices"
+	"strings"
+
+	"github.com/milepost-log/milepost/certs/fault"
+	"github.com/milepost-log/milepost/internal/stamp"
+	"github.com/milepost-log/milepost/verify"
+)
+
+// MaxWitnesses limits the outside witnesses of a policy, so that a checkpoint has space for all their signatures.
+const MaxWitnesses = 8
+
+// Witnesses returns the witnesses of a policy that are not nodes of the log.
+func Witnesses(p *verify.Policy) []verify.Witness {
+	return slices.DeleteFunc(p.Witnesses(), func(w verify.Witness) bool { return p.IsNode(w.Key.Name()) })
+}
+
+// Check returns an error with code policy_outside if the nodes could not use a policy's outside parties.
+func Check(p *verify.Policy) error {
+	witnesses := Witnesses(p)
+	if len(witnesses) > MaxWitnesses {
+		return invalid("", fmt.Sprintf("a policy can list at most %d outside witnesses", MaxWitnesses))
+	}
+	for _, w := range witnesses {
+		if err := checkURL(w.URL); err != nil {
+			return err
+		}
+	}
+	authorities, err := stamp.Authorities(p.Text())
+	if err != nil {
+		return err
+	}
+	for _, a := range authorities {
+		if err := checkURL(a.URL); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// checkURL accepts an empty URL, which marks a party that is trusted but not contacted.
+func checkURL(text string) error {
+	if text == "" {
+		return nil
+	}
+	u, err := url.Parse(text)
+	if err != nil || u.Scheme != "http" && u.Scheme != "https" || u.Hostname() == "" {
+		return invalid("", fmt.Sprintf("%q is not an http or https URL", text))
+	}
+	if u.User != nil {
+		return invalid(u.Host, "the URL contains credentials, but the trust policy is public")
+	}
+	return nil
+}
+
+// Split separates a policy's lines about outside parties from its other lines.
+func Split(p *verify.Policy) (others, parties string) {
+	witnesses := Witnesses(p)
+	for line := range strings.Lines(p.Text()) {
+		listed := slices.ContainsFunc(witnesses, func(w verify.Witness) bool { return listsWitness(line, w.Name) })
+		if listed || stamp.ListsAuthority(line) {
+			parties += line
+		} else {
+			others += line
+		}
+	}
+	return others, parties
+}
+
+func listsWitness(line, name string) bool {
+	fields := strings.Fields(line)
+	return len(fields) > 1 && fields[0] == "witness" && fields[1] == name
+}
+
+func invalid(where, what string) *fault.Error { return fault.New("policy_outside", where, what) }
