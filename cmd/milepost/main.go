@@ -111,7 +111,7 @@ func commands() []*cli.Command {
 			backtestCommand()),
 		category("Entering records",
 			recordCommand(), outboxCommand(), caseCommand(), attachCommand(), documentCommand(), personalCommand()),
-		category("Managing members and keys", memberCommand(), keyCommand(), policyCommand()),
+		category("Managing members and keys", memberCommand(), keyCommand(), policyCommand(), outsideCommand()),
 		category("Operating a cluster",
 			clusterCommand(), nodeCommand(), doctorCommand(), auditCommand(), benchCommand()),
 		category("Reference and settings", explainCommand(), configCommand(), completionCommand(), manCommand()),

@@ -10,6 +10,7 @@ import (
 	"github.com/milepost-log/milepost/certs/files"
 	"github.com/milepost-log/milepost/node/cluster"
 	"github.com/milepost-log/milepost/verify"
+	"github.com/milepost-log/milepost/verify/render"
 )
 
 func policyCommand() *cli.Command {
@@ -31,6 +32,7 @@ func policyCommand() *cli.Command {
 		}, {
 			Name: "refresh", Usage: "make an old proof file verifiable under the current policy", ArgsUsage: "FILE",
 			Description: "Adds a node's proof that the file's seal is included in the current checkpoint.\n" +
+				"It also adds the cosignatures of outside witnesses and the seal's timestamp, if the log has any.\n" +
 				"No records are added: the history is still complete only as of the file's own seal.",
 			Flags:  clientFlags(&cli.StringFlag{Name: "o", Usage: "write to `FILE` (default: in place)"}),
 			Action: refreshProof,
@@ -92,6 +94,7 @@ func refreshProof(c *cli.Context) error {
 		return err
 	}
 	fmt.Fprintf(c.App.Writer, "%s: %s\n", path, rep.Scope())
+	fmt.Fprint(c.App.Writer, render.OutsideText(rep))
 	return nil
 }
 

@@ -39,7 +39,7 @@ func reportCommand() *cli.Command {
 			&cli.StringFlag{Name: "vin", Usage: "the `VIN` as it appears on the car, or campaign/NUMBER for a recall"},
 			&cli.StringFlag{Name: "unit", Usage: "`UNIT` of all mileages: km or mi (default: as entered; MILEPOST_UNIT is ignored)"},
 			&cli.StringSliceFlag{Name: "attachment", Usage: "a `FILE` or directory to match against the records' attachments; pictures are included; repeatable"},
-			leaseFlag, dashboardFlag,
+			leaseFlag, dashboardFlag, requireWitnessesFlag, requireTimestampsFlag,
 			&cli.BoolFlag{Name: "summary", Usage: "write a one-page summary instead of the full report"},
 			&cli.StringFlag{Name: "case", Usage: "print only the case with this `ID` or ID prefix: its submissions, decisions, deadlines and documents"},
 			&cli.BoolFlag{Name: "allow-withheld", Usage: "accept a file with withheld records"},
@@ -58,6 +58,7 @@ func report(c *cli.Context) error {
 		return err
 	}
 	in := page.Input{FileName: filepath.Base(args[0]), Version: client.Version, Allowed: c.Bool("allow-withheld")}
+	in.RequireWitnesses, in.RequireTimestamps = outsideRequirements(c)
 	if in.Now, err = asOf(c); err != nil {
 		return err
 	}

@@ -35,7 +35,7 @@ func verifyCommand() *cli.Command {
 			"Given a receipt from a desk (*.milereceipt), it checks and prints the event that the desk recorded.\n" +
 			"Exit status: 0 verified (whatever the mileage verdict), 1 not verified, 2 the check could not be run.",
 		Flags: []cli.Flag{
-			policyFlag, jsonFlag, unitFlag, dashboardFlag, leaseFlag, membersFlag,
+			policyFlag, jsonFlag, unitFlag, dashboardFlag, leaseFlag, membersFlag, requireWitnessesFlag, requireTimestampsFlag,
 			&cli.BoolFlag{Name: "schema", Usage: "print the JSON Schema of the --json output for one proof file"},
 			&cli.StringFlag{Name: "vin", Usage: "the `VIN` as it appears on the car, or campaign/NUMBER for a recall"},
 			&cli.DurationFlag{Name: "max-age", Usage: "refuse a file that is older than this, such as 720h"},
@@ -97,6 +97,7 @@ func runVerify(c *cli.Context) error {
 
 func verifyOptions(c *cli.Context) (opt verify.Options, err error) {
 	opt = verify.Options{MaxAge: c.Duration("max-age"), AllowWithheld: c.Bool("allow-withheld")}
+	opt.RequireWitnesses, opt.RequireTimestamps = outsideRequirements(c)
 	if opt.LeaseKM, err = leaseKM(c); err != nil {
 		return opt, err
 	}

@@ -9,6 +9,7 @@ import (
 
 	"github.com/milepost-log/milepost/certs/fault"
 	"github.com/milepost-log/milepost/certs/files"
+	"github.com/milepost-log/milepost/internal/outside"
 	"github.com/milepost-log/milepost/internal/safeguards"
 	"github.com/milepost-log/milepost/node/cluster"
 	"github.com/milepost-log/milepost/record"
@@ -216,7 +217,7 @@ func (d *drafting) noNode(id string) error {
 }
 
 // fillPolicy sets the trust policy for the new set of nodes. If the user specified no policy, fillPolicy generates
-// the default policy. It refuses to do so if the current policy is customised.
+// the default policy, with the current outside parties. It refuses to do so if the current policy is customised.
 func (d *drafting) fillPolicy(nodes []*verify.Node, more *nodeKeys) error {
 	var text string
 	if path := d.Policy; path != "" {
@@ -229,13 +230,18 @@ func (d *drafting) fillPolicy(nodes []*verify.Node, more *nodeKeys) error {
 		}
 		text = string(data)
 	} else {
-		if stripComments(d.gov.Policy) != stripComments(defaultPolicy(d.sortedNodes(), nil)) {
+		current, err := verify.ParsePolicy([]byte(d.gov.Policy))
+		if err != nil {
+			return err
+		}
+		others, parties := outside.Split(current)
+		if stripComments(others) != stripComments(defaultPolicy(d.sortedNodes(), nil)) {
 			return fault.New("usage", "--policy",
 				"the current policy is customised, so its successor must be written by hand").
 				WithHint("edit the output of `milepost cluster policy`, and pass it with --policy FILE")
 		}
 		// Each policy text must be unique, so add a serial number.
-		text = fmt.Sprintf("# policy %d of this log\n%s", len(d.gov.Policies)+1, defaultPolicy(nodes, more))
+		text = fmt.Sprintf("# policy %d of this log\n%s", len(d.gov.Policies)+1, defaultPolicy(nodes, more)+parties)
 	}
 	var lines []jcs.Value
 	for _, l := range strings.Split(text, "\n") {

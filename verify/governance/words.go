@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/milepost-log/milepost/certs"
+	"github.com/milepost-log/milepost/internal/outside"
 	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/record/jcs"
 	"github.com/milepost-log/milepost/verify"
@@ -153,12 +154,16 @@ func (w *wording) policy() {
 		return
 	}
 	was := ""
+	var old *verify.Policy
 	if w.gov != nil {
-		if old, err := verify.ParsePolicy([]byte(w.gov.Policy)); err == nil {
+		if old, err = verify.ParsePolicy([]byte(w.gov.Policy)); err == nil {
 			was = fmt.Sprintf("%d of %d, dishonest nodes tolerated: %d -> ", old.Quorum(), old.Of(), old.Tolerates())
 		}
 	}
 	w.line("quorum for a tree head: %s%d of %d, dishonest nodes tolerated: %d", was, p.Quorum(), p.Of(), p.Tolerates())
+	for _, change := range outside.Changes(old, p) {
+		w.line("%s", change)
+	}
 	if p.Tolerates() == 0 {
 		w.line("WARNING: with this policy a single dishonest node could present two different histories")
 	}
@@ -302,10 +307,12 @@ func (w *wording) nodeChanged() {
 		w.line("  %s", nodeLine(w.b))
 	} else {
 		var renewed []string
+		changed := false
 		for _, f := range []struct{ field, was string }{
 			{"address", old.Address}, {"member", old.Member}, {"log_key", old.Log.VKey}, {"cosigner_key", old.Cosigner.VKey}, {"tls_key", old.TLS.VKey},
 		} {
 			now := w.text(f.field)
+			changed = changed || now != f.was
 			switch {
 			case now == f.was:
 			case strings.HasSuffix(f.field, "_key"):
@@ -317,6 +324,9 @@ func (w *wording) nodeChanged() {
 		}
 		if len(renewed) > 0 {
 			w.compare("  ", renewed...)
+		}
+		if !changed {
+			w.line("  the node itself is unchanged; only the trust policy changes")
 		}
 	}
 	w.policy()

@@ -1,0 +1,86 @@
+package main
+
+import (
+	"encoding/json"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/milepost-log/milepost/certs"
+	"github.com/milepost-log/milepost/internal/nodetest"
+	"github.com/milepost-log/milepost/internal/rfc3161/tsatest"
+	"github.com/milepost-log/milepost/verify/render"
+)
+
+// The procedure of docs/witnesses.md, with a real authority and a witness whose URL is wrong.
+func TestOutsideCommands(t *testing.T) {
+	t.Parallel()
+	authority := tsatest.Start(t, tsatest.Options{})
+	witness, err := certs.NewCosigner("notary.example", make([]byte, certs.SeedSize), time.Now)
+	nodetest.Must(t, err)
+	s := runOne(t)
+	run := func(line string) (output string, status int) {
+		command := s.command("milepost", strings.Fields(line)...)
+		data, _ := command.CombinedOutput()
+		return string(data), command.ProcessState.ExitCode()
+	}
+	want := func(line string, wantStatus int, words ...string) string {
+		t.Helper()
+		output, status := run(line)
+		for _, word := range append(words, "") {
+			if status != wantStatus || !strings.Contains(output, word) {
+				t.Fatalf("%.80s: want status %d and %q, got %d:\n%s", line, wantStatus, word, status, output)
+			}
+		}
+		return output
+	}
+	decide := func(draft, file string, words ...string) {
+		t.Helper()
+		want(draft+" -o "+file, 0, words...)
+		want("member sign "+file+" --key keys/board.example_chair.governor.key", 0)
+		want("member apply "+file, 0)
+	}
+	vin := nodetest.VIN(1)
+	const check = " car.mileproof --policy trust.policy"
+	nodetest.Eventually(t, "the first checkpoint", func() bool { _, status := run("prove " + vin + " -o car.mileproof"); return status == 0 })
+	want("verify"+check, 0, "none listed in the trust policy")
+	want("verify --require-timestamps"+check, 1, "timestamp_missing", "lists no timestamp authorities")
+	want("outside keys", 0, "origin milepost.example/one/", "key milepost.example/one/")
+
+	root := filepath.Join(authority.Dir, "root.pem")
+	s.write("bundle.pem", readFile(t, root)+readFile(t, root))
+	want("outside add-authority tsa.example bundle.pem "+authority.URL, 2, "policy_outside", "more than one")
+	want("outside add-authority tsa.example cluster.toml "+authority.URL, 2, "policy_outside", "not an X.509")
+	want("outside remove-witness lyon", 2, "policy_outside")
+	decide("outside add-authority --every 1s tsa.example "+root+" "+authority.URL, "1.proposal",
+		"only the trust policy changes", "add timestamp authority tsa.example", "CN=Example timestamping root")
+	decide("outside add-witness "+witness.VKey()+" "+authority.URL, "2.proposal", `add outside witness "notary.example"`)
+
+	// A key rotation generates the next policy, which retains the outside parties.
+	want("member request node lyon --renew log -o lyon.request", 0)
+	decide("member propose node.changed --request lyon.request", "3.proposal", "milepost outside keys")
+	want("outside list", 0, "outside witness", "every 1s")
+
+	want("record new odometer.reading/1 --vehicle "+vin+
+		" value=1000 unit=KMT precision=exact purpose=service_in result=read source=visual --submit", 0)
+	want("prove "+vin+" -o car.mileproof", 0)
+	nodetest.Eventually(t, "a timestamp of the seal", func() bool {
+		return strings.Contains(want("policy refresh car.mileproof", 0), "existed by")
+	})
+	want("verify --require-timestamps"+check, 0, "1 of 1 record dated by tsa.example", `missing: "notary.example"`)
+	want("verify --require-witnesses 1"+check, 1, "witness_missing", "refused for that reason alone")
+	want("report --require-witnesses 1"+check, 1, "witness_missing")
+	var report render.Report
+	s.check(json.Unmarshal([]byte(want("verify --json"+check, 0)), &report))
+	if report.Outside.Timestamped != 1 || report.Entries[0].Timestamp == nil || report.Outside.Witnesses[0].Signed {
+		t.Errorf("%+v", report.Outside)
+	}
+
+	decide("outside retire-authority tsa.example", "4.proposal", "(retired)")
+	want("prove "+vin+" -o car.mileproof", 0)
+	want("verify --require-timestamps"+check, 0)
+	decide("outside remove-authority tsa.example", "5.proposal", "remove timestamp authority")
+	want("prove "+vin+" -o car.mileproof", 0)
+	want("verify --require-timestamps"+check, 1, "timestamp_missing")
+}
