@@ -165,7 +165,8 @@ func TestTimestamps(t *testing.T) {
 
 	// The seal's timestamp dates every record, but does not replace an earlier timestamp.
 	sealed := accepted(t, withLines(f, w.timestampLine(trusted, size, uint64(size-1)), first), required).Outside
-	if sealed.Seal == nil || len(sealed.Timestamps) != len(indices) || sealed.Timestamps[indices[0]] != r.Outside.Timestamps[indices[0]] {
+	if sealed.Seal == nil || len(sealed.Timestamps) != len(indices) ||
+		sealed.Timestamps[indices[0]] != r.Outside.Timestamps[indices[0]] {
 		t.Errorf("%+v", sealed)
 	}
 

@@ -14,6 +14,8 @@ import (
 	"golang.org/x/text/message"
 
 	"github.com/milepost-log/milepost/certs/fault/codes"
+	"github.com/milepost-log/milepost/internal/rfc3161"
+	"github.com/milepost-log/milepost/internal/stamp"
 	"github.com/milepost-log/milepost/node"
 	"github.com/milepost-log/milepost/node/api"
 	"github.com/milepost-log/milepost/node/client"
@@ -189,6 +191,8 @@ func TestCapTables(t *testing.T) {
 		{"histories of a proof file", verify.MaxHistories},
 		{"entries of a proof file, in all histories together", verify.MaxEntries},
 		{"bridges of a proof file", verify.MaxBridges},
+		{"bytes of a timestamp token", rfc3161.MaxToken},
+		{"leaves of a timestamp line", stamp.MaxLeaves},
 	} {
 		table += row(c.what, message.NewPrinter(language.English).Sprint(c.most))
 	}

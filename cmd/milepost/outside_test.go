@@ -43,7 +43,10 @@ func TestOutsideCommands(t *testing.T) {
 	}
 	vin := nodetest.VIN(1)
 	const check = " car.mileproof --policy trust.policy"
-	nodetest.Eventually(t, "the first checkpoint", func() bool { _, status := run("prove " + vin + " -o car.mileproof"); return status == 0 })
+	nodetest.Eventually(t, "the first checkpoint", func() bool {
+		_, status := run("prove " + vin + " -o car.mileproof")
+		return status == 0
+	})
 	want("verify"+check, 0, "none listed in the trust policy")
 	want("verify --require-timestamps"+check, 1, "timestamp_missing", "lists no timestamp authorities")
 	want("outside keys", 0, "origin milepost.example/one/", "key milepost.example/one/")

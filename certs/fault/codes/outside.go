@@ -17,7 +17,7 @@ var outsideErrors = Section{
 		{"witness_keys", never, 0, "a witness does not know the log, or the log key of the current leader",
 			"send the output of `milepost outside keys` to the witness's operator"},
 		{"witness_conflict", never, 0, "a witness reports a checkpoint that is not in this node's log",
-			"unless this node is lagging, [investigate immediately](witnesses.md#failures)"},
+			"[investigate immediately](witnesses.md#failures)"},
 		{"timestamp_form", never, 0, "a timestamp is malformed, too large, or uses an unsupported algorithm",
 			"check the URL, and the [requirements for an authority](witnesses.md#add-a-timestamp-authority)"},
 		{"timestamp_bad", never, 0, "a timestamp was altered, or was issued for other data",

@@ -47,7 +47,7 @@ func newLog(t *testing.T, lines string) *testLog {
 	must(t, err)
 	l.Attester = attest.New(attest.Config{
 		Origin: l.Origin, Policy: func() *verify.Policy { return l.policy }, Heads: l.Heads, Peers: l.Peers,
-		Life: l.Life, Metrics: l.Metrics, Log: l.Log, Now: l.now,
+		Life: l.Life, Metrics: l.Metrics, Log: l.Log, Now: l.now, Leads: fixture.Raft{}.Leads,
 	})
 	return l
 }
@@ -80,14 +80,11 @@ func (l *testLog) grow(readings int, extra ...certs.Signer) uint64 {
 	return view.Size
 }
 
-// prove builds the vehicle's proof file, calls meanwhile if it is not nil, and then attaches the outside evidence.
-func (l *testLog) prove(meanwhile func()) (f *verify.File) {
+// prove builds the vehicle's proof file with its outside evidence.
+func (l *testLog) prove() (f *verify.File) {
 	must(l.t, l.Heads.View(func(h *heads.Head) (err error) {
 		if f, err = api.ProofFile(h.View, []string{record.VehicleSubject(vin)}, h.Note, nil, nil); err != nil {
 			return err
-		}
-		if meanwhile != nil {
-			meanwhile()
 		}
 		return l.Attach(l.t.Context(), h.View, f)
 	}))

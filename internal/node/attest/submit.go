@@ -89,8 +89,11 @@ func (w *witnesses) catchUp(ctx context.Context, size uint64) error {
 		select {
 		case <-moved:
 		case <-ctx.Done():
-			return fault.New("witness_conflict", "",
-				fmt.Sprintf("the witness reports tree size %d, but this node has published only %d", size, published))
+			what := fmt.Sprintf("the witness reports tree size %d, but this node has published only %d", size, published)
+			if !w.cfg.Leads() {
+				return fault.New("behind", "", what) // a follower may simply be catching up
+			}
+			return fault.New("witness_conflict", "", what)
 		}
 	}
 }

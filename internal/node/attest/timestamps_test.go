@@ -51,7 +51,7 @@ func TestRecordsGetTheirEarliestTimestamp(t *testing.T) {
 		must(t, l.Stamp(authority, l.grow(1)))
 	}
 	l.grow(1)
-	f := l.prove(nil)
+	f := l.prove()
 	found, entries := l.evidence(f), f.History(f.Subject).Entries
 	if len(found.Timestamps) != 2 || found.Seal != nil || len(l.stored()) != 2 {
 		t.Fatalf("%+v, stored %v", found, l.stored())
@@ -149,11 +149,11 @@ func TestCopyingFromPeers(t *testing.T) {
 		key, value := tx.Bucket(heads.TimestampsBucket).Cursor().First()
 		return tx.Bucket(heads.TimestampsBucket).Put(key, slices.Clone(value[:len(value)-1]))
 	}))
-	if found := l.evidence(l.prove(nil)); len(found.Timestamps) != 0 {
+	if found := l.evidence(l.prove()); len(found.Timestamps) != 0 {
 		t.Errorf("with a corrupt token: %+v", found)
 	}
 	must(t, copyFrom("another", token, size))
-	if found := l.evidence(l.prove(nil)); len(found.Timestamps) != 1 {
+	if found := l.evidence(l.prove()); len(found.Timestamps) != 1 {
 		t.Errorf("after the repair: %+v", found)
 	}
 }
@@ -166,8 +166,9 @@ func TestLongHistoryStaysWithinLimits(t *testing.T) {
 		must(t, l.Stamp(authority, l.grow(4)))
 	}
 	l.grow(1)
-	f := l.prove(nil)
-	if lines, found := strings.Count(string(f.TLogProof), stamp.KeyPrefix), l.evidence(f); lines != 24 || len(found.Timestamps) != 120 {
+	f := l.prove()
+	lines, found := strings.Count(string(f.TLogProof), stamp.KeyPrefix), l.evidence(f)
+	if lines != 24 || len(found.Timestamps) != 120 {
 		t.Errorf("%d lines date %d records", lines, len(found.Timestamps))
 	}
 
@@ -175,7 +176,7 @@ func TestLongHistoryStaysWithinLimits(t *testing.T) {
 	for i := range int64(12) {
 		must(t, l.Store(authority, l.grow(20), time.Now().UnixMilli()+1000*i, make([]byte, rfc3161.MaxToken)))
 	}
-	proof, err := verify.ParseTLogProof(l.prove(nil).TLogProof)
+	proof, err := verify.ParseTLogProof(l.prove().TLogProof)
 	must(t, err)
 	if size := len(proof.Checkpoint); size < verify.MaxCheckpoint/2 {
 		t.Errorf("the checkpoint has only %d bytes, so the test does not reach the limits", size)

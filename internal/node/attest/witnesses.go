@@ -162,9 +162,9 @@ func (w *witnesses) start(r *round, witness verify.Witness) *call {
 			<-previous.done // a witness accepts checkpoints only in order; the previous call has an earlier deadline
 		}
 		c.sig, c.err = w.submit(ctx, r, witness, state)
-		prompt := slow.Stop()
-		if !errors.Is(c.err, errOvertaken) {
-			state.lagging.Store(c.err != nil || !prompt)
+		prompt, overtaken := slow.Stop(), errors.Is(c.err, errOvertaken)
+		state.lagging.Store(!prompt || c.err != nil && !overtaken)
+		if !overtaken {
 			w.remote.report(kindWitness, witness.Name, c.err)
 		}
 	})

@@ -42,9 +42,9 @@ func witnessedLog(t *testing.T, respond respondFunc) (*testLog, certs.Signer) {
 }
 
 // witnessed repeats a proof until the witness has signed it, because a proof waits only briefly.
-func (l *testLog) witnessed(prove func() *verify.File) (f *verify.File) {
+func (l *testLog) witnessed() (f *verify.File) {
 	nodetest.Eventually(l.t, "a witnessed file", func() bool {
-		f = prove()
+		f = l.prove()
 		return l.evidence(f).Witnessed() == 1
 	})
 	return f
@@ -59,7 +59,7 @@ func TestCosignatureIsAddedOnce(t *testing.T) {
 	})
 	l.grow(1)
 	for range 3 {
-		if f := l.witnessed(func() *verify.File { return l.prove(nil) }); len(f.Bridges) > 0 {
+		if f := l.witnessed(); len(f.Bridges) > 0 {
 			t.Error("a witnessed checkpoint needs no bridge")
 		}
 	}
@@ -68,39 +68,54 @@ func TestCosignatureIsAddedOnce(t *testing.T) {
 	}
 	// A dishonest leader publishes the witness's line itself. A second line would invalidate the file.
 	l.grow(1, key)
-	nodetest.Eventually(t, "a second request", func() bool { return l.evidence(l.prove(nil)) != nil && requests.Load() == 2 })
-	l.evidence(l.prove(nil))
+	nodetest.Eventually(t, "a second request", func() bool { return l.evidence(l.prove()) != nil && requests.Load() == 2 })
+	l.evidence(l.prove())
 }
 
 // Another node submits a later checkpoint first, so the file needs a bridge to that checkpoint.
 func TestOvertakenCheckpointGetsBridge(t *testing.T) {
 	t.Parallel()
-	var ahead atomic.Uint64
-	asked := make(chan struct{}, 1)
-	l, _ := witnessedLog(t, func(w http.ResponseWriter, sign func(uint64) string) {
-		if size := ahead.Swap(0); size > 0 {
-			w.WriteHeader(http.StatusConflict)
-			fmt.Fprintln(w, size)
-			asked <- struct{}{}
-			return
-		}
-		honest(w, sign)
-	})
-	f := l.witnessed(func() *verify.File {
-		ahead.Store(l.grow(1) + 2)
-		grown := make(chan struct{})
-		defer func() { <-grown }()
-		return l.prove(func() {
-			go func() {
-				defer close(grown)
-				<-asked
-				l.grow(1)
-			}()
+	// A proof waits only briefly, so a very slow machine may need another attempt with a new log.
+	nodetest.Eventually(t, "a witnessed file", func() bool {
+		var ahead atomic.Uint64
+		asked, grown := make(chan struct{}), make(chan struct{})
+		l, _ := witnessedLog(t, func(w http.ResponseWriter, sign func(uint64) string) {
+			if size := ahead.Swap(0); size > 0 {
+				w.WriteHeader(http.StatusConflict)
+				fmt.Fprintln(w, size)
+				close(asked)
+				return
+			}
+			honest(w, sign)
 		})
+		ahead.Store(l.grow(1) + 2) // the next batch has one record and a seal
+		go func() {
+			defer close(grown)
+			<-asked
+			l.grow(1)
+		}()
+		f := l.prove()
+		<-grown
+		witnessed := l.evidence(f).Witnessed() == 1
+		if witnessed && (len(f.Bridges) != 1 || len(l.failures()) > 0) {
+			t.Errorf("%d bridges, failures %q", len(f.Bridges), l.failures())
+		}
+		return witnessed
 	})
-	if len(f.Bridges) != 1 || len(l.failures()) > 0 {
-		t.Errorf("%d bridges, failures %q", len(f.Bridges), l.failures())
+}
+
+// A witness has signed a larger tree than the leader has, as after a forged submission or a loss of records.
+func TestWitnessAheadOfTheLog(t *testing.T) {
+	t.Parallel()
+	l, _ := witnessedLog(t, func(w http.ResponseWriter, _ func(uint64) string) {
+		w.WriteHeader(http.StatusConflict)
+		io.WriteString(w, "1000000\n")
+	})
+	l.grow(1)
+	if l.evidence(l.prove()).Witnessed() != 0 {
+		t.Error("the file counts as witnessed")
 	}
+	nodetest.Eventually(t, "a conflict", func() bool { return slices.Contains(l.failures(), "witness_conflict") })
 }
 
 func TestFailingWitness(t *testing.T) {
@@ -141,13 +156,13 @@ func TestFailingWitness(t *testing.T) {
 			})
 			l.grow(1)
 			nodetest.Eventually(t, "a failure with code "+c.code, func() bool {
-				if l.evidence(l.prove(nil)).Witnessed() != 0 {
+				if l.evidence(l.prove()).Witnessed() != 0 {
 					t.Fatal("the file counts as witnessed")
 				}
 				return slices.Contains(l.failures(), c.code)
 			})
 			repaired.Store(true)
-			l.witnessed(func() *verify.File { return l.prove(nil) })
+			l.witnessed()
 		})
 	}
 }

@@ -200,7 +200,8 @@ func headOf(r *verify.Report) *head {
 		return nil
 	}
 	out := &head{
-		Size: record.Thousands(int64(h.Size)), Root: verify.Hex(h.Root), AsOf: utcSeconds(r.AsOf), Quorum: h.Quorum, Later: r.Later,
+		Size: record.Thousands(int64(h.Size)), Root: verify.Hex(h.Root), AsOf: utcSeconds(r.AsOf),
+		Quorum: h.Quorum, Later: r.Later,
 		Tolerates: "every cosigner must be honest, or two different histories could both verify",
 	}
 	if n := int64(r.Tolerates); n > 0 {
