@@ -201,7 +201,7 @@ func (g *growing) submit(ctx context.Context, n int) (cost, error) {
 	start, cpu := time.Now(), processorTime()
 	ans, err := g.node().Submit(ctx, notes...)
 	if err != nil {
-		return cost{}, err
+		return cost{}, fmt.Errorf("append to a log of %d records: %w", g.records, err)
 	}
 	c := cost{n, time.Since(start), processorTime() - cpu}
 	for _, r := range ans.Records {
