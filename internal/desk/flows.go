@@ -7,6 +7,7 @@ import (
 
 	"github.com/milepost-log/milepost/internal/desk/billing"
 	"github.com/milepost-log/milepost/internal/desk/consent"
+	"github.com/milepost-log/milepost/internal/desk/customers"
 	"github.com/milepost-log/milepost/internal/desk/handovers"
 	"github.com/milepost-log/milepost/internal/desk/store"
 	"github.com/milepost-log/milepost/internal/desk/webhooks"
@@ -39,7 +40,12 @@ func (d *Desk) propagateErasure(tx *store.Tx, customer int64) error {
 	if err != nil || retained.Documents == 0 {
 		return err
 	}
-	return d.Notify.ConfirmErasure(tx, customer, retained.Explanation())
+	// A merged record has no portal accounts, and its address may be outdated.
+	current, err := customers.Current(tx, customer)
+	if err != nil {
+		return err
+	}
+	return d.Notify.ConfirmErasure(tx, current.ID, retained.Explanation())
 }
 
 // runSchedules starts the work that depends on the date, until ctx is cancelled.

@@ -35,7 +35,7 @@ var Functions = []Function{
 const functionRolePrefix = "function_"
 
 // functionPermissions give no access to vehicles or the customer directory.
-var functionPermissions = []Permission{OwnAccount, UseFunction}
+var functionPermissions = []Permission{OwnAccount, UseFunction, ViewProfiles}
 
 // Label returns the function's name for display.
 func (f Function) Label() i18n.Message { return i18n.M("function." + string(f)) }

@@ -82,7 +82,7 @@ var (
 
 	reception = slices.Concat(workshop, partsDepartment, []Permission{
 		ViewPrices, EditCustomers, OpenCases, ShareVehicles, ManagePortal, RecordCommercial, ImportRecords,
-		ManageBilling, AnswerTickets,
+		ManageBilling, AnswerTickets, ViewProfiles, MergeCustomers,
 	})
 	administration = slices.Concat(reception, []Permission{
 		EraseCustomers, ManageAccounts, ViewAudit, ViewStatus, ManageProducts, PlaceHolds, EraseDocuments,

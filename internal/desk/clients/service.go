@@ -36,7 +36,8 @@ func scanClient(row store.Row) (c Client, err error) {
 
 func load(tx *store.Tx, id int64) (Client, error) {
 	return store.One(tx, scanClient,
-		`SELECT `+clientColumns+` FROM customers LEFT JOIN clients ON customer = id WHERE id = ?`, id)
+		`SELECT `+clientColumns+` FROM customers LEFT JOIN clients ON customer = id
+		WHERE id = ? AND merged_into IS NULL`, id)
 }
 
 // readAsStaff runs a query for a user who manages the portal.

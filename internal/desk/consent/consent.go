@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 	"time"
+	"unicode/utf8"
 
 	"github.com/milepost-log/milepost/internal/desk/audit"
 	"github.com/milepost-log/milepost/internal/desk/authz"
@@ -36,6 +37,15 @@ var (
 	Channels = []string{"email", "phone", "post"}
 )
 
+// Length limits, in characters.
+const (
+	maxWording = 2000
+	maxSource  = 120
+)
+
+// ChannelLabel returns a channel's name for display.
+func ChannelLabel(channel string) i18n.Message { return i18n.M("consent.channel." + channel) }
+
 // Label returns the purpose's name for display.
 func (p Purpose) Label() i18n.Message { return i18n.M("purpose." + string(p)) }
 
@@ -54,6 +64,9 @@ type Decision struct {
 	Wording  string    // the text that the customer saw
 	Source   string    // where the customer decided, such as "portal"
 	Expires  time.Time // required if Granted
+
+	supplier authz.Function // the function that reported the decision; empty if it was made on the desk
+	day      string         // YYYY-MM-DD of a reported decision
 }
 
 // MayDecide reports whether the user may decide for a customer: as that customer, as the administrator of that
@@ -72,15 +85,23 @@ func (s *Service) Set(ctx context.Context, by authz.Principal, d Decision) (rece
 		return 0, err
 	}
 	err = s.DB.Update(ctx, func(tx *store.Tx) (err error) {
-		if receiptID, err = d.save(tx, by); err != nil || d.Granted {
-			return err
-		}
-		return s.OnWithdraw(tx, d.Customer, d.Purpose)
+		receiptID, err = s.apply(tx, by, d)
+		return err
 	})
 	return receiptID, err
 }
 
-func (d Decision) validate(now time.Time) error {
+func (s *Service) apply(tx *store.Tx, by authz.Principal, d Decision) (receiptID int64, err error) {
+	if receiptID, err = d.save(tx, by); err != nil {
+		return 0, err
+	}
+	if err := d.narrowUnmerged(tx, receiptID); err != nil || d.Granted {
+		return receiptID, err
+	}
+	return receiptID, s.OnWithdraw(tx, d.Customer, d.Purpose)
+}
+
+func (d Decision) validate(decided time.Time) error {
 	unknown := func(channel string) bool { return !slices.Contains(Channels, channel) }
 	switch {
 	case !slices.Contains(Purposes, d.Purpose):
@@ -89,22 +110,30 @@ func (d Decision) validate(now time.Time) error {
 		return form.Errors{"channel": i18n.M("flows.error.choice")}
 	case d.Wording == "":
 		return form.Errors{"wording": i18n.M("form.required")}
+	case utf8.RuneCountInString(d.Wording) > maxWording:
+		return form.Errors{"wording": i18n.M("parts.error.text", "limit", maxWording)}
 	case d.Source == "":
 		return form.Errors{"source": i18n.M("form.required")}
-	case d.Granted && !d.Expires.After(now), !d.Granted && !d.Expires.IsZero():
+	case utf8.RuneCountInString(d.Source) > maxSource:
+		return form.Errors{"source": i18n.M("parts.error.text", "limit", maxSource)}
+	case d.Granted && !d.Expires.After(decided):
+		return form.Errors{"expires": i18n.M("consent.error.expires")}
+	case !d.Granted && !d.Expires.IsZero():
 		return form.Errors{"expires": i18n.M("fact.error.value")}
 	}
 	return nil
 }
 
 func (d Decision) save(tx *store.Tx, by authz.Principal) (receiptID int64, err error) {
-	if _, err := store.Value[int64](tx, `SELECT id FROM customers WHERE id = ?`, d.Customer); err != nil {
+	_, err = store.Value[int64](tx, `SELECT id FROM customers WHERE id = ? AND merged_into IS NULL`, d.Customer)
+	if err != nil {
 		return 0, err
 	}
 	event := audit.Event{Account: by.Account, Action: "consent.withdrawn", Subject: fmt.Sprint("customer/", d.Customer)}
 	stated := []receipt.Fact{
 		{Name: "purpose", Value: string(d.Purpose)}, {Name: "channels", Value: strings.Join(d.Channels, ", ")},
 		{Name: "wording", Value: d.Wording}, {Name: "source", Value: d.Source},
+		{Name: "supplier", Value: string(d.supplier)}, {Name: "decided", Value: d.day},
 	}
 	if d.Granted {
 		event.Action = "consent.granted"

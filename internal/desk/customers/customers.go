@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 
 	"github.com/milepost-log/milepost/internal/desk/audit"
 	"github.com/milepost-log/milepost/internal/desk/auth"
@@ -44,8 +45,9 @@ func scan(row store.Row) (c Customer, err error) {
 	return c, err
 }
 
+// get returns store.ErrNotFound for a merged record, so that an outdated page cannot change or erase it.
 func get(tx *store.Tx, id int64) (Customer, error) {
-	return store.One(tx, scan, `SELECT `+columns+` FROM customers WHERE id = ?`, id)
+	return store.One(tx, scan, `SELECT `+columns+` FROM customers WHERE id = ? AND merged_into IS NULL`, id)
 }
 
 // requireAll requires the user to have a permission for all vehicles, because customer data is not tied to one
@@ -61,12 +63,12 @@ func recordEvent(tx *store.Tx, by authz.Principal, action string, id int64) erro
 	return audit.Record(tx, audit.Event{Account: by.Account, Action: action, Subject: fmt.Sprintf("customer/%d", id)})
 }
 
-// Get returns one customer, or store.ErrNotFound.
+// Get returns one customer, or store.ErrNotFound. For a merged record, it returns the retained record.
 func (s *Service) Get(ctx context.Context, by authz.Principal, id int64) (Customer, error) {
 	if err := requireAll(by, authz.ViewCustomers); err != nil {
 		return Customer{}, err
 	}
-	return store.Read(ctx, s.cfg.DB, func(tx *store.Tx) (Customer, error) { return get(tx, id) })
+	return store.Read(ctx, s.cfg.DB, func(tx *store.Tx) (Customer, error) { return Current(tx, id) })
 }
 
 // Search finds customers by name, phone number or email address. An empty query lists all of them, newest first.
@@ -76,12 +78,29 @@ func (s *Service) Search(ctx context.Context, by authz.Principal, query, after s
 	}
 	return store.Read(ctx, s.cfg.DB, func(tx *store.Tx) (store.Page[Customer], error) {
 		if query != "" {
-			return find(tx, query, after)
+			return findCurrent(tx, query, after)
 		}
 		return store.List(tx, scan, store.Query{
-			Select: columns, From: "customers", Where: "true", Key: []string{"id"}, Descending: true, After: after,
+			Select: columns, From: "customers", Where: "merged_into IS NULL",
+			Key: []string{"id"}, Descending: true, After: after,
 		})
 	})
+}
+
+// findCurrent is like find, but replaces merged records with the retained ones.
+func findCurrent(tx *store.Tx, query, after string) (store.Page[Customer], error) {
+	hits, err := find(tx, query, after)
+	page := store.Page[Customer]{Next: hits.Next}
+	for _, hit := range hits.Items {
+		customer, err := Current(tx, hit.ID)
+		if err != nil {
+			return page, err
+		}
+		if !slices.Contains(page.Items, customer) {
+			page.Items = append(page.Items, customer)
+		}
+	}
+	return page, err
 }
 
 func find(tx *store.Tx, query, after string) (store.Page[Customer], error) {
@@ -179,6 +198,7 @@ func update(tx *store.Tx, by authz.Principal, edited Customer) error {
 }
 
 // Erase permanently deletes a customer's contact details, portal accounts and the plates of the customer's vehicles.
+// It also erases the records that were merged into the customer.
 func (s *Service) Erase(ctx context.Context, by authz.Principal, id int64) error {
 	if err := requireAll(by, authz.EraseCustomers); err != nil {
 		return err
@@ -192,30 +212,44 @@ func (s *Service) erase(ctx context.Context, by authz.Principal, id int64) error
 		if err != nil {
 			return err
 		}
-		vins, err := store.All(tx, store.Column[string],
-			`SELECT vin FROM registrations JOIN vehicles ON vehicles.id = vehicle WHERE customer = ?`, id)
+		merged, err := MergedInto(tx, id)
 		if err != nil {
 			return err
 		}
-		for _, vin := range vins {
-			if err := register(tx, vin, "", 0); err != nil {
+		for _, record := range append(merged, customer) {
+			if err := s.eraseRecord(tx, by, record); err != nil {
 				return err
 			}
 		}
-		if s.cfg.OnDelete != nil {
-			if err := s.cfg.OnDelete(tx, id); err != nil {
-				return err
-			}
-		}
-		if s.cfg.OnErase != nil {
-			if err := s.cfg.OnErase(tx, customer.Contact, vins); err != nil {
-				return err
-			}
-		}
-		if err := auth.CloseClient(tx, id); err != nil {
+		return nil
+	})
+}
+
+func (s *Service) eraseRecord(tx *store.Tx, by authz.Principal, customer Customer) error {
+	id := customer.ID
+	vins, err := store.All(tx, store.Column[string],
+		`SELECT vin FROM registrations JOIN vehicles ON vehicles.id = vehicle WHERE customer = ?`, id)
+	if err != nil {
+		return err
+	}
+	for _, vin := range vins {
+		if err := register(tx, vin, "", 0); err != nil {
 			return err
 		}
-		tx.Purge()
-		return errors.Join(tx.Exec(`DELETE FROM customers WHERE id = ?`, id), recordEvent(tx, by, "customer.erased", id))
-	})
+	}
+	if s.cfg.OnDelete != nil {
+		if err := s.cfg.OnDelete(tx, id); err != nil {
+			return err
+		}
+	}
+	if s.cfg.OnErase != nil {
+		if err := s.cfg.OnErase(tx, customer.Contact, vins); err != nil {
+			return err
+		}
+	}
+	if err := auth.CloseClient(tx, id); err != nil {
+		return err
+	}
+	tx.Purge()
+	return errors.Join(tx.Exec(`DELETE FROM customers WHERE id = ?`, id), recordEvent(tx, by, "customer.erased", id))
 }

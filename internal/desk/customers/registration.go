@@ -182,7 +182,8 @@ func resolve(tx *store.Tx, by authz.Principal, latest Customer, contact Contact)
 	}
 	for _, candidate := range candidates.Items {
 		if candidate.sameName(contact) && search.PhoneKey(candidate.Phone) == search.PhoneKey(contact.Phone) {
-			return candidate.ID, nil
+			current, err := Current(tx, candidate.ID)
+			return current.ID, err
 		}
 	}
 	return insert(tx, by, "", contact)

@@ -35,6 +35,7 @@ type noticePayload struct {
 	Customer int64           `json:"customer,string"` // a string, as in the rows of a delivery
 	To       authz.Function  `json:"to"`
 	Purpose  consent.Purpose `json:"purpose,omitempty"`
+	Unmerged bool            `json:"unmerged,omitempty"`
 }
 
 func (b batch) enqueue(tx *store.Tx) error {
@@ -92,7 +93,9 @@ func noticeData(tx *store.Tx, id int64) (json.RawMessage, error) {
 	if err != nil {
 		return nil, err
 	}
-	return json.Marshal(noticePayload{Notice: n.ID, Customer: n.Customer, To: n.To, Purpose: n.Purpose})
+	return json.Marshal(noticePayload{
+		Notice: n.ID, Customer: n.Customer, To: n.To, Purpose: n.Purpose, Unmerged: n.Unmerged,
+	})
 }
 
 func noticeAccepted(tx *store.Tx, id int64, response webhooks.Header) error {

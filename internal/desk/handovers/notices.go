@@ -9,6 +9,7 @@ import (
 	"github.com/milepost-log/milepost/internal/desk/audit"
 	"github.com/milepost-log/milepost/internal/desk/authz"
 	"github.com/milepost-log/milepost/internal/desk/consent"
+	"github.com/milepost-log/milepost/internal/desk/customers"
 	"github.com/milepost-log/milepost/internal/desk/receipts"
 	"github.com/milepost-log/milepost/internal/desk/store"
 	"github.com/milepost-log/milepost/internal/desk/webhooks"
@@ -21,15 +22,16 @@ type Notice struct {
 	Customer  int64
 	To        authz.Function
 	Purpose   consent.Purpose // the withdrawn purpose; empty if the customer was erased
+	Unmerged  bool            // the reason is an undone merge, and Purpose specifies the affected deliveries
 	At        time.Time
 	Confirmed time.Time // zero until the recipient confirms the deletion
 	Receipt   int64
 }
 
-const noticeColumns = "id, customer, recipient, purpose, created_at, confirmed_at, receipt"
+const noticeColumns = "id, customer, recipient, purpose, unmerged, created_at, confirmed_at, receipt"
 
 func scanNotice(row store.Row) (n Notice, err error) {
-	err = row.Scan(&n.ID, &n.Customer, &n.To, &n.Purpose, &n.At, &n.Confirmed, &n.Receipt)
+	err = row.Scan(&n.ID, &n.Customer, &n.To, &n.Purpose, &n.Unmerged, &n.At, &n.Confirmed, &n.Receipt)
 	return n, err
 }
 
@@ -45,42 +47,48 @@ func Withdraw(tx *store.Tx, customer int64, purpose consent.Purpose) error {
 	if err != nil {
 		return err
 	}
-	return notifyRecipients(tx, customer, purpose)
+	return notifyRecipients(tx, Notice{Customer: customer, Purpose: purpose},
+		`purpose = ? AND basis <> ? AND notice IS NULL`, purpose, Contract)
 }
 
 // Erase notifies everyone who received a customer's data. The caller then deletes the customer in the same transaction,
 // which also deletes the customer's facts and every reference to them.
-func Erase(tx *store.Tx, customer int64) error { return notifyRecipients(tx, customer, "") }
+func Erase(tx *store.Tx, customer int64) error {
+	return notifyRecipients(tx, Notice{Customer: customer}, "true")
+}
 
-// notifyRecipients creates one notice for each function and each of its webhook destinations.
-func notifyRecipients(tx *store.Tx, customer int64, purpose consent.Purpose) error {
+// notifyRecipients creates notices for the customer's disclosures that match an SQL condition: one for each function,
+// each of its webhook destinations, and each number under which the function received the customer's data.
+func notifyRecipients(tx *store.Tx, n Notice, condition string, args ...any) error {
 	type holder struct {
+		customer    int64
 		function    authz.Function
 		destination int64
 		deliveries  string // JSON list of IDs
 	}
 	scanHolder := func(row store.Row) (h holder, err error) {
-		err = row.Scan(&h.function, &h.destination, &h.deliveries)
+		err = row.Scan(&h.customer, &h.function, &h.destination, &h.deliveries)
 		return h, err
 	}
-	holders, err := store.All(tx, scanHolder, `SELECT recipient, terms ->> 'destination', json_group_array(id)
+	holders, err := store.All(tx, scanHolder, `SELECT customer, recipient, terms ->> 'destination', json_group_array(id)
 		FROM disclosures JOIN deliveries ON id = delivery
-		WHERE customer = ?1 AND (?2 = '' OR purpose = ?2 AND basis <> ?3 AND notice IS NULL) GROUP BY 1, 2`,
-		customer, purpose, Contract)
+		WHERE customer IN `+customers.RecordsSQL+` AND `+condition+` GROUP BY 1, 2, 3`,
+		append([]any{n.Customer}, args...)...)
 	if err != nil {
 		return err
 	}
 	for _, h := range holders {
-		n := Notice{Customer: customer, To: h.function, Purpose: purpose}
+		n.Customer, n.To = h.customer, h.function
 		if n.Receipt, err = n.record(tx, audit.Event{Action: "handover.deletion_requested"}); err != nil {
 			return err
 		}
-		n.ID, err = store.Value[int64](tx, `INSERT INTO deletion_notices (customer, recipient, purpose, created_at, receipt)
-			VALUES (?, ?, ?, ?, ?) RETURNING id`, customer, n.To, purpose, tx.Now(), n.Receipt)
+		n.ID, err = store.Value[int64](tx, `INSERT INTO deletion_notices
+			(customer, recipient, purpose, unmerged, created_at, receipt) VALUES (?, ?, ?, ?, ?, ?) RETURNING id`,
+			n.Customer, n.To, n.Purpose, n.Unmerged, tx.Now(), n.Receipt)
 		err = errors.Join(err,
 			tx.Exec(`UPDATE disclosures SET notice = ? WHERE customer = ? AND delivery IN (SELECT value FROM json_each(?))`,
-				n.ID, customer, h.deliveries),
-			webhooks.Enqueue(tx, h.destination, noticeEvent, customerSubject(customer), n.ID))
+				n.ID, n.Customer, h.deliveries),
+			webhooks.Enqueue(tx, h.destination, noticeEvent, customerSubject(n.Customer), n.ID))
 		if err != nil {
 			return err
 		}
@@ -145,7 +153,7 @@ type Disclosure struct {
 	Notice   Notice // zero unless the customer has withdrawn since
 }
 
-// Disclosures returns a page of the deliveries that included a customer, newest first.
+// Disclosures returns a page of the deliveries that included a customer or a merged record, newest first.
 func (s *Service) Disclosures(
 	ctx context.Context, by authz.Principal, customer int64, after string,
 ) (store.Page[Disclosure], error) {
@@ -162,8 +170,8 @@ func (s *Service) Disclosures(
 		}
 		return store.List(tx, scan, store.Query{
 			Select: deliveryColumns + ", disclosures.receipt, coalesce(notice, 0)",
-			From:   "disclosures JOIN deliveries d ON d.id = delivery", Where: "customer = ?", Args: []any{customer},
-			Key: []string{"delivery"}, Descending: true, After: after,
+			From:   "disclosures JOIN deliveries d ON d.id = delivery", Where: "customer IN " + customers.RecordsSQL,
+			Args: []any{customer}, Key: []string{"delivery", "customer"}, Descending: true, After: after,
 		})
 	})
 }

@@ -29,6 +29,16 @@ func Record(tx *store.Tx, event audit.Event, customer int64, facts ...receipt.Fa
 	return id, addLeaf(tx, storedEvent{Event: event, id: id}, customer, facts)
 }
 
+// Content returns the facts of a receipt by name. The caller checks the permission.
+func Content(tx *store.Tx, id int64) (map[string]string, error) {
+	encoded, err := store.Value[string](tx, `SELECT content FROM event_leaves WHERE event = ?`, id)
+	content := map[string]string{}
+	for _, fact := range receipt.DecodeEvent(encoded) {
+		content[fact.Name] = fact.Value
+	}
+	return content, err
+}
+
 // Path returns the URL path of a receipt's page, on the staff site and the portal.
 func Path(id int64) string { return fmt.Sprintf("/receipts/%d", id) }
 

@@ -74,7 +74,10 @@ func (e Event) visibleTo(by authz.Principal) bool {
 }
 
 const (
-	leafColumns = "event, at, action, customer, content, l.salt, coalesce(anchor, 0), coalesce(sequence, 0)"
+	// leafCustomer gives a merged record's consents and hand-overs to the retained record, but not its invoices.
+	leafCustomer = `coalesce((SELECT merged_into FROM customers WHERE id = l.customer
+		AND (action GLOB 'consent.*' OR action GLOB 'handover.*')), l.customer)`
+	leafColumns = "event, at, action, " + leafCustomer + ", content, l.salt, coalesce(anchor, 0), coalesce(sequence, 0)"
 	leafTables  = "event_leaves l JOIN audit_events e ON e.id = event LEFT JOIN anchors a ON a.id = anchor"
 )
 

@@ -38,6 +38,23 @@ func (x Index) Set(tx *store.Tx, item int64, field Field, value string) error {
 	return x.Add(tx, item, field, value)
 }
 
+// Exact returns up to limit items that have the whole value as a term, and also the name unless that is empty. Terms
+// ignore punctuation and include suffixes, so the caller must compare the items' values.
+func (x Index) Exact(tx *store.Tx, limit int, field Field, value, name string) (items []int64, err error) {
+	term := Normalise(value)
+	if field == Phone {
+		term = PhoneKey(value)
+	}
+	// Unlike store.All, Get compiles the statement only once for all rows of an import.
+	err = tx.Get(fmt.Sprintf(exactItems, x.table, limit), term, string(field), Normalise(name), string(Name)).
+		Scan(store.JSON(&items))
+	return items, err
+}
+
+const exactItems = `SELECT json_group_array(item) FROM (
+	SELECT item FROM %[1]s AS hit WHERE term = ?1 AND field = ?2
+		AND (?3 = '' OR EXISTS (SELECT 1 FROM %[1]s WHERE term = ?3 AND item = hit.item AND field = ?4)) LIMIT %[2]d)`
+
 // Query describes one page of a search.
 type Query struct {
 	Text    string

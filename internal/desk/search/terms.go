@@ -48,6 +48,9 @@ func words(text string) []string {
 // Normalise reduces text to the form in which it is indexed and compared.
 func Normalise(text string) string { return strings.Join(words(text), "") }
 
+// NameKey is equal for names that differ only in case, accents, punctuation and the order of their words.
+func NameKey(name string) string { return strings.Join(slices.Sorted(slices.Values(words(name))), " ") }
+
 // PhoneKey returns the part of a phone number that its national and international forms share.
 // It returns "" if text is not a phone number.
 func PhoneKey(text string) string {
