@@ -50,6 +50,7 @@ type Desk struct {
 	Business
 	Flows
 	Portal
+	ProfileServices
 	Trade
 	URL *url.URL // Config.URL, normalised
 
@@ -94,6 +95,7 @@ func Open(ctx context.Context, cfg Config) (_ *Desk, err error) {
 	d.buildFlows()
 	d.buildPortalServices()
 	d.buildTrade()
+	d.buildProfileServices()
 	if err = d.Submit.Start(ctx, founding.Genesis); err == nil {
 		err = d.openChecker()
 	}

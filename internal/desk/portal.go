@@ -95,6 +95,7 @@ func (d *Desk) PortalRoutes() []ui.Route {
 		d.businessPages().PortalRoutes(),
 		(&account.Pages{Auth: d.PortalAuth, Passkeys: auth.NewPasskeys(d.PortalAuth)}).OwnRoutes(),
 		d.fleetPages().PortalRoutes(),
+		d.profilePages().PortalRoutes(),
 		account.TeamPages{Auth: d.PortalAuth, Clients: d.Clients}.PortalRoutes(),
 		staff.VehiclePages{Vehicles: d.Vehicles}.OwnerRoutes(),
 		portal.VehiclePages{Vehicles: d.Vehicles, SelfService: d.SelfService, Now: d.cfg.Now}.Routes(),
@@ -103,7 +104,7 @@ func (d *Desk) PortalRoutes() []ui.Route {
 		}.Routes(),
 		portal.SettingsPages{
 			Auth: d.PortalAuth, Clients: d.Clients, Customers: d.Customers, Notify: d.Notify, Calendar: d.Calendar,
-			SelfService: d.SelfService, Damage: d.Damage, Billing: d.Billing,
+			SelfService: d.SelfService, Damage: d.Damage, Billing: d.Billing, Profiles: d.Profiles,
 		}.Routes(),
 		portal.HomePages{Vehicles: d.Vehicles, Notify: d.Notify, Shop: d.shop(d.PortalAuth)}.Routes(),
 		d.tradeRoutes(d.PortalAuth),

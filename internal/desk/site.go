@@ -43,6 +43,7 @@ func (d *Desk) buildRoutes() (routes []ui.Route) {
 		&staff.ImportPages{Imports: d.Imports},
 		&staff.OversightPages{Oversight: d.Oversight, Log: d.Log},
 		&staff.CasePages{Cases: d.Cases},
+		d.profilePages(),
 		&staff.CustomerPages{Customers: d.Customers, Vehicles: d.Vehicles, Billing: d.Billing},
 		d.fleetPages(),
 	} {

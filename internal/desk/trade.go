@@ -23,15 +23,18 @@ type Trade struct {
 }
 
 func (d *Desk) buildTrade() {
-	d.Parts = parts.New(parts.Config{DB: d.DB, Currency: func(ctx context.Context) (string, error) {
-		seller, err := d.Billing.Seller(ctx, authz.Principal{Role: authz.Administrator})
-		return cmp.Or(seller.Currency, money.CurrencyOf(d.Log.Host(ctx).Country)), err
-	}})
+	d.Parts = parts.New(parts.Config{DB: d.DB, Currency: d.currency})
 	d.Orders = &orders.Service{
 		DB: d.DB, Billing: d.Billing, Vehicles: orders.Histories{Source: d.Model, Log: d.Log},
 		Notify: d.Notify.Post, WorkingDays: d.Log.WorkingDays, Fit: orders.FitInto(d.Visits),
 	}
 	d.Model.Observe(orders.ObserveWear)
+}
+
+// currency returns the currency in which the host trades.
+func (d *Desk) currency(ctx context.Context) (string, error) {
+	seller, err := d.Billing.Seller(ctx, authz.Principal{Role: authz.Administrator})
+	return cmp.Or(seller.Currency, money.CurrencyOf(d.Log.Host(ctx).Country)), err
 }
 
 // shop returns the parts pages for one site, identified by its auth service.
@@ -46,5 +49,8 @@ func (d *Desk) shop(accounts *auth.Service) shop.Pages {
 func (d *Desk) tradeRoutes(accounts *auth.Service) []ui.Route {
 	pages := d.shop(accounts)
 	endpoints := api.API{Tokens: pages.Tokens, Parts: d.Parts, Orders: d.Orders, Billing: d.Billing, Log: d.cfg.Log}
+	if accounts == d.Auth {
+		endpoints.Imports = d.FactImports
+	}
 	return append(pages.Routes(), endpoints.Routes()...)
 }

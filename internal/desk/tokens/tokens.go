@@ -37,6 +37,8 @@ const (
 	ReadOrders     Scope = "orders:read"
 	WriteOrders    Scope = "orders:write"
 	ReadInvoices   Scope = "invoices:read"
+	WriteFacts     Scope = "facts:write"
+	WriteConsents  Scope = "consents:write"
 )
 
 var permissions = map[Scope]authz.Permission{
@@ -46,6 +48,8 @@ var permissions = map[Scope]authz.Permission{
 	ReadOrders:     authz.ViewParts,
 	WriteOrders:    authz.ViewParts, // package orders checks the permission for each action
 	ReadInvoices:   authz.ViewParts, // package billing checks access to each invoice
+	WriteFacts:     authz.UseFunction,
+	WriteConsents:  authz.UseFunction,
 }
 
 // ScopesOf returns the scopes that a user may give to a token.

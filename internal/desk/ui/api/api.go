@@ -16,6 +16,7 @@ import (
 
 	"github.com/milepost-log/milepost/certs/fault"
 	"github.com/milepost-log/milepost/internal/desk/billing"
+	"github.com/milepost-log/milepost/internal/desk/factimport"
 	"github.com/milepost-log/milepost/internal/desk/form"
 	"github.com/milepost-log/milepost/internal/desk/orders"
 	"github.com/milepost-log/milepost/internal/desk/parts"
@@ -39,6 +40,7 @@ type API struct {
 	Parts   *parts.Service
 	Orders  *orders.Service
 	Billing *billing.Service
+	Imports *factimport.Service // nil on the portal
 	Log     *slog.Logger
 }
 
@@ -62,6 +64,7 @@ type (
 	none        struct{}
 	xmlDocument []byte
 	tableFile   []byte
+	factFile    []byte
 )
 
 // format returns the media type and size limit of a body.
@@ -73,6 +76,8 @@ func format(body reflect.Type) (mediaType string, maxBytes int64) {
 		return xmlType, ubl.MaxOrderBytes
 	case reflect.TypeFor[tableFile]():
 		return fileType, parts.MaxFileBytes
+	case reflect.TypeFor[factFile]():
+		return fileType, factimport.MaxFileBytes
 	}
 	return jsonType, maxJSONBytes
 }
@@ -105,18 +110,23 @@ func decode[T any](body io.Reader) (value T, err error) {
 		*target = data
 	case *tableFile:
 		*target = data
+	case *factFile:
+		*target = data
 	default:
 		return decodeJSON[T](data)
 	}
 	return value, nil
 }
 
+// embeddedTypes removes the names of embedded Go types from the path of a JSON field.
+var embeddedTypes = strings.NewReplacer("Terms.", "", "subject.", "")
+
 func decodeJSON[T any](data []byte) (value T, err error) {
 	decoder := json.NewDecoder(bytes.NewReader(data))
 	decoder.DisallowUnknownFields()
 	err = decoder.Decode(&value)
 	if mismatch, ok := errors.AsType[*json.UnmarshalTypeError](err); ok {
-		return value, fault.New("field", strings.TrimPrefix(mismatch.Field, "Terms."), "unexpected JSON "+mismatch.Value)
+		return value, fault.New("field", embeddedTypes.Replace(mismatch.Field), "unexpected JSON "+mismatch.Value)
 	}
 	if err != nil {
 		return value, fault.New("request_form", "", "cannot decode the body: "+err.Error())
@@ -129,7 +139,7 @@ func decodeJSON[T any](data []byte) (value T, err error) {
 
 // Routes returns the API's routes. They are declared public because they use bearer tokens instead of sessions.
 func (a API) Routes() []ui.Route {
-	endpoints := a.endpoints()
+	endpoints := append(a.endpoints(), a.factEndpoints()...)
 	routes := []ui.Route{
 		ui.HandlePublic("GET "+basePath+"/openapi.json", func(r *ui.Request) error { return r.JSON(describe(endpoints)) }),
 	}

@@ -28,7 +28,7 @@ func describe(endpoints []endpoint) object {
 	return object{
 		"openapi": "3.1.0",
 		"info": object{
-			"title": "milepost parts", "version": "1",
+			"title": "milepost desk", "version": "1",
 			"description": "Prices, fees and totals are integers: hundredths of the currency, without VAT.",
 		},
 		"servers":    []object{{"url": basePath}},
@@ -85,6 +85,8 @@ func schema(t reflect.Type) object {
 		return schema(t.Elem())
 	case reflect.Slice:
 		return object{"type": "array", "items": schema(t.Elem())}
+	case reflect.Map:
+		return object{"type": "object", "additionalProperties": schema(t.Elem())}
 	case reflect.String:
 		return object{"type": "string"}
 	case reflect.Bool:

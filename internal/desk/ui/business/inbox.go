@@ -72,6 +72,9 @@ func noticeText(n handovers.Notice) i18n.Message {
 	if n.Purpose == "" {
 		return i18n.M("flows.notice.erased", "customer", fmt.Sprint(n.Customer))
 	}
+	if n.Unmerged {
+		return i18n.M("identity.notice", "customer", fmt.Sprint(n.Customer), "purpose", n.Purpose.Label())
+	}
 	return i18n.M("flows.notice.withdrawn", "customer", fmt.Sprint(n.Customer), "purpose", n.Purpose.Label())
 }
 
@@ -100,6 +103,9 @@ func (p Pages) showDelivery(r *ui.Request) error {
 		for i, column := range columns {
 			if cells[i] = ui.TextCell(row[column]); facts.FieldTypes[column] == facts.Day && row[column] != "" {
 				cells[i] = dayCell(row[column])
+			}
+			if column == "customer" {
+				cells[i].URL = "/profiles/" + row[column]
 			}
 		}
 		list.Rows = append(list.Rows, cells)

@@ -131,8 +131,8 @@ func TestMailedResetNeedsTheSecondFactor(t *testing.T) {
 // forbiddenRoutes lists, independently of package authz, routes that each role must not use.
 var forbiddenRoutes = map[authz.Role]*regexp.Regexp{
 	authz.Owner:           regexp.MustCompile(`/team|/fleet`),
-	authz.ClientCustomer:  regexp.MustCompile(`/team|/share|/stop`),
-	authz.ClientFinancier: regexp.MustCompile(`/team|/share|/stop|/book|}/receipt$|/correction|POST /repairs`),
+	authz.ClientCustomer:  regexp.MustCompile(`/team|/share|/stop|POST /consent`),
+	authz.ClientFinancier: regexp.MustCompile(`/team|/share|/stop|/book|}/receipt$|/correction|POST /repairs|POST /consent`),
 }
 
 func TestEveryPortalRouteIsScoped(t *testing.T) {

@@ -15,6 +15,7 @@ import (
 	"github.com/milepost-log/milepost/internal/desk/form"
 	"github.com/milepost-log/milepost/internal/desk/i18n"
 	"github.com/milepost-log/milepost/internal/desk/notify"
+	"github.com/milepost-log/milepost/internal/desk/profiles"
 	"github.com/milepost-log/milepost/internal/desk/reminders"
 	"github.com/milepost-log/milepost/internal/desk/selfservice"
 	"github.com/milepost-log/milepost/internal/desk/ui"
@@ -28,6 +29,7 @@ type SettingsPages struct {
 	Customers   *customers.Service
 	Damage      *damage.Service
 	Notify      *notify.Service
+	Profiles    *profiles.Service
 	Calendar    *reminders.Calendar
 	SelfService *selfservice.Service
 }
@@ -129,6 +131,7 @@ type personalData struct {
 	Subscriptions []notify.Kind     `json:"mail_subscriptions"`
 
 	DamageReports []damage.ExportedReport `json:"damage_reports,omitempty"`
+	profiles.Export
 }
 
 type exportedContact struct {
@@ -159,6 +162,9 @@ func (p SettingsPages) export(r *ui.Request) error {
 	}
 	if by.Role == authz.Owner { // a company's reports are not the personal data of one user
 		if data.DamageReports, err = p.Damage.Export(ctx, by); err != nil {
+			return err
+		}
+		if data.Export, err = p.Profiles.Export(ctx, by); err != nil {
 			return err
 		}
 	}

@@ -65,6 +65,8 @@ func (p Pages) StaffRoutes() []ui.Route {
 		ui.Handle("POST /parts/stock", authz.SupplyParts, post(p.warehouses, p.postWarehouses)).WithUploads(uploadBytes),
 		ui.Handle("GET /parts/pricing", authz.PriceParts, show(p.pricing)),
 		ui.Handle("POST /parts/pricing", authz.PriceParts, post(p.pricing, p.postPricing)).WithUploads(uploadBytes),
+		ui.Handle("GET /tokens", authz.UseFunction, show(p.functionTokens)),
+		ui.Handle("POST /tokens", authz.UseFunction, post(p.functionTokens, p.postTokens)),
 	}
 }
 
@@ -112,12 +114,16 @@ func (v *view) tile(name string, value i18n.Message) {
 
 func (v *view) render(r *ui.Request, status int) error {
 	v.Path = r.URL.Path
+	section := "parts"
+	if v.Path == tokensPath {
+		section = "flows"
+	}
 	for _, tab := range tabs {
-		if r.Principal.Can(tab.Permission) {
+		if section == "parts" && r.Principal.Can(tab.Permission) {
 			v.Tabs = append(v.Tabs, link(tab.Label, tab.URL))
 		}
 	}
-	return r.Render(status, ui.Page{Template: "shop", Title: v.Title, Section: "parts", URL: r.URL.RequestURI()}, v)
+	return r.Render(status, ui.Page{Template: "shop", Title: v.Title, Section: section, URL: r.URL.RequestURI()}, v)
 }
 
 // screen is a function that builds the content of a page.

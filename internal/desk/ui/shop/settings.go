@@ -14,7 +14,10 @@ import (
 	"github.com/milepost-log/milepost/internal/desk/ui"
 )
 
-const settingsPath = "/parts/settings"
+const (
+	settingsPath = "/parts/settings"
+	tokensPath   = "/tokens"
+)
 
 // Dashboard is the data of the "shop-dashboard" template.
 type Dashboard struct{ Areas, Shortcuts []ui.Cell }
@@ -98,6 +101,12 @@ func limits(by authz.Principal, settings orders.Settings) section {
 	return s
 }
 
+// functionTokens is the page on which business functions, which cannot open the parts settings, manage their tokens.
+func (p Pages) functionTokens(r *ui.Request, v *view) error {
+	v.Title = i18n.M("factimport.api")
+	return p.addTokens(r, v)
+}
+
 func (p Pages) addTokens(r *ui.Request, v *view) error {
 	issued, err := p.Tokens.List(r.Context(), r.Principal)
 	scopes := required("scopes", form.Checkboxes)
@@ -140,8 +149,15 @@ func (p Pages) postSettings(r *ui.Request, in input) error {
 		return proceed(r, settingsPath, p.Orders.SetTariff(ctx, by, orders.Tariff{
 			Method: orders.Method(in.text("method")), Fee: in.hundredths("fee", settings.Currency), Days: in.number("days"),
 		}))
+	}
+	return p.postTokens(r, in)
+}
+
+func (p Pages) postTokens(r *ui.Request, in input) error {
+	ctx, by := r.Context(), r.Principal
+	switch in.text("do") {
 	case "revoke":
-		return proceed(r, settingsPath, p.Tokens.Revoke(ctx, by, in.number("token")))
+		return proceed(r, r.URL.Path, p.Tokens.Revoke(ctx, by, in.number("token")))
 	case "token":
 		secret, err := p.Tokens.Create(ctx, by, in.text("name"), in.Values["scopes"])
 		if err != nil {
