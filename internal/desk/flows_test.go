@@ -11,6 +11,7 @@ import (
 
 	"github.com/milepost-log/milepost/internal/desk/authz"
 	"github.com/milepost-log/milepost/internal/desk/consent"
+	"github.com/milepost-log/milepost/internal/desk/customers"
 	"github.com/milepost-log/milepost/internal/desk/desktest"
 	"github.com/milepost-log/milepost/internal/desk/facts"
 	"github.com/milepost-log/milepost/internal/desk/receipts"
@@ -58,12 +59,33 @@ func TestSurveyHandOverAndWithdrawalInBrowser(t *testing.T) {
 	admin := d.AddUser(authz.Principal{Name: "Ada", Role: authz.Administrator})
 	afterSales := d.AddUser(authz.Principal{Name: "Bo", Role: authz.AfterSales.Role()})
 	odile, marc := d.AddOwner("Odile Exemple"), d.AddOwner("Marc Exemple")
-	granted := addPoorSurvey(t, admin, odile.Principal.Client, "Ready two hours late")
+	intelligence := d.AddUser(authz.Principal{Name: "Cy", Role: authz.Intelligence.Role()})
+	desktest.Must(t, d.Customers.Update(t.Context(), admin.Principal, customers.Customer{
+		ID: odile.Principal.Client, Revision: 1, Contact: customers.Contact{Name: "Odile Exemple", Phone: "0639981234"},
+	}))
 	open := func(user *desktest.User, path, text string) {
 		b.As(user)
 		b.Open(user.Site().String() + path)
 		b.See(text)
 	}
+
+	open(odile, "/settings", "Consents")
+	b.Click(`a[href="/consent"]`)
+	b.Click(`details:has([value=grant]) summary`)
+	b.Click(`form:has([value=grant]) [value=service]`)
+	b.Click(`form:has([value=grant]) [value=phone]`)
+	b.Inspect("consent")
+	b.Click(`form:has([value=grant]) button`)
+	b.See("Service follow-up (Phone)")
+
+	open(intelligence, "/", "Deliveries")
+	b.Click(`a[href="/facts"]`)
+	b.Fill(`[name=source]`, "panel")
+	b.Upload(`[name=file]`, "surveys.csv",
+		[]byte("id;date;name;phone;score;comment\n1;04.05.2026;Odile Exemple;+33 6 39 98 12 34;2;Ready two hours late"))
+	b.Click(`form:has([value=upload]) button`)
+	b.See("The file has been imported.")
+	b.Inspect("facts")
 
 	open(admin, surveyFlow, "No delivery yet")
 	b.Inspect("flow")
@@ -79,6 +101,8 @@ func TestSurveyHandOverAndWithdrawalInBrowser(t *testing.T) {
 	b.Click(`a[href="/inbox/1"]`)
 	b.See("Ready two hours late")
 	b.Inspect("delivery")
+	b.Click(`a[href="/profiles/1"]`)
+	b.See("Handed over by Marketing Intelligence")
 
 	open(odile, "/settings", "Who received my data")
 	b.Click(`a[href="/sharing"]`)
@@ -92,6 +116,7 @@ func TestSurveyHandOverAndWithdrawalInBrowser(t *testing.T) {
 	addSurvey(t, d, odile.Principal.Client, "Still not repaired")
 	addPoorSurvey(t, admin, marc.Principal.Client, "No courtesy car")
 	deliverSurveys(admin)
+	afterSales.Try("/profiles/1").WantStatus(http.StatusNotFound)
 	afterSales.Get("/inbox/1").Lacks("Odile", "two hours late")
 	afterSales.Get("/inbox/2").Shows("No courtesy car").Lacks("Odile", "Still not repaired")
 	open(afterSales, "/inbox", "Deletion requested")
@@ -105,7 +130,7 @@ func TestSurveyHandOverAndWithdrawalInBrowser(t *testing.T) {
 	for _, action := range []string{
 		"consent.granted", "handover.disclosed", "consent.withdrawn", "handover.deletion_confirmed",
 	} {
-		id := storetest.Value[int64](t, d.DB, `SELECT min(id) FROM audit_events WHERE action = ? AND id >= ?`, action, granted)
+		id := storetest.Value[int64](t, d.DB, `SELECT min(id) FROM audit_events WHERE action = ?`, action)
 		files[action] = odile.Get(receipts.Path(id) + "/file").HTML
 		marc.Try(receipts.Path(id)).WantStatus(http.StatusNotFound)
 	}

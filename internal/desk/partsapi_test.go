@@ -14,7 +14,7 @@ import (
 	"github.com/milepost-log/milepost/internal/desk/desktest"
 )
 
-// apiClient calls the parts API, and validates each JSON response against the OpenAPI description.
+// apiClient calls the desk's API, and validates each JSON response against the OpenAPI description.
 type apiClient struct {
 	t       *testing.T
 	user    *desktest.User
@@ -23,9 +23,13 @@ type apiClient struct {
 }
 
 func newAPIClient(t *testing.T, user *desktest.User, scopes ...string) apiClient {
-	values := user.Get("/parts/settings").Form("do=token", "name", "ERP")
+	page := "/parts/settings"
+	if user.Role.Function() != "" {
+		page = "/tokens"
+	}
+	values := user.Get(page).Form("do=token", "name", "ERP")
 	values["scopes"] = scopes
-	c := apiClient{t, user, user.Post("/parts/settings", values).Find(`milepost_\w+`), jsonschema.NewCompiler()}
+	c := apiClient{t, user, user.Post(page, values).Find(`milepost_\w+`), jsonschema.NewCompiler()}
 	description, err := jsonschema.UnmarshalJSON(strings.NewReader(user.Get("/api/v1/openapi.json").HTML))
 	desktest.Must(t, errors.Join(err, c.schemas.AddResource("urn:openapi", description)))
 	return c
