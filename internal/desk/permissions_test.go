@@ -30,11 +30,15 @@ var expectedAccess = map[string][]string{
 		"POST /api/v1/stock", "GET /api/v1/orders", "POST /api/v1/orders", "POST /api/v1/orders/ubl",
 		"GET /api/v1/orders/{order}", "POST /api/v1/orders/{order}", "GET /api/v1/orders/{order}/response",
 		"GET /api/v1/orders/{order}/shipments/{shipment}", "GET /api/v1/invoices/{invoice}",
+		// TestFactsAndConsentsAPI checks the tokens that these routes need.
+		"POST /api/v1/facts", "POST /api/v1/facts/file", "POST /api/v1/consents", "POST /api/v1/consents/file",
 	},
 	"administrator reception workshop support arbitrator financier reader customer function_marketing": {
 		"GET /{$}", "POST /stay", "GET /account", "POST /account/password", "POST /account/passkeys/{passkey}/remove",
 	},
+	"administrator reception function_marketing": {"GET /profiles/{customer}"},
 	"administrator function_marketing": {
+		"GET /facts", "POST /facts", "GET /facts/{kind}", "GET /tokens", "POST /tokens",
 		"GET /flows", "GET /flows/{flow}", "POST /flows/{flow}",
 		"GET /inbox", "POST /inbox", "GET /inbox/{delivery}", "GET /inbox/{delivery}/file",
 	},
@@ -74,6 +78,9 @@ var expectedAccess = map[string][]string{
 		"GET /applications/{application}", "POST /applications/{application}",
 		"POST /applications/{application}/decline", "GET /applications/{application}/documents/{number}",
 		"GET /visit/{id}/invoice", "POST /visit/{id}/invoice",
+		"GET /profiles/{customer}/consent", "POST /profiles/{customer}/consent", "GET /matches",
+		"GET /matches/{customer}", "POST /matches/{customer}",
+		"GET /matches/{customer}/{other}", "POST /matches/{customer}/{other}",
 		"GET /import", "POST /import", "POST /import/confirm",
 		"POST /cars/{vin}/share", "POST /cars/{vin}/stop", "GET /cars/{vin}/open/{what}", "POST /cars/{vin}/open/{what}",
 		"GET /cars/{vin}/customer", "POST /cars/{vin}/customer",
@@ -171,6 +178,7 @@ func TestEveryRouteWithEveryRole(t *testing.T) {
 	recordPartsData(t, admin, ids)
 	maps.Copy(ids, addBillingObjects(t, d, storetest.Value[int64](t, d.DB, `SELECT min(id) FROM customers`)))
 	ids["report"], ids["photo"] = damageIDs(t, d)
+	ids["kind"], ids["other"] = "survey", ids["customer"]
 	addPoorSurvey(t, admin, 1, "Timing belt")
 	deliverSurveys(admin, "method", "file")
 	ids["flow"], ids["delivery"] = path.Base(surveyFlow), "1"
