@@ -29,7 +29,11 @@ func (w *world) chooser(address *url.URL) http.Handler {
 		Origin: address, Templates: []fs.FS{templates}, Now: time.Now, Log: slog.Default(),
 		Routes: []ui.Route{
 			ui.HandlePublic("GET /{$}", func(r *ui.Request) error {
-				return r.Render(http.StatusOK, ui.Page{Template: "roles", Title: i18n.M("demo.title")}, roles)
+				view := struct {
+					Roles     []role
+					Functions []authz.Function
+				}{roles, authz.Functions}
+				return r.Render(http.StatusOK, ui.Page{Template: "roles", Title: i18n.M("demo.title")}, view)
 			}),
 			ui.HandlePublic("POST /language", func(r *ui.Request) error {
 				ui.LanguageCookie.Set(r, r.PostFormValue("language"))
@@ -45,11 +49,12 @@ func (w *world) chooser(address *url.URL) http.Handler {
 // signIn starts a session at the desk of the chosen role. The desk listens on another port, but it still receives
 // the session cookie, because browsers share cookies between all ports of a host.
 func (w *world) signIn(r *ui.Request) error {
-	i := slices.IndexFunc(roles, func(candidate role) bool { return candidate.ID == r.PathValue("role") })
+	choices := slices.Concat(roles, functionRoles())
+	i := slices.IndexFunc(choices, func(candidate role) bool { return candidate.ID == r.PathValue("role") })
 	if i < 0 {
 		return ui.ErrNotFound
 	}
-	u, token := w.users[roles[i].ID], rand.Text()
+	u, token := w.users[choices[i].ID], rand.Text()
 	err := u.desk.DB.Update(r.Context(), func(tx *store.Tx) error {
 		return auth.ImportSession(tx, fmt.Sprintf("%x", sha256.Sum256([]byte(token))), u.Account, tx.Now(), tx.Now())
 	})
@@ -65,5 +70,5 @@ func (w *world) signIn(r *ui.Request) error {
 			Name: cookie + site.Port() + kind.Suffix, Value: value, Path: "/", HttpOnly: true, SameSite: kind.SameSite,
 		})
 	}
-	return r.Redirect(site.String() + roles[i].home)
+	return r.Redirect(site.String() + choices[i].home)
 }

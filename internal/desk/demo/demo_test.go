@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/milepost-log/milepost/internal/desk/authz"
 	"github.com/milepost-log/milepost/internal/desk/desktest"
 )
 
@@ -57,6 +58,12 @@ func TestEveryRoleHasWorkWaiting(t *testing.T) {
 		desktest.Must(t, shows("/", `href="/as/`+r.ID+`"`))
 		desktest.Eventually(t, func() error { return shows("/as/"+r.ID, waitingWork[r.ID]...) })
 	}
+	for _, function := range authz.Functions {
+		desktest.Must(t, shows("/", `href="/as/function_`+string(function)+`"`))
+		desktest.Must(t, shows("/as/function_"+string(function), "Unchanged: 0"))
+	}
+	desktest.Must(t, shows("/as/function_loyalty", "New customers: 1. To be reviewed: 1."))
+	desktest.Must(t, shows("/as/function_finance", "New customers: 0."))
 }
 
 func startDemo(t *testing.T) (address string) {

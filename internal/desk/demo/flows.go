@@ -1,16 +1,17 @@
 package demo
 
 import (
-	"errors"
+	"crypto/rand"
 	"fmt"
 	"maps"
 	"slices"
 
+	"github.com/milepost-log/milepost/internal/desk/authz"
 	"github.com/milepost-log/milepost/internal/desk/consent"
 	"github.com/milepost-log/milepost/internal/desk/customers"
 	"github.com/milepost-log/milepost/internal/desk/drafts"
+	"github.com/milepost-log/milepost/internal/desk/factimport"
 	"github.com/milepost-log/milepost/internal/desk/facts"
-	"github.com/milepost-log/milepost/internal/desk/store"
 )
 
 // exampleFacts holds one fact of each kind. Dates and the VIN are added where the kind has them.
@@ -28,18 +29,28 @@ var exampleFacts = map[string]map[string]string{
 	"study":        {"title": "Waiting times", "topic": "Workshop", "summary": "Late returns lower satisfaction most."},
 }
 
-// handOver gives all ten business functions facts about the owner and some other customers, and runs every flow.
+// handOver lets all ten business functions supply facts about the owner and some other customers, and runs every flow.
 func handOver(w *world) {
-	admin, owner := w.users["administrator"], w.users["owner"].Client
+	admin := w.users["administrator"]
 	d := admin.desk
 	w.join("aftersales", 0)
-	w.addFacts(0, "")
-	w.addFacts(owner, vin(3))
+	for _, r := range functionRoles() {
+		w.users[r.ID] = w.addAccount(r.member, authz.Principal{Name: r.role.Label().String(), Role: r.role})
+	}
+	owner, err := d.Customers.Get(w.ctx, admin.Principal, w.users["owner"].Client)
+	w.check(err)
+	people := []customers.Customer{owner}
 	for i, name := range []string{"Alice Exemple", "Bruno Exemple", "Chloé Exemple", "David Exemple", "Emma Exemple"} {
 		contact := customers.Contact{Name: name, Email: fmt.Sprintf("customer%d@demo.example", i)}
 		id, err := d.Customers.Add(w.ctx, admin.Principal, d.Customers.NewFormID(), contact)
 		w.check(err)
-		w.addFacts(id, "")
+		people = append(people, customers.Customer{ID: id, Contact: contact})
+	}
+	for _, kind := range slices.Sorted(maps.Keys(exampleFacts)) {
+		w.supplyFacts(kind, people)
+	}
+	for _, person := range people {
+		w.giveConsents(person.ID)
 	}
 	flows, err := d.Handovers.Flows(w.ctx, admin.Principal)
 	w.check(err)
@@ -49,29 +60,41 @@ func handOver(w *world) {
 	}
 }
 
-// addFacts stores a customer's example facts and consents. For customer 0, it stores the example documents.
-func (w *world) addFacts(customer int64, vehicle string) {
-	admin := w.users["administrator"]
-	d := admin.desk
-	w.check(d.DB.Update(w.ctx, func(tx *store.Tx) (err error) {
-		for name, example := range exampleFacts {
-			kind, fields := facts.Kinds[name], maps.Clone(example)
-			for field, value := range map[string]string{"date": day(-7), "due": day(30), "ends": day(60), "vin": vehicle} {
-				if value != "" && slices.Contains(kind.Fields, field) {
-					fields[field] = value
-				}
-			}
-			if kind.Document == (customer == 0) {
-				err = errors.Join(err, facts.Put(tx, facts.Fact{
-					Kind: name, Source: "demo", SourceID: fmt.Sprint(customer), Customer: customer, Fields: fields,
-				}))
+// supplyFacts imports a kind's example: once as a document, or for each person. The first person is the owner.
+func (w *world) supplyFacts(name string, people []customers.Customer) {
+	kind := facts.Kinds[name]
+	var rows []factimport.Row
+	add := func(values map[string]string) {
+		values["id"] = fmt.Sprint(1001 + len(rows))
+		maps.Copy(values, exampleFacts[name])
+		for field, value := range map[string]string{"date": day(-7), "due": day(30), "ends": day(60), "vin": vin(3)} {
+			if slices.Contains(kind.Fields, field) && (field != "vin" || len(rows) == 0) {
+				values[field] = value
 			}
 		}
-		return err
-	}))
-	if customer == 0 {
-		return
+		rows = append(rows, factimport.Row{Values: values})
 	}
+	if kind.Document {
+		add(map[string]string{})
+	} else {
+		for _, p := range people {
+			add(map[string]string{
+				"customer_id": fmt.Sprint("C-", p.ID), "name": p.Name, "email": p.Email, "phone": p.Phone,
+			})
+		}
+	}
+	if name == "loyalty" { // this abbreviated name needs a review
+		add(map[string]string{"name": "A. Exemple", "email": people[1].Email})
+	}
+	u := w.users[string(kind.Owner.Role())]
+	request := factimport.Request{Key: rand.Text(), Kind: name, Source: "demo"}
+	_, err := u.desk.FactImports.Import(w.ctx, u.Principal, request, rows)
+	w.check(err)
+}
+
+func (w *world) giveConsents(customer int64) {
+	admin := w.users["administrator"]
+	d := admin.desk
 	for _, purpose := range consent.Purposes {
 		_, err := d.Consent.Set(w.ctx, admin.Principal, consent.Decision{
 			Customer: customer, Purpose: purpose, Channels: consent.Channels, Granted: true, Source: "order form",

@@ -62,6 +62,14 @@ var roles = []role{
 	{"administrator", garage, authz.Administrator, "/people"},
 }
 
+// functionRoles returns a further choice for each business function.
+func functionRoles() (choices []role) {
+	for _, function := range authz.Functions {
+		choices = append(choices, role{string(function.Role()), garage, function.Role(), "/facts"})
+	}
+	return choices
+}
+
 // scenes lists the functions that create the demo's data, in the order in which they run.
 var scenes = []func(*world){
 	buildVehicles,
