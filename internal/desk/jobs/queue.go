@@ -28,8 +28,11 @@ func New(db *store.DB, logger *slog.Logger) *Queue {
 	return &Queue{db: db, logger: logger, workers: map[string]*worker{}, progress: make(chan struct{})}
 }
 
-// Handle registers the handler for a kind of job. It must be called before Run and Enqueue.
+// Handle registers the handler for a kind of job. It must be called once per kind, before Run and Enqueue.
 func (q *Queue) Handle(kind string, handler Handler) {
+	if q.workers[kind] != nil {
+		panic("jobs: two handlers for the kind " + kind)
+	}
 	q.workers[kind] = &worker{queue: q, kind: kind, handler: handler, wakeup: make(chan struct{}, 1)}
 }
 
