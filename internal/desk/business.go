@@ -26,7 +26,8 @@ func (d *Desk) buildBusiness(logOrigin string) {
 
 func (d *Desk) businessPages() business.Pages {
 	return business.Pages{
-		Billing: d.Billing, Receipts: d.Receipts, Help: d.Help, Visits: d.Visits, Now: d.cfg.Now,
+		Segments: d.Segments,
+		Billing:  d.Billing, Receipts: d.Receipts, Help: d.Help, Visits: d.Visits, Now: d.cfg.Now,
 		Webhooks: d.Webhooks, Handovers: d.Handovers, Consent: d.Consent,
 	}
 }

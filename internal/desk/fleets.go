@@ -6,6 +6,8 @@ import (
 	"github.com/milepost-log/milepost/internal/desk/damage"
 	"github.com/milepost-log/milepost/internal/desk/fleets"
 	"github.com/milepost-log/milepost/internal/desk/outlook"
+	"github.com/milepost-log/milepost/internal/desk/segments"
+	"github.com/milepost-log/milepost/internal/desk/store"
 	"github.com/milepost-log/milepost/internal/desk/ui/fleet"
 	"github.com/milepost-log/milepost/internal/desk/vehiclefacts"
 )
@@ -24,11 +26,18 @@ func (d *Desk) buildFleetServices() {
 	d.Outlook = &outlook.Service{DB: d.DB, Facts: facts}
 	d.Damage = &damage.Service{DB: d.DB, Facts: facts, Attachments: d.Attachments, Notify: d.Notify}
 	d.Facts = &vehiclefacts.Collector{
-		DB: d.DB, Store: facts, Member: d.cfg.Member, Logger: d.cfg.Log, OnSave: d.Damage.Follow,
+		DB: d.DB, Store: facts, Member: d.cfg.Member, Logger: d.cfg.Log, OnSave: d.followVehicle,
 	}
 	d.Model.Observe(d.Facts.Observe)
 	// This hook runs first, so that nobody is asked to approve an estimate that needs no approval.
 	d.Visits.OnProgress = slices.Insert(d.Visits.OnProgress, 0, d.Fleets.ApproveWithinLimit)
+}
+
+func (d *Desk) followVehicle(tx *store.Tx, vehicle *vehiclefacts.Facts) error {
+	if err := segments.IndexVehicle(tx, d.cfg.Member, vehicle); err != nil {
+		return err
+	}
+	return d.Damage.Follow(tx, vehicle)
 }
 
 func (d *Desk) fleetPages() fleet.Pages {

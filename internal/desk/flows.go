@@ -9,6 +9,7 @@ import (
 	"github.com/milepost-log/milepost/internal/desk/consent"
 	"github.com/milepost-log/milepost/internal/desk/customers"
 	"github.com/milepost-log/milepost/internal/desk/handovers"
+	"github.com/milepost-log/milepost/internal/desk/segments"
 	"github.com/milepost-log/milepost/internal/desk/store"
 	"github.com/milepost-log/milepost/internal/desk/webhooks"
 	"github.com/milepost-log/milepost/node/client"
@@ -17,6 +18,7 @@ import (
 // Flows holds the components that pass data to business functions and other systems.
 type Flows struct {
 	Webhooks  *webhooks.Service
+	Segments  *segments.Service
 	Handovers *handovers.Service
 	Consent   *consent.Service
 }
@@ -24,6 +26,7 @@ type Flows struct {
 func (d *Desk) buildFlows() {
 	d.Webhooks = webhooks.New(webhooks.Config{DB: d.DB, Allow: d.cfg.WebhookAllow, Origin: d.URL.String(), Log: d.cfg.Log})
 	d.Handovers = handovers.New(d.DB, d.Jobs, d.Webhooks)
+	d.Segments = segments.New(d.DB, d.Jobs, d.Handovers)
 	d.Consent = &consent.Service{DB: d.DB, OnWithdraw: handovers.Withdraw}
 }
 

@@ -39,6 +39,9 @@ var expectedAccess = map[string][]string{
 	"administrator reception function_marketing": {"GET /profiles/{customer}"},
 	"administrator function_marketing": {
 		"GET /facts", "POST /facts", "GET /facts/{kind}", "GET /tokens", "POST /tokens",
+		"GET /segments", "GET /segments/new", "POST /segments/new", "GET /segments/{segment}", "POST /segments/{segment}",
+		"GET /segments/{segment}/edit", "POST /segments/{segment}/edit", "GET /segments/{segment}/file",
+		"GET /campaigns/{segmentcampaign}", "POST /campaigns/{segmentcampaign}", "GET /campaigns/{segmentcampaign}/file",
 		"GET /flows", "GET /flows/{flow}", "POST /flows/{flow}",
 		"GET /inbox", "POST /inbox", "GET /inbox/{delivery}", "GET /inbox/{delivery}/file",
 	},
@@ -179,6 +182,7 @@ func TestEveryRouteWithEveryRole(t *testing.T) {
 	maps.Copy(ids, addBillingObjects(t, d, storetest.Value[int64](t, d.DB, `SELECT min(id) FROM customers`)))
 	ids["report"], ids["photo"] = damageIDs(t, d)
 	ids["kind"], ids["other"] = "survey", ids["customer"]
+	ids["segment"], ids["segmentcampaign"] = addSegmentWithCampaign(admin)
 	addPoorSurvey(t, admin, 1, "Timing belt")
 	deliverSurveys(admin, "method", "file")
 	ids["flow"], ids["delivery"] = path.Base(surveyFlow), "1"

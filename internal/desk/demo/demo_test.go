@@ -64,6 +64,16 @@ func TestEveryRoleHasWorkWaiting(t *testing.T) {
 	}
 	desktest.Must(t, shows("/as/function_loyalty", "New customers: 1. To be reviewed: 1."))
 	desktest.Must(t, shows("/as/function_finance", "New customers: 0."))
+
+	// The chooser redirects to the role's own desk.
+	response, err := browser.Get(address + "/as/administrator")
+	desktest.Must(t, err)
+	response.Body.Close()
+	address = "http://" + response.Request.URL.Host
+	desktest.Must(t, shows("/segments", "Service due", "Lease ending", "Low satisfaction"))
+	desktest.Must(t, shows("/segments/1", "Service due", "Customer number")) // a vehicle from the log is due
+	desktest.Must(t, shows("/segments/6", "Low satisfaction", "AfterSales", "Alice Exemple"))
+	desktest.Eventually(t, func() error { return shows("/campaigns/6", "6 customers (100%)") })
 }
 
 func startDemo(t *testing.T) (address string) {

@@ -83,6 +83,7 @@ var scenes = []func(*world){
 	billFleet,
 	sellParts,
 	handOver,
+	saveSegments,
 	countReadings,
 	hireStaff,
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/milepost-log/milepost/internal/desk/handovers"
 	"github.com/milepost-log/milepost/internal/desk/helpdesk"
 	"github.com/milepost-log/milepost/internal/desk/receipts"
+	"github.com/milepost-log/milepost/internal/desk/segments"
 	"github.com/milepost-log/milepost/internal/desk/ui"
 	"github.com/milepost-log/milepost/internal/desk/visits"
 	"github.com/milepost-log/milepost/internal/desk/webhooks"
@@ -26,6 +27,7 @@ type Pages struct {
 	Receipts  *receipts.Service
 	Help      *helpdesk.Service
 	Visits    *visits.Service
+	Segments  *segments.Service
 	Webhooks  *webhooks.Service
 	Handovers *handovers.Service
 	Consent   *consent.Service
@@ -48,6 +50,17 @@ func (p Pages) Routes() []ui.Route {
 		ui.Handle("GET /receipts", authz.ViewAudit, p.listReceipts),
 		ui.Handle("GET /help/{id}", authz.AnswerTickets, show(articlePage{p})),
 		ui.Handle("POST /help/{id}", authz.AnswerTickets, post(articlePage{p})),
+		ui.Handle("GET /segments", authz.UseFunction, p.listSegments),
+		ui.Handle("GET /segments/new", authz.UseFunction, show(segmentEditor{p})),
+		ui.Handle("POST /segments/new", authz.UseFunction, post(segmentEditor{p})),
+		ui.Handle("GET /segments/{segment}", authz.UseFunction, show(segmentPage{p})),
+		ui.Handle("POST /segments/{segment}", authz.UseFunction, post(segmentPage{p})),
+		ui.Handle("GET /segments/{segment}/edit", authz.UseFunction, show(segmentEditor{p})),
+		ui.Handle("POST /segments/{segment}/edit", authz.UseFunction, post(segmentEditor{p})),
+		ui.Handle("GET /segments/{segment}/file", authz.UseFunction, p.downloadSegment),
+		ui.Handle("GET /campaigns/{segmentcampaign}", authz.UseFunction, show(campaignPage{p})),
+		ui.Handle("POST /campaigns/{segmentcampaign}", authz.UseFunction, post(campaignPage{p})),
+		ui.Handle("GET /campaigns/{segmentcampaign}/file", authz.UseFunction, p.downloadCampaign),
 		ui.Handle("GET /flows", authz.UseFunction, p.listFlows),
 		ui.Handle("GET /flows/{flow}", authz.UseFunction, show(flowPage{p})),
 		ui.Handle("POST /flows/{flow}", authz.UseFunction, post(flowPage{p})),

@@ -42,6 +42,7 @@ var Menu = []ui.MenuItem{
 		Kinds: []string{"DLR", "MFR"},
 	},
 	{Section: "flows", Label: i18n.M("flows.title"), URL: "/flows", Permission: authz.UseFunction},
+	{Section: "segments", Label: i18n.M("segments.title"), URL: "/segments", Permission: authz.UseFunction},
 	{Section: "people", Label: i18n.M("menu.people"), URL: "/people", Permission: authz.ManageAccounts},
 	{Section: "status", Label: i18n.M("menu.status"), URL: "/status", Permission: authz.ViewStatus},
 }
