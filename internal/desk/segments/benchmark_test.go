@@ -31,7 +31,8 @@ func newLargeDesk(b *testing.B) *fixture {
 		f.now.AddDate(1, 0, 0))
 	f.exec(`INSERT INTO function_customers SELECT id, 'finance', true FROM customers`)
 	f.addScatteredFacts("finance", `json_object('amount', '310.00 EUR', 'date', '2025-01-01',
-		'ends', date('2027-03-01', '+' || (c % 1095) || ' days'), 'product', iif(c % 2, 'Lease', 'Loan'), 'status', 'Active')`)
+		'ends', date('2027-03-01', '+' || (c % 1095) || ' days'),
+		'product', iif(c % 2, 'Lease', 'Loan'), 'status', 'Active')`)
 	f.insertInBatches(`INSERT INTO delivery_rows (delivery, series, fact, released)
 		SELECT 1, x'00', id, 1 FROM facts WHERE id BETWEEN ? AND ?`)
 	f.addScatteredFacts("survey", `json_object('comment', 'The car was ready two hours late.',
@@ -39,7 +40,8 @@ func newLargeDesk(b *testing.B) *fixture {
 	f.exec(`INSERT INTO vehicles (id, vin, customer_since) SELECT id, format('VF1%014d', id), 1 FROM customers;
 		INSERT INTO registrations (vehicle, plate, customer) SELECT id, '', id FROM customers;
 		INSERT INTO vehicle_facts (version, vin, refresh_at, facts) SELECT id, vin, 0, '{}' FROM vehicles;
-		INSERT INTO log_facts SELECT 'vehicle', id, 0, id, json_object('due', date('2027-03-01', '+' || (id % 365) || ' days'),
+		INSERT INTO log_facts SELECT 'vehicle', id, 0, id,
+			json_object('due', date('2027-03-01', '+' || (id % 365) || ' days'),
 			'make', 'Renault', 'mileage', '48200', 'model', 'Clio', 'year', '2021') FROM vehicles`)
 	return f
 }
@@ -74,7 +76,8 @@ func BenchmarkLargeDesk(b *testing.B) {
 		id   int64
 	}{
 		{"service_due", f.create(AllFunctions, consent.ServiceCare, "vehicle.due due_within 30")},
-		{"low_satisfaction", f.create(authz.Intelligence, consent.Research, "survey.score at_most 3", "survey.date in_last 90")},
+		{"low_satisfaction", f.create(authz.Intelligence, consent.Research,
+			"survey.score at_most 3", "survey.date in_last 90")},
 		{"lease_ending", leaseEnding},
 		{"two_kinds", f.create(AllFunctions, consent.Marketing, "finance.ends in_next 90", "survey.score at_most 3")},
 		{"everyone", everyone},

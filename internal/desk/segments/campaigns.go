@@ -154,7 +154,8 @@ func (c Campaign) addMembers(tx *store.Tx, customers idRange) error {
 	if err != nil {
 		return err
 	}
-	return tx.Exec(`UPDATE segment_campaigns SET position = ?, ready = ? WHERE id = ?`, customers.last, customers.last >= last, c.ID)
+	return tx.Exec(`UPDATE segment_campaigns SET position = ?, ready = ? WHERE id = ?`,
+		customers.last, customers.last >= last, c.ID)
 }
 
 // Campaign returns a campaign, or store.ErrNotFound unless the user acts for its function.

@@ -96,7 +96,8 @@ func conditionForms(
 	fields := []form.Option{{Label: i18n.Raw("—")}}
 	for _, source := range sources {
 		for _, field := range source.Fields {
-			fields = append(fields, form.Option{Value: source.Kind + "." + field, Label: segments.FieldLabel(source.Kind, field)})
+			label := segments.FieldLabel(source.Kind, field)
+			fields = append(fields, form.Option{Value: source.Kind + "." + field, Label: label})
 		}
 	}
 	included = form.View{Spec: form.Spec{Name: "segment"}, Errors: errs}
