@@ -12,7 +12,7 @@ import (
 func (n *Node) endpoints() []api.Endpoint {
 	return []api.Endpoint{
 		{
-			Pattern: "GET /v1/governance/proof", Who: api.Public, Whom: "members, nodes, former nodes", Serve: n.getGovernanceProof,
+			Pattern: "GET /v1/governance/proof", Who: api.Public, Serve: n.getGovernanceProof,
 			Gives: []any{api.InJSON},
 			Says:  "Returns the proof file of the governance history.",
 		},

@@ -339,7 +339,7 @@ func TestRemovedWhileDown(t *testing.T) {
 	_, err = c.Operator("leeds", "mutual").ChangeVotes(t.Context(), node.VotePromote, "mutual")
 	nodetest.WantCode(t, err, "forbidden")
 	_, err = c.As("leeds", "").GovernanceProof(t.Context())
-	nodetest.WantCode(t, err, "unauthenticated")
+	nodetest.Must(t, err)
 }
 
 // After its member rotates the record key, a node logs grant use with the new key, without a restart.

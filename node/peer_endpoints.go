@@ -80,11 +80,11 @@ func (n *Node) getBridges(w http.ResponseWriter, r *http.Request, c api.Caller) 
 	return nil
 }
 
-// getGovernanceProof returns the proof file of the governance history. It also accepts the former TLS keys of nodes,
-// so that a node that was offline can learn of its key rotation or removal.
+// getGovernanceProof returns the proof file of the governance history. It is public, so that a monitor can follow
+// policy changes, and a node that was offline can learn of its key rotation or removal.
 func (n *Node) getGovernanceProof(w http.ResponseWriter, r *http.Request, c api.Caller) error {
-	if err := n.api.Admit(c, api.Members); err != nil && !n.registry.WasNode(c.Pin) {
-		return err
+	if !n.registry.WasNode(c.Pin) {
+		n.api.ChargeStranger(r)
 	}
 	return n.heads.View(func(h *heads.Head) error {
 		own, err := api.FileHistory(h.View, record.Governance, nil)

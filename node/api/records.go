@@ -25,13 +25,17 @@ func (srv *Server) Strict(r *http.Request) error {
 	default:
 		return fault.New("request_form", "consistency", fmt.Sprintf("unknown value %q; the only option is strict", c))
 	}
-	// A strict read adds a permanent ledger entry, so it counts more heavily against an anonymous caller's rate limit.
-	if who, stranger := srv.callerName(srv.callerOf(r), r); stranger {
-		srv.rates.Refuse(who, stranger, fair.StrictCosts)
-	}
+	srv.ChargeStranger(r) // a strict read adds a permanent ledger entry
 	ctx, cancel := context.WithTimeout(r.Context(), AnswerTimeout)
 	defer cancel()
 	return srv.Settled(ctx, r.Header.Get(client.ForwardedHeader) != "")
+}
+
+// ChargeStranger counts an expensive request more heavily against the rate limit if its caller is anonymous.
+func (srv *Server) ChargeStranger(r *http.Request) {
+	if who, stranger := srv.callerName(srv.callerOf(r), r); stranger {
+		srv.rates.Refuse(who, stranger, fair.StrictCosts)
+	}
 }
 
 func parseHash(text string) (h [32]byte, err error) {
