@@ -90,7 +90,7 @@ type metric struct{ help, labels string }
 func metrics(t *testing.T) map[string]metric {
 	made := map[string]metric{}
 	source(t, func(path string, file *ast.File, _ *token.FileSet) {
-		if !ofNode(path) {
+		if !ofNode(path) && !strings.Contains(path, "/internal/forkwatch/") {
 			return
 		}
 		ast.Inspect(file, func(n ast.Node) bool {

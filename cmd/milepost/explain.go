@@ -17,7 +17,7 @@ var exitDescriptions = []string{
 	exitDone:    "success; verified",
 	exitRefused: "verification failed, a request was rejected, a check found errors, or a node stopped itself",
 	exitFailed:  "the command could not run because of a usage, file, key or network error",
-	exitThin:    "cluster status --check only: the log accepts records, but one more failure could stop it",
+	exitThin:    "cluster status --check: one more failure could stop the log; monitor --once: a node needs attention",
 }
 
 func explainCommand() *cli.Command {

@@ -22,19 +22,26 @@ import (
 
 // httpServerFlags appends the flags that are common to the `desk` and `web` commands.
 func httpServerFlags(flags ...cli.Flag) []cli.Flag {
-	return append(flags,
+	flags = append(flags,
 		&cli.StringFlag{Name: "tls-cert", Usage: "serve HTTPS with the certificate in `FILE`, reloaded when it changes"},
 		&cli.StringFlag{Name: "tls-key", Usage: "the certificate's key `FILE`"},
 		&cli.StringFlag{Name: "page", Usage: "the checker page's `FILE` (default: checker.html next to the binary)"},
 		// This flag ignores MILEPOST_METRICS, because that variable sets the metrics port of a node, which may run
 		// on the same machine.
 		&cli.StringFlag{Name: "metrics", Usage: "serve Prometheus metrics at a loopback `ADDRESS` such as 127.0.0.1:7492"},
+	)
+	return append(flags, loggerFlags()...)
+}
+
+// loggerFlags returns the flags that newLogger reads.
+func loggerFlags() []cli.Flag {
+	return []cli.Flag{
 		&cli.BoolFlag{Name: "log-json", EnvVars: []string{"MILEPOST_LOG_JSON"}, Usage: "write diagnostic logs as JSON lines"},
 		&cli.StringFlag{
 			Name: "log-level", Value: "info", EnvVars: []string{"MILEPOST_LOG_LEVEL"},
 			Usage: "minimum level of diagnostic logs: debug, info, warn or error",
 		},
-	)
+	}
 }
 
 // httpServer serves the desk or the website, together with its readiness and metrics endpoints.

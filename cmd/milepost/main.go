@@ -78,7 +78,7 @@ func run(args []string, in io.Reader, out, errs io.Writer) int {
 	if fault.Refused(err) {
 		return exitRefused
 	}
-	if fault.Code(err) == "no_reserve" {
+	if code := fault.Code(err); code == "no_reserve" || code == "monitor_degraded" {
 		return exitThin
 	}
 	return exitFailed
@@ -113,7 +113,7 @@ func commands() []*cli.Command {
 			recordCommand(), outboxCommand(), caseCommand(), attachCommand(), documentCommand(), personalCommand()),
 		category("Managing members and keys", memberCommand(), keyCommand(), policyCommand(), outsideCommand()),
 		category("Operating a cluster",
-			clusterCommand(), nodeCommand(), doctorCommand(), auditCommand(), benchCommand()),
+			clusterCommand(), nodeCommand(), doctorCommand(), monitorCommand(), auditCommand(), benchCommand()),
 		category("Reference and settings", explainCommand(), configCommand(), completionCommand(), manCommand()),
 	)
 }

@@ -55,3 +55,40 @@ tests:
         exp_alerts:
           - exp_labels: {peer: leeds, code: overloaded}
             exp_annotations: {summary: "leeds is sending too many concurrent requests"}
+  # The monitor sees a brief rollback, then a fork, and then stops.
+  - interval: 1m
+    input_series:
+      - {series: 'milepost_monitor_fork', values: "0x9 1x10"}
+      - {series: 'milepost_monitor_node_status{node="lyon",status="rolled_back"}', values: "0 0 1 0x20"}
+      - {series: 'milepost_monitor_node_status{node="lyon",status="ok"}', values: "1 1 0 1x20"}
+      - {series: 'milepost_monitor_node_status{node="turin",status="unverified"}', values: "1x20"}
+      - {series: 'milepost_monitor_node_status{node="turin",status="ok"}', values: "0x20"}
+      - {series: 'up{job="milepost-monitor"}', values: "1x20 0x10"}
+    alert_rule_test:
+      - {eval_time: 9m, alertname: MilepostFork}
+      - eval_time: 10m
+        alertname: MilepostFork
+        exp_alerts:
+          - exp_annotations: {summary: "the monitor has proved a fork: preserve its evidence directory and inform the governors"}
+      - eval_time: 5m
+        alertname: MilepostMonitorRollback
+        exp_alerts:
+          - exp_labels: {node: lyon, status: rolled_back}
+            exp_annotations: {summary: "lyon served an older checkpoint than before: it was restored or is dishonest"}
+      - {eval_time: 5m, alertname: MilepostUnverifiedCheckpoint}
+      - eval_time: 12m
+        alertname: MilepostUnverifiedCheckpoint
+        exp_alerts:
+          - exp_labels: {node: turin, status: unverified}
+            exp_annotations: {summary: "a signed checkpoint from turin cannot be compared with the log, and may hide a fork"}
+      - eval_time: 12m
+        alertname: MilepostMonitorNode
+        exp_alerts:
+          - exp_labels: {node: turin, status: ok}
+            exp_annotations: {summary: "the monitor cannot confirm that turin is up to date: read its diagnostic log"}
+      - {eval_time: 20m, alertname: MilepostMonitorImpaired}
+      - eval_time: 28m
+        alertname: MilepostMonitorImpaired
+        exp_alerts:
+          - exp_labels: {job: milepost-monitor}
+            exp_annotations: {summary: "the monitor is down, cannot save its state or does not know every node: a fork may go unnoticed"}

@@ -1,0 +1,236 @@
+package main
+
+import (
+	"context"
+	"encoding/base64"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+	"text/tabwriter"
+	"time"
+
+	"github.com/urfave/cli/v2"
+	"golang.org/x/sync/errgroup"
+
+	"github.com/milepost-log/milepost/certs"
+	"github.com/milepost-log/milepost/certs/fault"
+	"github.com/milepost-log/milepost/certs/files"
+	"github.com/milepost-log/milepost/internal/forkwatch"
+	"github.com/milepost-log/milepost/node/cluster"
+	"github.com/milepost-log/milepost/node/web"
+	"github.com/milepost-log/milepost/node/wire"
+	"github.com/milepost-log/milepost/verify"
+)
+
+func monitorCommand() *cli.Command {
+	return &cli.Command{
+		Name: "monitor", Usage: "follow every node's checkpoints and detect a fork, without a member key",
+		Description: "Verifies that the nodes' signed checkpoints are consistent with each other and with all earlier\n" +
+			"ones. The other nodes and later policies are learnt from the log. Evidence of a fork is saved in DIR/evidence.\n" +
+			"Exit status with --once: 0 consistent, 1 fork, 2 nothing could be checked, 3 a node needs attention.",
+		Flags: append([]cli.Flag{
+			policyFlag, configFlag, dirFlag,
+			&cli.StringFlag{Name: "state", Usage: "store checkpoints and evidence in `DIR`"},
+			&cli.StringSliceFlag{Name: "seed",
+				Usage: "start from the node at `PIN@ADDRESS` instead of the cluster file's nodes (repeatable)"},
+			&cli.BoolFlag{Name: "once", Usage: "check once, print a report and set the exit status"},
+			jsonFlag,
+			&cli.DurationFlag{Name: "interval", Value: 30 * time.Second, Usage: "wait for `DURATION` between checks"},
+			&cli.DurationFlag{Name: "timeout", Value: forkwatch.DefaultTimeout, Usage: "wait for a response for `DURATION`"},
+			&cli.DurationFlag{Name: "max-lag", Value: forkwatch.DefaultMaxLag,
+				Usage: "report a node that is behind for longer than `DURATION`"},
+			&cli.DurationFlag{Name: "max-age", Value: forkwatch.DefaultMaxAge,
+				Usage: "report a checkpoint that is older than `DURATION`"},
+			&cli.StringFlag{Name: "metrics", Usage: "serve Prometheus metrics at a loopback `ADDRESS` such as 127.0.0.1:7494"},
+		}, loggerFlags()...),
+		Action: runMonitor,
+		Subcommands: []*cli.Command{{
+			Name: "evidence", Usage: "verify a monitor's evidence of a fork, offline", ArgsUsage: "FILE",
+			Description: "Exit status: 0 the file proves a fork, 1 it does not, 2 the command could not run.",
+			Flags:       []cli.Flag{policyFlag},
+			Action:      verifyForkEvidence,
+		}},
+	}
+}
+
+func runMonitor(c *cli.Context) error {
+	if err := checkMonitorFlags(c); err != nil {
+		return err
+	}
+	cfg := forkwatch.Config{
+		Dir: c.String("state"), Timeout: c.Duration("timeout"), MaxLag: c.Duration("max-lag"), MaxAge: c.Duration("max-age"),
+	}
+	var err error
+	if cfg.Policy, err = loadPolicy(c); err != nil {
+		return err
+	}
+	if cfg.Seeds, err = monitorSeeds(c); err != nil {
+		return err
+	}
+	if c.Bool("once") {
+		return monitorOnce(c, cfg)
+	}
+	return monitorContinuously(c, cfg)
+}
+
+func checkMonitorFlags(c *cli.Context) error {
+	if _, err := operands(c, 0, 0, "no arguments"); err != nil {
+		return err
+	}
+	for _, flag := range []string{"interval", "timeout", "max-lag", "max-age"} {
+		if c.Duration(flag) <= 0 {
+			return usage("--" + flag + " must be positive")
+		}
+	}
+	switch {
+	case c.String("state") == "":
+		return fault.New("usage", "--state", "a state directory is required").
+			WithHint("add --state DIR, and use the same directory every time")
+	case c.Bool("json") && !c.Bool("once"):
+		return usage("--json needs --once; use --log-json for a running monitor")
+	case c.String("metrics") == "":
+		return nil
+	case c.Bool("once"):
+		return usage("--metrics cannot be combined with --once")
+	}
+	return wire.Local(c.String("metrics"), "--metrics", "metrics are served without authentication")
+}
+
+// monitorSeeds returns the nodes given by --seed, or else the nodes of the cluster file.
+func monitorSeeds(c *cli.Context) (seeds []forkwatch.Node, err error) {
+	for _, seed := range listedWords(c, "seed") {
+		pin, address, _ := strings.Cut(seed, "@")
+		if _, err := certs.ParsePin(pin); err != nil {
+			return nil, fault.New("usage", "--seed", "expected the node's TLS key before the @").Because(err)
+		}
+		if _, _, err := cluster.SplitAddress(address); err != nil {
+			return nil, fault.New("usage", "--seed", "expected host:port after the @").Because(err)
+		}
+		if slices.ContainsFunc(seeds, func(other forkwatch.Node) bool { return other.Address == address }) {
+			return nil, usage("--seed names " + address + " twice")
+		}
+		seeds = append(seeds, forkwatch.Node{ID: address, Address: address, Pin: pin})
+	}
+	if len(seeds) > 0 {
+		return seeds, nil
+	}
+	cl, err := loadCluster(c)
+	if err != nil {
+		return nil, err
+	}
+	for _, node := range cl.Nodes {
+		anonymous, err := cl.ClientAs(node.ID, nil)
+		if err != nil {
+			return nil, err
+		}
+		seeds = append(seeds, forkwatch.Node{ID: node.ID, Address: node.Address, Pin: anonymous.Pin()})
+	}
+	return seeds, nil
+}
+
+func monitorOnce(c *cli.Context, cfg forkwatch.Config) error {
+	watcher, err := forkwatch.Open(cfg)
+	if err != nil {
+		return err
+	}
+	defer watcher.Close()
+	report, err := watcher.Check(c.Context)
+	if report == nil {
+		return err
+	}
+	if c.Bool("json") {
+		json.NewEncoder(c.App.Writer).Encode(report) // run reports write errors
+	} else {
+		printMonitorReport(c.App.Writer, report)
+	}
+	if err == nil {
+		return report.Err()
+	}
+	if report.HasFork() { // a full disk must not hide a fork from a script
+		return fmt.Errorf("%w; %v", report.Err(), err)
+	}
+	return err
+}
+
+func printMonitorReport(out io.Writer, report *forkwatch.Report) {
+	fmt.Fprintf(out, "%s: latest consistent checkpoint has %d leaves\n\n", report.Origin, report.Size)
+	table := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
+	fmt.Fprintln(table, "NODE\tLEAVES\tSTATUS")
+	for _, node := range report.Nodes {
+		leaves, status := "-", string(node.Status)
+		if node.Size != 0 {
+			leaves = fmt.Sprint(node.Size)
+		}
+		if node.Detail != "" {
+			status += ": " + node.Detail
+		}
+		fmt.Fprintf(table, "%s\t%s\t%s\n", node.ID, leaves, status)
+	}
+	table.Flush()
+	if report.GovernanceProblem != "" {
+		fmt.Fprintf(out, "\nThe list of nodes may be incomplete: %s\n", report.GovernanceProblem)
+	}
+	if len(report.Evidence) > 0 {
+		fmt.Fprintf(out, "\nEvidence of a fork:\n  %s\n", strings.Join(report.Evidence, "\n  "))
+	}
+}
+
+func monitorContinuously(c *cli.Context, cfg forkwatch.Config) error {
+	logger, err := newLogger(c)
+	if err != nil {
+		return err
+	}
+	watcher, err := forkwatch.Open(cfg)
+	if err != nil {
+		return err
+	}
+	defer watcher.Close()
+	group, ctx := errgroup.WithContext(c.Context)
+	if address := c.String("metrics"); address != "" {
+		listener, err := listen(address)
+		if err != nil {
+			return err
+		}
+		group.Go(func() error { return web.Serve(ctx, listener, nil, loopbackOnly(listener, watcher.Metrics())) })
+	}
+	watcher.Run(ctx, c.Duration("interval"), logger)
+	if err := group.Wait(); !errors.Is(err, context.Canceled) {
+		return err
+	}
+	return nil
+}
+
+func verifyForkEvidence(c *cli.Context) error {
+	args, err := operands(c, 1, 1, "one evidence file")
+	if err != nil {
+		return err
+	}
+	policy, err := loadPolicy(c)
+	if err != nil {
+		return err
+	}
+	data, err := files.Read(args[0], forkwatch.MaxEvidence)
+	if err != nil {
+		return err
+	}
+	evidence, err := forkwatch.ParseEvidence(data)
+	if err != nil {
+		return fault.Refuse(err)
+	}
+	fork, err := evidence.Verify(policy, time.Now())
+	if err != nil {
+		return fault.Refuse(err)
+	}
+	out := c.App.Writer
+	fmt.Fprintf(out, "FORK PROVED in %s. A quorum signed each of these conflicting checkpoints:\n", policy.Origin())
+	for _, head := range []verify.Checkpoint{fork.Smaller, fork.Larger} {
+		fmt.Fprintf(out, "  size %d, root %s\n", head.Size, base64.StdEncoding.EncodeToString(head.Root[:]))
+	}
+	if len(fork.SignedBoth) > 0 {
+		fmt.Fprintf(out, "These cosigners signed both:\n  %s\n", strings.Join(fork.SignedBoth, "\n  "))
+	}
+	return nil
+}
