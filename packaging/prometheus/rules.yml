@@ -20,8 +20,28 @@ groups:
         expr: milepost_disk_free_bytes < 1073741824 or predict_linear(milepost_disk_free_bytes[6h], 86400) < 0 or milepost_disk_short == 1
         for: 10m
         annotations: {summary: "free some disk space: a node rejects records below --min-free, and stops when the disk is full"}
+      - alert: MilepostFork
+        expr: milepost_monitor_fork == 1
+        annotations: {summary: "the monitor has proved a fork: preserve its evidence directory and inform the governors"}
+      - alert: MilepostUnverifiedCheckpoint
+        expr: milepost_monitor_node_status{status="unverified"} == 1
+        for: 10m
+        annotations: {summary: "a signed checkpoint from {{ $labels.node }} cannot be compared with the log, and may hide a fork"}
   - name: milepost-today
     rules:
+      - alert: MilepostMonitorRollback
+        expr: max_over_time(milepost_monitor_node_status{status="rolled_back"}[10m]) == 1
+        annotations: {summary: "{{ $labels.node }} served an older checkpoint than before: it was restored or is dishonest"}
+      - alert: MilepostMonitorNode
+        expr: milepost_monitor_node_status{status="ok"} == 0
+        for: 10m
+        annotations: {summary: "the monitor cannot confirm that {{ $labels.node }} is up to date: read its diagnostic log"}
+      - alert: MilepostMonitorImpaired
+        expr: >-
+          up{job="milepost-monitor"} == 0 or time() - milepost_monitor_round_timestamp_seconds > 900
+          or milepost_monitor_storage_failed == 1 or milepost_monitor_nodes_known == 0
+        for: 5m
+        annotations: {summary: "the monitor is down, cannot save its state or does not know every node: a fork may go unnoticed"}
       - alert: MilepostNodeDead
         expr: up{job="milepost"} == 0 or (up == 0 and on (job, instance) last_over_time(milepost_ready[7d]))
         for: 2m
