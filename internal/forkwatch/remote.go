@@ -1,6 +1,7 @@
 package forkwatch
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"io"
@@ -55,7 +56,7 @@ func (r *remote) get(ctx context.Context, path string, limit int) (data []byte, 
 		if data, err = io.ReadAll(io.LimitReader(body, int64(limit)+1)); err == nil && len(data) > limit {
 			return fault.New("too_large", path, fmt.Sprintf("the response exceeds %d bytes", limit))
 		}
-		return err
+		return cmp.Or(err, ctx.Err()) // a node may end its response cleanly when the monitor hangs up
 	})
 	return data, err
 }
