@@ -29,7 +29,7 @@ func monitorCommand() *cli.Command {
 	return &cli.Command{
 		Name: "monitor", Usage: "follow every node's checkpoints and detect a fork, without a member key",
 		Description: "Verifies that the nodes' signed checkpoints are consistent with each other and with all earlier\n" +
-			"ones. The other nodes and later policies are learnt from the log. Evidence of a fork is saved in DIR/evidence.\n" +
+			"ones. It learns other nodes and later policies from the log, and saves evidence in DIR/evidence.\n" +
 			"Exit status with --once: 0 consistent, 1 fork, 2 nothing could be checked, 3 a node needs attention.",
 		Flags: append([]cli.Flag{
 			policyFlag, configFlag, dirFlag,
@@ -44,7 +44,8 @@ func monitorCommand() *cli.Command {
 				Usage: "report a node that is behind for longer than `DURATION`"},
 			&cli.DurationFlag{Name: "max-age", Value: forkwatch.DefaultMaxAge,
 				Usage: "report a checkpoint that is older than `DURATION`"},
-			&cli.StringFlag{Name: "metrics", Usage: "serve Prometheus metrics at a loopback `ADDRESS` such as 127.0.0.1:7494"},
+			&cli.StringFlag{Name: "metrics",
+				Usage: "serve Prometheus metrics at a loopback `ADDRESS` such as 127.0.0.1:7494"},
 		}, loggerFlags()...),
 		Action: runMonitor,
 		Subcommands: []*cli.Command{{

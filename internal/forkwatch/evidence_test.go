@@ -70,6 +70,7 @@ func TestFalseEvidenceIsRejected(t *testing.T) {
 	}
 	nodetest.Must(t, check(genuine.Bytes()))
 	consistent := string(f.sign(honest, 200))
+	withoutQuorum := string(f.Checkpoint(200, forged.root(200), "lyon", "lyon"))
 	for name, change := range map[string]func(*Evidence){
 		"consistent checkpoints": func(e *Evidence) { e.Smaller = consistent },
 		"invented prefix":        func(e *Evidence) { e.Smaller, e.Prefix = consistent, forged.root(200) },
@@ -77,7 +78,7 @@ func TestFalseEvidenceIsRejected(t *testing.T) {
 		"swapped checkpoints":    func(e *Evidence) { e.Smaller, e.Larger = e.Larger, e.Smaller },
 		"no proof":               func(e *Evidence) { e.Proof = nil },
 		"long proof":             func(e *Evidence) { e.Proof = slices.Repeat(proof, 100) },
-		"no quorum":              func(e *Evidence) { e.Smaller = string(f.Checkpoint(200, forged.root(200), "lyon", "lyon")) },
+		"no quorum":              func(e *Evidence) { e.Smaller = withoutQuorum },
 		"another log":            func(e *Evidence) { *e = *readEvidence(t, "testdata/fork.json") },
 		"another format":         func(e *Evidence) { e.Format += "0" },
 		"many governance proofs": func(e *Evidence) { e.Governance = []string{"", "", ""} },

@@ -65,9 +65,10 @@ func (r *remote) get(ctx context.Context, path string, limit int) (data []byte, 
 func (r *remote) provePrefix(
 	ctx context.Context, tree verify.Checkpoint, leaves uint64,
 ) (prefix tlog.Hash, proof tlog.TreeProof, err error) {
-	ctx, cancel := context.WithTimeout(ctx, r.tileTime)
+	deadline := time.Now().Add(r.tileTime)
+	defer func() { r.tileTime = time.Until(deadline) }()
+	ctx, cancel := context.WithDeadline(ctx, deadline)
 	defer cancel()
-	defer func(began time.Time) { r.tileTime -= time.Since(began) }(time.Now())
 
 	hashes := tlog.TileHashReader(tlog.Tree{N: int64(tree.Size), Hash: tree.Root}, tileReader{ctx, r})
 	if prefix, err = tlog.TreeHash(int64(leaves), hashes); err != nil {

@@ -42,7 +42,8 @@ func TestOversizedAndMisleadingResponses(t *testing.T) {
 		f.handle("leeds", handler)
 		report := f.want("unreachable ok ok", 0)
 		nodetest.WantCode(t, report.Err(), "monitor_degraded")
-		if got := report.Nodes[0].Detail; !strings.Contains(got, detail) || len(got) > 300 || strings.ContainsAny(got, "\n\x1b") {
+		got := report.Nodes[0].Detail
+		if !strings.Contains(got, detail) || len(got) > 300 || strings.ContainsAny(got, "\n\x1b") {
 			t.Errorf("the detail is %q, want a short line with %q", got, detail)
 		}
 	}

@@ -29,7 +29,8 @@ func TestUnusableStateIsRefused(t *testing.T) {
 		nodetest.WantCode(t, err, "monitor_state")
 	}
 	nodetest.Must(t, os.WriteFile(filepath.Join(cfg.Dir, stateFile), golden, 0o600))
-	if report := checkOnce(t, cfg); report.Size != 300 || !bytes.Equal(readFile(t, filepath.Join(cfg.Dir, stateFile)), golden) {
+	report := checkOnce(t, cfg)
+	if report.Size != 300 || !bytes.Equal(readFile(t, filepath.Join(cfg.Dir, stateFile)), golden) {
 		t.Errorf("the golden state has %d leaves, or changed when it was saved", report.Size)
 	}
 }
