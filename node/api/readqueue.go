@@ -1,6 +1,7 @@
 package api
 
 import (
+	"bytes"
 	"cmp"
 	"encoding/json"
 	"errors"
@@ -22,7 +23,8 @@ import (
 
 const (
 	maxPendingReads = 10_000
-	// readsFile stores the queue in the data directory. The file does not exist while the queue is empty.
+	// readsFile stores the queue in the data directory. Each line is a JSON list of reads. The first line is written
+	// atomically, and later lines are appended. The file does not exist while the queue is empty.
 	readsFile = "reads.json"
 )
 
@@ -48,8 +50,10 @@ func (r *pendingRead) key() string {
 // readQueue is the durable queue of pending reads. Reads from concurrent requests are saved together, in a single
 // write of the queue's file.
 type readQueue struct {
-	path   string
-	fileMu sync.Mutex // held while the file is written; acquired before mu
+	path string
+
+	fileMu     sync.Mutex // held while the file is written; acquired before mu
+	appendable bool       // the file is known to end with a complete line
 
 	mu      sync.Mutex
 	pending map[string]pendingRead // keyed by pendingRead.key
@@ -64,7 +68,7 @@ func openReadQueue(path string) (*readQueue, error) {
 	}
 	var reads []pendingRead
 	if err == nil {
-		err = json.Unmarshal(data, &reads)
+		reads, err = parseReads(data)
 	}
 	for _, r := range reads {
 		if _, err := record.ParseVIN(r.VIN); err == nil {
@@ -73,6 +77,22 @@ func openReadQueue(path string) (*readQueue, error) {
 		}
 	}
 	return q, err
+}
+
+// parseReads returns the reads of every valid line. An invalid last line is not an error if it was appended: the write
+// was then interrupted, and the request received no data.
+func parseReads(data []byte) (all []pendingRead, err error) {
+	lines := bytes.Split(data, []byte("\n"))
+	for i, line := range lines {
+		var reads []pendingRead
+		switch lineErr := json.Unmarshal(line, &reads); {
+		case lineErr == nil:
+			all = append(all, reads...)
+		case i == 0 || i < len(lines)-1:
+			err = fmt.Errorf("line %d: %w", i+1, lineErr)
+		}
+	}
+	return all, err
 }
 
 // add queues reads and returns once they are on disk. If add fails, the caller must not send the requested data. A
@@ -84,6 +104,9 @@ func (q *readQueue) add(reads ...pendingRead) error {
 	q.fileMu.Lock()
 	defer q.fileMu.Unlock()
 	if q.allSynced(reads) { // another request saved them in the meantime
+		return nil
+	}
+	if q.appendable && q.appendUnsynced() == nil {
 		return nil
 	}
 	return q.save()
@@ -142,6 +165,7 @@ func (q *readQueue) list() []pendingRead {
 
 // save replaces the file atomically. The caller holds fileMu, so no read leaves the queue meanwhile.
 func (q *readQueue) save() error {
+	q.appendable = false
 	reads := q.list()
 	if len(reads) == 0 {
 		if err := os.Remove(q.path); !errors.Is(err, fs.ErrNotExist) {
@@ -156,11 +180,43 @@ func (q *readQueue) save() error {
 	if err != nil {
 		return fmt.Errorf("save pending reads: %w", store.WriteError(err))
 	}
+	q.appendable = true
+	q.markSynced(reads)
+	return nil
+}
+
+// appendUnsynced adds a line with the reads that are not in the file yet. The caller holds fileMu, and must call save
+// after an error.
+func (q *readQueue) appendUnsynced() error {
+	var reads []pendingRead
+	q.mu.Lock()
+	for _, r := range q.pending {
+		if !r.synced {
+			reads = append(reads, r)
+		}
+	}
+	q.mu.Unlock()
+	data, err := json.Marshal(reads)
+	if err != nil {
+		return err
+	}
+	f, err := os.OpenFile(q.path, os.O_WRONLY|os.O_APPEND, 0)
+	if err != nil {
+		return err
+	}
+	_, err = f.Write(append([]byte("\n"), data...))
+	if err := errors.Join(err, f.Sync(), f.Close()); err != nil {
+		return err
+	}
+	q.markSynced(reads)
+	return nil
+}
+
+func (q *readQueue) markSynced(reads []pendingRead) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	for _, r := range reads {
 		r.synced = true
 		q.pending[r.key()] = r
 	}
-	return nil
 }

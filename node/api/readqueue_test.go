@@ -1,6 +1,7 @@
 package api
 
 import (
+	"bytes"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -66,5 +67,42 @@ func TestFullQueueRefusesNewReads(t *testing.T) {
 	}
 	if err := q.add(reads[0]); err != nil {
 		t.Errorf("repeated read: %v", err)
+	}
+}
+
+func TestInterruptedAppendLosesNoEarlierRead(t *testing.T) {
+	q, _ := openReadQueue(filepath.Join(t.TempDir(), readsFile))
+	var complete []byte
+	for i := range 3 {
+		complete, _ = os.ReadFile(q.path)
+		if err := q.add(testRead(i)); err != nil {
+			t.Fatal(err)
+		}
+	}
+	data, err := os.ReadFile(q.path)
+	if err != nil || bytes.Count(data, []byte("\n")) != 2 {
+		t.Fatalf("the reads were not appended: %q, %v", data, err)
+	}
+	for size := len(complete); size < len(data); size += 20 {
+		if err := os.WriteFile(q.path, data[:size], 0o600); err != nil {
+			t.Fatal(err)
+		}
+		restarted, err := openReadQueue(q.path)
+		if err != nil {
+			t.Fatalf("%d bytes: %v", size, err)
+		}
+		if err := restarted.add(testRead(3)); err != nil {
+			t.Fatal(err)
+		}
+		for _, i := range []int{0, 1, 3} {
+			if !survivesCrash(q.path, testRead(i)) {
+				t.Errorf("%d bytes: read %d is lost", size, i)
+			}
+		}
+	}
+
+	data[len(complete)-1] = '?'
+	if reads, err := parseReads(data); err == nil || len(reads) != 2 {
+		t.Errorf("a damaged second line gives %d reads and the error %v", len(reads), err)
 	}
 }
