@@ -21,6 +21,7 @@ import (
 const (
 	roundTrip = 30 * time.Millisecond
 	inFlight  = 256 // requests in flight when throughput is measured
+	samples   = 61  // requests for each latency
 )
 
 // consortium is a cluster with the same round-trip time between any two nodes, and between the client and any node.
@@ -77,18 +78,33 @@ func submit(ctx context.Context, cl *client.Client, note []byte) error {
 	return err
 }
 
-// latency returns the median time from submitting one record to its acknowledgement, in milliseconds.
-func (c consortium) latency(id string) float64 {
-	cl := c.connect(id)
+// medianMillis times do(0) to do(samples-1), and returns the median.
+func (c consortium) medianMillis(do func(i int) error) float64 {
 	var times []float64
-	for _, note := range c.Readings(61) {
+	for i := range samples {
 		start := time.Now()
-		nodetest.Must(c.T, submit(c.T.Context(), cl, note))
+		nodetest.Must(c.T, do(i))
 		times = append(times, time.Since(start).Seconds()*1000)
-		c.WaitAgreed() // nodes outside the quorum finish later, and would compete with the next write for the CPUs
+		c.WaitAgreed() // nodes outside the quorum finish later, and would compete with the next request for the CPUs
 	}
 	slices.Sort(times)
-	return times[len(times)/2]
+	return times[samples/2]
+}
+
+// latency returns the time from submitting one record to its acknowledgement, in milliseconds.
+func (c consortium) latency(id string) float64 {
+	cl, notes := c.connect(id), c.Readings(samples)
+	return c.medianMillis(func(i int) error { return submit(c.T.Context(), cl, notes[i]) })
+}
+
+// measuredRoundTrip returns the duration of a trivial request, in milliseconds. It exceeds the configured round-trip
+// time, because the simulated network's timers fire late.
+func (c consortium) measuredRoundTrip() float64 {
+	cl := c.connect(c.WaitLeader())
+	return c.medianMillis(func(int) error {
+		_, err := cl.Get(c.T.Context(), "/healthz")
+		return err
+	})
 }
 
 // rate calls do(0) to do(n-1) from several goroutines, until all calls are done or ctx ends. It returns the number of
@@ -131,6 +147,7 @@ func BenchmarkWrites(b *testing.B) {
 			b.Run(fmt.Sprintf("nodes=%d/round-trip=%s", nodes, delay), func(b *testing.B) {
 				c := startConsortium(b, nodes, delay)
 				b.ReportMetric(0, "ns/op")
+				b.ReportMetric(c.measuredRoundTrip(), "ms-round-trip")
 				b.ReportMetric(c.latency(c.WaitLeader()), "ms-at-leader")
 				b.ReportMetric(c.latency(c.Followers()[0]), "ms-at-follower")
 				b.ReportMetric(c.writeRate(c.connectedToLeader(), c.Readings(60_000/nodes)), "records/s")
