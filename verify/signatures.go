@@ -4,27 +4,7 @@ import (
 	"runtime"
 	"sync"
 	"sync/atomic"
-
-	"github.com/milepost-log/milepost/certs"
 )
-
-// authority replays the file's records and verifies their signatures.
-//
-// Signatures take most of the time, so the first replay assumes that they are valid while other goroutines verify them.
-// If any is invalid, the results are discarded, and a second replay verifies each signature in turn.
-func (c *check) authority() error {
-	warnings := c.rep.Warnings
-	background := verifyInBackground()
-	err := c.replay(background.add)
-	if background.allValid() {
-		return err
-	}
-	c.rep.Governance, c.rep.Warnings, c.rules = nil, warnings, Rules{}
-	for _, s := range c.all {
-		*s = shown{entry: s.entry, subject: s.subject, rec: s.rec}
-	}
-	return c.replay(certs.VerifyEd25519)
-}
 
 // signatureQueue verifies Ed25519 signatures concurrently with its caller.
 type signatureQueue struct {

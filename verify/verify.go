@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/milepost-log/milepost/certs"
 	"github.com/milepost-log/milepost/certs/fault"
 	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/record/jcs"
@@ -73,12 +74,13 @@ type Report struct {
 
 // check is one run of Verify.
 type check struct {
-	opt  Options
-	file *File
-	rep  *Report
-	seal *Seal
-	auth *Authority
-	all  map[uint64]*shown // entries that are not withheld, keyed by log index
+	opt   Options
+	sigOK SigCheck
+	file  *File
+	rep   *Report
+	seal  *Seal
+	auth  *Authority
+	all   map[uint64]*shown // entries that are not withheld, keyed by log index
 
 	rules    Rules         // rules in force at the subject's last record
 	casework *cases.Memory // case state at the current replay position
@@ -103,7 +105,18 @@ type shown struct {
 // report holds whatever could be established, even when Verified is false.
 // It never panics, whatever the data.
 func Verify(data []byte, opt Options) *Report {
-	c := &check{opt: opt, rep: &Report{}, all: map[uint64]*shown{}}
+	// Signatures take most of the time, so the first pass assumes that they are valid while other goroutines verify
+	// them. If any is invalid, that report is discarded, and a second pass verifies each signature in turn.
+	background := verifyInBackground()
+	report := verifyWith(data, opt, background.add)
+	if background.allValid() {
+		return report
+	}
+	return verifyWith(data, opt, certs.VerifyEd25519)
+}
+
+func verifyWith(data []byte, opt Options, sigOK SigCheck) *Report {
+	c := &check{opt: opt, sigOK: sigOK, rep: &Report{}, all: map[uint64]*shown{}}
 	if opt.Policy != nil {
 		c.rep.Origin, c.rep.Tolerates = opt.Policy.Origin(), opt.Policy.Tolerates()
 	}
@@ -179,35 +192,34 @@ func (c *check) records() error {
 	places := map[uint64]FileEntry{}
 	c.byHash, c.withheld = map[string]FileEntry{}, map[string][]uint64{}
 	for _, h := range c.file.Histories {
-		for i, e := range h.Entries {
-			at := fmt.Sprintf("%s, entry %d", h.Subject, i)
+		for i, e := range openEntries(h.Entries) {
 			if prior, ok := places[e.Index]; ok && (prior.Hash != e.Hash || prior.Time != e.Time) {
-				return fault.New("index_twice", at, fmt.Sprintf("two different entries claim log index %d", e.Index))
+				return fault.New("index_twice", h.position(i), fmt.Sprintf("two different entries claim log index %d", e.Index))
 			}
-			places[e.Index] = e
+			places[e.Index] = e.FileEntry
 			if key := h.Subject + " " + Hex(e.Hash); c.byHash[key].Hash != e.Hash {
-				c.byHash[key] = e
+				c.byHash[key] = e.FileEntry
 			}
 			if e.Note == nil {
 				if !c.file.ownVehicle(h.Subject) {
-					return fault.New("withheld", at, "only records of the vehicle may be withheld")
+					return fault.New("withheld", h.position(i), "only records of the vehicle may be withheld")
 				}
 				c.withheld[h.Subject] = append(c.withheld[h.Subject], e.Index)
 				continue
 			}
-			r, err := record.Open(e.Note)
+			r, err := e.rec, e.err
 			if err != nil {
-				malformed := fault.New("record", at, "the record is malformed").Because(err)
-				if err := c.deferIfUnknown(at, unknownInRecord(e.Note), malformed); err != nil {
+				malformed := fault.New("record", h.position(i), "the record is malformed").Because(err)
+				if err := c.deferIfUnknown(h.position(i), unknownInRecord(e.Note), malformed); err != nil {
 					return err
 				}
 				continue
 			}
 			if !r.Lists(h.Subject) {
-				return fault.New("record_elsewhere", at, "the record does not belong to this history; it names "+strings.Join(r.Subjects, ", "))
+				return fault.New("record_elsewhere", h.position(i), "the record does not belong to this history; it names "+strings.Join(r.Subjects, ", "))
 			}
 			if r.Def == nil && isAuthority(h.Subject) {
-				return fault.New("newer_needed", at, "a record of type "+r.Type+" affects authority, and this version does not support it").
+				return fault.New("newer_needed", h.position(i), "a record of type "+r.Type+" affects authority, and this version does not support it").
 					WithHint("get a newer milepost")
 			}
 			if r.Def == nil {
@@ -216,7 +228,7 @@ func (c *check) records() error {
 				r.Body = jcs.Make()
 				r.Envelope = r.Envelope.With("body", r.Body)
 			}
-			c.all[e.Index] = &shown{entry: e, subject: h.Subject, rec: r}
+			c.all[e.Index] = &shown{entry: e.FileEntry, subject: h.Subject, rec: r}
 		}
 	}
 	return nil
@@ -298,14 +310,13 @@ func (c *check) order() error {
 	var entries []FileEntry
 	for _, h := range c.file.Histories {
 		for i, e := range h.Entries {
-			at := fmt.Sprintf("%s, entry %d", h.Subject, i)
 			switch {
 			case i > 0 && h.Entries[i-1].Index >= e.Index:
-				return fault.New("history_order", at, "log indices are not in ascending order")
+				return fault.New("history_order", h.position(i), "log indices are not in ascending order")
 			case e.Index >= c.seal.Index:
-				return fault.New("history_future", at, fmt.Sprintf("log index %d is not below the seal's index, %d", e.Index, c.seal.Index))
+				return fault.New("history_future", h.position(i), fmt.Sprintf("log index %d is not below the seal's index, %d", e.Index, c.seal.Index))
 			case e.Time > c.seal.Time:
-				return fault.New("history_future", at, "the entry's log time is after the seal's")
+				return fault.New("history_future", h.position(i), "the entry's log time is after the seal's")
 			}
 		}
 		entries = append(entries, h.Entries...)
@@ -341,8 +352,8 @@ func (c *check) diagnose(h FileHistory, refusal *fault.Error) error {
 	return refusal.WithHint("every signature is valid, so records were left out, added, moved or redated")
 }
 
-// replay applies all visible records in log order and checks each against the authority at its position.
-func (c *check) replay(sigOK SigCheck) error {
+// authority replays all visible records in log order and checks each against the authority at its position.
+func (c *check) authority() error {
 	c.auth = c.begin()
 	c.casework = cases.NewMemory()
 	last := MaxIndex
@@ -352,7 +363,7 @@ func (c *check) replay(sigOK SigCheck) error {
 	for _, i := range c.indices() {
 		s := c.all[i]
 		at := Place{i, s.entry.Time}
-		if s.err = c.auth.Check(s.rec, at, sigOK); s.err == nil {
+		if s.err = c.auth.Check(s.rec, at, c.sigOK); s.err == nil {
 			c.auth.Apply(s.rec, at)
 			if g := c.auth.Governance; g.Level > FeatureLevel {
 				// Later records are subject to rules that this version does not implement.
@@ -368,7 +379,7 @@ func (c *check) replay(sigOK SigCheck) error {
 		} else if isAuthority(s.subject) {
 			return fault.New("authority", fmt.Sprintf("%s, log index %d", s.subject, i), "the log could not have accepted this record").Because(s.err)
 		} else if s.rec.Def == nil && fault.Code(s.err) == "unknown_type" && contains(c.auth.Governance.Rules.Types, s.rec.Type) {
-			s.err = c.auth.checkUnknown(s.rec, at, sigOK)
+			s.err = c.auth.checkUnknown(s.rec, at, c.sigOK)
 		}
 		if g := c.auth.Governance; g != nil && i < last {
 			c.rules = g.Rules

@@ -2,6 +2,7 @@ package api
 
 import (
 	"fmt"
+	"slices"
 	"sort"
 
 	"github.com/milepost-log/milepost/internal/capacity"
@@ -97,6 +98,7 @@ func (l loadedRecords) fileHistory(view *log.View, subject string,
 		return h, fmt.Errorf("history of %s: %w", subject, err)
 	}
 	size := 0
+	h.Entries = slices.Grow(h.Entries, min(len(entries), verify.MaxEntries))
 	for _, e := range entries {
 		note, err := l.note(view, e.Index)
 		if err != nil {

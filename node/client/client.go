@@ -237,7 +237,7 @@ func (c *Client) Do(ctx context.Context, method, path string, header http.Header
 		return nil, e
 	}
 	defer resp.Body.Close()
-	data, err := io.ReadAll(io.LimitReader(resp.Body, maxAnswer+1))
+	data, err := readBody(resp)
 	if err != nil || len(data) > maxAnswer {
 		return nil, fault.New("unknown", c.Address, "the response was interrupted").Because(err).WithHint(ErrUnknown.Hint)
 	}
@@ -270,6 +270,15 @@ func (c *Client) refusal(resp *http.Response, data []byte) error {
 		return fault.New(e.Code, "", e.Error).WithHint(e.Hint)
 	}
 	return fault.New("unexpected", c.Address, strings.TrimSpace(fmt.Sprintf("the response has the status %d %s", resp.StatusCode, http.StatusText(resp.StatusCode))))
+}
+
+// readBody reads at most one byte more than maxAnswer. It allocates the declared length in advance, up to a size that a
+// dishonest node cannot use to exhaust memory.
+func readBody(resp *http.Response) ([]byte, error) {
+	const maxPreallocated = 1 << 20
+	body := bytes.NewBuffer(make([]byte, 0, min(max(resp.ContentLength, 0), maxPreallocated)+bytes.MinRead))
+	_, err := body.ReadFrom(io.LimitReader(resp.Body, maxAnswer+1))
+	return body.Bytes(), err
 }
 
 // sanitiseJSON writes spaces over any characters that are forbidden in records, so that a dishonest node cannot send

@@ -76,13 +76,9 @@ func GrantsOn(view *log.View, vin string) (grants []verify.Grant, err error) {
 		if err != nil {
 			return err
 		}
-		leaf, err := view.Leaf(index)
+		r, err := openRecord(view, index)
 		if err != nil {
 			return err
-		}
-		r, err := record.Open(leaf)
-		if err != nil {
-			return fmt.Errorf("record at log index %d: %w", index, err)
 		}
 		g := verify.GrantOf(r)
 		g.Revoked, g.Index = state[0] == revoked, index

@@ -2,13 +2,13 @@ package fsm
 
 import (
 	"bytes"
-	"cmp"
 	"encoding/binary"
 	"fmt"
 	"slices"
 
 	"github.com/hashicorp/raft"
 	"github.com/milepost-log/milepost/certs/fault"
+	"github.com/milepost-log/milepost/internal/parallel"
 	"github.com/milepost-log/milepost/log"
 	"github.com/milepost-log/milepost/node/store"
 	"github.com/milepost-log/milepost/record"
@@ -26,13 +26,24 @@ func EachRecord(view *log.View, subject string, fn func(verify.Entry, *record.Re
 	if err != nil {
 		return err
 	}
+	type loaded struct {
+		verify.Entry
+		record *record.Record
+	}
 	for group := range slices.Chunk(entries, recordsPerGroup) {
-		records := make([]*record.Record, len(group))
-		if err := loadRecords(view, group, records); err != nil {
+		records := make([]loaded, len(group))
+		for i, e := range group {
+			records[i].Entry = e
+		}
+		err := parallel.Each(records, func(l *loaded) (err error) {
+			l.record, err = openRecord(view, l.Index)
+			return err
+		})
+		if err != nil {
 			return err
 		}
-		for i, e := range group {
-			if err := fn(e, records[i]); err != nil {
+		for _, l := range records {
+			if err := fn(l.Entry, l.record); err != nil {
 				return err
 			}
 		}
@@ -40,31 +51,20 @@ func EachRecord(view *log.View, subject string, fn func(verify.Entry, *record.Re
 	return nil
 }
 
-const (
-	recordsPerGroup     = 128 // limits the memory that EachRecord needs for a long history
-	recordsPerGoroutine = 32
-)
+// recordsPerGroup limits the memory and goroutines that EachRecord needs for a long history.
+const recordsPerGroup = 128
 
-// loadRecords reads and parses the record of each entry. It divides a long list between goroutines, because the records
-// of a history are scattered over the ledger.
-func loadRecords(view *log.View, entries []verify.Entry, records []*record.Record) error {
-	if len(entries) > recordsPerGoroutine {
-		half := len(entries) / 2
-		second := make(chan error, 1)
-		go func() { second <- loadRecords(view, entries[half:], records[half:]) }()
-		err := loadRecords(view, entries[:half], records[:half])
-		return cmp.Or(err, <-second)
+// openRecord reads and parses the record at a log index.
+func openRecord(view *log.View, index uint64) (*record.Record, error) {
+	leaf, err := view.Leaf(index)
+	if err != nil {
+		return nil, err
 	}
-	for i, e := range entries {
-		leaf, err := view.Leaf(e.Index)
-		if err != nil {
-			return err
-		}
-		if records[i], err = record.Open(leaf); err != nil {
-			return fmt.Errorf("record at log index %d: %w", e.Index, err)
-		}
+	r, err := record.Open(leaf)
+	if err != nil {
+		return nil, fmt.Errorf("record at log index %d: %w", index, err)
 	}
-	return nil
+	return r, nil
 }
 
 // LedgerNotes gives the tree access to record bytes, which are stored only in the Raft log.

@@ -156,23 +156,17 @@ func (v Value) Append(b []byte) []byte {
 	panic("jcs: a value without a kind")
 }
 
+// escapes maps each byte that needs escaping to the character that follows the backslash.
+var escapes = [256]byte{'"': '"', '\\': '\\', '\n': 'n'}
+
 func appendText(b []byte, s string) []byte {
 	b = append(b, '"')
 	start := 0
 	for i := 0; i < len(s); i++ {
-		var e string
-		switch s[i] {
-		case '"':
-			e = `\"`
-		case '\\':
-			e = `\\`
-		case '\n':
-			e = `\n`
-		default:
-			continue
+		if e := escapes[s[i]]; e != 0 {
+			b = append(append(b, s[start:i]...), '\\', e)
+			start = i + 1
 		}
-		b = append(append(b, s[start:i]...), e...)
-		start = i + 1
 	}
 	return append(append(b, s[start:]...), '"')
 }

@@ -65,6 +65,8 @@ type parser struct {
 	at       int
 	newlines bool
 	left     int // number of further values that the input may contain
+
+	unescaped []byte // buffer that is reused for each string with escapes
 }
 
 func (p *parser) bad(why string) error {
@@ -199,7 +201,7 @@ func (p *parser) list(depth int) (Value, error) {
 // where allowed, the line feed.
 func (p *parser) text() (string, error) {
 	p.at++
-	var out []byte // decoded text that precedes data[start]; nil until the first escape
+	out := p.unescaped[:0] // decoded text that precedes data[start]; empty until the first escape
 	start := p.at
 	for {
 		if p.at >= len(p.data) {
@@ -209,8 +211,9 @@ func (p *parser) text() (string, error) {
 		case c == '"':
 			s := p.data[start:p.at]
 			p.at++
-			if out != nil {
-				s = string(append(out, s...))
+			if len(out) > 0 {
+				p.unescaped = append(out, s...)
+				s = string(p.unescaped)
 			}
 			return s, nil
 		case c == '\\':
