@@ -117,9 +117,9 @@ func (t *Tracker) RecordCosign(id string, size uint64, err error) {
 	}
 }
 
-// wasUnavailable reports whether a peer failed to cosign only because it was down, lagging or rotating its TLS key.
-// When such a peer returns, the leader starts a new cosigning round. Without that round, an idle log could continue
-// to report the peer's failure for up to an hour.
+// wasUnavailable reports whether a peer failed to cosign only because it was down, slow, lagging or rotating its TLS
+// key. When such a peer returns, the leader starts a new cosigning round. Without that round, an idle log could
+// continue to report the peer's failure for up to an hour.
 func (t *Tracker) wasUnavailable(id string) bool {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -128,7 +128,7 @@ func (t *Tracker) wasUnavailable(id string) bool {
 		return false
 	}
 	switch fault.Code(c.err) {
-	case "unreachable", "behind", "stopping", "wrong_server_key":
+	case "unreachable", "unknown", "overloaded", "behind", "stopping", "wrong_server_key":
 		return true
 	}
 	return false

@@ -38,7 +38,7 @@ func (p *Link) Cosign(ctx, decided context.Context, size uint64, checkpoint []by
 	defer cancel()
 	for try := 0; ; try++ {
 		body := FormatCosignRequest(&CosignRequest{p.old, prove(ctx, p.old), checkpoint})
-		data, err := p.Client.Do(ctx, http.MethodPost, "/add-checkpoint", nil, body)
+		data, err := p.addCheckpoint(ctx, body)
 		var old client.ErrOldSize
 		if errors.As(err, &old) && try == 0 {
 			p.old = old.Size
@@ -56,6 +56,17 @@ func (p *Link) Cosign(ctx, decided context.Context, size uint64, checkpoint []by
 		p.old = size
 		return note.Sigs, nil
 	}
+}
+
+// addCheckpoint sends the request, and repeats it once if the connection broke. A pooled connection may have been closed
+// by a peer that has since stopped or restarted; only a new connection shows which.
+func (p *Link) addCheckpoint(ctx context.Context, body []byte) ([]byte, error) {
+	data, err := p.Client.Do(ctx, http.MethodPost, "/add-checkpoint", nil, body)
+	if fault.Code(err) == "unknown" && ctx.Err() == nil {
+		p.Client.Http.CloseIdleConnections()
+		return p.Client.Do(ctx, http.MethodPost, "/add-checkpoint", nil, body)
+	}
+	return data, err
 }
 
 const maxCosignResponse = 64 << 10

@@ -2,11 +2,42 @@ package peers
 
 import (
 	"bytes"
+	"context"
+	"crypto/tls"
+	"io"
+	"net/http"
+	"net/http/httptest"
 	"strings"
 	"testing"
 
+	"github.com/milepost-log/milepost/certs"
 	"github.com/milepost-log/milepost/certs/fault"
+	"github.com/milepost-log/milepost/node/client"
 )
+
+// A peer that stops after receiving the request is reported as unreachable, not as having an unknown outcome.
+func TestCosignRequestIsRepeatedAfterABrokenConnection(t *testing.T) {
+	identity, err := certs.NewTLSIdentity(make([]byte, certs.SeedSize))
+	if err != nil {
+		t.Fatal(err)
+	}
+	peer := httptest.NewUnstartedServer(nil)
+	peer.Config.Handler = http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
+		io.Copy(io.Discard, r.Body)
+		peer.Listener.Close()
+		panic(http.ErrAbortHandler)
+	})
+	acceptAll := func(_, _ string) error { return nil }
+	peer.Listener = tls.NewListener(peer.Listener, certs.ServerConfig(identity, acceptAll, "http/1.1"))
+	peer.Start()
+	defer peer.Close()
+
+	link := newLink("turin", client.NewClient(peer.Listener.Addr().String(), identity.Pin(), identity, nil))
+	noProof := func(context.Context, uint64) [][32]byte { return nil }
+	if _, err := link.Cosign(t.Context(), t.Context(), 1, []byte("checkpoint"), noProof); fault.Code(err) != "unreachable" {
+		t.Errorf("got the code %q: %v", fault.Code(err), err)
+	}
+}
 
 // Only the canonical encoding of an add-checkpoint request is accepted.
 func FuzzCosignRequest(f *testing.F) {
