@@ -102,6 +102,11 @@ func TestImpostorLeader(t *testing.T) {
 		c.StopNode(id)
 	}
 	turin := c.Nodes["turin"]
+	// Lyon may have transferred its leadership to turin, whose ledger can grow for as long as it leads.
+	c.Eventually("turin to have no leader", func() bool {
+		status := turin.Status()
+		return status.Role != "leader" && status.Leader == ""
+	})
 	liar := newImpostor(c, "lyon")
 	last, lastTerm := turin.Entry(0)
 	term := turin.Status().Term + 1
