@@ -2,11 +2,13 @@ package upgrade_test
 
 import (
 	"context"
+	"encoding/json"
 	"flag"
 	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -115,9 +117,25 @@ func (in *installation) replace(id, binary string) {
 	in.retry("cluster status --check")
 	in.Eventually("a cluster without unreachable peers", func() bool {
 		out, err := in.command(*current, "cluster status --json").Output()
-		return err == nil && !strings.Contains(string(out), `"error"`)
+		return err == nil && everyPeerResponds(in.T, out)
 	})
 	in.awaitWrites()
+}
+
+// everyPeerResponds inspects the output of `cluster status --json`. It ignores rejected requests, because release
+// d7973f3 occasionally sends a returning peer a checkpoint without its consistency proof.
+func everyPeerResponds(t testing.TB, output []byte) bool {
+	var overview struct {
+		Nodes []struct{ Status *client.Status }
+	}
+	nodetest.Must(t, json.Unmarshal(output, &overview))
+	failed := func(p client.PeerStatus) bool { return p.Sighting == nil || p.Error != nil }
+	for _, n := range overview.Nodes {
+		if n.Status == nil || len(n.Status.Silent) > 0 || slices.ContainsFunc(n.Status.Peers, failed) {
+			return false
+		}
+	}
+	return len(overview.Nodes) > 0
 }
 
 func (in *installation) awaitWrites() {

@@ -37,7 +37,13 @@ func (p *Link) Cosign(ctx, decided context.Context, size uint64, checkpoint []by
 	ctx, cancel := context.WithTimeout(ctx, heads.RoundTimeout)
 	defer cancel()
 	for try := 0; ; try++ {
-		body := FormatCosignRequest(&CosignRequest{p.old, prove(ctx, p.old), checkpoint})
+		proof := prove(ctx, p.old)
+		if len(proof) == 0 && 0 < p.old && p.old < size {
+			// The round is over and its view of the tree has been released. The peer would blame this node for a
+			// request without a proof.
+			return nil, context.Canceled
+		}
+		body := FormatCosignRequest(&CosignRequest{p.old, proof, checkpoint})
 		data, err := p.addCheckpoint(ctx, body)
 		var old client.ErrOldSize
 		if errors.As(err, &old) && try == 0 {

@@ -4,7 +4,9 @@ import (
 	"bytes"
 	"context"
 	"crypto/tls"
+	"errors"
 	"io"
+	"net"
 	"net/http"
 	"net/http/httptest"
 	"strings"
@@ -36,6 +38,18 @@ func TestCosignRequestIsRepeatedAfterABrokenConnection(t *testing.T) {
 	noProof := func(context.Context, uint64) [][32]byte { return nil }
 	if _, err := link.Cosign(t.Context(), t.Context(), 1, []byte("checkpoint"), noProof); fault.Code(err) != "unreachable" {
 		t.Errorf("got the code %q: %v", fault.Code(err), err)
+	}
+}
+
+func TestCosignRequestWithoutItsProofIsNotSent(t *testing.T) {
+	link := newLink("turin", client.NewClient("127.0.0.1:1", "", nil, func(context.Context, string, string) (net.Conn, error) {
+		t.Error("the request was sent")
+		return nil, net.ErrClosed
+	}))
+	link.old = 5
+	noProof := func(context.Context, uint64) [][32]byte { return nil }
+	if _, err := link.Cosign(t.Context(), t.Context(), 9, []byte("checkpoint"), noProof); !errors.Is(err, context.Canceled) {
+		t.Errorf("got %v, want an error that RecordCosign ignores", err)
 	}
 }
 
