@@ -6,13 +6,11 @@ import (
 	"context"
 	"fmt"
 	"log/slog"
-	"net"
 	"os"
 	"path/filepath"
 	"slices"
 	"sort"
 	"sync"
-	"sync/atomic"
 	"time"
 
 	"github.com/milepost-log/milepost/certs"
@@ -144,29 +142,6 @@ func New(cfg Config) (*Cluster, error) {
 		return nil, err
 	}
 	return &Cluster{Cluster: c, Nodes: map[string]*node.Node{}, cfg: cfg}, nil
-}
-
-// nextPort is FreeAddress's position in the port range. Each process starts at a different offset, so concurrent
-// processes are unlikely to pick the same port.
-var nextPort atomic.Int64
-
-func init() { nextPort.Store(int64(os.Getpid()) * 997) }
-
-// FreeAddress returns a loopback address whose port is currently free. Each call returns a different port. It avoids
-// the ephemeral range (from 32768 on Linux), where an outgoing connection could take the port while the node is not
-// running.
-func FreeAddress() (string, error) {
-	const lowest, count = 10_000, 22_000
-	var last error
-	for range 100 {
-		address := fmt.Sprintf("127.0.0.1:%d", lowest+nextPort.Add(1)%count)
-		l, err := net.Listen("tcp", address)
-		if err == nil {
-			return address, l.Close()
-		}
-		last = err
-	}
-	return "", fmt.Errorf("find a free port: %w", last)
 }
 
 // freePorts gives every node a port.
