@@ -232,16 +232,18 @@ func (c *Harness) Proof(client *client.Client, subject string, with ...string) (
 	return data, err
 }
 
-// WaitAgreed waits until the given nodes, or all running nodes, have the same tree.
+// WaitAgreed waits until the given nodes, or all running nodes, have the same tree and have published the same
+// checkpoint. A node serves reads from its published checkpoint, so each then returns every acknowledged record.
 func (c *Harness) WaitAgreed(ids ...string) (size uint64, root [32]byte) {
 	c.T.Helper()
 	if len(ids) == 0 {
 		ids = c.IDs()
 	}
-	c.Eventually("identical trees at "+strings.Join(ids, ", "), func() bool {
+	c.Eventually("identical trees and checkpoints at "+strings.Join(ids, ", "), func() bool {
 		size, root = c.treeHead(ids[0])
+		published := c.Nodes[ids[0]].Status().Published
 		for _, id := range ids {
-			if s, r := c.treeHead(id); s != size || r != root {
+			if s, r := c.treeHead(id); s != size || r != root || c.Nodes[id].Status().Published != published {
 				return false
 			}
 		}
