@@ -1,4 +1,4 @@
-# What wakes whom, as `promtool test rules` has it.
+# Tests of the alert rules, for `promtool test rules`.
 rule_files: [../../../../packaging/prometheus/rules.yml]
 evaluation_interval: 1m
 tests:
@@ -12,7 +12,7 @@ tests:
       - eval_time: 6m
         alertname: MilepostNoReserve
         exp_alerts: [{exp_annotations: {summary: "one more node failure will stop the log: start the nodes that are down"}}]
-  # A log of one node never had a reserve.
+  # A log of one node never has a spare node.
   - interval: 1m
     input_series:
       - {series: 'milepost_nodes_may_fail{instance="lyon"}', values: "0x12"}
@@ -92,3 +92,23 @@ tests:
         exp_alerts:
           - exp_labels: {job: milepost-monitor}
             exp_annotations: {summary: "the monitor is down, cannot save its state or does not know every node: a fork may go unnoticed"}
+  # One witness is down for 40 minutes. Another reports a conflict every minute, and a third only once.
+  - interval: 1m
+    input_series:
+      - {series: 'milepost_outside_up{kind="witness",name="down.example"}', values: "0x39 1x5"}
+      - {series: 'milepost_outside_failures_total{name="down.example",code="unreachable"}', values: "1+1x39"}
+      - {series: 'milepost_outside_failures_total{name="forked.example",code="witness_conflict"}', values: "1+1x39"}
+      - {series: 'milepost_outside_failures_total{name="raced.example",code="witness_conflict"}', values: "1x39"}
+    alert_rule_test:
+      - {eval_time: 29m, alertname: MilepostOutsideDown}
+      - eval_time: 30m
+        alertname: MilepostOutsideDown
+        exp_alerts:
+          - exp_labels: {kind: witness, name: down.example}
+            exp_annotations: {summary: "the witness down.example is failing: see docs/witnesses.md"}
+      - {eval_time: 40m, alertname: MilepostOutsideDown}
+      - eval_time: 5m
+        alertname: MilepostWitnessConflict
+        exp_alerts:
+          - exp_labels: {name: forked.example, code: witness_conflict}
+            exp_annotations: {summary: "the witness forked.example reports a checkpoint that is not in this node's log"}
