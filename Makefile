@@ -10,7 +10,7 @@ NODES  ?= 4
 export GOFLAGS := $(shell $(GO) env GOFLAGS) -trimpath
 
 .DEFAULT_GOAL := help
-.PHONY: help build demo test test-own test-thirdparty race lint fuzz simulation verifiers upgrade sizing torture hostile fleet bench bench-cluster bench-proofs bench-growth judgement screenshots release debian man wasm clean
+.PHONY: help build demo test test-own test-thirdparty race lint fuzz simulation verifiers upgrade sizing torture hostile fleet bench bench-cluster bench-proofs bench-import bench-growth judgement screenshots release debian man wasm clean
 
 help: ## list the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## /{printf "  make %-13s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -105,6 +105,11 @@ bench-proofs: ## compare the speed of creating and verifying a proof file with t
 	@source=$$(mktemp -d); trap 'rm -rf "$$source"' EXIT; git archive $(lastword $(RELEASES)) | tar -x -C "$$source" && \
 	  cp -r internal/benchmarks/proofs "$$source/proofs" && $(GO) build -C "$$source" -o baseline ./proofs && \
 	  $(GO) run ./internal/benchmarks/proofs -baseline "$$source/baseline"
+
+bench-import: bin/milepost-$(lastword $(RELEASES)) ## compare the speed of importing ROWS (100000) rows with the latest release
+	@$(GO) build -o $(BIN) ./cmd/milepost
+	@$(GO) run ./internal/benchmarks/imports -baseline "$(abspath $<)" -current "$(abspath $(BIN))" \
+	  -rows $(or $(ROWS),100000) -pairs $(or $(PAIRS),3)
 
 bench-growth: ## compare the cost of a record at 1 and 10 million records (takes half an hour and 12 GB of disk space)
 	@$(GO) test -vet=off ./node/bench -run '^$$' -bench TenfoldGrowth -benchtime 1x -timeout 0
