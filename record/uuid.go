@@ -13,6 +13,15 @@ import (
 // uuidLength is the length of a UUID's text: 32 hex digits and four dashes.
 const uuidLength = 36
 
+// uuidDigits marks the lower-case hexadecimal digits. A lookup is faster than comparisons, whose branches the CPU
+// cannot predict for random digits.
+var uuidDigits = func() (valid [256]bool) {
+	for _, c := range "0123456789abcdef" {
+		valid[c] = true
+	}
+	return valid
+}()
+
 // ParseUUID parses a UUID of any version in the text form of RFC 9562 section 4. It accepts only lower case. The
 // error code is id_form.
 func ParseUUID(s string) ([16]byte, error) {
@@ -30,7 +39,7 @@ func ParseUUID(s string) ([16]byte, error) {
 		dash := i == 8 || i == 13 || i == 18 || i == 23
 		switch {
 		case dash && c == '-':
-		case !dash && (c >= '0' && c <= '9' || c >= 'a' && c <= 'f'):
+		case !dash && uuidDigits[c]:
 			digits = append(digits, c)
 		case c >= 'A' && c <= 'F':
 			return bad("it has upper-case digits")

@@ -82,6 +82,9 @@ func importFile(c *cli.Context) error {
 	}
 	defer f.Close()
 	defer debug.SetMemoryLimit(debug.SetMemoryLimit(importMemoryLimit(f)))
+	if os.Getenv("GOGC") == "" {
+		defer debug.SetGCPercent(debug.SetGCPercent(busyGCPercent))
+	}
 	opt, err := importOptions(c)
 	if err != nil {
 		return err
@@ -111,7 +114,7 @@ func importFile(c *cli.Context) error {
 }
 
 // importMemoryLimit returns a soft memory limit for the import, or -1 to leave the GOMEMLIMIT setting unchanged.
-// Without a limit, the garbage collector lets the heap grow to twice the size of the import plan. The limit
+// Without a limit, the garbage collector lets the heap grow to four times the size of the import plan. The limit
 // increases with the size of the file, so that it always exceeds the live heap.
 func importMemoryLimit(f *os.File) int64 {
 	const minimum, perFileByte = 400 << 20, 4

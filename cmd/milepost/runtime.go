@@ -7,6 +7,9 @@ import (
 	"github.com/milepost-log/milepost/node/fair"
 )
 
+// busyGCPercent is the GOGC value for commands that process many records.
+const busyGCPercent = 300
+
 // tuneRuntime adjusts the Go runtime for running nodes, unless GOGC or GOMAXPROCS override it.
 //
 // A node has a small live heap but allocates heavily while processing records, so at the default GOGC it spends
@@ -14,7 +17,7 @@ import (
 // It also raises GOMAXPROCS above the number of cores; see fair.SlotsForDisks.
 func tuneRuntime(nodes int) {
 	if os.Getenv("GOGC") == "" {
-		debug.SetGCPercent(300)
+		debug.SetGCPercent(busyGCPercent)
 	}
 	if os.Getenv("GOMAXPROCS") == "" {
 		fair.SlotsForDisks(nodes)
