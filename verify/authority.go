@@ -26,6 +26,9 @@ type Authority struct {
 	// used contains every public key ever registered, and every pair of key name and key ID.
 	used map[string]bool
 	pins map[string]string // maps each TLS pin to the name under which it was registered
+	// possessionOK verifies Ed25519 proofs of possession; nil selects certs.VerifyEd25519. It is separate from the
+	// argument of Check, which a node may have computed in advance for the record's own signature.
+	possessionOK SigCheck
 }
 
 // SigCheck reports whether sig is the Ed25519 signature of text by public. An implementation must accept exactly the

@@ -111,19 +111,29 @@ func (a *Authority) checkPossession(r *record.Record, keys []registered) error {
 		}
 		seen[pub], seen[pair] = true, true
 		proof, _ := base64.StdEncoding.DecodeString(proofs[i])
-		if !possessed(reg, r.Origin, proof) {
+		if !a.possessed(reg, r.Origin, proof) {
 			return fault.New("pop", fmt.Sprintf("body.pop[%d]", i), fmt.Sprintf("the proof of possession of key %s (%s of %s) is invalid", reg.key.ID, reg.key.Use, reg.name))
 		}
 	}
 	return nil
 }
 
-func possessed(reg registered, origin string, proof []byte) bool {
-	if reg.key.Use == UseTLS {
-		return certs.PinPossessed(reg.key.VKey, origin, reg.name, proof)
+func (a *Authority) possessed(reg registered, origin string, proof []byte) bool {
+	k, name := reg.key, reg.name
+	if k.Use != UseTLS {
+		v, err := certs.ParseVKey(k.VKey)
+		if err != nil {
+			return false
+		}
+		if name = v.Name(); v.Type() == certs.MLDSA44Cosig {
+			return v.Possessed(origin, k.Use, proof)
+		}
 	}
-	v, err := certs.ParseVKey(reg.key.VKey)
-	return err == nil && v.Possessed(origin, reg.key.Use, proof)
+	verifies := a.possessionOK
+	if verifies == nil {
+		verifies = certs.VerifyEd25519
+	}
+	return verifies(k.Public, certs.PossessionText(origin, name, k.Use, k.VKey), proof)
 }
 
 func keyOf(s, use string, at Place) (*Key, error) {

@@ -355,6 +355,7 @@ func (c *check) diagnose(h FileHistory, refusal *fault.Error) error {
 // authority replays all visible records in log order and checks each against the authority at its position.
 func (c *check) authority() error {
 	c.auth = c.begin()
+	c.auth.possessionOK = c.sigOK
 	c.casework = cases.NewMemory()
 	last := MaxIndex
 	if own := c.file.History(c.file.Subject).Entries; len(own) > 0 {
