@@ -82,7 +82,7 @@ type reading struct {
 	types map[string]bool          // record types disclosed under those grants
 	// loaded holds the vehicle history for a proof file. It is otherwise nil, because a request about a whole fleet
 	// cannot retain every record.
-	loaded loadedRecords
+	loaded *loadedRecords
 }
 
 func (srv *Server) newReading(reader verify.Reader, h *heads.Head, subject string) (*reading, error) {
@@ -90,7 +90,7 @@ func (srv *Server) newReading(reader verify.Reader, h *heads.Head, subject strin
 }
 
 // loadReading is like newReading, and also adds the vehicle history to loaded unless that is nil.
-func (srv *Server) loadReading(reader verify.Reader, h *heads.Head, subject string, loaded loadedRecords) (*reading, error) {
+func (srv *Server) loadReading(reader verify.Reader, h *heads.Head, subject string, loaded *loadedRecords) (*reading, error) {
 	on, count, err := srv.vehicleAt(h.View, subject, loaded.add)
 	if err != nil {
 		return nil, err
@@ -104,7 +104,7 @@ func (srv *Server) loadReading(reader verify.Reader, h *heads.Head, subject stri
 // openVehicle starts a read of a vehicle's history, or returns the refusal. Any member may learn that a vehicle has
 // no history. The history's records are added to loaded, which may be nil.
 func (srv *Server) openVehicle(reader verify.Reader, c Caller, h *heads.Head, subject string,
-	loaded loadedRecords) (*reading, error) {
+	loaded *loadedRecords) (*reading, error) {
 	var by *verify.Grant
 	if reader.Node == nil && reader.Member == nil {
 		// An anonymous reader needs a grant, so check the grants before loading the history. VINs are public, and

@@ -24,41 +24,57 @@ func Receipt(view *log.View, index uint64, checkpoint []byte) ([]byte, error) {
 // histories needed to verify the authors' keys and rights, and proofs that link each history to the checkpoint. The
 // callback "withhold" removes content that the reader may not see.
 func ProofFile(view *log.View, subjects []string, checkpoint []byte, bridges [][]byte, withhold func(*verify.FileHistory) error) (f *verify.File, err error) {
-	return loadedRecords(nil).proofFile(view, subjects, checkpoint, bridges, withhold)
+	return (*loadedRecords)(nil).proofFile(view, subjects, checkpoint, bridges, withhold)
 }
 
 // FileHistory reads one history with its index proof; withhold may be nil.
 func FileHistory(view *log.View, subject string, withhold func(*verify.FileHistory) error) (verify.FileHistory, error) {
-	return loadedRecords(nil).fileHistory(view, subject, withhold)
+	return (*loadedRecords)(nil).fileHistory(view, subject, withhold)
 }
 
-// loadedRecords holds the records that a request has already read and parsed, keyed by log index. It may be nil.
-type loadedRecords map[uint64]*record.Record
+// loadedRecords holds the history that a request has already read and parsed. A nil pointer holds nothing.
+type loadedRecords struct {
+	subject string
+	entries []verify.Entry
+	records map[uint64]*record.Record // keyed by log index
+}
 
-// add retains a record, unless l is nil.
-func (l loadedRecords) add(e verify.Entry, r *record.Record) {
+func newLoadedRecords(subject string) *loadedRecords {
+	return &loadedRecords{subject: subject, records: map[uint64]*record.Record{}}
+}
+
+// add retains the next record of the history, unless l is nil.
+func (l *loadedRecords) add(e verify.Entry, r *record.Record) {
 	if l != nil {
-		l[e.Index] = r
+		l.entries, l.records[e.Index] = append(l.entries, e), r
 	}
 }
 
+// history returns the entries of a history.
+func (l *loadedRecords) history(view *log.View, subject string) ([]verify.Entry, error) {
+	if l != nil && l.subject == subject {
+		return l.entries, nil
+	}
+	return view.History(subject)
+}
+
 // note returns the bytes of the record at a log index.
-func (l loadedRecords) note(view *log.View, index uint64) ([]byte, error) {
-	if r := l[index]; r != nil {
-		return r.Note, nil
+func (l *loadedRecords) note(view *log.View, index uint64) ([]byte, error) {
+	if l != nil && l.records[index] != nil {
+		return l.records[index].Note, nil
 	}
 	return view.Leaf(index)
 }
 
 // open returns the record of an entry that has not been withheld.
-func (l loadedRecords) open(e verify.FileEntry) (*record.Record, error) {
-	if r := l[e.Index]; r != nil {
-		return r, nil
+func (l *loadedRecords) open(e verify.FileEntry) (*record.Record, error) {
+	if l != nil && l.records[e.Index] != nil {
+		return l.records[e.Index], nil
 	}
 	return record.Open(e.Note)
 }
 
-func (l loadedRecords) proofFile(view *log.View, subjects []string, checkpoint []byte, bridges [][]byte,
+func (l *loadedRecords) proofFile(view *log.View, subjects []string, checkpoint []byte, bridges [][]byte,
 	withhold func(*verify.FileHistory) error) (f *verify.File, err error) {
 	f = &verify.File{Subject: subjects[0], Seal: view.Seal.Bytes(), Bridges: capacity.EssentialBridges(bridges)}
 	var shown []*record.Record
@@ -90,10 +106,10 @@ func (l loadedRecords) proofFile(view *log.View, subjects []string, checkpoint [
 	return f, err
 }
 
-func (l loadedRecords) fileHistory(view *log.View, subject string,
+func (l *loadedRecords) fileHistory(view *log.View, subject string,
 	withhold func(*verify.FileHistory) error) (verify.FileHistory, error) {
 	h := verify.FileHistory{Subject: subject}
-	entries, err := view.History(subject)
+	entries, err := l.history(view, subject)
 	if err != nil {
 		return h, fmt.Errorf("history of %s: %w", subject, err)
 	}

@@ -199,7 +199,7 @@ func (srv *Server) getProof(w http.ResponseWriter, r *http.Request, c Caller) er
 	}
 	srv.Refresh(r.Context())
 	return srv.Heads.View(func(h *heads.Head) error {
-		rd, err := srv.openVehicle(reader, c, h, subject, loadedRecords{})
+		rd, err := srv.openVehicle(reader, c, h, subject, newLoadedRecords(subject))
 		if err != nil {
 			return err
 		}
