@@ -2,6 +2,7 @@ package api
 
 import (
 	"bytes"
+	"encoding/json"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -105,4 +106,23 @@ func TestInterruptedAppendLosesNoEarlierRead(t *testing.T) {
 	if reads, err := parseReads(data); err == nil || len(reads) != 2 {
 		t.Errorf("a damaged second line gives %d reads and the error %v", len(reads), err)
 	}
+}
+
+// Whatever the file already contains, a line appended to it is read back.
+func FuzzParseReads(f *testing.F) {
+	want := testRead(1)
+	line, err := json.Marshal([]pendingRead{want})
+	if err != nil {
+		f.Fatal(err)
+	}
+	for _, seed := range [][]byte{nil, line, line[:len(line)/2], []byte("null\n[{}]\n\x00")} {
+		f.Add(seed)
+	}
+	f.Fuzz(func(t *testing.T, data []byte) {
+		before, _ := parseReads(data)
+		after, _ := parseReads(slices.Concat(data, []byte("\n"), line))
+		if len(after) != len(before)+1 || after[len(before)].key() != want.key() {
+			t.Errorf("got %v before the append and %v after it", before, after)
+		}
+	})
 }
