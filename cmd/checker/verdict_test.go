@@ -134,7 +134,7 @@ func TestPageUsesExistingMessages(t *testing.T) {
 // TestScreenshot draws three phone screens side by side, for `make screenshots`.
 func TestScreenshot(t *testing.T) {
 	if *screenshot == "" {
-		t.Skip("run by make screenshots")
+		t.Skip("overwrites the README's picture; run make screenshots")
 	}
 	const height, margin = 860, 24
 	names := []string{"clean", "typing error", "fell"}

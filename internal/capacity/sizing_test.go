@@ -41,7 +41,7 @@ func (c countingConn) Write(b []byte) (int, error) {
 
 func TestIdleTrafficGrowsLinearly(t *testing.T) {
 	if !*sizing {
-		t.Skip("run make sizing")
+		t.Skip("a slow measurement that needs an idle machine; run make sizing")
 	}
 	const startUp, window = 15 * time.Second, 30 * time.Second // nodes poll more often just after they start
 	perFollower := map[int]float64{}
@@ -84,7 +84,7 @@ func TestIdleTrafficGrowsLinearly(t *testing.T) {
 
 func TestTwoThousandMembers(t *testing.T) {
 	if !*sizing {
-		t.Skip("run make sizing")
+		t.Skip("a slow measurement that needs an idle machine; run make sizing")
 	}
 	c := nodetest.Start(t, nil)
 	before := writeAndProve(c, "lyon", nodetest.VIN(1), 1)

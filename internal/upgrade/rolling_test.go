@@ -170,7 +170,7 @@ func (in *installation) write(ctx context.Context, id string, notes *sync.Map) {
 
 func TestRollingUpgradeFromRelease(t *testing.T) {
 	if *released == "" {
-		t.Skip("run make upgrade")
+		t.Skip("needs a released binary; run make upgrade")
 	}
 	in := install(t)
 	var notes sync.Map

@@ -16,7 +16,7 @@ import (
 func TestRecordThroughputDuringUploads(t *testing.T) {
 	count, _ := strconv.Atoi(os.Getenv("MILEPOST_TEST_PHOTOS"))
 	if count == 0 {
-		t.Skip("set MILEPOST_TEST_PHOTOS=1000")
+		t.Skip("a slow load measurement; set MILEPOST_TEST_PHOTOS=1000")
 	}
 	c := nodetest.Start(t, nil)
 	photos := make([]*nodetest.Document, 20) // identical uploads would be stored only once

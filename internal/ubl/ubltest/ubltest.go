@@ -49,7 +49,7 @@ func BrokenRules(t *testing.T, documents map[string][]byte) map[string][]string 
 	t.Helper()
 	stylesheet := os.Getenv("MILEPOST_TEST_EN16931")
 	if stylesheet == "" {
-		t.Skip("MILEPOST_TEST_EN16931 is not set")
+		t.Skip("needs Saxon, and the path of the EN 16931 stylesheet in MILEPOST_TEST_EN16931")
 	}
 	in, out := t.TempDir(), t.TempDir()
 	for name, document := range documents {
