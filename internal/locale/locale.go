@@ -1,10 +1,8 @@
 package locale
 
 import (
-	"embed"
 	"slices"
 	"strings"
-	"sync"
 )
 
 // Language is the ISO 639-1 code of a supported language.
@@ -23,40 +21,6 @@ func Parse(tag string) (Language, bool) {
 		return Language(code), true
 	}
 	return English, false
-}
-
-//go:embed messages/*.txt
-var files embed.FS
-
-var catalogues = sync.OnceValue(func() map[Language]map[string]string {
-	all := map[Language]map[string]string{}
-	for _, l := range Languages {
-		data, err := files.ReadFile("messages/" + string(l) + ".txt")
-		if err != nil {
-			panic(err) // cannot happen, because the files are embedded
-		}
-		all[l] = map[string]string{}
-		for line := range strings.SplitSeq(string(data), "\n") {
-			if id, text, ok := strings.Cut(line, " = "); ok {
-				all[l][id] = text
-			}
-		}
-	}
-	return all
-})
-
-// Has reports whether a message exists.
-func Has(id string) bool { return catalogues()[English][id] != "" }
-
-// Section returns the unformatted messages whose IDs begin with prefix, keyed by the rest of the ID.
-func (l Language) Section(prefix string) map[string]string {
-	section := map[string]string{}
-	for id, text := range catalogues()[l] {
-		if name, ok := strings.CutPrefix(id, prefix); ok {
-			section[name] = text
-		}
-	}
-	return section
 }
 
 // Value is a message argument.
@@ -101,7 +65,7 @@ func (m Message) Format(l Language) string {
 
 // template returns the message's text, using the variant "ID.one" if the count is singular in the language.
 func (m Message) template(l Language) string {
-	messages := catalogues()[l]
+	messages := l.catalogue()
 	if n, ok := m.Args["count"].(Number); ok && (n == 1 || n == 0 && l == "fr") && messages[m.ID+".one"] != "" {
 		return messages[m.ID+".one"]
 	}
