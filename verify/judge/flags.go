@@ -134,7 +134,7 @@ func (q *inquiry) flagDuplicates(add func(Flag)) {
 		if r.entry == nil || r.Status != Judged && r.Status != Thinned {
 			continue
 		}
-		k := key{r.Author, r.rec.Body.Get("purpose").Str, r.Effective.Unit, r.Day, r.Effective.Value}
+		k := key{r.Author, r.purpose(), r.Effective.Unit, r.Day, r.Effective.Value}
 		if seen[k] {
 			add(Flag{Code: "duplicate", Record: r.Hash})
 		}

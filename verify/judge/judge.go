@@ -1,6 +1,7 @@
 package judge
 
 import (
+	"slices"
 	"sort"
 
 	"github.com/milepost-log/milepost/record"
@@ -63,6 +64,18 @@ type Judgement struct {
 	// unrecorded counts the odometer replacements that have no record of their own and were inferred from an
 	// after_replacement reading.
 	unrecorded int
+
+	// history and params are the input of the judgement.
+	history *History
+	params  Params
+}
+
+// Without judges the same history again, as if the entries with the given hex leaf hashes had never been logged. The
+// judgement must be a result of Judge.
+func (j *Judgement) Without(omitted map[string]bool) *Judgement {
+	h := *j.history
+	h.Entries = slices.DeleteFunc(slices.Clone(h.Entries), func(e Entry) bool { return omitted[e.Hash] })
+	return Judge(&h, j.params, j.AsOf)
 }
 
 // Outcome is a result and its reasons.
@@ -121,7 +134,7 @@ type inquiry struct {
 // Judge evaluates a history. The argument asOf is the time of the seal that closes the history, in Unix
 // milliseconds. Judge never fails: unusable readings are listed but not judged.
 func Judge(h *History, p Params, asOf int64) *Judgement {
-	q := &inquiry{h: h, p: p, out: &Judgement{AsOf: asOf, Rules: p.Rules, Entries: len(h.Entries)}}
+	q := &inquiry{h: h, p: p, out: &Judgement{AsOf: asOf, Rules: p.Rules, Entries: len(h.Entries), history: h, params: p}}
 	if n := len(h.Entries); n > 0 {
 		q.out.First, q.out.Last = h.Entries[0].Index, h.Entries[n-1].Index
 	}

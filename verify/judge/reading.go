@@ -1,6 +1,7 @@
 package judge
 
 import (
+	"cmp"
 	"time"
 
 	"github.com/milepost-log/milepost/record"
@@ -101,8 +102,8 @@ func (r *point) shift(off int64) {
 }
 
 // earlier defines the order of readings. Readings from the same day are ordered by mileage, so the mileage never
-// appears to decrease within a day. Ties are broken by record content, so the result does not depend on the order in
-// which records were submitted.
+// appears to decrease within a day. The two readings of an odometer replacement have the same mileage, and the old
+// odometer's comes first.
 func earlier(a, b *point) bool {
 	switch {
 	case a.Part != b.Part:
@@ -111,12 +112,28 @@ func earlier(a, b *point) bool {
 		return a.Day < b.Day
 	case a.X != b.X:
 		return a.X < b.X
-	case a.Seconds != b.Seconds:
-		return a.Seconds < b.Seconds
-	case a.Hash != b.Hash:
-		return a.Hash < b.Hash
+	case a.Segment != b.Segment:
+		return a.Segment < b.Segment
 	}
-	return a.Index < b.Index
+	return breakTie(a, b) < 0
+}
+
+// breakTie orders readings that no rule separates. It compares their content, so the order of submission matters
+// only between copies of one statement. It never compares leaf hashes, which an author can choose by signing again.
+func breakTie(a, b *point) int {
+	return cmp.Or(
+		cmp.Compare(a.Seconds, b.Seconds), cmp.Compare(a.Author, b.Author), cmp.Compare(a.Effective.Unit, b.Effective.Unit),
+		cmp.Compare(a.Source, b.Source), cmp.Compare(a.Rounding, b.Rounding), cmp.Compare(a.purpose(), b.purpose()),
+		cmp.Compare(a.Index, b.Index),
+	)
+}
+
+// purpose returns the occasion of the reading, or "" if a decision admitted it from outside the log.
+func (r *point) purpose() string {
+	if r.rec == nil {
+		return ""
+	}
+	return r.rec.Body.Get("purpose").Str
 }
 
 func validTime(t time.Time) bool {

@@ -66,7 +66,7 @@ func (q *inquiry) events() []*event {
 // limit is reached are treated as uncorroborated.
 const maxEventsPerDay = 16
 
-// deduplicate removes duplicate records of the same event, retaining the one with the lowest leaf hash.
+// deduplicate removes duplicate records of the same event, retaining the one that was logged first.
 func deduplicate(es []*event) []*event {
 	type what struct {
 		replaced           bool
@@ -87,7 +87,7 @@ func deduplicate(es []*event) []*event {
 		case !seen:
 			at[w] = len(once)
 			once = append(once, e)
-		case e.entry.Hash < once[i].entry.Hash:
+		case e.entry.Index < once[i].entry.Index:
 			once[i] = e
 		}
 	}
@@ -97,7 +97,7 @@ func deduplicate(es []*event) []*event {
 // unrecorded infers an odometer replacement from each after_replacement reading that has no replacement record yet.
 // For such a replacement, the old odometer's final value is unknown.
 func (q *inquiry) unrecorded(es []*event) []*event {
-	first := func(r *point) bool { return r.rec != nil && r.rec.Body.Get("purpose").Str == "after_replacement" }
+	first := func(r *point) bool { return r.purpose() == "after_replacement" }
 	if len(es) == 0 && !slices.ContainsFunc(q.all, first) {
 		return es
 	}
@@ -108,7 +108,7 @@ func (q *inquiry) unrecorded(es []*event) []*event {
 		}
 	}
 	slices.SortFunc(all, func(a, b *point) int {
-		return cmp.Or(cmp.Compare(a.Day, b.Day), cmp.Compare(a.mm, b.mm), cmp.Compare(a.Hash, b.Hash))
+		return cmp.Or(cmp.Compare(a.Day, b.Day), cmp.Compare(a.mm, b.mm), breakTie(a, b))
 	})
 	recorded := map[int64]bool{}
 	for _, e := range es {

@@ -9,7 +9,7 @@ const readingType = "odometer.reading/1"
 
 // gather collects the history's readings as they were entered.
 func (q *inquiry) gather() {
-	q.byHash = map[string]*point{}
+	q.all, q.byHash = make([]*point, 0, len(q.h.Entries)), make(map[string]*point, len(q.h.Entries))
 	for i := range q.h.Entries {
 		e := &q.h.Entries[i]
 		switch {
@@ -213,8 +213,7 @@ func month(r *point, author string) group {
 // the second callback.
 func (q *inquiry) coarsen(of func(*point) (group, bool), both func(*point)) {
 	type ends struct{ low, high *point }
-	at := map[group]int{}
-	var groups []ends
+	at, groups := make(map[group]int, len(q.all)), make([]ends, 0, len(q.all))
 	for _, r := range q.all {
 		if r.Status != Judged {
 			continue
@@ -261,8 +260,6 @@ func stronger(a, b *point) bool {
 		return a.Weight > b.Weight
 	case a.half != b.half:
 		return a.half < b.half
-	case a.Seconds != b.Seconds:
-		return a.Seconds < b.Seconds
 	}
-	return a.Hash < b.Hash
+	return breakTie(a, b) < 0
 }
