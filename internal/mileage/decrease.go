@@ -3,10 +3,8 @@ package mileage
 import (
 	"cmp"
 	"slices"
-	"strings"
 
 	"github.com/milepost-log/milepost/internal/mileage/typo"
-	"github.com/milepost-log/milepost/verify"
 	"github.com/milepost-log/milepost/verify/judge"
 )
 
@@ -31,28 +29,32 @@ type Anomaly struct {
 	Cause    Cause
 	Suspect  Point           // the wrong reading, for EntryError and UnitMixed
 	Intended *typo.Candidate // probable true value of Suspect; nil if no single typing error explains it
+	Expired  bool            // the anomaly is small, and years of higher readings have followed
+	// OnDashboard is true if only the buyer's dashboard shows that Suspect is an entry error.
+	OnDashboard bool
 }
 
-// Corroborated reports whether a photo, a control unit or an arbitrator supports the higher reading of a decrease.
-func (x *Anomaly) Corroborated() bool { return corroborated(x.From) }
+// clerical reports whether an obvious typing error explains the anomaly.
+func (x *Anomaly) clerical() bool { return x.Intended != nil && distinctive(x.Suspect, *x.Intended) }
 
 // walk is the state of one pass over a series. It holds the readings already processed (past) and the remaining
 // readings (rest). The processed readings never decrease. Each time a decrease has been explained, readings are
 // adjusted or removed so that the decrease disappears.
 type walk struct {
-	*Analysis
+	*View
 	past, rest series
+	dashboard  *Dashboard // the buyer's value, if it follows this series; otherwise nil
 }
 
 // explainDecreases records an anomaly for each decrease in s, and returns the adjusted series. It modifies s.
-func (a *Analysis) explainDecreases(s series) series {
-	w := &walk{Analysis: a, rest: s}
+func (w *walk) explainDecreases(s series) series {
+	w.past, w.rest = make(series, 0, len(s)), s
 	for len(w.rest) > 0 {
 		if len(w.past) > 0 {
 			x := Anomaly{Step: Step{w.past.last(), w.rest[0]}}
 			if -x.Distance() > tolerance && !(x.From.Kept && x.To.Kept) {
 				x.Cause = w.explain(&x)
-				a.Anomalies = append(a.Anomalies, x)
+				w.Anomalies = append(w.Anomalies, x)
 				continue
 			}
 			w.rest[0].Distance = max(x.From.Distance, x.To.Distance)
@@ -92,6 +94,7 @@ func roundedDown(s Step) bool {
 func (w *walk) raise(distance int64) {
 	for i := range w.rest {
 		w.rest[i].Distance += distance
+		w.rest[i].restarts++
 	}
 }
 
@@ -119,7 +122,7 @@ func (w *walk) unitMixed(x *Anomaly) bool {
 		(end == len(w.rest) || kilometres.last().Effective.Value <= w.rest[end].Effective.Value)
 
 	wrong, unit := miles, "KMT"
-	if kilometresWrong && (w.unit == "SMI" || !milesWrong) {
+	if kilometresWrong && (w.usualUnit == "SMI" || !milesWrong) {
 		wrong, unit = kilometres, "SMI"
 	} else if !milesWrong {
 		return false
@@ -153,26 +156,26 @@ func (w *walk) rollover(x *Anomaly) bool {
 
 // rolloverRange checks whether the decrease s could be a five- or six-digit odometer wrapping to zero during normal
 // use. It returns the distance at which that odometer wraps, or 0 if a rollover is implausible.
-func (a *Analysis) rolloverRange(s Step, pace int64) int64 {
+func (v *View) rolloverRange(s Step, pace int64) int64 {
 	digits, capacity := int64(5), 100_000*judge.Length(s.From.Unit)
 	if s.From.Displayed() >= capacity {
 		digits, capacity = 6, 10*capacity
 	}
-	built := cmp.Or(a.built, Date(s.From.Day)).Year() // if the build year is unknown, assume the reading's year
+	built := cmp.Or(v.built, Date(s.From.Day)).Year() // if the build year is unknown, assume the reading's year
 	driven := s.Distance() + capacity
 	switch {
-	case a.digits != 0 && a.digits != digits,
-		a.digits == 0 && digits == 5 && a.built.Year() > lastFiveDigitYear,
+	case v.digits != 0 && v.digits != digits,
+		v.digits == 0 && digits == 5 && v.built.Year() > lastFiveDigitYear,
 		s.From.Unit != s.To.Unit, s.From.Displayed() >= capacity, driven < 0:
 		return 0
 	}
 	// If the readings are far from the wrapping point, require stronger evidence. The vehicle must be likely to have
 	// an odometer with this many digits, and the distance must match its usual pace more closely.
 	margin := percent(capacity, rolloverMarginPercent)
-	nearEnd := s.From.Displayed() >= capacity-margin && s.To.Displayed() <= margin
-	likely := a.digits == digits || built <= lastFiveDigitYear
+	nearTop, nearZero := s.From.Displayed() >= capacity-margin, s.To.Displayed() <= margin
+	likely := v.digits == digits || built <= lastFiveDigitYear && (nearTop || nearZero)
 	within := func(p int64) bool { return driven <= percent(pace, p)*s.Days()+smallDifference }
-	if nearEnd && within(recoveryPercent) || likely && within(offPacePercent) {
+	if nearTop && nearZero && within(recoveryPercent) || likely && within(offPacePercent) {
 		return capacity
 	}
 	return 0
@@ -180,23 +183,22 @@ func (a *Analysis) rolloverRange(s Step, pace int64) int64 {
 
 // unknownEventIn reports whether an odometer event of an unsupported type is dated within a step. Readings do not
 // count as events.
-func (a *Analysis) unknownEventIn(s Step) bool {
-	return slices.ContainsFunc(a.records, func(e *verify.Result) bool {
+func (v *View) unknownEventIn(s Step) bool {
+	return slices.ContainsFunc(v.entries, func(e entry) bool {
 		r := e.Record
-		return r.Def == nil && strings.HasPrefix(r.Type, "odometer.") && !strings.HasPrefix(r.Type, "odometer.reading/") &&
-			s.From.Day <= Day(r.EventTime) && Day(r.EventTime) <= s.To.Day
+		return r.Def == nil && isEvent(r) && s.From.Day <= Day(r.EventTime) && Day(r.EventTime) <= s.To.Day
 	})
 }
 
 // markRepeatedDecreases reclassifies decreases as Repeated if the mileage dropped before more than one inspection.
 // Obvious typing errors between two inspections do not count. Many histories contain only inspections, so every
 // error in them precedes an inspection.
-func (a *Analysis) markRepeatedDecreases() {
+func (v *View) markRepeatedDecreases() {
 	var pattern []*Anomaly
-	for i := range a.Anomalies {
-		x := &a.Anomalies[i]
-		clerical := x.From.inspection() && x.Intended != nil && distinctive(x.Suspect, *x.Intended)
-		if (x.Cause == EntryError || x.Cause == Rollback) && x.To.inspection() && !clerical {
+	for i := range v.Anomalies {
+		x := &v.Anomalies[i]
+		clerical := x.From.atInspection && x.clerical()
+		if (x.Cause == EntryError || x.Cause == Rollback) && x.To.atInspection && !clerical {
 			pattern = append(pattern, x)
 		}
 	}
@@ -207,32 +209,34 @@ func (a *Analysis) markRepeatedDecreases() {
 	}
 }
 
-// explainRemainingBreaks adds an anomaly for each unexplained break that package judge found. This ensures that a
-// contradictory history never gets the verdict Yes. Most such breaks are impossible increases.
-func (a *Analysis) explainRemainingBreaks() {
+// explainRemainingBreaks adds an anomaly for each unexplained break that package judge found. This ensures that the
+// verdict overlooks no contradiction. Most such breaks are impossible increases.
+func (v *View) explainRemainingBreaks() {
 	explained := map[string]bool{}
-	for _, x := range a.Anomalies {
+	for _, x := range v.Anomalies {
 		explained[x.From.Hash], explained[x.To.Hash] = true, true
 	}
-	for i := range a.meaning.Judgement.Breaks {
-		b := &a.meaning.Judgement.Breaks[i]
+	for i := range v.Judgement.Breaks {
+		b := &v.Judgement.Breaks[i]
 		if b.From == "" || explained[b.From] || explained[b.To] {
 			continue
 		}
-		x := Anomaly{Step: Step{a.points[b.From], a.points[b.To]}, Cause: Leap}
+		x := Anomaly{Step: Step{v.points[b.From], v.points[b.To]}, Cause: Leap}
 		suspects := slices.Concat(b.Readings, b.Against)
 		if b.Kind == judge.Isolated {
 			suspects = b.Readings
 		}
 		if b.Why == judge.Drop && b.Amount <= smallDifference {
 			x.Cause, suspects = Small, nil
-		} else if s := a.Suggestions(b); len(s) > 0 {
-			x.Cause, x.Suspect = EntryError, a.points[s[0].Record]
+		} else if s := v.suggestions(b); len(s) > 0 {
+			x.Cause, x.Suspect = EntryError, v.points[s[0].Record]
 			x.Intended = &typo.Candidate{Kind: s[0].Kind, Value: s[0].Value, Unit: s[0].Unit}
 		}
 		for _, hash := range suspects {
-			a.suspect[hash] = true
+			v.suspect[hash] = true
+			// Of two readings that conflict, the lower remains a valid lower bound.
+			v.tooHigh[hash] = v.tooHigh[hash] || v.points[hash].X > min(x.From.X, x.To.X)
 		}
-		a.Anomalies = append(a.Anomalies, x)
+		v.Anomalies = append(v.Anomalies, x)
 	}
 }

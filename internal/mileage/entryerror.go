@@ -15,6 +15,7 @@ type outlier struct {
 	before, wrong, after series
 	pace                 int64 // usual pace without the wrong readings
 	paceKnown            bool
+	onDashboard          bool // the reading after the wrong ones is the buyer's dashboard
 }
 
 // entryError reports whether the history would look normal without the suspect readings just before or just after
@@ -27,34 +28,61 @@ func (w *walk) entryError(x *Anomaly) bool {
 	for end < len(w.rest) && end <= retestReadings && w.rest[end].Distance < x.From.Distance-tolerance {
 		end++
 	}
-	var hypotheses []outlier
-	for _, o := range []outlier{
+	candidates := []outlier{
 		{before: w.past, wrong: w.rest[:end], after: w.rest[end:]},
 		{before: w.past[:start], wrong: w.past[start:], after: w.rest},
-	} {
+	}
+	if next, ok := w.dashboardAfter(x.From); ok && end == len(w.rest) {
+		candidates = append(candidates, outlier{before: w.past, wrong: w.rest, after: series{next}, onDashboard: true})
+	}
+	var hypotheses []outlier
+	for _, o := range candidates {
 		if o.singleEntry() {
 			o.pace, o.paceKnown = usualPace(o.before, o.after)
 			hypotheses = append(hypotheses, o)
 		}
 	}
 	slices.SortStableFunc(hypotheses, func(a, b outlier) int { return cmp.Compare(b.deviation(), a.deviation()) })
+	var fallback *outlier
 	for _, o := range hypotheses {
-		if slices.ContainsFunc(o.wrong, corroborated) {
+		switch {
+		case slices.ContainsFunc(o.wrong, corroborated):
 			if o.enclosed() {
 				return false // the most likely outlier is corroborated, so this is not an entry error
 			}
-			continue
-		}
-		if intended := o.intended(); o.plausible(intended) {
-			x.Suspect, x.Intended = o.wrong[0], intended
-			for _, p := range o.wrong {
-				w.suspect[p.Hash] = true
-			}
-			w.past, w.rest = o.before, o.after
+		case o.plausible(o.intended()):
+			w.remove(x, &o)
 			return true
+		case fallback == nil && o.farFromNeighbour():
+			fallback = &o
 		}
 	}
-	return false
+	if fallback != nil {
+		w.remove(x, fallback)
+	}
+	return fallback != nil
+}
+
+// remove explains an anomaly by an outlier, and takes the wrong readings out of the series.
+func (w *walk) remove(x *Anomaly, o *outlier) {
+	x.Suspect, x.Intended, x.OnDashboard = o.wrong[0], o.intended(), o.onDashboard
+	for _, p := range o.wrong {
+		w.suspect[p.Hash] = true
+	}
+	w.past, w.rest = o.before, o.after
+	if o.onDashboard {
+		w.rest = nil
+	}
+}
+
+// dashboardAfter returns the buyer's dashboard as a reading, if it is a plausible continuation of an earlier reading.
+func (w *walk) dashboardAfter(p Point) (Point, bool) {
+	if w.dashboard == nil {
+		return Point{}, false
+	}
+	s := stepTo(p, judge.Value{Value: w.dashboard.Value, Unit: cmp.Or(w.dashboard.Unit, p.Unit)}, w.dashboard.Day)
+	pace, _ := usualPace(w.past, nil)
+	return s.To, s.Distance() >= 0 && !isJump(s, pace) && s.pace() <= impossiblePace && s.To.Day >= w.rest.last().Day
 }
 
 // enclosed reports whether there are readings on both sides of the wrong ones.
@@ -120,7 +148,6 @@ func (o *outlier) intended() *typo.Candidate {
 // digits and of values that are wrong by an order of magnitude. It is not true of a single changed digit, because a
 // rollback by a round amount has the same effect.
 func distinctive(p Point, c typo.Candidate) bool {
-	const magnitude = 8
 	return c.Kind == typo.Transposed || c.Value >= magnitude*p.Effective.Value || p.Effective.Value >= magnitude*c.Value
 }
 
@@ -130,8 +157,7 @@ func distinctive(p Point, c typo.Candidate) bool {
 func (o *outlier) plausible(intended *typo.Candidate) bool {
 	p := o.wrong[0]
 	if !o.enclosed() {
-		lowAtSale := len(o.after) == 0 && p.purpose() == "sale"
-		return intended != nil && o.paceKnown && !lowAtSale
+		return intended != nil && o.paceKnown && !o.lowAtSale()
 	}
 	previous, next := o.before.last(), o.after[0]
 	continues := Step{previous, next}.pace() >= percent(o.pace, onPacePercent)
@@ -139,6 +165,30 @@ func (o *outlier) plausible(intended *typo.Candidate) bool {
 		return continues || Step{o.wrong.last(), next}.pace() >= percent(o.pace, recoveryPercent)
 	}
 	rise := Step{previous, p}.pace()
-	outOfCharacter := continues && rise >= percent(o.pace, offPacePercent) || rise >= percent(o.pace, jumpPercent)
-	return intended != nil && outOfCharacter || rise > impossiblePace
+	// Without earlier readings, the usual pace is that of later use. A leased car is often driven much less after its
+	// return, so a high reading at the end of a long first period is not out of character.
+	firstUse := o.before.days() < minObservedDays && p.Day-previous.Day > firstUseDays && rise <= extremePace
+	if firstUse && (intended == nil || !distinctive(p, *intended)) {
+		return false
+	}
+	mistyped := intended != nil && continues && rise >= percent(o.pace, offPacePercent)
+	return mistyped || rise >= percent(o.pace, jumpPercent) || rise > impossiblePace
+}
+
+// lowAtSale reports whether the outlier is the last reading and was taken for a sale. The seller gains from such an
+// error, so it is never excused.
+func (o *outlier) lowAtSale() bool { return len(o.after) == 0 && o.wrong[0].atSale }
+
+// farFromNeighbour reports whether the first or last reading is off by an order of magnitude. Such a value is more
+// likely to come from the trip meter or from another vehicle than from a rollback.
+func (o *outlier) farFromNeighbour() bool {
+	wrong := o.wrong[0].Displayed()
+	switch {
+	case o.enclosed(), o.lowAtSale():
+		return false
+	case len(o.before) == 0:
+		return wrong >= magnitude*o.after[0].Displayed()
+	}
+	previous := o.before.last()
+	return previous.Displayed() >= magnitude*wrong
 }

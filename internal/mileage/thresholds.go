@@ -21,6 +21,9 @@ const (
 	onPacePercent   = 60  // minimum pace of the history once the suspect reading is removed
 	offPacePercent  = 150 // a step at or above this pace is unusual for the vehicle
 	recoveryPercent = 200 // a low reading is an error if the next step is at least this fast
+	magnitude       = 8   // a value that is off by this factor is wrong by an order of magnitude
+
+	firstUseDays = year + year/2 // a longer period after the first reading may be a lease, with a pace of its own
 
 	impossiblePace = 1_000 * km
 	defaultPace    = 15_000 * km / year // assumed when the history is too short to measure a pace
@@ -29,10 +32,30 @@ const (
 	lastFiveDigitYear     = 2000 // newer vehicles are assumed to have at least six digits
 )
 
+// Thresholds for late records.
+const (
+	promptDays = 5    // a record is late if it is logged more than this many days after its event
+	freshDays  = 180  // a late record cannot earn the verdict Yes for this long after it was logged
+	tradeDays  = year // a trader's late records cannot do so for this long after the trade
+
+	// The history is judged again at the start of this many batches of late records, and after as many members' last
+	// batches. The limit is lower for long histories, because the work of each judgement can be quadratic.
+	batchViews       = 4
+	batchViewsIfLong = 2
+	longHistory      = 2_000 // readings
+)
+
+// Thresholds for old, small findings.
+const (
+	expiryDays = 2 * year // a small finding becomes a note after this period of higher readings
+	maxExpired = 2        // a history with more small anomalies than this retains all of them
+
+	maxExpiredDistance = 20_000 * km // a period of little use that could hide more than this never expires
+	maxExpiredPercent  = 20          // the same limit, as a percentage of the vehicle's total distance
+)
+
 // Thresholds for the evidence that the verdict Yes requires.
 const (
-	promptDays = 5 // a record is prompt if it is logged within this many days of its event
-
 	minObservedDays    = 180        // shortest period that the readings of a used vehicle must span
 	minObservedPercent = 25         // minimum percentage of the vehicle's life that the readings must span
 	firstInspection    = 4 * year   // a vehicle needs no reading for this long after it was built

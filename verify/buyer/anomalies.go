@@ -13,16 +13,15 @@ import (
 
 // This file holds the findings about evidence that contradicts the mileage.
 
-// anomaly selects the largest anomaly that has one of the given causes, and returns it together with a finding. The
-// finding is nil if there is no such anomaly.
-func (c *car) anomaly(state State, code string, causes ...mileage.Cause) (*finding, mileage.Anomaly) {
-	all := c.analysis.With(causes...)
+// largest selects the largest of the given anomalies, and returns it together with a finding. The finding is nil if
+// there is no anomaly.
+func (c *car) largest(state State, code string, all []mileage.Anomaly) (*finding, mileage.Anomaly) {
 	if len(all) == 0 {
 		return nil, mileage.Anomaly{}
 	}
 	size := func(x mileage.Anomaly) int64 { return max(x.Distance(), -x.Distance()) }
 	x := slices.MaxFunc(all, func(a, b mileage.Anomaly) int { return cmp.Compare(size(a), size(b)) })
-	f := newFinding(state, code, c.stepArgs(x.Step))
+	f := c.aboutStep(state, code, x.Step)
 	f.args["count"] = locale.Number(len(all))
 	return f, x
 }
@@ -47,19 +46,33 @@ func (c *car) withTotal(f *finding) *finding {
 	return f
 }
 
+// supportMessages describe the evidence for the higher reading of a decrease.
+var supportMessages = map[mileage.Support]string{
+	mileage.StatedPhoto:   "fell.photo_stated",
+	mileage.StatedDevice:  "fell.device_stated",
+	mileage.ControlUnit:   "fell.control_unit",
+	mileage.AttachedPhoto: "fell.photo",
+	mileage.Arbitrated:    "fell.arbitrated",
+}
+
 func (c *car) unexplainedDecrease() *finding {
-	f, x := c.anomaly(No, "fell", mileage.Rollback, mileage.Repeated)
+	f, x := c.largest(No, "fell", c.view.With(mileage.Rollback, mileage.Repeated))
 	if f == nil {
 		return nil
 	}
+	f.doubt = 0
+	for _, each := range c.view.With(mileage.Rollback, mileage.Repeated) {
+		f.doubt -= each.Distance()
+	}
 	c.withTotal(f)
 	switch {
+	case c.view.TwoSeries() != nil:
 	case x.Cause == mileage.Repeated:
 		f.details = append(f.details, "fell.before_inspections")
 	case f.args["count"] != locale.Number(1):
 		f.details = append(f.details, "fell.several")
-	case x.Corroborated():
-		f.details = append(f.details, "fell.corroborated")
+	case x.From.Support != mileage.Unsupported:
+		f.details = append(f.details, supportMessages[x.From.Support])
 	}
 	if c.disputed() != nil {
 		f.details = append(f.details, "fell.disputed")
@@ -67,18 +80,29 @@ func (c *car) unexplainedDecrease() *finding {
 	return f
 }
 
+func (c *car) twoSeries() *finding {
+	s := c.view.TwoSeries()
+	if s == nil {
+		return nil
+	}
+	f := c.aboutStep(Careful, "two_series", mileage.Step{From: s.Higher, To: s.Lower})
+	f.explained = true
+	return f
+}
+
 func (c *car) leap() *finding {
-	f, _ := c.anomaly(Careful, "leapt", mileage.Leap)
+	f, _ := c.largest(Careful, "leapt", c.view.With(mileage.Leap))
 	return f
 }
 
 func (c *car) smallDecrease() *finding {
-	f, _ := c.anomaly(Careful, "small_decrease", mileage.Small)
+	f, _ := c.largest(Careful, "small_decrease", c.view.With(mileage.Small))
 	return f
 }
 
 func (c *car) entryError() *finding {
-	f, x := c.anomaly(Careful, "slip", mileage.EntryError)
+	disproved := func(x mileage.Anomaly) bool { return c.analysis.InRollback(x.Suspect.Hash) }
+	f, x := c.largest(Careful, "slip", slices.DeleteFunc(c.view.With(mileage.EntryError), disproved))
 	if f == nil {
 		return nil
 	}
@@ -88,14 +112,16 @@ func (c *car) entryError() *finding {
 	} else {
 		f.args["intended"] = c.value(judge.Value{Value: x.Intended.Value, Unit: x.Intended.Unit})
 	}
-	if c.reference != nil && c.reference.Day < x.Suspect.Day {
+	if x.OnDashboard {
+		f.details = append(f.details, "slip.dashboard")
+	} else if c.reference != nil && c.reference.Day < x.Suspect.Day {
 		f.details = append(f.details, "slip.unconfirmed")
 	}
 	return f
 }
 
 func (c *car) unitMixed() *finding {
-	f, x := c.anomaly(Careful, "unit_mixed", mileage.UnitMixed)
+	f, x := c.largest(Careful, "unit_mixed", c.view.With(mileage.UnitMixed))
 	if f == nil {
 		return nil
 	}
@@ -107,6 +133,18 @@ func (c *car) unitMixed() *finding {
 	return f
 }
 
+func (c *car) unitChanged() *finding {
+	p := c.view.UnitChange()
+	if p == nil {
+		return nil
+	}
+	// The reading is not converted to the reader's unit, because its unit is the subject of the message.
+	args := c.readingArgs(p)
+	args["reading"] = locale.Distance{Value: p.Effective.Value, Unit: p.Unit}
+	difference := p.Effective.Value * (judge.Length("SMI") - judge.Length("KMT"))
+	return newFinding(Careful, "unit_changed", args).sized(difference, p.Day).advise("unit_mixed.advice")
+}
+
 func (c *car) replaced() *finding {
 	if !c.hasReason("02") {
 		return nil
@@ -115,7 +153,7 @@ func (c *car) replaced() *finding {
 }
 
 func (c *car) rolledOver() *finding {
-	if f, _ := c.anomaly(Careful, "rolled_over", mileage.Rollover); f != nil {
+	if f, _ := c.largest(Careful, "rolled_over", c.view.With(mileage.Rollover)); f != nil {
 		if c.reference == nil {
 			return f.advise("advice.documents")
 		}
@@ -129,9 +167,9 @@ func (c *car) rolledOver() *finding {
 	return c.withTotal(newFinding(Careful, "rolled_over", locale.Args{}))
 }
 
-func (c *car) controlUnit() *finding { return c.conflict("control_unit", c.analysis.ControlUnit()) }
+func (c *car) controlUnit() *finding { return c.conflict("control_unit", c.view.ControlUnit()) }
 
-func (c *car) document() *finding { return c.conflict("document_higher", c.analysis.Document()) }
+func (c *car) document() *finding { return c.conflict("document_higher", c.view.Document()) }
 
 func (c *car) conflict(code string, x *mileage.Conflict) *finding {
 	if x == nil {
@@ -139,35 +177,32 @@ func (c *car) conflict(code string, x *mileage.Conflict) *finding {
 	}
 	args := c.readingArgs(&x.Reading)
 	args["total"], args["source_date"] = c.distance(mileage.Length(x.Value)), date(x.Day)
-	return newFinding(Careful, code, args).advise("advice.value")
+	f := newFinding(Careful, code, args).sized(mileage.Length(x.Value)-x.Reading.Distance, x.Day)
+	if x.Unchecked {
+		f.details = append(f.details, "document_higher.unchecked")
+		return f
+	}
+	return f.advise("advice.value")
 }
 
 func (c *car) selfCorrection() *finding {
-	p := c.analysis.SelfCorrection()
+	p := c.view.SelfCorrection()
 	if p == nil {
 		return nil
 	}
 	f := newFinding(Careful, "self_corrected", c.readingArgs(p))
 	f.args["entered"] = c.value(p.Entered)
-	if p.Status == judge.Excluded {
-		return f.variant("withdrawn")
+	if p.Status != judge.Excluded {
+		return f.sized(mileage.Length(p.Entered)-p.Displayed(), p.Day)
 	}
-	return f
-}
-
-func (c *car) backdatedEvent() *finding {
-	e := c.analysis.BackdatedEvent()
-	if e == nil {
-		return nil
+	if c.reference != nil {
+		f.sized(max(0, p.X-c.reference.Distance), p.Day)
 	}
-	args := locale.Args{
-		"author": c.legalName(e.Record.Author), "date": locale.Date(e.Record.EventTime), "logged": logDate(e.Time),
-	}
-	return c.withTotal(newFinding(Careful, "backdated_replacement", args)).advise("replaced.advice")
+	return f.variant("withdrawn")
 }
 
 func (c *car) discredited() *finding {
-	p := c.analysis.Discredited()
+	p := c.view.Discredited()
 	if p == nil {
 		return nil
 	}

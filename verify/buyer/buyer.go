@@ -27,7 +27,7 @@ type Question struct {
 	File []byte    // the submitted bytes, used to recognise a photo or a PDF; may be nil
 	VIN  string    // the VIN read from the car; "" if none was entered
 	Now  time.Time // current time on the reader's device
-	Unit string    // unit of all distances, KMT or SMI; "" for the unit of the latest reading
+	Unit string    // unit of all distances, KMT or SMI; "" for the unit of the odometer
 	Lang string    // language of all sentences: en, fr, de or it; anything else selects English
 
 	Dashboard     *int64 // the value on the dashboard today; nil if none was entered
@@ -41,9 +41,18 @@ type Answer struct {
 	More     []string `json:"more,omitempty" doc:"further explanation"`
 	Do       []string `json:"do" doc:"advice, most important first"`
 	Reasons  []Reason `json:"reasons" doc:"all findings, most serious first"`
+	Notes    []Reason `json:"notes,omitempty" doc:"old, small findings that later readings outweigh; they do not affect the verdict"`
+
+	NotCounted []NotCounted `json:"not_counted,omitempty" doc:"late records that had no part in the verdict, in log order"`
 
 	DashboardAtLeastKM *int64 `json:"dashboard_at_least_km,omitempty" doc:"the lowest value that the dashboard should show; absent if no reading is reliable"`
 	CoveredAtLeastKM   *int64 `json:"covered_at_least_km,omitempty" doc:"with no: the least distance that the car has covered, whatever its dashboard shows"`
+	TotalKM            *int64 `json:"total_km,omitempty" doc:"with any verdict: the distance that the readings show, including earlier odometers and excluding probable entry errors"`
+	InDoubtKM          *int64 `json:"in_doubt_km,omitempty" doc:"the largest distance that any finding puts in doubt; absent if no finding has a known size"`
+
+	LastReading   *DatedDistance `json:"last_reading,omitempty" doc:"the latest judged reading, after any correction"`
+	Decrease      *DatedDistance `json:"decrease,omitempty" doc:"the largest decrease, whatever its explanation, and the date of the lower reading"`
+	DashboardUnit string         `json:"dashboard_unit,omitempty" enum:"KMT|SMI" doc:"the unit assumed for a dashboard value that is entered without one"`
 
 	Evidence *Evidence `json:"evidence,omitempty" doc:"the extent of the evidence; absent if there is no usable reading"`
 	Compared *Reason   `json:"dashboard,omitempty" doc:"the result for an entered dashboard value: consistent, lower, slightly_lower, rolled_over, stationary, higher or unknown"`
@@ -59,14 +68,30 @@ type Answer struct {
 
 // Reason is one finding.
 type Reason struct {
-	Code     string `json:"code"`
+	Code      string `json:"code"`
+	Sentence  string `json:"sentence"`
+	InDoubtKM int64  `json:"in_doubt_km,omitempty" doc:"the distance that the finding puts in doubt; absent if unknown"`
+	Date      string `json:"date,omitempty" doc:"the day on which the problem became visible, as YYYY-MM-DD"`
+}
+
+// NotCounted is a record that was logged late and had no part in the verdict.
+type NotCounted struct {
+	Record   string `json:"record" doc:"leaf hash, in hex"`
+	Code     string `json:"code" enum:"backdated|late" doc:"backdated: it would have softened a finding or lowered a figure; late: it is too new to earn yes"`
 	Sentence string `json:"sentence"`
+}
+
+// DatedDistance is a distance and the day to which it belongs.
+type DatedDistance struct {
+	KM   int64  `json:"km"`
+	Date string `json:"date" doc:"YYYY-MM-DD"`
 }
 
 // Evidence summarises the readings on which a verdict rests.
 type Evidence struct {
 	Sources        int    `json:"sources" doc:"members that supplied usable readings"`
 	Readings       int    `json:"readings"`
+	LateReadings   int    `json:"late_readings,omitempty" doc:"further readings that are not counted yet, because they were logged late"`
 	DaysCovered    int64  `json:"days_covered" doc:"from the first usable reading to the last"`
 	LongestGapDays int64  `json:"longest_gap_days" doc:"longest period without a reading, including the time since the last"`
 	FileAgeDays    *int64 `json:"file_age_days,omitempty" doc:"absent if unknown"`

@@ -16,27 +16,35 @@ import (
 // car holds a genuine vehicle history and the derived data that the verdict rules need.
 type car struct {
 	formatter
-	question  Question
-	today     int64 // the reader's date, in days since 1970
-	meaning   *verify.Meaning
+	question Question
+	today    int64 // the reader's date, in days since 1970
+	meaning  *verify.Meaning
+	analysis *mileage.Analysis
+	readings map[string]*judge.Reading // keyed by leaf hash
+	total    *mileage.Total            // minimum distance that the car has covered; may be nil
+
+	// The remaining fields belong to one view of the history. This is the whole history, unless seenAs selects another.
+	view      *mileage.View
 	judgement *judge.Judgement
-	analysis  *mileage.Analysis
-	readings  map[string]*judge.Reading // keyed by leaf hash
-	reference *mileage.Point            // latest reading that is not in doubt; may be nil
-	total     *mileage.Total            // minimum distance that the car has covered; may be nil
+	reference *mileage.Point // highest reliable reading of the current odometer; may be nil
 }
 
 func newCar(r *verify.Report, q Question) *car {
 	c := &car{
-		formatter: newFormatter(r, q), question: q, today: mileage.Day(q.Now.UTC()),
-		meaning: r.Found, judgement: r.Found.Judgement, analysis: mileage.Analyse(r.Found, r.Results),
+		formatter: newFormatter(r, q), question: q, today: mileage.Day(q.Now.UTC()), meaning: r.Found,
 		readings: map[string]*judge.Reading{},
 	}
-	for i := range c.judgement.Readings {
-		c.readings[c.judgement.Readings[i].Hash] = &c.judgement.Readings[i]
+	var dashboard *mileage.Dashboard
+	if q.Dashboard != nil {
+		dashboard = &mileage.Dashboard{Value: *q.Dashboard, Unit: cmp.Or(q.DashboardUnit, q.Unit), Day: c.today}
 	}
-	c.reference, c.total = c.analysis.Reference(), c.analysis.Total()
-	return c
+	c.analysis = mileage.AnalyseWithDashboard(r.Found, r.Results, dashboard)
+	c.unit, c.total = cmp.Or(q.Unit, c.analysis.Unit()), c.analysis.Total()
+	for i := range r.Found.Judgement.Readings {
+		reading := &r.Found.Judgement.Readings[i]
+		c.readings[reading.Hash] = reading
+	}
+	return c.seenAs(c.analysis.View)
 }
 
 // last returns the latest matching reading, or nil. Among simultaneous readings it returns the highest.

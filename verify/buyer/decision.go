@@ -3,6 +3,7 @@ package buyer
 import (
 	"cmp"
 	"slices"
+	"time"
 
 	"github.com/milepost-log/milepost/internal/locale"
 	"github.com/milepost-log/milepost/internal/mileage"
@@ -37,10 +38,20 @@ func (c *car) decidedRollback() *finding {
 			f.details = append(f.details, "turned_back.appealable")
 		}
 		f.args["reading"] = c.lastEntered()
+		f.sized(c.shortfall(), mileage.Day(time.UnixMilli(d.Time).UTC()))
 		f.details = append(f.details, "turned_back.last")
 		return c.withTotal(f)
 	}
 	return nil
+}
+
+// shortfall returns the distance by which the latest reading, as it was entered, is below the distance covered.
+func (c *car) shortfall() int64 {
+	last := c.lastEntered()
+	if c.total == nil || last.Unit == "" {
+		return 0
+	}
+	return max(0, c.total.Distance()-last.Value*judge.Length(last.Unit))
 }
 
 // inForce returns the decision that currently applies in a case. An appeal that upholds a decision leaves it in force.

@@ -7,6 +7,7 @@ import (
 	"github.com/milepost-log/milepost/internal/locale"
 	"github.com/milepost-log/milepost/internal/mileage"
 	"github.com/milepost-log/milepost/verify"
+	"github.com/milepost-log/milepost/verify/judge"
 )
 
 // This file holds the findings about evidence that is missing, or is too weak to support the verdict Yes.
@@ -19,13 +20,13 @@ func (c *car) withheld() *finding {
 }
 
 func (c *car) unknownRecord() *finding {
-	r := c.analysis.UnknownRecord()
+	r := c.view.UnknownRecord()
 	if r == nil {
 		return nil
 	}
 	args := locale.Args{"type": locale.Verbatim(r.Type), "date": locale.Date(r.EventTime)}
 	f := newFinding(Careful, "unknown_record", args).advise("too_new.advice")
-	if len(c.analysis.With(mileage.UnknownEvent)) > 0 {
+	if len(c.view.With(mileage.UnknownEvent)) > 0 {
 		f.details = append(f.details, "unknown_record.decrease")
 	}
 	return f
@@ -45,22 +46,22 @@ func (c *car) fewReadings() *finding {
 }
 
 func (c *car) unreadable() *finding {
-	if r := c.analysis.Unreadable(); r != nil {
+	if r := c.view.Unreadable(); r != nil {
 		return newFinding(Careful, "unreadable", locale.Args{"date": date(r.Day)}).advise("advice.new_reading")
 	}
 	return nil
 }
 
 func (c *car) singleSource() *finding {
-	return c.aboutReading("single_source", c.analysis.SingleSource(), "advice.documents")
+	return c.aboutReading("single_source", c.view.SingleSource(), "advice.documents")
 }
 
 func (c *car) shortHistory() *finding {
-	return c.aboutReading("short_history", c.analysis.ShortHistory(), "advice.documents")
+	return c.aboutReading("short_history", c.view.ShortHistory(), "advice.documents")
 }
 
 func (c *car) stale() *finding {
-	return c.aboutReading("stale_reading", c.analysis.Stale(c.today), "advice.new_reading")
+	return c.aboutReading("stale_reading", c.view.Stale(c.today), "advice.new_reading")
 }
 
 func (c *car) aboutReading(code string, p *mileage.Point, advice string) *finding {
@@ -72,13 +73,16 @@ func (c *car) aboutReading(code string, p *mileage.Point, advice string) *findin
 	return f
 }
 
-func (c *car) jump() *finding { return c.aboutPace("jump", c.analysis.Jump(), "advice.new_reading") }
+func (c *car) jump() *finding { return c.aboutPace("jump", c.view.Jump(), "advice.new_reading") }
 
-func (c *car) gap() *finding { return c.aboutPace("gap", c.analysis.Gap(), "advice.documents") }
+func (c *car) gap() *finding { return c.aboutPace("gap", c.view.Gap(), "advice.documents") }
 
 func (c *car) stationary() *finding {
-	d := c.analysis.Stationary()
-	if gap := c.analysis.Gap(); d != nil && gap != nil && gap.To.Hash == d.To.Hash {
+	d := c.view.Stationary()
+	if d == nil || d.Expired || c.report.Withheld > 0 || c.odometerFalse() {
+		return nil
+	}
+	if gap := c.view.Gap(); gap != nil && gap.To.Hash == d.To.Hash {
 		return nil // already reported as a gap
 	}
 	return c.aboutPace("stationary", d, "advice.new_reading")
@@ -88,7 +92,8 @@ func (c *car) aboutPace(code string, d *mileage.Deviation, advice string) *findi
 	if d == nil {
 		return nil
 	}
-	f := newFinding(Careful, code, c.stepArgs(d.Step)).advise(advice)
+	missing := c.estimate(d.Missing())
+	f := c.aboutStep(Careful, code, d.Step).sized(missing.Value*judge.Length(missing.Unit), d.To.Day).advise(advice)
 	if expected := c.estimate(d.Expected); expected.Value > 0 {
 		f.args["expected"] = expected
 		f.details = append(f.details, "pace.expected")

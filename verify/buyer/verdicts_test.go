@@ -1,8 +1,11 @@
 package buyer_test
 
 import (
+	"bytes"
 	"cmp"
+	"encoding/json"
 	"os"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -21,30 +24,46 @@ import (
 
 // scenario is one case of testdata/verdicts.txt, which describes the notation.
 type scenario struct {
-	history          simulate.History
-	question         buyer.Question
-	last             string // leaf hash of the latest reading
-	minimum, covered int64  // expected distances in km; 0 if not checked
+	history     simulate.History
+	question    buyer.Question
+	hashes      []string         // leaf hash of each record
+	figures     map[string]int64 // expected figures, by their name in the notation
+	says, omits []string         // IDs of the messages that the answer must and must not contain
 }
 
-func newScenario(t *testing.T, steps string) *scenario {
-	s := &scenario{history: simulate.History{Now: today}, question: buyer.Question{VIN: vin, Now: today}}
+// newScenario builds a case. The salt changes every leaf hash.
+func newScenario(t *testing.T, steps string, salt uint64) *scenario {
+	s := &scenario{
+		history: simulate.History{Now: today, Salt: salt}, question: buyer.Question{VIN: vin, Now: today},
+		figures: map[string]int64{},
+	}
 	for step := range strings.SplitSeq(steps, ";") {
 		words := strings.Fields(step)
 		d, _ := locale.ParseDistance(words[len(words)-1])
 		switch words[0] {
 		case "prompt":
 			s.history.Prompt = true
+		case "logged":
+			s.history.Prompt, s.history.Logged = false, today.AddDate(0, 0, -int(d.Value))
+		case "dispute":
+			s.history.Disputed = append(s.history.Disputed, s.hashes[d.Value])
+		case "withdraw":
+			withdrawal := cases.Effect{Target: s.hashes[d.Value], By: "own", Case: "own", Kind: cases.Excluded, Reason: "duplicate"}
+			s.history.Effects = append(s.history.Effects, withdrawal)
+		case "confirm":
+			s.confirm(s.hashes[d.Value])
+		case "says":
+			s.says = append(s.says, words[1])
+		case "omits":
+			s.omits = append(s.omits, words[1])
+		case "minimum", "covered", "total", "doubt", "uncounted", "notes":
+			s.figures[words[0]] = d.Value
 		case "standing":
 			s.history.Standings = map[string]verify.Standing{words[1]: verify.Standing(words[2])}
 		case "self-correct":
-			s.history.Effects = []cases.Effect{{Target: s.last, By: "own", Case: "own", Kind: cases.Replaced, Value: &d.Value}}
+			s.history.Effects = []cases.Effect{{Target: s.hashes[len(s.hashes)-1], By: "own", Case: "own", Kind: cases.Replaced, Value: &d.Value}}
 		case "dashboard":
 			s.question.Dashboard, s.question.DashboardUnit = &d.Value, d.Unit
-		case "minimum":
-			s.minimum = d.Value
-		case "covered":
-			s.covered = d.Value
 		default:
 			s.record(t, words)
 		}
@@ -63,21 +82,31 @@ func (s *scenario) record(t *testing.T, words []string) {
 		name, text, _ := strings.Cut(field, "=")
 		value := jcs.Text(text)
 		if n, err := strconv.Atoi(text[1:]); err == nil && text[0] == '@' {
-			value = jcs.Text(hashOf(n))
+			value = jcs.Text(s.hashes[n])
+		} else if name == "attachments" {
+			value = jcs.Array(jcs.Make().With("kind", value))
 		} else if v, err := jcs.Read([]byte(`{"v":` + text + `}`)); err == nil {
 			value = v.Get("v")
 		}
 		body = body.With(name, value)
 	}
 	if d, ok := locale.ParseDistance(words[2]); ok {
-		s.last = s.history.Read(words[0], day, d.Value, cmp.Or(d.Unit, "KMT"), body.Obj...)
+		s.hashes = append(s.hashes, s.history.Read(words[0], day, d.Value, cmp.Or(d.Unit, "KMT"), body.Obj...))
 	} else {
-		s.history.Add(words[0], day, words[2], body)
+		s.hashes = append(s.hashes, s.history.Add(words[0], day, words[2], body))
 	}
 }
 
-func TestVerdicts(t *testing.T) {
-	t.Parallel()
+// confirm adds an arbitrator's finding that a record is actual.
+func (s *scenario) confirm(hash string) {
+	s.history.Effects = append(s.history.Effects, cases.Effect{Target: hash, By: "decision", Case: "dispute", Kind: cases.Confirmed})
+	s.history.Cases = append(s.history.Cases, cases.Status{
+		Kind: "dispute", Targets: []string{hash}, Decisions: []cases.Decision{{Finding: map[string]string{hash: "actual"}}},
+	})
+}
+
+// eachScenario runs a parallel subtest for each case. Its arguments are the expected state and code, and the steps.
+func eachScenario(t *testing.T, test func(t *testing.T, want, steps string)) {
 	data, err := os.ReadFile("testdata/verdicts.txt")
 	if err != nil {
 		t.Fatal(err)
@@ -89,21 +118,71 @@ func TestVerdicts(t *testing.T) {
 		heading, steps, _ := strings.Cut(line, ";")
 		want, name, _ := strings.Cut(heading, ": ")
 		t.Run(name, func(t *testing.T) {
-			s := newScenario(t, steps)
-			r := s.history.Report()
-			a := buyer.Of(r, s.question)
-			if got := string(a.State) + " " + a.Reasons[0].Code; got != want {
-				t.Fatalf("got %s, want %s: %v", got, want, a.Reasons)
-			}
-			if s.minimum != 0 && *a.DashboardAtLeastKM != s.minimum || s.covered != 0 && *a.CoveredAtLeastKM != s.covered {
-				t.Errorf("dashboard at least %v, covered %v", a.Dashboard, a.Covered)
-			}
-			if (a.Compared != nil) != (s.question.Dashboard != nil) {
-				t.Errorf("dashboard result: %v", a.Compared)
-			}
-			checkLanguages(t, r, a)
+			t.Parallel()
+			test(t, want, steps)
 		})
 	}
+}
+
+func TestVerdicts(t *testing.T) {
+	t.Parallel()
+	eachScenario(t, func(t *testing.T, want, steps string) {
+		s := newScenario(t, steps, 0)
+		r := s.history.Report()
+		a := buyer.Of(r, s.question)
+		if got := string(a.State) + " " + a.Reasons[0].Code; got != want {
+			t.Fatalf("got %s, want %s: %v", got, want, a.Reasons)
+		}
+		got := map[string]*int64{
+			"minimum": a.DashboardAtLeastKM, "covered": a.CoveredAtLeastKM, "total": a.TotalKM, "doubt": a.InDoubtKM,
+			"uncounted": new(int64(len(a.NotCounted))), "notes": new(int64(len(a.Notes))),
+		}
+		for name, want := range s.figures {
+			if n := *cmp.Or(got[name], new(int64)); n != want {
+				t.Errorf("%s is %d, want %d", name, n, want)
+			}
+		}
+		for _, id := range slices.Concat(s.says, s.omits) {
+			if contains(t, a, id) != slices.Contains(s.says, id) {
+				t.Errorf("message %s: got %q, %q", id, a.More, a.Do)
+			}
+		}
+		if (a.Compared != nil) != (s.question.Dashboard != nil) {
+			t.Errorf("dashboard result: %v", a.Compared)
+		}
+		checkLanguages(t, r, a)
+	})
+}
+
+// contains reports whether an English answer includes a message, with any arguments.
+func contains(t *testing.T, a *buyer.Answer, id string) bool {
+	if !locale.Has(id) {
+		t.Fatalf("there is no message %s", id)
+	}
+	pattern := regexp.MustCompile(`\\\{\w+\\\}`).ReplaceAllString(regexp.QuoteMeta(locale.English.Text(id, nil)), ".+")
+	return slices.ContainsFunc(slices.Concat(a.More, a.Do), regexp.MustCompile("^"+pattern+"$").MatchString)
+}
+
+// An author can choose a leaf hash by signing again, so no result may depend on it.
+func TestHashesDoNotAffectVerdicts(t *testing.T) {
+	t.Parallel()
+	eachScenario(t, func(t *testing.T, _, steps string) {
+		var first []byte
+		for salt := range uint64(8) {
+			s := newScenario(t, steps, salt*0x9e3779b97f4a7c15)
+			a := s.history.Answer(s.question)
+			for i := range a.NotCounted {
+				a.NotCounted[i].Record = strconv.Itoa(slices.Index(s.hashes, a.NotCounted[i].Record))
+			}
+			got, err := json.Marshal(a)
+			if salt == 0 {
+				first = got
+			}
+			if err != nil || !bytes.Equal(got, first) {
+				t.Fatalf("with other hashes: %v\n%s\nwas\n%s", err, got, first)
+			}
+		}
+	})
 }
 
 // checkLanguages requires the same verdict in every language, with no message or argument missing.
@@ -112,7 +191,13 @@ func checkLanguages(t *testing.T, r *verify.Report, english *buyer.Answer) {
 	for _, lang := range locale.Languages {
 		a := english.In(string(lang))
 		texts := slices.Concat(a.More, a.Do, []string{a.Question(), a.Lead()})
-		for _, reason := range a.Reasons {
+		if a.Evidence != nil {
+			texts = append(texts, a.Evidence.Sentence)
+		}
+		for _, r := range a.NotCounted {
+			texts = append(texts, r.Sentence)
+		}
+		for _, reason := range slices.Concat(a.Reasons, a.Notes) {
 			texts = append(texts, reason.Sentence)
 		}
 		for _, fact := range a.Beside {
@@ -149,7 +234,7 @@ func TestSignedFilesInEveryLanguage(t *testing.T) {
 
 func TestEvidenceLine(t *testing.T) {
 	t.Parallel()
-	s := newScenario(t, "garage 1500 15200; tester 900 38900; garage 370 58100; lessor 6 71300")
+	s := newScenario(t, "prompt; garage 1500 15200; tester 900 38900; garage 370 58100; lessor 6 71300", 0)
 	s.question.Now = today.AddDate(0, 0, 3)
 	const want = "3 independent sources · 4 years covered · longest gap 20 months · file 3 days old"
 	if got := buyer.Of(s.history.Report(), s.question).Evidence.Sentence; got != want {
@@ -157,13 +242,13 @@ func TestEvidenceLine(t *testing.T) {
 	}
 }
 
-// FuzzVerdict builds a history from four bytes per reading. A contradiction never gets Yes, and a history without one
-// never gets No.
+// FuzzVerdict builds a history from four bytes per reading. A contradiction never gets Yes without a note, and a
+// history without one never gets No.
 func FuzzVerdict(f *testing.F) {
 	f.Add([]byte{0, 90, 1, 0, 1, 90, 2, 0, 0, 90, 1, 9, 5, 0, 3, 0})
 	f.Add([]byte{4, 90, 12, 100, 1, 90, 12, 200, 8, 0, 0, 9, 1, 200, 255, 0})
 	f.Fuzz(func(t *testing.T, data []byte) {
-		h, day := simulate.History{Now: today}, today.AddDate(-4, 0, 0)
+		h, day := simulate.History{Now: today, Prompt: true}, today.AddDate(-4, 0, 0)
 		for b := range slices.Chunk(data[:min(len(data), 64)/4*4], 4) {
 			day = day.AddDate(0, 0, 3*int(b[1]))
 			source := jcs.Field{Name: "source", Value: jcs.Text([]string{"visual", "photo", "document", "estimate"}[b[0]>>3&3])}
@@ -172,7 +257,7 @@ func FuzzVerdict(f *testing.F) {
 		}
 		r := h.Report()
 		a := buyer.Of(r, buyer.Question{VIN: vin, Now: today})
-		if broken := len(r.Found.Judgement.Breaks) > 0; broken && a.State == buyer.Yes || !broken && a.State == buyer.No {
+		if broken := len(r.Found.Judgement.Breaks) > 0; broken && a.State == buyer.Yes && a.Notes == nil || !broken && a.State == buyer.No {
 			t.Errorf("%s with breaks %v", a.State, r.Found.Judgement.Breaks)
 		}
 		checkLanguages(t, r, a)

@@ -82,6 +82,11 @@ func TestReportsMatchTheSchema(t *testing.T) {
 			t.Errorf("%q is not reported", left)
 		}
 	}
+	old := newLogbook(t) // a small decrease that later readings outweigh, and a last reading above the dashboard
+	for i, value := range []int64{173_000, 180_000, 179_500, 187_000, 194_000, 201_000} {
+		old.read(leeds, fmt.Sprintf("%d-03-01T09:00:00Z", 2021+i), value, "SMI")
+	}
+	check("an old finding", old.report("2026-05-04T12:00:00Z"))
 	check("outside evidence", attestedReport(t))
 	check("a recall", recallReport(t))
 	refused := check("refused", &verify.Report{Warnings: []string{"the VIN was taken from the file: compare it with the vehicle"}, Failure: fault.New("proof_form", "", "not a proof file").WithHint("get it again")})

@@ -2,6 +2,8 @@ package simulate
 
 import (
 	"encoding/binary"
+	"math"
+	"slices"
 	"time"
 
 	"github.com/milepost-log/milepost/record"
@@ -19,25 +21,62 @@ const Inspector = "tester"
 
 // History is a vehicle's history under construction.
 type History struct {
-	Now       time.Time                  // time of the report; also each record's log time, unless Prompt is set
-	Prompt    bool                       // records are logged on the day of their event
+	Now       time.Time                  // time of the report
+	Logged    time.Time                  // log time of the records that are added next; if zero, they are logged at the time of the report
+	Prompt    bool                       // overrides Logged: records are logged on the day of their event
 	Standings map[string]verify.Standing // keyed by author
 	Effects   []cases.Effect
+	Cases     []cases.Status
+	Disputed  []string // leaf hashes of the readings under an open dispute
+	Salt      uint64   // changes every leaf hash, and the order of the hashes
 
 	results []verify.Result
 }
 
-// Add appends a record and returns its leaf hash.
+// unlogged is the log time of a record that is logged at the time of the report.
+const unlogged = math.MaxInt64
+
+// Clone returns a copy that can be extended independently. The existing records count as logged by h.Now, even if the
+// copy's clock advances.
+func (h *History) Clone() *History {
+	other := *h
+	other.Effects, other.Disputed, other.results = slices.Clone(h.Effects), slices.Clone(h.Disputed), h.logged()
+	return &other
+}
+
+// logged returns a copy of the records with their log times.
+func (h *History) logged() []verify.Result {
+	results := slices.Clone(h.results)
+	for i := range results {
+		if results[i].Time == unlogged {
+			results[i].Time = h.Now.UnixMilli()
+		}
+	}
+	return results
+}
+
+// readingsByOthers returns the readings with a value that none of the given members wrote.
+func (h *History) readingsByOthers(members []string) []verify.Result {
+	return slices.DeleteFunc(h.logged(), func(e verify.Result) bool {
+		return e.Record.Type != "odometer.reading/1" || !e.Record.Body.Has("value") || slices.Contains(members, e.Record.Author)
+	})
+}
+
+// Add appends a record and returns its leaf hash. The body may list the record's "attachments".
 func (h *History) Add(author string, day time.Time, recordType string, body jcs.Value) string {
 	e := verify.Result{
-		Subject: Subject, Index: uint64(len(h.results)), Time: h.Now.UnixMilli(), Verdict: verify.Valid,
+		Subject: Subject, Index: uint64(len(h.results)), Time: unlogged, Verdict: verify.Valid,
 		Record: &record.Record{
 			Author: author, Type: recordType, Def: record.Lookup(recordType), Body: body, EventTime: day, Precision: "date",
+			Envelope: jcs.Make().With("attachments", body.Get("attachments")),
 		},
 	}
 	if h.Prompt {
 		e.Time = day.UnixMilli()
+	} else if !h.Logged.IsZero() {
+		e.Time = h.Logged.UnixMilli()
 	}
+	binary.BigEndian.PutUint64(e.Hash[:], h.Salt*(e.Index+1))
 	binary.BigEndian.PutUint64(e.Hash[24:], e.Index)
 	h.results = append(h.results, e)
 	return verify.Hex(e.Hash)
@@ -59,9 +98,11 @@ func (h *History) Read(author string, day time.Time, value int64, unit string, f
 // Report returns the report that a verifier would produce for the history.
 func (h *History) Report() *verify.Report {
 	known := verify.Known{
-		Rules: &verify.Rules{}, AsOf: h.Now.UnixMilli(), Effects: h.Effects, Standings: map[string]verify.Standing{},
+		Rules: &verify.Rules{}, AsOf: h.Now.UnixMilli(), Effects: h.Effects, Cases: h.Cases, Disputed: h.Disputed,
+		Standings: map[string]verify.Standing{},
 	}
-	for _, e := range h.results {
+	results := h.logged()
+	for _, e := range results {
 		hash := verify.Hex(e.Hash)
 		known.Entries = append(known.Entries, judge.Entry{Index: e.Index, Time: e.Time, Hash: hash, Record: e.Record})
 		if standing, ok := h.Standings[e.Record.Author]; ok {
@@ -72,7 +113,7 @@ func (h *History) Report() *verify.Report {
 	}
 	m := verify.Mean(&known)
 	return &verify.Report{
-		Verified: true, Genuine: true, Subject: Subject, AsOf: h.Now.Unix(), Records: len(h.results), Results: h.results,
+		Verified: true, Genuine: true, Subject: Subject, AsOf: h.Now.Unix(), Records: len(h.results), Results: results,
 		Meaning: m, Found: m,
 	}
 }

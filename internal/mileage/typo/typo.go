@@ -28,6 +28,7 @@ type Candidate struct {
 // error.
 func Candidates(value int64, unit string) (all []Candidate) {
 	s := strconv.FormatInt(value, 10)
+	all = make([]Candidate, 0, 22*len(s)+10)
 	add := func(c Candidate, digits string) {
 		n, err := strconv.ParseInt(digits, 10, 64)
 		if err == nil && digits[0] != '0' && n >= 2 && n <= record.MaxOdometer && n != value {

@@ -55,6 +55,7 @@ type attribution struct {
 
 var (
 	depotLive       = attribution{[]string{"garage"}, true}
+	twoLive         = attribution{[]string{"garage", simulate.Inspector}, true}
 	twoImported     = attribution{[]string{"garage", simulate.Inspector}, false}
 	archiveImported = attribution{[]string{simulate.Inspector}, false}
 )
@@ -73,13 +74,17 @@ func (a attribution) visits(s series) (all []visit) {
 	return all
 }
 
-// verdict evaluates a history as of its last reading.
-func (a attribution) verdict(visits []visit) buyer.State {
-	h := simulate.History{Now: visits[len(visits)-1].day, Prompt: a.prompt}
+// history returns the history as of its last reading.
+func (a attribution) history(visits []visit) *simulate.History {
+	h := &simulate.History{Now: visits[len(visits)-1].day, Prompt: a.prompt}
 	for _, v := range visits {
 		h.Read(v.author, v.day, v.value, v.unit, v.fields...)
 	}
-	return buyer.Of(h.Report(), buyer.Question{VIN: simulate.Subject, Now: h.Now}).State
+	return h
+}
+
+func (a attribution) verdict(visits []visit) buyer.State {
+	return a.history(visits).Answer(buyer.Question{}).State
 }
 
 // verdicts is one row of the confusion table.
@@ -112,13 +117,21 @@ func annual(all []series) (out []series) {
 	return out
 }
 
+// apply injects the pattern at one position of a series. It returns nil if the pattern does not fit there.
+func (p pattern) apply(rng *rand.Rand, s series, at int) []visit {
+	visits := p.inject(rng, twoImported.visits(s), at)
+	if slices.ContainsFunc(visits, func(v visit) bool { return v.value < 2 }) {
+		return nil
+	}
+	return visits
+}
+
 // evaluate injects the pattern at every position of every series.
 func (p pattern) evaluate(all []series) verdicts {
 	counts, rng := verdicts{}, rand.New(rand.NewPCG(1, 1))
 	for _, s := range all {
 		for at := range s.readings {
-			visits := p.inject(rng, twoImported.visits(s), at)
-			if visits != nil && !slices.ContainsFunc(visits, func(v visit) bool { return v.value < 2 }) {
+			if visits := p.apply(rng, s, at); visits != nil {
 				counts[twoImported.verdict(visits)]++
 			}
 		}
@@ -150,10 +163,20 @@ func confusionTable(out io.Writer, dir string) error {
 	row("honest", "buses, one depot logging at the time", depotLive.evaluate(fleet))
 	row("honest", "buses, two members, imported", twoImported.evaluate(fleet))
 	row("honest", "MOT histories, inspection body, imported", archiveImported.evaluate(mot))
+	for _, s := range []sample{cleanSamples, yearlyMOT, singleErrors, severalErrors} {
+		v, err := s.evaluate(dir)
+		if err != nil && !errors.Is(err, fs.ErrNotExist) {
+			return err
+		}
+		row(s.truth, s.name, v)
+	}
 	row("honest", "annual series, the base of all rows below", twoImported.evaluate(base))
 	for _, p := range patterns() {
 		row(p.truth, p.name, p.evaluate(base))
 	}
 	fmt.Fprintln(w)
-	return w.Flush()
+	if err := w.Flush(); err != nil {
+		return err
+	}
+	return adversaryTable(out, base)
 }
