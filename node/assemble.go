@@ -32,6 +32,7 @@ func (n *Node) assembleConsensus(cfg Config, address string) {
 	n.election = election.New(election.Config{
 		ID: n.id, Origin: n.origin, MarkPath: n.cluster.ReachedPath(n.id), Ledger: n.ledger, Life: n.life, Log: n.log,
 		Wall: cfg.wall, Applied: n.tree.Applied, Quorums: n.quorums, OnTerm: sync.OnceFunc(n.markBegun),
+		Rejoining: n.rejoining.Load, OnCaughtUp: n.endRejoin,
 		CommitIndex: func() uint64 { return n.raft.CommitIndex() },
 		Servers:     func() []raft.Server { return n.raft.Servers() },
 		Peers:       func() []string { return n.peers.IDs() },
@@ -70,10 +71,14 @@ func (n *Node) assembleServices(cfg Config, address string, watchdog *disk.Watch
 		Raft: n.raft, Life: n.life, Metrics: n.metrics, Log: n.log, Links: n.peers.Links,
 		UsedBytes: func() uint64 { return n.disk.Usage().Used },
 	})
+	if n.rejoining.Load() {
+		n.rejoiner = n.newRejoiner()
+	}
 	n.witness, n.exchange, n.rounds = cosign.New(cosign.Config{
 		ID: n.id, Origin: n.origin, Dir: n.dir, Predecessor: n.predecessor,
 		Heads: n.heads, Seen: heads.NewSeen(n.state.Sigs.Verify), Registry: n.registry, Keys: n.keys,
 		Peers: n.peers, Raft: n.raft, Life: n.life, Metrics: n.metrics, Log: n.log, Now: n.now,
+		MarkerPath: cosign.MarkerPath(n.cluster, n.id), Unconfirmed: n.rejoiner.Err,
 		Corruption: n.scrubber.Err, RoundsEnabled: n.hooks.rounds, IgnoreForks: n.hooks.shameless,
 		ForkError: func(size uint64, signedBy, dir string) error {
 			return &Contradiction{Size: size, SignedBy: signedBy, Evidence: dir}

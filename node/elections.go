@@ -55,6 +55,9 @@ func (n *Node) quorums() (all []election.Quorum) {
 
 // NoLeader returns an error with code no_leader that explains what is preventing an election.
 func (n *Node) NoLeader() error {
+	if waiting := n.rejoiner.Err(); waiting != nil {
+		return noLeaderWhileRejoining(waiting)
+	}
 	if n.registry.Joining() && len(n.raft.Servers()) == 0 {
 		return fault.New(api.ErrNoLeader.Code, "", "this node is waiting to be admitted").
 			WithHint("the node joins automatically once the governors' record is on the log; submit it with `milepost cluster add`")

@@ -5,6 +5,7 @@ import (
 	"net/http"
 
 	"github.com/milepost-log/milepost/certs/fault"
+	"github.com/milepost-log/milepost/internal/node/quorum"
 	"github.com/milepost-log/milepost/node/api"
 	"github.com/milepost-log/milepost/node/client"
 	"github.com/milepost-log/milepost/record"
@@ -29,9 +30,43 @@ func (n *Node) LeaderClient() (id string, c *client.Client) {
 	return "", nil
 }
 
-// Propose queues a caller's verified records for the next batch and waits for their outcomes.
+// Propose queues a caller's verified records for the next batch and waits for their outcomes. It rejects them all
+// if one is a change of nodes that cannot complete.
 func (n *Node) Propose(ctx context.Context, who string, records []*record.Record) ([]api.Answer, error) {
+	if err := n.checkChanges(ctx, records); err != nil {
+		answers := make([]api.Answer, len(records))
+		for i := range answers {
+			answers[i].Outcome.Err = err
+		}
+		return answers, nil
+	}
 	return n.batcher.Submit(ctx, who, records)
+}
+
+// checkChanges applies quorum.CheckChange to the governance records that are not in the tree yet.
+func (n *Node) checkChanges(ctx context.Context, records []*record.Record) error {
+	for _, r := range records {
+		if r.Subjects[0] != record.Governance || n.inTree(r) {
+			continue
+		}
+		newest, _, _ := n.heads.State()
+		policies, _ := n.registry.RequiredPolicies(newest)
+		if err := quorum.CheckChange(ctx, r, policies, n.peers.Clients()); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// inTree reports whether the newest tree, which may not be published yet, contains a record.
+func (n *Node) inTree(r *record.Record) bool {
+	view := n.heads.Newest()
+	if view == nil {
+		return false
+	}
+	defer view.Release()
+	_, found, err := view.Find(r.Hash)
+	return found && err == nil
 }
 
 // Settled waits until this node's published checkpoint covers every record that any node acknowledged before the

@@ -56,6 +56,9 @@ func (n *Node) openLedger(cfg store.Config, watchdog *disk.Watchdog) (*store.Sto
 			return
 		}
 		n.metrics.RefusedEntries.Inc()
+		if n.rejoiner.Err() != nil {
+			return // no leader sent the entry, and the rejoiner reports the refusal
+		}
 		// The current leader probably sent the entry, although leadership may just have changed.
 		leader := n.raft.Leader()
 		if n.RefusedOf(leader, 0, err, "entry") {

@@ -21,6 +21,7 @@ import (
 	"github.com/milepost-log/milepost/internal/node/metrics"
 	"github.com/milepost-log/milepost/internal/node/peers"
 	"github.com/milepost-log/milepost/internal/node/registry"
+	"github.com/milepost-log/milepost/internal/node/rejoin"
 	"github.com/milepost-log/milepost/internal/node/scrub"
 	"github.com/milepost-log/milepost/log"
 	"github.com/milepost-log/milepost/node/api"
@@ -112,11 +113,13 @@ type Node struct {
 	exchange   *cosign.Exchange
 	rounds     *cosign.Rounds
 	attester   *attest.Attester
+	rejoiner   *rejoin.Rejoiner // nil unless the node started after losing its data
 
 	api    *api.Server
 	port   *wire.Port
 	server *http.Server
 
+	rejoining atomic.Bool           // the data directory has the rejoin marker
 	backingUp atomic.Bool           // a backup is in progress
 	noMetrics atomic.Pointer[error] // reason why the metrics port is not open, or nil
 }

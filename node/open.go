@@ -88,11 +88,11 @@ func (n *Node) checkLedger() error {
 	if first > 1 || last < index {
 		return fault.New("ledger_short", n.dir,
 			fmt.Sprintf("the ledger holds entries %d to %d, but the tree has applied entry %d", first, last, index)).
-			WithHint("raft.db is older than tree.db; restore the matching file or replace the node: docs/operations.md")
+			WithHint("raft.db is older than tree.db; restore the matching file or " + heads.ReplaceNode)
 	}
 	foreign := fault.New("ledger_foreign", n.dir,
 		fmt.Sprintf("ledger entry %d differs from the entry that the tree applied", index)).
-		WithHint("tree.db was built from a different raft.db; restore the matching file or replace the node: docs/operations.md")
+		WithHint("tree.db was built from a different raft.db; restore the matching file or " + heads.ReplaceNode)
 	if index > 0 {
 		e, err := n.ledger.Entry(index)
 		if err != nil {
@@ -126,13 +126,18 @@ func (n *Node) replayFinal(st *fsm.Machine) error {
 		return nil
 	}
 	n.log.Info("replaying the ledger into the tree", "applied", index, "final", floor)
-	err := datadir.Replay(n.ledger, index+1, floor, func(chunk []*raft.Log) error {
+	return n.replay(st, index+1, floor)
+}
+
+// replay applies committed ledger entries while Raft is not running.
+func (n *Node) replay(st *fsm.Machine, from, to uint64) error {
+	err := datadir.Replay(n.ledger, from, to, func(chunk []*raft.Log) error {
 		return log.Guard(func() error { _, err := st.Take(chunk); return err })
 	})
 	if err != nil {
-		return fmt.Errorf("replay the ledger up to entry %d: %w", floor, err)
+		return fmt.Errorf("replay the ledger up to entry %d: %w", to, err)
 	}
-	n.ledger.NoteApplied(floor)
+	n.ledger.NoteApplied(to)
 	return nil
 }
 
@@ -148,6 +153,9 @@ func (n *Node) open(cfg Config, watchdog *disk.Watchdog) error {
 		return fault.New("data_dir", n.dir, "cannot create the data directory").Because(err)
 	}
 	if err := datadir.RefuseDamaged(n.dir); err != nil {
+		return err
+	}
+	if err := n.detectLoss(cfg.Dial); err != nil {
 		return err
 	}
 	if err := n.mayRun(); err != nil {
@@ -174,6 +182,7 @@ func (n *Node) open(cfg Config, watchdog *disk.Watchdog) error {
 	var err error
 	n.keys, err = keyring.Open(keyring.Config{
 		ID: n.id, Origin: n.origin, Cluster: n.cluster, Now: n.now, Registered: n.registry.Self,
+		Outdated: func() bool { return n.rejoining.Load() && (n.rejoiner == nil || n.rejoiner.Err() != nil) },
 	}, cfg.Passphrase)
 	if errors.Is(err, registry.ErrRemoved) {
 		n.forgetDocuments()

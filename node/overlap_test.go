@@ -73,7 +73,7 @@ func TestCosignatureWaitsForTheTree(t *testing.T) {
 
 	nodetest.Must(t, os.Rename(data, data+".whole"))
 	nodetest.Must(t, os.Rename(data+".cut", data))
-	nodetest.Must(t, os.Remove(c.Cluster.Cluster.ReachedPath(id)))
+	c.DeleteMarkers(id)
 	cosigned, err := node.CosignedRoots(data)
 	nodetest.Must(t, err)
 	if got, ok := cosigned[first.Size]; !ok || got != root {

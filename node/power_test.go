@@ -108,7 +108,7 @@ func TestPowerLoss(t *testing.T) {
 		nodetest.Must(t, tree.Close())
 		if i < 2 {
 			// Delete the marker, because it records progress that was made after the simulated failure.
-			nodetest.Must(t, os.Remove(c.Cluster.Cluster.ReachedPath(id)))
+			c.DeleteMarkers(id)
 			c.StartNode(id)
 			c.WaitReady()
 			c.Ack(id, c.Reading(nodetest.NewVIN(), 50_000))

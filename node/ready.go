@@ -71,7 +71,7 @@ func (n *Node) conditions() []condition {
 	return []condition{
 		c("running", "the node is up", running),
 		c("data", "no corruption has been found on disk", n.scrubber.Err()),
-		c("past", "this node's data is not stale", n.election.StaleDataError()),
+		c("past", "this node's data is not stale", cmp.Or(n.rejoiner.Err(), n.election.StaleDataError(), n.witness.Forgotten())),
 		c("leader", leads+" leads", leader),
 		c("head", fmt.Sprintf("a checkpoint of %d leaves is published", published), head),
 		c("copy", treeMessage, copied),

@@ -16,10 +16,13 @@ func (n *Node) mayRun() error {
 	if err := datadir.RefuseRecovered(n.dir, ""); err != nil || n.predecessor == nil || n.id != n.founding.Genesis.Body.Get("seed").Str {
 		return err
 	}
+	if n.rejoining.Load() {
+		return nil
+	}
 	_, err := os.Stat(filepath.Join(n.dir, datadir.LedgerFile))
 	if errors.Is(err, fs.ErrNotExist) {
 		return fault.New("seed_empty", n.dir, "this node is the seed of the recovered log, but it has no data").
-			WithHint("import the previous log with `milepost node recover`; if the new log has already started, register this node again under a new ID")
+			WithHint("import the previous log with `milepost node recover`; if the new log has already started, run `milepost node restore --rejoin`")
 	}
 	return err
 }

@@ -2,6 +2,7 @@ package node_test
 
 import (
 	"context"
+	"errors"
 	"io/fs"
 	"os"
 	"path/filepath"
@@ -31,15 +32,24 @@ const (
 // copyOf copies a stopped node's files, and returns a function that restores them.
 func copyOf(c *nodetest.Harness, id string) (restoreFiles func(what int)) {
 	c.T.Helper()
-	kept, data, mark := c.T.TempDir(), c.Cluster.Cluster.DataPath(id), c.Cluster.Cluster.ReachedPath(id)
+	kept, data := c.T.TempDir(), c.Cluster.Cluster.DataPath(id)
 	nodetest.Must(c.T, os.CopyFS(filepath.Join(kept, "data"), os.DirFS(data)))
-	nodetest.CopyFile(c.T, mark, filepath.Join(kept, "mark"))
+	markers := map[string][]byte{}
+	for _, path := range c.Markers(id) {
+		if text, err := os.ReadFile(path); !errors.Is(err, fs.ErrNotExist) {
+			nodetest.Must(c.T, err)
+			markers[path] = text
+		}
+	}
 	return func(what int) {
 		c.T.Helper()
 		nodetest.Must(c.T, os.RemoveAll(data))
 		nodetest.Must(c.T, os.CopyFS(data, os.DirFS(filepath.Join(kept, "data"))))
 		if what == machine {
-			nodetest.CopyFile(c.T, filepath.Join(kept, "mark"), mark)
+			c.DeleteMarkers(id)
+			for path, text := range markers {
+				nodetest.Must(c.T, os.WriteFile(path, text, 0o600))
+			}
 		}
 	}
 }

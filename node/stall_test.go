@@ -103,6 +103,7 @@ func TestLeaderCrashesBeforeStoringASentEntry(t *testing.T) {
 	c.StopNode("lyon")
 	nodetest.Must(t, os.RemoveAll(data))
 	nodetest.Must(t, os.Rename(data+".crash", data))
+	c.DeleteMarkers("lyon")
 	nodetest.Must(t, os.WriteFile(markPath, mark, 0o600))
 
 	for _, id := range append([]string{"lyon"}, followers...) {

@@ -78,15 +78,16 @@ func (n *Node) start(cfg Config, entry *cluster.NodeConfig) error {
 		n.heads.Add(view)
 	}
 	n.exchange.Restore()
+	n.witness.LoadMarker()
 	n.disk.Check()
 	// Raft starts last, because the state machine calls into the other components.
-	if err := n.raft.Start(); err != nil {
+	if err := n.startRaft(); err != nil {
 		return err
 	}
 	n.life.Go(func() { n.server.Serve(n.port.HTTPS()) })
 	n.life.Go(n.api.Run)
 	n.life.Run(
-		n.batcher.Run, n.rounds.Run, n.exchange.Run, n.peers.Run,
+		n.batcher.Run, n.rounds.Run, n.exchange.Run, n.witness.Remember, n.peers.Run,
 		n.membership.Reconcile, n.membership.Discover, n.scrubber.Run, n.scrubber.RunRepairs,
 		n.bootstrapLog, n.logChanges, n.attester.Run,
 		func(ctx context.Context) { n.watchDisk(ctx, cfg.diskCheckEvery) },

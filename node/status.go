@@ -111,7 +111,10 @@ func (n *Node) strength(s *client.Status) health.Strength {
 	for _, who := range s.Silent {
 		silent[who.Node] = true
 	}
-	up := func(id string) bool { return seen[id].Err == nil }
+	up := func(id string) bool {
+		peer := seen[id]
+		return peer.Err == nil && (peer.Report == nil || peer.Report.Role != "stopped") // a rejoining peer runs no Raft
+	}
 	for _, srv := range n.raft.Servers() {
 		if srv.Suffrage == raft.Voter {
 			out.Voters++

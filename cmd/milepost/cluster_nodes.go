@@ -30,6 +30,7 @@ func membershipCommands() []*cli.Command {
 				"Start the node on its own machine, before or after this command: `milepost node run --node ID`.\n" +
 				"A node has joined when it has the whole log and its tree matches a checkpoint that satisfies the local\n" +
 				"trust policy. It joins as a non-voter; use `cluster promote` to make it a voter.\n" +
+				"The change is refused (few_cosigners) while too few of the current nodes are running to cosign it.\n" +
 				"Exit status: 0 joined, 1 rejected or timed out. The command is safe to repeat.",
 			Flags:  clientFlags(waitFlag),
 			Action: func(c *cli.Context) error { return watchNode(c, "node.added/1", (*joining.Watch).Join) },
@@ -40,6 +41,7 @@ func membershipCommands() []*cli.Command {
 			Description: "FILE is a fully signed node.removed proposal. If the record is already on the log, give the\n" +
 				"node's ID to wait without submitting. Removal fails with few_voters if too few voters would be running:\n" +
 				"start the voters that are down, promote another node, or demote this node (`cluster demote ID`).\n" +
+				"It fails with few_cosigners while too few nodes are running to cosign it.\n" +
 				"The command waits while the node transfers its documents to the remaining nodes.\n" +
 				"A removed node stops automatically and cannot be restarted.\n" +
 				"Exit status: 0 removed, 1 rejected or timed out. The command is safe to repeat.",

@@ -9,6 +9,7 @@ import (
 	"github.com/urfave/cli/v2"
 
 	"github.com/milepost-log/milepost/certs/fault"
+	"github.com/milepost-log/milepost/internal/node/rejoin"
 	"github.com/milepost-log/milepost/node/cluster"
 	"github.com/milepost-log/milepost/node/datadir"
 	"github.com/milepost-log/milepost/record"
@@ -32,13 +33,17 @@ func dataCommands() []*cli.Command {
 			Action: nodeBackup,
 		},
 		{
-			Name: "restore", Usage: "initialise a new node from another node's backup", ArgsUsage: "BACKUP",
+			Name: "restore", Usage: "bring back a node that lost its data, or initialise a new node from a backup",
+			ArgsUsage: "[BACKUP]",
 			Description: "The node's data directory must be new or empty. The manifest, pages, hashes, signatures, write rights and\n" +
 				"the checkpoint's quorum are all verified first. Documents are restored if the backup has them. The source\n" +
 				"node's votes and cosignatures are not copied. On starting, the node fetches later records and erasures.\n" +
-				"A lost node cannot reuse its ID, because it may have voted or cosigned since the backup. Register a new\n" +
-				"ID (docs/operations.md, Add a node) and restore the backup under the new ID.",
-			Flags: []cli.Flag{configFlag, dirFlag, own, policyFlag, jsonFlag, documentsKeyFlag}, Action: nodeRestore,
+				"A node that has lost its data but not its keys rejoins under its own ID, from any node's backup or, with\n" +
+				"--rejoin, without one. It neither votes nor cosigns until its peers have confirmed its tree. The only\n" +
+				"node of a log has no peers, and needs `milepost node recover`.",
+			Flags: []cli.Flag{configFlag, dirFlag, own, policyFlag, jsonFlag, documentsKeyFlag,
+				&cli.BoolFlag{Name: "rejoin", Usage: "the node has lost its data; BACKUP is then optional"}},
+			Action: nodeRestore,
 		},
 		{
 			Name: "rebuild", Usage: "rebuild tree.db from raft.db", ArgsUsage: "[DATA-DIR]",
@@ -152,7 +157,11 @@ func nodeBackup(c *cli.Context) error {
 }
 
 func nodeRestore(c *cli.Context) error {
-	args, err := operands(c, 1, 1, "one backup")
+	least := 1
+	if c.Bool("rejoin") {
+		least = 0
+	}
+	args, err := operands(c, least, 1, "one backup, or --rejoin to copy the log from the other nodes")
 	if err != nil {
 		return err
 	}
@@ -160,7 +169,11 @@ func nodeRestore(c *cli.Context) error {
 	if err != nil {
 		return err
 	}
-	opt := datadir.RestoreOptions{Cluster: cl, ID: id, Backup: args[0], Now: clock(), Keys: documentKeys(c)}
+	if len(args) == 0 {
+		return rejoinWithoutBackup(c, cl, id)
+	}
+	opt := datadir.RestoreOptions{Cluster: cl, ID: id, Backup: args[0], Rejoin: c.Bool("rejoin"), Now: clock(),
+		Keys: documentKeys(c)}
 	if c.String("policy") != "" {
 		if opt.Policy, err = loadPolicy(c); err != nil {
 			return err
@@ -184,8 +197,32 @@ func nodeRestore(c *cli.Context) error {
 	fmt.Fprintf(out, "Node %s begins with %d records under %d seals, replayed and verified: tree size %d, root %s.\n", id, rep.Records, rep.Seals, rep.Size, rep.Root)
 	fmt.Fprintf(out, "Log: %s\nFingerprint: %s\n", rep.Origin, record.Fingerprint(rep.Origin))
 	printDocuments(c, rep.Documents)
-	fmt.Fprintf(out, "Start it: milepost node run --node %s. Once the governors have registered it, it fetches later records from its peers.\n", id)
+	rejoining, err := rejoin.Marked(cl.DataPath(id))
+	if rejoining {
+		printRejoinSteps(c, id)
+	} else {
+		fmt.Fprintf(out, "Start it: milepost node run --node %s. Once the governors have registered it, it fetches later records from its peers.\n", id)
+	}
+	return err
+}
+
+func rejoinWithoutBackup(c *cli.Context, cl *cluster.Cluster, id string) error {
+	origin, err := datadir.Rejoin(cl, id)
+	if err != nil {
+		return err
+	}
+	if c.Bool("json") {
+		return json.NewEncoder(c.App.Writer).Encode(datadir.AuditReport{Origin: origin})
+	}
+	fmt.Fprintf(c.App.Writer, "Node %s begins without data.\nLog: %s\nFingerprint: %s\n", id, origin, record.Fingerprint(origin))
+	printRejoinSteps(c, id)
 	return nil
+}
+
+func printRejoinSteps(c *cli.Context, id string) {
+	fmt.Fprintf(c.App.Writer, "Start it: milepost node run --node %s. It copies the missing records from its peers,\n"+
+		"and votes and cosigns again once they have confirmed its tree. Leave the other nodes running.\n"+
+		"`milepost cluster status` shows its progress. Never start the node from its previous disk again.\n", id)
 }
 
 func nodeRebuild(c *cli.Context) error {

@@ -21,6 +21,10 @@ func findLogMessage(text string) (logMessage, bool) {
 // logMessages lists the messages that need an explanation. The advice also appears in docs/watching.md.
 var logMessages = []logMessage{
 	{
+		text:   "waiting for peers to confirm the tree",
+		advice: "the node is [returning after a lost disk](operations.md#a-lost-disk); the error names what it needs",
+	},
+	{
 		text:   "outside party is failing",
 		advice: "records are unaffected; see [outside witnesses and timestamps](witnesses.md#failures)",
 	},
@@ -92,7 +96,7 @@ var logMessages = []logMessage{
 	{
 		text:   "cannot repair corrupt ledger entry; cosigning is suspended",
 		former: "a damaged ledger entry could not be mended; nothing is cosigned until it is",
-		advice: "start any peers that are down; if the repair still fails, replace this node",
+		advice: "start any peers that are down; if the repair still fails, [restore this node](operations.md#a-damaged-node)",
 	},
 	{
 		text:   "cannot save corruption marker",
@@ -107,7 +111,7 @@ var logMessages = []logMessage{
 	{
 		text:   "cannot save first-start marker",
 		former: "could not mark that this node has begun",
-		advice: "`keys/` is read-only, so the node may fail to detect [missing data](operations.md#a-node-without-its-data)",
+		advice: "`keys/` is read-only, so the node may fail to detect [missing data](operations.md#a-lost-disk)",
 	},
 	{
 		text:   "cannot save pending read records",

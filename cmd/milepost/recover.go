@@ -16,8 +16,9 @@ import (
 func recoverCommand(own cli.Flag) *cli.Command {
 	return &cli.Command{
 		Name: "recover", Usage: "start a successor log from a surviving node's data",
-		Description: "Use this only if a majority of the voters is permanently lost. If they may return, wait: they have every\n" +
-			"acknowledged record. Choose the surviving node with the largest tree (node check). Its records and documents\n" +
+		Description: "Use this only if the quorum or a majority of the voters is permanently lost. If the nodes may return, wait.\n" +
+			"A node that has lost its disk but not its keys returns with `node restore --rejoin`, unless it is the only one.\n" +
+			"Choose the surviving node with the largest tree (node check). Its records and documents\n" +
 			"become the start of a log with a new origin and fingerprint, so that one origin never has two histories.\n" +
 			"Copy the cluster file, change its founding, policy and [[node]] settings, and give every node an unused ID.\n" +
 			"Then run this command three times:\n" +

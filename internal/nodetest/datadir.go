@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/milepost-log/milepost/certs/keyfile"
+	"github.com/milepost-log/milepost/internal/node/cosign"
 	"github.com/milepost-log/milepost/node"
 	"github.com/milepost-log/milepost/node/client"
 	"github.com/milepost-log/milepost/node/cluster"
@@ -106,4 +107,41 @@ func (c *Harness) MustVerify(file []byte, vin string, records int) *verify.Repor
 		c.T.Fatalf("%d records, %v", r.Records, r.Failure)
 	}
 	return r
+}
+
+// Markers returns the paths of the files with which a node's key directory remembers its progress.
+func (c *Harness) Markers(id string) []string {
+	return []string{c.Cluster.Cluster.ReachedPath(id), cosign.MarkerPath(c.Cluster.Cluster, id)}
+}
+
+// DeleteMarkers deletes a stopped node's progress markers.
+func (c *Harness) DeleteMarkers(id string) {
+	c.T.Helper()
+	for _, path := range c.Markers(id) {
+		Must(c.T, os.RemoveAll(path))
+	}
+}
+
+// LoseDisk stops a node and deletes its data. If markers is true, only its key files remain.
+func (c *Harness) LoseDisk(id string, markers bool) {
+	c.T.Helper()
+	c.StopNode(id)
+	Must(c.T, os.RemoveAll(c.Cluster.Cluster.DataPath(id)))
+	if markers {
+		c.DeleteMarkers(id)
+		Must(c.T, os.RemoveAll(c.Cluster.Cluster.BegunPath(id)))
+	}
+}
+
+// Rejoin starts a node that has lost its data, from a backup unless backup is empty.
+func (c *Harness) Rejoin(id, backup string) {
+	c.T.Helper()
+	var err error
+	if backup == "" {
+		_, err = datadir.Rejoin(c.Cluster.Cluster, id)
+	} else {
+		_, err = c.Restore(id, backup)
+	}
+	Must(c.T, err)
+	c.StartNode(id)
 }

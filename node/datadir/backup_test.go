@@ -19,6 +19,7 @@ import (
 
 	"github.com/milepost-log/milepost/certs/fault"
 	"github.com/milepost-log/milepost/certs/keyfile"
+	"github.com/milepost-log/milepost/internal/node/rejoin"
 	"github.com/milepost-log/milepost/internal/nodetest"
 	"github.com/milepost-log/milepost/node/client"
 	"github.com/milepost-log/milepost/node/datadir"
@@ -118,23 +119,20 @@ func TestBackupUnderLoad(t *testing.T) {
 	})
 	c.WaitAgreed()
 
-	// A node cannot be restored from its own backup.
+	// A node that has run is marked as rejoining, whichever evidence shows that it has.
 	own := filepath.Join(base, "own")
 	_, err = c.Backup("ghent", own)
 	nodetest.Must(t, err)
-	c.StopNode("ghent")
-	nodetest.Must(t, os.RemoveAll(data))
-	_, err = c.Restore("ghent", own)
-	nodetest.WantCode(t, err, "restore_same_node")
-	// It cannot be restored from a backup that contains its cosignature.
-	_, err = c.Restore("ghent", signed)
-	nodetest.WantCode(t, err, "restore_same_node")
-	// It cannot be restored from the original backup either, because a marker next to its keys shows that it has
-	// run.
-	_, err = c.Restore("ghent", dirs[0])
-	nodetest.WantCode(t, err, "restore_same_node")
-	if _, err := os.Stat(data); err == nil {
-		t.Error("a refused restore leaves a data directory")
+	for _, s := range []struct {
+		evidence, backup string
+		loseMarkers      bool
+	}{{"its marker", dirs[0], false}, {"its own backup", own, true}, {"its cosignature", signed, true}} {
+		c.LoseDisk("ghent", s.loseMarkers)
+		_, err = c.Restore("ghent", s.backup)
+		nodetest.Must(t, err)
+		if marked, err := rejoin.Marked(data); !marked {
+			t.Errorf("the node is not rejoining despite %s (%v)", s.evidence, err)
+		}
 	}
 }
 
@@ -269,10 +267,9 @@ func TestDamagedBackups(t *testing.T) {
 	}
 	_, err = c.Restore("ghent", dir)
 	nodetest.WantCode(t, err, "dir_not_empty")
-	_, err = c.Restore("lyon", dir)
-	nodetest.WantCode(t, err, "restore_same_node")
-	_, err = c.Restore("turin", dir)
-	nodetest.WantCode(t, err, "restore_same_node") // the node is listed in the genesis
+	if marked, err := rejoin.Marked(c.Cluster.Cluster.DataPath("ghent")); marked || err != nil {
+		t.Errorf("a new node is marked as rejoining (%v)", err)
+	}
 	_, err = c.Restore("nowhere", dir)
 	nodetest.WantCode(t, err, "config")
 	_, err = c.Backup("lyon", dir)

@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 
 	"github.com/milepost-log/milepost/certs/fault"
+	"github.com/milepost-log/milepost/internal/node/rejoin"
 	"github.com/milepost-log/milepost/node/cluster"
 	"github.com/milepost-log/milepost/node/store"
 )
@@ -49,15 +50,19 @@ func ClearUnfinished(dir string) error {
 	return nil
 }
 
-// RefuseForgotten fails if the ledger is missing although the node has run before. A node with an unmounted data
-// disk would otherwise start as a new node. It could then vote twice in one term, allowing two leaders.
+// RefuseForgotten fails if the ledger is missing although the node has run before, unless the node is rejoining. A node
+// with an unmounted data disk would otherwise start as a new node. It could then vote twice in one term, allowing two
+// leaders.
 func RefuseForgotten(c *cluster.Cluster, id, origin string) error {
 	if _, err := os.Stat(filepath.Join(c.DataPath(id), LedgerFile)); !errors.Is(err, fs.ErrNotExist) {
 		return nil // the ledger exists, or opening it will report the problem
+	}
+	if rejoining, err := rejoin.Marked(c.DataPath(id)); err != nil || rejoining {
+		return err
 	}
 	if begun, err := c.Begun(id, origin); err != nil || !begun {
 		return err
 	}
 	return fault.New("data_missing", c.DataPath(id), fmt.Sprintf("node %s has run before, but its ledger is missing", id)).
-		WithHint("check that the data disk is mounted; if the data is lost, replace the node under a new ID: docs/operations.md, A node without its data")
+		WithHint("check that the data disk is mounted; if the data is lost, run `milepost node restore --rejoin`: docs/operations.md, A lost disk")
 }

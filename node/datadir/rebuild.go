@@ -293,7 +293,7 @@ func Replay(ledger *store.Store, from, to uint64, take func(chunk []*raft.Log) e
 func (rep *RebuildReport) matchCheckpoints(tree *log.Log, dir string, newest uint64) error {
 	differs := func(what string) error {
 		return fault.New("rebuild_differs", "", what).
-			WithHint("raft.db differs from the ledger that this node cosigned: change nothing, run `milepost audit`, and replace the node")
+			WithHint("raft.db differs from the ledger that this node cosigned: change nothing, run `milepost audit`, and restore the node from its peers")
 	}
 	v := tree.View()
 	if v == nil {

@@ -7,6 +7,7 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"time"
 
@@ -15,20 +16,23 @@ import (
 
 	"github.com/milepost-log/milepost/certs"
 	"github.com/milepost-log/milepost/certs/fault"
+	"github.com/milepost-log/milepost/internal/node/rejoin"
 	"github.com/milepost-log/milepost/log"
 	"github.com/milepost-log/milepost/node/cluster"
 	"github.com/milepost-log/milepost/node/fsm"
 	"github.com/milepost-log/milepost/node/heads"
 	"github.com/milepost-log/milepost/node/store"
 	"github.com/milepost-log/milepost/record"
+	"github.com/milepost-log/milepost/record/jcs"
 	"github.com/milepost-log/milepost/verify"
 )
 
 // RestoreOptions specifies a backup and the node to initialise from it.
 type RestoreOptions struct {
 	Cluster  *cluster.Cluster
-	ID       string // ID of the new node, which must never have run
+	ID       string // ID of the node that receives the data
 	Backup   string // backup directory
+	Rejoin   bool   // treat the node as having run before, even if nothing shows that it has
 	Policy   *verify.Policy
 	Now      time.Time
 	Progress func(doing string, done, total uint64) // may be nil
@@ -38,12 +42,12 @@ type RestoreOptions struct {
 	Wrap func(io.Writer) io.Writer // lets tests simulate a full disk
 }
 
-// Restore creates a new node's data directory from any node's backup. It copies the files, compares them with the
+// Restore creates a node's data directory from any node's backup. It copies the files, compares them with the
 // manifest, and runs Check and Audit on the copy before moving it into place. Documents in the backup are
-// re-encrypted for the new node.
+// re-encrypted for the node.
 //
-// The source node's vote, cosignatures and unapplied ledger entries are dropped. A node cannot be restored under its
-// old ID, because it may have voted or cosigned since the backup. Codes: restore_same_node, restore_other_log,
+// The source node's vote, cosignatures and unapplied ledger entries are dropped. A node that has run before may have
+// voted or cosigned since the backup, so it is marked as by Rejoin. Codes: restore_same_node, restore_other_log,
 // restore_wrong, backup_missing, backup_damaged, backup_version, dir_not_empty, disk_full.
 func Restore(ctx context.Context, opt RestoreOptions) (*AuditReport, error) {
 	if _, err := opt.Cluster.Node(opt.ID); err != nil {
@@ -65,14 +69,11 @@ func Restore(ctx context.Context, opt RestoreOptions) (*AuditReport, error) {
 	if err != nil {
 		return nil, err
 	}
-	if err := requireUnusedID(opt.ID, m, head, founding); err != nil {
+	hasRun, err := opt.hasRun(m, head, founding)
+	if err != nil {
 		return nil, err
 	}
-	if begun, err := opt.Cluster.Begun(opt.ID, founding.Origin); err != nil {
-		return nil, err
-	} else if begun {
-		return nil, sameNode(opt.ID, "the node has run before and may have voted or cosigned, as "+opt.Cluster.BegunPath(opt.ID)+" shows")
-	}
+	opt.Rejoin = opt.Rejoin || hasRun
 	s, err := stage(opt.Cluster.DataPath(opt.ID))
 	if err != nil {
 		return nil, err
@@ -93,34 +94,26 @@ func Restore(ctx context.Context, opt RestoreOptions) (*AuditReport, error) {
 	if rep.Documents, err = importDocuments(ctx, opt.Cluster, opt.ID, opt.Backup, s.tmp, opt.Keys); err != nil {
 		return nil, err
 	}
+	if opt.Rejoin {
+		if err := rejoin.Mark(s.tmp); err != nil {
+			return nil, err
+		}
+	}
 	if err := ctx.Err(); err != nil {
 		return nil, err
 	}
 	return rep, s.place()
 }
 
-func sameNode(id, why string) error {
-	return fault.New("restore_same_node", "node "+id, why).
-		WithHint("the governors must register a lost node again with a new ID and new keys; to move a node, stop it and move its data directory and keys: docs/operations.md")
-}
-
-// requireUnusedID rejects a node ID if the manifest or the genesis shows that a node with that ID may already have
+// hasRun reports whether the manifest, the genesis or the first-start marker shows that the node may already have
 // voted or cosigned.
-func requireUnusedID(id string, m *Manifest, head *certs.Note, founding *cluster.Founding) error {
-	if id == m.Node {
-		return sameNode(id, "this is the node's own backup, so it could contradict votes and cosignatures made since")
+func (opt *RestoreOptions) hasRun(m *Manifest, head *certs.Note, founding *cluster.Founding) (bool, error) {
+	initial := slices.ContainsFunc(founding.Nodes(), func(v jcs.Value) bool { return v.Get("id").Str == opt.ID })
+	cosigned := slices.ContainsFunc(head.Sigs, func(s certs.Sig) bool { return s.Name == record.NodeName(m.Origin, opt.ID) })
+	if opt.ID == m.Node || initial || cosigned {
+		return true, nil
 	}
-	for _, g := range founding.Nodes() {
-		if g.Get("id").Str == id {
-			return sameNode(id, "the node is listed in the genesis and may have voted or cosigned")
-		}
-	}
-	for _, sig := range head.Sigs {
-		if sig.Name == record.NodeName(m.Origin, id) {
-			return sameNode(id, "the node has run before: it cosigned the backup's checkpoint")
-		}
-	}
-	return nil
+	return opt.Cluster.Begun(opt.ID, founding.Origin)
 }
 
 func (opt *RestoreOptions) reportProgress(doing string, done, total uint64) {
@@ -180,7 +173,7 @@ func (opt *RestoreOptions) verify(ctx context.Context, dir string, m *Manifest) 
 	return rep, nil
 }
 
-// disown removes the source node's own state from the copy.
+// disown removes the source node's own state from the copy. It sets opt.Rejoin if the copy lists the node as a voter.
 func (opt *RestoreOptions) disown(dir string, m *Manifest) error {
 	ledger, err := store.Open(filepath.Join(dir, LedgerFile), store.Config{})
 	if err != nil {
@@ -208,7 +201,7 @@ func (opt *RestoreOptions) disownLedger(dir string, ledger *store.Store, m *Mani
 	}
 	for _, server := range at.Configuration.Servers {
 		if string(server.ID) == opt.ID && server.Suffrage == raft.Voter {
-			return sameNode(opt.ID, "the node is already a voter and may have voted")
+			opt.Rejoin = true
 		}
 	}
 	st, err := fsm.Open(tree, m.Origin)
@@ -217,6 +210,11 @@ func (opt *RestoreOptions) disownLedger(dir string, ledger *store.Store, m *Mani
 	}
 	if g := st.Auth.Governance; g != nil && g.Gone(opt.ID) {
 		return fault.New("node_removed", "", "governance has removed this node").WithHint("node IDs cannot be reused; register a new one")
+	}
+	if opt.Rejoin && len(at.Configuration.Servers) == 1 {
+		if err := requirePeers(opt.Cluster, opt.ID); err != nil {
+			return err
+		}
 	}
 	return ledger.Disown(m.Applied)
 }

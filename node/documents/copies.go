@@ -36,7 +36,8 @@ type Copies struct {
 	// needless copying while a peer restarts. Zero selects the default.
 	Settle time.Duration
 
-	lost     chan Name // documents that a peer has reported losing
+	lost     chan Name     // documents that a peer has reported losing
+	emptied  chan struct{} // signalled when a peer reports that it has lost all its documents
 	drain    *drainState
 	warnings *atomic.Pointer[[]error] // result of the latest repair pass
 }
@@ -44,6 +45,7 @@ type Copies struct {
 // NewCopies initialises c, whose exported fields must be set.
 func NewCopies(c Copies) *Copies {
 	c.lost = make(chan Name, heldBatch)
+	c.emptied = make(chan struct{}, 1)
 	c.drain = &drainState{requests: make(chan struct{}, 1)}
 	c.warnings = new(atomic.Pointer[[]error])
 	return &c
@@ -210,9 +212,18 @@ func (c *Copies) ask(ctx context.Context, q client.HeldRequest, names []Name) []
 	return where
 }
 
+// ReportLoss asks the peers for a repair pass, because this node has lost its documents and cannot list them.
+func (c *Copies) ReportLoss(ctx context.Context) { c.ask(ctx, client.HeldRequest{Lost: true}, nil) }
+
 // Held reports to a peer which of the listed documents this node stores.
 func (c *Copies) Held(q *client.HeldRequest) *client.HeldAnswer {
 	out := &client.HeldAnswer{Held: make([]bool, len(q.Documents))}
+	if q.Lost && len(q.Documents) == 0 {
+		select {
+		case c.emptied <- struct{}{}:
+		default: // an earlier report is still pending
+		}
+	}
 	for i, h := range q.Documents {
 		n := Name{Author: h.Author, Leaf: h.Record, Sum: h.Digest}
 		if !n.valid() || !c.Has(n) {

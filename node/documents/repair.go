@@ -15,7 +15,8 @@ import (
 )
 
 // Run maintains the copies until ctx ends. It runs a repair pass every hour, and whenever a peer goes down or comes
-// back. It also verifies all local documents once in each period given by pace. A pace of 0 disables verification.
+// back or reports the loss of its data. It also verifies all local documents once in each period given by pace. A pace
+// of 0 disables verification.
 func (c *Copies) Run(ctx context.Context, pace time.Duration) {
 	var background sync.WaitGroup
 	defer background.Wait()
@@ -46,6 +47,8 @@ func (c *Copies) Run(ctx context.Context, pace time.Duration) {
 				}
 			}
 			continue
+		case <-c.emptied:
+			repairWithin(delay)
 		case <-tick.C:
 		}
 		_, peers := c.Nodes()

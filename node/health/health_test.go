@@ -269,3 +269,15 @@ func (w *endingWriter) Write(p []byte) (int, error) {
 	}
 	return w.b.Write(p)
 }
+
+// A node that is rejoining responds, but counts neither as a voter nor as a cosigner, and does not know the voters.
+func TestRejoiningNodeIsNoReserve(t *testing.T) {
+	t.Parallel()
+	o := newOverview(views(func(v map[string]*NodeView) {
+		v["lyon"].Status.Role, v["lyon"].Status.Peers = "stopped", nil
+		v["turin"].Status.Role = "leader"
+	}), then)
+	if o.Voters != 3 || o.VotersUp != 2 || o.Cosigning != 3 || fault.Code(o.Check()) != "no_reserve" {
+		t.Errorf("%d of %d voters are up and %d nodes cosign: %v", o.VotersUp, o.Voters, o.Cosigning, o.Check())
+	}
+}

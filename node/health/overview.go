@@ -79,18 +79,21 @@ func (v *NodeView) ask(ctx context.Context, client *client.Client, now func() ti
 	return nil
 }
 
+// runsRaft reports whether a node takes part in Raft. A node that is rejoining responds, but neither votes nor cosigns.
+func runsRaft(st *client.Status) bool { return st.Role != "stopped" }
+
 // newOverview combines the nodes' reports. now is the caller's time.
 func newOverview(views []NodeView, now time.Time) *Overview {
 	o := &Overview{Time: record.FormatUTC(now), Nodes: views, Findings: []Finding{}}
 	leaders := map[string]int{}
 	var clocks []float64
-	var newest *client.Status // status of the node with the largest checkpoint
+	var newest *client.Status // status of the node with the largest checkpoint, preferably one that knows the voters
 	for i := range views {
 		st := views[i].Status
 		if st == nil {
 			continue
 		}
-		if newest == nil || st.Published > newest.Published {
+		if newest == nil || runsRaft(st) && (!runsRaft(newest) || st.Published > newest.Published) {
 			newest = st
 		}
 		if st.Leader != "" {
@@ -138,7 +141,7 @@ func newOverview(views []NodeView, now time.Time) *Overview {
 		if v.Status == nil {
 			continue
 		}
-		if v.Votes {
+		if v.Votes && runsRaft(v.Status) {
 			o.VotersUp++
 		}
 		v.Lag = o.Published - min(o.Published, v.Status.TreeSize)

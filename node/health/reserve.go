@@ -16,7 +16,7 @@ func (o *Overview) strength() Strength {
 func (o *Overview) count() {
 	o.Whole = len(o.Nodes) >= o.Voters
 	for i := range o.Nodes {
-		if v := &o.Nodes[i]; v.Status != nil && v.Silent == nil {
+		if v := &o.Nodes[i]; v.Status != nil && runsRaft(v.Status) && v.Silent == nil {
 			o.Cosigning++
 		}
 	}

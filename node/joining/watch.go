@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/milepost-log/milepost/certs/fault"
+	"github.com/milepost-log/milepost/internal/node/quorum"
 	"github.com/milepost-log/milepost/node/client"
 	"github.com/milepost-log/milepost/node/health"
 	"github.com/milepost-log/milepost/record"
@@ -28,6 +29,7 @@ type Watch struct {
 	EndDraw    func()
 
 	covered     uint64 // size of a checkpoint that covers Notes
+	maybeSent   bool   // a submission had an unknown outcome
 	lastMessage string // last progress message
 	target      uint64 // tree size that a joining node must reach
 	size        uint64 // tree size at which roots are compared; set once the node has caught up
@@ -91,7 +93,13 @@ func (w *Watch) send(ctx context.Context) error {
 	switch {
 	case err != nil && !isTemporary(err) && !client.IsOutage(err):
 		return fault.Refuse(err)
+	case fault.Code(err) == "no_leader" && !w.maybeSent:
+		if refusal := w.checkChange(ctx); refusal != nil {
+			return fault.Refuse(refusal)
+		}
+		return err
 	case fault.Code(err) == "unknown":
+		w.maybeSent = true
 		return fault.New("unknown", "", "the record has no quorum yet; check that node "+w.ID+" and all its peers are running")
 	case err != nil:
 		return err
@@ -111,6 +119,32 @@ func (w *Watch) send(ctx context.Context) error {
 	w.printLine("%s on the log, at log index %d.",
 		map[bool]string{true: "The record is", false: "The records are"}[last == 0], *ans.Records[last].Index)
 	return nil
+}
+
+// checkChange makes the leader's check that the change can complete, for a cluster that has no leader. It returns nil
+// if it cannot make the check.
+func (w *Watch) checkChange(ctx context.Context) error {
+	change, err := record.Open(w.Notes[len(w.Notes)-1])
+	if err != nil {
+		return nil
+	}
+	text, err := w.Client.Get(ctx, "/v1/policy")
+	if err != nil {
+		return nil
+	}
+	current, err := verify.ParsePolicy(text)
+	if err != nil {
+		return nil
+	}
+	nodes, err := health.NodesNow(ctx, w.Client)
+	if err != nil {
+		return nil
+	}
+	clients := map[string]*client.Client{}
+	for _, n := range nodes {
+		clients[n.ID] = w.Client.To(n.Address, n.TLS)
+	}
+	return quorum.CheckChange(ctx, change, []*verify.Policy{current}, clients)
 }
 
 // isTemporary reports whether err is worth retrying.

@@ -65,6 +65,9 @@ func (q *Inquiry) Waits() string {
 
 // Lacks describes how far a restored node's ledger has regressed.
 func (r *Reach) Lacks() string {
+	if !r.Stored.Less(r.Had) { // the node has copied its ledger from peers, or the marker was lost too
+		return fmt.Sprintf("its ledger ends at entry %d", r.Stored.Index)
+	}
 	return fmt.Sprintf("its ledger ends at entry %d but had reached %d", r.Stored.Index, r.Had.Index)
 }
 

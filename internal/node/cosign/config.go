@@ -5,6 +5,8 @@ import (
 	"log/slog"
 	"time"
 
+	"github.com/hashicorp/raft"
+
 	"github.com/milepost-log/milepost/internal/node/keyring"
 	"github.com/milepost-log/milepost/internal/node/lifecycle"
 	"github.com/milepost-log/milepost/internal/node/metrics"
@@ -24,6 +26,7 @@ const (
 type Raft interface {
 	Leads() bool
 	HandOver(context.Context)
+	Servers() []raft.Server
 }
 
 // Config holds the dependencies of Witness, Exchange and Rounds.
@@ -31,6 +34,7 @@ type Config struct {
 	ID          string // this node's ID
 	Origin      string
 	Dir         string              // data directory, where evidence is saved
+	MarkerPath  string              // cosignature marker; see MarkerPath
 	Predecessor *verify.Predecessor // the log from which the current log was recovered, or nil
 	Heads       *heads.Store
 	Seen        *heads.Seen
@@ -45,6 +49,8 @@ type Config struct {
 
 	// Corruption returns an error while local data is known to be corrupt.
 	Corruption func() error
+	// Unconfirmed returns an error while the node has lost its data and its peers have not confirmed its tree.
+	Unconfirmed func() error
 	// ForkError builds the error with which the node stops after it has detected a fork.
 	ForkError func(size uint64, signedBy, evidenceDir string) error
 
@@ -53,7 +59,8 @@ type Config struct {
 	IgnoreForks   bool
 }
 
-// New returns the three cosigning components of a node. Exchange.Run and Rounds.Run each need a goroutine.
+// New returns the three cosigning components of a node. Witness.Remember, Exchange.Run and Rounds.Run each need a
+// goroutine.
 func New(cfg Config) (*Witness, *Exchange, *Rounds) {
 	w := &Witness{cfg: cfg}
 	x := &Exchange{cfg: cfg, witness: w, pending: map[string][]byte{}, foreign: map[string][]string{}}

@@ -31,8 +31,9 @@ func newCosigner(t *testing.T, c *cluster.Cluster, id string, sealed time.Time) 
 		ID: id, Origin: n.Origin, Dir: n.Dir, Heads: n.Heads, Seen: heads.NewSeen(n.State.Sigs.Verify),
 		Registry: n.Registry, Keys: n.Keys, Peers: n.Peers, Raft: fixture.Raft{ID: id},
 		Life: n.Life, Metrics: n.Metrics, Log: n.Log, Now: time.Now,
-		Corruption: func() error { return n.corruption },
-		ForkError:  func(_ uint64, signedBy, _ string) error { return errors.New("fork by " + signedBy) },
+		Unconfirmed: func() error { return nil },
+		Corruption:  func() error { return n.corruption },
+		ForkError:   func(_ uint64, signedBy, _ string) error { return errors.New("fork by " + signedBy) },
 	})
 	return n
 }

@@ -24,6 +24,7 @@ type Witness struct {
 	cfg     Config
 	mu      sync.Mutex // serialises cosigning
 	ownHead atomic.Pointer[ownHead]
+	memory  memory
 }
 
 // Pause blocks cosigning until resume is called. Backups need this, because heads.db can be ahead of the tree while a
@@ -36,7 +37,7 @@ func (w *Witness) Pause() (resume func()) {
 // Announced returns the size of the latest cosigned checkpoint that may be shown to peers, or 0.
 func (w *Witness) Announced() uint64 {
 	if own := w.ownHead.Load(); own != nil {
-		return own.size
+		return own.Size
 	}
 	return 0
 }
@@ -58,6 +59,9 @@ func (w *Witness) Cosign(ctx context.Context, from string, req *peers.CosignRequ
 	}()
 	if err := w.cfg.Corruption(); err != nil {
 		return nil, err // never sign on the basis of corrupt data
+	}
+	if err := w.cfg.Unconfirmed(); err != nil {
+		return nil, err // the node may have cosigned checkpoints that its tree does not contain
 	}
 	if c.Origin != w.cfg.Origin {
 		return nil, fault.New("log_unknown", "", "this node cosigns only "+w.cfg.Origin)
@@ -107,6 +111,9 @@ func (w *Witness) Cosign(ctx context.Context, from string, req *peers.CosignRequ
 		}
 		return nil, err
 	}
+	if err := w.Forgotten(); err != nil {
+		return nil, err
+	}
 
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -149,7 +156,8 @@ func (w *Witness) Cosign(ctx context.Context, from string, req *peers.CosignRequ
 		now.Release()
 	}
 	w.cfg.Metrics.Cosigned.Inc()
-	w.ownHead.Store(&ownHead{c.Size, certs.Note{Text: note.Text, Sigs: append([]certs.Sig{logSig}, sigs...)}})
+	w.ownHead.Store(&ownHead{Checkpoint: *c, ownRound: from == w.cfg.ID,
+		note: certs.Note{Text: note.Text, Sigs: append([]certs.Sig{logSig}, sigs...)}})
 	return sigs, nil
 }
 
@@ -174,8 +182,9 @@ func (w *Witness) storeAndSign(c *verify.Checkpoint, logSig certs.Sig, keys []ce
 
 // ownHead is the latest checkpoint that this node cosigned, as shared with peers.
 type ownHead struct {
-	size uint64
-	note certs.Note
+	verify.Checkpoint
+	note     certs.Note
+	ownRound bool // this node signed it as the leader
 }
 
 // logSignature returns a log key's signature on a note. It fails if there is none, or if any log signature is

@@ -46,6 +46,11 @@ type Config struct {
 	Peers   func() []string // IDs of the other nodes
 	OnTerm  func()          // called whenever Raft has stored a term
 
+	// Rejoining reports whether the node has lost all its data, which the progress marker may not show. OnCaughtUp is
+	// called once a node that lost any data holds every entry again. Both may be nil together.
+	Rejoining  func() bool
+	OnCaughtUp func()
+
 	// Query requests a peer's progress and returns nil on failure. The second result is true if the peer's version
 	// is too old to report its progress.
 	Query func(ctx context.Context, id string) (reach *setback.Reach, older bool)
@@ -71,6 +76,9 @@ type Guard struct {
 
 // New returns a guard that blocks all votes until Reset and Survey have run.
 func New(cfg Config) *Guard {
+	if cfg.Rejoining == nil {
+		cfg.Rejoining, cfg.OnCaughtUp = func() bool { return false }, func() {}
+	}
 	if cfg.Wall == nil {
 		cfg.Wall = func() time.Time { return time.Now().Round(0) }
 	}
@@ -106,7 +114,7 @@ func (g *Guard) Reset() error {
 		}
 	}
 	last := g.lastEntry()
-	mark.SetBack = mark.SetBack || last.Less(mark.Reached)
+	mark.SetBack = mark.SetBack || last.Less(mark.Reached) || g.cfg.Rejoining()
 	g.mu.Lock()
 	g.mark, g.had, g.bounds, g.others = mark, mark.Reached, nil, map[string]setback.Node{}
 	g.unsure = term < mark.Term
@@ -115,6 +123,9 @@ func (g *Guard) Reset() error {
 		return nil
 	}
 	g.writeMark()
+	if g.cfg.Rejoining() {
+		return nil // package rejoin reports the node's progress
+	}
 	g.cfg.Log.Error("node was restored from stale data", "has", last.Index, "had", mark.Reached.Index)
 	if len(g.cfg.Peers()) == 0 {
 		return g.currentInquiry().Trouble(nil)

@@ -175,5 +175,6 @@ func (g *Guard) markCaughtUp() {
 	if was {
 		g.cfg.Log.Info("node has caught up", "entry", g.lastEntry().Index)
 		g.writeMark()
+		g.cfg.OnCaughtUp()
 	}
 }

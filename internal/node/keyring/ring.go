@@ -28,6 +28,9 @@ type Config struct {
 
 	// Registered returns this node's registration, or nil while the node is still joining.
 	Registered func() (*verify.Node, error)
+	// Outdated reports whether the node is replaying registrations that later ones may have replaced. The key files
+	// need not match those. It may be nil.
+	Outdated func() bool
 }
 
 // Ring holds the private keys of a node. It is safe for concurrent use.
@@ -97,7 +100,14 @@ func (r *Ring) Reload() error {
 		if v != nil {
 			want = u.want(v)
 		}
-		if err := r.loadUse(set, u.use, u.name, want); err != nil {
+		err := r.loadUse(set, u.use, u.name, want)
+		if errors.As(err, new(notRegistered)) && r.cfg.Outdated != nil && r.cfg.Outdated() {
+			if r.keys.Load() != nil {
+				continue // retain the keys that are loaded
+			}
+			err = r.loadUse(set, u.use, u.name, "")
+		}
+		if err != nil {
 			return err
 		}
 	}
@@ -143,11 +153,16 @@ func (r *Ring) loadUse(set *keySet, use, name, want string) error {
 		}
 	}
 	if !found {
-		return foreignKey(r.cfg.Cluster.KeyPath("node/"+r.cfg.ID, use),
-			"the file does not hold the "+use+" key that the log has registered for this node")
+		return notRegistered{foreignKey(r.cfg.Cluster.KeyPath("node/"+r.cfg.ID, use),
+			"the file does not hold the "+use+" key that the log has registered for this node")}
 	}
 	return nil
 }
+
+// notRegistered marks the error for valid key files that do not hold the registered key.
+type notRegistered struct{ error }
+
+func (e notRegistered) Unwrap() error { return e.error }
 
 // Pending returns the kinds of key (see Uses) that have a .next.key file whose key is not registered yet.
 func (r *Ring) Pending() (uses []string) {

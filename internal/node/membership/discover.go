@@ -28,14 +28,15 @@ func (m *Manager) Discover(ctx context.Context) {
 		case <-tick.C:
 		}
 		if m.cfg.Raft.Leader() == "" {
-			m.discoverOnce(ctx)
+			m.DiscoverOnce(ctx)
 		}
 	}
 }
 
-func (m *Manager) discoverOnce(ctx context.Context) {
+// DiscoverOnce requests a governance proof from every known address, and adopts the newest.
+func (m *Manager) DiscoverOnce(ctx context.Context) {
 	for _, address := range m.knownAddresses() {
-		data, err := m.fetchGovernance(ctx, address)
+		data, err := FetchGovernance(ctx, address, m.cfg.Keys.Identity(), m.cfg.Dial)
 		if err != nil {
 			continue // try the next address
 		}
@@ -71,13 +72,12 @@ func (m *Manager) knownAddresses() (all []string) {
 	return slices.Compact(all)
 }
 
-// fetchGovernance requests a governance proof without authenticating the server. This is safe because the request
-// contains no secret and the proof is verified against the trust policy.
-func (m *Manager) fetchGovernance(ctx context.Context, address string) ([]byte, error) {
-	identity := m.cfg.Keys.Identity()
+// FetchGovernance requests a governance proof without authenticating the server. This is safe because the request
+// contains no secret and the proof is verified against the trust policy. identity may be nil.
+func FetchGovernance(ctx context.Context, address string, identity *certs.TLSIdentity, dial client.DialFunc) ([]byte, error) {
 	anyone := certs.ClientConfig(identity, "", "http/1.1")
 	anyone.VerifyConnection = func(tls.ConnectionState) error { return nil }
-	c := client.NewClient(address, "", identity, m.cfg.Dial)
+	c := client.NewClient(address, "", identity, dial)
 	defer c.Close()
 	c.Http.Transport.(*http.Transport).TLSClientConfig = anyone
 	ctx, cancel := context.WithTimeout(ctx, 5*time.Second)

@@ -118,6 +118,15 @@ func (t *Tracker) Links() []*Link {
 	return out
 }
 
+// Clients returns the client of each registered peer by ID.
+func (t *Tracker) Clients() map[string]*client.Client {
+	all := map[string]*client.Client{}
+	for _, l := range t.Links() {
+		all[l.ID] = l.Client
+	}
+	return all
+}
+
 // Cosigners returns the connections to the peers that own any of the given cosigner keys.
 func (t *Tracker) Cosigners(keys map[string]certs.Verifier) []*Link {
 	names := map[string]bool{}

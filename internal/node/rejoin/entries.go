@@ -1,0 +1,203 @@
+package rejoin
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"strconv"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/hashicorp/raft"
+
+	"github.com/milepost-log/milepost/certs/fault"
+	"github.com/milepost-log/milepost/node/store"
+)
+
+const (
+	chunkEntries = 64               // entries that are requested concurrently and stored in one transaction
+	entryTimeout = 30 * time.Second // time allowed for one peer to send one entry
+)
+
+// temporaryError is a failure to obtain or accept an entry. Unlike a failed write, it is worth another attempt.
+type temporaryError struct{ error }
+
+func (e temporaryError) Unwrap() error { return e.error }
+
+func isTemporary(err error) bool { return errors.As(err, new(temporaryError)) }
+
+// sources are the peers from which a node copies entries.
+type sources struct {
+	peers []*report // the peers that responded and have their data
+	// copies is the number of peers that must send the same entry. An applied entry cannot be taken back, and the tree
+	// does not cover terms and Raft configurations, so a single dishonest peer could otherwise ruin the copy.
+	copies int
+	// leaderless is true if no leader can bring the peers level. The last entries then need only come from every
+	// peer that has them.
+	leaderless bool
+}
+
+// sourcesFor selects the sources from the latest reports.
+func (r *Rejoiner) sourcesFor(ctx context.Context, reports []*report) (*sources, error) {
+	surveys, err := r.evaluate(ctx, reports)
+	if err != nil {
+		return nil, err
+	}
+	s := surveys[len(surveys)-1]
+	from := &sources{leaderless: s.leaderless() && s.caughtUp().Confirmed()}
+	possible := 0
+	for _, p := range reports {
+		if !p.lost {
+			possible++
+		}
+		if p.status != nil && !p.lost {
+			from.peers = append(from.peers, p)
+		}
+	}
+	overlap := 2*s.Quorum - s.Cosigners // one more than the number of dishonest nodes that the policy tolerates
+	from.copies = min(max(overlap, 2), possible)
+	return from, nil
+}
+
+// copyEntries stores and applies the entries that the peers had applied when they reported.
+func (r *Rejoiner) copyEntries(ctx context.Context, reports []*report) error {
+	applied, err := r.cfg.Applied()
+	if err != nil {
+		return err
+	}
+	var end uint64
+	for _, p := range reports {
+		if p.status != nil && !p.lost {
+			end = max(end, p.status.Applied)
+		}
+	}
+	for next := applied.Index + 1; next <= end; {
+		from, err := r.sourcesFor(ctx, reports) // again for each chunk, because entries can change the policy
+		if err != nil {
+			return err
+		}
+		entries, fetchErr := from.chunk(ctx, next, int(min(end-next+1, chunkEntries)))
+		if err := r.install(entries); fault.Code(err) == "clock" {
+			return temporaryError{err} // the ledger accepts the entries once this node's clock is correct
+		} else if err != nil {
+			return err
+		}
+		if fetchErr != nil {
+			return temporaryError{fetchErr}
+		}
+		next += uint64(len(entries))
+		r.setWaiting(waitingFor(fmt.Sprintf("it has copied %d of %d ledger entries", next-1, end), automatic))
+	}
+	return nil
+}
+
+// install stores committed entries and applies them. As in Raft, they replace any uncommitted entries of other terms
+// that an interrupted attempt has left in the ledger.
+func (r *Rejoiner) install(entries []*raft.Log) error {
+	if len(entries) == 0 {
+		return nil
+	}
+	last, _ := r.cfg.Ledger.Last()
+	missing := entries
+	for ; len(missing) > 0 && missing[0].Index <= last; missing = missing[1:] {
+		own, err := r.cfg.Ledger.Entry(missing[0].Index)
+		if err != nil {
+			return err
+		}
+		if !sameEntry(own, missing[0]) {
+			if err := r.cfg.Ledger.DeleteRange(own.Index, last); err != nil {
+				return err
+			}
+			break
+		}
+	}
+	if err := r.cfg.Ledger.StoreLogs(missing); err != nil {
+		return err
+	}
+	return r.cfg.Apply(entries[0].Index, entries[len(entries)-1].Index)
+}
+
+// chunk fetches consecutive entries. After a failure, it returns the entries before the first missing one.
+func (s *sources) chunk(ctx context.Context, first uint64, count int) ([]*raft.Log, error) {
+	entries, errs := make([]*raft.Log, count), make([]error, count)
+	var fetching sync.WaitGroup
+	for i := range entries {
+		fetching.Go(func() { entries[i], errs[i] = s.entry(ctx, first+uint64(i)) })
+	}
+	fetching.Wait()
+	if i := slices.Index(entries, nil); i >= 0 {
+		return entries[:i], errs[i]
+	}
+	return entries, nil
+}
+
+// entry asks one peer after another for an entry, until enough of them have sent the same.
+func (s *sources) entry(ctx context.Context, index uint64) (*raft.Log, error) {
+	needed := s.copies
+	if s.leaderless {
+		holders := slices.DeleteFunc(slices.Clone(s.peers), func(p *report) bool { return p.status.Applied < index })
+		needed = min(needed, len(holders))
+	}
+	var received []*raft.Log
+	var senders []string
+	conflict := false
+	for turn := range s.peers {
+		p := s.peers[(index+uint64(turn))%uint64(len(s.peers))] // spreads the load
+		entry, err := p.entry(ctx, index)
+		if err != nil {
+			continue // the next peer may have it
+		}
+		received, senders = append(received, entry), append(senders, p.id)
+		same := 0
+		for _, other := range received {
+			if sameEntry(entry, other) {
+				same++
+			}
+		}
+		if same >= needed {
+			return entry, nil
+		}
+		conflict = conflict || same < len(received)
+	}
+	if conflict {
+		slices.Sort(senders)
+		return nil, fault.New("root_mismatch", "",
+			fmt.Sprintf("the copies of ledger entry %d from %s differ", index, strings.Join(senders, ", "))).
+			WithHint("one of these nodes is dishonest or damaged: run `milepost audit` on each")
+	}
+	return nil, fault.New("behind", "", fmt.Sprintf("too few peers sent ledger entry %d", index))
+}
+
+func (p *report) entry(ctx context.Context, index uint64) (*raft.Log, error) {
+	ctx, cancel := context.WithTimeout(ctx, entryTimeout)
+	defer cancel()
+	stored, err := p.client.Get(ctx, "/v1/ledger/"+strconv.FormatUint(index, 10))
+	if err != nil {
+		return nil, err
+	}
+	return store.Parse(index, stored)
+}
+
+// sameEntry compares two copies of an entry. Each initial node writes the first entry from its own cluster file, so
+// the addresses in that entry and their order may differ.
+func sameEntry(a, b *raft.Log) bool {
+	if a.Term != b.Term || a.Type != b.Type {
+		return false
+	}
+	if a.Index == 1 && a.Type == raft.LogConfiguration {
+		return maps.Equal(suffrages(a), suffrages(b))
+	}
+	return bytes.Equal(a.Data, b.Data)
+}
+
+func suffrages(configuration *raft.Log) map[raft.ServerID]raft.ServerSuffrage {
+	all := map[raft.ServerID]raft.ServerSuffrage{}
+	for _, s := range raft.DecodeConfiguration(configuration.Data).Servers {
+		all[s.ID] = s.Suffrage
+	}
+	return all
+}

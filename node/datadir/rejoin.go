@@ -1,0 +1,40 @@
+package datadir
+
+import (
+	"github.com/milepost-log/milepost/certs/fault"
+	"github.com/milepost-log/milepost/internal/node/rejoin"
+	"github.com/milepost-log/milepost/node/cluster"
+)
+
+// Rejoin prepares the empty data directory of a node that has lost its data but not its keys, and returns the log's
+// origin. When the node starts, it copies the log from its peers. It neither votes nor cosigns until they have
+// confirmed its tree. Codes: restore_same_node, dir_not_empty, data_dir.
+func Rejoin(c *cluster.Cluster, id string) (origin string, err error) {
+	if _, err := c.Node(id); err != nil {
+		return "", err
+	}
+	founding, err := cluster.ReadFounding(c.FoundingPath())
+	if err != nil {
+		return "", err
+	}
+	if len(founding.Nodes()) == 1 {
+		if err := requirePeers(c, id); err != nil {
+			return "", err
+		}
+	}
+	if err := mustBeEmpty(c.DataPath(id)); err != nil {
+		return "", err
+	}
+	return founding.Origin, rejoin.Mark(c.DataPath(id))
+}
+
+// requirePeers fails unless the cluster file lists another node. It is called for a log that once had a single node.
+func requirePeers(c *cluster.Cluster, id string) error {
+	if len(c.Nodes) > 1 {
+		return nil
+	}
+	return fault.New("restore_same_node", "node "+id,
+		"this is the log's only node, so no peer can confirm which checkpoints it has signed").
+		WithHint("continue the log from a backup with `milepost node recover`: docs/recovery.md; " +
+			"if the log has other nodes, add them to the cluster file")
+}

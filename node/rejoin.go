@@ -1,0 +1,138 @@
+package node
+
+import (
+	"context"
+	"errors"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/milepost-log/milepost/certs/fault"
+	"github.com/milepost-log/milepost/internal/node/election"
+	"github.com/milepost-log/milepost/internal/node/membership"
+	"github.com/milepost-log/milepost/internal/node/rejoin"
+	"github.com/milepost-log/milepost/node/client"
+	"github.com/milepost-log/milepost/node/datadir"
+	"github.com/milepost-log/milepost/node/fsm"
+	"github.com/milepost-log/milepost/node/store"
+	"github.com/milepost-log/milepost/record"
+	"github.com/milepost-log/milepost/record/jcs"
+	"github.com/milepost-log/milepost/verify"
+)
+
+// firstStartTimeout limits how long a node without data waits for its peers to show that the log is already running.
+const firstStartTimeout = 2 * time.Second
+
+// detectLoss sets n.rejoining. A node without data or markers may have been given a copy of its keys from before its
+// first start, so it also rejoins if it may have run before.
+func (n *Node) detectLoss(dial client.DialFunc) error {
+	marked, err := rejoin.Marked(n.dir)
+	if err != nil {
+		return err
+	}
+	_, err = os.Stat(filepath.Join(n.dir, datadir.LedgerFile))
+	if !marked && errors.Is(err, fs.ErrNotExist) && n.mayHaveRun(dial) {
+		if err := rejoin.Mark(n.dir); err != nil {
+			return err
+		}
+		marked = true
+	}
+	n.rejoining.Store(marked)
+	return nil
+}
+
+// mayHaveRun reports whether a peer can prove that the log is running, and this node is either an initial node or a
+// cosigner of that proof.
+func (n *Node) mayHaveRun(dial client.DialFunc) bool {
+	policy, err := verify.ParsePolicy([]byte(verify.PolicyText(n.founding.PolicyRecord())))
+	if err != nil {
+		return false // loading the policies reports the error
+	}
+	initial := slices.ContainsFunc(n.founding.Nodes(), func(v jcs.Value) bool { return v.Get("id").Str == n.id })
+	isOwn := func(c verify.Cosigner) bool { return c.Name == n.id && c.Signed }
+	ctx, cancel := context.WithTimeout(context.Background(), firstStartTimeout)
+	defer cancel()
+	var proven atomic.Bool
+	var asking sync.WaitGroup
+	for _, peer := range n.cluster.Nodes {
+		if peer.ID == n.id {
+			continue
+		}
+		asking.Go(func() {
+			data, err := membership.FetchGovernance(ctx, peer.Address, nil, dial)
+			if err != nil {
+				return // the peer is down, or the log has no checkpoint yet
+			}
+			r := verify.Verify(data, verify.Options{Policy: policy, Now: n.now(), Subject: record.Governance})
+			if r.Failure == nil && (initial || slices.ContainsFunc(r.Head.Cosigners, isOwn)) {
+				proven.Store(true)
+				cancel()
+			}
+		})
+	}
+	asking.Wait()
+	return proven.Load()
+}
+
+// newRejoiner connects a rejoiner to this node's ledger, tree and peers.
+func (n *Node) newRejoiner() *rejoin.Rejoiner {
+	return rejoin.New(rejoin.Config{
+		ID: n.id, Origin: n.origin, Ledger: n.ledger, Heads: n.heads, Log: n.log, Now: n.now,
+		Applied: func() (store.Applied, error) { return fsm.AppliedState(n.tree) },
+		Apply:   func(from, to uint64) error { return n.replay(n.state, from, to) },
+		Peers:   n.peers.Clients,
+		Quorums: func(ctx context.Context) []election.Quorum {
+			// Without the bridges, every past policy would apply, and removed nodes would have to respond.
+			newest, _, _ := n.heads.State()
+			if _, unbridged := n.registry.RequiredPolicies(newest); len(unbridged) > 0 {
+				n.exchange.FetchBridge(ctx, unbridged[len(unbridged)-1].Index)
+			}
+			return n.quorums()
+		},
+	})
+}
+
+// startRaft starts Raft. A node that has lost its data starts it later, once its peers have confirmed its tree.
+func (n *Node) startRaft() error {
+	if n.rejoiner == nil {
+		return n.raft.Start()
+	}
+	if err := n.election.Reset(); err != nil { // loads the progress marker, which a shutdown writes back
+		return err
+	}
+	n.life.Run(func(ctx context.Context) {
+		if err := n.rejoin(ctx); err != nil && ctx.Err() == nil {
+			n.life.Fail(err)
+		}
+	})
+	return nil
+}
+
+func (n *Node) rejoin(ctx context.Context) error {
+	n.membership.DiscoverOnce(ctx) // the keys and addresses in the genesis or the backup may be outdated
+	if err := n.rejoiner.Run(ctx); err != nil {
+		return err
+	}
+	n.rotateKeys() // from now on, the key files must match the registration
+	n.documents.ReportLoss(ctx)
+	return n.raft.Start()
+}
+
+// endRejoin is called once the node holds every entry that it may have stored before its loss.
+func (n *Node) endRejoin() {
+	if !n.rejoining.Swap(false) {
+		return
+	}
+	if err := rejoin.Unmark(n.dir); err != nil {
+		n.life.Fail(err)
+	}
+}
+
+// noLeaderWhileRejoining explains to a client why a node that has lost its data accepts no records.
+func noLeaderWhileRejoining(waiting error) error {
+	return fault.New("no_leader", "", waiting.Error()).WithHint("submit to another node; " + fault.Hint(waiting))
+}
