@@ -18,7 +18,14 @@ func (s *state) check() {
 	}
 }
 
-const waiting = "nobody can be elected"
+// Reasons why a cluster makes no progress.
+const (
+	waiting     = "nobody can be elected"
+	notCaughtUp = "a restored node does not catch up"
+)
+
+// tolerable reports whether the cluster is meant to continue without the nodes in the bit set "away".
+func tolerable(away uint8) bool { return away == 0 || quorum < nodes && voters > 2 }
 
 // heal ends all faults and checks that the cluster makes progress. If it does not, heal returns the reason. The
 // nodes in the bit set "away" stay down. If "cut" is true, all nodes restart together, as after a power cut.
@@ -27,7 +34,13 @@ func (s state) heal(away uint8, cut bool) string {
 	for x := range voters {
 		if a := &s.node[x]; cut && a.mode != stopped && *rule != "none" {
 			*a = node{disk: a.disk, known: a.known, mode: asking}
+			if *kind == "lost" && a.known {
+				a.mode = rejoining
+			}
 		}
+	}
+	for x := range voters {
+		s.finishRejoin(x, up)
 	}
 	for x := range voters {
 		for i := range nodes {
@@ -78,7 +91,7 @@ func (s state) heal(away uint8, cut bool) string {
 			}
 			for x := range voters {
 				if up(x) && s.node[x].mode != good && s.node[x].mode != stopped {
-					return "a restored node does not catch up"
+					return notCaughtUp
 				}
 			}
 			return ""
@@ -89,5 +102,6 @@ func (s state) heal(away uint8, cut bool) string {
 
 // excused reports whether a stall is acceptable because no running node can know which entries were acknowledged.
 func (s *state) excused(why string, away uint8) bool {
-	return s.backs > 0 && why != broken[3] && (!strict() || why == waiting && away != 0)
+	rejoinWaits := *kind == "lost" && why == notCaughtUp
+	return s.backs > 0 && why != broken[3] && (!strict() || (why == waiting || rejoinWaits) && away != 0)
 }

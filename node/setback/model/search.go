@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"hash/maphash"
 	"math/rand/v2"
-	"os"
 	"slices"
 	"strings"
 	"time"
@@ -15,7 +14,7 @@ var seed = maphash.MakeSeed()
 // key hashes a state. States that differ only by swapping nodes 1 and 2 share a key if those nodes are symmetric.
 func (s state) key() uint64 {
 	k := maphash.Comparable(seed, s)
-	if *back > 1 {
+	if *back > 1 || voters < 3 {
 		return k
 	}
 	rename := func(d *disk) {
@@ -39,8 +38,8 @@ func (s state) key() uint64 {
 	return k + maphash.Comparable(seed, s)
 }
 
-// search explores all states breadth first.
-func search() {
+// search explores all states breadth first. The error lists the steps to the first violation.
+func search() (summary string, err error) {
 	type found struct {
 		state
 		from int32
@@ -48,8 +47,7 @@ func search() {
 	begun := time.Now()
 	all := []found{{from: -1}}
 	known := map[uint64]struct{}{state{}.key(): {}}
-	fail := func(at int32, what string) {
-		fmt.Println(title(), "after", len(all), "states:", what)
+	fail := func(at int32, what string) error {
 		var lines []string
 		for ; at > 0; at = all[at].from {
 			all[all[at].from].moves(func(n state, format string, args ...any) {
@@ -59,16 +57,18 @@ func search() {
 			})
 		}
 		slices.Reverse(lines)
-		fmt.Println(strings.Join(lines, "\n"))
-		os.Exit(1)
+		return fmt.Errorf("%s after %d states: %s\n%s", title(), len(all), what, strings.Join(lines, "\n"))
 	}
 	ends := map[string]int{}
-	for at := int32(0); int(at) < len(all) && len(all) < *most; at++ {
+	for at := int32(0); int(at) < len(all) && len(all) < *most && err == nil; at++ {
 		s := all[at].state
 		for i, away := range []uint8{0, 1 << 1, 1 << 2, 1 << 3, 0, 1, 1 << 1, 1 << 2, 1 << 3} {
+			if !tolerable(away) {
+				continue
+			}
 			why := s.heal(away, i > 3)
 			if ends[how(why, away)]++; why != "" && !s.excused(why, away) {
-				fail(at, fmt.Sprintf("no progress without nodes %04b (power cut: %v): %s", away, i > 3, why))
+				return "", fail(at, fmt.Sprintf("no progress without nodes %04b (power cut: %v): %s", away, i > 3, why))
 			}
 		}
 		s.moves(func(n state, format string, args ...any) {
@@ -77,17 +77,20 @@ func search() {
 				return
 			}
 			known[k] = struct{}{}
-			if all = append(all, found{n, at}); n.wrong != 0 {
-				fail(int32(len(all)-1), broken[n.wrong])
+			if all = append(all, found{n, at}); n.wrong != 0 && err == nil {
+				err = fail(int32(len(all)-1), broken[n.wrong])
 			}
 		})
+	}
+	if err != nil {
+		return "", err
 	}
 	whole := "exhaustive"
 	if len(all) >= *most {
 		whole = "NOT exhaustive"
 	}
-	fmt.Printf("%s nothing wrong in %d states, %s, %v\n", title(), len(all), whole, time.Since(begun).Round(time.Second))
-	printOutcomes(ends)
+	return fmt.Sprintf("%s nothing wrong in %d states, %s, %v%s", title(), len(all), whole,
+		time.Since(begun).Round(time.Second), outcomes(ends)), nil
 }
 
 func how(why string, away uint8) string {
@@ -97,16 +100,17 @@ func how(why string, away uint8) string {
 	return why
 }
 
-func printOutcomes(ends map[string]int) {
-	fmt.Printf("   with at most one node down, the cluster made progress %d times\n", ends[""])
+func outcomes(ends map[string]int) string {
+	text := fmt.Sprintf("\n   with at most one node down, the cluster made progress %d times", ends[""])
 	delete(ends, "")
 	for why, n := range ends {
-		fmt.Printf("   after a restore: %s, %d times\n", why, n)
+		text += fmt.Sprintf("\n   after a restore: %s, %d times", why, n)
 	}
+	return text
 }
 
 // walk follows random paths, which reach deeper than an exhaustive search.
-func walk() {
+func walk() (summary string, err error) {
 	ends := map[string]int{}
 	for i := range *walks {
 		r := rand.New(rand.NewPCG(uint64(i), 0))
@@ -124,17 +128,16 @@ func walk() {
 			k := r.IntN(len(to))
 			s, lines = to[k], append(lines, what[k])
 			away := uint8(0)
-			if r.IntN(2) == 0 {
+			if r.IntN(2) == 0 && tolerable(1) {
 				away = 2 << r.IntN(3)
 			}
 			why := s.heal(away, r.IntN(2) == 0)
 			ends[how(why, away)]++
 			if s.wrong != 0 || why != "" && !s.excused(why, away) {
-				fmt.Printf("%s walk %d: %s%s, without nodes %04b\n   %s\n", title(), i, broken[s.wrong], why, away, strings.Join(lines, "\n   "))
-				os.Exit(1)
+				return "", fmt.Errorf("%s walk %d: %s%s, without nodes %04b\n   %s", title(), i, broken[s.wrong], why,
+					away, strings.Join(lines, "\n   "))
 			}
 		}
 	}
-	fmt.Println(title(), "nothing wrong on", *walks, "random walks")
-	printOutcomes(ends)
+	return fmt.Sprintf("%s nothing wrong on %d random walks%s", title(), *walks, outcomes(ends)), nil
 }

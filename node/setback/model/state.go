@@ -7,12 +7,15 @@ import (
 )
 
 const (
-	voters, nodes, quorum = 3, 4, 3
+	maxVoters, maxNodes = 3, 4
 
 	// logCapacity exceeds the -entries flag, because the method heal appends further entries.
 	logCapacity = 6
 	nobody      = 9 // the vote of a node that abstains
 )
+
+// The shape of the cluster, which setShape takes from the flags.
+var voters, nodes, quorum int
 
 const ( // roles
 	follower = iota
@@ -21,10 +24,11 @@ const ( // roles
 )
 
 const ( // modes of a node
-	good    = iota
-	asking  // just started: follows a leader and surveys its peers, but does not vote
-	behind  // catching up: the node votes as if its own log had reached the floor
-	stopped // stopped permanently after a request to rewrite committed entries
+	good      = iota
+	asking    // just started: follows a leader and surveys its peers, but does not vote
+	behind    // catching up: the node votes as if its own log had reached the floor
+	rejoining // has lost its disk: copies entries from its peers and takes no part in Raft
+	stopped   // stopped permanently after a request to rewrite committed entries
 )
 
 // place is the compact form of setback.Place.
@@ -62,16 +66,16 @@ type peerReport struct {
 type node struct {
 	disk
 	role, votes uint8
-	match       [voters]uint8 // leader's match indices; as in hashicorp/raft, they never decrease
+	match       [maxVoters]uint8 // leader's match indices; as in hashicorp/raft, they never decrease
 	mode        uint8
 	known       bool // the node knows that it was restored and has not caught up
 	floor       place
-	bar         uint8             // highest term in which the node must not vote
-	peerReport  [nodes]peerReport // survey responses
+	bar         uint8                // highest term in which the node must not vote
+	peerReport  [maxNodes]peerReport // survey responses
 }
 
 type state struct {
-	node  [nodes]node
+	node  [maxNodes]node
 	copy  [2]disk // backups of nodes 0 and 1
 	has   [2]bool
 	backs uint8
@@ -84,18 +88,18 @@ var broken = []string{"", "an honest node is asked to rewrite committed entries 
 
 // strict reports whether every committed entry must survive. If several nodes were restored or a restore is
 // undetectable, the guarantee covers only acknowledged entries.
-func strict() bool { return *kind == "files" && *back == 1 }
+func strict() bool { return (*kind == "files" || *kind == "lost") && *back == 1 }
 
 // bounds returns a node's election bounds. The floor no longer applies once the node has reached it.
 func (a *node) bounds() setback.Bounds {
 	return setback.Bounds{Floor: a.floor.full(), Bar: uint64(a.bar)}
 }
 
-func (s *state) runs(i int) bool { return s.node[i].mode != stopped }
+func (s *state) runs(i int) bool { return s.node[i].mode != stopped && s.node[i].mode != rejoining }
 
 func (s *state) reached(i int) {
 	if a := &s.node[i]; a.mode == behind && !a.at(a.n).less(a.floor) {
-		a.mode, a.known, a.floor, a.peerReport = good, false, place{}, [nodes]peerReport{}
+		a.mode, a.known, a.floor, a.peerReport = good, false, place{}, [maxNodes]peerReport{}
 	}
 }
 
@@ -107,7 +111,7 @@ func (s *state) startElection(c int) bool {
 	if a.term++; a.term <= a.bar {
 		return true // the node may have voted in this term already, so it requests no votes
 	}
-	a.vote, a.role, a.votes, a.match = uint8(c+1), candidate, 1<<c, [voters]uint8{}
+	a.vote, a.role, a.votes, a.match = uint8(c+1), candidate, 1<<c, [maxVoters]uint8{}
 	return true
 }
 
@@ -121,7 +125,7 @@ func (s *state) ask(c, v int) bool {
 		return false // the election guard intercepts the request
 	}
 	if b.term < a.term {
-		b.term, b.vote, b.role, b.votes, b.match = a.term, 0, follower, 0, [voters]uint8{}
+		b.term, b.vote, b.role, b.votes, b.match = a.term, 0, follower, 0, [maxVoters]uint8{}
 	}
 	if b.vote != 0 && b.vote != uint8(c+1) || a.at(a.n).less(b.at(b.n)) {
 		return true
@@ -159,7 +163,7 @@ func (s *state) send(l, f int, upTo uint8) bool {
 	if b.term < a.term {
 		b.term, b.vote = a.term, 0
 	}
-	b.role, b.votes, b.match = follower, 0, [voters]uint8{}
+	b.role, b.votes, b.match = follower, 0, [maxVoters]uint8{}
 	if upTo > same {
 		if b.final > same {
 			if b.mode = stopped; strict() {
@@ -188,7 +192,7 @@ func (s *state) publish(l int, who uint8) bool {
 	if a.role != leader || !s.runs(l) || a.final <= s.acked.final {
 		return false
 	}
-	for i := range s.node {
+	for i := range nodes {
 		if b := &s.node[i]; who>>i&1 == 1 && (b.final < a.final || !s.runs(i) || !b.agree(&a.disk)) {
 			return false
 		}
@@ -230,7 +234,10 @@ func (s *state) start(x int, old bool) bool {
 	if int(s.backs) == *times {
 		s.copy = [2]disk{} // no restores are left
 	}
-	if *rule != "none" {
+	switch {
+	case *kind == "lost" && a.known:
+		n.mode = rejoining // the marker in the data directory is still there
+	case *rule != "none":
 		n.mode = asking
 	}
 	*a = n
@@ -240,7 +247,7 @@ func (s *state) start(x int, old bool) bool {
 // answer models node i's response to the survey of node x.
 func (s *state) answer(i, x int) bool {
 	a, b := &s.node[x], &s.node[i]
-	if a.mode != asking && a.mode != behind || i == x || b.mode == stopped {
+	if a.mode == good || a.mode == stopped || i == x || b.mode == stopped {
 		return false
 	}
 	t := peerReport{heard: true, back: b.known, term: b.term, applied: b.at(b.final)}
@@ -265,7 +272,7 @@ func (s *state) begin(x int) bool {
 		return &setback.Reach{Term: uint64(t.term), Applied: t.applied.full(), Stored: t.newest.full(), SetBack: t.back}
 	}
 	q := setback.Inquiry{Cosigners: nodes, Quorum: quorum, Others: make([]setback.Node, 0, nodes-1)}
-	for i, t := range a.peerReport {
+	for i, t := range a.peerReport[:nodes] {
 		n := setback.Node{Votes: i < voters, Cosigns: true}
 		switch {
 		case i == x:
@@ -318,16 +325,27 @@ func (s state) moves(next func(n state, format string, args ...any)) {
 			}
 			try(func(n *state) bool { return n.answer(j, i) }, "%d answers %d", j, i)
 		}
-		for _, who := range []uint8{0b0111, 0b1011, 0b1101, 0b1110} {
-			if members == nodes {
+		for who := range uint8(1) << nodes {
+			if !strict() && bits.OnesCount8(who) == quorum {
 				try(func(n *state) bool { return n.publish(i, who) }, "%d publishes size %d, signed by %04b", i, a.final, who)
 			}
 		}
 		try(func(n *state) bool { return n.begin(i) }, "%d has enough responses to vote", i)
 	}
 	for x := range *back {
-		try(func(n *state) bool { return n.backup(x) }, "%d is backed up", x)
 		try(func(n *state) bool { return n.start(x, false) }, "%d starts again", x)
+		if *kind == "lost" {
+			try(func(n *state) bool { return n.lose(x) }, "%d LOSES ITS DISK and starts", x)
+			try(func(n *state) bool { return n.confirm(x) }, "%d is confirmed and starts Raft", x)
+			for i := range nodes {
+				try(func(n *state) bool { return n.copyEntry(i, x) }, "%d copies an entry from %d", x, i)
+				if i >= members && s.node[x].mode == rejoining {
+					try(func(n *state) bool { return n.answer(i, x) }, "%d answers %d", i, x)
+				}
+			}
+			continue
+		}
+		try(func(n *state) bool { return n.backup(x) }, "%d is backed up", x)
 		try(func(n *state) bool { return n.start(x, true) }, "%d is RESTORED and starts", x)
 	}
 }
