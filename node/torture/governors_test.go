@@ -79,6 +79,8 @@ func (g *governors) stop() int {
 }
 
 func (g *governors) change(e event) error {
+	g.c.w.changingNodes.Lock()
+	defer g.c.w.changingNodes.Unlock()
 	switch e.kind {
 	case added:
 		return g.add(e.who[0])

@@ -23,6 +23,7 @@ const (
 	jumped          kind = "clock jump"           // forwards or backwards
 	full            kind = "disk full"            // no file may grow
 	staleRestore    kind = "stale restore"        // a voter restarts from stale files
+	diskLost        kind = "disk lost"            // an initial node loses all its data, rejoins, and is killed meanwhile
 	added           kind = "node added"           // the new node is a non-voter
 	removed         kind = "node removed"         // the node is removed while it is running
 	replaced        kind = "node replaced"        // killed, wiped and replaced by a new node
@@ -33,7 +34,7 @@ const (
 	surveyTime           = 3 * time.Second        // time allowed for a starting node to query its peers
 )
 
-var kinds = []kind{killed, frozen, restarted, partitioned, oneWay, isolated, slowed, jumped, full, staleRestore, added, removed, replaced}
+var kinds = []kind{killed, frozen, restarted, partitioned, oneWay, isolated, slowed, jumped, full, staleRestore, diskLost, added, removed, replaced}
 
 // event is a fault with a start time and duration.
 type event struct {
@@ -41,7 +42,7 @@ type event struct {
 	kind       kind
 	who        []string // affected nodes; for replaced, the old and new node
 	by         time.Duration
-	mark       bool // for staleRestore: whether the progress marker is also restored
+	mark       bool // for staleRestore: whether the markers are also restored; for diskLost: also lost
 }
 
 func (e event) String() string {
@@ -50,7 +51,7 @@ func (e event) String() string {
 		s += fmt.Sprintf(" by %v", e.by)
 	}
 	if e.mark {
-		s += " with its marker"
+		s += " with its markers"
 	}
 	if e.length > 0 {
 		s += fmt.Sprintf(" for %v", e.length)
@@ -126,6 +127,9 @@ func schedule(seed uint64, duration time.Duration, founders []string) []event {
 			if e.kind == staleRestore {
 				among = founders[:len(founders)-1] // voters
 			}
+			if e.kind == diskLost {
+				among = slices.DeleteFunc(slices.Clone(founders), func(id string) bool { return !slices.Contains(nodes, id) })
+			}
 			id := free(at, among)
 			if id == "" {
 				bag = append(bag, e.kind)
@@ -142,6 +146,8 @@ func schedule(seed uint64, duration time.Duration, founders []string) []event {
 					e.at = max(at, over+surveyTime)
 					at = e.at + e.length + surveyTime
 				}
+			case diskLost:
+				e.mark, e.by = r.IntN(2) == 0, between(50*time.Millisecond, e.length) // by is the time until the kill
 			case slowed:
 				e.by = between(20*time.Millisecond, 400*time.Millisecond)
 			}

@@ -24,9 +24,9 @@ var (
 	nodes    = flag.Int("torture.nodes", 4, "number of initial nodes; all but one are voters")
 )
 
-// Nodes are killed, frozen, partitioned, slowed, given skewed clocks and full disks, added, removed and replaced
-// while clients write and read. No acknowledged record may be lost or duplicated, all nodes must converge on one
-// tree, every checkpoint must be consistent with it, and strict reads must be linearizable.
+// Nodes are killed, frozen, partitioned, slowed, given skewed clocks and full disks, emptied, added, removed and
+// replaced while clients write and read. No acknowledged record may be lost or duplicated, all nodes must converge on
+// one tree, every checkpoint must be consistent with it, and strict reads must be linearizable.
 func TestTorture(t *testing.T) {
 	t.Parallel()
 	length := *duration
@@ -114,6 +114,10 @@ func (w *world) play(ctx context.Context, plan []event, g *governors) {
 		if e.kind == added || e.kind == removed || e.kind == replaced {
 			w.logf("%v", e)
 			g.requests <- e
+			continue
+		}
+		if e.kind == diskLost {
+			inProgress.Go(func() { w.loseDisk(ctx, e) })
 			continue
 		}
 		inProgress.Go(func() {

@@ -17,6 +17,7 @@ import (
 	"github.com/pelletier/go-toml/v2"
 
 	"github.com/milepost-log/milepost/certs/keyfile"
+	"github.com/milepost-log/milepost/internal/node/cosign"
 	"github.com/milepost-log/milepost/node/client"
 	"github.com/milepost-log/milepost/node/cluster"
 	"github.com/milepost-log/milepost/node/embed"
@@ -34,6 +35,10 @@ type world struct {
 	logf    func(format string, args ...any)
 
 	documents documentLedger
+
+	losingDisk    sync.Mutex   // held from a lost disk's scheduled time until the node has rejoined
+	changingNodes sync.Mutex   // held during a change of nodes, and while a node is without its data
+	restoring     sync.RWMutex // held for reading during a stale restore, and for writing while a node is without its data
 
 	mu        sync.Mutex
 	cfg       cluster.Cluster     // current configuration, including added nodes
@@ -247,20 +252,20 @@ func (w *world) inject(e event) (end func()) {
 	case restarted:
 		m.run.signal(syscall.SIGTERM) // the supervisor starts it again
 	case staleRestore:
+		if !w.restoring.TryRLock() {
+			return nil
+		}
 		m.run.kill()
 		copied := time.Now()
 		nodeBackup, err := w.copyOf(id)
 		w.mustSucceed(err)
 		w.mustSucceed(w.startLocked(m))
 		end = func() {
-			m.mu.Lock()
-			defer m.mu.Unlock()
-			if m.run != nil {
-				m.run.kill()
-			}
-			w.mustSucceed(nodeBackup.restore(e.mark))
-			w.documents.lose(id, copied)
-			w.mustSucceed(w.startLocked(m))
+			defer w.restoring.RUnlock()
+			w.restart(m, func() error {
+				defer w.documents.lose(id, copied)
+				return nodeBackup.restore(e.mark)
+			})
 		}
 	case frozen:
 		p := m.run
@@ -322,26 +327,39 @@ func (w *world) mustSucceed(err error) {
 	}
 }
 
-// nodeBackup is a backup of a node's files and progress marker.
-type nodeBackup struct{ data, mark, copy string }
+// markers returns the paths of the files in a node's key directory that record its progress.
+func (w *world) markers(id string) []string {
+	return []string{w.cluster.ReachedPath(id), cosign.MarkerPath(w.cluster, id)}
+}
+
+// nodeBackup is a backup of a node's files and markers.
+type nodeBackup struct {
+	data, copy string
+	markers    map[string][]byte // contents by path; nil for a marker that did not exist
+}
 
 func (w *world) copyOf(id string) (k nodeBackup, err error) {
-	k = nodeBackup{w.cluster.DataPath(id), w.cluster.ReachedPath(id), ""}
+	k = nodeBackup{data: w.cluster.DataPath(id), markers: map[string][]byte{}}
 	if k.copy, err = os.MkdirTemp(w.cluster.Path(), "copy-"); err != nil {
 		return k, err
 	}
-	mark, err := os.ReadFile(k.mark)
-	if err != nil {
-		return k, err
+	for _, path := range w.markers(id) {
+		if k.markers[path], err = os.ReadFile(path); err != nil && !errors.Is(err, os.ErrNotExist) {
+			return k, err
+		}
 	}
-	return k, errors.Join(os.WriteFile(filepath.Join(k.copy, "mark"), mark, 0o600), os.CopyFS(filepath.Join(k.copy, "data"), os.DirFS(k.data)))
+	return k, os.CopyFS(filepath.Join(k.copy, "data"), os.DirFS(k.data))
 }
 
-// restore restores the node's files and, if mark is set, its progress marker.
-func (k nodeBackup) restore(mark bool) error {
+// restore restores the node's files and, if markers is set, its markers.
+func (k nodeBackup) restore(markers bool) error {
 	err := os.RemoveAll(k.data)
-	if mark {
-		err = errors.Join(err, os.Rename(filepath.Join(k.copy, "mark"), k.mark))
+	for path, text := range k.markers {
+		if markers && text == nil {
+			err = errors.Join(err, os.RemoveAll(path))
+		} else if markers {
+			err = errors.Join(err, os.WriteFile(path, text, 0o600))
+		}
 	}
 	return errors.Join(err, os.Rename(filepath.Join(k.copy, "data"), k.data), os.RemoveAll(k.copy))
 }

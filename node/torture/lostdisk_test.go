@@ -1,0 +1,84 @@
+//go:build unix
+
+package torture
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"slices"
+	"time"
+
+	"github.com/milepost-log/milepost/internal/node/rejoin"
+	"github.com/milepost-log/milepost/node/client"
+	"github.com/milepost-log/milepost/node/datadir"
+)
+
+// loseDisk destroys a node's data, makes the node rejoin, and kills it once more on the way. Other faults continue
+// meanwhile, except those that destroy data or change the nodes: the quorum tolerates only one lost node. A loss is
+// skipped while the previous one is in progress, because each copies the whole ledger.
+func (w *world) loseDisk(ctx context.Context, e event) {
+	if !w.losingDisk.TryLock() {
+		w.logf("%v: does not apply now", e)
+		return
+	}
+	defer w.losingDisk.Unlock()
+	w.changingNodes.Lock()
+	defer w.changingNodes.Unlock()
+	w.restoring.Lock()
+	defer w.restoring.Unlock()
+	m := w.at(e.who[0])
+	if !slices.Contains(w.ids(), m.id) || !w.await(ctx, "the stale nodes to catch up", w.noneSetBack) {
+		return
+	}
+	w.logf("%v", e)
+	w.count(e.kind)
+	w.restart(m, func() error {
+		err := os.RemoveAll(w.cluster.DataPath(m.id))
+		if e.mark {
+			for _, path := range append(w.markers(m.id), w.cluster.BegunPath(m.id)) {
+				err = errors.Join(err, os.RemoveAll(path))
+			}
+		}
+		w.documents.lose(m.id, time.Time{})
+		_, rejoinErr := datadir.Rejoin(w.cluster, m.id)
+		return errors.Join(err, rejoinErr)
+	})
+	pause(ctx, e.by)
+	w.restart(m, func() error { return nil })
+	w.await(ctx, m.id+" to rejoin", func(context.Context) error {
+		marked, err := rejoin.Marked(w.cluster.DataPath(m.id))
+		if marked {
+			return errors.New("the marker is still there")
+		}
+		return err
+	})
+	w.logf("%s has rejoined", m.id)
+}
+
+// restart kills a node if it is running, calls meanwhile, and starts the node again.
+func (w *world) restart(m *machine, meanwhile func() error) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	if m.run != nil {
+		m.run.kill()
+	}
+	w.mustSucceed(meanwhile())
+	w.mustSucceed(w.startLocked(m))
+}
+
+// noneSetBack fails unless every voter responds and has its data.
+func (w *world) noneSetBack(ctx context.Context) error {
+	founders := w.founders()
+	for _, id := range founders[:len(founders)-1] {
+		s, err := w.client(id).Status(ctx)
+		if err != nil {
+			return err
+		}
+		if slices.ContainsFunc(s.NotReady, func(e client.ErrorBody) bool { return e.Code == "set_back" }) {
+			return fmt.Errorf("%s has stale data", id)
+		}
+	}
+	return nil
+}
