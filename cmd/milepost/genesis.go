@@ -35,9 +35,23 @@ func genesis(c *cli.Context) error {
 		return err
 	}
 	if dir := c.String("collect"); dir != "" {
-		return (&proposal.Gathering{Cluster: cl, Config: c.String("config"), Dir: dir, Out: c.App.Writer,
-			Now: clock()}).Next()
+		g := &proposal.Gathering{Cluster: cl, Config: c.String("config"), Dir: dir, Out: c.App.Writer, Now: clock()}
+		if err := g.Next(); err != nil || cl.Unfounded() == nil {
+			return err
+		}
+	} else if err := foundLocally(c, cl); err != nil {
+		return err
 	}
+	policy, err := cluster.ReadPolicy(cl.PolicyPath())
+	if err != nil {
+		return err
+	}
+	printSurvival(c.App.Writer, cl, policy)
+	return nil
+}
+
+// foundLocally bootstraps a log whose keys are all generated on this machine.
+func foundLocally(c *cli.Context, cl *cluster.Cluster) error {
 	f, err := cluster.Found(cl, clock())
 	var e *fault.Error
 	if errors.As(err, &e) && e.Code == "key_file" && e.Hint == "" {
