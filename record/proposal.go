@@ -11,19 +11,31 @@ import (
 	"github.com/milepost-log/milepost/record/jcs"
 )
 
-// Limits of a proposal file.
+// Limits of a proposal file in the first format, which every release reads.
 const (
 	MaxProposal        = 8 << 20 // bytes
 	MaxProposalRecords = 256
 )
 
-const proposalFormat = "milepost/proposal@v1"
+// Limits of a proposal file in the second format.
+const (
+	MaxLongProposal = 64 << 20 // bytes
+	maxLongRecords  = 5000
+)
+
+// The second format allows longer files, and records that any quorum may sign. It is used only if necessary.
+const (
+	proposalFormat     = "milepost/proposal@v1"
+	longProposalFormat = "milepost/proposal@v2"
+)
 
 // Proposal holds records that still need signatures. One governor drafts it and the others sign it offline. The file
 // is canonical JSON followed by a newline:
 //
 //	{"format":"milepost/proposal@v1","records":[
 //	  {"signatures":["— name base64"],"signers":["vkey",...],"text":"milepost/record@v1..."}]}
+//
+// In the second format, a record that does not need all its signers also has a "threshold".
 //
 // The file is only a container. The log receives and validates the individual records.
 type Proposal struct {
@@ -34,12 +46,20 @@ type Proposal struct {
 type Proposed struct {
 	Text    string
 	Record  *Record          // parsed Text, without note or signatures
-	Signers []certs.Verifier // required signers, sorted by name; the first is the author
-	Sigs    []certs.Sig      // verified signatures collected so far, sorted by name
+	Signers []certs.Verifier // permitted signers, sorted by name; the first is the author of Text
+	Sigs    []certs.Sig      // verified signatures on Text collected so far, sorted by name
+
+	spare   int                    // number of Signers who need not sign
+	further map[string][]certs.Sig // each signer's signatures on the variants after the first
 }
 
 // Propose creates a proposal for one record. The required signers are given as verifier keys.
 func Propose(text string, signers ...string) (*Proposed, error) {
+	return ProposeToAny(text, len(signers), signers...)
+}
+
+// newProposed parses a record's text and its signers.
+func newProposed(text string, signers []string) (*Proposed, error) {
 	r, err := openText(text)
 	if err != nil {
 		return nil, err
@@ -47,7 +67,7 @@ func Propose(text string, signers ...string) (*Proposed, error) {
 	if r.Def == nil {
 		return nil, ErrUnknownType(r.Type)
 	}
-	p := &Proposed{Text: text, Record: r}
+	p := &Proposed{Text: text, Record: r, further: map[string][]certs.Sig{}}
 	for _, s := range signers {
 		v, err := certs.ParseVKey(s)
 		if err != nil {
@@ -70,9 +90,6 @@ func Propose(text string, signers ...string) (*Proposed, error) {
 			return nil, badProposal("signers", p.Signers[i].Name()+" is listed twice")
 		}
 	}
-	if n := len((&certs.Note{Text: text, Sigs: p.AsIfSigned().Sigs}).Bytes()); n > MaxBytes {
-		return nil, fault.New("too_large", "", fmt.Sprintf("with its signatures the record has %d bytes, but at most %d are allowed", n, MaxBytes))
-	}
 	return p, nil
 }
 
@@ -82,44 +99,69 @@ func badProposal(where, what string) *fault.Error {
 
 // Bytes returns the canonical encoding of the proposal.
 func (p *Proposal) Bytes() []byte {
-	records := jcs.Array()
+	records, long := jcs.Array(), len(p.Records) > MaxProposalRecords
 	for _, r := range p.Records {
 		var signers, sigs []string
 		for _, s := range r.Signers {
 			signers = append(signers, s.VKey())
 		}
-		for _, s := range r.Sigs {
-			sigs = append(sigs, strings.TrimSuffix(s.Line(), "\n"))
+		for _, first := range r.Sigs {
+			for _, s := range r.signaturesBy(first) {
+				sigs = append(sigs, strings.TrimSuffix(s.Line(), "\n"))
+			}
 		}
-		records.List = append(records.List, jcs.Make(
+		v := jcs.Make(
 			jcs.Field{Name: "signatures", Value: jcs.Texts(sigs)}, jcs.Field{Name: "signers", Value: jcs.Texts(signers)},
-			jcs.Field{Name: "text", Value: jcs.Text(r.Text)}))
+			jcs.Field{Name: "text", Value: jcs.Text(r.Text)})
+		if r.spare > 0 {
+			v, long = v.With("threshold", jcs.Number(int64(r.threshold()))), true
+		}
+		records.List = append(records.List, v)
 	}
-	return append(jcs.Make(jcs.Field{Name: "format", Value: jcs.Text(proposalFormat)},
-		jcs.Field{Name: "records", Value: records}).Bytes(), '\n')
+	encode := func(format string) []byte {
+		return append(jcs.Make(jcs.Field{Name: "format", Value: jcs.Text(format)},
+			jcs.Field{Name: "records", Value: records}).Bytes(), '\n')
+	}
+	if !long {
+		if data := encode(proposalFormat); len(data) <= MaxProposal {
+			return data
+		}
+	}
+	return encode(longProposalFormat)
 }
 
 // ParseProposal parses a proposal file strictly and rejects it if any signature is invalid.
 func ParseProposal(data []byte) (*Proposal, error) {
-	if len(data) > MaxProposal {
-		return nil, fault.New("too_large", "", fmt.Sprintf("the proposal exceeds the limit of %d bytes", MaxProposal))
+	format, maxBytes, maxRecords := proposalFormat, MaxProposal, MaxProposalRecords
+	if bytes.HasPrefix(data, []byte(`{"format":"`+longProposalFormat+`"`)) {
+		format, maxBytes, maxRecords = longProposalFormat, MaxLongProposal, maxLongRecords
 	}
+	if len(data) > maxBytes {
+		return nil, fault.New("too_large", "", fmt.Sprintf("the proposal exceeds the limit of %d bytes", maxBytes))
+	}
+	// Apart from a few values for each record, every value is a key or a signature of over 50 bytes.
+	limits := jcs.Limits{Bytes: maxBytes, Depth: 4, Values: 4 + 5*maxRecords + maxBytes/50, Newlines: true}
 	body, ok := bytes.CutSuffix(data, []byte("\n"))
-	v, err := jcs.Parse(body, jcs.Limits{Bytes: MaxProposal, Depth: 4, Values: 4 + MaxProposalRecords*(5+2*MaxSignatures), Newlines: true})
+	v, err := jcs.Parse(body, limits)
 	if err != nil || !ok {
 		return nil, badProposal("", "the file is not canonical JSON followed by a newline").Because(err).
 			WithHint("use the file written by `milepost member propose`; send it as an attachment, because mail programs alter inline text")
 	}
-	if got := v.Get("format").Str; got != proposalFormat {
-		return nil, badProposal("format", fmt.Sprintf("%+q is not %s", clip(got), proposalFormat))
+	if got := v.Get("format").Str; got != format {
+		return nil, badProposal("format", fmt.Sprintf("%+q is not %s", clip(got), format))
 	}
 	list := v.Get("records").List
-	if n := len(list); n == 0 || n > MaxProposalRecords {
-		return nil, badProposal("records", fmt.Sprintf("expected 1 to %d records, got %d", MaxProposalRecords, n))
+	if n := len(list); n == 0 || n > maxRecords {
+		return nil, badProposal("records", fmt.Sprintf("expected 1 to %d records, got %d", maxRecords, n))
 	}
 	p := &Proposal{}
 	for i, e := range list {
-		r, err := Propose(e.Get("text").Str, e.Get("signers").Strings()...)
+		signers := e.Get("signers").Strings()
+		threshold := len(signers)
+		if e.Has("threshold") {
+			threshold = int(e.Get("threshold").Int)
+		}
+		r, err := ProposeToAny(e.Get("text").Str, threshold, signers...)
 		if err == nil {
 			err = r.addLines(e.Get("signatures").Strings())
 		}
@@ -135,41 +177,62 @@ func ParseProposal(data []byte) (*Proposal, error) {
 	return p, nil
 }
 
-// addLines verifies and adds signature lines from the required signers.
+// addLines verifies and adds signature lines. Each signer has one line for each variant that it signs.
 func (p *Proposed) addLines(lines []string) error {
-	if len(lines) == 0 {
-		return nil
-	}
-	n, err := certs.ParseNote([]byte(p.Text+"\n"+strings.Join(lines, "\n")+"\n"), MaxBytes, MaxSignatures)
-	if err != nil {
-		return err
-	}
-	if n.Text != p.Text {
-		return badProposal("signatures", "unexpected text among the signatures")
-	}
-	for _, s := range n.Sigs {
-		if err := p.add(s); err != nil {
+	var sigs []certs.Sig
+	for _, line := range lines {
+		n, err := certs.ParseNote([]byte(p.Text+"\n"+line+"\n"), MaxBytes, 1)
+		if err != nil {
 			return err
 		}
+		if n.Text != p.Text {
+			return badProposal("signatures", "unexpected text among the signatures")
+		}
+		if sigs = append(sigs, n.Sigs[0]); len(sigs) >= p.variantsOf(sigs[0].Name) {
+			if err := p.add(sigs); err != nil {
+				return err
+			}
+			sigs = nil
+		}
+	}
+	if len(sigs) > 0 {
+		return badProposal("signatures", "a signature by "+sigs[0].Name+" is missing")
 	}
 	return nil
 }
 
-// add verifies a signature and inserts it in name order. Each signer may sign once.
-func (p *Proposed) add(s certs.Sig) error {
-	v := p.signer(s.Name, s.ID)
+// maySign returns the signer with this name and key ID, unless it has already signed.
+func (p *Proposed) maySign(name string, id uint32) (certs.Verifier, error) {
+	v := p.signer(name, id)
 	if v == nil {
-		return fault.New("proposal_signer", "", fmt.Sprintf("%s (key %08x) is not a required signer", clip(s.Name), s.ID)).
+		return nil, fault.New("proposal_signer", "", fmt.Sprintf("%s (key %08x) is not a required signer", clip(name), id)).
 			WithHint("the signers are " + p.names())
 	}
 	if p.signed(v) {
-		return fault.New("proposal_signed", "", v.Name()+" has signed already")
+		return nil, fault.New("proposal_signed", "", v.Name()+" has signed already")
 	}
-	if !v.Verify([]byte(p.Text), s.Bytes) {
-		return fault.New("signature", "", "the signature by "+v.Name()+" does not match the record")
+	return v, nil
+}
+
+// add verifies one signer's signatures on its variants, and inserts them in name order. Each signer may sign once.
+func (p *Proposed) add(sigs []certs.Sig) error {
+	first := sigs[0]
+	v, err := p.maySign(first.Name, first.ID)
+	if err != nil {
+		return err
 	}
-	at, _ := slices.BinarySearchFunc(p.Sigs, s.Name, func(have certs.Sig, name string) int { return strings.Compare(have.Name, name) })
-	p.Sigs = slices.Insert(p.Sigs, at, s)
+	for i, s := range sigs {
+		if s.Name != first.Name || s.ID != first.ID || !v.Verify([]byte(p.variant(i)), s.Bytes) {
+			return fault.New("signature", "", "the signature by "+v.Name()+" does not match the record")
+		}
+	}
+	at, _ := slices.BinarySearchFunc(p.Sigs, first.Name, func(have certs.Sig, name string) int {
+		return strings.Compare(have.Name, name)
+	})
+	p.Sigs = slices.Insert(p.Sigs, at, first)
+	if len(sigs) > 1 {
+		p.further[first.Name] = sigs[1:]
+	}
 	return nil
 }
 
@@ -194,35 +257,41 @@ func (p *Proposed) names() string {
 	return strings.Join(names, ", ")
 }
 
-// Missing lists the signers who have not signed yet.
+// Missing lists the signers who have not signed yet. It is empty once enough have signed.
 func (p *Proposed) Missing() (names []string) {
 	for _, v := range p.Signers {
-		if !p.signed(v) {
+		if p.Needed() > 0 && !p.signed(v) {
 			names = append(names, v.Name())
 		}
 	}
 	return names
 }
 
-// AsIfSigned returns the record with placeholder signatures from all signers. This lets the caller validate
+// AsIfSigned returns the record with placeholder signatures from enough signers. This lets the caller validate
 // everything except the signatures before anyone signs.
 func (p *Proposed) AsIfSigned() *Record {
 	r := *p.Record
-	r.Sigs = nil
-	for _, v := range p.Signers {
-		r.Sigs = append(r.Sigs, certs.Sig{Name: v.Name(), ID: v.ID(), Bytes: make([]byte, 64)})
-	}
+	r.Sigs = placeholders(p.Signers[:p.threshold()])
 	return &r
 }
 
-// Note returns the signed record. It fails unless every signer has signed, because the log requires exactly these
-// signatures.
+// Note returns the signed record. It fails unless enough signers have signed. It omits surplus signatures, because the
+// log requires an exact number.
 func (p *Proposed) Note() ([]byte, error) {
 	if missing := p.Missing(); len(missing) > 0 {
-		return nil, fault.New("proposal_unsigned", "", fmt.Sprintf("%s: not signed yet by %s", p.Record.Type, strings.Join(missing, ", "))).
+		who := strings.Join(missing, ", ")
+		if p.spare > 0 {
+			who = fmt.Sprintf("any %d of %s", p.Needed(), who)
+		}
+		return nil, fault.New("proposal_unsigned", "", fmt.Sprintf("%s: not signed yet by %s", p.Record.Type, who)).
 			WithHint("they add their signatures with `milepost member sign FILE --key KEYFILE`")
 	}
-	note := (&certs.Note{Text: p.Text, Sigs: p.Sigs}).Bytes()
+	author := p.position(p.Sigs[0].Name)
+	n := certs.Note{Text: p.variant(author)}
+	for _, first := range p.Sigs[:p.threshold()] {
+		n.Sigs = append(n.Sigs, p.signaturesBy(first)[author])
+	}
+	note := n.Bytes()
 	_, err := Open(note)
 	return note, err
 }
@@ -233,19 +302,20 @@ func (p *Proposed) Note() ([]byte, error) {
 func (p *Proposal) Sign(s certs.Signer) (int, error) {
 	n, last := 0, error(nil)
 	for _, r := range p.Records {
-		v := r.signer(s.Name(), s.ID())
-		if v == nil || r.signed(v) {
-			err := r.add(certs.Sig{Name: s.Name(), ID: s.ID()})
+		if _, err := r.maySign(s.Name(), s.ID()); err != nil {
 			if last == nil || fault.Code(err) == "proposal_signed" {
 				last = err
 			}
 			continue
 		}
-		sig, err := s.Sign([]byte(r.Text))
-		if err != nil {
-			return n, err
+		sigs := make([]certs.Sig, r.variantsOf(s.Name()))
+		for i := range sigs {
+			var err error
+			if sigs[i], err = s.Sign([]byte(r.variant(i))); err != nil {
+				return n, err
+			}
 		}
-		if err := r.add(sig); err != nil {
+		if err := r.add(sigs); err != nil {
 			return n, err
 		}
 		n++
@@ -260,7 +330,8 @@ func (p *Proposal) Sign(s certs.Signer) (int, error) {
 func (p *Proposal) Merge(other *Proposal) error {
 	differs := len(p.Records) != len(other.Records)
 	for i := 0; i < len(p.Records) && !differs; i++ {
-		differs = p.Records[i].Text != other.Records[i].Text || p.Records[i].names() != other.Records[i].names()
+		own, theirs := p.Records[i], other.Records[i]
+		differs = own.Text != theirs.Text || own.names() != theirs.names() || own.spare != theirs.spare
 	}
 	if differs {
 		return fault.New("proposal_other", "", "the two files are not copies of one proposal")
@@ -268,7 +339,7 @@ func (p *Proposal) Merge(other *Proposal) error {
 	for i, r := range p.Records {
 		for _, s := range other.Records[i].Sigs {
 			if !r.signed(r.signer(s.Name, s.ID)) {
-				if err := r.add(s); err != nil {
+				if err := r.add(other.Records[i].signaturesBy(s)); err != nil {
 					return err
 				}
 			}

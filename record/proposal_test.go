@@ -206,6 +206,9 @@ func FuzzParseProposal(f *testing.F) {
 	f.Add(p.Bytes())
 	p.Sign(chair)
 	f.Add(p.Bytes())
+	p, governors := openProposal(f, 2, 3)
+	p.Sign(governors[2])
+	f.Add(p.Bytes())
 	f.Add([]byte(`{"format":"milepost/proposal@v1","records":[]}` + "\n"))
 	f.Fuzz(func(t *testing.T, data []byte) {
 		p, err := ParseProposal(data)

@@ -49,7 +49,7 @@ func proofs(max int) Field {
 	return need("pop", listOf(proof, max), "proofs of possession of its keys, in order")
 }
 
-var prev = may("prev", hexHash, "leaf hash of the newest record of this history; absent in the first record")
+var prev = may("prev", hexHash, "leaf hash of the newest record of this history; absent in the first record, and optional in the governors' decisions from feature level 3")
 
 // Descriptions of cross-field rules.
 const (

@@ -82,6 +82,11 @@ func NewUUIDv7(now time.Time, random io.Reader) (string, error) {
 	return FormatUUID(UUIDv7(now.UnixMilli(), u)), nil
 }
 
+// UUIDTime returns the time in a version 7 UUID.
+func UUIDTime(u [16]byte) time.Time {
+	return time.UnixMilli(int64(binary.BigEndian.Uint64(u[:8]) >> 16))
+}
+
 // UUIDv7 builds a version 7 UUID from a Unix time in milliseconds and the bytes rest[6:]. The version and variant
 // overwrite six bits of those bytes. The time is clamped to 48 bits.
 func UUIDv7(ms int64, rest [16]byte) [16]byte {

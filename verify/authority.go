@@ -26,6 +26,8 @@ type Authority struct {
 	// used contains every public key ever registered, and every pair of key name and key ID.
 	used map[string]bool
 	pins map[string]string // maps each TLS pin to the name under which it was registered
+	// admins maps each public admin key, as a string of bytes, to the name of its member.
+	admins map[string]string
 	// possessionOK verifies Ed25519 proofs of possession; nil selects certs.VerifyEd25519. It is separate from the
 	// argument of Check, which a node may have computed in advance for the record's own signature.
 	possessionOK SigCheck
@@ -56,6 +58,8 @@ type Governance struct {
 	// Origin is set while the records of a predecessor log are replayed, and names that log. It is empty once this
 	// log's own genesis record has been applied.
 	Origin string `json:"origin,omitempty"`
+	// Decided maps each matter of this history to the ID of the latest decision on it. It is nil below UnchainedLevel.
+	Decided map[string]string `json:"decided,omitempty"`
 }
 
 // Former is a key that a governor or node no longer uses. It is retained so that the same key cannot be registered
@@ -125,6 +129,10 @@ type Member struct {
 	// Roles maps each actor to its sorted roles.
 	Roles     map[string][]string `json:"roles,omitempty"`
 	Suspended *Suspension         `json:"suspended,omitempty"` // nil unless the member is currently suspended
+	// Decided maps each matter of this history to the ID of the latest decision on it. It is nil below UnchainedLevel.
+	Decided map[string]string `json:"decided,omitempty"`
+	// Displaced holds the revoked registrations that the governors have replaced in Keys, in the order of replacement.
+	Displaced []*Key `json:"displaced,omitempty"`
 }
 
 // Suspension prevents a member from writing and reading.
@@ -178,7 +186,10 @@ type Revocation struct {
 
 // NewAuthority returns the authority of an empty log.
 func NewAuthority(origin string) *Authority {
-	return &Authority{Origin: origin, Members: map[string]*Member{}, used: map[string]bool{}, pins: map[string]string{}}
+	return &Authority{
+		Origin: origin, Members: map[string]*Member{},
+		used: map[string]bool{}, pins: map[string]string{}, admins: map[string]string{},
+	}
 }
 
 // Place is the actual or proposed position of a record in the log.
@@ -302,6 +313,9 @@ func (a *Authority) signer(m *Member, r *record.Record, use string, at Place, si
 	if m.Suspended != nil {
 		return nil, fault.New("suspended", "author", fmt.Sprintf("%s is suspended since log index %d (%s)", m.Name, m.Suspended.Index, m.Suspended.Reason))
 	}
+	if err := a.checkReservedID(r); err != nil {
+		return nil, err
+	}
 	k, err := m.signedWith(r, use, at, sigOK)
 	if err == nil && use == UseAdmin && !m.HasRole(k.Actor, record.RoleAdministrator) {
 		return nil, fault.New("not_administrator", "actor", fmt.Sprintf("%s of %s is not an administrator at this point of the log", k.Actor, m.Name))
@@ -313,7 +327,7 @@ func (a *Authority) signer(m *Member, r *record.Record, use string, at Place, si
 // key's validity at the position, its actor, and the signature.
 func (m *Member) signedWith(r *record.Record, use string, at Place, sigOK SigCheck) (*Key, error) {
 	sig := r.Sigs[0]
-	k := m.key(certs.FormatID(sig.ID))
+	k := m.keyAt(certs.FormatID(sig.ID), at.Index)
 	switch {
 	case k == nil || k.Use != use:
 		return nil, fault.New("key_unknown", "", fmt.Sprintf("%s has no %s key %08x", m.Name, use, sig.ID))

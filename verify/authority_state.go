@@ -36,11 +36,12 @@ func (a *Authority) Encode(subject string) []byte {
 func (a *Authority) Decode(subject string, b []byte) error {
 	if name, ok := strings.CutPrefix(subject, "member/"); ok {
 		m := new(Member)
-		if err := decode(b, m); err != nil || m.Name != name || slices.Contains(m.Keys, nil) {
+		if err := decode(b, m); err != nil || m.Name != name || slices.Contains(m.Keys, nil) ||
+			slices.Contains(m.Displaced, nil) {
 			return badState(subject, err)
 		}
 		a.Members[name] = m
-		for _, k := range m.Keys {
+		for _, k := range slices.Concat(m.Displaced, m.Keys) {
 			a.use(m.Name, k)
 		}
 		return nil
@@ -100,8 +101,11 @@ func (a *Authority) Subjects() []string {
 func (a *Authority) use(name string, k *Key) {
 	a.used[string(k.Public)] = true
 	a.used[name+"+"+k.ID] = true
-	if k.Use == UseTLS {
+	switch k.Use {
+	case UseTLS:
 		a.pins[k.VKey] = name
+	case UseAdmin:
+		a.admins[string(k.Public)] = name
 	}
 }
 

@@ -43,6 +43,8 @@ type carried struct {
 	// entry is the withheld entry that holds the original reading. It is nil if the original belongs to another
 	// vehicle.
 	entry *FileEntry
+	// latest is the greatest log index at which the original can have been logged.
+	latest uint64
 	// right is the result of checking the reading's authorisation as if the reading were logged at the position of
 	// the record that embeds it.
 	right error
@@ -60,10 +62,7 @@ func (c *check) carries(s *shown, at Place) error {
 		return nil
 	}
 	found := &carried{rec: note}
-	latest := Place{at.Index - 1, at.Time}
-	if k := c.auth.Key(note); k != nil && k.Revoked != nil {
-		latest.Index = min(latest.Index, k.Revoked.Index-1)
-	}
+	places := c.auth.lastPlaces(note, at)
 	if c.file.History(note.Vehicle()) != nil {
 		e, ok := c.byHash[note.Vehicle()+" "+Hex(note.Hash)]
 		switch {
@@ -72,14 +71,40 @@ func (c *check) carries(s *shown, at Place) error {
 		case e.Note != nil:
 			return nil
 		}
-		found.entry, latest = &e, Place{e.Index, e.Time}
+		found.entry, places = &e, []Place{{e.Index, e.Time}}
 	}
-	if err := c.auth.checkCarried(note, latest, certs.VerifyEd25519); err != nil {
+	var err error
+	for _, latest := range places {
+		if err = c.auth.checkCarried(note, latest, certs.VerifyEd25519); err == nil {
+			found.latest = latest.Index
+			break
+		}
+	}
+	if err != nil {
 		return badNote(err)
 	}
 	found.right = c.auth.checkOrdinary(note, at, func(_, _, _ []byte) bool { return true })
 	s.carried = found
 	return nil
+}
+
+// lastPlaces returns the last positions before at where a record can have been logged, newest first: one for each
+// registration of its key. The result is never empty.
+func (a *Authority) lastPlaces(r *record.Record, at Place) (places []Place) {
+	before := Place{at.Index - 1, at.Time}
+	if m := a.Members[r.Author]; m != nil {
+		for _, k := range slices.Backward(m.registrations(certs.FormatID(r.Sigs[0].ID))) {
+			last := before
+			if k.Revoked != nil {
+				last.Index = min(last.Index, k.Revoked.Index-1)
+			}
+			places = append(places, last)
+		}
+	}
+	if len(places) == 0 {
+		return []Place{before}
+	}
+	return places
 }
 
 func badNote(cause error) error {

@@ -135,7 +135,7 @@ func (a *Authority) applyChange(r *record.Record, at Place, keys []registered) {
 		g.Policy = text
 		g.Policies = append(g.Policies, policyHash(text))
 	}
-	g.Last = Hex(r.Hash)
+	g.Last, g.Decided = Hex(r.Hash), a.withDecision(g.Decided, r)
 }
 
 // openLog applies the genesis of a new or successor log.

@@ -155,8 +155,8 @@ var governanceCheats = []cheat{
 		o.Policy = parsed(tb{}, w.policyOf(w.hosts))
 	}, code: "authority < key_reused", says: "was registered before"},
 	{name: "a genesis of a newer feature level", do: begun(func(b jcs.Value) jcs.Value {
-		return b.With("feature_level", jcs.Number(3))
-	}), code: "newer_needed", says: "the log is at feature level 3, this program at 2"},
+		return b.With("feature_level", jcs.Number(4))
+	}), code: "newer_needed", says: "the log is at feature level 4, this program at 3"},
 	{name: "a governance record of an unknown type", do: lie(func(w *world) {
 		w.add(envelope{"senate.convened/1", w.govs[0].Name(), []string{"governance"}, obj("level", 2, "prev", w.prev("governance")), nil}, two(w)...)
 	}), code: "newer_needed", says: "a record of type senate.convened/1 affects authority"},

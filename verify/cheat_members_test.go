@@ -306,7 +306,8 @@ var governorCheats = []cheat{
 	{name: "a feature level that this program does not know", do: lie(func(w *world) {
 		w.byGovernors("feature.raised/1", "governance", obj("level", 2))
 		w.byGovernors("feature.raised/1", "governance", obj("level", 3))
-	}), code: "newer_needed", says: "the log is at feature level 3, this program at 2"},
+		w.byGovernors("feature.raised/1", "governance", obj("level", 4))
+	}), code: "newer_needed", says: "the log is at feature level 4, this program at 3"},
 	{name: "a log closed by one governor", do: lie(func(w *world) {
 		w.add(w.ballot("log.closed/1", "governance", obj("successor", successor)), w.govs[0])
 	}), code: "authority < threshold", says: "exactly 2 governors must sign, but the record has 1 signatures"},

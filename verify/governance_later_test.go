@@ -56,10 +56,11 @@ func TestALogWithNewerFeatures(t *testing.T) {
 	w := newWorld(t)
 	w.byGovernors("feature.raised/1", "governance", obj("level", 2))
 	w.byGovernors("feature.raised/1", "governance", obj("level", 3))
+	w.byGovernors("feature.raised/1", "governance", obj("level", 4))
 	// This record has only one signature, as if the newer feature level allowed that.
 	w.add(w.ballot("member.suspended/1", "member/"+dealer, obj("name", dealer, "reason", "unpaid")), w.govs[0])
 	w.seal()
-	refused(t, w.file(vinA).Bytes(), w.options(), "newer_needed", "the log is at feature level 3, this program at 2")
+	refused(t, w.file(vinA).Bytes(), w.options(), "newer_needed", "the log is at feature level 4, this program at 3")
 }
 
 // New rules apply from the next record and retain all existing types.

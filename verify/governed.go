@@ -108,7 +108,8 @@ func (a *Authority) checkGoverned(r *record.Record, at Place, sigOK SigCheck) er
 			last = m.Last
 		}
 	}
-	if got := r.Body.Get("prev").Str; got != last {
+	unchained := r.Unchained() && a.Governance.Level >= UnchainedLevel
+	if got := r.Body.Get("prev").Str; got != last && !unchained {
 		return fault.New("prev", "body.prev", fmt.Sprintf("the newest record of this history is %s, not %s", orNone(last), orNone(got)))
 	}
 	byAdmin := a.admin(r) != nil
@@ -129,6 +130,9 @@ func (a *Authority) checkGoverned(r *record.Record, at Place, sigOK SigCheck) er
 		if err := a.checkBallot(r); err != nil {
 			return err
 		}
+		if err := a.checkOrder(r, at); err != nil {
+			return err
+		}
 	}
 	if r.Def.Owner != "" {
 		return a.checkMemberRecord(m, r, at, byAdmin)
@@ -140,19 +144,18 @@ func (a *Authority) checkGoverned(r *record.Record, at Place, sigOK SigCheck) er
 }
 
 // checkBallot rejects signatures made before the latest change of governors. In the governance history, the prev
-// field already rules out such signatures. A member's history does not include the change of governors, so a record
-// there must cite the change in its refs field.
+// field already rules out such signatures. Any other decision must cite the change in its refs field.
 func (a *Authority) checkBallot(r *record.Record) error {
 	now := a.Governance.Appointed
-	if r.Def.Owner == "" || now == "" || contains(r.Envelope.Get("refs").Strings(), now) {
+	if r.Def.Owner == "" && !r.Unchained() || now == "" || contains(r.Envelope.Get("refs").Strings(), now) {
 		return nil
 	}
-	return fault.New("stale_ballot", "refs", "the governors have changed; a record for a member's history must refer to that change, "+now).
+	return fault.New("stale_ballot", "refs", "the governors have changed; a decision must refer to that change, "+now).
 		WithHint("draft it again and have the current governors sign it")
 }
 
-// BallotRefs returns the value that the refs field must currently have when the governors sign a record in a
-// member's history.
+// BallotRefs returns the value that the refs field must currently have when the governors sign an unchained
+// decision or a record in a member's history.
 func (a *Authority) BallotRefs() []string {
 	if a.Governance == nil || a.Governance.Appointed == "" {
 		return nil

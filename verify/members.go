@@ -1,8 +1,10 @@
 package verify
 
 import (
+	"bytes"
 	"fmt"
 	"maps"
+	"math"
 	"slices"
 	"time"
 
@@ -10,15 +12,6 @@ import (
 	"github.com/milepost-log/milepost/certs/fault"
 	"github.com/milepost-log/milepost/record"
 )
-
-func (m *Member) key(id string) *Key {
-	for _, k := range m.Keys {
-		if k.ID == id {
-			return k
-		}
-	}
-	return nil
-}
 
 // Live reports whether the key has not been revoked.
 func (k *Key) Live() bool { return k.Revoked == nil }
@@ -73,12 +66,40 @@ func (m *Member) classes(k *Key) []string {
 	return classes
 }
 
-// Key returns the member's key that signed a record, or nil.
-func (a *Authority) Key(r *record.Record) *Key {
+// Key returns the member's key that signed a record, or nil. If the governors have displaced a key with the same ID,
+// Key returns the latest registration.
+func (a *Authority) Key(r *record.Record) *Key { return a.keyAt(r, math.MaxUint64) }
+
+// keyAt returns the member's key that signed the record at a log index, or nil.
+func (a *Authority) keyAt(r *record.Record, index uint64) *Key {
 	if m := a.Members[r.Author]; m != nil {
-		return m.key(certs.FormatID(r.Sigs[0].ID))
+		return m.keyAt(certs.FormatID(r.Sigs[0].ID), index)
 	}
 	return nil
+}
+
+// SignerByPin describes the governor or administrator whose signing key has this TLS pin. It returns "" if there is
+// none, if the key is revoked, or if the administrator's member is suspended.
+func (a *Authority) SignerByPin(pin string) string {
+	public, err := certs.ParsePin(pin)
+	if err != nil || a.Governance == nil {
+		return ""
+	}
+	for _, g := range a.Governance.Governors {
+		if bytes.Equal(g.Key.Public, public) {
+			return "governor " + g.Name
+		}
+	}
+	m := a.Members[a.admins[string(public)]]
+	if m == nil || m.Suspended != nil {
+		return ""
+	}
+	for _, k := range m.Keys {
+		if k.Use == UseAdmin && k.Live() && bytes.Equal(k.Public, public) && m.HasRole(k.Actor, record.RoleAdministrator) {
+			return "administrator " + k.Actor + " of " + m.Name
+		}
+	}
+	return ""
 }
 
 // NodeByPin returns the node with this TLS key, or nil.
@@ -125,7 +146,8 @@ func (a *Authority) runsNode(member string) bool {
 }
 
 // checkMemberRecord validates a record in a member's history against the member's state. The argument own is true if
-// the member's administrator signed the record.
+// the member's administrator signed the record. An unchained decision passes even if the member has already made the
+// same change.
 func (a *Authority) checkMemberRecord(m *Member, r *record.Record, at Place, own bool) error {
 	b := r.Body
 	if r.Type == "member.admitted/1" {
@@ -147,7 +169,7 @@ func (a *Authority) checkMemberRecord(m *Member, r *record.Record, at Place, own
 			return fault.New("field", "body", fmt.Sprintf("the membership would end on %s, before it begins on %s", to, from))
 		}
 	case "member.suspended/1":
-		if m.Suspended != nil {
+		if m.Suspended != nil && (!r.Unchained() || m.Suspended.Reason == b.Get("reason").Str) {
 			return fault.New("member_state", "body.name", m.Name+" is suspended already")
 		}
 	case "member.reinstated/1":
@@ -155,11 +177,11 @@ func (a *Authority) checkMemberRecord(m *Member, r *record.Record, at Place, own
 			return fault.New("member_state", "body.name", m.Name+" is not suspended")
 		}
 	case "role.granted/1":
-		if m.HasRole(actor, role) {
+		if m.HasRole(actor, role) && !r.Unchained() {
 			return fault.New("role_state", "body.role", fmt.Sprintf("%s of %s is %s already", actor, m.Name, role))
 		}
 	case "role.revoked/1":
-		if !m.HasRole(actor, role) {
+		if !m.HasRole(actor, role) && !r.Unchained() {
 			return fault.New("role_state", "body.role", fmt.Sprintf("%s of %s is not %s", actor, m.Name, role))
 		}
 		if own && role == record.RoleAdministrator {
@@ -187,6 +209,7 @@ func (a *Authority) applyMember(r *record.Record, at Place, keys []registered) {
 	}
 	a.Members[m.Name] = m
 	for _, k := range keys {
+		m.displace(a.displacedBy(r, k.key), r, at)
 		m.Keys = append(m.Keys, k.key)
 		if k.key.Use == UseAdmin {
 			m.grant(k.key.Actor, record.RoleAdministrator)
@@ -198,7 +221,12 @@ func (a *Authority) applyMember(r *record.Record, at Place, keys []registered) {
 	case "key.revoked/1":
 		revoke(m, r, at)
 	case "member.suspended/1":
-		m.Suspended = &Suspension{Index: at.Index, Time: at.Time, Reason: b.Get("reason").Str}
+		suspension := Suspension{Index: at.Index, Time: at.Time}
+		if m.Suspended != nil {
+			suspension = *m.Suspended // only the reason changes
+		}
+		suspension.Reason = b.Get("reason").Str
+		m.Suspended = &suspension
 	case "member.reinstated/1":
 		m.Suspended = nil
 	case "role.granted/1":
@@ -206,7 +234,7 @@ func (a *Authority) applyMember(r *record.Record, at Place, keys []registered) {
 	case "role.revoked/1":
 		m.takeRole(b.Get("actor").Str, b.Get("role").Str)
 	}
-	m.Last = Hex(r.Hash)
+	m.Last, m.Decided = Hex(r.Hash), a.withDecision(m.Decided, r)
 }
 
 // describe copies the member details present in r and leaves the others unchanged.

@@ -106,7 +106,11 @@ func (a *Authority) checkPossession(r *record.Record, keys []registered) error {
 	}
 	for i, reg := range keys {
 		pub, pair := string(reg.key.Public), reg.name+"+"+reg.key.ID
-		if a.used[pub] || a.used[pair] || seen[pub] || seen[pair] {
+		taken := map[string]bool{pub: a.used[pub], pair: a.used[pair]}
+		for _, k := range a.displacedBy(r, reg.key) {
+			taken[string(k.Public)], taken[reg.name+"+"+k.ID] = false, false
+		}
+		if taken[pub] || taken[pair] || seen[pub] || seen[pair] {
 			return fault.New("key_reused", "body", fmt.Sprintf("key %s of %s was registered before; a key is registered once, for one use", reg.key.ID, reg.name))
 		}
 		seen[pub], seen[pair] = true, true

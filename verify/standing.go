@@ -24,14 +24,14 @@ var fraudStems = []string{
 	"fraud", "forge", "fals", "fake", "fabricat", "tamper", "manipul", "clock", "rollback", "dishonest", "misconduct",
 }
 
-// standing returns the current standing of a record that was logged at logTime (Unix milliseconds).
-func (a *Authority) standing(r *record.Record, logTime int64) Standing {
+// standing returns the current standing of a record that was logged at the given position.
+func (a *Authority) standing(r *record.Record, at Place) Standing {
 	m := a.Members[r.Author]
 	if m == nil {
 		return ""
 	}
-	if k := a.Key(r); k != nil && k.Revoked != nil && k.Revoked.Reason == compromised {
-		if since, _ := record.ParseUTC(k.Revoked.Since); logTime >= since.UnixMilli() {
+	if k := a.keyAt(r, at.Index); k != nil && k.Revoked != nil && k.Revoked.Reason == compromised {
+		if since, _ := record.ParseUTC(k.Revoked.Since); at.Time >= since.UnixMilli() {
 			return StandingCompromised
 		}
 	}
@@ -54,7 +54,7 @@ func (a *Authority) Standings(results []Result) map[string]Standing {
 		if e.Record == nil || e.Record.Type != "odometer.reading/1" {
 			continue
 		}
-		if s := a.standing(e.Record, e.Time); s != "" {
+		if s := a.standing(e.Record, Place{e.Index, e.Time}); s != "" {
 			standings[Hex(e.Hash)] = s
 		}
 	}

@@ -145,7 +145,7 @@ func (c *check) references(s *shown) error {
 
 func (c *check) judge(res *Result, s *shown) {
 	res.Record, res.Verdict = s.rec, Valid
-	res.Author, res.Key = c.auth.Members[s.rec.Author], c.auth.Key(s.rec)
+	res.Author, res.Key = c.auth.Members[s.rec.Author], c.auth.keyAt(s.rec, res.Index)
 	logTime := time.UnixMilli(res.Time)
 	if s.rec.EventTime.After(logTime.Add(10 * time.Minute)) {
 		res.Flags = append(res.Flags, EventAhead)
@@ -166,7 +166,7 @@ func (c *check) judge(res *Result, s *shown) {
 		res.Reason = strings.TrimPrefix(res.Reason+"; "+inDoubt(s.doubts), "; ")
 	}
 	if s.carried != nil && s.err == nil {
-		res.Reason = strings.TrimPrefix(res.Reason+"; "+inCarried(s.carried, c.auth.Key(s.carried.rec)), "; ")
+		res.Reason = strings.TrimPrefix(res.Reason+"; "+inCarried(s.carried, c.auth.keyAt(s.carried.rec, s.carried.latest)), "; ")
 	}
 }
 

@@ -14,11 +14,11 @@ import (
 	"github.com/milepost-log/milepost/verify/cases"
 )
 
-// FeatureLevel is the highest feature level that this version supports. A log starts at level 1, and each record is
-// validated at the level in force when it was added. Level 2 makes three changes: manufacturers are matched by their
-// complete identifier, a former key is recognised even under a new name, and deadlines use the 2026 time zone table
-// (cases.ZoneAt).
-const FeatureLevel = 2
+// FeatureLevel is the highest feature level that this version supports. The genesis sets a log's first level, and each
+// record is validated at the level in force when it was added. Level 2 makes three changes: manufacturers are matched
+// by their complete identifier, a former key is recognised even under a new name, and deadlines use the 2026 time zone
+// table (cases.ZoneAt). Level 3 is described at UnchainedLevel.
+const FeatureLevel = 3
 
 // Options configures Verify.
 type Options struct {

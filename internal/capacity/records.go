@@ -2,6 +2,7 @@ package capacity
 
 import (
 	"fmt"
+	"slices"
 
 	"github.com/milepost-log/milepost/certs/fault"
 	"github.com/milepost-log/milepost/record"
@@ -16,13 +17,18 @@ const (
 )
 
 // CheckRecord returns an error with code too_large if a record would add a trust policy or a member's key beyond the
-// limit. Removing a node and revoking a key are always possible. A record that does not extend the current history
-// passes, so that a client can resubmit it and learn that it is already on the log.
+// limit. Removing a node and revoking a key are always possible, and so is an unchained key.added: otherwise a
+// member could block the decision by reaching the limit. A record that does not extend the current history passes, so
+// that a client can resubmit it and learn that it is already on the log.
 func CheckRecord(r *record.Record, a *verify.Authority) error {
 	previous := r.Body.Get("prev").Str
 	switch r.Type {
 	case "node.added/1", "node.changed/1":
-		if g := a.Governance; g != nil && previous == g.Last && r.Body.Has("policy") && len(g.Policies) >= maxPolicies {
+		g := a.Governance
+		if g == nil || !r.Body.Has("policy") || len(g.Policies) < maxPolicies {
+			return nil
+		}
+		if previous == g.Last || slices.Contains(r.Envelope.Get("refs").Strings(), g.Policies[len(g.Policies)-1]) {
 			return fault.New("too_large", "body.policy",
 				fmt.Sprintf("the log has reached the limit of %d trust policies, which every proof file carries", maxPolicies)).
 				WithHint("bootstrap a new log and close this one; see docs/sizing.md")

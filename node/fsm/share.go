@@ -45,7 +45,8 @@ func HasShares(r *record.Record, subject string) bool {
 	case "vehicle", "workshop":
 		return true
 	case "member":
-		return subject == record.MemberSubject(r.Author)
+		// A governor may have the member's name, and the member must not be able to use up the quota for a decision.
+		return subject == record.MemberSubject(r.Author) && !r.Unchained()
 	}
 	return r.Type == "access.granted/1" || r.Type == "outage.declared/1"
 }

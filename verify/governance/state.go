@@ -17,8 +17,14 @@ import (
 // and selected member histories, so that a draft can be validated before anyone signs it.
 type State struct {
 	Authority *verify.Authority
-	Rules     jcs.Value         // the rules in force, as they were published
-	known     map[string]uint64 // log index of each replayed record, by author and ID
+	Rules     jcs.Value           // the rules in force, as they were published
+	known     map[string][]logged // the replayed records, by ID
+}
+
+// logged is a record and its log index.
+type logged struct {
+	record *record.Record
+	index  uint64
 }
 
 // Entry is a record fetched from a node.
@@ -32,7 +38,7 @@ type Entry struct {
 // in error messages.
 func Replay(origin string, entries []Entry, from string) (*State, error) {
 	slices.SortFunc(entries, func(a, b Entry) int { return cmp.Compare(a.Index, b.Index) })
-	st := &State{Authority: verify.NewSuccessor(origin), known: map[string]uint64{}}
+	st := &State{Authority: verify.NewSuccessor(origin), known: map[string][]logged{}}
 	for _, e := range entries {
 		r, err := record.Open(e.Note)
 		at := verify.Place{Index: e.Index, Time: e.Time}
@@ -42,14 +48,8 @@ func Replay(origin string, entries []Entry, from string) (*State, error) {
 		if err != nil {
 			return nil, fault.New("unexpected", from, fmt.Sprintf("the node's histories are inconsistent at log index %d", e.Index)).Because(err)
 		}
-		st.Authority.Apply(r, at)
-		st.known[r.Author+" "+r.ID] = e.Index
-		switch r.Type {
-		case "log.genesis/1":
-			st.Rules = r.Body.Get("rules")
-		case "rules.published/1":
-			st.Rules = r.Body.With("prev", jcs.Value{})
-		}
+		st.apply(r, at)
+		st.known[r.ID] = append(st.known[r.ID], logged{r, e.Index})
 	}
 	if st.Authority.Governance == nil {
 		return nil, fault.New("unexpected", from, "the node's governance history holds no genesis")
@@ -77,10 +77,25 @@ func KeyOf(m *verify.Member, id string) (*verify.Key, error) {
 		WithHint("`milepost member list " + m.Name + "` shows its keys")
 }
 
-// Find returns the log index of a record that is already on the log.
+// Find returns the log index of a record that is already on the log, possibly with another quorum's signatures.
 func (s *State) Find(r *record.Record) (index uint64, ok bool) {
-	index, ok = s.known[r.Author+" "+r.ID]
-	return index, ok
+	for _, l := range s.known[r.ID] {
+		if l.record.SameDecision(r) {
+			return l.index, true
+		}
+	}
+	return 0, false
+}
+
+// Clone returns a state that is unaffected by calls to Apply on s, and the reverse.
+func (s *State) Clone() *State {
+	clone := &State{Authority: verify.NewAuthority(s.Authority.Origin), Rules: s.Rules, known: s.known}
+	for _, subject := range s.Authority.Subjects() {
+		if err := clone.Authority.Decode(subject, s.Authority.Encode(subject)); err != nil {
+			panic(err) // unreachable: Decode accepts everything that Encode writes
+		}
+	}
+	return clone
 }
 
 // Refuses returns the error with which the log would reject a proposed record, or nil. It assumes valid signatures
@@ -92,5 +107,15 @@ func (s *State) Refuses(p *record.Proposed, now time.Time) error {
 
 // Apply updates the state as if the log had accepted the record now.
 func (s *State) Apply(r *record.Record, now time.Time) {
-	s.Authority.Apply(r, verify.Place{Index: verify.MaxIndex, Time: now.UnixMilli()})
+	s.apply(r, verify.Place{Index: verify.MaxIndex, Time: now.UnixMilli()})
+}
+
+func (s *State) apply(r *record.Record, at verify.Place) {
+	s.Authority.Apply(r, at)
+	switch r.Type {
+	case "log.genesis/1":
+		s.Rules = r.Body.Get("rules")
+	case "rules.published/1":
+		s.Rules = r.Body.With("prev", jcs.Value{})
+	}
 }

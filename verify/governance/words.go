@@ -134,6 +134,9 @@ func (w *wording) genesis() {
 		w.line("it must first be started on node %s", w.b.Get("seed").Str)
 	}
 	w.policy()
+	if level := w.b.Get("feature_level").Int; level > 1 {
+		w.line("feature level %d: nodes and verifiers that do not support it refuse this log", level)
+	}
 	w.line("rules version %d: %d types of record, with the writers listed in docs/records.md", w.b.Get("rules").Get("version").Int, len(w.b.Get("rules").Get("types").List))
 }
 
@@ -283,6 +286,9 @@ func (w *wording) feature() {
 				w.identifiers(name+": ", w.state.Authority.Members[name].WMI)
 			}
 		}
+	}
+	if w.b.Get("level").Int == verify.UnchainedLevel {
+		w.line("a signed decision will then stay valid whatever its subject writes")
 	}
 	w.line("nodes and verifiers that do not support this level will stop: upgrade every node first")
 	if w.b.Get("level").Int > verify.FeatureLevel {

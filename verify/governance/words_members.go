@@ -87,6 +87,9 @@ func (w *wording) identifiers(member string, wmi []string) {
 
 func (w *wording) suspended() {
 	w.line("Suspend %s. Reason: %s.", w.whom(), w.text("reason"))
+	if w.member != nil && w.member.Suspended != nil {
+		w.line("it is already suspended, reason: %s", w.member.Suspended.Reason)
+	}
 	w.line("the member can no longer write, connect or read; its nodes continue to replicate and cosign")
 }
 
@@ -140,6 +143,9 @@ func (w *wording) keyRevoked() {
 			what = " (" + useWords[k.Use]
 			if k.Actor != "" {
 				what += ", actor " + k.Actor
+			}
+			if !k.Live() {
+				what += ", already revoked as " + k.Revoked.Reason
 			}
 			what += ")"
 		}
