@@ -32,7 +32,7 @@ func openPortal(c *cli.Context, cfg *desk.Config, https bool) (listener net.List
 	switch cfg.PortalURL = c.String("portal-url"); {
 	case address == "" && (cfg.PortalURL != "" || wantsMail):
 		return nil, fault.New("usage", "--portal-listen", "the portal's URL and mail server have no effect without this flag").
-			WithHint("add --portal-listen 127.0.0.1:7493")
+			WithHint("add --portal-listen 127.0.0.1:7495")
 	case address == "":
 		return nil, nil
 	case https && cfg.PortalURL == "":

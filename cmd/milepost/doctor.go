@@ -13,6 +13,7 @@ func doctorCommand() *cli.Command {
 		Name: "doctor", Usage: "diagnose problems with the local node and suggest remedies",
 		Description: "Checks the cluster file, genesis file, policy, keys, ports, disk, clock and peers.\n" +
 			"Nothing is modified. Without --node, it checks the node whose keys are on this machine.\n" +
+			"On a desk's machine, which has no node, it checks that the nodes accept the member's TLS key.\n" +
 			"Exit status: 0 every check is ok, 1 there are warnings, 2 a check failed (shown as wrong).",
 		Flags: []cli.Flag{configFlag, dirFlag, ownNodeFlag, asFlag, jsonFlag},
 		Action: func(c *cli.Context) error {

@@ -33,7 +33,7 @@ const (
 // Line is the result of one check.
 type Line struct {
 	State string `json:"state"` // ok, warning or wrong
-	About string `json:"about"` // config, founding, policy, files, keys, data, port, disk, clock, peer, tree, version
+	About string `json:"about"` // config, founding, policy, files, keys, member, data, port, disk, clock, peer, tree, version
 	Says  string `json:"says"`
 	Do    string `json:"do,omitempty"` // suggested remedy
 }
@@ -46,6 +46,7 @@ type doctor struct {
 	founding *cluster.Founding
 	id       string              // local node ID; empty if there is no local node
 	peer     *client.Client      // client for a reachable node
+	dialErr  error               // reason why peer is nil, if connecting failed
 	now      []client.NodeAnswer // nodes currently registered on the log
 
 	lines []Line
@@ -117,6 +118,9 @@ func (d *doctor) examine() {
 		d.examineOwners()
 	}
 	d.connect()
+	if d.id == "" && d.Member != "" {
+		d.examineMember()
+	}
 	if d.id != "" {
 		d.examineAddress()
 		d.examineKeys()
@@ -151,6 +155,9 @@ func (d *doctor) examineFounding() {
 	case d.founding != nil && p.Logs()[0].Name() != d.founding.Origin:
 		d.addFinding(Wrong, "policy",
 			"get the policy of this log: `milepost cluster policy`", "the policy is for %s", p.Logs()[0].Name())
+	case p.Tolerates() == 0 && len(d.cl.NodesHere()) == 0 && d.id == "":
+		// Only the governors can change the policy, so this is not a fault of a member's machine.
+		d.ok("policy", "%d of %d nodes, tolerates no dishonest node", p.Quorum(), p.Of())
 	case p.Tolerates() == 0:
 		d.addFinding(Warning, "policy", "see docs/threat-model.md, Quorums",
 			"%d of %d nodes: the policy tolerates no dishonest node", p.Quorum(), p.Of())
@@ -170,6 +177,9 @@ func (d *doctor) findNode() {
 	}
 	switch here := d.cl.NodesHere(); len(here) {
 	case 0:
+		if d.findMember() {
+			return
+		}
 		d.addFinding(Warning, "keys", "set up a node with `milepost node init`, or pass --node ID to list its missing keys",
 			"no node keys found in %s: checking only the other nodes", d.cl.Path("keys"))
 	case 1:
@@ -273,7 +283,7 @@ func (d *doctor) connect() {
 		return
 	}
 	if err != nil {
-		d.peer = nil
+		d.peer, d.dialErr = nil, err
 		return
 	}
 	d.now, _ = health.NodesNow(d.ctx, d.peer) // on failure, the nodes in the genesis file are used instead

@@ -41,8 +41,12 @@ type Change struct {
 	RevokeKeys  []string `json:"revoke_keys,omitempty"` // key IDs
 }
 
-// Parse parses a file of requested changes. Its errors have the code request_form.
+// Parse parses a file of requested changes, or one account's key request. Its errors have the code request_form.
 func Parse(data []byte) (*File, error) {
+	if q, err := cluster.ParseRequest(data); err == nil && q.Kind == cluster.AskKey {
+		change := Change{Actor: q.Keys[0].Actor, KeyRequest: string(data)}
+		return &File{Format: Format, Origin: q.Origin, Member: q.Name, Changes: []Change{change}}, nil
+	}
 	var file File
 	if len(data) > MaxBytes || json.Unmarshal(data, &file) != nil || file.Format != Format {
 		return nil, fault.New("request_form", "", "the file is not a desk's list of requests").
@@ -57,7 +61,7 @@ func (f *File) Apply(a *proposal.Administration) error {
 		return fault.New("request_other", "", "the requests are not for "+a.Member.Name+" in this log")
 	}
 	for _, change := range f.Changes {
-		if !accountNumber.MatchString(change.Actor) || slices.Contains(a.Member.Roles[change.Actor], "administrator") {
+		if !IsAccount(change.Actor) || slices.Contains(a.Member.Roles[change.Actor], "administrator") {
 			return change.refuse("only desk accounts can be changed")
 		}
 		for _, step := range []func(*proposal.Administration) error{change.addKey, change.setRoles, change.revokeKeys} {
@@ -70,6 +74,9 @@ func (f *File) Apply(a *proposal.Administration) error {
 }
 
 var accountNumber = regexp.MustCompile(`^[1-9][0-9]{0,18}$`)
+
+// IsAccount reports whether an actor is a desk account.
+func IsAccount(actor string) bool { return accountNumber.MatchString(actor) }
 
 func (c Change) refuse(reason string) error {
 	return fault.New("request_other", fmt.Sprintf("actor %.40q", c.Actor), reason)
