@@ -65,7 +65,7 @@ simulation: ## simulate Raft under network faults for SEEDS (1000) seeds, then w
 	@GOGC=400 TMPDIR="$(or $(TMPDIR),$(IN_MEMORY),/tmp)" $(GO) test ./internal/node/consensus -count 1 -timeout 0 \
 	  -args -simulation.seeds $(or $(SEEDS),1000) -simulation.reverts
 
-RELEASES := 3c9b056 d7973f3
+RELEASES := 3c9b056 d7973f3 65cc584
 verifiers: $(RELEASES:%=bin/milepost-%) ## check that the released verifiers accept the newer record types, witnesses and timestamps
 	@MILEPOST_TEST_VERIFIERS="$(abspath $^)" $(GO) test -vet=off ./node -run '^TestExtensionTypes$$' -count 1 -v
 	@MILEPOST_TEST_VERIFIERS="$(abspath $^)" $(GO) test -vet=off ./internal/capacity -run '^TestTwentyNodes' -count 1 -v
@@ -78,6 +78,7 @@ upgrade: bin/milepost-$(lastword $(RELEASES)) ## upgrade a cluster of the latest
 
 sizing: ## measure idle traffic with 4, 8 and 20 nodes, and admit 2,000 members
 	@$(GO) test -vet=off ./internal/capacity -run 'IdleTraffic|TwoThousand' -count 1 -v -args -sizing
+	@$(GO) test -vet=off ./cmd/milepost -run '^TestBatchAdmission$$' -count 1 -v -args -sizing
 
 $(RELEASES:%=bin/milepost-%): bin/milepost-%:
 	@source=$$(mktemp -d); trap 'rm -rf "$$source"' EXIT; git archive $* | tar -x -C "$$source" && \

@@ -24,7 +24,7 @@ func (n *Node) endpoints() []api.Endpoint {
 			Says:  "Promotes or demotes a Raft voter, or transfers leadership.",
 		},
 		{
-			Pattern: "GET /v1/status", Who: api.Members, Serve: n.getStatus,
+			Pattern: "GET /v1/status", Who: api.Members, Signers: true, Serve: n.getStatus,
 			Query: []api.Parameter{api.Strictly,
 				{Name: "peers", Says: "unreachable: list only the peers whose latest poll failed (default: all)"}},
 			Gives: []any{client.Status{}},

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 
@@ -28,49 +29,91 @@ type administration struct {
 	s *session
 }
 
-// administer fetches the member's current state and loads the administrator's key.
+// administer loads the administrator's key and fetches the member's current state.
 func administer(c *cli.Context) (*administration, error) {
-	s, err := dial(c, true)
-	if err != nil {
+	a := &administration{Administration: &proposal.Administration{Actor: c.String("admin"), Now: clock}, c: c}
+	k, keyErr := a.readAdminKey()
+	if err := a.connect(k); err != nil {
+		if keyErr != nil && a.Actor != "" && fault.Code(err) == "key_file" {
+			return nil, keyErr
+		}
 		return nil, err
 	}
-	a := &administration{&proposal.Administration{Actor: c.String("admin"), Now: clock}, c, s}
-	if a.State, err = s.governanceState(c, s.member); err != nil {
-		return nil, err
-	}
-	if a.Member, err = a.State.Member(s.member); err != nil {
+	var err error
+	if a.Member, err = a.State.Member(c.String("as")); err != nil {
 		return nil, err
 	}
 	if a.Actor == "" {
 		return nil, fault.New("usage", "--admin", "an administrator is required").
-			WithHint("add --admin ACTOR; the administrators of " + s.member + " are " +
+			WithHint("add --admin ACTOR; the administrators of " + a.Member.Name + " are " +
 				strings.Join(a.Member.Administrators(), ", "))
 	}
-	path := c.String("admin-key")
-	if path == "" {
-		path = s.cluster.KeyPath(s.member+"/"+a.Actor, keyfile.UseAdmin)
+	if keyErr != nil {
+		return nil, keyErr
 	}
-	k, err := keyfile.ReadKeyFile(path, passphrase(c))
+	a.Signer, err = k.Signer()
+	return a, err
+}
+
+// readAdminKey returns nil if the member or the administrator has not been named.
+func (a *administration) readAdminKey() (*keyfile.Key, error) {
+	cl, err := loadCluster(a.c)
+	if err != nil || a.Actor == "" || a.c.String("as") == "" {
+		return nil, err
+	}
+	path := cmp.Or(a.c.String("admin-key"), cl.KeyPath(a.c.String("as")+"/"+a.Actor, keyfile.UseAdmin))
+	k, err := keyfile.ReadKeyFile(path, passphrase(a.c))
 	if err != nil {
 		return nil, err
 	}
 	if k.Use != keyfile.UseAdmin {
 		return nil, fault.New("key_use", path, fmt.Sprintf("expected an admin key, found a %q key", k.Use))
 	}
-	a.Signer, err = k.Signer()
-	return a, err
+	return k, nil
 }
 
-// send submits the signed records as one batch and prints the results.
-func (a *administration) send() error {
-	ans, err := a.s.client.SubmitAgain(a.c.Context, a.Notes...)
-	if err != nil {
-		return err
+// connect fetches the state. It authenticates with the admin key k, because the member's TLS key may be lost, stolen or
+// revoked. It uses the TLS key if k is nil or the node does not accept k, as nodes of previous versions do not.
+func (a *administration) connect(k *keyfile.Key) (err error) {
+	c, member := a.c, a.c.String("as")
+	var refusal error
+	if k != nil {
+		if a.s, err = dialAsSigner(c, k, c.String("node")); err == nil {
+			a.State, err = a.s.governanceState(c, member)
+		}
+		if fault.Code(err) != "forbidden" {
+			return err
+		}
+		refusal = fault.Refuse(fault.New("forbidden", "", "the node does not accept the admin key of "+a.Actor).
+			WithHint("the key may be revoked or the member suspended; a node of a previous version needs the member's TLS key"))
 	}
-	a.Notes = nil
-	description := a.Said
-	a.Said = nil
-	return printAnswers(a.c, ans, description)
+	if a.s, err = dial(c, true); err == nil {
+		a.State, err = a.s.governanceState(c, member)
+	}
+	if refusal != nil && fault.Code(err) == "key_file" {
+		return refusal
+	}
+	return err
+}
+
+// send submits the signed records and prints the results.
+func (a *administration) send() error { return a.sendFirst(len(a.Notes)) }
+
+// sendFirst is like send, but submits only the first n records.
+func (a *administration) sendFirst(n int) error {
+	const recordsPerRequest = 100
+	for ; n > 0; n -= recordsPerRequest {
+		count := min(n, recordsPerRequest)
+		answer, err := a.s.client.SubmitAgain(a.c.Context, a.Notes[:count]...)
+		if err != nil {
+			return err
+		}
+		if err := printAnswers(a.c, answer, a.Said[:count]); err != nil {
+			return err
+		}
+		a.Notes, a.Said = a.Notes[count:], a.Said[count:]
+	}
+	return nil
 }
 
 func roleCommand() *cli.Command {

@@ -23,7 +23,7 @@ func clusterCommand() *cli.Command {
 				Action: genesis,
 			},
 			{Name: "rules", Usage: "print the current rules as JSON, to edit and propose as rules.published",
-				Flags: clientFlags(outFlag), Action: clusterRules},
+				Flags: clientFlags(outFlag, governorKeyFlag), Action: clusterRules},
 			statusCommand(), upgradeCommand(), certificatesCommand(),
 			{
 				Name: "policy", Usage: "download the current trust policy from a node", Flags: clientFlags(outFlag),

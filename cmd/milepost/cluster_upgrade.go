@@ -10,20 +10,33 @@ import (
 	"github.com/milepost-log/milepost/internal/upgrade"
 	"github.com/milepost-log/milepost/node/proposal"
 	"github.com/milepost-log/milepost/record"
+	"github.com/milepost-log/milepost/verify"
+	"github.com/milepost-log/milepost/verify/governance"
 )
 
 func upgradeCommand() *cli.Command {
 	return &cli.Command{
 		Name: "upgrade", Usage: "draft the proposals that enable the features of a newly installed version",
 		Description: "Checks that every node runs the new version, then drafts the next pending step that `cluster status`\n" +
-			"lists: first the new record types with their default rights, then the feature level. Nothing is submitted.\n" +
-			"If both steps are pending, run the command again after the first proposal has been signed and applied.\n" +
-			"Applying either proposal ends the option to downgrade to a version without those features.",
-		Flags: clientFlags(signersFlag,
+			"lists: first the new record types with their default rights, then each feature level. Nothing is submitted.\n" +
+			"If several steps are pending, run the command again after each proposal has been signed and applied.\n" +
+			"Applying a proposal ends the option to downgrade to a version without those features.\n" +
+			"Verifiers refuse a feature level that they do not know, so publish the new verifier first.",
+		Flags: clientFlags(signersFlag, governorKeyFlag,
 			&cli.StringFlag{Name: "o",
 				Usage: "write the proposal to `FILE` (default: upgrade-types.proposal or upgrade-level.proposal)"}),
 		Action: draftUpgrade,
 	}
+}
+
+// isAppliedStep reports whether a file holds only an earlier step of this type that is on the log, and can be replaced.
+func isAppliedStep(path string, typ *record.Type, state *governance.State) bool {
+	p, err := proposal.Read(path)
+	if err != nil || len(p.Records) != 1 || p.Records[0].Record.Type != typ.Name {
+		return false
+	}
+	_, applied := state.Find(p.Records[0].Record)
+	return applied
 }
 
 func draftUpgrade(c *cli.Context) error {
@@ -61,7 +74,7 @@ func draftUpgrade(c *cli.Context) error {
 		name = "upgrade-level.proposal"
 	}
 	path := cmp.Or(c.String("o"), name)
-	if err := requireNewProposal(path); err != nil {
+	if err := requireNewProposal(path); err != nil && !isAppliedStep(path, opt.Type, state) {
 		return err
 	}
 	draft, err := validDraft(opt)
@@ -74,6 +87,8 @@ func draftUpgrade(c *cli.Context) error {
 	fmt.Fprintf(out, "Then any member runs: milepost member apply %s\n", path)
 	if len(steps) > 1 {
 		fmt.Fprintf(out, "Afterwards, run this command again for the next step: %s\n", steps[1])
+	} else if level := draft.Record.Body.Get("level").Int; level > 0 && level < verify.FeatureLevel {
+		fmt.Fprintf(out, "Afterwards, run this command again for feature level %d.\n", level+1)
 	}
 	return nil
 }

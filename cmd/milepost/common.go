@@ -66,6 +66,13 @@ func dialNamed(c *cli.Context, needMember bool, named string) (*session, error) 
 		}
 		return &session{client: client.NewClient(address, pin, nil, nil)}, nil
 	}
+	if connectsAsGovernor(c) {
+		k, err := readGovernorKey(c)
+		if err != nil {
+			return nil, err
+		}
+		return dialAsSigner(c, k, named)
+	}
 	cl, err := loadCluster(c)
 	if err != nil {
 		return nil, err

@@ -2,7 +2,6 @@ package main
 
 import (
 	"fmt"
-	"slices"
 	"strings"
 
 	"github.com/urfave/cli/v2"
@@ -15,7 +14,8 @@ func deskRegisterCommand() *cli.Command {
 	return &cli.Command{
 		Name: "register", Usage: "register all of a desk's pending keys and roles on the log", ArgsUsage: "FILE",
 		Description: "Download FILE from the desk's People page, and run this command where the admin key is stored.\n" +
-			"It also revokes the keys and roles of closed accounts. It skips changes that are already on the log.",
+			"It also revokes the keys and roles of closed accounts. It skips changes that are already on the log.\n" +
+			"FILE may also be the request that one account downloads from its home page.",
 		Flags:  adminFlags(&cli.BoolFlag{Name: "dry-run", Usage: "list the changes without submitting them"}),
 		Action: registerDeskAccounts,
 	}
@@ -47,20 +47,7 @@ func registerDeskAccounts(c *cli.Context) error {
 	case c.Bool("dry-run"):
 		fmt.Fprintf(c.App.Writer, "%s\nnothing was sent\n", strings.Join(a.Said, "\n"))
 	default:
-		return a.sendInBatches()
-	}
-	return nil
-}
-
-// sendInBatches is like send, but splits the records into several requests if they exceed the limit for one request.
-func (a *administration) sendInBatches() error {
-	const batchSize = 100
-	notes, descriptions := a.Notes, a.Said
-	for batch := range slices.Chunk(notes, batchSize) {
-		a.Notes, a.Said, descriptions = batch, descriptions[:len(batch)], descriptions[len(batch):]
-		if err := a.send(); err != nil {
-			return err
-		}
+		return a.send()
 	}
 	return nil
 }

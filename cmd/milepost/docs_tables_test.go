@@ -98,6 +98,9 @@ func TestEndpointTables(t *testing.T) {
 		if e.Whom != "" {
 			who = e.Whom
 		}
+		if e.Signers {
+			who += ", governors, administrators"
+		}
 		for _, q := range e.Query {
 			if q == api.Strictly {
 				says += " `?" + q.Name + "`"

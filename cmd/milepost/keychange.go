@@ -1,25 +1,28 @@
 package main
 
 import (
+	"errors"
 	"fmt"
-	"os"
+	"slices"
 
 	"github.com/urfave/cli/v2"
 
 	"github.com/milepost-log/milepost/certs/fault"
 	"github.com/milepost-log/milepost/certs/keyfile"
+	"github.com/milepost-log/milepost/internal/desk/enrolment"
 	"github.com/milepost-log/milepost/node/cluster"
 	"github.com/milepost-log/milepost/node/proposal"
-	"github.com/milepost-log/milepost/record/jcs"
+	"github.com/milepost-log/milepost/record"
+	"github.com/milepost-log/milepost/verify"
 	"github.com/milepost-log/milepost/verify/governance"
 )
+
+var sinceFlag = &cli.StringFlag{Name: "since",
+	Usage: "the `TIME` of the compromise, such as 2026-05-04T10:00:00Z; at most 30 days ago"}
 
 // keyChangeCommands returns the commands with which administrators manage their member's keys. These changes do not
 // need the governors' approval.
 func keyChangeCommands() []*cli.Command {
-	reason := &cli.StringFlag{Name: "reason", Usage: "retired, lost or compromised"}
-	since := &cli.StringFlag{Name: "since",
-		Usage: "the `TIME` of the compromise, such as 2026-05-04T10:00:00Z; at most 30 days ago"}
 	return []*cli.Command{
 		{
 			Name: "add", Usage: "register an additional key for a member", ArgsUsage: "[KEYFILE]",
@@ -29,23 +32,14 @@ func keyChangeCommands() []*cli.Command {
 				&cli.StringFlag{Name: "request", Usage: "the key holder's request `FILE`"})...),
 			Action: addKey,
 		},
+		rotateCommand(),
 		{
-			Name: "rotate", Usage: "register a new key and revoke the old key, without a restart",
-			Description: "Both records are submitted together, except that an old TLS key is revoked over a connection\n" +
-				"that uses the new key. The new key file replaces the old file, which is renamed.\n" +
-				"If the command is interrupted, run it again to resume.",
-			Flags: adminFlags(
-				&cli.StringFlag{Name: "use", Value: keyfile.UseRecord, Usage: "the key to rotate: record, admin or tls"},
-				&cli.StringFlag{Name: "actor", Usage: "the `ACTOR` that the key is bound to, if any"},
-				&cli.StringFlag{Name: "reason", Value: "retired",
-					Usage: "why the old key is revoked: retired, lost or compromised"}, since),
-			Action: rotateKey,
-		},
-		{
-			Name: "revoke", Usage: "revoke a member's key", ArgsUsage: "KEYID",
+			Name: "revoke", Usage: "revoke keys of a member", ArgsUsage: "KEYID...",
 			Description: "Takes effect from the next record. Earlier signatures remain valid, and proof files report\n" +
-				"the revocation.",
-			Flags: adminFlags(reason, since), Action: revokeKey,
+				"the revocation. All revocations are validated before the first is submitted.",
+			Flags: adminFlags(&cli.StringFlag{Name: "reason", Usage: "retired, lost or compromised"}, sinceFlag,
+				&cli.BoolFlag{Name: "desk", Usage: "revoke the record keys of all the member's desk accounts"}),
+			Action: revokeKey,
 		},
 	}
 }
@@ -66,12 +60,8 @@ func addKey(c *cli.Context) error {
 	}
 	q, made := (*cluster.Request)(nil), ""
 	if path := c.String("request"); path != "" {
-		if q, err = proposal.ReadRequest(path); err != nil {
+		if q, err = a.readKeyRequest(path); err != nil {
 			return err
-		}
-		if q.Kind != cluster.AskKey || q.Name != a.Member.Name || q.Origin != a.State.Authority.Origin {
-			return fault.New("request_other", path,
-				"the request is not for a key of "+a.Member.Name+" in this log: "+proposal.Describe(q))
 		}
 	} else {
 		// A key bound to an actor has a default path in the cluster directory.
@@ -96,11 +86,31 @@ func addKey(c *cli.Context) error {
 	if made != "" {
 		fmt.Fprintf(c.App.ErrWriter, "milepost: created %s; keep it secret\n", made)
 	}
+	if k := q.Keys[0]; made != "" && k.Use == keyfile.UseAdmin && k.Actor != a.Actor {
+		fmt.Fprintf(c.App.ErrWriter, "milepost: give that file to %s and delete it here, so that no machine has two admin keys\n", k.Actor)
+	}
 	return a.send()
 }
 
+// readKeyRequest reads a request for a key of the administrator's member.
+func (a *administration) readKeyRequest(path string) (*cluster.Request, error) {
+	q, err := proposal.ReadRequest(path)
+	if err != nil {
+		return nil, err
+	}
+	if q.Kind != cluster.AskKey || q.Name != a.Member.Name || q.Origin != a.State.Authority.Origin {
+		return nil, fault.New("request_other", path,
+			"the request is not for a key of "+a.Member.Name+" in this log: "+proposal.Describe(q))
+	}
+	return q, nil
+}
+
 func revokeKey(c *cli.Context) error {
-	args, err := operands(c, 1, 1, "one key ID")
+	fewest := 1
+	if c.Bool("desk") {
+		fewest = 0
+	}
+	ids, err := operands(c, fewest, -1, "one or more key IDs")
 	if err != nil {
 		return err
 	}
@@ -112,118 +122,65 @@ func revokeKey(c *cli.Context) error {
 	if err != nil {
 		return err
 	}
-	if _, err := governance.KeyOf(a.Member, args[0]); err != nil {
-		return err
+	for _, id := range ids {
+		if _, err := governance.KeyOf(a.Member, id); err != nil {
+			return err
+		}
+		if err := a.revoke(id); err != nil {
+			return err
+		}
 	}
-	if err := a.Revoke(args[0], c.String("reason"), c.String("since")); err != nil {
-		return err
+	if c.Bool("desk") {
+		accounts := slices.DeleteFunc(slices.Clone(a.Member.Keys), func(k *verify.Key) bool {
+			return k.Use != keyfile.UseRecord || !enrolment.IsAccount(k.Actor)
+		})
+		if err := a.revokeAll(a.exposed(accounts)); err != nil {
+			return err
+		}
+	}
+	if len(a.Notes) == 0 {
+		fmt.Fprintln(c.App.Writer, "no key of a desk account is left to revoke")
 	}
 	return a.send()
 }
 
-func rotateKey(c *cli.Context) error {
-	if _, err := operands(c, 0, 0, "no arguments"); err != nil {
-		return err
-	}
-	a, err := administer(c)
-	if err != nil {
-		return err
-	}
-	use, actor := c.String("use"), c.String("actor")
-	if use == keyfile.UseAdmin && actor == "" {
-		actor = a.Actor
-	}
-	holder := a.Member.Name
-	if actor != "" {
-		holder += "/" + actor
-	}
-	if use == keyfile.UseAdmin && actor == a.Actor && c.String("reason") == "compromised" {
-		return fault.New("usage", "--admin",
-			"a compromised admin key cannot register its own successor, because that key would be invalidated too").
-			WithHint("ask another administrator to sign: --admin OTHER --actor " + actor)
-	}
-	cl := a.s.cluster
-	nextPath := cl.NextKeyPath(holder, use)
-	if err := a.finishPromotion(holder, use); err != nil {
-		return err
-	}
-	old, err := a.KeyAt(cl.KeyPath(holder, use), use, passphrase(c))
-	if err != nil {
-		return err
-	}
-	if old == nil {
-		return fault.New("key_unknown", cl.KeyPath(holder, use), "this key is not registered to "+a.Member.Name).
-			WithHint("register it with `milepost key add`; revoke a lost key with `milepost key revoke`")
-	}
-	next, _, err := cluster.KeyAt(nextPath, use, a.Member.Name, passphrase(c))
-	if err != nil {
-		return err
-	}
-	public, err := next.Public()
-	if err != nil {
-		return err
-	}
-	// An interrupted run may already have registered the new key.
-	if a.Key(public) == nil {
-		q := &cluster.Request{Kind: cluster.AskKey, Name: a.Member.Name, Origin: a.State.Authority.Origin,
-			Details: jcs.Make()}
-		device := jcs.Value{}
-		if d := old.Device; d != nil {
-			device = jcs.Make(jcs.Field{Name: "kind", Value: jcs.Text(d.Kind)})
-			if d.Vehicle != "" {
-				device = device.With("vehicle", jcs.Text(d.Vehicle))
-			}
-		}
-		if err := q.Add(next, old.Actor, device); err != nil {
-			return err
-		}
-		if err := a.Add("key.added/1", q.Body()); err != nil {
-			return err
-		}
-		if use == keyfile.UseTLS {
-			// Revoking a TLS key closes its connections, so the response would be lost. Register the new key first,
-			// and use it to send the revocation.
-			if err := a.send(); err != nil {
-				return err
-			}
-		}
-	}
-	if use == keyfile.UseTLS {
-		id, err := next.TLS()
-		if err != nil {
-			return err
-		}
-		a.s.client = a.s.client.As(id)
-	}
-	if old.Live() {
-		if err := a.Revoke(old.ID, c.String("reason"), c.String("since")); err != nil {
-			return err
-		}
-	}
-	if len(a.Notes) > 0 {
-		if err := a.send(); err != nil {
-			return err
-		}
-	}
-	former, err := cl.PromoteKey(holder, use, old.ID)
-	if err != nil {
-		return err
-	}
-	fmt.Fprintf(c.App.Writer, "The new key, %s, is in %s.\nThe old key is revoked; its file is %s.\n",
-		governance.KeyID(public), cl.KeyPath(holder, use), former)
-	return nil
+// exposed returns those keys that are in force, or were still in force at the time given by --since.
+func (a *administration) exposed(keys []*verify.Key) []*verify.Key {
+	since, err := record.ParseUTC(a.c.String("since"))
+	return slices.DeleteFunc(slices.Clone(keys), func(k *verify.Key) bool {
+		return !k.Live() && (err != nil || k.Revoked.Time < since.UnixMilli())
+	})
 }
 
-// finishPromotion completes a rotation that was interrupted between moving the old key file aside and moving the new
-// file into place.
-func (a *administration) finishPromotion(holder, use string) error {
-	cl := a.s.cluster
-	if _, err := os.Stat(cl.KeyPath(holder, use)); err == nil {
-		return nil
+// revoke signs the revocation of a key, with the command's --reason and --since.
+func (a *administration) revoke(id string) error {
+	err := a.Revoke(id, a.c.String("reason"), a.c.String("since"))
+	var refusal *fault.Error
+	switch {
+	case !errors.As(err, &refusal):
+	case refusal.Where == "body.since":
+		refusal.WithHint("give --since only with --reason compromised: the last time at which the key was safe, " +
+			"such as " + record.FormatUTC(a.Now()))
+	case refusal.Code == "administrators":
+		refusal.WithHint("replace the admin key with `milepost key rotate --use admin --actor ACTOR`, or ask the governors")
 	}
-	if k, err := a.KeyAt(cl.NextKeyPath(holder, use), use, passphrase(a.c)); err == nil && k != nil {
-		_, err := cl.PromoteKey(holder, use, "former")
-		return err
+	return err
+}
+
+// revokeAll is like revoke, but skips each key that is already revoked to the same effect.
+func (a *administration) revokeAll(keys []*verify.Key) error {
+	for _, k := range keys {
+		// An earlier revocation in the list may have affected this key.
+		current := a.Key(k.VKey)
+		if !current.Live() && a.c.String("reason") != "compromised" {
+			continue
+		}
+		if rev := current.Revoked; rev != nil && rev.Since != "" && rev.Since <= a.c.String("since") {
+			continue
+		}
+		if err := a.revoke(k.ID); err != nil {
+			return err
+		}
 	}
 	return nil
 }

@@ -29,6 +29,11 @@ var logMessages = []logMessage{
 		advice: "records are unaffected; see [outside witnesses and timestamps](witnesses.md#failures)",
 	},
 	{
+		text: "cannot load pending decisions",
+		advice: "holds.json is damaged, so this node does not [protect signed decisions](governance.md#chained-decisions); " +
+			"run `milepost member apply` again for each pending proposal",
+	},
+	{
 		text:   "backup failed",
 		former: "no backup could be made",
 		advice: "the node retries within ten minutes",

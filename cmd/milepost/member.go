@@ -21,7 +21,7 @@ func memberCommand() *cli.Command {
 			{
 				Name: "list", Usage: "show governors, nodes and members, or one member with its keys and roles",
 				ArgsUsage: "[NAME]",
-				Flags:     clientFlags(jsonFlag), Action: listMembers,
+				Flags:     clientFlags(jsonFlag, governorKeyFlag), Action: listMembers,
 			},
 			requestCommand(), proposeCommand(), signCommand(), applyCommand(), roleCommand(),
 		},

@@ -9,6 +9,7 @@ import (
 
 	"github.com/milepost-log/milepost/certs/fault"
 	"github.com/milepost-log/milepost/certs/files"
+	"github.com/milepost-log/milepost/internal/agenda"
 	"github.com/milepost-log/milepost/node/cluster"
 	"github.com/milepost-log/milepost/node/proposal"
 	"github.com/milepost-log/milepost/record"
@@ -18,26 +19,28 @@ import (
 )
 
 var signersFlag = &cli.StringFlag{Name: "signers",
-	Usage: "comma-separated `NAMES` of the governors who will sign; their number must equal the threshold"}
+	Usage: "let only these comma-separated `NAMES` sign; their number must equal the threshold (default: any quorum)"}
 
 func proposeCommand() *cli.Command {
 	return &cli.Command{
 		Name: "propose", Usage: "draft a governance record for the governors to sign", ArgsUsage: "TYPE [FIELD=VALUE...]",
 		Description: "For example:\n" +
 			"  milepost member propose member.admitted --request oslo.request " +
-			"documents_checked=register_extract --signers A,B -o oslo.proposal\n" +
-			"  milepost member propose member.suspended name=dealer.example/turin reason=fraud " +
-			"--signers A,B -o turin.proposal\n" +
+			"documents_checked=register_extract -o oslo.proposal\n" +
+			"  milepost member propose member.suspended name=dealer.example/turin reason=fraud -o turin.proposal\n" +
 			"Types: " + strings.Join(proposal.Types(), ", ") + ".\n" +
 			"The previous record, the policy after a node change, " +
 			"and the next version or level are filled in from the log.\n" +
 			"Write lists as a,b,c. A `node init` request for a new member and its node produces one proposal for both.\n" +
-			"The draft is validated but not submitted. It takes effect after all the named governors have signed it\n" +
+			"With several requests or a directory, member.admitted drafts one batch and skips existing members.\n" +
+			"The draft is validated but not submitted. It takes effect after enough governors have signed it\n" +
 			"(`member sign`) and it has been submitted (`member apply`).",
 		Flags: clientFlags(
 			&cli.StringFlag{Name: "o", Usage: "write the proposal to `FILE` (default: TYPE.proposal)"},
-			&cli.StringSliceFlag{Name: "request", Usage: "the applicant's request `FILE`, from `milepost member request`"},
-			signersFlag,
+			&cli.StringSliceFlag{Name: "request", Usage: "the applicant's request `FILE`, from `milepost member request`; " +
+				"with member.admitted, also a directory of *.request files"},
+			&cli.BoolFlag{Name: "append", Usage: "add the decision to the proposal in -o FILE, to sign several together"},
+			signersFlag, governorKeyFlag,
 			&cli.StringSliceFlag{Name: "remove", Usage: "with governors.changed: the `NAME` of a governor to remove"},
 			&cli.StringFlag{Name: "policy", Usage: "use the trust policy in `FILE` instead of generating the default policy"},
 			&cli.StringFlag{Name: "body", Usage: "read the fields from a JSON `FILE`"},
@@ -52,7 +55,7 @@ func propose(c *cli.Context) error {
 		return err
 	}
 	opt := proposal.Options{Body: jcs.Make(), Leaving: listedWords(c, "remove"),
-		Signers: splitNames(c.String("signers")), Policy: c.String("policy"), Now: clock()}
+		Signers: splitNames(c.String("signers")), Policy: c.String("policy")}
 	if opt.Type, err = proposal.TypeOf(args[0]); err != nil {
 		return err
 	}
@@ -60,7 +63,13 @@ func propose(c *cli.Context) error {
 	if path == "" {
 		path = strings.TrimSuffix(opt.Type.Name, "/1") + ".proposal"
 	}
-	if err := requireNewProposal(path); err != nil {
+	var earlier *record.Proposal
+	if c.Bool("append") && exists(path) {
+		earlier, err = proposal.Read(path)
+	} else {
+		err = requireNewProposal(path)
+	}
+	if err != nil {
 		return err
 	}
 	if body := c.String("body"); body != "" {
@@ -75,79 +84,115 @@ func propose(c *cli.Context) error {
 	if opt.Body, err = form.Fields(opt.Type, opt.Body, args[1:]); err != nil {
 		return err
 	}
-	var node []*cluster.Request // request for the new member's node, if any
-	for _, path := range listedFiles(c, "request") {
-		all, err := proposal.ReadRequests(path)
-		if err != nil {
-			return err
+	applications, err := agenda.ReadApplications(listedFiles(c, "request"))
+	if err != nil {
+		return err
+	}
+	batch := opt.Type.Name == "member.admitted/1" && len(applications) > 0 &&
+		(len(applications) > 1 || applications[0].Path != listedFiles(c, "request")[0])
+	members := append(agenda.Subjects(earlier), opt.Owner())
+	for _, application := range applications {
+		if application.Err != nil && !batch {
+			return application.Err
 		}
-		if len(all) == 2 { // a combined request for a member and its node
-			switch opt.Type.Name {
-			case "member.admitted/1":
-				node, all = all[1:], all[:1]
-			case "node.added/1":
-				all = all[1:]
-			}
+		for _, q := range application.Requests {
+			members = append(members, memberOf(q))
 		}
-		opt.Requests = append(opt.Requests, all...)
 	}
 	s, err := dial(c, true)
 	if err != nil {
 		return err
 	}
-	if opt.State, err = s.governanceState(c, opt.Owner()); err != nil {
-		return err
-	}
-	// The log does not check that the node's operator is a member, so check it here.
-	if opt.Type.Name == "node.added/1" && len(opt.Requests) == 1 {
-		member := opt.Requests[0].Details.Get("member").Str
-		if _, err := s.client.Member(c.Context, member, false); fault.Code(err) == "no_member" {
-			return fault.New("no_member", opt.Requests[0].Name, member+", the node's operator, is not yet a member").
-				WithHint("admit it first: milepost member propose member.admitted")
-		}
-	}
-	p, err := validDraft(opt)
+	state, err := agenda.FetchState(c.Context, s.client, append(members, opt.Body.Get("member").Str)...)
 	if err != nil {
 		return err
 	}
-	whole := &record.Proposal{Records: []*record.Proposed{p}}
-	if node != nil {
-		opt.Type, opt.Body, opt.Requests = record.Lookup("node.added/1"), jcs.Make(), node
-		if p, err = proposal.Draft(opt); err != nil {
-			return err
-		}
-		if err := proposal.Refuses(opt.State, p, clock()); err != nil {
-			return fault.Refuse(fault.New(fault.Code(err), node[0].Name, "the log would reject the node").Because(err).
-				WithHint(fault.Hint(err)))
-		}
-		whole.Records = append(whole.Records, p)
+	a, err := agenda.New(state, earlier, clock())
+	if err != nil {
+		return err
 	}
-	return saveProposal(c, path, whole, opt.State)
+	if batch {
+		err = admitBatch(c, a, opt, applications)
+	} else {
+		err = addDecision(a, opt, applications)
+	}
+	if err != nil || len(a.Proposal.Records) == 0 {
+		return err
+	}
+	return saveProposal(c, path, a.Proposal, state)
+}
+
+// memberOf returns the member that a request is for, or that will operate the requested node.
+func memberOf(q *cluster.Request) string {
+	if q.Kind == cluster.AskNode {
+		return q.Details.Get("member").Str
+	}
+	return q.Name
+}
+
+// addDecision adds one decision to an agenda. An admission also registers the applicant's node, if it has one.
+func addDecision(a *agenda.Agenda, opt proposal.Options, applications []agenda.Application) error {
+	if opt.Type.Name == "member.admitted/1" && len(applications) == 1 {
+		return a.Admit(opt, applications[0])
+	}
+	for _, application := range applications {
+		requests := application.Requests
+		if opt.Type.Name == "node.added/1" {
+			requests = requests[len(requests)-1:] // omit the request for membership, if there is one
+		}
+		opt.Requests = append(opt.Requests, requests...)
+	}
+	return a.Add(opt)
+}
+
+// admitBatch adds many admissions to an agenda. It reports every request that cannot be admitted, and then fails.
+func admitBatch(c *cli.Context, a *agenda.Agenda, opt proposal.Options, applications []agenda.Application) error {
+	skipped, failed := a.AdmitAll(opt, applications)
+	if skipped > 0 {
+		fmt.Fprintf(c.App.ErrWriter, "milepost: skipped %d of %d requests: already admitted, or repeated\n",
+			skipped, len(applications))
+	}
+	if len(failed) == 0 {
+		return nil
+	}
+	for _, application := range failed {
+		err := application.Err
+		if code := fault.Code(err); code == "usage" || code == "threshold" || code == "not_governor" {
+			return err // the command is at fault, not the request
+		}
+		fmt.Fprintf(c.App.ErrWriter, "%s: %s [%s]\n", application.Path,
+			strings.TrimPrefix(err.Error(), application.Path+": "), fault.Code(err))
+	}
+	return fault.Refuse(fault.New(fault.Code(failed[0].Err), "",
+		fmt.Sprintf("%d of %d requests cannot be admitted, so no proposal was written", len(failed), len(applications))).
+		WithHint("remove or replace the files listed above, and run the command again"))
 }
 
 // requireNewProposal prevents overwriting a file, which may already hold signatures.
 func requireNewProposal(path string) error {
 	if _, err := os.Lstat(path); err == nil && path != "-" {
-		return fault.New("file_exists", path, "the file already exists").WithHint("choose another name with -o")
+		return fault.New("file_exists", path, "the file already exists").WithHint("choose another name with -o, or add to it with `milepost member propose --append`")
 	}
 	return nil
 }
 
 // validDraft drafts a record and checks it against the log's rules before anyone signs it.
 func validDraft(opt proposal.Options) (*record.Proposed, error) {
-	p, err := proposal.Draft(opt)
+	a, err := agenda.New(opt.State, nil, opt.Now)
+	if err == nil {
+		err = a.Add(opt)
+	}
 	if err != nil {
 		return nil, err
 	}
-	if err := proposal.Refuses(opt.State, p, clock()); err != nil {
-		return nil, fault.Refuse(fault.New(fault.Code(err), "", "the log would reject this record").Because(err).
-			WithHint(fault.Hint(err)))
-	}
-	return p, nil
+	return a.Proposal.Records[0], nil
 }
 
 // saveProposal writes a proposal and, unless it goes to standard output, describes it.
 func saveProposal(c *cli.Context, path string, p *record.Proposal, state *governance.State) error {
+	if err := p.CheckSize(); err != nil {
+		return err
+	}
 	if err := write(c, path, p.Bytes()); err != nil || path == "-" {
 		return err
 	}

@@ -36,7 +36,10 @@ func requestCommand() *cli.Command {
 					"  milepost member request member dealer.example/oslo legal_name='Oslo Bil AS' " +
 					"kind=DLR country=NO zone=Europe/Oslo --admins chief,deputy\n" +
 					"You can omit fields that the cluster file already specifies.",
-				Flags:  flags(&cli.StringFlag{Name: "admins", Usage: "at least two administrators, as `a,b`"}),
+				Flags: flags(&cli.StringFlag{Name: "admins", Usage: "at least two administrators, as `a,b`"},
+					&cli.StringSliceFlag{Name: "admin-request",
+						Usage: "take an administrator's key from this `FILE`, made on their own machine with " +
+							"`member request key`"}),
 				Action: func(c *cli.Context) error { return request(c, cluster.AskMember) },
 			},
 			{
@@ -93,6 +96,21 @@ func requestCluster(c *cli.Context) (*cluster.Cluster, error) {
 	return loadCluster(c)
 }
 
+// warnOfAdminKeysTogether prints a warning if this machine has several of a request's admin keys.
+func warnOfAdminKeysTogether(c *cli.Context, cl *cluster.Cluster, q *cluster.Request) {
+	var here []string
+	for _, k := range q.Keys {
+		if path := cl.KeyPath(q.Name+"/"+k.Actor, k.Use); k.Use == keyfile.UseAdmin && exists(path) {
+			here = append(here, path)
+		}
+	}
+	if len(here) > 1 {
+		fmt.Fprintf(c.App.ErrWriter, "milepost: warning: losing this machine would lose %d admin keys: %s\n"+
+			"  move each to its administrator's own machine, or use --admin-request (docs/governance.md, Admit a member)\n",
+			len(here), strings.Join(here, ", "))
+	}
+}
+
 func request(c *cli.Context, kind string) error {
 	max := 1
 	if kind == cluster.AskMember {
@@ -117,7 +135,7 @@ func request(c *cli.Context, kind string) error {
 	}
 	if origin == "" && kind != cluster.AskGovernor {
 		return fault.New("usage", "--origin", "the log's origin is required").
-			WithHint("add --origin ORIGIN, or copy the genesis file to " + cl.FoundingPath())
+			WithHint("add --origin ORIGIN, which the governors give you, or copy the genesis file to " + cl.FoundingPath())
 	}
 	a := &proposal.Asking{Cluster: cl, Origin: origin, Passphrase: passphrase(c), Note: func(line string) { fmt.Fprintf(c.App.ErrWriter, "milepost: %s\n", line) }}
 	if c.String("as") != "" {
@@ -132,6 +150,13 @@ func request(c *cli.Context, kind string) error {
 	var q *cluster.Request
 	switch kind {
 	case cluster.AskMember:
+		for _, path := range listedFiles(c, "admin-request") {
+			own, err := proposal.ReadRequest(path)
+			if err != nil {
+				return err
+			}
+			a.AdminRequests = append(a.AdminRequests, own)
+		}
 		q, err = a.Member(args[0], args[1:], splitNames(c.String("admins")))
 	case cluster.AskNode:
 		q, err = a.Node(args[0], c.String("member"), c.String("address"), splitNames(c.String("renew")))
@@ -149,6 +174,7 @@ func request(c *cli.Context, kind string) error {
 	for _, file := range a.Made {
 		fmt.Fprintf(c.App.ErrWriter, "milepost: created %s; keep it secret and store a copy in a safe place\n", file)
 	}
+	warnOfAdminKeysTogether(c, cl, q)
 	file := c.String("o")
 	if err := write(c, file, q.Bytes()); err != nil || file == "" || file == "-" {
 		return err

@@ -75,7 +75,7 @@ func statusCommand() *cli.Command {
 // asOwnNode sets --as, if it was not given, so that the command authenticates as the node whose keys are on this
 // machine.
 func asOwnNode(c *cli.Context) error {
-	if c.String("as") != "" {
+	if c.String("as") != "" || connectsAsGovernor(c) {
 		return nil
 	}
 	cl, err := loadCluster(c)

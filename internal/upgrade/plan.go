@@ -41,7 +41,7 @@ func NewPlan(enabled []string, level int64, nodes []health.NodeView) *Plan {
 		case n.State == "removed":
 		case n.Status == nil:
 			p.unreachable = append(p.unreachable, n.Node)
-		case n.Status.Supports < p.nextLevel || slices.ContainsFunc(p.types, unsupported):
+		case p.nextLevel > 0 && n.Status.Supports < verify.FeatureLevel || slices.ContainsFunc(p.types, unsupported):
 			p.outdated = append(p.outdated, n.Node)
 		}
 	}

@@ -20,8 +20,6 @@ import (
 	"github.com/milepost-log/milepost/node/client"
 	"github.com/milepost-log/milepost/node/cluster"
 	"github.com/milepost-log/milepost/node/embed"
-	"github.com/milepost-log/milepost/record"
-	"github.com/milepost-log/milepost/record/jcs"
 	"github.com/milepost-log/milepost/verify"
 )
 
@@ -183,37 +181,40 @@ func TestRollingUpgradeFromRelease(t *testing.T) {
 	}
 	in.awaitWrites()
 
-	governors := in.config.Governs.Names[:2]
-	draft := "cluster upgrade --signers " + strings.Join(governors, ",")
+	governors := in.config.Governs.Names[1:]
+	const draft = "cluster upgrade -o step.proposal"
 	in.replace("turin", *current)
-	in.expect(*current, "cluster status", 0, "Install the new version on lyon, leeds, mutual", "service.progress/1")
+	in.expect(*current, "cluster status", 0, "Install the new version on lyon, leeds, mutual", "Raise the feature level")
 	in.expect(*current, draft, 1, "newer_needed")
+	// Administrators of either version can still work through nodes of either version.
+	in.expect(*current, "key rotate --node lyon --admin chief --use tls --as dealer.example/turin", 0)
+	in.expect(*released, "key rotate --node turin --admin chief --use tls --as dealer.example/turin", 0)
 	in.replace("turin", *released) // a downgrade is still possible
 	for _, n := range in.config.Nodes {
 		in.replace(n.ID, *current)
 	}
-	for _, file := range []string{"upgrade-types.proposal", "upgrade-level.proposal"} {
-		in.expect(*current, draft, 0, file, "ends the option to downgrade")
+	vin := nodetest.VIN(1)
+	in.Ack("lyon", in.Reading(vin, 1000))
+	const check = "verify vehicle.mileproof --policy cluster/trust.policy --vin "
+	for level := in.level(); level < verify.FeatureLevel; level = in.level() {
+		in.expect(*current, "prove "+vin+" -o vehicle.mileproof", 0)
+		in.expect(*released, check+vin, 0)
+		in.expect(*current, draft, 0, "ends the option to downgrade")
 		for _, governor := range governors {
 			key := in.config.KeyPath(governor, keyfile.UseGovernor)
-			in.expect(*current, "member sign --offline "+file+" --key "+key, 0, "ends the option to downgrade")
+			in.expect(*current, "member sign --offline step.proposal --key "+key, 0, "ends the option to downgrade")
 		}
-		in.retry("member apply " + file) // a node learns of a peer's new version at its next poll
+		in.retry("member apply step.proposal") // a node learns of a peer's new version at its next poll
+		nodetest.Must(t, os.Remove(filepath.Join(in.dir, "step.proposal")))
 		in.awaitWrites()
 	}
 	in.expect(*current, draft, 0, "Nothing is pending")
 	endLoad()
 	writers.Wait()
 
-	vin := nodetest.VIN(1)
-	reading := in.Ack("lyon", in.Reading(vin, 1000)).Records[0].LeafHash
-	progress := in.Draft(vin)
-	progress.Type = "service.progress/1"
-	progress.Subjects[0] = strings.Replace(progress.Subjects[0], "vehicle/", "workshop/", 1)
-	progress.Body = nodetest.JSONBody(t, "%s", record.Lookup(progress.Type).Example).With("reading_in", jcs.Text(reading))
-	in.Ack("lyon", in.Sign(progress, in.DealerSigner))
-	in.expect(*current, "prove "+vin+" --with workshop -o vehicle.mileproof", 0)
-	in.expect(*released, "verify vehicle.mileproof --policy cluster/trust.policy --vin "+vin, 0)
+	in.expect(*current, "prove "+vin+" -o vehicle.mileproof", 0)
+	in.expect(*current, check+vin, 0)
+	in.expect(*released, check+vin, 1, "newer_needed")
 
 	in.checkReceipts(&notes)
 	for _, n := range in.config.Nodes {
@@ -222,6 +223,16 @@ func TestRollingUpgradeFromRelease(t *testing.T) {
 	in.expect(*current, "audit --node turin", 0)
 	in.expect(*released, "node run --node turin", 2, "newer_needed")
 	t.Logf("every node proved all %d acknowledged readings", in.acknowledged.Load())
+}
+
+// level returns the log's feature level.
+func (in *installation) level() (level int64) {
+	nodetest.Must(in.T, nodetest.Retry(func() error {
+		g, err := in.As("lyon", nodetest.Dealer).Governance(in.T.Context(), false)
+		level = g.Level
+		return err
+	}))
+	return level
 }
 
 // checkReceipts requires every node to prove every note at the log index at which it was acknowledged.

@@ -15,6 +15,9 @@ import (
 // existing ledgers may contain records that break them. The first result is the reason for rejecting the record, and
 // the second reports a failure of this node.
 func (srv *Server) checkAdmission(view *log.View, r *record.Record) (refusal, err error) {
+	if refusal, err := srv.checkHolds(view, r); refusal != nil || err != nil {
+		return refusal, err
+	}
 	switch {
 	case r.Type == "rules.published/1":
 		return safeguards.Check(safeguards.RulesOf(r.Body)), nil

@@ -20,6 +20,7 @@ type Caller struct {
 	Pin    string
 	Node   *verify.Node
 	member *verify.Member
+	signer string // describes a governor or administrator that connects with its signing key
 }
 
 func (c Caller) String() string {
@@ -28,6 +29,8 @@ func (c Caller) String() string {
 		return "node " + c.Node.ID
 	case c.member != nil:
 		return c.member.Name
+	case c.signer != "":
+		return c.signer
 	case c.Pin != "":
 		return "an unknown key"
 	}
@@ -67,6 +70,9 @@ func (srv *Server) callerOf(r *http.Request) (c Caller) {
 	c.Pin = pin
 	srv.State.WithAuthority(func(a *verify.Authority) {
 		c.Node, c.member = a.NodeByPin(pin), a.MemberByPin(pin)
+		if c.Node == nil && c.member == nil {
+			c.signer = a.SignerByPin(pin)
+		}
 	})
 	if c.Node == nil && c.member == nil {
 		// Fall back on the genesis file, because this node may not have applied the genesis record yet.
@@ -74,6 +80,10 @@ func (srv *Server) callerOf(r *http.Request) (c Caller) {
 	}
 	return c
 }
+
+// errSignerOnly refuses a request that a governor or administrator may not make with its signing key.
+var errSignerOnly = fault.New("forbidden", "", "a governor key or admin key gives access only to governance and membership").
+	WithHint("use a member's TLS key")
 
 // Admit fails unless the caller belongs to the audience.
 func (srv *Server) Admit(c Caller, who audience) error {
@@ -85,6 +95,9 @@ func (srv *Server) Admit(c Caller, who audience) error {
 	case who == Nodes:
 		return fault.New("forbidden", "", "only the cluster's nodes may use this endpoint")
 	}
+	if c.signer != "" {
+		return errSignerOnly
+	}
 	founded := false
 	srv.State.WithAuthority(func(a *verify.Authority) { founded = len(a.Members) > 0 })
 	if !founded { // a new node knows no members until it has applied their records
@@ -93,7 +106,7 @@ func (srv *Server) Admit(c Caller, who audience) error {
 	return fault.New("forbidden", "", "this TLS key does not belong to a member of the log").WithHint("the key may be revoked, the member may be suspended, or this node may not have received the registration yet")
 }
 
-// callerName returns the name whose rate limit applies to a request. The name identifies a member or a node, or is
+// callerName returns the name whose rate limit applies to a request. The name identifies a member, node or signer, or is
 // the client's IP address if the key is unknown. A forwarded request counts against the member that originally sent
 // it.
 func (srv *Server) callerName(c Caller, r *http.Request) (who string, stranger bool) {
@@ -105,6 +118,8 @@ func (srv *Server) callerName(c Caller, r *http.Request) (who string, stranger b
 		return "node " + c.Node.ID, false
 	case c.member != nil:
 		return c.member.Name, false
+	case c.signer != "":
+		return c.signer, false
 	}
 	if at, err := netip.ParseAddrPort(r.RemoteAddr); err == nil {
 		return wire.Host(at.Addr()).String(), true

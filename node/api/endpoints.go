@@ -17,6 +17,8 @@ type Endpoint struct {
 	// Bounds is true if the handler enforces its own limit on the size of the body. The handler can then refuse a
 	// request before the server sends 100 Continue.
 	Bounds bool
+	// Signers is true if governors and administrators may also call the endpoint, with their signing keys as TLS keys.
+	Signers bool
 
 	Says  string
 	Whom  string // describes the permitted callers if they are only a subset of the audience in Who
@@ -52,7 +54,7 @@ type notesBody struct {
 func (srv *Server) Endpoints() []Endpoint {
 	return []Endpoint{
 		{
-			Pattern: "POST /v1/records", Who: Members, Serve: srv.postRecords, Takes: []any{InText, notesBody{}},
+			Pattern: "POST /v1/records", Who: Members, Signers: true, Serve: srv.postRecords, Takes: []any{InText, notesBody{}},
 			Gives: []any{client.SubmitAnswer{}},
 			Says: "Submits signed records. The response comes once they are on a majority of disks and covered by a " +
 				"cosigned checkpoint. It is always safe to resend them.",
@@ -180,19 +182,25 @@ func (srv *Server) Endpoints() []Endpoint {
 			Says: "The proof file of one anchor of off-log events. The id is MEMBER/SEQUENCE, percent-encoded.",
 		},
 		{
-			Pattern: "GET /v1/members", Who: Members, Serve: srv.getMembers,
+			Pattern: "GET /v1/members", Who: Members, Signers: true, Serve: srv.getMembers,
 			Query: []Parameter{Strictly, afterParam, limitParam}, Gives: []any{[]client.MemberAnswer{}},
 			Says: "All members, with their keys and roles.",
 		},
 		{
-			Pattern: "GET /v1/members/{name}", Who: Members, Serve: srv.getMember,
+			Pattern: "GET /v1/members/{name}", Who: Members, Signers: true, Serve: srv.getMember,
 			Query: []Parameter{Strictly, history}, Gives: []any{client.MemberAnswer{}},
 			Says: "One member. Write the slashes in its name as %2F.",
 		},
 		{
-			Pattern: "GET /v1/governance", Who: Members, Serve: srv.getGovernance,
+			Pattern: "GET /v1/governance", Who: Members, Signers: true, Serve: srv.getGovernance,
 			Query: []Parameter{Strictly, history}, Gives: []any{client.GovernanceAnswer{}},
 			Says: "Governors, nodes, rules and policy.",
+		},
+		{
+			Pattern: "POST /v1/governance/holds", Who: Members, Signers: true, Serve: srv.postHold, Bounds: true,
+			Query: []Parameter{Strictly}, Takes: []any{InJSON}, Gives: []any{client.HoldAnswer{}},
+			Says: "Given a proposal with one chained decision about a member that a governor has signed, makes this node " +
+				"refuse the member's records that would void the decision.",
 		},
 		{
 			Pattern: "GET /v1/policy", Who: Public, Serve: srv.getPolicy, Gives: []any{InText},

@@ -15,6 +15,7 @@ import (
 	"github.com/milepost-log/milepost/node/fair"
 	"github.com/milepost-log/milepost/node/fsm"
 	"github.com/milepost-log/milepost/node/heads"
+	"github.com/milepost-log/milepost/node/internal/holds"
 	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/verify"
 )
@@ -97,6 +98,7 @@ type Server struct {
 	usage          *usage
 	reads          *readLogger
 	erased         *erasures
+	holds          *holds.Set
 	uploadThrottle uploadThrottle
 }
 
@@ -108,6 +110,7 @@ func New(cfg Config) *Server {
 	srv := &Server{Config: cfg, work: fair.NewQueue[func()](fair.Workers()), bodies: fair.NewShares(maxBodies), Places: fair.NewShares(maxHandled),
 		rates: fair.NewRates(cfg.PerSecond, cfg.RateClock), relays: fair.NewRates(fair.Forwarders*cfg.PerSecond, cfg.RateClock), transfers: fair.NewShares(maxTransfers)}
 	srv.openUsage()
+	srv.openHolds()
 	srv.reads = newReadLogger(srv, cfg.ReadsEvery)
 	srv.erased = &erasures{memberSigner: memberSigner{srv: srv}}
 	return srv
@@ -139,7 +142,7 @@ func (srv *Server) Routes() http.Handler {
 			c := srv.callerOf(r)
 			name, stranger := srv.callerName(c, r)
 			err := srv.checkRate(c, name, stranger)
-			if err == nil {
+			if err == nil && (c.signer == "" || !e.Signers) {
 				err = srv.Admit(c, e.Who)
 			}
 			if err == nil {

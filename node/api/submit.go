@@ -6,6 +6,7 @@ import (
 	"io"
 	"mime"
 	"net/http"
+	"slices"
 	"strings"
 	"time"
 
@@ -33,6 +34,9 @@ func (srv *Server) postRecords(w http.ResponseWriter, r *http.Request, c Caller)
 	if err != nil {
 		return err
 	}
+	if c.signer != "" && slices.ContainsFunc(notes, isOrdinary) {
+		return errSignerOnly
+	}
 	out, err := srv.Accept(ctx, who, notes)
 	if err != nil {
 		return err
@@ -47,6 +51,12 @@ func (srv *Server) postRecords(w http.ResponseWriter, r *http.Request, c Caller)
 	}
 	WriteJSON(w, http.StatusOK, out)
 	return nil
+}
+
+// isOrdinary reports whether a note is anything but a record of the governance history or a member's history.
+func isOrdinary(note []byte) bool {
+	r, err := record.Open(note)
+	return err != nil || r.Def == nil || !r.Def.Governed()
 }
 
 // readNotes reads a submission if it fits in the caller's memory quota. Call the returned function to release the

@@ -8,6 +8,7 @@ import (
 	"strconv"
 
 	"github.com/milepost-log/milepost/certs/fault"
+	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/verify"
 )
 
@@ -91,6 +92,27 @@ type VotesAnswer struct {
 	Changed bool     `json:"changed"` // false if no change was needed
 	Leader  string   `json:"leader"`
 	Voters  []string `json:"voters"` // node IDs of the voters, sorted
+}
+
+// HoldAnswer is the result of asking a node to protect a decision.
+type HoldAnswer struct {
+	Until string `json:"until"` // UTC time at which the hold expires
+}
+
+// Hold asks this node to refuse the records with which a member would void a decision about itself. At least one
+// governor must have signed the decision.
+func (c *Client) Hold(ctx context.Context, decision *record.Proposed) (*HoldAnswer, error) {
+	body := (&record.Proposal{Records: []*record.Proposed{decision}}).Bytes()
+	header := http.Header{"Content-Type": {"application/json"}}
+	data, err := c.Do(ctx, http.MethodPost, "/v1/governance/holds?consistency=strict", header, body)
+	if err != nil {
+		return nil, err
+	}
+	out := new(HoldAnswer)
+	if err := json.Unmarshal(data, out); err != nil {
+		return nil, fault.New("unexpected", c.Address, "cannot parse the node's response").Because(err)
+	}
+	return out, nil
 }
 
 // Governance fetches the governance state with a linearisable read. If history is true, the result includes the

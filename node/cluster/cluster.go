@@ -34,6 +34,7 @@ type Cluster struct {
 	Trust          string         `toml:"policy" doc:"trust policy file (default: trust.policy in dir)"`
 	Website        string         `toml:"website" doc:"URL of the consortium's website; required for links to vehicle histories"`
 	CentralSupport string         `toml:"central_support" doc:"initial MFR member that decides corrections when a vehicle's manufacturer is not a member (default: an arbitrator)"`
+	FeatureLevel   *int64         `toml:"feature_level" doc:"feature level of a new log; verifiers refuse a level that they do not know (default: 1)"`
 	Governs        Governs        `toml:"governors" doc:"the people who approve changes to members, nodes and rules"`
 	Members        []MemberConfig `toml:"member" doc:"initial members"`
 	Nodes          []NodeConfig   `toml:"node" doc:"initial nodes"`
@@ -144,6 +145,9 @@ func (c *Cluster) check() error {
 	if d, err := ParseTimeout(c.Timeout); err != nil || d <= 0 {
 		return bad("timeout", "%q is not a duration from 100ms to 60s", c.Timeout)
 	}
+	if level := c.firstLevel(); level < 1 || level > verify.FeatureLevel {
+		return bad("feature_level", "this version supports feature levels 1 to %d, not %d", verify.FeatureLevel, level)
+	}
 	if n := len(c.Governs.Names); n == 0 || c.Governs.Threshold < 1 || c.Governs.Threshold > n {
 		return bad("governors",
 			"the threshold must be between 1 and the number of governors (%d), not %d", n, c.Governs.Threshold)
@@ -196,6 +200,14 @@ func (c *Cluster) check() error {
 		return bad("node", "at least one node must vote")
 	}
 	return nil
+}
+
+// firstLevel returns the feature level at which a new log starts.
+func (c *Cluster) firstLevel() int64 {
+	if c.FeatureLevel == nil {
+		return 1
+	}
+	return *c.FeatureLevel
 }
 
 func codeID(s string) bool {

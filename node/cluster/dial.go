@@ -22,6 +22,11 @@ func (c *Cluster) Dial(ctx context.Context, member, named string, passphrase fun
 			return nil, err
 		}
 	}
+	return c.dial(ctx, named, identities)
+}
+
+// dial connects to the named node, or to the first reachable node, with the first identity that the node accepts.
+func (c *Cluster) dial(ctx context.Context, named string, identities []*certs.TLSIdentity) (*client.Client, error) {
 	var ids []string
 	for _, n := range c.Nodes {
 		ids = append(ids, n.ID)
@@ -30,12 +35,14 @@ func (c *Cluster) Dial(ctx context.Context, member, named string, passphrase fun
 		ids = []string{named}
 	}
 	var last error
+	otherKeys := false // a server responded, but with an unexpected key
 	for _, id := range ids {
 		found, err := c.reach(ctx, id, identities)
 		if err == nil {
 			return found, nil
 		}
 		last = err
+		otherKeys = otherKeys || fault.Code(err) == "wrong_server_key"
 		switch fault.Code(last) {
 		case "unreachable", "pin_missing", "wrong_server_key":
 		default:
@@ -46,7 +53,7 @@ func (c *Cluster) Dial(ctx context.Context, member, named string, passphrase fun
 	}
 	if named == "" {
 		return nil, fault.New("unreachable", "", fmt.Sprintf("none of the %d nodes can be reached", len(ids))).Because(last).
-			WithHint("are they running? `milepost node run --node " + ids[0] + "` starts one")
+			WithHint(c.unreachableHint(otherKeys))
 	}
 	// The node may be new, or may have changed its address or key. Ask its peers for its registered details.
 	if found := c.locate(ctx, named, identities); found != nil {
@@ -55,14 +62,31 @@ func (c *Cluster) Dial(ctx context.Context, member, named string, passphrase fun
 	return nil, last
 }
 
+// unreachableHint suggests a remedy if no node can be reached.
+func (c *Cluster) unreachableHint(otherKeys bool) string {
+	if otherKeys {
+		return "the log may have been recovered, or the nodes' keys rotated: get the current cluster.toml, founding.json " +
+			"and trust.policy from the consortium, and compare the fingerprint with the published one"
+	}
+	if here := c.NodesHere(); len(here) > 0 {
+		return "are they running? `milepost node run --node " + here[0] + "` starts one"
+	}
+	return "check the network, and ask the nodes' operators whether the nodes are running or the cluster file has changed"
+}
+
 // Identities loads the TLS keys of a holder, which is a member's name or node/<id>. It returns the current key and,
-// during an unfinished rotation, the replacement key.
+// during an unfinished rotation, the replacement key. For a governor without a TLS key, it returns the governor's key.
 func (c *Cluster) Identities(holder string, passphrase func() ([]byte, error)) (ids []*certs.TLSIdentity, err error) {
 	paths := []string{c.KeyPath(holder, keyfile.UseTLS), c.NextKeyPath(holder, keyfile.UseTLS)}
 	for i, path := range paths {
 		k, err := keyfile.ReadKeyFile(path, passphrase)
 		if i == 1 && errors.Is(err, fs.ErrNotExist) {
 			break
+		}
+		if errors.Is(err, fs.ErrNotExist) {
+			if id, err := c.governorIdentity(holder, passphrase); !errors.Is(err, fs.ErrNotExist) {
+				return []*certs.TLSIdentity{id}, err
+			}
 		}
 		var e *fault.Error
 		if errors.Is(err, fs.ErrNotExist) && errors.As(err, &e) {

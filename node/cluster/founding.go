@@ -63,7 +63,8 @@ func missingGenesisHint(path string) string {
 			return "copy founding.json there from any other node or founder of this log; all copies are identical and public"
 		}
 	}
-	return "run `milepost cluster genesis` first, or copy the file from another founder"
+	return "copy founding.json there from any node's operator, as it is public; " +
+		"only the founders of a new log run `milepost cluster genesis`"
 }
 
 // Origin reads the log's origin from the genesis file.

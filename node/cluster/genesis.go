@@ -195,7 +195,7 @@ func (g *genesis) genesis(founding jcs.Value) (*record.Proposed, error) {
 	if _, err := g.addition(nodes[:last], nodes[last:], [32]byte{}); err != nil {
 		return nil, err
 	}
-	body := jcs.Make(jcs.Field{Name: "feature_level", Value: jcs.Number(1)},
+	body := jcs.Make(jcs.Field{Name: "feature_level", Value: jcs.Number(g.c.firstLevel())},
 		jcs.Field{Name: "founding", Value: founding}, jcs.Field{Name: "rules", Value: g.rules()})
 	if g.extend != nil {
 		body = g.extend(body)

@@ -87,6 +87,7 @@ func (o *Overview) Screen(columns int) string {
 			line("  %d. %s", i+1, step)
 		}
 		line("    -> `milepost cluster upgrade` drafts the proposals; applying them ends the option to downgrade")
+		line("       Released verifiers refuse the proof files of a log whose feature level they do not know.")
 		line("")
 	}
 	if len(o.Findings) == 0 {

@@ -45,7 +45,7 @@ type Options struct {
 	Body     jcs.Value // explicitly specified fields
 	Requests []*cluster.Request
 	Leaving  []string // governors to remove
-	Signers  []string // governors who will sign
+	Signers  []string // governors who will sign; empty if any quorum may sign
 	Policy   string   // path of the new trust policy; empty for the default policy
 
 	State *governance.State
@@ -59,7 +59,7 @@ type drafting struct {
 	gov  *verify.Governance
 }
 
-// Draft builds a record for the named signers, deriving fields from the requests and the log. To validate the
+// Draft builds a record for the governors to sign, deriving fields from the requests and the log. To validate the
 // result, pass it to the function Refuses.
 func Draft(opt Options) (*record.Proposed, error) {
 	p, err := (&drafting{Options: opt, body: opt.Body, gov: opt.State.Authority.Governance}).draft()
@@ -98,27 +98,24 @@ func (d *drafting) draft() (*record.Proposed, error) {
 	if err != nil {
 		return nil, err
 	}
-	now := d.Now
-	id, err := record.NewUUIDv7(now, rand.Reader)
+	id, err := d.id()
 	if err != nil {
 		return nil, err
 	}
+	now := record.FormatUTC(d.Now)
 	draft := record.Draft{
-		Author: signers[0].Name, Captured: record.FormatUTC(now), EventTime: record.FormatUTC(now), ID: id,
+		Author: signers[0].Name, Captured: now, EventTime: now, ID: id,
 		Origin: d.State.Authority.Origin, Precision: "second", Subjects: []string{record.Governance}, Type: d.Type.Name,
 	}
-	last := d.gov.Last
-	if owner := d.Owner(); d.Type.Owner != "" {
-		draft.Subjects, last = []string{record.MemberSubject(owner)}, ""
-		if m := d.State.Authority.Members[owner]; m != nil {
-			last = m.Last
-		}
-		if refs := d.State.Authority.BallotRefs(); len(refs) > 0 {
-			draft.More = append(draft.More, jcs.Field{Name: "refs", Value: jcs.Texts(refs)})
-		}
+	if d.Type.Owner != "" {
+		draft.Subjects = []string{record.MemberSubject(d.Owner())}
 	}
-	if last != "" {
-		d.body = d.body.With("prev", jcs.Text(last))
+	prev, refs := d.predecessors()
+	if prev != "" {
+		d.body = d.body.With("prev", jcs.Text(prev))
+	}
+	if len(refs) > 0 {
+		draft.More = append(draft.More, jcs.Field{Name: "refs", Value: jcs.Texts(refs)})
 	}
 	draft.Body = d.body
 	text, err := draft.Text()
@@ -129,25 +126,50 @@ func (d *drafting) draft() (*record.Proposed, error) {
 	for _, g := range signers {
 		keys = append(keys, g.Key.VKey)
 	}
-	return record.Propose(text, keys...)
+	return record.ProposeToAny(text, d.gov.Threshold, keys...)
 }
 
-// signers returns the signing governors, sorted by name. They must be chosen in advance, because the signed text
-// names the first signer as the record's author.
+// id returns a new ID. It follows the IDs of earlier decisions on the same matters, even if they were drafted on a
+// machine whose clock is ahead.
+func (d *drafting) id() (string, error) {
+	at := d.Now
+	if latest, err := record.ParseUUID(d.State.Authority.LatestDecision(d.Type, d.body)); err == nil {
+		at = time.UnixMilli(max(at.UnixMilli(), record.UUIDTime(latest).UnixMilli()+1))
+	}
+	id, err := record.NewUUIDv7(at, rand.Reader)
+	if err != nil || d.gov.Level < verify.UnchainedLevel || d.Type.Name == "member.admitted/1" {
+		return id, err
+	}
+	return record.ReserveID(id), nil
+}
+
+// predecessors returns the values of prev and refs, which tie the decision to the state for which it was drafted.
+func (d *drafting) predecessors() (prev string, refs []string) {
+	a := d.State.Authority
+	switch m := a.Members[d.Owner()]; {
+	case d.gov.Level >= verify.UnchainedLevel && d.body.Has("policy"):
+		return "", append(a.BallotRefs(), d.gov.Policies[len(d.gov.Policies)-1])
+	case d.gov.Level >= verify.UnchainedLevel:
+		return "", a.BallotRefs()
+	case d.Type.Owner == "":
+		return d.gov.Last, nil
+	case m != nil:
+		return m.Last, a.BallotRefs()
+	}
+	return "", a.BallotRefs()
+}
+
+// signers returns the governors who may sign, sorted by name.
 func (d *drafting) signers() ([]verify.Governor, error) {
+	if len(d.Signers) == 0 {
+		return d.gov.Governors, nil
+	}
 	var all []string
 	for _, g := range d.gov.Governors {
 		all = append(all, g.Name)
 	}
-	hint := fmt.Sprintf("the governors are %s, and exactly %d sign", strings.Join(all, ", "), d.gov.Threshold)
-	names := slices.Clone(d.Signers)
-	if len(names) == 0 && d.gov.Threshold == len(all) {
-		names = all
-	}
-	if len(names) == 0 {
-		return nil, fault.New("usage", "--signers", "the signers must be specified").WithHint(hint)
-	}
-	slices.Sort(names)
+	hint := fmt.Sprintf("the governors are %s, and exactly %d sign; omit --signers to let any of them sign", strings.Join(all, ", "), d.gov.Threshold)
+	names := slices.Sorted(slices.Values(d.Signers))
 	if len(slices.Compact(slices.Clone(names))) != len(names) {
 		return nil, fault.New("usage", "--signers", "a name is listed twice").WithHint(hint)
 	}

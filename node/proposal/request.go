@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"os"
+	"slices"
 	"strings"
 
 	"github.com/milepost-log/milepost/certs/fault"
@@ -68,6 +69,8 @@ type Asking struct {
 	Passphrase func() ([]byte, error)
 	Made       []string          // paths of newly generated key files
 	Note       func(line string) // receives messages about keys from earlier requests
+	// AdminRequests holds requests for admin keys that stay on their administrators' machines. Member includes them.
+	AdminRequests []*cluster.Request
 	// InForce fetches the registered keys from a node. It is nil when working offline.
 	InForce func() (*client.GovernanceAnswer, error)
 }
@@ -173,10 +176,45 @@ func (a *Asking) Member(name string, fields, admins []string) (*cluster.Request,
 				WithHint("add " + f + "=VALUE; `milepost member request member --help` has an example")
 		}
 	}
-	if len(admins) < 2 {
+	return a.withKeys(&cluster.Request{Kind: cluster.AskMember, Name: name, Origin: a.Origin, Details: details}, admins)
+}
+
+// withKeys adds a new member's keys to its request. It loads or generates an admin key only for those administrators
+// who have not sent a request of their own.
+func (a *Asking) withKeys(q *cluster.Request, admins []string) (*cluster.Request, error) {
+	for _, own := range a.AdminRequests {
+		k := own.Keys[0]
+		if own.Kind != cluster.AskKey || k.Use != keyfile.UseAdmin || own.Name != q.Name || own.Origin != q.Origin {
+			return nil, fault.New("request_other", "--admin-request",
+				"the request is not for an admin key of "+q.Name+" in this log: "+Describe(own))
+		}
+		if slices.ContainsFunc(q.Keys, func(other cluster.RequestKey) bool { return other.Actor == k.Actor }) {
+			return nil, fault.New("request_twice", "--admin-request", "there are two requests from "+k.Actor)
+		}
+		q.Keys = append(q.Keys, k)
+		admins = slices.DeleteFunc(slices.Clone(admins), func(actor string) bool { return actor == k.Actor })
+	}
+	if len(admins)+len(q.Keys) < 2 {
 		return nil, fault.New("usage", "--admins", "a member needs at least two administrators").WithHint("add --admins a,b")
 	}
-	return cluster.NewRequest(cluster.AskMember, name, a.Origin, details, admins, a.source(false))
+	add := func(holder, use, actor string) error {
+		k, err := a.at(a.Cluster.KeyPath(holder, use), use, q.Name)
+		if err != nil {
+			return err
+		}
+		return q.Add(k, actor, jcs.Value{})
+	}
+	for _, actor := range admins {
+		if err := add(q.Name+"/"+actor, keyfile.UseAdmin, actor); err != nil {
+			return nil, err
+		}
+	}
+	for _, use := range []string{keyfile.UseRecord, keyfile.UseTLS} {
+		if err := add(q.Name, use, ""); err != nil {
+			return nil, err
+		}
+	}
+	return q, q.Check()
 }
 
 // Node creates a request to add a node. If the argument "renew" lists any kinds of key, the request is instead to

@@ -1,6 +1,7 @@
 package proposal
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"slices"
@@ -18,7 +19,7 @@ import (
 
 // Read reads a proposal from a file.
 func Read(path string) (*record.Proposal, error) {
-	data, err := files.Read(path, record.MaxProposal)
+	data, err := files.Read(path, record.MaxLongProposal)
 	if err != nil {
 		return nil, err
 	}
@@ -29,26 +30,57 @@ func Read(path string) (*record.Proposal, error) {
 	return p, nil
 }
 
-// Show prints a proposal's changes and signature status.
+// Show prints a proposal's changes and signature status. Each record is compared with the state that the earlier ones
+// leave. Several admissions are shown as a table after the other records, except in a genesis.
 func Show(out io.Writer, p *record.Proposal, state *governance.State, now time.Time) {
 	fmt.Fprintf(out, "Log: %s\n", record.LogName(p.Records[0].Record.Origin))
+	if state != nil {
+		state = state.Clone()
+	}
+	admissions := 0
 	for _, r := range p.Records {
-		fmt.Fprintf(out, "\n%s\n", strings.TrimSuffix(r.Record.Type, "/1"))
-		for _, l := range governance.Changes(r.Record, state) {
-			fmt.Fprintf(out, "  %s\n", l)
+		if r.Record.Type == "member.admitted/1" {
+			admissions++
 		}
-		if warning := downgradeWarning(r.Record, state); warning != "" {
-			fmt.Fprintf(out, "  %s\n", warning)
-		}
-		if state != nil {
-			if index, ok := state.Find(r.Record); ok {
-				fmt.Fprintf(out, "  this is on the log already, at log index %d\n", index)
-			} else if err := Refuses(state, r, now); err != nil {
-				fmt.Fprintf(out, "  THE LOG WOULD REFUSE THIS NOW: %v [%s]\n", err, fault.Code(err))
+	}
+	tabulate := admissions > 1 && p.Records[0].Record.Type != "log.genesis/1"
+	table := &admissionTable{}
+	for _, r := range p.Records {
+		obstacle := obstacleTo(r, state, now)
+		if tabulate && r.Record.Type == "member.admitted/1" {
+			table.rows = append(table.rows, admissionRow{r.Record, cmp.Or(obstacle, signatures(r))})
+		} else {
+			fmt.Fprintf(out, "\n%s\n", strings.TrimSuffix(r.Record.Type, "/1"))
+			for _, line := range append(governance.Changes(r.Record, state), downgradeWarning(r.Record, state), obstacle, signatures(r)) {
+				if line != "" {
+					fmt.Fprintf(out, "  %s\n", line)
+				}
 			}
 		}
-		fmt.Fprintf(out, "  %s\n", signatures(r))
+		if state != nil && obstacle == "" {
+			state.Apply(r.AsIfSigned(), now)
+		}
 	}
+	if tabulate {
+		table.print(out)
+		if others := len(p.Records) - admissions; others > 0 {
+			fmt.Fprintf(out, "  WARNING: the proposal has other decisions too, which are shown above the table: %d\n", others)
+		}
+	}
+}
+
+// obstacleTo explains why the log would not add a record now. It returns "" if the log would, or if state is nil.
+func obstacleTo(r *record.Proposed, state *governance.State, now time.Time) string {
+	if state == nil {
+		return ""
+	}
+	if index, ok := state.Find(r.Record); ok {
+		return fmt.Sprintf("this is on the log already, at log index %d", index)
+	}
+	if err := Refuses(state, r, now); err != nil {
+		return fmt.Sprintf("THE LOG WOULD REFUSE THIS NOW: %v [%s]", err, fault.Code(err))
+	}
+	return ""
 }
 
 // downgradeWarning returns a warning if earlier versions might be unable to apply a record, and otherwise "". The state
@@ -59,7 +91,8 @@ func downgradeWarning(r *record.Record, state *governance.State) string {
 	}
 	switch {
 	case r.Type == "feature.raised/1":
-		return "Raising the level permanently ends the option to downgrade nodes or verifiers to a version without it."
+		return "Raising the level permanently ends the option to downgrade nodes. " +
+			"Released verifiers that do not know the level will refuse new proof files."
 	case r.Type == "rules.published/1" && slices.ContainsFunc(r.Body.Get("types").Strings(), isNew):
 		return "Enabling a new record type permanently ends the option to downgrade nodes to a version without it."
 	}
@@ -82,18 +115,21 @@ func Refuses(state *governance.State, p *record.Proposed, now time.Time) error {
 
 // signatures lists who has and has not signed a record.
 func signatures(r *record.Proposed) string {
-	missing := r.Missing()
+	missing := strings.Join(r.Missing(), ", ")
+	if r.Needed() < len(r.Missing()) {
+		missing = fmt.Sprintf("any %d of %s", r.Needed(), missing)
+	}
 	var signed []string
 	for _, s := range r.Sigs {
 		signed = append(signed, s.Name)
 	}
 	switch {
-	case len(missing) == 0:
+	case r.Needed() == 0:
 		return "signed by " + strings.Join(signed, ", ") + ": complete"
 	case len(signed) == 0:
-		return "not signed yet by " + strings.Join(missing, ", ")
+		return "not signed yet by " + missing
 	}
-	return "signed by " + strings.Join(signed, ", ") + "; not yet by " + strings.Join(missing, ", ")
+	return "signed by " + strings.Join(signed, ", ") + "; not yet by " + missing
 }
 
 // ReadCopies reads copies of one proposal and merges their signatures.

@@ -1,0 +1,84 @@
+package agenda
+
+import (
+	"context"
+	"slices"
+
+	"github.com/milepost-log/milepost/certs/fault"
+	"github.com/milepost-log/milepost/node/client"
+	"github.com/milepost-log/milepost/record"
+	"github.com/milepost-log/milepost/verify"
+)
+
+// recordsPerRequest keeps each request well within a node's limits on size and time.
+const recordsPerRequest = 100
+
+// Submit submits a proposal's records in order, and returns an answer for each. A record that lacks signatures counts
+// as refused. After an error, the result has the answers so far.
+func Submit(ctx context.Context, node *client.Client, p *record.Proposal) (*client.SubmitAnswer, error) {
+	all := &client.SubmitAnswer{Records: []client.RecordAnswer{}}
+	for rest := p.Records; len(rest) > 0; rest = p.Records[len(all.Records):] {
+		notes, err := nextNotes(rest)
+		if err == nil && voidsOthers(rest[0].Record) && all.Refused() > 0 {
+			err = fault.New("superseded", "", "not submitted, because it would void the decisions that were refused above").
+				WithHint("apply those decisions first, or draft this one again in a separate proposal")
+		}
+		if err != nil {
+			all.Records = append(all.Records, client.RecordAnswer{
+				Status: "refused", Error: &client.ErrorBody{Code: fault.Code(err), Error: err.Error(), Hint: fault.Hint(err)},
+			})
+			continue
+		}
+		answer, err := node.SubmitAgain(ctx, notes...)
+		if err != nil {
+			return all, err
+		}
+		if len(answer.Records) != len(notes) {
+			return all, fault.New("unexpected", node.Address, "the node's response does not match the submitted records")
+		}
+		for i := range answer.Records {
+			if answer.Records[i].Error != nil {
+				findVariant(ctx, node, rest[i].Record, &answer.Records[i])
+			}
+		}
+		all.Records = append(all.Records, answer.Records...)
+		if answer.Size > all.Size {
+			all.Size, all.Checkpoint = answer.Size, answer.Checkpoint
+		}
+	}
+	return all, nil
+}
+
+// nextNotes returns the notes of the leading records that can share a request, or the reason why the first record has
+// no note. A record of the governance history is sent alone, because nodes check it against the applied state.
+func nextNotes(records []*record.Proposed) (notes [][]byte, err error) {
+	for _, p := range records[:min(len(records), recordsPerRequest)] {
+		note, err := p.Note()
+		alone := err != nil || Subject(p.Record) == ""
+		switch {
+		case alone && len(notes) > 0:
+			return notes, nil
+		case alone:
+			return [][]byte{note}, err
+		}
+		notes = append(notes, note)
+	}
+	return notes, nil
+}
+
+// findVariant replaces a refusal if the log already has the same decision with another quorum's signatures. If the
+// history cannot be fetched, the refusal stands.
+func findVariant(ctx context.Context, node *client.Client, r *record.Record, answer *client.RecordAnswer) {
+	var history []client.HistoryEntry
+	if name := Subject(r); name != "" {
+		history, _ = memberHistory(ctx, node, name)
+	} else if g, err := governanceHistory(ctx, node); err == nil {
+		history = g.History
+	}
+	for _, e := range slices.Backward(history) {
+		if logged, err := record.Open([]byte(e.Note)); err == nil && logged.SameDecision(r) {
+			*answer = client.RecordAnswer{Status: "present", Index: &e.Index, LeafHash: verify.Hex(logged.Hash)}
+			return
+		}
+	}
+}
