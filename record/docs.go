@@ -8,19 +8,21 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/milepost-log/milepost/internal/locale"
+
 	"github.com/milepost-log/milepost/record/jcs"
 )
 
 // classes lists the read classes in documentation order.
-var classes = []struct{ class, subject, history, readers string }{
-	{"V", "vehicle", "the vehicle's history", "dealers and inspection bodies that worked on the vehicle, its manufacturer, auditors and deciders of its cases; others need a grant"},
-	{"W", "workshop", "the workshop history", "the vehicle's dealers, its manufacturer and deciders of its cases; the owner and others need a grant"},
-	{"A", "access", "the access history", "the vehicle's dealers, its manufacturer and auditors; others need a grant"},
-	{"N", "notice", "members' notices", "all members"},
-	{"C", "campaign", "recalls", "all members"},
-	{"R", "anchor", "anchors for receipts", "all members"},
-	{"O", "member", "the members", "all members"},
-	{"G", Governance, "the log itself", "all members"},
+var classes = []struct{ class, subject, readers string }{
+	{"V", "vehicle", "dealers and inspection bodies that worked on the vehicle, its manufacturer, auditors and deciders of its cases; others need a grant"},
+	{"W", "workshop", "the vehicle's dealers, its manufacturer and deciders of its cases; the owner and others need a grant"},
+	{"A", "access", "the vehicle's dealers, its manufacturer and auditors; others need a grant"},
+	{"N", "notice", "all members"},
+	{"C", "campaign", "all members"},
+	{"R", "anchor", "all members"},
+	{"O", "member", "all members"},
+	{"G", Governance, "all members"},
 }
 
 // ReadClasses returns the read classes of the type's subjects: V, W, A, O, C, N, R or G.
@@ -60,7 +62,7 @@ func (t *Type) Readers() string {
 func ReadClassWords() string {
 	var parts []string
 	for _, c := range classes {
-		parts = append(parts, c.class+" "+c.history)
+		parts = append(parts, c.class+" "+historyName(locale.English, c.subject))
 	}
 	return strings.Join(parts, ", ")
 }
@@ -137,12 +139,12 @@ func Docs() []byte {
 	for _, c := range classes {
 		subject := map[string]string{"vehicle": "vehicle/VIN`, `vehicle/short/NUMBER", "workshop": "workshop/VIN", "access": "access/VIN", "notice": "notice/NAME",
 			"campaign": "campaign/ID", "anchor": "anchor/NAME/SEQUENCE", "member": "member/NAME", Governance: Governance}[c.subject]
-		fmt.Fprintf(&b, "| %s | `%s` | %s | %s |\n", c.class, subject, c.history, c.readers)
+		fmt.Fprintf(&b, "| %s | `%s` | %s | %s |\n", c.class, subject, historyName(locale.English, c.subject), c.readers)
 	}
 	b.WriteString("\n" + docsFields)
 	writeFields(&b, fieldInfos(nil, envelope, ""))
 	for _, c := range classes {
-		writeClass(&b, c.class, c.history)
+		writeClass(&b, c.class, historyName(locale.English, c.subject))
 	}
 	writeForms(&b)
 	return b.Bytes()

@@ -1,8 +1,6 @@
 package record
 
 import (
-	"strings"
-
 	"github.com/milepost-log/milepost/record/jcs"
 )
 
@@ -29,34 +27,6 @@ var (
 	casePrev       = need("prev", hexHash, "leaf hash of the newest record of the case")
 	reasons        = need("reasons", Text{1000}, "reasons for the decision")
 )
-
-// word formats a code for display.
-func word(b jcs.Value, field string) string { return strings.ReplaceAll(b.Get(field).Str, "_", " ") }
-
-// short abbreviates a leaf hash for display.
-func short(hash string) string { return hash[:12] }
-
-// miles formats an odometer value with its unit, if any: 84,210 km. It returns "" if there is no value.
-func miles(v jcs.Value) string {
-	if !v.Has("value") {
-		return ""
-	}
-	return Thousands(v.Get("value").Int) + map[string]string{"KMT": " km", "SMI": " mi"}[v.Get("unit").Str]
-}
-
-// describeCorrection formats the value, unit and time that a correction claims or a decision sets.
-func describeCorrection(v jcs.Value) string {
-	var parts []string
-	if m := miles(v); m != "" {
-		parts = append(parts, m)
-	} else if v.Has("unit") {
-		parts = append(parts, map[string]string{"KMT": "in kilometres", "SMI": "in miles"}[v.Get("unit").Str])
-	}
-	if v.Has("event_time") {
-		parts = append(parts, "read at "+v.Get("event_time").Str)
-	}
-	return strings.Join(parts, ", ")
-}
 
 // once rejects duplicates in a list of texts, or in one field of a list of objects.
 func once(list jcs.Value, field, at string) error {

@@ -20,10 +20,10 @@ type Type struct {
 	Writers []string // default writers: member kinds, KIND:role, DEV, NODE, any, GOV or admin
 	Fresh   string   // how soon after the event the record is expected to be logged
 	Body    Object
-	// Say returns a short summary of a body and its formatted mileage, if any.
+	// Say returns the English title of a body and its formatted mileage, if any. Only governed types set it
+	// themselves; for the others it is derived from [Type.Describe].
 	Say func(body jcs.Value) (what, mileage string)
-	// Details returns further lines of description that are of interest to a buyer. They never include commitments.
-	// Details may be nil.
+	// Details returns the English details of [Type.Describe]. It is nil for governed types.
 	Details func(body jcs.Value) []string
 	// Rule validates constraints that involve several fields. It may be nil. The Demands field describes these
 	// constraints for users.
@@ -165,6 +165,7 @@ func define(types ...Type) {
 		if table[t.Name] != nil {
 			panic("record type defined twice: " + t.Name)
 		}
+		t.describeInEnglish()
 		table[t.Name] = t
 	}
 }

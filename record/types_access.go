@@ -1,12 +1,6 @@
 package record
 
-import (
-	"fmt"
-	"slices"
-	"strings"
-
-	"github.com/milepost-log/milepost/record/jcs"
-)
+import "github.com/milepost-log/milepost/record/jcs"
 
 // Access grants and read logging.
 func init() {
@@ -31,7 +25,6 @@ func init() {
 				`"grantee":{"secret_sha256":"` + exampleHash + `"},"purpose":"purchase","reading_ref":"` + exampleHash + `",` +
 				`"to":"2026-12-31","types":["odometer.reading/1"]}`,
 			Demands: "reading_ref is required if the basis is presence. The last date (to) must not precede the first date (from).",
-			Say:     describeGrant,
 			Rule: func(r *Record) error {
 				if r.Body.Get("basis").Str == "presence" && !r.Body.Has("reading_ref") {
 					return badField("body.reading_ref", "the basis presence requires a reading of the vehicle")
@@ -44,7 +37,6 @@ func init() {
 			Subjects: []string{"access"}, Writers: []string{"DLR", "MFR"}, Fresh: "real time",
 			Body:    Object{grant},
 			Example: `{"grant":"` + exampleHash + `"}`,
-			Say:     func(b jcs.Value) (string, string) { return "ends grant " + short(b.Get("grant").Str), "" },
 		},
 		Type{
 			Name: "access.used/1", Sentence: "the vehicle's history was read under a grant",
@@ -54,9 +46,6 @@ func init() {
 				need("size", Whole{1, jcs.MaxInt}, "tree size at the time of the read"), need("types", scope, "which types were read: all, or a list"),
 			},
 			Example: `{"authentication":"grant_link","grant":"` + exampleHash + `","size":4711,"types":"all"}`,
-			Say: func(b jcs.Value) (string, string) {
-				return fmt.Sprintf("grant %s used (%s), tree size %d", short(b.Get("grant").Str), word(b, "authentication"), b.Get("size").Int), ""
-			},
 		},
 		Type{
 			Name: "access.read/1", Sentence: "a member read the vehicle's history without a grant",
@@ -68,9 +57,6 @@ func init() {
 				need("size", Whole{1, jcs.MaxInt}, "tree size at the time of the read"),
 			},
 			Example: `{"member":"dealer.example/lyon","right":"work","size":4711}`,
-			Say: func(b jcs.Value) (string, string) {
-				return fmt.Sprintf("read by %s, which %s, tree size %d", b.Get("member").Str, RightWords(b.Get("right").Str), b.Get("size").Int), ""
-			},
 		},
 		Type{
 			Name: "documents.shared/1", Sentence: "an author shares the documents of its records, or stops sharing them",
@@ -83,59 +69,6 @@ func init() {
 				}, "the readers and documents"),
 			},
 			Example: `{"open":true,"with":{"grant":"` + exampleHash + `"}}`,
-			Say: func(b jcs.Value) (string, string) {
-				may, grant := "may", b.Get("with").Get("grant").Str
-				if b.Get("open").Int == 0 {
-					may = "may no longer"
-				}
-				if grant != "" {
-					return "readers under grant " + short(grant) + " " + may + " open the documents of its author's records", ""
-				}
-				return "whoever reads record " + short(b.Get("with").Get("readers_of").Str) + " " + may + " open its documents", ""
-			},
 		},
 	)
-}
-
-// RightWords describes a value of the field "right" in an access.read record.
-func RightWords(right string) string {
-	return map[string]string{
-		"work": "worked on the vehicle", "maker": "made it", "decision": "may decide a case about it", "party": "is a party to a case about it",
-		"audit": "audits the log", "node": "runs a node",
-	}[right]
-}
-
-func describeGrant(b jcs.Value) (string, string) {
-	whom := "whoever has the link"
-	if m := b.Get("grantee").Get("member"); m.Kind != 0 {
-		whom = m.Str
-	}
-	return fmt.Sprintf("%s may read %s until %s, for: %s", whom, ScopeWords(b.Get("types")), b.Get("expires").Str, b.Get("purpose").Str), ""
-}
-
-// ScopeWords describes the scope of a grant. If the grant covers all record types of a history, the description
-// names that history. Any remaining types are listed individually.
-func ScopeWords(scope jcs.Value) string {
-	if scope.Kind != jcs.List {
-		return "everything about the vehicle"
-	}
-	var parts []string
-	rest := scope.Strings()
-	for _, c := range classes {
-		var all []string
-		for _, t := range Types() {
-			if slices.Contains(t.ReadClasses(), c.class) {
-				all = append(all, t.Name)
-			}
-		}
-		in := func(t string) bool { return slices.Contains(all, t) }
-		if !slices.ContainsFunc(all, func(t string) bool { return !slices.Contains(rest, t) }) {
-			parts, rest = append(parts, c.history), slices.DeleteFunc(rest, in)
-		}
-	}
-	parts = append(parts, rest...)
-	if n := len(parts) - 1; n > 0 {
-		return strings.Join(parts[:n], ", ") + " and " + parts[n]
-	}
-	return strings.Join(parts, "")
 }

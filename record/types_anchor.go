@@ -23,9 +23,6 @@ func init() {
 		},
 		Example: `{"commitment":"` + exampleHash + `","previous":"` + exampleHashB + `","sequence":2}`,
 		Demands: "The subject consists of the author's name and the sequence number.",
-		Say: func(b jcs.Value) (string, string) {
-			return fmt.Sprintf("anchor %d of off-log events", b.Get("sequence").Int), ""
-		},
 		Rule: func(r *Record) error {
 			if want := anchorSubject(r.Author, r.Body); r.Subjects[0] != want {
 				return badField("subjects", "an anchor belongs to its author, so the subject must be %s", want)

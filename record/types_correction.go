@@ -3,7 +3,6 @@ package record
 import (
 	"encoding/base64"
 	"slices"
-	"strings"
 
 	"github.com/milepost-log/milepost/certs/fault"
 	"github.com/milepost-log/milepost/record/jcs"
@@ -45,14 +44,7 @@ func init() {
 			Example: `{"after":"` + exampleHashB + `","claim":{"event_time":"2026-05-04T10:12:00+02:00","unit":"KMT","value":31450},"field":"value",` +
 				`"for":"self","noticed_by":"author","reason":"transposed","target":"` + exampleHash + `"}`,
 			Demands: "The claim must give a new value for the field that is being corrected, unless the reason is duplicate. The field vehicle and the reason wrong_vehicle must be used together, with an empty claim.",
-			Say: func(b jcs.Value) (string, string) {
-				s := "correction of reading " + short(b.Get("target").Str) + " requested (" + word(b, "reason") + ")"
-				if c := describeCorrection(b.Get("claim")); c != "" {
-					s += ": " + c + " is right"
-				}
-				return s, ""
-			},
-			Rule: checkCorrection,
+			Rule:    checkCorrection,
 		},
 		Type{
 			Name: "correction.decided/1", Sentence: "a correction request is decided",
@@ -70,16 +62,6 @@ func init() {
 				`"effective":{"event_time":"2026-05-04T10:12:00+02:00","unit":"KMT","value":31450},"outcome":"accepted","prev":"` + exampleHash + `",` +
 				`"reasons":"the invoice shows it","rules":1}`,
 			Demands: "The field effective must not be empty. The fields effective and admits are allowed only if the outcome is accepted.",
-			Say: func(b jcs.Value) (string, string) {
-				s := "correction " + b.Get("outcome").Str
-				if e := describeCorrection(b.Get("effective")); e != "" {
-					s += ": " + e + " counts"
-				}
-				if a := describeCorrection(b.Get("admits")); a != "" {
-					s += "; also admitted: " + a
-				}
-				return s, ""
-			},
 			Rule: func(r *Record) error {
 				for _, f := range [...]string{"admits", "effective"} {
 					if r.Body.Has(f) && r.Body.Get("outcome").Str != "accepted" {
@@ -99,21 +81,7 @@ func init() {
 			},
 			Example: `{"case":"` + exampleHash + `","note":"` + exampleNote + `","prev":"` + exampleHash + `","to_vehicle":"` + exampleOther + `"}`,
 			Demands: "The note must be an odometer.reading from this log. The subjects are that reading's vehicle and, if present, to_vehicle.",
-			Say: func(b jcs.Value) (string, string) {
-				s, from := "a reading", "one vehicle"
-				if r, err := openCarried(b); err == nil {
-					from = strings.TrimPrefix(r.Vehicle(), "vehicle/")
-					if r.Body.Has("value") {
-						s += " of " + miles(r.Body)
-					}
-				}
-				s += ", entered for " + from + ", "
-				if to := b.Get("to_vehicle"); to.Kind != 0 {
-					return s + "belongs to " + to.Str, ""
-				}
-				return s + "belongs to an unknown vehicle", ""
-			},
-			Rule: checkReattributed,
+			Rule:    checkReattributed,
 		},
 	)
 }

@@ -1,11 +1,5 @@
 package record
 
-import (
-	"fmt"
-
-	"github.com/milepost-log/milepost/record/jcs"
-)
-
 var (
 	troubleCode = matches("a trouble code such as P0A80", newSpelling(`^[PCBU][0-3][0-9A-F]{3}$`))
 	failureType = matches("a failure type of two hexadecimal digits such as 1F", newSpelling(`^[0-9A-F]{2}$`))
@@ -35,13 +29,6 @@ func init() {
 			`"dtcs":[{"code":"P0A80","failure_type":"1F","status":"stored"}],"mil_on":true,"protocol":"uds","reading_ref":"` + exampleHash + `",` +
 			`"soh_100":9120,"source":"workshop","tool":"Consult III 12.1"}`,
 		Demands: "brake_pad_wear must name at least one wheel. Each combination of code, failure type and status may appear once.",
-		Say: func(b jcs.Value) (string, string) {
-			if n := len(b.Get("dtcs").List); n > 0 {
-				return fmt.Sprintf("trouble codes: %d", n), ""
-			}
-			return "no trouble codes", ""
-		},
-		Details: scanDetails,
 		Rule: func(r *Record) error {
 			seen := map[[3]string]bool{}
 			for i, d := range r.Body.Get("dtcs").List {

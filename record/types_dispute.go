@@ -1,12 +1,5 @@
 package record
 
-import (
-	"fmt"
-	"strings"
-
-	"github.com/milepost-log/milepost/record/jcs"
-)
-
 // Disputes before an arbitrator.
 func init() {
 	vehicle, anyone, arbitrator := []string{"vehicle"}, []string{WriterAny}, []string{"ARB"}
@@ -44,20 +37,13 @@ func init() {
 			Example: `{"arbitrator":"arbiter.example","claim":"rolled_back","for":"buyer","remedy":"that the reading of the sale does not count",` +
 				`"targets":["` + exampleHash + `"]}`,
 			Demands: "Each target may appear once.",
-			Say: func(b jcs.Value) (string, string) {
-				return fmt.Sprintf("dispute opened for the %s: %s; records disputed: %d; arbitrator %s",
-					strings.Replace(b.Get("for").Str, "self", "author", 1), word(b, "claim"), len(b.Get("targets").List), b.Get("arbitrator").Str), ""
-			},
-			Rule: func(r *Record) error { return once(r.Body.Get("targets"), "", "body.targets") },
+			Rule:    func(r *Record) error { return once(r.Body.Get("targets"), "", "body.targets") },
 		},
 		Type{
 			Name: "dispute.answered/1", Sentence: "the author of a disputed record responds",
 			Subjects: vehicle, Writers: anyone, Fresh: "within the deadline of the case", Case: "dispute",
 			Body:    Object{caseID, need("position", Enum{"admits", "denies", "no_knowledge"}, "the author's position"), casePrev},
 			Example: `{"case":"` + exampleHash + `","position":"denies","prev":"` + exampleHash + `"}`,
-			Say: func(b jcs.Value) (string, string) {
-				return "answer to the dispute: " + map[string]string{"admits": "admitted", "denies": "denied", "no_knowledge": "no knowledge"}[b.Get("position").Str], ""
-			},
 		},
 		Type{
 			Name: "dispute.decided/1", Sentence: "the arbitrator decides a dispute",
@@ -65,7 +51,6 @@ func init() {
 			Body:    Object{caseID, costs, findings, casePrev, reasons},
 			Example: `{"case":"` + exampleHash + `","costs":"` + exampleB64 + `",` + found + `,"prev":"` + exampleHash + `","reasons":"the inspection of the year before shows more"}`,
 			Demands: findingsDemand,
-			Say:     func(b jcs.Value) (string, string) { return "dispute decided: " + describeFindings(b), "" },
 			Rule:    checkFindings,
 		},
 		Type{
@@ -73,7 +58,6 @@ func init() {
 			Subjects: vehicle, Writers: anyone, Fresh: "within the window of the case", Case: "dispute",
 			Body:    Object{caseID, casePrev},
 			Example: `{"case":"` + exampleHash + `","prev":"` + exampleHash + `"}`,
-			Say:     func(jcs.Value) (string, string) { return "appeal against the decision of the dispute", "" },
 		},
 		Type{
 			Name: "dispute.appeal_decided/1", Sentence: "another arbitrator decides the appeal of a dispute",
@@ -82,38 +66,7 @@ func init() {
 			Example: `{"case":"` + exampleHash + `","costs":"` + exampleB64 + `",` + found + `,"outcome":"upheld","prev":"` + exampleHash + `",` +
 				`"reasons":"the examination confirms it"}`,
 			Demands: findingsDemand,
-			Say: func(b jcs.Value) (string, string) {
-				outcome := map[string]string{"upheld": "the decision stands", "granted": "the appeal succeeds", "partly": "the appeal succeeds in part"}
-				return "appeal decided, " + outcome[b.Get("outcome").Str] + ": " + describeFindings(b), ""
-			},
-			Rule: checkFindings,
+			Rule:    checkFindings,
 		},
 	)
-}
-
-// describeFindings summarises the findings and any corrected values.
-func describeFindings(b jcs.Value) string {
-	count := map[string]int{}
-	for _, f := range b.Get("findings").List {
-		count[f.Get("finding").Str]++
-	}
-	var parts []string
-	for _, w := range [...]struct{ finding, one, many string }{
-		{"actual", "1 record is true", "%d records are true"},
-		{"not_actual", "1 record is not true", "%d records are not true"},
-		{"undetermined", "1 record is undetermined", "%d records are undetermined"},
-	} {
-		switch n := count[w.finding]; {
-		case n == 1:
-			parts = append(parts, w.one)
-		case n > 1:
-			parts = append(parts, fmt.Sprintf(w.many, n))
-		}
-	}
-	for _, f := range b.Get("findings").List {
-		if e := describeCorrection(f.Get("effective")); e != "" {
-			parts = append(parts, "record "+short(f.Get("target").Str)+" is corrected to "+e)
-		}
-	}
-	return strings.Join(parts, ", ")
 }

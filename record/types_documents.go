@@ -1,20 +1,10 @@
 package record
 
-import "github.com/milepost-log/milepost/record/jcs"
-
 // Documents received from outside the log, and documents issued by members.
 func init() {
 	issuers := []string{"DLR", "MFR", "INS"}
 	issued := Object{asOf, documentDigest, may("method", Text{32}, "method and version used to produce the document")}
 	const example = `{"as_of":4711,"digest":"` + exampleHash + `","method":"market-3"}`
-	describeAs := func(what string) func(jcs.Value) (string, string) {
-		return func(b jcs.Value) (string, string) {
-			if b.Has("method") {
-				return what + " issued, made by " + b.Get("method").Str, ""
-			}
-			return what + " issued", ""
-		}
-	}
 	define(
 		Type{
 			Name: "evidence.external/1", Sentence: "a document from a non-member is submitted",
@@ -30,10 +20,6 @@ func init() {
 			Example: `{"issued":"2021-03-09","issuer":"Garage Dupont, Lyon","kind":"invoice","reading":{"precision":"exact","unit":"KMT","value":21840},"trust":"document_seen"}`,
 			Papers:  true,
 			Demands: "The date of issue must not be after event_time.",
-			Say: func(b jcs.Value) (string, string) {
-				trust := map[string]string{"document_seen": "document seen", "copy": "copy seen", "claimed": "claimed, not seen"}[b.Get("trust").Str]
-				return word(b, "kind") + " from " + b.Get("issuer").Str + " submitted, dated " + b.Get("issued").Str + "; " + trust, miles(b.Get("reading"))
-			},
 			Rule: func(r *Record) error {
 				if day := r.EventTime.Format("2006-01-02"); r.Body.Get("issued").Str > day {
 					return badField("body.issued", "%s is after the event, %s", r.Body.Get("issued").Str, day)
@@ -46,22 +32,21 @@ func init() {
 			Subjects: []string{"access"}, Writers: issuers, Fresh: "real time",
 			Body:    Object{asOf, documentDigest, need("requester", Enum{"owner", "buyer", "insurer", "court", "dealer"}, "recipient of the report")},
 			Example: `{"as_of":4711,"digest":"` + exampleHash + `","requester":"buyer"}`,
-			Say:     func(b jcs.Value) (string, string) { return "report issued for the " + b.Get("requester").Str, "" },
 		},
 		Type{
 			Name: "document.issued/1", Sentence: "a document about the vehicle is issued",
 			Subjects: []string{"access"}, Writers: issuers, Fresh: "real time",
-			Body: issued, Example: example, Say: describeAs("document"),
+			Body: issued, Example: example,
 		},
 		Type{
 			Name: "advice.issued/1", Sentence: "maintenance advice is issued",
 			Subjects: []string{"workshop"}, Writers: issuers, Fresh: "real time",
-			Body: issued, Example: example, Say: describeAs("advice"),
+			Body: issued, Example: example,
 		},
 		Type{
 			Name: "valuation.issued/1", Sentence: "a valuation of the vehicle is issued",
 			Subjects: []string{"access"}, Writers: issuers, Fresh: "monthly",
-			Body: issued, Example: example, Say: describeAs("valuation"),
+			Body: issued, Example: example,
 		},
 	)
 }

@@ -1,12 +1,5 @@
 package record
 
-import (
-	"strconv"
-	"strings"
-
-	"github.com/milepost-log/milepost/record/jcs"
-)
-
 // Erasure of off-log data, and legal holds that prevent it.
 func init() {
 	hold := Object{
@@ -14,11 +7,6 @@ func init() {
 	}
 	const example = `{"reason":"litigation","records":["` + exampleHash + `"]}`
 	check := func(r *Record) error { return once(r.Body.Get("records"), "", "body.records") }
-	describeAs := func(what string) func(jcs.Value) (string, string) {
-		return func(b jcs.Value) (string, string) {
-			return what + ", reason: " + word(b, "reason") + "; records: " + strconv.Itoa(len(b.Get("records").List)), ""
-		}
-	}
 	define(
 		Type{
 			Name: "personal.erased/1", Sentence: "the holder of a record's personal data has erased it",
@@ -29,10 +17,7 @@ func init() {
 			},
 			Example: `{"basis":"request","fields":["owner"],"record":"` + exampleHash + `"}`,
 			Demands: "Each field may appear once.",
-			Say: func(b jcs.Value) (string, string) {
-				return "personal data of record " + short(b.Get("record").Str) + " erased by its holder: " + strings.Join(b.Get("fields").Strings(), ", "), ""
-			},
-			Rule: func(r *Record) error { return once(r.Body.Get("fields"), "", "body.fields") },
+			Rule:    func(r *Record) error { return once(r.Body.Get("fields"), "", "body.fields") },
 		},
 		Type{
 			Name: "document.erased/1", Sentence: "a document that a record names is erased, or a node has deleted its copies",
@@ -42,23 +27,16 @@ func init() {
 				may("node", code, "in a confirmation, the node that has deleted its copy"), need("record", anyRecord, "leaf hash of the record"),
 			},
 			Example: `{"basis":"request","digest":"` + exampleHashB + `","node":"lyon","record":"` + exampleHash + `"}`,
-			Say: func(b jcs.Value) (string, string) {
-				what := "document " + short(b.Get("digest").Str) + " of record " + short(b.Get("record").Str)
-				if node := b.Get("node").Str; node != "" {
-					return "node " + node + " has deleted " + what, ""
-				}
-				return what + " erased, on the ground: " + word(b, "basis"), ""
-			},
 		},
 		Type{
 			Name: "hold.placed/1", Sentence: "a legal hold requires the documents of some records to be retained",
 			Subjects: []string{"workshop"}, Writers: []string{"ARB", "MFR"}, Fresh: "real time",
-			Body: hold, Example: example, Say: describeAs("documents must be kept"), Rule: check, Demands: "Each record may appear once.",
+			Body: hold, Example: example, Rule: check, Demands: "Each record may appear once.",
 		},
 		Type{
 			Name: "hold.released/1", Sentence: "a legal hold is released",
 			Subjects: []string{"workshop"}, Writers: []string{"ARB", "MFR"}, Fresh: "real time",
-			Body: hold, Example: example, Say: describeAs("documents need no longer be kept"), Rule: check, Demands: "Each record may appear once.",
+			Body: hold, Example: example, Rule: check, Demands: "Each record may appear once.",
 		},
 	)
 }

@@ -1,7 +1,5 @@
 package record
 
-import "github.com/milepost-log/milepost/record/jcs"
-
 // Insurance events.
 func init() {
 	define(Type{
@@ -13,8 +11,5 @@ func init() {
 			mayReadingRef, need("severity", Enum{"minor", "moderate", "severe"}, "severity"),
 		},
 		Example: `{"claim":"` + exampleB64 + `","kind":"damage","reading_ref":"` + exampleHash + `","severity":"moderate"}`,
-		Say: func(b jcs.Value) (string, string) {
-			return "insurer reports: " + word(b, "kind") + ", " + b.Get("severity").Str, ""
-		},
 	})
 }

@@ -1,11 +1,5 @@
 package record
 
-import (
-	"fmt"
-
-	"github.com/milepost-log/milepost/record/jcs"
-)
-
 // Notices from one member to all others.
 func init() {
 	notice := []string{"notice"}
@@ -28,11 +22,6 @@ func init() {
 			Example: `{"intervals":[{"km":30000,"months":24,"op_codes":["BR-1","CF-1"],"tolerance_days":30,"tolerance_km":1500}],` +
 				`"model_match":{"vds_pattern":"AZ0CP?","wmi":"1N4"},"plan":"leaf-2013"}`,
 			Demands: "Each interval has a distance or a number of months.",
-			Say: func(b jcs.Value) (string, string) {
-				m := b.Get("model_match")
-				return fmt.Sprintf("service plan %s for VINs that begin with %s%s, intervals: %d",
-					b.Get("plan").Str, m.Get("wmi").Str[:3], m.Get("vds_pattern").Str, len(b.Get("intervals").List)), ""
-			},
 			Rule: func(r *Record) error {
 				for i, v := range r.Body.Get("intervals").List {
 					if !v.Has("km") && !v.Has("months") {
@@ -50,16 +39,7 @@ func init() {
 			},
 			Example: `{"from":"2026-05-04T08:00:00Z","reason":"network","to":"2026-05-04T17:30:00Z"}`,
 			Demands: "The end (to) must not precede the start (from).",
-			Say: func(b jcs.Value) (string, string) {
-				s := "no records could be entered from " + b.Get("from").Str
-				if b.Has("to") {
-					s += " to " + b.Get("to").Str
-				} else {
-					s += " on"
-				}
-				return s + ", reason: " + word(b, "reason"), ""
-			},
-			Rule: func(r *Record) error { return checkPeriod(r.Body, "from", "to") },
+			Rule:    func(r *Record) error { return checkPeriod(r.Body, "from", "to") },
 		},
 	)
 }

@@ -3,8 +3,6 @@ package record
 import (
 	"slices"
 	"strconv"
-
-	"github.com/milepost-log/milepost/record/jcs"
 )
 
 // Odometer readings, replacements, rollovers and disclosures.
@@ -25,8 +23,6 @@ func init() {
 			},
 			Example: `{"ecu_km":31449,"precision":"exact","purpose":"service_in","result":"read","source":"visual","unit":"KMT","value":31450}`,
 			Demands: "The fields precision, unit and value are required if the result is read, and are forbidden otherwise. A value of 0, 1 or 999999 requires sentinel in confirmed.",
-			Say:     describeReading,
-			Details: readingDetails,
 			Rule:    checkReading,
 		},
 		Type{
@@ -41,23 +37,7 @@ func init() {
 			},
 			Example: `{"after_ref":"` + exampleHash + `","before_ref":"` + exampleHashB + `","door_notice":true,"kind":"replaced","part_no":"24810-3NA0A"}`,
 			Demands: differsDemand,
-			Say: func(b jcs.Value) (string, string) {
-				s := map[string]string{
-					"replaced": "odometer replaced", "repaired": "odometer repaired", "reset": "odometer reset",
-					"unit_changed": "odometer counts in another unit from here on", "cluster_swapped": "instrument cluster swapped",
-				}[b.Get("kind").Str]
-				if !b.Has("before_ref") {
-					s += "; the previous reading is unknown"
-				}
-				return s, ""
-			},
-			Details: func(b jcs.Value) []string {
-				if b.Get("door_notice").Int == 1 {
-					return []string{"a notice is attached to the door frame"}
-				}
-				return nil
-			},
-			Rule: checkBeforeAfter,
+			Rule:    checkBeforeAfter,
 		},
 		Type{
 			Name: "odometer.rollover/1", Sentence: "the odometer has rolled over to zero",
@@ -68,10 +48,7 @@ func init() {
 			},
 			Example: `{"after_ref":"` + exampleHash + `","before_ref":"` + exampleHashB + `","digits":5}`,
 			Demands: differsDemand,
-			Say: func(b jcs.Value) (string, string) {
-				return "odometer of " + strconv.FormatInt(b.Get("digits").Int, 10) + " digits rolled over to zero", ""
-			},
-			Rule: checkBeforeAfter,
+			Rule:    checkBeforeAfter,
 		},
 		Type{
 			Name: "odometer.disclosure/1", Sentence: "a seller certifies the mileage at a transfer",
@@ -81,9 +58,6 @@ func init() {
 				readingRef, need("transfer_date", dayForm, "day of the transfer"),
 			},
 			Example: `{"certification":"actual","reading_ref":"` + exampleHash + `","transfer_date":"2026-05-04"}`,
-			Say: func(b jcs.Value) (string, string) {
-				return "mileage certified for the transfer of " + b.Get("transfer_date").Str + ": " + word(b, "certification"), ""
-			},
 		},
 	)
 }
@@ -95,17 +69,6 @@ func checkBeforeAfter(r *Record) error {
 		return badField("body.before_ref", "before_ref and after_ref name the same reading")
 	}
 	return nil
-}
-
-func describeReading(b jcs.Value) (what, mileage string) {
-	what = word(b, "purpose")
-	switch b.Get("result").Str {
-	case "unreadable":
-		return what + ", odometer unreadable", ""
-	case "no_odometer":
-		return what + ", no odometer", ""
-	}
-	return what, miles(b)
 }
 
 // Thousands formats a number with thousands separators.

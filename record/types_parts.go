@@ -1,9 +1,5 @@
 package record
 
-import (
-	"github.com/milepost-log/milepost/record/jcs"
-)
-
 // Orders and returns of parts for warranty claims.
 func init() {
 	workshop, both := []string{"workshop"}, []string{"DLR", "MFR"}
@@ -22,22 +18,6 @@ func init() {
 			},
 			Example: `{"claim_case":"` + exampleHash + `","part_no":"21010-4","quantity":1,"status":"requested","unique":true}`,
 			Demands: "case and prev are required for every status except requested, which forbids them. claim_case, part_no, quantity and unique require the status requested; expected requires ordered; reason requires refused or cancelled.",
-			Say: func(b jcs.Value) (string, string) {
-				s := "part order: " + word(b, "status")
-				if b.Has("part_no") {
-					s = "part ordered: " + b.Get("part_no").Str
-				}
-				if b.Get("unique").Int == 1 {
-					s += ", made for this vehicle"
-				}
-				if b.Has("expected") {
-					s += ", expected " + b.Get("expected").Str
-				}
-				if b.Has("reason") {
-					s += ", reason: " + word(b, "reason")
-				}
-				return s, ""
-			},
 			Rule: func(r *Record) error {
 				if err := checkCaseLinks(r, r.Body.Get("status").Str != "requested"); err != nil {
 					return err
@@ -58,13 +38,6 @@ func init() {
 			},
 			Example: `{"order_case":"` + exampleHash + `","reason":"wrong_part","status":"requested"}`,
 			Demands: "case and prev are required for every status except requested, which forbids them. order_case requires the status requested; amount requires credited; reason requires requested or refused.",
-			Say: func(b jcs.Value) (string, string) {
-				s := "part return: " + word(b, "status")
-				if b.Has("reason") {
-					s += ", reason: " + word(b, "reason")
-				}
-				return s, ""
-			},
 			Rule: func(r *Record) error {
 				if err := checkCaseLinks(r, r.Body.Get("status").Str != "requested"); err != nil {
 					return err

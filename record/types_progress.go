@@ -1,7 +1,5 @@
 package record
 
-import "github.com/milepost-log/milepost/record/jcs"
-
 // The progress of a repair order.
 func init() {
 	states := Enum{
@@ -20,9 +18,5 @@ func init() {
 		},
 		Example: `{"expected":"2026-05-06","order":"019df20c-5a00-7000-8000-000000000001","order_no":"A-1001",` +
 			`"reading_in":"` + exampleHash + `","state":"awaiting_parts","work_types":["brakes"]}`,
-		Say: func(b jcs.Value) (string, string) {
-			order := "repair order" + labelled(" ", b, "order_no")
-			return order + ": " + word(b, "state") + labelled(", expected ", b, "expected"), ""
-		},
 	})
 }

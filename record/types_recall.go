@@ -1,11 +1,5 @@
 package record
 
-import (
-	"fmt"
-
-	"github.com/milepost-log/milepost/record/jcs"
-)
-
 // CampaignSubject returns the subject of a recall campaign's history.
 func CampaignSubject(id string) string { return "campaign/" + id }
 
@@ -16,14 +10,6 @@ func init() {
 	id := need("case", hexHash, "leaf hash of the recall.published")
 	prev := need("prev", hexHash, "leaf hash of this vehicle's newest record of the campaign")
 	why := need("reason", code, "why")
-	describeAs := func(what string) func(jcs.Value) (string, string) {
-		return func(b jcs.Value) (string, string) {
-			if b.Has("reason") {
-				return what + ", reason: " + word(b, "reason"), ""
-			}
-			return what, ""
-		}
-	}
 	define(
 		Type{
 			Name: "recall.published/1", Sentence: "a manufacturer publishes a recall",
@@ -37,13 +23,6 @@ func init() {
 			Example: `{"affected":1000,"authority":"NHTSA","campaign":"26V-014","component":"brake booster","consequence":"longer braking distance",` +
 				`"defect":"the diaphragm may tear","remedy":"replace the booster","safety":true}`,
 			Demands: "The subject must be campaign/ followed by the campaign number.",
-			Say: func(b jcs.Value) (string, string) {
-				s := fmt.Sprintf("recall %s published: %s; vehicles: %s", b.Get("campaign").Str, b.Get("component").Str, Thousands(b.Get("affected").Int))
-				if b.Get("safety").Int == 1 {
-					s += "; safety recall"
-				}
-				return s, ""
-			},
 			Rule: func(r *Record) error {
 				if want := CampaignSubject(r.Body.Get("campaign").Str); r.Subjects[0] != want {
 					return badField("subjects", "the body names the campaign %s, so the subject is %s", clip(r.Body.Get("campaign").Str), clip(want))
@@ -56,7 +35,6 @@ func init() {
 			Subjects: campaign, Writers: maker, Fresh: "on publishing", Case: "campaign",
 			Body:    Object{id, casePrev, why},
 			Example: `{"case":"` + exampleHash + `","prev":"` + exampleHash + `","reason":"all_found"}`,
-			Say:     describeAs("recall closed"),
 		},
 		Type{
 			Name: "recall.affects/1", Sentence: "a recall concerns this vehicle",
@@ -67,12 +45,6 @@ func init() {
 			},
 			Example: `{"again":true,"case":"` + exampleHash + `","prev":"` + exampleHashB + `","reason":"remedy_failed"}`,
 			Demands: "If the field again is present, it must be true and accompanied by prev and reason.",
-			Say: func(b jcs.Value) (string, string) {
-				if b.Has("again") {
-					return "recall open again, reason: " + word(b, "reason"), ""
-				}
-				return "the vehicle is recalled", ""
-			},
 			Rule: func(r *Record) error {
 				again := r.Body.Has("again")
 				if again && r.Body.Get("again").Int != 1 {
@@ -94,21 +66,18 @@ func init() {
 			Subjects: both, Writers: handled, Fresh: "within the deadline of the case", Case: "recall",
 			Body:    Object{id, need("means", Enum{"mail", "post", "app", "visit"}, "how"), prev},
 			Example: `{"case":"` + exampleHash + `","means":"post","prev":"` + exampleHashB + `"}`,
-			Say:     func(b jcs.Value) (string, string) { return "owner notified of the recall by " + b.Get("means").Str, "" },
 		},
 		Type{
 			Name: "recall.remedied/1", Sentence: "a recall is carried out on this vehicle",
 			Subjects: both, Writers: handled, Fresh: "real time", Case: "recall",
 			Body:    Object{id, need("op_code", Text{32}, "code of the operation"), prev, readingRef},
 			Example: `{"case":"` + exampleHash + `","op_code":"RC-14","prev":"` + exampleHashB + `","reading_ref":"` + exampleHash + `"}`,
-			Say:     func(b jcs.Value) (string, string) { return "recall carried out, operation " + b.Get("op_code").Str, "" },
 		},
 		Type{
 			Name: "recall.lifted/1", Sentence: "a recall does not concern this vehicle any more",
 			Subjects: both, Writers: maker, Fresh: "on publishing", Case: "recall",
 			Body:    Object{id, prev, why},
 			Example: `{"case":"` + exampleHash + `","prev":"` + exampleHashB + `","reason":"vin_by_mistake"}`,
-			Say:     describeAs("recall lifted"),
 		},
 	)
 }

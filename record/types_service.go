@@ -1,12 +1,6 @@
 package record
 
-import (
-	"fmt"
-	"strconv"
-	"time"
-
-	"github.com/milepost-log/milepost/record/jcs"
-)
+import "time"
 
 var line = Object{
 	may("campaign", Text{32}, "related recall campaign"), may("cause", Text{120}, "what was found"),
@@ -38,10 +32,6 @@ func init() {
 				`"next_service":{"date":"2027-05-04","km":45000},"odometer_work":false,"opened_at":"2026-05-04T08:00:00+02:00","order_no":"A-1001",` +
 				`"reading_in":"` + exampleHash + `","reading_out":"` + exampleHashB + `","service_type":"maintenance"}`,
 			Demands: "next_service requires a date or a distance. opened_at must not be after event_time.",
-			Say: func(b jcs.Value) (string, string) {
-				return fmt.Sprintf("%s, order %s, work lines: %d", b.Get("service_type").Str, b.Get("order_no").Str, len(b.Get("lines").List)), ""
-			},
-			Details: visitDetails,
 			Rule:    checkVisit,
 		},
 		Type{
@@ -58,17 +48,6 @@ func init() {
 			Example: `{"defects":[{"code":"1.1.14","severity":"advisory","text":"front brake disc worn"}],"expires":"2027-05-03","passed":true,` +
 				`"reading_ref":"` + exampleHash + `","retest_of":"` + exampleHashB + `","test_no":"T-2026-0042"}`,
 			Demands: "The expiry date must not precede the date of event_time.",
-			Say: func(b jcs.Value) (string, string) {
-				s := map[bool]string{true: "inspection passed", false: "inspection failed"}[b.Get("passed").Int == 1]
-				if b.Has("retest_of") {
-					s = "repeated " + s
-				}
-				if n := len(b.Get("defects").List); n > 0 {
-					s += ", defects: " + strconv.Itoa(n)
-				}
-				return s, ""
-			},
-			Details: inspectionDetails,
 			Rule: func(r *Record) error {
 				return notBeforeEvent(r, "expires")
 			},
@@ -86,18 +65,6 @@ func init() {
 			Example: `{"brand":"Nissan","no":"41060-3NA0A","origin":"oem","position":"front left","quantity_100":100,"reading_ref":"` + exampleHash + `",` +
 				`"replaces":"41060-3NA09","serial":"S-8841","warranty_until":"2028-05-04"}`,
 			Demands: "warranty_until must not precede the date of event_time.",
-			Say: func(b jcs.Value) (string, string) {
-				origin := map[string]string{"oem": "original part", "aftermarket": "aftermarket part", "used": "used part", "unknown": "part of unknown origin"}
-				s := origin[b.Get("origin").Str] + " " + b.Get("no").Str + " fitted"
-				if b.Has("position") {
-					s += ", " + b.Get("position").Str
-				}
-				return s, ""
-			},
-			Details: func(b jcs.Value) []string {
-				return oneLine("; ", labelled("made by ", b, "brand"), labelled("replaces ", b, "replaces"), labelled("serial number ", b, "serial"),
-					labelled("warranty until ", b, "warranty_until"))
-			},
 			Rule: func(r *Record) error {
 				return notBeforeEvent(r, "warranty_until")
 			},
@@ -110,13 +77,6 @@ func init() {
 				need("ecu", Text{32}, "which control unit"), need("method", Enum{"shop", "ota"}, "in a workshop, or over the air"),
 			},
 			Example: `{"after":"5SH0B","before":"5SH0A","campaign":"R1","ecu":"VCM","method":"shop"}`,
-			Say: func(b jcs.Value) (string, string) {
-				s := "software of " + b.Get("ecu").Str + " is now " + b.Get("after").Str
-				if b.Has("before") {
-					s += ", was " + b.Get("before").Str
-				}
-				return s + map[string]string{"shop": "", "ota": ", over the air"}[b.Get("method").Str], ""
-			},
 		},
 		Type{
 			Name: "modification.declared/1", Sentence: "a modification of the vehicle is declared",
@@ -126,18 +86,9 @@ func init() {
 				may("odometer_effect_permille", Whole{-500, 1000}, "resulting odometer error in thousandths; positive if the odometer over-reads"),
 			},
 			Example: `{"by":"owner","description":"larger wheels, 215/50 R17","kind":"tyres","odometer_effect_permille":-28}`,
-			Say: func(b jcs.Value) (string, string) {
-				s := "modification declared by the " + b.Get("by").Str + " (" + word(b, "kind") + "): " + b.Get("description").Str
-				if e := b.Get("odometer_effect_permille").Int; e != 0 {
-					s += fmt.Sprintf("; the odometer counts %d.%d%% too %s", abs(e)/10, abs(e)%10, map[bool]string{true: "much", false: "little"}[e > 0])
-				}
-				return s, ""
-			},
 		},
 	)
 }
-
-func abs(n int64) int64 { return max(n, -n) }
 
 func checkVisit(r *Record) error {
 	if opened := r.Body.Get("opened_at"); opened.Kind != 0 {

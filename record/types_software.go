@@ -1,11 +1,5 @@
 package record
 
-import (
-	"fmt"
-
-	"github.com/milepost-log/milepost/record/jcs"
-)
-
 // Software versions that a manufacturer requires.
 func init() {
 	pattern := matches("a pattern of 6 characters of a VIN, with ? for any", newSpelling(`^[A-HJ-NPR-Z0-9?]{6}$`))
@@ -21,10 +15,5 @@ func init() {
 			need("version", Text{64}, "required version; the newest record for a vehicle's control unit applies"),
 		},
 		Example: `{"ecu":"VCM","model_match":{"vds_pattern":"AZ0CP?","wmi":"1N4"},"version":"5SH0B"}`,
-		Say: func(b jcs.Value) (string, string) {
-			match := b.Get("model_match")
-			return fmt.Sprintf("software %s of %s required for VINs that begin with %s%s", b.Get("version").Str,
-				b.Get("ecu").Str, match.Get("wmi").Str[:3], match.Get("vds_pattern").Str), ""
-		},
 	})
 }

@@ -19,7 +19,7 @@ func TestRecordSummaries(t *testing.T) {
 		"access.read/1":    {"read by dealer.example/lyon, which worked on the vehicle, tree size 4711"},
 		"access.used/1": {
 			"grant 0123456789ab used (grant link), tree size 4711",
-			"grant 0123456789ab used (tls), tree size 1",
+			"grant 0123456789ab used (TLS), tree size 1",
 		},
 		"advice.issued/1": {"advice issued, made by market-3"},
 		"audit.anchor/1":  {"anchor 2 of off-log events", "anchor 2 of off-log events"},
@@ -35,12 +35,12 @@ func TestRecordSummaries(t *testing.T) {
 			"correction accepted",
 		},
 		"correction.requested/1": {
-			"correction of reading 0123456789ab requested (transposed): 31,450 km, read at 2026-05-04T10:12:00+02:00 is right",
-			"correction of reading 0123456789ab requested (wrong vehicle)",
-			"correction of reading 0123456789ab requested (duplicate)",
-			"correction of reading 0123456789ab requested (unit mixed): in miles is right",
-			"correction of reading 0123456789ab requested (wrong date): read at 2026-05-03T10:00:00Z is right",
-			"correction of reading 0123456789ab requested (other): 31,450 is right",
+			"correction of a reading requested (transposed): 31,450 km, read at 2026-05-04T10:12:00+02:00 is right",
+			"correction of a reading requested (wrong vehicle)",
+			"correction of a reading requested (duplicate)",
+			"correction of a reading requested (unit mixed): in miles is right",
+			"correction of a reading requested (wrong date): read at 2026-05-03T10:00:00Z is right",
+			"correction of a reading requested (other): 31,450 is right",
 		},
 		"diagnostic.scan/1": {
 			"trouble codes: 1",
@@ -67,8 +67,8 @@ func TestRecordSummaries(t *testing.T) {
 			"document issued",
 		},
 		"evidence.external/1": {
-			"invoice from Garage Dupont, Lyon submitted, dated 2021-03-09; document seen | 21,840 km",
-			"service book from x submitted, dated 2026-05-04; claimed, not seen",
+			"invoice from Garage Dupont, Lyon submitted, dated 9 March 2021; document seen | 21,840 km",
+			"service book from x submitted, dated 4 May 2026; claimed, not seen",
 		},
 		"feature.raised/1":    {"feature level 2; nodes that do not know it stop"},
 		"governors.changed/1": {"from now on 2 of these govern: assoc.example, maker.example"},
@@ -106,9 +106,9 @@ func TestRecordSummaries(t *testing.T) {
 		"node.added/1":          {"add node east at east.example:7400, run by dealer.example/lyon"},
 		"node.changed/1":        {"change node east at east.example:7400, run by dealer.example/lyon"},
 		"node.removed/1":        {"remove node east, reason: left"},
-		"odometer.disclosure/1": {"mileage certified for the transfer of 2026-05-04: actual"},
+		"odometer.disclosure/1": {"mileage certified for the transfer of 4 May 2026: actual"},
 		"odometer.reading/1": {
-			"service in | 31,450 km",
+			"workshop check-in | 31,450 km",
 			"sale, odometer unreadable",
 			"sale, no odometer",
 			"delivery | 1 mi",
@@ -139,10 +139,10 @@ func TestRecordSummaries(t *testing.T) {
 		"role.revoked/1":        {"fitter of dealer.example/lyon is no longer technician"},
 		"rules.published/1":     {"rules version 1: 1 types of record"},
 		"service.plan/1":        {"service plan leaf-2013 for VINs that begin with 1N4AZ0CP?, intervals: 1"},
-		"service.progress/1":    {"repair order A-1001: awaiting parts, expected 2026-05-06"},
+		"service.progress/1":    {"repair order A-1001: awaiting parts, expected 6 May 2026"},
 		"service.visit/1": {
-			"maintenance, order A-1001, work lines: 1",
-			"other, order A, work lines: 1",
+			"maintenance, order A-1001",
+			"workshop visit, order A",
 		},
 		"software.required/1": {"software 5SH0B of VCM required for VINs that begin with 1N4AZ0CP?"},
 		"software.updated/1": {
@@ -156,8 +156,8 @@ func TestRecordSummaries(t *testing.T) {
 		},
 		"vehicle.sold/1": {"sold again"},
 		"warranty.cover/1": {
-			"warranty cover powertrain from 2026-03-02 to 2029-03-01, or 100,000 km",
-			"warranty cover paint from 2026-03-02 to 2026-03-02",
+			"warranty cover powertrain from 2 March 2026 to 1 March 2029, or 100,000 km",
+			"warranty cover paint from 2 March 2026 to 2 March 2026",
 		},
 		"warranty.claim/1": {
 			"warranty claim W-2041, lines: 1, parts requested; version 2, replaces fedcba987654",
@@ -185,7 +185,7 @@ func TestRecordSummaries(t *testing.T) {
 		"part.order/1": {
 			"part ordered: 21010-4, made for this vehicle",
 			"part ordered: A",
-			"part order: ordered, expected 2026-06-01",
+			"part order: ordered, expected 1 June 2026",
 			"part order: cancelled, reason: too late",
 			"part order: customs",
 		},

@@ -1,7 +1,5 @@
 package record
 
-import "github.com/milepost-log/milepost/record/jcs"
-
 // Vehicle registration, sales and ownership.
 func init() {
 	define(
@@ -20,10 +18,6 @@ func init() {
 			},
 			Example: `{"body":"hatchback","country":"JP","first_registration":"2013-05-01","fuel":"electric","imported":true,` +
 				`"make":"Nissan","model":"Leaf","model_year":2013,"odometer_digits":6,"odometer_unit":"SMI"}`,
-			Say: func(b jcs.Value) (string, string) {
-				return "enters the log: " + b.Get("make").Str + " " + b.Get("model").Str, ""
-			},
-			Details: vehicleDetails,
 		},
 		Type{
 			Name: "vehicle.sold/1", Sentence: "a dealer, manufacturer or finance house sells, leases, imports or exports the vehicle",
@@ -32,12 +26,6 @@ func init() {
 				need("kind", Enum{"first_sale", "resale", "lease_start", "export", "import"}, "what happened"), readingRef,
 			},
 			Example: `{"kind":"resale","reading_ref":"` + exampleHash + `"}`,
-			Say: func(b jcs.Value) (string, string) {
-				return map[string]string{
-					"first_sale": "sold for the first time", "resale": "sold again", "lease_start": "leased out",
-					"export": "sold out of the country", "import": "brought into the country",
-				}[b.Get("kind").Str], ""
-			},
 		},
 		Type{
 			Name: "ownership.changed/1", Sentence: "the vehicle changes owner, or is scrapped, stolen or recovered",
@@ -48,19 +36,12 @@ func init() {
 				mayReadingRef, may("to", digest, "commitment to the new owner"),
 			},
 			Example: `{"from":"` + exampleB64 + `","kind":"sale","reading_ref":"` + exampleHash + `","to":"` + exampleB64 + `"}`,
-			Say: func(b jcs.Value) (string, string) {
-				return map[string]string{
-					"sale": "another owner, by sale", "lease_end": "another owner, at the end of a lease", "inheritance": "another owner, by inheritance",
-					"repossession": "repossessed", "scrapped": "scrapped", "stolen": "stolen", "recovered": "recovered after a theft",
-				}[b.Get("kind").Str], ""
-			},
 		},
 		Type{
 			Name: "plate.changed/1", Sentence: "the vehicle's number plate changes",
 			Subjects: []string{"vehicle"}, Writers: []string{"DLR", "PTI"}, Fresh: "real time",
 			Body:    Object{need("mark", digest, "commitment to the new registration mark")},
 			Example: `{"mark":"` + exampleB64 + `"}`,
-			Say:     func(jcs.Value) (string, string) { return "another number plate", "" },
 		},
 	)
 }

@@ -1,11 +1,8 @@
 package record
 
 import (
-	"fmt"
 	"slices"
 	"strings"
-
-	"github.com/milepost-log/milepost/record/jcs"
 )
 
 // Warranty cover and claims.
@@ -30,14 +27,6 @@ func init() {
 			Example: `{"coverage":"powertrain","ends":"2029-03-01","exclusions":["wear"],"limit_km":100000,"parts_groups":["engine","gearbox"],` +
 				`"starts":"2026-03-02","transferable":true}`,
 			Demands: "The cover must not end before it starts.",
-			Say: func(b jcs.Value) (string, string) {
-				s := fmt.Sprintf("warranty cover %s from %s to %s", word(b, "coverage"), b.Get("starts").Str, b.Get("ends").Str)
-				if b.Has("limit_km") {
-					s += ", or " + Thousands(b.Get("limit_km").Int) + " km"
-				}
-				return s, ""
-			},
-			Details: coverDetails,
 			Rule: func(r *Record) error {
 				if r.Body.Get("ends").Str < r.Body.Get("starts").Str {
 					return badField("body.ends", "the cover ends before it starts")
@@ -59,19 +48,6 @@ func init() {
 				`"correction":"pump replaced","cost":"` + exampleB64 + `","diagnosis":"D-31","hours_100":250,"op_code":"WP-2",` +
 				`"parts":[{"no":"21010-4","quantity_100":100}],"pay":"warranty","symptom":"S-07","work_type":"cooling"}],"order_no":"W-2041","parts_requested":true,"price_list":"` + exampleHash + `","prior":"` + exampleHashB + `","reading_ref":"` + exampleHash + `","version":2}`,
 			Demands: "failure_date must not be after the date of event_time. prior is required for versions above 1 and forbidden for version 1.",
-			Say: func(b jcs.Value) (string, string) {
-				s := fmt.Sprintf("warranty claim %s, lines: %d", b.Get("order_no").Str, len(b.Get("lines").List))
-				if b.Get("parts_requested").Int == 1 {
-					s += ", parts requested"
-				}
-				if b.Has("prior") {
-					s += fmt.Sprintf("; version %d, replaces %s", b.Get("version").Int, short(b.Get("prior").Str))
-				}
-				return s, ""
-			},
-			Details: func(b jcs.Value) []string {
-				return append([]string{"failed on " + b.Get("failure_date").Str}, workDetails(b.Get("lines"))...)
-			},
 			Rule: func(r *Record) error {
 				if day := r.EventTime.Format("2006-01-02"); r.Body.Get("failure_date").Str > day {
 					return badField("body.failure_date", "the failure date is after the event, %s", day)
@@ -96,19 +72,6 @@ func init() {
 			},
 			Example: `{"case":"` + exampleHash + `","interval":1,"plan_ref":"` + exampleHash + `","prev":"` + exampleHashB + `","reason":"maintenance_missed","status":"refused"}`,
 			Demands: "missing requires the status more_info; cover_ref requires registered; lines requires approved or partly; plan_ref and interval require refused. Each line may appear once.",
-			Say: func(b jcs.Value) (string, string) {
-				s := "warranty claim: " + map[string]string{
-					"more_info": "more information needed", "registered": "registered", "suspended": "suspended", "resumed": "resumed",
-					"approved": "approved", "partly": "approved in part", "refused": "refused",
-				}[b.Get("status").Str]
-				if m := b.Get("missing").Strings(); m != nil {
-					s += ": " + strings.ReplaceAll(strings.Join(m, ", "), "_", " ")
-				}
-				if b.Has("reason") {
-					s += ", reason: " + word(b, "reason")
-				}
-				return s, ""
-			},
 			Rule: func(r *Record) error {
 				if err := checkStatusFields(r, map[string][]string{
 					"missing": {"more_info"}, "cover_ref": {"registered"}, "lines": {"approved", "partly"}, "plan_ref": {"refused"}, "interval": {"refused"},
@@ -129,52 +92,36 @@ func init() {
 			},
 			Example: `{"case":"` + exampleHash + `","lines":[{"cover_ref":"` + exampleHash + `","covered":true,"line":0,"rule":"within_term"}],"prev":"` + exampleHashB + `","rules":3}`,
 			Demands: "Each line may appear once.",
-			Say: func(b jcs.Value) (string, string) {
-				covered, lines := 0, b.Get("lines").List
-				for _, l := range lines {
-					covered += int(l.Get("covered").Int)
-				}
-				return fmt.Sprintf("warranty claim assessed, lines covered: %d of %d", covered, len(lines)), ""
-			},
-			Rule: linesOnce,
+			Rule:    linesOnce,
 		},
 		Type{
 			Name: "warranty.job_report/1", Sentence: "the dealer reports the work that was approved",
 			Subjects: workshop, Writers: dealer, Fresh: deadline, Case: "warranty",
 			Body:    Object{caseID, need("order_no", Text{32}, "number of the order"), casePrev},
 			Example: `{"case":"` + exampleHash + `","order_no":"W-2041","prev":"` + exampleHashB + `"}`,
-			Say: func(b jcs.Value) (string, string) {
-				return "warranty work done, order " + b.Get("order_no").Str, ""
-			},
 		},
 		Type{
 			Name: "warranty.payment_requested/1", Sentence: "the dealer requests payment for warranty work",
 			Subjects: workshop, Writers: dealer, Fresh: "real time", Case: "warranty",
 			Body:    Object{amount, caseID, casePrev},
 			Example: `{"amount":"` + exampleB64 + `","case":"` + exampleHash + `","prev":"` + exampleHashB + `"}`,
-			Say:     func(jcs.Value) (string, string) { return "payment of the warranty claim requested", "" },
 		},
 		Type{
 			Name: "warranty.paid/1", Sentence: "the manufacturer has paid a claim",
 			Subjects: workshop, Writers: maker, Fresh: deadline, Case: "warranty",
 			Body:    Object{amount, caseID, casePrev},
 			Example: `{"amount":"` + exampleB64 + `","case":"` + exampleHash + `","prev":"` + exampleHashB + `"}`,
-			Say:     func(jcs.Value) (string, string) { return "warranty claim paid", "" },
 		},
 		Type{
 			Name: "warranty.appealed/1", Sentence: "the dealer appeals against a full or partial refusal",
 			Subjects: workshop, Writers: dealer, Fresh: "within the window of the case", Case: "warranty",
 			Body: Object{caseID, casePrev}, Example: plain,
-			Say: func(jcs.Value) (string, string) { return "appeal against the decision on the warranty claim", "" },
 		},
 		Type{
 			Name: "warranty.appeal_decided/1", Sentence: "a different person decides the appeal of a claim",
 			Subjects: workshop, Writers: decider, Fresh: deadline, Case: "warranty",
 			Body:    Object{caseID, need("outcome", Enum{"upheld", "granted", "partly"}, "outcome of the appeal; upheld confirms the original decision"), casePrev, reasons},
 			Example: `{"case":"` + exampleHash + `","outcome":"granted","prev":"` + exampleHashB + `","reasons":"the invoice shows the service"}`,
-			Say: func(b jcs.Value) (string, string) {
-				return "warranty appeal decided: " + map[string]string{"upheld": "the decision stands", "granted": "the appeal succeeds", "partly": "the appeal succeeds in part"}[b.Get("outcome").Str], ""
-			},
 		},
 	)
 }

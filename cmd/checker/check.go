@@ -2,8 +2,8 @@
 // verifier as WebAssembly.
 //
 // The package compiles to three programs. Two of them target js/wasm and run in the page. The smaller one gives the
-// verdict. The larger one, built with the tag "report", is loaded on request and writes the evidence report. Each
-// exports one function, reads no files and opens no connections. On any other platform the command writes the page:
+// verdict. The larger one, built with the tag "report", is loaded on request and writes the evidence report and
+// verifies timestamps. Neither reads files or opens connections. On any other platform the command writes the page:
 //
 //	go run ./cmd/checker checker.html
 //
@@ -38,6 +38,7 @@ type request struct {
 	dashboard, unit string
 	lang            string
 	now             time.Time
+	summary         bool // selects the one-page summary instead of the full report
 }
 
 // answer is the content of the result screen, in the buyer's language.
@@ -45,8 +46,8 @@ type answer struct {
 	Error string // why the check could not be run; if set, all other fields are empty
 
 	Car                         string
-	Question, State, Lead, Rest string   // State is "" if the file is not about a car
-	Alerts                      []string // serious facts that belong on the first screen
+	Question, State, Lead, Rest string       // State is "" if the file is not about a car
+	Alerts                      []buyer.Note // damage, theft, write-offs and recalls, which precede the verdict
 	Evidence                    string
 	More, Do                    []string
 	Odometers                   []odometer
@@ -59,6 +60,8 @@ type answer struct {
 
 	Proof       string   // whether the file is genuine and complete; "" if it is not genuine
 	Technical   []string // the verifier's findings, in English
+	Outside     []string // what outside witnesses and timestamps show
+	Timestamped bool     // the policy lists a timestamp authority, so only the larger program can complete Outside
 	Fingerprint string   // fingerprint of the log that the policy describes
 }
 
@@ -117,6 +120,7 @@ func check(req request) answer {
 	if r.Genuine {
 		a.AskVIN = q.VIN == ""
 		a.describe(r, b, lang)
+		a.Outside, a.Timestamped = outsideEvidence(r, lang), listsAuthority(r.Policy)
 	}
 	return a
 }
@@ -130,23 +134,29 @@ func (a *answer) describe(r *verify.Report, b *buyer.Answer, lang locale.Languag
 	if b.Evidence != nil {
 		a.Evidence = b.Evidence.Sentence
 	}
-	a.Unit = cmp.Or(b.Dashboard.Unit, b.LastRead.Unit, "KMT")
+	for _, note := range b.Notes {
+		a.More = append(a.More, note.Sentence)
+	}
+	a.Unit = b.DashboardUnit
 	a.Odometers = []odometer{{Figure: b.Dashboard}, {Figure: b.Covered}}
 	if b.Reasons[0].Code == "turned_back" {
 		a.Odometers = append(a.Odometers, odometer{b.LastRead, true})
 	}
 	a.Odometers = slices.DeleteFunc(a.Odometers, func(o odometer) bool { return o.Text == "" })
-	for _, fact := range b.Beside {
-		a.Beside = append(a.Beside, buyer.Note{Sign: fact.Sign, Text: fact.Sentence})
-		if fact.Sign == buyer.Bad && fact.Code != b.Reasons[0].Code {
-			a.Alerts = append(a.Alerts, fact.Sentence)
-		}
-	}
+	alerts, rest := b.Alerts()
+	a.Alerts, a.Beside = notes(alerts), notes(rest)
 	a.Plot, a.History = sketch.Of(r, b), b.History()
 	if len(a.History) > recentEvents {
 		a.History, a.Earlier = a.History[:recentEvents], a.History[recentEvents:]
 		a.EarlierLabel = lang.Text("check.earlier", locale.Args{"count": locale.Number(len(a.Earlier))})
 	}
+}
+
+func notes(facts []buyer.Beside) (all []buyer.Note) {
+	for _, fact := range facts {
+		all = append(all, buyer.Note{Sign: fact.Sign, Text: fact.Sentence})
+	}
+	return all
 }
 
 // carName returns the make and model, if they are recorded, followed by the last characters of the VIN.

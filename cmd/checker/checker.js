@@ -88,6 +88,9 @@ const show = (a, request) => {
 		askVIN, restart, compare,
 		showReport: (b) => makeReport(request, b, showReport),
 		saveReport: (b) => makeReport(request, b, (url) => download(url, request.name + ".html")),
+		saveSummary: (b) =>
+			makeReport({ ...request, summary: true }, b, (url) => download(url, request.name + ".summary.html")),
+		checkTimestamps: () => load("reporter").then(() => milepostOutside({ ...request, lang })),
 	}));
 	redraw = () => show(verdictOf(request), request);
 	form.hidden = true;

@@ -52,7 +52,7 @@ func main() {
 
 // build returns the page. The same source and Go release produce the same bytes on any machine.
 func build() ([]byte, error) {
-	checks, err := program("")
+	checks, err := program("milepost_no_timestamps") // X.509 would add a third to the first download
 	if err != nil {
 		return nil, err
 	}
@@ -88,8 +88,8 @@ func build() ([]byte, error) {
 	return out.Bytes(), err
 }
 
-// program builds a WebAssembly program with an optional build tag, and returns it gzipped and base64-encoded.
-func program(tag string) (string, error) {
+// program builds a WebAssembly program with the given build tags, and returns it gzipped and base64-encoded.
+func program(tags string) (string, error) {
 	dir, err := os.MkdirTemp("", "checker-")
 	if err != nil {
 		return "", err
@@ -100,7 +100,6 @@ func program(tag string) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	tags := "milepost_no_timestamps," + tag // the page shows no timestamps, so it need not link X.509
 	// Disabling inlining costs a little speed and saves a tenth of the download.
 	if _, err := run("build", "-C", source, "-trimpath", "-buildvcs=false", "-tags", tags, "-gcflags=all=-l",
 		"-ldflags", "-s -w -buildid= -X main.version="+version,

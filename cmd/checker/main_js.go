@@ -15,11 +15,12 @@ func main() {
 		a := check(requestOf(args[0]))
 		return map[string]any{
 			"error": a.Error, "car": a.Car, "question": a.Question, "state": a.State,
-			"lead": a.Lead, "rest": a.Rest, "alerts": texts(a.Alerts), "evidence": a.Evidence,
+			"lead": a.Lead, "rest": a.Rest, "alerts": lines(a.Alerts), "evidence": a.Evidence,
 			"more": texts(a.More), "advice": texts(a.Do), "odometers": list(a.Odometers, odometerValue),
 			"unit": a.Unit, "askVIN": a.AskVIN, "plot": plot(a.Plot), "beside": lines(a.Beside),
 			"history": list(a.History, eventValue), "earlier": list(a.Earlier, eventValue), "earlierLabel": a.EarlierLabel,
 			"proof": a.Proof, "technical": texts(a.Technical), "fingerprint": a.Fingerprint,
+			"outside": texts(a.Outside), "timestamped": a.Timestamped,
 		}
 	}))
 	select {}
@@ -30,18 +31,10 @@ func odometerValue(o odometer) any {
 }
 
 func eventValue(e buyer.Event) any {
-	return map[string]any{"day": e.Day, "mileage": e.Mileage, "what": e.What, "who": e.Who, "marks": lines(e.Marks)}
-}
-
-func list[T any](all []T, value func(T) any) []any {
-	out := make([]any, len(all))
-	for i, v := range all {
-		out[i] = value(v)
+	return map[string]any{
+		"day": e.Day, "mileage": e.Mileage, "what": e.What, "who": e.Who, "details": texts(e.Details), "marks": lines(e.Marks),
 	}
-	return out
 }
-
-func texts(all []string) []any { return list(all, func(s string) any { return s }) }
 
 func lines(all []buyer.Note) []any {
 	return list(all, func(l buyer.Note) any { return map[string]any{"sign": string(l.Sign), "text": l.Text} })
@@ -51,7 +44,8 @@ func plot(p *sketch.Plot) any {
 	if p == nil {
 		return nil
 	}
-	return map[string]any{"label": p.Label, "width": sketch.Width, "height": sketch.Height, "marks": list(p.Marks, func(m sketch.Mark) any {
+	marks := list(p.Marks, func(m sketch.Mark) any {
 		return map[string]any{"kind": m.Kind, "path": m.Path, "x": m.X, "y": m.Y, "text": m.Text, "end": m.End}
-	})}
+	})
+	return map[string]any{"label": p.Label, "caption": p.Caption, "width": sketch.Width, "height": sketch.Height, "marks": marks}
 }

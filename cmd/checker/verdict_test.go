@@ -104,7 +104,11 @@ func TestAlertsAreOnTheFirstScreen(t *testing.T) {
 		var a answer
 		r := h.Report()
 		a.describe(r, buyer.Of(r, buyer.Question{VIN: simulate.Subject, Now: h.Now, Lang: string(lang)}), lang)
-		alerts, err := json.Marshal(a.Alerts)
+		var shown []map[string]string
+		for _, alert := range a.Alerts {
+			shown = append(shown, map[string]string{"sign": string(alert.Sign), "text": alert.Text})
+		}
+		alerts, err := json.Marshal(shown)
 		if err != nil {
 			t.Fatal(err)
 		}

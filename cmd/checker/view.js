@@ -74,32 +74,38 @@ const chart = (plot) => {
 	const marks = plot.marks.map((m) => {
 		if (m.path) return svg("path", { class: m.kind, d: m.path });
 		if (m.text) return svg("text", { class: m.kind, x: m.x, y: m.y, "text-anchor": m.end ? "end" : "start" }, m.text);
-		return svg("circle", { class: m.kind, cx: m.x, cy: m.y, r: m.kind === "odd" ? 6 : 3.5 });
+		return svg("circle", { class: m.kind, cx: m.x, cy: m.y, r: { odd: 6, uncounted: 5 }[m.kind] ?? 3.5 });
 	});
 	const viewBox = `0 0 ${plot.width} ${plot.height}`;
-	return element("figure", "", svg("svg", { viewBox, role: "img", "aria-label": plot.label }, ...marks));
+	return element("figure", "",
+		svg("svg", { viewBox, role: "img", "aria-label": plot.label }, ...marks),
+		plot.caption && element("figcaption", "soft", plot.caption));
 };
 
 const eventList = (events) =>
 	element("ol", "log", events.map((e) =>
 		element("li", "",
 			element("time", "", e.day),
-			element("span", "",
+			element("div", "",
 				e.mileage && [element("b", "", e.mileage), " "],
 				e.what,
 				element("small", "", e.who),
+				e.details.length && element("ul", "work", e.details.map((text) => element("li", "", unbroken(text)))),
 				e.marks.map((m) => element("span", "mark mark-" + m.sign, m.text))))));
 
-// verdictBox puts the alerts directly under the heading, so that they are on a phone's first screen.
-const verdictBox = (a, fileName) => {
+const factList = (className, facts) =>
+	element("ul", className, facts.map((fact) => element("li", "", sign(fact.sign), element("span", "", fact.text))));
+
+// alertBox lists damage, theft, write-offs and recalls. It precedes the verdict, which concerns only the mileage.
+const alertBox = (alerts) => withAttributes(factList("alerts", alerts), { id: "alerts", "aria-label": t("alerts") });
+
+const verdictBox = (a) => {
 	const heading = element("h1", "",
 		element("strong", "", sign(""), a.lead),
 		a.rest && [" ", ...withOdometer(a.rest, a.odometers)]);
 	return element("section", "answer " + (a.state || "cant_say"),
-		paragraph(a.car || t("file", { name: fileName })),
 		a.question && element("p", "ask", a.question),
-		withAttributes(heading, { tabindex: -1 }),
-		a.alerts.length && element("ul", "alerts", a.alerts.map((text) => element("li", "", text))),
+		withAttributes(heading, { tabindex: -1, ...(a.alerts.length && { "aria-describedby": "alerts" }) }),
 		a.evidence && element("p", "evidence", a.evidence),
 		a.more.map((text) => paragraph(withOdometer(text, a.odometers))));
 };
@@ -122,11 +128,28 @@ const dashboardForm = (value, unit, compare) => {
 	return form;
 };
 
+// proofDetails explains what was verified. Timestamps need the larger program, so they are checked on opening.
+const proofDetails = (a, technical, checkTimestamps) => {
+	const outside = withAttributes(element("div", ""), { id: "outside", "aria-live": "polite" });
+	const show = (sentences) => outside.replaceChildren(...sentences.map((text) => paragraph(text)));
+	const details = collapsed(a.proof, paragraph(t("proves")), paragraph(t("limits")), outside, technical);
+	show(a.outside);
+	details.addEventListener("toggle", () => {
+		if (!details.open || !a.timestamped) return;
+		show([...a.outside, t("timestamps_busy")]);
+		checkTimestamps().then(show, () => show([...a.outside, t("timestamps_failed")]));
+	});
+	return details;
+};
+
 // answerView returns the elements of the result screen.
 const answerView = (a, request, actions) => {
 	const advice = element("ul", "", a.advice.map((text) => element("li", "", unbroken(text))));
 	const top = element("div", "two",
-		verdictBox(a, request.name),
+		element("div", "",
+			element("p", "car", a.car || t("file", { name: request.name })),
+			a.alerts.length && alertBox(a.alerts),
+			verdictBox(a)),
 		element("section", "",
 			a.askVIN && element("p", "actions", button(t("enter_vin"), actions.askVIN, "main")),
 			a.proof && dashboardForm(request.dashboard, request.unit || a.unit, actions.compare),
@@ -140,13 +163,17 @@ const answerView = (a, request, actions) => {
 
 	const facts = element("section", "",
 		element("h2", "", t("facts")),
-		element("ul", "facts", a.beside.map((fact) => element("li", "", sign(fact.sign), element("span", "", fact.text)))),
+		a.beside.length && factList("facts", a.beside),
 		element("small", "", t("facts_source")),
-		collapsed(a.proof, paragraph(t("proves")), paragraph(t("limits")), technical));
+		proofDetails(a, technical, actions.checkTimestamps));
 	const events = element("section", "",
 		element("h2", "", t("history")),
 		eventList(a.history),
 		a.earlierLabel && collapsed(a.earlierLabel, eventList(a.earlier)));
-	const buttons = [button(t("save_report"), actions.saveReport), button(t("another_car"), actions.restart)];
+	const buttons = [
+		button(t("save_summary"), actions.saveSummary),
+		button(t("save_report"), actions.saveReport),
+		button(t("another_car"), actions.restart),
+	];
 	return [top, element("div", "two", facts, events), element("p", "actions", buttons)];
 };

@@ -11,6 +11,7 @@ import (
 
 	"github.com/milepost-log/milepost/certs/fault"
 	"github.com/milepost-log/milepost/certs/files"
+	"github.com/milepost-log/milepost/internal/locale"
 	"github.com/milepost-log/milepost/node/attachment"
 	"github.com/milepost-log/milepost/node/client"
 	"github.com/milepost-log/milepost/node/pdf"
@@ -18,7 +19,6 @@ import (
 	"github.com/milepost-log/milepost/record/form"
 	"github.com/milepost-log/milepost/record/jcs"
 	"github.com/milepost-log/milepost/verify"
-	"github.com/milepost-log/milepost/verify/buyer"
 	"github.com/milepost-log/milepost/verify/render"
 	"github.com/milepost-log/milepost/verify/render/page"
 )
@@ -40,6 +40,7 @@ func reportCommand() *cli.Command {
 			&cli.StringFlag{Name: "unit", Usage: "`UNIT` of all mileages: km or mi (default: as entered; MILEPOST_UNIT is ignored)"},
 			&cli.StringSliceFlag{Name: "attachment", Usage: "a `FILE` or directory to match against the records' attachments; pictures are included; repeatable"},
 			leaseFlag, dashboardFlag, requireWitnessesFlag, requireTimestampsFlag,
+			&cli.StringFlag{Name: "lang", Value: "en", Usage: "`LANGUAGE` of the report: en, or model-translated fr, de or it"},
 			&cli.BoolFlag{Name: "summary", Usage: "write a one-page summary instead of the full report"},
 			&cli.StringFlag{Name: "case", Usage: "print only the case with this `ID` or ID prefix: its submissions, decisions, deadlines and documents"},
 			&cli.BoolFlag{Name: "allow-withheld", Usage: "accept a file with withheld records"},
@@ -82,6 +83,9 @@ func report(c *cli.Context) error {
 		}
 	}
 	if in.Unit, err = render.ParseUnit(c.String("unit")); err != nil {
+		return err
+	}
+	if in.Lang, err = reportLanguage(c); err != nil {
 		return err
 	}
 	if in.LeaseKM, err = leaseKM(c); err != nil {
@@ -137,6 +141,15 @@ func report(c *cli.Context) error {
 		return err
 	}
 	return issue()
+}
+
+func reportLanguage(c *cli.Context) (string, error) {
+	lang, ok := locale.Parse(c.String("lang"))
+	if !ok {
+		return "", fault.New("usage", "--lang", fmt.Sprintf("%q is not a supported language", c.String("lang"))).
+			WithHint("use en, fr, de or it")
+	}
+	return string(lang), nil
 }
 
 // issueReport prepares a report.issued record. Call the returned function to submit it once the report is written.
@@ -206,7 +219,11 @@ func reportDone(c *cli.Context, in *page.Input, out string) error {
 		words = c.App.ErrWriter
 	}
 	if a := in.Answer(); a != nil && in.Case == nil {
-		fmt.Fprintln(words, buyer.Ask, a.Lead(), a.Rest())
+		alerts, _ := a.Alerts()
+		for _, alert := range alerts {
+			fmt.Fprintln(words, alert.Sentence)
+		}
+		fmt.Fprintln(words, a.Question(), a.Lead(), a.Rest())
 	}
 	if !r.Verified {
 		fmt.Fprintf(words, "%s: NOT VERIFIED: %s [%s]\n", out, r.Failure, fault.Code(r.Failure))

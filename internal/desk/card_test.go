@@ -40,7 +40,7 @@ func TestCard(t *testing.T) {
 
 	clerk.WaitFor(card, "Mutual Insurance (example) last read it on").Shows(
 		"Open recalls 1 26V-014", "Warranty powertrain Until 1 January 2099", "Next service 4 May 2099 or 100,000 km",
-		"Inspection valid until 3 May 2098", "Minor defect: 5.2.3 worn tyre", "4.5 × 5W30")
+		"Inspection valid until 3 May 2098", "Minor defect: worn tyre (5.2.3)", "4.5 × 5W30")
 	clerk.Get("/visit?vin="+vin).Shows("26V-014", "engine, gearbox", "4 May 2099", "3 May 2098")
 	for _, test := range []struct{ filter, value, shown, hidden string }{
 		{"kind", "inspection.", "worn tyre", "Yearly service"},

@@ -69,7 +69,7 @@ func TestImportIsPreviewedAndSignedOnce(t *testing.T) {
 	postConcurrently(t, clerk, "/import/confirm", preview.Form("preview"), "/import")
 	d.Drain()
 	clerk.Get(preview.Path).Shows("The log has accepted 2 records.")
-	clerk.Get("/cars/"+vin).Shows("new pads", "148.50")
+	clerk.Get("/cars/"+vin).Shows("New pads", "148.50")
 	upload(rows).Shows("New 0", "Already on the log 1").Lacks("Import 1 row")
 }
 

@@ -219,7 +219,7 @@ func TestCheckInAlertsAndOutage(t *testing.T) {
 	wantProgress(t, d, vin, "ready")
 	ada.Post(path+"/slip", desktest.Set(nil, "km", "44012"))
 	ada.WaitFor("/visit?vin="+vin, "entered as 12 km. A correction or decision changed it to 44,012 km")
-	ada.Get("/cars/" + vin).Shows("Correction requested").Lacks("Correction of reading")
+	ada.Get("/cars/" + vin).Shows("Correction of a reading requested")
 
 	// The second of two readings on one day is not hidden behind the first.
 	other := desktest.VIN(2)

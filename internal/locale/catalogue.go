@@ -14,16 +14,19 @@ var builtIn embed.FS
 var sources = []fs.FS{builtIn}
 
 // Register adds the catalogues messages/TOPIC/LANGUAGE.txt of another package, so that programs that do not import
-// that package do not carry its text. Call it from an init function: each language is loaded once, on first use.
-func Register(files fs.FS) { sources = append(sources, files) }
+// that package do not carry its text. Only init functions may call it.
+func Register(files fs.FS) { sources, catalogues = append(sources, files), unloaded() }
 
-var catalogues = func() map[Language]func() map[string]string {
+// catalogues loads each language on first use.
+var catalogues = unloaded()
+
+func unloaded() map[Language]func() map[string]string {
 	all := map[Language]func() map[string]string{}
 	for _, l := range Languages {
 		all[l] = sync.OnceValue(l.load)
 	}
 	return all
-}()
+}
 
 // catalogue returns the language's messages by ID. An unsupported language has none.
 func (l Language) catalogue() map[string]string {

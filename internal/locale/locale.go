@@ -40,6 +40,33 @@ type Message struct {
 // Text formats a message.
 func (l Language) Text(id string, args Args) string { return Message{id, args}.Format(l) }
 
+// T formats a message whose arguments are already text. The pairs alternate between names and values.
+func (l Language) T(id string, pairs ...string) string { return l.Text(id, verbatim(pairs)) }
+
+// Plural is like T, and adds the argument "count", which selects the plural form.
+func (l Language) Plural(id string, count int64, pairs ...string) string {
+	args := verbatim(pairs)
+	args["count"] = Number(count)
+	return l.Text(id, args)
+}
+
+func verbatim(pairs []string) Args {
+	args := Args{}
+	for i := 0; i+1 < len(pairs); i += 2 {
+		args[pairs[i]] = Verbatim(pairs[i+1])
+	}
+	return args
+}
+
+// Code returns the message SET.CODE. A code that has no message, because an author chose it or a later version added
+// it, is shown with spaces instead of underscores.
+func (l Language) Code(set, code string) string {
+	if id := set + "." + code; Has(id) {
+		return l.Text(id, nil)
+	}
+	return strings.ReplaceAll(code, "_", " ")
+}
+
 // Format returns the message in a language. An unknown ID or a missing argument appears in braces.
 func (m Message) Format(l Language) string {
 	var out strings.Builder

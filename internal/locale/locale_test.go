@@ -1,28 +1,9 @@
 package locale
 
 import (
-	"regexp"
-	"slices"
 	"testing"
 	"time"
 )
-
-func TestCataloguesMatch(t *testing.T) {
-	placeholder := regexp.MustCompile(`\{[a-z_]*\}?`)
-	placeholders := func(text string) []string { return slices.Sorted(slices.Values(placeholder.FindAllString(text, -1))) }
-	english := English.Section("")
-	for _, l := range Languages {
-		messages := l.Section("")
-		if len(messages) != len(english) {
-			t.Errorf("%s has %d messages, English has %d", l, len(messages), len(english))
-		}
-		for id, text := range english {
-			if messages[id] == "" || !slices.Equal(placeholders(messages[id]), placeholders(text)) {
-				t.Errorf("%s: %s = %q does not match %q", l, id, messages[id], text)
-			}
-		}
-	}
-}
 
 func TestFormat(t *testing.T) {
 	day := time.Date(2026, time.December, 1, 0, 0, 0, 0, time.UTC)

@@ -26,6 +26,15 @@ func (n Number) Format(l Language) string {
 	return s
 }
 
+// Decimal formats the fraction n/parts without trailing zeros: 150 hundredths become 1.5.
+func (l Language) Decimal(n, parts int64) string {
+	text := strconv.FormatFloat(float64(n)/float64(parts), 'f', -1, 64)
+	if l == English {
+		return text
+	}
+	return strings.Replace(text, ".", ",", 1)
+}
+
 // Distance is a whole number of kilometres (unit KMT) or miles (unit SMI).
 type Distance struct {
 	Value int64
@@ -97,6 +106,15 @@ func (m Month) Format(l Language) string {
 // Format implements Value.
 func (m ShortMonth) Format(l Language) string {
 	return l.calendar("date.month", "date.short_months", time.Time(m))
+}
+
+// Day formats a date of the form 2026-05-03 like a Date. Other text is returned unchanged.
+func (l Language) Day(day string) string {
+	t, err := time.Parse(time.DateOnly, day)
+	if err != nil {
+		return day
+	}
+	return Date(t).Format(l)
 }
 
 func (l Language) calendar(layoutID, monthsID string, t time.Time) string {

@@ -3,6 +3,7 @@ package answers
 import (
 	"slices"
 
+	"github.com/milepost-log/milepost/internal/locale"
 	"github.com/milepost-log/milepost/record/jcs"
 	"github.com/milepost-log/milepost/verify/judge"
 )
@@ -16,6 +17,21 @@ type Condition struct {
 	Modified string   `json:"modified,omitempty" doc:"date of the latest earlier modification, which may have caused the scan's warning"`
 	Author   string   `json:"author"`
 	Record   string   `json:"record" doc:"leaf hash of the diagnostic.scan"`
+
+	scans []judge.Entry // latest first; nil if the condition was decoded from JSON
+}
+
+// FoundIn returns Found in another language: en, fr, de or it. A condition that was decoded from JSON stays in English.
+func (c *Condition) FoundIn(lang string) (found []string) {
+	if c.scans == nil {
+		return c.Found
+	}
+	latest := c.scans[0].Record
+	described := latest.Describe(lang)
+	if !latest.Body.Has("dtcs") {
+		found = append(found, described.Title)
+	}
+	return slices.Concat(found, described.Details, earlierMeasurements(c.scans, lang))
 }
 
 func (h *history) condition() *Condition {
@@ -32,11 +48,8 @@ func (h *history) condition() *Condition {
 	last := scans[0]
 	r := last.Record
 	c := &Condition{Day: dayOf(r.EventTime), KM: h.at(r.Body.Get("reading_ref").Str).km(), Author: r.Author, Record: last.Hash}
-	if !r.Body.Has("dtcs") {
-		c.Found = append(c.Found, "no trouble codes")
-	}
-	c.Found = append(c.Found, r.Def.Details(r.Body)...)
-	c.Found = append(c.Found, earlierMeasurements(scans)...)
+	c.scans = scans
+	c.Found = c.FoundIn("en")
 	if r.Body.Has("dtcs") || r.Body.Get("mil_on").Int == 1 {
 		for _, e := range h.of("modification.declared/1") {
 			if !e.EventTime.After(r.EventTime) {
@@ -49,7 +62,8 @@ func (h *history) condition() *Condition {
 
 // earlierMeasurements describes, with their dates, the measurements that only older scans contain. It leaves out the
 // trouble codes of older scans, because each scan lists all the codes that the vehicle has at that time.
-func earlierMeasurements(latestFirst []judge.Entry) (found []string) {
+func earlierMeasurements(latestFirst []judge.Entry, lang string) (found []string) {
+	language, _ := locale.Parse(lang)
 	seen := map[string]bool{}
 	unseen := func(object jcs.Value, items ...string) jcs.Value {
 		values := jcs.Make()
@@ -67,8 +81,8 @@ func earlierMeasurements(latestFirst []judge.Entry) (found []string) {
 		if i == 0 {
 			continue
 		}
-		for _, line := range r.Def.Details(measured) {
-			found = append(found, line+" (measured "+dayOf(r.EventTime)+")")
+		for _, line := range r.Def.Describe(measured, lang).Details {
+			found = append(found, language.T("scan.measured", "finding", line, "date", dayOf(r.EventTime)))
 		}
 	}
 	return found

@@ -4,10 +4,9 @@ import (
 	"cmp"
 	"slices"
 	"strings"
-	"time"
-	"unicode/utf8"
 
 	"github.com/milepost-log/milepost/internal/locale"
+	"github.com/milepost-log/milepost/internal/mileage"
 	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/verify"
 	"github.com/milepost-log/milepost/verify/judge"
@@ -15,18 +14,34 @@ import (
 
 const readingType = "odometer.reading/1"
 
-// Event is one line of a car's history. It represents either a single record, or a workshop visit together with the
-// odometer reading from that visit.
+// Event is one entry in a car's history: a visit with its readings, work and inspection, or another record with the
+// reading that accompanies it.
 type Event struct {
 	Day, Mileage, What, Who string
 	Marks                   []Note
-	Records                 []*verify.Result
+	Records                 []*verify.Result // the first record determines Day
+	Details                 []string         // work done, defects found and other particulars
 }
 
 // Note is a remark with its severity.
 type Note struct {
 	Sign Sign
 	Text string
+}
+
+// Meaning returns the meaning of the history without the backdated records that the answer did not count. Charts and
+// lists that accompany the answer must use it. It is nil unless the file is genuine.
+func (a *Answer) Meaning() *verify.Meaning {
+	if a == nil || a.report == nil || a.report.Found == nil {
+		return nil
+	}
+	backdated := map[string]bool{}
+	for _, n := range a.NotCounted {
+		if n.Code == "backdated" {
+			backdated[n.Record] = true
+		}
+	}
+	return mileage.Shown(a.report.Found, a.report.Results, backdated)
 }
 
 // History lists a car's own records in English, latest first.
@@ -37,104 +52,68 @@ func (a *Answer) History() (all []Event) {
 	if a == nil || a.report == nil || a.report.Found == nil {
 		return nil
 	}
-	var own []*verify.Result
-	for i := range a.report.Results {
-		if e := &a.report.Results[i]; e.Subject == a.report.Subject {
-			own = append(own, e)
-		}
+	shown := *a.report
+	shown.Found = a.Meaning()
+	f := newFormatter(&shown, a.question)
+	uncounted := map[string]string{}
+	for _, n := range a.NotCounted {
+		uncounted[n.Record] = n.Sentence
 	}
-	slices.SortStableFunc(own, func(a, b *verify.Result) int { return eventTime(b).Compare(eventTime(a)) })
-	f := newFormatter(a.report, a.question)
-	for _, e := range own {
-		if next := f.event(e); len(all) == 0 || !all[len(all)-1].merge(next) {
-			all = append(all, next)
-		}
+	for _, records := range visits(a.report) {
+		all = append(all, f.event(records, uncounted))
 	}
 	return all
 }
 
-func (e *Event) isReading() bool {
-	return len(e.Records) == 1 && e.Records[0].Record != nil && e.Records[0].Record.Type == readingType
-}
-
-// merge combines the two events if one is a visit and the other is the reading taken at that visit. It reports
-// whether they were combined.
-func (e *Event) merge(other Event) bool {
-	switch {
-	case e.Day != other.Day || e.Who != other.Who || e.isReading() == other.isReading():
-		return false
-	case other.isReading() && e.Mileage == "":
-		e.Mileage = other.Mileage
-	case e.isReading() && other.Mileage == "":
-		e.What = other.What
-	default:
-		return false
-	}
-	e.Marks, e.Records = append(e.Marks, other.Marks...), append(e.Records, other.Records...)
-	return true
-}
-
-func eventTime(e *verify.Result) time.Time {
-	if e.Record == nil {
-		return time.UnixMilli(e.Time).UTC()
-	}
-	return e.Record.EventTime
-}
-
-func (f formatter) event(e *verify.Result) Event {
-	out := Event{Records: []*verify.Result{e}, Day: locale.ShortDate(eventTime(e)).Format(f.lang)}
-	if e.Record == nil {
-		out.What, out.Marks = f.lang.Text("event.withheld", nil), []Note{{Warn, f.lang.Text("note.withheld", nil)}}
+// event describes the records of one visit. The map holds the reason for each record that was not counted.
+func (f formatter) event(records []*verify.Result, uncounted map[string]string) Event {
+	first := records[0]
+	out := Event{Records: records, Day: locale.ShortDate(eventTime(first)).Format(f.lang)}
+	if first.Record == nil {
+		out.What, out.Marks = f.lang.T("event.withheld"), []Note{{Warn, f.lang.T("note.withheld")}}
 		return out
 	}
-	out.What, out.Who, out.Marks = f.describe(e.Record), e.Record.Author, f.notes(e)
-	if e.Author != nil {
-		out.Who = e.Author.LegalName
+	if out.Who = first.Record.Author; first.Author != nil {
+		out.Who = first.Author.LegalName
 	}
-	reading := e.Record.Body
-	if e.Record.Type != readingType {
-		reading = reading.Get("reading")
+	var titles, details []string
+	for _, e := range records {
+		described, mileage := e.Record.Describe(string(f.lang)), f.mileage(e.Record)
+		out.Mileage = cmp.Or(out.Mileage, mileage)
+		switch {
+		case e == first || rank(e) < rankDetail:
+			titles = append(titles, locale.Capitalise(described.Title))
+		case mileage != out.Mileage || mileage == "": // a reading that repeats the entry's mileage adds nothing
+			details = append(details, f.lang.Labelled(described.Title, mileage))
+		}
+		details = append(details, described.Details...)
+		notes := f.notes(e)
+		if reason := uncounted[verify.Hex(e.Hash)]; reason != "" {
+			notes = append(notes, Note{Warn, reason})
+		}
+		for _, note := range notes {
+			if !slices.Contains(out.Marks, note) {
+				out.Marks = append(out.Marks, note)
+			}
+		}
 	}
-	if reading.Has("value") {
-		out.Mileage = f.value(judge.Value{Value: reading.Get("value").Int, Unit: reading.Get("unit").Str}).Format(f.lang)
+	out.What = strings.Join(titles, " · ")
+	for _, detail := range details {
+		out.Details = append(out.Details, locale.Capitalise(detail))
 	}
 	return out
 }
 
-// describe returns a title for a record. It uses the first of these catalogue messages that exists:
-// event.TYPE.VARIANT, event.TYPE or event.FAMILY. In English, a record type's own description is preferred because
-// it includes details such as the work done.
-func (f formatter) describe(r *record.Record) string {
-	args := locale.Args{"type": locale.Verbatim(r.Type)}
-	if r.Def == nil {
-		return f.lang.Text("event.unknown", args)
+// mileage formats the reading that a record contains or quotes, as entered. It returns "" if there is none.
+func (f formatter) mileage(r *record.Record) string {
+	reading := r.Body
+	if r.Type != readingType {
+		reading = reading.Get("reading")
 	}
-	citesHashes := r.Def.Case == "dispute" || r.Def.Case == "correction"
-	if f.lang == locale.English && r.Def.Say != nil && r.Type != readingType && !citesHashes {
-		what, _ := r.Def.Say(r.Body)
-		first, size := utf8.DecodeRuneInString(what)
-		return strings.ToUpper(string(first)) + what[size:]
+	if !reading.Has("value") {
+		return ""
 	}
-	name, _, _ := strings.Cut(r.Type, "/")
-	family, _, _ := strings.Cut(name, ".")
-	for _, id := range []string{"event." + name + "." + variantOf(r), "event." + name, "event." + family} {
-		if locale.Has(id) {
-			return f.lang.Text(id, nil)
-		}
-	}
-	return f.lang.Text("event.other", args)
-}
-
-// variantOf returns the code that distinguishes records of the same type.
-func variantOf(r *record.Record) string {
-	b := r.Body
-	switch {
-	case r.Type == readingType && !b.Has("value"):
-		return "unreadable"
-	case b.Has("passed") && b.Get("passed").Int == 0:
-		return "failed"
-	}
-	return cmp.Or(b.Get("purpose").Str, b.Get("kind").Str, b.Get("service_type").Str)
+	return f.value(judge.Value{Value: reading.Get("value").Int, Unit: reading.Get("unit").Str}).Format(f.lang)
 }
 
 // notes returns the remarks about a record's mileage and about the key that signed it.

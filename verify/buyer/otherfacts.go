@@ -19,7 +19,7 @@ func (c *car) writtenOff() *finding {
 	if m == nil {
 		return nil
 	}
-	f := newFinding(Careful, m.Kind, on(m.Day)).advise("advice.write_off")
+	f := newFinding(Careful, m.Kind, markArgs(m)).advise("advice.write_off")
 	f.inOtherFacts = true
 	if c.mark("flood") != nil {
 		f.advise("advice.flood")
@@ -54,66 +54,143 @@ func (c *car) stolen() *finding {
 	return f
 }
 
+// markArgs returns the message arguments {date} and {damage}.
+func markArgs(m *answers.Mark) locale.Args {
+	args := on(m.Day)
+	args["damage"] = locale.Message{ID: "flood." + cmp.Or(m.Severity, "moderate")}
+	return args
+}
+
 // otherFacts lists the facts other than the mileage, most serious first.
 func (c *car) otherFacts() []Beside {
-	all := []Beside{}
-	add := func(sign Sign, code string, args locale.Args) {
-		all = append(all, Beside{code, sign, c.lang.Text(code, args)})
-	}
-	// The statement "nothing was reported" is made only if every record is visible. If the file is old, the
-	// statement includes the date up to which the file is complete.
-	addAbsent := func(code string) {
-		switch {
-		case c.report.Withheld > 0:
-		case c.report.AsOf > 0 && c.oldFile() != nil:
-			all = append(all, Beside{code, Good, c.lang.Text(code+".until", locale.Args{"date": locale.Date(c.asOf())})})
-		default:
-			add(Good, code, nil)
-		}
-	}
-
-	for _, kind := range writeOffs {
-		if m := c.mark(kind); m != nil {
-			add(Bad, kind, on(m.Day))
-		}
-	}
-	if len(all) == 0 {
-		addAbsent("no_total_loss")
-	}
-	if f := c.stolen(); f != nil {
-		all = slices.Insert(all, 0, Beside{f.code, Bad, c.lang.Text(f.summary, f.args)})
-	} else if m := c.mark("recovered"); m != nil {
-		add(Warn, "recovered", on(m.Day))
-	} else {
-		addAbsent("no_theft")
+	all := slices.Concat(c.lossFacts(), c.theftFacts())
+	if c.stolen() != nil { // nothing matters more
+		all = slices.Concat(c.theftFacts(), c.lossFacts())
 	}
 	if m := c.mark(answers.ExceedsLimits); m != nil {
-		add(Warn, answers.ExceedsLimits, on(m.Day))
+		all = append(all, c.fact(Warn, answers.ExceedsLimits, on(m.Day)))
 	}
-	if open := cases.OpenRecalls(c.meaning.Cases); len(open) > 0 {
-		campaigns := strings.ReplaceAll(strings.Join(open, ", "), "campaign/", "")
-		add(Warn, "recall_open", locale.Args{"count": locale.Number(len(open)), "campaigns": locale.Verbatim(campaigns)})
-	} else {
-		addAbsent("no_recall")
-	}
+	all = append(all, c.recallFacts()...)
 	isReading := func(hash string) bool { return c.readings[hash] != nil }
 	if slices.ContainsFunc(c.meaning.Cases, func(s cases.Status) bool {
 		return s.Kind == "dispute" && s.Open && !slices.ContainsFunc(s.Targets, isReading)
 	}) {
-		add(Warn, "dispute_open", nil)
+		all = append(all, c.fact(Warn, "dispute_open", nil))
 	}
-	switch i := c.meaning.Answers.Inspection; {
+	all = append(all, c.inspectionFacts()...)
+	order := map[Sign]int{Bad: 0, Warn: 1, Good: 2}
+	slices.SortStableFunc(all, func(a, b Beside) int { return cmp.Compare(order[a.Sign], order[b.Sign]) })
+	return append([]Beside{}, all...) // never nil, so that JSON has a list
+}
+
+// leadingCodes are the facts that a buyer sees first even if they are only warnings.
+var leadingCodes = []string{"damage", "recovered", "recall_open"}
+
+// Alerts splits Beside into the facts with which a page must lead, and the rest. The former are damage, theft,
+// write-offs, open recalls and a failed or expired inspection. A fact that is the answer's own sentence is in neither.
+func (a *Answer) Alerts() (leading, rest []Beside) {
+	for _, fact := range a.Beside {
+		switch {
+		case fact.Sentence == a.Sentence:
+		case fact.Sign == Bad || slices.Contains(leadingCodes, fact.Code):
+			leading = append(leading, fact)
+		default:
+			rest = append(rest, fact)
+		}
+	}
+	return leading, rest
+}
+
+func (c *car) fact(sign Sign, code string, args locale.Args) Beside {
+	return Beside{code, sign, c.lang.Text(code, args)}
+}
+
+// absent states that nothing was reported, but only if every record is visible. If the file is old, the statement
+// includes the date up to which the file is complete.
+func (c *car) absent(code, id string) []Beside {
+	switch {
+	case c.report.Withheld > 0:
+		return nil
+	case c.report.AsOf > 0 && c.oldFile() != nil:
+		return []Beside{{code, Good, c.lang.Text(id+".until", locale.Args{"date": locale.Date(c.asOf())})}}
+	}
+	return []Beside{{code, Good, c.lang.T(id)}}
+}
+
+func (c *car) theftFacts() []Beside {
+	if f := c.stolen(); f != nil {
+		return []Beside{{f.code, Bad, c.lang.Text(f.summary, f.args)}}
+	}
+	recovery, theft := c.mark("recovered"), c.mark("theft", "stolen")
+	switch {
+	case recovery == nil:
+		return c.absent("no_theft", "no_theft")
+	case theft == nil:
+		return []Beside{c.fact(Warn, "recovered", on(recovery.Day))}
+	}
+	sentence := c.lang.T("recovered.dated", "stolen", c.lang.Day(theft.Day), "date", c.lang.Day(recovery.Day))
+	return []Beside{{"recovered", Warn, sentence}}
+}
+
+// lossFacts reports write-offs and damage. After severe damage, the absence of a write-off is no reassurance.
+func (c *car) lossFacts() (facts []Beside) {
+	for _, kind := range writeOffs {
+		if m := c.mark(kind); m != nil {
+			facts = append(facts, c.fact(Bad, kind, markArgs(m)))
+		}
+	}
+	damage := c.damageFact()
+	switch {
+	case damage == nil && facts == nil:
+		return c.absent("no_total_loss", "no_damage")
+	case damage == nil:
+		return facts
+	case damage.Sign == Warn && facts == nil:
+		facts = c.absent("no_total_loss", "no_total_loss")
+	}
+	return append(facts, *damage)
+}
+
+// recallFacts reports the open recalls. Whether a recall concerns safety is recorded in the campaign's history, which
+// a vehicle's file does not contain, so the sentence does not play any recall down.
+func (c *car) recallFacts() []Beside {
+	var open []string
+	for _, s := range c.meaning.Cases {
+		for _, campaign := range cases.OpenRecalls([]cases.Status{s}) {
+			open = append(open, c.lang.T("recall_open.since",
+				"campaign", strings.TrimPrefix(campaign, "campaign/"), "date", logDate(s.Opened).Format(c.lang)))
+		}
+	}
+	if open == nil {
+		return c.absent("no_recall", "no_recall")
+	}
+	return []Beside{{"recall_open", Warn, c.lang.Plural("recall_open", int64(len(open)), "campaigns", locale.List(open...))}}
+}
+
+func (c *car) inspectionFacts() []Beside {
+	i := c.meaning.Answers.Inspection
+	switch {
 	case i == nil:
+		return nil
 	case i.Failed != "":
-		add(Bad, "inspection_failed", on(i.Failed))
+		return []Beside{c.fact(Bad, "inspection_failed", on(i.Failed))}
 	case i.Until != "" && i.Until < c.question.Now.UTC().Format(time.DateOnly):
-		add(Bad, "inspection_over", on(i.Until))
-	case i.Until != "":
-		add(Good, "inspection_valid", on(i.Until))
-	default:
-		add(Good, "inspection_passed", on(i.Passed))
+		return []Beside{c.fact(Bad, "inspection_over", on(i.Until))}
 	}
-	rank := map[Sign]int{Bad: 0, Warn: 1, Good: 2}
-	slices.SortStableFunc(all, func(a, b Beside) int { return cmp.Compare(rank[a.Sign], rank[b.Sign]) })
-	return all
+	fact := c.fact(Good, "inspection_passed", on(i.Passed))
+	if i.Until != "" {
+		fact = c.fact(Good, "inspection_valid", on(i.Until))
+	}
+	if c.wreckedSince(i.Passed) {
+		fact.Sign, fact.Sentence = Warn, c.lang.Text("inspection_passed.before_loss", on(i.Passed))
+	}
+	return []Beside{fact}
+}
+
+// wreckedSince reports whether the car was written off or severely damaged on or after a day.
+func (c *car) wreckedSince(day string) bool {
+	if m := c.mark(writeOffs...); m != nil && m.Day >= day {
+		return true
+	}
+	return slices.ContainsFunc(c.damages(), func(d damage) bool { return d.severity == "severe" && d.day >= day })
 }

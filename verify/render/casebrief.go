@@ -10,6 +10,7 @@ import (
 	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/verify"
 	"github.com/milepost-log/milepost/verify/cases"
+	"github.com/milepost-log/milepost/verify/internal/words"
 )
 
 // Brief holds the reader and the context for a short list of cases.
@@ -51,7 +52,7 @@ func (b *Brief) one(l *caseList, c *cases.Status, oneCar bool) {
 	if l.b.Len() > 0 {
 		l.b.WriteByte('\n')
 	}
-	fmt.Fprintf(&l.b, "%s %s: %s\n", c.Kind, short(c.Case), c.Words)
+	fmt.Fprintf(&l.b, "%s %s: %s\n", c.Kind, words.ShortHash(c.Case), c.Words)
 	switch {
 	case c.Kind == "campaign":
 		l.row("recall", "%s", vinOf(c))
@@ -95,7 +96,7 @@ func (l *caseList) matter(c *cases.Status) string {
 	if len(c.Missing) > 0 {
 		parts = append(parts, "missing: "+plainWords(strings.Join(c.Missing, ", ")))
 	}
-	return strings.TrimPrefix(strings.Join(parts, "; ")+"; opened "+logDay(c.Opened)+" by "+c.By.Member+behalf(c), "; ")
+	return strings.TrimPrefix(strings.Join(parts, "; ")+"; opened "+words.LogDay(c.Opened)+" by "+c.By.Member+behalf(c), "; ")
 }
 
 // documents lists the attachments of a case's visible records.

@@ -7,6 +7,7 @@ import (
 
 	"github.com/milepost-log/milepost/verify"
 	"github.com/milepost-log/milepost/verify/cases"
+	"github.com/milepost-log/milepost/verify/internal/words"
 )
 
 // ListedCase is the JSON form of a case with its possible next steps.
@@ -92,7 +93,7 @@ func (l *caseList) oneCase(c *cases.Status) {
 	if l.b.Len() > 0 {
 		l.b.WriteByte('\n')
 	}
-	fmt.Fprintf(&l.b, "%s %s: %s\n", c.Kind, short(c.Case), c.Words)
+	fmt.Fprintf(&l.b, "%s %s: %s\n", c.Kind, words.ShortHash(c.Case), c.Words)
 	switch {
 	case c.Kind == "campaign":
 		l.row("recall", "%s", vinOf(c))
@@ -113,13 +114,13 @@ func (l *caseList) oneCase(c *cases.Status) {
 	if c.By.Actor != "" {
 		actor = ", " + c.By.Actor
 	}
-	l.row("opened", "%s by %s%s%s (log index %d)", moment(c.Opened), c.By.Member, actor, behalf(c), c.Index)
+	l.row("opened", "%s by %s%s%s (log index %d)", words.Moment(c.Opened), c.By.Member, actor, behalf(c), c.Index)
 	for i, h := range c.Targets {
 		what := "a record that is not shown"
 		if e := l.results[h]; e != nil && e.Record != nil {
 			what = l.record(e.Record)
 		}
-		l.row(first("about", i), "%s, record %s", what, short(h))
+		l.row(first("about", i), "%s, record %s", what, words.ShortHash(h))
 	}
 	if c.Claim != nil {
 		l.row("says", "%s; reason given: %s", l.claim(c), plainWords(c.Claim.Reason))
@@ -131,7 +132,7 @@ func (l *caseList) oneCase(c *cases.Status) {
 		l.row("says", "%s", s)
 	}
 	for i, d := range c.Decisions {
-		l.row(first("decided", i), "%s by %s%s, record %s", moment(d.Time), d.By.Member, l.decision(&d), short(d.Hash))
+		l.row(first("decided", i), "%s by %s%s, record %s", words.Moment(d.Time), d.By.Member, l.decision(&d), words.ShortHash(d.Hash))
 	}
 	l.documents(c)
 	for i := range c.Clocks {
@@ -174,51 +175,40 @@ func (l *caseList) decision(d *cases.Decision) string {
 	return ": " + strings.Join(parts, ", ")
 }
 
-var clockNames = map[string]string{
-	"answer": "the answer", "decide": "the decision", "final": "the decision on the appeal", "appeal": "an appeal", "register": "the registration",
-	"report": "the report of the work", "pay": "the payment", "unique": "the decision on a unique part", "credit": "the credit",
-	"notify": "the notice to the owner", "affects": "the list of all vehicles",
-}
-
 // ClockName describes the step to which a deadline or window applies.
-func ClockName(name string) string {
-	if s := clockNames[name]; s != "" {
-		return s
-	}
-	return plainWords(name)
-}
+func ClockName(name string) string { return english.Step(name) }
 
 func (l *caseList) clock(c *cases.Status, t *cases.ClockStatus) string {
 	name := ClockName(t.Name)
 	if t.Window {
-		s := fmt.Sprintf("%s: until %s", name, moment(t.Target))
+		s := fmt.Sprintf("%s: until %s", name, words.Moment(t.Target))
 		switch {
 		case t.Met != 0:
-			s += ", submitted " + moment(t.Met)
+			s += ", submitted " + words.Moment(t.Met)
 		case t.Over:
 			s += ", now expired"
 		}
 		return s
 	}
-	s := fmt.Sprintf("%s: by %s", name, moment(t.Target))
+	s := fmt.Sprintf("%s: by %s", name, words.Moment(t.Target))
 	switch {
 	case t.Paused != 0:
-		return fmt.Sprintf("%s: paused since %s", name, moment(t.Paused))
+		return fmt.Sprintf("%s: paused since %s", name, words.Moment(t.Paused))
 	case c.Unclear:
 		return s + "; the outcome is not known"
 	case t.Ended != 0:
-		s += ", it NEVER CAME: the case " + c.Without() + " " + moment(t.Ended)
+		s += ", it NEVER CAME: the case " + c.Without() + " " + words.Moment(t.Ended)
 	case t.Overdue != 0 && t.Met == 0:
 		s += ", OVERDUE"
 	case t.Overdue != 0:
-		s += ", LATE: it came " + moment(t.Met)
+		s += ", LATE: it came " + words.Moment(t.Met)
 	case t.Met != 0:
-		s += ", it came in time " + moment(t.Met)
+		s += ", it came in time " + words.Moment(t.Met)
 	}
 	if t.Breached {
-		s += "; in BREACH, which began after " + moment(t.Breach)
+		s += "; in BREACH, which began after " + words.Moment(t.Breach)
 	} else if t.Met == 0 && t.Ended == 0 {
-		s += "; in breach after " + moment(t.Breach)
+		s += "; in breach after " + words.Moment(t.Breach)
 	}
 	return s
 }
@@ -229,10 +219,10 @@ func (l *caseList) next(name string, p *cases.Possible) {
 		what += ", " + cases.Names(p.Type) + " " + p.Outcome
 	}
 	if p.From > l.asOf {
-		what += ", not before " + moment(p.From)
+		what += ", not before " + words.Moment(p.From)
 	}
 	if p.Until != 0 {
-		what += ", until " + moment(p.Until)
+		what += ", until " + words.Moment(p.Until)
 	}
 	if p.Then != "" {
 		what += "; then it is: " + p.Then

@@ -6,6 +6,7 @@ import (
 
 	"github.com/milepost-log/milepost/verify"
 	"github.com/milepost-log/milepost/verify/cases"
+	"github.com/milepost-log/milepost/verify/internal/words"
 )
 
 // cases writes the vehicle's cases, open ones first.
@@ -13,7 +14,7 @@ func (in *inference) cases() {
 	if len(in.meaning.Cases) == 0 {
 		return
 	}
-	fmt.Fprintf(&in.b, "\nCases about this vehicle, as of %s:\n", moment(in.meaning.AsOf))
+	fmt.Fprintf(&in.b, "\nCases about this vehicle, as of %s:\n", words.Moment(in.meaning.AsOf))
 	for _, open := range []bool{true, false} {
 		for i := range in.meaning.Cases {
 			if c := &in.meaning.Cases[i]; c.Open == open {
@@ -27,34 +28,13 @@ func (in *inference) cases() {
 func (in *inference) recalls() { in.b.WriteString("\n" + hang(OpenRecalls(in.meaning), 0, 2)) }
 
 // OpenRecalls describes a vehicle's open recalls. It reports "none" only if no record is withheld.
-func OpenRecalls(m *verify.Meaning) string {
-	var open []string
-	for _, campaign := range cases.OpenRecalls(m.Cases) {
-		open = append(open, strings.TrimPrefix(campaign, "campaign/"))
-	}
-	list := strings.Join(open, ", ")
-	withheld := m.Judgement.Withheld
-	switch {
-	case withheld > 0 && list == "":
-		list = "not known, " + counted(withheld, "record") + " withheld"
-	case withheld > 0:
-		list += ", as far as is shown; " + counted(withheld, "record") + " withheld"
-	case list == "":
-		list = "none on this log"
-	}
-	return fmt.Sprintf("Open recalls as of %s: %s.", moment(m.AsOf), list)
-}
-
-var caseTitles = map[string]string{
-	"correction": "Correction requested", "dispute": "Dispute opened", "warranty": "Warranty claimed", "order": "Part ordered", "return": "Part return requested",
-	"recall": "Vehicle recalled", "campaign": "Recall published",
-}
+func OpenRecalls(m *verify.Meaning) string { return english.OpenRecalls(m) }
 
 // CaseTitle returns the heading for a kind of case.
-func CaseTitle(kind string) string { return caseTitles[kind] }
+func CaseTitle(kind string) string { return english.CaseTitle(kind) }
 
 func (in *inference) oneCase(c *cases.Status) {
-	in.paragraph(2, "%s by %s%s on %s (log index %d, case %s): %s.", CaseTitle(c.Kind), c.By.Member, behalf(c), logDay(c.Opened), c.Index, short(c.Case), c.Words)
+	in.paragraph(2, "%s by %s%s on %s (log index %d, case %s): %s.", CaseTitle(c.Kind), c.By.Member, behalf(c), words.LogDay(c.Opened), c.Index, words.ShortHash(c.Case), c.Words)
 	if c.Unclear {
 		in.paragraph(4, "Withheld records may belong to this case, so its state may differ.")
 	}
@@ -62,7 +42,7 @@ func (in *inference) oneCase(c *cases.Status) {
 		if e := in.results[h]; e != nil && e.Record != nil {
 			in.paragraph(4, "About: %s.", in.record(e.Record))
 		} else {
-			in.paragraph(4, "About: a record that is not shown, %s.", short(h))
+			in.paragraph(4, "About: a record that is not shown, %s.", words.ShortHash(h))
 		}
 	}
 	if c.Claim != nil {
@@ -75,7 +55,7 @@ func (in *inference) oneCase(c *cases.Status) {
 		in.paragraph(4, "%s.", s)
 	}
 	for _, d := range c.Decisions {
-		in.paragraph(4, "Decided by %s on %s (log index %d)%s.", d.By.Member, logDay(d.Time), d.Index, in.decision(&d))
+		in.paragraph(4, "Decided by %s on %s (log index %d)%s.", d.By.Member, words.LogDay(d.Time), d.Index, in.decision(&d))
 	}
 	for i := range c.Clocks {
 		in.clock(c, &c.Clocks[i])
@@ -86,29 +66,7 @@ func (in *inference) oneCase(c *cases.Status) {
 }
 
 // Particulars returns the details that are specific to a kind of case.
-func Particulars(c *cases.Status) (all []string) {
-	if c.Campaign != "" {
-		all = append(all, "Recall campaign "+strings.TrimPrefix(c.Campaign, "campaign/"))
-	}
-	if c.About != "" {
-		all = append(all, "For case "+short(c.About))
-	}
-	if c.Replaced != "" {
-		s := "Replaced by an amended claim: case " + short(c.Replaced)
-		if c.Open && len(c.Decisions) > 0 {
-			// Warn the reader, because both this claim and its replacement might be paid.
-			s += "; the decisions on this one still apply"
-		}
-		all = append(all, s)
-	}
-	if len(c.Missing) > 0 {
-		all = append(all, "Documents missing: "+plainWords(strings.Join(c.Missing, ", ")))
-	}
-	if len(c.Done) > 0 {
-		all = append(all, "Progress: "+plainWords(strings.Join(c.Done, ", then ")))
-	}
-	return all
-}
+func Particulars(c *cases.Status) []string { return english.Particulars(c) }
 
 // behalf returns a phrase naming the party for whom a case was opened, or "" if the opener acts for itself.
 func behalf(c *cases.Status) string {
@@ -199,22 +157,22 @@ func (in *inference) clock(c *cases.Status, t *cases.ClockStatus) {
 	limit := in.limit(c.Kind, t)
 	breach := ""
 	if t.Breached {
-		breach = fmt.Sprintf("; the final deadline, %s, has also passed", moment(t.Breach))
+		breach = fmt.Sprintf("; the final deadline, %s, has also passed", words.Moment(t.Breach))
 	}
 	if t.Paused != 0 {
-		in.paragraph(4, "Paused since %s: %s by %s.", moment(t.Paused), step.what, who)
+		in.paragraph(4, "Paused since %s: %s by %s.", words.Moment(t.Paused), step.what, who)
 		return
 	}
 	awaited := strings.TrimPrefix(step.what, "no ")
 	switch {
 	case t.Overdue != 0 && t.Met == 0 && t.Ended == 0 && c.Open:
-		in.paragraph(4, "OVERDUE: %s by %s; due by %s%s, overdue since then%s.", step.what, who, moment(t.Target), limit, breach)
+		in.paragraph(4, "OVERDUE: %s by %s; due by %s%s, overdue since then%s.", step.what, who, words.Moment(t.Target), limit, breach)
 	case t.Overdue != 0 && t.Ended != 0:
-		in.paragraph(4, "Never came: the %s by %s, due by %s%s; the case %s on %s%s.", awaited, who, moment(t.Target), limit, c.Without(), moment(t.Ended), breach)
+		in.paragraph(4, "Never came: the %s by %s, due by %s%s; the case %s on %s%s.", awaited, who, words.Moment(t.Target), limit, c.Without(), words.Moment(t.Ended), breach)
 	case t.Overdue != 0 && t.Met != 0:
-		in.paragraph(4, "Late: the %s by %s, due by %s%s; it came late on %s%s.", awaited, who, moment(t.Target), limit, moment(t.Met), breach)
+		in.paragraph(4, "Late: the %s by %s, due by %s%s; it came late on %s%s.", awaited, who, words.Moment(t.Target), limit, words.Moment(t.Met), breach)
 	case t.Met == 0 && t.Ended == 0 && c.Open:
-		in.paragraph(4, "Waiting: %s yet by %s; due by %s%s.", step.what, who, moment(t.Target), limit)
+		in.paragraph(4, "Waiting: %s yet by %s; due by %s%s.", step.what, who, words.Moment(t.Target), limit)
 	}
 }
 

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/milepost-log/milepost/verify"
+	"github.com/milepost-log/milepost/verify/internal/words"
 )
 
 // Erasures lists each erased document and the nodes that have confirmed its deletion.
@@ -15,9 +16,9 @@ func Erasures(r *verify.Report, all []verify.Erasure) string {
 	for _, e := range all {
 		what := "personal data"
 		if e.Digest != "" {
-			what = "document " + short(e.Digest)
+			what = "document " + words.ShortHash(e.Digest)
 		}
-		out += fmt.Sprintf("\n%s of record %s\n  erased     %s by %s, on the ground: %s\n", what, short(e.Record), verify.FormatLogTime(e.Time), e.By, strings.ReplaceAll(e.Basis, "_", " "))
+		out += fmt.Sprintf("\n%s of record %s\n  erased     %s by %s, on the ground: %s\n", what, words.ShortHash(e.Record), verify.FormatLogTime(e.Time), e.By, strings.ReplaceAll(e.Basis, "_", " "))
 		for _, node := range slices.Sorted(maps.Keys(e.Confirmed)) {
 			out += fmt.Sprintf("  confirmed  %s by node %s\n", verify.FormatLogTime(e.Confirmed[node]), node)
 		}

@@ -9,6 +9,7 @@ import (
 	"github.com/milepost-log/milepost/internal/mileage"
 	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/verify"
+	"github.com/milepost-log/milepost/verify/internal/words"
 	"github.com/milepost-log/milepost/verify/judge"
 )
 
@@ -140,7 +141,7 @@ func (in *inference) reading(hash string) string {
 		if r := in.brought[hash]; r != nil {
 			return fmt.Sprintf("%s by %s on %s", in.unit.Mileage(r.Effective.Value, r.Effective.Unit), r.Author, dayOf(r.Effective.EventTime))
 		}
-		return "record " + short(hash)
+		return "record " + words.ShortHash(hash)
 	}
 	return in.record(e.Record)
 }
@@ -162,11 +163,8 @@ func (in *inference) when(hash string) string {
 	if r := in.brought[hash]; r != nil {
 		return dayOf(r.Effective.EventTime)
 	}
-	return "record " + short(hash)
+	return "record " + words.ShortHash(hash)
 }
-
-// short abbreviates a leaf hash.
-func short(hash string) string { return hash[:min(12, len(hash))] }
 
 // flags writes the judgement's flags. It omits flags about late records, because the timeline already shows them.
 func (in *inference) flags(j *judge.Judgement, far string) {

@@ -3,7 +3,6 @@ package render
 import (
 	"fmt"
 	"strings"
-	"time"
 
 	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/verify"
@@ -64,6 +63,3 @@ func dayOf(text string) string {
 	}
 	return text
 }
-
-// moment formats a log time (Unix ms) to the minute.
-func moment(ms int64) string { return time.UnixMilli(ms).UTC().Format("2006-01-02 15:04") + " UTC" }

@@ -85,18 +85,8 @@ func Authors(results []verify.Result) string {
 	return "Authors, as admitted to the log:\n" + strings.Join(sorted(lines), "")
 }
 
-var kindsOfMember = map[string]string{
-	"DLR": "dealer", "MFR": "manufacturer", "PTI": "inspection body", "INS": "insurer", "FIN": "finance house",
-	"ARB": "arbitrator", "FLT": "corporate fleet", "AUD": "auditor",
-}
-
 // KindOfMember returns the name of a member kind; see docs/records.md.
-func KindOfMember(kind string) string {
-	if w := kindsOfMember[kind]; w != "" {
-		return w
-	}
-	return kind
-}
+func KindOfMember(kind string) string { return english.MemberKind(kind) }
 
 // sorted lists the values of a map in the order of its keys.
 func sorted(m map[string]string) (values []string) {
@@ -118,11 +108,6 @@ func Describe(r *record.Record) (what, mileage string) {
 }
 
 // Details returns further facts from a record that matter to a buyer, one per line.
-func Details(r *record.Record) []string {
-	if r.Def == nil || r.Def.Details == nil {
-		return nil
-	}
-	return r.Def.Details(r.Body)
-}
+func Details(r *record.Record) []string { return r.Describe("").Details }
 
 func upper(s string) string { return strings.ToUpper(s[:1]) + s[1:] }

@@ -9,6 +9,7 @@ import (
 	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/record/jcs"
 	"github.com/milepost-log/milepost/verify"
+	"github.com/milepost-log/milepost/verify/internal/words"
 )
 
 // columns is the width of terminal output.
@@ -120,12 +121,12 @@ func (t *timeline) text() string {
 func (t *timeline) entry(e verify.Result) {
 	if e.Record == nil {
 		t.flush()
-		t.line(logDay(e.Time), "", "(contents withheld; entered that day)", "")
+		t.line(words.LogDay(e.Time), "", "(contents withheld; entered that day)", "")
 		return
 	}
 	late, remarks := t.remarks(e)
 	if t.hashes {
-		remarks = append([]string{"record " + short(verify.Hex(e.Hash))}, remarks...)
+		remarks = append([]string{"record " + words.ShortHash(verify.Hex(e.Hash))}, remarks...)
 	}
 	if late == nil || len(remarks) > 0 || len(t.late) > 0 && t.late[0].entered != late.entered {
 		t.flush()
@@ -235,7 +236,7 @@ func (t *timeline) remarks(e verify.Result) (late *lateness, remarks []string) {
 	if t.meaning != nil {
 		for _, m := range t.meaning.Marks[verify.Hex(e.Hash)] {
 			if m.Code == verify.MarkLate || m.Code == verify.MarkVeryLate {
-				late = &lateness{logDay(e.Time), time.Duration(m.Seconds) * time.Second}
+				late = &lateness{words.LogDay(e.Time), time.Duration(m.Seconds) * time.Second}
 				continue
 			}
 			remarks = append(remarks, t.describeMark(m))
@@ -275,8 +276,6 @@ func counted(n int, word string) string {
 	}
 	return record.Thousands(int64(n)) + " " + word + "s"
 }
-
-func logDay(ms int64) string { return day(time.UnixMilli(ms).UTC()) }
 
 func day(t time.Time) string { return t.Format(time.DateOnly) }
 

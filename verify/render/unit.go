@@ -4,8 +4,10 @@ import (
 	"fmt"
 
 	"github.com/milepost-log/milepost/certs/fault"
+	"github.com/milepost-log/milepost/internal/locale"
 	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/record/jcs"
+	"github.com/milepost-log/milepost/verify/internal/words"
 	"github.com/milepost-log/milepost/verify/judge"
 )
 
@@ -19,8 +21,12 @@ const (
 	Miles      Unit = "SMI"
 )
 
-// millimetres holds the length of each unit. Millimetres represent a mile exactly.
-var millimetres = map[Unit]int64{Kilometres: 1_000_000, Miles: 1_609_344}
+// english describes findings for the terminal.
+var english = AsEntered.english()
+
+func (u Unit) english() words.Printer {
+	return words.Printer{Language: locale.English, Unit: string(u)}
+}
 
 var symbols = map[Unit]string{Kilometres: "km", Miles: "mi"}
 
@@ -43,23 +49,12 @@ func ParseUnit(s string) (Unit, error) {
 // In converts an odometer value to the reader's unit, rounding half up, and returns the resulting unit. A value in
 // an unknown unit is unchanged.
 func (u Unit) In(value int64, unit string) (int64, Unit) {
-	from := Unit(unit)
-	to := millimetres[u]
-	if u == AsEntered || u == from || millimetres[from] == 0 || to == 0 {
-		return value, from
-	}
-	return (value*millimetres[from] + to/2) / to, u
+	value, unit = u.english().Convert(value, unit)
+	return value, Unit(unit)
 }
 
 // Mileage formats an odometer value in the reader's unit, such as "84,210 km". A converted value is prefixed with ~.
-func (u Unit) Mileage(value int64, unit string) string {
-	v, in := u.In(value, unit)
-	about := ""
-	if in != Unit(unit) {
-		about = "~"
-	}
-	return about + record.Thousands(v) + " " + in.Symbol()
-}
+func (u Unit) Mileage(value int64, unit string) string { return u.english().Mileage(value, unit) }
 
 // Far returns the unit for computed distances. This is the unit that the reader chose or, by default, the unit of
 // the latest judged reading.

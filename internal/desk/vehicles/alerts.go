@@ -13,12 +13,13 @@ import (
 	"github.com/milepost-log/milepost/verify/judge"
 )
 
-// Alerts lists any unresolved theft, any write-off, and any doubt about the latest reading.
+// Alerts lists any theft, write-off or damage, and any doubt about the latest reading.
 func Alerts(history *readmodel.History, lang i18n.Language) (facts []form.Fact) {
 	if history.Verdict != nil {
 		for _, b := range history.In(lang).Verdict.Beside {
-			if b.Sign == buyer.Bad && !strings.HasPrefix(b.Code, "inspection") { // the function Due reports inspections
-				facts = append(facts, form.Fact{Tone: "bad", Text: i18n.Raw(b.Sentence)})
+			serious := b.Sign == buyer.Bad && !strings.HasPrefix(b.Code, "inspection") // Due reports inspections
+			if serious || b.Code == "damage" || b.Code == "recovered" {
+				facts = append(facts, form.Fact{Tone: string(b.Sign), Text: i18n.Raw(b.Sentence)})
 			}
 		}
 	}
@@ -41,8 +42,8 @@ func Alerts(history *readmodel.History, lang i18n.Language) (facts []form.Fact) 
 	return facts
 }
 
-// alertsBelowVerdict is like Alerts, but omits an alert that would repeat the verdict.
-func alertsBelowVerdict(history *readmodel.History, lang i18n.Language) []form.Fact {
+// alertsBesideVerdict is like Alerts, but omits an alert that would repeat the verdict.
+func alertsBesideVerdict(history *readmodel.History, lang i18n.Language) []form.Fact {
 	stated := Verdict(history, lang).Detail.String()
 	return slices.DeleteFunc(Alerts(history, lang), func(alert form.Fact) bool { return alert.Text.String() == stated })
 }

@@ -17,20 +17,22 @@ import (
 
 // Card is the overview of a vehicle, limited to what one user may see.
 type Card struct {
-	VIN      string
-	Name     string
-	Verdict  form.Fact
-	Evidence string      // extent of the evidence for the verdict, in the user's language
-	Alerts   []form.Fact // theft, write-offs, doubts about the latest reading, and due services
-	Recalls  []readmodel.Recall
-	Advice   []string // what to do about a doubtful mileage, in the user's language
-	Plot     *sketch.Plot
-	Tiles    []Tile
-	Scan     []Tile // the latest diagnostic values
-	Cases    []CaseLink
-	Readers  Readers
-	CanShare bool
-	Timeline Timeline
+	VIN       string
+	Name      string
+	Verdict   form.Fact
+	Evidence  string      // extent of the evidence for the verdict, in the user's language
+	Notes     []string    // old findings that no longer affect the verdict, in the user's language
+	Alerts    []form.Fact // theft, write-offs, damage and doubts about the latest reading
+	Reminders []form.Fact // due services and software updates
+	Recalls   []readmodel.Recall
+	Advice    []string // what to do about a doubtful mileage, in the user's language
+	Plot      *sketch.Plot
+	Tiles     []Tile
+	Scan      []Tile // the latest diagnostic values
+	Cases     []CaseLink
+	Readers   Readers
+	CanShare  bool
+	Timeline  Timeline
 }
 
 // Title returns the make and model, or the VIN if they are unknown.
@@ -60,10 +62,11 @@ func (s *Service) Card(
 	card := &Card{
 		VIN: vin, Name: history.Name, Verdict: Verdict(history, lang), Plot: history.In(lang).Plot,
 		Tiles: tiles(history), Readers: s.readers(ctx, by, history),
-		CanShare: by.Can(authz.ShareVehicles) && s.shareable(vin),
-		Alerts:   slices.Concat(alertsBelowVerdict(history, lang), DueServices(history, 0), Software(history)),
-		Scan:     diagnostics(history),
-		Recalls:  s.cfg.Model.DescribeRecalls(ctx, history),
+		CanShare:  by.Can(authz.ShareVehicles) && s.shareable(vin),
+		Alerts:    alertsBesideVerdict(history, lang),
+		Reminders: slices.Concat(DueServices(history, 0), Software(history)),
+		Scan:      diagnostics(history),
+		Recalls:   s.cfg.Model.DescribeRecalls(ctx, history),
 	}
 	if verdict := history.In(lang).Verdict; verdict != nil {
 		card.addFindings(verdict)
@@ -83,6 +86,9 @@ func (s *Service) Card(
 func (c *Card) addFindings(verdict *buyer.Answer) {
 	if verdict.State != buyer.Yes {
 		c.Advice = verdict.Do
+	}
+	for _, note := range verdict.Notes {
+		c.Notes = append(c.Notes, note.Sentence)
 	}
 	if verdict.Evidence != nil {
 		c.Evidence = verdict.Evidence.Sentence

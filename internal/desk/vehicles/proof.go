@@ -7,6 +7,7 @@ import (
 	"github.com/milepost-log/milepost/certs/fault"
 	"github.com/milepost-log/milepost/internal/desk/audit"
 	"github.com/milepost-log/milepost/internal/desk/authz"
+	"github.com/milepost-log/milepost/internal/desk/i18n"
 	"github.com/milepost-log/milepost/internal/desk/logclient"
 	"github.com/milepost-log/milepost/internal/desk/store"
 	"github.com/milepost-log/milepost/node/client"
@@ -24,10 +25,17 @@ func (s *Service) Proof(ctx context.Context, by authz.Principal, vin string) (Fi
 	return file, s.recordExport(ctx, by, "vehicle.proof_saved", vin)
 }
 
-// Report returns the evidence report as HTML. If caseID is not empty, it covers that case alone.
-func (s *Service) Report(ctx context.Context, by authz.Principal, vin, caseID string) ([]byte, error) {
+// ReportOptions selects the form of an evidence report.
+type ReportOptions struct {
+	Language i18n.Language
+	Summary  bool   // the one-page summary instead of the full report
+	Case     string // if not empty, the report covers this case alone
+}
+
+// Report returns the evidence report as HTML.
+func (s *Service) Report(ctx context.Context, by authz.Principal, vin string, options ReportOptions) ([]byte, error) {
 	var related []string
-	if caseID != "" {
+	if options.Case != "" {
 		if err := by.RequireVehicle(authz.ViewCases, vin); err != nil {
 			return nil, err
 		}
@@ -37,11 +45,12 @@ func (s *Service) Report(ctx context.Context, by authz.Principal, vin, caseID st
 	if err != nil {
 		return nil, err
 	}
-	if caseID != "" {
-		if input.Case, err = input.FindCase(caseID); err != nil {
+	if options.Case != "" {
+		if input.Case, err = input.FindCase(options.Case); err != nil {
 			return nil, store.ErrNotFound
 		}
 	}
+	input.Lang, input.Summary = string(options.Language), options.Summary
 	report, err := page.HTML(input)
 	if err != nil {
 		return nil, err

@@ -10,6 +10,7 @@ import (
 	"github.com/milepost-log/milepost/internal/desk/form"
 	"github.com/milepost-log/milepost/internal/desk/i18n"
 	"github.com/milepost-log/milepost/internal/desk/readmodel"
+	"github.com/milepost-log/milepost/internal/locale"
 	"github.com/milepost-log/milepost/verify"
 	"github.com/milepost-log/milepost/verify/buyer"
 )
@@ -35,23 +36,19 @@ func (s *Service) Sheet(ctx context.Context, by authz.Principal, vin string, lan
 	}
 	sheet := &Sheet{
 		VIN: vin, Title: history.Title(), PrintedAt: s.cfg.DB.Now(),
-		Verdict: Verdict(history, lang), Alerts: alertsBelowVerdict(history, lang),
+		Verdict: Verdict(history, lang), Alerts: alertsBesideVerdict(history, lang),
 	}
 	if len(history.Recalls) > 0 {
 		sheet.Alerts = append(sheet.Alerts, form.Fact{Tone: "warn", Text: i18n.M("visit.recall", "number", history.Recalls)})
 	}
-	events := eventsOf(history, lang)
-	shownWithWork := map[string]bool{} // leaf hashes of readings
-	for i := range events {
-		shownWithWork[events[i].summariseWork(history, i18n.NewPrinter(lang, nil))] = true
-	}
-	for _, event := range events {
-		redundant := !slices.ContainsFunc(event.Records, func(r *verify.Result) bool {
-			return r.Record == nil || r.Record.Type != "part.fitted/1" && !shownWithWork[verify.Hex(r.Hash)]
+	for _, event := range eventsOf(history, lang) {
+		onlyParts := !slices.ContainsFunc(event.Records, func(r *verify.Result) bool {
+			return r.Record == nil || r.Record.Type != "part.fitted/1"
 		})
 		switch {
-		case redundant && len(event.Marks) == 0:
+		case onlyParts && len(event.Marks) == 0:
 		case len(sheet.Alerts)+len(sheet.Events) < sheetRows:
+			event.summariseWork(history, i18n.NewPrinter(lang, nil))
 			sheet.Events = append(sheet.Events, event.Event)
 		default:
 			sheet.Omitted++
@@ -60,24 +57,23 @@ func (s *Service) Sheet(ctx context.Context, by authz.Principal, vin string, lan
 	return sheet, nil
 }
 
-// summariseWork describes a visit by its work lines and its mileage on arrival. It returns the leaf hash of the
-// arrival reading, or "" if the event is not a visit.
-func (e *Event) summariseWork(history *readmodel.History, printer *i18n.Printer) (reading string) {
+// summariseWork puts the work of a visit before its title, and replaces its mileage with the corrected mileage on
+// arrival.
+func (e *Event) summariseWork(history *readmodel.History, printer *i18n.Printer) {
+	var work []string
 	for _, r := range e.disclosed() {
 		if r.Type != "service.visit/1" {
 			continue
 		}
-		var work []string
 		for _, line := range r.Body.Get("lines").List {
 			work = append(work, cmp.Or(line.Get("correction").Str, line.Get("op_code").Str,
 				printer.Text(CodeLabel("component", line.Get("work_type").Str))))
 		}
-		e.What, reading = printer.Format(work), r.Body.Get("reading_in").Str
 		for _, judged := range history.Meaning.Judgement.Readings {
-			if judged.Hash == reading && judged.Effective.Unit != "" {
+			if judged.Hash == r.Body.Get("reading_in").Str && judged.Effective.Unit != "" {
 				e.Mileage = printer.Text(i18n.Distance(judged.Effective.Value, judged.Effective.Unit))
 			}
 		}
 	}
-	return reading
+	e.What = locale.Language(printer.Language).Remarked(locale.List(work...), e.What)
 }

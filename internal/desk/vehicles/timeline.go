@@ -41,7 +41,6 @@ type Timeline struct {
 // Event is a visit, a reading or another entry in a vehicle's history.
 type Event struct {
 	buyer.Event
-	Details    []i18n.Message
 	Documents  []Document
 	Cost       money.Amount // zero if unknown, hidden from the user, or in several currencies
 	CostErased bool
@@ -87,10 +86,6 @@ func (s *Service) timeline(
 	}
 	for _, event := range events {
 		for _, r := range event.disclosed() {
-			if lang != i18n.English { // only the English headline includes the order number
-				event.Details = append(event.Details, labelled(r.Body, "order_no")...)
-			}
-			event.Details = append(event.Details, details(r)...)
 			event.Documents = append(event.Documents, Documents(by, history, r)...)
 		}
 		timeline.Items = append(timeline.Items, event)

@@ -32,11 +32,13 @@ const (
 type Plot struct {
 	Label string // description for screen readers
 	Marks []Mark // in drawing order
+	// Caption explains the points of the kind "uncounted". It is empty if there are none.
+	Caption string
 }
 
 // Mark is one stroke, point or text.
 type Mark struct {
-	Kind string // strokes: grid, way, fall, real; points: dot, odd, goal; labels: dim, last, tell, hint
+	Kind string // strokes: grid, way, fall, real; points: dot, odd, uncounted, goal; labels: dim, last, tell, hint
 	Path string // SVG path data of a stroke
 	X, Y int    // position of a point or label
 	Text string
@@ -50,6 +52,8 @@ type point struct {
 	value locale.Distance
 	x, y  int
 	odd   string // message ID of an outlier's caption; "" for a point on the line
+	// uncounted is true if the reading had no part in the verdict. The line does not pass through it.
+	uncounted bool
 }
 
 // Of draws the readings of a checked file. It returns nil if there are fewer than two readings.
@@ -57,7 +61,7 @@ func Of(r *verify.Report, a *buyer.Answer) *Plot {
 	if r.Found == nil || a == nil || len(a.Reasons) == 0 {
 		return nil
 	}
-	p := &plotter{m: r.Found, a: a, lang: locale.Language(a.Lang()), unit: cmp.Or(a.LastRead.Unit, "KMT")}
+	p := &plotter{m: cmp.Or(a.Meaning(), r.Found), a: a, lang: locale.Language(a.Lang()), unit: cmp.Or(a.DashboardUnit, "KMT")}
 	p.gather(mileage.Analyse(r.Found, r.Results))
 	if len(p.points) < 2 {
 		return nil
@@ -85,10 +89,15 @@ type plotter struct {
 // gather collects the judged readings in time order. If an arbitrator has found a rollback, it uses the values that
 // the odometer displayed.
 func (p *plotter) gather(analysis *mileage.Analysis) {
+	uncounted := map[string]bool{}
+	for _, n := range p.a.NotCounted {
+		uncounted[n.Record] = true
+	}
 	asShown := p.a.Reasons[0].Code == "turned_back"
 	for i := range p.m.Judgement.Readings {
 		r := &p.m.Judgement.Readings[i]
-		if r.Status != judge.Judged && r.Status != judge.Thinned {
+		leftOut := uncounted[r.Hash] && r.Status == judge.NotWeighed && r.Effective.Unit != ""
+		if r.Status != judge.Judged && r.Status != judge.Thinned && !leftOut {
 			continue
 		}
 		shown, before := r.Effective, r.Offset()
@@ -99,9 +108,10 @@ func (p *plotter) gather(analysis *mileage.Analysis) {
 			}
 		}
 		mm := shown.Value * judge.Length(shown.Unit)
-		pt := point{day: r.Day, mm: before + mm, value: p.distance(mm)}
+		pt := point{day: r.Day, mm: before + mm, value: p.distance(mm), uncounted: uncounted[r.Hash]}
 		disputed := slices.ContainsFunc(p.m.Marks[r.Hash], func(m verify.Mark) bool { return m.Code == verify.MarkDisputed })
 		switch {
+		case pt.uncounted:
 		case p.a.State == buyer.No: // draw the decrease instead of hiding it as an outlier
 		case analysis.Mistyped(r.Hash):
 			pt.odd = "chart.doubtful"
@@ -194,7 +204,7 @@ func (p *plotter) draw() {
 	}
 	for i := range p.points {
 		pt := &p.points[i]
-		if pt.odd != "" {
+		if pt.odd != "" || pt.uncounted {
 			continue
 		}
 		// Unless the verdict is No, ignore a decrease that is too small to see.
@@ -211,6 +221,7 @@ func (p *plotter) draw() {
 	end()
 	p.goal(peak)
 	p.dots()
+	p.uncounted()
 	p.last(before, fellTo)
 }
 
@@ -225,8 +236,25 @@ func (p *plotter) goal(peak *point) {
 	p.text("tell", edge, y-11, p.caption("chart.at_least", locale.Verbatim(p.a.Covered.Text)), true)
 }
 
+// uncounted marks the readings that had no part in the verdict, above any other points.
+func (p *plotter) uncounted() {
+	count := int64(0)
+	for _, pt := range p.points {
+		if pt.uncounted {
+			count++
+			p.add(Mark{Kind: "uncounted", X: pt.x, Y: pt.y})
+		}
+	}
+	if count > 0 {
+		p.out.Caption = p.lang.Plural("chart.uncounted", count)
+	}
+}
+
 func (p *plotter) dots() {
 	for _, pt := range p.points {
+		if pt.uncounted {
+			continue
+		}
 		if pt.odd == "" {
 			p.add(Mark{Kind: "dot", X: pt.x, Y: pt.y})
 			continue

@@ -37,7 +37,7 @@ func TestTheAnswerComesFirst(t *testing.T) {
 		if c.State != buyer.Yes { // the Yes sentence already starts with its lead
 			want = (&buyer.Answer{State: c.State}).Lead() + " " + want
 		}
-		if tone := header.all("div")[0].attrs["class"]; !strings.Contains(text, buyer.Ask+" "+want) || tone != "answer "+tones[c.State] {
+		if tone := header.find(t, "verdict").attrs["class"]; !strings.Contains(text, buyer.Ask+" "+want) || tone != "answer "+tones[c.State] {
 			t.Errorf("%s: %q is missing in %q, which is %s", c.Name, want, text, tone)
 		}
 	}

@@ -1,8 +1,6 @@
 package page
 
 import (
-	"fmt"
-
 	"github.com/milepost-log/milepost/internal/mileage"
 	"github.com/milepost-log/milepost/verify/judge"
 )
@@ -16,69 +14,61 @@ func effectiveValue(r *judge.Reading) judge.Value {
 }
 
 // setEffectiveMileage adds the effective value to each entry for which it differs from the entered value.
-func setEffectiveMileage(in *Input, es []*entry) {
-	if in.Report.Meaning == nil {
-		return
-	}
-	x := indexOf(es)
-	for _, r := range in.Report.Meaning.Judgement.Readings {
-		e, v := x[r.Hash], effectiveValue(&r)
+func setEffectiveMileage(r *reporter) {
+	for _, reading := range r.meaning.Judgement.Readings {
+		e, v := r.byHash[reading.Hash], effectiveValue(&reading)
 		if e == nil {
 			continue
 		}
-		text := unbroken(in.Unit.Mileage(v.Value, v.Unit))
-		if v.EventTime != r.Entered.EventTime {
-			text += " on " + dayText(r.Day)
+		text := unbroken(r.Mileage(v.Value, v.Unit))
+		if v.EventTime != reading.Entered.EventTime {
+			text = r.T("table.dated", "mileage", text, "date", dayText(reading.Day))
 		}
 		switch {
-		case r.Status == judge.Excluded:
-			e.Effective, e.EffectiveBasis = "Excluded", "by a decision"
-		case r.Missing > 0:
-			e.Effective, e.EffectiveBasis = text, "calculated"
-		case r.Corrected:
-			e.Effective, e.EffectiveBasis = text, "corrected"
+		case reading.Status == judge.Excluded:
+			e.Effective, e.EffectiveBasis = r.T("table.excluded"), r.T("table.basis.excluded", "entered", e.Mileage)
+		case reading.Missing > 0:
+			e.Effective, e.EffectiveBasis = text, r.T("table.basis.calculated", "entered", e.Mileage)
+		case reading.Corrected:
+			e.Effective, e.EffectiveBasis = text, r.T("table.basis.corrected", "entered", e.Mileage)
 		}
 	}
 }
 
 // arithmetic shows step by step how the minimum distance covered was calculated, and states the source of each
 // figure.
-func arithmetic(j *judge.Judgement, total *mileage.Total, x index, unit string) (steps []string) {
-	if total == nil {
-		return nil
-	}
-	text := func(mm int64) string { return unbroken(judge.Mileage(unit, mm)) }
-	name := func(r *judge.Reading) string {
-		if e := x[r.Hash]; e != nil {
-			return fmt.Sprintf("record %d", e.No)
+func arithmetic(r *reporter, total *mileage.Total) []string {
+	name := func(reading *judge.Reading) string {
+		if e := r.byHash[reading.Hash]; e != nil {
+			return r.number(e)
 		}
-		return "the reading of " + dayText(r.Day)
+		return r.T("ref.unlisted", "date", dayText(reading.Day))
 	}
-	base := total.Base
-	origin := "as stated by its author"
-	if base.Corrected {
-		origin = "as corrected from " + text(mileage.Length(base.Entered)) + " by " + x.name(base.By)
+	base, added, sum := r.distance(total.Base.Displayed()), r.distance(total.Added), r.distance(total.Distance())
+	start := r.T("sum.start", "record", name(total.Base.Reading), "mileage", base)
+	if total.Base.Corrected {
+		start = r.T("sum.start.corrected", "record", name(total.Base.Reading), "mileage", base,
+			"entered", r.distance(mileage.Length(total.Base.Entered)), "decision", r.name(total.Base.By))
 	}
-	steps = append(steps, fmt.Sprintf("The starting point is %s: %s, %s.", name(base.Reading), text(base.Displayed()), origin))
 	if total.Added == 0 {
-		return append(steps, "Nothing is added, so the total is at least "+text(total.Distance())+".")
+		return []string{start, r.T("sum.nothing", "total", sum)}
 	}
-	switch from, to := addedBetween(j, total); {
+	var addition string
+	switch from, to := addedBetween(total.Source.Judgement, total); {
 	case to == nil:
-		steps = append(steps, "The readings of the vehicle's other odometers add "+text(total.Added)+".")
+		addition = r.T("sum.others", "added", added)
 	case to.Offset() != 0 && to.X == total.Distance():
-		cause := "counted before the odometer was replaced or rolled over"
+		id := "sum.restarted"
 		if to.Missing > 0 {
-			cause = "that milepost infers to be missing since the decided rollback"
+			id = "sum.rolled_back"
 		}
-		steps = append(steps, fmt.Sprintf("The odometer showed %s in %s. Adding the %s %s gives %s, which is %s beyond the starting point.",
-			text(mileage.Length(to.Effective)), name(to), text(to.Offset()), cause, text(to.X), text(total.Added)))
+		addition = r.T(id, "shown", r.distance(mileage.Length(to.Effective)), "record", name(to),
+			"offset", r.distance(to.Offset()), "total", sum, "added", added)
 	default:
-		steps = append(steps, fmt.Sprintf("From %s to %s the odometer advanced by %s − %s = %s.",
-			name(from), name(to), text(to.X), text(from.X), text(total.Added)))
+		addition = r.T("sum.advanced", "first", name(from), "last", name(to),
+			"from", r.distance(from.X), "to", r.distance(to.X), "added", added)
 	}
-	return append(steps, fmt.Sprintf("The total is at least %s + %s = %s. This is milepost's calculation, not a figure from a decision.",
-		text(base.Displayed()), text(total.Added), text(total.Distance())))
+	return []string{start, addition, r.T("sum.total", "base", base, "added", added, "total", sum)}
 }
 
 // addedBetween returns the two readings whose difference was added to total.Base. Both are nil if the added distance

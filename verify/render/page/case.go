@@ -1,23 +1,25 @@
 package page
 
 import (
+	"cmp"
 	"fmt"
+	"slices"
+	"strconv"
 	"strings"
 	"time"
 
 	"github.com/milepost-log/milepost/certs/fault"
+	"github.com/milepost-log/milepost/internal/locale"
 	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/record/jcs"
 	"github.com/milepost-log/milepost/verify/cases"
-	"github.com/milepost-log/milepost/verify/render"
 )
 
 // casePage is the printable view of one case in a proof file.
 type casePage struct {
 	*view
 	State     string
-	Open      bool
-	Facts     []pair
+	Facts     facts
 	Lines     []lineView
 	Deadlines []deadline
 	Said      []statementView
@@ -33,7 +35,6 @@ type deadline struct {
 
 // statementView is one submission or decision in a case.
 type statementView struct {
-	No               int
 	When, Who, What  string
 	Details, Reasons []string
 	Documents        []document
@@ -41,10 +42,6 @@ type statementView struct {
 
 // document is an attachment of a record.
 type document struct{ Kind, Size, Digest string }
-
-var caseNames = map[string]string{
-	"correction": "Correction", "dispute": "Dispute", "warranty": "Warranty claim", "order": "Part order", "return": "Return of a part", "recall": "Recall", "campaign": "Recall",
-}
 
 // FindCase finds a case in a verified report, given the full case ID or a prefix.
 func (in *Input) FindCase(id string) (*cases.Status, error) {
@@ -68,133 +65,110 @@ func (in *Input) FindCase(id string) (*cases.Status, error) {
 	return nil, fault.New("case_unknown", "--case", fmt.Sprintf("%d cases of this file begin with %s", len(found), id)).WithHint(hint)
 }
 
-func newCasePage(v *view, in *Input, c *cases.Status) *casePage {
-	x := indexOf(v.Records)
-	p := &casePage{view: v, State: sentence(c.Words), Open: c.Open}
-	zone, name := cases.Zone(c.Zone), clean(c.Zone) // time zone of the deadlines
-	if zone == time.UTC {
-		name = "UTC"
+func newCasePage(r *reporter, v *view, c *cases.Status) *casePage {
+	p := &casePage{view: v, State: sentence(r.CaseState(c))}
+	var opening jcs.Value
+	if e := r.byHash[c.Case]; e != nil && e.rec != nil {
+		opening = e.rec.Body
+		c.Tell(e.rec)
+		p.Facts.add(r.T("dossier.opener"), e.Author)
 	}
-	moment := func(ms int64) string {
-		return time.UnixMilli(ms).In(zone).Format("Monday, 2 January 2006, 15:04") + " (" + name + ")"
+	p.Title = strings.TrimSpace(r.Code("dossier.name", c.Kind) + " " + clean(c.Order))
+	p.Facts.add(r.T("dossier.vehicle"), r.subject())
+	if c.Kind != "warranty" { // a claim's matter is shown line by line
+		p.Facts.add(r.T("cases.about"), sentence(c.Matter))
 	}
-	fact := func(term, text string) {
-		if text != "" {
-			p.Facts = append(p.Facts, pair{term, text, false})
+	p.Facts = append(p.Facts, matterOf(r, c)...)
+	p.Facts.addMono(r.T("dossier.number"), c.Case)
+	for i := range c.Clocks {
+		p.Deadlines = append(p.Deadlines, deadlineOf(r, &c.Clocks[i], c))
+	}
+	entries := entriesOfCase(r, c)
+	for _, e := range entries {
+		p.Said = append(p.Said, statementOf(r, e, c))
+	}
+	if c.Kind == "warranty" {
+		for i, line := range opening.Get("lines").List {
+			p.Lines = append(p.Lines, lineOf(r, i, line, entries[1:]))
 		}
 	}
-	p.Title = caseNames[c.Kind]
-	opening := x[c.Case]
-	if opening != nil && opening.rec != nil {
-		c.Tell(opening.rec)
-		fact("Opened by", opening.Author)
-	}
-	if c.Order != "" {
-		p.Title += " " + clean(c.Order)
-	}
-	fact("Vehicle", clean(strings.TrimPrefix(in.Report.Subject, "vehicle/")))
-	if c.For != "self" {
-		fact("On behalf of", strings.TrimPrefix("the "+words(clean(c.For)), "the "))
-	}
-	fact("About", sentence(clean(c.Matter)))
-	for _, h := range c.Targets {
-		fact("About", sentenceCase(x.name(h)))
-	}
-	if c.Claim != nil {
-		fact("Claim", claimText(in.Unit, c.Claim))
-	}
-	fact("Claim", sentence(words(clean(c.Says))))
-	fact("Arbitrator", clean(c.Arbitrator))
-	if c.Unclear {
-		fact("Note", "Withheld records may belong to this case, so its state may differ.")
-	}
-	p.Facts = append(p.Facts, pair{"Number on the log", c.Case, true})
-	for _, t := range c.Clocks {
-		d := deadline{For: sentenceCase(render.ClockName(t.Name)), By: moment(t.Target), Late: t.Overdue != 0}
-		switch {
-		case c.Unclear:
-			d.Came = "not known"
-		case t.Paused != 0:
-			d.By, d.Came = "–", "paused since "+moment(t.Paused)
-		case t.Met != 0:
-			d.Came = moment(t.Met)
-		case t.Ended != 0:
-			d.Came = "never: the case " + c.Without()
-		case t.Window && t.Over:
-			d.Came = "not used"
-		default:
-			d.Came = "not yet"
-		}
-		p.Deadlines = append(p.Deadlines, d)
-	}
-	for _, e := range v.Records {
-		if e.rec == nil || e.hash != c.Case && e.rec.Body.Get("case").Str != c.Case {
-			continue
-		}
-		s := statementView{No: e.No, When: moment(e.res.Time), Who: e.Author, What: e.What, Details: e.Details}
-		if e.rec.Actor != "" {
-			s.Who += ", " + clean(e.rec.Actor)
-		}
-		for _, field := range []string{"remedy", "reasons"} {
-			if text := e.rec.Body.Get(field).Str; text != "" {
-				s.Reasons = append(s.Reasons, clean(text))
-			}
-		}
-		for _, f := range e.rec.Body.Get("findings").List {
-			s.Details = append(s.Details, sentenceCase(x.name(f.Get("target").Str))+": "+findings[f.Get("finding").Str])
-		}
-		s.Documents = documentsOf(e)
-		p.Said = append(p.Said, s)
-	}
-	p.Lines = linesOf(opening, v.Records, c)
 	return p
 }
 
-// documentsOf lists a record's attachments.
-func documentsOf(e *entry) (all []document) {
-	for _, a := range e.rec.Attachments() {
-		all = append(all, document{sentenceCase(words(clean(a.Kind))), clean(a.MediaType) + ", " + count(a.Bytes, "byte"), a.Digest})
+// moment formats a time (Unix ms) in the zone of a case's deadlines.
+func moment(r *reporter, ms int64, c *cases.Status) string {
+	zone, name := cases.Zone(c.Zone), clean(c.Zone)
+	if zone == time.UTC {
+		name = "UTC"
 	}
-	return all
+	t := time.UnixMilli(ms).In(zone)
+	weekday := strings.Fields(r.T("report.weekdays"))[t.Weekday()]
+	return r.Remarked(locale.List(weekday, locale.Date(t).Format(r.Language), t.Format("15:04")), name)
 }
 
-// linesOf returns the lines of a claim, each with the manufacturer's latest assessment and decision.
-func linesOf(opening *entry, es []*entry, c *cases.Status) (all []lineView) {
-	if opening == nil || opening.rec == nil || c.Kind != "warranty" {
-		return nil
+func deadlineOf(r *reporter, t *cases.ClockStatus, c *cases.Status) deadline {
+	d := deadline{For: heading(r.Step(t.Name)), By: moment(r, t.Target, c), Late: t.Overdue != 0}
+	switch {
+	case c.Unclear:
+		d.Came = r.T("dossier.unknown")
+	case t.Paused != 0:
+		d.By, d.Came = "–", r.T("clock.paused", "time", moment(r, t.Paused, c))
+	case t.Met != 0:
+		d.Came = moment(r, t.Met, c)
+	case t.Ended != 0 && c.State == "withdrawn":
+		d.Came = r.T("dossier.never.withdrawn")
+	case t.Ended != 0:
+		d.Came = r.T("dossier.never")
+	case t.Window && t.Over:
+		d.Came = r.T("dossier.unused")
+	default:
+		d.Came = r.T("dossier.pending")
 	}
-	for i, l := range opening.rec.Body.Get("lines").List {
-		what := []string{words(clean(l.Get("work_type").Str))}
-		for _, field := range []string{"complaint", "cause", "correction"} {
-			if text := clean(l.Get(field).Str); text != "" {
-				what = append(what, text)
-			}
-		}
-		v := lineView{No: fmt.Sprint(i + 1), What: sentence(strings.Join(what, "; ")), Assessed: "–", Decided: "–"}
-		for _, e := range es {
-			if e.rec == nil || e.rec.Body.Get("case").Str != c.Case {
-				continue
-			}
-			found := func(yes, no, field string) (string, jcs.Value) {
-				for _, f := range e.rec.Body.Get("lines").List {
-					if f.Get("line").Int == int64(i) && f.Has(field) {
-						return map[bool]string{true: yes, false: no}[f.Get(field).Int == 1], f
-					}
-				}
-				return "", jcs.Value{}
-			}
-			if s, f := found("covered", "not covered", "covered"); s != "" {
-				v.Assessed = s + ": " + words(clean(f.Get("rule").Str))
-			}
-			if s, _ := found("paid", "not paid", "ok"); s != "" {
-				v.Decided = s
-			} else if status := e.rec.Body.Get("status").Str; e.rec.Type == "warranty.status/1" && (status == "approved" || status == "refused") {
-				v.Decided = map[string]string{"approved": "paid", "refused": "not paid"}[status]
-			} else if e.rec.Type == "warranty.appeal_decided/1" && v.Decided != "paid" {
-				v.Decided = map[string]string{"granted": "paid, on appeal", "partly": "paid in part, on appeal", "upheld": "not paid"}[e.rec.Body.Get("outcome").Str]
-			}
-		}
-		all = append(all, v)
+	return d
+}
+
+func statementOf(r *reporter, e *entry, c *cases.Status) statementView {
+	body := e.rec.Body
+	s := statementView{
+		When: moment(r, e.res.Time, c), Who: locale.List(e.Author, clean(e.rec.Actor)), What: e.What,
+		Details: slices.Clone(e.Details),
+		Reasons: locale.NonEmpty(clean(body.Get("remedy").Str), clean(body.Get("reasons").Str)),
 	}
-	return all
+	for _, f := range body.Get("findings").List {
+		s.Details = append(s.Details, heading(findingText(r, f.Get("target").Str, f.Get("finding").Str)))
+	}
+	for _, a := range e.rec.Attachments() {
+		size := locale.List(clean(a.MediaType), r.Plural("report.bytes", a.Bytes))
+		s.Documents = append(s.Documents, document{heading(r.Code("code", a.Kind)), size, a.Digest})
+	}
+	return s
+}
+
+// lineOf describes a line of a claim, with the latest assessment and decision among the claim's later records.
+func lineOf(r *reporter, index int, line jcs.Value, later []*entry) lineView {
+	what := r.Clauses(r.Code("code", line.Get("work_type").Str),
+		line.Get("complaint").Str, line.Get("cause").Str, line.Get("correction").Str)
+	v := lineView{No: strconv.Itoa(index + 1), What: sentence(what), Assessed: "–"}
+	var decision string // message ID
+	for _, e := range later {
+		body, lines := e.rec.Body, e.rec.Body.Get("lines").List
+		var own jcs.Value // what the record states about this line
+		if i := slices.IndexFunc(lines, func(l jcs.Value) bool { return l.Get("line").Int == int64(index) }); i >= 0 {
+			own = lines[i]
+		}
+		if own.Has("covered") {
+			cover := cmp.Or(r.When(own.Get("covered").Int == 1, "dossier.covered"), r.T("dossier.not_covered"))
+			v.Assessed = clean(r.Labelled(cover, r.Code("code", own.Get("rule").Str)))
+		}
+		switch status := body.Get("status").Str; {
+		case own.Get("ok").Int == 1, !own.Has("ok") && status == "approved":
+			decision = "dossier.paid"
+		case own.Has("ok"), status == "refused":
+			decision = "dossier.not_paid"
+		case e.rec.Type == "warranty.appeal_decided/1" && decision != "dossier.paid":
+			decision = "dossier.appeal." + body.Get("outcome").Str
+		}
+	}
+	v.Decided = cmp.Or(r.When(decision != "", decision), "–")
+	return v
 }

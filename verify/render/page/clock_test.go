@@ -29,7 +29,7 @@ func TestClockText(t *testing.T) {
 			"the outcome is not known", "running"},
 		{cases.ClockStatus{Name: "appeal", Set: day, Target: 6 * day, Window: true}, cases.Status{State: "decided", Open: true, Unclear: true}, "Until 1970-01-07", "pen until"},
 	} {
-		if got := clockText(&c.clock, &c.status); !strings.Contains(got, c.want) || strings.Contains(got, c.not) {
+		if got := clockText(inEnglish(), &c.clock, &c.status); !strings.Contains(got, c.want) || strings.Contains(got, c.not) {
 			t.Errorf("%+v of %+v: %q, want %q", c.clock, c.status, got, c.want)
 		}
 	}

@@ -31,6 +31,6 @@ func TestWorkAndClaimsInFull(t *testing.T) {
 	}
 	doc := read(t, write(t, s.input()))
 	for _, section := range []string{"records", "details"} {
-		says(t, doc.find(t, section), "Brakes: part 0 replaced; paid by customer", "Brakes: part 29 replaced", "over at the failure on 2020-02-28, at 12,000 km: whole in force (inference)")
+		says(t, doc.find(t, section), "Brakes: part 0 replaced; paid by the customer", "Brakes: part 29 replaced", "over at the failure on 2020-02-28, at 12,000 km: whole in force (inference)")
 	}
 }

@@ -1,31 +1,34 @@
 package page
 
 import (
-	"fmt"
+	"cmp"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
+	"github.com/milepost-log/milepost/internal/locale"
 	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/verify"
+	"github.com/milepost-log/milepost/verify/internal/words"
 	"github.com/milepost-log/milepost/verify/render"
 )
 
 // entry is one visible or withheld record of the file.
 type entry struct {
-	No       int // position on the page, counted from 1
-	History  string
-	What     string
-	Details  []string // further facts from the record
-	Happened string   // event date
-	Mileage  string
-	Pace     *pace  // average daily distance since the previous reading; nil if unknown
-	Author   string // the author's legal name and its member name
-	Marks    []string
-	Refused  bool // the record is invalid
-	Withheld bool
-	Facts    []pair
-	Content  []string // the signed body, split into pieces between which the browser may wrap
+	No        int // position on the page, counted from 1
+	What      string
+	Details   []string // further facts from the record
+	Happened  string   // event date
+	Mileage   string
+	Pace      *pace  // average daily distance since the previous reading; nil if unknown
+	Author    string // the author's legal name and its member name
+	Marks     []string
+	Uncounted string // why the verdict did not count the record; "" if it did
+	Refused   bool   // the record is invalid
+	Withheld  bool
+	Facts     facts
+	Content   []string // the signed body, split into pieces between which the browser may wrap
 
 	Effective      string // adjusted mileage that replaces Mileage; "" if there is no adjustment
 	EffectiveBasis string // why Effective differs from Mileage
@@ -42,145 +45,138 @@ type part struct {
 	Records []*entry
 }
 
-var partHeadings = map[string]string{
-	"vehicle":  "History of the vehicle",
-	"workshop": "Workshop records: for dealers, the manufacturer and arbitrators",
-	"notice":   "Notices by a member: service plans and outages",
-	"access":   "Who was given access to the history, and who used it",
-}
-
-// entriesOf lists the records in log order. They are numbered later, by partsOf.
-func entriesOf(in *Input) (es []*entry) {
-	rs := in.Report.Results
-	for i := range rs {
-		e := entryOf(in, &rs[i])
-		e.Facts = append(e.Facts, timestampFact(in.Report, &rs[i])...)
-		es = append(es, e)
+// numberEntries describes the records, groups them by history and numbers them consecutively. The vehicle history
+// comes first.
+func numberEntries(r *reporter) (parts []part) {
+	for i := range r.report.Results {
+		e := entryOf(r, &r.report.Results[i])
+		r.entries = append(r.entries, e)
+		r.byHash[e.hash] = cmp.Or(r.byHash[e.hash], e)
 	}
-	return es
-}
-
-// partsOf groups the records by history and numbers them consecutively. The vehicle history comes first.
-func partsOf(es []*entry) (parts []part) {
-	at := map[string]int{}
-	for _, class := range []string{"vehicle", ""} {
-		for _, e := range es {
-			is, _, _ := strings.Cut(e.History, "/")
-			if (is == "vehicle") != (class == "vehicle") {
+	if r.meaning != nil {
+		setPaces(r)
+		setEffectiveMileage(r)
+	}
+	position := map[string]int{}
+	for _, ownHistory := range []bool{true, false} {
+		for _, e := range r.entries {
+			subject := e.res.Subject
+			if strings.HasPrefix(subject, "vehicle/") != ownHistory {
 				continue
 			}
-			n, ok := at[e.History]
-			if !ok {
-				n, at[e.History] = len(parts), len(parts)
-				heading := partHeadings[is]
-				if heading == "" {
-					heading = "History " + e.History
-				}
-				parts = append(parts, part{Heading: heading})
+			if _, ok := position[subject]; !ok {
+				position[subject], parts = len(parts), append(parts, part{Heading: partHeading(r, subject)})
 			}
-			parts[n].Records = append(parts[n].Records, e)
+			p := &parts[position[subject]]
+			p.Records, p.Paces = append(p.Records, e), p.Paces || e.Pace != nil
 		}
 	}
 	no := 0
-	for i := range parts {
-		p := &parts[i]
+	for _, p := range parts {
 		slices.SortStableFunc(p.Records, func(a, b *entry) int { return render.Happened(*a.res).Compare(render.Happened(*b.res)) })
 		for _, e := range p.Records {
 			no++
 			e.No = no
-			p.Paces = p.Paces || e.Pace != nil
 		}
 	}
 	return parts
 }
 
-func entryOf(in *Input, res *verify.Result) *entry {
-	e := &entry{History: clean(res.Subject), hash: verify.Hex(res.Hash), res: res, rec: res.Record}
-	log := pair{"Log time", utc(res.Time) + ", log index " + record.Thousands(int64(res.Index)), false}
-	leaf := pair{"Leaf hash", e.hash, true}
+func partHeading(r *reporter, subject string) string {
+	if class, _, _ := strings.Cut(subject, "/"); locale.Has("table.part." + class) {
+		return r.Code("table.part", class)
+	}
+	return r.T("table.other_part", "subject", clean(subject))
+}
+
+func entryOf(r *reporter, res *verify.Result) *entry {
+	e := &entry{hash: verify.Hex(res.Hash), res: res, rec: res.Record}
+	logged := r.T("entry.logged", "time", utc(res.Time), "index", r.Number(int64(res.Index)))
 	if e.rec == nil {
-		e.What, e.Withheld, e.Happened = "Contents withheld by the file's supplier; entered "+utc(res.Time)[:10], true, "–"
-		e.Facts = []pair{log, {"Verdict", "Withheld: the record's existence and log time are proved, but its content is not shown.", false}, leaf}
-		return e
+		e.What, e.Withheld, e.Happened = r.T("table.hidden", "date", words.LogDay(res.Time)), true, "–"
+		e.Facts.add(r.T("entry.log_time"), logged)
+		e.Facts.add(r.T("entry.verdict"), r.T("entry.withheld"))
+	} else {
+		e.describe(r)
+		e.addFacts(r, logged)
 	}
-	r := e.rec
-	what, mileage := render.Describe(r)
-	if v := r.Vehicle(); v != "" && strings.HasPrefix(res.Subject, "campaign/") { // a campaign covers many vehicles
-		what += ": " + strings.TrimPrefix(v, "vehicle/")
-	}
-	e.What, e.Mileage = sentenceCase(clean(what)), unbroken(clean(mileageIn(in.Unit, r, mileage)))
-	e.Content = strings.SplitAfter(clean(string(r.Body.Bytes())), ",") // break lines only after commas, never within a number
-	for _, s := range render.Details(r) {
-		e.Details = append(e.Details, sentenceCase(unbroken(clean(s))))
-	}
-	e.Happened = r.EventTime.Format("2006-01-02")
-	e.Author = authorName(res)
-	e.Refused = res.Verdict.Refused()
-	e.Facts = append(e.Facts,
-		pair{"Type", clean(typeOf(r)), false},
-		pair{"Happened", happened(r), false},
-		log,
-		pair{"Delay", delay(res), false},
-		pair{"Signed", utc(r.Captured.UnixMilli()), false},
-		pair{"Author", e.Author, false},
-		pair{"Actor", actorOf(res), false},
-		pair{"Key", keyOf(res.Key), false},
-		pair{"Verdict", verdictOf(res), false},
-	)
-	for _, m := range marksOf(in, e) {
-		e.Marks = append(e.Marks, m.brief)
-		if m.long != "" {
-			e.Facts = append(e.Facts, pair{"Note", m.long, false})
-		}
-	}
-	for i, a := range r.Attachments() {
-		hidden := "SHA-256 "
-		if a.Salted {
-			hidden = "commitment "
-		}
-		e.Facts = append(e.Facts, pair{fmt.Sprintf("Attachment %d", i+1), words(a.Kind) + ", " + clean(a.MediaType) + ", " + count(a.Bytes, "byte") + ", " + hidden + a.Digest, true})
-	}
-	for _, c := range r.Commitments() {
-		e.Facts = append(e.Facts, pair{"Commitment", words(c.Field) + ": " + c.Commitment, true})
-	}
-	e.Facts = append(e.Facts, pair{"Record id", r.ID, true}, leaf)
+	e.Facts.addMono(r.T("entry.hash"), e.hash)
+	e.Facts.add(r.T("entry.timestamp"), timestampOf(r, res))
 	return e
 }
 
-// typeOf returns a record's type with its description.
-func typeOf(r *record.Record) string {
-	if r.Def == nil {
-		return r.Type + ", which this program does not know: the signature is checked, the meaning is not known"
+// describe fills in the entry's row of the history table.
+func (e *entry) describe(r *reporter) {
+	rec := e.rec
+	described := rec.Describe(string(r.Language))
+	if v := rec.Vehicle(); v != "" && strings.HasPrefix(e.res.Subject, "campaign/") { // a campaign covers many vehicles
+		described.Title = r.Labelled(described.Title, strings.TrimPrefix(v, "vehicle/"))
 	}
-	return r.Type + ": " + r.Def.Sentence
+	e.What, e.Mileage = unbroken(heading(described.Title)), unbroken(mileageOf(r, rec))
+	for _, detail := range described.Details {
+		e.Details = append(e.Details, unbroken(heading(detail)))
+	}
+	e.Content = strings.SplitAfter(clean(string(rec.Body.Bytes())), ",") // break lines only after commas, never within a number
+	e.Happened, e.Author = rec.EventTime.Format(time.DateOnly), clean(rec.Author)
+	if e.res.Author != nil {
+		e.Author = r.Remarked(clean(e.res.Author.LegalName), e.Author)
+	}
+	e.Refused, e.Uncounted = e.res.Verdict.Refused(), unbroken(clean(r.uncounted[e.hash]))
 }
 
-// mileageIn formats a record's mileage in the reader's unit, adding the original if it was converted.
-func mileageIn(unit render.Unit, r *record.Record, mileage string) string {
-	if in := unit.Of(r, mileage); in != mileage {
-		return in + " (as entered " + mileage + ")"
+// addFacts fills in the entry's section of "Each record in full".
+func (e *entry) addFacts(r *reporter, logged string) {
+	rec, res := e.rec, e.res
+	e.Facts.add(r.T("entry.type"), cmp.Or(r.When(rec.Def == nil, "entry.unknown_type", "type", rec.Type), rec.Type))
+	e.Facts.add(r.T("entry.happened"), r.happened(rec))
+	e.Facts.add(r.T("entry.log_time"), logged)
+	e.Facts.add(r.T("entry.delay"), delay(r, res))
+	e.Facts.add(r.T("entry.signed"), utc(rec.Captured.UnixMilli()))
+	e.Facts.add(r.T("entry.author"), e.Author)
+	e.Facts.add(r.T("entry.actor"), actorOf(r, res))
+	e.Facts.add(r.T("entry.key"), keyOf(r, res.Key))
+	e.Facts.add(r.T("entry.verdict"), heading(r.Labelled(validity(r, res.Verdict), res.Reason)))
+	e.Facts.add(r.T("entry.note"), e.Uncounted)
+	for _, remark := range remarksOn(r, e) {
+		e.Marks = append(e.Marks, remark.brief)
+		e.Facts.add(r.T("entry.note"), remark.long)
 	}
-	return mileage
+	for i, a := range rec.Attachments() {
+		digest := cmp.Or(r.When(a.Salted, "entry.salted", "digest", a.Digest), "SHA-256 "+a.Digest)
+		e.Facts.addMono(r.T("entry.attachment", "number", strconv.Itoa(i+1)),
+			locale.List(r.Code("code", a.Kind), a.MediaType, r.Plural("report.bytes", a.Bytes), digest))
+	}
+	for _, c := range rec.Commitments() {
+		e.Facts.addMono(r.T("entry.commitment"), r.Labelled(r.Code("code", c.Field), c.Commitment))
+	}
+	e.Facts.addMono(r.T("entry.id"), rec.ID)
 }
 
-func authorName(res *verify.Result) string {
-	name := clean(res.Record.Author)
-	if res.Author == nil {
-		return name
+// mileageOf formats the reading that a record contains or quotes in the reader's unit, adding the original if it was
+// converted. It returns "" if there is none.
+func mileageOf(r *reporter, rec *record.Record) string {
+	reading := rec.Body
+	if rec.Type != "odometer.reading/1" {
+		reading = reading.Get("reading")
 	}
-	return clean(res.Author.LegalName) + " (" + name + ")"
+	if rec.Def == nil || !reading.Has("value") {
+		return ""
+	}
+	value, unit := reading.Get("value").Int, reading.Get("unit").Str
+	mileage, entered := r.Mileage(value, unit), locale.Distance{Value: value, Unit: unit}.Format(r.Language)
+	return cmp.Or(r.When(mileage != entered, "table.converted", "mileage", mileage, "entered", entered), mileage)
 }
 
-func actorOf(res *verify.Result) string {
-	a := res.Record.Actor
-	if a == "" {
-		return "none named: the key is bound to no person or device"
+func actorOf(r *reporter, res *verify.Result) string {
+	actor := res.Record.Actor
+	if actor == "" {
+		return r.T("entry.actor.none")
 	}
-	s := clean(a)
-	if res.Author != nil && len(res.Author.Roles[a]) > 0 {
-		s += ", in the role of " + clean(strings.Join(res.Author.Roles[a], ", "))
+	var roles string
+	if res.Author != nil {
+		roles = locale.List(res.Author.Roles[actor]...)
 	}
-	return s + " (a name that the business gave to the holder of this key)"
+	return r.Remarked(locale.List(actor, r.When(roles != "", "entry.actor.roles", "roles", roles)), r.T("entry.actor.named"))
 }
 
 // delaySeconds returns the time from a record's event to its log time.
@@ -193,27 +189,27 @@ func delaySeconds(res *verify.Result) int64 {
 }
 
 // delay formats the result of delaySeconds for display.
-func delay(res *verify.Result) string {
+func delay(r *reporter, res *verify.Result) string {
 	seconds := delaySeconds(res)
 	switch {
 	case seconds > 0 && res.Record.Precision == "date":
-		return span(seconds) + " after the day on which it happened"
+		return r.T("entry.delay.after_day", "delay", r.span(seconds))
 	case seconds > 0:
-		return span(seconds) + " between the event and the log"
+		return r.T("entry.delay.after", "delay", r.span(seconds))
 	case res.Record.Precision == "date" && !res.Record.EventTime.After(time.UnixMilli(res.Time)):
-		return "none: in the log on the day on which it happened"
+		return r.T("entry.delay.same_day")
 	case seconds == 0:
-		return "none"
+		return r.T("entry.delay.none")
 	}
-	return "the event is dated " + span(-seconds) + " after its entry into the log"
+	return r.T("entry.delay.ahead", "delay", r.span(-seconds))
 }
 
-func verdictOf(res *verify.Result) string {
-	s := sentenceCase(string(res.Verdict))
-	if res.Reason != "" {
-		s += ": " + clean(res.Reason)
-	}
-	return s
+// validities holds the message for each verdict that a disclosed record can have in a file that verifies.
+var validities = map[verify.Verdict]string{
+	verify.Valid: "validity.valid", verify.KeyLaterRetired: "validity.retired", verify.KeyLaterLost: "validity.lost",
+	verify.LaterCompromised: "validity.compromised", verify.UnknownMeaning: "validity.unknown",
 }
 
-func sentenceCase(s string) string { return strings.TrimSuffix(sentence(s), ".") }
+func validity(r *reporter, verdict verify.Verdict) string {
+	return cmp.Or(r.When(validities[verdict] != "", validities[verdict]), string(verdict))
+}

@@ -19,7 +19,7 @@ func TestForms(t *testing.T) {
 	}{
 		{"custodian", []string{oath, abroad, "made at or near the time", "in the course of a regularly conducted activity", "a regular practice"}, []string{"cosigned", "SHA-256"}},
 		{"operator", []string{oath, abroad, "milepost.example/demo", "root of the log at size 4,711", "produces an accurate result"}, []string{"regular practice", "odometer"}},
-		{"examiner", []string{oath, abroad, sum, "version 1.2.3", "genuine and complete: “All 19 records of vehicle/" + storyVIN, "produces an accurate result"}, []string{"regular practice"}},
+		{"examiner", []string{oath, abroad, sum, "version 1.2.3", "with records withheld", "19 records of " + storyVIN, "produces an accurate result"}, []string{"regular practice", "complete"}},
 		{"notice", []string{"each adverse party", "can be inspected at", "a fair opportunity to challenge them", sum}, []string{"perjury"}},
 		{"europe", []string{"not a qualified electronic signature", "not a qualified electronic seal", "not qualified electronic time stamps", "not a qualified electronic ledger",
 			"None of the presumptions"}, []string{"perjury"}},

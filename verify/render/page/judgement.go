@@ -2,13 +2,14 @@ package page
 
 import (
 	"cmp"
-	"fmt"
+	"maps"
 	"slices"
+	"strconv"
 	"strings"
 
+	"github.com/milepost-log/milepost/internal/locale"
 	"github.com/milepost-log/milepost/internal/mileage"
 	"github.com/milepost-log/milepost/verify/judge"
-	"github.com/milepost-log/milepost/verify/render"
 )
 
 // judgement is the view of the mileage judgement, with its reasons and both sides of each contradiction.
@@ -29,113 +30,155 @@ type breakView struct {
 
 type side struct{ Side, Of, Mileage, Author string }
 
-func judgementOf(in *Input, es []*entry) *judgement {
-	m := in.Report.Meaning
-	if m == nil || m.Judgement == nil {
-		return nil
+func judgementOf(r *reporter) *judgement {
+	whole, j := r.report.Meaning, r.meaning.Judgement
+	out := &judgement{Result: sentence(r.Code("judgement.result", j.Result)), Flags: flagsOf(r, j.Flags)}
+	out.Reasons = append(reasonsOf(r, &j.Outcome), r.T("judgement.basis", "version", r.Number(int64(j.Rules)),
+		"readings", r.Plural("report.readings", int64(j.Judged)), "records", r.Plural("report.records", int64(j.Entries))))
+	if j.Withheld > 0 {
+		out.Reasons = append(out.Reasons, r.Plural("judgement.withheld", int64(j.Withheld)))
 	}
-	j, x := m.Judgement, indexOf(es)
-	far := string(in.Unit.Far(j))
-	out := &judgement{Result: sentence(words(j.Result)), Reasons: append(reasonsOf(&j.Outcome), basis(j)...)}
-	if o := j.WithoutDispute; o != nil {
-		out.Reasons = append(out.Reasons, "Without the open dispute the result would be: "+outcome(o))
-	}
-	if o := j.ShownOnly; o != nil {
-		out.Reasons = append(out.Reasons, "For the visible records alone the result would be: "+outcome(o))
-		if o := o.WithoutDispute; o != nil {
-			out.Reasons = append(out.Reasons, "For the visible records alone, without the open dispute, the result would be: "+outcome(o))
+	alternative := func(id string, o *judge.Outcome) {
+		if o != nil {
+			out.Reasons = append(out.Reasons,
+				r.T(id, "result", r.Code("judgement.result", o.Result), "reasons", strings.Join(reasonsOf(r, o), " ")))
 		}
 	}
-	analysis := mileage.Analyse(m, in.Report.Results)
+	alternative("judgement.undisputed", j.WithoutDispute)
+	alternative("judgement.visible", j.ShownOnly)
+	if j.ShownOnly != nil {
+		alternative("judgement.visible_undisputed", j.ShownOnly.WithoutDispute)
+	}
+	if r.meaning != whole {
+		alternative("judgement.backdated", &whole.Judgement.Outcome)
+	}
+	analysis := mileage.Analyse(whole, r.report.Results)
 	if total := analysis.Total(); total != nil {
-		out.Arithmetic = arithmetic(j, total, x, far)
-		out.Reasons = append(out.Reasons, "If nobody entered too high a figure, the car has covered at least "+judge.Mileage(far, total.Distance())+".")
+		out.Arithmetic = arithmetic(r, total)
+		out.Reasons = append(out.Reasons, r.T("judgement.total", "total", r.distance(total.Distance())))
 	}
 	for i, b := range j.Breaks {
 		b.Suggestions = analysis.Suggestions(&b)
-		out.Breaks = append(out.Breaks, breakOf(in.Unit, far, x, i+1, &b))
-	}
-	out.Flags = flagsOf(far, x, j.Flags)
-	return out
-}
-
-func basis(j *judge.Judgement) []string {
-	s := fmt.Sprintf("It rests on %s of %s in the history, by version %d of the rules.", count(int64(j.Judged), "reading"), count(int64(j.Entries), "record"), j.Rules)
-	if j.Withheld == 0 {
-		return []string{s}
-	}
-	return []string{s, fmt.Sprintf("The contents of %s are withheld and could change the result.", count(int64(j.Withheld), "record"))}
-}
-
-func outcome(o *judge.Outcome) string {
-	return words(o.Result) + ". " + strings.Join(reasonsOf(o), " ")
-}
-
-func reasonsOf(o *judge.Outcome) (out []string) {
-	for _, r := range o.Reasons {
-		out = append(out, "Reason "+r+": "+judge.ReasonText(r))
+		out.Breaks = append(out.Breaks, breakOf(r, i+1, &b))
 	}
 	return out
 }
 
-// breakOf describes a contradiction. The argument far is the unit for computed distances. Only an isolated break
-// blames a reading.
-func breakOf(unit render.Unit, far string, x index, no int, b *judge.Break) breakView {
-	how := b.Move("by " + judge.Mileage(far, b.Amount))
+func reasonsOf(r *reporter, o *judge.Outcome) (reasons []string) {
+	for _, code := range o.Reasons {
+		id := "judgement.reason." + code
+		text := cmp.Or(r.When(locale.Has(id), id), judge.ReasonText(code))
+		reasons = append(reasons, r.T("judgement.reason", "code", code, "text", text))
+	}
+	return reasons
+}
+
+// breakOf describes a contradiction. Only an isolated break blames a reading.
+func breakOf(r *reporter, no int, b *judge.Break) breakView {
+	title, causes := breakMessages(b)
+	move := r.T(moveMessage(b), "distance", r.distance(b.Amount))
 	if b.From != "" && b.To != "" {
-		how = fmt.Sprintf("between %s and %s %s", x.name(b.From), x.name(b.To), how)
+		move = r.T("break.between", "first", r.name(b.From), "last", r.name(b.To), "move", move)
 	}
-	v := breakView{Title: fmt.Sprintf("Contradiction %d: %s", no, b.Title()), Text: []string{sentence(how), b.Text()}}
-	first, second := "one side", "the other side"
-	one, other := b.Readings, b.Against
+	for i, id := range causes {
+		causes[i] = r.T(id)
+	}
+	v := breakView{
+		Title: r.T("break.title", "number", strconv.Itoa(no), "title", r.T(title)),
+		Text:  []string{sentence(move), strings.Join(causes, " ")},
+	}
 	if b.Kind == judge.Isolated {
-		first, second = "does not fit", "contradicts it"
+		v.Sides = append(sideOf(r, "break.side.odd", b.Readings), sideOf(r, "break.side.against", b.Against)...)
 	} else {
-		one, other = b.Sides()
-	}
-	for _, s := range []struct {
-		name   string
-		hashes []string
-	}{{first, one}, {second, other}} {
-		for _, h := range s.hashes {
-			row := side{Side: s.name, Of: sentenceCase(x.name(h))}
-			if e := x[h]; e != nil && e.rec != nil {
-				row = side{s.name, fmt.Sprintf("Record %d, %s", e.No, e.Happened), cmp.Or(e.Effective, e.Mileage), e.Author}
-			}
-			v.Sides = append(v.Sides, row)
-		}
+		one, other := b.Sides()
+		v.Sides = append(sideOf(r, "break.side.one", one), sideOf(r, "break.side.other", other)...)
 	}
 	for _, s := range b.Suggestions {
-		v.Suggestions = append(v.Suggestions, fmt.Sprintf("%s: perhaps %s was meant: %s", sentenceCase(x.name(s.Record)), unit.Mileage(s.Value, s.Unit), s.Slip()))
+		v.Suggestions = append(v.Suggestions, heading(r.T("break.suggestion",
+			"record", r.name(s.Record), "mileage", r.Mileage(s.Value, s.Unit), "error", r.Code("typo", s.Kind))))
 	}
 	return v
 }
 
+// breakMessages returns the message IDs of a break's title and of the sentences about its possible causes.
+func breakMessages(b *judge.Break) (title string, causes []string) {
+	const undecided = "break.cause.undecided"
+	switch {
+	case b.Kind == judge.Isolated:
+		title, causes = "break.title.reading", []string{"break.cause.reading"}
+		if len(b.Readings) > 1 {
+			title, causes = "break.title.readings", []string{"break.cause.readings"}
+		}
+		if len(b.Suggestions) == 0 {
+			causes = append(causes, "break.cause.no_typo")
+		}
+		return title, causes
+	case b.Kind == judge.Sustained && b.Why == judge.Drop:
+		return "break.title.sustained", []string{"break.cause.sustained_fall", undecided}
+	case b.Kind == judge.Sustained:
+		return "break.title.sustained", []string{"break.cause.sustained", undecided}
+	case b.Kind == judge.Tied:
+		return "break.title.tied", []string{undecided}
+	case b.Why == judge.Drop:
+		return "break.title.open", []string{"break.cause.fall", undecided}
+	}
+	return "break.title.open", []string{undecided}
+}
+
+// moveMessage returns the ID of the message that states how the mileage changed at a break. The order of two readings
+// of one day is unknown, so their message does not state whether the mileage rose or fell.
+func moveMessage(b *judge.Break) string {
+	switch {
+	case b.Why == judge.Drop:
+		return "break.falls"
+	case b.OneDay && b.Why == judge.ImpossibleSpeed:
+		return "break.varies.impossible"
+	case b.OneDay:
+		return "break.varies"
+	case b.Why == judge.ImpossibleSpeed:
+		return "break.rises.impossible"
+	}
+	return "break.rises"
+}
+
+func sideOf(r *reporter, id string, hashes []string) (rows []side) {
+	for _, hash := range hashes {
+		row := side{Side: r.T(id), Of: heading(r.name(hash))}
+		if e := r.byHash[hash]; e != nil && e.rec != nil {
+			row.Of, row.Mileage, row.Author = heading(locale.List(r.number(e), e.Happened)), cmp.Or(e.Effective, e.Mileage), e.Author
+		}
+		rows = append(rows, row)
+	}
+	return rows
+}
+
 // flagsOf groups the flags by code and lists their records. Delays are shown with each record instead.
-func flagsOf(far string, x index, flags []judge.Flag) (out []string) {
-	at := map[string][]string{}
+func flagsOf(r *reporter, flags []judge.Flag) (sentences []string) {
+	places := map[string][]string{}
 	for i := range flags {
-		f := &flags[i]
-		if f.Seconds != 0 {
-			continue
-		}
-		place := f.Detail(far)
-		if e := x[f.Record]; e != nil {
-			no := fmt.Sprintf("record %d", e.No)
-			if place != "" {
-				no += " (" + place + ")"
+		if f := &flags[i]; f.Seconds == 0 {
+			number := ""
+			if e := r.byHash[f.Record]; e != nil {
+				number = r.number(e)
 			}
-			place = no
+			places[f.Code] = append(places[f.Code], r.Remarked(number, flagFigures(r, f)))
 		}
-		at[f.Code] = append(at[f.Code], place)
 	}
-	for _, code := range sortedKeys(at) {
-		places := slices.DeleteFunc(at[code], func(s string) bool { return s == "" })
-		s := judge.FlagText(code)
-		if len(places) > 0 {
-			s += ": " + strings.Join(places, ", ")
-		}
-		out = append(out, sentence(s))
+	for _, code := range slices.Sorted(maps.Keys(places)) {
+		text := cmp.Or(r.When(locale.Has("flag."+code), "flag."+code), judge.FlagText(code))
+		sentences = append(sentences, sentence(r.Labelled(text, locale.List(places[code]...))))
 	}
-	return out
+	return sentences
+}
+
+func flagFigures(r *reporter, f *judge.Flag) string {
+	switch f.Code {
+	case "jump", "static":
+		return r.Plural("pace.rose", max(1, f.Days), "distance", r.distance(f.Amount))
+	case "gap":
+		return r.Plural("count.days", f.Days)
+	case "thinned":
+		return r.Plural("plot.count.aside", f.Count)
+	}
+	return ""
 }

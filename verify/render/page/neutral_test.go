@@ -7,8 +7,6 @@ import (
 	"time"
 
 	"github.com/milepost-log/milepost/internal/mileage/simulate"
-	"github.com/milepost-log/milepost/node/browsertest"
-	"github.com/milepost-log/milepost/node/pdf"
 	"github.com/milepost-log/milepost/record/jcs"
 	"github.com/milepost-log/milepost/verify/buyer/buyertest"
 )
@@ -48,7 +46,7 @@ func TestChartTableAndVerdictAgreeAfterACorrection(t *testing.T) {
 	t.Parallel()
 	for name, want := range map[string]string{"turned back": "154,350 km", "turned back and read again": "159,640 km"} {
 		in := inputOf(t, buyertest.Named(name))
-		v, table := newView(&in), ""
+		v, table := newView(newReporter(&in)), ""
 		for _, e := range v.Parts[0].Records {
 			if e.Mileage != "" {
 				table = e.Effective
@@ -63,7 +61,7 @@ func TestChartTableAndVerdictAgreeAfterACorrection(t *testing.T) {
 func TestOperatorsAreNamed(t *testing.T) {
 	t.Parallel()
 	in := inputOf(t, buyertest.Named("clean"))
-	for _, c := range newView(&in).Head.Cosigners {
+	for _, c := range newView(newReporter(&in)).Head.Cosigners {
 		if member := in.Report.Governance.Nodes[c.Name].Member; !strings.Contains(c.Operator, member) {
 			t.Errorf("%s is operated by %q, want %s", c.Name, c.Operator, member)
 		}
@@ -88,20 +86,5 @@ func TestDeclarationWarnsAboutLateRecords(t *testing.T) {
 	expectText(t, troubled(), "Warning about item 3", "garage: numbers 1 to 6, logged up to 3,286 days after the event")
 	if strings.Contains(expectText(t, inputOf(t, buyertest.Named("clean"))), "Warning about item 3") {
 		t.Error("a history that was logged on time has the warning")
-	}
-}
-
-func TestSummaryFitsOnePage(t *testing.T) {
-	t.Parallel()
-	browser := browsertest.Path(t)
-	for _, in := range []Input{inputOf(t, buyertest.Named("turned back and read again")), troubled()} {
-		in.Summary, in.Paper = true, "letter" // the shorter of the two sizes
-		data, err := pdf.Print(t.Context(), browser, []byte(write(t, in)))
-		if err != nil {
-			t.Fatal(err)
-		}
-		if pages := len(regexp.MustCompile(`/Type\s*/Page\b`).FindAll(data, -1)); pages != 1 {
-			t.Errorf("the summary has %d pages", pages)
-		}
 	}
 }

@@ -2,8 +2,8 @@ package page
 
 import (
 	"fmt"
-	"strings"
 
+	"github.com/milepost-log/milepost/internal/locale"
 	"github.com/milepost-log/milepost/verify"
 )
 
@@ -14,41 +14,35 @@ type outside struct {
 	Authorities string // names of the policy's authorities; "" if it lists none
 	Timestamped int
 	Records     int
-	Seal        string // timestamp of the seal; "" if there is none
+	Seal        string // what the seal's timestamp shows; "" if there is none
 }
 
-func outsideOf(r *verify.Report) *outside {
-	found := &r.Outside
+func outsideOf(r *reporter) *outside {
+	found := &r.report.Outside
 	out := &outside{
-		Witnessed: found.Witnessed(), Authorities: strings.Join(found.Authorities, ", "),
-		Timestamped: len(found.Timestamps), Records: r.Records,
+		Witnessed: found.Witnessed(), Authorities: clean(locale.List(found.Authorities...)),
+		Timestamped: len(found.Timestamps), Records: r.report.Records,
 	}
 	for _, w := range found.Witnesses {
-		out.Witnesses = append(out.Witnesses, cosigner{Name: clean(w.Name), Signed: w.Signed, Time: utcSeconds(w.Time)})
+		out.Witnesses = append(out.Witnesses, cosigner{Name: clean(w.Name), Signed: w.Signed, Time: r.utcSeconds(w.Time)})
 	}
-	if found.Seal != nil {
-		out.Seal = existedBy(*found.Seal)
+	if t := found.Seal; t != nil {
+		out.Seal = r.T("outside.seal", "time", utc(t.Time.UnixMilli()), "authority", clean(t.Authority))
 	}
 	return out
 }
 
-func existedBy(t verify.Timestamp) string {
-	return "existed by " + utc(t.Time.UnixMilli()) + ", according to " + t.Authority
-}
-
-// timestampFact returns an entry's timestamp or its absence. It returns nothing if the policy lists no authority.
-func timestampFact(r *verify.Report, res *verify.Result) []pair {
-	t, dated := r.Outside.Timestamps[res.Index]
-	if !dated && r.Outside.Seal != nil {
-		t, dated = *r.Outside.Seal, true
+// timestampOf states an entry's timestamp or its absence. It returns "" if the policy lists no authority.
+func timestampOf(r *reporter, res *verify.Result) string {
+	found := &r.report.Outside
+	t, dated := found.Timestamps[res.Index]
+	if !dated && found.Seal != nil {
+		t, dated = *found.Seal, true
 	}
-	switch {
-	case dated:
-		return []pair{{Term: "Timestamp", Text: "The record " + existedBy(t) + "."}}
-	case len(r.Outside.Authorities) > 0:
-		return []pair{{Term: "Timestamp", Text: "None in this file."}}
+	if dated {
+		return r.T("entry.timestamp.by", "time", utc(t.Time.UnixMilli()), "authority", t.Authority)
 	}
-	return nil
+	return r.When(len(found.Authorities) > 0, "entry.timestamp.none")
 }
 
 // requirementFlags returns the flags that repeat the caller's requirements for outside evidence.

@@ -1,8 +1,6 @@
 package page
 
-import (
-	"github.com/milepost-log/milepost/verify/judge"
-)
+import "github.com/milepost-log/milepost/verify/judge"
 
 // pace is the distance covered since the previous reading.
 type pace struct {
@@ -11,42 +9,37 @@ type pace struct {
 	Fell   bool
 }
 
-// paces sets the distance covered since the previous reading for each entry, allowing for corrections and replaced
+// setPaces sets the distance covered since the previous reading for each entry, allowing for corrections and replaced
 // odometers. The distance is also shown for a suspect reading, but the next distance is not measured from that
 // reading.
-func paces(in *Input, es []*entry) {
-	m := in.Report.Meaning
-	if m == nil || m.Judgement == nil {
-		return
-	}
-	x, far := indexOf(es), string(in.Unit.Far(m.Judgement))
+func setPaces(r *reporter) {
+	readings := r.meaning.Judgement.Readings
 	before := map[int]*judge.Reading{} // previous reading in each part; different parts cannot be compared
-	for i := range m.Judgement.Readings {
-		r := &m.Judgement.Readings[i]
-		if r.Status != judge.Judged && r.Status != judge.Thinned {
+	for i := range readings {
+		reading := &readings[i]
+		if reading.Status != judge.Judged && reading.Status != judge.Thinned {
 			continue
 		}
-		last := before[r.Part]
-		if last == nil || !r.Named {
-			before[r.Part] = r
+		last := before[reading.Part]
+		if last == nil || !reading.Named {
+			before[reading.Part] = reading
 		}
-		if e := x[r.Hash]; e != nil && last != nil && (r.X != last.X || r.Day != last.Day) {
-			e.Pace = paceOf(r.X-last.X, r.Day-last.Day, far)
+		if e := r.byHash[reading.Hash]; e != nil && last != nil && (reading.X != last.X || reading.Day != last.Day) {
+			e.Pace = paceOf(r, reading.X-last.X, reading.Day-last.Day)
 		}
 	}
 }
 
-func paceOf(mm, days int64, far string) *pace {
-	within := "in " + count(days, "day")
+func paceOf(r *reporter, mm, days int64) *pace {
+	p, id := &pace{Fell: mm < 0}, "pace.rose"
+	if p.Fell {
+		id, mm = "pace.fell", -mm
+	}
 	if days == 0 {
-		within = "on the same day"
+		id += ".same_day"
+	} else if !p.Fell {
+		p.PerDay = r.T("pace.daily", "distance", r.distance(mm/days))
 	}
-	if mm < 0 {
-		return &pace{Way: unbroken("fell by " + judge.Mileage(far, -mm) + " " + within), Fell: true}
-	}
-	p := &pace{Way: unbroken(judge.Mileage(far, mm) + " " + within)}
-	if days > 0 {
-		p.PerDay = unbroken(judge.Mileage(far, mm/days))
-	}
+	p.Way = r.Plural(id, days, "distance", r.distance(mm))
 	return p
 }

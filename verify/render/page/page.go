@@ -2,11 +2,10 @@ package page
 
 import (
 	"bytes"
-	"embed"
+	_ "embed"
 	"fmt"
 	"html/template"
 	"strings"
-	"sync"
 	"time"
 
 	"github.com/milepost-log/milepost/verify"
@@ -36,16 +35,12 @@ type Input struct {
 	Summary       bool   // write the one-page summary if the file verifies
 	Dashboard     *int64 // as in buyer.Question
 	DashboardUnit string
-}
 
-//go:embed *.html
-var templates embed.FS
+	Lang string // language of the report: en, fr, de or it; anything else selects English
+}
 
 //go:embed page.css
 var pageCSS string
-
-// tmpl is parsed on first use, so that other commands start faster.
-var tmpl = sync.OnceValue(func() *template.Template { return template.Must(template.ParseFS(templates, "*.html")) })
 
 // Verify verifies File and sets Report. The subject names the expected history; "" accepts any history.
 func (in *Input) Verify(subject string) {
@@ -58,14 +53,17 @@ func (in *Input) Verify(subject string) {
 // HTML writes the report.
 func HTML(in Input) ([]byte, error) {
 	var b bytes.Buffer
-	var data any
-	name, v := "page.html", newView(&in)
-	if data = v; in.Case != nil && v.Verified {
-		name, data = "case.html", newCasePage(v, &in, in.Case)
-	} else if in.Summary && v.Verified {
-		name = "summary.html"
+	var err error
+	r := newReporter(&in)
+	switch v, pages := newView(r), templates[r.Language](); {
+	case in.Case != nil && v.Verified:
+		err = pages.ExecuteTemplate(&b, "case.html", newCasePage(r, v, in.Case))
+	case in.Summary && v.Verified:
+		err = pages.ExecuteTemplate(&b, "summary.html", v)
+	default:
+		err = pages.ExecuteTemplate(&b, "page.html", v)
 	}
-	if err := tmpl().ExecuteTemplate(&b, name, data); err != nil {
+	if err != nil {
 		return nil, fmt.Errorf("write the report: %w", err)
 	}
 	return b.Bytes(), nil

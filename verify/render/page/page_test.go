@@ -112,7 +112,7 @@ func TestARecordInFull(t *testing.T) {
 func TestReportIsComplete(t *testing.T) {
 	t.Parallel()
 	doc := read(t, write(t, wholeStory(t)))
-	says(t, doc.find(t, "genuine"), "This file is genuine, but not all of it is shown", "All 19 records of vehicle/"+storyVIN, "cosigned by 3 of 4 nodes (tolerates 1 liar)", "1 withheld", "Proved", "Stated", "Inferred")
+	says(t, doc.find(t, "genuine"), "This file is genuine, but not all of it is shown", "19 records of "+storyVIN, "3 of the 4", "1 record are withheld", "Proved", "Stated", "Inferred")
 	says(t, doc.find(t, "about"), "car.mileproof", "SHA-256 of the proof file", "0123 4567 89ab", "milepost.example/demo", "milepost 1.2.3, 2026-06-01 12:00:00 UTC",
 		"Compare the fingerprint")
 	says(t, doc.find(t, "records"), "The contents of 1 of these records are withheld", "Contents withheld by the file's supplier; entered 2026-05-22",
@@ -139,8 +139,8 @@ func TestReportIsComplete(t *testing.T) {
 		"odometer replaced", "contents are withheld", "Record 3, 2017-03-01: 215,000 km as entered, since adjusted", "2017-03-01: 21,500 km counts")
 }
 
-// Derived distances default to the unit of the latest reading.
-func TestDistancesInTheUnitOfTheNewestReading(t *testing.T) {
+// Derived distances default to the unit of the odometer, once a second member has confirmed a change of unit.
+func TestDistancesInTheUnitOfTheOdometer(t *testing.T) {
 	t.Parallel()
 	s := newStory(t)
 	s.reading("dealer.example/lyon", "2016-03-01T10:00:00+01:00", 10_467, "KMT")
@@ -149,7 +149,7 @@ func TestDistancesInTheUnitOfTheNewestReading(t *testing.T) {
 	s.reading("dealer.example/lyon", "2019-03-01T10:00:00+01:00", 110_467, "KMT")
 	s.reading("dealer.example/lyon", "2019-04-01T10:00:00+01:00", 111_467, "KMT")
 	s.reading("inspection.example/leeds", "2020-03-01T10:00:00Z", 100_000, "SMI")
-	s.reading("inspection.example/leeds", "2021-03-01T10:00:00Z", 130_000, "SMI")
+	s.reading("dealer.example/turin", "2021-03-01T10:00:00Z", 130_000, "SMI")
 	s.reading("inspection.example/leeds", "2022-03-01T10:00:00Z", 90_000, "SMI")
 	s.reading("inspection.example/leeds", "2023-03-01T10:00:00Z", 95_000, "SMI")
 	in := s.input()

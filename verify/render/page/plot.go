@@ -6,7 +6,9 @@ import (
 	"strings"
 	"time"
 
+	"github.com/milepost-log/milepost/internal/locale"
 	"github.com/milepost-log/milepost/record"
+	"github.com/milepost-log/milepost/verify/internal/words"
 	"github.com/milepost-log/milepost/verify/judge"
 	"github.com/milepost-log/milepost/verify/render"
 )
@@ -48,87 +50,102 @@ type tick struct {
 type line struct{ X1, Y1, X2, Y2 int }
 
 type split struct {
-	X    int
-	Text string
+	X     int
+	Text  string
+	Shape string // split, or uncounted_split if the verdict did not count the record
 }
 
 // mark is the symbol for one reading. The shape indicates the reading's status, so that the chart can be read
 // without colour.
 type mark struct {
-	Shape string // one of the shapes in legends
+	Shape string // one of shapeNames
 	X, Y  int
 	Text  string
 }
 
-var legends = []mark{
-	{Shape: "counts", Text: "reading, used as entered"},
-	{Shape: "entered", Text: "entered value, since adjusted"},
-	{Shape: "corrected", Text: "value after a correction or decision"},
-	{Shape: "calculated", Text: "calculated by adding the distance removed by a decided rollback"},
-	{Shape: "named", Text: "contradicts the others (inference)"},
-	{Shape: "sides", Text: "on one of two sides that contradict each other (inference)"},
-	{Shape: "excluded", Text: "excluded by a decision"},
-	{Shape: "aside", Text: "shown, but not judged"},
-	{Shape: "withheld", Text: "a record whose contents are withheld, at its log time"},
-	{Shape: "line", Text: "consecutive readings that agree"},
-	{Shape: "fall", Text: "the mileage falls"},
-	{Shape: "gap", Text: "more than 18 months without a reading that agrees"},
-	{Shape: "split", Text: "odometer replaced, or rolled over"},
-}
-
-// plotOf draws the readings of a vehicle. It returns nil if there are fewer than two readings.
-func plotOf(in *Input, es []*entry) *plot {
-	m := in.Report.Meaning
-	if m == nil || m.Judgement == nil || len(m.Judgement.Readings) < 2 {
-		return nil
-	}
-	return draw(m.Judgement.Readings, es, in.Unit.Far(m.Judgement), in.Report.Subject)
+// shapeNames lists the symbols and lines in the order of the legend. Each has the message plot.shape.NAME.
+var shapeNames = []string{
+	"counts", "uncounted", "entered", "corrected", "calculated", "named", "sides", "excluded", "aside", "withheld",
+	"line", "fall", "gap", "split", "uncounted_split",
 }
 
 // dot is a reading in the chart's units.
 type dot struct {
 	judge.Reading
-	day             int64 // effective date
-	value           int64 // effective value
-	enteredDay      int64
-	entered         int64
-	hasValue, moved bool
+	day        int64 // effective date
+	value      int64 // effective value
+	enteredDay int64
+	entered    int64
+	moved      bool
+	shape      string
 }
 
-func draw(readings []judge.Reading, es []*entry, unit render.Unit, subject string) *plot {
-	var dots []dot
-	for _, r := range readings {
-		d := dot{Reading: r, day: r.Day, enteredDay: dayOf(r.Entered.EventTime, r.Day), hasValue: r.Effective.Unit != ""}
-		d.value, _ = unit.In(effectiveValue(&r).Value, r.Effective.Unit)
-		d.entered, _ = unit.In(r.Entered.Value, r.Entered.Unit)
-		d.moved = (r.Corrected || r.Missing > 0) && (d.value != d.entered || d.day != d.enteredDay)
-		if d.hasValue {
-			dots = append(dots, d)
+// dotsOf returns the readings that have a value.
+func dotsOf(r *reporter) (dots []dot) {
+	unit := render.Unit(r.far)
+	for _, reading := range r.meaning.Judgement.Readings {
+		if reading.Effective.Unit == "" {
+			continue
 		}
+		d := dot{Reading: reading, day: reading.Day, enteredDay: dayOf(reading.Entered.EventTime, reading.Day)}
+		d.value, _ = unit.In(effectiveValue(&reading).Value, reading.Effective.Unit)
+		d.entered, _ = unit.In(reading.Entered.Value, reading.Entered.Unit)
+		d.moved = (d.Corrected || d.Missing > 0) && (d.value != d.entered || d.day != d.enteredDay)
+		d.shape = shapeOf(r, &reading)
+		dots = append(dots, d)
 	}
+	return dots
+}
+
+func shapeOf(r *reporter, reading *judge.Reading) string {
+	switch {
+	case reading.Status == judge.Excluded:
+		return "excluded"
+	case r.uncounted[reading.Hash] != "":
+		return "uncounted"
+	case reading.Status != judge.Judged && reading.Status != judge.Thinned:
+		return "aside"
+	case reading.Named:
+		return "named"
+	case reading.BothSides:
+		return "sides"
+	case reading.Missing > 0:
+		return "calculated"
+	case reading.Corrected:
+		return "corrected"
+	}
+	return "counts"
+}
+
+// plotOf draws the readings of a vehicle. It returns nil if there are fewer than two readings.
+func plotOf(r *reporter) *plot {
+	dots := dotsOf(r)
 	if len(dots) < 2 {
 		return nil
 	}
 	p := &plot{
-		Width: plotWidth, Height: plotHeight, Left: plotLeft, Right: plotWidth - plotRight, Top: plotTop, Bottom: plotHeight - plotBottom,
-		Unit: unit.Symbol(),
+		Width: plotWidth, Height: plotHeight, Unit: r.symbol(),
+		Left: plotLeft, Right: plotWidth - plotRight, Top: plotTop, Bottom: plotHeight - plotBottom,
 	}
-	s := scaleOf(dots, es)
-	p.ticks(s)
+	s := scaleOf(dots, r.entries)
+	p.ticks(r, s)
 	p.lines(s, dots)
-	p.splits(s, es)
-	byHash := map[string]*entry{}
-	for _, e := range es {
-		byHash[e.hash] = e
-		if e.Withheld && e.History == subject {
-			p.add("withheld", s.x(e.res.Time/1000/daySeconds), p.Bottom-5, fmt.Sprintf("Record %d: contents withheld, entered %s", e.No, utc(e.res.Time)[:10]))
+	p.splits(r, s)
+	for _, e := range r.entries {
+		if e.Withheld && e.res.Subject == r.report.Subject {
+			text := r.Labelled(r.number(e), r.T("plot.withheld", "date", words.LogDay(e.res.Time)))
+			p.add("withheld", s.x(e.res.Time/1000/daySeconds), p.Bottom-5, text)
 		}
 	}
-	for i := range dots {
-		p.reading(s, &dots[i], byHash)
+	for _, uncounted := range []bool{false, true} { // nothing may cover a reading that was not counted
+		for i := range dots {
+			if (dots[i].shape == "uncounted") == uncounted {
+				p.reading(r, s, &dots[i])
+			}
+		}
 	}
-	p.legend()
-	p.describe(s, dots, subject)
+	p.legend(r)
+	p.describe(r, s, dots)
 	return p
 }
 
@@ -187,9 +204,9 @@ func (s scale) y(value int64) int {
 	return plotTop + plotUp - int(value*plotUp/s.max)
 }
 
-func (p *plot) ticks(s scale) {
+func (p *plot) ticks(r *reporter, s scale) {
 	for v := int64(0); v <= s.max; v += s.step {
-		p.YTicks = append(p.YTicks, tick{s.y(v), record.Thousands(v), "end"})
+		p.YTicks = append(p.YTicks, tick{s.y(v), r.Number(v), "end"})
 	}
 	across := func(day int64, text string) {
 		t := tick{s.x(day), text, "middle"}
@@ -216,7 +233,7 @@ func (p *plot) ticks(s scale) {
 func (p *plot) lines(s scale, dots []dot) {
 	var agree []dot
 	for _, d := range dots {
-		if d.Status == judge.Judged && !d.Named && (d.Kept || d.BothSides) {
+		if d.Status == judge.Judged && d.shape != "uncounted" && !d.Named && (d.Kept || d.BothSides) {
 			agree = append(agree, d)
 		}
 	}
@@ -255,70 +272,64 @@ func (p *plot) lines(s scale, dots []dot) {
 	end()
 }
 
-func (p *plot) splits(s scale, es []*entry) {
-	for _, e := range es {
+func (p *plot) splits(r *reporter, s scale) {
+	for _, e := range r.entries {
 		if e.rec == nil || e.rec.Type != "odometer.replaced/1" && e.rec.Type != "odometer.rollover/1" {
 			continue
 		}
 		x := s.x(dayOf(record.FormatTime(e.rec.EventTime), s.from))
-		p.Splits = append(p.Splits, split{min(max(x, p.Left), p.Right), fmt.Sprintf("Record %d, %s: %s", e.No, e.Happened, e.What)})
+		text := heading(r.Labelled(locale.List(r.number(e), e.Happened), e.What))
+		shape := "split"
+		if e.Uncounted != "" {
+			shape = "uncounted_split"
+		}
+		p.Splits = append(p.Splits, split{min(max(x, p.Left), p.Right), text, shape})
 	}
 }
 
-func (p *plot) reading(s scale, d *dot, byHash map[string]*entry) {
-	shape := "counts"
-	switch {
-	case d.Status == judge.Excluded:
-		shape = "excluded"
-	case d.Status != judge.Judged && d.Status != judge.Thinned:
-		shape = "aside"
-	case d.Named:
-		shape = "named"
-	case d.BothSides:
-		shape = "sides"
-	case d.Missing > 0:
-		shape = "calculated"
-	case d.Corrected:
-		shape = "corrected"
-	}
-	where := ""
-	if e := byHash[d.Hash]; e != nil {
-		where = fmt.Sprintf("Record %d, ", e.No)
+func (p *plot) reading(r *reporter, s scale, d *dot) {
+	label := func(day int64, text string) string {
+		number := ""
+		if e := r.byHash[d.Hash]; e != nil {
+			number = r.number(e)
+		}
+		return r.Labelled(locale.List(number, dayText(day)), text)
 	}
 	x, y := s.x(d.day), s.y(d.value)
-	value := record.Thousands(d.value) + " " + p.Unit
+	value := r.Mileage(d.value, r.far)
 	if d.moved {
-		ex, ey := s.x(d.enteredDay), s.y(d.entered)
-		p.Moves = append(p.Moves, line{ex, ey, x, y})
-		p.add("entered", ex, ey, fmt.Sprintf("%s%s: %s %s as entered, since adjusted", where, dayText(d.enteredDay), record.Thousands(d.entered), p.Unit))
-		if shape == "corrected" {
-			value += " counts"
+		enteredX, enteredY := s.x(d.enteredDay), s.y(d.entered)
+		p.Moves = append(p.Moves, line{enteredX, enteredY, x, y})
+		p.add("entered", enteredX, enteredY, label(d.enteredDay, r.T("plot.entered", "mileage", r.Mileage(d.entered, r.far))))
+		if d.shape == "corrected" {
+			value = r.T("plot.counts", "mileage", value)
 		}
 	}
-	p.add(shape, x, y, where+dayText(d.day)+": "+value+", "+clean(d.Author))
+	p.add(d.shape, x, y, label(d.day, locale.List(value, d.Author)))
 }
 
-func dayText(day int64) string { return time.Unix(day*daySeconds, 0).UTC().Format(time.DateOnly) }
-
 func (p *plot) add(shape string, x, y int, text string) {
-	p.Points = append(p.Points, mark{shape, x, y, text})
+	p.Points = append(p.Points, mark{shape, x, y, heading(text)})
 }
 
 // legend lists only the shapes that the chart uses.
-func (p *plot) legend() {
-	drawn := map[string]bool{"line": len(p.Lines) > 0, "fall": len(p.Falls) > 0, "gap": len(p.Gaps) > 0, "split": len(p.Splits) > 0}
+func (p *plot) legend(r *reporter) {
+	drawn := map[string]bool{"line": len(p.Lines) > 0, "fall": len(p.Falls) > 0, "gap": len(p.Gaps) > 0}
+	for _, s := range p.Splits {
+		drawn[s.Shape] = true
+	}
 	for _, m := range p.Points {
 		drawn[m.Shape] = true
 	}
-	for _, l := range legends {
-		if drawn[l.Shape] {
-			p.Legend = append(p.Legend, l)
+	for _, shape := range shapeNames {
+		if drawn[shape] {
+			p.Legend = append(p.Legend, mark{Shape: shape, Text: r.Code("plot.shape", shape)})
 		}
 	}
 }
 
-// describe sets the chart's text alternative for screen readers.
-func (p *plot) describe(s scale, dots []dot, subject string) {
+// describe labels the latest reading, and sets the chart's text alternative for screen readers.
+func (p *plot) describe(r *reporter, s scale, dots []dot) {
 	first, last := dots[0], dots[0]
 	for _, d := range dots {
 		if d.day < first.day {
@@ -328,20 +339,19 @@ func (p *plot) describe(s scale, dots []dot, subject string) {
 			last = d
 		}
 	}
-	p.Newest = mark{X: s.x(last.day), Y: s.y(last.value), Text: record.Thousands(last.value) + "\u00a0" + p.Unit}
-	p.Title = "Mileage of " + strings.TrimPrefix(clean(subject), "vehicle/") + " over time, in " + p.Unit
+	p.Newest = mark{X: s.x(last.day), Y: s.y(last.value), Text: unbroken(r.Mileage(last.value, r.far))}
+	p.Title = r.T("plot.title", "vin", r.subject(), "unit", p.Unit)
 	counted := map[string]int64{}
 	for _, m := range p.Points {
 		counted[m.Shape]++
 	}
-	p.Desc = fmt.Sprintf("%s, from %s %s on %s to %s %s on %s", count(int64(len(dots)), "reading"),
-		record.Thousands(first.value), p.Unit, dayText(first.day), record.Thousands(last.value), p.Unit, dayText(last.day))
-	for _, c := range []struct{ shape, text string }{
-		{"corrected", "corrected"}, {"named", "contradicting the others"}, {"sides", "on one of two sides"}, {"excluded", "set aside by a decision"}, {"aside", "not judged"}, {"withheld", "withheld"},
-	} {
-		if n := counted[c.shape]; n > 0 {
-			p.Desc += fmt.Sprintf("; %d %s", n, c.text)
+	contents := []string{r.T("plot.range", "readings", r.Plural("report.readings", int64(len(dots))),
+		"from", r.Mileage(first.value, r.far), "start", dayText(first.day),
+		"to", r.Mileage(last.value, r.far), "end", dayText(last.day))}
+	for _, shape := range shapeNames {
+		if id := "plot.count." + shape; counted[shape] > 0 && locale.Has(id) {
+			contents = append(contents, r.Plural(id, counted[shape]))
 		}
 	}
-	p.Desc += ". The history table lists the same readings."
+	p.Desc = r.T("plot.description", "contents", r.Clauses(contents...))
 }

@@ -5,19 +5,23 @@ import (
 	"testing"
 	"time"
 
+	"github.com/milepost-log/milepost/internal/locale"
 	"github.com/milepost-log/milepost/verify"
 	"github.com/milepost-log/milepost/verify/cases"
+	"github.com/milepost-log/milepost/verify/internal/words"
 	"github.com/milepost-log/milepost/verify/render"
 )
 
 func plotted(t *testing.T, in Input) *plot {
 	t.Helper()
-	p := newView(&in).Plot
+	p := newView(newReporter(&in)).Plot
 	if p == nil {
 		t.Fatal("there is no plot")
 	}
 	return p
 }
+
+func inEnglish() *reporter { return &reporter{Printer: words.Printer{Language: locale.English}} }
 
 func shapes(p *plot) map[string]int {
 	n := map[string]int{}
@@ -84,7 +88,7 @@ func TestBothSidesOfARollback(t *testing.T) {
 		t.Errorf("lines %q, gaps %v", p.Lines, p.Gaps)
 	}
 	doc := read(t, write(t, in))
-	says(t, doc.find(t, "judgement"), "Illogical.", "The readings do not say which side is wrong", "one side", "the other side", "mi")
+	says(t, doc.find(t, "judgement"), "Illogical.", "The figures alone do not say which side is wrong", "one side", "the other side", "mi")
 	for _, row := range doc.find(t, "judgement").all("td") {
 		if strings.Contains(row.text, "does not fit") {
 			t.Error("a reading is named")
@@ -121,7 +125,7 @@ func TestPlotsWithFewReadings(t *testing.T) {
 	s := newStory(t)
 	s.reading("dealer.example/lyon", "2020-03-01T10:00:00Z", 2, "KMT")
 	in := s.input()
-	if newView(&in).Plot != nil {
+	if newView(newReporter(&in)).Plot != nil {
 		t.Error("a plot of one reading")
 	}
 	s.reading("dealer.example/lyon", "2020-03-01T12:00:00Z", 2, "KMT")
@@ -149,7 +153,7 @@ func TestWords(t *testing.T) {
 	t.Parallel()
 	for seconds, want := range map[int64]string{0: "0 seconds", 1: "1 second", 59: "59 seconds", 60: "1 minute", 61: "1 minute 1 second", 3600: "1 hour",
 		3661: "1 hour 1 minute", 86_399: "23 hours 59 minutes", 86_400: "1 day", 90_061: "1 day 1 hour", 29*86_400 + 3600: "29 days 1 hour", 31*86_400 + 7200: "31 days", 465_523_200: "5,388 days"} {
-		if got := span(seconds); got != want {
+		if got := inEnglish().span(seconds); got != want {
 			t.Errorf("%d: %s, want %s", seconds, got, want)
 		}
 	}
@@ -158,7 +162,7 @@ func TestWords(t *testing.T) {
 			t.Errorf("%s: %s, want %s", in, got, want)
 		}
 	}
-	for in, want := range map[string]string{"plain é 漢": "plain é 漢", "a\u202eb": `a\u202eb`, "a\nb": "a b", "\x00": `\u0000`, "a\u00a0b": "a b", "\xff": `\ufffd`, "\u200b": `\u200b`, "\ufeff": `\ufeff`} {
+	for in, want := range map[string]string{"plain é 漢": "plain é 漢", "a\u202eb": `a\u202eb`, "a\nb": "a b", "\x00": `\u0000`, "a\u2003b": "a b", "\xff": `\ufffd`, "\u200b": `\u200b`, "\ufeff": `\ufeff`} {
 		if got := clean(in); got != want {
 			t.Errorf("%q: %q, want %q", in, got, want)
 		}
@@ -189,7 +193,7 @@ func TestDelays(t *testing.T) {
 	} {
 		r := *res.Record
 		r.Precision = c.precision
-		got := delay(&verify.Result{Record: &r, Time: r.EventTime.Add(c.after).UnixMilli()})
+		got := delay(inEnglish(), &verify.Result{Record: &r, Time: r.EventTime.Add(c.after).UnixMilli()})
 		if !strings.HasPrefix(got, c.want) {
 			t.Errorf("%s, %v: %s, want %s", c.precision, c.after, got, c.want)
 		}

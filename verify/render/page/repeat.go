@@ -4,17 +4,19 @@ import (
 	"encoding/base64"
 	"fmt"
 	"html/template"
+	"strconv"
 	"strings"
 	"time"
 
-	"github.com/milepost-log/milepost/record"
+	"github.com/milepost-log/milepost/internal/locale"
+	"github.com/milepost-log/milepost/verify"
 	"github.com/milepost-log/milepost/verify/render"
 )
 
 // repeat holds the commands that reproduce the check.
 type repeat struct {
 	Version string
-	Hash    []pair // hash command for each operating system
+	Hash    facts // hash command for each operating system
 	Sum     string
 	Verify  string
 	Report  string
@@ -30,7 +32,7 @@ func newRepeat(in *Input, sum string) repeat {
 	}
 	r := repeat{
 		Version: in.Version, Sum: sum,
-		Hash: []pair{
+		Hash: facts{
 			{"Linux", "sha256sum " + quote(file), true}, {"macOS", "shasum -a 256 " + quote(file), true}, {"Windows", "certutil -hashfile " + quote(file) + " SHA256", true},
 		},
 	}
@@ -54,6 +56,9 @@ func newRepeat(in *Input, sum string) repeat {
 		if in.DashboardUnit != "" {
 			r.Report += render.Unit(in.DashboardUnit).Symbol()
 		}
+	}
+	if lang, _ := locale.Parse(in.Lang); lang != locale.English {
+		r.Report += " --lang " + string(lang)
 	}
 	if in.LeaseKM > 0 {
 		r.Report += fmt.Sprintf(" --lease %dkm", in.LeaseKM)
@@ -89,38 +94,36 @@ type file struct {
 	Picture            template.URL
 }
 
-func presentedOf(in *Input, es []*entry) *presented {
-	if in.Presented == nil {
+func presentedOf(r *reporter) *presented {
+	if r.in.Presented == nil {
 		return nil
 	}
-	number := map[[32]byte]int{}
-	for _, e := range es {
-		number[e.res.Hash] = e.No
-	}
-	// A record that the report does not list has no number.
-	name := func(s Slot) string {
-		of := words(clean(s.Kind)) + ", attachment " + record.Thousands(int64(s.Number)) + " of "
-		if n := number[s.Record.Hash]; n > 0 {
-			return of + fmt.Sprintf("record %d, ", n) + clean(s.Record.Type)
-		}
-		return of + clean(s.Record.Type) + " by " + clean(s.Record.Author) + ", id " + s.Record.ID
-	}
 	out := &presented{}
-	for _, f := range in.Presented.Files {
-		v := file{Name: clean(f.Name), SHA256: fmt.Sprintf("%x", f.SHA256), Size: count(f.Bytes, "byte")}
+	for _, f := range r.in.Presented.Files {
+		v := file{Name: clean(f.Name), SHA256: fmt.Sprintf("%x", f.SHA256), Size: r.Plural("report.bytes", f.Bytes)}
 		for _, s := range f.Of {
-			v.Of = append(v.Of, name(s))
+			v.Of = append(v.Of, slotName(r, s))
 		}
 		if len(f.Of) > 0 && Pictures[f.Type] {
 			v.Picture = template.URL("data:" + f.Type + ";base64," + base64.StdEncoding.EncodeToString(f.Picture))
 		}
 		if f.Closed > 0 {
-			v.Closed = count(int64(f.Closed), "salted attachment") + " of this size could not be compared: the opening that goes with the file is missing"
+			v.Closed = r.Plural("files.closed", int64(f.Closed))
 		}
 		out.Files = append(out.Files, v)
 	}
-	for _, s := range in.Presented.Missing {
-		out.Missing = append(out.Missing, name(s)+", "+count(s.Bytes, "byte"))
+	for _, s := range r.in.Presented.Missing {
+		out.Missing = append(out.Missing, locale.List(slotName(r, s), r.Plural("report.bytes", s.Bytes)))
 	}
 	return out
+}
+
+// slotName names an attachment by its record's number or, if the report does not list that record, by its ID.
+func slotName(r *reporter, s Slot) string {
+	id, number := "files.slot.unlisted", ""
+	if e := r.byHash[verify.Hex(s.Record.Hash)]; e != nil {
+		id, number = "files.slot", strconv.Itoa(e.No)
+	}
+	return clean(r.T(id, "kind", r.Code("code", s.Kind), "position", strconv.Itoa(s.Number), "number", number,
+		"type", s.Record.Type, "author", s.Record.Author, "id", s.Record.ID))
 }

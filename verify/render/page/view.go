@@ -1,44 +1,48 @@
 package page
 
 import (
+	"cmp"
 	"crypto/sha256"
 	"fmt"
 	"html/template"
-	"slices"
 	"strings"
 	"time"
 
 	"github.com/milepost-log/milepost/certs/fault"
+	"github.com/milepost-log/milepost/internal/locale"
 	"github.com/milepost-log/milepost/record"
+	"github.com/milepost-log/milepost/record/jcs"
 	"github.com/milepost-log/milepost/verify"
-	"github.com/milepost-log/milepost/verify/render"
+	"github.com/milepost-log/milepost/verify/internal/words"
 )
 
 // view is the template's data.
 type view struct {
 	Style template.CSS
 	Paper string
+	Lang  string
 	Title string
 
-	Answer  *answer // nil if the file is not about a vehicle
-	Genuine bool    // true if the proofs are valid, even if the caller's options reject the file
-	AsOf    string  // day up to which the file is complete; "" if unknown
-	Result
-	Steps []string // trust policy changes that the verifier followed
+	Vehicle facts    // make, model, first registration and the date of issue; empty unless a vehicle's file verifies
+	Answer  *answer  // nil if the file is not about a vehicle
+	Genuine bool     // true if the proofs are valid, even if the caller's options reject the file
+	AsOf    string   // day up to which the file is complete; "" if unknown
+	Result           // Scope is in the report's language; the verifier's other messages are in English
+	Steps   []string // trust policy changes that the verifier followed, in English
 
-	Identity    []pair // identifies the file, the log and the verifier
+	Identity    facts // identifies the file, the log and the verifier
 	Log         string
 	Fingerprint string // the log's fingerprint
 
 	Plot      *plot
+	Readings  *readingTable // set only for the summary
 	Judgement *judgement
-	Records   []*entry
 	Parts     []part
 	Changes   []change
 	Cases     []caseView
-	Recalls   string          // open recalls; "" if the file is not about a vehicle
-	Campaign  []render.Answer // progress of a recall, for a campaign's file
-	Answers   []render.Answer
+	Recalls   string        // open recalls; "" if the file is not about a vehicle
+	Campaign  []words.Topic // progress of a recall, for a campaign's file
+	Answers   []words.Topic
 	Asked     string // evaluation date of Answers
 	Partial   bool   // some records are withheld, so Answers may be incomplete
 	Withheld  int
@@ -68,161 +72,132 @@ type Result struct {
 func ResultOf(r *verify.Report) Result {
 	out := Result{Verified: r.Verified}
 	for _, w := range r.Warnings {
-		out.Warnings = append(out.Warnings, sentence(clean(w)))
+		out.Warnings = append(out.Warnings, sentence(w))
 	}
 	if r.Verified {
 		out.Scope = sentence(r.Scope())
 	} else {
-		out.Reason, out.Code, out.Hint = sentence(clean(fmt.Sprint(r.Failure))), fault.Code(r.Failure), sentence(clean(fault.Hint(r.Failure)))
+		out.Reason, out.Code, out.Hint = sentence(fmt.Sprint(r.Failure)), fault.Code(r.Failure), sentence(fault.Hint(r.Failure))
 	}
 	return out
 }
 
-// pair is an entry of a definition list.
-type pair struct {
-	Term, Text string
-	Mono       bool // use a monospaced font, as for a hash or an ID
-}
-
-func newView(in *Input) *view {
-	r := in.Report
-	sum := fmt.Sprintf("%x", sha256.Sum256(in.File))
+func newView(r *reporter) *view {
+	in, sum := r.in, fmt.Sprintf("%x", sha256.Sum256(r.in.File))
 	v := &view{
-		Style: Style("proof file SHA-256 " + sum[:32] + "…"), Paper: in.Paper, Title: "Evidence report", Result: ResultOf(r),
+		Style: Style(r.T("report.footer", "sum", sum[:32])), Paper: in.Paper, Lang: string(r.Language),
+		Title:  r.Labelled(r.T("report.title"), r.subject()),
+		Result: ResultOf(r.report), Genuine: r.report.Genuine, Answer: answerOf(r), Repeat: newRepeat(in, sum),
 		Made: "milepost " + in.Version + ", " + utc(in.Now.UnixMilli()),
 	}
-	if vin := strings.TrimPrefix(clean(r.Subject), "vehicle/"); vin != "" {
-		v.Title += ": " + vin
+	v.identify(r, sum)
+	if v.Verified {
+		v.addHistory(r)
 	}
-	v.Identity = []pair{
-		{"Proof file", clean(in.FileName), false}, {"Size", count(int64(len(in.File)), "byte"), false}, {"SHA-256 of the proof file", sum, true},
-	}
-	if r.Origin != "" {
-		v.Log, v.Fingerprint = clean(r.Origin[:max(0, strings.LastIndex(r.Origin, "/"))]), record.Fingerprint(r.Origin)
-		v.Identity = append(v.Identity, pair{"Log", v.Log, false}, pair{"Fingerprint of the log", v.Fingerprint, true})
-	}
-	if in.Policy != nil {
-		v.Identity = append(v.Identity, pair{"SHA-256 of the trust policy", fmt.Sprintf("%x", sha256.Sum256([]byte(in.Policy.Text()))), true})
-	}
-	v.Identity = append(v.Identity, pair{"Checked on", v.Made, false})
-	v.Answer, v.Genuine, v.Repeat = answerOf(in), r.Genuine, newRepeat(in, sum)
-	if !r.Verified {
-		return v
-	}
-	if r.AsOf > 0 {
-		v.AsOf = time.Unix(r.AsOf, 0).UTC().Format("2 January 2006")
-	}
-	for _, s := range r.PolicySteps {
-		v.Steps = append(v.Steps, sentence(clean(s)))
-	}
-	v.Withheld = r.Withheld
-	v.Records = entriesOf(in)
-	paces(in, v.Records)
-	v.Parts = partsOf(v.Records)
-	setEffectiveMileage(in, v.Records)
-	v.Late, v.LateCount = lateRecords(r, v.Records)
-	v.Head, v.Authors = headOf(r), authorsOf(v.Records)
-	v.Outside = outsideOf(r)
-	if m := in.Report.Meaning; m != nil {
-		v.Recalls = clean(render.OpenRecalls(m))
-	}
-	v.Judgement, v.Changes, v.Cases = judgementOf(in, v.Records), changesOf(in, v.Records), casesOf(in, v.Records)
-	v.Campaign = ready(render.Campaign(r.Campaign))
-	v.answers(in)
-	v.Plot = plotOf(in, v.Records)
-	v.Presented = presentedOf(in, v.Records)
 	return v
 }
 
-// answers adds the facts derived from the history.
-func (v *view) answers(in *Input) {
-	m := in.Report.Meaning
+// subject returns the VIN, or the full subject of a file that is not about a vehicle.
+func (r *reporter) subject() string { return strings.TrimPrefix(clean(r.report.Subject), "vehicle/") }
+
+func (v *view) identify(r *reporter, sum string) {
+	v.Identity.add(r.T("about.file"), r.in.FileName)
+	v.Identity.add(r.T("about.size"), r.Plural("report.bytes", int64(len(r.in.File))))
+	v.Identity.addMono(r.T("about.file_sum"), sum)
+	if origin := r.report.Origin; origin != "" {
+		v.Log, v.Fingerprint = clean(origin[:max(0, strings.LastIndex(origin, "/"))]), record.Fingerprint(origin)
+		v.Identity.add(r.T("about.log"), v.Log)
+		v.Identity.addMono(r.T("about.fingerprint"), v.Fingerprint)
+	}
+	if r.in.Policy != nil {
+		v.Identity.addMono(r.T("about.policy_sum"), fmt.Sprintf("%x", sha256.Sum256([]byte(r.in.Policy.Text()))))
+	}
+	v.Identity.add(r.T("about.checked"), v.Made)
+}
+
+// addHistory adds everything that is shown only if the file verifies.
+func (v *view) addHistory(r *reporter) {
+	v.Scope, v.AsOf, v.Withheld = scopeOf(r), r.completeOn(), r.report.Withheld
+	for _, step := range r.report.PolicySteps {
+		v.Steps = append(v.Steps, sentence(step))
+	}
+	v.Parts = numberEntries(r)
+	v.Late, v.LateCount = lateRecords(r)
+	v.Head, v.Authors, v.Outside, v.Presented = headOf(r), authorsOf(r), outsideOf(r), presentedOf(r)
+	v.Campaign = cleanTopics(r.Campaign(r.report.Campaign))
+	m := r.meaning
 	if m == nil {
 		return
 	}
-	v.Asked, v.Partial = m.Answers.AsOf, m.Answers.Partial
-	v.Answers = ready(render.Answers(m.Answers, in.Unit))
-}
-
-// ready sanitises answers for the page.
-func ready(all []render.Answer) (out []render.Answer) {
-	for _, a := range all {
-		p := render.Answer{Title: clean(a.Title)}
-		for _, l := range a.Lines {
-			p.Lines = append(p.Lines, unbroken(clean(strings.TrimPrefix(l, "- "))))
-		}
-		out = append(out, p)
+	v.Vehicle, v.Plot, v.Recalls = vehicleOf(r), plotOf(r), clean(r.OpenRecalls(m))
+	v.Judgement, v.Changes, v.Cases = judgementOf(r), changesOf(r), casesOf(r)
+	v.Asked, v.Partial, v.Answers = m.Answers.AsOf, m.Answers.Partial, cleanTopics(r.Answers(m.Answers))
+	if r.in.Summary {
+		v.Readings = readingsOf(r)
 	}
-	return out
 }
 
-// sentence adds a full stop, and capitalises the first word unless it is a name or code.
-func sentence(s string) string {
-	if s == "" {
+// completeOn returns the day up to which the file is complete, or "" if it is unknown.
+func (r *reporter) completeOn() string {
+	if r.report.AsOf <= 0 {
 		return ""
 	}
-	first, _, _ := strings.Cut(s, " ")
-	if strings.Trim(strings.TrimRight(first, ",;:."), "abcdefghijklmnopqrstuvwxyz-") == "" {
-		s = strings.ToUpper(s[:1]) + s[1:]
-	}
-	if !strings.HasSuffix(s, ".") {
-		s += "."
-	}
-	return s
+	return locale.Date(time.Unix(r.report.AsOf, 0).UTC()).Format(r.Language)
 }
 
-// head describes the checkpoint that proves that the file is complete.
-type head struct {
-	Size      string
-	Root      string
-	AsOf      string
-	Signed    int
-	Of        int
-	Quorum    int
-	Mixed     bool // outside witnesses also count towards the quorum
-	Tolerates string
-	Later     bool
-	Cosigners []cosigner
-	Operators string // the distinct operators of the nodes that signed
-}
-
-type cosigner struct {
-	Operator string
-	IsAuthor bool // the operator also wrote records in the file
-	Name     string
-	Signed   bool
-	Time     string
-}
-
-func headOf(r *verify.Report) *head {
-	h := r.Head
-	if h == nil {
-		return nil
+// scopeOf states what the file proves to a reader who does not know how the log works.
+func scopeOf(r *reporter) string {
+	id := "report.scope"
+	if r.report.Records == 0 {
+		id = "report.scope.none"
 	}
-	out := &head{
-		Size: record.Thousands(int64(h.Size)), Root: verify.Hex(h.Root), AsOf: utcSeconds(r.AsOf),
-		Quorum: h.Quorum, Later: r.Later,
-		Tolerates: "every cosigner must be honest, or two different histories could both verify",
+	sentences := []string{
+		r.Plural(id, int64(r.report.Records), "subject", r.subject(), "time", r.utcSeconds(r.report.AsOf)),
 	}
-	if n := int64(r.Tolerates); n > 0 {
-		out.Tolerates = "up to " + count(n, "cosigner") + " can be dishonest without two different histories both verifying"
+	if r.report.Head != nil {
+		signed, nodes := r.report.SigningNodes()
+		sentences = append(sentences,
+			r.T("report.scope.signed", "signed", r.Number(int64(signed)), "nodes", r.Number(int64(nodes))))
 	}
-	var operators []string
-	out.Signed, out.Of = r.SigningNodes()
-	out.Mixed = out.Of != h.Of
-	for _, c := range h.Cosigners {
-		if r.Policy != nil && !r.Policy.IsNode(c.KeyName) {
-			continue // an outside witness did not compute the tree, and has its own section
+	if r.report.Withheld > 0 {
+		sentences = append(sentences, r.Plural("report.scope.withheld", int64(r.report.Withheld)))
+	}
+	if g := r.report.Governance; g != nil {
+		for _, p := range g.Predecessors {
+			id := "report.scope.recovered"
+			if p.Closed {
+				id = "report.scope.continues"
+			}
+			sentences = append(sentences, r.T(id, "origin", clean(p.Origin), "date", words.LogDay(p.Time)))
 		}
-		row := cosigner{Name: clean(c.Name), Signed: c.Signed}
-		row.Operator, row.IsAuthor = operatorOf(r, c)
-		if c.Signed {
-			operators = append(operators, row.Operator)
-			row.Time = utcSeconds(c.Time)
-		}
-		out.Cosigners = append(out.Cosigners, row)
 	}
-	slices.Sort(operators)
-	out.Operators = strings.Join(slices.Compact(operators), "; ")
+	return strings.Join(sentences, " ")
+}
+
+// vehicleOf identifies the vehicle from the first record that describes it.
+func vehicleOf(r *reporter) (vehicle facts) {
+	var created jcs.Value
+	for _, e := range r.entries {
+		if e.rec != nil && e.rec.Type == "vehicle.created/1" && e.res.Subject == r.report.Subject {
+			created = e.rec.Body
+			break
+		}
+	}
+	unknown := r.T("report.vehicle.unknown")
+	vehicle.add(r.T("report.vehicle.make"), cmp.Or(created.Get("make").Str, unknown))
+	vehicle.add(r.T("report.vehicle.model"), cmp.Or(created.Get("model").Str, unknown))
+	vehicle.add(r.T("report.vehicle.registered"), cmp.Or(r.Day(created.Get("first_registration").Str), unknown))
+	vehicle.add(r.T("report.vehicle.issued"), locale.Date(r.in.Now.UTC()).Format(r.Language))
+	return vehicle
+}
+
+func cleanTopics(topics []words.Topic) (out []words.Topic) {
+	for _, topic := range topics {
+		cleaned := words.Topic{Title: clean(topic.Title)}
+		for _, line := range topic.Lines {
+			cleaned.Lines = append(cleaned.Lines, unbroken(clean(strings.TrimPrefix(line, "- "))))
+		}
+		out = append(out, cleaned)
+	}
 	return out
 }

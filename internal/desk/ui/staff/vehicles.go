@@ -225,7 +225,9 @@ func (p VehiclePages) proof(r *ui.Request, vin string) error {
 }
 
 func (p VehiclePages) report(r *ui.Request, vin string) error {
-	report, err := p.Vehicles.Report(r.Context(), r.Principal, vin, r.PathValue("case"))
+	report, err := p.Vehicles.Report(r.Context(), r.Principal, vin, vehicles.ReportOptions{
+		Language: r.Printer.Language, Summary: r.URL.Query().Has("summary"), Case: r.PathValue("case"),
+	})
 	if err != nil {
 		return err
 	}

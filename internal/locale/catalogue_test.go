@@ -1,0 +1,9 @@
+package locale_test
+
+import (
+	"testing"
+
+	"github.com/milepost-log/milepost/internal/locale/localetest"
+)
+
+func TestCataloguesMatch(t *testing.T) { localetest.Compare(t) }

@@ -1,0 +1,157 @@
+package buyer
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"github.com/milepost-log/milepost/verify"
+)
+
+// longestStay limits how far a record of workshop work may be from its reading. A record that cites an older reading
+// does not belong to the visit at which that reading was taken.
+const longestStay = 90 * 24 * time.Hour
+
+// The order of the records within an entry. Records of rankDetail and above appear among its details.
+const (
+	rankVisit = iota
+	rankEvent
+	rankDetail
+	rankReading
+)
+
+// workshopRanks lists the types that record work at a garage or an inspection.
+var workshopRanks = map[string]int{
+	"service.visit/1": rankVisit, "inspection.result/1": rankEvent, "recall.remedied/1": rankEvent,
+	"part.fitted/1": rankDetail, "software.updated/1": rankDetail,
+}
+
+func rank(e *verify.Result) int {
+	if e.Record == nil {
+		return rankEvent
+	}
+	if e.Record.Type == readingType {
+		return rankReading
+	}
+	if rank, ok := workshopRanks[e.Record.Type]; ok {
+		return rank
+	}
+	return rankEvent
+}
+
+func isWorkshop(e *verify.Result) bool {
+	_, ok := workshopRanks[e.Record.Type]
+	return ok
+}
+
+func eventTime(e *verify.Result) time.Time {
+	if e.Record == nil {
+		return time.UnixMilli(e.Time).UTC()
+	}
+	return e.Record.EventTime
+}
+
+// authorDay identifies one member's records of one day.
+type authorDay struct{ author, day string }
+
+func authorDayOf(e *verify.Result) authorDay {
+	return authorDay{e.Record.Author, e.Record.EventTime.Format(time.DateOnly)}
+}
+
+// groups is a union-find structure that maps a record to another record of its entry.
+type groups map[*verify.Result]*verify.Result
+
+func (g groups) root(e *verify.Result) *verify.Result {
+	for g[e] != nil {
+		e = g[e]
+	}
+	return e
+}
+
+func (g groups) join(e, other *verify.Result) {
+	if e, other = g.root(e), g.root(other); e != other {
+		g[e] = other
+	}
+}
+
+// visits groups the car's own records into the entries of its history, latest first. An entry holds records of a single
+// author: those that cite the same reading, together with the author's other workshop records of that day.
+func visits(r *verify.Report) (entries [][]*verify.Result) {
+	var own, disclosed []*verify.Result
+	for i := range r.Results {
+		if e := &r.Results[i]; e.Subject == r.Subject {
+			if own = append(own, e); e.Record != nil {
+				disclosed = append(disclosed, e)
+			}
+		}
+	}
+	g := groups{}
+	g.joinSameDay(disclosed, g.joinCited(disclosed))
+
+	slices.SortStableFunc(own, func(a, b *verify.Result) int {
+		return cmp.Or(rank(a)-rank(b), eventTime(a).Compare(eventTime(b)))
+	})
+	position := map[*verify.Result]int{}
+	for _, e := range own {
+		i, ok := position[g.root(e)]
+		if !ok {
+			i, position[g.root(e)] = len(entries), len(entries)
+			entries = append(entries, nil)
+		}
+		entries[i] = append(entries[i], e)
+	}
+	slices.SortStableFunc(entries, func(a, b []*verify.Result) int {
+		return cmp.Or(eventTime(b[0]).Compare(eventTime(a[0])), cmp.Compare(b[0].Index, a[0].Index))
+	})
+	return entries
+}
+
+// joinCited joins each record with the readings that it cites. It returns the records that it joined.
+func (g groups) joinCited(records []*verify.Result) (joined map[*verify.Result]bool) {
+	readings := map[string]*verify.Result{}
+	for _, e := range records {
+		if rank(e) == rankReading {
+			readings[verify.Hex(e.Hash)] = e
+		}
+	}
+	joined = map[*verify.Result]bool{}
+	for _, e := range records {
+		for _, field := range []string{"reading_in", "reading_out", "reading_ref", "after_ref"} {
+			reading := readings[e.Record.Body.Get(field).Str]
+			if reading == nil || reading.Record.Author != e.Record.Author {
+				continue
+			}
+			duringStay := isWorkshop(e) && eventTime(e).Sub(eventTime(reading)).Abs() <= longestStay
+			if duringStay || authorDayOf(e) == authorDayOf(reading) {
+				g.join(e, reading)
+				joined[e], joined[reading] = true, true
+			}
+		}
+	}
+	return joined
+}
+
+// joinSameDay joins an author's workshop records of one day, except a second repair order, which has its own check-in.
+// If they cite no reading, it adds the first of that day's readings that no record cites.
+func (g groups) joinSameDay(records []*verify.Result, cited map[*verify.Result]bool) {
+	work, ordered, read := map[authorDay]*verify.Result{}, map[authorDay]bool{}, map[authorDay]bool{}
+	for _, e := range records {
+		day, isOrder := authorDayOf(e), rank(e) == rankVisit
+		switch {
+		case isOrder && ordered[day]:
+			work[day] = e // later records belong to this order
+		case isWorkshop(e):
+			work[day] = cmp.Or(work[day], e)
+			g.join(e, work[day])
+		default:
+			continue
+		}
+		ordered[day], read[day] = ordered[day] || isOrder, read[day] || cited[e]
+	}
+	for _, e := range records {
+		if day := authorDayOf(e); rank(e) == rankReading && !cited[e] && work[day] != nil && !read[day] {
+			read[day] = true
+			g.join(e, work[day])
+		}
+	}
+}
