@@ -1,4 +1,4 @@
-// Package locale formats the text that buyers read in English, French, German and Italian.
+// Package locale formats verdicts, records and reports in English, French, German and Italian.
 //
 // A message is a whole sentence with named arguments. Numbers, distances and dates are formatted for the language.
 // Arguments are inserted once and never interpreted, so text from a record cannot act as a placeholder. The result is

@@ -84,10 +84,11 @@ func ParseDistance(text string) (Distance, bool) {
 
 // These types format a date in its own time zone.
 type (
-	Date       time.Time // 3 May 2026
-	ShortDate  time.Time // 3 Sep 2026
-	Month      time.Time // September 2026
-	ShortMonth time.Time // Sep 2026
+	Date        time.Time // 3 May 2026
+	ShortDate   time.Time // 3 Sep 2026
+	DayAndMonth time.Time // 3 May
+	Month       time.Time // September 2026
+	ShortMonth  time.Time // Sep 2026
 )
 
 // Format implements Value.
@@ -96,6 +97,11 @@ func (d Date) Format(l Language) string { return l.calendar("date.day", "date.mo
 // Format implements Value.
 func (d ShortDate) Format(l Language) string {
 	return l.calendar("date.day", "date.short_months", time.Time(d))
+}
+
+// Format implements Value.
+func (d DayAndMonth) Format(l Language) string {
+	return l.calendar("date.day_and_month", "date.months", time.Time(d))
 }
 
 // Format implements Value.

@@ -44,6 +44,23 @@ func (a *Answer) Meaning() *verify.Meaning {
 	return mileage.Shown(a.report.Found, a.report.Results, backdated)
 }
 
+// Uncounted returns the sentence for each record that pages must mark as not counted, by leaf hash. It omits a late
+// reading at either end of a contradiction, because that reading does count against the car.
+func (a *Answer) Uncounted() map[string]string {
+	var breaks []judge.Break
+	if m := a.Meaning(); m != nil {
+		breaks = m.Judgement.Breaks
+	}
+	sentences := map[string]string{}
+	for _, n := range a.NotCounted {
+		contradicts := func(b judge.Break) bool { return b.From == n.Record || b.To == n.Record }
+		if n.Code == "backdated" || !slices.ContainsFunc(breaks, contradicts) {
+			sentences[n.Record] = n.Sentence
+		}
+	}
+	return sentences
+}
+
 // History lists a car's own records in English, latest first.
 func History(r *verify.Report) (all []Event) { return (&Answer{report: r}).History() }
 
@@ -55,10 +72,7 @@ func (a *Answer) History() (all []Event) {
 	shown := *a.report
 	shown.Found = a.Meaning()
 	f := newFormatter(&shown, a.question)
-	uncounted := map[string]string{}
-	for _, n := range a.NotCounted {
-		uncounted[n.Record] = n.Sentence
-	}
+	uncounted := a.Uncounted()
 	for _, records := range visits(a.report) {
 		all = append(all, f.event(records, uncounted))
 	}

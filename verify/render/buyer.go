@@ -53,16 +53,13 @@ func factList(heading string, facts []buyer.Beside) string {
 
 // notCounted identifies the latest entries of the history that had no part in the verdict.
 func notCounted(a *buyer.Answer) string {
-	if len(a.NotCounted) == 0 {
+	uncounted := a.Uncounted()
+	if len(uncounted) == 0 {
 		return ""
-	}
-	hashes := map[string]bool{}
-	for _, n := range a.NotCounted {
-		hashes[n.Record] = true
 	}
 	var entries []string
 	for _, e := range a.History() {
-		if slices.ContainsFunc(e.Records, func(r *verify.Result) bool { return hashes[verify.Hex(r.Hash)] }) {
+		if slices.ContainsFunc(e.Records, func(r *verify.Result) bool { return uncounted[verify.Hex(r.Hash)] != "" }) {
 			entries = append(entries, fmt.Sprintf("%s, %s, by %s", e.Day, cmp.Or(e.Mileage, e.What), e.Who))
 		}
 	}

@@ -1,13 +1,13 @@
 package i18n
 
 import (
-	"cmp"
 	"regexp"
 	"strconv"
 	"strings"
 	"time"
 
 	"github.com/milepost-log/milepost/internal/desk/money"
+	"github.com/milepost-log/milepost/internal/locale"
 )
 
 // Message arguments that select how a time is printed.
@@ -19,40 +19,29 @@ type (
 // Hundredths is a message argument for a quantity: 150 prints as 1.5, and 200 as 2.
 type Hundredths int64
 
-// locale holds a language's conventions for numbers and dates.
-type locale struct {
+// conventions holds a language's conventions for numbers and weekdays.
+type conventions struct {
 	name           string
 	group, decimal string   // separators in numbers
-	daySuffix      string   // follows the day of the month
-	firstDay       string   // the first day of the month, if it has a special form
 	afterWeekday   string   // separates the weekday from the date
-	months         []string // month names, starting with January
 	weekdays       []string // weekday names, starting with Sunday
 }
 
-var locales = map[Language]locale{
+var locales = map[Language]conventions{
 	English: {
 		name: "English", group: ",", decimal: ".", afterWeekday: " ",
-		months: strings.Fields(
-			"January February March April May June July August September October November December"),
 		weekdays: strings.Fields("Sunday Monday Tuesday Wednesday Thursday Friday Saturday"),
 	},
 	French: {
-		name: "Français", group: "\u202f", decimal: ",", firstDay: "1er", afterWeekday: " ",
-		months: strings.Fields(
-			"janvier février mars avril mai juin juillet août septembre octobre novembre décembre"),
+		name: "Français", group: "\u202f", decimal: ",", afterWeekday: " ",
 		weekdays: strings.Fields("dimanche lundi mardi mercredi jeudi vendredi samedi"),
 	},
 	German: {
-		name: "Deutsch", group: ".", decimal: ",", daySuffix: ".", afterWeekday: ", ",
-		months: strings.Fields(
-			"Januar Februar März April Mai Juni Juli August September Oktober November Dezember"),
+		name: "Deutsch", group: ".", decimal: ",", afterWeekday: ", ",
 		weekdays: strings.Fields("Sonntag Montag Dienstag Mittwoch Donnerstag Freitag Samstag"),
 	},
 	Italian: {
 		name: "Italiano", group: ".", decimal: ",", afterWeekday: " ",
-		months: strings.Fields(
-			"gennaio febbraio marzo aprile maggio giugno luglio agosto settembre ottobre novembre dicembre"),
 		weekdays: strings.Fields("domenica lunedì martedì mercoledì giovedì venerdì sabato"),
 	},
 }
@@ -78,7 +67,7 @@ func (p *Printer) Money(amount money.Amount) string {
 
 // localise inserts the language's separators into a number of the form -1234.50.
 func (p *Printer) localise(number string) string {
-	conventions := locales[p.Language]
+	usage := locales[p.Language]
 	var out strings.Builder
 	number, negative := strings.CutPrefix(number, "-")
 	if negative {
@@ -87,12 +76,12 @@ func (p *Printer) localise(number string) string {
 	whole, fraction, hasFraction := strings.Cut(number, ".")
 	for i, digit := range whole {
 		if i > 0 && (len(whole)-i)%3 == 0 {
-			out.WriteString(conventions.group)
+			out.WriteString(usage.group)
 		}
 		out.WriteRune(digit)
 	}
 	if hasFraction {
-		out.WriteString(conventions.decimal + fraction)
+		out.WriteString(usage.decimal + fraction)
 	}
 	return out.String()
 }
@@ -110,7 +99,7 @@ func Ungroup(text string) string {
 }
 
 // Date formats the day on which t falls in the printer's zone: 2 January 2026.
-func (p *Printer) Date(t time.Time) string { return p.calendarDate(t.In(p.Zone)) }
+func (p *Printer) Date(t time.Time) string { return locale.Date(t.In(p.Zone)).Format(p.locale()) }
 
 // Day formats a calendar day given as 2026-01-02. For an RFC 3339 timestamp it formats the date part, without
 // converting the time zone. Other text is returned unchanged.
@@ -120,14 +109,14 @@ func (p *Printer) Day(day string) string {
 	if err != nil {
 		return day
 	}
-	return p.calendarDate(t)
+	return locale.Date(t).Format(p.locale())
 }
 
 // Weekday formats a date with its weekday but without its year: Friday 2 January. Use it for dates close to today.
 func (p *Printer) Weekday(t time.Time) string {
 	t = t.In(p.Zone)
-	conventions := locales[p.Language]
-	return conventions.weekdays[t.Weekday()] + conventions.afterWeekday + p.dayAndMonth(t)
+	usage := locales[p.Language]
+	return usage.weekdays[t.Weekday()] + usage.afterWeekday + locale.DayAndMonth(t).Format(p.locale())
 }
 
 // Clock formats the time of day: 15:04.
@@ -143,15 +132,4 @@ func (p *Printer) Deadline(t time.Time) string {
 	return p.T("time.deadline", "day", p.Weekday(t), "time", p.Clock(t), "city", city)
 }
 
-func (p *Printer) calendarDate(t time.Time) string {
-	return p.dayAndMonth(t) + " " + strconv.Itoa(t.Year())
-}
-
-func (p *Printer) dayAndMonth(t time.Time) string {
-	conventions := locales[p.Language]
-	day := strconv.Itoa(t.Day()) + conventions.daySuffix
-	if t.Day() == 1 {
-		day = cmp.Or(conventions.firstDay, day)
-	}
-	return day + " " + conventions.months[t.Month()-1]
-}
+func (p *Printer) locale() locale.Language { return locale.Language(p.Language) }

@@ -52,8 +52,9 @@ type point struct {
 	value locale.Distance
 	x, y  int
 	odd   string // message ID of an outlier's caption; "" for a point on the line
-	// uncounted is true if the reading had no part in the verdict. The line does not pass through it.
-	uncounted bool
+
+	uncounted bool // the reading is late or backdated, and was not counted
+	leftOut   bool // the reading is backdated, so the line does not pass through it
 }
 
 // Of draws the readings of a checked file. It returns nil if there are fewer than two readings.
@@ -89,14 +90,11 @@ type plotter struct {
 // gather collects the judged readings in time order. If an arbitrator has found a rollback, it uses the values that
 // the odometer displayed.
 func (p *plotter) gather(analysis *mileage.Analysis) {
-	uncounted := map[string]bool{}
-	for _, n := range p.a.NotCounted {
-		uncounted[n.Record] = true
-	}
+	uncounted := p.a.Uncounted()
 	asShown := p.a.Reasons[0].Code == "turned_back"
 	for i := range p.m.Judgement.Readings {
 		r := &p.m.Judgement.Readings[i]
-		leftOut := uncounted[r.Hash] && r.Status == judge.NotWeighed && r.Effective.Unit != ""
+		leftOut := uncounted[r.Hash] != "" && r.Status == judge.NotWeighed && r.Effective.Unit != ""
 		if r.Status != judge.Judged && r.Status != judge.Thinned && !leftOut {
 			continue
 		}
@@ -108,10 +106,10 @@ func (p *plotter) gather(analysis *mileage.Analysis) {
 			}
 		}
 		mm := shown.Value * judge.Length(shown.Unit)
-		pt := point{day: r.Day, mm: before + mm, value: p.distance(mm), uncounted: uncounted[r.Hash]}
+		pt := point{day: r.Day, mm: before + mm, value: p.distance(mm), uncounted: uncounted[r.Hash] != "", leftOut: leftOut}
 		disputed := slices.ContainsFunc(p.m.Marks[r.Hash], func(m verify.Mark) bool { return m.Code == verify.MarkDisputed })
 		switch {
-		case pt.uncounted:
+		case leftOut:
 		case p.a.State == buyer.No: // draw the decrease instead of hiding it as an outlier
 		case analysis.Mistyped(r.Hash):
 			pt.odd = "chart.doubtful"
@@ -204,7 +202,7 @@ func (p *plotter) draw() {
 	}
 	for i := range p.points {
 		pt := &p.points[i]
-		if pt.odd != "" || pt.uncounted {
+		if pt.odd != "" || pt.leftOut {
 			continue
 		}
 		// Unless the verdict is No, ignore a decrease that is too small to see.
@@ -252,7 +250,7 @@ func (p *plotter) uncounted() {
 
 func (p *plotter) dots() {
 	for _, pt := range p.points {
-		if pt.uncounted {
+		if pt.uncounted && pt.odd == "" {
 			continue
 		}
 		if pt.odd == "" {

@@ -112,7 +112,7 @@ func TestARecordInFull(t *testing.T) {
 func TestReportIsComplete(t *testing.T) {
 	t.Parallel()
 	doc := read(t, write(t, wholeStory(t)))
-	says(t, doc.find(t, "genuine"), "This file is genuine, but not all of it is shown", "19 records of "+storyVIN, "3 of the 4", "1 record are withheld", "Proved", "Stated", "Inferred")
+	says(t, doc.find(t, "genuine"), "This file is genuine, but not all of it is shown", "19 records of "+storyVIN, "3 of 4", "1 record are withheld", "Proved", "Stated", "Inferred")
 	says(t, doc.find(t, "about"), "car.mileproof", "SHA-256 of the proof file", "0123 4567 89ab", "milepost.example/demo", "milepost 1.2.3, 2026-06-01 12:00:00 UTC",
 		"Compare the fingerprint")
 	says(t, doc.find(t, "records"), "The contents of 1 of these records are withheld", "Contents withheld by the file's supplier; entered 2026-05-22",

@@ -233,7 +233,7 @@ func (p *plot) ticks(r *reporter, s scale) {
 func (p *plot) lines(s scale, dots []dot) {
 	var agree []dot
 	for _, d := range dots {
-		if d.Status == judge.Judged && d.shape != "uncounted" && !d.Named && (d.Kept || d.BothSides) {
+		if d.Status == judge.Judged && !d.Named && (d.Kept || d.BothSides) {
 			agree = append(agree, d)
 		}
 	}
@@ -257,7 +257,7 @@ func (p *plot) lines(s scale, dots []dot) {
 			switch {
 			case last.Segment != d.Segment:
 				end()
-			case last.BothSides && d.BothSides && last.Kept != d.Kept:
+			case last.BothSides && d.BothSides && (last.Kept != d.Kept || d.value < last.value):
 				end()
 				if d.value < last.value {
 					p.Falls = append(p.Falls, line{s.x(last.day), s.y(last.value), x, y})

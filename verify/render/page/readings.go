@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"maps"
 	"slices"
+
+	"github.com/milepost-log/milepost/verify/judge"
 )
 
 // summaryRows is the number of readings that fit beside the summary's chart.
@@ -82,11 +84,11 @@ func selectReadings(dots []dot) []int {
 // decrease holds the positions of two consecutive readings between which the mileage falls.
 type decrease struct{ from, to int }
 
-// decreases returns the decreases between the readings that were counted, largest first.
+// decreases returns the decreases between the readings that were judged, largest first.
 func decreases(dots []dot) (all []decrease) {
 	previous := -1
 	for i, d := range dots {
-		if d.shape == "uncounted" || d.shape == "excluded" {
+		if d.Status != judge.Judged && d.Status != judge.Thinned {
 			continue
 		}
 		if previous >= 0 && d.value < dots[previous].value {

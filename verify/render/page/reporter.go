@@ -30,13 +30,10 @@ func newReporter(in *Input) *reporter {
 	lang, _ := locale.Parse(in.Lang)
 	r := &reporter{
 		Printer: words.Printer{Language: lang, Unit: string(in.Unit)},
-		in:      in, report: in.Report, verdict: in.Answer(), byHash: map[string]*entry{}, uncounted: map[string]string{},
+		in:      in, report: in.Report, verdict: in.Answer(), byHash: map[string]*entry{},
 	}
 	if r.verdict != nil && r.report.Meaning != nil {
-		r.meaning, r.far = r.verdict.Meaning(), r.verdict.DashboardUnit
-		for _, n := range r.verdict.NotCounted {
-			r.uncounted[n.Record] = n.Sentence
-		}
+		r.meaning, r.far, r.uncounted = r.verdict.Meaning(), r.verdict.DashboardUnit, r.verdict.Uncounted()
 	}
 	return r
 }

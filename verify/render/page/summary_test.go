@@ -183,3 +183,21 @@ func TestBackdatedRecordsHideNothingInTheChartOrTheJudgement(t *testing.T) {
 		t.Error("the buyer's chart shows no fall")
 	}
 }
+
+// A late reading cannot earn Yes, but it can show a rollback. It must then be drawn, and not be called uncounted.
+func TestALateReadingThatShowsARollbackIsCounted(t *testing.T) {
+	t.Parallel()
+	h := simulate.History{Now: storyNow}
+	h.Read("garage", storyNow.AddDate(-2, 0, 0), 99_000, "KMT")
+	peak := h.Read("lessor", storyNow.AddDate(0, -6, 0), 157_300, "KMT")
+	h.Read(simulate.Inspector, storyNow, 112_500, "KMT")
+	in := Input{Report: h.Report(), Now: h.Now}
+	a := in.Answer()
+	if uncounted := a.Uncounted(); a.State != buyer.No || uncounted[peak] != "" {
+		t.Errorf("%s, and not counted: %q", a.State, uncounted)
+	}
+	falls := slices.ContainsFunc(sketch.Of(in.Report, a).Marks, func(m sketch.Mark) bool { return m.Kind == "fall" })
+	if !falls || len(plotted(t, in).Falls) != 1 {
+		t.Error("a chart shows no fall")
+	}
+}
