@@ -36,8 +36,9 @@ type demo struct {
 	old     []byte // the car's proof file before its last reading
 	file    []byte
 
-	clocked     sample.Series // the simulated fraud
-	clockedFile []byte
+	clocked       sample.Series // the simulated fraud
+	clockedFile   []byte
+	backdatedFile []byte // the same history after a dealer has backdated records
 }
 
 // ownMark is a file that identifies a demo directory, which is safe to overwrite.
@@ -52,7 +53,7 @@ func (d *demo) run(ctx context.Context) error {
 			d.cluster.Stop()
 		}
 	}()
-	for _, step := range []func(context.Context) error{d.start, d.load, d.loadFraud, d.prove} {
+	for _, step := range []func(context.Context) error{d.start, d.load, d.loadFraud, d.backdate, d.prove} {
 		if err := step(ctx); err != nil {
 			return err
 		}
@@ -163,11 +164,6 @@ func send(ctx context.Context, client *client.Client, notes [][]byte) error {
 }
 
 func (d *demo) sign(s sample.Series, author string) ([][]byte, error) {
-	signer, err := d.cluster.Signer(author)
-	if err != nil {
-		return nil, err
-	}
-	now := record.FormatUTC(time.Now())
 	draft := s.Readings[0].Record()
 	draft.ID = importer.StableID(author, s.Readings[0], 0)
 	draft.Type = "vehicle.created/1"
@@ -178,7 +174,15 @@ func (d *demo) sign(s sample.Series, author string) ([][]byte, error) {
 		r.ID = importer.StableID(author, r, 1)
 		drafts = append(drafts, r.Record())
 	}
-	var notes [][]byte
+	return d.signDrafts(author, drafts...)
+}
+
+func (d *demo) signDrafts(author string, drafts ...record.Draft) (notes [][]byte, err error) {
+	signer, err := d.cluster.Signer(author)
+	if err != nil {
+		return nil, err
+	}
+	now := record.FormatUTC(time.Now())
 	for _, dr := range drafts {
 		dr.Author, dr.Origin, dr.Captured = author, d.cluster.Nodes["lyon"].Origin(), now
 		text, err := dr.Text()

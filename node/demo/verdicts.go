@@ -41,18 +41,25 @@ func (d *demo) loadFraud(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	d.clockedFile, err = d.submitAndProve(ctx, author, notes, "clocked.mileproof")
+	return err
+}
+
+// submitAndProve submits records about the clocked car, and saves its proof file.
+func (d *demo) submitAndProve(ctx context.Context, author string, notes [][]byte, name string) ([]byte, error) {
 	client, err := d.cluster.Client("leeds", author)
 	if err != nil {
-		return err
+		return nil, err
 	}
 	defer client.Close()
 	if err := send(ctx, client, notes); err != nil {
-		return err
+		return nil, err
 	}
-	if d.clockedFile, err = client.Proof(ctx, record.VehicleSubject(clockedVIN)); err != nil {
-		return err
+	file, err := client.Proof(ctx, record.VehicleSubject(clockedVIN))
+	if err != nil {
+		return nil, err
 	}
-	return os.WriteFile(d.path("clocked.mileproof"), d.clockedFile, 0o644)
+	return file, os.WriteFile(d.path(name), file, 0o644)
 }
 
 // check verifies both files offline and prints their verdicts.
@@ -63,7 +70,10 @@ func (d *demo) check() error {
 	}
 	d.printLine("   SIMULATED FRAUD: a real MOT history whose last %d readings we lowered by %s miles.",
 		clockedReadings, record.Thousands(clockedMiles))
-	return d.showVerdict(d.clocked, d.clockedFile)
+	if err := d.showVerdict(d.clocked, d.clockedFile); err != nil {
+		return err
+	}
+	return d.showBackdating()
 }
 
 // showVerdict prints the verdict as of the day of the last reading. The samples are years old, so it also prints
@@ -93,6 +103,5 @@ func (d *demo) showVerdict(car sample.Series, file []byte) error {
 	if now := buyer.Of(rep, buyer.Question{VIN: rep.Subject, Now: time.Now()}); now.State != then.State {
 		d.printLine("     Asked today: %s %s", now.Lead(), now.Rest())
 	}
-	d.printLine("")
 	return nil
 }
