@@ -50,13 +50,15 @@ func (t Table) row(member string) *Row {
 // Count returns the figures for one vehicle.
 func Count(m *verify.Meaning, results []verify.Result, unattended []verify.Unattended) Table {
 	contradicted, corrected, selfCorrected := map[string]bool{}, map[string]bool{}, map[string]bool{}
-	for _, x := range mileage.Analyse(m, results).Anomalies {
-		switch x.Cause {
-		case mileage.Rollover:
-		case mileage.EntryError, mileage.UnitMixed:
-			contradicted[x.Suspect.Hash] = true
-		default:
-			contradicted[x.From.Hash], contradicted[x.To.Hash] = true, true
+	for _, v := range mileage.Analyse(m, results).Views { // backdating does not clear a member's figures either
+		for _, x := range v.Anomalies {
+			switch x.Cause {
+			case mileage.Rollover:
+			case mileage.EntryError, mileage.UnitMixed:
+				contradicted[x.Suspect.Hash] = true
+			default:
+				contradicted[x.From.Hash], contradicted[x.To.Hash] = true, true
+			}
 		}
 	}
 	for _, e := range m.Effects {

@@ -78,12 +78,13 @@ func TestFloodingDoesNotHideEvidence(t *testing.T) {
 	}
 }
 
-// busyHistory has 500 readings by 20 members. Most are backdated, each on a different day.
-func busyHistory(errors bool) *simulate.History {
+// busyHistory has 500 readings by 20 members. Most are backdated, in many batches. One reading in every
+// period has a digit too many.
+func busyHistory(period int) *simulate.History {
 	h, rng := &simulate.History{Now: today}, rand.New(rand.NewPCG(1, 1))
 	read := func(author string, week int) {
 		value := int64(20_000 + 300*week)
-		if errors && week%50 == 7 {
+		if week%period == period-1 {
 			value *= 10
 		}
 		h.Read(author, today.AddDate(0, 0, 7*(week-499)), value, "KMT")
@@ -103,7 +104,7 @@ func busyHistory(errors bool) *simulate.History {
 
 func TestEvaluationsAreBounded(t *testing.T) {
 	t.Parallel()
-	r := busyHistory(false).Report()
+	r := busyHistory(1000).Report()
 	a := mileage.Analyse(r.Found, r.Results)
 	if n := len(a.Views) + len(slices.Collect(a.FreshViews())); len(a.Late) < 350 || n > 17 {
 		t.Errorf("%d evaluations for %d late records, want at most 17", n, len(a.Late))
@@ -112,9 +113,9 @@ func TestEvaluationsAreBounded(t *testing.T) {
 
 // BenchmarkVerdict500 measures the judgement and the verdict together. The target is 100 ms.
 func BenchmarkVerdict500(b *testing.B) {
-	for _, errors := range []bool{false, true} {
-		h := busyHistory(errors)
-		b.Run(fmt.Sprint("errors=", errors), func(b *testing.B) {
+	for _, period := range []int{1000, 48, 7, 2} {
+		h := busyHistory(period)
+		b.Run(fmt.Sprint("errors=", 500/period), func(b *testing.B) {
 			for b.Loop() {
 				h.Answer(buyer.Question{})
 			}

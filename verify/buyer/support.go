@@ -82,7 +82,7 @@ func (c *car) stationary() *finding {
 	if d == nil || d.Expired || c.report.Withheld > 0 || c.odometerFalse() {
 		return nil
 	}
-	if gap := c.view.Gap(); gap != nil && gap.To.Hash == d.To.Hash {
+	if gap := c.view.Gap(); gap != nil && gap.From.Hash == d.From.Hash && d.Days() < 2*gap.Days() {
 		return nil // already reported as a gap
 	}
 	return c.aboutPace("stationary", d, "advice.new_reading")
