@@ -1,7 +1,6 @@
 package main
 
 import (
-	"errors"
 	"fmt"
 	"net/url"
 	"slices"
@@ -14,8 +13,6 @@ import (
 	"github.com/milepost-log/milepost/node/client"
 	"github.com/milepost-log/milepost/node/documents"
 	"github.com/milepost-log/milepost/record"
-	"github.com/milepost-log/milepost/verify"
-	"github.com/milepost-log/milepost/verify/buyer"
 	"github.com/milepost-log/milepost/verify/render"
 )
 
@@ -168,85 +165,6 @@ func parseHistory(name string) (subject string, err error) {
 }
 
 func isVehicle(subject string) bool { return strings.HasPrefix(subject, "vehicle/") }
-
-func proveCommand() *cli.Command {
-	return &cli.Command{
-		Name: "prove", Usage: "fetch the proof file of a vehicle's or a recall's complete history", ArgsUsage: "VIN|campaign/NUMBER",
-		Description: "The file is checked against this cluster's own policy before it is written.\n" +
-			"--withhold omits the contents of records, selected by type or leaf hash. Anyone who checks the file\n" +
-			"sees how many records are withheld, and the verdict cannot be Yes.\n" +
-			"With the secret from a grant's link you need no account or cluster file: --node KEY@HOST:PORT names\n" +
-			"the node, --policy the trust policy. `milepost access grant --link` prints the whole command.",
-		Flags: clientFlags(grantFlag, policyFlag,
-			&cli.StringFlag{Name: "o", Usage: "write to `FILE` (default: VIN.mileproof)"},
-			&cli.StringFlag{Name: "with", Usage: "also include these comma-separated `HISTORIES`: workshop, access, notices (service plans and outages)"},
-			&cli.StringFlag{Name: "withhold", Usage: "omit the contents of records with these comma-separated `TYPES` or leaf hashes"}),
-		Action: prove,
-	}
-}
-
-func prove(c *cli.Context) error {
-	s, subject, err := historyOf(c)
-	if err != nil {
-		return err
-	}
-	var data []byte
-	err = client.Again(c.Context, func() (err error) { // retry until the node can log the use of the grant
-		data, err = s.client.Proof(c.Context, subject, listed(c.String("with"))...)
-		return err
-	})
-	if err != nil {
-		return err
-	}
-	rep, err := s.verify(c, data, subject)
-	if err != nil {
-		return err
-	}
-	if what := listed(c.String("withhold")); len(what) > 0 {
-		for i := range what { // expand abbreviated hashes
-			for _, r := range rep.Results {
-				if hash := verify.Hex(r.Hash); record.IsShortHash(what[i]) && strings.HasPrefix(hash, what[i]) {
-					what[i] = hash
-				}
-			}
-		}
-		if data, err = withhold(data, what); err != nil {
-			return err
-		}
-		if rep, err = s.verify(c, data, subject); err != nil {
-			return fault.New(fault.Code(err), "--withhold", "without these contents the file would not verify").Because(errors.Unwrap(err))
-		}
-	}
-	path := c.String("o")
-	if path == "" {
-		path = proofName(c.Args().First())
-	}
-	if err := write(c, path, data); err != nil {
-		return err
-	}
-	if path != "-" {
-		answer := buyer.Of(rep, buyer.Question{VIN: subject, Now: clock()})
-		fmt.Fprintf(c.App.Writer, "%s%s: %s\n", render.Buyer(answer), path, rep.Scope())
-	}
-	return nil
-}
-
-// proofName returns the default name of a proof file.
-func proofName(of string) string {
-	return strings.ReplaceAll(strings.TrimPrefix(of, "campaign/"), "/", "_") + ".mileproof"
-}
-
-// withhold removes record contents from a verified proof file.
-func withhold(data []byte, what []string) ([]byte, error) {
-	f, err := verify.ParseFile(data)
-	if err != nil {
-		return nil, err
-	}
-	if _, err := f.Withhold(what...); err != nil {
-		return nil, err
-	}
-	return f.Bytes(), nil
-}
 
 // listed splits a list separated by commas or spaces.
 func listed(s string) []string {

@@ -13,7 +13,15 @@ var vehiclesFlag = &cli.StringFlag{Name: "vehicles",
 
 // namedVehicles returns the vehicles given as arguments and with --vehicles.
 func namedVehicles(c *cli.Context) ([]fleet.Vehicle, error) {
-	var listed []bulk.Listed
+	listed, err := vehicleOperands(c)
+	if err != nil {
+		return nil, err
+	}
+	return bulk.ParseVehicles(listed)
+}
+
+// vehicleOperands is like namedVehicles, but does not validate the vehicles.
+func vehicleOperands(c *cli.Context) (listed []bulk.Listed, err error) {
 	for _, text := range c.Args().Slice() {
 		listed = append(listed, bulk.Listed{Text: text, At: "the arguments"})
 	}
@@ -27,5 +35,5 @@ func namedVehicles(c *cli.Context) ([]fleet.Vehicle, error) {
 	if len(listed) == 0 {
 		return nil, usage("specify the vehicles as arguments or with --vehicles")
 	}
-	return bulk.ParseVehicles(listed)
+	return listed, nil
 }

@@ -11,13 +11,11 @@ import (
 	"github.com/milepost-log/milepost/certs/fault"
 	"github.com/milepost-log/milepost/certs/files"
 	"github.com/milepost-log/milepost/internal/locale"
-	"github.com/milepost-log/milepost/internal/proofbatch"
 	"github.com/milepost-log/milepost/internal/receipt"
 	"github.com/milepost-log/milepost/node/cluster"
 	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/verify"
 	"github.com/milepost-log/milepost/verify/buyer"
-	"github.com/milepost-log/milepost/verify/fleet/sheet"
 	"github.com/milepost-log/milepost/verify/render"
 )
 
@@ -36,6 +34,7 @@ func verifyCommand() *cli.Command {
 			"Exit status: 0 verified (whatever the mileage verdict), 1 not verified, 2 the check could not be run.",
 		Flags: []cli.Flag{
 			policyFlag, jsonFlag, unitFlag, dashboardFlag, leaseFlag, membersFlag, requireWitnessesFlag, requireTimestampsFlag,
+			claimsFlag, claimsMapFlag,
 			&cli.BoolFlag{Name: "schema", Usage: "print the JSON Schema of the --json output for one proof file"},
 			&cli.StringFlag{Name: "vin", Usage: "the `VIN` as it appears on the car, or campaign/NUMBER for a recall"},
 			&cli.DurationFlag{Name: "max-age", Usage: "refuse a file that is older than this, such as 720h"},
@@ -63,7 +62,7 @@ func runVerify(c *cli.Context) error {
 	if err != nil {
 		return err
 	}
-	if info, err := os.Stat(args[0]); err == nil && info.IsDir() || c.IsSet("csv") || c.Bool("members") {
+	if info, err := os.Stat(args[0]); err == nil && info.IsDir() || c.IsSet("csv") || c.IsSet("claims") || c.IsSet("map") || c.Bool("members") {
 		return verifyFolder(c, args[0], opt)
 	}
 	q := buyer.Question{VIN: opt.Subject, Now: opt.Now, Unit: string(unit)}
@@ -128,47 +127,6 @@ func dashboardReading(c *cli.Context) (value *int64, unit string, err error) {
 }
 
 // verifyFolder checks the proof files below a path and prints a table.
-func verifyFolder(c *cli.Context, path string, opt verify.Options) error {
-	for _, flag := range []string{"vin", "dashboard", "lease"} {
-		if c.IsSet(flag) {
-			return fault.New("usage", "--"+flag, "this flag cannot be used with a folder, --csv or --members")
-		}
-	}
-	csvPath := c.String("csv")
-	if c.IsSet("csv") && (csvPath == "" || csvPath == "-" && c.Bool("json")) {
-		return fault.New("usage", "--csv", "a file name is required")
-	}
-	result, err := proofbatch.Verify(c.Context, path, opt)
-	if err != nil {
-		return err
-	}
-	table := result.Table()
-	if c.Bool("members") {
-		table = sheet.OfMembers(result.Members)
-	}
-	if csvPath != "" {
-		if err := write(c, csvPath, table.CSV()); err != nil {
-			return err
-		}
-	}
-	switch {
-	case c.Bool("json"):
-		enc := json.NewEncoder(c.App.Writer)
-		enc.SetIndent("", "  ")
-		err = enc.Encode(result)
-	case csvPath != "":
-	case c.Bool("members"):
-		err = table.Print(c.App.Writer)
-	default:
-		err = result.Print(c.App.Writer)
-	}
-	fmt.Fprintln(c.App.ErrWriter, result.Summary())
-	if err == nil && result.Failed > 0 {
-		return fault.Refuse(errShown)
-	}
-	return err
-}
-
 // asOf returns the time given by --at, or the current time.
 func asOf(c *cli.Context) (time.Time, error) {
 	if !c.IsSet("at") {

@@ -151,6 +151,9 @@ func (w *walk) rollover(x *Anomaly) bool {
 		return false
 	}
 	w.raise(capacity)
+	for i := range w.rest {
+		w.rest[i].rollovers++
+	}
 	return true
 }
 

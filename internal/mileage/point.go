@@ -36,6 +36,7 @@ type Point struct {
 	atSale       bool
 	atInspection bool
 	restarts     int // number of decreases before the reading after which the odometer continued from a lower value
+	rollovers    int // number of those decreases that are rollovers
 }
 
 func (h *history) point(r *judge.Reading) Point {
@@ -81,9 +82,15 @@ func (p *Point) leastDisplayed() int64 {
 
 var roundingError = map[string]int64{"rounded_10": 5, "rounded_100": 50, "rounded_1000": 500}
 
+// sameCounter reports whether no replacement or rollover lies between two readings. A rollback may lie between them.
+func (p *Point) sameCounter(other *Point) bool {
+	return p.Part == other.Part && p.Segment == other.Segment && p.rollovers == other.rollovers &&
+		p.Offset()-p.Missing == other.Offset()-other.Missing
+}
+
 // sameOdometer reports whether the displayed values of two readings can be compared.
 func (p *Point) sameOdometer(other *Point) bool {
-	return p.Part == other.Part && p.Segment == other.Segment && p.restarts == other.restarts && p.Offset() == other.Offset()
+	return p.sameCounter(other) && p.restarts == other.restarts && p.Missing == other.Missing
 }
 
 func (p *Point) fromDevice() bool { return p.Source == "obd" || p.Source == "telematics" }

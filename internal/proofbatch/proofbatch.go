@@ -8,6 +8,7 @@ import (
 	"os"
 	"path/filepath"
 	"runtime"
+	"slices"
 	"strings"
 	"time"
 
@@ -26,8 +27,9 @@ const extension = ".mileproof"
 // Result is the outcome for a folder.
 type Result struct {
 	Files   []File          `json:"files"`
-	Failed  int             `json:"failed"`  // files that did not verify
-	Members []scorecard.Row `json:"members"` // statistics from each vehicle's latest verified file
+	Failed  int             `json:"failed"`           // files that did not verify
+	Members []scorecard.Row `json:"members"`          // statistics from each vehicle's latest verified file
+	Claims  []Claim         `json:"claims,omitempty"` // in the order of their table
 }
 
 // File is the outcome for one proof file.
@@ -43,22 +45,30 @@ type File struct {
 	treeSize uint64
 	withheld int
 	members  scorecard.Table
+	claims   []Claim // the vehicle's claims, compared with this file
 }
 
-// Verify checks every proof file below root, which may also be a single file. It fails only if the folder cannot be
-// listed or has no proof file (code "file"), or if ctx ends.
-func Verify(ctx context.Context, root string, opt verify.Options) (*Result, error) {
+// Verify checks every proof file below root, which may also be a single file, and compares each claim with its
+// vehicle's latest verified file. It fails only if the folder cannot be listed or has no proof file (code "file"), or
+// if ctx ends.
+func Verify(ctx context.Context, root string, opt verify.Options, claims ...Claim) (*Result, error) {
 	paths, err := list(root)
 	if err != nil {
 		return nil, err
 	}
-	r := &Result{Files: make([]File, len(paths))}
+	r := &Result{Files: make([]File, len(paths)), Claims: slices.Clone(claims)}
+	byVIN := map[string][]Claim{}
+	for _, c := range claims {
+		if c.Result != claimInvalid {
+			byVIN[c.VIN] = append(byVIN[c.VIN], c)
+		}
+	}
 	var g errgroup.Group
 	g.SetLimit(runtime.GOMAXPROCS(0))
 	for i, path := range paths {
 		g.Go(func() error {
 			if ctx.Err() == nil {
-				r.Files[i] = verifyFile(path, opt)
+				r.Files[i] = verifyFile(path, opt, byVIN)
 			}
 			return ctx.Err()
 		})
@@ -97,7 +107,7 @@ func read(path string) ([]byte, error) {
 	return files.Read(path, verify.MaxFile)
 }
 
-func verifyFile(path string, opt verify.Options) File {
+func verifyFile(path string, opt verify.Options, claims map[string][]Claim) File {
 	data, err := read(path)
 	if err != nil {
 		return File{Path: path, Code: fault.Code(err), Error: err.Error()}
@@ -112,6 +122,9 @@ func verifyFile(path string, opt verify.Options) File {
 	}
 	if r.Found != nil {
 		f.VIN = strings.TrimPrefix(r.Subject, "vehicle/")
+	}
+	if r.Found != nil && r.Verified {
+		f.claims = compare(claims[f.VIN], r)
 	}
 	if r.Genuine && r.AsOf > 0 {
 		f.AsOf = record.FormatUTC(time.Unix(r.AsOf, 0))
@@ -131,13 +144,15 @@ func verifyFile(path string, opt verify.Options) File {
 		f.Answer = &buyer.Answer{
 			State: a.State, Sentence: a.Sentence, More: a.More, Do: a.Do, Reasons: a.Reasons, Beside: a.Beside,
 			Evidence: a.Evidence, DashboardAtLeastKM: a.DashboardAtLeastKM, CoveredAtLeastKM: a.CoveredAtLeastKM,
+			Notes: a.Notes, NotCounted: a.NotCounted, TotalKM: a.TotalKM, InDoubtKM: a.InDoubtKM,
+			LastReading: a.LastReading, Decrease: a.Decrease, Damage: a.Damage, DashboardUnit: strings.Clone(a.DashboardUnit),
 		}
 	}
 	f.VIN = strings.Clone(f.VIN) // the VIN may also point into the file
 	return f
 }
 
-// summarise counts the failures and merges the member figures, counting each vehicle once.
+// summarise counts the failures, and takes the member figures and the results of claims from each vehicle's latest file.
 func (r *Result) summarise() {
 	latest := map[string]File{}
 	for _, f := range r.Files {
@@ -148,9 +163,18 @@ func (r *Result) summarise() {
 			latest[f.VIN] = f
 		}
 	}
-	members := scorecard.Table{}
+	members, byLine := scorecard.Table{}, map[int]Claim{}
 	for _, f := range latest {
 		members.Merge(f.members)
+		for _, c := range f.claims {
+			c.file = f.Path
+			byLine[c.Line] = c
+		}
+	}
+	for i, c := range r.Claims {
+		if compared, ok := byLine[c.Line]; ok {
+			r.Claims[i] = compared
+		}
 	}
 	r.Members = append([]scorecard.Row{}, members.Rows()...)
 }

@@ -2,6 +2,7 @@ package buyer
 
 import (
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/milepost-log/milepost/internal/locale"
@@ -14,7 +15,7 @@ func (c *car) answer(a *Answer) {
 	findings := c.findings()
 	a.Beside, a.LastRead, a.Evidence = c.otherFacts(), c.figure(c.lastEntered()), c.evidence()
 	a.Compared, a.Notes, a.DashboardUnit = c.compared(findings), c.expired(findings), c.unit
-	a.LastReading, a.Decrease = c.lastReading(), c.largestDecrease()
+	a.LastReading, a.Decrease, a.Damage = c.lastReading(), c.largestDecrease(), c.worstDamage()
 	a.explain(findings)
 
 	var decisive []*mileage.View // the views that supply the figures
@@ -129,6 +130,18 @@ func (c *car) largestDecrease() (largest *DatedDistance) {
 		}
 	}
 	return largest
+}
+
+func (c *car) worstDamage() *Damage {
+	for _, kind := range writeOffs {
+		if m := c.mark(kind); m != nil {
+			return &Damage{kind, m.Day}
+		}
+	}
+	if all := c.damages(); len(all) > 0 {
+		return &Damage{strings.Clone(all[0].severity), all[0].day} // do not retain the record's text
+	}
+	return nil
 }
 
 func (c *car) evidence() *Evidence {

@@ -52,6 +52,7 @@ type Answer struct {
 
 	LastReading   *DatedDistance `json:"last_reading,omitempty" doc:"the latest judged reading, after any correction"`
 	Decrease      *DatedDistance `json:"decrease,omitempty" doc:"the largest decrease, whatever its explanation, and the date of the lower reading"`
+	Damage        *Damage        `json:"damage,omitempty" doc:"the most severe damage or write-off that was reported"`
 	DashboardUnit string         `json:"dashboard_unit,omitempty" enum:"KMT|SMI" doc:"the unit assumed for a dashboard value that is entered without one"`
 
 	Evidence *Evidence `json:"evidence,omitempty" doc:"the extent of the evidence; absent if there is no usable reading"`
@@ -79,6 +80,12 @@ type NotCounted struct {
 	Record   string `json:"record" doc:"leaf hash, in hex"`
 	Code     string `json:"code" enum:"backdated|late" doc:"backdated: it would have softened a finding or lowered a figure; late: it is too new to earn yes"`
 	Sentence string `json:"sentence"`
+}
+
+// Damage is a report of damage to the vehicle.
+type Damage struct {
+	Severity string `json:"severity" doc:"minor, moderate, severe, or a write-off: total_loss, salvage, flood or scrapped"`
+	Date     string `json:"date" doc:"YYYY-MM-DD"`
 }
 
 // DatedDistance is a distance and the day to which it belongs.

@@ -1,0 +1,172 @@
+package proofbatch
+
+import (
+	"bytes"
+	"cmp"
+	"errors"
+	"fmt"
+	"io"
+	"maps"
+	"regexp"
+	"slices"
+	"time"
+
+	"github.com/milepost-log/milepost/certs/fault"
+	"github.com/milepost-log/milepost/internal/mileage"
+	"github.com/milepost-log/milepost/internal/table"
+	"github.com/milepost-log/milepost/record"
+	"github.com/milepost-log/milepost/record/importer"
+	"github.com/milepost-log/milepost/verify/judge"
+)
+
+// MaxClaimBytes limits the size of a table of claims.
+const MaxClaimBytes = 16 << 20
+
+const (
+	claimWords = "claim claimed claims loss incident accident event stated declared reported reading at of the " +
+		"schaden sinistre sinistro du de del"
+	unitWords = "km kms kilometres kilometers mi miles"
+)
+
+// claimColumns recognises the column of each field by its name.
+var claimColumns = []struct {
+	field, what string
+	names       table.Vocabulary
+}{
+	{importer.FieldVehicle, "VIN", table.VINColumn},
+	{importer.FieldValue, "mileage", table.NewVocabulary(
+		"mileage odometer odo value kilometerstand laufleistung kilometrage chilometraggio chilometri "+unitWords, claimWords+" stand in")},
+	{importer.FieldEventTime, "date", table.NewVocabulary("date day time datum schadendatum schadentag data", claimWords)},
+}
+
+var (
+	unitColumn      = table.NewVocabulary("unit einheit unite unita", "mileage odometer")
+	referenceColumn = table.NewVocabulary("claim reference ref schadennummer schaden sinistre sinistro",
+		"no nr n number nummer numero id du de del")
+)
+
+// ReadClaims reads a CSV or XLSX table with a VIN, a mileage and a date in each row. The mapping is that of an import,
+// and may be nil. Columns that it does not name are recognised by their headers. A row that cannot be used is returned
+// as an invalid claim.
+func ReadClaims(data []byte, mapping *importer.Mapping) ([]Claim, error) {
+	file, err := table.Open(bytes.NewReader(data))
+	if err != nil {
+		return nil, err
+	}
+	var complete *importer.Mapping
+	t, err := file.Find(table.Options{}, func(header []string) error {
+		m, err := completeMapping(mapping, header)
+		if err == nil {
+			complete = m
+		}
+		return err
+	})
+	if err != nil {
+		return nil, err
+	}
+	claims, err := survey(t, complete)
+	if err != nil {
+		return nil, err
+	}
+	// The importer parses the dates and numbers, so that both accept the same notations. Nothing is signed.
+	reader, err := importer.NewReader(bytes.NewReader(data), importer.Options{Author: "claims", Mapping: complete, Zone: time.UTC})
+	if err != nil {
+		return nil, err
+	}
+	var all []Claim
+	for row, err := range reader.All() {
+		if err != nil {
+			return nil, err
+		}
+		c := claims[row.Line]
+		c.Line = row.Line
+		if err := c.fill(row); err != nil {
+			c.Result, c.Error = claimInvalid, err.Error()
+		}
+		all = append(all, c)
+	}
+	if len(all) == 0 {
+		return nil, fault.New("import_header", "", "the table lists no claim")
+	}
+	return all, nil
+}
+
+// completeMapping adds the columns that a mapping omits.
+func completeMapping(given *importer.Mapping, header []string) (*importer.Mapping, error) {
+	m := *cmp.Or(given, &importer.Mapping{})
+	named := m.Columns
+	m.Columns = map[string]string{}
+	maps.Copy(m.Columns, named)
+	for _, c := range claimColumns {
+		found := slices.DeleteFunc(slices.Clone(header), func(name string) bool { return !c.names.Matches(name) })
+		problem := "there is no " + c.what + " column"
+		switch {
+		case named[c.field] != "" && !slices.Contains(header, named[c.field]):
+			problem = fmt.Sprintf("there is no column %q", named[c.field])
+		case named[c.field] != "":
+			continue
+		case len(found) == 1:
+			m.Columns[c.field] = found[0]
+			continue
+		case len(found) > 1:
+			problem = fmt.Sprintf("the %s may be in any of the columns %s", c.what, table.QuoteNames(found))
+		}
+		return nil, fault.New("import_header", "", problem).
+			WithHint("name the columns, such as --map vehicle=VIN,event_time=Date,value=Mileage,unit=km")
+	}
+	if i := slices.IndexFunc(header, unitColumn.Matches); i >= 0 && m.Constants[importer.FieldUnit] == "" {
+		m.Columns[importer.FieldUnit] = cmp.Or(named[importer.FieldUnit], header[i])
+	}
+	return &m, nil
+}
+
+// grouped matches a number whose thousands are separated by commas or by full stops.
+var grouped = regexp.MustCompile(`^[1-9][0-9]{0,2}([.,])[0-9]{3}\b`)
+
+// survey returns the VIN and reference of each row by its line, so that even an invalid row can be recognised. It also
+// completes the mapping's decimal mark, because a claim never states a mileage to three decimal places.
+func survey(t *table.Table, m *importer.Mapping) (map[int]Claim, error) {
+	rows, err := t.Rows()
+	if err != nil {
+		return nil, err
+	}
+	vin, reference := slices.Index(t.Header, m.Columns[importer.FieldVehicle]), slices.IndexFunc(t.Header, referenceColumn.Matches)
+	claims := map[int]Claim{}
+	for {
+		row, err := rows.Next()
+		if err == io.EOF {
+			return claims, nil
+		}
+		if err != nil {
+			return nil, err
+		}
+		cell := func(i int) string {
+			if i < 0 || i >= len(row.Cells) {
+				return ""
+			}
+			return row.Cells[i]
+		}
+		if match := grouped.FindStringSubmatch(cell(slices.Index(t.Header, m.Columns[importer.FieldValue]))); match != nil {
+			m.Decimal = cmp.Or(m.Decimal, map[string]string{",": "point", ".": "comma"}[match[1]])
+		}
+		claims[row.Line] = Claim{VIN: cell(vin), Reference: cell(reference)}
+	}
+}
+
+func (c *Claim) fill(row importer.Row) error {
+	if row.Err != nil {
+		return row.Err
+	}
+	d := row.Draft
+	when, err := record.ParseTime(d.EventTime)
+	if err != nil {
+		return err
+	}
+	if d.Result != "read" {
+		return errors.New("the row has no mileage")
+	}
+	c.value, c.day = judge.Value{Value: d.Value, Unit: d.Unit}, mileage.Day(when)
+	c.VIN, c.Date, c.KM = string(d.VIN), when.Format(time.DateOnly), new(judge.In("KMT", mileage.Length(c.value)))
+	c.Result = claimNoFile
+	return nil
+}
