@@ -124,6 +124,10 @@ func monitorSeeds(c *cli.Context) (seeds []forkwatch.Node, err error) {
 	}
 	for _, node := range cl.Nodes {
 		anonymous, err := cl.ClientAs(node.ID, nil)
+		if fault.Code(err) == "founding" {
+			return nil, fault.New("founding", "", err.Error()).
+				WithHint("get the public founding.json from any node's operator, or name a node with --seed PIN@ADDRESS")
+		}
 		if err != nil {
 			return nil, err
 		}
