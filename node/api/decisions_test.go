@@ -106,6 +106,17 @@ func TestAMemberNamedLikeAGovernorCannotBlockADecision(t *testing.T) {
 
 	state, err := agenda.FetchState(t.Context(), dealer, nodetest.Dealer)
 	nodetest.Must(t, err)
+
+	// At this level, not even a governor can stop the member's changes with a hold.
+	governor := signerOf(c, nodetest.Dealer, keyfile.UseGovernor)
+	prev := `"prev":"` + state.Authority.Members[nodetest.Dealer].Last + `","reason"`
+	chained, err := record.Propose(strings.Replace(p.Records[0].Text, `"reason"`, prev, 1), governor.VKey())
+	nodetest.Must(t, err)
+	_, err = (&record.Proposal{Records: []*record.Proposed{chained}}).Sign(governor)
+	nodetest.Must(t, err)
+	_, err = dealer.Hold(t.Context(), chained)
+	nodetest.WantCode(t, err, "request_form")
+
 	admin := &proposal.Administration{State: state, Member: state.Authority.Members[nodetest.Dealer], Actor: "chief",
 		Signer: signerOf(c, nodetest.Dealer+"/chief", keyfile.UseAdmin), Now: time.Now}
 	for i := range 1800 {

@@ -64,12 +64,13 @@ func (srv *Server) checkHolds(view *log.View, r *record.Record) (refusal, err er
 	return srv.holds.Check(r, view, func() string { return srv.governors().Appointed }, srv.Now())
 }
 
-// governors returns a copy of the part of the governance state that describes the current governors.
+// governors returns a copy of the part of the governance state that describes the governors and the feature level.
 func (srv *Server) governors() *verify.Governance {
 	current := &verify.Governance{}
 	srv.State.WithAuthority(func(a *verify.Authority) {
 		if g := a.Governance; g != nil {
 			current.Governors, current.Threshold, current.Appointed = g.Governors, g.Threshold, g.Appointed
+			current.Level = g.Level
 		}
 	})
 	return current

@@ -113,6 +113,10 @@ func holdFor(p *record.Proposed, g *verify.Governance, now time.Time) (hold, err
 	if !r.Def.Governed() || r.Def.Owner == "" || !r.Body.Has("prev") || r.Actor != "" {
 		return hold{}, fault.New("request_form", "", "expected a decision about a member that has the field prev")
 	}
+	if g.Level >= verify.UnchainedLevel {
+		return hold{}, fault.New("request_form", "", "at this feature level, a decision without prev needs no hold").
+			WithHint("draft the decision again")
+	}
 	for _, signer := range p.Signers {
 		if !slices.ContainsFunc(g.Governors, func(v verify.Governor) bool { return v.Key.VKey == signer.VKey() }) {
 			return hold{}, fault.New("not_governor", "", signer.Name()+" is not a governor, or has another key")
