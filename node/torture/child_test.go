@@ -77,6 +77,9 @@ func runAsNode(id string) error {
 		return err
 	}
 	n, err := node.Start(node.Config{
+		// Few nodes run for the default delay without a restart, so they would hardly ever repair documents.
+		DocumentRepairDelay: 2 * time.Second,
+
 		Cluster: c, ID: id, Log: slog.New(slog.NewTextHandler(os.Stderr, nil)), Dial: throughRelay(id),
 		Now: func() time.Time { return time.Now().Add(time.Duration(ahead.Load())) },
 	})

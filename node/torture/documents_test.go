@@ -94,7 +94,9 @@ func (c *clients) upload(r *mathrand.Rand, _ int) {
 		body := jcs.Make().With("basis", jcs.Text("request")).With("digest", jcs.Text(u.digest)).With("record", jcs.Text(u.leaf))
 		u.erased = c.deliver(r, [][]byte{c.sign("document.erased/1", u.car, body)})
 	}
+	ledger.mu.Lock()
 	ledger.uploads = append(ledger.uploads, u)
+	ledger.mu.Unlock()
 	pause(c.stop, 100*time.Millisecond)
 }
 
@@ -142,6 +144,32 @@ func (w *world) checkDocuments(ctx context.Context) {
 	}
 	w.logf("documents: %d intact, %d erased, %d only on a removed node, %d with both copies destroyed by faults, %d lost",
 		intact, erased, retained, destroyed, lost)
+}
+
+// soleCopies counts the acknowledged documents whose only copy is on one of the given nodes.
+func (w *world) soleCopies(on ...string) (count int) {
+	w.documents.mu.Lock()
+	uploads := slices.Clone(w.documents.uploads)
+	w.documents.mu.Unlock()
+	ids := w.ids()
+	for _, u := range uploads {
+		holders := slices.DeleteFunc(slices.Clone(ids), func(id string) bool { return !w.stores(id, u) })
+		if !u.erased && len(holders) == 1 && slices.Contains(on, holders[0]) {
+			count++
+		}
+	}
+	return count
+}
+
+// awaitSecondCopies gives the nodes a limited time to replicate the sole copies on the given nodes, and returns the
+// number that remain.
+func (w *world) awaitSecondCopies(ctx context.Context, on ...string) (sole int) {
+	ctx, cancel := context.WithTimeout(ctx, 15*time.Second)
+	defer cancel()
+	for sole = w.soleCopies(on...); sole > 0 && ctx.Err() == nil; sole = w.soleCopies(on...) {
+		pause(ctx, 500*time.Millisecond)
+	}
+	return sole
 }
 
 // stores reports whether a node's disk has a file for the document.

@@ -17,7 +17,8 @@ import (
 
 // loseDisk destroys a node's data, makes the node rejoin, and kills it once more on the way. Other faults continue
 // meanwhile, except those that destroy data or change the nodes: the quorum tolerates only one lost node. A loss is
-// skipped while the previous one is in progress, because each copies the whole ledger.
+// skipped while the previous one is in progress, because each copies the whole ledger. It is also skipped if an
+// earlier fault has left the node with the only copy of a document, because documents survive one loss at a time.
 func (w *world) loseDisk(ctx context.Context, e event) {
 	if !w.losingDisk.TryLock() {
 		w.logf("%v: does not apply now", e)
@@ -30,6 +31,10 @@ func (w *world) loseDisk(ctx context.Context, e event) {
 	defer w.restoring.Unlock()
 	m := w.at(e.who[0])
 	if !slices.Contains(w.ids(), m.id) || !w.await(ctx, "the stale nodes to catch up", w.noneSetBack) {
+		return
+	}
+	if sole := w.awaitSecondCopies(ctx, m.id); sole > 0 {
+		w.logf("%v: does not apply now, because the node has the only copy of %d documents", e, sole)
 		return
 	}
 	w.logf("%v", e)
@@ -54,7 +59,8 @@ func (w *world) loseDisk(ctx context.Context, e event) {
 		}
 		return err
 	})
-	w.logf("%s has rejoined", m.id)
+	w.logf("%s has rejoined; %d documents have only one copy", m.id, w.soleCopies(w.ids()...))
+	w.logf("after the repairs, %d documents have only one copy", w.awaitSecondCopies(ctx, w.ids()...))
 }
 
 // restart kills a node if it is running, calls meanwhile, and starts the node again.
