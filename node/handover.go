@@ -54,13 +54,13 @@ func (p *deadlineWriter) Write(b []byte) (int, error) {
 	return p.w.Write(b)
 }
 
-// getLedger serves an applied ledger entry in its stored form, so that a peer can repair its own copy.
+// getLedger serves a committed ledger entry in its stored form, so that a peer can repair or rebuild its own copy.
 func (n *Node) getLedger(w http.ResponseWriter, r *http.Request, c api.Caller) error {
 	index, err := strconv.ParseUint(r.PathValue("index"), 10, 63)
 	if err != nil || strconv.FormatUint(index, 10) != r.PathValue("index") {
 		return fault.New("request_form", "index", "expected the index of a ledger entry")
 	}
-	if index == 0 || index > n.state.Bound.Load() {
+	if index == 0 || index > max(n.state.Bound.Load(), n.raft.CommitIndex()) {
 		return fault.New("behind", "", "this node has not applied that ledger entry yet").WithHint("ask another node")
 	}
 	stored, err := n.ledger.Stored(index)

@@ -73,6 +73,18 @@ func waitRejoined(c *nodetest.Harness, id string, acked ...*client.SubmitAnswer)
 	}
 }
 
+// endWithABarrier commits an entry that never reaches the tree, and waits until every node knows of the commit.
+func endWithABarrier(c *nodetest.Harness) {
+	c.T.Helper()
+	nodetest.Must(c.T, nodetest.Retry(func() error {
+		_, err := c.As("leeds", nodetest.Dealer).Get(c.T.Context(), "/v1/status?consistency=strict")
+		return err
+	}))
+	for id, n := range c.Nodes {
+		c.Eventually("the barrier at "+id, func() bool { _, committed := n.Ledger(); return committed > n.Status().Applied })
+	}
+}
+
 // wantSidelined checks that a node neither runs Raft nor cosigns the tree of the node "asker".
 func wantSidelined(c *nodetest.Harness, id, asker string) {
 	c.T.Helper()
@@ -98,6 +110,7 @@ func TestLostDisk(t *testing.T) {
 			lose := func(id string, markers bool, backup func() string) {
 				acked = append(acked, c.Ack("leeds", c.Readings(2)...))
 				from := backup()
+				endWithABarrier(c)
 				c.LoseDisk(id, markers)
 				c.Rejoin(id, from)
 				waitRejoined(c, id, acked...)
@@ -337,7 +350,6 @@ func TestRejoinedNodeGetsItsDocumentsBack(t *testing.T) {
 	c.Rejoin("leeds", "")
 	waitRejoined(c, "leeds")
 	c.Eventually("the document at leeds", func() bool { return c.DocumentPath("leeds", photo) != "" })
-	c.StopNode("lyon")
 	c.MustServe("leeds", photo)
 }
 

@@ -63,7 +63,7 @@ func (r *Rejoiner) sourcesFor(ctx context.Context, reports []*report) (*sources,
 	return from, nil
 }
 
-// copyEntries stores and applies the entries that the peers had applied when they reported.
+// copyEntries stores and applies the entries that the peers had committed when they reported.
 func (r *Rejoiner) copyEntries(ctx context.Context, reports []*report) error {
 	applied, err := r.cfg.Applied()
 	if err != nil {
@@ -72,7 +72,7 @@ func (r *Rejoiner) copyEntries(ctx context.Context, reports []*report) error {
 	var end uint64
 	for _, p := range reports {
 		if p.status != nil && !p.lost {
-			end = max(end, p.status.Applied)
+			end = max(end, p.committed)
 		}
 	}
 	for next := applied.Index + 1; next <= end; {
@@ -139,7 +139,7 @@ func (s *sources) chunk(ctx context.Context, first uint64, count int) ([]*raft.L
 func (s *sources) entry(ctx context.Context, index uint64) (*raft.Log, error) {
 	needed := s.copies
 	if s.leaderless {
-		holders := slices.DeleteFunc(slices.Clone(s.peers), func(p *report) bool { return p.status.Applied < index })
+		holders := slices.DeleteFunc(slices.Clone(s.peers), func(p *report) bool { return p.committed < index })
 		needed = min(needed, len(holders))
 	}
 	var received []*raft.Log

@@ -22,10 +22,14 @@ func waitingFor(reason, hint string) error {
 // attempt to copy entries ended early, if it did.
 func (r *Rejoiner) obstacle(surveys []*Survey, reports []*report, copyErr error) error {
 	i := slices.IndexFunc(surveys, func(s *Survey) bool { return !s.Confirmed() })
-	if i < 0 && r.hasGenesis() {
-		return nil
-	}
 	s := surveys[max(i, 0)]
+	if i < 0 && r.hasGenesis() {
+		if copyErr == nil || slices.ContainsFunc(s.Peers, func(p Peer) bool { return p.Votes }) {
+			return nil
+		}
+		// The only voter can get the remaining entries from no leader.
+		return waitingFor(copyErr.Error(), "restart or upgrade any peers that run a previous version")
+	}
 	names := func(f Finding) string { return strings.Join(s.with(f), ", ") }
 	switch {
 	case names(Conflicts) != "":

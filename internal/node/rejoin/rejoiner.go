@@ -107,6 +107,9 @@ type report struct {
 	err    error          // why the peer did not respond
 	lost   bool           // the peer has lost data too
 	term   uint64
+	// committed is the index of the peer's last committed entry. It exceeds the applied index after an election or a
+	// barrier, whose entries never reach the tree.
+	committed uint64
 }
 
 // ask requests every peer's state, and returns the reports in order of ID.
@@ -142,6 +145,7 @@ func (p *report) fill(ctx context.Context, now time.Time) error {
 		return err
 	}
 	p.status, p.lost, p.term = status, before.SetBack || after.SetBack, term
+	p.committed = max(status.Applied, after.Applied.Index)
 	return nil
 }
 
