@@ -70,7 +70,7 @@ func (n *Node) endpoints() []api.Endpoint {
 		{
 			Pattern: "GET /v1/ledger/{index}", Who: api.Nodes, Serve: n.getLedger,
 			Gives: []any{api.InBytes},
-			Says:  "Returns an applied ledger entry as stored, so that a peer can repair its copy.",
+			Says:  "Returns a committed ledger entry as stored, so that a peer can repair or rebuild its copy.",
 		},
 		{
 			Pattern: "GET /v1/backup", Who: api.Nodes, Whom: "the node itself", Serve: n.getBackup, Streams: true,
