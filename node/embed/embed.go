@@ -21,7 +21,8 @@ import (
 	"github.com/milepost-log/milepost/verify"
 )
 
-// Example is the configuration in the repository's cluster.toml: three voting dealers and a non-voting insurer.
+// Example has the members and nodes of the repository's cluster.toml: three voting dealers and a non-voting insurer. It
+// sets no feature level, so its log starts at level 1.
 const Example = `name = "milepost.example/demo"
 dir = "cluster"
 timeout = "3s"
