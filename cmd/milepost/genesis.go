@@ -12,7 +12,9 @@ import (
 )
 
 const genesisHelp = "Reads the cluster file and creates these in its dir: keys/ (files of mode 0600), founding.json\n" +
-	"(the public genesis file that every node starts from) and trust.policy (needed to verify proofs).\n\n" +
+	"(the public genesis file that every node starts from) and trust.policy (needed to verify proofs).\n" +
+	"In a terminal it asks how many nodes must cosign a checkpoint. A smaller quorum survives more outages, and a\n" +
+	"larger one more dishonest nodes.\n\n" +
 	"Remote founders agree on one cluster file, and a coordinator collects their files in a directory:\n" +
 	"  1. each governor     milepost member request governor NAME -o FILE.request\n" +
 	"     coordinator       milepost cluster genesis --collect DIR      sets governors, threshold and origin\n" +
@@ -34,7 +36,13 @@ func genesis(c *cli.Context) error {
 	if err != nil {
 		return err
 	}
+	if err := cl.Unfounded(); err != nil {
+		return err
+	}
 	if dir := c.String("collect"); dir != "" {
+		if err := chooseCollectedQuorum(c, cl, dir); err != nil {
+			return err
+		}
 		g := &proposal.Gathering{Cluster: cl, Config: c.String("config"), Dir: dir, Out: c.App.Writer, Now: clock()}
 		if err := g.Next(); err != nil || cl.Unfounded() == nil {
 			return err
@@ -52,6 +60,9 @@ func genesis(c *cli.Context) error {
 
 // foundLocally bootstraps a log whose keys are all generated on this machine.
 func foundLocally(c *cli.Context, cl *cluster.Cluster) error {
+	if _, err := chooseQuorum(c, cl); err != nil {
+		return err
+	}
 	f, err := cluster.Found(cl, clock())
 	var e *fault.Error
 	if errors.As(err, &e) && e.Code == "key_file" && e.Hint == "" {

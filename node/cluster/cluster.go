@@ -39,7 +39,8 @@ type Cluster struct {
 	Members        []MemberConfig `toml:"member" doc:"initial members"`
 	Nodes          []NodeConfig   `toml:"node" doc:"initial nodes"`
 
-	path string
+	path   string
+	quorum int // chosen with SetQuorum; 0 selects the default
 }
 
 // Governs names the governors and how many of them must sign.

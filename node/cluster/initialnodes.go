@@ -90,7 +90,8 @@ func (g *genesis) addition(registered, pending []jcs.Value, previous [32]byte) (
 }
 
 // policy returns the lines of the default policy for the registered nodes. It also lists the log keys of pending
-// voters, because any voter may become the first leader, whose checkpoint must satisfy every policy in the file.
+// voters, because any voter may become the first leader, whose checkpoint must satisfy every policy in the file. The
+// last policy has the chosen quorum.
 func (g *genesis) policy(registered, pending []jcs.Value) jcs.Value {
 	var logs, cosigners []string
 	for _, n := range registered {
@@ -101,5 +102,9 @@ func (g *genesis) policy(registered, pending []jcs.Value) jcs.Value {
 			logs = append(logs, n.Get("log_key").Str)
 		}
 	}
-	return jcs.Texts(strings.Split(strings.TrimSuffix(verify.NewPolicy(logs, cosigners...), "\n"), "\n"))
+	lines := strings.Split(strings.TrimSuffix(verify.NewPolicy(logs, cosigners...), "\n"), "\n")
+	if len(pending) == 0 {
+		lines = g.c.withQuorum(lines)
+	}
+	return jcs.Texts(lines)
 }
