@@ -79,15 +79,17 @@ func TestTimestampsAndReportsInTheBrowser(t *testing.T) {
 	}
 	p.eval(`document.querySelector("details summary").click() || "opened"`)
 	shown := p.eval(`document.getElementById("outside").textContent.includes("tsa.example") && document.getElementById("outside").textContent`)
-	if seal, _, _ := strings.Cut(locale.Language("de").T("outside.seal", "authority", "tsa.example"), "{"); !strings.Contains(shown, seal) {
-		t.Errorf("the details show %q", shown)
+	req := request{file: file, policy: policy, vin: c.VIN, lang: "de", now: c.Now}
+	if want := outside(req); len(want) != 3 || shown != strings.Join(want, "") { // witnesses, records and seal
+		t.Errorf("the details show %q, want %q", shown, want)
 	}
 	p.screen("timestamps", phoneWidth, 2800)
 
 	for id, summary := range map[string]bool{"save_summary": true, "save_report": false} {
 		p.eval(fmt.Sprintf(`(window.saved = null) || [...document.querySelectorAll("button")]
 			.find((b) => b.textContent === %q).click() || "pressed"`, locale.Language("de").T("page."+id)))
-		want, _ := report(request{file: file, policy: policy, vin: c.VIN, lang: "de", now: c.Now, summary: summary}, "car.mileproof")
+		req.summary = summary
+		want, _ := report(req, "car.mileproof")
 		if got := p.eval(`window.saved && saved.text()`); got != want || !strings.Contains(got, `<html lang="de">`) {
 			t.Errorf("%s differs from the German page that native code writes", id)
 		}
