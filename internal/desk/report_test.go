@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/milepost-log/milepost/internal/desk/authz"
 	"github.com/milepost-log/milepost/internal/desk/desktest"
@@ -24,5 +25,19 @@ func TestDamageAndReportsInTheUsersLanguage(t *testing.T) {
 		clerk.Get(card).Shows(damage, lang.Code("severity", "moderate"))
 		clerk.Get(card+"/report").Shows(damage, lang.T("europe.place"))
 		clerk.Get(card+"/report?summary=1").Shows(damage, lang.T("summary.basis")).Lacks(lang.T("europe.place"))
+	}
+}
+
+func TestCheckInDoesNotAdoptASellersUnit(t *testing.T) {
+	t.Parallel()
+	d, vin := desktest.Start(t), desktest.VIN(1)
+	d.Cluster.Reading(desktest.Lyon, vin, 176_400, 0)
+	d.Cluster.Advance(48 * time.Hour)
+	d.Cluster.Enter(desktest.Turin, "odometer.reading/1", vin,
+		`{"precision":"exact","purpose":"sale","result":"read","source":"visual","unit":"SMI","value":110000}`)
+	d.Sync()
+	page := d.Hire("Ada", authz.Reception).Get("/visit?vin=" + vin).Shows("110,000 mi")
+	if unit := page.Form("unit").Get("unit"); unit != "KMT" {
+		t.Errorf("the form offers the unit %q", unit)
 	}
 }

@@ -1,6 +1,7 @@
 package readmodel
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -67,6 +68,15 @@ func (m *Model) publishedRecall(ctx context.Context, leaf string) jcs.Value {
 	}
 	m.cache.recalls.Store(leaf, found[0].Record.Body)
 	return found[0].Record.Body
+}
+
+// OdometerUnit returns the unit to offer for a new reading. It ignores a change of unit that only one member has
+// entered, because the next garage would otherwise confirm that change by default. Last must not be nil.
+func (h *History) OdometerUnit() string {
+	if h.Verdict == nil {
+		return h.Last.Unit
+	}
+	return cmp.Or(h.Verdict.DashboardUnit, h.Last.Unit)
 }
 
 // Stolen reports whether the vehicle is currently recorded as stolen.

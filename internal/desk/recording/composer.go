@@ -135,7 +135,7 @@ const readingType = "odometer.reading/1"
 func (c *composer) mileage(name string, required bool) jcs.Value {
 	c.initial[name+"_unit"] = "KMT"
 	if c.history != nil && c.history.Last != nil {
-		c.initial[name+"_unit"] = c.history.Last.Unit
+		c.initial[name+"_unit"] = c.history.OdometerUnit()
 	} else if c.host.Country == "GB" || c.host.Country == "US" {
 		c.initial[name+"_unit"] = "SMI"
 	}

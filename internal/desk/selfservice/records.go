@@ -91,7 +91,7 @@ func (s *Service) Receipt(ctx context.Context, by authz.Principal, vin string) (
 	}
 	today, unit := s.today(ctx), "KMT"
 	if history.Last != nil {
-		unit = history.Last.Unit
+		unit = history.OdometerUnit()
 	}
 	return s.request(by, history, recordForm{
 		Action: "portal.receipt_added",

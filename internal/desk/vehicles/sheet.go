@@ -41,6 +41,10 @@ func (s *Service) Sheet(ctx context.Context, by authz.Principal, vin string, lan
 	if len(history.Recalls) > 0 {
 		sheet.Alerts = append(sheet.Alerts, form.Fact{Tone: "warn", Text: i18n.M("visit.recall", "number", history.Recalls)})
 	}
+	printer, uncounted := i18n.NewPrinter(lang, nil), map[string]string{}
+	if verdict := history.In(lang).Verdict; verdict != nil {
+		uncounted = verdict.Uncounted()
+	}
 	for _, event := range eventsOf(history, lang) {
 		onlyParts := !slices.ContainsFunc(event.Records, func(r *verify.Result) bool {
 			return r.Record == nil || r.Record.Type != "part.fitted/1"
@@ -48,13 +52,24 @@ func (s *Service) Sheet(ctx context.Context, by authz.Principal, vin string, lan
 		switch {
 		case onlyParts && len(event.Marks) == 0:
 		case len(sheet.Alerts)+len(sheet.Events) < sheetRows:
-			event.summariseWork(history, i18n.NewPrinter(lang, nil))
+			event.summariseWork(history, printer)
+			event.shortenMarks(uncounted, printer)
 			sheet.Events = append(sheet.Events, event.Event)
 		default:
 			sheet.Omitted++
 		}
 	}
 	return sheet, nil
+}
+
+// shortenMarks replaces the reasons why records were not counted with a mark that leaves room on the line.
+func (e *Event) shortenMarks(uncounted map[string]string, printer *i18n.Printer) {
+	marks := slices.DeleteFunc(slices.Clone(e.Marks), func(mark buyer.Note) bool {
+		return slices.ContainsFunc(e.Records, func(r *verify.Result) bool { return uncounted[verify.Hex(r.Hash)] == mark.Text })
+	})
+	if len(marks) < len(e.Marks) {
+		e.Marks = append(marks, buyer.Note{Sign: buyer.Warn, Text: printer.T("sheet.not_counted")})
+	}
 }
 
 // summariseWork puts the work of a visit before its title, and replaces its mileage with the corrected mileage on

@@ -89,6 +89,9 @@ func (p *VisitPages) renderForm(r *ui.Request, status int, review *visits.Review
 	}
 	if view.Last != nil && view.Mileage == "" {
 		view.Unit = view.Last.Unit
+		if view.History != nil && view.History.Last != nil {
+			view.Unit = view.History.OdometerUnit()
+		}
 	}
 	page := ui.Page{Template: "visit", Title: view.Heading, Section: "visit"}
 	if view.Revision > 0 {
