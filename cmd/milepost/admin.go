@@ -2,6 +2,7 @@ package main
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"strings"
 
@@ -13,12 +14,14 @@ import (
 	"github.com/milepost-log/milepost/record/jcs"
 )
 
+var adminKeyFlag = &cli.StringFlag{Name: "admin-key",
+	Usage: "read the administrator's key from `FILE` instead of the cluster directory"}
+
 // adminFlags returns the flags for commands signed by a member's administrator.
 func adminFlags(more ...cli.Flag) []cli.Flag {
 	return clientFlags(append([]cli.Flag{
 		&cli.StringFlag{Name: "admin", EnvVars: []string{"MILEPOST_ADMIN"}, Usage: "sign as administrator `ACTOR`"},
-		&cli.StringFlag{Name: "admin-key",
-			Usage: "read the administrator's key from `FILE` instead of the cluster directory"},
+		adminKeyFlag,
 	}, more...)...)
 }
 
@@ -94,6 +97,29 @@ func (a *administration) connect(k *keyfile.Key) (err error) {
 		return refusal
 	}
 	return err
+}
+
+// dialMemberOrAdmin is like dial, but uses the key of --admin if the member's TLS key is missing or revoked.
+func dialMemberOrAdmin(c *cli.Context) (*session, error) {
+	s, err := dial(c, true)
+	if err == nil || connectsAsGovernor(c) || c.String("as") == "" {
+		return s, err
+	}
+	a := &administration{Administration: &proposal.Administration{Actor: c.String("admin")}, c: c}
+	if a.Actor == "" {
+		if missing := (*fault.Error)(nil); errors.As(err, &missing) && missing.Code == "key_file" {
+			missing.WithHint(strings.TrimPrefix(missing.Hint+"; with only an admin key, add --admin ACTOR", "; "))
+		}
+		return nil, err
+	}
+	k, keyErr := a.readAdminKey()
+	if keyErr != nil && fault.Code(err) != "key_file" {
+		return nil, err
+	}
+	if keyErr != nil {
+		return nil, keyErr
+	}
+	return dialAsSigner(c, k, c.String("node"))
 }
 
 // send submits the signed records and prints the results.

@@ -18,7 +18,7 @@ import (
 )
 
 var sinceFlag = &cli.StringFlag{Name: "since",
-	Usage: "the `TIME` of the compromise, such as 2026-05-04T10:00:00Z; at most 30 days ago"}
+	Usage: "the last `TIME` at which the key was safe, such as 2026-05-04T10:00:00Z; at most 30 days ago"}
 
 // keyChangeCommands returns the commands with which administrators manage their member's keys. These changes do not
 // need the governors' approval.
@@ -122,10 +122,13 @@ func revokeKey(c *cli.Context) error {
 	if err != nil {
 		return err
 	}
+	var named []*verify.Key
 	for _, id := range ids {
-		if _, err := governance.KeyOf(a.Member, id); err != nil {
+		k, err := governance.KeyOf(a.Member, id)
+		if err != nil {
 			return err
 		}
+		named = append(named, k)
 		if err := a.revoke(id); err != nil {
 			return err
 		}
@@ -141,7 +144,40 @@ func revokeKey(c *cli.Context) error {
 	if len(a.Notes) == 0 {
 		fmt.Fprintln(c.App.Writer, "no key of a desk account is left to revoke")
 	}
-	return a.send()
+	if err := a.send(); err != nil {
+		return err
+	}
+	a.printSurvivors(named)
+	return nil
+}
+
+// printSurvivors lists the keys in force that compromised admin keys registered, directly or indirectly. They are the
+// thief's keys if --since was too late.
+func (a *administration) printSurvivors(revoked []*verify.Key) {
+	if a.c.String("reason") != "compromised" {
+		return
+	}
+	suspect := map[string]bool{}
+	for _, k := range revoked {
+		suspect[k.ID] = true
+	}
+	var survivors []*verify.Key
+	for _, k := range a.Member.Keys { // in order of registration
+		if suspect[k.By] {
+			suspect[k.ID] = true
+			survivors = append(survivors, k)
+		}
+	}
+	if survivors = liveAmong(survivors); len(survivors) == 0 {
+		return
+	}
+	out := a.c.App.Writer
+	fmt.Fprintln(out, "These keys were registered through the compromised key, and are still in force:")
+	for _, k := range survivors {
+		fmt.Fprintf(out, "  %-8s  %-6s  %-14s registered %s\n", k.ID, k.Use, k.Actor, verify.FormatLogTime(k.Time))
+	}
+	fmt.Fprintln(out, "If you do not recognise one, the theft was earlier: run `milepost key revoke` on the compromised "+
+		"key with an earlier --since.")
 }
 
 // exposed returns those keys that are in force, or were still in force at the time given by --since.
@@ -158,9 +194,12 @@ func (a *administration) revoke(id string) error {
 	var refusal *fault.Error
 	switch {
 	case !errors.As(err, &refusal):
+	case refusal.Where == "body.since" && a.c.String("reason") != "compromised":
+		refusal.WithHint("give --since only with --reason compromised")
 	case refusal.Where == "body.since":
-		refusal.WithHint("give --since only with --reason compromised: the last time at which the key was safe, " +
-			"such as " + record.FormatUTC(a.Now()))
+		// The hint has no example, because a pasted time that is too late leaves the thief's keys in force.
+		refusal.WithHint("add --since YYYY-MM-DDThh:mm:ssZ: the last time at which the key was certainly safe, " +
+			"at most 30 days ago. If in doubt, choose an earlier time")
 	case refusal.Code == "administrators":
 		refusal.WithHint("replace the admin key with `milepost key rotate --use admin --actor ACTOR`, or ask the governors")
 	}

@@ -17,6 +17,7 @@ import (
 	"github.com/milepost-log/milepost/certs/keyfile"
 	"github.com/milepost-log/milepost/node/cluster"
 	"github.com/milepost-log/milepost/node/proposal"
+	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/verify"
 	"github.com/milepost-log/milepost/verify/governance"
 )
@@ -61,12 +62,19 @@ func rotateKey(c *cli.Context) error {
 	if err := r.prepareNewKey(); err != nil {
 		return err
 	}
+	if err := r.refuseExposedKey(); err != nil {
+		return err
+	}
 	old, err := r.oldKeys()
 	if err != nil {
 		return err
 	}
 	if err := r.sign(old); err != nil {
 		return err
+	}
+	if len(r.Notes) == 0 {
+		fmt.Fprintf(c.App.ErrWriter, "milepost: note: nothing to submit: key %s was already registered at log index %d\n",
+			governance.KeyID(r.public), r.Key(r.public).Index)
 	}
 	// Nothing has changed so far. Store the new key before the log can come to depend on it.
 	if r.unsaved {
@@ -81,7 +89,11 @@ func rotateKey(c *cli.Context) error {
 	if err := r.submit(old); err != nil {
 		return err
 	}
-	return r.finish()
+	if err := r.finish(); err != nil {
+		return err
+	}
+	r.printSurvivors(old)
+	return nil
 }
 
 // holder returns the name under which the key's file is stored.
@@ -134,6 +146,44 @@ func (r *rotation) prepareNewKey() (err error) {
 	return err
 }
 
+// refuseExposedKey fails if the successor of a compromised key may be the compromised key itself. An interrupted run
+// also leaves its new key registered, but after the compromise, and it revokes no key for any other reason.
+func (r *rotation) refuseExposedKey() error {
+	k := r.Key(r.public)
+	since, err := record.ParseUTC(r.c.String("since"))
+	if k == nil || r.c.String("reason") != "compromised" || err != nil {
+		return nil // an invalid --since is reported with the revocation
+	}
+	replaced := func(old *verify.Key) bool {
+		return !old.Live() && old.Revoked.Index > k.Index && old.Revoked.Since == ""
+	}
+	endedEarlierRotation := slices.ContainsFunc(r.candidates(), replaced) && len(liveAmong(r.candidates())) == 0
+	if k.Time > since.UnixMilli() && !endedEarlierRotation {
+		return nil
+	}
+	path, hint := r.c.String("request"), "run `milepost member request key` with a key file that does not exist yet, "+
+		"and pass that request"
+	if r.request == nil {
+		path, hint = r.s.cluster.NextKeyPath(r.holder(), r.use), "move that file away, repeat the command, and revoke "+k.ID+" too"
+	}
+	return fault.Refuse(fault.New("key_reused", path, fmt.Sprintf(
+		"key %s is not new: it was registered on %s and may be the compromised key, so nothing was revoked",
+		k.ID, verify.FormatLogTime(k.Time))).WithHint(hint))
+}
+
+// listCommand returns the command that shows the member's keys on the administrator's machine.
+func (r *rotation) listCommand() string {
+	return "`milepost member list " + r.Member.Name + r.signerFlags() + "`"
+}
+
+// signerFlags returns the flags that select this run's admin key, with a leading space.
+func (r *rotation) signerFlags() string {
+	if path := r.c.String("admin-key"); path != "" {
+		return " --admin " + r.Actor + " --admin-key " + path
+	}
+	return " --admin " + r.Actor
+}
+
 func exists(path string) bool {
 	_, err := os.Stat(path)
 	return !errors.Is(err, fs.ErrNotExist)
@@ -152,7 +202,7 @@ func (r *rotation) oldKeys() ([]*verify.Key, error) {
 	if id := r.c.String("key-id"); id != "" {
 		if candidates = slices.DeleteFunc(candidates, func(k *verify.Key) bool { return k.ID != id }); len(candidates) == 0 {
 			return nil, fault.New("key_unknown", "--key-id", fmt.Sprintf("%s has no %s key %s", r.holder(), r.use, id)).
-				WithHint("`milepost member list " + r.Member.Name + "` shows the keys")
+				WithHint(r.listCommand() + " shows the keys")
 		}
 		return candidates, nil
 	}
@@ -175,7 +225,7 @@ func (r *rotation) oldKeys() ([]*verify.Key, error) {
 			return []*verify.Key{old}, nil
 		}
 		return nil, fault.New("key_revoked", path, "this key is already revoked, so it is probably not the key that you mean").
-			WithHint("name the old key with --key-id; `milepost member list " + r.Member.Name + "` shows the keys")
+			WithHint("name the old key with --key-id; " + r.listCommand() + " shows the keys")
 	}
 	return r.onlyCandidate(candidates)
 }
@@ -194,10 +244,21 @@ func (r *rotation) onlyCandidate(candidates []*verify.Key) ([]*verify.Key, error
 		return nil, fault.New("usage", "--key-id", "several keys in force have this use and actor: "+keyIDs(live)).
 			WithHint("name the old key with --key-id")
 	}
+	if len(live) == 0 && len(candidates) > 0 && r.c.String("reason") == "lost" {
+		// The lost key is already revoked, perhaps by a thief, so only its successor remains to be registered.
+		return candidates[len(candidates)-1:], nil
+	}
 	if len(live) == 0 {
-		return nil, fault.New("key_file", r.s.cluster.KeyPath(r.holder(), r.use),
+		path := r.s.cluster.KeyPath(r.holder(), r.use)
+		add := "milepost key add " + path + " --use " + r.use
+		if r.request != nil {
+			add = "milepost key add --request " + r.c.String("request")
+		} else if r.actor != "" {
+			add += " --actor " + r.actor
+		}
+		return nil, fault.New("key_file", path,
 			fmt.Sprintf("the key file does not exist, and %s has no %s key in force", r.holder(), r.use)).
-			WithHint("check --use and --actor, or register a new key with `milepost key add`")
+			WithHint("check --use and --actor, or register a new key with `" + add + r.signerFlags() + "`")
 	}
 	return live, nil
 }

@@ -21,7 +21,10 @@ func memberCommand() *cli.Command {
 			{
 				Name: "list", Usage: "show governors, nodes and members, or one member with its keys and roles",
 				ArgsUsage: "[NAME]",
-				Flags:     clientFlags(jsonFlag, governorKeyFlag), Action: listMembers,
+				Flags: clientFlags(jsonFlag, governorKeyFlag, adminKeyFlag,
+					&cli.StringFlag{Name: "admin", EnvVars: []string{"MILEPOST_ADMIN"},
+						Usage: "connect with the admin key of `ACTOR` if the member's TLS key is missing or revoked"}),
+				Action: listMembers,
 			},
 			requestCommand(), proposeCommand(), signCommand(), applyCommand(), roleCommand(),
 		},
@@ -33,7 +36,7 @@ func listMembers(c *cli.Context) error {
 	if err != nil {
 		return err
 	}
-	s, err := dial(c, true)
+	s, err := dialMemberOrAdmin(c)
 	if err != nil {
 		return err
 	}

@@ -64,8 +64,9 @@ func requestCommand() *cli.Command {
 			{
 				Name: "key", Usage: "request an additional key from the member's administrators or, if none remain, " +
 					"the governors", ArgsUsage: "KEYFILE",
-				Flags:  flags(keyFlags()...),
-				Action: func(c *cli.Context) error { return request(c, cluster.AskKey) },
+				Description: "KEYFILE is created if it does not exist. Otherwise the request is for the key in that file.",
+				Flags:       flags(keyFlags()...),
+				Action:      func(c *cli.Context) error { return request(c, cluster.AskKey) },
 			},
 		},
 	}

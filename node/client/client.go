@@ -259,6 +259,14 @@ func (c *Client) unreached(err error) *fault.Error {
 	if errors.As(err, &refused) {
 		return fault.New(refused.Code, c.Address, refused.What).WithHint(refused.Hint)
 	}
+	// A node aborts the handshake of a revoked key with this alert, for which crypto/tls exports no type.
+	var alert *net.OpError
+	if c.id != nil && errors.As(err, &alert) && alert.Op == "remote error" && alert.Err.Error() == "tls: bad certificate" {
+		return fault.New("unreachable", c.Address, "the node refuses the connection").
+			Because(fault.New("key_revoked", "", "this TLS key has been revoked")).
+			WithHint("use the member's current TLS key; an administrator can replace it with " +
+				"`milepost key rotate --admin ACTOR --use tls --reason lost`")
+	}
 	return fault.New("unreachable", c.Address, "the node cannot be reached").Because(cause(err)).
 		WithHint("check that the node is running and that its address is correct")
 }

@@ -34,7 +34,7 @@ func (c *Cluster) dial(ctx context.Context, named string, identities []*certs.TL
 	if named != "" {
 		ids = []string{named}
 	}
-	var last error
+	var last, revoked error
 	otherKeys := false // a server responded, but with an unexpected key
 	for _, id := range ids {
 		found, err := c.reach(ctx, id, identities)
@@ -42,6 +42,9 @@ func (c *Cluster) dial(ctx context.Context, named string, identities []*certs.TL
 			return found, nil
 		}
 		last = err
+		if fault.Code(errors.Unwrap(err)) == "key_revoked" {
+			revoked = err
+		}
 		otherKeys = otherKeys || fault.Code(err) == "wrong_server_key"
 		switch fault.Code(last) {
 		case "unreachable", "pin_missing", "wrong_server_key":
@@ -50,6 +53,9 @@ func (c *Cluster) dial(ctx context.Context, named string, identities []*certs.TL
 				return nil, last
 			}
 		}
+	}
+	if revoked != nil {
+		return nil, revoked
 	}
 	if named == "" {
 		return nil, fault.New("unreachable", "", fmt.Sprintf("none of the %d nodes can be reached", len(ids))).Because(last).

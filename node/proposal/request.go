@@ -267,6 +267,9 @@ func (a *Asking) Key(path, member, use, actor, device string) (*cluster.Request,
 	if err != nil {
 		return nil, err
 	}
+	if !slices.Contains(a.Made, path) && a.Note != nil {
+		a.Note(path + " already exists, so the request is for that key; to replace a key, name a file that does not exist yet")
+	}
 	return KeyRequest(k, a.Origin, actor, device)
 }
 
