@@ -27,10 +27,11 @@ func membershipCommands() []*cli.Command {
 			Description: "FILE is a fully signed proposal for a node, " +
 				"or for a new member and its node (see `member propose`\n" +
 				"and `member sign`). If the record is already on the log, give the node's ID to wait without submitting.\n" +
-				"Start the node on its own machine, before or after this command: `milepost node run --node ID`.\n" +
+				"Start the node on its own machine first: `milepost node run --node ID`. If the running nodes cannot\n" +
+				"form the new quorum without it, the command waits for it to start before it submits anything.\n" +
 				"A node has joined when it has the whole log and its tree matches a checkpoint that satisfies the local\n" +
 				"trust policy. It joins as a non-voter; use `cluster promote` to make it a voter.\n" +
-				"The change is refused (few_cosigners) while too few of the current nodes are running to cosign it.\n" +
+				"The change is refused (few_cosigners), and nothing is recorded, if too few nodes are running to cosign it.\n" +
 				"Exit status: 0 joined, 1 rejected or timed out. The command is safe to repeat.",
 			Flags:  clientFlags(waitFlag),
 			Action: func(c *cli.Context) error { return watchNode(c, "node.added/1", (*joining.Watch).Join) },

@@ -63,6 +63,7 @@ func signProposal(c *cli.Context) error {
 	if state == nil {
 		fmt.Fprintln(c.App.Writer, "\nNo node was contacted, so only the new values are shown.")
 	}
+	valid := warnOfVoid(c, chosen, state)
 	if k == nil {
 		return nil
 	}
@@ -88,7 +89,7 @@ func signProposal(c *cli.Context) error {
 	}
 	fmt.Fprintf(c.App.Writer, "\nSigned by %s (key %s)%s.\n", signer.Name(), certs.FormatID(signer.ID()),
 		map[bool]string{true: fmt.Sprintf(": %d records", n)}[n > 1])
-	printMissing(c, chosen, args[0])
+	printOutlook(c, p, valid, args[0])
 	for _, r := range chosen.Records {
 		protect(c, s, r)
 	}
@@ -102,14 +103,17 @@ func without(p *record.Proposal, members []string) (*record.Proposal, error) {
 		if !slices.Contains(agenda.Subjects(p), name) {
 			return nil, fault.New("usage", "--except", "the proposal has no decision about "+name)
 		}
-		records = slices.DeleteFunc(records, func(r *record.Proposed) bool {
-			return agenda.Subject(r.Record) == name || r.Record.Body.Get("member").Str == name
-		})
+		records = slices.DeleteFunc(records, func(r *record.Proposed) bool { return concerns(r, name) })
 	}
 	if len(records) == 0 {
 		return nil, fault.New("usage", "--except", "no decision is left to sign")
 	}
 	return &record.Proposal{Records: records}, nil
+}
+
+// concerns reports whether a decision is about a member or its node.
+func concerns(r *record.Proposed, member string) bool {
+	return agenda.Subject(r.Record) == member || r.Record.Body.Get("member").Str == member
 }
 
 // refusePostdated rejects an unchained decision whose ID lies in the future. It would take precedence over decisions
@@ -122,6 +126,44 @@ func refusePostdated(p *record.Proposal) error {
 		}
 	}
 	return nil
+}
+
+// warnOfVoid warns of each decision that can no longer be applied, and returns the others. A void decision can still be
+// signed, because nodes then place a hold on its subject. The state is nil when working offline.
+func warnOfVoid(c *cli.Context, p *record.Proposal, state *governance.State) (valid []*record.Proposed) {
+	if state == nil {
+		return p.Records
+	}
+	for _, r := range p.Records {
+		if why := agenda.WhyVoid(state, r, clock()); why != "" {
+			fmt.Fprintf(c.App.ErrWriter, "milepost: warning: the %s decision is already void: %s; draft and sign it again\n",
+				strings.TrimSuffix(r.Record.Type, "/1"), why)
+		} else {
+			valid = append(valid, r)
+		}
+	}
+	return valid
+}
+
+// printOutlook reports what a proposal still needs, after its valid and chosen records have been signed.
+func printOutlook(c *cli.Context, p *record.Proposal, signed []*record.Proposed, path string) {
+	var unsigned []string
+	for _, name := range listedWords(c, "except") {
+		if slices.ContainsFunc(p.Records, func(r *record.Proposed) bool { return concerns(r, name) && r.Needed() > 0 }) {
+			unsigned = append(unsigned, name)
+		}
+	}
+	switch {
+	case len(signed) == 0:
+		fmt.Fprintf(c.App.Writer, "%s cannot be applied: draft and sign it again.\n", path)
+	case len(unsigned) == 0 || slices.ContainsFunc(signed, func(r *record.Proposed) bool { return r.Needed() > 0 }):
+		printMissing(c, &record.Proposal{Records: signed}, path)
+	default:
+		fmt.Fprintln(c.App.Writer, "The decisions that you signed can be applied.")
+	}
+	if len(unsigned) > 0 {
+		fmt.Fprintf(c.App.Writer, "The decisions about %s still lack signatures.\n", strings.Join(unsigned, ", "))
+	}
 }
 
 // printMissing names the governors whose signatures a proposal still needs.

@@ -18,14 +18,16 @@ type Agenda struct {
 
 	state   *governance.State // the log's state once all the records so far have been applied
 	now     time.Time
-	changed map[string]bool // subjects of the histories that the records so far extend
-	final   bool            // the records so far change the governors
+	changed map[string]bool   // subjects of the histories that the records so far extend
+	sources map[string]string // request file of each applicant that Admit has added
+	final   bool              // the records so far change the governors
 }
 
 // New returns an agenda that continues an earlier proposal, which may be nil. It does not modify the state, which must
 // include every member that the agenda will be about.
 func New(state *governance.State, earlier *record.Proposal, now time.Time) (*Agenda, error) {
-	a := &Agenda{Proposal: &record.Proposal{}, state: state.Clone(), now: now, changed: map[string]bool{}}
+	a := &Agenda{Proposal: &record.Proposal{}, state: state.Clone(), now: now, changed: map[string]bool{},
+		sources: map[string]string{}}
 	if earlier == nil {
 		return a, nil
 	}
@@ -62,6 +64,14 @@ func (a *Agenda) Add(opt proposal.Options) error {
 
 func (a *Agenda) append(p *record.Proposed) error {
 	r := p.Record
+	if name := Subject(r); r.Type == "member.admitted/1" && a.state.Authority.Members[name] != nil {
+		what := name + " is already a member"
+		if a.changed[r.Subjects[0]] {
+			what += ", or is admitted earlier in this proposal"
+		}
+		return fault.Refuse(fault.New("member_exists", "", what).
+			WithHint("names are never reused; to change a member, propose member.changed or key.added"))
+	}
 	if r.Body.Has("prev") && a.changed[r.Subjects[0]] {
 		// The field prev would be the hash of the earlier record with its signatures, which do not exist yet.
 		return fault.Refuse(fault.New("prev", "", fmt.Sprintf(

@@ -61,8 +61,16 @@ func (a *Agenda) Admit(opt proposal.Options, application Application) error {
 		return application.Err
 	}
 	opt.Requests = application.Requests[:1]
-	if err := a.Add(opt); err != nil || len(application.Requests) == 1 {
+	name := opt.Requests[0].Name
+	if other, twice := a.sources[name]; twice {
+		return fault.New("request_twice", application.Path, other+" also requests the name "+name+", with other keys").
+			WithHint("confirm the applicant's code by telephone, and remove the other file")
+	}
+	if err := a.Add(opt); err != nil {
 		return err
+	}
+	if a.sources[name] = application.Path; len(application.Requests) == 1 {
+		return nil
 	}
 	opt.Type, opt.Body, opt.Requests = record.Lookup("node.added/1"), jcs.Make(), application.Requests[1:]
 	return a.Add(opt)

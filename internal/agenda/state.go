@@ -3,6 +3,7 @@ package agenda
 import (
 	"context"
 	"slices"
+	"time"
 
 	"github.com/milepost-log/milepost/certs/fault"
 	"github.com/milepost-log/milepost/node/client"
@@ -83,4 +84,26 @@ func Subjects(p *record.Proposal) (names []string) {
 		names = append(names, Subject(r.Record))
 	}
 	return names
+}
+
+// WhyVoid returns the reason why a decision can never be applied, or "" if the state shows none.
+func WhyVoid(state *governance.State, p *record.Proposed, now time.Time) string {
+	if _, applied := state.Find(p.Record); applied {
+		return ""
+	}
+	switch err := state.Refuses(p, now); fault.Code(err) {
+	case "prev":
+		return Overtaken(p.Record)
+	case "superseded", "stale_ballot":
+		return err.Error()
+	}
+	return ""
+}
+
+// Overtaken explains why the log rejects a decision with the code prev.
+func Overtaken(r *record.Record) string {
+	if name := Subject(r); name != "" {
+		return "another record about " + name + " was logged after it was drafted"
+	}
+	return "another decision was logged after it was drafted"
 }

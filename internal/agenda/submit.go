@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/milepost-log/milepost/certs/fault"
+	"github.com/milepost-log/milepost/internal/node/quorum"
 	"github.com/milepost-log/milepost/node/client"
 	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/verify"
@@ -14,7 +15,7 @@ import (
 const recordsPerRequest = 100
 
 // Submit submits a proposal's records in order, and returns an answer for each. A record that lacks signatures counts
-// as refused. After an error, the result has the answers so far.
+// as refused, as does a new node that would stop the log. After an error, the result has the answers so far.
 func Submit(ctx context.Context, node *client.Client, p *record.Proposal) (*client.SubmitAnswer, error) {
 	all := &client.SubmitAnswer{Records: []client.RecordAnswer{}}
 	for rest := p.Records; len(rest) > 0; rest = p.Records[len(all.Records):] {
@@ -22,6 +23,12 @@ func Submit(ctx context.Context, node *client.Client, p *record.Proposal) (*clie
 		if err == nil && voidsOthers(rest[0].Record) && all.Refused() > 0 {
 			err = fault.New("superseded", "", "not submitted, because it would void the decisions that were refused above").
 				WithHint("apply those decisions first, or draft this one again in a separate proposal")
+		}
+		if err == nil {
+			err = client.Again(ctx, func() (err error) { _, err = quorum.CheckAddition(ctx, rest[0].Record, node); return err })
+			if err != nil && fault.Code(err) != "few_cosigners" {
+				return all, err
+			}
 		}
 		if err != nil {
 			all.Records = append(all.Records, client.RecordAnswer{
@@ -39,6 +46,9 @@ func Submit(ctx context.Context, node *client.Client, p *record.Proposal) (*clie
 		for i := range answer.Records {
 			if answer.Records[i].Error != nil {
 				findVariant(ctx, node, rest[i].Record, &answer.Records[i])
+			}
+			if e := answer.Records[i].Error; e != nil && e.Code == "prev" {
+				e.Error, e.Hint = "the decision is void: "+Overtaken(rest[i].Record), "draft and sign it again"
 			}
 		}
 		all.Records = append(all.Records, answer.Records...)

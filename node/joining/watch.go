@@ -30,6 +30,7 @@ type Watch struct {
 
 	covered     uint64 // size of a checkpoint that covers Notes
 	maybeSent   bool   // a submission had an unknown outcome
+	notStarted  error  // refusal to report if the new node, which the quorum needs, does not start in time
 	lastMessage string // last progress message
 	target      uint64 // tree size that a joining node must reach
 	size        uint64 // tree size at which roots are compared; set once the node has caught up
@@ -37,7 +38,8 @@ type Watch struct {
 }
 
 // Join submits the records and waits for the node to join. If w.Wait elapses first, Join fails with not_in_time, but
-// the records remain in effect.
+// the records remain in effect. If the new quorum needs the node, Join submits nothing until the node is running, and
+// fails with few_cosigners if it does not start in time.
 func (w *Watch) Join(ctx context.Context) error { return w.follow(ctx, w.joining) }
 
 // Leave submits the records and waits for the node's removal, with the same timeout as Join.
@@ -53,6 +55,8 @@ func (w *Watch) follow(ctx context.Context, poll func(context.Context) (done boo
 			done, err = poll(ctx)
 		}
 		switch {
+		case w.notStarted != nil:
+			w.printLine("Waiting for %s to start, because the new quorum needs it: milepost node run --node %s", w.ID, w.ID)
 		case done || err != nil && !isTemporary(err):
 			return err
 		case fault.Code(err) == "documents_pending":
@@ -65,6 +69,9 @@ func (w *Watch) follow(ctx context.Context, poll func(context.Context) (done boo
 		case <-ctx.Done():
 			return ctx.Err()
 		case <-deadline.C:
+			if w.notStarted != nil {
+				return w.notStarted
+			}
 			return fault.New("not_in_time", "", fmt.Sprintf("timed out after %s. Last status: %s", w.Wait, w.lastMessage))
 		}
 	}
@@ -88,6 +95,9 @@ func (w *Watch) send(ctx context.Context) error {
 		}
 		w.covered = st.Published
 		return nil
+	}
+	if err := w.checkAddition(ctx); err != nil {
+		return err
 	}
 	ans, err := w.Client.Submit(ctx, w.Notes...)
 	switch {
@@ -119,6 +129,23 @@ func (w *Watch) send(ctx context.Context) error {
 	w.printLine("%s on the log, at log index %d.",
 		map[bool]string{true: "The record is", false: "The records are"}[last == 0], *ans.Records[last].Index)
 	return nil
+}
+
+// checkAddition fails if submitting a new node's registration now would stop the log. It sets w.notStarted.
+func (w *Watch) checkAddition(ctx context.Context) error {
+	w.notStarted = nil
+	change, err := record.Open(w.Notes[len(w.Notes)-1])
+	if err != nil || w.maybeSent {
+		return nil // the node reports an invalid record
+	}
+	awaited, err := quorum.CheckAddition(ctx, change, w.Client)
+	if fault.Code(err) == "few_cosigners" {
+		err = fault.Refuse(err)
+	}
+	if awaited {
+		w.notStarted = err
+	}
+	return err
 }
 
 // checkChange makes the leader's check that the change can complete, for a cluster that has no leader. It returns nil
