@@ -80,7 +80,7 @@ func writeCertificates(c *cli.Context) error {
 	}
 	var all []byte
 	for _, n := range nodes {
-		if n.State == "removed" {
+		if n.State == "removed" || n.State == "unregistered" {
 			continue
 		}
 		if n.Client == nil {

@@ -17,6 +17,7 @@ import (
 	"github.com/milepost-log/milepost/node/client"
 	"github.com/milepost-log/milepost/node/cluster"
 	"github.com/milepost-log/milepost/node/health"
+	"github.com/milepost-log/milepost/verify/governance"
 )
 
 func statusCommand() *cli.Command {
@@ -185,5 +186,34 @@ func statusNodes(c *cli.Context, cl *cluster.Cluster) ([]health.Node, error) {
 			}
 		}
 	}
-	return health.Nodes(cl, met, now, func(id string) (*client.Client, error) { return cl.Client(id, c.String("as"), passphrase(c)) }), nil
+	nodes := health.Nodes(cl, met, now, func(id string) (*client.Client, error) {
+		return cl.Client(id, c.String("as"), passphrase(c))
+	})
+	markUnregistered(c.Context, met, nodes)
+	return nodes, nil
+}
+
+// markUnregistered distinguishes the nodes that were never added from those that were removed. It reads the peer's
+// local state, so it works without a leader. If the peer does not supply its history, the nodes are unchanged.
+func markUnregistered(ctx context.Context, peer *client.Client, nodes []health.Node) {
+	if !slices.ContainsFunc(nodes, func(n health.Node) bool { return n.State == "removed" }) {
+		return
+	}
+	var g client.GovernanceAnswer
+	if data, err := peer.Get(ctx, "/v1/governance?history=1"); err != nil || json.Unmarshal(data, &g) != nil {
+		return
+	}
+	var entries []governance.Entry
+	for _, e := range g.History {
+		entries = append(entries, governance.Entry{Index: e.Index, Time: e.Time, Note: []byte(e.Note)})
+	}
+	state, err := governance.Replay(g.Origin, entries, peer.Address)
+	if err != nil {
+		return
+	}
+	for i, n := range nodes {
+		if n.State == "removed" && !state.Authority.Governance.Gone(n.ID) {
+			nodes[i].State = "unregistered"
+		}
+	}
 }

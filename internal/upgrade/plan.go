@@ -38,7 +38,7 @@ func NewPlan(enabled []string, level int64, nodes []health.NodeView) *Plan {
 			return n.Status.Supports < def.Level || def.Extension && !slices.Contains(n.Status.Extensions, name)
 		}
 		switch {
-		case n.State == "removed":
+		case n.State == "removed", n.State == "unregistered":
 		case n.Status == nil:
 			p.unreachable = append(p.unreachable, n.Node)
 		case p.nextLevel > 0 && n.Status.Supports < verify.FeatureLevel || slices.ContainsFunc(p.types, unsupported):

@@ -1,6 +1,8 @@
 package datadir
 
 import (
+	"errors"
+
 	"github.com/milepost-log/milepost/certs/fault"
 	"github.com/milepost-log/milepost/internal/node/rejoin"
 	"github.com/milepost-log/milepost/node/cluster"
@@ -22,10 +24,25 @@ func Rejoin(c *cluster.Cluster, id string) (origin string, err error) {
 			return "", err
 		}
 	}
-	if err := mustBeEmpty(c.DataPath(id)); err != nil {
+	if err := mustHaveNoData(c, id); err != nil {
 		return "", err
 	}
 	return founding.Origin, rejoin.Mark(c.DataPath(id))
+}
+
+// mustHaveNoData fails unless a node's data directory is new or empty.
+func mustHaveNoData(c *cluster.Cluster, id string) error {
+	err := mustBeEmpty(c.DataPath(id))
+	var occupied *fault.Error
+	if !errors.As(err, &occupied) || occupied.Code != "dir_not_empty" {
+		return err
+	}
+	start := "`milepost node run --node " + id + "`"
+	if rejoining, err := rejoin.Marked(c.DataPath(id)); err == nil && rejoining {
+		return occupied.WithHint("the node is already rejoining, and resumes when you start it: " + start)
+	}
+	return occupied.WithHint("if this is the node's data, start the node: " + start +
+		"; if the data is damaged, see docs/operations.md, Discard damaged data")
 }
 
 // requirePeers fails unless the cluster file lists another node. It is called for a log that once had a single node.

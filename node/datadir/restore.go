@@ -74,6 +74,9 @@ func Restore(ctx context.Context, opt RestoreOptions) (*AuditReport, error) {
 		return nil, err
 	}
 	opt.Rejoin = opt.Rejoin || hasRun
+	if err := mustHaveNoData(opt.Cluster, opt.ID); err != nil {
+		return nil, err
+	}
 	s, err := stage(opt.Cluster.DataPath(opt.ID))
 	if err != nil {
 		return nil, err

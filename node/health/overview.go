@@ -37,7 +37,7 @@ type Overview struct {
 // NodeView is one node in an overview.
 type NodeView struct {
 	Node   string            `json:"node"`
-	State  string            `json:"state"` // up, unreachable or removed
+	State  string            `json:"state"` // up, unreachable, removed or unregistered
 	Error  *client.ErrorBody `json:"error,omitempty"`
 	Votes  bool              `json:"votes"`
 	Lag    uint64            `json:"lag"`                      // number of leaves by which the node lags
