@@ -28,7 +28,7 @@ func proveCommand() *cli.Command {
 		Name: "prove", Usage: "fetch the proof file of a vehicle's or a recall's complete history", ArgsUsage: "VIN...|campaign/NUMBER",
 		Description: "The file is checked against this cluster's own policy before it is written.\n" +
 			"With several VINs or --vehicles, -o names a folder, which gets one VIN.mileproof for each vehicle.\n" +
-			"A vehicle that you may not read is reported and skipped, and the exit status is then 1.\n" +
+			"An invalid row, or a vehicle that you may not read, is reported and skipped, and the exit status is then 1.\n" +
 			"--withhold omits the contents of records, selected by type or leaf hash. Anyone who checks the file\n" +
 			"sees how many records are withheld, and the verdict cannot be Yes.\n" +
 			"With the secret from a grant's link you need no account or cluster file: --node KEY@HOST:PORT names\n" +
@@ -107,7 +107,7 @@ func proveMany(c *cli.Context) error {
 	if dir == "-" || c.IsSet("withhold") {
 		return usage("-o - and --withhold cannot be used with several vehicles")
 	}
-	vins, err := distinctVehicles(c)
+	vins, invalid, err := distinctVehicles(c)
 	if err != nil {
 		return err
 	}
@@ -148,29 +148,33 @@ func proveMany(c *cli.Context) error {
 		})
 	}
 	err = g.Wait()
-	fmt.Fprintf(c.App.ErrWriter, "%d of %d proof files saved\n", saved, len(vins))
-	if err == nil && saved < len(vins) {
+	fmt.Fprintf(c.App.ErrWriter, "%d of %d proof files saved\n", saved, len(vins)+invalid)
+	if err == nil && saved < len(vins)+invalid {
 		return fault.Refuse(errShown)
 	}
 	return err
 }
 
 // distinctVehicles returns the VINs given as arguments and with --vehicles. A table of claims may list a vehicle more
-// than once.
-func distinctVehicles(c *cli.Context) (vins []string, err error) {
+// than once. A row without a valid VIN is reported and counted, so that it does not hold up the others.
+func distinctVehicles(c *cli.Context) (vins []string, invalid int, err error) {
 	listed, err := vehicleOperands(c)
 	if err != nil {
-		return nil, err
+		return nil, 0, err
 	}
-	for _, one := range listed {
-		parsed, err := bulk.ParseVehicles([]bulk.Listed{one})
-		if err != nil {
-			return nil, err
+	for i, one := range listed {
+		switch parsed, err := bulk.ParseVehicles([]bulk.Listed{one}); {
+		case err == nil:
+			vins = append(vins, parsed[0].VIN)
+		case i < c.NArg():
+			return nil, 0, err
+		default:
+			fmt.Fprintf(c.App.ErrWriter, "%v [%s]\n", err, fault.Code(err))
+			invalid++
 		}
-		vins = append(vins, parsed[0].VIN)
 	}
 	slices.Sort(vins)
-	return slices.Compact(vins), nil
+	return slices.Compact(vins), invalid, nil
 }
 
 // proofName returns the default name of a proof file.

@@ -3,6 +3,7 @@ package main
 import (
 	"encoding/json"
 	"fmt"
+	"time"
 
 	"github.com/urfave/cli/v2"
 
@@ -31,7 +32,7 @@ func verifyFolder(c *cli.Context, path string, opt verify.Options) error {
 	if c.IsSet("csv") && (csvPath == "" || csvPath == "-" && c.Bool("json")) {
 		return fault.New("usage", "--csv", "a file name is required")
 	}
-	claims, err := readClaims(c)
+	claims, err := readClaims(c, opt.Now)
 	if err != nil {
 		return err
 	}
@@ -67,7 +68,7 @@ func verifyFolder(c *cli.Context, path string, opt verify.Options) error {
 }
 
 // readClaims reads the table given by --claims, if any.
-func readClaims(c *cli.Context) (claims []proofbatch.Claim, err error) {
+func readClaims(c *cli.Context, now time.Time) (claims []proofbatch.Claim, err error) {
 	switch {
 	case !c.IsSet("claims") && c.IsSet("map"):
 		return nil, fault.New("usage", "--map", "this flag needs --claims")
@@ -87,7 +88,7 @@ func readClaims(c *cli.Context) (claims []proofbatch.Claim, err error) {
 	if err != nil {
 		return nil, err
 	}
-	if claims, err = proofbatch.ReadClaims(data, mapping); err != nil {
+	if claims, err = proofbatch.ReadClaims(data, mapping, now); err != nil {
 		return nil, fault.New(fault.Code(err), path, err.Error()).WithHint(fault.Hint(err))
 	}
 	return claims, nil

@@ -31,7 +31,8 @@ func (a *Analysis) CompareClaim(value judge.Value, day int64) (worst *ClaimResul
 }
 
 func (v *View) compareClaim(value judge.Value, day int64) *ClaimResult {
-	reliable := v.reliable()
+	// A reading that nobody has had time to dispute must not make a claimant look dishonest.
+	reliable := v.reliable().without(func(p Point) bool { return p.Backdated != nil && p.Backdated.Fresh })
 	before, after := reliable[:reliable.firstOn(day+1)], reliable[reliable.firstOn(day):]
 	against := func(p Point, c Comparison, conflicts bool) *ClaimResult {
 		if !conflicts {

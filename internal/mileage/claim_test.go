@@ -17,6 +17,8 @@ func TestClaimsAreComparedWithTheOdometerOfTheirDay(t *testing.T) {
 	before, after := h.Read("garage", ago(600), 120_000, "KMT"), h.Read("garage", ago(600), 5, "KMT")
 	h.Add("garage", ago(600), "odometer.replaced/1", jcs.Make().With("before_ref", jcs.Text(before)).With("after_ref", jcs.Text(after)))
 	h.Read("garage", ago(200), 20_000, "KMT")
+	h.Prompt = false
+	h.Read("seller", ago(410), 15_000, "KMT") // backdated, so no claim is compared with it yet
 	r := h.Report()
 	a := mileage.Analyse(r.Found, r.Results)
 	for _, c := range []struct {

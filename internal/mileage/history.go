@@ -25,10 +25,12 @@ type history struct {
 	meaning *verify.Meaning
 	// entries are the vehicle's visible records in log order, except those that a third party's decision excluded. A
 	// record that its own author withdrew remains, because it may hold evidence other than its value.
-	entries []entry
-	byHash  map[string]entry   // every visible record, including excluded ones
-	trades  map[string][]int64 // by member, the days on which it bought or sold the vehicle
-	decided map[string]bool    // leaf hashes of the records that a third party's decision confirmed or corrected
+	entries   []entry
+	byHash    map[string]entry       // every visible record, including excluded ones
+	trades    map[string][]int64     // by member, the days on which it bought or sold the vehicle
+	decided   map[string]bool        // leaf hashes of the records that a third party's decision confirmed or corrected
+	late      []LateRecord           // in log order
+	backdated map[string]*LateRecord // by leaf hash
 }
 
 func newHistory(m *verify.Meaning, results []verify.Result) *history {
@@ -54,6 +56,12 @@ func newHistory(m *verify.Meaning, results []verify.Result) *history {
 		}
 	}
 	h.confirmEvents()
+	h.late, h.backdated = h.lateRecords(), map[string]*LateRecord{}
+	for i, r := range h.late {
+		if r.Backdated {
+			h.backdated[r.Hash] = &h.late[i]
+		}
+	}
 	return h
 }
 

@@ -25,6 +25,9 @@ type LateRecord struct {
 // DescribesVehicle reports whether the record holds the vehicle's particulars, as opposed to a mileage.
 func (r *LateRecord) DescribesVehicle() bool { return r.Record.Type == createdType }
 
+// RestartsOdometer reports whether the record is a replacement or a rollover.
+func (r *LateRecord) RestartsOdometer() bool { return isEvent(r.Record) }
+
 // batch identifies the records that one member logged on one day.
 type batch struct {
 	author string
@@ -66,7 +69,7 @@ func (h *history) lateRecords() (all []LateRecord) {
 	seen := horizon{latest: never, other: never}
 	for _, e := range h.entries {
 		r := LateRecord{Record: e.Record, Hash: e.hash, Day: Day(e.Record.EventTime), LogDay: e.logDay}
-		reading := byHash[e.hash]
+		reading, excuse := byHash[e.hash], false
 		switch {
 		case reading != nil:
 			r.Day = reading.Day
@@ -75,11 +78,16 @@ func (h *history) lateRecords() (all []LateRecord) {
 			if after := byHash[e.Record.Body.Get("after_ref").Str]; after != nil {
 				r.Day = min(r.Day, after.Day)
 			}
+			// If another member had already logged a decrease, the event may be an excuse for it, however prompt it is.
+			if lower := h.firstDecrease(e, byHash[e.Record.Body.Get("before_ref").Str]); lower != nil {
+				r.Day, excuse = min(r.Day, lower.Day), true
+			}
 		case !r.DescribesVehicle():
 			continue
 		}
 		late := r.LogDay-r.Day > promptDays
 		r.Backdated = late && r.Day <= seen.outside(r.batch())
+		late = late || excuse
 		if r.DescribesVehicle() {
 			late = seen.latest != never
 			r.Backdated = late
@@ -94,6 +102,22 @@ func (h *history) lateRecords() (all []LateRecord) {
 		}
 	}
 	return all
+}
+
+// firstDecrease returns the earliest reading by another member that was logged before an event, and is both later and
+// lower than the event's last reading of the old odometer. That last reading may be nil.
+func (h *history) firstDecrease(event entry, before *judge.Reading) (first *judge.Reading) {
+	if before == nil || !hasValue(before) {
+		return nil
+	}
+	for i := range h.meaning.Judgement.Readings {
+		r := &h.meaning.Judgement.Readings[i]
+		later := r.Day >= before.Day && r.Index < event.Index && (first == nil || r.Day < first.Day)
+		if later && r.Author != event.Record.Author && hasValue(r) && Length(before.Effective)-Length(r.Effective) > smallDifference {
+			first = r
+		}
+	}
+	return first
 }
 
 func hasValue(r *judge.Reading) bool { return r.Status == judge.Judged || r.Status == judge.Thinned }

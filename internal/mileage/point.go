@@ -24,11 +24,12 @@ const (
 // Point is a reading together with the facts that determine how far it can be trusted.
 type Point struct {
 	*judge.Reading
-	Standing verify.Standing
-	Support  Support
-	Attached bool   // a photo is attached
-	Distance int64  // total distance, adjusted for the anomalies before it
-	Unit     string // unit that the odometer probably displayed
+	Standing  verify.Standing
+	Support   Support
+	Backdated *LateRecord // nil unless the reading is backdated
+	Attached  bool        // a photo is attached
+	Distance  int64       // total distance, adjusted for the anomalies before it
+	Unit      string      // unit that the odometer probably displayed
 
 	record       *record.Record // nil if a case decision moved the reading here from another history
 	logDay       int64
@@ -42,7 +43,7 @@ type Point struct {
 func (h *history) point(r *judge.Reading) Point {
 	p := Point{
 		Reading: r, Standing: h.meaning.Standings[r.Hash], Distance: r.X, Unit: r.Effective.Unit,
-		exempt: h.exempt(r.Hash, r.Author),
+		exempt: h.exempt(r.Hash, r.Author), Backdated: h.backdated[r.Hash],
 	}
 	p.atInspection = p.Standing == verify.StandingInspector
 	if e, ok := h.byHash[r.Hash]; ok {
@@ -56,6 +57,8 @@ func (h *history) point(r *judge.Reading) Point {
 		p.Support = Arbitrated
 	case p.Attached:
 		p.Support = AttachedPhoto
+	case p.Backdated != nil:
+		// Anyone could discredit a vehicle with an invented reading and a statement about its source.
 	case p.controlUnitNear(Length(r.Entered)):
 		p.Support = ControlUnit
 	case p.fromDevice():

@@ -36,7 +36,7 @@ func Analyse(m *verify.Meaning, results []verify.Result) *Analysis {
 // may be nil.
 func AnalyseWithDashboard(m *verify.Meaning, results []verify.Result, dashboard *Dashboard) *Analysis {
 	h := newHistory(m, results)
-	a := &Analysis{View: newView(h, nil, dashboard), Late: h.lateRecords(), dashboard: dashboard}
+	a := &Analysis{View: newView(h, nil, dashboard), Late: h.late, dashboard: dashboard}
 	backdated := only(a.Late, func(r LateRecord) bool { return r.Backdated })
 	a.Views = append(slices.Collect(a.without(backdated)), a.View)
 	return a

@@ -9,6 +9,7 @@ import (
 	"maps"
 	"regexp"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/milepost-log/milepost/certs/fault"
@@ -48,7 +49,7 @@ var (
 // ReadClaims reads a CSV or XLSX table with a VIN, a mileage and a date in each row. The mapping is that of an import,
 // and may be nil. Columns that it does not name are recognised by their headers. A row that cannot be used is returned
 // as an invalid claim.
-func ReadClaims(data []byte, mapping *importer.Mapping) ([]Claim, error) {
+func ReadClaims(data []byte, mapping *importer.Mapping, now time.Time) ([]Claim, error) {
 	file, err := table.Open(bytes.NewReader(data))
 	if err != nil {
 		return nil, err
@@ -69,7 +70,8 @@ func ReadClaims(data []byte, mapping *importer.Mapping) ([]Claim, error) {
 		return nil, err
 	}
 	// The importer parses the dates and numbers, so that both accept the same notations. Nothing is signed.
-	reader, err := importer.NewReader(bytes.NewReader(data), importer.Options{Author: "claims", Mapping: complete, Zone: time.UTC})
+	options := importer.Options{Author: "claims", Mapping: complete, Zone: time.UTC, Confirm: []string{"sentinel"}}
+	reader, err := importer.NewReader(bytes.NewReader(data), options)
 	if err != nil {
 		return nil, err
 	}
@@ -80,7 +82,7 @@ func ReadClaims(data []byte, mapping *importer.Mapping) ([]Claim, error) {
 		}
 		c := claims[row.Line]
 		c.Line = row.Line
-		if err := c.fill(row); err != nil {
+		if err := c.fill(row, now); err != nil {
 			c.Result, c.Error = claimInvalid, err.Error()
 		}
 		all = append(all, c)
@@ -131,6 +133,7 @@ func survey(t *table.Table, m *importer.Mapping) (map[int]Claim, error) {
 		return nil, err
 	}
 	vin, reference := slices.Index(t.Header, m.Columns[importer.FieldVehicle]), slices.IndexFunc(t.Header, referenceColumn.Matches)
+	value := slices.Index(t.Header, m.Columns[importer.FieldValue])
 	claims := map[int]Claim{}
 	for {
 		row, err := rows.Next()
@@ -146,24 +149,37 @@ func survey(t *table.Table, m *importer.Mapping) (map[int]Claim, error) {
 			}
 			return row.Cells[i]
 		}
-		if match := grouped.FindStringSubmatch(cell(slices.Index(t.Header, m.Columns[importer.FieldValue]))); match != nil {
-			m.Decimal = cmp.Or(m.Decimal, map[string]string{",": "point", ".": "comma"}[match[1]])
+		c := Claim{VIN: cell(vin), Reference: cell(reference)}
+		if subject, err := record.TypedVehicle(c.VIN); err == nil {
+			c.VIN = strings.TrimPrefix(subject, record.VehicleSubject(""))
 		}
-		claims[row.Line] = Claim{VIN: cell(vin), Reference: cell(reference)}
+		if match := grouped.FindStringSubmatch(cell(value)); match != nil {
+			decimal := map[string]string{",": "point", ".": "comma"}[match[1]]
+			if m.Decimal = cmp.Or(m.Decimal, decimal); m.Decimal != decimal {
+				c.Error = fmt.Sprintf("the mileage %q separates thousands differently from the rest of the table", cell(value))
+			}
+		}
+		claims[row.Line] = c
 	}
 }
 
-func (c *Claim) fill(row importer.Row) error {
+func (c *Claim) fill(row importer.Row, now time.Time) error {
 	if row.Err != nil {
 		return row.Err
+	}
+	if c.Error != "" {
+		return errors.New(c.Error)
 	}
 	d := row.Draft
 	when, err := record.ParseTime(d.EventTime)
 	if err != nil {
 		return err
 	}
-	if d.Result != "read" {
+	if d.Result != "read" || d.Value <= 1 || d.Value == 999_999 { // these values usually stand for "unknown"
 		return errors.New("the row has no mileage")
+	}
+	if mileage.Day(when) > mileage.Day(now.UTC())+1 { // the extra day allows for time zones
+		return errors.New("the date is in the future")
 	}
 	c.value, c.day = judge.Value{Value: d.Value, Unit: d.Unit}, mileage.Day(when)
 	c.VIN, c.Date, c.KM = string(d.VIN), when.Format(time.DateOnly), new(judge.In("KMT", mileage.Length(c.value)))

@@ -30,7 +30,7 @@ type Claim struct {
 
 	value judge.Value
 	day   int64
-	file  string // path of the file with which the claim was compared; "" if there is none
+	file  string // path of the vehicle's latest verified file; "" if there is none
 }
 
 // compare returns the claims with their results.

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/xuri/excelize/v2"
 
@@ -18,6 +19,8 @@ const (
 	cleanVIN   = "VAVCRV7G9KT004217"
 	clockedVIN = "VAVCRV7G8HT009035"
 )
+
+var today = time.Date(2026, 12, 18, 0, 0, 0, 0, time.UTC)
 
 // columns returns the named cells of each row of the CSV output.
 func columns(t *testing.T, r *Result, names ...string) (rows []string) {
@@ -58,7 +61,11 @@ C4,`+clockedVIN+`,2026-12-01,97000
 C5,VF1AAAA0000000001,2026-12-01,97000
 C6,`+cleanVIN+`,2026-12-17,
 C7,no VIN,2026-12-17,84900
-`), nil)
+C8,`+cleanVIN+`,2027-12-17,99000
+C9,`+cleanVIN+`,2026-12-17,0
+C10,`+cleanVIN+`,2026-12-17,"84,900"
+C11,`+cleanVIN+`,2026-12-17,84.900
+`), nil, today)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -68,7 +75,8 @@ C7,no VIN,2026-12-17,84900
 	}
 	want := []string{
 		"'=C1,b.mileproof,consistent", "C2,b.mileproof,lower", "C3,b.mileproof,higher", "C4,c.mileproof,lower",
-		"C5,,no_file", "C6,,invalid", "C7,,invalid", ",a.mileproof,", ",d.mileproof,",
+		"C5,,no_file", "C6,b.mileproof,invalid", "C7,,invalid", "C8,b.mileproof,invalid", "C9,b.mileproof,invalid",
+		"C10,b.mileproof,consistent", "C11,b.mileproof,invalid", ",a.mileproof,", ",d.mileproof,",
 	}
 	if got := columns(t, r, "claim", "file", "claim_result"); !slices.Equal(got, want) {
 		t.Errorf("got\n%s", strings.Join(got, "\n"))
@@ -88,7 +96,7 @@ var claimTables = []struct{ text, mapping string }{
 
 func TestClaimsAreReadHoweverTheyWereSaved(t *testing.T) {
 	check := func(data []byte, mapping *importer.Mapping) {
-		claims, err := ReadClaims(data, mapping)
+		claims, err := ReadClaims(data, mapping, today)
 		if err != nil || len(claims) != 1 || claims[0].KM == nil {
 			t.Fatalf("%.60q: got %+v, %v", data, claims, err)
 		}
@@ -116,7 +124,7 @@ func TestUnclearClaimTablesAreRefused(t *testing.T) {
 		"vin,loss date,reported date,km\n@,2026-01-31,2026-02-02,52300\n": "import_header",
 		"vin,date,km\n": "import_header",
 	} {
-		if _, err := ReadClaims([]byte(strings.ReplaceAll(text, "@", cleanVIN)), nil); fault.Code(err) != code {
+		if _, err := ReadClaims([]byte(strings.ReplaceAll(text, "@", cleanVIN)), nil, today); fault.Code(err) != code {
 			t.Errorf("%q: got %v, want %s", text, err, code)
 		}
 	}
@@ -127,7 +135,7 @@ func FuzzReadClaims(f *testing.F) {
 		f.Add([]byte(strings.ReplaceAll(c.text, "@", cleanVIN)))
 	}
 	f.Fuzz(func(t *testing.T, data []byte) {
-		claims, _ := ReadClaims(data, nil)
+		claims, _ := ReadClaims(data, nil, today)
 		for _, c := range claims {
 			if (c.Result == claimInvalid) != (c.KM == nil) {
 				t.Errorf("%+v", c)

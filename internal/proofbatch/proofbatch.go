@@ -167,13 +167,15 @@ func (r *Result) summarise() {
 	for _, f := range latest {
 		members.Merge(f.members)
 		for _, c := range f.claims {
-			c.file = f.Path
 			byLine[c.Line] = c
 		}
 	}
 	for i, c := range r.Claims {
 		if compared, ok := byLine[c.Line]; ok {
 			r.Claims[i] = compared
+		}
+		if c.VIN != "" { // even an invalid claim is shown with its vehicle's verdict
+			r.Claims[i].file = latest[c.VIN].Path
 		}
 	}
 	r.Members = append([]scorecard.Row{}, members.Rows()...)

@@ -67,8 +67,9 @@ func TestFloodingDoesNotHideEvidence(t *testing.T) {
 			h.Read("seller", today.AddDate(0, 0, day-1090), int64(42_500+50*day), "KMT")
 		}
 	}
+	photo := jcs.Field{Name: "attachments", Value: jcs.Array(jcs.Make().With("kind", jcs.Text("photo")))}
 	flood(0)
-	high := h.Read("garage", today.AddDate(0, 0, -230), 115_000, "KMT", jcs.Field{Name: "source", Value: jcs.Text("photo")})
+	high := h.Read("garage", today.AddDate(0, 0, -230), 115_000, "KMT", photo)
 	flood(40)
 	low := h.Read("seller", today.AddDate(0, 0, -230), 99_000, "KMT")
 	h.Add("seller", today.AddDate(0, 0, -230), "odometer.replaced/1",

@@ -2,6 +2,7 @@ package buyer
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 
 	"github.com/milepost-log/milepost/internal/locale"
@@ -73,6 +74,13 @@ func (c *car) unexplainedDecrease() *finding {
 		f.details = append(f.details, "fell.several")
 	case x.From.Support != mileage.Unsupported:
 		f.details = append(f.details, supportMessages[x.From.Support])
+	}
+	for _, p := range []mileage.Point{x.From, x.To} {
+		if p.Backdated != nil {
+			maps.Copy(f.args, c.readingArgs(&p))
+			f.args["logged"] = date(p.Backdated.LogDay)
+			f.details = appendNew(f.details, "fell.backdated")
+		}
 	}
 	if c.disputed() != nil {
 		f.details = append(f.details, "fell.disputed")

@@ -16,9 +16,10 @@ type finding struct {
 	inOtherFacts bool // true if Answer.Beside also reports this fact
 	explained    bool // true if the details are shown even if this is not the most serious finding
 
-	doubt  int64  // distance in doubt, in mm; 0 if unknown
-	date   string // YYYY-MM-DD on which the problem became visible; "" if it has no date
-	source *car   // the view of the history that has the problem; nil if the finding does not depend on one
+	doubt    int64    // distance in doubt, in mm; 0 if unknown
+	date     string   // YYYY-MM-DD on which the problem became visible; "" if it has no date
+	readings []string // leaf hashes of the readings that the finding compares
+	source   *car     // the view of the history that has the problem; nil if the finding does not depend on one
 }
 
 // newFinding returns a finding whose summary is the catalogue message <code>. It also uses the messages
@@ -57,7 +58,9 @@ func (f *finding) reason(lang locale.Language) Reason {
 
 // aboutStep returns a finding that puts the distance between two readings in doubt.
 func (c *car) aboutStep(state State, code string, s mileage.Step) *finding {
-	return newFinding(state, code, c.stepArgs(s)).sized(s.Distance(), s.To.Day)
+	f := newFinding(state, code, c.stepArgs(s)).sized(s.Distance(), s.To.Day)
+	f.readings = []string{s.From.Hash, s.To.Hash}
+	return f
 }
 
 // supported returns the finding for a history in which no rule found a problem.

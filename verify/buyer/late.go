@@ -34,8 +34,11 @@ func (c *car) lateRecords(known []finding) []finding {
 			f.summary, f.args = "late_records.without", locale.Args{"finding": locale.Message{ID: f.summary, Args: f.args}}
 			if f.state == No {
 				f.state, f.code = Careful, "late_explanation"
+				if slices.ContainsFunc(v.Omitted, func(r mileage.LateRecord) bool { return r.RestartsOdometer() }) {
+					f.summary, f.doubt = "late_records.restart", 0
+				}
 			}
-			f.details, f.advice, f.source = nil, nil, nil
+			f.details, f.advice, f.source, f.readings = nil, nil, nil, nil
 			all = append(all, f)
 		}
 		return all
@@ -44,10 +47,14 @@ func (c *car) lateRecords(known []finding) []finding {
 }
 
 // notCounted lists the late records that had no part in the verdict. These are the fresh ones, and the backdated ones
-// that were left out of a decisive view. It also returns the number of the latter.
+// that were left out of a decisive view. It also returns the number of the latter. A reading on which the verdict No
+// rests is not listed, because it counts against the car.
 func (c *car) notCounted(findings []finding, decisive ...*mileage.View) (all []NotCounted, backdated int) {
-	ignored, awaited := map[string]bool{}, map[string]bool{}
+	ignored, awaited, cited := map[string]bool{}, map[string]bool{}, map[string]bool{}
 	for _, f := range findings {
+		for _, hash := range f.readings {
+			cited[hash] = f.state == No || cited[hash]
+		}
 		switch {
 		case f.source == nil:
 		case f.code == "late_records":
@@ -62,6 +69,7 @@ func (c *car) notCounted(findings []finding, decisive ...*mileage.View) (all []N
 	for _, r := range c.analysis.Late {
 		args := locale.Args{"author": c.legalName(r.Record.Author), "logged": date(r.LogDay), "until": date(r.CountsFrom)}
 		switch {
+		case cited[r.Hash]:
 		case ignored[r.Hash]:
 			all = append(all, NotCounted{r.Hash, "backdated", c.lang.Text("not_counted.backdated", args)})
 			backdated++

@@ -24,8 +24,8 @@ type event struct {
 	dateOnly      bool
 }
 
-// events lists the odometer replacements and rollovers, sorted by day. A claimed rollover is ignored if the odometer
-// was far from its maximum value, so the decrease in mileage is still reported as a contradiction.
+// events lists the odometer replacements and rollovers, sorted by day. An implausible rollover is ignored,
+// so the decrease in mileage is still reported as a contradiction.
 func (q *inquiry) events() []*event {
 	gone := map[string]bool{}
 	for _, e := range q.h.Effects {
@@ -46,7 +46,7 @@ func (q *inquiry) events() []*event {
 		var at point
 		at.setTime(r.EventTime, e.dateOnly)
 		e.day = at.Day
-		if !e.replaced && (e.before == nil || e.before.mm < e.span()/100*q.p.RolloverFloor) {
+		if !e.replaced && !q.plausibleRollover(e) {
 			q.ignored = append(q.ignored, e)
 			continue
 		}
@@ -60,6 +60,17 @@ func (q *inquiry) events() []*event {
 		q.unattested = q.unattested || ofDay[e.day] > maxEventsPerDay
 		return ofDay[e.day] > maxEventsPerDay
 	})
+}
+
+// plausibleRollover reports whether the odometer was near the highest value that the claimed digits can show, and
+// whether the vehicle may have that number of digits.
+func (q *inquiry) plausibleRollover(e *event) bool {
+	if q.created != nil {
+		if declared := q.created.Record.Body.Get("odometer_digits").Int; declared != 0 && declared != e.digits {
+			return false
+		}
+	}
+	return e.before != nil && e.before.mm >= e.span()/100*q.p.RolloverFloor && e.before.mm < e.span()
 }
 
 // maxEventsPerDay limits the number of odometer events that are considered for one day. Events logged after the
