@@ -19,7 +19,11 @@ var vehicleDescribers = map[string]func(describer) Description{
 	"ownership.changed": describeBy("kind"),
 	"plate.changed":     describePlain,
 	"insurance.event": func(d describer) Description {
-		return titled(d.title("", "kind", d.Code("loss", d.text("kind")), "severity", d.Code("severity", d.text("severity"))))
+		variant := ""
+		if kind := d.text("kind"); kind == "theft" || kind == "recovered" {
+			variant = "ungraded" // the record must have a severity, but it has no meaning here
+		}
+		return titled(d.title(variant, "kind", d.Code("loss", d.text("kind")), "severity", d.Code("severity", d.text("severity"))))
 	},
 	"modification.declared": describeModification,
 	"recall.published": func(d describer) Description {

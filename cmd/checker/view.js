@@ -162,7 +162,7 @@ const answerView = (a, request, actions) => {
 	if (!a.proof) return [top, technical, element("p", "actions", button(t("another_file"), actions.restart, "main"))];
 
 	const facts = element("section", "",
-		element("h2", "", t("facts")),
+		a.beside.length && element("h2", "", t("facts")),
 		a.beside.length && factList("facts", a.beside),
 		element("small", "", t("facts_source")),
 		proofDetails(a, technical, actions.checkTimestamps));

@@ -14,23 +14,24 @@ type Coverage struct {
 	LastDay           int64
 }
 
-// Coverage summarises the readings, excluding probable entry errors, fresh late readings, postdated readings and
-// readings by discredited authors.
-func (a *Analysis) Coverage() Coverage {
-	fresh := map[string]bool{}
-	for _, r := range a.Late {
-		fresh[r.Hash] = r.Fresh
+// Coverage summarises the readings, excluding probable entry errors, postdated readings, readings by discredited
+// authors, and the late readings that a verdict did not count.
+func (a *Analysis) Coverage(uncounted func(hash string) bool) Coverage {
+	counted := a.credible.without(func(p Point) bool { return uncounted(p.Hash) })
+	c := Coverage{Sources: counted.authors(), Readings: len(counted), Days: counted.days()}
+	for _, r := range a.Judgement.Readings {
+		if uncounted(r.Hash) {
+			c.Late++
+		}
 	}
-	counted := a.credible.without(func(p Point) bool { return fresh[p.Hash] })
-	c := Coverage{Sources: counted.authors(), Readings: len(counted), Late: len(a.credible) - len(counted), Days: counted.days()}
 	for i, p := range counted {
 		if i > 0 {
 			c.LongestGap = max(c.LongestGap, p.Day-c.LastDay)
 		}
 		c.LastDay = p.Day
 	}
-	if len(counted) == 0 && len(a.credible) > 0 {
-		c.LastDay = a.credible[0].Day // nothing has been confirmed since the history began
+	if len(counted) == 0 && len(a.judged) > 0 {
+		c.LastDay = a.judged[0].Day // nothing has been confirmed since the history began
 	}
 	return c
 }

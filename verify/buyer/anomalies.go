@@ -23,7 +23,7 @@ func (c *car) largest(state State, code string, all []mileage.Anomaly) (*finding
 	size := func(x mileage.Anomaly) int64 { return max(x.Distance(), -x.Distance()) }
 	x := slices.MaxFunc(all, func(a, b mileage.Anomaly) int { return cmp.Compare(size(a), size(b)) })
 	f := c.aboutStep(state, code, x.Step)
-	f.args["count"] = locale.Number(len(all))
+	f.args["count"], f.readings = locale.Number(len(all)), []string{x.From.Hash, x.To.Hash}
 	return f, x
 }
 

@@ -13,10 +13,11 @@ import (
 // answer fills in the verdict on a genuine history.
 func (c *car) answer(a *Answer) {
 	findings := c.findings()
-	a.Beside, a.LastRead, a.Evidence = c.otherFacts(), c.figure(c.lastEntered()), c.evidence()
+	a.Beside, a.LastRead = c.otherFacts(), c.figure(c.lastEntered())
 	a.Compared, a.Notes, a.DashboardUnit = c.compared(findings), c.expired(findings), c.unit
 	a.LastReading, a.Decrease, a.Damage = c.lastReading(), c.largestDecrease(), c.worstDamage()
 	a.explain(findings)
+	c.adviseOnFacts(a)
 
 	var decisive []*mileage.View // the views that supply the figures
 	if c.total != nil {
@@ -38,6 +39,7 @@ func (c *car) answer(a *Answer) {
 	if a.NotCounted, backdated = c.notCounted(findings, decisive...); backdated > 0 {
 		a.More = append(a.More, c.lang.Text("not_counted", locale.Args{"count": locale.Number(backdated)}))
 	}
+	a.Evidence = c.evidence(a.Uncounted())
 	if a.Compared != nil && a.State != Yes && a.Compared.Sentence != a.Sentence {
 		a.More = appendNew(a.More, a.Compared.Sentence)
 	}
@@ -66,6 +68,21 @@ func (a *Answer) explain(findings []finding) {
 		for _, id := range f.advice {
 			a.Do = appendNew(a.Do, lang.Text(id, f.args))
 		}
+	}
+}
+
+// adviseOnFacts adds the advice for serious facts other than the mileage. It comes first if the mileage is sound.
+func (c *car) adviseOnFacts(a *Answer) {
+	var advice []string
+	for _, fact := range a.Beside {
+		if id := fact.Code + ".advice"; fact.Sign == Bad && locale.Has(id) && !slices.Contains(a.Do, c.lang.T(id)) {
+			advice = append(advice, c.lang.T(id))
+		}
+	}
+	if a.State == Yes {
+		a.Do = append(advice, a.Do...)
+	} else {
+		a.Do = append(a.Do, advice...)
 	}
 }
 
@@ -144,8 +161,8 @@ func (c *car) worstDamage() *Damage {
 	return nil
 }
 
-func (c *car) evidence() *Evidence {
-	coverage := c.analysis.Coverage()
+func (c *car) evidence(uncounted map[string]string) *Evidence {
+	coverage := c.analysis.Coverage(func(hash string) bool { return uncounted[hash] != "" })
 	if coverage.Readings+coverage.Late == 0 {
 		return nil
 	}

@@ -18,7 +18,7 @@ type finding struct {
 
 	doubt    int64    // distance in doubt, in mm; 0 if unknown
 	date     string   // YYYY-MM-DD on which the problem became visible; "" if it has no date
-	readings []string // leaf hashes of the readings that the finding compares
+	readings []string // leaf hashes of the two readings that contradict each other, if any
 	source   *car     // the view of the history that has the problem; nil if the finding does not depend on one
 }
 
@@ -58,9 +58,7 @@ func (f *finding) reason(lang locale.Language) Reason {
 
 // aboutStep returns a finding that puts the distance between two readings in doubt.
 func (c *car) aboutStep(state State, code string, s mileage.Step) *finding {
-	f := newFinding(state, code, c.stepArgs(s)).sized(s.Distance(), s.To.Day)
-	f.readings = []string{s.From.Hash, s.To.Hash}
-	return f
+	return newFinding(state, code, c.stepArgs(s)).sized(s.Distance(), s.To.Day)
 }
 
 // supported returns the finding for a history in which no rule found a problem.

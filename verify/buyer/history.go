@@ -44,19 +44,11 @@ func (a *Answer) Meaning() *verify.Meaning {
 	return mileage.Shown(a.report.Found, a.report.Results, backdated)
 }
 
-// Uncounted returns the sentence for each record that pages must mark as not counted, by leaf hash. It omits a late
-// reading at either end of a contradiction, because that reading does count against the car.
+// Uncounted returns the sentences of NotCounted by leaf hash.
 func (a *Answer) Uncounted() map[string]string {
-	var breaks []judge.Break
-	if m := a.Meaning(); m != nil {
-		breaks = m.Judgement.Breaks
-	}
 	sentences := map[string]string{}
 	for _, n := range a.NotCounted {
-		contradicts := func(b judge.Break) bool { return b.From == n.Record || b.To == n.Record }
-		if n.Code == "backdated" || !slices.ContainsFunc(breaks, contradicts) {
-			sentences[n.Record] = n.Sentence
-		}
+		sentences[n.Record] = n.Sentence
 	}
 	return sentences
 }

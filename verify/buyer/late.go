@@ -47,13 +47,14 @@ func (c *car) lateRecords(known []finding) []finding {
 }
 
 // notCounted lists the late records that had no part in the verdict. These are the fresh ones, and the backdated ones
-// that were left out of a decisive view. It also returns the number of the latter. A reading on which the verdict No
-// rests is not listed, because it counts against the car.
+// that were left out of a decisive view. It also returns the number of the latter. A reading that contradicts
+// another counts against the car, so it is not listed.
 func (c *car) notCounted(findings []finding, decisive ...*mileage.View) (all []NotCounted, backdated int) {
-	ignored, awaited, cited := map[string]bool{}, map[string]bool{}, map[string]bool{}
+	ignored, awaited := map[string]bool{}, map[string]bool{}
+	var cited []string // the readings of the contradictions that the verdict reports
 	for _, f := range findings {
-		for _, hash := range f.readings {
-			cited[hash] = f.state == No || cited[hash]
+		if f.state == findings[0].state {
+			cited = append(cited, f.readings...)
 		}
 		switch {
 		case f.source == nil:
@@ -69,7 +70,7 @@ func (c *car) notCounted(findings []finding, decisive ...*mileage.View) (all []N
 	for _, r := range c.analysis.Late {
 		args := locale.Args{"author": c.legalName(r.Record.Author), "logged": date(r.LogDay), "until": date(r.CountsFrom)}
 		switch {
-		case cited[r.Hash]:
+		case slices.Contains(cited, r.Hash):
 		case ignored[r.Hash]:
 			all = append(all, NotCounted{r.Hash, "backdated", c.lang.Text("not_counted.backdated", args)})
 			backdated++

@@ -7,6 +7,8 @@ import (
 	"time"
 
 	"github.com/milepost-log/milepost/internal/locale"
+	"github.com/milepost-log/milepost/record"
+	"github.com/milepost-log/milepost/verify"
 	"github.com/milepost-log/milepost/verify/answers"
 	"github.com/milepost-log/milepost/verify/cases"
 )
@@ -174,6 +176,11 @@ func (c *car) inspectionFacts() []Beside {
 		return nil
 	case i.Failed != "":
 		return []Beside{c.fact(Bad, "inspection_failed", on(i.Failed))}
+	}
+	switch failed := c.overruledInspection(i.Record); {
+	case failed != nil:
+		args := locale.Args{"date": locale.Date(failed.EventTime), "author": c.legalName(i.Author)}
+		return []Beside{{"inspection_failed", Bad, c.lang.Text("inspection_failed.overruled", args)}}
 	case i.Until != "" && i.Until < c.question.Now.UTC().Format(time.DateOnly):
 		return []Beside{c.fact(Bad, "inspection_over", on(i.Until))}
 	}
@@ -185,6 +192,31 @@ func (c *car) inspectionFacts() []Beside {
 		fact.Sign, fact.Sentence = Warn, c.lang.Text("inspection_passed.before_loss", on(i.Passed))
 	}
 	return []Beside{fact}
+}
+
+// overruledInspection returns a failed inspection that only a dealer claims the car has passed since, or nil. The
+// argument is the leaf hash of the latest pass. A retest counts if an inspection body or the original tester made it.
+// Otherwise a seller could hide a failure.
+func (c *car) overruledInspection(latest string) (failed *record.Record) {
+	var results []*verify.Result
+	for i := range c.report.Results {
+		if e := &c.report.Results[i]; e.Subject == c.report.Subject && e.Record != nil && e.Record.Type == "inspection.result/1" {
+			results = append(results, e)
+		}
+	}
+	slices.SortStableFunc(results, func(a, b *verify.Result) int { return a.Record.EventTime.Compare(b.Record.EventTime) })
+	for _, e := range results {
+		switch independent := e.Author == nil || slices.Contains(e.Author.Kinds, "PTI"); {
+		case e.Record.Body.Get("passed").Int == 0:
+			failed = e.Record
+		case independent, failed != nil && failed.Author == e.Record.Author:
+			failed = nil
+		}
+		if verify.Hex(e.Hash) == latest {
+			break
+		}
+	}
+	return failed
 }
 
 // wreckedSince reports whether the car was written off or severely damaged on or after a day.

@@ -60,10 +60,27 @@ func (in *inference) judgement(j *judge.Judgement) {
 	for i := range j.Breaks {
 		in.contradiction(i+1, &j.Breaks[i], far)
 	}
+	in.backdated(far)
 	if total := in.analysis.Total(); total != nil {
 		in.paragraph(4, "It has covered at least %s, if nobody entered too high a mileage.", judge.Mileage(far, total.Distance()))
 	}
 	in.flags(j, far)
+}
+
+// backdated reports a decrease that only backdated records explain. The judgement takes them at face value, so its
+// result would otherwise seem to contradict the verdict.
+func (in *inference) backdated(far string) {
+	if len(in.analysis.With(mileage.Rollback, mileage.Repeated)) > 0 {
+		return
+	}
+	for _, v := range in.analysis.Views {
+		if decreases := v.With(mileage.Rollback, mileage.Repeated); len(decreases) > 0 {
+			x := decreases[0]
+			in.paragraph(4, "This result relies on %s, which the verdict does not count. Otherwise the mileage falls by %s between %s and %s.",
+				counted(len(v.Omitted), "backdated record"), judge.Mileage(far, -x.Distance()), in.when(x.From.Hash), in.when(x.To.Hash))
+			return
+		}
+	}
 }
 
 // outcome writes the result of the judgement with its reasons. If a dispute is open, it also writes what the result

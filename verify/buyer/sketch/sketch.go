@@ -274,7 +274,9 @@ func (p *plotter) last(pt, fellTo *point) {
 		return
 	}
 	label, y := pt.value.Format(p.lang), pt.y-10
-	if p.a.Reasons[0].Code == "old" {
+	if total := p.distance(pt.mm); total != pt.value { // the point is drawn at the distance of all odometers together
+		label = p.caption("chart.total", total)
+	} else if p.a.Reasons[0].Code == "old" {
 		label = p.caption("chart.last", pt.value)
 	}
 	if fellTo == nil {
