@@ -98,6 +98,8 @@ bench: build ## measure performance, and compare with etcd if installed; GROW=1 
 	@if command -v etcd >/dev/null; then cd node/thirdparty && $(GO) run ./besideetcd -pairs $(or $(PAIRS),1) ../../$(BIN); fi
 	@echo "Judging a history of 500 readings, with no errors and with ten errors:"
 	@$(GO) test -run '^$$' -bench Judge500 -count 3 ./verify/judge | grep ns/op
+	@echo "The verdict on 500 readings, of which about 400 are backdated:"
+	@$(GO) test -run '^$$' -bench Verdict500 -count 3 ./verify/buyer | grep ns/op
 
 bench-cluster: ## measure 4, 8 and 20 nodes, network latency, proofs during writes, and a proof after ten years
 	@$(GO) test -vet=off ./internal/benchmarks -run '^$$' -bench . -benchtime 1x -timeout 0
