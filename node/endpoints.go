@@ -86,7 +86,7 @@ func (n *Node) endpoints() []api.Endpoint {
 			Pattern: "GET /readyz", Who: api.Public, Serve: n.getReady,
 			Query: []api.Parameter{{Name: "format", Says: "text or json, to list every check"}},
 			Gives: []any{api.InText, readyAnswer{}},
-			Says:  "Returns ready, or the first reason why the node cannot accept records. See docs/watching.md.",
+			Says:  "Returns ready, or the first reason why the node cannot accept records. See docs/guides/operator/watching.md.",
 		},
 		{
 			Pattern: "GET /metrics", Who: api.Members, Serve: n.getMetrics,

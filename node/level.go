@@ -92,5 +92,5 @@ func (n *Node) requireFeatureLevel(level int64) error {
 
 func newerNeeded(what string) *fault.Error {
 	return fault.New("newer_needed", "", what).
-		WithHint("install a newer milepost on every node first; docs/operations.md, Upgrade")
+		WithHint("install a newer milepost on every node first; docs/guides/operator/operations.md, Upgrade")
 }

@@ -61,7 +61,7 @@ func TestRecoveryFromAnUnsatisfiablePolicy(t *testing.T) {
 	nodetest.Must(t, errors.Join(append(outcomes, err)...))
 	old.WaitAgreed()
 	if !slices.ContainsFunc(leader.Status().NotReady, func(e client.ErrorBody) bool {
-		return e.Code == "no_quorum" && strings.Contains(e.Hint, "docs/recovery.md")
+		return e.Code == "no_quorum" && strings.Contains(e.Hint, "docs/guides/operator/recovery.md")
 	}) {
 		t.Errorf("the status does not point to recovery: %+v", leader.Status().NotReady)
 	}

@@ -22,7 +22,7 @@ const maxBehindBy = 10_000
 
 // condition is the result of one readiness check.
 type condition struct {
-	Name string // stable name, listed in docs/watching.md
+	Name string // stable name, listed in docs/guides/operator/watching.md
 	Says string // description of the result
 	Err  error  // nil if the check passed
 }

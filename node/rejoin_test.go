@@ -144,7 +144,7 @@ func TestTwoLostDisks(t *testing.T) {
 			c.Rejoin("leeds", "")
 			c.Rejoin("lyon", "")
 			if nodes == 2 {
-				trouble(c, "leeds", "lyon", "lost data too", "docs/recovery.md")
+				trouble(c, "leeds", "lyon", "lost data too", "docs/guides/operator/recovery.md")
 				return
 			}
 			waitRejoined(c, "leeds", acked)

@@ -262,7 +262,7 @@ func TestStaleRestoreOfTwoVoters(t *testing.T) {
 				return
 			}
 			for _, id := range []string{"lyon", "turin", "leeds"} {
-				trouble(c, id, "mutual has the ledger up to entry", "and no voter has more than", "docs/recovery.md")
+				trouble(c, id, "mutual has the ledger up to entry", "and no voter has more than", "docs/guides/operator/recovery.md")
 			}
 			for _, id := range []string{"lyon", "turin", "leeds"} {
 				wantNoCampaign(c, id)
@@ -294,7 +294,7 @@ func TestStaleRestoreOfMostNodes(t *testing.T) {
 	for _, n := range c.Cluster.Cluster.Nodes {
 		c.StartNode(n.ID)
 	}
-	trouble(c, "lyon", "no node can confirm which records were acknowledged", "turin was restored from stale data: its ledger ends at entry", "mutual was restored", "docs/recovery.md")
+	trouble(c, "lyon", "no node can confirm which records were acknowledged", "turin was restored from stale data: its ledger ends at entry", "mutual was restored", "docs/guides/operator/recovery.md")
 	trouble(c, "leeds", "no node can confirm which records were acknowledged", "lyon was restored")
 
 	alone := nodetest.NewWith(t, embed.Config{LastWord: func(c *cluster.Cluster) { c.Nodes = c.Nodes[:1] }}, nil)

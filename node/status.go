@@ -95,7 +95,7 @@ func (n *Node) warnings() (all []client.ErrorBody) {
 			"a new key is awaiting registration: "+strings.Join(uses, ", "))
 	}
 	if kept := len(n.witness.RejectedFiles()); kept > 0 {
-		addProblem("evidence", "a node is dishonest or has lost data: see docs/threat-model.md, Using evidence. Move the files elsewhere once this is resolved",
+		addProblem("evidence", "a node is dishonest or has lost data: see docs/design/threat-model.md, Using evidence. Move the files elsewhere once this is resolved",
 			fmt.Sprintf("conflicting checkpoints saved in %s: %d", filepath.Join(n.dir, "evidence"), kept))
 	}
 	if err := n.noMetrics.Load(); err != nil {

@@ -113,7 +113,7 @@ house, **ARB** arbitrator, **FLT** fleet and **AUD** auditor. In addition, **DEV
 runs a node, **any** any member, **GOV** the governors, and **admin** a member's administrator or the governors.
 
 "Written by" gives the default rules of a new log. The governors may change them, except for types written by GOV or admin. If a
-record belongs to a [case](cases.md), the case restricts its writers further.
+record belongs to a [case](../guides/staff/cases.md), the case restricts its writers further.
 
 Owners, buyers and courts are not members. They use proof files or grants.
 
@@ -131,7 +131,7 @@ hashes.
 
 `
 
-// Docs generates docs/records.md from the definitions.
+// Docs generates docs/reference/records.md from the definitions.
 func Docs() []byte {
 	var b bytes.Buffer
 	b.WriteString(docsIntro)

@@ -8,11 +8,11 @@ import (
 	"testing"
 )
 
-var update = flag.Bool("update", false, "write docs/records.md anew")
+var update = flag.Bool("update", false, "write docs/reference/records.md anew")
 
-// docs/records.md matches the current definitions.
+// docs/reference/records.md matches the current definitions.
 func TestDocsAreCurrent(t *testing.T) {
-	const page = "../docs/records.md"
+	const page = "../docs/reference/records.md"
 	want := Docs()
 	if *update {
 		if err := os.WriteFile(page, want, 0o644); err != nil {
@@ -24,7 +24,7 @@ func TestDocsAreCurrent(t *testing.T) {
 		t.Fatal(err)
 	}
 	if !bytes.Equal(have, want) {
-		t.Errorf("docs/records.md is stale: go test ./record -run TestDocsAreCurrent -update")
+		t.Errorf("docs/reference/records.md is stale: go test ./record -run TestDocsAreCurrent -update")
 	}
 }
 

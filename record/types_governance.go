@@ -43,7 +43,7 @@ var nodeFields = Object{
 	need("tls_key", Pin{}, "the node's TLS key"),
 }
 
-// proofs defines the field that holds a proof of possession for each newly registered key. See docs/format.md,
+// proofs defines the field that holds a proof of possession for each newly registered key. See docs/reference/format.md,
 // section 2.5, for the order of the proofs.
 func proofs(max int) Field {
 	return need("pop", listOf(proof, max), "proofs of possession of its keys, in order")

@@ -7,7 +7,7 @@ import (
 	"github.com/milepost-log/milepost/certs"
 )
 
-// This file describes the values of each kind, for prompts and for docs/records.md.
+// This file describes the values of each kind, for prompts and for docs/reference/records.md.
 
 func (o Object) words() string {
 	var parts []string

@@ -38,7 +38,7 @@ func most(t *testing.T, typ string, path ...string) int64 {
 	return v.Get("maxItems").Int
 }
 
-// The limits in docs/format.md, section 11, match the code exactly.
+// The limits in docs/reference/format.md, section 11, match the code exactly.
 func TestCapsAreDocumented(t *testing.T) {
 	t.Parallel()
 	words := func(err error, s string) bool { return err != nil && strings.Contains(err.Error(), s) }
@@ -92,7 +92,7 @@ func TestCapsAreDocumented(t *testing.T) {
 		"log index, tree size, timestamp of a cosignature":                                       power("2^%d−1", MaxIndex),
 		"JSON values of a proof file":                                                            num(maxFileValues) + ", which follows from its histories, entries and bridges",
 	}
-	page, err := os.ReadFile("../docs/format.md")
+	page, err := os.ReadFile("../docs/reference/format.md")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -104,12 +104,12 @@ func TestCapsAreDocumented(t *testing.T) {
 			continue
 		}
 		if got, ok := want[cells[0]]; !ok || got != cells[1] {
-			t.Errorf("docs/format.md: %s: at most %s; the program has %q", cells[0], cells[1], got)
+			t.Errorf("docs/reference/format.md: %s: at most %s; the program has %q", cells[0], cells[1], got)
 		}
 		delete(want, cells[0])
 	}
 	for what, n := range want {
-		t.Errorf("docs/format.md does not say of %s: at most %s", what, n)
+		t.Errorf("docs/reference/format.md does not say of %s: at most %s", what, n)
 	}
 }
 

@@ -6,5 +6,5 @@
 // quorums share an honest cosigner. It does not prove that a reading was true.
 //
 // The package uses no files, network, clock or database, and compiles to WebAssembly. Nodes and audits use the same
-// Authority as verifiers, so they cannot disagree. docs/format.md is the specification.
+// Authority as verifiers, so they cannot disagree. docs/reference/format.md is the specification.
 package verify

@@ -64,7 +64,7 @@ func golden(t *testing.T, name string, got []byte) {
 	}
 }
 
-// TestWorkedExample compares the worked example in docs/format.md with the code. All keys are deterministic.
+// TestWorkedExample compares the worked example in docs/reference/format.md with the code. All keys are deterministic.
 func TestWorkedExample(t *testing.T) {
 	t.Parallel()
 	w := exampleLog(t)
@@ -98,7 +98,7 @@ func steps(w *world, f *verify.File) []byte {
 	showHash := func(name string, h hash) { show(name, h[:]) }
 	n := len(w.leaves)
 
-	say("The worked example of docs/format.md, step by step. All bytes are in hex.")
+	say("The worked example of docs/reference/format.md, step by step. All bytes are in hex.")
 	say("\n# keys: seed, public key")
 	admins, rec, tls := memberKeys(w.t, w, dealer)
 	signer := func(label string, s certs.Signer, seedOf string) {

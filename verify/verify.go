@@ -101,7 +101,7 @@ type shown struct {
 	carried *carried // embedded reading, unless the file also shows the original
 }
 
-// Verify checks a proof file by the steps of docs/format.md, section 9. The
+// Verify checks a proof file by the steps of docs/reference/format.md, section 9. The
 // report holds whatever could be established, even when Verified is false.
 // It never panics, whatever the data.
 func Verify(data []byte, opt Options) *Report {

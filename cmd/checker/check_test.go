@@ -13,7 +13,7 @@ import (
 	"github.com/milepost-log/milepost/verify/buyer/buyertest"
 )
 
-// The worked example from docs/format.md has two simultaneous, conflicting readings of this vehicle.
+// The worked example from docs/reference/format.md has two simultaneous, conflicting readings of this vehicle.
 const carVIN = "1N4AZ0CP1DC900001"
 
 var carTime = time.Date(2026, 5, 4, 11, 0, 0, 0, time.UTC)

@@ -119,7 +119,7 @@ type trouble struct {
 
 var troubles = []trouble{
 	{"a typo in the cluster file", func(s *site) { s.edit("cluster.toml", "name = ", "nmae = 1\nname = ") }, "",
-		`wrong +config +.*line \d+: the key "nmae" is unknown`, `docs/configuration.md`, func(s *site) { s.edit("cluster.toml", "nmae = 1\n", "") }},
+		`wrong +config +.*line \d+: the key "nmae" is unknown`, `docs/reference/configuration.md`, func(s *site) { s.edit("cluster.toml", "nmae = 1\n", "") }},
 	{"a typo in the environment", func(s *site) { s.env = []string{"MILEPOST_NDOE=lyon"} }, "",
 		`warning +config +unknown environment variable MILEPOST_NDOE`, `correct the name, or unset it`, func(s *site) { s.env = nil }},
 	{"the cluster file and the log have different addresses", func(s *site) { s.edit("cluster.toml", s.address("lyon"), "127.0.0.1:1") }, "",

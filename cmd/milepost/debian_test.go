@@ -68,7 +68,7 @@ func TestDebianPackage(t *testing.T) {
 	t.Logf("installed in %.1f s", time.Since(began).Seconds())
 	d.runs("systemd-analyze", "verify", "--man=no", "/usr/lib/systemd/system/milepost.service")
 
-	// Join another member's existing log using the commands in docs/installing.md.
+	// Join another member's existing log using the commands in docs/guides/operator/installing.md.
 	first, err := embed.FreeAddress()
 	must(err, nil)
 	own, err := embed.FreeAddress()

@@ -5,7 +5,9 @@ import (
 	"flag"
 	"fmt"
 	"os"
+	"path/filepath"
 	"reflect"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -26,11 +28,26 @@ import (
 
 var update = flag.Bool("update", false, "regenerate the tables in docs/ from the source code")
 
+// pageLink matches the start of a link to a page of the manual, as the source code writes it: relative to docs/.
+var pageLink = regexp.MustCompile(`\]\([a-z]+/[a-z/-]+\.md`)
+
+// relativeLinks makes the links in a generated table relative to the page that shows it.
+func relativeLinks(t *testing.T, page, table string) string {
+	return pageLink.ReplaceAllStringFunc(table, func(link string) string {
+		target, err := filepath.Rel(filepath.Dir(page), strings.TrimPrefix(link, "]("))
+		if err != nil {
+			t.Fatal(err)
+		}
+		return "](" + filepath.ToSlash(target)
+	})
+}
+
 // holdTable compares a generated table with the text between its marker and <!-- end --> in a page. With -update,
 // it rewrites the table instead.
 func holdTable(t *testing.T, page, mark, want string) {
 	t.Helper()
 	path := "../../docs/" + page
+	want = relativeLinks(t, page, want)
 	text := readFile(t, path)
 	begin := "<!-- " + mark + ", written by go test ./cmd/milepost -run Tables -update -->\n"
 	before, rest, ok := strings.Cut(text, begin)
@@ -64,7 +81,7 @@ func TestErrorTables(t *testing.T) {
 	for status, means := range exitDescriptions {
 		exits.WriteString(row(fmt.Sprint(status), means))
 	}
-	holdTable(t, "errors.md", "exit statuses", exits.String()+"\n")
+	holdTable(t, "reference/errors.md", "exit statuses", exits.String()+"\n")
 	for _, s := range codes.Sections() {
 		fmt.Fprintf(&all, "\n## %s\n", s.Title)
 		if s.Says != "" {
@@ -82,12 +99,12 @@ func TestErrorTables(t *testing.T) {
 			all.WriteString(row("`"+c.Name+"`", c.Means, c.Do, exit, status))
 		}
 	}
-	holdTable(t, "errors.md", "codes", all.String()+"\n")
+	holdTable(t, "reference/errors.md", "codes", all.String()+"\n")
 	warnings := "\n| code | meaning |\n|---|---|\n"
 	for _, c := range codes.Warnings().Codes {
 		warnings += row("`"+c.Name+"`", c.Means)
 	}
-	holdTable(t, "api.md", "warnings", warnings+"\n")
+	holdTable(t, "reference/api.md", "warnings", warnings+"\n")
 }
 
 func TestEndpointTables(t *testing.T) {
@@ -110,21 +127,21 @@ func TestEndpointTables(t *testing.T) {
 		}
 		b.WriteString(row("`"+strings.ReplaceAll(e.Pattern, "...}", "}")+"`", who, says))
 	}
-	holdTable(t, "api.md", "endpoints", b.String()+"\n")
+	holdTable(t, "reference/api.md", "endpoints", b.String()+"\n")
 }
 
 func TestStatusTables(t *testing.T) {
 	var b strings.Builder
 	b.WriteString("\n| field | meaning |\n|---|---|\n")
 	fieldRows(&b, reflect.TypeFor[client.Status](), "json", "")
-	holdTable(t, "api.md", "status", b.String()+"\n")
+	holdTable(t, "reference/api.md", "status", b.String()+"\n")
 }
 
 func TestClusterFileTables(t *testing.T) {
 	var b strings.Builder
 	b.WriteString("\n| key | meaning |\n|---|---|\n")
 	fieldRows(&b, reflect.TypeFor[cluster.Cluster](), "toml", "")
-	holdTable(t, "configuration.md", "cluster file", b.String()+"\n")
+	holdTable(t, "reference/configuration.md", "cluster file", b.String()+"\n")
 }
 
 // fieldRows writes a table row for each field of a JSON or TOML object, including the fields of nested objects. The
@@ -166,7 +183,7 @@ func TestSettingTables(t *testing.T) {
 		}
 		b.WriteString(row("`"+s.env+"`", flag, usage[s.env], s.fallback))
 	}
-	holdTable(t, "configuration.md", "settings", b.String()+"\n")
+	holdTable(t, "reference/configuration.md", "settings", b.String()+"\n")
 }
 
 func TestCapTables(t *testing.T) {
@@ -199,5 +216,5 @@ func TestCapTables(t *testing.T) {
 	} {
 		table += row(c.what, message.NewPrinter(language.English).Sprint(c.most))
 	}
-	holdTable(t, "format.md", "caps", table+"\n")
+	holdTable(t, "reference/format.md", "caps", table+"\n")
 }

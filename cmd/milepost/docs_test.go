@@ -170,11 +170,11 @@ func TestWarningsAreExplained(t *testing.T) {
 	}
 }
 
-// Every hexadecimal value in docs/format.md comes from the worked example, which the tests of package verify
+// Every hexadecimal value in docs/reference/format.md comes from the worked example, which the tests of package verify
 // generate.
 func TestFormatQuotesTheExample(t *testing.T) {
 	t.Parallel()
-	page, err := os.ReadFile("../../docs/format.md")
+	page, err := os.ReadFile("../../docs/reference/format.md")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -202,7 +202,7 @@ func TestFormatQuotesTheExample(t *testing.T) {
 			value += strings.TrimSpace(lines[j])
 		}
 		if quoted++; !known[m[1]+" "+value] {
-			t.Errorf("docs/format.md quotes %s %s, which verify/testdata/example.txt does not have", m[1], value)
+			t.Errorf("docs/reference/format.md quotes %s %s, which verify/testdata/example.txt does not have", m[1], value)
 		}
 	}
 	if quoted < 20 {
@@ -210,10 +210,10 @@ func TestFormatQuotesTheExample(t *testing.T) {
 	}
 }
 
-// docs/api.md lists the loopback endpoints for workshop systems. TestEndpointTables covers the other endpoints.
+// docs/reference/api.md lists the loopback endpoints for workshop systems. TestEndpointTables covers the other endpoints.
 func TestWorkshopEndpointsAreDocumented(t *testing.T) {
 	t.Parallel()
-	page, served := readFile(t, "../../docs/api.md"), 0
+	page, served := readFile(t, "../../docs/reference/api.md"), 0
 	source(t, func(path string, file *ast.File, _ *token.FileSet) {
 		if !ofNode(path) {
 			return
@@ -223,7 +223,7 @@ func TestWorkshopEndpointsAreDocumented(t *testing.T) {
 				if lit, ok := call.Args[0].(*ast.BasicLit); ok {
 					pattern, _ := strconv.Unquote(lit.Value)
 					if served++; !strings.Contains(page, "\n| `"+pattern+"` |") {
-						t.Errorf("docs/api.md lacks %s", pattern)
+						t.Errorf("docs/reference/api.md lacks %s", pattern)
 					}
 				}
 			}

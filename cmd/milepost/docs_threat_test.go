@@ -9,7 +9,7 @@ import (
 	"testing"
 )
 
-// Every test that docs/threat-model.md cites as evidence exists.
+// Every test that docs/design/threat-model.md cites as evidence exists.
 func TestThreatModelCitesExistingTests(t *testing.T) {
 	t.Parallel()
 	tests := map[string]bool{}
@@ -26,13 +26,13 @@ func TestThreatModelCitesExistingTests(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	named := regexp.MustCompile("`(Test\\w+)`").FindAllStringSubmatch(readFile(t, "../../docs/threat-model.md"), -1)
+	named := regexp.MustCompile("`(Test\\w+)`").FindAllStringSubmatch(readFile(t, "../../docs/design/threat-model.md"), -1)
 	if len(named) == 0 {
-		t.Error("docs/threat-model.md names no test")
+		t.Error("docs/design/threat-model.md names no test")
 	}
 	for _, m := range named {
 		if !tests[m[1]] {
-			t.Errorf("docs/threat-model.md cites %s, which does not exist", m[1])
+			t.Errorf("docs/design/threat-model.md cites %s, which does not exist", m[1])
 		}
 	}
 }

@@ -36,7 +36,7 @@ func documentCommand() *cli.Command {
 			{
 				Name: "put", Usage: "upload documents for one of your records", ArgsUsage: "RECORD FILE...",
 				Description: "An upload is complete once nodes of two members have stored it. It is always safe to upload again.\n" +
-					"docs/documents.md explains who may open documents.",
+					"docs/guides/staff/documents.md explains who may open documents.",
 				Flags: clientFlags(vehicle, openingFlag), Action: putDocuments,
 			},
 			{

@@ -72,7 +72,7 @@ var docLink = regexp.MustCompile(`\[([^]]+)\]\(([^)]+)\)`)
 func plain(s string) string {
 	return docLink.ReplaceAllStringFunc(s, func(link string) string {
 		m := docLink.FindStringSubmatch(link)
-		if m[1] == m[2] {
+		if strings.HasSuffix(m[2], "/"+m[1]) {
 			return "docs/" + m[2]
 		}
 		return m[1] + " (docs/" + m[2] + ")"

@@ -63,7 +63,7 @@ func protect(c *cli.Context, s *session, p *record.Proposed) {
 	case err != nil:
 		note("cannot ask the nodes to protect the decision about %s: %v", member, err)
 	case held.Holding == 0:
-		note("no node protects this decision about %s; see docs/governance.md, Chained decisions", member)
+		note("no node protects this decision about %s; see docs/guides/operator/governance.md, Chained decisions", member)
 	default:
 		note("%d of %d nodes refuse key and role changes by %s until a decision about it is applied, or until %s",
 			held.Holding, held.Nodes, member, held.Until)

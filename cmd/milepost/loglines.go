@@ -18,19 +18,19 @@ func findLogMessage(text string) (logMessage, bool) {
 	return logMessage{}, false
 }
 
-// logMessages lists the messages that need an explanation. The advice also appears in docs/watching.md.
+// logMessages lists the messages that need an explanation. The advice also appears in docs/guides/operator/watching.md.
 var logMessages = []logMessage{
 	{
 		text:   "waiting for peers to confirm the tree",
-		advice: "the node is [returning after a lost disk](operations.md#a-lost-disk); the error names what it needs",
+		advice: "the node is [returning after a lost disk](guides/operator/operations.md#a-lost-disk); the error names what it needs",
 	},
 	{
 		text:   "outside party is failing",
-		advice: "records are unaffected; see [outside witnesses and timestamps](witnesses.md#failures)",
+		advice: "records are unaffected; see [outside witnesses and timestamps](guides/operator/witnesses.md#failures)",
 	},
 	{
 		text: "cannot load pending decisions",
-		advice: "holds.json is damaged, so this node does not [protect signed decisions](governance.md#chained-decisions); " +
+		advice: "holds.json is damaged, so this node does not [protect signed decisions](guides/operator/governance.md#chained-decisions); " +
 			"run `milepost member apply` again for each pending proposal",
 	},
 	{
@@ -51,7 +51,7 @@ var logMessages = []logMessage{
 	{
 		text:   "caller throttled",
 		former: "a caller is cut short",
-		advice: "the caller exceeded the [request limits](operations.md#limits)",
+		advice: "the caller exceeded the [request limits](guides/operator/operations.md#limits)",
 	},
 	{
 		text:   "cannot change Raft configuration",
@@ -101,7 +101,7 @@ var logMessages = []logMessage{
 	{
 		text:   "cannot repair corrupt ledger entry; cosigning is suspended",
 		former: "a damaged ledger entry could not be mended; nothing is cosigned until it is",
-		advice: "start any peers that are down; if the repair still fails, [restore this node](operations.md#a-damaged-node)",
+		advice: "start any peers that are down; if the repair still fails, [restore this node](guides/operator/operations.md#a-damaged-node)",
 	},
 	{
 		text:   "cannot save corruption marker",
@@ -116,7 +116,7 @@ var logMessages = []logMessage{
 	{
 		text:   "cannot save first-start marker",
 		former: "could not mark that this node has begun",
-		advice: "`keys/` is read-only, so the node may fail to detect [missing data](operations.md#a-lost-disk)",
+		advice: "`keys/` is read-only, so the node may fail to detect [missing data](guides/operator/operations.md#a-lost-disk)",
 	},
 	{
 		text:   "cannot save pending read records",
@@ -126,7 +126,7 @@ var logMessages = []logMessage{
 	{
 		text:   "cannot save progress marker",
 		former: "could not mark how far this node has come",
-		advice: "the node may fail to detect a [restore from stale data](operations.md#a-node-restored-from-stale-data)",
+		advice: "the node may fail to detect a [restore from stale data](guides/operator/operations.md#a-node-restored-from-stale-data)",
 	},
 	{
 		text:   "cannot save rejected checkpoint",
@@ -166,12 +166,12 @@ var logMessages = []logMessage{
 	{
 		text:   "corruption found on disk",
 		former: "damage was found on this node's disk",
-		advice: "**investigate immediately**: the disk or memory [is failing](operations.md#a-damaged-node)",
+		advice: "**investigate immediately**: the disk or memory [is failing](guides/operator/operations.md#a-damaged-node)",
 	},
 	{
 		text:   "database has a corrupt meta page and may be one transaction behind",
 		former: "a database has a broken meta page and may be one transaction behind",
-		advice: "the cause is a power failure or [disk corruption](operations.md#a-damaged-node)",
+		advice: "the cause is a power failure or [disk corruption](guides/operator/operations.md#a-damaged-node)",
 	},
 	{
 		text:   "deferring election: this node's last proposal did not reach a majority",
@@ -209,7 +209,7 @@ var logMessages = []logMessage{
 	},
 	{
 		text:   "removing a node without transferring its documents",
-		advice: "keep that node's data until the remaining nodes have [replaced its copies](documents.md#removing-a-node)",
+		advice: "keep that node's data until the remaining nodes have [replaced its copies](guides/staff/documents.md#removing-a-node)",
 	},
 	{
 		text:   "unreadable documents await replacement",
@@ -218,7 +218,7 @@ var logMessages = []logMessage{
 	{
 		text:   "dropped record of a read without a grant",
 		former: "a read without a grant is not written down",
-		advice: "[`code`](errors.md) gives the reason why the log permanently rejected the record",
+		advice: "[`code`](reference/errors.md) gives the reason why the log permanently rejected the record",
 	},
 	{
 		text:   "invalid cosignature from peer",
@@ -228,7 +228,7 @@ var logMessages = []logMessage{
 	{
 		text:   "leader tried to rewrite final entries",
 		former: "a leader wants to rewrite what is final",
-		advice: "**investigate immediately**: this node stops; see [the procedure](operations.md#a-damaged-node)",
+		advice: "**investigate immediately**: this node stops; see [the procedure](guides/operator/operations.md#a-damaged-node)",
 	},
 	{
 		text:   "no reachable node has an intact copy of a corrupt document",
@@ -315,7 +315,7 @@ var logMessages = []logMessage{
 	},
 	{
 		text:   "restarting Raft: a leadership transfer is blocking writes",
-		advice: "writes resume after the next election; see [consensus](consensus.md#known-library-issues)",
+		advice: "writes resume after the next election; see [consensus](design/consensus.md#known-library-issues)",
 	},
 	{
 		text:   "restarting Raft: its last index no longer matches the ledger",

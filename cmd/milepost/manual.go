@@ -45,8 +45,7 @@ func manual(app *cli.App) string {
 		}
 		fmt.Fprintf(&b, ".TP\n.B %s\n%s\n", roff(s.env), roff(instead))
 	}
-	b.WriteString(".SH SEE ALSO\nThe pages in docs/ of the source: installing.md, watching.md, governance.md, " +
-		"access.md, scope.md, errors.md, format.md.\n")
+	b.WriteString(".SH SEE ALSO\nThe manual, starting with docs/README.md in the source or in /usr/share/doc/milepost.\n")
 	return b.String()
 }
 

@@ -76,7 +76,7 @@ var printedCommand = regexp.MustCompile(`^ {3,}((?:sudo|milepost|export|mkdir) .
 
 // commandBlocks returns the commands under a heading of the manual, grouped into blocks of consecutive lines.
 func commandBlocks(fatalf func(string, ...any), page, heading string) (blocks [][]string) {
-	text, err := os.ReadFile(filepath.Join("../../docs", page))
+	text, err := os.ReadFile(filepath.Join("../../docs/guides/operator", page))
 	if err != nil {
 		fatalf("%v", err)
 	}

@@ -248,7 +248,7 @@ func (s *setup) askAddress() error {
 		if s.known && v != s.entry.Address {
 			return fault.New("usage", "",
 				fmt.Sprintf("the cluster file lists node %s at %s", s.entry.ID, s.entry.Address)).
-				WithHint("change the address in the shared cluster file first; see docs/operations.md")
+				WithHint("change the address in the shared cluster file first; see docs/guides/operator/operations.md")
 		}
 		return nil
 	})
@@ -378,7 +378,7 @@ func (s *setup) make() error {
 			return fault.New("node_known", s.entry.ID,
 				"the log already has keys for this node, but they are not in "+cl.Path("keys")).
 				WithHint("copy the node's three key files there; if they are lost, " +
-					"the governors must replace the node (see docs/operations.md)")
+					"the governors must replace the node (see docs/guides/operator/operations.md)")
 		}
 	}
 	if err := os.MkdirAll(cl.Path(), 0o700); err != nil {

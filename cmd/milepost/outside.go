@@ -45,7 +45,7 @@ func outsideCommand() *cli.Command {
 	return &cli.Command{
 		Name: "outside", Usage: "manage the log's outside witnesses and RFC 3161 timestamp authorities",
 		Description: "The trust policy lists the outside parties, so each change is a proposal for the governors to sign\n" +
-			"(`member sign`) and for any member to submit (`member apply`). See docs/witnesses.md.",
+			"(`member sign`) and for any member to submit (`member apply`). See docs/guides/operator/witnesses.md.",
 		Subcommands: []*cli.Command{{
 			Name: "list", Usage: "list the current witnesses and authorities", Flags: clientFlags(), Action: listOutside,
 		}, {

@@ -13,7 +13,7 @@ import (
 	"github.com/milepost-log/milepost/verify/render"
 )
 
-// The procedure of docs/witnesses.md, with a real authority and a witness whose URL is wrong.
+// The procedure of docs/guides/operator/witnesses.md, with a real authority and a witness whose URL is wrong.
 func TestOutsideCommands(t *testing.T) {
 	t.Parallel()
 	authority := tsatest.Start(t, tsatest.Options{})

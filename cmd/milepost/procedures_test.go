@@ -61,7 +61,7 @@ func TestNoEmergencyProcedureIsUntested(t *testing.T) {
 	for _, path := range paths {
 		scripts += mustRead(t.Fatalf, path)
 	}
-	_, page, _ := strings.Cut(mustRead(t.Fatalf, "../../docs/governance.md"), "\n## Lost keys\n")
+	_, page, _ := strings.Cut(mustRead(t.Fatalf, "../../docs/guides/operator/governance.md"), "\n## Lost keys\n")
 	page, _, _ = strings.Cut(page, "\n## Change the governors\n")
 	headings := regexp.MustCompile(`(?m)^### (.*)$`).FindAllStringSubmatch(page, -1)
 	if len(headings) == 0 {
@@ -103,7 +103,7 @@ func mustRead(fatalf func(string, ...any), path string) string {
 
 // printedCommands returns the indented commands in a section of the manual, without the word milepost.
 func printedCommands(fatalf func(string, ...any), page, heading string) (commands []string) {
-	_, section, _ := strings.Cut(mustRead(fatalf, filepath.Join("../../docs", page)), "# "+heading+"\n")
+	_, section, _ := strings.Cut(mustRead(fatalf, filepath.Join("../../docs/guides/operator", page)), "# "+heading+"\n")
 	section, _, _ = strings.Cut(section, "\n#")
 	for line := range strings.Lines(strings.ReplaceAll(section, "\\\n", "")) {
 		if command, ok := strings.CutPrefix(line, "    milepost "); ok {

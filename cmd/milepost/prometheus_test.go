@@ -16,7 +16,7 @@ import (
 	"github.com/milepost-log/milepost/node/embed"
 )
 
-// A real Prometheus, configured as in docs/watching.md, scrapes every node and accepts the packaged alerts.
+// A real Prometheus, configured as in docs/guides/operator/watching.md, scrapes every node and accepts the packaged alerts.
 func TestDocumentedPrometheusSetup(t *testing.T) {
 	t.Parallel()
 	program, err := exec.LookPath("prometheus")
@@ -35,9 +35,9 @@ func TestDocumentedPrometheusSetup(t *testing.T) {
 	output(t, "key", "pem", c.Cluster.KeyPath("dealer.example/lyon", "tls"), "-o", in("prometheus"))
 	output(t, "cluster", "certificates", "--config", in("cluster.toml"), "--as", "dealer.example/lyon", "-o", in("nodes.crt"))
 
-	blocks := regexp.MustCompile("(?s)```yaml\n(.*?)```").FindAllStringSubmatch(readFile(t, "../../docs/watching.md"), -1)
+	blocks := regexp.MustCompile("(?s)```yaml\n(.*?)```").FindAllStringSubmatch(readFile(t, "../../docs/guides/operator/watching.md"), -1)
 	if len(blocks) == 0 || !strings.Contains(blocks[0][1], "scrape_configs") {
-		t.Fatal("docs/watching.md has no scrape_configs")
+		t.Fatal("docs/guides/operator/watching.md has no scrape_configs")
 	}
 	var addresses []string
 	for _, n := range c.Cluster.Nodes {

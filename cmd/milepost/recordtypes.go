@@ -39,7 +39,7 @@ func recordSchemaCommand() *cli.Command {
 
 func recordDocsCommand() *cli.Command {
 	return &cli.Command{
-		Name: "docs", Usage: "print the record type reference, docs/records.md", Hidden: true,
+		Name: "docs", Usage: "print the record type reference, docs/reference/records.md", Hidden: true,
 		Action: func(c *cli.Context) error {
 			if _, err := operands(c, 0, 0, "no arguments"); err != nil {
 				return err

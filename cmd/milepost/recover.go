@@ -26,7 +26,7 @@ func recoverCommand(own cli.Flag) *cli.Command {
 			"  2. Once --collect has every node's request (member request node), it drafts the genesis.\n" +
 			"  3. Once the governors have signed (member sign), it writes the genesis file, the policy and this node's data.\n" +
 			"The genesis names this node as the seed, which supplies the data. Start the other nodes with `node run`.\n" +
-			"The survivor's data is marked so that no node can run on it, but is otherwise unchanged. See docs/recovery.md.",
+			"The survivor's data is marked so that no node can run on it, but is otherwise unchanged. See docs/guides/operator/recovery.md.",
 		Flags: []cli.Flag{
 			configFlag, dirFlag, own, jsonFlag, documentsKeyFlag,
 			&cli.StringFlag{Name: "from", Required: true, Usage: "the data `DIRECTORY` of the stopped surviving node"},

@@ -27,7 +27,7 @@ func reportCommand() *cli.Command {
 	return &cli.Command{
 		Name: "report", Usage: "write the evidence report of a proof file, for a court or an insurer", ArgsUsage: "FILE",
 		Description: "The report is a self-contained HTML page that begins with the mileage verdict. If the file does not\n" +
-			"verify, the report explains why and shows no history. See docs/evidence.md.\n" +
+			"verify, the report explains why and shows no history. See docs/guides/buyer/evidence.md.\n" +
 			"With -o NAME.pdf, a local Chromium browser converts the report to PDF without using the network.\n" +
 			"--case prints one case alone: milepost prove VIN --with workshop -o car.mileproof && milepost report car.mileproof --case ID -o claim.pdf\n" +
 			"Exit status: 0 verified, 1 not verified (the report is still written), 2 the check could not be run.\n" +

@@ -107,7 +107,7 @@ func warnOfAdminKeysTogether(c *cli.Context, cl *cluster.Cluster, q *cluster.Req
 	}
 	if len(here) > 1 {
 		fmt.Fprintf(c.App.ErrWriter, "milepost: warning: losing this machine would lose %d admin keys: %s\n"+
-			"  move each to its administrator's own machine, or use --admin-request (docs/governance.md, Admit a member)\n",
+			"  move each to its administrator's own machine, or use --admin-request (docs/guides/operator/governance.md, Admit a member)\n",
 			len(here), strings.Join(here, ", "))
 	}
 }

@@ -16,7 +16,7 @@ const (
 
 // nodeAdvice is the hint for a log that has too many nodes.
 const nodeAdvice = "use fewer nodes: a member needs only a desk, which connects to other members' nodes; " +
-	"see docs/sizing.md"
+	"see docs/guides/operator/sizing.md"
 
 // PolicyTooLarge explains why a record that changes the nodes exceeds the size limit for records.
 func PolicyTooLarge(cause error) error {

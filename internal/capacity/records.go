@@ -31,13 +31,13 @@ func CheckRecord(r *record.Record, a *verify.Authority) error {
 		if previous == g.Last || slices.Contains(r.Envelope.Get("refs").Strings(), g.Policies[len(g.Policies)-1]) {
 			return fault.New("too_large", "body.policy",
 				fmt.Sprintf("the log has reached the limit of %d trust policies, which every proof file carries", maxPolicies)).
-				WithHint("bootstrap a new log and close this one; see docs/sizing.md")
+				WithHint("bootstrap a new log and close this one; see docs/guides/operator/sizing.md")
 		}
 	case "key.added/1":
 		if m := a.Members[r.Body.Get("name").Str]; m != nil && previous == m.Last && len(m.Keys) >= maxMemberKeys {
 			return fault.New("too_large", "body.key",
 				fmt.Sprintf("%s has reached the limit of %d keys, including revoked keys", m.Name, maxMemberKeys)).
-				WithHint("have the governors admit each site or group of devices as a separate member; see docs/sizing.md")
+				WithHint("have the governors admit each site or group of devices as a separate member; see docs/guides/operator/sizing.md")
 		}
 	}
 	return nil

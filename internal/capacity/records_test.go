@@ -67,7 +67,7 @@ func (d *drafter) addNode(id string) error {
 
 func wantAdvice(t *testing.T, err error) {
 	t.Helper()
-	if fault.Code(err) != "too_large" || !strings.Contains(fault.Hint(err), "docs/sizing.md") {
+	if fault.Code(err) != "too_large" || !strings.Contains(fault.Hint(err), "docs/guides/operator/sizing.md") {
 		t.Errorf("got %v with the hint %q, want too_large with advice", err, fault.Hint(err))
 	}
 }

@@ -187,7 +187,7 @@ func TestFullDiskSavesNoPartOfAVisit(t *testing.T) {
 	wantRecords(t, d.Cluster, vin, "odometer.reading", "service.visit")
 }
 
-// recoverLog continues a stopped log from a node's data directory, as in docs/recovery.md.
+// recoverLog continues a stopped log from a node's data directory, as in docs/guides/operator/recovery.md.
 func recoverLog(t *testing.T, old *desktest.Log, survivorDir string) *desktest.Log {
 	const id = "lyon2"
 	config := *old.Config()

@@ -51,7 +51,7 @@ var reverseProxies = map[string]reverseProxy{
 // start runs the proxy in front of a desk, and returns a transport that sends every request to the proxy.
 func (p reverseProxy) start(t *testing.T, program, deskAddress string) *http.Transport {
 	config := readRepositoryFile(t, "packaging/proxy/"+p.file)
-	if !strings.Contains(readRepositoryFile(t, "docs/desk-operations.md"), config) {
+	if !strings.Contains(readRepositoryFile(t, "docs/guides/operator/desk-operations.md"), config) {
 		t.Errorf("the manual does not show the current %s", p.file)
 	}
 	address, err := embed.FreeAddress()

@@ -67,7 +67,7 @@ func TestMetricsDuringAnOutage(t *testing.T) {
 			t.Errorf("an alert uses the unknown metric %s", name)
 		}
 	}
-	manual := readRepositoryFile(t, "docs/desk-operations.md")
+	manual := readRepositoryFile(t, "docs/guides/operator/desk-operations.md")
 	for _, name := range names.FindAllString(metrics, -1) {
 		if !strings.Contains(manual, name) {
 			t.Errorf("the manual does not describe %s", name)

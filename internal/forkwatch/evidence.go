@@ -23,7 +23,7 @@ const (
 	maxProofHashes      = 2 * verify.MaxProofHashes
 )
 
-// Evidence proves a fork to anyone who has the trust policy. docs/format.md specifies its encoding.
+// Evidence proves a fork to anyone who has the trust policy. docs/reference/format.md specifies its encoding.
 type Evidence struct {
 	Format  string `json:"format"`
 	Smaller string `json:"smaller"` // signed checkpoint

@@ -23,7 +23,7 @@ var (
 	punctuation = regexp.MustCompile(`[^\pL\pN _-]`)
 
 	// reference matches a page named in source code, with an optional "#anchor" or ", Heading".
-	reference = regexp.MustCompile(`\b(docs/[a-z-]+\.md)(?:#([a-z0-9-]+)|, ([A-Z][a-z ]+))?`)
+	reference = regexp.MustCompile(`\b(docs/[A-Za-z/-]+\.md)(?:#([a-z0-9-]+)|, ([A-Z][a-z ]+))?`)
 )
 
 // anchorOf returns the anchor that GitHub generates for a heading.
@@ -120,7 +120,7 @@ func TestPackagedLinks(t *testing.T) {
 
 func TestReferencesInSource(t *testing.T) {
 	root := os.DirFS(repository)
-	eachFile(t, root, []string{".go", ".toml", ".yml", ".service", ".env", ".html"}, func(name, text string) {
+	eachFile(t, root, []string{".go", ".toml", ".yml", ".service", ".env", ".html", ".txt"}, func(name, text string) {
 		if strings.HasSuffix(name, "_test.go") {
 			return
 		}
@@ -138,7 +138,7 @@ func TestREADMEListsEveryPage(t *testing.T) {
 		t.Fatal(err)
 	}
 	eachFile(t, os.DirFS(repository+"/docs"), []string{".md"}, func(name, _ string) {
-		if !strings.Contains(string(readme), "(docs/"+name) {
+		if name != "README.md" && !strings.Contains(string(readme), "(docs/"+name) {
 			t.Errorf("README.md does not link to docs/%s", name)
 		}
 	})

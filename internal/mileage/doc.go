@@ -7,5 +7,5 @@
 //
 // Results depend only on the arguments: there is no clock, floating-point arithmetic or dependence on map order.
 // Distances are in millimetres, dates in days since 1970, and a pace is in millimetres per day. The caller must have
-// verified the records. docs/judgement.md explains the rules and their thresholds.
+// verified the records. docs/reference/judgement.md explains the rules and their thresholds.
 package mileage

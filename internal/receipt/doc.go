@@ -1,4 +1,4 @@
-// Package receipt encodes and verifies receipts for off-log events, as specified in docs/format.md.
+// Package receipt encodes and verifies receipts for off-log events, as specified in docs/reference/format.md.
 //
 // An anchor is a log record that commits to a batch of such events. A verified receipt proves that a member had
 // recorded exactly this event by the time that the anchor was logged. It does not prove that the event is true, or

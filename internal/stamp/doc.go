@@ -1,4 +1,4 @@
-// Package stamp defines how RFC 3161 timestamps appear in trust policies and proof files; see docs/format.md,
+// Package stamp defines how RFC 3161 timestamps appear in trust policies and proof files; see docs/reference/format.md,
 // section 14.
 //
 // Both forms are ignored by verifiers that do not know them: an authority is a comment in the policy, and a timestamp

@@ -69,7 +69,7 @@ func (p *Plan) Next(rules jcs.Value) (*record.Type, jcs.Value, error) {
 	case len(p.outdated) > 0:
 		return nil, jcs.Value{}, fault.New("newer_needed", "",
 			"these nodes still run an older version: "+strings.Join(p.outdated, ", ")).
-			WithHint("install the new version on one node at a time; see docs/operations.md, Upgrade")
+			WithHint("install the new version on one node at a time; see docs/guides/operator/operations.md, Upgrade")
 	case len(p.unreachable) > 0:
 		return nil, jcs.Value{}, fault.New("newer_needed", "",
 			"cannot confirm the version of these unreachable nodes: "+strings.Join(p.unreachable, ", ")).

@@ -121,7 +121,7 @@ func (srv *Server) checkUpload(h *heads.Head, index uint64, digest string, may f
 	}
 	if !srv.enabled(fsm.DocumentErased) {
 		return nil, fault.New("not_allowed", "", "nodes store no documents until the log's rules enable "+fsm.DocumentErased+", because they could not be erased").
-			WithHint("docs/governance.md, Publish rules")
+			WithHint("docs/guides/operator/governance.md, Publish rules")
 	}
 	return d, srv.Gone(d.Name)
 }

@@ -7,7 +7,7 @@ import (
 	"github.com/milepost-log/milepost/verify/fleet"
 )
 
-// Endpoint defines one API operation: its handler, and its description in docs/api.md and OpenAPI.
+// Endpoint defines one API operation: its handler, and its description in docs/reference/api.md and OpenAPI.
 type Endpoint struct {
 	Pattern string // method and path, in http.ServeMux syntax
 	Who     audience
@@ -49,7 +49,7 @@ type notesBody struct {
 	Notes []string `json:"notes" doc:"record notes"`
 }
 
-// Endpoints returns the endpoints that this package serves, in the order of docs/api.md.
+// Endpoints returns the endpoints that this package serves, in the order of docs/reference/api.md.
 // The receiver may be nil if the handlers are not called.
 func (srv *Server) Endpoints() []Endpoint {
 	return []Endpoint{

@@ -23,7 +23,7 @@ func Describe(endpoints []Endpoint) []byte {
 		path = strings.ReplaceAll(path, "...}", "}")
 		op := object{"summary": e.Says, "operationId": operationID(method, path), "parameters": parametersOf(path, e.Query), "responses": object{
 			"200":     object{"description": "done", "content": contentOf(e.Gives, schemas)},
-			"default": object{"description": "an error; docs/errors.md lists the codes", "content": object{InJSON: object{"schema": schemaRef("Error")}}},
+			"default": object{"description": "an error; docs/reference/errors.md lists the codes", "content": object{InJSON: object{"schema": schemaRef("Error")}}},
 		}}
 		if e.Whom != "" {
 			op["description"] = "For " + e.Whom + "."
@@ -43,7 +43,7 @@ func Describe(endpoints []Endpoint) []byte {
 	doc := object{
 		"openapi": "3.1.0",
 		"info": object{"title": "milepost", "version": "v1", "license": object{"name": "Apache-2.0"},
-			"description": "The API of a node in a shared log of vehicle histories; see docs/api.md. Clients authenticate the node by its pinned TLS key, not through a certificate authority."},
+			"description": "The API of a node in a shared log of vehicle histories; see docs/reference/api.md. Clients authenticate the node by its pinned TLS key, not through a certificate authority."},
 		"servers": []object{{"url": "https://{address}", "variables": object{"address": object{"default": "127.0.0.1:7401"}}}},
 		"paths":   paths,
 		"components": object{"schemas": schemas, "securitySchemes": object{

@@ -59,7 +59,7 @@ func (srv *Server) prepareRemoval(ctx context.Context, r *record.Record) (refusa
 		return nil, nil
 	}
 	return nil, fault.New("documents_pending", "", "node "+id+" must transfer its documents before it is removed").Because(err).
-		WithHint("`milepost cluster remove` waits for the transfer; if it cannot finish, see docs/documents.md, Removing a node")
+		WithHint("`milepost cluster remove` waits for the transfer; if it cannot finish, see docs/guides/staff/documents.md, Removing a node")
 }
 
 // requestDrain asks a node, which may be this one, to prepare for its removal.

@@ -49,7 +49,7 @@ func noHandler(mux *http.ServeMux, w http.ResponseWriter, r *http.Request) error
 			return fault.New("method", "", "this endpoint supports "+method+" only")
 		}
 	}
-	return fault.New("not_found", "", "there is no endpoint at this path").WithHint("docs/api.md lists the endpoints")
+	return fault.New("not_found", "", "there is no endpoint at this path").WithHint("docs/reference/api.md lists the endpoints")
 }
 
 // HTTPStatus returns the HTTP status for an error code.

@@ -123,7 +123,7 @@ func ParseCluster(data []byte) (*Cluster, error) {
 			row, _ := strict.Errors[0].Position()
 			e.Where = fmt.Sprintf("line %d", row)
 			e.What = fmt.Sprintf("the key %q is unknown", strings.Join(strict.Errors[0].Key(), "."))
-			e.Hint = "docs/configuration.md lists the valid keys"
+			e.Hint = "docs/reference/configuration.md lists the valid keys"
 		case errors.As(err, &syntax):
 			row, col := syntax.Position()
 			e.Where = fmt.Sprintf("line %d, column %d", row, col)

@@ -32,7 +32,7 @@ func refuseContradicted(dir string) error {
 		return nil
 	}
 	return fault.New("contradiction", filepath.Join(dir, "evidence"), fmt.Sprintf("the log has stopped because %d checkpoints contradict each other", len(heads))).
-		WithHint("find out which tree is wrong before starting any node (docs/threat-model.md, Using evidence), then move the checkpoints to a safe place")
+		WithHint("find out which tree is wrong before starting any node (docs/design/threat-model.md, Using evidence), then move the checkpoints to a safe place")
 }
 
 // ClearUnfinished removes empty databases whose creation was interrupted by a full disk.
@@ -64,5 +64,5 @@ func RefuseForgotten(c *cluster.Cluster, id, origin string) error {
 		return err
 	}
 	return fault.New("data_missing", c.DataPath(id), fmt.Sprintf("node %s has run before, but its ledger is missing", id)).
-		WithHint("check that the data disk is mounted; if the data is lost, run `milepost node restore --rejoin`: docs/operations.md, A lost disk")
+		WithHint("check that the data disk is mounted; if the data is lost, run `milepost node restore --rejoin`: docs/guides/operator/operations.md, A lost disk")
 }

@@ -42,7 +42,7 @@ func mustHaveNoData(c *cluster.Cluster, id string) error {
 		return occupied.WithHint("the node is already rejoining, and resumes when you start it: " + start)
 	}
 	return occupied.WithHint("if this is the node's data, start the node: " + start +
-		"; if the data is damaged, see docs/operations.md, Discard damaged data")
+		"; if the data is damaged, see docs/guides/operator/operations.md, Discard damaged data")
 }
 
 // requirePeers fails unless the cluster file lists another node. It is called for a log that once had a single node.
@@ -52,6 +52,6 @@ func requirePeers(c *cluster.Cluster, id string) error {
 	}
 	return fault.New("restore_same_node", "node "+id,
 		"this is the log's only node, so no peer can confirm which checkpoints it has signed").
-		WithHint("continue the log from a backup with `milepost node recover`: docs/recovery.md; " +
+		WithHint("continue the log from a backup with `milepost node recover`: docs/guides/operator/recovery.md; " +
 			"if the log has other nodes, add them to the cluster file")
 }

@@ -159,7 +159,7 @@ func (d *doctor) examineFounding() {
 		// Only the governors can change the policy, so this is not a fault of a member's machine.
 		d.ok("policy", "%d of %d nodes, tolerates no dishonest node", p.Quorum(), p.Of())
 	case p.Tolerates() == 0:
-		d.addFinding(Warning, "policy", "see docs/threat-model.md, Quorums",
+		d.addFinding(Warning, "policy", "see docs/design/threat-model.md, Quorums",
 			"%d of %d nodes: the policy tolerates no dishonest node", p.Quorum(), p.Of())
 	default:
 		d.ok("policy", "%d of %d nodes, tolerates %d dishonest", p.Quorum(), p.Of(), p.Tolerates())
@@ -219,7 +219,7 @@ func (d *doctor) examineKeys() {
 			d.fails("keys", err)
 			if errors.Is(err, fs.ErrNotExist) {
 				d.lines[len(d.lines)-1].Do = "restore the key file from your backup; if it is lost, " +
-					"register a new key (see docs/governance.md)"
+					"register a new key (see docs/guides/operator/governance.md)"
 			}
 			continue
 		}
@@ -238,7 +238,7 @@ func (d *doctor) examineKeys() {
 				}
 			}
 			d.addFinding(Wrong, "keys",
-				"find the file of that key, or ask the governors to register this one (docs/governance.md)",
+				"find the file of that key, or ask the governors to register this one (docs/guides/operator/governance.md)",
 				"%s of %s is %s, the log has %s in force", use, d.id, governance.KeyID(public), governance.KeyID(want))
 		case !known && d.registered(use) != "" && d.registered(use) != public:
 			d.addFinding(Warning, "keys", "run the check again when a node is reachable",
@@ -265,7 +265,7 @@ func (d *doctor) examineAddress() {
 		if entry, err := d.cl.Node(d.id); err == nil && n.ID == d.id && n.Address != entry.Address {
 			d.addFinding(Warning, "config",
 				"correct the address in the [[node]] table and restart the node, "+
-					"or ask the governors to register it (see docs/operations.md)",
+					"or ask the governors to register it (see docs/guides/operator/operations.md)",
 				"%s is registered at %s, but the cluster file has %s", d.id, n.Address, entry.Address)
 		}
 	}

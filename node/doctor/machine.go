@@ -269,7 +269,7 @@ func (d *doctor) examineTree(heads []*health.Head, names []string) {
 		roots[root] = append(roots[root], names[i])
 	}
 	if len(roots) > 1 {
-		d.addFinding(Wrong, "tree", "save the checkpoints as evidence, and read docs/threat-model.md before continuing",
+		d.addFinding(Wrong, "tree", "save the checkpoints as evidence, and read docs/design/threat-model.md before continuing",
 			"the nodes have different trees at size %d: %v", size, roots)
 		return
 	}

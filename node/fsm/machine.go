@@ -298,7 +298,7 @@ func (s *Machine) applyRecord(tx *log.Tx, ledgerIndex uint64, pos int, r *record
 	// A node's operator must be a member. Only nodes enforce this rule. Offline verifiers cannot check it, because a
 	// proof file contains the membership histories of record authors only.
 	if m := r.Body.Get("member").Str; r.Type == "node.added/1" && s.Auth.Members[m] == nil {
-		o.Err = fault.New("no_member", "body.member", m+" is not an admitted member and cannot operate a node").WithHint("admit the member first: docs/governance.md")
+		o.Err = fault.New("no_member", "body.member", m+" is not an admitted member and cannot operate a node").WithHint("admit the member first: docs/guides/operator/governance.md")
 		return nil
 	}
 	shares, refused, err := sharesOf(tx, r, t)

@@ -85,7 +85,7 @@ func sharesOf(tx *log.Tx, r *record.Record, at int64) (states map[string][]byte,
 func NoShare(r *record.Record, subject string) error {
 	advice := "omit unnecessary data and put long texts in attachments"
 	if r.Def != nil && r.Def.Governed() {
-		advice = "the governors can still add and revoke the member's keys; see docs/sizing.md"
+		advice = "the governors can still add and revoke the member's keys; see docs/guides/operator/sizing.md"
 	}
 	return fault.New("history_share", "", fmt.Sprintf("%s has added so much to %s that proof files would grow too large", r.Author, subject)).
 		WithHint(fmt.Sprintf("the quota refills by %d kB a day; %s", shareDaily>>10, advice))

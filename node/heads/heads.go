@@ -65,7 +65,7 @@ var (
 const File = "heads.db"
 
 // ReplaceNode is the hint for corruption that a node cannot repair.
-const ReplaceNode = "restore the node from its peers: docs/operations.md, A damaged node"
+const ReplaceNode = "restore the node from its peers: docs/guides/operator/operations.md, A damaged node"
 
 // Open opens or creates heads.db. It converts bbolt's panics on corrupt pages into errors with code heads_corrupt.
 func Open(dir string) (h *Store, err error) {

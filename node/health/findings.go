@@ -63,7 +63,7 @@ func (o *Overview) findAll(addFinding func(node, code, hint, format string, args
 			"%d nodes cosign, and %d are needed to acknowledge anything", o.Cosigning, o.Quorum)
 	}
 	if o.Tolerates == 0 {
-		addFinding("", "tolerates_none", "see docs/threat-model.md, Quorums", "the policy tolerates no dishonest node")
+		addFinding("", "tolerates_none", "see docs/design/threat-model.md, Quorums", "the policy tolerates no dishonest node")
 	}
 	var know, lack []string
 	for i := range o.Nodes {
@@ -133,7 +133,7 @@ func (o *Overview) findNode(v *NodeView, addFinding func(node, code, hint, forma
 	for _, r := range st.Refused {
 		if r.Grave() {
 			addFinding(r.Node, r.Error.Code,
-				"one of the two nodes is dishonest or has lost data: compare with the other nodes; docs/threat-model.md, "+
+				"one of the two nodes is dishonest or has lost data: compare with the other nodes; docs/design/threat-model.md, "+
 					"Using evidence",
 				"rejected by %s %s since %s: %s", v.Node, times(r.Count), r.Since, r.Error.Error)
 		}

@@ -249,7 +249,7 @@ func (w *Watch) joining(ctx context.Context) (done bool, err error) {
 	case v == nil:
 		return false, fault.Refuse(fault.New("node_unknown", "", "the log has no registered node "+w.ID).
 			WithHint("draft node.added with `milepost member propose`, collect the signatures, " +
-				"and pass the proposal file; see docs/operations.md"))
+				"and pass the proposal file; see docs/guides/operator/operations.md"))
 
 	}
 	st, err := w.status(ctx, w.Client.To(v.Address, v.TLS.VKey))
@@ -320,7 +320,7 @@ func (w *Watch) leaving(ctx context.Context) (done bool, err error) {
 		}
 		return false, fault.Refuse(fault.New("node_registered", "", "node "+w.ID+" is registered, and no record removes it").
 			WithHint("draft node.removed with `milepost member propose`, collect the signatures, " +
-				"and pass the proposal file; see docs/operations.md"))
+				"and pass the proposal file; see docs/guides/operator/operations.md"))
 
 	}
 	if slices.ContainsFunc(refStatus.Peers, func(p client.PeerStatus) bool { return p.Node == w.ID }) {

@@ -42,7 +42,7 @@ func (w *Workshop) draft(data []byte) (string, error) {
 	for _, f := range v.Obj {
 		if kind, ok := unsignedFields[f.Name]; !ok || f.Value.Kind != kind {
 			return "", fault.New("field", f.Name, "the field is unknown or has the wrong type").
-				WithHint("fields are actor, attachments, body, event_time, refs, subjects, type, vehicle: docs/outbox.md")
+				WithHint("fields are actor, attachments, body, event_time, refs, subjects, type, vehicle: docs/guides/integrator/outbox.md")
 		}
 	}
 	def, err := record.NamedType(v.Get("type").Str)

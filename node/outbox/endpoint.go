@@ -123,7 +123,7 @@ func (w *Workshop) handler() http.Handler {
 	mux.HandleFunc("/", func(rw http.ResponseWriter, r *http.Request) {
 		err := w.admit(r)
 		if err == nil {
-			err = fault.New("not_found", "", "no such route").WithHint("docs/api.md lists the routes")
+			err = fault.New("not_found", "", "no such route").WithHint("docs/reference/api.md lists the routes")
 		}
 		w.refuse(rw, err)
 	})
@@ -141,7 +141,7 @@ func (w *Workshop) admit(r *http.Request) error {
 	token, ok := strings.CutPrefix(r.Header.Get("Authorization"), "Bearer ")
 	if !ok || subtle.ConstantTimeCompare([]byte(token), []byte(w.cfg.Token)) != 1 {
 		return fault.New("unauthenticated", "Authorization", "the token is missing or incorrect").
-			WithHint("send Authorization: Bearer with the content of the token file: docs/outbox.md")
+			WithHint("send Authorization: Bearer with the content of the token file: docs/guides/integrator/outbox.md")
 	}
 	return nil
 }

@@ -23,7 +23,7 @@ func (q *Inquiry) Trouble(bounds *Bounds) error {
 		}
 		return fault.New("set_back", "", text).WithHint(hint)
 	}
-	const recovery = "restore newer files if you have them; otherwise recover the log from the most complete data directory: docs/recovery.md"
+	const recovery = "restore newer files if you have them; otherwise recover the log from the most complete data directory: docs/guides/operator/recovery.md"
 	silent := q.silent()
 	switch {
 	case bounds == nil && len(silent) == 0:
@@ -35,7 +35,7 @@ func (q *Inquiry) Trouble(bounds *Bounds) error {
 		return nil
 	}
 	if holder := q.onlyHolder(bounds.Floor); holder != nil {
-		return trouble("recover the log from "+holder.ID+"'s directory: docs/recovery.md",
+		return trouble("recover the log from "+holder.ID+"'s directory: docs/guides/operator/recovery.md",
 			"%s has the ledger up to entry %d, and no voter has more than %d", holder.ID, holder.Reach.Applied.Index, q.newestOfVoters().Index)
 	}
 	if own.SetBack {

@@ -137,5 +137,5 @@ func isConfiguration(b []byte) (ok bool) {
 
 func corrupt(what string) *fault.Error {
 	return fault.New("ledger_corrupt", "", "the ledger is damaged: "+what).
-		WithHint("run `milepost node check` to locate the damage, and see docs/operations.md for the remedy")
+		WithHint("run `milepost node check` to locate the damage, and see docs/guides/operator/operations.md for the remedy")
 }

@@ -65,7 +65,7 @@ func (s *Store) Repair(index uint64, stored []byte) error {
 	refuse := func(why string) error {
 		return fault.New("ledger_repair", "",
 			fmt.Sprintf("entry %d of the ledger cannot be repaired in place: %s", index, why)).
-			WithHint("restore the node from its peers: docs/operations.md, A damaged node")
+			WithHint("restore the node from its peers: docs/guides/operator/operations.md, A damaged node")
 	}
 	if index > s.applied() {
 		return refuse("the entry has not been applied yet")

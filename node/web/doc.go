@@ -6,5 +6,5 @@
 // node; they are never logged or stored. Requests are limited in size, number and duration.
 //
 // The site does not judge proof files: the page's verifier does. Anyone who controls the site can replace that page,
-// however; see docs/threat-model.md.
+// however; see docs/design/threat-model.md.
 package web

@@ -25,7 +25,7 @@ import (
 	"github.com/milepost-log/milepost/verify"
 )
 
-// The worked example of docs/format.md.
+// The worked example of docs/reference/format.md.
 const carVIN = "1N4AZ0CP1DC900001"
 
 var carTime = time.Date(2026, 5, 4, 11, 0, 0, 0, time.UTC)

@@ -53,7 +53,7 @@ func ListenHint(err error) string {
 	case errors.Is(err, syscall.EADDRNOTAVAIL):
 		return "check that the address belongs to this machine and its network is up; if peers use a different address, set listen in the [[node]] entry"
 	case errors.Is(err, syscall.EACCES):
-		return "a port below 1024 needs CAP_NET_BIND_SERVICE (docs/installing.md): choose a higher one"
+		return "a port below 1024 needs CAP_NET_BIND_SERVICE (docs/guides/operator/installing.md): choose a higher one"
 	}
 	return "check whether another program is using the port"
 }

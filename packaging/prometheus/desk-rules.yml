@@ -1,4 +1,4 @@
-# Prometheus alerts for the desk and the website. docs/desk-operations.md explains the metrics.
+# Prometheus alerts for the desk and the website. docs/guides/operator/desk-operations.md explains the metrics.
 groups:
   - name: milepost-desk
     rules:

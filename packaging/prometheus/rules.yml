@@ -1,10 +1,10 @@
-# Alerts for Prometheus. Page an operator for the first group; docs/watching.md explains each metric.
+# Alerts for Prometheus. Page an operator for the first group; docs/guides/operator/watching.md explains each metric.
 groups:
   - name: milepost-now
     rules:
       - alert: MilepostContradiction
         expr: increase(milepost_refused_heads_total[10m]) > 0 or max by (peer) (milepost_peer_silent{code="root_mismatch"}) > 0
-        annotations: {summary: "conflicting trees: a node is dishonest or has lost data; preserve the evidence directory and read docs/threat-model.md"}
+        annotations: {summary: "conflicting trees: a node is dishonest or has lost data; preserve the evidence directory and read docs/design/threat-model.md"}
       - alert: MilepostNoQuorum
         expr: max(milepost_quorum_wait_seconds) > 30
         annotations: {summary: "records are not being acknowledged: run milepost cluster status"}
@@ -86,7 +86,7 @@ groups:
         annotations: {summary: "backups are failing: see the node's diagnostic log"}
       - alert: MilepostDamage
         expr: milepost_damage_found_total > 0
-        annotations: {summary: "corruption found, so the disk or memory may be failing: see docs/operations.md"}
+        annotations: {summary: "corruption found, so the disk or memory may be failing: see docs/guides/operator/operations.md"}
       - alert: MilepostDamageStays
         expr: milepost_damaged_entries > 0
         for: 1h
@@ -116,7 +116,7 @@ groups:
       - alert: MilepostOutsideDown
         expr: milepost_outside_up == 0
         for: 30m
-        annotations: {summary: "the {{ $labels.kind }} {{ $labels.name }} is failing: see docs/witnesses.md"}
+        annotations: {summary: "the {{ $labels.kind }} {{ $labels.name }} is failing: see docs/guides/operator/witnesses.md"}
       - alert: MilepostWitnessConflict
         expr: increase(milepost_outside_failures_total{code="witness_conflict"}[15m]) > 2
         annotations: {summary: "the witness {{ $labels.name }} reports a checkpoint that is not in this node's log"}

@@ -67,7 +67,7 @@ func dvsaTable(in io.Reader, list bool) ([]byte, error) {
 		}
 		return nil, fault.New("import_header", "",
 			"the file is JSON, but not in the format of DVSA's MOT history API").Because(err).
-			WithHint("convert it to CSV, or submit JSON records through the watched folder: docs/outbox.md")
+			WithHint("convert it to CSV, or submit JSON records through the watched folder: docs/guides/integrator/outbox.md")
 	}
 	limited := &io.LimitedReader{R: in, N: maxVehicleJSON}
 	d := json.NewDecoder(limited)

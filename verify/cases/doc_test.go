@@ -10,7 +10,7 @@ import (
 	"testing"
 )
 
-var update = flag.Bool("update", false, "write the tables of docs/cases.md anew")
+var update = flag.Bool("update", false, "write the tables of docs/guides/staff/cases.md anew")
 
 var conditionWords = map[string]string{
 	"was:refused": "the claim was refused", "was:partly": "the claim was partly approved", "unique:yes": "if the part is unique", "unique:no": "if the part is not unique",
@@ -91,10 +91,10 @@ func or(s string) string {
 	return s
 }
 
-// The tables in docs/cases.md match the state machines in the code.
+// The tables in docs/guides/staff/cases.md match the state machines in the code.
 func TestDocTables(t *testing.T) {
 	t.Parallel()
-	const path = "../../docs/cases.md"
+	const path = "../../docs/guides/staff/cases.md"
 	data, err := os.ReadFile(path)
 	if err != nil {
 		t.Fatal(err)

@@ -137,7 +137,7 @@ func (w *wording) genesis() {
 	if level := w.b.Get("feature_level").Int; level > 1 {
 		w.line("feature level %d: nodes and verifiers that do not support it refuse this log", level)
 	}
-	w.line("rules version %d: %d types of record, with the writers listed in docs/records.md", w.b.Get("rules").Get("version").Int, len(w.b.Get("rules").Get("types").List))
+	w.line("rules version %d: %d types of record, with the writers listed in docs/reference/records.md", w.b.Get("rules").Get("version").Int, len(w.b.Get("rules").Get("types").List))
 }
 
 func nodeLine(n jcs.Value) string {

@@ -8,7 +8,7 @@ import (
 	"github.com/milepost-log/milepost/internal/mileage/typo"
 )
 
-// The expected results were worked out by hand; docs/judgement.md explains several.
+// The expected results were worked out by hand; docs/reference/judgement.md explains several.
 func TestBreaks(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct {

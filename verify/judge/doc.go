@@ -1,5 +1,5 @@
 // Package judge tests whether an odometer that never runs backwards could have produced a vehicle's readings. It
-// finds the readings that contradict each other and, where possible, names the suspect one. docs/judgement.md is the
+// finds the readings that contradict each other and, where possible, names the suspect one. docs/reference/judgement.md is the
 // specification; package buyer builds the verdict on the result.
 //
 // A part is a set of readings that can be converted to one mileage scale. Each reading has a weight, which reflects

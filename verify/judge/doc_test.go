@@ -8,7 +8,7 @@ import (
 	"testing"
 )
 
-var update = flag.Bool("update", false, "write the table of docs/judgement.md anew")
+var update = flag.Bool("update", false, "write the table of docs/reference/judgement.md anew")
 
 // why gives each parameter's unit and rationale.
 var why = map[string]string{
@@ -41,9 +41,9 @@ var why = map[string]string{
 	"weight_admitted":        "weight of a reading that a decision admitted as evidence",
 }
 
-// docs/judgement.md lists the parameters that the code uses.
+// docs/reference/judgement.md lists the parameters that the code uses.
 func TestDocTable(t *testing.T) {
-	const path, begin, end = "../../docs/judgement.md", "<!-- parameters, written by go test ./verify/judge -run Doc -update -->\n", "<!-- end -->"
+	const path, begin, end = "../../docs/reference/judgement.md", "<!-- parameters, written by go test ./verify/judge -run Doc -update -->\n", "<!-- end -->"
 	data, err := os.ReadFile(path)
 	if err != nil {
 		t.Fatal(err)

@@ -15,7 +15,7 @@ const (
 	maxValue = record.MaxOdometer
 )
 
-// Params holds the judgement's parameters under one version of the rules. docs/judgement.md gives the reason for
+// Params holds the judgement's parameters under one version of the rules. docs/reference/judgement.md gives the reason for
 // each value.
 type Params struct {
 	Rules int64 // rules version, for output only

@@ -5,7 +5,7 @@ import (
 	"testing"
 )
 
-// The version 1 parameters match docs/judgement.md. Old proofs depend on these defaults unless their rules override
+// The version 1 parameters match docs/reference/judgement.md. Old proofs depend on these defaults unless their rules override
 // them.
 func TestVersion1(t *testing.T) {
 	t.Parallel()

@@ -19,7 +19,7 @@ func (q *inquiry) conclude() {
 }
 
 // outcome evaluates the readings, ignoring open disputes and withheld records. It follows the result table in
-// docs/judgement.md: the first matching row determines the result, and every matching row adds its reason.
+// docs/reference/judgement.md: the first matching row determines the result, and every matching row adds its reason.
 func (q *inquiry) outcome() Outcome {
 	decided := len(q.out.Corrected)+len(q.out.Excluded)+len(q.out.Admitted) > 0
 	o := Outcome{Result: Logical}

@@ -14,21 +14,21 @@ import (
 	"github.com/milepost-log/milepost/verify/judge"
 )
 
-// Report is the JSON form of a verifier's report; see docs/format.md, section 10. The doc and enum tags are copied
+// Report is the JSON form of a verifier's report; see docs/reference/format.md, section 10. The doc and enum tags are copied
 // into the JSON Schema.
 type Report struct {
 	Answer      *buyer.Answer `json:"answer,omitempty" doc:"inference: the mileage verdict; absent if the file is not about a vehicle"`
 	Verified    bool          `json:"verified"`
-	Code        string        `json:"code,omitempty" doc:"why the file is not verified: docs/format.md, section 9"`
+	Code        string        `json:"code,omitempty" doc:"why the file is not verified: docs/reference/format.md, section 9"`
 	Reason      string        `json:"reason,omitempty" doc:"why the file is not verified, as a sentence"`
 	Hint        string        `json:"hint,omitempty" doc:"what to do"`
-	Scope       string        `json:"scope" doc:"what is shown, as a sentence (docs/format.md, 9.9), or: nothing is established"`
+	Scope       string        `json:"scope" doc:"what is shown, as a sentence (docs/reference/format.md, 9.9), or: nothing is established"`
 	Subject     string        `json:"subject" doc:"name of the history; empty if it could not be read"`
 	Origin      string        `json:"origin" doc:"according to the trust policy"`
 	Fingerprint string        `json:"fingerprint" doc:"fingerprint of the trust policy's log, in groups of four"`
 	TreeSize    uint64        `json:"tree_size" doc:"size of the checkpoint that satisfies the policy: the file's own or a later bridge's; 0 if there is none"`
 	Root        string        `json:"root" doc:"root hash of that checkpoint; empty if there is none"`
-	AsOf        string        `json:"complete_as_of,omitempty" doc:"time up to which the history is complete (docs/format.md, 9.4); a later bridge does not advance it"`
+	AsOf        string        `json:"complete_as_of,omitempty" doc:"time up to which the history is complete (docs/reference/format.md, 9.4); a later bridge does not advance it"`
 	Records     int           `json:"records" doc:"entries of the subject's history"`
 	Withheld    int           `json:"withheld" doc:"how many of them are withheld"`
 	Tolerates   int           `json:"tolerates_liars" doc:"dishonest cosigners that the policy tolerates"`
@@ -36,7 +36,7 @@ type Report struct {
 	Warnings    []string      `json:"warnings"`
 	Outside     *Outside      `json:"outside,omitempty" doc:"outside witnesses and RFC 3161 timestamps; present if the file is genuine"`
 	// The following fields are inferences. They are present for a verified vehicle file.
-	Judgement json.RawMessage `json:"judgement,omitempty" doc:"inference: docs/judgement.md"`
+	Judgement json.RawMessage `json:"judgement,omitempty" doc:"inference: docs/reference/judgement.md"`
 	Cases     []Case          `json:"cases,omitempty" doc:"inference: the vehicle's cases as of complete_as_of, including workshop cases if the file has that history; for a recall, the campaign and each vehicle's case"`
 	Recalls   []string        `json:"open_recalls,omitempty" doc:"inference: campaigns that are open on the vehicle; where withheld is not 0, there may be others"`
 

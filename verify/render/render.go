@@ -85,7 +85,7 @@ func Authors(results []verify.Result) string {
 	return "Authors, as admitted to the log:\n" + strings.Join(sorted(lines), "")
 }
 
-// KindOfMember returns the name of a member kind; see docs/records.md.
+// KindOfMember returns the name of a member kind; see docs/reference/records.md.
 func KindOfMember(kind string) string { return english.MemberKind(kind) }
 
 // sorted lists the values of a map in the order of its keys.

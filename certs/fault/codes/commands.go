@@ -42,7 +42,7 @@ var commandErrors = Section{Title: "Command line and import", Codes: []Code{
 	{"import_changed", refused, 0,
 		"a row conflicts with the member's records on the log: a different mileage at the same time, or a work " +
 			"order that reappears",
-		"see [importing.md](importing.md#contradictions)"},
+		"see [importing.md](guides/integrator/importing.md#contradictions)"},
 	{"import_header", failed, 0, "the header is not recognised, or lacks a required column", "use `--map`"},
 	{"import_mapping", failed, 0, "the column mapping is invalid", "see `milepost record import --help`"},
 	{"import_zone", failed, 0, "the timestamps have no time zone and none was specified",

@@ -2,7 +2,7 @@ package codes
 
 var outsideErrors = Section{
 	Title: "Outside witnesses and timestamps",
-	Says:  "See [witnesses.md](witnesses.md). None of these errors delays or prevents the acknowledgement of a record.",
+	Says:  "See [witnesses.md](guides/operator/witnesses.md). None of these errors delays or prevents the acknowledgement of a record.",
 	Codes: []Code{
 		{"witness_missing", refused, 0, "fewer outside witnesses cosigned the file than `--require-witnesses` demands",
 			"run `milepost policy refresh` on the file, and check that your trust policy is current"},
@@ -17,9 +17,9 @@ var outsideErrors = Section{
 		{"witness_keys", never, 0, "a witness does not know the log, or the log key of the current leader",
 			"send the output of `milepost outside keys` to the witness's operator"},
 		{"witness_conflict", never, 0, "a witness reports a checkpoint that is not in this node's log",
-			"[investigate immediately](witnesses.md#failures)"},
+			"[investigate immediately](guides/operator/witnesses.md#failures)"},
 		{"timestamp_form", never, 0, "a timestamp is malformed, too large, or uses an unsupported algorithm",
-			"check the URL, and the [requirements for an authority](witnesses.md#add-a-timestamp-authority)"},
+			"check the URL, and the [requirements for an authority](guides/operator/witnesses.md#add-a-timestamp-authority)"},
 		{"timestamp_bad", never, 0, "a timestamp was altered, or was issued for other data",
 			"request a new proof file; on a node, investigate the authority or the peer"},
 		{"timestamp_foreign", never, 0, "a timestamp was not signed under a certificate that the trust policy lists",

@@ -9,7 +9,7 @@ var (
 	never    []int         // the code never terminates a command
 )
 
-// sections lists the error codes in the order used by docs/errors.md.
+// sections lists the error codes in the order used by docs/reference/errors.md.
 var sections = []Section{
 	temporaryErrors,
 	requestErrors,

@@ -1,7 +1,7 @@
 package codes
 
 var verificationErrors = Section{Title: "Verification",
-	Says: "Section 9 of [format.md](format.md) lists the codes for each verification step.",
+	Says: "Section 9 of [format.md](reference/format.md) lists the codes for each verification step.",
 	Do:   "obtain the file again; if the error persists, do not rely on the file",
 	Codes: []Code{
 		{"proof_form", refused, 0, "the proof file or tlog-proof is malformed or not canonical", ""},

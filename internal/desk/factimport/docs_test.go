@@ -11,7 +11,7 @@ import (
 )
 
 func TestManualListsEveryKind(t *testing.T) {
-	page, err := os.ReadFile("../../../docs/profiles.md")
+	page, err := os.ReadFile("../../../docs/guides/staff/profiles.md")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -19,7 +19,7 @@ func TestManualListsEveryKind(t *testing.T) {
 		columns := slices.DeleteFunc(Layout(name).Optional, func(c string) bool { return slices.Contains(PersonColumns, c) })
 		row := fmt.Sprintf("| `%s` | %s | %s |", name, kind.Owner.Label(), strings.Join(columns, ", "))
 		if !strings.Contains(string(page), row) {
-			t.Errorf("docs/profiles.md lacks the row\n%s", row)
+			t.Errorf("docs/guides/staff/profiles.md lacks the row\n%s", row)
 		}
 	}
 }

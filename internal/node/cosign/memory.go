@@ -61,7 +61,7 @@ func (w *Witness) Forgotten() error {
 		return nil
 	}
 	const contradicted = "the other nodes have dropped records that this node cosigned, so one may be dishonest: " +
-		"see docs/operations.md, A lost disk"
+		"see docs/guides/operator/operations.md, A lost disk"
 	view := w.cfg.Heads.Newest()
 	if view != nil {
 		defer view.Release()

@@ -235,7 +235,7 @@ func (m *Manager) caughtUp(ctx context.Context, id string) (*client.Status, erro
 	if st.Root != verify.Hex(root) {
 		return nil, fault.New("root_mismatch", "",
 			fmt.Sprintf("the tree of %s at size %d differs from the tree of the leader, %s", id, st.TreeSize, m.cfg.ID)).
-			WithHint("run `milepost audit` on both nodes to find the faulty one, and see docs/threat-model.md")
+			WithHint("run `milepost audit` on both nodes to find the faulty one, and see docs/design/threat-model.md")
 	}
 	return st, nil
 }

@@ -109,7 +109,7 @@ func checkCosigners(r *record.Record, current []*verify.Policy, next *verify.Pol
 		return fault.New("few_cosigners", "", fmt.Sprintf("the change cannot complete, and was not recorded: "+
 			"the %s policy needs %d of %d nodes to cosign it, and these cannot: %s", which, p.Quorum(), p.Of(), names)).
 			WithHint("start " + names + ", then repeat this command. A node that has lost its disk returns with " +
-				"`milepost node restore --rejoin` (docs/operations.md, A lost disk); if its keys are lost too, see docs/recovery.md")
+				"`milepost node restore --rejoin` (docs/guides/operator/operations.md, A lost disk); if its keys are lost too, see docs/guides/operator/recovery.md")
 	}
 	return nil
 }

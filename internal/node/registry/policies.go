@@ -101,7 +101,7 @@ func (reg *Registry) PolicyError() error {
 	for _, p := range policies {
 		if _, needed := p.QuorumAmong(func(w verify.Witness) bool { return reg.IsCosignerKey(w.Key.VKey()) }); needed == 0 {
 			return fault.New("no_quorum", "", "the trust policy requires a witness that is not a node of this log").
-				WithHint("the log cannot acknowledge records until it is recovered: see docs/recovery.md")
+				WithHint("the log cannot acknowledge records until it is recovered: see docs/guides/operator/recovery.md")
 		}
 	}
 	return nil

@@ -158,7 +158,7 @@ func (reg *Registry) RequirePublished(id string) (err error) {
 // UnknownNode returns the error for a node ID that is not registered.
 func UnknownNode(id string) error {
 	return fault.New("node_unknown", "", "governance has registered no node "+id).
-		WithHint("`milepost member list` shows the registered nodes; to add one, see docs/operations.md, Add a node")
+		WithHint("`milepost member list` shows the registered nodes; to add one, see docs/guides/operator/operations.md, Add a node")
 }
 
 // MissingGenesisRecords lists the bootstrap records that are not on the log yet.

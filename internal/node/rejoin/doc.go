@@ -6,5 +6,5 @@
 //
 // The node then holds every checkpoint that an honest peer cosigned together with it, provided that no more peers are
 // dishonest than the policy tolerates and that at least one peer is honest. Peers are authenticated by their TLS keys.
-// docs/consensus.md gives the argument and its limits, and node/setback/model checks it.
+// docs/design/consensus.md gives the argument and its limits, and node/setback/model checks it.
 package rejoin

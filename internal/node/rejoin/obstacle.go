@@ -10,7 +10,7 @@ import (
 
 const (
 	automatic = "no action is needed; the node continues automatically"
-	recovery  = "put back the data of those nodes if it still exists; otherwise recover the log: docs/recovery.md"
+	recovery  = "put back the data of those nodes if it still exists; otherwise recover the log: docs/guides/operator/recovery.md"
 )
 
 // waitingFor builds the error that a node reports until it has rejoined.
@@ -34,7 +34,7 @@ func (r *Rejoiner) obstacle(surveys []*Survey, reports []*report, copyErr error)
 	switch {
 	case names(Conflicts) != "":
 		return waitingFor("its tree conflicts with the tree of "+names(Conflicts),
-			"a node or the backup is wrong: run `milepost audit` on each, and see docs/threat-model.md, Using evidence")
+			"a node or the backup is wrong: run `milepost audit` on each, and see docs/design/threat-model.md, Using evidence")
 	case names(Silent) != "" && !s.caughtUp().Confirmed():
 		return waitingForSilent(s.with(Silent), reports)
 	case names(Ahead) != "" && fault.Code(copyErr) == "root_mismatch":
@@ -46,13 +46,13 @@ func (r *Rejoiner) obstacle(surveys []*Survey, reports []*report, copyErr error)
 	case names(Lost) != "":
 		return waitingFor("too few nodes can confirm its tree, because these have lost data too: "+names(Lost), recovery)
 	}
-	return waitingFor("no other node has the log", "recover the log from a backup: docs/recovery.md")
+	return waitingFor("no other node has the log", "recover the log from a backup: docs/guides/operator/recovery.md")
 }
 
 // waitingForSilent names the peers that must respond, each with the code of its latest failure.
 func waitingForSilent(ids []string, reports []*report) error {
 	described := slices.Clone(ids)
-	hint := "start " + strings.Join(ids, ", ") + "; if they are permanently lost, see docs/recovery.md"
+	hint := "start " + strings.Join(ids, ", ") + "; if they are permanently lost, see docs/guides/operator/recovery.md"
 	for _, p := range reports {
 		if i := slices.Index(ids, p.id); i >= 0 {
 			described[i] = fmt.Sprintf("%s (%s)", p.id, fault.Code(p.err))

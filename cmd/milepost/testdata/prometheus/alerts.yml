@@ -105,7 +105,7 @@ tests:
         alertname: MilepostOutsideDown
         exp_alerts:
           - exp_labels: {kind: witness, name: down.example}
-            exp_annotations: {summary: "the witness down.example is failing: see docs/witnesses.md"}
+            exp_annotations: {summary: "the witness down.example is failing: see docs/guides/operator/witnesses.md"}
       - {eval_time: 40m, alertname: MilepostOutsideDown}
       - eval_time: 5m
         alertname: MilepostWitnessConflict
