@@ -10,7 +10,7 @@ import (
 	"github.com/milepost-log/milepost/internal/node/lifecycle"
 )
 
-// The diagnostic log uses a few stable keys. docs/guides/operator/watching.md lists every message.
+// The diagnostic log uses a few stable keys. docs/reference/log-messages.md lists every message.
 //
 //	node   this node's ID
 //	peer   another node's ID

@@ -7,7 +7,7 @@
 //
 //	go run ./cmd/checker checker.html
 //
-// A proof file never leaves the device. docs/guides/buyer/checking.md explains how to use and host the page.
+// A proof file never leaves the device. docs/guides/buyer/checking.md explains how to use the page.
 package main
 
 import (

@@ -124,7 +124,7 @@ func TestALinkOnAPhone(t *testing.T) {
 	}
 }
 
-// With MILEPOST_TEST_SPEED set, TestSpeed measures the load times in docs/guides/buyer/checking.md. It uses Chrome's two 4G
+// With MILEPOST_TEST_SPEED set, TestSpeed measures the load times in docs/reference/performance.md. It uses Chrome's two 4G
 // profiles, with the slow profile emulated as in Lighthouse.
 func TestSpeed(t *testing.T) {
 	if os.Getenv("MILEPOST_TEST_SPEED") == "" {

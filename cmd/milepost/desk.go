@@ -30,7 +30,7 @@ func deskCommand() *cli.Command {
 		Name: "desk", Usage: "serve the web application in which a member's staff record visits and handle cases",
 		Description: "A new desk prints a link at which the first administrator creates an account and invites the others.\n" +
 			"Without --tls-cert it listens on loopback only. Behind an HTTPS proxy, set --url to the address that\n" +
-			"browsers use. See docs/guides/staff/desk.md, docs/guides/portal/portal.md and docs/guides/operator/desk-operations.md.",
+			"browsers use. See docs/guides/operator/desk-setup.md and docs/guides/staff/desk.md.",
 		Flags: append(httpServerFlags(configFlag, dirFlag, asFlag, dataFlag,
 			&cli.StringFlag{Name: "listen", Usage: "`HOST:PORT` to listen on (default: 127.0.0.1:7490)"},
 			&cli.StringFlag{Name: "url", Usage: "the public `URL` of the desk (default: http://localhost:7490)"},

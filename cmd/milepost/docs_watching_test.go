@@ -12,7 +12,7 @@ import (
 	"testing"
 )
 
-// levels lists the diagnostic log levels in the order used by docs/guides/operator/watching.md.
+// levels lists the diagnostic log levels in the order used by docs/reference/log-messages.md.
 var levels = []struct{ level, heading string }{
 	{"error", "Errors"}, {"warn", "Warnings"}, {"info", "Information"},
 }
@@ -55,7 +55,7 @@ func logLines(t *testing.T) map[string]string {
 	return out
 }
 
-// docs/guides/operator/watching.md lists every message that a node logs, with its level, its keys and any advice.
+// docs/reference/log-messages.md lists every message that a node logs, with its level, its keys and any advice.
 func TestLogTables(t *testing.T) {
 	lines := logLines(t)
 	if len(lines) < 20 {
@@ -74,7 +74,7 @@ func TestLogTables(t *testing.T) {
 			}
 		}
 	}
-	holdTable(t, "guides/operator/watching.md", "lines", b.String()+"\n")
+	holdTable(t, "reference/log-messages.md", "lines", b.String()+"\n")
 	for _, m := range logMessages {
 		if lines[m.text] == "" {
 			t.Errorf("logMessages has %q, which no node logs", m.text)
@@ -125,16 +125,19 @@ func metrics(t *testing.T) map[string]metric {
 	return made
 }
 
-// docs/guides/operator/watching.md lists every metric and alert. The alerts and the dashboard refer only to metrics that exist.
+// docs/reference/metrics.md lists every metric and alert. The alerts and the dashboard refer only to metrics that exist.
 func TestMetricTables(t *testing.T) {
 	made := metrics(t)
 	table := "\n| metric | labels | meaning |\n|---|---|---|\n"
 	for _, name := range slices.Sorted(maps.Keys(made)) {
 		table += row("`"+name+"`", made[name].labels, made[name].help)
 	}
-	holdTable(t, "guides/operator/watching.md", "metrics", table+"\n")
-	holdTable(t, "guides/operator/watching.md", "alerts", "\n```yaml\n"+readFile(t, "../../packaging/prometheus/rules.yml")+"```\n\n")
-	for _, file := range []string{"docs/guides/operator/watching.md", "packaging/prometheus/rules.yml", "packaging/prometheus/dashboard.json"} {
+	holdTable(t, "reference/metrics.md", "metrics", table+"\n")
+	holdTable(t, "reference/metrics.md", "alerts", "\n```yaml\n"+readFile(t, "../../packaging/prometheus/rules.yml")+"```\n\n")
+	for _, file := range []string{
+		"docs/guides/operator/watching.md", "docs/reference/metrics.md",
+		"packaging/prometheus/rules.yml", "packaging/prometheus/dashboard.json",
+	} {
 		for _, name := range regexp.MustCompile(`milepost_[a-z_]+`).FindAllString(readFile(t, "../../"+file), -1) {
 			if made[name].help == "" && made[strings.TrimSuffix(name, "_bucket")].help == "" {
 				t.Errorf("%s refers to the unknown metric %s", file, name)

@@ -18,7 +18,7 @@ func findLogMessage(text string) (logMessage, bool) {
 	return logMessage{}, false
 }
 
-// logMessages lists the messages that need an explanation. The advice also appears in docs/guides/operator/watching.md.
+// logMessages lists the messages that need an explanation. The advice also appears in docs/reference/log-messages.md.
 var logMessages = []logMessage{
 	{
 		text:   "waiting for peers to confirm the tree",

@@ -34,7 +34,7 @@ func webCommand() *cli.Command {
 		Description: "The website serves the checker page and the current trust policy, and fetches proof files for links\n" +
 			"created with `milepost access grant --link`. By default it serves plain HTTP to a local proxy; --domain or\n" +
 			"--tls-cert enables HTTPS. With --as it polls the nodes hourly for a new trust policy. Otherwise it learns of\n" +
-			"policy changes from the proof files that buyers fetch. See docs/guides/operator/desk-operations.md.",
+			"policy changes from the proof files that buyers fetch. See docs/guides/operator/website.md.",
 		Flags: httpServerFlags(clientFlags(policyFlag, dataFlag,
 			&cli.StringFlag{Name: "listen", Usage: "`HOST:PORT` to listen on (default: 127.0.0.1:8080, with HTTPS :443)"},
 			&cli.StringFlag{

@@ -19,7 +19,7 @@ import (
 	"github.com/milepost-log/milepost/record"
 )
 
-var sizing = flag.Bool("sizing", false, "take the measurements in docs/guides/operator/sizing.md")
+var sizing = flag.Bool("sizing", false, "take the measurements in docs/reference/performance.md")
 
 // countingConn adds the bytes that pass in either direction to a total.
 type countingConn struct {

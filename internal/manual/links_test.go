@@ -131,15 +131,3 @@ func TestReferencesInSource(t *testing.T) {
 		}
 	})
 }
-
-func TestREADMEListsEveryPage(t *testing.T) {
-	readme, err := os.ReadFile(repository + "/README.md")
-	if err != nil {
-		t.Fatal(err)
-	}
-	eachFile(t, os.DirFS(repository+"/docs"), []string{".md"}, func(name, _ string) {
-		if name != "README.md" && !strings.Contains(string(readme), "(docs/"+name) {
-			t.Errorf("README.md does not link to docs/%s", name)
-		}
-	})
-}

@@ -1,4 +1,4 @@
-# Alerts for Prometheus. Page an operator for the first group; docs/guides/operator/watching.md explains each metric.
+# Alerts for Prometheus. Page an operator for the first group; docs/reference/metrics.md explains each metric.
 groups:
   - name: milepost-now
     rules:

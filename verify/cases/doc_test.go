@@ -10,11 +10,11 @@ import (
 	"testing"
 )
 
-var update = flag.Bool("update", false, "write the tables of docs/guides/staff/cases.md anew")
+var update = flag.Bool("update", false, "write the tables of docs/reference/case-rules.md anew")
 
 var conditionWords = map[string]string{
 	"was:refused": "the claim was refused", "was:partly": "the claim was partly approved", "unique:yes": "if the part is unique", "unique:no": "if the part is not unique",
-	"self": "the request qualifies as a [self-correction](#choosing-a-case)",
+	"self": "the request qualifies as a [self-correction](../guides/staff/cases.md#choosing-a-case)",
 }
 
 func tables() string {
@@ -91,10 +91,10 @@ func or(s string) string {
 	return s
 }
 
-// The tables in docs/guides/staff/cases.md match the state machines in the code.
+// The tables in docs/reference/case-rules.md match the state machines in the code.
 func TestDocTables(t *testing.T) {
 	t.Parallel()
-	const path = "../../docs/guides/staff/cases.md"
+	const path = "../../docs/reference/case-rules.md"
 	data, err := os.ReadFile(path)
 	if err != nil {
 		t.Fatal(err)

@@ -208,7 +208,7 @@ var needWords = map[string]string{
 	"campaign":      "a recall that the same member has published and not closed",
 }
 
-// needPhrase describes a requirement as in docs/guides/staff/cases.md.
+// needPhrase describes a requirement as in docs/reference/case-rules.md.
 func needPhrase(name, arg string) string { return strings.TrimSpace(needWords[name] + " " + arg) }
 
 func plainNeed(name, arg string) string { return strings.ReplaceAll(needPhrase(name, arg), "`", "") }

@@ -11,7 +11,7 @@ import (
 type Case struct {
 	Case       string     `json:"case" doc:"leaf hash of the record that opened it"`
 	Kind       string     `json:"kind" enum:"campaign|correction|dispute|order|recall|return|warranty"`
-	State      string     `json:"state" doc:"docs/guides/staff/cases.md lists the states of each kind; if the case is unclear, the state after the latest visible record"`
+	State      string     `json:"state" doc:"docs/reference/case-rules.md lists the states of each kind; if the case is unclear, the state after the latest visible record"`
 	Words      string     `json:"words" doc:"description of the state"`
 	Open       bool       `json:"open" doc:"further steps are possible"`
 	Unclear    bool       `json:"unclear,omitempty" doc:"withheld records may belong to the case, so its state and deadlines may differ"`

@@ -114,7 +114,7 @@ var recordPermissionErrors = Section{Title: "Record permissions and governance",
 }}
 
 var caseErrors = Section{Title: "Cases: corrections and disputes",
-	Says: "See [cases.md](guides/staff/cases.md) for the rules. During verification these codes appear as causes of `record`: do " +
+	Says: "See [case-rules.md](reference/case-rules.md) for the rules. During verification these codes appear as causes of `record`: do " +
 		"not rely on a log that accepted such a record.",
 	Codes: []Code{
 		{"case_unknown", either, 0, "`case` does not refer to a record that opened a case in this history",

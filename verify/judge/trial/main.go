@@ -1,5 +1,5 @@
 // Command trial injects fraud and entry errors into real odometer series, and prints the resulting verdicts and
-// judgements. docs/reference/judgement.md quotes the figures, and this package's tests enforce limits on them.
+// judgements. docs/reference/performance.md quotes the figures, and this package's tests enforce limits on them.
 package main
 
 import (
