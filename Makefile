@@ -40,7 +40,7 @@ test-thirdparty:
 	@cd node/thirdparty && $(GO) test -vet=off -timeout 25m ./...
 
 race: ## run the tests of the concurrent packages with the race detector
-	@$(GO) test -vet=off -race -short -parallel 3 -timeout 30m ./certs/... ./log/... ./internal/node/... ./node/... \
+	@$(GO) test -vet=off -race -short -parallel 3 -timeout 30m ./certs/... ./log/... ./node/... \
 	  ./internal/desk/store ./internal/desk/jobs ./internal/desk/submit ./internal/desk/readmodel ./internal/proofbatch
 
 lint: ## gofmt, go vet and staticcheck
@@ -62,13 +62,13 @@ fuzz: ## run every fuzz target for FUZZTIME each
 	done
 
 simulation: ## simulate Raft under network faults for SEEDS (1000) seeds, then with each workaround reverted
-	@GOGC=400 TMPDIR="$(or $(TMPDIR),$(IN_MEMORY),/tmp)" $(GO) test ./internal/node/consensus -count 1 -timeout 0 \
+	@GOGC=400 TMPDIR="$(or $(TMPDIR),$(IN_MEMORY),/tmp)" $(GO) test ./node/internal/consensus -count 1 -timeout 0 \
 	  -args -simulation.seeds $(or $(SEEDS),1000) -simulation.reverts
 
 RELEASES := 3c9b056 d7973f3 65cc584
 verifiers: $(RELEASES:%=bin/milepost-%) ## check that the released verifiers accept the newer record types, witnesses and timestamps
 	@MILEPOST_TEST_VERIFIERS="$(abspath $^)" $(GO) test -vet=off ./node -run '^TestExtensionTypes$$' -count 1 -v
-	@MILEPOST_TEST_VERIFIERS="$(abspath $^)" $(GO) test -vet=off ./internal/capacity -run '^TestTwentyNodes' -count 1 -v
+	@MILEPOST_TEST_VERIFIERS="$(abspath $^)" $(GO) test -vet=off ./node/internal/limits -run '^TestTwentyNodes' -count 1 -v
 	@cd node/thirdparty && MILEPOST_TEST_VERIFIERS="$(abspath $^)" $(GO) test -vet=off -run '^TestWitnessesAndTimestamps$$' -count 1 -v
 
 upgrade: bin/milepost-$(lastword $(RELEASES)) ## upgrade a cluster of the latest release under load, and check that no record is lost
@@ -77,7 +77,7 @@ upgrade: bin/milepost-$(lastword $(RELEASES)) ## upgrade a cluster of the latest
 	  -args -upgrade.from "$(abspath $<)" -upgrade.to "$(abspath $(BIN))"
 
 sizing: ## measure idle traffic with 4, 8 and 20 nodes, and admit 2,000 members
-	@$(GO) test -vet=off ./internal/capacity -run 'IdleTraffic|TwoThousand' -count 1 -v -args -sizing
+	@$(GO) test -vet=off ./node/internal/limits -run 'IdleTraffic|TwoThousand' -count 1 -v -args -sizing
 	@$(GO) test -vet=off ./cmd/milepost -run '^TestBatchAdmission$$' -count 1 -v -args -sizing
 
 $(RELEASES:%=bin/milepost-%): bin/milepost-%:

@@ -6,9 +6,9 @@ import (
 	"time"
 
 	"github.com/milepost-log/milepost/certs/fault"
-	"github.com/milepost-log/milepost/internal/node/disk"
 	"github.com/milepost-log/milepost/log"
 	"github.com/milepost-log/milepost/node/datadir"
+	"github.com/milepost-log/milepost/node/internal/disk"
 	"github.com/milepost-log/milepost/record"
 )
 

@@ -6,21 +6,20 @@ import (
 
 	"github.com/hashicorp/raft"
 
-	"github.com/milepost-log/milepost/internal/node/attest"
-	"github.com/milepost-log/milepost/internal/node/batch"
-	"github.com/milepost-log/milepost/internal/node/clockcheck"
-	"github.com/milepost-log/milepost/internal/node/consensus"
-	"github.com/milepost-log/milepost/internal/node/cosign"
-	"github.com/milepost-log/milepost/internal/node/disk"
-	"github.com/milepost-log/milepost/internal/node/election"
-	"github.com/milepost-log/milepost/internal/node/membership"
-	"github.com/milepost-log/milepost/internal/node/peers"
-	"github.com/milepost-log/milepost/internal/node/scrub"
 	"github.com/milepost-log/milepost/node/api"
 	"github.com/milepost-log/milepost/node/client"
 	"github.com/milepost-log/milepost/node/cluster"
 	"github.com/milepost-log/milepost/node/fsm"
 	"github.com/milepost-log/milepost/node/heads"
+	"github.com/milepost-log/milepost/node/internal/attest"
+	"github.com/milepost-log/milepost/node/internal/batch"
+	"github.com/milepost-log/milepost/node/internal/consensus"
+	"github.com/milepost-log/milepost/node/internal/cosign"
+	"github.com/milepost-log/milepost/node/internal/disk"
+	"github.com/milepost-log/milepost/node/internal/election"
+	"github.com/milepost-log/milepost/node/internal/membership"
+	"github.com/milepost-log/milepost/node/internal/peers"
+	"github.com/milepost-log/milepost/node/internal/scrub"
 	"github.com/milepost-log/milepost/node/setback"
 	"github.com/milepost-log/milepost/node/store"
 	"github.com/milepost-log/milepost/node/wire"
@@ -94,7 +93,7 @@ func (n *Node) assembleServices(cfg Config, address string, watchdog *disk.Watch
 		FetchBridge: n.exchange.FetchBridge, RotateKeys: n.rotateKeys, OnRemoved: n.forgetDocuments,
 		CloseStrangers: func() { n.port.CloseStrangers() },
 	})
-	clock := clockcheck.New(n.now, n.peers.QueryClocks, func(err error) {
+	clock := batch.NewClockChecker(n.now, n.peers.QueryClocks, func(err error) {
 		n.log.Error("proposals suspended", "err", err)
 		if n.Leads() {
 			// Give up leadership, because another node's clock may be correct.
@@ -105,7 +104,7 @@ func (n *Node) assembleServices(cfg Config, address string, watchdog *disk.Watch
 }
 
 // commit proposes a batch and waits until this node has applied it.
-func (n *Node) commit(p *fsm.Proposal, clock *clockcheck.Checker) (*fsm.BatchResult, error) {
+func (n *Node) commit(p *fsm.Proposal, clock *batch.ClockChecker) (*fsm.BatchResult, error) {
 	if !n.Leads() {
 		return nil, api.ErrNoLeader
 	}

@@ -11,9 +11,9 @@ import (
 
 	"github.com/milepost-log/milepost/certs/durable"
 	"github.com/milepost-log/milepost/certs/fault"
-	"github.com/milepost-log/milepost/internal/node/lifecycle"
 	"github.com/milepost-log/milepost/node/api"
 	"github.com/milepost-log/milepost/node/datadir"
+	"github.com/milepost-log/milepost/node/internal/lifecycle"
 )
 
 // BackupPlan configures automatic backups. An old backup is deleted only after a new one has been verified.

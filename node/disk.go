@@ -4,7 +4,7 @@ import (
 	"context"
 	"time"
 
-	"github.com/milepost-log/milepost/internal/node/lifecycle"
+	"github.com/milepost-log/milepost/node/internal/lifecycle"
 )
 
 // DefaultMinFree is the default for Config.MinFree, in bytes.

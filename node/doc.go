@@ -1,5 +1,5 @@
 // Package node runs one node of a milepost cluster. Start opens the data directory and connects consensus, batching
-// and cosigning (under internal/node) to the state machine (node/fsm) and the HTTPS API (node/api).
+// and cosigning (under node/internal) to the state machine (node/fsm) and the HTTPS API (node/api).
 //
 // An acknowledged record is on the disks of a majority of voters and is covered by a checkpoint that a quorum has
 // cosigned. A node signs only roots that it computed itself. The state machine's decisions depend only on the

@@ -11,11 +11,11 @@ import (
 
 	"github.com/milepost-log/milepost/certs/fault"
 	"github.com/milepost-log/milepost/certs/keyfile"
-	"github.com/milepost-log/milepost/internal/safeguards"
 	"github.com/milepost-log/milepost/node/api"
 	"github.com/milepost-log/milepost/node/client"
 	"github.com/milepost-log/milepost/node/documents"
 	"github.com/milepost-log/milepost/node/heads"
+	"github.com/milepost-log/milepost/node/internal/limits"
 	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/verify"
 )
@@ -71,7 +71,7 @@ func (n *Node) documentWarnings() (warnings []client.ErrorBody) {
 		if a.Governance == nil {
 			return
 		}
-		if err := safeguards.Check(&a.Governance.Rules); err != nil {
+		if err := limits.CheckSafeguards(&a.Governance.Rules); err != nil {
 			warnings = append(warnings, api.ErrorBody(err))
 		}
 	})

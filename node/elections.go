@@ -8,11 +8,11 @@ import (
 	"github.com/hashicorp/raft"
 
 	"github.com/milepost-log/milepost/certs/fault"
-	"github.com/milepost-log/milepost/internal/node/election"
-	"github.com/milepost-log/milepost/internal/node/quorum"
 	"github.com/milepost-log/milepost/node/api"
 	"github.com/milepost-log/milepost/node/cluster"
 	"github.com/milepost-log/milepost/node/datadir"
+	"github.com/milepost-log/milepost/node/internal/election"
+	"github.com/milepost-log/milepost/node/internal/quorum"
 	"github.com/milepost-log/milepost/node/setback"
 	"github.com/milepost-log/milepost/node/store"
 )

@@ -1,10 +1,10 @@
 package node
 
 import (
-	"github.com/milepost-log/milepost/internal/node/attest"
 	"github.com/milepost-log/milepost/node/api"
 	"github.com/milepost-log/milepost/node/client"
 	"github.com/milepost-log/milepost/node/heads"
+	"github.com/milepost-log/milepost/node/internal/attest"
 	"github.com/milepost-log/milepost/node/setback"
 )
 

@@ -12,10 +12,10 @@ import (
 	"github.com/hashicorp/raft"
 
 	"github.com/milepost-log/milepost/certs"
-	"github.com/milepost-log/milepost/internal/node/peers"
 	"github.com/milepost-log/milepost/node/api"
 	"github.com/milepost-log/milepost/node/client"
 	"github.com/milepost-log/milepost/node/fsm"
+	"github.com/milepost-log/milepost/node/internal/peers"
 	"github.com/milepost-log/milepost/node/setback"
 	"github.com/milepost-log/milepost/node/store"
 	"github.com/milepost-log/milepost/record"

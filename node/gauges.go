@@ -7,8 +7,8 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/milepost-log/milepost/certs/keyfile"
-	"github.com/milepost-log/milepost/internal/node/keyring"
 	"github.com/milepost-log/milepost/node/client"
+	"github.com/milepost-log/milepost/node/internal/keyring"
 	"github.com/milepost-log/milepost/verify"
 )
 

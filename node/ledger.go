@@ -9,10 +9,10 @@ import (
 	"github.com/hashicorp/raft"
 
 	"github.com/milepost-log/milepost/certs/fault"
-	"github.com/milepost-log/milepost/internal/node/disk"
 	"github.com/milepost-log/milepost/node/api"
 	"github.com/milepost-log/milepost/node/datadir"
 	"github.com/milepost-log/milepost/node/fsm"
+	"github.com/milepost-log/milepost/node/internal/disk"
 	"github.com/milepost-log/milepost/node/store"
 )
 

@@ -7,8 +7,8 @@ import (
 	"slices"
 
 	"github.com/milepost-log/milepost/certs/fault"
-	"github.com/milepost-log/milepost/internal/capacity"
-	"github.com/milepost-log/milepost/internal/node/quorum"
+	"github.com/milepost-log/milepost/node/internal/limits"
+	"github.com/milepost-log/milepost/node/internal/quorum"
 	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/verify"
 )
@@ -24,7 +24,7 @@ func (n *Node) AllFollow(r *record.Record) error {
 	case "node.added/1", "node.changed/1", "node.removed/1", "key.added/1":
 		var err error
 		n.state.WithAuthority(func(a *verify.Authority) {
-			err = cmp.Or(quorum.Check(r, a.Governance), capacity.CheckRecord(r, a))
+			err = cmp.Or(quorum.Check(r, a.Governance), limits.CheckRecord(r, a))
 		})
 		return err
 	case "rules.published/1":

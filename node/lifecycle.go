@@ -4,7 +4,7 @@ import (
 	"context"
 	"time"
 
-	"github.com/milepost-log/milepost/internal/node/disk"
+	"github.com/milepost-log/milepost/node/internal/disk"
 )
 
 // Done returns a channel that is closed when the node fails or is stopped.

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/milepost-log/milepost/certs/fault"
-	"github.com/milepost-log/milepost/internal/node/lifecycle"
+	"github.com/milepost-log/milepost/node/internal/lifecycle"
 )
 
 // The diagnostic log uses a few stable keys. docs/reference/log-messages.md lists every message.

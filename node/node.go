@@ -9,20 +9,6 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
-	"github.com/milepost-log/milepost/internal/node/attest"
-	"github.com/milepost-log/milepost/internal/node/batch"
-	"github.com/milepost-log/milepost/internal/node/consensus"
-	"github.com/milepost-log/milepost/internal/node/cosign"
-	"github.com/milepost-log/milepost/internal/node/disk"
-	"github.com/milepost-log/milepost/internal/node/election"
-	"github.com/milepost-log/milepost/internal/node/keyring"
-	"github.com/milepost-log/milepost/internal/node/lifecycle"
-	"github.com/milepost-log/milepost/internal/node/membership"
-	"github.com/milepost-log/milepost/internal/node/metrics"
-	"github.com/milepost-log/milepost/internal/node/peers"
-	"github.com/milepost-log/milepost/internal/node/registry"
-	"github.com/milepost-log/milepost/internal/node/rejoin"
-	"github.com/milepost-log/milepost/internal/node/scrub"
 	"github.com/milepost-log/milepost/log"
 	"github.com/milepost-log/milepost/node/api"
 	"github.com/milepost-log/milepost/node/client"
@@ -30,6 +16,20 @@ import (
 	"github.com/milepost-log/milepost/node/documents"
 	"github.com/milepost-log/milepost/node/fsm"
 	"github.com/milepost-log/milepost/node/heads"
+	"github.com/milepost-log/milepost/node/internal/attest"
+	"github.com/milepost-log/milepost/node/internal/batch"
+	"github.com/milepost-log/milepost/node/internal/consensus"
+	"github.com/milepost-log/milepost/node/internal/cosign"
+	"github.com/milepost-log/milepost/node/internal/disk"
+	"github.com/milepost-log/milepost/node/internal/election"
+	"github.com/milepost-log/milepost/node/internal/keyring"
+	"github.com/milepost-log/milepost/node/internal/lifecycle"
+	"github.com/milepost-log/milepost/node/internal/membership"
+	"github.com/milepost-log/milepost/node/internal/metrics"
+	"github.com/milepost-log/milepost/node/internal/peers"
+	"github.com/milepost-log/milepost/node/internal/registry"
+	"github.com/milepost-log/milepost/node/internal/rejoin"
+	"github.com/milepost-log/milepost/node/internal/scrub"
 	"github.com/milepost-log/milepost/node/store"
 	"github.com/milepost-log/milepost/node/wire"
 	"github.com/milepost-log/milepost/verify"
@@ -81,7 +81,7 @@ type Config struct {
 	hooks          *testHooks                                       // simulated faults
 }
 
-// Node is a running node. It connects the components under internal/node and serves them through the API. It runs
+// Node is a running node. It connects the components under node/internal and serves them through the API. It runs
 // until Stop is called or it cannot continue safely; Done is then closed and Err returns the reason.
 type Node struct {
 	id, origin, dir string

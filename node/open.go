@@ -10,13 +10,13 @@ import (
 
 	"github.com/milepost-log/milepost/certs/durable"
 	"github.com/milepost-log/milepost/certs/fault"
-	"github.com/milepost-log/milepost/internal/node/disk"
-	"github.com/milepost-log/milepost/internal/node/keyring"
-	"github.com/milepost-log/milepost/internal/node/registry"
 	"github.com/milepost-log/milepost/log"
 	"github.com/milepost-log/milepost/node/datadir"
 	"github.com/milepost-log/milepost/node/fsm"
 	"github.com/milepost-log/milepost/node/heads"
+	"github.com/milepost-log/milepost/node/internal/disk"
+	"github.com/milepost-log/milepost/node/internal/keyring"
+	"github.com/milepost-log/milepost/node/internal/registry"
 	"github.com/milepost-log/milepost/node/store"
 	"github.com/milepost-log/milepost/verify"
 )

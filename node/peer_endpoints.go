@@ -6,11 +6,11 @@ import (
 	"net/http"
 	"strings"
 
-	"github.com/milepost-log/milepost/internal/capacity"
-	"github.com/milepost-log/milepost/internal/node/peers"
 	"github.com/milepost-log/milepost/node/api"
 	"github.com/milepost-log/milepost/node/client"
 	"github.com/milepost-log/milepost/node/heads"
+	"github.com/milepost-log/milepost/node/internal/limits"
+	"github.com/milepost-log/milepost/node/internal/peers"
 	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/verify"
 )
@@ -92,7 +92,7 @@ func (n *Node) getGovernanceProof(w http.ResponseWriter, r *http.Request, c api.
 			return err
 		}
 		f := &verify.File{Subject: record.Governance, Histories: []verify.FileHistory{own}, Seal: h.View.Seal.Bytes(),
-			Bridges: capacity.EssentialBridges(n.heads.Bridges(h.Size))}
+			Bridges: limits.EssentialBridges(n.heads.Bridges(h.Size))}
 		if f.TLogProof, err = api.Receipt(h.View, h.Size-1, h.Note); err != nil {
 			return err
 		}

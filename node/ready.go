@@ -10,11 +10,11 @@ import (
 	"github.com/prometheus/client_golang/prometheus/promhttp"
 
 	"github.com/milepost-log/milepost/certs/fault"
-	"github.com/milepost-log/milepost/internal/node/clockcheck"
-	"github.com/milepost-log/milepost/internal/node/cosign"
 	"github.com/milepost-log/milepost/node/api"
 	"github.com/milepost-log/milepost/node/client"
 	"github.com/milepost-log/milepost/node/heads"
+	"github.com/milepost-log/milepost/node/internal/batch"
+	"github.com/milepost-log/milepost/node/internal/cosign"
 )
 
 // maxBehindBy is the largest lag, in leaves, at which a node is still ready.
@@ -60,7 +60,7 @@ func (n *Node) conditions() []condition {
 	}
 	if n.Leads() {
 		// Predict whether the next proposal would fail the clock check.
-		clock = clockcheck.Compare(n.peers.ClockOffsets())
+		clock = batch.CompareClocks(n.peers.ClockOffsets())
 	}
 	p := n.Policy()
 	if wait := n.rounds.QuorumWait(); wait > 2*n.peers.PollInterval() && most <= published {

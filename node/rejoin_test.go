@@ -14,13 +14,13 @@ import (
 
 	"github.com/hashicorp/raft"
 
-	"github.com/milepost-log/milepost/internal/node/rejoin"
 	"github.com/milepost-log/milepost/internal/nodetest"
 	"github.com/milepost-log/milepost/node"
 	"github.com/milepost-log/milepost/node/client"
 	"github.com/milepost-log/milepost/node/cluster"
 	"github.com/milepost-log/milepost/node/datadir"
 	"github.com/milepost-log/milepost/node/embed"
+	"github.com/milepost-log/milepost/node/internal/rejoin"
 	"github.com/milepost-log/milepost/node/store"
 	"github.com/milepost-log/milepost/node/wire/wiretest"
 	"github.com/milepost-log/milepost/record/jcs"

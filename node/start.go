@@ -9,13 +9,13 @@ import (
 	"time"
 
 	"github.com/milepost-log/milepost/certs/fault"
-	"github.com/milepost-log/milepost/internal/node/disk"
-	"github.com/milepost-log/milepost/internal/node/lifecycle"
-	"github.com/milepost-log/milepost/internal/node/metrics"
-	"github.com/milepost-log/milepost/internal/node/peers"
 	"github.com/milepost-log/milepost/node/api"
 	"github.com/milepost-log/milepost/node/client"
 	"github.com/milepost-log/milepost/node/cluster"
+	"github.com/milepost-log/milepost/node/internal/disk"
+	"github.com/milepost-log/milepost/node/internal/lifecycle"
+	"github.com/milepost-log/milepost/node/internal/metrics"
+	"github.com/milepost-log/milepost/node/internal/peers"
 	"github.com/milepost-log/milepost/node/wire"
 	"github.com/milepost-log/milepost/verify"
 )

@@ -59,7 +59,7 @@ func draftUpgrade(c *cli.Context) error {
 		return err
 	}
 	out, current := c.App.Writer, state.Authority.Governance
-	plan := upgrade.NewPlan(upgrade.EnabledTypes(&current.Rules), current.Level, overview.Nodes)
+	plan := upgrade.NewPlan(proposal.EnabledTypes(&current.Rules), current.Level, overview.Nodes)
 	steps := plan.Steps()
 	if len(steps) == 0 {
 		fmt.Fprintln(out, "Nothing is pending: the log has enabled every feature of this version.")

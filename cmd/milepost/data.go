@@ -9,7 +9,6 @@ import (
 	"github.com/urfave/cli/v2"
 
 	"github.com/milepost-log/milepost/certs/fault"
-	"github.com/milepost-log/milepost/internal/node/rejoin"
 	"github.com/milepost-log/milepost/node/cluster"
 	"github.com/milepost-log/milepost/node/datadir"
 	"github.com/milepost-log/milepost/record"
@@ -197,7 +196,7 @@ func nodeRestore(c *cli.Context) error {
 	fmt.Fprintf(out, "Node %s begins with %d records under %d seals, replayed and verified: tree size %d, root %s.\n", id, rep.Records, rep.Seals, rep.Size, rep.Root)
 	fmt.Fprintf(out, "Log: %s\nFingerprint: %s\n", rep.Origin, record.Fingerprint(rep.Origin))
 	printDocuments(c, rep.Documents)
-	rejoining, err := rejoin.Marked(cl.DataPath(id))
+	rejoining, err := datadir.Rejoining(cl, id)
 	if rejoining {
 		printRejoinSteps(c, id)
 	} else {

@@ -58,7 +58,6 @@ func source(t *testing.T, fn func(path string, file *ast.File, fset *token.FileS
 // are excluded.
 func ofNode(path string) bool {
 	path = filepath.ToSlash(path)
-	path = strings.Replace(path, "/internal/node/", "/node/", 1)
 	return strings.HasPrefix(path, "../../node/") && !strings.HasPrefix(path, "../../node/web/") && !strings.HasPrefix(path, "../../node/desk/")
 }
 

@@ -5,8 +5,8 @@ import (
 	"slices"
 
 	"github.com/milepost-log/milepost/certs/fault"
-	"github.com/milepost-log/milepost/internal/node/quorum"
 	"github.com/milepost-log/milepost/node/client"
+	"github.com/milepost-log/milepost/node/joining"
 	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/verify"
 )
@@ -25,7 +25,7 @@ func Submit(ctx context.Context, node *client.Client, p *record.Proposal) (*clie
 				WithHint("apply those decisions first, or draft this one again in a separate proposal")
 		}
 		if err == nil {
-			err = client.Again(ctx, func() (err error) { _, err = quorum.CheckAddition(ctx, rest[0].Record, node); return err })
+			err = client.Again(ctx, func() error { return joining.CheckAddition(ctx, rest[0].Record, node) })
 			if err != nil && fault.Code(err) != "few_cosigners" {
 				return all, err
 			}

@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"github.com/milepost-log/milepost/certs/keyfile"
-	"github.com/milepost-log/milepost/internal/node/cosign"
 	"github.com/milepost-log/milepost/node"
 	"github.com/milepost-log/milepost/node/client"
 	"github.com/milepost-log/milepost/node/cluster"
@@ -111,7 +110,7 @@ func (c *Harness) MustVerify(file []byte, vin string, records int) *verify.Repor
 
 // Markers returns the paths of the files with which a node's key directory remembers its progress.
 func (c *Harness) Markers(id string) []string {
-	return []string{c.Cluster.Cluster.ReachedPath(id), cosign.MarkerPath(c.Cluster.Cluster, id)}
+	return []string{c.Cluster.Cluster.ReachedPath(id), c.Cluster.Cluster.Path("keys", "node_"+id+".cosigned")}
 }
 
 // DeleteMarkers deletes a stopped node's progress markers.

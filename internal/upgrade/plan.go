@@ -6,7 +6,6 @@ import (
 	"strings"
 
 	"github.com/milepost-log/milepost/certs/fault"
-	"github.com/milepost-log/milepost/internal/safeguards"
 	"github.com/milepost-log/milepost/node/health"
 	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/record/jcs"
@@ -81,12 +80,6 @@ func (p *Plan) Next(rules jcs.Value) (*record.Type, jcs.Value, error) {
 		return record.Lookup("rules.published/1"), rules, nil
 	}
 	return record.Lookup("feature.raised/1"), jcs.Make(), nil
-}
-
-// EnabledTypes returns the types that the rules list, except safeguards that lack their rights. Nodes reject new rules
-// with that fault, so an upgrade has to enable those types again.
-func EnabledTypes(rules *verify.Rules) []string {
-	return slices.DeleteFunc(slices.Clone(rules.Types), func(name string) bool { return !safeguards.Enabled(rules, name) })
 }
 
 // enable returns rules that list a type with its default writers. Any rights that the type already has are preserved.

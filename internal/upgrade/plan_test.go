@@ -6,12 +6,21 @@ import (
 	"testing"
 
 	"github.com/milepost-log/milepost/certs/fault"
-	"github.com/milepost-log/milepost/internal/safeguards"
 	"github.com/milepost-log/milepost/node/client"
 	"github.com/milepost-log/milepost/node/health"
+	"github.com/milepost-log/milepost/node/proposal"
 	"github.com/milepost-log/milepost/record/jcs"
 	"github.com/milepost-log/milepost/verify"
 )
+
+// rulesOf returns the types and write rights in the body of a rules.published record.
+func rulesOf(body jcs.Value) *verify.Rules {
+	rules := &verify.Rules{Types: body.Get("types").Strings(), Write: map[string][]string{}}
+	for _, right := range body.Get("rights").List {
+		rules.Write[right.Get("type").Str] = right.Get("write").Strings()
+	}
+	return rules
+}
 
 func TestDraftEnablesNewTypesAndPreservesOtherRules(t *testing.T) {
 	// Readings are restricted, vehicle.created is disabled, and access.read lacks the rights that it must have.
@@ -21,11 +30,11 @@ func TestDraftEnablesNewTypesAndPreservesOtherRules(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	typ, body, err := NewPlan(EnabledTypes(safeguards.RulesOf(rules)), 1, nil).Next(rules)
+	typ, body, err := NewPlan(proposal.EnabledTypes(rulesOf(rules)), 1, nil).Next(rules)
 	if err != nil || typ.Name != "rules.published/1" || body.Get("cases").Get("appeal").Int != 9 {
 		t.Fatalf("drafted %v with %s: %v", typ, body.Bytes(), err)
 	}
-	drafted := safeguards.RulesOf(body)
+	drafted := rulesOf(body)
 	for name, want := range map[string]string{
 		"odometer.reading/1": "PTI", "vehicle.created/1": "", "access.read/1": "NODE", "service.progress/1": "DLR",
 	} {
@@ -33,10 +42,10 @@ func TestDraftEnablesNewTypesAndPreservesOtherRules(t *testing.T) {
 			t.Errorf("the writers of %s are %q, want %q", name, got, want)
 		}
 	}
-	if steps := NewPlan(EnabledTypes(drafted), 1, nil).Steps(); !slices.Equal(steps, []string{"Raise the feature level to 2."}) {
+	if steps := NewPlan(proposal.EnabledTypes(drafted), 1, nil).Steps(); !slices.Equal(steps, []string{"Raise the feature level to 2."}) {
 		t.Errorf("after the new rules, the steps are %q", steps)
 	}
-	if steps := NewPlan(EnabledTypes(drafted), verify.FeatureLevel, nil).Steps(); len(steps) > 0 {
+	if steps := NewPlan(proposal.EnabledTypes(drafted), verify.FeatureLevel, nil).Steps(); len(steps) > 0 {
 		t.Errorf("after the upgrade, the steps are %q", steps)
 	}
 }

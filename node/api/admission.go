@@ -4,9 +4,9 @@ import (
 	"slices"
 
 	"github.com/milepost-log/milepost/certs/fault"
-	"github.com/milepost-log/milepost/internal/safeguards"
 	"github.com/milepost-log/milepost/log"
 	"github.com/milepost-log/milepost/node/fsm"
+	"github.com/milepost-log/milepost/node/internal/limits"
 	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/verify"
 )
@@ -20,7 +20,7 @@ func (srv *Server) checkAdmission(view *log.View, r *record.Record) (refusal, er
 	}
 	switch {
 	case r.Type == "rules.published/1":
-		return safeguards.Check(safeguards.RulesOf(r.Body)), nil
+		return limits.CheckSafeguards(limits.RulesOf(r.Body)), nil
 	case r.Type == fsm.DocumentErased && !r.Body.Has("node"):
 		return srv.checkErasureOrder(view, r)
 	}
@@ -56,7 +56,7 @@ func (srv *Server) checkErasureOrder(view *log.View, r *record.Record) (refusal,
 // enabled reports whether the log's current rules both list a record type and grant the rights needed to use it.
 func (srv *Server) enabled(typ string) (enabled bool) {
 	srv.State.WithAuthority(func(a *verify.Authority) {
-		enabled = a.Governance != nil && safeguards.Enabled(&a.Governance.Rules, typ)
+		enabled = a.Governance != nil && limits.TypeEnabled(&a.Governance.Rules, typ)
 	})
 	return enabled
 }

@@ -5,8 +5,8 @@ import (
 	"slices"
 	"sort"
 
-	"github.com/milepost-log/milepost/internal/capacity"
 	"github.com/milepost-log/milepost/log"
+	"github.com/milepost-log/milepost/node/internal/limits"
 	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/verify"
 )
@@ -76,7 +76,7 @@ func (l *loadedRecords) open(e verify.FileEntry) (*record.Record, error) {
 
 func (l *loadedRecords) proofFile(view *log.View, subjects []string, checkpoint []byte, bridges [][]byte,
 	withhold func(*verify.FileHistory) error) (f *verify.File, err error) {
-	f = &verify.File{Subject: subjects[0], Seal: view.Seal.Bytes(), Bridges: capacity.EssentialBridges(bridges)}
+	f = &verify.File{Subject: subjects[0], Seal: view.Seal.Bytes(), Bridges: limits.EssentialBridges(bridges)}
 	var shown []*record.Record
 	for _, s := range subjects {
 		own, err := l.fileHistory(view, s, withhold)

@@ -13,10 +13,10 @@ import (
 	"time"
 
 	"github.com/milepost-log/milepost/certs/fault"
-	"github.com/milepost-log/milepost/internal/safeguards"
 	"github.com/milepost-log/milepost/log"
 	"github.com/milepost-log/milepost/node/fsm"
 	"github.com/milepost-log/milepost/node/heads"
+	"github.com/milepost-log/milepost/node/internal/limits"
 	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/record/jcs"
 	"github.com/milepost-log/milepost/verify"
@@ -213,7 +213,7 @@ func readsSince(view *log.View) (since int64, err error) {
 		}
 		switch {
 		case !rules.Has("types"): // this governance record does not publish rules
-		case !safeguards.Enabled(safeguards.RulesOf(rules), fsm.AccessRead):
+		case !limits.TypeEnabled(limits.RulesOf(rules), fsm.AccessRead):
 			since = 0
 		case since == 0:
 			since = e.Time

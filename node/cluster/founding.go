@@ -17,8 +17,8 @@ import (
 	"github.com/milepost-log/milepost/certs/fault"
 	"github.com/milepost-log/milepost/certs/files"
 	"github.com/milepost-log/milepost/certs/keyfile"
-	"github.com/milepost-log/milepost/internal/capacity"
 	"github.com/milepost-log/milepost/node/client"
+	"github.com/milepost-log/milepost/node/internal/limits"
 	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/record/jcs"
 	"github.com/milepost-log/milepost/verify"
@@ -89,7 +89,7 @@ func ParseFounding(data []byte) (*Founding, error) {
 	if err != nil {
 		return nil, err
 	}
-	if len(notes) == 0 || len(notes) > maxFounders+capacity.MaxInitialNodes {
+	if len(notes) == 0 || len(notes) > maxFounders+limits.MaxInitialNodes {
 		return nil, fault.New("founding", "", "the genesis file has no records, or too many")
 	}
 	digest := sha256.Sum256(data)
@@ -143,7 +143,7 @@ func Found(c *Cluster, now time.Time) (*Founding, error) {
 	if err := c.Unfounded(); err != nil {
 		return nil, err
 	}
-	if err := capacity.CheckBootstrap(len(c.Governs.Names), len(c.Members), len(c.Nodes), maxFounders); err != nil {
+	if err := limits.CheckBootstrap(len(c.Governs.Names), len(c.Members), len(c.Nodes), maxFounders); err != nil {
 		return nil, err
 	}
 	key := func(holder, use, name string) (*keyfile.Key, error) {

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/milepost-log/milepost/certs/fault"
-	"github.com/milepost-log/milepost/internal/capacity"
+	"github.com/milepost-log/milepost/node/internal/limits"
 	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/record/jcs"
 	"github.com/milepost-log/milepost/verify"
@@ -84,7 +84,7 @@ func (g *genesis) addition(registered, pending []jcs.Value, previous [32]byte) (
 		With("policy", g.policy(slices.Concat(registered, pending[:1]), pending[1:]))
 	p, err := g.propose("node.added/1", record.Governance, body, g.c.Governs.Threshold)
 	if fault.Code(err) == "too_large" {
-		return nil, capacity.PolicyTooLarge(err)
+		return nil, limits.PolicyTooLarge(err)
 	}
 	return p, err
 }

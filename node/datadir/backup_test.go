@@ -19,10 +19,10 @@ import (
 
 	"github.com/milepost-log/milepost/certs/fault"
 	"github.com/milepost-log/milepost/certs/keyfile"
-	"github.com/milepost-log/milepost/internal/node/rejoin"
 	"github.com/milepost-log/milepost/internal/nodetest"
 	"github.com/milepost-log/milepost/node/client"
 	"github.com/milepost-log/milepost/node/datadir"
+	"github.com/milepost-log/milepost/node/internal/rejoin"
 	"github.com/milepost-log/milepost/verify"
 )
 

@@ -8,8 +8,8 @@ import (
 	"path/filepath"
 
 	"github.com/milepost-log/milepost/certs/fault"
-	"github.com/milepost-log/milepost/internal/node/rejoin"
 	"github.com/milepost-log/milepost/node/cluster"
+	"github.com/milepost-log/milepost/node/internal/rejoin"
 	"github.com/milepost-log/milepost/node/store"
 )
 

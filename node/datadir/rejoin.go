@@ -4,8 +4,8 @@ import (
 	"errors"
 
 	"github.com/milepost-log/milepost/certs/fault"
-	"github.com/milepost-log/milepost/internal/node/rejoin"
 	"github.com/milepost-log/milepost/node/cluster"
+	"github.com/milepost-log/milepost/node/internal/rejoin"
 )
 
 // Rejoin prepares the empty data directory of a node that has lost its data but not its keys, and returns the log's
@@ -55,3 +55,6 @@ func requirePeers(c *cluster.Cluster, id string) error {
 		WithHint("continue the log from a backup with `milepost node recover`: docs/guides/operator/recovery.md; " +
 			"if the log has other nodes, add them to the cluster file")
 }
+
+// Rejoining reports whether a node has lost its data and its peers have yet to confirm its tree.
+func Rejoining(c *cluster.Cluster, id string) (bool, error) { return rejoin.Marked(c.DataPath(id)) }

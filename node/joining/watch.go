@@ -8,9 +8,9 @@ import (
 	"time"
 
 	"github.com/milepost-log/milepost/certs/fault"
-	"github.com/milepost-log/milepost/internal/node/quorum"
 	"github.com/milepost-log/milepost/node/client"
 	"github.com/milepost-log/milepost/node/health"
+	"github.com/milepost-log/milepost/node/internal/quorum"
 	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/verify"
 )
@@ -341,4 +341,11 @@ func (w *Watch) leaving(ctx context.Context) (done bool, err error) {
 	w.printLine("The node stops automatically and cannot be restarted. Delete it from every cluster.toml, and\n" +
 		"publish the new trust policy from `milepost cluster policy`.")
 	return true, nil
+}
+
+// CheckAddition returns an error with code few_cosigners if submitting a node.added record through the given node would
+// stop the log, because too few of the nodes in its policy respond. Other records pass.
+func CheckAddition(ctx context.Context, r *record.Record, node *client.Client) error {
+	_, err := quorum.CheckAddition(ctx, r, node)
+	return err
 }

@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"github.com/milepost-log/milepost/certs/fault"
-	"github.com/milepost-log/milepost/internal/capacity"
 	"github.com/milepost-log/milepost/node/cluster"
+	"github.com/milepost-log/milepost/node/internal/limits"
 	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/record/jcs"
 	"github.com/milepost-log/milepost/verify"
@@ -64,7 +64,7 @@ type drafting struct {
 func Draft(opt Options) (*record.Proposed, error) {
 	p, err := (&drafting{Options: opt, body: opt.Body, gov: opt.State.Authority.Governance}).draft()
 	if fault.Code(err) == "too_large" && strings.HasPrefix(opt.Type.Name, "node.") {
-		return nil, capacity.PolicyTooLarge(err)
+		return nil, limits.PolicyTooLarge(err)
 	}
 	return p, err
 }

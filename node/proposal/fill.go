@@ -10,8 +10,8 @@ import (
 	"github.com/milepost-log/milepost/certs/fault"
 	"github.com/milepost-log/milepost/certs/files"
 	"github.com/milepost-log/milepost/internal/outside"
-	"github.com/milepost-log/milepost/internal/safeguards"
 	"github.com/milepost-log/milepost/node/cluster"
+	"github.com/milepost-log/milepost/node/internal/limits"
 	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/record/jcs"
 	"github.com/milepost-log/milepost/verify"
@@ -293,7 +293,7 @@ func (d *drafting) fillRules() error {
 	if v := d.body.Get("version"); v.Kind == 0 || v.Int == d.gov.Rules.Version {
 		d.body = d.body.With("version", jcs.Number(d.gov.Rules.Version+1))
 	}
-	return safeguards.Check(safeguards.RulesOf(d.body))
+	return limits.CheckSafeguards(limits.RulesOf(d.body))
 }
 
 func (d *drafting) fillFeature() error {
@@ -308,4 +308,10 @@ func (d *drafting) fillFeature() error {
 func newerNeeded(what string) error {
 	return fault.New("newer_needed", "", "this version does not support "+what+": every node that runs it would stop").
 		WithHint("upgrade milepost on all nodes first, then create the proposal with the new version")
+}
+
+// EnabledTypes returns the types that the rules list, except safeguards that lack their rights. Nodes reject new rules
+// with that fault, so an upgrade has to enable those types again.
+func EnabledTypes(rules *verify.Rules) []string {
+	return slices.DeleteFunc(slices.Clone(rules.Types), func(name string) bool { return !limits.TypeEnabled(rules, name) })
 }

@@ -16,9 +16,9 @@ import (
 
 	"github.com/milepost-log/milepost/certs/fault"
 	"github.com/milepost-log/milepost/certs/files"
-	"github.com/milepost-log/milepost/internal/capacity"
 	"github.com/milepost-log/milepost/node/cluster"
 	"github.com/milepost-log/milepost/node/datadir"
+	"github.com/milepost-log/milepost/node/internal/limits"
 	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/record/jcs"
 	"github.com/milepost-log/milepost/verify"
@@ -76,7 +76,7 @@ func (g *Gathering) Next() error {
 	if g.After != nil {
 		members = 0 // a recovered log inherits its members
 	}
-	err := capacity.CheckBootstrap(len(g.Cluster.Governs.Names), members, len(g.Cluster.Nodes), record.MaxProposalRecords-1)
+	err := limits.CheckBootstrap(len(g.Cluster.Governs.Names), members, len(g.Cluster.Nodes), record.MaxProposalRecords-1)
 	if err != nil {
 		return err
 	}

@@ -10,9 +10,9 @@ import (
 
 	"github.com/milepost-log/milepost/certs/fault"
 	"github.com/milepost-log/milepost/certs/files"
-	"github.com/milepost-log/milepost/internal/capacity"
-	"github.com/milepost-log/milepost/internal/node/quorum"
 	"github.com/milepost-log/milepost/node/cluster"
+	"github.com/milepost-log/milepost/node/internal/limits"
+	"github.com/milepost-log/milepost/node/internal/quorum"
 	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/verify/governance"
 )
@@ -107,7 +107,7 @@ func Refuses(state *governance.State, p *record.Proposed, now time.Time) error {
 	if err := state.Refuses(p, now); err != nil {
 		return err
 	}
-	if err := capacity.CheckRecord(p.Record, state.Authority); err != nil {
+	if err := limits.CheckRecord(p.Record, state.Authority); err != nil {
 		return err
 	}
 	return quorum.Check(p.AsIfSigned(), state.Authority.Governance)

@@ -27,7 +27,7 @@
 // The floor excludes no legitimate candidate, since an election winner holds all applied entries. If the survey stalls
 // for lack of responses, the cluster has too few running nodes to acknowledge records anyway.
 //
-// This package only computes the bounds; internal/node/election enforces them. A model checker runs the same code:
+// This package only computes the bounds; node/internal/election enforces them. A model checker runs the same code:
 //
 //	go run ./node/setback/model
 //

@@ -10,9 +10,9 @@ import (
 	"slices"
 	"time"
 
-	"github.com/milepost-log/milepost/internal/node/rejoin"
 	"github.com/milepost-log/milepost/node/client"
 	"github.com/milepost-log/milepost/node/datadir"
+	"github.com/milepost-log/milepost/node/internal/rejoin"
 )
 
 // loseDisk destroys a node's data, makes the node rejoin, and kills it once more on the way. Other faults continue

@@ -17,10 +17,10 @@ import (
 	"github.com/pelletier/go-toml/v2"
 
 	"github.com/milepost-log/milepost/certs/keyfile"
-	"github.com/milepost-log/milepost/internal/node/cosign"
 	"github.com/milepost-log/milepost/node/client"
 	"github.com/milepost-log/milepost/node/cluster"
 	"github.com/milepost-log/milepost/node/embed"
+	"github.com/milepost-log/milepost/node/internal/cosign"
 	"github.com/milepost-log/milepost/verify"
 )
 

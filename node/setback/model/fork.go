@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"math/bits"
 
-	"github.com/milepost-log/milepost/internal/node/rejoin"
+	"github.com/milepost-log/milepost/node/internal/rejoin"
 )
 
 // The fork model leaves Raft out, because a dishonest leader ignores its rules. The tree has a trunk and two

@@ -1,6 +1,6 @@
 package main
 
-import "github.com/milepost-log/milepost/internal/node/rejoin"
+import "github.com/milepost-log/milepost/node/internal/rejoin"
 
 // lose restarts a node with an empty disk and no markers.
 func (s *state) lose(x int) bool {
