@@ -33,7 +33,7 @@ test: ## run all tests
 	@GOGC=400 TMPDIR="$(or $(TMPDIR),$(IN_MEMORY),/tmp)" $(MAKE) --no-print-directory -j2 test-own test-thirdparty
 
 test-own: # start the slowest packages first
-	@$(GO) test -vet=off -p 3 -timeout 25m ./node ./cmd/milepost ./internal/desk ./...
+	@$(GO) test -vet=off -p 3 -timeout 25m ./node ./cmd/milepost ./desk/internal/app ./...
 	@GOOS=js GOARCH=wasm $(GO) build ./verify/...
 
 test-thirdparty:
@@ -41,7 +41,7 @@ test-thirdparty:
 
 race: ## run the tests of the concurrent packages with the race detector
 	@$(GO) test -vet=off -race -short -parallel 3 -timeout 30m ./certs/... ./log/... ./node/... \
-	  ./internal/desk/store ./internal/desk/jobs ./internal/desk/submit ./internal/desk/readmodel ./internal/proofbatch
+	  ./desk/internal/platform/store ./desk/internal/platform/jobs ./desk/internal/platform/submit ./desk/internal/platform/readmodel ./internal/proofbatch
 
 lint: ## gofmt, go vet and staticcheck
 	@bad=$$(gofmt -l .); if [ -n "$$bad" ]; then echo "gofmt would change:"; echo "$$bad"; exit 1; fi

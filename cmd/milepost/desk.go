@@ -5,18 +5,12 @@ import (
 	"context"
 	"fmt"
 	"net"
-	"net/url"
 	"strings"
 
 	"github.com/urfave/cli/v2"
 
 	"github.com/milepost-log/milepost/certs/fault"
-	"github.com/milepost-log/milepost/certs/keyfile"
-	"github.com/milepost-log/milepost/internal/desk"
-	"github.com/milepost-log/milepost/internal/desk/auth"
-	"github.com/milepost-log/milepost/internal/desk/backup"
-	"github.com/milepost-log/milepost/internal/desk/ui"
-	"github.com/milepost-log/milepost/internal/desk/webhooks"
+	"github.com/milepost-log/milepost/desk"
 	"github.com/milepost-log/milepost/internal/monitor"
 	publicdesk "github.com/milepost-log/milepost/node/desk"
 	"github.com/milepost-log/milepost/node/web"
@@ -50,13 +44,13 @@ func deskCommand() *cli.Command {
 				Description: "DIR must be new or empty. The backup is encrypted with the member's desk key, which it does\n" +
 					"not contain. Store a copy of that key separately.",
 				Flags:  []cli.Flag{configFlag, dirFlag, asFlag, dataFlag},
-				Action: deskBackupAction(backup.Create, "backed up the desk in %s to %s\n"),
+				Action: deskBackupAction(desk.Backup, "backed up the desk in %s to %s\n"),
 			},
 			{
 				Name: "restore", Usage: "recreate the desk's data directory from a backup", ArgsUsage: "BACKUP",
 				Description: "Stop the desk and move its data directory aside first. All sessions and invitations end.",
 				Flags:       []cli.Flag{configFlag, dirFlag, asFlag, dataFlag},
-				Action: deskBackupAction(backup.Restore, "restored the desk in %s from %s\n"+
+				Action: deskBackupAction(desk.Restore, "restored the desk in %s from %s\n"+
 					"repeat any account changes and customer erasures made since the backup\n"),
 			},
 		},
@@ -90,7 +84,7 @@ func serveDesk(c *cli.Context) error {
 	if err != nil {
 		return err
 	}
-	if cfg.SSO, err = ssoConfig(c); err != nil {
+	if cfg.OIDC, err = oidcConfig(c); err != nil {
 		return err
 	}
 	if cfg.Page, err = checkingPage(c.String("page")); err != nil && c.String("page") != "" {
@@ -105,14 +99,12 @@ func serveDesk(c *cli.Context) error {
 		return err
 	}
 	defer server.close()
-	origin, err := deskOrigin(c.String("url"), server)
-	if err != nil {
-		return err
+	if c.String("url") == "" && server.tls != nil {
+		return fault.New("usage", "--url", "the desk's public address is required with HTTPS").
+			WithHint("add --url https://desk.garage.example")
 	}
-	cfg.URL, cfg.Log = origin.String(), server.logger
-	if cfg.WebhookAllow, err = webhooks.ParseAllowList(c.StringSlice("webhook-allow")); err != nil {
-		return err
-	}
+	cfg.URL = cmp.Or(c.String("url"), fmt.Sprintf("http://localhost:%d", server.site.Addr().(*net.TCPAddr).Port))
+	cfg.WebhookAllow, cfg.Log = c.StringSlice("webhook-allow"), server.logger
 	portal, err := openPortal(c, &cfg, server.tls != nil)
 	if err != nil {
 		return err
@@ -126,35 +118,26 @@ func serveDesk(c *cli.Context) error {
 		return err
 	}
 	defer d.Close()
-	fmt.Fprintf(c.App.Writer, "the desk of %s is up: %s\n", cfg.Member, cfg.URL)
-	if err := printInvitation(c, d.Auth); err != nil {
+	fmt.Fprintf(c.App.Writer, "the desk of %s is up: %s\n", cfg.Member, d.URL())
+	if err := printInvitation(c, d); err != nil {
 		return err
 	}
 	tasks := []backgroundTask{untilCancelled(d.Run)}
 	if portal != nil {
-		fmt.Fprintf(c.App.Writer, "the portal is up: %s\n", d.PortalURL)
+		fmt.Fprintf(c.App.Writer, "the portal is up: %s\n", d.PortalURL())
 		tasks = append(tasks, func(ctx context.Context) error {
 			return web.Serve(ctx, portal, server.tls, d.PortalHandler())
 		})
 	}
-	return server.run(c.Context, d.Handler(), monitor.New("desk", d.Status.Ready, d.Status), tasks...)
+	return server.run(c.Context, d.Handler(), monitor.New("desk", d.Ready, d.Metrics()), tasks...)
 }
 
-func deskOrigin(publicURL string, server *httpServer) (*url.URL, error) {
-	if publicURL == "" && server.tls != nil {
-		return nil, fault.New("usage", "--url", "the desk's public address is required with HTTPS").
-			WithHint("add --url https://desk.garage.example")
-	}
-	local := fmt.Sprintf("http://localhost:%d", server.site.Addr().(*net.TCPAddr).Port)
-	return ui.ParseOrigin(cmp.Or(publicURL, local))
-}
-
-func printInvitation(c *cli.Context, accounts *auth.Service) error {
-	empty, err := accounts.Empty(c.Context)
+func printInvitation(c *cli.Context, d *desk.Desk) error {
+	empty, err := d.Empty(c.Context)
 	if err != nil || !empty && !c.Bool("invite") {
 		return err
 	}
-	link, err := accounts.InviteAdministrator(c.Context)
+	link, err := d.InviteAdministrator(c.Context)
 	if err != nil {
 		return err
 	}
@@ -162,18 +145,14 @@ func printInvitation(c *cli.Context, accounts *auth.Service) error {
 	return nil
 }
 
-func ssoConfig(c *cli.Context) (auth.SSOConfig, error) {
+func oidcConfig(c *cli.Context) (desk.OIDC, error) {
 	secret, err := readSecretFile(c.String("oidc-client-secret-file"))
-	if err != nil {
-		return auth.SSOConfig{}, err
-	}
-	cfg := auth.SSOConfig{Issuer: c.String("oidc-issuer"), ClientID: c.String("oidc-client-id"), ClientSecret: secret}
-	return cfg, cfg.Validate()
+	return desk.OIDC{Issuer: c.String("oidc-issuer"), ClientID: c.String("oidc-client-id"), ClientSecret: secret}, err
 }
 
-// deskBackupAction returns an action that runs backup.Create or backup.Restore. On success, the action prints the
+// deskBackupAction returns an action that runs desk.Backup or desk.Restore. On success, the action prints the
 // format string report, with the data directory and the backup directory as its arguments.
-func deskBackupAction(operation func(context.Context, string, string, [32]byte) error, report string) cli.ActionFunc {
+func deskBackupAction(operation func(context.Context, desk.Config, string) error, report string) cli.ActionFunc {
 	return func(c *cli.Context) error {
 		backupDir, err := backupOperand(c)
 		if err != nil {
@@ -183,11 +162,7 @@ func deskBackupAction(operation func(context.Context, string, string, [32]byte) 
 		if err != nil {
 			return err
 		}
-		key, err := keyfile.ReadKeyFile(cfg.Cluster.KeyPath(cfg.Member, keyfile.UseDesk), cfg.Passphrase)
-		if err != nil {
-			return err
-		}
-		if err := operation(c.Context, cfg.Dir, backupDir, key.Seed); err != nil {
+		if err := operation(c.Context, cfg, backupDir); err != nil {
 			return err
 		}
 		fmt.Fprintf(c.App.Writer, report, cfg.Dir, backupDir)

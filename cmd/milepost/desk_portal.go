@@ -10,8 +10,7 @@ import (
 
 	"github.com/milepost-log/milepost/certs/fault"
 	"github.com/milepost-log/milepost/certs/files"
-	"github.com/milepost-log/milepost/internal/desk"
-	"github.com/milepost-log/milepost/internal/desk/notify"
+	"github.com/milepost-log/milepost/desk"
 	publicdesk "github.com/milepost-log/milepost/node/desk"
 )
 
@@ -46,9 +45,7 @@ func openPortal(c *cli.Context, cfg *desk.Config, https bool) (listener net.List
 		if err != nil {
 			return nil, err
 		}
-		if cfg.SMTP, err = notify.ParseSMTP(c.String("smtp"), password, c.String("mail-from")); err != nil {
-			return nil, err
-		}
+		cfg.Mail = desk.Mail{Server: c.String("smtp"), Password: password, From: c.String("mail-from")}
 	}
 	if listener, err = listen(address); err != nil {
 		return nil, err

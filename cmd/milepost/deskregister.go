@@ -7,7 +7,7 @@ import (
 	"github.com/urfave/cli/v2"
 
 	"github.com/milepost-log/milepost/certs/files"
-	"github.com/milepost-log/milepost/internal/desk/enrolment"
+	"github.com/milepost-log/milepost/desk"
 )
 
 func deskRegisterCommand() *cli.Command {
@@ -26,11 +26,11 @@ func registerDeskAccounts(c *cli.Context) error {
 	if err != nil {
 		return err
 	}
-	data, err := files.Read(args[0], enrolment.MaxBytes)
+	data, err := files.Read(args[0], desk.MaxRequestBytes)
 	if err != nil {
 		return err
 	}
-	requests, err := enrolment.Parse(data)
+	requests, err := desk.ParseRequests(data)
 	if err != nil {
 		return err
 	}

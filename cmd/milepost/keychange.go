@@ -9,7 +9,7 @@ import (
 
 	"github.com/milepost-log/milepost/certs/fault"
 	"github.com/milepost-log/milepost/certs/keyfile"
-	"github.com/milepost-log/milepost/internal/desk/enrolment"
+	"github.com/milepost-log/milepost/desk"
 	"github.com/milepost-log/milepost/node/cluster"
 	"github.com/milepost-log/milepost/node/proposal"
 	"github.com/milepost-log/milepost/record"
@@ -135,7 +135,7 @@ func revokeKey(c *cli.Context) error {
 	}
 	if c.Bool("desk") {
 		accounts := slices.DeleteFunc(slices.Clone(a.Member.Keys), func(k *verify.Key) bool {
-			return k.Use != keyfile.UseRecord || !enrolment.IsAccount(k.Actor)
+			return k.Use != keyfile.UseRecord || !desk.IsAccount(k.Actor)
 		})
 		if err := a.revokeAll(a.exposed(accounts)); err != nil {
 			return err

@@ -67,3 +67,8 @@ var extensions = map[string]string{
 // Extension returns the file name extension for a media type, including the dot. It returns "" for unknown types
 // and for types that run code when opened, such as HTML.
 func Extension(mediaType string) string { return extensions[mediaType] }
+
+// Displayable reports whether every browser can display images of a media type.
+func Displayable(mediaType string) bool {
+	return mediaType == "image/jpeg" || mediaType == "image/png" || mediaType == "image/webp"
+}

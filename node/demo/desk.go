@@ -6,7 +6,8 @@ import (
 	"io"
 	"path/filepath"
 
-	deskdemo "github.com/milepost-log/milepost/internal/desk/demo"
+
+	"github.com/milepost-log/milepost/desk"
 )
 
 // Desk bootstraps a log in dir and serves a desk for each kind of member, with sample work, until ctx ends. It
@@ -18,7 +19,7 @@ func Desk(ctx context.Context, dir string, page []byte, out io.Writer) error {
 		return err
 	}
 	fmt.Fprintln(out, "Starting a log of four nodes, and a desk for each kind of member...")
-	return deskdemo.Run(ctx, deskdemo.Config{Dir: d.dir, Page: page, Ready: func(url string) {
+	return desk.Demo(ctx, d.dir, page, func(url string) {
 		fmt.Fprintf(out, "Open this page and choose a role. Press Ctrl-C to stop.\n\n   %s\n\n", url)
-	}})
+	})
 }

@@ -6,7 +6,7 @@ import (
 	"github.com/go-webauthn/webauthn/webauthn"
 
 	"github.com/milepost-log/milepost/certs"
-	"github.com/milepost-log/milepost/internal/desk/authz"
+	"github.com/milepost-log/milepost/desk"
 )
 
 // Role determines an account's permissions. An unknown role has none.
@@ -28,11 +28,11 @@ const (
 var Roles = []Role{Reception, Workshop, Support, Arbitrator, Financier, Customer, Reader, Administrator}
 
 // Means describes the role in English.
-func (r Role) Means() string { return authz.Role(r).Description().String() }
+func (r Role) Means() string { return desk.Role(r).Description() }
 
 // OnTheLog returns the log role that corresponds to this desk role, or "" if there is none. An administrator must
 // grant that role to the account on the log.
-func (r Role) OnTheLog() string { return authz.Role(r).LogRole() }
+func (r Role) OnTheLog() string { return desk.Role(r).LogRole() }
 
 // Account is a copy of a user's account. Changing it does not change the stored account.
 type Account struct {

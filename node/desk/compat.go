@@ -6,9 +6,9 @@ import (
 	"strings"
 	"time"
 
-	"github.com/milepost-log/milepost/internal/desk/attachments"
-	"github.com/milepost-log/milepost/internal/desk/visits"
+	"github.com/milepost-log/milepost/internal/media"
 	"github.com/milepost-log/milepost/record"
+	"github.com/milepost-log/milepost/record/jcs"
 	"github.com/milepost-log/milepost/verify/judge"
 )
 
@@ -44,11 +44,12 @@ func (v *Visit) Link() string { return url.PathEscape(v.Plain()) }
 
 // Shown returns the mileage formatted in English, or "" if it is invalid.
 func (v *Visit) Shown() string {
-	value, unit, ok := visits.ParseMileage(v.KM, v.Unit)
-	if !ok {
+	reading := record.Lookup("odometer.reading/1").Typed(jcs.Make().With("value", jcs.Text(v.KM)))
+	value, unit := reading.Get("value"), cmp.Or(reading.Get("unit").Str, v.Unit)
+	if value.Kind != jcs.Int || value.Int < 0 || value.Int > record.MaxOdometer {
 		return ""
 	}
-	return judge.Mileage(unit, judge.Length(unit)*value)
+	return judge.Mileage(unit, judge.Length(unit)*value.Int)
 }
 
 // Signed is a signed record in the desk's first storage format.
@@ -72,7 +73,7 @@ type Paper struct {
 }
 
 // Photo reports whether the attachment is an image that browsers can display.
-func (p *Paper) Photo() bool { return attachments.Displayable(p.MediaType) }
+func (p *Paper) Photo() bool { return media.Displayable(p.MediaType) }
 
 // Form is a case form in the desk's first storage format.
 type Form struct {

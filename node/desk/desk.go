@@ -7,11 +7,7 @@ import (
 	"net/http"
 	"time"
 
-	"github.com/milepost-log/milepost/certs/fault"
-	"github.com/milepost-log/milepost/internal/desk"
-	"github.com/milepost-log/milepost/internal/desk/auth"
-	"github.com/milepost-log/milepost/internal/desk/authz"
-	"github.com/milepost-log/milepost/internal/desk/visits"
+	"github.com/milepost-log/milepost/desk"
 	"github.com/milepost-log/milepost/node/cluster"
 )
 
@@ -58,29 +54,29 @@ func (d *Desk) Run(ctx context.Context) error {
 func (d *Desk) Close() error { return d.inner.Close() }
 
 // Empty reports whether the desk has no open accounts.
-func (d *Desk) Empty() (empty bool, err error) { return d.inner.Auth.Empty(context.Background()) }
+func (d *Desk) Empty() (empty bool, err error) { return d.inner.Empty(context.Background()) }
 
 // FirstInvite returns a URL at which the operator creates an administrator's account.
 func (d *Desk) FirstInvite() (address string, err error) {
-	return d.inner.Auth.InviteAdministrator(context.Background())
+	return d.inner.InviteAdministrator(context.Background())
 }
 
 // Enrol creates an account without an invitation. The user needs the result's Secret to generate one-time codes.
 func (d *Desk) Enrol(name, email, password string, role Role) (*Account, error) {
-	a, err := d.inner.Auth.Enrol(context.Background(), auth.Identity{Name: name, Email: email}, password, authz.Role(role))
+	a, err := d.inner.Enrol(context.Background(), name, email, password, desk.Role(role))
 	if err != nil {
 		return nil, err
 	}
 	return &Account{
-		No: int(a.Account), Name: a.Name, Email: a.Email, Role: role, Handle: a.Handle,
-		Password: []byte(a.Password.Hash), Secret: a.Password.TOTPSecret, Seed: a.Seed,
+		No: int(a.Number), Name: a.Name, Email: a.Email, Role: role, Handle: a.Handle,
+		Password: []byte(a.PasswordHash), Secret: a.TOTPSecret, Seed: a.Seed,
 	}, nil
 }
 
 // KeyRequest returns a request file for an account's record key. The member's administrator uses the file to
 // register the key on the log.
 func (d *Desk) KeyRequest(a *Account) ([]byte, error) {
-	return d.inner.Auth.KeyRequestForSeed(int64(a.No), a.Seed)
+	return d.inner.KeyRequest(desk.Account{Number: int64(a.No), Seed: a.Seed})
 }
 
 // Line is one item of work, as typed on the check-in form.
@@ -90,32 +86,11 @@ type Line struct{ Work, Part, Price, Pay, Campaign string }
 // confirmed automatically. If no work lines are given, the visit stays open. Error codes: field, forbidden,
 // key_unknown.
 func (d *Desk) Enter(ctx context.Context, a *Account, vin, mileage string, lines ...Line) error {
-	user, err := d.inner.Auth.Lookup(ctx, int64(a.No))
-	if err != nil {
-		return err
+	var work []desk.Line
+	for _, line := range lines {
+		work = append(work, desk.Line(line))
 	}
-	draft := d.inner.Visits.Begin(ctx, vin)
-	edit := visits.Edit{ID: draft.ID, Input: draft.Input}
-	edit.Mileage = mileage
-	for _, l := range lines {
-		edit.Lines = append(edit.Lines, visits.Line{
-			Work: l.Work, Part: l.Part, Price: l.Price, Pay: l.Pay, Campaign: l.Campaign,
-		})
-	}
-	for {
-		blocked, err := d.inner.Visits.Save(ctx, user.Principal, edit)
-		switch {
-		case blocked == nil:
-			return err
-		case len(blocked.Errors) > 0:
-			return blocked.Errors
-		case blocked.KeyUnknown:
-			return fault.New("key_unknown", "", "the record key of account "+a.Actor()+" is not registered on the log")
-		}
-		for _, warning := range blocked.Warnings {
-			edit.Acknowledged = append(edit.Acknowledged, warning.Token)
-		}
-	}
+	return d.inner.CheckIn(ctx, int64(a.No), vin, mileage, work...)
 }
 
 // OnThisMachine reports whether a HOST:PORT address is on the loopback interface. It does not resolve host names, so

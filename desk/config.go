@@ -1,0 +1,56 @@
+package desk
+
+import (
+	"log/slog"
+	"time"
+
+	"github.com/milepost-log/milepost/desk/internal/app"
+	"github.com/milepost-log/milepost/desk/internal/platform/auth"
+	"github.com/milepost-log/milepost/desk/internal/platform/notify"
+	"github.com/milepost-log/milepost/desk/internal/platform/webhooks"
+	"github.com/milepost-log/milepost/node/cluster"
+)
+
+// Config configures a desk.
+type Config struct {
+	Cluster *cluster.Cluster // locates the nodes and the member's keys
+	Member  string           // the member that hosts the desk
+	Dir     string           // data directory; created if missing
+	URL     string           // public address, such as https://desk.garage.example
+
+	// The remaining fields are optional.
+	PortalURL    string                 // public address of the portal; empty if it is not served
+	Page         []byte                 // the checker page built by `make wasm`
+	OIDC         OIDC                   // single sign-on for staff
+	Mail         Mail                   // mail server for the portal
+	WebhookAllow []string               // origins and networks to which webhooks may be sent; none by default
+	Passphrase   func() ([]byte, error) // unlocks the member's key files
+	Now          func() time.Time
+	Log          *slog.Logger
+}
+
+// OIDC identifies the desk at an OpenID Connect provider.
+type OIDC struct {
+	Issuer, ClientID, ClientSecret string
+}
+
+// Mail describes an SMTP server.
+type Mail struct {
+	Server   string // smtp://USER@HOST:PORT or smtps://USER@HOST:PORT
+	Password string
+	From     string // the sender's address
+}
+
+func (c Config) parse() (parsed app.Config, err error) {
+	parsed = app.Config{
+		Cluster: c.Cluster, Member: c.Member, Dir: c.Dir, URL: c.URL, PortalURL: c.PortalURL, Page: c.Page,
+		SSO: auth.SSOConfig(c.OIDC), Passphrase: c.Passphrase, Now: c.Now, Log: c.Log,
+	}
+	if c.Mail != (Mail{}) {
+		if parsed.SMTP, err = notify.ParseSMTP(c.Mail.Server, c.Mail.Password, c.Mail.From); err != nil {
+			return app.Config{}, err
+		}
+	}
+	parsed.WebhookAllow, err = webhooks.ParseAllowList(c.WebhookAllow)
+	return parsed, err
+}

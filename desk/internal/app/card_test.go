@@ -1,0 +1,137 @@
+package app_test
+
+import (
+	"fmt"
+	"net/http"
+	"net/url"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/milepost-log/milepost/desk/internal/desktest"
+	"github.com/milepost-log/milepost/desk/internal/platform/authz"
+	"github.com/milepost-log/milepost/desk/internal/platform/logclient"
+	"github.com/milepost-log/milepost/desk/internal/platform/store"
+	"github.com/milepost-log/milepost/record"
+)
+
+func TestCard(t *testing.T) {
+	t.Parallel()
+	d, vin := desktest.Start(t), desktest.VIN(1)
+	log, clerk, card := d.Cluster, d.Hire("Ada", authz.Reception), "/cars/"+vin
+	log.Reading(desktest.Turin, vin, 60_120, 400)
+	clerk.Try(card).Shows("history is not available here").Lacks("60,120")
+	clerk.CheckIn(vin, "84,210", "work0", "Yearly service", "price0", "312.40")
+
+	recall := log.Enter(desktest.Manufacturer, "recall.published/1", "", `{"affected":1,"campaign":"26V-014",
+		"component":"brakes","consequence":"longer braking distance","defect":"leak","remedy":"replace","safety":true}`)
+	log.Enter(desktest.Manufacturer, "recall.affects/1", vin, fmt.Sprintf(`{"case":%q}`, recall))
+	log.Enter(desktest.Manufacturer, "warranty.cover/1", vin, `{"coverage":"powertrain","starts":"2020-01-02",
+		"ends":"2099-01-01","parts_groups":["engine","gearbox"],"transferable":true}`)
+	reading := log.Reading(desktest.Lyon, vin, 84_215, 0)
+	log.Enter("inspection.example/leeds", "inspection.result/1", vin, fmt.Sprintf(`{"expires":"2098-05-03","passed":true,
+		"defects":[{"code":"5.2.3","severity":"minor","text":"worn tyre"}],"reading_ref":%q,"test_no":"T-1"}`, reading))
+	log.Enter(desktest.Turin, "service.visit/1", vin, fmt.Sprintf(`{"next_service":{"date":"2099-05-04","km":100000},
+		"lines":[{"pay":"customer","work_type":"oil","parts":[{"no":"5W30","quantity_100":450}]}],
+		"odometer_work":false,"order_no":"T-7","reading_in":%q,"service_type":"maintenance"}`, reading))
+	_, err := log.As("insurer.example/mutual").Proof(t.Context(), record.VehicleSubject(vin)) // as an auditor
+	desktest.Must(t, err)
+
+	clerk.WaitFor(card, "Mutual Insurance (example) last read it on").Shows(
+		"Open recalls 1 26V-014", "Warranty powertrain Until 1 January 2099", "Next service 4 May 2099 or 100,000 km",
+		"Inspection valid until 3 May 2098", "Minor defect: worn tyre (5.2.3)", "4.5 × 5W30")
+	clerk.Get("/visit?vin="+vin).Shows("26V-014", "engine, gearbox", "4 May 2099", "3 May 2098")
+	for _, test := range []struct{ filter, value, shown, hidden string }{
+		{"kind", "inspection.", "worn tyre", "Yearly service"},
+		{"who", "Officina di Torino (example)", "60,120 km", "Yearly service"},
+		{"year", log.Now().UTC().AddDate(0, 0, -400).Format("2006"), "60,120 km", "Yearly service"},
+		{"cost", "100", "312.40 EUR", "60,120 km"},
+	} {
+		page := clerk.Get(card + "?" + test.filter + "=" + url.QueryEscape(test.value))
+		_, page.HTML, _ = strings.Cut(page.HTML, `<ol class="log"`)
+		page.Shows(test.shown).Lacks(test.hidden)
+	}
+	mechanic := d.Hire("Wes", authz.Workshop)
+	mechanic.Get(card).Shows("Yearly service").Lacks("312.40")
+	mechanic.Get(card + "?cost=300").Lacks("Yearly service") // the filter must not reveal the price either
+	if report := log.Verify(vin, []byte(clerk.Get(card+"/proof").HTML)); !report.Verified {
+		t.Errorf("the proof file does not verify: %v", report.Failure)
+	}
+	clerk.Header.Set("Accept-Language", "de")
+	clerk.Get(card).Shows("4. Mai 2099 oder 100.000 km", "312,40 EUR", "4,5 × 5W30", "60.120 km").Lacks("60,120", " the ")
+}
+
+func TestLongHistoryOfAClassicVehicle(t *testing.T) {
+	t.Parallel()
+	d, count := desktest.Start(t), store.PageSize+2
+	for i := range count {
+		d.Cluster.Reading(desktest.Lyon, "short/AB12345", 10_000+50*int64(i), count-i)
+	}
+	d.Sync()
+	got := followPages(d.Hire("Ada", authz.Reception), "/cars?q=b1234", `<b class="num">([^<]+)`)
+	if slices.Reverse(got); !slices.IsSorted(got) || len(got) != count || len(slices.Compact(got)) != count {
+		t.Errorf("the pages list %v", got)
+	}
+}
+
+func TestBuyersLink(t *testing.T) {
+	t.Parallel()
+	d, vin := desktest.Start(t), desktest.VIN(1)
+	clerk, card, subject := d.Hire("Ada", authz.Reception), "/cars/"+vin, record.VehicleSubject(vin)
+	clerk.CheckIn(vin, "84,210")
+	clerk.Post(card+"/share", url.Values{"paper": {"hearsay"}}).
+		WantStatus(http.StatusUnprocessableEntity).Shows("Check a document that proves ownership")
+	holder := buyersClient(t, clerk, vin)
+	if file, err := holder.Proof(t.Context(), subject); err != nil || !d.Cluster.Verify(vin, file).Verified {
+		t.Errorf("the link yields no valid proof: %v", err)
+	}
+	d.Model.Invalidate(vin)
+	grant := clerk.WaitFor(card, "Last used on").Find(`name="grant" value="(\w+)"`)
+	clerk.Post(card+"/stop", url.Values{"grant": {"nonsense"}}).WantStatus(http.StatusUnprocessableEntity)
+	clerk.Post(card+"/stop", url.Values{"grant": {grant}}).WantStatus(http.StatusOK).Lacks("Anyone with the link")
+	if _, err := holder.Proof(t.Context(), subject); !logclient.IsForbidden(err) {
+		t.Errorf("after the revocation the link yields %v", err)
+	}
+}
+
+func TestAccessEndsWithASale(t *testing.T) {
+	t.Parallel()
+	d, vin := desktest.Start(t), desktest.VIN(1)
+	clerk, card := d.Hire("Ada", authz.Reception), "/cars/"+vin
+	visit := func(name, mileage string) (document string) {
+		values := clerk.NewVisit(vin, mileage, "work0", "Brakes", "customer", name)
+		clerk.Attach(values, desktest.PDF("Invoice for "+name))
+		clerk.SaveVisit(values)
+		d.Drain()
+		return documentLink(clerk.Get(card), "Document")
+	}
+	seller, sellersInvoice := addOwner(d, vin), visit("Odile Exemple", "84,210")
+	d.Cluster.Enter(desktest.Lyon, "ownership.changed/1", vin, `{"kind":"stolen"}`) // not a change of owner
+	summary := clerk.Get(card).Find(`(?s)class="answer bad"(.*)class="tiles"`)
+	if count := strings.Count(summary, "stolen"); count != 1 {
+		t.Errorf("the card states the theft %d times, want once: %s", count, summary)
+	}
+	seller.Get(sellersInvoice).Shows("Odile")
+	seller.Get("/cars").Shows(vin)
+	seller.Get("/cars?q=aaa00").Shows("84,210")
+
+	d.Cluster.Advance(time.Minute)
+	d.Cluster.Enter(desktest.Lyon, "ownership.changed/1", vin, `{"kind":"sale"}`)
+	d.Cluster.Advance(time.Minute)
+	d.Sync()
+	for _, path := range []string{"/cars", card, "/visit?vin=" + vin} {
+		clerk.Get(path).Lacks("Odile")
+	}
+	clerk.Get("/cars?q=odile").Shows(vin, "has changed owner")
+
+	purchaser, purchasersInvoice := addOwner(d, vin), visit("Marc Modele", "84,230")
+	purchaser.Get(card).Shows("84,210", "84,230").Lacks("Odile", sellersInvoice)
+	purchaser.Get(purchasersInvoice).Shows("Marc")
+	purchaser.Try(sellersInvoice).WantStatus(http.StatusForbidden)
+	purchaser.Get("/cars?q=exemple").Shows("Nothing matches")
+	for _, path := range []string{card, card + "/proof", card + "/report", purchasersInvoice, "/cars?q=" + vin} {
+		seller.Try(path).WantStatus(http.StatusForbidden).Shows("has changed owner")
+	}
+	seller.Get("/cars").Lacks(vin)
+}

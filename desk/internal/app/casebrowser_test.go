@@ -1,0 +1,220 @@
+package app_test
+
+import (
+	"fmt"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/chromedp/cdproto/emulation"
+	"github.com/chromedp/chromedp"
+
+	"github.com/milepost-log/milepost/certs"
+	"github.com/milepost-log/milepost/certs/keyfile"
+	"github.com/milepost-log/milepost/desk/internal/desktest"
+	"github.com/milepost-log/milepost/desk/internal/platform/authz"
+	"github.com/milepost-log/milepost/node/cluster"
+	"github.com/milepost-log/milepost/record"
+	"github.com/milepost-log/milepost/record/jcs"
+	"github.com/milepost-log/milepost/verify"
+	"github.com/milepost-log/milepost/verify/buyer"
+)
+
+// caseBrowser is a browser window that the users of several desks share.
+type caseBrowser struct {
+	*desktest.Browser
+	t *testing.T
+}
+
+// visit opens a page as a user, once it shows the given text.
+func (b caseBrowser) visit(u *desktest.User, path, text string) {
+	b.t.Helper()
+	u.WaitFor(path, text)
+	b.As(u)
+	b.Open(path)
+}
+
+// send fills in the named form as takeStep does, sends it, waits for a text and returns the path of the next page.
+func (b caseBrowser) send(action, expected string, fields ...string) string {
+	b.t.Helper()
+	within := fmt.Sprintf(`form:has([name=do][value=%s]) `, action)
+	b.Wait(fmt.Sprintf(`document.querySelector(%q)`, within))
+	b.Eval(fmt.Sprintf(`document.querySelector(%q).closest("details")?.setAttribute("open", "")`, within))
+	for pair := range slices.Chunk(fields, 2) {
+		field, value := within+fmt.Sprintf(`[name=%q]`, pair[0]), pair[1]
+		switch b.Eval(fmt.Sprintf(`document.querySelector(%q).type`, field)) {
+		case "file":
+			b.Upload(field, "upload", []byte(value))
+		case "radio", "checkbox":
+			b.Click(field + fmt.Sprintf(`[value=%q]`, value))
+		default:
+			b.Eval(fmt.Sprintf(`document.querySelector(%q).value = %q`, field, value))
+		}
+	}
+	b.Eval(`window.beforeSubmit = true`)
+	b.Click(within + ".main")
+	b.Wait(fmt.Sprintf(`!window.beforeSubmit && document.body.innerText.replace(/\s+/g, " ").includes(%q)`, expected))
+	return b.Eval("location.pathname")
+}
+
+func TestClaimInABrowser(t *testing.T) {
+	t.Parallel()
+	b, p := caseBrowser{desktest.NewBrowser(t), t}, startParties(t)
+	second, financier := p.manufacturer.Hire("Max", authz.Support), p.manufacturer.Hire("Fay", authz.Financier)
+	p.log.Enter(desktest.Manufacturer, "service.plan/1", "", `{"plan":"corvo",
+		"model_match":{"vds_pattern":"AAAA00","wmi":"VF1"},"intervals":[{"km":30000,"op_codes":["SV-1"]}]}`)
+	p.log.Reading(desktest.Lyon, p.vin, 12, 730)
+	p.addWarranty(365)
+	p.log.Reading(desktest.Lyon, p.vin, 46_310, 0)
+
+	p.clerk.Get(p.card+"/open/claim").
+		Shows("cooling: covered (powertrain, until", "wear parts: excluded", "other: not covered")
+	b.visit(p.clerk, p.card, "Warranty")
+	b.Click("details:has([href$=claim]) summary")
+	b.Click("[href$=claim]")
+	b.See("A service is missing from the log")
+	b.Inspect("claim-form")
+	claim := b.send("claim", "We claim: Cooling pump (186.40 EUR), Labour (212.50 EUR)",
+		"broken", "The pump leaks and the engine runs hot.", "order", "W-2041", "parts", "yes",
+		"work0", "Cooling pump", "group0", "cooling", "price0", "186.40",
+		"work1", "Labour", "group1", "cooling", "price1", "212.50",
+		"file:photo", string(desktest.JPEG(t, 300, 200)), "file:specialist_report", evidencePDF)
+
+	b.visit(p.support, "/cases", "Warranty claims (1)")
+	b.Inspect("cases")
+	b.Do(chromedp.EmulateViewport(390, 800)) // on a phone, each line of a case has the full width
+	b.Wait(`[...document.querySelectorAll("a.case ~ small")].filter((e) => e.clientWidth > 300).length > 3`)
+	b.Click(`a.case`)
+	b.See("Decide the claim for 398.90")
+	b.Inspect("claim-decision")
+	b.send("decide", "We refuse the claim. Reason: Missed service",
+		"line0", "no", "line1", "no", "reason", "maintenance_missed", "why", "The service at 30,000 km is missing.")
+
+	waitForTask(p.clerk, "/", "Accept the decision or appeal")
+	b.visit(p.clerk, claim, "working days after")
+	b.send("appeal", "We appeal against this decision.", "why", "It was done in Turin.", "file:examination", evidencePDF)
+	// The person who decided the claim cannot also decide the appeal.
+	p.support.WaitFor("/cases", "Waiting for others (1) Next step Vehicle State Due Decide the warranty appeal")
+	waitForTask(second, "/", "Decide the warranty appeal")
+	b.visit(second, claim, "Your next step")
+	b.send("decide", "Next step: Report the finished repair", "outcome", "granted", "reasons", "The invoice proves it.")
+	b.visit(p.clerk, claim, "Approved: 398.90 EUR")
+	b.send("report", "We request payment.", "done", "New pump, pressure tested.", "file:invoice", evidencePDF)
+	b.visit(financier, claim, "Record the payment")
+	b.send("pay", "We have paid the claim. Amount: 398.90 EUR")
+	b.Wait(`document.querySelectorAll(".steps .done").length === 5`)
+}
+
+func TestDisputeInABrowser(t *testing.T) {
+	t.Parallel()
+	b, d, vin := caseBrowser{desktest.NewBrowser(t), t}, desktest.Start(t), desktest.VIN(1)
+	log, clerk, card := d.Cluster, d.Hire("Ada", authz.Reception), "/cars/"+vin
+	author := log.Desk(desktest.Turin).Hire("Tia", authz.Reception)
+	arbitrator := log.Desk(desktest.Arbitration).Hire("Ari", authz.Arbitrator)
+	earlier, later := log.Reading(desktest.Turin, vin, 148_900, 730), log.Reading(desktest.Lyon, vin, 96_820, 3)
+
+	b.visit(clerk, card+"/open/dispute", "Arbitration body")
+	b.Inspect("dispute-form")
+	dispute := b.send("dispute", "Respond to the dispute", "claim", "rolled_back", "targets", earlier, "targets", later,
+		"say", "It was sold with 96,820 km.", "for", "buyer", "arbitrator", desktest.Arbitration,
+		"file:contract", evidencePDF)
+	b.visit(author, "/", "Respond to the dispute")
+	b.Click("a.case")
+	b.send("answer", "Our entry is correct. We took a photo.", "position", "denies", "say", "We took a photo.")
+	b.visit(arbitrator, dispute, "52,080 km less than before")
+	b.Inspect("dispute-decision")
+	b.send("decide", "The correct mileage is 171,000 km.",
+		"found0", "not_actual", "km0", "171,000", "found1", "actual", "reasons", "The photo shows 148,900 km.")
+	b.visit(clerk, card, "Decided")
+	b.Wait(`document.querySelector(".answer.bad")?.innerText.startsWith("No.")`)
+
+	file, err := buyersClient(t, clerk, vin).Proof(t.Context(), record.VehicleSubject(vin))
+	desktest.Must(t, err)
+	if verdict := buyer.Of(log.Verify(vin, file), buyer.Question{VIN: vin, Now: log.Now()}); verdict.State != buyer.No {
+		t.Errorf("the next buyer is told: %s", verdict.Sentence)
+	}
+}
+
+func TestCustomersInABrowser(t *testing.T) {
+	t.Parallel()
+	b, d, vin := caseBrowser{desktest.NewBrowser(t), t}, desktest.Start(t), desktest.VIN(1)
+	admin := d.Hire("Ada", authz.Administrator)
+	d.Cluster.Enter(desktest.Manufacturer, "vehicle.created/1", vin, `{"imported":false,"make":"Renault","model":"Clio"}`)
+	d.Cluster.Reading(desktest.Turin, vin, 60_120, 400)
+	admin.CheckIn(vin, "84,210", "work0", "Brakes", "price0", "312.40")
+
+	b.visit(admin, "/cars/"+vin+"/customer", "Number plate")
+	b.send("register", "GH-482-KL", odilesDetails...)
+	b.Inspect("card")
+	b.send("share", "Let the buyer scan this code", "paper", "registration")
+	b.Inspect("share")
+	b.Open("/cars")
+	b.Inspect("vehicles")
+	b.TabTo("#q", "06 39 98\r")
+	b.See("Edit contact details")
+	b.Inspect("customer")
+	b.send("erase", "There are no customers yet.", "confirm", "yes")
+}
+
+// An overdue appeal passes to the arbitrators without any new record. Its deadline skips a weekend and a holiday.
+func TestOverdueAppeal(t *testing.T) {
+	t.Parallel()
+	p := startParties(t)
+	arbitrator := p.log.Desk(desktest.Arbitration).Hire("Ari", authz.Arbitrator)
+	holiday := p.log.Now().In(p.garage.Log.Zone(t.Context())).AddDate(0, 0, 2)
+	for holiday.Weekday() == time.Saturday || holiday.Weekday() == time.Sunday {
+		holiday = holiday.AddDate(0, 0, 1)
+	}
+	declareHoliday(t, p.log, holiday)
+	p.log.Reading(desktest.Lyon, p.vin, 46_310, 0)
+	claim := p.fileClaim().Path
+	takeStep(p.support, claim, "decide", "line0", "no", "reason", "maintenance_missed", "why", "Worn.").
+		Shows("no service was missed")
+	takeStep(p.support, claim, "decide", "line0", "no", "reason", "wear", "why", "Worn.")
+	takeStep(p.clerk, claim, "appeal", "why", "It is new.", "file:examination", evidencePDF).
+		Shows("Waiting for Example Motors (example) (Support).", "5 working days after", holiday.Format("2 January 2006"))
+	arbitrator.Desk.Sync()
+	arbitrator.Get("/cases").Lacks(claim)
+
+	p.log.Advance(12 * 24 * time.Hour)
+	arbitrator.SignIn()
+	p.clerk.SignIn()
+	arbitrator.WaitFor("/", "Overdue (1) Next step Vehicle State Due Decide the warranty appeal")
+	p.clerk.Get(claim).Shows("Overdue since:", "(Support) or an independent arbitrator.")
+
+	t.Run("in the reader's time zone", func(t *testing.T) {
+		b := desktest.NewBrowser(t)
+		tokyo := emulation.SetTimezoneOverrideParams{TimezoneID: "Asia/Tokyo"}
+		_, err := chromedp.Call(b.Context(), emulation.SetTimezoneOverride, tokyo)
+		desktest.Must(t, err)
+		b.As(p.clerk)
+		b.Open(claim)
+		b.Wait(`/0[678]:59, your time/.test(document.querySelector("time[data-due=long]").textContent)`)
+	})
+}
+
+// declareHoliday publishes rules in which a day is not a working day.
+func declareHoliday(t *testing.T, log *desktest.Log, day time.Time) {
+	t.Helper()
+	founding, err := cluster.ReadFounding(log.Config().FoundingPath())
+	desktest.Must(t, err)
+	rules := founding.Genesis.Body.Get("rules")
+	var calendars []jcs.Value
+	for _, calendar := range rules.Get("calendars").List {
+		calendars = append(calendars, calendar.With("days_off", jcs.Texts([]string{day.Format(time.DateOnly)})))
+	}
+	governors := slices.Sorted(slices.Values(log.Config().Governs.Names[:2]))
+	var signers []certs.Signer
+	for _, governor := range governors {
+		key, err := keyfile.ReadKeyFile(log.Config().KeyPath(governor, keyfile.UseGovernor), nil)
+		desktest.Must(t, err)
+		signer, err := key.Signer()
+		desktest.Must(t, err)
+		signers = append(signers, signer)
+	}
+	log.Submit(desktest.Lyon, record.Draft{
+		Author: governors[0], Subjects: []string{record.Governance}, Type: "rules.published/1",
+		Body: rules.With("calendars", jcs.Array(calendars...)).With("version", jcs.Number(2)).
+			With("prev", jcs.Text(verify.Hex(founding.Genesis.Hash))),
+	}, signers...)
+}

@@ -1,0 +1,253 @@
+package app_test
+
+import (
+	"fmt"
+	"math"
+	"net/http"
+	"testing"
+	"time"
+
+	"github.com/chromedp/chromedp"
+
+	"github.com/milepost-log/milepost/desk/internal/desktest"
+	"github.com/milepost-log/milepost/desk/internal/platform/authz"
+	"github.com/milepost-log/milepost/desk/internal/platform/money"
+	"github.com/milepost-log/milepost/desk/internal/platform/store"
+	"github.com/milepost-log/milepost/desk/internal/platform/store/storetest"
+	"github.com/milepost-log/milepost/desk/internal/workshop/visits"
+	"github.com/milepost-log/milepost/record"
+)
+
+// fleetScene is a company with two vans at Lyon's portal. The first van covers 100 km a day.
+type fleetScene struct {
+	*parties
+	client  int64
+	manager *desktest.User
+	other   string // VIN of the second van
+}
+
+func startFleet(t *testing.T) *fleetScene {
+	t.Helper()
+	s := &fleetScene{parties: startParties(t), other: desktest.VIN(2)}
+	for _, vin := range []string{s.vin, s.other} {
+		s.log.EnterAt(s.log.Now().AddDate(-3, 0, 0), desktest.Manufacturer, "vehicle.created/1", vin, fmt.Sprintf(
+			`{"make":"Example","model":"Porto","fuel":"diesel","imported":false,"model_year":%d}`, s.log.Now().Year()-3))
+	}
+	s.log.Reading(desktest.Lyon, s.other, 12_000, 90)
+	arrival := s.log.Reading(desktest.Lyon, s.vin, 30_000, 200)
+	s.log.EnterAt(s.log.Now().AddDate(0, 0, -200), desktest.Lyon, "service.visit/1", s.vin, fmt.Sprintf(
+		`{"lines":[{"pay":"internal","work_type":"oil"}],"odometer_work":false,"order_no":"1","reading_in":%q,
+		"service_type":"maintenance","next_service":{"km":52000}}`, arrival))
+	s.clerk.CheckIn(s.vin, "50000", "work0", "Brakes", "price0", "400",
+		"work1", "Pump", "price1", "777", "pay1", "warranty")
+	s.garage.Drain()
+	s.addWarranty(45)
+	s.progress(3, "awaiting_parts")
+	s.client = s.garage.AddClient("Colis Express (example)", s.vin, s.other)
+	s.backdateOwnership()
+	s.manager = s.garage.PortalUser(s.client, authz.ClientAdministrator)
+	s.garage.Sync()
+	return s
+}
+
+// backdateOwnership states that the clients have always owned their vehicles.
+func (s *fleetScene) backdateOwnership() {
+	storetest.Update(s.t, s.garage.DB, func(tx *store.Tx) error {
+		return tx.Exec(`UPDATE client_vehicles SET owned_from = 0`)
+	})
+}
+
+// progress reports on the second van's repair in Turin.
+func (s *fleetScene) progress(daysAgo int, state string) {
+	s.log.EnterAt(s.log.Now().AddDate(0, 0, -daysAgo), desktest.Turin, "service.progress/1", s.other, fmt.Sprintf(
+		`{"order":"0197a3f2-79b0-7cc3-98c4-dc0c0c07398f","state":%q,"work_types":["gearbox"],"expected":%q}`,
+		state, s.day(4)))
+}
+
+func (s *fleetScene) configure(action string, fields ...string) *desktest.Page {
+	return s.manager.Post("/fleet/settings", s.manager.Get("/fleet/settings").Form("do="+action, fields...))
+}
+
+// importPrices imports 40 prices that all follow from age and distance, and any further rows.
+func (s *fleetScene) importPrices(furtherRows string, fields ...string) *desktest.Page {
+	file := "make,model,year,price,mileage\n"
+	for i := range 40 {
+		age, km := 1+i%5, 15_000+i/5*10_000
+		price := 20_000 * math.Exp(-0.1*float64(age-3)-float64(km-50_000)/500_000)
+		file += fmt.Sprintf("example,PORTO,%d,%.0f,%d\n", s.log.Now().Year()-age, price, km)
+	}
+	values := s.clerk.Get("/market").Form("do=prices", "source", "Asking prices (example)", "unit", "km")
+	files := map[string][]byte{"file": []byte(file + furtherRows)}
+	return s.clerk.PostFiles("/market", desktest.Set(values, fields...), files)
+}
+
+func TestFleetPagesFollowTheLog(t *testing.T) {
+	t.Parallel()
+	s := startFleet(t)
+	stale := s.manager.Get("/fleet/settings").Form("do=amounts", "downtime", "1")
+	s.configure("amounts", "downtime", "-1").WantStatus(http.StatusUnprocessableEntity)
+	s.configure("amounts", "downtime", "2").Shows("have been saved")
+	s.manager.Post("/fleet/settings", stale).WantStatus(http.StatusConflict)
+	s.configure("label", "vin", s.other, "label", "=<i>Van 2", "depot", "Turin")
+	s.configure("label", "vin", desktest.VIN(9), "label", "Not ours").Shows("not in your fleet")
+
+	turin := s.garage.Log.Member(t.Context(), desktest.Turin).LegalName
+	s.manager.Get("/fleet").Lacks("777").Shows("Fleet: 2 vehicles", "In a workshop now 1", "=<i>Van 2 "+turin+" gearbox",
+		"Downtime (days) 3 6.00 EUR", "400.00 EUR 0.020 EUR per km", "Warranty ends soon", "Estimated from recent use")
+	s.manager.Get("/fleet?depot=Turin").Shows("Fleet: 1 vehicle").Lacks("400.00")
+	s.manager.Get("/fleet?to=" + s.day(-5)).Shows("Downtime (days) 0 ").Lacks("400.00")
+	s.manager.Get("/fleet/export?format=csv&table=stays").Shows("'=", s.day(4)+",3.00,6.00")
+	for _, query := range []string{"?from=soon", "?from=2999-01-01", "?table=x", "?after=-1", "/export?format=doc"} {
+		if status := s.manager.Try("/fleet" + query).Status; status/100 != 4 {
+			t.Errorf("%s: status %d", query, status)
+		}
+	}
+
+	driver := s.garage.PortalUser(s.client, authz.ClientCustomer)
+	stranger := s.garage.PortalUser(s.garage.AddClient("Other"), authz.ClientAdministrator)
+	for _, path := range []string{"/fleet", "/fleet/export?format=csv"} {
+		driver.Get(path).Shows(s.vin).Lacks("EUR", "400.00")
+		stranger.Get(path).Lacks(s.vin, "Porto")
+	}
+	driver.Try("/fleet/settings").WantStatus(http.StatusForbidden)
+
+	s.progress(1, "collected")
+	s.log.Enter(desktest.Lyon, "ownership.changed/1", s.vin, `{"kind":"sale"}`)
+	s.garage.Sync()
+	s.manager.Get("/fleet").Shows("In a workshop now 0", "Downtime (days) 2 ").Lacks(s.vin, "400.00")
+	s.manager.Try(s.card + "/forecast").WantStatus(http.StatusForbidden)
+	s.log.Advance(5 * time.Second)
+	nextOwner := s.garage.PortalUser(s.garage.AddClient("Buyer", s.vin), authz.ClientAdministrator)
+	s.garage.Sync()
+	s.backdateOwnership() // even with a wrong purchase date, data from before the sale must stay hidden
+	nextOwner.Get("/fleet").Shows(s.vin, "Porto").Lacks("400.00")
+}
+
+func TestEstimatesAreApprovedWithinTheFleetLimit(t *testing.T) {
+	t.Parallel()
+	s := startFleet(t)
+	estimate := func(want visits.Stage, vin string, fields ...string) {
+		t.Helper()
+		values := desktest.Set(s.clerk.NewVisit(vin, "50000", fields...), "do", "save", "work0", "Clutch", "vat", "20")
+		setStage(s.clerk, s.clerk.SaveVisit(values).Path, visits.AwaitingApproval).WantStatus(http.StatusOK)
+		got := storetest.Value[string](t, s.garage.DB, `SELECT stage FROM visits WHERE id = ?`, values.Get("id"))
+		if got != string(want) {
+			t.Errorf("%s %q: the stage is %s, want %s", vin, fields, got, want)
+		}
+	}
+	estimate(visits.AwaitingApproval, s.vin, "price0", "1")
+	s.configure("amounts", "limit", "300").Shows("have been saved")
+	estimate(visits.InProgress, s.vin, "price0", "250")
+	estimate(visits.AwaitingApproval, s.vin, "price0", "250.01")
+	estimate(visits.AwaitingApproval, s.vin, "price0", "10 CHF")
+	estimate(visits.AwaitingApproval, s.vin, "price0", "10", "work1", "Engine")
+	estimate(visits.AwaitingApproval, desktest.VIN(3), "price0", "10")
+	s.manager.Get("/").Shows("An estimate of 300.00 EUR was approved automatically")
+
+	ownLimit := &money.Amount{Hundredths: 500_00, Currency: "EUR"}
+	s.manager = s.garage.AddUser(authz.Principal{
+		Name: "Deputy", Role: authz.ClientAdministrator, Client: s.client, Limit: ownLimit,
+	})
+	s.configure("amounts", "limit", "501").Shows("limit is 500.00 EUR")
+}
+
+func TestFleetCostsRespectSharingAndErasure(t *testing.T) {
+	t.Parallel()
+	s := startFleet(t)
+	turin := s.log.Desk(desktest.Turin)
+	turin.Hire("Tea", authz.Reception).CheckIn(s.other, "15000", "work0", "Gearbox", "price0", "1500")
+	turin.Drain()
+	s.garage.Sync()
+	s.manager.Get("/fleet").Shows("Costs exclude 1 job").Lacks("1,500.00")
+
+	grant := s.log.Enter(desktest.Turin, "access.granted/1", s.other, fmt.Sprintf(
+		`{"basis":"fleet_contract","grantee":{"member":%q},"purpose":"service","types":"all","expires":%q}`,
+		desktest.Lyon, record.FormatUTC(s.log.Now().AddDate(0, 1, 0))))
+	s.log.Enter(desktest.Turin, "documents.shared/1", s.other, fmt.Sprintf(`{"open":true,"with":{"grant":%q}}`, grant))
+	s.garage.Sync()
+	s.manager.Get("/fleet").Shows("Workshop costs 1,900.00 EUR").Lacks("Costs exclude")
+
+	visit := storetest.Value[string](t, turin.DB, `SELECT leaf FROM records WHERE type = 'service.visit/1'`)
+	s.log.Enter(desktest.Turin, "personal.erased/1", s.other,
+		fmt.Sprintf(`{"basis":"request","fields":["cost"],"record":%q}`, visit))
+	s.garage.Sync()
+	s.manager.Get("/fleet").Shows("Workshop costs 400.00 EUR")
+
+	// A service plan does not appear in the vehicle's change feed, so only the scheduled read finds it.
+	s.log.Enter(desktest.Manufacturer, "service.plan/1", s.vin,
+		`{"plan":"p","model_match":{"wmi":"VF1","vds_pattern":"??????"},"intervals":[{"km":40000,"op_codes":["BELT"]}]}`)
+	storetest.Update(t, s.garage.DB, func(tx *store.Tx) error {
+		return tx.Exec(`UPDATE vehicle_facts SET refresh_at = 1`)
+	})
+	desktest.Must(t, s.garage.Facts.RequestDueReads(t.Context()))
+	s.garage.Sync()
+	s.manager.Get("/fleet").Shows("Overdue 1", "missing service may affect the warranty")
+
+	// Costs stay private even if a vehicle changes hands without a sale on the log.
+	successor := s.garage.PortalUser(s.garage.AddClient("Successor", s.vin), authz.ClientAdministrator)
+	successor.Get("/fleet").Shows("Porto").Lacks("400.00")
+}
+
+func TestForecastsAndContactList(t *testing.T) {
+	t.Parallel()
+	s := startFleet(t)
+	s.manager.Get(s.card).Shows("Forecasts", "Report damage")
+	s.importPrices("example,Porto,2020,cheap,5\n").Shows("Nothing was imported", "line 42")
+	s.importPrices("", "month", "2999-01", "currency", "money").Shows("earlier month", "currency code")
+	s.manager.Get(s.card+"/forecast").Shows("These are estimates", "59,900 km to 76,100 km", "36,500 km a year",
+		"Next service Between", "180 days No estimate", "market value No estimate")
+	s.importPrices("").Shows("Asking prices (example) EUR 40 1")
+	s.manager.Get(s.card+"/forecast").Shows("20,000.00 EUR", "40 prices of this model", "Asking prices (example)")
+	s.manager.Get("/cars/"+s.other+"/forecast").Shows("mileage No estimate", "market value No estimate")
+
+	s.clerk.Get("/contacts").Shows("Colis Express", s.vin, "Service ·", "Warranty ends soon").Lacks(s.other)
+	s.clerk.Post("/contacts/"+s.vin, nil).WantStatus(http.StatusOK).Lacks(s.vin)
+
+	s.log.Enter(desktest.Lyon, "ownership.changed/1", s.vin, `{"kind":"stolen"}`)
+	s.garage.Sync()
+	s.manager.Get(s.card + "/forecast").Shows("market value No estimate")
+	s.clerk.Get("/contacts").Lacks(s.vin)
+}
+
+// checkPhoneLayout checks that tiles leave no empty cell, and that a long menu is easy to tap and hides no content.
+func checkPhoneLayout(b *desktest.Browser) {
+	b.Do(chromedp.EmulateViewport(320, 640))
+	b.Wait(`innerWidth === 320 && document.querySelectorAll(".menu a").length >= 7`)
+	b.Wait(`[...document.querySelectorAll(".menu a")].map((link) => link.getBoundingClientRect()).every((box) =>
+		box.width >= 44 && box.height >= 44 && box.right <= innerWidth && box.bottom <= innerHeight)`)
+	b.Wait(`document.querySelector(".menu").offsetHeight <=
+		parseFloat(getComputedStyle(document.querySelector("footer")).paddingBottom)`)
+	b.Eval(`String(document.querySelector(".tiles > :last-child:nth-child(even)")?.remove())`)
+	b.Wait(`document.querySelector(".tiles > :last-child").offsetWidth === document.querySelector(".tiles").clientWidth`)
+	b.Do(chromedp.EmulateViewport(1280, 800))
+}
+
+func TestFleetPagesInBrowser(t *testing.T) {
+	t.Parallel()
+	b, s := desktest.NewBrowser(t), startFleet(t)
+	s.importPrices("")
+	b.As(s.manager)
+	b.Open("/fleet/settings")
+	b.Fill("#amounts-downtime", "120")
+	b.Click(".action-form button.main")
+	b.See("have been saved")
+	b.Open("/fleet")
+	b.See("at your daily rate")
+	b.Inspect("fleet")
+	checkPhoneLayout(b)
+	b.Eval(fmt.Sprintf(`document.querySelector("#filter-workshop").value = %q`, desktest.Turin))
+	b.Click(".fleet-filters button")
+	b.See("Limited to: Officina di Torino")
+	b.Open(s.card + "/forecast")
+	b.Inspect("forecast")
+	b.Open(s.card + "/damage")
+	b.Fill("#report-text", "The rear door does not lock.")
+	b.Upload("#report-photo", "door.jpg", desktest.JPEG(t, 400, 300))
+	b.Click(".action-form button.main")
+	b.See("Waiting for the dealer.")
+	b.Wait(`document.querySelector("main img").naturalWidth == 400`)
+	b.Inspect("damage")
+	b.As(s.clerk)
+	b.Open("/contacts")
+	b.Inspect("contacts")
+}

@@ -1,0 +1,152 @@
+package app_test
+
+import (
+	"errors"
+	"fmt"
+	"math"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/xuri/excelize/v2"
+
+	"github.com/milepost-log/milepost/desk/internal/desktest"
+	"github.com/milepost-log/milepost/desk/internal/platform/authz"
+	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
+	"github.com/milepost-log/milepost/desk/internal/platform/money"
+	"github.com/milepost-log/milepost/desk/internal/platform/store"
+	"github.com/milepost-log/milepost/desk/internal/platform/store/storetest"
+	"github.com/milepost-log/milepost/desk/internal/register/clientaccounts"
+	"github.com/milepost-log/milepost/desk/internal/register/vehiclefacts"
+	"github.com/milepost-log/milepost/internal/downtime"
+	"github.com/milepost-log/milepost/internal/forecast"
+	"github.com/milepost-log/milepost/verify/buyer"
+)
+
+// fleetTotals holds what seedFleet generated within the last year, by worksheet, row and column heading. Values are
+// in hundredths. It is computed without any of the code under test.
+type fleetTotals map[[3]string]int64
+
+// seedFleet gives a company vehicles with three years of quarterly two-line visits. Every 50th is in a workshop.
+func seedFleet(t testing.TB, size int) (*desktest.User, fleetTotals) {
+	d, want := desktest.Start(t), fleetTotals{}
+	client, now := d.AddClient("Large fleet"), d.Cluster.Now()
+	d.Sync()
+	storetest.Update(t, d.DB, func(tx *store.Tx) (err error) {
+		for n := range size {
+			facts := syntheticFacts(n, now, want)
+			err = errors.Join(err, clientaccounts.Assign(tx, authz.Principal{}, client, facts.VIN),
+				d.Facts.Store.Save(tx, facts, now.AddDate(0, 0, 1)))
+		}
+		// The vehicles are not on the log, so the desk must not look for them there.
+		return errors.Join(err, tx.Exec(`UPDATE vehicles SET check_at = ?`, now.AddDate(0, 0, 1)),
+			tx.Exec(`UPDATE client_vehicles SET owned_from = 0, check_at = ?`, now.AddDate(0, 0, 1)))
+	})
+	return d.PortalUser(client, authz.ClientAdministrator), want
+}
+
+func syntheticFacts(n int, now time.Time, want fleetTotals) *vehiclefacts.Facts {
+	facts := &vehiclefacts.Facts{
+		VIN: desktest.VIN(n), Model: fmt.Sprint("Model ", n%7), Verdict: buyer.Yes,
+		Due:    []vehiclefacts.Due{{Kind: vehiclefacts.Service, KM: int64(62_000 + n%20*1000)}},
+		Covers: []vehiclefacts.Cover{{Name: "powertrain", Ends: now.AddDate(0, 0, n%700).Format(time.DateOnly)}},
+	}
+	for quarter := range 12 {
+		at, workshop := now.AddDate(0, 0, -20-(11-quarter)*91), fmt.Sprint("garage", (n+quarter)%9)
+		facts.Readings = append(facts.Readings, forecast.Reading{At: at, KM: float64(5000 * (quarter + 1))})
+		facts.Stays = append(facts.Stays, // two overlapping orders, 18 hours in all
+			downtime.Stay{Workshop: workshop, From: at.Add(-18 * time.Hour), To: at.Add(-6 * time.Hour)},
+			downtime.Stay{Workshop: workshop, From: at.Add(-12 * time.Hour), To: at})
+		visit := vehiclefacts.Visit{At: at, Workshop: workshop, Repair: quarter%2 == 0}
+		for i, currency := range []string{"EUR", "CHF"} {
+			cost, work := int64(1000+(n*7919+quarter*104_729+i)%90_000), fmt.Sprint("part", (n*quarter+i)%11)
+			amount := money.Amount{Hundredths: cost, Currency: currency}
+			visit.Lines = append(visit.Lines, vehiclefacts.Line{Work: work, Cost: amount})
+			if quarter < 8 {
+				continue
+			}
+			for sheet, row := range map[string]string{
+				"By model": facts.Model, "By component": work, "By workshop": workshop, "Vehicles": facts.VIN, "Jobs": facts.VIN,
+			} {
+				want[[3]string{sheet, row, "Cost (" + currency + ")"}] += cost
+			}
+		}
+		if facts.Visits = append(facts.Visits, visit); quarter >= 8 {
+			want[[3]string{"By workshop", workshop, "Downtime (days)"}] += 75
+		}
+	}
+	if n%50 == 0 {
+		stay := downtime.Stay{Workshop: desktest.Turin, From: now.Add(-48 * time.Hour), State: "in_progress"}
+		facts.Stays = append(facts.Stays, stay)
+		want[[3]string{"In a workshop now", facts.VIN, "Downtime (days)"}] = 200
+	}
+	return facts
+}
+
+// checkWorkbook reads the exported workbook back, and compares its sums with the expected ones.
+func checkWorkbook(t testing.TB, user *desktest.User, want fleetTotals) {
+	book, err := excelize.OpenReader(strings.NewReader(user.Get("/fleet/export").HTML))
+	desktest.Must(t, err)
+	defer book.Close()
+	got := fleetTotals{}
+	for _, sheet := range book.GetSheetList() {
+		rows, err := book.GetRows(sheet, excelize.Options{RawCellValue: true})
+		desktest.Must(t, err)
+		for _, row := range rows[1:] {
+			for i, cell := range row {
+				if value, err := strconv.ParseFloat(cell, 64); err == nil {
+					got[[3]string{sheet, row[0], rows[0][i]}] += int64(math.Round(value * 100))
+				} else if rows[0][i] == "Date" {
+					t.Fatalf("%s: the date %q is stored as text", sheet, cell)
+				}
+			}
+		}
+	}
+	for key, sum := range want {
+		if got[key] != sum {
+			t.Fatalf("%q = %d, want %d", key, got[key], sum)
+		}
+	}
+}
+
+func TestFleetTotalsMatchIndependentSums(t *testing.T) {
+	t.Parallel()
+	user, want := seedFleet(t, 130)
+	user.Desk.Stop() // discards the cache, so that the stored facts are used
+	user.Desk.Start()
+	checkWorkbook(t, user, want)
+	if listed := followPages(user, "/fleet?table=vehicles", `href="/cars/(\w+)"`); len(slices.Compact(listed)) != 130 {
+		t.Errorf("the pages list %d vehicles, want 130", len(listed))
+	}
+	user.Get("/cars/"+desktest.VIN(1)+"/forecast").Shows("About", "repairs across 130 vehicles")
+	for _, language := range i18n.Languages {
+		user.Header.Set("Accept-Language", string(language))
+		user.Get("/fleet").Lacks("⟦")
+	}
+	if file := user.Get("/fleet/export?format=pdf").HTML; !strings.HasPrefix(file, "%PDF-") {
+		t.Errorf("the PDF export begins with %.20q", file)
+	}
+}
+
+// BenchmarkFleetPages measures whole requests for 5,000 vehicles, after checking their totals.
+func BenchmarkFleetPages(b *testing.B) {
+	user, want := seedFleet(b, 5000)
+	checkWorkbook(b, user, want)
+	for _, page := range []struct{ name, path string }{
+		{"baseline", "/account"},
+		{"overview", "/fleet"},
+		{"all_years", "/fleet?from=2000-01-01"},
+		{"last_page", "/fleet?table=vehicles&after=4960"},
+		{"forecast", "/cars/" + desktest.VIN(1) + "/forecast"},
+		{"xlsx", "/fleet/export"},
+		{"pdf", "/fleet/export?format=pdf"},
+	} {
+		b.Run(page.name, func(b *testing.B) {
+			for b.Loop() {
+				user.Get(page.path)
+			}
+		})
+	}
+}

@@ -1,0 +1,137 @@
+package casework
+
+import (
+	"slices"
+
+	"github.com/milepost-log/milepost/desk/internal/platform/form"
+	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
+	"github.com/milepost-log/milepost/desk/internal/platform/submit"
+	"github.com/milepost-log/milepost/record/jcs"
+	"github.com/milepost-log/milepost/verify/cases"
+)
+
+// standardRemedy is the remedy requested in all disputes that the desk opens. It is part of the signed record, so it
+// is not translated.
+const standardRemedy = "that the true mileage counts"
+
+func (o *opening) dispute() *action {
+	var arbitrators []form.Option
+	for _, member := range o.members {
+		if slices.Contains(member.Kinds, "ARB") && member.Suspended == nil && member.Name != o.host {
+			arbitrators = append(arbitrators, form.Option{Value: member.Name, Label: i18n.Raw(member.LegalName)})
+		}
+	}
+	grounds := options("dispute.ground",
+		"rolled_back", "reading_wrong", "replaced_unrecorded", "work_not_done", "work_missing", "warranty", "other")
+	return &action{
+		Spec: form.Spec{
+			Name: "dispute", Title: i18n.M("dispute.open"),
+			Submit: i18n.M("dispute.open"), Footnote: i18n.M("dispute.open.effect"),
+			Fields: []form.Field{
+				{Name: "claim", Kind: form.Radio, Label: i18n.M("dispute.ground"), Required: true, Options: grounds},
+				{Name: "targets", Kind: form.Checkboxes, Label: i18n.M("dispute.targets"), Required: true,
+					Options: o.readingOptions(), Value: o.visit.ReadingLeaf()},
+				{Name: "say", Kind: form.TextArea, Label: i18n.M("dispute.account"), Required: true},
+				fileField("contract", i18n.M("dispute.evidence")),
+				{Name: "for", Kind: form.Radio, Label: i18n.M("case.for"), Required: true,
+					Options: options("case.for", "buyer", "owner", "fleet", "self")},
+				{Name: "arbitrator", Kind: form.Select, Label: i18n.M("dispute.arbitrator"), Required: true,
+					Options: arbitrators},
+			},
+		},
+		build: func(in input) ([]submit.Entry, form.Errors) {
+			body := jcs.Make(
+				text("arbitrator", in.text("arbitrator")), text("claim", in.text("claim")),
+				text("for", in.text("for")), text("remedy", standardRemedy),
+			).With("targets", jcs.Texts(in.Values["targets"]))
+			return single(submit.Entry{Type: "dispute.opened/1", Body: body, Letters: letter("claim", in.text("say"))})
+		},
+	}
+}
+
+func (c *caseFile) answerDispute(steps []cases.Possible) *action {
+	var own []i18n.Message
+	for _, target := range c.Targets {
+		if result := c.history.Find(target); result != nil && result.Record.Author == c.host {
+			own = append(own, c.describeTarget(target))
+		}
+	}
+	return &action{
+		Spec: form.Spec{
+			Name: "answer", Title: c.task(steps[0]), Submit: i18n.M("case.send"),
+			Fields: []form.Field{
+				{Name: "position", Kind: form.Radio, Label: i18n.M("dispute.position", "entries", own), Required: true,
+					Options: options("dispute.position", "denies", "admits", "no_knowledge")},
+				{Name: "say", Kind: form.TextArea, Label: i18n.M("case.explanation"), Help: i18n.M("dispute.explain")},
+				fileField("photo", i18n.M("dispute.evidence")),
+			},
+		},
+		build: func(in input) ([]submit.Entry, form.Errors) {
+			if in.text("position") == "denies" && !in.has("say") {
+				return invalid("say", i18n.M("form.required"))
+			}
+			entry := c.entry("dispute.answered/1", text("position", in.text("position")))
+			entry.Letters = letter("answer", in.text("say"))
+			return single(entry)
+		},
+	}
+}
+
+// decideDispute returns the action with which an arbitrator records a finding on each disputed entry. It serves both
+// the first decision and an appeal.
+func (c *caseFile) decideDispute(steps []cases.Possible) *action {
+	recordType := steps[0].Type
+	onAppeal := recordType == "dispute.appeal_decided/1"
+	spec := form.Spec{
+		Name: "decide", Title: c.task(steps[0]), Submit: i18n.M("case.decide"), Footnote: i18n.M("dispute.decide.effect"),
+	}
+	for i, target := range c.Targets {
+		spec.Fields = append(spec.Fields, form.Field{
+			Name: indexed("found", i), Kind: form.Radio, Required: true,
+			Label: c.describeTarget(target), Help: i18n.Raw(c.history.AuthorOf(target)),
+			Options: options("dispute.finding", "actual", "not_actual", "undetermined"),
+		})
+		if result := c.history.Find(target); result != nil && result.Record.Type == odometerReading {
+			spec.Fields = append(spec.Fields, form.Field{
+				Name: indexed("km", i), Kind: form.Mileage, Label: i18n.M("dispute.mileage"),
+				Help: i18n.M("case.if_known"),
+			})
+		}
+	}
+	if onAppeal {
+		spec.Fields = append(spec.Fields, appealOutcomeField())
+	}
+	spec.Fields = append(spec.Fields, reasonsField)
+	return &action{Spec: spec, build: func(in input) ([]submit.Entry, form.Errors) {
+		findings, errs := c.parseFindings(in)
+		if errs != nil {
+			return nil, errs
+		}
+		reasons, errs := in.reasons()
+		entry := c.entry(recordType, jcs.Field{Name: "findings", Value: jcs.Array(findings...)}, reasons)
+		if onAppeal {
+			entry.Body = entry.Body.With("outcome", jcs.Text(in.text("outcome")))
+		}
+		entry.Letters = letter("decision", in.text("reasons"))
+		return []submit.Entry{entry}, errs
+	}}
+}
+
+func (c *caseFile) parseFindings(in input) (findings []jcs.Value, errs form.Errors) {
+	for i, target := range c.Targets {
+		found, mileageField := in.text(indexed("found", i)), indexed("km", i)
+		finding := jcs.Make(text("finding", found), text("target", target))
+		if in.has(mileageField) {
+			if found != "not_actual" {
+				return nil, form.Errors{mileageField: i18n.M("dispute.mileage.unexpected")}
+			}
+			effective, errs := in.mileage(mileageField, c.unitOf(target))
+			if errs != nil {
+				return nil, errs
+			}
+			finding = finding.With("effective", effective)
+		}
+		findings = append(findings, finding)
+	}
+	return findings, nil
+}

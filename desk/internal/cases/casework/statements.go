@@ -1,0 +1,173 @@
+package casework
+
+import (
+	"cmp"
+	"time"
+
+	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
+	"github.com/milepost-log/milepost/desk/internal/register/vehicles"
+	"github.com/milepost-log/milepost/record"
+	"github.com/milepost-log/milepost/record/jcs"
+)
+
+const odometerReading = "odometer.reading/1"
+
+// statements describes a record's fields for display. Each message is one line.
+func (c *caseFile) statements(r *record.Record) []i18n.Message {
+	body := r.Body
+	lines := c.mainStatements(r)
+	if amount, ok := c.amounts[body.Get("amount").Str]; ok {
+		lines = append(lines, i18n.M("case.statement.amount", "amount", amount))
+	}
+	if body.Has("expected") {
+		lines = append(lines, i18n.M("part.statement.expected", "day", i18n.Day(body.Get("expected").Str)))
+	}
+	if reason := body.Get("reason").Str; reason != "" && reason != "see_letter" {
+		lines = append(lines, i18n.M("case.statement.reason", "reason", vehicles.CodeLabel("case.reason", reason)))
+	}
+	return lines
+}
+
+func (c *caseFile) mainStatements(r *record.Record) []i18n.Message {
+	body := r.Body
+	var statement i18n.Message
+	switch r.Type {
+	case "case.message/1", "case.evidence/1":
+		return nil
+	case "warranty.assessed/1":
+		return c.assessmentStatements(body)
+	case claimStatus:
+		return c.claimStatusStatements(body)
+	case "dispute.opened/1", "dispute.decided/1", "dispute.appeal_decided/1":
+		return c.disputeStatements(body)
+	case "correction.requested/1", "correction.decided/1":
+		return c.correctionStatements(body)
+	case "warranty.claim/1":
+		statement = i18n.M("claim.statement.claimed", "lines", c.describeLines(allLines))
+	case "warranty.appeal_decided/1":
+		statement = vehicles.CodeLabel("case.appeal.outcome", body.Get("outcome").Str)
+	case "dispute.answered/1":
+		statement = vehicles.CodeLabel("dispute.position", body.Get("position").Str)
+	case "record.reattributed/1":
+		statement = i18n.M("correction.vehicle.accepted")
+		if body.Has("to_vehicle") {
+			statement = i18n.M("correction.statement.vehicle", "vin", body.Get("to_vehicle").Str)
+		}
+	case "part.order/1", "part.return/1":
+		statement = i18n.M("part.statement.status", "status", vehicles.CodeLabel("case.state", body.Get("status").Str))
+		if body.Has("part_no") {
+			return []i18n.Message{statement, describePart(body)}
+		}
+	default:
+		statement = vehicles.CodeLabel("case.statement", typeName(r.Type))
+	}
+	return []i18n.Message{statement}
+}
+
+func (c *caseFile) claimStatusStatements(body jcs.Value) []i18n.Message {
+	status := body.Get("status").Str
+	switch status {
+	case "more_info":
+		missing := vehicles.CodeLabels("document.kind", body.Get("missing").Strings())
+		return []i18n.Message{i18n.M("claim.statement.missing", "documents", missing)}
+	case "partly":
+		approved := approvedLines(body)
+		return []i18n.Message{
+			i18n.M("claim.statement.approved_lines", "lines", c.describeLines(approved)),
+			i18n.M("claim.statement.refused_lines", "lines", c.describeLines(func(line int) bool {
+				return !approved(line)
+			})),
+		}
+	}
+	lines := []i18n.Message{vehicles.CodeLabel("claim.status", status)}
+	if ends := c.bodyOf(body.Get("cover_ref").Str).Get("ends").Str; ends != "" {
+		lines = append(lines, i18n.M("claim.statement.cover", "day", i18n.Day(ends)))
+	}
+	return lines
+}
+
+func (c *caseFile) correctionStatements(body jcs.Value) []i18n.Message {
+	target, replacement := c.opening().Get("target").Str, body.Get("claim")
+	lines := []i18n.Message{i18n.M("correction.statement.target", "entry", c.describeTarget(target))}
+	if body.Has("outcome") {
+		lines[0], replacement = vehicles.CodeLabel("correction.outcome", body.Get("outcome").Str), body.Get("effective")
+	}
+	return append(lines, c.replacementStatements(replacement, target)...)
+}
+
+func (c *caseFile) disputeStatements(body jcs.Value) (lines []i18n.Message) {
+	if body.Has("claim") {
+		lines = append(lines, vehicles.CodeLabel("dispute.ground", body.Get("claim").Str))
+	}
+	if remedy := body.Get("remedy").Str; remedy != "" && remedy != standardRemedy {
+		lines = append(lines, i18n.M("dispute.statement.remedy", "remedy", remedy))
+	}
+	if body.Has("outcome") {
+		lines = append(lines, vehicles.CodeLabel("case.appeal.outcome", body.Get("outcome").Str))
+	}
+	for _, finding := range body.Get("findings").List {
+		target, found := finding.Get("target").Str, vehicles.CodeLabel("dispute.finding", finding.Get("finding").Str)
+		lines = append(lines, i18n.M("dispute.statement.finding", "entry", c.describeTarget(target), "finding", found))
+		lines = append(lines, c.replacementStatements(finding.Get("effective"), target)...)
+	}
+	return lines
+}
+
+// replacementStatements describes the corrected values for the target reading.
+func (c *caseFile) replacementStatements(replacement jcs.Value, target string) (lines []i18n.Message) {
+	if replacement.Has("value") || replacement.Has("unit") {
+		value := c.bodyOf(target).Get("value").Int
+		if replacement.Has("value") {
+			value = replacement.Get("value").Int
+		}
+		distance := i18n.Distance(value, cmp.Or(replacement.Get("unit").Str, c.unitOf(target)))
+		lines = append(lines, i18n.M("correction.statement.mileage", "distance", distance))
+	}
+	if replacement.Has("event_time") {
+		lines = append(lines, i18n.M("correction.statement.day", "day", i18n.Day(replacement.Get("event_time").Str)))
+	}
+	return lines
+}
+
+// describeTarget identifies a record that the case is about.
+func (c *caseFile) describeTarget(leaf string) i18n.Message {
+	result := c.history.Find(leaf)
+	if result == nil {
+		return i18n.M("case.target.withheld")
+	}
+	r := result.Record
+	what := vehicles.CodeLabel("case.target", typeName(r.Type))
+	if r.Type == odometerReading && r.Body.Has("value") {
+		what = i18n.Distance(r.Body.Get("value").Int, c.unitOf(leaf))
+	}
+	return i18n.M("case.target", "entry", what, "day", i18n.Day(r.EventTime.Format(time.DateOnly)))
+}
+
+func (c *caseFile) describeLines(selected func(line int) bool) (lines []i18n.Message) {
+	for i := range c.claimLines() {
+		if selected(i) {
+			lines = append(lines, c.describeLine(i))
+		}
+	}
+	return lines
+}
+
+// describeLine describes a line of the claim, with its amount if the user may see it.
+func (c *caseFile) describeLine(i int) i18n.Message {
+	line := c.claimLines()[i]
+	if amount, ok := c.amounts[line.Get("cost").Str]; ok {
+		return i18n.M("claim.line", "work", describeWork(line), "amount", amount)
+	}
+	return describeWork(line)
+}
+
+func describeWork(line jcs.Value) i18n.Message {
+	if work := cmp.Or(line.Get("correction").Str, line.Get("complaint").Str); work != "" {
+		return i18n.Raw(work)
+	}
+	return vehicles.CodeLabel("component", line.Get("work_type").Str)
+}
+
+func describePart(order jcs.Value) i18n.Message {
+	return i18n.M("history.part", "quantity", order.Get("quantity").Int, "part", order.Get("part_no").Str)
+}

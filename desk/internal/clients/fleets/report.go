@@ -1,0 +1,223 @@
+package fleets
+
+import (
+	"cmp"
+	"math"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/milepost-log/milepost/desk/internal/platform/money"
+	"github.com/milepost-log/milepost/desk/internal/register/vehiclefacts"
+	"github.com/milepost-log/milepost/internal/downtime"
+	"github.com/milepost-log/milepost/internal/forecast"
+	"github.com/milepost-log/milepost/verify/buyer"
+)
+
+// Report holds a fleet's current state and its totals for a period.
+type Report struct {
+	Filter
+	Now       time.Time
+	Priced    bool         // the user may see amounts
+	DailyCost money.Amount // cost of downtime per vehicle and day, as set by the company; may be zero
+	Choices   Choices
+
+	Total                         Totals
+	Models, Components, Workshops Groups
+
+	Vehicles   []*Vehicle
+	Work       []Work     // filled in only if Filter.ListWork is set
+	InWorkshop []Stay     // longest first
+	Due, Cover []Alert    // most urgent first
+	Doubtful   []*Vehicle // vehicles with the mileage verdict No, followed by those with Careful
+
+	Present int // number of vehicles that are in a workshop
+	Overdue int // number of alerts in Due that are overdue
+	Unread  int // number of vehicles whose history is not available
+}
+
+// Choices holds the values by which the whole fleet can be filtered.
+type Choices struct {
+	Models, Depots, Workshops map[string]bool
+}
+
+// Work is one line item of a workshop visit.
+type Work struct {
+	vehiclefacts.Line
+	Vehicle *Vehicle
+	Visit   *vehiclefacts.Visit
+}
+
+// Stay is a vehicle's current stay in a workshop.
+type Stay struct {
+	downtime.Stay
+	Vehicle *Vehicle
+}
+
+// Alert is something about one of the vehicles that needs attention.
+type Alert struct {
+	vehiclefacts.Alert
+	Vehicle *Vehicle
+}
+
+// DowntimeCost returns the cost of the given days of downtime, at the daily rate that the company has set.
+func (r *Report) DowntimeCost(days float64) money.Amount {
+	cost := math.Round(float64(r.DailyCost.Hundredths) * days)
+	return money.Amount{Hundredths: int64(cost), Currency: r.DailyCost.Currency}
+}
+
+func selects(filter, value string) bool { return filter == "" || filter == value }
+
+func (r *Report) build(fleet []*Vehicle) {
+	r.Models, r.Components, r.Workshops = Groups{}, Groups{}, Groups{}
+	r.Choices = Choices{Models: map[string]bool{}, Depots: map[string]bool{}, Workshops: map[string]bool{}}
+	for _, v := range fleet {
+		model := v.Name()
+		r.Choices.Models[model], r.Choices.Depots[v.Depot] = true, true
+		if selects(r.Model, model) && selects(r.Depot, v.Depot) {
+			r.Vehicles = append(r.Vehicles, v)
+			r.addTotals(v)
+			r.Models.of(model).add(&v.Totals)
+			r.Total.add(&v.Totals)
+			r.addAlerts(v)
+		}
+	}
+	for workshop := range r.Workshops {
+		r.Choices.Workshops[workshop] = true
+	}
+	slices.SortFunc(r.Total.Cost, func(a, b money.Amount) int { return strings.Compare(a.Currency, b.Currency) })
+	slices.SortStableFunc(r.InWorkshop, func(a, b Stay) int { return a.From.Compare(b.From) })
+	slices.SortStableFunc(r.Due, byUrgency)
+	slices.SortStableFunc(r.Cover, byUrgency)
+	for _, verdict := range []buyer.State{buyer.No, buyer.Careful} {
+		for _, v := range r.Vehicles {
+			if v.Verdict == verdict {
+				r.Doubtful = append(r.Doubtful, v)
+			}
+		}
+	}
+}
+
+func byUrgency(a, b Alert) int {
+	switch {
+	case a.Overdue == b.Overdue:
+		return strings.Compare(a.Day, b.Day)
+	case a.Overdue:
+		return -1
+	}
+	return 1
+}
+
+// addTotals computes a vehicle's totals. It also adds the vehicle's work to the totals for each workshop and
+// component.
+func (r *Report) addTotals(v *Vehicle) {
+	from := slices.MaxFunc([]time.Time{r.From, v.OwnedSince, v.ownedFrom}, time.Time.Compare)
+	v.Totals.count(v)
+	if v.Verdict != buyer.No {
+		v.Totals.KM = max(0, v.DistanceAt(r.To)-v.DistanceAt(from))
+	}
+	v.Totals.DowntimeDays = r.addStays(v, from)
+	for i := range v.Visits {
+		visit := &v.Visits[i]
+		if visit.FormerOwner || visit.At.Before(from) || !visit.At.Before(r.To) {
+			continue
+		}
+		if !selects(r.Workshop, visit.Workshop) {
+			r.Choices.Workshops[visit.Workshop] = true
+			continue
+		}
+		workshop := r.Workshops.of(visit.Workshop)
+		for _, line := range visit.Lines {
+			if !r.Priced {
+				line = vehiclefacts.Line{Work: line.Work}
+			}
+			work := Work{Line: line, Vehicle: v, Visit: visit}
+			if r.ListWork {
+				r.Work = append(r.Work, work)
+			}
+			v.Totals.addLine(&work)
+			workshop.addLine(&work)
+			r.Components.of(line.Work).addLine(&work)
+		}
+	}
+}
+
+// addStays returns the vehicle's downtime in days. If two workshop stays overlap, the shared time is attributed to
+// the workshop of the earlier stay.
+func (r *Report) addStays(v *Vehicle, from time.Time) (days float64) {
+	listed := len(r.InWorkshop)
+	for i, stay := range v.Stays {
+		if !stay.To.IsZero() && stay.To.Before(from) {
+			continue
+		}
+		present := stay.InProgress(r.Now)
+		if present {
+			r.Choices.Workshops[stay.Workshop] = true
+		}
+		if !selects(r.Workshop, stay.Workshop) {
+			continue
+		}
+		if present {
+			r.InWorkshop = append(r.InWorkshop, Stay{Stay: stay, Vehicle: v})
+		}
+		if share := Days(downtime.Total(v.Stays[i:i+1], from, r.To, r.Now)); share > 0 {
+			workshop := r.Workshops.of(stay.Workshop)
+			workshop.count(v)
+			workshop.DowntimeDays += share
+			days, from = days+share, stay.End(r.Now)
+		}
+	}
+	if len(r.InWorkshop) > listed {
+		r.Present++
+	}
+	return days
+}
+
+// Days converts a duration to days. Downtime is added up in days, because the total for a large fleet would overflow
+// a time.Duration.
+func Days(d time.Duration) float64 { return d.Hours() / 24 }
+
+func (r *Report) addAlerts(v *Vehicle) {
+	today := v.Today(r.Now)
+	for _, alert := range today.Due {
+		r.Due = append(r.Due, Alert{Alert: alert, Vehicle: v})
+		if alert.Overdue {
+			r.Overdue++
+		}
+	}
+	for _, alert := range today.Cover {
+		r.Cover = append(r.Cover, Alert{Alert: alert, Vehicle: v})
+	}
+	if v.Unread {
+		r.Unread++
+	}
+}
+
+// ExpectedRepair estimates how many vehicles will need one kind of repair within forecast.Horizon.
+type ExpectedRepair struct {
+	Basis    forecast.RepairRate
+	Vehicles float64
+}
+
+// ExpectedRepairs estimates the fleet's upcoming repairs, most frequent first. It omits kinds of repair for which
+// the vehicles have too little history.
+func (r *Report) ExpectedRepairs() (expected []ExpectedRepair) {
+	observed := make([]forecast.Experience, 0, len(r.Vehicles))
+	for _, v := range r.Vehicles {
+		if today := v.Today(r.Now); today.Observed {
+			observed = append(observed, today.Experience)
+		}
+	}
+	for _, rate := range forecast.FitRepairRates(observed) {
+		expected = append(expected, ExpectedRepair{Basis: rate})
+	}
+	for _, experience := range observed {
+		for i := range expected {
+			expected[i].Vehicles += expected[i].Basis.Chance(experience)
+		}
+	}
+	slices.SortFunc(expected, func(a, b ExpectedRepair) int {
+		return cmp.Or(cmp.Compare(b.Vehicles, a.Vehicles), strings.Compare(a.Basis.Kind, b.Basis.Kind))
+	})
+	return expected
+}

@@ -1,0 +1,97 @@
+package fleets
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/milepost-log/milepost/desk/internal/platform/authz"
+	"github.com/milepost-log/milepost/desk/internal/platform/notify"
+	"github.com/milepost-log/milepost/desk/internal/platform/store"
+	"github.com/milepost-log/milepost/desk/internal/register/vehiclefacts"
+	"github.com/milepost-log/milepost/desk/internal/workshop/visits"
+)
+
+// Service provides fleet reports and settings to the users of corporate clients.
+type Service struct {
+	DB     *store.DB
+	Facts  *vehiclefacts.Store
+	Visits *visits.Service
+	Notify *notify.Service
+}
+
+// Vehicle is one vehicle of a fleet, with its totals for the report's period.
+type Vehicle struct {
+	*vehiclefacts.Facts
+	Label  string // the company's name for the vehicle; defaults to the number plate or VIN
+	Depot  string
+	Unread bool // true if the desk has not been able to read the vehicle's history
+	Totals Totals
+
+	// ownedFrom is the start of the company's ownership, as confirmed by staff. The log may record a later sale.
+	ownedFrom time.Time
+}
+
+// Filter selects the content of a report. Empty fields select everything.
+type Filter struct {
+	// From and To limit the period for costs, distance and downtime. To is exclusive. The report uses the time zone
+	// of To to determine today's date.
+	From, To time.Time
+	Model    string
+	Depot    string
+	// Workshop is a member name. If it is set, only work and stays at that workshop are counted, but all vehicles
+	// are still listed.
+	Workshop string
+	ListWork bool // also list every line of work
+}
+
+// Report computes the report on the user's fleet.
+func (s *Service) Report(ctx context.Context, by authz.Principal, filter Filter) (*Report, error) {
+	if err := by.Require(authz.ViewFleet); err != nil {
+		return nil, err
+	}
+	return store.Read(ctx, s.DB, func(tx *store.Tx) (*Report, error) {
+		fleet, err := s.load(tx, by)
+		if err != nil {
+			return nil, err
+		}
+		report := &Report{Filter: filter, Now: tx.Now().In(filter.To.Location()), Priced: by.Can(authz.ViewInvoices)}
+		if report.Priced {
+			settings, err := loadSettings(tx, by.Client)
+			if err != nil {
+				return nil, err
+			}
+			report.DailyCost = settings.DowntimeCost
+		}
+		report.build(fleet)
+		return report, nil
+	})
+}
+
+func (s *Service) load(tx *store.Tx, by authz.Principal) ([]*Vehicle, error) {
+	fleet, err := store.All(tx, func(row store.Row) (_ *Vehicle, err error) {
+		var v Vehicle
+		var vin string
+		var version int64
+		if err := row.Scan(&vin, &version, &v.Label, &v.Depot); err != nil {
+			return nil, err
+		}
+		v.Unread, v.ownedFrom = version == 0, by.OwnedFrom[vin]
+		v.Facts, err = s.Facts.Load(tx, vin, version)
+		return &v, err
+	}, `SELECT c.vin, coalesce(f.version, 0), coalesce(nullif(l.label, ''), nullif(r.plate, ''), c.vin),
+			coalesce(l.depot, '')
+		FROM client_vehicles c
+		LEFT JOIN vehicle_facts f ON f.vin = c.vin
+		LEFT JOIN fleet_labels l ON l.vin = c.vin
+		LEFT JOIN vehicles v ON v.vin = c.vin
+		LEFT JOIN registrations r ON r.vehicle = v.id
+		WHERE c.customer = ?`, by.Client)
+	fleet = slices.DeleteFunc(fleet, func(v *Vehicle) bool { return v.SoldSince(by.Vehicles[v.VIN]) })
+	slices.SortFunc(fleet, func(a, b *Vehicle) int {
+		return cmp.Or(strings.Compare(a.Label, b.Label), strings.Compare(a.VIN, b.VIN))
+	})
+	return fleet, err
+}

@@ -1,0 +1,129 @@
+package selfservice
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"maps"
+	"net/url"
+	"slices"
+	"strings"
+
+	"github.com/milepost-log/milepost/desk/internal/clients/helpdesk"
+	"github.com/milepost-log/milepost/desk/internal/platform/authz"
+	"github.com/milepost-log/milepost/desk/internal/platform/form"
+	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
+	"github.com/milepost-log/milepost/desk/internal/platform/intake"
+	"github.com/milepost-log/milepost/desk/internal/platform/readmodel"
+	"github.com/milepost-log/milepost/desk/internal/platform/submit"
+	"github.com/milepost-log/milepost/desk/internal/register/vehicles"
+	"github.com/milepost-log/milepost/desk/internal/workshop/visits"
+	"github.com/milepost-log/milepost/record/jcs"
+	"github.com/milepost-log/milepost/verify/judge"
+)
+
+// Correction returns the form that opens a case about a wrong odometer reading.
+func (s *Service) Correction(ctx context.Context, by authz.Principal, vin string) (Request, error) {
+	history, err := s.history(ctx, by, authz.RequestService, vin)
+	if err != nil || len(history.Results) == 0 {
+		return Request{}, cmp.Or(err, error(vehicles.ErrUnknown))
+	}
+	target := form.Field{Name: "target", Kind: form.Select, Label: i18n.M("correction.target"), Required: true}
+	for _, reading := range slices.Backward(history.Readings()) {
+		target.Options = append(target.Options, form.Option{Value: reading.Hash, Label: describeReading(reading)})
+	}
+	request, err := s.request(by, history, recordForm{
+		Action: "portal.correction_requested",
+		Spec: form.Spec{
+			Name: "correction", Title: i18n.M("portal.correction"),
+			Submit: i18n.M("portal.send"), Footnote: i18n.M("portal.correction.effect"),
+			Fields: []form.Field{
+				target,
+				{Name: "km", Kind: form.Mileage, Label: i18n.M("correction.mileage"), Required: true},
+				{Name: intake.FilePrefix + "proof", Kind: form.File, Label: i18n.M("portal.correction.proof"), Required: true},
+				{Name: "message", Kind: form.TextArea, Label: i18n.M("portal.correction.message")},
+			},
+		},
+		build: func(values url.Values) (submit.Entry, form.Errors) { return buildCorrection(values, by, history) },
+	})
+	openCase := request.Send
+	request.Send = func(ctx context.Context, posted form.Submission) (Result, error) {
+		reading, _, errs := readCorrection(posted.Values, history)
+		switch {
+		case len(errs) > 0:
+			return Result{}, errs
+		case reading.Author == s.Log.Name():
+			return s.referToStaff(ctx, by, history, posted)
+		}
+		return openCase(ctx, posted)
+	}
+	return request, err
+}
+
+func describeReading(reading judge.Reading) i18n.Message {
+	shown := reading.Effective
+	return i18n.M("portal.correction.reading",
+		"mileage", i18n.Distance(shown.Value, shown.Unit), "day", i18n.Day(shown.EventTime))
+}
+
+// readCorrection returns the reading that a posted form names, and the value that it should have.
+func readCorrection(values url.Values, history *readmodel.History) (judge.Reading, int64, form.Errors) {
+	for _, reading := range history.Readings() {
+		if reading.Hash != values.Get("target") {
+			continue
+		}
+		value, unit, ok := visits.ParseMileage(values.Get("km"), reading.Effective.Unit)
+		if !ok || unit != reading.Effective.Unit || value == reading.Effective.Value {
+			return reading, 0, form.Errors{"km": i18n.M("correction.unchanged")}
+		}
+		return reading, value, nil
+	}
+	return judge.Reading{}, 0, form.Errors{"target": i18n.M("case.invalid_choice")}
+}
+
+// referToStaff opens a support ticket when an owner challenges a reading that the desk's own member entered. The
+// desk must not sign a correction request in this case. A member's correction of its own recent reading takes effect
+// without a decision, so owners could set any mileage that they liked.
+func (s *Service) referToStaff(
+	ctx context.Context, by authz.Principal, history *readmodel.History, posted form.Submission,
+) (Result, error) {
+	reading, value, errs := readCorrection(posted.Values, history)
+	if err := cmp.Or(errs.Err(), posted.Errors.Err()); err != nil {
+		return Result{}, err
+	}
+	printer := i18n.NewPrinter(i18n.Language(posted.Values.Get("language")), nil)
+	ticket, err := s.Help.Post(ctx, by, helpdesk.Post{
+		FormID: posted.Values.Get("id"), Priority: helpdesk.High, Files: posted.Files,
+		Subject: printer.T("portal.correction.subject", "vin", history.VIN),
+		Body: printer.T("portal.correction.text", "reading", describeReading(reading),
+			"mileage", i18n.Distance(value, reading.Effective.Unit), "explanation", posted.Values.Get("message")),
+	})
+	if invalid, ok := errors.AsType[form.Errors](err); ok {
+		// Convert the errors, because they refer to fields of the ticket form and not of this form.
+		err = form.Errors{"": i18n.Value(slices.Collect(maps.Values(invalid)))}
+	}
+	return Result{Path: ticket.Path()}, err
+}
+
+func buildCorrection(values url.Values, by authz.Principal, history *readmodel.History) (submit.Entry, form.Errors) {
+	target, value, errs := readCorrection(values, history)
+	if len(errs) > 0 {
+		return submit.Entry{}, errs
+	}
+	party := "fleet"
+	if by.Role == authz.Owner {
+		party = "owner"
+	}
+	body := jcs.Make().
+		With("claim", jcs.Make().With("value", jcs.Number(value))).
+		With("field", jcs.Text("value")).
+		With("for", jcs.Text(party)).
+		With("noticed_by", jcs.Text("owner")).
+		With("reason", jcs.Text(visits.EntryErrorReason(target.Effective.Value, value))).
+		With("target", jcs.Text(target.Hash))
+	if decision := history.LatestDecision(target.Hash); decision != "" {
+		body = body.With("after", jcs.Text(decision))
+	}
+	letters := map[string]string{"message": strings.TrimSpace(values.Get("message"))}
+	return submit.Entry{Type: "correction.requested/1", Body: body, Letters: letters}, nil
+}

@@ -1,0 +1,196 @@
+package selfservice
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"github.com/milepost-log/milepost/certs/fault"
+	"github.com/milepost-log/milepost/desk/internal/clients/reminders"
+	"github.com/milepost-log/milepost/desk/internal/platform/audit"
+	"github.com/milepost-log/milepost/desk/internal/platform/authz"
+	"github.com/milepost-log/milepost/desk/internal/platform/form"
+	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
+	"github.com/milepost-log/milepost/desk/internal/platform/notify"
+	"github.com/milepost-log/milepost/desk/internal/platform/store"
+	"github.com/milepost-log/milepost/desk/internal/register/vehicles"
+	"github.com/milepost-log/milepost/desk/internal/workshop/visits"
+	"github.com/milepost-log/milepost/record"
+)
+
+// maxBookings limits the open bookings of one vehicle.
+const maxBookings = 3
+
+// RepairPath returns the URL path of a repair order on the portal.
+func RepairPath(id string) string { return "/repairs/" + id }
+
+// Activity holds a vehicle's condition, repair orders and cases. The lists cover only the time since the user became
+// the owner, and are sorted newest first.
+type Activity struct {
+	Condition []form.Fact
+	Repairs   store.Page[*visits.Visit]
+	Cases     []vehicles.CaseLink
+}
+
+// Activity returns a vehicle's condition, cases and a page of its repair orders.
+func (s *Service) Activity(ctx context.Context, by authz.Principal, vin, after string) (activity Activity, err error) {
+	history, err := s.history(ctx, by, authz.UsePortal, vin)
+	if err != nil {
+		return activity, err
+	}
+	activity.Condition = reminders.Condition(history)
+	from := vehicles.OwnedFrom(by, history)
+	for _, status := range slices.Backward(history.Meaning.Cases) {
+		if opened := time.UnixMilli(status.Opened); status.Kind != "recall" && opened.After(from) {
+			activity.Cases = append(activity.Cases, vehicles.CaseLink{
+				Kind: vehicles.CodeLabel("case.kind", status.Kind), State: vehicles.CodeLabel("case.state", status.State),
+				Opened: opened,
+			})
+		}
+	}
+	err = s.DB.View(ctx, func(tx *store.Tx) error {
+		activity.Repairs, err = visits.Orders(tx, vin, from, requiredCustomer(by, history), after)
+		return err
+	})
+	return activity, err
+}
+
+// Booking returns the form that books a service.
+func (s *Service) Booking(ctx context.Context, by authz.Principal, vin string) (Request, error) {
+	history, err := s.history(ctx, by, authz.RequestService, vin)
+	if err != nil {
+		return Request{}, err
+	}
+	spec := form.Spec{
+		Name: "book", Title: i18n.M("portal.book"), Submit: i18n.M("portal.book"), Footnote: i18n.M("portal.book.effect"),
+		Fields: []form.Field{
+			{Name: "day", Kind: form.Date, Label: i18n.M("portal.book.day"), Required: true},
+			{Name: "request", Kind: form.TextArea, Label: i18n.M("portal.book.request")},
+		},
+	}
+	send := func(ctx context.Context, posted form.Submission) (Result, error) {
+		field := posted.Values.Get
+		booking := visits.Booking{
+			ID: field("id"), Client: by.Client, Vehicle: vin, Day: field("day"), Request: field("request"),
+		}
+		return Result{Path: RepairPath(booking.ID)}, s.DB.Update(ctx, func(tx *store.Tx) error {
+			return s.book(tx, by, booking, vehicles.OwnedFrom(by, history))
+		})
+	}
+	return Request{Spec: spec, Send: send}, nil
+}
+
+func (s *Service) book(tx *store.Tx, by authz.Principal, booking visits.Booking, ownedFrom time.Time) error {
+	if _, err := visits.Find(tx, booking.ID); err == nil {
+		return s.Visits.Book(tx, booking) // succeeds only if this is a repeated request
+	}
+	open, err := store.Value[int](tx, `SELECT count(*) FROM visits WHERE vehicle = ? AND stage = ? AND created_at >= ?`,
+		booking.Vehicle, visits.Booked, ownedFrom)
+	if err != nil {
+		return err
+	}
+	if open >= maxBookings {
+		return form.Errors{"": i18n.M("portal.book.too_many")}
+	}
+	if err := s.Visits.Book(tx, booking); err != nil {
+		return err
+	}
+	return recordEvent(tx, by, "portal.booked", booking.Vehicle)
+}
+
+func recordEvent(tx *store.Tx, by authz.Principal, action, vin string) error {
+	return audit.Record(tx, audit.Event{Account: by.Account, Action: action, Subject: record.VehicleSubject(vin)})
+}
+
+// Repair returns one of the user's repair orders. It returns store.ErrNotFound if the order belongs to someone else.
+func (s *Service) Repair(ctx context.Context, by authz.Principal, id string) (*visits.Visit, error) {
+	order, err := store.Read(ctx, s.DB, func(tx *store.Tx) (*visits.Visit, error) { return visits.Find(tx, id) })
+	if err != nil {
+		return nil, err
+	}
+	history, err := s.history(ctx, by, authz.UsePortal, order.Vehicle)
+	switch {
+	case fault.Code(err) == "forbidden", err == nil && order.CreatedAt.Before(vehicles.OwnedFrom(by, history)):
+		return nil, store.ErrNotFound
+	case err != nil:
+		return nil, err
+	}
+	required := requiredCustomer(by, history)
+	if required != 0 && required != order.Customer && required != order.BookedBy {
+		return nil, store.ErrNotFound
+	}
+	return order, nil
+}
+
+// Decide approves or declines an estimate. The revision of the order identifies the version of the estimate that the
+// user saw.
+func (s *Service) Decide(ctx context.Context, by authz.Principal, id string, revision int64, approve bool) error {
+	if err := by.Require(authz.RequestService); err != nil {
+		return err
+	}
+	if _, err := s.Repair(ctx, by, id); err != nil {
+		return err
+	}
+	return s.DB.Update(ctx, func(tx *store.Tx) error {
+		order, err := visits.Find(tx, id)
+		if err != nil {
+			return err
+		}
+		if err := by.CheckApproval(order.Bill().Gross, true); err != nil && approve {
+			return err
+		}
+		switch err := s.Visits.DecideEstimate(tx, id, revision, approve); {
+		case err != nil, order.Stage != visits.AwaitingApproval:
+			// If the order no longer awaits approval, this is a repeated request.
+			return err
+		case approve:
+			return recordEvent(tx, by, "portal.estimate_approved", order.Vehicle)
+		}
+		return recordEvent(tx, by, "portal.estimate_declined", order.Vehicle)
+	})
+}
+
+// NotifyProgress tells a vehicle's client about a repair order's stage and date. It is a hook for visits.Service.
+func (s *Service) NotifyProgress(tx *store.Tx, order *visits.Visit) error {
+	customer, err := store.Value[int64](tx,
+		`SELECT coalesce((SELECT customer FROM client_vehicles WHERE vin = ? AND owned_from <= ?
+			AND (observed > 0 OR customer IN (?, ?))), 0)`, // see requiredCustomer
+		order.Vehicle, order.CreatedAt, order.Customer, order.BookedBy)
+	if err != nil {
+		return err
+	}
+	message := DescribeProgress(order.Progress)
+	return s.Notify.Post(tx, notify.Event{
+		Client: customer, Vehicle: order.Vehicle, Kind: notify.Repair, Topic: order.ID,
+		State: string(order.Stage) + " " + order.Expected, Message: message, Path: RepairPath(order.ID),
+	})
+}
+
+// DescribeProgress returns a message that tells the customer how far a repair order has progressed.
+func DescribeProgress(progress visits.Progress) i18n.Message {
+	day := i18n.Day(progress.Expected)
+	message := i18n.M("portal.repair."+string(progress.Stage), "day", day)
+	switch progress.Stage {
+	case visits.Diagnosing, visits.AwaitingApproval, visits.AwaitingParts, visits.InProgress:
+		if day != "" {
+			return i18n.M("portal.repair.expected", "progress", message, "day", day)
+		}
+	}
+	return message
+}
+
+// Appointments lists a client's service bookings and expected collection dates, for the calendar feed.
+func Appointments(tx *store.Tx, customer int64) ([]reminders.Entry, error) {
+	scan := func(row store.Row) (entry reminders.Entry, err error) {
+		var stage visits.Stage
+		err = row.Scan(&entry.Vehicle, &entry.Topic, &entry.Day, &stage)
+		if entry.Summary = i18n.M("calendar.collection"); stage == visits.Booked {
+			entry.Summary = i18n.M("calendar.appointment")
+		}
+		return entry, err
+	}
+	return store.All(tx, scan, `SELECT vin, id, expected, stage FROM client_vehicles AS owned JOIN visits ON vehicle = vin
+		WHERE owned.customer = ? AND created_at >= owned_from AND expected <> '' AND stage NOT IN ('', ?, ?)
+			AND (observed > 0 OR owned.customer IN (visits.customer, booked_by))`, // see requiredCustomer
+		customer, visits.Collected, visits.Cancelled)
+}

@@ -1,0 +1,97 @@
+package factimport
+
+import (
+	"regexp"
+	"strconv"
+	"strings"
+	"unicode"
+	"unicode/utf8"
+
+	"golang.org/x/text/unicode/norm"
+
+	"github.com/milepost-log/milepost/desk/internal/customerdata/facts"
+	"github.com/milepost-log/milepost/desk/internal/platform/authz"
+	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
+	"github.com/milepost-log/milepost/desk/internal/platform/money"
+)
+
+// Length limits, in characters.
+const (
+	maxID   = 120
+	maxText = 2000
+)
+
+var (
+	zeroDecimals = regexp.MustCompile(`[.,]00?$`)
+	kilometres   = regexp.MustCompile(`(?i) ?km$`)
+	roundedOff   = regexp.MustCompile(`^\d([.,]\d+)?[eE]\+\d+$`) // a long number that a spreadsheet has damaged
+)
+
+// conventions determine the meaning of values that depend on a locale.
+type conventions struct {
+	dates    DateOrder
+	currency string
+}
+
+// cleanText collapses white space, because a workbook and a CSV file store line breaks differently.
+func cleanText(text string) string {
+	visible := strings.Map(func(r rune) rune {
+		if unicode.Is(unicode.Bidi_Control, r) || unicode.IsControl(r) && !unicode.IsSpace(r) {
+			return -1
+		}
+		return r
+	}, text)
+	return norm.NFC.String(strings.Join(strings.Fields(visible), " "))
+}
+
+// checkID returns the zero message if text can identify a row, a customer or a source.
+func checkID(text string) i18n.Message {
+	switch {
+	case text == "":
+		return i18n.M("form.required")
+	case utf8.RuneCountInString(text) > maxID:
+		return i18n.M("parts.error.text", "limit", maxID)
+	case roundedOff.MatchString(text):
+		return i18n.M("parts.error.rounded")
+	}
+	return i18n.Message{}
+}
+
+// parse converts a field's text to its stored form, or returns a message that explains the problem.
+func (c conventions) parse(field, text string) (value string, problem i18n.Message) {
+	switch facts.FieldTypes[field] {
+	case facts.Day:
+		return parseDay(text, c.dates)
+	case facts.Number:
+		if field == "mileage" {
+			text = kilometres.ReplaceAllString(text, "")
+		}
+		n, ok := parseNumber(text)
+		if !ok {
+			return "", i18n.M("factimport.error.number")
+		}
+		return strconv.FormatInt(n, 10), problem
+	case facts.Amount:
+		amount, _ := money.ParseTyped(text, c.currency)
+		if amount.Currency == "" {
+			return "", i18n.M("parts.error.example", "example", "312.40 EUR")
+		}
+		return amount.String(), problem
+	case facts.VIN:
+		vin, err := authz.VehicleID(text)
+		if err != nil {
+			return "", i18n.M("vehicle.invalid_vin")
+		}
+		return vin, problem
+	}
+	if utf8.RuneCountInString(text) > maxText {
+		return "", i18n.M("parts.error.text", "limit", maxText)
+	}
+	return text, problem
+}
+
+// parseNumber reads a whole number such as 48200, "48 200" or "48.200,00".
+func parseNumber(text string) (int64, bool) {
+	n, err := strconv.ParseUint(i18n.Ungroup(zeroDecimals.ReplaceAllString(text, "")), 10, 32)
+	return int64(n), err == nil
+}

@@ -1,0 +1,177 @@
+package demo
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"net"
+	"net/http"
+	"net/url"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	"golang.org/x/sync/errgroup"
+
+	"github.com/milepost-log/milepost/desk/internal/app"
+	"github.com/milepost-log/milepost/desk/internal/platform/authz"
+	"github.com/milepost-log/milepost/node/embed"
+	"github.com/milepost-log/milepost/node/web"
+)
+
+// Config configures the demo.
+type Config struct {
+	Dir   string           // an empty directory for the log and the desks
+	Page  []byte           // the web page that checks proof files; needed for sharing histories by link
+	Ready func(url string) // called with the URL of the page on which visitors choose a role
+}
+
+// world is a running demo. The functions that create its data pass their errors to the check method. After the first
+// error, the remaining steps do nothing.
+type world struct {
+	ctx     context.Context
+	running *errgroup.Group
+	log     *embed.Cluster
+	desks   map[string]*app.Desk // by member
+	users   map[string]user      // by role ID
+	err     error
+}
+
+// user is an account at a desk.
+type user struct {
+	authz.Principal
+	desk *app.Desk
+}
+
+// check records err if it is not nil, and reports whether all steps have succeeded so far.
+func (w *world) check(err error) bool {
+	w.err = cmp.Or(w.err, err)
+	return w.err == nil
+}
+
+// Run serves the demo until ctx is cancelled.
+func Run(ctx context.Context, cfg Config) error {
+	starting, started := context.WithTimeout(ctx, time.Minute)
+	defer started()
+	log, err := embed.Start(starting, embed.Config{
+		Dir: cfg.Dir, Text: clusterFile, LastWord: embed.WriteFile(cfg.Dir, clusterFile),
+	})
+	if err != nil {
+		return err
+	}
+	defer log.Stop()
+
+	ctx, stop := context.WithCancel(ctx)
+	defer stop()
+	w := &world{log: log, desks: map[string]*app.Desk{}, users: map[string]user{}}
+	w.running, w.ctx = errgroup.WithContext(ctx)
+	if w.start(cfg); w.err != nil {
+		stop()
+	}
+	w.check(w.running.Wait())
+	for _, d := range w.desks {
+		w.check(d.Close())
+	}
+	return w.err
+}
+
+func (w *world) start(cfg Config) {
+	if cfg.Page != nil {
+		w.startWebsite(cfg)
+	}
+	for _, r := range roles {
+		if w.err == nil && w.desks[r.member] == nil {
+			w.startDesk(cfg, r.member)
+		}
+		if w.err == nil && r.role.IsStaff() {
+			w.register(w.join(r.ID, 0))
+		}
+	}
+	for _, scene := range scenes {
+		if w.err == nil {
+			scene(w)
+		}
+	}
+	const preferredPort = 7490
+	if listener, address := w.listen(preferredPort); w.err == nil {
+		w.serve(listener, w.chooser(address))
+		cfg.Ready(address.String())
+	}
+}
+
+// listen opens the given port on the loopback interface. If the port is 0 or is in use, it chooses a free port.
+func (w *world) listen(port int) (net.Listener, *url.URL) {
+	listener, err := net.Listen("tcp", fmt.Sprintf("127.0.0.1:%d", port))
+	if err != nil {
+		listener, err = net.Listen("tcp", "127.0.0.1:0")
+	}
+	if w.check(err); err != nil {
+		return nil, &url.URL{}
+	}
+	// Close the listener even if no server is ever started on it.
+	context.AfterFunc(w.ctx, func() { listener.Close() })
+	return listener, &url.URL{Scheme: "http", Host: fmt.Sprintf("localhost:%d", listener.Addr().(*net.TCPAddr).Port)}
+}
+
+func (w *world) serve(listener net.Listener, handler http.Handler) {
+	w.running.Go(func() error {
+		if err := web.Serve(w.ctx, listener, nil, handler); w.ctx.Err() == nil {
+			return err
+		}
+		return nil
+	})
+}
+
+func (w *world) background(run func(context.Context)) {
+	w.running.Go(func() error {
+		run(w.ctx)
+		return nil
+	})
+}
+
+// startWebsite serves the page that buyers open from a shared link.
+func (w *world) startWebsite(cfg Config) {
+	listener, address := w.listen(0)
+	policy, policyErr := w.log.Policy()
+	node, err := w.log.Client("lyon", garage)
+	if !w.check(errors.Join(policyErr, err)) {
+		return
+	}
+	site, err := web.New(web.Config{
+		Page: cfg.Page, Policy: policy, Dir: filepath.Join(cfg.Dir, "web"), Member: node.Identity(),
+		Nodes: []web.Node{{Address: node.Address, Pin: node.Pin()}}, Now: time.Now, Log: slog.New(slog.DiscardHandler),
+	})
+	if w.check(err) {
+		w.log.Cluster.Website = address.String()
+		w.background(func(ctx context.Context) { site.Follow(ctx) })
+		w.serve(listener, site.Handler())
+	}
+}
+
+func (w *world) startDesk(cfg Config, member string) {
+	listener, address := w.listen(0)
+	config := app.Config{
+		Cluster: w.log.Cluster, Member: member, URL: address.String(), Page: cfg.Page,
+		Dir: filepath.Join(cfg.Dir, "desk", strings.ReplaceAll(member, "/", "_")),
+	}
+	var portal net.Listener
+	if slices.ContainsFunc(roles, func(r role) bool { return r.member == member && !r.role.IsStaff() }) {
+		portal, address = w.listen(0)
+		config.PortalURL = address.String()
+	}
+	if w.err != nil {
+		return
+	}
+	d, err := app.Open(w.ctx, config)
+	if !w.check(err) {
+		return
+	}
+	w.desks[member] = d
+	w.background(d.Run)
+	if w.serve(listener, d.Handler()); portal != nil {
+		w.serve(portal, d.PortalHandler())
+	}
+}

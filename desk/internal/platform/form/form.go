@@ -1,0 +1,129 @@
+package form
+
+import (
+	"cmp"
+	"maps"
+	"net/url"
+	"slices"
+	"strings"
+	"unicode/utf8"
+
+	"github.com/milepost-log/milepost/certs/fault"
+	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
+)
+
+// Errors maps field names to validation messages. The empty name refers to the whole form.
+type Errors map[string]i18n.Message
+
+// Err returns e as an error, or nil if it is empty.
+func (e Errors) Err() error {
+	if len(e) == 0 {
+		return nil
+	}
+	return e
+}
+
+func (e Errors) Error() string {
+	var parts []string
+	for _, name := range slices.Sorted(maps.Keys(e)) {
+		parts = append(parts, fault.New("field", name, e[name].String()).Error())
+	}
+	return strings.Join(parts, " ")
+}
+
+// Unwrap gives the errors the stable code "field".
+func (e Errors) Unwrap() error { return fault.New("field", "", e.Error()) }
+
+// Kind selects the control that is rendered for a field.
+type Kind string
+
+// The kinds of field.
+const (
+	Text       Kind = "text"
+	TextArea   Kind = "textarea"
+	Email      Kind = "email"
+	Phone      Kind = "tel"
+	Money      Kind = "money"
+	Mileage    Kind = "mileage"
+	Date       Kind = "date"
+	Radio      Kind = "radio"
+	Checkboxes Kind = "checkbox"
+	Select     Kind = "select"
+	File       Kind = "file"
+	Hidden     Kind = "hidden"
+)
+
+// MaxTextArea is the length limit of a TextArea field, in characters.
+const MaxTextArea = 8000
+
+// Field describes one input.
+type Field struct {
+	Name     string
+	Kind     Kind
+	Label    i18n.Message
+	Help     i18n.Message
+	Options  []Option // choices of a Radio, Checkboxes or Select field
+	Value    string   // initial value
+	Required bool
+	Inline   bool // consecutive inline fields are laid out in rows of three
+
+	MaxLength int    // if not 0, overrides the default limit MaxTextArea
+	Accept    string // file extensions to accept, for a File field that takes data files instead of photos and PDFs
+}
+
+// Option is one choice of a field.
+type Option struct {
+	Value string
+	Label i18n.Message
+}
+
+// Fact is a statement with a status icon.
+type Fact struct {
+	Tone   string // good, warn, bad or none
+	Text   i18n.Message
+	Detail i18n.Message
+}
+
+// Spec describes a form.
+type Spec struct {
+	Name     string // distinguishes forms on one page; submitted as the field "do"
+	Title    i18n.Message
+	Facts    []Fact // shown above the fields
+	Fields   []Field
+	AddRow   i18n.Message // label of an optional button that submits more=1 to request another inline row
+	Submit   i18n.Message // label of the submit button
+	Footnote i18n.Message
+}
+
+// Validate checks required fields and lengths. The second argument lists the File fields for which a file has been
+// uploaded.
+func (s Spec) Validate(values url.Values, uploaded []string) Errors {
+	errs := Errors{}
+	for _, field := range s.Fields {
+		value := strings.TrimSpace(values.Get(field.Name))
+		present := value != ""
+		if field.Kind == File {
+			present = slices.Contains(uploaded, field.Name)
+		}
+		switch limit := cmp.Or(field.MaxLength, MaxTextArea); {
+		case field.Required && !present:
+			errs[field.Name] = i18n.M("form.required")
+		case field.Kind == TextArea && utf8.RuneCountInString(value) > limit:
+			errs[field.Name] = i18n.M("form.too_long", "limit", limit)
+		}
+	}
+	return errs
+}
+
+// Submission is the content of a submitted form.
+type Submission struct {
+	Values url.Values
+	Files  []Upload
+	Errors Errors // files that were skipped because of their size; never nil
+}
+
+// Upload is a submitted file. It is held in memory, so that it never reaches the disk unencrypted.
+type Upload struct {
+	Field string
+	Data  []byte
+}

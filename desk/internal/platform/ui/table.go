@@ -1,0 +1,75 @@
+package ui
+
+import (
+	"strings"
+	"time"
+
+	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
+	"github.com/milepost-log/milepost/desk/internal/platform/store"
+)
+
+// Table is the data of the "table" template. On a phone, each row becomes a card.
+type Table struct {
+	Columns []Column
+	Rows    [][]Cell
+	Pager   Pager
+}
+
+// Column is a table heading.
+type Column struct {
+	Label i18n.Message
+	URL   string // link that sorts the table by this column; empty if the column is not sortable
+	Order string // "ascending" or "descending" if the table is sorted by this column
+}
+
+// Cell is one value of a table. All fields are optional.
+type Cell struct {
+	Text, Detail i18n.Message
+	URL          string
+	Tone         string // status icon
+}
+
+// TextCell returns a cell with text that needs no translation.
+func TextCell(text string) Cell { return Cell{Text: i18n.Raw(text)} }
+
+// DateCell returns a cell with a date, or an empty cell for the zero time.
+func DateCell(t time.Time) Cell {
+	if t.IsZero() {
+		return Cell{}
+	}
+	return Cell{Text: i18n.Value(i18n.Date(t))}
+}
+
+// Sort returns the sort order that the request specifies for a list. The argument identifies the list by the name of
+// its cursor's query parameter.
+func (r *Request) Sort(param string) store.Sort {
+	column, descending := strings.CutPrefix(r.URL.Query().Get("sort_"+param), "-")
+	return store.Sort{Column: column, Descending: descending}
+}
+
+// Columns returns headings without sort links. Each heading's label is the message "column." + name.
+func Columns(names ...string) (columns []Column) {
+	for _, name := range names {
+		columns = append(columns, Column{Label: i18n.M("column." + name)})
+	}
+	return columns
+}
+
+// SortableColumns is like Columns, but each heading has a link that sorts the list. The first argument identifies
+// the list, as for Request.Sort.
+func (r *Request) SortableColumns(param string, names ...string) []Column {
+	columns, current, query := Columns(names...), r.Sort(param), r.URL.Query()
+	query.Del(param)
+	for i, name := range names {
+		switch {
+		case current.Column != name:
+		case current.Descending:
+			columns[i].Order = "descending"
+		default:
+			columns[i].Order, name = "ascending", "-"+name
+		}
+		query.Set("sort_"+param, name)
+		columns[i].URL = "?" + query.Encode()
+	}
+	return columns
+}

@@ -1,0 +1,28 @@
+package recalls
+
+import (
+	"fmt"
+	"slices"
+	"testing"
+
+	"github.com/milepost-log/milepost/desk/internal/platform/store"
+	"github.com/milepost-log/milepost/verify/cases"
+)
+
+func TestPagesListEachVehicleInAStateOnce(t *testing.T) {
+	c := Campaign{Vehicles: map[string]*cases.Status{}}
+	var want, got []string
+	for i := range 2*store.PageSize + 1 {
+		vin := fmt.Sprintf("%03d", i)
+		c.Vehicles[vin], c.Vehicles[vin+"R"] = &cases.Status{State: "open"}, &cases.Status{State: "remedied"}
+		want = append(want, vin)
+	}
+	for page := c.Page("open", ""); ; page = c.Page("open", page.Next) {
+		if got = append(got, page.Items...); page.Next == "" {
+			break
+		}
+	}
+	if !slices.Equal(got, want) {
+		t.Errorf("the pages list %v", got)
+	}
+}

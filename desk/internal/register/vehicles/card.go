@@ -1,0 +1,192 @@
+package vehicles
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"time"
+
+	"github.com/milepost-log/milepost/desk/internal/platform/authz"
+	"github.com/milepost-log/milepost/desk/internal/platform/form"
+	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
+	"github.com/milepost-log/milepost/desk/internal/platform/readmodel"
+	"github.com/milepost-log/milepost/verify/answers"
+	"github.com/milepost-log/milepost/verify/buyer"
+	"github.com/milepost-log/milepost/verify/buyer/sketch"
+)
+
+// Card is the overview of a vehicle, limited to what one user may see.
+type Card struct {
+	VIN       string
+	Name      string
+	Verdict   form.Fact
+	Evidence  string      // extent of the evidence for the verdict, in the user's language
+	Notes     []string    // old findings that no longer affect the verdict, in the user's language
+	Alerts    []form.Fact // theft, write-offs, damage and doubts about the latest reading
+	Reminders []form.Fact // due services and software updates
+	Recalls   []readmodel.Recall
+	Advice    []string // what to do about a doubtful mileage, in the user's language
+	Plot      *sketch.Plot
+	Tiles     []Tile
+	Scan      []Tile // the latest diagnostic values
+	Cases     []CaseLink
+	Readers   Readers
+	CanShare  bool
+	Timeline  Timeline
+}
+
+// Title returns the make and model, or the VIN if they are unknown.
+func (c *Card) Title() string { return cmp.Or(c.Name, c.VIN) }
+
+// Tile is one key figure of a vehicle.
+type Tile struct {
+	Label, Value, Detail i18n.Message
+	Tone                 string // warn or bad if it needs attention
+}
+
+// CaseLink refers to an open or closed case about the vehicle.
+type CaseLink struct {
+	ID          string
+	Kind, State i18n.Message
+	Opened      time.Time
+}
+
+// Card returns a vehicle's overview with one page of its history.
+func (s *Service) Card(
+	ctx context.Context, by authz.Principal, vin string, lang i18n.Language, filter Filter,
+) (*Card, error) {
+	history, err := s.open(ctx, by, vin, s.cfg.Model.History)
+	if err != nil {
+		return nil, err
+	}
+	card := &Card{
+		VIN: vin, Name: history.Name, Verdict: Verdict(history, lang), Plot: history.In(lang).Plot,
+		Tiles: tiles(history), Readers: s.readers(ctx, by, history),
+		CanShare:  by.Can(authz.ShareVehicles) && s.shareable(vin),
+		Alerts:    alertsBesideVerdict(history, lang),
+		Reminders: slices.Concat(DueServices(history, 0), Software(history)),
+		Scan:      diagnostics(history),
+		Recalls:   s.cfg.Model.DescribeRecalls(ctx, history),
+	}
+	if verdict := history.In(lang).Verdict; verdict != nil {
+		card.addFindings(verdict)
+	}
+	for _, status := range slices.Backward(history.Meaning.Cases) {
+		if by.Can(authz.ViewCases) && status.Kind != "recall" {
+			card.Cases = append(card.Cases, CaseLink{
+				ID: status.Case, Opened: time.UnixMilli(status.Opened),
+				Kind: CodeLabel("case.kind", status.Kind), State: CodeLabel("case.state", status.State),
+			})
+		}
+	}
+	card.Timeline, err = s.timeline(ctx, by, history, lang, filter)
+	return card, err
+}
+
+func (c *Card) addFindings(verdict *buyer.Answer) {
+	if verdict.State != buyer.Yes {
+		c.Advice = verdict.Do
+	}
+	for _, note := range verdict.Notes {
+		c.Notes = append(c.Notes, note.Sentence)
+	}
+	if verdict.Evidence != nil {
+		c.Evidence = verdict.Evidence.Sentence
+	}
+}
+
+// ShortVerdict states the verdict on a vehicle's mileage in a few words.
+func ShortVerdict(state buyer.State) form.Fact {
+	switch state {
+	case buyer.Yes:
+		return form.Fact{Tone: "good", Text: i18n.M("vehicle.verdict.yes")}
+	case buyer.Careful:
+		return form.Fact{Tone: "warn", Text: i18n.M("vehicle.verdict.careful")}
+	case buyer.No:
+		return form.Fact{Tone: "bad", Text: i18n.M("vehicle.verdict.no")}
+	case buyer.CantSay:
+		return form.Fact{Tone: "none", Text: i18n.M("vehicle.verdict.unknown")}
+	}
+	return form.Fact{Tone: "none", Text: i18n.M("vehicle.incomplete")}
+}
+
+// Verdict states the verdict on a vehicle's mileage, with the reason for any doubt.
+func Verdict(history *readmodel.History, lang i18n.Language) form.Fact {
+	if history.Verdict == nil {
+		return ShortVerdict("")
+	}
+	fact := ShortVerdict(history.Verdict.State)
+	if history.Verdict.State != buyer.Yes {
+		verdict := history.In(lang).Verdict
+		fact.Text, fact.Detail = i18n.Raw(verdict.Lead()), i18n.Raw(verdict.Rest())
+	}
+	if history.Stolen() {
+		fact.Tone = "bad"
+	}
+	return fact
+}
+
+func tiles(history *readmodel.History) (all []Tile) {
+	if last := history.Last; last != nil {
+		all = append(all, Tile{
+			Label: i18n.M("vehicle.last_mileage"), Value: i18n.Distance(last.Value, last.Unit),
+			Detail: day(last.At.Format(time.DateOnly)),
+		})
+	}
+	all = append(all, Due(history)...)
+	for _, cover := range history.Covers() {
+		all = append(all, Tile{
+			Label: i18n.M("vehicle.warranty"), Value: CodeLabel("component", cover.Coverage), Detail: CoverLimit(cover),
+		})
+	}
+	recalls := Tile{Label: i18n.M("vehicle.recalls"), Value: i18n.M("vehicle.recalls.none")}
+	if count := len(history.Recalls); count > 0 {
+		recalls.Value, recalls.Detail, recalls.Tone = i18n.Value(count), i18n.Value(history.Recalls), "warn"
+	} else if !history.Complete() {
+		recalls.Value = i18n.M("vehicle.recalls.unknown")
+	}
+	return append(all, recalls)
+}
+
+// CoverLimit states when a warranty ends.
+func CoverLimit(cover answers.Cover) i18n.Message {
+	return i18n.M("vehicle.until", "limit", DayOrDistance(cover.Ends, cover.LimitKM))
+}
+
+// DayOrDistance describes a limit that is a calendar day, a mileage in kilometres, or whichever comes first.
+func DayOrDistance(date string, km int64) i18n.Message {
+	var limits []i18n.Message
+	if date != "" {
+		limits = append(limits, day(date))
+	}
+	if km > 0 {
+		limits = append(limits, i18n.Distance(km, "KMT"))
+	}
+	return i18n.Or(limits...)
+}
+
+func day(date string) i18n.Message { return i18n.Value(i18n.Day(date)) }
+
+// Due returns tiles for the next service and the inspection status. A tile is omitted if the history has no data for
+// it.
+func Due(history *readmodel.History) (due []Tile) {
+	if next := history.Meaning.Answers.Next; next != nil {
+		tile := Tile{Label: i18n.M("vehicle.next_service"), Value: DayOrDistance(next.Day, next.KM)}
+		if next.Outcome == answers.Overdue || next.Outcome == answers.Due {
+			tile.Tone = "warn"
+		}
+		due = append(due, tile)
+	}
+	switch inspection := history.Meaning.Answers.Inspection; {
+	case inspection == nil:
+	case inspection.Failed != "":
+		due = append(due, Tile{Label: i18n.M("vehicle.inspection.failed"), Value: day(inspection.Failed), Tone: "bad"})
+	case inspection.Over:
+		due = append(due, Tile{Label: i18n.M("vehicle.inspection.expired"), Value: day(inspection.Until), Tone: "bad"})
+	case inspection.Until != "":
+		due = append(due, Tile{Label: i18n.M("vehicle.inspection.valid"), Value: day(inspection.Until)})
+	default:
+		due = append(due, Tile{Label: i18n.M("vehicle.inspection.passed"), Value: day(inspection.Passed)})
+	}
+	return due
+}

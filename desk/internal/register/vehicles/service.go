@@ -1,0 +1,83 @@
+package vehicles
+
+import (
+	"context"
+	"net/url"
+	"strings"
+
+	"github.com/milepost-log/milepost/desk/internal/platform/attachments"
+	"github.com/milepost-log/milepost/desk/internal/platform/authz"
+	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
+	"github.com/milepost-log/milepost/desk/internal/platform/logclient"
+	"github.com/milepost-log/milepost/desk/internal/platform/readmodel"
+	"github.com/milepost-log/milepost/desk/internal/platform/store"
+	"github.com/milepost-log/milepost/desk/internal/platform/submit"
+)
+
+// Config holds the dependencies of a Service.
+type Config struct {
+	DB          *store.DB
+	Log         *logclient.Client
+	Model       *readmodel.Model
+	Submit      *submit.Service
+	Attachments *attachments.Service
+	Website     string // address of the buyer's page; empty if the log has none
+}
+
+// Service serves vehicles to the desk's users.
+type Service struct{ cfg Config }
+
+// New returns a service.
+func New(cfg Config) *Service { return &Service{cfg: cfg} }
+
+var (
+	// ErrUnknown reports a vehicle that is not on the log, or that the member may not read.
+	ErrUnknown = i18n.NewError("no_access", i18n.M("vehicle.unknown")).WithHint(i18n.M("vehicle.unknown.hint"))
+
+	// ErrSold reports that a customer's access ended with a change of owner.
+	ErrSold = i18n.NewError("forbidden", i18n.M("vehicle.sold")).WithHint(i18n.M("vehicle.sold.hint"))
+)
+
+// Path returns the escaped URL path of a vehicle's card.
+func Path(vin string) string { return "/cars/" + url.PathEscape(vin) }
+
+type historyLoader func(ctx context.Context, vin string) (*readmodel.History, error)
+
+// open returns a vehicle's history if the user may view it.
+func (s *Service) open(
+	ctx context.Context, by authz.Principal, vin string, load historyLoader,
+) (*readmodel.History, error) {
+	if err := by.RequireVehicle(authz.ViewVehicles, vin); err != nil {
+		return nil, err
+	}
+	if !by.Role.IsStaff() {
+		s.cfg.Model.Invalidate(vin) // a cached history might predate a sale
+	}
+	history, err := load(ctx, vin)
+	switch {
+	case logclient.IsForbidden(err), err == nil && len(history.Results) == 0:
+		return nil, ErrUnknown
+	case err != nil:
+		return nil, err
+	case !by.Role.IsStaff() && history.Ownership().LoggedAt.After(by.Vehicles[vin]):
+		return nil, ErrSold
+	}
+	return history, nil
+}
+
+// CodeLabel translates a code from the log, using the catalogue messages with the given prefix. Members can define
+// their own codes, which are shown as they are.
+func CodeLabel(prefix, code string) i18n.Message {
+	if id := prefix + "." + code; i18n.Has(id) {
+		return i18n.M(id)
+	}
+	return i18n.Raw(strings.ReplaceAll(code, "_", " "))
+}
+
+// CodeLabels applies CodeLabel to each code.
+func CodeLabels(prefix string, codes []string) (labels []i18n.Message) {
+	for _, code := range codes {
+		labels = append(labels, CodeLabel(prefix, code))
+	}
+	return labels
+}

@@ -1,0 +1,151 @@
+package billing
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"strconv"
+	"strings"
+	"time"
+	"unicode/utf8"
+
+	"github.com/milepost-log/milepost/desk/internal/platform/audit"
+	"github.com/milepost-log/milepost/desk/internal/platform/authz"
+	"github.com/milepost-log/milepost/desk/internal/platform/drafts"
+	"github.com/milepost-log/milepost/desk/internal/platform/form"
+	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
+	"github.com/milepost-log/milepost/desk/internal/platform/money"
+	"github.com/milepost-log/milepost/desk/internal/platform/receipts"
+	"github.com/milepost-log/milepost/desk/internal/platform/store"
+	"github.com/milepost-log/milepost/internal/receipt"
+)
+
+// Payment holds the unvalidated fields of a payment from a form or an imported file. Invoice or Customer must be
+// set.
+type Payment struct {
+	Invoice   string // invoice number
+	Customer  string // customer number
+	Date      string // YYYY-MM-DD or DD.MM.YYYY
+	Amount    string // negative for a refund or a reversal
+	Reference string // the bank's unique reference
+}
+
+// RecordPayment records a payment. Repeating the call with the same form ID has no further effect.
+func (s *Service) RecordPayment(ctx context.Context, by authz.Principal, formID string, in Payment) error {
+	return s.update(ctx, by, authz.ManageBilling, func(tx *store.Tx) error {
+		if !drafts.ValidID(formID) {
+			return drafts.ErrInvalidForm
+		}
+		p, err := in.resolve(tx)
+		if err != nil {
+			return err
+		}
+		earlier, err := store.One(tx, scanEntry, `SELECT `+entryColumns+` FROM account_entries WHERE form_id = ?`, formID)
+		if err == nil && !p.matches(earlier) {
+			return store.ErrConflict
+		}
+		if !errors.Is(err, store.ErrNotFound) {
+			return err
+		}
+		if recorded, err := p.isRecorded(tx); recorded || err != nil {
+			return cmp.Or(err, errReferenceUsed)
+		}
+		p.formID = formID
+		return s.pay(tx, by, p)
+	})
+}
+
+var errReferenceUsed = fieldError("reference", i18n.M("billing.reference_used"))
+
+func fieldError(field string, message i18n.Message) error { return form.Errors{field: message} }
+
+// validPayment is a payment that is ready to be posted.
+type validPayment struct {
+	Entry
+	paid    money.Amount
+	invoice Document // zero if the payment is not for a particular invoice
+}
+
+func (in Payment) resolve(tx *store.Tx) (p validPayment, err error) {
+	p.Kind, p.Reference = PaymentKind, tidy(in.Reference)
+	p.customer, _ = strconv.ParseInt(in.Customer, 10, 64) // a malformed number matches no customer
+	if number := strings.ToUpper(tidy(in.Invoice)); number != "" {
+		p.invoice, err = store.One(tx, scanDocument, selectDocuments+`number = ? AND credits IS NULL`, number)
+		if err != nil && !errors.Is(err, store.ErrNotFound) {
+			return p, err
+		}
+		if err != nil || in.Customer != "" && p.customer != p.invoice.Customer {
+			return p, fieldError("invoice", i18n.M("billing.unknown_invoice"))
+		}
+		p.customer, p.Document = p.invoice.Customer, p.invoice.ID
+	}
+	a, err := AccountOf(tx, p.customer)
+	switch {
+	case errors.Is(err, store.ErrNotFound):
+		return p, fieldError("customer", i18n.M("billing.unknown_customer"))
+	case err != nil:
+		return p, err
+	case a.Seller.Revision == 0:
+		return p, errNoSeller
+	}
+
+	errs := form.Errors{}
+	p.paid, _ = money.ParseTyped(in.Amount, a.Seller.Currency)
+	if p.Amount = -p.paid.Hundredths; p.Amount == 0 || !inRange(p.Amount) {
+		errs["amount"] = i18n.M("billing.bad_amount")
+	} else if p.paid.Currency != a.Seller.Currency {
+		errs["amount"] = i18n.M("billing.wrong_currency", "currency", a.Seller.Currency)
+	}
+	if p.Day = parseDay(in.Date); p.Day == "" || p.Day > a.Seller.localTime(tx.Now()).Format(time.DateOnly) {
+		errs["date"] = i18n.M("billing.bad_date")
+	}
+	if utf8.RuneCountInString(p.Reference) > maxField {
+		errs["reference"] = i18n.M("form.too_long", "limit", maxField)
+	}
+	return p, errs.Err()
+}
+
+// parseDay converts a date to YYYY-MM-DD, or returns "" if it is invalid. It rejects dates with slashes, because
+// their order of day and month is ambiguous.
+func parseDay(text string) string {
+	for _, layout := range []string{time.DateOnly, "2.1.2006", "2006-01-02T15:04:05", time.DateTime} {
+		if day, err := time.Parse(layout, strings.TrimSpace(text)); err == nil && day.Year() >= 2000 {
+			return day.Format(time.DateOnly)
+		}
+	}
+	return ""
+}
+
+func (p validPayment) matches(e Entry) bool {
+	return e.customer == p.customer && e.Document == p.Document && e.Reference == p.Reference &&
+		e.Day == p.Day && e.Amount == p.Amount
+}
+
+// isRecorded reports whether this payment has already been recorded. A bank reference may appear several times if
+// one transfer pays several invoices. Any other reuse of a reference is an error.
+func (p validPayment) isRecorded(tx *store.Tx) (bool, error) {
+	earlier, err := store.One(tx, scanEntry, `SELECT `+entryColumns+` FROM account_entries
+		WHERE customer = ?1 AND reference = ?2 AND ?2 <> '' AND kind = 'payment'
+			AND (invoice IS NULL OR ?3 IN (0, invoice))`, p.customer, p.Reference, p.Document)
+	switch {
+	case errors.Is(err, store.ErrNotFound):
+		return false, nil
+	case err == nil && !p.matches(earlier):
+		return false, errReferenceUsed
+	}
+	return err == nil, err
+}
+
+func (s *Service) pay(tx *store.Tx, by authz.Principal, p validPayment) (err error) {
+	event := audit.Event{Account: by.Account, Action: "payment.recorded", Subject: customerSubject(p.customer)}
+	p.Receipt, err = receipts.Record(tx, event, p.customer,
+		receipt.Fact{Name: "invoice", Value: p.invoice.Number},
+		receipt.Fact{Name: "date", Value: p.Day},
+		receipt.Fact{Name: "reference", Value: p.Reference},
+		receipt.Fact{Name: "amount", Value: p.paid.String()},
+	)
+	if err != nil {
+		return err
+	}
+	return s.post(tx, p.Entry, p.invoice)
+}

@@ -1,0 +1,107 @@
+package orders
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"strconv"
+
+	"github.com/milepost-log/milepost/desk/internal/platform/authz"
+	"github.com/milepost-log/milepost/desk/internal/platform/form"
+	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
+	"github.com/milepost-log/milepost/desk/internal/platform/logclient"
+	"github.com/milepost-log/milepost/desk/internal/platform/readmodel"
+	"github.com/milepost-log/milepost/desk/internal/platform/store"
+	"github.com/milepost-log/milepost/desk/internal/trade/parts"
+	"github.com/milepost-log/milepost/desk/internal/workshop/visits"
+)
+
+// Histories implements Vehicles with the desk's read model. A client can normally look up only its own vehicles. If
+// the host is a manufacturer, its clients are dealers and can look up any vehicle of that make.
+type Histories struct {
+	Source *readmodel.Model
+	Log    *logclient.Client
+}
+
+func (h Histories) discloses(ctx context.Context, by authz.Principal, vin string) bool {
+	return by.RequireVehicle(authz.ViewParts, vin) == nil ||
+		by.Can(authz.ViewParts) && slices.Contains(h.Log.Host(ctx).Kinds, "MFR")
+}
+
+// Model implements Vehicles. While the log is unavailable, it reports the model as unknown, so that orders can still
+// be placed.
+func (h Histories) Model(ctx context.Context, by authz.Principal, vin string) (model parts.Model) {
+	if !h.discloses(ctx, by, vin) || h.Log.Offline() {
+		return model
+	}
+	history, err := h.Source.History(ctx, vin)
+	if err != nil {
+		return model
+	}
+	for _, result := range history.Results {
+		if r := result.Record; r != nil && r.Type == "vehicle.created/1" && result.Subject == history.Subject() {
+			model = parts.Model{Make: r.Body.Get("make").Str, Name: r.Body.Get("model").Str, Year: r.Body.Get("model_year").Int}
+		}
+	}
+	return model
+}
+
+// Claim implements Vehicles. It need not check the claim's evidence, because the log accepts a claim for parts only
+// with a defect report and a specialist's report.
+func (h Histories) Claim(ctx context.Context, by authz.Principal, vin string) (string, error) {
+	if !h.discloses(ctx, by, vin) {
+		return "", nil
+	}
+	h.Source.Invalidate(vin)
+	history, err := h.Source.CaseHistory(ctx, vin)
+	if err != nil {
+		return "", err
+	}
+	for _, c := range slices.Backward(history.Meaning.Cases) {
+		if c.Kind != "warranty" || !c.Open || c.State == "refused" {
+			continue
+		}
+		if claim := history.Find(c.Case); claim != nil && claim.Record.Body.Get("parts_requested").Int == 1 {
+			return c.Case, nil
+		}
+	}
+	return "", nil
+}
+
+// ModelOf determines the vehicle model from the optional fields of the search form. If both a model name and a VIN
+// are given, it uses the name.
+func (s *Service) ModelOf(ctx context.Context, by authz.Principal, vin, name, year string) (parts.Model, error) {
+	vin, err := optionalVIN("vin", vin)
+	if err != nil {
+		return parts.Model{}, err
+	}
+	model := parts.Model{Name: name}
+	if name == "" && vin != "" {
+		if model = s.Vehicles.Model(ctx, by, vin); model.Name == "" {
+			return model, form.Errors{"vin": i18n.M("parts.error.model")}
+		}
+	}
+	if year == "" {
+		return model, nil
+	}
+	if model.Year, err = strconv.ParseInt(year, 10, 64); err != nil || model.Year < 1000 || model.Year > 9999 {
+		return model, form.Errors{"year": i18n.M("parts.error.example", "example", "2021")}
+	}
+	return model, requireText("model", model.Name, maxLine)
+}
+
+// FitInto returns a function for the Service.Fit field. The function adds parts to the given workshop's repair
+// orders.
+func FitInto(workshop *visits.Service) func(*store.Tx, string, visits.DeliveredPart) (bool, error) {
+	return func(tx *store.Tx, vin string, part visits.DeliveredPart) (bool, error) {
+		id, err := store.Value[string](tx, `SELECT id FROM visits
+			WHERE vehicle = ? AND (state = 'open' OR stage = 'booked') ORDER BY state = 'open' DESC, id DESC LIMIT 1`, vin)
+		if err == nil {
+			err = workshop.AddPart(tx, id, part)
+		}
+		if errors.Is(err, store.ErrNotFound) || errors.Is(err, visits.ErrNotEditable) {
+			return false, nil
+		}
+		return err == nil, err
+	}
+}

@@ -1,0 +1,149 @@
+package orders
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"strconv"
+	"strings"
+
+	"github.com/milepost-log/milepost/desk/internal/platform/audit"
+	"github.com/milepost-log/milepost/desk/internal/platform/authz"
+	"github.com/milepost-log/milepost/desk/internal/platform/form"
+	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
+	"github.com/milepost-log/milepost/desk/internal/platform/store"
+	"github.com/milepost-log/milepost/desk/internal/trade/parts"
+	"github.com/milepost-log/milepost/desk/internal/trade/stock"
+)
+
+const maxBooked = 1_000_000 // maximum quantity of one item in a booking
+
+// SaveWarehouse adds a warehouse. If a warehouse with that name exists, it updates that warehouse's delivery time
+// instead.
+func (s *Service) SaveWarehouse(ctx context.Context, by authz.Principal, w stock.Warehouse) error {
+	return s.update(ctx, by, authz.SupplyParts, func(op operation) error {
+		if err := cmp.Or(requireText("name", w.Name, maxLine), checkRange("days", w.Days, 0, parts.MaxDays)); err != nil {
+			return err
+		}
+		return errors.Join(stock.SaveWarehouse(op.tx, w), op.auditTerms("warehouses"))
+	})
+}
+
+func (op operation) findWarehouse(name string) (stock.Warehouse, error) {
+	w, err := stock.FindWarehouse(op.tx, name)
+	if errors.Is(err, store.ErrNotFound) {
+		err = form.Errors{"warehouse": i18n.M("parts.error.warehouse")}
+	}
+	return w, err
+}
+
+// Booking is a delivery from a supplier, or the result of a stocktake.
+type Booking struct {
+	Kind  stock.Kind   `json:"kind" doc:"received adds the quantities; counted sets them"`
+	Items []BookedItem `json:"items"`
+}
+
+// BookedItem is a quantity of a part in a warehouse.
+type BookedItem struct {
+	Warehouse string `json:"warehouse"`
+	Number    string `json:"number"`
+	Quantity  int64  `json:"quantity"`
+
+	row int // row number in the imported file; 0 if the item was not imported
+}
+
+// StockLayout is the layout of a stock file. The number of rows is limited because the whole file is booked in one
+// transaction.
+var StockLayout = parts.Layout{Required: []string{"warehouse", "number", "quantity"}, MaxRows: 10_000}
+
+// ParseStock reads the items of a CSV or XLSX file.
+func ParseStock(data []byte) (items []BookedItem, err error) {
+	err = StockLayout.Read(data, func(row parts.Row) error {
+		quantity, err := strconv.ParseInt(row.Get("quantity"), 10, 64)
+		if err != nil {
+			return row.Invalid("quantity", i18n.M("parts.error.range", "min", 0, "max", maxBooked))
+		}
+		items = append(items, BookedItem{row.Get("warehouse"), row.Get("number"), quantity, row.Line})
+		return nil
+	})
+	return items, err
+}
+
+// Book records a stock booking atomically and fills back orders. The key is an idempotency key.
+func (s *Service) Book(ctx context.Context, by authz.Principal, key string, b Booking) error {
+	return s.update(ctx, by, authz.SupplyParts, func(op operation) error {
+		_, err := once(op, key, b, func() (int64, error) { return 0, op.book(b) })
+		return err
+	})
+}
+
+func (op operation) book(b Booking) error {
+	if len(b.Items) == 0 || len(b.Items) > StockLayout.MaxRows {
+		return form.Errors{"items": i18n.M("parts.error.lines", "limit", StockLayout.MaxRows)}
+	}
+	if err := checkChoice("kind", b.Kind, []stock.Kind{stock.Received, stock.Counted}); err != nil {
+		return err
+	}
+	counted := map[[2]string]bool{}
+	for i, item := range b.Items {
+		place := [2]string{strings.ToLower(item.Warehouse), parts.Key(item.Number)}
+		if counted[place] {
+			return item.locate(i, form.Errors{"number": i18n.M("parts.error.counted_twice")})
+		}
+		counted[place] = b.Kind == stock.Counted
+		if err := op.bookItem(b.Kind, item); err != nil {
+			return item.locate(i, err)
+		}
+	}
+	return audit.Record(op.tx, audit.Event{Account: op.by.Account, Action: "parts.booked", Subject: "warehouses"})
+}
+
+// locate adds the item's row number or index to a validation error.
+func (item BookedItem) locate(index int, err error) error {
+	errs, _ := errors.AsType[form.Errors](err)
+	for field, problem := range errs {
+		if item.row != 0 {
+			return parts.Row{Line: item.row}.Invalid(field, problem)
+		}
+		err = form.Errors{ItemField(index, field): problem}
+	}
+	return err
+}
+
+func (op operation) bookItem(kind stock.Kind, item BookedItem) error {
+	warehouse, err := op.findWarehouse(item.Warehouse)
+	if err := cmp.Or(err, checkRange("quantity", item.Quantity, 0, maxBooked)); err != nil {
+		return err
+	}
+	part, err := parts.ID(op.tx, item.Number) // a withdrawn part can still have stock and back orders
+	if err != nil {
+		return describeUnknown(err, "number", item.Number)
+	}
+	levels, err := stock.Levels(op.tx, part)
+	if err != nil {
+		return err
+	}
+	movement := stock.Movement{Part: part, Warehouse: warehouse, Kind: kind, OnHand: item.Quantity}
+	for _, level := range levels {
+		if kind != stock.Counted || level.ID != warehouse.ID {
+			continue
+		}
+		if item.Quantity < level.Reserved {
+			return form.Errors{"quantity": i18n.M("parts.error.reserved", "quantity", level.Reserved)}
+		}
+		movement.OnHand -= level.OnHand
+	}
+	if err := stock.Move(op.tx, movement); err != nil {
+		return err
+	}
+	return op.fillBackOrders(part)
+}
+
+// Movements returns a page of a part's stock movements, newest first.
+func (s *Service) Movements(
+	ctx context.Context, by authz.Principal, part int64, after string,
+) (store.Page[stock.Movement], error) {
+	return parts.Read(ctx, s.DB, by, authz.SupplyParts, func(tx *store.Tx) (store.Page[stock.Movement], error) {
+		return stock.Movements(tx, part, after)
+	})
+}

@@ -1,0 +1,187 @@
+package parts
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/xuri/excelize/v2"
+
+	"github.com/milepost-log/milepost/certs/fault"
+	"github.com/milepost-log/milepost/desk/internal/platform/authz"
+	"github.com/milepost-log/milepost/desk/internal/platform/store"
+	"github.com/milepost-log/milepost/desk/internal/platform/store/storetest"
+	"github.com/milepost-log/milepost/desk/internal/trade/stock"
+)
+
+var administrator = authz.Principal{Account: 1, Role: authz.Administrator}
+
+const sample = `Number;Name;Price;Fits;Superseded by;Group
+41 06-0A;Brake pads, front;49,99;Renault Clio:2019-2022 | Peugeot 2008;;brakes
+41 06-0;Brake pads, front;45,00;Clio:-2018;41060a;brakes
+77.11;Écran wash;1.204,50;;;
+`
+
+func newService(t *testing.T) *Service {
+	s := New(Config{DB: storetest.Open(t), Currency: func(context.Context) (string, error) { return "EUR", nil }})
+	mustImport(t, s, Replace, sample)
+	return s
+}
+
+func mustImport(t *testing.T, s *Service, mode Mode, file string) Version {
+	t.Helper()
+	version, err := s.Import(t.Context(), administrator, mode, []byte(file))
+	if err != nil {
+		t.Fatal(err)
+	}
+	return version
+}
+
+// numbers returns the results of a search from all pages.
+func numbers(t *testing.T, s *Service, q Query) (found []string) {
+	t.Helper()
+	for {
+		page, err := s.Search(t.Context(), administrator, q)
+		if err != nil {
+			t.Fatal(err)
+		}
+		for _, offer := range page.Items {
+			found = append(found, offer.Number)
+		}
+		if q.After = page.Next; q.After == "" {
+			return found
+		}
+	}
+}
+
+func TestSearch(t *testing.T) {
+	s := newService(t)
+	storetest.Update(t, s.cfg.DB, func(tx *store.Tx) error {
+		return errors.Join(stock.SaveWarehouse(tx, stock.Warehouse{Name: "Central"}),
+			stock.Move(tx, stock.Movement{Part: 2, Warehouse: stock.Warehouse{ID: 1}, OnHand: 1}))
+	})
+	for q, want := range map[Query]string{
+		{Text: "41060a"}:                        "41 06-0A",
+		{Text: "4-1.06/0"}:                      "41 06-0,41 06-0A",
+		{Text: "FRONT bra"}:                     "41 06-0,41 06-0A",
+		{Text: "ecran"}:                         "77.11",
+		{Text: "brake wash"}:                    "",
+		{Text: "' OR 1=1 --"}:                   "",
+		{Available: true}:                       "41 06-0A",
+		{Model: Model{"Renault", "Clio", 2018}}: "41 06-0,77.11",
+		{Model: Model{"Renault", "Clio", 2022}}: "41 06-0A,77.11",
+		{Model: Model{"Renault", "Clio", 2023}}: "77.11",
+		{Model: Model{"", "peugeot 2008", 0}}:   "41 06-0A,77.11",
+	} {
+		if got := strings.Join(numbers(t, s, q), ","); got != want {
+			t.Errorf("%+v finds %q, want %q", q, got, want)
+		}
+	}
+}
+
+func TestBadFilesChangeNothing(t *testing.T) {
+	s := newService(t)
+	const start = "number,name,price,fits,superseded_by\n7711,Changed,1.00,,\n"
+	for file, want := range map[string]string{
+		"":                             "no header",
+		"number,name,price\n":          "between 1 and",
+		"number,name\nA,B\n":           `"price" is missing`,
+		"number,name,prize\nA,B,1\n":   `"prize" is unknown`,
+		start + "A,B\n":                "row 3",
+		start + "--,B,1,,\n":           "Row 3, column number",
+		start + "7.7E+11,B,1,,\n":      "Row 3, column number",
+		start + "77-11,B,1,,\n":        "already in row 2",
+		start + "A,,1,,\n":             "Row 3, column name",
+		start + "A,B,,,\n":             "Row 3, column price",
+		start + "A,B,-1,,\n":           "Row 3, column price",
+		start + "A,B,1.250,,\n":        "Row 3, column price",
+		start + "A,B,1 USD,,\n":        "Row 3, column price",
+		start + "A,B,1,C:2020-2019,\n": "Row 3, column fits",
+		start + "A,B,1,,Z\n":           "Row 3, column superseded_by",
+		start + "41060A,B,1,,41060\n":  "Row 3, column superseded_by",
+	} {
+		_, err := s.Import(t.Context(), administrator, Update, []byte(file))
+		if err == nil || fault.Code(err) != "field" || !strings.Contains(err.Error(), want) {
+			t.Errorf("%q: got %v, want %q", file, err, want)
+		}
+	}
+	// The next version must not adopt the rows that a failed import staged.
+	if _, err := s.Import(t.Context(), administrator, Replace, []byte(start+"A,B,1,,A\n")); err == nil {
+		t.Fatal("a part superseded itself")
+	}
+	version := mustImport(t, s, Update, "number,name,price\nN,New,1\n")
+	part, err := s.Get(t.Context(), administrator, "7711")
+	if err != nil || part.Price != 1204_50 || version.Number != 2 || len(numbers(t, s, Query{})) != 4 {
+		t.Errorf("after the failures: %+v, %+v, %v", version, part, err)
+	}
+}
+
+func TestVersionsAndPriceHistory(t *testing.T) {
+	s := newService(t)
+	if v := mustImport(t, s, Replace, sample); v.Number != 1 {
+		t.Errorf("an unchanged file became version %d", v.Number)
+	}
+	book := excelize.NewFile()
+	book.SetSheetRow("Sheet1", "A1", &[]any{"number", "name", "price"})
+	book.SetSheetRow("Sheet1", "A2", &[]any{7711, "Screen wash", 19.9})
+	file, err := book.WriteToBuffer()
+	if err != nil {
+		t.Fatal(err)
+	}
+	if v := mustImport(t, s, Replace, file.String()); v.Listed != 1 || v.Changed != 1 || v.Withdrawn != 2 {
+		t.Errorf("the workbook gave %+v", v)
+	}
+	if found := numbers(t, s, Query{Text: "4106"}); found != nil {
+		t.Errorf("the withdrawn parts %v are found", found)
+	}
+	part, err := s.Get(t.Context(), administrator, "77 11")
+	if err != nil || len(part.Prices) != 2 || part.Prices[0].Hundredths != 19_90 || part.Prices[1].Hundredths != 1204_50 {
+		t.Errorf("the history is %+v, %v", part.Prices, err)
+	}
+}
+
+func TestMergeAcrossBatches(t *testing.T) {
+	s := newService(t)
+	multiples := func(step int) string {
+		rows := []string{"number,name,price"}
+		for n := 0; n < 3300; n += step {
+			rows = append(rows, fmt.Sprintf("P-%d,Bolt,1", n))
+		}
+		return strings.Join(rows, "\n")
+	}
+	mustImport(t, s, Replace, multiples(2))
+	if v := mustImport(t, s, Update, multiples(3)); v.Listed != 2200 || v.Changed != 550 || v.Withdrawn != 0 {
+		t.Errorf("the merge gave %+v", v)
+	}
+	// The first prefix has a posting list, and the second has none.
+	for _, text := range []string{"P-2", "P-3"} {
+		want := 0
+		for n := range 3300 {
+			if (n%2 == 0 || n%3 == 0) && strings.HasPrefix(fmt.Sprint("P-", n), text) {
+				want++
+			}
+		}
+		if found := numbers(t, s, Query{Text: text}); len(found) != want || found[0] != text {
+			t.Errorf("%s finds %d parts, want %d with the exact match first", text, len(found), want)
+		}
+	}
+}
+
+func FuzzParseCatalogue(f *testing.F) {
+	f.Add([]byte(sample))
+	f.Fuzz(func(t *testing.T, data []byte) {
+		entries, err := parseCatalogue(data, "EUR")
+		if err != nil && fault.Code(err) != "field" {
+			t.Fatal(err)
+		}
+		for _, e := range entries {
+			var p Part
+			if json.Unmarshal([]byte(e.detail), &p) != nil || Key(p.Number) != e.key || p.Price < 0 {
+				t.Fatalf("accepted %+v", e)
+			}
+		}
+	})
+}
