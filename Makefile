@@ -18,7 +18,7 @@ help: ## list the targets
 build: bin/checker.html ## build bin/milepost and the browser verification page
 	@$(GO) build -trimpath -o $(BIN) ./cmd/milepost
 
-bin/checker.html: go.mod $(shell find certs record verify internal/locale internal/mileage cmd/checker -type f ! -name '*_test.go' ! -path '*/testdata/*')
+bin/checker.html: go.mod $(shell find certs record verify internal/locale cmd/checker -type f ! -name '*_test.go' ! -path '*/testdata/*')
 	@mkdir -p bin && GO="$(GO)" $(GO) run ./cmd/checker $@
 
 demo: build ## run four nodes, verify a vehicle history offline and detect forgeries
@@ -41,7 +41,7 @@ test-thirdparty:
 
 race: ## run the tests of the concurrent packages with the race detector
 	@$(GO) test -vet=off -race -short -parallel 3 -timeout 30m ./certs/... ./log/... ./node/... \
-	  ./desk/internal/platform/store ./desk/internal/platform/jobs ./desk/internal/platform/submit ./desk/internal/platform/readmodel ./internal/proofbatch
+	  ./desk/internal/platform/store ./desk/internal/platform/jobs ./desk/internal/platform/submit ./desk/internal/platform/readmodel ./cmd/milepost/internal/proofbatch
 
 lint: ## gofmt, go vet and staticcheck
 	@bad=$$(gofmt -l .); if [ -n "$$bad" ]; then echo "gofmt would change:"; echo "$$bad"; exit 1; fi
@@ -73,7 +73,7 @@ verifiers: $(RELEASES:%=bin/milepost-%) ## check that the released verifiers acc
 
 upgrade: bin/milepost-$(lastword $(RELEASES)) ## upgrade a cluster of the latest release under load, and check that no record is lost
 	@$(GO) build -o $(BIN) ./cmd/milepost
-	@$(GO) test -vet=off ./internal/upgrade -run '^TestRollingUpgradeFromRelease$$' -count 1 -v \
+	@$(GO) test -vet=off ./cmd/milepost/internal/upgrade -run '^TestRollingUpgradeFromRelease$$' -count 1 -v \
 	  -args -upgrade.from "$(abspath $<)" -upgrade.to "$(abspath $(BIN))"
 
 sizing: ## measure idle traffic with 4, 8 and 20 nodes, and admit 2,000 members
@@ -102,16 +102,16 @@ bench: build ## measure performance, and compare with etcd if installed; GROW=1 
 	@$(GO) test -run '^$$' -bench Verdict500 -count 3 ./verify/buyer | grep ns/op
 
 bench-cluster: ## measure 4, 8 and 20 nodes, network latency, proofs during writes, and a proof after ten years
-	@$(GO) test -vet=off ./internal/benchmarks -run '^$$' -bench . -benchtime 1x -timeout 0
+	@$(GO) test -vet=off ./internal/testsupport/benchmarks -run '^$$' -bench . -benchtime 1x -timeout 0
 
 bench-proofs: ## compare the speed of creating and verifying a proof file with the latest release
 	@source=$$(mktemp -d); trap 'rm -rf "$$source"' EXIT; git archive $(lastword $(RELEASES)) | tar -x -C "$$source" && \
-	  cp -r internal/benchmarks/proofs "$$source/proofs" && $(GO) build -C "$$source" -o baseline ./proofs && \
-	  $(GO) run ./internal/benchmarks/proofs -baseline "$$source/baseline"
+	  cp -r internal/testsupport/benchmarks/proofs "$$source/proofs" && $(GO) build -C "$$source" -o baseline ./proofs && \
+	  $(GO) run ./internal/testsupport/benchmarks/proofs -baseline "$$source/baseline"
 
 bench-import: bin/milepost-$(lastword $(RELEASES)) ## compare the speed of importing ROWS (100000) rows with the latest release
 	@$(GO) build -o $(BIN) ./cmd/milepost
-	@$(GO) run ./internal/benchmarks/imports -baseline "$(abspath $<)" -current "$(abspath $(BIN))" \
+	@$(GO) run ./internal/testsupport/benchmarks/imports -baseline "$(abspath $<)" -current "$(abspath $(BIN))" \
 	  -rows $(or $(ROWS),100000) -pairs $(or $(PAIRS),3)
 
 bench-growth: ## compare the cost of a record at 1 and 10 million records (takes half an hour and 12 GB of disk space)

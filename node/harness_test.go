@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/milepost-log/milepost/internal/nodetest"
+	"github.com/milepost-log/milepost/internal/testsupport/nodetest"
 	"github.com/milepost-log/milepost/node/client"
 )
 

@@ -3,7 +3,7 @@ package node_test
 import (
 	"testing"
 
-	"github.com/milepost-log/milepost/internal/nodetest"
+	"github.com/milepost-log/milepost/internal/testsupport/nodetest"
 	"github.com/milepost-log/milepost/node/cluster"
 	"github.com/milepost-log/milepost/node/embed"
 	"github.com/milepost-log/milepost/record/jcs"

@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"github.com/milepost-log/milepost/certs"
-	"github.com/milepost-log/milepost/internal/nodetest"
+	"github.com/milepost-log/milepost/internal/testsupport/nodetest"
 )
 
 // A response is built before it is sent, so a slow reader holds no view open and cannot make tree.db grow.

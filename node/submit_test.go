@@ -3,7 +3,7 @@ package node_test
 import (
 	"testing"
 
-	"github.com/milepost-log/milepost/internal/nodetest"
+	"github.com/milepost-log/milepost/internal/testsupport/nodetest"
 )
 
 // The largest record and the largest submission are accepted.

@@ -12,9 +12,9 @@ import (
 	"time"
 
 	"github.com/milepost-log/milepost/internal/locale"
-	"github.com/milepost-log/milepost/internal/mileage/simulate"
 	"github.com/milepost-log/milepost/internal/rfc3161/tsatest"
 	"github.com/milepost-log/milepost/internal/stamp"
+	"github.com/milepost-log/milepost/internal/testsupport/simulate"
 	"github.com/milepost-log/milepost/verify"
 	"github.com/milepost-log/milepost/verify/buyer"
 	"github.com/milepost-log/milepost/verify/buyer/buyertest"

@@ -7,7 +7,7 @@ import (
 	"github.com/urfave/cli/v2"
 
 	"github.com/milepost-log/milepost/certs/fault"
-	"github.com/milepost-log/milepost/internal/upgrade"
+	"github.com/milepost-log/milepost/cmd/milepost/internal/upgrade"
 	"github.com/milepost-log/milepost/node/proposal"
 	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/verify"

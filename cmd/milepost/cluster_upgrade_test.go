@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/milepost-log/milepost/internal/nodetest"
+	"github.com/milepost-log/milepost/internal/testsupport/nodetest"
 	"github.com/milepost-log/milepost/node/embed"
 )
 

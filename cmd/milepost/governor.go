@@ -8,7 +8,7 @@ import (
 
 	"github.com/milepost-log/milepost/certs/fault"
 	"github.com/milepost-log/milepost/certs/keyfile"
-	"github.com/milepost-log/milepost/internal/agenda"
+	"github.com/milepost-log/milepost/cmd/milepost/internal/agenda"
 	"github.com/milepost-log/milepost/record"
 )
 

@@ -12,9 +12,9 @@ import (
 	"github.com/urfave/cli/v2"
 
 	"github.com/milepost-log/milepost/certs/fault"
-	"github.com/milepost-log/milepost/internal/importplan"
-	"github.com/milepost-log/milepost/internal/importrun"
-	"github.com/milepost-log/milepost/internal/vehiclelist"
+	"github.com/milepost-log/milepost/internal/importing/importplan"
+	"github.com/milepost-log/milepost/internal/importing/importrun"
+	"github.com/milepost-log/milepost/internal/importing/vehiclelist"
 	"github.com/milepost-log/milepost/record/importer"
 )
 

@@ -18,7 +18,7 @@ import (
 	"github.com/milepost-log/milepost/certs"
 	"github.com/milepost-log/milepost/certs/fault"
 	"github.com/milepost-log/milepost/certs/files"
-	"github.com/milepost-log/milepost/internal/forkwatch"
+	"github.com/milepost-log/milepost/cmd/milepost/internal/forkwatch"
 	"github.com/milepost-log/milepost/node/cluster"
 	"github.com/milepost-log/milepost/node/web"
 	"github.com/milepost-log/milepost/node/wire"

@@ -13,12 +13,13 @@ import (
 
 	"github.com/milepost-log/milepost/certs/fault"
 	"github.com/milepost-log/milepost/certs/files"
-	"github.com/milepost-log/milepost/internal/outside"
+	"github.com/milepost-log/milepost/cmd/milepost/internal/outside"
 	"github.com/milepost-log/milepost/internal/stamp"
 	"github.com/milepost-log/milepost/node/proposal"
 	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/record/jcs"
 	"github.com/milepost-log/milepost/verify"
+	"github.com/milepost-log/milepost/verify/governance"
 )
 
 // maxCertificate is the size limit of a trust anchor in bytes. Its base64 must leave space in a policy line of 4,096
@@ -96,7 +97,7 @@ func listOutside(c *cli.Context) error {
 	if err != nil {
 		return err
 	}
-	lines := outside.Describe(policy)
+	lines := governance.DescribeOutside(policy)
 	if len(lines) == 0 {
 		lines = []string{"The trust policy lists no outside witness and no timestamp authority."}
 	}
@@ -112,7 +113,12 @@ func printLogKeys(c *cli.Context) error {
 		return err
 	}
 	fmt.Fprintln(c.App.Writer, "origin", policy.Origin())
-	for _, key := range outside.LogKeys(policy) {
+	var keys []string
+	for _, key := range policy.Logs() {
+		keys = append(keys, key.VKey())
+	}
+	slices.Sort(keys)
+	for _, key := range keys {
 		fmt.Fprintln(c.App.Writer, "key", key)
 	}
 	return nil

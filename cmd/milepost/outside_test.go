@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"github.com/milepost-log/milepost/certs"
-	"github.com/milepost-log/milepost/internal/nodetest"
 	"github.com/milepost-log/milepost/internal/rfc3161/tsatest"
+	"github.com/milepost-log/milepost/internal/testsupport/nodetest"
 	"github.com/milepost-log/milepost/verify/render"
 )
 

@@ -9,7 +9,7 @@ import (
 
 	"github.com/milepost-log/milepost/certs/fault"
 	"github.com/milepost-log/milepost/certs/files"
-	"github.com/milepost-log/milepost/internal/agenda"
+	"github.com/milepost-log/milepost/cmd/milepost/internal/agenda"
 	"github.com/milepost-log/milepost/node/cluster"
 	"github.com/milepost-log/milepost/node/proposal"
 	"github.com/milepost-log/milepost/record"
@@ -103,7 +103,7 @@ func propose(c *cli.Context) error {
 	if err != nil {
 		return err
 	}
-	state, err := agenda.FetchState(c.Context, s.client, append(members, opt.Body.Get("member").Str)...)
+	state, err := proposal.FetchState(c.Context, s.client, append(members, opt.Body.Get("member").Str)...)
 	if err != nil {
 		return err
 	}

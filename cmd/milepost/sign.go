@@ -14,7 +14,7 @@ import (
 	"github.com/milepost-log/milepost/certs"
 	"github.com/milepost-log/milepost/certs/fault"
 	"github.com/milepost-log/milepost/certs/keyfile"
-	"github.com/milepost-log/milepost/internal/agenda"
+	"github.com/milepost-log/milepost/cmd/milepost/internal/agenda"
 	"github.com/milepost-log/milepost/node/api"
 	"github.com/milepost-log/milepost/node/proposal"
 	"github.com/milepost-log/milepost/record"
@@ -209,7 +209,7 @@ const (
 
 // governanceState fetches and replays the governance history and, unless member is empty, that member's history.
 func (s *session) governanceState(c *cli.Context, member string) (*governance.State, error) {
-	return agenda.FetchState(c.Context, s.client, member)
+	return proposal.FetchState(c.Context, s.client, member)
 }
 
 // proposalState connects to a node and fetches the state that a proposal would change. It returns neither when working
@@ -232,7 +232,7 @@ func proposalState(c *cli.Context, p *record.Proposal, signer *keyfile.Key) (s *
 		fmt.Fprintf(c.App.ErrWriter, "milepost: note: cannot contact a node: %v\n", err)
 		return nil, nil, nil
 	}
-	if state, err = agenda.FetchState(ctx, s.client, agenda.Subjects(p)...); err != nil {
+	if state, err = proposal.FetchState(ctx, s.client, agenda.Subjects(p)...); err != nil {
 		return nil, nil, err
 	}
 	if state.Authority.Origin != r.Origin {

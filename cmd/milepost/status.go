@@ -13,7 +13,7 @@ import (
 	"golang.org/x/term"
 
 	"github.com/milepost-log/milepost/certs/fault"
-	"github.com/milepost-log/milepost/internal/upgrade"
+	"github.com/milepost-log/milepost/cmd/milepost/internal/upgrade"
 	"github.com/milepost-log/milepost/node/client"
 	"github.com/milepost-log/milepost/node/cluster"
 	"github.com/milepost-log/milepost/node/health"

@@ -10,8 +10,8 @@ import (
 
 	"github.com/milepost-log/milepost/certs/fault"
 	"github.com/milepost-log/milepost/certs/files"
+	"github.com/milepost-log/milepost/desk"
 	"github.com/milepost-log/milepost/internal/locale"
-	"github.com/milepost-log/milepost/internal/receipt"
 	"github.com/milepost-log/milepost/node/cluster"
 	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/verify"
@@ -72,7 +72,7 @@ func runVerify(c *cli.Context) error {
 	if q.File, err = files.Read(args[0], verify.MaxFile); err != nil {
 		return err
 	}
-	if receipt.Detect(q.File) {
+	if desk.IsReceipt(q.File) {
 		return verifyReceipt(c, q.File, opt)
 	}
 	rep := verify.Verify(q.File, opt)

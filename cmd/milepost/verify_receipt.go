@@ -7,22 +7,22 @@ import (
 	"github.com/urfave/cli/v2"
 
 	"github.com/milepost-log/milepost/certs/fault"
-	"github.com/milepost-log/milepost/internal/receipt"
+	"github.com/milepost-log/milepost/desk"
 	"github.com/milepost-log/milepost/verify"
 )
 
 // receiptResult is the output of `verify --json` for a receipt.
 type receiptResult struct {
-	Verified bool            `json:"verified"`
-	Code     string          `json:"code,omitempty"`
-	Reason   string          `json:"reason,omitempty"`
-	Receipt  *receipt.Report `json:"receipt,omitempty"`
+	Verified bool          `json:"verified"`
+	Code     string        `json:"code,omitempty"`
+	Reason   string        `json:"reason,omitempty"`
+	Receipt  *desk.Receipt `json:"receipt,omitempty"`
 }
 
 // verifyReceipt verifies the receipt for an event that a desk recorded off-log. It prints the receipt's content only
 // if verification succeeds.
 func verifyReceipt(c *cli.Context, data []byte, opt verify.Options) error {
-	report, err := receipt.Verify(data, opt)
+	report, err := desk.VerifyReceipt(data, opt)
 	result := receiptResult{Verified: err == nil, Receipt: report}
 	if err != nil {
 		result.Code, result.Reason = fault.Code(err), err.Error()

@@ -10,7 +10,7 @@ import (
 
 func TestVerifyReceiptOffline(t *testing.T) {
 	t.Parallel()
-	const files = "../../internal/receipt/testdata/"
+	const files = "../../desk/internal/platform/receipts/receipt/testdata/"
 	genuine, altered := files+"invoice.milereceipt", filepath.Join(t.TempDir(), "altered.milereceipt")
 	cheaper := strings.Replace(readFile(t, genuine), "100.00 EUR", "10.00 EUR", 1)
 	if err := os.WriteFile(altered, []byte(cheaper), 0o600); err != nil {

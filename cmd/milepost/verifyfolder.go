@@ -9,7 +9,7 @@ import (
 
 	"github.com/milepost-log/milepost/certs/fault"
 	"github.com/milepost-log/milepost/certs/files"
-	"github.com/milepost-log/milepost/internal/proofbatch"
+	"github.com/milepost-log/milepost/cmd/milepost/internal/proofbatch"
 	"github.com/milepost-log/milepost/record/importer"
 	"github.com/milepost-log/milepost/verify"
 	"github.com/milepost-log/milepost/verify/fleet/sheet"

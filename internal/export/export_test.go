@@ -7,13 +7,12 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/xuri/excelize/v2"
 )
 
 var sample = Table{Name: "costs", Columns: []string{"=name", "count", "amount", "day"}, Rows: [][]Cell{
-	{Text("=1+1"), Int(-5), Hundredths(-1), Date(time.Date(2026, 5, 4, 0, 30, 0, 0, time.FixedZone("", 7200)))},
+	{Text("=1+1"), Int(-5), Hundredths(-1), Day("2026-05-04")},
 	{Text("007"), {}, Hundredths(131240), Day("1899-01-01")},
 }}
 

@@ -55,14 +55,6 @@ func Hundredths(n int64) Cell {
 	return Cell{decimal, fmt.Sprintf("%s%d.%02d", sign, n/100, n%100)}
 }
 
-// Date returns the day on which t falls in its own time zone, or an empty cell for the zero time.
-func Date(t time.Time) Cell {
-	if t.IsZero() {
-		return Cell{}
-	}
-	return Day(t.Format(time.DateOnly))
-}
-
 // Day returns a date cell for a string in the form YYYY-MM-DD. It returns a text cell if the string has another form
 // or the date is too early for spreadsheets.
 func Day(day string) Cell {

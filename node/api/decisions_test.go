@@ -8,8 +8,7 @@ import (
 	"github.com/milepost-log/milepost/certs"
 	"github.com/milepost-log/milepost/certs/fault"
 	"github.com/milepost-log/milepost/certs/keyfile"
-	"github.com/milepost-log/milepost/internal/agenda"
-	"github.com/milepost-log/milepost/internal/nodetest"
+	"github.com/milepost-log/milepost/internal/testsupport/nodetest"
 	"github.com/milepost-log/milepost/node"
 	"github.com/milepost-log/milepost/node/api"
 	"github.com/milepost-log/milepost/node/embed"
@@ -26,7 +25,7 @@ func signerOf(c *nodetest.Harness, holder, use string) certs.Signer {
 
 // draftSuspension drafts the dealer's suspension for any quorum.
 func draftSuspension(c *nodetest.Harness) *record.Proposal {
-	state, err := agenda.FetchState(c.T.Context(), c.As("lyon", nodetest.Auditor), nodetest.Dealer)
+	state, err := proposal.FetchState(c.T.Context(), c.As("lyon", nodetest.Auditor), nodetest.Dealer)
 	nodetest.Must(c.T, err)
 	p, err := proposal.Draft(proposal.Options{Type: record.Lookup("member.suspended/1"), State: state, Now: time.Now(),
 		Body: nodetest.JSONBody(c.T, `{"name":%q,"reason":"fraud"}`, nodetest.Dealer)})
@@ -104,7 +103,7 @@ func TestAMemberNamedLikeAGovernorCannotBlockADecision(t *testing.T) {
 	_, err = dealer.Submit(t.Context(), c.Sign(squatter, c.DealerSigner))
 	nodetest.WantCode(t, err, "id_reused")
 
-	state, err := agenda.FetchState(t.Context(), dealer, nodetest.Dealer)
+	state, err := proposal.FetchState(t.Context(), dealer, nodetest.Dealer)
 	nodetest.Must(t, err)
 
 	// At this level, not even a governor can stop the member's changes with a hold.

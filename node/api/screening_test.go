@@ -3,7 +3,7 @@ package api_test
 import (
 	"testing"
 
-	"github.com/milepost-log/milepost/internal/nodetest"
+	"github.com/milepost-log/milepost/internal/testsupport/nodetest"
 	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/record/jcs"
 	"github.com/milepost-log/milepost/verify"

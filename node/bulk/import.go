@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"github.com/milepost-log/milepost/certs"
-	"github.com/milepost-log/milepost/internal/importplan"
-	"github.com/milepost-log/milepost/internal/importrun"
+	"github.com/milepost-log/milepost/internal/importing/importplan"
+	"github.com/milepost-log/milepost/internal/importing/importrun"
 	"github.com/milepost-log/milepost/node/client"
 	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/record/importer"

@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"github.com/milepost-log/milepost/certs/fault"
-	"github.com/milepost-log/milepost/internal/vehiclelist"
+	"github.com/milepost-log/milepost/internal/importing/vehiclelist"
 	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/verify/fleet"
 )

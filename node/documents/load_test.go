@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/milepost-log/milepost/internal/nodetest"
+	"github.com/milepost-log/milepost/internal/testsupport/nodetest"
 )
 
 // Record throughput stays above 80% while one node receives MILEPOST_TEST_PHOTOS photos of 3 MB each.

@@ -9,12 +9,12 @@ import (
 
 	"github.com/milepost-log/milepost/certs/fault"
 	"github.com/milepost-log/milepost/certs/files"
-	"github.com/milepost-log/milepost/internal/outside"
 	"github.com/milepost-log/milepost/node/cluster"
 	"github.com/milepost-log/milepost/node/internal/limits"
 	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/record/jcs"
 	"github.com/milepost-log/milepost/verify"
+	"github.com/milepost-log/milepost/verify/governance"
 )
 
 // fillers derive a draft's body fields from the requests and the log. They preserve explicitly specified fields.
@@ -234,7 +234,7 @@ func (d *drafting) fillPolicy(nodes []*verify.Node, more *nodeKeys) error {
 		if err != nil {
 			return err
 		}
-		others, parties := outside.Split(current)
+		others, parties := governance.SplitOutside(current)
 		if stripComments(others) != stripComments(defaultPolicy(d.sortedNodes(), nil)) {
 			return fault.New("usage", "--policy",
 				"the current policy is customised, so its successor must be written by hand").

@@ -8,10 +8,10 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/milepost-log/milepost/internal/mileage"
-	"github.com/milepost-log/milepost/internal/mileage/simulate"
+	"github.com/milepost-log/milepost/internal/testsupport/simulate"
 	"github.com/milepost-log/milepost/record/jcs"
 	"github.com/milepost-log/milepost/verify/buyer"
+	"github.com/milepost-log/milepost/verify/internal/mileage"
 )
 
 var attempts = flag.Int("attempts", 6, "number of random attacks on each history")

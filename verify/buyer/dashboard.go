@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/milepost-log/milepost/internal/locale"
-	"github.com/milepost-log/milepost/internal/mileage"
+	"github.com/milepost-log/milepost/verify/internal/mileage"
 	"github.com/milepost-log/milepost/verify/judge"
 )
 

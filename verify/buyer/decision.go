@@ -6,10 +6,10 @@ import (
 	"time"
 
 	"github.com/milepost-log/milepost/internal/locale"
-	"github.com/milepost-log/milepost/internal/mileage"
 	"github.com/milepost-log/milepost/record/jcs"
 	"github.com/milepost-log/milepost/verify"
 	"github.com/milepost-log/milepost/verify/cases"
+	"github.com/milepost-log/milepost/verify/internal/mileage"
 	"github.com/milepost-log/milepost/verify/judge"
 )
 

@@ -2,7 +2,7 @@ package buyer
 
 import (
 	"github.com/milepost-log/milepost/internal/locale"
-	"github.com/milepost-log/milepost/internal/mileage"
+	"github.com/milepost-log/milepost/verify/internal/mileage"
 )
 
 // finding is the result of one rule. All of its messages share one set of arguments.

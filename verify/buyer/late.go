@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"github.com/milepost-log/milepost/internal/locale"
-	"github.com/milepost-log/milepost/internal/mileage"
+	"github.com/milepost-log/milepost/verify/internal/mileage"
 )
 
 // lateRecords reports that fresh late records conceal a problem that is not among the known findings. The result

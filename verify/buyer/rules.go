@@ -3,7 +3,7 @@ package buyer
 import (
 	"slices"
 
-	"github.com/milepost-log/milepost/internal/mileage"
+	"github.com/milepost-log/milepost/verify/internal/mileage"
 )
 
 // scope determines the views of a history to which a rule applies.

@@ -5,8 +5,8 @@ import (
 
 	"github.com/milepost-log/milepost/certs/fault"
 	"github.com/milepost-log/milepost/internal/locale"
-	"github.com/milepost-log/milepost/internal/mileage"
 	"github.com/milepost-log/milepost/verify"
+	"github.com/milepost-log/milepost/verify/internal/mileage"
 	"github.com/milepost-log/milepost/verify/judge"
 )
 

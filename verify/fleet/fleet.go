@@ -11,7 +11,6 @@ import (
 	"time"
 
 	"github.com/milepost-log/milepost/certs/fault"
-	"github.com/milepost-log/milepost/internal/scorecard"
 	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/verify"
 	"github.com/milepost-log/milepost/verify/answers"
@@ -188,9 +187,6 @@ type Report struct {
 	Members []MemberRow `json:"members,omitempty" doc:"quality of the readings by member, if requested"`
 }
 
-// MemberRow counts the late, contradicted and corrected readings of one member.
-type MemberRow = scorecard.Row
-
 // CaseRow is one open recall or claim.
 type CaseRow struct {
 	Label    string `json:"label,omitempty"`
@@ -231,7 +227,7 @@ func Of(vehicles []Vehicle, costs Costs, o Options) *Report {
 	s := &sums{Options: o, costs: costs, groups: map[string]map[string]*group{}, codes: map[string]*code{}}
 	r := &Report{AsOf: o.AsOf, From: o.From, To: o.To, Vehicles: []VehicleRow{}, Due: []DueRow{}, Recalls: []CaseRow{}, Claims: []CaseRow{}}
 	r.Total.Cost = Money{}
-	members := scorecard.Table{}
+	members := Scorecard{}
 	for i := range vehicles {
 		v := &vehicles[i]
 		row := s.vehicle(v)
@@ -243,7 +239,7 @@ func Of(vehicles []Vehicle, costs Costs, o Options) *Report {
 			continue
 		}
 		if o.Members && v.Meaning != nil {
-			members.Merge(scorecard.Count(v.Meaning, v.Results, v.Unattended))
+			members.Merge(Score(v.Meaning, v.Results, v.Unattended))
 		}
 		r.Due = append(r.Due, s.due(v)...)
 		r.Recalls, r.Claims = append(r.Recalls, v.open("recall")...), append(r.Claims, v.open("warranty")...)

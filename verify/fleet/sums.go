@@ -7,7 +7,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/milepost-log/milepost/internal/downtime"
 	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/record/jcs"
 	"github.com/milepost-log/milepost/verify/judge"
@@ -190,9 +189,9 @@ func (s *sums) codeRows() []CodeRow {
 // downtime totals the workshop stays that ended in the report's period. A stay in progress counts as ending now.
 func (s *sums) downtime(v *Vehicle) time.Duration {
 	now := time.UnixMilli(v.Judged.AsOf).UTC()
-	var stays []downtime.Stay
+	var stays []Stay
 	var last time.Time
-	for _, stay := range downtime.Stays(v.Entries, v.Workshop, v.Judged.Readings) {
+	for _, stay := range Stays(v.Entries, v.Workshop, v.Judged.Readings) {
 		end := stay.End(now)
 		if s.holds(dayOf(end)) {
 			stays = append(stays, stay)
@@ -201,7 +200,7 @@ func (s *sums) downtime(v *Vehicle) time.Duration {
 			last = end
 		}
 	}
-	return downtime.Total(stays, time.Time{}, last, now)
+	return Downtime(stays, time.Time{}, last, now)
 }
 
 // newest returns the total kilometres and the date of the latest judged reading that is not suspect.

@@ -8,7 +8,6 @@ import (
 	"strings"
 
 	"github.com/milepost-log/milepost/certs"
-	"github.com/milepost-log/milepost/internal/outside"
 	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/record/jcs"
 	"github.com/milepost-log/milepost/verify"
@@ -164,7 +163,7 @@ func (w *wording) policy() {
 		}
 	}
 	w.line("quorum for a tree head: %s%d of %d, dishonest nodes tolerated: %d", was, p.Quorum(), p.Of(), p.Tolerates())
-	for _, change := range outside.Changes(old, p) {
+	for _, change := range outsideChanges(old, p) {
 		w.line("%s", change)
 	}
 	if p.Tolerates() == 0 {

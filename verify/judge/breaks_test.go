@@ -5,7 +5,7 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/milepost-log/milepost/internal/mileage/typo"
+	"github.com/milepost-log/milepost/verify/internal/typo"
 )
 
 // The expected results were worked out by hand; docs/reference/judgement.md explains several.

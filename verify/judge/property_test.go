@@ -8,7 +8,7 @@ import (
 
 	"pgregory.net/rapid"
 
-	"github.com/milepost-log/milepost/internal/mileage/typo"
+	"github.com/milepost-log/milepost/verify/internal/typo"
 )
 
 // drive generates honest readings. The mileage never falls, and it rises by at most 900 km a day. Readings on the

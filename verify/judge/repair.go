@@ -5,7 +5,7 @@ import (
 	"math/bits"
 	"slices"
 
-	"github.com/milepost-log/milepost/internal/mileage/typo"
+	"github.com/milepost-log/milepost/verify/internal/typo"
 )
 
 // Kinds of entry error.
@@ -23,6 +23,15 @@ type Suggestion struct {
 	Kind   string
 	Value  int64
 	Unit   string
+}
+
+// Intended lists every value that one entry error could have turned into the given value. It does not consider the
+// vehicle's history, and leaves the field Record empty.
+func Intended(value int64, unit string) (all []Suggestion) {
+	for _, c := range typo.Candidates(value, unit) {
+		all = append(all, Suggestion{Kind: c.Kind, Value: c.Value, Unit: c.Unit})
+	}
+	return all
 }
 
 // maxSuggestions is the maximum number of suggestions for one reading.

@@ -6,9 +6,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/milepost-log/milepost/internal/mileage"
 	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/verify"
+	"github.com/milepost-log/milepost/verify/internal/mileage"
 	"github.com/milepost-log/milepost/verify/internal/words"
 	"github.com/milepost-log/milepost/verify/judge"
 )

@@ -20,9 +20,9 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/platform/store/storetest"
 	"github.com/milepost-log/milepost/desk/internal/register/clientaccounts"
 	"github.com/milepost-log/milepost/desk/internal/register/vehiclefacts"
-	"github.com/milepost-log/milepost/internal/downtime"
 	"github.com/milepost-log/milepost/internal/forecast"
 	"github.com/milepost-log/milepost/verify/buyer"
+	"github.com/milepost-log/milepost/verify/fleet"
 )
 
 // fleetTotals holds what seedFleet generated within the last year, by worksheet, row and column heading. Values are
@@ -57,8 +57,8 @@ func syntheticFacts(n int, now time.Time, want fleetTotals) *vehiclefacts.Facts 
 		at, workshop := now.AddDate(0, 0, -20-(11-quarter)*91), fmt.Sprint("garage", (n+quarter)%9)
 		facts.Readings = append(facts.Readings, forecast.Reading{At: at, KM: float64(5000 * (quarter + 1))})
 		facts.Stays = append(facts.Stays, // two overlapping orders, 18 hours in all
-			downtime.Stay{Workshop: workshop, From: at.Add(-18 * time.Hour), To: at.Add(-6 * time.Hour)},
-			downtime.Stay{Workshop: workshop, From: at.Add(-12 * time.Hour), To: at})
+			fleet.Stay{Workshop: workshop, From: at.Add(-18 * time.Hour), To: at.Add(-6 * time.Hour)},
+			fleet.Stay{Workshop: workshop, From: at.Add(-12 * time.Hour), To: at})
 		visit := vehiclefacts.Visit{At: at, Workshop: workshop, Repair: quarter%2 == 0}
 		for i, currency := range []string{"EUR", "CHF"} {
 			cost, work := int64(1000+(n*7919+quarter*104_729+i)%90_000), fmt.Sprint("part", (n*quarter+i)%11)
@@ -78,7 +78,7 @@ func syntheticFacts(n int, now time.Time, want fleetTotals) *vehiclefacts.Facts 
 		}
 	}
 	if n%50 == 0 {
-		stay := downtime.Stay{Workshop: desktest.Turin, From: now.Add(-48 * time.Hour), State: "in_progress"}
+		stay := fleet.Stay{Workshop: desktest.Turin, From: now.Add(-48 * time.Hour), State: "in_progress"}
 		facts.Stays = append(facts.Stays, stay)
 		want[[3]string{"In a workshop now", facts.VIN, "Downtime (days)"}] = 200
 	}

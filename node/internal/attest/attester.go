@@ -7,13 +7,13 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/milepost-log/milepost/internal/outside"
 	"github.com/milepost-log/milepost/internal/stamp"
 	"github.com/milepost-log/milepost/node/heads"
 	"github.com/milepost-log/milepost/node/internal/lifecycle"
 	"github.com/milepost-log/milepost/node/internal/metrics"
 	"github.com/milepost-log/milepost/node/internal/peers"
 	"github.com/milepost-log/milepost/verify"
+	"github.com/milepost-log/milepost/verify/governance"
 )
 
 // tickEvery is how often the background loops check whether work is due.
@@ -77,7 +77,7 @@ func (a *Attester) parties() *parties {
 		return known
 	}
 	listed := &parties{policy: policy}
-	listed.witnesses = slices.DeleteFunc(outside.Witnesses(policy), func(w verify.Witness) bool { return w.URL == "" })
+	listed.witnesses = slices.DeleteFunc(governance.OutsideWitnesses(policy), func(w verify.Witness) bool { return w.URL == "" })
 	// The API rejects invalid lines, and verifiers warn about any that reach the log regardless.
 	listed.authorities, _ = stamp.Authorities(policy.Text())
 	a.listed.Store(listed)

@@ -14,10 +14,10 @@ import (
 	bolt "go.etcd.io/bbolt"
 
 	"github.com/milepost-log/milepost/certs/fault"
-	"github.com/milepost-log/milepost/internal/nodetest"
 	"github.com/milepost-log/milepost/internal/rfc3161"
 	"github.com/milepost-log/milepost/internal/rfc3161/tsatest"
 	"github.com/milepost-log/milepost/internal/stamp"
+	"github.com/milepost-log/milepost/internal/testsupport/nodetest"
 	"github.com/milepost-log/milepost/node/heads"
 	"github.com/milepost-log/milepost/node/internal/attest"
 	"github.com/milepost-log/milepost/verify"

@@ -6,30 +6,30 @@ import (
 	"strings"
 
 	"github.com/milepost-log/milepost/certs/fault"
-	"github.com/milepost-log/milepost/internal/outside"
 	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/verify"
+	"github.com/milepost-log/milepost/verify/governance"
 )
 
 // Check returns an error with code policy_unsatisfiable if a record introduces a policy that the nodes cannot satisfy.
 // It returns policy_outside if the nodes could not use one of the policy's outside parties. Any other fault in the
 // record is left to the state machine.
-func Check(r *record.Record, governance *verify.Governance) error {
-	if governance == nil || !strings.HasPrefix(r.Type, "node.") {
+func Check(r *record.Record, g *verify.Governance) error {
+	if g == nil || !strings.HasPrefix(r.Type, "node.") {
 		return nil
 	}
 	policy, err := verify.ParsePolicy([]byte(verify.PolicyText(r)))
 	if err != nil {
 		return nil
 	}
-	if err := outside.Check(policy); err != nil {
+	if err := governance.CheckOutside(policy); err != nil {
 		return err
 	}
 	// Treat retired node keys as node keys, so that a client can resubmit an old record and learn that it is already
 	// on the log. This is safe because the state machine rejects any new policy that lists a retired key.
 	var others []string
 	_, needed := policy.QuorumAmong(func(w verify.Witness) bool {
-		isNode := w.Key.VKey() == r.Body.Get("cosigner_key").Str || IsNodeKey(governance, w.Key.VKey())
+		isNode := w.Key.VKey() == r.Body.Get("cosigner_key").Str || IsNodeKey(g, w.Key.VKey())
 		if !isNode {
 			others = append(others, strconv.Quote(w.Name))
 		}

@@ -13,9 +13,9 @@ import (
 	"time"
 
 	"github.com/milepost-log/milepost/internal/locale"
-	"github.com/milepost-log/milepost/internal/mileage"
 	"github.com/milepost-log/milepost/verify"
 	"github.com/milepost-log/milepost/verify/buyer"
+	"github.com/milepost-log/milepost/verify/internal/mileage"
 	"github.com/milepost-log/milepost/verify/judge"
 )
 

@@ -7,7 +7,6 @@ import (
 	"text/tabwriter"
 
 	"github.com/milepost-log/milepost/internal/export"
-	"github.com/milepost-log/milepost/internal/scorecard"
 	"github.com/milepost-log/milepost/verify/fleet"
 )
 
@@ -21,7 +20,7 @@ func OfMembers(members []fleet.MemberRow) Table {
 	t.columns = append(t.columns, "unattended grants", "unattended links", "unattended sales")
 	for _, m := range members {
 		row := []any{m.Member, m.Vehicles, m.Readings}
-		for _, rate := range []scorecard.Rate{m.Late, m.Contradicted, m.Corrected, m.SelfCorrected} {
+		for _, rate := range []fleet.MemberRate{m.Late, m.Contradicted, m.Corrected, m.SelfCorrected} {
 			row = append(row, rate.Count, export.Hundredths(int64(rate.Percent100)))
 		}
 		t.rows = append(t.rows, append(row, m.UnattendedGrants, m.UnattendedLinks, m.UnattendedSales))

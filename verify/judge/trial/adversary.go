@@ -6,7 +6,7 @@ import (
 	"math/rand/v2"
 	"text/tabwriter"
 
-	"github.com/milepost-log/milepost/internal/mileage/simulate"
+	"github.com/milepost-log/milepost/internal/testsupport/simulate"
 	"github.com/milepost-log/milepost/verify/buyer"
 )
 

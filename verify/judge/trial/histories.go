@@ -10,7 +10,7 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/milepost-log/milepost/internal/mileage/simulate"
+	"github.com/milepost-log/milepost/internal/testsupport/simulate"
 	"github.com/milepost-log/milepost/record/jcs"
 	"github.com/milepost-log/milepost/verify/buyer"
 )

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/milepost-log/milepost/internal/mileage/simulate"
+	"github.com/milepost-log/milepost/internal/testsupport/simulate"
 	"github.com/milepost-log/milepost/verify/buyer"
 )
 

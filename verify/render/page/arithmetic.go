@@ -1,7 +1,7 @@
 package page
 
 import (
-	"github.com/milepost-log/milepost/internal/mileage"
+	"github.com/milepost-log/milepost/verify/internal/mileage"
 	"github.com/milepost-log/milepost/verify/judge"
 )
 

@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/milepost-log/milepost/internal/mileage/simulate"
+	"github.com/milepost-log/milepost/internal/testsupport/simulate"
 	"github.com/milepost-log/milepost/record/jcs"
 	"github.com/milepost-log/milepost/verify/buyer/buyertest"
 )

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/milepost-log/milepost/internal/locale"
-	"github.com/milepost-log/milepost/internal/mileage/simulate"
+	"github.com/milepost-log/milepost/internal/testsupport/simulate"
 	"github.com/milepost-log/milepost/node/browsertest"
 	"github.com/milepost-log/milepost/node/pdf"
 	"github.com/milepost-log/milepost/record/jcs"

@@ -14,8 +14,8 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/platform/logclient"
 	"github.com/milepost-log/milepost/desk/internal/platform/readmodel"
 	"github.com/milepost-log/milepost/desk/internal/platform/store"
-	"github.com/milepost-log/milepost/internal/scorecard"
 	"github.com/milepost-log/milepost/node/client"
+	"github.com/milepost-log/milepost/verify/fleet"
 )
 
 const (
@@ -31,7 +31,7 @@ type Report struct {
 	After      string          `json:"after"` // the last VIN that has been counted
 	Vehicles   int             `json:"vehicles"`
 	Unreadable int             `json:"unreadable"` // number of vehicles omitted because records are withheld
-	Members    scorecard.Table `json:"members"`
+	Members    fleet.Scorecard `json:"members"`
 }
 
 // Service computes the statistics and returns the results.
@@ -82,7 +82,7 @@ func (s *Service) Start(ctx context.Context, by authz.Principal) error {
 			return err
 		}
 		if !report.Running {
-			report = Report{Started: tx.Now(), Running: true, Members: scorecard.Table{}}
+			report = Report{Started: tx.Now(), Running: true, Members: fleet.Scorecard{}}
 		}
 		return errors.Join(s.save(tx, report), audit.Record(tx, audit.Event{Account: by.Account, Action: "members.counted"}))
 	})
@@ -146,7 +146,7 @@ func (s *Service) count(ctx context.Context, vin string, report *Report) error {
 		return err
 	case len(history.Results) > 0:
 		report.Vehicles++
-		report.Members.Merge(scorecard.Count(history.Meaning, history.Results, history.Response.Unattended))
+		report.Members.Merge(fleet.Score(history.Meaning, history.Results, history.Response.Unattended))
 	}
 	return ctx.Err()
 }

@@ -9,9 +9,9 @@ import (
 
 	"github.com/milepost-log/milepost/desk/internal/platform/money"
 	"github.com/milepost-log/milepost/desk/internal/register/vehiclefacts"
-	"github.com/milepost-log/milepost/internal/downtime"
 	"github.com/milepost-log/milepost/internal/forecast"
 	"github.com/milepost-log/milepost/verify/buyer"
+	"github.com/milepost-log/milepost/verify/fleet"
 )
 
 // Report holds a fleet's current state and its totals for a period.
@@ -50,7 +50,7 @@ type Work struct {
 
 // Stay is a vehicle's current stay in a workshop.
 type Stay struct {
-	downtime.Stay
+	fleet.Stay
 	Vehicle *Vehicle
 }
 
@@ -160,7 +160,7 @@ func (r *Report) addStays(v *Vehicle, from time.Time) (days float64) {
 		if present {
 			r.InWorkshop = append(r.InWorkshop, Stay{Stay: stay, Vehicle: v})
 		}
-		if share := Days(downtime.Total(v.Stays[i:i+1], from, r.To, r.Now)); share > 0 {
+		if share := Days(fleet.Downtime(v.Stays[i:i+1], from, r.To, r.Now)); share > 0 {
 			workshop := r.Workshops.of(stay.Workshop)
 			workshop.count(v)
 			workshop.DowntimeDays += share

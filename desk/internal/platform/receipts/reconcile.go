@@ -9,8 +9,8 @@ import (
 	"github.com/milepost-log/milepost/certs/fault"
 	"github.com/milepost-log/milepost/desk/internal/platform/audit"
 	"github.com/milepost-log/milepost/desk/internal/platform/logclient"
+	"github.com/milepost-log/milepost/desk/internal/platform/receipts/receipt"
 	"github.com/milepost-log/milepost/desk/internal/platform/store"
-	"github.com/milepost-log/milepost/internal/receipt"
 	"github.com/milepost-log/milepost/node/client"
 	"github.com/milepost-log/milepost/verify"
 )

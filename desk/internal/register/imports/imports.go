@@ -17,7 +17,7 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/platform/logclient"
 	"github.com/milepost-log/milepost/desk/internal/platform/store"
 	"github.com/milepost-log/milepost/desk/internal/platform/submit"
-	"github.com/milepost-log/milepost/internal/importplan"
+	"github.com/milepost-log/milepost/internal/importing/importplan"
 	"github.com/milepost-log/milepost/node/client"
 	"github.com/milepost-log/milepost/record/importer"
 )

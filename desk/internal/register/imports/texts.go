@@ -6,7 +6,7 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/platform/form"
 	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
 	"github.com/milepost-log/milepost/desk/internal/platform/privacy"
-	"github.com/milepost-log/milepost/internal/importplan"
+	"github.com/milepost-log/milepost/internal/importing/importplan"
 )
 
 // Texts returns the order number and the kinds of work that a work order would put on the log.

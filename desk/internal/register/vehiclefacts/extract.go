@@ -6,13 +6,13 @@ import (
 
 	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
 	"github.com/milepost-log/milepost/desk/internal/platform/readmodel"
-	"github.com/milepost-log/milepost/internal/downtime"
 	"github.com/milepost-log/milepost/internal/forecast"
 	"github.com/milepost-log/milepost/node/client"
 	"github.com/milepost-log/milepost/record/jcs"
 	"github.com/milepost-log/milepost/verify/answers"
 	"github.com/milepost-log/milepost/verify/buyer"
 	"github.com/milepost-log/milepost/verify/cases"
+	"github.com/milepost-log/milepost/verify/fleet"
 	"github.com/milepost-log/milepost/verify/judge"
 )
 
@@ -37,7 +37,7 @@ func extract(h *readmodel.History) (*Facts, []priceSlot) {
 	ownership, entries := h.Ownership(), client.EntriesOf(h.Results, h.Subject())
 	f := &Facts{
 		VIN: h.VIN, OwnedSince: ownership.Since, SaleLogged: ownership.LoggedAt, Recalls: h.Recalls,
-		Stays: downtime.Stays(entries, client.EntriesOf(h.Results, "workshop/"+h.VIN), h.Meaning.Judgement.Readings),
+		Stays: fleet.Stays(entries, client.EntriesOf(h.Results, "workshop/"+h.VIN), h.Meaning.Judgement.Readings),
 	}
 	if h.Verdict != nil {
 		f.addVerdict(h.Verdict)

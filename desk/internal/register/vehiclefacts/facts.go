@@ -8,9 +8,9 @@ import (
 
 	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
 	"github.com/milepost-log/milepost/desk/internal/platform/money"
-	"github.com/milepost-log/milepost/internal/downtime"
 	"github.com/milepost-log/milepost/internal/forecast"
 	"github.com/milepost-log/milepost/verify/buyer"
+	"github.com/milepost-log/milepost/verify/fleet"
 )
 
 // Facts describes one vehicle. It is shared between requests and must not be modified. Dates have the form
@@ -32,7 +32,7 @@ type Facts struct {
 
 	Readings []forecast.Reading `json:"readings"` // uncontested readings, oldest first
 	Visits   []Visit            `json:"visits"`   // oldest first
-	Stays    []downtime.Stay    `json:"stays"`
+	Stays    []fleet.Stay       `json:"stays"`
 	Due      []Due              `json:"due"`
 	Covers   []Cover            `json:"covers"` // warranties in force when the history was read
 	Recalls  []string           `json:"recalls"`

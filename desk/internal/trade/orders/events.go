@@ -10,8 +10,8 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
 	"github.com/milepost-log/milepost/desk/internal/platform/notify"
 	"github.com/milepost-log/milepost/desk/internal/platform/receipts"
+	"github.com/milepost-log/milepost/desk/internal/platform/receipts/receipt"
 	"github.com/milepost-log/milepost/desk/internal/platform/webhooks"
-	"github.com/milepost-log/milepost/internal/receipt"
 )
 
 // commit saves a new revision of an order, with its receipt, notification and webhook event.

@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"github.com/milepost-log/milepost/desk/internal/platform/readmodel"
-	"github.com/milepost-log/milepost/internal/mileage/typo"
 	"github.com/milepost-log/milepost/verify/judge"
 )
 
@@ -39,9 +38,9 @@ func compareWithLast(last readmodel.Reading, value int64, unit string, now time.
 // returns the lowest plausible candidate, or 0 if there is none.
 func likelyMileage(last readmodel.Reading, typed int64, unit string, now time.Time) (likely int64) {
 	withoutRepeats := func(n int64) string { return string(slices.Compact(strconv.AppendInt(nil, n, 10))) }
-	for _, c := range typo.Candidates(typed, unit) {
-		doubled := c.Kind == typo.ExtraDigit && withoutRepeats(c.Value) == withoutRepeats(typed)
-		plausible := (doubled || c.Kind == typo.Transposed) && compareWithLast(last, c.Value, unit, now) == ""
+	for _, c := range judge.Intended(typed, unit) {
+		doubled := c.Kind == judge.ExtraDigit && withoutRepeats(c.Value) == withoutRepeats(typed)
+		plausible := (doubled || c.Kind == judge.Transposed) && compareWithLast(last, c.Value, unit, now) == ""
 		if plausible && (likely == 0 || c.Value < likely) {
 			likely = c.Value
 		}

@@ -12,8 +12,8 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/platform/ui"
 	"github.com/milepost-log/milepost/desk/internal/register/vehiclefacts"
 	"github.com/milepost-log/milepost/desk/internal/register/vehicles"
-	"github.com/milepost-log/milepost/internal/downtime"
 	"github.com/milepost-log/milepost/internal/forecast"
+	"github.com/milepost-log/milepost/verify/fleet"
 )
 
 // layout arranges a report in tables.
@@ -58,7 +58,7 @@ func (l layout) stays() table {
 }
 
 func stayState(state string) i18n.Message {
-	if state == downtime.CheckedIn {
+	if state == fleet.CheckedIn {
 		return i18n.M("fleet.checked_in")
 	}
 	return vehicles.CodeLabel("repair.stage", state)

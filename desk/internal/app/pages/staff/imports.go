@@ -14,7 +14,7 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/platform/submit"
 	"github.com/milepost-log/milepost/desk/internal/platform/ui"
 	"github.com/milepost-log/milepost/desk/internal/register/imports"
-	"github.com/milepost-log/milepost/internal/importplan"
+	"github.com/milepost-log/milepost/internal/importing/importplan"
 )
 
 // ImportPages serves the upload, preview and progress of an import.

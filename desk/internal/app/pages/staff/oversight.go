@@ -11,7 +11,7 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
 	"github.com/milepost-log/milepost/desk/internal/platform/logclient"
 	"github.com/milepost-log/milepost/desk/internal/platform/ui"
-	"github.com/milepost-log/milepost/internal/scorecard"
+	"github.com/milepost-log/milepost/verify/fleet"
 )
 
 // OversightPages serves the per-member statistics for auditors.
@@ -34,11 +34,11 @@ var memberColumns = []string{
 
 // memberFigures returns a member's statistics, both as numbers and as table cells. It omits the first column, which
 // holds the member's name.
-func memberFigures(row scorecard.Row) (values []int, cells []ui.Cell) {
+func memberFigures(row fleet.MemberRow) (values []int, cells []ui.Cell) {
 	for _, count := range []int{row.Vehicles, row.Readings} {
 		values, cells = append(values, count), append(cells, ui.Cell{Text: i18n.Value(count)})
 	}
-	for _, rate := range []scorecard.Rate{row.Late, row.Contradicted, row.Corrected, row.SelfCorrected} {
+	for _, rate := range []fleet.MemberRate{row.Late, row.Contradicted, row.Corrected, row.SelfCorrected} {
 		text := i18n.M("oversight.rate", "count", rate.Count, "percent", i18n.Hundredths(rate.Percent100))
 		values, cells = append(values, rate.Percent100), append(cells, ui.Cell{Text: text})
 	}
@@ -51,10 +51,10 @@ func (p OversightPages) show(r *ui.Request) error {
 	if err != nil && !errors.Is(err, oversight.ErrNotAuditor) {
 		return err
 	}
-	name := func(row scorecard.Row) string { return p.Log.Member(r.Context(), row.Member).LegalName }
+	name := func(row fleet.MemberRow) string { return p.Log.Member(r.Context(), row.Member).LegalName }
 	rows, order := report.Members.Rows(), r.Sort("members")
 	column := slices.Index(memberColumns[1:], order.Column)
-	slices.SortStableFunc(rows, func(a, b scorecard.Row) int {
+	slices.SortStableFunc(rows, func(a, b fleet.MemberRow) int {
 		if column < 0 {
 			return cmp.Compare(name(a), name(b))
 		}
