@@ -12,7 +12,8 @@ import (
 	"github.com/milepost-log/milepost/verify"
 )
 
-// gauges reports the node's state at scrape time. The table in docs/reference/metrics.md is generated from the help texts.
+// gauges reports the node's state at scrape time. The table in docs/reference/metrics.md is generated from the help
+// texts.
 type gauges struct{ n *Node }
 
 func desc(name, help string, labels ...string) *prometheus.Desc {

@@ -28,8 +28,8 @@ const (
 
 // This is the read permission matrix for each kind of member, role and involvement with a vehicle. V is the vehicle
 // history, W the workshop history, A the access history, M the histories open to all members, and C the targets of a
-// workshop case when W is denied. The expected values come from docs/reference/api.md and docs/guides/staff/access.md, not from the
-// implementation.
+// workshop case when W is denied. The expected values come from docs/reference/api.md and
+// docs/guides/staff/access.md, not from the implementation.
 func TestWhoReadsWhat(t *testing.T) {
 	t.Parallel()
 	a := ask(t)

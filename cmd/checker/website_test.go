@@ -124,8 +124,8 @@ func TestALinkOnAPhone(t *testing.T) {
 	}
 }
 
-// With MILEPOST_TEST_SPEED set, TestSpeed measures the load times in docs/reference/performance.md. It uses Chrome's two 4G
-// profiles, with the slow profile emulated as in Lighthouse.
+// With MILEPOST_TEST_SPEED set, TestSpeed measures the load times in docs/reference/performance.md. It uses Chrome's
+// two 4G profiles, with the slow profile emulated as in Lighthouse.
 func TestSpeed(t *testing.T) {
 	if os.Getenv("MILEPOST_TEST_SPEED") == "" {
 		t.Skip("MILEPOST_TEST_SPEED=1 measures how long a phone waits for the answer")

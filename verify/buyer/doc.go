@@ -8,6 +8,7 @@
 //	yes       independent evidence supports the mileage, provided that the dashboard shows at least the last reading
 //	cant_say  the file did not verify, so none of its content is reported
 //
-// A verdict is an inference, described in docs/reference/judgement.md. It depends only on the report and the question, and it
-// accuses nobody. Programs should rely on states and codes, because sentences vary by language and release.
+// A verdict is an inference, described in docs/reference/judgement.md. It depends only on the report and the
+// question, and it accuses nobody. Programs should rely on states and codes, because sentences vary by language and
+// release.
 package buyer

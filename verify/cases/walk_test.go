@@ -190,7 +190,8 @@ var bodies = map[string]func(g *stage, id string) jcs.Value{
 }
 
 // This test tries every event by every author in every state of every kind of case. The combinations that
-// docs/reference/case-rules.md allows must advance the case. All others must be rejected with the right code and change nothing.
+// docs/reference/case-rules.md allows must advance the case. All others must be rejected with the right code and
+// change nothing.
 func TestEveryStateEventAndPlayer(t *testing.T) {
 	t.Parallel()
 	tried := map[string]bool{}

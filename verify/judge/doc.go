@@ -1,6 +1,6 @@
 // Package judge tests whether an odometer that never runs backwards could have produced a vehicle's readings. It
-// finds the readings that contradict each other and, where possible, names the suspect one. docs/reference/judgement.md is the
-// specification; package buyer builds the verdict on the result.
+// finds the readings that contradict each other and, where possible, names the suspect one.
+// docs/reference/judgement.md is the specification; package buyer builds the verdict on the result.
 //
 // A part is a set of readings that can be converted to one mileage scale. Each reading has a weight, which reflects
 // its credibility, and a slack, which is its margin of error. A heaviest series is a consistent subset of a part

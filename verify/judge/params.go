@@ -15,8 +15,8 @@ const (
 	maxValue = record.MaxOdometer
 )
 
-// Params holds the judgement's parameters under one version of the rules. docs/reference/judgement.md gives the reason for
-// each value.
+// Params holds the judgement's parameters under one version of the rules. docs/reference/judgement.md gives the
+// reason for each value.
 type Params struct {
 	Rules int64 // rules version, for output only
 

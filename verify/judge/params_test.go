@@ -5,8 +5,8 @@ import (
 	"testing"
 )
 
-// The version 1 parameters match docs/reference/judgement.md. Old proofs depend on these defaults unless their rules override
-// them.
+// The version 1 parameters match docs/reference/judgement.md. Old proofs depend on these defaults unless their rules
+// override them.
 func TestVersion1(t *testing.T) {
 	t.Parallel()
 	codes := map[string]int64{

@@ -14,8 +14,8 @@ import (
 	"github.com/milepost-log/milepost/verify/judge"
 )
 
-// Report is the JSON form of a verifier's report; see docs/reference/format.md, section 10. The doc and enum tags are copied
-// into the JSON Schema.
+// Report is the JSON form of a verifier's report; see docs/reference/format.md, section 10. The doc and enum tags are
+// copied into the JSON Schema.
 type Report struct {
 	Answer      *buyer.Answer `json:"answer,omitempty" doc:"inference: the mileage verdict; absent if the file is not about a vehicle"`
 	Verified    bool          `json:"verified"`
