@@ -1,6 +1,9 @@
 package record
 
-import "github.com/milepost-log/milepost/internal/locale"
+import (
+	"github.com/milepost-log/milepost/internal/locale"
+	"github.com/milepost-log/milepost/internal/scalar"
+)
 
 // vehicleDescribers describe the odometer, the vehicle's owners and losses, and recalls.
 var vehicleDescribers = map[string]func(describer) Description{
@@ -47,10 +50,7 @@ var vehicleDescribers = map[string]func(describer) Description{
 const controlUnitToleranceKM = 100
 
 func describeReading(d describer) Description {
-	shownKM := d.body.Get("value").Int
-	if d.text("unit") == "SMI" {
-		shownKM = shownKM * 1_609_344 / 1_000_000
-	}
+	shownKM := scalar.Distance{Value: d.body.Get("value").Int, Unit: d.text("unit")}.In("KMT")
 	difference := d.body.Get("ecu_km").Int - shownKM
 	differs := d.body.Has("ecu_km") && d.body.Has("value") && max(difference, -difference) > controlUnitToleranceKM
 	result := d.text("result")

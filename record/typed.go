@@ -4,21 +4,15 @@ package record
 
 import (
 	"fmt"
-	"strconv"
 	"strings"
 
 	"github.com/milepost-log/milepost/certs/fault"
+	"github.com/milepost-log/milepost/internal/scalar"
 	"github.com/milepost-log/milepost/record/jcs"
 )
 
-// typedWords maps common spellings to codes.
-var typedWords = map[string]string{
-	"km": "KMT", "kms": "KMT", "kilometre": "KMT", "kilometres": "KMT", "kilometer": "KMT", "kilometers": "KMT",
-	"mi": "SMI", "mile": "SMI", "miles": "SMI",
-}
-
-// Typed normalises a body entered by a user or workshop system: km becomes KMT, "42,010" becomes 42010, and VINs
-// become upper case. Ambiguous values are left unchanged, so validation rejects them.
+// Typed normalises a body entered by a user or workshop system: km becomes KMT, "42,010" becomes 42010, 31/01/2026
+// becomes 2026-01-31, and VINs become upper case. Ambiguous values are left unchanged, so validation rejects them.
 func (t *Type) Typed(body jcs.Value) jcs.Value { return normalise(t.Body, body) }
 
 func normalise(kind Kind, v jcs.Value) jcs.Value {
@@ -36,8 +30,8 @@ func normalise(kind Kind, v jcs.Value) jcs.Value {
 			if w, ok := f.Kind.(Whole); !ok || f.Name != "value" || w.Max != MaxOdometer {
 				continue
 			}
-			if number, unit, ok := measured(v.Get(f.Name).Str); ok && (!v.Has("unit") || v.Get("unit").Str == unit) {
-				v = v.With(f.Name, jcs.Number(number)).With("unit", jcs.Text(unit))
+			if d, _ := scalar.ParseDistance(v.Get(f.Name).Str); d.Unit != "" && (!v.Has("unit") || v.Get("unit").Str == d.Unit) {
+				v = v.With(f.Name, jcs.Number(d.Value)).With("unit", jcs.Text(d.Unit))
 			}
 		}
 		return v
@@ -72,7 +66,7 @@ func typedAs(kind Kind, s string) []jcs.Value {
 	switch k := kind.(type) {
 	case Enum:
 		low := strings.ToLower(s)
-		all := []jcs.Value{jcs.Text(typedWords[low]), jcs.Text(strings.NewReplacer(" ", "_", "-", "_").Replace(low))}
+		all := []jcs.Value{jcs.Text(scalar.Unit(s)), jcs.Text(strings.NewReplacer(" ", "_", "-", "_").Replace(low))}
 		for _, code := range k {
 			if strings.EqualFold(code, s) {
 				all = append(all, jcs.Text(code))
@@ -80,7 +74,8 @@ func typedAs(kind Kind, s string) []jcs.Value {
 		}
 		return all
 	case Whole:
-		if n, ok := typedNumber(s, k.Max == MaxOdometer); ok {
+		n, ok := scalar.ParseWhole(s)
+		if ok && (k.Max == MaxOdometer || !strings.ContainsAny(s, ".,")) { // only in a mileage is 1.250 unambiguous
 			return []jcs.Value{jcs.Number(n)}
 		}
 	case YesNo:
@@ -90,6 +85,9 @@ func typedAs(kind Kind, s string) []jcs.Value {
 	case Ref:
 		return []jcs.Value{jcs.Text(strings.ToLower(s))}
 	case Form:
+		if k.Pattern == dayForm.Pattern {
+			return []jcs.Value{jcs.Text(scalar.NormaliseDay(s))}
+		}
 		if k.Pattern == vinForm.Pattern {
 			subject, _ := TypedVehicle(s)
 			return []jcs.Value{jcs.Text(strings.TrimPrefix(subject, VehicleSubject("")))}
@@ -103,47 +101,6 @@ func typedAs(kind Kind, s string) []jcs.Value {
 		return []jcs.Value{jcs.Text(s), jcs.Text(strings.ToUpper(s)), jcs.Text(strings.ToLower(s))}
 	}
 	return nil
-}
-
-// measured parses a mileage followed by its unit, such as "42,010 km".
-func measured(s string) (n int64, unit string, ok bool) {
-	number := strings.TrimRight(s, "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ")
-	if unit = typedWords[strings.ToLower(s[len(number):])]; unit == "" {
-		return 0, "", false
-	}
-	n, ok = typedNumber(strings.TrimSpace(number), true)
-	return n, unit, ok
-}
-
-// typedNumber parses an integer with thousands separators. It accepts commas and points as separators only in a
-// mileage. Odometers do not show thousandths, so these marks are unambiguous there.
-func typedNumber(s string, mileage bool) (int64, bool) {
-	marks := " \u00a0\u202f'’"
-	if mileage {
-		marks += ",."
-		for _, none := range []string{".0", ",0", ".00", ",00"} {
-			s = strings.TrimSuffix(s, none)
-		}
-	}
-	mark := strings.IndexFunc(s, func(r rune) bool { return r < '0' || r > '9' })
-	if mark >= 0 {
-		rest := []rune(s[mark:])
-		groups := strings.Split(s, string(rest[0]))
-		if !strings.ContainsRune(marks, rest[0]) || len(groups[0]) == 0 || len(groups[0]) > 3 {
-			return 0, false
-		}
-		for _, g := range groups[1:] {
-			if len(g) != 3 {
-				return 0, false
-			}
-		}
-		s = strings.Join(groups, "")
-	}
-	if strings.Trim(s, "0123456789") != "" {
-		return 0, false
-	}
-	n, err := strconv.ParseInt(s, 10, 64)
-	return n, err == nil
 }
 
 // Value parses user input for a body field: plain text, yes or no, a comma-separated list of texts, or JSON.
@@ -192,7 +149,7 @@ func (f Field) read(text string) (jcs.Value, error) {
 			if v = normalise(k, jcs.Text(text)); v.Kind != jcs.String {
 				return v, nil
 			}
-			if _, _, ok := measured(text); ok && k.Max == MaxOdometer {
+			if d, _ := scalar.ParseDistance(text); d.Unit != "" && k.Max == MaxOdometer {
 				return jcs.Text(text), nil // Type.Typed compares the suffix with the unit field
 			}
 			err = fault.New("json_form", "", fmt.Sprintf("%.40q is not a whole number", text))

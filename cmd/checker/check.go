@@ -19,6 +19,7 @@ import (
 
 	"github.com/milepost-log/milepost/certs/fault"
 	"github.com/milepost-log/milepost/internal/locale"
+	"github.com/milepost-log/milepost/internal/scalar"
 	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/verify"
 	"github.com/milepost-log/milepost/verify/buyer"
@@ -87,7 +88,7 @@ func (r request) parse() (opt verify.Options, q buyer.Question, refusal *answer)
 		}
 	}
 	if strings.TrimSpace(r.dashboard) != "" {
-		d, ok := locale.ParseDistance(r.dashboard)
+		d, ok := scalar.ParseDistance(r.dashboard)
 		if !ok || d.Value > record.MaxOdometer {
 			return opt, q, &answer{Error: lang.Text("check.dashboard_invalid", nil)}
 		}

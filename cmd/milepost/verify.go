@@ -11,7 +11,7 @@ import (
 	"github.com/milepost-log/milepost/certs/fault"
 	"github.com/milepost-log/milepost/certs/files"
 	"github.com/milepost-log/milepost/desk"
-	"github.com/milepost-log/milepost/internal/locale"
+	"github.com/milepost-log/milepost/internal/scalar"
 	"github.com/milepost-log/milepost/node/cluster"
 	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/verify"
@@ -118,7 +118,7 @@ func dashboardReading(c *cli.Context) (value *int64, unit string, err error) {
 	if !c.IsSet("dashboard") {
 		return nil, "", nil
 	}
-	d, ok := locale.ParseDistance(c.String("dashboard"))
+	d, ok := scalar.ParseDistance(c.String("dashboard"))
 	if !ok || d.Value > record.MaxOdometer {
 		return nil, "", fault.New("usage", "--dashboard", fmt.Sprintf("%q is not an odometer reading", c.String("dashboard"))).
 			WithHint("give a whole number, such as 84210, 84210km or 52300mi")

@@ -3,6 +3,8 @@ package locale
 import (
 	"testing"
 	"time"
+
+	"github.com/milepost-log/milepost/internal/scalar"
 )
 
 func TestFormat(t *testing.T) {
@@ -33,27 +35,12 @@ func TestArgumentsAreNotInterpreted(t *testing.T) {
 	}
 }
 
-func TestParseDistance(t *testing.T) {
-	for text, want := range map[string]Distance{
-		"84210": {84_210, ""}, " 84.210 KM": {84_210, "KMT"}, "84'210": {84_210, ""}, "52 300mi": {52_300, "SMI"}, "0": {},
-	} {
-		if got, ok := ParseDistance(text); !ok || got != want {
-			t.Errorf("%q: got %v, want %v", text, got, want)
-		}
-	}
-	for _, text := range []string{"", "km", "-5", "+5", "84210.5", "8421.000", "84,21", "1e5", "12345678", "84 210 m"} {
-		if got, ok := ParseDistance(text); ok {
-			t.Errorf("%q was accepted as %v", text, got)
-		}
-	}
-}
-
-func FuzzParseDistance(f *testing.F) {
+func FuzzDistanceFormat(f *testing.F) {
 	f.Add("1,084,210 km")
 	f.Fuzz(func(t *testing.T, text string) {
-		d, ok := ParseDistance(text)
+		d, ok := scalar.ParseDistance(text)
 		for _, l := range Languages {
-			if again, _ := ParseDistance(d.Format(l)); ok && again.Value != d.Value {
+			if again, _ := scalar.ParseDistance(Distance(d).Format(l)); ok && again.Value != d.Value {
 				t.Errorf("%q: %v does not survive formatting in %s", text, d, l)
 			}
 		}

@@ -52,36 +52,6 @@ func (d Distance) Symbol() string {
 // Format implements Value.
 func (d Distance) Format(l Language) string { return Number(d.Value).Format(l) + " " + d.Symbol() }
 
-// ParseDistance reads an odometer value as people type it: "84210", "84,210 km", "84.210" or "52 300mi". Unit is
-// empty if none was typed. Only thousands separators are allowed, so a decimal such as "84210.5" is rejected rather
-// than misread.
-func ParseDistance(text string) (Distance, bool) {
-	const maxBytes, maxDigits = 32, 7
-	if len(text) > maxBytes {
-		return Distance{}, false
-	}
-	var d Distance
-	text = strings.ToLower(strings.TrimSpace(text))
-	if number, ok := strings.CutSuffix(text, "km"); ok {
-		text, d.Unit = number, "KMT"
-	} else if number, ok := strings.CutSuffix(text, "mi"); ok {
-		text, d.Unit = number, "SMI"
-	}
-	groups := strings.FieldsFunc(text, func(r rune) bool { return strings.ContainsRune(",.'’ \u00a0\u202f", r) })
-	for i, group := range groups {
-		if i > 0 && (len(group) != 3 || len(groups[0]) > 3) {
-			return Distance{}, false
-		}
-	}
-	digits := strings.Join(groups, "")
-	value, err := strconv.ParseUint(digits, 10, 32)
-	if err != nil || len(digits) > maxDigits {
-		return Distance{}, false
-	}
-	d.Value = int64(value)
-	return d, true
-}
-
 // These types format a date in its own time zone.
 type (
 	Date        time.Time // 3 May 2026

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/milepost-log/milepost/certs/fault"
+	"github.com/milepost-log/milepost/internal/scalar"
 	"github.com/milepost-log/milepost/internal/table"
 )
 
@@ -88,16 +89,6 @@ var codes = map[string][]string{
 	FieldPay:         {"customer", "warranty", "campaign", "internal"},
 }
 
-// commonWords are recognised in every file, regardless of case.
-var commonWords = map[string]map[string]string{
-	FieldUnit: {
-		"mi": "SMI", "mile": "SMI", "miles": "SMI", "smi": "SMI", "mls": "SMI",
-		"meilen": "SMI", "milles": "SMI", "millas": "SMI", "milhas": "SMI", "miglia": "SMI", "mijl": "SMI",
-		"km": "KMT", "kms": "KMT", "kmt": "KMT",
-		"kilometre": "KMT", "kilometres": "KMT", "kilometer": "KMT", "kilometers": "KMT",
-	},
-}
-
 // code converts the text of a cell to a value of an enumerated field.
 func (m *Mapping) code(field, word string) (string, bool) {
 	low := strings.ToLower(word)
@@ -108,8 +99,8 @@ func (m *Mapping) code(field, word string) (string, bool) {
 	if c, ok := m.Words[field][low]; ok {
 		return c, true
 	}
-	if c, ok := commonWords[field][low]; ok {
-		return c, true
+	if unit := scalar.Unit(word); field == FieldUnit && unit != "" {
+		return unit, true
 	}
 	for _, c := range codes[field] {
 		if strings.EqualFold(c, word) {

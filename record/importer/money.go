@@ -7,6 +7,8 @@ import (
 	"strings"
 
 	"golang.org/x/text/currency"
+
+	"github.com/milepost-log/milepost/internal/scalar"
 )
 
 // currencySymbols maps each upper-case symbol to the currencies that use it.
@@ -37,46 +39,14 @@ func symbolMatches(symbol, code string) bool {
 	return symbol == "" || symbol == code || slices.Contains(currencySymbols[symbol], code)
 }
 
-// cutSymbol separates a number from the currency or unit around it. A credit, whether written as (75.00), 75.00-,
-// 75.00 CR or -$75.00, is returned with a leading minus. Unrecognised text is returned unchanged.
-func cutSymbol(cell string) (digits, symbol string) {
-	first, last := strings.IndexAny(cell, "0123456789"), strings.LastIndexAny(cell, "0123456789")
-	if first < 0 || first == 0 && last == len(cell)-1 {
-		return cell, ""
-	}
-	before, digits, after := cell[:first], cell[first:last+1], cell[last+1:]
-	if rest := strings.TrimRight(before, ".,"); rest != before && !strings.ContainsFunc(rest, isLetter) {
-		before, digits = rest, "0"+before[len(rest):]+digits // add the missing zero to an amount such as $.50
-	} else if rest != before {
-		return cell, "" // Fr.50 may be fifty francs or half a franc
-	}
-	if dash := wholeAmount.FindString(after); dash != "" {
-		digits, after = digits+dash[:1]+"00", after[len(dash):]
-	}
-	sign := ""
-	if strings.Contains(before, "(") && strings.Contains(after, ")") {
-		before, after = strings.Replace(before, "(", "-", 1), strings.Replace(after, ")", "", 1)
-	}
-	around := before + " " + after
-	if at := creditMark.FindStringIndex(around); at != nil {
-		sign, around = "-", around[:at[0]]+around[at[1]:]
-	}
-	return sign + digits, strings.TrimSuffix(strings.TrimSpace(around), ".")
-}
-
-var (
-	wholeAmount = regexp.MustCompile(`^[.,][-–—]+`) // as in 48,- or 48.–
-	creditMark  = regexp.MustCompile(`[-−–]|\bCR$`)
-)
-
 // amount parses a cost and returns it in hundredths. The currency symbol is checked separately, by checkCurrency.
 func (f *numbers) amount(cell string) (int64, error) {
-	digits, symbol := cutSymbol(cell)
+	digits, symbol := scalar.CutSymbol(cell)
 	if symbol != "" && !isCurrency(symbol) {
 		return 0, fmt.Errorf("%.40q is not an amount", cell)
 	}
 	// Currencies that use these symbols never have three decimals, so the comma in $1,310 is a thousands separator.
-	if n, err := readNumber(digits); err == nil && n.ambiguous && n.mark == ',' && f.decimal() == 0 &&
+	if n, err := scalar.ReadNumber(digits); err == nil && n.Ambiguous && n.Mark == ',' && f.decimal() == 0 &&
 		strings.ContainsAny(symbol, "$£¥₹") {
 		digits = strings.Replace(digits, ",", "", 1)
 	}

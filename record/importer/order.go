@@ -10,6 +10,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
+	"github.com/milepost-log/milepost/internal/scalar"
 	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/record/jcs"
 )
@@ -289,5 +290,5 @@ func (r *Reader) sum(cells []string) (string, error) {
 	if !found {
 		return "", nil
 	}
-	return formatHundredths(total), nil
+	return scalar.FormatHundredths(total), nil
 }

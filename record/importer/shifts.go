@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/milepost-log/milepost/certs/fault"
+	"github.com/milepost-log/milepost/internal/scalar"
 	"github.com/milepost-log/milepost/internal/table"
 )
 
@@ -50,7 +51,7 @@ func (s *shifts) observe(row table.Row) {
 		if i+1 == len(row.Cells) || s.nextIsNumber[i] || s.mayBeSplit(row.Cells, i) {
 			continue
 		}
-		if _, err := readNumber(row.Cells[i+1]); err == nil {
+		if _, err := scalar.ReadNumber(row.Cells[i+1]); err == nil {
 			s.nextIsNumber[i] = true
 		} else if row.Cells[i+1] != "" {
 			s.nextIsText[i] = true
@@ -89,7 +90,7 @@ func (s *shifts) check(row table.Row) error {
 	// same width, the likelier cause is a trailing delimiter. Accept such a row if its mileage has four or more
 	// digits, because a fragment of a split number would be shorter.
 	uniform := row.Width == s.narrowest
-	if uniform && !s.mapping.orders() && len(s.cell(row.Cells, FieldValue)) > 3 && isNumber(s.cell(row.Cells, FieldValue)) {
+	if uniform && !s.mapping.orders() && len(s.cell(row.Cells, FieldValue)) > 3 && scalar.IsDigits(s.cell(row.Cells, FieldValue)) {
 		return nil
 	}
 	for _, i := range slices.Concat(s.unmapped, s.columns[FieldWorkType]) {

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/milepost-log/milepost/certs/fault"
+	"github.com/milepost-log/milepost/internal/scalar"
 	"github.com/milepost-log/milepost/internal/table"
 	"github.com/milepost-log/milepost/record"
 )
@@ -151,7 +152,7 @@ func unitOf(name string) (unit string) {
 		}
 	}
 	for _, word := range table.Words(strings.ReplaceAll(name, "-age", "age")) {
-		code := commonWords[FieldUnit][word]
+		code := scalar.Unit(word)
 		if strings.HasPrefix(word, "kilomet") {
 			code = "KMT"
 		}
@@ -170,7 +171,7 @@ func (s *signals) checkVIN(cells []string, vin record.VIN) error {
 	}
 	for _, i := range s.vins {
 		const vinLength = 17
-		if len(cells[i]) != vinLength || isNumber(cells[i]) || !hasDigit(cells[i]) {
+		if len(cells[i]) != vinLength || scalar.IsDigits(cells[i]) || !hasDigit(cells[i]) {
 			continue
 		}
 		if other, err := record.ParseVIN(strings.ToUpper(cells[i])); err == nil && other != vin {
@@ -195,7 +196,7 @@ func (s *signals) checkUnit(cells []string, unit string) error {
 		if !named && (i != next || cells[i] == "MI") {
 			continue
 		}
-		if code := commonWords[FieldUnit][strings.ToLower(cells[i])]; code != "" && code != unit {
+		if code := scalar.Unit(cells[i]); code != "" && code != unit {
 			return unitConflict(s.header[i], unitNames[code], unitNames[unit])
 		}
 		// Skip this check for work orders, where the unit may refer to hours of labour. Also allow "M", which may
@@ -213,7 +214,7 @@ func (s *signals) checkCurrency(cells []string, currency string) error {
 		return nil
 	}
 	for _, i := range s.columns[FieldCost] {
-		if _, symbol := cutSymbol(cleanText(cells[i])); !symbolMatches(symbol, currency) {
+		if _, symbol := scalar.CutSymbol(cleanText(cells[i])); !symbolMatches(symbol, currency) {
 			return unitConflict(s.header[i], fmt.Sprintf("the currency %.20q", symbol), currency)
 		}
 	}

@@ -9,6 +9,7 @@ import (
 	"time"
 	"unicode/utf8"
 
+	"github.com/milepost-log/milepost/internal/scalar"
 	"github.com/milepost-log/milepost/internal/table"
 )
 
@@ -67,15 +68,15 @@ func (r *Reader) survey() error {
 func (r *Reader) observeNotation(row table.Row) {
 	for _, field := range []string{FieldEventTime, FieldOpened} {
 		if s := r.cell(row.Cells, field); s != "" {
-			day, _ := cutClock(normaliseTime(cleanText(s)))
-			if m := r.dates.observe(day, row.Line); field == FieldEventTime && !m.certain() {
+			day, _ := cutClock(scalar.NormaliseTime(cleanText(s)))
+			if m := r.dates.observe(day, row.Line); field == FieldEventTime && !m.Certain() {
 				r.dates.trend.observe(r.cell(row.Cells, FieldVehicle), m, r.cell(row.Cells, FieldValue))
 			}
 		}
 	}
 	for _, field := range []string{FieldValue, FieldHours, FieldCost} {
 		for _, i := range r.columns[field] {
-			digits, _ := cutSymbol(row.Cells[i])
+			digits, _ := scalar.CutSymbol(row.Cells[i])
 			r.numbers.observe(digits, row.Line, field == FieldValue)
 		}
 	}

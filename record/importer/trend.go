@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"strconv"
 	"strings"
+
+	"github.com/milepost-log/milepost/internal/scalar"
 )
 
 // trend infers the date order from the mileage when no date has a day above 12. If the dates are interpreted
@@ -14,7 +16,7 @@ type trend struct {
 }
 
 type datedMileage struct {
-	date    meanings
+	date    scalar.Meanings
 	mileage int
 }
 
@@ -22,18 +24,18 @@ type datedMileage struct {
 // determine the date order.
 const maxTrendVehicles = 10_000
 
-func (t *trend) observe(vehicle string, m meanings, cell string) {
-	n, err := readNumber(cell)
-	if n.ambiguous {
-		n.whole += n.decimals
+func (t *trend) observe(vehicle string, m scalar.Meanings, cell string) {
+	n, err := scalar.ReadNumber(cell)
+	if n.Ambiguous {
+		n.Whole += n.Decimals
 	}
-	mileage, _ := strconv.Atoi(n.whole)
+	mileage, _ := strconv.Atoi(n.Whole)
 	previous, known := t.previous[vehicle]
 	if err != nil || !known && len(t.previous) >= maxTrendVehicles {
 		return
 	}
 	for i := range m {
-		if known && m[i].compare(previous.date[i])*cmp.Compare(mileage, previous.mileage) < 0 {
+		if known && m[i].Compare(previous.date[i])*cmp.Compare(mileage, previous.mileage) < 0 {
 			t.decreases[i]++
 		}
 	}
@@ -54,8 +56,4 @@ func (t *trend) choose(candidates []int) (order int, ok bool) {
 		}
 	}
 	return order, len(candidates) > 1 && plausible == 1 && t.decreases[order] == 0
-}
-
-func (d date) compare(other date) int {
-	return cmp.Or(cmp.Compare(d.year, other.year), cmp.Compare(d.month, other.month), cmp.Compare(d.day, other.day))
 }

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/milepost-log/milepost/certs/fault"
+	"github.com/milepost-log/milepost/internal/scalar"
 	"github.com/milepost-log/milepost/record"
 )
 
@@ -63,10 +64,10 @@ func newLabels(vehicles map[string]record.VIN) *labels {
 // such as 12-345-67 is treated as a registration plate, and its punctuation is removed.
 func plate(label string) string {
 	label = cleanText(label)
-	if whole, ok := strings.CutSuffix(label, ".0"); ok && isNumber(whole) {
+	if whole, ok := strings.CutSuffix(label, ".0"); ok && scalar.IsDigits(whole) {
 		return whole // spreadsheets and scripts often append ".0" to whole numbers
 	}
-	if key := folded(label); len(key) > 4 || !isNumber(key) {
+	if key := folded(label); len(key) > 4 || !scalar.IsDigits(key) {
 		return key
 	}
 	return label

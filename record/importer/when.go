@@ -4,11 +4,11 @@ import (
 	"errors"
 	"fmt"
 	"regexp"
-	"strconv"
 	"strings"
 	"time"
 
 	"github.com/milepost-log/milepost/certs/fault"
+	"github.com/milepost-log/milepost/internal/scalar"
 	"github.com/milepost-log/milepost/record/importer/zones"
 )
 
@@ -63,13 +63,13 @@ func parseMoment(s string, d *dates, zone *time.Location) (moment, error) {
 	if d.epoch {
 		s = fromEpoch(s)
 	}
-	text, rest := cutClock(normaliseTime(s))
+	text, rest := cutClock(scalar.NormaliseTime(s))
 	rest, abbreviation := cutAbbreviation(rest)
 	day, err := d.day(text)
 	if err != nil {
 		return moment{}, err
 	}
-	c := clock{year: day.year, month: day.month, day: day.day}
+	c := clock{year: day.Year, month: day.Month, day: day.Day}
 	m := moment{precision: "date"}
 	offset, dated := "", rest == ""
 	if !dated {
@@ -142,7 +142,7 @@ func (m *moment) parseClock(s string, c *clock) (offset string, err error) {
 	}
 	into := []*int{&c.hour, &c.minute, &c.second}
 	for i, p := range parts {
-		n, ok := digits(p, min(i+1, 2), 2)
+		n, ok := scalar.Digits(p, min(i+1, 2), 2)
 		if !ok {
 			return "", errors.New("minutes and seconds must have two digits, as in 9:05")
 		}
@@ -184,7 +184,7 @@ func parseOffset(s string) (string, error) {
 	if len(hhmm) == 2 && len(s) == 3 {
 		hhmm += "00"
 	}
-	n, ok := digits(hhmm, 4, 4)
+	n, ok := scalar.Digits(hhmm, 4, 4)
 	if !ok || s[0] != '+' && s[0] != '-' || len(s) == 6 && s[3] != ':' {
 		return "", errors.New("only AM or PM and an offset such as +02:00 or Z may follow the time")
 	}
@@ -250,13 +250,4 @@ func bounds(t time.Time) []time.Time {
 		}
 	}
 	return changes
-}
-
-// digits parses a decimal number that has at least min and at most max digits.
-func digits(s string, min, max int) (int, bool) {
-	if len(s) < min || len(s) > max || strings.Trim(s, "0123456789") != "" {
-		return 0, false
-	}
-	n, err := strconv.Atoi(s)
-	return n, err == nil
 }

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/milepost-log/milepost/internal/locale"
+	"github.com/milepost-log/milepost/internal/scalar"
 	"github.com/milepost-log/milepost/internal/testsupport/simulate"
 	"github.com/milepost-log/milepost/record/jcs"
 	"github.com/milepost-log/milepost/verify"
@@ -39,7 +40,7 @@ func newScenario(t *testing.T, steps string, salt uint64) *scenario {
 	}
 	for step := range strings.SplitSeq(steps, ";") {
 		words := strings.Fields(step)
-		d, _ := locale.ParseDistance(words[len(words)-1])
+		d, _ := scalar.ParseDistance(words[len(words)-1])
 		switch words[0] {
 		case "prompt":
 			s.history.Prompt = true
@@ -90,7 +91,7 @@ func (s *scenario) record(t *testing.T, words []string) {
 		}
 		body = body.With(name, value)
 	}
-	if d, ok := locale.ParseDistance(words[2]); ok {
+	if d, ok := scalar.ParseDistance(words[2]); ok {
 		s.hashes = append(s.hashes, s.history.Read(words[0], day, d.Value, cmp.Or(d.Unit, "KMT"), body.Obj...))
 	} else {
 		s.hashes = append(s.hashes, s.history.Add(words[0], day, words[2], body))

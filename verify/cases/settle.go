@@ -6,14 +6,12 @@ import (
 	"time"
 
 	"github.com/milepost-log/milepost/certs/fault"
+	"github.com/milepost-log/milepost/internal/scalar"
 	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/record/jcs"
 )
 
 const reattributed = "record.reattributed/1"
-
-// millimetres maps each unit of mileage to its length in millimetres.
-var millimetres = map[string]int64{"KMT": 1_000_000, "SMI": 1_609_344}
 
 func countsOf(v jcs.Value) Counts {
 	c := Counts{Unit: v.Get("unit").Str, EventTime: v.Get("event_time").Str}
@@ -73,7 +71,7 @@ func (p present) mm() int64 {
 	if p.value == nil {
 		return 0
 	}
-	return *p.value * millimetres[p.unit]
+	return *p.value * scalar.Length(p.unit)
 }
 
 // change returns the number of millimetres by which the requested correction would raise the reading.

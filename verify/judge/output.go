@@ -4,6 +4,7 @@ import (
 	"strconv"
 	"time"
 
+	"github.com/milepost-log/milepost/internal/scalar"
 	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/record/jcs"
 )
@@ -15,11 +16,11 @@ const Format = "milepost/judgement@v1"
 func km(mm int64) int64 { return In("KMT", mm) }
 
 // Length returns the millimetres in one unit (KMT or SMI), or 0 for an unknown unit.
-func Length(unit string) int64 { return unitMM(unit) }
+func Length(unit string) int64 { return scalar.Length(unit) }
 
 // In converts millimetres to a unit (KMT or SMI), rounding half up.
 func In(unit string, mm int64) int64 {
-	u := unitMM(unit)
+	u := scalar.Length(unit)
 	if u == 0 {
 		return 0
 	}

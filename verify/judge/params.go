@@ -1,12 +1,15 @@
 package judge
 
-import "github.com/milepost-log/milepost/record"
+import (
+	"github.com/milepost-log/milepost/internal/scalar"
+	"github.com/milepost-log/milepost/record"
+)
 
 // Lengths are stored in whole millimetres, so that a mile can be represented exactly. Durations are stored in whole
 // seconds.
 const (
-	kmMM    = 1_000_000
-	mileMM  = 1_609_344
+	kmMM    = scalar.Kilometre
+	mileMM  = scalar.Mile
 	metreMM = 1_000
 
 	daySeconds  = 86_400
@@ -97,16 +100,6 @@ func ParamsOf(m map[string]int64) Params {
 	return p
 }
 
-func unitMM(unit string) int64 {
-	switch unit {
-	case "KMT":
-		return kmMM
-	case "SMI":
-		return mileMM
-	}
-	return 0
-}
-
 // tol returns the largest tolerated decrease, in mm, for a reading in the given unit.
 func (p *Params) tol(unit string) int64 {
 	if unit == "SMI" {
@@ -126,7 +119,7 @@ func (p *Params) half(precision, unit string) int64 {
 	case "rounded_1000":
 		n = p.Half1000
 	}
-	return n * unitMM(unit)
+	return n * scalar.Length(unit)
 }
 
 func (p *Params) weight(source string) int64 {

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"time"
 
+	"github.com/milepost-log/milepost/internal/scalar"
 	"github.com/milepost-log/milepost/record"
 )
 
@@ -61,7 +62,7 @@ type Reading struct {
 
 // Offset returns the millimetres by which X exceeds the displayed value. The difference comes from odometer
 // replacements, rollovers or a rollback that an arbitrator established.
-func (r *Reading) Offset() int64 { return r.X - r.Effective.Value*unitMM(r.Effective.Unit) }
+func (r *Reading) Offset() int64 { return r.X - r.Effective.Value*scalar.Length(r.Effective.Unit) }
 
 // point is a reading together with the working state that is needed to judge it.
 type point struct {
@@ -89,7 +90,7 @@ func (r *point) setTime(t time.Time, dateOnly bool) {
 
 // place sets the reading's value and recomputes its slack, retaining the offset.
 func (r *point) place(p *Params, value int64, unit string) {
-	r.mm = value * unitMM(unit)
+	r.mm = value * scalar.Length(unit)
 	r.half = p.half(r.Rounding, unit)
 	r.slack = p.tol(unit)/2 + r.half
 	r.shift(r.off)

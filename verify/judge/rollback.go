@@ -4,6 +4,7 @@ import (
 	"slices"
 	"sort"
 
+	"github.com/milepost-log/milepost/internal/scalar"
 	"github.com/milepost-log/milepost/verify/cases"
 )
 
@@ -84,7 +85,7 @@ func (q *inquiry) levels(part []*point) (levels []level) {
 		if r == nil || r.By != e.By || r.Part != part[0].Part || !slices.Contains(q.h.RolledBack, e.Case) {
 			continue
 		}
-		l := level{anchor: *r, missing: r.mm - r.Entered.Value*unitMM(r.Entered.Unit)}
+		l := level{anchor: *r, missing: r.mm - r.Entered.Value*scalar.Length(r.Entered.Unit)}
 		if e.Kind == cases.Excluded {
 			l.missing = q.fallTo(part, r)
 			l.anchor.shift(r.off + l.missing)

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"sort"
 
+	"github.com/milepost-log/milepost/internal/scalar"
 	"github.com/milepost-log/milepost/verify/cases"
 )
 
@@ -169,7 +170,7 @@ func (e *event) span() int64 {
 	for range min(max(e.digits, 5), 7) {
 		n *= 10
 	}
-	return n * unitMM(e.before.Effective.Unit)
+	return n * scalar.Length(e.before.Effective.Unit)
 }
 
 // follows reports whether a reading was taken after the event. If the timestamps are inconclusive, the reading is
@@ -341,7 +342,7 @@ func (q *inquiry) imply(part []*point) {
 			if last == nil || last.Effective.Value < floor || r.Effective.Value >= last.Effective.Value || !drop(last, r) {
 				continue
 			}
-			step := span * unitMM(r.Effective.Unit)
+			step := span * scalar.Length(r.Effective.Unit)
 			turned := *r
 			turned.shift(r.off + step)
 			if q.p.contradict(last, &turned) != "" || j < len(part) && q.undone(last, &turned, part[j], off, step) {

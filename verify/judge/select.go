@@ -1,6 +1,7 @@
 package judge
 
 import (
+	"github.com/milepost-log/milepost/internal/scalar"
 	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/verify/cases"
 )
@@ -47,7 +48,7 @@ func (r *point) enter(p *Params, rec *record.Record) {
 		r.Status = NoOdometer
 	case res != "read":
 		r.Status = Unreadable
-	case r.Entered.Value < 0 || r.Entered.Value > maxValue || unitMM(r.Entered.Unit) == 0:
+	case r.Entered.Value < 0 || r.Entered.Value > maxValue || scalar.Length(r.Entered.Unit) == 0:
 		r.Status = OutOfRange
 	case r.Weight == 0:
 		r.Status = NotWeighed
@@ -72,7 +73,7 @@ func (q *inquiry) decide() {
 		}
 	}
 	for _, r := range q.all {
-		if unitMM(r.Effective.Unit) != 0 && r.Status != OutOfRange {
+		if scalar.Length(r.Effective.Unit) != 0 && r.Status != OutOfRange {
 			r.place(&q.p, r.Effective.Value, r.Effective.Unit)
 		}
 		if r.Status == Excluded {
@@ -116,7 +117,7 @@ func (r *point) replace(e cases.Effect) {
 	if e.Value != nil && *e.Value >= 0 && *e.Value <= maxValue {
 		v.Value = *e.Value
 	}
-	if unitMM(e.Unit) != 0 {
+	if scalar.Length(e.Unit) != 0 {
 		v.Unit = e.Unit
 	}
 	if e.EventTime != "" {
@@ -135,7 +136,7 @@ func (r *point) replace(e cases.Effect) {
 // admit adds a reading that a decision took from evidence outside the log.
 func (q *inquiry) admit(e cases.Effect) {
 	t, err := record.ParseTime(e.EventTime)
-	if err != nil || e.Value == nil || *e.Value < 0 || *e.Value > maxValue || unitMM(e.Unit) == 0 {
+	if err != nil || e.Value == nil || *e.Value < 0 || *e.Value > maxValue || scalar.Length(e.Unit) == 0 {
 		return
 	}
 	r := &point{

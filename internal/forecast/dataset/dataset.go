@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/milepost-log/milepost/internal/forecast"
+	"github.com/milepost-log/milepost/internal/scalar"
 	"github.com/milepost-log/milepost/internal/table"
 )
 
@@ -15,20 +16,19 @@ type Unit float64
 // The distance units.
 const (
 	Kilometres Unit = 1
-	Miles      Unit = 1.609344
+	Miles      Unit = Unit(scalar.Mile) / scalar.Kilometre
 )
-
-const maxDistance = 9_999_999
 
 // Prices reads the columns make, model, year, price and mileage, and optionally fuelType, transmission and engineSize.
 func Prices(in io.Reader, unit Unit) (listings []forecast.Listing, err error) {
-	err = eachRow(in, []string{"make", "model", "year", "price", "mileage"}, func(r *row) {
+	optional := []string{"fueltype", "transmission", "enginesize"}
+	err = eachRow(in, []string{"make", "model", "year", "price", "mileage"}, optional, func(r *row) {
 		listing := forecast.Listing{
 			Model: forecast.ModelKey(r.text("make"), r.text("model")),
 			Price: r.number("price", 1, 1e10),
 			Specification: forecast.Specification{
 				Year:    r.number("year", 1886, 2100),
-				KM:      r.number("mileage", 0, maxDistance) * float64(unit),
+				KM:      r.kilometres("mileage", unit),
 				Fuel:    strings.ToLower(r.optional("fueltype")),
 				Gearbox: strings.ToLower(r.optional("transmission")),
 			},
@@ -44,8 +44,8 @@ func Prices(in io.Reader, unit Unit) (listings []forecast.Listing, err error) {
 // Odometers reads the columns bus, month and odometer_mi. It returns each vehicle's readings in chronological order.
 func Odometers(in io.Reader) (map[string][]forecast.Reading, error) {
 	vehicles := map[string][]forecast.Reading{}
-	err := eachRow(in, []string{"bus", "month", "odometer_mi"}, func(r *row) {
-		reading := forecast.Reading{At: r.date("month"), KM: r.number("odometer_mi", 0, maxDistance) * float64(Miles)}
+	err := eachRow(in, []string{"bus", "month", "odometer_mi"}, nil, func(r *row) {
+		reading := forecast.Reading{At: r.date("month"), KM: r.kilometres("odometer_mi", Miles)}
 		vehicles[r.text("bus")] = append(vehicles[r.text("bus")], reading)
 	})
 	for _, readings := range vehicles {
@@ -80,7 +80,7 @@ func (k Kind) matches(description string) bool {
 // or to "" if none matches or job_type is not REPAIR.
 func JobTypes(in io.Reader, kinds []Kind) (map[string]string, error) {
 	jobTypes := map[string]string{}
-	err := eachRow(in, []string{"job_type_id", "job_type", "repair_reason_desc"}, func(r *row) {
+	err := eachRow(in, []string{"job_type_id", "job_type", "repair_reason_desc"}, nil, func(r *row) {
 		id, description := r.text("job_type_id"), r.optional("repair_reason_desc")
 		jobTypes[id] = ""
 		index := slices.IndexFunc(kinds, func(k Kind) bool { return k.matches(description) })
@@ -95,7 +95,7 @@ func JobTypes(in io.Reader, kinds []Kind) (map[string]string, error) {
 // order.
 func WorkOrders(in io.Reader, jobTypes map[string]string) (map[string][]forecast.Event, error) {
 	vehicles := map[string][]forecast.Event{}
-	err := eachRow(in, []string{"asset_id", "open_date", "job_type_id"}, func(r *row) {
+	err := eachRow(in, []string{"asset_id", "open_date", "job_type_id"}, nil, func(r *row) {
 		kind, known := jobTypes[r.text("job_type_id")]
 		if !known {
 			r.reject("job_type_id", "an ID from the file of job types")

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/milepost-log/milepost/internal/scalar"
 	"github.com/milepost-log/milepost/record/importer"
 )
 
@@ -16,12 +17,7 @@ const CodeThinned = "thinned"
 
 const hintBothRight = "if both are correct, add --confirm " + confirmSameTime
 
-func metres(value int64, unit string) int64 {
-	if unit == "SMI" {
-		return value * 1_609_344 / 1000
-	}
-	return value * 1000
-}
+func metres(value int64, unit string) int64 { return value * scalar.Length(cmp.Or(unit, "KMT")) / 1000 }
 
 // spread is the lowest and the highest mileage that the file gives for one time.
 type spread struct {

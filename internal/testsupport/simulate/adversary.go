@@ -4,6 +4,7 @@ import (
 	"math/rand/v2"
 	"time"
 
+	"github.com/milepost-log/milepost/internal/scalar"
 	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/record/jcs"
 	"github.com/milepost-log/milepost/verify"
@@ -115,7 +116,7 @@ func (a *Adversary) value(near, other verify.Result) (value int64, unit string) 
 		value = pick(a.Rand, []int64{value * 10, value / 10, 5})
 	case 4:
 		if unit == "KMT" {
-			value, unit = value*1000/1609+a.Rand.Int64N(500), "SMI"
+			value, unit = value*scalar.Kilometre/scalar.Mile+a.Rand.Int64N(500), "SMI"
 		} else {
 			unit = "KMT"
 		}

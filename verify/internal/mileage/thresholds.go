@@ -1,8 +1,10 @@
 package mileage
 
+import "github.com/milepost-log/milepost/internal/scalar"
+
 const (
-	km         = 1_000_000 // one kilometre in millimetres
-	year       = 365       // one year in days
+	km         = scalar.Kilometre // one kilometre in millimetres
+	year       = 365              // one year in days
 	daySeconds = 86_400
 )
 

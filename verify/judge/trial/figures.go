@@ -3,6 +3,7 @@ package main
 import (
 	"math/rand/v2"
 
+	"github.com/milepost-log/milepost/internal/scalar"
 	"github.com/milepost-log/milepost/verify/judge"
 )
 
@@ -71,8 +72,8 @@ func (t *tally) count(h *judge.History, rs []entered, i int, truth entered) {
 func offered(j *judge.Judgement, i int, truth entered) bool {
 	for _, b := range j.Breaks {
 		for _, s := range b.Suggestions {
-			d := s.Value*millimetres[s.Unit] - truth.mm()
-			if s.Record == name(i) && max(d, -d) <= 100*millimetres["KMT"] {
+			d := s.Value*scalar.Length(s.Unit) - truth.mm()
+			if s.Record == name(i) && max(d, -d) <= 100*scalar.Kilometre {
 				return true
 			}
 		}

@@ -6,6 +6,7 @@ import (
 	"strconv"
 	"time"
 
+	"github.com/milepost-log/milepost/internal/scalar"
 	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/record/jcs"
 	"github.com/milepost-log/milepost/verify/judge"
@@ -50,15 +51,13 @@ func (r entered) entry(i int) judge.Entry {
 
 func name(i int) string { return fmt.Sprintf("%064x", i) }
 
-var millimetres = map[string]int64{"KMT": 1_000_000, "SMI": 1_609_344}
-
-func (r entered) mm() int64 { return r.value * millimetres[r.unit] }
+func (r entered) mm() int64 { return r.value * scalar.Length(r.unit) }
 
 // contradicts is an oracle that is independent of package judge. Two readings contradict each other if the later
 // reading is more than 100 km lower, or if they imply more than 1,000 km a day. One day is added to the elapsed time
 // as a margin.
 func contradicts(a, b entered) bool {
-	const km = 1_000_000
+	const km = scalar.Kilometre
 	days := int64(b.day.Sub(a.day) / (24 * time.Hour))
 	up := b.mm() - a.mm()
 	if days < 0 || days == 0 && up < 0 {

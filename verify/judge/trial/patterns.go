@@ -4,6 +4,7 @@ import (
 	"math/rand/v2"
 	"slices"
 
+	"github.com/milepost-log/milepost/internal/scalar"
 	"github.com/milepost-log/milepost/internal/testsupport/simulate"
 	"github.com/milepost-log/milepost/record/jcs"
 )
@@ -153,7 +154,7 @@ func skim(percent int64) injector {
 }
 
 func controlUnitRead(rng *rand.Rand, visits []visit, at int) []visit {
-	visits[at].fields = []jcs.Field{{Name: "ecu_km", Value: jcs.Number(visits[at].mm() / millimetres["KMT"])}}
+	visits[at].fields = []jcs.Field{{Name: "ecu_km", Value: jcs.Number(visits[at].mm() / scalar.Kilometre)}}
 	return skim(50)(rng, visits, at)
 }
 
