@@ -1,14 +1,17 @@
 package forecast
 
-import "time"
+import (
+	"math"
+	"time"
+)
 
 const (
 	day  = 24 * time.Hour
 	year = 365 * day
 
-	minPaceSpan   = 90 * day // shortest period over which a pace is measured
+	minPaceSpan   = 60 * day // shortest period over which a pace is measured
 	maxReadingAge = 2 * year
-	maxProjection = 5 * year
+	maxProjection = 10 * year
 
 	// The limits of a forecast's range, as multiples of the measured pace. The backtest reports how often the actual
 	// distance is within them.
@@ -32,7 +35,7 @@ type Pace struct {
 }
 
 // MeasurePace measures the pace over roughly the year before the latest reading. The readings must be in
-// chronological order. It succeeds only if two conditions hold: the distance increased over a period of at least 90
+// chronological order. It succeeds only if two conditions hold: the distance increased over a period of at least 60
 // days, and the latest reading is at most two years old.
 func MeasurePace(readings []Reading, asOf time.Time) (pace Pace, ok bool) {
 	for len(readings) > 0 && readings[len(readings)-1].At.After(asOf) {
@@ -62,13 +65,16 @@ func (p Pace) DistanceAt(at time.Time) Range[float64] {
 }
 
 // Reaches estimates when the vehicle will reach a total distance. It returns false if the vehicle has already
-// reached that distance, or would take more than five years to reach it.
+// reached that distance, or would take more than ten years to reach it.
 func (p Pace) Reaches(km float64) (dates Range[time.Time], ok bool) {
-	remaining := (km - p.To.KM) / p.PerYear()
-	if remaining <= 0 || remaining > years(maxProjection) {
+	if p.To.KM <= p.From.KM {
 		return dates, false
 	}
-	at := func(factor float64) time.Time { return p.To.At.Add(time.Duration(remaining / factor * float64(year))) }
+	remaining := (km - p.To.KM) * (p.To.At.Sub(p.From.At).Hours() / 24) / (p.To.KM - p.From.KM) // in days
+	if remaining <= 0 || remaining > float64(maxProjection/day) {
+		return dates, false
+	}
+	at := func(factor float64) time.Time { return p.To.At.AddDate(0, 0, int(math.Ceil(remaining/factor))) }
 	return Range[time.Time]{Low: at(fastPace), Likely: at(1), High: at(slowPace)}, true
 }
 

@@ -33,7 +33,7 @@ func TestPaceIsWithheld(t *testing.T) {
 	for name, readings := range map[string][]Reading{
 		"none":       nil,
 		"one":        {{today, 5}},
-		"short span": {{daysAgo(89), 0}, {today, 5000}},
+		"short span": {{daysAgo(59), 0}, {today, 5000}},
 		"stale":      {{daysAgo(1200), 0}, {daysAgo(731), 5000}},
 		"decrease":   {{daysAgo(365), 9000}, {today, 5000}},
 	} {

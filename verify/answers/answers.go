@@ -5,6 +5,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/milepost-log/milepost/internal/forecast"
+	"github.com/milepost-log/milepost/internal/scalar"
 	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/verify/judge"
 )
@@ -56,6 +58,9 @@ type Answers struct {
 	Claims     []Claim    `json:"claims,omitempty" doc:"warranty claims with the cover at the time of failure; their states are under cases"`
 
 	claims map[string]int // maps a claim's leaf hash to its index in Claims
+
+	latestKM int64 // total distance at the latest reading; 0 if it is unknown or contradicted
+	offsetKM int64 // distance that the current odometer does not show
 }
 
 // These limits cap computations that are quadratic in the number of records. Items beyond a limit are counted but
@@ -80,6 +85,11 @@ func Of(in *Input) *Answers {
 	a := &Answers{AsOf: h.today, Partial: h.partial, NoticesOf: in.NoticesOf}
 	a.Plans, a.MorePlans = h.plans()
 	a.Next, a.Inspection = h.next(), h.inspection()
+	if now := h.newest(); now.known {
+		if a.offsetKM = *km(h.readings[now.hash].Offset()); !now.doubt {
+			a.latestKM = *now.km()
+		}
+	}
 	a.Software, a.Marks, a.Leases, a.LeaseKM = h.software(), h.marks(), h.leases(), in.LeaseKM
 	a.Gaps, a.Outages = h.gaps(), h.outages()
 	a.Condition, a.MoreCovers = h.condition(), h.coverages()
@@ -109,8 +119,9 @@ type history struct {
 	today    string
 	partial  bool
 
-	transfers []Transfer // changes of owner, sorted by day
-	covered   [][]Cover  // one list for each warranty coverage; see coverages
+	transfers []Transfer     // changes of owner, sorted by day
+	covered   [][]Cover      // one list for each warranty coverage; see coverages
+	pace      *forecast.Pace // nil until it is needed
 }
 
 func newHistory(in *Input) *history {
@@ -174,7 +185,7 @@ func (h *history) newest() (m mileage) {
 	return m
 }
 
-const kilometre = 1_000_000 // in millimetres
+const kilometre = scalar.Kilometre // in millimetres
 
 // km converts millimetres to kilometres, rounding half up.
 func km(mm int64) *int64 {

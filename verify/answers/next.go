@@ -3,7 +3,7 @@ package answers
 import (
 	"time"
 
-	"github.com/milepost-log/milepost/verify/judge"
+	"github.com/milepost-log/milepost/internal/forecast"
 )
 
 // Next is the next service as specified by a workshop: a date or an odometer value, whichever comes first.
@@ -15,6 +15,9 @@ type Next struct {
 	Outcome  string `json:"outcome" enum:"ahead|due|overdue|unclear" doc:"by the evaluation date and the latest reading, without tolerance"`
 	Since    string `json:"since,omitempty" doc:"date of later maintenance that may have been this service"`
 	Expected string `json:"expected_day,omitempty" doc:"estimated day of reaching the due mileage; absent if the due date comes first"`
+
+	totalKM    int64 // KM as a total distance; 0 if unknown
+	measurable bool  // totalKM can be compared with the current odometer
 }
 
 // next reports when the next service is due, according to the latest workshop visit that specified a next service.
@@ -31,22 +34,28 @@ func (h *history) next() (n *Next) {
 		return nil
 	}
 	due, now := h.onOdometer(visit, n.KM), h.newest()
-	mm, known := now.since(due)
-	known = known && !now.doubt
-	switch {
-	case n.Since != "":
+	l := limit{OpenService: OpenService{State: Ahead, Day: n.Day}, measurable: due.measurableFrom(now)}
+	if due.known {
+		l.KM = *due.km()
+	}
+	if l.measurable && now.known && !now.doubt {
+		l.measure(h.today, *now.km())
+	} else if n.KM > 0 {
+		l.State = Unclear
+	}
+	n.totalKM, n.measurable, n.Outcome = l.KM, l.measurable, Schedule{l.OpenService}.On(h.today)[0].State
+	if n.Since != "" {
 		n.Outcome = Unclear
-	case n.Day != "" && h.today > n.Day, known && mm > 0:
-		n.Outcome = Overdue
-	case n.Day == h.today, known && mm == 0:
-		n.Outcome = Due
-	case !known && (n.Day == "" || due.known):
-		n.Outcome = Unclear
-	default:
-		n.Outcome = Ahead
+	}
+	if n.Outcome == Ahead {
 		n.Expected = h.expected(due, n.Day)
 	}
 	return n
+}
+
+// measurableFrom reports whether a limit can be compared with the odometer that gave the latest reading, if any.
+func (m mileage) measurableFrom(latest mileage) bool {
+	return m.known && !m.doubt && m.part == latest.part
 }
 
 // onOdometer takes the odometer value at which a workshop expects the next service, and converts it into total
@@ -61,45 +70,40 @@ func (h *history) onOdometer(visit event, km int64) mileage {
 		return mileage{}
 	}
 	at := mileage{mm: km*kilometre + h.readings[left].Offset(), part: m.part, known: true}
-	if at.mm <= m.mm {
+	if at.mm <= m.mm && !m.doubt {
 		return mileage{}
 	}
 	return at
 }
 
-// The pace is the vehicle's average distance per day. It is measured between the latest reading and a reading about
-// paceDays earlier. The two readings must be at least paceAtLeast days apart. Estimates extend at most paceAhead
-// days ahead.
-const (
-	paceDays    = 365
-	paceAtLeast = 60
-	paceAhead   = 3650
-)
-
 // expected estimates the date on which the vehicle will reach the mileage at which a service is due. The last
 // argument is the service's due date. The result is "" if the due date comes first or if no estimate is possible.
 func (h *history) expected(to mileage, other string) string {
 	now := h.newest()
-	rest, known := to.since(now)
-	if !known || rest <= 0 || now.doubt {
+	if !to.measurableFrom(now) || !now.known || now.doubt {
 		return ""
 	}
-	last, from := h.readings[now.hash], (*judge.Reading)(nil)
-	off := func(r *judge.Reading) int64 { return max(last.Day-r.Day-paceDays, paceDays-last.Day+r.Day) }
-	for i := range h.in.Judgement.Readings {
-		r := &h.in.Judgement.Readings[i]
-		if r.Status == judge.Judged && !r.Named && !r.BothSides && r.Part == last.Part && last.Day-r.Day >= paceAtLeast && (from == nil || off(r) < off(from)) {
-			from = r
-		}
+	if h.pace == nil {
+		h.pace = h.measurePace()
 	}
-	if from == nil || last.X < from.X+kilometre {
-		return ""
+	dates, ok := h.pace.Reaches(float64(*to.km()))
+	if day := dayOf(dates.Likely); ok && (other == "" || day < other) {
+		return day
 	}
-	driven := (last.X - from.X) / kilometre
-	ahead := (rest/kilometre*(last.Day-from.Day) + driven - 1) / driven
-	day := days(last.Effective.EventTime[:len(time.DateOnly)], ahead)
-	if ahead > paceAhead || other != "" && day >= other {
-		return ""
+	return ""
+}
+
+// measurePace returns the pace up to the latest reading, however old that is: a vehicle that has not been seen for
+// years has probably reached its service. The pace is zero if it cannot be measured.
+func (h *history) measurePace() *forecast.Pace {
+	var readings []forecast.Reading
+	var latest time.Time
+	for _, r := range h.in.Judgement.Undisputed() {
+		latest = time.Unix(0, 0).UTC().AddDate(0, 0, int(r.Day))
+		readings = append(readings, forecast.Reading{At: latest, KM: float64(*km(r.X))})
 	}
-	return day
+	if pace, ok := forecast.MeasurePace(readings, latest); ok {
+		return &pace
+	}
+	return new(forecast.Pace)
 }

@@ -10,9 +10,6 @@ import (
 // predicts when it will fall due.
 func TestWorkshopNextService(t *testing.T) {
 	t.Parallel()
-	named := func(c *car, at string, km int, next string) {
-		c.add("service.visit/1", at, `{"lines":[{"pay":"customer","work_type":"oil"}],"next_service":`+next+`,"odometer_work":false,"order_no":"A","reading_in":"`+c.read(at, km)+`","service_type":"maintenance"}`)
-	}
 	for _, test := range []struct {
 		name, next string
 		then       func(c *car)
@@ -41,7 +38,7 @@ func TestWorkshopNextService(t *testing.T) {
 		{"maintained since", `{"km":40000}`, func(c *car) { c.visit("2021-01-01", 39_000, "OIL") }, "unclear since 2021-01-01"},
 	} {
 		c := newCar(t)
-		named(c, "2020-01-02", 20_000, test.next)
+		c.advise("2020-01-02", c.read("2020-01-02", 20_000), test.next)
 		test.then(c)
 		n := c.ask("2021-02-01").Next
 		got := n.Outcome + " " + n.Expected

@@ -37,6 +37,8 @@ type Interval struct {
 	Operations    []string  `json:"op_codes"`
 	Services      []Service `json:"services" doc:"completed services in order, followed by the outstanding one"`
 	Earlier       int       `json:"earlier,omitempty" doc:"number of earlier services omitted from the list, which is limited to 200"`
+
+	measurable bool // the outstanding service's DueKM can be compared with the current odometer
 }
 
 // Service is one scheduled service, due at a date or a distance, whichever comes first.
@@ -95,6 +97,11 @@ func (h *history) begins() string {
 		}
 	}
 	return ""
+}
+
+// IsRepair reports whether a workshop visit was a repair, as opposed to maintenance, an inspection or a recall.
+func IsRepair(visit *record.Record) bool {
+	return !slices.Contains([]string{"maintenance", "inspection", "recall"}, visit.Body.Get("service_type").Str)
 }
 
 // work holds the vehicle's workshop visits. Its "did" field maps each operation to the indices of the visits at
@@ -166,7 +173,9 @@ func (h *history) interval(no int, v jcs.Value, begin string, w *work) Interval 
 		lastDay, last = e.day, at
 	}
 	s := iv.asked(lastDay, last)
-	s.open(&iv, h.today, h.newest(), last)
+	now := h.newest()
+	iv.measurable = iv.KM > 0 && last.measurableFrom(now)
+	s.open(&iv, h.today, now, last)
 	if iv.KM > 0 && s.Outcome == Ahead {
 		last.mm += iv.KM * kilometre
 		s.Expected = h.expected(last, s.DueDay)
@@ -229,12 +238,13 @@ func (s *Service) judge(iv *Interval, at, last mileage) {
 // open sets the outcome of the outstanding service.
 func (s *Service) open(iv *Interval, today string, now, last mileage) {
 	unknown := false
+	now.doubt = now.doubt || last.doubt // a limit that is counted from a suspect reading is itself suspect
 	s.Days, s.OverKM, unknown = s.over(iv, today, now, last)
 	mm, known := now.since(last)
 	switch {
 	case s.Days > 0 || s.OverKM > 0:
 		s.Outcome = Overdue
-	case s.DueDay != "" && today >= s.DueDay, s.DueKM != nil && known && mm >= iv.KM*kilometre:
+	case s.DueDay != "" && today >= s.DueDay, s.DueKM != nil && known && !last.doubt && mm >= iv.KM*kilometre:
 		s.Outcome = Due
 	case unknown:
 		s.Outcome = Unclear

@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"slices"
 	"strings"
+
+	"github.com/milepost-log/milepost/verify/answers"
 )
 
 // Least is the minimum number of vehicles in a row of counts. A smaller group could reveal individual vehicles.
@@ -54,7 +56,7 @@ func CountsOf(vehicles []Vehicle, r *Report, o Options) *Counts {
 			case e.Record == nil || !o.holds(dayOf(e.Record.EventTime)):
 			case e.Record.Type == "vehicle.sold/1":
 				add(row.VIN, "sold", e.Record.Body.Get("kind").Str, dayOf(e.Record.EventTime))
-			case e.Record.Type == "service.visit/1" && !slices.Contains(upkeep, e.Record.Body.Get("service_type").Str):
+			case e.Record.Type == "service.visit/1" && answers.IsRepair(e.Record):
 				for _, l := range e.Record.Body.Get("lines").List {
 					add(row.VIN, "repaired", l.Get("work_type").Str, "")
 				}

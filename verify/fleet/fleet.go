@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/milepost-log/milepost/certs/fault"
+	"github.com/milepost-log/milepost/internal/scalar"
 	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/verify"
 	"github.com/milepost-log/milepost/verify/answers"
@@ -78,10 +79,7 @@ func MayRefuse(code string) bool {
 type Costs map[[2]string]Amount
 
 // Amount is a sum of money.
-type Amount struct {
-	Hundredths int64  `json:"hundredths"`
-	Currency   string `json:"currency" doc:"ISO 4217"`
-}
+type Amount = scalar.Amount
 
 var amountForm = regexp.MustCompile(`^(-?[0-9]{1,12})\.([0-9]{2}) ([A-Z]{3})$`)
 
@@ -92,7 +90,7 @@ func ParseAmount(s string) (Amount, bool) {
 		return Amount{}, false
 	}
 	n, err := strconv.ParseInt(m[1]+m[2], 10, 64)
-	return Amount{n, m[3]}, err == nil
+	return Amount{Hundredths: n, Currency: m[3]}, err == nil
 }
 
 // OpenCosts extracts the amounts from the openings of the given cost field. It skips any opening that does not match
@@ -116,11 +114,7 @@ func (m Money) add(a Amount) { m[a.Currency] += a.Hundredths }
 func (m Money) Text() string {
 	var parts []string
 	for _, c := range slices.Sorted(maps.Keys(m)) {
-		sign, n := "", m[c]
-		if n < 0 {
-			sign, n = "-", -n
-		}
-		parts = append(parts, fmt.Sprintf("%s%d.%02d %s", sign, n/100, n%100, c))
+		parts = append(parts, Amount{Hundredths: m[c], Currency: c}.String())
 	}
 	return strings.Join(parts, " + ")
 }
@@ -142,7 +136,7 @@ type VehicleRow struct {
 	Make    string `json:"make,omitempty"`
 	Model   string `json:"model,omitempty"`
 	Records int    `json:"records"`
-	KM      *int64 `json:"km,omitempty" doc:"mileage of the latest accepted reading"`
+	KM      *int64 `json:"km,omitempty" doc:"mileage of the latest undisputed reading"`
 	Read    string `json:"read,omitempty" doc:"day of that reading"`
 	Work
 	DownSeconds int64  `json:"down_seconds" doc:"time during which at least one order was open"`
@@ -150,6 +144,8 @@ type VehicleRow struct {
 	NextKM      *int64 `json:"next_service_km,omitempty"`
 	Overdue     bool   `json:"overdue,omitempty"`
 	Marks       int    `json:"marks,omitempty" doc:"number of markers such as total loss or theft"`
+
+	ServiceUnclear bool `json:"service_unclear,omitempty" doc:"the records do not show whether a service is due"`
 
 	Verdict buyer.State `json:"verdict,omitempty" enum:"yes|careful|no" doc:"the mileage verdict"`
 	Reasons []string    `json:"reasons,omitempty" doc:"reason codes of the verdict, most serious first"`

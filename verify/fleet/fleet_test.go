@@ -101,15 +101,16 @@ func TestSums(t *testing.T) {
 	}
 }
 
-// The manufacturer's plan takes precedence over a workshop's advice.
+// Each interval of a plan has its own row.
 func TestDueByPlan(t *testing.T) {
 	t.Parallel()
-	v := vehicle("1", entry(t, "service.visit/1", "v", "2024-03-02T08:00:00Z", `{"service_type":"repair","next_service":{"km":1},"lines":[{"pay":"customer","work_type":"x"}]}`))
+	v := vehicle("1", entry(t, "service.visit/1", "v", "2024-03-02T08:00:00Z", `{"service_type":"repair","lines":[{"pay":"customer","work_type":"x"}]}`))
 	km := int64(30_000)
+	v.Answers.AsOf = "2025-01-02"
 	v.Answers.Plans = []answers.Plan{{Plan: "p", Intervals: []answers.Interval{
 		{Operations: []string{"OIL"}, Services: []answers.Service{{Outcome: answers.Met}, {Outcome: answers.Overdue, DueDay: "2025-01-01", DueKM: &km}}},
 		{Operations: []string{"BELT"}, Services: []answers.Service{{Outcome: answers.Ahead, DueDay: "2025-06-01"}}},
-		{Operations: []string{"PUMP"}, Services: []answers.Service{{Outcome: answers.Due, DueDay: "2024-12-01"}}},
+		{Operations: []string{"PUMP"}, ToleranceDays: 60, Services: []answers.Service{{Outcome: answers.Due, DueDay: "2024-12-01"}}},
 	}}}
 	r := Of([]Vehicle{v}, nil, Options{AsOf: "2025-01-02"})
 	var got []string
@@ -130,6 +131,7 @@ func TestDueAhead(t *testing.T) {
 	t.Parallel()
 	km := int64(60_000)
 	a, b := vehicle("1"), vehicle("2")
+	a.Answers.AsOf, b.Answers.AsOf = "2025-02-01", "2025-02-01"
 	a.Answers.Next = &answers.Next{KM: km, Author: "dealer.example/lyon", Outcome: answers.Ahead, Expected: "2025-02-20"}
 	a.Answers.Inspection = &answers.Inspection{Until: "2025-02-10"}
 	b.Answers.Next = &answers.Next{KM: km, Author: "dealer.example/lyon", Outcome: answers.Overdue}

@@ -9,6 +9,7 @@ import (
 
 	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/record/jcs"
+	"github.com/milepost-log/milepost/verify/answers"
 	"github.com/milepost-log/milepost/verify/judge"
 )
 
@@ -85,13 +86,10 @@ func (o *Options) holds(day string) bool {
 	return (o.From == "" || day >= o.From) && (o.To == "" || day <= o.To)
 }
 
-// upkeep lists the service types that are not repairs.
-var upkeep = []string{"maintenance", "inspection", "recall"}
-
 // visit adds a visit's line items to the totals of the vehicle and of each matching group.
 func (s *sums) visit(row *VehicleRow, r *record.Record) {
 	row.Visits++
-	repair := !slices.Contains(upkeep, r.Body.Get("service_type").Str)
+	repair := answers.IsRepair(r)
 	model := strings.TrimSpace(row.Make + " " + row.Model)
 	if model == "" {
 		model = "not shown"
@@ -203,18 +201,12 @@ func (s *sums) downtime(v *Vehicle) time.Duration {
 	return Downtime(stays, time.Time{}, last, now)
 }
 
-// newest returns the total kilometres and the date of the latest judged reading that is not suspect.
+// newest returns the total kilometres and the date of the latest undisputed reading.
 func newest(j *judge.Judgement) (km *int64, day string) {
-	var last *judge.Reading
-	for i := range j.Readings {
-		r := &j.Readings[i]
-		if r.Status == judge.Judged && !r.Named && (last == nil || cmp.Or(cmp.Compare(r.Day, last.Day), cmp.Compare(r.Seconds, last.Seconds), cmp.Compare(r.X, last.X)) >= 0) {
-			last = r
-		}
-	}
-	if last == nil {
+	readings := j.Undisputed()
+	if len(readings) == 0 {
 		return nil, ""
 	}
-	n := (last.X + 500_000) / 1_000_000
-	return &n, last.Effective.EventTime[:10]
+	last := readings[len(readings)-1]
+	return new(judge.In("KMT", last.X)), last.Effective.EventTime[:len(time.DateOnly)]
 }

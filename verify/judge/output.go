@@ -1,6 +1,8 @@
 package judge
 
 import (
+	"cmp"
+	"slices"
 	"strconv"
 	"time"
 
@@ -32,6 +34,25 @@ func In(unit string, mm int64) int64 {
 		n++
 	}
 	return n
+}
+
+// Undisputed returns the judged readings that no other reading contradicts, oldest first. It omits readings that
+// cannot be compared with the last of them, because an odometer was replaced without its final value.
+func (j *Judgement) Undisputed() (readings []*Reading) {
+	for i := range j.Readings {
+		if r := &j.Readings[i]; r.Status == Judged && !r.Named && !r.BothSides {
+			readings = append(readings, r)
+		}
+	}
+	if len(readings) == 0 {
+		return nil
+	}
+	slices.SortStableFunc(readings, func(a, b *Reading) int {
+		return cmp.Or(cmp.Compare(a.Day, b.Day), cmp.Compare(a.Seconds, b.Seconds), cmp.Compare(a.Part, b.Part),
+			cmp.Compare(a.X, b.X))
+	})
+	part := readings[len(readings)-1].Part
+	return slices.DeleteFunc(readings, func(r *Reading) bool { return r.Part != part })
 }
 
 // JSON returns the judgement as canonical JSON, described in docs/report.schema.json. Fields that do not apply are

@@ -25,6 +25,14 @@ type Table struct {
 // hours converts seconds to hours with two decimals.
 func hours(seconds int64) export.Cell { return export.Hundredths((seconds + 18) / 36) }
 
+// overdue leaves its cell empty only if no service is, or may be, overdue.
+func overdue(v *fleet.VehicleRow) export.Cell {
+	if v.ServiceUnclear && !v.Overdue {
+		return export.Text("unclear")
+	}
+	return cellOf(v.Overdue)
+}
+
 // Of converts a report to tables. The tables have one cost column for each currency in the report.
 func Of(r *fleet.Report) []Table {
 	currencies := slices.Sorted(maps.Keys(r.Total.Cost))
@@ -45,7 +53,7 @@ func Of(r *fleet.Report) []Table {
 	for i := range r.Vehicles {
 		v := &r.Vehicles[i]
 		row := append([]any{v.Label, v.VIN, v.Refused, v.Make, v.Model, v.Records, v.KM, export.Day(v.Read)}, of(&v.Work)...)
-		vehicles.rows = append(vehicles.rows, append(row, hours(v.DownSeconds), export.Day(v.NextDay), v.NextKM, v.Overdue, v.Marks,
+		vehicles.rows = append(vehicles.rows, append(row, hours(v.DownSeconds), export.Day(v.NextDay), v.NextKM, overdue(v), v.Marks,
 			string(v.Verdict), strings.Join(v.Reasons, " ")))
 	}
 	tables := []Table{vehicles}

@@ -26,7 +26,7 @@ func (p Printer) Answers(a *answers.Answers) (topics []Topic) {
 		plan := &a.Plans[i]
 		add(p.T("topic.plan", "plan", plan.Plan, "author", plan.Author), p.plan(plan)...)
 	}
-	add(p.T("topic.next"), p.next(a.Next))
+	add(p.T("topic.next"), p.schedule(a)...)
 	add(p.T("topic.inspection"), p.inspection(a.Inspection)...)
 	add(p.T("topic.software"), p.software(a.Software)...)
 	for i := range a.Leases {

@@ -53,10 +53,31 @@ func (p Printer) withEstimate(outcome, day string) string {
 	return p.Clauses(outcome, p.When(day != "", "service.estimate", "date", day))
 }
 
-func (p Printer) next(n *answers.Next) string {
-	if n == nil {
-		return ""
+// schedule describes the next service of each source, most urgent first. The other intervals of a plan appear under
+// the plan's own topic.
+func (p Printer) schedule(a *answers.Answers) (lines []string) {
+	listed := map[[2]string]bool{}
+	for _, open := range a.Outstanding(0) {
+		source := [2]string{open.Author, open.Plan}
+		switch {
+		case open.Plan == "":
+			lines = append(lines, p.next(a.Next))
+		case !listed[source]:
+			s := answers.Service{Outcome: open.State, DueDay: open.Day, Expected: open.Expected}
+			if open.KM > 0 {
+				s.DueKM = &open.KM
+			}
+			lines = append(lines, p.Labelled(p.T("topic.plan", "plan", open.Plan, "author", open.Author), p.service(&s)))
+		}
+		listed[source] = true
 	}
+	if a.Next != nil && a.Next.Since != "" {
+		lines = append(lines, p.next(a.Next))
+	}
+	return lines
+}
+
+func (p Printer) next(n *answers.Next) string {
 	outcome := p.Code("service.outcome", n.Outcome)
 	switch {
 	case n.Since != "":
